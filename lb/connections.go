@@ -28,7 +28,7 @@ const (
 type ConnectionsConfig struct {
 	Name   string       // of the port, for log messages
 	Most   int          // maximum concurrent connections; 0 means no limit
-	Remedy string       // advice for the administrator, logged when connections run out
+	Remedy string       // advice for the administrator, logged when connections cannot be accepted
 	Log    *slog.Logger // required
 }
 
@@ -52,8 +52,7 @@ type connState struct {
 // methods with the same [http.Server].
 func NewConnections(cfg ConnectionsConfig) *Connections { return &Connections{cfg: cfg} }
 
-// MadeRoom is a counter: it returns the number of idle connections that were closed to free capacity for
-// new connections.
+// MadeRoom returns the total number of idle connections that were closed to free capacity for new connections.
 func (c *Connections) MadeRoom() int64 { return c.idleClosed.Load() }
 
 // Track records that a connection has changed state. Use it as [http.Server.ConnState].

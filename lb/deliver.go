@@ -53,9 +53,9 @@ func (b *Balancer) queueLocal(w http.ResponseWriter, r *http.Request, limits *Li
 }
 
 // serveLocal calls the local handler for a request that already holds a concurrency slot, and releases the
-// slot. It returns the constant admitted if it served the request. It returns a rejection reason if this node
-// is no longer up, or if stage is no longer the current handover stage. The slot is acquired before the
-// node's state is read, so a drain that starts concurrently waits for the request.
+// slot. It returns [admitted] if it served the request. It returns a rejection reason if this node is no longer
+// up, or if stage is no longer the current handover stage. The slot is acquired before the node's state is
+// read, so a drain that starts concurrently waits for the request.
 func (b *Balancer) serveLocal(w http.ResponseWriter, r *http.Request, stage *handover) refusal {
 	start := b.clock()
 	why := b.localRejection()
@@ -82,8 +82,7 @@ func (b *Balancer) finishLocal(start int64) {
 	b.local.figures.observe(b.clock(), start)
 }
 
-// localRejection returns the reason why this node rejects new requests, or the constant admitted if the
-// node is up.
+// localRejection returns the reason why this node rejects new requests, or [admitted] if the node is up.
 func (b *Balancer) localRejection() refusal {
 	switch b.local.State() {
 	case Up:

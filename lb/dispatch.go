@@ -124,9 +124,9 @@ func (b *Balancer) isRetryable(d *dispatch) bool {
 	return d.route.Resend && d.r.Header.Get("Idempotency-Key") != ""
 }
 
-// canProbeEjected reports whether the request may be sent to an ejected node to test its recovery.
-// sinceExpiry is the time since the ejection expired, in nanoseconds. GET and HEAD requests qualify from the
-// moment of expiry; other methods qualify baseEjection later.
+// canProbeEjected reports whether the request may be sent to an ejected node to test its recovery. sinceExpiry
+// is the time since the ejection expired, in nanoseconds. GET and HEAD requests qualify as soon as it has
+// expired; other methods qualify only after a further delay of [baseEjection].
 func (d *dispatch) canProbeEjected(sinceExpiry int64) bool {
 	return sinceExpiry >= 0 && (d.r.Method == http.MethodGet || d.r.Method == http.MethodHead || sinceExpiry >= int64(baseEjection))
 }

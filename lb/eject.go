@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// A node is slow if its median latency exceeds that of the others by both this factor and this
-// margin.
+// A node counts as slow if its median latency exceeds that of the other nodes both by the factor slowFactor
+// and by the duration slowMargin.
 const (
 	slowFactor     = 5
 	slowMargin     = 250 * time.Millisecond

@@ -14,8 +14,8 @@ const (
 	// firstHold and maxHold bound how long [Balancer.Quiesce] holds new requests while it waits for the
 	// running ones to finish. The time doubles with each attempt.
 	firstHold, maxHold = 500 * time.Millisecond, 4 * time.Second
-	// transferHold is the hold time after which [Balancer.Quiesce] stops waiting for requests that are
-	// only uploading or downloading data.
+	// transferHold is compared with the duration of each attempt of [Balancer.Quiesce]. Once an attempt lasts
+	// this long, Quiesce gives up if the running requests are only uploading or downloading data.
 	transferHold = 2 * time.Second
 	// successorWait is how long requests wait for the successor, the process that takes over this node. It
 	// bounds the delay that a successor causes if it hangs.
@@ -27,9 +27,9 @@ const (
 	maxSuccessorFailures = 3
 )
 
-// handover is one stage of handing this node over to another process, the successor. In every stage, new
-// requests go to other nodes if possible. The remaining requests wait if holds is true, go to the successor
-// if one is set, and are otherwise served locally.
+// handover is the current stage of transferring this node's traffic to a new process, the successor. In every
+// stage, new requests go to other nodes if possible. The stage determines what happens to the rest: they wait
+// if holds is true, go to the successor if one is set, and are otherwise served locally.
 type handover struct {
 	holds     bool
 	successor *Backend
@@ -47,11 +47,11 @@ func (b *Balancer) enterStage(next *handover) *handover {
 
 // Quiesce prepares for a handover to another process: it returns when no request runs locally. From
 // then on, new requests go to other nodes or wait for [Balancer.ForwardTo]. After 10 s without that
-// call, they are served locally again. The health path continues to report the node as up.
+// call, they are served locally again. [PingPath] continues to report the node as up.
 //
-// Quiesce holds back new requests while it waits, but releases them periodically: a slow request must not
-// stall them, and may depend on one of them. Quiesce gives up when ctx ends. It also gives up after about 5 s
-// if the callback working returns false, which means that the remaining requests are only uploading or
+// Quiesce holds back new requests while it waits, but releases them periodically, because a running
+// request may be slow or may depend on a held request. Quiesce gives up when ctx ends. It also gives up after
+// about 5 s if working() returns false, which means that the remaining requests are only uploading or
 // downloading data.
 func (b *Balancer) Quiesce(ctx context.Context, working func() bool) {
 	var held *handover
@@ -81,9 +81,9 @@ func (b *Balancer) waitForIdle(ctx context.Context, d time.Duration) bool {
 	return b.gate.drained(ctx) == nil
 }
 
-// ForwardTo completes a handover: held and new requests go to the process that has taken over. dial
-// connects to its handler for forwarded requests ([Balancer.Member]). The caller calls release after the
-// last request.
+// ForwardTo completes a handover: it sends new requests, and those that [Balancer.Quiesce] holds back, to the
+// process that has taken over. dial connects to that process's handler for forwarded requests
+// ([Balancer.Member]). Call release after the last request to close the connections.
 func (b *Balancer) ForwardTo(dial func(context.Context) (net.Conn, error)) (release func()) {
 	be := newBackend(b.local.id, "successor", b.now)
 	be.pool = upstream.New(upstream.Config{Dial: dial, IdleFor: idleConnTimeout})
@@ -91,8 +91,9 @@ func (b *Balancer) ForwardTo(dial func(context.Context) (net.Conn, error)) (rele
 	return be.pool.Close
 }
 
-// nextBackend is like chooseBackend, but after a handover it first tries the process that has taken
-// over. That process's view of the other nodes is current, while this process no longer updates its own.
+// nextBackend selects the backend for the request's next attempt. After a handover, the first attempt goes to
+// the process that has taken over, because only that process still tracks the state of the other nodes. All
+// other attempts use [Balancer.chooseBackend].
 func (b *Balancer) nextBackend(d *dispatch) *Backend {
 	if h := b.handover.Load(); h != nil && h.successor != nil && len(d.tried) == 0 {
 		d.chosenAt = b.clock()

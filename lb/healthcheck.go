@@ -60,9 +60,9 @@ func (b *Balancer) Run(ctx context.Context) error {
 	}
 }
 
-// maintain runs once a second. It refills the retry budget, ejects slow nodes, updates panic mode,
-// the local-first limit and the sticky cookies, and fails over or aborts requests to nodes that are
-// down.
+// maintain runs once a second. It refills the retry budget, ejects slow nodes, and updates panic mode
+// ([Balancer.updatePanicMode]), the limit from [localFirstLimit] and the sticky cookies. Requests in flight to
+// nodes that are down are retried elsewhere or aborted.
 func (b *Balancer) maintain() {
 	now := b.clock()
 	b.cores.Store(localFirstLimit())

@@ -6,16 +6,15 @@ import (
 	"time"
 )
 
-// Latencies are counted in microseconds, in eight buckets per doubling, so a quantile is at most
-// an eighth too high. The last bucket holds everything above about a minute.
+// Latencies are counted in microseconds, in eight buckets per power of two, so a reported quantile is at
+// most 12.5% too high. The last bucket holds everything above about a minute.
 const (
-	// bucketsPerDoubling is the histogram's resolution: the number of buckets between a latency and twice that
-	// latency.
+	// bucketsPerDoubling is the histogram's resolution: the number of buckets for the latencies from x to 2x.
 	bucketsPerDoubling = 8
 	// histogramDoublings is the histogram's range: it covers latencies up to 2^24 times the smallest one.
 	histogramDoublings = 24
 	numBuckets         = bucketsPerDoubling * histogramDoublings
-	histogramWindow    = 30 * time.Second // quantiles cover the last one to two windows
+	histogramWindow    = 30 * time.Second // quantiles cover the current and the previous window
 )
 
 // histogram counts recent request latencies in fixed memory, without locks.

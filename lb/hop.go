@@ -21,8 +21,8 @@ const (
 	hopClientHeader  = "Signalbox-Hop-Client"  // the client's address and port
 	hopTLSHeader     = "Signalbox-Hop-Tls"     // the client's TLS state; absent without TLS
 	hopWaitHeader    = "Signalbox-Hop-Wait"    // milliseconds that the request may be queued
-	hopRefusedHeader = "Signalbox-Hop-Refused" // response: why the request was rejected unprocessed
-	hopLoadHeader    = "Signalbox-Hop-Load"    // response: other requests in flight on the node
+	hopRefusedHeader = "Signalbox-Hop-Refused" // in a response: why the node rejected the request unprocessed
+	hopLoadHeader    = "Signalbox-Hop-Load"    // in a response: the number of other requests in flight on the node
 )
 
 // healthCheckPath is the URL path at which a node responds to health checks from other nodes.

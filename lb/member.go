@@ -43,9 +43,9 @@ func (b *Balancer) serveMember(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// admitForwarded acquires a concurrency slot for a forwarded request. It returns the constant admitted on
-// success, and otherwise the rejection reason. It queues the request only if maxWait is positive, which means
-// that no other node accepted the request.
+// admitForwarded acquires a concurrency slot for a forwarded request. It returns [admitted] on success, and
+// otherwise the rejection reason. It queues the request only if maxWait is positive, which means that no other
+// node accepted the request.
 func (b *Balancer) admitForwarded(r *http.Request, maxWait time.Duration) refusal {
 	limits := b.limits()
 	if b.gate.enterNow(limits.MaxInFlight) {

@@ -15,7 +15,7 @@ const (
 	RoundRobin    Method = iota // each backend in turn
 	LeastRequests               // the less loaded of two random backends
 	Random                      // a random backend
-	Hash                        // by client address, header or cookie, unless that backend is overloaded
+	Hash                        // by a hash of client address, header or cookie; skips overloaded backends
 	Sticky                      // the client's previous backend, from a signed cookie
 )
 
@@ -23,9 +23,9 @@ const (
 type Policy struct {
 	Method Method
 	Header string // header whose value is the key for Hash
-	Cookie string // cookie to use if Header is empty; the fallback is the client address
-	// Spread applies Method even while this node has a free core and could avoid the hop. Hash and
-	// Sticky always apply.
+	Cookie string // cookie whose value is that key if Header is empty; the default key is the client address
+	// Spread disables the preference for the local node: Method applies even while this node has a free core.
+	// The Hash and Sticky methods never prefer the local node.
 	Spread bool
 }
 
@@ -102,7 +102,8 @@ type strideScheduler struct {
 	pass float64 // of the backend that was picked last
 }
 
-// next returns the candidate with the lowest pass (virtual time) and advances that pass.
+// next picks the candidate whose turn it is: the one with the lowest virtual time (its pass field). It advances
+// that time by the inverse of the candidate's effective weight.
 func (s *strideScheduler) next(candidates []candidate) *Backend {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -45,8 +45,8 @@ type Failure struct {
 // Values of Record.End for requests that were not rejected.
 const (
 	EndDone = "done" // the client received a response
-	// endCanceled means that the client disconnected before the response. The rejection for a disconnected
-	// client (refusedGone) has the same code.
+	// endCanceled means that the client disconnected before the response. [refusedGone], the rejection reason
+	// for a client that has disconnected, is recorded with the same value.
 	endCanceled = "canceled"
 	// endTruncated means that the response was aborted after it had started.
 	endTruncated = "cut"
@@ -162,8 +162,8 @@ func (b *Balancer) recordBackend(rec *recorder, be *Backend, now int64) {
 	record.Backend, record.Local, record.Queue = be.Name(), be == b.local, time.Duration(now-rec.startedAt)
 }
 
-// Queued returns how long the request waited before it reached the handler. The local handler's
-// response writer has this method while a listener is set.
+// Queued returns how long the request waited before it reached the handler. A local handler can call it on its
+// response writer, but only while a callback is set with [Balancer.Listen].
 func (rec *recorder) Queued() time.Duration { return rec.record.Queue }
 
 // notifyTraceHook reports a new delivery attempt to the request's tracing hook. It creates the hook at

@@ -15,7 +15,7 @@ const idleConnTimeout = time.Minute
 type Remote struct {
 	ID, Name string                                  // ID is stable; Name is for display
 	Dial     func(context.Context) (net.Conn, error) // connects to the node's handler for forwarded requests
-	Weight   int                                     // normally 100; 0 makes it a last resort
+	Weight   int                                     // normally 100; with 0 it is used only as a last resort
 	State    State                                   // its assigned state, or Down if it is known to be gone
 	Why      string                                  // why it is not Up, for display
 }

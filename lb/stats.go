@@ -29,7 +29,7 @@ type Figures struct {
 	Local  bool // the backend is this node
 	State  State
 	Since  time.Time // when the state was entered
-	Why    string    // why it gets fewer requests or none; empty at its full share
+	Why    string    // why it receives fewer requests than its weight implies; otherwise empty
 	Weight int
 	Load   int64 // requests in flight on it from all senders, as last known
 	Check  Check // latest health check; remote backends only
@@ -45,7 +45,7 @@ type Figures struct {
 	P50, P95, P99 time.Duration
 }
 
-// Sends reports whether this node has requests in flight to the node with the given ID.
+// Sends reports whether any request that this node forwarded to the node with the given ID is still in flight.
 func (b *Balancer) Sends(id string) bool {
 	return slices.ContainsFunc(b.remoteBackends(), func(be *Backend) bool { return be.id == id && be.figures.inFlight.Load() > 0 })
 }
@@ -92,6 +92,6 @@ func requestRate(sampleCount, now int64) float64 {
 	return float64(sampleCount) / max(1, time.Duration(now-since).Seconds())
 }
 
-// remoteLoad estimates the number of requests in flight on a remote backend: the count sent by this
-// node or the count that the backend last reported, whichever is larger.
+// remoteLoad estimates the number of requests in flight on a remote backend. It is the larger of two counts:
+// this node's unfinished requests to the backend, and the load that the backend last reported.
 func (b *Backend) remoteLoad() int64 { return max(b.figures.inFlight.Load(), b.told.Load()) }

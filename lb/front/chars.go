@@ -1,13 +1,13 @@
 package front
 
-// Byte classes: where in a request a byte may appear.
+// Character classes. Each is the set of bytes that are valid in one part of a request.
 const (
 	classToken      = 1 << iota // a method or field name (RFC 9110, 5.6.2)
-	classFieldValue             // a field value: tab and anything but control characters
+	classFieldValue             // a header value: any byte except control characters other than tab
 	classTarget                 // a request target: visible ASCII except #
 	classPlainPath              // a path that needs no decoding
 	classHost                   // a host name
-	classDigit
+	classDigit                  // a decimal number
 )
 
 // byteClasses maps each byte to a bit mask of the character classes (classToken and so on) that

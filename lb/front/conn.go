@@ -140,8 +140,9 @@ func (c *conn) serveRequests() {
 	}
 }
 
-// awaitRequest waits for the first bytes of a request. It returns false if it closed the
-// connection, or moved the idle connection to a new goroutine that runs park.
+// awaitRequest waits for the first bytes of a request and reports whether they arrived. After false, the caller
+// must not use the connection: either it is closed, or it was idle and now waits in [conn.park] on a new
+// goroutine.
 func (c *conn) awaitRequest() bool {
 	if c.served {
 		runtime.Gosched() // the next request may arrive meanwhile, which saves a blocking read

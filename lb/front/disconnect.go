@@ -121,9 +121,9 @@ func (rc *requestContext) Value(key any) any {
 	return from.Value(key)
 }
 
-// updateWatcher records that the handler observes the cancellation of the request context, or that the
-// request body has been read; a false argument changes nothing. Once both have happened, it starts the
-// timer for disconnect detection.
+// updateWatcher records the two preconditions of disconnect detection, and starts its timer once both are met.
+// ctxObserved means that the handler watches the request context for cancellation, and bodyRead that the
+// request body has been read. A false argument leaves the recorded value unchanged.
 func (c *conn) updateWatcher(ctxObserved, bodyRead bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -21,7 +21,7 @@ type Limits struct {
 // maxTargetLen is the maximum length of a request target, in bytes.
 const maxTargetLen = 16 << 10
 
-// Defaults for Limits.
+// The values that apply when the corresponding field of [Limits] is zero.
 const (
 	defaultHeaderTimeout = 10 * time.Second
 	defaultIdleTimeout   = 2 * time.Minute

@@ -21,7 +21,7 @@ const (
 
 // output buffers the response of a connection. It is retained between consecutive requests.
 type output struct {
-	stage    [stagingBufferSize]byte // the start of the body, or of its next chunk
+	stage    [stagingBufferSize]byte // staging buffer: collects small writes of the body
 	staged   int                     // bytes used in stage
 	buf      []byte                  // backed by small or large
 	n        int                     // bytes used in buf
@@ -29,7 +29,7 @@ type output struct {
 	large    *[largeBufferSize]byte // nil unless needed
 	fields   []field                // the response header, sorted
 	err      error                  // sticky write error
-	headTime time.Time              // when the head was written; saves a clock read in the next send, which clears it
+	headTime time.Time              // when the header was buffered; the next send uses it as now and clears it
 }
 
 var (

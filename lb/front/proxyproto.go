@@ -119,12 +119,12 @@ func parseProxyV1Addr(host, port string) (netip.AddrPort, error) {
 	return netip.ParseAddrPort(host + ":" + port)
 }
 
-// Values of bytes 13 (version and command) and 14 (address family) of a version 2 header.
+// Values of bytes 13 (version and command) and 14 (address family) of a PROXY protocol version 2 header.
 const (
-	proxyV2Local = 0x20 // the proxy's own connection
-	proxyV2Proxy = 0x21
-	proxyV2TCP4  = 0x11
-	proxyV2TCP6  = 0x21
+	proxyV2Local = 0x20 // command: the proxy opened the connection for its own use
+	proxyV2Proxy = 0x21 // command: the proxy relays a client's connection
+	proxyV2TCP4  = 0x11 // address family: TCP over IPv4
+	proxyV2TCP6  = 0x21 // address family: TCP over IPv6
 )
 
 // readProxyV2 reads the part of a PROXY protocol version 2 header that follows the signature. It

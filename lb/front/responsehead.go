@@ -21,6 +21,7 @@ type field struct {
 // because it omits the field or writes its own.
 type omitMask uint8
 
+// The bits of an [omitMask], one for each header field that the server may omit.
 const (
 	omitLength omitMask = 1 << iota
 	omitTransferEncoding

@@ -7,15 +7,15 @@ type frameType byte
 
 const (
 	frameOpen       frameType = iota // opens the stream
-	frameData                        // size bytes of data follow
-	frameCredit                      // the receiver of the frame may send size more bytes
+	frameData                        // carries data; the header's size field is the length
+	frameCredit                      // flow control: the size field is how many more bytes the recipient may send
 	frameCloseWrite                  // no more data follows
 	frameClose                       // closes the stream in both directions
 )
 
 const (
-	headerSize   = 8
-	maxFrameData = 32 << 10 // so that no stream monopolizes the connection
+	headerSize   = 8        // length of a frame header, in bytes
+	maxFrameData = 32 << 10 // limits a frame's data, so that no stream monopolizes the connection
 )
 
 // appendHeader appends an encoded frame header to b.

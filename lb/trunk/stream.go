@@ -27,8 +27,8 @@ type stream struct {
 	readN         int       // bytes copied to readBuf
 	in            recvQueue // data that no blocked Read consumed
 	window        int       // current receive window
-	unacked       int       // bytes read but not yet credited to the peer
-	credit        int       // bytes that may be sent
+	unacked       int       // bytes read but not yet reported to the peer in a frameCredit
+	credit        int       // send window: bytes that flow control allows this side to send
 	awaitingReply bool      // data was sent and none received since
 	peerDone      bool      // the peer sends no more data
 	closed        bool      // by this side

@@ -255,6 +255,6 @@ func (t *Trunk) peerUnresponsive() bool {
 	return time.Since(t.epoch)-time.Duration(t.lastReceived.Load()) > maxSilence
 }
 
-// maxSilence is how long a connection may receive nothing, while a stream awaits a reply, before the
-// peer is presumed dead. The balancer's health check interval is shorter by default.
+// maxSilence is how long a connection may receive nothing, while a stream awaits a reply, before the peer is
+// presumed dead. It exceeds the balancer's default health check interval.
 const maxSilence = 450 * time.Millisecond

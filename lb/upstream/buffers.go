@@ -7,7 +7,7 @@ import (
 
 const (
 	bufSize      = 32 << 10 // holds most requests and responses, including the body
-	smallBufSize = 4 << 10  // for a body that arrives slowly
+	smallBufSize = 4 << 10  // for tunnels, and for request bodies that arrive slowly
 )
 
 // bufPool and headerPool hold the working memory of exchanges. Idle connections hold none.

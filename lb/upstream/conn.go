@@ -12,8 +12,8 @@ import (
 
 const (
 	maxHeaderBytes = 256 << 10 // size limit for the header of a response
-	// releaseBufAfter is the minimum time without data from the server before an exchange returns its
-	// buffer to the pool. The maximum is twice as long.
+	// releaseBufAfter controls when an exchange that is waiting for the server returns its buffer to the pool:
+	// after one to two times this duration without data.
 	releaseBufAfter = time.Second
 )
 
@@ -41,7 +41,8 @@ type conn struct {
 
 // idleChecker is a connection that can report whether it is open and has no unread data.
 type idleChecker interface {
-	// Silent reports, without blocking, whether the connection is idle and can be reused.
+	// Silent reports, without blocking, whether the connection is open and has no unread
+	// data, and so can be reused.
 	Silent() bool
 }
 
@@ -131,10 +132,10 @@ func (c *conn) fill() error {
 	return err
 }
 
-// readMore reads from the server into the buffer. If the buffer is empty and no data arrives for a
-// while (see releaseBufAfter), it returns the buffer to the pool until data arrives. An existing
-// read deadline is reused if it is close enough, because setting a deadline costs half as much as
-// handling a small response.
+// readMore reads from the server into the buffer. If the buffer is empty and no data arrives for a while (see
+// [releaseBufAfter]), it releases the buffer during the rest of the wait. It reuses the current read deadline
+// if that is close enough, because setting a deadline is expensive: about half the cost of handling a small
+// response.
 func (c *conn) readMore() (int, error) {
 	var err error
 	now := time.Now()

@@ -17,8 +17,8 @@ const (
 	maxInlineBody   = 24 << 10               // a body up to this size is sent together with its header
 	continueTimeout = time.Second            // wait for "100 Continue" before a larger body is sent anyway
 	lingerTimeout   = 500 * time.Millisecond // how long a client may keep sending after the complete response
-	// maxInlineBodyWait is how long reading a small request body may take before the pooled server
-	// connection is assumed to have closed.
+	// maxInlineBodyWait is how long a client may take to send a small request body. After a longer wait, the
+	// server may have closed the pooled connection, so a new connection is dialed.
 	maxInlineBodyWait = time.Second
 )
 
@@ -35,8 +35,8 @@ type Options struct {
 type Result struct {
 	Err     error         // nil if the whole response was relayed or dropped
 	Sent    bool          // part of the request may have reached the server
-	Begun   bool          // the response header was written: after an Err, abort the client's connection
-	Dropped bool          // by OnHeader
+	Begun   bool          // the response has started; if Err is set, the caller must abort the client connection
+	Dropped bool          // Options.OnHeader discarded the response
 	Reused  bool          // the connection had been used before
 	Status  int           // response status; 0 if there was none
 	In      int64         // request body bytes read; if above 0, the body cannot be read again
@@ -278,8 +278,8 @@ func (x *exchange) requestFullyRead() bool {
 }
 
 // releaseConn returns the connection to the pool if both request and response are complete, and closes it
-// otherwise. The result is err, the exchange's error so far. If a failed read of the client's body caused
-// err, the result is that read error instead.
+// otherwise. err is the exchange's error so far. releaseConn returns err, unless its root cause was a failure
+// to read the client's body, in which case it returns that failure.
 func (x *exchange) releaseConn(p *Pool, err error) error {
 	reusable := err == nil && x.connReusable && !x.streamed
 	if x.sender != nil {
@@ -299,8 +299,8 @@ func (x *exchange) releaseConn(p *Pool, err error) error {
 
 // stopSender stops the goroutine that sends the request body and waits for it to exit, because the body must
 // not be read after Forward returns. It returns true only if the whole body was sent and responseErr is nil.
-// After a complete response, the goroutine gets up to lingerTimeout to finish, because many clients read only
-// when they have finished writing.
+// After a complete response, the goroutine gets up to lingerTimeout to finish, because many clients do not
+// read the response until they have sent the whole request.
 func (x *exchange) stopSender(responseErr error) bool {
 	s := x.sender
 	if responseErr == nil && !s.isDone() && x.flush() == nil {

@@ -2,8 +2,9 @@ package upstream
 
 import "sync"
 
-// Line is a cancellation handle: it lets another goroutine abort ([Line.Cut]) the request that is being
-// forwarded with it. The zero value is ready for one request. A Line must not be copied.
+// Line is a cancellation handle for one forwarded request. Pass it to [Pool.Forward] in [Options]; another
+// goroutine can then abort the request with [Line.Cut]. The zero value is ready to use. A Line must not be
+// copied.
 type Line struct {
 	mu    sync.Mutex
 	abort func() // interrupts the exchange's current step

@@ -20,7 +20,7 @@ import (
 // Errors to test for with errors.Is. Any other error comes from the connection to the server.
 var (
 	ErrAnswer = errors.New("invalid upstream response") // the response is malformed or ambiguous
-	ErrClient = errors.New("client-side failure")       // the server is not to blame
+	ErrClient = errors.New("client-side failure")       // the client, not the server, caused the failure
 	ErrClosed = errors.New("the pool is closed")
 )
 

@@ -11,9 +11,9 @@ import (
 	"golang.org/x/net/http/httpguts"
 )
 
-// appendRequest appends the request line and header, including the empty line. overrides are added and
-// replace the fields of the same name. It generates the framing itself, so the request is unambiguous
-// whatever r.Header contains.
+// appendRequest appends the request line and header, including the empty line. The fields in overrides are
+// added, and replace those of the same name in r.Header. Content-Length and Transfer-Encoding are generated,
+// not copied, so the body's length is unambiguous whatever r.Header contains.
 func appendRequest(b []byte, r *http.Request, overrides []Field, expectContinue bool) ([]byte, error) {
 	if !httpguts.ValidHeaderFieldName(r.Method) || r.Method == http.MethodConnect {
 		return nil, fmt.Errorf("cannot forward method %q", r.Method)
@@ -137,8 +137,8 @@ func expectsContinue(r *http.Request) bool {
 		strings.EqualFold(r.Header["Expect"][0], "100-continue")
 }
 
-// requestedUpgrade returns the protocol to which the client asks to upgrade, or "". It also returns
-// "" for HTTP/2, because the server would treat the tunneled requests as coming from this proxy.
+// requestedUpgrade returns the protocol to which the client asks to upgrade, or "". It ignores a request to
+// upgrade to HTTP/2, because the server would treat the tunneled requests as coming from this proxy.
 func requestedUpgrade(r *http.Request) string {
 	requested := r.Header["Upgrade"]
 	if len(requested) != 1 || r.ProtoMajor != 1 || r.ProtoMinor < 1 || r.ContentLength != 0 {
