@@ -11,7 +11,7 @@ import (
 // delays the lease's renewal, so the number of rows per batch follows the measured speed of the ODB.
 const (
 	targetBatchTime  = 500 * time.Millisecond // intended duration of a write; well below the lease's TTL
-	maxCommitLatency = time.Second            // cap on the commit latency that is added to targetBatchTime
+	maxCommitLatency = time.Second            // most extra time that a write is allowed for a slow commit
 	initialBatch     = 50
 	minBatch         = 10
 	maxBatch         = 500
@@ -20,7 +20,7 @@ const (
 // batchSize adapts the number of rows per write transaction to the measured speed of the ODB.
 type batchSize struct {
 	rows    int           // 0 means initialBatch
-	latency time.Duration // of the last minimal batch: fewer rows would not have been faster
+	latency time.Duration // fixed cost of a commit, as measured on the last batch of minimum size
 }
 
 // next returns the number of rows for the next batch.
@@ -40,8 +40,9 @@ func (b *batchSize) observe(rows int, duration time.Duration) {
 	}
 }
 
-// takeBatch removes about size rows from the buffer and returns them with the set to write. A job's counters
-// are written together with the first of its buffered runs, so they never omit a stored run.
+// takeBatch removes about size rows from the buffer, and returns them together with the [odb.RunSet] that
+// stores them. A job's counters are written in the same batch as its first buffered run, so the stored counters
+// always include every stored run.
 func (b *writeBuffer) takeBatch(size int) (rows []*pendingRow, set odb.RunSet) {
 	for len(b.rows) > 0 && rowCount(set) < size {
 		x := b.rows[0]

@@ -27,8 +27,8 @@ type jobDef struct {
 	builtin  *Own             // nil for user jobs
 }
 
-// builtinJobSet returns a jobSet that holds only the server's built-in jobs. Each [Own] describes one such
-// job.
+// builtinJobSet returns a jobSet that holds only the given built-in jobs. It fails if a schedule is invalid or
+// a name is repeated.
 func builtinJobSet(builtins []Own) (*jobSet, error) {
 	b := &jobSet{jobs: map[string]*jobDef{}, ids: map[string]string{}}
 	for _, o := range builtins {

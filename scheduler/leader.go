@@ -28,14 +28,14 @@ type leader struct {
 	inbox       chan func()
 	tasks       sync.WaitGroup // all goroutines of this term
 
-	scheduled    *jobSet
-	revision     int64 // configuration revision of scheduled
-	jobs         map[string]*job
-	due          jobHeap      // jobs ordered by their next firing
-	globalState  odb.JobState // applies to all user jobs
-	decidedUntil time.Time    // all firings up to this time are decided
-	restoredAt   time.Time    // when the ODB was restored; earlier outcomes are unknown
-	lastRequest  string       // marker of the last user request that was read
+	scheduled      *jobSet
+	revision       int64 // configuration revision of scheduled
+	jobs           map[string]*job
+	due            jobHeap      // jobs ordered by their next firing
+	globalState    odb.JobState // applies to all user jobs
+	processedUntil time.Time    // each firing up to this time has been given a run or skipped
+	restoredAt     time.Time    // when the ODB was restored; earlier outcomes are unknown
+	lastRequest    string       // marker of the last user request that was read
 
 	runs            map[string]*run // unfinished runs
 	queue           []*run          // waiting runs, first in, first out
@@ -121,12 +121,12 @@ func (l *leader) step() {
 	l.flush()
 	l.contactNodes()
 	l.mu.Lock()
-	l.stats.lastTick, l.stats.decidedUntil = now, l.decidedUntil
+	l.stats.lastTick, l.stats.processedUntil = now, l.processedUntil
 	l.stats.waiting, l.stats.running = len(l.queue), len(l.runs)-len(l.queue)
 	l.mu.Unlock()
 }
 
-// idleTime returns how long the loop may sleep if no message arrives.
+// idleTime returns how long the event loop may sleep if nothing is posted to its inbox.
 func (l *leader) idleTime() time.Duration {
 	next := l.wakeAt
 	if len(l.due) > 0 && (next.IsZero() || l.due[0].next.Before(next)) {

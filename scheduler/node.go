@@ -9,7 +9,8 @@ import (
 )
 
 const (
-	// longPollWait is how long a worker may wait for a report before it responds without one.
+	// longPollWait is the long-poll timeout: how long a worker delays its response if it has no run result to
+	// report.
 	longPollWait = 2 * time.Second
 	// responseTimeout is how long a worker has to respond, in addition to the request's long-poll time.
 	responseTimeout = 3 * time.Second
@@ -93,8 +94,9 @@ func (l *leader) sendCommands(n *node) {
 	l.sendRequest(n, &n.commandInFlight, req, runs)
 }
 
-// sendRequest sends a request ([crew.Ask]) to n's worker in the background, and posts the response to the
-// event loop. runsToStart are the runs that the request starts. *inFlight is true until it completes.
+// sendRequest sends a request ([crew.Ask]) to n's worker in the background, and posts the response to the event
+// loop. runsToStart are the runs that the request starts. inFlight points to a flag that stays true until the
+// response or error is handled.
 func (l *leader) sendRequest(n *node, inFlight *bool, req crew.Ask, runsToStart []*run) {
 	l.requestSeq++
 	req.Term, req.Number, req.Heard, req.Cancel, req.Written = l.lease.Term, l.requestSeq, n.lastReport, n.cancel, n.toConfirm

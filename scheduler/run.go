@@ -15,7 +15,8 @@ const (
 	maxQueuedPerJob = 10_000
 	// maxCatchUpRuns limits concurrent catch-up runs.
 	maxCatchUpRuns = 100
-	// startNotSent is the value of run.requestSeq until the command to start the run is sent to its node.
+	// startNotSent is a sentinel for run.requestSeq: the command to start the run has not been sent to its node
+	// yet.
 	startNotSent = math.MaxInt64
 )
 
@@ -26,11 +27,11 @@ type run struct {
 	job               *job
 	stored            bool      // its row is written or buffered
 	catchUp           bool      // it replaces a missed firing
-	neverQueued       bool      // only such runs count toward Delays
+	neverQueued       bool      // it did not wait in the queue, so its start delay counts toward Delays
 	holdsSlot         bool      // counted in job.running: assigned or awaiting a retry
 	assigned          bool      // it is assigned to a node
-	group             string    // the group it counts against while assigned
-	reuseAttempt      bool      // the next claim keeps the attempt number
+	group             string    // the job group whose concurrency limit it counts toward
+	reuseAttempt      bool      // the attempt never started, so the next assignment reuses its number
 	notBefore         time.Time // earliest start while queued
 	lostAttempts      int       // attempts with an unknown outcome
 	uncountedAttempts int       // lost or rejected attempts, which use up no retries

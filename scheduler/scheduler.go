@@ -29,15 +29,15 @@ type Store interface {
 type Crew interface {
 	// Nodes returns the names of the nodes that accept runs. It is called often and must not block.
 	Nodes() []string
-	// Ask sends a request to a node's worker. Nodes that no longer accept runs are still polled for the
-	// runs they hold. Implementations must preserve Number, even if they split the request: the leader
-	// infers from the response to a later request which of the assigned runs will never start.
+	// Ask sends a request to a node's worker. Nodes that no longer accept runs are still polled for their
+	// unfinished runs. Implementations must preserve req.Number, even if they split the request; see [crew.Ask]
+	// for how the leader relies on it to detect runs that will never start.
 	Ask(ctx context.Context, node string, req crew.Ask) (crew.Answer, error)
 }
 
-// Roster lists every live job worker. A worker pool ([Crew]) may implement it. Otherwise a new leader
-// contacts only the nodes that accept runs or have a run in the run table, and a stopping node may never get
-// its last reports confirmed.
+// Roster is an optional interface of the worker pool ([Crew]) that lists every live job worker. Without it, a
+// new leader contacts only the nodes that accept runs or have a run in the run table. A stopping node may then
+// never receive the confirmation of its last run reports.
 type Roster interface {
 	// Workers returns the names of all live nodes that can hold reports, including those
 	// that accept no runs. It does not block.
@@ -67,8 +67,8 @@ type Config struct {
 	Candidate func() bool
 	// Alone reports whether this is a single-node cluster, in which the lease lasts longer.
 	Alone func() bool
-	// Succeeds is true if this process is a successor: any earlier process of this node has definitely
-	// exited, so there is no need to wait for that process's lease to expire.
+	// Succeeds is true if every earlier process of this node is known to have exited. The scheduler then does
+	// not wait for the lease of such a process to expire.
 	Succeeds bool
 	// OnEvent receives the scheduler's events. It must not block.
 	OnEvent func(Event)

@@ -13,8 +13,8 @@ const (
 	skewedLeaseDelay = 3 * time.Second
 )
 
-// Status is this node's view of the cluster's scheduler. LastTick through Delays are set only on
-// the leader. All times are by the database's clock.
+// Status is this node's view of the cluster's scheduler. The fields LastTick, Until, Waiting, Running and
+// Delays are set only on the leader. All times are by the database's clock.
 type Status struct {
 	Leads    bool          // this node is the leader
 	Leader   string        // node name; empty if there is no leader or it is unknown
@@ -25,7 +25,7 @@ type Status struct {
 	Until    time.Time     // all firings up to this time are in the run table
 	Waiting  int           // runs that are queued or await a retry
 	Running  int           // runs assigned to nodes
-	Delays   Delays        // of recent runs
+	Delays   Delays        // how late recent runs started
 	ClockOff time.Duration // how far this node's clock is ahead of the database's
 }
 
@@ -36,7 +36,7 @@ func (s *Scheduler) Status() Status {
 	defer s.mu.Unlock()
 	status := Status{Term: seen.Term, Since: seen.Since, Err: seen.Err}
 	if f := s.activeStats; f != nil {
-		status.Leads, status.LastTick, status.Until = true, f.lastTick, f.decidedUntil
+		status.Leads, status.LastTick, status.Until = true, f.lastTick, f.processedUntil
 		status.Waiting, status.Running, status.Delays = f.waiting, f.running, f.delays.percentiles()
 	}
 	if seen.Left > 0 {

@@ -39,11 +39,11 @@ func (l *leader) loadState() error {
 	if known.revision() < p.Revision {
 		return odb.Errorf(odb.Unavailable, "take over schedule", "", "this node is at revision %d, but the schedule has already used revision %d", known.revision(), p.Revision)
 	}
-	l.decidedUntil, l.revision, l.lastRequest, l.restoredAt, l.buffer.savedUntil = p.Until, p.Revision, p.Asked, p.Restored, p.Until
+	l.processedUntil, l.revision, l.lastRequest, l.restoredAt, l.buffer.savedUntil = p.Until, p.Revision, p.Asked, p.Restored, p.Until
 	if p.Until.IsZero() { // nothing has ever been scheduled
-		l.decidedUntil, l.revision, l.buffer.progressDirty = l.leaseHandle.Now(), known.revision(), true
+		l.processedUntil, l.revision, l.buffer.progressDirty = l.leaseHandle.Now(), known.revision(), true
 	}
-	if err := l.applyJobSet(known, l.decidedUntil); err != nil {
+	if err := l.applyJobSet(known, l.processedUntil); err != nil {
 		return err
 	}
 	if err := l.readStates(); err != nil {
@@ -68,7 +68,7 @@ func (l *leader) latestJobSet() *jobSet {
 // pollChanges loads changed job definitions and new user requests, such as pauses and manual runs.
 func (l *leader) pollChanges() {
 	if next := l.latestJobSet(); next != l.scheduled {
-		if err := l.applyJobSet(next, l.decidedUntil); err != nil {
+		if err := l.applyJobSet(next, l.processedUntil); err != nil {
 			l.log.DebugContext(l.ctx, "cannot read job changes yet", "error", err)
 			return
 		}
@@ -102,7 +102,7 @@ func (l *leader) readStates() error {
 		}
 		exhausted := j.repeatLimitReached()
 		if j.state = s; j.repeatLimitReached() != exhausted {
-			j.planNextFiring(l.decidedUntil)
+			j.planNextFiring(l.processedUntil)
 			l.reschedule(j)
 		}
 	}
@@ -179,7 +179,7 @@ func (l *leader) jobOf(row odb.Run) *job {
 
 // leaderStats holds the leader's part of Status. It is guarded by Scheduler.mu.
 type leaderStats struct {
-	lastTick, decidedUntil time.Time
-	waiting, running       int
-	delays                 delayRing
+	lastTick, processedUntil time.Time
+	waiting, running         int
+	delays                   delayRing
 }

@@ -8,7 +8,7 @@ import (
 
 // fireDue processes the firings (scheduled occurrences of jobs) that are due at now.
 func (l *leader) fireDue(now time.Time) {
-	if now.Before(l.decidedUntil.Add(-missedThreshold)) {
+	if now.Before(l.processedUntil.Add(-missedThreshold)) {
 		l.handleClockRewind(now)
 	}
 	if len(l.due) > 0 && !l.stats.lastTick.IsZero() {
@@ -28,8 +28,8 @@ func (l *leader) fireDue(now time.Time) {
 		}
 		l.reschedule(j)
 	}
-	if now.After(l.decidedUntil) && !l.hasDueFiring(now) {
-		l.decidedUntil = now
+	if now.After(l.processedUntil) && !l.hasDueFiring(now) {
+		l.processedUntil = now
 	}
 }
 
@@ -39,8 +39,8 @@ func (l *leader) hasDueFiring(now time.Time) bool { return len(l.due) > 0 && !l.
 // handleClockRewind replans all jobs from now after the database's clock jumped backward. Firings that
 // are already in the run table are not repeated.
 func (l *leader) handleClockRewind(now time.Time) {
-	l.emit(EventClock, nil, "the ODB's clock was set back by "+l.decidedUntil.Sub(now).Round(time.Second).String()+"; runs that already started are not repeated")
-	l.decidedUntil, l.buffer.savedUntil, l.buffer.progressDirty = now, now, true
+	l.emit(EventClock, nil, "the ODB's clock was set back by "+l.processedUntil.Sub(now).Round(time.Second).String()+"; runs that already started are not repeated")
+	l.processedUntil, l.buffer.savedUntil, l.buffer.progressDirty = now, now, true
 	for _, j := range l.jobs {
 		if j.deleted {
 			continue

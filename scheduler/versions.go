@@ -6,8 +6,8 @@ import (
 	"signalbox.internal/odb"
 )
 
-// applyJobSet replaces the scheduled jobs with those in next. Firings up to the time from are
-// already decided. Each version of a job determines the firings from its creation until the next
+// applyJobSet replaces the scheduled jobs with those in next. from is the time up to which firings have already
+// been processed. The schedule of each version of a job applies from that version's creation until the next
 // version, even if this node never applied that version.
 func (l *leader) applyJobSet(next *jobSet, from time.Time) error {
 	changes, err := l.jobChanges(next)
@@ -28,7 +28,7 @@ func (l *leader) applyJobSet(next *jobSet, from time.Time) error {
 		j.versions = next.versionSpans(p, changes[id], from)
 		start := from
 		for _, v := range j.versions {
-			if v.from.Before(start) { // the previous version decided part of this interval
+			if v.from.Before(start) { // part of this interval was processed under the previous version
 				start = v.from
 			}
 		}

@@ -12,7 +12,8 @@ const (
 	maxBufferedRows = 5000
 	// writeRetryDelay is the delay before a failed write to the ODB's run table is retried.
 	writeRetryDelay = 100 * time.Millisecond
-	// idleProgressInterval is how often progress is written while nothing is due.
+	// idleProgressInterval is how often the scheduler's position in the schedule ([odb.Progress]) is written to
+	// the ODB while no job is due.
 	idleProgressInterval = 24 * time.Hour
 )
 
@@ -22,7 +23,7 @@ type writeBuffer struct {
 	rows          []*pendingRow
 	byID          map[string]*pendingRow
 	states        map[string]*job // jobs whose counters changed
-	progressDirty bool            // firings were decided, so progress must be written
+	progressDirty bool            // the next batch must store the position in the schedule (odb.Progress)
 	savedUntil    time.Time       // Progress.Until as last written
 	size          batchSize
 }
@@ -54,14 +55,14 @@ func (l *leader) save(r *run, onWritten func()) {
 // flush starts writing the next batch, unless a write is in flight.
 func (l *leader) flush() {
 	d := &l.buffer
-	due := d.progressDirty || l.decidedUntil.Sub(d.savedUntil) >= idleProgressInterval
+	due := d.progressDirty || l.processedUntil.Sub(d.savedUntil) >= idleProgressInterval
 	if l.writing || (len(d.rows) == 0 && len(d.states) == 0 && !due) {
 		return
 	}
 	rows, set := d.takeBatch(d.size.next())
 	if due && len(d.rows) == 0 && len(d.states) == 0 {
-		set.Progress = &odb.Progress{Until: l.decidedUntil, Revision: l.revision}
-		d.progressDirty, d.savedUntil = false, l.decidedUntil
+		set.Progress = &odb.Progress{Until: l.processedUntil, Revision: l.revision}
+		d.progressDirty, d.savedUntil = false, l.processedUntil
 	}
 	l.writing = true
 	l.tasks.Go(func() {

@@ -49,12 +49,13 @@ type Report struct {
 // in flight at once.
 type Ask struct {
 	Term int64 `json:"term"` // the leader's term; a worker ignores terms below the highest it has seen
-	// Number increases with each request to a node within a term. Start commands that arrive after a later
-	// request are rejected, so an attempt that is missing from a response will never start.
+	// Number increases with each request to a node within a term. A worker rejects the start commands of a
+	// request that a higher-numbered request has overtaken. An attempt that was sent earlier but is missing
+	// from a response therefore cannot start later.
 	Number  int64         `json:"number"`
 	Orders  []Order       `json:"orders,omitempty"`
 	Cancel  []string      `json:"cancel,omitempty"`  // run IDs
-	Written []Attempt     `json:"written,omitempty"` // confirms the reports that the leader has stored, which the worker discards
+	Written []Attempt     `json:"written,omitempty"` // reports that the leader has stored; the worker discards them
 	Heard   int64         `json:"heard,omitempty"`   // last report number received (Answer.Last)
 	Wait    time.Duration `json:"wait,omitempty"`    // how long to wait for a report; ignored if there are start commands
 }
@@ -63,9 +64,10 @@ type Ask struct {
 type Answer struct {
 	Term  int64  `json:"term"`  // highest term seen; if above the leader's, the request was ignored
 	Since string `json:"since"` // identifies the worker process; changes on restart
-	// Holds lists all running or unconfirmed attempts. An attempt that the leader has assigned to this
-	// node but that is missing here was lost in a restart, or its start command never arrived.
+	// Holds lists the attempts that are running, or whose report the leader has not confirmed yet. If an
+	// attempt is assigned to this node but missing here, it was lost in a restart or its start command never
+	// arrived.
 	Holds []Attempt `json:"holds"`
-	Ended []Report  `json:"ended"` // new reports (see Ask.Heard), and one per rejected start command
+	Ended []Report  `json:"ended"` // reports numbered above Ask.Heard, and one per rejected start command
 	Last  int64     `json:"last"`  // number of the last report in Ended
 }

@@ -36,7 +36,8 @@ type Config struct {
 	// Takes is the admission check: it returns nil if the node accepts new job runs, or the reason why it
 	// does not.
 	Takes func() error
-	// Most is the maximum number of running and unconfirmed attempts together. Zero means 4,000.
+	// Most limits the number of attempts that are running, or whose report the leader has not confirmed yet.
+	// Zero means 4,000.
 	Most int
 	// Payloads limits the total payload bytes of running attempts. Zero means no limit.
 	Payloads int64
@@ -61,7 +62,7 @@ type Worker struct {
 	draining     bool          // Leave was called
 }
 
-// task is a running attempt of a job run, with the command that started it.
+// task is a running attempt of a job run. It embeds the [Order], the leader's command that started the attempt.
 type task struct {
 	Order
 	cancel context.CancelCauseFunc
@@ -79,9 +80,9 @@ func New(cfg Config) *Worker {
 	return &Worker{cfg: cfg, incarnation: odb.NewID(), running: map[string]*task{}, changed: make(chan struct{})}
 }
 
-// Ask handles a request from the leader and returns the worker's state. If the request starts no runs
-// and req.Wait is set, it long-polls: it waits up to req.Wait for a new report, or until ctx is
-// canceled.
+// Ask handles a request from the scheduler leader and responds with the worker's unfinished attempts and new
+// reports. If the request starts no runs and req.Wait is set, it long-polls: it waits up to req.Wait for a new
+// report, or until ctx is canceled.
 func (w *Worker) Ask(ctx context.Context, req Ask) Answer {
 	w.mu.Lock()
 	defer w.mu.Unlock()

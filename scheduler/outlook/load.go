@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// Hour is the number of job calls planned in one hour, with the jobs that contribute most of them.
+// Hour is one hour of the workload forecast: the number of scheduled job executions, and the jobs with the most
+// executions.
 type Hour struct {
 	At    time.Time // start of the hour
 	Calls int

@@ -11,7 +11,7 @@ type Call struct {
 	At  time.Time
 }
 
-// callIter iterates over a job's upcoming calls.
+// callIter iterates over a job's upcoming scheduled executions ([Call]).
 type callIter struct {
 	job       *Job
 	at        time.Time

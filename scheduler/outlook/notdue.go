@@ -35,7 +35,7 @@ func (e *explainer) explainNotDue(j *Job) string {
 	return fmt.Sprintf("The schedule (%s) does not include %s%s.", j.When(), queriedTime, e.nearestFiringsText(j))
 }
 
-// spanText formats the queried time.
+// spanText formats the time that the user asked about (e.Span) as a date, or as a date and time.
 func (e *explainer) spanText() string {
 	switch {
 	case e.Span.wall.IsZero():
@@ -108,8 +108,8 @@ func (j *Job) lastFiringBefore(at time.Time) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// Lately returns the one-second span of the job's most recent firing. If there was no firing from the time
-// since onward, it uses the next firing instead. It returns false if neither exists.
+// Lately returns the one-second span of the job's most recent firing. If the job has not fired between since
+// and now, it returns the span of the next firing. It returns false if neither firing exists.
 func (j *Job) Lately(since, now time.Time) (Span, bool) {
 	if j.table == nil {
 		return Span{}, false

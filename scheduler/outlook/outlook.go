@@ -71,8 +71,8 @@ func (j *Job) Zone() *time.Location {
 	return j.table.Zone()
 }
 
-// Note describes how a daylight saving transition affects the call at the given time. It is usually
-// empty.
+// Note describes how a daylight saving transition affects the job's execution at the given time. It returns ""
+// if there is no effect.
 func (j *Job) Note(at time.Time) string {
 	if j.table == nil {
 		return ""

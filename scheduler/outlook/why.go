@@ -44,8 +44,8 @@ func Why(q Question) Answer {
 	return Answer{Text: w.explanationText(), Facts: w.facts(), Run: w.run, Zone: w.zone.String()}
 }
 
-// Wanted lists the time spans whose job runs [Why] needs. The caller must load those runs into q.Runs, and
-// also the most recent run that was planned before the last span in the list.
+// Wanted returns the time spans for which the caller must load the job's runs into q.Runs before calling [Why].
+// q.Runs must also include the most recent run that was planned before the last of these spans.
 func (q Question) Wanted() []Span {
 	w := q.analyze()
 	spans := []Span{w.Span}
@@ -112,8 +112,8 @@ func (e *explainer) findFiringAndRun() {
 	}
 }
 
-// relevance scores how likely it is that r is the run that a user wants explained, if several match the
-// queried time. Scheduled runs score highest; among runs of the same origin, unsuccessful runs score
+// relevance ranks r among the runs that match the queried time; the run with the highest score is explained.
+// Runs started by the schedule rank above all others. Within each of these two classes, unsuccessful runs rank
 // higher.
 func relevance(r *odb.Run) int {
 	n := 0
@@ -126,8 +126,8 @@ func relevance(r *odb.Run) int {
 	return n
 }
 
-// firstFiringIn returns the job's first firing whose nominal time is in s, or the zero time if there is none.
-// The result is the nominal time plus the job's spread offset, a fixed delay that staggers jobs.
+// firstFiringIn returns the job's first firing that its schedule places in s, or the zero time if there is
+// none. The result includes the job's spread offset, a fixed delay that staggers jobs, so it can lie after s.
 func (j *Job) firstFiringIn(s Span) time.Time {
 	if j.table == nil {
 		return time.Time{}
