@@ -21,7 +21,8 @@ const (
 	// diskCopiesPerMessage is how many copies of a new message are on a disk at once: in the Raft log, in
 	// the state database, and in the write-ahead log of each.
 	diskCopiesPerMessage = 4
-	// diskCopiesPerSnapshot is the number of additional copies of the state on a member that installs a snapshot.
+	// diskCopiesPerSnapshot is how many extra copies of the state database a member needs disk space for while
+	// it installs a snapshot.
 	diskCopiesPerSnapshot = 2
 )
 
@@ -54,8 +55,8 @@ func (s *Store) reserveFile() lowdisk.Ballast {
 }
 
 // CheckSpace returns an [odb.LowDisk] error if the group lacks the disk space for this many bytes of new
-// messages. The measured space is divided equally among the members, and a member that has used up its part
-// measures again. It implements [odb.DiskGuard].
+// messages. Each member may admit messages up to an equal share of the last measured space, and must then
+// measure again. It implements [odb.DiskGuard].
 func (s *Store) CheckSpace(ctx context.Context, bytes int64) error {
 	inst, err := s.acquire()
 	if err != nil {

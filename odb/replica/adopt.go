@@ -19,8 +19,8 @@ import (
 )
 
 // Adoption is an import of another ODB into a new Raft group: it builds the folder of the group's first
-// replica. Members that join later receive all of the content, which is unused until the import is
-// committed ([Adoption.Settle]) and [Open] opens the folder.
+// replica. The imported data is not used until [Adoption.Settle] commits the import and [Open] opens the
+// folder. Members that join later receive the data from this replica.
 type Adoption struct {
 	cfg     Config
 	address string

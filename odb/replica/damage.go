@@ -98,8 +98,9 @@ func (f *fsm) check(ctx context.Context, thorough bool) error {
 	return err
 }
 
-// openState opens the state database. A damaged database is rebuilt from the snapshot and the log
-// if those have all the data; the replica then remains a voter, because it has lost no data.
+// openState opens the state database. A damaged database is rebuilt from the snapshot and the log if they
+// contain all the data. A replica that is rebuilt this way has lost nothing, so it need not be demoted to a
+// non-voter.
 func (s *Store) openState(ctx context.Context, inst *instance, snapshot raft.SnapshotMeta) error {
 	f := inst.snapshots.fsm
 	err := openFSM(ctx, f, s.damageSuspected.Load())

@@ -19,7 +19,7 @@ const moveMessagesCommand = "move messages"
 // The arguments and results of the replicated commands for stored messages ([odb.Durable]). The type and
 // field names are stored in the Raft log.
 type (
-	// affected is a command's result: the number of items that a command changed.
+	// affected is the result of a command that reports how many items it changed.
 	affected struct{ N int }
 	// queueStep holds the arguments of a command that processes up to Limit messages of a queue.
 	queueStep struct {
@@ -87,7 +87,8 @@ func messageCommands() map[string]commandFunc {
 }
 
 // maxMessageCommands is how many commands for stored messages ([odb.Durable]) a member may have in flight.
-// It limits how many of these large log entries a lease or a configuration change has to wait for.
+// Their log entries are large, and the limit keeps them from delaying lease operations and configuration
+// changes.
 const maxMessageCommands = 2
 
 // submitMessageCommand is [submit] for a command for stored messages ([odb.Durable]). It first waits until
@@ -183,14 +184,15 @@ func (s *Store) CountDeadLetters(ctx context.Context) (map[string]int64, error) 
 	return linearizableRead(ctx, s, "count dead letters", "", func(db *sqldb.DB) (map[string]int64, error) { return db.CountDeadLetters(ctx) })
 }
 
-// ReadCursor returns up to limit entries of a cursor (a source's read position). It returns only entries
-// whose key is greater than after.
+// ReadCursor reads the named cursor, a set of key-value entries that records how far a message source has been
+// read. It returns up to limit entries whose key is greater than after.
 func (s *Store) ReadCursor(ctx context.Context, name, after string, limit int) ([]odb.CursorEntry, error) {
 	return linearizableRead(ctx, s, "read cursor", name, func(db *sqldb.DB) ([]odb.CursorEntry, error) { return db.ReadCursor(ctx, name, after, limit) })
 }
 
-// WriteCursor atomically stores entries of a cursor if the lease fence is still current. Every change of
-// a lease's holder is in the log, so each replica can check that locally.
+// WriteCursor atomically stores key-value entries of the named cursor, provided that the lease passed as fence
+// is still in the same term. Each replica can check that locally, because every change of a lease's holder is
+// in the Raft log.
 func (s *Store) WriteCursor(ctx context.Context, name string, fence odb.Lease, entries []odb.CursorEntry) error {
 	if err := sqldb.CheckCursor(name, entries); err != nil {
 		return err

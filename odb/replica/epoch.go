@@ -25,6 +25,7 @@ type epoch struct {
 
 // Keys in the log store, in addition to raft's own.
 const (
+	// epochKey is the key of the replica's encoded [epoch].
 	epochKey = "era"
 	// recoveryKey marks an unfinished forced recovery ([Store.Alone]). Its value is the replica's address.
 	recoveryKey = "alone"
@@ -151,8 +152,8 @@ func (s *Store) resetForNewEpoch(ls *logStore) error {
 	return nil
 }
 
-// finishRecovery turns the replica into a single-member group if a forced recovery ([Store.Alone]) is
-// pending. The request is stored, so it survives a power failure.
+// finishRecovery turns the replica into a single-member group if a forced recovery ([Store.Alone]) is pending.
+// A pending recovery is recorded under [recoveryKey], so it resumes after a power failure.
 func (inst *instance) finishRecovery() error {
 	address, err := inst.logStore.Get([]byte(recoveryKey))
 	if err != nil || len(address) == 0 {

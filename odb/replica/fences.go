@@ -12,14 +12,15 @@ const (
 	// maxLocksPerMillisecond is an upper bound on how often one lock can be granted per millisecond, and thus
 	// on how fast its fencing token grows.
 	maxLocksPerMillisecond = 10
-	// clockSkewMargin is a safety margin in case this replica's clock is behind the clocks of the lost
-	// members.
+	// clockSkewMargin is added to the time for which [fsm.advanceFencingTokens] assumes that the lost members
+	// granted locks, in case their clocks were ahead of this replica's.
 	clockSkewMargin = time.Hour
 )
 
-// advanceFencingTokens raises the terms (fencing tokens) of all locks above any term that the lost
-// members can have granted since this replica's last log entry. It bypasses the log, so it is only for a
-// forced recovery ([Store.Alone]), after which every other member starts from this state.
+// advanceFencingTokens raises the term (fencing token) of every lock, because the lost members may have granted
+// locks after this replica's last log entry. The new terms exceed any that they can have granted. It bypasses
+// the log, so it is only for a forced recovery ([Store.Alone]), after which every other member starts from this
+// state.
 func (f *fsm) advanceFencingTokens(ctx context.Context) error {
 	_, last, err := f.db.Position(ctx)
 	if err != nil {

@@ -154,8 +154,8 @@ func (f *fsm) replay(logs []*raft.Log) (outcomes [][]byte, err error) {
 	return outcomes, nil
 }
 
-// catchUp applies the log up to the read index p, waiting for entries that have not arrived. These entries
-// are known to be committed, so it applies them without waiting for raft's commit notification.
+// catchUp applies the log up to the read index p, and waits for any entries that have not arrived yet. All
+// entries up to p are known to be committed, so it does not wait for raft's commit notification.
 func (f *fsm) catchUp(ctx context.Context, p point) error {
 	for {
 		appended := f.logStore.appendSignal()

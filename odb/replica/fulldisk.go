@@ -13,9 +13,9 @@ import (
 	"signalbox.internal/odb/internal/lowdisk"
 )
 
-// recoverSpace frees disk space before a replica opens on a disk that is nearly full. Otherwise the
-// replica could not log the message acknowledgements that would shrink its state. It returns an
-// error only if a database file cannot be opened afterwards.
+// recoverSpace frees disk space before a replica opens on a disk that is nearly full. Without free space, the
+// replica could not even log the acknowledgements that delete stored messages, and would stay full. It returns
+// an error only if a database file cannot be opened afterwards.
 func (s *Store) recoverSpace(ctx context.Context) error {
 	logPath := filepath.Join(s.cfg.Folder, logFile)
 	if !lowdisk.Of(s.cfg.Folder).Critical() || lowdisk.Size(logPath) == 0 {
@@ -82,8 +82,9 @@ func (s *Store) trimLog(logPath string) (progress bool, err error) {
 	return progress, err
 }
 
-// snapshotSavedState creates an empty snapshot at the last log index that the state database on disk has
-// applied. It returns the index up to which the log can then be deleted.
+// snapshotSavedState records a snapshot without content, so that the log can be truncated. The snapshot's index
+// is the last log index applied to the state database on disk. It returns the index up to which the log can be
+// deleted.
 func (s *Store) snapshotSavedState(ls *logStore) (uint64, error) {
 	name, err := ls.Get([]byte(stateFileKey))
 	if err != nil {
@@ -116,8 +117,8 @@ func (s *Store) snapshotSavedState(ls *logStore) (uint64, error) {
 	return position, sink.Close()
 }
 
-// dropSupersededState replaces the open state database with an empty database if a stored snapshot
-// is about to be restored and the disk has no space for both. After an error the fsm is closed.
+// dropSupersededState frees disk space for restoring snapshot. If the snapshot is newer than the state database
+// and the disk cannot hold both, it replaces the database with an empty one. After an error the fsm is closed.
 func (f *fsm) dropSupersededState(ctx context.Context, snapshot raft.SnapshotMeta) error {
 	disk := lowdisk.Of(f.folder)
 	if snapshot.Size == 0 || snapshot.Index <= f.applied || snapshot.Size < disk.Free-disk.Reserve/2 {

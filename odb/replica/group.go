@@ -188,9 +188,9 @@ func (s *Store) addressOf(x raft.Server) string {
 // group at address. Data that only the others had is lost, and uncommitted entries in this replica's log
 // are committed. It returns the folder with a backup of the replica's files, except packages.
 //
-// The other members, including lost ones, can be added again. They adopt this replica's state and
-// save their own in given-up.sqlite. Until then, two lost members that return together can form a
-// separate group, whose changes will be lost.
+// The other members, including lost ones, can be added again. Each then saves its own state in the file
+// given-up.sqlite and receives this replica's state. Until then, two lost members that return together can form
+// a separate group, whose changes will be lost.
 func (s *Store) Alone(ctx context.Context, address string) (backupDir string, err error) {
 	const op = "continue as the only member"
 	backupDir = s.cfg.Folder + "-saved-" + s.cfg.Clock().UTC().Format("20060102-150405.000")

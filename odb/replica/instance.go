@@ -76,7 +76,8 @@ func raftLogger(log *slog.Logger) hclog.Logger {
 	return hclog.New(&hclog.LoggerOptions{Name: "raft", Level: hclog.Warn, Output: raftLogWriter{log}, DisableTime: true})
 }
 
-// raftLogWriter forwards raft's log at debug level, where it helps to diagnose network problems.
+// raftLogWriter writes the raft library's diagnostic messages to log at debug level. They help to diagnose
+// network problems.
 type raftLogWriter struct{ log *slog.Logger }
 
 func (w raftLogWriter) Write(p []byte) (int, error) {

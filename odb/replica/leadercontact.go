@@ -14,9 +14,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// leaderContact records when this member last had contact with a leader, and so may have confirmed
-// that leader's leadership. A new leader uses these times to compute when the leases that its
-// predecessors renewed expire at the latest.
+// leaderContact records when this member last had contact with a leader. Any such contact may have let that
+// leader renew leases. A new leader therefore uses these times to compute the latest possible expiry of the
+// leases that earlier leaders renewed.
 type leaderContact struct {
 	mu      sync.Mutex
 	term    uint64    // the highest term of any leader that made contact
@@ -41,7 +41,7 @@ func (c *leaderContact) record(term uint64) {
 }
 
 // lastBefore returns the time of this member's last contact with a leader whose term is lower than the given
-// term. The result may be too late, but never too early.
+// term. The result is an upper bound: the actual contact may have been earlier.
 func (c *leaderContact) lastBefore(term uint64) time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -59,9 +59,9 @@ func laterTime(a, b time.Time) time.Time {
 	return b
 }
 
-// handleLeaderContact responds with the microseconds since this member's last contact with a leader whose
-// term is lower than the requested term. It fails unless this member has reached the requested term, because
-// only then is it certain to reject such leaders from now on.
+// handleLeaderContact serves a new leader's query for [leaderContact.lastBefore], and responds with the
+// microseconds since that time. It fails until this member has reached the requested term, because before that
+// the member could still have further contact with an earlier leader.
 func (s *Store) handleLeaderContact(w http.ResponseWriter, r *http.Request) {
 	term, err := strconv.ParseUint(r.PathValue("term"), 10, 64)
 	inst, lerr := s.acquire()
@@ -78,9 +78,9 @@ func (s *Store) handleLeaderContact(w http.ResponseWriter, r *http.Request) {
 	_, _ = io.WriteString(w, strconv.FormatInt(time.Since(inst.leaderContact.lastBefore(term)).Microseconds(), 10)) // the caller may have disconnected
 }
 
-// previousLeadershipEnd returns the latest time at which a leader before term may have had a
-// quorum, according to a quorum of the voters. It returns the current time if no quorum responds
-// promptly. This member must be the leader of term.
+// previousLeadershipEnd returns an upper bound for the time at which the leaders of earlier terms lost their
+// quorum. It asks a quorum of the voters for their last contact with such a leader, and returns the current
+// time if too few respond promptly. This member must be the leader of term.
 func (s *Store) previousLeadershipEnd(ctx context.Context, inst *instance, term uint64) time.Time {
 	ctx, cancel := context.WithTimeout(ctx, s.cfg.Pace/2)
 	defer cancel()

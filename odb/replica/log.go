@@ -172,8 +172,8 @@ func (ls *logStore) contains(position uint64) bool {
 	return position > 0 && position >= ls.first && position <= ls.last
 }
 
-// GetLog reads an entry. After a disk error it returns a no-op entry, which is harmless because the
-// instance has stopped.
+// GetLog reads a log entry into l. A disk error is not returned: it stops the instance, and l becomes a no-op
+// entry. A stopped instance sends nothing, so no other member receives that entry.
 func (ls *logStore) GetLog(position uint64, l *raft.Log) error {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()

@@ -27,11 +27,11 @@ func (ls *logStore) trimBeforeGap(snapshotIndex uint64) error {
 	return ls.DeleteRange(first, uint64(end))
 }
 
-// The log's file is rewritten when it is mostly free space. The limits, in bytes, keep the
-// rewrite rare and short, because it blocks writes.
+// Limits, in bytes, for vacuuming the Raft log's SQLite file. A vacuum blocks writes, so it must be rare and
+// short.
 const (
-	minVacuumFree = 2 << 20
-	maxVacuumCopy = 32 << 20
+	minVacuumFree = 2 << 20  // least free space that justifies a vacuum
+	maxVacuumCopy = 32 << 20 // most data that a vacuum may copy
 )
 
 // shrink returns the free space of the log's file to the file system. A failure leaves the

@@ -87,7 +87,7 @@ type fileSizes struct {
 
 // compactLog takes a snapshot, which truncates the log, when the log has grown by maxGrowth bytes. It retains
 // recent entries, up to half the size of the state database, so that lagging members can catch up without
-// fetching that database. Both limits decrease when disk space is low.
+// fetching that database. When disk space is low, it compacts sooner and retains fewer entries.
 func (inst *instance) compactLog(ctx context.Context, maxGrowth int64) error {
 	const leastGrowth = 512 << 10
 	share := lowdisk.Of(inst.fsm.folder).Free / 4

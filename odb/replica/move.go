@@ -31,8 +31,8 @@ func (s *Store) Move(ctx context.Context, step sqldb.MoveStep, m sqldb.Move) (st
 	return id.Text, err
 }
 
-// Marked returns an error if the ODB is marked read-only by a migration to another database. The cause is
-// [odb.Frozen] during the migration, and [odb.Moved] after it. It implements [sqldb.Source].
+// Marked checks whether a migration to another database has made the ODB read-only, and returns nil if not. The
+// error wraps [odb.Frozen] during the migration, and [odb.Moved] after it. It implements [sqldb.Source].
 func (s *Store) Marked(ctx context.Context) error {
 	_, err := linearizableRead(ctx, s, "inspect ODB", "", func(db *sqldb.DB) (done, error) { return done{}, db.Marked(ctx) })
 	return err

@@ -13,10 +13,11 @@ import (
 	"signalbox.internal/odb"
 )
 
-// The timing of a replica that is opened offline. The base interval ([Config.Pace]) is short because no
-// peer is contacted; the wait for its own election is long because the host may be busy.
+// Timing for the replica of a stopped node.
 const (
-	offlineTick       = 100 * time.Millisecond
+	// offlineTick is the base interval ([Config.Pace]). It is short because no peer is contacted.
+	offlineTick = 100 * time.Millisecond
+	// offlineLeaderWait is how long the replica may take to elect itself. It is long because the host may be busy.
 	offlineLeaderWait = 10 * time.Second
 )
 
@@ -30,8 +31,8 @@ func OpenStopped(ctx context.Context, cfg Config) (*Store, error) {
 	return openOffline(ctx, cfg)
 }
 
-// Found opens or bootstraps a Raft group: it opens a replica, and creates a new group if the folder has
-// none. Like [OpenStopped], it is for a stopped node and uses only ID, Folder, Clock and Log of cfg.
+// Found founds (bootstraps) a Raft group in the folder unless it already has one, and returns the open replica.
+// Like [OpenStopped], it is for a stopped node and uses only ID, Folder, Clock and Log of cfg.
 func Found(ctx context.Context, cfg Config) (*Store, error) {
 	s, err := openOffline(ctx, cfg)
 	if err != nil {

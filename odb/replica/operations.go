@@ -53,14 +53,14 @@ type (
 	// ([Store.AskToJoin]).
 	joining struct {
 		Request odb.JoinRequest
-		Wait    time.Duration
+		Wait    time.Duration // how long until the request expires
 	}
 	// once holds the arguments of the commands that reserve, renew, complete and release an idempotency
 	// key ([odb.Onces]).
 	once struct {
 		Once  odb.Once
 		TTL   time.Duration
-		Again bool // take over from a holder that was lost
+		Again bool // replace another holder's expired reservation
 	}
 	// joinDecision holds the arguments of the command that approves or rejects a join request
 	// ([Store.DecideJoin]).
@@ -69,12 +69,11 @@ type (
 		State odb.JoinState
 		By    string
 	}
-	// freeing holds the arguments of the command that deletes data past its retention period
-	// ([Store.Free]), including the held leases that it must retain.
+	// freeing holds the arguments of the command that deletes data past its retention period ([Store.Free]).
 	freeing struct {
 		Keep    odb.Retention
 		Running int64             // the lowest revision that any node runs
-		Held    []sqldb.KeptLease // by the leader's clock
+		Held    []sqldb.KeptLease // unexpired leases, by the leader's clock; they are not deleted
 	}
 	// runSet holds the arguments of the command that stores the scheduler's changes to job runs
 	// ([Store.WriteRuns]).
@@ -201,8 +200,8 @@ func idempotencyCommands() map[string]commandFunc {
 // and its current content.
 type place struct{ Kind, Name, Spec string }
 
-// rewriting holds the arguments of the "rewrite" command: replacement specs and the revision at
-// which they were computed.
+// rewriting holds the arguments of the command that replaces stored specs ([Store.Rewrite]). From is the first
+// revision of the history to rewrite. Revision is the revision at which the replacements were computed.
 type rewriting struct {
 	From, Revision int64
 	Places         []place

@@ -170,8 +170,8 @@ func (s *Store) awaitCatchUp(ctx context.Context, address string, p point) error
 	return res.Body.Close()
 }
 
-// requestArchivePull asks a member to fetch an archive. It keeps retrying while peers make progress
-// in downloading from this member.
+// requestArchivePull asks a member to fetch a package archive. It retries a limited number of times, but
+// restarts the count whenever this member has sent more archive bytes to any peer.
 func (s *Store) requestArchivePull(ctx context.Context, m raft.Server, hash string) error {
 	for tries := 0; ; tries++ {
 		before := s.transfers.sentBytes.Load()

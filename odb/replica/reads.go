@@ -127,7 +127,8 @@ func (s *Store) ReadAudit(ctx context.Context, afterSeq int64, limit int) ([]odb
 	return linearizableRead(ctx, s, "read the audit log", "", func(db *sqldb.DB) ([]odb.AuditEntry, error) { return db.ReadAudit(ctx, afterSeq, limit) })
 }
 
-// LogStarts returns where the change log and the audit log start.
+// LogStarts returns the positions at which the change log and the audit log start, now that their oldest
+// entries may have been deleted.
 func (s *Store) LogStarts(ctx context.Context) (changes, audit odb.LogStart, err error) {
 	both, err := linearizableRead(ctx, s, "read log start positions", "", func(db *sqldb.DB) (both [2]odb.LogStart, err error) {
 		both[0], both[1], err = db.LogStarts(ctx)

@@ -20,10 +20,10 @@ import (
 // Keys in the log store.
 const (
 	termKey        = "CurrentTerm" // raft's own key
-	noVoteUntilKey = "quiet until" // the log index before which the replica must not vote
+	noVoteUntilKey = "quiet until" // the log index that the replica must reach before it may vote
 )
 
-// noElectionTimeout is long enough to disable elections.
+// noElectionTimeout is an election timeout so long that the replica never starts an election.
 const noElectionTimeout = 10 * 365 * 24 * time.Hour
 
 // probePeers connects to the other members before raft starts, so that they can detect a disk restored
@@ -104,8 +104,8 @@ func (s *Store) rejoinAfterRollback(ctx context.Context, rollback *rollbackError
 	return s.rejoin(ctx, rollback, p)
 }
 
-// maxStartsPerLogIndex is an upper bound on how often a replica can restart between two log entries. A
-// log index times this value exceeds any start count that a peer has seen.
+// maxStartsPerLogIndex is an assumed upper bound on how often a replica restarts between two log entries. After
+// a disk rollback, the log index times this value gives a start count above any that a peer has seen.
 const maxStartsPerLogIndex = 1 << 20
 
 // rejoin restarts a replica that was demoted to a non-voter. The replica does not vote until it has the
@@ -190,8 +190,8 @@ func (s *Store) serveDemotion(ctx context.Context, inst *instance, r request) (o
 	return outcome{Result: encode(p)}, err
 }
 
-// suspendVoting keeps a rejoining replica from voting or campaigning until it has every entry that
-// was committed when its vote was removed.
+// suspendVoting prevents a rejoining replica from voting or starting elections until it has every entry that
+// was committed when it was demoted to a non-voter.
 func (inst *instance) suspendVoting() error {
 	until, err := inst.logStore.GetUint64([]byte(noVoteUntilKey))
 	if err != nil || until == 0 {
@@ -256,7 +256,8 @@ func (inst *instance) filterRPCs() {
 	}
 }
 
-// SetHeartbeatHandler implements [raft.Transport]. Heartbeats bypass Consumer.
+// SetHeartbeatHandler implements [raft.Transport]. It records contact with the leader for heartbeats, which do
+// not pass through [observingTransport.Consumer].
 func (t *observingTransport) SetHeartbeatHandler(handle func(raft.RPC)) {
 	t.NetworkTransport.SetHeartbeatHandler(func(q raft.RPC) {
 		if c, ok := q.Command.(*raft.AppendEntriesRequest); ok {

@@ -16,7 +16,7 @@ type request struct {
 	ID    string // the same in every attempt
 	Name  string
 	Args  []byte
-	Again bool // an earlier attempt has an unknown outcome
+	Again bool // this is a retry, and an earlier attempt may have been applied
 }
 
 // Errors for a request that received no result. After errOutcomeUnknown, the request may still have
@@ -26,8 +26,8 @@ var (
 	errOutcomeUnknown = errors.New("the leader was lost before a quorum confirmed the write; its outcome is unknown")
 )
 
-// point is a Raft read index: a committed log position with its term, and the leader's time. A replica
-// that has applied the log up to it can serve a linearizable read.
+// point is a Raft read index: a committed log position with its term, and the leader's current time. A replica
+// can serve a linearizable read once it has applied the log up to that position.
 type point struct {
 	Position, Term uint64
 	Now            time.Time
@@ -36,16 +36,16 @@ type point struct {
 // writeIDKey is the context key for the ID that [WithID] sets.
 type writeIDKey struct{}
 
-// WithID returns a context that gives one write an ID from [odb.NewID]. If the outcome is unknown,
-// the write can be retried with the same ID for at least an hour and is applied once. Without
-// WithID, a write generates its own ID and is retried internally for a limited time.
+// WithID returns a context that makes one write idempotent. id must come from [odb.NewID]. If the write's
+// outcome is unknown, the caller can retry it with the same ID for at least an hour, and it is applied only
+// once. Without WithID, a write generates its own ID and is retried internally for a limited time.
 func WithID(ctx context.Context, id string) context.Context {
 	return context.WithValue(ctx, writeIDKey{}, id)
 }
 
-// submit sends the named request to the leader and returns its result; key identifies the affected item
-// in errors. If no response arrives, the error is Unavailable; the cause [odb.Away] means that the
-// request was not applied.
+// submit sends the named request to the leader and returns its result; key identifies the affected item in
+// errors. If no response arrives, the error is Unavailable. That error wraps [odb.Away] if the request is known
+// not to have been applied.
 func submit[R any](ctx context.Context, s *Store, name, key string, args any) (R, error) {
 	var result R
 	if err := ctx.Err(); err != nil {
@@ -87,7 +87,7 @@ func submit[R any](ctx context.Context, s *Store, name, key string, args any) (R
 	return result, out.Fault.err()
 }
 
-// sendToLeader serves a request locally on the leader, and otherwise forwards it.
+// sendToLeader serves a request if this member is the leader, and otherwise forwards it to the leader.
 func (s *Store) sendToLeader(ctx context.Context, inst *instance, r request) (outcome, error) {
 	if inst.raft.State() == raft.Leader {
 		return s.serveAsLeader(ctx, inst, r)
@@ -225,9 +225,9 @@ func (s *Store) leaderReadIndex(ctx context.Context, inst *instance) (point, err
 	}
 }
 
-// confirmLeadership waits until a quorum has acknowledged requests sent later than since. Raft's
-// VerifyLeader is used only to trigger those requests, because it would also count delayed
-// responses to earlier requests, such as those that a frozen process receives on resuming.
+// confirmLeadership waits until a quorum has acknowledged requests that were sent after the time since. It
+// calls raft's VerifyLeader to send such requests, but does not trust a successful result. VerifyLeader also
+// counts late responses to older requests, such as those that a suspended process receives when it resumes.
 func (s *Store) confirmLeadership(ctx context.Context, inst *instance, term uint64, since time.Time) error {
 	verified := make(chan error, 1)
 	go func() { verified <- inst.raft.VerifyLeader().Error() }() // exits at the latest when the instance stops

@@ -31,8 +31,8 @@ const peerWaitTicks = 2
 var errStopped = errors.New("the replica is stopped")
 
 // awaitPeerConnection waits for a member to open a raft connection to this stopped replica, and closes the
-// connection before any raft message. The returned rollbackError only carries data: the member's ID and
-// address, and this replica's highest start count that the member has seen.
+// connection after the handshake. caller is not a failure, despite its type. It holds that member's ID and
+// address, and the highest start count that the member has seen for this replica.
 func (s *Store) awaitPeerConnection(ctx context.Context) (caller rollbackError, connected bool) {
 	s.reopenMu.Lock() // a running instance must not lose its stream layer
 	defer s.reopenMu.Unlock()

@@ -13,8 +13,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// openings is a replica's start counter: how often it has been opened. Each start has a unique random
-// ID, which lets peers distinguish a disk from an older image of that disk.
+// openings is a replica's start counter: how often the replica has been started. Each start also gets a random
+// ID, with which peers detect that the replica's disk was restored from an older image.
 type openings struct {
 	Count uint64
 	Marks []uint64 // random IDs of the latest starts, newest first
@@ -39,7 +39,7 @@ func (o openings) next(minCount uint64) openings {
 	return openings{Count: o.Count + 1, Marks: ids[:min(len(ids), maxStartIDs)]}
 }
 
-// reset counts one more start, like [openings.next], but discards the random IDs of all earlier starts.
+// reset increments the start counter like [openings.next], and retains only the random ID of the new start.
 func (o openings) reset(minCount uint64) openings {
 	o = o.next(minCount)
 	o.Marks = o.Marks[:1]
@@ -65,8 +65,8 @@ type introduction struct {
 	Last     uint64   // its last log index
 }
 
-// known is the record about a peer: its last known start count and log progress. It serves to detect a
-// rollback of the peer's disk.
+// known is what this replica last saw of a peer: its start count and log progress. A peer that later reports
+// less has had its disk rolled back.
 type known struct {
 	Count, Mark uint64 // number and random ID of the peer's latest known start
 	Term, Last  uint64 // lower bounds of the peer's term and last log index
@@ -123,9 +123,8 @@ func (h *peerHistory) get(id string) known {
 	return k
 }
 
-// checkRollback detects whether a peer's disk was rolled back, which is the case if its handshake request
-// shows an older state than this replica has recorded for it. If there was no rollback, it records the peer's
-// latest start.
+// checkRollback compares a peer's handshake request with this replica's record of that peer. An older state in
+// the request means that the peer's disk was rolled back. Otherwise it records the peer's latest start.
 func (h *peerHistory) checkRollback(peer introduction) verdict {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -150,8 +149,8 @@ func (h *peerHistory) checkRollback(peer introduction) verdict {
 	return verdict{}
 }
 
-// minLastIndex returns the lowest last log index that a peer can have without a disk rollback. No leader can
-// have overwritten the entries up to that index.
+// minLastIndex returns the log index that a peer must still have, given its recorded progress. No leader can
+// have overwritten the entries up to that index, so a shorter log proves a disk rollback.
 func (h *peerHistory) minLastIndex(peer known) uint64 {
 	r := h.raft.Load()
 	if r == nil || peer.Last == 0 {

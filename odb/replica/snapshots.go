@@ -14,9 +14,9 @@ import (
 	"signalbox.internal/odb/internal/lowdisk"
 )
 
-// defaultMaxCopySize is the size of the state database, in bytes, up to which a snapshot contains a
-// copy of the database. For a larger database, a snapshot only records the log position that is on
-// disk, because copies would wear out the disk.
+// defaultMaxCopySize is the size, in bytes, of the largest state database that is copied into a snapshot.
+// Frequent copies of a larger database would wear out the disk, so its snapshot only records the log position
+// up to which the database has been flushed.
 const defaultMaxCopySize = 2 << 20
 
 // Snapshot implements [raft.FSM]. A small state database is saved to a separate file, which raft

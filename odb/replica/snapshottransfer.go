@@ -105,10 +105,11 @@ func (t *observingTransport) sendSnapshot(id raft.ServerID, target raft.ServerAd
 	return t.NetworkTransport.InstallSnapshot(id, target, req, resp, content)
 }
 
-// The longest wait between snapshot transfers to one member, and how long a copy of the state
-// database is retained for the next transfer, in ticks ([Config.Pace], 1 s by default).
+// Timing of snapshot transfers, in ticks ([Config.Pace], 1 s by default).
 const (
-	maxBackoffTicks    = 300
+	// maxBackoffTicks is the longest wait before a failed transfer to a member is retried.
+	maxBackoffTicks = 300
+	// copyRetentionTicks is how long a copy of the state database is retained for the next transfer.
 	copyRetentionTicks = 2 * maxBackoffTicks
 )
 

@@ -58,8 +58,8 @@ func (s *snapshotStore) openNewest() (*raft.SnapshotMeta, io.ReadCloser, error) 
 	return &meta, &copyReader{f, s.fsm}, nil
 }
 
-// openCopy opens a copy of the state database that is at least as new as the snapshot meta,
-// creating the copy if needed; mu is held.
+// openCopy opens a copy of the state database, and creates one if the existing copy is missing or older than
+// the snapshot that meta describes; mu is held.
 func (s *snapshotStore) openCopy(meta raft.SnapshotMeta) (*os.File, error) {
 	s.lastOpened = time.Now()
 	if s.path != "" && s.meta.Index >= meta.Index {

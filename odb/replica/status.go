@@ -19,7 +19,7 @@ import (
 
 // Standing is the status of a Raft group as seen by one of its replicas.
 type Standing struct {
-	Leader   string    // its ID; empty if no reachable member has a leader
+	Leader   string    // the leader's ID; empty if no reachable member has a leader
 	Since    time.Time // when the leader was elected or lost
 	Term     uint64    // increases with each election
 	Majority bool      // a quorum responds, so there is a leader
@@ -34,8 +34,8 @@ type Condition struct {
 	Heard   time.Time // the last contact; zero if none since this replica was opened
 	Behind  uint64    // the number of log entries that it lacks; unknown if it does not respond
 	Newest  time.Time // when its last log entry was written, by the leader's clock; zero if unknown
-	Fullest bool      // it responds, and no responding member has a more recent log
-	Stopped Stop      // why its replica has stopped although it responds
+	Fullest bool      // it has the most up-to-date log of the members that respond
+	Stopped Stop      // why its replica has stopped; set only if the member responds
 	Error   string    // the details of Stopped
 }
 
@@ -51,7 +51,8 @@ const (
 	StopFault Stop = "fault"         // any other error
 )
 
-// stopReason classifies the error that stopped the replica in a folder, and returns its details.
+// stopReason classifies err, the error that stopped a replica, and returns the class and a description. It
+// inspects the replica's folder to recognize disk problems.
 func stopReason(folder string, err error) (Stop, string) {
 	switch {
 	case err == nil, errors.Is(err, errRestarting), errors.Is(err, errClosed):
@@ -74,7 +75,7 @@ type account struct {
 	ID      string
 	Leads   bool // a quorum has just confirmed its leadership
 	Leader  string
-	For     time.Duration // since the leader was elected or lost
+	For     time.Duration // time since the leader was elected or lost
 	Term    uint64
 	Last    uint64                   // index of its last log entry
 	Of      uint64                   // term of that entry
@@ -111,8 +112,8 @@ func (s *Store) lastKnownMembers() []Member {
 	return s.contacts.members
 }
 
-// localStatus returns this replica's status report (an [account]). On the leader, it waits for a quorum to
-// confirm the leadership, at most until ctx is done.
+// localStatus returns the status report ([account]) that this replica gives about itself. On the leader, it
+// first waits until a quorum confirms the leadership or ctx is done.
 func (s *Store) localStatus(ctx context.Context) account {
 	a := account{ID: s.cfg.ID, Group: s.lastKnownMembers()}
 	inst, err := s.acquire()
@@ -201,8 +202,9 @@ func (s *Store) Standing(ctx context.Context) Standing {
 	return s.mergeStatus(self, reports)
 }
 
-// bestStatusReport selects the most reliable of the members' status reports ([account] values). It prefers
-// the leader's report, then one from a member that has a leader, then the highest term. self wins a tie.
+// bestStatusReport selects the most reliable of the members' status reports. It prefers the leader's report,
+// then a report that names a leader, then the report with the highest term. On a tie it prefers self, this
+// member's own report.
 func bestStatusReport(self account, reports map[string]account) account {
 	best := self
 	for _, a := range reports {
@@ -273,8 +275,8 @@ func (s *Store) mergeStatus(self account, reports map[string]account) Standing {
 }
 
 // updateLastContact returns the time of the last contact with a member, or zero if there was none. If the
-// member responds, it records and returns the current time. unreachable and unreachableFor say whether and
-// for how long the member has failed the leader's heartbeats.
+// member responds, that time is now, and it is recorded. unreachable means that the member fails the leader's
+// heartbeats, and has done so for the duration unreachableFor.
 func (c *contactCache) updateLastContact(id string, responds, unreachable bool, unreachableFor time.Duration, now time.Time) time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -140,8 +140,9 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	return s, nil
 }
 
-// start opens the first instance and starts the background work. A damaged replica starts without
-// an instance, unless it is known to be the only member.
+// start opens the first [instance] and starts the background work. If the replica's files are damaged, start
+// succeeds without an instance and the replica recovers in the background. It fails instead if the replica is
+// opened offline or is known to be the only member.
 func (s *Store) start(ctx context.Context) error {
 	inst, err := s.openInstance(ctx)
 	if d, is := errors.AsType[*damagedError](err); is && !d.soleMember && !s.cfg.offline {

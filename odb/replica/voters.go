@@ -50,13 +50,13 @@ func (t *heartbeatTracker) unreachable() map[string]time.Duration {
 // ticks ([Config.Pace], 1 s by default). It is long enough for a restart.
 const lostVoterTicks = 600
 
-// The ranks of members, in order of preference as voters.
+// The ranks that decide which members become voters. A lower rank is preferred.
 const (
-	rankSelf = iota
-	rankVoter
-	rankNonVoter
-	rankWitness // a witness votes only if there are too few nodes
-	rankLost    // an unreachable non-voter, or a voter that has been unreachable for lostVoterTicks
+	rankSelf     = iota // this member, which is the leader
+	rankVoter           // a node that is already a voter
+	rankNonVoter        // a reachable node that is not a voter
+	rankWitness         // a witness, which votes only if there are too few nodes
+	rankLost            // an unreachable non-voter, or a voter that has been unreachable for lostVoterTicks
 )
 
 // rank returns how suitable a member is as a voter, as one of the rank constants; lower is better.
@@ -153,10 +153,10 @@ func countServers(servers []raft.Server, match func(raft.Server) bool) (n int) {
 	return n
 }
 
-// achievableVoters returns how many members should vote now. If enough members are reachable, that is
-// [targetVoters] for the whole group. Otherwise it is [targetVoters] for the reachable members, but at least
-// the current number of voters rounded down to an odd number. Two voters are less available than one, so a
-// second voter is not added until a third is reachable.
+// achievableVoters returns how many members should be voters now. That is [targetVoters] for the whole group if
+// enough members are reachable. Otherwise it is the larger of two numbers: [targetVoters] for the reachable
+// members, and the current number of voters rounded down to an odd number. The result is odd because an even
+// number of voters tolerates no more failures than one voter fewer.
 func (s *Store) achievableVoters(inst *instance, members []raft.Server) int {
 	fit := countServers(members, func(x raft.Server) bool {
 		return inst.heartbeats.rank(x, raft.ServerID(s.cfg.ID), s.cfg.Pace) < rankLost

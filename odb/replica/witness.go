@@ -7,9 +7,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Witness is a member of the Raft group that is not a cluster node. It is the third voter of a
-// two-node cluster, so that any one of the three can fail. It has a full replica, but is the leader
-// only while no node can be.
+// Witness is a member of the Raft group that is not a cluster node. It is the third voter of a two-node
+// cluster, so that the group still has a quorum if any one of the three fails. It stores a full replica, but
+// transfers leadership to a node whenever it can.
 type Witness struct {
 	ID   string
 	Name string // display name

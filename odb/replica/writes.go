@@ -21,8 +21,9 @@ func (s *Store) Apply(ctx context.Context, set odb.ChangeSet) (odb.Revision, err
 	return submit[odb.Revision](ctx, s, "apply", "", set)
 }
 
-// Rewrite replaces stored specs in place, in the current definitions and in the history since
-// fromRevision. It computes the replacements locally and retries if the ODB has changed in the meantime.
+// Rewrite replaces the stored specs of definitions with the results of rewrite, both in the current definitions
+// and in the history since fromRevision. It computes the replacements on this replica, and starts over if the
+// ODB changes before they are committed.
 func (s *Store) Rewrite(ctx context.Context, fromRevision int64, rewrite odb.SpecRewriter) (odb.Rewritten, error) {
 	const attempts = 10
 	for n := 1; ; n++ {
@@ -231,8 +232,8 @@ func (s *Store) DecideJoin(ctx context.Context, id string, state odb.JoinState, 
 	return s.exec(ctx, "decide join", id, joinDecision{id, state, decidedBy})
 }
 
-// Free deletes the data that has outlived retention and shrinks the local files. oldestActiveRevision is
-// the lowest configuration revision that any node runs.
+// Free deletes the data that is past its retention period and shrinks this replica's files.
+// oldestActiveRevision is the oldest configuration revision that is active on any node.
 func (s *Store) Free(ctx context.Context, retention odb.Retention, oldestActiveRevision int64) (odb.Storage, error) {
 	out, err := submit[odb.Storage](ctx, s, "free storage", "", freeing{Keep: retention, Running: oldestActiveRevision})
 	if err != nil {
@@ -274,7 +275,7 @@ func (s *Store) GiveUpRuns(ctx context.Context, leaseName string) error {
 }
 
 // BeginOnce reserves an idempotency key for holder for the duration ttl, unless the key's operation has
-// completed or is in progress. If takeOver is set, it also replaces a holder that was lost.
+// completed or is in progress. Another holder's expired reservation is replaced only if takeOver is true.
 func (s *Store) BeginOnce(ctx context.Context, key, holder string, ttl time.Duration, takeOver bool) (odb.Once, error) {
 	return submit[odb.Once](ctx, s, "begin once", key, once{odb.Once{Key: key, Holder: holder}, ttl, takeOver})
 }
@@ -289,7 +290,8 @@ func (s *Store) EndOnce(ctx context.Context, o odb.Once, retention time.Duration
 	return s.exec(ctx, "end once", o.Key, once{Once: o, TTL: retention})
 }
 
-// DropOnce releases an idempotent operation that its holder has not completed.
+// DropOnce releases the holder's reservation of an idempotency key without completing the key's operation, so
+// that another caller can reserve the key.
 func (s *Store) DropOnce(ctx context.Context, o odb.Once) error {
 	return s.exec(ctx, "drop once", o.Key, once{Once: o})
 }
