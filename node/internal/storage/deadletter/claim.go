@@ -11,8 +11,8 @@ import (
 	"signalbox.internal/odb"
 )
 
-// claimTTLMargin is how long the lock on a dead letter lasts initially, and how long it outlasts the
-// service call after [Claim.Extend].
+// claimTTLMargin is the initial TTL of the lock on a dead letter. [Claim.Extend] also adds it to the timeout of
+// the service call.
 const claimTTLMargin = 30 * time.Second
 
 // ErrClaimed reports that another request holds the [Claim] on a dead letter.

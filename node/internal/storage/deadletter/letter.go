@@ -23,15 +23,15 @@ const KeyLength = 20
 // truncated.
 const maxTextBytes = 2000
 
-// Letter describes a dead letter, without the message itself. Its JSON encoding is stored as the
-// row's summary.
+// Letter describes a dead letter, without the message itself. Its JSON encoding is stored in the Summary field
+// of the dead letter's ODB row ([odb.DeadLetter]).
 type Letter struct {
 	Key       string    `json:"-"`
 	ChannelID string    `json:"-"`
 	At        time.Time `json:"-"` // of the last delivery; a resend does not change it
 	Orphaned  bool      `json:"-"` // its channel has been deleted
 
-	Channel   string   `json:"channel"` // its name when the message failed
+	Channel   string   `json:"channel"` // the channel's name when the message failed
 	Transport string   `json:"transport"`
 	Source    string   `json:"source"` // the message ID, possibly truncated
 	Service   string   `json:"service"`
@@ -55,7 +55,7 @@ type Letter struct {
 	Resends []Resend `json:"resends,omitempty"` // the latest ones that had an idempotency key
 }
 
-// Resend is the result of a resend request with an idempotency key.
+// Resend records the result of one request to resend a dead letter. Key is the request's idempotency key.
 type Resend struct {
 	Key    string     `json:"key"`
 	Result api.Resent `json:"result"`

@@ -17,8 +17,8 @@ import (
 	"signalbox.internal/odb/textlimit"
 )
 
-// MaxLetters and MaxBytes limit the number and total size of each channel's dead letters. A channel
-// at the limit holds its failed messages instead of storing them as dead letters.
+// MaxLetters and MaxBytes limit the number and total size of each channel's dead letters. At the
+// limit, storing another dead letter fails, and the message stays with its channel.
 const (
 	MaxLetters = 100_000
 	MaxBytes   = 1 << 30
@@ -57,8 +57,8 @@ func New(cfg Config) *Store {
 	return s
 }
 
-// Put stores a message that has no delivery attempts left as a dead letter. The dead letter is
-// durable when Put returns.
+// Put stores d as a dead letter, after all attempts to deliver it have failed. The dead letter is durable when
+// Put returns.
 func (s *Store) Put(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d *connector.Delivery, failure connector.Failure) error {
 	content, err := encodeMessage(d)
 	if err != nil {
@@ -158,8 +158,9 @@ func (s *Store) Each(ctx context.Context, q Query, visit func(Letter) bool) erro
 	}
 }
 
-// Paused reports whether a channel has reached its current pause_after limit, according to its dead letters.
-// A paused channel stores no further dead letters, so only the newest page is read.
+// Paused reports whether a channel should be paused: one of its dead letters paused it, at a pause_after limit
+// no lower than the current one. A paused channel stores no further dead letters, so only the newest page of
+// them is read.
 func (s *Store) Paused(ctx context.Context, channel odb.Named[*odb.ChannelSpec]) (bool, error) {
 	rows, err := s.cfg.Letters.ListDeadLetters(ctx, odb.DeadLetterQuery{Channel: channel.ID, Limit: pageSize})
 	limit := channel.S.PauseAfter

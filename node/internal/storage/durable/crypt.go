@@ -8,14 +8,13 @@ import (
 	"signalbox.internal/odb"
 )
 
-// keyFetchInterval is the minimum time after a failed request for a missing encryption key before
-// other nodes are asked again.
+// keyFetchInterval is how long a node waits, after it failed to fetch a missing encryption key, before it asks
+// the other nodes again.
 const keyFetchInterval = time.Second
 
-// additionalData returns the AEAD additional data that binds a ciphertext to the record that stores
-// it, and the maximum plaintext size in bytes. Queued and delayed messages all share one value,
-// because a message is encrypted once for all its queues, and a delayed message moves when it is
-// released.
+// additionalData returns the AEAD additional data that binds a ciphertext to the record that stores it, and the
+// maximum plaintext size in bytes. All queued and delayed messages have the same additional data, because the
+// same ciphertext is stored in several queues and moves from delayed to queued.
 func additionalData(ref odb.PayloadRef) (ad []byte, limit int) {
 	switch ref.Kind {
 	case odb.PayloadDeadLetterSummary:

@@ -13,7 +13,7 @@ import (
 // keyHistoryEntry names the ODB metadata entry that lists encryption key IDs: the cluster's current
 // key, then the superseded keys, newest first. A node switches keys only if its own key is listed as
 // superseded. An outdated entry, as during a rotation or after a key replacement, therefore never
-// reverts a newer key.
+// makes a node switch back to an older key.
 const (
 	keyHistoryEntry = "superseded_keys"
 	// maxKeyHistory is how many key IDs the entry retains.

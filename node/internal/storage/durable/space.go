@@ -29,9 +29,9 @@ func storedSize(publications []odb.Publication) (bytes int64) {
 	return bytes
 }
 
-// checkDeadLetterSpace returns an error if disk space is too low to store a dead letter. If the channel has a
-// backlog in the ODB, the dead letter replaces a stored message and may use the reserved disk space.
-// Otherwise it may not, because the message can stay at its source.
+// checkDeadLetterSpace returns an error if disk space is too low to store a dead letter. If the channel has
+// messages queued in the ODB, the dead letter replaces one of them, so it may use the disk reserve. Other dead
+// letters may not use the reserve, because their messages can stay in the source system.
 func (s *Store) checkDeadLetterSpace(ctx context.Context, letter odb.DeadLetter) error {
 	low := s.CheckSpace(ctx, int64(len(letter.Summary)+len(letter.Body)+rowOverhead))
 	if low == nil {

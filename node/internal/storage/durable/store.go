@@ -27,12 +27,12 @@ func (f FixedODB) Durable(_ string, call func(odb.Durable) error) error { return
 type Config struct {
 	ODB  ODB
 	Ring *security.Keyring
-	// Admit returns an error while a member of the cluster does not support durable messages.
-	// nil admits all writes.
+	// Admit returns an error while a member of the cluster does not support durable messages. If Admit is nil,
+	// all writes are allowed.
 	Admit func(ctx context.Context) error
 	// AdmitMove returns an error while a member does not support [Store.MoveQueue]. It may be nil.
 	AdmitMove func(ctx context.Context) error
-	// FetchKey asks other nodes for a key that the ring lacks. It may be nil.
+	// FetchKey asks other nodes for an encryption key that Ring lacks. It may be nil.
 	FetchKey func(ctx context.Context, id string)
 	// Metadata gives access to the ODB's metadata entries. They store the key history, from which a node
 	// learns that it missed a key rotation. It may be nil.
@@ -238,8 +238,8 @@ func (s *Store) ReadCursor(ctx context.Context, name, after string, limit int) (
 	return entries, nil
 }
 
-// WriteCursor implements [odb.Cursors]: it stores entries atomically. The error is Conflict if fence is
-// not the current term of its lease.
+// WriteCursor implements [odb.Cursors]: it stores entries atomically. fence is the writer's lease. The error is
+// Conflict if that lease has since moved to a later term.
 func (s *Store) WriteCursor(ctx context.Context, name string, fence odb.Lease, entries []odb.CursorEntry) error {
 	if err := s.useCurrentKey(ctx, "write cursor"); err != nil {
 		return err

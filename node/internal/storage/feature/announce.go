@@ -15,10 +15,11 @@ import (
 // whereas an older replica would drop a new field of [odb.MemberReport].
 const firstEntryPrefix = "features_"
 
-// secondEntryPrefix followed by a member's ID names a second ODB metadata entry for features, because an
-// entry holds only 4,000 characters. The older release built from commit e3e864d reads only the first entry,
-// which therefore lists the features known to that release. The second entry is valid only while the first
-// ends with continuationSuffix; a member that is downgraded to that release overwrites the suffix.
+// secondEntryPrefix followed by a member's ID names a second ODB metadata entry for features, because an entry
+// holds only 4,000 characters. One older release (commit e3e864d) reads only the first entry, so that entry
+// lists the features known to that release. The second entry is valid only while the first ends with
+// continuationSuffix. A member that is downgraded to that release rewrites the first entry without the suffix,
+// which invalidates the second.
 const secondEntryPrefix, continuationSuffix = "feature2_", " +"
 
 // firstEntryFeatureHashes lists the hashes of the features that belong in a member's first ODB metadata

@@ -20,9 +20,9 @@ const (
 	repairedPEM    = "a PKCS#7 bundle or irregular PEM formatting"
 	negativeSerial = "a certificate with a negative serial number"
 
-	// DurableMessages is the storage of queues, dead letters and cursors.
+	// DurableMessages is support for storing queues, dead letters and cursors in the ODB.
 	DurableMessages = "durable messages"
-	// MovedMessages is the command that moves a backlog to another queue.
+	// MovedMessages is support for moving stored messages from one queue to another.
 	MovedMessages = "moving stored messages"
 )
 
@@ -82,8 +82,8 @@ func fieldFeatures(prefix string, fields []odb.Field) (all []string) {
 	return all
 }
 
-// usage maps the name of each used non-baseline feature to the first definition that uses the
-// feature.
+// usage records which features a change uses, except those in the [baseline]. It maps each feature name to the
+// first definition that uses the feature.
 type usage map[string]string
 
 // featuresUsedBy returns the non-baseline features that the given changes use. It inspects the JSON

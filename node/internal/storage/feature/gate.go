@@ -22,7 +22,7 @@ type Store interface {
 // Gate checks that all members of a cluster, running or not, support a feature. All fields
 // but OnTrial are required.
 type Gate struct {
-	ID        string // of this node, which supports everything
+	ID        string // of this node, which is not checked unless OnTrial is set
 	Store     Store
 	View      func(id string) (member.View, bool) // looks up a node by its ID
 	Witnesses func() ([]replica.Witness, error)   // a Conflict means that the ODB is not replicated
@@ -92,16 +92,16 @@ type peer struct {
 	id, displayName string
 	featureHashes   []string
 	legacy          bool // its release announces no features, so any recorded ones are stale
-	unstarted       bool // it has joined, but never reported
-	starting        bool // its release announces features, or it has only just joined
+	unstarted       bool // it has joined the cluster but has not started yet
+	starting        bool // it is expected to announce its features: its release does so, or it just joined
 }
 
 // startupGracePeriod is the time that a newly joined node has to announce its features. After that, the node
 // is assumed to run an old release.
 const startupGracePeriod = 2 * time.Minute
 
-// processStart is when this process started. Only nodes that joined later get the [startupGracePeriod]. For
-// the others, a lack of information may only be due to this node's restart.
+// processStart is when this process started. Only nodes that joined after that time get the
+// [startupGracePeriod]. A node that joined earlier may look new only because this node has restarted.
 var processStart = time.Now()
 
 // pendingReason returns why a member's features are not known yet, with advice for the operator. It

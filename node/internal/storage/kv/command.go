@@ -8,9 +8,8 @@ import (
 	"signalbox.internal/node/internal/storage/kv/embedded"
 )
 
-// Command is a Redis command on a single key, which makes it valid on a Redis Cluster. Key
-// excludes the cluster's prefix. Each argument is a string, a []byte, a number or a bool (sent as
-// 1 or 0).
+// Command is a Redis command on a single key, so it also works on a Redis Cluster. Key is given without the
+// Signalbox cluster's key prefix. Each argument is a string, a []byte, a number or a bool (sent as 1 or 0).
 type Command struct {
 	Name, Key string
 	Args      []any

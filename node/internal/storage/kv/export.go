@@ -17,8 +17,9 @@ const (
 	// exportPrefix starts the keys that services store through ctx.kv. Other keys (caches and
 	// statistics) are not exported.
 	exportPrefix   = "kv:"
-	exportPageSize = 100
-	// exportTimeout covers a failover of the embedded Redis during an export.
+	exportPageSize = 100 // keys read per page
+	// exportTimeout is how long an export retries reading a page. It is long enough for a failover of the
+	// embedded Redis.
 	exportTimeout       = 20 * time.Second
 	exportRetryInterval = 200 * time.Millisecond
 	// exportArgsPerCommand is the maximum number of list items, or hash fields and values, in one

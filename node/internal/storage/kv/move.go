@@ -46,9 +46,9 @@ func (s *Store) runKeyMover(ctx context.Context, external *server) {
 	}
 }
 
-// moveAll makes one pass over the embedded Redis and moves its keys to an external server. keyCount
-// includes rejected keys: if the server rejects a key, the pass continues and returns the rejection at
-// the end.
+// moveAll makes one pass over the embedded Redis and moves its keys to an external server. If the server
+// rejects a key, the pass continues and returns the rejection at the end. keyCount is the number of keys
+// processed, including rejected ones.
 func (s *Store) moveAll(ctx context.Context, external *server) (keyCount int, moveErr error) {
 	for after := ""; s.shared.IsPrimary(); {
 		keys := s.local.Keys("", after, batchKeys)
@@ -119,8 +119,8 @@ func createIfAbsentCommand(key string, commands [][]string) []string {
 	return argv
 }
 
-// transfer runs scripts from [createIfAbsentCommand] on an external server, then deletes the keys
-// that the server did not reject from the embedded Redis.
+// transfer runs scripts from [createIfAbsentCommand] on an external server. It then deletes their keys from the
+// embedded Redis, except for the keys that the server rejected.
 func (s *Store) transfer(ctx context.Context, external *server, scripts [][]string) (moveErr error) {
 	if len(scripts) == 0 {
 		return nil

@@ -15,12 +15,12 @@ import (
 // decides for all of them: until it has moved every key, they send it their commands, and it
 // moves each key before it forwards a command on it.
 
-// listTimeout limits a key listing that is forwarded to the external server. It matches the two
-// seconds for which the calling node waits.
+// listTimeout limits a key listing that the primary forwards to the external server. It equals the timeout of
+// the node that requested the listing.
 const listTimeout = 2 * time.Second
 
-// backendFor returns the backend for this node's commands. That is the embedded Redis if external is nil or
-// the keys are still being migrated, and otherwise the external server.
+// backendFor returns the backend for this node's commands: the external server once all keys have been migrated
+// to it, and until then the embedded Redis. external is nil if no server is configured.
 func (s *Store) backendFor(ctx context.Context, external *server) (backend, error) {
 	if external == nil {
 		return s.shared, nil
@@ -112,8 +112,8 @@ func (s *Store) forwardKeys(ctx context.Context, external *server, prefix, after
 	return []any{[]any{next, page}}, nil
 }
 
-// resultsForUnsent returns the result for commandCount commands that err prevented from running: one
-// error reply per command if err is a Redis [Error], and otherwise [ErrUnavailable].
+// resultsForUnsent builds the return values for a call whose commands were not sent because of err. If err is a
+// Redis [Error], it becomes the reply to each command. Any other error is returned as [ErrUnavailable].
 func resultsForUnsent(commandCount int, err error) ([]any, error) {
 	if replyErr, ok := errors.AsType[Error](err); ok && !errors.Is(err, ErrUnavailable) && !errors.Is(err, ErrUnknown) {
 		return slices.Repeat([]any{replyErr}, commandCount), nil

@@ -33,8 +33,8 @@ type server struct {
 	moveErr  atomic.Pointer[error] // why the server rejects keys of the embedded Redis
 }
 
-// settings is a redis definition with its secrets decrypted. Connections are reused as long as the
-// settings do not change.
+// settings is the configuration of an external Redis, from a definition of the kind "redis", with its secrets
+// decrypted. Connections are reused as long as the settings do not change.
 type settings struct {
 	name, kind string
 	options    remote.Options // without TLS, whose configuration cannot be compared
@@ -73,8 +73,8 @@ func keyIndex(command []string) int {
 	return 1
 }
 
-// Apply switches to the server of the redis definition, or to the embedded Redis if there is no
-// definition.
+// Apply switches to the external server that snap configures in a definition of the kind "redis". Without such
+// a definition, it switches to the embedded Redis.
 func (s *Store) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	current, defs := s.server.Load(), odb.Each[*odb.RedisSpec](snap)
 	if len(defs) == 0 {

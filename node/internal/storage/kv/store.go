@@ -37,7 +37,8 @@ type Config struct {
 	Memory int64
 	// File is where the embedded Redis is persisted; empty disables persistence.
 	File string
-	// Leases may be nil if the cluster never has a second node.
+	// Leases stores the primary's lease and the set of in-sync followers in the ODB. It may be nil if the
+	// cluster never has a second node.
 	Leases interface {
 		odb.Leases
 		odb.Marks
@@ -51,7 +52,7 @@ type Config struct {
 
 // Secrets decrypts the secrets of definitions.
 type Secrets interface {
-	// Open decrypts the secret at a JSON pointer in the definition kind/name.
+	// Open decrypts s, the secret that the JSON pointer locates in the definition with the given kind and name.
 	Open(kind, name, pointer string, s odb.Secret) (string, error)
 }
 
@@ -69,12 +70,12 @@ type Store struct {
 	log     *slog.Logger
 	local   *embedded.Data
 	shared  *shared.Shared
-	server  atomic.Pointer[server] // nil without a definition
+	server  atomic.Pointer[server] // the external server; nil if none is configured
 	changed chan struct{}          // signals that server has changed
 	// switchMu is read-locked while a command runs on the embedded data, so that no command runs there
 	// once a server is set.
 	switchMu sync.RWMutex
-	moving   chan struct{} // holds a token while keys are being moved to the server
+	moving   chan struct{} // semaphore, held while keys are being moved to the server
 	commandCounters
 }
 
@@ -143,8 +144,8 @@ func (s *Store) withBackend(ctx context.Context, f func(backend) error) error {
 	}
 }
 
-// outcomeError retains another error's text, but wraps only [ErrUnavailable] or [ErrUnknown], which
-// says whether the call may have been applied.
+// outcomeError has the text of another error but does not wrap that error. It wraps either [ErrUnavailable]
+// (the call had no effect) or [ErrUnknown] (the call may have been applied).
 type outcomeError struct {
 	text    string
 	outcome error
@@ -181,9 +182,9 @@ func (s *Store) Do(ctx context.Context, commands ...Command) ([]any, error) {
 	return s.do(ctx, all...)
 }
 
-// Eval runs a Lua script atomically on one key, passed as KEYS[1], with args as ARGV. The script
-// must terminate on its own. The reply has the same types as in [Store.Do], except that an [Error]
-// is returned as the error.
+// Eval runs a Lua script atomically on one key, passed as KEYS[1], with args as ARGV. The script cannot be
+// interrupted, so it must terminate. The reply has the same types as in [Store.Do], except that an [Error] is
+// returned as the error.
 func (s *Store) Eval(ctx context.Context, script, key string, args ...any) (any, error) {
 	argv := []string{"EVAL", script, "1", key}
 	for i, arg := range args {

@@ -16,9 +16,9 @@ const pollTimeout = 8 * time.Second
 // MaxMoves limits how many consecutive ODB moves are followed.
 const MaxMoves = 8
 
-// Look runs one ODB health check and returns the ODB's revision. It switches to the new location if the
-// ODB has moved. The result determines whether all other calls proceed or fail immediately. One worker
-// calls it periodically, even during an outage.
+// Look runs one ODB health check and returns the ODB's revision. It switches to the new location if the ODB has
+// moved. After a failed check, the Link's other calls fail immediately until a check succeeds. One worker calls
+// Look periodically, even during an outage.
 func (l *Link) Look(ctx context.Context) (int64, error) {
 	pollCtx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
@@ -94,16 +94,16 @@ func (l *Link) pollRevision(ctx context.Context) (int64, error) {
 	return l.revision(ctx)
 }
 
-// Heard records an ODB revision that another node has reported, so that the next poll can detect a
-// stale database session.
+// Heard records an ODB revision that another node has reported. If the next health check reads an older
+// revision, this node's database sessions are stale and are replaced.
 func (l *Link) Heard(revision int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.heard = max(l.heard, revision)
 }
 
-// isStale reports whether rev is older than a revision that this node has served or that another node has
-// reported. It also clears the reported revision, so that it affects only one check.
+// isStale reports whether rev is older than a revision that this node has served, or than the revision recorded
+// by [Link.Heard]. It clears the recorded revision, so that each report affects only one check.
 func (l *Link) isStale(rev int64) bool {
 	l.mu.Lock()
 	reported := l.heard
@@ -149,8 +149,8 @@ func replaceTimeout(err error) error {
 	return err
 }
 
-// reconnect discards the sessions with the ODB's server. It returns false if the store has no
-// server.
+// reconnect discards the sessions with the database server, so that later calls open new ones. It returns false
+// if the ODB is not on a database server.
 func (l *Link) reconnect() bool {
 	l.mu.RLock()
 	defer l.mu.RUnlock()

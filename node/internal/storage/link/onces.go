@@ -25,8 +25,8 @@ func (l *Link) EndOnce(ctx context.Context, o odb.Once, retention time.Duration)
 	return l.do("end once", func(s odb.Store) error { return s.EndOnce(ctx, o, retention) })
 }
 
-// DropOnce releases the reservation of an idempotent operation that was not completed. It implements
-// odb.Store.
+// DropOnce releases the holder's reservation of an idempotency key without completing the key's operation. It
+// implements odb.Store.
 func (l *Link) DropOnce(ctx context.Context, o odb.Once) error {
 	return l.do("drop once", func(s odb.Store) error { return s.DropOnce(ctx, o) })
 }

@@ -26,8 +26,8 @@ type copyRequest struct {
 	progress func(api.CopyStep)
 }
 
-// copy moves an ODB to another database, and sets c.to to the DSN that nodes use to open the new
-// database.
+// copy moves the ODB by copying it to the database c.to. It then replaces c.to with the DSN that nodes use to
+// open that database.
 func (p *Place) copy(ctx context.Context, c *copyRequest) (api.CopiedODB, error) {
 	const op = "copy ODB"
 	c.to = p.absolute(c.to)

@@ -26,10 +26,10 @@ func Check(ctx context.Context, dsn string, log *slog.Logger) (odb.CheckReport, 
 	return sqldb.Check(ctx, sqldb.Config{DSN: dsn, Log: log})
 }
 
-// Migration describes the schema of a database before [Migrate] changed it.
+// Migration is the result of [Migrate]: the schema version that it found, and the migrations that were pending.
 type Migration struct {
-	Schema  int      `json:"schema"` // newest migration applied
-	Latest  int      `json:"knows"`  // newest migration in this release
+	Schema  int      `json:"schema"` // the database's schema version before Migrate
+	Latest  int      `json:"knows"`  // the newest schema version that this release supports
 	Steps   []string `json:"steps"`  // names of the pending migrations
 	Applied bool     `json:"made"`   // whether they were applied
 }

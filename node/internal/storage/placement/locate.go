@@ -12,7 +12,7 @@ import (
 // locationQuery is the request that a node sends to its peers when it cannot reach its ODB. It is also the
 // response: a peer sets To if it knows that the ODB has moved away from the database From.
 type locationQuery struct {
-	From string `json:"from"`         // without a password
+	From string `json:"from"`         // the location that the node cannot reach, without a password
 	To   string `json:"to,omitempty"` // the encrypted DSN of the new location; empty if unknown
 }
 

@@ -67,8 +67,8 @@ func (s *Stopped) DSN(ctx context.Context) (string, error) {
 	return "", fmt.Errorf("the ODB has moved more than %d times; set odb in %s to its current address", link.MaxMoves, config.FileName)
 }
 
-// activate puts the target database of a move into use and returns its DSN. A Raft group is
-// activated by its running nodes instead.
+// activate puts the database to which the ODB has moved into use, and returns its DSN. If that database is a
+// Raft group, activate only returns the DSN; the group's nodes put it into use when they run.
 func (p *Place) activate(ctx context.Context, m *odb.Moved) (string, error) {
 	dsn, err := p.unseal(m.DSN)
 	if err != nil || isGroup(dsn) {

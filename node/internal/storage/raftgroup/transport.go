@@ -19,12 +19,13 @@ import (
 	"signalbox.internal/odb/replica"
 )
 
-// Timeouts for connecting and for asking peers whether a node is a member, and how long their
-// confirmation is cached.
 const (
-	dialTimeout        = 5 * time.Second
+	// dialTimeout limits connecting to another replica.
+	dialTimeout = 5 * time.Second
+	// memberQueryTimeout limits asking the peers whether a node is a cluster member.
 	memberQueryTimeout = 2 * time.Second
-	confirmationTTL    = time.Minute
+	// confirmationTTL is how long a peer's confirmation that a node is a member is cached.
+	confirmationTTL = time.Minute
 )
 
 // peerConfig returns the cluster's peer configuration with a membership check that works before the

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// AwaitHealthy prompts reads of the ODB until one succeeds. If ctx is done first, it returns why the
-// ODB is still unusable.
+// AwaitHealthy repeatedly triggers a read of the ODB until one succeeds. If ctx is done first, it returns why
+// the ODB is still unusable.
 func (r *Reconciler) AwaitHealthy(ctx context.Context) error {
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()

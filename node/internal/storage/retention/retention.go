@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/scheduler"
 )
 
-// Config configures the job.
+// Config configures the built-in job that deletes expired records ([Job]).
 type Config struct {
 	Store          odb.Store
 	OldestRevision func(ctx context.Context) int64 // returns the oldest revision that any node is running
@@ -21,7 +21,7 @@ type Config struct {
 	Audit func(action, outcome, subject, detail string)
 }
 
-// Job returns the built-in job that deletes expired records every hour.
+// Job returns a built-in job that runs every hour and deletes the records that are past their retention period.
 func Job(cfg Config) scheduler.Own {
 	return scheduler.Own{
 		Name: "retention", Does: "Deletes data that is past its retention period: old log entries, old job runs and unused code.",

@@ -7,9 +7,9 @@ type Effect int
 
 // Reads, Writes and Grows are the effects that a command can have.
 const (
-	Reads  Effect = iota + 1
-	Writes        // writes without using significantly more memory
-	Grows         // stores its arguments, so the memory limit applies
+	Reads  Effect = iota + 1 // changes nothing
+	Writes                   // changes the key, but needs no significant additional memory
+	Grows                    // stores its arguments in the key, so the memory limit applies
 )
 
 // commands maps each supported Redis command to its effect. All are single-key, non-blocking and

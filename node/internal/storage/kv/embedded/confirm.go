@@ -29,8 +29,8 @@ func (d *Data) Confirmed(seq int64) bool {
 	return len(d.ackedNodes(d.required, seq)) == len(d.required)
 }
 
-// WaitConfirmed waits until every required node has acknowledged the writes up to the given
-// sequence number. It returns false if ctx ends first.
+// WaitConfirmed waits until every node set with [Data.SetRequiredNodes] has acknowledged the writes up to the
+// given sequence number. It returns false if ctx ends first.
 func (d *Data) WaitConfirmed(ctx context.Context, seq int64) bool {
 	return d.waitUntil(ctx, func() bool { return len(d.ackedNodes(d.required, seq)) == len(d.required) })
 }

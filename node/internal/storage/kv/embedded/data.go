@@ -107,8 +107,9 @@ func (d *Data) now() int64 { return d.cfg.Now().UnixMilli() }
 // primary's term.
 const termKey = "signalbox:term"
 
-// BecomePrimary makes this database the primary for the given lease term. If the term is new, it
-// logs a record, so that each replica's position shows whether the replica has reached that term.
+// BecomePrimary makes this database the primary for the given lease term. If the term is new, it logs a write
+// that changes nothing (see [termKey]). A follower's [Position] then shows whether it has replicated from this
+// term's primary.
 func (d *Data) BecomePrimary(term int64) {
 	d.followersMu.Lock()
 	clear(d.acknowledged)

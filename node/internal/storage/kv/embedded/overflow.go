@@ -11,9 +11,9 @@ import (
 
 const errOverflow = Error("ERR increment or decrement would overflow")
 
-// overflows reports whether a command is an HINCRBY whose result is out of range. Redis rejects such a
-// command, but miniredis would wrap around. overflows reads the hash field with the state of connection c
-// (c.Ctx), because a script that runs on c already holds the miniredis lock.
+// overflows reports whether a command is an HINCRBY whose result is out of range. Redis rejects such a command,
+// but miniredis would wrap around. The current value is read with c's connection state (c.Ctx), which avoids a
+// deadlock when a script on c already holds the miniredis lock.
 func (s *shard) overflows(c *server.Peer, name string, args []string) bool {
 	if name != "HINCRBY" || len(args) != 3 {
 		return false

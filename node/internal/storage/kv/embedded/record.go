@@ -19,9 +19,9 @@ func (p Position) After(o Position) bool {
 	return p.Term > o.Term || p.Term == o.Term && p.Number > o.Number
 }
 
-// record is the unit of the log and of replication: one atomic write to a single key, or a heartbeat if
-// it has no commands. A heartbeat marks the snapshot as complete, and uses the newKey flag to ask the
-// follower not to take over (see [Data.RequestPromises]).
+// record is the unit of the log and of replication: one atomic write to a single key, or a heartbeat if it has
+// no commands. The first heartbeat marks the end of the snapshot. In a heartbeat, newKey has a different
+// meaning: it asks the follower not to take over (see [Data.RequestPromises]).
 type record struct {
 	Position
 	timeMS   int64 // when it was written, in Unix ms

@@ -111,8 +111,8 @@ func (s *shard) removeEntry(e *entry) {
 	s.deleted++
 }
 
-// clockOffset puts the miniredis clock between two milliseconds. An expiry time then never yields
-// a TTL of zero, which miniredis treats as no expiry.
+// clockOffset shifts the miniredis clock by half a millisecond. Expiry times are whole milliseconds, so the
+// remaining TTL is never exactly zero, which miniredis would treat as no expiry.
 const clockOffset = time.Millisecond / 2
 
 // run executes a command at the time nowMS (Unix ms). newKey reports whether the command's key did not

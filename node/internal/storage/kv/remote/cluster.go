@@ -31,7 +31,8 @@ type layout struct {
 const (
 	// maxAttempts limits how often a command is sent while its key migrates between nodes. A node
 	// that redirects a command has not executed it.
-	maxAttempts   = 5
+	maxAttempts = 5
+	// tryAgainDelay is the pause before a command is retried after a TRYAGAIN error.
 	tryAgainDelay = 50 * time.Millisecond
 )
 

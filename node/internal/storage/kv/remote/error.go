@@ -16,7 +16,8 @@ var (
 	ErrUnavailable = errors.New("Redis is unavailable") //nolint:staticcheck // starts with a proper name
 	// ErrUnknown means that the response was lost, so the call may have been applied.
 	ErrUnknown = errors.New("the response from Redis was lost, so the command may or may not have been applied")
-	// ErrNotPrimary is the cause if a node rejected a command with [CodeNotPrimary].
+	// ErrNotPrimary means that a node rejected a command because it is not the primary of the embedded Redis
+	// ([CodeNotPrimary]).
 	ErrNotPrimary = errors.New("another node is taking over")
 )
 

@@ -24,8 +24,8 @@ const (
 	// maxScanCount is the largest COUNT argument that is sent with SCAN, because the server is
 	// blocked while it scans.
 	maxScanCount = 1000
-	// maxCarriedKeys is how many keys beyond the limit a cursor may carry to the next page. SCAN
-	// returns whole hash buckets, so even COUNT 1 can yield several keys.
+	// maxCarriedKeys is how many scanned keys that do not fit into a page may be encoded in the cursor for the
+	// next page. SCAN returns whole hash buckets, so even COUNT 1 can yield several keys.
 	maxCarriedKeys = 2
 )
 

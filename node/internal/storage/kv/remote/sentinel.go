@@ -24,8 +24,8 @@ const (
 	maxFailoverPause = 10 * time.Second
 )
 
-// The events of a failover. Sentinel selects a replica one tick before it promotes it, and
-// demotes the old master about ten seconds later. Writes to the old master in between are lost.
+// The events that Sentinel publishes during a failover. It selects a replica just before promoting it, but
+// demotes the old master only about ten seconds later. Writes to the old master in between are lost.
 const (
 	eventSelected = "+selected-slave"
 	eventPromoted = "+promoted-slave"
@@ -184,9 +184,9 @@ func (s *sentinels) follow(ctx context.Context) {
 	listeners.Wait()
 }
 
-// listen handles the failover events of one Sentinel until the connection fails. Each call also
-// looks up the master, so if the Sentinel forbids SUBSCRIBE, the caller's retries poll for
-// failovers.
+// listen handles the failover events of one Sentinel until the connection fails. It also looks up the master
+// once. If the Sentinel forbids SUBSCRIBE, listen returns after that lookup, so the caller's retry loop detects
+// failovers by polling.
 func (s *sentinels) listen(ctx context.Context, sentinel string) {
 	conn, err := s.connect(ctx, sentinel)
 	if err != nil {

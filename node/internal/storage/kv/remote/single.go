@@ -20,7 +20,8 @@ const (
 	// pingAfterIdle is the idle time after which a connection is pinged before use, because a command
 	// sent on a dead connection would have an unknown outcome.
 	pingAfterIdle = time.Second
-	idleTimeout   = time.Minute
+	// idleTimeout is the idle time after which a pooled connection is closed.
+	idleTimeout = time.Minute
 )
 
 // Single is a client of a non-clustered Redis: a standalone server, the current master behind

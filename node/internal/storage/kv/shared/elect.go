@@ -17,9 +17,9 @@ const (
 	// recentSyncWindow is how recently a replica must have been in sync with the previous primary to count as
 	// having all of its writes.
 	recentSyncWindow = 10 * time.Second
-	// waitForNewer is how long a node waits before it acquires the free lease if another node has a
-	// newer replica. waitForSilent is the corresponding wait if another node does not report its
-	// replication position.
+	// waitForNewer is how long a node waits before it acquires the free lease if another node has a more
+	// up-to-date replica. waitForSilent is how long it waits if another node does not report its replication
+	// position.
 	waitForNewer, waitForSilent = 10 * time.Second, 5 * time.Second
 	// positionTimeout is how long a node has to report its position.
 	positionTimeout = 500 * time.Millisecond
@@ -29,7 +29,7 @@ const (
 type replicaStatus struct {
 	embedded.Position
 	isPrimary        bool
-	syncedSinceStart bool // it has been the primary or a follower since it started
+	syncedSinceStart bool // it has been the primary or a follower at some time since it started
 	legacy           bool // its version ignores the in-sync set
 }
 
@@ -40,7 +40,7 @@ type election struct {
 	self     peer.Reply[replicaStatus]
 	others   []peer.Reply[replicaStatus]
 	freeFor  time.Duration // how long the lease has been free
-	followed bool          // this node followed the last primary until it stopped
+	followed bool          // this node was in sync with the last primary within recentSyncWindow
 }
 
 // shouldAcquire reports whether this node should acquire the primary's lease, which has been free
@@ -70,8 +70,8 @@ func (s *Shared) shouldAcquire(freeFor time.Duration) bool {
 	return acquire
 }
 
-// decide reports whether this node should take over as the primary. If no node can take
-// over, awaited names the nodes that must come back or be removed from the cluster.
+// decide reports whether this node should take over as the primary. If unreachable nodes block the election,
+// awaited lists their names; they must come back or be removed from the cluster.
 func (e election) decide() (takeOver bool, awaited []string) {
 	if slices.ContainsFunc(e.others, func(r peer.Reply[replicaStatus]) bool { return r.Answer.isPrimary }) {
 		return false, nil
@@ -116,9 +116,9 @@ func (e election) decideAfterDataLoss() (takeOver bool, awaited []string) {
 	return takeOver && len(awaited) == 0, awaited
 }
 
-// decideAmong implements [election.decide] when this node is eligible to take over. It compares this node's
-// replica with those of candidates. The candidates are the other members of the in-sync set if amongInSync is
-// true, and otherwise all other nodes.
+// decideAmong is the part of [election.decide] that compares this node's replica with those of the other
+// candidates for primary. amongInSync is true if the candidates are the other members of the in-sync set, and
+// false if they are all other nodes.
 func (e election) decideAmong(candidates []peer.Reply[replicaStatus], amongInSync bool) (takeOver bool, awaited []string) {
 	local := e.self.Answer
 	// A member that has not restarted has every confirmed write. After a restart it may lack the
@@ -172,8 +172,9 @@ func (s *Shared) fetchStatus(ctx context.Context, v member.View) (p replicaStatu
 	return p, nil
 }
 
-// statusReply builds the reply to another node's [Shared.fetchStatus] request. It adds a fourth
-// number only if the request has inSyncFlag, because earlier versions accept exactly three.
+// statusReply builds the reply to another node's [Shared.fetchStatus] request: the term, the sequence number
+// and whether this node is the primary. It appends syncedSinceStart only if the request has inSyncFlag, because
+// earlier versions accept exactly three values.
 func (s *Shared) statusReply(command []string) []any {
 	p, flag := s.cfg.Data.Position(), map[bool]int64{true: 1}
 	reply := []any{p.Term, p.Number, flag[s.IsPrimary()]}

@@ -20,7 +20,7 @@ import (
 
 const (
 	connectTimeout     = 2 * time.Second
-	tooLargeRetryDelay = time.Minute // after a snapshot that exceeded this node's memory limit
+	tooLargeRetryDelay = time.Minute // wait before replicating again if the data exceeded this node's memory limit
 )
 
 // dial connects to the embedded Redis of another node.

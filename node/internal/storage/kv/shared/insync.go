@@ -16,8 +16,8 @@ const (
 	maxLag = time.Second
 	// maxFollowers limits the in-sync set, so that its record fits in one ODB metadata entry.
 	maxFollowers = 30
-	// inSyncEntryCount is the number of ODB metadata entries that store in-sync records. Lease terms use them
-	// in rotation.
+	// inSyncEntryCount is the number of ODB metadata entries that store in-sync records. Each lease term writes
+	// the next entry, wrapping around after the last.
 	inSyncEntryCount = 32
 	// odbTimeout limits reading or writing an in-sync record.
 	odbTimeout = 3 * time.Second
@@ -75,9 +75,9 @@ type inSyncSet struct {
 	failed    bool     // a write had an unknown outcome
 }
 
-// startInSyncSet returns the in-sync set for a new lease term. If the previous record has members,
-// it also writes the term's first record. It fails if the record has changed since this node
-// decided to acquire the lease.
+// startInSyncSet returns the in-sync set for a new lease term. If the previous term's [inSyncRecord] has
+// members, it also stores a record for the new term. It fails if the previous record has changed since this
+// node decided to acquire the lease.
 func (s *Shared) startInSyncSet(ctx context.Context, term int64) (*inSyncSet, error) {
 	last, err := s.readInSyncRecord(ctx, term-1)
 	if err != nil {
@@ -132,9 +132,9 @@ func (set *inSyncSet) write(ctx context.Context, active bool, followers []string
 	return nil
 }
 
-// maintain adds followers that have caught up to the set and removes followers that lag, until ctx
-// ends. If a write of the record fails, maintain returns as soon as the ODB responds again, so that
-// a new term can start.
+// maintain updates the set until ctx ends: it adds followers that have caught up and removes followers that
+// lag. If storing the [inSyncRecord] fails, the set cannot change again in this lease term. maintain then
+// returns as soon as the ODB responds again, so that a new term can start.
 func (set *inSyncSet) maintain(ctx context.Context) {
 	data := set.s.cfg.Data
 	tick := time.NewTicker(pollInterval)
@@ -162,9 +162,9 @@ func (set *inSyncSet) maintain(ctx context.Context) {
 	}
 }
 
-// adjust changes the in-sync set to those candidates (node IDs) that acknowledge within maxLag. Writes
-// start to wait for a new member before its addition is recorded, and continue to wait for a
-// removed member until its removal is recorded.
+// adjust changes the in-sync set to those candidates (node IDs) that acknowledge within maxLag. Writes always
+// wait for every member that is recorded in the ODB: a new member is required before its addition is stored,
+// and a removed member stays required until its removal is stored.
 func (set *inSyncSet) adjust(ctx context.Context, candidates []string) error {
 	data := set.s.cfg.Data
 	active := set.s.inSyncSupported(set.active)
@@ -198,9 +198,9 @@ func (set *inSyncSet) addCaughtUpFollowers(ctx context.Context) {
 	}
 }
 
-// inSyncSupported reports whether every node runs a version that supports the in-sync set. A node
-// that has not connected to this node yet counts as supporting it only if the set is already
-// active.
+// inSyncSupported reports whether every node runs a version that supports the in-sync set. The version of a
+// node is unknown until it connects to this node. Such a node is assumed to support the set only if
+// alreadyActive is true, which means that the set is already in use.
 func (s *Shared) inSyncSupported(alreadyActive bool) bool {
 	for _, v := range s.cfg.Nodes.Views() {
 		value, known := s.supportsInSync.Load(v.ID)

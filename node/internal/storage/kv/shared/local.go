@@ -32,10 +32,10 @@ func (s *Shared) route(ctx context.Context, commands [][]string) ([]any, error) 
 	return s.Local(ctx, commands...)
 }
 
-// Local runs commands on this node's data. It returns [remote.ErrUnavailable] if this node is not
-// the primary. It waits until the in-sync followers have everything that the commands
-// wrote or could have read, so no caller sees a value that a failover would lose. If the followers
-// do not acknowledge in time, the error is [remote.ErrUnknown], or ErrUnavailable for reads.
+// Local runs commands on this node's data. It returns [remote.ErrUnavailable] if this node is not the primary.
+// Before it returns the replies, it waits until the in-sync followers have acknowledged all writes so far, so
+// no caller sees a value that a failover would lose. If the followers do not acknowledge in time, the error is
+// [remote.ErrUnknown], or ErrUnavailable if all commands are reads.
 func (s *Shared) Local(ctx context.Context, commands ...[]string) ([]any, error) {
 	replies, primaryCtx := s.execute(commands)
 	if primaryCtx == nil {
@@ -94,8 +94,8 @@ func (s *Shared) executeOne(c []string) any {
 	return s.cfg.Data.Do(c...)
 }
 
-// needsAcknowledgement reports whether a command must wait for the in-sync followers. Commands on
-// statistics keys do not wait.
+// needsAcknowledgement reports whether a command's reply must wait until the in-sync followers have
+// acknowledged all writes so far. Commands on keys that start with [statsKeyPrefix] do not wait.
 func needsAcknowledgement(c []string) bool {
 	key := 1
 	if c[0] == "EVAL" {

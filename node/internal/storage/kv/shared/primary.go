@@ -94,8 +94,8 @@ func (s *Shared) awaitSuccessor(ctx context.Context) {
 	s.cfg.Data.WaitForAcks(ctx, running)
 }
 
-// stepDown ends this node's role as the primary and stops accepting commands. If handOver is true, it waits
-// for the followers to catch up and adds them to the in-sync set, which is nil if this node has no lease. The
+// stepDown ends this node's role as the primary and stops accepting commands. If handOver is true, it waits for
+// the followers to catch up and adds them to set, the in-sync set. set is nil if this node has no lease. The
 // caller holds s.transitionMu.
 func (s *Shared) stepDown(handOver bool, set *inSyncSet) {
 	s.mu.Lock()

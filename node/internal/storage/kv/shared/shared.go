@@ -169,8 +169,8 @@ func (s *Shared) Leave(ctx context.Context) {
 	s.inbound.closeAll()
 }
 
-// doOnce runs commands on this node if it is the primary, and otherwise through client, which is nil if
-// no primary is known.
+// doOnce makes one attempt to run commands, without retries. It runs them on this node if it is the primary,
+// and otherwise sends them through client, which is nil if no primary is known.
 func (s *Shared) doOnce(ctx context.Context, client *primaryClient, commands [][]string) ([]any, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("%w: %w", remote.ErrUnavailable, err)
