@@ -12,19 +12,20 @@ import (
 	"signalbox.internal/odb"
 )
 
-// Rate limits for log records. Nodes that log only problem requests are often small or unattended,
-// so a flood of rejections must not fill their disks.
+// Rate limits for log records, for the policies that log only problems (see [isProblem]) and all requests.
+// The first is low because such nodes are often small or unattended, and a flood of rejections must not
+// fill their disks.
 const (
 	maxProblemsPerSecond = 10
 	maxAllPerSecond      = 5000
 )
 
-// SlowThreshold is the time to first byte at which a request counts as a problem.
+// SlowThreshold is the time to first byte at which a request counts as slow; see [Log.RecentProblems].
 const SlowThreshold = time.Second
 
 // policy selects the requests to log. It is immutable once applied.
 type policy struct {
-	logNone, logAll bool  // if neither is set, only problem requests are logged
+	logNone, logAll bool  // if neither is set, only requests that satisfy [isProblem] are logged
 	oneIn           int64 // with logAll: log one in this many successful requests
 }
 
@@ -89,8 +90,8 @@ func (l *Log) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	return nil
 }
 
-// Record logs a finished request if the policy and the rate limit allow it, and adds a problem request
-// to [Log.RecentProblems]. It does not retain r.
+// Record logs a finished request if the policy and the rate limit allow it. Regardless of those, it adds a
+// rejected, aborted, failed, retried or slow request to [Log.RecentProblems]. It does not retain r.
 func (l *Log) Record(r *lb.Record) {
 	problem := isProblem(r)
 	if problem {

@@ -8,13 +8,13 @@ import (
 	"signalbox.internal/lb"
 )
 
-// ringSize is how many problem requests are retained.
+// ringSize is the maximum number of requests that [Log.RecentProblems] returns.
 const ringSize = 500
 
 // maxFieldLen is how many bytes of a client-supplied string are retained.
 const maxFieldLen = 300
 
-// ring is a ring buffer of recent problem requests.
+// ring is a ring buffer of the latest requests that satisfy [isProblem].
 type ring struct {
 	mu      sync.Mutex
 	records []lb.Record

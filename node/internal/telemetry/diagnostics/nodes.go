@@ -17,7 +17,7 @@ type Nodes struct {
 	Nodes *peer.Nodes
 }
 
-// peerPath is the route for requests between nodes.
+// peerPath is the route at which a node serves its reports and profiles to other nodes.
 const peerPath = "/diagnosis"
 
 // Handle registers the routes that other nodes call.

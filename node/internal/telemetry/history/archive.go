@@ -151,9 +151,9 @@ func (a *Archive) EndMinute() {
 	a.enqueue(a.packMinute(at, sums, a.seq))
 }
 
-// packMinute encodes sums as the [Minute] that contains start. seq numbers the minutes of this process. A
-// minute has the same ID before and after it is complete, so that a reader that gets it from both a node and
-// Redis counts it once.
+// packMinute encodes sums as the [Minute] that contains the time start. seq is the minute's sequence number in
+// this process. The ID does not change when the minute completes, so a reader that receives the statistics from
+// both a node and Redis counts them once.
 func (a *Archive) packMinute(start time.Time, sums stats.Sums, seq int) Minute {
 	if total := sums.Total(stats.Channel); total.Count+total.InFlight > 0 {
 		sums.Add(stats.Key{Scope: stats.Node, Name: a.cfg.Node}, total)
@@ -162,8 +162,8 @@ func (a *Archive) packMinute(start time.Time, sums stats.Sums, seq int) Minute {
 	return Minute{At: start.Unix(), ID: fmt.Sprintf("%d.%s.%d", start.Unix(), a.processID, seq), Data: encodeMinute(sums), Calls: sums.Total(stats.Service).Count}
 }
 
-// enqueue buffers m and wakes writeLoop. It drops the oldest minutes if the buffer is full. The caller
-// holds mu.
+// enqueue adds m to the statistics that await writing, and wakes writeLoop. If they exceed [maxPendingBytes],
+// it drops the oldest. The caller holds mu.
 func (a *Archive) enqueue(m Minute) {
 	a.pending = append(a.pending, m)
 	a.pendingBytes += int64(len(m.Data))
@@ -182,8 +182,8 @@ func (a *Archive) enqueue(m Minute) {
 	}
 }
 
-// Unwritten returns the minutes that Redis may not have yet: the pending and current minutes that
-// start in [from, to). It also returns the statistics lost since the node started.
+// Unwritten returns this node's per-minute statistics for [from, to) that Redis may not have yet, including
+// those of the current minute. It also describes the statistics that were dropped since the node started.
 func (a *Archive) Unwritten(from, to time.Time) ([]Minute, Lost) {
 	from = from.Truncate(time.Minute)
 	a.mu.Lock()

@@ -16,8 +16,8 @@ import (
 // it could not write to Redis.
 const spillFileExt = ".minutes"
 
-// savePending saves the pending minutes to disk, for the node's next process to write to Redis. It
-// also saves the minutes that were pending when Run returned, even if they were written since: Redis
+// savePending saves the unwritten per-minute statistics to disk, so that the node's next process can write them
+// to Redis. It includes those that were unwritten when Run returned but have been written since, because Redis
 // may have stopped right after accepting them.
 func (a *Archive) savePending() {
 	a.mu.Lock()

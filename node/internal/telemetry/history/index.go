@@ -15,17 +15,20 @@ import (
 	"signalbox.internal/node/internal/telemetry/stats"
 )
 
-// Redis holds one hash of minutes per UTC hour, keyed by minute ID; one string per hour, day and
-// month; and an index hash that lists those rollups. A rollup exists only once it is in the index,
-// so a partial write has no effect.
+// The statistics are stored in Redis as:
+//   - one hash per UTC hour, with the per-minute statistics by [Minute] ID;
+//   - one string per rollup (the sums for an hour, day or month);
+//   - an index hash that lists the rollups.
+//
+// A rollup is visible only once it is in the index, so a partial write has no effect.
 const (
 	// indexKey is the Redis key of the hash that lists all rollups.
 	indexKey = "stats:index"
-	// zoneFieldPrefix starts the index fields that record a change of time zone. The start time follows, and
-	// the value is the zone's name.
+	// zoneFieldPrefix starts the index fields that record a change of time zone. The field is "zone:<Unix time of
+	// the change>", and its value is the zone's name.
 	zoneFieldPrefix = "zone:"
-	// sinceFieldPrefix starts the index fields that record up to when data was deleted. The resolution level
-	// follows, and the value is the time.
+	// sinceFieldPrefix starts the index fields that record deletions. The field is "since:<level>", and its value
+	// is the Unix time before which the data of that [level] was deleted.
 	sinceFieldPrefix = "since:"
 )
 
@@ -58,7 +61,7 @@ type index struct {
 
 // zonePeriod is a period during which one time zone was configured.
 type zonePeriod struct {
-	from int64  // start, in Unix seconds; the next period ends it
+	from int64  // start, in Unix seconds; it lasts until the next period starts
 	zone string // IANA name
 }
 

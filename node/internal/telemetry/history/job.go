@@ -21,7 +21,7 @@ import (
 // that the first aggregation includes slightly delayed minutes.
 const aggregationDelaySeconds = 2 * 60
 
-// Job returns the built-in job (a [scheduler.Own]) that aggregates per-minute statistics and deletes old data.
+// Job returns the scheduler's built-in job that aggregates per-minute statistics and deletes old data.
 func (a *Archive) Job() scheduler.Own {
 	return scheduler.Own{
 		Name: "statistics", Does: "Aggregates per-minute statistics into hours, days and months, and deletes old data.",
@@ -115,8 +115,8 @@ func minuteStart(id string) int64 {
 	return at
 }
 
-// recordZoneChange starts a new zonePeriod if the configured zone has changed, so that existing
-// rollups stay valid and none overlap.
+// recordZoneChange adds a [zonePeriod] to the index if the configured time zone has changed. Existing rollups
+// retain the boundaries of the old zone, and new ones do not overlap them.
 func (agg *aggregator) recordZoneChange(ctx context.Context) error {
 	zone := agg.a.zone().String()
 	next := zonePeriod{zone: zone}

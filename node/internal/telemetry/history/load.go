@@ -26,7 +26,8 @@ type loader struct {
 // fetchBatchSize is how many rollups are fetched in one round trip.
 const fetchBatchSize = 16
 
-// load reads the data in p and adds the nodes' unwritten minutes.
+// load sums into l.sums the stored statistics that p lists, and those that the nodes have not written to Redis
+// yet.
 func (l *loader) load(ctx context.Context, p readPlan) error {
 	l.sums = make([]stats.Sums, len(l.bucketStarts))
 	for i := range l.sums {

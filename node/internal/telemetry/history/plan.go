@@ -1,8 +1,8 @@
 package history
 
-// readPlan lists the rollups and minute ranges that make up a time range.
+// readPlan lists the rollups and the ranges of per-minute statistics that must be read to cover a time range.
 type readPlan struct {
-	span    // wider than requested where finer data was deleted
+	span    // the range covered; wider than requested if only coarser rollups remain at its ends
 	rollups []rollup
 	minutes []span
 }

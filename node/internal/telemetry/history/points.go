@@ -10,7 +10,7 @@ import (
 // weeks (starting on Monday) and months.
 type step struct {
 	level  level // the coarsest level that fits in one step
-	length int64 // seconds for minutes and hours; otherwise days or months
+	length int64 // in days or months for those levels, otherwise in seconds
 }
 
 // steps lists the available chart intervals, shortest first.

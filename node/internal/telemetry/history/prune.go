@@ -11,8 +11,8 @@ import (
 var (
 	// maxAgeByLevel is how long the statistics of each resolution are retained, in seconds.
 	maxAgeByLevel = [months + 1]int64{26 * 3600, 35 * 86400, 400 * 86400, 3660 * 86400}
-	// quotaTenthsByLevel is each resolution's share of Config.Quota, in tenths. A resolution that exceeds its
-	// share loses its oldest data early.
+	// quotaTenthsByLevel is each resolution's share of Config.Quota, in tenths. If the data of a resolution
+	// exceeds its share, the oldest is deleted before it reaches its maximum age.
 	quotaTenthsByLevel = [months + 1]int64{2, 3, 3, 2}
 )
 

@@ -33,7 +33,8 @@ type Point struct {
 	stats.Counts
 }
 
-// Range runs a query. If Redis is unavailable, it returns only the unwritten minutes, with a note.
+// Range returns the statistics that q selects. If Redis is unavailable, the result covers only q.Unwritten and
+// has a note that says so.
 func (a *Archive) Range(ctx context.Context, q Query) Range {
 	s := span{q.From.Truncate(time.Minute).Unix(), q.To.Unix()}
 	if !q.To.Equal(time.Unix(s.to, 0)) {

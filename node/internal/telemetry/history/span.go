@@ -10,7 +10,7 @@ import (
 type level int
 
 const (
-	minutes level = iota // as written by the nodes
+	minutes level = iota // the raw statistics that nodes write; the other levels are rollups
 	hours
 	days
 	months

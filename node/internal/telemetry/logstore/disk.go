@@ -72,8 +72,8 @@ func (d *diskLog) lastSeq() uint64 {
 	return 0
 }
 
-// write appends whole lines; firstSeq is the sequence number of the first one. After an error, either no
-// line was written or the segment is never appended to again.
+// write appends whole lines; firstSeq is the sequence number of the first one. A partial write is rolled back.
+// If the rollback fails too, the next write starts a new segment.
 func (d *diskLog) write(firstSeq uint64, text []byte) error {
 	segmentSize := d.limit.Load() / segmentCount
 	if d.path == "" || d.size > 0 && d.size+int64(len(text)) > segmentSize {

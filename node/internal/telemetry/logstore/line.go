@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/api"
 )
 
-// defaultComponent is the component of lines that name none.
+// defaultComponent is the component of a log line that has no component attribute.
 const defaultComponent = "node"
 
 // entry is a log line with its sequence number on its node.

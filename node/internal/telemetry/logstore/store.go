@@ -41,10 +41,10 @@ type block struct {
 	flushed  int // bytes of text that are on disk
 }
 
-// Open returns the log stored in dir. The directory is created with the first line; its parent must
-// exist. Nothing is written before [Store.Run] or [Store.Close]. If the disk fails, the newest lines
-// remain available from memory. Sequence numbers continue above those of earlier processes, even if a
-// process lost its last second of lines, so a client that follows the log skips no new lines.
+// Open returns the log stored in dir. It writes nothing before [Store.Run] or [Store.Close]; the first write
+// creates dir, whose parent must exist. If the disk fails, the newest lines remain available from memory. New
+// sequence numbers exceed all that earlier processes used, even for lines that never reached the disk, so a
+// client that follows the log misses no new lines.
 func Open(dir string) *Store {
 	s := &Store{
 		disk: diskLog{dir: dir}, blockFull: make(chan struct{}, 1),

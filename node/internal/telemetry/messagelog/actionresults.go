@@ -15,8 +15,8 @@ import (
 // a resend's idempotency key, which comes from JSON and so is valid UTF-8.
 const discardKey = "\xffdiscard"
 
-// actionResult is the stored result of resending or discarding one attempt; it is a row of the table
-// "resent". Unlike attempts, which are queued, it is written before the request returns.
+// actionResult is the result of resending or discarding one attempt, stored as a row of the table "resent". It
+// is written before the request returns, whereas attempts are written asynchronously.
 type actionResult struct {
 	api.Resent
 	At time.Time `json:"at,omitzero"`

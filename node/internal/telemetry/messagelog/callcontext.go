@@ -22,8 +22,8 @@ type callContext struct {
 	Time   time.Time         `json:"time,omitzero"` // when the node received the message from its source
 }
 
-// minContextLimit is the size limit of a stored [callContext], in bytes, when the max_content setting
-// is lower than this value.
+// minContextLimit is the size in bytes that a stored [callContext] may always have. A larger max_content
+// setting raises the limit.
 const minContextLimit = 64 << 10
 
 // credentialHeader matches the names of headers that are never stored. The channel has already removed
@@ -36,8 +36,8 @@ func isCredentialHeader(header string, _ []string) bool {
 	return credentialHeader.MatchString(header) && !strings.Contains(strings.ToLower(header), "idempoten")
 }
 
-// captureContext copies the context of a call into r, or notes why it cannot be stored. The size limit
-// in bytes is maxContent or [minContextLimit], whichever is larger.
+// captureContext stores the [callContext] of c in r, or flags in r.summary why it cannot be stored. The size
+// limit in bytes is maxContent or [minContextLimit], whichever is larger.
 func (r *record) captureContext(c *service.Call, maxContent int64) {
 	cx := callContext{Job: c.Job}
 	if c.User != nil {
@@ -99,8 +99,8 @@ func (l *Log) contextOf(r *record) (cx callContext, err error) {
 	return decodeContext(l.decrypt(r.summary.Context, r.cid, "context"))
 }
 
-// decodeContext parses the JSON of a decrypted call context. It reports any parse error as a removed
-// encryption key, because [Log.decrypt] returns no text in that case.
+// decodeContext parses the JSON of a decrypted call context. [Log.decrypt] returns empty text if the encryption
+// key has been removed, so the error for any unparsable text gives that as the cause.
 func decodeContext(text []byte) (cx callContext, err error) {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()

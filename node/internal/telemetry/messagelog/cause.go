@@ -21,8 +21,8 @@ func (c failureGroupID) String() string { return hex.EncodeToString(c[:]) }
 // maxErrorPatternBytes is how much of a normalized error message determines its failure group.
 const maxErrorPatternBytes = 300
 
-// hashFailure hashes the properties that the failures of a group share. The channel counts only if there
-// is no service.
+// hashFailure returns the ID of the group that a failure with these properties belongs to. channel is ignored
+// unless service is empty.
 func hashFailure(service, channel, errorCode, codeLocation, errorMessage string) failureGroupID {
 	if service != "" {
 		channel = ""

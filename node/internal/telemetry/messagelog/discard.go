@@ -49,7 +49,8 @@ func (l *Log) Discard(ctx context.Context, in api.Discard, account string) (api.
 	return out, nil
 }
 
-// discard discards a message on the node that stores it, or a dead letter on this node.
+// discard routes a discard request to the node that stores the message. Dead letters are in the ODB, so it
+// discards those itself.
 func (l *Log) discard(ctx context.Context, req actionRequest) api.Discarded {
 	if key, ok := deadLetterKey(req.ID); ok {
 		return l.discardDeadLetter(ctx, key, req)

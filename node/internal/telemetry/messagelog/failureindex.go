@@ -29,9 +29,9 @@ type failure struct {
 	id        int64
 	last      lastAttempt
 	origin    unique.Handle[origin]
-	linked    *attemptLink // nil if it is the only attempt, so that its action results alone determine its state
+	linked    *attemptLink // finds the message's other attempts; if nil, only a resend or discard can resolve it
 	isResend  bool         // a resend whose original is on another node or has expired
-	uncounted bool         // omitted from counts: still being retried, or its other attempts are unchecked
+	uncounted bool         // it is still being retried, or the message's other attempts are not checked yet
 	nextCheck int64        // when its state is next checked, as a local ID (see firstIDAt)
 	version   int          // incremented on each change, to detect one during a check
 }
@@ -125,8 +125,8 @@ func (idx *failureIndex) each(visit func(f *failure)) {
 	}
 }
 
-// failureSnapshot is a copy of an entry of the failure index. It lets the log check whether the failure was
-// resolved without holding the index's lock.
+// failureSnapshot is a copy of an entry of the failure index, so that the index need not be locked while the
+// failure's state is checked.
 type failureSnapshot struct {
 	failure
 	identity string
@@ -234,8 +234,8 @@ func (s *store) oldestFailedOrSlowID() int64 {
 	return oldest
 }
 
-// checkActionResults updates the indexed failures whose state follows from their stored resends and
-// discards. It returns the remaining failures, whose state depends on other attempts.
+// checkActionResults looks up the stored resend and discard results of failures, and updates the state of those
+// that the results resolve or that have no other attempts. It returns the rest, for [Log.checkAttempts].
 func (l *Log) checkActionResults(failures []failureSnapshot, nowID int64) (remaining []failureSnapshot, err error) {
 	ids := make([]int64, len(failures))
 	for i, c := range failures {

@@ -17,7 +17,7 @@ import (
 // the matches so far and the position from which to continue.
 const maxScanTime = time.Second
 
-// listQuery is the request for a page that is sent to each node.
+// listQuery asks a node for one page of its messages.
 type listQuery struct {
 	api.MessageQuery
 	Content   bool  `json:"in_content"` // search the content too
@@ -36,7 +36,7 @@ type listQuery struct {
 // nodePage is one node's response to a [listQuery].
 type nodePage struct {
 	Items []api.Message `json:"items"`
-	More  bool          `json:"more"` // there may be others beyond At
+	More  bool          `json:"more"` // the scan stopped at the ID in At, and more messages may match
 	At    int64         `json:"at"`   // ID of the last message scanned
 }
 
@@ -141,7 +141,7 @@ func (s *scan) connect(ctx context.Context) (err error) {
 	return err
 }
 
-// query runs a statement built by [matcher.selectSQL] and advances to its first row.
+// query runs the SQL text from [matcher.selectSQL] with the given bind values, and advances to its first row.
 func (s *scan) query(text string, values []any) (err error) {
 	if s.stmt, _, err = s.conn.Prepare(text); err != nil {
 		return err

@@ -25,8 +25,8 @@ func sourceMessageKey(channel, sourceID string) string {
 	return "source:" + hex.EncodeToString(sum[:12])
 }
 
-// messageKey returns the key (the "identity") that links a record to the other attempts to process the same
-// message. It is empty for the first attempt of a request, whose key is its own message ID.
+// messageKey returns the message's identity: the key that all attempts to process the message share. It returns
+// "" for the first attempt of a request; that attempt's own message ID serves as the identity.
 func (s *summary) messageKey() string {
 	if s.Identity != "" {
 		return s.Identity
@@ -38,7 +38,7 @@ func (s *summary) messageKey() string {
 type historyQuery struct {
 	Identities []string  `json:"identities"`
 	CIDs       []string  `json:"cids"`   // finds attempts that an earlier release stored without an index entry
-	Filter     listQuery `json:"filter"` // excludes no attempts; it determines attempt.Matches
+	Filter     listQuery `json:"filter"` // only sets attempt.Matches; attempts that do not match are returned too
 }
 
 // attempt summarizes one attempt to process a message: the fields of a record that determine the
@@ -49,7 +49,7 @@ type attempt struct {
 	DeadLetterKey string          `json:"letter,omitempty"`     // key of the dead letter that it led to
 	Cause         string          `json:"cause,omitempty"`      // failure group ID; empty if it succeeded
 	Matches       bool            `json:"matches,omitempty"`    // it passes historyQuery.Filter
-	Resolution    *api.Resolution `json:"resolution,omitempty"` // by a resend or discard of it
+	Resolution    *api.Resolution `json:"resolution,omitempty"` // set if a resend or discard resolved this attempt
 }
 
 // history lists the attempts to process one message, including retries and resends.

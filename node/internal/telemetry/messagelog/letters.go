@@ -133,9 +133,9 @@ func (l *Log) deadLetterContent(ctx context.Context, key string) (api.MessageCon
 	return redactedDeadLetter(d, message, rule.redact), nil
 }
 
-// isListedAttempt reports whether m is the one attempt in h that the message list shows. A dead letter
-// is shown instead of the attempts that led to it, unless the message is resolved or coverage shows that
-// dead letters cannot be read.
+// isListedAttempt reports whether m is the row that represents its message in the message list; h is that
+// message's history. An unresolved message that has a dead letter is represented by the dead letter, unless
+// coverage shows that the ODB is unavailable.
 func isListedAttempt(m api.Message, h *history, coverage api.Coverage) bool {
 	if isDeadLetterID(m.ID) {
 		return true

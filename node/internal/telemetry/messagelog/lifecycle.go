@@ -15,12 +15,12 @@ import (
 	"signalbox.internal/odb"
 )
 
-// historyBatchSize is how many messages one history request names.
+// historyBatchSize is the maximum number of messages in one [historyQuery].
 const historyBatchSize = 200
 
 // histories asks all nodes for the processing attempts of the messages in rows, and returns them by message
-// identity, oldest first. filter excludes no attempts; it determines their Matches field. histories also sets
-// the identity of rows that have none, and adds unavailable nodes to coverage.
+// identity, oldest first. It returns every attempt, and sets Matches on those that pass filter. It also fills
+// in missing identities in rows, and adds unavailable nodes to coverage.
 func (l *Log) histories(ctx context.Context, rows []api.Message, filter listQuery, coverage *api.Coverage) map[string]*history {
 	all := map[string]*history{}
 	for part := range slices.Chunk(rows, historyBatchSize) {
@@ -106,8 +106,8 @@ func (h *history) targetIndex() int {
 	return 0
 }
 
-// listedAttemptID returns the ID of the attempt that represents the message in a list: the last
-// attempt that matches the filter, preferring the source's deliveries to resends.
+// listedAttemptID returns the ID of the attempt that represents the message in a list: the last attempt that
+// matches the filter and is not a resend, or else the last matching resend.
 func (h *history) listedAttemptID() (id string) {
 	for _, a := range slices.Backward(h.Attempts) {
 		if a.Matches && !a.Resend {
@@ -120,8 +120,8 @@ func (h *history) listedAttemptID() (id string) {
 	return id
 }
 
-// resolution returns how the message was resolved: by the first successful retry or resend, or else by a
-// discard. It ignores the attempts before [history.targetIndex], and returns nil if the message is unresolved.
+// resolution returns the first successful retry or resend of the message or, if there is none, its discard. It
+// returns nil if the message is unresolved. Attempts before [history.targetIndex] are ignored.
 func (h *history) resolution() (discard *api.Resolution) {
 	for _, a := range h.Attempts[h.targetIndex():] {
 		switch {

@@ -46,10 +46,10 @@ type Cipher interface {
 
 // Limits and intervals of the write queue.
 const (
-	maxQueuedBytes = 8 << 20 // messages beyond it are counted as lost
-	maxBatchBytes  = 1 << 20 // per transaction
+	maxQueuedBytes = 8 << 20 // when the queue is full, new messages are dropped and counted as lost
+	maxBatchBytes  = 1 << 20 // size limit of one write transaction
 	flushInterval  = 500 * time.Millisecond
-	trimInterval   = 10 * time.Minute // old messages expire even while no new ones arrive
+	trimInterval   = 10 * time.Minute // how often expired messages are deleted, even if no new ones arrive
 )
 
 // Log is a node's message log. It is safe for concurrent use.

@@ -16,7 +16,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-// transportScheduler is the transport of calls that jobs start.
+// transportScheduler is the transport name that is recorded for a service call made by a scheduled job.
 const transportScheduler = "scheduler"
 
 const correlationIDHeader = "X-Correlation-Id"

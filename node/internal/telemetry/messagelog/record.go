@@ -17,15 +17,15 @@ import (
 
 // The outcomes of a message. Their numbers are stored, and the API uses their names.
 const (
-	outcomeDone = iota
-	outcomeFailed
-	outcomeRefused
+	outcomeDone    = iota // succeeded
+	outcomeFailed         // failed, other than with a client error
+	outcomeRefused        // rejected with a client error (4xx)
 )
 
 // outcomes maps the stored number of an outcome to its name in the API.
 var outcomes = [...]string{outcomeDone: "done", outcomeFailed: "failed", outcomeRefused: "refused"}
 
-// maxTextBytes limits the stored length of externally supplied text.
+// maxTextBytes is the length to which a record's text fields are truncated if they come from outside the node.
 const maxTextBytes = 2000
 
 // record is one attempt at a message, as it is queued for writing or read from a segment.

@@ -91,8 +91,9 @@ func (l *Log) localCall(ctx context.Context, req actionRequest) (storedCall, err
 	return storedCall{At: r.at, Transport: s.Transport, Channel: s.Channel, Service: s.Service, Summary: s, Input: input, Context: l.decrypt(s.Context, r.cid, "context")}, nil
 }
 
-// replayDeadLetter rebuilds the call of a dead letter and passes it to run. It fails if the monitoring
-// rules hide any of the content, because the replayed code could return its input.
+// replayDeadLetter rebuilds the call of a dead letter and passes it to run. It fails if the settings
+// messages.content or messages.redact hide any of the input, because the replayed code could reveal that input
+// by returning it.
 func (l *Log) replayDeadLetter(ctx context.Context, key string, run func(context.Context, *service.Call, error)) error {
 	d, message, err := l.cfg.DeadLetters.Get(ctx, key)
 	if odb.KindOf(err) == odb.NotFound {

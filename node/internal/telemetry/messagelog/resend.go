@@ -120,8 +120,8 @@ func (l *Log) isMessageID(id string) bool {
 	return err == nil && (l.isNodeTag(tag) || isDeadLetterID(id))
 }
 
-// isNodeTag reports whether a tag belongs to a node of the cluster. Some correlation IDs look like
-// message IDs.
+// isNodeTag reports whether tag is the [nodeTag] of a cluster member. This distinguishes a message ID from a
+// correlation ID that happens to have the same format.
 func (l *Log) isNodeTag(tag string) bool {
 	for _, v := range l.cfg.Nodes.Views() {
 		if nodeTag(v.ID) == tag {
@@ -131,9 +131,8 @@ func (l *Log) isNodeTag(tag string) bool {
 	return tag == l.tag
 }
 
-// resendRequests builds a resend request for each message; the node that handles the request skips a
-// resolved message. It omits the resends and retried job attempts that earlier releases stored as
-// separate messages.
+// resendRequests builds a resend request, with SkipResolved set, for each message. Earlier releases stored
+// resends and retried job attempts as separate messages; those get no request.
 func (l *Log) resendRequests(ctx context.Context, messages []api.Message) (requests []actionRequest) {
 	for _, m := range messages {
 		if m.Identity != m.ID || m.Resent == "" && !l.wasRetried(ctx, m) {
@@ -220,16 +219,17 @@ type actionRequest struct {
 	By           string `json:"by"`        // the requesting account
 	Forwarded    bool   `json:"forwarded"` // ID is already the attempt to act on; do not forward again
 
-	Result *api.Resent `json:"result,omitempty"` // to be recorded for an attempt that led to a dead letter
+	Result *api.Resent `json:"result,omitempty"` // of a dead letter's resend or discard, to store with its attempt
 }
 
 // resendResponse is the result of a resend request.
 type resendResponse struct {
 	api.Resent
-	AlreadyResolved bool `json:"before"` // skipped because of SkipResolved
+	AlreadyResolved bool `json:"before"` // not resent: it was resolved and the request set SkipResolved
 }
 
-// routeResend resends a message on the node that stores it, or a dead letter on this node.
+// routeResend routes a resend request to the node that stores the message. Dead letters are in the ODB, so it
+// resends those itself.
 func (l *Log) routeResend(ctx context.Context, req actionRequest) resendResponse {
 	if key, ok := deadLetterKey(req.ID); ok {
 		return l.resendDeadLetter(ctx, key, req)

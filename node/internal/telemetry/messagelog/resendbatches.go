@@ -11,7 +11,8 @@ import (
 // outcomeProcessing is the outcome of a resend that is still running when the response is sent.
 const outcomeProcessing = "processing"
 
-// batchResendWait is how long a request waits for a file that is resent in batches.
+// batchResendWait is how long a resend request waits for the result if the message is a file that is processed
+// in batches. After that, the resend continues in the background.
 const batchResendWait = 10 * time.Second
 
 // isBatched reports whether the channel of t processes files in batches.

@@ -5,11 +5,12 @@ import "sync"
 // maxRejections is the capacity of a [recordRing], in rejected messages.
 const maxRejections = 1000
 
-// recordRing is a ring buffer of the latest rejected messages that sampling did not store on disk.
+// recordRing is an in-memory ring buffer of the latest rejected messages that were not stored on disk because
+// of sampling.
 type recordRing struct {
 	mu      sync.Mutex
 	records []*record
-	next    int // the oldest, once it is full
+	next    int // index of the oldest record once the buffer is full
 }
 
 func (ring *recordRing) add(r *record) {

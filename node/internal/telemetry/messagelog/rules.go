@@ -10,12 +10,12 @@ import (
 	"signalbox.internal/odb"
 )
 
-// Sampling limits per channel. Rejected requests have a lower limit, because a vulnerability
-// scanner causes thousands of them.
+// How many messages of a channel are stored per second. Rejected requests have a lower limit, because a
+// vulnerability scanner causes thousands of them.
 const (
 	sampledPerSecond           = 10
 	sampledRejectionsPerSecond = 1
-	maxRejectionsPerSecond     = 10 // with keep=all
+	maxRejectionsPerSecond     = 10 // applies even with messages.keep=all
 )
 
 // The values of the settings messages.keep and messages.content.
@@ -84,8 +84,9 @@ func (r *rules) forChannel(channel string) *rule {
 	return r.fallback
 }
 
-// isExemptFromSampling reports whether a message is always stored: it failed, was slow, was rejected
-// without a caller to receive the error, or may resolve an earlier failure.
+// isExemptFromSampling reports whether a message is stored regardless of the sampling limits. That applies to
+// failed and slow messages, to rejections that the transport cannot report to the sender, and to retries and
+// resends, which may resolve an earlier failure.
 func isExemptFromSampling(e *trace.Exchange, outcome int, slow bool) bool {
 	repeated := e.Resent != "" || e.Attempt > 1 || e.Redelivered
 	return outcome == outcomeFailed || slow || repeated || outcome == outcomeRefused && !repliesToSender(e.Transport)
@@ -94,7 +95,8 @@ func isExemptFromSampling(e *trace.Exchange, outcome int, slow bool) bool {
 // repliesToSender reports whether a transport returns a message's result to its sender, as HTTP does.
 func repliesToSender(transport string) bool { return transport == "http" || transport == "admin" }
 
-// shouldStore reports whether to store a message, and counts it toward the sampling limit.
+// shouldStore reports whether to store a message. important is the result of [isExemptFromSampling]; other
+// messages count toward the channel's per-second limits.
 func (r *rule) shouldStore(outcome int, important bool, now time.Time) bool {
 	switch {
 	case r.keep == keepNone:

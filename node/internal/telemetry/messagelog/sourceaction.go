@@ -125,8 +125,8 @@ func (l *Log) send(ctx context.Context, r *resend, originalVersion bool, out *ap
 	return result.err()
 }
 
-// localSourceAction performs a check, discard or resend that another node has forwarded to this node's
-// source.
+// localSourceAction handles another node's request to check, discard or resend a failed message in a source
+// that this node has open.
 func (l *Log) localSourceAction(ctx context.Context, req sourceRequest) (result sourceResult, err error) {
 	if l.cfg.Sender.Sources == nil {
 		return sourceResult{Standby: true}, nil

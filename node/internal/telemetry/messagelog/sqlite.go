@@ -13,7 +13,7 @@ import (
 // A segment is a SQLite database. The searchable columns are separate from summaries and content,
 // so that a search reads few pages.
 const (
-	formatVersion = 1 // user_version
+	formatVersion = 1 // version of the schema, stored in SQLite's user_version
 	schema        = `
 CREATE TABLE message(id INTEGER PRIMARY KEY, cid TEXT NOT NULL, kind INTEGER NOT NULL, transport TEXT NOT NULL, channel TEXT NOT NULL, service TEXT NOT NULL) STRICT;
 CREATE INDEX message_cid ON message(cid);

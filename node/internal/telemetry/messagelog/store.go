@@ -17,12 +17,16 @@ import (
 	"github.com/ncruces/go-sqlite3"
 )
 
-// Failed and slow messages are stored in a separate tier, so that routine ones cannot evict them.
+// A tier is a separate series of segment files. Failed and slow messages have their own tier, so that
+// routine messages cannot evict them.
 const (
 	// tierImportant holds failed and slow messages.
 	tierImportant = "failed"
 	// tierRoutine holds all other messages.
 	tierRoutine = "others"
+)
+
+const (
 	// segmentSuffix is the file extension of a segment.
 	segmentSuffix = ".messages"
 	// quarantineName is the file name to which a corrupt segment is moved.

@@ -65,7 +65,8 @@ func (l *Log) lockTarget(t *actionTarget) (earlier actionResults, unlock func(),
 	return found[t.id], unlock, err
 }
 
-// skipReason returns why a message needs no resend or discard, or "" if it is unresolved.
+// skipReason returns why a resend or discard is unnecessary: the message has succeeded or is already resolved.
+// Otherwise it returns "".
 func (t *actionTarget) skipReason() string {
 	r := t.message.Resolution
 	if r == nil {
@@ -93,8 +94,8 @@ func (l *Log) hasSource(t *actionTarget) bool {
 	return l.cfg.Sender.Sources != nil && t.summary.DeadLetterKey == "" && sourceMessageKey(t.summary.Channel, t.summary.Source) != ""
 }
 
-// runOnOwnerNode runs a request on the node that stores the message req.ID: by calling handleLocally on
-// this node, or through the route path on another node.
+// runOnOwnerNode runs a request on the node that stores the message req.ID. If that is this node, it calls
+// handleLocally; otherwise it sends the request to the URL path on that node.
 func runOnOwnerNode[Out any](ctx context.Context, l *Log, path string, req actionRequest, handleLocally func(context.Context, actionRequest) (Out, error)) (out Out, err error) {
 	_, tag, err := parseID(req.ID)
 	if err != nil {

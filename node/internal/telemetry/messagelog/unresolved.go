@@ -87,8 +87,8 @@ type deadLetterCounts struct {
 	byChannel map[string]Count
 }
 
-// countDeadLetters adds the number of dead letters of each channel to into, under the service of the
-// channel's oldest dead letter. It reads that dead letter only when the number has changed.
+// countDeadLetters adds each channel's number of dead letters to the map into. All dead letters of a channel
+// are attributed to the service of the oldest one, which is reread only when the number changes.
 func (l *Log) countDeadLetters(ctx context.Context, into countsByService) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, maxRefreshTime)
 	defer cancel()

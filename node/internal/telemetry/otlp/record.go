@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/odb/textlimit"
 )
 
-// maxTextLen limits externally supplied strings, in bytes.
+// maxTextLen is the length in bytes to which span attributes and error messages are truncated.
 const maxTextLen = 2 << 10
 
 // record is a copy of a finished exchange that is waiting for export.

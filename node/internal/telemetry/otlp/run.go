@@ -12,9 +12,9 @@ import (
 const (
 	batchDelay     = time.Second      // how long spans are collected for a batch
 	initialBackoff = time.Second      // doubles after each failed attempt
-	maxBackoff     = 30 * time.Second // between two attempts
-	retryTimeout   = time.Minute      // then the batch is dropped
-	flushTimeout   = 2 * time.Second  // for the whole queue when the node stops
+	maxBackoff     = 30 * time.Second // longest wait between two export attempts
+	retryTimeout   = time.Minute      // how long a batch is retried before it is dropped
+	flushTimeout   = 2 * time.Second  // for exporting the whole queue when the node stops
 )
 
 // Run exports spans until ctx ends. It then accepts no new spans and flushes the queue under one

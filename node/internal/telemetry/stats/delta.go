@@ -36,9 +36,9 @@ func (r *Recorder) delta(reset bool) Sums {
 	return out
 }
 
-// clampExtremes clamps the shortest and longest duration to the bounds of t's first and last bucket.
-// They can lie outside, because a call that finishes during TakeDelta can update the extremes in one
-// interval and be counted in the next.
+// clampExtremes clamps shortest to the bounds of t's first bucket, and longest to those of its last. They can
+// be out of bounds because a call that finishes during TakeDelta may update the minimum or maximum of one
+// interval, but the histogram of the next.
 func (t Times) clampExtremes(shortest, longest int64) (minNS, maxNS int64) {
 	if len(t.counts) == 0 {
 		return 0, 0

@@ -1,7 +1,7 @@
 package stats
 
-// EachTotal calls visit for every service and channel with two totals since the recorder was created:
-// all calls, and failed calls excluding the caller's own errors. It reads no histograms.
+// EachTotal calls visit for every service and channel, with its numbers of calls and of failed calls (see
+// [Counts.Failed]) since the recorder was created. It reads no histograms.
 func (r *Recorder) EachTotal(visit func(k Key, calls, failed int64)) {
 	for k, s := range r.series.all() {
 		if k.Scope == Service || k.Scope == Channel {
