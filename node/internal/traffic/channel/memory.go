@@ -18,15 +18,15 @@ const (
 	// slowBodyThreshold is the transfer time after which a request body counts against the memory budget for
 	// slow uploads.
 	slowBodyThreshold = 2 * time.Second
-	// minSlowBodySize is the smallest body that counts against the memory budget for slow uploads.
+	// minSlowBodySize is the size below which a request body is exempt from the memory budget for slow uploads.
 	minSlowBodySize = 64 << 10
 	// maxUnreservedSize is the size up to which a body is read without reserving memory.
 	maxUnreservedSize = 8 << 10
 	// maxUnreservedEstimate is the estimated memory use up to which a body is decoded without reserving memory.
 	maxUnreservedEstimate = 256 << 10
 
-	// plainMemoryFactor is the memory that a request needs per byte of its body: for the body, the service's
-	// input and the response.
+	// plainMemoryFactor is the estimated bytes of memory that a request needs per byte of its body. It covers the
+	// body, the service's input and the response.
 	plainMemoryFactor = 4
 	// treeMemoryFactor replaces plainMemoryFactor for bodies that are parsed into trees, such as XML.
 	treeMemoryFactor = 12

@@ -22,8 +22,8 @@ import (
 
 const (
 	multipartType = "multipart/form-data"
-	maxFieldBytes = 1 << 20  // names and text values of all parts together; they stay in memory
-	maxPartHeader = 16 << 10 // the headers of one part; the parser reads 4 KiB ahead
+	maxFieldBytes = 1 << 20  // limits the total size of field names and text values, which stay in memory
+	maxPartHeader = 16 << 10 // limits one part's headers, including up to 4 KiB that the parser reads ahead
 )
 
 // multipartBoundary returns the request's multipart boundary. ok reports whether the channel reads

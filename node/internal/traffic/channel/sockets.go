@@ -12,7 +12,8 @@ import (
 	"signalbox.internal/node/internal/platform/problem"
 )
 
-// staleCheckEvery is how often open connections are compared with the node's state and configuration.
+// staleCheckEvery is how often [Manager.Run] looks for WebSocket connections to close because their channel has
+// changed or the node no longer accepts work.
 const staleCheckEvery = 250 * time.Millisecond
 
 // socketSet tracks the open WebSocket connections of all channels.

@@ -170,7 +170,8 @@ func (b *batchCalls) loadNextBatch(ctx context.Context) error {
 	return nil
 }
 
-// recordRejects appends rejected records to the journal, and remembers the first of them for error messages.
+// recordRejects appends invalid records of the file to the journal. It also retains the file's first invalid
+// record, which error messages cite.
 func (b *batchCalls) recordRejects(rejects []payload.Reject) error {
 	if b.firstReject == nil && len(rejects) > 0 {
 		b.firstReject = new(rejects[0])

@@ -51,8 +51,8 @@ func (singleCall) addLocation(callErr *service.Error) *service.Error { return ca
 func (singleCall) advance() bool                                     { return false }
 func (singleCall) close()                                            {}
 
-// prepareCall returns the message size for which to reserve memory. If decoding needs unusually much memory,
-// as for a spreadsheet, the returned size exceeds the length of the body.
+// prepareCall implements [callSequence]. It returns the size to pass to [Manager.reserveMemory]: the length of
+// the body, or more if decoding needs unusually much memory, as for a spreadsheet.
 func (s singleCall) prepareCall(ctx context.Context, _ string) (int, bool) {
 	d, m := s.delivery, s.media()
 	expands := len(d.Body) > 0 && d.Fault == nil && !d.Origin.Decoded() && s.input == nil
@@ -96,7 +96,7 @@ func (s singleCall) fillInput(ctx context.Context, c *service.Call) (callErr *se
 	case setting == payload.None:
 		return nil
 	case d.Stream != nil || setting == "blob":
-		return s.attach(ctx, c)
+		return s.attachAsBlob(ctx, c)
 	}
 	m := s.media()
 	if m.Kind == "" {
@@ -130,8 +130,8 @@ func (cr *channelRunner) violatesSchema(serviceName string, input []byte) bool {
 	return len(cr.m.cfg.Services.Validator(serviceName).Violations(input)) > 0
 }
 
-// attach passes the message to the service as a blob, without copying its content.
-func (s singleCall) attach(ctx context.Context, c *service.Call) *service.Error {
+// attachAsBlob passes the message to the service as a blob, without copying its content.
+func (s singleCall) attachAsBlob(ctx context.Context, c *service.Call) *service.Error {
 	stream := s.delivery.Stream
 	if stream == nil {
 		return s.attachBody(c)

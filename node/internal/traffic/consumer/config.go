@@ -39,7 +39,7 @@ type Connections interface {
 	Check(ctx context.Context, name string) (outgoing.Health, error)
 }
 
-// DeadLetters stores the permanently failed messages of sources that cannot store them themselves.
+// DeadLetters stores permanently failed messages when their source cannot retain them.
 type DeadLetters interface {
 	// Put stores a message durably. It is repeated until it succeeds, so it must be idempotent.
 	Put(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d *connector.Delivery, failure connector.Failure) error

@@ -15,16 +15,16 @@ import (
 
 const cursorPageSize = 500
 
-// cursor implements [connector.Cursor]: it stores a source's read position in the ODB, using a lease as the
-// fencing token.
+// cursor implements [connector.Cursor]. It stores key-value pairs in the ODB, in which a source records how far
+// it has read. A lease serves as the fencing token.
 type cursor struct {
 	store odb.Cursors
 	name  string
 	fence func(context.Context) (odb.Lease, error)
 }
 
-// Load returns all stored entries of the position. Like Save, it requires the lease, so that it never reads a
-// position that another node is still advancing.
+// Load returns all key-value pairs of the cursor. Like Save, it requires the lease, so that it never reads
+// values that another node is still updating.
 func (c cursor) Load(ctx context.Context) (map[string][]byte, error) {
 	if _, err := c.fence(ctx); err != nil {
 		return nil, fmt.Errorf("load the channel's position: %w", err)
@@ -44,7 +44,8 @@ func (c cursor) Load(ctx context.Context) (map[string][]byte, error) {
 	}
 }
 
-// Save implements [connector.Cursor].
+// Save stores the given key-value pairs atomically, and deletes the keys whose value is empty. It fails once
+// another node has taken over the channel.
 func (c cursor) Save(ctx context.Context, entries map[string][]byte) error {
 	list := make([]odb.CursorEntry, 0, len(entries))
 	for _, key := range slices.Sorted(maps.Keys(entries)) {
@@ -60,7 +61,8 @@ func (c cursor) Save(ctx context.Context, entries map[string][]byte) error {
 	return nil
 }
 
-// heldFence returns a function for cursor.fence that supplies a lease that this node already holds.
+// heldFence returns a cursor.fence function for a lease that is already held. The function does no I/O and
+// never fails.
 func heldFence(held *lease.Held) func(context.Context) (odb.Lease, error) {
 	return func(context.Context) (odb.Lease, error) { return held.Lease(), nil }
 }
@@ -140,5 +142,5 @@ func (l *onDemandLease) release(ctx context.Context) {
 	}
 }
 
-// holderOf returns the node that holds or last held a lease.
+// holderOf returns the name of the node that holds or last held l. The name is l.Holder up to its last space.
 func holderOf(l odb.Lease) string { return l.Holder[:max(0, strings.LastIndexByte(l.Holder, ' '))] }

@@ -56,14 +56,14 @@ func cidOf(d *connector.Delivery) string {
 	return trace.NewCID()
 }
 
-// processor tracks one delivery across its attempts.
+// processor makes the service calls for one message, and holds the state that lasts across their attempts.
 type processor struct {
 	*channelRunner
 	delivery    *heldMessage
 	sequence    callSequence
 	cid         string
 	message     service.Message
-	serviceRan  bool          // in the last failed attempt
+	serviceRan  bool          // the last failed attempt reached the service's code
 	redelivered bool          // an earlier attempt at the message has failed
 	backoff     time.Duration // the wait after the next failed attempt
 	delay       time.Duration // the wait before the next attempt
@@ -84,19 +84,19 @@ type processor struct {
 // the first call that does not succeed.
 func (p *processor) completeAll(ctx, callCtx context.Context) connector.Verdict {
 	defer p.sequence.close()
-	verdict := p.complete(ctx, callCtx)
+	verdict := p.callWithRetries(ctx, callCtx)
 	for verdict == connector.Done && p.hasNextCall {
 		p.message.Attempt, p.backoff = 1, p.channel.S.Backoff.Std()
 		p.delivery.retry.Store(nil)
-		verdict = p.complete(ctx, callCtx)
+		verdict = p.callWithRetries(ctx, callCtx)
 	}
 	return verdict
 }
 
-// complete attempts the current service call, with retries, and returns its outcome. Repeated attempts during
-// an outage are omitted from the message log. If the result is [connector.Dead], the caller must end the trace
-// of the last attempt.
-func (p *processor) complete(ctx, callCtx context.Context) connector.Verdict {
+// callWithRetries attempts the current service call until it has a verdict. Repeated attempts during an outage
+// are omitted from the message log. If the verdict is [connector.Dead], the caller must end the trace of the
+// last attempt.
+func (p *processor) callWithRetries(ctx, callCtx context.Context) connector.Verdict {
 	spec := p.channel.S
 	p.response, p.hasNextCall = nil, false
 	for ; ; p.redelivered = true {
@@ -253,6 +253,7 @@ func (p *processor) attempt(ctx context.Context) {
 	p.callErr = located
 }
 
+// sizeOf returns the size of a delivery's content in bytes, whether it is streamed or in memory.
 func sizeOf(d *connector.Delivery) int64 {
 	if d.Stream != nil {
 		return d.Stream.Size

@@ -13,7 +13,8 @@ import (
 const (
 	// lastArrivalKey is the cursor key that stores the time of a channel's last message.
 	lastArrivalKey = "last"
-	// overdueCheckInterval is how often a channel that exceeds expect_every checks for arrivals on other nodes.
+	// overdueCheckInterval is how often a channel that has been idle for longer than its expect_every setting
+	// checks whether another node has received a message.
 	overdueCheckInterval = 10 * time.Second
 )
 
@@ -121,7 +122,8 @@ func (cr *channelRunner) syncLastArrival(ctx context.Context) error {
 	return err
 }
 
-// overdueReason returns the problem of a channel whose messages are overdue, or "".
+// overdueReason returns the warning for a channel that has received no message within its expect_every setting,
+// or "" if no message is overdue.
 func (cr *channelRunner) overdueReason() string {
 	since := cr.arrivals.silentSince.get()
 	if since.IsZero() || cr.arrivals.local.get().After(since) {

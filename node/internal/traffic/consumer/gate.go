@@ -30,8 +30,8 @@ func (g *gate) set(open bool) {
 	}
 }
 
-// enter does not block. If the gate is open, it returns a context that is canceled with cause when the gate
-// closes, and the caller must call exit. If the gate is closed, it returns only the channel opened, which
+// enter checks the gate without blocking. If the gate is open, it returns whileOpen, which is canceled with
+// cause when the gate closes, and exit, which the caller must call. Otherwise only opened is non-nil; it
 // signals when the gate opens.
 func (g *gate) enter(ctx context.Context, cause error) (whileOpen context.Context, exit func(), opened <-chan struct{}) {
 	g.mu.Lock()

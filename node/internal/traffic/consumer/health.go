@@ -125,7 +125,7 @@ func (cr *channelRunner) applyStandbyFromSource(status *api.ChannelStatus) {
 	}
 }
 
-// waitCause is why a message waits.
+// waitCause says why a message cannot be processed yet, and whether an unavailable ODB is the reason.
 type waitCause struct {
 	text     string
 	needsODB bool
@@ -276,9 +276,9 @@ func setReasonIfAllStandby(sum *api.ChannelSummary) {
 	}
 }
 
-// markPausedIfStalled marks a channel as paused cluster-wide if a paused node has waiting messages and every
-// node that is up is idle. In any state, a summary without a reason gets the first reason from a node that is
-// up.
+// markPausedIfStalled sets the cluster-wide state to paused if messages are waiting on a node where the channel
+// is paused, and the channel is idle on every node where it is up. Afterwards, if sum has no reason, it gets
+// the first reason from a node where the channel is up.
 func markPausedIfStalled(sum *api.ChannelSummary) {
 	working := func(s api.ChannelStatus) bool { return s.State == api.ChannelUp && s.InFlight+s.Waiting > 0 }
 	i := slices.IndexFunc(sum.Nodes, func(s api.ChannelStatus) bool { return s.State == api.ChannelPaused && s.Waiting > 0 })

@@ -21,8 +21,8 @@ func (cr *channelRunner) inspect(ctx context.Context, source connector.Inspector
 	}
 }
 
-// stuckReasons describes the stuck messages that [channelRunner.inspect] last found. It omits those that are
-// attributed to a node, unless that node is known to be down.
+// stuckReasons describes the stuck messages that [channelRunner.inspect] last found. Messages that another node
+// has claimed count as stuck only if that node is known to be down.
 func (cr *channelRunner) stuckReasons() (reasons []string) {
 	stuck := cr.stuck.Load()
 	if stuck == nil {

@@ -31,8 +31,8 @@ type checkpoint struct {
 	Restarts int    `json:"restarts,omitempty"` // how many times processing restarted at the first record
 }
 
-// journalLine is one line of JSON in a journal. Rejected records and checkpoints share a file,
-// so that cutting it after a checkpoint leaves exactly the rejects of the completed batches.
+// journalLine is one line of JSON in a journal: a rejected record or a checkpoint. Both are in one file, so
+// that truncating it after a checkpoint retains exactly the rejected records of the completed batches.
 type journalLine struct {
 	Reject     *payload.Reject `json:"reject,omitempty"`
 	Checkpoint *checkpoint     `json:"checkpoint,omitempty"`

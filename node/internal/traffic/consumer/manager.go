@@ -217,8 +217,8 @@ func (m *Manager) members() (names []string, ok bool) {
 	return m.cfg.Members()
 }
 
-// isSingleNode reports whether this node is the cluster's only member, or has no lease store to compete
-// in.
+// isSingleNode reports whether this node is the cluster's only member. It is also true if Config.Leases is nil,
+// because no election is possible then.
 func (m *Manager) isSingleNode() bool {
 	names, ok := m.members()
 	return m.cfg.Leases == nil || ok && len(names) == 1 && names[0] == m.cfg.Node

@@ -12,7 +12,7 @@ import (
 
 const (
 	measureEvery       = 30 * time.Second // how often a backlog is measured if Manager.Status is not called
-	minMeasureInterval = time.Second      // the minimum time between two measurements
+	minMeasureInterval = time.Second      // the minimum time between two backlog measurements
 )
 
 // monitor starts the periodic checks that the source supports. They run until ctx is canceled.

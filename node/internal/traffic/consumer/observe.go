@@ -29,9 +29,9 @@ func (o Observation) BlockedByODB() bool {
 	return strings.Contains(o.Failure+o.Reason+strings.Join(o.Stuck, " "), "ODB") // the wording of older nodes is final
 }
 
-// blockedByODB reports whether the channel's trouble is caused by the ODB being unavailable. If the channel is
-// down, only the cause of that counts. Otherwise, it is true if any message is waiting or stuck because of the
-// ODB. The caller holds cr.mu.
+// blockedByODB reports whether an unavailable ODB is blocking the channel. For a channel that is down, it
+// reports whether the ODB caused that. For any other, it reports whether a message is waiting or stuck because
+// of the ODB. The caller holds cr.mu.
 func (cr *channelRunner) blockedByODB() bool {
 	if cr.downReason != "" {
 		return cr.downByODB
@@ -45,8 +45,8 @@ func (cr *channelRunner) blockedByODB() bool {
 	return stuck != nil && slices.ContainsFunc(*stuck, func(s connector.Stuck) bool { return s.NeedsODB })
 }
 
-// Observe returns the condition of the channels on this node. Unlike [Manager.Status], it does not
-// request a backlog measurement, so frequent calls cause no traffic to the sources.
+// Observe returns an [Observation] for each channel on this node. Unlike [Manager.Status], it does not request
+// a backlog measurement, so frequent calls cause no traffic to the sources.
 func (m *Manager) Observe() []Observation {
 	runners := m.activeRunners()
 	all := make([]Observation, len(runners))

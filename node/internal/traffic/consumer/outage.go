@@ -28,8 +28,8 @@ const (
 // topics that channel publishes to.
 type outageKey struct{ connection, channel string }
 
-// outage is the suspected unavailability of an outgoing connection or of the topics. One goroutine checks for
-// recovery on behalf of all messages that wait for it.
+// outage represents a suspected failure of an outgoing connection, or of publishing to topics. Messages wait
+// for it to end, and one goroutine checks for recovery on behalf of all of them.
 type outage struct {
 	key     outageKey
 	waiters int // guarded by the lock of outageRegistry
@@ -49,8 +49,8 @@ type outageRegistry struct {
 	active   map[outageKey]*outage
 }
 
-// reason describes the outage by the error of the last failed ping or, if there is none, by the error in
-// suspect.
+// reason returns the status text for the outage. It uses the error of the last failed ping or, if no ping has
+// failed, the error that the service call recorded in suspect.
 func (o *outage) reason(suspect service.Outage) string {
 	if cause := o.cause.Load(); cause != nil {
 		return fmt.Sprintf("the outgoing connection %s is down (%s)", o.key.connection, *cause)

@@ -21,8 +21,8 @@ type deadLetterStreak struct {
 	pause  func() // stops the channel; nil until it has started with pause_after
 }
 
-// countDeadLetter counts a dead letter before it is stored. It returns the value for [connector.Failure.Pauses]:
-// pause_after if the streak has reached that limit, otherwise 0.
+// countDeadLetter increments the count of consecutive dead letters, before the new one is stored. It returns
+// the value for [connector.Failure.Pauses]: the pause_after setting if the count has reached it, otherwise 0.
 func (cr *channelRunner) countDeadLetter() (pauseAfter int) {
 	r, limit := &cr.deadStreak, cr.channel.S.PauseAfter
 	r.mu.Lock()
@@ -33,9 +33,9 @@ func (cr *channelRunner) countDeadLetter() (pauseAfter int) {
 	return limit
 }
 
-// commitDeadLetterCount is called after the attempt to store a dead letter; pauseAfter is the result of
-// countDeadLetter. If the dead letter was not stored, it undoes the count. Otherwise it pauses the channel if
-// pauseAfter is positive.
+// commitDeadLetterCount confirms or undoes the increment by [channelRunner.countDeadLetter], depending on
+// whether the dead letter was stored. pauseAfter is that method's result: if it is positive, a stored dead
+// letter pauses the channel.
 func (cr *channelRunner) commitDeadLetterCount(pauseAfter int, stored bool) {
 	r := &cr.deadStreak
 	r.mu.Lock()
@@ -47,8 +47,9 @@ func (cr *channelRunner) commitDeadLetterCount(pauseAfter int, stored bool) {
 	}
 }
 
-// resetDeadLetterCount resets the count of consecutive dead letters after a successful call. A count that has reached
-// pause_after is not reset, so that dead letters from calls that are still running also pause the channel.
+// resetDeadLetterCount resets the count of consecutive dead letters after a successful call, unless the count
+// has reached pause_after. The channel is then pausing, and the dead letters of calls that are still running
+// must also be marked as pausing it.
 func (cr *channelRunner) resetDeadLetterCount() {
 	r, limit := &cr.deadStreak, cr.channel.S.PauseAfter
 	if limit == 0 {
@@ -93,8 +94,8 @@ func (cr *channelRunner) awaitUnpaused(ctx context.Context) (_ context.Context, 
 	}
 }
 
-// awaitResume blocks while stored dead letters pause the channel, and shows reason in the channel's status
-// during that time.
+// awaitResume blocks while the channel is paused because it has had pause_after consecutive dead letters.
+// Meanwhile, the channel's status shows reason.
 func (cr *channelRunner) awaitResume(ctx context.Context, reason string) {
 	r := &cr.deadStreak
 	r.mu.Lock()

@@ -11,7 +11,7 @@ import (
 // role describes how this node consumes a channel: together with other nodes, or as the only consumer.
 type role struct {
 	singleton bool // the connection permits only one consumer
-	exclusive bool // no other node consumes the channel
+	exclusive bool // this node is the only consumer, because of singleton or the nodes setting
 	cursor    connector.Cursor
 }
 
@@ -68,8 +68,9 @@ func (cr *channelRunner) consumeInRole(ctx, callCtx context.Context) {
 	cr.consumeUncontested(singleNodeCtx, callCtx, r)
 }
 
-// consumeUncontested consumes a channel that no other node competes for. It acquires the lease only as a
-// fencing token for the stored read position, so a source that stores no position does not depend on the ODB.
+// consumeUncontested consumes without an election, because the channel is pinned to this node or the cluster
+// has no other node. It acquires the lease only as the cursor's fencing token, so a source that uses no cursor
+// does not depend on the ODB.
 func (cr *channelRunner) consumeUncontested(ctx, callCtx context.Context, r role) {
 	fence := &onDemandLease{m: cr.m, name: cr.leaseName()}
 	if r.singleton && cr.m.cfg.Cursors != nil {

@@ -101,7 +101,8 @@ func (p *prefetcher) peek() (payload.Batch, error) {
 	return p.peeked.batch, p.peeked.err
 }
 
-// advance consumes the batch that peek returned without an error.
+// advance drops the batch that peek returned, so that the next peek returns the following one. Call it only
+// after a successful peek.
 func (p *prefetcher) advance() { p.peeked = nil }
 
 func (p *prefetcher) close() {

@@ -38,6 +38,7 @@ func (p *progressTracker) update(d *connector.Delivery, completed checkpoint, by
 	p.files[d] = file
 }
 
+// end stops tracking the file of d.
 func (p *progressTracker) end(d *connector.Delivery) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

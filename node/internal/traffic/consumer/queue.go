@@ -27,16 +27,16 @@ type queue struct {
 	notFull       sync.Cond // wakes the fetcher
 	notEmpty      sync.Cond // wakes idle workers
 	seq           uint64
-	messages      int // how many it holds, including the running ones
+	messages      int // number of messages, including those being processed
 	bytes         int
 	ready         readyHeap
 	delayed       map[*heldMessage]*time.Timer // messages that wait for a retry without a worker
-	lastSettledAt time.Time                    // when a message last left its worker permanently
+	lastSettledAt time.Time                    // when a worker last finished with a message
 	tails         map[string]*heldMessage      // the last message of each chain
 	workers       []*worker
 	idleWorkers   int
 	sweeping      bool // the loop in serve is running periodic sweeps
-	closed        bool // no message starts
+	closed        bool // workers start no further messages
 	drained       bool // no message is accepted
 }
 
@@ -105,9 +105,9 @@ func (s *session) makeReady(h *heldMessage) {
 	}
 }
 
-// nextMessage removes the worker's previous message, if any, from the queue, and waits for the oldest
-// ready message. It returns nil when the session ends. previousFinal is false if the source may
-// redeliver the previous message.
+// nextMessage removes the worker's previous message, if any, from the queue, and waits for the oldest ready
+// message. It returns nil when the session ends. previousFinal means that the source will not redeliver
+// previous; otherwise, the session ends if a later message with the same key could overtake it.
 func (s *session) nextMessage(w *worker, previous *heldMessage, previousFinal bool) *heldMessage {
 	q := &s.queue
 	q.mu.Lock()
@@ -151,6 +151,7 @@ func (q *queue) remove(h *heldMessage) {
 	q.notFull.Signal()
 }
 
+// allRevoked reports whether chain and all later messages with its key are revoked. It is true for nil.
 func allRevoked(chain *heldMessage) bool {
 	for ; chain != nil; chain = chain.next {
 		if !chain.revoked() {
@@ -217,9 +218,9 @@ func (q *queue) releaseCapacity(list []*heldMessage) {
 	}
 }
 
-// abandonHungWorkers removes the workers that are stuck settling a message. isHung decides this from the time
-// at which the settlement started (see [session.now]). If any worker is removed, the queue is closed and the
-// result is true. Later messages with the same keys stay unsettled until the source is closed.
+// abandonHungWorkers removes the workers that are stuck settling a message, and reports whether there were any;
+// if so, it also closes the queue. isHung receives the [session.now] time at which a settlement started. Later
+// messages with the same key as a stuck one stay unsettled until the source is closed.
 func (q *queue) abandonHungWorkers(isHung func(since int64) bool) (abandoned bool) {
 	var successors []*heldMessage
 	q.mu.Lock()
@@ -290,7 +291,7 @@ func (q *queue) count() (total, running int) {
 	return q.messages, running
 }
 
-// appendChain appends h and the queued messages that follow it with the same key to list.
+// appendChain appends to list the message h and all later queued messages with the same key.
 func appendChain(list []*heldMessage, h *heldMessage) []*heldMessage {
 	for ; h != nil; h = h.next {
 		list = append(list, h)

@@ -16,8 +16,8 @@ import (
 	"signalbox.internal/odb/backoff"
 )
 
-// How long acquireSource waits, and how often it checks, while a channel is starting or the source has not
-// yet recorded a message as dead.
+// The timeout and poll interval with which [Manager.acquireSource] waits for a channel to start, or for its
+// source to record a message as dead.
 const (
 	acquireTimeout      = 5 * time.Second
 	acquirePollInterval = 10 * time.Millisecond
@@ -57,9 +57,9 @@ func (cr *channelRunner) markDeadPending(id string) (done func()) {
 	return func() { cr.deadPending.Delete(id) }
 }
 
-// acquireSource returns the open source of a channel, waiting while the channel starts or the message with
-// this id is being settled as dead. The caller must call users.Done on the reference. The error is
-// [errors.ErrUnsupported] if the source cannot reclaim dead messages.
+// acquireSource returns a reference to a channel's open source; the caller releases it with users.Done. It
+// waits while the channel is starting, and while the source has yet to record the message id as dead. The error
+// is [errors.ErrUnsupported] if the source is not a [connector.Reclaimer].
 func (m *Manager) acquireSource(ctx context.Context, channel, id string) (*sourceRef, connector.Reclaimer, error) {
 	wait, cancel := context.WithTimeout(ctx, acquireTimeout)
 	defer cancel()

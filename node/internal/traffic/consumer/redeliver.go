@@ -17,8 +17,8 @@ import (
 type resendFunc = func(ctx context.Context, inputErr error) ([]byte, error)
 
 // Redeliver prepares the resend of a dead letter with the current settings of its channel. It needs no open
-// source, so it works on any node. The returned deliver fills in the call and runs the resendFunc once,
-// within timeout. If deliver returns an error, the resendFunc was not called.
+// source, so it works on any node. The returned function, deliver, sets the call's input and metadata from d
+// and then runs its [resendFunc] argument once, within timeout. If deliver returns an error, nothing was run.
 func (m *Manager) Redeliver(_ context.Context, channelID string, d *connector.Delivery) (deliver func(context.Context, *service.Call, resendFunc) error, timeout time.Duration, err error) {
 	cr := m.runnerByID(channelID)
 	if cr == nil {

@@ -8,8 +8,8 @@ import (
 	"signalbox.internal/node/internal/connector"
 )
 
-// retryLater is the verdict of a message that gives up its worker until its next attempt. It never
-// reaches a source.
+// retryLater is an internal verdict: the message stays unsettled, and its worker processes other messages until
+// the next attempt is due. It is never reported to a source.
 const retryLater connector.Verdict = -1
 
 // retryStallThreshold is how long retries may block all other messages before the channel is reported as paused. It
@@ -58,15 +58,15 @@ func (s *session) delay(w *worker, h *heldMessage) {
 	})
 }
 
-// retryStall describes a queue whose only work in progress is retrying failed messages.
+// retryStall describes a queue that makes no progress because it is only retrying failed messages.
 type retryStall struct {
 	retries  int // number of messages that are being retried
 	oldest   retryState
-	duration time.Duration // time without a settlement while messages wait behind the retries
+	duration time.Duration // how long the retries have blocked other messages; 0 if they block none
 }
 
-// currentStall describes the retries that occupy the queue. It returns the zero value if there are no
-// retries, or if a worker is processing a message that has not failed.
+// currentStall describes the queue's retries if they are its only work in progress. It returns the zero value
+// if there are no retries, or if a worker is processing a message that has not failed.
 func (q *queue) currentStall() (s retryStall) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -30,7 +30,7 @@ type session struct {
 
 	settleCtx     context.Context // for settlements that start before shortenTimeouts is called
 	cancelSettles context.CancelFunc
-	shortenedAt   atomic.Int64 // session time of the first call of shortenTimeouts; 0 before it
+	shortenedAt   atomic.Int64 // when shortenTimeouts was first called (see [session.now]), or 0
 
 	helpers sync.WaitGroup
 	wake    chan struct{} // wakes the loop in serve that runs the sweeps
@@ -125,8 +125,8 @@ func (s *session) fetch() error {
 // now returns the session time: monotonic nanoseconds since the session started. It is never 0.
 func (s *session) now() int64 { return int64(time.Since(s.startedAt)) + 1 }
 
-// shortenTimeouts makes settlements time out after cancelGrace from now on. It is called when the source is
-// unresponsive, or when running calls are canceled.
+// shortenTimeouts reduces the timeout for settling a message to [cancelGrace] for the rest of the session. It
+// is called when the source is unresponsive, or when running service calls are canceled.
 func (s *session) shortenTimeouts() { s.shortenedAt.CompareAndSwap(0, s.now()) }
 
 // runWorker processes messages until the session ends.
@@ -151,7 +151,8 @@ func (s *session) runWorker(w *worker) {
 	}
 }
 
-// settle reports a verdict to the source. If the source hangs, sweep abandons the worker.
+// settle reports the verdict (final outcome) of a message to its source. If that call hangs, [session.sweep]
+// abandons the worker.
 func (s *session) settle(w *worker, h *heldMessage, v connector.Verdict, reply []byte) error {
 	h.stopRenewal()
 	parent, limit := s.settleCtx, s.timeouts.settle

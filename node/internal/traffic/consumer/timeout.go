@@ -15,7 +15,7 @@ import (
 
 const (
 	cancelGrace  = 2 * time.Second  // how long a source has to react to a canceled context
-	closeTimeout = 10 * time.Second // for Close, and for returning the messages that have not run
+	closeTimeout = 10 * time.Second // for closing a source, and for returning unprocessed messages to it
 	storeTimeout = 10 * time.Second // for a request to the ODB
 	probeEvery   = 15 * time.Second
 	probeTimeout = 10 * time.Second
@@ -51,8 +51,8 @@ func recoverPanic(log *slog.Logger, call func() error) (err error) {
 	return call()
 }
 
-// callWithTimeout runs call with a time limit and recovers from its panics. If call ignores its context,
-// callWithTimeout stops waiting for it, and the goroutine of call remains until the source is closed.
+// callWithTimeout runs call with a time limit and recovers from its panics. If call has not returned
+// [cancelGrace] after the limit, callWithTimeout returns an error and leaves call running in the background.
 func callWithTimeout[T any](ctx context.Context, log *slog.Logger, limit time.Duration, call func(context.Context) (T, error)) (T, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()

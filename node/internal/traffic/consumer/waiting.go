@@ -27,8 +27,9 @@ func suspectedOutages(recorded []service.Outage, callErr *service.Error) []servi
 	return named
 }
 
-// unavailableReason returns the status text for why the service cannot be called. Users with the viewer role
-// see the text, so it never quotes an error that has passed through the service.
+// unavailableReason returns the status text that says why the service cannot be called. Users with the viewer
+// role can read it, so if the service's code ran, the text has only the error code: the error message could
+// contain message data.
 func (p *processor) unavailableReason() string {
 	if p.serviceRan {
 		return fmt.Sprintf("service %s has failed with the code %s", p.channel.S.Service, p.callErr.Code)
@@ -36,7 +37,8 @@ func (p *processor) unavailableReason() string {
 	return p.callErr.Message
 }
 
-// remainingWait returns how much longer the message may wait for an outage to end.
+// remainingWait returns how much longer the message may wait for an outage to end, which is the channel's
+// max_wait minus the message's age.
 func (p *processor) remainingWait() time.Duration {
 	created := p.delivery.Time
 	if created.IsZero() || created.After(p.delivery.fetchedAt) {
@@ -45,10 +47,12 @@ func (p *processor) remainingWait() time.Duration {
 	return p.channel.S.MaxWait.Std() - time.Since(created)
 }
 
+// mayWaitForOutage reports whether the message may wait for an outage to end instead of using up its attempts.
+// Files and messages older than max_wait may not.
 func (p *processor) mayWaitForOutage() bool { return !p.isFile() && p.remainingWait() > 0 }
 
-// waitForOutage waits if the last attempt failed because a connection or the topics are down, and reports
-// whether it waited. Such an attempt does not count toward the channel's limit.
+// waitForOutage waits if the last attempt failed because an outgoing connection is down or publishing to topics
+// fails, and reports whether it waited. Such an attempt does not count toward the channel's attempts setting.
 func (p *processor) waitForOutage(ctx context.Context) bool {
 	if !p.mayWaitForOutage() {
 		return false
@@ -80,8 +84,8 @@ func (p *processor) waitForOutage(ctx context.Context) bool {
 	return false
 }
 
-// reportWaiting marks the message as waiting for an outage to end. Only the attempt that starts the wait is
-// written to the message log.
+// reportWaiting marks the message as waiting for an outage to end. It writes the failed attempt to the message
+// log only if the message was not waiting already.
 func (p *processor) reportWaiting(cause string, outage service.Outage) {
 	if !p.markedWaiting {
 		p.endTrace(p.lastTrace, p.redelivered, true)

@@ -37,7 +37,7 @@ type Config struct {
 	Log          *slog.Logger    // nil means slog.Default()
 }
 
-// timing holds the timeouts for a network profile.
+// timing holds the timeouts that depend on the kind of network (Config.Network).
 type timing struct {
 	leaseTTL  time.Duration // one lease term: the duration of the lease and of promises between nodes
 	probeWait time.Duration // how long neighbors have to respond to a probe
@@ -175,9 +175,9 @@ func (f *Floating) isEligible() bool {
 	return f.unusableReason == "" && (f.cfg.Ready() || singleNode && f.assigned)
 }
 
-// mayAcquire reports whether this node may acquire the free lease: the node is ready, can use the
-// address and has not promised it to another node. Unless it is the only node, it also waits one
-// lease term after starting, because its previous process may have made such a promise.
+// mayAcquire reports whether this node may acquire the lease if it is free. The node must be ready and able to
+// use the address, and must not have promised it to another node. Unless it is the only node, it must also have
+// run for one lease term, because its previous process may have made such a promise.
 func (f *Floating) mayAcquire() bool {
 	isNew := time.Since(f.started) < f.timing.leaseTTL && !f.isSingleNode()
 	f.mu.Lock()

@@ -73,8 +73,8 @@ func (f *Floating) handleRelease(_ context.Context, q peerRequest) (struct{}, er
 	return struct{}{}, nil
 }
 
-// handOver releases the lease, if any, and notifies the other nodes to acquire the address
-// immediately.
+// handOver releases the lease l, unless l is the zero value, and notifies the other nodes that the address is
+// free, so that one of them acquires it immediately.
 func (f *Floating) handOver(l odb.Lease) {
 	ctx, cancel := context.WithTimeout(context.Background(), f.timing.leaseTTL/4)
 	defer cancel()

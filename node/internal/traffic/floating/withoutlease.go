@@ -61,8 +61,8 @@ func (f *Floating) holdWithoutLease(ctx context.Context) {
 	}
 }
 
-// unassignedFor returns how long the address has appeared unassigned: the time for which this node has
-// been without the ODB and has known of no holder.
+// unassignedFor returns how long the address has appeared unassigned: the time since this node last had access
+// to the ODB or knew of a node that might hold the address.
 func (f *Floating) unassignedFor() time.Duration {
 	known := f.hasODB() || f.elector.Seen().Left > 0
 	f.mu.Lock()
@@ -80,9 +80,9 @@ func (f *Floating) requestDelay() time.Duration {
 	return time.Duration(max(0, position)+1) * f.timing.leaseTTL / 4
 }
 
-// isAddressNeeded reports whether no other device has the address and a client is trying to reach
-// it. If the address is already assigned to this node, any recently received traffic counts as
-// need; a host that receives no traffic may be isolated.
+// isAddressNeeded reports whether no other device has the address and a client is trying to reach it. assigned
+// means that this node already has the address. It then suffices that the interface has recently received any
+// packet, which shows that the host is not isolated.
 func (f *Floating) isAddressNeeded(assigned bool) bool {
 	f.nicMu.Lock()
 	ifc := f.nic

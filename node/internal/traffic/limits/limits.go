@@ -73,7 +73,7 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 }
 
 // routeOf converts a channel's balancing rules to the balancer's routing options. localFirst is the
-// balancer's setting, which also applies to the channel's own policy.
+// balancer-wide preference for the local node; it applies even if the channel selects its own policy.
 func routeOf(s *odb.BalancingRules, localFirst bool) lb.Route {
 	r := lb.Route{Resend: s.Repeat}
 	switch s.Priority {

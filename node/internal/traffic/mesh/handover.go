@@ -9,8 +9,8 @@ import (
 )
 
 // Quiesce prepares for a handover to another process. It notifies the other nodes and waits up to limit for
-// the requests that this node is running; see [lb.Balancer.Quiesce]. It also waits for requests that are only
-// transferring data, because an upload needs the node's shared state once it is complete.
+// this node's requests to finish; see [lb.Balancer.Quiesce]. That includes requests that are only uploading or
+// downloading, because a completed upload still needs the state that is being handed over.
 func (m *Mesh) Quiesce(ctx context.Context, limit time.Duration) {
 	m.AnnounceLeave(ctx)
 	ctx, cancel := context.WithTimeout(ctx, limit)
@@ -18,8 +18,8 @@ func (m *Mesh) Quiesce(ctx context.Context, limit time.Duration) {
 	m.cfg.Balancer.Quiesce(ctx, func() bool { return true })
 }
 
-// ForwardToSuccessor forwards held and new requests to the process that now runs this node and has
-// inherited its control port. The caller calls release after the last request.
+// ForwardToSuccessor forwards new requests, and those that have waited since [Mesh.Quiesce], to the process
+// that now runs this node and has inherited its control port. The caller calls release after the last request.
 func (m *Mesh) ForwardToSuccessor(control net.Addr) (release func()) {
 	inUse, disconnect := context.WithCancel(context.Background())
 	d := &trunk.Dialer{Connect: func(ctx context.Context) (net.Conn, bool, error) {

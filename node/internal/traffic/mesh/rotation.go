@@ -15,8 +15,8 @@ const (
 	// startupWait is how long a starting node waits to learn whether others have a newer
 	// revision.
 	startupWait = 2 * time.Second
-	// leaveNoticeTTL is how long a shutdown notice applies. Health checks detect the shutdown by
-	// then.
+	// leaveNoticeTTL is how long another node is treated as stopping after it has announced its shutdown. By then,
+	// health checks have detected the shutdown.
 	leaveNoticeTTL = 2 * time.Second
 	// leaveTimeout is how long a stopping node waits for the others to confirm its notice.
 	leaveTimeout = time.Second
@@ -49,9 +49,9 @@ func (m *Mesh) hasEnteredRotation() bool {
 	return m.entered
 }
 
-// tryEnterRotation marks this node as having entered the rotation if EnterRotation was called and
-// the node's configuration is up to date. It reports whether the node has entered. The caller holds
-// mu.
+// tryEnterRotation sets m.entered, which lets the balancer send requests to this node, once
+// [Mesh.EnterRotation] has been called and the node's configuration is up to date. It returns m.entered. The
+// caller holds mu.
 func (m *Mesh) tryEnterRotation(views []member.View) bool {
 	if m.entered || m.enterStarted.IsZero() {
 		return m.entered

@@ -9,9 +9,9 @@ import (
 	"signalbox.internal/node/internal/peering/member"
 )
 
-// odbLossGracePeriod returns how long a node must be without the ODB, while another node has it,
-// before leaving the rotation. The period is three of the profile's metadata update intervals,
-// which lets the nodes learn each other's state when the ODB fails or recovers for all of them.
+// odbLossGracePeriod returns how long a node that has lost the ODB stays in rotation while another node still
+// has access. Nodes exchange their state three times in that period, so that none leaves because of stale
+// information when the ODB fails or recovers for all of them.
 func odbLossGracePeriod(p cluster.Profile) time.Duration {
 	if p == cluster.Radio {
 		return 15 * time.Second

@@ -9,8 +9,8 @@ import (
 	"signalbox.internal/odb"
 )
 
-// CheckUse returns why the connection that service code references in u cannot be used. It returns "" if the
-// connection is usable, or if u does not refer to a connection.
+// CheckUse checks u, a reference to a connection in a service's code. It returns an error text if the
+// connection does not exist or has the wrong type, and "" if it is usable or u refers to no connection.
 func (m *Manager) CheckUse(snap *odb.Snapshot, u service.Use) string {
 	var types []string
 	for name, op := range m.operations {

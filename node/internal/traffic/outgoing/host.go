@@ -89,8 +89,8 @@ func (h *host) Secret(pointer string, secret odb.Secret) (string, error) {
 	return h.conn.logins.readSecret(pointer, secret)
 }
 
-// Present returns a function that adds the connection's credentials to a request, or nil if the connection
-// has no security definition.
+// Present returns a function that authenticates an HTTP request by adding the connection's credentials. It
+// returns nil if the connection has no security definition.
 func (h *host) Present() (func(*http.Request) error, error) {
 	if h.spec.Security == "" {
 		return nil, nil

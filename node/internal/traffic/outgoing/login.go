@@ -19,7 +19,8 @@ const (
 	// maxLoginWait is how long a login waits for the result of a concurrent login. Servers delay a rejection
 	// by up to 3 s.
 	maxLoginWait = 5 * time.Second
-	// loginTrustPeriod is how long after a successful login further logins may run concurrently.
+	// loginTrustPeriod is how long the credentials are assumed to be valid after a successful login. During that
+	// time, logins do not wait for each other's results.
 	loginTrustPeriod = 10 * time.Second
 )
 
@@ -167,8 +168,8 @@ func (g *loginGate) checkDelay() error {
 	return nil
 }
 
-// skipDelay admits the next login immediately. It does not reset the backoff, so another rejection causes a
-// longer delay.
+// skipDelay ends the current login delay. It does not reset the backoff, so another rejection causes a longer
+// delay.
 func (g *loginGate) skipDelay() {
 	g.mu.Lock()
 	defer g.mu.Unlock()

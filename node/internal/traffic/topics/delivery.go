@@ -71,8 +71,9 @@ func (t *leaseTerm) settle(seq, size int64, v connector.Verdict) {
 	signal(t.settled)
 }
 
-// queueAck queues a write for the message seq: its acknowledgement if attempts is 0, otherwise its count of
-// failed attempts. t.mu must be held.
+// queueAck queues an ODB write for the message with sequence number seq. If attempts is 0, the write
+// acknowledges the message; otherwise it stores attempts as the number of failed attempts. The caller holds
+// t.mu.
 func (t *leaseTerm) queueAck(seq int64, attempts int) {
 	if !t.lost {
 		t.acks = append(t.acks, odb.Settlement{Queue: t.channel.ID, Seq: seq, Attempts: attempts})

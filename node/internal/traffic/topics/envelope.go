@@ -9,8 +9,8 @@ import (
 	"signalbox.internal/node/internal/connector"
 )
 
-// A stored message is the byte envelopeVersion, the length of the header in four bytes
-// (big-endian), the header as JSON, and the body.
+// A stored message consists of a version byte, the header's length (four bytes, big-endian), the header as
+// JSON, and the body. The version and the length form the prefix.
 const (
 	envelopeVersion    = 1
 	envelopePrefixSize = 5

@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-// The codes with which a publisher is rejected, all with status 503.
+// Error codes of a failed publish call. All have HTTP status 503.
 const (
 	CodeFull           = "topic.full"
 	CodeNoSubscription = "topic.no_subscription"

@@ -38,12 +38,12 @@ type Config struct {
 	Now func() time.Time
 
 	// Configuration supplies the latest revision, and Await blocks until the manager has applied it.
-	// They are used before a backlog is moved or a topic without subscriptions is rejected. Set both
-	// or neither.
+	// The manager uses them to catch up before it moves a backlog or rejects a message because its
+	// topic has no subscription. Set both or neither.
 	Configuration Configuration
 	Await         func(ctx context.Context, revision int64) error
 
-	Poll        time.Duration // between readings of all queues' states; 0 means 1s
+	Poll        time.Duration // interval at which all queues' states are read; 0 means 1s
 	Idle        time.Duration // after which a consumer without work releases its lease; 0 means 5s
 	LeaseTTL    time.Duration // 0 means 8s
 	OutageGrace time.Duration // how long the ODB may fail before that is reported; 0 means 15s

@@ -15,15 +15,14 @@ import (
 )
 
 const (
-	// hintedLeaseDelay is how long a node waits, per node of higher priority, before it requests a free lease
-	// after a wake-up hint. All nodes get the hint at about the same time.
+	// hintedLeaseDelay staggers the nodes' requests for a free lease after a wake-up hint, which they all receive
+	// at about the same time. A node waits this long multiplied by its [Manager.rank].
 	hintedLeaseDelay = 25 * time.Millisecond
-	// polledLeaseDelay replaces hintedLeaseDelay after a poll. It is longer because the nodes poll at different
-	// times.
+	// polledLeaseDelay is used instead of [hintedLeaseDelay] when a poll, not a hint, has found the messages. It
+	// is longer because the nodes poll at different times.
 	polledLeaseDelay = 600 * time.Millisecond
-	// maxLeaseDelays caps the multiple of hintedLeaseDelay or polledLeaseDelay that a node waits before it
-	// requests a lease.
-	maxLeaseDelays = 3
+	// maxLeaseRank caps the [Manager.rank] by which a node multiplies its delay before requesting a lease.
+	maxLeaseRank = 3
 
 	// retryPause is the delay before a failed ODB operation is retried.
 	retryPause = 250 * time.Millisecond
@@ -31,12 +30,13 @@ const (
 	closeWait = 3 * time.Second
 )
 
-// maxShortLeases is how many leases a node may hold before it switches to long leases, which need fewer
-// renewals. Each renewal is an ODB write.
+// maxShortLeases is the number of leases above which a node requests them with a longer TTL, because each
+// renewal is an ODB write; see [Manager.useLongLeases].
 const maxShortLeases = 32
 
-// useLongLeases reports whether leases should last a minute, so that they are renewed rarely. That is the
-// case if no other node could take over, or if frequent renewals would crowd out other writes.
+// useLongLeases reports whether leases should last a minute, so that they are renewed rarely. That is the case
+// if the cluster has no other node, or if this node holds so many leases that renewals would delay other ODB
+// writes.
 func (m *Manager) useLongLeases() bool {
 	return m.leasesHeld.Load() > maxShortLeases || m.cfg.Peers != nil && len(m.cfg.Peers.Views()) == 1
 }
@@ -129,7 +129,7 @@ func (s *source) remove() {
 func (s *source) compete(ctx context.Context) (interrupted bool) {
 	ctx, stopElector := context.WithCancel(ctx)
 	defer stopElector()
-	rank := min(s.m.rank(s.channel.ID), maxLeaseDelays)
+	rank := min(s.m.rank(s.channel.ID), maxLeaseRank)
 	var started time.Time
 	elector := lease.New(lease.Config{
 		Store: s.m.cfg.Leases, Name: leaseName(s.channel.ID), Holder: s.m.cfg.Node, TTL: s.m.cfg.LeaseTTL, Succeeds: true,
@@ -137,7 +137,7 @@ func (s *source) compete(ctx context.Context) (interrupted bool) {
 		Log:   slog.New(warnOnlyHandler{s.log.Handler()}),
 		// The first attempt has already been staggered. Later ones take over from another node.
 		Wants: func(free time.Duration) bool {
-			return time.Since(started) < polledLeaseDelay/2 || free >= time.Duration(min(s.m.rank(s.channel.ID), maxLeaseDelays))*polledLeaseDelay/2
+			return time.Since(started) < polledLeaseDelay/2 || free >= time.Duration(min(s.m.rank(s.channel.ID), maxLeaseRank))*polledLeaseDelay/2
 		},
 		Work: func(ctx context.Context, held *lease.Held) {
 			defer stopElector()

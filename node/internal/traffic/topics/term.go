@@ -11,8 +11,8 @@ import (
 	"signalbox.internal/odb/lease"
 )
 
-// Limits of the messages that have been read but not settled. The subscriptions that a node
-// consumes share nodeReadAheadBytes.
+// Limits on the messages that have been read from the ODB but not settled. nodeReadAheadBytes is divided
+// among the subscriptions that a node consumes; the other limits apply to each subscription.
 const (
 	readAheadMessages  = 1000
 	minReadAheadBytes  = 256 << 10
@@ -24,7 +24,8 @@ const (
 	// refillPause lets settlements accumulate, so that a nearly full read-ahead window is not refilled
 	// one message at a time.
 	refillPause = 10 * time.Millisecond
-	// releaseBatchSize is how many delayed messages that are due move into the queue per transaction.
+	// releaseBatchSize is the maximum number of delayed messages that one transaction moves into the queue once
+	// they are due.
 	releaseBatchSize = 200
 )
 
@@ -120,8 +121,8 @@ func (t *leaseTerm) readAheadBytes() int64 {
 	return min(max(nodeReadAheadBytes/t.m.leasesHeld.Load(), minReadAheadBytes), maxReadAheadBytes)
 }
 
-// nextQuery returns the query for the messages that fit into the read-ahead window. Unwritten
-// acknowledgements also limit the query, which bounds the duplicates after a crash.
+// nextQuery returns the query for as many messages as fit into the read-ahead window. It requests fewer if many
+// acknowledgements are not written yet, because a crash would cause those messages to be redelivered.
 func (t *leaseTerm) nextQuery() odb.QueueQuery {
 	t.mu.Lock()
 	defer t.mu.Unlock()
