@@ -78,7 +78,7 @@ func (s *Store) CheckSpace(ctx context.Context, bytes int64) error {
 	return nil
 }
 
-// refreshSpace measures the group's disk space again if messages were admitted since the last
+// refreshSpace measures the members' free disk space again if messages were admitted since the last
 // measurement, so that publishers need not wait for a measurement.
 func (s *Store) refreshSpace(ctx context.Context, inst *instance) {
 	a := &s.diskAdmission

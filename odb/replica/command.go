@@ -139,8 +139,8 @@ func commandWithResult[A, R any](do func(ctx context.Context, db *sqldb.DB, args
 	}
 }
 
-// done is the result of a command that only succeeds or fails. The Done field exists because gob cannot encode
-// an empty struct. The field has a meaning only for the command that deletes a dead letter: the letter existed.
+// done is the result of a command that only succeeds or fails. It has a field because gob cannot encode an empty
+// struct. Only the command that deletes a dead letter uses Done, to report whether the letter existed.
 type done struct{ Done bool }
 
 // commandWithoutResult adapts a typed function that returns only an error to a commandFunc.

@@ -42,8 +42,8 @@ func (cr *channelRunner) requiresSingleConsumer() bool {
 // leaseName names the channel's lease and cursor.
 func (cr *channelRunner) leaseName() string { return "channel/" + cr.channel.ID }
 
-// consumeInRole chooses whether this node consumes alongside other nodes, alone or after an election, and
-// then consumes. It returns when ctx is canceled, the role changes or dead letters pause the channel.
+// consumeInRole consumes in one of three roles: together with other nodes, as the only node, or as the winner
+// of an election. It returns when ctx is canceled, the role changes or dead letters pause the channel.
 func (cr *channelRunner) consumeInRole(ctx, callCtx context.Context) {
 	ctx, unwatch := cr.awaitUnpaused(ctx)
 	defer unwatch()

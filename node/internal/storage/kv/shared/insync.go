@@ -16,8 +16,8 @@ const (
 	maxLag = time.Second
 	// maxFollowers limits the in-sync set, so that its record fits in one ODB metadata entry.
 	maxFollowers = 30
-	// inSyncEntryCount is the number of ODB metadata entries that store in-sync records. Each lease term writes
-	// the next entry, wrapping around after the last.
+	// inSyncEntryCount is the number of ODB metadata entries that record which nodes are in sync. Each lease term
+	// writes the next entry, wrapping around after the last.
 	inSyncEntryCount = 32
 	// odbTimeout limits reading or writing an in-sync record.
 	odbTimeout = 3 * time.Second
