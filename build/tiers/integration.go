@@ -30,6 +30,7 @@ func integration(root fs.FS, flags []string) ([]suite, error) {
 	with := func(more ...string) []string { return slices.Concat(flags, more) }
 	components, sources, err := racePackages(root)
 	rest, restErr := withoutDetector(root, components, sources)
+	rest, restOfSources := rest.split(sources)
 	found, findErr := findTests(root, tierNames...)
 	var slow selections
 	for _, p := range found {
@@ -41,9 +42,11 @@ func integration(root fs.FS, flags []string) ([]suite, error) {
 		raceSuite("components", with(packagesAtOnce(0), "-short"), slowestFirst(components)),
 		goSuite("end to end", with(packagesAtOnce(1), only(slow.tests()...)), slowestFirst(slow.packages())...),
 		browser(),
-		raceSuite("sources", with(packagesAtOnce(2)), sources),
+		raceSuite("sources", with(packagesAtOnce(2), "-short"), sources),
 		goSuite("sequential", with(packagesAtOnce(0), only(rest.tests()...)), slowestFirst(rest.packages())...),
 		raceSuite("flows", with(only(raceFlows.tests()...)), raceFlows.packages()),
+		// Separate, because "sequential" selects TestConformance, which every source has too.
+		goSuite("sequential sources", with(packagesAtOnce(0), only(restOfSources.tests()...)), restOfSources.packages()...),
 	}
 	if why := absent("gcc"); why != "" {
 		suites = append(suites, suite{name: "race detector", missing: why})
@@ -71,6 +74,18 @@ func (all selections) has(dir string) func(test string) bool {
 	return func(test string) bool {
 		return slices.ContainsFunc(all, func(s selection) bool { return s.dir == dir && slices.Contains(s.tests, test) })
 	}
+}
+
+// split separates the selections in these packages from the others.
+func (all selections) split(packages []string) (outside, inside selections) {
+	for _, s := range all {
+		if slices.Contains(packages, "./"+s.dir) {
+			inside = append(inside, s)
+		} else {
+			outside = append(outside, s)
+		}
+	}
+	return outside, inside
 }
 
 func (all selections) packages() (packages []string) {

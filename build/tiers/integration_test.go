@@ -46,6 +46,24 @@ func TestEndToEndOmitsWhatRanElsewhere(t *testing.T) {
 	}
 }
 
+func TestEachTestOfASourceRunsOnce(t *testing.T) {
+	t.Parallel()
+	suites, err := integration(tree(map[string]string{
+		"component/a.go":      "var done chan int",
+		"component/a_test.go": "package p; func TestConformance() { testkit.Sequential(t) }",
+		"broker/a_test.go": `package p; import "signalbox.internal/node/internal/connector/` + `sourcetest"
+			func TestConformance() {}
+			func TestLarge() { testkit.Sequential(t) }`,
+	}), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	suites = slices.DeleteFunc(suites, func(s suite) bool { return !slices.Contains(s.command, "./broker") })
+	if len(suites) != 2 || !slices.Contains(suites[0].command, "-short") || !slices.Contains(suites[1].command, only("TestLarge")) {
+		t.Errorf("got %v, want one suite with -short and one with only TestLarge", suites)
+	}
+}
+
 func TestSuitesRunSideBySide(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
