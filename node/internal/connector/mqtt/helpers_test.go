@@ -1,10 +1,14 @@
 package mqtt_test
 
 import (
+	"bytes"
 	"context"
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
+	"io"
 	"maps"
+	"net"
 	"strings"
 	"sync"
 	"testing"
@@ -218,6 +222,31 @@ func wantError(t *testing.T, err error, parts ...string) {
 		if err == nil || !strings.Contains(err.Error(), part) {
 			t.Errorf("the error is %v, want one with %q", err, part)
 		}
+	}
+}
+
+// publishLarge publishes head and then padding times "x", with QoS 1. It streams the packet, because
+// each copy of a large payload is slow under the race detector.
+func publishLarge(t *testing.T, broker *testservers.Server, topic, head string, padding int) {
+	t.Helper()
+	conn, err := new(net.Dialer).DialContext(t.Context(), "tcp", broker.Address())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	const connect = "\x10\x0c\x00\x04MQTT\x04\x02\x00\x00\x00\x00" // 3.1.1, clean session, no client ID
+	start := fmt.Sprintf("\x00%c%s\x00\x01%s", len(topic), topic, head)
+	packet := net.Buffers{binary.AppendUvarint([]byte(connect+"\x32"), uint64(len(start)+padding)), []byte(start)}
+	for chunk := bytes.Repeat([]byte("x"), 64<<10); padding > 0; padding -= len(chunk) {
+		packet = append(packet, chunk[:min(padding, len(chunk))])
+	}
+	if _, err := packet.WriteTo(conn); err != nil {
+		t.Fatal(err)
+	}
+	const want = "\x20\x02\x00\x00" + "\x40\x02\x00\x01" // CONNACK, PUBACK
+	got := make([]byte, len(want))
+	if _, err := io.ReadFull(conn, got); err != nil || string(got) != want {
+		t.Fatalf("the broker responded with %q, %v", got, err)
 	}
 }
 

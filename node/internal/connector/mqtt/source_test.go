@@ -214,13 +214,14 @@ func TestRejectedSubscription(t *testing.T) {
 
 func TestOversizedMessages(t *testing.T) {
 	bothVersions(t, func(t *testing.T, version int) {
-		f := newFixture(t, testservers.Mosquitto(t, nil).Port, version, nil)
+		broker := testservers.Mosquitto(t, nil)
+		f := newFixture(t, broker.Port, version, nil)
 		s := f.open(plant)
 		for size, stored := range map[int]bool{1025: true, 6 << 20: true, 64<<20 + 1: false} {
-			body := strings.Repeat("x", size)
-			f.publish("plant/big", body, nil)
-			if !stored {
-				body = ""
+			publishLarge(t, broker, "plant/big", "", size)
+			body := ""
+			if stored {
+				body = strings.Repeat("x", size)
 			}
 			d := s.next(body)
 			if d.Fault == nil || d.Fault.Status != http.StatusRequestEntityTooLarge || !strings.Contains(d.Fault.Message, fmt.Sprint(size/10)) || d.Key != "plant/big" {
@@ -269,13 +270,14 @@ func TestQoS0FloodIsBounded(t *testing.T) {
 // MQTT 3.1.1 has no flow control, so a broker may send its whole queue.
 func TestUnlimitedBrokerLosesNothing(t *testing.T) {
 	t.Parallel()
-	f := newFixture(t, testservers.Mosquitto(t, nil, "max_inflight_messages 1000").Port, 3, nil)
+	broker := testservers.Mosquitto(t, nil, "max_inflight_messages 1000")
+	f := newFixture(t, broker.Port, 3, nil)
 	settings := spec{"topics": "plant/#", "prefetch": 1}
 	s := f.open(settings)
-	body := func(i int) string { return fmt.Sprint(i, strings.Repeat(" ", 1<<20)) }
+	body := func(i int) string { return fmt.Sprint(i, strings.Repeat("x", 1<<20)) }
 	const count = 10
 	for i := range count {
-		f.publish("plant/a", body(i), nil)
+		publishLarge(t, broker, "plant/a", fmt.Sprint(i), 1<<20)
 	}
 	if err := s.Source.(connector.Prober).Probe(t.Context()); err != nil {
 		t.Fatal(err)
