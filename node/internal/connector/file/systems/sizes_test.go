@@ -4,9 +4,10 @@ package systems_test
 
 import (
 	"encoding/json"
-	"fmt"
 	"io"
+	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	"signalbox.internal/build/testkit"
@@ -24,14 +25,19 @@ func wrongSizes() map[string]quirks {
 	}
 }
 
-// lines returns text in which every position differs.
-func lines(size int) string {
-	var text strings.Builder
-	for i := 0; text.Len() < size; i++ {
-		fmt.Fprintf(&text, "%d\n", i)
+// largeSize is more than one block of each protocol.
+const largeSize = 2<<20 + 100
+
+var numberedLines = sync.OnceValue(func() string {
+	var text []byte
+	for i := int64(0); len(text) < largeSize; i++ {
+		text = append(strconv.AppendInt(text, i, 10), '\n')
 	}
-	return text.String()[:size]
-}
+	return string(text)
+})
+
+// lines returns up to largeSize bytes of text in which every position differs.
+func lines(size int) string { return numberedLines()[:size] }
 
 // contentOf reads a delivery as the consumer does.
 func (s *site) contentOf(d *connector.Delivery) (string, error) {
@@ -102,7 +108,7 @@ func readsEverything(t *testing.T, s *site) {
 	s.want("file.read", `"path":"r/a","offset":8,"length":9`, `"text":"nn","size":10`)
 	s.want("file.read", `"path":"r/empty"`, `"text":"","size":0`)
 
-	large := lines(2<<20 + 100) // more than one block of each protocol
+	large := lines(largeSize)
 	s.put("r/large", large)
 	for arguments, want := range map[string]string{`"path":"r/large"`: large, `"path":"r/a","offset":6,"length":3`: "Bon"} {
 		if got, err := s.blobOf(arguments); err != nil || got != want {
