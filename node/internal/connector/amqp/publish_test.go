@@ -141,12 +141,15 @@ func TestFrozenBrokerEndsAtTimeout(t *testing.T) {
 	}
 	testkit.Succeeds(t, succeeds)
 	proxy.Freeze()
-	for _, sent := range []string{"true", "false"} { // the first write blocks, then the handshake does
-		err := b.Refused("amqp.publish", to(p.queue, `,"text":"`+strings.Repeat("x", 8<<20)+`"`), service.CodeOutgoing, "did not respond")
+	timesOut := func(size int, sent string) {
+		t.Helper()
+		err := b.Refused("amqp.publish", to(p.queue, `,"text":"`+strings.Repeat("x", size)+`"`), service.CodeOutgoing, "did not respond")
 		if got := connectortest.Detail(err, "sent"); got != sent {
 			t.Errorf("sent is %s, want %s", got, sent)
 		}
 	}
+	timesOut(8<<20, "true") // the write blocks
+	timesOut(1, "false")    // the handshake blocks
 	proxy.Thaw()
 	testkit.Succeeds(t, succeeds)
 }

@@ -175,8 +175,12 @@ func TestLargeAndCompressedBodies(t *testing.T) {
 		}
 		check(t, d.Settle(t.Context(), connector.Dead, []byte("{}")))
 	}
-	if got := len(dead.get(true).Body); got != huge {
-		t.Errorf("the dead-letter exchange received %d bytes, want %d", got, huge)
+	// The broker reports the size, because a second download is slow under the race detector.
+	size := fmt.Sprintf(`{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<%q>>)),
+		[{_, Bytes}] = rabbit_amqqueue:info(Q, [message_bytes]), Bytes`, dead.queue)
+	testkit.Eventually(t, "the message is dead-lettered", func() bool { return dead.depth() > 0 })
+	if got := rabbit(t).Eval(t, size); got != fmt.Sprint(huge) {
+		t.Errorf("the dead-letter exchange received %s bytes, want %d", got, huge)
 	}
 }
 
