@@ -137,6 +137,7 @@ func cursorIsClosed(t *testing.T, db *database) {
 }
 
 func TestBatchLimits(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := (&database{driver: "sqlite"}).rig(t, oneConnection)
 	r.fill(5)

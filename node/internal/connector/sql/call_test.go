@@ -41,7 +41,7 @@ func suite(t *testing.T, driver string, s *testservers.Server) {
 		"commit and rollback": commitAndRollback, "caught error": caughtError, "savepoints": savepoints, "misuse": misuse,
 		"deadline": stuckAtDeadline, "end of call": endOfCall, "definition changes": definitionChanges, "node stops": nodeStops,
 		"pool of one": poolOfOne, "concurrent calls": concurrentTransactions, "concurrent statements": concurrentStatements,
-		"effects": transactionEffects, "execMany": execMany, "lists": lists, "list limit": listLimit, "run": runAnything,
+		"effects": transactionEffects, "execMany": execMany, "lists": lists, "run": runAnything,
 		"batches": batches, "write while iterating": writeWhileIterating, "cursor is closed": cursorIsClosed,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, db) })

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/sdk"
 	"signalbox.internal/node/service"
 )
@@ -144,6 +145,15 @@ func lists(t *testing.T, db *database) {
 		return c.SQLTransaction("db", sdk.Statement{SQL: r.sql("delete from TBL where id in (:l)"), Params: params{"l": []int{1, 5}}})
 	}))
 	r.has("2 3 4")
+}
+
+// The chaos tier also checks the limit on each MySQL version, in TestMySQL.
+func TestListLimit(t *testing.T) {
+	testkit.Sequential(t)
+	t.Parallel()
+	t.Run("sqlite", func(t *testing.T) { listLimit(t, &database{driver: "sqlite"}) })
+	t.Run("postgres", func(t *testing.T) { listLimit(t, &database{driver: "postgres", server: testservers.Postgres(t)}) })
+	t.Run("mariadb", func(t *testing.T) { listLimit(t, &database{driver: "mysql", server: testservers.MariaDB(t)}) })
 }
 
 func listLimit(t *testing.T, db *database) {

@@ -378,6 +378,9 @@ func mysqlServer(t *testing.T, s *testservers.Server) {
 	t.Run("cancels", func(t *testing.T) { cancels(t, "mysql", "select sleep(20)", s) })
 	t.Run("forgotten", func(t *testing.T) { forgotten(t, "mysql", s) })
 	t.Run("suite", func(t *testing.T) { suite(t, "mysql", s) })
+	if testkit.In(testkit.Chaos) {
+		t.Run("list limit", func(t *testing.T) { listLimit(t, &database{driver: "mysql", server: s}) })
+	}
 	t.Run("outages", func(t *testing.T) { outages(t, "mysql", s) })
 }
 

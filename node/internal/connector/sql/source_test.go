@@ -17,6 +17,9 @@ func TestSources(t *testing.T) {
 	testkit.NoRerun(t)
 	for _, kind := range []string{"sqlite", "postgres", "mariadb", "mysql"} {
 		t.Run(kind, func(t *testing.T) {
+			if kind == "mysql" { // runs the same code and statements as mariadb
+				testkit.Needs(t, testkit.Chaos)
+			}
 			t.Parallel()
 			d := openDatabase(t, kind)
 			var running sync.WaitGroup // they mostly wait, so more than t.Parallel allows can run
