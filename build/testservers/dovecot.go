@@ -44,6 +44,9 @@ service anvil {
     mode = 0
   }
 }
+service imap {
+  service_count = 0
+}
 service imap-login {
   chroot =
   service_count = 0
