@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster/clock"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/traffic/topics"
@@ -34,6 +35,7 @@ func TestAgeIgnoresTheHostsClock(t *testing.T) {
 }
 
 func TestMessagesAreDatedByTheClustersClock(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	now := time.Now().Add(48 * time.Hour)
 	n := nodetest.Start(t, nodetest.Options{LookupEnv: func(name string) (string, bool) { return now.Format(time.RFC3339), name == clock.TestVariable }})

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 )
@@ -17,6 +18,7 @@ export const store = service({ name: "stock.store", input: t.object({ ` + fields
 
 // A deployment that rejects a backlog is warned of, pauses the channel, and can be undone.
 func TestIncompatibleDeployment(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	n, ctx := nodetest.Start(t, nodetest.Options{}), t.Context()
 	deploy := func(fields string) string {

@@ -48,6 +48,7 @@ func publishOrder(t *testing.T, n *nodetest.Node, id string) {
 
 func TestNodeThatMissedARotationUsesTheNewKey(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
+	testkit.Sequential(t)
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{})
 	deployServices(t, first, fmt.Sprintf(billingChannel, false))
@@ -100,6 +101,7 @@ func TestKeyReplacementReencryptsMessages(t *testing.T) {
 
 func TestUnreadableMessageIsReportedAndPurged(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
+	testkit.Sequential(t)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
 	p := deployServices(t, n, fmt.Sprintf(billingChannel, true))

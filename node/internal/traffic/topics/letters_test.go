@@ -5,11 +5,13 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 )
 
 func TestDeletingAChannelRevealsNoRedactedField(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	n, ctx := nodetest.Start(t, nodetest.Options{}), t.Context()
 	p := deployServices(t, n, "kind: channel\nname: billing\nspec: {transport: topic, topic: {name: orders}, service: t.forward, attempts: 1, messages: {redact: [iban]}}\n")

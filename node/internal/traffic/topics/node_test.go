@@ -66,8 +66,12 @@ func deployServices(t *testing.T, n *nodetest.Node, more string) *partner {
 		p.reports = append(p.reports, r)
 	}))
 	t.Cleanup(server.Close)
-	n.Deploy("t", services)
-	n.Apply(fmt.Sprintf(`kind: outgoing
+	pkg := client.NewPackage("t", map[string][]byte{"main.ts": []byte(services)})
+	nodetest.Eventually(t, func() error {
+		_, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}})
+		return err
+	})
+	applyWithRetries(t, n, fmt.Sprintf(`kind: outgoing
 name: partner
 spec: {type: http, url: %q, allow: [127.0.0.0/8]}
 ---
@@ -77,6 +81,15 @@ spec: {method: POST, path: /publish, service: t.publish}
 ---
 %s`, server.URL, more))
 	return p
+}
+
+// applyWithRetries outlasts an election, during which a replicated ODB is unavailable.
+func applyWithRetries(t *testing.T, n *nodetest.Node, yaml string) {
+	t.Helper()
+	nodetest.Eventually(t, func() error {
+		_, err := n.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "test.yaml", Text: yaml}}})
+		return err
+	})
 }
 
 // await returns the first report of each message of a channel, once there are n.
@@ -250,6 +263,7 @@ func replicated(t *testing.T, network string, o nodetest.Options) []*nodetest.No
 func TestReplicatedRestartAndResend(t *testing.T) {
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Integration)
+	testkit.Sequential(t)
 	t.Parallel()
 	nodes := replicated(t, "bench", nodetest.Options{})
 	const billing = "kind: channel\nname: billing\nspec: {transport: topic, topic: {name: orders}, service: t.forward, max_in_flight: 4, backoff: 50ms, attempts: %d}\n"
@@ -264,7 +278,7 @@ func TestReplicatedRestartAndResend(t *testing.T) {
 	}
 	publish(0)
 	awaitSubscription(t, nodes[1], "billing", func(s client.Subscription) bool { return s.DeadLetters == 1 && s.Depth == 0 })
-	nodes[0].Apply(fmt.Sprintf(billing, 1000))
+	applyWithRetries(t, nodes[0], fmt.Sprintf(billing, 1000))
 	nodetest.Eventually(t, func() error {
 		all, err := nodes[0].API.Nodes(t.Context())
 		if slices.ContainsFunc(all, func(n client.Node) bool { return n.Revision != nodes[0].Health().Revision }) {
