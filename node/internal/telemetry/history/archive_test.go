@@ -221,6 +221,7 @@ func TestEachCallOnce(t *testing.T) {
 // When the buffer overflows, the oldest minutes are dropped and the loss is reported.
 func TestLongRedisOutage(t *testing.T) {
 	testkit.NoRerun(t)
+	testkit.Sequential(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		r := newRedis(t)

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/telemetry/history"
 	"signalbox.internal/node/internal/telemetry/stats"
 	"signalbox.internal/odb/timezone"
@@ -13,6 +14,7 @@ import (
 // With three calls every three hours for fourteen months, every whole hour, day, month and year has
 // the right counts, even long after its minutes were deleted.
 func TestRangesAfterPruning(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	const zone = "Asia/Kathmandu" // 5:45 ahead
 	in, err := timezone.Load(zone)
