@@ -118,17 +118,28 @@ func TestLeaderIsSeenAndFollowed(t *testing.T) {
 	}
 }
 
-// Orders reach the worker of another node, however large their payloads are together.
 func TestAskAnotherNode(t *testing.T) {
 	t.Parallel()
+	askAnotherNode(t, 10)
+}
+
+// Orders reach the worker of another node, however large their payloads are together.
+func TestAskWithLargePayloads(t *testing.T) {
+	testkit.Sequential(t)
+	t.Parallel()
+	askAnotherNode(t, mostPayload/2)
+}
+
+func askAnotherNode(t *testing.T, payloadSize int) {
+	t.Helper()
 	boxes := openBoxes(t, 0, "a", "b")
-	large, err := json.Marshal(strings.Repeat("<", mostPayload/2))
+	payload, err := json.Marshal(strings.Repeat("<", payloadSize))
 	if err != nil {
 		t.Fatal(err)
 	}
 	var orders []crew.Order
 	for _, run := range []string{"r1", "r2", "r3"} {
-		orders = append(orders, crew.Order{Attempt: crew.Attempt{Run: run, Attempt: 1}, Service: "s", Payload: large})
+		orders = append(orders, crew.Order{Attempt: crew.Attempt{Run: run, Attempt: 1}, Service: "s", Payload: payload})
 	}
 	// The worker may not run yet, and a slow machine can miss the deadline. Orders are idempotent.
 	testkit.Succeeds(t, func() error {
