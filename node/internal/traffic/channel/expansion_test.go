@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/payload/xlsx/xlsxtest"
 	"signalbox.internal/node/internal/traffic/channel"
 	"signalbox.internal/node/service"
@@ -69,6 +70,7 @@ func TestMemoryIsReservedByExpansion(t *testing.T) {
 }
 
 func TestExpandedBodyNamesItsLimit(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newSmallRig(t, 64<<20, []service.Service{input}, ch("a", `"method":"POST","path":"/a","service":"input","body":"xlsx"`))
 	var header []string

@@ -160,6 +160,7 @@ func TestSlowBodiesReleaseMemory(t *testing.T) {
 
 // XML and CSV bodies that exceed a parser limit are rejected as they arrive.
 func TestTooManyPartsAreRejectedEarly(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t, []service.Service{input}, ch("a", `"method":"POST","path":"/a","service":"input","max_body":"1GiB"`))
 	for kind, text := range map[string]string{
