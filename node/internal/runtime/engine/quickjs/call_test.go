@@ -181,6 +181,7 @@ export const s = service({ name: "s", handle(ctx) {
 
 // TestDepth: JSON nested too deeply is refused before anything recurses into it.
 func TestDepth(t *testing.T) {
+	testkit.Sequential(t)
 	n := newNode(t, quickjs.Config{}, nil)
 	n.deploy(source(`import { service } from "@signalbox/sdk";
 export const s = service({ name: "s", handle: (_ctx, input) => input });

@@ -260,6 +260,7 @@ export const s = service({ name: "s", handle(ctx) {
 
 // TestSpec: what the node learns of a service.
 func TestSpec(t *testing.T) {
+	testkit.Sequential(t)
 	e := newEngine(t, quickjs.Config{})
 	m, err := e.Load(t.Context(), folder(t, "orders"))
 	if err != nil {
@@ -327,6 +328,7 @@ func TestNoDisk(t *testing.T) {
 
 // TestLocalesAreWarnedOf: the engine has none, and nobody would see it before a call.
 func TestLocalesAreWarnedOf(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	e := newEngine(t, quickjs.Config{})
 	src := source(`import { service } from "@signalbox/sdk";

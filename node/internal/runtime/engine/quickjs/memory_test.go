@@ -15,6 +15,7 @@ import (
 
 // TestLarge: what does not fit into a machine is an error, wherever it comes from.
 func TestLarge(t *testing.T) {
+	testkit.Sequential(t)
 	big := json.RawMessage(`"` + strings.Repeat("x", 12<<20) + `"`)
 	n := newNode(t, quickjs.Config{MemoryPerVM: 8 << 20}, map[string]service.Operation{
 		"http.request": func(context.Context, *service.Call, json.RawMessage) (any, error) {

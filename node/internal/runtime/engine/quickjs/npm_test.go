@@ -88,6 +88,7 @@ func TestDependencies(t *testing.T) {
 }
 
 func TestDependenciesDoNotDependOnLayout(t *testing.T) {
+	testkit.Sequential(t)
 	layout := func(a, b string, links ...string) []byte {
 		root := t.TempDir()
 		files := map[string]string{
@@ -114,6 +115,7 @@ func TestDependenciesDoNotDependOnLayout(t *testing.T) {
 }
 
 func TestRejectedDependencies(t *testing.T) {
+	testkit.Sequential(t)
 	for name, c := range map[string]struct{ own, inner, want string }{
 		"not installed":    {own: "@acme/none/sub", want: `src/index.ts:1:8: cannot import "@acme/none/sub": it is not installed; run "npm install @acme/none"`},
 		"no such path":     {own: "outer/none", want: `the npm package outer does not export this path`},
@@ -148,6 +150,7 @@ func TestRejectedDependencies(t *testing.T) {
 }
 
 func TestChecksApplyOnlyToOwnCode(t *testing.T) {
+	testkit.Sequential(t)
 	dir := t.TempDir()
 	install(t, dir, map[string]string{
 		"node_modules/lib/package.json": `{"name": "lib", "version": "1.0.0", "type": "module"}`,

@@ -70,6 +70,7 @@ export const s = service({ name: "s", handle(ctx, input): any { void ctx; ` + tc
 
 // TestDeclaredNumbers: what a schema says of numbers, and long ones.
 func TestDeclaredNumbers(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	n := newNode(t, quickjs.Config{}, nil)
 	n.deploy(source(`import { service, t } from "@signalbox/sdk";

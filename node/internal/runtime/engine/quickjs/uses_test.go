@@ -5,11 +5,13 @@ import (
 	"slices"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/service"
 )
 
 func TestUses(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	e := newEngine(t, quickjs.Config{})
 	checked, err := e.Check(t.Context(), quickjs.Source{Name: "shop", Settings: []byte(`{"partner":"shipping"}`), Files: map[string][]byte{
@@ -64,6 +66,7 @@ export const idle = service({ name: "shop.idle", handle: () => 1 });
 
 // A text over several lines with a part in it does not end the statement that it is in.
 func TestUsesBehindLongText(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	e := newEngine(t, quickjs.Config{})
 	checked, err := e.Check(t.Context(), quickjs.Source{Name: "p", Files: map[string][]byte{

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
@@ -26,6 +27,7 @@ var forToolkits = []string{"sql.run", "sql.dialect"}
 
 // TestWrappers: the SDK wraps every operation of the node, and asks for no other one.
 func TestWrappers(t *testing.T) {
+	testkit.Sequential(t)
 	host, err := service.NewHost()
 	if err != nil {
 		t.Fatal(err)
@@ -123,6 +125,7 @@ var wrapped = map[string]struct{ code, want string }{
 
 // TestLibrary calls every wrapper of the library.
 func TestLibrary(t *testing.T) {
+	testkit.Sequential(t)
 	for op := range library.Ops() {
 		if _, ok := wrapped[op]; !ok {
 			t.Errorf("no expression tests the wrapper of %s", op)
