@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/netip"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -200,7 +201,7 @@ func (g *Gossip) Bytes() (sent, received int64) {
 func (g *Gossip) SetMeta(m Meta) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if string(m.encode(maxMeta)) == string(g.meta.encode(maxMeta)) {
+	if reflect.DeepEqual(m, g.meta) || string(m.encode(maxMeta)) == string(g.meta.encode(maxMeta)) {
 		return
 	}
 	g.meta, g.metaDue = m, true

@@ -179,7 +179,7 @@ func (g *Gossip) Links() []Link {
 			one.Loss = 1 - float64(bits.OnesCount32(l.results<<(32-l.sent)))/float64(l.sent)
 		}
 		if i := g.current(id); i != nil {
-			one.TCPOnly = g.transport.byTCP(nodeAddress(&i.node))
+			one.TCPOnly = g.transport.byTCP(i.address)
 		}
 		out = append(out, one)
 	}

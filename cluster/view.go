@@ -37,6 +37,8 @@ type Event struct {
 type instance struct {
 	id, instance string
 	node         memberlist.Node
+	address      string // host:port of node
+	meta         Meta   // decoded from node; zero if that is invalid
 	state        State
 	since, heard time.Time
 	bye          bool // it said that it ends
@@ -79,6 +81,7 @@ func (g *Gossip) note(n *memberlist.Node, state State) {
 	}
 	node := *n
 	node.Meta = slices.Clone(n.Meta)
+	meta, _ := decodeMeta(node.Meta) //nolint:errcheck // a node with invalid metadata is still a member
 	now := time.Now()
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -90,7 +93,7 @@ func (g *Gossip) note(n *memberlist.Node, state State) {
 	if state == Unknown && i.bye {
 		state = Down
 	}
-	i.node = node
+	i.node, i.address, i.meta = node, nodeAddress(&node), meta
 	if i.accused = state == Unknown && i.state == Up; i.accused {
 		g.wakeAsk()
 		return
@@ -180,12 +183,10 @@ func (i *instance) standsBefore(o *instance) bool {
 // member describes a process; the caller holds the lock.
 func (g *Gossip) member(i *instance) Member {
 	m := Member{
-		ID: i.id, Instance: i.instance, Address: nodeAddress(&i.node), State: i.state, Since: i.since, Heard: i.heard,
-		Local: i.node.Name == g.name,
+		ID: i.id, Instance: i.instance, Address: i.address, State: i.state, Since: i.since, Heard: i.heard,
+		Local: i.node.Name == g.name, Meta: i.meta,
 	}
-	if meta, err := decodeMeta(i.node.Meta); err == nil {
-		m.Meta = meta
-	}
+	m.Meta.Roles = slices.Clone(m.Meta.Roles)
 	if m.State == Up {
 		m.Heard = time.Now()
 	}
@@ -264,7 +265,7 @@ func (g *Gossip) judge(ctx context.Context, e Event) (Event, error) {
 		}
 		e.Type = Cloned
 		if i := g.seen[newer]; i != nil {
-			e.Other = nodeAddress(&i.node)
+			e.Other = i.address
 		}
 		g.mu.Unlock()
 		if newer == g.name {

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/debug"
+	"sync"
 	"time"
 )
 
@@ -72,12 +73,8 @@ func (c *Clock) keep() {
 // that of its file. A file time before 2026, as reproducible images set it, counts as the
 // start of that year.
 func Built() time.Time {
-	if info, ok := debug.ReadBuildInfo(); ok {
-		for _, s := range info.Settings {
-			if at, err := time.Parse(time.RFC3339, s.Value); s.Key == "vcs.time" && err == nil {
-				return at
-			}
-		}
+	if at, ok := commitTime(); ok {
+		return at
 	}
 	earliest := time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 	if path, err := os.Executable(); err == nil {
@@ -87,6 +84,18 @@ func Built() time.Time {
 	}
 	return earliest
 }
+
+// commitTime returns the time of the commit that the binary was built from, if it is recorded.
+var commitTime = sync.OnceValues(func() (time.Time, bool) {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		for _, s := range info.Settings {
+			if at, err := time.Parse(time.RFC3339, s.Value); s.Key == "vcs.time" && err == nil {
+				return at, true
+			}
+		}
+	}
+	return time.Time{}, false
+})
 
 // Now returns the time for who has no [Clock]: that of the system, which is never before
 // the program was built.
