@@ -1,9 +1,7 @@
 package replica
 
 import (
-	"bytes"
 	"context"
-	"encoding/gob"
 	"errors"
 	"fmt"
 	"time"
@@ -102,24 +100,6 @@ func (f *fault) err() error {
 		e.Err = errors.New(f.Cause)
 	}
 	return e
-}
-
-// encode serializes a value with gob for the wire and the log. If gob cannot encode the type (a bug
-// that tests would reveal), encode returns nil, which [decode] rejects.
-func encode(v any) []byte {
-	var b bytes.Buffer
-	if err := gob.NewEncoder(&b).Encode(v); err != nil {
-		return nil
-	}
-	return b.Bytes()
-}
-
-// decode deserializes the output of [encode] into v.
-func decode(data []byte, v any) error {
-	if err := gob.NewDecoder(bytes.NewReader(data)).Decode(v); err != nil {
-		return fmt.Errorf("read %T: %w", v, err)
-	}
-	return nil
 }
 
 // commandFunc applies one kind of command to a replica's database, given the command's encoded
