@@ -148,6 +148,9 @@ func (s *Store) forward(ctx context.Context, address string, r request, out *out
 	if err != nil {
 		if !errors.Is(err, errNoLeader) && !errors.Is(err, errOutcomeUnknown) {
 			err = fmt.Errorf("%w: %w", errOutcomeUnknown, err) // it may have arrived
+			if !errors.Is(err, context.Canceled) {
+				s.client.CloseIdleConnections() // they are probably broken too, and each would cost a retry
+			}
 		}
 		return err
 	}

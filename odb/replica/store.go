@@ -132,7 +132,7 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 		DialContext: func(ctx context.Context, _, address string) (net.Conn, error) {
 			return s.mux.requests.connect(ctx, address)
 		},
-		IdleConnTimeout: time.Minute, MaxIdleConnsPerHost: 4,
+		IdleConnTimeout: time.Minute, MaxIdleConnsPerHost: 16, // each concurrent request beyond them costs a TLS handshake
 	}}
 	if err := s.start(ctx); err != nil {
 		return nil, errors.Join(odb.Errorf(odb.Unavailable, op, cfg.Folder, "%w", err), s.mux.close())
