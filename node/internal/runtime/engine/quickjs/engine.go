@@ -3,7 +3,6 @@ package quickjs
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -12,8 +11,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"modernc.org/quickjs"
 
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/library"
@@ -80,8 +77,6 @@ const (
 type Engine struct {
 	cfg       Config
 	log       *slog.Logger
-	sdk       []byte            // bytecode of @signalbox/sdk
-	stubs     map[string]string // modules of the engine's own, for services
 	library   engine.Library
 	admission admission
 	live      atomic.Int64 // machines that exist
@@ -90,14 +85,13 @@ type Engine struct {
 	stuck     atomic.Int64 // machines that cannot be stopped
 	making    sync.Mutex   // held while room is made for a machine
 	pace      *pace
-	kit       testKit
 
 	mu      sync.Mutex
 	modules map[*module]struct{}
 	closed  bool
 }
 
-// New compiles the SDK and returns an engine. Close it in the end.
+// New returns an engine. Close it in the end.
 func New(cfg Config) (*Engine, error) {
 	cfg = cfg.withDefaults()
 	if err := cfg.check(); err != nil {
@@ -108,57 +102,7 @@ func New(cfg Config) (*Engine, error) {
 		admission: admission{budget: cfg.Memory, maxPackage: cfg.MaxVMs, maxNode: cfg.MaxVMsNode},
 		pace:      newPace(func() int { return runtime.GOMAXPROCS(0) }), modules: map[*module]struct{}{},
 	}
-	code, exports, err := e.compileSDK(context.Background(), "src/engine.ts", "sdk")
-	if err != nil {
-		return nil, err
-	}
-	e.sdk, e.stubs = code, map[string]string{sdkModule: stub("sdk", exports["sdk"])}
 	return e, nil
-}
-
-// sdkTimeout is far more than the SDK needs to load on the slowest machine.
-const sdkTimeout = time.Minute
-
-// compileSDK compiles the SDK from an entry file and reads which names its
-// namespaces export.
-func (e *Engine) compileSDK(ctx context.Context, entry string, namespaces ...string) (code []byte, exports map[string][]string, err error) {
-	text, err := bundleSDK(entry)
-	if err != nil {
-		return nil, nil, fmt.Errorf("bundle SDK: %w", err)
-	}
-	m, err := e.newMachine()
-	if err != nil {
-		return nil, nil, err
-	}
-	defer m.close()
-	ctx, cancel := context.WithTimeout(ctx, sdkTimeout)
-	defer cancel()
-	exports = map[string][]string{}
-	err = m.do(ctx, func() (err error) {
-		m.omitSource()
-		if code, err = m.vm.Compile(text, quickjs.EvalGlobal); err != nil {
-			return err
-		}
-		if err := m.prepare(code); err != nil {
-			return err
-		}
-		for _, ns := range namespaces {
-			list, err := m.vm.Eval("JSON.stringify(Object.keys(__signalbox."+ns+"))", quickjs.EvalGlobal)
-			if err != nil {
-				return err
-			}
-			var names []string
-			if err := json.Unmarshal([]byte(fmt.Sprint(list)), &names); err != nil {
-				return err
-			}
-			exports[ns] = names
-		}
-		return nil
-	})
-	if err != nil {
-		return nil, nil, fmt.Errorf("compile SDK: %w", cmp.Or(ctx.Err(), err))
-	}
-	return code, exports, nil
 }
 
 // errTooMany says that no further machine may be made.

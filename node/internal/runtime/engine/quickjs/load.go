@@ -42,7 +42,10 @@ func (e *Engine) build(ctx context.Context, src Source) (*module, error) {
 	if len(entries) == 0 {
 		return nil, engine.NewBuildError(src.Name, Message{Text: "no source files found: a package needs .ts or .js files in its root or in src"})
 	}
-	built, err := (&bundler{src: src, stubs: e.stubs, entry: serviceEntry(entries)}).run()
+	if err := serviceSDK.compile(ctx, e); err != nil {
+		return nil, fmt.Errorf("load package %s: %w", src.Name, err)
+	}
+	built, err := (&bundler{src: src, stubs: serviceSDK.stubs, entry: serviceEntry(entries)}).run()
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +58,7 @@ func (e *Engine) build(ctx context.Context, src Source) (*module, error) {
 	if err != nil {
 		return nil, err
 	}
-	m.program = program{sdk: e.sdk, code: code}
+	m.program = program{sdk: serviceSDK.code, code: code}
 	m.services, err = m.declare(declared)
 	if err != nil {
 		return nil, err
@@ -106,7 +109,7 @@ func (e *Engine) describe(ctx context.Context, m *module, text string) ([]byte, 
 	defer cancel()
 	vm.settle = e.loading(loadCtx, m.name)
 	err = vm.do(loadCtx, func() (err error) {
-		if err := vm.prepare(e.sdk); err != nil {
+		if err := vm.prepare(serviceSDK.code); err != nil {
 			return err
 		}
 		if code, err = vm.vm.Compile(text, quickjs.EvalGlobal); err != nil {

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"sync"
 	"time"
 
 	"modernc.org/quickjs"
@@ -16,30 +15,6 @@ import (
 	"signalbox.internal/node/service"
 )
 
-// testKit is the SDK with the test kit, compiled when the first test needs it.
-type testKit struct {
-	mu    sync.Mutex
-	code  []byte // nil: not compiled yet
-	stubs map[string]string
-}
-
-// compileKit compiles the test kit, once it succeeds: that all machines are
-// taken now must not fail every test to come.
-func (e *Engine) compileKit(ctx context.Context) (*testKit, error) {
-	k := &e.kit
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.code != nil {
-		return k, nil
-	}
-	code, exports, err := e.compileSDK(ctx, "src/engine-test.ts", "sdk", "kit")
-	if err != nil {
-		return nil, err
-	}
-	k.code, k.stubs = code, map[string]string{sdkModule: stub("sdk", exports["sdk"]), testModule: stub("kit", exports["kit"])}
-	return k, nil
-}
-
 // Test builds a package as Load does and runs its tests (*.test.ts) in machines
 // like those that serve it. Tests reach no other service and no connection. A
 // package or a test that cannot be built is a [*BuildError]; tests that fail are
@@ -47,20 +22,19 @@ func (e *Engine) compileKit(ctx context.Context) (*testKit, error) {
 func (e *Engine) Test(ctx context.Context, src Source, opts TestOptions) (TestReport, error) {
 	began := time.Now()
 	report := TestReport{Package: src.Name}
-	kit, err := e.compileKit(ctx)
-	if err != nil {
+	if err := testSDK.compile(ctx, e); err != nil {
 		return report, err
 	}
 	if _, err := e.build(ctx, src); err != nil {
 		return report, err
 	}
-	suites, err := bundleTests(src, kit)
+	suites, err := bundleTests(src)
 	if err != nil {
 		return report, err
 	}
 	opts.Timeout = cmp.Or(opts.Timeout, engine.DefaultTestTimeout)
 	for _, s := range suites {
-		s.engine, s.kit, s.opts = e, kit, opts
+		s.engine, s.opts = e, opts
 		err := s.runAll(ctx)
 		report.Add(s.results...)
 		if err != nil {
@@ -73,13 +47,13 @@ func (e *Engine) Test(ctx context.Context, src Source, opts TestOptions) (TestRe
 
 // bundleTests makes one script of each test file, so that one that does not
 // load keeps no other from running.
-func bundleTests(src Source, kit *testKit) ([]*suite, error) {
+func bundleTests(src Source) ([]*suite, error) {
 	var (
 		suites   []*suite
 		messages []Message
 	)
 	for _, file := range src.Names(engine.IsScriptTest) {
-		built, err := (&bundler{src: src, stubs: kit.stubs, entry: "import " + quote(file) + ";\n"}).run()
+		built, err := (&bundler{src: src, stubs: testSDK.stubs, entry: "import " + quote(file) + ";\n"}).run()
 		if b, ok := errors.AsType[*BuildError](err); ok {
 			messages = append(messages, b.Messages...)
 			continue
@@ -98,7 +72,6 @@ func bundleTests(src Source, kit *testKit) ([]*suite, error) {
 // suite runs the tests of one file.
 type suite struct {
 	engine  *Engine
-	kit     *testKit
 	opts    TestOptions
 	file    string
 	text    string
@@ -164,7 +137,7 @@ func (s *suite) load(ctx context.Context) error {
 	m.settle = b.host
 	code, tests := s.code, []declaredTest(nil) // the job's own: it may outlive this function
 	err = m.do(ctx, func() (err error) {
-		if err := m.prepare(s.kit.code); err != nil {
+		if err := m.prepare(testSDK.code); err != nil {
 			return err
 		}
 		if code == nil {
