@@ -2,7 +2,6 @@ package sqldb
 
 import (
 	"database/sql"
-	"regexp"
 	"strconv"
 	"strings"
 )
@@ -53,26 +52,42 @@ const (
 	classText          // a value that the database cannot hold
 )
 
-var textType = regexp.MustCompile(`\{TEXT (\d+)\}`)
-
 // expand turns a text of the catalogue or the schema into the dialect's SQL.
-func (d *dialect) expand(text string) string { return d.expander()(text) }
-
-// expander returns expand for many texts.
-func (d *dialect) expander() func(text string) string {
-	pairs := []string{"{NOW}", d.now, "{LIMIT}", d.limit, "{HOLD}", d.hold, "{SUFFIX}", d.tableSuffix}
-	for name, t := range d.types {
-		pairs = append(pairs, "{"+name+"}", t)
-	}
-	words := strings.NewReplacer(pairs...)
-	return func(text string) string {
-		if text = words.Replace(text); !strings.Contains(text, "{TEXT") {
-			return d.number(text)
+func (d *dialect) expand(text string) string {
+	var b strings.Builder
+	for {
+		before, rest, opened := strings.Cut(text, "{")
+		b.WriteString(before)
+		if !opened {
+			return d.number(b.String())
 		}
-		return d.number(textType.ReplaceAllStringFunc(text, func(m string) string {
-			return d.text(textType.FindStringSubmatch(m)[1])
-		}))
+		name, after, closed := strings.Cut(rest, "}")
+		word, known := d.word(name)
+		if !closed || !known {
+			word, after = "{", rest
+		}
+		b.WriteString(word)
+		text = after
 	}
+}
+
+// word returns the SQL that stands for {name}, or false if name is not a template word.
+func (d *dialect) word(name string) (string, bool) {
+	switch name {
+	case "NOW":
+		return d.now, true
+	case "LIMIT":
+		return d.limit, true
+	case "HOLD":
+		return d.hold, true
+	case "SUFFIX":
+		return d.tableSuffix, true
+	}
+	if n, ok := strings.CutPrefix(name, "TEXT "); ok && n != "" && strings.Trim(n, "0123456789") == "" {
+		return d.text(n), true
+	}
+	word, ok := d.types[name]
+	return word, ok
 }
 
 // number replaces each ? by a numbered placeholder where the dialect wants that.

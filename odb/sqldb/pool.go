@@ -21,9 +21,8 @@ type pool struct {
 // (Oracle's driver prepares nothing: there the tests check the texts. For SQLite, see [prepareLazily].)
 func newPool(ctx context.Context, db *sql.DB, d *dialect, writes bool) (*pool, error) {
 	p := &pool{db: db}
-	expand := d.expander()
 	for s := range statements {
-		text := expand(d.textOf(s))
+		text := d.expand(d.textOf(s))
 		if text == "" || !writes && !strings.HasPrefix(text, "SELECT ") {
 			continue
 		}

@@ -6,14 +6,11 @@ import (
 	sqldriver "database/sql/driver"
 	"errors"
 	"fmt"
-	"sync"
 
 	"github.com/ncruces/go-sqlite3/driver"
 )
 
 type lazyKey struct{}
-
-var knownTables = sync.OnceValue(tables)
 
 // prepareLazily returns a context in which SQLite compiles a prepared statement on its first use.
 // Compiling the whole catalogue would take most of the time to open a database. Instead it compiles
@@ -22,9 +19,8 @@ func prepareLazily(ctx context.Context, db *sql.DB, d *dialect) (context.Context
 	if d.name != "sqlite" {
 		return ctx, nil
 	}
-	expand := d.expander()
-	for _, t := range knownTables() {
-		stmt, err := db.PrepareContext(ctx, expand(t.selects()))
+	for _, t := range tables() {
+		stmt, err := db.PrepareContext(ctx, d.expand(t.selects()))
 		if err != nil {
 			return nil, err
 		}

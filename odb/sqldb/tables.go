@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // table describes one table for what moves whole databases: its columns and what
@@ -41,8 +42,19 @@ var (
 )
 
 // tables returns every table of the content, what is referred to before what
-// refers to it. It reads them from the migrations, so that none is forgotten.
+// refers to it. The caller may modify the result.
 func tables() []table {
+	all := slices.Clone(parsedTables())
+	for i := range all {
+		all[i].columns = slices.Clone(all[i].columns)
+	}
+	return all
+}
+
+var parsedTables = sync.OnceValue(parseTables)
+
+// parseTables reads the tables from the migrations, so that none is forgotten.
+func parseTables() []table {
 	var all []table
 	for n, s := range slices.Concat(steps(), durableSteps()) {
 		since := n + 1

@@ -39,13 +39,14 @@ func of(path string) (Volume, error) {
 
 // mountOf finds the mount that a path is on; of several at one folder the last counts.
 func mountOf(table, path string) (mount, kind string) {
+	unescape := strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`)
 	for line := range strings.Lines(table) {
 		before, after, ok := strings.Cut(line, " - ")
 		fields, rest := strings.Fields(before), strings.Fields(after)
 		if !ok || len(fields) < 5 || len(rest) == 0 {
 			continue
 		}
-		at := strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`).Replace(fields[4])
+		at := unescape.Replace(fields[4])
 		if len(at) >= len(mount) && (path == at || at == "/" || strings.HasPrefix(path, at+"/")) {
 			mount, kind = at, rest[0]
 		}
