@@ -6,6 +6,7 @@ import (
 	_ "embed" // for firstmark.txt
 	"encoding/base64"
 	"strings"
+	"sync"
 
 	"signalbox.internal/odb"
 )
@@ -58,10 +59,13 @@ func joinFeatureHashes(names []string) string {
 	return strings.Join(all, " ")
 }
 
+// ownFeatureEntries returns the encoded features of this binary.
+var ownFeatureEntries = sync.OnceValues(func() (first, second string) { return encodeFeatureEntries(supportedFeatures()) })
+
 // Announce records in the ODB which features this binary supports, for the node or witness with the
 // given ID. It writes only if the record differs, so it can be called periodically.
 func Announce(ctx context.Context, store odb.Marks, id string) error {
-	first, second := encodeFeatureEntries(supportedFeatures())
+	first, second := ownFeatureEntries()
 	if got, err := announcedFeatureHashes(ctx, store, id); err != nil || got == first+" "+second {
 		return err
 	}

@@ -201,9 +201,13 @@ func (cr *channelRunner) status() api.ChannelStatus {
 
 // Problems reports channels that receive no messages, and messages that wait or have failed.
 func (m *Manager) Problems() []odb.Problem {
+	runners := m.activeRunners()
+	if len(runners) == 0 {
+		return nil
+	}
 	var all []odb.Problem
 	members, known := m.members()
-	for _, cr := range m.activeRunners() {
+	for _, cr := range runners {
 		reasons := append(cr.problemReasons(), cr.stuckReasons()...)
 		if node := cr.pinnedNode(); node != "" && node != m.cfg.Node && known && !slices.Contains(members, node) {
 			reasons = append(reasons, fmt.Sprintf("no node consumes this channel: the cluster has no node named %q; set nodes to all, one or the name of a node", node))
