@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -33,17 +34,19 @@ type SQLSource struct {
 const sqlIdentifier = "(?:[\\pL_][\\pL\\pN_$#]*|\"[^\"\\\\\\x00]+\"|`[^`\\x00]+`)"
 
 var (
-	sqlColumnName = regexp.MustCompile("^" + sqlIdentifier + "$")
-	sqlTableName  = regexp.MustCompile("^" + sqlIdentifier + `(?:\.` + sqlIdentifier + ")?$")
+	sqlColumnName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile("^" + sqlIdentifier + "$") })
+	sqlTableName  = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile("^" + sqlIdentifier + `(?:\.` + sqlIdentifier + ")?$")
+	})
 )
 
 func (s *ChannelSpec) validateSQL(f *Faults) {
 	q := &s.SQL
-	if q.Table != "" && !sqlTableName.MatchString(q.Table) {
+	if q.Table != "" && !sqlTableName().MatchString(q.Table) {
 		f.Add("/sql/table", "must be a table name such as outbox or sales.outbox, got %q", q.Table)
 	}
 	column := func(field, name string, optional bool) {
-		if (name != "" || !optional) && !sqlColumnName.MatchString(name) {
+		if (name != "" || !optional) && !sqlColumnName().MatchString(name) {
 			f.Add("/sql/"+field, "must be a column name, got %q", name)
 		}
 	}

@@ -3,6 +3,7 @@ package odb
 import (
 	"regexp"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"signalbox.internal/odb/timezone"
@@ -58,14 +59,16 @@ func (r CSVRules) DecimalMark() byte {
 }
 
 // dateFormat is the grammar of shape.ParseDateFormat, which this package cannot import.
-var dateFormat = regexp.MustCompile(strings.NewReplacer("D", "d{1,2}", "M", "m{1,4}", "Y", "(yy|yyyy)", "_", "[-./, ]{0,2}").
-	Replace(`(?i)^(D_M_Y|M_D_Y|Y_M_D)\.?$`))
+var dateFormat = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(strings.NewReplacer("D", "d{1,2}", "M", "m{1,4}", "Y", "(yy|yyyy)", "_", "[-./, ]{0,2}").
+		Replace(`(?i)^(D_M_Y|M_D_Y|Y_M_D)\.?$`))
+})
 
 func (r CSVRules) validate(f *Faults) {
 	if r.Decimal != "" && r.Decimal != "auto" && r.DecimalMark() == 0 {
 		f.Add("/csv/decimal", "must be comma or point, got %q", r.Decimal)
 	}
-	if r.DateFormat != "" && !dateFormat.MatchString(r.DateFormat) {
+	if r.DateFormat != "" && !dateFormat().MatchString(r.DateFormat) {
 		f.Add("/csv/date_format", "must be a day, month and year without a time, such as dd.MM.yyyy, MM/dd/yyyy or yyyyMMdd, got %q", r.DateFormat)
 	}
 	if r.Zone != "" {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"sync"
 	"unicode"
 )
 
@@ -115,7 +116,9 @@ func yamlText(s string, indent int) string {
 var (
 	// plainForm has no character that means something to YAML wherever it may
 	// stand, and neither begins nor ends with one that means something there.
-	plainForm = regexp.MustCompile(`^[\pL\pN_/.]([\pL\pM\pN_/.@+=(){}<>;!$^~*&|?,:%'" \\-]*[\pL\pM\pN_/.@+=(){}<>;!$^~*&|?'"\\-])?$`)
+	plainForm = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^[\pL\pN_/.]([\pL\pM\pN_/.@+=(){}<>;!$^~*&|?,:%'" \\-]*[\pL\pM\pN_/.@+=(){}<>;!$^~*&|?'"\\-])?$`)
+	})
 	// numberLike is what some YAML reader takes for a number or a time.
 	numberLike = regexp.MustCompile(`^[.0-9][0-9a-fA-FxXoO_.,:eE+-]*$|^[0-9]{4}-[0-9]`)
 	// reserved are the words that some YAML reader takes for something else.
@@ -124,7 +127,7 @@ var (
 
 // plainText reports whether s may stand without quotes.
 func plainText(s string) bool {
-	return plainForm.MatchString(s) && !reserved.MatchString(s) && !numberLike.MatchString(s) &&
+	return plainForm().MatchString(s) && !reserved.MatchString(s) && !numberLike.MatchString(s) &&
 		!strings.Contains(s, ": ") && !strings.Contains(s, " #") && !strings.HasPrefix(s, "...")
 }
 

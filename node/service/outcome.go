@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // failureDetails are the fields of [Error.Details] that say how far an operation got.
@@ -118,11 +119,13 @@ var (
 	sqlQuery = regexp.MustCompile(`(?is)^(\s|\(|--[^\n]*\n)*(select|with)\b`)
 	sqlDML   = regexp.MustCompile(`(?is)^(\s|\(|--[^\n]*\n)*(select|with|insert|update|delete|replace|merge)\b`)
 	sqlWrite = regexp.MustCompile(`(?i)\b(insert|update|delete|merge|into)\b`)
-	sqlCall  = regexp.MustCompile("([\\pL\\w$.\"`]+)\\s*\\(")
+	sqlCall  = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile("([\\pL\\w$.\"`]+)\\s*\\(") })
 	// sqlPure matches the keywords and standard functions that may precede a parenthesis in a read.
-	sqlPure = regexp.MustCompile(`(?i)^(select|distinct|from|join|on|using|where|and|or|not|in|exists|any|all|as|by|having|union|` +
-		`over|filter|when|then|else|values|count|sum|min|max|avg|coalesce|nullif|ifnull|nvl|cast|lower|upper|trim|length|` +
-		`substr|substring|concat|round|abs|now|date|extract|to_char|to_date|row_number)$`)
+	sqlPure = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`(?i)^(select|distinct|from|join|on|using|where|and|or|not|in|exists|any|all|as|by|having|union|` +
+			`over|filter|when|then|else|values|count|sum|min|max|avg|coalesce|nullif|ifnull|nvl|cast|lower|upper|trim|length|` +
+			`substr|substring|concat|round|abs|now|date|extract|to_char|to_date|row_number)$`)
+	})
 )
 
 var sqlSavepoint = regexp.MustCompile(`(?i)^\s*(savepoint|release|rollback|set\s+(local|transaction|constraints))\b`)
@@ -163,5 +166,5 @@ func plainQuery(sql string) bool {
 	if !sqlQuery.MatchString(sql) || sqlWrite.MatchString(sql) {
 		return false
 	}
-	return !slices.ContainsFunc(sqlCall.FindAllStringSubmatch(sql, -1), func(m []string) bool { return !sqlPure.MatchString(m[1]) })
+	return !slices.ContainsFunc(sqlCall().FindAllStringSubmatch(sql, -1), func(m []string) bool { return !sqlPure().MatchString(m[1]) })
 }

@@ -4,11 +4,12 @@ import (
 	"context"
 	"database/sql"
 	"regexp"
+	"sync"
 
 	"signalbox.internal/odb"
 )
 
-var cursorKey = regexp.MustCompile(`^[a-z0-9_]{1,64}$`)
+var cursorKey = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[a-z0-9_]{1,64}$`) })
 
 // CheckCursor returns an Invalid error for entries that no store accepts.
 func CheckCursor(name string, entries []odb.CursorEntry) error {
@@ -16,7 +17,7 @@ func CheckCursor(name string, entries []odb.CursorEntry) error {
 	checkName(&faults, "/name", name, maxCursorName)
 	bytes := 0
 	for _, e := range entries {
-		if !cursorKey.MatchString(e.Key) {
+		if !cursorKey().MatchString(e.Key) {
 			faults.Add("/key", "%.80q is invalid; must be 1 to 64 lowercase letters, digits and underscores", e.Key)
 		}
 		if bytes += checkSize(&faults, "/value", e.Value, odb.MaxCursorValue); len(faults) > 0 {

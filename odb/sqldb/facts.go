@@ -4,6 +4,7 @@ import (
 	"context"
 	"regexp"
 	"slices"
+	"sync"
 
 	"signalbox.internal/odb"
 )
@@ -11,7 +12,7 @@ import (
 // maxMark is the longest value of a mark, in characters.
 const maxMark = 4000
 
-var markName = regexp.MustCompile(`^[a-z0-9_]{1,60}$`)
+var markName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[a-z0-9_]{1,60}$`) })
 
 // Mark returns the mark of a name; NotFound when it was never set.
 func (db *DB) Mark(ctx context.Context, name string) (odb.Mark, error) {
@@ -39,7 +40,7 @@ func (db *DB) Mark(ctx context.Context, name string) (odb.Mark, error) {
 func (db *DB) SetMark(ctx context.Context, name, value string) error {
 	const op = "set mark"
 	var faults odb.Faults
-	if !markName.MatchString(name) || slices.Contains(ownMarks(), name) {
+	if !markName().MatchString(name) || slices.Contains(ownMarks(), name) {
 		faults.Add("/name", "%.60q is reserved or invalid; use at most 60 lowercase letters, digits and _", name)
 	}
 	if msg := textFault(value, maxMark); msg != "" {

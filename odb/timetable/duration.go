@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -19,8 +20,10 @@ var fractions = map[string]time.Duration{
 const numberPattern = `([0-9]+[.]?[0-9]*|[.][0-9]+)`
 
 var (
-	durationPart = regexp.MustCompile(`^` + numberPattern + `\s*(\pL+)\s*`)
-	leadingM     = regexp.MustCompile(`^[\s+0-9.]+M(\PL|$)`)
+	durationPart = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^` + numberPattern + `\s*(\pL+)\s*`)
+	})
+	leadingM = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\s+0-9.]+M(\PL|$)`) })
 )
 
 // ParseDuration parses a non-negative duration such as "250ms", "1.5h", "7d" or
@@ -34,7 +37,7 @@ func ParseDuration(text string) (time.Duration, error) {
 			rest = strings.TrimPrefix(plain, "+")
 		}
 		var ok bool
-		if d, _, ok = sumParts(rest); !ok || leadingM.MatchString(plain) {
+		if d, _, ok = sumParts(rest); !ok || leadingM().MatchString(plain) {
 			return 0, badDuration(text)
 		}
 		if negative {
@@ -54,7 +57,7 @@ func sumParts(text string) (sum time.Duration, days, ok bool) {
 		return 0, false, false
 	}
 	for text != "" {
-		part := durationPart.FindStringSubmatch(text)
+		part := durationPart().FindStringSubmatch(text)
 		if part == nil {
 			return 0, false, false
 		}
@@ -89,7 +92,7 @@ func badDuration(text string) error {
 	advice := durationAdvice(text)
 	switch {
 	case advice != "":
-	case leadingM.MatchString(text):
+	case leadingM().MatchString(text):
 		advice = "M could mean minutes or months, so use m for minutes, or days such as 30d"
 	case mentionsMonths(text):
 		advice = "months and years vary in length, so use days, such as 30d"
@@ -111,9 +114,9 @@ func durationAdvice(text string) string {
 	return ""
 }
 
-var monthsOrYears = regexp.MustCompile(`(?i)(^|\PL)(mo|y|annual|quarter)`)
+var monthsOrYears = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?i)(^|\PL)(mo|y|annual|quarter)`) })
 
-func mentionsMonths(text string) bool { return monthsOrYears.MatchString(text) }
+func mentionsMonths(text string) bool { return monthsOrYears().MatchString(text) }
 
 // DurationPattern returns a regular expression for JSON Schema that matches the durations
 // that [ParseDuration] accepts. It does not check their range or exclude "1M".

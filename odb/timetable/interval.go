@@ -35,7 +35,7 @@ var units = map[string]int64{
 func parseInterval(text string) (every int64, onWall bool, err error) {
 	every, onWall, ok := parseStoredInterval(text)
 	if !ok {
-		if leadingM.MatchString(text) {
+		if leadingM().MatchString(text) {
 			return 1, false, badDuration(text)
 		}
 		d, days, ok := sumParts(strings.TrimPrefix(strings.TrimSpace(text), "+"))
@@ -97,7 +97,7 @@ func StoredInterval(text string) string {
 // IntervalWarning describes a valid interval such as "1M", which means minutes but looks like
 // months, and is empty otherwise.
 func IntervalWarning(text string) string {
-	if _, _, err := parseInterval(text); err != nil || !leadingM.MatchString(text) {
+	if _, _, err := parseInterval(text); err != nil || !leadingM().MatchString(text) {
 		return ""
 	}
 	return fmt.Sprintf("the M in the interval %q means minutes, not months; write m for minutes, or use a cron expression such as 0 6 1 * * for a monthly job", clip(text))

@@ -43,7 +43,7 @@ func ParseTime(text string, zone *time.Location, now time.Time, dir Direction) (
 	if t, ok := parseRelative(plain, now.In(zone), dir); ok {
 		return t, nil
 	}
-	if leadingM.MatchString(text) || monthsOrYears.MatchString(text) && strings.IndexAny(plain, "0123456789") == 0 {
+	if leadingM().MatchString(text) || monthsOrYears().MatchString(text) && strings.IndexAny(plain, "0123456789") == 0 {
 		return Time{}, badDuration(text)
 	}
 	return Time{}, fmt.Errorf("%q is not a valid time; use a value such as 2027-03-28 02:30, 2027-03-28T02:30:00Z, yesterday 02:30 or 02:30, or a duration such as 7d", clip(text))

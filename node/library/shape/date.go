@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"sync"
 	"time"
 
 	"signalbox.internal/node/library/dates"
@@ -14,12 +15,18 @@ import (
 type DateFormat struct{ layout string }
 
 var (
-	datePattern = regexp.MustCompile(strings.NewReplacer("D", "d{1,2}", "M", "m{1,4}", "Y", "(yy|yyyy)", "_", "[-./, ]{0,2}").
+	datePattern = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(strings.NewReplacer("D", "d{1,2}", "M", "m{1,4}", "Y", "(yy|yyyy)", "_", "[-./, ]{0,2}").
 			Replace(`(?i)^(D_M_Y|M_D_Y|Y_M_D)\.?$`))
+	})
 	// timeOfDay matches the end of a timestamp: hours, minutes, seconds, fraction, AM or PM, offset.
-	timeOfDay = regexp.MustCompile(`(?i)(?:T|,? +)(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,](\d+))?)? ?([AP]M)? ?(Z|UTC|[-+]\d\d(?::?\d\d)?)?$`)
-	dateLike  = regexp.MustCompile(`^(\d{1,4}[-./ ]+(\d{1,2}|\pL{3,9})[-./, ]+\d{1,4}\.?|\pL{3,9} \d{1,2},? \d{4}|\d{8}|\d{6})$`)
-	isoLike   = regexp.MustCompile(`^\d{4}-\d{1,2}-\d{1,2}$`)
+	timeOfDay = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`(?i)(?:T|,? +)(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,](\d+))?)? ?([AP]M)? ?(Z|UTC|[-+]\d\d(?::?\d\d)?)?$`)
+	})
+	dateLike = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^(\d{1,4}[-./ ]+(\d{1,2}|\pL{3,9})[-./, ]+\d{1,4}\.?|\pL{3,9} \d{1,2},? \d{4}|\d{8}|\d{6})$`)
+	})
+	isoLike = regexp.MustCompile(`^\d{4}-\d{1,2}-\d{1,2}$`)
 )
 
 // ParseDateFormat reads a pattern such as dd.MM.yyyy, MM/dd/yy, dd-MMM-yyyy or yyyyMMdd, in upper
@@ -29,7 +36,7 @@ func ParseDateFormat(pattern string) (DateFormat, error) {
 	if pattern == "" {
 		return DateFormat{}, nil
 	}
-	if !datePattern.MatchString(pattern) {
+	if !datePattern().MatchString(pattern) {
 		return DateFormat{}, fmt.Errorf("%q is not a day, month and year without a time, such as dd.MM.yyyy, MM/dd/yyyy or yyyyMMdd", pattern)
 	}
 	day, month := "2", "1" // one or two digits
@@ -100,7 +107,7 @@ func (n Notation) dateTime(word string) (string, bool) {
 
 // timestamp reads a date and time, and returns it and its offset, if any, as ISO 8601.
 func (n Notation) timestamp(word string) (local, offset string, ok bool) {
-	m := timeOfDay.FindStringSubmatch(word)
+	m := timeOfDay().FindStringSubmatch(word)
 	if m == nil {
 		return "", "", false
 	}
@@ -128,7 +135,7 @@ func (n Notation) timestamp(word string) (local, offset string, ok bool) {
 func (n Notation) explainDate(word string, withTime bool) Mismatch {
 	example := time.Date(2026, time.November, 23, 0, 0, 0, 0, time.UTC).Format(cmp.Or(n.Dates.layout, time.DateOnly))
 	m, day := mismatch(word, "a date", example), word
-	clock := timeOfDay.FindStringSubmatch(word)
+	clock := timeOfDay().FindStringSubmatch(word)
 	if clock != nil {
 		day = word[:len(word)-len(clock[0])]
 	}
@@ -143,7 +150,7 @@ func (n Notation) explainDate(word string, withTime bool) Mismatch {
 		m.Message, m.Option = "has no UTC offset; expected a date and time such as "+example, ZoneOption
 	case ok && !withTime && clock != nil:
 		m.Message = "has a time of day or a UTC offset; expected a date such as " + example + "; to accept it, declare the field as a date and time"
-	case !ok && dateLike.MatchString(day) && !isoLike.MatchString(day):
+	case !ok && dateLike().MatchString(day) && !isoLike.MatchString(day):
 		m.Option = DatesOption
 	}
 	return m

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -19,11 +20,17 @@ type entry struct {
 // The formats of LIST.
 var (
 	unixMode = regexp.MustCompile(`^[-dlbcps][-a-zA-Z]{9}[.+@]?\s`)
-	unixRest = regexp.MustCompile(`^\s+(\d+)\s+(?:(?:(\S+)\s+(\d\d?)|(\d\d?)\.?\s+(\S+))\s+(?:(\d\d?:\d\d)(?::\d\d)?|(\d{4}))` +
-		`|(\d{4}-\d\d-\d\d)\s+(\d\d:\d\d(?::\d\d)?)(?:\.\d+)?(?: ([-+]\d{4}))?) (.+)$`)
-	dosLine  = regexp.MustCompile(`(?i)^\s*` + numericTime + `\s+(<[a-z]+>|\d[\d,.]*)\s+(.+)$`)
-	ibmiLine = regexp.MustCompile(`^\S+\s+(\d+)\s+` + numericTime + `\s+\*([A-Z]+)\s+(.+)$`)
-	total    = regexp.MustCompile(`(?i)^(total|insgesamt|totale) [\d.,]+\w?$`)
+	unixRest = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^\s+(\d+)\s+(?:(?:(\S+)\s+(\d\d?)|(\d\d?)\.?\s+(\S+))\s+(?:(\d\d?:\d\d)(?::\d\d)?|(\d{4}))` +
+			`|(\d{4}-\d\d-\d\d)\s+(\d\d:\d\d(?::\d\d)?)(?:\.\d+)?(?: ([-+]\d{4}))?) (.+)$`)
+	})
+	dosLine = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`(?i)^\s*` + numericTime + `\s+(<[a-z]+>|\d[\d,.]*)\s+(.+)$`)
+	})
+	ibmiLine = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^\S+\s+(\d+)\s+` + numericTime + `\s+\*([A-Z]+)\s+(.+)$`)
+	})
+	total = regexp.MustCompile(`(?i)^(total|insgesamt|totale) [\d.,]+\w?$`)
 )
 
 const numericTime = `(\d{2,4}[-/.]\d\d[-/.]\d{2,4})\s+(\d\d?:\d\d(?::\d\d)?(?: ?[AP]M)?)`
@@ -55,12 +62,12 @@ func parseLine(line string, now time.Time) (entry, bool) {
 	if e, ok := parseFacts(line); ok {
 		return e, true
 	}
-	if m := dosLine.FindStringSubmatch(line); m != nil {
+	if m := dosLine().FindStringSubmatch(line); m != nil {
 		e := entry{name: m[4], folder: strings.EqualFold(m[3], "<DIR>"), size: number(strings.NewReplacer(",", "", ".", "").Replace(m[3]))}
 		e.link, e.modified = !e.folder && m[3][0] == '<', parseNumericTime(m[1], m[2])
 		return e, !e.modified.IsZero()
 	}
-	if m := ibmiLine.FindStringSubmatch(line); m != nil {
+	if m := ibmiLine().FindStringSubmatch(line); m != nil {
 		name, folder := strings.CutSuffix(m[5], "/")
 		e := entry{name: name, size: number(m[1]), modified: parseNumericTime(m[2], m[3]), link: m[4] == "SYMLNK"}
 		e.folder = folder || strings.HasSuffix(m[4], "DIR") || m[4] == "LIB" || m[4] == "FLR"
@@ -110,7 +117,7 @@ func parseUnix(line string, now time.Time) (entry, bool) {
 	// The link count and the owner normally come first, and must not be mistaken for a size.
 	for _, from := range []string{skipField(skipField(rest)), rest} {
 		for range maxFields {
-			if m := unixRest.FindStringSubmatch(from); m != nil {
+			if m := unixRest().FindStringSubmatch(from); m != nil {
 				if modified := unixTime(m, now); !modified.IsZero() {
 					return unixEntry(line[0], m, modified), true
 				}

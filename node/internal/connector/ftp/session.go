@@ -10,6 +10,7 @@ import (
 	"net"
 	"regexp"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -113,14 +114,16 @@ func (s *session) login() error {
 }
 
 // connectionLimit matches the replies of servers that use code 530 for a limit of connections.
-var connectionLimit = regexp.MustCompile(`(?i)(maximum|too many|limit).{0,40}(clients|connections|hosts|sessions|users)`)
+var connectionLimit = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`(?i)(maximum|too many|limit).{0,40}(clients|connections|hosts|sessions|users)`)
+})
 
 // loginError explains a failed login.
 func (s *session) loginError(err error) error {
 	explained := errors.New(s.hidden.Clean(fmt.Sprintf("%v; check username, password and tls.mode", s.cause(err))))
 	// The library omits the code of a negative reply to USER.
 	userRejected := code(err) == 0 && !s.control.failed && s.life.Err() == nil && !errors.Is(err, io.EOF)
-	if (userRejected || code(err) == ftp.StatusNotLoggedIn || code(err) == ftp.StatusInvalidCredentials) && !connectionLimit.MatchString(err.Error()) {
+	if (userRejected || code(err) == ftp.StatusNotLoggedIn || code(err) == ftp.StatusInvalidCredentials) && !connectionLimit().MatchString(err.Error()) {
 		return connector.LoginRejected(explained)
 	}
 	return connector.AtStep(connector.StepLogin, explained)

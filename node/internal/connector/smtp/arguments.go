@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"unicode"
 
 	"golang.org/x/net/idna"
@@ -30,9 +31,11 @@ const (
 )
 
 var (
-	identifier = regexp.MustCompile(`^[!-;=?-~]{1,250}$`) // printable ASCII without angle brackets
-	headerName = regexp.MustCompile(`^[!-9;-~]{1,60}$`)
-	reserved   = regexp.MustCompile(`(?i)^(from|to|cc|bcc|reply-to|subject|date|message-id|mime-version|content-(type|transfer-encoding|disposition|id))$`)
+	identifier = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[!-;=?-~]{1,250}$`) }) // printable ASCII without angle brackets
+	headerName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[!-9;-~]{1,60}$`) })
+	reserved   = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`(?i)^(from|to|cc|bcc|reply-to|subject|date|message-id|mime-version|content-(type|transfer-encoding|disposition|id))$`)
+	})
 )
 
 type sendArgs struct {
@@ -91,14 +94,14 @@ func (a *sendArgs) read() error {
 		return fmt.Errorf("a mail can have at most %d addresses, %d attachments and %d headers", maxRecipients, maxAttachments, maxHeaders)
 	case len(a.Subject) > maxHeaderValue:
 		return fmt.Errorf("subject has more than %d bytes", maxHeaderValue)
-	case a.MessageID != "" && (!identifier.MatchString(a.MessageID) || !strings.Contains(a.MessageID, "@")):
+	case a.MessageID != "" && (!identifier().MatchString(a.MessageID) || !strings.Contains(a.MessageID, "@")):
 		return fmt.Errorf("message_id is %.100q; expected an ID such as order-17@example.com", a.MessageID)
 	}
 	for name, value := range a.Headers {
 		switch {
-		case !headerName.MatchString(name) || len(value) > maxHeaderValue:
+		case !headerName().MatchString(name) || len(value) > maxHeaderValue:
 			return fmt.Errorf("the header %.100q has an invalid name, or a value of more than %d bytes", name, maxHeaderValue)
-		case reserved.MatchString(name):
+		case reserved().MatchString(name):
 			return fmt.Errorf("the header %s is generated from the other arguments and cannot be set", name)
 		}
 	}
@@ -162,7 +165,7 @@ func (a *attachment) read(html bool) (err error) {
 		return errors.New("exactly one of blob, base64 and text is required")
 	case a.Name == "":
 		return errors.New("name is required")
-	case a.ContentID != "" && !identifier.MatchString(a.ContentID):
+	case a.ContentID != "" && !identifier().MatchString(a.ContentID):
 		return fmt.Errorf("content_id is %.100q; expected an ID such as logo, without spaces or angle brackets", a.ContentID)
 	case a.ContentID != "" && !html:
 		return errors.New("content_id requires an html body")
