@@ -28,7 +28,12 @@ type Config struct {
 	Random int
 	// Concurrent selects only the tests that call the store from several goroutines.
 	Concurrent bool
+	// Select narrows the tests by name, such as "leases/terms"; nil selects all.
+	Select func(test string) bool
 }
+
+// IsConcurrent reports whether a test calls the store from several goroutines.
+func IsConcurrent(test string) bool { return slices.Contains(concurrent, test) }
 
 // concurrent are the tests that call the store from several goroutines.
 var concurrent = []string{
@@ -51,7 +56,7 @@ func Run(t *testing.T, cfg Config) {
 		}
 	}
 	for name, test := range tests {
-		if cfg.Concurrent && !slices.Contains(concurrent, name) {
+		if cfg.Concurrent && !IsConcurrent(name) || cfg.Select != nil && !cfg.Select(name) {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {
