@@ -67,6 +67,7 @@ func adopt(t testing.TB, from sqldb.Source) *testNode {
 
 // TestMoveIntoGroup starts a group from another ODB. A member that joins receives all of it.
 func TestMoveIntoGroup(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
 	old, _ := newDatabase(t)
@@ -153,6 +154,7 @@ func TestMoveOutOfGroup(t *testing.T) {
 
 // TestMoveFails leaves the group as it was when the new database cannot be filled.
 func TestMoveFails(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
 	one := newTestNode(t, "one")

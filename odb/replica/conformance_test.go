@@ -11,27 +11,50 @@ import (
 	"signalbox.internal/odb/sqldb"
 )
 
-// TestConformance runs the store conformance suite on a group of three. A test's first store is a
-// follower and its second the leader. Finally, all replicas must have the same rows.
+// TestConformance runs the store conformance suite. A test's first store is a follower and its
+// second the leader. Finally, all replicas must have the same rows. Outside the chaos tier, the
+// tests that make one call at a time run on two members instead of three.
 func TestConformance(t *testing.T) {
 	testkit.Sequential(t)
-	odbtest.Run(t, groupsOfThree())
+	threes := onGroups(groupOfThree)
+	if !testkit.In(testkit.Chaos) {
+		pairs := onGroups(groupOfTwo)
+		pairs.Select = func(test string) bool { return !odbtest.IsConcurrent(test) }
+		odbtest.Run(t, pairs)
+		threes.Concurrent = true
+	}
+	odbtest.Run(t, threes)
 }
 
-// TestContention repeats the concurrent part of the conformance suite for the race detector.
+// TestContention repeats for the race detector one concurrent test of the conformance suite for each
+// path through a member: commands, linearizable reads, leases, fenced writes and publications.
 func TestContention(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
-	cfg := groupsOfThree()
-	cfg.Concurrent = true
+	cfg := onGroups(groupOfThree)
+	cfg.Select = func(test string) bool {
+		return slices.Contains([]string{
+			"audit/many at once", "many/snapshots do not move", "leases/contenders and zombies", "runs/leaders at once", "queues/concurrent publishers",
+		}, test)
+	}
 	odbtest.Run(t, cfg)
 }
 
-func groupsOfThree() odbtest.Config {
+func groupOfThree(t testing.TB) []*testNode { return newGroup(t, steady) }
+
+func groupOfTwo(t testing.TB) []*testNode {
+	one, two := newTestNode(t, "one", steady), newTestNode(t, "two", steady)
+	must(t, one.Begin(t.Context(), one.address))
+	must(t, one.Add(t.Context(), "two", two.address))
+	return []*testNode{one, two}
+}
+
+// onGroups configures the conformance suite to start a group for each test.
+func onGroups(start func(testing.TB) []*testNode) odbtest.Config {
 	var groups sync.Map // nodes by a test's store
 	return odbtest.Config{
 		Random: 30,
 		Open: func(t testing.TB) odb.Store {
-			all := newGroup(t, steady)
+			all := start(t)
 			leader := leaderOf(t, all)
 			all[0], all[leader] = all[leader], all[0]
 			groups.Store(all[1].Store, all)

@@ -41,6 +41,7 @@ func (b *testNode) retains(t testing.TB, pattern string, content []byte) bool {
 
 // TestDamagedReplica damages a stopped member's files in different ways.
 func TestDamagedReplica(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
 	for name, tc := range map[string]struct {
@@ -79,6 +80,7 @@ func TestDamagedReplica(t *testing.T) {
 
 // TestDamageWhileRunning has a read find the damage.
 func TestDamageWhileRunning(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	one, two := newPair(t)
@@ -198,6 +200,7 @@ func awaitVote(t *testing.T, replaced, other *testNode) {
 
 // TestFencesAfterRescue rescues from a replica that missed the last locks.
 func TestFencesAfterRescue(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
 	one, two := newPair(t)

@@ -22,6 +22,7 @@ func (b *testNode) publish(ctx context.Context, n, size int) error {
 }
 
 func TestIdleQueuesWriteNothing(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	b, ctx := newTestNode(t, "one"), t.Context()
 	must(t, b.Begin(ctx, b.address))
@@ -43,8 +44,11 @@ func TestIdleQueuesWriteNothing(t *testing.T) {
 func TestBacklogLeavesLogAndDisk(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	const megabytes = 12
-	one, two := newPair(t, func(c *Config) { c.logGrowth = 1 << 20 })
+	megabytes := int64(4)
+	if testkit.In(testkit.Chaos) {
+		megabytes = 12
+	}
+	one, two := newPair(t, func(c *Config) { c.logGrowth = megabytes << 20 / 12 })
 	must(t, two.Close())
 	for range megabytes {
 		must(t, one.publish(t.Context(), 16, 64<<10))
@@ -87,6 +91,7 @@ func (c *meteredConn) Write(p []byte) (int, error) {
 }
 
 func TestCatchUpInSmallRequests(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	one, two := newPair(t, func(c *Config) {
 		if c.ID != "one" {

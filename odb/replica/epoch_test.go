@@ -76,6 +76,7 @@ func TestLostMembersRejoinAfterRecovery(t *testing.T) {
 
 // TestAloneAfterPowerCut interrupts Alone with a power failure.
 func TestAloneAfterPowerCut(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
 	all := newGroup(t)

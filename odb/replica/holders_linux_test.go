@@ -128,6 +128,7 @@ func TestLeaseOfLostLeader(t *testing.T) {
 
 // TestOldConfirmation checks that a delayed response to an earlier request is not a confirmation.
 func TestOldConfirmation(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	all := newGroup(t, steady)
 	leader := all[leaderOf(t, all)]

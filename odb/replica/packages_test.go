@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -64,6 +65,7 @@ func (c breakingConn) Write(b []byte) (int, error) { return c.pass(c.Conn.Write(
 // TestPackageOverBrokenLink has every connection of a follower break after 300 kB: what it
 // stores reaches a majority, and what it lacks reaches it.
 func TestPackageOverBrokenLink(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	all := newGroup(t)
 	thin := all[(leaderOf(t, all)+1)%3]

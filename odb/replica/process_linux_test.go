@@ -71,7 +71,10 @@ func writeForever(ctx context.Context) error {
 		}
 	}
 	go holdForever(ctx, s, place+" "+odb.NewID())
-	for {
+	for tick := time.Tick(40 * time.Millisecond); ; {
+		if !testkit.In(testkit.Chaos) {
+			<-tick
+		}
 		subject := odb.NewID()
 		_, err := s.AppendAudit(ctx, []odb.AuditEntry{{Action: "write", Subject: subject, Node: place, Outcome: odb.AuditDone}})
 		if err == nil {

@@ -90,6 +90,7 @@ func (b *testNode) knows(other *testNode) bool {
 // TestRestoreFromImageOfRunningNode uses an image from the latest opening, so only the entries acknowledged
 // since then reveal the rollback.
 func TestRestoreFromImageOfRunningNode(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
@@ -133,6 +134,7 @@ func (s *Store) count() uint64 {
 // TestAllRestart restarts all nodes in a different order, and then with one missing. None may be
 // mistaken for a restored image.
 func TestAllRestart(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
@@ -161,6 +163,7 @@ func TestAllRestart(t *testing.T) {
 
 // TestLostDisk restarts a node with an empty disk. It follows, and votes once it is in sync.
 func TestLostDisk(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()

@@ -89,6 +89,7 @@ func TestGroupLifecycle(t *testing.T) {
 // TestRepeatedCommand has a command written twice: it counts once, also when another
 // member is asked the second time.
 func TestRepeatedCommand(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
 	all := newGroup(t, steady)

@@ -188,6 +188,7 @@ func TestCopyDuringWrite(t *testing.T) {
 
 // TestFilesShrink frees expired once results: the files of all members become small again.
 func TestFilesShrink(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	one, two := newPair(t)

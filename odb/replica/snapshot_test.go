@@ -61,6 +61,7 @@ func TestSnapshot(t *testing.T) {
 
 // TestLargeState transfers a state whose snapshot has no content.
 func TestLargeState(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
 	one, two := newTestNode(t, "one"), newTestNode(t, "two")
