@@ -11,13 +11,13 @@ import (
 
 func TestRaceFlowsExist(t *testing.T) {
 	t.Parallel()
-	found, err := findTests(os.DirFS("../.."), "t") // every test uses its argument
-	if err != nil {
-		t.Fatal(err)
-	}
 	for _, flow := range raceFlows {
+		found, err := findTests(os.DirFS("../../"+flow.dir), "t") // every test uses its argument
+		if err != nil {
+			t.Fatal(err)
+		}
 		for _, test := range flow.tests {
-			if !selections(found).has(flow.dir)(test) {
+			if !selections(found).has(".")(test) {
 				t.Errorf("%s has no %s; name another test of that feature in raceFlows", flow.dir, test)
 			}
 		}
