@@ -12,7 +12,11 @@ import (
 
 func TestConformance(t *testing.T) {
 	testkit.Sequential(t)
-	odbtest.Run(t, sqliteFiles())
+	cfg := sqliteFiles()
+	if testkit.In(testkit.Integration) { // TestContention runs the others
+		cfg.Select = func(test string) bool { return !odbtest.IsConcurrent(test) }
+	}
+	odbtest.Run(t, cfg)
 }
 
 // TestContention repeats the concurrent part of the conformance suite for the race detector.

@@ -222,6 +222,7 @@ func serverCopies(t *testing.T, s *testServer) {
 }
 
 func TestCopyRefuses(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	from, full := openDSN(t, "sqlite:"+newFile(t)), openDSN(t, "sqlite:"+newFile(t))
 	fill(t, from)
@@ -249,6 +250,7 @@ func TestCopyRefuses(t *testing.T) {
 // A copy that is ended in any phase leaves the old database open and as it was,
 // and the new one empty.
 func TestCopyEnded(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
 	for _, phase := range []CopyPhase{CopyFreeze, CopyRows, CopyVerify, CopySwitch} {
@@ -275,6 +277,7 @@ func TestCopyEnded(t *testing.T) {
 
 // A freeze whose owner is gone ends by itself; one that is lost cannot commit.
 func TestFreezeIsLost(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
 	from, to := openDSN(t, "sqlite:"+newFile(t)), openDSN(t, "sqlite:"+newFile(t))

@@ -224,6 +224,7 @@ func TestWholeTextsAreUnderstood(t *testing.T) {
 
 // An empty database is a content too, and every table and column is in a dump.
 func TestDumpHasTheWholeSchema(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	db := openDSN(t, "sqlite:"+newFile(t))
 	rows, err := db.read.db.QueryContext(t.Context(), `SELECT m.name, c.name, c."notnull" FROM sqlite_master m, pragma_table_info(m.name) c
@@ -287,6 +288,7 @@ func TestDumpHasTheWholeSchema(t *testing.T) {
 }
 
 func TestRestoreEmpty(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	from, to := openDSN(t, "sqlite:"+newFile(t)), openDSN(t, "sqlite:"+newFile(t))
 	text, _ := dump(t, from)
@@ -357,6 +359,7 @@ func TestRestoreRefuses(t *testing.T) {
 
 // A dump of before a table and a column were made is read all the same.
 func TestRestoreOlder(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
 	upTo := slices.IndexFunc(steps(), func(s step) bool { return s.name == "change set chain" })

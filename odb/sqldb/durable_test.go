@@ -46,6 +46,7 @@ func fillDurable(t testing.TB, db *DB) {
 }
 
 func TestDurableRestore(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
 	ctx := t.Context()
@@ -80,6 +81,7 @@ func TestDurableRestore(t *testing.T) {
 
 // TestOlderReleaseSharesODB opens a database as the release before durable messages does.
 func TestOlderReleaseSharesODB(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	ctx, path := t.Context(), newFile(t)
 	older := &migrator{db: writePool(t, path), dialect: sqliteDialect(), steps: steps(), log: testConfig("").Log}
@@ -158,6 +160,7 @@ func TestPruneAndIdle(t *testing.T) {
 }
 
 func TestCheckFindsWrongCounters(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	dsn := "sqlite:" + newFile(t)
 	db := openDSN(t, dsn)
@@ -172,6 +175,7 @@ func TestCheckFindsWrongCounters(t *testing.T) {
 }
 
 func TestDrainedBacklogIsReclaimed(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	ctx, db := t.Context(), openDSN(t, "sqlite:"+newFile(t))
 	mustDo(t, publish(ctx, db, "q", 30, 100<<10))

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -114,6 +115,7 @@ func TestLinksOfUnreadableSpec(t *testing.T) {
 
 // A change costs its statements: on a server each is a round trip.
 func TestStatementsOfAChange(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	db, err := Open(t.Context(), Config{DSN: "sqlite:" + newFile(t), Log: slog.New(slog.DiscardHandler)})
 	if err != nil {

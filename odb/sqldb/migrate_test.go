@@ -167,9 +167,9 @@ func deadlySteps(d *dialect) []int {
 func TestMigrateWithManyAtOnce(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
-	rounds := 5
-	if testkit.In(testkit.Unit) {
-		rounds = 2
+	rounds := 2
+	if testkit.In(testkit.Chaos) {
+		rounds = 5
 	}
 	for range rounds {
 		path := newFile(t)

@@ -17,7 +17,6 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/build/testservers"
 	"signalbox.internal/odb"
 )
 
@@ -144,10 +143,8 @@ func TestOracleGrammar(t *testing.T) {
 }
 
 // H2 knows the tables: it finds what is no matter of syntax.
-func TestOraclePlantedOnH2(t *testing.T) {
-	testkit.Sequential(t)
-	t.Parallel()
-	text := "oracle://" + h2User + ":x@" + testservers.H2(t) + "/planted"
+func h2FindsPlanted(t *testing.T, s *testServer) {
+	text := s.fresh(t)
 	db, err := Open(t.Context(), testConfig(text))
 	if err != nil {
 		t.Fatal(err)

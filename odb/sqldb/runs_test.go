@@ -51,6 +51,7 @@ func states(t *testing.T, db *DB) []odb.RunState {
 
 // From a backup comes what became of runs until then; about the time since nobody knows.
 func TestRunsAfterBackup(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
 	from, to := openDSN(t, "sqlite:"+newFile(t)), openDSN(t, "sqlite:"+newFile(t))
@@ -84,6 +85,7 @@ func TestRunsAfterBackup(t *testing.T) {
 
 // A copy is the same ODB somewhere else: its schedule goes on.
 func TestRunsAfterCopy(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
 	path := newFile(t)

@@ -18,7 +18,6 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
-	"signalbox.internal/odb/odbtest"
 )
 
 // serverTest is one of the tests that a server is held to.
@@ -60,10 +59,13 @@ func TestServers(t *testing.T) {
 			if s.Server != nil {
 				tests = append(tests, serverTest{"check", serverChecks}, serverTest{"credentials", serverRefusesCredentials}, serverTest{"fails over", serverFailsOver}, serverTest{"goes away", serverGoesAway}, serverTest{"unfit", serverIsUnfit})
 			}
+			if name == "oracle" {
+				tests = append(tests, serverTest{"planted mistakes", h2FindsPlanted})
+			}
+			if !testkit.In(testkit.Chaos) {
+				tests = withoutRepeats(name, tests)
+			}
 			for _, test := range tests {
-				if name == "mysql" && !testkit.In(testkit.Chaos) && !slices.Contains([]string{"conformance", "opening", "deadlock", "faults", "hanging"}, test.name) {
-					continue // MariaDB, which is much like it, has them all
-				}
 				t.Run(test.name, func(t *testing.T) { test.run(t, s) })
 			}
 		})
@@ -134,12 +136,6 @@ func openDSN(t testing.TB, dsn string) *DB {
 		}
 	})
 	return db
-}
-
-// The long random history is that of SQLite: which changes follow which is not the
-// database's matter, and each kind of them comes dozens of times in the short one.
-func serverConforms(t *testing.T, s *testServer) {
-	odbtest.Run(t, odbtest.Config{Open: s.open, Again: s.again, Check: CheckLinks, Random: 40})
 }
 
 func serverMigratesWithManyAtOnce(t *testing.T, s *testServer) {

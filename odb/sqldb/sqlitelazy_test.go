@@ -3,10 +3,13 @@ package sqldb
 import (
 	"strings"
 	"testing"
+
+	"signalbox.internal/build/testkit"
 )
 
 // Opening a SQLite database does not compile the catalogue, so this test does.
 func TestCatalogueCompilesOnSQLite(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	db := openDSN(t, "sqlite:"+newFile(t))
 	for _, text := range db.write.texts {
