@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"time"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node"
@@ -253,8 +254,11 @@ func TestRollingRestart(t *testing.T) {
 	var load sync.WaitGroup
 	for range 4 {
 		load.Go(func() {
-			for ctx.Err() == nil {
+			for tick := time.Tick(40 * time.Millisecond); ctx.Err() == nil; {
 				b.request(ctx)
+				if !testkit.In(testkit.Chaos) {
+					<-tick
+				}
 			}
 		})
 	}
@@ -350,7 +354,9 @@ func (b *threeBoxes) driverDies(second *client.Client) {
 	if a := end(); a.Status != http.StatusOK {
 		t.Errorf("the request that ran meanwhile: %d %s", a.Status, a.Body)
 	}
+	tick := time.Tick(time.Second)                                                     // each check starts a process
 	now := restartIs(t, func(context.Context) (now client.RollingRestart, err error) { // its nodes come back with other ports
+		<-tick
 		out, err := b.cli(2, "restart", "--status")
 		if err == nil {
 			err = json.Unmarshal(out, &now)

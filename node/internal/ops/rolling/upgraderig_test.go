@@ -310,8 +310,14 @@ func (c *simCluster) begin(text string) {
 // await returns the upgrade's state once a condition holds.
 func (c *simCluster) await(holds func(api.ClusterUpgrade) bool) api.ClusterUpgrade {
 	c.t.Helper()
+	var u upgradeState
+	var head odb.Mark
+	err := errors.New("no upgrade is stored")
 	for deadline := time.Now().Add(10 * stepTimeout); ; {
-		u, _, err := loadUpgrade(c.t.Context(), &simMember{simCluster: c})
+		if now := locked(c, func() odb.Mark { return c.marks[string(upgradeRecord)] }); now != head || err != nil { // decoding is expensive
+			head = now
+			u, _, err = loadUpgrade(c.t.Context(), &simMember{simCluster: c})
+		}
 		if err == nil && holds(u.ClusterUpgrade) {
 			return u.ClusterUpgrade
 		}

@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/binstore"
 	"signalbox.internal/odb"
@@ -59,6 +60,7 @@ func TestUpgradeSwitchesOneMemberAtATime(t *testing.T) {
 }
 
 func TestUpgradeRollsBack(t *testing.T) {
+	testkit.Sequential(t)
 	for binary, reason := range map[string]string{
 		"2.0.0 crashes@c":            "c: version 2.0.0 failed to start 3 times",
 		"2.0.0 unhealthy@a":          "channel/orders: it broke",
@@ -87,6 +89,7 @@ func TestMigrationWaitsForTheLastMember(t *testing.T) {
 }
 
 func TestRejectionBeforeAnySwitch(t *testing.T) {
+	testkit.Sequential(t)
 	simulate(t, func(t *testing.T, c *simCluster) {
 		_, err := c.upload(binstore.Platform, "0.9.0")
 		expectError(t, err, "version 0.9.0 is older than the running version 1.0.0")
@@ -137,6 +140,7 @@ func TestUpgradeSurvivesItsCoordinator(t *testing.T) {
 }
 
 func TestMemberThatDiesAfterItsSwitch(t *testing.T) {
+	testkit.Sequential(t)
 	simulate(t, func(t *testing.T, c *simCluster) {
 		c.begin("2.0.0")
 		c.awaitStep("b", api.MemberSwitched)
@@ -150,6 +154,7 @@ func TestMemberThatDiesAfterItsSwitch(t *testing.T) {
 }
 
 func TestMemberThatMissesTheCommit(t *testing.T) {
+	testkit.Sequential(t)
 	simulate(t, func(t *testing.T, c *simCluster) {
 		c.begin("2.0.0")
 		c.awaitStep("a", api.MemberConfirming)
