@@ -18,12 +18,9 @@ import (
 // Whichever of the two programs is killed, and whenever, one works on.
 func TestKillAtAnyTime(t *testing.T) {
 	testkit.NoRerun(t)
-	testkit.Needs(t, testkit.Integration)
+	testkit.Needs(t, testkit.Chaos)
 	t.Parallel()
-	rounds := 1
-	if testkit.In(testkit.Chaos) {
-		rounds = 40
-	}
+	const rounds = 40
 	rng := testkit.Rand(t)
 	b := startBy(t, "up --nodes 2")
 	pidFile := filepath.Join(b.tmp, "pid")
