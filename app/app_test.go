@@ -121,6 +121,7 @@ func TestClaim(t *testing.T) {
 
 // A server of another authority hears not one byte of a request.
 func TestWrongFingerprint(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
 	addAda(t, n)
@@ -370,6 +371,7 @@ func TestRestart(t *testing.T) {
 
 // The token of a file without keyring is in no file and no answer in clear.
 func TestTokenNowhere(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
 	r := start(t, "", noRing())

@@ -23,6 +23,7 @@ import (
 // Clusters that announce themselves are found, each once, with all that a person compares;
 // one that is found is added by what was found.
 func TestDiscover(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	if !ownnet.Inside(t) {
 		return
@@ -65,6 +66,7 @@ func TestDiscover(t *testing.T) {
 
 // A list goes to another machine and back without loss and without secrets.
 func TestExportImportRoundTrip(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
 	r := start(t, "", nil)
@@ -244,6 +246,7 @@ func TestAddresses(t *testing.T) {
 // The vault locks by itself when nobody is there, and by hand; then nothing opens it but
 // the passphrase, and nobody is forgotten.
 func TestVaultLocks(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})

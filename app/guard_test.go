@@ -18,12 +18,14 @@ import (
 	"time"
 
 	"signalbox.internal/app"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 )
 
 func TestReadOnlyAndProtected(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
 	r := start(t, "", nil)
@@ -297,6 +299,7 @@ func TestConsole(t *testing.T) {
 // Of an answer nothing passes that would bind the page to the cluster, and nothing of
 // the page reaches the cluster.
 func TestProxyStrips(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
 	r := start(t, "", nil)
@@ -322,6 +325,7 @@ func TestProxyStrips(t *testing.T) {
 
 // A backup streams, with its trailers, through a real socket.
 func TestStreams(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
 	r := start(t, "", nil)

@@ -18,6 +18,7 @@ export const bye = service({ name: "greet.bye", handle: () => "bye" });
 
 // The code of a service comes from one cluster and runs on another, byte by byte.
 func TestCopyPackages(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
 	one, two := nodetest.Start(t, nodetest.Options{}), nodetest.Start(t, nodetest.Options{})
@@ -67,6 +68,7 @@ func TestCopyPackages(t *testing.T) {
 }
 
 func TestCopyPackagesIsHeldToTheRules(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	one, two := nodetest.Start(t, nodetest.Options{}), nodetest.Start(t, nodetest.Options{})
 	one.Deploy("greet", greets)

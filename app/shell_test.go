@@ -145,6 +145,7 @@ func TestOpenFiles(t *testing.T) {
 }
 
 func TestPickedBounds(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	dir := t.TempDir()
 	write(t, dir, "small")
@@ -271,6 +272,7 @@ func TestSavePieces(t *testing.T) {
 
 // A backup goes to the disk by Go alone, and is known to be whole.
 func TestDownloadBackup(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})

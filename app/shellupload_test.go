@@ -14,6 +14,7 @@ import (
 )
 
 func TestUploadBinaries(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})

@@ -12,6 +12,7 @@ import (
 
 // TestMissed stops the scheduler for a while.
 func TestMissed(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	for policy, want := range map[string][]string{
 		"skip": {
@@ -144,6 +145,7 @@ func TestPartitionedLeader(t *testing.T) {
 
 // TestEdits changes jobs shortly before and after they are due.
 func TestEdits(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	start(t, func(c *cluster) {
 		c.job("moved", map[string]any{"cron": "10 0 * * *"})
@@ -172,6 +174,7 @@ func TestEdits(t *testing.T) {
 
 // TestClockSet sets the ODB's clock forward and back.
 func TestClockSet(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	start(t, func(c *cluster) {
 		c.job("job", map[string]any{"cron": "*/2 * * * *"})

@@ -38,6 +38,7 @@ func TestODBUnavailable(t *testing.T) {
 
 // TestRestored starts on a restored ODB: firings since the backup are recorded but not run.
 func TestRestored(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	start(t, func(c *cluster) {
 		c.job("job", map[string]any{"cron": "*/10 * * * *", "missed": "all"})

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/crew"
 )
@@ -21,6 +22,7 @@ func failingService(times int) func(context.Context, crew.Order) crew.Outcome {
 
 // TestPolicies shows what each policy of a job does, one at a time.
 func TestPolicies(t *testing.T) {
+	testkit.Sequential(t)
 	type spec = map[string]any
 	minutely := func(more spec) spec {
 		more["cron"] = "* * * * *"
@@ -92,6 +94,7 @@ func TestPolicies(t *testing.T) {
 
 // TestGroup has jobs of a group wait for each other.
 func TestGroup(t *testing.T) {
+	testkit.Sequential(t)
 	start(t, func(c *cluster) {
 		c.service = sleepingService(90 * time.Second)
 		for _, name := range []string{"a", "b", "c"} {
@@ -108,6 +111,7 @@ func TestGroup(t *testing.T) {
 
 // TestNextJobs has one job follow another one.
 func TestNextJobs(t *testing.T) {
+	testkit.Sequential(t)
 	start(t, func(c *cluster) {
 		c.service = func(_ context.Context, o crew.Order) crew.Outcome {
 			if o.Job == "first" {
@@ -132,6 +136,7 @@ func TestNextJobs(t *testing.T) {
 
 // TestManualRuns executes runs that users request.
 func TestManualRuns(t *testing.T) {
+	testkit.Sequential(t)
 	start(t, func(c *cluster) {
 		c.job("job", map[string]any{"cron": "0 * * * *", "enabled": false, "payload": "usual"})
 		c.advanceTo("00:10:00")

@@ -101,6 +101,7 @@ func TestTokens(t *testing.T) {
 
 // Whatever is tried, one enabled administrator remains.
 func TestLastAdminStays(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	ctx, adm := t.Context(), r.as(t, odb.Admin)

@@ -221,6 +221,7 @@ func TestAuditOfPanic(t *testing.T) {
 // The chain that the API hands out is the one that is stored, bit by bit, however
 // small the pages are; and reading it comes to an end though reading is logged.
 func TestChainsOverTheAPI(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	c := r.as(t, odb.Admin)
@@ -259,6 +260,7 @@ func TestChainsOverTheAPI(t *testing.T) {
 }
 
 func TestAuditQueries(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	c := r.as(t, odb.Admin)

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"testing/iotest"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
@@ -84,6 +85,7 @@ const (
 func documents(text string) []client.Document { return []client.Document{{Name: "b.yaml", Text: text}} }
 
 func TestOnlyAdminsChangeBackupSchedules(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	apply := func(role odb.Role, text string) (client.Applied, error) {
@@ -121,6 +123,7 @@ func TestOnlyAdminsChangeBackupSchedules(t *testing.T) {
 }
 
 func TestBackupScheduleIsValidated(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	c := newRig(t).as(t, odb.Admin)
 	plan := func(text string) (client.Plan, error) {

@@ -92,6 +92,7 @@ func TestPlanApplyExport(t *testing.T) {
 }
 
 func TestApplyPrunesAndRefuses(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	ctx, dev := t.Context(), r.as(t, odb.Developer)
@@ -168,6 +169,7 @@ func TestApplySideBySide(t *testing.T) {
 }
 
 func TestHistoryDiffRollback(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	ctx, dev := t.Context(), r.as(t, odb.Developer)
@@ -214,6 +216,7 @@ func TestHistoryDiffRollback(t *testing.T) {
 }
 
 func TestHistoryPages(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	ctx, dev := t.Context(), r.as(t, odb.Developer)

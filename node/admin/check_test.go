@@ -78,6 +78,7 @@ func TestPackageTests(t *testing.T) {
 }
 
 func TestDeployOnTopOfAnother(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	dev := r.as(t, odb.Developer)

@@ -115,6 +115,7 @@ func TestStaleWritesAreConflicts(t *testing.T) {
 }
 
 func TestConditions(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	create(t, r.as(t, odb.Developer), "channel", "c", `{"path":"/c","service":"demo.echo"}`)
@@ -162,6 +163,7 @@ func TestConditions(t *testing.T) {
 }
 
 func TestFaultsHavePointers(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	tests := map[string]struct {
@@ -214,6 +216,7 @@ func TestFaultsHavePointers(t *testing.T) {
 }
 
 func TestNamesOfAllSorts(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	dev := r.as(t, odb.Developer)
@@ -233,6 +236,7 @@ func TestNamesOfAllSorts(t *testing.T) {
 }
 
 func TestRenameFollowsReferencesAndSecrets(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	ctx, dev := t.Context(), r.as(t, odb.Developer)
@@ -297,6 +301,7 @@ func TestListPages(t *testing.T) {
 }
 
 func TestKinds(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	kinds := must2(r.as(t, odb.Viewer).Kinds(t.Context()))(t)
@@ -337,6 +342,7 @@ func TestWriteTellsOfProblems(t *testing.T) {
 }
 
 func TestUnknownPlaces(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	got := r.call(t, "GET", "/api/v1/"+url.PathEscape("<b>zzz"), "", "Authorization", "")

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/runtime/state"
 	"signalbox.internal/odb"
@@ -23,6 +24,7 @@ func dictionaryCalls(t *testing.T, c *client.Client) {
 }
 
 func TestImportDictionary(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	c, ctx := r.as(t, odb.Developer), t.Context()

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
 )
@@ -62,6 +63,7 @@ func TestContentOfMessages(t *testing.T) {
 }
 
 func TestBadQueriesOfMessages(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	c := newRig(t).as(t, odb.Operator)
 	for name, q := range map[string]client.MessageQuery{"outcome": {Outcome: []string{"bad"}}, "limit": {Limit: 1001}} {

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
 )
@@ -30,6 +31,7 @@ func concrete(path string) string {
 // TestRoles walks every route of the router without a token, with bad ones and
 // with each role.
 func TestRoles(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	must(t, r.store.CreateAccount(t.Context(), odb.Account{Name: "gone", Role: odb.Admin, Disabled: true}))
@@ -136,6 +138,7 @@ func TestRoleTable(t *testing.T) {
 }
 
 func TestForbiddenNamesTheRole(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	got := r.call(t, http.MethodGet, "/api/v1/accounts", "", "Authorization", "Bearer "+r.tokens[odb.Operator])

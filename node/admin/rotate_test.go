@@ -64,6 +64,7 @@ func rotate(t *testing.T, c *client.Client) client.Rotation {
 }
 
 func TestRotate(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	adm := r.as(t, odb.Admin)
@@ -125,6 +126,7 @@ func TestRotate(t *testing.T) {
 // A rotation goes in parts. One that was left in the middle is taken up with the
 // same key; what is asked for a key that was replaced is refused.
 func TestRotateInParts(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	adm := r.as(t, odb.Admin)
@@ -205,6 +207,7 @@ func TestRotateMeetsOtherChanges(t *testing.T) {
 
 // What does not open is told and stays as it is; the rest is sealed anew.
 func TestRotateTellsWhatDoesNotOpen(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	adm := r.as(t, odb.Admin)

@@ -178,6 +178,7 @@ func TestDeployAndRollBack(t *testing.T) {
 }
 
 func TestDeployRefuses(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	ctx, dev := t.Context(), r.as(t, odb.Developer)

@@ -32,6 +32,7 @@ func TestTimesInRequests(t *testing.T) {
 }
 
 func TestOversizedContentReportsItsOwnLimit(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	for path, want := range map[string]string{"/kv/k": "the value", "/definitions/dictionary/d": "the dictionary"} {

@@ -28,6 +28,7 @@ func define(t *testing.T, c *client.Client, name, reason string) client.Written 
 // What is not UTF-8 is refused, else letters of names and passwords would be stored as
 // U+FFFD; so are files without a definition, which are not the same as no change.
 func TestPlanRefusesWhatIsNoText(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	got := r.call(t, http.MethodPost, "/api/v1/plan", "{\"documents\":[{\"name\":\"a\",\"text\":\"kind: caf\xe9\"}]}")
@@ -88,6 +89,7 @@ func TestHistoryFilter(t *testing.T) {
 
 // TestExportOfSome gives single definitions, and those of kinds besides.
 func TestExportOfSome(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	c := r.as(t, odb.Developer)
@@ -111,6 +113,7 @@ func TestExportOfSome(t *testing.T) {
 
 // TestOwnPassword changes the password of whoever asks, and of nobody else.
 func TestOwnPassword(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	hash := must2(admin.HashPassword(firstSecret))(t)
@@ -152,6 +155,7 @@ func TestOwnPassword(t *testing.T) {
 // Whoever guesses the present password is told to wait, with a good new one too: nothing
 // is hashed for him any more.
 func TestOwnPasswordIsGuessed(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	r.clock.freeze()
@@ -213,6 +217,7 @@ func TestCertificatesAreListed(t *testing.T) {
 
 // A roll-back to a time before keys were forgotten says which secrets are lost.
 func TestRollbackWarnsOfLostSecrets(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	c := r.as(t, odb.Admin)

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
@@ -236,6 +237,7 @@ func TestMutes(t *testing.T) {
 }
 
 func TestInvalidMutes(t *testing.T) {
+	testkit.Sequential(t)
 	simulate(t, "a", func(w *world) {
 		long := strings.Repeat("x", 501)
 		for _, r := range []api.MuteRequest{{}, {For: "0s"}, {For: "-1h"}, {For: "366d"}, {For: "soon"}, {For: "1h", Rule: long}, {For: "1h", Rule: "connection_down"}, {For: "1h", Object: long}, {For: "1h", Reason: long}} {
@@ -252,6 +254,7 @@ func TestInvalidMutes(t *testing.T) {
 }
 
 func TestStormIsBounded(t *testing.T) {
+	testkit.Sequential(t)
 	simulate(t, "a b", func(w *world) {
 		for round := range 2 {
 			var findings []api.Finding

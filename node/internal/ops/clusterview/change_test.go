@@ -106,6 +106,7 @@ func TestDrain(t *testing.T) {
 
 // A node that stops is not held up by the nodes that have connections to it.
 func TestStopWithCallers(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	// If the node waited for its callers, it would wait for an hour.
@@ -129,6 +130,7 @@ func TestStopWithCallers(t *testing.T) {
 
 // A node that was removed is refused by the others, stops, and does not start again.
 func TestRemoveNode(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
@@ -180,6 +182,7 @@ func TestRemoveNode(t *testing.T) {
 
 // A node restarts when something supervises it, and else says why not.
 func TestRestart(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)

@@ -86,6 +86,7 @@ func TestFiguresOfAllNodes(t *testing.T) {
 // A far side that is down shows in the status with its name, since when, for whom and
 // why; a call that was refused is no failure of the service.
 func TestStatusSaysWhatIsDown(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	started := time.Now().Truncate(time.Second)
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
