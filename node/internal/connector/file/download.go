@@ -27,6 +27,8 @@ type Remote interface {
 // Downloads stores the local copies of a link's files. The zero value is ready for concurrent use.
 type Downloads struct {
 	Spool *service.Spool // nil means the system's temporary directory
+	// Origin names the server, account and folder. A copy is uploaded only to its origin.
+	Origin string
 
 	wrongSizes atomic.Bool // a file that was not copied had another size than the server reported
 

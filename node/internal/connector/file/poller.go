@@ -26,7 +26,7 @@ func Receive(ctx context.Context, s System, node string, channel connector.Subsc
 	p := &poller{
 		system: s, channel: channel.Name, spec: channel.S, pattern: pattern, marker: parseMarker(channel.S.File.DoneFile, ReadOnly(channel.S)),
 		held: map[string]bool{}, skipped: map[string]error{}, unsettled: map[string]unsettled{},
-		downloads: downloadsOf(s), copies: map[string]*localCopy{}, problems: map[string]connector.Stuck{}, now: channel.ClusterTime,
+		downloads: downloadsOf(s), copies: map[string]*localCopy{}, problems: map[string]connector.Stuck{}, now: channel.ClusterTime, dir: channel.Dir,
 	}
 	if p.downloads == nil {
 		p.now = time.Now
@@ -52,6 +52,7 @@ type poller struct {
 
 	downloads *Downloads // nil for a local folder
 	staging   staging
+	dir       string // see [connector.Subscription.Dir]
 	// now is compared with modification times. It is the cluster's clock, except for a local
 	// folder, whose times come from this host's.
 	now func() time.Time

@@ -103,7 +103,16 @@ func (p *picker) Reclaim(ctx context.Context, id string) (*connector.Delivery, e
 		err = errReplaced
 	}
 	if err != nil {
-		p.finish(context.WithoutCancel(ctx), name, func(ctx context.Context) error { return p.fail(ctx, c, r.text) })
+		moved := false
+		p.finish(context.WithoutCancel(ctx), name, func(ctx context.Context) error {
+			if !moved {
+				if err := p.fail(ctx, c, r.text); err != nil {
+					return err
+				}
+				moved = true
+			}
+			return p.unstage(p.stagedName(c)) // or the next poll would find the file missing and upload it
+		})
 		return nil, fmt.Errorf("read %s: %w", failedPath(r.name), err)
 	}
 	d.Redelivered = true

@@ -13,7 +13,9 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/odb/atomicfile"
 )
 
@@ -23,6 +25,10 @@ import (
 const (
 	stagedClaims = "claims" // a subfolder, which a [tracker] of the same channel does not clear
 	stagedSuffix = ".json"  // of the [stagedClaim] next to the content
+
+	// recentCopy is the age up to which a missing file is assumed to be removed by its server.
+	// Later, it is more likely that another node has processed it.
+	recentCopy = time.Hour
 )
 
 // stagedClaim describes a download that the server may no longer have.
@@ -30,6 +36,9 @@ type stagedClaim struct {
 	Path    string `json:"path"`
 	Version string `json:"version,omitempty"`
 	Held    string `json:"held"`
+	Origin  string `json:"origin"`            // see [Downloads]
+	Removed bool   `json:"removed,omitempty"` // the server was seen to remove this file or the one before
+	Expired bool   `json:"expired,omitempty"` // it was found missing after recentCopy, and is left to an operator
 }
 
 // reuploads is what a [picker] knows about its server and its staged downloads.
@@ -73,10 +82,34 @@ func (p *picker) loadStaged(dir string) error {
 	return nil
 }
 
+// strandedCopies reports the staged downloads of a channel whose source can no longer upload them.
+func (p *poller) strandedCopies() []connector.Stuck {
+	if p.dir == "" || p.downloads != nil && !ReadOnly(p.spec) {
+		return nil
+	}
+	var stuck []connector.Stuck
+	dir := filepath.Join(p.dir, stagedClaims)
+	entries, _ := os.ReadDir(dir) // it usually does not exist
+	for _, e := range entries {
+		var s stagedClaim
+		content := filepath.Join(dir, e.Name())
+		if text, err := os.ReadFile(content + stagedSuffix); err == nil && json.Unmarshal(text, &s) == nil {
+			stuck = append(stuck, connector.Stuck{Reason: s.notUploaded(content, "the channel no longer moves or deletes files there")})
+		}
+	}
+	return stuck
+}
+
+// notUploaded describes a copy that needs an operator's decision.
+func (s stagedClaim) notUploaded(content, why string) string {
+	return fmt.Sprintf("%s may be the only copy of %s from %s, and is not uploaded because %s; if the file was not processed, put it into the right folder again; then delete the copy",
+		content, s.Path, s.Origin, why)
+}
+
 // isStaged reports whether a path is reserved for a staged download.
 func (p *picker) isStaged(name string) bool {
 	for _, s := range p.reuploads.all() {
-		if s.Path == name {
+		if s.Path == name && s.Origin == p.downloads.Origin && !s.Expired {
 			return true
 		}
 	}
@@ -84,16 +117,18 @@ func (p *picker) isStaged(name string) bool {
 }
 
 // fetch downloads a claimed file. It stages the content unless the server is known to retain files.
+// A file that is too large for a copy is staged only if the server is known to remove files.
 func (p *picker) fetch(ctx context.Context, c *claim) error {
-	if p.staging.dir == "" || p.reuploads.retains.Load() || !p.downloadsContent(c.Size) {
+	removes := p.reuploads.removes.Load()
+	wanted := p.wantsCopy(c.Size) || removes && p.downloadsContent(c.Size)
+	if p.staging.dir == "" || p.reuploads.retains.Load() || !wanted {
 		return p.download(ctx, c)
 	}
-	removes := p.reuploads.removes.Load()
 	download, err := p.downloader(c.Size, removes)
 	if err != nil {
 		return err
 	}
-	if err := p.stage(c); err != nil && removes {
+	if err := p.stage(c, removes); err != nil && removes {
 		return fmt.Errorf("the server allows only one download, and the node cannot store it: %w", err)
 	} else if err != nil {
 		return p.download(ctx, c)
@@ -101,9 +136,25 @@ func (p *picker) fetch(ctx context.Context, c *claim) error {
 	return download(ctx, c)
 }
 
+// stagedName returns the name of a claim's content in the staging folder; "" for a local folder.
+func (p *picker) stagedName(c claim) string {
+	if p.downloads == nil {
+		return ""
+	}
+	return ledgerKey("", p.downloads.Origin+"/"+c.Path+"/"+c.id)
+}
+
 // stage records where the content of a download belongs, before the download starts.
-func (p *picker) stage(c *claim) error {
-	name, s := ledgerKey("", c.Path+"/"+c.id), stagedClaim{Path: c.Path, Version: c.Version, Held: c.held}
+func (p *picker) stage(c *claim, removed bool) error {
+	name := p.stagedName(*c)
+	err := p.saveStaged(name, stagedClaim{Path: c.Path, Version: c.Version, Held: c.held, Origin: p.downloads.Origin, Removed: removed})
+	if err == nil {
+		c.staged.Copy = name
+	}
+	return err
+}
+
+func (p *picker) saveStaged(name string, s stagedClaim) error {
 	text, err := json.Marshal(s)
 	if err != nil {
 		return err
@@ -113,7 +164,7 @@ func (p *picker) stage(c *claim) error {
 	if err := atomicfile.Write(filepath.Join(p.staging.dir, name+stagedSuffix), text); err != nil {
 		return err
 	}
-	c.staged.Copy, p.reuploads.staged[name] = name, s
+	p.reuploads.staged[name] = s
 	return nil
 }
 
@@ -127,6 +178,7 @@ func (p *picker) unstage(name string) error {
 		}
 		_ = atomicfile.SyncDir(p.staging.dir) // otherwise a power failure can repeat the file
 		delete(p.reuploads.staged, name)
+		p.report(name, "")
 	}
 	p.staging.sweep(func(file string) bool {
 		_, needed := p.reuploads.staged[strings.TrimSuffix(file, stagedSuffix)]
@@ -142,12 +194,11 @@ func (p *picker) restoreStaged(ctx context.Context) error {
 		if !p.hold(s.Held) {
 			continue
 		}
-		err := p.restoreCopy(ctx, name, s)
+		reason, err := p.restoreCopy(ctx, name)
 		p.release(s.Held)
 		if fatal(ctx, err) {
 			return err
 		}
-		reason := ""
 		if err != nil {
 			reason = fmt.Sprintf("cannot restore %s from its only copy, %s: %v; the node keeps retrying", s.Path, filepath.Join(p.staging.dir, name), err)
 		}
@@ -156,29 +207,47 @@ func (p *picker) restoreStaged(ctx context.Context) error {
 	return nil
 }
 
-func (p *picker) restoreCopy(ctx context.Context, name string, s stagedClaim) error {
-	if _, ok := p.reuploads.all()[name]; !ok { // it was settled before its name was held
-		return nil
+// restoreCopy returns a problem if the copy is left to an operator.
+func (p *picker) restoreCopy(ctx context.Context, name string) (problem string, err error) {
+	s, ok := p.reuploads.all()[name]
+	if !ok { // it was settled before its name was held
+		return "", nil
 	}
 	local, err := p.staging.read(name)
 	if err != nil {
-		return err
+		return "", err
 	}
-	if local == nil { // the download did not finish
-		return p.unstage(name)
+	if local == nil { // the download did not finish, or an operator has deleted the copy
+		return "", p.unstage(name)
 	}
 	defer local.free()
-	now, err := p.system.Stat(ctx, s.Path)
+	content := filepath.Join(p.staging.dir, name)
+	expired := s.notUploaded(content, "another node may have processed the file")
 	switch {
-	case errors.Is(err, fs.ErrNotExist):
+	case s.Origin != p.downloads.Origin:
+		return s.notUploaded(content, "the channel now uses "+p.downloads.Origin), nil
+	case s.Expired:
+		return expired, nil
+	}
+	now, err := p.system.Stat(ctx, s.Path)
+	switch missing := errors.Is(err, fs.ErrNotExist); {
+	case missing && !s.Removed && !isRecent(content):
+		s.Expired = true // stored, because a later file at its path must not count as this one
+		return expired, p.saveStaged(name, s)
+	case missing:
 		_, err = writeStream(ctx, p.system, s.Path, local, false)
 	case err == nil && p.inPlace && now.Version != s.Version: // it waits for its namesake
-		return nil
+		return "", nil
 	}
 	if err != nil {
-		return err
+		return "", err
 	}
-	return p.unstage(name)
+	return "", p.unstage(name)
+}
+
+func isRecent(content string) bool {
+	info, err := os.Stat(content)
+	return err == nil && time.Since(info.ModTime()).Abs() <= recentCopy
 }
 
 // verify reports whether a claimed file is still as it was listed. It uploads a file again that
@@ -207,6 +276,10 @@ func (p *picker) verify(ctx context.Context, c *claim) (bool, error) {
 	}
 	p.report(subject, fmt.Sprintf("the server removed %s when it was downloaded; set file.after=keep, which retains such files in the ODB", c.Name))
 	c.onlyCopy = true
+	if s, ok := p.reuploads.all()[c.staged.Copy]; ok && !s.Removed {
+		s.Removed = true
+		_ = p.saveStaged(c.staged.Copy, s) // otherwise an old copy is reported instead of uploaded
+	}
 	_ = p.restore(context.WithoutCancel(ctx), c) // it is delivered anyway, and settling it tries again
 	return true, nil
 }

@@ -126,8 +126,9 @@ func (p *picker) Inspect(ctx context.Context) []connector.Stuck {
 	return append(p.ownStuck("move it out of "+p.work, remedy), p.otherClaims(ctx)...)
 }
 
-// ownStuck reports skipped and unsettled files. action is what settling a file does.
+// ownStuck reports stranded, skipped and unsettled files. action is what settling a file does.
 func (p *poller) ownStuck(action, remedy string) (stuck []connector.Stuck) {
+	stuck = p.strandedCopies()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if names := slices.Sorted(maps.Keys(p.skipped)); len(names) > 0 {

@@ -37,6 +37,7 @@ func (Connector) Operations() map[string]connector.Operation { return file.Opera
 func (c Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link, error) {
 	l := &link{spec: spec, host: h, pool: newPool(spec.FTP.MaxOpen), uploads: make(chan struct{}, max(1, spec.FTP.MaxOpen-1))}
 	l.downloads.Spool = c.Spool
+	l.downloads.Origin = "ftp://" + spec.Username + "@" + connector.Address(spec, 21, 990) + "/" + spec.FTP.Folder
 	if !strings.EqualFold(strings.ReplaceAll(spec.FTP.Charset, "-", ""), "utf8") {
 		l.names = names{spec.FTP.Charset}
 	}

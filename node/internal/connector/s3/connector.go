@@ -66,6 +66,7 @@ func (c Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Lin
 		options.BucketLookup = minio.BucketLookupPath
 	}
 	endpoint := strings.TrimSuffix(connector.Address(spec, 80, 443), map[bool]string{false: ":80", true: ":443"}[secure])
+	l.downloads.Origin = "s3://" + endpoint + "/" + l.bucket + "/" + l.prefix
 	var err error
 	if l.core, err = minio.NewCore(endpoint, options); err != nil {
 		return nil, fmt.Errorf("host: %w", err)

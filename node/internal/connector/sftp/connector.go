@@ -29,7 +29,8 @@ func (Connector) Operations() map[string]connector.Operation { return file.Opera
 
 // Open implements [connector.Connector].
 func (c Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link, error) {
-	return &link{spec: spec, host: h, downloads: file.Downloads{Spool: c.Spool}}, nil
+	origin := "sftp://" + spec.Username + "@" + connector.Address(spec, 22, 22) + "/" + spec.SFTP.Folder
+	return &link{spec: spec, host: h, downloads: file.Downloads{Spool: c.Spool, Origin: origin}}, nil
 }
 
 // link shares one SSH connection among all operations, and replaces it when it is lost.
