@@ -74,8 +74,12 @@ func (m Member) Replace(ctx context.Context, timeout time.Duration) error {
 	if err != nil {
 		return err
 	}
-	if p.cfg.Binaries != nil {
-		file = cmp.Or(p.cfg.Binaries.Preview(installed.Version), file)
+	if p.cfg.ReloadBinaries != nil {
+		binaries, err := p.cfg.ReloadBinaries()
+		if err != nil {
+			return err
+		}
+		file = cmp.Or(binaries.Preview(installed.Version), file)
 	}
 	return m.Switch(ctx, file, timeout)
 }

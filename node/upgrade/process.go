@@ -50,6 +50,8 @@ type Config struct {
 	Log        *slog.Logger
 	// Binaries is the store of remote upgrades. It may be nil.
 	Binaries *binstore.Store
+	// ReloadBinaries returns that store with the keys that the next start would trust. It may be nil.
+	ReloadBinaries func() (*binstore.Store, error)
 }
 
 // Process is the process of a node, which may hand the node to one of another program. A

@@ -31,7 +31,7 @@ func (a *app) process(cfg config.Config, manager *systemd.Notifier) (*upgrade.Pr
 	return upgrade.New(upgrade.Config{
 		Version: a.Version(), Schema: node.ODBSchema(), Program: a.installedBinary(), Running: a.Env.Program, Args: a.Env.Args, Environ: os.Environ(), //nolint:forbidigo // the next program gets the whole environment
 		Stdin: a.Env.Stdin, Stdout: a.Env.Stdout, Stderr: a.Env.Stderr,
-		Manager: manager, Supervised: a.Getenv(command.SupervisedEnv) == "1", Log: a.logger(cfg), Binaries: binaries,
+		Manager: manager, Supervised: a.Getenv(command.SupervisedEnv) == "1", Log: a.logger(cfg), Binaries: binaries, ReloadBinaries: a.binaries,
 	})
 }
 
@@ -64,7 +64,7 @@ func (a *app) try(ctx context.Context, cfg config.Config) error {
 	return a.Out.Err
 }
 
-// readQuestion reads the input of --try. A stored binary also checks that it could roll back.
+// readQuestion reads the input of --try. A new stored binary also checks that it could roll back.
 func (a *app) readQuestion() (q upgrade.Question, err error) {
 	if err := json.NewDecoder(a.Env.Stdin).Decode(&q); err != nil {
 		return q, command.Usagef("--%s is for internal use by the running node: %w", upgrade.TryFlag, err)
@@ -73,8 +73,12 @@ func (a *app) readQuestion() (q upgrade.Question, err error) {
 	if err != nil || store.HashAt(a.Env.Program) == "" {
 		return q, err
 	}
+	state, _ := store.State() // an unreadable state already prevents a cluster upgrade
+	if self := store.HashAt(a.Env.Program); self == state.Current.SHA256 || self == state.Previous.SHA256 {
+		return q, nil // a restart or a rollback
+	}
 	previous := store.HashAt(q.Running)
-	if state, err := store.State(); err == nil && q.Running == "" {
+	if q.Running == "" {
 		previous = state.Current.SHA256
 	}
 	if previous == "" { // the installed binary needs no signature

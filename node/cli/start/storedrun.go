@@ -68,7 +68,7 @@ func (l launcher) runStored(ctx context.Context, file string) error {
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		err = &upgrade.EndedError{Status: max(exit.ExitCode(), command.ExitFailed)}
 	}
-	if err != nil && !exitsWith(err, command.ExitRestart) {
+	if _, pending := store.PendingAt(file); pending && err != nil && !exitsWith(err, command.ExitRestart) {
 		store.SaveOutput(&output)
 	}
 	if alive.Err() == nil || ctx.Err() != nil {
