@@ -52,7 +52,17 @@ func (a *API) clusterUpgradeRoutes() []route {
 	}
 }
 
+// ClusterUpgradeOutput is an optional extension of [ClusterUpgrades].
+type ClusterUpgradeOutput interface {
+	// StateWithOutput is State with the output of failed binaries. That can contain log lines, so it
+	// requires the same role as the log.
+	StateWithOutput(ctx context.Context) (api.ClusterUpgrade, error)
+}
+
 func (a *API) getClusterUpgrade(c *call) (any, error) {
+	if u, ok := a.cfg.ClusterUpgrades.(ClusterUpgradeOutput); ok && c.who.role.Level() >= odb.Operator.Level() {
+		return orError(u.StateWithOutput(c.Context()))
+	}
 	return orError(a.cfg.ClusterUpgrades.State(c.Context()))
 }
 

@@ -55,6 +55,11 @@ func (m *Member) start(ctx context.Context, a binstore.Attempt) error {
 	a.Known = slices.Sorted(maps.Keys(m.cfg.Problems(ctx)))
 	m.problemSince = time.Time{}
 	m.cfg.Binaries.ClearOutput()
+	if a.Phase == binstore.Final {
+		if err := m.cfg.Binaries.MarkFinal(a); err != nil {
+			return err
+		}
+	}
 	running := a.To.SHA256 == m.running // an upgrade that failed elsewhere is being repeated
 	if running && a.Phase == binstore.Testing {
 		a.Phase = binstore.Tested
@@ -99,6 +104,8 @@ func (m *Member) superviseAttempt(ctx context.Context, u upgradeState, odbUp boo
 	stopped := u.ID != a.Upgrade || u.Over() || u.instruction(m.cfg.ID) == api.MemberReverting
 	var err error
 	switch {
+	case a.Phase == binstore.Tested && odbUp && stopped && u.lastCommit() != a.Upgrade:
+		err = m.abandon(ctx, "") // a later migration is no proof that this upgrade was committed
 	case !a.Pending():
 	case !m.runsAttempt():
 		err = m.abandon(ctx, cmp.Or(m.cfg.Process.SwitchError(), "version "+a.To.Version+" did not start"))

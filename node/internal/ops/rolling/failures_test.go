@@ -58,6 +58,9 @@ func TestNodeFollowsMigration(t *testing.T) {
 				if err := errors.Join(err, store.Save(binstore.State{Attempt: attempt})); err != nil {
 					t.Fatal(err)
 				}
+				if c.phase != binstore.Tested {
+					_ = store.MarkFinal(attempt) // the node does not switch without it
+				}
 				ctx, restart := context.WithTimeout(t.Context(), 3*stepTimeout)
 				defer restart()
 				start, log := time.Now(), slog.New(slog.DiscardHandler)

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -202,7 +203,8 @@ func (m *Member) poll(ctx context.Context) bool {
 			err = m.carryOut(ctx, u, instruction, &r)
 		}
 		if a := m.state.Attempt; a.Upgrade == u.ID && a.Error != "" {
-			r.Error = m.cfg.Binaries.Explain(textlimit.Bytes(redact.Text(a.Error), maxReason))
+			r.Error = textlimit.Bytes(redact.Text(a.Error), maxReason)
+			r.Output = strings.TrimPrefix(m.cfg.Binaries.Explain(r.Error), r.Error)
 		}
 		if err != nil {
 			r.Waiting = err.Error()

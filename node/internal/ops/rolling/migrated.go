@@ -17,7 +17,11 @@ func (m *Member) followMigration(ctx context.Context, odbErr error) error {
 	_, migrated := errors.AsType[*odb.SchemaTooNew](odbErr)
 	stranded := migrated && !m.switching && !m.runsAttempt()
 	due := time.Since(m.followedAt) > time.Duration(a.TimeoutSeconds)*time.Second
-	if !stranded || a.Phase != binstore.Tested && a.Phase != binstore.Abandoned || !due {
+	if !stranded || !due {
+		return nil
+	}
+	// A binary that was abandoned before the commit was rejected, so another release has migrated.
+	if retry := a.Phase == binstore.Abandoned && m.cfg.Binaries.WasFinal(a); a.Phase != binstore.Tested && !retry {
 		return nil
 	}
 	m.followedAt = time.Now()

@@ -174,6 +174,9 @@ func (d *upgradeDriver) observe(s *api.UpgradeStep, r report) {
 	switch {
 	case r.Error != "" && s.Error == "" && s.State != api.MemberReverting:
 		d.fail(s, r.Error)
+		if r.Output != "" {
+			d.Outputs = append(d.Outputs, failureOutput{Member: s.Name, Error: r.Error, Output: r.Output})
+		}
 	case !isBusy(*s):
 	case r.Done == s.State:
 		if s.State == api.MemberPreparing {

@@ -77,6 +77,12 @@ func (u *Upgrades) State(ctx context.Context) (api.ClusterUpgrade, error) {
 	return state.ClusterUpgrade, err
 }
 
+// StateWithOutput is [Upgrades.State] with the output of failed binaries, which can contain log lines.
+func (u *Upgrades) StateWithOutput(ctx context.Context) (api.ClusterUpgrade, error) {
+	state, _, err := loadUpgrade(ctx, u.cfg.Store)
+	return state.withOutput(), err
+}
+
 // Members lists the witnesses and nodes in upgrade order. This node is last, so that it can
 // coordinate for as long as possible.
 func (u *Upgrades) Members(ctx context.Context) ([]api.UpgradeMember, error) {

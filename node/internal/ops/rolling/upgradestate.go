@@ -21,6 +21,31 @@ type upgradeState struct {
 	// EarlierCommit is the ID of the last committed upgrade before this one, for a member that
 	// missed its end.
 	EarlierCommit string `json:"earlier_commit,omitempty"`
+	// Outputs is separate from the errors, because not every role may read a node's log.
+	Outputs []failureOutput `json:"outputs,omitempty"`
+}
+
+// failureOutput is the [report.Output] that belongs to a member's error.
+type failureOutput struct {
+	Member string `json:"member"` // name
+	Error  string `json:"error"`
+	Output string `json:"output"`
+}
+
+// withOutput returns the upgrade with each output appended to its error.
+func (u upgradeState) withOutput() api.ClusterUpgrade {
+	all := u.ClusterUpgrade
+	all.Members = slices.Clone(all.Members)
+	for _, o := range u.Outputs {
+		if i := slices.IndexFunc(all.Members, func(s api.UpgradeStep) bool { return s.Name == o.Member && s.Error == o.Error }); i >= 0 {
+			all.Members[i].Error += o.Output
+		}
+		reason := o.Member + ": " + o.Error
+		if rest, ok := strings.CutPrefix(all.Error, reason); ok {
+			all.Error = reason + o.Output + rest
+		}
+	}
+	return all
 }
 
 func loadUpgrade(ctx context.Context, marks odb.Marks) (upgradeState, time.Time, error) {
@@ -65,6 +90,7 @@ type report struct {
 	Done     string `json:"done,omitempty"`    // the instruction that the member has carried out
 	Waiting  string `json:"waiting,omitempty"`
 	Error    string `json:"error,omitempty"`
+	Output   string `json:"output,omitempty"` // excerpt of the binary's output, as a suffix for Error
 	Received int64  `json:"received,omitempty"`
 	To       string `json:"to,omitempty"` // version of the prepared binary
 	Migrates bool   `json:"migrates,omitempty"`
@@ -74,7 +100,7 @@ const (
 	reportPrefix = "upgrade_" // followed by the member's ID
 	// The texts of a report are limited, in bytes, so that it fits into a mark.
 	maxReason = 400
-	maxError  = 1050 // a reason and an excerpt of the binary's output
+	maxError  = 1050 // for Error and Output together
 )
 
 // readReport returns a member's report, which is empty if the member never wrote one.
@@ -96,6 +122,7 @@ func readReport(ctx context.Context, marks odb.Marks, id string) (report, error)
 // writeReport stores a member's report if it has changed.
 func writeReport(ctx context.Context, marks odb.Marks, id string, r report) error {
 	r.Obstacle, r.Waiting, r.Error = reportText(r.Obstacle, maxReason), reportText(r.Waiting, maxReason), reportText(r.Error, maxError)
+	r.Output = reportText(r.Output, maxError-len(r.Error))
 	if stored, err := readReport(ctx, marks, id); err != nil || stored == r {
 		return err
 	}

@@ -6,11 +6,26 @@ import (
 	"path/filepath"
 
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/odb/atomicfile"
 )
 
 // startedFile exists once the selected binary runs its member. It is not part of [State], whose
 // format is fixed.
 const startedFile = "started"
+
+// finalFile identifies the last attempt that has reached [Final]. It is separate for the same reason.
+const finalFile = "final"
+
+// MarkFinal records that the cluster has committed to an attempt, which outlasts its abandonment.
+func (s *Store) MarkFinal(a Attempt) error {
+	return atomicfile.Write(filepath.Join(s.dir, finalFile), []byte(a.Upgrade+" "+a.To.SHA256))
+}
+
+// WasFinal reports whether the last call of [Store.MarkFinal] was for an attempt.
+func (s *Store) WasFinal(a Attempt) bool {
+	text, err := os.ReadFile(filepath.Join(s.dir, finalFile))
+	return err == nil && string(text) == a.Upgrade+" "+a.To.SHA256
+}
 
 // PendingAt returns the pending attempt if its binary is the one at a path.
 func (s *Store) PendingAt(path string) (Attempt, bool) {

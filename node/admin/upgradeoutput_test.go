@@ -1,0 +1,26 @@
+package admin_test
+
+import (
+	"context"
+	"testing"
+
+	"signalbox.internal/node/admin"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/odb"
+)
+
+type upgradesWithOutput struct{ clusterUpgrades }
+
+func (upgradesWithOutput) StateWithOutput(context.Context) (client.ClusterUpgrade, error) {
+	return client.ClusterUpgrade{Error: "a log line"}, nil
+}
+
+func TestUpgradeOutputRequiresOperator(t *testing.T) {
+	t.Parallel()
+	r := newRigWith(t, func(cfg *admin.Config, _ *box) { cfg.ClusterUpgrades = upgradesWithOutput{} })
+	for role, want := range map[odb.Role]string{odb.Viewer: "", odb.Operator: "a log line"} {
+		if u := must2(r.as(t, role).ClusterUpgrade(t.Context()))(t); u.Error != want {
+			t.Errorf("%s got %q, want %q", role, u.Error, want)
+		}
+	}
+}
