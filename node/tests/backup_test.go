@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -83,7 +84,7 @@ func backUp(t *testing.T, n *nodetest.Node) (file string, revision int64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	content := withLowWorkFactor(t, b.Bytes())
+	content := b.Bytes()
 	sum, _, err := recovery.Verify(t.Context(), bytes.NewReader(content), phrase)
 	if err != nil {
 		t.Fatal(err)
@@ -104,14 +105,6 @@ func backUp(t *testing.T, n *nodetest.Node) (file string, revision int64) {
 		t.Fatal(err)
 	}
 	return file, made.Revision
-}
-
-// withLowWorkFactor rewrites a backup so that opening it does not take half a second each time.
-func withLowWorkFactor(t *testing.T, whole []byte) []byte {
-	t.Helper()
-	parts := map[string][]byte{}
-	sum := readParts(t, whole, parts)
-	return writeParts(t, sum.Manifest, parts, sum.Revision)
 }
 
 // restoreFrom makes a node of a backup in a new folder and starts it.
@@ -213,9 +206,9 @@ func TestBackupOfALiveNode(t *testing.T) {
 	n, viewer := lived(t, nodetest.Options{Log: &log})
 	ctx, stop := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
-	calls, writes := 0, 0
+	var calls, writes atomic.Int64
 	wg.Go(func() {
-		for ; throttle(ctx, requestPause); calls++ {
+		for ; throttle(ctx, requestPause); calls.Add(1) {
 			if a, err := nodetest.TryDo(context.Background(), http.MethodPost, n.Traffic+"/hello", `{"name":"Ada"}`, "X-API-Key", partnerKey); err != nil || a.Status != http.StatusOK {
 				t.Errorf("a call during the backup: %+v, %v", a, err)
 				return
@@ -223,22 +216,27 @@ func TestBackupOfALiveNode(t *testing.T) {
 		}
 	})
 	wg.Go(func() {
-		for ; throttle(ctx, changePause); writes++ {
-			doc := fmt.Sprintf("kind: channel\nname: live%d\nspec: {path: /live/%d, service: hello.say}\n", writes%7, writes)
+		for ; throttle(ctx, changePause); writes.Add(1) {
+			doc := fmt.Sprintf("kind: channel\nname: live%d\nspec: {path: /live/%d, service: hello.say}\n", writes.Load()%7, writes.Load())
 			if _, err := n.API.Apply(context.Background(), client.ApplyRequest{Documents: []client.Document{{Name: "a", Text: doc}}}); err != nil {
 				t.Errorf("a change during the backup: %v", err)
 				return
 			}
 		}
 	})
-	file, revision := backUp(t, n)
+	var file string
+	var revision int64
+	backups := 0
+	testkit.Eventually(t, "a call and a change complete during a backup", func() bool {
+		callsBefore, writesBefore := calls.Load(), writes.Load()
+		file, revision = backUp(t, n)
+		backups++
+		return calls.Load() > callsBefore && writes.Load() > writesBefore
+	})
 	stop()
 	wg.Wait()
-	t.Logf("revision %d, %d calls and %d changes meanwhile", revision, calls, writes)
-	if calls == 0 || writes == 0 {
-		t.Error("nothing happened during the backup")
-	}
-	audited(t, n, "backup", 1)
+	t.Logf("revision %d, %d backups, %d calls and %d changes", revision, backups, calls.Load(), writes.Load())
+	audited(t, n, "backup", backups)
 	inspectedBy(t, n, file, revision)
 	restored := restoreFrom(t, file, "", &log)
 	sameCluster(t, n, restored, revision, viewer)
@@ -479,7 +477,7 @@ func readParts(t *testing.T, whole []byte, parts map[string][]byte) backup.Summa
 func writeParts(t *testing.T, m backup.Manifest, parts map[string][]byte, revision int64) []byte {
 	t.Helper()
 	var b bytes.Buffer
-	w, err := backup.NewWriter(&b, backup.WriterConfig{Passphrase: phrase, Manifest: m, WorkFactor: 4})
+	w, err := backup.NewWriter(&b, backup.WriterConfig{Passphrase: phrase, Manifest: m})
 	for _, name := range m.Names {
 		if err == nil {
 			err = w.Part(name, func(w io.Writer) error {

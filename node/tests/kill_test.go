@@ -7,18 +7,22 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/nodetest"
 )
 
 var builder nodetest.Builder
 
 func TestMain(m *testing.M) {
+	backup.UseWeakKeysForTests()
+	debug.SetGCPercent(400) // the nodes in this process allocate much and retain little
 	code := m.Run()
 	builder.Remove()
 	os.Exit(code)

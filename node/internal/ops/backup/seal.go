@@ -18,6 +18,13 @@ const (
 	maxWork     = 20 // of a file that is read: 1 GiB
 )
 
+// standardWork applies when a [WriterConfig] has no work factor.
+var standardWork = defaultWork
+
+// UseWeakKeysForTests makes the backups that this process writes cheap to open, and their
+// passphrases cheap to guess. Only a TestMain may call it, before it runs any test.
+func UseWeakKeysForTests() { standardWork = 4 }
+
 // ageHead begins every file that age has encrypted.
 const ageHead = "age-encryption.org/v1\n"
 
@@ -29,7 +36,7 @@ type sealed struct {
 
 func seal(dst io.Writer, passphrase string, work int) (*sealed, error) {
 	if work == 0 {
-		work = defaultWork
+		work = standardWork
 	}
 	if passphrase == "" || work < 1 || work > maxWork {
 		return nil, errors.New("encrypt backup: the passphrase is empty or the work factor is out of range")
