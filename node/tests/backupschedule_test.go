@@ -122,6 +122,21 @@ func TestScheduledBackupToOpenSSH(t *testing.T) {
 	}
 	awaitBackupAlert(t, n.API, "The last backup of schedule nightly failed.")
 	server.Start()
+	recovers := func(c *client.Client) {
+		t.Helper()
+		testkit.Succeeds(t, func() error {
+			_, err := c.RunBackup(t.Context(), "nightly")
+			return err
+		})
+		s := awaitSchedule(t, c, func(s client.BackupSchedule) bool { return s.Running == nil })
+		awaitBackupAlert(t, c, "")
+		if left, _ := filepath.Glob(filepath.Join(server.Root, "sb", "*")); !slices.Equal(left, []string{foreign, filepath.Join(server.Root, "sb", s.Last.File)}) {
+			t.Errorf("the server has %q, want the foreign file and %s", left, s.Last.File)
+		}
+	}
+	if !testkit.In(testkit.Chaos) {
+		recovers(n.API)
+	}
 	if err := n.Stop(); err != nil {
 		t.Fatal(err)
 	}
@@ -134,14 +149,8 @@ func TestScheduledBackupToOpenSSH(t *testing.T) {
 	if _, err := restored.API.ResumeBackup(t.Context(), "nightly"); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Succeeds(t, func() error { // the lease of the run that wrote the backup must expire
-		_, err := restored.API.RunBackup(t.Context(), "nightly")
-		return err
-	})
-	s := awaitSchedule(t, restored.API, func(s client.BackupSchedule) bool { return s.Running == nil })
-	awaitBackupAlert(t, restored.API, "")
-	if left, _ := filepath.Glob(filepath.Join(server.Root, "sb", "*")); !slices.Equal(left, []string{foreign, filepath.Join(server.Root, "sb", s.Last.File)}) {
-		t.Errorf("the server has %q, want the foreign file and %s", left, s.Last.File)
+	if testkit.In(testkit.Chaos) { // the lease of the run that wrote the backup takes 55 s to expire
+		recovers(restored.API)
 	}
 }
 

@@ -10,10 +10,12 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 )
@@ -91,8 +93,8 @@ spec: {type: folder, folder: {root: out}}
 ---
 kind: outgoing
 name: api
-spec: {type: http, url: %q, allow: [127.0.0.0/8], ping_every: 0s, follow_redirects: true, max_answer: 12MiB}
-`, serveHTTP(t, blobAPI()))
+spec: {type: http, url: %q, allow: [127.0.0.0/8], ping_every: 0s, follow_redirects: true, max_answer: %dMiB}
+`, serveHTTP(t, blobAPI()), 12/blobScale())
 	for name, handler := range blobHandlers {
 		code += fmt.Sprintf("export const %s = service({ name: %[1]q, handle: (ctx, body) => %s });\n", name, handler)
 		definitions += fmt.Sprintf("---\nkind: channel\nname: %s\nspec: {method: POST, path: /%[1]s, service: %[1]s, body: blob, max_body: 1GiB}\n", name)
@@ -145,15 +147,24 @@ func TestBlobs(t *testing.T) {
 	t.Run("resend", func(t *testing.T) { testBlobResend(t, n) })
 }
 
+// blobScale divides the sizes of large blobs and the limit for responses. The race detector's cost
+// grows with them, and the unit tier runs the full sizes.
+func blobScale() int {
+	if testkit.Race() {
+		return 4
+	}
+	return 1
+}
+
 func testLargeBlobs(t *testing.T, n *nodetest.Node, files string) {
-	large := strings.Repeat("0123456789\x00\xff", 900_000)
+	large := strings.Repeat("0123456789\x00\xff", 900_000/blobScale())
 	const disposition = `attachment; filename="__d_.pdf"; filename*=UTF-8''%C5%81%C3%B3d%C5%BA.pdf`
 	a := n.Do("POST", "/store", large, "Content-Disposition", disposition, "Expect", "100-continue")
 	if stored, err := os.ReadFile(filepath.Join(files, "Łódź.pdf")); err != nil || string(stored) != large {
 		t.Fatalf("got %d %s, and a file of %d bytes, %v", a.Status, a.Body, len(stored), err)
 	}
 	a = n.Do("POST", "/download?path=%C5%81%C3%B3d%C5%BA.pdf", "")
-	if h := a.Header; a.Body != large || h.Get("Content-Length") != "10800000" || h.Get("Content-Type") != "application/pdf" || h.Get("Content-Disposition") != disposition {
+	if h := a.Header; a.Body != large || h.Get("Content-Length") != strconv.Itoa(len(large)) || h.Get("Content-Type") != "application/pdf" || h.Get("Content-Disposition") != disposition {
 		t.Errorf("the download has %d bytes and %v", len(a.Body), h)
 	}
 	for path, name := range map[string]string{"/relay": "true.bin", "/relay?gzip": "false.bin"} {
@@ -162,7 +173,7 @@ func testLargeBlobs(t *testing.T, n *nodetest.Node, files string) {
 			t.Errorf("%s returned %d, %d bytes and %v", path, a.Status, len(a.Body), a.Header)
 		}
 	}
-	if a = n.Do("POST", "/relay", large+large[:2<<20]); a.Status != 502 || !strings.Contains(a.Body, "too_large") {
+	if a = n.Do("POST", "/relay", large+large[:2<<20/blobScale()]); a.Status != 502 || !strings.Contains(a.Body, "too_large") {
 		t.Errorf("a response above max_answer gave %d %.200s", a.Status, a.Body)
 	}
 }
@@ -175,7 +186,7 @@ func testForwardedBlobs(t *testing.T, server *nodetest.Node) {
 		}
 		return nil
 	})
-	large := strings.Repeat("forwarded", 1<<20)
+	large := strings.Repeat("forwarded", 1<<20/blobScale())
 	if a := entry.Do("POST", "/relay", large, "Expect", "100-continue"); a.Body != large {
 		t.Errorf("got %d with %d bytes", a.Status, len(a.Body))
 	}
