@@ -3,17 +3,18 @@ package cli_test
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httputil"
 	"net/url"
 	"os"
-	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"regexp"
+	"runtime/debug"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -26,21 +27,35 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli"
+	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/nodetest"
 )
 
 // TestMain makes this test binary the program under test too: scripts run it as
 // the command signalbox, a process of its own.
 func TestMain(m *testing.M) {
+	backup.UseWeakKeysForTests()
+	debug.SetGCPercent(400) // the nodes in this process allocate much and retain little
 	testscript.Main(m, map[string]func(){"signalbox": func() {
 		ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 		context.AfterFunc(ctx, stop)
-		program, _ := os.Executable() //nolint:errcheck // without, the script of upgrade fails
-		os.Exit(cli.Main(ctx, cli.Env{
-			Args: os.Args[1:], Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, LookupEnv: os.LookupEnv, Version: "v1.2.3", Program: program,
-			DiscoveryPort: discoveryPort(os.Getenv),
-		}))
+		if !slices.Equal(os.Args[1:], []string{workerArgument}) {
+			os.Exit(runMain(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
+		}
+		if err := serveCommands(ctx); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
 	}})
+}
+
+// runMain runs one command of the test's signalbox binary.
+func runMain(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+	program, _ := os.Executable() //nolint:errcheck // without, the script of upgrade fails
+	return cli.Main(ctx, cli.Env{
+		Args: args, Stdin: stdin, Stdout: stdout, Stderr: stderr, LookupEnv: os.LookupEnv, Version: "v1.2.3", Program: program,
+		DiscoveryPort: discoveryPort(os.Getenv),
+	})
 }
 
 // discoveryPort is that of a script, so that scripts at the same time do not hear
@@ -96,11 +111,20 @@ func TestLocalNetworkScripts(t *testing.T) {
 
 func runScripts(t *testing.T, dir string) {
 	testscript.Run(t, testscript.Params{
-		Dir: dir, RequireExplicitExec: true, RequireUniqueNames: true,
+		Dir: routedThroughExecute(t, dir), RequireExplicitExec: true, RequireUniqueNames: true,
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("TZ", "UTC")
 			e.Setenv("NO_COLOR", "1")
 			e.Values[scriptTest{}] = e.T()
+			if !testkit.In(testkit.Chaos) {
+				w := &worker{}
+				e.Values[workerKey{}] = w
+				e.Defer(func() {
+					if err := w.stop(); err != nil {
+						t.Error(err)
+					}
+				})
+			}
 			port, release, err := testkit.ReservePort(t.Context())
 			if err != nil {
 				return err
@@ -151,14 +175,16 @@ func until(ts *testscript.TestScript, neg bool, args []string) {
 	args = args[1:]
 	deadline := time.Now().Add(testkit.Patience)
 	for pause := 100 * time.Millisecond; ; pause = min(2*pause, time.Second) {
-		err := ts.Exec(args[0], args[1:]...)
-		if err == nil && want.MatchString(ts.ReadFile("stdout")) {
+		r := execute(ts, args[0], args[1:]...)
+		if r.Code == 0 && want.MatchString(r.Stdout) {
+			r.publish(ts)
 			return
 		}
 		if time.Now().After(deadline) {
-			ts.Fatalf("%s: not as awaited (%v) after %s", strings.Join(args, " "), err, testkit.Patience)
+			r.publish(ts)
+			ts.Fatalf("%s: not as awaited (exit code %d) after %s", strings.Join(args, " "), r.Code, testkit.Patience)
 		}
-		<-time.After(pause) // it grows, because each attempt starts a process
+		<-time.After(pause) // it grows, because an attempt may start a process
 	}
 }
 
@@ -190,15 +216,10 @@ func demandCode(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	want, err := strconv.Atoi(args[0])
 	ts.Check(err)
-	got := 0
-	err = ts.Exec(args[1], args[2:]...)
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
-		got = exit.ExitCode()
-	} else {
-		ts.Check(err)
-	}
-	if got != want {
-		ts.Fatalf("%s: exit code %d, want %d", strings.Join(args[1:], " "), got, want)
+	r := execute(ts, args[1], args[2:]...)
+	r.publish(ts)
+	if r.Code != want {
+		ts.Fatalf("%s: exit code %d, want %d", strings.Join(args[1:], " "), r.Code, want)
 	}
 }
 
