@@ -1,39 +1,64 @@
 package cli_test
 
 import (
-	"bytes"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 )
 
-// installNPM installs the locked dependencies of testdata/npm, unless they are installed.
+// installNPM returns a copy of testdata/npm with its locked dependencies. The copy is in the user's
+// cache directory, so that a new clone does not install them again.
 func installNPM(t *testing.T) string {
 	t.Helper()
 	testkit.Needs(t, testkit.Integration)
-	dir := filepath.Join("testdata", "npm")
-	lock, err := os.ReadFile(filepath.Join(dir, "package-lock.json"))
-	if err != nil {
-		t.Fatal(err)
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
 	}
-	marker := filepath.Join(dir, "node_modules", ".package-lock.used")
-	if used, err := os.ReadFile(marker); err == nil && bytes.Equal(used, lock) {
+	source, hash := os.DirFS(filepath.Join("testdata", "npm")), sha256.New()
+	sources, err := fs.Glob(source, "src/*")
+	check(err)
+	files := fstest.MapFS{}
+	for _, name := range append(sources, "package.json", "package-lock.json") {
+		text, err := fs.ReadFile(source, name)
+		check(err)
+		files["npm/"+name] = &fstest.MapFile{Data: text}
+		fmt.Fprintf(hash, "%q %q", name, text)
+	}
+	cache, err := os.UserCacheDir()
+	check(err)
+	cached := filepath.Join(cache, "signalbox-test", fmt.Sprintf("npm-%x", hash.Sum(nil)[:8]))
+	dir := filepath.Join(cached, "npm")
+	if _, err := os.Stat(dir); err == nil {
 		return dir
 	}
+
 	needPrograms(t, "npm")
+	check(os.MkdirAll(filepath.Dir(cached), 0o700))
+	partial, err := os.MkdirTemp(filepath.Dir(cached), "new-") //nolint:usetesting // a rename needs the same file system
+	check(err)
+	t.Cleanup(func() { _ = os.RemoveAll(partial) })
+	check(os.CopyFS(partial, files))
 	cmd := exec.CommandContext(t.Context(), "npm", "ci", "--ignore-scripts", "--prefer-offline", "--no-audit", "--no-fund")
-	cmd.Dir = dir
+	cmd.Dir = filepath.Join(partial, "npm")
 	if out, err := cmd.CombinedOutput(); err != nil {
-		testkit.Missing(t, "npm ci failed in %s: %v\n%s", dir, err, out)
+		testkit.Missing(t, "npm ci failed for testdata/npm: %v\n%s", err, out)
 	}
-	if err := os.WriteFile(marker, lock, 0o600); err != nil {
-		t.Fatal(err)
+	if err := os.Rename(partial, cached); !errors.Is(err, fs.ErrExist) { // another run may have been faster
+		check(err)
 	}
 	return dir
 }
