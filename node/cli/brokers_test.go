@@ -11,6 +11,7 @@ import (
 )
 
 func TestAMQPGuide(t *testing.T) {
+	testkit.Needs(t, testkit.Chaos) // RabbitMQ is slow to start, and package amqp tests the same operations
 	t.Parallel()
 	r := testservers.RabbitMQ(t)
 	followConnectionGuide(t, "amqp.md", "5672", strconv.Itoa(r.Port), "username=guest", "username="+r.User, "password=guest", "password="+r.Password)
