@@ -15,15 +15,19 @@ import (
 	"signalbox.internal/node/nodetest"
 )
 
-// apart is five nodes, each in a network namespace of its own, whose ODB is a
-// PostgreSQL at an address of its own.
+// apart is three nodes, or five in the chaos tier, each in a network namespace of its own, whose
+// ODB is a PostgreSQL at an address of its own.
 func apart(t *testing.T) (*drill, *nodetest.Net) {
 	t.Helper()
-	net := nodetest.NewNet(t, 5)
+	nodes := 3
+	if testkit.In(testkit.Chaos) {
+		nodes = 5
+	}
+	net := nodetest.NewNet(t, nodes)
 	s := testservers.Postgres(t)
 	port := net.Forward(fmt.Sprintf("%s:%d", s.Host, s.Port))
 	dsn := url.URL{Scheme: "postgres", User: url.UserPassword(s.User, s.Password), Host: fmt.Sprintf("%s:%d", net.ODB(), port), Path: s.Database}
-	return newDrill(t, nodetest.FleetConfig{Nodes: 5, Net: net, ODB: dsn.String()}), net
+	return newDrill(t, nodetest.FleetConfig{Nodes: nodes, Net: net, ODB: dsn.String()}), net
 }
 
 // parted is how long the network stays apart.
@@ -94,8 +98,12 @@ func TestPartitions(t *testing.T) {
 			net.Heal()
 		}
 	}
-	d.step("minority without the ODB", split([]int{3, 4}, false))
-	d.step("minority with the ODB", split([]int{0, 1}, true))
+	last, first := []int{2}, []int{0}
+	if len(d.Boxes) == 5 {
+		last, first = []int{3, 4}, []int{0, 1}
+	}
+	d.step("minority without the ODB", split(last, false))
+	d.step("minority with the ODB", split(first, true))
 	d.step("all apart, all with the ODB", func(t *testing.T) {
 		begun := time.Now()
 		for i := range d.Boxes {
@@ -108,7 +116,7 @@ func TestPartitions(t *testing.T) {
 		reach(t, "one sees no other", func() bool {
 			p := topology(t, d.Boxes[1])
 			heard := slices.ContainsFunc(p.Nodes, func(n client.Node) bool { return slices.Contains(n.SeenBy, d.Boxes[1].Name) })
-			return !heard && missing(p) == 4 && p.Split && len(p.Missing) == 4
+			return !heard && missing(p) == len(d.Boxes)-1 && p.Split && len(p.Missing) == len(d.Boxes)-1
 		})
 		d.Change(d.Boxes[1])
 		for _, b := range d.Boxes { // by poll: no hint comes through
@@ -150,10 +158,10 @@ func TestBadLinks(t *testing.T) {
 		net.Heal()
 	})
 	d.step("a node hears nobody and is heard", func(t *testing.T) {
-		deaf := d.Boxes[4]
+		deaf := d.Boxes[len(d.Boxes)-1]
 		before := givenUp(d, deaf)
-		for i := range 4 {
-			net.CutOneWay(i, 4)
+		for i := range deaf.Index {
+			net.CutOneWay(i, deaf.Index)
 		}
 		for _, b := range d.others(deaf) {
 			reach(t, b.Name+" gives it up", func() bool { return settledState(t, b, deaf) != "up" })
@@ -170,7 +178,7 @@ func TestBadLinks(t *testing.T) {
 		net.Lose(0.2)
 		begun := time.Now()
 		for time.Since(begun) < parted() {
-			d.Change(d.Boxes[d.rng.IntN(5)])
+			d.Change(d.Boxes[d.rng.IntN(len(d.Boxes))])
 			wait(t, 2*time.Second)
 		}
 		linkIs(t, d.Boxes[0], d.Boxes[1], "lossy", func(l client.Link) bool { return l.Loss > 0.05 && l.Loss < 0.9 })
@@ -183,7 +191,7 @@ func TestBadLinks(t *testing.T) {
 		}
 		d.Change(d.Boxes[2])
 		level(d.Fleet, "a change without UDP")
-		killed := d.Boxes[3]
+		killed := d.Boxes[len(d.Boxes)-2]
 		killed.Kill()
 		reach(t, "the killed node is given up", func() bool { return settledState(t, d.Boxes[0], killed) == "down" })
 		killed.Start()

@@ -15,6 +15,7 @@ import (
 // between them, while changes and requests come by every box.
 func TestThreeBoxes(t *testing.T) {
 	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Chaos) // in the integration tier, TestDrill injects these faults
 	t.Parallel()
 	if !isolated(t) {
 		return
