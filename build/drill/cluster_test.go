@@ -35,9 +35,10 @@ type cluster struct {
 	external    *http.ServeMux
 	externalURL string
 
-	workloads   map[string]workload
-	stopTraffic func()
-	burstEnd    atomic.Int64 // Unix time in nanoseconds
+	workloads    map[string]workload
+	stopTraffic  func()
+	burstEnd     atomic.Int64              // Unix time in nanoseconds
+	waitingSince atomic.Pointer[time.Time] // nil unless the test waits for progress
 
 	kvLoss  windows // writes to ctx.kv that a power cut or a restore may have lost
 	odbLoss windows // writes to the ODB that a restore has lost
@@ -220,7 +221,8 @@ const slowRecovery = 5 * time.Second
 // awaitRecovery waits until the cluster is healthy and every workload succeeds on every node.
 func (c *cluster) awaitRecovery() {
 	c.t.Helper()
-	since := time.Now()
+	since, stop := c.startWaiting()
+	defer stop()
 	var last error
 	await(c.t, "recovery", func() error {
 		err := c.progress(since, c.nodes...)

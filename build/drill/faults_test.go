@@ -85,7 +85,9 @@ const failoverLimit = 15 * time.Second
 // ctx.kv is rightly unavailable until it returns. So only the chaos tier requires a failover.
 func (r round) awaitFailover() {
 	r.t.Helper()
-	since, lingered := time.Now(), time.After(r.linger)
+	since, stop := r.startWaiting()
+	defer stop()
+	lingered := time.After(r.linger)
 	survive := func() error { return r.progress(since, r.others(r.target)...) }
 	if testkit.In(testkit.Chaos) {
 		if err := poll(testkit.Patience, survive); err != nil {
@@ -157,7 +159,8 @@ func (r round) startTargetLast() {
 	<-time.After(r.linger / 2) // the first node runs without a quorum
 	r.launch(first[1])
 	r.awaitReady(first...)
-	since := time.Now()
+	since, stop := r.startWaiting()
+	defer stop()
 	if poll(failoverLimit, func() error { return r.progress(since, first...) }) != nil {
 		r.logf("  %s and %s wait for %s", first[0].Name, first[1].Name, r.target.Name)
 	}

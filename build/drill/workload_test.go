@@ -120,6 +120,7 @@ func (c *cluster) startTraffic(pauses map[string]time.Duration) {
 					select {
 					case <-ctx.Done():
 						pause(running, max(c.interval(name, pauses[name]), min(time.Since(began), maxWait)))
+						c.yield(running, w, n)
 					case <-time.After(maxWait):
 					}
 				}
@@ -140,12 +141,37 @@ const idleInterval = time.Second
 const burstLength = 1500 * time.Millisecond
 
 // interval returns the current interval of a workload whose full rate is one step per every.
-// Stateless requests are cheap and measure availability, so they are never slowed down.
+// Stateless requests are cheap and measure availability, so they keep their full rate.
 func (c *cluster) interval(workload string, every time.Duration) time.Duration {
-	if testkit.In(testkit.Chaos) || workload == "echo" || time.Now().UnixNano() < c.burstEnd.Load() {
+	if workload == "echo" || c.fullRate() {
 		return every
 	}
 	return max(every, idleInterval)
+}
+
+func (c *cluster) fullRate() bool {
+	return testkit.In(testkit.Chaos) || time.Now().UnixNano() < c.burstEnd.Load()
+}
+
+// maxYield is the longest delay that [cluster.yield] adds to a client's interval.
+const maxYield = 5 * time.Second
+
+// yield delays a client whose workload has made progress on its node while the test still waits
+// for other workloads. Its load would only slow their recovery on a busy machine.
+func (c *cluster) yield(ctx context.Context, w workload, n *node) {
+	for end := time.Now().Add(maxYield); ctx.Err() == nil && time.Now().Before(end); pause(ctx, idleInterval/4) {
+		if since := c.waitingSince.Load(); since == nil || c.fullRate() || w.progress(n, *since) != nil {
+			return
+		}
+	}
+}
+
+// startWaiting returns the time after which the test expects progress. Clients may yield until
+// stop is called.
+func (c *cluster) startWaiting() (since time.Time, stop func()) {
+	since = time.Now()
+	c.waitingSince.Store(&since)
+	return since, func() { c.waitingSince.Store(nil) }
 }
 
 // burst returns when the clients run at their full rate, so that the next fault hits operations
