@@ -6,10 +6,36 @@ const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.mi
 const sessions = new WeakMap()
 
 /**
- * Audits the page, except the elements that match a selector in `exclude`. axe runs in an isolated world,
+ * Makes the contrast rule, which takes half of an audit, skip text whose style is in `window.readable`, and adds each
+ * style that passes. A style includes the backgrounds of all ancestors. The browser runs this function.
+ */
+function skipReadableStyles() {
+  const { rules, checks } = window.axe['_audit']
+  const [rule, check] = [rules.find((one) => one.id === 'color-contrast'), checks['color-contrast']]
+  const [matches, evaluate] = [rule.matches, check.evaluate]
+  const backgrounds = (node) => {
+    if (!node?.actualNode) return ''
+    const layer = ['background-color', 'background-image', 'opacity'].map((name) => node.getComputedStylePropertyValue(name)).join(' ')
+    return (node.backgrounds ??= backgrounds(node.parent) + (layer === 'rgba(0, 0, 0, 0) none 1' ? '' : `/${layer}`))
+  }
+  const styleOf = (node) => ['text', node.props.nodeName, node.attr('class'), ...['color', 'font-size', 'font-weight'].map((name) => node.getComputedStylePropertyValue(name)), backgrounds(node)].join(' ')
+  rule.matches = function (element, node, ...rest) {
+    return !window.readable?.has(styleOf(node)) && matches.call(this, element, node, ...rest)
+  }
+  check.evaluate = function (element, options, node, ...rest) {
+    if (window.readable?.has(styleOf(node))) return true
+    const passed = evaluate.call(this, element, options, node, ...rest)
+    if (passed === true) window.readable?.add(styleOf(node))
+    return passed
+  }
+}
+
+/**
+ * Audits the page, except the elements that match a selector in `exclude`. If `readable` is given, the contrast of
+ * those text styles is not measured again, and the result lists them with the new ones. axe runs in an isolated world,
  * where the content security policy does not apply, and stays there until the page is reloaded.
  */
-export async function audit(page, exclude = []) {
+export async function audit(page, { exclude = [], readable } = {}) {
   if (!sessions.has(page)) sessions.set(page, await page.context().newCDPSession(page))
   const client = sessions.get(page)
   const { frameTree } = await client.send('Page.getFrameTree')
@@ -19,9 +45,9 @@ export async function audit(page, exclude = []) {
     if (exceptionDetails) throw new Error(exceptionDetails.exception?.description ?? exceptionDetails.text)
     return result.value
   }
-  if (await run('typeof axe') === 'undefined') await run(`${axe}; undefined`)
+  if (await run('typeof axe') === 'undefined') await run(`${axe}; (${skipReadableStyles.toString()})()`)
   const context = exclude.length > 0 ? JSON.stringify({ exclude }) : 'document'
-  return run(`axe.run(${context}, { runOnly: ['wcag2a', 'wcag2aa'], resultTypes: ['violations'], preload: { assets: ['media'] } }).then(({ violations }) => ({ violations: violations.map(({ id, impact, nodes }) => ({ id, impact, nodes: nodes.map(({ html }) => ({ html })) })) }))`)
+  return run(`window.readable = ${readable ? `new Set(${JSON.stringify(readable)})` : 'undefined'}; axe.run(${context}, { runOnly: ['wcag2a', 'wcag2aa'], resultTypes: ['violations'], preload: { assets: ['media'] } }).then(({ violations }) => ({ readable: [...window.readable ?? []], violations: violations.map(({ id, impact, nodes }) => ({ id, impact, nodes: nodes.map(({ html }) => ({ html })) })) }))`)
 }
 
 /** The regions that an audit can skip. Dialogs, menus and notices are outside of them. */
@@ -53,7 +79,7 @@ export async function auditNew(page, audited) {
   const markup = await page.evaluate(describeMarkup, regions)
   const isNew = markup.map((kinds) => kinds.some((kind) => !audited.has(kind)))
   if (!isNew.includes(true)) return { violations: [] }
-  const result = await audit(page, regions.filter((_, i) => !isNew[i]))
-  for (const kind of markup.flat()) audited.add(kind)
+  const result = await audit(page, { exclude: regions.filter((_, i) => !isNew[i]), readable: [...audited].filter((kind) => kind.startsWith('text ')) })
+  for (const kind of [...markup.flat(), ...result.readable]) audited.add(kind)
   return result
 }
