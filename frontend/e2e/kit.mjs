@@ -12,7 +12,7 @@
 //                     a speed target, which only `make bench` enforces
 //   say(text)         adds to the output of the area
 //   area              the name of what runs
-//   id                the cluster that at and api mean: three nodes with the demo, claimed by admin
+//   id                the cluster that at and api mean: three nodes (or one, see run.mjs) with the demo, claimed by admin
 //   up                that cluster: {link, control, traffic, dir, nodes:[{name, pid, dir, …}], stop()}
 //   cluster({nodes, demo, odb, program}), add(up, name)
 //                     one more cluster of real nodes for what would hurt the shared one; add saves
@@ -31,10 +31,10 @@ export const password = 'correct horse battery'
 export const patience = 60_000
 const sizes = [[1024, 768], [1440, 900]]
 
-export async function makeKit({ node, console: bin, ui, shots, short = false, theme = 'light', say = (text) => process.stdout.write(text) }) {
+export async function makeKit({ node, console: bin, ui, shots, short = false, theme = 'light', nodes = 3, audited = new Set(), say = (text) => process.stdout.write(text) }) {
   if (shots) mkdirSync(shots, { recursive: true })
   const rig = await makeRig({ node, console: bin, ui })
-  const [up, desktop] = await Promise.all([rig.cluster({ nodes: 3 }), rig.desktop()]).catch(async (error) => {
+  const [up, desktop] = await Promise.all([rig.cluster({ nodes }), rig.desktop()]).catch(async (error) => {
     await rig.stop()
     throw error
   })
@@ -44,7 +44,6 @@ export async function makeKit({ node, console: bin, ui, shots, short = false, th
   const page = await context.newPage()
   context.setDefaultTimeout(patience)
   const broken = []
-  const audited = new Set()
   watch(page, broken)
 
   const kit = {

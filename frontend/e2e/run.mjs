@@ -1,4 +1,4 @@
-// Drives the user interface in real browsers against real clusters of three nodes.
+// Drives the user interface in real browsers against real clusters.
 //
 //   node e2e/run.mjs NODE-BINARY CONSOLE-BINARY [--short] [--json] [--shots FOLDER] [AREA…]
 //
@@ -11,11 +11,21 @@ import { parseArgs } from 'node:util'
 import { makeKit } from './kit.mjs'
 import start from './start.mjs'
 
-/** Fixed, so that an area always finds the same state. What fills or stops a cluster comes last. */
-const lanes = [
-  ['screens', 'navigation', 'manual', 'monitoring', 'incident', 'charts', 'services', 'npm', 'files', 'queues', 'security', 'clusters', 'setup', 'local', 'full'],
-  ['definitions', 'objects', 'guide', 'flow', 'kinds', 'jobs', 'safety', 'configuration', 'system', 'backups', 'nodeui', 'upgrade', 'nodes', 'forms', 'away'],
-]
+/**
+ * The order is fixed, so that an area always finds the same state. Each group gets a new kit. The areas in
+ * `standalone` start their own clusters or need no second node, so in the short form their kit has only one node.
+ * What fills or stops a cluster comes last.
+ */
+const lanes = [{
+  theme: 'dark',
+  clustered: ['screens', 'navigation', 'manual', 'monitoring', 'services', 'npm', 'files', 'queues', 'security', 'clusters'],
+  standalone: ['incident', 'charts', 'guide', 'setup', 'local', 'full'],
+}, {
+  theme: 'light',
+  clustered: ['definitions', 'objects', 'kinds', 'jobs', 'safety', 'configuration', 'system', 'backups'],
+  standalone: ['flow', 'nodeui', 'upgrade', 'nodes', 'forms', 'away'],
+}]
+const known = lanes.flatMap((one) => [...one.clustered, ...one.standalone])
 
 /** Areas that check that no edit is lost. build/tiers recognises the marker (testkit.NoRerunMarker). */
 const integrity = ['safety', 'jobs']
@@ -25,7 +35,7 @@ const { values: { short, json, shots }, positionals: [node, console, ...chosen] 
   allowPositionals: true, options: { short: { type: 'boolean' }, json: { type: 'boolean' }, shots: { type: 'string' } },
 })
 assert.ok(node && console, 'the binaries of the node and of the console are needed')
-for (const one of chosen) assert.ok(lanes.flat().includes(one), `there is no area ${one}; there are ${lanes.flat().join(', ')}`)
+for (const one of chosen) assert.ok(known.includes(one), `there is no area ${one}; there are ${known.join(', ')}`)
 
 const seconds = (since) => Math.round((performance.now() - since) / 1000)
 
@@ -36,15 +46,15 @@ function report(Action, Test, { Output, Elapsed }) {
 }
 
 /** Runs areas in order and returns whether all passed. The area after a failure gets a new kit. */
-async function lane(areas, theme) {
+async function group(areas, options) {
   let kit, current
   let passed = true
   const say = (Output) => report('output', current, { Output })
-  for (current of areas) {
+  for (current of areas.filter((area) => chosen.length === 0 || chosen.includes(area))) {
     const began = performance.now()
     try {
       if (!kit) {
-        kit = await makeKit({ node, console, ui: join(import.meta.dirname, '../dist'), shots, short, theme, say })
+        kit = await makeKit({ node, console, ui: join(import.meta.dirname, '../dist'), shots, short, say, ...options })
         await start(kit, current === 'screens')
       }
       if (json && integrity.includes(current)) say(noRerun)
@@ -67,8 +77,14 @@ async function lane(areas, theme) {
   return passed
 }
 
+async function lane({ theme, clustered, standalone }) {
+  const audited = new Set()
+  const nodes = short && process.env.SIGNALBOX_TEST_TIER !== 'bench' ? 1 : 3
+  return [await group(clustered, { theme, audited }), await group(standalone, { theme, audited, nodes })].every(Boolean)
+}
+
 const began = performance.now()
-const passed = (await Promise.all(lanes.map((areas, i) => lane(areas.filter((area) => chosen.length === 0 || chosen.includes(area)), i % 2 ? 'light' : 'dark')))).every(Boolean)
+const passed = (await Promise.all(lanes.map(lane))).every(Boolean)
 if (!passed) report('output', undefined, { Output: 'FAIL\n' })
 report(passed ? 'pass' : 'fail', undefined, { Elapsed: seconds(began) })
 // A step that failed may have left a timer or a socket behind.
