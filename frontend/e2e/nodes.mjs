@@ -14,7 +14,7 @@ function slowRequest(traffic) {
   const answered = new Promise((resolve) => one.on('response', (answer) => {
     answer.resume()
     answer.on('end', () => resolve(answer.statusCode))
-  }))
+  }).on('close', () => resolve(undefined)))
   one.write('{"customer":')
   return { end: () => { one.end('"Ada","items":[]}'); return answered } }
 }
@@ -57,7 +57,7 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
     await page.getByRole('link', { name: '3 nodes store the configuration. The cluster tolerates one more failure.' }).click()
     await heading('Database')
     await page.getByRole('row', { name: / voter leader / }).waitFor()
-    assert.equal(await page.getByRole('row', { name: / voter in sync now/ }).count(), 2)
+    await until(async () => await page.getByRole('row', { name: / voter in sync now/ }).count() === 2, 'both followers are in sync')
     await look('nodes-odb')
     await at('/nodes')
   })
@@ -181,11 +181,15 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
   })
   await step('a rolling restart to its end, over a reload of the page and the restart of the node that answers', async () => {
     const before = new Map((await api('nodes')).body.items.map((one) => [one.name, one.started]))
+    const slow = slowRequest(up.nodes.find((node) => node.name === first).traffic) // holds the first step during the reload
+    await until(async () => (await nodeOf(first)).in_flight > 0, 'the request runs')
     await button('Prepare another restart').click()
     await button('Restart 3 nodes').click()
     await page.getByRole('dialog').getByRole('button', { name: 'Restart 3 nodes' }).click()
     await page.locator(`[data-step="${first}"][data-now]`).waitFor()
     await page.reload()
+    await restartIs('running')
+    await slow.end()
     await page.locator(`[data-step="${second}"][data-now]`).waitFor()
     await restartIs('done')
     await page.getByText('all 3 nodes restarted').waitFor()

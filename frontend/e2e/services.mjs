@@ -76,11 +76,10 @@ export default async function services(kit) {
     await page.keyboard.type('ctx.conn.ht')
     // An offer that has just appeared takes no click for a moment.
     const taken = editor('src/price.ts').getByText('ctx.conn.http')
-    for (let tries = 0; tries < 20 && !(await taken.isVisible()); tries++) {
-      await page.getByRole('option', { name: /^http/ }).click({ timeout: 2_000 }).catch(() => undefined)
-      await taken.waitFor({ timeout: 500 }).catch(() => undefined)
-    }
-    await taken.waitFor()
+    await kit.until(async () => {
+      await page.getByRole('option', { name: /^http/ }).click({ timeout: 10_000 }).catch(() => undefined)
+      return taken.isVisible()
+    }, 'the completion is accepted')
     await page.keyboard.type('("')
     await page.getByRole('option', { name: /demo/ }).first().waitFor()
     await look('package-complete')
