@@ -117,8 +117,10 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
   })
   await step('a node that hangs is unknown, with since when; killed, it is started again and returns', async () => {
     await at('/nodes')
-    const before = await nodeOf(second)
-    const voter = await nodeOf(first)
+    // A node that responds late is listed with PID 0, and a signal to that reaches the whole process group.
+    const withPID = (name) => until(() => nodeOf(name).then((one) => one.pid > 0 && one), `the PID of ${name}`)
+    const before = await withPID(second)
+    const voter = await withPID(first)
     process.kill(before.pid, 'SIGSTOP')
     try {
       await page.locator(`.node-card[data-node="${second}"][data-state="unknown"]`).waitFor()
