@@ -89,11 +89,12 @@ func TestDoubtfulCopyIsReported(t *testing.T) {
 				}
 				content := s.stagedCopy(node)
 				s.check(s.store.remove(s.folder + "/work/a/orders/a")) // another node has processed it
-				if name == "moved" {
+				switch name {
+				case "moved":
 					s.folder = "other"
 					s.check(s.store.mkdir(s.folder))
 					s.connect(s.port, nil)
-				} else if name == "keep" {
+				case "keep":
 					settings = `,"after":"keep"`
 				}
 				s.put("a", "the second")
