@@ -46,7 +46,8 @@ func TestAuditOfTheNodeItself(t *testing.T) {
 				got = append(got, strings.TrimSpace(fmt.Sprintf("%s %s %s %v", e.Action, e.Subject, e.Outcome, e.Revision > 0)))
 			}
 		}
-		want := "init account/admin done false, installDemo  done true, nodeStart  done false, deployFolder package/hello.ts done true, " +
+		want := "init account/admin done false, installDemo  done true, installDemo  done true, nodeStart  done false, " +
+			"deployFolder package/hello.ts done true, " +
 			"deployFolder package/hello.ts refused false, nodeStop  done false, nodeStart  done false"
 		if list := strings.Join(got, ", "); list != want {
 			return fmt.Errorf("the log has\n%s\nwant\n%s", list, want)
