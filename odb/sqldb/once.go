@@ -19,10 +19,16 @@ func (db *DB) BeginOnce(ctx context.Context, key, holder string, ttl time.Durati
 		if err := t.hold(holdOnce, key); err != nil {
 			return err
 		}
-		if _, err := t.run(takeOnce, holder, ttl.Microseconds(), key, flag(again)); err != nil {
-			return err
+		claim := func() (there bool, err error) {
+			if _, err := t.run(takeOnce, holder, ttl.Microseconds(), key, flag(again)); err != nil {
+				return false, err
+			}
+			return t.once(key, &o)
 		}
-		there, err := t.once(key, &o)
+		there, err := claim()
+		if err == nil && again && o.State == odb.OnceLost && o.Holder != holder {
+			there, err = claim() // the earlier claim expired between the update and the read
+		}
 		if err != nil || there {
 			return err
 		}
