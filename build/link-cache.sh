@@ -3,19 +3,23 @@
 # compiled packages, but links every test binary again on each run.
 #
 # The key is the build ID, which the go command derives from all inputs of the link. The two most
-# recently used executables of each package are retained, with cgo and without.
+# recently used executables of each kind are retained: by package, use of cgo, and stripping.
 set -eu
 [ "${1##*/}" = link ] || exec "$@"
 
-output='' id='' previous=''
+output='' id='' previous='' stripped=''
 for argument; do
 	[ "$previous" != -o ] || output=$argument
-	case $argument in -buildid=*) id=${argument#*=} ;; esac
+	case $argument in
+	-buildid=*) id=${argument#*=} ;;
+	-s) stripped=1 ;;
+	esac
 	previous=$argument
 done
 [ -n "$output" ] && [ -n "$id" ] || exec "$@"
 
-folder=${XDG_CACHE_HOME:-${HOME:-}/.cache}/signalbox-test/link/$(printf %s "$TOOLEXEC_IMPORTPATH-cgo${CGO_ENABLED:-}" | tr -c 'A-Za-z0-9.-' _)
+kind=$TOOLEXEC_IMPORTPATH-cgo${CGO_ENABLED:-}-stripped${stripped:-0}
+folder=${XDG_CACHE_HOME:-${HOME:-}/.cache}/signalbox-test/link/$(printf %s "$kind" | tr -c 'A-Za-z0-9.-' _)
 cached=$folder/$(printf %s "$id" | tr / +)
 if cp "$cached" "$output" 2>/dev/null; then
 	touch -c "$cached"
