@@ -19,9 +19,9 @@ func TestBeginOnceAgainWhileTheClaimExpires(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer db.Close()
-	for ms := range time.Duration(12) {
-		key := fmt.Sprint("key", int(ms))
-		if _, err := db.BeginOnce(t.Context(), key, "first", (ms+1)*time.Millisecond, false); err != nil {
+	for ms := range 12 {
+		key := fmt.Sprint("key", ms)
+		if _, err := db.BeginOnce(t.Context(), key, "first", time.Duration(ms+1)*time.Millisecond, false); err != nil {
 			t.Fatal(err)
 		}
 		if o, err := db.BeginOnce(t.Context(), key, "second", time.Hour, true); err != nil || o.Left == 0 {
