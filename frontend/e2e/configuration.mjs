@@ -99,6 +99,12 @@ export default async function configuration(kit) {
     await api('definitions/outgoing', { method: 'POST', body: { name: 'configuration.other', spec: { url: 'http://127.0.0.1:9/o' } } })
     await page.getByText('The configuration changed in the meantime').waitFor()
     await page.getByRole('textbox', { name: 'Reason' }).fill('from files')
+    // The response arrives only after the plan has caught up with the new revision.
+    await page.route('**/v1/apply', async (route) => {
+      const response = await route.fetch()
+      await page.getByText(/already matches the files/).waitFor()
+      await route.fulfill({ response })
+    }, { times: 1 })
     await button('Apply 3 changes').click()
     await page.getByText(/Applied as revision/).waitFor()
     assert.equal((await api('definitions/outgoing/configuration.wind')).status, 200)

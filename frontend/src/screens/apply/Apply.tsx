@@ -163,12 +163,13 @@ function Result({ cluster, plan, documents, prune, again }: { cluster: Cluster; 
   const first = useRef(plan.revision)
   const [applied, setApplied] = useState<Applied>()
   const act = useMutation({
-    mutationFn: () => admin<Applied>(cluster.id, 'apply', { method: 'POST', headers: confirmed(cluster), body: { documents, revision: plan.revision, ...(prune && { prune }), ...(reason && { reason }) } }),
-    onSuccess: (done) => {
+    mutationFn: (base: number) => admin<Applied>(cluster.id, 'apply', { method: 'POST', headers: confirmed(cluster), body: { documents, revision: base, ...(prune && { prune }), ...(reason && { reason }) } }),
+    // The plan can already show the new revision when the response arrives, so Undo needs the base.
+    onSuccess: (done, base) => {
       setAsked(false)
       setApplied(done)
       first.current = done.revision
-      doneAs(cluster, queries, done.revision, plan.revision)
+      doneAs(cluster, queries, done.revision, base)
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
     },
     onError: (error) => {
@@ -178,7 +179,7 @@ function Result({ cluster, plan, documents, prune, again }: { cluster: Cluster; 
   })
   const writes = may(cluster, 'developer')
   const deletes = grouped(plan.changes).find((group) => group.op === 'delete')?.changes ?? []
-  const go = () => (deletes.length > 0 || cluster.protected ? setAsked(true) : act.mutate())
+  const go = () => (deletes.length > 0 || cluster.protected ? setAsked(true) : act.mutate(plan.revision))
   return (
     <>
       {first.current !== plan.revision && <div className="box warn" role="status">{t('apply.moved', { revision: plan.revision })}</div>}
@@ -203,7 +204,7 @@ function Result({ cluster, plan, documents, prune, again }: { cluster: Cluster; 
         </div>
       )}
       {asked && (
-        <Confirm cluster={cluster} title={t('apply.confirm', { n: plan.changes.length })} action={t('apply.go', { n: plan.changes.length })} busy={act.isPending} onConfirm={() => act.mutate()} onClose={() => setAsked(false)}>
+        <Confirm cluster={cluster} title={t('apply.confirm', { n: plan.changes.length })} action={t('apply.go', { n: plan.changes.length })} busy={act.isPending} onConfirm={() => act.mutate(plan.revision)} onClose={() => setAsked(false)}>
           {deletes.length > 0 && <div className="box bad"><strong>{t('history.deletes', { n: deletes.length })}</strong><div>{listed(deletes.map(keyOf))}</div></div>}
           <p>{t('apply.confirm.help')}</p>
         </Confirm>
