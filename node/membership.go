@@ -56,6 +56,7 @@ func (n *Node) openGossip(ctx context.Context) error {
 	n.onClose(n.roster.Close)
 	n.code.Peers = n.distribution.Holders
 	n.store.Admit = func(ctx context.Context, changes []odb.Change) error { return n.features().Admit(ctx, changes) }
+	n.store.AdmitRole = func(ctx context.Context, role odb.Role) error { return n.features().AdmitRole(ctx, role) }
 	return nil
 }
 

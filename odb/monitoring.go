@@ -30,7 +30,7 @@ type MessageRules struct {
 	Content    string   `json:"content" title:"Content" help:"Which message content is stored, encrypted at rest. failed: the input of failed messages, so that they can be resent; all: the input and output of every stored message; none: no content." enum:"failed,all,none" default:"failed"`
 	MaxContent Size     `json:"max_content" title:"Max content size" help:"Larger content is not stored at all, so stored content is never truncated." default:"64KiB"`
 	Redact     []string `json:"redact" title:"Redact" help:"Names of fields whose values are never stored. They match at any depth, ignoring case." example:"password"`
-	ReadRole   string   `json:"read_role" title:"Minimum role" help:"The lowest role that may read message content. Every access is recorded in the audit log." enum:"operator,developer,admin" default:"operator"`
+	ReadRole   string   `json:"read_role" title:"Minimum role" help:"The lowest role that may read message content. Every access is recorded in the audit log." enum:"support,operator,developer,admin" default:"operator"`
 }
 
 // ChannelMessages say what is special about the messages of one channel.

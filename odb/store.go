@@ -3,6 +3,7 @@ package odb
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"time"
 )
 
@@ -110,15 +111,17 @@ type Role string
 // The roles, from least to most.
 const (
 	Viewer    Role = "viewer"    // reads all but secrets
-	Operator  Role = "operator"  // viewer, and invokes services, pings, drains
+	Support   Role = "support"   // viewer, and reads messages, traces and logs
+	Operator  Role = "operator"  // support, and invokes services, pings, drains
 	Developer Role = "developer" // operator, and deploys and changes definitions
 	Admin     Role = "admin"     // developer, and accounts, tokens and the ODB itself
 )
 
-// Level orders roles: 1 for viewer to 4 for admin, 0 for no role.
+// Level orders roles: 1 for viewer to 4 for admin, 0 for no role. Support has the level of
+// viewer, so use [Role.Includes] to check a permission.
 func (r Role) Level() int {
 	switch r {
-	case Viewer:
+	case Viewer, Support:
 		return 1
 	case Operator:
 		return 2
@@ -128,6 +131,13 @@ func (r Role) Level() int {
 		return 4
 	}
 	return 0
+}
+
+// Includes reports whether r has every permission of other. It is false if either is not a role.
+func (r Role) Includes(other Role) bool {
+	order := []Role{Viewer, Support, Operator, Developer, Admin}
+	needed := slices.Index(order, other)
+	return needed >= 0 && slices.Index(order, r) >= needed
 }
 
 // Account is a person or program that may administer the cluster.

@@ -127,6 +127,23 @@ export default async function security(kit) {
     const keys = (await api('secrets')).body.keys
     assert.ok(keys.find((key) => key.primary).secrets > 0)
   })
+  await step('support reads messages and logs, but can neither resend nor read content', async () => {
+    assert.equal((await api('accounts', { method: 'POST', body: { name: 'security.desk', role: 'support', password } })).status, 201)
+    const cid = 'security-support-1'
+    await api('services/signalbox.echo/invoke', { method: 'POST', body: { order: 4711 }, headers: { 'X-Correlation-ID': cid } })
+    await kit.until(async () => (await api(`messages?cid=${cid}`)).body.items.length === 1, 'the message is in the log')
+    await kit.app(`clusters/${kit.id}/sign-in`, { method: 'POST', body: { account: 'security.desk', password } })
+    await at('/access')
+    await page.getByRole('row', { name: /View messages, traces and logs yes/ }).waitFor()
+    await look('security-access-support')
+    await at('/logs')
+    await heading('Logs')
+    await at(`/messages/${cid}`)
+    await page.getByRole('heading', { name: 'Input and output' }).waitFor()
+    assert.equal(await page.getByRole('button', { name: /^(Resend|Discard|Show content)/ }).count(), 0)
+    await look('security-trace-support')
+    await kit.app(`clusters/${kit.id}/sign-in`, { method: 'POST', body: { account: 'admin', password } })
+  })
   await step('a viewer sees what he may not do and why, and nothing that he may not', async () => {
     const viewer = JSON.parse(execFileSync(kit.node, ['access', 'create', '--account', 'security.ann', '--ttl', '1h', '--dir', kit.up.dir, '-o', 'json'], { encoding: 'utf8' })).token
     const token = (await kit.app(`clusters/${kit.id}`)).body
@@ -134,7 +151,7 @@ export default async function security(kit) {
     await kit.app(`clusters/${kit.id}/sign-in`, { method: 'POST', body: { token: viewer } })
     await at('/access')
     await page.getByText('requires the role admin; you have viewer').first().waitFor()
-    await page.getByText('Please grant the account security.ann the role operator').waitFor()
+    await page.getByText('Please grant the account security.ann the role support').waitFor()
     await look('security-access-viewer')
     await eachSection(page, async (section) => {
       for (const name of ['Audit log', 'Accounts', 'Backup', 'Plan and apply']) assert.equal(await section.getByRole('link', { name, exact: true }).count(), 0, name)

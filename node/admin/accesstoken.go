@@ -71,7 +71,7 @@ func (a *API) createToken(c *call) (any, error) {
 func checkToken(in api.CreateToken, most odb.Role) error {
 	var faults odb.Faults
 	checkRole(in.Role, &faults)
-	if in.Role.Level() > most.Level() {
+	if in.Role.Level() > 0 && !most.Includes(in.Role) {
 		faults.Add("/role", "role %s exceeds the account's role %s", in.Role, most)
 	}
 	switch {

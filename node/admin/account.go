@@ -87,7 +87,7 @@ func reserved(name string) bool {
 
 func checkRole(r odb.Role, faults *odb.Faults) {
 	if r.Level() == 0 {
-		faults.Add("/role", "invalid role %.40q; expected viewer, operator, developer or admin", r)
+		faults.Add("/role", "invalid role %.40q; expected viewer, support, operator, developer or admin", r)
 	}
 }
 

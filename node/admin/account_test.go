@@ -68,7 +68,7 @@ func TestAccounts(t *testing.T) {
 			t.Errorf("the token %+v outlived its account", x)
 		}
 	}
-	if all := must2(adm.Accounts(ctx))(t); len(all) != 4 {
+	if all := must2(adm.Accounts(ctx))(t); len(all) != len(allRoles) {
 		t.Errorf("accounts are %+v", all)
 	}
 }

@@ -20,7 +20,7 @@ type Channels interface {
 func (a *API) channelFileRoutes() []route {
 	return []route{
 		{
-			method: http.MethodGet, path: "/channels/{name}/files", role: odb.Operator, id: "listChannelFiles", answer: api.ChannelFiles{}, handle: a.channelFiles,
+			method: http.MethodGet, path: "/channels/{name}/files", role: odb.Support, id: "listChannelFiles", answer: api.ChannelFiles{}, handle: a.channelFiles,
 			summary: "List the waiting, processing and failed files of a file channel, on all nodes.",
 			query: []param{
 				{"q", "string", "case-insensitive substring of the file name", false},

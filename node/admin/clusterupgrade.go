@@ -60,7 +60,7 @@ type ClusterUpgradeOutput interface {
 }
 
 func (a *API) getClusterUpgrade(c *call) (any, error) {
-	if u, ok := a.cfg.ClusterUpgrades.(ClusterUpgradeOutput); ok && c.who.role.Level() >= odb.Operator.Level() {
+	if u, ok := a.cfg.ClusterUpgrades.(ClusterUpgradeOutput); ok && c.who.role.Includes(odb.Support) {
 		return orError(u.StateWithOutput(c.Context()))
 	}
 	return orError(a.cfg.ClusterUpgrades.State(c.Context()))

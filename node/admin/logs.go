@@ -10,7 +10,7 @@ import (
 func (a *API) logRoutes() []route {
 	return []route{
 		{
-			method: http.MethodGet, path: "/logs", role: odb.Operator, id: "logs", answer: api.LogLines{}, handle: a.logs,
+			method: http.MethodGet, path: "/logs", role: odb.Support, id: "logs", answer: api.LogLines{}, handle: a.logs,
 			summary: "Get the most recent log lines from all responding nodes, merged in chronological order.",
 			query: []param{
 				{"node", "string", "filter by node name or ID", false},

@@ -34,7 +34,7 @@ func (a *API) messageRoutes() []route {
 	get := http.MethodGet
 	return []route{
 		{
-			method: get, path: "/messages", role: odb.Operator, id: "listMessages", answer: api.Messages{}, handle: a.listMessages,
+			method: get, path: "/messages", role: odb.Support, id: "listMessages", answer: api.Messages{}, handle: a.listMessages,
 			summary: "List messages, newest first, with one row per message including its attempts. Paginated.",
 			query: []param{
 				{"cid", "string", "filter by correlation ID", false},
@@ -56,17 +56,17 @@ func (a *API) messageRoutes() []route {
 			},
 		},
 		{
-			method: get, path: "/messages/groups", role: odb.Operator, id: "listFailureGroups", answer: api.FailureGroups{}, handle: a.listFailureGroups,
+			method: get, path: "/messages/groups", role: odb.Support, id: "listFailureGroups", answer: api.FailureGroups{}, handle: a.listFailureGroups,
 			summary: "List the unresolved messages of all nodes grouped by cause, the largest group first.",
 			query:   []param{{"service", "string", "filter by service", false}, {"cause", "string", "only the group with this ID", false}},
 		},
 		a.trialRoute(),
 		{
-			method: get, path: "/messages/{id}/content", role: odb.Operator, id: "messageContent", audited: true, answer: api.MessageContent{}, handle: a.messageContent,
+			method: get, path: "/messages/{id}/content", role: odb.Support, id: "messageContent", audited: true, answer: api.MessageContent{}, handle: a.messageContent,
 			summary: "Get the stored input and output of a message. The monitoring definition sets the required role.",
 		},
 		{
-			method: get, path: "/trace/{cid}", role: odb.Operator, id: "trace", answer: api.Trace{}, handle: a.trace,
+			method: get, path: "/trace/{cid}", role: odb.Support, id: "trace", answer: api.Trace{}, handle: a.trace,
 			summary: "Get the trace for a correlation ID across all nodes: messages, spans, requests rejected by the load balancer and job runs.",
 		},
 		{
@@ -133,7 +133,7 @@ func (a *API) mayReadContent(c *call) error {
 	if snap := a.cfg.Snapshot(); snap != nil {
 		need = odb.Role(odb.MonitoringOf(snap).Messages.ReadRole)
 	}
-	if c.who.role.Level() < need.Level() {
+	if !c.who.role.Includes(need) {
 		return refuse(http.StatusForbidden, api.CodeForbidden, "message content requires the role %s; %s has the role %s", need, c.who.account, c.who.role)
 	}
 	return nil

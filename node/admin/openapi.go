@@ -36,7 +36,7 @@ func document(routes []route) ([]byte, error) {
 		"info": object{
 			"title": "Signalbox admin API", "version": strings.TrimPrefix(api.Prefix, "/api/"),
 			"description": "Errors are returned as application/problem+json with a stable code and the correlation ID. " +
-				"Each role includes the ones before it: viewer, operator, developer, admin. " +
+				"Each role includes the ones before it: viewer, support, operator, developer, admin. " +
 				"To record the reason for a change, set the reason field or send it percent-encoded in the X-Change-Reason header.",
 		},
 		"jsonSchemaDialect": "https://json-schema.org/draft/2020-12/schema",

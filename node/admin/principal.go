@@ -34,7 +34,7 @@ func (a *API) admit(c *call) error {
 	if c.route.method == http.MethodGet && a.cfg.Away() {
 		a.markStale(c)
 	}
-	if who.role.Level() < c.route.role.Level() {
+	if !who.role.Includes(c.route.role) {
 		a.counters.refused("role")
 		return refuse(http.StatusForbidden, api.CodeForbidden, "this requires the role %s; %s has the role %s", c.route.role, who.account, who.role)
 	}
@@ -90,7 +90,7 @@ func (a *API) byToken(c *call, hash string) (principal, error) {
 	if err != nil {
 		return principal{}, err
 	}
-	if t.Role.Level() < role.Level() {
+	if !t.Role.Includes(role) {
 		role = t.Role
 	}
 	a.guard.know(hash)

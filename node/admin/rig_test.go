@@ -80,7 +80,7 @@ func (p *patientAudits) AppendAudit(ctx context.Context, entries []odb.AuditEntr
 	return p.Audits.AppendAudit(context.WithoutCancel(ctx), entries)
 }
 
-var allRoles = []odb.Role{odb.Viewer, odb.Operator, odb.Developer, odb.Admin}
+var allRoles = []odb.Role{odb.Viewer, odb.Support, odb.Operator, odb.Developer, odb.Admin}
 
 func newRig(t *testing.T) *rig {
 	t.Helper()

@@ -90,7 +90,7 @@ func TestRoles(t *testing.T) {
 				token = r.mint(t, string(role), role, time.Time{})
 			}
 			status, _ := ask(route, "Bearer "+token)
-			if refused := status == http.StatusForbidden; refused != (role.Level() < need.Level()) {
+			if refused := status == http.StatusForbidden; refused != (slices.Index(allRoles, role) < slices.Index(allRoles, need)) {
 				t.Errorf("%s as %s: %d; it needs %s", route, role, status, need)
 			}
 			if status == http.StatusUnauthorized || status >= 500 {
@@ -112,10 +112,11 @@ func TestRoleTable(t *testing.T) {
 		got[rt.Role] = append(got[rt.Role], rt.ID)
 	}
 	want := map[odb.Role][]string{
-		"": {"claim", "commitToJoin", "health", "join", "joinAsWitness", "signIn"},
+		"":          {"claim", "commitToJoin", "health", "join", "joinAsWitness", "signIn"},
+		odb.Support: {"failedRequests", "listChannelFiles", "listFailureGroups", "listMessages", "logs", "messageContent", "runningRequests", "trace"},
 		odb.Operator: {
-			"abortRestart", "acknowledgeAlert", "backfill", "beginRestart", "cancelRun", "deleteKeyValue", "discardMessages", "failedRequests", "invoke", "listChannelFiles", "listFailureGroups", "listKeyValues", "listMessages", "logs", "messageContent", "muteAlerts", "pauseJob", "pauseSchedule", "ping", "publish", "putKeyValue",
-			"resendMessages", "restartNode", "resumeJob", "resumeSchedule", "runJob", "runningRequests", "setRotation", "setWeight", "showInvocation", "showKeyValue", "testNotifier", "trace", "unmuteAlerts",
+			"abortRestart", "acknowledgeAlert", "backfill", "beginRestart", "cancelRun", "deleteKeyValue", "discardMessages", "invoke", "listKeyValues", "muteAlerts", "pauseJob", "pauseSchedule", "ping", "publish", "putKeyValue",
+			"resendMessages", "restartNode", "resumeJob", "resumeSchedule", "runJob", "setRotation", "setWeight", "showInvocation", "showKeyValue", "testNotifier", "unmuteAlerts",
 		},
 		odb.Developer: {"apply", "checkPackages", "createDefinition", "deleteDefinition", "deploy", "importDictionary", "plan", "previewJob", "putDefinition", "renameDefinition", "rollback", "rollbackService", "testConnection", "testPackage", "tryPackage"},
 		odb.Admin: {
@@ -131,8 +132,8 @@ func TestRoleTable(t *testing.T) {
 		}
 	}
 	for _, rt := range r.api.Table() {
-		if rt.Role == odb.Viewer && rt.Method != http.MethodGet && rt.ID != "signOut" && rt.ID != "changePassword" {
-			t.Errorf("a viewer may %s %s", rt.Method, rt.Path)
+		if (rt.Role == odb.Viewer || rt.Role == odb.Support) && rt.Method != http.MethodGet && rt.ID != "signOut" && rt.ID != "changePassword" {
+			t.Errorf("the role %s may %s %s", rt.Role, rt.Method, rt.Path)
 		}
 	}
 }

@@ -109,7 +109,7 @@ func (s *schemas) reflect(t reflect.Type) (object, error) {
 		reflect.TypeFor[json.RawMessage](): {},
 		reflect.TypeFor[[]byte]():          {Type: "string", ContentEncoding: "base64"},
 		reflect.TypeFor[time.Time]():       {Type: "string", Format: "date-time"},
-		reflect.TypeFor[odb.Role]():        {Type: "string", Enum: []any{odb.Viewer, odb.Operator, odb.Developer, odb.Admin}},
+		reflect.TypeFor[odb.Role]():        {Type: "string", Enum: []any{odb.Viewer, odb.Support, odb.Operator, odb.Developer, odb.Admin}},
 		reflect.TypeFor[odb.Op]():          {Type: "string", Enum: []any{odb.Create, odb.Update, odb.Rename, odb.Delete}},
 		reflect.TypeFor[selfReference]():   {Ref: refTo(s.names[t])},
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // seesServiceErrors reports whether the caller may list the message log, which has the same errors.
-func (c *call) seesServiceErrors() bool { return c.who.role.Level() >= odb.Operator.Level() }
+func (c *call) seesServiceErrors() bool { return c.who.role.Includes(odb.Support) }
 
 // visibleRun withholds the error of a run's last attempt. A run that is planned again retains it.
 func (c *call) visibleRun(r odb.Run) odb.Run {

@@ -52,6 +52,7 @@ func TestNewFeaturesWaitForEveryMember(t *testing.T) {
 			return err
 		})
 	}
+	helpDesk := client.CreateAccount{Name: "help-desk", Role: "support"}
 	// Only the plan is repeated: it changes nothing if the cluster's view is not current yet.
 	rejectedBy := func(members string) {
 		t.Helper()
@@ -64,6 +65,10 @@ func TestNewFeaturesWaitForEveryMember(t *testing.T) {
 		})
 		if err := apply("new", "body: jsonl"); err == nil || !strings.Contains(err.Error(), want) {
 			t.Fatalf("apply returned %v, want %q", err, want)
+		}
+		want = "uses the role support, which is not supported by " + members + ";"
+		if _, err := first.API.CreateAccount(ctx, helpDesk); err == nil || !strings.Contains(err.Error(), want) {
+			t.Fatalf("creating an account returned %v, want %q", err, want)
 		}
 	}
 	restart := func(b *nodetest.Box) {
@@ -104,6 +109,9 @@ func TestNewFeaturesWaitForEveryMember(t *testing.T) {
 		t.Fatal(err)
 	}
 	nodetest.Eventually(t, func() error { return apply("new", "body: jsonl") })
+	if _, err := first.API.CreateAccount(ctx, helpDesk); err != nil {
+		t.Errorf("creating a support account after the upgrade: %v", err)
+	}
 	sameDefinitions(t, first, second)
 }
 

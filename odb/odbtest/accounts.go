@@ -45,7 +45,7 @@ func (w *world) account(a odb.Account) {
 func accountsRefused(_ *testing.T, w *world) {
 	w.account(odb.Account{Name: "bob", Role: odb.Admin})
 	w.refused(w.CreateAccount(w.ctx(), odb.Account{Name: "bob", Role: odb.Viewer}), odb.Conflict, "create account bob", "already in use")
-	w.refused(w.CreateAccount(w.ctx(), odb.Account{Name: "x", Role: "root"}), odb.Invalid, "/role", "viewer, operator, developer or admin")
+	w.refused(w.CreateAccount(w.ctx(), odb.Account{Name: "x", Role: "root"}), odb.Invalid, "/role", "operator, developer or admin")
 	w.refused(w.CreateAccount(w.ctx(), odb.Account{Name: "x/y"}), odb.Invalid, "/name", "/role")
 	w.refused(w.CreateAccount(w.ctx(), odb.Account{Name: "x", Role: odb.Admin, Password: strings.Repeat("x", 401)}), odb.Invalid, "/password")
 	w.refused(w.UpdateAccount(w.ctx(), odb.Account{Name: "bob"}), odb.Invalid, "/role")

@@ -61,7 +61,7 @@ func checkAccount(op string, a *odb.Account) error {
 }
 
 func roleFault(r odb.Role) string {
-	return fmt.Sprintf("must be viewer, operator, developer or admin, got %q", r)
+	return fmt.Sprintf("must be viewer, support, operator, developer or admin, got %q", r)
 }
 
 // flag binds a boolean: no database but one would take a bool as it is.

@@ -38,7 +38,7 @@ func (db *DB) CreateToken(ctx context.Context, k odb.Token) error {
 		if err != nil {
 			return err
 		}
-		if k.Role.Level() > a.Role.Level() {
+		if !a.Role.Includes(k.Role) {
 			return odb.Errorf(odb.Invalid, op, k.ID, "the role %s exceeds the account's role, %s", k.Role, a.Role)
 		}
 		_, err = t.run(insertToken, k.ID, k.Account, string(k.Role), nullable(k.Note), k.Hash, expiry(k.Expires))

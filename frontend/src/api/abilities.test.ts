@@ -6,12 +6,13 @@ const able = (role: string, read_only = false) => abilities.filter((one) => refu
 describe('what a role allows', () => {
   it('grows with the role', () => {
     expect(able('viewer')).toEqual(['look', 'history', 'export', 'password'])
+    expect(able('support')).toEqual([...able('viewer'), 'messages'])
     expect(able('operator')).toContain('rotation')
     expect(able('operator')).not.toContain('deploy')
     expect(able('admin')).toHaveLength(abilities.length)
   })
   it('is only looking in read-only mode, whatever the role', () => {
-    expect(able('admin', true)).toEqual(['look', 'history', 'export', 'messages', 'audit', 'backup'])
+    expect(able('admin', true)).toEqual(['look', 'history', 'export', 'messages', 'state', 'audit', 'backup'])
     expect(refusal({ id: 'odb', role: 'admin' }, { role: 'viewer', read_only: true })).toBe('role')
   })
   it('tells which roles would add something', () => {

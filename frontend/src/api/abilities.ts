@@ -9,7 +9,8 @@ export const abilities = [
   { id: 'history', role: 'viewer' },
   { id: 'export', role: 'viewer' },
   { id: 'password', role: 'viewer' },
-  { id: 'messages', role: 'operator' },
+  { id: 'messages', role: 'support' },
+  { id: 'state', role: 'operator' },
   { id: 'resend', role: 'operator' },
   { id: 'alerts', role: 'operator' },
   { id: 'invoke', role: 'operator' },
@@ -30,7 +31,7 @@ export const abilities = [
 type Ability = (typeof abilities)[number]
 
 /** Abilities that only look: read-only mode leaves them. */
-const looking: readonly string[] = ['look', 'history', 'export', 'messages', 'audit', 'backup']
+const looking: readonly string[] = ['look', 'history', 'export', 'messages', 'state', 'audit', 'backup']
 
 /** Why somebody may not: his role, or the mode in which the cluster is kept here. */
 export function refusal(ability: Ability, cluster: Pick<Cluster, 'role' | 'read_only'>): 'role' | 'readOnly' | undefined {

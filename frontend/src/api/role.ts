@@ -2,7 +2,7 @@
 import type { Cluster, Role } from './types'
 
 /** All roles; each may do what those before it may. */
-export const roles: readonly Role[] = ['viewer', 'operator', 'developer', 'admin']
+export const roles: readonly Role[] = ['viewer', 'support', 'operator', 'developer', 'admin']
 
 /** Whether the account signed in may do what needs a role. In read-only mode nothing is written. */
 export function may(cluster: Cluster, needed: Role): boolean {

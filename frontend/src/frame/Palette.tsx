@@ -112,7 +112,7 @@ function linkItem(typed: string): Item | undefined {
 /** What happened under a pasted correlation id. Ours are sure to be one; clients may have made up others. */
 function cidItem(typed: string, cluster: Cluster | undefined): { item: Item; sure: boolean } | undefined {
   const cid = typed.trim()
-  if (!cluster || !sees(cluster, 'operator') || !/^[\w.-]{8,64}$/.test(cid) || !/\d/.test(cid)) return undefined
+  if (!cluster || !sees(cluster, 'support') || !/^[\w.-]{8,64}$/.test(cid) || !/\d/.test(cid)) return undefined
   return { item: { title: t('palette.trace', { cid }), hint: cluster.name, to: traceAt(cluster.id, cid) }, sure: /^[0-9a-f]{32}$/.test(cid) }
 }
 

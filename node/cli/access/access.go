@@ -25,8 +25,9 @@ A token has the permissions of its own role or of its account's role, whichever
 is lower:
 
   viewer      read status, statistics, definitions and history, but no secrets
-  operator    as viewer, plus invoke services, read logs and messages, run jobs,
-              and drain and restart nodes
+  support     as viewer, plus read messages, traces and logs
+  operator    as support, plus invoke services, resend messages, run jobs, and
+              drain and restart nodes
   developer   as operator, plus deploy services and change definitions
   admin       as developer, plus manage accounts and tokens`,
 		Example: `  signalbox access create --role developer --ttl 720h --note "shop CI pipeline"
@@ -55,7 +56,7 @@ where no account is signed in, it belongs to admin.`,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
 			in.Role = odb.Role(role)
 			if role != "" && in.Role.Level() == 0 {
-				return command.Usagef("invalid --role %q: must be viewer, operator, developer or admin", role)
+				return command.Usagef("invalid --role %q: must be viewer, support, operator, developer or admin", role)
 			}
 			if !in.NoExpiry {
 				if ttl < time.Second {
@@ -83,12 +84,12 @@ where no account is signed in, it belongs to admin.`,
 	}
 	f := cmd.Flags()
 	f.StringVar(&in.Account, "account", "", "account that owns the token (default: your account, or admin with local access)")
-	f.StringVar(&role, "role", "", "role of the token: viewer, operator, developer or admin (default: the account's role)")
+	f.StringVar(&role, "role", "", "role of the token: viewer, support, operator, developer or admin (default: the account's role)")
 	f.DurationVar(&ttl, "ttl", 24*time.Hour, "lifetime of the token")
 	f.BoolVar(&in.NoExpiry, "no-expiry", false, "create a token that is valid until revoked")
 	f.StringVar(&in.Note, "note", "", "description of the token's purpose")
 	cmd.MarkFlagsMutuallyExclusive("ttl", "no-expiry")
-	_ = cmd.RegisterFlagCompletionFunc("role", command.Fixed("viewer", "operator", "developer", "admin"))
+	_ = cmd.RegisterFlagCompletionFunc("role", command.Fixed("viewer", "support", "operator", "developer", "admin"))
 	return cmd
 }
 

@@ -20,8 +20,9 @@ func newAccounts(a *app) *cobra.Command {
 change them. Each account has one role:
 
   viewer      read status, statistics, definitions and history, but no secrets
-  operator    as viewer, plus invoke services, read logs and messages, run jobs,
-              and drain and restart nodes
+  support     as viewer, plus read messages, traces and logs
+  operator    as support, plus invoke services, resend messages, run jobs, and
+              drain and restart nodes
   developer   as operator, plus deploy services and change definitions
   admin       as developer, plus manage accounts, tokens and keys
 
@@ -88,7 +89,7 @@ func (a *app) completeAccount(then ...string) command.Completer {
 func roleOf(what, text string) (odb.Role, error) {
 	role := odb.Role(text)
 	if role.Level() == 0 {
-		return "", command.Usagef("invalid %s %q: must be viewer, operator, developer or admin", what, text)
+		return "", command.Usagef("invalid %s %q: must be viewer, support, operator, developer or admin", what, text)
 	}
 	return role, nil
 }
@@ -125,9 +126,9 @@ with bearer tokens.`,
 			return a.accountIs(made, "created")
 		}),
 	}
-	cmd.Flags().StringVar(&role, "role", "", "role of the account: viewer, operator, developer or admin (required)")
+	cmd.Flags().StringVar(&role, "role", "", "role of the account: viewer, support, operator, developer or admin (required)")
 	cmd.Flags().BoolVar(&noPassword, "no-password", false, "create the account without a password, for use with bearer tokens only")
-	_ = cmd.RegisterFlagCompletionFunc("role", command.Fixed("viewer", "operator", "developer", "admin"))
+	_ = cmd.RegisterFlagCompletionFunc("role", command.Fixed("viewer", "support", "operator", "developer", "admin"))
 	return cmd
 }
 
@@ -213,7 +214,7 @@ func newAccountsRole(a *app) *cobra.Command {
 tokens never grant more than this role. The last admin cannot be demoted (exit
 code 4).`,
 		Example: `  signalbox accounts role ann operator`,
-		Args:    command.Args(2, 2, "NAME and ROLE"), ValidArgsFunction: a.completeAccount("viewer", "operator", "developer", "admin"),
+		Args:    command.Args(2, 2, "NAME and ROLE"), ValidArgsFunction: a.completeAccount("viewer", "support", "operator", "developer", "admin"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			role, err := roleOf("ROLE", given[1])
 			if err != nil {

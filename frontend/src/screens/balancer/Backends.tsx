@@ -65,7 +65,7 @@ function Row({ cluster, of, node, acting, ask }: { cluster: Cluster; of: Backend
       <td className="right">{number(of.in_flight)}</td>
       <td className="right">{number(of.per_second, of.per_second < 10 ? 1 : 0)}</td>
       <td className="right whole">{[of.p50_ms, of.p95_ms, of.p99_ms].map(millis).join(' · ')}</td>
-      <td className="right">{of.errors === 0 ? 0 : sees(cluster, 'operator') ? <a className="bad-text" href={href(['c', cluster.id, 'balancer'], { tab: 'failed' })}>{number(of.errors)}</a> : <b className="bad-text">{number(of.errors)}</b>}</td>
+      <td className="right">{of.errors === 0 ? 0 : sees(cluster, 'support') ? <a className="bad-text" href={href(['c', cluster.id, 'balancer'], { tab: 'failed' })}>{number(of.errors)}</a> : <b className="bad-text">{number(of.errors)}</b>}</td>
       <td className="right">{number(of.retries)}</td>
       <td className="right">{of.ejections > 0 ? <b className="warn-text">{number(of.ejections)}</b> : 0}</td>
       <td className="whole">

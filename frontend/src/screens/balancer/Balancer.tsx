@@ -39,7 +39,7 @@ export default function BalancerScreen({ cluster, route }: { cluster: Cluster; r
           </>
         )}
       </Shown>
-      {sees(cluster, 'operator') && <Requests cluster={cluster} route={route} />}
+      {sees(cluster, 'support') && <Requests cluster={cluster} route={route} />}
     </div>
   )
 }

@@ -41,7 +41,7 @@ export function Trend({ cluster, of }: { cluster: Cluster; of: 'requests' | 'fai
     latency: { text: all.count > 0 ? latencyText(all.p99_ms) : none, values: traffic.p99, color: '--sb-series-4' },
   } as const)[of]
   return (
-    <a className="home-trend" data-bad={failing || undefined} tabIndex={-1} href={failing && sees(cluster, 'operator') ? failedAt(cluster.id) : href(['c', cluster.id, 'statistics'])}>
+    <a className="home-trend" data-bad={failing || undefined} tabIndex={-1} href={failing && sees(cluster, 'support') ? failedAt(cluster.id) : href(['c', cluster.id, 'statistics'])}>
       {text}
       <Sparkline label={t('home.lastHour', { what: t(`chart.${of}`) })} color={color} values={values} />
     </a>
@@ -55,7 +55,7 @@ export function WorstService({ cluster }: { cluster: Cluster }) {
   const worst = worstOf(useLastHour(cluster))
   if (!worst) return none
   return (
-    <a className="home-worst" tabIndex={-1} title={worst.name} href={sees(cluster, 'operator') ? failedAt(cluster.id, { service: worst.name }) : href(['c', cluster.id, 'services', worst.name])}>
+    <a className="home-worst" tabIndex={-1} title={worst.name} href={sees(cluster, 'support') ? failedAt(cluster.id, { service: worst.name }) : href(['c', cluster.id, 'services', worst.name])}>
       <span className="cut">{worst.name}</span>
       <span className="small quiet cut">{t('home.failedOf', { n: worst.failed, of: worst.count })}</span>
     </a>

@@ -46,7 +46,7 @@ export function columnsOfHome(lastHour: (row: Cluster) => FiguresRange | undefin
     { id: 'nodes', title: t('column.nodes'), width: 58, value: (row) => known(row)?.nodes.up, show: (row) => <NodeCounts row={row} /> },
     { id: 'partners', title: t('column.partners'), width: 76, value: (row) => known(row)?.connections_down?.length ?? (known(row) && 0), show: (row) => <Partners row={row} /> },
     { id: 'rate', title: t('column.rate'), align: 'right', width: 56, value: (row) => recent(row)?.per_second, show: (row) => figure(row, 'services', shown(recent(row)?.per_second)) },
-    { id: 'errors', title: t('column.errorRate'), align: 'right', width: 73, value: (row) => recent(row)?.errors_per_second, show: (row) => figure(row, 'services', shown(recent(row)?.errors_per_second), (recent(row)?.errors ?? 0) > 0, sees(row, 'operator') ? failedAt(row.id) : undefined) },
+    { id: 'errors', title: t('column.errorRate'), align: 'right', width: 73, value: (row) => recent(row)?.errors_per_second, show: (row) => figure(row, 'services', shown(recent(row)?.errors_per_second), (recent(row)?.errors ?? 0) > 0, sees(row, 'support') ? failedAt(row.id) : undefined) },
     { id: 'p99', title: t('column.p99'), align: 'right', width: 62, value: (row) => recent(row)?.p99_ms, show: (row) => figure(row, 'services', recent(row) && recent(row)?.count !== 0 ? shown(recent(row)?.p99_ms) : undefined) },
     { id: 'revision', title: t('column.revision'), align: 'right', width: 104, value: (row) => known(row)?.revision, show: (row) => <Revision row={row} /> },
     { id: 'level', title: t('column.level'), width: 84, value: (row) => level(row), options: [t('home.level'), t('home.notLevel')], show: (row) => figure(row, 'nodes', level(row), known(row)?.level === false) },

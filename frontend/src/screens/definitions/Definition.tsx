@@ -112,7 +112,7 @@ function Head({ cluster, kind, definition }: { cluster: Cluster; kind: Kind; def
         <div className="actions">
           <Button variant="subtle" color="gray" onClick={() => void copyText(appLink(cluster))}>{t('definition.link')}</Button>
           <CopyCommand cluster={cluster} words={['get', ...at, '-o', 'yaml']} />
-          {scope && sees(cluster, 'operator') && <Button variant="default" component="a" href={messagesAt(cluster.id, { [scope]: definition.name })}>{t('messages.button')}</Button>}
+          {scope && sees(cluster, 'support') && <Button variant="default" component="a" href={messagesAt(cluster.id, { [scope]: definition.name })}>{t('messages.button')}</Button>}
           {pings && <Button variant="default" loading={ping.isPending} onClick={() => ping.mutate()}>{t('ping.now')}</Button>}
           {kind.name === 'job' && <Button variant="default" component="a" href={href(['c', cluster.id, 'jobs', definition.name])}>{t('objects.openJob')}</Button>}
           {kind.name === 'notifier' && <TestNotifier cluster={cluster} name={definition.name} />}

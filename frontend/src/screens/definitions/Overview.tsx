@@ -21,7 +21,7 @@ interface Props {
 export default function Overview({ kind, ...props }: Props & { kind: 'channel' | 'outgoing' }) {
   const { cluster, definition: { name, spec } } = props
   const description = getAt(spec, ['description'])
-  const listsFiles = getAt(spec, ['transport']) === 'file' && getAt(spec, ['enabled']) !== false && sees(cluster, 'operator')
+  const listsFiles = getAt(spec, ['transport']) === 'file' && getAt(spec, ['enabled']) !== false && sees(cluster, 'support')
   return (
     <Activity cluster={cluster} kind={kind} name={name}>
       {typeof description === 'string' && <p className="quiet">{description}</p>}

@@ -83,7 +83,7 @@ function EdgeDetails({ cluster, subject: edge, minutes, onChoose }: Props<Edge>)
 }
 
 const Messages = ({ cluster, filter }: { cluster: Cluster; filter: MessageFilter }) =>
-  sees(cluster, 'operator') && <Button component="a" variant="default" href={messagesAt(cluster.id, filter)}>{t('flow.messages')}</Button>
+  sees(cluster, 'support') && <Button component="a" variant="default" href={messagesAt(cluster.id, filter)}>{t('flow.messages')}</Button>
 
 function Traffic({ cluster, of, filter, minutes }: { cluster: Cluster; of: Element | Edge; filter: MessageFilter; minutes: number }) {
   const failed = number(of.failed ?? 0)
@@ -91,7 +91,7 @@ function Traffic({ cluster, of, filter, minutes }: { cluster: Cluster; of: Eleme
     <dl className="facts">
       <dt>{t('flow.rate')}</dt><dd>{rateText(of)}</dd>
       <dt>{t('flow.calls', { minutes })}</dt><dd>{number(of.count ?? 0)}</dd>
-      <dt>{t('flow.failed')}</dt><dd>{of.failed && sees(cluster, 'operator') ? <a className="flow-failed" href={failedAt(cluster.id, filter)}>{failed}</a> : failed}</dd>
+      <dt>{t('flow.failed')}</dt><dd>{of.failed && sees(cluster, 'support') ? <a className="flow-failed" href={failedAt(cluster.id, filter)}>{failed}</a> : failed}</dd>
       <dt>{t('flow.rejected')}</dt><dd>{number(of.refused ?? 0)}</dd>
       {'backlog' in of && <><dt>{t('flow.backlog')}</dt><dd><a href={href(['c', cluster.id, 'queues'])}>{number(of.backlog ?? 0)}</a></dd></>}
       <dt>{t('flow.lastCall')}</dt><dd>{of.last_call ? <Ago at={of.last_call} /> : '–'}</dd>

@@ -130,7 +130,7 @@ function Facts({ cluster, message: of }: { cluster: Cluster; message: Message })
       {(of.user || of.client) && fact(t('messages.user'), [of.user, of.client].filter(Boolean).join(', '))}
       {(of.bytes_in || of.bytes_out) && fact(t('balancer.bytes'), `${number(of.bytes_in ?? 0)}, ${number(of.bytes_out ?? 0)}`)}
       {of.phases && of.phases.length > 0 && fact(t('trace.phases'), of.phases.map((one) => `${kindText(one.kind)}${one.name ? ' ' + one.name : ''} ${took(one.took_ms)}`).join(' · '))}
-      {of.resent && fact(t('trace.repeats'), sees(cluster, 'operator') ? <a className="mono" href={traceAt(cluster.id, of.resent)}>{of.resent}</a> : <code>{of.resent}</code>)}
+      {of.resent && fact(t('trace.repeats'), sees(cluster, 'support') ? <a className="mono" href={traceAt(cluster.id, of.resent)}>{of.resent}</a> : <code>{of.resent}</code>)}
     </dl>
   )
 }

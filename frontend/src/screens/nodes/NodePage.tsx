@@ -52,7 +52,7 @@ export default function NodePage({ cluster, name }: { cluster: Cluster; name: st
         </div>
         {node && (
           <div className="actions">
-            {sees(cluster, 'operator') && <Button variant="default" component="a" href={messagesAt(cluster.id, { node: name })}>{t('messages.button')}</Button>}
+            {sees(cluster, 'support') && <Button variant="default" component="a" href={messagesAt(cluster.id, { node: name })}>{t('messages.button')}</Button>}
             {sees(cluster, 'admin') && <SupportBundle cluster={cluster} />}
             {!isNodeConsole && node.state !== 'up' && may(cluster, 'admin') && <Button variant="default" component="a" href={href(['setup'], { action: 'replace', cluster: cluster.id, replaces: name })}>{t('setup.replace')}</Button>}
             {acts.map((act) => <Button key={act} variant={act === 'remove' ? 'light' : 'default'} {...(act === 'remove' && { color: 'red' })} onClick={() => ask({ act, nodes: [node] })}>{actText(act)}</Button>)}

@@ -15,7 +15,7 @@ export function WorstServices({ cluster, services, range }: { cluster: Cluster; 
   if (worst.length === 0) return null
   const failures = ({ name, failed }: RangeFigures) => {
     if (failed === 0) return <span className="quiet">0</span>
-    if (!sees(cluster, 'operator')) return <span className="bad-text">{number(failed)}</span>
+    if (!sees(cluster, 'support')) return <span className="bad-text">{number(failed)}</span>
     return <a className="bad-text" href={messagesAt(cluster.id, { service: name, outcome: 'failed', ...range })}>{t('overview.worst.failures', { n: failed })}</a>
   }
   return (

@@ -62,6 +62,6 @@ export function SubscriptionTable({ cluster, list }: { cluster: Cluster; list: r
 
 function DeadLetters({ cluster, of }: { cluster: Cluster; of: Subscription }) {
   if (of.dead_letters === 0) return number(0)
-  if (!sees(cluster, 'operator')) return <span className="bad-text">{number(of.dead_letters)}</span>
+  if (!sees(cluster, 'support')) return <span className="bad-text">{number(of.dead_letters)}</span>
   return <a className="bad-text" href={messagesAt(cluster.id, { unresolved: 'true', channel: of.channel || undefined })}>{number(of.dead_letters)}</a>
 }

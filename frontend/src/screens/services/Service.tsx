@@ -32,7 +32,7 @@ function One({ cluster, service }: { cluster: Cluster; service: Service }) {
   const { query } = useRoute()
   const calls = may(cluster, 'operator')
   const tab = ['source', 'versions', 'calls', calls && 'invoke'].find((one) => one === query.tab) || 'activity'
-  const trace = useTrace(cluster, query.cid ?? '', !!query.cid && sees(cluster, 'operator')).data
+  const trace = useTrace(cluster, query.cid ?? '', !!query.cid && sees(cluster, 'support')).data
   const place = `${query.file}:${query.line}`
   const failed = trace?.messages.findLast((one) => one.place === place)
   const error = failed?.error ?? trace?.spans.findLast((one) => one.place === place)?.error

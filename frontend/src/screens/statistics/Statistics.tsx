@@ -63,7 +63,7 @@ interface FiguresProps {
 export type Behind = (name: string | undefined, more?: MessageFilter) => string | undefined
 
 function Figures({ cluster, scope, name, range, onRange, compare, data, pick }: FiguresProps) {
-  const behind: Behind = (of, more) => (sees(cluster, 'operator') ? messagesAt(cluster.id, { ...(of && { [scope]: of }), ...range, ...more }) : undefined)
+  const behind: Behind = (of, more) => (sees(cluster, 'support') ? messagesAt(cluster.id, { ...(of && { [scope]: of }), ...range, ...more }) : undefined)
   const empty = data.all.count === 0
   return (
     <>

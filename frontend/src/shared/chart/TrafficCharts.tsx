@@ -35,7 +35,7 @@ function Charts({ cluster, scope, name, range, onRange, height, data }: Props & 
   const revisions = useRevisions(cluster.id, range).data
   const markers = useMemo(() => markersOf(cluster.id, edges, revisions ?? []), [cluster.id, edges, revisions])
   const filter: MessageFilter = name ? { [scope]: name } : {}
-  const messages = (outcome?: string) => (sees(cluster, 'operator') ? (period: Period) => messagesAt(cluster.id, { ...filter, outcome, ...rangeOf(period) }) : undefined)
+  const messages = (outcome?: string) => (sees(cluster, 'support') ? (period: Period) => messagesAt(cluster.id, { ...filter, outcome, ...rangeOf(period) }) : undefined)
   const common = { edges, markers, unfinished, height, onZoom: (period: Period) => onRange(rangeOf(period)), onZoomOut: () => onRange(zoomedOut(range)) }
   const { all, points = [] } = data
   const idle = all.count === 0 ? t('chart.noRequests') : undefined

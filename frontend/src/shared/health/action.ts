@@ -38,7 +38,7 @@ function failuresAction(cluster: Cluster, { condition, kind, name }: Subject): A
 export function actionOf(cluster: Cluster, subject: Subject): Action {
   const { condition, kind, name } = subject
   const page = (...path: string[]) => href(['c', cluster.id, ...path])
-  const failures = sees(cluster, 'operator') && failuresAction(cluster, subject)
+  const failures = sees(cluster, 'support') && failuresAction(cluster, subject)
   if (failures) return failures
   if (condition.startsWith('backup_') && sees(cluster, 'admin')) return { label: t('health.action.backup'), to: page('backup') }
   if (condition === 'backlog') return { label: t('health.action.queues'), to: page('queues') }

@@ -16,7 +16,7 @@ const limit = 8
 
 /** A panel with the newest messages of an object. It renders nothing for roles that cannot list messages. */
 export function RecentMessages({ cluster, filter }: { cluster: Cluster; filter: MessageFilter }) {
-  const allowed = sees(cluster, 'operator')
+  const allowed = sees(cluster, 'support')
   const recent = useQuery({
     queryKey: ['c', cluster.id, 'recent-messages', filter], enabled: allowed, refetchInterval: 5_000,
     queryFn: ({ signal }) => admin<Messages>(cluster.id, 'messages' + searchOf({ ...wantedOf(filter), limit }), { signal }),

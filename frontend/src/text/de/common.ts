@@ -119,6 +119,7 @@ export const common = {
   'role.developer': 'Ändert Definitionen und rollt Dienste aus.',
   'role.needs': 'Dafür ist die Rolle {role} nötig.',
   'role.operator': 'Darf lesen, Dienste aufrufen, Verbindungen prüfen und Knoten leeren.',
+  'role.support': 'Nur Lesezugriff, auch auf Nachrichten, Spuren und Logs.',
   'role.viewer': 'Nur Lesezugriff.',
   'state.behind': 'im Rückstand',
   'state.degraded': 'gestört',

@@ -118,6 +118,7 @@ export const common = {
   'role.developer': 'Can edit definitions and deploy services.',
   'role.needs': 'Requires the role {role}.',
   'role.operator': 'Can view, invoke services, ping connections and drain nodes.',
+  'role.support': 'Read-only access, including messages, traces and logs.',
   'role.viewer': 'Read-only access.',
   'state.behind': 'behind',
   'state.degraded': 'degraded',

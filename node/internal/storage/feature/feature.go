@@ -24,10 +24,12 @@ const (
 	DurableMessages = "durable messages"
 	// MovedMessages is support for moving stored messages from one queue to another.
 	MovedMessages = "moving stored messages"
+	// supportRole is support for accounts and tokens with the role [odb.Support].
+	supportRole = "the role support"
 )
 
 // capabilities lists the features that cannot be derived from the fields of definitions.
-var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, DurableMessages, MovedMessages}
+var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, DurableMessages, MovedMessages, supportRole}
 
 // baselineText lists, one per line, the features of the releases that predate [Announce]. It never
 // changes.

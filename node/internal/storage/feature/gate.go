@@ -55,6 +55,14 @@ func (g Gate) Require(ctx context.Context, capability, usedBy string) error {
 	return g.check(ctx, usage{capability: usedBy})
 }
 
+// AdmitRole is like [Gate.Admit], for the role of an account or token.
+func (g Gate) AdmitRole(ctx context.Context, role odb.Role) error {
+	if role != odb.Support {
+		return nil
+	}
+	return g.Require(ctx, supportRole, "the account or token")
+}
+
 // check returns an error if another member lacks one of the used features, or if a member's
 // features are not known yet.
 func (g Gate) check(ctx context.Context, used usage) error {

@@ -183,6 +183,10 @@ func TestGate(t *testing.T) {
 		}
 	}
 	expect("witness third")
+	must(gate.AdmitRole(ctx, odb.Operator))
+	if err := gate.AdmitRole(ctx, odb.Support); err == nil || !strings.Contains(err.Error(), "the role support, which is not supported by witness third") {
+		t.Fatalf("the role support with an older witness: %v", err)
+	}
 	pending("has joined and has not started yet; try again")
 	must(db.ReportMember(ctx, other, odb.MemberReport{Control: "127.0.0.1:1"}))
 	must(Announce(ctx, db, witness))
@@ -194,6 +198,7 @@ func TestGate(t *testing.T) {
 	expect("node other")
 	must(Announce(ctx, db, other))
 	expect("") // although it is not running
+	must(gate.AdmitRole(ctx, odb.Support))
 	heard = member.View{Instance: "a", Meta: cluster.Meta{Features: true}}
 	expect("")
 	heard.Meta.Features = false // an upgrade was rolled back
