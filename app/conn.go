@@ -36,6 +36,12 @@ type credential struct {
 	Token string `json:"token"`
 	// Session says that the token came from a sign-in here, so that it ends with it.
 	Session bool `json:"session,omitempty"`
+	// Renewal is the secret that renews Token; empty if the token is not renewable.
+	Renewal string `json:"renewal,omitempty"`
+	// Next is the secret of a renewal whose response has not arrived yet.
+	Next string `json:"next,omitempty"`
+	// Issued is when a renewable Token was received, by this computer's clock.
+	Issued time.Time `json:"issued,omitzero"`
 }
 
 // conn is one saved cluster: the way to it, its budget, and what is known of it. It
@@ -65,6 +71,7 @@ type conn struct {
 	signing sync.Mutex // one sign-in or sign-out at a time
 
 	mu                sync.Mutex
+	renewTried        time.Time // when the last attempt to renew the sign-in ended
 	saved             SaveCluster
 	way               *failover
 	cred              *credential // nil: not read from the vault yet

@@ -128,6 +128,10 @@ func (c *conn) tokenFor(r *http.Request, path string) (string, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), 2*vault.RingTime)
 	defer cancel()
 	token, err := c.token(ctx)
+	if token != "" {
+		c.renewIfDue(context.WithoutCancel(ctx), "") // other requests may be waiting for it
+		token, err = c.token(ctx)
+	}
 	switch {
 	case path == "/health":
 		return token, nil

@@ -122,18 +122,29 @@ func (c *conn) claim(ctx context.Context, in client.Claim) error {
 		return c.signInAs(ctx, cl, claimed.Account, in.Password)
 	}
 	me := client.Me{Account: claimed.Account, Role: claimed.Role, Expires: claimed.Expires}
-	return c.signedIn(ctx, credential{Token: claimed.Token, Session: true}, me)
+	if err := c.signedIn(ctx, credential{Token: claimed.Token, Session: true}, me); err != nil {
+		return err
+	}
+	if err := c.signInAs(ctx, cl, claimed.Account, in.Password); err != nil { // the claim's token is not renewable
+		c.log.Info("cannot start a renewable sign-in; this one ends after 12 hours", "error", reason(err))
+	}
+	return nil
 }
 
 func (c *conn) signInAs(ctx context.Context, cl *client.Client, account, password string) error {
-	me, err := cl.SignIn(ctx, client.SignIn{Account: account, Password: password, Token: true})
+	in := client.SignIn{Account: account, Password: password, Token: true, Renewal: newRenewalSecret()}
+	me, err := cl.SignIn(ctx, in)
+	if hasStatus(err, http.StatusBadRequest) || hasStatus(err, http.StatusUnprocessableEntity) { // an older release
+		in.Renewal = ""
+		me, err = cl.SignIn(ctx, in)
+	}
 	if err != nil {
 		return err
 	}
 	if me.Bearer == "" {
 		return problem.Refuse(http.StatusBadGateway, client.CodeInternal, "the cluster returned no token at sign-in; its release is too old for this app")
 	}
-	return c.signedIn(ctx, credential{Token: me.Bearer, Session: true}, me)
+	return c.signedIn(ctx, credential{Token: me.Bearer, Session: true, Renewal: in.Renewal, Issued: c.now()}, me)
 }
 
 // vaultOpen refuses early what could not be kept: no password is sent for nothing.
@@ -165,7 +176,7 @@ func (c *conn) signedIn(ctx context.Context, cred credential, me client.Me) erro
 		c.revoke(ctx, old)
 	}
 	c.mu.Lock()
-	c.cred, c.gone, c.toldSoon, c.toldEnd = &cred, "", false, false
+	c.cred, c.gone, c.toldSoon, c.toldEnd, c.renewTried = &cred, "", false, false, time.Time{}
 	c.mem.Account, c.mem.Role, c.mem.Expires = me.Account, string(me.Role), me.Expires
 	c.remember()
 	c.mu.Unlock()
@@ -209,6 +220,9 @@ func (c *conn) revoke(ctx context.Context, cred credential) {
 func (c *conn) signOut(ctx context.Context, in api.SignOut) (api.SignedOut, error) {
 	c.signing.Lock()
 	defer c.signing.Unlock()
+	if c.previous(ctx).Next != "" { // the cluster may already have replaced the stored token
+		c.renew(ctx)
+	}
 	cred := c.previous(ctx)
 	var out api.SignedOut
 	switch {
@@ -254,9 +268,14 @@ func (c *conn) forget(ctx context.Context, why string) error {
 func (c *conn) refused(ctx context.Context, token, detail string) {
 	c.mu.Lock()
 	current := c.cred != nil && c.cred.Token == token
+	renewable := current && c.cred.Renewal != ""
 	c.mu.Unlock()
 	if !current {
 		return // an answer to the token before
+	}
+	if renewable {
+		c.renewIfDue(ctx, token)
+		return
 	}
 	if detail == "" {
 		detail = "the cluster no longer accepts the credential"

@@ -99,9 +99,7 @@ func (c *conn) refresh(ctx context.Context) bool {
 	if ctx.Err() != nil {
 		return false
 	}
-	if p, ok := errors.AsType[*client.Problem](err); ok && p.Status == http.StatusUnauthorized {
-		c.refused(ctx, token, p.Detail)
-	}
+	c.maintainSignIn(ctx, token, err)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.way != way {

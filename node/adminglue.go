@@ -29,7 +29,7 @@ func (n *Node) openAdmin(context.Context) error {
 		Upgrades:   upgrade.API{Process: n.opts.Upgrade, ODB: n.store.Where, Health: n.store.Health, Messages: n.running},
 		LastAccess: n.lastAccess, Away: n.odbAway, AcceptODB: n.acceptODB, ClusterUpgrades: n.upgrades,
 		LocalTokenHash: n.localHash, Registerer: n.metrics, Log: n.log, LogPlace: n.opts.LogPlace, Events: n.events, Now: n.clock.Now,
-		Backups: n.archiver(), BackupSchedules: n.backups,
+		Backups: n.archiver(), BackupSchedules: n.backups, SignInLifetime: n.cfg.SignInLifetime,
 	})
 	if err != nil {
 		return err

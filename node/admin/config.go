@@ -108,6 +108,7 @@ type Config struct {
 	Log            *slog.Logger          // nil means slog.Default()
 	LogPlace       string                // where administrators find the log, such as "in the terminal"; empty: not known
 	Now            func() time.Time      // nil means time.Now
+	SignInLifetime time.Duration         // how long a sign-in can be renewed; zero means 30 days
 }
 
 // Sealer puts secrets in clear under the cluster's key.
@@ -331,5 +332,6 @@ func (cfg *Config) setDefaults() {
 	if cfg.Events == nil {
 		cfg.Events = NewEvents(cfg.Now)
 	}
+	cfg.SignInLifetime = cmp.Or(cfg.SignInLifetime, defaultSignInLifetime)
 	cfg.Log = cmp.Or(cfg.Log, slog.Default()).With("component", "admin")
 }

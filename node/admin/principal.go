@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
 )
 
@@ -17,6 +16,7 @@ type principal struct {
 	role    odb.Role
 	token   string    // id of the token; empty for the node's own and for sessions
 	expires time.Time // zero: never
+	issued  time.Time // when the token was created
 	local   bool      // the node's own token
 	session *session  // nil unless a cookie was presented
 }
@@ -58,7 +58,7 @@ func (a *API) authenticate(c *call) (principal, error) {
 		a.counters.refused("malformed")
 		return principal{}, a.unauthorized(c, "the Authorization header must have the form Bearer TOKEN")
 	}
-	return a.byToken(c, security.HashToken(token))
+	return a.byBearer(c, token)
 }
 
 // byToken looks the token up. An address that keeps presenting wrong ones has to
@@ -94,7 +94,7 @@ func (a *API) byToken(c *call, hash string) (principal, error) {
 		role = t.Role
 	}
 	a.guard.know(hash)
-	return principal{account: t.Account, role: role, token: t.ID, expires: t.Expires}, nil
+	return principal{account: t.Account, role: role, token: t.ID, expires: t.Expires, issued: t.Created}, nil
 }
 
 // roleOf returns the role of an account that may sign in.

@@ -34,6 +34,7 @@ func TestRoles(t *testing.T) {
 	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
+	create(t, r.as(t, odb.Admin), "monitoring", "main", `{"messages":{"read_role":"support"}}`) // so that only the route decides
 	must(t, r.store.CreateAccount(t.Context(), odb.Account{Name: "gone", Role: odb.Admin, Disabled: true}))
 	bad := map[string]string{
 		"none":     "",
@@ -112,7 +113,7 @@ func TestRoleTable(t *testing.T) {
 		got[rt.Role] = append(got[rt.Role], rt.ID)
 	}
 	want := map[odb.Role][]string{
-		"":          {"claim", "commitToJoin", "health", "join", "joinAsWitness", "signIn"},
+		"":          {"claim", "commitToJoin", "health", "join", "joinAsWitness", "renewSignIn", "signIn"},
 		odb.Support: {"failedRequests", "listChannelFiles", "listFailureGroups", "listMessages", "logs", "messageContent", "runningRequests", "trace"},
 		odb.Operator: {
 			"abortRestart", "acknowledgeAlert", "backfill", "beginRestart", "cancelRun", "deleteKeyValue", "discardMessages", "invoke", "listKeyValues", "muteAlerts", "pauseJob", "pauseSchedule", "ping", "publish", "putKeyValue",

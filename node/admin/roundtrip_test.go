@@ -136,7 +136,8 @@ func TestClientCoversTheAPI(t *testing.T) {
 	objectCalls(t, c)
 
 	must2(c.Certificates(ctx))(t)
-	must2(c.SignIn(ctx, client.SignIn{Account: "admin", Password: "long enough", Token: true}))(t)
+	must2(c.SignIn(ctx, client.SignIn{Account: "admin", Password: "long enough", Token: true, Renewal: renewalSecret(0)}))(t)
+	must2(c.RenewSignIn(ctx, client.RenewSignIn{Account: "admin", Renewal: renewalSecret(0), Next: renewalSecret(1)}))(t)
 	must(t, c.ChangePassword(ctx, client.ChangePassword{Current: "long enough", Password: "longer than that"}))
 	must(t, c.SignOut(ctx))
 

@@ -126,6 +126,7 @@ func (a *API) statusRoutes() []route {
 			method: post, path: "/session", id: "signIn", status: http.StatusCreated, timeout: 15 * time.Second, body: api.SignIn{}, answer: api.Me{}, handle: a.signIn,
 			summary: "Sign in with a password or bearer token. Returns a session cookie and a CSRF token to send as X-CSRF-Token with every write, or a bearer token if the token field is set. No prior authentication required.",
 		},
+		a.renewalRoute(),
 		{
 			method: post, path: "/odb/accept", effect: destructive, role: odb.Admin, id: "acceptODB", answer: api.AcceptedODB{}, handle: a.acceptODB,
 			summary: "Accept an ODB that is behind this node, for example after it was restored from an older backup or emptied. The node discards its last known good configuration. Returns a conflict if the ODB is not behind.",

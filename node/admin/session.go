@@ -195,6 +195,9 @@ func (a *API) signIn(c *call) (any, error) {
 	if !sameOrigin(c.Request) {
 		return nil, refuse(http.StatusForbidden, api.CodeForbidden, "cross-site sign-in requests are not allowed")
 	}
+	if err := checkRenewable(in); err != nil {
+		return nil, err
+	}
 	if in.Bearer != "" {
 		return a.signInBearer(c, in)
 	}
@@ -207,6 +210,9 @@ func (a *API) signIn(c *call) (any, error) {
 		return nil, err
 	}
 	c.notes.tried = account.Name
+	if in.Renewal != "" {
+		return a.signInRenewable(c, account, in.Renewal)
+	}
 	if in.Token {
 		return a.signInToken(c, account)
 	}
@@ -220,7 +226,11 @@ func (a *API) signInBearer(c *call, in api.SignIn) (any, error) {
 	if in.Account != "" || in.Password != "" || in.Token {
 		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "provide either a bearer token or an account and password, not both")
 	}
-	hash := security.HashToken(strings.TrimSpace(in.Bearer))
+	bearer := strings.TrimSpace(in.Bearer)
+	if isRenewable(bearer) { // the session would outlive the token's 12 hours
+		return nil, refuse(http.StatusForbidden, api.CodeForbidden, "a renewable token cannot open a browser session; sign in with the password")
+	}
+	hash := security.HashToken(bearer)
 	who, err := a.byToken(c, hash)
 	if err != nil {
 		return nil, err

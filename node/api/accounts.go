@@ -61,6 +61,14 @@ type SignIn struct {
 	Password string `json:"password,omitempty"`
 	Bearer   string `json:"bearer,omitempty" jsonschema:"a bearer token instead of account and password; the session has the token's permissions and ends with it"`
 	Token    bool   `json:"token,omitempty" jsonschema:"return a bearer token valid for 12 hours instead of a cookie, for non-browser clients"`
+	Renewal  string `json:"renewal,omitempty" jsonschema:"with token, a random secret of 32 to 200 bytes that makes the token renewable; expires is then the end of the whole sign-in"`
+}
+
+// RenewSignIn replaces the token and the secret of a renewable sign-in.
+type RenewSignIn struct {
+	Account string `json:"account"`
+	Renewal string `json:"renewal" jsonschema:"the current secret; it works once"`
+	Next    string `json:"next" jsonschema:"a new random secret of 32 to 200 bytes; store it before sending the request"`
 }
 
 // ChangePassword gives the caller's own account another password.

@@ -49,6 +49,7 @@ type Config struct {
 	LogLevel  string // "debug", "info", "warn" or "error"
 	LogFormat string // "text" or "json"
 
+	SignInLifetime    time.Duration // how long the desktop app stays signed in
 	DrainTimeout      time.Duration // longest wait for requests in flight when the node stops
 	MaxHeader         int64         // bytes of a request's header; more is refused with 431
 	ReadHeaderTimeout time.Duration // longest time for a client to send a request's header

@@ -120,7 +120,7 @@ func TestDefaults(t *testing.T) {
 	want := Config{
 		Dir: dir, Name: hostName(), Cluster: "signalbox", Roles: "server,scheduler", Traffic: ":11223", Control: ":8183", Gossip: ":7946", GossipFree: true, Network: "wired", GossipUDP: true, EncryptRequests: true, Announce: true,
 		ODB: "sqlite:" + filepath.Join(dir, "odb.sqlite"), LogLevel: "info", LogFormat: "text",
-		DrainTimeout: 30 * time.Second, MaxHeader: 64 << 10, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 11 * time.Minute, BodyTimeout: 30 * time.Second, AnswerTimeout: time.Minute,
+		SignInLifetime: 720 * time.Hour, DrainTimeout: 30 * time.Second, MaxHeader: 64 << 10, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 11 * time.Minute, BodyTimeout: 30 * time.Second, AnswerTimeout: time.Minute,
 		ServiceTimeout: 30 * time.Second, ServiceMemory: 32 << 20, SpoolSize: 10 << 30,
 		PythonMemory: 512 << 20, PythonThreads: 32, PythonEnv: "TZ,LD_LIBRARY_PATH",
 		DataFolder: filepath.Join(dir, "data"), DeployFolder: true, DeployEvery: time.Second, AlertInterval: 2 * time.Second,

@@ -207,6 +207,11 @@ func requests() []setting {
 func limits() []setting {
 	return []setting{
 		{
+			key: "sign_in_lifetime", def: "720h", shared: true,
+			help:  "How long the desktop app stays signed in before it asks for the password again. Use the same value on all nodes.",
+			field: func(c *Config) value { return durationValue{&c.SignInLifetime, time.Hour, 365 * 24 * time.Hour} },
+		},
+		{
 			key: "service_timeout", def: "30s", shared: true,
 			help:  "Timeout for calls to services that do not set their own.",
 			field: func(c *Config) value { return durationValue{&c.ServiceTimeout, time.Millisecond, 24 * time.Hour} },

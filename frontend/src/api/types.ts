@@ -69,6 +69,17 @@ export interface SignIn {
   bearer?: string;
   /** return a bearer token valid for 12 hours instead of a cookie, for non-browser clients */
   token?: boolean;
+  /** with token, a random secret of 32 to 200 bytes that makes the token renewable; expires is then the end of the whole sign-in */
+  renewal?: string;
+}
+
+/** RenewSignIn replaces the token and the secret of a renewable sign-in. */
+export interface RenewSignIn {
+  account: string;
+  /** the current secret; it works once */
+  renewal: string;
+  /** a new random secret of 32 to 200 bytes; store it before sending the request */
+  next: string;
 }
 
 /** ChangePassword gives the caller's own account another password. */
@@ -3738,7 +3749,7 @@ export interface ClusterFile {
 }
 
 /** Role is what an account may do; each includes the ones before it. */
-export type Role = "viewer" | "operator" | "developer" | "admin";
+export type Role = "viewer" | "support" | "operator" | "developer" | "admin";
 
 /** AuditHead is the end of the audit log. The zero value is that of an empty one. */
 export interface AuditHead {

@@ -1,7 +1,7 @@
 // The cluster's health in the header, with its most severe finding.
 import { clusterHealth } from '../api/findings'
 import { fewer, keepers } from '../api/health'
-import { reachability } from '../api/reachability'
+import { stateWithoutHealth } from '../api/reachability'
 import { useOverview } from '../api/status'
 import type { Cluster, Status } from '../api/types'
 import { titleOf } from '../shared/health/describe'
@@ -13,7 +13,7 @@ import { number, t } from '../text'
 
 export function Health({ cluster }: { cluster: Cluster }) {
   const status = useOverview(cluster, 5_000)?.status
-  if (cluster.state !== 'up' || !cluster.signed_in_as || !status) return <StateMark state={reachability(cluster)} />
+  if (cluster.state !== 'up' || !cluster.signed_in_as || !status) return <StateMark state={stateWithoutHealth(cluster)} />
   const { state, findings, omitted = 0 } = clusterHealth(status)
   const [first] = findings
   const others = findings.length + omitted - 1

@@ -38,6 +38,16 @@ func (c *Client) SignIn(ctx context.Context, in SignIn) (Me, error) {
 	return me, err
 }
 
+// RenewSignIn is an alias for [api.RenewSignIn].
+type RenewSignIn = api.RenewSignIn
+
+// RenewSignIn returns the next token of a renewable sign-in. It needs no token.
+func (c *Client) RenewSignIn(ctx context.Context, in RenewSignIn) (Me, error) {
+	var me Me
+	err := c.post(ctx, path("session", "renew"), in, &me)
+	return me, err
+}
+
 // SignOut revokes the bearer token that the client signs in with.
 func (c *Client) SignOut(ctx context.Context) error {
 	return c.call(ctx, request{method: http.MethodDelete, path: path("session")}, nil)

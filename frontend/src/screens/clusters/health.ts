@@ -1,6 +1,6 @@
 // The health of a cluster in the list of all clusters.
 import { clusterHealth } from '../../api/findings'
-import { reachability } from '../../api/reachability'
+import { stateWithoutHealth } from '../../api/reachability'
 import type { Cluster, ClusterHealth } from '../../api/types'
 
 /** Undefined while the cluster is unreachable or signed out, because its stored status is then outdated. */
@@ -9,8 +9,8 @@ export function currentHealth(cluster: Cluster): ClusterHealth | undefined {
   return cluster.state === 'up' && cluster.signed_in_as && status ? clusterHealth(status) : undefined
 }
 
-/** ok, warning or critical; without current health, the reachability: up, down, stopped or unknown. */
-export const stateOf = (cluster: Cluster): string => currentHealth(cluster)?.state ?? reachability(cluster)
+/** ok, warning or critical; without current health, up, signedOut, down, stopped or unknown. */
+export const stateOf = (cluster: Cluster): string => currentHealth(cluster)?.state ?? stateWithoutHealth(cluster)
 
 export function findingCount(cluster: Cluster): number | undefined {
   const health = currentHealth(cluster)

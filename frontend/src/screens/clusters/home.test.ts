@@ -49,3 +49,9 @@ it('does not count a stopped local cluster as down', () => {
   expect(chips([stopped]).filter((one) => one.n > 0)).toEqual([])
   expect(severity(stopped)).toBe(0)
 })
+
+it('does not show a cluster that needs a sign-in as up', () => {
+  const state = columnsOfHome(() => undefined).find((column) => column.id === 'state')
+  expect(state?.value(cluster('a', { signed_in_as: '', status: status(0, true) }))).toBe('signed out')
+  expect(state?.value(cluster('a', { signed_in_as: '', state: 'down' }))).toBe('down')
+})

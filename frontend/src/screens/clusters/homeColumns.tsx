@@ -28,7 +28,7 @@ const downNames = (row: Cluster) => known(row)?.connections_down?.map((one) => `
 const digits = (value: number) => (value >= 100 || Number.isInteger(value) ? 0 : 1)
 const shown = (value: number | undefined) => (value === undefined ? undefined : number(value, digits(value)))
 
-const states = { down: 'state.down', critical: 'health.state.critical', unknown: 'state.unknown', warning: 'health.state.warning', stopped: 'state.stopped', up: 'state.up', ok: 'health.state.ok' } as const
+const states = { down: 'state.down', critical: 'health.state.critical', unknown: 'state.unknown', warning: 'health.state.warning', signedOut: 'state.signedOut', stopped: 'state.stopped', up: 'state.up', ok: 'health.state.ok' } as const
 const stateText = (row: Cluster) => t(Object.entries(states).find(([state]) => state === stateOf(row))?.[1] ?? 'health.state.warning')
 
 /** lastHour returns the statistics that have been loaded for a row, for sorting, filters and CSV. */

@@ -2,7 +2,7 @@
 import type { Cluster } from '../../api/types'
 import { findingCount, stateOf } from './health'
 
-const weights: Readonly<Record<string, number>> = { down: 400, critical: 300, unknown: 200, warning: 100 }
+const weights: Readonly<Record<string, number>> = { down: 400, critical: 300, unknown: 200, warning: 100, signedOut: 60 }
 
 /** From 0 (healthy) up: by state, then by the number of findings. A protected cluster wins a tie. */
 export function severity(cluster: Cluster): number {

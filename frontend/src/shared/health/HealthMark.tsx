@@ -1,7 +1,7 @@
 import { CircleCheck, OctagonAlert, TriangleAlert } from 'lucide-react'
 import { use } from 'react'
 import { clusterHealth, severityOf } from '../../api/findings'
-import { reachability } from '../../api/reachability'
+import { stateWithoutHealth } from '../../api/reachability'
 import type { Cluster, Finding, Status } from '../../api/types'
 import { t } from '../../text'
 import { StateMark } from '../ui/State'
@@ -39,6 +39,6 @@ export function healthText(findings: readonly Finding[] | undefined, complete: b
 
 /** The health of a cluster. Until it has responded to a signed-in user, only its reachability is known. */
 export function ClusterHealthMark({ cluster, status }: { cluster: Cluster; status: Status | undefined }) {
-  if (cluster.state !== 'up' || !cluster.signed_in_as || !status) return <StateMark state={reachability(cluster)} />
+  if (cluster.state !== 'up' || !cluster.signed_in_as || !status) return <StateMark state={stateWithoutHealth(cluster)} />
   return <HealthMark state={clusterHealth(status).state} />
 }

@@ -61,6 +61,7 @@ export const audit = {
   'audit.actions.removeNode': 'Knoten entfernen',
   'audit.actions.removeWitness': 'Zeugen entfernen',
   'audit.actions.renameDefinition': 'Definition umbenennen',
+  'audit.actions.renewSignIn': 'Anmeldung verlängern',
   'audit.actions.replaceKeys': 'Schlüssel ersetzen',
   'audit.actions.rescueODB': 'Quorum wiederherstellen',
   'audit.actions.resendMessages': 'Erneut senden',

@@ -131,6 +131,7 @@ export const common = {
   'state.older': 'Das Release dieses Clusters unterstützt diese Funktion nicht',
   'state.older.help': 'Aktualisieren Sie alle Knoten, um sie zu nutzen. Andere Funktionen sind nicht betroffen.',
   'state.readOnly': 'schreibgeschützt',
+  'state.signedOut': 'abgemeldet',
   'state.stopped': 'gestoppt',
   'state.unknown': 'unbekannt',
   'state.up': 'erreichbar',

@@ -60,6 +60,7 @@ export const audit = {
   'audit.actions.removeNode': 'Remove node',
   'audit.actions.removeWitness': 'Remove witness',
   'audit.actions.renameDefinition': 'Rename definition',
+  'audit.actions.renewSignIn': 'Renew sign-in',
   'audit.actions.replaceKeys': 'Replace keys',
   'audit.actions.rescueODB': 'Recover quorum',
   'audit.actions.resendMessages': 'Resend messages',

@@ -130,6 +130,7 @@ export const common = {
   'state.older': 'This cluster\'s release does not support this feature',
   'state.older.help': 'Upgrade all nodes to use it. Other features are not affected.',
   'state.readOnly': 'read-only',
+  'state.signedOut': 'signed out',
   'state.stopped': 'stopped',
   'state.unknown': 'unknown',
   'state.up': 'up',

@@ -1,0 +1,129 @@
+package app_test
+
+import (
+	"encoding/json"
+	"errors"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"signalbox.internal/app"
+	"signalbox.internal/frontend/api"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/nodetest"
+)
+
+// interruptedRing fails to store the result of a renewal, as if the app had exited before the response arrived.
+type interruptedRing struct {
+	*ring
+	interrupted atomic.Bool
+}
+
+func (r *interruptedRing) Set(name, secret string) error {
+	if r.interrupted.Load() && strings.Contains(secret, `"renewal"`) && !strings.Contains(secret, `"next"`) {
+		return errors.New("interrupted")
+	}
+	return r.ring.Set(name, secret)
+}
+
+func renewableTokens(t *testing.T, n *nodetest.Node) (ids []string) {
+	t.Helper()
+	tokens, err := n.API.Tokens(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, token := range tokens {
+		if token.Note == "renewable sign-in" {
+			ids = append(ids, token.ID)
+		}
+	}
+	return ids
+}
+
+func TestSignInIsRenewed(t *testing.T) {
+	t.Parallel()
+	n := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"sign_in_lifetime": "10d"}})
+	addAda(t, n)
+	keys, at, dir := &interruptedRing{ring: newRing()}, newClock(), ""
+	open := func() *rig {
+		r := startWith(t, dir, keys, func(cfg *app.Config) { cfg.Now = at.now })
+		dir = r.dir
+		return r
+	}
+	r := open()
+	id := r.add(n.Link, nil).ID
+	path := "/api/clusters/" + id
+	signIn := func() api.Cluster {
+		return ok[api.Cluster](r, r.do("POST", path+"/sign-in", api.SignIn{Account: "ada", Password: password}))
+	}
+	if left := time.Until(*signIn().Expires); left < 239*time.Hour || left > 240*time.Hour {
+		t.Errorf("the sign-in ends in %v, want 10 days", left)
+	}
+	current := renewableTokens(t, n)
+	expectRenewal := func(when string) {
+		t.Helper()
+		var wg sync.WaitGroup
+		for range 4 {
+			wg.Go(func() {
+				if got := r.do("GET", path+"/v1/me", nil); got.status != http.StatusOK {
+					t.Errorf("%s: %d %s", when, got.status, got.body)
+				}
+			})
+		}
+		wg.Wait()
+		before := current
+		if current = renewableTokens(t, n); len(current) != 1 || current[0] == before[0] {
+			t.Fatalf("%s: the tokens changed from %v to %v, want one new token", when, before, current)
+		}
+	}
+	r.stop()
+	at.add(72 * time.Hour)
+	r = open()
+	expectRenewal("after a weekend")
+
+	keys.interrupted.Store(true)
+	at.add(7 * time.Hour)
+	r.do("GET", path+"/v1/me", nil)
+	r.until(id, func(c api.Cluster) bool { return c.SignedInAs == "" && strings.Contains(c.SignInEnded, "keeps trying") })
+	r.stop()
+	keys.interrupted.Store(false)
+	r = open()
+	expectRenewal("after a lost response")
+
+	var stored struct{ Token, Renewal string }
+	for _, text := range keys.snapshot() {
+		if json.Unmarshal([]byte(text), &stored) == nil && stored.Renewal != "" {
+			break
+		}
+	}
+	r.nowhere(stored.Token, stored.Renewal)
+	r.refused(r.do("POST", path+"/v1/session/renew", client.RenewSignIn{}), http.StatusForbidden, api.CodeNotHere)
+
+	if _, err := n.API.UpdateAccount(t.Context(), "ada", client.UpdateAccount{Role: "admin", Password: new(password)}); err != nil {
+		t.Fatal(err)
+	}
+	at.add(7 * time.Hour)
+	r.refused(r.do("GET", path+"/v1/me", nil), http.StatusUnauthorized, api.CodeSignedOut)
+	if left := renewableTokens(t, n); len(left) != 0 {
+		t.Errorf("after a password change, %v is still listed", left)
+	}
+
+	signIn()
+	if err := n.API.DeleteToken(t.Context(), renewableTokens(t, n)[0]); err != nil {
+		t.Fatal(err)
+	}
+	r.do("GET", path+"/v1/me", nil)
+	r.until(id, func(c api.Cluster) bool { return c.SignedInAs == "" && strings.Contains(c.SignInEnded, "revoked") })
+}
+
+func (r *ring) snapshot() (values []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, value := range r.values {
+		values = append(values, value)
+	}
+	return values
+}
