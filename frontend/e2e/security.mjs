@@ -135,6 +135,7 @@ export default async function security(kit) {
     await kit.app(`clusters/${kit.id}/sign-in`, { method: 'POST', body: { account: 'security.desk', password } })
     await at('/access')
     await page.getByRole('row', { name: /View messages, traces and logs yes/ }).waitFor()
+    await page.getByText('requires the role operator; you have support').first().waitFor()
     await look('security-access-support')
     await at('/logs')
     await heading('Logs')
