@@ -6,6 +6,8 @@ import { definitionAt, useHistory } from '../../api/queries'
 import { may, writerOf } from '../../api/role'
 import type { Cluster, Definition, Kind, Revision } from '../../api/types'
 import { DiffTable } from '../../shared/changes/Diff'
+import { SourceChanges } from '../../shared/changes/SourceChanges'
+import { withShortHashes } from '../../shared/changes/versions'
 import type { Field } from '../../shared/form/model'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
@@ -51,6 +53,7 @@ export function DefinitionHistory({ cluster, kind, fields, definition }: Props) 
           {fetchOlder.isError && <Failed error={fetchOlder.error} />}
           {items.map((revision, i) => (
             <Entry key={revision.revision} revision={revision} open={i === 0}>
+              <SourceChanges cluster={cluster.id} changes={revision.changes} open={i === 0 ? 1 : 0} />
               {i > 0 && may(cluster, writerOf(kind.name)) && (
                 <Button mt="sm" variant="default" loading={fetchOlder.isPending && fetchOlder.variables === revision.revision} onClick={() => { write.reset(); fetchOlder.mutate(revision.revision) }}>
                   {t('history.restore')}
@@ -86,7 +89,7 @@ function Entry({ revision, open, children }: { revision: Revision; open: boolean
         {revision.changes.map((change) => (
           <div key={change.version + change.op}>
             {change.old_name && <p>{t('history.renamed', { from: change.old_name, to: change.name })}</p>}
-            <DiffTable changes={change.diff ?? []} />
+            <DiffTable changes={withShortHashes(change)} />
           </div>
         ))}
         {children}

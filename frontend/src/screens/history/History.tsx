@@ -7,6 +7,8 @@ import { may } from '../../api/role'
 import type { Cluster, LoggedChange, Revision } from '../../api/types'
 import { YamlDiff } from '../../shared/changes/Changes'
 import { RollBack } from '../../shared/changes/RollBack'
+import { SourceChanges } from '../../shared/changes/SourceChanges'
+import { withShortHashes } from '../../shared/changes/versions'
 import { filterOf, times, useFilter } from '../../shared/list/filter'
 import { href, replace, type Route } from '../../shared/router/router'
 import { kindName } from '../../shared/ui/kinds'
@@ -123,11 +125,12 @@ export function Inside({ cluster, revision }: { cluster: Cluster; revision: numb
             <details className="entry change" key={change.kind + change.name} data-op={change.op} open={found.changes.length === 1}>
               <summary><span className="op">{t(`op.${change.op}`)}</span><span className="grow cut"><span className="quiet">{change.kind}/</span><strong>{change.name}</strong>{change.old_name && <span className="quiet"> ← {change.old_name}</span>}</span><span className="quiet small">{t('history.version', { n: change.version })}</span></summary>
               <div>
-                <YamlDiff diff={change.diff ?? []} label={`${change.kind}/${change.name}`} />
+                <YamlDiff diff={withShortHashes(change)} label={`${change.kind}/${change.name}`} />
                 <p className="small"><a href={href(['c', cluster.id, 'd', change.kind, change.name])}>{t('history.open', { name: change.name })}</a></p>
               </div>
             </details>
           ))}
+          <SourceChanges cluster={cluster.id} changes={found.changes} />
           {found.changes.length > 100 && <p><a href={href(['c', cluster.id, 'history', 'compare'], { from: String(revision - 1), to: String(revision) })}>{t('changes.more', { n: found.changes.length - 100 })}</a></p>}
         </>
       )}

@@ -5,10 +5,12 @@ import { useState } from 'react'
 import { problemOf } from '../../api/http'
 import { isObject } from '../../api/pointer'
 import type { BuildMessage, Cluster, Deployed, DeployedVersion } from '../../api/types'
-import type { Files } from '../../shared/packages/files'
+import type { Files, InForce } from '../../shared/packages/files'
+import { FilesDiff } from '../../shared/packages/FilesDiff'
+import { useSource } from '../../shared/packages/queries'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
-import { Failed, Loading } from '../../shared/ui/states'
+import { Failed, Loading, Shown } from '../../shared/ui/states'
 import { TypedName, useTypedName } from '../../shared/ui/TypedName'
 import { t } from '../../text'
 import { ResendButton } from './FixBar'
@@ -18,6 +20,8 @@ interface Props {
   cluster: Cluster
   name: string
   base: string
+  /** The active version; undefined for a new package. */
+  now: InForce | undefined
   files: Files
   check: Check
   /** The unresolved messages that this deployment is meant to fix. */
@@ -28,7 +32,7 @@ interface Props {
   onClose: () => void
 }
 
-export function Deploy({ cluster, name, base, files, check, resend, onDone, onRefused, onOvertaken, onClose }: Props) {
+export function Deploy({ cluster, name, base, now, files, check, resend, onDone, onRefused, onOvertaken, onClose }: Props) {
   const [reason, setReason] = useState('')
   const [force, setForce] = useState(false)
   const act = useMutation({
@@ -47,10 +51,11 @@ export function Deploy({ cluster, name, base, files, check, resend, onDone, onRe
   const typed = useTypedName(cluster, cluster.protected && gone.length > 0)
   const ready = check.fresh && check.checked?.ok === true && typed.right && !act.isPending
   return (
-    <Dialog onClose={onClose} title={t('deploy.title', { name })} size="lg">
+    <Dialog onClose={onClose} title={t('deploy.title', { name })} size="xl">
       {act.data ? <Result cluster={cluster} done={act.data} resend={resend} onClose={onClose} /> : (
         <form onSubmit={(event) => { event.preventDefault(); if (ready) act.mutate() }}>
           <Preview check={check} />
+          <CodeChanges cluster={cluster} now={now} files={files} />
           {gone.length > 0 && <div className="box bad">{t('deploy.deletes', { services: gone.map((one) => one.service).join(', ') })}</div>}
           <TextInput label={t('deploy.reason')} data-autofocus maxLength={500} value={reason} onChange={(event) => setReason(event.currentTarget.value)} />
           {act.isError && <div style={{ marginTop: 'var(--sb-3)' }}><Failed error={act.error} /></div>}
@@ -84,6 +89,16 @@ function Preview({ check }: { check: Check }) {
       </ul>
       {checked.warnings.length > 0 && <div className="box warn small">{checked.warnings.slice(0, 5).map((one, i) => <div key={i}>{one.file && <code>{one.file}:{one.line}</code>} {one.text}</div>)}</div>}
     </>
+  )
+}
+
+/** Compares the files with the active version, which is not always the one that was opened. */
+function CodeChanges({ cluster, now, files }: Pick<Props, 'cluster' | 'now' | 'files'>) {
+  const active = useSource(cluster.id, now?.services, now?.hash)
+  return (
+    <section className="deploy-diff" tabIndex={0} aria-label={t('changes.title')}>
+      {now ? <Shown of={active}>{(source) => <FilesDiff before={source.files} after={files} />}</Shown> : <FilesDiff before={{}} after={files} open={0} />}
+    </section>
   )
 }
 

@@ -175,7 +175,7 @@ function Steps({ cluster, name, now, edit, check, fix, step, onStep, onRefused, 
   if (step === 'deploy') {
     return (
       <Deploy
-        cluster={cluster} name={name} base={edit.base} files={files} check={check} onClose={close} onDone={deployed}
+        cluster={cluster} name={name} base={edit.base} now={now} files={files} check={check} onClose={close} onDone={deployed}
         resend={fix.group && { count: fix.group.count, start: () => { close(); void fix.resend() } }}
         onOvertaken={() => { onStep('conflict'); void anew() }} onRefused={(found) => { onRefused(found); close() }}
       />

@@ -5,6 +5,8 @@ import type { Change, Cluster } from '../../api/types'
 import { t } from '../../text'
 import { href } from '../router/router'
 import { type Group, grouped, keyOf } from './groups'
+import { SourceChanges } from './SourceChanges'
+import { withShortHashes } from './versions'
 import { yamlDiff } from './yamlDiff'
 
 const atOnce = 100
@@ -14,9 +16,11 @@ interface Props {
   changes: readonly Change[]
   /** They are done: what they made may be there. */
   past?: boolean
+  /** ID of the cluster that has the new code, if it is another one. */
+  codeFrom?: string
 }
 
-export function Changes({ cluster, changes, past = false }: Props) {
+export function Changes({ cluster, changes, past = false, codeFrom }: Props) {
   const [open, setOpen] = useState(changes.length <= 3)
   const [turn, setTurn] = useState(0)
   const groups = grouped(changes)
@@ -27,6 +31,7 @@ export function Changes({ cluster, changes, past = false }: Props) {
         <Button variant="subtle" onClick={() => { setOpen(!open); setTurn(turn + 1) }}>{open ? t('changes.close') : t('changes.open')}</Button>
       </div>
       {groups.map((group) => <One key={group.op + String(turn)} cluster={cluster} past={past} group={group} open={open} />)}
+      <SourceChanges cluster={cluster.id} codeFrom={codeFrom} changes={changes} />
     </div>
   )
 }
@@ -53,7 +58,7 @@ const Entry = memo(function Entry({ cluster, past, change, open: first }: { clus
       </summary>
       {open && (
         <div>
-          <YamlDiff diff={change.diff ?? []} label={keyOf(change)} />
+          <YamlDiff diff={withShortHashes(change)} label={keyOf(change)} />
           {(past ? change.op !== 'delete' : change.op !== 'create') && <p className="small"><a href={href(['c', cluster.id, 'd', change.kind, name(change, past)])}>{t('history.open', { name: name(change, past) })}</a></p>}
         </div>
       )}

@@ -11,6 +11,8 @@ export const changes = {
   'changes.nothing': 'Kein Feld ist anders.',
   'changes.open': 'Alle öffnen',
   'changes.rename': { one: '{n} umbenannt', other: '{n} umbenannt' },
+  'changes.source': 'Quellcode von {name}',
+  'changes.source.missing': 'Der Quellcode ist nicht verfügbar, weil der Dienst oder diese Version nicht mehr gespeichert ist.',
   'changes.title': 'Was sich ändert',
   'changes.update': { one: '{n} geändert', other: '{n} geändert' },
   'diff.after': 'Nachher',

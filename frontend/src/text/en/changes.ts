@@ -10,6 +10,8 @@ export const changes = {
   'changes.nothing': 'No fields differ.',
   'changes.open': 'Expand all',
   'changes.rename': { one: '{n} renamed', other: '{n} renamed' },
+  'changes.source': 'Source code of {name}',
+  'changes.source.missing': 'The source code is not available, because the service or this version of it is no longer stored.',
   'changes.title': 'Changes',
   'changes.update': { one: '{n} changed', other: '{n} changed' },
   'diff.after': 'After',
