@@ -35,9 +35,10 @@ export default async function services(kit) {
     await page.keyboard.press('Control+a')
     await page.keyboard.insertText(text)
   }
-  const deployed = async () => {
+  const deployed = async (changed) => {
     await button('Deploy…').click()
     const dialog = page.getByRole('dialog')
+    if (changed) for (const sign of '-+') await dialog.getByLabel(`Changes in ${changed}`).locator(`[data-sign="${sign}"]`).first().waitFor()
     await dialog.getByRole('button', { name: 'Deploy', exact: true }).click()
     await dialog.getByText(/is running on all 3 nodes/).waitFor()
     return dialog
@@ -112,7 +113,8 @@ export default async function services(kit) {
     await page.getByText('Checking…').waitFor({ state: 'detached' })
     await button('Deploy…').click()
     const dialog = page.getByRole('dialog')
-    await dialog.getByText('e2e.price').waitFor()
+    await dialog.locator('.marks').getByText('e2e.price').waitFor()
+    await dialog.locator('.deploy-diff').getByText('src/price.ts').waitFor()
     await look('package-deploy')
     await dialog.getByLabel(/Reason/).fill('first prices')
     await dialog.getByRole('button', { name: 'Deploy', exact: true }).click()
@@ -151,7 +153,7 @@ export default async function services(kit) {
     await dialog.getByRole('button', { name: 'Continue with merged draft' }).click()
     await file('src/note.ts').waitFor()
     await page.getByText('The package compiles and loads on the cluster').waitFor()
-    await (await deployed()).getByRole('button', { name: 'Close' }).last().click()
+    await (await deployed('src/price.ts')).getByRole('button', { name: 'Close' }).last().click()
     const now = await api('services/e2e.price/source')
     assert.ok(now.body.files['src/note.ts'] && now.body.files['src/price.ts'].text.includes('7 *'))
   })
