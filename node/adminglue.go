@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/admin/console"
 	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/recovery"
+	"signalbox.internal/node/internal/platform/identity"
 	"signalbox.internal/node/upgrade"
 )
 
@@ -30,6 +31,7 @@ func (n *Node) openAdmin(context.Context) error {
 		LastAccess: n.lastAccess, Away: n.odbAway, AcceptODB: n.acceptODB, ClusterUpgrades: n.upgrades,
 		LocalTokenHash: n.localHash, Registerer: n.metrics, Log: n.log, LogPlace: n.opts.LogPlace, Events: n.events, Now: n.clock.Now,
 		Backups: n.archiver(), BackupSchedules: n.backups, SignInLifetime: n.cfg.SignInLifetime,
+		Identities: identity.New(identity.Config{Secrets: n.sealer, Cipher: n.keyring, Operations: n.outgoing.Operations(), Now: n.clock.Now}),
 	})
 	if err != nil {
 		return err

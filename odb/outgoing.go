@@ -78,7 +78,7 @@ type OutgoingSpec struct {
 
 // TLSRules are the TLS options of a connection.
 type TLSRules struct {
-	Mode       string `json:"mode" title:"Mode" help:"required: the connection starts with a TLS handshake; starttls: it starts unencrypted and must be upgraded before login (SMTP, IMAP, FTP and LDAP); none: no encryption. With a URL, its scheme decides instead." enum:"required,starttls,none" default:"required" show:"type!=http,websocket,oauth2"`
+	Mode       string `json:"mode" title:"Mode" help:"required: the connection starts with a TLS handshake; starttls: it starts unencrypted and must be upgraded before login (SMTP, IMAP, FTP and LDAP); none: no encryption. With a URL, its scheme decides instead." enum:"required,starttls,none" default:"required" show:"type!=http,websocket,oauth2,oidc"`
 	CA         string `json:"ca" title:"CA certificates" help:"PEM CA certificates used to verify the server. If empty, the system's are used." multiline:"true" advanced:"true"`
 	Cert       string `json:"cert" title:"Client certificate" help:"PEM certificate presented to the server." multiline:"true" advanced:"true"`
 	Key        Secret `json:"key" title:"Client key" help:"PEM private key of the client certificate." advanced:"true"`

@@ -47,6 +47,7 @@ func Kinds() []Kind {
 		{"redis", "Redis", "An external Redis server for fast-changing data: statistics and service state.", func() Spec { return new(RedisSpec) }, false, false},
 		{"alert", "Alert rule", "A condition that affects the cluster's health and fires an alert.", func() Spec { return new(AlertSpec) }, false, false},
 		{"backup", "Backup schedule", "A schedule for backing up the cluster to a file connection.", func() Spec { return new(BackupSpec) }, false, false},
+		{"identity", "Identity provider", "An OpenID Connect provider or LDAP directory whose users can sign in to the cluster.", func() Spec { return new(IdentitySpec) }, false, false},
 	}, testKinds()...)
 }
 

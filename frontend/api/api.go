@@ -107,6 +107,22 @@ type SignIn struct {
 	Account  string `json:"account,omitempty"`
 	Password string `json:"password,omitempty"`
 	Token    string `json:"token,omitempty" jsonschema:"a bearer token, instead of account and password"`
+	Identity string `json:"identity,omitempty" jsonschema:"an identity provider of type ldap that checks the account and password"`
+}
+
+// OIDCSignIn is one step of a sign-in with an OpenID Connect provider. Identity starts it. In a node's console, the
+// page then navigates to [OIDCStep.URL], and sends Response when it returns. In the app, the page opens that URL in
+// the browser and sends Wait until the step is no longer pending.
+type OIDCSignIn struct {
+	Identity string `json:"identity,omitempty"`
+	Response string `json:"response,omitempty" jsonschema:"the query string of the provider's redirect"`
+	Wait     bool   `json:"wait,omitempty"`
+}
+
+// OIDCStep is the response to an [OIDCSignIn]. It is empty when the user is signed in.
+type OIDCStep struct {
+	URL     string `json:"url,omitempty" jsonschema:"where the user signs in"`
+	Pending bool   `json:"pending,omitempty" jsonschema:"the app is waiting for the provider's redirect"`
 }
 
 // SignOut ends a sign-in.

@@ -72,6 +72,11 @@ async function enterAll({ hash, name, entries }) {
     } else if (Array.isArray(value)) {
       await click(byText('button', 'Add', box))
       await enterValue(`${pointer}/0`, entry.items, value[0])
+    } else if (typeof value === 'object') {
+      const [key, text] = Object.entries(value)[0]
+      await fill([...box.querySelectorAll('input')].at(-1), key)
+      await click(byText('button', 'Add', box))
+      await fill(field(`${pointer}/${key}`), text)
     } else await enterValue(pointer, entry, value)
     seen.storage.push(storage())
   }

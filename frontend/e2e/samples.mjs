@@ -23,6 +23,7 @@ const hints = ({ address, secret, certificate, key, encryptedKey }) => ({
   'certificate': { '/certificate': certificate, '/key': key },
   'channel file': { '/connection': 'outgoing.folder' },
   'channel topic': { '/topic/name': 'orders' },
+  'identity': { '/roles': { 'cn=readers,dc=example': 'viewer' }, '/connection': 'outgoing.ldap' },
   'job': { '/cron': '0 3 1 1 *' },
   'notifier': { '/connection': 'outgoing.smtp', '/url': `http://${address}/${secret}` },
   'outgoing': { '/host': '127.0.0.1', '/port': Number(address.split(':')[1]) },

@@ -47,7 +47,7 @@ func Own(r *http.Request, origin string) bool {
 // pages: it would show them a credential, or it is for boxes that want to become nodes.
 func Hidden(path string) bool {
 	switch path {
-	case "/session", "/session/renew", "/claim", "/join", "/join/commit":
+	case "/session", "/session/renew", "/session/oidc/start", "/session/oidc/finish", "/claim", "/join", "/join/commit":
 		return true
 	}
 	return false

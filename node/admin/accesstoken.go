@@ -49,6 +49,9 @@ func (a *API) createToken(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := requireLocal(account, "create a token for"); err != nil {
+		return nil, err
+	}
 	if in.Role == "" {
 		in.Role = account.Role
 	}

@@ -15,6 +15,9 @@ func accountOf(a odb.Account, l odb.Lockout) api.Account {
 	if l.Left > 0 {
 		out.LockedUntil = &l.Until
 	}
+	if out.Identity = providerOf(a); out.Identity != "" {
+		out.HasPassword, out.LockedUntil = false, nil
+	}
 	return out
 }
 
@@ -116,6 +119,9 @@ func (a *API) updateAccount(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := checkExternalUpdate(account, in); err != nil {
+		return nil, err
+	}
 	if in.Disabled || in.Role != odb.Admin {
 		if err := a.keepsAdmin(c.Context(), account.Name); err != nil {
 			return nil, err
@@ -160,13 +166,13 @@ func (a *API) deleteAccount(c *call) (any, error) {
 	return nil, nil
 }
 
-// keepsAdmin refuses to take the last administrator away.
+// keepsAdmin refuses to take the last local administrator away.
 func (a *API) keepsAdmin(ctx context.Context, without string) error {
 	all, err := a.cfg.Store.ListAccounts(ctx)
 	if err != nil {
 		return err
 	}
-	isAdmin := func(x odb.Account) bool { return x.Role == odb.Admin && !x.Disabled }
+	isAdmin := func(x odb.Account) bool { return x.Role == odb.Admin && !x.Disabled && providerOf(x) == "" }
 	was := slices.ContainsFunc(all, func(x odb.Account) bool { return x.Name == without && isAdmin(x) })
 	others := slices.ContainsFunc(all, func(x odb.Account) bool { return x.Name != without && isAdmin(x) })
 	if was && !others {

@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/identity"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
@@ -86,6 +87,8 @@ type Config struct {
 	Dictionaries Dictionaries
 	// BackupSchedules runs the definitions of the kind backup. It may be nil.
 	BackupSchedules BackupSchedules
+	// Identities authenticates the users of identity providers. It may be nil.
+	Identities *identity.Providers
 
 	ClusterUpgrades ClusterUpgrades
 

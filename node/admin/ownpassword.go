@@ -19,6 +19,9 @@ func (a *API) changePassword(c *call) (any, error) {
 	if c.who.local {
 		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "the node's local token does not belong to an account; to set an account's password, update the account as an administrator")
 	}
+	if c.who.provider != "" {
+		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "change your password at the identity provider %s", c.who.provider)
+	}
 	c.about("account", c.who.account)
 	if in.Password == "" {
 		return nil, odb.Faults{{Pointer: "/password", Message: "is required; only an administrator can remove a password"}}.Err("change", "password")

@@ -19,6 +19,8 @@ type principal struct {
 	issued  time.Time // when the token was created
 	local   bool      // the node's own token
 	session *session  // nil unless a cookie was presented
+
+	provider string // the identity provider of an external account
 }
 
 // admit finds out who calls and whether the route takes the role.
@@ -86,21 +88,19 @@ func (a *API) byToken(c *call, hash string) (principal, error) {
 		c.notes.tried = t.Account
 		return principal{}, a.unauthorized(c, "the token expired at "+t.Expires.UTC().Format(time.RFC3339))
 	}
-	role, err := a.roleOf(c, t.Account)
+	account, err := a.usable(c, t.Account)
+	if err == nil {
+		err = a.checkExternal(c, account, t)
+	}
 	if err != nil {
 		return principal{}, err
 	}
+	role := account.Role
 	if !t.Role.Includes(role) {
 		role = t.Role
 	}
 	a.guard.know(hash)
-	return principal{account: t.Account, role: role, token: t.ID, expires: t.Expires, issued: t.Created}, nil
-}
-
-// roleOf returns the role of an account that may sign in.
-func (a *API) roleOf(c *call, name string) (odb.Role, error) {
-	account, err := a.usable(c, name)
-	return account.Role, err
+	return principal{account: t.Account, role: role, token: t.ID, expires: t.Expires, issued: t.Created, provider: providerOf(account)}, nil
 }
 
 // usable returns an account that is there and not disabled.
@@ -127,7 +127,7 @@ func tooMany(wait time.Duration) error {
 
 // me tells the caller who it is.
 func (a *API) me(c *call) (any, error) {
-	m := api.Me{Account: c.who.account, Role: c.who.role, Token: c.who.token}
+	m := api.Me{Account: c.who.account, Role: c.who.role, Token: c.who.token, Identity: c.who.provider}
 	if !c.who.expires.IsZero() {
 		m.Expires = &c.who.expires
 	}

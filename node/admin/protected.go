@@ -10,7 +10,7 @@ import (
 
 // isProtected reports whether a kind confers or protects administrative power. Only an admin may
 // change its definitions, and those that they refer to.
-func isProtected(kind string) bool { return kind == "backup" }
+func isProtected(kind string) bool { return kind == "backup" || kind == "identity" }
 
 func (a *API) denyChange(c *call, what string) error {
 	a.counters.refused("role")

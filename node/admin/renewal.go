@@ -113,17 +113,25 @@ func (a *API) renewSignIn(c *call) (any, error) {
 		a.counters.refused("throttled")
 		return nil, tooMany(wait)
 	}
-	var t odb.Token
+	var me any
 	account, err := a.cfg.Store.Account(c.Context(), in.Account)
 	if err == nil {
 		c.about("account", account.Name)
-		t, err = a.rotateToken(c.Context(), account, in)
+		me, err = a.renew(c, account, in)
 	}
 	if kind := odb.KindOf(err); kind == odb.NotFound || kind == odb.Invalid {
 		a.guard.failed(address)
 		a.counters.refused("token")
 		return nil, a.unauthorized(c, "the sign-in has expired or was revoked, or the account has changed; sign in again")
 	}
+	return me, err
+}
+
+func (a *API) renew(c *call, account odb.Account, in api.RenewSignIn) (any, error) {
+	if providerOf(account) != "" {
+		return a.renewExternal(c, account, in)
+	}
+	t, err := a.rotateToken(c.Context(), account, in)
 	if err != nil {
 		return nil, err
 	}

@@ -113,7 +113,7 @@ func TestRoleTable(t *testing.T) {
 		got[rt.Role] = append(got[rt.Role], rt.ID)
 	}
 	want := map[odb.Role][]string{
-		"":          {"claim", "commitToJoin", "health", "join", "joinAsWitness", "renewSignIn", "signIn"},
+		"":          {"claim", "commitToJoin", "finishOIDC", "health", "join", "joinAsWitness", "listIdentityProviders", "renewSignIn", "signIn", "startOIDC"},
 		odb.Support: {"failedRequests", "listChannelFiles", "listFailureGroups", "listMessages", "logs", "messageContent", "runningRequests", "trace"},
 		odb.Operator: {
 			"abortRestart", "acknowledgeAlert", "backfill", "beginRestart", "cancelRun", "deleteKeyValue", "discardMessages", "invoke", "listKeyValues", "muteAlerts", "pauseJob", "pauseSchedule", "ping", "publish", "putKeyValue",

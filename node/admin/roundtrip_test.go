@@ -134,6 +134,7 @@ func TestClientCoversTheAPI(t *testing.T) {
 	backupScheduleCalls(t, c)
 	must2(c.ChannelsOpenAPI(ctx, client.ChannelsOpenAPIQuery{}))(t)
 	objectCalls(t, c)
+	identityCalls(t, c)
 
 	must2(c.Certificates(ctx))(t)
 	must2(c.SignIn(ctx, client.SignIn{Account: "admin", Password: "long enough", Token: true, Renewal: renewalSecret(0)}))(t)

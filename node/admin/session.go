@@ -198,6 +198,9 @@ func (a *API) signIn(c *call) (any, error) {
 	if err := checkRenewable(in); err != nil {
 		return nil, err
 	}
+	if in.Identity != "" {
+		return a.signInDirectory(c, in)
+	}
 	if in.Bearer != "" {
 		return a.signInBearer(c, in)
 	}
@@ -336,6 +339,7 @@ func (a *API) signOut(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	revoke = revoke || c.who.provider != "" // the token was created for this session
 	if c.who.token != "" && (c.who.session == nil || revoke) {
 		if _, err := a.revoke(c, c.who.token); err != nil || c.who.session == nil {
 			return nil, err

@@ -23,6 +23,8 @@ func (a *API) specWarnings(kind, name string, spec json.RawMessage, after config
 		return wsdlWarnings(kind, name, spec)
 	case "backup":
 		return backupWarnings(name, spec, after)
+	case "identity":
+		return identityWarnings(name, spec, after)
 	case "notifier":
 		return slices.Concat(mailNotifierWarnings(name, spec, after), ruleFilterWarnings(name, spec, after))
 	}
@@ -145,4 +147,14 @@ func storedWarnings(snap *odb.Snapshot) (all []string) {
 		all = append(all[:most], fmt.Sprintf("%d more jobs have an ambiguous schedule; signalbox jobs lists them", rest))
 	}
 	return all
+}
+
+func identityWarnings(name string, spec json.RawMessage, after configuration) []string {
+	var provider struct{ Connection string }
+	var outgoing struct{ Type string }
+	if json.Unmarshal(spec, &provider) != nil || json.Unmarshal(after.connection(provider.Connection), &outgoing) != nil || outgoing.Type == "ldap" {
+		return nil
+	}
+	return []string{fmt.Sprintf("identity %s: the connection %s has type %s, so every sign-in will fail; use a connection of type ldap",
+		name, provider.Connection, cmp.Or(outgoing.Type, "http"))}
 }

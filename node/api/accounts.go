@@ -14,6 +14,7 @@ type Account struct {
 	Disabled    bool       `json:"disabled"`
 	LockedUntil *time.Time `json:"locked_until,omitempty" jsonschema:"password sign-in is locked until this time after too many failures; tokens still work"`
 	Created     time.Time  `json:"created"`
+	Identity    string     `json:"identity,omitempty" jsonschema:"the identity provider that authenticates this user and assigns the role; absent for a local account"`
 }
 
 // CreateAccount is an account to be made.
@@ -62,6 +63,7 @@ type SignIn struct {
 	Bearer   string `json:"bearer,omitempty" jsonschema:"a bearer token instead of account and password; the session has the token's permissions and ends with it"`
 	Token    bool   `json:"token,omitempty" jsonschema:"return a bearer token valid for 12 hours instead of a cookie, for non-browser clients"`
 	Renewal  string `json:"renewal,omitempty" jsonschema:"with token, a random secret of 32 to 200 bytes that makes the token renewable; expires is then the end of the whole sign-in"`
+	Identity string `json:"identity,omitempty" jsonschema:"an identity provider of type ldap that checks the account and password; empty for a local account"`
 }
 
 // RenewSignIn replaces the token and the secret of a renewable sign-in.
@@ -69,6 +71,7 @@ type RenewSignIn struct {
 	Account string `json:"account"`
 	Renewal string `json:"renewal" jsonschema:"the current secret; it works once"`
 	Next    string `json:"next" jsonschema:"a new random secret of 32 to 200 bytes; store it before sending the request"`
+	Grant   string `json:"grant,omitempty" jsonschema:"for a user of an identity provider, the latest grant"`
 }
 
 // ChangePassword gives the caller's own account another password.

@@ -19,6 +19,10 @@ type Me struct {
 	Expires *time.Time `json:"expires,omitempty" jsonschema:"when the token or session expires; absent if never"`
 	Bearer  string     `json:"bearer,omitempty" jsonschema:"the bearer token, if requested at sign-in; it is not stored and cannot be shown again"`
 	CSRF    string     `json:"csrf,omitempty" jsonschema:"for a cookie session, the X-CSRF-Token value to send with every write"`
+
+	Identity          string `json:"identity,omitempty" jsonschema:"the identity provider that the user signed in with; absent for a local account"`
+	Grant             string `json:"grant,omitempty" jsonschema:"for a renewable sign-in with an identity provider, an opaque secret to send with the next renewal; if a renewal returns none, send the previous one"`
+	RenewAfterSeconds int    `json:"renew_after_seconds,omitempty" jsonschema:"for a renewable sign-in with an identity provider, when to renew; the token is valid for twice as long"`
 }
 
 // Status is the cluster at a glance.

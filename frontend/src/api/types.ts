@@ -12,6 +12,8 @@ export interface Account {
   /** password sign-in is locked until this time after too many failures; tokens still work */
   locked_until?: string;
   created: string;
+  /** the identity provider that authenticates this user and assigns the role; absent for a local account */
+  identity?: string;
 }
 
 /** CreateAccount is an account to be made. */
@@ -71,6 +73,8 @@ export interface SignIn {
   token?: boolean;
   /** with token, a random secret of 32 to 200 bytes that makes the token renewable; expires is then the end of the whole sign-in */
   renewal?: string;
+  /** an identity provider of type ldap that checks the account and password; empty for a local account */
+  identity?: string;
 }
 
 /** RenewSignIn replaces the token and the secret of a renewable sign-in. */
@@ -80,6 +84,8 @@ export interface RenewSignIn {
   renewal: string;
   /** a new random secret of 32 to 200 bytes; store it before sending the request */
   next: string;
+  /** for a user of an identity provider, the latest grant */
+  grant?: string;
 }
 
 /** ChangePassword gives the caller's own account another password. */
@@ -784,6 +790,12 @@ export interface Me {
   bearer?: string;
   /** for a cookie session, the X-CSRF-Token value to send with every write */
   csrf?: string;
+  /** the identity provider that the user signed in with; absent for a local account */
+  identity?: string;
+  /** for a renewable sign-in with an identity provider, an opaque secret to send with the next renewal; if a renewal returns none, send the previous one */
+  grant?: string;
+  /** for a renewable sign-in with an identity provider, when to renew; the token is valid for twice as long */
+  renew_after_seconds?: number;
 }
 
 /** Status is the cluster at a glance. */
@@ -1550,6 +1562,52 @@ export interface AlertRule {
 /** AlertRules lists the effective rules: the built-in ones first, then the others by name. */
 export interface AlertRules {
   items: AlertRule[];
+}
+
+/** IdentityProvider is an enabled definition of the kind identity, as the sign-in page shows it. */
+export interface IdentityProvider {
+  name: string;
+  /** oidc or ldap */
+  type: string;
+  label: string;
+}
+
+/** StartOIDC starts a sign-in with OpenID Connect. */
+export interface StartOIDC {
+  /** name of the identity provider */
+  identity: string;
+  /** http://127.0.0.1:PORT or one of the provider's console_urls, followed by /oidc/callback */
+  redirect_uri?: string;
+  /** use the device flow instead of a redirect */
+  device?: boolean;
+  /** ask the provider for a refresh token */
+  renewable?: boolean;
+}
+
+/** OIDCFlow is a sign-in that waits for the user. */
+export interface OIDCFlow {
+  /** opaque secret that finishes the sign-in, once, on any node */
+  flow: string;
+  /** where the user signs in */
+  url: string;
+  /** the state parameter of the expected redirect */
+  state?: string;
+  /** for the device flow, the code that the user enters */
+  user_code?: string;
+  /** for the device flow, the time between attempts to finish */
+  interval_seconds?: number;
+  expires: string;
+}
+
+/** FinishOIDC completes a sign-in with OpenID Connect. */
+export interface FinishOIDC {
+  flow: string;
+  /** the query string of the provider's redirect; empty for the device flow */
+  response?: string;
+  /** return a bearer token instead of a cookie, for non-browser clients */
+  token?: boolean;
+  /** with token, a random secret of 32 to 200 bytes; the token is renewable if the response has a grant */
+  renewal?: string;
 }
 
 /** Started says that a call runs and under which id its outcome will be. */
@@ -3291,6 +3349,24 @@ export interface AppSignIn {
   password?: string;
   /** a bearer token, instead of account and password */
   token?: string;
+  /** an identity provider of type ldap that checks the account and password */
+  identity?: string;
+}
+
+/** OIDCSignIn is one step of a sign-in with an OpenID Connect provider. Identity starts it. In a node's console, the page then navigates to [OIDCStep.URL], and sends Response when it returns. In the app, the page opens that URL in the browser and sends Wait until the step is no longer pending. */
+export interface OIDCSignIn {
+  identity?: string;
+  /** the query string of the provider's redirect */
+  response?: string;
+  wait?: boolean;
+}
+
+/** OIDCStep is the response to an [OIDCSignIn]. It is empty when the user is signed in. */
+export interface OIDCStep {
+  /** where the user signs in */
+  url?: string;
+  /** the app is waiting for the provider's redirect */
+  pending?: boolean;
 }
 
 /** SignOut ends a sign-in. */
@@ -3969,6 +4045,8 @@ export interface MemberReport {
 
 /** Code holds the stable codes of problems, for programs. */
 export const Code = {
+  Pending: "authorization_pending",
+  SlowDown: "slow_down",
   BadRequest: "bad_request",
   Invalid: "invalid",
   Build: "build_failed",

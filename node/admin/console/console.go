@@ -72,6 +72,8 @@ func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		c.cfg.API.ServeHTTP(w, r)
 	case strings.HasPrefix(path, "/api/"):
 		c.serveAPI(w, r)
+	case path == client.OIDCCallback && r.Method == http.MethodGet:
+		c.receiveRedirect(w, r)
 	case (r.Method == http.MethodGet || r.Method == http.MethodHead) && c.files.has(path):
 		c.files.serve(w, r)
 	default:

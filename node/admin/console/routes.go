@@ -25,6 +25,7 @@ func (c *Console) routes() *http.ServeMux {
 	})
 	mux.HandleFunc("GET "+one, func(w http.ResponseWriter, r *http.Request) { answer(w, c.show(r)) })
 	mux.HandleFunc("POST "+one+"/sign-in", c.signIn)
+	mux.HandleFunc("POST "+one+"/sign-in/oidc", c.signInOIDC)
 	mux.HandleFunc("POST "+one+"/sign-out", c.signOut)
 	mux.HandleFunc("POST "+one+"/claim", c.claim)
 	mux.HandleFunc("/api/", func(w http.ResponseWriter, r *http.Request) {
@@ -75,7 +76,7 @@ func (c *Console) signIn(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	c.enter(w, r, c.ask(r.Context(), r, target{
-		method: http.MethodPost, path: "/session", body: client.SignIn{Account: in.Account, Password: in.Password, Bearer: in.Token},
+		method: http.MethodPost, path: "/session", body: client.SignIn{Account: in.Account, Password: in.Password, Bearer: in.Token, Identity: in.Identity},
 	}))
 }
 
@@ -124,7 +125,7 @@ func (c *Console) signOut(w http.ResponseWriter, r *http.Request) {
 	}
 	got.giveCookies(w)
 	out := api.SignedOut{Revoked: true}
-	if me.Token != "" && !in.Revoke {
+	if me.Token != "" && me.Identity == "" && !in.Revoke {
 		out = api.SignedOut{Why: "the token was created elsewhere and may still be in use, so only the session was ended"}
 	}
 	answer(w, out)

@@ -57,6 +57,8 @@ func accountTable(o *screen.Screen, accounts []client.Account) {
 			state = screen.Styled(screen.Yellow, "disabled")
 		case x.LockedUntil != nil:
 			state = screen.Styled(screen.Red, "locked until "+screen.LocalTime(*x.LockedUntil))
+		case x.Identity != "":
+			state = screen.Text("via " + x.Identity)
 		case !x.HasPassword:
 			state = screen.Text("tokens only")
 		}

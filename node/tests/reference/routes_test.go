@@ -28,7 +28,7 @@ func sectionOf(sections []section, key string) string {
 var routeSections = []section{
 	{"Status", "health status problems connections events openapi"},
 	{"Alerts", "alerts alert-mutes alert-events alert-rules notifiers"},
-	{"Sessions and accounts", "session me claim claim-code accounts access-tokens"},
+	{"Sessions and accounts", "session identity-providers me claim claim-code accounts access-tokens"},
 	{"Definitions", "kinds definitions plan apply export channels"},
 	{"Configuration history", "history diff state rollback"},
 	{"Services", "services deploy invocations"},

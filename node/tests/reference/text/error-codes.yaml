@@ -412,6 +412,9 @@
 - title: Admin API
   intro: The [admin API](admin-api.md) returns these codes. When it invokes a service, it also returns the service's errors, with the service's name in `service`.
   codes:
+    - code: authorization_pending
+      status: [409]
+      meaning: The user has not confirmed the code of a device flow yet. Repeat the request after the flow's interval.
     - code: bad_request
       status: [400]
       meaning: The body is not valid JSON, or a parameter is invalid.
@@ -445,6 +448,9 @@
     - code: precondition_required
       status: [428]
       meaning: The request requires an `If-Match` header.
+    - code: slow_down
+      status: [409]
+      meaning: Like `authorization_pending`, but increase the interval by 5 seconds.
     - code: starting
       status: [503]
       meaning: The node is starting and waiting for the other ODB replicas. Its log shows the progress.

@@ -1,0 +1,167 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb/backoff"
+)
+
+// IdentityProvider is an alias for [api.IdentityProvider].
+type IdentityProvider = api.IdentityProvider
+
+// StartOIDC is an alias for [api.StartOIDC].
+type StartOIDC = api.StartOIDC
+
+// OIDCFlow is an alias for [api.OIDCFlow].
+type OIDCFlow = api.OIDCFlow
+
+// FinishOIDC is an alias for [api.FinishOIDC].
+type FinishOIDC = api.FinishOIDC
+
+// OIDCCallback is the path of every redirect URI.
+const OIDCCallback = api.OIDCCallback
+
+// IdentityProviders lists the providers that users can sign in with. It needs no token.
+func (c *Client) IdentityProviders(ctx context.Context) ([]IdentityProvider, error) {
+	var out List[IdentityProvider]
+	err := c.get(ctx, path("identity-providers"), nil, &out)
+	return out.Items, err
+}
+
+// StartOIDC starts a sign-in with OpenID Connect. It needs no token.
+func (c *Client) StartOIDC(ctx context.Context, in StartOIDC) (OIDCFlow, error) {
+	var flow OIDCFlow
+	if err := c.post(ctx, path("session", "oidc", "start"), in, &flow); err != nil {
+		return OIDCFlow{}, err
+	}
+	if u, err := url.Parse(flow.URL); err != nil || u.Scheme != "https" && u.Scheme != "http" { // callers open it
+		return OIDCFlow{}, fmt.Errorf("the cluster returned the sign-in address %.100q, which is not a web address", flow.URL)
+	}
+	return flow, nil
+}
+
+// FinishOIDC completes a sign-in with OpenID Connect. It needs no token.
+func (c *Client) FinishOIDC(ctx context.Context, in FinishOIDC) (Me, error) {
+	var me Me
+	err := c.post(ctx, path("session", "oidc", "finish"), in, &me)
+	return me, err
+}
+
+// SignInWithDevice returns a token through the device flow. It calls show once, with the address and the code for
+// the user, and blocks until the user has confirmed or the code has expired.
+func (c *Client) SignInWithDevice(ctx context.Context, identity string, show func(OIDCFlow)) (Me, error) {
+	flow, err := c.StartOIDC(ctx, StartOIDC{Identity: identity, Device: true})
+	if err != nil {
+		return Me{}, err
+	}
+	show(flow)
+	interval := time.Duration(max(flow.IntervalSeconds, 1)) * time.Second
+	for {
+		me, err := c.FinishOIDC(ctx, FinishOIDC{Flow: flow.Flow, Token: true})
+		p, ok := errors.AsType[*Problem](err)
+		if !ok || p.Code != api.CodePending && p.Code != api.CodeSlowDown {
+			return me, err
+		}
+		if p.Code == api.CodeSlowDown {
+			interval += 5 * time.Second
+		}
+		if !backoff.Sleep(ctx, interval) {
+			return Me{}, context.Cause(ctx)
+		}
+	}
+}
+
+const (
+	// preferredLoopback is tried first, for providers that require a registered port.
+	preferredLoopback = "127.0.0.1:28183"
+	// browserTime is how long the user has to sign in. The cluster enforces the same limit.
+	browserTime = 10 * time.Minute
+)
+
+// SignInWithBrowser returns a token through the code flow with a loopback redirect (RFC 8252). It calls open once,
+// with the address for the browser, and blocks until the provider redirects the browser, for at most 10 minutes.
+// A renewal secret asks for a renewable token.
+func (c *Client) SignInWithBrowser(ctx context.Context, identity, renewal string, open func(url string) error) (Me, error) {
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", preferredLoopback)
+	if err != nil {
+		listener, err = new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
+	}
+	if err != nil {
+		return Me{}, fmt.Errorf("listen for the provider's redirect: %w", err)
+	}
+	defer func() { _ = listener.Close() }() // the server may have closed it
+	flow, err := c.StartOIDC(ctx, StartOIDC{Identity: identity, RedirectURI: "http://" + listener.Addr().String() + OIDCCallback, Renewable: renewal != ""})
+	if err != nil {
+		return Me{}, err
+	}
+	receiver := &redirectReceiver{state: flow.State, responses: make(chan string, 1), done: make(chan struct{})}
+	defer receiver.serve(ctx, listener)()
+	if err := open(flow.URL); err != nil {
+		return Me{}, err
+	}
+	select {
+	case response := <-receiver.responses:
+		me, err := c.FinishOIDC(ctx, FinishOIDC{Flow: flow.Flow, Response: response, Token: true, Renewal: renewal})
+		receiver.signedIn = err == nil
+		return me, err
+	case <-time.After(browserTime):
+		return Me{}, &Problem{
+			Status: http.StatusGatewayTimeout, Code: CodeTimeout, Detail: "the sign-in was not completed in the browser within 10 minutes; start it again",
+		}
+	case <-ctx.Done():
+		return Me{}, context.Cause(ctx)
+	}
+}
+
+// redirectReceiver accepts the provider's redirect and tells the browser the result.
+type redirectReceiver struct {
+	state     string
+	responses chan string
+	done      chan struct{} // closed after signedIn is set
+	signedIn  bool
+}
+
+// serve starts the server. stop releases the waiting browser and returns when the server has exited.
+func (rr *redirectReceiver) serve(ctx context.Context, listener net.Listener) (stop func()) {
+	server := &http.Server{Handler: rr, ReadHeaderTimeout: 10 * time.Second, MaxHeaderBytes: 32 << 10}
+	exited := make(chan struct{})
+	go func() {
+		defer close(exited)
+		_ = server.Serve(listener) // always an error, because stop closes it
+	}()
+	return func() {
+		close(rr.done)
+		grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+		defer cancel()
+		_ = server.Shutdown(grace) // a browser's unused connections would delay it
+		_ = server.Close()
+		<-exited
+	}
+}
+
+// ServeHTTP ignores requests without the expected state, so that another page cannot abort the sign-in.
+func (rr *redirectReceiver) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
+	w.Header().Set("Cache-Control", "no-store")
+	if r.URL.Path != OIDCCallback || r.URL.Query().Get("state") != rr.state {
+		http.Error(w, "This response does not belong to the current Signalbox sign-in. Start the sign-in again.", http.StatusBadRequest)
+		return
+	}
+	select {
+	case rr.responses <- r.URL.RawQuery:
+	default:
+	}
+	<-rr.done
+	if !rr.signedIn {
+		http.Error(w, "The sign-in failed. Signalbox shows the reason. You can close this tab.", http.StatusForbidden)
+		return
+	}
+	fmt.Fprintln(w, "You are signed in to Signalbox. You can close this tab.")
+}

@@ -1,0 +1,71 @@
+package console
+
+import (
+	"net/http"
+	"net/url"
+
+	"signalbox.internal/frontend/api"
+	"signalbox.internal/frontend/page"
+	"signalbox.internal/node/admin"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/platform/problem"
+)
+
+// flowCookie holds a started OpenID Connect sign-in, which only this browser can therefore finish.
+func flowCookie(r *http.Request, flow string, maxAge int) *http.Cookie {
+	return &http.Cookie{
+		Name: admin.ConsoleCookie(r) + "-flow", Value: flow, MaxAge: maxAge, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode,
+	}
+}
+
+// signInOIDC starts a sign-in, or finishes it with the provider's response.
+func (c *Console) signInOIDC(w http.ResponseWriter, r *http.Request) {
+	var in api.OIDCSignIn
+	if !read(w, r, &in) {
+		return
+	}
+	if in.Response == "" {
+		c.startOIDC(w, r, in.Identity)
+		return
+	}
+	cleared := flowCookie(r, "", -1)
+	cookie, err := r.Cookie(cleared.Name)
+	if err != nil {
+		problem.Write(w, r, problem.Doc{
+			Status: http.StatusBadRequest, Code: client.CodeBadRequest, Detail: "this browser has not started a sign-in in the last 10 minutes; start it again",
+		})
+		return
+	}
+	http.SetCookie(w, cleared)
+	got := c.ask(r.Context(), r, target{
+		method: http.MethodPost, path: "/session/oidc/finish", body: client.FinishOIDC{Flow: cookie.Value, Response: in.Response},
+	})
+	if !got.good() {
+		got.send(w)
+		return
+	}
+	got.giveCookies(w)
+	answer(w, api.OIDCStep{})
+}
+
+func (c *Console) startOIDC(w http.ResponseWriter, r *http.Request, identity string) {
+	got := c.ask(r.Context(), r, target{
+		method: http.MethodPost, path: "/session/oidc/start", body: client.StartOIDC{Identity: identity, RedirectURI: "https://" + r.Host + client.OIDCCallback},
+	})
+	var flow client.OIDCFlow
+	if !got.read(&flow) {
+		got.send(w)
+		return
+	}
+	http.SetCookie(w, flowCookie(r, flow.Flow, int(flow.Expires.Sub(c.cfg.Now()).Seconds())))
+	answer(w, api.OIDCStep{URL: flow.URL})
+}
+
+// receiveRedirect passes the provider's response to the sign-in page. This request comes from another site and has no
+// cookies, so the page finishes the sign-in with a request of its own.
+func (c *Console) receiveRedirect(w http.ResponseWriter, r *http.Request) {
+	page.Headers(w.Header())
+	w.Header().Set("Cache-Control", "no-store")
+	w.Header().Set("Location", "/#/c/"+c.id+"/sign-in?oidc="+url.QueryEscape(r.URL.RawQuery))
+	w.WriteHeader(http.StatusSeeOther)
+}

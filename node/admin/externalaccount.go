@@ -1,0 +1,139 @@
+package admin
+
+import (
+	"context"
+	"crypto/rand"
+	"slices"
+	"strings"
+	"unicode"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/identity"
+	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/textlimit"
+)
+
+// The user of an identity provider has an external account, which is created at the first sign-in and owns the user's
+// tokens. Instead of a password hash it stores "$identity$HASH$SALT$PROVIDER", where HASH is that of the user's ID. No
+// password matches this value, and a user is found only by it, never by name, so a provider cannot reach a local account.
+// Renewable tokens are derived from it, and SALT makes them differ between clusters.
+const (
+	externalPrefix  = "$identity$"
+	maxExternalName = 130 // bytes, without the suffix that makes it unique
+)
+
+// providerOf returns the name of an external account's identity provider, or "" for a local account.
+func providerOf(account odb.Account) string {
+	if !strings.HasPrefix(account.Password, externalPrefix) {
+		return ""
+	}
+	return account.Password[strings.LastIndex(account.Password, "$")+1:]
+}
+
+// externalName returns PROVIDER:USER, with the characters that a name cannot contain replaced.
+func externalName(provider, user string) string {
+	name := strings.Map(func(r rune) rune {
+		if unicode.IsLetter(r) || unicode.IsDigit(r) || strings.ContainsRune(" ._-:()@+", r) {
+			return r
+		}
+		return '_'
+	}, odb.CleanName(provider+":"+user))
+	return odb.CleanName(textlimit.Prefix(name, maxExternalName))
+}
+
+// syncAccount creates or updates the account of a user whom a provider has just authenticated. It returns a
+// [*identity.RejectedError] if the user gets no access; a user who has lost all groups also loses all tokens.
+func (a *API) syncAccount(c *call, p identity.Provider, user identity.User) (odb.Account, error) {
+	a.accounts.Lock()
+	defer a.accounts.Unlock()
+	all, err := a.cfg.Store.ListAccounts(c.Context())
+	if err != nil {
+		return odb.Account{}, err
+	}
+	hash := security.HashToken(user.ID)
+	link := externalPrefix + hash + "$"
+	account := odb.Account{Name: externalName(p.Name, user.Name)}
+	i := slices.IndexFunc(all, func(x odb.Account) bool { return strings.HasPrefix(x.Password, link) })
+	if i >= 0 {
+		account = all[i]
+	} else if slices.ContainsFunc(all, func(x odb.Account) bool { return strings.EqualFold(x.Name, account.Name) }) {
+		account.Name += " (" + hash[:8] + ")"
+	}
+	c.notes.tried = account.Name
+	c.about("account", account.Name)
+	if account.Disabled {
+		return odb.Account{}, &identity.RejectedError{Reason: "the account " + account.Name + " is disabled on this cluster"}
+	}
+	if i >= 0 {
+		if err := a.pruneTokens(c.Context(), account.Name, user.Role == "" || providerOf(account) != p.Name); err != nil {
+			return odb.Account{}, err
+		}
+	}
+	if user.Role == "" {
+		return odb.Account{}, &identity.RejectedError{Reason: account.Name + " is in no group that has a role on this cluster; ask an administrator for access"}
+	}
+	account.Role = user.Role
+	if providerOf(account) != p.Name {
+		account.Password = link + rand.Text() + "$" + p.Name
+	}
+	switch {
+	case i < 0:
+		err = a.cfg.Store.CreateAccount(c.Context(), account)
+	case account != all[i]:
+		err = a.cfg.Store.UpdateAccount(c.Context(), account)
+	}
+	return account, err
+}
+
+// pruneTokens deletes the expired tokens of an account, or all of them.
+func (a *API) pruneTokens(ctx context.Context, account string, all bool) error {
+	tokens, err := a.cfg.Store.ListTokens(ctx)
+	if err != nil {
+		return err
+	}
+	for _, t := range tokens {
+		if t.Account != account || !all && a.cfg.Now().Before(t.Expires) {
+			continue
+		}
+		if err := a.cfg.Store.DeleteToken(ctx, t.ID); err != nil && odb.KindOf(err) != odb.NotFound {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkExternal rejects a token of an external account if the provider is gone, or if the groups, which were checked
+// when the token was issued, are due to be checked again. Such a token can only revoke itself.
+func (a *API) checkExternal(c *call, account odb.Account, t odb.Token) error {
+	name := providerOf(account)
+	if name == "" || c.route.id == "signOut" {
+		return nil
+	}
+	p, ok := identity.Find(a.cfg.Snapshot(), name)
+	switch {
+	case !ok:
+		a.counters.refused("account")
+		return a.unauthorized(c, "the identity provider "+name+" is disabled or deleted")
+	case a.cfg.Now().Sub(t.Created) >= p.Recheck.Std():
+		a.counters.refused("expired")
+		return a.unauthorized(c, "the identity provider must confirm your groups every "+p.Recheck.String()+"; renew the token or sign in again")
+	}
+	return nil
+}
+
+// requireLocal rejects an operation that would let an external account bypass its provider.
+func requireLocal(account odb.Account, operation string) error {
+	if provider := providerOf(account); provider != "" {
+		return odb.Errorf(odb.Invalid, operation, account.Name, "the identity provider %s manages this account; use a local account instead", provider)
+	}
+	return nil
+}
+
+// checkExternalUpdate allows only disabling and enabling an external account.
+func checkExternalUpdate(account odb.Account, in api.UpdateAccount) error {
+	if in.Password == nil && in.Role == account.Role {
+		return nil
+	}
+	return requireLocal(account, "change the role or password of")
+}

@@ -1,0 +1,294 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/http"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/identity"
+	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/textlimit"
+)
+
+// providerTime limits the requests to a provider for one sign-in, so that the route has time left to report a failure.
+const providerTime = 12 * time.Second
+
+func (a *API) identityRoutes() []route {
+	return []route{
+		{
+			method: http.MethodGet, path: "/identity-providers", id: "listIdentityProviders", answer: api.List[api.IdentityProvider]{}, handle: a.listIdentityProviders,
+			summary: "List the identity providers that users can sign in with. No authentication required.",
+		},
+		{
+			method: http.MethodPost, path: "/session/oidc/start", id: "startOIDC", body: api.StartOIDC{}, answer: api.OIDCFlow{}, handle: a.startOIDC,
+			summary: "Start a sign-in with OpenID Connect: the code flow with PKCE, or the device flow. No prior authentication required.",
+		},
+		{
+			method: http.MethodPost, path: "/session/oidc/finish", id: "finishOIDC", status: http.StatusCreated, body: api.FinishOIDC{}, answer: api.Me{}, handle: a.finishOIDC,
+			summary: "Finish a sign-in with OpenID Connect, on any node. A device flow returns 409 authorization_pending or slow_down until the user has confirmed it. No prior authentication required.",
+		},
+	}
+}
+
+func (a *API) listIdentityProviders(*call) (any, error) {
+	items := []api.IdentityProvider{}
+	if snap := a.cfg.Snapshot(); snap != nil && a.cfg.Identities != nil {
+		for _, def := range odb.Each[*odb.IdentitySpec](snap) {
+			if def.S.Enabled {
+				items = append(items, api.IdentityProvider{Name: def.Name, Type: def.S.Type, Label: cmp.Or(def.S.Label, def.Name)})
+			}
+		}
+	}
+	return api.List[api.IdentityProvider]{Items: items}, nil
+}
+
+// provider returns the enabled provider of a name and type.
+func (a *API) provider(c *call, name, typ string) (identity.Provider, error) {
+	p, ok := identity.Find(a.cfg.Snapshot(), name)
+	if !ok || p.Type != typ || a.cfg.Identities == nil {
+		return p, refuse(http.StatusNotFound, api.CodeNotFound, "the cluster has no enabled identity provider %.150q of type %s", name, typ)
+	}
+	c.about(identity.Kind, name)
+	return p, nil
+}
+
+// admitSignIn rejects requests from other sites, and from addresses and for keys that have failed too often.
+func (a *API) admitSignIn(c *call, keys ...string) error {
+	if !sameOrigin(c.Request) {
+		return refuse(http.StatusForbidden, api.CodeForbidden, "cross-site sign-in requests are not allowed")
+	}
+	for _, key := range append(keys, addrKey(c.addr())) {
+		if wait := a.guard.wait(key); wait > 0 {
+			a.counters.refused("throttled")
+			return tooMany(wait)
+		}
+	}
+	return nil
+}
+
+// signInFailure converts the error of a provider or of [API.syncAccount]. An outage does not count as a failed attempt,
+// so that it cannot delay the sign-in of a local administrator from the same address.
+func (a *API) signInFailure(c *call, p identity.Provider, err error) error {
+	if rejected, ok := errors.AsType[*identity.RejectedError](err); ok {
+		a.guard.failed(addrKey(c.addr()))
+		a.counters.refused("identity")
+		return a.unauthorized(c, rejected.Reason)
+	}
+	if _, stored := errors.AsType[*odb.Error](err); stored {
+		return err
+	}
+	a.cfg.Log.WarnContext(c.Context(), "identity provider is unavailable", "cid", c.cid(), "identity", p.Name, "error", err.Error())
+	cause := "the node's log has the cause under this correlation ID"
+	if p.Type == odb.IdentityOIDC { // unlike a directory's, its address is public
+		cause = err.Error()
+	}
+	return refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "the identity provider %s is unavailable: %s. Local accounts still work", p.Name, cause)
+}
+
+// startKey counts the unfinished flows of an address, because each one causes a request to the provider.
+func startKey(c *call) string { return "oidc " + addrKey(c.addr()) }
+
+func (a *API) startOIDC(c *call) (any, error) {
+	in, err := decode[api.StartOIDC](c)
+	if err != nil {
+		return nil, err
+	}
+	if in.Device == (in.RedirectURI != "") {
+		return nil, odb.Faults{{Pointer: "/redirect_uri", Message: "either redirect_uri or device is required, but not both"}}.Err("sign in", "")
+	}
+	if err := a.admitSignIn(c, startKey(c)); err != nil {
+		return nil, err
+	}
+	p, err := a.provider(c, in.Identity, odb.IdentityOIDC)
+	if err != nil {
+		return nil, err
+	}
+	a.guard.failed(startKey(c))
+	ctx, cancel := context.WithTimeout(c.Context(), providerTime)
+	defer cancel()
+	flow, err := a.cfg.Identities.Start(ctx, p, in)
+	if err != nil {
+		return nil, a.signInFailure(c, p, err)
+	}
+	c.route.quiet = true // the audit log records how it finishes
+	return flow, nil
+}
+
+func (a *API) finishOIDC(c *call) (any, error) {
+	in, err := decode[api.FinishOIDC](c)
+	if err != nil {
+		return nil, err
+	}
+	wanted := api.SignIn{Token: in.Token, Renewal: in.Renewal}
+	if err := cmp.Or(checkRenewable(wanted), a.admitSignIn(c)); err != nil {
+		return nil, err
+	}
+	if a.cfg.Identities == nil {
+		return nil, refuse(http.StatusNotFound, api.CodeNotFound, "the cluster has no identity provider")
+	}
+	flow, err := a.cfg.Identities.OpenFlow(in.Flow)
+	if err != nil {
+		return nil, a.signInFailure(c, identity.Provider{}, err)
+	}
+	p, err := a.provider(c, flow.Provider, odb.IdentityOIDC)
+	if err != nil {
+		return nil, err
+	}
+	user, err := a.finishFlow(c.Context(), p, flow, in.Response)
+	switch {
+	case errors.Is(err, identity.ErrPending):
+		c.route.quiet = true // a poll is not an attempt
+		return nil, refuse(http.StatusConflict, api.CodePending, "%v", err)
+	case errors.Is(err, identity.ErrSlowDown):
+		c.route.quiet = true
+		return nil, refuse(http.StatusConflict, api.CodeSlowDown, "%v", err)
+	case err != nil:
+		return nil, a.signInFailure(c, p, err)
+	}
+	a.guard.good(startKey(c))
+	return a.signInExternal(c, p, user, wanted)
+}
+
+// finishFlow consumes a flow. A device flow is polled, so only its success consumes it.
+func (a *API) finishFlow(ctx context.Context, p identity.Provider, flow identity.Flow, response string) (identity.User, error) {
+	if flow.DeviceCode == "" {
+		if err := a.consumeFlow(ctx, flow); err != nil {
+			return identity.User{}, err
+		}
+	}
+	limited, cancel := context.WithTimeout(ctx, providerTime)
+	defer cancel()
+	user, err := a.cfg.Identities.Finish(limited, p, flow, response)
+	if err == nil && flow.DeviceCode != "" {
+		err = a.consumeFlow(ctx, flow)
+	}
+	return user, err
+}
+
+// consumeFlow succeeds once for a flow in the whole cluster.
+func (a *API) consumeFlow(ctx context.Context, flow identity.Flow) error {
+	const keep = 6 * identity.FlowLifetime // allows for clocks that differ
+	holder := odb.NewID()
+	once, err := a.cfg.Store.BeginOnce(ctx, "sign-in/"+security.HashToken(flow.State), holder, keep, false)
+	if err != nil {
+		return err
+	}
+	if once.Holder != holder {
+		return &identity.RejectedError{Reason: "the state of this sign-in was already used; start it again"}
+	}
+	return a.cfg.Store.EndOnce(ctx, once, keep)
+}
+
+// signInDirectory checks a password with a provider of type ldap.
+func (a *API) signInDirectory(c *call, in api.SignIn) (any, error) {
+	if in.Bearer != "" {
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "provide either a bearer token or an identity provider, not both")
+	}
+	p, err := a.provider(c, in.Identity, odb.IdentityLDAP)
+	if err != nil {
+		return nil, err
+	}
+	username := strings.TrimSpace(in.Account)
+	userKey := "ldap " + p.Name + "/" + strings.ToLower(textlimit.Prefix(username, maxExternalName))
+	if err := a.admitSignIn(c, userKey); err != nil {
+		return nil, err
+	}
+	a.guard.failed(userKey) // in advance, so that concurrent guesses count too
+	ctx, cancel := context.WithTimeout(c.Context(), providerTime)
+	defer cancel()
+	user, err := a.cfg.Identities.Authenticate(ctx, p, username, in.Password)
+	if err != nil {
+		return nil, a.signInFailure(c, p, err)
+	}
+	a.guard.good(userKey)
+	return a.signInExternal(c, p, user, in)
+}
+
+// signInExternal issues what in asks for: a renewable token, a token or a session. A session is backed by a token too,
+// so that revoking it works on every node.
+func (a *API) signInExternal(c *call, p identity.Provider, user identity.User, in api.SignIn) (any, error) {
+	account, err := a.syncAccount(c, p, user)
+	if err != nil {
+		return nil, a.signInFailure(c, p, err)
+	}
+	if in.Renewal != "" && user.Grant != "" {
+		t, err := a.issueRenewable(c.Context(), account, in.Renewal, a.latestExpiry())
+		if err != nil {
+			return nil, err
+		}
+		return withGrant(a.renewableResponse(c, "token created", account, t, in.Renewal), p, user.Grant), nil
+	}
+	secret, hash := security.NewToken()
+	expires := a.cfg.Now().UTC().Truncate(time.Second).Add(p.Recheck.Std())
+	t := odb.Token{ID: odb.NewID(), Account: account.Name, Role: account.Role, Note: "sign-in", Hash: hash, Expires: expires}
+	if err := a.cfg.Store.CreateToken(c.Context(), t); err != nil {
+		return nil, err
+	}
+	c.who.account, c.who.role = account.Name, account.Role
+	a.audit(c, "token created", "subject", t.Account, "token", t.ID, "role", string(t.Role))
+	me := api.Me{Account: account.Name, Role: account.Role, Token: t.ID, Expires: &expires, Identity: p.Name}
+	if in.Token {
+		me.Bearer = secret
+	} else {
+		me.CSRF = a.openSession(c, session{account: account.Name, token: hash, expires: expires}).csrf
+	}
+	return me, nil
+}
+
+func withGrant(me api.Me, p identity.Provider, grant string) api.Me {
+	me.Identity, me.Grant, me.RenewAfterSeconds = p.Name, grant, int(p.Recheck.Std().Seconds()/2)
+	return me
+}
+
+// renewExternal asks the provider for the user's groups before it replaces the token. While the provider is
+// unavailable, the old token and its secret stay as they are.
+func (a *API) renewExternal(c *call, account odb.Account, in api.RenewSignIn) (any, error) {
+	p, enabled := identity.Find(a.cfg.Snapshot(), providerOf(account))
+	if !enabled || a.cfg.Identities == nil {
+		return nil, odb.Errorf(odb.NotFound, "renew sign-in", account.Name, "its identity provider is disabled or deleted")
+	}
+	old, err := a.findRenewable(c.Context(), account, in.Renewal)
+	if odb.KindOf(err) == odb.NotFound { // the client may be repeating a request whose response was lost
+		t, err := a.findRenewable(c.Context(), account, in.Next)
+		if err != nil {
+			return nil, err
+		}
+		return withGrant(a.renewableResponse(c, "token renewed", account, t, in.Next), p, ""), nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	c.notes.tried = account.Name
+	user, err := a.recheck(c.Context(), p, in.Grant)
+	var current odb.Account
+	if err == nil {
+		current, err = a.syncAccount(c, p, user)
+	}
+	if err == nil && current.Name != account.Name {
+		err = &identity.RejectedError{Reason: "the grant belongs to another user"}
+	}
+	if _, rejected := errors.AsType[*identity.RejectedError](err); rejected {
+		if err := a.cfg.Store.DeleteToken(c.Context(), old.ID); err != nil && odb.KindOf(err) != odb.NotFound {
+			return nil, err
+		}
+	}
+	if err != nil {
+		return nil, a.signInFailure(c, p, err)
+	}
+	t, err := a.rotateToken(c.Context(), current, in)
+	if err != nil {
+		return nil, err
+	}
+	return withGrant(a.renewableResponse(c, "token renewed", current, t, in.Next), p, user.Grant), nil
+}
+
+func (a *API) recheck(ctx context.Context, p identity.Provider, grant string) (identity.User, error) {
+	ctx, cancel := context.WithTimeout(ctx, providerTime)
+	defer cancel()
+	return a.cfg.Identities.Recheck(ctx, p, grant)
+}

@@ -1,0 +1,45 @@
+package api
+
+import "time"
+
+// OIDCCallback is the path of every redirect URI of an OpenID Connect sign-in.
+const OIDCCallback = "/oidc/callback"
+
+// The problem codes of a sign-in through an identity provider.
+const (
+	CodePending  = "authorization_pending" // 409: the user has not confirmed the device code yet; repeat the request
+	CodeSlowDown = "slow_down"             // 409: like authorization_pending, but wait 5 s longer from now on
+)
+
+// IdentityProvider is an enabled definition of the kind identity, as the sign-in page shows it.
+type IdentityProvider struct {
+	Name  string `json:"name"`
+	Type  string `json:"type" jsonschema:"oidc or ldap"`
+	Label string `json:"label"`
+}
+
+// StartOIDC starts a sign-in with OpenID Connect.
+type StartOIDC struct {
+	Identity    string `json:"identity" jsonschema:"name of the identity provider"`
+	RedirectURI string `json:"redirect_uri,omitempty" jsonschema:"http://127.0.0.1:PORT or one of the provider's console_urls, followed by /oidc/callback"`
+	Device      bool   `json:"device,omitempty" jsonschema:"use the device flow instead of a redirect"`
+	Renewable   bool   `json:"renewable,omitempty" jsonschema:"ask the provider for a refresh token"`
+}
+
+// OIDCFlow is a sign-in that waits for the user.
+type OIDCFlow struct {
+	Flow            string    `json:"flow" jsonschema:"opaque secret that finishes the sign-in, once, on any node"`
+	URL             string    `json:"url" jsonschema:"where the user signs in"`
+	State           string    `json:"state,omitempty" jsonschema:"the state parameter of the expected redirect"`
+	UserCode        string    `json:"user_code,omitempty" jsonschema:"for the device flow, the code that the user enters"`
+	IntervalSeconds int       `json:"interval_seconds,omitempty" jsonschema:"for the device flow, the time between attempts to finish"`
+	Expires         time.Time `json:"expires"`
+}
+
+// FinishOIDC completes a sign-in with OpenID Connect.
+type FinishOIDC struct {
+	Flow     string `json:"flow"`
+	Response string `json:"response,omitempty" jsonschema:"the query string of the provider's redirect; empty for the device flow"`
+	Token    bool   `json:"token,omitempty" jsonschema:"return a bearer token instead of a cookie, for non-browser clients"`
+	Renewal  string `json:"renewal,omitempty" jsonschema:"with token, a random secret of 32 to 200 bytes; the token is renewable if the response has a grant"`
+}

@@ -1,0 +1,230 @@
+package identity
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/subtle"
+	"errors"
+	"fmt"
+	"net/netip"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/oauth2"
+
+	"signalbox.internal/node/api"
+)
+
+// FlowLifetime is how long a user has to sign in at the provider.
+const FlowLifetime = 10 * time.Minute
+
+// The errors of a device flow that is still waiting for the user.
+var (
+	ErrPending  = errors.New("the user has not confirmed the code yet")
+	ErrSlowDown = errors.New("the provider asks for a longer interval between attempts")
+)
+
+// Flow is a started OpenID Connect sign-in. The client holds it, encrypted.
+type Flow struct {
+	Provider    string    `json:"provider"`
+	State       string    `json:"state"` // random, so it also identifies the flow
+	Expires     time.Time `json:"expires"`
+	Nonce       string    `json:"nonce,omitempty"`
+	Verifier    string    `json:"verifier,omitempty"`
+	RedirectURI string    `json:"redirect_uri,omitempty"`
+	DeviceCode  string    `json:"device_code,omitempty"`
+}
+
+// Start starts the code flow with PKCE, or the device flow, with a provider of type oidc.
+func (ps *Providers) Start(ctx context.Context, p Provider, in api.StartOIDC) (out api.OIDCFlow, err error) {
+	if !in.Device {
+		if err := checkRedirect(p, in.RedirectURI); err != nil {
+			return out, err
+		}
+	}
+	c, err := ps.connect(ctx, p)
+	if err != nil {
+		return out, err
+	}
+	defer c.close()
+	flow := Flow{Provider: p.Name, State: rand.Text(), Expires: ps.cfg.Now().UTC().Truncate(time.Second).Add(FlowLifetime)}
+	request := url.Values{"client_id": {p.ClientID}, "scope": {c.scope(in.Renewable)}}
+	for name, value := range p.Params {
+		request.Set(name, value)
+	}
+	if in.Device {
+		out, err = c.startDevice(ctx, &flow, request)
+	} else {
+		flow.RedirectURI = in.RedirectURI
+		out, err = c.startCode(&flow, request)
+	}
+	if err != nil {
+		return out, err
+	}
+	out.Expires = flow.Expires
+	out.Flow, err = ps.seal(flow, "flow")
+	return out, err
+}
+
+// checkRedirect accepts a loopback address with any port, and the provider's console addresses.
+func checkRedirect(p Provider, uri string) error {
+	origin, isCallback := strings.CutSuffix(uri, api.OIDCCallback)
+	host, isPlain := strings.CutPrefix(origin, "http://")
+	address, err := netip.ParseAddrPort(host)
+	isLoopback := isPlain && err == nil && address.Addr().IsLoopback() && address.Addr().Zone() == ""
+	isConsole := slices.ContainsFunc(p.ConsoleURLs, func(console string) bool {
+		return strings.EqualFold(strings.TrimSuffix(strings.TrimSuffix(console, "/"), ":443"), origin)
+	})
+	if isCallback && (isLoopback || isConsole) {
+		return nil
+	}
+	return reject("the redirect URI %.200q is not allowed; for the web console, an administrator must add its address to console_urls of the identity provider %s", uri, p.Name)
+}
+
+// scope returns the scopes to request. Some providers reject a scope that they do not list.
+func (c *oidcClient) scope(renewable bool) string {
+	scopes := slices.Concat([]string{"openid"}, c.Scopes)
+	var optional []string
+	if len(c.Scopes) == 0 {
+		optional = []string{"profile", "email", "groups"}
+	}
+	if renewable {
+		optional = append(optional, "offline_access")
+	}
+	for _, scope := range optional {
+		unlisted := len(c.metadata.Scopes) == 0 && scope != "groups" // the others are standard
+		if unlisted || slices.Contains(c.metadata.Scopes, scope) {
+			scopes = append(scopes, scope)
+		}
+	}
+	slices.Sort(scopes)
+	return strings.Join(slices.Compact(scopes), " ")
+}
+
+func (c *oidcClient) startCode(flow *Flow, request url.Values) (api.OIDCFlow, error) {
+	address, err := secureURL(c.provider.Endpoint().AuthURL)
+	if err != nil {
+		return api.OIDCFlow{}, fmt.Errorf("its authorization endpoint %w", err)
+	}
+	flow.Nonce, flow.Verifier = rand.Text(), oauth2.GenerateVerifier()
+	query := address.Query()
+	for name := range request {
+		query.Set(name, request.Get(name))
+	}
+	for name, value := range map[string]string{
+		"response_type": "code", "redirect_uri": flow.RedirectURI, "state": flow.State, "nonce": flow.Nonce,
+		"code_challenge": oauth2.S256ChallengeFromVerifier(flow.Verifier), "code_challenge_method": "S256",
+	} {
+		query.Set(name, value)
+	}
+	address.RawQuery = query.Encode()
+	return api.OIDCFlow{URL: address.String(), State: flow.State}, nil
+}
+
+func (c *oidcClient) startDevice(ctx context.Context, flow *Flow, request url.Values) (api.OIDCFlow, error) {
+	endpoint := c.provider.Endpoint().DeviceAuthURL
+	if endpoint == "" {
+		return api.OIDCFlow{}, errors.New("it does not offer the device flow; sign in with a browser instead")
+	}
+	var response oauth2.DeviceAuthResponse
+	if err := c.post(ctx, endpoint, request, &response); err != nil {
+		return api.OIDCFlow{}, err
+	}
+	address, err := secureURL(response.VerificationURI)
+	if err != nil || response.DeviceCode == "" {
+		return api.OIDCFlow{}, errors.New("its device authorization has no device code or no https address")
+	}
+	flow.DeviceCode = response.DeviceCode
+	return api.OIDCFlow{URL: address.String(), UserCode: response.UserCode, IntervalSeconds: int(cmp.Or(response.Interval, 5))}, nil
+}
+
+// OpenFlow decrypts the flow that a client returns. The caller must ensure that it is finished only once.
+func (ps *Providers) OpenFlow(sealed string) (Flow, error) {
+	var flow Flow
+	if ps.open(sealed, "flow", &flow) != nil {
+		return Flow{}, reject("the sign-in was not started on this cluster; start it again")
+	}
+	if !ps.cfg.Now().Before(flow.Expires) {
+		return Flow{}, reject("the sign-in took longer than 10 minutes; start it again")
+	}
+	return flow, nil
+}
+
+// Finish exchanges the code in the query string of the provider's redirect, or polls a device flow once.
+func (ps *Providers) Finish(ctx context.Context, p Provider, flow Flow, response string) (User, error) {
+	request := url.Values{"grant_type": {"urn:ietf:params:oauth:grant-type:device_code"}, "device_code": {flow.DeviceCode}}
+	if flow.DeviceCode == "" {
+		code, err := codeOf(p, flow, response)
+		if err != nil {
+			return User{}, err
+		}
+		request = url.Values{"grant_type": {"authorization_code"}, "code": {code}, "redirect_uri": {flow.RedirectURI}, "code_verifier": {flow.Verifier}}
+	}
+	c, err := ps.connect(ctx, p)
+	if err != nil {
+		return User{}, err
+	}
+	defer c.close()
+	tokens, err := c.requestTokens(ctx, request)
+	if err != nil {
+		return User{}, err
+	}
+	claims, err := c.verify(ctx, tokens.ID)
+	if err != nil {
+		return User{}, err
+	}
+	if flow.DeviceCode == "" && claims.text("nonce") != flow.Nonce {
+		return User{}, reject("the ID token has the wrong nonce")
+	}
+	user, err := c.user(ctx, claims, tokens.Access)
+	if err != nil {
+		return User{}, err
+	}
+	return ps.withGrant(p, user, tokens.Refresh)
+}
+
+// codeOf checks the provider's redirect and returns its code.
+func codeOf(p Provider, flow Flow, response string) (string, error) {
+	query, err := url.ParseQuery(response)
+	switch {
+	case err != nil || subtle.ConstantTimeCompare([]byte(query.Get("state")), []byte(flow.State)) != 1:
+		return "", reject("the provider's response has the wrong state; start the sign-in again")
+	case query.Has("iss") && query.Get("iss") != p.Issuer: // RFC 9207
+		return "", reject("the response comes from the wrong issuer %.100q", query.Get("iss"))
+	case query.Has("error"):
+		return "", reject("the provider denied the sign-in: %.60q %.200q", query.Get("error"), query.Get("error_description"))
+	case query.Get("code") == "":
+		return "", reject("the provider's response has no code")
+	}
+	return query.Get("code"), nil
+}
+
+// refresh reads the user of a grant again, with the refresh token.
+func (ps *Providers) refresh(ctx context.Context, p Provider, g grant) (User, error) {
+	if !strings.HasPrefix(g.User, oidcID(p, "")) { // another issuer must not receive the token
+		return User{}, reject("the provider's issuer was changed")
+	}
+	c, err := ps.connect(ctx, p)
+	if err != nil {
+		return User{}, err
+	}
+	defer c.close()
+	tokens, err := c.requestTokens(ctx, url.Values{"grant_type": {"refresh_token"}, "refresh_token": {g.Secret}})
+	if err != nil {
+		return User{}, err
+	}
+	known := claims{"sub": strings.TrimPrefix(g.User, oidcID(p, ""))}
+	if tokens.ID != "" { // optional in this response
+		if known, err = c.verify(ctx, tokens.ID); err != nil {
+			return User{}, err
+		}
+	}
+	user, err := c.user(ctx, known, tokens.Access)
+	if err != nil {
+		return User{}, err
+	}
+	return ps.withGrant(p, user, cmp.Or(tokens.Refresh, g.Secret))
+}

@@ -1,0 +1,131 @@
+package odb
+
+import (
+	"net/netip"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// The values of [IdentitySpec.Type].
+const (
+	IdentityOIDC = "oidc"
+	IdentityLDAP = "ldap"
+)
+
+// IdentitySpec lets the users of an OpenID Connect provider or an LDAP directory sign in to the cluster.
+type IdentitySpec struct {
+	Type  string `json:"type" title:"Type" help:"oidc: an OpenID Connect provider; ldap: an LDAP directory or Active Directory." enum:"oidc,ldap" default:"oidc"`
+	Label string `json:"label" title:"Label" help:"Shown on the sign-in page. Defaults to the name." example:"Acme ID"`
+
+	Issuer       string   `json:"issuer" title:"Issuer" help:"The provider's issuer URL, exactly as its discovery document states it." when:"type=oidc" required:"true" example:"https://id.example.com"`
+	ClientID     string   `json:"client_id" title:"Client ID" help:"ID of the application at the provider." when:"type=oidc" required:"true"`
+	ClientSecret Secret   `json:"client_secret" title:"Client secret" help:"Secret of the application. A public client has none." when:"type=oidc"`
+	ConsoleURLs  []string `json:"console_urls" title:"Web console addresses" help:"The addresses at which users open the web console. Register each one at the provider as a redirect URI, followed by /oidc/callback. The desktop app and the CLI use http://127.0.0.1:28183/oidc/callback instead." when:"type=oidc" example:"https://node1.example.com:8183"`
+	Allow        []string `json:"allow" title:"Allowed networks" help:"The provider and its proxy may have a private, loopback or metadata address only if it is in one of these networks." when:"type=oidc"`
+
+	Connection string `json:"connection" title:"Connection" help:"An outgoing connection of type ldap. Services can use it too, so its account should only be allowed to read." when:"type=ldap" ref:"outgoing" required:"true"`
+	GroupBase  string `json:"group_base" title:"Group base DN" help:"Where groups are searched. Defaults to the connection's base DN. Required unless every group in roles is a full DN." when:"type=ldap" example:"ou=groups,dc=example,dc=com"`
+
+	Roles   map[string]string `json:"roles" title:"Roles" help:"Maps groups to viewer, support, operator, developer or admin. A user gets the highest role of their groups, and no access without one."`
+	Recheck Duration          `json:"recheck" title:"Recheck interval" help:"A user who loses a group loses its role within this time: browser sessions and tokens expire, and the desktop app renews its sign-in. From 5m to 12h." default:"12h"`
+	Enabled bool              `json:"enabled" title:"Enabled" help:"Disabling the provider denies access to its users immediately." default:"true"`
+
+	Scopes      []string          `json:"scopes" title:"Scopes" help:"Scopes to request in addition to openid. By default, those of profile, email and groups that the provider supports." when:"type=oidc" advanced:"true"`
+	UserClaim   string            `json:"user_claim" title:"User claim" help:"Claim that names the user in the audit log. If it is missing, email or sub is used." when:"type=oidc" default:"preferred_username" advanced:"true"`
+	GroupsClaim string            `json:"groups_claim" title:"Groups claim" help:"Claim that lists the groups, in the ID token or else in the user info. Dots select a nested claim, as in realm_access.roles." when:"type=oidc" default:"groups" advanced:"true"`
+	Params      map[string]string `json:"params" title:"Parameters" help:"Additional parameters of the authorization request, such as prompt or acr_values." when:"type=oidc" advanced:"true"`
+	TLS         TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate for the provider." when:"type=oidc" advanced:"true"`
+	Proxy       ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy for requests to the provider." when:"type=oidc" advanced:"true"`
+
+	UserFilter  string `json:"user_filter" title:"User filter" help:"Finds the user. :username stands for the name that was entered." when:"type=ldap" default:"(|(uid=:username)(sAMAccountName=:username)(userPrincipalName=:username))" advanced:"true"`
+	GroupFilter string `json:"group_filter" title:"Group filter" help:"Finds the user's groups. :dn stands for the user's DN, and :uid for the user's uid or sAMAccountName." when:"type=ldap" default:"(|(member=:dn)(uniqueMember=:dn)(memberUid=:uid))" advanced:"true"`
+
+	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true"`
+}
+
+// Validate implements [Spec].
+func (s *IdentitySpec) Validate() Faults {
+	var f Faults
+	switch s.Type {
+	case IdentityOIDC:
+		s.validateOIDC(&f)
+	case IdentityLDAP:
+		s.validateLDAP(&f)
+	}
+	if len(s.Roles) == 0 {
+		f.Add("/roles", "must map at least one group to a role, such as esb-admins: admin")
+	}
+	for _, group := range sortedKeys(s.Roles) {
+		if role := s.Roles[group]; group == "" || Role(role).Level() == 0 {
+			f.Add("/roles/"+escapePointer(group), "must map a group to viewer, support, operator, developer or admin, got %.40q", role)
+		}
+	}
+	if s.Recheck.Std() < 5*time.Minute || s.Recheck.Std() > 12*time.Hour {
+		f.Add("/recheck", "must be from 5m to 12h, got %s", s.Recheck)
+	}
+	return f
+}
+
+func (s *IdentitySpec) validateOIDC(f *Faults) {
+	u, err := url.Parse(s.Issuer)
+	switch {
+	case err != nil || !isHTTPURL(u) || u.User != nil || strings.ContainsAny(s.Issuer, "?#"):
+		f.Add("/issuer", "must be a URL without credentials or a query, such as https://id.example.com")
+	case u.Scheme != "https" && !isLoopbackAddress(u.Hostname()):
+		f.Add("/issuer", "must use https, unless its host is a loopback address such as 127.0.0.1")
+	}
+	for i, address := range s.ConsoleURLs {
+		u, err := url.Parse(address)
+		if err != nil || u.Hostname() == "" || strings.TrimSuffix(address, "/") != "https://"+u.Host {
+			f.Add("/console_urls/"+strconv.Itoa(i), "must be an https URL without a path, such as https://node1.example.com:8183")
+		}
+	}
+	for i, network := range s.Allow {
+		if _, err := ParsePrefix(network); err != nil {
+			f.Add("/allow/"+strconv.Itoa(i), "%v", err)
+		}
+	}
+	reserved := []string{
+		"client_id", "client_secret", "code_challenge", "code_challenge_method", "nonce", "redirect_uri", "request", "request_uri",
+		"response_mode", "response_type", "scope", "state",
+	}
+	for _, name := range sortedKeys(s.Params) {
+		if slices.Contains(reserved, name) {
+			f.Add("/params/"+escapePointer(name), "cannot be set here, because the sign-in flow controls it")
+		}
+	}
+	if s.GroupsClaim == "" {
+		f.Add("/groups_claim", "must name a claim, such as groups")
+	}
+	s.TLS.rejectMode(f, "the scheme of issuer decides whether TLS is used")
+	_ = EachSecret(s, func(pointer string, secret *Secret) error { // the function returns no error
+		if secret.IsOutside() {
+			f.Add(pointer, "cannot be an env:, file: or cred: reference, because developers can read those; enter the secret itself, which is encrypted at rest")
+		}
+		return nil
+	})
+}
+
+func (s *IdentitySpec) validateLDAP(f *Faults) {
+	if !strings.Contains(s.UserFilter, ":username") {
+		f.Add("/user_filter", "must contain :username, as in (uid=:username)")
+	}
+	if !strings.Contains(s.GroupFilter, "=:dn") && !strings.Contains(s.GroupFilter, "=:uid") {
+		f.Add("/group_filter", "must contain :dn or :uid, as in (member=:dn)")
+	}
+	shortNames := slices.ContainsFunc(sortedKeys(s.Roles), func(group string) bool { return !strings.Contains(group, "=") })
+	switch {
+	case s.GroupBase != "" && !strings.Contains(s.GroupBase, "="):
+		f.Add("/group_base", "must be a distinguished name such as ou=groups,dc=example,dc=com")
+	case s.GroupBase == "" && shortNames:
+		f.Add("/group_base", "is required unless every group in roles is a full DN, because a group of the same name anywhere in the directory would grant the role")
+	}
+}
+
+func isLoopbackAddress(host string) bool {
+	addr, err := netip.ParseAddr(host)
+	return err == nil && addr.IsLoopback()
+}
