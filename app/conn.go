@@ -71,7 +71,8 @@ type conn struct {
 	signing sync.Mutex // one sign-in or sign-out at a time
 
 	mu                sync.Mutex
-	renewTried        time.Time // when the last attempt to renew the sign-in ended
+	browser           *browserSignIn // the latest sign-in with OpenID Connect, or nil
+	renewTried        time.Time      // when the last attempt to renew the sign-in ended
 	saved             SaveCluster
 	way               *failover
 	cred              *credential // nil: not read from the vault yet
@@ -95,6 +96,11 @@ type remembered struct {
 	Account string         `json:"account,omitempty"`
 	Role    string         `json:"role,omitempty"`
 	Expires *time.Time     `json:"expires,omitempty"`
+	// Grant accompanies the renewal of a sign-in through an identity provider. The cluster has encrypted it, and it
+	// is useless without the secret in the vault. It can exceed the size limit of a system's credential store.
+	Grant string `json:"grant,omitempty"`
+	// RenewAfter replaces [renewAfter] for such a sign-in.
+	RenewAfter time.Duration `json:"renew_after,omitempty"`
 	// Authorities are further ones that the cluster trusts while it replaces its own.
 	Authorities []string `json:"authorities,omitempty"`
 }
@@ -216,6 +222,7 @@ func (c *conn) change(ctx context.Context, s SaveCluster) error {
 	changed := c.way == way
 	c.mu.Unlock()
 	if other {
+		c.replaceBrowserSignIn(nil)
 		if err := c.forget(ctx, ""); err != nil {
 			return err
 		}

@@ -44,6 +44,8 @@ func (a *App) handler() http.Handler {
 		{post, "/api/clusters/{id}/look", a.with(a.look)},
 		{post, "/api/clusters/{id}/retry", a.with(a.retry)},
 		{post, "/api/clusters/{id}/sign-in", a.with(a.signIn)},
+		{post, "/api/clusters/{id}/sign-in/oidc", a.with(a.signInOIDC)},
+		{del, "/api/clusters/{id}/sign-in/oidc", a.with(a.cancelOIDC)},
 		{post, "/api/clusters/{id}/sign-out", a.with(a.signOut)},
 		{post, "/api/clusters/{id}/claim", a.with(a.claim)},
 		{post, "/api/clusters/{id}/packages", a.with(a.copyPackages)},

@@ -123,7 +123,7 @@ func peek(r *http.Request) ([]byte, error) {
 	return text, nil
 }
 
-// tokenFor returns the credential to add. Only health may be asked without.
+// tokenFor returns the credential to add. Only health and the identity providers need none.
 func (c *conn) tokenFor(r *http.Request, path string) (string, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), 2*vault.RingTime)
 	defer cancel()
@@ -133,7 +133,7 @@ func (c *conn) tokenFor(r *http.Request, path string) (string, error) {
 		token, err = c.token(ctx)
 	}
 	switch {
-	case path == "/health":
+	case path == "/health", path == "/identity-providers":
 		return token, nil
 	case err != nil:
 		return "", err

@@ -50,6 +50,7 @@ func (a *App) remove(c *conn) (Removed, error) {
 		cancel()
 		<-c.done
 	}
+	c.replaceBrowserSignIn(nil)
 	c.via().close()
 	out := Removed{Until: a.cfg.Now().Add(undoFor).UTC()}
 	a.mu.Lock()

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -35,7 +36,7 @@ func (c *conn) renewalDue(rejected string) bool {
 	if c.cred == nil || c.cred.Renewal == "" || c.now().Sub(c.renewTried).Abs() < renewRetry {
 		return false
 	}
-	return c.cred.Token == rejected || c.cred.Next != "" || c.now().Sub(c.cred.Issued) >= renewAfter
+	return c.cred.Token == rejected || c.cred.Next != "" || c.now().Sub(c.cred.Issued) >= cmp.Or(c.mem.RenewAfter, renewAfter)
 }
 
 // renewIfDue renews the sign-in if necessary, or waits for a renewal that is in progress.
@@ -85,15 +86,19 @@ func (c *conn) exchangeSecret(ctx context.Context) error {
 		return err
 	}
 	c.mu.Lock()
-	account := c.mem.Account
+	account, grant := c.mem.Account, c.mem.Grant
 	c.mu.Unlock()
-	me, err := cl.RenewSignIn(ctx, client.RenewSignIn{Account: account, Renewal: cred.Renewal, Next: cred.Next})
+	me, err := cl.RenewSignIn(ctx, client.RenewSignIn{Account: account, Renewal: cred.Renewal, Next: cred.Next, Grant: grant})
 	if err != nil {
 		return err
 	}
 	if me.Bearer == "" {
 		return errors.New("the cluster returned no token")
 	}
+	c.mu.Lock() // first, because a repeated request returns no grant
+	c.mem.Grant, c.mem.RenewAfter = cmp.Or(me.Grant, grant), time.Duration(me.RenewAfterSeconds)*time.Second
+	c.remember()
+	c.mu.Unlock()
 	if err := c.replaceCredential(ctx, credential{Token: me.Bearer, Session: true, Renewal: cred.Next, Issued: c.now()}); err != nil {
 		return err
 	}

@@ -97,6 +97,9 @@ func (c *conn) signIn(ctx context.Context, in api.SignIn) error {
 		}
 		return c.signedIn(ctx, credential{Token: in.Token}, me)
 	}
+	if in.Identity != "" {
+		return c.signInToDirectory(ctx, cl, in)
+	}
 	return c.signInAs(ctx, cl, in.Account, in.Password)
 }
 
@@ -178,6 +181,7 @@ func (c *conn) signedIn(ctx context.Context, cred credential, me client.Me) erro
 	c.mu.Lock()
 	c.cred, c.gone, c.toldSoon, c.toldEnd, c.renewTried = &cred, "", false, false, time.Time{}
 	c.mem.Account, c.mem.Role, c.mem.Expires = me.Account, string(me.Role), me.Expires
+	c.mem.Grant, c.mem.RenewAfter = me.Grant, time.Duration(me.RenewAfterSeconds)*time.Second
 	c.remember()
 	c.mu.Unlock()
 	c.tell(api.ChangeSignIn)
@@ -255,7 +259,7 @@ func (c *conn) forget(ctx context.Context, why string) error {
 	err := c.vault.Store(ctx, c.id, "")
 	c.mu.Lock()
 	c.cred, c.gone = nil, why
-	c.mem.Account, c.mem.Role, c.mem.Expires = "", "", nil
+	c.mem.Account, c.mem.Role, c.mem.Expires, c.mem.Grant = "", "", nil, ""
 	c.remember()
 	c.mu.Unlock()
 	c.tell(api.ChangeSignIn)

@@ -37,6 +37,7 @@ import { services } from './de/services'
 import { local } from './de/local'
 import { setup } from './de/setup'
 import { signin } from './de/signin'
+import { sso } from './de/sso'
 import { state } from './de/state'
 import { statistics } from './de/statistics'
 import { upgrade } from './de/upgrade'
@@ -83,6 +84,7 @@ export const de = {
   ...local,
   ...setup,
   ...signin,
+  ...sso,
   ...state,
   ...statistics,
   ...upgrade,

@@ -37,6 +37,7 @@ import { services } from './en/services'
 import { local } from './en/local'
 import { setup } from './en/setup'
 import { signin } from './en/signin'
+import { sso } from './en/sso'
 import { state } from './en/state'
 import { statistics } from './en/statistics'
 import { upgrade } from './en/upgrade'
@@ -84,6 +85,7 @@ export const en = {
   ...local,
   ...setup,
   ...signin,
+  ...sso,
   ...state,
   ...statistics,
   ...upgrade,

@@ -29,8 +29,9 @@ export default function Access({ cluster }: { cluster: Cluster }) {
               <dt>{t('access.ends')}</dt><dd>{who.expires ? <At at={who.expires} /> : t('access.never')}</dd>
             </dl>
             <Abilities cluster={{ ...cluster, role: who.role }} />
-            {higher(who.role).length > 0 && <Ask key={who.role} cluster={cluster} account={who.account} role={who.role} />}
-            {who.account !== 'local' && !cluster.read_only && may(cluster, 'viewer') && <Password key={who.account} cluster={cluster} />}
+            {higher(who.role).length > 0 && !who.identity && <Ask key={who.role} cluster={cluster} account={who.account} role={who.role} />}
+            {who.identity && <p className="quiet">{t('sso.managed', { name: who.identity })}</p>}
+            {who.account !== 'local' && !who.identity && !cluster.read_only && may(cluster, 'viewer') && <Password key={who.account} cluster={cluster} />}
           </>
         )}
       </Shown>

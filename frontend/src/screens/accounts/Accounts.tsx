@@ -70,7 +70,7 @@ function columnsOfAccounts(ask: ((asked: Asked) => void) | undefined): ShownColu
   const columns: ShownColumn<Account>[] = [
     { id: 'name', title: t('column.account'), standard: true, value: (row) => row.name },
     { id: 'role', title: t('account.role'), standard: true, value: (row) => row.role, options: [...roles], width: 120 },
-    { id: 'password', title: t('signIn.password'), standard: true, width: 140, value: (row) => (row.has_password ? t('account.hasPassword') : t('account.tokensOnly')) },
+    { id: 'password', title: t('signIn.password'), standard: true, width: 140, value: (row) => (row.identity ? t('sso.account', { name: row.identity }) : t(row.has_password ? 'account.hasPassword' : 'account.tokensOnly')) },
     { id: 'state', title: t('column.state'), standard: true, width: 130, value: (row) => (row.disabled ? t('account.disabled') : locked(row) ? t('account.locked') : t('account.active')) },
     { id: 'created', title: t('account.created'), standard: true, width: 120, value: (row) => row.created, show: (row) => <Ago at={row.created} /> },
   ]
@@ -111,8 +111,8 @@ function Edit({ cluster, account, onClose }: { cluster: Cluster; account: Accoun
     <Dialog onClose={onClose} title={account ? t('account.editOne', { name: account.name }) : t('account.new')}>
       <form style={{ display: 'grid', gap: 'var(--sb-3)' }} onSubmit={(event) => { event.preventDefault(); act.mutate('save') }}>
         {!account && <TextInput data-autofocus required label={t('column.account')} autoComplete="off" value={value.name} error={fault('/name')} onChange={(event) => setValue({ ...value, name: event.currentTarget.value })} />}
-        <Select label={t('account.role')} description={t(`role.${value.role}`)} data={[...roles]} allowDeselect={false} value={value.role} error={fault('/role')} onChange={(role) => setValue({ ...value, role: (role ?? 'viewer') as Role })} />
-        <PasswordInput label={t('signIn.password')} description={account ? t('account.password.keep') : t('account.password.empty')} autoComplete="new-password" value={value.password} error={fault('/password')} onChange={(event) => setValue({ ...value, password: event.currentTarget.value })} />
+        <Select label={t('account.role')} disabled={!!account?.identity} description={account?.identity ? t('sso.managed', { name: account.identity }) : t(`role.${value.role}`)} data={[...roles]} allowDeselect={false} value={value.role} error={fault('/role')} onChange={(role) => setValue({ ...value, role: (role ?? 'viewer') as Role })} />
+        {!account?.identity && <PasswordInput label={t('signIn.password')} description={account ? t('account.password.keep') : t('account.password.empty')} autoComplete="new-password" value={value.password} error={fault('/password')} onChange={(event) => setValue({ ...value, password: event.currentTarget.value })} />}
         {account && <Switch label={t('account.disabled')} checked={value.disabled} onChange={(event) => setValue({ ...value, disabled: event.currentTarget.checked })} />}
         {account && locked(account) && <div className="box warn row"><span className="grow">{t('account.locked.help')}</span><Button variant="default" onClick={() => act.mutate('unlock')}>{t('account.unlock')}</Button></div>}
         <TypedName of={name} />

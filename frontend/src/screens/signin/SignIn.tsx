@@ -8,6 +8,7 @@ import { go, href, parseHash } from '../../shared/router/router'
 import { notify } from '../../shared/ui/notice'
 import { Failed } from '../../shared/ui/states'
 import { t } from '../../text'
+import { Providers } from './Providers'
 
 /** Whether the screen stands at its own address, not in place of another that needs a sign-in. */
 const atOwnPlace = () => parseHash(location.hash).path[2] === 'sign-in'
@@ -28,6 +29,7 @@ export function SignIn({ cluster, code }: { cluster: Cluster; code: string }) {
         <div className="box row"><span className="grow">{t('signIn.is', { account: cluster.signed_in_as, role: cluster.role ?? '' })}</span><Button variant="default" loading={leave.isPending} onClick={() => leave.mutate()}>{t('signIn.out')}</Button></div>
       )}
       {leave.isError && <Failed error={leave.error} />}
+      <Providers cluster={cluster} />
       <Tabs value={tab} keepMounted={false} onChange={(next) => { act.reset(); setTab(next ?? 'account') }}>
         <Tabs.List mb="md">
           <Tabs.Tab value="account">{t('signIn.account')}</Tabs.Tab>

@@ -1,0 +1,61 @@
+package app_test
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"signalbox.internal/app"
+	"signalbox.internal/build/testservers"
+	"signalbox.internal/frontend/api"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/nodetest"
+)
+
+func TestSignInWithOIDC(t *testing.T) {
+	t.Parallel()
+	provider, n := testservers.OIDC(t), nodetest.Start(t, nodetest.Options{})
+	n.Apply(fmt.Sprintf(`{kind: identity, name: company, spec: {issuer: %q, client_id: %s, client_secret: %s, allow: [127.0.0.1], recheck: 1h, roles: {esb-admins: admin}}}`,
+		provider.Issuer, provider.User, provider.Password))
+	keys, at := newRing(), newClock()
+	r := startWith(t, "", keys, func(cfg *app.Config) { cfg.Now = at.now })
+	id := r.add(n.Link, nil).ID
+	r.until(id, up)
+	path := "/api/clusters/" + id
+	start := func() string {
+		return ok[api.OIDCStep](r, r.do("POST", path+"/sign-in/oidc", api.OIDCSignIn{Identity: "company"})).URL
+	}
+	wait := func() reply { return r.do("POST", path+"/sign-in/oidc", api.OIDCSignIn{Wait: true}) }
+
+	start()
+	r.do("DELETE", path+"/sign-in/oidc", nil)
+	r.refused(wait(), http.StatusConflict, client.CodeConflict)
+	provider.Browser("bob").Complete(start())
+	r.refused(wait(), http.StatusUnauthorized, client.CodeUnauthorized)
+	if page := provider.Browser("ann").Complete(strings.Replace(start(), "state=", "state=other", 1)); !strings.Contains(page, "does not belong") {
+		t.Errorf("a redirect with another state got the page %q", page)
+	}
+	provider.Browser("ann").Complete(start()) // replaces the sign-in that still waits
+	if step := ok[api.OIDCStep](r, wait()); step.Pending || r.cluster(id).SignedInAs != "company:ann" {
+		t.Fatalf("the step is %+v and the cluster %+v, want company:ann signed in", step, r.cluster(id))
+	}
+
+	for range 2 { // the second renewal needs the grant of the first
+		before := renewableTokens(t, n)
+		r.stop()
+		at.add(31 * time.Minute)
+		r = startWith(t, r.dir, keys, func(cfg *app.Config) { cfg.Now = at.now })
+		ok[client.Me](r, r.do("GET", path+"/v1/me", nil))
+		if after := renewableTokens(t, n); len(after) != 1 || after[0] == before[0] {
+			t.Fatalf("the tokens changed from %v to %v, want one new token", before, after)
+		}
+	}
+	provider.SetGroups("ann", "staff")
+	at.add(31 * time.Minute)
+	r.do("GET", path+"/v1/me", nil)
+	r.until(id, func(c api.Cluster) bool {
+		return c.SignedInAs == "" && strings.Contains(c.SignInEnded, "is in no group")
+	})
+}
