@@ -75,8 +75,8 @@ func (a *API) importDictionary(c *call) (any, error) {
 		return out, nil
 	}
 	applied, err := a.apply(c, reason, []odb.Change{change})
-	if done, ok := applied.(api.Applied); ok {
-		out.Revision = done.Revision
+	if err == nil {
+		out.Revision = applied.Revision
 	}
 	return out, err
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/odb"
 )
 
@@ -23,7 +24,10 @@ func (a *API) plan(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	planned, warnings, err := a.planFiles(c, snap, in.Documents, in.Prune)
+	if in.Packages != nil {
+		return a.planProject(c, snap, in)
+	}
+	planned, warnings, err := a.planFiles(c, snap, in.Documents, in.Prune, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -57,11 +61,13 @@ func (a *API) applyFiles(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if in.Revision != 0 && in.Revision != snap.Revision() {
-		return nil, refuse(http.StatusConflict, api.CodeConflict,
-			"the ODB is at revision %d, but the plan was created at revision %d: the configuration has changed; plan again", snap.Revision(), in.Revision)
+	if err := checkPlanned(snap, in.Revision); err != nil {
+		return nil, err
 	}
-	planned, warnings, err := a.planFiles(c, snap, in.Documents, in.Prune)
+	if in.Packages != nil {
+		return a.applyProject(c, snap, in, reason)
+	}
+	planned, warnings, err := a.planFiles(c, snap, in.Documents, in.Prune, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -73,13 +79,22 @@ func (a *API) applyFiles(c *call) (any, error) {
 	return a.apply(c, reason, odb.Changes(planned))
 }
 
+// checkPlanned returns a conflict if the configuration is not at the revision of a plan; 0 is no plan.
+func checkPlanned(snap *odb.Snapshot, revision int64) error {
+	if revision == 0 || revision == snap.Revision() {
+		return nil
+	}
+	return refuse(http.StatusConflict, api.CodeConflict,
+		"the ODB is at revision %d, but the plan was created at revision %d: the configuration has changed; plan again", snap.Revision(), revision)
+}
+
 // unchanged is the answer to a write that changes nothing.
 func (a *API) unchanged(snap *odb.Snapshot) api.Applied {
 	return api.Applied{Revision: snap.Revision(), Changes: []api.Change{}, Running: a.runs(snap.Revision())}
 }
 
-// planFiles reads the files and plans; the faults of all files come together.
-func (a *API) planFiles(c *call, snap *odb.Snapshot, files []api.Document, prune bool) (planned []odb.PlannedChange, warnings []string, err error) {
+// planFiles reads the files and plans; the faults of all files come together. For packages, see [project.Plan].
+func (a *API) planFiles(c *call, snap *odb.Snapshot, files []api.Document, prune bool, packages []odb.Package) (planned []odb.PlannedChange, warnings []string, err error) {
 	if len(files) > maxFiles {
 		return nil, nil, refuse(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "got %d files; at most %d are allowed", len(files), maxFiles)
 	}
@@ -106,7 +121,7 @@ func (a *API) planFiles(c *call, snap *odb.Snapshot, files []api.Document, prune
 			return nil, nil, err
 		}
 	}
-	if len(files) > 0 && len(docs) == 0 && len(faults) == 0 {
+	if len(files) > 0 && len(docs)+len(packages) == 0 && len(faults) == 0 {
 		faults.Add("/documents", "the documents contain no definitions")
 	}
 	if err := faults.Err("plan", ""); err != nil {
@@ -115,7 +130,7 @@ func (a *API) planFiles(c *call, snap *odb.Snapshot, files []api.Document, prune
 	if err := a.mayPlan(c, docs); err != nil {
 		return nil, nil, err
 	}
-	planned, err = odb.NewPlan(odb.PlanInput{Current: snap, Documents: docs, Prune: prune, Seal: a.seal})
+	planned, err = project.Plan(odb.PlanInput{Current: snap, Documents: docs, Prune: prune, Seal: a.seal}, packages)
 	if err == nil {
 		err = checkWSDLs(planned)
 	}

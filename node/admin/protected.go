@@ -5,6 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/backup"
+	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/odb"
 )
 
@@ -98,6 +99,9 @@ func (a *API) seal(kind, name string, spec, current odb.Spec) error {
 		if err := backup.CheckPassphrase(s.Passphrase.Clear()); err != nil {
 			return err
 		}
+	}
+	if err := project.RetainSecrets(kind, name, spec, current); err != nil {
+		return err
 	}
 	return a.cfg.Sealer.Seal(kind, name, spec, current)
 }

@@ -72,6 +72,7 @@ func TestClientCoversTheAPI(t *testing.T) {
 	must2(c.Plan(ctx, client.PlanRequest{}))(t)
 	must2(c.Apply(ctx, client.ApplyRequest{}))(t)
 	must2(c.Export(ctx))(t)
+	must2(c.Project(ctx))(t)
 	must2(c.History(ctx, client.HistoryQuery{}))(t)
 	must2(c.Diff(ctx, 0, 0))(t)
 	must2(c.State(ctx, 0))(t)

@@ -215,10 +215,10 @@ func (a *API) written(c *call, reason string, change odb.Change, warnings ...str
 }
 
 // apply applies changes and answers with what became of them.
-func (a *API) apply(c *call, reason string, changes []odb.Change) (any, error) {
+func (a *API) apply(c *call, reason string, changes []odb.Change) (api.Applied, error) {
 	rev, err := a.commit(c, reason, changes)
 	if err != nil {
-		return nil, err
+		return api.Applied{}, err
 	}
 	out := api.Applied{Revision: rev.Revision, Running: a.force(c, rev.Revision)}
 	var touched []odb.Definition

@@ -16,6 +16,9 @@ type Document struct {
 type PlanRequest struct {
 	Documents []Document `json:"documents"`
 	Prune     bool       `json:"prune,omitempty" jsonschema:"for each kind in the documents, delete definitions that no document contains"`
+
+	Packages   []Package `json:"packages,omitzero" jsonschema:"code to activate in the same revision; if present, references are checked too, and a service's document may omit engine, package and hash"`
+	FromFolder bool      `json:"from_folder,omitempty" jsonschema:"the packages come from a project folder: a file that differs from the active one only in its line endings or byte order mark counts as unchanged"`
 }
 
 // ApplyRequest is a plan that is to be carried out.
@@ -24,6 +27,10 @@ type ApplyRequest struct {
 	Prune     bool       `json:"prune,omitempty" jsonschema:"for each kind in the documents, delete definitions that no document contains"`
 	Revision  int64      `json:"revision,omitempty" jsonschema:"reject the request unless the ODB is at this revision, taken from the plan; 0 skips the check"`
 	Reason    string     `json:"reason,omitempty" jsonschema:"reason recorded in the change log"`
+
+	Packages   []Package `json:"packages,omitzero" jsonschema:"code to activate in the same revision; if present, references are checked too, and a service's document may omit engine, package and hash"`
+	FromFolder bool      `json:"from_folder,omitempty" jsonschema:"the packages come from a project folder: a file that differs from the active one only in its line endings or byte order mark counts as unchanged"`
+	Force      bool      `json:"force,omitempty" jsonschema:"apply even if a node cannot run the packages; that node is taken out of rotation"`
 }
 
 // Change is one definition that a plan, an apply or a diff touches.
@@ -40,6 +47,8 @@ type Plan struct {
 	Revision int64    `json:"revision" jsonschema:"the revision that the documents were compared with"`
 	Changes  []Change `json:"changes"`
 	Warnings []string `json:"warnings,omitempty" jsonschema:"settings that are valid but ambiguous"`
+
+	Packages []PlannedPackage `json:"packages,omitempty" jsonschema:"the packages of the request"`
 }
 
 // Applied says what changed.
@@ -50,6 +59,8 @@ type Applied struct {
 	Running  bool          `json:"running" jsonschema:"whether the responding node has already applied the revision"`
 	Problems []odb.Problem `json:"problems,omitempty" jsonschema:"changed definitions that the node cannot activate"`
 	Warnings []string      `json:"warnings,omitempty" jsonschema:"settings that are valid but ambiguous; in a dry run, also anything that cannot be restored"`
+
+	Packages []DeployedPackage `json:"packages,omitempty" jsonschema:"the packages of the request"`
 }
 
 // Revision is one committed change set.

@@ -508,6 +508,10 @@ export interface PlanRequest {
   documents: Document[];
   /** for each kind in the documents, delete definitions that no document contains */
   prune?: boolean;
+  /** code to activate in the same revision; if present, references are checked too, and a service's document may omit engine, package and hash */
+  packages?: Package[];
+  /** the packages come from a project folder: a file that differs from the active one only in its line endings or byte order mark counts as unchanged */
+  from_folder?: boolean;
 }
 
 /** ApplyRequest is a plan that is to be carried out. */
@@ -519,6 +523,12 @@ export interface ApplyRequest {
   revision?: number;
   /** reason recorded in the change log */
   reason?: string;
+  /** code to activate in the same revision; if present, references are checked too, and a service's document may omit engine, package and hash */
+  packages?: Package[];
+  /** the packages come from a project folder: a file that differs from the active one only in its line endings or byte order mark counts as unchanged */
+  from_folder?: boolean;
+  /** apply even if a node cannot run the packages; that node is taken out of rotation */
+  force?: boolean;
 }
 
 /** Change is one definition that a plan, an apply or a diff touches. */
@@ -539,6 +549,8 @@ export interface Plan {
   changes: Change[];
   /** settings that are valid but ambiguous */
   warnings?: string[];
+  /** the packages of the request */
+  packages?: PlannedPackage[];
 }
 
 /** Applied says what changed. */
@@ -554,6 +566,8 @@ export interface Applied {
   problems?: OdbProblem[];
   /** settings that are valid but ambiguous; in a dry run, also anything that cannot be restored */
   warnings?: string[];
+  /** the packages of the request */
+  packages?: DeployedPackage[];
 }
 
 /** Revision is one committed change set. */
@@ -2544,6 +2558,56 @@ export interface FileProgress {
   /** records in the completed batches, including rejected ones */
   records: number;
   rejected: number;
+}
+
+/** PlannedPackage is what applying a plan would do with a package. */
+export interface PlannedPackage {
+  package: string;
+  /** version that would be active */
+  hash: string;
+  /** currently active version; absent for a new package */
+  current?: string;
+  /** false if this code is already active */
+  changed: boolean;
+  services: string[];
+  /** files that differ from the active version, sorted by path */
+  files: FileChange[];
+  warnings?: BuildMessage[];
+}
+
+/** FileChange is one file that differs between two versions of a package. */
+export interface FileChange {
+  path: string;
+  op: Op;
+  /** hunks in unified format, without the file header */
+  diff?: string;
+  /** why there is no diff, for example because the file is binary */
+  note?: string;
+}
+
+/** Project is the part of a cluster's configuration that can be applied to other clusters. */
+export interface Project {
+  revision: number;
+  definitions: ProjectDefinition[];
+  packages: ProjectPackage[];
+  /** why a plan of this project would not be empty */
+  warnings?: string[];
+}
+
+/** ProjectDefinition is a definition with variable bindings instead of values, and with placeholders instead of encrypted secrets. */
+export interface ProjectDefinition {
+  kind: string;
+  name: string;
+  /** one YAML document */
+  text: string;
+}
+
+/** ProjectPackage is the active version of a package. */
+export interface ProjectPackage {
+  package: string;
+  hash: string;
+  /** the source of any of these services, at this hash, contains the package's files */
+  services: string[];
 }
 
 /** ReplaceKeys asks for new keys in the place of all that the nodes share. */

@@ -13,20 +13,36 @@ import (
 )
 
 func newExport(a *app) *cobra.Command {
-	return &cobra.Command{
-		Use: "export [KIND | KIND/NAME]...", Short: "Export definitions as YAML",
+	var project string
+	var overwrite bool
+	cmd := &cobra.Command{
+		Use: "export [KIND | KIND/NAME]...", Short: "Export definitions as YAML, or a project",
 		Long: `Prints all definitions, or the given kinds and definitions, to stdout as YAML
 documents. Default values are omitted and secrets appear as references. With -o
 json, the documents are printed as one array.
 
 The output is deterministic and suitable for version control: repeated exports
-are byte-identical, and "signalbox plan" reports no changes for an export.`,
+are byte-identical, and "signalbox plan" reports no changes for an export.
+
+With --project, definitions and packages are written to a folder that can be
+applied to other clusters. It contains placeholders instead of secrets, and
+neither variables nor the kinds that require the admin role. In an existing
+folder, only unchanged files of an earlier export are replaced or deleted.`,
 		Example: `  signalbox export > config.yaml
+  signalbox export --project shop
   signalbox export channel security > edge.yaml
   signalbox export service/orders.create channel/orders.create
   signalbox export -o json | jq -r '.[] | select(.kind == "channel") | .spec.path'`,
 		Args: command.Args(0, -1, "KIND or KIND/NAME"), ValidArgsFunction: a.CompleteKind(true),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, kinds []string) error {
+			switch {
+			case project != "" && len(kinds) > 0:
+				return command.Usagef("--project exports the whole cluster and accepts no KIND or KIND/NAME")
+			case project != "":
+				return a.exportProject(ctx, c, project, overwrite)
+			case overwrite:
+				return command.Usagef("--overwrite requires --project")
+			}
 			text, err := c.Export(ctx, kinds...)
 			if err != nil {
 				return fmt.Errorf("export: %w", err)
@@ -42,6 +58,10 @@ are byte-identical, and "signalbox plan" reports no changes for an export.`,
 			return a.Show(documentList(docs), nil)
 		}),
 	}
+	cmd.Flags().StringVar(&project, "project", "", "write definitions and packages to this folder")
+	_ = cmd.MarkFlagDirname("project") // the flag exists
+	cmd.Flags().BoolVar(&overwrite, "overwrite", false, "with --project, also replace files that were edited since the last export")
+	return cmd
 }
 
 // document is a definition as export writes it in JSON.

@@ -64,47 +64,6 @@ func New(cfg Config) (*Deployer, *Manager, error) {
 	return &Deployer{store: cfg.Store, code: cfg.Cache, modules: mods, changed: cfg.Changed, admit: cfg.Admit, peers: cfg.Peers, log: log}, m, nil
 }
 
-// Request is one deployment.
-type Request struct {
-	Sources []Source
-	Actor   odb.Actor
-	Reason  string
-	Force   bool // nodes that cannot prepare are taken out of rotation and do not stop it
-
-	// Base is the version of each package that its sources began from, "" for one that
-	// must be new. When another is in force by now, the deployment is a [*StaleError].
-	// Packages that are not in it are deployed whatever is in force.
-	Base map[string]string
-}
-
-// StaleError says that somebody else has deployed a package meanwhile.
-type StaleError struct {
-	Package, Base, Current string // versions; empty: none
-}
-
-// Error implements error.
-func (e *StaleError) Error() string {
-	switch {
-	case e.Base == "":
-		return fmt.Sprintf("the package %s already exists at version %.12s", e.Package, e.Current)
-	case e.Current == "":
-		return fmt.Sprintf("the package %s is no longer deployed; the edit was based on version %.12s", e.Package, e.Base)
-	}
-	return fmt.Sprintf("the package %s is now at version %.12s; the edit was based on %.12s", e.Package, e.Current, e.Base)
-}
-
-// stale reports the first package of which another version is in force than the
-// request began from. The very code that is deployed is no conflict.
-func (r Request) stale(snap *odb.Snapshot, pkgs []odb.Package) error {
-	for _, p := range pkgs {
-		base, given := r.Base[p.Name]
-		if now := currentOf(snap, p.Name); given && now != base && now != p.Hash {
-			return &StaleError{Package: p.Name, Base: base, Current: now}
-		}
-	}
-	return nil
-}
-
 // PackageResult says what a deployment did with one package.
 type PackageResult struct {
 	Package  string   `json:"package"`
@@ -158,6 +117,11 @@ func (d *Deployer) Deploy(ctx context.Context, req Request) (Result, error) {
 			return Result{}, err
 		}
 		if err := req.stale(snap, pkgs); err != nil {
+			return Result{}, err
+		}
+	}
+	if req.Accept != nil {
+		if err := req.Accept(pkgs); err != nil {
 			return Result{}, err
 		}
 	}
@@ -221,6 +185,9 @@ func (d *Deployer) prepare(ctx context.Context, src Source, by string) (prepared
 
 // activate makes the packages' services the ones in force.
 func (d *Deployer) activate(ctx context.Context, req Request, pkgs []odb.Package) (Result, error) {
+	if req.Commit != nil {
+		return committed(pkgs), req.Commit()
+	}
 	for try := 1; ; try++ {
 		snap, err := d.store.Load(ctx)
 		if err != nil {

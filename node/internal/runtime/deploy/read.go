@@ -6,6 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"maps"
+	"net/url"
 	"os"
 	"path"
 	"path/filepath"
@@ -88,9 +89,9 @@ func FindPackages(paths ...string) ([]Found, error) {
 // codeExts are the extensions of code: TypeScript, JavaScript, and both as modules.
 func codeExts() []string { return []string{".ts", ".js", ".mts", ".mjs"} }
 
-// isSource reports whether a file of this name can hold services: Python, TypeScript or
+// IsSource reports whether a file of this name can hold services: Python, TypeScript or
 // JavaScript that is neither a test nor only declares types.
-func isSource(name string) bool {
+func IsSource(name string) bool {
 	stem, code := cutExt(path.Base(filepath.ToSlash(name)))
 	hidden := stem == "" || strings.HasPrefix(stem, ".")
 	onlyTypes := strings.HasSuffix(stem, ".d")
@@ -157,7 +158,7 @@ func readPackage(abs, given string) (Found, error) {
 	}
 	root, shown := abs, given
 	if !info.IsDir() {
-		if !info.Mode().IsRegular() || !isSource(abs) {
+		if !info.Mode().IsRegular() || !IsSource(abs) {
 			return Found{}, readFault(given, "expected a .ts, .js or .py file, or a directory that contains such files")
 		}
 		root, shown = filepath.Dir(abs), filepath.Dir(given)
@@ -170,6 +171,9 @@ func readPackage(abs, given string) (Found, error) {
 	r := reader{root: dir, given: given, shown: shown, files: map[string][]byte{}}
 	found := Found{Source: Source{Name: filepath.Base(abs), Files: r.files}, dir: shown}
 	if info.IsDir() {
+		if decoded, bad := url.PathUnescape(found.Name); bad == nil { // a project export encodes names such as a:b
+			found.Name = decoded
+		}
 		err = r.folder()
 	} else {
 		ext := filepath.Ext(abs)
@@ -226,12 +230,17 @@ func (r *reader) single(stem, ext string) error {
 	return nil
 }
 
+// BelongsTo reports whether a file is part of the single-file package with the given source file.
+func BelongsTo(source, file string) bool {
+	return file == source || slices.Contains(testNames(source), file)
+}
+
 func (r *reader) folder() error {
 	if err := fs.WalkDir(r.root.FS(), ".", r.visit); err != nil {
 		return err
 	}
 	for name := range r.files {
-		if dir := path.Dir(name); isSource(name) && (dir == "." || dir == "src") {
+		if dir := path.Dir(name); IsSource(name) && (dir == "." || dir == "src") {
 			return nil
 		}
 	}
@@ -263,7 +272,7 @@ func (r *reader) marksPackage(file, dir string) bool {
 	if engine.Of(r.files) == engine.Python {
 		return file == settingsFile
 	}
-	return isSource(file) && (dir == "." || dir == "src")
+	return IsSource(file) && (dir == "." || dir == "src")
 }
 
 func (r *reader) visit(name string, d fs.DirEntry, err error) error {
@@ -276,7 +285,7 @@ func (r *reader) visit(name string, d fs.DirEntry, err error) error {
 	if name == "." {
 		return nil
 	}
-	if isIgnored(d.Name()) || d.IsDir() && isVirtualEnv(filepath.Join(r.root.Name(), filepath.FromSlash(name))) {
+	if IsIgnored(d.Name()) || d.IsDir() && isVirtualEnv(filepath.Join(r.root.Name(), filepath.FromSlash(name))) {
 		if d.IsDir() {
 			return fs.SkipDir
 		}
@@ -288,8 +297,8 @@ func (r *reader) visit(name string, d fs.DirEntry, err error) error {
 	return r.file(name)
 }
 
-// isIgnored reports whether a file or folder of this name is not part of a package.
-func isIgnored(base string) bool {
+// IsIgnored reports whether a file or folder of this name is not part of a package.
+func IsIgnored(base string) bool {
 	return strings.HasPrefix(base, ".") || base == "node_modules" || base == "__pycache__" || strings.HasSuffix(base, "~")
 }
 

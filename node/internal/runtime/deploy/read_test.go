@@ -97,7 +97,7 @@ func TestKindsOfFiles(t *testing.T) {
 	} {
 		got := ""
 		switch {
-		case isSource(name):
+		case IsSource(name):
 			got = "source"
 		case isTest(name):
 			got = "test"

@@ -100,7 +100,7 @@ func stampPackage(w io.Writer, path string) {
 			return filepath.SkipAll
 		case err != nil:
 			_, _ = fmt.Fprintln(w, name, err)
-		case name != path && (isIgnored(d.Name()) || d.IsDir() && isVirtualEnv(name)):
+		case name != path && (IsIgnored(d.Name()) || d.IsDir() && isVirtualEnv(name)):
 			if d.IsDir() {
 				return filepath.SkipDir
 			}

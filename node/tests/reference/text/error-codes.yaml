@@ -482,6 +482,8 @@
       meaning: 'In the problems of a node: code uses a connection that does not exist or has a different type.'
     - code: inapplicable
       meaning: 'In the `errors` of an invalid definition: the field does not apply, given the other fields. Remove it.'
+    - code: secret_missing
+      meaning: 'In the `errors` of an invalid definition: the field has the placeholder `sealed:existing`, but the cluster has no secret there. Set the secret first.'
 
 - title: Web console and desktop app
   intro: The web console and the [desktop app](../operations/desktop.md) add these codes and statuses to those of the admin API.

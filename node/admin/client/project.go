@@ -1,0 +1,30 @@
+package client
+
+import (
+	"context"
+
+	"signalbox.internal/node/api"
+)
+
+// PlannedPackage is an alias for [api.PlannedPackage].
+type PlannedPackage = api.PlannedPackage
+
+// FileChange is an alias for [api.FileChange].
+type FileChange = api.FileChange
+
+// Project is an alias for [api.Project].
+type Project = api.Project
+
+// ProjectDefinition is an alias for [api.ProjectDefinition].
+type ProjectDefinition = api.ProjectDefinition
+
+// ProjectPackage is an alias for [api.ProjectPackage].
+type ProjectPackage = api.ProjectPackage
+
+// Project returns the definitions and package versions that can be applied to other clusters.
+// [Client.Source] returns the files of a package.
+func (c *Client) Project(ctx context.Context) (Project, error) {
+	var p Project
+	err := c.get(ctx, path("project"), nil, &p)
+	return p, err
+}

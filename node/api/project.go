@@ -1,0 +1,53 @@
+package api
+
+import "signalbox.internal/odb"
+
+// SecretPlaceholder is the secret reference that stands for the secret which the cluster already
+// stores in that field. It is replaced when a definition is written, and is never stored.
+const SecretPlaceholder = "sealed:existing"
+
+// FaultSecretMissing is the code of a validation error for a [SecretPlaceholder] in a field
+// that has no secret.
+const FaultSecretMissing = "secret_missing"
+
+// PlannedPackage is what applying a plan would do with a package.
+type PlannedPackage struct {
+	Package  string         `json:"package"`
+	Hash     string         `json:"hash" jsonschema:"version that would be active"`
+	Current  string         `json:"current,omitempty" jsonschema:"currently active version; absent for a new package"`
+	Changed  bool           `json:"changed" jsonschema:"false if this code is already active"`
+	Services []string       `json:"services"`
+	Files    []FileChange   `json:"files" jsonschema:"files that differ from the active version, sorted by path"`
+	Warnings []BuildMessage `json:"warnings,omitempty"`
+}
+
+// FileChange is one file that differs between two versions of a package.
+type FileChange struct {
+	Path string `json:"path"`
+	Op   odb.Op `json:"op"`
+	Diff string `json:"diff,omitempty" jsonschema:"hunks in unified format, without the file header"`
+	Note string `json:"note,omitempty" jsonschema:"why there is no diff, for example because the file is binary"`
+}
+
+// Project is the part of a cluster's configuration that can be applied to other clusters.
+type Project struct {
+	Revision    int64               `json:"revision"`
+	Definitions []ProjectDefinition `json:"definitions"`
+	Packages    []ProjectPackage    `json:"packages"`
+	Warnings    []string            `json:"warnings,omitempty" jsonschema:"why a plan of this project would not be empty"`
+}
+
+// ProjectDefinition is a definition with variable bindings instead of values, and with
+// placeholders instead of encrypted secrets.
+type ProjectDefinition struct {
+	Kind string `json:"kind"`
+	Name string `json:"name"`
+	Text string `json:"text" jsonschema:"one YAML document"`
+}
+
+// ProjectPackage is the active version of a package.
+type ProjectPackage struct {
+	Package  string   `json:"package"`
+	Hash     string   `json:"hash"`
+	Services []string `json:"services" jsonschema:"the source of any of these services, at this hash, contains the package's files"`
+}

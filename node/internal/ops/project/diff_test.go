@@ -1,0 +1,49 @@
+package project
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+func filesOf(pairs ...string) map[string][]byte {
+	files := map[string][]byte{}
+	for i := 0; i < len(pairs); i += 2 {
+		files[pairs[i]] = []byte(pairs[i+1])
+	}
+	return files
+}
+
+func TestDiff(t *testing.T) {
+	t.Parallel()
+	before := filesOf("same", "x", "changed", "a\nb\n", "deleted", "a\n", "endings", "a\n", "image", "\xff\x00")
+	after := filesOf("same", "x", "changed", "\ufeffa\r\nc\r\n", "endings", "a\r\n", "image", "\xfe\x00", "large", strings.Repeat("line\n", maxFileDiff/5))
+	want := []api.FileChange{
+		{Path: "changed", Op: odb.Update, Diff: "@@ -1,2 +1,2 @@\n a\n-b\n+c\n"},
+		{Path: "deleted", Op: odb.Delete, Diff: "@@ -1,1 +0,0 @@\n-a\n"},
+		{Path: "endings", Op: odb.Update, Note: "only the line endings or the encoding differ"},
+		{Path: "image", Op: odb.Update, Note: "binary file"},
+		{Path: "large", Op: odb.Create, Note: "the diff is too large to show"},
+	}
+	if got := new(Differ).Files(before, after); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestReconcile(t *testing.T) {
+	t.Parallel()
+	active := filesOf("a.ts", "a\n", "b.csv", "b\r\n", ".gitignore", "x")
+	for name, c := range map[string]struct{ folder, want map[string][]byte }{
+		"line endings": {filesOf("a.ts", "\ufeffa\r\n", "b.csv", "b\n"), active},
+		"changed file": {filesOf("a.ts", "z\r\n", "b.csv", "b\n"), filesOf("a.ts", "z\r\n", "b.csv", "b\r\n")},
+		"deleted file": {filesOf("a.ts", "a\r\n"), filesOf("a.ts", "a\n")},
+		"new file":     {filesOf("a.ts", "a\n", "b.csv", "b\r\n", "c.ts", ""), filesOf("a.ts", "a\n", "b.csv", "b\r\n", "c.ts", "")},
+	} {
+		if got := Reconcile(c.folder, active); !reflect.DeepEqual(got, c.want) {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,56 @@
+package project
+
+import "signalbox.internal/odb"
+
+// After returns the configuration that results from the creates, updates and deletes of a plan.
+func After(current *odb.Snapshot, planned []odb.PlannedChange) *odb.Snapshot {
+	if len(planned) == 0 {
+		return current
+	}
+	var defs []odb.Definition
+	changed := map[string]bool{}
+	for _, p := range planned {
+		changed[p.Key()] = true
+		if p.Op != odb.Delete {
+			defs = append(defs, odb.Definition{Kind: p.Kind, Name: p.Name, Spec: p.Spec})
+		}
+	}
+	for d := range current.All() {
+		if !changed[d.Key()] {
+			defs = append(defs, d)
+		}
+	}
+	after, _ := odb.NewSnapshot(current.Revision(), defs) //nolint:errcheck // only definitions of a newer release can be unreadable
+	return after
+}
+
+// checkLinks reports the references and claims that the ODB would reject. Checking them first
+// lets a plan fail as its apply would, and prevents storing code that is never activated.
+func checkLinks(before, after *odb.Snapshot) error {
+	var faults odb.Faults
+	claimed := map[[2]string]string{}
+	for _, d := range odb.Each[odb.Spec](after) {
+		for _, ref := range odb.Refs(d.S) {
+			if _, exists := after.Get(ref.Kind, ref.Name); exists {
+				continue
+			}
+			if _, existed := before.Get(ref.Kind, ref.Name); existed {
+				faults.Add(ref.Pointer, "%s: refers to %s %q, which would be deleted", d.Key(), ref.Kind, ref.Name)
+			} else {
+				faults.Add(ref.Pointer, "%s: %s %q does not exist", d.Key(), ref.Kind, ref.Name)
+			}
+		}
+		claimer, ok := d.S.(odb.Claimer)
+		if !ok {
+			continue
+		}
+		for _, text := range claimer.Claims() {
+			claim := [2]string{d.Kind, text}
+			if other, taken := claimed[claim]; taken && other != d.Name {
+				faults.Add("", "%s: conflicts with %s/%s, which also %s", d.Key(), d.Kind, other, text)
+			}
+			claimed[claim] = d.Name
+		}
+	}
+	return faults.Err("plan", "")
+}
