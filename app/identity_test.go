@@ -59,3 +59,30 @@ func TestSignInWithOIDC(t *testing.T) {
 		return c.SignedInAs == "" && strings.Contains(c.SignInEnded, "is in no group")
 	})
 }
+
+func TestSignInWithLDAP(t *testing.T) {
+	t.Parallel()
+	directory := testservers.Slapd(t, "", `dn: uid=ann,ou=people,dc=example,dc=com
+objectClass: account
+objectClass: simpleSecurityObject
+userPassword: ann-s3cret
+
+dn: cn=staff,dc=example,dc=com
+objectClass: groupOfNames
+member: uid=ann,ou=people,dc=example,dc=com
+`)
+	n := nodetest.Start(t, nodetest.Options{})
+	n.Apply(fmt.Sprintf(`{kind: outgoing, name: dir, spec: {type: ldap, host: 127.0.0.1, port: %d, allow: [127.0.0.1], tls: {mode: none}, ldap: {base_dn: %q}}}
+---
+{kind: identity, name: corp, spec: {type: ldap, connection: dir, roles: {"cn=staff,dc=example,dc=com": viewer}}}`, directory.Port, directory.Database))
+	at := newClock()
+	r := startWith(t, "", newRing(), func(cfg *app.Config) { cfg.Now = at.now })
+	path := "/api/clusters/" + r.add(n.Link, nil).ID
+	ok[api.Cluster](r, r.do("POST", path+"/sign-in", api.SignIn{Identity: "corp", Account: "ann", Password: "ann-s3cret"}))
+	before := renewableTokens(t, n)
+	at.add(7 * time.Hour)
+	if me := ok[client.Me](r, r.do("GET", path+"/v1/me", nil)); me.Account != "corp:ann" || me.Token == before[0] {
+		t.Errorf("signed in as %s with the token %s, want corp:ann with a renewed one", me.Account, me.Token)
+	}
+	r.nowhere("ann-s3cret")
+}
