@@ -26,7 +26,7 @@ are byte-identical, and "signalbox plan" reports no changes for an export.
 
 With --project, definitions and packages are written to a folder that can be
 applied to other clusters. It contains placeholders instead of secrets, and
-omits the kinds that require the admin role. In an existing
+neither variables nor the kinds that require the admin role. In an existing
 folder, only unchanged files of an earlier export are replaced or deleted.`,
 		Example: `  signalbox export > config.yaml
   signalbox export --project shop

@@ -99,7 +99,7 @@ text, which the node encrypts before storing it. The placeholder
 
 With --project, the definitions in DIR/definitions and the code in DIR/packages
 are applied in the same revision, or not at all. Every node compiles the changed
-packages first. -f adds more files, such as definitions for one cluster.`
+packages first. -f adds more files, such as the variables of one cluster.`
 
 func newApply(a *app) *cobra.Command {
 	var (
