@@ -18,6 +18,8 @@ type AlertSpec struct {
 	Notify      bool     `json:"notify" title:"Fire alerts" help:"If disabled, findings are shown but never fire an alert." default:"true"`
 	Enabled     bool     `json:"enabled" title:"Enabled" help:"A disabled rule is not evaluated." default:"true"`
 	Description string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+
+	bindings
 }
 
 // The limits of an alert rule.

@@ -21,6 +21,8 @@ type BalancerSpec struct {
 	AccessLog      string   `json:"access_log" title:"Access log" help:"Which requests the receiving node logs. failed: requests that the load balancer rejected, that were interrupted or retried on another node, that returned a 5xx status, or whose response took a second or more to start, up to ten per second (a channel's 4xx response does not count as failed); all: every request; none: no requests. Omitted requests are counted." enum:"failed,all,none" default:"failed"`
 	AccessLogOneIn int      `json:"access_log_one_in" title:"Sample one in" help:"Log one in this many successful requests." when:"access_log=all" default:"1" min:"1" max:"1000000"`
 	Description    string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+
+	bindings
 }
 
 // The shortest and the longest time between two checks, and for one.

@@ -9,6 +9,8 @@ type CacheSpec struct {
 	ItemSize    Size     `json:"item_size" title:"Max item size" help:"A larger item is not cached, and the service is notified." default:"64KiB"`
 	Size        Size     `json:"size" title:"Max total size" help:"Total size of all items, per node or in Redis. Above it, the least recently used item is evicted." default:"16MiB"`
 	Description string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+
+	bindings
 }
 
 // The bounds of a cache's room.

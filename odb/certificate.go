@@ -14,6 +14,8 @@ type CertificateSpec struct {
 	Key         Secret `json:"key" title:"Key" help:"The PEM private key: RSA, ECDSA or Ed25519, without a passphrase. A key file on the nodes is reloaded when it changes, along with any certificates in it."`
 	Default     bool   `json:"default" title:"Default" help:"Serve this certificate to clients that send no host name (SNI), or one that no certificate matches. If no default is set, the first certificate by host name is used."`
 	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+
+	bindings
 }
 
 // tidy puts each part of what was pasted where it belongs: keys are sealed, certificates

@@ -73,6 +73,8 @@ type ChannelSpec struct {
 	Messages    ChannelMessages `json:"messages" title:"Messages" help:"What is stored about this channel's messages." advanced:"true"`
 	AllowIPs    []string        `json:"allow_ips" title:"Allowed addresses" help:"IP addresses or CIDR networks that may call the channel; all others receive 403. If empty, any address is allowed." example:"10.1.0.0/16" when:"transport=http" advanced:"true"`
 	Description string          `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true"`
+
+	bindings
 }
 
 // XMLRules say how XML maps to objects and back on a channel.

@@ -16,8 +16,11 @@ import (
 // names the nearest known one), with defaults filled in, and validated. Every
 // fault is reported at once, in an Invalid [Error]. Forgiven is what people
 // write by hand: one element of a list without brackets, and a number or a
-// boolean as a value of a map of texts.
-func Decode(kind string, raw []byte) (Spec, error) {
+// boolean as a value of a map of texts. Bindings get the values that are stored
+// with them; use [Resolve] for a spec that a user wrote.
+func Decode(kind string, raw []byte) (Spec, error) { return decode(kind, raw, nil) }
+
+func decode(kind string, raw []byte, variables Variables) (Spec, error) {
 	k, ok := KindNamed(kind)
 	if !ok {
 		return nil, UnknownKind(kind)
@@ -28,14 +31,13 @@ func Decode(kind string, raw []byte) (Spec, error) {
 		return nil, &Error{Op: op, Kind: Invalid, Faults: Faults{{Message: err.Error()}}}
 	}
 	spec := k.New()
-	var d decoder
-	d.object(tree, Fields(spec), reflect.ValueOf(spec).Elem(), "")
-	if t, ok := spec.(interface{ tidy() }); ok && !d.unsure {
-		t.tidy()
-	}
+	d := decoder{variables: variables}
+	d.spec(tree, spec)
 	if !d.unsure {
+		d.tidy(spec)
 		d.merge(append(spec.Validate(), objectFaults(reflect.ValueOf(spec).Elem(), Fields(spec), "")...))
 	}
+	d.nameVariables()
 	if err := d.faults.Err(op, ""); err != nil {
 		return nil, err
 	}
@@ -94,6 +96,10 @@ type decoder struct {
 	// unsure is set when a choice is wrong: what the other fields should be
 	// depends on it, so nothing more can be said about them.
 	unsure bool
+
+	variables Variables      // nil: use stored
+	stored    map[string]any // the values of bindings, by pointer
+	bound     []binding
 }
 
 // merge adds the faults that Validate found, but for those about fields that
@@ -148,9 +154,6 @@ func (d *decoder) field(value any, f *Field, v reflect.Value, at string) {
 	switch {
 	case value != nil:
 		d.value(value, f, to, at+"/"+f.Name)
-		if list, ok := value.([]any); ok && f.Required && len(list) == 0 {
-			d.faults.Add(at+"/"+f.Name, "%s is required", f.Name)
-		}
 	case f.Type == TypeObject:
 		d.object(nil, f.Fields, to, at+"/"+f.Name)
 	case f.Default != "":
@@ -170,11 +173,20 @@ func setDefault(f *Field, to reflect.Value) {
 
 // value checks one value and puts it into to, objects with their defaults.
 func (d *decoder) value(value any, f *Field, to reflect.Value, at string) {
+	if f.Type != TypeMap && f.Type != TypeJSON && f.Type != TypeObject { // in these, "var" is an ordinary key
+		var ok bool
+		if value, ok = d.resolved(value, f, at); !ok {
+			return
+		}
+	}
 	switch f.Type {
 	case TypeList:
 		list, ok := value.([]any)
 		if !ok {
 			list = []any{value}
+		}
+		if f.Required && len(list) == 0 {
+			d.faults.Add(at, "%s is required", f.Name)
 		}
 		to.Set(reflect.MakeSlice(to.Type(), len(list), len(list)))
 		for i, v := range list {
@@ -207,7 +219,11 @@ func (d *decoder) texts(value any, f *Field, to reflect.Value, at string) {
 	}
 	out := make(map[string]string, len(obj))
 	for _, key := range sortedKeys(obj) {
-		switch v := obj[key].(type) {
+		entry, ok := d.entry(key, obj[key], f, at+"/"+escapePointer(key))
+		if !ok {
+			continue
+		}
+		switch v := entry.(type) {
 		case string:
 			out[key] = v
 		case json.Number:

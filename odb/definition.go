@@ -16,6 +16,10 @@ type Definition struct {
 	Revision int64           `json:"revision"` // the revision that wrote this version
 	Spec     json.RawMessage `json:"spec"`     // canonical, see [Encode]; secrets only as references
 	Updated  time.Time       `json:"updated"`  // the database's clock
+
+	// Resolved is set only by the admin API, if Spec has bindings to variables: it is the spec with
+	// their values.
+	Resolved json.RawMessage `json:"resolved,omitempty"`
 }
 
 // Key returns "kind/name", the way messages and logs name a definition.
@@ -28,7 +32,7 @@ type Ref struct {
 	Name    string // its name
 }
 
-// Refs returns every reference in a spec, in the order of its fields.
+// Refs returns every reference in a spec, in the order of its fields, and then its bindings.
 func Refs(spec Spec) []Ref {
 	var refs []Ref
 	walk(reflect.ValueOf(spec).Elem(), Fields(spec), "", func(v reflect.Value, f Field, at string) {
@@ -36,7 +40,7 @@ func Refs(spec Spec) []Ref {
 			refs = append(refs, Ref{Pointer: at, Kind: f.Ref, Name: v.String()})
 		}
 	})
-	return refs
+	return append(refs, refsOf(bindingsOf(spec))...)
 }
 
 // MapRefs replaces the name in every reference of a spec by what rename returns
@@ -52,6 +56,12 @@ func MapRefs(spec Spec, rename func(kind, name string) string) bool {
 			changed = true
 		}
 	})
+	bound := bindingsOf(spec)
+	for i, b := range bound {
+		bound[i].Name = rename(KindVariable, b.Name)
+		changed = changed || bound[i].Name != b.Name
+	}
+	setBindings(spec, bound)
 	return changed
 }
 

@@ -18,10 +18,26 @@ type FieldDiff struct {
 // Diff compares two canonical specs field by field; either may be nil. Sealed
 // secrets are shown as "•••", so a changed one shows that it changed and no more.
 // Of long texts only the lines from the first to the last one that differs are shown.
+// A field that stays bound to the same variable is shown with its values, if they differ.
 func Diff(before, after json.RawMessage) []FieldDiff {
-	var out []FieldDiff
-	diffValue(specTree(before), specTree(after), "", &out)
-	return out
+	a, b := specTree(before), specTree(after)
+	d := differ{before: takeValues(a), after: takeValues(b)}
+	d.value(a, b, "")
+	return d.out
+}
+
+// differ collects differences; before and after are the values of bindings, by pointer.
+type differ struct {
+	before, after map[string]any
+	out           []FieldDiff
+}
+
+// takeValues removes the values of its bindings from a parsed spec and returns them.
+func takeValues(tree any) map[string]any {
+	spec, _ := tree.(map[string]any)
+	values, _ := spec[valuesMember].(map[string]any)
+	delete(spec, valuesMember)
+	return values
 }
 
 // specTree parses a canonical spec; nil when there is none.
@@ -36,7 +52,19 @@ func specTree(spec json.RawMessage) any {
 	return tree
 }
 
-func diffValue(a, b any, at string, out *[]FieldDiff) {
+func (d *differ) value(a, b any, at string) {
+	was, now := d.before[at], d.after[at]
+	if was == nil && now == nil {
+		d.unbound(a, b, at)
+		return
+	}
+	if bytes.Equal(plainJSON(a), plainJSON(b)) {
+		a, b = was, now
+	}
+	d.leaf(a, b, at)
+}
+
+func (d *differ) unbound(a, b any, at string) {
 	am, aok := a.(map[string]any)
 	bm, bok := b.(map[string]any)
 	objects := (aok || a == nil) && (bok || b == nil) && (aok || bok) && // one of them may be missing
@@ -50,7 +78,7 @@ func diffValue(a, b any, at string, out *[]FieldDiff) {
 			keys[k] = true
 		}
 		for _, k := range sortedKeys(keys) {
-			diffValue(entry(am, k), entry(bm, k), at+"/"+escapePointer(k), out)
+			d.value(entry(am, k), entry(bm, k), at+"/"+escapePointer(k))
 		}
 		return
 	}
@@ -58,16 +86,20 @@ func diffValue(a, b any, at string, out *[]FieldDiff) {
 	bl, bok := b.([]any)
 	if aok && bok && len(al) == len(bl) {
 		for i := range al {
-			diffValue(al[i], bl[i], at+"/"+strconv.Itoa(i), out)
+			d.value(al[i], bl[i], at+"/"+strconv.Itoa(i))
 		}
 		return
 	}
+	d.leaf(a, b, at)
+}
+
+func (d *differ) leaf(a, b any, at string) {
 	if x, y, cut := changedLines(a, b); cut {
-		*out = append(*out, FieldDiff{Pointer: at, Before: plainJSON(hidden(x)), After: plainJSON(hidden(y))})
+		d.out = append(d.out, FieldDiff{Pointer: at, Before: plainJSON(hidden(x)), After: plainJSON(hidden(y))})
 		return
 	}
 	if !bytes.Equal(plainJSON(a), plainJSON(b)) {
-		*out = append(*out, FieldDiff{Pointer: at, Before: plainJSON(hidden(a)), After: plainJSON(hidden(b))})
+		d.out = append(d.out, FieldDiff{Pointer: at, Before: plainJSON(hidden(a)), After: plainJSON(hidden(b))})
 	}
 }
 

@@ -5,28 +5,74 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
+	"strconv"
 )
 
 // Encode writes a spec canonically: fields in the order of declaration, those
 // at their default and those that do not apply left out, map keys sorted. Equal
 // specs give equal bytes, and [Decode] reads back what was written. A secret in
-// clear is an error.
+// clear is an error. A field that was decoded from a binding is written as that binding.
 func Encode(spec Spec) (json.RawMessage, error) {
-	out, _, err := encodeObject(reflect.ValueOf(spec).Elem(), Fields(spec))
+	e := encoder(bindingsOf(spec))
+	out, _, err := e.object(reflect.ValueOf(spec).Elem(), Fields(spec), "")
 	if err != nil {
 		return nil, fmt.Errorf("encode spec: %w", err)
 	}
-	return out, nil
+	if len(e) == 0 {
+		return out, nil
+	}
+	values := map[string]JSON{}
+	for _, b := range e {
+		values[b.Pointer] = b.Value
+	}
+	return slices.Concat([]byte(valuesPrefix), plainJSON(values), []byte{','}, out[1:]), nil
 }
 
-func encodeObject(v reflect.Value, fields []Field) (out []byte, empty bool, err error) {
+// encoder writes a spec with the given bindings.
+type encoder []binding
+
+// binds reports whether there is a binding at or below a pointer.
+func (e encoder) binds(at string) bool {
+	return slices.ContainsFunc(e, func(b binding) bool { return within(b.Pointer, at) })
+}
+
+// or returns the binding at a pointer, or value if there is none.
+func (e encoder) or(at string, value any) any {
+	if i := slices.IndexFunc(e, func(b binding) bool { return b.Pointer == at }); i >= 0 {
+		return map[string]string{"var": e[i].Name}
+	}
+	return value
+}
+
+// bound returns a scalar, a list of scalars or a map with its bindings in place.
+func (e encoder) bound(v reflect.Value, f *Field, at string) any {
+	if f.Type == TypeMap {
+		entries := map[string]any{}
+		for key, value := range v.Seq2() {
+			entries[key.String()] = e.or(at+"/"+escapePointer(key.String()), value.Interface())
+		}
+		return entries
+	}
+	var items []any
+	for i := 0; f.Type == TypeList && i < v.Len(); i++ {
+		items = append(items, e.or(at+"/"+strconv.Itoa(i), v.Index(i).Interface()))
+	}
+	return e.or(at, items)
+}
+
+func (e encoder) object(v reflect.Value, fields []Field, at string) (out []byte, empty bool, err error) {
 	out, empty = []byte{'{'}, true
 	for i := range fields {
 		f := &fields[i]
-		if _, ok := f.choice(v); !ok || f.isStandard(f.valueIn(v)) {
+		var here string
+		if len(e) > 0 { // most specs have no bindings and need no pointers
+			here = at + "/" + f.Name
+		}
+		if _, ok := f.choice(v); !ok || f.isStandard(f.valueIn(v)) && !e.binds(here) {
 			continue
 		}
-		b, skip, err := encodeField(f.valueIn(v), f)
+		b, skip, err := e.field(f.valueIn(v), f, here)
 		if err != nil {
 			return nil, false, fmt.Errorf("field %s: %w", f.Name, err)
 		}
@@ -58,15 +104,15 @@ func (f *Field) isStandard(v reflect.Value) bool {
 	return v.IsZero()
 }
 
-// encodeField writes one value; skip is set for an object without anything in it.
-func encodeField(v reflect.Value, f *Field) (out []byte, skip bool, err error) {
+// field writes one value; skip is set for an object without anything in it.
+func (e encoder) field(v reflect.Value, f *Field, at string) (out []byte, skip bool, err error) {
 	switch {
 	case f.Type == TypeObject:
-		return encodeObject(v, f.Fields)
+		return e.object(v, f.Fields, at)
 	case f.Type == TypeList && f.Item.Type == TypeObject:
 		out = []byte{'['}
 		for i := range v.Len() {
-			b, _, err := encodeObject(v.Index(i), f.Item.Fields)
+			b, _, err := e.object(v.Index(i), f.Item.Fields, at+"/"+strconv.Itoa(i))
 			if err != nil {
 				return nil, false, err
 			}
@@ -76,7 +122,7 @@ func encodeField(v reflect.Value, f *Field) (out []byte, skip bool, err error) {
 			out = append(out, b...)
 		}
 		return append(out, ']'), false, nil
-	case f.Type == TypeList && v.IsNil():
+	case f.Type == TypeList && v.IsNil() && !e.binds(at):
 		return []byte("[]"), false, nil
 	}
 	if f.Credentials {
@@ -84,7 +130,11 @@ func encodeField(v reflect.Value, f *Field) (out []byte, skip bool, err error) {
 			return nil, false, errClearSecret
 		}
 	}
-	out, err = marshalPlain(v.Interface())
+	value := v.Interface()
+	if e.binds(at) {
+		value = e.bound(v, f, at)
+	}
+	out, err = marshalPlain(value)
 	return out, false, err
 }
 

@@ -88,7 +88,7 @@ func Errorf(kind ErrorKind, op, key, format string, args ...any) *Error {
 type Fault struct {
 	Pointer string `json:"pointer"`        // JSON pointer (RFC 6901); empty means the whole input
 	Message string `json:"message"`        // what is wrong and what would be right
-	Code    string `json:"code,omitempty"` // set if clients handle the fault specially: "inapplicable"
+	Code    string `json:"code,omitempty"` // set if clients handle the fault specially: "inapplicable", "undefined_variable"
 }
 
 // The code and the wording of a fault whose field does not apply, given the other fields.

@@ -35,7 +35,7 @@ const (
 // `required`, `when` ("type=http,sql": only with that value of that field), `or` (an earlier
 // boolean field that makes the field apply regardless of `when`),
 // `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which
-// credentials are kept like secrets).
+// credentials are kept like secrets), `literal` (cannot be bound to a variable).
 //
 // Three tags affect only forms, through [Schema]: `advanced` folds the field; `show`
 // ("body=soap" or "driver!=sqlite") hides it while it is empty and the condition is false, and
@@ -60,6 +60,7 @@ type Field struct {
 	Fields    []Field   `json:"fields,omitempty"`
 
 	Credentials bool `json:"credentials,omitempty"` // credentials in the map are secrets
+	Variable    bool `json:"variable,omitempty"`    // accepts {"var": NAME}; for a map, its values do
 
 	index    int           // in the struct
 	chooser  int           // index of WhenField in the struct; -1 when the field always applies
@@ -67,6 +68,7 @@ type Field struct {
 	standard reflect.Value // Default in the field's own type
 	declared reflect.Type  // of a declared protocol's settings, to which the struct's field points
 
+	literal     bool
 	advanced    bool
 	show, oneOf string
 }
@@ -98,6 +100,9 @@ func fieldTable() map[reflect.Type][]Field {
 	for _, k := range Kinds() {
 		t := reflect.TypeOf(k.New()).Elem()
 		table[t] = withProtocols(t, structFields(t), protocols)
+		if _, ok := k.New().(bindable); ok {
+			markBindable(table[t])
+		}
 	}
 	fieldCache.Store(&cachedFields{table, len(protocols)})
 	return table
@@ -154,6 +159,7 @@ func (f *Field) readTags(tag reflect.StructTag) {
 	f.Ref, f.WhenOr = tag.Get("ref"), tag.Get("or")
 	f.Required = tag.Get("required") == "true"
 	f.Multiline = tag.Get("multiline") == "true"
+	f.literal = tag.Get("literal") == "true"
 	f.Credentials = tag.Get("credentials") == "true"
 	f.advanced, f.show, f.oneOf = tag.Get("advanced") == "true", tag.Get("show"), tag.Get("oneof")
 	f.Min, f.Max = bound(tag.Get("min")), bound(tag.Get("max"))

@@ -1,7 +1,5 @@
 package odb
 
-import "reflect"
-
 // IgnoredFields returns the fields of a valid spec that [Decode] accepts but drops, because the
 // field on which they depend does not apply either.
 func IgnoredFields(kind string, raw []byte) Faults {
@@ -11,7 +9,6 @@ func IgnoredFields(kind string, raw []byte) Faults {
 		return nil
 	}
 	var d decoder
-	spec := k.New()
-	d.object(tree, Fields(spec), reflect.ValueOf(spec).Elem(), "")
+	d.spec(tree, k.New())
 	return d.ignored
 }

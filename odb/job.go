@@ -49,12 +49,16 @@ type JobSpec struct {
 	OnError   string `json:"on_error" title:"Next on error" help:"The job to run after this one fails." ref:"job" advanced:"true"`
 
 	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+
+	bindings
 }
 
 // CalendarSpec names days on which jobs are not called.
 type CalendarSpec struct {
 	Days        []string `json:"days" title:"Days" help:"Dates, date ranges, annually recurring dates and weekdays." example:"2027-04-05, 2027-12-24/2028-01-02, 12-25, sun"`
 	Description string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+
+	bindings
 }
 
 // Rule says when the job of an id is due, with the days of its calendars as a snapshot

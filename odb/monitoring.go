@@ -20,6 +20,8 @@ type MonitoringSpec struct {
 	Logs        LogRules     `json:"logs" title:"Logs" help:"Log levels and log retention."`
 	Traces      TraceRules   `json:"traces" title:"Traces" help:"Trace export over the OpenTelemetry protocol (OTLP)."`
 	Description string       `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+
+	bindings
 }
 
 // MessageRules say which messages a node keeps, how long, and with how much of their content.

@@ -38,6 +38,8 @@ type NotifierSpec struct {
 
 	Timeout     Duration `json:"timeout" title:"Timeout" help:"Time limit for one delivery attempt. Failed deliveries are retried." default:"10s" advanced:"true"`
 	Description string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true"`
+
+	bindings
 }
 
 // maxNotifierList limits the recipients and filters of a notifier.

@@ -74,6 +74,8 @@ type OutgoingSpec struct {
 	ConnectTimeout Duration `json:"connect_timeout" title:"Connect timeout" help:"Time limit for connecting to the remote system." when:"type=http,sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis,websocket" default:"5s" advanced:"true" show:"driver!=sqlite"`
 	PingEvery      Duration `json:"ping_every" title:"Ping interval" help:"How often the remote system's health is checked. With 0s, health is inferred from regular calls only." default:"30s" advanced:"true"`
 	Description    string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true"`
+
+	bindings
 }
 
 // TLSRules are the TLS options of a connection.

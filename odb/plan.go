@@ -32,9 +32,11 @@ func NewPlan(in PlanInput) ([]PlannedChange, error) {
 		return nil, err
 	}
 	p := planner{in: in, wanted: map[string]Document{}, specs: map[string]Spec{}}
+	p.collectVariables()
 	for _, doc := range in.Documents {
 		p.add(doc)
 	}
+	p.addVariableUsers()
 	if err := p.faults.Err("plan", ""); err != nil {
 		return nil, err
 	}
@@ -53,6 +55,7 @@ type planner struct {
 	in      PlanInput
 	wanted  map[string]Document
 	specs   map[string]Spec // of the documents
+	given   map[string]JSON // the documents' variables
 	changes []PlannedChange
 	faults  Faults
 }
@@ -77,7 +80,7 @@ func (p *planner) add(doc Document) {
 		return
 	}
 	p.wanted[key] = doc
-	spec, err := Decode(doc.Kind, doc.Spec)
+	spec, err := Resolve(doc.Kind, doc.Spec, p.variable)
 	if err != nil {
 		p.fault(place, err)
 		return

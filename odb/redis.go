@@ -20,6 +20,8 @@ type RedisSpec struct {
 	TLS              TLSRules `json:"tls" title:"TLS" help:"Server verification and client certificate settings." when:"encryption=tls"`
 	ConnectTimeout   Duration `json:"connect_timeout" title:"Connect timeout" help:"Time limit for opening a connection." default:"1s"`
 	Description      string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+
+	bindings
 }
 
 // leastConnect is the shortest time to connect in.

@@ -11,9 +11,10 @@ import (
 // standard it has `x-ref` (the kind that a text names), `x-when` (the field and
 // values under which a field applies), `x-secret`, `x-secret-names` (which names of a
 // map, in lower case, stand for secrets), `x-type` (duration, size, json),
+// `x-variable` (the field, or each value of a map, also accepts {"var": NAME}),
 // `x-advanced`, `x-show` and `x-one-of` (the form tags of [Field]) and
 // `x-order` (the order of declaration), from which forms are made. It describes
-// what [Encode] writes; [Decode] forgives a little more, and Validate knows more
+// what [Encode] writes for a spec without bindings; [Decode] forgives a little more, and Validate knows more
 // than a schema can say.
 func Schema(k Kind) map[string]any {
 	s := objectSchema(Fields(k.New()))
@@ -103,8 +104,10 @@ func fieldSchema(f Field) map[string]any {
 	set("examples", f.examples(), f.Example != "")
 	set("minLength", 1, f.Required && f.Type == TypeString)
 	set("minItems", 1, f.Required && f.Type == TypeList)
+	set("not", map[string]any{"type": "null"}, f.Required && f.Type == TypeJSON)
 	set("minimum", f.Min, f.Min != nil)
 	set("maximum", f.Max, f.Max != nil)
+	set("x-variable", true, f.Variable)
 	set("x-multiline", true, f.Multiline)
 	set("x-secret-names", secretNames, f.Credentials)
 	set("x-required", true, f.Required && f.WhenField != "")

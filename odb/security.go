@@ -53,6 +53,8 @@ type SecuritySpec struct {
 	Proxy        ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy for token requests." when:"type=oauth2" advanced:"true"`
 
 	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true"`
+
+	bindings
 }
 
 // Validate checks what tags cannot: that a secret is not empty, and where a

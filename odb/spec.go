@@ -32,6 +32,7 @@ type Kind struct {
 // what is referenced comes before what refers.
 func Kinds() []Kind {
 	return append([]Kind{
+		{KindVariable, "Variable", "A value that differs between clusters, for use in definitions and services.", func() Spec { return new(VariableSpec) }, false, false},
 		{"security", "Security", "A credential that a channel requires or an outgoing connection presents.", func() Spec { return new(SecuritySpec) }, false, false},
 		{"service", "Service", "Named code that handles requests, with its package and runtime limits.", func() Spec { return new(ServiceSpec) }, true, false},
 		{"outgoing", "Outgoing", "A connection to a remote system, which services use by name.", func() Spec { return new(OutgoingSpec) }, false, true},

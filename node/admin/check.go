@@ -85,7 +85,8 @@ func (a *API) checkPackages(c *call) (any, error) {
 // maxConnectionWarnings limits the warnings of one package.
 const maxConnectionWarnings = 100
 
-// connectionWarnings reports where code names a connection that is missing or has the wrong type.
+// connectionWarnings reports where code names a connection that is missing or has the wrong type,
+// or a variable that is missing.
 func (a *API) connectionWarnings(snap *odb.Snapshot, services []engine.CheckedService) (warnings []engine.Message) {
 	if a.cfg.CheckUse == nil {
 		return nil
@@ -97,7 +98,7 @@ func (a *API) connectionWarnings(snap *odb.Snapshot, services []engine.CheckedSe
 				continue
 			}
 			seen[u] = true
-			if text := a.cfg.CheckUse(snap, u); text != "" {
+			if text := cmp.Or(missingVariable(snap, u), a.cfg.CheckUse(snap, u)); text != "" {
 				warnings = append(warnings, engine.Message{File: u.File, Line: u.Line, Column: u.Column, Text: text})
 			}
 		}

@@ -24,10 +24,18 @@ func (a *API) namedInCode(snap *odb.Snapshot, kind, name string) []api.Reference
 	return items
 }
 
+// missingVariable returns a warning if a use names a variable that does not exist, and otherwise "".
+func missingVariable(snap *odb.Snapshot, u service.Use) string {
+	if _, defined := snap.Variable(u.Name); defined || u.Kind != odb.KindVariable || u.Name == "" {
+		return ""
+	}
+	return "the variable " + strconv.Quote(u.Name) + " does not exist; create it or correct the name"
+}
+
 // definitionKind returns the kind of the definition that a use names.
 func definitionKind(u service.Use) string {
 	switch u.Kind {
-	case service.UseService, "cache", "dictionary", "topic":
+	case service.UseService, "cache", "dictionary", "topic", odb.KindVariable:
 		return u.Kind
 	}
 	return "outgoing" // every other kind of use is a group of connection operations

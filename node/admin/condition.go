@@ -59,7 +59,7 @@ func (k condition) holds(kind, name string, def odb.Definition, exists bool) err
 // conflict makes the problem that carries the current state.
 func conflict(def odb.Definition, format string, args ...any) error {
 	p := refuse(http.StatusConflict, api.CodeConflict, format, args...)
-	if current, err := marshal(def); err == nil {
+	if current, err := marshal(def.Public()); err == nil {
 		p.Current = current
 	}
 	return p

@@ -39,8 +39,7 @@ func (a *API) testConnection(c *call) (any, error) {
 		return nil, err
 	}
 	// Sealing applies the rule of a save: a stored secret is valid only in its own definition and field.
-	current, _ := odb.Find[odb.Spec](snap, kind, name)
-	sealed, err := a.canonical(kind, name, in.Spec, current)
+	sealed, err := a.canonical(snap, kind, name, in.Spec)
 	if err != nil {
 		return nil, specFaults(err)
 	}

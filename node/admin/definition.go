@@ -87,6 +87,9 @@ func (a *API) listDefinitions(c *call) (any, error) {
 		page.Items = items[:limit]
 		page.Next = writeCursor(items[limit-1], cmp.Or(query.Get("sort"), "name"))
 	}
+	for i, d := range page.Items {
+		page.Items[i] = d.Public()
+	}
 	return page, nil
 }
 
@@ -189,7 +192,7 @@ func (a *API) showDefinition(c *call) (any, error) {
 		return nil, err
 	}
 	c.w.Header().Set("ETag", etag(def.Version))
-	return def, nil
+	return def.Public(), nil
 }
 
 // showReferences lists what refers to a definition, with the places.

@@ -3,6 +3,7 @@ package admin
 import (
 	"encoding/json"
 	"net/http"
+	"slices"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
@@ -87,12 +88,15 @@ func changedTable(snap *odb.Snapshot, name, table string) (*odb.DictionarySpec, 
 	now := &odb.DictionarySpec{}
 	if spec, there := odb.Find[*odb.DictionarySpec](snap, "dictionary", name); there {
 		def, _ := snap.Get("dictionary", name)
+		if slices.ContainsFunc(odb.Refs(spec), func(r odb.Ref) bool { return r.Pointer == "/table" }) {
+			return nil, change, odb.Errorf(odb.Conflict, "import", def.Key(), "its table is bound to a variable; change the variable, or remove the binding first")
+		}
 		now, change.Op, change.Base = spec, odb.Update, def.Version
 	}
 	next := *now
 	next.Table = table
 	var err error
-	change.Spec, err = json.Marshal(next)
+	change.Spec, err = odb.Encode(&next)
 	return now, change, err
 }
 

@@ -159,7 +159,7 @@ func (a *API) state(c *call) (any, error) {
 	}
 	out := api.State{Revision: snap.Revision(), Definitions: []odb.Definition{}}
 	for d := range snap.All() {
-		out.Definitions = append(out.Definitions, d)
+		out.Definitions = append(out.Definitions, d.Public())
 	}
 	return out, nil
 }

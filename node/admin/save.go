@@ -76,8 +76,7 @@ func (a *API) save(c *call, t target, spec json.RawMessage) (any, error) {
 	if err := t.cond.holds(t.kind, t.name, def, exists); err != nil {
 		return nil, err
 	}
-	current, _ := odb.Find[odb.Spec](snap, t.kind, t.name)
-	after, err := a.canonical(t.kind, t.name, spec, current)
+	after, err := a.canonical(snap, t.kind, t.name, spec)
 	if err != nil {
 		return nil, specFaults(err)
 	}
@@ -85,7 +84,7 @@ func (a *API) save(c *call, t target, spec json.RawMessage) (any, error) {
 	if exists && bytes.Equal(def.Spec, after) {
 		warnings := slices.Concat(ignored, a.specWarnings(def.Kind, def.Name, def.Spec, configurationOf(snap)))
 		c.w.Header().Set("ETag", etag(def.Version))
-		return api.Written{Definition: def, Running: a.runs(def.Revision), Problems: a.problemsOf(def), Warnings: warnings}, nil
+		return api.Written{Definition: def.Public(), Running: a.runs(def.Revision), Problems: a.problemsOf(def), Warnings: warnings}, nil
 	}
 	if err := checkWSDL(t.kind, t.name, after); err != nil {
 		return nil, specFaults(err)
@@ -98,11 +97,12 @@ func (a *API) save(c *call, t target, spec json.RawMessage) (any, error) {
 }
 
 // canonical decodes a spec, seals its secrets and encodes it as it is stored.
-func (a *API) canonical(kind, name string, raw json.RawMessage, current odb.Spec) (json.RawMessage, error) {
-	spec, err := odb.Decode(kind, raw)
+func (a *API) canonical(snap *odb.Snapshot, kind, name string, raw json.RawMessage) (json.RawMessage, error) {
+	spec, err := odb.Resolve(kind, raw, snap.Variable)
 	if err != nil {
 		return nil, err
 	}
+	current, _ := odb.Find[odb.Spec](snap, kind, name)
 	if err := a.seal(kind, name, spec, current); err != nil {
 		return nil, err
 	}
@@ -211,7 +211,7 @@ func (a *API) written(c *call, reason string, change odb.Change, warnings ...str
 		c.w.Header().Set("Location", api.Prefix+"/definitions/"+url.PathEscape(def.Kind)+"/"+url.PathEscape(def.Name))
 	}
 	warnings = slices.Concat(warnings, a.specWarnings(def.Kind, def.Name, def.Spec, configurationOf(a.cfg.Snapshot())), a.committedOrphans(c.Context(), rev))
-	return api.Written{Definition: def, Changed: true, Running: running, Problems: a.problemsOf(def), Warnings: warnings}, nil
+	return api.Written{Definition: def.Public(), Changed: true, Running: running, Problems: a.problemsOf(changedBy(rev)...), Warnings: warnings}, nil
 }
 
 // apply applies changes and answers with what became of them.
@@ -221,15 +221,22 @@ func (a *API) apply(c *call, reason string, changes []odb.Change) (api.Applied, 
 		return api.Applied{}, err
 	}
 	out := api.Applied{Revision: rev.Revision, Running: a.force(c, rev.Revision)}
-	var touched []odb.Definition
 	for _, e := range rev.Changes {
 		out.Changes = append(out.Changes, changeOf(e))
 		out.Warnings = append(out.Warnings, a.specWarnings(e.Kind, e.Name, e.After, configurationOf(a.cfg.Snapshot()))...)
-		touched = append(touched, odb.Definition{Kind: e.Kind, Name: e.Name})
 	}
 	out.Warnings = append(out.Warnings, a.committedOrphans(c.Context(), rev)...)
-	out.Problems = a.problemsOf(touched...)
+	out.Problems = a.problemsOf(changedBy(rev)...)
 	return out, nil
+}
+
+// changedBy returns the kinds and names of the definitions that a revision changed.
+func changedBy(rev odb.Revision) []odb.Definition {
+	defs := make([]odb.Definition, len(rev.Changes))
+	for i, e := range rev.Changes {
+		defs[i] = odb.Definition{Kind: e.Kind, Name: e.Name}
+	}
+	return defs
 }
 
 // changeOf shows a logged change field by field.
@@ -294,7 +301,7 @@ func currentOf(snap *odb.Snapshot, changes []odb.Change) json.RawMessage {
 		if !ok {
 			continue
 		}
-		text, err := marshal(def)
+		text, err := marshal(def.Public())
 		if err != nil {
 			return nil
 		}

@@ -151,7 +151,7 @@ func (a *API) previewJob(c *call) (any, error) {
 		return nil, err
 	}
 	out := api.JobPreview{Next: []api.Planned{}}
-	spec, err := odb.Decode("job", in.Spec)
+	spec, err := odb.Resolve("job", in.Spec, snap.Variable)
 	if e, ok := errors.AsType[*odb.Error](err); ok {
 		out.Faults = e.Faults
 		return out, nil

@@ -16,6 +16,7 @@ import (
 
 // specWarnings returns the warnings about a definition that is valid but probably a mistake.
 func (a *API) specWarnings(kind, name string, spec json.RawMessage, after configuration) []string {
+	spec = odb.PlainSpec(kind, spec)
 	switch kind {
 	case "channel":
 		return slices.Concat(channelWarnings(name, spec), connectionWarnings(name, spec, after), wsdlWarnings(kind, name, spec))
@@ -81,7 +82,7 @@ func (c configuration) connection(name string) json.RawMessage {
 		return spec
 	}
 	def, _ := c.snap.Get("outgoing", name)
-	return def.Spec
+	return def.Plain()
 }
 
 // connectionWarnings reports a channel whose connection cannot feed it. That is not an error,

@@ -172,6 +172,7 @@ export const middle = service({ name: "ts.middle", handle: (ctx, n) => ctx.invok
 	wantInvoke(t, n.API, "py.outer", "100", "103")
 	wantInvoke(t, n.API, "py.connections", "null", `["a.txt","up"]`)
 
+	n.Apply(variableFile("ports", "[80, 443]"))
 	checks, err := os.ReadFile("../internal/runtime/engine/python/testdata/state.py")
 	if err = errors.Join(err, deployPython(t.Context(), n.API, "state", string(checks))); err != nil {
 		t.Fatal(err)
@@ -181,6 +182,7 @@ export const middle = service({ name: "ts.middle", handle: (ctx, n) => ctx.invok
 		return err
 	})
 	wantInvoke(t, n.API, "state", "null", "null <nil>")
+	wantResult(t, "{service state ")(n.API.References(t.Context(), "variable", "ports"))
 
 	testkit.Succeeds(t, func() error { _, err := n.API.RunJob(t.Context(), "nightly", nil); return err })
 	testkit.Eventually(t, "the job has run", func() bool {

@@ -19,6 +19,10 @@ spec: {}
 kind: dictionary
 name: countries
 spec: {table: "erp,shop\nPL,Poland\n"}
+---
+kind: variable
+name: ports
+spec: {value: [80, 443]}
 `
 
 // What services share works on a node as in the test kit, which runs the same steps.

@@ -89,6 +89,8 @@ func definitionTests() map[string]func(*testing.T, *world) {
 		"references/rename":                    renameRewrites,
 		"references/rename in a changed set":   renameInChangedSet,
 		"references/swap":                      swapNames,
+		"variables/users follow":               variableUsersFollow,
+		"variables/rejections":                 variableRejections,
 		"claims/one owner":                     claimsOneOwner,
 		"claims/change hands":                  claimsChangeHands,
 		"claims/one balancer":                  oneBalancer,

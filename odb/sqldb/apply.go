@@ -47,7 +47,7 @@ type edit struct {
 	before *row // nil for a create
 	after  *row // nil for a delete
 	spec   odb.Spec
-	kept   bool  // the spec is as it was, but for references to what is renamed
+	kept   bool  // the spec is as it was, but for references to what is renamed and for the values of variables
 	was    links // of the spec before
 	wipe   bool  // was is not known, or of no use: all rows of its links go
 }
@@ -103,7 +103,7 @@ func (a *applier) apply(set odb.ChangeSet, changes []checkedChange) (odb.Revisio
 		}
 	}
 	for _, step := range []func() error{
-		a.checkNames, a.follow, a.resolve, a.checkDeletes, a.checkLoops, a.checkClaims,
+		a.checkNames, a.follow, a.bind, a.resolve, a.checkDeletes, a.checkLoops, a.checkClaims,
 	} {
 		if err := step(); err != nil {
 			return odb.Revision{}, err
@@ -136,7 +136,7 @@ func (a *applier) find(c checkedChange) error {
 		if c.Op == odb.Rename {
 			after.name = c.NewName
 		}
-		if c.spec == nil {
+		if c.doc == nil {
 			e.kept = true
 		} else {
 			after.spec = c.doc

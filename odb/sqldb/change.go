@@ -21,8 +21,8 @@ const (
 // checkedChange is a change whose own content is checked: names clean, spec decoded.
 type checkedChange struct {
 	odb.Change
-	spec odb.Spec        // nil of a delete, and of a rename that keeps its spec
-	doc  json.RawMessage // canonical form of spec
+	spec odb.Spec        // nil of a delete, of a rename that keeps its spec, and of a spec with bindings
+	doc  json.RawMessage // canonical form of spec; with bindings, as it was sent
 }
 
 // check finds every fault of a change set that shows without the database.
@@ -121,6 +121,10 @@ func (f *faultList) change(c odb.Change) checkedChange {
 	f.names(c)
 	f.fields(c)
 	if c.Op == odb.Delete || c.Spec == nil {
+		return w
+	}
+	if len(odb.Bindings(c.Kind, c.Spec)) > 0 { // needs the database; see applier.bind
+		w.doc = c.Spec
 		return w
 	}
 	spec, err := odb.Decode(c.Kind, c.Spec)

@@ -62,7 +62,7 @@ func wantedKeys(changes []checkedChange) []string {
 		}
 	}
 	for _, c := range changes {
-		if c.Op != odb.Create {
+		if c.Op != odb.Create || c.spec == nil {
 			continue
 		}
 		for _, ref := range odb.Refs(c.spec) {

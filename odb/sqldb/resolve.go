@@ -62,10 +62,8 @@ func (a *applier) follow() error {
 			renamed[e.before.key()] = e.after.name
 		}
 	}
-	if len(renamed) > 0 {
-		if err := a.addReferrers(); err != nil {
-			return err
-		}
+	if err := a.addReferrers(); err != nil {
+		return err
 	}
 	for _, e := range a.order {
 		if !e.kept {
@@ -90,11 +88,11 @@ func (a *applier) follow() error {
 }
 
 // addReferrers makes an update of every definition that refers to a renamed one
-// and that the set does not change itself.
+// or to a variable whose value changes, and that the set does not change itself.
 func (a *applier) addReferrers() error {
 	var ids []string
 	for _, e := range a.order {
-		if e.before != nil && e.after != nil && e.before.name != e.after.name {
+		if e.before != nil && e.after != nil && e.before.name != e.after.name || a.changesValue(e) {
 			ids = append(ids, e.before.id)
 		}
 	}
@@ -144,21 +142,35 @@ func (a *applier) checkDeletes() error {
 	for _, id := range ids {
 		e := a.edits[id]
 		heir := a.final[e.before.key()]
-		var users []string
+		var users []row
 		for _, r := range referrers[id] {
 			switch {
 			case a.edits[r.id] != nil: // resolved above, or gone too
 			case heir != "":
 				a.moves = append(a.moves, move{from: r.id, oldTo: e.before.id, newTo: heir})
 			default:
-				users = append(users, fmt.Sprintf("%s %q", r.kind, r.name))
+				users = append(users, r)
 			}
 		}
 		if users != nil {
-			return odb.Errorf(odb.Conflict, string(e.op), e.before.key(), "it is used by %s", listed(users))
+			return a.inUse(e, users)
 		}
 	}
 	return nil
+}
+
+// inUse is the error for deleting a definition that users refer to.
+func (a *applier) inUse(e *edit, users []row) (err error) {
+	var names []string
+	for _, r := range users {
+		names = append(names, fmt.Sprintf("%s %q", r.kind, r.name))
+	}
+	if e.before.kind == odb.KindVariable {
+		if names, err = a.boundFields(e.before.name, users); err != nil {
+			return err
+		}
+	}
+	return odb.Errorf(odb.Conflict, string(e.op), e.before.key(), "it is used by %s", listed(names))
 }
 
 // listed joins names, and counts those that would make the text too long.

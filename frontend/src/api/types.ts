@@ -3254,6 +3254,7 @@ export interface Definition {
   spec: unknown;
   /** the database's clock */
   updated: string;
+  resolved?: unknown;
 }
 
 /** JoinToken is what the ODB keeps of a join token: not its secret. */
@@ -3939,7 +3940,7 @@ export interface OdbProblem {
   reason: string;
 }
 
-/** Field describes one field of a spec, read off its struct tags: `json` (name), `title`, `help`, `default`, `enum` (comma-separated; * stands for all values that the `when` of other fields have), `ref` (a kind), `required`, `when` ("type=http,sql": only with that value of that field), `or` (an earlier boolean field that makes the field apply regardless of `when`), `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which credentials are kept like secrets). Three tags affect only forms, through [Schema]: `advanced` folds the field; `show` ("body=soap" or "driver!=sqlite") hides it while it is empty and the condition is false, and may name a field of an enclosing object; `oneof` titles a choice among the fields that share it. */
+/** Field describes one field of a spec, read off its struct tags: `json` (name), `title`, `help`, `default`, `enum` (comma-separated; * stands for all values that the `when` of other fields have), `ref` (a kind), `required`, `when` ("type=http,sql": only with that value of that field), `or` (an earlier boolean field that makes the field apply regardless of `when`), `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which credentials are kept like secrets), `literal` (cannot be bound to a variable). Three tags affect only forms, through [Schema]: `advanced` folds the field; `show` ("body=soap" or "driver!=sqlite") hides it while it is empty and the condition is false, and may name a field of an enclosing object; `oneof` titles a choice among the fields that share it. */
 export interface Field {
   name: string;
   title: string;
@@ -3964,6 +3965,8 @@ export interface Field {
   fields?: Field[];
   /** credentials in the map are secrets */
   credentials?: boolean;
+  /** accepts {"var": NAME}; for a map, its values do */
+  variable?: boolean;
 }
 
 /** Faults lists all that is wrong with one input, so that nobody mends them one by one. */
@@ -4018,7 +4021,7 @@ export interface Fault {
   pointer: string;
   /** what is wrong and what would be right */
   message: string;
-  /** set if clients handle the fault specially: "inapplicable" */
+  /** set if clients handle the fault specially: "inapplicable", "undefined_variable" */
   code?: string;
 }
 

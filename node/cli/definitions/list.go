@@ -117,7 +117,7 @@ func definitionTable(o *screen.Screen, kind string, defs []odb.Definition) {
 // program knows.
 func fullSpec(d odb.Definition) map[string]any {
 	spec := map[string]any{}
-	if spec2, err := odb.Decode(d.Kind, d.Spec); err == nil {
+	if spec2, err := odb.Decode(d.Kind, d.Plain()); err == nil {
 		if full, err := json.Marshal(spec2); err == nil && json.Unmarshal(full, &spec) == nil {
 			return spec
 		}

@@ -29,6 +29,7 @@ spec, and any field arguments are applied on top of it.
   list.0.field=value set a field of a list element
   field:=JSON        any JSON value; field:=null resets the field to its default
   field=@FILE        contents of a local file; @- reads standard input
+  field:='{"var":"NAME"}'  bind the field to a variable
 
 The node encrypts a secret before storing it. A secret can also be a reference:
 

@@ -96,7 +96,7 @@ func httpsOnly(ctx context.Context, c *client.Client) (bool, error) {
 		return false, fmt.Errorf("read the balancer definition: %w", err)
 	}
 	for _, d := range all {
-		spec, err := odb.Decode(d.Kind, d.Spec)
+		spec, err := odb.Decode(d.Kind, d.Plain())
 		if b, ok := spec.(*odb.BalancerSpec); err == nil && ok && b.HTTPSOnly {
 			return true, nil
 		}

@@ -16,7 +16,7 @@ import (
 )
 
 // State returns what services share between calls, as it is on a node that is alone: the
-// key/value store, locks, work that is done once, and the caches and dictionaries of
+// key/value store, locks, work that is done once, and the caches, dictionaries and variables of
 // definitions, which are documents as for signalbox apply. It is empty and ends with the test.
 func State(t testing.TB, definitions string) Fakes {
 	t.Helper()

@@ -23,7 +23,7 @@ export type { Health, HttpConnection, HttpOptions, HttpRequest, HttpResponse, Sc
 export type * from "./src/sqltypes";
 export type { SqlRowInfo } from "./src/context";
 export type { Parallel, ParallelCalls, Pending, Settled } from "./src/parallel";
-export type { Cache, Dictionary, KeyHash, KeyList, KeyValues, Lock, OnceOptions, SetOptions, Span } from "./src/state";
+export type { Cache, Dictionary, KeyHash, KeyList, KeyValues, Lock, OnceOptions, SetOptions, Span, VariableValue } from "./src/state";
 export { mailSchema } from "./src/mail";
 export type { ImapInfo, Mail, MailAddress, MailDefect, ReceivedAttachment } from "./src/mail";
 export type { MailAttachment, MailConnection, MailSendArgs, MailSent } from "./src/operations";

@@ -29,6 +29,7 @@ const (
 
 	codeNoCache      = "cache.not_found"
 	codeNoDictionary = "dictionary.not_found"
+	codeNoVariable   = "variable.not_found"
 )
 
 // The limits of what is stored. Those of a read and of a call keep a service from taking

@@ -44,6 +44,7 @@ type State struct {
 	values
 	caches
 	dictionaries
+	variables
 	locks
 	onces
 }
@@ -62,10 +63,11 @@ func New(cfg Config) *State {
 
 const usualHold = 15 * time.Second
 
-// Apply makes caches and dictionaries what the configuration says.
+// Apply makes caches, dictionaries and variables what the configuration says.
 func (s *State) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	s.caches.apply(snap)
 	s.dictionaries.apply(snap)
+	s.variables.snap.Store(snap)
 	return nil
 }
 
@@ -82,7 +84,7 @@ func (s *State) Collect(to chan<- prometheus.Metric) { s.collect(to) }
 func (s *State) Operations() map[string]service.Operation {
 	all := map[string]service.Operation{}
 	for _, group := range []map[string]service.Operation{
-		s.valueOps(), s.listOps(), s.hashOps(), s.cacheOps(), s.dictionaryOps(), s.lockOps(), s.onceOps(),
+		s.valueOps(), s.listOps(), s.hashOps(), s.cacheOps(), s.dictionaryOps(), s.variableOps(), s.lockOps(), s.onceOps(),
 	} {
 		maps.Copy(all, group)
 	}

@@ -104,6 +104,9 @@ func featuresUsedBy(changes []odb.Change) usage {
 		var spec map[string]any
 		_ = json.Unmarshal(c.Spec, &spec) // a delete has no spec
 		used.add("kind "+c.Kind, c.Key())
+		if len(odb.Bindings(c.Kind, c.Spec)) > 0 {
+			used.add("kind "+odb.KindVariable, c.Key())
+		}
 		used.addObject(c.Kind+" field ", odb.Fields(kind.New()), spec, c.Key())
 	}
 	return used

@@ -109,6 +109,10 @@ class Context:
     def dictionary(self, name: str) -> state.Dictionary:
         return state.Dictionary(self.host, name)
 
+    def variable(self, name: str) -> Any:
+        """Returns the current value of one of the cluster's variables, or raises the error "variable.not_found"."""
+        return self.host("variable.get", {"name": name})
+
     def lock(self, name: str, *, wait: Duration | None = None) -> state.Lock:
         """Acquires a cluster-wide lock. It is released by `with`, by `release`, or when the call ends."""
         taken = self.host("lock.take", given(name=name, wait=duration(wait)))

@@ -8,7 +8,7 @@ import { parallel } from "./parallel";
 import { Response, type ResponseData } from "./response";
 import type { Service } from "./service";
 import { type Ask, askOf, sqlClasses, SqlOutgoing } from "./sql";
-import { cache, type Cache, dictionary, type Dictionary, type KeyValues, keyValues, lock, type Lock, type OnceOptions, type Span } from "./state";
+import { cache, type Cache, dictionary, type Dictionary, type KeyValues, keyValues, lock, type Lock, type OnceOptions, type Span, type VariableValue } from "./state";
 import { storable } from "./stored";
 import type { Published, PublishOptions } from "./topics";
 import { xml } from "./library/xml";
@@ -102,6 +102,10 @@ export class CallContext implements Ctx {
 
   dictionary(name: string): Dictionary {
     return dictionary(this.#host, name);
+  }
+
+  variable<T extends VariableValue = string>(name: string): T {
+    return this.#host("variable.get", { name }) as T;
   }
 
   lock(name: string, options?: { wait?: Span }): Lock {

@@ -5,7 +5,7 @@ import type { Operated } from "./operations";
 import type { Parallel } from "./parallel";
 import type { Service } from "./service";
 import type { SqlConnection } from "./sqltypes";
-import type { Cache, Dictionary, KeyValues, Lock, OnceOptions, Span } from "./state";
+import type { Cache, Dictionary, KeyValues, Lock, OnceOptions, Span, VariableValue } from "./state";
 import type { ImapInfo } from "./mail";
 import type { Metadata } from "./metadata";
 import type { MqttInfo } from "./mqtt";
@@ -228,6 +228,12 @@ export interface Ctx extends Parallel {
 
   /** The dictionary of that name. */
   dictionary(name: string): Dictionary;
+
+  /**
+   * The current value of one of the cluster's variables. `T` declares its type and is not checked. A variable that does
+   * not exist is an error with the code "variable.not_found".
+   */
+  variable<T extends VariableValue = string>(name: string): T;
 
   /**
    * Takes a lock of the whole cluster, and waits for it as long as `wait` says (10s). It is given back when the call ends,

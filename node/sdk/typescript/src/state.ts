@@ -274,3 +274,6 @@ export function lock(host: Host, name: string, options?: { wait?: Span }): Lock 
   const { id, fence } = host("lock.take", { ...options, name }) as { id: number; fence: number };
   return { name, fence, held: () => host("lock.held", { id }) as boolean, release: () => host("lock.release", { id }) as boolean };
 }
+
+/** What a variable can hold. */
+export type VariableValue = string | number | boolean | (string | number | boolean)[];

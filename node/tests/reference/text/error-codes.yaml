@@ -234,6 +234,9 @@
     - code: dictionary.system
       status: [500]
       meaning: The dictionary has no system with this name.
+    - code: variable.not_found
+      status: [500]
+      meaning: No [variable](../guides/variables.md) has this name. Create one with `signalbox set variable NAME value=VALUE`.
     - code: topic.full
       status: [503]
       meaning: A subscription of the [topic](../guides/topics.md), or the asynchronous channel, has reached `topic.max_messages` or `topic.max_bytes`, or the ODB's [disk is nearly full](../operations/maintenance.md#disk-space). The message was not stored for any subscription. `signalbox topics` shows the backlogs.

@@ -40,7 +40,7 @@ func storedJobs(current []odb.Definition) (jobs []*storedJob) {
 			continue
 		}
 		j := &storedJob{name: d.Name}
-		_ = json.Unmarshal(d.Spec, &j.JobSpec) // an unreadable job still occupies its name
+		_ = json.Unmarshal(d.Plain(), &j.JobSpec) // an unreadable job still occupies its name
 		j.Zone = cmp.Or(j.Zone, "UTC")
 		if m := originPattern.FindStringSubmatch(j.Description); m != nil {
 			j.command, j.file = m[1], m[2]

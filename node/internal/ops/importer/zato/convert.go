@@ -190,7 +190,7 @@ func (c *converter) claimed() {
 		if ours[d.Key()] {
 			continue
 		}
-		spec, err := odb.Decode(d.Kind, d.Spec)
+		spec, err := odb.Decode(d.Kind, d.Plain())
 		if claimer, ok := spec.(odb.Claimer); ok && err == nil && d.Kind == "channel" {
 			for _, claim := range claimer.Claims() {
 				c.claims[claim] = &job{as: d.Name}

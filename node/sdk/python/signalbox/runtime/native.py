@@ -51,7 +51,7 @@ class Native(Adapter):
         method, owner, first = node.func.attr, _last_name(node.func.value), node.args[0]
         if owner == "conn" and hasattr(Connections, method):
             yield method, first
-        elif owner in ("ctx", "context") and method in ("invoke", "publish", "cache", "dictionary"):
+        elif owner in ("ctx", "context") and method in ("invoke", "publish", "cache", "dictionary", "variable"):
             yield {"invoke": "service", "publish": "topic"}.get(method, method), first
         elif owner in ("ctx", "context") and method == "parallel":
             calls = first.elts if isinstance(first, ast.List | ast.Tuple) else [getattr(first, "elt", first)]

@@ -47,7 +47,8 @@ class FakeContext(Context):
     - other types: a dict with a function for each method, which receives the method's keyword arguments
       and returns what the method does, such as a FileInfo from signalbox.operations.
 
-    `host` replaces operations by name, and `dictionaries` has the CSV table of each dictionary.
+    `host` replaces operations by name, `dictionaries` has the CSV table of each dictionary,
+    and `variables` has the value of each variable.
     """
 
     def __init__(
@@ -64,6 +65,7 @@ class FakeContext(Context):
         conn: Mapping[str, Mapping[str, Any]] | None = None,
         kv: Mapping[str, Any] | None = None,
         dictionaries: Mapping[str, str] | None = None,
+        variables: Mapping[str, Any] | None = None,
         host: Mapping[str, Fake] | None = None,
     ) -> None:
         super().__init__(self._run, cid, "test", channel)
@@ -75,7 +77,7 @@ class FakeContext(Context):
         self.reply: dict[str, Any] | None = None
         """The arguments of `respond`."""
         self._services, self._conn = invoke, conn or {}
-        self._state = State(_copy(kv or {}), dictionaries or {})
+        self._state = State(_copy(kv or {}), dictionaries or {}, _copy(variables or {}))
         self._fakes: dict[str, Fake] = {
             "call.user": lambda _: None if user is None else {**_USER, **user},
             "call.http": lambda _: None if http is None else {**_REQUEST, **http},

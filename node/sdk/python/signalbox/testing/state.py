@@ -114,11 +114,12 @@ class _Store:
 
 
 class State:
-    def __init__(self, values: Mapping[str, Any], dictionaries: Mapping[str, str]) -> None:
+    def __init__(self, values: Mapping[str, Any], dictionaries: Mapping[str, str], variables: Mapping[str, Any]) -> None:
         self._kv = _Store()
         for key, value in values.items():
             self._kv.set({"key": key, "value": value})
         self._dictionaries = dictionaries
+        self._variables = variables
         self._caches: dict[str, dict[str, tuple[Any, float]]] = {}
         self._ids = itertools.count(1)
         self._locks: dict[int, str] = {}
@@ -139,6 +140,11 @@ class State:
 
     def _evict(self, a: Args) -> None:
         self._caches.get(a["cache"], {}).pop(a["key"], None)
+
+    def _variable(self, a: Args) -> Any:
+        if a["name"] not in self._variables:
+            raise ServiceError("variable.not_found", f'variable "{a["name"]}" not found; add it with FakeContext(variables=…)')
+        return self._variables[a["name"]]
 
     def _translate(self, a: Args) -> Any:
         name = a["dictionary"]
@@ -207,6 +213,7 @@ class State:
             "cache.delete": self._evict,
             "cache.clear": lambda a: self._caches.get(a["cache"], {}).clear(),
             "dictionary.translate": self._translate,
+            "variable.get": self._variable,
             "lock.take": self._lock,
             "lock.held": lambda a: a["id"] in self._locks,
             "lock.release": lambda a: self._locks.pop(a["id"], None) is not None,

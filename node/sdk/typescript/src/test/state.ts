@@ -2,6 +2,7 @@ import { ServiceError } from "../error";
 import type { Host } from "../host";
 import { csv } from "../library/csv";
 import { parseExact } from "../number";
+import type { VariableValue } from "../state";
 
 /** What services share between calls, in a test. */
 export interface StateFakes {
@@ -9,6 +10,8 @@ export interface StateFakes {
   kv?: { [key: string]: unknown };
   /** Dictionaries by name: their tables, as in their definitions. */
   dictionaries?: { [name: string]: string };
+  /** The values of variables by name. */
+  variables?: { [name: string]: VariableValue };
 }
 
 type Args = any;
@@ -241,6 +244,11 @@ function translate(tables: { [name: string]: string } | undefined, a: Args): unk
   return a.default === undefined ? refuse(422, "dictionary.code", `the dictionary ${a.dictionary} has no ${a.to} code for "${a.code}" in ${a.from}`) : a.default;
 }
 
+function variable(values: StateFakes["variables"] = {}, { name }: Args): unknown {
+  if (Object.hasOwn(values, name)) return values[name];
+  return refuse(500, "variable.not_found", `variable "${name}" not found; add it with fakeCtx({ variables: { "${name}": "…" } })`);
+}
+
 /** Counts the operations of a test that may have changed another system. */
 export interface Effects {
   seen: number;
@@ -303,5 +311,5 @@ export function stateOps(fakes: StateFakes, effects: Effects): { [op: string]: (
     if (op !== "kv.keys") checkKey(a.key ?? "");
     return run(a);
   }] as const);
-  return { ...Object.fromEntries(kv), ...cacheOps(), ...holderOps(effects), "dictionary.translate": (a) => translate(fakes.dictionaries, a) } satisfies { [op: string]: (args: Args) => ReturnType<Host> };
+  return { ...Object.fromEntries(kv), ...cacheOps(), ...holderOps(effects), "dictionary.translate": (a) => translate(fakes.dictionaries, a), "variable.get": (a) => variable(fakes.variables, a) } satisfies { [op: string]: (args: Args) => ReturnType<Host> };
 }

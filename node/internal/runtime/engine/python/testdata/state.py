@@ -42,6 +42,8 @@ def exercise(ctx: Context) -> None:
     assert countries.translate("X", source="iso", target="erp", default=None) is None
     assert code(countries.translate, "X", source="iso", target="erp") == "dictionary.code"
 
+    assert ctx.variable("ports") == [80, 443] and code(ctx.variable, "nowhere") == "variable.not_found"
+
     with ctx.lock("stock") as lock:
         assert lock.held() and code(ctx.lock, "stock") == "lock.own"
     assert ctx.lock("stock").fence > lock.fence

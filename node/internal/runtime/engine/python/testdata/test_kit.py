@@ -127,7 +127,7 @@ class Kit(unittest.TestCase):
     def test_state(self):
         from state import exercise
 
-        exercise(FakeContext(dictionaries={"countries": "iso,erp\nDE,004\n"}))
+        exercise(FakeContext(dictionaries={"countries": "iso,erp\nDE,004\n"}, variables={"ports": [80, 443]}))
 
     def test_blobs(self):
         writer = BlobWriter(name="a.csv")

@@ -4,7 +4,7 @@ import { later, promised, tour } from "./index";
 
 const dictionaries = { countries: "erp,shop\nPL,Poland\n" };
 
-test("the stand-in gives what a node gives", () => { expect(call(tour, null, fakeCtx({ dictionaries }))).toEqual([]); });
+test("the stand-in gives what a node gives", () => { expect(call(tour, null, fakeCtx({ dictionaries, variables: { ports: [80, 443] } }))).toEqual([]); });
 test("async bodies are waited for", () => { expect(call(later, null)).toEqual([7, 7, 8, 8]); });
 test("async functions always give promises", () => { expect(call(promised, null)).toEqual([[6, 8], [6, 8], 42]); });
 test("update keeps the expiry", () => {

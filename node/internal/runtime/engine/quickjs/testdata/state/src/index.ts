@@ -51,6 +51,8 @@ const steps: readonly [step: (ctx: Ctx) => unknown, gives: unknown][] = [
   [(ctx) => ctx.dictionary("countries").translate({ from: "shop", to: "erp", code: "Nowhere", default: null }), null],
   [(ctx) => ctx.dictionary("countries").translate({ from: "erp", to: "shop", code: "XX" }), { error: "dictionary.code" }],
   [(ctx) => ctx.dictionary("countries").translate({ from: "erp", to: "web", code: "PL" }), { error: "dictionary.system" }],
+  [(ctx) => ctx.variable<number[]>("ports"), [80, 443]],
+  [(ctx) => ctx.variable("toString"), { error: "variable.not_found" }],
   [(ctx) => ctx.dictionary("nowhere").translate({ from: "erp", to: "web", code: "PL" }), { error: "dictionary.not_found" }],
   [(ctx) => { const l = ctx.lock("stock"); return [l.name, l.fence > 0, l.held(), l.release(), l.release(), l.held()]; }, ["stock", true, true, true, false, false]],
   [(ctx) => { ctx.lock("stock"); return ctx.lock("stock", { wait: "0s" }); }, { error: "lock.own" }],

@@ -1,0 +1,22 @@
+package admin
+
+import (
+	"slices"
+	"testing"
+
+	"signalbox.internal/odb"
+)
+
+// A developer can change variables, so they must not configure a kind that requires an admin.
+func TestProtectedKindsAcceptNoVariables(t *testing.T) {
+	t.Parallel()
+	var accepts func(odb.Field) bool
+	accepts = func(f odb.Field) bool {
+		return f.Variable || slices.ContainsFunc(f.Fields, accepts) || f.Item != nil && accepts(*f.Item)
+	}
+	for _, k := range odb.Kinds() {
+		if isProtected(k.Name) && slices.ContainsFunc(odb.Fields(k.New()), accepts) {
+			t.Errorf("the spec of %s must not embed bindings", k.Name)
+		}
+	}
+}
