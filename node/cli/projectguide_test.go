@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/nodetest"
 )
 
-// The guide promotes a project from one cluster to another, and each retains its own secret.
+// The guide promotes a project from one cluster to another, and each retains its own variable and secret.
 func TestProjectsGuide(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
@@ -30,6 +30,9 @@ func TestProjectsGuide(t *testing.T) {
 			t.Fatalf("the output lacks %s, or has it out of order:\n%s", want, out)
 		}
 		rest = rest[at[1]:]
+	}
+	if got := test.Do(http.MethodGet, "/test/status", "", "X-API-Key", "key-for-test"); !strings.Contains(got.Body, "open") {
+		t.Errorf("on the test cluster: got %+v, want open", got)
 	}
 	if got := prod.Do(http.MethodGet, "/status", "", "X-API-Key", "key-for-production"); !strings.Contains(got.Body, "shipped") {
 		t.Errorf("with the production key: got %+v, want shipped", got)
