@@ -28,7 +28,7 @@ H2SPEC    := $(CURDIR)/.tools/h2spec-$(H2SPEC_VERSION)/h2spec
 
 # What the integration, chaos and bench tiers install.
 SERVERS := curl haproxy postgresql pgbouncer mariadb-server redis-server default-jdk-headless libh2-java iproute2 iptables strace python3-lxml python3-sqlalchemy \
-	rabbitmq-server mosquitto mosquitto-clients openssh-server vsftpd dovecot-imapd slapd python3-zeep php-soap php-cli umoci
+	rabbitmq-server mosquitto mosquitto-clients openssh-server vsftpd dovecot-imapd slapd python3-zeep php-soap php-cli umoci oathtool zbar-tools
 DESKTOP := gcc nodejs npm pkg-config libgtk-3-dev libwebkit2gtk-4.1-dev xvfb openbox xdotool imagemagick dbus fonts-dejavu-core
 
 # Runs a tier with the binary that test-binary builds once for all packages.

@@ -100,7 +100,7 @@ func (c *conn) signIn(ctx context.Context, in api.SignIn) error {
 	if in.Identity != "" {
 		return c.signInToDirectory(ctx, cl, in)
 	}
-	return c.signInAs(ctx, cl, in.Account, in.Password)
+	return c.signInAs(ctx, cl, client.SignIn{Account: in.Account, Password: in.Password, Code: in.Code, Ticket: in.Ticket})
 }
 
 // claim makes the cluster's first administrator with a one-time code and signs in as
@@ -122,20 +122,20 @@ func (c *conn) claim(ctx context.Context, in client.Claim) error {
 		return err
 	}
 	if claimed.Token == "" { // claimed, but no token could be made
-		return c.signInAs(ctx, cl, claimed.Account, in.Password)
+		return c.signInAs(ctx, cl, client.SignIn{Account: claimed.Account, Password: in.Password})
 	}
 	me := client.Me{Account: claimed.Account, Role: claimed.Role, Expires: claimed.Expires}
 	if err := c.signedIn(ctx, credential{Token: claimed.Token, Session: true}, me); err != nil {
 		return err
 	}
-	if err := c.signInAs(ctx, cl, claimed.Account, in.Password); err != nil { // the claim's token is not renewable
+	if err := c.signInAs(ctx, cl, client.SignIn{Account: claimed.Account, Password: in.Password}); err != nil { // the claim's token is not renewable
 		c.log.Info("cannot start a renewable sign-in; this one ends after 12 hours", "error", reason(err))
 	}
 	return nil
 }
 
-func (c *conn) signInAs(ctx context.Context, cl *client.Client, account, password string) error {
-	in := client.SignIn{Account: account, Password: password, Token: true, Renewal: newRenewalSecret()}
+func (c *conn) signInAs(ctx context.Context, cl *client.Client, in client.SignIn) error {
+	in.Token, in.Renewal = true, newRenewalSecret()
 	me, err := cl.SignIn(ctx, in)
 	if hasStatus(err, http.StatusBadRequest) || hasStatus(err, http.StatusUnprocessableEntity) { // an older release
 		in.Renewal = ""

@@ -106,6 +106,8 @@ type Address struct {
 type SignIn struct {
 	Account  string `json:"account,omitempty"`
 	Password string `json:"password,omitempty"`
+	Code     string `json:"code,omitempty" jsonschema:"code or recovery code of the second factor"`
+	Ticket   string `json:"ticket,omitempty" jsonschema:"ticket of a required enrollment"`
 	Token    string `json:"token,omitempty" jsonschema:"a bearer token, instead of account and password"`
 	Identity string `json:"identity,omitempty" jsonschema:"an identity provider of type ldap that checks the account and password"`
 }

@@ -7,11 +7,15 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/odb"
 )
 
 func accountOf(a odb.Account, l odb.Lockout) api.Account {
 	out := api.Account{Name: a.Name, Role: a.Role, HasPassword: a.Password != "", Disabled: a.Disabled, Created: a.Created}
+	if status := secondFactorOf(a); status.Available {
+		out.SecondFactor = &status
+	}
 	if l.Left > 0 {
 		out.LockedUntil = &l.Until
 	}
@@ -113,30 +117,31 @@ func (a *API) updateAccount(c *call) (any, error) {
 	if err := faults.Err("update account", c.param("name")); err != nil {
 		return nil, err
 	}
-	a.accounts.Lock()
-	defer a.accounts.Unlock()
-	account, err := a.cfg.Store.Account(c.Context(), c.param("name"))
-	if err != nil {
-		return nil, err
-	}
-	if err := checkExternalUpdate(account, in); err != nil {
-		return nil, err
-	}
-	if in.Disabled || in.Role != odb.Admin {
-		if err := a.keepsAdmin(c.Context(), account.Name); err != nil {
+	var hash string
+	if in.Password != nil && *in.Password != "" {
+		if hash, err = a.hash(c.Context(), *in.Password); err != nil {
 			return nil, err
 		}
 	}
-	account.Role, account.Disabled = in.Role, in.Disabled
-	if in.Password != nil {
-		account.Password = ""
-		if *in.Password != "" {
-			if account.Password, err = a.hash(c.Context(), *in.Password); err != nil {
-				return nil, err
-			}
+	name := odb.CleanName(c.param("name"))
+	a.accounts.Lock()
+	defer a.accounts.Unlock()
+	if in.Disabled || in.Role != odb.Admin {
+		if err := a.keepsAdmin(c.Context(), name); err != nil {
+			return nil, err
 		}
 	}
-	if err := a.cfg.Store.UpdateAccount(c.Context(), account); err != nil {
+	account, err := a.factors.Update(c.Context(), name, func(account *odb.Account, s *secondfactor.State) error {
+		if err := checkExternalUpdate(*account, in); err != nil {
+			return err
+		}
+		account.Role, account.Disabled = in.Role, in.Disabled
+		if in.Password != nil {
+			s.Hash = hash
+		}
+		return nil
+	})
+	if err != nil {
 		return nil, err
 	}
 	if in.Password != nil || in.Disabled {

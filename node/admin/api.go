@@ -11,6 +11,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/odb"
 )
 
@@ -23,6 +24,7 @@ type API struct {
 	guard        *guard
 	sessions     *sessions
 	locks        *lockouts
+	factors      *secondfactor.Manager
 	claim        claimCode
 	checking     chan struct{} // admits so many checks of packages at a time
 	hashing      chan struct{} // admits so many password hashes at a time
@@ -46,6 +48,7 @@ func New(cfg Config) (*API, error) {
 		sessions: newSessions(cfg.Now), locks: newLockouts(cfg), claim: claimCode{now: cfg.Now}, hashing: make(chan struct{}, 2), checking: make(chan struct{}, maxChecks), outcomes: newOutcomes(cfg.Now),
 	}
 	a.backing = backupLock(cfg.BackupSchedules)
+	a.factors = secondfactor.New(secondfactor.Config{Store: cfg.Store, Ring: cfg.Ring, FetchKey: cfg.FetchKey, Cluster: cfg.ClusterName, Now: cfg.Now})
 	var err error
 	if a.counters, err = newCounters(cfg.Registerer); err != nil {
 		return nil, fmt.Errorf("admin: register counters: %w", err)

@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/identity"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
@@ -59,6 +60,14 @@ type Config struct {
 	// revision that is in force then, and the accounts that were lost with the one
 	// before; a Conflict when it is not behind.
 	AcceptODB func(ctx context.Context) (revision int64, lost []string, err error)
+
+	// Ring encrypts second factors. FetchKey asks other nodes for a key that it lacks, and may be nil.
+	Ring     *security.Keyring
+	FetchKey func(ctx context.Context, id string)
+	// ClusterName labels accounts in authenticator apps. It may be empty.
+	ClusterName string
+	// AdmitSecondFactor returns an error unless every member supports second factors.
+	AdmitSecondFactor func(ctx context.Context) error
 
 	Sealer       Sealer
 	Keys         Keys
@@ -287,6 +296,8 @@ func (cfg *Config) check() error {
 	need("Problems", cfg.Problems != nil)
 	need("AcceptODB", cfg.AcceptODB != nil)
 	need("Sealer", cfg.Sealer != nil)
+	need("Ring", cfg.Ring != nil)
+	need("AdmitSecondFactor", cfg.AdmitSecondFactor != nil)
 	need("Keys", cfg.Keys != nil)
 	need("Cluster", cfg.Cluster != nil)
 	need("Topics", cfg.Topics != nil)

@@ -225,7 +225,7 @@ func (a *API) signInExternal(c *call, p identity.Provider, user identity.User, i
 	}
 	secret, hash := security.NewToken()
 	expires := a.cfg.Now().UTC().Truncate(time.Second).Add(p.Recheck.Std())
-	t := odb.Token{ID: odb.NewID(), Account: account.Name, Role: account.Role, Note: "sign-in", Hash: hash, Expires: expires}
+	t := odb.Token{ID: odb.NewID(), Account: account.Name, Role: account.Role, Note: signInNote, Hash: hash, Expires: expires}
 	if err := a.cfg.Store.CreateToken(c.Context(), t); err != nil {
 		return nil, err
 	}

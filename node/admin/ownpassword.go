@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/odb"
 )
 
@@ -26,28 +27,26 @@ func (a *API) changePassword(c *call) (any, error) {
 	if in.Password == "" {
 		return nil, odb.Faults{{Pointer: "/password", Message: "is required; only an administrator can remove a password"}}.Err("change", "password")
 	}
-	account, err := a.verify(c, c.who.account, in.Current)
-	if p := problemOf(err); err != nil && p.Status == http.StatusUnauthorized {
-		return nil, wrongCurrent()
-	}
+	account, err := a.reverify(c, in.Current, in.Code, wrongCurrent(), "/code")
 	if err != nil {
 		return nil, err
+	}
+	if mustEnroll(account) {
+		return nil, refuse(http.StatusConflict, api.CodeConflict, "an administrator requires a second factor for %s; set it up before you change the password", account.Name)
 	}
 	hash, err := a.hash(c.Context(), in.Password)
 	if err != nil {
 		return nil, err
 	}
-	proved := account.Password
-	a.accounts.Lock()
-	defer a.accounts.Unlock()
-	if account, err = a.cfg.Store.Account(c.Context(), account.Name); err != nil {
-		return nil, err
-	}
-	if account.Password != proved { // somebody was faster
-		return nil, wrongCurrent()
-	}
-	account.Password = hash
-	if err := a.cfg.Store.UpdateAccount(c.Context(), account); err != nil {
+	proved := credentialVersion(account)
+	account, err = a.factors.Update(c.Context(), account.Name, func(_ *odb.Account, s *secondfactor.State) error {
+		if s.Version() != proved { // somebody was faster
+			return wrongCurrent()
+		}
+		s.Hash = hash
+		return nil
+	})
+	if err != nil {
 		return nil, err
 	}
 	a.sessions.endOthers(account, c.who.session)
@@ -68,7 +67,7 @@ func (s *sessions) endOthers(account odb.Account, kept *session) {
 		switch {
 		case x.account != account.Name:
 		case x == kept:
-			x.password = account.Password
+			x.password = credentialVersion(account)
 		default:
 			delete(s.byHash, hash)
 		}

@@ -25,11 +25,11 @@ const (
 	maxRenewalSecret      = 200
 )
 
-// renewableToken derives the token of a renewal secret. It depends on the password hash, so that a new
-// password invalidates every secret.
+// renewableToken derives the token of a renewal secret. It depends on the credentials, so that a new
+// password or second factor invalidates every secret.
 func renewableToken(account odb.Account, secret string) string {
 	mac := hmac.New(sha256.New, []byte(secret))
-	mac.Write([]byte(account.Name + "\x00" + account.Password))
+	mac.Write([]byte(account.Name + "\x00" + credentialVersion(account)))
 	return renewablePrefix + base64.RawURLEncoding.EncodeToString(mac.Sum(nil))
 }
 

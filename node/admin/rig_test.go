@@ -100,7 +100,8 @@ func newRigWith(t testing.TB, change func(*admin.Config, *box)) *rig {
 		Node: "node-1", Store: r.store, Snapshot: r.running.Load, Changed: r.changed, Problems: r.problemList,
 		Sealer: r.sealer, Keys: r.ring, Cluster: r.box, Joins: r.box, Restarts: r.box, Replacement: replacement{}, Upgrades: &upgrades{}, Scheduler: &scheduler{}, Messages: messages{}, Trials: trials{}, Invoker: r.invoker, Services: r.registry, Deployer: r.box, Outgoings: r.box, ODB: r.box,
 		ClusterUpgrades: clusterUpgrades{},
-		Stats:           r.figures, Figures: r.figuresRange, Metrics: promhttp.HandlerFor(reg, promhttp.HandlerOpts{}), LocalTokenHash: hash, RotateGossipKeys: r.rotateGossipKeys,
+		Ring:            r.ring, ClusterName: "test", AdmitSecondFactor: func(context.Context) error { return nil },
+		Stats: r.figures, Figures: r.figuresRange, Metrics: promhttp.HandlerFor(reg, promhttp.HandlerOpts{}), LocalTokenHash: hash, RotateGossipKeys: r.rotateGossipKeys,
 		KeyValues: &keyValues{}, Topics: noTopics{}, Alerts: echoAlerts{}, Dictionaries: theDictionaries(),
 		Logs: r.box, Diagnosis: r.box, NodeSettings: r.NodeSettings, Channels: echoObjects{}, Tester: echoObjects{},
 		AcceptODB: func(context.Context) (int64, []string, error) {

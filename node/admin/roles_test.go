@@ -123,7 +123,7 @@ func TestRoleTable(t *testing.T) {
 		odb.Admin: {
 			"abortClusterUpgrade", "acceptODB", "auditChain", "auditRevisions", "backup", "beginClusterUpgrade", "beginUpgrade", "checkODB", "copyODB", "createAccount", "createJoinToken", "createToken",
 			"decideJoin", "deleteAccount", "deleteJoinToken", "deleteToken", "downloadBackup", "forgetKeys", "freeStorage", "inspectBackup", "listAccounts", "listAudit", "listBackupFiles", "listBackupSchedules", "listJoinRequests",
-			"listJoinTokens", "listNodeSettings", "listSupportParts", "listTokens", "moveSubscription", "newClaimCode", "profile", "purgeSubscription", "removeNode", "removeWitness", "replaceKeys", "rescueODB", "resumeBackup", "rotateGossipKeys", "rotateKeys", "runBackup", "setRetention", "showStorage", "support", "unlockAccount", "updateAccount", "uploadBinary",
+			"listJoinTokens", "listNodeSettings", "listSupportParts", "listTokens", "moveSubscription", "newClaimCode", "profile", "purgeSubscription", "removeNode", "removeWitness", "replaceKeys", "requireSecondFactor", "rescueODB", "resetSecondFactor", "resumeBackup", "rotateGossipKeys", "rotateKeys", "runBackup", "setRetention", "showStorage", "support", "unlockAccount", "updateAccount", "uploadBinary",
 		},
 	}
 	for role, ids := range want {
@@ -132,8 +132,9 @@ func TestRoleTable(t *testing.T) {
 			t.Errorf("role %q has %v, want %v", role, got[role], ids)
 		}
 	}
+	ownAccount := []string{"signOut", "changePassword", "startEnrollment", "enableSecondFactor", "disableSecondFactor"}
 	for _, rt := range r.api.Table() {
-		if (rt.Role == odb.Viewer || rt.Role == odb.Support) && rt.Method != http.MethodGet && rt.ID != "signOut" && rt.ID != "changePassword" {
+		if (rt.Role == odb.Viewer || rt.Role == odb.Support) && rt.Method != http.MethodGet && !slices.Contains(ownAccount, rt.ID) {
 			t.Errorf("the role %s may %s %s", rt.Role, rt.Method, rt.Path)
 		}
 	}

@@ -262,6 +262,9 @@ func (a *API) forgetKeys(c *call) (any, error) {
 	if err := a.checkMessageKeys(c.Context(), primary, ids); err != nil {
 		return nil, err
 	}
+	if err := a.checkFactorKeys(c.Context()); err != nil {
+		return nil, err
+	}
 	if err := a.cfg.Keys.Forget(ids...); err != nil {
 		return nil, err
 	}

@@ -24,7 +24,7 @@ type EncryptedMessages interface {
 	Check(ctx context.Context, report *odb.CheckReport)
 }
 
-// finishRotation continues a rotation whose definitions are done with the stored messages.
+// finishRotation continues a rotation whose definitions are done with the stored messages and second factors.
 func (a *API) finishRotation(ctx context.Context, r api.Rotation) (api.Rotation, error) {
 	if a.cfg.Encrypted != nil {
 		progress, err := a.cfg.Encrypted.Reencrypt(ctx, reencryptFor)
@@ -35,6 +35,9 @@ func (a *API) finishRotation(ctx context.Context, r api.Rotation) (api.Rotation,
 			r.Failed = append(r.Failed, api.UnsealProblem{Kind: "odb", Name: "messages", Reason: fmt.Sprintf(
 				"%d stored values cannot be decrypted; start a node that has their key, or delete them (signalbox topics purge CHANNEL --unreadable, and discard such dead letters)", progress.Unreadable)})
 		}
+	}
+	if err := a.reencryptFactors(ctx, &r); err != nil {
+		return r, err
 	}
 	r.Finished = true
 	return r, a.cfg.Store.SetMark(ctx, rotationMark, rotationDone+r.Key)

@@ -141,6 +141,12 @@ func TestClientCoversTheAPI(t *testing.T) {
 	must2(c.SignIn(ctx, client.SignIn{Account: "admin", Password: "long enough", Token: true, Renewal: renewalSecret(0)}))(t)
 	must2(c.RenewSignIn(ctx, client.RenewSignIn{Account: "admin", Renewal: renewalSecret(0), Next: renewalSecret(1)}))(t)
 	must(t, c.ChangePassword(ctx, client.ChangePassword{Current: "long enough", Password: "longer than that"}))
+	must2(c.SecondFactor(ctx))(t)
+	offer := must2(c.StartEnrollment(ctx))(t)
+	must2(c.EnableSecondFactor(ctx, client.EnableSecondFactor{Password: "longer than that", Ticket: offer.Ticket, Code: factorRig{rig: r, t: t}.code(offer, 0)}))(t)
+	must2(c.DisableSecondFactor(ctx, client.DisableSecondFactor{Password: "longer than that", Code: offer.RecoveryCodes[0]}))(t)
+	must2(c.RequireSecondFactor(ctx, "admin", client.RequireSecondFactor{}))(t)
+	must2(c.ResetSecondFactor(ctx, "admin"))(t)
 	must(t, c.SignOut(ctx))
 
 	used := map[string]bool{}

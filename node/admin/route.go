@@ -71,7 +71,7 @@ const (
 // and for signing in.
 func (a *API) table() []route {
 	all := slices.Concat(
-		a.statusRoutes(), a.healthRoutes(), a.logRoutes(), a.supportRoutes(), a.figureRoutes(), a.definitionRoutes(), a.changeRoutes(), a.serviceRoutes(), a.channelAPIRoutes(), a.accountRoutes(), a.auditRoutes(), a.secretRoutes(),
+		a.statusRoutes(), a.healthRoutes(), a.logRoutes(), a.supportRoutes(), a.figureRoutes(), a.definitionRoutes(), a.changeRoutes(), a.serviceRoutes(), a.channelAPIRoutes(), a.accountRoutes(), a.secondFactorRoutes(), a.auditRoutes(), a.secretRoutes(),
 		a.odbRoutes(), a.storageRoutes(), a.joinRoutes(), a.nodeRoutes(), a.balancerRoutes(), a.consumerRoutes(), a.channelFileRoutes(), a.connectionTestRoutes(), a.restartRoutes(), a.replacementRoutes(), a.upgradeRoutes(), a.certificateRoutes(),
 		a.scheduleRoutes(), a.jobRoutes(), a.runRoutes(), a.keyValueRoutes(), a.dictionaryRoutes(), a.messageRoutes(), a.topicRoutes(), a.alertRoutes(), a.flowRoutes(),
 		a.backupScheduleRoutes(), a.identityRoutes(),
@@ -255,7 +255,7 @@ func (a *API) accountRoutes() []route {
 		{method: http.MethodDelete, path: "/accounts/{name}", role: odb.Admin, id: "deleteAccount", summary: "Delete an account and its tokens. The last administrator cannot be deleted.", handle: a.deleteAccount},
 		{
 			method: post, path: "/me/password", effect: mutating, role: odb.Viewer, id: "changePassword", timeout: 15 * time.Second, body: api.ChangePassword{}, handle: a.changePassword,
-			summary: "Change the caller's password. Requires the current password. Other browser sessions are signed out; tokens remain valid.",
+			summary: "Change the caller's password. Requires the current password, and a code if the account has a second factor. Other browser sessions are signed out; tokens remain valid.",
 		},
 		{
 			method: post, path: "/claim", id: "claim", status: http.StatusCreated, timeout: 15 * time.Second, body: api.Claim{}, answer: api.Claimed{}, handle: a.claimCluster,

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
 )
@@ -31,7 +32,7 @@ type session struct {
 
 	// Guarded by sessions.mu.
 	seen     time.Time
-	password string // hash of the account's at sign-in: another one ends the session, on every node
+	password string // credentialVersion at sign-in: another one ends the session, on every node
 }
 
 // sessions lives in the node's memory: a restart signs everybody out.
@@ -140,9 +141,9 @@ func (a *API) bySession(c *call, value string) (principal, error) {
 	if err != nil {
 		return principal{}, err
 	}
-	if account.Password != a.sessions.passwordOf(x) {
+	if credentialVersion(account) != a.sessions.passwordOf(x) {
 		a.counters.refused("session")
-		return principal{}, a.unauthorized(c, "the session has ended: the password was changed; sign in again")
+		return principal{}, a.unauthorized(c, "the session has ended: the password or second factor was changed; sign in again")
 	}
 	return principal{account: x.account, role: account.Role, expires: x.expires, session: x}, nil
 }
@@ -208,7 +209,7 @@ func (a *API) signIn(c *call) (any, error) {
 	if odb.CheckName(name) != nil {
 		name = "" // no account has it, and the guard keeps no text of any length
 	}
-	account, err := a.verify(c, name, in.Password)
+	account, err := a.verifySignIn(c, name, in)
 	if err != nil {
 		return nil, err
 	}
@@ -219,7 +220,7 @@ func (a *API) signIn(c *call) (any, error) {
 	if in.Token {
 		return a.signInToken(c, account)
 	}
-	x := a.openSession(c, session{account: account.Name, password: account.Password})
+	x := a.openSession(c, session{account: account.Name, password: credentialVersion(account)})
 	return api.Me{Account: account.Name, Role: account.Role, Expires: &x.expires, CSRF: x.csrf}, nil
 }
 
@@ -261,10 +262,10 @@ func (a *API) openSession(c *call, s session) *session {
 // decoyHash makes signing in to an account that does not exist take as long.
 const decoyHash = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
 
-// verify returns the account when the password is right and it may sign in. The
-// guard is asked while a place for hashing is held, so that not even many tries
-// at the same moment get past it.
-func (a *API) verify(c *call, name, password string) (odb.Account, error) {
+// verify returns the account when the password and the code of its second factor, if it
+// has one, are right and it may sign in. The guard is asked while a place for hashing is held,
+// so that not even many tries at the same moment get past it.
+func (a *API) verify(c *call, name, password, code string) (odb.Account, error) {
 	done, err := a.hashSlot(c.Context())
 	if err != nil {
 		return odb.Account{}, err
@@ -295,15 +296,14 @@ func (a *API) verify(c *call, name, password string) (odb.Account, error) {
 	}
 	hash := decoyHash
 	if err == nil && account.Password != "" && !account.Disabled {
-		hash = account.Password
+		hash = secondfactor.Parse(account.Password).Hash
 	}
 	if !checkPassword(hash, password) || hash == decoyHash {
-		a.guard.failed(byAddr)
-		if a.locks.failed(c.Context(), name) {
-			a.recordLock(c, name)
-		}
-		a.counters.refused("password")
+		a.countFailure(c, name, "password")
 		return odb.Account{}, refuse(http.StatusUnauthorized, api.CodeUnauthorized, "incorrect account name or password")
+	}
+	if err := a.verifyCode(c, account, code); err != nil {
+		return odb.Account{}, err
 	}
 	if failures {
 		if err := a.locks.forget(c.Context(), name); err != nil && odb.KindOf(err) != odb.Unavailable {
@@ -328,7 +328,7 @@ func (a *API) signInToken(c *call, account odb.Account) (any, error) {
 func (a *API) mint(c *call, account odb.Account) (string, odb.Token, error) {
 	secret, hash := security.NewToken()
 	expires := a.cfg.Now().UTC().Truncate(time.Second).Add(sessionLife)
-	t := odb.Token{ID: odb.NewID(), Account: account.Name, Role: account.Role, Note: "sign-in", Hash: hash, Expires: expires}
+	t := odb.Token{ID: odb.NewID(), Account: account.Name, Role: account.Role, Note: signInNote, Hash: hash, Expires: expires}
 	return secret, t, a.cfg.Store.CreateToken(c.Context(), t)
 }
 

@@ -201,7 +201,7 @@ func TestOwnPasswordEndsOtherSessions(t *testing.T) {
 	account := must2(r.store.Account(t.Context(), "ann"))(t)
 	account.Password = hash
 	must(t, r.store.UpdateAccount(t.Context(), account))
-	if got := r.call(t, http.MethodGet, "/api/v1/me", "", "Authorization", "", "Cookie", mine); got.status != http.StatusUnauthorized || !strings.Contains(string(got.body), "password was changed") {
+	if got := r.call(t, http.MethodGet, "/api/v1/me", "", "Authorization", "", "Cookie", mine); got.status != http.StatusUnauthorized || !strings.Contains(string(got.body), "password or second factor was changed") {
 		t.Errorf("after a change on another node: %d %s", got.status, got.body)
 	}
 }

@@ -15,6 +15,8 @@ type Account struct {
 	LockedUntil *time.Time `json:"locked_until,omitempty" jsonschema:"password sign-in is locked until this time after too many failures; tokens still work"`
 	Created     time.Time  `json:"created"`
 	Identity    string     `json:"identity,omitempty" jsonschema:"the identity provider that authenticates this user and assigns the role; absent for a local account"`
+
+	SecondFactor *SecondFactor `json:"second_factor,omitempty" jsonschema:"absent if the account has no password"`
 }
 
 // CreateAccount is an account to be made.
@@ -60,6 +62,8 @@ type NewToken struct {
 type SignIn struct {
 	Account  string `json:"account,omitempty"`
 	Password string `json:"password,omitempty"`
+	Code     string `json:"code,omitempty" jsonschema:"code or recovery code, if the account has a second factor"`
+	Ticket   string `json:"ticket,omitempty" jsonschema:"after enrollment_required, the ticket of the enrollment; code is then the first code of its key"`
 	Bearer   string `json:"bearer,omitempty" jsonschema:"a bearer token instead of account and password; the session has the token's permissions and ends with it"`
 	Token    bool   `json:"token,omitempty" jsonschema:"return a bearer token valid for 12 hours instead of a cookie, for non-browser clients"`
 	Renewal  string `json:"renewal,omitempty" jsonschema:"with token, a random secret of 32 to 200 bytes that makes the token renewable; expires is then the end of the whole sign-in"`
@@ -78,4 +82,5 @@ type RenewSignIn struct {
 type ChangePassword struct {
 	Current  string `json:"current" jsonschema:"the current password"`
 	Password string `json:"password" jsonschema:"the new password, at least 10 characters"`
+	Code     string `json:"code,omitempty" jsonschema:"code or recovery code, if the account has a second factor"`
 }

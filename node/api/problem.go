@@ -28,6 +28,9 @@ const (
 	CodeUnavailable   = "unavailable"           // 503: the ODB cannot be reached, or the node is too busy
 	CodeTimeout       = "timeout"               // 504
 	CodeNotApplicable = "not_applicable"        // 400: this kind of object cannot do that
+
+	CodeSecondFactor = "second_factor_required" // 401: the password is correct, but the code is missing or wrong
+	CodeEnrollment   = "enrollment_required"    // 401: the account must set up a second factor; see Problem.Enrollment
 )
 
 // Problem is what the API answers when it refuses or fails
@@ -46,6 +49,8 @@ type Problem struct {
 	Details  json.RawMessage `json:"details,omitempty" jsonschema:"additional details provided by the failed service"`
 	Cause    string          `json:"cause,omitempty" jsonschema:"underlying cause of a service or deployment failure; returned only to developers"`
 	Stack    string          `json:"stack,omitempty" jsonschema:"stack trace of the failed service; returned only to developers"`
+
+	Enrollment *Enrollment `json:"enrollment,omitempty" jsonschema:"with enrollment_required, the second factor to set up; repeat the sign-in with its ticket and a code"`
 
 	RetryAfter time.Duration `json:"-"` // from the header Retry-After; 0 when there is none
 }

@@ -14,6 +14,8 @@ export interface Account {
   created: string;
   /** the identity provider that authenticates this user and assigns the role; absent for a local account */
   identity?: string;
+  /** absent if the account has no password */
+  second_factor?: SecondFactor;
 }
 
 /** CreateAccount is an account to be made. */
@@ -67,6 +69,10 @@ export interface NewToken extends Token {
 export interface SignIn {
   account?: string;
   password?: string;
+  /** code or recovery code, if the account has a second factor */
+  code?: string;
+  /** after enrollment_required, the ticket of the enrollment; code is then the first code of its key */
+  ticket?: string;
   /** a bearer token instead of account and password; the session has the token's permissions and ends with it */
   bearer?: string;
   /** return a bearer token valid for 12 hours instead of a cookie, for non-browser clients */
@@ -94,6 +100,8 @@ export interface ChangePassword {
   current: string;
   /** the new password, at least 10 characters */
   password: string;
+  /** code or recovery code, if the account has a second factor */
+  code?: string;
 }
 
 /** Alert is an open incident: a [Finding] that has held for its rule's duration. */
@@ -2540,6 +2548,8 @@ export interface Problem {
   cause?: string;
   /** stack trace of the failed service; returned only to developers */
   stack?: string;
+  /** with enrollment_required, the second factor to set up; repeat the sign-in with its ticket and a code */
+  enrollment?: Enrollment;
 }
 
 /** FileProgress is a file that a channel is processing in batches. */
@@ -2737,6 +2747,55 @@ export interface RestartCheck {
   blocks: boolean;
   /** why the check failed */
   text?: string;
+}
+
+/** SecondFactor is the status of an account's second factor. */
+export interface SecondFactor {
+  /** the account signs in with a local password, so it can have a second factor */
+  available: boolean;
+  /** signing in with the password also requires a code */
+  enrolled: boolean;
+  /** an administrator requires a second factor; without one, the account must enroll at its next sign-in */
+  required: boolean;
+  /** number of unused recovery codes */
+  recovery_codes: number;
+}
+
+/** Enrollment is a proposed second factor. It takes effect when its ticket is returned with a valid code. */
+export interface Enrollment {
+  /** identifies the enrollment; valid for 15 minutes on any node */
+  ticket: string;
+  /** Base32 TOTP key (SHA-1, 6 digits, 30 seconds); it cannot be shown again */
+  key: string;
+  /** otpauth URI with the key */
+  uri: string;
+  /** QR code of the URI without a margin, one string per row; 1 is a dark module and 0 a light one */
+  qr: string[];
+  /** each can replace a code once; they cannot be shown again */
+  recovery_codes: string[];
+}
+
+/** EnableSecondFactor completes an enrollment of the caller's account. */
+export interface EnableSecondFactor {
+  password: string;
+  /** ticket of the enrollment */
+  ticket: string;
+  /** code of the new key */
+  code: string;
+  /** code or recovery code of the second factor that is replaced, if any */
+  current_code?: string;
+}
+
+/** DisableSecondFactor removes the second factor of the caller's account. */
+export interface DisableSecondFactor {
+  password: string;
+  /** code or recovery code */
+  code: string;
+}
+
+/** RequireSecondFactor sets whether an account must have a second factor. */
+export interface RequireSecondFactor {
+  required: boolean;
 }
 
 /** Secrets tells where the secrets of the configuration lie; none of them is shown. */
@@ -3412,6 +3471,10 @@ export interface Address {
 export interface AppSignIn {
   account?: string;
   password?: string;
+  /** code or recovery code of the second factor */
+  code?: string;
+  /** ticket of a required enrollment */
+  ticket?: string;
   /** a bearer token, instead of account and password */
   token?: string;
   /** an identity provider of type ldap that checks the account and password */
@@ -4130,6 +4193,8 @@ export const Code = {
   Unavailable: "unavailable",
   Timeout: "timeout",
   NotApplicable: "not_applicable",
+  SecondFactor: "second_factor_required",
+  Enrollment: "enrollment_required",
   Unreachable: "unreachable",
   WrongAuthority: "wrong_authority",
   ReadOnly: "read_only",

@@ -33,6 +33,7 @@ import { overview } from './de/overview'
 import { packages } from './de/packages'
 import { preferences } from './de/preferences'
 import { queues } from './de/queues'
+import { secondFactor } from './de/secondFactor'
 import { services } from './de/services'
 import { local } from './de/local'
 import { setup } from './de/setup'
@@ -80,6 +81,7 @@ export const de = {
   ...packages,
   ...preferences,
   ...queues,
+  ...secondFactor,
   ...services,
   ...local,
   ...setup,

@@ -33,6 +33,7 @@ import { overview } from './en/overview'
 import { packages } from './en/packages'
 import { preferences } from './en/preferences'
 import { queues } from './en/queues'
+import { secondFactor } from './en/secondFactor'
 import { services } from './en/services'
 import { local } from './en/local'
 import { setup } from './en/setup'
@@ -81,6 +82,7 @@ export const en = {
   ...packages,
   ...preferences,
   ...queues,
+  ...secondFactor,
   ...services,
   ...local,
   ...setup,

@@ -29,6 +29,8 @@ const (
 	CodeUnavailable   = api.CodeUnavailable
 	CodeTimeout       = api.CodeTimeout
 	CodeNotApplicable = api.CodeNotApplicable
+	CodeSecondFactor  = api.CodeSecondFactor
+	CodeEnrollment    = api.CodeEnrollment
 )
 
 // Problem is an alias for [api.Problem].

@@ -76,7 +76,7 @@ func (c *Console) signIn(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	c.enter(w, r, c.ask(r.Context(), r, target{
-		method: http.MethodPost, path: "/session", body: client.SignIn{Account: in.Account, Password: in.Password, Bearer: in.Token, Identity: in.Identity},
+		method: http.MethodPost, path: "/session", body: client.SignIn{Account: in.Account, Password: in.Password, Code: in.Code, Ticket: in.Ticket, Bearer: in.Token, Identity: in.Identity},
 	}))
 }
 

@@ -38,7 +38,7 @@ from an argument.`,
   signalbox accounts unlock ann
   signalbox accounts -o json | jq -r '.[] | select(.locked_until) | .name'`,
 	}, newAccountsCreate(a), newAccountsPassword(a), newAccountsRole(a),
-		accountSwitch(a, "disable", true), accountSwitch(a, "enable", false), newAccountsUnlock(a), newAccountsDelete(a)),
+		accountSwitch(a, "disable", true), accountSwitch(a, "enable", false), newAccountsUnlock(a), newSecondFactor(a), newAccountsDelete(a)),
 		a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
 			accounts, err := c.Accounts(ctx)
 			if err != nil {
@@ -62,9 +62,13 @@ func accountTable(o *screen.Screen, accounts []client.Account) {
 		case !x.HasPassword:
 			state = screen.Text("tokens only")
 		}
-		rows = append(rows, screen.Row(x.Name, string(x.Role), state, x.Created))
+		factor := "-"
+		if x.SecondFactor != nil {
+			factor = describeFactor(*x.SecondFactor)
+		}
+		rows = append(rows, screen.Row(x.Name, string(x.Role), state, x.Created, factor))
 	}
-	o.Table([]string{"NAME", "ROLE", "STATE", "CREATED"}, rows)
+	o.Table([]string{"NAME", "ROLE", "STATE", "CREATED", "SECOND FACTOR"}, rows)
 }
 
 // completeAccount completes an account's name, then the words that follow it.
@@ -172,7 +176,10 @@ func (a *app) changeAccount(ctx context.Context, c *client.Client, name string, 
 }
 
 func newAccountsPassword(a *app) *cobra.Command {
-	var remove bool
+	var (
+		remove bool
+		code   string
+	)
 	cmd := &cobra.Command{
 		Use: "password [NAME]", Short: "Set an account's password, or change your own",
 		Long: `Sets an account's password, unlocks the account and ends its browser sessions.
@@ -191,7 +198,10 @@ read from standard input, one per line.`,
 				return command.Usagef("--remove requires a NAME")
 			}
 			if len(given) == 0 {
-				return a.ownPassword(ctx, c)
+				return a.ownPassword(ctx, c, code)
+			}
+			if code != "" {
+				return command.Usagef("--code applies only to your own password; omit NAME")
 			}
 			return a.changeAccount(ctx, c, given[0], func(in *client.UpdateAccount) (string, error) {
 				password := ""
@@ -205,7 +215,8 @@ read from standard input, one per line.`,
 			})
 		}),
 	}
-	cmd.Flags().BoolVar(&remove, "remove", false, "remove the password, so that the account can use only bearer tokens")
+	codeFlag(cmd, &code)
+	cmd.Flags().BoolVar(&remove, "remove", false, "remove the password and any second factor, so that the account can use only bearer tokens")
 	return cmd
 }
 

@@ -12,11 +12,13 @@ import (
 )
 
 func newLogin(a *app) *cobra.Command {
-	return &cobra.Command{
+	var code string
+	cmd := &cobra.Command{
 		Use: "login NAME", Short: "Sign in with a password and print a 12-hour token",
 		Long: `Signs in with an account name and password, and prints a bearer token that is
 valid for 12 hours. Nothing is stored on this host. The password is read from a
-prompt, standard input or SIGNALBOX_PASSWORD.
+prompt, standard input or SIGNALBOX_PASSWORD. If the account has a second
+factor, or must set one up, a terminal prompts for that too.
 
 Signing in is not necessary on a node's host (--dir). To revoke the token before
 it expires, run "signalbox logout".`,
@@ -30,10 +32,10 @@ it expires, run "signalbox logout".`,
 			if err != nil {
 				return err
 			}
-			me, err := c.SignIn(ctx, client.SignIn{Account: given[0], Password: password, Token: true})
+			me, err := a.signIn(ctx, c, client.SignIn{Account: given[0], Password: password, Code: code, Token: true})
 			if err != nil {
 				err = fmt.Errorf("sign in as %s: %w", given[0], err)
-				if command.ExitCode(err) == command.ExitNotAllowed {
+				if command.ExitCode(err) == command.ExitNotAllowed && !isFactorError(err) {
 					return command.Failf(command.ExitNotAllowed, "%w", err).Trying("check the name and password; an administrator can reset the password with signalbox accounts password NAME")
 				}
 				return err
@@ -42,6 +44,8 @@ it expires, run "signalbox logout".`,
 			return a.Show(me, func(o *screen.Screen) { o.Line("%s", me.Bearer) })
 		}),
 	}
+	codeFlag(cmd, &code)
+	return cmd
 }
 
 func newLogout(a *app) *cobra.Command {

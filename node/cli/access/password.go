@@ -62,12 +62,13 @@ func (a *app) typed(what string) (string, error) {
 }
 
 // ownPassword changes the password of the account that the token belongs to.
-func (a *app) ownPassword(ctx context.Context, c *client.Client) error {
+func (a *app) ownPassword(ctx context.Context, c *client.Client, code string) error {
 	in, err := a.bothPasswords()
 	if err != nil {
 		return err
 	}
-	if err := c.ChangePassword(ctx, in); err != nil {
+	in.Code = code
+	if err := a.withCode(&in.Code, "/code", func() error { return c.ChangePassword(ctx, in) }); err != nil {
 		return fmt.Errorf("change password: %w", err)
 	}
 	return a.Show(map[string]bool{"changed": true}, func(o *screen.Screen) { o.Line("password changed") })

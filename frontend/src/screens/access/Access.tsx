@@ -7,6 +7,7 @@ import { admin, useMe } from '../../api/queries'
 import { may } from '../../api/role'
 import { abilities, higher, refusal } from '../../api/abilities'
 import type { Cluster, Role } from '../../api/types'
+import { CodeInput } from '../../shared/secondFactor/CodeInput'
 import { commandLine } from '../../shared/ui/command'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -14,6 +15,7 @@ import { notify } from '../../shared/ui/notice'
 import { Failed, Shown } from '../../shared/ui/states'
 import { At } from '../../shared/ui/time'
 import { t } from '../../text'
+import { SecondFactor, useSecondFactor } from './SecondFactor'
 
 export default function Access({ cluster }: { cluster: Cluster }) {
   const me = useMe(cluster.id)
@@ -31,7 +33,8 @@ export default function Access({ cluster }: { cluster: Cluster }) {
             <Abilities cluster={{ ...cluster, role: who.role }} />
             {higher(who.role).length > 0 && !who.identity && <Ask key={who.role} cluster={cluster} account={who.account} role={who.role} />}
             {who.identity && <p className="quiet">{t('sso.managed', { name: who.identity })}</p>}
-            {who.account !== 'local' && !who.identity && !cluster.read_only && may(cluster, 'viewer') && <Password key={who.account} cluster={cluster} />}
+            {who.account !== 'local' && !who.identity && !cluster.read_only && may(cluster, 'viewer') && <Password key={who.account} cluster={cluster} account={who.account} />}
+            <SecondFactor cluster={cluster} account={who.account} />
           </>
         )}
       </Shown>
@@ -82,12 +85,13 @@ function Ask({ cluster, account, role }: { cluster: Cluster; account: string; ro
   )
 }
 
-function Password({ cluster }: { cluster: Cluster }) {
-  const [value, setValue] = useState({ current: '', password: '', again: '' })
+function Password({ cluster, account }: { cluster: Cluster; account: string }) {
+  const enrolled = useSecondFactor(cluster.id, account).data?.enrolled
+  const [value, setValue] = useState({ current: '', password: '', again: '', code: '' })
   const act = useMutation({
-    mutationFn: () => admin(cluster.id, 'me/password', { method: 'POST', body: { current: value.current, password: value.password } }),
+    mutationFn: () => admin(cluster.id, 'me/password', { method: 'POST', body: { current: value.current, password: value.password, ...(value.code && { code: value.code }) } }),
     onSuccess: () => {
-      setValue({ current: '', password: '', again: '' })
+      setValue({ current: '', password: '', again: '', code: '' })
       notify(t('access.changed'))
     },
   })
@@ -105,6 +109,7 @@ function Password({ cluster }: { cluster: Cluster }) {
         {field('current', t('access.current'), 'current-password', fault('/current'))}
         {field('password', t('access.new'), 'new-password', fault('/password'))}
         {field('again', t('access.again'), 'new-password', differ ? t('passphrase.differ') : undefined)}
+        {enrolled && <CodeInput value={value.code} error={fault('/code')} onChange={(code) => setValue({ ...value, code })} />}
         {act.isError && faults.length === 0 && <Failed error={act.error} />}
         <div className="row"><Button type="submit" loading={act.isPending} disabled={!value.current || !value.password || value.again !== value.password}>{t('access.change')}</Button><CopyCommand cluster={cluster} words={['accounts', 'password']} /></div>
       </form>

@@ -8,6 +8,7 @@ import { confirmed, may, roles } from '../../api/role'
 import type { Account, Cluster, Role } from '../../api/types'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { href, replace, type Route } from '../../shared/router/router'
+import { factorState } from '../../shared/secondFactor/state'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
@@ -17,11 +18,12 @@ import { Tabs } from '../../shared/ui/Tabs'
 import { Ago } from '../../shared/ui/time'
 import { TypedName, useTypedName } from '../../shared/ui/TypedName'
 import { t } from '../../text'
+import { FactorDialog } from './FactorDialog'
 import { NewToken, Tokens } from './Tokens'
 
 const id = (row: Account) => row.name
 const text = (row: Account) => row.name + ' ' + row.role
-type Asked = { what: 'edit' | 'delete'; account: Account }
+type Asked = { what: 'edit' | 'delete' | 'factor'; account: Account }
 
 export default function Accounts({ cluster, route }: { cluster: Cluster; route: Route }) {
   const tab = route.query.tab === 'tokens' ? 'tokens' : 'accounts'
@@ -61,6 +63,7 @@ function List({ cluster }: { cluster: Cluster }) {
         )}
       </Shown>
       {asked?.what === 'edit' && <Edit cluster={cluster} account={asked.account} onClose={close} />}
+      {asked?.what === 'factor' && <FactorDialog cluster={cluster} account={asked.account} onClose={close} />}
       {asked?.what === 'delete' && <Remove cluster={cluster} account={asked.account} onClose={close} />}
     </>
   )
@@ -71,6 +74,12 @@ function columnsOfAccounts(ask: ((asked: Asked) => void) | undefined): ShownColu
     { id: 'name', title: t('column.account'), standard: true, value: (row) => row.name },
     { id: 'role', title: t('account.role'), standard: true, value: (row) => row.role, options: [...roles], width: 120 },
     { id: 'password', title: t('signIn.password'), standard: true, width: 140, value: (row) => (row.identity ? t('sso.account', { name: row.identity }) : t(row.has_password ? 'account.hasPassword' : 'account.tokensOnly')) },
+    {
+      id: 'factor', title: t('factor.title'), standard: true, width: 170, value: (row) => factorState(row.second_factor),
+      show: (row) => (ask && row.second_factor
+        ? <Button size="compact-xs" variant="subtle" title={t('factor.of', { name: row.name })} onClick={() => ask({ what: 'factor', account: row })}>{factorState(row.second_factor)}</Button>
+        : factorState(row.second_factor)),
+    },
     { id: 'state', title: t('column.state'), standard: true, width: 130, value: (row) => (row.disabled ? t('account.disabled') : locked(row) ? t('account.locked') : t('account.active')) },
     { id: 'created', title: t('account.created'), standard: true, width: 120, value: (row) => row.created, show: (row) => <Ago at={row.created} /> },
   ]

@@ -9,6 +9,7 @@ import { notify } from '../../shared/ui/notice'
 import { Failed } from '../../shared/ui/states'
 import { t } from '../../text'
 import { Providers } from './Providers'
+import { useSecondStep } from './SecondStep'
 
 /** Whether the screen stands at its own address, not in place of another that needs a sign-in. */
 const atOwnPlace = () => parseHash(location.hash).path[2] === 'sign-in'
@@ -19,6 +20,7 @@ export function SignIn({ cluster, code }: { cluster: Cluster; code: string }) {
   const [tab, setTab] = useState(code ? 'claim' : 'account')
   const claimed = isClaimed(act.error, act.variables?.path)
   const fault = act.isError && !claimed && <Failed error={act.error} />
+  const second = useSecondStep(act.error, values.account, act.isSuccess)
   const claim = () => act.mutate({ path: 'claim', body: { code: values.code, name: values.name, password: values.password } }, {
     onError: (error) => { if (isClaimed(error, 'claim')) setTab('account') },
   })
@@ -37,11 +39,12 @@ export function SignIn({ cluster, code }: { cluster: Cluster; code: string }) {
           <Tabs.Tab value="claim">{t('signIn.claim')}</Tabs.Tab>
         </Tabs.List>
         <Tabs.Panel value="account">
-          <Form action={t('signIn.title')} busy={act.isPending} onSubmit={() => act.mutate({ path: 'sign-in', body: { account: values.account, password: values.password } })}>
+          <Form action={t('signIn.title')} busy={act.isPending} onSubmit={() => act.mutate({ path: 'sign-in', body: { account: values.account, password: values.password, ...second.body } })}>
             {claimed && <div className="box warn" role="status" style={{ margin: 0 }}><strong>{t('signIn.claimed')}</strong> {t('signIn.claimed.help')}</div>}
             <TextInput label={t('column.account')} {...input('account', 'username', !cluster.signed_in_as)} />
             <PasswordInput label={t('signIn.password')} {...input('password', 'current-password', !!cluster.signed_in_as)} />
-            {fault}
+            {second.fields}
+            {!second.prompting && fault}
           </Form>
         </Tabs.Panel>
         <Tabs.Panel value="token">

@@ -9,6 +9,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/lease"
@@ -123,6 +124,9 @@ func (d *replacing) step(ctx context.Context) error {
 		if err := d.reencryptMessages(ctx); err != nil {
 			return err
 		}
+		if err := d.reencryptSecondFactors(ctx); err != nil {
+			return err
+		}
 		if err := d.reseal(ctx); err != nil {
 			return err
 		}
@@ -189,6 +193,15 @@ func (d *replacing) reencryptMessages(ctx context.Context) error {
 	progress, err := d.cfg.Messages.Reencrypt(ctx, 0)
 	if progress.Unreadable > 0 {
 		d.cfg.Log.WarnContext(ctx, "some stored messages cannot be decrypted and were not re-encrypted", "values", progress.Unreadable)
+	}
+	return err
+}
+
+// reencryptSecondFactors re-encrypts the second factors of all accounts.
+func (d *replacing) reencryptSecondFactors(ctx context.Context) error {
+	unreadable, err := secondfactor.New(secondfactor.Config{Store: d.cfg.Store, Ring: d.cfg.Ring}).Reencrypt(ctx)
+	if len(unreadable) > 0 {
+		d.cfg.Log.WarnContext(ctx, "some second factors cannot be decrypted; reset them", "accounts", unreadable)
 	}
 	return err
 }

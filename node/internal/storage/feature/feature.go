@@ -26,10 +26,12 @@ const (
 	MovedMessages = "moving stored messages"
 	// supportRole is support for accounts and tokens with the role [odb.Support].
 	supportRole = "the role support"
+	// secondFactor is support for accounts with a second factor.
+	secondFactor = "a second factor"
 )
 
 // capabilities lists the features that cannot be derived from the fields of definitions.
-var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, DurableMessages, MovedMessages, supportRole}
+var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, DurableMessages, MovedMessages, supportRole, secondFactor}
 
 // baselineText lists, one per line, the features of the releases that predate [Announce]. It never
 // changes.

@@ -63,6 +63,11 @@ func (g Gate) AdmitRole(ctx context.Context, role odb.Role) error {
 	return g.Require(ctx, supportRole, "the account or token")
 }
 
+// AdmitSecondFactor is like [Gate.Admit], for enabling or requiring the second factor of an account.
+func (g Gate) AdmitSecondFactor(ctx context.Context) error {
+	return g.Require(ctx, secondFactor, "the account")
+}
+
 // check returns an error if another member lacks one of the used features, or if a member's
 // features are not known yet.
 func (g Gate) check(ctx context.Context, used usage) error {

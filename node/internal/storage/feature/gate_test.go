@@ -187,6 +187,9 @@ func TestGate(t *testing.T) {
 	if err := gate.AdmitRole(ctx, odb.Support); err == nil || !strings.Contains(err.Error(), "the role support, which is not supported by witness third") {
 		t.Fatalf("the role support with an older witness: %v", err)
 	}
+	if err := gate.AdmitSecondFactor(ctx); err == nil || !strings.Contains(err.Error(), "a second factor, which is not supported by witness third") {
+		t.Fatalf("a second factor with an older witness: %v", err)
+	}
 	pending("has joined and has not started yet; try again")
 	must(db.ReportMember(ctx, other, odb.MemberReport{Control: "127.0.0.1:1"}))
 	must(Announce(ctx, db, witness))
@@ -199,6 +202,7 @@ func TestGate(t *testing.T) {
 	must(Announce(ctx, db, other))
 	expect("") // although it is not running
 	must(gate.AdmitRole(ctx, odb.Support))
+	must(gate.AdmitSecondFactor(ctx))
 	heard = member.View{Instance: "a", Meta: cluster.Meta{Features: true}}
 	expect("")
 	heard.Meta.Features = false // an upgrade was rolled back

@@ -451,6 +451,12 @@
     - code: precondition_required
       status: [428]
       meaning: The request requires an `If-Match` header.
+    - code: second_factor_required
+      status: [401]
+      meaning: The password is correct, but the code of the second factor is missing, wrong or already used. Repeat the sign-in with `code`.
+    - code: enrollment_required
+      status: [401]
+      meaning: The account must set up a second factor. Repeat the sign-in with the `ticket` from `enrollment` and a `code` of its key.
     - code: slow_down
       status: [409]
       meaning: Like `authorization_pending`, but increase the interval by 5 seconds.

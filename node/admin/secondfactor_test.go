@@ -1,0 +1,241 @@
+package admin_test
+
+import (
+	"context"
+	"encoding/base32"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/admin"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/platform/secondfactor"
+	"signalbox.internal/odb"
+)
+
+// factorRig has the account ann, signed in renewably, and a clock that moves only when the test says so.
+type factorRig struct {
+	*rig
+	t       *testing.T
+	ann     *client.Client // with a token that did not come from a sign-in
+	earlier client.Me      // the sign-in with the password alone
+}
+
+func newFactorRig(t *testing.T, change func(*admin.Config, *box)) factorRig {
+	t.Helper()
+	r := newRigWith(t, change)
+	r.clock.freeze()
+	earlier := signInRenewably(t, r)
+	return factorRig{rig: r, t: t, earlier: earlier, ann: r.with(t, r.mint(t, "ann", odb.Operator, time.Time{}))}
+}
+
+// code returns the code of an enrollment, a number of time steps from now.
+func (r factorRig) code(offer client.Enrollment, steps int) string {
+	key := must2(base32.StdEncoding.DecodeString(offer.Key))(r.t)
+	return secondfactor.Code(key, r.clock.now().Add(time.Duration(steps)*30*time.Second))
+}
+
+func (r factorRig) enroll() client.Enrollment {
+	r.t.Helper()
+	offer := must2(r.ann.StartEnrollment(r.t.Context()))(r.t)
+	must2(r.ann.EnableSecondFactor(r.t.Context(), client.EnableSecondFactor{Password: renewalPassword, Ticket: offer.Ticket, Code: r.code(offer, -1)}))(r.t)
+	return offer
+}
+
+func (r factorRig) signIn(code, ticket string) error {
+	_, err := r.with(r.t, "").SignIn(r.t.Context(), client.SignIn{Account: "ann", Password: renewalPassword, Code: code, Ticket: ticket, Token: true})
+	return err
+}
+
+func (r factorRig) rejects(err error, code string) *client.Problem {
+	r.t.Helper()
+	p := problemOf(r.t, err, http.StatusUnauthorized)
+	if p.Code != code {
+		r.t.Fatalf("got %s (%v), want %s", p.Code, p, code)
+	}
+	return p
+}
+
+func (r factorRig) invalid(err error, pointer string) {
+	r.t.Helper()
+	if p := problemOf(r.t, err, http.StatusUnprocessableEntity); len(p.Errors) != 1 || p.Errors[0].Pointer != pointer {
+		r.t.Fatalf("got %v, want an error at %s", p, pointer)
+	}
+}
+
+func (r factorRig) earlierSignInEnded() {
+	r.t.Helper()
+	_, err := r.with(r.t, r.earlier.Bearer).Me(r.t.Context())
+	r.rejects(err, client.CodeUnauthorized)
+	_, err = renew(r.t, r.rig, 0, 1)
+	r.rejects(err, client.CodeUnauthorized)
+}
+
+func TestSecondFactorCodesWorkOnce(t *testing.T) {
+	testkit.Sequential(t)
+	t.Parallel()
+	r := newFactorRig(t, nil)
+	offer := r.enroll()
+	r.earlierSignInEnded()
+	for _, code := range []string{"", r.code(offer, -1), r.code(offer, 2), strings.Repeat("9", 10_000)} {
+		r.rejects(r.signIn(code, ""), client.CodeSecondFactor)
+	}
+	must2(r.with(t, "").SignIn(t.Context(), client.SignIn{Account: "ann", Password: renewalPassword, Code: r.code(offer, 0), Token: true, Renewal: renewalSecret(2)}))(t)
+	r.rejects(r.signIn(r.code(offer, 0), ""), client.CodeSecondFactor)
+	must(t, r.signIn(r.code(offer, 1), ""))
+	must(t, r.signIn(strings.ToLower(offer.RecoveryCodes[9]), ""))
+	r.rejects(r.signIn(offer.RecoveryCodes[9], ""), client.CodeSecondFactor)
+	must2(renew(t, r.rig, 2, 3))(t) // using codes ends no sign-in
+	if got := must2(r.ann.SecondFactor(t.Context()))(t); got != (client.SecondFactor{Available: true, Enrolled: true, RecoveryCodes: 9}) {
+		t.Errorf("status is %+v, want 9 recovery codes", got)
+	}
+
+	audit := fmt.Sprint(r.audited(t))
+	for _, want := range []string{"second factor enabled", "useRecoveryCode", "401: the code is incorrect"} {
+		if !strings.Contains(audit, want) {
+			t.Errorf("the audit log lacks %q: %s", want, audit)
+		}
+	}
+	stored := must2(r.store.Account(t.Context(), "ann"))(t).Password
+	all := audit + r.log.String() + stored + string(r.call(t, http.MethodGet, "/api/v1/accounts", "").body)
+	for _, secret := range append(offer.RecoveryCodes, offer.Key) {
+		if strings.Contains(all, secret) {
+			t.Errorf("%s is stored, logged or returned", secret)
+		}
+	}
+	if len(strings.Split(stored, "$")) == 6 && strings.Split(stored, "$")[1] == "argon2id" {
+		t.Errorf("an older release would accept the password alone for %q", stored)
+	}
+}
+
+// The correct password alone must not reset the count, or guessing codes would be unlimited.
+func TestWrongCodesLockTheAccount(t *testing.T) {
+	testkit.Sequential(t)
+	t.Parallel()
+	r := newFactorRig(t, nil)
+	offer := r.enroll()
+	for i := range 10 {
+		if i == 5 {
+			r.rejects(r.signIn("", ""), client.CodeSecondFactor)
+		}
+		r.rejects(r.signIn("wrong", ""), client.CodeSecondFactor)
+	}
+	r.clock.advance(time.Minute) // the address may try again
+	if p := problemOf(t, r.signIn(r.code(offer, 0), ""), http.StatusTooManyRequests); !strings.Contains(p.Detail, "locked") {
+		t.Errorf("got %v, want a locked account", p)
+	}
+	must2(r.with(t, r.local).ResetSecondFactor(t.Context(), "ann"))(t)
+	must(t, r.signIn("", ""))
+}
+
+func TestEveryUseOfThePasswordNeedsTheSecondFactor(t *testing.T) {
+	testkit.Sequential(t)
+	t.Parallel()
+	r, ctx := newFactorRig(t, nil), t.Context()
+	old := r.enroll()
+	if got := r.call(t, http.MethodPost, "/api/v1/session", `{"account":"ann","password":"`+renewalPassword+`"}`); got.status != http.StatusUnauthorized || got.header.Get("Set-Cookie") != "" {
+		t.Errorf("a browser without a code got %d %s", got.status, got.body)
+	}
+	r.invalid(r.ann.ChangePassword(ctx, client.ChangePassword{Current: renewalPassword, Password: renewalPassword}), "/code")
+	_, err := r.ann.DisableSecondFactor(ctx, client.DisableSecondFactor{Password: renewalPassword})
+	r.invalid(err, "/code")
+	must(t, r.ann.ChangePassword(ctx, client.ChangePassword{Current: renewalPassword, Password: renewalPassword, Code: r.code(old, 0)}))
+	must2(r.as(t, odb.Admin).UpdateAccount(ctx, "ann", client.UpdateAccount{Role: odb.Operator, Password: new(renewalPassword)}))(t)
+	r.rejects(r.signIn("", ""), client.CodeSecondFactor)
+
+	next := must2(r.ann.StartEnrollment(ctx))(t)
+	r.rejects(r.signIn(r.code(next, 0), next.Ticket), client.CodeSecondFactor)
+	valid := client.EnableSecondFactor{Password: renewalPassword, Ticket: next.Ticket, Code: r.code(next, 0), CurrentCode: old.RecoveryCodes[0]}
+	for pointer, spoil := range map[string]func(*client.EnableSecondFactor){
+		"/current_code": func(in *client.EnableSecondFactor) { in.CurrentCode = "" },
+		"/password":     func(in *client.EnableSecondFactor) { in.Password = "wrong" },
+		"/code":         func(in *client.EnableSecondFactor) { in.Code = next.RecoveryCodes[0] },
+		"/ticket":       func(in *client.EnableSecondFactor) { in.Ticket = old.Ticket },
+	} {
+		in := valid
+		spoil(&in)
+		_, err = r.ann.EnableSecondFactor(ctx, in)
+		r.invalid(err, pointer)
+	}
+	must2(r.ann.EnableSecondFactor(ctx, valid))(t)
+	r.rejects(r.signIn(old.RecoveryCodes[1], ""), client.CodeSecondFactor)
+	must2(r.ann.DisableSecondFactor(ctx, client.DisableSecondFactor{Password: renewalPassword, Code: r.code(next, 1)}))(t)
+	must(t, r.signIn("", ""))
+}
+
+// The sign-in that enrolls keeps its token, but it was obtained with the password alone.
+func TestEnrollingEndsTheCallersRenewal(t *testing.T) {
+	t.Parallel()
+	r := newFactorRig(t, nil)
+	r.ann = r.with(t, r.earlier.Bearer)
+	r.enroll()
+	must2(r.ann.Me(t.Context()))(t)
+	_, err := renew(t, r.rig, 0, 1)
+	r.rejects(err, client.CodeUnauthorized)
+}
+
+func TestRequiredSecondFactor(t *testing.T) {
+	testkit.Sequential(t)
+	t.Parallel()
+	r, ctx, required := newFactorRig(t, nil), t.Context(), client.RequireSecondFactor{Required: true}
+	boss := r.as(t, odb.Admin)
+	_, err := boss.RequireSecondFactor(ctx, "viewer", required)
+	problemOf(t, err, http.StatusBadRequest) // it has no password
+	must2(boss.RequireSecondFactor(ctx, "ann", required))(t)
+	r.earlierSignInEnded()
+	problemOf(t, r.ann.ChangePassword(ctx, client.ChangePassword{Current: renewalPassword, Password: renewalPassword}), http.StatusConflict)
+	_, err = r.with(t, "").SignIn(ctx, client.SignIn{Account: "ann", Password: "wrong"})
+	if r.rejects(err, client.CodeUnauthorized).Enrollment != nil {
+		t.Error("a wrong password got an enrollment")
+	}
+
+	expired := *r.rejects(r.signIn("", ""), client.CodeEnrollment).Enrollment
+	r.clock.advance(16 * time.Minute)
+	offer := *r.rejects(r.signIn(r.code(expired, 0), expired.Ticket), client.CodeEnrollment).Enrollment
+	r.rejects(r.signIn("wrong", offer.Ticket), client.CodeSecondFactor)
+	must(t, r.signIn(r.code(offer, 0), offer.Ticket))
+	r.rejects(r.signIn(r.code(offer, 0), offer.Ticket), client.CodeSecondFactor)
+	_, err = r.ann.DisableSecondFactor(ctx, client.DisableSecondFactor{Password: renewalPassword, Code: r.code(offer, 1)})
+	problemOf(t, err, http.StatusConflict)
+
+	must2(boss.ResetSecondFactor(ctx, "ann"))(t)
+	r.rejects(r.signIn(r.code(offer, 1), offer.Ticket), client.CodeEnrollment)
+	must2(boss.RequireSecondFactor(ctx, "ann", client.RequireSecondFactor{}))(t)
+	must(t, r.signIn("", ""))
+}
+
+func TestSecondFactorWaitsForOlderMembers(t *testing.T) {
+	t.Parallel()
+	r := newFactorRig(t, func(cfg *admin.Config, _ *box) {
+		cfg.AdmitSecondFactor = func(context.Context) error { return odb.Errorf(odb.Invalid, "", "", "node old lacks it") }
+	})
+	_, start := r.ann.StartEnrollment(t.Context())
+	_, enable := r.ann.EnableSecondFactor(t.Context(), client.EnableSecondFactor{})
+	_, require := r.as(t, odb.Admin).RequireSecondFactor(t.Context(), "ann", client.RequireSecondFactor{Required: true})
+	for _, err := range []error{start, enable, require} {
+		if err == nil || !strings.Contains(err.Error(), "node old") {
+			t.Errorf("got %v, want the older member", err)
+		}
+	}
+}
+
+func TestKeysOfSecondFactorsAreNotForgotten(t *testing.T) {
+	t.Parallel()
+	r := newFactorRig(t, nil)
+	r.enroll()
+	old := r.ring.Primary()
+	must2(r.ring.Rotate())(t)
+	_, err := r.as(t, odb.Admin).ForgetKeys(t.Context(), client.ForgetKeys{})
+	problemOf(t, err, http.StatusConflict)
+
+	must(t, r.ring.Forget(old))
+	if p := problemOf(t, r.signIn("123456", ""), http.StatusConflict); !strings.Contains(p.Detail, "second-factor reset") {
+		t.Errorf("without the key: %v, want advice", p)
+	}
+	if got := must2(r.as(t, odb.Admin).RotateKeys(t.Context(), client.RotateKeys{}))(t); len(got.Failed) != 1 || got.Failed[0].Name != "ann" {
+		t.Errorf("the rotation reports %+v, want ann", got.Failed)
+	}
+}

@@ -1,0 +1,113 @@
+package admin
+
+import (
+	"errors"
+	"net/http"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/secondfactor"
+	"signalbox.internal/odb"
+)
+
+// signInNote marks the 12-hour token of a sign-in with a password.
+const signInNote = "sign-in"
+
+// credentialVersion changes when an account's password or second factor does.
+func credentialVersion(account odb.Account) string {
+	return secondfactor.Parse(account.Password).Version()
+}
+
+// verifyCode checks the second factor, if there is one, of an account whose password was correct. A missing
+// code is not a failed attempt, because clients learn from this response that they must ask for one.
+func (a *API) verifyCode(c *call, account odb.Account, code string) error {
+	if !secondfactor.Parse(account.Password).Enrolled() {
+		return nil
+	}
+	if code == "" {
+		return refuse(http.StatusUnauthorized, api.CodeSecondFactor, "a code from the authenticator app or a recovery code is required")
+	}
+	recovery, err := a.factors.Verify(c.Context(), account, code)
+	if errors.Is(err, secondfactor.ErrWrongCode) {
+		a.countFailure(c, account.Name, "code")
+		return refuse(http.StatusUnauthorized, api.CodeSecondFactor, "%v; wait for the next code, check the device's clock, or use a recovery code", err)
+	}
+	if err == nil && recovery {
+		a.recordAside(c, "useRecoveryCode", account.Name)
+	}
+	return err
+}
+
+// countFailure counts a wrong password or code against the caller's address and the account.
+func (a *API) countFailure(c *call, name, reason string) {
+	a.guard.failed(addrKey(c.addr()))
+	if a.locks.failed(c.Context(), name) {
+		a.recordLock(c, name)
+	}
+	a.counters.refused(reason)
+}
+
+// recordAside adds an audit entry for something that an account did as part of another call.
+func (a *API) recordAside(c *call, action, account string) {
+	actor := c.actor()
+	a.cfg.Audit.Write(odb.AuditEntry{
+		Actor: account, Source: actor.Source, Addr: actor.Addr, Action: action, Subject: "account/" + account, Outcome: odb.AuditDone, CID: c.cid(),
+	})
+}
+
+// verifySignIn is [API.verify] for a sign-in. An account that lacks a required second factor is offered
+// one, and signs in by repeating the request with the ticket and the first code.
+func (a *API) verifySignIn(c *call, name string, in api.SignIn) (odb.Account, error) {
+	account, err := a.verify(c, name, in.Password, in.Code)
+	if err != nil || !mustEnroll(account) {
+		return account, err
+	}
+	install, err := a.factors.Confirm(c.Context(), account, in.Ticket, in.Code)
+	switch {
+	case errors.Is(err, secondfactor.ErrInvalidTicket):
+		return odb.Account{}, a.demandEnrollment(account)
+	case errors.Is(err, secondfactor.ErrWrongCode):
+		return odb.Account{}, refuse(http.StatusUnauthorized, api.CodeSecondFactor, "the code %s", wrongFirstCode)
+	case err != nil:
+		return odb.Account{}, err
+	}
+	if account, err = a.changeOwnFactor(c, account, install); err != nil {
+		return odb.Account{}, err
+	}
+	a.recordAside(c, "enableSecondFactor", account.Name)
+	return account, nil
+}
+
+const wrongFirstCode = "does not match the new key; check the entry in the authenticator app and the device's clock"
+
+func mustEnroll(account odb.Account) bool {
+	state := secondfactor.Parse(account.Password)
+	return state.Required() && !state.Enrolled()
+}
+
+func (a *API) demandEnrollment(account odb.Account) error {
+	offer, err := a.factors.Offer(account)
+	if err != nil {
+		return err
+	}
+	p := refuse(http.StatusUnauthorized, api.CodeEnrollment, "the account must set up a second factor; do so by signing in with a current release of the web console, the desktop app or signalbox login")
+	p.Enrollment = &offer
+	return p
+}
+
+// reverify checks the password and second factor of a caller who is already signed in. It reports wrong
+// ones as validation errors at the given pointers, because clients discard their token after a 401.
+func (a *API) reverify(c *call, password, code string, wrongPassword error, codePointer string) (odb.Account, error) {
+	account, err := a.verify(c, c.who.account, password, code)
+	p, rejected := errors.AsType[*api.Problem](err)
+	switch {
+	case rejected && p.Code == api.CodeSecondFactor:
+		return account, invalidField(codePointer, p.Detail)
+	case rejected && p.Status == http.StatusUnauthorized:
+		return account, wrongPassword
+	}
+	return account, err
+}
+
+func invalidField(pointer, message string) error {
+	return odb.Faults{{Pointer: pointer, Message: message}}.Err("verify", "credentials")
+}
