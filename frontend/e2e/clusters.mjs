@@ -202,9 +202,9 @@ export default async function clusters(kit) {
   await dead(kit)
 }
 
-/** Two real clusters side by side; an object goes from one to the other with its address and its secret mapped. */
+/** Two real clusters side by side. promotion.mjs covers copying. */
 async function compare(kit, main, other) {
-  const { page, step, look, button, heading, app } = kit
+  const { page, step, look, heading, app } = kit
   const write = async (id, kind, name, spec) => {
     const made = await app(`clusters/${id}/v1/definitions/${kind}`, { method: 'POST', body: { name, spec } })
     assert.equal(made.status, 201, JSON.stringify(made.body))
@@ -235,61 +235,6 @@ async function compare(kit, main, other) {
     await page.getByText(/signalbox export .*\| signalbox plan -f -/).waitFor()
     await page.keyboard.press('Escape')
   })
-  await step('chosen objects are copied: a dry run first, addresses replaced, secrets given anew', async () => {
-    for (const name of ['security/drift.login', 'outgoing/drift.partner']) await page.getByLabel(`Select ${name}`).click()
-    await button('Copy 2 objects to Second bench').click()
-    const dialog = page.getByRole('dialog')
-    await dialog.getByText('1 secret still needs a value').waitFor()
-    await dialog.getByLabel('Find').fill('test-erp')
-    await dialog.getByLabel('Replace with').fill('prod-erp')
-    await dialog.getByRole('textbox', { name: 'reference' }).fill('env:DRIFT_PASSWORD')
-    await dialog.getByText('1 created').or(dialog.getByText('1 new')).first().waitFor()
-    await look('copy-to')
-    await dialog.getByLabel('Reason').or(dialog.getByLabel(/why/i)).first().fill('promote the partner')
-    await dialog.getByRole('button', { name: 'Copy 2 objects to Second bench' }).click()
-    await dialog.getByText(/Copied as one change/).waitFor()
-    await look('copied')
-    await dialog.getByRole('button', { name: 'Close' }).last().click()
-    assert.equal((await read(other, 'outgoing', 'drift.partner')).spec.url, 'http://prod-erp.example:8080/x')
-    assert.equal((await read(other, 'outgoing', 'drift.partner')).spec.timeout, '3s')
-    assert.deepEqual((await read(other, 'security', 'drift.login')).spec.password, { ref: 'env:DRIFT_PASSWORD' })
-    const history = (await app(`clusters/${other}/v1/history?limit=1`)).body.items[0]
-    assert.equal(history.reason, 'promote the partner')
-    assert.equal(history.changes.length, 2)
-    await page.getByRole('row', { name: /drift\.partner.*differs/ }).waitFor()
-  })
-  await step('what an object needs is named and can come along, the code of services too', async () => {
-    await write(main, 'channel', 'drift.orders', { method: 'POST', path: '/drift', service: 'orders.create' })
-    await page.getByLabel('Select channel/drift.orders').click()
-    await page.locator('.tools').getByRole('button', { name: 'Copy 1 object to Second bench' }).click()
-    const dialog = page.getByRole('dialog')
-    await dialog.getByText('service/orders.create').waitFor()
-    assert.ok(await dialog.getByRole('button', { name: 'Copy 1 object to Second bench' }).isDisabled(), 'half of a thing is not copied')
-    await look('copy-missing')
-    await dialog.getByRole('button', { name: 'Include dependencies' }).click()
-    await dialog.getByRole('region', { name: 'Required packages' }).getByText(/^orders, version [0-9a-f]{12}$/).waitFor()
-    await look('copy-code')
-    await dialog.getByRole('button', { name: 'Copy 2 objects to Second bench' }).click()
-    await dialog.getByText(/^orders deployed, version/).waitFor()
-    await dialog.getByText(/Copied as one change/).waitFor()
-    await look('copied-code')
-    assert.equal((await read(other, 'service', 'orders.create')).spec.hash, (await read(main, 'service', 'orders.create')).spec.hash)
-    await dialog.getByRole('button', { name: 'Close' }).last().click()
-  })
-  await step('what the other cluster refuses is said object by object, and nothing is changed', async () => {
-    const before = (await app(`clusters/${other}/v1/status`)).body.revision
-    await page.getByLabel('Select outgoing/drift.partner').click()
-    await page.locator('.tools').getByRole('button', { name: 'Copy 1 object to Second bench' }).click()
-    const dialog = page.getByRole('dialog')
-    await dialog.getByLabel('Find').fill('http://test-erp.example:8080')
-    await dialog.getByLabel('Replace with').fill('nowhere')
-    await dialog.getByText('1 object was rejected').waitFor()
-    await dialog.getByRole('alert').getByText('outgoing/drift.partner /url').waitFor()
-    assert.ok(await dialog.getByRole('button', { name: 'Copy 1 object to Second bench' }).isDisabled())
-    await look('copy-refused')
-    await dialog.getByRole('button', { name: 'Cancel' }).click()
-    assert.equal((await app(`clusters/${other}/v1/status`)).body.revision, before)
-  })
   await step('where one may not write, nothing can be copied', async () => {
     const mine = (await app('clusters')).body.items.find((one) => one.id === other)
     const saved = { name: mine.name, urls: mine.urls, fingerprint: mine.fingerprint, environment: 'test' }
@@ -298,7 +243,7 @@ async function compare(kit, main, other) {
     assert.equal(await page.getByRole('checkbox').count(), 0)
     await app(`clusters/${other}`, { method: 'PUT', body: saved })
   })
-  for (const [kind, name] of [['channel', 'drift.orders'], ['security', 'drift.login'], ['outgoing', 'drift.partner'], ['outgoing', 'drift.same']]) {
+  for (const [kind, name] of [['security', 'drift.login'], ['outgoing', 'drift.partner'], ['outgoing', 'drift.same']]) {
     const one = await read(main, kind, name)
     await app(`clusters/${main}/v1/definitions/${kind}/${name}`, { method: 'DELETE', headers: { 'If-Match': `"${one.version}"` } })
   }

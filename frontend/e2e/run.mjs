@@ -23,7 +23,7 @@ const lanes = [{
 }, {
   theme: 'light',
   clustered: ['definitions', 'objects', 'kinds', 'jobs', 'safety', 'configuration', 'system', 'backups'],
-  standalone: ['flow', 'nodeui', 'sso', 'upgrade', 'nodes', 'forms', 'away'],
+  standalone: ['flow', 'nodeui', 'sso', 'upgrade', 'nodes', 'forms', 'promotion', 'away'],
 }]
 const known = lanes.flatMap((one) => [...one.clustered, ...one.standalone])
 

@@ -3701,34 +3701,6 @@ export interface StartLocal {
   demo?: boolean;
 }
 
-/** CopyPackages asks for the code of services of another cluster, which the definitions of these services point to by its hash. */
-export interface CopyPackages {
-  /** ID of the saved cluster to copy the code from */
-  from: string;
-  /** services to copy; one per package is sufficient */
-  services: ServiceVersion[];
-  /** report what would be deployed without deploying it */
-  dry_run?: boolean;
-  /** active version of each package, as reported by the dry run; the request conflicts if it has changed */
-  base?: Record<string, string>;
-  reason?: string;
-}
-
-/** ServiceVersion is the code of a service. */
-export interface ServiceVersion {
-  service: string;
-  /** package version */
-  hash: string;
-}
-
-/** CopiedPackages says what the packages would do at the cluster that they are copied to, and what they did. */
-export interface CopiedPackages {
-  /** validation results from the target cluster */
-  checked: CheckedPackage[];
-  /** absent in a dry run */
-  deployed?: Deployed;
-}
-
 /** Removed says until when a cluster that was taken off the list can come back. Then, or when the app ends, its sign-in is ended at the cluster and all that is known of it is forgotten. */
 export interface Removed {
   until: string;

@@ -7,7 +7,7 @@ export const appTopics = {
   about: 'operations/desktop',
   add: 'operations/desktop',
   claim: 'operations/access#first-administrator',
-  compare: 'operations/desktop#change-the-configuration',
+  compare: 'operations/promotion',
   manual: 'README',
   open: 'operations/desktop',
   preferences: 'operations/desktop#safeguards-and-local-data',

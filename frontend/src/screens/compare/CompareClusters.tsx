@@ -4,17 +4,21 @@ import { Button, NumberInput, Select } from '@mantine/core'
 import { useQuery } from '@tanstack/react-query'
 import { GitCompareArrows } from 'lucide-react'
 import { type ReactNode, useMemo, useState } from 'react'
-import { admin } from '../../api/queries'
+import { admin, useKinds } from '../../api/queries'
 import { may } from '../../api/role'
-import type { Cluster, State } from '../../api/types'
+import type { Cluster, Kind, State } from '../../api/types'
 import { DiffTable } from '../../shared/changes/Diff'
+import { SourceChanges } from '../../shared/changes/SourceChanges'
+import { withShortHashes } from '../../shared/changes/versions'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
+import type { PromotionRequest } from '../../shared/promotion/promote'
+import { fieldsByKind } from '../../shared/promotion/spec'
 import { href, replace, type Route } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Blank, Loading, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { number, t } from '../../text'
-import { compareStates, type Is, maskedDiff, type Row } from './compare'
+import { compareStates, type Is, type Row } from './compare'
 import { CopyTo } from './CopyTo'
 
 interface Side {
@@ -94,16 +98,25 @@ function Both({ a, b, only, to }: BothProps) {
   const away = [a, b].find((one) => !one.cluster.signed_in_as)
   if (away) return <Blank title={t('drift.signedOut', { name: away.cluster.name })}><a href={href(['c', away.cluster.id, 'sign-in'])}>{t('signIn.title')}</a></Blank>
   if (left.data === undefined && left.isPending) return <Loading />
-  return <Shown of={left}>{(one) => <Shown of={right}>{(other) => <Compared a={a} b={b} left={one} right={other} only={only} to={to} />}</Shown>}</Shown>
+  return <Shown of={left}>{(one) => <Shown of={right}>{(other) => <WithKinds a={a} b={b} left={one} right={other} only={only} to={to} />}</Shown>}</Shown>
+}
+
+type StatesProps = BothProps & { left: State; right: State }
+
+/** The schemas tell which fields are secrets. */
+function WithKinds(props: StatesProps) {
+  return <Shown of={useKinds(props.a.cluster.id)}>{(schemas) => <Compared {...props} schemas={schemas} />}</Shown>
 }
 
 const kinds: Is[] = ['differs', 'onlyA', 'onlyB', 'same']
 const states: Record<Is, string> = { differs: 'unknown', onlyA: 'up', onlyB: 'down', same: '' }
 
-function Compared({ a, b, left, right, only, to }: BothProps & { left: State; right: State }) {
-  const rows = useMemo(() => compareStates(left.definitions, right.definitions), [left, right])
+function Compared({ a, b, left, right, schemas, only, to }: StatesProps & { schemas: Kind[] }) {
+  const oneCluster = a.cluster.id === b.cluster.id
+  const rows = useMemo(() => compareStates(left.definitions, right.definitions, fieldsByKind(schemas), oneCluster), [left, right, schemas, oneCluster])
   const [is, setIs] = useState<Is | 'drift' | 'all'>('drift')
-  const [copying, setCopying] = useState<Row[]>()
+  const [copying, setCopying] = useState<PromotionRequest>()
+  const copy = (picked: Row[]) => setCopying({ from: a.cluster, revision: left.revision, keys: picked.map((row) => row.key), to: b.cluster })
   const names = { a: a.cluster.name, b: b.cluster.name }
   const shown = useMemo(() => rows.filter((row) => is === 'all' || (is === 'drift' ? row.is !== 'same' || row.key === only : row.is === is)), [rows, is, only])
   const columns = useMemo(() => columnsOf(rows, names.a, names.b), [rows, names.a, names.b])
@@ -121,14 +134,14 @@ function Compared({ a, b, left, right, only, to }: BothProps & { left: State; ri
           <button type="button" className="chip" aria-pressed={is === 'all'} onClick={() => setIs(is === 'all' ? 'drift' : 'all')}>{t('drift.n.all', { n: rows.length })}</button>
         </span>
       </div>
-      {detail && <Detail row={detail} a={a.cluster} b={b.cluster} onClose={() => replace(to(undefined))} onCopy={writes && detail.a ? () => setCopying([detail]) : undefined} />}
+      {detail && <Detail row={detail} a={a.cluster} b={b.cluster} onClose={() => replace(to(undefined))} onCopy={writes && detail.a ? () => copy([detail]) : undefined} />}
       <DataTable
         name="drift" label={t('drift.title')} rows={shown} columns={columns} id={(row) => row.key} text={(row) => row.key} open={(row) => to(row.key)}
         empty={<Blank title={is === 'drift' ? t('drift.level', names) : t('list.nothing')}>{is === 'drift' && <p className="quiet">{t('drift.level.help', { n: number(rows.length) })}</p>}</Blank>}
-        {...(writes && { selected: (picked: Row[], clear: () => void) => <Take picked={picked} to={names.b} onTake={(taken) => { setCopying(taken); clear() }} /> })}
+        {...(writes && { selected: (picked: Row[], clear: () => void) => <Take picked={picked} to={names.b} onTake={(taken) => { copy(taken); clear() }} /> })}
       />
       {!writes && <p className="quiet small">{b.revision !== undefined ? t('drift.old') : t('drift.mayNot', { name: names.b })}</p>}
-      {copying && <CopyTo rows={copying} all={rows} from={a.cluster} to={b.cluster} onClose={() => setCopying(undefined)} />}
+      {copying && <CopyTo request={copying} onClose={() => setCopying(undefined)} />}
     </>
   )
 }
@@ -144,8 +157,8 @@ function columnsOf(rows: Row[], a: string, b: string): ShownColumn<Row>[] {
     { id: 'name', title: t('column.name'), standard: true, value: (row) => row.name, least: 180 },
     { id: 'kind', title: t('column.kind'), standard: true, value: (row) => row.kind, options: [...new Set(rows.map((row) => row.kind))].sort(), width: 110 },
     { id: 'is', title: t('column.state'), standard: true, value: word, width: 190 },
-    { id: 'places', title: t('drift.places'), standard: true, align: 'right', value: (row) => row.places || undefined, width: 90 },
-    { id: 'sealed', title: t('drift.sealed'), align: 'right', value: (row) => row.sealed || undefined, width: 110 },
+    { id: 'places', title: t('drift.places'), standard: true, align: 'right', value: (row) => (row.is === 'differs' ? row.diff.length : undefined), width: 90 },
+    { id: 'sealed', title: t('drift.sealed'), align: 'right', value: (row) => row.secrets || undefined, width: 110 },
     { id: 'a', title: t('drift.changed', { name: a }), standard: true, value: (row) => row.a?.updated, width: 130, show: (row) => (row.a ? <Ago at={row.a.updated} /> : '') },
     { id: 'b', title: t('drift.changed', { name: b }), standard: true, value: (row) => row.b?.updated, width: 130, show: (row) => (row.b ? <Ago at={row.b.updated} /> : '') },
   ]
@@ -169,8 +182,9 @@ function Detail({ row, a, b, onClose, onCopy }: DetailProps) {
         {onCopy && <Button onClick={onCopy}>{t('drift.copy', { n: 1, name: b.name })}</Button>}
         <button type="button" className="link" aria-label={t('action.close')} onClick={onClose}>✕</button>
       </div>
-      {row.sealed > 0 && <p className="quiet small">{t('drift.sealed.help', { n: row.sealed })}</p>}
-      <DiffTable changes={maskedDiff(row.a?.spec, row.b?.spec)} heads={[a.name, b.name]} />
+      {row.secrets > 0 && <p className="quiet small">{t('drift.sealed.help', { n: row.secrets })}</p>}
+      {row.kind === 'variable' && row.is === 'same' && a.id !== b.id ? <p className="quiet">{t('drift.variable')}</p> : <DiffTable changes={withShortHashes(row)} heads={[b.name, a.name]} />}
+      <SourceChanges cluster={b.id} codeFrom={a.id} changes={[row]} />
     </section>
   )
 }

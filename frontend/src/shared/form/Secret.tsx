@@ -79,13 +79,13 @@ function Confirmation({ of }: { of: string }) {
 interface TextProps {
   id: string
   label: string
-  entry: Entry
+  entry: Omit<Entry, 'value'>
   multiline: boolean
   error: boolean
   onText: (text: string) => void
 }
 
-function SecretText({ id, label, entry: { source, text, focus }, multiline, error, onText }: TextProps) {
+export function SecretText({ id, label, entry: { source, text, focus }, multiline, error, onText }: TextProps) {
   const common = {
     id, error, 'aria-label': label, 'className': 'secret-text', 'autoComplete': 'off', 'spellCheck': false, 'autoFocus': focus, 'value': text,
     'onChange': (event: { currentTarget: { value: string } }) => onText(event.currentTarget.value),

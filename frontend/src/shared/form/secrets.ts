@@ -51,7 +51,11 @@ export const secretPaths = (fields: readonly Field[], spec: unknown): Place[] =>
 interface Found {
   at: Place
   secret: Secret
+  encoding: Encoding
 }
+
+/** Every secret in a spec, with the encoding of its place. */
+export const secretsOfSpec = (fields: readonly Field[], spec: unknown): Found[] => secretsIn(fields, spec, [])
 
 function secretsIn(fields: readonly Field[], spec: unknown, at: Place): Found[] {
   if (!isObject(spec)) return []
@@ -65,11 +69,11 @@ function secretsOf(field: Field, value: unknown, at: Place): Found[] {
   if (secretNames && isObject(value)) {
     return Object.entries(value).flatMap(([name, text]) => {
       const encoding = credentialEncoding(field, name, text) ?? (authorization.test(String(text)) ? fieldEncoding : undefined)
-      return encoding ? [{ at: [...at, name], secret: encoding.read(text) }] : []
+      return encoding ? [{ at: [...at, name], secret: encoding.read(text), encoding }] : []
     })
   }
   if (item && Array.isArray(value)) return value.flatMap((one, i) => secretsOf(item, one, [...at, i]))
-  return [{ at, secret: fieldEncoding.read(value) }]
+  return [{ at, secret: fieldEncoding.read(value), encoding: fieldEncoding }]
 }
 
 const holdsSecret = (field: Field): boolean => field.type === 'secret' || field.secretNames !== undefined || (field.fields?.some(holdsSecret) ?? false) || (field.item !== undefined && holdsSecret(field.item))
