@@ -64,6 +64,7 @@ type App struct {
 	started  time.Time
 
 	settings    *settings
+	rollouts    *rollouts
 	activity    activity
 	importing   sync.Mutex // one import at a time
 	discovering sync.Mutex // one look on the network at a time
@@ -116,14 +117,17 @@ func Open(cfg Config) (*App, error) {
 	})
 	a.activity.last.Store(cfg.Now().UnixNano())
 	var err error
-	var notice string
+	var notice, damaged string
+	if a.rollouts, damaged, err = openRollouts(cfg.Dir, cfg.Now()); err != nil {
+		return nil, errors.Join(err, a.Close())
+	}
 	if a.settings, notice, err = openSettings(cfg.Dir, cfg.Now()); err != nil {
 		return nil, errors.Join(err, a.Close())
 	}
 	if a.list, a.notice, err = openList(cfg.Dir, cfg.Now()); err != nil {
 		return nil, errors.Join(err, a.Close())
 	}
-	if a.notice = strings.TrimSpace(a.notice + " " + notice); a.notice != "" {
+	if a.notice = strings.TrimSpace(a.notice + " " + notice + damaged); a.notice != "" {
 		a.log.Warn("cannot read file", "notice", a.notice)
 	}
 	a.notice = strings.TrimSpace(a.notice + " " + a.reports.collect())

@@ -55,6 +55,8 @@ type shell struct {
 	app   *App
 	files *shellFiles
 	saves *shellSaves
+	// binaries maps the ID of each binary that the user has chosen to its path.
+	binaries sync.Map
 
 	mu    sync.Mutex
 	inbox []ShellEvent
@@ -78,6 +80,7 @@ func (s *shell) routes(r chi.Router) {
 		{post, "/api/shell/saves/{id}", s.finish},
 		{del, "/api/shell/saves/{id}", s.drop},
 		{post, "/api/shell/download", s.download},
+		{post, "/api/shell/choose-binaries", s.chooseBinaries},
 		{post, "/api/shell/upload-binaries", s.uploadBinaries},
 		{get, "/api/shell/settings", s.getSettings},
 		{put, "/api/shell/settings", s.putSettings},

@@ -22,30 +22,76 @@ const (
 	maxSignature    = 4096
 )
 
-// UploadBinaries asks the user for signed binaries and uploads them to a cluster.
+// UploadBinaries uploads signed binaries to a cluster.
 type UploadBinaries struct {
 	Cluster string `json:"cluster" jsonschema:"ID of the cluster"`
 	Title   string `json:"title,omitempty" jsonschema:"title of the dialog"`
+	File    string `json:"file,omitempty" jsonschema:"ID of a binary from choose-binaries; without it, a dialog asks for the files"`
 }
 
-// uploadBinaries streams the chosen binaries from disk, because they are too large to pass through
-// the page. Each one's signature must be in the same directory.
-func (s *shell) uploadBinaries(r *http.Request) (any, error) {
-	in, err := problem.Decode[UploadBinaries](r)
-	if err != nil {
-		return nil, err
-	}
-	paths, err := s.PickFiles(r.Context(), PickFiles{Title: printable(in.Title, maxName), Multiple: true})
-	if err != nil {
-		return nil, err
-	}
+// pickBinaries asks the user for binaries. Choosing a signature selects its binary.
+func (s *shell) pickBinaries(ctx context.Context, title string) ([]string, error) {
+	paths, err := s.PickFiles(ctx, PickFiles{Title: printable(title, maxName), Multiple: true})
 	var binaries []string
 	for _, path := range paths {
 		binaries = append(binaries, strings.TrimSuffix(path, signatureSuffix))
 	}
 	slices.Sort(binaries)
+	return slices.Compact(binaries), err
+}
+
+// chooseBinaries asks for binaries and returns an ID for each, which is valid until the app exits.
+// The page never sees a path, so it can upload only what the user has chosen.
+func (s *shell) chooseBinaries(r *http.Request) (any, error) {
+	in, err := problem.Decode[PickFiles](r)
+	if err != nil {
+		return nil, err
+	}
+	paths, err := s.pickBinaries(r.Context(), in.Title)
+	if err != nil {
+		return nil, err
+	}
+	chosen := Picked{Items: []PickedFile{}}
+	for _, path := range paths {
+		info, err := os.Stat(path)
+		if err != nil {
+			return nil, unreadable(path, "")
+		}
+		if _, err := readSignature(path); err != nil {
+			return nil, unreadable(path+signatureSuffix, "; only signed binaries are accepted")
+		}
+		file := PickedFile{ID: newID(), Name: info.Name(), Path: info.Name(), Size: info.Size()}
+		s.binaries.Store(file.ID, path)
+		chosen.Items = append(chosen.Items, file)
+	}
+	return chosen, nil
+}
+
+func (s *shell) binaryPaths(ctx context.Context, in UploadBinaries) ([]string, error) {
+	if in.File == "" {
+		return s.pickBinaries(ctx, in.Title)
+	}
+	stored, _ := s.binaries.Load(in.File)
+	path, chosen := stored.(string)
+	if !chosen {
+		return nil, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "the binary is no longer selected; choose it again")
+	}
+	return []string{path}, nil
+}
+
+// uploadBinaries streams binaries from disk, because they are too large to pass through the page.
+// Each one's signature must be in the same directory.
+func (s *shell) uploadBinaries(r *http.Request) (any, error) {
+	in, err := problem.Decode[UploadBinaries](r)
+	if err != nil {
+		return nil, err
+	}
+	binaries, err := s.binaryPaths(r.Context(), in)
+	if err != nil {
+		return nil, err
+	}
 	uploaded := client.List[client.UpgradeBinary]{Items: []client.UpgradeBinary{}}
-	for _, path := range slices.Compact(binaries) {
+	for _, path := range binaries {
 		binary, err := s.uploadBinary(r.Context(), in.Cluster, path)
 		if err != nil {
 			return nil, err

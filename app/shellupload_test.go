@@ -34,4 +34,11 @@ func TestUploadBinaries(t *testing.T) {
 	if r.refused(got, http.StatusConflict, "conflict"); !strings.Contains(got.body, "embedded") {
 		t.Errorf("got %s, want the node's reason", got.body)
 	}
+
+	// A chosen binary is uploaded without another dialog, and a path is not an ID.
+	chosen := ok[app.Picked](r, r.do("POST", "/api/shell/choose-binaries", app.PickFiles{}))
+	ask.File, p.picks = chosen.Items[0].ID, nil
+	r.refused(r.do("POST", "/api/shell/upload-binaries", ask), http.StatusConflict, "conflict")
+	ask.File = filepath.Join(dir, "signalbox")
+	r.refused(r.do("POST", "/api/shell/upload-binaries", ask), http.StatusNotFound, "not_found")
 }

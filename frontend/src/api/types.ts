@@ -3706,6 +3706,68 @@ export interface Removed {
   until: string;
 }
 
+/** Rollout is a promotion or a binary upgrade of several clusters in waves. The page runs it and stores each step here, so that it can continue after a restart. It contains no secrets. */
+export interface Rollout {
+  /** assigned by the app */
+  id: string;
+  /** incremented by each update; an update that is based on another version is a conflict */
+  version: number;
+  /** assigned by the app */
+  created: string;
+  /** also the reason in each cluster's history */
+  name: string;
+  /** how long a cluster must stay healthy after its change */
+  observe_seconds: number;
+  /** what is promoted; absent for a binary upgrade */
+  source?: RolloutSource;
+  /** the binaries of an upgrade */
+  binaries?: RolloutBinary[];
+  /** a rollback has started, so the promotion cannot continue */
+  reverting?: boolean;
+  targets: RolloutTarget[];
+}
+
+/** RolloutSource identifies the definitions that a rollout promotes. */
+export interface RolloutSource {
+  /** ID of the cluster */
+  cluster: string;
+  revision: number;
+  /** kind/name of each selected definition */
+  keys: string[];
+}
+
+/** RolloutBinary pins a binary at its first upload, so that every cluster receives the same one. */
+export interface RolloutBinary {
+  /** file name */
+  name: string;
+  sha256?: string;
+  platform?: string;
+}
+
+/** RolloutTarget is the progress of a rollout on one cluster. */
+export interface RolloutTarget {
+  /** ID of the cluster */
+  cluster: string;
+  /** shown if the cluster is removed from the list */
+  name: string;
+  /** lower numbers run first */
+  wave: number;
+  /** pending, applying, observing, done, failed, skipped or rolled_back */
+  state: string;
+  /** why the cluster is pending or has failed */
+  detail?: string;
+  /** the findings that the cluster had before the change */
+  baseline?: string[];
+  /** the cluster's revision before the promotion */
+  before?: number;
+  /** the revision that the promotion created */
+  revision?: number;
+  /** ID of the cluster's latest upgrade before this one */
+  upgrade?: string;
+  /** the change is complete, so only the health check remains */
+  changed?: boolean;
+}
+
 /** Settings are the app's own on this machine. Language and look belong to the page, what concerns the window to the shell. */
 export interface Settings {
   /** minutes of inactivity after which passphrase-protected credentials are locked; 0 disables locking */
@@ -3857,12 +3919,14 @@ export interface PageFault {
   stack: string;
 }
 
-/** UploadBinaries asks the user for signed binaries and uploads them to a cluster. */
+/** UploadBinaries uploads signed binaries to a cluster. */
 export interface UploadBinaries {
   /** ID of the cluster */
   cluster: string;
   /** title of the dialog */
   title?: string;
+  /** ID of a binary from choose-binaries; without it, a dialog asks for the files */
+  file?: string;
 }
 
 /** SaveCluster is a saved cluster as the user describes it. */

@@ -26,6 +26,7 @@ const Setup = lazy(() => import('../screens/setup/Setup'))
 const Manual = lazy(() => import('../screens/manual/Manual'))
 const About = lazy(() => import('../screens/about/About'))
 const CompareClusters = lazy(() => import('../screens/compare/CompareClusters'))
+const Rollouts = lazy(() => import('../screens/rollouts/Rollouts'))
 const ServiceScreen = lazy(() => import('../screens/services/Service'))
 const PackageScreen = lazy(() => import('../screens/packages/PackageScreen'))
 const Compare = lazy(() => import('../screens/history/Compare'))
@@ -58,16 +59,17 @@ function Screen({ route, clusters, cluster }: { route: Route; clusters: Cluster[
   const section = sectionOf(route)
   const app = useApp()
   const only = app.data?.fixed ? clusters[0] : undefined
-  if (area === '') return only ? <Forward to={href(['c', only.id])} /> : <Shown of={app}>{() => <Home clusters={clusters} />}</Shown>
+  if (area === '') return only ? <Forward to={href(['c', only.id])} /> : <Shown of={app}>{() => <Home clusters={clusters} tab={route.query.tab} />}</Shown>
   // The short link that a node prints: its one-time code is never in the address of a request.
   if (area === 'claim' && only) return <Forward to={href(['c', only.id, 'sign-in'], { code: route.path[1] })} />
-  if (only && (['add', 'setup', 'preferences', 'about', 'compare'].includes(area ?? '') || section === 'settings')) return <Missing />
+  if (only && (['add', 'setup', 'preferences', 'about', 'compare', 'rollouts'].includes(area ?? '') || section === 'settings')) return <Missing />
   if (area === 'setup' || (area === 'add' && isSetupLink(route.query.link ?? ''))) return <Setup key={href(route.path, route.query)} clusters={clusters} query={route.query} />
   if (area === 'add') return <AddCluster key={route.query.by} link={route.query.link ?? ''} by={route.query.by ?? ''} />
   if (area === 'open') return <OpenLink clusters={clusters} query={route.query} />
   if (area === 'preferences') return <Preferences />
   if (area === 'about') return <About />
   if (area === 'compare') return <CompareClusters clusters={clusters} route={route} />
+  if (area === 'rollouts') return <Rollouts clusters={clusters} route={route} />
   if (route.path[0] !== 'c') return <Missing />
   if (!cluster) return <Blank title={t('cluster.gone')}><a href={href([])}>{t('home.title')}</a></Blank>
   if (section === 'settings') return <EditCluster key={cluster.id} cluster={cluster} />

@@ -118,7 +118,7 @@ function cidItem(typed: string, cluster: Cluster | undefined): { item: Item; sur
 
 /** Places and actions of the cluster on the screen. */
 function acts(cluster: Cluster | undefined, fixed: boolean): Item[] {
-  const general = fixed ? [] : [{ title: t('home.title'), hint: 'g h', to: href([]) }, { title: t('add.title'), hint: '', to: href(['add']) }, { title: t('setup.title'), hint: '', to: href(['setup']) }, { title: t('drift.title'), hint: '', to: href(['compare']) }, { title: t('prefs.title'), hint: '', to: href(['preferences']) }, { title: t('prefs.import'), hint: '', to: href(['add'], { by: 'file' }) }, { title: t('about.title'), hint: '', to: href(['about']) }]
+  const general = fixed ? [] : [{ title: t('home.title'), hint: 'g h', to: href([]) }, { title: t('add.title'), hint: '', to: href(['add']) }, { title: t('setup.title'), hint: '', to: href(['setup']) }, { title: t('drift.title'), hint: '', to: href(['compare']) }, { title: t('rollout.title'), hint: '', to: href(['rollouts']) }, { title: t('prefs.title'), hint: '', to: href(['preferences']) }, { title: t('prefs.import'), hint: '', to: href(['add'], { by: 'file' }) }, { title: t('about.title'), hint: '', to: href(['about']) }]
   if (!cluster) return general
   const mine = places.filter((place) => sees(cluster, place.role)).map((place) => ({ title: t(place.title), hint: `${cluster.name} · g ${place.key}`, to: addressOf(place, cluster), synonyms: optionalText(`synonyms.place.${place.id || 'overview'}`) }))
   return [...mine, ...general]

@@ -11,6 +11,7 @@ export const appTopics = {
   manual: 'README',
   open: 'operations/desktop',
   preferences: 'operations/desktop#safeguards-and-local-data',
+  rollouts: 'operations/rollouts',
   setup: 'getting-started/setup#in-the-desktop-app',
 }
 

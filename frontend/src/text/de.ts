@@ -34,6 +34,7 @@ import { packages } from './de/packages'
 import { preferences } from './de/preferences'
 import { queues } from './de/queues'
 import { secondFactor } from './de/secondFactor'
+import { rollouts } from './de/rollouts'
 import { services } from './de/services'
 import { local } from './de/local'
 import { setup } from './de/setup'
@@ -82,6 +83,7 @@ export const de = {
   ...preferences,
   ...queues,
   ...secondFactor,
+  ...rollouts,
   ...services,
   ...local,
   ...setup,

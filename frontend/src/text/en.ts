@@ -34,6 +34,7 @@ import { packages } from './en/packages'
 import { preferences } from './en/preferences'
 import { queues } from './en/queues'
 import { secondFactor } from './en/secondFactor'
+import { rollouts } from './en/rollouts'
 import { services } from './en/services'
 import { local } from './en/local'
 import { setup } from './en/setup'
@@ -83,6 +84,7 @@ export const en = {
   ...preferences,
   ...queues,
   ...secondFactor,
+  ...rollouts,
   ...services,
   ...local,
   ...setup,

@@ -4,13 +4,17 @@ import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useMemo, useState } from 'react'
 import { exportPath } from '../../api/clusters'
 import { saveFile } from '../../api/files'
+import { isUnfinished, useRollouts } from '../../api/rollouts'
 import type { Cluster, FiguresRange } from '../../api/types'
 import { DataTable } from '../../shared/list/DataTable'
-import { href } from '../../shared/router/router'
+import { href, replace } from '../../shared/router/router'
 import { notify, notifyFailure } from '../../shared/ui/notice'
 import { Blank } from '../../shared/ui/states'
+import { Tabs } from '../../shared/ui/Tabs'
 import { t } from '../../text'
+import { allFindings } from './allFindings'
 import './home.css'
+import { HomeAlerts } from './HomeAlerts'
 import { type ChipName, chips } from './homeChips'
 import { columnsOfHome } from './homeColumns'
 import { lastHourKey } from './HomeTraffic'
@@ -20,11 +24,13 @@ import { worstFirst } from './worst'
 const id = (row: Cluster) => row.id
 const text = (row: Cluster) => [row.name, row.environment, row.tag, row.signed_in_as, ...row.urls].join(' ')
 
-export function Home({ clusters }: { clusters: Cluster[] }) {
+export function Home({ clusters, tab }: { clusters: Cluster[]; tab: string | undefined }) {
   const [only, setOnly] = useState<ChipName>()
   const counted = useMemo(() => chips(clusters), [clusters])
   const active = counted.find((one) => one.name === only && one.rows.length > 0)
   const sorted = useMemo(() => worstFirst(active?.rows ?? clusters), [active, clusters])
+  const alerts = useMemo(() => allFindings(sorted), [sorted])
+  const showsAlerts = tab === 'alerts' && clusters.length > 0
   const queries = useQueryClient()
   const columns = useMemo(() => columnsOfHome((row) => queries.getQueryData<FiguresRange>(lastHourKey(row))), [queries])
   const add = <Button component="a" href={href(['add'])} data-new>{t('add.title')}</Button>
@@ -45,16 +51,24 @@ export function Home({ clusters }: { clusters: Cluster[] }) {
             </div>
           )}
         </div>
-        <div className="actions">{clusters.length > 1 && <Button variant="default" component="a" href={href(['compare'])}>{t('drift.title')}</Button>}{clusters.length > 0 && <>{setUp}{add}</>}</div>
+        <div className="actions">{clusters.length > 1 && <><RolloutsLink /><Button variant="default" component="a" href={href(['compare'])}>{t('drift.title')}</Button></>}{clusters.length > 0 && <>{setUp}{add}</>}</div>
       </div>
       <LocalCluster clusters={clusters} />
-      <DataTable
-        name="clusters" rowHeight={80} label={t('home.title')} rows={sorted} columns={columns} id={id} text={text} open={(row) => href(['c', row.id])}
-        selected={(rows) => <Export rows={rows} />}
-        empty={<Blank title={t('home.empty')}><p className="quiet">{t('home.empty.help')}</p><div className="row wrap" style={{ justifyContent: 'center' }}>{add}{setUp}<Button variant="default" component="a" href={href(['add'], { by: 'network' })}>{t('add.by.network')}</Button><Button variant="default" component="a" href={href(['add'], { by: 'file' })}>{t('prefs.import')}</Button></div></Blank>}
-      />
+      {clusters.length > 0 && <Tabs label={t('home.title')} now={showsAlerts ? 'alerts' : 'clusters'} tabs={[['clusters', t('home.title')], ['alerts', t('home.alertsN', { n: alerts.length })]]} onTab={(next) => replace(href([], { tab: next === 'alerts' ? next : undefined }))} />}
+      {showsAlerts ? <HomeAlerts rows={alerts} /> : (
+        <DataTable
+          name="clusters" rowHeight={80} label={t('home.title')} rows={sorted} columns={columns} id={id} text={text} open={(row) => href(['c', row.id])}
+          selected={(rows) => <><Export rows={rows} /><Button variant="default" component="a" href={href(['rollouts', 'new'], { clusters: rows.map(id).join('\n') })}>{t('rollout.newUpgrade')}</Button></>}
+          empty={<Blank title={t('home.empty')}><p className="quiet">{t('home.empty.help')}</p><div className="row wrap" style={{ justifyContent: 'center' }}>{add}{setUp}<Button variant="default" component="a" href={href(['add'], { by: 'network' })}>{t('add.by.network')}</Button><Button variant="default" component="a" href={href(['add'], { by: 'file' })}>{t('prefs.import')}</Button></div></Blank>}
+        />
+      )}
     </div>
   )
+}
+
+function RolloutsLink() {
+  const n = useRollouts().data?.filter(isUnfinished).length ?? 0
+  return <Button variant="default" component="a" href={href(['rollouts'])}>{n > 0 ? t('rollout.unfinished', { n }) : t('rollout.title')}</Button>
 }
 
 function Export({ rows }: { rows: Cluster[] }) {

@@ -35,8 +35,8 @@ const stateText = (row: Cluster) => t(Object.entries(states).find(([state]) => s
 export function columnsOfHome(lastHour: (row: Cluster) => FiguresRange | undefined): ShownColumn<Cluster>[] {
   return [
     { id: 'name', title: t('column.cluster'), standard: true, value: (row) => row.name, width: 164, show: (row) => <Name row={row} /> },
-    { id: 'state', title: t('column.state'), standard: true, value: stateText, options: Object.values(states).map((key) => t(key)), width: 120, show: (row) => <State row={row} /> },
-    { id: 'findings', title: t('overview.attention'), standard: true, least: 200, value: findingCount, show: (row) => <Findings row={row} /> },
+    { id: 'state', title: t('column.state'), standard: true, value: stateText, options: Object.values(states).map((key) => t(key)), width: 144, show: (row) => <State row={row} /> },
+    { id: 'findings', title: t('overview.attention'), standard: true, least: 176, value: findingCount, show: (row) => <Findings row={row} /> },
     { id: 'requests', title: t('chart.requests'), standard: true, width: 96, value: (row) => lastHour(row)?.all.count, show: (row) => <Trend cluster={row} of="requests" /> },
     { id: 'failures', title: t('chart.failures'), standard: true, width: 96, value: (row) => lastHour(row)?.all.failed, show: (row) => <Trend cluster={row} of="failures" /> },
     { id: 'latency', title: t('figures.p99'), standard: true, width: 96, value: (row) => lastHour(row)?.all.p99_ms, show: (row) => <Trend cluster={row} of="latency" /> },
@@ -65,6 +65,9 @@ export function columnsOfHome(lastHour: (row: Cluster) => FiguresRange | undefin
 
 const level = (row: Cluster) => (known(row) === undefined ? undefined : known(row)?.level ? t('home.level') : t('home.notLevel'))
 
+/** The distinct versions of a cluster's nodes. */
+const versionsOf = (row: Cluster) => [...new Set([known(row)?.version, ...row.status?.nodes.map((one) => one.version) ?? []])].filter(Boolean).join(', ')
+
 function Name({ row }: { row: Cluster }) {
   return (
     <>
@@ -74,16 +77,19 @@ function Name({ row }: { row: Cluster }) {
         {row.protected && <span className="tag" style={{ color: 'var(--sb-down)' }}>{t('add.protected')}</span>}
         {row.environment && <span className="tag">{row.environment}</span>}
       </span>
+      <span className="home-second" title={t('column.version')}>{known(row) && <span className="cut">{versionsOf(row)}</span>}</span>
     </>
   )
 }
 
 function State({ row }: { row: Cluster }) {
+  const backup = known(row)?.last_backup?.at
   const counts = currentHealth(row) && known(row)?.nodes
   return (
     <>
       <ClusterHealthMark cluster={row} status={known(row)} />
       <span className="home-second">{counts ? t('home.nodesUp', { up: counts.up, n: counts.up + counts.down + counts.unknown }) : <For at={row.since} />}</span>
+      {known(row) && <span className="home-second"><span className="cut">{backup ? <>{t('home.backup')} <Ago at={backup} /></> : t('home.noBackup')}</span></span>}
     </>
   )
 }

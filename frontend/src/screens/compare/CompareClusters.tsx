@@ -138,12 +138,17 @@ function Compared({ a, b, left, right, schemas, only, to }: StatesProps & { sche
       <DataTable
         name="drift" label={t('drift.title')} rows={shown} columns={columns} id={(row) => row.key} text={(row) => row.key} open={(row) => to(row.key)}
         empty={<Blank title={is === 'drift' ? t('drift.level', names) : t('list.nothing')}>{is === 'drift' && <p className="quiet">{t('drift.level.help', { n: number(rows.length) })}</p>}</Blank>}
-        {...(writes && { selected: (picked: Row[], clear: () => void) => <Take picked={picked} to={names.b} onTake={(taken) => { copy(taken); clear() }} /> })}
+        {...(writes && { selected: (picked: Row[], clear: () => void) => <><Take picked={picked} to={names.b} onTake={(taken) => { copy(taken); clear() }} /><RollOut picked={picked} from={a.cluster} revision={left.revision} to={b.cluster} /></> })}
       />
       {!writes && <p className="quiet small">{b.revision !== undefined ? t('drift.old') : t('drift.mayNot', { name: names.b })}</p>}
       {copying && <CopyTo request={copying} onClose={() => setCopying(undefined)} />}
     </>
   )
+}
+
+function RollOut({ picked, from, revision, to }: { picked: Row[]; from: Cluster; revision: number; to: Cluster }) {
+  const keys = picked.filter((row) => row.a).map((row) => row.key).join('\n')
+  return keys && <Button variant="default" component="a" href={href(['rollouts', 'new'], { from: from.id, revision: String(revision), keys, clusters: to.id })}>{t('rollout.start')}</Button>
 }
 
 function Take({ picked, to, onTake }: { picked: Row[]; to: string; onTake: (rows: Row[]) => void }) {

@@ -47,7 +47,6 @@ export const upgrade = {
   'upgrade.step.switching': 'Wechselt',
   'upgrade.step.tested': 'Test bestanden',
   'upgrade.step.testing': 'Testet',
-  'upgrade.uploading': 'Wird hochgeladen und geprüft…',
   'upgrade.uploadingOne': '{name} wird hochgeladen und geprüft ({at} von {of})…',
   'upgrade.verified': 'Signatur geprüft',
   'upgrade.witness': '(Zeuge)',

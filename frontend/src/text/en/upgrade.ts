@@ -46,7 +46,6 @@ export const upgrade = {
   'upgrade.step.switching': 'Switching',
   'upgrade.step.tested': 'Test passed',
   'upgrade.step.testing': 'Testing',
-  'upgrade.uploading': 'Uploading and verifying…',
   'upgrade.uploadingOne': 'Uploading and verifying {name} ({at} of {of})…',
   'upgrade.verified': 'signature verified',
   'upgrade.witness': '(witness)',

@@ -1,0 +1,50 @@
+package app_test
+
+import (
+	"net/http"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"signalbox.internal/app"
+	"signalbox.internal/frontend/api"
+	"signalbox.internal/node/admin/client"
+)
+
+func TestRolloutsSurviveARestart(t *testing.T) {
+	t.Parallel()
+	r := start(t, "", nil)
+	draft := app.Rollout{
+		Name: "orders 2", Source: &app.RolloutSource{Cluster: "test", Revision: 7, Keys: []string{"channel/orders"}},
+		Targets: []app.RolloutTarget{{Cluster: "north", Wave: 1, State: "pending"}},
+	}
+	first := ok[app.Rollout](r, r.do("POST", "/api/rollouts", draft))
+	damaged := ok[app.Rollout](r, r.do("POST", "/api/rollouts", draft))
+	path := "/api/rollouts/" + first.ID
+	first.Targets[0].State = "done"
+	ok[app.Rollout](r, r.do("PUT", path, first))
+	r.refused(r.do("PUT", path, first), http.StatusConflict, "conflict")
+	r.refused(r.do("PUT", "/api/rollouts/..%2Fsettings", first), http.StatusNotFound, "not_found")
+	draft.Targets = append(draft.Targets, draft.Targets[0])
+	r.refused(r.do("POST", "/api/rollouts", draft), http.StatusUnprocessableEntity, "invalid")
+
+	r.stop()
+	write(t, filepath.Join(r.dir, "rollouts"), damaged.ID+".json")
+	r = start(t, r.dir, nil)
+	got := ok[client.List[app.Rollout]](r, r.do("GET", "/api/rollouts", nil)).Items
+	if len(got) != 1 || got[0].ID != first.ID || got[0].Version != 2 || got[0].Targets[0].State != "done" {
+		t.Errorf("after the restart: %+v, want version 2 of the undamaged rollout", got)
+	}
+	if notice := ok[api.AppInfo](r, r.do("GET", "/api/app", nil)).Notice; !strings.Contains(notice, damaged.ID) {
+		t.Errorf("notice = %q, want the damaged file's name", notice)
+	}
+
+	if got := r.do("DELETE", path, nil); got.status != http.StatusNoContent {
+		t.Fatalf("delete: %d %s", got.status, got.body)
+	}
+	r.stop()
+	r = start(t, r.dir, nil)
+	if got := ok[client.List[app.Rollout]](r, r.do("GET", "/api/rollouts", nil)).Items; len(got) != 0 {
+		t.Errorf("a deleted rollout came back: %+v", got)
+	}
+}

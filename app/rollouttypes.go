@@ -1,0 +1,45 @@
+package app
+
+import "time"
+
+// Rollout is a promotion or a binary upgrade of several clusters in waves. The page runs it and
+// stores each step here, so that it can continue after a restart. It contains no secrets.
+type Rollout struct {
+	ID             string          `json:"id" jsonschema:"assigned by the app"`
+	Version        int64           `json:"version" jsonschema:"incremented by each update; an update that is based on another version is a conflict"`
+	Created        time.Time       `json:"created" jsonschema:"assigned by the app"`
+	Name           string          `json:"name" jsonschema:"also the reason in each cluster's history"`
+	ObserveSeconds int             `json:"observe_seconds" jsonschema:"how long a cluster must stay healthy after its change"`
+	Source         *RolloutSource  `json:"source,omitempty" jsonschema:"what is promoted; absent for a binary upgrade"`
+	Binaries       []RolloutBinary `json:"binaries,omitempty" jsonschema:"the binaries of an upgrade"`
+	Reverting      bool            `json:"reverting,omitempty" jsonschema:"a rollback has started, so the promotion cannot continue"`
+	Targets        []RolloutTarget `json:"targets"`
+}
+
+// RolloutSource identifies the definitions that a rollout promotes.
+type RolloutSource struct {
+	Cluster  string   `json:"cluster" jsonschema:"ID of the cluster"`
+	Revision int64    `json:"revision"`
+	Keys     []string `json:"keys" jsonschema:"kind/name of each selected definition"`
+}
+
+// RolloutBinary pins a binary at its first upload, so that every cluster receives the same one.
+type RolloutBinary struct {
+	Name     string `json:"name" jsonschema:"file name"`
+	SHA256   string `json:"sha256,omitempty"`
+	Platform string `json:"platform,omitempty"`
+}
+
+// RolloutTarget is the progress of a rollout on one cluster.
+type RolloutTarget struct {
+	Cluster  string   `json:"cluster" jsonschema:"ID of the cluster"`
+	Name     string   `json:"name" jsonschema:"shown if the cluster is removed from the list"`
+	Wave     int      `json:"wave" jsonschema:"lower numbers run first"`
+	State    string   `json:"state" jsonschema:"pending, applying, observing, done, failed, skipped or rolled_back"`
+	Detail   string   `json:"detail,omitempty" jsonschema:"why the cluster is pending or has failed"`
+	Baseline []string `json:"baseline,omitempty" jsonschema:"the findings that the cluster had before the change"`
+	Before   *int64   `json:"before,omitempty" jsonschema:"the cluster's revision before the promotion"`
+	Revision int64    `json:"revision,omitempty" jsonschema:"the revision that the promotion created"`
+	Upgrade  string   `json:"upgrade,omitempty" jsonschema:"ID of the cluster's latest upgrade before this one"`
+	Changed  bool     `json:"changed,omitempty" jsonschema:"the change is complete, so only the health check remains"`
+}

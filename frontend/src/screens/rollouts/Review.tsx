@@ -1,0 +1,76 @@
+// What the reviews of a promotion, an upgrade and a rollback share.
+import { Button, Loader, TextInput } from '@mantine/core'
+import { type ReactNode, useState } from 'react'
+import { isOpen } from '../../api/rollouts'
+import { may } from '../../api/role'
+import type { Cluster, Role, Rollout, RolloutTarget } from '../../api/types'
+import { Dialog } from '../../shared/ui/Dialog'
+import { t } from '../../text'
+
+export interface ReviewProps {
+  rollout: Rollout
+  clusters: Cluster[]
+  onClose: () => void
+}
+
+/** A cluster of the rollout. It has either `cluster` or `obstacle`. */
+export interface Candidate {
+  target: RolloutTarget
+  name: string
+  cluster?: Cluster
+  obstacle?: string
+}
+
+/** The clusters that an action concerns, in the order of their waves. */
+export function candidatesOf({ rollout, clusters }: ReviewProps, role: Role, concerns = isOpen): Candidate[] {
+  return rollout.targets.filter(concerns).toSorted((a, b) => a.wave - b.wave).map((target) => {
+    const cluster = clusters.find((one) => one.id === target.cluster)
+    if (!cluster) return { target, name: target.name, obstacle: t('cluster.gone') }
+    const { name } = cluster
+    if (!cluster.signed_in_as) return { target, name, obstacle: t('rollout.signedOut') }
+    return may(cluster, role) ? { target, name, cluster } : { target, name, obstacle: t('rollout.forbidden', { role }) }
+  })
+}
+
+/** A review is a snapshot: it is read once, and again when the dialog is reopened. */
+export const once = { retry: false, gcTime: 0, staleTime: Infinity, refetchOnWindowFocus: false, refetchOnReconnect: false } as const
+
+interface DialogProps {
+  title: string
+  action: string
+  /** The clusters that the action will change or check. */
+  chosen: Cluster[]
+  ready: boolean
+  children: ReactNode
+  onConfirm: () => void
+  onClose: () => void
+}
+
+/** One protected cluster is confirmed by its name, and several by their number. */
+export function ReviewDialog({ title, action, chosen, ready, children, onConfirm, onClose }: DialogProps) {
+  const [typed, setTyped] = useState('')
+  const guarded = chosen.filter((one) => one.protected).map((one) => one.name)
+  const expected = guarded.length > 1 ? String(guarded.length) : guarded[0]
+  const label = guarded.length > 1 ? t('rollout.confirm', { n: guarded.length, names: guarded.join(', ') }) : t('confirm.type', { name: expected ?? '' })
+  return (
+    <Dialog size="xl" title={title} onClose={onClose}>
+      {children}
+      {expected !== undefined && <TextInput mt="md" label={label} value={typed} onChange={(event) => setTyped(event.currentTarget.value)} />}
+      <div className="row end" style={{ marginTop: 'var(--sb-4)' }}>
+        <Button variant="default" onClick={onClose}>{t('action.cancel')}</Button>
+        <Button disabled={!ready || chosen.length === 0 || (expected !== undefined && typed !== expected)} onClick={() => { onConfirm(); onClose() }}>{action}</Button>
+      </div>
+    </Dialog>
+  )
+}
+
+/** One cluster in a review. `obstacle` says why it will not be changed. */
+export function ReviewSection({ of, loading, obstacle, children }: { of: Candidate; loading: boolean; obstacle: string | undefined; children?: ReactNode }) {
+  return (
+    <section aria-label={of.name} style={{ marginBottom: 'var(--sb-4)' }}>
+      <h2 className="row">{of.name} <span className="tag">{t('rollout.waveN', { wave: of.target.wave })}</span>{loading && <Loader size="xs" type="dots" role="status" aria-label={t('state.loading')} />}</h2>
+      {obstacle !== undefined && <div className="box warn" role="status"><strong>{t('rollout.excluded')}</strong> {obstacle}</div>}
+      {children}
+    </section>
+  )
+}

@@ -1,0 +1,116 @@
+// One rollout: its waves, the state of each cluster, and the actions that remain.
+import { Button } from '@mantine/core'
+import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { useState } from 'react'
+import { deleteRollout, isOpen, isRevertible, isUnfinished, rolloutsKey } from '../../api/rollouts'
+import type { Cluster, Rollout, RolloutTarget } from '../../api/types'
+import { ClusterHealthMark } from '../../shared/health/HealthMark'
+import { href, replace } from '../../shared/router/router'
+import { Confirm } from '../../shared/ui/Confirm'
+import { notifyFailure } from '../../shared/ui/notice'
+import { Panel } from '../../shared/ui/Panel'
+import { Failed } from '../../shared/ui/states'
+import { type Key, t } from '../../text'
+import { Keys } from './NewRollout'
+import { ReviewPromotion } from './ReviewPromotion'
+import { ReviewRollback } from './ReviewRollback'
+import { ReviewUpgrade } from './ReviewUpgrade'
+import { progressOf, useRuns } from './runs'
+import { summaryOf, toneOf } from './summary'
+import { wavesOf } from './waves'
+
+export function RolloutPage({ rollout, clusters }: { rollout: Rollout; clusters: Cluster[] }) {
+  const run = useRuns().get(rollout.id)
+  const [dialog, setDialog] = useState<'review' | 'rollback' | 'delete'>()
+  const props = { rollout, clusters, onClose: () => setDialog(undefined) }
+  const summary = summaryOf(rollout, run !== undefined)
+  const { source } = rollout
+  const from = clusters.find((one) => one.id === source?.cluster)
+  const started = rollout.targets.some((one) => one.state !== 'pending')
+  const editable = !run && !rollout.reverting
+  return (
+    <div className="page">
+      <div className="head">
+        <div className="grow">
+          <div className="small"><a href={href(['rollouts'])}>{t('rollout.title')}</a></div>
+          <h1>{rollout.name}</h1>
+          <span className="state" role="status" data-state={toneOf(summary)} data-rollout={summary}>{t(`rollout.summary.${summary}`)}</span>
+        </div>
+        <div className="actions">
+          {run && !rollout.reverting && <Button variant="default" onClick={() => run.abort()}>{t('rollout.pause')}</Button>}
+          {!run && <Button variant="default" onClick={() => setDialog('delete')}>{t('action.delete')}</Button>}
+          {!run && rollout.targets.some(isRevertible) && <Button variant="default" onClick={() => setDialog('rollback')}>{t('rollout.rollBack')}</Button>}
+          {editable && isUnfinished(rollout) && <Button onClick={() => setDialog('review')}>{t(started ? 'rollout.review.continue' : 'rollout.review.start')}</Button>}
+        </div>
+      </div>
+      <p>
+        {source ? <>{t('rollout.source', { name: from?.name ?? '–', revision: source.revision })} <Keys keys={source.keys} /></> : <Keys keys={rollout.binaries?.map((one) => one.name) ?? []} />}
+      </p>
+      <p className="quiet">{t('rollout.observe.is', { n: rollout.observe_seconds })} {run && t('rollout.running.help')}</p>
+      {summary === 'failed' && <div className="box bad" role="alert">{t(source ? 'rollout.failed.promotion' : 'rollout.failed.upgrade')}</div>}
+      {wavesOf(rollout).map((wave) => (
+        <Panel key={wave} title={t('rollout.waveN', { wave })}>
+          <table className="plain" style={{ tableLayout: 'fixed' }}>
+            <thead><tr><th style={{ width: '18%' }}>{t('column.cluster')}</th><th style={{ width: '15%' }}>{t('rollout.health')}</th><th style={{ width: '18%' }}>{t('column.state')}</th><th>{t('upgrade.details')}</th></tr></thead>
+            <tbody>
+              {rollout.targets.filter((one) => one.wave === wave).map((one) => <TargetRow key={one.cluster} rollout={rollout} target={one} cluster={clusters.find(({ id }) => id === one.cluster)} running={run !== undefined} editable={editable} />)}
+            </tbody>
+          </table>
+        </Panel>
+      ))}
+      {dialog === 'review' && (source ? <ReviewPromotion {...props} source={source} from={from} /> : <ReviewUpgrade {...props} />)}
+      {dialog === 'rollback' && <ReviewRollback {...props} />}
+      {dialog === 'delete' && <Delete {...props} />}
+    </div>
+  )
+}
+
+interface RowProps {
+  rollout: Rollout
+  target: RolloutTarget
+  cluster: Cluster | undefined
+  running: boolean
+  editable: boolean
+}
+
+function TargetRow({ rollout, target, cluster, running, editable }: RowProps) {
+  const queries = useQueryClient()
+  const skipped = target.state === 'skipped'
+  const toggle = useMutation({ mutationFn: () => progressOf(rollout, queries).set(target.cluster, { state: skipped ? 'pending' : 'skipped' }), onError: notifyFailure })
+  const name = cluster?.name ?? target.name
+  const state = !running && (target.state === 'applying' || target.state === 'observing') ? 'interrupted' : target.state
+  const action = t(skipped ? 'rollout.include' : 'rollout.skip')
+  return (
+    <tr data-target={name} data-state={state}>
+      <td className="cut">{cluster ? <a href={href(['c', cluster.id, ...(rollout.source ? [] : ['upgrade'])])}>{name}</a> : name}</td>
+      <td>{cluster && <ClusterHealthMark cluster={cluster} status={cluster.status?.status} />}</td>
+      <td><span className="state" data-state={toneOf(state)}>{t(`rollout.state.${state}` as Key)}</span></td>
+      <td>
+        <div className="row">
+          <span className="grow" style={{ overflowWrap: 'anywhere' }}>
+            {target.revision !== undefined && <><a href={href(['c', target.cluster, 'history', String(target.revision)])}>{t('rollout.revision', { revision: target.revision })}</a> </>}
+            {target.detail}
+          </span>
+          {editable && (skipped || isOpen(target)) && <Button variant="default" style={{ flex: 'none' }} aria-label={`${action}: ${name}`} loading={toggle.isPending} onClick={() => toggle.mutate()}>{action}</Button>}
+        </div>
+      </td>
+    </tr>
+  )
+}
+
+function Delete({ rollout, onClose }: { rollout: Rollout; onClose: () => void }) {
+  const queries = useQueryClient()
+  const remove = useMutation({
+    mutationFn: () => deleteRollout(rollout),
+    onSuccess: () => {
+      replace(href(['rollouts']))
+      void queries.invalidateQueries({ queryKey: rolloutsKey })
+    },
+  })
+  return (
+    <Confirm title={t('rollout.delete.ask', { name: rollout.name })} action={t('action.delete')} busy={remove.isPending} onConfirm={() => remove.mutate()} onClose={onClose}>
+      <p>{t('rollout.delete.help')}</p>
+      {remove.isError && <Failed error={remove.error} />}
+    </Confirm>
+  )
+}

@@ -1,0 +1,64 @@
+// Promotions and upgrades of several clusters: the list, and the way to one of them.
+import { Button } from '@mantine/core'
+import { Layers } from 'lucide-react'
+import { useRollouts } from '../../api/rollouts'
+import type { Cluster, Rollout } from '../../api/types'
+import { href, type Route } from '../../shared/router/router'
+import { Blank, Shown } from '../../shared/ui/states'
+import { Ago } from '../../shared/ui/time'
+import { t } from '../../text'
+import { NewRollout } from './NewRollout'
+import { RolloutPage } from './RolloutPage'
+import { useRuns } from './runs'
+import { summaryOf, toneOf } from './summary'
+
+export default function Rollouts({ clusters, route }: { clusters: Cluster[]; route: Route }) {
+  const rollouts = useRollouts()
+  const [, id] = route.path
+  if (id === 'new') return <NewRollout key={href(route.path, route.query)} clusters={clusters} query={route.query} />
+  return (
+    <Shown of={rollouts}>
+      {(all) => {
+        if (id === undefined) return <RolloutList rollouts={all} />
+        const rollout = all.find((one) => one.id === id)
+        return rollout
+          ? <RolloutPage key={id} rollout={rollout} clusters={clusters} />
+          : <Blank title={t('error.title.missing')}><a href={href(['rollouts'])}>{t('rollout.title')}</a></Blank>
+      }}
+    </Shown>
+  )
+}
+
+function RolloutList({ rollouts }: { rollouts: Rollout[] }) {
+  const runs = useRuns()
+  return (
+    <div className="page">
+      <div className="head">
+        <div className="grow"><h1>{t('rollout.title')}</h1><div className="quiet">{t('rollout.help')}</div></div>
+        <div className="actions">
+          <Button variant="default" component="a" href={href(['rollouts', 'new'])}>{t('rollout.newUpgrade')}</Button>
+          <Button component="a" href={href(['compare'])}>{t('rollout.newPromotion')}</Button>
+        </div>
+      </div>
+      {rollouts.length === 0 ? <Blank icon={Layers} title={t('rollout.empty')}><p className="quiet">{t('rollout.empty.help')}</p></Blank> : (
+        <table className="plain">
+          <thead><tr><th>{t('column.name')}</th><th>{t('column.kind')}</th><th>{t('column.state')}</th><th>{t('rollout.completed')}</th><th>{t('rollout.created')}</th></tr></thead>
+          <tbody>
+            {rollouts.map((one) => {
+              const summary = summaryOf(one, runs.has(one.id))
+              return (
+                <tr key={one.id}>
+                  <td><a href={href(['rollouts', one.id])}>{one.name}</a></td>
+                  <td>{t(one.source ? 'rollout.promotion' : 'place.upgrade')}</td>
+                  <td><span className="state" data-state={toneOf(summary)}>{t(`rollout.summary.${summary}`)}</span></td>
+                  <td>{t('home.nodesOf', { n: one.targets.filter((target) => target.state === 'done').length, of: one.targets.length })}</td>
+                  <td><Ago at={one.created} /></td>
+                </tr>
+              )
+            })}
+          </tbody>
+        </table>
+      )}
+    </div>
+  )
+}

@@ -1,0 +1,54 @@
+// The health check that each cluster must pass before the next wave starts.
+import { clusterHealth } from '../../api/findings'
+import { admin } from '../../api/queries'
+import type { Finding, RolloutTarget, Status } from '../../api/types'
+import { titleOf } from '../../shared/health/describe'
+import { t } from '../../text'
+import { messageOf, wait } from './progress'
+
+const pollMs = 1_000
+
+/** The least time for a cluster to settle after its change, and to respond again after a gap. */
+const minGraceMs = 15_000
+
+const keyOf = (finding: Finding) => `${finding.severity} ${finding.rule} ${finding.kind}/${finding.name}`
+
+/** The findings that a cluster has now. They do not count against a later change. */
+export async function baselineOf(cluster: string): Promise<string[]> {
+  const { findings } = clusterHealth(await admin<Status>(cluster, 'status'))
+  // A critical finding that becomes a warning is no regression.
+  return [...new Set(findings.flatMap((one) => [keyOf(one), keyOf({ ...one, severity: 'warning' })]))]
+}
+
+/** Why the cluster is not healthy; undefined if it is. */
+function regression(status: Status, { baseline = [], revision = 0 }: RolloutTarget): string | undefined {
+  const added = clusterHealth(status).findings.filter((one) => !baseline.includes(keyOf(one)))
+  if (added.length > 0) return added.slice(0, 3).map(titleOf).join('; ')
+  return status.level && status.revision >= revision ? undefined : t('rollout.outOfSync')
+}
+
+/**
+ * Resolves when the cluster has been healthy for `seconds` without interruption. A problem during the
+ * grace period restarts that time; a later one rejects, as does a silence of that length.
+ */
+export async function observe(target: RolloutTarget, seconds: number, signal: AbortSignal): Promise<void> {
+  const graceMs = Math.max(seconds * 1000, minGraceMs)
+  const started = Date.now()
+  let healthySince: number | undefined
+  let silentSince: number | undefined
+  for (;; await wait(pollMs, signal)) {
+    let status: Status
+    try {
+      status = await admin<Status>(target.cluster, 'status', { signal })
+    } catch (error) {
+      silentSince ??= Date.now()
+      if (signal.aborted || Date.now() - silentSince >= graceMs) throw new Error(t('rollout.unhealthy', { why: messageOf(error) }), { cause: error })
+      continue
+    }
+    silentSince = undefined
+    const why = regression(status, target)
+    if (why !== undefined && Date.now() - started >= graceMs) throw new Error(t('rollout.unhealthy', { why }))
+    healthySince = why === undefined ? healthySince ?? Date.now() : undefined
+    if (healthySince !== undefined && Date.now() - healthySince >= seconds * 1000) return
+  }
+}

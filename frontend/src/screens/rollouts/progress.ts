@@ -1,0 +1,58 @@
+// The stored progress of a rollout, and what the steps of a run share.
+import { problemOf } from '../../api/http'
+import type { Rollout, RolloutTarget } from '../../api/types'
+
+/** Fields to replace; undefined removes one. */
+type Patch<T> = { [K in keyof T]?: T[K] | undefined }
+
+/** Writes changes one after another, each based on the previous one. After a failed write, all later ones fail. */
+export class Progress {
+  private last: Promise<void> = Promise.resolve()
+
+  constructor(public rollout: Rollout, private readonly store: (next: Rollout) => Promise<Rollout>) {}
+
+  update(change: (now: Rollout) => Rollout): Promise<void> {
+    this.last = this.last.then(async () => { this.rollout = await this.store(change(this.rollout)) })
+    return this.last
+  }
+
+  target(cluster: string): RolloutTarget {
+    const found = this.rollout.targets.find((one) => one.cluster === cluster)
+    if (!found) throw new Error(`the rollout has no cluster ${cluster}`)
+    return found
+  }
+
+  set(cluster: string, patch: Patch<RolloutTarget>): Promise<void> {
+    return this.update((now) => ({ ...now, targets: now.targets.map((one) => (one.cluster === cluster ? { ...one, ...patch } as RolloutTarget : one)) }))
+  }
+}
+
+/** The cluster was not changed and stays pending. This does not stop the rollout. */
+export class Postponed extends Error {}
+
+/** Whether a cluster could not be asked, as opposed to rejecting the request. */
+export function isUnavailable(error: unknown): boolean {
+  return ['unreachable', 'timeout', 'unavailable', 'signed_out', 'unauthorized', 'vault_locked'].includes(problemOf(error).code)
+}
+
+/** The error with the causes that the server lists. */
+export function messageOf(error: unknown): string {
+  const { detail, title, errors = [] } = problemOf(error)
+  return [detail ?? title, ...errors.slice(0, 5).map((one) => `${one.pointer} ${one.message}`)].join('; ')
+}
+
+/** Waits, and rejects as soon as the run is paused. */
+export function wait(ms: number, signal: AbortSignal): Promise<void> {
+  signal.throwIfAborted()
+  return new Promise((resolve, reject) => {
+    const abort = () => {
+      clearTimeout(timer)
+      reject(new Error('paused'))
+    }
+    const timer = setTimeout(() => {
+      signal.removeEventListener('abort', abort)
+      resolve()
+    }, ms)
+    signal.addEventListener('abort', abort, { once: true })
+  })
+}

@@ -1,0 +1,48 @@
+// The rollouts that this page is running. A run continues while the user opens other screens.
+import type { QueryClient } from '@tanstack/react-query'
+import { useSyncExternalStore } from 'react'
+import { rolloutsKey, saveRollout } from '../../api/rollouts'
+import type { Rollout } from '../../api/types'
+import { notify, notifyFailure } from '../../shared/ui/notice'
+import { t } from '../../text'
+import { Progress } from './progress'
+import { summaryOf } from './summary'
+
+let runs: ReadonlyMap<string, AbortController> = new Map()
+const listeners = new Set<() => void>()
+
+function publish(next: typeof runs): void {
+  runs = next
+  for (const listener of listeners) listener()
+}
+
+export const useRuns = () =>
+  useSyncExternalStore((changed) => {
+    listeners.add(changed)
+    return () => listeners.delete(changed)
+  }, () => runs)
+
+/** A Progress whose writes the screens show at once. */
+export const progressOf = (rollout: Rollout, queries: QueryClient) =>
+  new Progress(rollout, async (next) => {
+    const stored = await saveRollout(next)
+    await queries.cancelQueries({ queryKey: rolloutsKey })
+    queries.setQueryData<Rollout[]>(rolloutsKey, (all) => all?.map((one) => (one.id === stored.id ? stored : one)))
+    return stored
+  })
+
+/** Starts work on a rollout, unless some is running, and reports its result in a notice. */
+export function startRun(rollout: Rollout, queries: QueryClient, work: (progress: Progress, signal: AbortSignal) => Promise<void>): void {
+  if (runs.has(rollout.id)) return
+  const pause = new AbortController()
+  const progress = progressOf(rollout, queries)
+  const report = () => {
+    const summary = summaryOf(progress.rollout, false)
+    notify(`${rollout.name}: ${t(`rollout.summary.${summary}`)}`, summary === 'failed')
+  }
+  publish(new Map(runs).set(rollout.id, pause))
+  void work(progress, pause.signal).then(report, notifyFailure).finally(() => {
+    publish(new Map([...runs].filter(([id]) => id !== rollout.id)))
+    void queries.invalidateQueries({ queryKey: rolloutsKey })
+  })
+}

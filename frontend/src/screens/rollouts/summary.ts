@@ -1,0 +1,19 @@
+import { isUnfinished } from '../../api/rollouts'
+import type { Rollout } from '../../api/types'
+
+export type Summary = 'running' | 'failed' | 'pending' | 'done' | 'reverting' | 'reverted'
+
+/** The state of a whole rollout. */
+export function summaryOf(rollout: Rollout, running: boolean): Summary {
+  if (running) return 'running'
+  if (rollout.reverting) return isUnfinished(rollout) ? 'reverting' : 'reverted'
+  if (rollout.targets.some((one) => one.state === 'failed')) return 'failed'
+  return isUnfinished(rollout) ? 'pending' : 'done'
+}
+
+/** The `data-state` of the mark for a summary or a cluster's state. */
+export function toneOf(state: string): string {
+  if (state === 'done') return 'up'
+  if (state === 'failed') return 'down'
+  return ['skipped', 'rolled_back', 'reverted'].includes(state) ? 'stopped' : 'unknown'
+}

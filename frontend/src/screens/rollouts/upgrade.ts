@@ -1,0 +1,72 @@
+// The binary upgrade of one cluster in a rollout. The cluster coordinates it and rolls it back on failure.
+import { admin } from '../../api/queries'
+import { confirmed } from '../../api/role'
+import type { BeginClusterUpgrade, Cluster, ClusterUpgrade, List, UpgradeMember } from '../../api/types'
+import type { ChosenBinary } from '../../shared/upgrade/binaries'
+import { type Key, t } from '../../text'
+import { isUnavailable, type Progress, wait } from './progress'
+import type { Step } from './waves'
+
+const pollMs = 1_000
+
+/** How long a cluster may be silent while its members switch. */
+const maxSilenceMs = 5 * 60_000
+
+/** The files chosen for each rollout. The page loses its access to them when it closes. */
+export const chosenBinaries = new Map<string, ChosenBinary[]>()
+
+export const membersOf = async (cluster: string) => (await admin<List<UpgradeMember>>(cluster, 'upgrade/cluster/members')).items
+
+const latest = (cluster: string) => admin<ClusterUpgrade>(cluster, 'upgrade/cluster')
+
+export const upgradeStep = (cluster: Cluster): Step => async (progress, signal) => {
+  const { state, upgrade: previous = '' } = progress.target(cluster.id)
+  const found = await latest(cluster.id)
+  const ours = state === 'applying' && (found.id ?? '') !== previous && found.binaries.every((one) => progress.rollout.binaries?.some(({ sha256 }) => sha256 === one.sha256))
+  if (!ours) {
+    await progress.set(cluster.id, { state: 'pending' })
+    const binaries = await upload(progress, cluster.id, signal)
+    signal.throwIfAborted()
+    await progress.set(cluster.id, { state: 'applying', upgrade: found.id, detail: undefined })
+    await admin(cluster.id, 'upgrade/cluster', { method: 'POST', body: { binaries } satisfies BeginClusterUpgrade, headers: confirmed(cluster) })
+  }
+  await follow(progress, cluster.id, signal)
+}
+
+/** Uploads the binaries that the cluster may need and returns their hashes. The first upload pins each file. */
+async function upload(progress: Progress, cluster: string, signal: AbortSignal): Promise<string[]> {
+  const platforms = (await membersOf(cluster)).map((one) => one.platform)
+  const hashes: string[] = []
+  for (const { name, platform } of progress.rollout.binaries ?? []) {
+    if (platform && !platforms.includes(platform)) continue
+    const file = chosenBinaries.get(progress.rollout.id)?.find((one) => one.name === name)
+    if (!file) throw new Error(t('upgrade.missing', { name }))
+    signal.throwIfAborted()
+    await progress.set(cluster, { detail: t('rollout.uploading', { name }) })
+    const uploaded = await file.upload(cluster)
+    await progress.update((now) => ({ ...now, binaries: (now.binaries ?? []).map((one) => (one.name === name && !one.sha256 ? { name, sha256: uploaded.sha256, platform: uploaded.platform } : one)) }))
+    if (!progress.rollout.binaries?.some((one) => one.name === name && one.sha256 === uploaded.sha256)) throw new Error(t('rollout.otherBinary', { name }))
+    hashes.push(uploaded.sha256)
+  }
+  return hashes
+}
+
+/** Waits for the end of the cluster's upgrade, and rejects unless it succeeded. */
+async function follow(progress: Progress, cluster: string, signal: AbortSignal): Promise<void> {
+  let silentSince: number | undefined
+  for (;; await wait(pollMs, signal)) {
+    let now: ClusterUpgrade
+    try {
+      now = await latest(cluster)
+    } catch (error) {
+      silentSince ??= Date.now()
+      if (!isUnavailable(error) || Date.now() - silentSince > maxSilenceMs) throw error
+      continue
+    }
+    silentSince = undefined
+    if (now.state === 'done') return
+    const detail = t(`upgrade.state.${now.state}` as Key, { version: now.to ?? '' })
+    if (now.ended) throw new Error([detail, now.error].filter(Boolean).join(' '))
+    if (detail !== progress.target(cluster).detail) await progress.set(cluster, { detail })
+  }
+}

@@ -1,0 +1,49 @@
+// Signed binaries: choosing them once, and uploading them to any cluster.
+import { type OpenedFile, openFiles, shellInfo } from '../../api/files'
+import { call } from '../../api/http'
+import { adminPath } from '../../api/queries'
+import type { List, Picked, PickedFile, UpgradeBinary, UploadBinaries } from '../../api/types'
+import { t } from '../../text'
+
+export interface ChosenBinary {
+  name: string
+  upload: (cluster: string) => Promise<UpgradeBinary>
+}
+
+const suffix = '.minisig'
+
+const base64 = (text: string) => btoa(String.fromCodePoint(...new TextEncoder().encode(text.slice(0, 4096))))
+
+/** Pairs each binary with its signature. Throws if a file lacks its counterpart. */
+function fromBrowser(files: OpenedFile[]): ChosenBinary[] {
+  const named = (name: string) => {
+    const file = files.find((one) => one.name === name)
+    if (!file) throw new Error(t('upgrade.missing', { name }))
+    return file
+  }
+  const names = new Set(files.map(({ name }) => (name.endsWith(suffix) ? name.slice(0, -suffix.length) : name)))
+  return [...names].map((name) => {
+    const [binary, signature] = [named(name), named(name + suffix)]
+    // Unlike postFile, this lets the browser stream the file from disk.
+    const upload = async (cluster: string) =>
+      call<UpgradeBinary>(adminPath(cluster, 'upgrade/cluster/binaries'), { method: 'POST', raw: await binary.content(), headers: { 'X-Signature': base64(await signature.text()) } })
+    return { name, upload }
+  })
+}
+
+/** The desktop window streams the file from disk. */
+function fromWindow({ id, name }: PickedFile): ChosenBinary {
+  const upload = async (cluster: string) => {
+    const [uploaded] = (await call<List<UpgradeBinary>>('shell/upload-binaries', { method: 'POST', body: { cluster, file: id } satisfies UploadBinaries })).items
+    if (!uploaded) throw new Error(t('upgrade.missing', { name }))
+    return uploaded
+  }
+  return { name, upload }
+}
+
+/** Asks for binaries. The result is empty if the user cancels. */
+export async function chooseBinaries(): Promise<ChosenBinary[]> {
+  const title = t('upgrade.choose')
+  if (!(await shellInfo())?.dialogs) return fromBrowser((await openFiles({ title, multiple: true })).files)
+  return (await call<Picked>('shell/choose-binaries', { method: 'POST', body: { title } })).items.map(fromWindow)
+}
