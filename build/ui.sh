@@ -27,10 +27,12 @@ if [ "${1:-}" = fresh ]; then
 fi
 
 ../build/setup.sh nodejs npm
-if ! cmp -s package-lock.json node_modules/.package-lock.used; then
+# npm ci empties node_modules, which removes the stamp of any other lock file.
+stamp=node_modules/.installed-$(cksum <package-lock.json | tr ' ' -)
+if [ ! -f "$stamp" ]; then
 	echo "==> npm ci in frontend (when package-lock.json changed)"
 	npm ci --no-audit --no-fund --loglevel=error
-	cp package-lock.json node_modules/.package-lock.used
+	touch "$stamp"
 fi
 
 bundle() {

@@ -33,7 +33,7 @@ func compiler(t *testing.T) []string {
 	t.Helper()
 	testkit.Needs(t, testkit.Integration)
 	program(t, "node")
-	tsc, err := filepath.Abs("../../frontend/node_modules/.bin/tsc")
+	tsc, err := filepath.Abs("../../frontend/node_modules/typescript/bin/tsc")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -214,6 +214,20 @@ func TestRefuses(t *testing.T) {
 	}
 }
 
+// A package under an alias is listed by its real name, which scanners know, with its notices.
+func TestAliasedPackage(t *testing.T) {
+	t.Parallel()
+	parts, err := npmParts(ui(t, map[string]string{"alias": `{"name":"real","version":"1.0.0","license":"MIT"}`},
+		map[string]string{"alias/LICENSE": mit, "alias/ThirdPartyNoticeText.txt": "Includes code by Bob."}))
+	if err != nil || len(parts) != 1 {
+		t.Fatalf("parts = %v, %v; want one", parts, err)
+	}
+	p := parts[0]
+	if err := p.licence(); err != nil || p.purl != "pkg:npm/real@1.0.0" || len(p.texts) != 2 {
+		t.Errorf("got %s with %q, %v; want pkg:npm/real@1.0.0 with two texts", p.purl, p.texts, err)
+	}
+}
+
 // A dual-licensed module ships with the text of the chosen licence only, while it offers it.
 func TestChosenLicence(t *testing.T) {
 	t.Parallel()

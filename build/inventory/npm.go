@@ -16,6 +16,7 @@ import (
 type lockFile struct {
 	Version  int `json:"lockfileVersion"`
 	Packages map[string]struct {
+		Name        string `json:"name"` // only if the package is installed under an alias
 		Version     string `json:"version"`
 		Integrity   string `json:"integrity"`
 		License     string `json:"license"`
@@ -45,7 +46,7 @@ func npmParts(folder string) ([]part, error) {
 		if at < 0 || p.Dev || p.DevOptional {
 			continue
 		}
-		name := path[at+len("node_modules/"):]
+		name := cmp.Or(p.Name, path[at+len("node_modules/"):])
 		one := part{
 			kind: "library", name: name, version: p.Version, says: strings.Trim(p.License, "()"),
 			purl: "pkg:npm/" + strings.Replace(name, "@", "%40", 1) + "@" + p.Version,

@@ -77,7 +77,7 @@ func (p *part) licence() error {
 	if err != nil {
 		return fmt.Errorf("look for the licence of %s: %w", p.name, err)
 	}
-	isText := regexp.MustCompile(`(?i)^(licen[cs]e|copying|notice|unlicense)`)
+	isText := regexp.MustCompile(`(?i)^(licen[cs]e|copying|notice|thirdpartynotice|unlicense)`)
 	chosen, chosenFile := chosenLicence(p.name)
 	if chosen != "" {
 		isText = regexp.MustCompile(`(?i)^(notice|` + chosenFile + `$)`)

@@ -9,7 +9,7 @@ import { chromium } from 'playwright-core'
 export const hasPython = spawnSync('python3', ['-c', 'import sys; assert sys.version_info >= (3, 10)']).status === 0
 
 /** The desktop finds its language server where the compiler is. */
-const compiler = join(import.meta.dirname, '../node_modules/.bin')
+const compiler = join(import.meta.dirname, '../node_modules/typescript/bin')
 
 const flags = [
   '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync',
