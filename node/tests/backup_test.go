@@ -111,7 +111,7 @@ func backUp(t *testing.T, n *nodetest.Node) (file string, revision int64) {
 func restoreFrom(t *testing.T, file, dsn string, log *logText) *nodetest.Node {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "new", "node")
-	values := map[string]string{"name": "phoenix", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0"}
+	values := map[string]string{"name": "phoenix", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0", "announce": "false"}
 	if dsn != "" {
 		values["odb"] = dsn
 	}
@@ -611,6 +611,7 @@ func TestRestoreGoesOn(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "node")
 	values := map[string]string{
 		"odb": "sqlite:" + filepath.Join(t.TempDir(), "elsewhere.sqlite"), "traffic": "127.0.0.1:0", "control": "127.0.0.1:0",
+		"gossip": "127.0.0.1:0", "announce": "false",
 	}
 	cfg := recovery.RestoreConfig{File: file, Passphrase: phrase, Dir: dir, Values: values}
 	if _, err := recovery.Restore(t.Context(), cfg); err != nil {

@@ -66,7 +66,7 @@ func TestRebuiltODBHasItsCode(t *testing.T) {
 	}
 	dir := filepath.Join(t.TempDir(), "restored")
 	done, err := recovery.Restore(t.Context(), recovery.RestoreConfig{File: path, Passphrase: phrase, Dir: dir, Values: map[string]string{
-		"name": "phoenix", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0",
+		"name": "phoenix", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0", "announce": "false",
 	}})
 	if err != nil || len(done.Missing) != 0 {
 		t.Fatalf("restored: %+v, %v", done.Missing, err)

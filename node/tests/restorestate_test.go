@@ -70,7 +70,8 @@ func TestRestoreKeepsSharedState(t *testing.T) {
 	}
 	known = reserve(t, restored, "known") // the restore of the newer backup must exceed this one too
 	done, err := recovery.Restore(t.Context(), recovery.RestoreConfig{
-		File: stopped, Passphrase: phrase, Dir: filepath.Join(t.TempDir(), "node"), Values: map[string]string{"traffic": "127.0.0.1:0", "control": "127.0.0.1:0"},
+		File: stopped, Passphrase: phrase, Dir: filepath.Join(t.TempDir(), "node"),
+		Values: map[string]string{"traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0", "announce": "false"},
 	})
 	if err != nil || !done.KeyValues || done.FloatingAddress != floating || done.Config.FloatingAddress != "" {
 		t.Fatalf("restored %+v, %v; want ctx.kv, and the floating address reported but not set", done, err)

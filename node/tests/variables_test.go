@@ -122,7 +122,7 @@ func TestVariablesReplicatedAndRestored(t *testing.T) {
 	n, ctx := nodes[0], t.Context()
 	first, second := partnerNamed(t, "first"), partnerNamed(t, "second")
 	testkit.Succeeds(t, func() error { // the members must have announced their features
-		_, err := n.API.Apply(ctx, client.ApplyRequest{Documents: documentsOf(variableFile("erp_url", first) + variableFile("limit", "5") + variableFile("root", t.TempDir()))})
+		_, err := n.API.Apply(ctx, client.ApplyRequest{Documents: documentsOf(variableFile("erp_url", first) + variableFile("limit", "5") + variableFile("root", "vault"))})
 		return err
 	})
 	n.Apply(strings.Replace(boundERP, "allow", "headers: {X-Api-Key: hidden}, allow", 1))
@@ -157,7 +157,7 @@ func TestVariableWithManyUsers(t *testing.T) {
 	for i := range 1000 {
 		files = append(files, fmt.Sprintf("- {kind: channel, name: c%d, spec: {method: GET, path: /c%[1]d, service: signalbox.echo, enabled: {var: open}}}\n", i))
 	}
-	n.Apply(strings.Join(files, ""))
+	n.Apply(strings.Join(files, "---\n"))
 	start := time.Now()
 	if err := setVariable(t, n.API, "open", "true"); err != nil {
 		t.Fatal(err)

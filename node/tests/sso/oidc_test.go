@@ -79,7 +79,8 @@ func restored(t *testing.T, n *nodetest.Node) *nodetest.Node {
 	must(n.API.Backup(t.Context(), password, file))(t)
 	dir := filepath.Join(t.TempDir(), "restored")
 	must(recovery.Restore(t.Context(), recovery.RestoreConfig{
-		File: file.Name(), Passphrase: password, Dir: dir, Values: map[string]string{"name": "restored", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0"},
+		File: file.Name(), Passphrase: password, Dir: dir,
+		Values: map[string]string{"name": "restored", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0", "announce": "false"},
 	}))(t)
 	return nodetest.Start(t, nodetest.Options{Dir: dir})
 }

@@ -493,6 +493,8 @@
       meaning: 'In the `errors` of an invalid definition: the field does not apply, given the other fields. Remove it.'
     - code: secret_missing
       meaning: 'In the `errors` of an invalid definition: the field has the placeholder `sealed:existing`, but the cluster has no secret there. Set the secret first.'
+    - code: undefined_variable
+      meaning: 'In the `errors` of an invalid definition: the field is bound to a [variable](../guides/variables.md) that does not exist. Create the variable first.'
 
 - title: Web console and desktop app
   intro: The web console and the [desktop app](../operations/desktop.md) add these codes and statuses to those of the admin API.
