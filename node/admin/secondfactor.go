@@ -205,7 +205,8 @@ func (a *API) changeFactor(c *call, name string, change func(*secondfactor.State
 		before = s.Version()
 		return change(s)
 	})
-	if err != nil || credentialVersion(account) == before {
+	// Repeating a requirement revokes again, in case the first attempt failed halfway.
+	if err != nil || credentialVersion(account) == before && !mustEnroll(account) {
 		return account, err
 	}
 	a.sessions.endOthers(account, c.who.session)

@@ -1,11 +1,13 @@
 package admin_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/base32"
 	"fmt"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -205,6 +207,94 @@ func TestRequiredSecondFactor(t *testing.T) {
 	r.rejects(r.signIn(r.code(offer, 1), offer.Ticket), client.CodeEnrollment)
 	must2(boss.RequireSecondFactor(ctx, "ann", client.RequireSecondFactor{}))(t)
 	must(t, r.signIn("", ""))
+}
+
+// interruptedTokens runs a function once before the next token is created or deleted.
+type interruptedTokens struct {
+	odb.Store
+	before atomic.Pointer[func() error]
+}
+
+func (s *interruptedTokens) interrupt() error {
+	if before := s.before.Swap(nil); before != nil {
+		return (*before)()
+	}
+	return nil
+}
+
+func (s *interruptedTokens) CreateToken(ctx context.Context, t odb.Token) error {
+	return cmp.Or(s.interrupt(), s.Store.CreateToken(ctx, t))
+}
+
+func (s *interruptedTokens) DeleteToken(ctx context.Context, id string) error {
+	if err := s.interrupt(); err != nil {
+		return err
+	}
+	return s.Store.DeleteToken(ctx, id)
+}
+
+func TestEarlierSignInsDoNotBypassTheRequirement(t *testing.T) {
+	testkit.Sequential(t)
+	t.Parallel()
+	store := &interruptedTokens{}
+	r, ctx := newFactorRig(t, func(cfg *admin.Config, b *box) { store.Store, cfg.Store = b.store, store }), t.Context()
+	require := func(required bool) error {
+		_, err := r.as(t, odb.Admin).RequireSecondFactor(ctx, "ann", client.RequireSecondFactor{Required: required})
+		return err
+	}
+	token := must2(r.with(t, "").SignIn(ctx, client.SignIn{Account: "ann", Password: renewalPassword, Token: true}))(t).Bearer
+	var cookies []string
+	for _, body := range []string{`{"account":"ann","password":"` + renewalPassword + `"}`, `{"bearer":"` + token + `"}`} {
+		cookie, _, _ := strings.Cut(r.call(t, http.MethodPost, "/api/v1/session", body).header.Get("Set-Cookie"), ";")
+		cookies = append(cookies, cookie)
+	}
+	browsersGet := func(want int) {
+		t.Helper()
+		for i, cookie := range cookies {
+			if got := r.call(t, http.MethodGet, "/api/v1/me", "", "Authorization", "", "Cookie", cookie); got.status != want {
+				t.Errorf("browser %d got %d %s, want %d", i, got.status, got.body, want)
+			}
+		}
+	}
+	browsersGet(http.StatusOK)
+
+	store.before.Store(new(func() error { return odb.Errorf(odb.Unavailable, "delete token", "", "connection lost") }))
+	problemOf(t, require(true), http.StatusServiceUnavailable)
+	must(t, require(true))
+	browsersGet(http.StatusUnauthorized)
+	_, err := r.with(t, token).Me(ctx)
+	r.rejects(err, client.CodeUnauthorized)
+	r.earlierSignInEnded()
+
+	must(t, require(false))
+	r.clock.advance(time.Minute) // the address may try again
+	store.before.Store(new(func() error { return require(true) }))
+	r.rejects(r.signIn("", ""), client.CodeUnauthorized)
+}
+
+func TestIdentityProviderAccountsHaveNoSecondFactor(t *testing.T) {
+	t.Parallel()
+	m, ctx := newMockProvider(t), t.Context()
+	me := must2(m.signIn(nil))(t)
+	user, boss := m.with(t, me.Bearer), m.as(t, odb.Admin)
+	_, start := user.StartEnrollment(ctx)
+	_, enable := user.EnableSecondFactor(ctx, client.EnableSecondFactor{})
+	_, disable := user.DisableSecondFactor(ctx, client.DisableSecondFactor{})
+	_, require := boss.RequireSecondFactor(ctx, me.Account, client.RequireSecondFactor{Required: true})
+	for _, err := range []error{start, enable, disable, require} {
+		if p := problemOf(t, err, http.StatusBadRequest); !strings.Contains(p.Detail, "no local password") {
+			t.Errorf("got %v, want the reason", p)
+		}
+	}
+	if got := must2(boss.ResetSecondFactor(ctx, me.Account))(t); got.SecondFactor != nil || got.Identity != "company" {
+		t.Errorf("after a reset, the account is %+v", got)
+	}
+	if got := must2(user.SecondFactor(ctx))(t); got.Available {
+		t.Errorf("the status is %+v, want unavailable", got)
+	}
+	if again := must2(m.signIn(nil))(t); again.Account != me.Account {
+		t.Errorf("signed in as %s, want %s", again.Account, me.Account)
+	}
 }
 
 func TestSecondFactorWaitsForOlderMembers(t *testing.T) {

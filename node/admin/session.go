@@ -329,7 +329,10 @@ func (a *API) mint(c *call, account odb.Account) (string, odb.Token, error) {
 	secret, hash := security.NewToken()
 	expires := a.cfg.Now().UTC().Truncate(time.Second).Add(sessionLife)
 	t := odb.Token{ID: odb.NewID(), Account: account.Name, Role: account.Role, Note: signInNote, Hash: hash, Expires: expires}
-	return secret, t, a.cfg.Store.CreateToken(c.Context(), t)
+	if err := a.cfg.Store.CreateToken(c.Context(), t); err != nil {
+		return "", odb.Token{}, err
+	}
+	return secret, t, a.confirmCredentials(c.Context(), account, t)
 }
 
 // signOut ends the session, or revokes the token, that made the call. The token of

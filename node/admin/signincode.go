@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"context"
 	"errors"
 	"net/http"
 
@@ -15,6 +16,19 @@ const signInNote = "sign-in"
 // credentialVersion changes when an account's password or second factor does.
 func credentialVersion(account odb.Account) string {
 	return secondfactor.Parse(account.Password).Version()
+}
+
+// confirmCredentials revokes a new sign-in token if the account's credentials have changed since they were
+// verified. A concurrent [API.revokeSignIns] may have missed the token.
+func (a *API) confirmCredentials(ctx context.Context, verified odb.Account, t odb.Token) error {
+	current, err := a.cfg.Store.Account(ctx, verified.Name)
+	if err != nil || credentialVersion(current) == credentialVersion(verified) {
+		return err
+	}
+	if err := a.cfg.Store.DeleteToken(ctx, t.ID); err != nil && odb.KindOf(err) != odb.NotFound {
+		return err
+	}
+	return refuse(http.StatusUnauthorized, api.CodeUnauthorized, "the password or second factor was changed during the sign-in; sign in again")
 }
 
 // verifyCode checks the second factor, if there is one, of an account whose password was correct. A missing

@@ -80,11 +80,9 @@ func (a authenticator) rejected(err error, status int) *client.Problem {
 func TestSecondFactorInAReplicatedCluster(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	nodes := trio(t, map[string]string{"network": "bench", "odb": "replicated", "cluster": "acme", "service_memory": "48MiB"})
-	for _, n := range nodes {
-		whole(t, n)
-	}
-	first := nodes[0]
+	first := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"network": "bench", "odb": "replicated", "cluster": "acme", "service_memory": "48MiB"}})
+	nodes := []*nodetest.Node{first, nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)}
+	awaitMembers(t, nodes...)
 	ann := enrollAnn(t, first)
 	for _, code := range []string{ann.code(30 * time.Second), ann.RecoveryCodes[0]} {
 		var wg sync.WaitGroup
@@ -102,18 +100,15 @@ func TestSecondFactorInAReplicatedCluster(t *testing.T) {
 		}
 	}
 
-	forgetOldKeys := func() {
-		_, err := first.API.ForgetKeys(t.Context(), client.ForgetKeys{})
-		ann.accepted(err)
-	}
 	if r, err := onePart(t.Context(), first.API, ""); err != nil || !r.Finished || len(r.Failed) > 0 {
 		t.Fatalf("rotate keys: %+v, %v", r, err)
 	}
-	forgetOldKeys()
+	_, err := first.API.ForgetKeys(t.Context(), client.ForgetKeys{})
+	ann.accepted(err)
 	ann.accepted(ann.signIn(nodes[1], ann.RecoveryCodes[1]))
 
 	var archive bytes.Buffer
-	_, err := first.API.Backup(t.Context(), phrase, &archive)
+	_, err = first.API.Backup(t.Context(), phrase, &archive)
 	ann.accepted(err)
 	file := filepath.Join(t.TempDir(), "acme.sbx")
 	ann.accepted(os.WriteFile(file, archive.Bytes(), 0o600))
@@ -123,22 +118,11 @@ func TestSecondFactorInAReplicatedCluster(t *testing.T) {
 	ann.accepted(ann.signIn(restored, ann.RecoveryCodes[2]))
 }
 
-func TestSecondFactorSurvivesKeyReplacement(t *testing.T) {
+func TestSecondFactorSurvivesODBOutageAndKeyReplacement(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
-	ann := enrollAnn(t, n)
-	replaceKeys(t, n, client.ReplaceKeys{})
-	_, err := nodetest.NewClient(t, n.Control, n.CA, n.Token).ForgetKeys(t.Context(), client.ForgetKeys{})
-	ann.accepted(err)
-	ann.accepted(ann.signIn(n, ann.code(30*time.Second)))
-}
-
-func TestSecondFactorWithoutODB(t *testing.T) {
-	testkit.Needs(t, testkit.Integration)
-	t.Parallel()
-	o, file, _ := sqliteNode(t)
-	n := nodetest.Start(t, o)
+	file := filepath.Join(n.Dir, "odb.sqlite")
 	ann := enrollAnn(t, n)
 	mustRename(t, file, file+".away")
 	odbState(t, n, "behind")
@@ -150,5 +134,9 @@ func TestSecondFactorWithoutODB(t *testing.T) {
 	mustRename(t, file+".away", file)
 	odbState(t, n, "up")
 	ann.rejected(ann.signIn(n, code), http.StatusUnauthorized)
+
+	replaceKeys(t, n, client.ReplaceKeys{})
+	_, err := nodetest.NewClient(t, n.Control, n.CA, n.Token).ForgetKeys(t.Context(), client.ForgetKeys{})
+	ann.accepted(err)
 	ann.accepted(ann.signIn(n, ann.RecoveryCodes[0]))
 }

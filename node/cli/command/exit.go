@@ -93,7 +93,7 @@ func problemCode(p *client.Problem) int {
 		return ExitNotFound
 	case client.CodeConflict, client.CodePrecondition:
 		return ExitConflict
-	case client.CodeUnauthorized, client.CodeForbidden:
+	case client.CodeUnauthorized, client.CodeForbidden, client.CodeSecondFactor, client.CodeEnrollment:
 		return ExitNotAllowed
 	case "":
 	default:
