@@ -1,7 +1,6 @@
 // Promotion from a test cluster to a protected production cluster, each of which calls its own partner.
 import assert from 'node:assert/strict'
-import { once } from 'node:events'
-import { createServer } from 'node:http'
+import { site } from './sites.mjs'
 
 const code = (version) => `import { service } from '@signalbox/sdk'
 export const accept = service({ name: 'orders.accept', handle: (ctx) => {
@@ -14,35 +13,6 @@ const erp = `import { service } from '@signalbox/sdk'
 export const send = service({ name: 'erp.send', handle: (ctx) => ctx.conn.http('erp').get('/').json })
 export const audit = service({ name: 'erp.audit', handle: () => ({}) })
 `
-
-/** Responds with its name and the credentials that it received. */
-async function partner(name) {
-  const server = createServer((request, response) => {
-    const login = Buffer.from(request.headers.authorization?.split(' ')[1] ?? '', 'base64').toString()
-    response.setHeader('Content-Type', 'application/json').end(JSON.stringify({ name, login, key: request.headers['x-api-key'] }))
-  })
-  await once(server.listen(0, '127.0.0.1').unref(), 'listening')
-  return `http://127.0.0.1:${server.address().port}`
-}
-
-async function site(kit, name) {
-  const up = await kit.cluster({ demo: false })
-  const id = await kit.add(up, name)
-  const api = async (path, body) => {
-    const response = await kit.app(`clusters/${id}/v1/${path}`, body && { method: 'POST', body, headers: { 'X-Confirm': name } })
-    assert.ok(response.status < 300, `${path}: ${JSON.stringify(response.body)}`)
-    return response.body
-  }
-  const spec = async (key) => (await api(`definitions/${key}`)).spec
-  const put = (all) => api('apply', { documents: Object.entries(all).map(([key, one]) => ({ name: key, text: JSON.stringify({ kind: key.split('/')[0], name: key.split('/')[1], spec: one }) })) })
-  return {
-    up, id, api, spec, put, url: await partner(name),
-    patch: async (key, change) => put({ [key]: { ...await spec(key), ...change } }),
-    deploy: (pack, text) => api('deploy', { packages: [{ name: pack, files: { 'main.ts': { text } } }] }),
-    revision: async () => (await api('state')).revision,
-    order: async () => (await fetch(`${up.traffic}/orders`, { method: 'POST' })).json(),
-  }
-}
 
 export default async function promotion(kit) {
   const { page } = kit
@@ -78,7 +48,7 @@ export default async function promotion(kit) {
   }
 }
 
-async function prepare({ app, test, prod }) {
+async function prepare({ test, prod }) {
   await test.put({
     'variable/erp_url': { value: test.url }, 'variable/site': { value: 'test' }, 'variable/retries': { value: 2 },
     'security/erp': { type: 'basic', username: 'shop', password: 'staging password' },
@@ -93,8 +63,7 @@ async function prepare({ app, test, prod }) {
     'channel/audit': { transport: 'topic', topic: { name: 'accepted' }, service: 'erp.audit' },
   })
   await prod.put({ 'variable/site': { value: 'live' } })
-  const { name, urls, fingerprint } = (await app('clusters')).body.items.find((one) => one.id === prod.id)
-  assert.equal((await app(`clusters/${prod.id}`, { method: 'PUT', body: { name, urls, fingerprint, protected: true } })).status, 200)
+  await prod.protect()
 }
 
 const expected = (version) => ({ version, site: 'live', country: 'Poland', partner: { name: 'Production', login: 'shop:live password', key: 'live key' } })

@@ -61,9 +61,8 @@ export async function rig({ node, console: bin, ui }) {
     for (const one of stops.reverse()) await one()
     rmSync(dir, { recursive: true, force: true, maxRetries: 5 })
   }
-  const cluster = async ({ nodes = 1, demo = true, odb, program = node, control = '127.0.0.1', env } = {}) => {
-    const at = join(dir, `cluster-${++count}`)
-    const args = ['up', '--dir', at, '--traffic', '127.0.0.1:0', '--control', `${control}:0`, '-o', 'json', ...(hasPython ? ['--python'] : [])]
+  const cluster = async ({ nodes = 1, demo = true, odb, program = node, control = '127.0.0.1', port = 0, at = join(dir, `cluster-${++count}`), env } = {}) => {
+    const args = ['up', '--dir', at, '--traffic', '127.0.0.1:0', '--control', `${control}:${port}`, '-o', 'json', ...(hasPython ? ['--python'] : [])]
     if (demo) args.push('--demo')
     if (odb) args.push('--odb', odb)
     if (nodes > 1) args.push('--nodes', String(nodes))

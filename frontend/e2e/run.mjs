@@ -19,11 +19,11 @@ import start from './start.mjs'
 const lanes = [{
   theme: 'dark',
   clustered: ['screens', 'navigation', 'manual', 'monitoring', 'services', 'npm', 'files', 'queues', 'security', 'secondfactor', 'clusters'],
-  standalone: ['incident', 'charts', 'guide', 'setup', 'local', 'full'],
+  standalone: ['incident', 'charts', 'guide', 'setup', 'local', 'home', 'full'],
 }, {
   theme: 'light',
   clustered: ['definitions', 'objects', 'kinds', 'jobs', 'safety', 'configuration', 'system', 'backups'],
-  standalone: ['flow', 'nodeui', 'sso', 'upgrade', 'nodes', 'forms', 'promotion', 'away'],
+  standalone: ['flow', 'nodeui', 'sso', 'upgrade', 'nodes', 'forms', 'promotion', 'rollouts', 'away'],
 }]
 const known = lanes.flatMap((one) => [...one.clustered, ...one.standalone])
 

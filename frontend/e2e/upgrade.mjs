@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 
 /** Returns a new minisign public key, and a function that signs with its secret key. */
-function signer() {
+export function signer() {
   const { publicKey, privateKey } = generateKeyPairSync('ed25519')
   const id = randomBytes(8)
   const encode = (algorithm, bytes) => Buffer.concat([Buffer.from(algorithm), id, bytes]).toString('base64')

@@ -87,10 +87,10 @@ function TargetRow({ rollout, target, cluster, running, editable }: RowProps) {
       <td><span className="state" data-state={toneOf(state)}>{t(`rollout.state.${state}` as Key)}</span></td>
       <td>
         <div className="row">
-          <span className="grow" style={{ overflowWrap: 'anywhere' }}>
-            {target.revision !== undefined && <><a href={href(['c', target.cluster, 'history', String(target.revision)])}>{t('rollout.revision', { revision: target.revision })}</a> </>}
+          <div className="grow" style={{ overflowWrap: 'anywhere' }}>
+            {target.revision !== undefined && <div><a href={href(['c', target.cluster, 'history', String(target.revision)])}>{t('rollout.revision', { revision: target.revision })}</a></div>}
             {target.detail}
-          </span>
+          </div>
           {editable && (skipped || isOpen(target)) && <Button variant="default" style={{ flex: 'none' }} aria-label={`${action}: ${name}`} loading={toggle.isPending} onClick={() => toggle.mutate()}>{action}</Button>}
         </div>
       </td>

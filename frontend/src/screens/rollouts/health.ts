@@ -42,6 +42,7 @@ export async function observe(target: RolloutTarget, seconds: number, signal: Ab
       status = await admin<Status>(target.cluster, 'status', { signal })
     } catch (error) {
       silentSince ??= Date.now()
+      healthySince = undefined
       if (signal.aborted || Date.now() - silentSince >= graceMs) throw new Error(t('rollout.unhealthy', { why: messageOf(error) }), { cause: error })
       continue
     }
