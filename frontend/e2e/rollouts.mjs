@@ -156,7 +156,7 @@ async function outage({ page, step, look, button, home, rig, desktop, dialog, te
   })
 }
 
-async function failure({ page, step, look, button, dialog, test, north, south, west, promote, confirm, summary, states }) {
+async function failure({ page, step, look, app, button, dialog, test, north, south, west, promote, confirm, summary, states }) {
   await step('a new finding in the first wave stops the rollout', async () => {
     await test.deploy('orders', code('four', 'missing'))
     await promote()
@@ -166,6 +166,16 @@ async function failure({ page, step, look, button, dialog, test, north, south, w
     await page.locator('[data-target=North]').getByText(/The health check failed.*orders\.accept/).waitFor()
     await expectVersion('two', south, west)
     await look('rollout-failed')
+  })
+  await step('the review of an older rollout warns that a later one has changed the cluster', async () => {
+    const here = page.url()
+    const [, older] = (await app('rollouts')).body.items
+    await app(`rollouts/${older.id}`, { method: 'PUT', body: { ...older, targets: [{ cluster: north.id, name: north.name, wave: 1, state: 'pending' }] } })
+    await page.goto(here.replace(/[^/]+$/, older.id))
+    await page.reload()
+    await button('Review and start…').click()
+    await dialog.getByText(/^The later rollout .* has already changed this cluster/).waitFor()
+    await page.goto(here)
   })
   await step('a rollback undoes later changes only if the user agrees', async () => {
     await north.put({ 'cache/rates': {} })

@@ -1,7 +1,8 @@
 // The plan for each cluster, with the values that it lacks, before a promotion starts or continues.
 import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { useCallback, useEffect, useState } from 'react'
-import type { Cluster, RolloutSource } from '../../api/types'
+import { isRevertible, useRollouts } from '../../api/rollouts'
+import type { Cluster, Rollout, RolloutSource } from '../../api/types'
 import { Needs } from '../../shared/promotion/Needs'
 import { type Answers, noAnswers, planPromotion } from '../../shared/promotion/promote'
 import { PromotionChanges } from '../../shared/promotion/PromotionChanges'
@@ -36,17 +37,28 @@ export function ReviewPromotion({ source, from, ...props }: ReviewProps & Origin
     return outcome === undefined ? [] : [[target.cluster, outcome] as const]
   }))
   const chosen = candidates.flatMap(({ cluster }) => (cluster && typeof steps.get(cluster.id) === 'function' ? [cluster] : []))
+  const all = useRollouts().data ?? []
+  const newerOn = (cluster: string) =>
+    all.find((other) => Date.parse(other.created) > Date.parse(rollout.created) && other.targets.some((one) => one.cluster === cluster && isRevertible(one)))
   return (
     <ReviewDialog
       title={rollout.name} action={t('rollout.promoteN', { n: chosen.length })} chosen={chosen} ready={steps.size === candidates.length} onClose={onClose}
       onConfirm={() => startRun(rollout, queries, (progress, signal) => runWaves(progress, steps, signal))}
     >
-      {candidates.map((one) => <ClusterPlan key={one.target.cluster} candidate={one} origin={origin} report={report} />)}
+      {candidates.map((one) => <ClusterPlan key={one.target.cluster} candidate={one} origin={origin} report={report} newer={newerOn(one.target.cluster)} />)}
     </ReviewDialog>
   )
 }
 
-function ClusterPlan({ candidate, origin, report }: { candidate: Candidate; origin: Origin; report: (cluster: string, outcome: Outcome) => void }) {
+interface PlanProps {
+  candidate: Candidate
+  origin: Origin
+  report: (cluster: string, outcome: Outcome) => void
+  /** A later promotion that has already changed the cluster. */
+  newer: Rollout | undefined
+}
+
+function ClusterPlan({ candidate, origin, report, newer }: PlanProps) {
   const { target, cluster: to } = candidate
   const { source: { revision, keys }, from } = origin
   // The answers can contain secrets, so the query's key has only their sequence number.
@@ -70,6 +82,7 @@ function ClusterPlan({ candidate, origin, report }: { candidate: Candidate; orig
   return (
     <ReviewSection of={candidate} loading={loading} obstacle={data && !error ? undefined : obstacle}>
       {target.changed && <p>{t('rollout.checkOnly')}</p>}
+      {newer && !!data?.plan.changes.length && <div className="box warn" role="status">{t('rollout.newer', { name: newer.name })}</div>}
       {data && <Needs plan={data.plan} answers={typed.answers} onChange={(answers) => setTyped({ answers, sequence: typed.sequence + 1 })} />}
       {data && <PromotionChanges plan={data.plan} />}
     </ReviewSection>

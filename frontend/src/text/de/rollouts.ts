@@ -33,6 +33,7 @@ export const rollouts = {
   'rollout.new.upgrade': 'Upgrade mehrerer Cluster',
   'rollout.newPromotion': 'Änderung übertragen…',
   'rollout.newUpgrade': 'Cluster aktualisieren…',
+  'rollout.newer': 'Der spätere Rollout {name} hat diesen Cluster bereits geändert. Dieser Plan kann ältere Definitionen wiederherstellen; überspringen Sie den Cluster, wenn das nicht gewollt ist.',
   'rollout.noChanges': 'Es gibt nichts zurückzusetzen.',
   'rollout.noClusters': 'Es gibt keinen Cluster, den diese App ändern darf',
   'rollout.noSource': 'Der Quellcluster fehlt in der Liste, oder Sie sind dort nicht angemeldet.',

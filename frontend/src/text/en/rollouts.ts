@@ -32,6 +32,7 @@ export const rollouts = {
   'rollout.new.upgrade': 'Upgrade several clusters',
   'rollout.newPromotion': 'Promote a change…',
   'rollout.newUpgrade': 'Upgrade clusters…',
+  'rollout.newer': 'The later rollout {name} has already changed this cluster. This plan can restore older definitions; skip the cluster if that is not intended.',
   'rollout.noChanges': 'There is nothing to undo.',
   'rollout.noClusters': 'There is no cluster that this app may change',
   'rollout.noSource': 'The source cluster is not in the list, or you are not signed in to it.',
