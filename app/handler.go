@@ -23,13 +23,14 @@ type answer func(r *http.Request) (any, error)
 // a browser reaches it by [Console] alone, which keeps strangers out.
 func (a *App) Handler() http.Handler { return a.contain(a.handler()) }
 
-func (a *App) handler() http.Handler {
-	r := chi.NewRouter()
+type route struct {
+	method, path string
+	handle       answer
+}
+
+func (a *App) routes() []route {
 	get, post, put, del := http.MethodGet, http.MethodPost, http.MethodPut, http.MethodDelete
-	for _, rt := range []struct {
-		method, path string
-		handle       answer
-	}{
+	return []route{
 		{get, "/api/app", a.getApp},
 		{get, "/api/events", a.getEvents},
 		{get, "/api/clusters", a.getClusters},
@@ -73,7 +74,12 @@ func (a *App) handler() http.Handler {
 		{post, "/api/local/reset", a.changeLocal(a.resetLocal)},
 		{get, "/api/language", a.getLanguage},
 		{post, "/api/language", a.postLanguage},
-	} {
+	}
+}
+
+func (a *App) handler() http.Handler {
+	r := chi.NewRouter()
+	for _, rt := range a.routes() {
 		r.Method(rt.method, rt.path, a.handle(rt.handle))
 	}
 	r.HandleFunc("/api/clusters/{id}/v1/*", a.pass)

@@ -12,7 +12,8 @@ export class Progress {
   constructor(public rollout: Rollout, private readonly store: (next: Rollout) => Promise<Rollout>) {}
 
   update(change: (now: Rollout) => Rollout): Promise<void> {
-    this.last = this.last.then(async () => { this.rollout = await this.store(change(this.rollout)) })
+    const write = async () => { this.rollout = await this.store(change(this.rollout)) }
+    this.last = this.last.then(write)
     return this.last
   }
 
@@ -23,7 +24,7 @@ export class Progress {
   }
 
   set(cluster: string, patch: Patch<RolloutTarget>): Promise<void> {
-    return this.update((now) => ({ ...now, targets: now.targets.map((one) => (one.cluster === cluster ? { ...one, ...patch } as RolloutTarget : one)) }))
+    return this.update((now) => ({ ...now, targets: now.targets.map((one) => (one.cluster === cluster ? { ...one, ...patch } : one)) }))
   }
 }
 
