@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
@@ -29,6 +30,10 @@ func (messages) Groups(context.Context, client.FailureGroupQuery) (client.Failur
 type trials struct{}
 
 func (trials) Run(context.Context, deploy.Source, string, bool) (client.Trial, error) {
+	return client.Trial{Outcome: "done"}, nil
+}
+
+func (trials) Call(context.Context, deploy.Source, *service.Call, bool) (client.Trial, error) {
 	return client.Trial{Outcome: "done"}, nil
 }
 

@@ -24,6 +24,11 @@ func TestTrialRequiresAccessToContentAndAdminForPython(t *testing.T) {
 	create(t, admin, "monitoring", "main", `{"messages":{"read_role":"admin"}}`)
 	_, err = developer.TryPackage(t.Context(), of("a.ts"))
 	problemOf(t, err, http.StatusForbidden)
+
+	// Sample input reveals no message.
+	must2(developer.TryPackage(t.Context(), client.TrialRequest{Package: of("a.ts").Package, Service: "s"}))(t)
+	_, err = developer.TryPackage(t.Context(), client.TrialRequest{Package: of("a.py").Package, Service: "s"})
+	problemOf(t, err, http.StatusForbidden)
 }
 
 // Who may read content is for the monitoring definition to say; each message that somebody

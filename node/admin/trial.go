@@ -9,20 +9,22 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
-// Trials run undeployed code with the stored input of a message.
+// Trials run undeployed code with the stored input of a message, or with sample input. Both methods
+// return a [*engine.BuildError] if the package does not compile.
 type Trials interface {
-	// Run returns a [*engine.BuildError] if the package does not compile.
 	Run(ctx context.Context, src deploy.Source, message string, live bool) (api.Trial, error)
+	Call(ctx context.Context, src deploy.Source, c *service.Call, live bool) (api.Trial, error)
 }
 
 func (a *API) trialRoute() route {
 	return route{
 		method: http.MethodPost, path: "/services/try", effect: mutating, role: odb.Developer, id: "tryPackage", limit: largeBody, timeout: 2 * time.Minute,
 		body: api.TrialRequest{}, answer: api.Trial{}, handle: a.tryPackage,
-		summary: "Run an undeployed package with the stored input of a message, without changing the message. Also requires the role that can read message content, and admin for Python.",
+		summary: "Run an undeployed package with sample input, or with the stored input of a message, which stays unchanged. A message also requires the role that can read its content, and Python requires admin.",
 	}
 }
 
@@ -39,26 +41,53 @@ func (a *API) tryPackage(c *call) (any, error) {
 	if err := a.mayRun(c, sources...); err != nil {
 		return nil, err
 	}
-	if err := a.mayReadContent(c); err != nil { // the code can return its input
+	if err := a.checkTrialInput(c, in); err != nil {
 		return nil, err
-	}
-	if in.Message == "" || len(in.Message) > maxMessageID {
-		return nil, refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "message must be a message ID or correlation ID; list them with signalbox messages --unresolved")
 	}
 	done, err := a.checkSlot(c.Context())
 	if err != nil {
 		return nil, err
 	}
 	defer done()
-	out, err := a.cfg.Trials.Run(c.Context(), sources[0], in.Message, in.Live)
+	var out api.Trial
+	subject, name := "message", in.Message
+	if in.Service == "" {
+		out, err = a.cfg.Trials.Run(c.Context(), sources[0], in.Message, in.Live)
+	} else {
+		subject, name = "service", odb.CleanName(in.Service)
+		sample := &service.Call{CID: c.cid(), Service: name, Channel: "admin", Input: in.Input, User: &service.User{Security: "admin", Name: c.who.account}}
+		out, err = a.cfg.Trials.Call(c.Context(), sources[0], sample, in.Live)
+	}
 	if build, ok := errors.AsType[*engine.BuildError](err); ok {
 		out.Outcome, out.Messages = api.TrialInvalid, messagesOf(build.Package, build.Messages)
 	} else if err != nil {
 		return nil, err
 	}
-	a.audit(c, "undeployed code tried", "message", in.Message, "live", in.Live, "outcome", out.Outcome)
+	a.audit(c, "undeployed code tried", subject, name, "live", in.Live, "outcome", out.Outcome)
 	out.Operations, out.Log, out.Messages = append([]api.TrialOperation{}, out.Operations...), append([]string{}, out.Log...), append([]api.BuildMessage{}, out.Messages...)
 	return out, nil
+}
+
+// checkTrialInput requires either a message that the caller may read, or a service and its input.
+func (a *API) checkTrialInput(c *call, in api.TrialRequest) error {
+	invalid := func(text string) error { return refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "%s", text) }
+	switch {
+	case in.Message != "" && (in.Service != "" || len(in.Input) > 0):
+		return invalid("message cannot be combined with service or input; remove one of them")
+	case len(in.Service) > maxMessageID:
+		return invalid("service is too long to be a service name")
+	case len(in.Input) > smallBody:
+		return invalid("input exceeds 1 MiB; use a smaller sample")
+	case in.Service != "":
+		return nil
+	}
+	if err := a.mayReadContent(c); err != nil { // the code can return its input
+		return err
+	}
+	if in.Message == "" || len(in.Message) > maxMessageID {
+		return invalid("message must be a message ID or correlation ID, unless service is set; list messages with signalbox messages --unresolved")
+	}
+	return nil
 }
 
 const maxMessageID = 200

@@ -1,10 +1,16 @@
 package api
 
-// TrialRequest runs undeployed code with the stored input of a message.
+import "encoding/json"
+
+// TrialRequest runs undeployed code, either with the stored input of Message or by calling Service
+// with Input.
 type TrialRequest struct {
 	Package Package `json:"package"`
-	Message string  `json:"message" jsonschema:"message ID or correlation ID"`
+	Message string  `json:"message,omitempty" jsonschema:"message ID or correlation ID; required unless service is set"`
 	Live    bool    `json:"live,omitempty" jsonschema:"let the code use real connections, topics and shared state; otherwise these operations are blocked"`
+
+	Service string          `json:"service,omitempty" jsonschema:"the service to call with input, instead of repeating the call of a message"`
+	Input   json.RawMessage `json:"input,omitempty" jsonschema:"sample input for service; at most 1 MiB"`
 }
 
 // The values of [Trial.Outcome] in addition to done, failed and refused.

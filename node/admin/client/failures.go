@@ -41,8 +41,8 @@ func (c *Client) FailureGroups(ctx context.Context, q FailureGroupQuery) (Failur
 	return groups, err
 }
 
-// TryPackage runs an undeployed package with the stored input of a message. A failure of the code
-// is a result, not an error.
+// TryPackage runs an undeployed package with sample input or the stored input of a message. A
+// failure of the code is a result, not an error.
 func (c *Client) TryPackage(ctx context.Context, in TrialRequest) (Trial, error) {
 	var trial Trial
 	err := c.post(ctx, path("services", "try"), in, &trial)

@@ -1,5 +1,5 @@
-// Package trial runs undeployed code with the stored input of a message. A trial has its own
-// invoker, so it appears in no statistics, logs or traces, and it leaves the message unchanged.
+// Package trial runs undeployed code with sample input or the stored input of a message. A trial has
+// its own invoker, so it appears in no statistics, logs or traces, and it leaves the message unchanged.
 package trial
 
 import (
@@ -66,6 +66,14 @@ func (r *Runner) Run(ctx context.Context, src deploy.Source, message string, liv
 	})
 	out.Warning = warning
 	return out, errors.Join(err, failure)
+}
+
+// Call is like [Runner.Run] for a call that the caller has built. An unknown service is a result
+// with status 404.
+func (r *Runner) Call(ctx context.Context, src deploy.Source, c *service.Call, live bool) (api.Trial, error) {
+	ctx, cancel := context.WithTimeout(ctx, maxTime)
+	defer cancel()
+	return r.call(ctx, src, c, live)
 }
 
 func (r *Runner) call(ctx context.Context, src deploy.Source, c *service.Call, live bool) (api.Trial, error) {
