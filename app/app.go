@@ -17,7 +17,6 @@ import (
 	"github.com/gofrs/flock"
 
 	"signalbox.internal/app/internal/localnode"
-	"signalbox.internal/app/language"
 	"signalbox.internal/app/problem"
 	"signalbox.internal/app/vault"
 	"signalbox.internal/frontend/api"
@@ -57,11 +56,9 @@ type App struct {
 	changes *changes
 	looked  *attention
 	reports *reports
-	// language is the compiler's language server, when this machine has one.
-	language *language.Server
-	shell    *shell // nil without a window
-	notice   string
-	started  time.Time
+	shell   *shell // nil without a window
+	notice  string
+	started time.Time
 
 	settings    *settings
 	rollouts    *rollouts
@@ -101,7 +98,7 @@ func Open(cfg Config) (*App, error) {
 	if err := atomicfile.MkdirAll(filepath.Join(cfg.Dir, stateDir)); err != nil {
 		return nil, fmt.Errorf("create directory: %w", err)
 	}
-	a := &App{cfg: cfg, log: cfg.Log.With("component", "app"), lock: flock.New(filepath.Join(cfg.Dir, lockFile), flock.SetPermissions(0o600)), conns: map[string]*conn{}, removed: map[string]*removedCluster{}, language: language.New(cfg.Now, cfg.Environ), started: cfg.Now().UTC()}
+	a := &App{cfg: cfg, log: cfg.Log.With("component", "app"), lock: flock.New(filepath.Join(cfg.Dir, lockFile), flock.SetPermissions(0o600)), conns: map[string]*conn{}, removed: map[string]*removedCluster{}, started: cfg.Now().UTC()}
 	if ok, err := a.lock.TryLock(); err != nil || !ok {
 		return nil, errors.Join(fmt.Errorf("directory %s: %w", cfg.Dir, ErrInUse), err)
 	}
@@ -141,7 +138,6 @@ func Open(cfg Config) (*App, error) {
 
 // Close gives the folder back. Run does so itself.
 func (a *App) Close() error {
-	a.language.Close()
 	a.closeLocal()
 	return a.lock.Unlock()
 }

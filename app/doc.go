@@ -6,8 +6,8 @@
 // plain browser on the loopback interface. Each cluster has a connection, a worker and
 // a budget of its own, so that one that hangs slows no other.
 //
-// What one can name alone has a package of its own below it: vault (credentials), language
-// (help with writing services), private (files of one's own) and problem (refusals).
+// What one can name alone has a package of its own below it: vault (credentials),
+// private (files of one's own) and problem (refusals).
 //
 // It shows nothing: windows, menus and dialogs are app/desktop's, the pages
 // frontend's. It has no cgo and knows no Wails. It imports node/admin/client.

@@ -72,8 +72,6 @@ func (a *App) routes() []route {
 		{post, "/api/local/stop", a.changeLocal(a.stopLocal)},
 		{post, "/api/local/restart", a.changeLocal(a.restartLocal)},
 		{post, "/api/local/reset", a.changeLocal(a.resetLocal)},
-		{get, "/api/language", a.getLanguage},
-		{post, "/api/language", a.postLanguage},
 	}
 }
 

@@ -12,7 +12,7 @@ export default defineConfig({
     modulePreload: { polyfill: false },
     chunkSizeWarningLimit: 1200,
   },
-  // The manual and the sources of @signalbox/sdk, which completion reads, are not below this folder.
+  // The manual and the sources of @signalbox/sdk, which the type checker reads, are not below this folder.
   server: { fs: { allow: ['..'] } },
   test: {
     environment: 'happy-dom',

@@ -8,9 +8,6 @@ import { chromium } from 'playwright-core'
 
 export const hasPython = spawnSync('python3', ['-c', 'import sys; assert sys.version_info >= (3, 10)']).status === 0
 
-/** The desktop finds its language server where the compiler is. */
-const compiler = join(import.meta.dirname, '../node_modules/typescript/bin')
-
 const flags = [
   '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync',
 ]
@@ -71,7 +68,7 @@ export async function rig({ node, console: bin, ui }) {
     return { ...await started, dir: at }
   }
   const desktop = (at = join(dir, `app-${++count}`)) =>
-    start({ stops, panics }, bin, ['-dir', at, '-ui', ui, '-node', node], { HOME: dir, XDG_CONFIG_HOME: dir, PATH: compiler + delimiter + process.env.PATH }).then((one) => ({ ...one, dir: at }))
+    start({ stops, panics }, bin, ['-dir', at, '-ui', ui, '-node', node], { HOME: dir, XDG_CONFIG_HOME: dir }).then((one) => ({ ...one, dir: at }))
   try {
     const browser = await chromium.launch({ executablePath: findChromium(), args: flags })
     stops.push(() => browser.close())

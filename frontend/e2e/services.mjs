@@ -88,15 +88,6 @@ export default async function services(kit) {
     await write('src/price.ts', code(5))
     await page.keyboard.press('Escape')
   })
-  await step('the compiler of this machine finds faults of types, which stop nothing', async () => {
-    await write('src/price.ts', code(5).replace('const rate', 'const wrong: string = input.count;\n    const rate'))
-    await page.getByText(/not assignable to type 'string'/).first().waitFor()
-    await page.locator('.cm-lint-marker-warning').waitFor()
-    await page.getByText('The package compiles and loads on the cluster').waitFor()
-    await look('package-types')
-    await write('src/price.ts', code(5))
-    await page.getByText(/not assignable to type 'string'/).first().waitFor({ state: 'detached' })
-  })
   await step('the tests run from the editor', async () => {
     await tab(/^Tests/).click()
     await button('Run tests').click()

@@ -3158,13 +3158,17 @@ export interface MovedBacklog {
   messages: number;
 }
 
-/** TrialRequest runs undeployed code with the stored input of a message. */
+/** TrialRequest runs undeployed code, either with the stored input of Message or by calling Service with Input. */
 export interface TrialRequest {
   package: Package;
-  /** message ID or correlation ID */
-  message: string;
+  /** message ID or correlation ID; required unless service is set */
+  message?: string;
   /** let the code use real connections, topics and shared state; otherwise these operations are blocked */
   live?: boolean;
+  /** the service to call with input, instead of repeating the call of a message */
+  service?: string;
+  /** sample input for service; at most 1 MiB */
+  input?: unknown;
 }
 
 /** Trial is the result of a [TrialRequest]. The message itself is unchanged. */
@@ -3525,58 +3529,6 @@ export interface Changes {
   cursor: string;
   /** the cursor has expired or predates a restart: reload everything */
   reset?: boolean;
-}
-
-/** LanguageInfo says whether this machine has a compiler whose language server helps to write services. */
-export interface LanguageInfo {
-  available: boolean;
-  program?: string;
-  version?: string;
-}
-
-/** LanguageAsk is a question about a package as it is being written. */
-export interface LanguageAsk {
-  /** identifies the package within this page; a different value starts a new workspace */
-  package: string;
-  /** file contents by path within the package */
-  files: Record<string, string>;
-  /** diagnostics, completion or hover */
-  ask: string;
-  /** the file, for completion and hover */
-  path?: string;
-  /** zero-based */
-  line?: number;
-  /** zero-based, in UTF-16 code units */
-  character?: number;
-}
-
-/** LanguageAnswer is what the language server says; of what was asked only. */
-export interface LanguageAnswer {
-  diagnostics?: LanguageDiagnostic[];
-  completions?: LanguageCompletion[];
-  hover?: string;
-}
-
-/** LanguageDiagnostic is a fault in a file. Places count from 0, in UTF-16 units. */
-export interface LanguageDiagnostic {
-  path: string;
-  line: number;
-  character: number;
-  end_line: number;
-  end_character: number;
-  /** error or warning */
-  severity: string;
-  message: string;
-}
-
-/** LanguageCompletion is something that fits at a place. */
-export interface LanguageCompletion {
-  label: string;
-  /** as numbered by the Language Server Protocol */
-  kind: number;
-  detail?: string;
-  /** sort key; defaults to the label */
-  sort?: string;
 }
 
 /** Vault says where credentials are kept and what that is worth. */

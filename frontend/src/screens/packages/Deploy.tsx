@@ -13,8 +13,10 @@ import { Dialog } from '../../shared/ui/Dialog'
 import { Failed, Loading, Shown } from '../../shared/ui/states'
 import { TypedName, useTypedName } from '../../shared/ui/TypedName'
 import { t } from '../../text'
+import { TypeStatus } from './CheckStatus'
 import { ResendButton } from './FixBar'
 import { type Check, deploy, useNodesDeployed } from './queries'
+import type { TypeCheck } from './typecheck/useTypeCheck'
 
 interface Props {
   cluster: Cluster
@@ -24,6 +26,7 @@ interface Props {
   now: InForce | undefined
   files: Files
   check: Check
+  types: TypeCheck
   /** The unresolved messages that this deployment is meant to fix. */
   resend: { count: number; start: () => void } | undefined
   onDone: (done: Deployed) => void
@@ -32,7 +35,7 @@ interface Props {
   onClose: () => void
 }
 
-export function Deploy({ cluster, name, base, now, files, check, resend, onDone, onRefused, onOvertaken, onClose }: Props) {
+export function Deploy({ cluster, name, base, now, files, check, types, resend, onDone, onRefused, onOvertaken, onClose }: Props) {
   const [reason, setReason] = useState('')
   const [force, setForce] = useState(false)
   const act = useMutation({
@@ -55,6 +58,7 @@ export function Deploy({ cluster, name, base, now, files, check, resend, onDone,
       {act.data ? <Result cluster={cluster} done={act.data} resend={resend} onClose={onClose} /> : (
         <form onSubmit={(event) => { event.preventDefault(); if (ready) act.mutate() }}>
           <Preview check={check} />
+          {check.checked?.ok && <TypeErrors types={types} />}
           <CodeChanges cluster={cluster} now={now} files={files} />
           {gone.length > 0 && <div className="box bad">{t('deploy.deletes', { services: gone.map((one) => one.service).join(', ') })}</div>}
           <TextInput label={t('deploy.reason')} data-autofocus maxLength={500} value={reason} onChange={(event) => setReason(event.currentTarget.value)} />
@@ -89,6 +93,17 @@ function Preview({ check }: { check: Check }) {
       </ul>
       {checked.warnings.length > 0 && <div className="box warn small">{checked.warnings.slice(0, 5).map((one, i) => <div key={i}>{one.file && <code>{one.file}:{one.line}</code>} {one.text}</div>)}</div>}
     </>
+  )
+}
+
+function TypeErrors({ types }: { types: TypeCheck }) {
+  if (types.state === 'off') return null
+  if (types.state !== 'done' || types.problems.length === 0) return <p className="quiet small" role="status"><TypeStatus types={types} /></p>
+  return (
+    <div className="box warn small" role="status">
+      <strong>{t('types.bad', { n: types.problems.length })}</strong>
+      {types.problems.slice(0, 5).map((one, i) => <div key={i}><code>{one.file}:{one.line}</code> {one.message.split('\n')[0]}</div>)}
+    </div>
   )
 }
 

@@ -14,13 +14,14 @@ import { Blank } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
 import type { Place } from './BuildMessages'
-import { useServiceCompletions } from './complete/useCompletions'
 import { Deploy } from './Deploy'
 import { FileSide } from './FileSide'
 import { FixBar } from './FixBar'
 import { Overtaken } from './Overtaken'
 import { Panel } from './Panel'
 import { type Check, useLastChange } from './queries'
+import { useCompletions } from './typecheck/useCompletions'
+import type { TypeCheck } from './typecheck/useTypeCheck'
 import { type Fix, useFix } from './useFix'
 import { usePackageEdit } from './usePackageEdit'
 import { usePackageFaults } from './usePackageFaults'
@@ -46,7 +47,7 @@ export function PackageEditor({ cluster, name, now, start, place, discard }: Pro
   const [step, setStep] = useState<Step>()
   const [refused, setRefused] = useState<BuildMessage[]>([])
   const changed = useMemo(() => new Set(changedFiles(edit.opened, files).map((one) => one.path)), [edit.opened, files])
-  const { check, messages, faulty, warnings, diagnostics } = usePackageFaults(cluster, name, files, path, refused)
+  const { check, types, messages, faulty, warnings, diagnostics } = usePackageFaults(cluster, name, files, path, refused)
   const behind = now !== undefined && now.hash !== edit.base
   const change = (next: Files, shown: string) => {
     setRefused([])
@@ -72,12 +73,12 @@ export function PackageEditor({ cluster, name, now, start, place, discard }: Pro
       <div className="package">
         <FileSide files={files} chosen={path} faulty={faulty} changed={changed} onChoose={(next) => { setPath(next); setAt(undefined) }} onChange={change} onPicked={take} />
         <div className="main-part">
-          <FileEditor cluster={cluster} name={name} files={files} path={path} at={at} diagnostics={diagnostics} marker={fix.marker?.file === path ? fix.marker : undefined} onSave={review} onChange={(text) => change({ ...files, [path]: { text } }, path)} />
-          <Panel cluster={cluster} name={name} files={files} check={check} messages={messages} warnings={warnings} fix={fix} onGo={goTo} />
+          <FileEditor cluster={cluster} files={files} path={path} at={at} diagnostics={diagnostics} marker={fix.marker?.file === path ? fix.marker : undefined} onSave={review} onChange={(text) => change({ ...files, [path]: { text } }, path)} />
+          <Panel cluster={cluster} name={name} files={files} check={check} types={types} messages={messages} warnings={warnings} fix={fix} onGo={goTo} />
         </div>
       </div>
       <Steps
-        cluster={cluster} name={name} now={now} edit={edit} check={check} fix={fix} step={step} onStep={setStep} onRefused={refuse}
+        cluster={cluster} name={name} now={now} edit={edit} check={check} types={types} fix={fix} step={step} onStep={setStep} onRefused={refuse}
         onDeployed={(next) => { setRefused([]); setEdit(next) }}
         onMerged={(next) => { setEdit(next); setPath((old) => (next.files[old] ? old : firstFile(next.files, undefined))) }}
       />
@@ -131,13 +132,12 @@ function Behind({ cluster, service, onShow }: { cluster: Cluster; service: strin
 
 interface FileProps extends Pick<CodeEditorProps, 'at' | 'diagnostics' | 'marker' | 'onSave' | 'onChange'> {
   cluster: Cluster
-  name: string
   files: Files
   path: string
 }
 
-function FileEditor({ cluster, name, files, path, ...code }: FileProps) {
-  const completions = useServiceCompletions(cluster, name, files, path)
+function FileEditor({ cluster, files, path, ...code }: FileProps) {
+  const completions = useCompletions(cluster, files, path)
   const file = files[path]
   if (file === undefined) return <Blank title={t('files.none')} />
   if (!isText(file)) return <Blank title={t('source.binary')} />
@@ -151,6 +151,7 @@ type Step = 'deploy' | 'conflict' | undefined
 interface StepsProps extends Pick<Props, 'cluster' | 'name' | 'now'> {
   edit: Edit
   check: Check
+  types: TypeCheck
   fix: Fix
   step: Step
   onStep: (step: Step) => void
@@ -160,7 +161,7 @@ interface StepsProps extends Pick<Props, 'cluster' | 'name' | 'now'> {
   onMerged: (next: Edit) => void
 }
 
-function Steps({ cluster, name, now, edit, check, fix, step, onStep, onRefused, onDeployed, onMerged }: StepsProps) {
+function Steps({ cluster, name, now, edit, check, types, fix, step, onStep, onRefused, onDeployed, onMerged }: StepsProps) {
   const queries = useQueryClient()
   const { files } = edit
   const close = () => onStep(undefined)
@@ -175,7 +176,7 @@ function Steps({ cluster, name, now, edit, check, fix, step, onStep, onRefused, 
   if (step === 'deploy') {
     return (
       <Deploy
-        cluster={cluster} name={name} base={edit.base} now={now} files={files} check={check} onClose={close} onDone={deployed}
+        cluster={cluster} name={name} base={edit.base} now={now} files={files} check={check} types={types} onClose={close} onDone={deployed}
         resend={fix.group && { count: fix.group.count, start: () => { close(); void fix.resend() } }}
         onOvertaken={() => { onStep('conflict'); void anew() }} onRefused={(found) => { onRefused(found); close() }}
       />

@@ -1,4 +1,4 @@
-// Below the editor: what is wrong with the package, and its tests.
+// Below the editor: what is wrong with the package, its trials and its tests.
 import { Button, Tabs } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
@@ -8,43 +8,51 @@ import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Failed } from '../../shared/ui/states'
 import { number, t } from '../../text'
 import { BuildMessages, type Place } from './BuildMessages'
-import { useLanguageServer } from './language'
+import { CheckStatus, SchemaHint } from './CheckStatus'
 import { type Check, testPackage } from './queries'
+import { RunTab } from './RunTab'
 import { TrialResult } from './TrialResult'
+import type { TypeCheck } from './typecheck/useTypeCheck'
 import type { Fix } from './useFix'
+import { useRun } from './useRun'
 
 interface Props {
   cluster: Cluster
   name: string
   files: Files
   check: Check
+  types: TypeCheck
   messages: BuildMessage[]
   warnings: BuildMessage[]
   fix: Fix
   onGo: (place: Place) => void
 }
 
-export function Panel({ cluster, name, files, check, messages, warnings, fix, onGo }: Props) {
+export function Panel({ cluster, name, files, check, types, messages, warnings, fix, onGo }: Props) {
   const tried = fix.trial.submittedAt
   const [chosen, setChosen] = useState<{ tab: string | null; tried: number }>({ tab: 'problems', tried })
   const tab = tried > chosen.tried ? 'trial' : chosen.tab // each new trial opens its tab
   const run = useMutation({ mutationFn: async (filter?: string) => ({ report: await testPackage(cluster.id, name, files, filter), of: files }) })
+  const sample = useRun(cluster, name, files, check)
   const report = run.data?.report
   const hasTests = paths(files).some(isTest)
   return (
-    <Tabs value={tab} onChange={(next) => setChosen({ tab: next, tried })} className="panel" keepMounted={false}>
+    <Tabs value={tab} onChange={(next) => setChosen({ tab: next, tried })} className="panel" data-tab={tab} keepMounted={false}>
       <Tabs.List>
         <Tabs.Tab value="problems">{t('code.problems')}{messages.length > 0 && <span className="tag bad">{messages.length}</span>}{warnings.length > 0 && <span className="tag">{t('check.warnings', { n: warnings.length })}</span>}</Tabs.Tab>
         {fix.cause && <Tabs.Tab value="trial">{t('trial.title')}</Tabs.Tab>}
+        <Tabs.Tab value="run">{t('run.title')}</Tabs.Tab>
         <Tabs.Tab value="tests">{t('tests.title')}{report && <span className={report.ok ? 'tag' : 'tag bad'}>{report.passed}/{report.passed + report.failed}</span>}</Tabs.Tab>
         <Tabs.Tab value="services">{t('place.services')}{check.checked && <span className="tag">{check.checked.services.length}</span>}</Tabs.Tab>
       </Tabs.List>
       <Tabs.Panel value="problems" tabIndex={0}>
-        <CheckStatus check={check} errors={messages.length} python={isPython(files)} />
+        <CheckStatus check={check} errors={messages.length} types={types} />
         <BuildMessages list={messages} severity="error" onGo={onGo} />
         <BuildMessages list={warnings} severity="warning" onGo={onGo} />
+        <SchemaHint check={check} />
       </Tabs.Panel>
-      <Tabs.Panel value="trial" tabIndex={0}><TrialResult name={name} files={files} trial={fix.trial} onGo={onGo} /></Tabs.Panel>
+      <Tabs.Panel value="trial" tabIndex={0}><TrialResult name={name} files={files} trial={fix.trial} texts={{ help: t('trial.help'), live: t('trial.live.help'), effects: t('trial.effects') }} onGo={onGo} /></Tabs.Panel>
+      <Tabs.Panel value="run"><RunTab name={name} files={files} check={check} run={sample} onGo={onGo} /></Tabs.Panel>
       <Tabs.Panel value="tests" tabIndex={0}>
         <div className="row wrap">
           <Button variant="default" disabled={!hasTests} loading={run.isPending} onClick={() => run.mutate(undefined)}>{t('tests.run')}</Button>
@@ -63,16 +71,6 @@ export function Panel({ cluster, name, files, check, messages, warnings, fix, on
         </ul>
       </Tabs.Panel>
     </Tabs>
-  )
-}
-
-function CheckStatus({ check, errors, python }: { check: Check; errors: number; python: boolean }) {
-  const unchecked = useLanguageServer().data?.available === false || python
-  if (check.error !== undefined) return <Failed error={check.error} />
-  return (
-    <div role="status" className="small quiet">
-      {!check.fresh ? t('check.running') : errors > 0 ? t('check.bad', { n: errors }) : <>{t('check.good')} {unchecked && t('check.noTypes')}</>}
-    </div>
   )
 }
 

@@ -1,4 +1,4 @@
-// The result of running the edited code with a failed input.
+// The result of running the edited code with a failed input or with sample input.
 import { Button } from '@mantine/core'
 import type { ReactNode } from 'react'
 import type { Trial } from '../../api/types'
@@ -10,19 +10,28 @@ import { t, took } from '../../text'
 import { BuildMessages, type Place } from './BuildMessages'
 import type { Fix } from './useFix'
 
-export function TrialResult({ name, files, trial, onGo }: { name: string; files: Files; trial: Fix['trial']; onGo: (place: Place) => void }) {
+interface Props {
+  name: string
+  files: Files
+  trial: Fix['trial']
+  /** Shown before the first trial, beside the live button, and after a live trial. */
+  texts: { help: string; live: string; effects: string }
+  onGo: (place: Place) => void
+}
+
+export function TrialResult({ name, files, trial, texts, onGo }: Props) {
   if (trial.isPending) return <p className="quiet small" role="status">{t('trial.running')}</p>
   if (trial.isError) return <Failed error={trial.error} />
-  if (!trial.data) return <p className="quiet small">{t('trial.help')}</p>
+  if (!trial.data) return <p className="quiet small">{texts.help}</p>
   const { result, live } = trial.data
   return (
     <div className="trial" data-outcome={result.outcome}>
       <div role="status"><Verdict result={result} /> {trial.data.files !== files && <span className="quiet">{t('trial.old')}</span>}</div>
       {result.outcome === 'blocked'
-        ? <div className="trial-live"><span>{t('trial.live.help')}</span><Button variant="default" onClick={() => trial.mutate(true)}>{t('trial.live')}</Button></div>
+        ? <div className="trial-live"><span>{texts.live}</span><Button variant="default" onClick={() => trial.mutate(true)}>{t('trial.live')}</Button></div>
         : result.error && <div className="trial-error"><ErrorLine name={name} result={result} onGo={onGo} /> {errorText(result.error)}</div>}
       <BuildMessages list={result.messages} severity="error" onGo={onGo} />
-      {live && result.operations.length > 0 && <div className="warn-text">{t('trial.effects')}</div>}
+      {live && result.operations.length > 0 && <div className="warn-text">{texts.effects}</div>}
       {result.warning && <div className="warn-text">{result.warning}</div>}
       <Details result={result} />
     </div>

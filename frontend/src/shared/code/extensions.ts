@@ -8,7 +8,7 @@ import { EditorState, type Extension, Prec } from '@codemirror/state'
 import { drawSelection, EditorView, highlightActiveLine, highlightActiveLineGutter, hoverTooltip, keymap, lineNumbers } from '@codemirror/view'
 import { look } from './look'
 import { markerField } from './marker'
-import type { CodeEditorProps } from './types'
+import type { CodeEditorProps, Completion as Option } from './types'
 
 export const basics: Extension = [
   lineNumbers(), foldGutter(), lintGutter(), highlightActiveLine(), highlightActiveLineGutter(), history(), drawSelection(), indentOnInput(), bracketMatching(),
@@ -56,7 +56,12 @@ async function completed(context: CompletionContext, { completions, readOnly }: 
   if (!completions || readOnly) return null
   const list = await completions({ text: context.state.doc.toString(), offset: context.pos, explicit: context.explicit })
   if (!list || context.aborted) return null
-  return { from: list.from, options: list.options as Completion[], validFor: /^[\w$]*$/ }
+  return { from: list.from, options: list.options.map(optionOf), validFor: /^[\w$]*$/ }
+}
+
+function optionOf({ info, ...option }: Option): Completion {
+  if (info === undefined) return option
+  return { ...option, info: typeof info === 'string' ? info : () => info().then((text) => (text ? document.createTextNode(text) : null)) }
 }
 
 function hovered(said: string): HTMLElement {

@@ -1,4 +1,4 @@
-import { javascript } from '@codemirror/lang-javascript'
+import { typescriptLanguage } from '@codemirror/lang-javascript'
 import { json } from '@codemirror/lang-json'
 import { python } from '@codemirror/lang-python'
 import { yaml } from '@codemirror/lang-yaml'
@@ -13,7 +13,7 @@ export function languageOf(language: Language): Extension {
 
 function grammarOf(language: Language): Extension {
   switch (language) {
-    case 'typescript': return javascript({ typescript: true })
+    case 'typescript': return typescriptLanguage // without CodeMirror's completions, which would duplicate the type checker's
     case 'json': return json()
     case 'python': return python()
     case 'yaml': return yaml()

@@ -50,9 +50,10 @@ const view = EditorView.theme({
   '.cm-diagnostic-error': { borderLeft: '4px solid var(--sb-down)' },
   '.cm-diagnostic-warning': { borderLeft: '4px solid var(--sb-unknown)' },
   '.cm-diagnostic-info': { borderLeft: '4px solid var(--sb-focus)' },
-  '.cm-lintRange-error': { backgroundImage: 'none', textDecoration: 'underline wavy var(--sb-down)', textUnderlineOffset: '3px' },
-  '.cm-lintRange-warning': { backgroundImage: 'none', textDecoration: 'underline wavy var(--sb-unknown)', textUnderlineOffset: '3px' },
-  '.cm-lintRange-info': { backgroundImage: 'none', textDecoration: 'underline dotted var(--sb-focus)', textUnderlineOffset: '3px' },
+  // WebKitGTK ignores a style or color in the text-decoration shorthand.
+  '.cm-lintRange-error': { backgroundImage: 'none', textDecorationLine: 'underline', textDecorationStyle: 'wavy', textDecorationColor: 'var(--sb-down)', textUnderlineOffset: '3px' },
+  '.cm-lintRange-warning': { backgroundImage: 'none', textDecorationLine: 'underline', textDecorationStyle: 'wavy', textDecorationColor: 'var(--sb-unknown)', textUnderlineOffset: '3px' },
+  '.cm-lintRange-info': { backgroundImage: 'none', textDecorationLine: 'underline', textDecorationStyle: 'dotted', textDecorationColor: 'var(--sb-focus)', textUnderlineOffset: '3px' },
   '.cm-lint-marker': { width: '0.8em', height: '0.8em', borderRadius: '50%', marginTop: 'var(--sb-1)', content: '""' },
   '.cm-lint-marker-error': { content: '""', backgroundColor: 'var(--sb-down)', borderRadius: '1px' },
   '.cm-lint-marker-warning': { content: '""', backgroundColor: 'var(--sb-unknown)' },

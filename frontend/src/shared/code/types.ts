@@ -24,8 +24,8 @@ export interface Completion {
   type?: 'class' | 'constant' | 'enum' | 'function' | 'interface' | 'keyword' | 'method' | 'property' | 'text' | 'type' | 'variable'
   /** A few words beside the label, such as a type. */
   detail?: string
-  /** Help, shown for the chosen one. */
-  info?: string
+  /** Help for the selected completion. A function is called when it is selected. */
+  info?: string | (() => Promise<string | undefined>)
   /** What is put in when it is not the label. */
   apply?: string
   boost?: number
