@@ -73,5 +73,6 @@ func rules() []rule {
 		{"POST", "/notifiers/*/test", changesIt, false},
 		{"POST", "/backups/*/run", changesIt, false},
 		{"POST", "/backups/*/resume", destructive, false},
+		{"POST", "/channels/preview", reads, false},
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 
+	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/service"
@@ -27,7 +28,7 @@ func (messages) Groups(context.Context, client.FailureGroupQuery) (client.Failur
 }
 
 // trials succeeds without running any code.
-type trials struct{}
+type trials struct{ admin.Previews }
 
 func (trials) Run(context.Context, deploy.Source, string, bool) (client.Trial, error) {
 	return client.Trial{Outcome: "done"}, nil
