@@ -19,7 +19,7 @@ import start from './start.mjs'
 const lanes = [{
   theme: 'dark',
   clustered: ['screens', 'navigation', 'manual', 'monitoring', 'services', 'npm', 'editor', 'files', 'queues', 'security', 'secondfactor', 'clusters'],
-  standalone: ['incident', 'charts', 'guide', 'setup', 'local', 'home', 'full'],
+  standalone: ['incident', 'charts', 'guide', 'mapper', 'setup', 'local', 'home', 'full'],
 }, {
   theme: 'light',
   clustered: ['definitions', 'objects', 'kinds', 'jobs', 'safety', 'configuration', 'system', 'backups'],

@@ -19,6 +19,7 @@ import { failures } from './de/failures'
 import { flow } from './de/flow'
 import { frame } from './de/frame'
 import { guide } from './de/guide'
+import { mapper } from './de/mapper'
 import { health } from './de/health'
 import { history } from './de/history'
 import { jobs } from './de/jobs'
@@ -68,6 +69,7 @@ export const de = {
   ...flow,
   ...frame,
   ...guide,
+  ...mapper,
   ...health,
   ...history,
   ...jobs,

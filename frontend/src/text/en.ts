@@ -19,6 +19,7 @@ import { failures } from './en/failures'
 import { flow } from './en/flow'
 import { frame } from './en/frame'
 import { guide } from './en/guide'
+import { mapper } from './en/mapper'
 import { health } from './en/health'
 import { history } from './en/history'
 import { jobs } from './en/jobs'
@@ -69,6 +70,7 @@ export const en = {
   ...flow,
   ...frame,
   ...guide,
+  ...mapper,
   ...health,
   ...history,
   ...jobs,

@@ -1,13 +1,13 @@
 // The guided integration: source, language and target become a deployed service with its channel or job.
-import { Button } from '@mantine/core'
+import { Button, SegmentedControl } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
-import { type SubmitEvent, useState } from 'react'
+import { lazy, type SubmitEvent, Suspense, useState } from 'react'
 import type { Cluster } from '../../api/types'
 import { ownZone } from '../../shared/jobs/zones'
-import type { Route } from '../../shared/router/router'
-import { Blank, Shown } from '../../shared/ui/states'
+import { href, replace, type Route } from '../../shared/router/router'
+import { Blank, Loading, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
-import { create, stepsOf } from './create'
+import { create, newKey, stepsOf } from './create'
 import { type Form, Text } from './fields'
 import './guide.css'
 import { type Choices, initialChoices, planOf, sources } from './plan'
@@ -19,32 +19,53 @@ import { SourceSection } from './SourceSection'
 import { LanguageSection, TargetSection } from './TargetSection'
 import { type Existing, nameInUse, parseInput, validate } from './validate'
 
+const NewMapping = lazy(async () => ({ default: (await import('./mapper/Mapper')).NewMapping }))
+const EditMapping = lazy(async () => ({ default: (await import('./mapper/Mapper')).EditMapping }))
+
 export default function Guide({ cluster, route }: { cluster: Cluster; route: Route }) {
-  const { service, source } = route.query
+  const { service, source, mode, mapping } = route.query
   const id = JSON.stringify([cluster.id, service, source])
-  return <Page key={id} id={id} cluster={cluster} service={service} source={source} />
+  if (mapping !== undefined) return <MappingPage key={cluster.id + mapping} cluster={cluster} name={mapping} />
+  return <Page key={id} id={id} cluster={cluster} service={service} source={source} mapped={mode === 'map' && service === undefined} />
 }
 
 /** Unfinished forms, so that the user can leave to create a connection and come back. */
 const unfinished = new Map<string, Choices>()
 
-function Page({ id, cluster, service, source }: { id: string; cluster: Cluster; service: string | undefined; source: string | undefined }) {
+function Page({ id, cluster, service, source, mapped }: { id: string; cluster: Cluster; service: string | undefined; source: string | undefined; mapped: boolean }) {
   const existing = useExisting(cluster.id)
   const [created, setCreated] = useState<Created>()
   if (created) return <Result cluster={cluster} created={created} onRestart={() => setCreated(undefined)} />
+  const form = (has: Existing) => {
+    if (service !== undefined && !has.services.some((one) => one.name === service)) return <Blank title={t('guide.missing', { service })} />
+    const props = { cluster, existing: has, initial: () => (mapped ? undefined : unfinished.get(id)) ?? suggest(has, service, source), onCreated: setCreated }
+    return mapped ? <Suspense fallback={<Loading />}><NewMapping {...props} /></Suspense> : <Setup id={id} {...props} />
+  }
   return (
     <div className="page">
       <div className="head">
         <div className="grow">
           <h1>{service === undefined ? t('place.guide') : t('guide.extend', { service })}</h1>
-          <div className="quiet">{t(service === undefined ? 'guide.help' : 'guide.extend.help')}</div>
+          <div className="quiet">{t(mapped ? 'mapper.help' : service === undefined ? 'guide.help' : 'guide.extend.help')}</div>
         </div>
+        {service === undefined && (
+          <SegmentedControl
+            aria-label={t('mapper.switch')} value={mapped ? 'map' : 'pass'} data={[{ value: 'pass', label: t('mapper.switch.pass') }, { value: 'map', label: t('mapper.switch.map') }]}
+            onChange={(mode) => replace(href(['c', cluster.id, 'guide'], { source, mode: mode === 'map' ? mode : undefined }))}
+          />
+        )}
       </div>
-      <Shown of={existing}>
-        {(has) => (service !== undefined && !has.services.some((one) => one.name === service)
-          ? <Blank title={t('guide.missing', { service })} />
-          : <Setup id={id} cluster={cluster} existing={has} initial={() => unfinished.get(id) ?? suggest(has, service, source)} onCreated={setCreated} />)}
-      </Shown>
+      <Shown of={existing}>{form}</Shown>
+    </div>
+  )
+}
+
+function MappingPage({ cluster, name }: { cluster: Cluster; name: string }) {
+  const existing = useExisting(cluster.id, name)
+  return (
+    <div className="page">
+      <div className="head"><div className="grow"><h1>{t('mapper.title', { name })}</h1></div></div>
+      <Shown of={existing}>{(has) => <Suspense fallback={<Loading />}><EditMapping cluster={cluster} existing={has} name={name} /></Suspense>}</Shown>
     </div>
   )
 }
@@ -56,8 +77,6 @@ function suggest(existing: Existing, service: string | undefined, source: string
   const candidates = Array.from({ length: 20 }, (_, i) => ({ ...start, name: i === 0 ? base : `${base}-${i + 1}` }))
   return candidates.find((one) => nameInUse(planOf(one, '', undefined), existing) === undefined) ?? start
 }
-
-const newKey = () => Array.from(crypto.getRandomValues(new Uint8Array(24)), (byte) => byte.toString(16).padStart(2, '0')).join('')
 
 interface SetupProps {
   id: string

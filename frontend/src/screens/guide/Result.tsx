@@ -22,11 +22,13 @@ export interface Created {
   plan: Plan
   apiKey: string
   problems: string[]
+  /** The mapper generated the service, so it does not accept the generic test input. */
+  mapped?: boolean
 }
 
 /** How to call what was created, and where to continue. */
 export function Result({ cluster, created, onRestart }: { cluster: Cluster; created: Created; onRestart: () => void }) {
-  const { choices, plan, problems } = created
+  const { choices, plan, problems, mapped } = created
   const steps = stepsOf(plan)
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => heading.current?.focus(), [])
@@ -38,6 +40,7 @@ export function Result({ cluster, created, onRestart }: { cluster: Cluster; crea
         <div className="actions">
           <Button variant="default" onClick={onRestart}>{t('guide.another')}</Button>
           <Button variant="default" component="a" href={at(['flow'], { focus: `service/${plan.service}` })}>{t('guide.flow')}</Button>
+          {mapped && <Button variant="default" component="a" href={at(['guide'], { mapping: choices.name })}>{t('mapper.edit')}</Button>}
           {plan.code && <Button component="a" href={at(['package', plan.code.name])}>{t('guide.edit')}</Button>}
         </div>
       </div>
@@ -45,20 +48,21 @@ export function Result({ cluster, created, onRestart }: { cluster: Cluster; crea
         <Progress cluster={cluster} steps={steps} done={steps.length} />
         {problems.map((problem) => <div key={problem} className="box warn" role="alert">{problem}</div>)}
         <Usage cluster={cluster} created={created} />
-        <TestCall cluster={cluster} plan={plan} />
+        {!mapped && <TestCall cluster={cluster} plan={plan} />}
         <RecentMessages cluster={cluster} filter={{ service: plan.service }} />
       </div>
     </div>
   )
 }
 
-function Usage({ cluster, created: { choices, plan, apiKey } }: { cluster: Cluster; created: Created }) {
+function Usage({ cluster, created: { choices, plan, apiKey, mapped } }: { cluster: Cluster; created: Created }) {
   const { name } = plan.trigger
   const { topic, inboxFolder } = defaults(choices)
   if (choices.source === 'schedule') return <NextRuns cluster={cluster} name={name} zone={choices.zone} />
-  if (choices.source === 'topic') return <Panel title={t('guide.use.topic')}><CopyCommand open cluster={cluster} words={['topics', 'publish', topic.trim(), '-d', sampleInput]} /></Panel>
+  if (choices.source === 'topic') return <Panel title={t('guide.use.topic')}><CopyCommand open cluster={cluster} words={['topics', 'publish', topic.trim(), '-d', mapped ? '@message.json' : sampleInput]} /></Panel>
   if (choices.source === 'file') {
     const root = inboxFolder.trim()
+    if (mapped) return <Panel title={t('guide.use.file')}><p className="quiet">{choices.inbox === '' ? t('mapper.use.folder', { folder: root.startsWith('/') ? root : `DIR/files/${root}` }) : t('mapper.use.connection', { name: choices.inbox })}</p></Panel>
     return (
       <Panel title={t('guide.use.file')}>
         {choices.inbox === ''

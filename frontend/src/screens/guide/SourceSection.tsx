@@ -11,9 +11,10 @@ import { sources } from './plan'
 
 const icons = { http: Globe, schedule: Clock, file: FolderInput, topic: Inbox }
 
-export function SourceSection({ form }: { form: Form }) {
+/** A schedule has no message, so it is not offered if the input is `mapped`. */
+export function SourceSection({ form, mapped = false }: { form: Form; mapped?: boolean }) {
   const { choices, set } = form
-  const cards = sources.map((value) => ({ value, icon: icons[value], title: t(`guide.source.${value}`), help: t(`guide.source.${value}.help`) }))
+  const cards = sources.filter((value) => !mapped || value !== 'schedule').map((value) => ({ value, icon: icons[value], title: t(`guide.source.${value}`), help: t(`guide.source.${value}.help`) }))
   return (
     <Panel title={t('guide.source')} className="guide-section">
       <Cards label={t('guide.source')} cards={cards} value={choices.source} onChange={(source) => set({ source })} />
@@ -24,7 +25,7 @@ export function SourceSection({ form }: { form: Form }) {
           <Text form={form} field="payload" label={t('guide.payload')} />
         </>
       )}
-      {choices.source === 'file' && <FolderFields form={form} />}
+      {choices.source === 'file' && <FolderFields form={form} mapped={mapped} />}
       {choices.source === 'topic' && <Text form={form} field="topic" label={t('guide.topic')} description={t('guide.topic.help')} />}
     </Panel>
   )
@@ -54,7 +55,7 @@ function EndpointFields({ form }: { form: Form }) {
   )
 }
 
-function FolderFields({ form }: { form: Form }) {
+function FolderFields({ form, mapped }: { form: Form; mapped: boolean }) {
   const { choices, existing, set } = form
   return (
     <>
@@ -62,7 +63,7 @@ function FolderFields({ form }: { form: Form }) {
         <ConnectionSelect create={t('guide.new.file')} options={connectionsFor('file', ofKind(existing, 'outgoing'))} value={choices.inbox} onChange={(inbox) => set({ inbox })} />
         {choices.inbox === '' && <Text form={form} field="inboxFolder" label={t('guide.inboxFolder')} />}
       </div>
-      <p className="small quiet">{t('guide.inbox.help')} {choices.inbox === '' && t('guide.folder.help')}</p>
+      <p className="small quiet">{t(mapped ? 'mapper.inbox.help' : 'guide.inbox.help')} {choices.inbox === '' && t('guide.folder.help')}</p>
     </>
   )
 }

@@ -14,6 +14,8 @@ export const stepsOf = (plan: Plan): Step[] => [...plan.prerequisites, ...(plan.
 /** `problems` are reasons why a created definition is not active. `left` is what a failure could not remove. */
 export type Outcome = { ok: true; problems: string[] } | { ok: false; failed: Step; error: unknown; left: Step[] }
 
+export const newKey = () => Array.from(crypto.getRandomValues(new Uint8Array(24)), (byte) => byte.toString(16).padStart(2, '0')).join('')
+
 const reason = 'guided integration'
 
 /** Reports the number of completed steps as it proceeds. After a failure it deletes what it has created. */

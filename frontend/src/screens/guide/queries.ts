@@ -7,9 +7,10 @@ import { templateFiles } from '../../shared/packages/templates'
 import { t } from '../../text'
 import type { Existing } from './validate'
 
-export const useExisting = (cluster: string) =>
+/** A page with its own `scope` never starts from the cached result of another one. */
+export const useExisting = (cluster: string, scope = '') =>
   useQuery({
-    queryKey: ['c', cluster, 'guide'], gcTime: 0,
+    queryKey: ['c', cluster, 'guide', scope], gcTime: 0,
     queryFn: async ({ signal }): Promise<Existing> => {
       const [services, ...lists] = await Promise.all([
         admin<List<Service>>(cluster, 'services', { signal }),

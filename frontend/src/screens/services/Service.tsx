@@ -6,6 +6,8 @@ import { may, sees } from '../../api/role'
 import type { Cluster, Service } from '../../api/types'
 import { Activity } from '../../shared/activity/Activity'
 import { useTrace } from '../../shared/messages/queries'
+import { mappingFile } from '../../shared/packages/files'
+import { useSource } from '../../shared/packages/queries'
 import { href, replace, type Route, useRoute } from '../../shared/router/router'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -69,12 +71,14 @@ function One({ cluster, service }: { cluster: Cluster; service: Service }) {
 /** The editor opens at `position`. */
 function Actions({ cluster, service, position }: { cluster: Cluster; service: Service; position: Partial<Route['query']> }) {
   const develops = may(cluster, 'developer')
+  const files = useSource(cluster.id, develops && service.engine === 'typescript' ? [service.name] : undefined, service.hash).data?.files
   const guide = (source: string) => href(['c', cluster.id, 'guide'], { service: service.name, source })
   return (
     <div className="actions">
       {develops && <Button variant="default" component="a" href={guide('http')} leftSection={<Globe size={14} aria-hidden />}>{t('service.expose')}</Button>}
       {develops && <Button variant="default" component="a" href={guide('schedule')} leftSection={<CalendarClock size={14} aria-hidden />}>{t('service.schedule')}</Button>}
       <Button variant="default" component="a" href={href(['c', cluster.id, 'd', 'service', service.name])}>{t('service.definition')}</Button>
+      {develops && files?.[mappingFile] && <Button variant="default" component="a" href={href(['c', cluster.id, 'guide'], { mapping: service.package })}>{t('mapper.edit')}</Button>}
       {service.hash && develops && <Button component="a" href={href(['c', cluster.id, 'package', service.package], position)}>{t('source.edit')}</Button>}
     </div>
   )
