@@ -22,7 +22,7 @@ const lanes = [{
   standalone: ['incident', 'charts', 'guide', 'mapper', 'setup', 'local', 'home', 'full'],
 }, {
   theme: 'light',
-  clustered: ['definitions', 'objects', 'kinds', 'jobs', 'safety', 'configuration', 'system', 'backups'],
+  clustered: ['definitions', 'objects', 'variables', 'kinds', 'jobs', 'safety', 'configuration', 'system', 'backups'],
   standalone: ['flow', 'nodeui', 'sso', 'upgrade', 'nodes', 'forms', 'promotion', 'rollouts', 'away'],
 }]
 const known = lanes.flatMap((one) => [...one.clustered, ...one.standalone])

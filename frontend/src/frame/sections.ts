@@ -36,7 +36,7 @@ const layout: { title: Key; icon: LucideIcon; ids: string[]; gap?: true }[] = [
   { title: 'section.monitoring', icon: Activity, ids: ['statistics', 'logs', 'd/monitoring'], gap: true },
   { title: 'section.cluster', icon: Server, ids: ['nodes', 'balancer', 'odb', 'backup', 'upgrade', 'state'] },
   { title: 'section.security', icon: Shield, ids: ['d/security', 'd/certificate', 'access', 'accounts', 'd/identity', 'keys', 'audit'] },
-  { title: 'section.settings', icon: Settings, ids: ['history', 'apply', 'export'] },
+  { title: 'section.settings', icon: Settings, ids: ['history', 'apply', 'export', 'd/variable'] },
 ]
 
 /** Screens without an entry of their own, and the entry that represents them. */

@@ -44,6 +44,7 @@ import { sso } from './de/sso'
 import { state } from './de/state'
 import { statistics } from './de/statistics'
 import { upgrade } from './de/upgrade'
+import { variables } from './de/variables'
 import { window } from './de/window'
 
 // German. The types demand every key of English and no other.
@@ -94,5 +95,6 @@ export const de = {
   ...state,
   ...statistics,
   ...upgrade,
+  ...variables,
   ...window,
 }

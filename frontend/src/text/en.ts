@@ -44,6 +44,7 @@ import { sso } from './en/sso'
 import { state } from './en/state'
 import { statistics } from './en/statistics'
 import { upgrade } from './en/upgrade'
+import { variables } from './en/variables'
 import { window } from './en/window'
 
 // English, the reference, a file a screen. Keys in order; {names} are filled in,
@@ -95,5 +96,6 @@ export const en = {
   ...state,
   ...statistics,
   ...upgrade,
+  ...variables,
   ...window,
 }

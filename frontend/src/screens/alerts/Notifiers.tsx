@@ -7,6 +7,7 @@ import type { Cluster, Definition } from '../../api/types'
 import { TestNotifier } from '../../shared/health/TestNotifier'
 import { href } from '../../shared/router/router'
 import { Blank, Shown } from '../../shared/ui/states'
+import { plainSpec } from '../../shared/values/binding'
 import { t } from '../../text'
 
 interface NotifierSpec {
@@ -62,8 +63,9 @@ function filterText({ enabled = true, severity, rules = [], objects = [] }: Noti
   return filters.length === 0 ? t('alerts.scope.all') : filters.join(', ')
 }
 
-function NotifierRow({ cluster, notifier: { name, spec: stored } }: { cluster: Cluster; notifier: Definition }) {
-  const spec = stored as NotifierSpec
+function NotifierRow({ cluster, notifier }: { cluster: Cluster; notifier: Definition }) {
+  const { name } = notifier
+  const spec = plainSpec(notifier) as NotifierSpec
   const { type = 'mail', format, to, service } = spec
   const shownType = type === 'webhook' && (format === 'slack' || format === 'teams') ? format : type
   return (

@@ -13,6 +13,7 @@ import { applies, type Field, prune } from '../../shared/form/model'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
+import { variablesOf } from '../../shared/values/binding'
 import { same } from '../../shared/values/diff'
 import { t } from '../../text'
 import { type Progress, runBulk } from './bulk'
@@ -83,6 +84,7 @@ function Setting({ cluster, kind, fields, rows, start, given, onClose }: Props &
   const changed = (row: Definition) => prune(fields, setAt(row.spec, [name], value) ?? {})
   const fits = (row: Definition) => field !== undefined && applies(field, fields, row.spec)
   const differ = rows.filter((row) => fits(row) && !same(changed(row), row.spec))
+  const bound = differ.filter((row) => variablesOf({ spec: getAt(row.spec, [name]), resolved: row.resolved && (getAt(row.resolved, [name]) ?? null) }).length > 0)
   const stops = given.field?.type === 'boolean' && value === false
   const run = async (row: Definition): Promise<Done | undefined> => {
     const written = await save(cluster, { kind: kind.name, name: row.name, spec: changed(row), version: row.version, reason })
@@ -107,6 +109,7 @@ function Setting({ cluster, kind, fields, rows, start, given, onClose }: Props &
         </FormParts>
       )}
       <p role="status">{t('bulk.differ', { n: differ.length, all: rows.length })}</p>
+      {bound.length > 0 && <div className="box warn">{t('variables.bulk', { n: bound.length })}</div>}
       {stops && <StopsOf cluster={cluster} definitions={differ} />}
       {!stops && differ.length > 0 && (
         <div style={{ maxHeight: 200, overflow: 'auto', marginBottom: 'var(--sb-2)' }} tabIndex={0} role="region" aria-label={t('diff.place')}>

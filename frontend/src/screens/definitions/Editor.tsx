@@ -98,6 +98,7 @@ function Draft({ cluster, kind, fields, stored, view, edit, setEdit, spec, fault
   const searchable = view === 'form' && fields.some((field) => field.advanced)
   const parts: FormContext = {
     search: searchable ? search.trim().toLowerCase() : '', spec, stored: edit.base, faults: at, readOnly: !writes, names, offers,
+    variables: { cluster: cluster.id, owner: edit.name.trim() },
     link: (other, name) => href(['c', cluster.id, 'd', other, name]),
     ...(writes && { make: (other: string, pointer: string) => href(['c', cluster.id, 'new', other], { for: kind.name, name: stored?.name ?? '', at: pointer }) }),
     change: (path, value) => setEdit(({ broken: _, ...now }) => ({ ...now, spec: setAt(now.spec, path, value) ?? {} })),

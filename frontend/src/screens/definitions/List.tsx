@@ -4,7 +4,7 @@ import { useMemo, useState } from 'react'
 import { useDefinitions } from '../../api/queries'
 import { may, writerOf } from '../../api/role'
 import type { Cluster, Definition, Kind } from '../../api/types'
-import { type Field, fieldsOf, type Schema } from '../../shared/form/model'
+import { type Field, fieldsOfKind } from '../../shared/form/model'
 import { DataTable } from '../../shared/list/DataTable'
 import { useActions } from '../../shared/router/actions'
 import { go, href } from '../../shared/router/router'
@@ -24,7 +24,7 @@ const id = (row: Definition) => row.name
 export function DefinitionList({ cluster, kind }: { cluster: Cluster; kind: Kind }) {
   const definitions = useDefinitions(cluster.id, kind.name)
   const [bulk, setBulk] = useState<{ rows: Definition[]; what: BulkAct; clear: () => void }>()
-  const fields = useMemo(() => fieldsOf(kind.schema as Schema), [kind.schema])
+  const fields = useMemo(() => fieldsOfKind(kind), [kind])
   const columns = useColumns(cluster, kind, fields)
   const writes = may(cluster, writerOf(kind.name))
   const make = href(['c', cluster.id, 'new', kind.name])

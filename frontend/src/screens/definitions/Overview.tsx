@@ -8,6 +8,7 @@ import { Activity } from '../../shared/activity/Activity'
 import type { ChannelSpec } from '../../shared/activity/curl'
 import { Endpoint } from '../../shared/activity/Endpoint'
 import { href } from '../../shared/router/router'
+import { plainSpec, variablesOf } from '../../shared/values/binding'
 import { t } from '../../text'
 import { ChannelFiles } from './ChannelFiles'
 import { securityOf, sourceOf, targetOf } from './summary'
@@ -19,13 +20,18 @@ interface Props {
 }
 
 export default function Overview({ kind, ...props }: Props & { kind: 'channel' | 'outgoing' }) {
-  const { cluster, definition: { name, spec } } = props
+  const { cluster, definition: { name } } = props
+  const spec = plainSpec(props.definition)
+  const variables = variablesOf(props.definition).map((one) => ({ kind: 'variable', name: one }))
   const description = getAt(spec, ['description'])
   const listsFiles = getAt(spec, ['transport']) === 'file' && getAt(spec, ['enabled']) !== false && sees(cluster, 'support')
   return (
     <Activity cluster={cluster} kind={kind} name={name}>
       {typeof description === 'string' && <p className="quiet">{description}</p>}
-      <dl className="definition-facts">{kind === 'channel' ? <ChannelFacts {...props} /> : <ConnectionFacts {...props} />}</dl>
+      <dl className="definition-facts">
+        {kind === 'channel' ? <ChannelFacts {...props} /> : <ConnectionFacts {...props} />}
+        {variables.length > 0 && <div><dt>{t('kinds.many.variable')}</dt><dd><Links cluster={cluster} to={variables} /></dd></div>}
+      </dl>
       {kind === 'channel' && <Endpoint cluster={cluster} name={name} />}
       {listsFiles && <ChannelFiles cluster={cluster} channel={name} />}
     </Activity>
@@ -38,7 +44,8 @@ function Links({ cluster, to }: { cluster: Cluster; to: readonly { kind: string;
   ))
 }
 
-function ChannelFacts({ cluster, definition: { spec } }: Props) {
+function ChannelFacts({ cluster, definition }: Props) {
+  const spec = plainSpec(definition)
   const { service = '', connection } = spec as ChannelSpec
   const security = securityOf(spec)
   return (
@@ -53,12 +60,13 @@ function ChannelFacts({ cluster, definition: { spec } }: Props) {
 
 const maxUsers = 10
 
-function ConnectionFacts({ cluster, definition: { kind, name, spec } }: Props) {
+function ConnectionFacts({ cluster, definition }: Props) {
+  const { kind, name } = definition
   const references = useReferences(cluster.id, kind, name).data ?? []
   const users = [...new Map(references.map((one) => [`${one.kind}/${one.name}`, one])).values()]
   return (
     <>
-      <div><dt>{t('objects.column.target')}</dt><dd><code>{targetOf(spec)}</code></dd></div>
+      <div><dt>{t('objects.column.target')}</dt><dd><code>{targetOf(plainSpec(definition))}</code></dd></div>
       {users.length > 0 && (
         <div>
           <dt>{t('objects.usedBy')}</dt>

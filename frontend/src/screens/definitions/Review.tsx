@@ -4,7 +4,7 @@ import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { problemOf } from '../../api/http'
 import { pointerOf } from '../../api/pointer'
-import type { Cluster, Definition } from '../../api/types'
+import type { Cluster, Definition, Plan } from '../../api/types'
 import { DiffTable } from '../../shared/changes/Diff'
 import type { Fault } from '../../shared/form/check'
 import type { Field } from '../../shared/form/model'
@@ -43,7 +43,8 @@ export function Review(props: Props) {
   const plan = useQuery({ queryKey: ['plan', cluster.id, wanted], queryFn: () => dryRun(cluster, wanted), retry: false, gcTime: 0, staleTime: Infinity })
   const refused = plan.isError ? problemOf(plan.error) : undefined
   // The server's diff is what will be stored. It also has other users' changes if the draft is outdated.
-  const reviewed = plan.data && (stored?.version ?? 0) === wanted.version ? plan.data.changes.flatMap((one) => one.diff) : changes
+  const reviewed = plan.data && (stored?.version ?? 0) === wanted.version ? plan.data.changes.filter((one) => one.kind === wanted.kind).flatMap((one) => one.diff) : changes
+  const users = plan.data?.changes.filter((one) => one.kind !== wanted.kind) ?? []
   const faults = refused ? specFaults(refused, true) : []
   return (
     <Dialog onClose={onClose} title={title} size="xl">
@@ -54,6 +55,7 @@ export function Review(props: Props) {
         }}
       >
         <DiffTable changes={reviewed} secrets={secrets} />
+        {users.length > 0 && <UserChanges users={users} />}
         <div style={{ marginTop: 'var(--sb-3)' }} role="status">
           {plan.isPending && <span className="quiet">{t('save.checking')}</span>}
           {plan.isSuccess && <span style={{ color: 'var(--sb-up)' }}>{t('save.checked')}</span>}
@@ -78,5 +80,19 @@ export function Review(props: Props) {
         </div>
       </form>
     </Dialog>
+  )
+}
+
+const maxUsers = 20
+
+/** What a variable's new value changes in the definitions that use it. */
+function UserChanges({ users }: { users: Plan['changes'] }) {
+  const changes = users.slice(0, maxUsers).flatMap(({ kind, name, diff: fields }) => fields.map((one) => ({ ...one, pointer: `/${kind}/${name}: ${one.pointer.slice(1)}` })))
+  return (
+    <>
+      <p><strong>{t('variables.alsoChanges', { n: users.length })}</strong></p>
+      <DiffTable changes={changes} />
+      {users.length > maxUsers && <p className="quiet">{t('bulk.more', { n: users.length - maxUsers })}</p>}
+    </>
   )
 }

@@ -3,6 +3,7 @@ import { useQueries } from '@tanstack/react-query'
 import { admin, definitionPath, useStats } from '../../api/queries'
 import type { Cluster, Definition, Figures, List, Reference } from '../../api/types'
 import { href } from '../../shared/router/router'
+import { plainSpec } from '../../shared/values/binding'
 import { t, time } from '../../text'
 
 /** More than these are counted, not looked at one by one. */
@@ -31,7 +32,7 @@ export function StopsOf({ cluster, definitions }: { cluster: Cluster; definition
               {figures && figures.count === 0 && <div className="quiet">{t('stops.noCalls')}</div>}
               {users.length > 0 && (
                 <div>{t('stops.used', { n: users.length })}{' '}
-                  {users.slice(0, 8).map((user, j) => <span key={user.kind + user.name + user.pointer}>{j > 0 && ', '}<a href={href(['c', cluster.id, 'd', user.kind, user.name])}>{user.kind}/{user.name}</a></span>)}
+                  {users.slice(0, 8).map((user, j) => <span key={user.kind + user.name + user.pointer}>{j > 0 && ', '}<a href={href(['c', cluster.id, 'd', user.kind, user.name])}>{user.kind}/{user.name}</a>{one.kind === 'variable' && ` (${user.pointer?.slice(1)})`}</span>)}
                   {users.length > 8 && ' …'}
                 </div>
               )}
@@ -71,7 +72,7 @@ function figuresOf(one: { kind: string; name: string }, stats: { services: Figur
 
 /** Where it is reached, as far as its spec says in words that all kinds share. */
 function endpointOf(one: Definition): string {
-  const spec = (one.spec ?? {}) as Record<string, unknown>
+  const spec = (plainSpec(one) ?? {}) as Record<string, unknown>
   const place = [spec.method, spec.path ?? spec.url ?? spec.host].filter((part) => typeof part === 'string').join(' ')
   return place === '' ? '' : ` · ${place}`
 }

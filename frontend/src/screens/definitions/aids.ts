@@ -8,11 +8,12 @@ import { zoneNames } from '../../shared/jobs/zones'
 interface Aid {
   /** Stands beside the fields, and tells them what is wrong while one types. */
   Beside: LazyExoticComponent<ComponentType<{ cluster: Cluster; name: string | undefined; onFaults: (faults: Fault[]) => void }>>
-  offers: FormContext['offers']
+  offers?: FormContext['offers']
 }
 
 export const aids: Readonly<Partial<Record<string, Aid>>> = {
   job: { Beside: lazy(() => import('../../shared/jobs/When')), offers: { '/zone': zoneNames } },
+  variable: { Beside: lazy(() => import('./VariableUsers')) },
 }
 
 /** Kinds whose definitions are called or call: their lists say how that went, and they lead to the messages. */

@@ -4,7 +4,8 @@ import { type Document, isMap, isNode, isPair, isSeq, LineCounter, parseDocument
 import { isObject, parsePointer, type Path, pointerOf } from '../../api/pointer'
 import type { Diagnostic } from '../../shared/code/CodeEditor'
 import { check, type Fault } from '../../shared/form/check'
-import { applies, type Field } from '../../shared/form/model'
+import { applies, boundTo, type Field } from '../../shared/form/model'
+import { isBinding } from '../../shared/values/binding'
 import { diff } from '../../shared/values/diff'
 import { toYAML } from '../../shared/values/yaml'
 import { t } from '../../text'
@@ -70,10 +71,11 @@ function shapeFaults(fields: Field[], spec: unknown, at: Path = []): Fault[] {
 
 function valueFaults(field: Field, value: unknown, at: Path): Fault[] {
   const wrong = (): Fault[] => [{ pointer: pointerOf(at), message: t('yaml.type', { type: field.type }) }]
+  if (boundTo(field, value) !== undefined) return []
   switch (field.type) {
     case 'object': return shapeFaults(field.fields ?? [], value, at)
     case 'list': return Array.isArray(value) ? value.flatMap((one, i) => (field.item ? valueFaults(field.item, one, [...at, i]) : [])) : wrong()
-    case 'map': return isObject(value) && Object.values(value).every((one) => typeof one === 'string') ? [] : wrong()
+    case 'map': return isObject(value) && Object.values(value).every((one) => typeof one === 'string' || (field.variable && isBinding(one))) ? [] : wrong()
     case 'boolean': return typeof value === 'boolean' ? [] : wrong()
     case 'integer': case 'number': return typeof value === 'number' ? [] : wrong()
     case 'secret': return typeof value === 'string' || (isObject(value) && typeof value.ref === 'string') ? [] : wrong()

@@ -3,7 +3,7 @@ import * as z from 'zod/mini'
 import { readJSON } from '../../api/json'
 import { getAt, isObject, parsePointer, setAt } from '../../api/pointer'
 import type { Field } from '../../shared/form/model'
-import { isExternal, withoutSecrets } from '../../shared/form/secrets'
+import { embedsSecret, isExternal, withoutSecrets } from '../../shared/form/secrets'
 import { href } from '../../shared/router/router'
 import { keysOf, read, write } from '../../shared/ui/store'
 import { isSecretRef, same } from '../../shared/values/diff'
@@ -38,11 +38,6 @@ export function removeUnsafeDrafts(): void {
     if (!draft || (draft.format === undefined && changedValues(draft.spec, draft.base, mayBeSecret).length > 0)) write(name, undefined)
   }
 }
-
-/** A private key, or a URL with a password or a credential in its query. Users paste these into ordinary fields. */
-const embedded = /PRIVATE KEY-----|:\/\/[^\s/:@]*:[^\s/@]+@|:\/\/[^\s?]*\?(?:[^\s&]*&)*[\w.-]*(?:auth|token|secret|pass|pwd|session|credential|sig|key|sas|jwt|code|appid)[\w.-]*=[^\s&]/i
-
-const embedsSecret = (value: unknown) => typeof value === 'string' && embedded.test(value)
 
 /** Without a schema, a secret is recognized as a reference or ciphertext that the user has typed. */
 const mayBeSecret = (value: unknown) => (isSecretRef(value) ? !isExternal(value.ref) : embedsSecret(value) || (typeof value === 'string' && /^(secret:)?sealed:/.test(value)))

@@ -11,9 +11,10 @@ import { healthText, ObjectHealth } from '../../shared/health/HealthMark'
 import { FindingsComplete } from '../../shared/health/HealthScope'
 import type { ShownColumn } from '../../shared/list/DataTable'
 import { Ago } from '../../shared/ui/time'
+import { plainSpec, variablesOf } from '../../shared/values/binding'
 import { t } from '../../text'
 import { countedKind } from './aids'
-import { columnsOf, figureColumns } from './columns'
+import { columnsOf, figureColumns, WithVariables } from './columns'
 import { securityOf, sourceOf, targetOf } from './summary'
 
 type Column = ShownColumn<Definition>
@@ -46,11 +47,13 @@ export function useColumns(cluster: Cluster, kind: Kind, fields: Field[]): Colum
 }
 
 function text(id: string, title: string, of: (spec: unknown) => string, least: number): Column {
-  return { id, title, least, standard: true, value: (row) => of(row.spec) }
+  const value = (row: Definition) => of(plainSpec(row))
+  // A binding in the summarized fields changes the summary of the unresolved spec.
+  return { id, title, least, standard: true, value, show: (row) => <WithVariables names={row.resolved && of(row.spec) !== value(row) ? variablesOf(row) : []}>{value(row)}</WithVariables> }
 }
 
 function healthColumn(findings: FindingsOf, complete: boolean, paused: ReadonlyMap<string, string>): Column {
-  const disabled = (row: Definition) => getAt(row.spec, ['enabled']) === false
+  const disabled = (row: Definition) => getAt(plainSpec(row), ['enabled']) === false
   const value = (row: Definition) => {
     if (disabled(row)) return t('objects.disabled')
     return paused.has(row.name) ? t('objects.paused') : healthText(findings(row.name, row.spec), complete)

@@ -34,10 +34,10 @@ export function Dictionaries({ cluster }: { cluster: Cluster }) {
           <table className="plain" aria-label={t('dictionary.title')}>
             <thead><tr><th>{t('column.name')}</th><th>{t('dictionary.systems')}</th><th><span className="sr">{t('list.acts')}</span></th></tr></thead>
             <tbody>
-              {list.map(({ name, spec }) => (
+              {list.map(({ name, spec, resolved }) => (
                 <tr key={name}>
                   <td><a href={href(['c', cluster.id, 'd', 'dictionary', name])}>{name}</a></td>
-                  <td>{systemsOf(tableOf(spec)).join(', ')}</td>
+                  <td>{systemsOf(tableOf(resolved ?? spec)).join(', ')}</td>
                   <td>
                     <div className="row end">
                       <Button variant="default" aria-label={`CSV: ${name}`} onClick={() => void save(name, 'csv')}>CSV</Button>
@@ -49,7 +49,7 @@ export function Dictionaries({ cluster }: { cluster: Cluster }) {
               ))}
             </tbody>
           </table>
-          <Translate cluster={cluster} tables={Object.fromEntries(list.map((one) => [one.name, systemsOf(tableOf(one.spec))]))} />
+          <Translate cluster={cluster} tables={Object.fromEntries(list.map((one) => [one.name, systemsOf(tableOf(one.resolved ?? one.spec))]))} />
           {file && <Import cluster={cluster} {...file} onClose={() => setFile(undefined)} />}
         </>
       ))}

@@ -14,6 +14,7 @@ import { useHealth } from '../health/useHealth'
 import { RecentMessages } from '../messages/RecentMessages'
 import { href } from '../router/router'
 import { Panel } from '../ui/Panel'
+import { plainSpec } from '../values/binding'
 import './activity.css'
 import { useObjectFindings } from './findings'
 import { PausedMark, usePaused } from './paused'
@@ -30,7 +31,7 @@ interface Props {
 export function Activity({ cluster, kind, name, children }: Props) {
   const [range, onRange] = usePageRange()
   const known = useHealth(cluster) !== undefined
-  const spec = useDefinition(cluster.id, kind, name).data?.spec as { enabled?: boolean; service?: string } | undefined
+  const spec = plainSpec(useDefinition(cluster.id, kind, name).data) as { enabled?: boolean; service?: string } | undefined
   const findings = useObjectFindings(cluster, kind)(name, spec)
   const paused = usePaused(cluster, kind).get(name)
   const health = paused === undefined ? <ObjectHealth findings={findings} /> : <PausedMark reason={paused} findings={findings} />

@@ -7,13 +7,14 @@ import { t } from '../../text'
 import { copyText } from '../ui/copy'
 import { Panel } from '../ui/Panel'
 import { Loading } from '../ui/states'
+import { plainSpec } from '../values/binding'
 import './activity.css'
 import { useTrafficURLs } from './address'
 import { type ChannelSpec, curlOf, type SecuritySpec } from './curl'
 
 /** The URL of an HTTP channel and a curl command that calls it. It renders nothing for other channels. */
 export function Endpoint({ cluster, name }: { cluster: Cluster; name: string }) {
-  const channel = useDefinition(cluster.id, 'channel', name).data?.spec as ChannelSpec | undefined
+  const channel = plainSpec(useDefinition(cluster.id, 'channel', name).data) as ChannelSpec | undefined
   const bases = useTrafficURLs(cluster)
   const [chosen, setChosen] = useState<string | null>(null)
   if (!channel || (channel.transport ?? 'http') !== 'http') return null
@@ -49,7 +50,7 @@ function Curl({ cluster, channel, base }: { cluster: Cluster; channel: ChannelSp
   const credentials = useQueries({
     queries: (channel.security ?? []).slice(0, 5).map((name) => ({
       queryKey: ['c', cluster.id, 'endpoint-security', name],
-      queryFn: async ({ signal }: { signal: AbortSignal }) => (await admin<Definition>(cluster.id, definitionPath('security', name), { signal })).spec as SecuritySpec,
+      queryFn: async ({ signal }: { signal: AbortSignal }) => plainSpec(await admin<Definition>(cluster.id, definitionPath('security', name), { signal })) as SecuritySpec,
     })),
   })
   if (service.isPending || credentials.some((one) => one.isPending)) return <Loading />

@@ -2,6 +2,7 @@
 import { writeJSON } from '../../api/json'
 import { t } from '../../text'
 import { veiled } from '../form/secrets'
+import { isBinding } from '../values/binding'
 import { unsealed } from '../values/diff'
 
 interface Props {
@@ -36,5 +37,6 @@ export function DiffTable({ changes, secrets = none, heads = [t('diff.before'), 
 export function show(value: unknown): string {
   if (value === undefined) return t('diff.unset')
   if (typeof value === 'string') return value === '' ? '""' : value
+  if (isBinding(value)) return `{var: ${unsealed(value.var) as string}}`
   return writeJSON(unsealed(value), 1)
 }

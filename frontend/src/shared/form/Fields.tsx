@@ -5,6 +5,7 @@ import { shown, writeJSON } from '../../api/json'
 import { getAt, type Path, pointerOf } from '../../api/pointer'
 import { t } from '../../text'
 import { same } from '../values/diff'
+import { BindButton, Bound } from './Binding'
 import { useForm } from './context'
 import { Fold } from './Fold'
 import './form.css'
@@ -12,8 +13,9 @@ import { Help } from './Help'
 import { Input } from './Input'
 import { bySize, isAdvanced, isWide, matching, type Placed, visibleFields } from './layout'
 import { ListInput, MapInput } from './Lists'
-import type { Field } from './model'
+import { boundTo, type Field } from './model'
 import { SecretInput } from './Secret'
+import { VariableValue } from './VariableValue'
 
 export function Fields({ fields, at }: { fields: Field[]; at: Path }) {
   const form = useForm()
@@ -112,6 +114,7 @@ function One(placed: Placed) {
         {!readOnly && !changed && value !== undefined && field.default !== undefined && (
           <button type="button" className="link" onClick={() => change(at, undefined)}>{t('form.default', { value: brief(field.default) })}</button>
         )}
+        {field.type !== 'map' && <BindButton field={field} at={at} id={id} />}
       </div>
       <Value field={field} at={at} id={id} />
       <Faults at={at} />
@@ -123,6 +126,9 @@ function One(placed: Placed) {
 
 /** The input that fits the type of a field. */
 export function Value({ field, at, id }: { field: Field; at: Path; id: string }): ReactNode {
+  const name = boundTo(field, getAt(useForm().spec, at))
+  if (name !== undefined) return <Bound field={field} at={at} id={id} name={name} />
+  if (field.variableValue) return <VariableValue field={field} at={at} id={id} />
   switch (field.type) {
     case 'list': return <ListInput field={field} at={at} />
     case 'map': return <MapInput field={field} at={at} />

@@ -4,12 +4,13 @@ import { useState } from 'react'
 import { writeJSON } from '../../api/json'
 import { getAt, isObject, type Path, pointerOf } from '../../api/pointer'
 import { t } from '../../text'
+import { BindButton, Bound } from './Binding'
 import { FormParts, useForm } from './context'
 import { Faults, Value } from './Fields'
 import { Input } from './Input'
-import type { Field } from './model'
+import { boundTo, type Field } from './model'
 import { SecretInput } from './Secret'
-import { credentialEncoding } from './secrets'
+import { credentialEncoding, isAuthorization } from './secrets'
 
 const single = new Set(['string', 'integer', 'number', 'boolean', 'duration', 'size', 'any'])
 
@@ -28,12 +29,13 @@ export function ListInput({ field, at }: { field: Field; at: Path }) {
   return (
     <div className="items">
       {!set && <div className="quiet small">{field.default !== undefined ? t('form.default.is', { value: writeJSON(field.default) }) : t('form.none')}</div>}
-      {items.map((_, i) => (
+      {items.map((one, i) => (
         <div key={i}>
           <div className="item">
-            {single.has(item.type)
+            {single.has(item.type) && boundTo(item, one) === undefined
               ? <Input field={{ ...item, multiline: field.multiline }} at={[...at, i]} id={`f${pointerOf([...at, i])}`} label={t('form.item', { name: field.title, n: i + 1 })} />
               : <Value field={item} at={[...at, i]} id={`f${pointerOf([...at, i])}`} />}
+            <BindButton field={item} at={[...at, i]} id={`f${pointerOf([...at, i])}`} item={t('form.item', { name: field.title, n: i + 1 })} />
             {!readOnly && (
               <>
                 <Button variant="subtle" px="sm" disabled={i === 0} aria-label={t('form.up', { n: i + 1 })} onClick={() => move(i, i - 1)}>↑</Button>
@@ -64,8 +66,17 @@ function Entry({ field, at, name, value }: { field: Field; at: Path; name: strin
   // Unlike a change of the entry itself, this retains the order of the entries.
   const change = (path: Path, next: unknown) => (next === undefined ? form.change(path, next) : form.change(at, { ...(isObject(map) && map), [name]: next }))
   const encoding = credentialEncoding(field, name, value)
-  if (encoding) return <FormParts value={{ ...form, change }}><SecretInput field={field} at={[...at, name]} id={id} label={label} encoding={encoding} /></FormParts>
-  return <TextInput id={id} className="grow" value={String(value)} readOnly={form.readOnly} aria-label={label} onChange={(event) => change([...at, name], event.currentTarget.value)} />
+  const entry = { field: { name, title: label, type: 'string', required: false, multiline: false, variable: field.variable } satisfies Field, at: [...at, name], id }
+  const variable = boundTo(entry.field, value)
+  if (encoding && variable === undefined) return <FormParts value={{ ...form, change }}><SecretInput field={field} at={entry.at} id={id} label={label} encoding={encoding} /></FormParts>
+  return (
+    <FormParts value={{ ...form, change }}>
+      {variable === undefined
+        ? <TextInput id={id} className="grow" value={String(value)} readOnly={form.readOnly} aria-label={label} onChange={(event) => change(entry.at, event.currentTarget.value)} />
+        : <Bound {...entry} name={variable} />}
+      {!isAuthorization(value) && <BindButton {...entry} item={label} />}
+    </FormParts>
+  )
 }
 
 /** Texts under names. A name that is being typed is kept apart until it is whole. */

@@ -2,7 +2,7 @@
 // its faults come to the same places.
 import { shown } from '../../api/json'
 import { isObject, type Path, pointerOf } from '../../api/pointer'
-import { applies, type Field } from './model'
+import { applies, boundTo, type Field } from './model'
 
 export interface Fault {
   pointer: string
@@ -23,6 +23,7 @@ export function check(fields: Field[], spec: unknown, say: Say, at: Path = []): 
 function checkValue(field: Field, value: unknown, say: Say, at: Path): Fault[] {
   const fault = (message: string): Fault[] => [{ pointer: pointerOf(at), message }]
   if (value === undefined || value === '') return field.required && field.default === undefined ? fault(say('check.required')) : []
+  if (boundTo(field, value) !== undefined) return [] // the server checks the variable's value
   if (field.fields) return check(field.fields, value, say, at)
   if (field.item && Array.isArray(value)) {
     const item = field.item

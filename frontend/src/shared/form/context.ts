@@ -14,6 +14,8 @@ export interface FormContext {
   names: (kind: string) => string[] | undefined
   /** Values to choose from in a field that takes others as well, by its pointer. */
   offers?: Readonly<Record<string, () => string[]>> | undefined
+  /** The cluster whose variables fields can use, and the name of the edited definition. */
+  variables?: { cluster: string; owner: string }
   /** Address of the definition that a reference names. */
   link?: (kind: string, name: string) => string
   /** Address where a new one is made that the field at a pointer shall name; the draft waits. */

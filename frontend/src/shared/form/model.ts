@@ -1,7 +1,8 @@
 // From a JSON Schema to the model of a form. It understands what the server writes for its
 // kinds (x-order, x-ref, x-when, x-secret, x-type, x-multiline, x-required, x-advanced,
-// x-show, x-one-of) and plain schemas such as the inputs of services.
+// x-show, x-one-of, x-variable) and plain schemas such as the inputs of services.
 import { isObject } from '../../api/pointer'
+import { isBinding } from '../values/binding'
 
 export type Schema = Record<string, unknown>
 
@@ -32,6 +33,10 @@ export interface Field {
   secretNames?: RegExp
   /** A secret that cannot be a reference or be recovered, so it is entered twice. */
   passphrase?: boolean
+  /** Accepts a binding to a variable; for a map, its values do. */
+  variable?: boolean
+  /** The value of a variable, whose type the user chooses. */
+  variableValue?: boolean
   item?: Field
   fields?: Field[]
 }
@@ -51,8 +56,10 @@ export function fieldsOf(schema: Schema): Field[] {
 /** The fields of a kind of definition. */
 export function fieldsOfKind(kind: { name: string; schema: unknown }): Field[] {
   const fields = fieldsOf(kind.schema as Schema)
-  return fields.map((field) => (kind.name === 'backup' && field.name === 'passphrase' ? { ...field, passphrase: true } : field))
+  return fields.map((field) => ({ ...field, ...specialFields.get(`${kind.name}/${field.name}`) }))
 }
+
+const specialFields = new Map<string, Partial<Field>>([['backup/passphrase', { passphrase: true }], ['variable/value', { variableValue: true }]])
 
 function fieldOf(name: string, schema: Schema, required = false): Field {
   const type = typeOf(schema)
@@ -72,6 +79,7 @@ function fieldOf(name: string, schema: Schema, required = false): Field {
   put('ref', text(schema['x-ref']))
   put('when', whenOf(schema))
   put('advanced', schema['x-advanced'] === true || undefined)
+  put('variable', schema['x-variable'] === true || undefined)
   put('show', showOf(schema['x-show']))
   put('oneOf', text(schema['x-one-of']))
   put('min', typeof schema.minimum === 'number' && type !== 'size' ? schema.minimum : undefined)
@@ -136,6 +144,9 @@ function words(name: string): string {
   const spaced = name.replaceAll('_', ' ').replace(/([a-z])([A-Z])/g, '$1 $2')
   return spaced.charAt(0).toUpperCase() + spaced.slice(1)
 }
+
+/** The name of the variable that a field's value is bound to. In a map as a whole, `var` is an ordinary key. */
+export const boundTo = (field: Field, value: unknown): string | undefined => (field.variable && field.type !== 'map' && isBinding(value) ? value.var : undefined)
 
 /** Whether a field applies, given the object that it is in. */
 export function applies(field: Field, siblings: readonly Field[], object: unknown): boolean {

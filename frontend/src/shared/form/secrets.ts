@@ -43,7 +43,12 @@ export function credentialEncoding({ secretNames }: Field, name: string, value: 
 }
 
 /** The value of an Authorization header is a credential under any name. */
-const authorization = /^(bearer|basic|digest) +\S{8}/i
+export const isAuthorization = (value: unknown): boolean => /^(bearer|basic|digest) +\S{8}/i.test(String(value))
+
+/** A private key, or a URL with a password or a credential in its query. Users paste these into ordinary fields. */
+const embedded = /PRIVATE KEY-----|:\/\/[^\s/:@]*:[^\s/@]+@|:\/\/[^\s?]*\?(?:[^\s&]*&)*[\w.-]*(?:auth|token|secret|pass|pwd|session|credential|sig|key|sas|jwt|code|appid)[\w.-]*=[^\s&]/i
+
+export const embedsSecret = (value: unknown): boolean => typeof value === 'string' && embedded.test(value)
 
 /** Places of every secret in a spec; a value of a wrong shape that may hold one counts as a whole. */
 export const secretPaths = (fields: readonly Field[], spec: unknown): Place[] => secretsIn(fields, spec, []).map((one) => one.at)
@@ -68,7 +73,7 @@ function secretsOf(field: Field, value: unknown, at: Place): Found[] {
   const { item, secretNames } = field
   if (secretNames && isObject(value)) {
     return Object.entries(value).flatMap(([name, text]) => {
-      const encoding = credentialEncoding(field, name, text) ?? (authorization.test(String(text)) ? fieldEncoding : undefined)
+      const encoding = credentialEncoding(field, name, text) ?? (isAuthorization(text) ? fieldEncoding : undefined)
       return encoding ? [{ at: [...at, name], secret: encoding.read(text), encoding }] : []
     })
   }

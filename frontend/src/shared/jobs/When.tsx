@@ -5,9 +5,11 @@ import type { Cluster, JobPreview } from '../../api/types'
 import { t } from '../../text'
 import type { Fault } from '../form/check'
 import { useForm } from '../form/context'
+import { useVariables } from '../form/variables'
 import { href } from '../router/router'
 import { Failed, Shown } from '../ui/states'
 import { useSettled } from '../ui/useSettled'
+import { isBinding } from '../values/binding'
 import { CommonSchedule } from './CommonSchedule'
 import { NextCalls } from './NextCalls'
 import { useNext, usePreview } from './queries'
@@ -28,10 +30,12 @@ interface Props {
 export default function When({ cluster, name, onFaults }: Props) {
   const { spec, readOnly, change } = useForm()
   const has = isObject(spec) ? spec : {}
-  const zone = typeof has.zone === 'string' ? has.zone : undefined
+  const variables = useVariables(cluster.id, Object.values(has).some(isBinding)).data
+  const zoneValue = isBinding(has.zone) ? variables?.get(has.zone.var) : has.zone
+  const zone = typeof zoneValue === 'string' ? zoneValue : undefined
   const set = (rule: Rule) => {
     for (const field of ['cron', 'interval', 'at'] as const) change([field], rule[field])
-    if (name === undefined && zone === undefined && ownZone() !== 'UTC') change(['zone'], ownZone())
+    if (name === undefined && has.zone === undefined && ownZone() !== 'UTC') change(['zone'], ownZone())
   }
   return (
     <section className="when-aid box" aria-label={t('jobs.when')}>
@@ -40,7 +44,7 @@ export default function When({ cluster, name, onFaults }: Props) {
         {name !== undefined && <a className="small" href={href(['c', cluster.id, 'jobs', name])}>{t('jobs.runsOf')}</a>}
       </div>
       {!readOnly && <CommonSchedule spec={has} onRule={set} />}
-      {!readOnly && zone === undefined && ownZone() !== 'UTC' && (
+      {!readOnly && has.zone === undefined && ownZone() !== 'UTC' && (
         <p className="small quiet">{t('jobs.zone.utc')} <button type="button" className="link" onClick={() => change(['zone'], ownZone())}>{t('jobs.zone.own', { zone: ownZone() })}</button></p>
       )}
       {!readOnly && <Preview cluster={cluster} spec={has} zone={zone ?? 'UTC'} onFaults={onFaults} />}

@@ -4,6 +4,7 @@ import { isObject, type Path, setAt } from '../../api/pointer'
 import type { Kind } from '../../api/types'
 import { type Field, fieldsOfKind } from '../form/model'
 import { secretPaths } from '../form/secrets'
+import { isBinding } from '../values/binding'
 import { unsealed } from '../values/diff'
 
 export type FieldsByKind = ReadonlyMap<string, Field[]>
@@ -41,6 +42,7 @@ export function referencesOf(fields: readonly Field[], spec: unknown): string[] 
   return leavesOf(fields, spec).flatMap((leaf) => {
     const variable = variableOf(leaf)
     if (variable !== undefined) return [`variable/${variable}`]
+    if (leaf.field.item?.variable) return [leaf.value].flat().filter(isBinding).map((one) => `variable/${one.var}`)
     const kind = leaf.field.ref ?? leaf.field.item?.ref
     return kind ? [leaf.value].flat().flatMap((name) => (typeof name === 'string' && name !== '' ? [`${kind}/${name}`] : [])) : []
   })

@@ -1,5 +1,6 @@
 // What differs between two specs, place by place, and what three of them make together.
 import { getAt, isObject, parsePointer, type Path, pointerOf, setAt } from '../../api/pointer'
+import { isBinding } from './binding'
 
 export interface Difference {
   pointer: string
@@ -19,9 +20,9 @@ export function diff(before: unknown, after: unknown, at: Path = []): Difference
   return same(before, after) ? [] : [{ pointer: pointerOf(at), before, after }]
 }
 
-/** Objects, or an object and nothing; a reference to a secret is one value. */
+/** Objects, or an object and nothing; a reference to a secret and a binding are one value each. */
 function mergeable(a: unknown, b: unknown): a is Record<string, unknown> | undefined {
-  const fits = (value: unknown) => value === undefined || (isObject(value) && !isSecretRef(value))
+  const fits = (value: unknown) => value === undefined || (isObject(value) && !isSecretRef(value) && !isBinding(value))
   return fits(a) && fits(b) && (isObject(a) || isObject(b))
 }
 
