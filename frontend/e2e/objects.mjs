@@ -108,9 +108,9 @@ async function files({ page, up, step, look, at, api, button, create, deploy, un
 async function forms({ page, step, look, at, api, button, field, create, choose }) {
   await step('SQLite is not asked for a server, and can be tested before it is saved', async () => {
     await at('/new/outgoing')
-    await choose('/type', 'sql')
+    await choose('/type', 'SQL database')
     await field('/host').waitFor()
-    await choose('/driver', 'sqlite')
+    await choose('/driver', 'SQLite')
     await field('/host').waitFor({ state: 'detached' })
     assert.equal(await page.locator(['allow', 'port', 'username', 'password'].map((name) => `[data-pointer="/${name}"]`).join()).count(), 0)
     await field('/database').fill('o-unsaved.db')
@@ -123,7 +123,7 @@ async function forms({ page, step, look, at, api, button, field, create, choose 
     const spec = { type: 'sql', driver: 'sqlite', database: 'o.db', allow: ['10.0.0.0/8'] }
     await create('outgoing', 'o.db', spec)
     await at('/d/outgoing/o.db?tab=form')
-    await page.getByText('Not used when Driver is sqlite.').waitFor()
+    await page.getByText('Not used when Driver is SQLite.').waitFor()
     assert.equal(await field('/max_rows').isVisible(), false)
     await page.getByLabel('Find a field').fill('max rows')
     await field('/max_rows').fill('0')
@@ -174,9 +174,9 @@ async function connection({ page, step, look, at, api, button, row, create }) {
     })
     await step('the list of connections shows their targets', async () => {
       await at('/d/outgoing')
-      await row(`o.partner Healthy http ${url}`).waitFor()
-      await row('o.db Healthy sql sqlite: o.db').waitFor()
-      await row('o.inbox Healthy folder o-inbox').waitFor()
+      await row(`o.partner Healthy HTTP ${url}`).waitFor()
+      await row('o.db Healthy SQL database sqlite: o.db').waitFor()
+      await row('o.inbox Healthy Local folder o-inbox').waitFor()
       await look('connection-list')
     })
   } finally {

@@ -137,7 +137,7 @@ export default async function safety(kit) {
     await heading('New credential')
     await page.getByLabel('Name', { exact: true }).first().fill('s.key')
     await field('/type').click()
-    await page.getByRole('option', { name: 'apikey' }).click()
+    await page.getByRole('option', { name: 'API key' }).click()
     await page.locator('[data-pointer="/key"]').getByRole('button', { name: /^Set: / }).click()
     await field('/key').fill('0123456789abcdef0123456789abcdef')
     await reviewAndSave()

@@ -4,6 +4,7 @@ import { useMemo, useState } from 'react'
 import { useDefinitions } from '../../api/queries'
 import { may, writerOf } from '../../api/role'
 import type { Cluster, Definition, Kind } from '../../api/types'
+import { translated } from '../../shared/form/labels'
 import { type Field, fieldsOfKind } from '../../shared/form/model'
 import { DataTable } from '../../shared/list/DataTable'
 import { useActions } from '../../shared/router/actions'
@@ -38,7 +39,7 @@ export function DefinitionList({ cluster, kind }: { cluster: Cluster; kind: Kind
       <div className="head">
         <div className="grow">
           <h1>{kindTitle(kind)}</h1>
-          <div className="quiet">{kind.help}</div>
+          <div className="quiet">{translated(kind.help)}</div>
         </div>
         <div className="actions"><CopyCommand cluster={cluster} words={['list', kind.name]} />{add}</div>
       </div>

@@ -3,6 +3,7 @@ import { Variable } from 'lucide-react'
 import type { ReactNode } from 'react'
 import { getAt } from '../../api/pointer'
 import type { Cluster, Definition, RangeFigures } from '../../api/types'
+import { labelOf } from '../../shared/form/labels'
 import { applies, boundTo, type Field } from '../../shared/form/model'
 import type { ShownColumn } from '../../shared/list/DataTable'
 import { FailedCount } from '../../shared/ui/FailedCount'
@@ -42,12 +43,12 @@ function columnOf(field: Field, all: Field[], standard: boolean): ShownColumn<De
     const set = getAt(plainSpec(row), [field.name]) ?? field.default
     if (field.variableValue) return valueText(set)
     if (field.type === 'boolean') return set === true ? t('form.on') : t('form.off')
-    return typeof set === 'number' ? set : set === undefined ? undefined : String(set)
+    return typeof set === 'number' ? set : set === undefined ? undefined : labelOf(field, String(set))
   }
   const column: ShownColumn<Definition> = { id: field.name, title: field.title, value, standard }
   if (field.variable) column.show = (row) => <WithVariables names={[boundTo(field, getAt(row.spec, [field.name])) ?? []].flat()}>{value(row)}</WithVariables>
   if (field.type === 'boolean') Object.assign(column, { options: [t('form.on'), t('form.off')], width: 84 })
-  else if (field.options) Object.assign(column, { options: field.options, width: 110 })
+  else if (field.options) Object.assign(column, { options: field.options.map((one) => labelOf(field, one)), least: 140 })
   else if (field.type === 'integer' || field.type === 'number') Object.assign(column, { align: 'right', width: 90 })
   return column
 }

@@ -11,6 +11,7 @@ import { Fold } from './Fold'
 import './form.css'
 import { Help } from './Help'
 import { Input } from './Input'
+import { labelOf, selectedHelp } from './labels'
 import { bySize, isAdvanced, isWide, matching, type Placed, visibleFields } from './layout'
 import { ListInput, MapInput } from './Lists'
 import { boundTo, type Field } from './model'
@@ -56,7 +57,7 @@ function Group(group: Placed) {
   const { field, at, inner = [] } = group
   return (
     <>
-      {field.help && <p className="fields-about quiet small">{field.help}</p>}
+      {field.help && <p className="fields-about quiet small" lang="en">{field.help}</p>}
       <Unused {...group} />
       <Faults at={at} />
       <Section all={inner} folds={!isAdvanced(group)} />
@@ -101,6 +102,7 @@ function One(placed: Placed) {
   const value = getAt(spec, at)
   const changed = !same(value, getAt(stored, at))
   const id = 'f' + pointerOf(at)
+  const help = selectedHelp(field, spec, at, placed.chooser)
   const composed = field.type === 'list' || field.type === 'map'
   return (
     <div className="field" data-pointer={pointerOf(at)} data-wide={isWide(field) || undefined} data-changed={changed || undefined} role={composed ? 'group' : undefined} aria-labelledby={composed ? id + '-label' : undefined}>
@@ -112,14 +114,14 @@ function One(placed: Placed) {
         </label>
         {!readOnly && changed && <button type="button" className="link" onClick={() => change(at, getAt(stored, at))}>{t('form.undo')}</button>}
         {!readOnly && !changed && value !== undefined && field.default !== undefined && (
-          <button type="button" className="link" onClick={() => change(at, undefined)}>{t('form.default', { value: brief(field.default) })}</button>
+          <button type="button" className="link" onClick={() => change(at, undefined)}>{t('form.default', { value: labelOf(field, brief(field.default)) })}</button>
         )}
         {field.type !== 'map' && <BindButton field={field} at={at} id={id} />}
       </div>
       <Value field={field} at={at} id={id} />
       <Faults at={at} />
       <Unused {...placed} />
-      {field.help && <Help id={id + '-help'} text={field.help} />}
+      {help && <Help id={id + '-help'} text={help} />}
     </div>
   )
 }

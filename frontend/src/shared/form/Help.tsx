@@ -9,7 +9,7 @@ export function Help({ id, text }: { id: string; text: string }) {
   const long = text.length > longText
   return (
     <div className="help">
-      <div id={id} className={long && !expanded ? 'fields-clamped' : undefined}>{text}</div>
+      <div id={id} lang="en" className={long && !expanded ? 'fields-clamped' : undefined}>{text}</div>
       {long && <button type="button" className="link" aria-expanded={expanded} aria-controls={id} onClick={() => setExpanded(!expanded)}>{t(expanded ? 'form.less' : 'form.more')}</button>}
     </div>
   )

@@ -1,5 +1,5 @@
 // Inputs of single values. What is not set shows its default as a hint and stays unset.
-import { Autocomplete, Select, Switch, Textarea, TextInput } from '@mantine/core'
+import { Autocomplete, Select, type SelectProps, Switch, Textarea, TextInput } from '@mantine/core'
 import { useMemo, useState } from 'react'
 import { readJSON, readNumber, shown as textOf, writeJSON } from '../../api/json'
 import { getAt, type Path, pointerOf } from '../../api/pointer'
@@ -7,6 +7,8 @@ import { t } from '../../text'
 import { kindName } from '../ui/kinds'
 import { same } from '../values/diff'
 import { useForm } from './context'
+import { splitHelp } from './helpParts'
+import { helpOf, labelOf } from './labels'
 import type { Field } from './model'
 
 export interface InputProps {
@@ -98,10 +100,21 @@ function Choice(props: InputProps) {
   const { field, at } = props
   const { spec, faults, readOnly, change } = useForm()
   const value = getAt(spec, at)
+  const options = field.options ?? []
+  const explained = splitHelp(helpOf(field, spec), options).values
+  // The stored value is shown too, because files, the CLI and the manual use it.
+  const renderOption: SelectProps['renderOption'] = ({ option, checked }) => (
+    <div className="choice" data-checked={checked || undefined}>
+      <span>{option.label}</span>
+      {option.label.toLowerCase() !== option.value.toLowerCase() && <code aria-hidden>{option.value}</code>}
+      {explained.has(option.value) && <small aria-hidden>{explained.get(option.value)}</small>}
+    </div>
+  )
   return (
     <Select
-      {...common(props, faults.has(pointerOf(at)))} data={field.options ?? []} value={value === undefined ? null : String(value)} readOnly={readOnly}
-      placeholder={field.default === undefined ? '' : String(field.default)} clearable={!readOnly && value !== undefined} style={{ maxWidth: 280 }} className="grow"
+      renderOption={renderOption} maxDropdownHeight={320}
+      {...common(props, faults.has(pointerOf(at)))} data={options.map((one) => ({ value: one, label: labelOf(field, one) }))} value={value === undefined ? null : String(value)} readOnly={readOnly}
+      placeholder={field.default === undefined ? '' : labelOf(field, String(field.default))} clearable={!readOnly && value !== undefined} style={{ maxWidth: 420 }} className="grow"
       onChange={(next) => change(at, next ?? undefined)}
     />
   )

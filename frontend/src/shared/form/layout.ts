@@ -2,6 +2,7 @@
 import { getAt, isObject, type Path, pointerOf } from '../../api/pointer'
 import { same } from '../values/diff'
 import type { FormContext } from './context'
+import { labelOf } from './labels'
 import { applies, type Field } from './model'
 
 /** The fields of an object and its place in the spec. */
@@ -15,6 +16,8 @@ export interface Placed {
   at: Path
   /** The visible fields of a group. */
   inner?: Placed[]
+  /** The sibling whose value decides whether the field applies. */
+  chooser?: Field | undefined
   /** The choice that makes the field irrelevant. It is shown anyway, because it has a value or an error. */
   unusedWith?: Record<'title' | 'value', string>
 }
@@ -43,7 +46,7 @@ export function visibleFields(form: Form, level: Level, outer: readonly Level[] 
     if (!applies(field, level.fields, getAt(form.spec, level.at))) return []
     const unusedWith = excludedBy(field, scope, form.spec)
     if (unusedWith && isEmpty(getAt(form.spec, at)) && isEmpty(getAt(form.stored, at)) && !hasFault(form, at)) return []
-    return [{ field, at, ...(unusedWith && { unusedWith }), ...(field.fields && { inner: visibleFields(form, { fields: field.fields, at }, scope) }) }]
+    return [{ field, at, chooser: level.fields.find((one) => one.name === field.when?.field), ...(unusedWith && { unusedWith }), ...(field.fields && { inner: visibleFields(form, { fields: field.fields, at }, scope) }) }]
   })
 }
 
@@ -52,7 +55,7 @@ function excludedBy({ show }: Field, scope: readonly Level[], spec: unknown): Pl
   const chooser = level?.fields.find((one) => one.name === show?.field)
   if (!show || !level || !chooser || !applies(chooser, level.fields, getAt(spec, level.at))) return undefined
   const value = String(getAt(spec, [...level.at, chooser.name]) ?? chooser.default)
-  return show.in.includes(value) === show.not ? { title: chooser.title, value } : undefined
+  return show.in.includes(value) === show.not ? { title: chooser.title, value: labelOf(chooser, value) } : undefined
 }
 
 /** The fields whose title or name contains the search text, and those with an error. */

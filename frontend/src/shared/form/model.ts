@@ -3,6 +3,7 @@
 // x-show, x-one-of, x-variable) and plain schemas such as the inputs of services.
 import { isObject } from '../../api/pointer'
 import { isBinding } from '../values/binding'
+import { withLabels } from './labels'
 
 export type Schema = Record<string, unknown>
 
@@ -17,6 +18,10 @@ export interface Field {
   default?: unknown
   example?: string
   options?: string[]
+  /** The labels of the options, by value. */
+  labels?: ReadonlyMap<string, string>
+  /** Help that depends on the kind's type, which is the value of a top-level field. */
+  typeHelp?: { field: string; default: unknown; variants: Record<string, string> }
   ref?: string
   required: boolean
   multiline: boolean
@@ -53,9 +58,9 @@ export function fieldsOf(schema: Schema): Field[] {
   })
 }
 
-/** The fields of a kind of definition. */
+/** The fields of a kind of definition, labelled in the current language. */
 export function fieldsOfKind(kind: { name: string; schema: unknown }): Field[] {
-  const fields = fieldsOf(kind.schema as Schema)
+  const fields = withLabels(fieldsOf(kind.schema as Schema), kind.name)
   return fields.map((field) => ({ ...field, ...specialFields.get(`${kind.name}/${field.name}`) }))
 }
 

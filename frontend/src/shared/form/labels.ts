@@ -1,0 +1,68 @@
+// Labels, translations and type-specific help for the fields of definitions. The catalogs are in
+// text/forms, and node/tests/reference checks them against every kind. What they lack, such as a
+// field of a newer cluster, keeps the server's text.
+import { getAt, type Path } from '../../api/pointer'
+import { currentLanguage, type Language, optionalText } from '../../text'
+import choiceCatalog from '../../text/forms/choices.json'
+import german from '../../text/forms/german.json'
+import helpCatalog from '../../text/forms/help.json'
+import { splitHelp } from './helpParts'
+import type { Field } from './model'
+
+/** The labels of values, a prefix of keys in the text catalog, or "verbatim" for standard names such as HS256. */
+const choices = new Map<string, string | Record<string, Record<Language, string>>>(Object.entries(choiceCatalog))
+/** Help by the kind's type. A key lists types with commas, and * stands for the others. */
+const typeHelp = new Map<string, Record<string, string>>(Object.entries(helpCatalog))
+const translations = new Map<string, string>(Object.entries(german))
+
+/** The entry for the longest end of a path: "outgoing.tls.mode", "tls.mode" or "mode". */
+function lookUp<T>(catalog: ReadonlyMap<string, T>, path: string): T | undefined {
+  return path.split('.').map((_, i, parts) => catalog.get(parts.slice(i).join('.'))).find((entry) => entry !== undefined)
+}
+
+/** Translates a text of the server. An entry for the field's path takes precedence, for an ambiguous title. */
+export const translated = (text: string, path = ''): string => (currentLanguage() === 'de' ? translations.get(path) ?? translations.get(text) ?? text : text)
+
+function labelsOf(path: string, values: readonly string[]): Map<string, string> {
+  const entry = lookUp(choices, path)
+  const label = (value: string) => (typeof entry === 'string' ? optionalText(entry + value) : entry?.[value]?.[currentLanguage()])
+  return new Map(values.map((value) => [value, label(value) ?? value]))
+}
+
+/** The fields of a kind in the current language. If the first field is a choice, it is the kind's type. */
+export function withLabels(fields: readonly Field[], parent: string, type = fields[0]): Field[] {
+  return fields.map((field) => {
+    const path = `${parent}.${field.name}`
+    const { oneOf, options, item, fields: inner } = field
+    const variants = lookUp(typeHelp, path)
+    return {
+      ...field,
+      title: translated(field.title, path),
+      ...(oneOf !== undefined && { oneOf: translated(oneOf) }),
+      ...(options && { labels: labelsOf(path, options) }),
+      ...(variants && { typeHelp: { field: type?.name ?? '', default: type?.default, variants } }),
+      ...(inner && { fields: withLabels(inner, path, type) }),
+      ...(item && { item: { ...item, ...(item.options && { labels: labelsOf(path, item.options) }), ...(item.fields && { fields: withLabels(item.fields, path, type) }) } }),
+    }
+  })
+}
+
+export const labelOf = (field: Field, value: string): string => field.labels?.get(value) ?? value
+
+/** A field's help for the type that the spec has. */
+export function helpOf({ help = '', typeHelp: byType }: Field, spec: unknown): string {
+  if (!byType) return help
+  const type = String(getAt(spec, [byType.field]) ?? byType.default)
+  return Object.entries(byType.variants).find(([types]) => types.split(',').includes(type))?.[1] ?? byType.variants['*'] ?? help
+}
+
+/** Help without the explanations of values that are not selected: the field's own, or those of `chooser`, on which it depends. */
+export function selectedHelp(field: Field, spec: unknown, at: Path, chooser?: Field): string {
+  const choice = field.options ? field : chooser
+  const help = helpOf(field, spec)
+  if (!choice?.options) return help
+  const value = String(getAt(spec, [...at.slice(0, -1), choice.name]) ?? choice.default)
+  const { before, values, after } = splitHelp(help, choice.options)
+  const own = values.get(value)
+  return [before, own && `${labelOf(choice, value)}: ${own}.`, after].filter(Boolean).join(' ')
+}
