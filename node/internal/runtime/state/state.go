@@ -67,7 +67,7 @@ const usualHold = 15 * time.Second
 func (s *State) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	s.caches.apply(snap)
 	s.dictionaries.apply(snap)
-	s.variables.snap.Store(snap)
+	s.variables.apply(snap)
 	return nil
 }
 

@@ -14,6 +14,8 @@ type variables struct {
 	snap atomic.Pointer[odb.Snapshot]
 }
 
+func (v *variables) apply(snap *odb.Snapshot) { v.snap.Store(snap) }
+
 type variableArgs struct {
 	Name string `json:"name"`
 }
