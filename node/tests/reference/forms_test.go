@@ -97,30 +97,17 @@ func TestFormFieldsAreTranslated(t *testing.T) {
 
 func TestFormChoicesHaveLabels(t *testing.T) {
 	choices := readCatalog[json.RawMessage](t, "choices.json")
-	files, err := filepath.Glob(filepath.Join(root, "frontend/src/text/en/*.ts"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var texts strings.Builder // the UI's own tests check that German has the same keys
-	for _, file := range files {
-		texts.WriteString(readFile(t, file))
-	}
 	for _, f := range formFields(t) {
-		var prefix string
+		entry := lookUp(choices, f.path)
+		if len(f.Enum) == 0 || string(entry) == `"verbatim"` {
+			continue
+		}
 		var labels map[string]struct{ En, De string }
-		if entry := lookUp(choices, f.path); entry != nil && json.Unmarshal(entry, &prefix) != nil {
-			if err := json.Unmarshal(entry, &labels); err != nil {
-				t.Fatalf("%s: %v", f.path, err)
-			}
+		if err := json.Unmarshal(entry, &labels); entry != nil && err != nil {
+			t.Fatalf("%s: %v", f.path, err)
 		}
 		for _, value := range f.Enum {
-			switch {
-			case prefix == "verbatim":
-			case prefix != "":
-				if !strings.Contains(texts.String(), "'"+prefix+value+"':") {
-					t.Errorf("%s: add the text %s%s to frontend/src/text/en and de", f.path, prefix, value)
-				}
-			case labels[value].En == "" || labels[value].De == "":
+			if labels[value].En == "" || labels[value].De == "" {
 				t.Errorf("%s: add English and German labels for %q to %schoices.json", f.path, value, formsDir)
 			}
 		}

@@ -31,5 +31,5 @@ it('the help of a dependent field explains only the selected value', () => {
   const [condition, threshold] = kind('alert', {
     condition: { type: 'string', enum: ['error_rate', 'disk', 'connection_down'] }, threshold: { type: 'number', description: 'Limit. error_rate and disk: percent. connection_down: days.' },
   })
-  expect(selectedHelp(threshold, { condition: 'connection_down' }, ['threshold'], condition)).toBe('Limit. A connection is down: days.')
+  expect(selectedHelp(threshold, { condition: 'connection_down' }, ['threshold'], condition)).toBe('Limit. Connection down: days.')
 })

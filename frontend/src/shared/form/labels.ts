@@ -2,14 +2,14 @@
 // text/forms, and node/tests/reference checks them against every kind. What they lack, such as a
 // field of a newer cluster, keeps the server's text.
 import { getAt, type Path } from '../../api/pointer'
-import { currentLanguage, type Language, optionalText } from '../../text'
+import { currentLanguage, type Language } from '../../text'
 import choiceCatalog from '../../text/forms/choices.json'
 import german from '../../text/forms/german.json'
 import helpCatalog from '../../text/forms/help.json'
 import { splitHelp } from './helpParts'
 import type { Field } from './model'
 
-/** The labels of values, a prefix of keys in the text catalog, or "verbatim" for standard names such as HS256. */
+/** The labels of values, or "verbatim" for standard names such as HS256. */
 const choices = new Map<string, string | Record<string, Record<Language, string>>>(Object.entries(choiceCatalog))
 /** Help by the kind's type. A key lists types with commas, and * stands for the others. */
 const typeHelp = new Map<string, Record<string, string>>(Object.entries(helpCatalog))
@@ -25,7 +25,7 @@ export const translated = (text: string, path = ''): string => (currentLanguage(
 
 function labelsOf(path: string, values: readonly string[]): Map<string, string> {
   const entry = lookUp(choices, path)
-  const label = (value: string) => (typeof entry === 'string' ? optionalText(entry + value) : entry?.[value]?.[currentLanguage()])
+  const label = (value: string) => (typeof entry === 'string' ? undefined : entry?.[value]?.[currentLanguage()])
   return new Map(values.map((value) => [value, label(value) ?? value]))
 }
 
