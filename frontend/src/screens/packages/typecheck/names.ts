@@ -1,9 +1,10 @@
-// Completes the names that types do not contain: connections, services and the package's settings.
+// Completes the names that types do not contain: connections, services, variables and the package's settings.
 import type { Completion, CompletionList, Cursor } from '../../../shared/code/types'
 
 export interface Names {
   services: { name: string; doc?: string | undefined }[]
   connections: { name: string; type: string }[]
+  variables?: { name: string; value: string }[]
   settings: string[]
 }
 
@@ -22,6 +23,8 @@ export function completeName(names: Names, { text, offset }: Pick<Cursor, 'text'
   }
   const service = /(?:\.invoke\w*\(|\bservice:)\s*["'`]([^"'`\n]*)$/.exec(before)?.[1]
   if (service !== undefined) return list(service, names.services.map((one) => ({ label: one.name, type: 'function', ...(one.doc && { info: one.doc }) })))
+  const variable = /\.variable(?:<[^()]*>)?\(\s*["'`]([^"'`\n]*)$/.exec(before)?.[1]
+  if (variable !== undefined) return list(variable, (names.variables ?? []).map((one) => ({ label: one.name, type: 'constant', detail: one.value })))
   const setting = /\.settings\.([\w$]*)$/.exec(before)?.[1]
   return setting === undefined ? null : list(setting, names.settings.map((label) => ({ label, type: 'property' })))
 }
