@@ -4,7 +4,6 @@ import { admin, allDefinitions } from '../../api/queries'
 import { may } from '../../api/role'
 import type { CheckedPackage, Cluster, List, Service } from '../../api/types'
 import { templateFiles } from '../../shared/packages/templates'
-import { plainSpec } from '../../shared/values/binding'
 import { t } from '../../text'
 import type { Existing } from './validate'
 
@@ -17,7 +16,7 @@ export const useExisting = (cluster: string, scope = '') =>
         admin<List<Service>>(cluster, 'services', { signal }),
         ...['outgoing', 'security', 'channel', 'job'].map((kind) => allDefinitions(cluster, kind, signal)),
       ])
-      return { services: services.items ?? [], definitions: lists.flat().map((one) => ({ ...one, spec: plainSpec(one) })) }
+      return { services: services.items ?? [], definitions: lists.flat() }
     },
   })
 

@@ -2,6 +2,7 @@
 import { readJSON } from '../../api/json'
 import { getAt } from '../../api/pointer'
 import type { Definition, Service } from '../../api/types'
+import { plainSpec } from '../../shared/values/binding'
 import { type Key, t } from '../../text'
 import { type Choices, defaults, type Plan } from './plan'
 
@@ -37,7 +38,7 @@ function sourceErrors(c: Choices, { definitions }: Existing): Errors {
   if (c.source === 'topic') return only('topic', topic.trim() === '', 'guide.error.required')
   if (c.source === 'file') return only('inboxFolder', c.inbox === '' && inboxFolder.trim() === '', 'guide.error.required')
   if (c.source === 'schedule') return only('payload', parseInput(c.payload).error !== undefined, 'guide.error.json')
-  const rival = definitions.find(({ kind, spec }) =>
+  const rival = definitions.map((one) => ({ ...one, spec: plainSpec(one) })).find(({ kind, spec }) =>
     kind === 'channel' && getAt(spec, ['enabled']) !== false && (getAt(spec, ['method']) ?? 'GET') === c.method && shape(getAt(spec, ['path'])) === shape(path.trim()))
   return {
     ...(rival && { path: t('guide.error.pathInUse', { name: rival.name }) }),
@@ -48,7 +49,7 @@ function sourceErrors(c: Choices, { definitions }: Existing): Errors {
 
 /** Identifies the directory of a folder connection, so that two connections to it compare equal. */
 function directory(connection: string, root: string, { definitions }: Existing): string {
-  const spec = definitions.find((one) => one.kind === 'outgoing' && one.name === connection)?.spec
+  const spec = plainSpec(definitions.find((one) => one.kind === 'outgoing' && one.name === connection))
   if (spec !== undefined && getAt(spec, ['type']) !== 'folder') return `connection ${connection}`
   const path = spec === undefined ? root.trim() : (getAt(spec, ['folder', 'root']) as string | undefined) ?? '.'
   return path.split('/').filter((part, i) => part !== '.' && (part !== '' || i === 0)).join('/')

@@ -3,6 +3,7 @@ import { useState } from 'react'
 import { useDefinitions } from '../../../api/queries'
 import type { Definition } from '../../../api/types'
 import { Panel } from '../../../shared/ui/Panel'
+import { plainSpec } from '../../../shared/values/binding'
 import { t } from '../../../text'
 import { fieldErrors } from './draft'
 import { type Field, isBatched, isDate, isMapped, isNumber, isTable, keyOf, labelOf, type Path, targetLabel, valueTypes } from './model'
@@ -108,7 +109,7 @@ function Options({ cluster, field, edit }: OptionsProps) {
   )
 }
 
-const systemsOf = (dictionary: Definition | undefined) => headerNames((dictionary?.spec as { table?: string } | undefined)?.table ?? '')
+const systemsOf = (dictionary: Definition | undefined) => headerNames((plainSpec(dictionary) as { table?: string } | undefined)?.table ?? '')
 
 function LookupFields({ cluster, field: { lookup }, edit }: OptionsProps) {
   const dictionaries = useDefinitions(cluster, 'dictionary').data ?? []

@@ -9,6 +9,7 @@ import { useSource } from '../../../shared/packages/queries'
 import { go, href } from '../../../shared/router/router'
 import { notify } from '../../../shared/ui/notice'
 import { Blank, Failed, Shown } from '../../../shared/ui/states'
+import { plainSpec } from '../../../shared/values/binding'
 import { t } from '../../../text'
 import { create, newKey, stepsOf } from '../create'
 import { type Form, Text } from '../fields'
@@ -119,7 +120,7 @@ export function EditMapping({ cluster, existing, name }: { cluster: Cluster; exi
       return <Blank title={t('mapper.edited')}><p className="quiet">{t('mapper.edited.help')}</p><a href={href(['c', cluster.id, 'package', name])}>{t('guide.edit')}</a></Blank>
     }
     const channel = start.definitions.find((one) => one.kind === 'channel' && one.name === name && (one.spec as { service?: string }).service === stored.service)
-    return <Editing cluster={cluster} existing={existing} opened={{ mapping: withChannel(stored, channel?.spec), files, hash: active.hash, channel }} />
+    return <Editing cluster={cluster} existing={existing} opened={{ mapping: withChannel(stored, plainSpec(channel)), files, hash: active.hash, channel }} />
   }
   return <Shown of={source}>{({ files }) => open(files)}</Shown>
 }

@@ -6,6 +6,7 @@ import { confirmed } from '../../../api/role'
 import type { Applied, Cluster, Definition, List, Service, State } from '../../../api/types'
 import { type Files, inForce } from '../../../shared/packages/files'
 import { useSettled } from '../../../shared/ui/useSettled'
+import { plainSpec } from '../../../shared/values/binding'
 import { t } from '../../../text'
 import { type Sample, updatedChannel, withSettings } from './draft'
 import { channelSettings, type Example, previewFiles, readerSettings } from './generate'
@@ -80,7 +81,7 @@ export function usePreview(cluster: string, sample: Sample | undefined, mapping:
   if (mapping) {
     const service = 'mapper-preview'
     const base = { ...(mapping.inbox === '' ? httpChannel : fileChannel), service }
-    const { csv, xml, file } = (opened?.channel ? updatedChannel(opened.channel.spec, opened.mapping, mapping) : withSettings({}, channelSettings(mapping)))
+    const { csv, xml, file } = (opened?.channel ? updatedChannel(plainSpec(opened.channel), opened.mapping, mapping) : withSettings({}, channelSettings(mapping)))
     const channel = { ...base, body: mapping.reading.format, csv, xml, ...(mapping.inbox !== '' && { file }) }
     request = JSON.stringify({ channel, package: { name: service, files: previewFiles({ ...mapping, service }) } })
   }

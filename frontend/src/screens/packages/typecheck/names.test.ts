@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { completeName } from './names'
 
 const names = {
-  services: [{ name: 'fx.rate' }], settings: ['currency'],
+  services: [{ name: 'fx.rate' }], settings: ['currency'], variables: [{ name: 'site', value: 'north' }],
   connections: [{ name: 'inbox', type: 'sftp' }, { name: 'partner', type: 'http' }, { name: 'prices', type: 'sql' }],
 }
 
@@ -12,6 +12,8 @@ it.each([
   ['ctx.conn.file("', ['inbox'], ''],
   ['ctx.invoke("fx.r', ['fx.rate'], 'fx.r'],
   ['ctx.parallel([{ service: "', ['fx.rate'], ''],
+  ['ctx.variable("', ['site'], ''],
+  ['ctx.variable<number[]>("s', ['site'], 's'],
   ['ctx.settings.cu', ['currency'], 'cu'],
 ])('completes %s', (text, labels, replaced) => {
   const found = completeName(names, { text, offset: text.length })
