@@ -350,7 +350,12 @@ func TestRestart(t *testing.T) {
 				t.Errorf("after a restart with the cluster away: %+v", got)
 			}
 			t.Logf("open and list: %v", took)
-			r.until(c.ID, down)
+			outage := r.until(c.ID, down).Since
+			r.stop()
+			r = start(t, r.dir, keys)
+			if since := r.until(c.ID, down).Since; !since.Equal(outage) {
+				t.Errorf("after a restart the outage began at %v, want %v", since, outage)
+			}
 			if strings.Contains(export.body, `"ada"`) {
 				t.Errorf("the exported list names who is signed in: %s", export.body)
 			}

@@ -96,6 +96,8 @@ type remembered struct {
 	Account string         `json:"account,omitempty"`
 	Role    string         `json:"role,omitempty"`
 	Expires *time.Time     `json:"expires,omitempty"`
+	// DownSince is when the current outage was first seen, so that a restart of the app does not shorten it.
+	DownSince time.Time `json:"down_since,omitzero"`
 	// Grant accompanies the renewal of a sign-in through an identity provider. The cluster has encrypted it, and it
 	// is useless without the secret in the vault. It can exceed the size limit of a system's credential store.
 	Grant string `json:"grant,omitempty"`
@@ -243,9 +245,24 @@ func (c *conn) setState(s api.State, why string) {
 	}
 	if c.state != s {
 		c.since = c.now()
+		c.recordOutage(s)
 	}
 	c.state, c.why = s, why
 	c.tell(api.ChangeHealth)
+}
+
+// recordOutage stores the start or the end of an outage, or resumes a stored one. The caller holds c.mu.
+func (c *conn) recordOutage(s api.State) {
+	switch stored := !c.mem.DownSince.IsZero(); {
+	case s == api.StateDown && stored:
+		c.since = c.mem.DownSince
+	case s == api.StateDown:
+		c.mem.DownSince = c.since
+		c.remember()
+	case stored:
+		c.mem.DownSince = time.Time{}
+		c.remember()
+	}
 }
 
 // poke makes the worker look now.

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/url"
 	"strings"
 	"unicode"
@@ -70,8 +71,11 @@ func parseLink(text string) (Parsed, error) {
 		}
 		p.Cluster.URLs = append(p.Cluster.URLs, address)
 	}
-	if n := len(p.Cluster.URLs); n == 0 || n > maxURLs {
-		return Parsed{}, errors.New("the link contains no address, or too many")
+	if len(p.Cluster.URLs) == 0 {
+		return Parsed{}, errors.New("the link is incomplete: it has no address; copy the whole line")
+	}
+	if len(p.Cluster.URLs) > maxURLs {
+		return Parsed{}, fmt.Errorf("the link has more than %d addresses", maxURLs)
 	}
 	if p.Cluster.Fingerprint, err = parseFingerprint(q.Get("ca")); err != nil {
 		return Parsed{}, err
