@@ -20,14 +20,14 @@ export default async function promotion(kit) {
   const dialog = page.getByRole('dialog')
   const env = {
     ...kit, test, prod, dialog,
-    confirm: dialog.getByRole('button', { name: 'Copy 1 object to Production' }),
+    confirm: dialog.getByRole('button', { name: /^Copy \d+ definitions? to Production/ }),
     async compare(key, at = '') {
       await page.evaluate((to) => { location.hash = to }, `#/compare?a=${test.id}&b=${prod.id}&only=${encodeURIComponent(key)}${at && `&at=${at}`}`)
-      await page.getByText(`Staging at ${at || await test.revision()}, Production at ${await prod.revision()}`).waitFor()
+      await page.getByText(`Staging at revision ${at || await test.revision()}, Production at revision ${await prod.revision()}`).waitFor()
       return page.getByRole('region', { name: key })
     },
     async open(key, at) {
-      await (await env.compare(key, at)).getByRole('button', { name: 'Copy 1 object to Production' }).click()
+      await (await env.compare(key, at)).getByRole('button', { name: 'Copy 1 definition to Production' }).click()
       await dialog.getByLabel(/Type.*Production/i).fill('Production')
     },
     async copy() {

@@ -29,7 +29,7 @@ export default async function rollouts(kit) {
     },
     async promote() {
       await page.evaluate((to) => { location.hash = to }, `#/compare?a=${test.id}&b=${north.id}`)
-      await page.getByText(`Staging at ${await test.revision()}, North at ${await north.revision()}`).waitFor()
+      await page.getByText(`Staging at revision ${await test.revision()}, North at revision ${await north.revision()}`).waitFor()
       await kit.row(/orders\.accept/).getByRole('checkbox').check()
       if (await kit.row(/channel/).count()) await kit.row(/channel/).getByRole('checkbox').check()
       await page.getByRole('link', { name: 'Roll out…' }).click()
@@ -111,6 +111,7 @@ async function outage({ page, step, look, button, home, rig, desktop, dialog, te
     await promote()
     await dialog.getByRole('region', { name: 'West', exact: true }).getByText('Not included in this run.').waitFor()
     await dialog.getByRole('region', { name: 'South', exact: true }).locator('[data-sign="+"]').getByText("version: 'two'").waitFor()
+    await dialog.getByText('This run includes North, South. Not included: West.').waitFor()
     await confirm('Promote to 2 clusters', '2')
     await page.locator('[data-target=South][data-state=done]').waitFor()
     await summary('pending')
@@ -137,6 +138,7 @@ async function outage({ page, step, look, button, home, rig, desktop, dialog, te
     await page.getByRole('link', { name: 'Rollouts (1 unfinished)' }).click()
     await look('rollouts')
     await page.getByRole('row', { name: /Clusters are pending/ }).getByRole('link').click()
+    await page.locator('[data-target=West]').getByText(/^Last attempt: /).waitFor()
     await button('Review and continue…').click()
     await page.route(`**/clusters/${west.id}/v1/apply`, async (route) => {
       await route.fetch()

@@ -12,7 +12,7 @@ const order = [
   ['api'],
   ['shared/router', 'shared/values'],
   ['shared/ui'],
-  ['shared/code', 'shared/form', 'shared/health', 'shared/list'],
+  ['shared/code', 'shared/form', 'shared/health', 'shared/list', 'shared/secondFactor', 'shared/upgrade'],
   ['shared/chart', 'shared/packages'],
   ['shared/changes', 'shared/connections', 'shared/jobs', 'shared/messages', 'shared/nodes'],
   ['shared/activity', 'shared/demo', 'shared/promotion'],

@@ -18,10 +18,10 @@ import { useSettled } from '../../shared/ui/useSettled'
 import { t } from '../../text'
 
 export function CopyTo({ request, onClose }: { request: PromotionRequest; onClose: () => void }) {
-  const { from, to, keys } = request
+  const { from, to } = request
   const [applied, setApplied] = useState<Applied>()
   return (
-    <Dialog onClose={onClose} size="xl" title={t('drift.copy.title', { n: keys.length, from: from.name, to: to.name })}>
+    <Dialog onClose={onClose} size="xl" title={t('drift.copy.title', { from: from.name, to: to.name })}>
       {applied ? <Done applied={applied} to={to} onClose={onClose} /> : <Review request={request} onDone={setApplied} onClose={onClose} />}
     </Dialog>
   )
@@ -74,7 +74,7 @@ function Review({ request, onDone, onClose }: { request: PromotionRequest; onDon
       <TextInput mt="sm" label={t('save.reason')} value={reason} maxLength={500} placeholder={t('drift.reason', { name: from.name })} onChange={(event) => setReason(event.currentTarget.value)} />
       <div className="row end" style={{ marginTop: 'var(--sb-3)' }}>
         <Button variant="default" onClick={onClose}>{t('action.cancel')}</Button>
-        <Button disabled={!current || !plan?.ready || plan.changes.length === 0 || !name.right} loading={act.isPending} onClick={() => { if (plan) act.mutate(plan) }}>{t('drift.copy', { n: keys.length, name: to.name })}</Button>
+        <Button disabled={!current || !plan?.ready || plan.changes.length === 0 || !name.right} loading={act.isPending} onClick={() => { if (plan) act.mutate(plan) }}>{t('drift.copy', { n: plan?.changes.length ?? keys.length, name: to.name })}</Button>
       </div>
     </>
   )

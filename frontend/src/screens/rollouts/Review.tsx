@@ -40,6 +40,7 @@ interface DialogProps {
   action: string
   /** The clusters that the action will change or check. */
   chosen: Cluster[]
+  candidates: Candidate[]
   ready: boolean
   children: ReactNode
   onConfirm: () => void
@@ -47,14 +48,20 @@ interface DialogProps {
 }
 
 /** One protected cluster is confirmed by its name, and several by their number. */
-export function ReviewDialog({ title, action, chosen, ready, children, onConfirm, onClose }: DialogProps) {
+export function ReviewDialog({ title, action, chosen, candidates, ready, children, onConfirm, onClose }: DialogProps) {
   const [typed, setTyped] = useState('')
   const guarded = chosen.filter((one) => one.protected).map((one) => one.name)
+  const excluded = candidates.filter(({ target }) => !chosen.some((one) => one.id === target.cluster)).map((one) => one.name)
   const expected = guarded.length > 1 ? String(guarded.length) : guarded[0]
   const label = guarded.length > 1 ? t('rollout.confirm', { n: guarded.length, names: guarded.join(', ') }) : t('confirm.type', { name: expected ?? '' })
   return (
     <Dialog size="xl" title={title} onClose={onClose}>
       {children}
+      {ready && (
+        <div className={excluded.length > 0 ? 'box warn' : 'box'} role="status">
+          {chosen.length > 0 && t('rollout.includes', { names: chosen.map((one) => one.name).join(', ') })} {excluded.length > 0 && t('rollout.excludes', { names: excluded.join(', ') })}
+        </div>
+      )}
       {expected !== undefined && <TextInput mt="md" label={label} value={typed} onChange={(event) => setTyped(event.currentTarget.value)} />}
       <div className="row end" style={{ marginTop: 'var(--sb-4)' }}>
         <Button variant="default" onClick={onClose}>{t('action.cancel')}</Button>

@@ -42,7 +42,7 @@ export function ReviewPromotion({ source, from, ...props }: ReviewProps & Origin
     all.find((other) => Date.parse(other.created) > Date.parse(rollout.created) && other.targets.some((one) => one.cluster === cluster && isRevertible(one)))
   return (
     <ReviewDialog
-      title={rollout.name} action={t('rollout.promoteN', { n: chosen.length })} chosen={chosen} ready={steps.size === candidates.length} onClose={onClose}
+      title={rollout.name} action={t('rollout.promoteN', { n: chosen.length })} chosen={chosen} candidates={candidates} ready={steps.size === candidates.length} onClose={onClose}
       onConfirm={() => startRun(rollout, queries, (progress, signal) => runWaves(progress, steps, signal))}
     >
       {candidates.map((one) => <ClusterPlan key={one.target.cluster} candidate={one} origin={origin} report={report} newer={newerOn(one.target.cluster)} />)}

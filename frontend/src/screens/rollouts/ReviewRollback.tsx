@@ -30,7 +30,7 @@ export function ReviewRollback(props: ReviewProps) {
       cluster ? revert(progress, cluster, plan).catch((error: unknown) => progress.set(id, { detail: messageOf(error) })) : progress.set(id, { detail: obstacle })))
   })
   return (
-    <ReviewDialog title={t('rollout.rollBack.ask', { name: rollout.name })} action={t('rollout.rollBackN', { n: chosen.length })} chosen={chosen} ready={!rows.some((row) => row.loading)} onConfirm={start} onClose={onClose}>
+    <ReviewDialog title={t('rollout.rollBack.ask', { name: rollout.name })} action={t('rollout.rollBackN', { n: chosen.length })} chosen={chosen} candidates={candidates} ready={!rows.some((row) => row.loading)} onConfirm={start} onClose={onClose}>
       <p>{t('rollout.rollBack.help')}</p>
       {rows.map(({ id, candidate, plan, loading, obstacle }) => (
         <ReviewSection key={id} of={candidate} loading={loading} obstacle={obstacle}>

@@ -29,7 +29,7 @@ export function ReviewUpgrade(props: ReviewProps) {
     startRun(rollout, queries, (progress, signal) => runWaves(progress, steps, signal))
   }
   return (
-    <ReviewDialog title={rollout.name} action={t('rollout.upgradeN', { n: chosen.length })} chosen={chosen} ready={missing.length === 0 && !rows.some((row) => row.loading)} onConfirm={start} onClose={onClose}>
+    <ReviewDialog title={rollout.name} action={t('rollout.upgradeN', { n: chosen.length })} chosen={chosen} candidates={candidates} ready={missing.length === 0 && !rows.some((row) => row.loading)} onConfirm={start} onClose={onClose}>
       <p>{t('rollout.upgrade.help')}</p>
       {missing.length > 0 && (
         <div className="box warn row wrap" role="status">

@@ -51,7 +51,7 @@ export function RolloutPage({ rollout, clusters }: { rollout: Rollout; clusters:
       {wavesOf(rollout).map((wave) => (
         <Panel key={wave} title={t('rollout.waveN', { wave })}>
           <table className="plain" style={{ tableLayout: 'fixed' }}>
-            <thead><tr><th style={{ width: '18%' }}>{t('column.cluster')}</th><th style={{ width: '15%' }}>{t('rollout.health')}</th><th style={{ width: '18%' }}>{t('column.state')}</th><th>{t('upgrade.details')}</th></tr></thead>
+            <thead><tr><th style={{ width: '18%' }}>{t('column.cluster')}</th><th style={{ width: '15%' }}>{t('rollout.health')}</th><th style={{ width: '18%' }}>{t('rollout.progress')}</th><th>{t('upgrade.details')}</th></tr></thead>
             <tbody>
               {rollout.targets.filter((one) => one.wave === wave).map((one) => <TargetRow key={one.cluster} rollout={rollout} target={one} cluster={clusters.find(({ id }) => id === one.cluster)} running={run !== undefined} editable={editable} />)}
             </tbody>
@@ -88,14 +88,20 @@ function TargetRow({ rollout, target, cluster, running, editable }: RowProps) {
       <td>
         <div className="row">
           <div className="grow" style={{ overflowWrap: 'anywhere' }}>
-            {target.revision !== undefined && <div><a href={href(['c', target.cluster, 'history', String(target.revision)])}>{t('rollout.revision', { revision: target.revision })}</a></div>}
-            {target.detail}
+            {target.revision !== undefined && target.state !== 'rolled_back' && <div><a href={href(['c', target.cluster, 'history', String(target.revision)])}>{t('rollout.revision', { revision: target.revision })}</a></div>}
+            {detailOf(rollout, target)}
           </div>
           {editable && (skipped || isOpen(target)) && <Button variant="default" style={{ flex: 'none' }} aria-label={`${action}: ${name}`} loading={toggle.isPending} onClick={() => toggle.mutate()}>{action}</Button>}
         </div>
       </td>
     </tr>
   )
+}
+
+function detailOf(rollout: Rollout, { state, detail, before, revision }: RolloutTarget): string | undefined {
+  if (state === 'rolled_back') return t('rollout.restored', { revision: before ?? 0 })
+  if (state === 'done' && rollout.source && revision === undefined) return t('promotion.nothing')
+  return state === 'pending' && detail ? t('rollout.lastAttempt', { why: detail }) : detail
 }
 
 function Delete({ rollout, onClose }: { rollout: Rollout; onClose: () => void }) {

@@ -11,7 +11,7 @@ import { rollBack } from './queries'
 /** Says that a revision was made, and offers to bring the one before it back. */
 export function doneAs(cluster: Cluster, queries: QueryClient, revision: number, before = revision - 1): void {
   const act = before > 0 ? { label: t('history.undo'), run: () => void undo(cluster, queries, revision, before) } : undefined
-  notify(t('save.done', { revision }), false, act)
+  notify(`${cluster.name}: ${t('save.done', { revision })}`, false, act)
 }
 
 async function undo(cluster: Cluster, queries: QueryClient, revision: number, before: number): Promise<void> {

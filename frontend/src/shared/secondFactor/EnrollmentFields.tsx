@@ -27,7 +27,7 @@ export function EnrollmentFields({ enrollment, code, error, onCode }: Props) {
         <strong>{t('factor.codes')}</strong>
         <div className="quiet small">{t('factor.codes.help')}</div>
         <ul className="mono" aria-label={t('factor.codes')} style={{ columns: 2, listStyle: 'none', padding: 0 }}>{codes.map((one) => <li key={one}>{one}</li>)}</ul>
-        <div className="row">
+        <div className="row wrap">
           <Button variant="default" onClick={() => void copyText(codes.join('\n'))}>{t('factor.codes.copy')}</Button>
           <Checkbox key={enrollment.ticket} required label={t('factor.codes.saved')} />
         </div>

@@ -6,7 +6,7 @@ export const changes = {
   'changes.create': { one: '{n} neu', other: '{n} neu' },
   'changes.delete': { one: '{n} gelöscht', other: '{n} gelöscht' },
   'changes.diff': 'Unterschied von {name}',
-  'changes.fields': { one: '{n} Stelle', other: '{n} Stellen' },
+  'changes.fields': { one: '{n} Feld', other: '{n} Felder' },
   'changes.more': { one: '{n} weitere zeigen', other: '{n} weitere zeigen' },
   'changes.nothing': 'Kein Feld ist anders.',
   'changes.open': 'Alle öffnen',

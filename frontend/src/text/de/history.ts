@@ -23,7 +23,7 @@ export const history = {
   'history.noReason': 'ohne Angabe',
   'history.notThen': 'Bei Revision {revision} gab es sie nicht.',
   'history.nothing': 'Die Konfiguration ist schon so.',
-  'history.open': '{name} öffnen, wie sie jetzt ist',
+  'history.open': 'Aktuelle Version von {name} öffnen',
   'history.pick': 'Zwei Revisionen ankreuzen, um sie zu vergleichen.',
   'history.pickOne': 'Revision {n} wählen',
   'history.picked.one': 'Revision {a} ist gewählt.',

@@ -6,7 +6,7 @@ export const signin = {
   'signIn.again': 'Passwort noch einmal',
   'signIn.claim': 'Erster Administrator',
   'signIn.claim.go': 'Administrator werden',
-  'signIn.claim.help': 'Ein neuer Cluster hat kein Konto mit Passwort. Der Einmalcode steht auf der Konsole des Knotens.',
+  'signIn.claim.help': 'Geben Sie bei einem neuen Cluster den Einmalcode von der Konsole des Knotens ein. Hat er schon einen Administrator, melden Sie sich unter Konto an.',
   'signIn.claimed': 'Dieser Cluster hat schon einen ersten Administrator.',
   'signIn.claimed.help': 'Er wurde vorher übernommen, zum Beispiel in einem Browser. Melden Sie sich mit dem Konto und dem Kennwort an, die dort gewählt wurden.',
   'signIn.code': 'Einmalcode',

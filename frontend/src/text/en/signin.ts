@@ -5,7 +5,7 @@ export const signin = {
   'signIn.again': 'Confirm password',
   'signIn.claim': 'First administrator',
   'signIn.claim.go': 'Create administrator',
-  'signIn.claim.help': 'A new cluster has no account with a password yet. Enter the one-time code shown on the node\'s console.',
+  'signIn.claim.help': 'For a new cluster, enter the one-time code shown on the node\'s console. If it already has an administrator, sign in under Account instead.',
   'signIn.claimed': 'This cluster already has an administrator.',
   'signIn.claimed.help': 'It has already been claimed, for example from a browser. Sign in with the account and password chosen then.',
   'signIn.code': 'One-time code',
