@@ -120,7 +120,7 @@ func (l *Log) Take(e *trace.Exchange) {
 	rec := l.toClusterTime(recordOf(e, outcome, slow))
 	rec.important = important
 	input, output := rule.storesContent(outcome, important)
-	rec.redact = rule.redact
+	rec.redact, rec.correction = rule.redact, e.Correction
 	wasRead := e.Service != "" || e.InputType != ""
 	if input && wasRead && !rec.forwarded && int64(len(e.Input)) <= rule.maxContent {
 		rec.input = append([]byte{}, e.Input...)
@@ -233,6 +233,7 @@ func (l *Log) write(batch []*record) error {
 			continue
 		}
 		s := &encryptedRecord{record: r}
+		l.encryptCorrection(r)
 		s.encryptedInput, s.summary.HasIn = l.redactAndEncrypt(r, r.input, r.summary.InType, "input")
 		s.encryptedOutput, s.summary.HasOut = l.redactAndEncrypt(r, r.output, r.summary.OutType, "output")
 		if r.context != nil && s.summary.HasIn {

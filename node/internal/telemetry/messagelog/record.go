@@ -42,6 +42,8 @@ type record struct {
 	input, output []byte   // nil if not stored
 	context       []byte   // a callContext as JSON; nil: none
 	redact        []string // lowercase names of the fields to redact
+
+	correction *trace.Correction // until it is encrypted into the summary
 }
 
 // summary holds the details of a record. It is stored as JSON, with short keys to save space;
@@ -81,6 +83,8 @@ type summary struct {
 	DeadLetterKey string `json:"dl,omitempty"`
 	Context       string `json:"cx,omitempty"` // the encrypted callContext
 	ContextLost   bool   `json:"cl,omitempty"` // the call had a context that could not be stored
+
+	Correction storedCorrection `json:"co,omitzero"`
 }
 
 // storedSpan is the stored form of a span.
@@ -162,6 +166,9 @@ func truncate(s string) string { return strings.Clone(textlimit.Bytes(s, maxText
 // size estimates the memory that a record uses, in bytes.
 func (r *record) size() int64 {
 	n := 600 + len(r.input) + len(r.output) + len(r.context) + len(r.summary.Error) + len(r.summary.Path)
+	if c := r.correction; c != nil {
+		n += len(c.Original) + len(c.Edited)
+	}
 	for i := range r.summary.Spans {
 		n += 150 + len(r.summary.Spans[i].Error)
 	}
@@ -176,7 +183,7 @@ func (r *record) toAPI(node, tag string) api.Message {
 		ID: formatID(r.id, tag), CID: r.cid, At: r.at.UTC(), Node: node, Transport: s.Transport, Channel: s.Channel, Service: s.Service, Version: s.Version,
 		Source: s.Source, Attempt: s.Attempt, Outcome: outcomes[r.outcome], Status: s.Status, TookMS: millis(s.Took), Slow: r.slow, Code: s.Code, Error: s.Error, Place: s.Location,
 		User: s.User, Client: s.Client, Method: s.Method, Path: s.Path, BytesIn: s.In, BytesOut: s.Out, Phases: phases(s.Spans),
-		Input: s.HasIn, Output: s.HasOut, Resent: s.Resent, DeadLetter: s.DeadLetterKey,
+		Input: s.HasIn, Output: s.HasOut, Resent: s.Resent, DeadLetter: s.DeadLetterKey, CorrectedBy: s.Correction.By,
 	}
 	m.Identity = cmp.Or(s.messageKey(), m.ID)
 	if s.Retrying {
