@@ -2,6 +2,7 @@ package messagelog
 
 import (
 	"cmp"
+	"net/http"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -94,6 +95,12 @@ func isExemptFromSampling(e *trace.Exchange, outcome int, slow bool) bool {
 
 // repliesToSender reports whether a transport returns a message's result to its sender, as HTTP does.
 func repliesToSender(transport string) bool { return transport == "http" || transport == "admin" }
+
+// isSendersToRetry reports whether an HTTP channel responded with 503 before any service got the request, as an
+// asynchronous channel with a full queue does. Such a request cannot be resent, and its sender retries it.
+func isSendersToRetry(transport, service string, status int) bool {
+	return transport == "http" && service == "" && status == http.StatusServiceUnavailable
+}
 
 // shouldStore reports whether to store a message. important is the result of [isExemptFromSampling]; other
 // messages count toward the channel's per-second limits.
