@@ -61,6 +61,7 @@ works() {
 	librsvg2-bin) command -v rsvg-convert >/dev/null ;;
 	lib*-dev) pkg-config --exists "$(library "$1")" 2>/dev/null ;;
 	imagemagick) command -v import >/dev/null ;;
+	zbar-tools) command -v zbarimg >/dev/null ;;
 	xvfb) command -v Xvfb >/dev/null ;;
 	dbus) command -v dbus-daemon >/dev/null ;;
 	fonts-dejavu-core) [ -d /usr/share/fonts/truetype/dejavu ] ;;
