@@ -136,6 +136,7 @@ func TestClientCoversTheAPI(t *testing.T) {
 	must2(c.ChannelsOpenAPI(ctx, client.ChannelsOpenAPIQuery{}))(t)
 	objectCalls(t, c)
 	identityCalls(t, c)
+	sampleCalls(t, c)
 
 	must2(c.Certificates(ctx))(t)
 	must2(c.SignIn(ctx, client.SignIn{Account: "admin", Password: "long enough", Token: true, Renewal: renewalSecret(0)}))(t)
@@ -162,6 +163,15 @@ func TestClientCoversTheAPI(t *testing.T) {
 			t.Errorf("no method of the client leads to %s %s", rt.Method, rt.Path)
 		}
 	}
+}
+
+// sampleCalls reaches the mapper's routes; node/tests/mapper tests their results.
+func sampleCalls(t *testing.T, c *client.Client) {
+	t.Helper()
+	ctx := t.Context()
+	problemOf(t, second(c.PreviewSample(ctx, client.SampleRequest{Channel: []byte("{}")})), http.StatusUnprocessableEntity)
+	problemOf(t, second(c.Tables(ctx, "none")), http.StatusNotFound)
+	problemOf(t, second(c.Columns(ctx, "none", client.SQLTable{Name: "orders"})), http.StatusNotFound)
 }
 
 // messageCalls calls what concerns messages; there are none.

@@ -2749,6 +2749,73 @@ export interface RestartCheck {
   text?: string;
 }
 
+/** SampleRequest asks for a sample to be read as a channel would read it. */
+export interface SampleRequest {
+  /** spec of a channel, which need not exist; body must be csv, xlsx, json or xml */
+  channel: unknown;
+  /** file name of the sample */
+  name?: string;
+  /** at most 2 MiB */
+  sample: string;
+  /** undeployed code with the channel's service, which is called once; it can read dictionaries and variables, but cannot use connections, topics or shared state */
+  package?: Package;
+}
+
+/** SampleResult is the result of a [SampleRequest]. */
+export interface SampleResult {
+  /** JSON text: the service's output, or without a package the input that a service would receive; absent after an error */
+  output?: string;
+  /** with file.batch, the records that cannot be read or do not match the service's input schema */
+  rejects: RejectedRecord[];
+  /** with file.batch, only the first 1,000 records were read */
+  more?: boolean;
+  /** why the whole sample cannot be read, or why the service failed */
+  error?: string;
+}
+
+/** RejectedRecord is a record of a sample that cannot be read or does not match the input schema. */
+export interface RejectedRecord {
+  file: string;
+  line: number;
+  /** the first invalid field */
+  field?: string;
+  error: string;
+  /** as written; truncated if it is very long */
+  record?: string;
+}
+
+/** SQLTable identifies a table. */
+export interface SQLTable {
+  /** only in PostgreSQL */
+  schema?: string;
+  name: string;
+}
+
+/** SQLTables lists the tables of a database. */
+export interface SQLTables {
+  items: SQLTable[];
+  /** the database has more tables than the 2,000 that are listed */
+  more?: boolean;
+}
+
+/** SQLColumn is a column that a statement can write. */
+export interface SQLColumn {
+  name: string;
+  /** as the database declares it, such as numeric(12,2) */
+  type: string;
+  not_null: boolean;
+  /** the database supplies a value if an insert omits the column */
+  default: boolean;
+}
+
+/** SQLColumns describes a table. */
+export interface SQLColumns {
+  /** without generated columns */
+  columns: SQLColumn[];
+  /** the columns of each unique key that an upsert can use; the primary key is first */
+  keys: string[][];
+}
+
 /** SecondFactor is the status of an account's second factor. */
 export interface SecondFactor {
   /** the account signs in with a local password, so it can have a second factor */

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -15,31 +16,17 @@ const MaxTables = 2000
 // Query runs a statement with :name parameters and decodes its rows, as JSON objects, into rows.
 type Query func(sql string, params map[string]any, rows any) error
 
-// SQLTable identifies a table.
-type SQLTable struct {
-	Schema string `json:"schema,omitempty" jsonschema:"only in PostgreSQL"`
-	Name   string `json:"name"`
-}
+// SQLTable is an alias for [api.SQLTable].
+type SQLTable = api.SQLTable
 
-// SQLTables lists the tables of a database.
-type SQLTables struct {
-	Items []SQLTable `json:"items"`
-	More  bool       `json:"more,omitempty" jsonschema:"the database has more tables than the 2,000 that are listed"`
-}
+// SQLTables is an alias for [api.SQLTables].
+type SQLTables = api.SQLTables
 
-// SQLColumn is a column that a statement can write.
-type SQLColumn struct {
-	Name    string `json:"name"`
-	Type    string `json:"type" jsonschema:"as the database declares it, such as numeric(12,2)"`
-	NotNull bool   `json:"not_null"`
-	Default bool   `json:"default" jsonschema:"the database supplies a value if an insert omits the column"`
-}
+// SQLColumn is an alias for [api.SQLColumn].
+type SQLColumn = api.SQLColumn
 
-// SQLColumns describes a table.
-type SQLColumns struct {
-	Columns []SQLColumn `json:"columns" jsonschema:"without generated columns"`
-	Keys    [][]string  `json:"keys" jsonschema:"the columns of each unique key that an upsert can use; the primary key is first"`
-}
+// SQLColumns is an alias for [api.SQLColumns].
+type SQLColumns = api.SQLColumns
 
 // statements are the catalog queries of one database. Their flags are the strings y and n, which
 // every driver returns alike. A key's row has no column if that part of the key is an expression.

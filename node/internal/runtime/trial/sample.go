@@ -27,21 +27,11 @@ const (
 	maxSampleOutput  = 8 << 20   // bytes of JSON
 )
 
-// SampleRequest asks for a sample to be read as a channel would read it.
-type SampleRequest struct {
-	Channel json.RawMessage `json:"channel" jsonschema:"spec of a channel, which need not exist; body must be csv, xlsx, json or xml"`
-	Name    string          `json:"name,omitempty" jsonschema:"file name of the sample"`
-	Sample  []byte          `json:"sample" jsonschema:"at most 2 MiB"`
-	Package *api.Package    `json:"package,omitempty" jsonschema:"undeployed code with the channel's service, which is called once; it can read dictionaries and variables, but cannot use connections, topics or shared state"`
-}
+// SampleRequest is an alias for [api.SampleRequest].
+type SampleRequest = api.SampleRequest
 
-// SampleResult is the result of a [SampleRequest].
-type SampleResult struct {
-	Output  string           `json:"output,omitempty" jsonschema:"JSON text: the service's output, or without a package the input that a service would receive; absent after an error"`
-	Rejects []payload.Reject `json:"rejects" jsonschema:"with file.batch, the records that cannot be read or do not match the service's input schema"`
-	More    bool             `json:"more,omitempty" jsonschema:"with file.batch, only the first 1,000 records were read"`
-	Error   string           `json:"error,omitempty" jsonschema:"why the whole sample cannot be read, or why the service failed"`
-}
+// SampleResult is an alias for [api.SampleResult].
+type SampleResult = api.SampleResult
 
 // Preview reads a sample with a channel's readers and, unless src is nil, passes it to the
 // channel's service in src. A bad sample or a failure of the code is a result. A package that
@@ -77,7 +67,7 @@ func (r *Runner) Preview(ctx context.Context, channel *odb.ChannelSpec, name str
 	}
 	invoker := service.NewInvoker(service.Config{Registry: services, Host: host, Log: slog.New(slog.DiscardHandler), Timeout: r.cfg.Timeout, Spool: r.cfg.Spool})
 	reply, err := invoker.Invoke(ctx, &service.Call{Service: channel.Service, Channel: "admin", Input: []byte(out.Output)})
-	return out.with(reply, err), nil
+	return withOutput(out, reply, err), nil
 }
 
 // readOnlyOperations blocks every external operation except those that read definitions.
@@ -92,8 +82,8 @@ func (r *Runner) readOnlyOperations() map[string]service.Operation {
 	return all
 }
 
-// with sets either the output or the error.
-func (s SampleResult) with(output []byte, err error) SampleResult {
+// withOutput sets either the output or the error.
+func withOutput(s SampleResult, output []byte, err error) SampleResult {
 	s.Output = ""
 	switch failure, ok := errors.AsType[*service.Error](err); {
 	case ok:
@@ -119,25 +109,29 @@ type sampleReader struct {
 }
 
 func (s sampleReader) read(ctx context.Context) SampleResult {
-	out := SampleResult{Rejects: []payload.Reject{}}
+	out := SampleResult{Rejects: []api.RejectedRecord{}}
 	if s.channel.File.Batch == 0 {
-		return out.with(s.rules.Input(s.sample, payload.Media{Kind: s.channel.Body, DefaultCharset: s.channel.File.Charset}, s.schema, nil))
+		input, err := s.rules.Input(s.sample, payload.Media{Kind: s.channel.Body, DefaultCharset: s.channel.File.Charset}, s.schema, nil)
+		return withOutput(out, input, err)
 	}
 	file, err := records.Open(ctx, records.Source{Name: s.name, Content: section(s.sample), MaxSize: maxUnpacked, Stage: stage}, s.rules.RecordOptions())
 	if err != nil {
-		return out.with(nil, err)
+		return withOutput(out, nil, err)
 	}
 	defer file.Close()
 	batches := s.rules.Batches(file, maxSampleRecords)
 	first, err := batches.Next(s.schema, s.validator)
 	if err == io.EOF { //nolint:errorlint // a wrapped one means a truncated file
-		return out.with([]byte("[]"), nil)
+		return withOutput(out, []byte("[]"), nil)
 	}
 	if err == nil {
 		_, next := batches.Next(s.schema, s.validator)
-		out.Rejects, out.More = append(out.Rejects, first.Rejects...), next != io.EOF //nolint:errorlint // as above
+		for _, reject := range first.Rejects {
+			out.Rejects = append(out.Rejects, api.RejectedRecord(reject))
+		}
+		out.More = next != io.EOF //nolint:errorlint // as above
 	}
-	return out.with(first.Input, err)
+	return withOutput(out, first.Input, err)
 }
 
 func section(content []byte) *io.SectionReader {

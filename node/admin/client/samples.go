@@ -1,0 +1,50 @@
+package client
+
+import (
+	"context"
+	"net/url"
+
+	"signalbox.internal/node/api"
+)
+
+// SampleRequest is an alias for [api.SampleRequest].
+type SampleRequest = api.SampleRequest
+
+// SampleResult is an alias for [api.SampleResult].
+type SampleResult = api.SampleResult
+
+// RejectedRecord is an alias for [api.RejectedRecord].
+type RejectedRecord = api.RejectedRecord
+
+// SQLTable is an alias for [api.SQLTable].
+type SQLTable = api.SQLTable
+
+// SQLTables is an alias for [api.SQLTables].
+type SQLTables = api.SQLTables
+
+// SQLColumn is an alias for [api.SQLColumn].
+type SQLColumn = api.SQLColumn
+
+// SQLColumns is an alias for [api.SQLColumns].
+type SQLColumns = api.SQLColumns
+
+// PreviewSample reads a sample as a channel would, and passes it to the request's package, if any.
+func (c *Client) PreviewSample(ctx context.Context, in SampleRequest) (SampleResult, error) {
+	var result SampleResult
+	err := c.post(ctx, path("channels", "preview"), in, &result)
+	return result, err
+}
+
+// Tables lists the tables of a SQL connection.
+func (c *Client) Tables(ctx context.Context, connection string) (SQLTables, error) {
+	var tables SQLTables
+	err := c.get(ctx, path("connections", connection, "tables"), nil, &tables)
+	return tables, err
+}
+
+// Columns returns the writable columns and unique keys of a table.
+func (c *Client) Columns(ctx context.Context, connection string, table SQLTable) (SQLColumns, error) {
+	var columns SQLColumns
+	err := c.get(ctx, path("connections", connection, "columns"), url.Values{"schema": {table.Schema}, "table": {table.Name}}, &columns)
+	return columns, err
+}
