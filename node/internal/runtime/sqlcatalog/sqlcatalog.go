@@ -116,7 +116,8 @@ func Columns(driver string, query Query, table SQLTable) (SQLColumns, error) {
 	}
 	writable := map[string]bool{}
 	for _, c := range columns {
-		out.Columns, writable[c.Name] = append(out.Columns, SQLColumn{c.Name, c.Type, c.Required == "y", c.Filled == "y"}), true
+		out.Columns = append(out.Columns, SQLColumn{Name: c.Name, Type: c.Type, NotNull: c.Required == "y", Default: c.Filled == "y"})
+		writable[c.Name] = true
 	}
 	var parts []struct{ ID, Name string }
 	if err := query(s.keys, params, &parts); err != nil {
