@@ -40,6 +40,7 @@ type ChannelSpec struct {
 	Settings any `json:"-"`
 
 	Service     string            `json:"service" title:"Service" help:"The service that handles the messages." ref:"service" required:"true"`
+	Track       map[string]string `json:"track" title:"Business keys" help:"Maps key names to dotted paths in the input, such as order: number or customer: buyer.id. A path continues in each item of a list. Messages with keys are stored regardless of sampling, and can be found by their values. At most 16 names." example:"order=number"`
 	Security    []string          `json:"security" title:"Security" help:"Security definitions accepted by the channel; a caller must satisfy any one of them. If empty, the channel is public." ref:"security" when:"transport=http"`
 	PassAuth    bool              `json:"pass_authorization" title:"Pass Authorization header" help:"Pass the Authorization header to the service, for services that check credentials themselves. By default, the channel removes it. The message log never stores it." when:"transport=http" advanced:"true"`
 	Body        string            `json:"body" title:"Body" help:"Accepted body format. auto: chosen by Content-Type (JSON, XML, form or CSV; other types receive 415), or by extension for files; text, binary: passed to the service as a string or as base64; blob: any content, passed as a handle to bytes that stay outside the service's memory; xlsx, jsonl, lines, fixed: an array of the rows, JSON values, lines or fixed-width records; soap: a SOAP 1.1 or 1.2 envelope (HTTP only); none: no body is accepted, and the service reads a file itself." enum:"auto,json,xml,form,csv,text,binary,none,xlsx,jsonl,lines,fixed,blob,soap" default:"auto"`
@@ -124,6 +125,7 @@ func (s *ChannelSpec) Validate() Faults {
 	s.CSV.validate(&f)
 	s.validateRecords(&f)
 	s.validateTransport(&f)
+	s.validateTrack(&f)
 	if s.RateLimit.Requests > 0 && s.RateLimit.Per == 0 {
 		f.Add("/rate_limit/per", "must be greater than 0")
 	}

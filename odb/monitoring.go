@@ -26,7 +26,7 @@ type MonitoringSpec struct {
 
 // MessageRules say which messages a node keeps, how long, and with how much of their content.
 type MessageRules struct {
-	Keep       string   `json:"keep" title:"Store" help:"Which messages are stored. some: failed and slow messages, plus the first ten per second on each channel; all: every message; failed: only failed and slow messages; none: no messages." enum:"some,all,failed,none" default:"some"`
+	Keep       string   `json:"keep" title:"Store" help:"Which messages are stored. some: failed and slow messages, plus the first ten per second on each channel and the messages that those cause; all: every message; failed: only failed and slow messages; none: no messages. A message with business keys is stored with every value except none." enum:"some,all,failed,none" default:"some"`
 	Days       int      `json:"days" title:"Retention (days)" help:"Messages older than this many days are deleted." default:"7" min:"1" max:"3650"`
 	Size       Size     `json:"size" title:"Max disk space" help:"Disk space for messages on each node. The oldest messages are deleted first." default:"256MiB"`
 	Content    string   `json:"content" title:"Content" help:"Which message content is stored, encrypted at rest. failed: the input of failed messages, so that they can be resent; all: the input and output of every stored message; none: no content." enum:"failed,all,none" default:"failed"`

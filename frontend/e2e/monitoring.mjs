@@ -56,7 +56,7 @@ async function fails(kit) {
     await look('messages')
   })
   await step('a message tells its cause and the line of source', async () => {
-    await page.getByLabel('Text').fill('no shelf for S-7')
+    await page.getByLabel('Key or text').fill('no shelf for S-7')
     await page.keyboard.press('Enter')
     await page.waitForFunction(() => document.querySelectorAll('.tr.body').length === 1 || location.hash.includes('S-7'))
     await page.locator('.tr.body', { hasText: 'no shelf for S-7' }).first().locator('a').first().click()

@@ -51,6 +51,7 @@ func (a *API) messageRoutes() []route {
 				{"from", "string", "start of the time range, inclusive (" + timeHelp + ")", false},
 				{"to", "string", "end of the time range, exclusive (" + timeHelp + ")", false},
 				{"search", "string", "text to find in the error or path; FIELD=VALUE searches stored content and requires the role that can read it", false},
+				{"key", "string", keyHelp, false},
 				{"limit", "integer", "maximum number of results; default 100, at most 1000", false},
 				{"after", "string", "next from the previous page", false},
 			},
@@ -61,6 +62,7 @@ func (a *API) messageRoutes() []route {
 			query:   []param{{"service", "string", "filter by service", false}, {"cause", "string", "only the group with this ID", false}},
 		},
 		a.trialRoute(),
+		a.timelineRoute(),
 		{
 			method: get, path: "/messages/{id}/content", role: odb.Support, id: "messageContent", audited: true, answer: api.MessageContent{}, handle: a.messageContent,
 			summary: "Get the stored input and output of a message. The monitoring definition sets the required role.",
@@ -85,7 +87,7 @@ func (c *call) messageQuery() (q api.MessageQuery, err error) {
 	v := c.URL.Query()
 	q = api.MessageQuery{
 		CID: v.Get("cid"), Node: v.Get("node"), Channel: v.Get("channel"), Transport: v.Get("transport"), Service: v.Get("service"), Outgoing: v.Get("outgoing"),
-		Outcome: v["outcome"], Search: v.Get("search"), After: v.Get("after"), Invoked: v.Get("invoked"), Job: v.Get("job"), Cause: v.Get("cause"),
+		Outcome: v["outcome"], Search: v.Get("search"), After: v.Get("after"), Invoked: v.Get("invoked"), Job: v.Get("job"), Cause: v.Get("cause"), Key: v.Get("key"),
 	}
 	if q.From, err = c.queryTime("from"); err != nil {
 		return q, err

@@ -114,7 +114,7 @@ func TestRoleTable(t *testing.T) {
 	}
 	want := map[odb.Role][]string{
 		"":          {"claim", "commitToJoin", "finishOIDC", "health", "join", "joinAsWitness", "listIdentityProviders", "renewSignIn", "signIn", "startOIDC"},
-		odb.Support: {"failedRequests", "listChannelFiles", "listFailureGroups", "listMessages", "logs", "messageContent", "runningRequests", "trace"},
+		odb.Support: {"failedRequests", "listChannelFiles", "listFailureGroups", "listMessages", "logs", "messageContent", "messageTimeline", "runningRequests", "trace"},
 		odb.Operator: {
 			"abortRestart", "acknowledgeAlert", "backfill", "beginRestart", "cancelRun", "deleteKeyValue", "discardMessages", "invoke", "listKeyValues", "muteAlerts", "pauseJob", "pauseSchedule", "ping", "publish", "putKeyValue",
 			"resendMessages", "restartNode", "resumeJob", "resumeSchedule", "runJob", "setRotation", "setWeight", "showInvocation", "showKeyValue", "testNotifier", "unmuteAlerts",

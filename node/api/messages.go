@@ -34,6 +34,11 @@ type Message struct {
 
 	DeadLetter string `json:"dead_letter,omitempty" jsonschema:"key of the dead letter that was stored in the ODB for this message"`
 
+	Keys        []BusinessKey `json:"keys,omitempty" jsonschema:"up to 20 business keys, including the one that was searched for"`
+	MoreKeys    int           `json:"more_keys,omitempty" jsonschema:"number of further business keys, which are searchable but not listed"`
+	DroppedKeys int           `json:"dropped_keys,omitempty" jsonschema:"number of business keys that exceeded a limit and were not stored"`
+	Batch       bool          `json:"batch,omitempty" jsonschema:"a successful batch of a file, other than its last; returned only for a business key or in a trace"`
+
 	// The life cycle belongs to the message; the fields above describe one of its attempts.
 	Identity   string           `json:"identity,omitempty" jsonschema:"shared by all attempts of one message"`
 	State      string           `json:"state,omitempty" jsonschema:"done, refused, retrying, failed (awaiting a resend or discard) or resolved"`
@@ -71,6 +76,7 @@ type MessageQuery struct {
 	Invoked string `json:"invoked,omitempty" jsonschema:"only messages that ran this service, directly or through another service"`
 	Job     string `json:"job,omitempty" jsonschema:"only the messages of this job's runs"`
 	Cause   string `json:"cause,omitempty" jsonschema:"only the messages of this failure group; implies unresolved"`
+	Key     string `json:"key,omitempty" jsonschema:"only messages with this business key: VALUE or NAME=VALUE, matched exactly"`
 }
 
 // Messages are those of all nodes that answered, the newest first.
@@ -78,6 +84,8 @@ type Messages struct {
 	Items    []Message `json:"items"`
 	Next     string    `json:"next,omitempty" jsonschema:"value of after for the next page; absent on the last page"`
 	Coverage Coverage  `json:"coverage"`
+
+	Scope *SearchScope `json:"scope,omitempty" jsonschema:"what a query with search or key could not cover"`
 }
 
 // Content is what went into a service or came out of it.
@@ -117,6 +125,8 @@ type Span struct {
 	Kind      string    `json:"kind" jsonschema:"message, queue, security, input, service, outgoing or hop"`
 	Name      string    `json:"name"`
 	Operation string    `json:"operation,omitempty" jsonschema:"operation on a connection, such as sql.query"`
+	Target    string    `json:"target,omitempty" jsonschema:"what the operation addressed, such as a method and path, SQL text without values, or a file name"`
+	Result    string    `json:"result,omitempty" jsonschema:"result of the operation, such as an HTTP status or a number of rows"`
 	Version   string    `json:"version,omitempty"`
 	Start     time.Time `json:"start"`
 	TookMS    float64   `json:"took_ms"`

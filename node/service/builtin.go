@@ -24,10 +24,11 @@ import (
 //	parallel  {calls: [{service, input} | {op, args}]} → [{ok, value | error}], in order
 //	respond   {status, headers, content_type, text | base64 | blob, filename, inline, body_missing} → null
 //	log       {level, message, fields}      → null
+//	track     {name, value}                 → null
 //	remaining {}                            → milliseconds until the deadline
 func builtinOps() map[string]Operation {
 	return map[string]Operation{
-		"invoke": opInvoke, "parallel": opParallel, "respond": opRespond, "log": opLog, "remaining": opRemaining,
+		"invoke": opInvoke, "parallel": opParallel, "respond": opRespond, "log": opLog, "remaining": opRemaining, "track": opTrack,
 	}
 }
 

@@ -122,6 +122,8 @@ type Call struct {
 	ends   []func()
 	checks []func() error
 
+	inherited []trace.Key // business keys of the call that detached this one
+
 	bodyMissing bool // the service named a body for its reply, but the value was undefined
 
 	effects *effects // nil unless this call or a calling one watches them

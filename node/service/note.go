@@ -18,6 +18,7 @@ func begin(t *trace.Tracer, c *Call) {
 	}
 	c.Exchange, e.Transport, e.In = e, c.Channel, int64(len(c.Input))
 	e.Call = c
+	e.Track(c.inherited...)
 	if c.User != nil {
 		e.Security, e.User = c.User.Security, c.User.Name
 	}

@@ -182,6 +182,7 @@ export const middle = service({ name: "ts.middle", handle: (ctx, n) => ctx.invok
 		return err
 	})
 	wantInvoke(t, n.API, "state", "null", "null <nil>")
+	wantTimeline(t, n, "order=4711", "state done")
 	wantResult(t, "{service state ")(n.API.References(t.Context(), "variable", "ports"))
 
 	testkit.Succeeds(t, func() error { _, err := n.API.RunJob(t.Context(), "nightly", nil); return err })

@@ -39,6 +39,8 @@ type Span struct {
 	Operation string        // of a connection: what was done, such as "sql.query"
 	Peer      *Peer         // of a connection; nil: unknown
 	Method    string        // of an outgoing HTTP request
+	Target    string        // of a connection: what the operation addresses, without values; see [SetTarget]
+	Result    string        // of a connection: such as an HTTP status
 	Began     time.Duration // after the exchange
 	Took      time.Duration // 0 while it goes on
 	Fault     Fault
@@ -94,6 +96,12 @@ type Details struct {
 	// call Input is the body as it came, of InputType.
 	Input, Output         []byte
 	InputType, OutputType string // empty: JSON
+
+	policy          Policy // nil if no sink has one
+	keys            Keys
+	inputRead       bool // keys has those that the channel declares
+	sampling        Sampling
+	samplingDecided bool
 
 	spans   []Span
 	missing int

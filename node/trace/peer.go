@@ -25,6 +25,28 @@ func (e *Exchange) SetPeer(span int, p *Peer) {
 
 // SetMethod records the HTTP method of the request that is sent within the span of ctx.
 func SetMethod(ctx context.Context, method string) {
+	updateSpan(ctx, func(_ *Exchange, s *Span) { s.Method = method })
+}
+
+// SetTarget records what the operation in the span of ctx addresses, such as a path. It must contain no
+// credentials, bodies or query values.
+func SetTarget(ctx context.Context, target string) {
+	updateSpan(ctx, func(_ *Exchange, s *Span) { s.Target = target })
+}
+
+// SetResult records the result of the operation in the span of ctx, such as an HTTP status.
+func SetResult(ctx context.Context, result string) {
+	updateSpan(ctx, func(_ *Exchange, s *Span) { s.Result = result })
+}
+
+// Redacts reports whether the message of ctx must be recorded without the values of fields with this name.
+func Redacts(ctx context.Context, name string) (redacts bool) {
+	updateSpan(ctx, func(e *Exchange, _ *Span) { redacts = e.policy != nil && e.policy.Redacts(e.Channel, name) })
+	return redacts
+}
+
+// updateSpan calls update with the span of ctx, if there is one and its exchange has not ended.
+func updateSpan(ctx context.Context, update func(*Exchange, *Span)) {
 	p, ok := ctx.Value(placeKey{}).(*place)
 	if !ok || p.span == Root {
 		return
@@ -33,6 +55,6 @@ func SetMethod(ctx context.Context, method string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if !e.ended {
-		e.spans[p.span].Method = method
+		update(e, &e.spans[p.span])
 	}
 }

@@ -1,7 +1,7 @@
 package trace
 
 import (
-	"math/rand/v2"
+	"hash/crc32"
 	"sync/atomic"
 	"time"
 )
@@ -15,15 +15,27 @@ type Sink interface {
 // Tracer begins exchanges and tells its sinks of those that end. One that is nil or without
 // sinks does neither. Any number of goroutines may use it.
 type Tracer struct {
-	sinks []Sink
-	oneIn atomic.Int64 // see Record
+	sinks  []Sink
+	policy Policy       // of one of the sinks, or nil
+	oneIn  atomic.Int64 // see Record
 }
 
 // New returns a tracer for some sinks.
-func New(sinks ...Sink) *Tracer { return &Tracer{sinks: sinks} }
+func New(sinks ...Sink) *Tracer {
+	t := &Tracer{}
+	t.Tell(sinks...)
+	return t
+}
 
 // Tell adds sinks. It is called before the first exchange begins.
-func (t *Tracer) Tell(sinks ...Sink) { t.sinks = append(t.sinks, sinks...) }
+func (t *Tracer) Tell(sinks ...Sink) {
+	t.sinks = append(t.sinks, sinks...)
+	for _, s := range sinks {
+		if p, ok := s.(Policy); ok {
+			t.policy = p
+		}
+	}
+}
 
 // Record says that from now on one in so many traces that begin here is told to be recorded,
 // to whoever takes part in it; 1 means each.
@@ -43,9 +55,9 @@ func (t *Tracer) BeginIn(e *Exchange, cid string, at time.Time) *Exchange {
 		return nil
 	}
 	e.CID, e.At, e.Details = cid, at, details.Get().(*Details)
-	e.spans = e.room[:0]
+	e.spans, e.policy = e.room[:0], t.policy
 	e.identify()
-	if n := t.oneIn.Load(); n > 1 && rand.Int64N(n) != 0 {
+	if n := t.oneIn.Load(); n > 1 && int64(crc32.ChecksumIEEE([]byte(cid)))%n != 0 { // the same on every node
 		e.Flags &^= Sampled
 	}
 	return e

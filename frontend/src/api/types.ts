@@ -1944,6 +1944,47 @@ export interface DecideJoin {
 export interface WaitingBox extends JoinRequest {
 }
 
+/** BusinessKey is a named value, such as an order number, by which a message can be found. */
+export interface BusinessKey {
+  name: string;
+  value: string;
+}
+
+/** SearchScope says what a search of the message log could not cover, other than unreachable nodes. */
+export interface SearchScope {
+  /** older messages may have been deleted by retention */
+  since: string;
+  /** since results from messages.size, not from messages.days */
+  size_limited?: boolean;
+  /** the content that a text search covered: all, partial (that of successful messages is not stored on every channel), none (it is not stored) or denied (the caller's role may not read it) */
+  content?: string;
+  /** a text search missed the successful messages that sampling did not store */
+  sampled?: boolean;
+  /** the monitoring definition has messages.keep=none */
+  disabled?: boolean;
+  /** channels that override messages.keep with none */
+  unrecorded?: string[];
+  /** in a search by key: channels without track, whose messages have only inherited keys and those that services add */
+  untracked?: string[];
+  /** messages that could not be stored since their node started */
+  lost?: number;
+  /** in a search by key: stored messages with keys that exceeded a limit and were dropped */
+  truncated?: number;
+}
+
+/** Timeline lists what happened to the messages with one business key, on all nodes that responded. */
+export interface Timeline {
+  key: string;
+  /** every attempt and resend, oldest first */
+  messages: Message[];
+  /** outgoing calls of these messages, in order of start time */
+  calls: Span[];
+  /** older messages or further calls were omitted; list the messages with the parameter key */
+  more?: boolean;
+  coverage: Coverage;
+  scope: SearchScope;
+}
+
 /** KeyValue is an entry of the key/value store. */
 export interface KeyValue {
   key: string;
@@ -2103,6 +2144,14 @@ export interface Message {
   resent?: string;
   /** key of the dead letter that was stored in the ODB for this message */
   dead_letter?: string;
+  /** up to 20 business keys, including the one that was searched for */
+  keys?: BusinessKey[];
+  /** number of further business keys, which are searchable but not listed */
+  more_keys?: number;
+  /** number of business keys that exceeded a limit and were not stored */
+  dropped_keys?: number;
+  /** a successful batch of a file, other than its last; returned only for a business key or in a trace */
+  batch?: boolean;
   /** shared by all attempts of one message */
   identity?: string;
   /** done, refused, retrying, failed (awaiting a resend or discard) or resolved */
@@ -2157,6 +2206,8 @@ export interface MessageQuery {
   job?: string;
   /** only the messages of this failure group; implies unresolved */
   cause?: string;
+  /** only messages with this business key: VALUE or NAME=VALUE, matched exactly */
+  key?: string;
 }
 
 /** Messages are those of all nodes that answered, the newest first. */
@@ -2165,6 +2216,8 @@ export interface Messages {
   /** value of after for the next page; absent on the last page */
   next?: string;
   coverage: Coverage;
+  /** what a query with search or key could not cover */
+  scope?: SearchScope;
 }
 
 /** Content is what went into a service or came out of it. */
@@ -2216,6 +2269,10 @@ export interface Span {
   name: string;
   /** operation on a connection, such as sql.query */
   operation?: string;
+  /** what the operation addressed, such as a method and path, SQL text without values, or a file name */
+  target?: string;
+  /** result of the operation, such as an HTTP status or a number of rows */
+  result?: string;
   version?: string;
   start: string;
   took_ms: number;

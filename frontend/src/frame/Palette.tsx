@@ -9,7 +9,7 @@ import { reachability } from '../api/reachability'
 import { may, sees, writerOf } from '../api/role'
 import type { Cluster, Kind, List } from '../api/types'
 import { offersOf, screenActions, type Words } from '../shared/router/actions'
-import { traceAt } from '../shared/router/behind'
+import { keyAt, traceAt } from '../shared/router/behind'
 import { appLink, openLink } from '../shared/router/link'
 import { go, href } from '../shared/router/router'
 import { commandLine } from '../shared/ui/command'
@@ -62,7 +62,7 @@ export function Palette({ clusters, cluster, only, onClose }: Props) {
   const link = linkItem(typed)
   const trace = cidItem(typed, cluster)
   const objectsFound = search(typed, start, limit)
-  const found = link ? [link] : trace?.sure ? [trace.item] : trace ? [...objectsFound, trace.item] : objectsFound
+  const found = link ? [link] : trace?.sure ? [trace.item, ...withKeyItem(typed, cluster, [])] : [...withKeyItem(typed, only ? undefined : cluster, objectsFound), ...(trace ? [trace.item] : [])]
   const active = Math.min(at, Math.max(found.length - 1, 0))
   useEffect(() => {
     list.current?.querySelector('[aria-selected="true"]')?.scrollIntoView({ block: 'nearest' })
@@ -114,6 +114,18 @@ function cidItem(typed: string, cluster: Cluster | undefined): { item: Item; sur
   const cid = typed.trim()
   if (!cluster || !sees(cluster, 'support') || !/^[\w.-]{8,64}$/.test(cid) || !/\d/.test(cid)) return undefined
   return { item: { title: t('palette.trace', { cid }), hint: cluster.name, to: traceAt(cluster.id, cid) }, sure: /^[0-9a-f]{32}$/.test(cid) }
+}
+
+/**
+ * Adds the search for a business key to the matches: first if the text has a digit or = and is in no title, and otherwise last.
+ * The item runs an action so that the value is not stored among the recent items.
+ */
+function withKeyItem(typed: string, cluster: Cluster | undefined, found: Item[]): Item[] {
+  const key = typed.trim()
+  if (!cluster || !sees(cluster, 'support') || key === '') return found
+  const item = { title: t('businessKeys.find', { key }), hint: cluster.name, to: '!key', run: () => go(keyAt(cluster.id, key)) }
+  const first = /\d|=/.test(key) && !found.some((one) => key.toLowerCase().split(/\s+/).every((word) => `${one.title} ${one.hint}`.toLowerCase().includes(word)))
+  return first ? [item, ...found] : [...found, item]
 }
 
 /** Places and actions of the cluster on the screen. */

@@ -7,6 +7,7 @@ import { audit } from './de/audit'
 import { backup } from './de/backup'
 import { backupSchedules } from './de/backupSchedules'
 import { balancer } from './de/balancer'
+import { businessKeys } from './de/businessKeys'
 import { changes } from './de/changes'
 import { chart } from './de/chart'
 import { clusters } from './de/clusters'
@@ -58,6 +59,7 @@ export const de = {
   ...backup,
   ...backupSchedules,
   ...balancer,
+  ...businessKeys,
   ...changes,
   ...chart,
   ...clusters,

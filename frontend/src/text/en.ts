@@ -7,6 +7,7 @@ import { audit } from './en/audit'
 import { backup } from './en/backup'
 import { backupSchedules } from './en/backupSchedules'
 import { balancer } from './en/balancer'
+import { businessKeys } from './en/businessKeys'
 import { changes } from './en/changes'
 import { chart } from './en/chart'
 import { clusters } from './en/clusters'
@@ -59,6 +60,7 @@ export const en = {
   ...backup,
   ...backupSchedules,
   ...balancer,
+  ...businessKeys,
   ...changes,
   ...chart,
   ...clusters,

@@ -55,6 +55,7 @@ func (c *Client) Messages(ctx context.Context, q MessageQuery) (Messages, error)
 	setTime(v, "to", q.To)
 	set(v, "search", q.Search)
 	set(v, "cause", q.Cause)
+	set(v, "key", q.Key)
 	setInt(v, "limit", q.Limit)
 	set(v, "after", q.After)
 	if q.Unresolved {

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/odb/textlimit"
 )
 
 // filter are the flags that select messages.
@@ -38,6 +39,7 @@ func (f *filter) flags(a *app, cmd *cobra.Command) {
 	flags.StringVar(&f.since, "since", "", "select only messages newer than this time or duration")
 	flags.StringVar(&f.until, "until", "", "select only messages older than this time or duration")
 	flags.StringVar(&f.Search, "search", "", "filter by text in the error, path or content, or by FIELD=VALUE in the content")
+	flags.StringVar(&f.Key, "key", "", "filter by business key, as VALUE or NAME=VALUE")
 	for name, kind := range map[string]string{"service": "service", "invoked": "service", "channel": "channel", "job": "job", "outgoing": "outgoing"} {
 		_ = cmd.RegisterFlagCompletionFunc(name, func(c *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
 			return a.DefinitionNames(c, kind), command.NoFiles
@@ -72,9 +74,9 @@ func newMessages(a *app) *cobra.Command {
 
 		Use: "messages", Short: "List, inspect, resend and discard messages",
 		Long: `Lists the messages from channels, jobs and manual calls on all nodes, newest
-first. Failed and slow messages are always recorded; the monitoring definition
-controls how many of the others are. The outcome refused indicates a client
-error.
+first. Failed and slow messages, and those with business keys, are always
+recorded; the monitoring definition controls how many of the others are. The
+outcome refused indicates a client error.
 
 Each message has one row, regardless of the number of attempts. STATE is
 retrying, unresolved, or how the message was resolved: resent, retried or
@@ -88,6 +90,7 @@ To see how a message was processed, pass its correlation ID to "signalbox
 trace".`,
 		Example: `  signalbox messages --unresolved
   signalbox messages --failed --since 1h
+  signalbox messages --key order=4711
   signalbox messages --service orders.save --search customer=4711
   signalbox messages --groups`,
 		Args: command.NoArgs,
@@ -106,6 +109,9 @@ trace".`,
 			if err != nil {
 				return fmt.Errorf("list messages: %w", err)
 			}
+			if q.Key != "" && page.Scope == nil { // the node ignored the filter
+				return command.Failf(command.ExitFailed, "list messages: the node's release does not support --key; upgrade it")
+			}
 			return a.Show(wholeMessages(page.Items), func(o *screen.Screen) { messageTable(o, page, q.Unresolved) })
 		}),
 	}
@@ -113,7 +119,7 @@ trace".`,
 	cmd.Flags().BoolVar(&grouped, "groups", false, "group the unresolved messages by cause")
 	cmd.Flags().IntVarP(&f.Limit, "count", "n", 30, "maximum number of messages, up to 1000")
 	cmd.Flags().StringVar(&f.After, "after", "", "cursor printed by the previous page, for paging")
-	cmd.AddCommand(newShow(a), newResend(a), newDiscard(a))
+	cmd.AddCommand(newShow(a), newTimeline(a), newResend(a), newDiscard(a))
 	return cmd
 }
 
@@ -172,6 +178,7 @@ func messageTable(o *screen.Screen, page client.Messages, identify bool) {
 		o.Line("no messages found")
 	}
 	var rows [][]screen.Cell
+	hasKeys := slices.ContainsFunc(page.Items, func(m client.Message) bool { return len(m.Keys) > 0 })
 	for _, m := range page.Items {
 		took := screen.Styled(screen.StyleIf(m.Slow, screen.Yellow), screen.FormatMillis(m.TookMS))
 		row := screen.Row(
@@ -180,11 +187,17 @@ func messageTable(o *screen.Screen, page client.Messages, identify bool) {
 		if identify {
 			row = slices.Insert(row, len(row)-1, screen.Row(screen.OrDash(m.Channel), m.ID)...)
 		}
+		if hasKeys {
+			row = slices.Insert(row, len(row)-1, screen.Row(screen.OrDash(textlimit.Bytes(keysText(m), maxCellBytes)))...)
+		}
 		rows = append(rows, row)
 	}
 	head := []string{"TIME", "OUTCOME", "DURATION", "SERVICE", "CORRELATION ID", "ATTEMPTS", "STATE", "REASON"}
 	if identify {
 		head = slices.Insert(head, len(head)-1, "CHANNEL", "ID")
+	}
+	if hasKeys {
+		head = slices.Insert(head, len(head)-1, "KEYS")
 	}
 	if len(rows) > 0 {
 		o.Table(head, rows)
@@ -192,6 +205,7 @@ func messageTable(o *screen.Screen, page client.Messages, identify bool) {
 	if page.Next != "" {
 		o.Line("next page:  --after %s", page.Next)
 	}
+	showScope(o, page.Scope, len(rows) == 0)
 	lineOfMissing(o, page.Coverage)
 }
 

@@ -94,7 +94,7 @@ func (a *app) confirmRepeats(ctx context.Context, c *client.Client, in client.Re
 
 // selects reports whether a query restricts anything.
 func selects(q client.MessageQuery) bool {
-	texts := q.CID + q.Node + q.Channel + q.Job + q.Service + q.Invoked + q.Outgoing + q.Search + q.Cause
+	texts := q.CID + q.Node + q.Channel + q.Job + q.Service + q.Invoked + q.Outgoing + q.Search + q.Cause + q.Key
 	return texts != "" || q.Unresolved || len(q.Outcome) > 0 || !q.From.IsZero() || !q.To.IsZero()
 }
 

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/odb/textlimit"
 )
 
 func newTrace(a *app) *cobra.Command {
@@ -94,10 +95,7 @@ func showNextStep(o *screen.Screen, m client.Message) {
 }
 
 func showMessage(o *screen.Screen, m client.Message) {
-	name := strings.TrimSpace(m.Method + " " + m.Path)
-	if name == "" {
-		name = strings.TrimSpace(m.Transport + " " + cmp.Or(m.Source, m.Channel))
-	}
+	name := messageName(m)
 	outcome := o.Paint(outcomeStyle(m.Outcome), m.Outcome) + " after"
 	if m.Outcome == "done" {
 		outcome = o.Paint(outcomeStyle(m.Outcome), "completed") + " in"
@@ -111,6 +109,7 @@ func showMessage(o *screen.Screen, m client.Message) {
 		{"version", screen.ShortHash(m.Version)},
 		{"channel", m.Channel},
 		{"client", strings.TrimSpace(m.User + " " + m.Client)},
+		{"keys", keysText(m)},
 		{"resend of", m.Resent},
 	} {
 		if f[1] != "" {
@@ -145,6 +144,9 @@ func showSpans(o *screen.Screen, t client.Trace) {
 	o.Table([]string{"STEP", "NODE", "OFFSET", "DURATION", "ERROR"}, rows)
 }
 
+// maxCellBytes is the length at which a table truncates business keys and the target of an outgoing call.
+const maxCellBytes = 80
+
 // label names what was done.
 func label(s client.Span) string {
 	switch s.Kind {
@@ -159,7 +161,7 @@ func label(s client.Span) string {
 	case "hop":
 		return "forwarded to " + s.Name
 	case "outgoing":
-		return s.Name + " " + s.Operation
+		return strings.TrimSpace(s.Name+" "+s.Operation+" "+textlimit.Bytes(s.Target, maxCellBytes)) + screen.Pick(s.Result == "", "", " → "+s.Result)
 	}
 	return s.Name
 }

@@ -37,6 +37,12 @@ type Arguments interface {
 	Target() string
 }
 
+// Described is implemented by arguments that can say what their operation addresses, such as a file or a topic.
+type Described interface {
+	// Describe returns a short text for the operation's span. It must contain no credentials or message content.
+	Describe(link Link) string
+}
+
 // Continued is implemented by arguments that can name a session; see [Host.Retain].
 type Continued interface {
 	// Session returns the session's ID, or "" if the arguments name none.

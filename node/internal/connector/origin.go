@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
 )
 
 // Origin is the context in which a stored message was accepted. It encodes as JSON, so that it
@@ -16,6 +17,10 @@ type Origin struct {
 	// set, the delivery's body is the service's input and must not be decoded again.
 	HTTP *service.HTTPInfo `json:"http,omitempty"`
 	User *service.User     `json:"user,omitempty"`
+	// Keys are the business keys that the message inherits from its publisher.
+	Keys []trace.Key `json:"keys,omitempty"`
+	// Sampling is the message log's decision for the publisher, which the message follows.
+	Sampling trace.Sampling `json:"sampling,omitempty"`
 }
 
 // Decoded reports whether the delivery's body is already the service's input. o can be nil.
@@ -29,6 +34,8 @@ func (o *Origin) Restore(c *service.Call) {
 	}
 	c.HTTP, c.User = o.HTTP, o.User
 	c.Exchange.Follow(o.Trace)
+	c.Exchange.Track(o.Keys...)
+	c.Exchange.InheritSampling(o.Sampling)
 	if c.Exchange != nil && o.User != nil {
 		c.Exchange.Security, c.Exchange.User = o.User.Security, o.User.Name
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
 )
 
 // Receiver is a [Link] that feeds channels.
@@ -115,9 +116,10 @@ type Failure struct {
 	Meta     map[string]any `json:"meta,omitempty"`
 
 	// From the trace of the last attempt, for dead letters.
-	Version  string   `json:"-"`
-	Place    string   `json:"-"`
-	Outgoing []string `json:"-"`
+	Version  string      `json:"-"`
+	Place    string      `json:"-"`
+	Outgoing []string    `json:"-"`
+	Keys     []trace.Key `json:"-"`
 
 	// Pauses is the channel's pause_after if this dead letter pauses the channel, and otherwise 0.
 	Pauses int `json:"-"`

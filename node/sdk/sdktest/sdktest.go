@@ -12,6 +12,7 @@ import (
 
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
 )
 
 // Fakes stand in for what a service uses: host operations by name, such as
@@ -24,6 +25,7 @@ type Kit struct {
 	inv   *service.Invoker
 	job   *service.Job
 	blobs *service.Blobs
+	keys  *keyRecorder
 
 	message *service.Message
 }
@@ -54,11 +56,14 @@ func New(t testing.TB, fakes Fakes, services ...service.Service) *Kit {
 		reg.Close()
 		p.Release()
 	})
-	return &Kit{t: t, blobs: blobs, inv: service.NewInvoker(service.Config{Registry: reg, Host: host})}
+	keys := &keyRecorder{}
+	return &Kit{t: t, blobs: blobs, keys: keys, inv: service.NewInvoker(service.Config{Registry: reg, Host: host, Tracer: trace.New(keys)})}
 }
 
 // ByJob returns a kit like this one whose calls are runs of a job.
-func (k *Kit) ByJob(job service.Job) *Kit { return &Kit{t: k.t, blobs: k.blobs, inv: k.inv, job: &job} }
+func (k *Kit) ByJob(job service.Job) *Kit {
+	return &Kit{t: k.t, blobs: k.blobs, keys: k.keys, inv: k.inv, job: &job}
+}
 
 // ByMessage returns a kit like this one whose calls come from a channel's message. Its Meta has one
 // entry named after the transport, such as {"amqp": sdk.AMQPInfo{…}}.

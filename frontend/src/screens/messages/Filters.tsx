@@ -6,11 +6,12 @@ import type { Cluster } from '../../api/types'
 import { NameField } from '../../shared/list/NameField'
 import { RangeField } from '../../shared/list/RangeField'
 import type { MessageFilter } from '../../shared/router/behind'
-import { traceAt } from '../../shared/router/behind'
+import { keyAt, traceAt } from '../../shared/router/behind'
 import { go } from '../../shared/router/router'
 import { t } from '../../text'
 import { outcomes, outcomesOf, toggled } from '../../shared/messages/filter'
 import { outcomeText } from '../../shared/messages/words'
+import { isKnownKey } from './queries'
 
 interface Props {
   cluster: Cluster
@@ -30,7 +31,7 @@ export function Filters({ cluster, filter, put }: Props) {
         <NameField label={t('messages.channel')} w={136} names={channels} value={filter.channel} onChange={(channel) => put({ ...filter, channel })} />
         <NameField label={t('messages.service')} w={136} names={services} value={filter.service} onChange={(service) => put({ ...filter, service })} />
         <NameField label={t('column.node')} w={104} names={nodes} value={filter.node} onChange={(node) => put({ ...filter, node })} />
-        <Search key={filter.search} search={filter.search} put={(search) => put({ ...filter, search })} />
+        <Search key={filter.search} cluster={cluster} search={filter.search} put={(search) => put({ ...filter, search })} />
       </div>
       <div className="tools">
         <span className="chips" role="group" aria-label={t('messages.outcome')}>
@@ -38,7 +39,7 @@ export function Filters({ cluster, filter, put }: Props) {
         </span>
         <button type="button" className="chip" aria-pressed={!!filter.unresolved} title={t('messages.unresolved.help')} onClick={() => put({ ...filter, unresolved: filter.unresolved ? undefined : 'true' })}>{t('messages.unresolved')}</button>
         {filter.job && <button type="button" className="chip" aria-pressed onClick={() => put({ ...filter, job: undefined })}>{t('messages.job', { name: filter.job })} ✕</button>}
-        {(['invoked', 'outgoing', 'transport', 'cause'] as const).map((name) => filter[name] && <button key={name} type="button" className="chip" aria-pressed onClick={() => put({ ...filter, [name]: undefined })}>{t(`messages.${name}`)}{name !== 'cause' && `: ${filter[name]}`} ✕</button>)}
+        {(['invoked', 'outgoing', 'transport', 'cause', 'key'] as const).map((name) => filter[name] && <button key={name} type="button" className="chip" aria-pressed onClick={() => put({ ...filter, [name]: undefined })}>{t(`messages.${name}`)}{name !== 'cause' && `: ${filter[name]}`} ✕</button>)}
         {Object.keys(filter).length > 0 && <Button variant="subtle" size="compact-sm" onClick={() => put({})}>{t('list.reset')}</Button>}
         <Find cluster={cluster} />
       </div>
@@ -46,13 +47,20 @@ export function Filters({ cluster, filter, put }: Props) {
   )
 }
 
-function Search({ search = '', put }: { search: string | undefined; put: (search: string | undefined) => void }) {
+/** Enter opens the timeline if the text is a known business key, and otherwise filters the list. */
+function Search({ cluster, search = '', put }: { cluster: Cluster; search: string | undefined; put: (search: string | undefined) => void }) {
   const [typed, setTyped] = useState(search)
   const take = () => { if (typed.trim() !== search) put(typed.trim() || undefined) }
+  const submit = async () => {
+    const [text, address] = [typed.trim(), location.hash]
+    const isKey = text !== '' && await isKnownKey(cluster, text)
+    if (isKey) go(keyAt(cluster.id, text))
+    else if (location.hash === address) take()
+  }
   return (
     <TextInput
       className="grow" miw={170} maw={300} type="search" label={t('messages.search')} placeholder={t('messages.search.example')} title={t('messages.search.help')} data-search value={typed}
-      onChange={(event) => setTyped(event.currentTarget.value)} onBlur={take} onKeyDown={(event) => { if (event.key === 'Enter') take() }}
+      onChange={(event) => setTyped(event.currentTarget.value)} onBlur={take} onKeyDown={(event) => { if (event.key === 'Enter') void submit() }}
     />
   )
 }

@@ -16,9 +16,11 @@ import { Discard } from './Discard'
 import { filterOf, isOpen, optionsOf, wantedOf } from '../../shared/messages/filter'
 import { Filters } from './Filters'
 import { Head } from './Head'
+import { keysText } from './Keys'
 import { needsAction, stateOf, StatusMark } from '../../shared/messages/LifeCycle'
 import { useMessages } from './queries'
 import { ResendDialog } from './Resend'
+import { Scope } from './Scope'
 import { errorText, OutcomeMark, titleOf } from '../../shared/messages/words'
 
 /** A resend, or with discard the ids of messages to discard. */
@@ -31,7 +33,8 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
   const { list, restart } = useMessages(cluster, filter, live)
   const { hasNextPage, isFetchingNextPage } = list
   const rows = useMemo(() => list.data?.pages.flatMap((page) => page.items) ?? [], [list.data])
-  const columns = useMemo(() => columnsOf(), [])
+  const hasKeys = rows.some((row) => row.keys)
+  const columns = useMemo(() => columnsOf(hasKeys), [hasKeys])
   const sends = may(cluster, 'operator')
   const filtered = Object.keys(filter).length > 0
   const turn = () => {
@@ -57,6 +60,7 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
         {({ pages }) => (
           <div className="filling">
             <Missing coverage={pages[0]?.coverage} />
+            <Scope scope={pages[0]?.scope} empty={rows.length === 0} />
             <DataTable
               name="messages" rowHeight={40} label={t('place.messages')} rows={rows} columns={columns} id={(row) => row.identity ?? row.id} text={() => ''} open={(row) => traceAt(cluster.id, row.cid, { message: row.id })}
               found={t(hasNextPage ? 'messages.newest' : 'messages.all', { n: rows.length })}
@@ -108,13 +112,14 @@ function clock(at: string): string {
   return timeAs(at, { ...(!today && { month: 'short', day: 'numeric' }), hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' })
 }
 
-function columnsOf(): ShownColumn<Message>[] {
+function columnsOf(hasKeys: boolean): ShownColumn<Message>[] {
   const plain = (id: string, title: string, width: number, value: (row: Message) => string | number | undefined, standard = false): ShownColumn<Message> => ({ id, title, width, value, standard })
   return [
     { id: 'at', title: t('messages.at'), standard: true, width: 80, value: (row) => row.at, show: (row) => <time dateTime={row.at} title={row.at}>{clock(row.at)}</time> },
     { id: 'outcome', title: t('messages.outcome'), width: 112, value: (row) => row.outcome, show: (row) => <OutcomeMark outcome={row.outcome} status={row.status} /> },
     { id: 'state', title: t('messages.status'), standard: true, width: 140, value: stateOf, show: (row) => <><StatusMark message={row} />{(row.attempts ?? 0) > 1 && <span className="quiet" title={t('messages.attempts')}> ×{row.attempts}</span>}</> },
     { id: 'what', title: t('messages.what'), standard: true, width: 190, value: titleOf, show: (row) => <span className="message-title" title={titleOf(row)}>{titleOf(row)}<span className="quiet">{row.service}</span></span> },
+    { id: 'keys', title: t('businessKeys.column'), standard: hasKeys, width: 112, value: keysText, show: (row) => <span className="message-title" title={keysText(row)}>{row.keys?.[0]?.value}<span className="quiet">{row.keys?.[0]?.name}</span></span> },
     plain('service', t('messages.service'), 150, (row) => row.service),
     { id: 'took', title: t('messages.took'), standard: true, align: 'right', width: 72, value: (row) => row.took_ms, show: (row) => (row.slow ? <b className="warn-text" title={t('messages.slow')}>{took(row.took_ms)}</b> : took(row.took_ms)) },
     { id: 'error', title: t('messages.error'), standard: true, least: 130, value: (row) => row.error, show: (row) => <span className={'message-error ' + (row.outcome === 'failed' && !row.resolved ? '' : 'quiet')} title={row.error}>{errorText(row.error)}</span> },

@@ -33,6 +33,7 @@ function Line({ cluster, cid, row: { span, depth, left, width, after }, several 
       {several && <span className="quiet small cut">{span.node}</span>}
       <span className="span-track" title={t('trace.after', { after: took(after), took: took(span.took_ms) })}><i style={{ left: `${100 * Math.min(left, 0.995)}%`, width: `${100 * Math.min(width, 1 - left)}%` }} /></span>
       <span className="right small">{took(span.took_ms)}</span>
+      {(span.target || span.result) && <span className="span-target small" style={{ paddingLeft: Math.min(depth, 12) * 14 }}><CallDetail span={span} /></span>}
       {span.error && (
         <span className="span-error small">
           {errorText(span.error)} {span.place && span.kind === 'service' && <a href={failedSourceAt(cluster.id, span.name, span.place, span.version, cid)}>{span.place}</a>}
@@ -41,6 +42,9 @@ function Line({ cluster, cid, row: { span, depth, left, width, after }, several 
     </li>
   )
 }
+
+/** The target and result of an outgoing call. */
+export const CallDetail = ({ span }: { span: Span }) => <>{span.target && <code>{span.target}</code>}{span.result && <span className="quiet"> → {span.result}</span>}</>
 
 /** Where more is told of what a span was about. */
 function addressOf(cluster: Cluster, { kind, name }: Span): string | undefined {

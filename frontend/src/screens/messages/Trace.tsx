@@ -18,6 +18,7 @@ import { Ago, At } from '../../shared/ui/time'
 import { number, t, took } from '../../text'
 import { Content } from './Content'
 import { Discard } from './Discard'
+import { Keys } from './Keys'
 import { Attempts, LifeCycleMark, needsAction, Resolved } from '../../shared/messages/LifeCycle'
 import { ResendDialog } from './Resend'
 import { Timeline } from './Timeline'
@@ -127,6 +128,7 @@ function Facts({ cluster, message: of }: { cluster: Cluster; message: Message })
       {fact(t('column.node'), <a href={href(['c', cluster.id, 'nodes', of.node])}>{of.node}</a>)}
       {fact(t('messages.transport'), <>{of.transport} {of.channel && definition('channel', of.channel)} {of.source && (of.transport === 'scheduler' ? <a href={href(['c', cluster.id, 'jobs', of.source])}>{of.source}</a> : <code>{of.source}</code>)} {!!of.attempt && of.attempt > 1 && t('trace.attempt', { n: of.attempt })}</>)}
       {of.service && fact(t('messages.service'), <><a href={href(['c', cluster.id, 'services', of.service])}>{of.service}</a> {of.version && <code className="quiet" title={of.version}>{of.version.slice(0, 12)}</code>}</>)}
+      {(of.keys || !!of.dropped_keys) && fact(t('businessKeys.title'), <Keys cluster={cluster} message={of} />)}
       {(of.user || of.client) && fact(t('messages.user'), [of.user, of.client].filter(Boolean).join(', '))}
       {(of.bytes_in || of.bytes_out) && fact(t('balancer.bytes'), `${number(of.bytes_in ?? 0)}, ${number(of.bytes_out ?? 0)}`)}
       {of.phases && of.phases.length > 0 && fact(t('trace.phases'), of.phases.map((one) => `${kindText(one.kind)}${one.name ? ' ' + one.name : ''} ${took(one.took_ms)}`).join(' · '))}

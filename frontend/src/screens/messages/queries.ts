@@ -1,7 +1,7 @@
 // What is read of messages, and how they are sent again.
 import { type InfiniteData, keepPreviousData, useInfiniteQuery, useQuery, useQueryClient } from '@tanstack/react-query'
 import { admin } from '../../api/queries'
-import type { Cluster, Definition, Discard, DiscardedMessages, List, MessageContent, Messages } from '../../api/types'
+import type { Cluster, Definition, Discard, DiscardedMessages, List, MessageContent, Messages, Timeline } from '../../api/types'
 import type { MessageFilter } from '../../shared/router/behind'
 import { isOpen, searchOf, wantedOf } from '../../shared/messages/filter'
 
@@ -26,6 +26,13 @@ export function useMessages(cluster: Cluster, filter: MessageFilter, live: boole
   const restart = () => queries.setQueryData<InfiniteData<Messages, string>>(queryKey, (now) => now && { pages: now.pages.slice(0, 1), pageParams: now.pageParams.slice(0, 1) })
   return { list, restart }
 }
+
+export const useKeyTimeline = (cluster: Cluster, key: string) =>
+  useQuery({ queryKey: ['c', cluster.id, 'timeline', key], refetchInterval: 5_000, queryFn: ({ signal }) => admin<Timeline>(cluster.id, `messages/timeline?key=${enc(key)}`, { signal }) })
+
+/** Whether a message has this business key. It is false after an error, such as that of a release without keys. */
+export const isKnownKey = (cluster: Cluster, key: string): Promise<boolean> =>
+  admin<Timeline>(cluster.id, `messages/timeline?key=${enc(key)}`).then(({ messages }) => messages.length > 0, () => false)
 
 /** What went into a message and came out of it. Each look is in the audit log, so it is read only when somebody asks. */
 export const useContent = (cluster: Cluster, id: string, wanted: boolean) =>

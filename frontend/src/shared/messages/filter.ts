@@ -39,7 +39,7 @@ export const isOpen = ({ last, to }: MessageFilter): boolean => !!last || !to
 /** The options of `signalbox messages` that select the same. */
 export const optionsOf = (query: MessageQuery): string[] => [
   ...(query.outcome ?? []).flatMap((one) => ['--outcome', one]),
-  ...(['channel', 'job', 'service', 'invoked', 'outgoing', 'node', 'search', 'cause'] as const).flatMap((name) => (query[name] ? ['--' + name, query[name]] : [])),
+  ...(['channel', 'job', 'service', 'invoked', 'outgoing', 'node', 'search', 'key', 'cause'] as const).flatMap((name) => (query[name] ? ['--' + name, query[name]] : [])),
   ...(query.unresolved ? ['--unresolved'] : []),
   ...(query.from ? ['--since', query.from] : []),
   ...(query.to ? ['--until', query.to] : []),

@@ -3,7 +3,7 @@
 import { href } from './router'
 
 /** What selects messages; the address of their screen has the same words. */
-export const messageFields = ['channel', 'job', 'service', 'outgoing', 'outcome', 'unresolved', 'cause', 'invoked', 'node', 'transport', 'search', 'last', 'from', 'to'] as const
+export const messageFields = ['channel', 'job', 'service', 'outgoing', 'outcome', 'unresolved', 'cause', 'invoked', 'node', 'transport', 'search', 'key', 'last', 'from', 'to'] as const
 export type MessageField = (typeof messageFields)[number]
 export type MessageFilter = Partial<Record<MessageField, string | undefined>>
 
@@ -14,6 +14,9 @@ export const failedAt = (cluster: string, filter: MessageFilter = {}): string =>
 
 /** All that happened under a correlation id. */
 export const traceAt = (cluster: string, cid: string, more: { message?: string } = {}): string => href(['c', cluster, 'messages', cid], more)
+
+/** The timeline of a business key, given as VALUE or NAME=VALUE. */
+export const keyAt = (cluster: string, key: string): string => href(['c', cluster, 'messages'], { view: 'timeline', key })
 
 export const logsAt = (cluster: string, filter: Record<string, string | undefined> = {}): string => href(['c', cluster, 'logs'], filter)
 

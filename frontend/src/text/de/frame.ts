@@ -35,7 +35,7 @@ export const frame = {
   'look.contrast': 'Hoher Kontrast',
   'look.dark': 'Dunkel',
   'look.light': 'Hell',
-  'palette.all': 'Seiten, Aktionen und Objekte suchen…',
+  'palette.all': 'Seiten, Aktionen, Objekte und Geschäftsschlüssel suchen…',
   'palette.clusters': 'Cluster auswählen',
   'palette.command': 'kopiert den Befehl',
   'palette.copyLink': 'Link zu dieser Seite kopieren',

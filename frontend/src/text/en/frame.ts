@@ -34,7 +34,7 @@ export const frame = {
   'look.contrast': 'High contrast',
   'look.dark': 'Dark',
   'look.light': 'Light',
-  'palette.all': 'Search pages, actions and objects…',
+  'palette.all': 'Search pages, actions, objects and business keys…',
   'palette.clusters': 'Select a cluster',
   'palette.command': 'copies the command',
   'palette.copyLink': 'Copy a link to this screen',

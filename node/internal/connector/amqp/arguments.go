@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"math"
 	"strconv"
+	"strings"
 	"time"
 
 	amqp091 "github.com/rabbitmq/amqp091-go"
@@ -134,4 +135,15 @@ func valueOr[T any](given *T, fallback T) T {
 		return *given
 	}
 	return fallback
+}
+
+// Describe implements [connector.Described]. It omits the connection's default exchange and routing key.
+func (m *message) Describe(connector.Link) string {
+	var parts []string
+	for _, part := range []*string{m.Exchange, m.RoutingKey} {
+		if part != nil && *part != "" {
+			parts = append(parts, *part)
+		}
+	}
+	return strings.Join(parts, " ")
 }

@@ -147,3 +147,12 @@ func toFile(op, connection, given string) (string, error) {
 	}
 	return name, err
 }
+
+// Describe implements [connector.Described].
+func (a *listArgs) Describe(connector.Link) string { return path.Join(a.Path, a.Pattern) }
+
+// Describe implements [connector.Described].
+func (a *pathArgs) Describe(connector.Link) string { return a.Path }
+
+// Describe implements [connector.Described].
+func (a *moveArgs) Describe(connector.Link) string { return a.Path + " → " + a.To }

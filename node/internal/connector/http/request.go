@@ -44,6 +44,7 @@ type request struct {
 	Timeout     time.Duration     // of the whole call; 0 leaves it to ctx and the definition
 	Retry       retry
 	Idempotent  bool   // may be repeated regardless of its method
+	Described   bool   // its span already has a target
 	CID         string // sent on as X-Correlation-ID
 	NoteEffect  func() // see [service.Call.NoteEffect]; may be nil
 }
@@ -105,6 +106,9 @@ func (h *link) plan(ctx context.Context, r request) (plan, error) {
 	}
 	trace.Tell(ctx, p.header)
 	trace.SetMethod(ctx, p.method)
+	if !r.Described {
+		trace.SetTarget(ctx, r.describe(ctx, p.method))
+	}
 	p.safe = r.Idempotent || slices.Contains([]string{"GET", "HEAD", "OPTIONS", "PUT", "DELETE"}, p.method)
 	if r.Retry == retryKeyed && !p.safe {
 		if p.header.Get("Idempotency-Key") == "" && p.header.Get("X-Idempotency-Key") == "" {

@@ -12,6 +12,7 @@ import (
 
 	"signalbox.internal/node/internal/platform/netguard"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -55,6 +56,7 @@ func (h *link) do(ctx context.Context, r request) (response, error) {
 		last.number = n
 	}
 	if last.err == nil {
+		trace.SetResult(ctx, strconv.Itoa(last.answer.Status))
 		return last.answer, nil
 	}
 	return response{}, h.failure(ctx, last, sent, false)

@@ -116,7 +116,7 @@ func callSOAP(ctx context.Context, l *link, c *service.Call, a *soapCall) (soapR
 		return soapResponse{}, connector.WrongArgs(soapOp, l.name, err)
 	}
 	r := request{
-		Method: http.MethodPost, Header: map[string]string{}, Body: p.Bytes, ContentType: p.ContentType, Idempotent: a.Idempotent,
+		Method: http.MethodPost, Header: map[string]string{}, Body: p.Bytes, ContentType: p.ContentType, Idempotent: a.Idempotent, Described: true,
 		Timeout: time.Duration(a.TimeoutMS) * time.Millisecond, CID: c.CID, NoteEffect: c.NoteEffect,
 	}
 	if l.soap.Version == soap.V11 {

@@ -233,3 +233,6 @@ func (p partitioner) OnNewBatch() {
 		sticky.OnNewBatch()
 	}
 }
+
+// Describe implements [connector.Described].
+func (a *publishArgs) Describe(connector.Link) string { return a.Topic }

@@ -165,3 +165,6 @@ func (s *session) confirmed(ctx context.Context, deadline time.Time, m *message)
 	s.wire.fail(err)
 	return s.wire.err()
 }
+
+// Describe implements [connector.Described].
+func (a *publishArgs) Describe(connector.Link) string { return a.Topic }

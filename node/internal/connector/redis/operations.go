@@ -239,3 +239,6 @@ func appendReply(b []byte, reply any, binary bool) []byte {
 	}
 	return append(b, "null"...)
 }
+
+// Describe implements [connector.Described].
+func (a *commandArgs) Describe(connector.Link) string { return a.Command }

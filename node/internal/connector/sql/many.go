@@ -109,6 +109,7 @@ func runExecMany(ctx context.Context, l *link, c *service.Call, a *manyArgs) (js
 	if err != nil {
 		return nil, err
 	}
+	traceRows(ctx, affected)
 	return append(strconv.AppendInt([]byte(`{"affected":`), affected, 10), '}'), nil
 }
 

@@ -144,6 +144,7 @@ func runQuery(ctx context.Context, l *link, c *service.Call, a *queryArgs) (json
 	if err != nil {
 		return nil, err
 	}
+	traceRows(ctx, len(r.Rows))
 	return r.json(), nil
 }
 
@@ -158,10 +159,11 @@ func runOne(ctx context.Context, l *link, c *service.Call, a *arguments) (json.R
 			Message: a.Connection + ": the sql.one query returned more than one row",
 		}}
 	}
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
-	case len(r.Rows) == 0:
+	}
+	traceRows(ctx, len(r.Rows))
+	if len(r.Rows) == 0 {
 		return json.RawMessage("null"), nil
 	}
 	return appendRow(make([]byte, 0, 2+32*len(r.Columns)), r.keys(), r.Rows[0]), nil
@@ -172,6 +174,7 @@ func runExec(ctx context.Context, l *link, c *service.Call, a *arguments) (json.
 	if err != nil {
 		return nil, err
 	}
+	traceRows(ctx, r.Affected)
 	return encoded(r)
 }
 

@@ -28,8 +28,9 @@ type shape struct {
 	keyword string
 	traits
 
-	places map[string]int // the first position of each name in names
-	banned bool           // it would change a pooled session
+	places      map[string]int // the first position of each name in names
+	description string         // for traces; see [withoutValues]
+	banned      bool           // it would change a pooled session
 }
 
 // shapeOf writes st with the database's own placeholders. Where once is set, a name

@@ -141,7 +141,7 @@ func (s *link) shape(text string) (*shape, error) {
 		return nil, errors.New("the statement is empty")
 	}
 	sh = shapeOf(parsed, s.dialect.mark, s.dialect.once)
-	sh.banned = s.dialect.bans(parsed)
+	sh.banned, sh.description = s.dialect.bans(parsed), withoutValues(text, s.dialect.lexis)
 	if len(text) <= maxCachedText {
 		s.mu.Lock()
 		s.shapes.put(text, sh)

@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
 )
 
 // maxTestLog is the number of log lines retained for one test.
@@ -70,6 +71,14 @@ func (h *TestHost) Run(ctx context.Context, op string, args []byte) ([]byte, err
 		return h.check(ctx, args)
 	case "test.effect":
 		return judgeEffect(args)
+	case "test.track":
+		key, err := service.ReadKey(args)
+		if err != nil {
+			return nil, err
+		}
+		var accepted trace.Keys
+		accepted.Add(key)
+		return json.Marshal(append([]trace.Key{}, accepted.List...))
 	case "test.sql":
 		return checkSQL(args)
 	}

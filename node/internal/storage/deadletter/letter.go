@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
 )
 
 // KeyLength is the length of [Letter.Key].
@@ -48,6 +49,9 @@ type Letter struct {
 	Size      int64    `json:"size"`               // of the body, in bytes
 	HasBody   bool     `json:"has_body"`           // false for an oversized message whose source withheld it
 	Parts     int      `json:"parts,omitempty"`    // additional rows that hold the rest of a large message
+
+	// Keys are the business keys of the last attempt, as many as fit into the summary.
+	Keys []trace.Key `json:"keys,omitempty"`
 
 	// Pauses is the channel's pause_after limit if this dead letter paused the channel, and otherwise 0.
 	Pauses int `json:"pauses,omitempty"`

@@ -24,6 +24,9 @@ const (
 	MaxBytes   = 1 << 30
 )
 
+// maxKeyedSummary is the size in bytes up to which a summary holds business keys. It leaves room for encryption.
+const maxKeyedSummary = odb.MaxDeadLetterSummary * 2 / 3
+
 // partSize is the maximum number of message bytes in one row. A larger message is split into parts.
 const partSize = 4 << 20
 
@@ -69,7 +72,7 @@ func (s *Store) Put(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d 
 		Key: KeyOf(channel.ID, d), ChannelID: channel.ID, At: failure.At, Channel: channel.Name, Transport: channel.S.Transport, Source: d.ID,
 		Service: failure.Service, Version: failure.Version, Node: failure.Node, CID: failure.CID, Attempts: failure.Attempts, Status: failure.Status, Code: failure.Code,
 		Error: failure.Error, Location: failure.Place, Outgoing: failure.Outgoing, Type: d.Type, Size: int64(len(d.Body)), Parts: len(parts) - 1,
-		HasBody: d.Stream == nil && (len(d.Body) > 0 || !hasPermanentError(d)), Pauses: failure.Pauses,
+		HasBody: d.Stream == nil && (len(d.Body) > 0 || !hasPermanentError(d)), Pauses: failure.Pauses, Keys: failure.Keys,
 	}
 	for i, part := range parts[1:] {
 		row := odb.DeadLetter{ID: partID(l.Key, i), Channel: channel.ID + partChannelSuffix, At: partRowTime, Summary: []byte("{}"), Body: part}
@@ -89,6 +92,10 @@ func (s *Store) writeMainRow(ctx context.Context, l Letter, firstPart []byte) er
 	l.Source, l.Error, l.Code, l.Type, l.Location = textlimit.Bytes(l.Source, maxTextBytes), textlimit.Bytes(l.Error, maxTextBytes), fmt.Sprintf("%.100s", l.Code), fmt.Sprintf("%.100s", l.Type), fmt.Sprintf("%.200s", l.Location)
 	l.Outgoing = l.Outgoing[:min(len(l.Outgoing), 10)]
 	summary, err := json.Marshal(l)
+	for err == nil && len(summary) > maxKeyedSummary && len(l.Keys) > 0 {
+		l.Keys = l.Keys[:len(l.Keys)*3/4]
+		summary, err = json.Marshal(l)
+	}
 	if err != nil {
 		return fmt.Errorf("encode the dead letter: %w", err)
 	}

@@ -95,7 +95,7 @@ func (s *store) scans(q listQuery) []*scan {
 	failuresOnly := q.Unresolved || len(q.Outcome) > 0 && !slices.Contains(q.Outcome, outcomes[outcomeDone]) && !slices.Contains(q.Outcome, outcomes[outcomeRefused])
 	for _, f := range s.segments {
 		outside := f.lastID == 0 || f.lastID < q.From || f.firstID >= q.To
-		if outside || failuresOnly && f.tier == tierRoutine {
+		if outside || failuresOnly && f.tier != tierImportant {
 			continue
 		}
 		sc := &scan{segment: *f, next: min(f.lastID, q.To-1)}
@@ -131,7 +131,15 @@ func (s *scan) open(ctx context.Context, q listQuery, m *matcher) error {
 	if err := s.connect(ctx); err != nil {
 		return err
 	}
-	return s.query(m.statement(q))
+	var ids []int64
+	if m.key != "" {
+		var err error
+		if ids, err = idsWithKey(s.conn, m.keyHashes...); err != nil || len(ids) == 0 {
+			s.close()
+			return err
+		}
+	}
+	return s.query(m.statement(q, ids))
 }
 
 func (s *scan) connect(ctx context.Context) (err error) {
@@ -195,7 +203,8 @@ func (s *scan) read(m *matcher) (*record, error) {
 // record decodes the current row.
 func (s *scan) record() (*record, error) {
 	kind := s.stmt.ColumnInt64(2)
-	r := &record{id: s.next, cid: s.stmt.ColumnText(1), outcome: int(kind & kindOutcomeMask), slow: kind&kindSlowFlag != 0, forwarded: kind&kindForwardedFlag != 0}
+	r := &record{id: s.next, cid: s.stmt.ColumnText(1), outcome: int(kind & kindOutcomeMask), slow: kind&kindSlowFlag != 0}
+	r.forwarded, r.batch = kind&kindBatchFlags == kindForwardedFlag, kind&kindBatchFlags == kindBatchFlags
 	r.at, r.important = time.UnixMicro(r.id/idsPerMicrosecond), s.tier == tierImportant
 	if err := json.Unmarshal(s.stmt.ColumnRawText(6), &r.summary); err != nil {
 		return nil, err
@@ -214,12 +223,16 @@ type matcher struct {
 	invoked     string // a service that the message invoked; empty: no filter
 	cause       string // a failure group ID; empty: no filter
 	origin      originFilter
+	key         keyFilter
+	keyHashes   []uint64 // under which the messages that match key are indexed
+	keysOf      func(*record) []trace.Key
 	decrypt     func(ciphertext, cid, part string) []byte
 }
 
 // newMatcher builds the matcher for a query.
 func (l *Log) newMatcher(q listQuery) *matcher {
 	m := &matcher{text: strings.ToLower(q.Search), content: q.Content && q.Search != "", outgoing: q.Outgoing, invoked: q.Invoked, cause: q.Cause, origin: originFilter{q.Job, q.Channels}, decrypt: l.decrypt}
+	m.key, m.keyHashes, m.keysOf = keyFilter(q.Key), keyFilter(q.Key).hashes(l.keySecret.Load()), l.keysOf
 	if field, value, ok := cutField(m.text); ok {
 		m.field, m.text = field, value
 	}
@@ -234,11 +247,15 @@ func cutField(search string) (field, value string, ok bool) {
 	return field, value, ok && field != "" && !strings.ContainsAny(field, " \t\"{}[],/?&")
 }
 
-// statement returns the SQL that selects the candidates for [matcher.matches], and its bind values.
-func (m *matcher) statement(q listQuery) (text string, values []any) {
+// statement returns the SQL that selects the candidates for [matcher.matches], and its bind values. With a
+// key filter, ids are the messages that the segment's key index lists.
+func (m *matcher) statement(q listQuery, ids []int64) (text string, values []any) {
 	where := []string{"m.id >= ?", "m.id < ?"}
 	values = []any{q.From, q.To}
 	index := "m."
+	if m.key != "" {
+		where, values, index = append(where, "m.id IN (SELECT value FROM json_each(?))"), append(values, jsonList(ids)), "+m."
+	}
 	for _, filter := range [][2]string{{"cid", q.CID}, {"service", q.Service}, {"channel", q.Channel}, {"transport", q.Transport}} {
 		if filter[1] != "" {
 			where, values = append(where, index+filter[0]+" = ?"), append(values, filter[1])
@@ -256,7 +273,7 @@ func (m *matcher) statement(q listQuery) (text string, values []any) {
 		}
 		where = append(where, "("+strings.Join(anyOf, " OR ")+")")
 	}
-	if !q.Forwarded {
+	if !q.Forwarded && m.key == "" { // a forwarded request has no keys, and a batch is listed for its keys
 		where = append(where, "m.kind < 8")
 	}
 	return m.selectSQL(strings.Join(where, " AND "), q.Oldest), values
@@ -317,9 +334,9 @@ func (f originFilter) matches(transport, channel, source string) bool {
 	return (f.job == "" || transport == transportScheduler && source == f.job) && (len(f.channels) == 0 || channel != "" && slices.Contains(f.channels, channel))
 }
 
-// matchesSummary applies the filters on where a message came from, what it called and why it failed.
+// matchesSummary applies the filters on a message's keys, where it came from, what it called and why it failed.
 func (m *matcher) matchesSummary(r *record) bool {
-	if !m.origin.matches(r.summary.Transport, r.summary.Channel, r.summary.Source) {
+	if !m.origin.matches(r.summary.Transport, r.summary.Channel, r.summary.Source) || m.key != "" && m.key.index(m.keysOf(r)) < 0 {
 		return false
 	}
 	has := func(kind trace.Kind, name string) bool {

@@ -96,7 +96,7 @@ func (l *Log) localTrace(ctx context.Context, filter api.MessageQuery) (traceRes
 	var out traceResponse
 	add := func(r *record) {
 		if !r.forwarded {
-			out.Messages = append(out.Messages, r.toAPI(l.cfg.Node, l.tag))
+			out.Messages = append(out.Messages, l.messageOf(r, ""))
 		}
 		out.Spans = append(out.Spans, r.spans(l.cfg.Node, l.tag)...)
 		out.Missing += r.summary.DroppedSpans

@@ -34,7 +34,7 @@ func isDeadLetterID(id string) bool {
 
 // recordOfDeadLetter converts a dead letter to a record of its last delivery attempt.
 func recordOfDeadLetter(d deadletter.Letter) *record {
-	r := &record{id: firstIDAt(d.At), at: d.At, cid: d.CID, outcome: outcomeFailed, important: true, summary: summary{
+	r := &record{id: firstIDAt(d.At), at: d.At, cid: d.CID, outcome: outcomeFailed, important: true, keys: d.Keys, summary: summary{
 		Transport: d.Transport, Channel: d.Channel, Service: d.Service, Source: d.Source, Attempt: d.Attempts, Version: d.Version, Status: d.Status,
 		Code: d.Code, Error: d.Error, Location: d.Location, In: d.Size, InType: d.Type, HasIn: d.HasBody, DeadLetterKey: d.Key,
 	}}
@@ -74,7 +74,9 @@ func (l *Log) deadLetterPage(ctx context.Context, q listQuery) (rows []api.Messa
 			return true
 		}
 		if l.deadLetterMatches(ctx, q, d) {
-			rows = append(rows, messageOfDeadLetter(d))
+			m := messageOfDeadLetter(d)
+			m.Keys, m.MoreKeys = listedKeys(d.Keys, keyFilter(q.Key))
+			rows = append(rows, m)
 		}
 		if len(rows) == q.Limit || time.Since(start) > maxScanTime {
 			last = &at

@@ -218,14 +218,14 @@ func (l *Log) setLifecycles(ctx context.Context, rows []api.Message, filter list
 // matchesMessage reports whether m passes the filters that nodes of earlier releases ignore.
 func (q *listQuery) matchesMessage(m api.Message) bool {
 	ran := func(p api.Phase) bool { return p.Kind == string(trace.Service) && p.Name == q.Invoked }
-	return originFilter{q.Job, q.Channels}.matches(m.Transport, m.Channel, m.Source) && (q.Cause == "" || m.Cause == q.Cause) &&
+	return originFilter{q.Job, q.Channels}.matches(m.Transport, m.Channel, m.Source) && (q.Cause == "" || m.Cause == q.Cause) && keyFilter(q.Key).matchesMessage(m) &&
 		(q.Invoked == "" || m.Service == q.Invoked || slices.ContainsFunc(m.Phases, ran))
 }
 
 // messages returns a page with one row per message. It reads pages of attempts until the page is
 // full or [maxScanTime] has passed.
 func (l *Log) messages(ctx context.Context, q listQuery) (api.Messages, error) {
-	if err := checkGroupID(q.Cause); err != nil {
+	if err := cmp.Or(checkGroupID(q.Cause), keyFilter(q.Key).check()); err != nil {
 		return api.Messages{}, err
 	}
 	if strings.Contains(q.Channel, ",") {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -13,10 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/node/internal/peering/peer"
-	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/internal/storage/deadletter"
-	"signalbox.internal/node/service"
-	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb/volume"
 )
@@ -42,6 +40,8 @@ type Cipher interface {
 	Seal(plain, associatedData []byte) (string, error)
 	// Open decrypts a ciphertext from Seal. It fails if associatedData differs.
 	Open(ciphertext string, associatedData []byte) ([]byte, error)
+	// Primary returns the ID of the key that Seal uses.
+	Primary() string
 }
 
 // Limits and intervals of the write queue.
@@ -63,6 +63,9 @@ type Log struct {
 	queue       []*record
 	queuedBytes int64
 
+	keySecret atomic.Pointer[keySecret] // nil until a message has business keys
+	decisions decisions
+
 	failures         failureIndex
 	deadLetterCounts deadLetterCounts
 
@@ -71,6 +74,7 @@ type Log struct {
 	stored, lost atomic.Int64 // numbers of messages
 	disk         writeStatus
 	tasks        chan func()   // functions to run on the writer goroutine
+	filling      chan struct{} // requests a flush before the next tick
 	opened       chan struct{} // closed when the store has loaded its segments
 	stopped      chan struct{}
 }
@@ -86,7 +90,8 @@ func New(cfg Config) *Log {
 	cfg.Log = cfg.Log.With("component", "messages")
 	return &Log{
 		cfg: cfg, tag: nodeTag(cfg.ID), store: &store{dir: cfg.Dir, now: cfg.Now, log: cfg.Log}, failures: failureIndex{byIdentity: map[string]*failure{}},
-		tasks: make(chan func()), opened: make(chan struct{}), stopped: make(chan struct{}),
+		decisions: decisions{seed: maphash.MakeSeed()},
+		tasks:     make(chan func()), filling: make(chan struct{}, 1), opened: make(chan struct{}), stopped: make(chan struct{}),
 	}
 }
 
@@ -96,67 +101,6 @@ func (l *Log) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	return nil
 }
 
-// Take queues a finished exchange (the trace of one message) for storage if the rules select it. It
-// never waits for the disk. It implements [trace.Sink].
-func (l *Log) Take(e *trace.Exchange) {
-	r := l.rules.Load()
-	if r == nil {
-		return
-	}
-	rule := r.forChannel(e.Channel)
-	outcome, slow := outcomeOf(e), e.Took >= r.slow
-	if outcome == outcomeDone && isNonFinalBatch(e) {
-		return
-	}
-	important := isExemptFromSampling(e, outcome, slow)
-	if !rule.shouldStore(outcome, important, e.At) {
-		if outcome == outcomeRefused && rule.keep != keepNone { // its sender may look up the reason
-			rec := l.toClusterTime(recordOf(e, outcome, slow))
-			rec.id = firstIDAt(rec.at)
-			l.rejections.add(rec)
-		}
-		return
-	}
-	rec := l.toClusterTime(recordOf(e, outcome, slow))
-	rec.important = important
-	input, output := rule.storesContent(outcome, important)
-	rec.redact = rule.redact
-	wasRead := e.Service != "" || e.InputType != ""
-	if input && wasRead && !rec.forwarded && int64(len(e.Input)) <= rule.maxContent {
-		rec.input = append([]byte{}, e.Input...)
-	}
-	if call, ok := e.Call.(*service.Call); ok {
-		rec.redactPath(call)
-		if rec.input != nil {
-			rec.captureContext(call, rule.maxContent)
-		}
-	}
-	if output && !rec.forwarded && int64(len(e.Output)) <= rule.maxContent {
-		rec.output = append([]byte{}, e.Output...)
-	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.queuedBytes > maxQueuedBytes {
-		l.lost.Add(1)
-		return
-	}
-	l.queuedBytes += rec.size()
-	l.queue = append(l.queue, rec)
-}
-
-// toClusterTime converts the time of a new record to the cluster's clock.
-func (l *Log) toClusterTime(r *record) *record {
-	r.at = instant.Convert(r.at, l.cfg.HostNow, l.cfg.Now)
-	return r
-}
-
-// isNonFinalBatch reports whether e traces a batch of a file other than the last batch. The success of such a
-// batch must not be recorded, because that would mark the whole file as resolved.
-func isNonFinalBatch(e *trace.Exchange) bool {
-	call, ok := e.Call.(*service.Call)
-	return ok && call.Message != nil && call.Message.Batch != nil && !call.Message.Batch.Last
-}
-
 // Run writes queued messages until ctx is canceled, then flushes the queue.
 func (l *Log) Run(ctx context.Context) error {
 	defer close(l.stopped)
@@ -164,6 +108,8 @@ func (l *Log) Run(ctx context.Context) error {
 	l.store.mu.Lock()
 	l.store.segments = found.segments
 	l.store.mu.Unlock()
+	l.store.loadEvictedID()
+	_ = l.loadKeySecret() // the first message with business keys handles an error
 	close(l.opened)
 	defer l.store.close()
 	trimmed := time.Time{}
@@ -176,6 +122,8 @@ func (l *Log) Run(ctx context.Context) error {
 			return nil
 		case f := <-l.tasks:
 			f()
+		case <-l.filling:
+			l.flush()
 		case <-tick.C:
 			l.flush()
 			if r := l.rules.Load(); r != nil && l.cfg.Now().Sub(trimmed) > trimInterval {
@@ -188,6 +136,7 @@ func (l *Log) Run(ctx context.Context) error {
 
 // flush writes the queued messages. After an error, the unwritten ones are requeued.
 func (l *Log) flush() {
+	l.reencryptKeySecret()
 	l.mu.Lock()
 	all := l.queue
 	l.queue, l.queuedBytes = nil, 0
@@ -223,6 +172,7 @@ func (l *Log) requeue(records []*record) {
 type encryptedRecord struct {
 	*record
 	encryptedInput, encryptedOutput string
+	keyHashes                       []uint64
 }
 
 // write encrypts records and stores each in its tier.
@@ -243,10 +193,15 @@ func (l *Log) write(batch []*record) error {
 		tier := tierRoutine
 		if r.important {
 			tier = tierImportant
+		} else if r.unsampled {
+			tier = tierTracked
 		}
 		byTier[tier] = append(byTier[tier], s)
 	}
 	for tier, records := range byTier {
+		if err := l.encryptKeys(records); err != nil {
+			return err
+		}
 		if err := l.store.write(tier, records, l.rules.Load().retention); err != nil {
 			for _, s := range records {
 				s.id = 0

@@ -22,6 +22,8 @@ func (l *Log) Handle(mux *http.ServeMux) {
 	mux.Handle("POST /messages", peer.Take(l.localPage))
 	mux.Handle("POST /messages/content", peer.Take(l.localContent))
 	mux.Handle("POST /messages/trace", peer.Take(l.localTrace))
+	mux.Handle("POST /messages/timeline", peer.Take(l.localTimeline))
+	mux.Handle("POST /messages/scope", peer.Take(l.localScope))
 	mux.Handle("POST /messages/resend", peer.Take(l.localResend))
 	mux.Handle("POST /messages/history", peer.Take(l.localHistories))
 	mux.Handle("POST /messages/mark", peer.Take(l.localSaveActionResult))
@@ -59,7 +61,12 @@ func (l *Log) List(ctx context.Context, q api.MessageQuery, searchContent bool) 
 			return api.Messages{}, odb.Errorf(odb.Denied, "search messages", "", "searching by %s requires access to message content, which your role does not have", field)
 		}
 	}
-	return l.messages(ctx, listQuery{MessageQuery: q, Content: searchContent})
+	query := listQuery{MessageQuery: q, Content: searchContent}
+	out, err := l.messages(ctx, query)
+	if err == nil && q.Search+q.Key != "" {
+		out.Scope = new(l.scopeOf(ctx, query))
+	}
+	return out, err
 }
 
 // mergePages requests a page of attempts from every node, and merges them with the dead letters.
@@ -130,7 +137,7 @@ func (l *Log) localPage(ctx context.Context, q listQuery) (nodePage, error) {
 	l.awaitFlush(ctx)
 	l.setIDRange(&q)
 	var err error
-	p.More, p.At, err = l.store.list(ctx, q, l.newMatcher(q), func(r *record) { p.Items = append(p.Items, r.toAPI(l.cfg.Node, l.tag)) })
+	p.More, p.At, err = l.store.list(ctx, q, l.newMatcher(q), func(r *record) { p.Items = append(p.Items, l.messageOf(r, keyFilter(q.Key))) })
 	return p, err
 }
 

@@ -37,7 +37,10 @@ type record struct {
 	slow      bool
 	forwarded bool // another node processed it and has its own record
 	important bool // stored in the important tier
+	unsampled bool // stored only because it has business keys
+	batch     bool // a successful batch of a file that is not an attempt; see [isNonFinalBatch]
 	summary   summary
+	keys      []trace.Key // after reading, nil until [Log.keysOf] decrypts them
 
 	input, output []byte   // nil if not stored
 	context       []byte   // a callContext as JSON; nil: none
@@ -81,6 +84,9 @@ type summary struct {
 	DeadLetterKey string `json:"dl,omitempty"`
 	Context       string `json:"cx,omitempty"` // the encrypted callContext
 	ContextLost   bool   `json:"cl,omitempty"` // the call had a context that could not be stored
+
+	Keys        string `json:"k,omitempty"`  // the business keys, encrypted by a [keySecret]
+	DroppedKeys int    `json:"kd,omitempty"` // number of keys that exceeded a limit
 }
 
 // storedSpan is the stored form of a span.
@@ -90,6 +96,8 @@ type storedSpan struct {
 	Name      string `json:"n,omitempty"`
 	Version   string `json:"v,omitempty"`
 	Operation string `json:"d,omitempty"`
+	Target    string `json:"g,omitempty"`
+	Result    string `json:"r,omitempty"`
 	Start     int64  `json:"b"` // microseconds after the message arrived
 	Took      int64  `json:"t"` // microseconds
 	Code      string `json:"c,omitempty"`
@@ -133,7 +141,7 @@ func recordOf(e *trace.Exchange, outcome int, slow bool) *record {
 	for i := range spans {
 		s := &spans[i]
 		r.summary.Spans[i] = storedSpan{
-			Parent: s.Parent, Kind: string(s.Kind), Name: s.Name, Version: s.Version, Operation: s.Operation,
+			Parent: s.Parent, Kind: string(s.Kind), Name: s.Name, Version: s.Version, Operation: s.Operation, Target: truncate(s.Target), Result: s.Result,
 			Start: s.Began.Microseconds(), Took: s.Took.Microseconds(), Code: s.Fault.Code, Error: truncate(s.Fault.Message), Location: s.Fault.Place,
 		}
 	}
@@ -163,7 +171,10 @@ func truncate(s string) string { return strings.Clone(textlimit.Bytes(s, maxText
 func (r *record) size() int64 {
 	n := 600 + len(r.input) + len(r.output) + len(r.context) + len(r.summary.Error) + len(r.summary.Path)
 	for i := range r.summary.Spans {
-		n += 150 + len(r.summary.Spans[i].Error)
+		n += 150 + len(r.summary.Spans[i].Error) + len(r.summary.Spans[i].Target)
+	}
+	for _, key := range r.keys {
+		n += 40 + len(key.Name) + len(key.Value)
 	}
 	return int64(n)
 }
@@ -176,13 +187,21 @@ func (r *record) toAPI(node, tag string) api.Message {
 		ID: formatID(r.id, tag), CID: r.cid, At: r.at.UTC(), Node: node, Transport: s.Transport, Channel: s.Channel, Service: s.Service, Version: s.Version,
 		Source: s.Source, Attempt: s.Attempt, Outcome: outcomes[r.outcome], Status: s.Status, TookMS: millis(s.Took), Slow: r.slow, Code: s.Code, Error: s.Error, Place: s.Location,
 		User: s.User, Client: s.Client, Method: s.Method, Path: s.Path, BytesIn: s.In, BytesOut: s.Out, Phases: phases(s.Spans),
-		Input: s.HasIn, Output: s.HasOut, Resent: s.Resent, DeadLetter: s.DeadLetterKey,
+		Input: s.HasIn, Output: s.HasOut, Resent: s.Resent, DeadLetter: s.DeadLetterKey, DroppedKeys: s.DroppedKeys, Batch: r.batch,
 	}
-	m.Identity = cmp.Or(s.messageKey(), m.ID)
+	m.Identity = cmp.Or(r.identity(), m.ID)
 	if s.Retrying {
 		m.State = api.MessageRetrying
 	}
 	return m
+}
+
+// identity returns the [summary.messageKey] of an attempt, and "" for a batch, which stands alone.
+func (r *record) identity() string {
+	if r.batch {
+		return ""
+	}
+	return r.summary.messageKey()
 }
 
 // millis converts microseconds to milliseconds.
@@ -225,7 +244,7 @@ func (r *record) spans(node, tag string) []api.Span {
 	}}
 	for i, e := range s.Spans {
 		out = append(out, api.Span{
-			ID: spanID(s.Trace, i), Parent: spanID(s.Trace, e.Parent), Message: id, Node: node, Kind: e.Kind, Name: e.Name, Operation: e.Operation, Version: e.Version,
+			ID: spanID(s.Trace, i), Parent: spanID(s.Trace, e.Parent), Message: id, Node: node, Kind: e.Kind, Name: e.Name, Operation: e.Operation, Target: e.Target, Result: e.Result, Version: e.Version,
 			Start: r.at.Add(time.Duration(e.Start) * time.Microsecond).UTC(), TookMS: millis(e.Took), Code: e.Code, Error: e.Error, Place: e.Location,
 		})
 	}

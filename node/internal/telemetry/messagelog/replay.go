@@ -103,6 +103,9 @@ func (l *Log) replayDeadLetter(ctx context.Context, key string, run func(context
 	}
 	rule := l.rules.Load().forChannel(d.Channel)
 	_, hasSecrets := redacted(message.Body, rule.redact)
+	if message.Origin != nil {
+		message.Origin.Keys = nil // the code cannot read them
+	}
 	switch {
 	case rule.content == keepNone:
 		return errors.New("the setting messages.content=none hides its input")

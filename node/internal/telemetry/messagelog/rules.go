@@ -38,9 +38,10 @@ type rules struct {
 
 // rule determines what is stored for one channel.
 type rule struct {
-	keep, content         string   // the settings messages.keep and messages.content
-	maxContent            int64    // in bytes
-	redact                []string // in lower case
+	keep, content         string        // the settings messages.keep and messages.content
+	maxContent            int64         // in bytes
+	redact                []string      // in lower case
+	declared              []declaredKey // the setting track
 	successes, rejections rateLimiter
 }
 
@@ -63,6 +64,7 @@ func rulesOf(snap *odb.Snapshot) *rules {
 			channelRule.content = cmp.Or(overrides.Content, channelRule.content)
 		}
 		channelRule.redact = append(channelRule.redact, lowerAll(overrides.Redact)...)
+		channelRule.declared = declaredKeysOf(ch.S.Track, channelRule.redact)
 		r.channels[ch.Name] = channelRule
 	}
 	return r
@@ -88,28 +90,28 @@ func (r *rules) forChannel(channel string) *rule {
 // failed and slow messages, to rejections that the transport cannot report to the sender, and to retries and
 // resends, which may resolve an earlier failure.
 func isExemptFromSampling(e *trace.Exchange, outcome int, slow bool) bool {
-	repeated := e.Resent != "" || e.Attempt > 1 || e.Redelivered
-	return outcome == outcomeFailed || slow || repeated || outcome == outcomeRefused && !repliesToSender(e.Transport)
+	return outcome == outcomeFailed || slow || isRepeated(e) || outcome == outcomeRefused && !repliesToSender(e.Transport)
 }
+
+// isRepeated reports whether e is a retry or a resend.
+func isRepeated(e *trace.Exchange) bool { return e.Resent != "" || e.Attempt > 1 || e.Redelivered }
 
 // repliesToSender reports whether a transport returns a message's result to its sender, as HTTP does.
 func repliesToSender(transport string) bool { return transport == "http" || transport == "admin" }
 
-// shouldStore reports whether to store a message. important is the result of [isExemptFromSampling]; other
+// shouldStore reports whether to store a message regardless of its business keys. important is the result of [isExemptFromSampling]; other
 // messages count toward the channel's per-second limits.
-func (r *rule) shouldStore(outcome int, important bool, now time.Time) bool {
+func (r *rule) shouldStore(e *trace.Exchange, outcome int, important bool) bool {
 	switch {
-	case r.keep == keepNone:
-		return false
 	case important:
 		return true
 	case outcome == outcomeRefused:
 		if r.keep == keepAll {
-			return r.rejections.allow(now, maxRejectionsPerSecond)
+			return r.rejections.allow(e.At, maxRejectionsPerSecond)
 		}
-		return r.keep == keepSome && r.rejections.allow(now, sampledRejectionsPerSecond)
+		return r.keep == keepSome && r.rejections.allow(e.At, sampledRejectionsPerSecond)
 	}
-	return r.keep == keepAll || r.keep == keepSome && r.successes.allow(now, sampledPerSecond)
+	return (r.keep == keepAll || r.keep == keepSome) && e.Sampling() == trace.SampledIn
 }
 
 // storesContent reports whether to store a message's input and output.

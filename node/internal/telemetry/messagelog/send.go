@@ -172,6 +172,8 @@ func (s *Sender) invoke(ctx context.Context, invoker Invoker, r *resend, inputEr
 	if e != nil {
 		e.Transport, e.Channel, e.Source, e.Method, e.Path = r.summary.Transport, r.summary.Channel, r.summary.Source, r.summary.Method, r.summary.Path
 		e.Security, e.User, e.Resent, e.Identity, e.Call = r.summary.Security, r.summary.User, r.cid, r.message.Identity, r.call
+		e.Track(r.keys...)
+		r.keys = nil // the following batches of a file have their own
 		defer s.Tracer.End(e)
 	}
 	r.call.Exchange = e

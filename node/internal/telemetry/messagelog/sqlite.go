@@ -16,11 +16,11 @@ const (
 	formatVersion = 1 // version of the schema, stored in SQLite's user_version
 	schema        = `
 CREATE TABLE message(id INTEGER PRIMARY KEY, cid TEXT NOT NULL, kind INTEGER NOT NULL, transport TEXT NOT NULL, channel TEXT NOT NULL, service TEXT NOT NULL) STRICT;
-CREATE INDEX message_cid ON message(cid);
 CREATE TABLE summary(id INTEGER PRIMARY KEY, doc TEXT NOT NULL) STRICT;
 CREATE TABLE content(id INTEGER PRIMARY KEY, input TEXT NOT NULL, output TEXT NOT NULL) STRICT;
 CREATE TABLE resent(message INTEGER NOT NULL, key TEXT NOT NULL, doc TEXT NOT NULL, PRIMARY KEY(message, key)) STRICT, WITHOUT ROWID;
 PRAGMA user_version = 1;`
+	cidIndex = `CREATE INDEX IF NOT EXISTS message_cid ON message(cid);`
 
 	// attemptIndex creates the table that maps a message to its attempts. It is optional in format 1:
 	// earlier releases neither create nor read it.
@@ -35,9 +35,11 @@ const (
 	kindOutcomeMask   = 3
 	kindSlowFlag      = 4
 	kindForwardedFlag = 8
+	// kindBatchFlags includes the forwarded flag, so that earlier releases do not take a batch for an attempt.
+	kindBatchFlags = 16 | kindForwardedFlag
 )
 
-// kind returns the value of the kind column: the outcome and the slow and forwarded flags.
+// kind returns the value of the kind column: the outcome and the flags.
 func (r *record) kind() int64 {
 	k := int64(r.outcome)
 	if r.slow {
@@ -45,6 +47,9 @@ func (r *record) kind() int64 {
 	}
 	if r.forwarded {
 		k |= kindForwardedFlag
+	}
+	if r.batch {
+		k |= kindBatchFlags
 	}
 	return k
 }
@@ -80,12 +85,12 @@ func openReadOnly(path string) (*sqlite3.Conn, error) {
 
 // writer adds messages to one segment.
 type writer struct {
-	conn                                       *sqlite3.Conn
-	message, summary, content, resent, attempt *sqlite3.Stmt
+	conn                                                 *sqlite3.Conn
+	message, summary, content, resent, attempt, keyIndex *sqlite3.Stmt
 }
 
-// openWriter opens or creates a segment that is expected to grow to size bytes.
-func openWriter(path string, size int64) (*writer, error) {
+// openWriter opens or creates a segment of a tier that is expected to grow to size bytes.
+func openWriter(path, tier string, size int64) (*writer, error) {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600) // SQLite would make it readable by other users
 	if err != nil {
 		return nil, err
@@ -96,7 +101,7 @@ func openWriter(path string, size int64) (*writer, error) {
 		return nil, err
 	}
 	w := &writer{conn: c}
-	if err := w.prepare(size); err != nil {
+	if err := w.prepare(tier, size); err != nil {
 		return nil, fmt.Errorf("open %s: %w", filepath.Base(path), errors.Join(err, w.close()))
 	}
 	return w, nil
@@ -104,7 +109,7 @@ func openWriter(path string, size int64) (*writer, error) {
 
 // prepare configures the database, creates or checks its schema, and prepares the insert statements.
 // size is the segment's expected size in bytes.
-func (w *writer) prepare(size int64) error {
+func (w *writer) prepare(tier string, size int64) error {
 	// A power failure can lose the last second of writes, but never corrupts the file.
 	journal := min(200, size/8/pageSize)
 	if err := w.conn.Exec(fmt.Sprintf("PRAGMA journal_mode = wal; PRAGMA synchronous = normal; PRAGMA cache_size = -1000; PRAGMA wal_autocheckpoint = %d; PRAGMA journal_size_limit = 0", journal)); err != nil {
@@ -115,21 +120,26 @@ func (w *writer) prepare(size int64) error {
 	case err != nil:
 		return err
 	case version == 0:
-		if err := w.conn.Exec("BEGIN IMMEDIATE;" + schema + attemptIndex + "COMMIT"); err != nil {
+		if err := w.conn.Exec("BEGIN IMMEDIATE;" + schema + "COMMIT"); err != nil {
 			return err
 		}
 	case version != formatVersion:
 		return fmt.Errorf("its format is %d, but this release supports %d: %w", version, formatVersion, sqlite3.NOTADB)
 	}
-	if err := w.conn.Exec(attemptIndex); err != nil {
+	indexes := attemptIndex + keyIndexSchema
+	if tier != tierTracked {
+		indexes += cidIndex
+	}
+	if err := w.conn.Exec(indexes); err != nil {
 		return err
 	}
 	for into, text := range map[**sqlite3.Stmt]string{
-		&w.message: "INSERT OR IGNORE INTO message VALUES(?, ?, ?, ?, ?, ?)",
-		&w.summary: "INSERT OR IGNORE INTO summary VALUES(?, ?)",
-		&w.content: "INSERT OR IGNORE INTO content VALUES(?, ?, ?)",
-		&w.attempt: "INSERT OR IGNORE INTO attempt VALUES(?, ?)",
-		&w.resent:  "INSERT OR REPLACE INTO resent VALUES(?, ?, ?)",
+		&w.message:  "INSERT OR IGNORE INTO message VALUES(?, ?, ?, ?, ?, ?)",
+		&w.summary:  "INSERT OR IGNORE INTO summary VALUES(?, ?)",
+		&w.content:  "INSERT OR IGNORE INTO content VALUES(?, ?, ?)",
+		&w.attempt:  "INSERT OR IGNORE INTO attempt VALUES(?, ?)",
+		&w.keyIndex: "INSERT OR IGNORE INTO key_index VALUES(?, ?, ?)",
+		&w.resent:   "INSERT OR REPLACE INTO resent VALUES(?, ?, ?)",
 	} {
 		if *into, _, err = w.conn.Prepare(text); err != nil {
 			return err
@@ -195,7 +205,7 @@ func (w *writer) add(records []*encryptedRecord) error {
 			if err == nil {
 				err = execStmt(w.summary, r.id, s.encode())
 			}
-			if identity := s.messageKey(); err == nil && identity != "" {
+			if identity := r.identity(); err == nil && identity != "" {
 				err = execStmt(w.attempt, identity, r.id)
 			}
 			if err == nil && (r.encryptedInput != "" || r.encryptedOutput != "") {
@@ -205,14 +215,14 @@ func (w *writer) add(records []*encryptedRecord) error {
 				return err
 			}
 		}
-		return nil
+		return w.indexKeys(records)
 	})
 }
 
 // close closes the prepared statements, which would keep the database open, and then the database.
 func (w *writer) close() error {
 	var errs []error
-	for _, s := range []*sqlite3.Stmt{w.message, w.summary, w.content, w.resent, w.attempt} {
+	for _, s := range []*sqlite3.Stmt{w.message, w.summary, w.content, w.resent, w.attempt, w.keyIndex} {
 		errs = append(errs, s.Close()) // safe on nil
 	}
 	return errors.Join(append(errs, w.conn.Close())...)
@@ -221,7 +231,7 @@ func (w *writer) close() error {
 // finish adds the indexes that would have slowed down writes, merges the WAL into the database
 // and closes it.
 func (w *writer) finish() error {
-	return errors.Join(w.conn.Exec(`
+	return errors.Join(w.conn.Exec(cidIndex+`
 CREATE INDEX IF NOT EXISTS message_service ON message(service);
 CREATE INDEX IF NOT EXISTS message_channel ON message(channel);
 PRAGMA journal_mode = delete`), w.close())

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ncruces/go-sqlite3"
@@ -22,6 +23,9 @@ import (
 const (
 	// tierImportant holds failed and slow messages.
 	tierImportant = "failed"
+	// tierTracked holds the messages that sampling would have skipped, but that have business keys. It can
+	// receive every request, so its segments get their index of correlation IDs only when they are finished.
+	tierTracked = "tracked"
 	// tierRoutine holds all other messages.
 	tierRoutine = "others"
 )
@@ -56,6 +60,8 @@ type store struct {
 	mu       sync.RWMutex // guards segments and their ID ranges; only the writer changes them
 	segments []*segment   // the oldest first
 	seq      int64        // the sequence number in the last ID; see [store.nextID]
+
+	evictedID atomic.Int64 // the highest ID that the size limit deleted, or 0
 }
 
 // openStore loads the existing segments and quarantines corrupt ones.
@@ -207,7 +213,7 @@ func (s *store) activeSegment(tier string, limits retention) (*segment, error) {
 	if err := os.MkdirAll(s.dir, 0o700); err != nil {
 		return nil, fmt.Errorf("create the message directory: %w", err)
 	}
-	w, err := openWriter(last.path, limits.segmentSize())
+	w, err := openWriter(last.path, tier, limits.segmentSize())
 	if err != nil {
 		if !isNew && isCorrupt(err) {
 			s.drop(last, func() { s.quarantine(last, err) })
@@ -226,6 +232,9 @@ func (s *store) activeSegment(tier string, limits retention) (*segment, error) {
 
 // finish ends writing to a segment; see [writer.finish]. It only logs a failure.
 func (s *store) finish(f *segment) {
+	if f.writer == nil && f.tier == tierTracked { // it filled up before a restart, and needs its indexes
+		f.writer, _ = openWriter(f.path, f.tier, f.size)
+	}
 	if f.writer == nil {
 		return
 	}
@@ -260,7 +269,7 @@ func (s *store) remove(f *segment) {
 }
 
 // trim deletes expired segments, then the oldest ones until neededBytes more fit within the size limit.
-// Routine segments are evicted first, unless the important tier uses more than half of the size limit.
+// Routine and tracked segments are evicted first, unless the important tier uses more than half of the size limit.
 func (s *store) trim(limits retention, neededBytes int64) {
 	oldest := firstIDAt(s.now().Add(-limits.maxAge))
 	for _, f := range slices.Clone(s.segments) {
@@ -271,9 +280,13 @@ func (s *store) trim(limits retention, neededBytes int64) {
 	for {
 		sizes, first := map[string]int64{}, map[string]*segment{}
 		for _, f := range s.segments {
-			sizes[f.tier] += f.size
-			if first[f.tier] == nil && f.writer == nil {
-				first[f.tier] = f
+			tier := f.tier
+			if tier == tierTracked {
+				tier = tierRoutine
+			}
+			sizes[tier] += f.size
+			if first[tier] == nil && f.writer == nil {
+				first[tier] = f
 			}
 		}
 		if info, err := os.Stat(filepath.Join(s.dir, quarantineName)); err == nil {
@@ -291,6 +304,7 @@ func (s *store) trim(limits retention, neededBytes int64) {
 			return
 		}
 		s.remove(victim)
+		s.noteEviction(victim)
 	}
 }
 

@@ -31,7 +31,10 @@ func (l *Log) loadTarget(ctx context.Context, id string) (*actionTarget, error) 
 	if r.forwarded {
 		return nil, errors.New("it was processed by another node, which stores it")
 	}
-	rows := []api.Message{r.toAPI(l.cfg.Node, l.tag)}
+	if r.batch {
+		return nil, errors.New("it is a successful batch of a file; select the file's last or failed batch")
+	}
+	rows := []api.Message{l.messageOf(r, "")} // also decrypts the keys, which a resend retains
 	h := l.setLifecycles(ctx, rows, listQuery{}, &api.Coverage{})[rows[0].Identity]
 	t := &actionTarget{record: r, input: input, message: rows[0], actOnID: id}
 	if t.message.State != api.MessageDone {

@@ -65,7 +65,7 @@ func (m *Manager) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	now := m.now()
 	x := &exchange{m: m, e: e, w: w, r: r, start: now, admitted: now}
 	x.call.Blobs = service.NewBlobs(m.spool)
-	x.noted = m.beginTrace(&x.trace, w, r, now)
+	x.noted = m.beginTrace(&x.trace, e.name, w, r, now)
 	e.noteCall(now)
 	if m.observer != nil {
 		m.observer.ChannelStart(e.name)

@@ -65,7 +65,7 @@ func (s *socket) call(ctx context.Context, w *replyWriter, r *http.Request) (cod
 	if len(s.e.spec.Security) > 0 {
 		x.call.User = &x.user
 	}
-	x.noted = m.beginTrace(&x.trace, w, r, now)
+	x.noted = m.beginTrace(&x.trace, s.e.name, w, r, now)
 	s.e.noteCall(now)
 	if m.observer != nil {
 		m.observer.ChannelStart(s.e.name)

@@ -9,9 +9,9 @@ import (
 	"signalbox.internal/node/trace"
 )
 
-// beginTrace starts tracing request r, using e as storage for the trace. It returns nil if the
+// beginTrace starts tracing request r of a channel, using e as storage for the trace. It returns nil if the
 // request is not traced.
-func (m *Manager) beginTrace(e *trace.Exchange, w http.ResponseWriter, r *http.Request, start time.Time) *trace.Exchange {
+func (m *Manager) beginTrace(e *trace.Exchange, channel string, w http.ResponseWriter, r *http.Request, start time.Time) *trace.Exchange {
 	cid := ""
 	if v := r.Header[cidHeader]; len(v) > 0 {
 		cid = v[0]
@@ -23,8 +23,9 @@ func (m *Manager) beginTrace(e *trace.Exchange, w http.ResponseWriter, r *http.R
 	e = m.tracer.BeginIn(e, cid, start.Add(-waited))
 	if e != nil {
 		e.Waited(trace.Root, "", waited)
-		e.Transport, e.Client, e.Method, e.Path = "http", hostOf(r.RemoteAddr), r.Method, r.URL.Path
+		e.Transport, e.Channel, e.Client, e.Method, e.Path = "http", channel, hostOf(r.RemoteAddr), r.Method, r.URL.Path
 		e.Follow(r.Header)
+		followSampling(e, w, r)
 	}
 	return e
 }
@@ -43,7 +44,7 @@ func (x *exchange) readInput() *problem.Doc {
 
 // rejectUnrouted traces and rejects a request that matches no channel.
 func (m *Manager) rejectUnrouted(w http.ResponseWriter, r *http.Request, p *problem.Doc) {
-	if e := m.beginTrace(new(trace.Exchange), w, r, m.now()); e != nil {
+	if e := m.beginTrace(new(trace.Exchange), "", w, r, m.now()); e != nil {
 		e.Status, e.Fault = p.Status, traceErrorOf(p)
 		defer m.tracer.End(e)
 	}
@@ -57,7 +58,7 @@ func (x *exchange) endTrace(now time.Time) {
 		return
 	}
 	e.Route, e.Call = x.e.spec.Path, &x.call
-	e.Channel, e.Security, e.User, e.Status = x.e.name, x.user.Security, x.user.Name, x.status
+	e.Security, e.User, e.Status = x.user.Security, x.user.Name, x.status
 	e.In, e.Out, e.Took = x.in, x.out, now.Sub(e.At)
 	x.m.tracer.End(e)
 }

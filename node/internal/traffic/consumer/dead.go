@@ -80,6 +80,7 @@ func withTrace(failure connector.Failure, e *trace.Exchange) connector.Failure {
 	if e.Fault.Code == failure.Code && e.Fault.Message != "" {
 		failure.Error = e.Fault.Message // includes the cause, which operators may see but senders may not
 	}
+	failure.Keys, _ = e.MessageKeys()
 	spans, _ := e.Spans()
 	for _, span := range spans {
 		if span.Kind == trace.Outgoing && !slices.Contains(failure.Outgoing, span.Name) {

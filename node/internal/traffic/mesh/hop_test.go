@@ -93,7 +93,7 @@ func open(t *testing.T, n *peertest.Node, plain bool, speaks ...string) *testNod
 			b.parent.Store(r.Header.Get("Traceparent"))
 			_, _ = io.WriteString(w, n.Name+" for "+r.RemoteAddr)
 		}),
-		Trip: mesh.TraceHook(trace.New(&b.trips)),
+		Trip: mesh.TraceHook(trace.New(&b.trips), func(*trace.Exchange, *http.Request) {}),
 		Refuse: func(w http.ResponseWriter, _ *http.Request, status int, code, _ string, _ time.Duration) {
 			http.Error(w, code, status)
 		},

@@ -10,8 +10,9 @@ import (
 )
 
 // TraceHook returns the function for [lb.Config] that starts tracing a forwarded request. Its result, an
-// [lb.Trip], observes each delivery attempt, and is nil if the request is not traced.
-func TraceHook(tracer *trace.Tracer) func(*http.Request, *lb.Record) lb.Trip {
+// [lb.Trip], observes each delivery attempt, and is nil if the request is not traced. passSampling
+// writes the message log's sampling decision to the request.
+func TraceHook(tracer *trace.Tracer, passSampling func(*trace.Exchange, *http.Request)) func(*http.Request, *lb.Record) lb.Trip {
 	return func(r *http.Request, rec *lb.Record) lb.Trip {
 		e := tracer.Begin(r.Header.Get("X-Correlation-ID"), rec.Began)
 		if e == nil {
@@ -20,6 +21,7 @@ func TraceHook(tracer *trace.Tracer) func(*http.Request, *lb.Record) lb.Trip {
 		e.Follow(r.Header)
 		client, _, _ := net.SplitHostPort(r.RemoteAddr)
 		e.Transport, e.Client, e.Method, e.Path, e.Handed = "http", cmp.Or(client, r.RemoteAddr), r.Method, r.URL.Path, true
+		passSampling(e, r)
 		e.Waited(trace.Root, "", rec.Queue)
 		return &forwardTrace{tracer: tracer, exchange: e, span: trace.Root}
 	}

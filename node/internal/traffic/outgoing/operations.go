@@ -77,7 +77,11 @@ func (m *Manager) run(ctx context.Context, op *operation, call *service.Call, ra
 	span := call.BeginOperation(name, op.name)
 	call.Exchange.SetPeer(span, c.peer)
 	start := m.metrics.begin(c)
-	result, err := op.Run(call.Exchange.Within(ctx, span), c.link, call, args)
+	ctx = call.Exchange.Within(ctx, span)
+	if d, ok := args.(connector.Described); ok && call.Exchange != nil {
+		trace.SetTarget(ctx, d.Describe(c.link))
+	}
+	result, err := op.Run(ctx, c.link, call, args)
 	call.NoteUse(group, name, err)
 	if err == nil {
 		if !op.Passive {

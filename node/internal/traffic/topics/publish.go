@@ -45,15 +45,17 @@ func (m *Manager) opPublish(ctx context.Context, c *service.Call, args json.RawM
 		return nil, err
 	}
 	span := c.BeginOperation(in.Topic[:min(len(in.Topic), 4*odb.MaxName)], opPublish)
-	out, err := m.publish(ctx, in.Topic, api.Publish{Body: in.Body, ID: in.ID, Key: in.Key, Delay: in.Delay}, traceOriginOf(c, span)) //nolint:contextcheck // Lead only writes headers
+	origin := traceOriginOf(c, span) //nolint:contextcheck // Lead only writes headers
+	origin.Keys = inheritedKeys(c.Keys(), in.Body)
+	out, err := m.publish(ctx, in.Topic, api.Publish{Body: in.Body, ID: in.ID, Key: in.Key, Delay: in.Delay}, origin)
 	c.Exchange.End(span, service.AsError(err).Fault())
 	c.NoteUse(service.UseTopic, odb.CleanName(in.Topic), err)
 	return out, err
 }
 
-// traceOriginOf returns the correlation ID and trace headers to store with a message that the call c publishes.
+// traceOriginOf returns the correlation ID, trace headers and sampling decision to store with a message that the call c publishes.
 func traceOriginOf(c *service.Call, span int) connector.Origin {
-	o := connector.Origin{CID: c.CID, Trace: http.Header{}}
+	o := connector.Origin{CID: c.CID, Trace: http.Header{}, Sampling: c.Exchange.Sampling()}
 	c.Exchange.Lead(span, o.Trace)
 	return o
 }

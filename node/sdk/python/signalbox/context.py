@@ -113,6 +113,14 @@ class Context:
         """Returns the current value of one of the cluster's variables, or raises the error "variable.not_found"."""
         return self.host("variable.get", {"name": name})
 
+    def track(self, name: str, value: str | int | None) -> None:
+        """Adds a business key, such as an order number, by which users can find the current message.
+
+        Messages that are published afterwards inherit it. An empty value is ignored. A message can have 2,000 keys,
+        with values of 200 bytes; other keys are dropped and reported with the message.
+        """
+        self.host("track", {"name": name, "value": value})
+
     def lock(self, name: str, *, wait: Duration | None = None) -> state.Lock:
         """Acquires a cluster-wide lock. It is released by `with`, by `release`, or when the call ends."""
         taken = self.host("lock.take", given(name=name, wait=duration(wait)))

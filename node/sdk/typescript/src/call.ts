@@ -120,6 +120,10 @@ export class CallContext implements Ctx {
     return this.#host("topic.publish", { ...options, topic, body: body ?? null }, () => { storable(body, "the message"); }) as Published;
   }
 
+  track(name: string, value: string | number | bigint | null | undefined): void {
+    this.#host("track", { name, value: typeof value === "bigint" ? String(value) : value ?? null });
+  }
+
   remaining(): number | null {
     return this.#host("remaining", {}) as number | null;
   }

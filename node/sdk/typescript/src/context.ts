@@ -255,6 +255,13 @@ export interface Ctx extends Parallel {
    */
   publish(topic: string, body: unknown, options?: PublishOptions): Published;
 
+  /**
+   * Adds a business key, such as an order number, by which users can find the current message. Messages that are published
+   * afterwards inherit it. An empty value is ignored. A message can have 2,000 keys, with values of 200 bytes; other keys are
+   * dropped and reported with the message.
+   */
+  track(name: string, value: string | number | bigint | null | undefined): void;
+
   /** Milliseconds until the deadline; null when there is none. */
   remaining(): number | null;
 

@@ -7,6 +7,7 @@ spec:
   method: POST
   path: /demo/orders
   service: orders.create
+  track: {order: number} # of JSON; the service tracks the number of a UBL order
   status: 201
   params: separate
   xml:
@@ -24,6 +25,7 @@ spec:
   method: GET
   path: /demo/orders/{id}
   service: orders.get
+  track: {order: id}
   body: none
   xml: {root: order}
 ---

@@ -7,6 +7,7 @@ spec:
   method: POST
   path: /demo/queue
   service: orders.queue
+  track: {order: number} # of JSON; the service tracks the number of a UBL order
   status: 202
   params: separate
   xml:

@@ -74,6 +74,8 @@ class FakeContext(Context):
         self.logs: list[dict[str, Any]] = []
         self.published: list[dict[str, Any]] = []
         """The topic, body and options of every published message, without duplicates."""
+        self.keys: dict[str, list[str]] = {}
+        """The values of each tracked business key, as text and without duplicates."""
         self.reply: dict[str, Any] | None = None
         """The arguments of `respond`."""
         self._services, self._conn = invoke, conn or {}
@@ -86,6 +88,7 @@ class FakeContext(Context):
             "call.settings": lambda _: settings or {},
             "remaining": lambda _: 30_000,
             "log": self.logs.append,
+            "track": self._track,
             "respond": partial(setattr, self, "reply"),
             "invoke": self._invoke,
             "parallel": lambda a: [self._settle(one) for one in a["calls"]],
@@ -112,6 +115,11 @@ class FakeContext(Context):
             return {"id": id, "duplicate": True}
         self.published.append(message)
         return {"id": id or f"message-{len(self.published)}", "duplicate": False}
+
+    def _track(self, arguments: dict[str, Any]) -> None:
+        for key in self._node("test.track", arguments):
+            if key["value"] not in (values := self.keys.setdefault(key["name"], [])):
+                values.append(key["value"])
 
     def _sql(self, name: str) -> SqlFake:
         fake: SqlFake = self._connection("sql", name)

@@ -79,6 +79,8 @@ export interface FakeCtx extends Ctx {
   readonly logs: readonly LogLine[];
   /** Every message that the handler published, without duplicates. */
   readonly published: readonly Publication[];
+  /** The values of each business key that the handler tracked, as text and without duplicates. */
+  readonly keys: { readonly [name: string]: readonly string[] };
   /** What the handler gave to `respond`; null when nothing. */
   readonly reply: Reply | null;
 }
@@ -100,8 +102,9 @@ const firstMessage: MessageInfo = { id: "test-0001", source: "test", attempt: 1,
 
 const firstRun: JobInfo = { name: "test", run: "test-0001", planned: "2026-01-01T00:00:00Z", origin: "schedule", attempt: 1 };
 
-/** What a handler passed to `respond` and `publish`. */
+/** What a handler passed to `respond`, `publish` and `track`. */
 interface Said {
+  keys: Map<string, Set<string>>;
   published: Publication[];
   reply: Reply | null;
   bodyMissing?: boolean | undefined;
@@ -124,7 +127,7 @@ class FakeContext extends CallContext implements FakeCtx {
   constructor(fakes: Fakes) {
     const calls: HostCall[] = [];
     const logs: LogLine[] = [];
-    const said: Said = { reply: null, published: [] };
+    const said: Said = { reply: null, published: [], keys: new Map() };
     const run = operations(fakes, logs, said, () => this);
     super(fakes.cid ?? "test-0001", fakes.service ?? "test", fakes.channel ?? "test", (op, given, check) => {
       check?.();
@@ -143,6 +146,10 @@ class FakeContext extends CallContext implements FakeCtx {
 
   get published(): readonly Publication[] {
     return this.#said.published;
+  }
+
+  get keys(): FakeCtx["keys"] {
+    return Object.fromEntries([...this.#said.keys].map(([name, values]) => [name, [...values]]));
   }
 
   get bodyMissing(): boolean {
@@ -205,6 +212,9 @@ function operations(fakes: Fakes, logs: LogLine[], said: Said, self: () => Ctx):
     "call.settings": () => copy(fakes.settings ?? {}),
     remaining: () => (fakes.remaining === undefined ? 30_000 : fakes.remaining),
     log: (line: LogLine) => { logs.push(line); },
+    track: (key: object) => {
+      for (const { name, value } of nodeHost("test.track", key) as { name: string; value: string }[]) said.keys.set(name, (said.keys.get(name) ?? new Set<string>()).add(value));
+    },
     respond: ({ content_type, body_missing, ...reply }: Reply & { content_type?: string; body_missing?: boolean }) => {
       said.bodyMissing = body_missing;
       said.reply = content_type === undefined ? reply : { ...reply, contentType: content_type };

@@ -44,6 +44,8 @@ def exercise(ctx: Context) -> None:
 
     assert ctx.variable("ports") == [80, 443] and code(ctx.variable, "nowhere") == "variable.not_found"
 
+    ctx.track("order", 4711)
+
     with ctx.lock("stock") as lock:
         assert lock.held() and code(ctx.lock, "stock") == "lock.own"
     assert ctx.lock("stock").fence > lock.fence

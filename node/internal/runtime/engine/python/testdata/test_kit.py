@@ -129,6 +129,14 @@ class Kit(unittest.TestCase):
 
         exercise(FakeContext(dictionaries={"countries": "iso,erp\nDE,004\n"}, variables={"ports": [80, 443]}))
 
+    def test_keys(self):
+        ctx = FakeContext()
+        for value in (4711, " 4711 ", "A-1", None, "x" * 201):
+            ctx.track("order", value)
+        self.assertEqual(ctx.keys, {"order": ["4711", "A-1"]})
+        with self.assertRaisesRegex(Exception, "must be a string or a number"):
+            ctx.track("order", [1])
+
     def test_blobs(self):
         writer = BlobWriter(name="a.csv")
         csv.writer(writer).writerow(["ä", 1])

@@ -13,6 +13,7 @@ export const queue = service({
 
   handle(ctx, body) {
     const order = readOrder(body, ctx.http?.headers["content-type"]);
+    ctx.track("order", order.number); // the published message inherits it
     ctx.publish("demo.orders", body, { key: order.buyer.slice(0, 50) }); // one buyer's orders keep their order
     return { id: order.number, href: "/demo/orders/" + encodeURIComponent(order.number) };
   },

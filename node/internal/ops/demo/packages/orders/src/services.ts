@@ -34,12 +34,15 @@ export const create = service({
 
   handle(ctx, body) {
     const order = readOrder(body, ctx.http?.headers["content-type"]);
+    ctx.track("order", order.number);
+    ctx.track("buyer", order.buyer);
     const print = fingerprint(order);
     const known = find(ctx, order.number);
     if (known) return again(known);
 
     const priced = ctx.invoke("rates.convert", { from: order.currency, to: "EUR", amount: order.total });
     const shipment = book(ctx, order);
+    ctx.track("shipment", shipment.id);
     const row: Row = {
       id: order.number, ordered_on: order.date, buyer: order.buyer, currency: order.currency,
       total: order.total, total_eur: priced.result, rate_day: priced.date,

@@ -5,6 +5,12 @@ import { later, promised, tour } from "./index";
 const dictionaries = { countries: "erp,shop\nPL,Poland\n" };
 
 test("the stand-in gives what a node gives", () => { expect(call(tour, null, fakeCtx({ dictionaries, variables: { ports: [80, 443] } }))).toEqual([]); });
+test("business keys are recorded by the node's rules", () => {
+  const ctx = fakeCtx();
+  for (const value of [4711, " 4711 ", 12345678901234567890n, null, "", "x".repeat(201)]) ctx.track("order", value);
+  expect(ctx.keys).toEqual({ order: ["4711", "12345678901234567890"] });
+  expect(() => ctx.track("order number", 1)).toThrow("invalid key name");
+});
 test("async bodies are waited for", () => { expect(call(later, null)).toEqual([7, 7, 8, 8]); });
 test("async functions always give promises", () => { expect(call(promised, null)).toEqual([[6, 8], [6, 8], 42]); });
 test("update keeps the expiry", () => {

@@ -1,0 +1,75 @@
+// Everything that happened to one business key, on all nodes and oldest first.
+import { Button } from '@mantine/core'
+import type { Cluster, Message, Span, Timeline } from '../../api/types'
+import { LifeCycleMark } from '../../shared/messages/LifeCycle'
+import { errorText, OutcomeMark, titleOf } from '../../shared/messages/words'
+import { messagesAt, traceAt } from '../../shared/router/behind'
+import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { Missing } from '../../shared/ui/Missing'
+import { Blank, Shown } from '../../shared/ui/states'
+import { t, timeAs, took } from '../../text'
+import { Keys } from './Keys'
+import { useKeyTimeline } from './queries'
+import { Scope } from './Scope'
+import { CallDetail } from './Timeline'
+
+export function KeyTimeline({ cluster, value }: { cluster: Cluster; value: string }) {
+  const timeline = useKeyTimeline(cluster, value)
+  return (
+    <div className="page">
+      <div className="head">
+        <div className="grow">
+          <div className="small"><a href={messagesAt(cluster.id)}>{t('place.messages')}</a></div>
+          <h1 className="key-title">{t('businessKeys.timeline', { key: value })}</h1>
+        </div>
+        <div className="actions">
+          <CopyCommand cluster={cluster} words={['messages', 'timeline', value]} />
+          <Button variant="default" component="a" href={messagesAt(cluster.id, { search: value })}>{t('businessKeys.asText')}</Button>
+          <Button variant="default" component="a" href={messagesAt(cluster.id, { key: value })}>{t('businessKeys.asList')}</Button>
+        </div>
+      </div>
+      <Shown of={timeline} isNew>{(data) => <Steps cluster={cluster} timeline={data} />}</Shown>
+    </div>
+  )
+}
+
+function Steps({ cluster, timeline: { key, messages, calls, more, coverage, scope } }: { cluster: Cluster; timeline: Timeline }) {
+  const empty = messages.length === 0
+  return (
+    <>
+      <Missing coverage={coverage} />
+      {more && <div className="box warn small" role="status">{t('businessKeys.omitted')}</div>}
+      {empty && <Blank title={t('businessKeys.none')}><p className="quiet">{t('businessKeys.none.help')}</p><a href={traceAt(cluster.id, key)}>{t('businessKeys.asCid')}</a></Blank>}
+      {!empty && (
+        <ol className="key-timeline" aria-label={t('place.messages')}>
+          {messages.map((one) => <Step key={one.id} cluster={cluster} message={one} calls={calls.filter((call) => call.message === one.id)} />)}
+        </ol>
+      )}
+      <Scope scope={scope} empty={empty} />
+    </>
+  )
+}
+
+function Step({ cluster, message, calls }: { cluster: Cluster; message: Message; calls: Span[] }) {
+  const { at, attempt = 1, error } = message
+  const facts = [message.resent && t('trace.resend'), attempt > 1 && t('trace.attempt', { n: attempt }), message.transport, message.service, message.node, took(message.took_ms)]
+  return (
+    <li>
+      <time className="small" dateTime={at} title={at}>{timeAs(at, { month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' })}</time>
+      <div>
+        <a href={traceAt(cluster.id, message.cid, { message: message.id })}><strong>{titleOf(message)}</strong></a>
+        <div className="quiet small">{facts.filter(Boolean).join(' · ')}</div>
+        <div className="small"><Keys cluster={cluster} message={message} /></div>
+        {error && <div className={'small ' + (message.resolved ? 'quiet' : 'bad-text')}>{errorText(error)}</div>}
+        {calls.length > 0 && (
+          <ul className="key-calls small">
+            {calls.map((call) => (
+              <li key={call.id}>{call.name} <span className="quiet">{call.operation}</span> <CallDetail span={call} /> {call.error && <span className="bad-text">{errorText(call.error)}</span>}</li>
+            ))}
+          </ul>
+        )}
+      </div>
+      <div><OutcomeMark outcome={message.outcome} status={message.status} /> {message.outcome !== 'done' && <div><LifeCycleMark message={message} /></div>}</div>
+    </li>
+  )
+}

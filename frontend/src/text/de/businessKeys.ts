@@ -1,0 +1,30 @@
+import type { businessKeys as en } from '../en/businessKeys'
+import type { Text } from '../text'
+
+export const businessKeys = {
+  'businessKeys.asCid': 'Als Korrelations-ID suchen',
+  'businessKeys.asList': 'Als Liste anzeigen',
+  'businessKeys.asText': 'Als Text suchen',
+  'businessKeys.column': 'Schlüssel',
+  'businessKeys.dropped': { one: '{n} Schlüssel hat ein Limit überschritten und wurde verworfen', other: '{n} Schlüssel haben ein Limit überschritten und wurden verworfen' },
+  'businessKeys.find': 'Nachrichten mit dem Geschäftsschlüssel {key} suchen',
+  'businessKeys.more': 'und {n} weitere',
+  'businessKeys.none': 'Keine Nachricht hat diesen Geschäftsschlüssel',
+  'businessKeys.none.help': 'Der Wert muss exakt übereinstimmen, auch in der Groß- und Kleinschreibung. Nachrichten erhalten Schlüssel aus der Einstellung track ihres Kanals oder durch ctx.track in einem Dienst.',
+  'businessKeys.omitted': 'Ältere Nachrichten oder weitere Aufrufe sind ausgeblendet. Die Liste enthält alle Nachrichten, ein Trace alle Aufrufe.',
+  'businessKeys.timeline': 'Verlauf von {key}',
+  'businessKeys.title': 'Geschäftsschlüssel',
+  'messages.key': 'Geschäftsschlüssel',
+  'scope.content.denied': 'Nachrichteninhalte, die Ihre Rolle nicht lesen darf.',
+  'scope.content.none': 'Nachrichteninhalte, da sie nicht gespeichert werden (messages.content=none).',
+  'scope.content.partial': 'Der Inhalt erfolgreicher Nachrichten; er wird nur mit messages.content=all gespeichert.',
+  'scope.disabled': 'Nachrichten, die wegen messages.keep=none in den Monitoring-Einstellungen nicht gespeichert werden.',
+  'scope.lost': { one: '{n} Nachricht, die nicht gespeichert werden konnte.', other: '{n} Nachrichten, die nicht gespeichert werden konnten.' },
+  'scope.sampled': 'Erfolgreiche Nachrichten außerhalb der Stichprobe. Nachrichten mit Geschäftsschlüsseln werden immer gespeichert.',
+  'scope.since': 'Nachrichten vor {time}; sie werden nicht mehr aufbewahrt.',
+  'scope.size': 'Nachrichten vor {time}; sie können gelöscht worden sein, um messages.size einzuhalten.',
+  'scope.title': 'Nicht durchsucht',
+  'scope.truncated': { one: 'Die Schlüssel jenseits der Limits in {n} Nachricht.', other: 'Die Schlüssel jenseits der Limits in {n} Nachrichten.' },
+  'scope.unrecorded': 'Kanäle, die keine Nachrichten speichern: {names}',
+  'scope.untracked': 'Die Eingabe von Kanälen ohne Geschäftsschlüssel: {names}',
+} satisfies Record<keyof typeof en, Text>

@@ -1,0 +1,86 @@
+package messagelog
+
+import (
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
+)
+
+// keyFilter selects messages by business key. It is VALUE, which matches a key with any name, or NAME=VALUE.
+// A value can contain "=", so the second form is also tried as the first. Empty selects all messages.
+type keyFilter string
+
+// maxKeyFilterBytes leaves room for the longest name and value.
+const maxKeyFilterBytes = 300
+
+// check returns an error if no key can match f.
+func (f keyFilter) check() error {
+	if len(f) > maxKeyFilterBytes || f != "" && strings.TrimSpace(string(f)) == "" {
+		return odb.Errorf(odb.Invalid, "search messages", "", "key must be VALUE or NAME=VALUE, with a value of 1 to %d bytes", trace.MaxKeyValueBytes)
+	}
+	return nil
+}
+
+// readings returns the filter as a value, and as a name with a value. The latter is empty without "=".
+func (f keyFilter) readings() (value string, named trace.Key) {
+	if name, value, ok := strings.Cut(string(f), "="); ok {
+		named = trace.Key{Name: strings.TrimSpace(name), Value: strings.TrimSpace(value)}
+	}
+	return strings.TrimSpace(string(f)), named
+}
+
+// hashes returns the hashes under which matching messages are indexed. secret can be nil.
+func (f keyFilter) hashes(secret *keySecret) []uint64 {
+	if f == "" || secret == nil {
+		return nil
+	}
+	value, named := f.readings()
+	h := secret.hasher()
+	if named.Value == "" {
+		return []uint64{h.sum(value)}
+	}
+	return []uint64{h.sum(value), h.sum(named.Value)}
+}
+
+// index returns the position of the first key that matches f, or -1.
+func (f keyFilter) index(keys []trace.Key) int {
+	value, named := f.readings()
+	return slices.IndexFunc(keys, func(key trace.Key) bool { return key.Value == value || key == named })
+}
+
+// matchesMessage reports whether m passes the filter. Nodes of earlier releases ignore it and return every message.
+func (f keyFilter) matchesMessage(m api.Message) bool {
+	return f == "" || slices.ContainsFunc(m.Keys, func(key api.BusinessKey) bool { return f.index([]trace.Key{trace.Key(key)}) == 0 })
+}
+
+// maxListedKeys is how many business keys the API returns with a message.
+const maxListedKeys = 20
+
+// keysOf returns the business keys of a record, and decrypts them if necessary.
+func (l *Log) keysOf(r *record) []trace.Key {
+	if r.keys == nil && r.summary.Keys != "" {
+		r.keys = l.keySecret.Load().decrypt(r.summary.Keys, r.cid)
+	}
+	return r.keys
+}
+
+// listedKeys returns the first keys, which always include one that matches f, and the number of the others.
+func listedKeys(keys []trace.Key, f keyFilter) (listed []api.BusinessKey, more int) {
+	for _, key := range keys[:min(len(keys), maxListedKeys)] {
+		listed = append(listed, api.BusinessKey(key))
+	}
+	if i := f.index(keys); i >= maxListedKeys {
+		listed[0] = api.BusinessKey(keys[i])
+	}
+	return listed, len(keys) - len(listed)
+}
+
+// messageOf converts a record of this node to its API form, with its business keys.
+func (l *Log) messageOf(r *record, f keyFilter) api.Message {
+	m := r.toAPI(l.cfg.Node, l.tag)
+	m.Keys, m.MoreKeys = listedKeys(l.keysOf(r), f)
+	return m
+}
