@@ -11,11 +11,12 @@ export const reserve = service({
   },
 })
 `
-const broken = "throw new Error('no shelf for ' + input.sku)"
+const broken = "if (input.sku !== 'A-1') throw new Error('no shelf for ' + input.sku)"
 const line = code(broken).split('\n').findIndex((one) => one.includes('throw')) + 1
 
 export default async function monitoring(kit) {
   const cid = await fails(kit)
+  await corrected(kit)
   await mended(kit, cid)
   await resolved(kit, cid)
   await logs(kit, cid)
@@ -73,6 +74,33 @@ async function fails(kit) {
   return ids.at(-1)
 }
 
+async function corrected(kit) {
+  const { page, step, look, at, button } = kit
+  const dialog = page.getByRole('dialog')
+  const submit = async (text) => {
+    await dialog.getByLabel('Corrected input').fill(text)
+    await button('Resend corrected message').click()
+  }
+  await step('an input is corrected and resent, and the original stays visible', async () => {
+    const [cid] = await calls(kit, 1)
+    await at(`/messages/${cid}`)
+    await button('Correct…').click()
+    assert.equal(await dialog.getByLabel('Corrected input').inputValue(), '{\n  "sku": "S-0"\n}')
+    assert.ok(await button('Resend corrected message').isDisabled())
+    await submit('{"sku": ')
+    await dialog.getByText('not valid JSON').waitFor()
+    await submit('{"sku": "<b>S-99</b>"}')
+    await dialog.getByText('no shelf for <b>S-99</b>').waitFor()
+    await look('correct')
+    await submit('{"sku": "A-1"}')
+    await page.locator('.message-facts', { hasText: 'Corrected by' }).locator('.outcome[data-outcome="done"]').waitFor()
+    await button('Show content').click()
+    await page.getByLabel('Original input', { exact: true }).getByText('S-0').waitFor()
+    await page.getByLabel('Corrected input', { exact: true }).getByText('A-1').waitFor()
+    await look('trace-corrected')
+  })
+}
+
 async function mended(kit, cid) {
   const { page, step, look, button } = kit
   const dialog = page.getByRole('dialog')
@@ -112,7 +140,7 @@ async function resolved({ page, step, look, at, button, api }, cid) {
   })
   await step('a discarded message is no longer unresolved', async () => {
     await at('/messages?service=e2e.reserve')
-    await row('resent').waitFor()
+    await row('resent').first().waitFor()
     await row('failed').first().getByRole('checkbox').check()
     await button('Discard…').click()
     await dialog.getByRole('button', { name: 'Discard', exact: true }).click()

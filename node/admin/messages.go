@@ -73,7 +73,7 @@ func (a *API) messageRoutes() []route {
 		},
 		{
 			method: http.MethodPost, path: "/messages/resend", effect: mutating, dryRun: true, role: odb.Operator, id: "resendMessages", timeout: resendTime, body: api.Resend{}, answer: api.ResentMessages{}, handle: a.resendMessages,
-			summary: "Resend messages, each with a new correlation ID, and wait for the outcomes. No message is sent twice under the same key.",
+			summary: "Resend messages, each with a new correlation ID, and wait for the outcomes. No message is sent twice under the same key. One failed message can be resent with a corrected input.",
 		},
 		{
 			method: http.MethodPost, path: "/messages/discard", effect: mutating, role: odb.Operator, id: "discardMessages", timeout: resendTime, body: api.Discard{}, answer: api.DiscardedMessages{}, handle: a.discardMessages,
@@ -177,6 +177,9 @@ func (a *API) resendMessages(c *call) (any, error) {
 			return nil, err
 		}
 	}
+	if in.Edit || in.Input != nil {
+		return a.correctMessage(c, in)
+	}
 	out, err := a.cfg.Messages.Resend(c.Context(), in, c.who.account)
 	if err != nil {
 		return nil, err
@@ -195,6 +198,29 @@ func (a *API) resendMessages(c *call) (any, error) {
 		a.auditMessages(c, "messages sent again", "sent", sent, selected)
 	}
 	return out, nil
+}
+
+// correctMessage returns a message's editable input, or resends it with a corrected one. The audit entry has
+// neither content nor the service's error, which may quote it.
+func (a *API) correctMessage(c *call, in api.Resend) (any, error) {
+	c.about("message", in.IDs[:min(len(in.IDs), 1)]...)
+	if err := a.mayReadContent(c); err != nil {
+		return nil, err
+	}
+	out, err := a.cfg.Messages.Resend(c.Context(), in, c.who.account)
+	for _, r := range out.Items {
+		c.about("message", r.ID)
+		switch {
+		case r.Editable != nil:
+			a.audit(c, "message input read for a correction")
+		case in.DryRun:
+		case r.CID == "":
+			a.audit(c, "corrected message not resent")
+		default:
+			a.audit(c, "message corrected and resent", "bytes", len(*in.Input), "outcome", r.Outcome, "new_cid", r.CID)
+		}
+	}
+	return out, err
 }
 
 // mostAuditedIDs is how many messages the detail of one audit entry names.

@@ -35,6 +35,8 @@ type MessageAttempt struct {
 	Outcome string    `json:"outcome" jsonschema:"done, failed or refused"`
 	Error   string    `json:"error,omitempty" jsonschema:"truncated; the trace has the full text"`
 	Resend  bool      `json:"resend,omitempty" jsonschema:"a user resent the message"`
+
+	CorrectedBy string `json:"corrected_by,omitempty" jsonschema:"the account that edited the input of this resend"`
 }
 
 // Discard selects failed messages to resolve without processing them.

@@ -32,6 +32,8 @@ type Message struct {
 	Output    bool      `json:"output,omitempty" jsonschema:"the output is stored"`
 	Resent    string    `json:"resent,omitempty" jsonschema:"correlation ID of the original message, for a resend"`
 
+	CorrectedBy string `json:"corrected_by,omitempty" jsonschema:"the account that edited the input, for a corrected resend"`
+
 	DeadLetter string `json:"dead_letter,omitempty" jsonschema:"key of the dead letter that was stored in the ODB for this message"`
 
 	Keys        []BusinessKey `json:"keys,omitempty" jsonschema:"up to 20 business keys, including the one that was searched for"`
@@ -103,6 +105,9 @@ type MessageContent struct {
 
 	Metadata *Content `json:"metadata,omitempty" jsonschema:"of a dead letter: a JSON object with its ordering key and the metadata of its source, such as the MQTT topic"`
 	Omitted  string   `json:"omitted,omitempty" jsonschema:"why the input of a dead letter is not returned"`
+
+	Original  *Content `json:"original,omitempty" jsonschema:"of a corrected resend: the input before it was edited"`
+	Corrected *Content `json:"corrected,omitempty" jsonschema:"of a corrected resend: the input as it was edited"`
 }
 
 // Trace is all that is known of one correlation id, on all nodes that answered.
@@ -144,7 +149,13 @@ type Resend struct {
 	DryRun  bool          `json:"dry_run,omitempty" jsonschema:"list the messages without sending them"`
 
 	SkipResolved bool `json:"skip_resolved,omitempty" jsonschema:"skip resolved messages in ids instead of resending them; a query always omits them"`
+
+	Input *string `json:"input,omitempty" jsonschema:"corrected input of the one failed message in ids, in the format of its editable input; at most 256 KiB. Requires the role that can read message content"`
+	Edit  bool    `json:"edit,omitempty" jsonschema:"with dry_run: return the editable input of the one failed message in ids. Requires the role that can read message content"`
 }
+
+// MaxCorrection is the size limit of [Resend.Input], and of the input that it replaces, in bytes.
+const MaxCorrection = 256 << 10
 
 // Resent is what became of a message that was sent again.
 type Resent struct {
@@ -160,6 +171,8 @@ type Resent struct {
 	Warning  string `json:"warning,omitempty" jsonschema:"the resend repeats work or differs from the original call"`
 
 	Message *Message `json:"message,omitempty" jsonschema:"the original message; only in a dry run"`
+
+	Editable *Content `json:"editable,omitempty" jsonschema:"the complete original input, if edit was set and the message can be corrected"`
 }
 
 // ResentMessages is what became of the messages of one request.

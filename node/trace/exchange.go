@@ -87,6 +87,8 @@ type Details struct {
 	Redelivered bool   // its source has delivered the message before
 	Call        any    // the root *service.Call, from which a sink copies what a resend needs; may be nil
 
+	Correction *Correction // set if an operator edited the input of this resend
+
 	Status  int // of the answer
 	Fault   Fault
 	Took    time.Duration // 0 until it has ended, unless whoever began it says more exactly

@@ -123,6 +123,8 @@ export interface Alert {
   value?: number;
   /** why the condition cannot be checked; the alert stays open until it can */
   unchecked?: string;
+  /** of a connection: the channels and jobs that depended on it when the alert fired */
+  affected?: Affected;
   acknowledged_by?: string;
   acknowledged_at?: string;
   /** absent unless a mute matches the alert */
@@ -1557,6 +1559,20 @@ export interface Finding {
   for_seconds?: number;
   /** the finding is shown but never fires an alert */
   no_alert?: boolean;
+  /** of a connection: the channels and jobs that depend on it */
+  affected?: Affected;
+  /** the connection whose incident covers this finding, which therefore has no_alert */
+  caused_by?: string;
+}
+
+/** Affected lists the channels and jobs that depend on a connection. */
+export interface Affected {
+  /** at most 25 */
+  channels?: string[];
+  /** at most 25 */
+  jobs?: string[];
+  /** number of further channels and jobs */
+  omitted?: number;
 }
 
 /** AlertRule is an effective rule: a built-in one, or an alert definition. */
@@ -2042,6 +2058,8 @@ export interface MessageAttempt {
   error?: string;
   /** a user resent the message */
   resend?: boolean;
+  /** the account that edited the input of this resend */
+  corrected_by?: string;
 }
 
 /** Discard selects failed messages to resolve without processing them. */
@@ -2142,6 +2160,8 @@ export interface Message {
   output?: boolean;
   /** correlation ID of the original message, for a resend */
   resent?: string;
+  /** the account that edited the input, for a corrected resend */
+  corrected_by?: string;
   /** key of the dead letter that was stored in the ODB for this message */
   dead_letter?: string;
   /** up to 20 business keys, including the one that was searched for */
@@ -2238,6 +2258,10 @@ export interface MessageContent {
   metadata?: Content;
   /** why the input of a dead letter is not returned */
   omitted?: string;
+  /** of a corrected resend: the input before it was edited */
+  original?: Content;
+  /** of a corrected resend: the input as it was edited */
+  corrected?: Content;
 }
 
 /** Trace is all that is known of one correlation id, on all nodes that answered. */
@@ -2296,6 +2320,10 @@ export interface Resend {
   dry_run?: boolean;
   /** skip resolved messages in ids instead of resending them; a query always omits them */
   skip_resolved?: boolean;
+  /** corrected input of the one failed message in ids, in the format of its editable input; at most 256 KiB. Requires the role that can read message content */
+  input?: string;
+  /** with dry_run: return the editable input of the one failed message in ids. Requires the role that can read message content */
+  edit?: boolean;
 }
 
 /** Resent is what became of a message that was sent again. */
@@ -2317,6 +2345,8 @@ export interface Resent {
   warning?: string;
   /** the original message; only in a dry run */
   message?: Message;
+  /** the complete original input, if edit was set and the message can be corrected */
+  editable?: Content;
 }
 
 /** ResentMessages is what became of the messages of one request. */

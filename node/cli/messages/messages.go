@@ -119,7 +119,7 @@ trace".`,
 	cmd.Flags().BoolVar(&grouped, "groups", false, "group the unresolved messages by cause")
 	cmd.Flags().IntVarP(&f.Limit, "count", "n", 30, "maximum number of messages, up to 1000")
 	cmd.Flags().StringVar(&f.After, "after", "", "cursor printed by the previous page, for paging")
-	cmd.AddCommand(newShow(a), newTimeline(a), newResend(a), newDiscard(a))
+	cmd.AddCommand(newShow(a), newTimeline(a), newResend(a), newCorrect(a), newDiscard(a))
 	return cmd
 }
 
@@ -238,9 +238,11 @@ message IDs, run "signalbox messages --unresolved" or "signalbox messages -o jso
 				}
 				if m.Omitted != "" {
 					o.Line("the input is not available: %s", screen.Clean(m.Omitted))
-				} else if m.Input == nil && m.Output == nil {
+				} else if m.Input == nil && m.Output == nil && m.Original == nil {
 					o.Line("no content is stored for this message; the monitoring definition controls which content is stored")
 				}
+				content(o, "original input", m.Original)
+				content(o, "corrected input", m.Corrected)
 				content(o, "input", m.Input)
 				content(o, "output", m.Output)
 			})

@@ -19,7 +19,7 @@ export function Content({ cluster, message }: { cluster: Cluster; message: Messa
   return (
     <section aria-labelledby="content">
       <h2 id="content">{t('trace.content')}</h2>
-      {!message.input && !message.output && !letter
+      {!message.input && !message.output && !message.corrected_by && !letter
         ? <p className="quiet">{t('trace.content.none')} {sees(cluster, 'developer') && <a href={`#/c/${encodeURIComponent(cluster.id)}/d/monitoring`}>{t('trace.content.settings')}</a>}</p>
         : !sees(cluster, role as Role)
           ? <p className="quiet">{t('role.needs', { role })}</p>
@@ -31,7 +31,16 @@ export function Content({ cluster, message }: { cluster: Cluster; message: Messa
 }
 
 /** A dead letter has metadata instead of an output. */
-function Parts({ of: { input, output, metadata, omitted } }: { of: MessageContent }) {
+function Parts({ of: { input, output, metadata, omitted, original, corrected } }: { of: MessageContent }) {
+  if (original) {
+    return (
+      <div className="contents">
+        <Part title={t('correct.original')} of={original} />
+        <Part title={t('correct.input')} of={corrected} />
+        {output && <Part title={t('trace.output')} of={output} />}
+      </div>
+    )
+  }
   return (
     <div className="contents">
       <Part title={t('trace.input')} of={input} absent={omitted} />

@@ -17,6 +17,7 @@ import { Blank, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
 import { number, t, took } from '../../text'
 import { Content } from './Content'
+import { CorrectDialog } from './Correct'
 import { Discard } from './Discard'
 import { Keys } from './Keys'
 import { Attempts, LifeCycleMark, needsAction, Resolved } from '../../shared/messages/LifeCycle'
@@ -29,6 +30,7 @@ export function TraceScreen({ cluster, cid, chosen }: { cluster: Cluster; cid: s
   const trace = useTrace(cluster, cid)
   const [sending, setSending] = useState<string>()
   const [discarding, setDiscarding] = useState<string>()
+  const [correcting, setCorrecting] = useState<string>()
   const messages = trace.data?.messages ?? []
   const message = messages.find((one) => one.id === chosen) ?? messages.findLast((one) => one.dead_letter && chosen?.endsWith(one.dead_letter)) ?? messages.findLast((one) => one.outcome === 'failed') ?? messages[0]
   return (
@@ -43,15 +45,19 @@ export function TraceScreen({ cluster, cid, chosen }: { cluster: Cluster; cid: s
           <CopyCommand cluster={cluster} words={['trace', cid]} />
           <Button variant="default" component="a" href={logsAt(cluster.id, { cid })}>{t('trace.logs')}</Button>
           {message && may(cluster, 'operator') && needsAction(message) && <Button variant="default" onClick={() => setDiscarding(message.id)}>{t('messages.discard')}</Button>}
+          {message && may(cluster, 'operator') && isCorrectable(message) && <Button variant="default" onClick={() => setCorrecting(message.id)}>{t('correct.open')}</Button>}
           {message && may(cluster, 'operator') && <Button variant={message.resolved ? 'default' : 'filled'} onClick={() => setSending(message.id)}>{t('messages.send')}</Button>}
         </div>
       </div>
       <Shown of={trace} isNew>{(data) => <Known cluster={cluster} trace={data} message={message} />}</Shown>
       {sending && <ResendDialog cluster={cluster} ids={[sending]} onClose={() => setSending(undefined)} />}
+      {correcting && <CorrectDialog cluster={cluster} id={correcting} onClose={() => setCorrecting(undefined)} />}
       {discarding && <Discard cluster={cluster} ids={[discarding]} onClose={() => setDiscarding(undefined)} />}
     </div>
   )
 }
+
+const isCorrectable = (message: Message): boolean => needsAction(message) || (message.state === 'refused' && message.input === true)
 
 function Known({ cluster, trace, message }: { cluster: Cluster; trace: Trace; message: Message | undefined }) {
   const { messages, spans, requests = [], runs = [] } = trace
@@ -132,6 +138,7 @@ function Facts({ cluster, message: of }: { cluster: Cluster; message: Message })
       {(of.user || of.client) && fact(t('messages.user'), [of.user, of.client].filter(Boolean).join(', '))}
       {(of.bytes_in || of.bytes_out) && fact(t('balancer.bytes'), `${number(of.bytes_in ?? 0)}, ${number(of.bytes_out ?? 0)}`)}
       {of.phases && of.phases.length > 0 && fact(t('trace.phases'), of.phases.map((one) => `${kindText(one.kind)}${one.name ? ' ' + one.name : ''} ${took(one.took_ms)}`).join(' · '))}
+      {of.corrected_by && fact(t('correct.by'), of.corrected_by)}
       {of.resent && fact(t('trace.repeats'), sees(cluster, 'support') ? <a className="mono" href={traceAt(cluster.id, of.resent)}>{of.resent}</a> : <code>{of.resent}</code>)}
     </dl>
   )

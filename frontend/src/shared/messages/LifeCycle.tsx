@@ -51,7 +51,7 @@ export function Attempts({ cluster, message }: { cluster: Cluster; message: Mess
           <tbody>
             {history.map((one) => (
               <tr key={one.id} aria-current={one.id === message.id || undefined}>
-                <td><a href={traceAt(cluster.id, one.cid, { message: one.id })}>{t(one.resend ? 'trace.resend' : 'trace.delivery')}</a></td>
+                <td><a href={traceAt(cluster.id, one.cid, { message: one.id })}>{t(one.corrected_by ? 'correct.attempt' : one.resend ? 'trace.resend' : 'trace.delivery')}</a></td>
                 <td><OutcomeMark outcome={one.outcome} /></td><td><At at={one.at} /></td><td>{one.node}</td><td className="quiet">{errorText(one.error)}</td>
               </tr>
             ))}

@@ -2,6 +2,17 @@ import type { messages as en } from '../en/messages'
 import type { Text } from '../text'
 
 export const messages = {
+  'correct.attempt': 'Korrigiert gesendet',
+  'correct.by': 'Korrigiert von',
+  'correct.failed': 'Die korrigierte Nachricht war nicht erfolgreich. Das Original ist unverändert.',
+  'correct.go': 'Korrigierte Nachricht senden',
+  'correct.help': 'Die Nachricht wird mit der folgenden Eingabe erneut gesendet. Das Original bleibt erhalten, und das Audit-Protokoll hält fest, wer sie korrigiert hat.',
+  'correct.impossible': 'Diese Nachricht lässt sich nicht bearbeiten.',
+  'correct.input': 'Korrigierte Eingabe',
+  'correct.open': 'Korrigieren…',
+  'correct.original': 'Ursprüngliche Eingabe',
+  'correct.title': 'Korrigieren und erneut senden',
+  'correct.tooLarge': 'Die Eingabe überschreitet die Grenze von {n} Bytes.',
   'discard.count': { one: '{n} Nachricht wird verworfen.', other: '{n} Nachrichten werden verworfen.' },
   'discard.done': { one: '{done} von {n} Nachricht verworfen.', other: '{done} von {n} Nachrichten verworfen.' },
   'discard.go': 'Verwerfen',

@@ -1,6 +1,17 @@
 import type { Text } from '../text'
 
 export const messages = {
+  'correct.attempt': 'Corrected resend',
+  'correct.by': 'Corrected by',
+  'correct.failed': 'The corrected message did not succeed. The original is unchanged.',
+  'correct.go': 'Resend corrected message',
+  'correct.help': 'The message is resent with the input below. The original is retained, and the audit log records who corrected it.',
+  'correct.impossible': 'This message cannot be edited.',
+  'correct.input': 'Corrected input',
+  'correct.open': 'Correct…',
+  'correct.original': 'Original input',
+  'correct.title': 'Correct and resend',
+  'correct.tooLarge': 'The input exceeds the limit of {n} bytes.',
   'discard.count': { one: '{n} message will be discarded.', other: '{n} messages will be discarded.' },
   'discard.done': { one: '{done} of {n} message discarded.', other: '{done} of {n} messages discarded.' },
   'discard.go': 'Discard',

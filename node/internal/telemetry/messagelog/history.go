@@ -70,6 +70,7 @@ const (
 func attemptOf(m api.Message) attempt {
 	a := attempt{DeadLetterKey: m.DeadLetter, Retrying: m.State == api.MessageRetrying, MessageAttempt: api.MessageAttempt{
 		ID: m.ID, CID: m.CID, At: m.At, Node: m.Node, Outcome: m.Outcome, Error: m.Error, Resend: m.Resent != "" && m.Identity != m.ID,
+		CorrectedBy: m.CorrectedBy,
 	}}
 	if m.Outcome != outcomes[outcomeDone] {
 		a.Cause = groupIDOfMessage(m).String()

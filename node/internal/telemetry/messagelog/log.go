@@ -183,6 +183,7 @@ func (l *Log) write(batch []*record) error {
 			continue
 		}
 		s := &encryptedRecord{record: r}
+		l.encryptCorrection(r)
 		s.encryptedInput, s.summary.HasIn = l.redactAndEncrypt(r, r.input, r.summary.InType, "input")
 		s.encryptedOutput, s.summary.HasOut = l.redactAndEncrypt(r, r.output, r.summary.OutType, "output")
 		if r.context != nil && s.summary.HasIn {

@@ -25,6 +25,7 @@ func (l *Log) Handle(mux *http.ServeMux) {
 	mux.Handle("POST /messages/timeline", peer.Take(l.localTimeline))
 	mux.Handle("POST /messages/scope", peer.Take(l.localScope))
 	mux.Handle("POST /messages/resend", peer.Take(l.localResend))
+	mux.Handle("POST "+correctPath, peer.Take(l.localResend))
 	mux.Handle("POST /messages/history", peer.Take(l.localHistories))
 	mux.Handle("POST /messages/mark", peer.Take(l.localSaveActionResult))
 	mux.Handle("POST /messages/discard", peer.Take(l.localDiscard))
@@ -230,7 +231,9 @@ func (l *Log) localContent(ctx context.Context, m messageRef) (contentResponse, 
 	if r == nil || err != nil {
 		return contentResponse{}, err
 	}
+	original, edited := l.correctionContent(r)
 	return contentResponse{Found: true, Content: api.MessageContent{
+		Original: original, Corrected: edited,
 		Input: apiContent(input, r.summary.InType, r.summary.HasIn), Output: apiContent(output, r.summary.OutType, r.summary.HasOut),
 	}}, nil
 }

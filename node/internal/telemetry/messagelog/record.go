@@ -45,6 +45,8 @@ type record struct {
 	input, output []byte   // nil if not stored
 	context       []byte   // a callContext as JSON; nil: none
 	redact        []string // lowercase names of the fields to redact
+
+	correction *trace.Correction // until it is encrypted into the summary
 }
 
 // summary holds the details of a record. It is stored as JSON, with short keys to save space;
@@ -87,6 +89,8 @@ type summary struct {
 
 	Keys        string `json:"k,omitempty"`  // the business keys, encrypted by a [keySecret]
 	DroppedKeys int    `json:"kd,omitempty"` // number of keys that exceeded a limit
+
+	Correction storedCorrection `json:"co,omitzero"`
 }
 
 // storedSpan is the stored form of a span.
@@ -170,6 +174,9 @@ func truncate(s string) string { return strings.Clone(textlimit.Bytes(s, maxText
 // size estimates the memory that a record uses, in bytes.
 func (r *record) size() int64 {
 	n := 600 + len(r.input) + len(r.output) + len(r.context) + len(r.summary.Error) + len(r.summary.Path)
+	if c := r.correction; c != nil {
+		n += len(c.Original) + len(c.Edited)
+	}
 	for i := range r.summary.Spans {
 		n += 150 + len(r.summary.Spans[i].Error) + len(r.summary.Spans[i].Target)
 	}
@@ -188,6 +195,7 @@ func (r *record) toAPI(node, tag string) api.Message {
 		Source: s.Source, Attempt: s.Attempt, Outcome: outcomes[r.outcome], Status: s.Status, TookMS: millis(s.Took), Slow: r.slow, Code: s.Code, Error: s.Error, Place: s.Location,
 		User: s.User, Client: s.Client, Method: s.Method, Path: s.Path, BytesIn: s.In, BytesOut: s.Out, Phases: phases(s.Spans),
 		Input: s.HasIn, Output: s.HasOut, Resent: s.Resent, DeadLetter: s.DeadLetterKey, DroppedKeys: s.DroppedKeys, Batch: r.batch,
+		CorrectedBy: s.Correction.By,
 	}
 	m.Identity = cmp.Or(r.identity(), m.ID)
 	if s.Retrying {

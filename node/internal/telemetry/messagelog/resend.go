@@ -51,6 +51,14 @@ func (l *Log) Resend(ctx context.Context, in api.Resend, account string) (api.Re
 	case len(in.Key) > 100:
 		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "the key is %d bytes; the limit is 100", len(in.Key))
 	}
+	if in.Edit || in.Input != nil {
+		return l.correct(ctx, in, account)
+	}
+	return l.resendAll(ctx, in, account)
+}
+
+// resendAll handles a valid request to resend messages unchanged.
+func (l *Log) resendAll(ctx context.Context, in api.Resend, account string) (api.ResentMessages, error) {
 	out := api.ResentMessages{Items: []api.Resent{}}
 	until := time.Now().Add(maxBulkDuration)
 	requests := make([]actionRequest, 0, len(in.IDs))
@@ -219,6 +227,8 @@ type actionRequest struct {
 	By           string `json:"by"`        // the requesting account
 	Forwarded    bool   `json:"forwarded"` // ID is already the attempt to act on; do not forward again
 
+	Correction *correctionRequest `json:"correction,omitempty"` // only for correctPath
+
 	Result *api.Resent `json:"result,omitempty"` // of a dead letter's resend or discard, to store with its attempt
 }
 
@@ -234,7 +244,11 @@ func (l *Log) routeResend(ctx context.Context, req actionRequest) resendResponse
 	if key, ok := deadLetterKey(req.ID); ok {
 		return l.resendDeadLetter(ctx, key, req)
 	}
-	out, err := runOnOwnerNode(ctx, l, "/messages/resend", req, l.localResend)
+	path := "/messages/resend"
+	if req.Correction != nil {
+		path = correctPath
+	}
+	out, err := runOnOwnerNode(ctx, l, path, req, l.localResend)
 	if err != nil {
 		out = resendResponse{Resent: api.Resent{Outcome: outcomeSkipped, Error: err.Error()}}
 	}
@@ -279,7 +293,7 @@ func (l *Log) localResend(ctx context.Context, req actionRequest) (resendRespons
 		err = l.resendLocked(ctx, t, req, &out.Resent)
 	}
 	if err != nil {
-		out.Outcome, out.CID, out.Error = outcomeSkipped, "", err.Error()
+		out.Outcome, out.CID, out.Error, out.Editable = outcomeSkipped, "", err.Error(), nil
 	}
 	return out, nil
 }
@@ -287,8 +301,12 @@ func (l *Log) localResend(ctx context.Context, req actionRequest) (resendRespons
 // resendLocked resends t and writes the result to out. If it returns an error, the service was not
 // called. The caller holds the lock on t.
 func (l *Log) resendLocked(ctx context.Context, t *actionTarget, req actionRequest, out *api.Resent) error {
+	correction, err := l.correctionOf(t, req, out)
+	if err != nil {
+		return err
+	}
 	r, err := l.prepareResend(ctx, t, trace.NewCID())
-	out.Warning = strings.Join(r.warnings, "; ")
+	r.correction, out.Warning = correction, strings.Join(r.warnings, "; ")
 	if err != nil {
 		return err
 	}

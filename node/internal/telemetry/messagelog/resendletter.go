@@ -49,7 +49,7 @@ func (l *Log) resendDeadLetter(ctx context.Context, key string, req actionReques
 	}
 	if err != nil {
 		out.Outcome, out.CID, out.Error, out.Resolved = outcomeSkipped, "", err.Error(), errors.Is(err, errNoDeadLetter)
-		out.AlreadyResolved = out.Resolved && req.SkipResolved
+		out.AlreadyResolved, out.Editable = out.Resolved && req.SkipResolved, nil
 	}
 	return out
 }
@@ -60,6 +60,13 @@ func (l *Log) resendClaimed(ctx context.Context, c *deadletter.Claim, req action
 	message, err := c.Message(ctx)
 	if err != nil {
 		return err
+	}
+	correction, err := l.deadLetterCorrection(c.Letter, message, req, out)
+	if err != nil {
+		return err
+	}
+	if correction != nil {
+		message.Body = correction.Edited // the stored dead letter retains the original
 	}
 	deliver, timeout, err := l.cfg.Sender.Sources().Redeliver(ctx, c.ChannelID, message)
 	var warnings []string
@@ -74,7 +81,7 @@ func (l *Log) resendClaimed(ctx context.Context, c *deadletter.Claim, req action
 		return err
 	}
 	t := &actionTarget{record: recordOfDeadLetter(c.Letter), message: messageOfDeadLetter(c.Letter)}
-	r := &resend{actionTarget: t, call: rebuildCall(t.record, callContext{}, trace.NewCID()), fromSource: true, deliver: deliver, warnings: warnings}
+	r := &resend{actionTarget: t, call: rebuildCall(t.record, callContext{}, trace.NewCID()), fromSource: true, deliver: deliver, correction: correction, warnings: warnings}
 	if req.Version != versionOriginal {
 		r.call.Service = "" // the channel's current one
 	}
@@ -90,6 +97,9 @@ func (l *Log) resendClaimed(ctx context.Context, c *deadletter.Claim, req action
 		return errors.Join(err, c.Save(ctx))
 	}
 	if out.Outcome == outcomes[outcomeDone] {
+		if correction != nil {
+			l.awaitFlush(ctx) // the new attempt has the only other copy of the original
+		}
 		err = c.Remove(ctx)
 		l.recordDeadLetterResolution(ctx, t.message, req, *out)
 	} else {

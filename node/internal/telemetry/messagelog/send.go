@@ -30,8 +30,8 @@ type Sources interface {
 	IsDead(ctx context.Context, channel, id string) (bool, error)
 	// Resend fetches the dead message c.Message from its source, sets the input of c and calls run. It
 	// then acknowledges or rejects the message according to the result. inputErr is set if the channel
-	// cannot read the message.
-	Resend(ctx context.Context, c *service.Call, run func(ctx context.Context, inputErr error) ([]byte, error)) error
+	// cannot read the message. Unless body is nil, it is decoded instead of the message's own.
+	Resend(ctx context.Context, c *service.Call, body []byte, run func(ctx context.Context, inputErr error) ([]byte, error)) error
 	// Discard removes a dead message, and reports whether it was there.
 	Discard(ctx context.Context, channel, id string) (bool, error)
 	// Redeliver prepares the resend of a dead letter through the given channel. deliver works
@@ -66,6 +66,8 @@ type resend struct {
 	deliver      Deliver      // set for a dead letter
 	callErr      trace.Fault  // the error of the last call
 	warnings     []string
+
+	correction *trace.Correction // nil unless the input was edited
 }
 
 // prepareResend rebuilds the call of a message. The error says why it cannot be resent.
@@ -141,9 +143,15 @@ func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out 
 		defer release()
 		invoker = before
 	}
-	called := false
+	called, input, editedBody := false, r.input, []byte(nil)
+	if c := r.correction; c != nil && c.Body {
+		input, editedBody = c.Edited, c.Edited
+	}
 	run := func(ctx context.Context, inputErr error) ([]byte, error) {
 		called = true
+		if c := r.correction; c != nil && !c.Body {
+			r.call.Input, inputErr = c.Edited, nil
+		}
 		reply, err := s.invoke(ctx, invoker, r, inputErr)
 		setResendResult(out, r.call, err)
 		if err != nil {
@@ -152,13 +160,13 @@ func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out 
 		return reply, err
 	}
 	if !r.fromSource {
-		_, _ = run(ctx, s.setCallInput(r.call, r.record, r.input)) // out has the result
+		_, _ = run(ctx, s.setCallInput(r.call, r.record, input)) // out has the result
 		return nil
 	}
 	if r.deliver != nil {
 		return r.deliver(ctx, r.call, run)
 	}
-	err := s.Sources().Resend(ctx, r.call, run)
+	err := s.Sources().Resend(ctx, r.call, editedBody, run)
 	if err != nil && called {
 		r.warnings = append(r.warnings, fmt.Sprintf("its source may deliver it again: %v", err))
 		return nil
@@ -174,6 +182,7 @@ func (s *Sender) invoke(ctx context.Context, invoker Invoker, r *resend, inputEr
 		e.Security, e.User, e.Resent, e.Identity, e.Call = r.summary.Security, r.summary.User, r.cid, r.message.Identity, r.call
 		e.Track(r.keys...)
 		r.keys = nil // the following batches of a file have their own
+		e.Correction = r.correction
 		defer s.Tracer.End(e)
 	}
 	r.call.Exchange = e
@@ -183,7 +192,7 @@ func (s *Sender) invoke(ctx context.Context, invoker Invoker, r *resend, inputEr
 	if e != nil {
 		e.Fault = service.AsError(inputErr).Fault()
 		e.Status = e.Fault.Status
-		if !r.fromSource {
+		if !r.fromSource && r.correction == nil {
 			e.Input, e.InputType = r.input, r.summary.InType
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
 )
 
 // A channel with a single consumer has its source open on one node, which need not be the node
@@ -19,6 +20,7 @@ const (
 	actionCheck   = "check"
 	actionDiscard = "discard"
 	actionResend  = "resend"
+	actionCorrect = "correct" // a resend with a correction, which an earlier release must not ignore
 
 	sourcePath = "/messages/source"
 
@@ -42,6 +44,8 @@ type sourceRequest struct {
 	FailedCID string    `json:"was,omitempty"` // correlation ID of the failed attempt
 	CID       string    `json:"cid,omitempty"` // correlation ID of the new attempt
 	Time      time.Time `json:"time,omitzero"`
+
+	Correction *trace.Correction `json:"correction,omitempty"`
 }
 
 // sourceResult is the response to a [sourceRequest]. Standby means that the responding node does not
@@ -113,6 +117,9 @@ func (l *Log) send(ctx context.Context, r *resend, originalVersion bool, out *ap
 	if originalVersion {
 		req.Version = r.summary.Version
 	}
+	if r.correction != nil {
+		req.Action, req.Correction = actionCorrect, r.correction
+	}
 	var result sourceResult
 	if err := l.cfg.Nodes.Ask(ctx, *r.consumerNode, sourcePath, req, &result); err != nil {
 		r.warnings = append(r.warnings, fmt.Sprintf("%s, which consumes the channel, did not respond: %v", r.consumerNode.Name, err))
@@ -136,10 +143,10 @@ func (l *Log) localSourceAction(ctx context.Context, req sourceRequest) (result 
 		result.Found, err = sources.IsDead(ctx, req.Channel, req.MessageID)
 	case actionDiscard:
 		result.Found, err = sources.Discard(context.WithoutCancel(ctx), req.Channel, req.MessageID)
-	case actionResend:
+	case actionResend, actionCorrect:
 		failed := &record{cid: req.FailedCID, summary: summary{Transport: req.Transport, Channel: req.Channel, Source: req.MessageID, Service: req.Service, Version: req.Version}}
 		r := &resend{
-			actionTarget: &actionTarget{record: failed, message: api.Message{Identity: req.Identity}}, fromSource: true,
+			actionTarget: &actionTarget{record: failed, message: api.Message{Identity: req.Identity}}, fromSource: true, correction: req.Correction,
 			call: &service.Call{CID: req.CID, Service: req.Service, Channel: req.Transport, Message: &service.Message{ID: req.MessageID, Source: req.Channel, Attempt: 1, Time: req.Time}},
 		}
 		err = l.cfg.Sender.send(context.WithoutCancel(ctx), r, req.Version != "", &result.Resent)

@@ -34,7 +34,7 @@ func (l *Log) Take(e *trace.Exchange) {
 	rec := l.toClusterTime(recordOf(e, outcome, slow))
 	rec.important, rec.unsampled, rec.batch = important, !sampled, isBatch
 	rec.keys, rec.summary.DroppedKeys = keys, droppedKeys
-	rec.redact = rule.redact
+	rec.redact, rec.correction = rule.redact, e.Correction
 	rec.redactTargets(e.Input)
 	rec.captureContent(e, rule)
 	l.enqueue(rec)

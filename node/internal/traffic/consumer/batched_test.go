@@ -114,7 +114,7 @@ func TestFailedBatchIsContinued(t *testing.T) {
 
 		var inputs []string
 		c := &service.Call{CID: "resend", Message: &service.Message{ID: i.messages[0].ID, Source: "orders"}}
-		err := n.Resend(t.Context(), c, func(_ context.Context, invalid error) ([]byte, error) {
+		err := n.Resend(t.Context(), c, nil, func(_ context.Context, invalid error) ([]byte, error) {
 			inputs = append(inputs, fmt.Sprint(c.Message.Batch.Index, string(c.Input)))
 			return nil, invalid
 		})
@@ -232,7 +232,7 @@ func TestInterruptedResendContinues(t *testing.T) {
 		synctest.Wait()
 		c, reported := &service.Call{CID: "resend", Message: &service.Message{ID: i.messages[0].ID, Source: "orders"}}, make(chan error, 2)
 		go func() {
-			_ = n.Resend(t.Context(), c, func(_ context.Context, invalid error) ([]byte, error) { // the folder shows the result
+			_ = n.Resend(t.Context(), c, nil, func(_ context.Context, invalid error) ([]byte, error) { // the folder shows the result
 				time.Sleep(time.Second)
 				reported <- invalid
 				return nil, invalid

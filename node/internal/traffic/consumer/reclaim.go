@@ -144,7 +144,8 @@ func (m *Manager) Discard(ctx context.Context, channel, id string) (bool, error)
 // run, and settles the message according to the result. On a channel with file.batch, run is called once
 // per batch. If the channel cannot read the message, run receives that error as inputErr and must return
 // it without calling the service. If run was not called, the message is unchanged.
-func (m *Manager) Resend(ctx context.Context, c *service.Call, run func(ctx context.Context, inputErr error) ([]byte, error)) error {
+// Unless body is nil, it is decoded instead of the message's own, which the source retains.
+func (m *Manager) Resend(ctx context.Context, c *service.Call, body []byte, run func(ctx context.Context, inputErr error) ([]byte, error)) error {
 	ref, source, err := m.acquireSource(ctx, c.Message.Source, c.Message.ID)
 	if err != nil {
 		return err
@@ -155,6 +156,11 @@ func (m *Manager) Resend(ctx context.Context, c *service.Call, run func(ctx cont
 		return err
 	}
 	defer ref.refresh(ctx)
+	if body != nil && d.Stream != nil {
+		d.Fault = service.Errorf(http.StatusConflict, service.CodeInvalid, "the channel streams this file, so it cannot be corrected here; edit it in the failed folder")
+	} else if body != nil {
+		d.Body = body
+	}
 	return ref.deliver(ctx, d, c, run)
 }
 

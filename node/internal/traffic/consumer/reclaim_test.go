@@ -35,16 +35,16 @@ func TestResendSettlesFile(t *testing.T) {
 	withDeadFile(t, func(t *testing.T, n *node, c *service.Call) {
 		result := errors.New("still broken")
 		run := func(context.Context, error) ([]byte, error) { return nil, result }
-		if err := n.Resend(t.Context(), c, run); err != nil || string(c.Input) != `[{"no":"1"}]` || c.Message.Meta["file"] == nil || c.Service != "orders.import" {
+		if err := n.Resend(t.Context(), c, nil, run); err != nil || string(c.Input) != `[{"no":"1"}]` || c.Message.Meta["file"] == nil || c.Service != "orders.import" {
 			t.Errorf("resend: %v with the call %+v", err, c)
 		}
 		wantFiles(t, n.folder, "failed/a.csv", "failed/a.csv.error.json")
 		result = nil
-		if err := n.Resend(t.Context(), c, run); err != nil || len(n.Problems()) > 0 {
+		if err := n.Resend(t.Context(), c, nil, run); err != nil || len(n.Problems()) > 0 {
 			t.Errorf("resend: %v, problems %v", err, n.Problems())
 		}
 		wantFiles(t, n.folder, "done/DAY/a.csv")
-		if err := n.Resend(t.Context(), c, run); !errors.Is(err, connector.ErrNotDead) {
+		if err := n.Resend(t.Context(), c, nil, run); !errors.Is(err, connector.ErrNotDead) {
 			t.Errorf("resend of a settled file: %v", err)
 		}
 	})
@@ -55,7 +55,7 @@ func TestStopDuringResend(t *testing.T) {
 	testkit.NoRerun(t)
 	withDeadFile(t, func(t *testing.T, n *node, c *service.Call) {
 		go func() {
-			_ = n.Resend(t.Context(), c, func(ctx context.Context, _ error) ([]byte, error) { // the folder shows the result
+			_ = n.Resend(t.Context(), c, nil, func(ctx context.Context, _ error) ([]byte, error) { // the folder shows the result
 				<-ctx.Done()
 				return nil, ctx.Err()
 			})

@@ -1,0 +1,75 @@
+// Edits the input of a failed message and resends it. Reading the input is recorded in the audit log.
+import { Textarea } from '@mantine/core'
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useState } from 'react'
+import type { Cluster, Content } from '../../api/types'
+import { resend } from '../../shared/messages/queries'
+import { ResentItems } from '../../shared/messages/ResendProgress'
+import { newKey } from '../../shared/messages/sendAll'
+import { traceAt } from '../../shared/router/behind'
+import { go } from '../../shared/router/router'
+import { Confirm } from '../../shared/ui/Confirm'
+import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { Failed, Shown } from '../../shared/ui/states'
+import { number, t } from '../../text'
+import { fromEditor, maxCorrection, toEditor } from './correction'
+
+export function CorrectDialog({ cluster, id, onClose }: { cluster: Cluster; id: string; onClose: () => void }) {
+  const queries = useQueryClient()
+  const plan = useQuery({
+    queryKey: ['correct', cluster.id, id], gcTime: 0, staleTime: Infinity, retry: false,
+    queryFn: async ({ signal }) => (await resend(cluster, { ids: [id], dry_run: true, edit: true }, signal)).items,
+  })
+  const [draft, setDraft] = useState<string>()
+  const [key, setKey] = useState(newKey) // retained after a lost response, so that repeating the request is safe
+  const send = useMutation({
+    mutationFn: async (input: string) => (await resend(cluster, { ids: [id], key, input })).items,
+    onSuccess: ([result]) => {
+      setKey(newKey())
+      void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
+      if (result?.outcome !== 'done' || !result.cid) return
+      onClose()
+      go(traceAt(cluster.id, result.cid))
+    },
+  })
+  const original = plan.data?.[0]?.editable
+  const input = original && draft !== undefined && draft !== toEditor(original) ? fromEditor(draft, original) : undefined
+  const tooLarge = new TextEncoder().encode(input).length > maxCorrection
+  return (
+    <Confirm
+      title={t('correct.title')} action={t('correct.go')} calm size="xl" busy={send.isPending} ready={input !== undefined && !tooLarge}
+      onConfirm={() => send.mutate(input ?? '')} onClose={onClose}
+      aside={original && <CopyCommand cluster={cluster} words={['messages', 'correct', id]} />}
+    >
+      <Shown of={plan} isNew>
+        {([message]) => message?.editable
+          ? <Editor original={message.editable} warning={message.warning} draft={draft} tooLarge={tooLarge} onChange={setDraft} />
+          : <div className="box warn" role="alert"><strong>{t('correct.impossible')}</strong> {message?.error}</div>}
+      </Shown>
+      {send.error && <Failed error={send.error} />}
+      {send.data && <div role="alert"><p><strong>{t('correct.failed')}</strong></p><ResentItems cluster={cluster} items={send.data} /></div>}
+    </Confirm>
+  )
+}
+
+interface EditorProps {
+  original: Content
+  warning: string | undefined
+  draft: string | undefined
+  tooLarge: boolean
+  onChange: (draft: string) => void
+}
+
+function Editor({ original, warning, draft, tooLarge, onChange }: EditorProps) {
+  return (
+    <>
+      <p>{t('correct.help')}</p>
+      {warning && <p className="warn-text">{warning}</p>}
+      <Textarea
+        label={t('correct.input')} description={original.type} rows={14} resize="vertical" spellCheck={false} classNames={{ input: 'mono' }}
+        value={draft ?? toEditor(original)} onChange={(event) => onChange(event.currentTarget.value)}
+        error={tooLarge && t('correct.tooLarge', { n: number(maxCorrection) })}
+      />
+    </>
+  )
+}

@@ -1,0 +1,90 @@
+package messages
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/odb"
+)
+
+func newCorrect(a *app) *cobra.Command {
+	file := ""
+	cmd := &cobra.Command{
+		Use: "correct ID", Short: "Edit the input of a failed message and resend it",
+		Long: `Without --input, prints the message's editable input and changes nothing. Save
+it to a file, edit the file, and pass it as --input to resend the message.
+
+The input must be UTF-8 text of at most 256 KiB, and stored completely: a
+message with redacted fields cannot be corrected. The new attempt retains the
+original and the corrected input; signalbox messages show prints both. The audit
+log records who corrected which message, without the content.`,
+		Example: `  signalbox messages correct 1k2m3n4p5q6r-a1b2c3 > order.json
+  signalbox messages correct 1k2m3n4p5q6r-a1b2c3 --input order.json`,
+		Args: command.Args(1, 1, "ID"),
+		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
+			if file == "" {
+				return a.printEditable(ctx, c, given)
+			}
+			input, err := a.readCorrection(file)
+			if err != nil {
+				return err
+			}
+			out, err := c.Resend(ctx, client.Resend{IDs: given, Key: odb.NewID(), Input: &input})
+			if err != nil {
+				return fmt.Errorf("correct message: %w", err)
+			}
+			return a.resent(out, false)
+		}),
+	}
+	cmd.Flags().StringVar(&file, "input", "", "resend with the content of this `FILE`; - reads standard input")
+	return cmd
+}
+
+func (a *app) printEditable(ctx context.Context, c *client.Client, ids []string) error {
+	out, err := c.Resend(ctx, client.Resend{IDs: ids, DryRun: true, Edit: true})
+	if err != nil {
+		return fmt.Errorf("read message: %w", err)
+	}
+	for _, r := range out.Items {
+		if r.Editable == nil {
+			return command.Failf(command.ExitFailed, "message %s: %s", r.ID, r.Error)
+		}
+		text := r.Editable.Text
+		if command.IsTerminal(a.Env.Stdout) {
+			return a.Show(r.Editable, func(o *screen.Screen) { content(o, "input", r.Editable) })
+		}
+		return a.Show(r.Editable, func(*screen.Screen) { _, _ = io.WriteString(a.Env.Stdout, text) }) // byte for byte
+	}
+	return nil
+}
+
+func (a *app) readCorrection(file string) (string, error) {
+	from := a.Env.Stdin
+	if file != "-" {
+		f, err := os.Open(file) //nolint:gosec // the user names the file
+		if err != nil {
+			return "", fmt.Errorf("read the corrected input: %w", err)
+		}
+		defer f.Close()
+		from = f
+	}
+	text, err := io.ReadAll(io.LimitReader(from, api.MaxCorrection+1))
+	switch {
+	case err != nil:
+		return "", fmt.Errorf("read the corrected input: %w", err)
+	case len(text) > api.MaxCorrection:
+		return "", command.Usagef("the corrected input exceeds the limit of %d bytes", api.MaxCorrection)
+	case !utf8.Valid(text):
+		return "", command.Usagef("the corrected input is not UTF-8 text; save the file as UTF-8")
+	}
+	return string(text), nil
+}

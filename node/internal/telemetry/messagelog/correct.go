@@ -1,0 +1,172 @@
+package messagelog
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"mime"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/payload"
+	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
+)
+
+// correctPath handles the same requests as /messages/resend. An earlier release lacks it, and so cannot
+// ignore the correction and resend the original.
+const correctPath = "/messages/correct"
+
+// correctionRequest is the part of an [actionRequest] that corrects a message.
+type correctionRequest struct {
+	Preview bool   `json:"preview,omitempty"` // only return the editable input
+	Input   []byte `json:"input"`
+}
+
+// correct handles a resend request that has Edit or Input set.
+func (l *Log) correct(ctx context.Context, in api.Resend, account string) (api.ResentMessages, error) {
+	const op = "correct message"
+	switch {
+	case len(in.IDs) != 1:
+		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "exactly one id is required")
+	case in.Edit && (!in.DryRun || in.Input != nil):
+		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "edit requires dry_run, and no input")
+	case in.Input != nil && len(*in.Input) > api.MaxCorrection:
+		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "the input is %d bytes; the limit is %d", len(*in.Input), api.MaxCorrection)
+	}
+	requests, err := l.requestsFor(ctx, in.IDs[0])
+	if err != nil {
+		return api.ResentMessages{}, err
+	}
+	if len(requests) > 1 {
+		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, in.IDs[0], "this correlation ID has %d failed messages; pass the ID of one", len(requests))
+	}
+	req := actionRequest{ID: requests[0].ID, Key: in.Key, Version: in.Version, DryRun: in.DryRun, By: account, Correction: &correctionRequest{Preview: in.Edit}}
+	if in.Input != nil {
+		req.Correction.Input = []byte(*in.Input)
+	}
+	return api.ResentMessages{Items: []api.Resent{l.routeResend(ctx, req).Resent}, Coverage: l.nodeCoverage()}, nil
+}
+
+// correctionOf returns the correction that req asks for, if any, of a message in this node's log. The error says
+// why the message cannot be corrected.
+func (l *Log) correctionOf(t *actionTarget, req actionRequest, out *api.Resent) (*trace.Correction, error) {
+	if req.Correction == nil {
+		return nil, nil
+	}
+	if reason := t.skipReason(); reason != "" {
+		return nil, errors.New(reason + "; only a failed message can be corrected")
+	}
+	err := checkResendable(t.record, t.input)
+	isBody := t.summary.Service == ""
+	switch reason, _ := errors.AsType[notResendableError](err); {
+	case l.isBatched(t):
+		return nil, errors.New("its channel processes files in batches; edit the file in the failed folder, then resend it")
+	case err != nil:
+		return nil, fmt.Errorf("it cannot be corrected: %s", cmp.Or(string(reason), err.Error()))
+	case isBody && t.summary.Status == http.StatusRequestEntityTooLarge:
+		return nil, errors.New("it cannot be corrected: its body exceeded a limit, so the stored copy may be incomplete")
+	}
+	return l.completeCorrection(&trace.Correction{Type: t.summary.InType, Original: t.input, Body: isBody}, t.record, req, out)
+}
+
+// deadLetterCorrection is [Log.correctionOf] for a dead letter.
+func (l *Log) deadLetterCorrection(d deadletter.Letter, message *connector.Delivery, req actionRequest, out *api.Resent) (*trace.Correction, error) {
+	if req.Correction == nil {
+		return nil, nil
+	}
+	redact := l.rules.Load().forChannel(d.Channel).redact
+	switch _, hidden := redacted(message.Body, redact); {
+	case !d.HasBody || message.Fault != nil:
+		return nil, errors.New("it cannot be corrected: its source did not deliver a complete message")
+	case hidden:
+		return nil, errors.New("it cannot be corrected: messages.redact hides part of its input; it can be resent unchanged")
+	}
+	c := &trace.Correction{Type: d.Type, Original: message.Body, Body: !message.Origin.Decoded()}
+	if c.Body && !json.Valid(c.Original) {
+		c.Type = cmp.Or(c.Type, "text/plain")
+	}
+	return l.completeCorrection(c, recordOfDeadLetter(d), req, out)
+}
+
+// completeCorrection checks that c.Original can be edited. It then adds the edited input to c or, for a
+// preview, the original to out.
+func (l *Log) completeCorrection(c *trace.Correction, r *record, req actionRequest, out *api.Resent) (*trace.Correction, error) {
+	rule := l.rules.Load().forChannel(r.summary.Channel)
+	spec, hasChannel := l.cfg.Sender.channel(r)
+	switch {
+	case rule.keep == keepNone || rule.content == keepNone:
+		return nil, errors.New("it cannot be corrected: with messages.keep=none or messages.content=none, the original could not be retained")
+	case len(c.Original) > api.MaxCorrection:
+		return nil, fmt.Errorf("it cannot be corrected: its input is %d bytes; the limit is %d", len(c.Original), api.MaxCorrection)
+	case !utf8.Valid(c.Original) || bytes.IndexByte(c.Original, 0) >= 0:
+		return nil, errors.New("it cannot be corrected: its input is not UTF-8 text")
+	case !hasChannel && (c.Body || r.summary.DeadLetterKey != ""):
+		return nil, errors.New("it cannot be corrected: its channel was deleted or renamed")
+	case c.Body && spec.Body == payload.None:
+		return nil, errors.New("it cannot be corrected: its channel passes no body to the service")
+	case req.Correction.Preview:
+		out.Editable = apiContent(append([]byte{}, c.Original...), c.Type, true)
+		return nil, nil
+	}
+	c.By, c.Edited = req.By, append([]byte{}, req.Correction.Input...)
+	if !c.Body {
+		if err := json.Unmarshal(c.Edited, new(json.RawMessage)); err != nil {
+			return nil, fmt.Errorf("the corrected input is not valid JSON: %w", err)
+		}
+		return c, nil
+	}
+	return c, checkEditedBody(c, spec)
+}
+
+var xmlEncoding = regexp.MustCompile(`^<\?xml[^>]*encoding=["']([^"']+)`)
+
+// checkEditedBody rejects a body that the channel would not accept, or would decode with another character set.
+func checkEditedBody(c *trace.Correction, spec *odb.ChannelSpec) error {
+	if spec.MaxBody > 0 && int64(len(c.Edited)) > int64(spec.MaxBody) {
+		return fmt.Errorf("the corrected input is %d bytes; the channel's max_body is %d", len(c.Edited), int64(spec.MaxBody))
+	}
+	_, params, _ := mime.ParseMediaType(c.Type) // an invalid type names no character set
+	charsets := []string{params["charset"], spec.File.Charset, spec.CSV.Charset}
+	if declared := xmlEncoding.FindSubmatch(c.Edited); declared != nil {
+		charsets = append(charsets, string(declared[1]))
+	}
+	other := slices.IndexFunc(charsets, func(name string) bool { return !slices.Contains([]string{"", "utf-8", "utf8"}, strings.ToLower(name)) })
+	if other >= 0 && utf8.RuneCount(c.Edited) != len(c.Edited) {
+		return fmt.Errorf("the message is read as %.40s, so the corrected input must contain only ASCII characters", charsets[other])
+	}
+	return nil
+}
+
+// storedCorrection is the stored form of a [trace.Correction]. The texts are redacted and encrypted like an
+// input, and empty if they could not be stored.
+type storedCorrection struct {
+	By       string `json:"by"`
+	Type     string `json:"t,omitempty"`
+	Original string `json:"o,omitempty"`
+	Edited   string `json:"e,omitempty"`
+}
+
+// encryptCorrection adds the correction of a record, if it has one, to its summary.
+func (l *Log) encryptCorrection(r *record) {
+	if c := r.correction; c != nil {
+		r.summary.Correction = storedCorrection{By: c.By, Type: c.Type}
+		r.summary.Correction.Original, _ = l.redactAndEncrypt(r, append([]byte{}, c.Original...), c.Type, "original")
+		r.summary.Correction.Edited, _ = l.redactAndEncrypt(r, append([]byte{}, c.Edited...), c.Type, "edited")
+	}
+}
+
+// correctionContent returns the texts of a record's correction; nil if it has none.
+func (l *Log) correctionContent(r *record) (original, edited *api.Content) {
+	c := r.summary.Correction
+	return apiContent(l.decrypt(c.Original, r.cid, "original"), c.Type, true), apiContent(l.decrypt(c.Edited, r.cid, "edited"), c.Type, true)
+}
