@@ -10,8 +10,8 @@ import (
 // AlertSpec is a rule of the health model. A definition with the name of a built-in rule
 // replaces that rule; any other name adds a rule.
 type AlertSpec struct {
-	Condition   string   `json:"condition" title:"Condition" help:"What the rule checks. A definition with the name of a built-in rule replaces that rule." enum:"connection_down,connection_missing,node_down,node_drained,error_rate,unresolved,job_failed,job_late,backlog,channel_silent,channel_down,certificate,disk,backup_age,backup_failed,odb,redis,inactive" required:"true"`
-	Threshold   float64  `json:"threshold" title:"Threshold" help:"The value at which the condition holds; 0 uses the built-in rule's value. error_rate and disk: percent. unresolved and backlog: messages. job_late: seconds. certificate: days left. backup_age: days." when:"condition=error_rate,unresolved,job_late,backlog,certificate,disk,backup_age" min:"0" max:"1000000000"`
+	Condition   string   `json:"condition" title:"Condition" help:"What the rule checks. A definition with the name of a built-in rule replaces that rule." enum:"connection_down,connection_missing,node_down,node_drained,error_rate,unresolved,job_failed,job_late,backlog,channel_silent,channel_down,certificate,disk,backup_age,backup_failed,odb,redis,inactive,credentials_rejected,latency,rejected_requests" required:"true"`
+	Threshold   float64  `json:"threshold" title:"Threshold" help:"The value at which the condition holds; 0 uses the built-in rule's value. error_rate, rejected_requests and disk: percent. unresolved and backlog: messages. job_late and latency: seconds. certificate: days left. backup_age: days." when:"condition=error_rate,unresolved,job_late,backlog,certificate,disk,backup_age,latency,rejected_requests" min:"0" max:"1000000000"`
 	For         Duration `json:"for" title:"Alert after" help:"How long the condition must hold before an alert fires. The finding is shown immediately." example:"5m"`
 	Severity    string   `json:"severity" title:"Severity" help:"The severity of the rule's findings and alerts." enum:"warning,critical" default:"warning"`
 	Objects     []string `json:"objects" title:"Objects" help:"Names of the objects to check, where * matches any text and a leading ! excludes. Defaults to all objects." example:"orders.*, !orders.test"`
@@ -31,7 +31,7 @@ const (
 // Validate checks percentages, the delay and the name patterns.
 func (s *AlertSpec) Validate() Faults {
 	var f Faults
-	if (s.Condition == "error_rate" || s.Condition == "disk") && s.Threshold > 100 {
+	if (s.Condition == "error_rate" || s.Condition == "rejected_requests" || s.Condition == "disk") && s.Threshold > 100 {
 		f.Add("/threshold", "%g is out of range; must be a percentage between 0 and 100", s.Threshold)
 	}
 	if s.For > maxAlertDelay {

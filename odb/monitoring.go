@@ -19,6 +19,7 @@ type MonitoringSpec struct {
 	Messages    MessageRules `json:"messages" title:"Messages" help:"What each node stores about the messages it handles."`
 	Logs        LogRules     `json:"logs" title:"Logs" help:"Log levels and log retention."`
 	Traces      TraceRules   `json:"traces" title:"Traces" help:"Trace export over the OpenTelemetry protocol (OTLP)."`
+	ConsoleURL  string       `json:"console_url" title:"Console URL" help:"Address of the web console for the link in each alert notification. Defaults to the control address of the node that sends it." example:"https://signalbox.example.com"`
 	Description string       `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
 
 	bindings
@@ -65,6 +66,9 @@ func (s *MonitoringSpec) Validate() Faults {
 	var f Faults
 	if _, err := timezone.Load(s.Zone); err != nil {
 		f.Add("/zone", "%v", err)
+	}
+	if s.ConsoleURL != "" && !isConsoleURL(s.ConsoleURL) {
+		f.Add("/console_url", "must be an http or https URL of at most 200 bytes without credentials, query or fragment, such as https://signalbox.example.com")
 	}
 	if s.Messages.Size < leastRoom {
 		f.Add("/messages/size", "must be at least 1MiB, got %s", s.Messages.Size)
@@ -113,3 +117,8 @@ var defaultMonitoring = sync.OnceValue(func() *MonitoringSpec {
 
 // Claims allows one monitoring a cluster.
 func (s *MonitoringSpec) Claims() []string { return []string{"is the one monitoring"} }
+
+func isConsoleURL(text string) bool {
+	u, err := url.Parse(text)
+	return err == nil && len(text) <= 200 && (u.Scheme == "https" || u.Scheme == "http") && u.Hostname() != "" && u.User == nil && !strings.ContainsAny(text, "?#<>|\" ")
+}

@@ -25,7 +25,7 @@ type OutgoingSpec struct {
 	FollowRedirect bool              `json:"follow_redirects" title:"Follow redirects" help:"Follow up to 10 redirects within the same origin (scheme, host and port). Otherwise the redirect is returned as the response." when:"type=http" advanced:"true"`
 	MaxAnswer      Size              `json:"max_answer" title:"Max response size" help:"A larger response causes an error." when:"type=http" default:"10MiB" advanced:"true"`
 	PingMethod     string            `json:"ping_method" title:"Ping method" help:"HTTP method of the health check." when:"type=http" enum:"HEAD,GET,OPTIONS" default:"HEAD" advanced:"true"`
-	PingPath       string            `json:"ping_path" title:"Ping path" help:"Path of the health check, relative to the URL. Any status below 500 counts as healthy." when:"type=http" advanced:"true"`
+	PingPath       string            `json:"ping_path" title:"Ping path" help:"Path of the health check, relative to the URL. Any status below 500 counts as reachable; 401 is reported as rejected credentials." when:"type=http" advanced:"true"`
 	Allow          []string          `json:"allow" title:"Allowed networks" help:"Private, loopback, link-local and cloud metadata addresses are blocked unless they are in one of these networks." when:"type=http,sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis,websocket" example:"10.20.0.0/16" show:"driver!=sqlite"`
 
 	Driver       string            `json:"driver" title:"Driver" help:"Database type." when:"type=sql" enum:"sqlite,postgres,mysql,oracle" default:"postgres"`

@@ -37,7 +37,14 @@ async function define(api, kind, name, spec) {
   assert.equal(created.status, 201, JSON.stringify(created.body))
 }
 
-async function configure({ page, step, look, at, api, heading, button, field, row, until }, partner, inbox) {
+/** A channel that depends on the partner. */
+async function deployCaller(api) {
+  const text = "import { service } from '@signalbox/sdk'\nexport const stock = service({ name: 'e2e.stock', handle: (ctx) => ctx.conn.http('erp').get('/').status })"
+  assert.equal((await api('deploy', { method: 'POST', body: { packages: [{ name: 'e2e-erp', files: { 'stock.ts': { text } } }] } })).status, 200)
+  await define(api, 'channel', 'stock', { path: '/e2e/stock', service: 'e2e.stock' })
+}
+
+async function configure({ page, step, look, at, api, heading, button, field, row }, partner, inbox) {
   await step('without a notifier, the alerts page says that nobody is notified', async () => {
     await at('/alerts')
     await page.getByText('No alerts are firing').waitFor()
@@ -57,12 +64,13 @@ async function configure({ page, step, look, at, api, heading, button, field, ro
     inbox.mails.length = 0
   })
   await step('a built-in rule is customized', async () => {
+    await deployCaller(api)
     await at('/alert-rules')
     await row(/connection-down.*After 30 s/).getByRole('link', { name: 'Customize' }).click()
     await field('/for').fill('1s')
     await button('Review and save').click()
     await button('Save').click()
-    await until(async () => (await api('definitions/alert/connection-down')).status === 200, 'the rule is saved')
+    await heading('connection-down') // saving navigates here, and would undo an earlier navigation
     await at('/alert-rules')
     await heading('Alert rules')
     await row(/connection-down Customized.*Critical.*After 1 s/).getByRole('link', { name: 'Edit' }).waitFor()
@@ -84,12 +92,13 @@ async function outage(kit, partner, { mails }) {
     await until(() => mails.length > 0, 'a mail')
     alert = (await api('alerts')).body.items[0]
     assert.equal(alert.object, 'outgoing/erp')
-    assert.ok(mails[0].includes(alert.id) && mails[0].includes('erp'), mails[0])
+    assert.ok(mails[0].includes(alert.id) && mails[0].includes('erp') && /Link: https:\/\/\S+\/alerts/.test(mails[0]), mails[0])
   })
   await step('header, overview and connection list agree', async () => {
     await at('')
     await page.locator('.bar .health[data-state="critical"]', { hasText: title }).waitFor()
     await page.locator('main .findings li', { hasText: title }).getByRole('link', { name: 'Open connection' }).waitFor()
+    await page.locator('main .findings li', { hasText: 'Affected channels:' }).getByRole('link', { name: 'stock' }).waitFor()
     await look('overview-incident')
     await at('/d/outgoing')
     await kit.row(/erp/).locator('.health-mark[data-state="critical"]').waitFor()

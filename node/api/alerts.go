@@ -26,6 +26,8 @@ type Alert struct {
 	Value     float64   `json:"value,omitempty" jsonschema:"the measured value, in the unit of the rule's threshold"`
 	Unchecked string    `json:"unchecked,omitempty" jsonschema:"why the condition cannot be checked; the alert stays open until it can"`
 
+	Affected *Affected `json:"affected,omitempty" jsonschema:"of a connection: the channels and jobs that depended on it when the alert fired"`
+
 	AcknowledgedBy string    `json:"acknowledged_by,omitempty"`
 	AcknowledgedAt time.Time `json:"acknowledged_at,omitzero"`
 	MutedUntil     time.Time `json:"muted_until,omitzero" jsonschema:"absent unless a mute matches the alert"`

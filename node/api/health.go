@@ -1,6 +1,10 @@
 package api
 
-import "time"
+import (
+	"fmt"
+	"strings"
+	"time"
+)
 
 // The values of [ClusterHealth.State]. The last two are also the severities of findings and alerts.
 const (
@@ -29,6 +33,10 @@ const (
 	ConditionODB               = "odb"                // kind cluster: unavailable, behind, read-only, or a replica has stopped
 	ConditionRedis             = "redis"              // kind cluster
 	ConditionInactive          = "inactive"           // any kind: a node could not activate the definition
+
+	ConditionCredentialsRejected = "credentials_rejected" //nolint:gosec // kind outgoing: an HTTP server responds with 401 or 403
+	ConditionLatency             = "latency"              // kind channel; the value is the 95th percentile in seconds
+	ConditionRejectedRequests    = "rejected_requests"    // kind channel; the value is a percentage
 )
 
 // ClusterHealth is the health model that the console, status, metrics and alerts share.
@@ -62,6 +70,34 @@ type Finding struct {
 	Value      float64   `json:"value,omitempty" jsonschema:"the measured value, in the unit of the condition's threshold"`
 	ForSeconds float64   `json:"for_seconds,omitempty" jsonschema:"how long the condition must hold before an alert fires"`
 	NoAlert    bool      `json:"no_alert,omitempty" jsonschema:"the finding is shown but never fires an alert"`
+
+	Affected *Affected `json:"affected,omitempty" jsonschema:"of a connection: the channels and jobs that depend on it"`
+	CausedBy string    `json:"caused_by,omitempty" jsonschema:"the connection whose incident covers this finding, which therefore has no_alert"`
+}
+
+// Affected lists the channels and jobs that depend on a connection.
+type Affected struct {
+	Channels []string `json:"channels,omitempty" jsonschema:"at most 25"`
+	Jobs     []string `json:"jobs,omitempty" jsonschema:"at most 25"`
+	Omitted  int      `json:"omitted,omitempty" jsonschema:"number of further channels and jobs"`
+}
+
+// String returns one line, such as "channels a, b; jobs c", or "" for nil.
+func (a *Affected) String() string {
+	if a == nil {
+		return ""
+	}
+	var parts []string
+	if len(a.Channels) > 0 {
+		parts = append(parts, "channels "+strings.Join(a.Channels, ", "))
+	}
+	if len(a.Jobs) > 0 {
+		parts = append(parts, "jobs "+strings.Join(a.Jobs, ", "))
+	}
+	if a.Omitted > 0 {
+		parts = append(parts, fmt.Sprintf("and %d more", a.Omitted))
+	}
+	return strings.Join(parts, "; ")
 }
 
 // AlertRule is an effective rule: a built-in one, or an alert definition.

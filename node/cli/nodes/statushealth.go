@@ -38,10 +38,17 @@ func healthTable(o *screen.Screen, h *client.ClusterHealth) {
 }
 
 func findingText(f client.Finding) string {
-	if f.Detail == "" {
-		return f.Message
+	text := f.Message
+	if f.Detail != "" {
+		text = strings.TrimSuffix(text, ".") + ": " + f.Detail
 	}
-	return strings.TrimSuffix(f.Message, ".") + ": " + f.Detail
+	if f.Affected != nil {
+		text += " (affects " + f.Affected.String() + ")"
+	}
+	if f.CausedBy != "" {
+		text += " (caused by connection " + f.CausedBy + ")"
+	}
+	return text
 }
 
 func healthStyle(state string) screen.Style {

@@ -2,6 +2,7 @@ import { Button } from '@mantine/core'
 import { may } from '../../api/role'
 import type { Alert, AlertNotification, Cluster } from '../../api/types'
 import { actionOf } from '../../shared/health/action'
+import { Affected } from '../../shared/health/Affected'
 import { causeOf, titleOf } from '../../shared/health/describe'
 import { HealthMark } from '../../shared/health/HealthMark'
 import { href } from '../../shared/router/router'
@@ -23,6 +24,7 @@ export function AlertRow({ cluster, alert, onMute }: { cluster: Cluster; alert: 
       <div className="grow">
         <a className="findings-title" href={actionOf(cluster, subject).to}>{titleOf(subject)}</a>
         {cause && <div className="small quiet cut" title={cause}>{cause}</div>}
+        <Affected cluster={cluster} of={alert.affected} />
         {alert.unchecked && <div className="small alert-error">{t('alerts.unchecked', { reason: alert.unchecked })}</div>}
         <div className="row wrap small quiet">
           <For at={alert.since} />

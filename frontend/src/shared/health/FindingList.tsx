@@ -5,6 +5,7 @@ import { t } from '../../text'
 import { href } from '../router/router'
 import { For } from '../ui/time'
 import { actionOf } from './action'
+import { Affected } from './Affected'
 import { causeOf, titleOf } from './describe'
 import { HealthMark } from './HealthMark'
 
@@ -54,6 +55,8 @@ function FullRow({ cluster, finding }: { cluster: Cluster; finding: Finding }) {
       <div className="grow">
         <div className="findings-title">{title}</div>
         {cause && <div className="small quiet cut" title={cause}>{cause}</div>}
+        <Affected cluster={cluster} of={finding.affected} />
+        {finding.caused_by && <div className="small quiet">{t('health.causedBy', { name: finding.caused_by })}</div>}
       </div>
       {finding.since && <span className="small quiet findings-since"><For at={finding.since} /></span>}
       {to !== location.hash && <Button component="a" href={to} variant="default" aria-label={`${label}: ${title}`}>{label}</Button>}

@@ -8,6 +8,7 @@ export type Subject = Pick<Finding, 'condition' | 'kind' | 'name' | 'message' | 
 export const conditions = [
   'connection_down', 'connection_missing', 'node_down', 'node_drained', 'error_rate', 'unresolved', 'job_failed', 'job_late', 'backlog',
   'channel_silent', 'channel_down', 'certificate', 'disk', 'backup_age', 'backup_failed', 'odb', 'redis', 'inactive',
+  'credentials_rejected', 'latency', 'rejected_requests',
 ] as const
 
 /** With those that api/findings derives for an earlier release. */
@@ -21,11 +22,11 @@ export const conditionLabel = (condition: string): string => (isCondition(condit
 export function titleOf({ condition, name, message, value = 0 }: Subject): string {
   if (!isCondition(condition)) return message
   if (condition === 'certificate' && value < 1) return t(value < 0 ? 'health.expired' : 'health.expiresToday', { name })
-  return t(`health.title.${condition}`, { name, n: condition === 'error_rate' ? Math.ceil(value) : Math.floor(value) })
+  return t(`health.title.${condition}`, { name, n: condition === 'error_rate' || condition === 'rejected_requests' ? Math.ceil(value) : Math.floor(value) })
 }
 
 /** The conditions whose title omits facts that the server's message has. */
-const summarized: readonly string[] = ['odb', 'redis', 'job_late', 'channel_silent', 'backup_age', 'backup_failed']
+const summarized: readonly string[] = ['odb', 'redis', 'job_late', 'channel_silent', 'backup_age', 'backup_failed', 'latency']
 
 /** The cause, as the server reports it, without a leading name that the title already has. */
 export function causeOf({ condition, name, message, detail = '' }: Subject): string {

@@ -38,6 +38,8 @@ type link struct {
 	breaker *breaker
 	soap    soapLink
 	hidden  connector.Redactor
+
+	credentials credentialWatch
 }
 
 // open makes the client of a definition. It does not connect.
@@ -131,6 +133,9 @@ func (h *link) try(ctx context.Context, p plan) attempt {
 	start := time.Now()
 	a := h.sendAuthorized(ctx, p)
 	done(h.verdict(ctx, a, time.Since(start)))
+	if a.err == nil {
+		h.credentials.call(a.answer.Status)
+	}
 	return a
 }
 
@@ -230,7 +235,10 @@ func (h *link) answeredDown(status int) error {
 
 // Ping sends the definition's health request; any answer below 500 is a sign of life.
 func (h *link) Ping(ctx context.Context) error {
-	_, err := h.ping(ctx, h.send)
+	status, err := h.ping(ctx, h.send)
+	if err == nil {
+		h.notePing(ctx, status)
+	}
 	return err
 }
 

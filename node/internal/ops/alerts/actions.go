@@ -106,7 +106,7 @@ func (m *Manager) Test(ctx context.Context, name string) (api.NotifierTest, erro
 		start := time.Now()
 		err := m.send(ctx, n, Notification{
 			Status: StatusTest, Incident: odb.NewID(), Cluster: m.cfg.Cluster, Rule: "test", Condition: "test", Object: "notifier/" + name,
-			Severity: api.HealthWarning, Message: "This is a test of the notifier " + name + ". No action is required.", Since: m.now(),
+			Severity: api.HealthWarning, Message: "This is a test of the notifier " + name + ". No action is required.", Since: m.now(), URL: m.link("notifiers"),
 		})
 		result := api.NotifierTest{OK: err == nil, TookMS: float64(time.Since(start).Microseconds()) / 1000}
 		if err != nil {

@@ -79,7 +79,7 @@ func (e *evaluator) observe(s *state, h api.ClusterHealth, now time.Time) (resol
 func (s *state) fire(f api.Finding, now time.Time) *incident {
 	in := &incident{
 		ID: odb.NewID(), key: keyOf(f), Condition: f.Condition, Message: truncate(f.Message), Detail: truncate(f.Detail), Value: f.Value,
-		Since: stamp(f.Since), Fired: now,
+		Since: stamp(f.Since), Fired: now, Affected: f.Affected,
 	}
 	s.Incidents[in.ID] = in
 	return in

@@ -56,6 +56,7 @@ func (s *state) alert(in *incident, notifiers []notifier, now time.Time) api.Ale
 	a := api.Alert{
 		ID: in.ID, Rule: in.Rule, Object: in.Object, Severity: in.Severity, Since: in.Since, Message: in.Message, Condition: in.Condition,
 		Detail: in.Detail, Value: in.Value, AcknowledgedBy: in.Acknowledged.By, AcknowledgedAt: in.Acknowledged.At, MutedUntil: s.mutedUntil(in, now),
+		Affected: in.Affected,
 	}
 	for _, n := range notifiers {
 		switch d := in.Deliveries[n.ID]; {

@@ -6,6 +6,8 @@ import (
 	"time"
 	"unicode"
 
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -30,17 +32,34 @@ type Notification struct {
 	Value      float64   `json:"value,omitempty"`
 	Since      time.Time `json:"since"`
 	ResolvedAt time.Time `json:"resolved_at,omitzero"`
+
+	Affected *api.Affected `json:"affected,omitempty"`
+	URL      string        `json:"url,omitempty"` // of the web console
 }
 
 func (m *Manager) notification(in *incident, status string) Notification {
 	n := Notification{
 		Status: status, Incident: in.ID, Cluster: m.cfg.Cluster, Rule: in.Rule, Condition: in.Condition, Object: in.Object,
-		Severity: in.Severity, Message: in.Message, Detail: in.Detail, Value: in.Value, Since: in.Since,
+		Severity: in.Severity, Message: in.Message, Detail: in.Detail, Value: in.Value, Since: in.Since, Affected: in.Affected, URL: m.link("alerts"),
 	}
 	if status == StatusResolved {
-		n.ResolvedAt = in.Resolved
+		n.ResolvedAt, n.URL = in.Resolved, m.link("timeline?incident="+in.ID)
 	}
 	return n
+}
+
+// link returns the address of a page of the web console, or "" if this node's address is not known yet.
+func (m *Manager) link(page string) string {
+	base := strings.TrimRight(odb.MonitoringOf(m.cfg.Snapshot()).ConsoleURL, "/")
+	for _, v := range m.cfg.Nodes.Views() {
+		if base == "" && v.ID == m.cfg.ID && v.Control != "" {
+			base = "https://" + v.Control
+		}
+	}
+	if base == "" {
+		return ""
+	}
+	return fmt.Sprintf("%s/#/c/%.16s/%s", base, m.cfg.ClusterID, page)
 }
 
 // id is the same for every attempt to deliver the notification.
@@ -65,6 +84,7 @@ func (n Notification) facts() (lines []string) {
 	const layout = "2006-01-02 15:04:05 MST"
 	add("Error", n.Detail)
 	add("Object", n.Object)
+	add("Affected", n.Affected.String())
 	add("Rule", n.Rule)
 	add("Severity", n.Severity)
 	add("Since", n.Since.Format(layout))
@@ -72,6 +92,7 @@ func (n Notification) facts() (lines []string) {
 		add("Resolved", fmt.Sprintf("%s (after %s)", n.ResolvedAt.Format(layout), n.ResolvedAt.Sub(n.Since).Round(time.Second)))
 	}
 	add("Incident", n.Incident)
+	add("Link", n.URL)
 	return lines
 }
 
@@ -96,9 +117,13 @@ func (n Notification) teams() any {
 	for _, line := range n.facts() {
 		body = append(body, object{"type": "RichTextBlock", "spacing": "small", "inlines": []object{{"type": "TextRun", "text": line}}})
 	}
+	card := object{"$schema": "http://adaptivecards.io/schemas/adaptive-card.json", "type": "AdaptiveCard", "version": "1.2", "body": body}
+	if n.URL != "" {
+		card["actions"] = []object{{"type": "Action.OpenUrl", "title": "Open in Signalbox", "url": n.URL}}
+	}
 	return object{"type": "message", "attachments": []object{{
 		"contentType": "application/vnd.microsoft.card.adaptive",
-		"content":     object{"$schema": "http://adaptivecards.io/schemas/adaptive-card.json", "type": "AdaptiveCard", "version": "1.2", "body": body},
+		"content":     card,
 	}}}
 }
 

@@ -50,6 +50,8 @@ type incident struct {
 	Since     time.Time `json:"since"`
 	Fired     time.Time `json:"fired"`
 
+	Affected *api.Affected `json:"affected,omitempty"` // never changes either
+
 	Resolved     time.Time            `json:"resolved,omitzero"`
 	Acknowledged action               `json:"acknowledged,omitzero"`
 	Deliveries   map[string]*delivery `json:"deliveries,omitempty"` // by the notifier's definition ID

@@ -27,6 +27,10 @@ func (c *Cluster) Ping(ctx context.Context, name string) (api.Ping, error) {
 	h, err := c.cfg.Outgoings.Ping(ctx, name)
 	c.figures.connections.drop()
 	p := api.Ping{Name: name, OK: err == nil, State: string(h.State), TookMS: milliseconds(time.Since(start))}
+	if err == nil && h.Rejected != "" {
+		p.OK, p.Error = false, api.ConditionCredentialsRejected+": "+h.Rejected
+		return p, nil
+	}
 	if err == nil { // the credentials work, so the other nodes need not wait for their next login
 		gatherOf(ctx, c.cfg.Nodes, "/skip-login-delay", name, func(context.Context) struct{} { return struct{}{} })
 		return p, nil

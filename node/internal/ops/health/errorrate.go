@@ -57,6 +57,7 @@ func (m *Monitor) Take(e *trace.Exchange) {
 		return
 	}
 	spans, _ := e.Spans()
+	m.failedUsers.note(e, spans, m.cfg.Now())
 	connection, serviceFailed := "", false
 	for i := range spans {
 		if s := &spans[i]; s.Kind == trace.Outgoing && s.Fault.Status >= http.StatusInternalServerError {
@@ -88,6 +89,8 @@ func (m *Monitor) Take(e *trace.Exchange) {
 
 // sample advances the windows, omitting the failures that a connection's finding covers.
 func (m *Monitor) sample(rules ruleSet, connections []outgoing.Health) {
+	m.requests.sample(m.cfg.Recorder, m.cfg.Now())
+	m.failedUsers.expire(connections, m.cfg.Now())
 	m.rates.sample(m.cfg.Recorder, m.cfg.Now(), connections, func(name string) bool {
 		return rules.reports(observe(api.ConditionConnectionDown, "outgoing", name, ""))
 	})

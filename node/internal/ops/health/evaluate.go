@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -25,6 +26,9 @@ type evaluation struct {
 
 	hasService func(name string) bool // including compiled ones, which have no definition
 
+	uses    func(service string) []service.Use // nil in tests
+	started time.Time                          // before the facts were collected
+
 	nodes      []nodeReport
 	ledger     ledgerFacts
 	group      *api.ODBGroup
@@ -36,13 +40,19 @@ type evaluation struct {
 	odbDown         bool                              // a finding says that the ODB cannot be used
 	connectionsDown []string                          // the names of those with a finding
 
+	causes  map[string]string   // by KIND/NAME: the failing connection that it waits for
+	covered map[string]coverage // see memory.Covered
+
 	findings []api.Finding
 	held     map[[3]string]bool // condition, kind and name of the findings
 	gaps     []api.HealthGap
 }
 
 func newEvaluation(cluster string, snap *odb.Snapshot) *evaluation {
-	return &evaluation{cluster: cluster, snap: snap, rules: enabledRules(snap), redacts: redactsContent(snap), held: map[[3]string]bool{}}
+	return &evaluation{
+		cluster: cluster, snap: snap, rules: enabledRules(snap), redacts: redactsContent(snap), held: map[[3]string]bool{},
+		causes: map[string]string{}, covered: map[string]coverage{},
+	}
 }
 
 // evaluate collects the facts concurrently, within [timeout], and applies the rules.
@@ -50,6 +60,7 @@ func (m *Monitor) evaluate(ctx context.Context) *result {
 	snap := m.cfg.Snapshot()
 	e := newEvaluation(m.cfg.Cluster, snap)
 	e.hasService = func(name string) bool { _, ok := m.cfg.Services.Get(name); return ok }
+	e.uses, e.started = m.usesOf(snap), m.cfg.Now()
 	previous := m.latest()
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -75,14 +86,17 @@ func (e *evaluation) run() {
 	e.observeRedis()
 	e.observeProblems()
 	e.observeConnections()
+	e.observeRejectedCredentials()
 	e.observeChannels()
 	e.observeBacklogs()
 	e.observeErrorRates()
+	e.observeRequests()
 	e.observeJobs()
 	e.observeUnresolved()
 	e.observeCertificates()
 	e.observeBackup()
 	e.observeBackupSchedules()
+	e.attributeOutages()
 }
 
 // add applies the rules to an observation. The first finding of a condition and object wins.
@@ -113,6 +127,7 @@ func (e *evaluation) holds(condition, kind, name string) bool {
 // conclude dates and sorts the findings, and returns what the next evaluation needs to remember.
 func (e *evaluation) conclude() (api.ClusterHealth, memory) {
 	after := e.before.date(e.findings, e.gaps, e.now)
+	after.Covered = e.covered
 	rank := map[string]int{}
 	for i, r := range builtIn() {
 		rank[r.Condition] = i

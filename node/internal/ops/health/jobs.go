@@ -53,6 +53,10 @@ func (e *evaluation) observeFailure(j *outlook.Job) {
 		o.Message = fmt.Sprintf("The last %d runs of job %s failed.", state.Failures, j.Name)
 	}
 	o.Value, o.Since, o.Detail = float64(max(state.Failures, 1)), last.finished, api.FailureCause(last.reason)
+	// The reports may predate this failure and lack its cause, so its alert waits for the next evaluation.
+	if !e.started.IsZero() && last.finished.After(e.started) && !last.finished.After(e.now) && !e.before.knows(o.Finding) {
+		return
+	}
 	e.add(o)
 }
 

@@ -19,6 +19,8 @@ type memory struct {
 	State      string               `json:"state"`
 	StateSince time.Time            `json:"state_since"`
 	Since      map[string]time.Time `json:"since,omitempty"` // by [memoryKey]
+
+	Covered map[string]coverage `json:"covered,omitempty"` // by [memoryKey]
 }
 
 func memoryKey(f api.Finding) string {
@@ -46,6 +48,16 @@ func newestMemory(own *result, nodes []nodeReport) memory {
 		newest.Since = nil
 	}
 	return newest
+}
+
+// knows reports whether any rule had a finding of the same condition and object.
+func (m memory) knows(f api.Finding) bool {
+	for key := range m.Since {
+		if strings.HasPrefix(key, f.Condition+"/") && strings.HasSuffix(key, "/"+f.Kind+"/"+f.Name) {
+			return true
+		}
+	}
+	return false
 }
 
 // isEstablished reports whether a finding has held long enough to have fired an alert.

@@ -63,6 +63,9 @@ type Monitor struct {
 	wake  chan struct{} // holds a token when an evaluation is pending
 	ended chan struct{}
 
+	requests    requestWindows
+	failedUsers failedUsers
+
 	// Only the evaluating goroutine uses these.
 	peers  peerCache
 	ledger ledger

@@ -32,6 +32,10 @@ type report struct {
 	Problems     []problem              `json:"problems,omitempty"`
 	Certificates []certificate          `json:"certificates,omitempty"` // those that a rule reports
 	Memory       *memory                `json:"memory,omitempty"`       // if it is newer than that of the requesting node
+
+	Rejected map[string]string   `json:"rejected,omitempty"` // why the credentials seem to be rejected, by connection
+	Affected map[string][]string `json:"affected,omitempty"` // by failing connection: KIND/NAME of what failed after using it
+	Requests map[string]requests `json:"requests,omitempty"` // by HTTP channel; those that a rule reports
 }
 
 // ownReport reads only memory and the statistics of one file system.
@@ -49,7 +53,11 @@ func (m *Monitor) ownReport(_ context.Context, q reportRequest) (report, error) 
 	if part := m.cfg.Redis(); part.State != "up" {
 		r.Redis = part
 	}
+	r.Rejected, r.Affected, r.Requests = map[string]string{}, m.failedUsers.report(connections), m.requests.report(snap, rules)
 	for _, c := range connections {
+		if c.Rejected != "" {
+			r.Rejected[c.Name] = c.Rejected
+		}
 		if !c.Enabled || !rejectsCalls(c) {
 			continue
 		}
@@ -87,6 +95,8 @@ func (r report) conditions() []string {
 		}
 	}
 	add(len(r.Connections) > 0, api.ConditionConnectionDown)
+	add(len(r.Rejected) > 0, api.ConditionCredentialsRejected)
+	add(len(r.Requests) > 0, api.ConditionLatency, api.ConditionRejectedRequests)
 	add(len(r.Certificates) > 0, api.ConditionCertificate)
 	for _, c := range r.Calls {
 		add(c.Failed > 0, api.ConditionErrorRate)

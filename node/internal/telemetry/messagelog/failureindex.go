@@ -71,7 +71,7 @@ const (
 func (idx *failureIndex) observe(r *record, localTag string) {
 	s := &r.summary
 	shared := s.messageKey()
-	if !r.important || r.forwarded || shared == "" && s.Resent != "" {
+	if !r.important || r.forwarded || shared == "" && (s.Resent != "" || isSendersToRetry(s.Transport, s.Service, s.Status)) {
 		return
 	}
 	identity := cmp.Or(shared, formatID(r.id, localTag))

@@ -161,7 +161,8 @@ func (h *history) setLifecycle(m *api.Message) {
 		m.State, m.Resolved, m.Resolution = api.MessageResolved, true, resolution
 	case subject.Retrying:
 		m.State = api.MessageRetrying
-	case subject.Outcome == outcomes[outcomeRefused] && repliesToSender(m.Transport) && subject.DeadLetterKey == "":
+	case subject.Outcome == outcomes[outcomeRefused] && repliesToSender(m.Transport) && subject.DeadLetterKey == "",
+		m.Identity == m.ID && isSendersToRetry(m.Transport, m.Service, m.Status):
 		m.State = api.MessageRefused
 	case m.Resent != "" && m.Identity == m.ID:
 		m.State = "" // a resend by an earlier release: the original has the state

@@ -2,6 +2,7 @@ package messagelog
 
 import (
 	"cmp"
+	"net/http"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -98,6 +99,12 @@ func isRepeated(e *trace.Exchange) bool { return e.Resent != "" || e.Attempt > 1
 
 // repliesToSender reports whether a transport returns a message's result to its sender, as HTTP does.
 func repliesToSender(transport string) bool { return transport == "http" || transport == "admin" }
+
+// isSendersToRetry reports whether an HTTP channel responded with 503 before any service got the request, as an
+// asynchronous channel with a full queue does. Such a request cannot be resent, and its sender retries it.
+func isSendersToRetry(transport, service string, status int) bool {
+	return transport == "http" && service == "" && status == http.StatusServiceUnavailable
+}
 
 // shouldStore reports whether to store a message regardless of its business keys. important is the result of [isExemptFromSampling]; other
 // messages count toward the channel's per-second limits.

@@ -11,3 +11,14 @@ func (r *Recorder) EachTotal(visit func(k Key, calls, failed int64)) {
 		}
 	}
 }
+
+// Total returns the counts of a name since the recorder was created; zero if it was never used.
+func (r *Recorder) Total(k Key) Counts {
+	if s := r.series.find(k.Scope, k.Name); s != nil {
+		return s.total()
+	}
+	return Counts{}
+}
+
+// Since returns what was counted after an earlier [Recorder.Total] of the same name.
+func (c Counts) Since(before Counts) Counts { return c.since(before) }

@@ -190,5 +190,8 @@ func (c *connection) report() Health {
 	if b, ok := c.link.(interface{ Breaker() string }); ok {
 		h.Breaker = b.Breaker()
 	}
+	if l, ok := c.link.(interface{ CredentialsRejected() string }); ok {
+		h.Rejected = l.CredentialsRejected()
+	}
 	return h
 }

@@ -31,6 +31,10 @@ type Health struct {
 	LastContact time.Time `json:"last_contact,omitzero"` // when the far side last answered
 	InFlight    int64     `json:"in_flight"`             // calls, without pings
 	Breaker     string    `json:"breaker,omitempty"`     // "closed", "open", "half_open"; only of HTTP
+
+	// Rejected says why a reachable server seems to reject the credentials. Only HTTP sets it; with other
+	// protocols, a rejected login makes the connection down.
+	Rejected string `json:"rejected,omitempty"`
 }
 
 // tracker keeps the health of one connection.

@@ -1,0 +1,210 @@
+package health
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
+)
+
+const (
+	// catchUpTime is how long after a recovery backlogs may drain and jobs run again before they alert.
+	catchUpTime = 5 * time.Minute
+	// failedUserLifetime is how long a failure is remembered while its connection seems to work.
+	failedUserLifetime = time.Minute
+	maxAffected        = 25 // channels, and jobs, that a finding names
+)
+
+// failedUsers records the services, channels and jobs whose messages failed after using a connection. Unlike
+// their code, it also reveals computed connection names and nested calls. The zero value is ready for use.
+type failedUsers struct {
+	mu  sync.Mutex
+	all map[[2]string]time.Time // the last failure, by connection and KIND/NAME
+}
+
+func (u *failedUsers) note(e *trace.Exchange, spans []trace.Span, now time.Time) {
+	last := len(spans) - 1
+	for last >= 0 && spans[last].Kind != trace.Outgoing {
+		last--
+	}
+	if last < 0 {
+		return
+	}
+	objects := []string{"service/" + e.Service}
+	if e.Transport == "scheduler" {
+		objects = append(objects, "job/"+e.Source)
+	} else if e.Channel != "" {
+		objects = append(objects, "channel/"+e.Channel)
+	}
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if u.all == nil {
+		u.all = map[[2]string]time.Time{}
+	}
+	for i := range spans[:last+1] {
+		// The last operation counts even without an error, because a 401 response is a result.
+		if s := &spans[i]; s.Kind == trace.Outgoing && (i == last || s.Fault.Code != "") {
+			for _, object := range objects {
+				u.all[[2]string{s.Name, object}] = now
+			}
+		}
+	}
+}
+
+func failing(connections []outgoing.Health) map[string]bool {
+	names := map[string]bool{}
+	for _, c := range connections {
+		if rejectsCalls(c) || c.Rejected != "" {
+			names[c.Name] = true
+		}
+	}
+	return names
+}
+
+func (u *failedUsers) expire(connections []outgoing.Health, now time.Time) {
+	retained := failing(connections)
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	maps.DeleteFunc(u.all, func(key [2]string, at time.Time) bool { return !retained[key[0]] && now.Sub(at) > failedUserLifetime })
+}
+
+// report returns the objects of each failing connection.
+func (u *failedUsers) report(connections []outgoing.Health) map[string][]string {
+	wanted, all := failing(connections), map[string][]string{}
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	for key := range u.all {
+		if wanted[key[0]] {
+			all[key[0]] = append(all[key[0]], key[1])
+		}
+	}
+	return all
+}
+
+// usesOf returns a function that lists what the code of a service names.
+func (m *Monitor) usesOf(snap *odb.Snapshot) func(string) []service.Use {
+	return func(name string) []service.Use {
+		info, _ := m.cfg.Services.Get(name)
+		uses, _ := m.cfg.Services.Uses(name)
+		return outgoing.Resolve(snap, info.Spec, uses)
+	}
+}
+
+func (e *evaluation) observeRejectedCredentials() {
+	nodes, details := map[string][]string{}, map[string]string{}
+	for _, n := range e.nodes {
+		for name, why := range n.Rejected {
+			nodes[name], details[name] = append(nodes[name], n.Name), why
+		}
+	}
+	for name, on := range nodes {
+		o := observe(api.ConditionCredentialsRejected, "outgoing", name, fmt.Sprintf("The credentials of connection %s are rejected%s.", name, e.onNodes(on)))
+		o.Detail, o.explained = details[name], e.holds(api.ConditionConnectionDown, "outgoing", name)
+		e.add(o)
+	}
+}
+
+func isOutage(f api.Finding) bool {
+	return f.Condition == api.ConditionConnectionDown || f.Condition == api.ConditionCredentialsRejected
+}
+
+// attributeOutages lists the dependents of each failing connection in its finding, and covers the findings of
+// those that wait for it. A finding that fires no alert covers nothing.
+func (e *evaluation) attributeOutages() {
+	for i, f := range e.findings {
+		if !isOutage(f) {
+			continue
+		}
+		waiting := map[string]bool{}
+		for _, n := range e.nodes {
+			for _, object := range n.Affected[f.Name] {
+				waiting[object] = true
+			}
+		}
+		for _, c := range odb.Each[*odb.ChannelSpec](e.snap) {
+			if c.S.Connection == f.Name {
+				waiting["channel/"+c.Name] = true
+			}
+		}
+		e.findings[i].Affected = e.dependents(f.Name, waiting)
+		for object := range waiting {
+			if !f.NoAlert {
+				e.causes[object] = max(e.causes[object], f.Name)
+			}
+		}
+	}
+	for i, f := range e.findings {
+		e.findings[i] = e.cover(f)
+	}
+}
+
+// dependents returns the enabled channels and jobs that wait for a connection, or whose service names it.
+func (e *evaluation) dependents(connection string, waiting map[string]bool) *api.Affected {
+	var a api.Affected
+	add := func(list *[]string, object, serviceName string) {
+		depends := waiting[object] || e.uses != nil && slices.ContainsFunc(e.uses(serviceName), func(u service.Use) bool {
+			return u.Name == connection && u.Kind != service.UseService && u.Kind != service.UseTopic
+		})
+		if _, name, _ := strings.Cut(object, "/"); depends && len(*list) < maxAffected {
+			*list = append(*list, name)
+		} else if depends {
+			a.Omitted++
+		}
+	}
+	for _, c := range odb.Each[*odb.ChannelSpec](e.snap) {
+		if c.S.Enabled {
+			add(&a.Channels, "channel/"+c.Name, c.S.Service)
+		}
+	}
+	for _, j := range odb.Each[*odb.JobSpec](e.snap) {
+		if j.S.Enabled {
+			add(&a.Jobs, "job/"+j.Name, j.S.Service)
+		}
+	}
+	if len(a.Channels)+len(a.Jobs) == 0 {
+		return nil
+	}
+	return &a
+}
+
+// coverage says that the incident of a connection included a finding, most recently at a time.
+type coverage struct {
+	Connection string    `json:"connection"`
+	At         time.Time `json:"at"`
+}
+
+// outageEffects are the conditions that a failing connection can cause.
+var outageEffects = []string{api.ConditionBacklog, api.ConditionJobFailed, api.ConditionUnresolved, api.ConditionErrorRate, api.ConditionLatency}
+
+// cover turns off the alert of a finding that a failing connection causes, until catchUpTime after its recovery.
+// The finding is still shown. One whose alert may have fired is unchanged, and so is one of an added rule.
+func (e *evaluation) cover(f api.Finding) api.Finding {
+	isBuiltIn := slices.ContainsFunc(e.rules[f.Condition], func(r api.AlertRule) bool { return r.Name == f.Rule && r.BuiltIn })
+	if !isBuiltIn || !slices.Contains(outageEffects, f.Condition) {
+		return f
+	}
+	key := memoryKey(f)
+	c, wasCovered := e.before.Covered[key]
+	since, known := e.before.Since[key]
+	mayHaveFired := known && e.now.Sub(since).Seconds() >= f.ForSeconds
+	switch cause := e.causes[f.Kind+"/"+f.Name]; {
+	case cause != "" && (wasCovered || !mayHaveFired):
+		c = coverage{cause, e.now}
+	case !wasCovered:
+		return f
+	case slices.ContainsFunc(e.findings, func(o api.Finding) bool { return isOutage(o) && o.Name == c.Connection && !o.NoAlert }):
+		c.At = e.now // the node that saw the failure has restarted
+	case e.now.Sub(c.At) >= catchUpTime:
+		return f
+	}
+	e.covered[key], f.NoAlert, f.CausedBy = c, true, c.Connection
+	return f
+}
