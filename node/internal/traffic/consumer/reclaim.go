@@ -157,7 +157,7 @@ func (m *Manager) Resend(ctx context.Context, c *service.Call, body []byte, run 
 	}
 	defer ref.refresh(ctx)
 	if body != nil && d.Stream != nil {
-		d.Fault = service.Errorf(http.StatusConflict, service.CodeInvalid, "the channel streams this file, so it cannot be corrected here; edit it in the failed folder")
+		d.Fault = service.Errorf(http.StatusBadRequest, service.CodeInvalid, "the channel streams this file, so it cannot be corrected here; edit it in the failed folder")
 	} else if body != nil {
 		d.Body = body
 	}
