@@ -54,17 +54,20 @@ func (a *app) printEditable(ctx context.Context, c *client.Client, ids []string)
 	if err != nil {
 		return fmt.Errorf("read message: %w", err)
 	}
-	for _, r := range out.Items {
-		if r.Editable == nil {
-			return command.Failf(command.ExitFailed, "message %s: %s", r.ID, r.Error)
-		}
-		text := r.Editable.Text
-		if command.IsTerminal(a.Env.Stdout) {
-			return a.Show(r.Editable, func(o *screen.Screen) { content(o, "input", r.Editable) })
-		}
-		return a.Show(r.Editable, func(*screen.Screen) { _, _ = io.WriteString(a.Env.Stdout, text) }) // byte for byte
+	if len(out.Items) != 1 {
+		return fmt.Errorf("read message: the node returned %d messages instead of one", len(out.Items))
 	}
-	return nil
+	r := out.Items[0]
+	if r.Editable == nil {
+		return command.Failf(command.ExitFailed, "message %s: %s", r.ID, r.Error)
+	}
+	return a.Show(r.Editable, func(o *screen.Screen) {
+		if command.IsTerminal(a.Env.Stdout) {
+			content(o, "input", r.Editable)
+		} else {
+			_, _ = io.WriteString(a.Env.Stdout, r.Editable.Text) // byte for byte
+		}
+	})
 }
 
 func (a *app) readCorrection(file string) (string, error) {
@@ -74,7 +77,7 @@ func (a *app) readCorrection(file string) (string, error) {
 		if err != nil {
 			return "", fmt.Errorf("read the corrected input: %w", err)
 		}
-		defer f.Close()
+		defer func() { _ = f.Close() }() // read-only
 		from = f
 	}
 	text, err := io.ReadAll(io.LimitReader(from, api.MaxCorrection+1))

@@ -71,7 +71,8 @@ const (
 func (idx *failureIndex) observe(r *record, localTag string) {
 	s := &r.summary
 	shared := s.messageKey()
-	if !r.important || r.forwarded || shared == "" && (s.Resent != "" || isSendersToRetry(s.Transport, s.Service, s.Status)) {
+	needsNoResend := s.Resent != "" || isSendersToRetry(s.Transport, s.Service, s.Status)
+	if !r.important || r.forwarded || shared == "" && needsNoResend {
 		return
 	}
 	identity := cmp.Or(shared, formatID(r.id, localTag))
