@@ -66,7 +66,7 @@ function Editor({ original, warning, draft, tooLarge, onChange }: EditorProps) {
       <p>{t('correct.help')}</p>
       {warning && <p className="warn-text">{warning}</p>}
       <Textarea
-        label={t('correct.input')} description={original.type} rows={14} resize="vertical" spellCheck={false} classNames={{ input: 'mono' }}
+        label={t('correct.input')} description={original.type} autosize minRows={10} maxRows={18} mb="sm" spellCheck={false} classNames={{ input: 'mono' }}
         value={draft ?? toEditor(original)} onChange={(event) => onChange(event.currentTarget.value)}
         error={tooLarge && t('correct.tooLarge', { n: number(maxCorrection) })}
       />
