@@ -63,6 +63,7 @@ func rules() []rule {
 		{"PUT", "/kv/*", changesIt, false},
 		{"POST", "/dictionaries/*/import", changesIt, true},
 		{"POST", "/services/try", changesIt, false},
+		{"POST", "/services/generate-client", reads, false},
 		{"POST", "/messages/resend", changesIt, true},
 		{"POST", "/messages/discard", changesIt, false},
 		{"POST", "/subscriptions/*/purge", destructive, false},

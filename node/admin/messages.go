@@ -61,7 +61,7 @@ func (a *API) messageRoutes() []route {
 			summary: "List the unresolved messages of all nodes grouped by cause, the largest group first.",
 			query:   []param{{"service", "string", "filter by service", false}, {"cause", "string", "only the group with this ID", false}},
 		},
-		a.trialRoute(),
+		a.trialRoute(), a.generateClientRoute(),
 		a.timelineRoute(),
 		{
 			method: get, path: "/messages/{id}/content", role: odb.Support, id: "messageContent", audited: true, answer: api.MessageContent{}, handle: a.messageContent,

@@ -183,6 +183,7 @@ func messageCalls(t *testing.T, c *client.Client) {
 	problemOf(t, err, http.StatusNotFound)
 	must2(c.Trace(ctx, "started-01"))(t)
 	must2(c.FailureGroups(ctx, client.FailureGroupQuery{Service: "orders"}))(t)
+	must2(c.GenerateClient(ctx, client.GenerateClientRequest{Name: "a", Document: "{openapi: 3.1.0, paths: {/a: {get: {}}}}"}))(t)
 	must2(c.TryPackage(ctx, client.TrialRequest{Package: client.NewPackage("p", map[string][]byte{"a.ts": []byte("export {}")}), Message: "known"}))(t)
 	if r := must2(c.Resend(ctx, client.Resend{IDs: []string{"none"}}))(t); len(r.Items) != 1 || r.Items[0].Outcome != "skipped" {
 		t.Errorf("a message that is not there was sent again: %+v", r)

@@ -207,6 +207,60 @@ export interface NotifierTest {
   took_ms: number;
 }
 
+/** GenerateClientRequest asks for a TypeScript client of an HTTP API. */
+export interface GenerateClientRequest {
+  /** name of the outgoing connection that the client calls */
+  name: string;
+  /** OpenAPI 3.0 or 3.1 document as JSON or YAML; at most 16 MiB */
+  document: string;
+  /** function of the operation whose request fields are returned */
+  operation?: string;
+}
+
+/** GeneratedClient is the result of a [GenerateClientRequest]. */
+export interface GeneratedClient {
+  title: string;
+  /** the document's first absolute server URL */
+  url?: string;
+  /** how to configure each security scheme of the document */
+  authentication: string[];
+  operations: ClientOperation[];
+  /** path of the client in a package */
+  path: string;
+  source: string;
+  /** a service that uses the client, and its test, by path */
+  example: Record<string, string>;
+  /** what was skipped or left untyped; the first 100 */
+  warnings: string[];
+  /** the scalar values that the requested operation accepts; at most 300 */
+  fields?: ClientField[];
+  /** optional fields were omitted to stay within the limit */
+  more_fields?: boolean;
+}
+
+/** ClientOperation is a function of a [GeneratedClient]. */
+export interface ClientOperation {
+  function: string;
+  method: string;
+  path: string;
+  summary?: string;
+  /** media type of the request body */
+  media_type?: string;
+}
+
+/** ClientField is a scalar value in the request of a [ClientOperation]. */
+export interface ClientField {
+  /** path, query, headers or body, followed by names; 0 stands for the elements of a list */
+  path: unknown[];
+  /** text, integer, decimal, date, dateTime or boolean */
+  type: string;
+  /** the value and everything that encloses it are required */
+  required?: boolean;
+  max_length?: number;
+  /** the allowed values, if there are at most 20 */
+  values?: string[];
+}
+
 /** AuditPage is a part of the audit log, oldest first. */
 export interface AuditPage {
   entries: AuditEntry[];

@@ -1,0 +1,31 @@
+package admin
+
+import (
+	"net/http"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/importer/openapi"
+	"signalbox.internal/odb"
+)
+
+func (a *API) generateClientRoute() route {
+	return route{
+		method: http.MethodPost, path: "/services/generate-client", effect: readOnly, role: odb.Developer, id: "generateClient", limit: 2 * openapi.MaxSize, timeout: time.Minute, quiet: true,
+		body: api.GenerateClientRequest{}, answer: api.GeneratedClient{}, handle: a.generateClient,
+		summary: "Generate a typed TypeScript client from an OpenAPI 3.0 or 3.1 document. Nothing is stored or downloaded.",
+	}
+}
+
+func (a *API) generateClient(c *call) (any, error) {
+	in, err := decode[api.GenerateClientRequest](c)
+	if err != nil {
+		return nil, err
+	}
+	done, err := a.checkSlot(c.Context())
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	return openapi.Generate(in)
+}

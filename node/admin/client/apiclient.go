@@ -1,0 +1,26 @@
+package client
+
+import (
+	"context"
+
+	"signalbox.internal/node/api"
+)
+
+// GenerateClientRequest is an alias for [api.GenerateClientRequest].
+type GenerateClientRequest = api.GenerateClientRequest
+
+// GeneratedClient is an alias for [api.GeneratedClient].
+type GeneratedClient = api.GeneratedClient
+
+// ClientOperation is an alias for [api.ClientOperation].
+type ClientOperation = api.ClientOperation
+
+// ClientField is an alias for [api.ClientField].
+type ClientField = api.ClientField
+
+// GenerateClient converts an OpenAPI document to TypeScript. It changes nothing in the cluster.
+func (c *Client) GenerateClient(ctx context.Context, in GenerateClientRequest) (GeneratedClient, error) {
+	var out GeneratedClient
+	err := c.post(ctx, path("services", "generate-client"), in, &out)
+	return out, err
+}
