@@ -70,6 +70,23 @@ func (c *Ctx) FileWrite(connection string, args FileWriteArgs) (result FileInfo,
 	return result, err
 }
 
+// ImapFetch returns one page of the mail in a folder, without marking it as read.
+func (c *Ctx) ImapFetch(connection string, args ImapFetchArgs) (result ImapPage, err error) {
+	err = c.Host("imap.fetch", struct {
+		Connection string `json:"connection"`
+		ImapFetchArgs
+	}{connection, args}, &result)
+	return result, err
+}
+
+// ImapMark marks mail as read, or deletes it.
+func (c *Ctx) ImapMark(connection string, args ImapMarkArgs) error {
+	return c.Host("imap.mark", struct {
+		Connection string `json:"connection"`
+		ImapMarkArgs
+	}{connection, args}, nil)
+}
+
 // KafkaPublish publishes a record and waits until all in-sync replicas have it.
 func (c *Ctx) KafkaPublish(connection string, args KafkaRecord) (result KafkaPosition, err error) {
 	err = c.Host("kafka.publish", struct {
@@ -290,6 +307,46 @@ type FileWriteArgs struct {
 	Charset string `json:"charset,omitempty"`
 	// Overwrite an existing file. Otherwise, an existing file is an error.
 	Replace bool `json:"replace,omitempty"`
+}
+
+// ImapFetchArgs is used in the arguments of imap operations.
+type ImapFetchArgs struct {
+	// The mailbox folder; by default, INBOX.
+	Folder string `json:"folder,omitempty"`
+	// Return only unread mail.
+	Unseen bool `json:"unseen,omitempty"`
+	// Return only mail with a higher UID. Set it to the next of the previous page.
+	After uint32 `json:"after,omitempty"`
+}
+
+// ImapStoredMail is used in the results of imap operations.
+type ImapStoredMail struct {
+	UID      uint32    `json:"uid"`
+	Received time.Time `json:"received"`
+	// The whole message in MIME format, up to 32MiB. The bytes are not encoded.
+	Raw []byte `json:"base64"`
+}
+
+// ImapPage is used in the results of imap operations.
+type ImapPage struct {
+	// Up to 50 mails, in the order of their UIDs.
+	Mails []ImapStoredMail `json:"mails"`
+	// Changes when the server renumbers the folder.
+	UIDValidity uint32 `json:"uid_validity"`
+	// The value of after for the next page, if there is more mail.
+	Next uint32 `json:"next,omitempty"`
+}
+
+// ImapMarkArgs is used in the arguments of imap operations.
+type ImapMarkArgs struct {
+	// The UIDs of 1 to 1,000 mails. Those that no longer exist are skipped.
+	UIDs []uint32 `json:"uids"`
+	// The mailbox folder; by default, INBOX.
+	Folder string `json:"folder,omitempty"`
+	// Delete the mails instead of marking them as read.
+	Delete bool `json:"delete,omitempty"`
+	// The value that fetch returned. The call fails if the folder has been renumbered since.
+	UIDValidity uint32 `json:"uid_validity,omitempty"`
 }
 
 // KafkaRecord is a record to publish. It has exactly one of JSON, Text, Base64, Blob and Tombstone,

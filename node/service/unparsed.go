@@ -7,10 +7,11 @@ type Unparsed struct {
 	// input is a string, and Encoding is "text" or "base64". It is empty if the channel has parsed
 	// the body as usual, as it does with forms, blobs and spreadsheets.
 	Encoding     string `json:"encoding"`
-	Format       string `json:"format"`       // the channel's body setting
-	Merge        bool   `json:"merge"`        // parameters are part of the service's input
-	Channel      string `json:"channel"`      // its name
-	Host         string `json:"host"`         // the Host header
-	RawQuery     string `json:"rawQuery"`     // as received
-	ResponseType string `json:"responseType"` // the Content-Type among the channel's headers
+	Format       string `json:"format"`                 // the channel's body setting
+	Merge        bool   `json:"merge"`                  // parameters are part of the service's input
+	Channel      string `json:"channel"`                // its name
+	Host         string `json:"host"`                   // the Host header
+	RawQuery     string `json:"rawQuery"`               // as received
+	ResponseType string `json:"responseType"`           // the Content-Type among the channel's headers
+	SecurityType string `json:"securityType,omitempty"` // the type of the security definition that the caller matched
 }

@@ -167,6 +167,66 @@ func (f *File) Fakes() Fakes {
 	}
 }
 
+// ImapFetchCall is a call of [sdk.Ctx.ImapFetch].
+type ImapFetchCall struct {
+	Connection string `json:"connection"`
+	sdk.ImapFetchArgs
+}
+
+// ImapMarkCall is a call of [sdk.Ctx.ImapMark].
+type ImapMarkCall struct {
+	Connection string `json:"connection"`
+	sdk.ImapMarkArgs
+}
+
+// Imap records the imap operations that services run on any connection. The zero value is ready to
+// use.
+type Imap struct {
+	// Fetch responds to [sdk.Ctx.ImapFetch]. If it is nil, the result is the zero value.
+	Fetch func(ImapFetchCall) (sdk.ImapPage, error)
+	// Mark responds to [sdk.Ctx.ImapMark]. If it is nil, it succeeds.
+	Mark func(ImapMarkCall) error
+
+	fetchCalls recorder[ImapFetchCall]
+	markCalls  recorder[ImapMarkCall]
+}
+
+// FetchCalls returns the calls of [sdk.Ctx.ImapFetch] in their order.
+func (f *Imap) FetchCalls() []ImapFetchCall { return f.fetchCalls.list() }
+
+// MarkCalls returns the calls of [sdk.Ctx.ImapMark] in their order.
+func (f *Imap) MarkCalls() []ImapMarkCall { return f.markCalls.list() }
+
+// Fakes returns the operations for [New].
+func (f *Imap) Fakes() Fakes {
+	return Fakes{
+		"imap.fetch": func(_ context.Context, _ *service.Call, raw json.RawMessage) (any, error) {
+			var in struct{ ImapFetchCall }
+			if err := service.DecodeArgs("imap.fetch", raw, &in); err != nil {
+				return nil, err
+			}
+			var result sdk.ImapPage
+			f.fetchCalls.add(&in.ImapFetchCall, nil)
+			if f.Fetch != nil {
+				return f.Fetch(in.ImapFetchCall)
+			}
+			return result, nil
+		},
+		"imap.mark": func(_ context.Context, _ *service.Call, raw json.RawMessage) (any, error) {
+			var in struct{ ImapMarkCall }
+			if err := service.DecodeArgs("imap.mark", raw, &in); err != nil {
+				return nil, err
+			}
+			var result struct{}
+			f.markCalls.add(&in.ImapMarkCall, nil)
+			if f.Mark != nil {
+				return result, f.Mark(in.ImapMarkCall)
+			}
+			return result, nil
+		},
+	}
+}
+
 // KafkaPublication is a call of [sdk.Ctx.KafkaPublish].
 type KafkaPublication struct {
 	Connection string `json:"connection"`

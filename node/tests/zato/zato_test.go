@@ -28,7 +28,8 @@ type site struct {
 func start(t *testing.T, python string) *site {
 	t.Helper()
 	s := &site{log: &testkit.Buffer{}, env: map[string]string{}}
-	s.Node = nodetest.Start(t, nodetest.Options{Log: s.log, Settings: map[string]string{"python": python}})
+	zone := func(name string) (string, bool) { return "<+0545>-5:45", name == "TZ" }
+	s.Node = nodetest.Start(t, nodetest.Options{Log: s.log, LookupEnv: zone, Settings: map[string]string{"python": python}})
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Log(s.log.String())
@@ -192,13 +193,13 @@ class Typo(Service):
         getattr(self, self.request.payload["how"])("misspelled")
     def unused(self):
         conn = self.kvdb.conn
-        conn.ttl("a")
+        conn.zadd("a")
         self.out.sql["absent"]
 `, "tools/report.py", "print 'x'\n", "enmasse.yaml", `outgoing_rest: [{name: crm, host: "${CRM_HOST}", url_path: /}]
 sql: [{name: crm, type: sqlite, db_name: crm.db}]
 channel_rest: [{name: both, url_path: /both, service: a.both}, {name: typo, url_path: /typo, service: a.typo}]
 `)
-	s.run("import zato "+dir, 0, "tools/report.py:1:1: SyntaxError", "the file is ignored", "a.py:13:1: self.kvdb.conn.ttl is not supported")
+	s.run("import zato "+dir, 0, "tools/report.py:1:1: SyntaxError", "the file is ignored", "a.py:13:1: self.kvdb.conn.zadd is not supported")
 	s.want("GET", "/both", "", 200, `["crm",1]`)
 	for _, how := range []string{"invoke", "invoke_async"} {
 		failed := s.want("POST", "/typo", `{"how":"`+how+`"}`, 500, "internal")

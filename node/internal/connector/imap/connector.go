@@ -24,8 +24,13 @@ func (Connector) Transport() string { return "imap" }
 // a dead letter contains the attachments.
 func (Connector) Descriptor() connector.Descriptor { return connector.Descriptor{Input: mail.Input} }
 
-// Operations implements [connector.Connector]. Only channels use the connection.
-func (Connector) Operations() map[string]connector.Operation { return nil }
+// Operations implements [connector.Connector]. Each one uses a session of its own.
+func (Connector) Operations() map[string]connector.Operation {
+	return map[string]connector.Operation{
+		fetchOp: connector.Do(fetchOp, "Returns one page of the mail in a folder, without marking it as read.", fetchPage),
+		markOp:  connector.Do(markOp, "Marks mail as read, or deletes it.", mark),
+	}
+}
 
 // Open implements [connector.Connector].
 func (Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link, error) {

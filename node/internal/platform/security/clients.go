@@ -197,7 +197,7 @@ func verifyCertificate(c *credential, r *http.Request, _ string) (*Identity, ver
 
 func (c *clients) identity(security string, leaf *x509.Certificate) *Identity {
 	names, sum := subjectsOf(leaf), sha256.Sum256(leaf.Raw)
-	id := &Identity{Security: security, Claims: map[string]any{
+	id := &Identity{Security: security, Type: "certificate", Claims: map[string]any{
 		"subject": leaf.Subject.String(), "issuer": leaf.Issuer.String(), "serial": leaf.SerialNumber.Text(16),
 		"sha256": hex.EncodeToString(sum[:]), "names": names,
 	}}

@@ -11,6 +11,7 @@ import (
 // Identity says who a request comes from. It is shared between requests: read only.
 type Identity struct {
 	Security string         // name of the definition that matched
+	Type     string         // of that definition
 	Name     string         // the user, as the definition tells it; may be empty
 	Claims   map[string]any // of a token, numbers are json.Number; or what a client certificate says
 }

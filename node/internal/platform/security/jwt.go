@@ -155,7 +155,7 @@ func (t *tokens) checkWith(keys *keySet, token, name string) (*Identity, verdict
 			return nil, tokenLacks, claim
 		}
 	}
-	return &Identity{Security: name, Name: text(claims[t.userClaim]), Claims: claims}, tokenGood, ""
+	return &Identity{Security: name, Type: "jwt", Name: text(claims[t.userClaim]), Claims: claims}, tokenGood, ""
 }
 
 // verify returns the payload when one of the keys made the signature; nil otherwise.

@@ -169,7 +169,7 @@ func newTable(list []*credential) *table {
 func (m *Manager) build(ctx context.Context, d odb.Named[*odb.SecuritySpec], prev *credential) (*credential, error) {
 	c := &credential{
 		id: d.ID, name: d.Name, kind: typeOf(d.S.Type), spec: d.Spec, enabled: d.S.Enabled,
-		identity: Identity{Security: d.Name, Name: d.S.Username}, realm: d.S.Realm,
+		identity: Identity{Security: d.Name, Type: d.S.Type, Name: d.S.Username}, realm: d.S.Realm,
 	}
 	if c.kind.header != nil {
 		c.key = c.kind.header(d.S)

@@ -31,10 +31,7 @@ func (v *values) setFields(ctx context.Context, in fieldsArgs) (any, error) {
 	}
 	args := make([]any, 0, 2*len(in.Fields))
 	for _, name := range slices.Sorted(maps.Keys(in.Fields)) {
-		if len(name) > maxKey {
-			return nil, fault(http.StatusInternalServerError, codeKey, "the field %.40q… of %s is %d bytes; the limit is %d", name, in.Key, len(name), maxKey)
-		}
-		text, err := stored(in.Key+"/"+name, in.Fields[name])
+		text, err := storedField(in.Key, name, in.Fields[name])
 		if err != nil {
 			return nil, err
 		}
@@ -42,6 +39,29 @@ func (v *values) setFields(ctx context.Context, in fieldsArgs) (any, error) {
 	}
 	_, err := v.do(ctx, "set fields of", "HSET", in.Key, args...)
 	return nil, err
+}
+
+type addFieldArgs struct {
+	fieldArgs
+	Value jsonText `json:"value"`
+}
+
+// addField stores a field unless it exists, and reports whether it did.
+func (v *values) addField(ctx context.Context, in addFieldArgs) (bool, error) {
+	text, err := storedField(in.Key, in.Field, in.Value)
+	if err != nil {
+		return false, err
+	}
+	reply, err := v.do(ctx, "add a field to", "HSETNX", in.Key, in.Field, text)
+	return reply == int64(1), err
+}
+
+// storedField checks the name and value of a field, and returns the value as it is stored.
+func storedField(key, name string, value jsonText) ([]byte, error) {
+	if len(name) > maxKey {
+		return nil, fault(http.StatusInternalServerError, codeKey, "the field %.40q… of %s is %d bytes; the limit is %d", name, key, len(name), maxKey)
+	}
+	return stored(key+"/"+name, value)
 }
 
 // fields returns a whole hash.
@@ -58,6 +78,7 @@ func (v *values) hashOps() map[string]service.Operation {
 	return map[string]service.Operation{
 		"kv.field":     op("kv.field", func(ctx context.Context, _ *service.Call, in fieldArgs) (found, error) { return v.field(ctx, in) }),
 		"kv.setFields": op("kv.setFields", func(ctx context.Context, _ *service.Call, in fieldsArgs) (any, error) { return v.setFields(ctx, in) }),
+		"kv.addField":  op("kv.addField", func(ctx context.Context, _ *service.Call, in addFieldArgs) (bool, error) { return v.addField(ctx, in) }),
 		"kv.fields": op("kv.fields", func(ctx context.Context, _ *service.Call, in keyArgs) (map[string]jsonText, error) {
 			return v.fields(ctx, in.Key)
 		}),

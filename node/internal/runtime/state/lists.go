@@ -96,6 +96,21 @@ func (v *values) items(ctx context.Context, in rangeArgs) ([]jsonText, error) {
 	return out, err
 }
 
+type removeArgs struct {
+	Key   string   `json:"key"`
+	Value jsonText `json:"value"`
+	Count int64    `json:"count"` // at most this many, from the end if negative; 0 means all
+}
+
+// removeItems removes the items that have the same JSON text as a value, and returns their number.
+func (v *values) removeItems(ctx context.Context, in removeArgs) (any, error) {
+	text, err := stored(in.Key, in.Value)
+	if err != nil {
+		return nil, err
+	}
+	return v.do(ctx, "remove items of", "LREM", in.Key, in.Count, text)
+}
+
 func (v *values) listOps() map[string]service.Operation {
 	return map[string]service.Operation{
 		"kv.push":  op("kv.push", func(ctx context.Context, _ *service.Call, in pushArgs) (any, error) { return v.push(ctx, in) }),
@@ -104,6 +119,7 @@ func (v *values) listOps() map[string]service.Operation {
 		"kv.length": op("kv.length", func(ctx context.Context, _ *service.Call, in keyArgs) (any, error) {
 			return v.do(ctx, "measure", "LLEN", in.Key)
 		}),
+		"kv.removeItems": op("kv.removeItems", func(ctx context.Context, _ *service.Call, in removeArgs) (any, error) { return v.removeItems(ctx, in) }),
 		"kv.trim": op("kv.trim", func(ctx context.Context, _ *service.Call, in rangeArgs) (any, error) {
 			_, err := v.do(ctx, "trim", "LTRIM", in.Key, in.From, in.to())
 			return nil, err

@@ -223,6 +223,9 @@ func (v *values) valueOps() map[string]service.Operation {
 		"kv.expire": op("kv.expire", func(ctx context.Context, _ *service.Call, in expireArgs) (bool, error) {
 			return v.expire(ctx, in.Key, in.After)
 		}),
+		"kv.ttl": op("kv.ttl", func(ctx context.Context, _ *service.Call, in keyArgs) (any, error) {
+			return v.do(ctx, "read the expiry of", "PTTL", in.Key) // milliseconds; -1 without an expiry, -2 without the key
+		}),
 		"kv.keys": op("kv.keys", func(ctx context.Context, _ *service.Call, in keysArgs) (keyPage, error) {
 			return v.keys(ctx, in.Prefix, in.After, in.Limit)
 		}),

@@ -42,6 +42,8 @@ type exchange struct {
 	info     service.HTTPInfo
 	user     service.User
 	soap     *soapExchange // nil unless this is a SOAP request
+
+	securityType string // of the definition that authenticated the user
 }
 
 // ServeHTTP finds the channel of a request and lets it answer.
@@ -159,7 +161,7 @@ func (x *exchange) admit(ctx context.Context) *problem.Doc {
 			x.noted.EndAt(span, x.admitted, trace.Fault{})
 		}
 		x.user = service.User{Security: id.Security, Name: id.Name, Claims: id.Claims}
-		x.call.User = &x.user
+		x.call.User, x.securityType = &x.user, id.Type
 	}
 	if l := x.e.limiter; l != nil && (!x.usesUsernameToken() || x.e.spec.RateLimit.By != "user") {
 		key := l.key(x.user.Name, x.user.Security, clientOf(x.r.RemoteAddr))

@@ -22,7 +22,7 @@ func (x *exchange) prepareUnparsed() bool {
 	x.format = choose(nil, spec.Answer) // such a service also handles Accept itself
 	x.info.Unparsed = &service.Unparsed{
 		Format: spec.Body, Merge: x.merges(), Channel: x.e.name, Host: x.r.Host, RawQuery: x.r.URL.RawQuery,
-		ResponseType: x.e.headers.Get("Content-Type"),
+		ResponseType: x.e.headers.Get("Content-Type"), SecurityType: x.securityType,
 	}
 	if spec.Body == "auto" {
 		_, multipart := x.multipartBoundary()

@@ -3,7 +3,10 @@ package outgoing
 import (
 	"context"
 	"encoding/json"
+	"maps"
+	"slices"
 	"strings"
+	"unicode"
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
@@ -16,6 +19,8 @@ type description struct {
 	Driver      string `json:"driver,omitempty"`
 	URL         string `json:"url,omitempty"` // without its query
 	ContentType string `json:"content_type,omitempty"`
+	Folder      string `json:"folder,omitempty"` // of an SFTP connection
+	Name        string `json:"name,omitempty"`   // if the arguments give an identifier instead
 
 	Signature *signature `json:"signature,omitempty"` // of the SOAP operation that the arguments name
 }
@@ -33,7 +38,7 @@ type signatureProvider interface {
 
 // describe returns the settings of a connection that services may read.
 func describe(spec *odb.OutgoingSpec) description {
-	d := description{Type: spec.Type, Driver: spec.Driver}
+	d := description{Type: spec.Type, Driver: spec.Driver, Folder: spec.SFTP.Folder}
 	d.URL, _, _ = strings.Cut(spec.URL, "?")
 	for name, value := range spec.Headers {
 		if strings.EqualFold(name, "Content-Type") {
@@ -43,11 +48,20 @@ func describe(spec *odb.OutgoingSpec) description {
 	return d
 }
 
+func identifierRune(r rune) rune {
+	if unicode.IsLetter(r) || unicode.IsDigit(r) {
+		return r
+	}
+	return '_'
+}
+
 // opDescribe returns the description of a connection, or null if it does not exist.
 func (m *Manager) opDescribe(_ context.Context, _ *service.Call, args json.RawMessage) (any, error) {
 	var on struct {
 		connector.On
 		Operation string `json:"operation"`
+		// Identifier also finds the first HTTP connection whose name matches with _ for its punctuation and spaces.
+		Identifier bool `json:"identifier"`
 	}
 	if err := service.DecodeArgs("outgoing.describe", args, &on); err != nil {
 		return nil, err
@@ -55,6 +69,14 @@ func (m *Manager) opDescribe(_ context.Context, _ *service.Call, args json.RawMe
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	c := m.conns[on.Connection]
+	if c == nil && on.Identifier {
+		for _, name := range slices.Sorted(maps.Keys(m.conns)) {
+			if d := m.conns[name].description; d.Type == "http" && strings.Map(identifierRune, name) == on.Connection {
+				d.Name = name
+				return d, nil
+			}
+		}
+	}
 	if c == nil {
 		return nil, nil
 	}

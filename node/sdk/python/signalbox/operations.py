@@ -61,6 +61,29 @@ class FileContent:
 
 
 @dataclasses.dataclass(kw_only=True)
+class ImapStoredMail:
+    uid: int = dataclasses.field(metadata={"json": "uid"})
+    received: datetime.datetime = dataclasses.field(metadata={"json": "received"})
+    data: builtins.bytes = dataclasses.field(metadata={"json": "base64"})
+    """The whole message in MIME format, up to 32MiB."""
+
+
+@dataclasses.dataclass(kw_only=True)
+class ImapPage:
+    mails: builtins.list[ImapStoredMail] = dataclasses.field(metadata={"json": "mails"})
+    """Up to 50 mails, in the order of their UIDs."""
+    uid_validity: int = dataclasses.field(metadata={"json": "uid_validity"})
+    """Changes when the server renumbers the folder."""
+    next: int | None = dataclasses.field(default=None, metadata={"json": "next"})
+    """The value of after for the next page, if there is more mail."""
+
+
+@dataclasses.dataclass(kw_only=True)
+class ImapMarked:
+    pass
+
+
+@dataclasses.dataclass(kw_only=True)
 class KafkaPublished:
     topic: str = dataclasses.field(metadata={"json": "topic"})
     """The topic that stores the record."""
@@ -298,6 +321,31 @@ class FileConnection(Connection):
         return result
 
 
+class ImapConnection(Connection):
+    """An outgoing imap connection."""
+
+    def fetch(self, *, folder: str | None = None, unseen: bool | None = None, after: int | None = None) -> ImapPage:
+        """Returns one page of the mail in a folder, without marking it as read.
+
+        folder: The mailbox folder; by default, INBOX.
+        unseen: Return only unread mail.
+        after: Return only mail with a higher UID. Set it to the next of the previous page.
+        """
+        result: ImapPage = self._run("imap.fetch", given(**{"folder": folder, "unseen": unseen, "after": after}), ImapPage)
+        return result
+
+    def mark(self, uids: typing.Sequence[int], *, folder: str | None = None, delete: bool | None = None, uid_validity: int | None = None) -> ImapMarked:
+        """Marks mail as read, or deletes it.
+
+        uids: The UIDs of 1 to 1,000 mails. Those that no longer exist are skipped.
+        folder: The mailbox folder; by default, INBOX.
+        delete: Delete the mails instead of marking them as read.
+        uid_validity: The value that fetch returned. The call fails if the folder has been renumbered since.
+        """
+        result: ImapMarked = self._run("imap.mark", given(**{"uids": uids, "folder": folder, "delete": delete, "uid_validity": uid_validity}), ImapMarked)
+        return result
+
+
 class KafkaConnection(Connection):
     """An outgoing kafka connection."""
 
@@ -521,6 +569,9 @@ class Generated:
 
     def file(self, name: str) -> FileConnection:
         return FileConnection(self._host, name)
+
+    def imap(self, name: str) -> ImapConnection:
+        return ImapConnection(self._host, name)
 
     def kafka(self, name: str) -> KafkaConnection:
         return KafkaConnection(self._host, name)

@@ -100,6 +100,8 @@ export interface Operated {
   /** The outgoing connection of that name. */
   file(name: string): FileConnection;
   /** The outgoing connection of that name. */
+  imap(name: string): ImapConnection;
+  /** The outgoing connection of that name. */
   kafka(name: string): KafkaConnection;
   /** The outgoing connection of that name. */
   ldap(name: string): LdapConnection;
@@ -310,6 +312,55 @@ export interface FileConnection {
   stat(args: FilePathArgs): FileInfo | null;
   /** Writes a file atomically and creates missing parent folders. */
   write(args: FileWriteArgs): FileInfo;
+  /** Tries the connection and says how it is. */
+  ping(): Health;
+}
+
+export interface ImapFetchArgs {
+  /** The mailbox folder; by default, INBOX. */
+  readonly folder?: string;
+  /** Return only unread mail. */
+  readonly unseen?: boolean;
+  /** Return only mail with a higher UID. Set it to the next of the previous page. */
+  readonly after?: number;
+}
+
+export interface ImapStoredMail {
+  readonly uid: number;
+  readonly received: string;
+  /** The whole message in MIME format, up to 32MiB. */
+  readonly base64: string;
+}
+
+export interface ImapPage {
+  /** Up to 50 mails, in the order of their UIDs. */
+  readonly mails: readonly ImapStoredMail[];
+  /** Changes when the server renumbers the folder. */
+  readonly uidValidity: number;
+  /** The value of after for the next page, if there is more mail. */
+  readonly next?: number;
+}
+
+export interface ImapMarkArgs {
+  /** The UIDs of 1 to 1,000 mails. Those that no longer exist are skipped. */
+  readonly uids: readonly number[];
+  /** The mailbox folder; by default, INBOX. */
+  readonly folder?: string;
+  /** Delete the mails instead of marking them as read. */
+  readonly delete?: boolean;
+  /** The value that fetch returned. The call fails if the folder has been renumbered since. */
+  readonly uidValidity?: number;
+}
+
+export interface ImapMarked {
+}
+
+/** An outgoing connection for the operations imap.*: it throws ServiceError. */
+export interface ImapConnection {
+  /** Returns one page of the mail in a folder, without marking it as read. */
+  fetch(args?: ImapFetchArgs): ImapPage;
+  /** Marks mail as read, or deletes it. */
+  mark(args: ImapMarkArgs): ImapMarked;
   /** Tries the connection and says how it is. */
   ping(): Health;
 }
@@ -706,6 +757,8 @@ export const operations: { readonly [op: string]: { readonly args?: Names; reado
   "file.read": {},
   "file.stat": {},
   "file.write": {},
+  "imap.fetch": { result: { uid_validity: ["uidValidity"] } },
+  "imap.mark": { args: { uid_validity: ["uidValidity"] } },
   "kafka.publish": { args: { key_base64: ["keyBase64"] } },
   "ldap.add": {},
   "ldap.authenticate": {},

@@ -70,10 +70,10 @@ func (c *converter) forPython(j *job) {
 }
 
 // contentTypeOf returns the Content-Type by which Python services encode the data of an outgoing
-// request. It is empty for JSON, their default.
+// request, and parse its response.
 func contentTypeOf(format string) string {
 	const form = "application/x-www-form-urlencoded"
-	return map[string]string{"xml": "application/xml", "form": form, "form-data": form, "post": form}[strings.ToLower(format)]
+	return map[string]string{"json": "application/json", "xml": "application/xml", "form": form, "form-data": form, "post": form}[strings.ToLower(format)]
 }
 
 func cacheAttributes() []attribute {

@@ -107,8 +107,8 @@ func (c *converter) imap(j *job) {
 		j.leave("create an imap connection with an oauth2 security definition", "Zato reads Microsoft 365 through the Graph API")
 	}
 	c.mailServer(j, "imap")
-	if !j.o.polled {
-		j.note("get_criteria", "services cannot poll a mailbox; create a channel with transport=imap on this connection")
+	if criteria := strings.TrimSpace(j.text("get_criteria")); !j.o.polled && criteria != "" && criteria != "{}" && !strings.EqualFold(criteria, "unseen") {
+		j.note("get_criteria", "not imported; email.imap returns all unread mail, so filter it in the service")
 	}
 }
 

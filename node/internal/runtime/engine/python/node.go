@@ -29,7 +29,7 @@ func NodeConfig(c config.Config, env func(string) (string, bool), budget int64) 
 	for _, path := range commaList(c.PythonPaths) {
 		cfg.Writable = append(cfg.Writable, absolute(path))
 	}
-	for _, name := range commaList(c.PythonEnv) {
+	for _, name := range append(commaList(c.PythonEnv), "TZ") { // workers use the time zone of the node
 		if env == nil {
 			break
 		}

@@ -87,6 +87,26 @@ class _Store:
             self.expiry[a["key"]] = _deadline(a.get("after"))
         return exists
 
+    def ttl(self, a: Args) -> int:
+        if not self.has(a["key"]):
+            return -2
+        left = self.expiry.get(a["key"], float("inf")) - time.monotonic()
+        return -1 if left == float("inf") else round(1000 * left)
+
+    def remove_items(self, a: Args) -> int:
+        items = self.of(a["key"], "list")
+        found = [i for i, item in enumerate(items) if item == a["value"]]
+        found = found[a["count"] :] if a["count"] <= 0 else found[: a["count"]]
+        for i in reversed(found):
+            del items[i]
+        return len(found)
+
+    def add_field(self, a: Args) -> bool:
+        fields = self.of(a["key"], "hash")
+        added = a["field"] not in fields
+        fields.setdefault(a["field"], a["value"])
+        return added
+
     def push(self, a: Args) -> int:
         items = self.of(a["key"], "list")
         at = 0 if a["first"] else len(items)
@@ -196,6 +216,9 @@ class State:
             "kv.increment": kv.increment,
             "kv.expire": kv.expire,
             "kv.keys": lambda a: {"keys": kv.keys(a["prefix"])},
+            "kv.ttl": kv.ttl,
+            "kv.removeItems": kv.remove_items,
+            "kv.addField": kv.add_field,
             "kv.push": kv.push,
             "kv.pop": kv.pop,
             "kv.range": kv.range,

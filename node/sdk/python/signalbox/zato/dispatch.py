@@ -3,13 +3,14 @@
 import inspect
 import re
 from contextlib import nullcontext
+from functools import partial
 from typing import Any
 
 from .. import codec, dbapi
-from . import errors, facades, soap, values
+from . import errors, facades, patterns, soap, values, xmltree
 from .scope import Scope
-from .service import Service, instance, name_of
-from .simpleio import Declaration
+from .service import Service, instance, invoke, name_of
+from .simpleio import Declaration, nested_io
 
 OLD_HOOKS = ("validate_input", "validate_output", "finalize_handle")
 
@@ -24,7 +25,7 @@ class Runner:
     def __init__(self, cls: type[Service], profile: str | None) -> None:
         self.cls = cls
         self.name = name_of(cls)
-        old_style = hasattr(cls, "SimpleIO") or any(overrides(cls, hook) for hook in OLD_HOOKS)
+        old_style = hasattr(cls, "SimpleIO") or (any(overrides(cls, hook) for hook in OLD_HOOKS) and not nested_io(cls))
         self.profile = profile or ("3.2" if old_style else "4.1")
         self.declaration = Declaration(cls, self.profile)
         self.verbs = {name[7:] for name in dir(cls) if re.fullmatch("handle_[A-Z]+", name)}
@@ -37,11 +38,24 @@ class Runner:
         """Returns the JSON of the result. An HTTP response that is not plain JSON is set with the respond operation."""
         scope.profile = self.profile
         handoff = scope.handoff
+        if patterns.is_task(scope):
+            with dbapi.closing_all():
+                patterns.run(scope, partial(invoke, scope))
+            return b"null"
+        if isinstance(cid := scope.options.get("cid"), str) and cid:
+            scope.cid = cid
         try:
             with nullcontext() if handoff else dbapi.closing_all():
                 service = instance(self.cls, self.name, self.declaration, scope)
-                self._handle(service, scope)
+                try:
+                    self._handle(service, scope)
+                finally:
+                    while scope.spawned:
+                        scope.spawned.pop().join()
                 value = service.response._value()
+                if isinstance(value, xmltree.SOAPMessage):
+                    info = (scope.http or {}).get("soap")
+                    value = xmltree.to_xml(value, info["operation"] + "Response") if info else value.to_dict()
                 if handoff:
                     handoff.done, handoff.result = True, value
                     return values.outline(value)
@@ -82,7 +96,7 @@ class Runner:
         if not scope.http:
             return values.encode(value)
         response, form = service.response, service.request.data_format
-        extra = vars(service).get("wsgi_environ", {}).get("zato.http.response.headers", {})
+        extra = vars(service.request.http).get("_wsgi_environ", {}).get("zato.http.response.headers", {})
         headers = {str(name): _header(text) for name, text in (extra | dict(response.headers or ())).items() if text is not None}
         status = response._status()
         reply = codec.given(status=None if status == 200 else status, headers=headers or None)

@@ -66,6 +66,10 @@ class ServiceUnavailable(HTTPException):
     status = 503
 
 
+class BackendInvocationError(Reportable):
+    status = 400
+
+
 class ConnectionException(ZatoException):
     pass
 
@@ -96,6 +100,8 @@ _CODES: dict[str, type[Reportable]] = {
 
 def for_caller(error: Exception, profile: str) -> ServiceError | None:
     """Returns the error that the caller receives, or None if the exception is an internal error."""
+    if isinstance(error, ServiceError):  # the failure of a connection, which has both types
+        return None
     if not isinstance(error, Reportable) or not isinstance(error.status, int) or not 400 <= error.status <= 599:
         return None
     if error.status == 500 or (isinstance(error, Conflict) and profile != "4.1"):

@@ -12,10 +12,11 @@ from ..errors import ServiceError
 from ..runtime import faults
 from . import config
 from .bunch import Bunch
+from .crypto import PREFIX, Crypto
 from .errors import LockTimeout
 from .kvdb import KVDB
 from .scope import Scope
-from .unsupported import Partial, fail
+from .unsupported import Partial, Unsupported
 
 _SECRET = re.compile("password|secret|token|auth_data|api_?key", re.IGNORECASE)
 _CHANNELS = {"http": "http-soap", "async": "invoke-async", "scheduler": "scheduler", "amqp": "amqp", "topic": "publish"}
@@ -54,43 +55,40 @@ class Channel(str):
     def name(self) -> str | None:
         return self._scope.unparsed.get("channel")
 
+    @property
+    def data_format(self) -> str | None:
+        from .message import data_format
+
+        return data_format(self._scope) if self._scope.http else None
+
+    @property
+    def is_internal(self) -> bool:
+        return False
+
     @cached_property
     def security(self) -> Bunch:
         user = self._scope.run("call.user", None) or {}
-        return Bunch(name=user.get("security"), username=user.get("name"))
+        kind = self._scope.unparsed.get("securityType")
+        kinds = {"basic": "basic_auth", "certificate": "mtls", "jwt": "oauth" if self._scope.profile == "4.1" else "jwt"}
+        unknown = Unsupported("channel.security.type outside a REST channel") if user else None
+        return Bunch(name=user.get("security"), username=user.get("name"), type=kinds.get(kind, kind) if kind else unknown)
 
     @property
     def sec(self) -> Bunch:
         return self.security
 
 
-class Crypto(Partial):
-    _label = "self.crypto"
-
-    @staticmethod
-    def decrypt(value: Any) -> Any:
-        """Returns its argument, because secret input is not encrypted."""
-        return value
-
-    @staticmethod
-    def generate_secret(bits: int = 256) -> bytes:
-        import base64
-
-        return base64.urlsafe_b64encode(os.urandom(bits // 8))
-
-    @staticmethod
-    def generate_password(bits: int = 192, to_str: bool = False) -> bytes | str:
-        secret = Crypto.generate_secret(bits)
-        return secret.decode() if to_str else secret
-
-
 class Server(Partial):
     _label = "self.server"
     name = "signalbox"
-    decrypt = staticmethod(Crypto.decrypt)
+    crypto_manager = Crypto()
+    decrypt, hash_secret, verify_hash = crypto_manager.decrypt, staticmethod(Crypto.hash_secret), staticmethod(Crypto.verify_hash)
 
     def __init__(self, scope: Scope) -> None:
         self._scope = scope
+
+    def encrypt(self, data: str | bytes) -> str | None:
+        return PREFIX + self.crypto_manager.encrypt(data, needs_str=True) if data else None
 
     @property
     def kvdb(self) -> KVDB:
@@ -99,36 +97,6 @@ class Server(Partial):
     @property
     def user_config(self) -> Bunch:
         return config.load(faults.root)
-
-
-class Time(Partial):
-    _label = "self.time"
-
-    @staticmethod
-    def _format(moment: datetime, layout: str) -> str:
-        tokens = {"YYYY": "%Y", "MM": "%m", "DD": "%d", "HH": "%H", "mm": "%M", "ss": "%S", "SSSSSS": "%f"}
-
-        def token(match: re.Match[str]) -> str:
-            return moment.strftime(tokens.get(match[0]) or fail("the time format " + match[0]))
-
-        return re.sub(r"([YMDHhmsSZdA])\1*", token, layout)
-
-    def now(self, format: str = "YYYY-MM-DDTHH:mm:ss", tz: str = "UTC", needs_format: bool = True) -> Any:
-        from zoneinfo import ZoneInfo
-
-        moment = datetime.now(timezone.utc if tz == "UTC" else ZoneInfo(tz))
-        if needs_format:
-            return self._format(moment, format)
-        try:
-            return __import__("arrow").Arrow.fromdatetime(moment)
-        except ImportError:
-            return moment
-
-    def utcnow(self, format: str = "YYYY-MM-DDTHH:mm:ss", needs_format: bool = True) -> Any:
-        return self.now(format, "UTC", needs_format)
-
-    def today(self, format: str = "YYYY-MM-DD", tz: str = "UTC", needs_format: bool = True) -> Any:
-        return self.now(format, tz, needs_format)
 
 
 class Lock:

@@ -115,6 +115,13 @@ class Redis(Partial):
         after = _duration(time)
         return self._kv.expire(_key(name), after) if after > timedelta() else bool(self.delete(name))
 
+    def pttl(self, name: Any) -> int:
+        return int(self._scope.run("kv.ttl", {"key": _key(name)}))
+
+    def ttl(self, name: Any) -> int:
+        left = self.pttl(name)
+        return left if left < 0 else (left + 500) // 1000
+
     def persist(self, name: Any) -> bool:
         return self._kv.expire(_key(name), None)
 
@@ -156,6 +163,9 @@ class Redis(Partial):
         added = sum(not self.hexists(name, field) for field in fields)
         self.hmset(name, fields)
         return added
+
+    def hsetnx(self, name: Any, key: Any, value: Any) -> int:
+        return int(self._scope.run("kv.addField", {"key": _key(name), "field": _key(key), "value": _stored(value)}))
 
     def hmset(self, name: Any, mapping: Mapping[Any, Any]) -> bool:
         self._kv.hash(_key(name)).set({_key(key): _stored(value) for key, value in mapping.items()})
@@ -204,7 +214,7 @@ class Redis(Partial):
         return self._kv.list(_key(name)).push(*map(_stored, values))
 
     def lpush(self, name: Any, *values: Any) -> int:
-        return self._kv.list(_key(name)).push(*map(_stored, values), first=True)
+        return self._kv.list(_key(name)).push(*map(_stored, reversed(values)), first=True)
 
     def rpop(self, name: Any) -> str | None:
         return _text(self._kv.list(_key(name)).pop())
@@ -220,6 +230,11 @@ class Redis(Partial):
 
     def llen(self, name: Any) -> int:
         return self._kv.list(_key(name)).length()
+
+    def lrem(self, name: Any, count: Any = 0, value: Any = None, num: int | None = None) -> int:
+        if value is None or not isinstance(count, int):  # redis-py 2 has (name, value, num)
+            count, value = value or 0, count
+        return int(self._scope.run("kv.removeItems", {"key": _key(name), "value": _stored(value), "count": count if num is None else num}))
 
     def ltrim(self, name: Any, start: int, end: int) -> bool:
         self._kv.list(_key(name)).trim(int(start), int(end))

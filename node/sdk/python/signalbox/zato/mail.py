@@ -67,8 +67,15 @@ class SMTP:
         return self._scope.run("outgoing.ping", {"connection": self.name})
 
 
+def _imap(scope: Scope, name: str, _: dict[str, Any]) -> Any:
+    from .imap import IMAP
+
+    return IMAP(scope, name)
+
+
 class Email(Partial):
     _label = "self.email"
 
     def __init__(self, scope: Scope) -> None:
         self.smtp = Store(scope, "smtp", "smtp", lambda scope, name, _: SMTP(scope, name))
+        self.imap = Store(scope, "imap", "imap", _imap)

@@ -15,7 +15,10 @@ from .errors import BadRequest
 from .messaging import AMQPRequest
 from .scope import Scope
 from .simpleio import Declaration, Output
+from .soap import RequestInfo
+from .tree import Message, Payload
 from .values import Body, dumps, fields, is_element, parse_xml
+from .xmltree import Received, SOAPMessage
 
 
 class Parameters(Bunch):
@@ -44,6 +47,14 @@ class HTTP:
 
     def get_form_data(self) -> Parameters:
         return self.POST
+
+    @cached_property
+    def _wsgi_environ(self) -> dict[str, Any]:
+        return wsgi_environ(self._request._scope, self._request)
+
+    def to_dict(self) -> dict[str, Any]:
+        named = {"method": self.method, "path": self.path, "user_agent": self.user_agent}
+        return named | {name: dict(getattr(self, name)) for name in ("GET", "POST", "params", "headers")}
 
 
 def data_format(scope: Scope) -> str | None:
@@ -79,6 +90,17 @@ class Request:
         return AMQPRequest(self._scope.run("call.message", None), self.raw_request)
 
     @cached_property
+    def headers(self) -> dict[str, Any]:
+        """The headers of a Kafka or AMQP message. Those of an HTTP request are in `http.headers`."""
+        channel = self._scope.channel
+        return dict(self._scope.run("call.message", None)[channel].get("headers") or ()) if channel in ("kafka", "amqp") else {}
+
+    @cached_property
+    def soap(self) -> RequestInfo | None:
+        info = (self._scope.http or {}).get("soap")
+        return RequestInfo(info, self.payload) if info else None
+
+    @cached_property
     def channel_params(self) -> Bunch:
         if not self._scope.http or not self._scope.unparsed.get("merge", True):
             return Bunch(self._scope.options.get("channel_params") or ())
@@ -109,14 +131,23 @@ class Request:
         return {name: values[0] if len(values) == 1 else values for name, values in parse_qs(str(self._body), True).items()}
 
     @cached_property
-    def raw_request(self) -> Any:
+    def raw(self) -> Any:
         if self._body is not None:
             return self._body
         if self._form is not None:
             return Body(urlencode(self._form, True).encode())
-        if self._scope.handoff or isinstance(self._value, str):
-            return self._value
-        return "" if self._value is None else Body(self._scope.input)
+        if self._value is None:
+            return ""
+        from_service = self._scope.handoff or self._scope.channel in ("invoke", "async", "topic")
+        return self._value if from_service or isinstance(self._value, str) else Body(self._scope.input)
+
+    @property
+    def raw_request(self) -> Any:
+        return self.raw
+
+    @raw_request.setter
+    def raw_request(self, value: Any) -> None:
+        self.raw = value
 
     @property
     def text(self) -> str:
@@ -127,6 +158,8 @@ class Request:
         body = self._body
         if body is None:
             body = self._value
+            if isinstance(body, dict | None) and self._scope.http and "soap" in self._scope.http:
+                return Received(body or {})
             if not isinstance(body, str | bytes) or self.data_format not in ("json", "xml"):
                 return "" if body is None else body
         if not body:
@@ -142,7 +175,7 @@ class Request:
         return body
 
     def _fields(self) -> Mapping[str, Any]:
-        payload = self.payload
+        payload = self._value if isinstance(self.payload, Received) else self.payload
         if is_element(payload):
             while payload.tag.endswith(("}Envelope", "}Body")) and len(children := payload.findall("*")):
                 payload = children[-1]
@@ -162,9 +195,9 @@ class Request:
         elif profile == "3.0":
             self.input = Bunch(self.channel_params)
         elif profile == "4.1":
-            payload = self.payload
+            payload = self._fields() if isinstance(self.payload, Received) else self.payload
             merges = isinstance(payload, Mapping) or (isinstance(payload, str) and not payload)
-            self.input = Bunch({**(payload or {}), **self.channel_params}) if merges else payload
+            self.input = Bunch({**self.channel_params, **(payload or {})}) if merges else payload
 
     def bunchified(self) -> Any:
         if isinstance(self.input, Bunch) and self.input and not self.payload:
@@ -180,7 +213,7 @@ class Request:
 
 
 class _Undeclared(str):
-    """The initial payload of a service that declares no output."""
+    """The initial payload of a service that declares no output, before 4.1."""
 
     def __setattr__(self, name: str, value: Any) -> None:
         raise AttributeError(f"cannot set {name} in response.payload: the service declares no output; declare it, or assign a dict")
@@ -200,7 +233,7 @@ class Response:
         self.content_type: str | None = None
         self.result, self.result_details = "ZATO_OK", ""
         output = declaration.output
-        self._payload: Any = Output(declaration) if output.elements else _Undeclared()
+        self._payload: Any = Output(declaration) if output.elements else Payload() if declaration.profile == "4.1" else _Undeclared()
         if output.model:
             self._payload = object.__new__(output.model) if models.is_model(output.model) else []
         self._initial = self._payload
@@ -211,7 +244,7 @@ class Response:
 
     @payload.setter
     def payload(self, value: Any) -> None:
-        bypasses = value is None or isinstance(value, str | bytes | list | Output) or is_element(value)
+        bypasses = value is None or isinstance(value, str | bytes | list | Output | Message) or is_element(value)
         if self._declaration.output.elements and not bypasses and not (isinstance(value, tuple) and fields(value) is None):
             value = Output(self._declaration, value)
         self._payload = value
@@ -222,6 +255,10 @@ class Response:
         if isinstance(payload, Output):
             # A redirection or an error status needs no output.
             return "" if not payload and (self._status() >= 300 or self._status() == 204) else payload.getvalue()
+        if isinstance(payload, Received):
+            return dict(dict.items(payload))
+        if isinstance(payload, Message) and not isinstance(payload, SOAPMessage):
+            return payload.to_dict() or ""
         if payload is self._initial and models.is_model(type(payload)) and not vars(payload):
             return ""
         return "" if payload is None or isinstance(payload, _Undeclared) else payload

@@ -14,8 +14,13 @@ from typing import Any
 
 from . import bunch, elements, errors, facades, models, values
 from .bunch import Bunch
+from .crypto import Crypto
 from .mail import SMTPMessage
+from .restadapter import JSONAdapter, RESTAdapter, RESTAdapterResponse
 from .service import Service
+from .soap import SOAPException, SOAPFault
+from .tree import Message
+from .xmltree import SOAPMessage
 
 
 def _classes(module: Any, base: type) -> dict[str, Any]:
@@ -37,6 +42,11 @@ JSON: dict[str, Any] = {
 
 _FORMATS = _constants("json", "xml", "csv", "dict", "post", "soap", FORM_DATA="form")
 
+_CHANNELS = _constants(
+    *("http-soap", "invoke", "invoke-async", "invoke-async-callback", "scheduler", "amqp", "publish", "service", "startup-service"),
+    *("websocket", "fanout-call", "fanout-on-target", "fanout-on-final", "parallel-exec-call", "parallel-exec-on_target"),
+)
+
 NAMES: dict[str, Any] = {
     **_classes(elements, elements.Elem),
     **_classes(errors, errors.ZatoException),
@@ -48,6 +58,20 @@ NAMES: dict[str, Any] = {
     "AdminService": Service,
     "AdminSIO": type("AdminSIO", (), {}),
     "SMTPMessage": SMTPMessage,
+    "RESTAdapter": RESTAdapter,
+    "SOAPAdapter": RESTAdapter,
+    "JSONAdapter": JSONAdapter,
+    "RESTAdapterResponse": RESTAdapterResponse,
+    "ADAPTER_PARAMS": _constants("apply-after-request", "apply-before-request"),
+    "Message": Message,
+    "SOAPMessage": SOAPMessage,
+    "XMLMessage": SOAPMessage,
+    "SOAPException": SOAPException,
+    "SOAPFault": SOAPFault,
+    "SOAPVersion": Bunch(V11="1.1", V12="1.2"),
+    "FaultCode": Bunch({name: name for name in ("Sender", "Receiver", "VersionMismatch", "MustUnderstand", "DataEncodingUnknown")}),
+    "CryptoManager": Crypto,
+    "SEC_DEF_TYPE": _constants("apikey", "basic_auth", "jwt", "mtls", "oauth"),
     "Model": models.Model,
     "Integer": elements.Int,
     "Boolean": elements.Bool,
@@ -64,7 +88,7 @@ NAMES: dict[str, Any] = {
     "as_bool": elements.Bool("").read,
     "DATA_FORMAT": _FORMATS,
     "SIMPLE_IO": Bunch(FORMAT=_FORMATS),
-    "CHANNEL": _constants("http-soap", "invoke", "invoke-async", "scheduler", "amqp", "publish", "service", "startup-service", "websocket"),
+    "CHANNEL": _CHANNELS,
     "URL_TYPE": _constants("plain_http", "soap"),
     "CONTENT_TYPE": Bunch(JSON="application/json", PLAIN_XML="application/xml"),
     "CACHE": Bunch(TYPE=_constants("builtin", "memcached")),

@@ -1,10 +1,14 @@
 """`self.outgoing`: finds connections by their Zato names."""
 
+import json
+import os
 import re
 from collections.abc import Callable
 from functools import cached_property
 from typing import Any
 
+from .. import codec
+from . import errors, values
 from .scope import Scope
 from .unsupported import Partial
 
@@ -44,6 +48,14 @@ class Store:
         return self.get(name) is not None
 
 
+def ping(scope: Scope, name: str) -> str:
+    """Returns the state of a connection, or raises if it is down."""
+    health = scope.run("outgoing.ping", {"connection": name})
+    if health["state"] == "down":
+        raise errors.ConnectionException(scope.cid, f"{name} is down: {health.get('last_error')}")
+    return f"{name} is {health['state']}"
+
+
 def _rest(scope: Scope, name: str, description: dict[str, Any]) -> Any:
     from .rest import Connection
 
@@ -68,6 +80,62 @@ def _ftp(scope: Scope, name: str, _: dict[str, Any]) -> Any:
     return Files(scope, name)
 
 
+def _sftp(scope: Scope, name: str, description: dict[str, Any]) -> Any:
+    from .sftp import SFTP
+
+    return SFTP(scope, name, description)
+
+
+def _ldap(scope: Scope, name: str, _: dict[str, Any]) -> Any:
+    from .ldap import LDAP
+
+    return LDAP(scope, name)
+
+
+class Kafka(Partial):
+    _label = "self.out.kafka[…]"
+
+    def __init__(self, scope: Scope, name: str, _: dict[str, Any]) -> None:
+        self._scope, self.name = scope, name
+
+    def send(self, data: Any) -> None:
+        """Publishes to the connection's topic, and waits for the confirmation."""
+        body = codec.content(data) if isinstance(data, str | bytes) else {"json": json.loads(values.encode(data))}
+        self._scope.run("kafka.publish", {"connection": self.name, **body})
+
+
+class REST(Store):
+    """`self.rest`: connections by name, by `$VARIABLE` or as attributes, and requests to any URL."""
+
+    def __init__(self, scope: Scope) -> None:
+        super().__init__(scope, "http", "rest", _rest)
+
+    def __getitem__(self, name: str) -> Any:
+        return super().__getitem__(os.environ[name[1:]] if name.startswith("$") else name)
+
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("_"):
+            raise AttributeError(name)
+        if name in ("post", "put", "patch", "delete", "head"):
+            return _requests(name)
+        if name in self:
+            return self[name]
+        description = self._scope.run("outgoing.describe", {"connection": name, "identifier": True})
+        return self[(description or {}).get("name", name)]
+
+    def get(self, name: Any = None, *args: Any, **options: Any) -> Any:
+        """Sends a request if the argument is a URL, and otherwise returns a connection or None."""
+        url = options.pop("url", name)
+        return _requests("get")(url, *args, **options) if "://" in url else super().get(url, *args, **options)
+
+
+def _requests(method: str) -> Any:
+    try:
+        return getattr(__import__("requests"), method)
+    except ImportError:
+        raise RuntimeError(f"self.rest.{method}(url) requires the requests library; install it, or use an outgoing connection") from None
+
+
 class Outgoing(Partial):
     _label = "self.outgoing"
 
@@ -76,6 +144,9 @@ class Outgoing(Partial):
         self.sql = Store(scope, "sql", "sql", _sql)
         self.soap = Store(scope, "http", "soap", _soap)
         self.ftp = Store(scope, "ftp", "ftp", _ftp)
+        self.sftp = Store(scope, "sftp", "sftp", _sftp)
+        self.ldap = Store(scope, "ldap", "ldap", _ldap)
+        self.kafka = Store(scope, "kafka", "kafka", Kafka)
         self._scope = scope
 
     @cached_property

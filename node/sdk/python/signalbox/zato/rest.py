@@ -1,12 +1,14 @@
 """Outgoing REST connections, with the interface of the requests library."""
 
 import json
+import logging
 import os
 import re
 import sys
 import time
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
+from copy import copy
 from datetime import timedelta
 from functools import cached_property, partialmethod
 from http import HTTPStatus
@@ -15,10 +17,11 @@ from urllib.parse import quote, urlencode, urlsplit
 
 from .. import codec
 from ..errors import ServiceError
-from . import errors, values
+from . import errors, models, values
 from .bunch import Bunch
+from .outgoing import ping
 from .scope import Scope
-from .unsupported import fail
+from .unsupported import Unsupported, fail
 
 # Services forward all headers of their request, including those that the node sets itself.
 _MANAGED = re.compile(r"host|content-length|connection|keep-alive|te|trailer|transfer-encoding|upgrade|accept-encoding|expect|proxy-.*")
@@ -49,11 +52,13 @@ def _with_requests(name: str, *bases: type[Exception]) -> Any:
 class Response:
     """The response of a remote system, with any status."""
 
-    def __init__(self, result: dict[str, Any], request: Bunch, elapsed: float) -> None:
+    def __init__(self, result: dict[str, Any], request: Bunch, elapsed: float, expected: str | None) -> None:
+        self._expected = expected
         self.status_code: int = result["status"]
         self.headers = Headers((name.title(), value) for name, value in result["headers"].items())
         self.content = codec.from_base64(result["base64"]) if "base64" in result else b""
         if "json" in result or "text" in result:  # from a fake
+            self.headers.setdefault("Content-Type", "application/json" if "json" in result else "text/plain")
             self.content = codec.dumps(result["json"]) if "json" in result else result["text"].encode()
         charset = re.search(r'charset="?([\w-]+)', self.headers.get("content-type", ""), re.IGNORECASE)
         self.encoding = charset[1] if charset else "utf-8"
@@ -73,9 +78,15 @@ class Response:
 
     @cached_property
     def data(self) -> Any:
-        """The parsed JSON, or else the text."""
-        with suppress(ValueError):
-            return self.json()
+        """The parsed JSON if the response or the connection is JSON, and otherwise the text."""
+        if "json" in self.headers.get("content-type", "") or "json" in (self._expected or ""):
+            try:
+                return self.json() if self.content else ""
+            except ValueError:
+                raise ValueError(f"the response with the status {self.status_code} is not valid JSON; read its text instead") from None
+        if self._expected is None and self.text.lstrip().startswith(("{", "[")):  # earlier imports did not mark JSON connections
+            with suppress(ValueError):
+                return self.json()
         return self.text
 
     @property
@@ -131,8 +142,28 @@ def _multipart(data: Any, files: Any) -> tuple[bytes, str]:
     return b"".join(parts) + f"--{boundary}--\r\n".encode(), "multipart/form-data; boundary=" + boundary
 
 
+class _Retries:
+    """The retries that a call requests for connection errors and the status 429."""
+
+    def __init__(self, options: dict[str, Any]) -> None:
+        defaults = {"max_retries": 0, "retry_sleep_time": 2, "retry_backoff_threshold": 60, "retry_backoff_multiplier": 2}
+        self._left, self._delay, self._budget, self._factor = (d if options.get(n) is None else options[n] for n, d in defaults.items())
+
+    def pause(self, retry_after: str = "") -> bool:
+        """Sleeps and returns True if another attempt is allowed."""
+        requested = int(retry_after) if retry_after.isdecimal() and len(retry_after) < 10 else 0
+        if self._left <= 0 or self._budget <= 0 or requested > self._budget:
+            return False
+        time.sleep(delay := requested or self._delay)
+        self._left, self._budget = self._left - 1, self._budget - delay
+        self._delay = min(delay * self._factor, 8, self._budget)
+        return True
+
+
 class Connection:
-    """An outgoing REST connection, which is also its own `conn`."""
+    """An outgoing REST connection. Its methods accept the correlation ID as their first argument; those of its `conn` require it."""
+
+    _requires_cid = False
 
     def __init__(self, scope: Scope, name: str, description: dict[str, Any]) -> None:
         self._scope = scope
@@ -140,9 +171,11 @@ class Connection:
         self.address: str = description["url"]
         self._content_type: str | None = description.get("content_type")
 
-    @property
+    @cached_property
     def conn(self) -> "Connection":
-        return self
+        conn = copy(self)
+        conn._requires_cid = True
+        return conn
 
     @cached_property
     def config(self) -> Bunch:
@@ -151,20 +184,68 @@ class Connection:
         return Bunch(name=self.name, address_host=host, host=host, address_url_path=url.path, url_path=url.path, content_type=kind)
 
     def ping(self, *_: Any, **__: Any) -> str:
-        health = self._scope.run("outgoing.ping", {"connection": self.name})
-        if health["state"] == "down":
-            raise errors.ConnectionException(self._scope.cid, f"{self.name} is down: {health.get('last_error')}")
-        return f"{self.name} is {health['state']}"
+        return ping(self._scope, self.name)
 
     def http_request(self, method: str, *args: Any, **options: Any) -> Response:
-        """Accepts (cid, data, params), or (cid, params) for methods without a body. The cid is optional."""
-        method = method.upper()
-        bodiless = method in ("GET", "HEAD") or (method == "DELETE" and self._scope.profile == "3.0")
-        if args and (
-            args[0] in (None, self._scope.cid) or (isinstance(args[0], str) and (len(args) > 1 or re.fullmatch(r"[\w.:-]*", args[0])))
-        ):
+        """Accepts (cid, data, params), or (cid, params) for methods without a body."""
+        if not method:
+            fail("a REST call without a method")
+        for name in ("sec_def_name", "auth_scopes"):
+            if options.get(name):
+                fail(f"{name} in a REST call, instead of the security of the connection {self.name},")
+        method, profile = method.upper(), self._scope.profile
+        bodiless = method in ("GET", "HEAD") or (method == "DELETE" and profile == "3.0")
+        if args and isinstance(args[0], str | None) and (self._requires_cid or args[0] == self._scope.cid):
             args = args[1:]
         options = {**dict(zip(("params",) if bodiless else ("data", "params"), args, strict=False)), **options}
+        response = self._send(method, options)
+        if model := options.get("model"):
+            response.data = models.read(model, response.data, self._scope.cid)
+        elif (
+            profile == "3.0"
+            and response.content
+            and all("xml" in (t or "") for t in (self._content_type, response.headers.get("content-type")))
+        ):
+            response.data = values.parse_xml(response.content)
+        return response
+
+    def call(
+        self, method: str, *, model: Any = None, callback: Any = None, log_response: bool = False, **options: Any
+    ) -> tuple[Any, Response]:
+        """Returns the data as `model` and `callback` convert it, and the response. An error status raises."""
+        cid, response = self._scope.cid, self.http_request(method, **options)
+        if log_response:
+            logging.getLogger("zato.rest").info("%s responded: %s", self.name, response.text)
+        if not response.ok:
+            message = f"{self.name} responded with the status {response.status_code}: {response.text[:1000]}"
+            raise (errors.BackendInvocationError if self._scope.profile == "4.1" else errors.ZatoException)(cid, message)
+        data = models.read(model, response.data, cid) if model else response.data
+        return callback(data, cid=cid, model=model, callback=callback) if callback else data, response
+
+    def rest_call(self, *, method: str = "", needs_exception: bool = True, **options: Any) -> Any:
+        """Returns the data, and since 4.1 also the response."""
+        try:
+            result = self.call(method, **options)
+        except errors.ConnectionException as error:
+            if needs_exception:
+                raise
+            logging.getLogger("zato.rest").warning("%s", error.msg)
+            return None
+        return result if self._scope.profile == "4.1" else result[0]
+
+    def upload(self, *args: Any, **options: Any) -> Response:
+        """Posts a local file as a form. Accepts (cid, item, field_name, mime_type)."""
+        args = args[1:] if self._requires_cid or args[:1] == (self._scope.cid,) else args
+        given = {
+            "field_name": "data",
+            "mime_type": "text/plain",
+            **dict(zip(("item", "field_name", "mime_type"), args, strict=False)),
+            **options,
+        }
+        with open(given["item"], "rb") as file:
+            return self.http_request("POST", files={given["field_name"]: (os.path.basename(given["item"]), file, given["mime_type"])})
+
+    def _send(self, method: str, options: dict[str, Any]) -> Response:
         headers = self._headers(options)
         arguments: dict[str, Any] = {"connection": self.name, "method": method, "headers": headers, "retry": False, "as": "base64"}
         url = self._address(arguments, options.get("params"))
@@ -173,13 +254,21 @@ class Connection:
             arguments.update(codec.content(body))
         if timeout := options.get("timeout"):
             arguments["timeout_ms"] = max(1, round(1000 * (sum(timeout) if isinstance(timeout, tuple) else timeout)))
-        began = time.monotonic()
-        try:
-            result = self._scope.run("http.request", arguments)
-        except ServiceError as error:
-            raise _failure(error) from None
-        return Response(result, Bunch(method=method, url=url, headers=headers, body=body), time.monotonic() - began)
+        request, retries = Bunch(method=method, url=url, headers=headers, body=body), _Retries(options)
+        while True:
+            began = time.monotonic()
+            try:
+                result = self._scope.run("http.request", arguments)
+            except ServiceError as error:
+                failure = _failure(error)
+                if failure is error or not retries.pause():
+                    raise failure from None
+            else:
+                response = Response(result, request, time.monotonic() - began, self._content_type)
+                if response.status_code != 429 or not retries.pause(response.headers.get("retry-after", "")):
+                    return response
 
+    invoke = rest_invoke = Unsupported("invoke, which sends the request that is stored in Zato's REST connection,")
     get = partialmethod(http_request, "GET")
     head = partialmethod(http_request, "HEAD")
     options = partialmethod(http_request, "OPTIONS")
@@ -247,9 +336,8 @@ def _failure(error: ServiceError) -> Exception:
     timeout = error.status == 504
     if not timeout and error.code not in ("outgoing_failed", "outgoing_down"):
         return error
-    kind = _with_requests(
-        "Timeout" if timeout else "ConnectionError", ServiceError, errors.TimeoutException if timeout else errors.ConnectionException
-    )
+    older = errors.TimeoutException if timeout else errors.ConnectionException
+    kind = _with_requests("Timeout" if timeout else "ConnectionError", ServiceError, errors.BackendInvocationError, older)
     result: Exception = kind.__new__(kind)
     vars(result).update(vars(error), msg=error.message)
     return result

@@ -33,6 +33,8 @@ class Scope:
     """The fields of service.Unparsed."""
     handoff: Handoff | None = None
     profile: str = "4.1"
+    spawned: list[Any] = field(default_factory=list)
+    """The results of `self.spawn` that the call has not waited for."""
 
     def run(self, operation: str, arguments: Any) -> Any:
         """Runs an operation for the innermost call, since connections and locks can be passed between calls."""

@@ -5,23 +5,28 @@ import logging
 import os
 import re
 import sys
+import time
 from collections import defaultdict
 from datetime import datetime, timedelta
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import count
 from typing import Any
 
 from ..errors import ServiceError
 from ..runtime import faults
-from . import config, errors, facades, message, values
+from . import builtin, config, errors, facades, message, patterns, values
 from .bunch import Bunch, bunchify
 from .cache import Caches
+from .clock import Time
+from .crypto import Crypto
 from .kvdb import KVDB
 from .mail import Email
 from .messaging import AMQP, MessageID, PubSub
-from .outgoing import Outgoing
+from .outgoing import REST, Outgoing
+from .patterns import Patterns
 from .scope import Handoff, Scope
 from .simpleio import Declaration
+from .threads import Spawned
 from .unsupported import Unsupported
 
 _WORD = re.compile(r"(?<=[a-z])(?=[A-Z])|(?<=[^.])(?=[A-Z][a-z])")
@@ -33,9 +38,9 @@ _OPTIONS = frozenset(
 )
 
 UNSUPPORTED = frozenset(
-    "audit_pii broker_client cassandra_conn cassandra_query cloud commands def_ definition im invoke_by_id invoke_by_impl_name "  # noqa: SIM905
-    "invoke_retry keysight microsoft msg new_instance odb "
-    "patterns rules schedule search sms sso static_config translate vault worker_store".split()
+    "as2 as4 audit_pii aws broker_client cassandra_conn cassandra_query cloud commands config_dispatcher def_ definition destination "  # noqa: SIM905
+    "es fhir grpc ibm_mq im invoke_by_id invoke_by_impl_name keysight llm metrics microsoft mllp mongodb msg new_instance odata odb "
+    "rules sap schedule search security slack smb sms sso static_config translate vault worker_store".split()
 )
 
 local: dict[str, type["Service"]] = {}
@@ -110,7 +115,7 @@ class Service:
 
     @cached_property
     def wsgi_environ(self) -> dict[str, Any]:
-        return message.wsgi_environ(self._zato, self.request)
+        return self.request.http._wsgi_environ
 
     @cached_property
     def channel(self) -> facades.Channel:
@@ -147,7 +152,27 @@ class Service:
 
     @cached_property
     def rest(self) -> Any:
-        return Outgoing(self._zato).rest
+        return REST(self._zato)
+
+    @cached_property
+    def soap(self) -> Any:
+        return Outgoing(self._zato).soap
+
+    @cached_property
+    def sftp(self) -> Any:
+        return Outgoing(self._zato).sftp
+
+    @cached_property
+    def patterns(self) -> Patterns:
+        return Patterns(self)
+
+    @cached_property
+    def invoke_retry(self) -> Any:
+        return self.patterns.invoke_retry.invoke
+
+    @cached_property
+    def in_reply_to(self) -> str | None:
+        return self._zato.options.get("in_reply_to")
 
     @cached_property
     def amqp(self) -> AMQP:
@@ -169,6 +194,10 @@ class Service:
         return KVDB(self._zato)
 
     @cached_property
+    def redis(self) -> KVDB:
+        return KVDB(self._zato)
+
+    @cached_property
     def cache(self) -> Caches:
         return Caches(self._zato)
 
@@ -184,9 +213,22 @@ class Service:
     def server(self) -> facades.Server:
         return facades.Server(self._zato)
 
-    time = facades.Time()
-    crypto = facades.Crypto()
+    @cached_property
+    def time(self) -> Time:
+        return Time(self._zato)
+
+    crypto = Crypto()
     job_type = None
+
+    def sleep(self, timeout: float = 1) -> None:
+        time.sleep(timeout)
+
+    def spawn(self, function: Any, /, *args: Any, **keywords: Any) -> Spawned:
+        """Runs a function on a thread. The call ends when all of them have returned."""
+        self._zato.spawned.append(thread := Spawned(partial(function, *args, **keywords), self.logger))
+        return thread
+
+    run_in_thread = spawn
 
     def lock(self, name: str | None = None, ttl: float = 20, block: float = 10, **options: Any) -> facades.Lock:
         """Returns a cluster-wide lock for `with`. It has no time to live, and is released when the call ends at the latest."""
@@ -194,18 +236,21 @@ class Service:
 
     def invoke(self, /, *args: Any, **keywords: Any) -> Any:
         """Calls a service by name or class, and returns its payload."""
-        return _invoke(self._zato, *_arguments(args, keywords))
+        return invoke(self._zato, *arguments(args, keywords))
 
     def invoke_async(self, /, *args: Any, **keywords: Any) -> str:
         """Starts a call in the background and returns its correlation ID. The call is lost if the node stops."""
-        name, payload, options = _arguments(args, keywords)
-        if options.get("callback"):
-            Unsupported("invoke_async with a callback")()
+        name, payload, options = arguments(args, keywords)
         value = json.loads(values.encode(payload))
-        try:
-            return str(self._zato.run("call.async", {"service": name, "input": value}))
-        except ServiceError as error:
-            raise errors.from_callee(error, self.cid) from None
+        if isinstance(value, dict) and patterns.TASK in value:
+            raise ValueError(f"the key {patterns.TASK} is reserved, and cannot be in the payload of invoke_async")
+        callbacks = patterns.names(options.get("callback") or (f"{self.name}-async-callback" in local and f"{self.name}-async-callback"))
+        if not callbacks and name not in builtin.SERVICES and not builtin.reserved(name):
+            return patterns.detach(self._zato, name, value)
+        _check_supported(name)
+        passed = {"channel": "invoke-async", "cid": options.get("cid") or facades.new_cid(), "environ": options.get("environ")}
+        patterns.start(self._zato, self.name, "call", target=name, payload=value, options=passed, callbacks=callbacks)
+        return str(passed["cid"])
 
     def log_input(self, user_msg: str = "", level: int = logging.INFO, suppress_keys: Any = None) -> dict[str, Any]:
         request = self.request
@@ -246,29 +291,42 @@ def instance(cls: type[Service], name: str, declaration: Declaration, scope: Sco
     return service
 
 
-def _arguments(args: tuple[Any, ...], keywords: dict[str, Any]) -> tuple[str, Any, dict[str, Any]]:
+def arguments(args: tuple[Any, ...], keywords: dict[str, Any]) -> tuple[str, Any, dict[str, Any]]:
     """Returns the name, payload and options of invoke. Other keywords, even "name", are the payload if there is none."""
     target = args[0] if args else keywords.pop("zato_name", None) or keywords.pop("name")
     keywords.update(zip(("payload", "channel", "data_format", "transport"), args[1:], strict=False))
     if (payload := keywords.pop("payload", None)) is None:
         payload = {key: value for key, value in keywords.items() if key not in _OPTIONS} or None
-    return name_of(target), payload, keywords
+    return name_of(target), payload, {key: value for key, value in keywords.items() if key in _OPTIONS}
 
 
-def _invoke(scope: Scope, name: str, payload: Any, keywords: dict[str, Any]) -> Any:
-    if name.startswith("zato.") and name not in local:
+def _check_supported(name: str) -> None:
+    if builtin.reserved(name) and name not in local and name not in builtin.SERVICES:
         Unsupported("the built-in service " + name)()
-    handoff = Handoff(payload, keywords)
+
+
+def _call(scope: Scope, name: str, payload: Any, options: dict[str, Any]) -> Any:
+    _check_supported(name)
+    if builtin.reserved(name) and name not in local:
+        return builtin.SERVICES[name](payload, scope.cid)
+    handoff = Handoff(payload, options)
     try:
-        data = scope.invoke(name, (values.outline if name in local else values.encode)(handoff.payload), handoff)
+        data = scope.invoke(name, (values.outline if name in local else values.encode)(payload), handoff)
     except ServiceError as error:
+        if error.code == "service_not_found" and name in builtin.SERVICES and name not in local:
+            return builtin.SERVICES[name](payload, scope.cid)
         raised = handoff.error or errors.from_callee(error, scope.cid)
     else:
-        result = handoff.result if handoff.done else json.loads(data)
-        if keywords.get("skip_response_elem") and isinstance(result, dict) and len(result) == 1:
-            key = getattr(getattr(local.get(name), "SimpleIO", None), "response_elem", "response")
-            result = result.get(key, result)
-        if keywords.get("serialize") and not isinstance(result, str | bytes):
-            return values.dumps(result)
-        return bunchify(result) if keywords.get("as_bunch") else result
+        return handoff.result if handoff.done else json.loads(data)
     raise raised
+
+
+def invoke(scope: Scope, name: str, payload: Any, options: dict[str, Any]) -> Any:
+    """Calls a service, and returns its payload in the form that the options select."""
+    result = _call(scope, name, payload, options)
+    if options.get("skip_response_elem") and isinstance(result, dict) and len(result) == 1:
+        key = getattr(getattr(local.get(name), "SimpleIO", None), "response_elem", "response")
+        result = result.get("zato_ping_response" if builtin.reserved(name) else key, result)
+    if options.get("serialize") and not isinstance(result, str | bytes):
+        return values.dumps(result)
+    return bunchify(result) if options.get("as_bunch") else result

@@ -8,6 +8,7 @@ from . import models
 from .bunch import Bunch
 from .elements import NO_DEFAULT, AsIs, Bool, Elem, Int, Text
 from .errors import BadRequest
+from .tree import Message, Payload
 from .values import fields
 
 _BOOLEAN = ("is_", "needs_", "should_", "by_", "has_", "may_")
@@ -63,13 +64,20 @@ class Side:
         return {"type": "object", "properties": {e.name: dict(e.schema) for e in self.elements}, "required": required} if self else None
 
 
+def nested_io(service: type) -> type | None:
+    """Returns `class IO`, unless it has no input and the service itself declares input or output."""
+    io = getattr(service, "IO", None)
+    direct = getattr(service, "input", None) or getattr(service, "output", None)
+    return io if isinstance(io, type) and (getattr(io, "input", None) or (getattr(io, "output", None) and not direct)) else None
+
+
 class Declaration:
     """What a service class declares, as its profile reads it."""
 
     def __init__(self, service: type, profile: str) -> None:
         self.profile = profile
         sio = None if profile == "4.1" else getattr(service, "SimpleIO", None)
-        holder = sio or (None if profile == "3.0" else service)
+        holder = sio or nested_io(service) or (None if profile == "3.0" else service)
         self.input, self.output = Side(holder, "input", profile), Side(holder, "output", profile)
         self.envelope: str | None = getattr(sio, "response_elem", "response") if sio and not self.output.model else None
         self.request_elem: str | None = getattr(sio, "request_elem", None)
@@ -114,6 +122,8 @@ class Declaration:
         for element in self.output.elements:
             name = element.name
             value = named.get(name, _ABSENT)
+            if isinstance(value, Message):
+                value = value.to_dict() or _ABSENT
             if value is not _ABSENT:
                 try:
                     value = None if value is None else element.write(value)
@@ -162,7 +172,7 @@ class Output:
         if name in self._values:
             return self._values[name]
         if any(element.name == name for element in self._declaration.output.elements):
-            return ""
+            return self._values.setdefault(name, Payload()) if self._declaration.profile == "4.1" else ""
         raise AttributeError(f"the payload has no element {name}")
 
     def __setattr__(self, name: str, value: Any) -> None:
@@ -181,7 +191,7 @@ class Output:
         return iter(self._items or self._values)
 
     def __len__(self) -> int:
-        return len(self._items or self._values)
+        return len(self._items or [value for value in self._values.values() if not isinstance(value, Message) or value])
 
     def __repr__(self) -> str:
         return repr(self._items or self._values)
@@ -204,5 +214,5 @@ class Output:
     def getvalue(self, serialize: bool = False) -> Any:
         """Returns the filtered output in its envelope."""
         declaration = self._declaration
-        listed = self._items is not None and (self._items or not self._values)
+        listed = self._items is not None and (self._items or not self)
         return declaration.wrap([declaration.write(item) for item in self._items or ()] if listed else declaration.write(self._values))

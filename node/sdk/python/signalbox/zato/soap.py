@@ -8,8 +8,10 @@ from .. import codec
 from ..errors import ServiceError
 from . import values
 from .bunch import Bunch, bunchify
+from .outgoing import ping
 from .scope import Scope
-from .unsupported import Partial
+from .unsupported import Partial, fail
+from .xmltree import SOAPMessage, from_json, from_xml, to_xml
 
 _ENVELOPES = {"1.1": "http://schemas.xmlsoap.org/soap/envelope/", "1.2": "http://www.w3.org/2003/05/soap-envelope"}
 
@@ -36,6 +38,26 @@ def enveloped(data: str | bytes, version: str) -> tuple[str, str]:
     if _envelope(text) is None:
         text = f'<s:Envelope xmlns:s="{_ENVELOPES[version]}"><s:Body>{text}</s:Body></s:Envelope>'
     return text, ("text/xml" if version == "1.1" else "application/soap+xml") + "; charset=utf-8"
+
+
+class SOAPException(Exception):
+    pass
+
+
+class SOAPFault(SOAPException):
+    def __init__(self, code: str, reason: str, detail: Any = None, subcodes: Any = None, actor: str | None = None) -> None:
+        super().__init__(f"{code} {reason}")
+        self.code, self.reason, self.detail, self.subcodes, self.actor = code, reason, detail, subcodes or [], actor
+
+
+class RequestInfo(Partial):
+    """`request.soap`."""
+
+    _label = "self.request.soap"
+
+    def __init__(self, info: dict[str, Any], payload: Any) -> None:
+        self.operation, self.soap_version, self.soap_action = info["operation"], info["version"], info.get("action") or None
+        self.payload = payload
 
 
 class Response:
@@ -110,3 +132,25 @@ class Connection(Partial):
         return Response(self._scope.run("soap.call", {"connection": self.name, "xml": text, **arguments}))
 
     post = send
+
+    def invoke(self, *args: Any, **keywords: Any) -> SOAPMessage:
+        """Accepts (cid, operation, message) or the last two. Sends the element `operation`, and returns the response's body."""
+        from xml.etree.ElementTree import fromstring
+
+        if args[:1] == (self._scope.cid,) or len(args) > 2:
+            args = args[1:]
+        given = dict(zip(("operation", "message"), args, strict=False)) | keywords
+        if not given.get("operation"):
+            fail("a SOAP call without an operation, which uses the request that is stored in Zato's connection,")
+        message = SOAPMessage() if given.get("message") is None else given["message"]
+        try:
+            result = self._scope.run("soap.call", {"connection": self.name, "xml": to_xml(message, given["operation"])})
+        except ServiceError as error:
+            if not (fault := isinstance(error.details, dict) and error.details.get("fault")):
+                raise
+            detail = from_json(fault.get("detail") or {})
+            raise SOAPFault(fault["code"], fault["message"], detail, fault.get("subcodes"), fault.get("actor")) from None
+        return from_xml(fromstring(result["xml"]).find("{*}Body")) if result.get("xml") else SOAPMessage()
+
+    def ping(self, *_: Any) -> str:
+        return ping(self._scope, self.name)

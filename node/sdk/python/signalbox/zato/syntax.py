@@ -5,6 +5,7 @@ import re
 from collections import Counter
 from collections.abc import Iterator
 
+from . import builtin
 from .outgoing import clean_name
 from .unsupported import explain
 
@@ -44,7 +45,7 @@ def entries(trees: dict[str, ast.Module]) -> list[str]:
                 derived.setdefault(node.name, []).append((node.asname, ""))
             elif isinstance(node, ast.Assign) and isinstance(node.targets[0], ast.Name) and _last(node.value):
                 derived.setdefault(_last(node.value), []).append((node.targets[0].id, ""))
-    pending, files = ["Service", "AdminService"], set()
+    pending, files = ["Service", "AdminService", "RESTAdapter", "SOAPAdapter", "JSONAdapter"], set()
     while pending:
         for name, file in derived.pop(pending.pop(), ()):
             pending.append(name)
@@ -102,7 +103,7 @@ def _cleaned(name: ast.expr) -> ast.expr:
 
 
 def _built_in(node: ast.expr) -> bool:
-    return isinstance(node, ast.Constant) and str(node.value).startswith("zato.")
+    return isinstance(node, ast.Constant) and (builtin.reserved(str(node.value)) or node.value in builtin.SERVICES)
 
 
 def unsupported(trees: dict[str, ast.Module]) -> Iterator[tuple[str, int, str]]:
@@ -143,7 +144,7 @@ def _aliased(tree: ast.Module) -> dict[ast.AST, list[str]]:
 
 
 def _problems(node: ast.AST, own: set[str], aliased: dict[ast.AST, list[str]]) -> Iterator[str]:
-    from . import cache, facades, kvdb, messaging, names, service
+    from . import cache, clock, crypto, facades, kvdb, messaging, names, service
 
     if (
         isinstance(node, ast.ImportFrom)
@@ -155,9 +156,7 @@ def _problems(node: ast.AST, own: set[str], aliased: dict[ast.AST, list[str]]) -
             yield from (explain(f"{node.module}.{alias.name}") for alias in node.names if alias.name not in known)
     elif isinstance(node, ast.Call):
         if _last(node.func) in ("invoke", "invoke_async") and node.args and _built_in(node.args[0]):
-            yield explain("the built-in service " + ast.literal_eval(node.args[0]))
-        if _last(node.func) == "invoke_async" and any(keyword.arg == "callback" for keyword in node.keywords):
-            yield explain("invoke_async with a callback")
+            yield from (explain("the built-in service " + name) for name in {ast.literal_eval(node.args[0])} - builtin.SERVICES.keys())
         if _last(node.func) in ("iteritems", "itervalues", "iterkeys", "has_key") and not node.args[_last(node.func) == "has_key" :]:
             yield f"{_last(node.func)} is a Python 2 method: it works on a Bunch, but fails on a dict"
     elif isinstance(node, ast.Attribute) and (chain := aliased.get(node) or _chain(node))[:1] == ["self"] and chain[1] not in own:
@@ -169,13 +168,13 @@ def _problems(node: ast.AST, own: set[str], aliased: dict[ast.AST, list[str]]) -
             "cache.default": cache.Cache,
             "server": facades.Server,
             "pubsub": messaging.PubSub,
-            "time": facades.Time,
-            "crypto": facades.Crypto,
+            "time": clock.Time,
+            "crypto": crypto.Crypto,
         }
         if (
             (not path and last in service.UNSUPPORTED)
-            or (path in ("out", "outgoing") and last not in ("rest", "plain_http", "sql", "soap", "ftp", "amqp"))
-            or (path == "email" and last != "smtp")
+            or (path in ("out", "outgoing") and last not in ("rest", "plain_http", "sql", "soap", "ftp", "amqp", "sftp", "ldap", "kafka"))
+            or (path == "email" and last not in ("smtp", "imap"))
             or (path in partial and not hasattr(partial[path], last))
         ):
             yield explain(".".join(chain))

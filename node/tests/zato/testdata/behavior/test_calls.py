@@ -215,7 +215,7 @@ def message(work, *args):
 
 def test_messages():
     assert "user_config has no file cr; the package's user-conf folders have: crm" in message(within, lambda s: s.user_config.cr)
-    assert "declares no output" in message(within, lambda s: setattr(s.response.payload, "a", 1))
+    assert "declares no output" in message(lambda: within(lambda s: setattr(s.response.payload, "a", 1), profile="3.2"))
     assert message(request, Echo, {"id": "x"}).endswith("id is not a valid integer")
 
 
