@@ -28,6 +28,7 @@ export { mailSchema } from "./src/mail";
 export type { ImapInfo, Mail, MailAddress, MailDefect, ReceivedAttachment } from "./src/mail";
 export type { MailAttachment, MailConnection, MailSendArgs, MailSent } from "./src/operations";
 export type * from "./src/metadata";
+export type { ImapConnection, ImapPage, ImapStoredMail } from "./src/operations";
 export type { MqttInfo } from "./src/mqtt";
 export type { MqttConnection, MqttPublishArgs } from "./src/operations";
 export type { Published, PublishOptions, TopicInfo } from "./src/topics";

@@ -136,7 +136,7 @@ func fetchPage(ctx context.Context, l *link, _ *service.Call, a *fetchArgs) (pag
 func mark(ctx context.Context, l *link, c *service.Call, a *markArgs) (marked, error) {
 	return marked{}, l.inFolder(ctx, a.Folder, false, func(s *session, folder *imap.SelectData) (err error) {
 		if a.UIDValidity != 0 && a.UIDValidity != folder.UIDValidity {
-			return service.Errorf(http.StatusConflict, service.CodeOutgoing, "%s: the server has renumbered the folder; fetch the mail again", l.host.Name())
+			return service.Errorf(http.StatusBadGateway, service.CodeOutgoing, "%s: the server has renumbered the folder; fetch the mail again", l.host.Name())
 		}
 		c.NoteEffect()
 		for _, uid := range a.UIDs {
