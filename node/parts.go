@@ -173,7 +173,7 @@ func (n *Node) openEngines() (err error) {
 	}
 	n.onClose(func() error { n.engine.Close(); return nil })
 	workers := python.NodeConfig(n.cfg, n.opts.LookupEnv, n.opts.Memory.Calls)
-	workers.Log, workers.MemoryUsed = n.log, n.engine.Cede
+	workers.Log, workers.MemoryUsed, workers.OpenSecret = n.log, n.engine.Cede, n.sealer.Open
 	n.python = python.New(workers)
 	n.onClose(func() error { n.python.Close(); return nil })
 	n.deployer, n.services, err = deploy.New(deploy.Config{

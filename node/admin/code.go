@@ -48,7 +48,7 @@ func callsOf(uses []service.Use) []api.ServiceCall {
 func messagesOf(pkg string, messages []engine.Message) []api.BuildMessage {
 	out := make([]api.BuildMessage, len(messages))
 	for i, m := range messages {
-		out[i] = api.BuildMessage{Package: pkg, File: m.File, Line: m.Line, Column: m.Column, Text: m.Text}
+		out[i] = api.BuildMessage{Package: pkg, File: m.File, Line: m.Line, Column: m.Column, Text: m.Text, Code: m.Category}
 	}
 	return out
 }

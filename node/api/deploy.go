@@ -76,6 +76,7 @@ type BuildMessage struct {
 	Line    int    `json:"line" jsonschema:"one-based; 0 if unknown"`
 	Column  int    `json:"column" jsonschema:"one-based; 0 if unknown"`
 	Text    string `json:"text"`
+	Code    string `json:"code,omitempty" jsonschema:"category of the message, if it has one: library, api, not_deployed, lost_service, environment, path, user_config or service_in_use"`
 }
 
 // String writes "file:line:column: text".

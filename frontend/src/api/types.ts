@@ -1372,6 +1372,8 @@ export interface BuildMessage {
   /** one-based; 0 if unknown */
   column: number;
   text: string;
+  /** category of the message, if it has one: library, api, not_deployed, lost_service, environment, path, user_config or service_in_use */
+  code?: string;
 }
 
 /** ImportDictionary makes the table of a dictionary that of a file. */

@@ -35,17 +35,24 @@ connections, caches and scheduler jobs. They are applied atomically, as one
 revision.
 
 If a PATH is a folder or a .py file, it is the project's code, which is deployed
-first as a Python package. Unless you specify enmasse files, those in the folder
-with "enmasse" in their path are used. INI files in user-conf folders become
-self.user_config. Enmasse files and env.ini are not stored in the package.
+as a Python package in the same revision. Unless you specify enmasse files, those
+in the folder with "enmasse" in their path are used. INI files in user-conf
+folders become encrypted userconfig definitions, which services read as
+self.user_config. None of these files, nor env.ini, is stored in the package.
 
-The report lists each object once, with one of these outcomes:
+The report lists each object once, under one of these headings. The second column
+is the outcome in JSON.
 
-  taken    imported unchanged
-  changed  imported with differences, which the notes describe
-  left     not imported; the report gives the reason and a remedy
+  Imported               taken    it is unchanged
+  Imported with changes  changed  the notes describe the differences
+  Skipped                left     the report gives the reason and a remedy
+  Not needed             ignored  Zato created it for its own use
 
-If any object is skipped, the rest are still applied and the exit code is 1.
+For code, it also lists missing libraries, unsupported API, classes that are not
+deployed, and the environment variables, paths and configuration that it needs.
+
+If the code has errors, nothing is changed. If any object is skipped, the rest
+are still applied. In both cases, the exit code is 1.
 Importing the same files again changes nothing.
 
 To migrate:
@@ -81,6 +88,7 @@ type importFlags struct {
 	disabled    bool
 	outside     bool
 	userConfig  []string
+	exclude     []string
 	profile     string
 }
 
@@ -91,6 +99,7 @@ func newImportZato(a *app) *cobra.Command {
 		Long: importZatoLong,
 		Example: `  signalbox import zato enmasse.yaml --dry-run
   signalbox import zato myproject
+  signalbox import zato myproject --exclude '*.zip' --exclude src/old --user-config stock=settings.ini
   signalbox import zato services enmasse.yaml --user-config user-conf --profile 3.0
   signalbox import zato enmasse.yaml --map crm.get-customer=crm.customer
   signalbox import zato security.yaml channels.json --service-map services.yaml
@@ -109,7 +118,8 @@ func newImportZato(a *app) *cobra.Command {
 	fl.StringSliceVar(&f.allow, "allow", nil, "non-public network that outgoing connections may access (repeatable)")
 	fl.BoolVar(&f.disabled, "disabled", false, "disable new channels and jobs unless the files mark them as enabled (4.x files do not)")
 	fl.BoolVar(&f.outside, "follow-outside", false, "allow includes from outside the including file's folder")
-	fl.StringArrayVar(&f.userConfig, "user-config", nil, "INI file, or folder of them, to add to the code as self.user_config (repeatable)")
+	fl.StringArrayVar(&f.userConfig, "user-config", nil, "INI file, folder of them, or NAME=FILE, to provide as self.user_config (repeatable)")
+	fl.StringArrayVar(&f.exclude, "exclude", nil, "files or folders of the project to omit, by name or relative path, with * and ? (repeatable)")
 	fl.StringVar(&f.profile, "profile", "", "Zato version whose behavior the code expects: 3.0, 3.2 or 4.1 (default: chosen for each service)")
 	im.flags(cmd)
 	_ = cmd.RegisterFlagCompletionFunc("placeholder", a.CompleteService)
@@ -150,8 +160,8 @@ func (im *zatoImport) readAll(paths []string) (*zato.Input, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case dir == "" && (im.profile != "" || len(im.userConfig) > 0):
-		return nil, command.Usagef("--profile and --user-config require the project's code; specify its folder")
+	case dir == "" && (im.profile != "" || len(im.userConfig)+len(im.exclude) > 0):
+		return nil, command.Usagef("--profile, --user-config and --exclude require the project's code; specify its folder")
 	case dir == "":
 		return im.read(files)
 	case im.to != "":
@@ -159,11 +169,14 @@ func (im *zatoImport) readAll(paths []string) (*zato.Input, error) {
 	case !slices.Contains([]string{"", "3.0", "3.2", "4.1"}, im.profile):
 		return nil, command.Usagef("invalid --profile %q: must be 3.0, 3.2 or 4.1", im.profile)
 	}
-	if im.code, err = readProject(dir); err != nil {
+	if im.code, err = readProject(dir, im.exclude); err != nil {
 		return nil, err
 	}
 	if len(files) == 0 {
 		files = im.withoutIncluded(im.code.enmasseFiles())
+	}
+	if len(files) == 0 {
+		im.code.notes = append(im.code.notes, "No enmasse file was found. To import channels, connections and jobs, specify it after the folder.")
 	}
 	in, err := im.read(files)
 	if err != nil {
@@ -173,12 +186,7 @@ func (im *zatoImport) readAll(paths []string) (*zato.Input, error) {
 	if im.profile != "" {
 		im.code.setProfile(im.profile)
 	}
-	for _, given := range im.userConfig {
-		if err := im.code.addUserConfig(im.a, given); err != nil {
-			return nil, err
-		}
-	}
-	return in, nil
+	return in, im.code.readUserConfig(im.a, im.userConfig)
 }
 
 // withoutIncluded returns the files that no other one includes.

@@ -1,8 +1,6 @@
 package definitions
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -14,8 +12,6 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
-	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/internal/ops/importer/zato"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/odb"
@@ -25,7 +21,11 @@ import (
 type project struct {
 	found   deploy.Found
 	prefix  string // of the files' names in the package
-	checked client.CheckedPackage
+	skipped []deploy.SkippedFile
+	notes   []string
+
+	userConfig map[string]iniFile // by name
+	checked    client.CheckedPackage
 }
 
 // splitProject separates the project's folder or Python file from the enmasse files.
@@ -44,12 +44,12 @@ func splitProject(paths []string) (code string, files []string, err error) {
 	return code, files, nil
 }
 
-func readProject(dir string) (*project, error) {
-	found, err := deploy.FindPackages(dir)
+func readProject(dir string, exclude []string) (*project, error) {
+	found, skipped, err := deploy.FindForeign(dir, exclude)
 	if err != nil {
 		return nil, err
 	}
-	p := &project{found: found[0]}
+	p := &project{found: found, skipped: skipped, userConfig: map[string]iniFile{}}
 	maps.DeleteFunc(p.found.Files, func(name string, _ []byte) bool { return engine.IsScriptEntry(name) })
 	if p.found.Engine() != engine.Python {
 		return nil, odb.Errorf(odb.Invalid, "read", dir, "it contains no Python files")
@@ -89,31 +89,6 @@ func (p *project) omit(read []string) {
 	})
 }
 
-// addUserConfig adds an INI file, or those of a folder.
-func (p *project) addUserConfig(a *app, given string) error {
-	files := []string{given}
-	if entries, err := os.ReadDir(given); err == nil {
-		files = nil
-		for _, e := range entries {
-			if ext := filepath.Ext(e.Name()); ext == ".conf" || ext == ".ini" {
-				files = append(files, filepath.Join(given, e.Name()))
-			}
-		}
-		if len(files) == 0 {
-			return odb.Errorf(odb.Invalid, "read", given, "the folder has no .conf or .ini files")
-		}
-	}
-	for _, file := range files {
-		text, err := a.NewInput().Read(file)
-		if err != nil {
-			return err
-		}
-		stem, _, _ := strings.Cut(filepath.Base(file), ".")
-		p.found.Files["user-conf/"+stem+".conf"] = []byte(text)
-	}
-	return nil
-}
-
 var profileLine = regexp.MustCompile(`(?m)^zato:.*$`)
 
 func (p *project) setProfile(profile string) {
@@ -121,7 +96,8 @@ func (p *project) setProfile(profile string) {
 	p.found.Files[name] = fmt.Appendf(profileLine.ReplaceAll(p.found.Files[name], nil), "\nzato: %q\n", profile)
 }
 
-func (p *project) packages() []client.Package {
+// files returns the files of the package.
+func (p *project) files() map[string][]byte {
 	files := map[string][]byte{}
 	for name, text := range p.found.Files {
 		if name != "signalbox.yaml" && !strings.HasPrefix(name, "vendor/") {
@@ -129,120 +105,5 @@ func (p *project) packages() []client.Package {
 		}
 		files[name] = text
 	}
-	return []client.Package{client.NewPackage(p.found.Name, files)}
-}
-
-// check has the cluster load the code, and shows its errors.
-func (p *project) check(ctx context.Context, a *app, c *client.Client) error {
-	checked, err := c.Check(ctx, client.CheckRequest{Packages: p.packages()})
-	if err != nil {
-		return p.rejected(a, err)
-	}
-	if len(checked) != 1 {
-		return fmt.Errorf("check the code: received %d results instead of one", len(checked))
-	}
-	p.checked = checked[0]
-	if !p.checked.OK {
-		return p.rejected(a, &client.Problem{Messages: p.checked.Messages})
-	}
-	return nil
-}
-
-func (p *project) deploy(ctx context.Context, a *app, c *client.Client, reason string) error {
-	if _, err := c.Deploy(ctx, client.DeployRequest{Packages: p.packages(), Reason: reason}); err != nil {
-		return p.rejected(a, err)
-	}
-	return nil
-}
-
-func (p *project) rejected(a *app, err error) error {
-	problem, ok := errors.AsType[*client.Problem](err)
-	if !ok || len(problem.Messages) == 0 {
-		return fmt.Errorf("deploy the code: %w", err)
-	}
-	for _, m := range problem.Messages {
-		a.Err.Line("%s", screen.Clean(p.located(m).String()))
-	}
-	return command.Failf(command.ExitFailed, "import: the code has %s, nothing was changed", screen.Plural(len(problem.Messages), "error"))
-}
-
-// located returns a message with the path that the user would type.
-func (p *project) located(m client.BuildMessage) client.BuildMessage {
-	if m.File != "" {
-		m.File = p.found.Path(strings.TrimPrefix(m.File, p.prefix))
-	}
-	return m
-}
-
-// code describes the checked code for the converter.
-func (p *project) code() *zato.Code {
-	code := &zato.Code{}
-	for _, s := range p.checked.Services {
-		code.Services = append(code.Services, s.Name)
-		for _, use := range s.Calls {
-			if use.Kind == "cache" {
-				code.Caches = append(code.Caches, zato.CacheUse{Name: use.Name, File: p.located(client.BuildMessage{File: use.File}).File, Line: use.Line})
-			}
-		}
-	}
-	for name, text := range p.found.Files {
-		code.Authorization = code.Authorization || engine.IsPythonSource(name) && readsAuthorization.Match(text)
-	}
-	return code
-}
-
-var readsAuthorization = regexp.MustCompile(`(?i)HTTP_AUTHORIZATION|http\.headers(\[|\.get\()["']authorization`)
-
-// importedCode is the code in the result of an import.
-type importedCode struct {
-	Package  string                `json:"package"`
-	Hash     string                `json:"hash"`
-	Changed  bool                  `json:"changed"`
-	Services []string              `json:"services"`
-	Warnings []client.BuildMessage `json:"warnings"`
-}
-
-func (p *project) result() *importedCode {
-	out := &importedCode{
-		Package: p.checked.Package, Hash: p.checked.Hash, Changed: len(p.checked.Changes) > 0, Services: p.code().Services, Warnings: []client.BuildMessage{},
-	}
-	for _, w := range p.checked.Warnings {
-		out.Warnings = append(out.Warnings, p.located(w))
-	}
-	return out
-}
-
-func (c *importedCode) show(o *screen.Screen, dryRun bool) {
-	for _, w := range c.Warnings {
-		o.Line("%s", screen.Clean(w.String()))
-	}
-	state := "unchanged"
-	if c.Changed {
-		state = screen.Pick(dryRun, "can be deployed", "deployed")
-	}
-	o.Line("package %s %s, version %s: %s", screen.Clean(c.Package), state, screen.ShortHash(c.Hash), screen.Clean(strings.Join(c.Services, ", ")))
-}
-
-// withoutNewServices moves the channels and jobs out of a dry run if the code has new services,
-// because the cluster cannot plan references to those.
-func (p *project) withoutNewServices(docs []odb.Document, current []odb.Definition) (rest []odb.Document, changes []client.Change) {
-	if !slices.ContainsFunc(p.checked.Changes, func(c client.ServiceChange) bool { return c.Op == string(odb.Create) }) {
-		return docs, nil
-	}
-	exists := map[string]bool{}
-	for _, d := range current {
-		exists[d.Key()] = true
-	}
-	for _, d := range docs {
-		if d.Kind != "channel" && d.Kind != "job" {
-			rest = append(rest, d)
-			continue
-		}
-		change := client.Change{Op: odb.Create, Kind: d.Kind, Name: d.Name, Diff: []odb.FieldDiff{}}
-		if exists[d.Kind+"/"+d.Name] {
-			change.Op = odb.Update
-		}
-		changes = append(changes, change)
-	}
-	return rest, changes
+	return files
 }

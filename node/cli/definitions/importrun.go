@@ -24,7 +24,7 @@ type importRun struct {
 	to     string
 	reason string
 	dryRun bool
-	code   *project // deployed before the definitions; nil if there is none
+	code   *project // deployed in the same revision; nil if there is none
 }
 
 func (im *importRun) flags(cmd *cobra.Command) {
@@ -64,7 +64,7 @@ func (im *importRun) run(ctx context.Context, convert func(current []odb.Definit
 	}
 	defer c.Close()
 	if im.code != nil {
-		if err := im.code.check(ctx, im.a, c); err != nil {
+		if err := im.code.check(ctx, c); err != nil {
 			return err
 		}
 	}
@@ -127,43 +127,55 @@ func allDefinitions(ctx context.Context, c *client.Client) ([]odb.Definition, er
 	return all, nil
 }
 
-// apply applies the documents, or shows what that would change.
+// apply applies the documents and the code in one revision, or shows what that would change.
 func (im *importRun) apply(ctx context.Context, c *client.Client, result importer.Result, current []odb.Definition) error {
+	out := imported{Changes: []client.Change{}, DryRun: im.dryRun}
+	var request client.ApplyRequest
+	if im.code != nil {
+		out.Code = im.code.complete(&result, current)
+		request.Packages = []client.Package{client.NewPackage(im.code.found.Name, im.code.files())}
+	}
+	out.Report = result.Report
 	if err := odb.CheckCount(len(result.Documents)); err != nil {
 		return fmt.Errorf("import: %w", err)
-	}
-	out := imported{Report: result.Report, Changes: []client.Change{}, DryRun: im.dryRun}
-	var unplanned []client.Change
-	if im.code != nil {
-		out.Code = im.code.result()
-		if im.dryRun {
-			result.Documents, unplanned = im.code.withoutNewServices(result.Documents, current)
-		} else if err := im.code.deploy(ctx, im.a, c, im.why()); err != nil {
-			return err
-		}
 	}
 	if len(result.Documents) > 0 {
 		text, err := json.Marshal(documentList(result.Documents))
 		if err != nil {
 			return fmt.Errorf("write definitions: %w", err)
 		}
-		docs := []client.Document{{Name: "import", Text: string(text)}}
-		plan, err := c.Plan(ctx, client.PlanRequest{Documents: docs})
-		if err != nil {
-			return fmt.Errorf("plan import: %w", err)
-		}
-		out.Revision, out.Changes = plan.Revision, command.NotNil(plan.Changes)
-		if !im.dryRun && len(plan.Changes) > 0 {
-			applied, err := c.Apply(ctx, client.ApplyRequest{Documents: docs, Reason: im.why(), Revision: plan.Revision})
-			if err != nil {
-				return fmt.Errorf("apply import: %w", err)
-			}
-			out.Revision, out.Changes, out.Running, out.Problems = applied.Revision, command.NotNil(applied.Changes), applied.Running, applied.Problems
-			im.a.warnProblems(applied.Problems)
-		}
+		request.Documents = []client.Document{{Name: "import", Text: string(text)}}
 	}
-	out.Changes = append(out.Changes, unplanned...)
+	if out.failed() || len(request.Documents)+len(request.Packages) == 0 {
+		return im.done(out)
+	}
+	err := im.send(ctx, c, request, &out)
+	if problem, ok := errors.AsType[*client.Problem](err); ok && len(problem.Messages) > 0 && im.code != nil {
+		out.Code.Errors = im.code.allLocated(problem.Messages)
+	} else if err != nil {
+		return fmt.Errorf("import: %w", err)
+	}
 	return im.done(out)
+}
+
+// send plans or applies a request, and records the outcome.
+func (im *importRun) send(ctx context.Context, c *client.Client, request client.ApplyRequest, out *imported) error {
+	if im.dryRun {
+		plan, err := c.Plan(ctx, client.PlanRequest{Documents: command.NotNil(request.Documents), Packages: request.Packages})
+		out.Revision, out.Changes = plan.Revision, command.NotNil(plan.Changes)
+		for _, p := range plan.Packages {
+			out.Code.Hash, out.Code.Changed = p.Hash, p.Changed
+		}
+		return err
+	}
+	request.Documents, request.Reason = command.NotNil(request.Documents), im.why()
+	applied, err := c.Apply(ctx, request)
+	out.Revision, out.Changes, out.Running, out.Problems = applied.Revision, command.NotNil(applied.Changes), applied.Running, applied.Problems
+	for _, p := range applied.Packages {
+		out.Code.Hash, out.Code.Changed = p.Hash, p.Changed
+	}
+	im.a.warnProblems(applied.Problems)
+	return err
 }
 
 func (im *importRun) why() string {

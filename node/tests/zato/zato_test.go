@@ -38,8 +38,8 @@ func start(t *testing.T, python string) *site {
 	return s
 }
 
-// run runs a command, and checks its exit code and that its output has each text.
-func (s *site) run(command string, code int, texts ...string) {
+// run runs a command, and checks its exit code and that its output, which it returns, has each text.
+func (s *site) run(command string, code int, texts ...string) string {
 	s.T.Helper()
 	var out strings.Builder
 	got := cli.Main(s.T.Context(), cli.Env{
@@ -50,11 +50,15 @@ func (s *site) run(command string, code int, texts ...string) {
 		s.T.Fatalf("%s: exit code %d, want %d\n%s", command, got, code, &out)
 	}
 	for _, text := range texts {
-		if !strings.Contains(filepath.ToSlash(out.String()), text) {
+		if !strings.Contains(unwrapped(out.String()), unwrapped(text)) {
 			s.T.Errorf("%s: the output lacks %q\n%s", command, text, &out)
 		}
 	}
+	return out.String()
 }
+
+// unwrapped joins the lines of a report.
+func unwrapped(text string) string { return strings.Join(strings.Fields(filepath.ToSlash(text)), " ") }
 
 func (s *site) want(method, path, body string, status int, text string, headers ...string) nodetest.Answer {
 	s.T.Helper()
@@ -168,7 +172,7 @@ func TestDeploymentErrors(t *testing.T) {
 		"b.py:1:1: SyntaxError":                         {"a.py", head + "        import b\n", "b.py", "print 'x'\n"},
 		"c.py:3:5: SyntaxError":                         {"a.py", head + "        pass\n", "c.py", "from a import A\nclass C(A):\n    print 'x'\n"},
 		"zato must be 3.0":                              {"a.py", head + "        pass\n", "signalbox.yaml", "zato: 5\n"},
-		"user-conf/b.ini:2: expec":                      {"a.py", head + "        pass\n", "user-conf/b.ini", "[a]\nb\n"},
+		"user-conf/b.ini:2:1: expec":                    {"a.py", head + "        pass\n", "user-conf/b.ini", "[a]\nb\n"},
 		"a.py:2:1: SyntaxError: A":                      {"a.py", head + "        pass\n    input = 'a', 1\n"},
 	} {
 		s.run("import zato "+folder(t, files...), 1, want, "nothing was changed")
@@ -233,7 +237,7 @@ class Get(Service):
 `, "src/env.ini", "password=planted", "texts.ini", "[en]\nhello=Hi\n",
 		"src/export.yaml", "channel_rest:\n- file://part.json\n", "src/part.json", `{"name":"get","url_path":"/get","service":"crm.get-user.get"}`)
 	s.run(fmt.Sprintf("import zato %s/src %[1]s/src/export.yaml --profile 3.0 --user-config %[1]s/texts.ini", dir), 0, "package project deployed")
-	s.want("GET", "/get?name=Al", "", 200, `{"response":{"files":["get-user.py","signalbox.yaml","texts.conf"],"greeting":"HiAl","other":""}}`)
+	s.want("GET", "/get?name=Al", "", 200, `{"response":{"files":["get-user.py","signalbox.yaml"],"greeting":"HiAl","other":""}}`)
 	s.run("import zato "+dir+" --to out.yaml", 2, "--to cannot import code")
 	s.run("import zato "+dir+" --profile 2", 2, "must be 3.0, 3.2 or 4.1")
 }

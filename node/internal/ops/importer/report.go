@@ -16,6 +16,7 @@ const (
 	Taken   Outcome = "taken"   // it is here as it was
 	Changed Outcome = "changed" // it is here, and its notes say what is different
 	Left    Outcome = "left"    // it is not here, and Reason says why
+	Ignored Outcome = "ignored" // the other product created it for its own use, so it is not needed
 )
 
 // Object is one object of the files in the report.
@@ -53,6 +54,7 @@ type Counts struct {
 	Taken   int `json:"taken"`
 	Changed int `json:"changed"`
 	Left    int `json:"left"`
+	Ignored int `json:"ignored,omitempty"`
 }
 
 // Report tells what became of every object of the input. It has no secret in it.
@@ -61,6 +63,22 @@ type Report struct {
 	Counts    Counts     `json:"counts"`
 	Variables []Variable `json:"variables"`
 	Notes     []string   `json:"notes"` // what holds for several objects
+}
+
+// Add appends an object and counts it.
+func (r *Report) Add(o Object) {
+	r.Objects = append(r.Objects, o)
+	r.Counts.Objects++
+	switch o.Outcome {
+	case Taken:
+		r.Counts.Taken++
+	case Changed:
+		r.Counts.Changed++
+	case Left:
+		r.Counts.Left++
+	case Ignored:
+		r.Counts.Ignored++
+	}
 }
 
 // Result is a conversion: the report and the definitions.

@@ -61,7 +61,7 @@ func (d *Deployer) check(ctx context.Context, snap *odb.Snapshot, src Source, ou
 	runnable.Hash = out.Hash
 	checked, err := d.modules.engines[src.Engine()].Check(ctx, runnable)
 	if build, ok := errors.AsType[*engine.BuildError](err); ok {
-		out.Errors = build.Messages
+		out.Errors, out.Services, out.Warnings = build.Messages, checked.Services, checked.Warnings
 		return nil
 	}
 	if err != nil {
@@ -98,7 +98,7 @@ func usedElsewhere(snap *odb.Snapshot, changes []odb.Change) []engine.Message {
 			continue
 		}
 		if by := snap.Referrers("service", c.Name); len(by) > 0 {
-			out = append(out, engine.Message{Text: fmt.Sprintf("the package no longer contains the service %s, which %s refers to", c.Name, by[0].Key())})
+			out = append(out, engine.Message{Category: engine.MessageServiceInUse, Text: fmt.Sprintf("the package no longer contains the service %s, which %s refers to", c.Name, by[0].Key())})
 		}
 	}
 	return out

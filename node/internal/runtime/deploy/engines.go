@@ -11,6 +11,15 @@ import (
 // Engines are the engines of a node, by name. Each package runs on the one that [Source.Engine] names.
 type Engines map[string]engine.Engine
 
+// configure passes a snapshot to the engines that read definitions themselves.
+func (engines Engines) configure(snap *odb.Snapshot) {
+	for _, e := range engines {
+		if reader, ok := e.(interface{ Configure(snap *odb.Snapshot) }); ok {
+			reader.Configure(snap)
+		}
+	}
+}
+
 // Engine returns the name of the engine that runs the package.
 func (s Source) Engine() string { return engine.Of(s.Files) }
 

@@ -57,6 +57,7 @@ func newManager(cfg Config, mods *modules, log *slog.Logger) (*Manager, error) {
 func (m *Manager) Apply(ctx context.Context, snap *odb.Snapshot) []odb.Problem {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.modules.engines.configure(snap)
 	defs := odb.Each[*odb.ServiceSpec](snap)
 	found := make([]*service.Prepared, len(defs))
 	errs := make([]error, len(defs))

@@ -71,7 +71,7 @@ func FindPackages(paths ...string) ([]Found, error) {
 			continue
 		}
 		seen[abs] = true
-		found, err := readPackage(abs, p)
+		found, err := readPackage(abs, p, nil)
 		if err != nil {
 			errs = append(errs, err)
 			continue
@@ -151,7 +151,7 @@ func isFile(name string) bool {
 	return err == nil && info.Mode().IsRegular()
 }
 
-func readPackage(abs, given string) (Found, error) {
+func readPackage(abs, given string, selection *selection) (Found, error) {
 	info, err := os.Stat(abs)
 	if err != nil {
 		return Found{}, readError(given, err)
@@ -168,7 +168,7 @@ func readPackage(abs, given string) (Found, error) {
 		return Found{}, readError(given, err)
 	}
 	defer dir.Close() //nolint:errcheck // nothing was written
-	r := reader{root: dir, given: given, shown: shown, files: map[string][]byte{}}
+	r := reader{root: dir, given: given, shown: shown, files: map[string][]byte{}, selection: selection}
 	found := Found{Source: Source{Name: filepath.Base(abs), Files: r.files}, dir: shown}
 	if info.IsDir() {
 		if decoded, bad := url.PathUnescape(found.Name); bad == nil { // a project export encodes names such as a:b
@@ -186,7 +186,7 @@ func readPackage(abs, given string) (Found, error) {
 	if _, err := found.Check(); err != nil {
 		return Found{}, err
 	}
-	if found.Engine() == engine.TypeScript {
+	if found.Engine() == engine.TypeScript && selection == nil {
 		found.vendor(root)
 	}
 	return found, nil
@@ -215,6 +215,8 @@ type reader struct {
 	files   map[string][]byte
 	size    int64
 	entries int
+
+	selection *selection // nil if every file must be read
 }
 
 // single reads a package of one file, and its test.
@@ -238,6 +240,9 @@ func BelongsTo(source, file string) bool {
 func (r *reader) folder() error {
 	if err := fs.WalkDir(r.root.FS(), ".", r.visit); err != nil {
 		return err
+	}
+	if r.selection != nil {
+		return r.readSelected()
 	}
 	for name := range r.files {
 		if dir := path.Dir(name); IsSource(name) && (dir == "." || dir == "src") {
@@ -276,6 +281,10 @@ func (r *reader) marksPackage(file, dir string) bool {
 }
 
 func (r *reader) visit(name string, d fs.DirEntry, err error) error {
+	if err != nil && r.selection != nil && name != "." {
+		r.selection.skip(name, "it cannot be read")
+		return nil
+	}
 	if err != nil {
 		return readError(filepath.Join(r.shown, filepath.FromSlash(name)), err)
 	}
@@ -285,13 +294,17 @@ func (r *reader) visit(name string, d fs.DirEntry, err error) error {
 	if name == "." {
 		return nil
 	}
-	if IsIgnored(d.Name()) || d.IsDir() && isVirtualEnv(filepath.Join(r.root.Name(), filepath.FromSlash(name))) {
+	if IsIgnored(d.Name()) || r.selection.excludes(name) || d.IsDir() && isVirtualEnv(filepath.Join(r.root.Name(), filepath.FromSlash(name))) {
 		if d.IsDir() {
 			return fs.SkipDir
 		}
 		return nil
 	}
 	if d.IsDir() {
+		return nil
+	}
+	if r.selection != nil {
+		r.selection.add(r.root, name)
 		return nil
 	}
 	return r.file(name)

@@ -76,7 +76,7 @@ func (s *Source) Check() (map[string]any, error) {
 	}
 	size := 0
 	for name, text := range s.Files {
-		if !IsPlainPath(name) || name == nameEntry || !utf8.ValidString(name) || len(name) > 200 {
+		if !isValidFileName(name) {
 			return nil, s.invalid("the file name %q is not a plain relative path", name)
 		}
 		size += len(text)
@@ -85,6 +85,10 @@ func (s *Source) Check() (map[string]any, error) {
 		return nil, s.invalid("its files total %d bytes; the limit is %d", size, maxPackage)
 	}
 	return file.Settings, nil
+}
+
+func isValidFileName(name string) bool {
+	return IsPlainPath(name) && name != nameEntry && utf8.ValidString(name) && len(name) <= 200
 }
 
 // toUTF8 rewrites the texts that Windows has saved in UTF-16. All other files keep

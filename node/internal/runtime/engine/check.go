@@ -65,7 +65,15 @@ type Message struct {
 	Line   int    `json:"line,omitempty"`
 	Column int    `json:"column,omitempty"`
 	Text   string `json:"text"`
+
+	Category string `json:"code,omitempty"` // see the Code of api.BuildMessage
 }
+
+// The categories of messages that callers branch on.
+const (
+	MessageLostService  = "lost_service"   // a class that is a service in Zato cannot be deployed
+	MessageServiceInUse = "service_in_use" // a definition refers to a service that the package no longer has
+)
 
 // String returns file:line:column: text.
 func (m Message) String() string {

@@ -161,6 +161,11 @@ func (c *converter) service(j *job) {
 		j.note("service", "it calls the placeholder %s; after you deploy %s, run: signalbox set %s %s service=%s", c.cfg.Placeholder, shownName(name), j.o.typ.kind, importer.Quote(j.as), importer.Quote(shownName(name)))
 	case mapped:
 		j.leave("deploy that service, or map to a different one", "its service %s was mapped to %s, which is not in the cluster", shownName(theirs), shownName(name))
+	case isZatoService(theirs):
+		j.leave("if you need it, write a replacement and import again with --map "+importer.Quote(shownName(theirs))+"=SERVICE",
+			"its service %s is built into Zato, and Signalbox has no equivalent", shownName(theirs))
+	case c.cfg.Code != nil && c.cfg.Code.Broken:
+		j.leave("correct the errors in the code first", "its service %s is not in the cluster, or in a file that could be read", shownName(theirs))
 	default:
 		j.leave("deploy a service with that name, map it to another with --map "+importer.Quote(shownName(theirs))+"=SERVICE, or use --placeholder SERVICE; then import again",
 			"its service %s is not in the cluster", shownName(theirs))
@@ -201,7 +206,7 @@ func (c *converter) demanded(j *job, name string) string {
 		j.leave("add it to the files or create it in the cluster, then import again", "its credential %s is not in the files or the cluster", shownName(name))
 		return ""
 	case s.left():
-		j.leave("create a credential of a supported type, reference it in the file and import again", "its credential %s was skipped: %s", shownName(name), s.reason)
+		j.leave(orElse(s.remedy, "create a credential of a supported type, reference it in the file and import again"), "its credential %s was skipped: %s", shownName(name), s.reason)
 		return ""
 	}
 	return s.as

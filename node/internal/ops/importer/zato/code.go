@@ -12,6 +12,7 @@ import (
 type Code struct {
 	Services      []string
 	Caches        []CacheUse
+	Broken        bool // it has errors, so Services may be incomplete
 	Authorization bool // it mentions the Authorization header
 }
 

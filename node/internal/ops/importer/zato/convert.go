@@ -310,6 +310,9 @@ func (c *converter) result() importer.Result {
 	for _, j := range c.jobs {
 		o := importer.Object{Type: shown(j.o.label()), Name: shownName(j.o.name), Place: place(j.o.file, j.o.line), Outcome: importer.Taken}
 		switch {
+		case j.left() && j.o.isZatoDefault():
+			o.Outcome, o.Reason = importer.Ignored, "Zato creates these objects for its own use"
+			r.Report.Counts.Ignored++
 		case j.left():
 			o.Outcome, o.Reason, o.Remedy = importer.Left, j.reason, j.remedy
 			r.Report.Counts.Left++

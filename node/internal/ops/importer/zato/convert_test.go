@@ -101,7 +101,7 @@ func TestObjects(t *testing.T) {
 		"active or not":         {"channel_rest", `service: s, url_path: /x, is_active: perhaps`, importer.Changed, `"enabled":false`, "neither true nor false"},
 		"timeout":               {"channel_rest", `service: s, url_path: /x, timeout: 1.5`, importer.Taken, `"timeout":"1500ms"`, ""},
 		"timeout of a column":   {"channel_plain_http", `service: s, url_path: /x, timeout: 10, data_format: json`, importer.Taken, `"path":"/x"`, ""},
-		"internal":              {"channel_rest", `service: s, url_path: /x, is_internal: true`, importer.Left, "", "internal to Zato"},
+		"internal":              {"channel_rest", `service: s, url_path: /x, is_internal: true`, importer.Ignored, "", "for its own use"},
 		"delete":                {"channel_rest", `service: s, url_path: /x, should_delete: true`, importer.Left, "", "marks it for deletion"},
 		"gateway":               {"channel_rest", `service: s, url_path: /x, gateway_service_list: [s, t]`, importer.Left, "", "lets the caller choose"},
 		"unknown attribute":     {"channel_rest", `service: s, url_path: /x, colour: blue`, importer.Changed, `"path"`, "colour: unknown attribute"},

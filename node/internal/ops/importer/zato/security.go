@@ -1,6 +1,7 @@
 package zato
 
 import (
+	"fmt"
 	"net/textproto"
 	"regexp"
 	"slices"
@@ -99,6 +100,9 @@ func (c *converter) security(j *job) {
 // to 3.2 and is not since.
 var headerLike = regexp.MustCompile(`(?i)^(http_)?(x[-_][a-z0-9_-]+|authorization|api[-_]?key|[a-z0-9_-]*(api[-_]?key|token))$`)
 
+// minAPIKey is the shortest key that [odb.SecuritySpec] accepts.
+const minAPIKey = 8
+
 func (c *converter) apiKey(j *job) {
 	j.set("type", "apikey")
 	username, header := j.text("username"), j.text("header")
@@ -120,6 +124,9 @@ func (c *converter) apiKey(j *job) {
 		j.set("header", header)
 	}
 	c.secret(j, "key", "password", "secret")
+	if key, ok := j.spec["key"].(string); ok && len(key) < minAPIKey {
+		j.leave(fmt.Sprintf("give %s a key of at least %d characters, in the file and in its clients, and import again", shownName(j.o.name), minAPIKey), "its API key must have at least %d characters", minAPIKey)
+	}
 }
 
 // bearer makes what there is here of the three things that a bearer token is in

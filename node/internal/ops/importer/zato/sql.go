@@ -55,7 +55,8 @@ func (c *converter) sql(j *job) {
 		c.server(j)
 	}
 	if n, ok := integer(j.o.attrs["pool_size"]); ok && n > 0 {
-		j.set("max_open", min(n, 1000))
+		const overflow = 10 // the connections that SQLAlchemy opens beyond pool_size
+		j.set("max_open", min(n, 1000-overflow)+overflow)
 		if n > 1000 {
 			j.note("pool_size", "limited to 1000 connections")
 		}

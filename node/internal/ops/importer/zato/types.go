@@ -72,7 +72,7 @@ func types() []objectType {
 		{family: familySMTP, names: []string{"email_smtp"}, kind: "outgoing", word: "smtp", attrs: mailAttributes, convert: (*converter).smtp},
 		{family: familyIMAP, names: []string{"email_imap"}, kind: "outgoing", word: "imap", attrs: imapAttributes, convert: (*converter).imap},
 		{family: familyFTP, names: []string{"ftp", "outconn_ftp"}, kind: "outgoing", word: "ftp", attrs: ftpAttributes, convert: (*converter).ftp},
-		{family: familySFTP, names: []string{"sftp", "outconn_sftp"}, kind: "outgoing", word: "sftp", attrs: sftpAttributes, convert: (*converter).sftp},
+		{family: familySFTP, names: []string{"sftp", "outconn_sftp", "outgoing_sftp"}, kind: "outgoing", word: "sftp", attrs: sftpAttributes, convert: (*converter).sftp},
 		{family: familyS3, names: []string{"cloud_aws_s3"}, kind: "outgoing", word: "s3", attrs: s3Attributes, convert: (*converter).s3},
 		{family: familyLDAP, names: []string{"ldap", "outgoing_ldap", "outconn_ldap"}, kind: "outgoing", word: "ldap", attrs: ldapAttributes, convert: (*converter).ldap},
 		{family: familyRedis, names: []string{"redis", "outconn_redis"}, kind: "outgoing", word: "redis", attrs: redisAttributes, convert: (*converter).redis},

@@ -120,6 +120,8 @@ func (m *module) operate(ctx context.Context, c *service.Call, t *thread, op str
 		return json.Marshal(c.Job)
 	case "call.settings":
 		return m.settings, nil
+	case "call.user_config":
+		return m.readUserConfig()
 	case "call.async":
 		return m.invokeAsync(c, args) //nolint:contextcheck // the call outlives ctx
 	}

@@ -22,6 +22,7 @@ import (
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/library"
 	sdk "signalbox.internal/node/sdk/python"
+	"signalbox.internal/odb"
 )
 
 // Config says what the engine may use.
@@ -35,6 +36,8 @@ type Config struct {
 	Writable []string // directories that confined workers may read and write
 	Hidden   []string // directories that confined workers cannot read, even below an allowed one
 	Log      *slog.Logger
+	// OpenSecret decrypts a field of a definition. [Engine.Configure] requires it.
+	OpenSecret func(kind, name, pointer string, secret odb.Secret) (string, error)
 
 	WorkerMemory int64       // resident bytes at which a worker is killed; 0 means 512 MiB
 	Memory       int64       // resident bytes of all workers together; 0 means no limit
@@ -53,6 +56,8 @@ type Engine struct {
 	running  sync.WaitGroup // the goroutines of all workers
 	failures atomic.Int64
 	warned   sync.Once // that workers are not confined
+
+	userConfigs atomic.Pointer[map[string]userConfig] // by package
 
 	setup       sync.Mutex // guards the next three fields
 	interpreter Interpreter

@@ -65,18 +65,23 @@ func (m *module) warmUp(ctx context.Context) {
 	}
 }
 
-// Check implements [engine.Engine].
+// Check implements [engine.Engine]. Along with a build error, it returns the warnings and the
+// services that it found nevertheless.
 func (e *Engine) Check(ctx context.Context, src engine.Source) (engine.Checked, error) {
-	m, err := e.build(ctx, src)
+	m, err := e.unpack(ctx, src)
 	if err != nil {
 		return engine.Checked{}, err
 	}
 	defer m.Close()
+	found, err := m.inspect(ctx, src.Names(engine.IsPythonSource))
+	if err == nil {
+		err = m.declare(found)
+	}
 	checked := engine.Checked{Warnings: m.warnings}
 	for _, s := range m.services {
 		checked.Services = append(checked.Services, m.byName[s.Spec().Name].checked)
 	}
-	return checked, nil
+	return checked, err
 }
 
 func (e *Engine) build(ctx context.Context, src engine.Source) (*module, error) {

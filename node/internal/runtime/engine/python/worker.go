@@ -129,7 +129,7 @@ func (w *worker) command(temp string) (*exec.Cmd, error) {
 	m, cfg := w.module, w.module.engine.cfg
 	boot, err := json.Marshal(map[string]any{
 		"network": w.listener.Addr().Network(), "address": w.listener.Addr().String(), "token": w.token,
-		"node": cfg.Node, "root": m.root(), "manifest": map[string]any{"name": m.name, "settings": m.settings, "zato": m.zato},
+		"node": cfg.Node, "root": m.root(), "manifest": map[string]any{"name": m.name, "settings": m.settings, "zato": m.zato, "user_config": m.userConfigNames()},
 		"writable": append([]string{m.root(), temp}, cfg.Writable...), "hidden": append([]string{}, cfg.Hidden...),
 	})
 	if err != nil {

@@ -46,6 +46,9 @@ func (s *deployed) request(c *service.Call) []byte {
 	if c.HTTP != nil {
 		head["http"], head["unparsed"] = engine.HTTPInfo(c.HTTP), c.HTTP.Unparsed
 	}
+	if version := s.module.userConfig().version; version != "" {
+		head["config"] = version
+	}
 	line, _ := json.Marshal(head) //nolint:errcheck // it holds only strings and booleans
 	return append(append(line, '\n'), c.Input...)
 }

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from types import ModuleType
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Protocol
 
 from .call import Handler
 
@@ -15,8 +15,10 @@ if TYPE_CHECKING:
 ADAPTERS = ("signalbox.runtime.native", "signalbox.zato.adapter")
 """The modules that define a subclass of Adapter named ADAPTER. A serving worker imports only those that its package uses."""
 
-Report = Callable[[str, int, str], None]
-"""Receives a file of the package, a line and a message."""
+
+class Report(Protocol):
+    def __call__(self, file: str, line: int, text: str, code: str = "", *, error: bool = False) -> None:
+        """Receives a warning or an error about a file of the package. See api.BuildMessage for the codes."""
 
 
 @dataclass
@@ -53,7 +55,11 @@ class Adapter:
         raise NotImplementedError
 
     def check(self, trees: dict[str, "ast.Module"], warn: Report) -> None:
-        """Reports warnings from the syntax trees."""
+        """Starts an inspection, before any file is imported."""
+
+    def review(self, trees: dict[str, "ast.Module"], reached: set[str], failed: set[str], warn: Report) -> Iterable[Declaration]:
+        """Checks the files that services can reach. It returns the presumed services of the entries that failed to import."""
+        return ()
 
     def uses(self, node: "ast.AST") -> Iterable[tuple[str, "ast.expr"]]:
         """Returns the kind and the name expression of each service or connection that a node refers to."""

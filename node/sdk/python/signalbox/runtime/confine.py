@@ -13,6 +13,23 @@ _SCOPE_SIGNAL = 2
 _SYSTEM = ("/usr", "/lib", "/lib64", "/bin", "/sbin", "/etc", "/etc/resolv.conf", "/proc", "/sys", "/nix/store")
 _DEVICES = ("/dev/null", "/dev/zero", "/dev/random", "/dev/urandom", "/dev/shm")
 
+_readable: list[str] = []
+_writable: list[str] = []
+
+
+def _within(path: str, trees: list[str]) -> bool:
+    return any((path + os.sep).startswith(os.path.join(tree, "")) for tree in trees)
+
+
+def is_readable(path: str) -> bool:
+    """Reports whether the rules allow reading an absolute path, even if this system does not enforce them."""
+    return _within(path, _readable)
+
+
+def is_writable(path: str) -> bool:
+    """Reports the same for writing."""
+    return _within(path, _writable)
+
 
 def _without(path: str, hidden: list[str]) -> Iterator[str]:
     """Yields the largest trees in `path` that contain nothing hidden. Landlock has no deny rules."""
@@ -34,6 +51,8 @@ def confine(writable: list[str], hidden: list[str]) -> str:
 
     It must run before any thread starts. It returns why the process is not confined, or "".
     """
+    _readable[:] = [*_SYSTEM, sys.prefix, sys.base_prefix, sys.executable, *sys.path]
+    _writable[:] = [*_DEVICES, *writable]
     if sys.platform != "linux":
         return "Landlock requires Linux"
     try:
@@ -56,8 +75,7 @@ def confine(writable: list[str], hidden: list[str]) -> str:
     attributes = struct.pack("=QQQ", everything, 0, _SCOPE_SIGNAL if abi >= 6 else 0)
     ruleset = call(_CREATE_RULESET, attributes, len(attributes), 0)
     hidden = [os.path.realpath(path) for path in hidden]
-    readable = [*_SYSTEM, sys.prefix, sys.base_prefix, sys.executable, *sys.path]
-    for paths, access in ((readable, _EXECUTE | _READ_FILE | _READ_DIR), ([*_DEVICES, *writable], everything)):
+    for paths, access in ((_readable, _EXECUTE | _READ_FILE | _READ_DIR), (_writable, everything)):
         for tree in {tree for path in paths for tree in _without(os.path.realpath(path), hidden)}:
             try:
                 fd = os.open(tree, os.O_PATH)

@@ -21,6 +21,8 @@ class Package:
         self.manifest = manifest
         """The package's name and settings."""
         self.node = node
+        self.import_file = path if os.path.isfile(path := self.path(".import.json")) else ""
+        """The file that `signalbox import zato` adds for its check, and that is never deployed."""
         self._roots: list[str] = []
         self._adapters: dict[str, Adapter] = {}
         for folder in ("src", "", "vendor"):

@@ -4,11 +4,12 @@ import json
 import logging
 from collections.abc import Iterable, Iterator
 from types import ModuleType
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from ..runtime import faults
 from ..runtime.adapter import Adapter, Declaration, Report
 from ..runtime.call import Call
+from ..runtime.package import Package
 from .scope import Handoff, Scope
 
 if TYPE_CHECKING:
@@ -18,9 +19,14 @@ if TYPE_CHECKING:
 
 
 def _declaration(runner: "Runner", file: str, line: int) -> Declaration:
+    from . import config
+
     def handle(call: Call, body: bytes) -> bytes:
         line, _, data = body.partition(b"\n")  # see request in zato.go
         head = json.loads(line)
+        if (version := head.get("config", "")) != config.version:
+            current: Any = call.host("call.user_config", None) if version else {"version": "", "files": {}}
+            config.store(current["version"], current["files"])
         handoff = call.handoff if isinstance(call.handoff, Handoff) else None
         return runner.run(
             Scope(call.host, call.invoke, call.cid, call.channel, data, head.get("http"), head.get("unparsed") or {}, handoff)
@@ -30,8 +36,11 @@ def _declaration(runner: "Runner", file: str, line: int) -> Declaration:
 
 
 class Zato(Adapter):
-    _warn: Report | None = None
-    _lines: dict[tuple[str, str], int] | None = None
+    def __init__(self, package: Package) -> None:
+        super().__init__(package)
+        self._warn: Report | None = None  # None except during an inspection
+        self._lines: dict[tuple[str, str], int] = {}
+        self._outcomes: dict[tuple[str, str], str] = {}  # see Review.classes
 
     def entries(self, trees: dict[str, "ast.Module"]) -> list[str]:
         from . import syntax
@@ -47,12 +56,20 @@ class Zato(Adapter):
     def check(self, trees: dict[str, "ast.Module"], warn: Report) -> None:
         import ast
 
-        from . import syntax
-
         self._warn = warn
         self._lines = {(file, n.name): n.lineno for file, tree in trees.items() for n in ast.walk(tree) if isinstance(n, ast.ClassDef)}
-        for problem in syntax.unsupported(trees):
-            warn(*problem)
+
+    def review(self, trees: dict[str, "ast.Module"], reached: set[str], failed: set[str], warn: Report) -> Iterable[Declaration]:
+        from .review import Review
+
+        review = Review(self.package, trees, warn)
+        review.code(reached)
+        review.classes(self._outcomes, failed)
+        presumed = {cls.service_name: cls for cls in review.presumed(failed)}
+        return [
+            Declaration(name, lambda call, body: b"", cls.file, cls.node.lineno, lambda: {"unparsed": True})
+            for name, cls in presumed.items()
+        ]
 
     def uses(self, node: "ast.AST") -> Iterable[tuple[str, "ast.expr"]]:
         from . import syntax
@@ -63,18 +80,24 @@ class Zato(Adapter):
         from . import config, imports
 
         imports.install(self.package)
-        config.load(faults.root)  # an invalid file stops the deployment
+        for _, path, text in config.packaged(faults.root):
+            config.parse(text, path)  # an invalid file stops the deployment
 
     def discover(self, modules: dict[str, ModuleType]) -> Iterable[Declaration]:
-        from . import imports, service
+        from . import config, imports, service
 
         imports.add_builtins()
         found: dict[str, Declaration] = {}
+        profiles = set()
         for file, module in modules.items():
             for runner, line in self._runners(file, module):
                 if (earlier := found.get(runner.name)) and self._warn:
-                    self._warn(file, line, f"this class replaces the service {runner.name} at {earlier.file}:{earlier.line}")
+                    self._warn(
+                        file, line, f"this class replaces the service {runner.name} at {earlier.file}:{earlier.line}", "not_deployed"
+                    )
+                profiles.add(runner.profile)
                 found[runner.name], service.local[runner.name] = _declaration(runner, file, line), runner.cls
+        config.profile = self.package.manifest.get("zato") or min(profiles, default="4.1")
         return found.values()
 
     def _runners(self, file: str, module: ModuleType) -> Iterator[tuple["Runner", int]]:
@@ -84,15 +107,21 @@ class Zato(Adapter):
         for cls in dict.fromkeys(value for value in list(vars(module).values()) if isinstance(value, type)):
             if not issubclass(cls, Service) or cls.__module__ != module.__name__:
                 continue
+            key = file, cls.__name__
             if not overrides(cls, "handle") and not any(name.startswith("handle_") for name in dir(cls)):
-                continue  # a base class
-            line = (self._lines or {}).get((file, cls.__name__), 1)
+                self._outcomes[key] = "it is a base class" if cls.__subclasses__() else "it has no handle method; add one"
+                continue
+            line, self._outcomes[key] = self._lines.get(key, 1), ""
             try:
                 runner = Runner(cls, self.package.manifest.get("zato"))
             except Exception as error:
                 if cls.__subclasses__() and not isinstance(error, TypeError):
-                    continue  # a base class whose get_name is abstract
-                raise SyntaxError(f"{cls.__name__}: {error}", (self.package.path(file), line, 1, None)) from error
+                    self._outcomes[key] = "it is a base class whose get_name fails"
+                elif self._warn:
+                    self._warn(file, line, f"SyntaxError: {cls.__name__}: {error}", error=True)
+                else:
+                    raise
+                continue
             ignored = [hook for hook in OLD_HOOKS if overrides(cls, hook)] + (["SimpleIO"] if hasattr(cls, "SimpleIO") else [])
             if ignored and runner.profile == "4.1" and self._warn:
                 self._warn(file, line, f"the profile 4.1 ignores {', '.join(ignored)}; remove zato from signalbox.yaml, or set it to 3.2")
@@ -100,6 +129,8 @@ class Zato(Adapter):
             if cls.before_add_to_store(logger):
                 cls.after_add_to_store(logger)
                 yield runner, line
+            else:
+                self._outcomes[key] = "its before_add_to_store returned a false value"
 
 
 ADAPTER = Zato

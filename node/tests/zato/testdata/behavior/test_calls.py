@@ -152,8 +152,23 @@ def test_cache_holds_objects():
 
 
 def test_user_config():
-    main = {"URL": "http://x/?a=1", "quoted": "a, #b", "list": ["a", "b, c"], "empty": "", "text": "one\ntwo", "inner": {"n": "1"}}
-    assert within(lambda s: s.user_config.crm) == {"Main": main, "other": {"n": "2"}}
+    main = {"URL": "http://x/?a=1", "quoted": "a, #b", "list": ["a", "b, c"], "empty": "", "text": "one\ntwo", "inner": {"n": 1}}
+    assert within(lambda s: s.user_config.crm) == {"Main": main, "other": {"n": 2}}
+
+
+def test_user_config_by_profile():
+    text = "a = 007\nb = Off\nc = 1, None\nd = \"{'k': [1]}\"\ne = $lang  # comment\nf = $$5\n"
+    same = {"d": {"k": [1]}, "f": "$$5"}
+    old = {"a": "007", "b": "Off", "c": ["1", "None"], **same}
+    wanted = {"3.0": {**old, "e": "C.UTF-8"}, "3.2": {**old, "e": "$lang"}, "4.1": {"a": 7, "b": False, "c": [1, None], "e": "$lang", **same}}
+    before = config.profile
+    try:
+        for config.profile, values in wanted.items():
+            assert config.parse_typed(text, "f") == values
+        config.profile = "3.0"
+        assert "f:1: the value names an environment variable" in message(config.parse_typed, "a = $absent", "f")
+    finally:
+        config.profile = before
 
 
 def test_user_config_property():
@@ -164,6 +179,7 @@ def test_user_config_property():
     for text in long + ["".join(generator.choices(pieces, k=generator.randrange(24))) for _ in range(5000)]:
         try:
             config.parse(text, "f")
+            config.parse_typed(text[:2000], "f")
         except config.ConfigError as error:
             assert str(error).startswith("f:"), text
 
@@ -214,7 +230,7 @@ def message(work, *args):
 
 
 def test_messages():
-    assert "user_config has no file cr; the package's user-conf folders have: crm" in message(within, lambda s: s.user_config.cr)
+    assert "user_config has no file cr; the package has: crm" in message(within, lambda s: s.user_config.cr)
     assert "declares no output" in message(lambda: within(lambda s: setattr(s.response.payload, "a", 1), profile="3.2"))
     assert message(request, Echo, {"id": "x"}).endswith("id is not a valid integer")
 
