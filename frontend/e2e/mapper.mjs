@@ -20,23 +20,24 @@ export default async function mapper(kit) {
   const up = await kit.cluster({ demo: false })
   const received = []
   const server = createServer((request, response) => void text(request).then((body) => {
-    if (body !== '') received.push({ method: request.method, url: request.url, body })
+    if (body !== '') received.push({ method: request.method, url: request.url, body, ...(request.headers['x-tenant'] && { tenant: request.headers['x-tenant'], key: request.headers['x-key'] }) })
     return request.url === '/soap' ? response.setHeader('Content-Type', 'text/xml').end(envelope) : response.writeHead(request.url.endsWith('/bad') ? 400 : 200).end()
   })).listen(0, '127.0.0.1')
   await once(server, 'listening')
   const id = await kit.add(up, 'Mapper')
-  const env = { ...kit, ...helpers(kit, up), up, received, remote: `http://127.0.0.1:${server.address().port}` }
+  const env = { ...kit, ...helpers(kit, up), up, id, received, remote: `http://127.0.0.1:${server.address().port}` }
   try {
     await kit.on(id, async () => {
       const definitions = [
         { kind: 'outgoing', name: 'shop', spec: { type: 'sql', driver: 'sqlite', database: 'shop.sqlite', init: [table] } },
         { kind: 'outgoing', name: 'erp', spec: { type: 'http', url: `${env.remote}/soap`, allow: ['127.0.0.1'] } },
+        { kind: 'security', name: 'carrier.key', spec: { type: 'apikey', username: 'carrier', header: 'X-Key', key: 'key-of-the-carrier-api' } },
         { kind: 'dictionary', name: 'countries', spec: { table: 'erp,iso\nD,DE\nA,AT' } },
         { kind: 'monitoring', name: 'main', spec: { messages: { keep: 'all', content: 'all' } } },
       ]
       await env.post('apply', { documents: definitions.map((one) => ({ name: 'e2e.json', text: JSON.stringify(one) })) })
       await env.post('deploy', { packages: [{ name: 'e2e', files: { 'tools.ts': { text: tools } } }] })
-      for (const scenario of [csvToTable, reopen, oddNames, jsonToREST, messageToFile, xmlToSOAP]) await scenario(env)
+      for (const scenario of [csvToTable, reopen, oddNames, jsonToREST, messageToFile, xmlToSOAP, orderToOpenAPI]) await scenario(env)
     })
   } finally {
     server.closeAllConnections()
@@ -73,8 +74,8 @@ function helpers({ page, api, at, button, heading }, up) {
       await button('Upload file').waitFor()
       await fill('Name', name)
     },
-    async upload(name, content) {
-      const [chooser] = await Promise.all([page.waitForEvent('filechooser'), button('Upload file').click()])
+    async upload(name, content, label = 'Upload file') {
+      const [chooser] = await Promise.all([page.waitForEvent('filechooser'), button(label).click()])
       await chooser.setFiles({ name, mimeType: 'application/octet-stream', buffer: Buffer.from(content) })
     },
     /** Creates the integration, runs the tests of its package, and makes a file channel poll faster. */
@@ -264,5 +265,71 @@ async function xmlToSOAP({ page, step, start, choose, upload, fill, select, crea
     drop('book-in', 'book.xlsx', book)
     const [row] = await until(async () => { const all = await query('book.db', 'SELECT * FROM book'); return all.length > 0 && all })
     assert.equal(Object.values(row).join('|'), '007|19.9|2026-01-31')
+  })
+}
+
+const carrier = (url) => `openapi: 3.1.0
+servers: [{url: "${url}/v1"}]
+paths:
+  /shipments: {get: {}, post: {requestBody: {content: {text/csv: {}}}}}
+  /depots: {post: {requestBody: {content: {application/json: {schema: {$ref: other.yaml}}}}}}
+  /shipments/{order-id}:
+    put:
+      summary: Ship an order
+      parameters: [{name: order-id, in: path}, {name: X-Tenant, in: header, required: true}, {name: mode, in: query, required: true, schema: {enum: [air, road]}}]
+      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Shipment"}}}}
+components:
+  securitySchemes: {key: {type: apiKey, in: header, name: X-Key}}
+  schemas:
+    Shipment:
+      required: [buyerName]
+      properties:
+        buyerName: {type: string, maxLength: 40}
+        placed: {type: string, format: date}
+        depot: {properties: {id: {type: integer}}}
+        lines: {items: {properties: {sku: {type: string}, price: {type: number}}}}
+`.replaceAll('\n', '\r\n')
+
+async function orderToOpenAPI({ page, step, look, at, api, app, post, start, choose, fill, select, upload, create, button, heading, received, remote, up, id }) {
+  await step('a JSON order is sent to an operation of an OpenAPI document, and gets a business key', async () => {
+    await start('ship')
+    for (const card of ['REST', 'Public', 'HTTP API']) await choose(card)
+    await upload('order.json', order('1'))
+    await upload('carrier.yaml', Buffer.from(`\ufeff${carrier(remote)}`, 'utf16le'), 'Upload OpenAPI document')
+    await page.getByText('1 warning').click()
+    await select('Security definition', 'carrier.key')
+    await select('Operation', 'PUT /shipments/{order-id} – Ship an order')
+    await select('Source of {order-id}', 'id')
+    await fill('Constant or default of headers.X-Tenant', 'acme')
+    await fill('Constant or default of query.mode', 'air')
+    await select('Business keys', 'id')
+    await page.getByText('1 result, 0 rejected records.').waitFor()
+    await look('mapper-openapi')
+    await button('Use an example instead').scrollIntoViewIfNeeded()
+    await look('mapper-openapi-target')
+    await create('ship', 'ship.forward')
+    received.length = 0
+    assert.equal((await fetch(`${up.traffic}/ship`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: order('4712') })).status, 200)
+    const body = '{"buyerName":"Ada","placed":"2026-11-23","lines":[{"price":1249.5,"sku":"A"},{"price":2.5,"sku":"B"}]}'
+    assert.deepEqual(received, [{ method: 'PUT', url: '/v1/shipments/4712?mode=air', body, tenant: 'acme', key: 'key-of-the-carrier-api' }])
+  })
+  await step('the mapping reopens without its document, and its business keys can be replaced', async () => {
+    await at('/services/ship.forward')
+    await page.getByRole('link', { name: 'Edit mapping' }).click()
+    await upload('order.json', order('1'))
+    await page.getByRole('combobox', { name: 'Business keys' }).press('Backspace')
+    await select('Business keys', 'buyer.no')
+    await button('Deploy mapping').click()
+    await heading('ship.forward')
+    assert.deepEqual((await api('definitions/channel/ship')).body.spec.track, { no: 'buyer.no' })
+  })
+  await step('a support user finds the order by its number', async () => {
+    const account = { name: 'desk', role: 'support', password: 'correct horse battery staple' }
+    await post('accounts', account)
+    await app(`clusters/${id}/sign-in`, { method: 'POST', body: { account: account.name, password: account.password } })
+    await at('/messages')
+    await fill('Key or text', '4712')
+    await page.keyboard.press('Enter')
+    await page.locator('.key-timeline').getByText(/PUT \/v1\/shipments\/.* → 200/).waitFor()
   })
 }

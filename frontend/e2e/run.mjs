@@ -18,7 +18,7 @@ import start from './start.mjs'
  */
 const lanes = [{
   theme: 'dark',
-  clustered: ['screens', 'navigation', 'labels', 'manual', 'monitoring', 'services', 'npm', 'editor', 'files', 'queues', 'keys', 'security', 'secondfactor', 'clusters'],
+  clustered: ['screens', 'navigation', 'labels', 'manual', 'monitoring', 'services', 'npm', 'editor', 'openapi', 'files', 'queues', 'keys', 'security', 'secondfactor', 'clusters'],
   standalone: ['incident', 'charts', 'guide', 'mapper', 'setup', 'local', 'home', 'full'],
 }, {
   theme: 'light',

@@ -31,6 +31,8 @@ export interface Choices {
   table?: string
   url: string
   allow?: string
+  /** The security definition of a new HTTP connection. */
+  security?: string | undefined
   apiPath: string
   outboxFolder?: string
 }
@@ -96,7 +98,7 @@ function targetConnection(c: Choices): NewDefinition | undefined {
   const networks = allow.split(/[\s,]+/).filter(Boolean)
   return {
     sql: { kind: 'outgoing', name: `${c.name}.db`, spec: { type: 'sql', driver: 'sqlite', database: `${c.name}.sqlite`, init: [createTable(table, 'sqlite')] } },
-    http: { kind: 'outgoing', name: `${c.name}.api`, spec: { type: 'http', url: c.url.trim(), ...(networks.length > 0 && { allow: networks }) } },
+    http: { kind: 'outgoing', name: `${c.name}.api`, spec: { type: 'http', url: c.url.trim(), ...(networks.length > 0 && { allow: networks }), ...(c.security && { security: c.security }) } },
     file: folder(`${c.name}.outbox`, outboxFolder),
     respond: undefined,
   }[c.target]

@@ -2,13 +2,16 @@
 import { Button, Menu, TextInput } from '@mantine/core'
 import { useState } from 'react'
 import type { Opened } from '../../api/files'
+import type { Cluster } from '../../api/types'
 import { FileList } from '../../shared/packages/FileList'
-import { dependencyFile, type Files, firstFile, pathFault, settingsFile } from '../../shared/packages/files'
+import { dependencyFile, type Files, firstFile, isPython, pathFault, settingsFile } from '../../shared/packages/files'
 import { Dialog } from '../../shared/ui/Dialog'
 import { pickFiles } from '../../shared/ui/file'
 import { t } from '../../text'
+import { fileConflict, ImportOpenApi } from './ImportOpenApi'
 
 interface Props {
+  cluster: Cluster
   files: Files
   chosen: string
   /** Files with faults, and files that were changed. */
@@ -20,8 +23,9 @@ interface Props {
   onPicked: (opened: Opened) => void
 }
 
-export function FileSide({ files, chosen, faulty, changed, onChoose, onChange, onPicked }: Props) {
+export function FileSide({ cluster, files, chosen, faulty, changed, onChoose, onChange, onPicked }: Props) {
   const [naming, setNaming] = useState<'new' | 'rename'>()
+  const [importing, setImporting] = useState(false)
   const { [chosen]: file, ...others } = files
   const name = (to: string) => {
     onChange(naming === 'rename' ? { ...others, [to]: file ?? {} } : { ...files, [to]: { text: '' } }, to)
@@ -36,11 +40,18 @@ export function FileSide({ files, chosen, faulty, changed, onChoose, onChange, o
           <Menu.Dropdown>
             <Menu.Item onClick={() => setNaming('new')}>{t('files.new')}</Menu.Item>
             <Menu.Item onClick={() => pickFiles({ multiple: true, title: t('package.pick') }, onPicked)}>{t('files.pick')}</Menu.Item>
+            {!isPython(files) && <Menu.Item onClick={() => setImporting(true)}>{t('openapi.add')}</Menu.Item>}
           </Menu.Dropdown>
         </Menu>
         {file && chosen !== dependencyFile && <Button size="compact-xs" variant="subtle" onClick={() => setNaming('rename')}>{t('files.rename')}</Button>}
         {file && <Button size="compact-xs" variant="subtle" onClick={() => onChange(others, firstFile(others, undefined))}>{t('files.remove')}</Button>}
       </div>
+      {importing && (
+        <ImportOpenApi
+          cluster={cluster} conflict={(client) => fileConflict(files, client)} onClose={() => setImporting(false)}
+          onDone={({ path, source }) => { onChange({ ...files, [path]: { text: source } }, path); setImporting(false) }}
+        />
+      )}
       {naming && <NamePath files={files} first={naming === 'rename' ? chosen : 'src/'} title={t(`files.${naming}`)} onName={name} onClose={() => setNaming(undefined)} />}
     </div>
   )

@@ -71,7 +71,7 @@ export function PackageEditor({ cluster, name, now, start, place, discard }: Pro
       {behind && <Behind cluster={cluster} service={now.services[0]} onShow={() => setStep('conflict')} />}
       <FixBar cluster={cluster} fix={fix} deployed={now?.hash} edited={changed.size > 0} />
       <div className="package">
-        <FileSide files={files} chosen={path} faulty={faulty} changed={changed} onChoose={(next) => { setPath(next); setAt(undefined) }} onChange={change} onPicked={take} />
+        <FileSide cluster={cluster} files={files} chosen={path} faulty={faulty} changed={changed} onChoose={(next) => { setPath(next); setAt(undefined) }} onChange={change} onPicked={take} />
         <div className="main-part">
           <FileEditor cluster={cluster} files={files} path={path} at={at} diagnostics={diagnostics} marker={fix.marker?.file === path ? fix.marker : undefined} onSave={review} onChange={(text) => change({ ...files, [path]: { text } }, path)} />
           <Panel cluster={cluster} name={name} files={files} check={check} types={types} messages={messages} warnings={warnings} fix={fix} onGo={goTo} />

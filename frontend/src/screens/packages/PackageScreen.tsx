@@ -6,7 +6,7 @@ import { type Opened, useDropped } from '../../api/files'
 import { problemOf } from '../../api/http'
 import { useServices } from '../../api/queries'
 import { may } from '../../api/role'
-import type { Cluster, Service } from '../../api/types'
+import type { Cluster, GeneratedClient, Service } from '../../api/types'
 import { forgetDraft, justMade, readDraft, wasJustMade, writeDraft } from '../../shared/packages/drafts'
 import { type Draft, type Files, inForce, isPython, nameIn, withDraft } from '../../shared/packages/files'
 import { fetchSource, useSource } from '../../shared/packages/queries'
@@ -18,6 +18,7 @@ import { pickFiles } from '../../shared/ui/file'
 import { notify } from '../../shared/ui/notice'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
+import { ImportOpenApi } from './ImportOpenApi'
 import { PackageEditor } from './PackageEditor'
 import { read } from './picked'
 import { type PackageLanguage, template } from './template'
@@ -128,8 +129,32 @@ function NewPackage({ cluster, services }: { cluster: Cluster; services: Service
         <Button variant="default" onClick={() => pick(false)}>{t('package.fromFiles')}</Button>
         <span className="quiet small">{t('package.drop')}</span>
       </div>
+      <FromOpenApi cluster={cluster} services={services} name={name.trim()} />
       {fault && <div className="box bad" role="alert">{fault}</div>}
       <div><CopyCommand words={['new', ...(language === 'python' ? ['--python'] : []), name.trim() || 'orders']} /></div>
+    </div>
+  )
+}
+
+/** Without a name, the package is named after the connection. */
+function FromOpenApi({ cluster, services, name }: { cluster: Cluster; services: Service[]; name: string }) {
+  const [open, setOpen] = useState(false)
+  const conflict = (_: GeneratedClient, connection: string) => {
+    const wanted = name || connection
+    if (inForce(services, wanted)) return t('package.taken', { name: wanted })
+    return readDraft(cluster.id, wanted) ? t('package.hasDraft', { name: wanted }) : undefined
+  }
+  const begin = ({ path, source, example }: GeneratedClient, connection: string) => {
+    const wanted = name || connection
+    const files = Object.fromEntries(Object.entries({ ...example, [path]: source }).map(([file, text]) => [file, { text }]))
+    if (!writeDraft(cluster.id, wanted, { base: '', from: '', opened: {}, files })) throw new Error(t('openapi.noStorage'))
+    justMade(wanted)
+    go(href(['c', cluster.id, 'package', wanted], { file: 'src/example.ts' }))
+  }
+  return (
+    <div>
+      <Button variant="default" onClick={() => setOpen(true)}>{t('openapi.start')}</Button>
+      {open && <ImportOpenApi cluster={cluster} conflict={conflict} onDone={begin} onClose={() => setOpen(false)} />}
     </div>
   )
 }

@@ -35,6 +35,7 @@ export function FieldsSection({ mapper }: { mapper: MapperForm }) {
             data={[{ value: 'fail', label: t('mapper.invalid.fail') }, { value: 'report', label: t('mapper.invalid.report') }]}
           />
         )}
+        {(sources.length > 0 || mapping.track) && <KeySelect mapper={mapper} />}
       </div>
       {mapping.fields.length === 0
         ? <p className="quiet">{t('mapper.fields.empty')}</p>
@@ -46,6 +47,16 @@ export function FieldsSection({ mapper }: { mapper: MapperForm }) {
         )}
       {mapping.fields.length > 0 && unused.length > 0 && <p className="small quiet mapper-wrap">{t('mapper.unused', { names: unused.slice(0, 30).join(', ') + (unused.length > 30 ? ', …' : '') })}</p>}
     </Panel>
+  )
+}
+
+function KeySelect({ mapper: { mapping: { track = [] }, sources, update } }: { mapper: MapperForm }) {
+  const named = sources.map((one) => one.path).filter((path) => path.at(-1) !== 0 && path.length > 0)
+  return (
+    <MultiSelect
+      label={t('mapper.track')} description={t('mapper.track.help')} searchable limit={100} maxValues={16}
+      data={options([...named, ...track])} value={track.map(keyOf)} onChange={(keys) => update({ track: keys.map(pathOf) })}
+    />
   )
 }
 

@@ -37,7 +37,7 @@ export function SampleSection({ mapper }: { mapper: MapperForm }) {
   const load = useMutation({
     mutationFn: async (read: () => Promise<[string, Blob]>) => sampleOf(...await read()),
     // Another kind of document has other lists.
-    onSuccess: (loaded) => update({ ...loaded, ...(!isDeployed && loaded.detected.format !== draft.detected.format && { each: undefined, reading: {}, edits: {} }) }),
+    onSuccess: (loaded) => update({ ...loaded, ...(!isDeployed && loaded.detected.format !== draft.detected.format && { each: undefined, track: undefined, reading: {}, edits: {} }) }),
   })
   const upload = () => pickFiles({ title: t('mapper.sample') }, ({ files: [file] }) => {
     setMode(undefined)

@@ -9,6 +9,7 @@ import { Cards } from '../Cards'
 import { ConnectionSelect, type Form, ofKind, Text } from '../fields'
 import { emptyTargets, isNewTable } from './draft'
 import { isMapped, type Target } from './model'
+import { OperationFields } from './OperationFields'
 import { useTables } from './queries'
 import { columnName, drivers, type SQLTarget } from './sql'
 import type { MapperForm } from './useMapper'
@@ -18,6 +19,7 @@ const kinds = ['sql', 'http', 'soap', 'file'] as const
 
 export function TargetSection({ mapper, form }: { mapper: MapperForm; form: Form }) {
   const { draft: { target, choices }, update, isDeployed } = mapper
+  const isDescribed = target.kind === 'http' && (target.operation ?? mapper.draft.document) !== undefined
   const cards = kinds.map((value) => ({ value, icon: icons[value], title: value === 'soap' ? 'SOAP' : t(`guide.target.${value}`), help: t(`mapper.target.${value}`) }))
   const choose = (kind: Target['kind']) => update({ target: emptyTargets[kind], key: undefined, edits: {}, choices: { ...choices, target: kind === 'soap' ? 'http' : kind, connection: '' } })
   return (
@@ -25,13 +27,14 @@ export function TargetSection({ mapper, form }: { mapper: MapperForm; form: Form
       {isDeployed
         ? <p>{t('guide.connection')}: <a href={href(['c', form.cluster.id, 'd', 'outgoing', choices.connection])}>{choices.connection}</a></p>
         : <><Cards label={t('guide.target')} cards={cards} value={target.kind} onChange={choose} /><ConnectionFields mapper={mapper} form={form} /></>}
-      {target.kind !== 'sql' && <ExampleFields mapper={mapper} target={target} />}
+      {target.kind === 'http' && <OperationFields mapper={mapper} target={target} />}
+      {target.kind !== 'sql' && !isDescribed && <ExampleFields mapper={mapper} target={target} />}
       {target.kind === 'sql' && (isNewTable(mapper.draft) ? <NewTable mapper={mapper} form={form} /> : <ExistingTable mapper={mapper} target={target} />)}
     </Panel>
   )
 }
 
-function ConnectionFields({ mapper: { draft: { target, choices }, update }, form }: { mapper: MapperForm; form: Form }) {
+function ConnectionFields({ mapper: { draft: { target, choices, document }, update }, form }: { mapper: MapperForm; form: Form }) {
   const options = connectionsFor(choices.target, ofKind(form.existing, 'outgoing'))
   const choose = (connection: string) => {
     const driver = driverOf(options.find((one) => one.name === connection)) ?? 'sqlite'
@@ -50,6 +53,12 @@ function ConnectionFields({ mapper: { draft: { target, choices }, update }, form
         {isNew && target.kind === 'file' && <Text form={form} field="outboxFolder" label={t('guide.outboxFolder')} />}
       </div>
       {isNew && target.kind === 'http' && <Text form={form} field="allow" label={t('guide.allow')} description={t('guide.allow.help')} placeholder="10.20.0.0/16" />}
+      {isNew && target.kind === 'http' && (
+        <Select
+          label={t('openapi.security')} description={document?.authentication.join('; ')} placeholder={t('openapi.noSecurity')} searchable limit={100}
+          data={ofKind(form.existing, 'security').map((one) => one.name)} value={choices.security ?? null} onChange={(name) => form.set({ security: name ?? undefined })}
+        />
+      )}
     </>
   )
 }

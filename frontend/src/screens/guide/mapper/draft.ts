@@ -1,5 +1,6 @@
 // What the user has entered, and the mapping and plan that follow from it. It has no side effects.
 import { getAt, setAt } from '../../../api/pointer'
+import type { ClientOperation } from '../../../api/types'
 import type { Files } from '../../../shared/packages/files'
 import { serviceName } from '../../../shared/packages/templates'
 import { t } from '../../../text'
@@ -16,6 +17,16 @@ export interface Sample {
   base64: string
 }
 
+/** An uploaded OpenAPI document, with the operations that can be mapped. */
+export interface ApiDocument {
+  name: string
+  text: string
+  url: string
+  operations: ClientOperation[]
+  authentication: string[]
+  warnings: string[]
+}
+
 /** Whatever is undefined or absent here is proposed from the sample and the target. */
 export interface Draft {
   choices: Choices
@@ -27,6 +38,8 @@ export interface Draft {
   each?: Path | undefined
   report: boolean
   target: Target
+  document?: ApiDocument | undefined
+  track?: Path[] | undefined
   key?: string[] | undefined
   /** By the key of the column's path. */
   edits: Record<string, Partial<Field>>
@@ -43,11 +56,11 @@ export const newDraft = (choices: Choices): Draft => ({ choices, detected: { for
 
 /** A draft in which nothing that the mapping has decided is proposed again. */
 export function draftOf(mapping: Mapping, choices: Choices): Draft {
-  const { name, inbox, connection, reading, each, report, target, fields } = mapping
+  const { name, inbox, connection, reading, each, report, target, fields, track } = mapping
   const edits = fields.map(({ target: path, type, from, separator, prefix, lookup, value, read, write, places }) => [keyOf(path), { type, from, separator, prefix, lookup, value, read, write, places }])
   return {
     choices: { ...choices, name, inbox, connection, source: inbox === '' ? 'http' : 'file' },
-    detected: reading, reading, each, report, target, key: target.kind === 'sql' ? target.key : undefined, edits: Object.fromEntries(edits) as Draft['edits'],
+    detected: reading, reading, each, report, target, track, key: target.kind === 'sql' ? target.key : undefined, edits: Object.fromEntries(edits) as Draft['edits'],
   }
 }
 
@@ -85,7 +98,7 @@ export interface Parts {
 }
 
 export function mappingOfDraft(draft: Draft, { reading, sources, columns, keys, service }: Parts): Mapping {
-  const { choices, report } = draft
+  const { choices, report, track = [] } = draft
   const each = eachOf(draft, sources)
   let fields = columns.map((column): Field => ({ ...propose(column, sources, each), ...draft.edits[keyOf(column.target)] }))
   let { target } = draft
@@ -98,7 +111,7 @@ export function mappingOfDraft(draft: Draft, { reading, sources, columns, keys, 
   const { prerequisites, trigger } = planOf(choices, '', undefined)
   return {
     name: choices.name, service: service ?? serviceName(choices.name, choices.target), inbox: choices.source === 'file' ? String(trigger.spec.connection) : '',
-    reading, each, report, connection: choices.connection || (prerequisites.at(-1)?.name ?? ''), target, fields,
+    reading, each, report, connection: choices.connection || (prerequisites.at(-1)?.name ?? ''), target, fields, ...(track.length > 0 && { track }),
   }
 }
 
@@ -135,7 +148,8 @@ export const withSettings = (spec: unknown, settings: Settings) =>
 /** A channel's spec with only the settings that an edit of its mapping has changed. */
 export function updatedChannel(spec: unknown, before: Mapping, after: Mapping): Record<string, unknown> {
   const old = channelSettings(before)
-  return withSettings(spec, Object.fromEntries(Object.entries(channelSettings(after)).filter(([path, value]) => value !== old[path])))
+  const now = channelSettings(after)
+  return withSettings(spec, Object.fromEntries(Object.keys({ ...old, ...now }).filter((path) => now[path] !== old[path]).map((path) => [path, now[path]])))
 }
 
 export const patternOf = (draft: Draft) => draft.pattern ?? `*${/\.\w{1,10}$/.exec(draft.sample?.name ?? '')?.[0].toLowerCase() ?? `.${readingOf(draft).format}`}`

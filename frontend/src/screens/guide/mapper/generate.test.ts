@@ -35,6 +35,15 @@ it.each(drivers)('generates the code that node/tests/mapper runs on %s', async (
   expect(previewFiles(mapping)).toMatchObject({ 'src/mapping.ts': files['src/mapping.ts'], 'src/convert.ts': files['src/convert.ts'] })
 })
 
+it('names business keys after their fields, with paths in the input of the service', () => {
+  const tracked = (change: Partial<Mapping>) => withSettings({}, channelSettings({ ...priceMapping('sqlite'), ...change }))
+  expect(tracked({ track: [[0, 'Größe / Nr.'], [0, '№'], [0, 'No'], [0, '注文']] }).track).toEqual({ 'Gro_e_Nr.': 'Größe / Nr\\.', No: '№', No_2: 'No', key: '注文' })
+  const xml = { reading: { ...priceMapping('sqlite').reading, format: 'xml' }, each: ['orders', 'order', 0], fields: [] } satisfies Partial<Mapping>
+  expect(tracked({ ...xml, track: [['orders', 'order', 0, '@id']] })).toMatchObject({ track: { id: '@id' }, file: { record: 'orders/order' } })
+  const outside = tracked({ ...xml, track: [['orders', 'sender']] })
+  expect([outside.track, outside.file]).toEqual([{ sender: 'orders.sender' }, undefined])
+})
+
 it('reopens a package until a generated file is edited, and retains other files', () => {
   const mapping = priceMapping('sqlite')
   const files = packageFiles(mapping, noExample, { 'README.md': { text: 'Notes' } })
@@ -72,7 +81,8 @@ function mappingWith(text: () => string, format: Format, kind: Target['kind'], d
     field({ lookup }), field({ type: 'date', read: text(), write: text() }), field({ type: 'decimal', scale: 2 }), field({ type: 'dateTime', read: text() }),
   ]
   const target = {
-    sql: { kind: 'sql', driver, schema: text(), table: text(), key: [String(fields[0]?.target[0])] }, http: { kind: 'http', method: text(), path: text(), example: '' },
+    sql: { kind: 'sql', driver, schema: text(), table: text(), key: [String(fields[0]?.target[0])] },
+    http: { kind: 'http', method: text(), path: text(), example: '', operation: { id: text(), mediaType: text(), columns: [] } },
     soap: { kind: 'soap', operation: text(), example: '' }, file: { kind: 'file', example: 'a,b' },
   }[kind] as Target
   const reading = { format, delimiter: '', charset: '', skip: 0, sheet: '', decimal: text(), dateFormat: text(), zone: text() }

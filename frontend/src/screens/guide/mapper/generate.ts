@@ -31,12 +31,25 @@ export function readerSettings({ format, delimiter, charset, skip, sheet }: Read
   }
 }
 
+/** The channel's `track`. A key is named after its field, and its path is relative to the service's input. */
+function trackSettings(mapping: Mapping): Settings {
+  const settings: Settings = {}
+  for (const path of mapping.track ?? []) {
+    const base = namesOf(path).at(-1)?.normalize('NFKD').replace(/\p{M}/gu, '').replace(/[^\w.-]+/g, '_').slice(0, 60).replace(/^_+|_+$/g, '') || 'key'
+    let name = base
+    for (let i = 2; `track/${name}` in settings; i++) name = `${base}_${i}`
+    settings[`track/${name}`] = namesOf(path.slice(recordsOf(mapping).length)).map((step) => step.replace(/[.\\]/g, '\\$&')).join('.')
+  }
+  return settings
+}
+
 export function channelSettings(mapping: Mapping): Settings {
   const { reading, target, inbox } = mapping
   const notation = (value: string) => (isTable(reading.format) && value) || undefined
   const batched = isBatched(mapping)
   return {
     ...readerSettings(reading, inbox !== ''),
+    ...trackSettings(mapping),
     'csv/decimal': notation(reading.decimal),
     'csv/date_format': notation(reading.dateFormat),
     'csv/zone': notation(reading.zone),

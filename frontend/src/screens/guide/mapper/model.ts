@@ -63,11 +63,19 @@ export interface Rule {
 
 export type Field = Column & Rule
 
+/** What an OpenAPI document says about a request. */
+export interface Operation {
+  id: string
+  /** Empty if the request has no body. */
+  mediaType: string
+  columns: Column[]
+}
+
 export type Target =
   /** An empty key inserts; otherwise rows are upserted by these columns. */
   | { kind: 'sql'; driver: string; schema: string; table: string; key: string[] }
-  /** Its columns are below `params`, for the {names} in the path, and below `json`. */
-  | { kind: 'http'; method: string; path: string; example: string }
+  /** Its columns are below `params`, for the {names} in the path, and below `query`, `headers` and `json`. An operation replaces the example. */
+  | { kind: 'http'; method: string; path: string; example: string; operation?: Operation }
   | { kind: 'soap'; operation: string; example: string }
   /** The example is a JSON object or the header line of a CSV file. */
   | { kind: 'file'; example: string }
@@ -85,6 +93,8 @@ export interface Mapping {
   connection: string
   target: Target
   fields: Field[]
+  /** The sources that the channel stores as business keys. */
+  track?: Path[]
 }
 
 export const emptyRule: Rule = { from: [], separator: ' ', prefix: '', value: '', read: '', write: '' }
@@ -103,7 +113,8 @@ export const labelOf = (path: Path) => path.slice(path[0] === 0 && path.length >
 
 export function targetLabel({ kind }: Target, path: Path): string {
   if (kind !== 'http') return labelOf(path)
-  return path[0] === 'params' ? `{${path[1]}}` : labelOf(path.slice(1))
+  if (path[0] === 'params') return `{${path[1]}}`
+  return labelOf(path[0] === 'json' && path.length > 1 ? path.slice(1) : path)
 }
 
 /** The lists that a path passes through, outermost first. */
@@ -125,11 +136,11 @@ export function repeatedSource({ each, fields }: Pick<Mapping, 'each' | 'fields'
  * The list whose elements the service receives as its records; empty if it receives the whole
  * message. A file is read in batches unless the mapping uses a value from outside that list.
  */
-export function recordsOf({ inbox, each, fields }: Mapping): Path {
+export function recordsOf({ inbox, each, fields, track = [] }: Mapping): Path {
   const list = listsOf(each)[0] ?? []
   if (list.length === 1) return list
   const addressable = namesOf(list).every((name) => /^[^\s/:]+$/.test(name))
-  return inbox !== '' && addressable && fields.every((field) => field.from.every((path) => startsWith(path, list))) ? list : []
+  return inbox !== '' && addressable && [...fields.flatMap((field) => field.from), ...track].every((path) => startsWith(path, list)) ? list : []
 }
 
 export const isBatched = (mapping: Mapping) => mapping.inbox !== '' && recordsOf(mapping).length > 0

@@ -133,9 +133,14 @@ function matchOf(column: Column, sources: readonly SourceField[], each: Path): P
   const inList = column.target.includes(0)
   const candidates = sources.filter((field) => inList || isAvailable(field, each))
   // A list of the target prefers a repeated source.
-  const rank = ({ path }: SourceField) => path.length - (inList && !listsOf(path).every((list) => startsWith(each, list)) ? 100 : 0)
-  for (const ending of endings(column.target).filter(Boolean)) {
-    const [best, next] = candidates.filter((field) => endings(field.path).includes(ending)).sort((a, b) => rank(a) - rank(b))
+  const isRepeated = (field: SourceField) => inList && !isAvailable(field, each)
+  const rank = (field: SourceField) => field.path.length - (isRepeated(field) ? 100 : 0)
+  // An API document has many optional objects, whose id or name is not the record's own.
+  const isIncidental = column.needed === false && namesOf(column.target).length > 2
+  const all = endings(column.target).filter(Boolean)
+  for (const ending of all) {
+    const fitting = isIncidental && ending === all.at(-1) ? candidates.filter(isRepeated) : candidates
+    const [best, next] = fitting.filter((field) => endings(field.path).includes(ending)).sort((a, b) => rank(a) - rank(b))
     if (best) return next && rank(next) === rank(best) ? undefined : best.path
   }
   return undefined

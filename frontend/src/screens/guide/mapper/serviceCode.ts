@@ -1,6 +1,6 @@
 // Generates src/main.ts: the service that maps its input and writes the results to the target.
 import { block, indent, literal } from './literal'
-import { isBatched, type Mapping, recordsOf } from './model'
+import { type Field, isBatched, isMapped, type Mapping, recordsOf, type Target } from './model'
 import { statementOf } from './sql'
 import { delimiterOf, isCSVTarget } from './targets'
 
@@ -54,6 +54,18 @@ function rejection(mapping: Mapping): Part {
   }
 }
 
+function requestOf({ method, path, operation }: Extract<Target, { kind: 'http' }>, fields: readonly Field[]): string {
+  const has = (group: string) => fields.some((field) => field.target[0] === group && isMapped(field))
+  const type = operation?.mediaType ?? ''
+  const key = '"Idempotency-Key": `${id}-${i}`'
+  return [
+    `method: ${literal(method)}`, `path: ${literal(path)}`,
+    ...(type !== '' && type !== 'application/json' ? [`contentType: ${literal(type)}`] : []),
+    ...(type !== '' && !has('json') ? ['json: {}'] : []),
+    has('headers') ? `...row, headers: { ${key}, ...row.headers }` : `headers: { ${key} }, ...row`,
+  ].join(', ')
+}
+
 function delivery(mapping: Mapping): Part {
   const { target, fields } = mapping
   const connection = literal(mapping.connection)
@@ -78,7 +90,7 @@ function delivery(mapping: Mapping): Part {
       body: [
         'rows.forEach((row, i) => {',
         `  const response = ctx.conn.http(${connection}).request({`,
-        `    method: ${literal(target.method)}, path: ${literal(target.path)}, headers: { "Idempotency-Key": \`\${id}-\${i}\` }, ...row,`,
+        `    ${requestOf(target, fields)},`,
         '  });',
         '  if (response.ok) return;',
         '  // Status 502 makes a channel retry the message, and 422 does not.',

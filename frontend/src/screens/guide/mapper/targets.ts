@@ -42,6 +42,7 @@ function columnsOfJSON(example: string, path: Path): Column[] {
 function columnsOf(target: Exclude<Target, { kind: 'sql' }>): Column[] {
   if (isCSVTarget(target)) return headerNames(target.example).map((name) => ({ target: [name], type: 'text', quoted: true, required: false }))
   if (target.kind !== 'http') return columnsOfJSON(target.example, [])
+  if (target.operation) return target.operation.columns
   const parameters = [...target.path.matchAll(/\{(\w+)\}/g)].map(([, name = '']): Column => ({ target: ['params', name], type: 'text', quoted: true, required: true, needed: true }))
   return [...parameters, ...columnsOfJSON(target.example, ['json'])]
 }

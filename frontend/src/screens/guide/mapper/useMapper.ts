@@ -15,7 +15,7 @@ function obstacleOf(draft: Draft, mapping: Mapping): string | undefined {
   if (!draft.sample) return t('mapper.todo.sample')
   if (draft.choices.source === 'topic' && reading.format !== 'json') return t('mapper.todo.topic')
   if (fields.length === 0 || (target.kind === 'soap' && (draft.choices.connection === '' || target.operation.trim() === ''))) return t('mapper.todo.target')
-  if (target.kind === 'http' && !/^(\/([^\s?#{}]|\{\w+\})*)?$/.test(target.path)) return t('mapper.error.path')
+  if (target.kind === 'http' && !target.operation && !/^(\/([^\s?#{}]|\{\w+\})*)?$/.test(target.path)) return t('mapper.error.path')
   if (!fields.some(isMapped) || fields.some((field) => Object.keys(fieldErrors(mapping, field)).length > 0)) return t('mapper.todo.fields')
   return needsDecimalMark(mapping) ? t('mapper.todo.decimal') : undefined
 }

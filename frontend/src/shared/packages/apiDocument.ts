@@ -1,0 +1,16 @@
+// Reads an API's document, and has a node generate a client from it.
+import type { Opened } from '../../api/files'
+import { admin } from '../../api/queries'
+import { textOf } from '../../api/text'
+import type { GenerateClientRequest, GeneratedClient } from '../../api/types'
+import { t } from '../../text'
+
+export const maxDocumentMiB = 16
+
+export async function readDocument({ files: [file] }: Opened): Promise<{ name: string; text: string }> {
+  if (!file || file.size > maxDocumentMiB << 20) throw new Error(t('openapi.tooLarge', { n: maxDocumentMiB }))
+  return { name: file.name, text: await textOf(await file.content()) }
+}
+
+export const generateClient = (cluster: string, body: GenerateClientRequest, signal?: AbortSignal) =>
+  admin<GeneratedClient>(cluster, 'services/generate-client', { method: 'POST', body, ...(signal && { signal }) })
