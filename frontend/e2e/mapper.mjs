@@ -303,6 +303,8 @@ async function orderToOpenAPI({ page, step, look, at, api, app, post, start, cho
     await fill('Constant or default of headers.X-Tenant', 'acme')
     await fill('Constant or default of query.mode', 'air')
     await select('Business keys', 'id')
+    await page.getByText('The API has a private address').waitFor()
+    await fill('Allowed private networks', '127.0.0.1')
     await page.getByText('1 result, 0 rejected records.').waitFor()
     await look('mapper-openapi')
     await button('Use an example instead').scrollIntoViewIfNeeded()
@@ -330,6 +332,6 @@ async function orderToOpenAPI({ page, step, look, at, api, app, post, start, cho
     await at('/messages')
     await fill('Key or text', '4712')
     await page.keyboard.press('Enter')
-    await page.locator('.key-timeline').getByText(/PUT \/v1\/shipments\/.* → 200/).waitFor()
+    await page.locator('.key-timeline').getByText(/PUT \/shipments\/4712 → 200/).waitFor()
   })
 }

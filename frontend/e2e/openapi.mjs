@@ -41,7 +41,7 @@ async function steps({ page, step, look, at, api, button, heading }, document) {
     await dialog.getByText(/convert it to OpenAPI 3/).waitFor()
     await choose(document)
     await dialog.getByText('6 operations').click()
-    await dialog.getByLabel('Allowed networks').fill('127.0.0.1')
+    await dialog.getByLabel('Allowed private networks').fill('127.0.0.1')
     await look('openapi')
     await button('Import').click()
     await heading('shop')

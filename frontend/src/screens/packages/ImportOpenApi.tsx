@@ -100,7 +100,7 @@ function Connection({ cluster, name, client, conflict, onDone, onClose }: Connec
       {client && !problem && (existing ? <p className="quiet small">{t('openapi.existing', { name })}</p> : (
         <>
           <TextInput label={t('openapi.url')} required value={url} onChange={(event) => setForm({ ...form, url: event.currentTarget.value })} />
-          <TextInput label={t('openapi.allow')} description={t('openapi.allowHelp')} value={form.allow} onChange={(event) => setForm({ ...form, allow: event.currentTarget.value })} />
+          <TextInput label={t('guide.allow')} description={t('guide.allow.help')} placeholder="10.20.0.0/16" value={form.allow} onChange={(event) => setForm({ ...form, allow: event.currentTarget.value })} />
           <NativeSelect
             label={t('openapi.security')} description={client.authentication.join('; ')} value={form.security} onChange={(event) => setForm({ ...form, security: event.currentTarget.value })}
             data={[{ value: '', label: t('openapi.noSecurity') }, ...securities.map((one) => ({ value: one.name, label: one.name }))]}

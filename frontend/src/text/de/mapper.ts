@@ -112,6 +112,7 @@ export const mapper = {
   'mapper.target.sql': 'Einfügen oder Upsert',
   'mapper.test.notice': 'Die zugeordneten Werte des ersten gültigen Datensatzes werden zum Test des Pakets und sind für alle sichtbar, die Code lesen dürfen.',
   'mapper.title': 'Zuordnung von {name}',
+  'mapper.todo.allow': 'Die API hat eine private Adresse. Tragen Sie {network} bei den erlaubten privaten Netzen ein.',
   'mapper.todo.decimal': 'Wählen Sie das Dezimaltrennzeichen, da es aus dem Beispiel nicht hervorgeht.',
   'mapper.todo.fields': 'Ordnen Sie mindestens ein Feld zu und korrigieren Sie die markierten.',
   'mapper.todo.record': 'Die Vorschau muss mindestens einen gültigen Datensatz enthalten.',

@@ -65,8 +65,6 @@ export const packages = {
   'npm.title': 'npm-Abhängigkeiten',
   'npm.version': 'Version',
   'openapi.add': 'Client aus OpenAPI …',
-  'openapi.allow': 'Erlaubte Netze',
-  'openapi.allowHelp': 'Erforderlich, wenn die API eine private oder Loopback-Adresse hat, zum Beispiel 10.0.0.0/8.',
   'openapi.choose': 'Datei auswählen …',
   'openapi.created': 'Die Verbindung {name} wurde angelegt.',
   'openapi.existing': 'Die Verbindung {name} existiert bereits. Der Client verwendet sie unverändert.',

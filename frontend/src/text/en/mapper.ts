@@ -111,6 +111,7 @@ export const mapper = {
   'mapper.target.sql': 'Insert or upsert',
   'mapper.test.notice': 'The mapped values of the first valid record become the package\'s test, which anyone who can read code will see.',
   'mapper.title': 'Mapping of {name}',
+  'mapper.todo.allow': 'The API has a private address. Enter {network} under Allowed private networks.',
   'mapper.todo.decimal': 'Choose the decimal mark, because the sample does not show which one it uses.',
   'mapper.todo.fields': 'Map at least one field, and correct the marked ones.',
   'mapper.todo.record': 'The preview must have at least one valid record.',

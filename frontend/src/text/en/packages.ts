@@ -64,8 +64,6 @@ export const packages = {
   'npm.title': 'npm dependencies',
   'npm.version': 'Version',
   'openapi.add': 'Client from OpenAPI…',
-  'openapi.allow': 'Allowed networks',
-  'openapi.allowHelp': 'Required if the API has a private or loopback address, for example 10.0.0.0/8.',
   'openapi.choose': 'Choose a file…',
   'openapi.created': 'Created the connection {name}.',
   'openapi.existing': 'The connection {name} exists. The client uses it unchanged.',

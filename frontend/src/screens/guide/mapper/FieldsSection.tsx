@@ -54,7 +54,7 @@ function KeySelect({ mapper: { mapping: { track = [] }, sources, update } }: { m
   const named = sources.map((one) => one.path).filter((path) => path.at(-1) !== 0 && path.length > 0)
   return (
     <MultiSelect
-      label={t('mapper.track')} description={t('mapper.track.help')} searchable limit={100} maxValues={16}
+      label={t('mapper.track')} description={t('mapper.track.help')} inputWrapperOrder={['label', 'input', 'description']} searchable limit={100} maxValues={16}
       data={options([...named, ...track])} value={track.map(keyOf)} onChange={(keys) => update({ track: keys.map(pathOf) })}
     />
   )

@@ -7,6 +7,7 @@ import { generateClient, readDocument } from '../../../shared/packages/apiDocume
 import { pickFiles } from '../../../shared/ui/file'
 import { Failed, Loading } from '../../../shared/ui/states'
 import { t } from '../../../text'
+import { privateNetwork } from '../plan'
 import { type ApiDocument, emptyTargets } from './draft'
 import type { Target } from './model'
 import { isMappable, targetOf } from './openapi'
@@ -26,8 +27,9 @@ export function OperationFields({ mapper: { cluster, draft, update }, target }: 
     const operations = all.filter(isMappable)
     if (operations.length === 0) throw new Error(t('mapper.openapi.noOperations'))
     const loaded = { ...file, url, operations, authentication, warnings }
-    // A URL that the user has typed is retained.
-    update({ document: loaded, ...(choices.url === (document?.url ?? '') && { choices: { ...choices, url } }), ...(target.operation && { target: emptyTargets.http }) })
+    // A URL that the user has typed is retained. Only the user, not the document, may allow a private network.
+    const proposed = { ...choices, url, ...(privateNetwork(url) !== '' && { allow: choices.allow ?? '' }) }
+    update({ document: loaded, ...(choices.url === (document?.url ?? '') && { choices: proposed }), ...(target.operation && { target: emptyTargets.http }) })
     const known = operations.length === 1 ? operations[0] : operations.find((one) => one.method === target.method && one.path === target.path)
     if (known) await describe(loaded, known)
   }

@@ -1,6 +1,7 @@
 // Combines the draft with what the cluster reports about the sample and the target.
 import type { Cluster } from '../../../api/types'
 import { t } from '../../../text'
+import { privateNetwork } from '../plan'
 import { type Draft, eachOf, fieldErrors, isNewTable, isRunnable, mappingOfDraft, needsDecimalMark, readingOf } from './draft'
 import { packageFiles } from './generate'
 import { type Column, isMapped, type Mapping } from './model'
@@ -8,6 +9,10 @@ import { type Opened, useColumns, usePreview, useStructure } from './queries'
 import { tableFor } from './sample'
 import { columnOf } from './sql'
 import { exampleColumns } from './targets'
+
+/** Whether the new HTTP connection could not reach its private address. */
+const isBlocked = ({ target, choices }: Draft) =>
+  target.kind === 'http' && choices.connection === '' && choices.allow?.trim() === '' && privateNetwork(choices.url) !== ''
 
 /** The first reason why the mapping itself cannot be deployed. */
 function obstacleOf(draft: Draft, mapping: Mapping): string | undefined {
@@ -17,6 +22,7 @@ function obstacleOf(draft: Draft, mapping: Mapping): string | undefined {
   if (fields.length === 0 || (target.kind === 'soap' && (draft.choices.connection === '' || target.operation.trim() === ''))) return t('mapper.todo.target')
   if (target.kind === 'http' && !target.operation && !/^(\/([^\s?#{}]|\{\w+\})*)?$/.test(target.path)) return t('mapper.error.path')
   if (!fields.some(isMapped) || fields.some((field) => Object.keys(fieldErrors(mapping, field)).length > 0)) return t('mapper.todo.fields')
+  if (isBlocked(draft)) return t('mapper.todo.allow', { network: privateNetwork(draft.choices.url) })
   return needsDecimalMark(mapping) ? t('mapper.todo.decimal') : undefined
 }
 
