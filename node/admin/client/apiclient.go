@@ -12,11 +12,11 @@ type GenerateClientRequest = api.GenerateClientRequest
 // GeneratedClient is an alias for [api.GeneratedClient].
 type GeneratedClient = api.GeneratedClient
 
-// ClientOperation is an alias for [api.ClientOperation].
-type ClientOperation = api.ClientOperation
+// GeneratedOperation is an alias for [api.ClientOperation].
+type GeneratedOperation = api.ClientOperation
 
-// ClientField is an alias for [api.ClientField].
-type ClientField = api.ClientField
+// GeneratedField is an alias for [api.ClientField].
+type GeneratedField = api.ClientField
 
 // GenerateClient converts an OpenAPI document to TypeScript. It changes nothing in the cluster.
 func (c *Client) GenerateClient(ctx context.Context, in GenerateClientRequest) (GeneratedClient, error) {
