@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"signalbox.internal/node/trace"
@@ -126,8 +127,8 @@ type Call struct {
 
 	bodyMissing bool // the service named a body for its reply, but the value was undefined
 
-	effects *effects // nil unless this call or a calling one watches them
-	outages outages  // only of a root call
+	effects atomic.Pointer[effects] // nil unless this call or a calling one watches them
+	outages outages                 // only of a root call
 }
 
 // Root returns the call that began the tree of calls; it is the same one for all of them.

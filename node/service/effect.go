@@ -13,12 +13,12 @@ type effects struct {
 
 // WatchEffects returns a function that reports whether, from now on, this call or a call
 // nested in it may have changed another system. It does not depend on what the service does
-// with results and errors. [MayHaveEffect] has the rules.
+// with results and errors. [MayHaveEffect] has the rules. It is safe for concurrent use.
 func (c *Call) WatchEffects() (happened func() bool) {
-	if c.effects == nil || c.effects.owner != c {
-		c.effects = &effects{owner: c, outer: c.effects}
+	if outer := c.effects.Load(); outer == nil || outer.owner != c {
+		c.effects.CompareAndSwap(outer, &effects{owner: c, outer: outer})
 	}
-	e := c.effects
+	e := c.effects.Load()
 	before := e.seen.Load()
 	return func() bool { return e.running.Load() > 0 || e.seen.Load() > before }
 }
@@ -26,7 +26,7 @@ func (c *Call) WatchEffects() (happened func() bool) {
 // NoteEffect records that the call may have changed another system. An operation uses it
 // when its arguments, result and error do not show that.
 func (c *Call) NoteEffect() {
-	for e := c.effects; e != nil; e = e.outer {
+	for e := c.effects.Load(); e != nil; e = e.outer {
 		e.seen.Add(1)
 	}
 }
@@ -38,17 +38,18 @@ func (c *Call) beginEffect(op string) (end func(effect bool)) {
 	if withinCluster(op) {
 		n = 0
 	}
-	c.addRunning(n)
+	watched := c.effects.Load() // another thread may start watching before the operation ends
+	watched.addRunning(n)
 	return func(effect bool) {
 		if effect {
 			c.NoteEffect()
 		}
-		c.addRunning(-n)
+		watched.addRunning(-n)
 	}
 }
 
-func (c *Call) addRunning(n int64) {
-	for e := c.effects; e != nil; e = e.outer {
+func (e *effects) addRunning(n int64) {
+	for ; e != nil; e = e.outer {
 		e.running.Add(n)
 	}
 }
@@ -62,13 +63,14 @@ type TransactionEffects struct {
 
 // Add records that c runs the statement sql in the transaction.
 func (t *TransactionEffects) Add(c *Call, sql string) {
-	if _, known := t.watchers[c.effects]; known || c.effects == nil || !sqlDML.MatchString(sql) || plainQuery(sql) {
+	watched := c.effects.Load()
+	if _, known := t.watchers[watched]; known || watched == nil || !sqlDML.MatchString(sql) || plainQuery(sql) {
 		return
 	}
 	if t.watchers == nil {
 		t.watchers = map[*effects]struct{}{}
 	}
-	for e := c.effects; e != nil; e = e.outer {
+	for e := watched; e != nil; e = e.outer {
 		if _, known := t.watchers[e]; !known {
 			t.watchers[e] = struct{}{}
 			e.running.Add(1)

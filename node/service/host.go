@@ -65,7 +65,7 @@ func (h *Host) run(ctx context.Context, c *Call, name string, args []byte) (resu
 	if err := checkStorable(name, args); err != nil {
 		return nil, err
 	}
-	if c.effects != nil && !h.library[name] {
+	if c.effects.Load() != nil && !h.library[name] {
 		end := c.beginEffect(name)
 		defer func() { end(MayHaveEffect(name, args, result, err)) }()
 	}

@@ -112,11 +112,14 @@ func (i *Invoker) nested(ctx context.Context, parent *Call, name string, input [
 	c := &Call{
 		CID: parent.CID, Service: name, Channel: "invoke", User: parent.User, Input: input,
 		Exchange: parent.Exchange, inv: i, table: parent.table, depth: parent.depth + 1, span: parent.span, root: parent.root,
-		parent: parent, effects: parent.effects, Blobs: parent.Blobs,
+		parent: parent, Blobs: parent.Blobs,
+	}
+	if watched := parent.effects.Load(); watched != nil {
+		c.effects.Store(watched)
 	}
 	out, err := i.run(ctx, c)
 	if err != nil {
-		if c.effects != nil && OutcomeUnknown(err) {
+		if c.effects.Load() != nil && OutcomeUnknown(err) {
 			c.NoteEffect()
 		}
 		parent.NoteUse(UseService, name, err)
