@@ -19,6 +19,9 @@ MYSQL_OLDER       := 8.0.33 8.4.2
 MINIO_VERSION     := 2025.01.20.14.49.07
 # The RabbitMQ that make chaos tests in addition to Debian's.
 RABBITMQ_VERSION  := 4.2.5
+# The oldest and the newest supported CPython, which make chaos tests, each with its libraries.
+PYTHON_VERSIONS   := 3.10,pydantic=1 3.14,pydantic=2
+PYTHON_LIBRARIES  := pytest,numpy,lxml,sqlalchemy
 GOLANGCI  := $(CURDIR)/.tools/golangci-lint-$(GOLANGCI_VERSION)/golangci-lint
 BENCHSTAT := $(CURDIR)/.tools/benchstat-$(BENCHSTAT_VERSION)/benchstat
 VULNCHECK := $(CURDIR)/.tools/govulncheck-$(VULNCHECK_VERSION)/govulncheck
@@ -28,6 +31,7 @@ H2SPEC    := $(CURDIR)/.tools/h2spec-$(H2SPEC_VERSION)/h2spec
 
 # What the integration, chaos and bench tiers install.
 SERVERS := curl haproxy postgresql pgbouncer mariadb-server redis-server default-jdk-headless libh2-java iproute2 iptables strace python3-lxml python3-sqlalchemy \
+	python3-pytest python3-pydantic python3-numpy \
 	rabbitmq-server mosquitto mosquitto-clients openssh-server vsftpd dovecot-imapd slapd python3-zeep php-soap php-cli umoci oathtool zbar-tools
 DESKTOP := gcc nodejs npm pkg-config libgtk-3-dev libwebkit2gtk-4.1-dev xvfb openbox xdotool imagemagick dbus fonts-dejavu-core
 
@@ -91,7 +95,8 @@ test-integration: test-binary test-servers test-package ## Run the integration t
 	@SIGNALBOX_TEST_SOURCE_NODE="$(TEST_DIR)/source-node" $(WITH_TOOLS) $(TIER) integration '$(value ONLY)'
 
 chaos: test-binary test-servers test-package ## Run the chaos tier: long fault runs with a random seed (select suites with ONLY=regexp)
-	@build/setup.sh --optional $(foreach v,$(MYSQL_OLDER),mysql-server=$(v)) rabbitmq-server=$(RABBITMQ_VERSION)
+	@build/setup.sh --optional $(foreach v,$(MYSQL_OLDER),mysql-server=$(v)) rabbitmq-server=$(RABBITMQ_VERSION) \
+		$(foreach v,$(PYTHON_VERSIONS),python=$(v),$(PYTHON_LIBRARIES))
 	@if build/setup.sh --check nodejs npm; then build/plsql.sh; fi
 	@$(WITH_TOOLS) $(TIER) chaos '$(value ONLY)'
 

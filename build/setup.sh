@@ -7,7 +7,8 @@
 #
 # A package counts as present when what it is wanted for works, however it was
 # installed. "go" is only checked: Debian's own is too old, so it is never installed.
-# What has a version is no Debian package: it comes from conda-forge into .tools.
+# What has a version is no Debian package: it comes from conda-forge into .tools,
+# together with the packages that follow it after commas, as in python=3.14,pytest.
 set -eu
 cd "$(dirname "$0")/.."
 PATH=$PATH:/usr/sbin:/sbin # servers and iptables, which a user's PATH lacks on Debian
@@ -90,18 +91,20 @@ install_missing() {
 	$root build/apt-install.sh "$@"
 }
 
-# conda_forge brings package $1 (NAME=VERSION) into .tools/NAME-VERSION, where micromamba is
+# conda_forge brings package $1 (NAME=VERSION[,EXTRA...]) into .tools/NAME-VERSION, where micromamba is
 # and conda-forge has it for this processor. Tests that need it are skipped without it.
 conda_forge() {
+	# shellcheck disable=SC2046 # one word per package
+	set -- $(echo "$1" | tr , ' ')
 	folder=.tools/${1%=*}-${1#*=}
 	[ ! -f "$folder/complete" ] || return 0
 	if ! command -v micromamba >/dev/null; then
 		say "the tests of ${1%=*} will be skipped: it is installed from conda-forge, which requires micromamba (https://mamba.readthedocs.io)"
 		return 0
 	fi
-	say "micromamba create $1 from conda-forge into .tools (once)"
+	say "micromamba create $* from conda-forge into .tools (once)"
 	rm -rf "$folder"
-	if micromamba create --yes --quiet --override-channels --channel conda-forge --prefix "$PWD/$folder" "$1" >/dev/null; then
+	if micromamba create --yes --quiet --override-channels --channel conda-forge --prefix "$PWD/$folder" "$@" >/dev/null; then
 		touch "$folder/complete"
 	else
 		say "the tests of ${1%=*} will be skipped: micromamba could not install $1"

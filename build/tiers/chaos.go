@@ -11,7 +11,7 @@ import (
 )
 
 // chaos runs the tests that have a long form or use the seed, the tests of other server
-// versions, and the end-to-end tests under the race detector. Each suite can be run on its own.
+// and Python versions, and the end-to-end tests under the race detector. Each suite can be run on its own.
 func chaos(flags []string) ([]suite, error) {
 	found, err := findTests(os.DirFS("."), "testkit.Chaos", "testkit.Seed", "testkit.Rand")
 	var suites []suite
@@ -25,7 +25,8 @@ func chaos(flags []string) ([]suite, error) {
 		}
 	}
 	components, _, raceErr := racePackages(os.DirFS("."))
-	return slices.Concat(suites, mysqlSuites(flags), rabbitSuites(flags), fullRaceSuites(flags, components)), errors.Join(err, raceErr)
+	python, pythonErr := pythonSuites(flags)
+	return slices.Concat(suites, mysqlSuites(flags), rabbitSuites(flags), python, fullRaceSuites(flags, components)), errors.Join(err, raceErr, pythonErr)
 }
 
 // longest are the packages with one suite per test, because all of them could exceed the timeout.
