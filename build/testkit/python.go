@@ -23,12 +23,13 @@ func Python(tb testing.TB) string {
 	return defaultPython()
 }
 
-// PythonWith returns an interpreter that has a module: that of [Python], or else Debian's.
-func PythonWith(tb testing.TB, module string) string {
+// PythonWith returns an interpreter that has these modules: that of [Python], or else Debian's.
+func PythonWith(tb testing.TB, modules ...string) string {
 	tb.Helper()
+	module := strings.Join(modules, ", ")
 	path := cmp.Or(findPython(defaultPython(), module), findPython("/usr/bin/python3", module))
 	if path == "" {
-		Missing(tb, "no Python 3.10 or newer has the module %s; install python3-%s or set %s", module, module, PythonVariable)
+		Missing(tb, "no Python 3.10 or newer can import %s; install python3-%s or set %s", module, strings.Join(modules, " python3-"), PythonVariable)
 	}
 	return path
 }

@@ -345,27 +345,32 @@ func TestPythonWorkersEndWithAKilledNode(t *testing.T) {
 	t.Parallel()
 	settings := map[string]string{"python": testkit.Python(t)}
 	box := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: builder.Binary(t), Nodes: 1, Settings: settings}).Boxes[0]
-	const code = `import os, re, threading, signalbox
+	const code = `import os, re, subprocess, threading, signalbox
 @signalbox.service("busy")
 def busy(ctx):
     threading.Timer(0.2, re.match, (r"(a+)+$", "a" * 64 + "b")).start()  # holds the interpreter lock
-    return os.getpid()`
+    return [os.getpid(), subprocess.Popen(["sleep", "120"]).pid]`
 	err := deployPython(t.Context(), box.API, "busy", code)
 	answer, invokeErr := box.API.Invoke(t.Context(), "busy", nil, "")
 	if err = errors.Join(err, invokeErr); err != nil {
 		t.Fatal(err)
 	}
-	process := "/proc/" + strings.TrimSpace(string(answer.Body))
+	worker, child, _ := strings.Cut(strings.Trim(string(answer.Body), "[]\n"), ",")
 	testkit.Eventually(t, "the worker is busy", func() bool {
-		stat, _ := os.ReadFile(process + "/stat")
+		stat, _ := os.ReadFile("/proc/" + worker + "/stat")
 		fields := strings.Fields(string(stat))
 		return len(fields) > 13 && len(fields[13]) >= 3 // a second of CPU time
 	})
+	if _, err := os.Stat("/proc/" + child + "/stat"); err != nil {
+		t.Fatal(err)
+	}
 	box.Kill()
-	testkit.Eventually(t, "the worker has exited", func() bool {
-		stat, err := os.ReadFile(process + "/stat")
-		return err != nil || strings.Contains(string(stat), ") Z ")
-	})
+	for name, pid := range map[string]string{"the worker": worker, "its subprocess": child} {
+		testkit.Eventually(t, name+" has exited", func() bool {
+			stat, err := os.ReadFile("/proc/" + pid + "/stat")
+			return err != nil || strings.Contains(string(stat), ") Z ")
+		})
+	}
 	box.Start()
 	if left, err := os.ReadDir(box.Dir + "/python-workers"); err != nil || len(left) != 1 {
 		t.Errorf("after the restart, the workers' folder has %v, %v", left, err)

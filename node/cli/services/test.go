@@ -32,7 +32,8 @@ packages are bundled from node_modules, as they are by "signalbox deploy".
 
 In a Python package, the tests are the unittest classes and test functions in
 test_*.py and *_test.py, and the kit is signalbox.testing. They need only an
-interpreter, and are not sandboxed.
+interpreter, and are not sandboxed. For fixtures, parameters or a debugger, run
+pytest in the package's folder instead.
 
 If a package does not compile or a test fails, the source location is shown and
 the exit code is 1.`,

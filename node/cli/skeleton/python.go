@@ -16,8 +16,9 @@ func PythonPackage(dir string) ([]string, error) {
 	return create("python", dir, []string{"signalbox.yaml", "pyproject.toml", ".gitignore", "hello.py", "test_hello.py"})
 }
 
-// PythonTypes writes the Python SDK for editors and type checkers, and returns its folder.
-// The folder is hidden, so it is not deployed.
+// PythonTypes writes the Python SDK for editors, type checkers and pytest, and returns its folder.
+// The folder is hidden, so it is not deployed. It also records the path of this binary, which the
+// test kit runs under pytest.
 func PythonTypes(dir string) (string, error) {
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
 		return "", odb.Errorf(odb.NotFound, "write types into", dir, "the folder does not exist")
@@ -26,6 +27,9 @@ func PythonTypes(dir string) (string, error) {
 	sdk, err := fs.Sub(python.Files(), "signalbox")
 	if err == nil {
 		err = copyTree(sdk, target)
+	}
+	if binary, unknown := os.Executable(); err == nil && unknown == nil {
+		err = write(filepath.Join(filepath.Dir(target), "binary"), []byte(binary))
 	}
 	if err != nil {
 		return "", fmt.Errorf("write types: %w", err)

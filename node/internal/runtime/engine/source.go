@@ -118,5 +118,7 @@ func IsPythonTest(name string) bool {
 	return IsPython(name) && (strings.HasPrefix(path.Base(name), "test_") || strings.HasSuffix(name, "_test.py"))
 }
 
-// IsPythonSource reports whether a file can declare Python services.
-func IsPythonSource(name string) bool { return IsPython(name) && !IsPythonTest(name) }
+// IsPythonSource reports whether a file can declare Python services. conftest.py belongs to pytest.
+func IsPythonSource(name string) bool {
+	return IsPython(name) && !IsPythonTest(name) && path.Base(name) != "conftest.py"
+}

@@ -17,6 +17,7 @@ from .context import Context
 from .declaration import Service, service
 from .errors import ServiceError
 from .parallel import Settled
+from .scalars import LocalDateTime
 from .schema import Field, convert
 
-__all__ = ["Blob", "BlobWriter", "Context", "Field", "Service", "ServiceError", "Settled", "convert", "service"]
+__all__ = ["Blob", "BlobWriter", "Context", "Field", "LocalDateTime", "Service", "ServiceError", "Settled", "convert", "service"]

@@ -12,6 +12,8 @@ from decimal import Decimal
 from enum import Enum
 from typing import Any
 
+from . import foreign
+
 
 class LongNumber(Decimal):
     """A JSON number that a float cannot represent. It is written back as a number."""
@@ -54,6 +56,10 @@ def _plain(value: Any) -> Any:
         return list(value)
     if type(value).__module__ == "uuid":
         return str(value)
+    if foreign.is_model(type(value)):
+        return foreign.dump_model(value, lambda number: _plain(LongNumber(number)))
+    if foreign.is_numpy(value):
+        return foreign.from_numpy(value)
     if hasattr(value, "__json__"):
         return value.__json__()
     raise TypeError(f"a value of type {type(value).__name__} cannot be written as JSON; convert it to a dict, list, string or number")

@@ -4,9 +4,9 @@ import inspect
 import re
 from collections.abc import Callable
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, Concatenate, Generic, ParamSpec, TypeVar, get_type_hints
+from typing import TYPE_CHECKING, Any, Concatenate, Generic, ParamSpec, TypeVar
 
-from . import unfinished
+from . import hints, unfinished
 from .codec import Duration, duration
 from .errors import ServiceError
 from .result import has_decimals, with_decimals
@@ -31,7 +31,7 @@ class Service(Generic[P, R]):
         self.function = function
         self.timeout = duration(timeout)
         self.doc = " ".join((inspect.getdoc(function) or "").split("\n\n")[0].split())
-        parameters = list(inspect.signature(function).parameters.values())
+        parameters = list(hints.signature(function).parameters.values())
         if len(parameters) not in (1, 2) or any(p.kind > p.POSITIONAL_OR_KEYWORD for p in parameters):
             raise TypeError(f"service {name}: the function must accept (ctx) or (ctx, input)")
         self._parameter = parameters[1].name if len(parameters) == 2 else None
@@ -41,14 +41,8 @@ class Service(Generic[P, R]):
         return self.function(ctx, *args, **kwargs)
 
     def _compile(self, name: str | None, optional: bool = False) -> tuple[Schema | None, Reader]:
-        # Only this hint is resolved: that of ctx may be imported for type checkers alone.
-        function = inspect.unwrap(self.function)
-
-        def holder() -> None: ...
-
-        holder.__annotations__ = {"hint": function.__annotations__.get(name, Any)}
-        hint = get_type_hints(holder, function.__globals__, include_extras=True)["hint"]
-        return compile_hint(hint | None if optional and hint is not Any else hint)
+        hint = hints.resolve(inspect.unwrap(self.function), name)
+        return compile_hint(hint | None if optional and hint is not Any else hint, output=name == "return")
 
     @cached_property
     def input(self) -> tuple[Schema | None, Reader]:
@@ -73,8 +67,7 @@ class Service(Generic[P, R]):
             try:
                 arguments = [self.input[1](value)]
             except Mismatch as error:
-                details = [{"pointer": error.pointer, "message": error.reason}]
-                raise ServiceError("invalid_input", f"the input of {self.name} does not match the schema", 400, details) from None
+                raise ServiceError("invalid_input", f"the input of {self.name} does not match the schema", 400, error.details) from None
         token = unfinished.transactions.set(set())
         try:
             result = function(ctx, *arguments)

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from decimal import Decimal
 from typing import Any
 
-from . import codec
+from . import codec, foreign
 from .errors import ServiceError
 from .scalars import Mismatch
 from .schema import Schema
@@ -40,6 +40,8 @@ def with_decimals(value: Any, schema: Schema, definitions: dict[str, Schema]) ->
     """Converts each int or float that the schema declares as a Decimal. Objects are copied, not changed."""
     if value is None or isinstance(value, str | bool) or type(value) is Decimal:
         return value
+    if not isinstance(value, float) and foreign.is_numpy(value):
+        value = foreign.from_numpy(value)
     options = [definitions[s["$ref"].rpartition("/")[2]] if "$ref" in s else s for s in schema.get("anyOf", (schema,))]
     if len(options) > 1:
         options = [option for option in options if _fits(option, value)]
@@ -82,7 +84,7 @@ def _culprit(value: Any, parents: set[int]) -> Mismatch | None:
     parents.add(id(value))
     for key, part in parts.items():
         if found := _culprit(part, parents):
-            found.path.insert(0, str(key))
+            found.within(key)
             return found
     parents.remove(id(value))
     return None
@@ -94,5 +96,4 @@ def encode(service: str, value: Any) -> bytes:
         return codec.dumps(value)
     except (TypeError, ValueError) as error:
         found = _culprit(value, set()) or Mismatch(str(error))
-    details = [{"pointer": found.pointer, "message": found.reason}]
-    raise ServiceError("invalid_output", f"the output of {service} cannot be encoded as JSON: {found}", 500, details)
+    raise ServiceError("invalid_output", f"the output of {service} cannot be encoded as JSON: {found}", 500, found.details)

@@ -1,10 +1,10 @@
 """Schemas and converters of the scalar types."""
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from datetime import date, datetime, time
 from decimal import Decimal
-from typing import Any
+from typing import Annotated, Any
 
 from . import codec
 
@@ -14,10 +14,21 @@ Reader = Callable[[Any], Any]
 class Mismatch(ValueError):
     """A value does not match its type."""
 
-    def __init__(self, reason: str) -> None:
+    def __init__(self, reason: str, path: Iterable[object] = ()) -> None:
         super().__init__(reason)
         self.reason = reason
-        self.path: list[str] = []
+        self.path = [str(part) for part in path]
+        self.others: list[Mismatch] = []
+        """Further mismatches that the same check found."""
+
+    def within(self, key: object) -> None:
+        """Prepends a property or an index to the paths."""
+        for mismatch in (self, *self.others):
+            mismatch.path.insert(0, str(key))
+
+    @property
+    def details(self) -> list[dict[str, str]]:
+        return [{"pointer": mismatch.pointer, "message": mismatch.reason} for mismatch in (self, *self.others)]
 
     @property
     def pointer(self) -> str:
@@ -70,6 +81,12 @@ def _reader(name: str, exact: type, accepted: tuple[type, ...], convert: Reader)
 _NUMERIC = (int, float, Decimal, str)  # SQL returns large and exact numbers as strings
 _DECIMAL = {"type": "string", "format": "decimal", "pattern": r"^-?(0|[1-9][0-9]*)(\.[0-9]+)?$"}
 _TIME = {"type": "string", "pattern": r"^\d\d:\d\d(:\d\d(\.\d+)?)?([Zz]|[+-]\d\d:\d\d)?$"}
+
+LOCAL_PATTERN = r"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?$"
+LOCAL = {"type": "string", "pattern": LOCAL_PATTERN}
+
+LocalDateTime = Annotated[datetime, LOCAL_PATTERN]
+"""A naive datetime: a date and time without a UTC offset, such as 2026-11-23T10:00:00."""
 
 _SCALARS: dict[type, tuple[dict[str, Any], str, tuple[type, ...], Reader]] = {
     type(None): ({"type": "null"}, "null", (), str),

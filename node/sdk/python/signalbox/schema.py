@@ -10,8 +10,8 @@ from enum import Enum
 from functools import lru_cache
 from typing import Annotated, Any, Literal, TypeVar, get_args, get_origin, get_type_hints
 
-from . import codec
-from .scalars import Mismatch, Reader, scalar
+from . import codec, foreign
+from .scalars import LOCAL, LOCAL_PATTERN, Mismatch, Reader, scalar
 
 T = TypeVar("T")
 Schema = dict[str, Any]
@@ -66,7 +66,7 @@ def _at(key: object, read: Reader, value: Any) -> Any:
     try:
         return read(value)
     except Mismatch as error:
-        error.path.insert(0, str(key))
+        error.within(key)
         raise
 
 
@@ -76,9 +76,10 @@ def _expect(value: Any, kind: type, name: str) -> None:
 
 
 class _Compiler:
-    def __init__(self) -> None:
-        self.open: dict[type, Reader] = {}  # the records that are being compiled
-        self.recursive: dict[type, str] = {}
+    def __init__(self, output: bool) -> None:
+        self.output = output
+        self.open: dict[Any, Reader] = {}  # the records and aliases that are being compiled
+        self.recursive: dict[Any, str] = {}
         self.definitions: dict[str, Schema] = {}
 
     def compile(self, hint: Any) -> tuple[Schema, Reader]:
@@ -87,11 +88,12 @@ class _Compiler:
             return {}, _same
         if hasattr(hint, "__supertype__"):  # NewType
             return self.compile(hint.__supertype__)
-        if type(hint).__name__ == "TypeAliasType":
-            return self.compile(hint.__value__)
+        if type(origin).__name__ == "TypeAliasType":
+            return self.alias(hint, origin, args)
         if origin is Annotated:
             schema, read = self.compile(args[0])
             for field in args[1:]:
+                schema = LOCAL if field is LOCAL_PATTERN else schema
                 schema = _constrain(schema, field) if isinstance(field, Field) else schema
             return schema, read
         if getattr(origin, "_name", "") in ("Required", "NotRequired", "ReadOnly"):
@@ -111,9 +113,15 @@ class _Compiler:
             return found
         if isinstance(hint, type) and issubclass(hint, Enum):
             return self.choice([(member.value, member) for member in hint])
+        if foreign.is_model(hint):
+            from .pydantic_schema import compile_model
+
+            return compile_model(hint, self.output, self.definitions)
         if isinstance(hint, type) and (dataclasses.is_dataclass(hint) or hasattr(hint, "__required_keys__")):
             return self.record(hint)
-        raise TypeError(f"the type {hint!r} has no JSON form; use a dataclass, TypedDict, list, dict with str keys, scalar or Any")
+        raise TypeError(
+            f"the type {hint!r} has no JSON form; use a dataclass, TypedDict, pydantic model, list, dict with str keys, scalar or Any"
+        )
 
     def choice(self, members: list[tuple[Any, Any]]) -> tuple[Schema, Reader]:
         values = [value for value, _ in members]
@@ -163,10 +171,29 @@ class _Compiler:
 
         return codec.given(type="object", additionalProperties=values or None), read
 
+    def reference(self, hint: Any) -> tuple[Schema, Reader]:
+        name = self.recursive.setdefault(hint, f"{hint.__name__}{len(self.recursive) + 1}")
+        return {"$ref": f"#/$defs/{name}"}, self.open[hint]
+
+    def alias(self, hint: Any, alias: Any, args: tuple[Any, ...]) -> tuple[Schema, Reader]:
+        """Compiles a type statement, which can be generic and can refer to itself."""
+        if hint in self.open:
+            return self.reference(hint)
+        value, given = alias.__value__, dict(zip(alias.__type_params__, args, strict=False))
+        if isinstance(value, TypeVar):
+            value = given.get(value, Any)
+        elif alias.__type_params__ and getattr(value, "__parameters__", ()):
+            value = value[tuple(given.get(parameter, Any) for parameter in value.__parameters__)]
+        self.open[hint] = lambda value: read(value)
+        schema, read = self.compile(value)
+        del self.open[hint]
+        if hint in self.recursive:
+            self.definitions[self.recursive[hint]] = schema
+        return schema, read
+
     def record(self, cls: Any) -> tuple[Schema, Reader]:
         if cls in self.open:
-            name = self.recursive.setdefault(cls, f"{cls.__name__}{len(self.recursive) + 1}")
-            return {"$ref": f"#/$defs/{name}"}, self.open[cls]
+            return self.reference(cls)
         readers: dict[str, Reader] = {}
         required, defaults, hints = _members(cls)
         attributes = {codec.json_name(f): f.name for f in dataclasses.fields(cls)} if dataclasses.is_dataclass(cls) else {}
@@ -217,9 +244,9 @@ def _members(cls: Any) -> tuple[list[str], dict[str, Any], dict[str, Any]]:
     return required, defaults, {name: hints[f.name] for name, f in fields.items()}
 
 
-def compile_hint(hint: Any) -> tuple[Schema | None, Reader]:
+def compile_hint(hint: Any, output: bool = False) -> tuple[Schema | None, Reader]:
     """Returns the schema of a type (None for Any) and a function that converts parsed JSON to it."""
-    compiler = _Compiler()
+    compiler = _Compiler(output)
     schema, read = compiler.compile(hint)
     if compiler.definitions:
         schema = {**schema, "$defs": compiler.definitions}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -92,7 +93,12 @@ func (m *module) admit(ctx context.Context, c *service.Call) (leave func(), err 
 
 func (s *deployed) run(ctx context.Context, c *service.Call, t *thread) ([]byte, error) {
 	request := frame{kind: kindCall, head: c.Service + "\x00" + c.CID + "\x00" + c.Channel, body: s.request(c)}
-	out, err := t.exchange(ctx, request, func(ctx context.Context, op string, args []byte) ([]byte, error) {
+	var exclusive sync.Mutex
+	out, err := t.exchange(ctx, request, func(ctx context.Context, t *thread, op string, args []byte) ([]byte, error) {
+		if op == "respond" || strings.HasPrefix(op, "blob.") { // the reply and blob writers have no locks
+			exclusive.Lock()
+			defer exclusive.Unlock()
+		}
 		return s.module.operate(ctx, c, t, op, args)
 	})
 	switch {

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os/exec"
 	"strings"
+	"sync"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/library"
@@ -30,7 +31,10 @@ type fault struct {
 }
 
 // causes are the underlying errors of a call's failed operations. They are for the log only.
-type causes []error
+type causes struct {
+	mu   sync.Mutex
+	list []error
+}
 
 const maxCauses = 16
 
@@ -48,10 +52,12 @@ func (c *causes) reply(result []byte, err error) frame {
 	}
 	f := fault{Code: e.Code, Message: e.Message, Status: e.Status}
 	f.Details, _ = json.Marshal(e.Details) //nolint:errcheck // details that cannot be encoded are omitted
-	if e.Cause != nil && len(*c) < maxCauses {
-		*c = append(*c, e.Cause)
-		f.Cause = len(*c)
+	c.mu.Lock()
+	if e.Cause != nil && len(c.list) < maxCauses {
+		c.list = append(c.list, e.Cause)
+		f.Cause = len(c.list)
 	}
+	c.mu.Unlock()
 	body, _ := json.Marshal(f) //nolint:errcheck // every field is valid JSON
 	return frame{kind: kindError, body: body}
 }
@@ -78,12 +84,14 @@ func (c *causes) raised(body []byte) *service.Error {
 			e.Stack = ""
 		}
 	}
-	text, known := strings.Join(chain, "; caused by "), f.Cause > 0 && f.Cause <= len(*c)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	text, known := strings.Join(chain, "; caused by "), f.Cause > 0 && f.Cause <= len(c.list)
 	switch {
 	case known && text != "":
-		e.Cause = fmt.Errorf("%s (%w)", text, (*c)[f.Cause-1])
+		e.Cause = fmt.Errorf("%s (%w)", text, c.list[f.Cause-1])
 	case known:
-		e.Cause = (*c)[f.Cause-1]
+		e.Cause = c.list[f.Cause-1]
 	case text != "":
 		e.Cause = errors.New(text)
 	}

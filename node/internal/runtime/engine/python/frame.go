@@ -14,8 +14,8 @@ import (
 // A frame is its kind (1 byte), the lengths of its head and body (4 bytes each, little-endian),
 // the head and the body.
 const (
-	kindHello     = 'H' // from the worker; head: token, body: ID of the thread
-	kindCall      = 'C' // to the worker; head: service, cid and channel, separated by NUL; body: input
+	kindHello     = 'H' // from the worker; head: token, body: ID of the thread, controlID or sideID
+	kindCall      = 'C' // to the worker; head: call ID, service, cid and channel, separated by NUL; body: input
 	kindCommand   = 'X' // to the worker; like a call, but of inspect, load or test
 	kindOperation = 'O' // from the worker; head: name, body: arguments
 	kindLog       = 'L' // from the worker; body: arguments of the log operation. It has no reply
@@ -23,6 +23,9 @@ const (
 	kindError     = 'E' // ends a call or an operation; body: a fault
 	kindThread    = 'T' // on the control link: start a thread
 	kindStack     = 'S' // on the control link; head: ID of a thread; the reply's body is its stack
+
+	controlID = "0"
+	sideID    = "side" // see side.go
 
 	headerSize = 9
 	maxFrame   = 65 << 20

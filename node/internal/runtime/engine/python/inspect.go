@@ -120,7 +120,7 @@ func (s *session) close() {
 }
 
 // run runs a command and decodes its result.
-func (s *session) run(ctx context.Context, name string, args, result any, run host) error {
+func (s *session) run(ctx context.Context, name string, args, result any, run commandHost) error {
 	body, err := json.Marshal(args)
 	if err == nil && s.thread == nil {
 		s.thread, err = s.worker.next(ctx)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 	"path/filepath"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -180,9 +181,18 @@ func (w *worker) newThread(ctx context.Context) (*thread, error) {
 	return w.next(ctx)
 }
 
+// commandHost runs the operations of a command, one at a time.
+type commandHost func(ctx context.Context, op string, args []byte) ([]byte, error)
+
 // command runs a command of the worker's runtime.
-func (t *thread) command(ctx context.Context, name string, args []byte, run host) ([]byte, error) {
-	out, err := t.exchange(ctx, frame{kind: kindCommand, head: name + "\x00\x00", body: args}, run)
+func (t *thread) command(ctx context.Context, name string, args []byte, run commandHost) ([]byte, error) {
+	var mu sync.Mutex
+	request := frame{kind: kindCommand, head: name + "\x00\x00", body: args}
+	out, err := t.exchange(ctx, request, func(ctx context.Context, _ *thread, op string, args []byte) ([]byte, error) {
+		mu.Lock()
+		defer mu.Unlock()
+		return run(ctx, op, args)
+	})
 	if t.unfinished > 0 && ctx.Err() != nil {
 		return nil, t.interrupted(ctx)
 	}

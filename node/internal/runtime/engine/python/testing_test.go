@@ -15,13 +15,14 @@ func TestKit(t *testing.T) {
 	t.Parallel()
 	src := testdata(t, "calls.py", "state.py", "test_kit.py", "conversions.py", "test_plain.py")
 	src.Files["tests/broken_test.py"] = []byte("\nimport no_such_module  # imports\n")
+	src.Files["conftest.py"] = []byte("import signalbox, not_installed\n")
 	report, err := newRig(t, python.Config{}).Test(t.Context(), src, engine.TestOptions{Timeout: testkit.Patience})
 	if err != nil {
 		t.Fatal(err)
 	}
 	failures := map[string]string{
 		"Kit > test_bad_subtest":      placeOf(t, src, "subtest") + " 1 != 2 (n=2)",
-		"test_bad_assert":             placeOf(t, src, "asserts") + " failed: assert 1 + 1 == 3  # asserts [info before]",
+		"test_bad_assert":             placeOf(t, src, "asserts") + " failed: assert 1 + 1 == 3  # asserts\nleft:  2\nright: 3 [info before]",
 		"TestPlain > test_bad_method": placeOf(t, src, "plain"),
 		"Generates > test_bad_yield":  "contains yield",
 		"test_bad_generator":          "contains yield",

@@ -17,6 +17,7 @@ const (
 )
 
 // thread is a thread of a worker. It runs one call at a time, and the calls nested in it.
+// For a side link, it is the thread that sent the current operation.
 type thread struct {
 	*link
 	worker     *worker
@@ -28,8 +29,8 @@ type thread struct {
 	waiting    bool // the innermost of these calls is waiting for the reply to an operation
 }
 
-// host runs an operation for the Python code.
-type host func(ctx context.Context, op string, args []byte) ([]byte, error)
+// host runs an operation for the Python code on thread t. Several threads may call it at once.
+type host func(ctx context.Context, t *thread, op string, args []byte) ([]byte, error)
 
 func (t *thread) close() {
 	t.unregister()
@@ -42,7 +43,9 @@ func (t *thread) exchange(ctx context.Context, request frame, run host) ([]byte,
 	defer t.watch(ctx)()
 	t.unfinished++
 	level := t.unfinished
-	var causes causes
+	call := t.worker.begin(ctx, run)
+	defer t.worker.end(call)
+	request.head = call.id + "\x00" + request.head
 	err := t.write(ctx, request)
 	for err == nil {
 		var f frame
@@ -55,11 +58,11 @@ func (t *thread) exchange(ctx context.Context, request frame, run host) ([]byte,
 			return f.body, nil
 		case kindError:
 			t.unfinished--
-			return nil, causes.raised(f.body)
+			return nil, call.causes.raised(f.body)
 		case kindLog:
-			_, _ = run(ctx, "log", f.body) // the sender does not wait for a result
+			_, _ = run(ctx, t, "log", f.body) // the sender does not wait for a result
 		case kindOperation:
-			reply := causes.reply(run(ctx, f.head, f.body))
+			reply := call.causes.reply(run(ctx, t, f.head, f.body))
 			t.waiting = t.waiting || t.unfinished == level
 			if err = ctx.Err(); err == nil {
 				err = t.unwind(ctx, level)

@@ -37,6 +37,10 @@ type worker struct {
 	control   *link
 	connected chan struct{} // closed when control is set
 
+	callsMu  sync.Mutex
+	calls    map[string]*running // by ID
+	lastCall uint64
+
 	ready chan struct{} // closed when the package has loaded, or failed to
 	err   error         // why it failed
 
@@ -61,7 +65,7 @@ func (m *module) spawn() (*worker, error) {
 	w := &worker{
 		module: m, token: rand.Text(), arrived: make(chan *thread, maxThreads), active: 1, resident: typicalWorker,
 		dead: make(chan struct{}), connected: make(chan struct{}), ready: make(chan struct{}),
-		output: output{log: e.log.With("package", m.name)},
+		calls: map[string]*running{}, output: output{log: e.log.With("package", m.name)},
 	}
 	w.life, w.kill = context.WithCancelCause(context.Background())
 	e.workers[w] = struct{}{}
@@ -173,7 +177,11 @@ func (w *worker) greet(conn net.Conn) {
 		return
 	}
 	t.id, t.limit = string(hello.body), maxFrame
-	if t.id != "0" {
+	if t.id == sideID {
+		w.module.engine.running.Go(t.serveSide)
+		return
+	}
+	if t.id != controlID {
 		select {
 		case w.arrived <- t:
 		default:

@@ -8,7 +8,7 @@ from typing import Any
 from .. import codec, host
 from ..errors import ServiceError, from_node
 from ..isolation import fork
-from . import faults, output
+from . import faults, output, side
 from .link import CALL, COMMAND, ERROR, LOG, OPERATION, RESULT, Link
 
 Handler = Callable[["Call", bytes], bytes]
@@ -18,6 +18,8 @@ services: dict[str, Handler] = {}
 commands: dict[str, Handler] = {}
 
 MAX_MESSAGE = 64 << 20
+MAX_CONCURRENT = 64
+"""The operations that the other threads of one call can have in progress, as in ctx.parallel."""
 
 _imported = contextvars.Context()
 
@@ -29,16 +31,18 @@ def save_context() -> None:
 
 
 class Call:
-    """One call of a service or command. Several threads may use it; their operations run one at a time."""
+    """One call of a service or command. Its own thread uses its link, and other threads use side links."""
 
-    __slots__ = ("_ended", "_link", "_lock", "channel", "cid", "handoff", "service")
+    __slots__ = ("_ended", "_id", "_link", "_process", "_slots", "_thread", "channel", "cid", "handoff", "service")
 
     def __init__(self, link: Link, head: bytes, handoff: Any) -> None:
-        self.service, self.cid, self.channel = head.decode("utf-8", "replace").split("\0", 2)
+        self._id, self.service, self.cid, self.channel = head.decode("utf-8", "replace").split("\0", 3)
         self.handoff = handoff
         """The object that a caller in this package passed to `invoke`, or None."""
         self._link = link
-        self._lock = threading.RLock()
+        self._thread = threading.get_ident()
+        self._process = side.process
+        self._slots: threading.Semaphore | None = None
         self._ended = False
 
     def host(self, operation: str, arguments: Any) -> Any:
@@ -57,18 +61,33 @@ class Call:
         """Runs a host operation without encoding its arguments or decoding its result."""
         if len(arguments) > MAX_MESSAGE:
             raise ServiceError("too_large", f"the arguments of {operation} are {len(arguments)} bytes; the limit is {MAX_MESSAGE}")
-        with self._lock:
-            try:
-                if self._ended:
-                    raise EOFError
-                self._link.send(OPERATION, operation.encode(), arguments)
-                kind, head, body = self._link.receive()
-                while kind == CALL:
-                    run(self._link, kind, head, body, handoff)
-                    kind, head, body = self._link.receive()
-            except (OSError, EOFError):
-                self._ended = True
-                raise ServiceError("canceled", f"{operation} is not available because the call has ended", 499) from None
+        if self._ended:
+            raise _canceled(operation)
+        if not self._on_own_thread():
+            with self._limit():
+                return self._aside(operation, arguments, handoff)
+        try:
+            kind, body = _exchange(self._link, operation, arguments, handoff)
+        except (OSError, EOFError):
+            self._ended = True
+            raise _canceled(operation) from None
+        if kind == ERROR:
+            raise from_node(codec.loads(body))
+        return body
+
+    def _on_own_thread(self) -> bool:
+        return self._thread == threading.get_ident() and self._process is side.process
+
+    def _limit(self) -> threading.Semaphore:
+        with side.process.lock:
+            if self._slots is None:
+                self._slots = threading.Semaphore(MAX_CONCURRENT)
+            return self._slots
+
+    def _aside(self, operation: str, arguments: bytes, handoff: Any = None) -> bytes:
+        head = "\0".join((self._id, self.service, self.cid, str(threading.get_ident()), operation))  # see operateAside in side.go
+        with side.link() as link:
+            kind, body = _exchange(link, head, arguments, handoff)
         if kind == ERROR:
             raise from_node(codec.loads(body))
         return body
@@ -77,17 +96,40 @@ class Call:
         try:
             data = codec.dumps(line)
         except (TypeError, ValueError):  # logging must not fail a call
-            data = codec.dumps({**line, "fields": {name: repr(value) for name, value in line["fields"].items()}})
+            data = codec.dumps({**line, "fields": {str(name): _loggable(value) for name, value in line["fields"].items()}})
         if len(data) > 1 << 20:
             data = codec.dumps({"level": line["level"], "message": line["message"][: 1 << 16] + " (truncated)"})
-        with self._lock:
-            try:
-                if not self._ended:
-                    self._link.send(LOG, b"", data)
-                    return
-            except OSError:
-                pass
-        output.write_raw(line["message"])
+        try:
+            if self._on_own_thread() and not self._ended:
+                self._link.send(LOG, b"", data)
+            elif self._ended and not self.cid:  # a thread that top-level code started
+                output.write_raw(line["message"])
+            else:
+                self._aside("log", data)
+        except (OSError, EOFError, ServiceError):
+            output.write_raw(line["message"])
+
+
+def _loggable(value: Any) -> Any:
+    try:
+        codec.dumps(value)
+    except (TypeError, ValueError):
+        return repr(value)
+    return value
+
+
+def _canceled(operation: str) -> ServiceError:
+    return ServiceError("canceled", f"{operation} is not available because the call has ended", 499)
+
+
+def _exchange(link: Link, head: str, arguments: bytes, handoff: Any) -> tuple[int, bytes]:
+    """Sends an operation, runs the calls that it nests on this thread, and returns its reply."""
+    link.send(OPERATION, head.encode(), arguments)
+    kind, nested, body = link.receive()
+    while kind == CALL:
+        run(link, kind, nested, body, handoff)
+        kind, nested, body = link.receive()
+    return kind, body
 
 
 def run(link: Link, kind: int, head: bytes, body: bytes, handoff: Any = None) -> None:
@@ -102,9 +144,8 @@ def run(link: Link, kind: int, head: bytes, body: bytes, handoff: Any = None) ->
         outcome, data = ERROR, faults.encode(error)
     output.finish()
     host.current.reset(token)
-    with call._lock:
-        call._ended = True
-        link.send(outcome, b"", data)
+    call._ended = True
+    link.send(outcome, b"", data)
 
 
 def serve(link: Link) -> None:

@@ -1,5 +1,6 @@
 """Describes exceptions and stacks with the package's own file names."""
 
+import builtins
 import os
 import traceback
 from collections.abc import Iterable
@@ -13,6 +14,7 @@ root = ""
 """The package's directory, with a trailing separator."""
 
 _MAX_FRAMES = 40
+_MAX_CAUSES = 8
 _MAX_TEXT = 8000
 
 Place = tuple[str, int, str]
@@ -46,11 +48,34 @@ def text(error: BaseException) -> str:
     return ": ".join(part for part in (name, message.replace(root, "")[:_MAX_TEXT]) if part)
 
 
+def _direct_causes(error: BaseException) -> list[BaseException]:
+    cause = error.__cause__ if error.__cause__ is not None or error.__suppress_context__ else error.__context__
+    members = getattr(error, "exceptions", ()) if isinstance(error, getattr(builtins, "BaseExceptionGroup", ())) else ()
+    return [*members, *([] if cause is None else [cause])]
+
+
 def causes(error: BaseException) -> list[BaseException]:
-    found: list[BaseException] = []
-    while len(found) < 8 and (cause := error.__cause__ or (None if error.__suppress_context__ else error.__context__)):
-        found.append(error := cause)
-    return found
+    """Returns the chained exceptions and the members of exception groups, depth first."""
+    found, pending = [error], _direct_causes(error)
+    while pending and len(found) <= _MAX_CAUSES:
+        if all((cause := pending[0]) is not known for known in found):
+            found.append(cause)
+            pending[1:1] = _direct_causes(cause)
+        del pending[0]
+    return found[1:]
+
+
+def located(cause: BaseException) -> str:
+    """Returns the text of a cause with the package's line that raised it."""
+    frames = origin(cause)
+    return text(cause) + (f" at {frames[0][0]}:{frames[0][1]}" if frames else "")
+
+
+def chained_stack(error: BaseException) -> str:
+    """Returns the frames of an exception, followed by those of each cause."""
+    parts = [stack(origin(error))]
+    parts += [f"caused by {type(cause).__name__}\n{stack(frames)}" for cause in causes(error) if (frames := origin(cause))]
+    return "\n".join(filter(None, parts))
 
 
 def encode(error: BaseException) -> bytes:
@@ -59,8 +84,8 @@ def encode(error: BaseException) -> bytes:
     fault: dict[str, Any] = {
         "kind": "memory" if isinstance(error, MemoryError) else "stack" if isinstance(error, RecursionError) else "internal",
         "message": text(error),
-        "stack": stack(origin(error)),
-        "causes": [text(cause) for cause in chain],
+        "stack": chained_stack(error),
+        "causes": [located(cause) for cause in chain],
         "cause": next((e.cause_id for e in (error, *chain) if isinstance(e, ServiceError) and vars(e).get("cause_id")), 0),
     }
     if isinstance(error, ServiceError):

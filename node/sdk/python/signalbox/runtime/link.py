@@ -14,7 +14,7 @@ _CHUNK = 1 << 14
 class Link:
     """One socket. Its methods raise OSError or EOFError once the node has closed it."""
 
-    def __init__(self, boot: dict[str, Any], identity: int) -> None:
+    def __init__(self, boot: dict[str, Any], identity: int | str) -> None:
         if boot["network"] == "unix":
             self._socket = socket.socket(socket.AF_UNIX)
             self._socket.connect("\0" + boot["address"][1:])

@@ -7,8 +7,8 @@ import traceback
 from contextlib import suppress
 from typing import Any
 
-from .. import codec
-from . import call, faults, output
+from .. import codec, host
+from . import call, children, faults, output, side, threads
 from .confine import confine
 from .link import STACK, THREAD, Link
 from .package import Package
@@ -44,7 +44,11 @@ def main() -> None:
     package = Package(boot["root"], boot["manifest"], boot["node"])
     faults.root = package.root + os.sep
     unconfined = confine(boot["writable"], boot["hidden"])
+    host.in_worker = True
+    side.boot.update(boot)
     output.install()
+    threads.install()
+    children.install()
 
     def inspect(_: call.Call, body: bytes) -> bytes:
         from .inspection import inspect
@@ -54,6 +58,7 @@ def main() -> None:
     def load(_: call.Call, body: bytes) -> bytes:
         plan = codec.loads(body)
         call.services.update({d.name: d.handle for d in package.load(plan)})
+        children.inherit(package, list(plan))
         call.save_context()
         return b"null"
 

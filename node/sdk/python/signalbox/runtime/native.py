@@ -2,6 +2,7 @@
 
 import ast
 import inspect
+import re
 from collections.abc import Iterable
 from types import ModuleType
 from typing import Any
@@ -9,9 +10,12 @@ from typing import Any
 from .. import codec, result
 from ..context import Connections, Context
 from ..declaration import Service, declared
+from ..scalars import LOCAL_PATTERN
 from . import faults
 from .adapter import Adapter, Declaration
 from .call import Call
+
+_NAIVE = re.compile(f'"{LOCAL_PATTERN[1:-1]}"'.encode())
 
 
 def _last_name(node: ast.AST) -> str:
@@ -27,9 +31,19 @@ def _declares(node: ast.AST) -> bool:
 
 
 def _declaration(service: Service[..., Any]) -> Declaration:
+    expects_offsets: bool | None = None  # unknown until the first call, and False after the warning
+
     def handle(call: Call, body: bytes) -> bytes:
+        nonlocal expects_offsets
         ctx = Context(call.host, call.cid, call.service, call.channel)
-        return result.encode(service.name, service.handle(ctx, codec.loads(body)))
+        data = result.encode(service.name, service.handle(ctx, codec.loads(body)))
+        if expects_offsets is None:
+            schema = codec.dumps(service.output[0])
+            expects_offsets = b'"format":"date-time"' in schema and codec.dumps(LOCAL_PATTERN) not in schema
+        if expects_offsets and _NAIVE.search(data):
+            expects_offsets = False
+            ctx.log.warning("the result has a datetime without a UTC offset; set its tzinfo, or declare it as signalbox.LocalDateTime")
+        return data
 
     def spec() -> dict[str, Any]:
         return codec.given(doc=service.doc, timeout=service.timeout, input=service.input[0], output=service.output[0])

@@ -6,10 +6,14 @@ import os
 import sys
 import threading
 from contextlib import suppress
+from typing import Any
 
 from .. import host
+from . import faults
 
 _MAX_LINE = 1 << 16
+_STANDARD = frozenset((*vars(logging.makeLogRecord({})), "message", "asctime"))
+"""The attributes of a log record that do not come from `extra`."""
 
 
 class _Pending(threading.local):
@@ -26,8 +30,8 @@ def write_raw(message: str) -> None:
         os.write(2, message.encode("utf-8", "replace") + b"\n")
 
 
-def _write(level: str, message: str, **fields: str) -> None:
-    if current := host.current.get():
+def _write(level: str, message: str, /, **fields: Any) -> None:
+    if current := host.active():
         current("log", {"level": level, "message": message, **({"fields": fields} if fields else {})})
     else:
         write_raw(message)
@@ -58,13 +62,21 @@ class _Handler(logging.Handler):
         # The base class would hold one lock for all threads while a call waits for its own.
         level = "error" if record.levelno >= 40 else "warn" if record.levelno >= 30 else "info" if record.levelno >= 20 else "debug"
         try:
-            _write(level, self.format(record), logger=record.name)
+            extra = {str(name): value for name, value in vars(record).items() if name not in _STANDARD}
+            _write(level, self.format(record), **{"logger": record.name, **extra})
         except Exception:
             self.handleError(record)
         return True
 
 
+def _skip_breakpoint(*_: Any, **__: Any) -> None:
+    frame = sys._getframe(1)
+    at = f"{faults.relative(frame.f_code.co_filename) or frame.f_code.co_filename}:{frame.f_lineno}"
+    _write("warn", f"breakpoint() at {at} is ignored because a worker has no terminal; debug the service in a test under pytest")
+
+
 def install() -> None:
+    sys.breakpointhook = _skip_breakpoint
     stdout, stderr = (_Stream(io.FileIO(fd, "w", closefd=False), encoding="utf-8") for fd in (1, 2))
     stderr.level = "warn"
     sys.stdout, sys.stderr = stdout, stderr

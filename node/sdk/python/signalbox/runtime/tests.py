@@ -6,7 +6,8 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from typing import Any
 
-from . import call, faults
+from ..hints import signature
+from . import assertions, call, children, faults
 from .inspection import failure
 from .package import Package
 
@@ -35,9 +36,9 @@ def _is_generator(function: Any) -> bool:
 def _run(function: Any) -> None:
     if _is_generator(function):
         raise AssertionError("the test contains yield, so its body would never run; remove it")
-    parameters = inspect.signature(function, follow_wrapped=False).parameters.values()  # mock.patch supplies arguments
+    parameters = signature(function, follow_wrapped=False).parameters.values()  # mock.patch supplies arguments
     if needed := [p.name for p in parameters if p.default is p.empty and p.kind not in (p.VAR_POSITIONAL, p.VAR_KEYWORD)]:
-        raise AssertionError(f"the test requires {', '.join(needed)}, but pytest fixtures and parameters are not supported")
+        raise AssertionError(f"the test requires {', '.join(needed)}, but pytest fixtures and parameters work only under pytest")
     if inspect.iscoroutine(result := function()):
         import asyncio
 
@@ -46,7 +47,7 @@ def _run(function: Any) -> None:
 
 def _hook(owner: Any, name: str, argument: Any) -> None:
     if hook := getattr(owner, name, None):
-        hook(*[argument][: len(inspect.signature(hook).parameters)])
+        hook(*[argument][: len(signature(hook).parameters)])
 
 
 def _run_method(cls: type, name: str) -> None:
@@ -76,7 +77,8 @@ def _plain_tests(cls: type, title: str) -> Iterator[Test]:
 
 def _collect(package: Package, file: str) -> list[Test]:
     if file not in _loaded:
-        module = package.module(file)
+        with assertions.rewriting(package.path(file)):
+            module = package.module(file)
         tests = []
         for test in _flatten(unittest.defaultTestLoader.loadTestsFromModule(module)):
             method = getattr(test, test._testMethodName)
@@ -104,12 +106,13 @@ def _describe(error: BaseException) -> dict[str, Any]:
 
     frames = faults.origin(error)
     file, line, _ = frames[0] if frames else ("", 0, "")
-    message = "; caused by ".join(faults.text(e) for e in (error, *faults.causes(error))).removeprefix("AssertionError: ")
-    if message == "AssertionError":
-        message = "failed: " + linecache.getline(faults.root + file, line).strip()
+    message = "; caused by ".join((faults.text(error), *map(faults.located, faults.causes(error)))).removeprefix("AssertionError: ")
+    values = assertions.values(error)
+    if values or message == "AssertionError":
+        message = "failed: " + linecache.getline(faults.root + file, line).strip() + values
     if details := getattr(error, "details", None):
         message += _details(details, message)
-    return {"message": message, "file": file, "line": line, "column": 1 if line else 0, "stack": faults.stack(frames)}
+    return {"message": message, "file": file, "line": line, "column": 1 if line else 0, "stack": faults.chained_stack(error)}
 
 
 class _Result(unittest.TestResult):
@@ -142,6 +145,7 @@ def command(package: Package, request: dict[str, Any]) -> dict[str, Any]:
         message = failure(package, error)
         return {"error": {**message, "message": message["text"]}}
     if "index" not in request:
+        children.inherit(package, list(request.get("plan", {})))
         call.save_context()
         return {"tests": [{"name": name, "line": line} for name, line, _ in tests]}
     result = _Result()

@@ -1,4 +1,4 @@
-"""Fakes for the tests of services. Run the tests with `signalbox test`.
+"""Fakes for the tests of services. Run the tests with `signalbox test` or pytest.
 
 ctx = FakeContext(invoke={"fx.rate": lambda _: {"rate": "4.25"}})
 assert call(accept, order, ctx).total == Decimal("39.80")

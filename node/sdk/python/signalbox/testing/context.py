@@ -14,6 +14,7 @@ from ..isolation import fork
 from ..result import encode
 from ..scalars import Mismatch
 from ..schema import reader
+from . import standalone
 from .sql import SqlFake, SqlFakes
 from .state import Fake, State
 
@@ -178,10 +179,14 @@ class FakeContext(Context):
             self._state.effects += 1
 
 
+def _outside(operation: str, arguments: Any) -> Any:
+    return host.run(operation, arguments) if host.in_worker else standalone.run(operation, arguments)
+
+
 def _node() -> host.Host:
-    current = host.current.get()
+    current = host.active()
     owner = getattr(current, "__self__", None)
-    return owner._node if isinstance(owner, FakeContext) else current or host.run
+    return owner._node if isinstance(owner, FakeContext) else current or _outside
 
 
 def call(service: Service[..., R], input: Any = None, ctx: Context | None = None) -> R:

@@ -1,0 +1,49 @@
+"""Recognizes and converts the values of pydantic and NumPy without importing either."""
+
+import json
+import sys
+from collections.abc import Callable
+from decimal import Decimal
+from typing import Any
+
+
+def is_model(cls: Any) -> bool:
+    """Reports whether a class is a model of pydantic 1 or 2."""
+    bases = getattr(cls, "__mro__", ())
+    return any(base.__name__ == "BaseModel" and base.__module__ in ("pydantic.main", "pydantic.v1.main") for base in bases)
+
+
+def is_version_2(cls: Any) -> bool:
+    return hasattr(cls, "__pydantic_validator__")
+
+
+def dump_model(model: Any, number: Callable[[Decimal], Any]) -> Any:
+    """Returns a model as pydantic writes it. `number` replaces the conversion of Decimal to float in version 1."""
+    if is_version_2(type(model)):
+        return model.model_dump(mode="json", by_alias=True)
+
+    def encode(value: Any) -> Any:
+        if isinstance(value, Decimal) and Decimal not in model.__config__.json_encoders:
+            return number(value)
+        return from_numpy(value) if is_numpy(value) else model.__json_encoder__(value)
+
+    return json.loads(model.json(by_alias=True, encoder=encode))
+
+
+def is_numpy(value: Any) -> bool:
+    numpy = sys.modules.get("numpy")
+    return numpy is not None and isinstance(value, (numpy.generic, numpy.ndarray))
+
+
+def from_numpy(value: Any) -> Any:
+    """Returns a scalar as a Python value, and an array as a list whose items may need the same conversion."""
+    kind = value.dtype.kind
+    if kind in "mcV":
+        raise TypeError(f"a NumPy value of type {value.dtype} cannot be written as JSON; convert it to a number or string")
+    if value.ndim:
+        return list(value) if kind == "M" or (kind == "f" and value.itemsize != 8) else value.tolist()
+    if kind == "f":
+        return float(str(value))  # item() would turn a float32 of 0.1 into 0.10000000149011612
+    if kind == "M" and value.dtype.name[-3:-1] in ("ns", "ps", "fs", "as"):
+        value = value.astype("datetime64[us]")  # item() would return an integer
+    return value.item()
