@@ -119,6 +119,10 @@ class Finder:
             return _spec(name, lambda: bunch)
         if name == "anyjson":
             return _spec(name, lambda: _module(name, names.JSON))
+        if name.partition(".")[0] == "zato_testing":  # the library would replace the zato modules with its own
+            from . import testcase
+
+            return _spec(name, lambda: testcase.module(name, self._package.manifest.get("zato")), [])
         found = PathFinder.find_spec(name, path)
         own = [folder for folder in (found and found.submodule_search_locations) or () if _own(folder)]
         if name == "zato" or (name.startswith("zato.") and not (found and (own or _own(found.origin)))):

@@ -1,7 +1,8 @@
 """Calls Zato services in tests."""
 
 import json
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlencode
@@ -22,8 +23,11 @@ class Reply:
     """Parsed JSON, or the string or bytes that the service assigned."""
 
 
-def _run(ctx: FakeContext, cls: type[service.Service], profile: str | None, urls: Mapping[str, str], scope: dict[str, Any]) -> bytes:
-    def run(operation: str, arguments: Any) -> Any:
+@contextmanager
+def scope_of(ctx: FakeContext, profile: str | None, urls: Mapping[str, str], fields: dict[str, Any]) -> Iterator[Scope]:
+    """Provides a call whose operations go to the fakes, and whose nested calls run the package's services."""
+
+    def operate(operation: str, arguments: Any) -> Any:
         if operation != "outgoing.describe":
             return ctx.host(operation, arguments)
         name = arguments["connection"]
@@ -38,15 +42,21 @@ def _run(ctx: FakeContext, cls: type[service.Service], profile: str | None, urls
         if name in (ctx._services or ()) or name not in service.local:
             return codec.dumps(ctx.invoke(name, json.loads(data)))
         try:
-            return _run(ctx, service.local[name], profile, urls, {"channel": "invoke", "input": data, "handoff": handoff})
+            return run(ctx, service.local[name], profile, urls, {"channel": "invoke", "input": data, "handoff": handoff})
         except Exception as error:
             raise ServiceError("internal", "the service failed") from error
 
-    token = host.current.set(run)
+    token = host.current.set(operate)
     try:
-        return Runner(cls, profile).run(Scope(run, invoke, ctx.cid, **scope))
+        yield Scope(operate, invoke, ctx.cid, **fields)
     finally:
         host.current.reset(token)
+
+
+def run(ctx: FakeContext, cls: type[service.Service], profile: str | None, urls: Mapping[str, str], fields: dict[str, Any]) -> bytes:
+    """Runs a service with the given fields of its Scope, and returns the JSON of its result."""
+    with scope_of(ctx, profile, urls, fields) as scope:
+        return Runner(cls, profile).run(scope)
 
 
 def request(
@@ -80,7 +90,7 @@ def request(
         "headers": {name.lower(): value for name, value in (headers or {}).items()},
     }
     unparsed = {"encoding": "base64", "format": format, "rawQuery": urlencode(query or {})}
-    result = _run(ctx, cls, profile, urls or {}, {"channel": "http", "input": codec.dumps(data), "http": http, "unparsed": unparsed})
+    result = run(ctx, cls, profile, urls or {}, {"channel": "http", "input": codec.dumps(data), "http": http, "unparsed": unparsed})
     reply: dict[str, Any] = ctx.reply or {}
     sent = codec.from_base64(reply["base64"]) if "base64" in reply else reply.get("text", json.loads(result))
     return Reply(
