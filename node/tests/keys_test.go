@@ -145,6 +145,16 @@ func TestBusinessKeysOfFilesSurviveKeyRotation(t *testing.T) {
 	check()
 }
 
+func TestCorrectionIsFoundByBothKeys(t *testing.T) {
+	t.Parallel()
+	c := startCorrections(t, nodetest.Start(t, nodetest.Options{}))
+	c.n.Apply("- {kind: channel, name: topic, spec: {transport: topic, topic: {name: open}, service: reserve, attempts: 1, track: {sku: sku}}}")
+	c.publish("open", wrongSKU)
+	c.send(c.unresolved(), rightSKU, "done")
+	wantTimeline(t, c.n, "Z-9", "reserve resolved", "reserve resolved")
+	wantTimeline(t, c.n, "A-1", "reserve resolved")
+}
+
 func TestOutgoingSpansAreRedacted(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})

@@ -140,6 +140,11 @@ func TestWebSocketChannel(t *testing.T) {
 			return nil
 		})
 	})
+	t.Run("business keys", func(t *testing.T) {
+		n.Apply(socketChannel("keyed", "track: {order: n}"))
+		openSocket(t, n.Traffic+"/keyed/1").send(`{"n":4711}`).send(`{"n":4712}`).expect("4711").expect("4712")
+		wantTimeline(t, n.Node, "order=4712", "chat.reply done")
+	})
 	t.Run("rate limit", func(t *testing.T) {
 		n.Apply(socketChannel("b", "rate_limit: {requests: 2, per: 1h}"))
 		openSocket(t, n.Traffic+"/b/1").send("1").send("2").send("3").expect("1").expect("retry_after_ms").expect("rate_limited")

@@ -45,6 +45,12 @@ func TestChannel(t *testing.T) {
 			t.Errorf("%v\n%s", err, out)
 		}
 	})
+	t.Run("business keys", func(t *testing.T) {
+		keyed := channel("keyed", withWSDL(object{}))
+		keyed["track"] = object{"order": "id"}
+		n.Apply(document("channel", "keyed", keyed))
+		contains(t, fmt.Sprint(message(t, n, post(n, "/keyed", envelope("", echo))).Keys), "{order 1}")
+	})
 	t.Run("attachments", func(t *testing.T) {
 		const related = "multipart/related; type=text/xml; boundary=--=b"
 		withPart := func(body string) string {

@@ -2,12 +2,16 @@ package sourcetest
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"sync"
+
+	"signalbox.internal/node/admin/client"
 )
 
-// retry checks that a message is retried under the same ID until it succeeds.
+// retry checks that a message is retried under the same ID until it succeeds, and can be found by its business key.
 func retry(s *scenario) {
 	s.follow(func(c call, _ <-chan struct{}) reply {
 		if c.tries < 3 {
@@ -15,7 +19,7 @@ func retry(s *scenario) {
 		}
 		return reply{}
 	})
-	s.open(nil)
+	s.open(Spec{"track": Spec{"text": "text"}}) // a field of the body, and also of a mail
 	messages := s.publish(3, 0)
 	s.delivered(messages)
 	owners := map[string]int{}
@@ -36,6 +40,21 @@ func retry(s *scenario) {
 		}
 	}
 	s.unresolved(0)
+	s.await("a message is found by its key", s.findByKey)
+}
+
+// findByKey searches for the business key of the channel's newest message.
+func (s *scenario) findByKey() error {
+	query := client.MessageQuery{Channel: s.name}
+	page, err := s.api().Messages(s.t.Context(), query)
+	if err != nil || len(page.Items) == 0 || len(page.Items[0].Keys) != 1 {
+		return errors.Join(fmt.Errorf("the newest message has no key: %+v", page.Items), err)
+	}
+	query.Key = "text=" + page.Items[0].Keys[0].Value
+	if page, err = s.api().Messages(s.t.Context(), query); err == nil && len(page.Items) == 0 {
+		err = fmt.Errorf("no message has the key %s", query.Key)
+	}
+	return err
 }
 
 // order checks that a message does not start before its predecessor has succeeded, even if
