@@ -72,3 +72,7 @@ func (messages) Discard(_ context.Context, in client.Discard, _ string) (client.
 	}
 	return out, nil
 }
+
+func (messages) Timeline(_ context.Context, key string) (client.Timeline, error) {
+	return client.Timeline{Key: key, Messages: []client.Message{}, Calls: []client.Span{}}, nil
+}

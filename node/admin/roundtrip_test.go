@@ -182,6 +182,7 @@ func messageCalls(t *testing.T, c *client.Client) {
 	_, err := c.MessageContent(ctx, "none")
 	problemOf(t, err, http.StatusNotFound)
 	must2(c.Trace(ctx, "started-01"))(t)
+	must2(c.Timeline(ctx, "order=4711"))(t)
 	must2(c.FailureGroups(ctx, client.FailureGroupQuery{Service: "orders"}))(t)
 	must2(c.GenerateClient(ctx, client.GenerateClientRequest{Name: "a", Document: "{openapi: 3.1.0, paths: {/a: {get: {}}}}"}))(t)
 	must2(c.TryPackage(ctx, client.TrialRequest{Package: client.NewPackage("p", map[string][]byte{"a.ts": []byte("export {}")}), Message: "known"}))(t)
