@@ -99,6 +99,8 @@ type need struct {
 
 // job is one object on its way to a definition.
 type job struct {
+	delivery []string // see deliveryPrefix
+
 	o       *object
 	as      string
 	spec    map[string]any
@@ -319,6 +321,7 @@ func (c *converter) result() importer.Result {
 		default:
 			if o.Kind = j.o.typ.kind; o.Kind != "" {
 				o.As = j.as
+				r.Documents = append(r.Documents, j.deliveryDocuments()...)
 				made[j.o.typ.family] = true
 				r.Documents = append(r.Documents, c.document(j))
 			}

@@ -18,7 +18,7 @@ func (in *Input) expand() {
 	for _, o := range in.objects {
 		o.inherit(named)
 		o.inheritEndpoint(named)
-		all = append(all, o.parts()...)
+		all = append(all, o.parts(in.objects)...)
 	}
 	in.objects = all
 }
@@ -85,9 +85,13 @@ func (o *object) first(names ...string) string {
 	return ""
 }
 
-// parts returns the objects that replace o.
-func (o *object) parts() []*object {
+// parts returns the objects that replace o, which is one of all.
+func (o *object) parts(all []*object) []*object {
 	switch o.typ.family {
+	case familySFTP:
+		return o.withSchedules()
+	case familyFileChannel:
+		return o.perDirectory(all)
 	case familyAMQPChannel:
 		return o.withConnection("outconn_amqp", "address", "host", "port", "vhost", "username", "password", "heartbeat", "def_name", "def")
 	case familyKafkaChannel:
@@ -97,7 +101,7 @@ func (o *object) parts() []*object {
 			break
 		}
 		channel := o.derive("channel", &objectType{family: familyIMAPChannel, kind: "channel", word: "imap", attrs: imapChannelAttributes, convert: (*converter).imapChannel})
-		o.move(channel, "scheduler_service", "scheduler_run_every", "scheduler_run_unit", "get_criteria")
+		o.move(channel, "scheduler_service", "scheduler_run_every", "scheduler_run_unit", "scheduler_invoke_with", "get_criteria")
 		channel.connection, o.polled = o, true
 		if active, ok := o.attrs["is_active"]; ok {
 			channel.attrs["is_active"] = active

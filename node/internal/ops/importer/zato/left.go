@@ -14,7 +14,6 @@ func leftTypes() []objectType {
 		left(externalClients, externalClientsRemedy, "pubsub_permission"),
 		left("Memcached is not supported", "use a built-in cache", "cache_memcached"),
 		left("SMB is not supported", "mount the share and create a connection of type folder", "smb", "outconn_smb", "outgoing_smb"),
-		left("file transfer channels are not imported", "create a channel with transport=file on a folder, sftp or ftp connection", "channel_file_transfer"),
 		left("search engine connections are not supported", "", "search_es", "elastic_search", "outgoing_elastic_search", "search_solr"),
 		left("this database is not supported", "", "def_cassandra", "query_cassandra", "outconn_mongodb", "outgoing_mongodb", "mongodb"),
 		left("business application connectors are not supported", "call its API through an outgoing connection of type http", "outconn_odoo", "odoo", "outconn_sap", "sap", "odata", "outgoing_sap", "outgoing_odata",

@@ -115,6 +115,7 @@ func (c *converter) imap(j *job) {
 func imapChannelAttributes() []attribute {
 	return slices.Concat(
 		mapped("service", "scheduler_service"),
+		mapped("the channel's variable", "scheduler_invoke_with"),
 		mapped("imap.every", "scheduler_run_every", "scheduler_run_unit"),
 		barred(not("unseen", "{}"), "only unread mail can be selected; create the channel manually and filter in the service", "get_criteria"),
 	)
@@ -124,18 +125,23 @@ func (c *converter) imapChannel(j *job) {
 	j.o.attrs["service"] = j.text("scheduler_service")
 	c.source(j, "imap")
 	j.set("imap.after", "flag")
-	unit := map[string]int64{"seconds": 1, "": 60, "minutes": 60, "hours": 3600, "days": 86400}[j.text("scheduler_run_unit")]
-	if n, ok := integer(j.o.attrs["scheduler_run_every"]); ok && n*unit > 0 {
-		j.set("imap.every", strconv.FormatInt(n*unit, 10)+"s")
+	j.pollInterval("imap.every", "scheduler_run_every", "scheduler_run_unit")
+	input := map[string]string{"": "message", "message": "message", "each_attachment": "attachments"}[j.text("scheduler_invoke_with")]
+	switch {
+	case input == "":
+		j.leave("set it to message or each_attachment and import again", "scheduler_invoke_with is unknown")
+	case c.deliverAsZato(j, "input="+input, "connection="+j.o.connection.job.as):
+		j.note("scheduler_service", "a mail that fails is retried, and then marked as read and stored as a dead letter")
+	default:
+		j.note("scheduler_service", "the service receives each unread mail as JSON, and the mail is then marked as read")
 	}
-	j.note("scheduler_service", "the service receives each unread mail as JSON, and the mail is then marked as read")
 }
 
 func fileServerAttributes() []attribute {
 	return slices.Concat(
 		mapped("host, port", "address", "host", "port"), loginAttributes(),
 		formed(isSeconds, mapped("timeout", "timeout")),
-		noted(isSet, "not imported; create a channel with transport=file on this connection", "schedules"),
+		noted(isSet, "only the list of an SFTP connection is imported; each entry becomes a file channel and its connection", "schedules"),
 		harmless("not needed", "should_store_content"),
 		genericAttributes(),
 	)

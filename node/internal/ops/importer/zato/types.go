@@ -36,6 +36,7 @@ const (
 	familyAMQPChannel
 	familyKafkaChannel
 	familyIMAPChannel
+	familyFileChannel
 	familySubscription
 	familyTopic
 	familyEndpoint
@@ -81,6 +82,7 @@ func types() []objectType {
 		{family: familySOAPChannel, names: []string{"channel_soap"}, kind: "channel", word: "soap", attrs: soapChannelAttributes, convert: (*converter).soapChannel},
 		{family: familyWebSocketChannel, names: []string{"web_socket", "channel_wsx", "channel_websockets"}, kind: "channel", word: "websocket", attrs: websocketChannelAttributes, convert: (*converter).websocketChannel},
 		{family: familyAMQPChannel, names: []string{"channel_amqp"}, kind: "channel", word: "amqp", attrs: amqpChannelAttributes, convert: (*converter).amqpChannel},
+		{family: familyFileChannel, names: []string{"channel_file_transfer"}, kind: "channel", word: "file", attrs: fileTransferAttributes, convert: (*converter).fileTransfer},
 		{family: familyKafkaChannel, names: []string{"channel_kafka"}, kind: "channel", word: "kafka", attrs: kafkaChannelAttributes, convert: (*converter).kafkaChannel},
 		{family: familySubscription, names: []string{"pubsub_subscription", "pubsub_sub"}, kind: "channel", word: "topic", attrs: subscriptionAttributes, convert: (*converter).subscription},
 		{family: familyTopic, names: []string{"pubsub_topic"}, attrs: topicAttributes, convert: (*converter).topic},

@@ -28,9 +28,12 @@ def _declaration(runner: "Runner", file: str, line: int) -> Declaration:
             current: Any = call.host("call.user_config", None) if version else {"version": "", "files": {}}
             config.store(current["version"], current["files"])
         handoff = call.handoff if isinstance(call.handoff, Handoff) else None
-        return runner.run(
-            Scope(call.host, call.invoke, call.cid, call.channel, data, head.get("http"), head.get("unparsed") or {}, handoff)
-        )
+        scope = Scope(call.host, call.invoke, call.cid, call.channel, data, head.get("http"), head.get("unparsed") or {}, handoff)
+        if call.channel in ("file", "imap"):
+            from . import delivery
+
+            return delivery.run(runner, scope)
+        return runner.run(scope)
 
     return Declaration(runner.name, handle, file, line, runner.spec)
 
