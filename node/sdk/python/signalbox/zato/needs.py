@@ -33,11 +33,11 @@ def path(value: Any, certain: bool = False) -> tuple[str, str] | None:
     return f"the path {value} is not available; provide it on every node, and add {folder} to python_paths in node.toml", "path"
 
 
-def _variable_name(node: ast.AST) -> ast.AST | None:
-    """Returns the expression of the name if the node reads an environment variable."""
+def _variable_name(node: ast.AST, imported: set[str]) -> ast.AST | None:
+    """Returns the expression of the name if the node reads an environment variable. `imported` has the file's imported names."""
 
     def is_environ(value: ast.AST) -> bool:
-        return last_name(value) == "environ" and last_name(getattr(value, "value", value)) != "self"
+        return last_name(value) == "environ" and last_name(getattr(value, "value", value)) in imported
 
     if isinstance(node, ast.Subscript) and isinstance(node.ctx, ast.Load) and is_environ(node.value):
         return node.slice
@@ -66,9 +66,10 @@ def of(tree: ast.Module) -> Iterator[tuple[int, tuple[str, str]]]:
         return constants.get(last_name(node) or " ", node.values[0] if isinstance(node, ast.JoinedStr) and node.values else node)
 
     files = {constant(n.args[0]) for n in nodes if isinstance(n, ast.Call) and n.args and _opens_file(n)}
+    imported = {(n.asname or n.name).partition(".")[0] for n in nodes if isinstance(n, ast.alias)}
     docstrings = {n.value for n in nodes if isinstance(n, ast.Expr)}
     for node in nodes:
-        if (argument := _variable_name(node)) and not isinstance(argument, ast.JoinedStr):
+        if (argument := _variable_name(node, imported)) and not isinstance(argument, ast.JoinedStr):
             name = getattr(constant(argument), "value", None)
             if isinstance(name, str) and name not in os.environ:
                 yield getattr(node, "lineno", 0), variable(name)

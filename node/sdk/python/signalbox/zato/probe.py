@@ -9,7 +9,7 @@ import importlib
 import inspect
 from collections import Counter
 from collections.abc import Iterator
-from functools import cache
+from functools import cache, cached_property
 from types import ModuleType
 from typing import Any
 
@@ -144,7 +144,7 @@ class Probe:
             except AttributeError:
                 if not isinstance(step, str) or _declares(value, step):
                     return None
-                return explain(_shown(chain[:i])) + (", or define it in the project" if i == 2 and chain[0] == "self" else ""), "api"
+                return explain(_shown(chain[:i])) + (", or define it in the project" if isinstance(value, service.Service) else ""), "api"
             except NotImplementedError:
                 return explain(_shown(chain[:i])), "api"
             except Exception:
@@ -186,6 +186,21 @@ class Probe:
                 findings = [self._follow(instance, chain) for instance in instances]
                 if all(findings) and findings[-1]:
                     yield line, findings[-1]
+
+    def parameters(self, tree: ast.Module) -> Iterator[tuple[int, Finding]]:
+        """Checks the uses of parameters that are annotated as a service."""
+        instances = [_instance(base, profile) for base in shim_bases() for profile in self._profiles]
+        for function in (node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef)):
+            names = {a.arg for a in function.args.args if a.annotation and ast.unparse(a.annotation).strip("'") == "Service"} - {"self"}
+            for line, chain in _chains(function) if names else ():
+                if chain[0] in names and len(chain) > 1 and chain[1] not in self._all_own:
+                    findings = [self._follow(instance, chain) for instance in instances]
+                    if all(findings) and findings[0]:
+                        yield line, findings[0]
+
+    @cached_property
+    def _all_own(self) -> set[str]:
+        return {name for cls in self._hierarchy.services() for member in self._hierarchy.family(cls, False) for name in member.attributes}
 
     def imports(self, tree: ast.Module) -> Iterator[tuple[int, Finding]]:
         """Checks the names that a file imports from Zato, and their attributes."""

@@ -71,7 +71,7 @@ class Review:
         for file in reached:
             tree = self._trees[file]
             found.update((file, line, (text, "api")) for line, text in syntax.unsupported(tree))
-            found.update((file, *finding) for finding in probe.imports(tree))
+            found.update((file, *finding) for finding in (*probe.imports(tree), *probe.parameters(tree)))
             if self._package.import_file:
                 found.update((file, *finding) for finding in needs.of(tree))
         services = self._services()
