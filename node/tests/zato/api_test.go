@@ -26,6 +26,18 @@ func source(t *testing.T, name string) string {
 	return string(code)
 }
 
+const withAttachment = `--b
+Content-Type: text/xml
+
+<e:Envelope xmlns:e="http://schemas.xmlsoap.org/soap/envelope/"><e:Header><MessageID xmlns="http://www.w3.org/2005/08/addressing">m1</MessageID></e:Header>
+<e:Body><Reserve ref="r"><items><sku>a</sku></items><quantity>1</quantity></Reserve></e:Body></e:Envelope>
+--b
+Content-ID: <one>
+
+note
+--b--
+`
+
 func TestServiceAPI(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
@@ -51,6 +63,7 @@ outgoing_rest: [{name: My Price, host: %[2]q, url_path: /}, {name: JSON price, h
 	for _, name := range []string{"kvdb", "rest", "invoke", "soap", "background"} {
 		s.want("GET", "/check/"+name, "", 200, "ok")
 	}
+	s.want("POST", "/stock", strings.ReplaceAll(withAttachment, "\n", "\r\n"), 200, "<seen>m1 note</seen>", "Content-Type", `multipart/related; boundary=b; type="text/xml"`)
 	s.want("GET", "/price", "", 200, "12.5")
 	s.want("GET", "/secured/channel", "", 200, `["basic_auth","json","+05:45","+00:00"]`, "Authorization", "Basic c2hvcDpwbGFudGVkLXBhc3N3b3Jk")
 	s.await("/check/recorded", `["`+strings.Join([]string{

@@ -6,6 +6,7 @@ from datetime import date, datetime, timedelta, timezone, tzinfo
 from typing import Any
 
 from .elements import parse_time
+from .kvdb import Redis
 from .scope import Scope
 from .unsupported import Partial, fail
 
@@ -48,12 +49,8 @@ def _write(moment: datetime, token: str) -> str:
     return texts.get(token) or fail("the time format token " + token)
 
 
-def _layout(layout: str) -> str:
-    return fail("a time format stored in kvdb") if layout.startswith("kvdb:") else layout
-
-
 def write(moment: datetime, layout: str) -> str:
-    return _TOKEN.sub(lambda match: _write(moment, match[0]) if match[1] is None else match[1], _layout(layout))
+    return _TOKEN.sub(lambda match: _write(moment, match[0]) if match[1] is None else match[1], layout)
 
 
 _DIRECTIVES = dict(
@@ -71,7 +68,7 @@ def read(text: str, layout: str) -> datetime:
     def directive(match: re.Match[str]) -> str:
         return match[1] if match[1] is not None else _DIRECTIVES.get(match[0]) or fail("parsing the time format token " + match[0])
 
-    pattern = _TOKEN.sub(directive, _layout(layout).replace("%", "%%"))
+    pattern = _TOKEN.sub(directive, layout.replace("%", "%%"))
     # strptime applies AM and PM only to %I, and reads 12 as midnight without them.
     pattern = pattern.replace("%H", "%I") if "%p" in pattern else pattern.replace("%I", "%H")
     if not re.search("%[Yy]", pattern):
@@ -105,11 +102,20 @@ class Time(Partial):
     _label = "self.time"
 
     def __init__(self, scope: Scope) -> None:
+        self._scope = scope
         self._format = "YYYY-MM-DD HH:mm:ss" if scope.profile == "3.0" else "YYYY-MM-DDTHH:mm:ss"
+
+    def _layout(self, layout: str) -> str:
+        """Returns a format, which "kvdb:NAME" reads from the key/value store."""
+        if not layout.startswith("kvdb:"):
+            return layout
+        if not (stored := Redis(self._scope).get(key := "kvdb:date-format:" + layout[5:])):
+            raise ValueError(f"the time format {layout} does not exist; store it under the key {key}")
+        return stored
 
     def _result(self, moment: datetime, layout: str | None, needs_format: bool) -> Any:
         if needs_format:
-            return write(moment, layout or self._format)
+            return write(moment, self._layout(layout or self._format))
         with suppress(ImportError):
             return __import__("arrow").Arrow.fromdatetime(moment)
         return moment
@@ -148,4 +154,4 @@ class Time(Partial):
         return self._result(_aware(date) + timedelta(minutes=1), format, needs_format)
 
     def reformat(self, value: str, from_: str, to: str) -> str:
-        return write(read(value, from_), to)
+        return write(read(value, self._layout(from_)), self._layout(to))

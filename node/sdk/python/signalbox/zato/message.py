@@ -255,8 +255,6 @@ class Response:
         if isinstance(payload, Output):
             # A redirection or an error status needs no output.
             return "" if not payload and (self._status() >= 300 or self._status() == 204) else payload.getvalue()
-        if isinstance(payload, Received):
-            return dict(dict.items(payload))
         if isinstance(payload, Message) and not isinstance(payload, SOAPMessage):
             return payload.to_dict() or ""
         if payload is self._initial and models.is_model(type(payload)) and not vars(payload):

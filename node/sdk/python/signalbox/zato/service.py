@@ -241,7 +241,7 @@ class Service:
     def invoke_async(self, /, *args: Any, **keywords: Any) -> str:
         """Starts a call in the background and returns its correlation ID. The call is lost if the node stops."""
         name, payload, options = arguments(args, keywords)
-        value = json.loads(values.encode(payload))
+        value = values.dumps(payload) if options.get("to_json_string") else json.loads(values.encode(payload))
         if isinstance(value, dict) and patterns.TASK in value:
             raise ValueError(f"the key {patterns.TASK} is reserved, and cannot be in the payload of invoke_async")
         callbacks = patterns.names(options.get("callback") or (f"{self.name}-async-callback" in local and f"{self.name}-async-callback"))

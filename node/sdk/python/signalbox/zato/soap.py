@@ -5,7 +5,9 @@ from functools import cached_property, partial
 from typing import Any
 
 from .. import codec
+from ..blob import Blob
 from ..errors import ServiceError
+from ..schema import convert
 from . import values
 from .bunch import Bunch, bunchify
 from .outgoing import ping
@@ -50,6 +52,16 @@ class SOAPFault(SOAPException):
         self.code, self.reason, self.detail, self.subcodes, self.actor = code, reason, detail, subcodes or [], actor
 
 
+def _extras(message: dict[str, Any]) -> dict[str, Any]:
+    """Returns the WS-Addressing headers and the attachments of a request or response."""
+    headers = from_json(message.get("headers") or {})
+    names = {"action": "Action", "message_id": "MessageID", "relates_to": "RelatesTo", "to": "To"}
+    addressing = Bunch({key: str(getattr(headers, name) or "") or None for key, name in names.items()})
+    parts = [(part["id"], convert(part["blob"], Blob)) for part in message.get("attachments") or ()]
+    attachments = [Bunch(content_id=id, content_type=blob.type, data=b"".join(blob.chunks())) for id, blob in parts]
+    return {"addressing": addressing, "attachments": attachments}
+
+
 class RequestInfo(Partial):
     """`request.soap`."""
 
@@ -58,17 +70,22 @@ class RequestInfo(Partial):
     def __init__(self, info: dict[str, Any], payload: Any) -> None:
         self.operation, self.soap_version, self.soap_action = info["operation"], info["version"], info.get("action") or None
         self.payload = payload
+        vars(self).update(_extras(info))
 
 
 class Response:
     ok = True
 
-    def __init__(self, result: dict[str, Any]) -> None:
+    def __init__(self, result: dict[str, Any], parsed: bool) -> None:
+        self._parsed = parsed
         self.status_code, self.text = result["status"], result.get("xml", "")
         self.content = self.text.encode()
 
     @cached_property
     def data(self) -> Any:
+        """An element in Zato 3.0 or if the request was one, and otherwise the text."""
+        if not self._parsed:
+            return self.text
         return values.parse_xml(self.content) if self.text else None
 
 
@@ -129,7 +146,8 @@ class Connection(Partial):
         http = dict(headers or {})
         action = next((http.pop(name).strip('"') for name in list(http) if name.lower() == "soapaction"), None)
         arguments = codec.given(action=action, http_headers=http or None)
-        return Response(self._scope.run("soap.call", {"connection": self.name, "xml": text, **arguments}))
+        result = self._scope.run("soap.call", {"connection": self.name, "xml": text, **arguments})
+        return Response(result, self._scope.profile == "3.0" or values.is_element(data))
 
     post = send
 
@@ -150,7 +168,9 @@ class Connection(Partial):
                 raise
             detail = from_json(fault.get("detail") or {})
             raise SOAPFault(fault["code"], fault["message"], detail, fault.get("subcodes"), fault.get("actor")) from None
-        return from_xml(fromstring(result["xml"]).find("{*}Body")) if result.get("xml") else SOAPMessage()
+        body = from_xml(fromstring(result["xml"]).find("{*}Body")) if result.get("xml") else SOAPMessage()
+        vars(body).update(_extras(result))
+        return body
 
     def ping(self, *_: Any) -> str:
         return ping(self._scope, self.name)

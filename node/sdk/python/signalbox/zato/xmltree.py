@@ -124,7 +124,7 @@ def from_json(value: Any) -> Any:
     if not isinstance(value, dict):
         return None if value is None else _lexical(value)
     message = SOAPMessage()
-    for name, item in dict.items(value):
+    for name, item in value.items():
         if name.startswith(("@", "#")):
             message[_local(name[1:]).rpartition(":")[2]] = from_json(item)
         elif item != []:
@@ -145,13 +145,20 @@ class Received(dict[str, Any]):
         return getattr(self._message, name)
 
     def __getattribute__(self, name: str) -> Any:
-        """Prefers an element, such as items, to the method of dict."""
-        if not name.startswith("_") and name in self._message._children:
-            return self._message._children[name]
-        return super().__getattribute__(name)
+        """Prefers an element, such as items, to the method of dict. Calling the element still calls the method."""
+        if name.startswith("_") or (element := self._message._children.get(name)) is None:
+            return super().__getattribute__(name)
+        if not hasattr(dict, name):
+            return element
+        kind = type(name, (type(element),), {"__call__": staticmethod(super().__getattribute__(name))})
+        if not isinstance(element, SOAPMessage):
+            return kind(element)
+        both = kind()
+        vars(both).update(vars(element))
+        return both
 
     def __missing__(self, name: str) -> Any:
         return self._message._items[name]
 
     def __reduce__(self) -> Any:
-        return Received, (dict(dict.items(self)),)
+        return Received, (dict(self.items()),)

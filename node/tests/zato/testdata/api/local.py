@@ -25,6 +25,10 @@ class Check(Service):
 
     def check_rest(self):
         assert self.rest.My_Price.get().data == "12.50" and self.rest["JSON price"].get().data == 12.5
+        try:
+            assert self.rest.get("http://" + self.wsgi_environ["HTTP_HOST"] + "/price").text == "12.5"
+        except RuntimeError as error:
+            assert "requires the requests library" in str(error)
 
     def check_invoke(self):
         assert self.invoke("other.raw", {"id": 7}) == {"id": 7} and self.invoke("helpers.echo", [1]) == [1]
@@ -32,7 +36,9 @@ class Check(Service):
     def check_soap(self):
         order = SOAPMessage()
         order.namespace, order["ref"], order.items.sku, order.quantity = "urn:stock", "r1", ["lamp", "<desk>"], 2
-        result = self.soap["Stock"].invoke("Reserve", order).ReserveResponse
+        response = self.soap["Stock"].invoke("Reserve", order)
+        result = response.ReserveResponse
+        assert (response.addressing.action, response.attachments) == (None, [])
         assert (result.last, str(result.total), result.total["ref"], result.seen) == ("<desk>", "22", "r1", "Reserve 1.1"), result
         try:
             self.soap["Stock"].invoke("Reserve", SOAPMessage())
@@ -87,4 +93,6 @@ class Reserve(Service):
             raise BadRequest(self.cid, "no items")
         result.last, result.seen = order.items.sku[-1], f"{self.request.soap.operation} {self.request.soap.soap_version}"
         result.total["text"], result.total["ref"] = order.quantity * 2, order["ref"]
+        if self.request.soap.attachments:
+            result.seen = f"{self.request.soap.addressing.message_id} {self.request.soap.attachments[0].data.decode()}"
         self.response.payload = result

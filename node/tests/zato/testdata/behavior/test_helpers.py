@@ -1,13 +1,15 @@
 """Payloads, time, crypto, threads, retries and built-in services."""
 
+import json
 import re
 import threading
+from copy import deepcopy
 from importlib.util import find_spec
 
 from kit import PROFILES, assigning, failure, received, request, service, within
 from signalbox import ServiceError
 from signalbox.testing import FakeContext
-from signalbox.zato.xmltree import to_xml
+from signalbox.zato.xmltree import Received, to_xml
 from test_calls import message
 from zato.common.crypto.api import CryptoManager
 from zato.common.soap.message import SOAPMessage
@@ -61,7 +63,8 @@ def test_time_formats():
     assert reformat(*moment, "dddd, Do MMMM; ddd MMM D; DDDD d W; SS X") == "Tuesday, 3rd February; Tue Feb 3; 034 2 2026-W06-2; 67 1770127445.678"
     assert reformat("12 Mar 99 12:30 am", "D MMM YY h:mm a", "YYYY-MM-DDTHH:mmZZ") == "1999-03-12T00:30+00:00"
     assert "does not match" in message(reformat, "2026-13-01", "YYYY-MM-DD", "DD")
-    assert "is not supported" in message(reformat, *moment, "kvdb:mine")
+    assert "kvdb:date-format:mine" in message(reformat, *moment, "kvdb:mine")
+    assert within(lambda s: s.time.reformat(*moment, "kvdb:mine"), ctx=FakeContext(kv={"kvdb:date-format:mine": "YY"})) == "26"
     assert within(lambda s: s.time.one_day_from("2026-02-28")) == "2026-03-01"
     assert within(lambda s: s.time.now("ZZ", "+05:30")) == "+05:30"
     assert [within(lambda s: s.time.utcnow(), profile=p)[10] for p in PROFILES] == [" ", "T", "T"]
@@ -124,11 +127,25 @@ def test_a_payload_cannot_be_a_task():
     assert within(lambda s: s.request.payload, task) == task
 
 
+def test_to_json_string():
+    started = []
+    within(lambda s: s.invoke_async("a", {"n": 1}, to_json_string=True), ctx=FakeContext(host={"call.async": started.append}))
+    assert started == [{"service": "a", "input": '{"n": 1}'}]
+
+
 def test_built_in_services():
     assert within(lambda s: s.invoke("zato.ping")) == {"zato_ping_response": {"pong": "zato"}}
     assert within(lambda s: s.invoke("pub.zato.ping", skip_response_elem=True, as_bunch=True).pong) == "zato"
     assert within(lambda s: s.invoke("helpers.echo", 1), ctx=FakeContext(invoke={"helpers.echo": lambda _: "own"})) == "own"
     assert "is not supported" in message(within, lambda s: s.invoke("zato.service.get-list"))
+
+
+def test_soap_payload_is_a_dict_and_a_message():
+    value = {"items": {"sku": ["a"], "@id": 1}, "keys": "k", "values": [1, 2], "paid": True, "note": None, "none": []}
+    payload = Received(value)
+    assert (payload.items.sku, payload.items["id"], payload.keys, payload.values, payload.paid) == ("a", "1", "k", ["1", "2"], "true")
+    assert payload.note is None and not payload.none and not payload.absent.child
+    assert json.loads(json.dumps(payload)) == {**payload} == deepcopy(payload) == value and payload.get("paid") is True
 
 
 def test_soap_message():

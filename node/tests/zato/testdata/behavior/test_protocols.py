@@ -57,7 +57,7 @@ def test_soap_takes_the_body_of_an_envelope():
 
     def work(self):
         response = self.outgoing.soap["partner"].conn.send(self.cid, envelope, headers={"SOAPAction": '"urn:a"'})
-        assert response.data.tag == "b"
+        assert response.data == "<b/>"
 
     [call] = sent("soap", "call", {"status": 200, "body": None, "headers": {}, "xml": "<b/>"}, work)
     assert call["action"] == "urn:a" and call["xml"].strip().endswith(">1</a>") and "Envelope" not in call["xml"].replace("envelope", "")
