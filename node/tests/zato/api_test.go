@@ -64,8 +64,13 @@ outgoing_rest: [{name: My Price, host: %[2]q, url_path: /}, {name: JSON price, h
 		s.want("GET", "/check/"+name, "", 200, "ok")
 	}
 	s.want("POST", "/stock", strings.ReplaceAll(withAttachment, "\n", "\r\n"), 200, "<seen>m1 note</seen>", "Content-Type", `multipart/related; boundary=b; type="text/xml"`)
+	failed := s.want("POST", "/stock", strings.ReplaceAll(withAttachment, "\n", "\r\n"), 500, "Fault", "Content-Type", `multipart/related; boundary=b; type="application/xop+xml"`)
+	s.run("trace "+s.stored(failed), 0, "of an MTOM request")
 	s.want("GET", "/price", "", 200, "12.5")
 	s.want("GET", "/secured/channel", "", 200, `["basic_auth","json","+05:45","+00:00"]`, "Authorization", "Basic c2hvcDpwbGFudGVkLXBhc3N3b3Jk")
+	if problems, err := s.API.Problems(t.Context()); err != nil || strings.Contains(fmt.Sprint(problems), "does not exist") {
+		t.Errorf("a URL or built-in service counts as a dependency: %v %v", problems, err)
+	}
 	s.await("/check/recorded", `["`+strings.Join([]string{
 		"A invoke-async-callback {'n': 8}",
 		"F fanout-on-final ValueError: not yet {'n': 4}",
@@ -142,4 +147,9 @@ channel_kafka: [{name: consumer, address: %[6]q, topic: events, group_id: zato, 
 		s.want("POST", "/"+name, fmt.Sprintf(`{"root":%q}`, ssh.Root), 200, "ok")
 	}
 	s.await("/kafka", "ok")
+	for _, name := range []string{"Partner", "Mailbox", "Directory", "Events"} {
+		if found, err := s.API.References(t.Context(), "outgoing", name); err != nil || !strings.Contains(fmt.Sprint(found), "servers.") {
+			t.Errorf("references to %s: %v %v", name, found, err)
+		}
+	}
 }

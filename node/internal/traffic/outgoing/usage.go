@@ -28,11 +28,13 @@ func Resolve(snap *odb.Snapshot, s service.Spec, uses []service.Use) []service.U
 		spec, ok := odb.Find[*odb.OutgoingSpec](snap, "outgoing", name)
 		return ok && spec.Type == cmp.Or(types[kind], kind)
 	}
-	suffixes := map[string]string{"http": "-rest", "sql": "-sql", "soap": "-soap", "mail": "-smtp", "file": "-ftp"}
+	suffixes := map[string]string{"http": "-rest", "sql": "-sql", "soap": "-soap", "mail": "-smtp", "file": "-ftp", "imap": "-imap", "ldap": "-ldap", "kafka": "-kafka"}
 	uses = slices.Clone(uses)
 	for i, u := range uses {
 		if renamed := u.Name + suffixes[u.Kind]; !has(u.Name, u.Kind) && has(renamed, u.Kind) {
 			uses[i].Name = renamed
+		} else if u.Kind == "file" && !has(u.Name, "file") && !has(u.Name, "sftp") && has(u.Name+"-sftp", "sftp") {
+			uses[i].Name += "-sftp"
 		}
 	}
 	return uses

@@ -18,7 +18,7 @@ from .simpleio import Declaration, Output
 from .soap import RequestInfo
 from .tree import Message, Payload
 from .values import Body, dumps, fields, is_element, parse_xml
-from .xmltree import Received, SOAPMessage
+from .xmltree import Received, ReceivedWithParts, SOAPMessage
 
 
 class Parameters(Bunch):
@@ -159,7 +159,8 @@ class Request:
         if body is None:
             body = self._value
             if isinstance(body, dict | None) and self._scope.http and "soap" in self._scope.http:
-                return Received(body or {})
+                mtom = "xop+xml" in self._scope.http["headers"].get("content-type", "").lower()
+                return (ReceivedWithParts if mtom else Received)(body or {})
             if not isinstance(body, str | bytes) or self.data_format not in ("json", "xml"):
                 return "" if body is None else body
         if not body:

@@ -8,6 +8,9 @@ from . import builtin
 from .outgoing import clean_name
 from .unsupported import explain
 
+_CONNECTIONS = {"rest": "http", "plain_http": "http", "ftp": "file", "sftp": "file", "smtp": "mail"}
+_CONNECTIONS |= {kind: kind for kind in ("sql", "soap", "imap", "ldap", "kafka")}
+
 
 def last_name(node: ast.AST) -> str:
     return node.id if isinstance(node, ast.Name) else node.attr if isinstance(node, ast.Attribute) else ""
@@ -77,9 +80,10 @@ def uses(node: ast.AST) -> Iterator[tuple[str, ast.expr]]:
             return
     elif isinstance(node, ast.Attribute) and _chain(node) == ["self", "cache", "default"]:
         yield "cache", ast.copy_location(ast.Constant("default"), node)
-    if name and len(owner) > 1 and (owner[-2] in ("out", "outgoing") or owner in (["self", "rest"], ["self", "email", "smtp"])):
-        kind = {"rest": "http", "plain_http": "http", "sql": "sql", "soap": "soap", "ftp": "file", "smtp": "mail"}.get(owner[-1])
-        if kind:
+    if name and len(owner) > 1 and (owner[-2] in ("out", "outgoing") or owner[:-1] in (["self"], ["self", "email"])):
+        kind = _CONNECTIONS.get(owner[-1]) if len(owner) > 2 or owner[0] != "self" or owner[1] in ("rest", "soap", "sftp") else None
+        text = str(getattr(name, "value", ""))
+        if kind and "://" not in text and not text.startswith("$"):  # self.rest also accepts URLs and variables
             yield kind, _cleaned(name)
 
 

@@ -162,3 +162,12 @@ class Received(dict[str, Any]):
 
     def __reduce__(self) -> Any:
         return Received, (dict(self.items()),)
+
+
+class ReceivedWithParts(dict[str, Any]):
+    """The payload of an MTOM request. Zato's elements are bytes, but the node does not say which ones were attachments."""
+
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("_"):
+            raise AttributeError(name)
+        fail(f"reading the element {name} of an MTOM request as an attribute, instead of payload[{name!r}],")

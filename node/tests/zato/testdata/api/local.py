@@ -30,6 +30,9 @@ class Check(Service):
         except RuntimeError as error:
             assert "requires the requests library" in str(error)
 
+    def unused(self):
+        self.rest.get("http://127.0.0.1/"), self.rest["$NAME"]
+
     def check_invoke(self):
         assert self.invoke("other.raw", {"id": 7}) == {"id": 7} and self.invoke("helpers.echo", [1]) == [1]
 
