@@ -60,7 +60,7 @@ outgoing_soap: [{name: Stock, host: %q, url_path: /stock}]
 outgoing_rest: [{name: My Price, host: %[2]q, url_path: /}, {name: JSON price, host: %[2]q, url_path: /, data_format: json}]
 `, s.Traffic, remote.URL)), 0)
 
-	for _, name := range []string{"kvdb", "rest", "invoke", "soap", "background"} {
+	for _, name := range []string{"kvdb", "hash", "rest", "invoke", "soap", "background"} {
 		s.want("GET", "/check/"+name, "", 200, "ok")
 	}
 	s.want("POST", "/stock", strings.ReplaceAll(withAttachment, "\n", "\r\n"), 200, "<seen>m1 note</seen>", "Content-Type", `multipart/related; boundary=b; type="text/xml"`)

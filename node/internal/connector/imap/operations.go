@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/emersion/go-imap/v2"
@@ -57,10 +58,8 @@ func (a *markArgs) Read(operation string) error {
 	if len(a.UIDs) == 0 || len(a.UIDs) > maxMarks {
 		return connector.WrongArgs(operation, a.Connection, fmt.Errorf("got %d uids; expected 1 to %d", len(a.UIDs), maxMarks))
 	}
-	for _, uid := range a.UIDs {
-		if uid == 0 { // the protocol library would send it as *, which is the newest mail
-			return connector.WrongArgs(operation, a.Connection, errors.New("0 is not a valid UID"))
-		}
+	if slices.Contains(a.UIDs, 0) { // the protocol library would send it as *, which is the newest mail
+		return connector.WrongArgs(operation, a.Connection, errors.New("0 is not a valid UID"))
 	}
 	return nil
 }

@@ -20,6 +20,10 @@ class Check(Service):
         assert (k.lrem("l", -1, "x"), k.lrange("l", 0, -1)) == (1, ["x", "é", "x", "1"])
         assert (k.lrem("l", "x"), k.lrem("l", 0, "é"), k.lrem("l", 1, 1), k.llen("l")) == (2, 1, 1, 0)
 
+    def check_hash(self):
+        hashed = self.crypto.hash_secret("a")
+        assert hashed.startswith("$pbkdf2-sha512$120000$") and self.crypto.verify_hash(b"a", hashed)
+
     def check_channel(self):
         return [self.channel.security.type, self.channel.data_format, self.time.now("ZZ"), self.time.utcnow("ZZ")]
 

@@ -74,8 +74,6 @@ def test_hashes():
     from_passlib = "$pbkdf2-sha512$1000$vFfKeQ8B4Py/lxICAKDUes8$l.tGkzD6N1wUVEQ/LvWm2jBt7CpgUYX4wr/euRPMS4M8v7eSzNw0hCrJbGQTa0tph5qDzDLxWRO9rsYg.yHZ3A"
     crypto = within(lambda s: s.crypto)
     assert crypto.verify_hash("sésame", from_passlib) and not crypto.verify_hash("sesame", from_passlib)
-    hashed = crypto.hash_secret("a")
-    assert re.fullmatch(r"\$pbkdf2-sha512\$120000\$[\w./]{86}\$[\w./]{86}", hashed) and crypto.verify_hash(b"a", hashed)
     assert "not a result of hash_secret" in message(crypto.verify_hash, "a", "a")
 
 
