@@ -20,7 +20,7 @@ func (a *API) connectionTestRoutes() []route {
 		method: http.MethodPost, path: "/connections/test", effect: readOnly, role: odb.Developer, id: "testConnection", limit: 4 * smallBody,
 		body: api.TestConnection{}, answer: api.ConnectionTest{}, handle: a.testConnection,
 		summary: "Open and ping an outgoing connection from this node without saving it. The spec is validated as it is for a save. A remote system that fails is a result, not an error.",
-	}}
+	}, a.describeWSDLRoute()}
 }
 
 func (a *API) testConnection(c *call) (any, error) {

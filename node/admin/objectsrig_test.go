@@ -3,6 +3,7 @@ package admin_test
 import (
 	"context"
 	"encoding/json"
+	"net/http"
 	"testing"
 
 	"signalbox.internal/node/admin/client"
@@ -35,6 +36,8 @@ func objectCalls(t *testing.T, c *client.Client) {
 		t.Errorf("the waiting files are %+v", got)
 	}
 	must2(c.LastMessages(t.Context()))(t)
+	_, noWSDL := c.DescribeWSDL(t.Context(), client.DescribeWSDLRequest{})
+	problemOf(t, noWSDL, http.StatusUnprocessableEntity)
 	if got := must2(c.TestConnection(t.Context(), client.TestConnection{Name: "new", Spec: json.RawMessage(folder)}))(t); got.Note != "new folder" {
 		t.Errorf("the test is %+v", got)
 	}

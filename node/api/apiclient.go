@@ -1,9 +1,10 @@
 package api
 
-// GenerateClientRequest asks for a TypeScript client of an HTTP API.
+// GenerateClientRequest asks for a TypeScript client of an HTTP API or a SOAP service.
 type GenerateClientRequest struct {
 	Name      string `json:"name" jsonschema:"name of the outgoing connection that the client calls"`
-	Document  string `json:"document" jsonschema:"OpenAPI 3.0 or 3.1 document as JSON or YAML; at most 16 MiB"`
+	Document  string `json:"document,omitempty" jsonschema:"OpenAPI 3.0 or 3.1 document as JSON or YAML; at most 16 MiB"`
+	WSDL      bool   `json:"wsdl,omitempty" jsonschema:"use the WSDL that is stored in the connection, instead of document and operation"`
 	Operation string `json:"operation,omitempty" jsonschema:"function of the operation whose request fields are returned"`
 }
 

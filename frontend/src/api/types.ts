@@ -207,12 +207,14 @@ export interface NotifierTest {
   took_ms: number;
 }
 
-/** GenerateClientRequest asks for a TypeScript client of an HTTP API. */
+/** GenerateClientRequest asks for a TypeScript client of an HTTP API or a SOAP service. */
 export interface GenerateClientRequest {
   /** name of the outgoing connection that the client calls */
   name: string;
   /** OpenAPI 3.0 or 3.1 document as JSON or YAML; at most 16 MiB */
-  document: string;
+  document?: string;
+  /** use the WSDL that is stored in the connection, instead of document and operation */
+  wsdl?: boolean;
   /** function of the operation whose request fields are returned */
   operation?: string;
 }
@@ -3483,6 +3485,64 @@ export interface WitnessAnswer {
   nodes: Member[];
 }
 
+/** DescribeWSDLRequest gives a WSDL either as files or as the soap settings of a connection. */
+export interface DescribeWSDLRequest {
+  /** a WSDL and the documents that it imports, in base64 by file name; at most 8 MiB and 501 files */
+  files?: Record<string, string>;
+  /** the text of the WSDL, instead of files */
+  wsdl?: string;
+  imports?: WSDLImport[];
+  port?: string;
+  version?: string;
+  /** name of the operation whose request fields are returned */
+  operation?: string;
+}
+
+/** WSDLDescription describes one port of a WSDL. */
+export interface WSDLDescription {
+  /** for files: the value of soap.wsdl */
+  wsdl?: string;
+  /** for files: the value of soap.imports */
+  imports?: WSDLImport[];
+  port: string;
+  version: string;
+  address: string;
+  /** all ports that use SOAP over HTTP */
+  ports: string[];
+  operations: WSDLOperation[];
+  warnings: string[];
+  /** the scalar values that the requested operation accepts; at most 300 */
+  fields?: WSDLField[];
+  /** optional fields were omitted to stay within the limit */
+  more_fields?: boolean;
+}
+
+/** WSDLOperation is an operation with the top-level properties of its messages. */
+export interface WSDLOperation {
+  name: string;
+  action: string;
+  /** ? marks an optional property, and [] an array */
+  input: string[];
+  /** null for a one-way operation */
+  output: string[];
+  /** why the operation cannot be called */
+  unsupported?: string;
+}
+
+/** WSDLField is a scalar value in the request of a [WSDLOperation]. */
+export interface WSDLField {
+  /** property names; 0 stands for the elements of a list */
+  path: unknown[];
+  /** text, integer, decimal, date, dateTime or boolean */
+  type: string;
+  /** the value is required whenever the innermost optional element around it is present */
+  required?: boolean;
+  /** the optional elements around the value, outermost first, each as the length of its path */
+  optional?: number[];
+  /** the allowed values, if there are at most 20 */
+  values?: string[];
+}
+
 /** AuditEntry is one line of the audit log: who did or tried what, from where and how it ended. It never has a secret. */
 export interface AuditEntry {
   /** from 1, without holes */
@@ -4288,6 +4348,12 @@ export interface Fault {
 
 /** SetupAction is what a host that is waiting for setup becomes. */
 export type SetupAction = "init" | "join" | "restore";
+
+/** WSDLImport is a document that a WSDL imports or includes, directly or indirectly. */
+export interface WSDLImport {
+  location: string;
+  content: string;
+}
 
 /** TableCount is how many rows a table has. */
 export interface TableCount {

@@ -19,14 +19,14 @@ import (
 
 func newImport(a *app) *cobra.Command {
 	return command.Parent(&cobra.Command{
-		Use: "import", Short: "Import configuration from Zato, crontabs or OpenAPI documents",
+		Use: "import", Short: "Import configuration from Zato, crontabs, OpenAPI or WSDL documents",
 		Long: `Converts another product's configuration to Signalbox definitions, and reports
 what was imported, changed and skipped.`,
 		Example: `  signalbox import zato enmasse.yaml --dry-run
   signalbox import crontab /etc/crontab --dry-run
   signalbox import openapi carrier.yaml --name carrier shipping
   signalbox import zato --help`,
-	}, newImportZato(a), newImportCrontab(a), newImportOpenAPI(a))
+	}, newImportZato(a), newImportCrontab(a), newImportOpenAPI(a), newImportWSDL(a))
 }
 
 const importZatoLong = `Converts Zato enmasse files (YAML or JSON, versions 2.x to 4.x, with their

@@ -76,7 +76,7 @@ func (im *openAPIImport) run(ctx context.Context, file, dir string) error {
 	if err != nil {
 		return err
 	}
-	isNew, err := checkClientTarget(dir, generated.Path)
+	isNew, err := checkClientTarget(dir, generated)
 	if err != nil {
 		return err
 	}
@@ -86,12 +86,7 @@ func (im *openAPIImport) run(ctx context.Context, file, dir string) error {
 			return err
 		}
 	}
-	sources := map[string]string{}
-	if isNew {
-		sources = generated.Example
-	}
-	sources[generated.Path] = generated.Source
-	files, err := skeleton.Sources(dir, sources, isNew)
+	files, err := writeClient(dir, generated, isNew)
 	if err != nil {
 		return err
 	}
@@ -100,7 +95,7 @@ func (im *openAPIImport) run(ctx context.Context, file, dir string) error {
 
 // checkClientTarget reports whether dir is missing or empty. It fails if the client would
 // replace a file that was not generated.
-func checkClientTarget(dir, path string) (isNew bool, err error) {
+func checkClientTarget(dir string, generated client.GeneratedClient) (isNew bool, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return false, command.FileError(dir, err)
@@ -111,16 +106,27 @@ func checkClientTarget(dir, path string) (isNew bool, err error) {
 		}
 		return true, nil
 	}
-	path = filepath.Join(dir, filepath.FromSlash(path))
+	path := filepath.Join(dir, filepath.FromSlash(generated.Path))
+	header, _, _ := strings.Cut(generated.Source, "\n")
 	old, err := os.ReadFile(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 	case err != nil:
 		return false, command.FileError(path, err)
-	case !strings.HasPrefix(string(old), strings.TrimSpace(openapi.Header)):
-		return false, odb.Errorf(odb.Conflict, "write", path, "the file exists and is not a generated client; rename it or choose another --name")
+	case !strings.HasPrefix(string(old), header):
+		return false, odb.Errorf(odb.Conflict, "write", path, "the file exists and is not a generated client; rename it, or use another connection name")
 	}
 	return false, nil
+}
+
+// writeClient writes a client, and for a new package also its example. It returns the names of the files.
+func writeClient(dir string, generated client.GeneratedClient, isNew bool) ([]string, error) {
+	sources := map[string]string{}
+	if isNew {
+		sources = generated.Example
+	}
+	sources[generated.Path] = generated.Source
+	return skeleton.Sources(dir, sources, isNew)
 }
 
 // createConnection returns "created", or "unchanged" if the connection exists.

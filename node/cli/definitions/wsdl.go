@@ -7,28 +7,22 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/internal/ops/importer/soapclient"
 	"signalbox.internal/node/internal/payload/wsdl"
 	"signalbox.internal/odb"
 )
 
 // wsdlSummary is the JSON output of the wsdl command.
 type wsdlSummary struct {
-	Port       string          `json:"port"`
-	Version    string          `json:"version"`
-	Address    string          `json:"address"`
-	Imports    []string        `json:"imports"`
-	Operations []wsdlOperation `json:"operations"`
-	Warnings   []string        `json:"warnings"`
-}
-
-type wsdlOperation struct {
-	Name        string   `json:"name"`
-	Action      string   `json:"action"`
-	Input       []string `json:"input"`
-	Output      []string `json:"output"` // null for a one-way operation
-	Unsupported string   `json:"unsupported,omitempty"`
+	Port       string                 `json:"port"`
+	Version    string                 `json:"version"`
+	Address    string                 `json:"address"`
+	Imports    []string               `json:"imports"`
+	Operations []client.WSDLOperation `json:"operations"`
+	Warnings   []string               `json:"warnings"`
 }
 
 func newWSDL(a *app) *cobra.Command {
@@ -76,33 +70,8 @@ func summarize(s *wsdl.Service, imports []odb.WSDLImport) wsdlSummary {
 	for _, doc := range imports {
 		out.Imports = append(out.Imports, doc.Location)
 	}
-	for _, op := range s.Operations {
-		out.Operations = append(out.Operations, wsdlOperation{op.Name, op.Action, properties(op.Input), properties(op.Output), op.Unsupported})
-	}
+	out.Operations = soapclient.Operations(s)
 	return out
-}
-
-func properties(m *wsdl.Message) []string {
-	if m == nil {
-		return nil
-	}
-	t, names := m.Parts, []string{}
-	if m.Wrapper != nil {
-		t = m.Wrapper.Type
-	}
-	for _, a := range t.Attributes {
-		names = append(names, "@"+a.Name.Local+map[bool]string{false: "?"}[a.Required])
-	}
-	for _, f := range t.Fields {
-		names = append(names, f.Key+map[bool]string{true: "[]"}[f.List]+map[bool]string{false: "?"}[f.Required])
-	}
-	switch {
-	case t.Simple != nil:
-		names = append(names, "<"+t.Simple.Name+">")
-	case t.Any || t.Wildcard:
-		names = append(names, "<any>")
-	}
-	return names
 }
 
 func (s wsdlSummary) show(o *screen.Screen) {

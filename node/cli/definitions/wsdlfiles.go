@@ -1,19 +1,14 @@
 package definitions
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
-	"net/url"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/internal/payload/wsdl"
-	"signalbox.internal/node/library/charset"
 	"signalbox.internal/odb"
 )
 
@@ -26,25 +21,16 @@ func readWSDL(name string, warn func(string)) (text string, imports []odb.WSDLIm
 	if text, err = readXML(name); err != nil {
 		return "", nil, err
 	}
-	folder := &wsdlFolder{dir: filepath.Dir(name)}
-	imports, err = wsdl.Collect(text, folder.find)
-	if errors.Is(err, wsdl.ErrTooLarge) {
-		text = wsdl.Compact(text)
-		imports, err = wsdl.Collect(text, func(ref wsdl.Reference) (string, string, error) {
-			location, content, err := folder.find(ref)
-			return location, wsdl.Compact(content), err
-		})
-		if err == nil {
-			warn("comments, documentation and indentation were removed from the WSDL to keep it within 2 MiB")
-		}
-	}
+	src, compacted, err := wsdl.Gather(text, wsdlFolder(filepath.Dir(name)))
 	if err != nil {
 		return "", nil, odb.Errorf(odb.Invalid, "read", name, "%w", err)
 	}
-	return text, imports, nil
+	if compacted {
+		warn(wsdl.Compacted)
+	}
+	return src.WSDL, src.Imports, nil
 }
 
-// readXML returns a file in UTF-8 with LF line endings, which XML treats as equivalent.
 func readXML(name string) (string, error) {
 	f, err := os.Open(name)
 	if err != nil {
@@ -55,70 +41,31 @@ func readXML(name string) (string, error) {
 	if err != nil {
 		return "", command.FileError(name, err)
 	}
-	if raw, err = charset.XML(raw); err != nil {
+	text, err := wsdl.Text(raw)
+	if err != nil {
 		return "", odb.Errorf(odb.Invalid, "read", name, "%w", err)
 	}
-	return strings.ReplaceAll(strings.TrimSpace(strings.TrimPrefix(string(raw), "\ufeff")), "\r\n", "\n"), nil
+	return text, nil
 }
 
-// wsdlFolder finds imported documents near a WSDL.
-type wsdlFolder struct {
-	dir     string
-	scanned bool
-	files   []wsdlFile
+// wsdlFolder is the directory of a WSDL, as a [wsdl.Folder].
+type wsdlFolder string
+
+func (w wsdlFolder) Read(name string) (string, error) {
+	if file := filepath.Join(string(w), filepath.FromSlash(name)); isPlainFile(file) {
+		return readXML(file)
+	}
+	return "", nil
 }
 
-type wsdlFile struct {
-	name, namespace string
-	isWSDL          bool
-}
-
-// find tries the location as a path, then its file name in the WSDL's folder, and then the only
-// file in that folder with the imported namespace.
-func (w *wsdlFolder) find(ref wsdl.Reference) (location, content string, err error) {
-	local := ref.Location
-	if u, err := url.Parse(local); err == nil && u.RawQuery == "" {
-		local = u.Path
-	}
-	for _, name := range []string{local, path.Base(local)} {
-		if file := filepath.Join(w.dir, filepath.FromSlash(name)); isPlainFile(file) {
-			content, err = readXML(file)
-			return ref.Location, content, err
-		}
-	}
-	if ref.Namespace == "" {
-		return "", "", nil
-	}
-	var names []string
-	for _, f := range w.scan() {
-		if f.namespace == ref.Namespace && f.isWSDL == ref.WSDL {
-			names = append(names, f.name)
-		}
-	}
-	if len(names) != 1 {
-		return "", "", nil
-	}
-	content, err = readXML(filepath.Join(w.dir, names[0]))
-	return cmp.Or(ref.Location, names[0]), content, err
-}
-
-func (w *wsdlFolder) scan() []wsdlFile {
-	if w.scanned {
-		return w.files
-	}
-	w.scanned = true
-	entries, _ := os.ReadDir(w.dir) // the import is then reported as missing
+func (w wsdlFolder) Names() (names []string) {
+	entries, _ := os.ReadDir(string(w)) // the import is then reported as missing
 	for _, entry := range entries {
-		file := filepath.Join(w.dir, entry.Name())
-		if !slices.Contains([]string{".xsd", ".wsdl"}, strings.ToLower(filepath.Ext(file))) || !isPlainFile(file) {
-			continue
-		}
-		text, _ := readXML(file) //nolint:errcheck // an unreadable file is no candidate
-		if namespace, isWSDL, ok := wsdl.Identify(text); ok {
-			w.files = append(w.files, wsdlFile{entry.Name(), namespace, isWSDL})
+		if slices.Contains([]string{".xsd", ".wsdl"}, strings.ToLower(filepath.Ext(entry.Name()))) {
+			names = append(names, entry.Name())
 		}
 	}
-	return w.files
+	return names
 }
 
 // setWSDL handles soap.wsdl=@FILE, which also replaces soap.imports, and reports whether e is that edit.

@@ -25,6 +25,14 @@ const (
 // ErrTooLarge means that a WSDL and its imports exceed [MaxSize].
 var ErrTooLarge = errors.New("the WSDL and its imports are larger than 2 MiB; remove unused operations and types, or omit the WSDL and map the XML in the service")
 
+// MissingError means that imported documents were not provided.
+type MissingError struct{ Documents string }
+
+// Error implements error.
+func (e *MissingError) Error() string {
+	return "imported documents are missing: " + e.Documents + "; they are never fetched, so add them to soap.imports, or save them next to the WSDL and use soap.wsdl=@FILE"
+}
+
 // document is the WSDL or one of its imports.
 type document struct {
 	location string // empty for the WSDL itself
@@ -169,7 +177,7 @@ func readDocuments(text string, imports []odb.WSDLImport) ([]*document, error) {
 		}
 	}
 	if missing != nil {
-		return nil, fmt.Errorf("imported documents are missing: %s; they are never fetched, so add them to soap.imports, or save them next to the WSDL and use soap.wsdl=@FILE", strings.Join(missing, ", "))
+		return nil, &MissingError{strings.Join(missing, ", ")}
 	}
 	return docs, nil
 }
@@ -248,13 +256,4 @@ func Collect(text string, find func(Reference) (location, content string, err er
 		}
 	}
 	return imports, checkSize(size, len(imports))
-}
-
-// Identify returns the target namespace of a schema or WSDL document, and false for any other text.
-func Identify(text string) (namespace string, isWSDL, ok bool) {
-	d, err := readDocument("document", text)
-	if err != nil {
-		return "", false, false
-	}
-	return d.namespace(), d.root.Name.Space == wsdlNS, true
 }

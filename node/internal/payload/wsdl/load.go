@@ -49,11 +49,18 @@ func Load(src Source) (*Service, error) {
 			}
 		}
 	}
-	p, err := choose(l.ports(docs), src)
+	ports, bindings := l.ports(docs)
+	p, err := choose(slices.Concat(ports, bindings), src)
 	if err != nil {
 		return nil, err
 	}
 	s := &Service{Port: p.name, Version: p.version, Address: p.address}
+	for _, other := range ports {
+		s.Ports = append(s.Ports, other.name)
+	}
+	if !slices.Contains(s.Ports, p.name) {
+		s.Ports = append(s.Ports, p.name)
+	}
 	if err := l.operations(s, p.binding); err != nil {
 		return nil, err
 	}
@@ -84,10 +91,9 @@ func extension(e *xmlmap.Element, local string) *xmlmap.Element {
 	return &xmlmap.Element{}
 }
 
-// ports lists the ports that use SOAP over HTTP, followed by such bindings.
-func (l *loader) ports(docs []*document) (all []port) {
+// ports lists the ports that use SOAP over HTTP, and such bindings.
+func (l *loader) ports(docs []*document) (all, bindings []port) {
 	versions := map[*xmlmap.Element]string{}
-	var bindings []port
 	for _, d := range docs {
 		for _, binding := range children(d.root, "binding") {
 			soap := extension(binding, "binding")
@@ -107,7 +113,7 @@ func (l *loader) ports(docs []*document) (all []port) {
 			}
 		}
 	}
-	return append(all, bindings...)
+	return all, bindings
 }
 
 func choose(ports []port, src Source) (port, error) {

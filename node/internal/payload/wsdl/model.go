@@ -29,9 +29,11 @@ const Unbounded = math.MaxInt32
 // Service is one SOAP port of a WSDL.
 type Service struct {
 	Port       string
-	Version    string // "1.1" or "1.2"
-	Address    string // as written in the WSDL
+	Version    string   // "1.1" or "1.2"
+	Address    string   // as written in the WSDL
+	Ports      []string // the names of all ports that use SOAP over HTTP
 	Operations []*Operation
+	NamedTypes []*Type // in document order
 	// Warnings name the unsupported constructs that the port uses, and their consequences.
 	Warnings []string
 

@@ -266,7 +266,9 @@ func (c *compiler) indexAll(s *Service) {
 		case "element":
 			s.elements.add(name.Name, c.globalElement(name.Name))
 		case "type":
-			s.types.add(name.Name, c.namedType(name.Name))
+			t := c.namedType(name.Name)
+			s.types.add(name.Name, t)
+			s.NamedTypes = append(s.NamedTypes, t)
 		}
 	}
 	c.drain()

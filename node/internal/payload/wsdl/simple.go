@@ -17,13 +17,14 @@ const (
 	QName
 )
 
-// Simple describes the text of an element or attribute. Facets are not represented.
+// Simple describes the text of an element or attribute. Of the facets, only enumerations are represented.
 type Simple struct {
 	Name     string // of the built-in type that it derives from
 	Kind     Kind
 	List     bool // a space-separated list of such values
 	Bits     int  // of an integer; 0 means any size
 	Unsigned bool
+	Values   []string // the enumeration of a String or Token, or of the items of such a list; it is not enforced
 }
 
 // builtin returns a built-in type of XML Schema, or nil.

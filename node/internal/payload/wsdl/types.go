@@ -49,7 +49,14 @@ func (c *compiler) simpleType(t *Type, s source) {
 	switch restriction, list := s.Child("restriction"), s.Child("list"); {
 	case restriction != nil:
 		t.Base = c.typeOf(s.with(restriction), "base")
-		t.Simple = c.simpleOf(t.Base)
+		restricted := *c.simpleOf(t.Base)
+		if facets := children(restriction, "enumeration"); len(facets) > 0 && !restricted.List && (restricted.Kind == String || restricted.Kind == Token) {
+			restricted.Values = nil
+			for _, facet := range facets {
+				restricted.Values = append(restricted.Values, facet.Attr("", "value"))
+			}
+		}
+		t.Simple = &restricted
 	case list != nil:
 		item := *c.simpleOf(c.typeOf(s.with(list), "itemType"))
 		item.List = true

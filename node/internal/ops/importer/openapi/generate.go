@@ -7,7 +7,6 @@
 package openapi
 
 import (
-	"cmp"
 	_ "embed"
 	"errors"
 	"fmt"
@@ -66,7 +65,7 @@ func generate(name, document, selected string) (api.GeneratedClient, error) {
 	}
 	g := &generator{root: root, warnings: []string{}, names: reservedNames(), types: map[string]*namedType{}}
 	g.url = g.serverURL(root)
-	module := cmp.Or(strings.ToLower(strings.Join(words(name), "-")), "api")
+	module := ModuleName(name)
 	out := api.GeneratedClient{Title: plain(root.get("info").get("title").text()), URL: g.url, Authentication: g.authentication(), Path: "src/" + module + "-client.ts"}
 	operations := g.operations()
 	var source strings.Builder
