@@ -41,6 +41,7 @@ import { services } from './de/services'
 import { local } from './de/local'
 import { setup } from './de/setup'
 import { signin } from './de/signin'
+import { soap } from './de/soap'
 import { sso } from './de/sso'
 import { state } from './de/state'
 import { statistics } from './de/statistics'
@@ -93,6 +94,7 @@ export const de = {
   ...local,
   ...setup,
   ...signin,
+  ...soap,
   ...sso,
   ...state,
   ...statistics,

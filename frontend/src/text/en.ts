@@ -41,6 +41,7 @@ import { services } from './en/services'
 import { local } from './en/local'
 import { setup } from './en/setup'
 import { signin } from './en/signin'
+import { soap } from './en/soap'
 import { sso } from './en/sso'
 import { state } from './en/state'
 import { statistics } from './en/statistics'
@@ -94,6 +95,7 @@ export const en = {
   ...local,
   ...setup,
   ...signin,
+  ...soap,
   ...sso,
   ...state,
   ...statistics,

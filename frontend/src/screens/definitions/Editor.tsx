@@ -20,11 +20,13 @@ import type { Errand } from './draft'
 import { useNames } from './names'
 import { Review } from './Review'
 import { nameFault } from './save'
+import { useSoapForm } from './soapForm'
 import { type Edit, type Subject, useEdit } from './useEdit'
 import { useSaving } from './useSaving'
 import { ChangedBy } from './Writer'
 
 const Yaml = lazy(() => import('./Yaml'))
+const WsdlPanel = lazy(() => import('./WsdlPanel'))
 
 interface Props extends Subject {
   view?: 'form' | 'yaml'
@@ -103,8 +105,10 @@ function Draft({ cluster, kind, fields, stored, view, edit, setEdit, spec, fault
     ...(writes && { make: (other: string, pointer: string) => href(['c', cluster.id, 'new', other], { for: kind.name, name: stored?.name ?? '', at: pointer }) }),
     change: (path, value) => setEdit(({ broken: _, ...now }) => ({ ...now, spec: setAt(now.spec, path, value) ?? {} })),
   }
+  const shown = useSoapForm(kind.name, fields, parts)
+  const after = shown.soap && writes && { '/enabled': <Suspense fallback={null}><WsdlPanel cluster={cluster.id} /></Suspense> }
   return (
-    <FormParts value={parts}>
+    <FormParts value={{ ...shown.form, ...(after && { after }) }}>
       <div className={view === 'form' ? 'form definition-form' + (Beside ? ' aided' : '') : 'form wide'}>
         {(!stored || searchable) && (
           <div className="definition-top">
@@ -119,7 +123,7 @@ function Draft({ cluster, kind, fields, stored, view, edit, setEdit, spec, fault
         )}
         {Beside && <Suspense fallback={null}><Beside cluster={cluster} name={stored?.name} onFaults={onFaults} /></Suspense>}
         {view === 'form'
-          ? <Fields fields={fields} at={[]} />
+          ? <Fields fields={shown.fields} at={[]} />
           : (
             <div>
               <Suspense fallback={<Loading />}>

@@ -6,6 +6,7 @@ import { admin, useLastMinute } from '../../api/queries'
 import type { Cluster, Definition, Kind, LastMessages } from '../../api/types'
 import { type FindingsOf, useObjectFindings } from '../../shared/activity/findings'
 import { PausedMark, usePaused } from '../../shared/activity/paused'
+import { isSoap } from '../../shared/connections/wsdl'
 import type { Field } from '../../shared/form/model'
 import { healthText, ObjectHealth } from '../../shared/health/HealthMark'
 import { FindingsComplete } from '../../shared/health/HealthScope'
@@ -40,11 +41,13 @@ export function useColumns(cluster: Cluster, kind: Kind, fields: Field[]): Colum
     const promoted = (id: string, size: Partial<Column>) => rest.filter((one) => one.id === id).map((one) => ({ ...one, ...size, standard: true }))
     const own = scope === 'channel'
       ? [{ ...text('.source', t('objects.column.source'), sourceOf, 180), standard: innerWidth >= wideWindow }, ...promoted('service', { title: t('objects.column.service'), least: 110 }), securityColumn(), ...traffic, lastColumn(last)]
-      : [...promoted('type', { width: 130 }), text('.target', t('objects.column.target'), targetOf, 240), ...traffic]
+      : [...promoted('type', { width: 130 }).map(withSoap), text('.target', t('objects.column.target'), targetOf, 240), ...traffic]
     const optional = rest.filter((one) => !own.some(({ id }) => id === one.id)).map((one) => ({ ...one, standard: false }))
     return [{ ...name, least: 180 }, healthColumn(findings, complete, paused), ...own, ...optional]
   }, [cluster, scope, fields, figures, findings, complete, paused, last])
 }
+
+const withSoap = (type: Column): Column => ({ ...type, options: [...type.options ?? [], 'SOAP'], value: (row) => (isSoap(row.spec) ? 'SOAP' : type.value(row)) })
 
 function text(id: string, title: string, of: (spec: unknown) => string, least: number): Column {
   const value = (row: Definition) => of(plainSpec(row))

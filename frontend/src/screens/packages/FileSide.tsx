@@ -9,6 +9,7 @@ import { Dialog } from '../../shared/ui/Dialog'
 import { pickFiles } from '../../shared/ui/file'
 import { t } from '../../text'
 import { fileConflict, ImportOpenApi } from './ImportOpenApi'
+import { ImportWsdl } from './ImportWsdl'
 
 interface Props {
   cluster: Cluster
@@ -25,7 +26,8 @@ interface Props {
 
 export function FileSide({ cluster, files, chosen, faulty, changed, onChoose, onChange, onPicked }: Props) {
   const [naming, setNaming] = useState<'new' | 'rename'>()
-  const [importing, setImporting] = useState(false)
+  const [importing, setImporting] = useState<'openapi' | 'wsdl'>()
+  const Import = importing === 'wsdl' ? ImportWsdl : ImportOpenApi
   const { [chosen]: file, ...others } = files
   const name = (to: string) => {
     onChange(naming === 'rename' ? { ...others, [to]: file ?? {} } : { ...files, [to]: { text: '' } }, to)
@@ -40,16 +42,17 @@ export function FileSide({ cluster, files, chosen, faulty, changed, onChoose, on
           <Menu.Dropdown>
             <Menu.Item onClick={() => setNaming('new')}>{t('files.new')}</Menu.Item>
             <Menu.Item onClick={() => pickFiles({ multiple: true, title: t('package.pick') }, onPicked)}>{t('files.pick')}</Menu.Item>
-            {!isPython(files) && <Menu.Item onClick={() => setImporting(true)}>{t('openapi.add')}</Menu.Item>}
+            {!isPython(files) && <Menu.Item onClick={() => setImporting('openapi')}>{t('openapi.add')}</Menu.Item>}
+            {!isPython(files) && <Menu.Item onClick={() => setImporting('wsdl')}>{t('soap.client.add')}</Menu.Item>}
           </Menu.Dropdown>
         </Menu>
         {file && chosen !== dependencyFile && <Button size="compact-xs" variant="subtle" onClick={() => setNaming('rename')}>{t('files.rename')}</Button>}
         {file && <Button size="compact-xs" variant="subtle" onClick={() => onChange(others, firstFile(others, undefined))}>{t('files.remove')}</Button>}
       </div>
       {importing && (
-        <ImportOpenApi
-          cluster={cluster} conflict={(client) => fileConflict(files, client)} onClose={() => setImporting(false)}
-          onDone={({ path, source }) => { onChange({ ...files, [path]: { text: source } }, path); setImporting(false) }}
+        <Import
+          cluster={cluster} conflict={(client) => fileConflict(files, client)} onClose={() => setImporting(undefined)}
+          onDone={({ path, source }) => { onChange({ ...files, [path]: { text: source } }, path); setImporting(undefined) }}
         />
       )}
       {naming && <NamePath files={files} first={naming === 'rename' ? chosen : 'src/'} title={t(`files.${naming}`)} onName={name} onClose={() => setNaming(undefined)} />}

@@ -14,7 +14,7 @@ import { Failed, Loading } from '../../shared/ui/states'
 import { useSettled } from '../../shared/ui/useSettled'
 import { t } from '../../text'
 
-interface Props {
+export interface ImportProps {
   cluster: Cluster
   /** Returns why the client cannot be added, before its connection is created. */
   conflict: (client: GeneratedClient, name: string) => string | undefined
@@ -27,7 +27,7 @@ export function fileConflict(files: Files, { path, source }: GeneratedClient): s
   return files[path] && !textOf(files[path]).startsWith(source.slice(0, source.indexOf('\n'))) ? t('openapi.fileTaken', { path }) : undefined
 }
 
-export function ImportOpenApi({ cluster, conflict, onDone, onClose }: Props) {
+export function ImportOpenApi({ cluster, conflict, onDone, onClose }: ImportProps) {
   const [typed, setTyped] = useState('')
   const name = typed.trim()
   const file = useMutation({
@@ -57,7 +57,7 @@ export function ImportOpenApi({ cluster, conflict, onDone, onClose }: Props) {
   )
 }
 
-function Summary({ client: { title, operations, warnings } }: { client: GeneratedClient }) {
+export function Summary({ client: { title, operations, warnings } }: { client: GeneratedClient }) {
   const list = (summary: string, lines: string[]) => (
     <details className="small"><summary>{summary}</summary><ul className="marks">{lines.map((line) => <li key={line}>{line}</li>)}</ul></details>
   )
@@ -70,7 +70,7 @@ function Summary({ client: { title, operations, warnings } }: { client: Generate
   )
 }
 
-interface ConnectionProps extends Omit<Props, 'conflict'> {
+interface ConnectionProps extends Omit<ImportProps, 'conflict'> {
   name: string
   client: GeneratedClient | undefined
   conflict: string | undefined

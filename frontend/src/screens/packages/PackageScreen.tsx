@@ -19,6 +19,7 @@ import { notify } from '../../shared/ui/notice'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 import { ImportOpenApi } from './ImportOpenApi'
+import { ImportWsdl } from './ImportWsdl'
 import { PackageEditor } from './PackageEditor'
 import { read } from './picked'
 import { type PackageLanguage, template } from './template'
@@ -129,7 +130,7 @@ function NewPackage({ cluster, services }: { cluster: Cluster; services: Service
         <Button variant="default" onClick={() => pick(false)}>{t('package.fromFiles')}</Button>
         <span className="quiet small">{t('package.drop')}</span>
       </div>
-      <FromOpenApi cluster={cluster} services={services} name={name.trim()} />
+      <FromDocument cluster={cluster} services={services} name={name.trim()} />
       {fault && <div className="box bad" role="alert">{fault}</div>}
       <div><CopyCommand words={['new', ...(language === 'python' ? ['--python'] : []), name.trim() || 'orders']} /></div>
     </div>
@@ -137,8 +138,9 @@ function NewPackage({ cluster, services }: { cluster: Cluster; services: Service
 }
 
 /** Without a name, the package is named after the connection. */
-function FromOpenApi({ cluster, services, name }: { cluster: Cluster; services: Service[]; name: string }) {
-  const [open, setOpen] = useState(false)
+function FromDocument({ cluster, services, name }: { cluster: Cluster; services: Service[]; name: string }) {
+  const [open, setOpen] = useState<'openapi' | 'wsdl'>()
+  const Import = open === 'wsdl' ? ImportWsdl : ImportOpenApi
   const conflict = (_: GeneratedClient, connection: string) => {
     const wanted = name || connection
     if (inForce(services, wanted)) return t('package.taken', { name: wanted })
@@ -152,9 +154,10 @@ function FromOpenApi({ cluster, services, name }: { cluster: Cluster; services: 
     go(href(['c', cluster.id, 'package', wanted], { file: 'src/example.ts' }))
   }
   return (
-    <div>
-      <Button variant="default" onClick={() => setOpen(true)}>{t('openapi.start')}</Button>
-      {open && <ImportOpenApi cluster={cluster} conflict={conflict} onDone={begin} onClose={() => setOpen(false)} />}
+    <div className="row wrap">
+      <Button variant="default" onClick={() => setOpen('openapi')}>{t('openapi.start')}</Button>
+      <Button variant="default" onClick={() => setOpen('wsdl')}>{t('soap.client.start')}</Button>
+      {open && <Import cluster={cluster} conflict={conflict} onDone={begin} onClose={() => setOpen(undefined)} />}
     </div>
   )
 }

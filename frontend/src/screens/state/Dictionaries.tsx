@@ -4,6 +4,7 @@ import { Button, Select, TextInput } from '@mantine/core'
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { BookOpen } from 'lucide-react'
 import { useState } from 'react'
+import { base64Of } from '../../api/base64'
 import type { OpenedFile } from '../../api/files'
 import { saveFile } from '../../api/files'
 import { problemOf } from '../../api/http'
@@ -117,8 +118,5 @@ function Import({ cluster, name, file, onClose }: { cluster: Cluster; name: stri
 }
 
 async function base64(content: Blob): Promise<string> {
-  const bytes = new Uint8Array(await content.arrayBuffer())
-  let text = ''
-  for (let i = 0; i < bytes.length; i += 0x8000) text += String.fromCharCode(...bytes.subarray(i, i + 0x8000))
-  return btoa(text)
+  return base64Of(new Uint8Array(await content.arrayBuffer()))
 }

@@ -1,6 +1,6 @@
 // The fields of a form, made from the model alone.
 import { SegmentedControl } from '@mantine/core'
-import { type ReactNode, useState } from 'react'
+import { Fragment, type ReactNode, useState } from 'react'
 import { shown, writeJSON } from '../../api/json'
 import { getAt, type Path, pointerOf } from '../../api/pointer'
 import { t } from '../../text'
@@ -29,6 +29,7 @@ export function Fields({ fields, at }: { fields: Field[]; at: Path }) {
 
 /** With `folds`, the advanced fields share one fold and each advanced group has its own. */
 function Section({ all, folds }: { all: readonly Placed[]; folds: boolean }) {
+  const { after } = useForm()
   const sorted = all.some(isAdvanced) ? bySize(all) : all
   const folded = folds ? sorted.filter(isAdvanced) : []
   const single = folded.filter((one) => !one.inner)
@@ -39,7 +40,7 @@ function Section({ all, folds }: { all: readonly Placed[]; folds: boolean }) {
         if (choice.length > 1) return choice[0] === one && <OneOf key={one.field.name} title={one.field.oneOf ?? ''} options={choice} />
         return one.inner
           ? <fieldset key={one.field.name} className="group" data-pointer={pointerOf(one.at)}><legend>{one.field.title}</legend><Group {...one} /></fieldset>
-          : <One key={one.field.name} {...one} />
+          : <Fragment key={one.field.name}><One {...one} />{after?.[pointerOf(one.at)]}</Fragment>
       })}
       {folded.length > 0 && (
         <div className="fields-folds">

@@ -1,4 +1,4 @@
-import { createContext, useContext } from 'react'
+import { createContext, type ReactNode, useContext } from 'react'
 import type { Path } from '../../api/pointer'
 
 /** What every field of a form shares. */
@@ -14,6 +14,8 @@ export interface FormContext {
   names: (kind: string) => string[] | undefined
   /** Values to choose from in a field that takes others as well, by its pointer. */
   offers?: Readonly<Record<string, () => string[]>> | undefined
+  /** Content that follows a field, by its pointer. */
+  after?: Readonly<Record<string, ReactNode>>
   /** The cluster whose variables fields can use, and the name of the edited definition. */
   variables?: { cluster: string; owner: string }
   /** Address of the definition that a reference names. */

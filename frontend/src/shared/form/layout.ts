@@ -33,7 +33,7 @@ export function hasFault({ faults }: Pick<Form, 'faults'>, at: Path): boolean {
 
 export function isCustomized(spec: unknown, { field, at, inner }: Placed): boolean {
   const value = getAt(spec, at)
-  return inner ? inner.some((one) => isCustomized(spec, one)) : !isEmpty(value) && !same(value, field.default)
+  return inner ? inner.some((one) => isCustomized(spec, one)) : !field.summarized && !isEmpty(value) && !same(value, field.default)
 }
 
 export const isAdvanced = ({ field, inner }: Placed): boolean => field.advanced === true || (inner !== undefined && inner.length > 0 && inner.every(isAdvanced))

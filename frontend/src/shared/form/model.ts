@@ -27,6 +27,8 @@ export interface Field {
   multiline: boolean
   when?: { field: string; in: string[]; or?: string }
   advanced?: boolean
+  /** The form presents the value elsewhere, so it does not open the field's fold. */
+  summarized?: boolean
   /** Unlike `when`, this only hides an empty field; a value is neither dropped nor invalid. */
   show?: { field: string; in: string[]; not: boolean }
   /** Title of the choice among the fields that share it. */

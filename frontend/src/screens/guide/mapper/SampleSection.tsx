@@ -1,6 +1,7 @@
 import { Button, NumberInput, Select, Textarea, TextInput } from '@mantine/core'
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import { base64Of } from '../../../api/base64'
 import { admin } from '../../../api/queries'
 import type { MessageContent, Messages } from '../../../api/types'
 import { titleOf } from '../../../shared/messages/words'
@@ -15,12 +16,6 @@ import type { MapperForm } from './useMapper'
 
 const maxSample = 2 << 20
 let samples = 0
-
-function base64Of(bytes: Uint8Array): string {
-  let binary = ''
-  for (let i = 0; i < bytes.length; i += 8192) binary += String.fromCharCode(...bytes.subarray(i, i + 8192))
-  return btoa(binary)
-}
 
 /** The changes to the draft for a new sample. Only the start of a large CSV file is needed. */
 async function sampleOf(name: string, content: Blob) {

@@ -1,5 +1,6 @@
 import { MultiSelect, Select, Textarea, TextInput } from '@mantine/core'
 import { CodeXml, Database, FileOutput, Send } from 'lucide-react'
+import { soapPreset } from '../../../shared/connections/wsdl'
 import { connectionsFor, driverOf } from '../../../shared/packages/TemplatePicker'
 import { href } from '../../../shared/router/router'
 import { Panel } from '../../../shared/ui/Panel'
@@ -11,6 +12,7 @@ import { emptyTargets, isNewTable } from './draft'
 import { isMapped, type Target } from './model'
 import { OperationFields } from './OperationFields'
 import { useTables } from './queries'
+import { SoapFields } from './SoapFields'
 import { columnName, drivers, type SQLTarget } from './sql'
 import type { MapperForm } from './useMapper'
 
@@ -28,7 +30,8 @@ export function TargetSection({ mapper, form }: { mapper: MapperForm; form: Form
         ? <p>{t('guide.connection')}: <a href={href(['c', form.cluster.id, 'd', 'outgoing', choices.connection])}>{choices.connection}</a></p>
         : <><Cards label={t('guide.target')} cards={cards} value={target.kind} onChange={choose} /><ConnectionFields mapper={mapper} form={form} /></>}
       {target.kind === 'http' && <OperationFields mapper={mapper} target={target} />}
-      {target.kind !== 'sql' && !isDescribed && <ExampleFields mapper={mapper} target={target} />}
+      {target.kind === 'soap' && <SoapFields key={choices.connection} mapper={mapper} target={target}><ExampleFields mapper={mapper} target={target} /></SoapFields>}
+      {target.kind !== 'sql' && !isDescribed && !mapper.soap && <ExampleFields mapper={mapper} target={target} />}
       {target.kind === 'sql' && (isNewTable(mapper.draft) ? <NewTable mapper={mapper} form={form} /> : <ExistingTable mapper={mapper} target={target} />)}
     </Panel>
   )
@@ -41,7 +44,13 @@ function ConnectionFields({ mapper: { draft: { target, choices, document }, upda
     update({ choices: { ...choices, connection }, ...(target.kind === 'sql' && { target: { ...target, driver, schema: '', table: '' }, key: undefined, edits: {} }) })
   }
   if (target.kind === 'soap') {
-    return <Select label={t('guide.connection')} description={t('mapper.soap.help')} searchable limit={100} data={options.map((one) => one.name)} value={choices.connection || null} onChange={(name) => choose(name ?? '')} />
+    const chooseSoap = (connection: string | null) => update({ choices: { ...choices, connection: connection ?? '' }, target: { ...target, operation: '' }, edits: {} })
+    return (
+      <>
+        <Select label={t('guide.connection')} description={t('mapper.soap.help')} searchable limit={100} data={options.map((one) => one.name)} value={choices.connection || null} onChange={chooseSoap} />
+        {choices.connection === '' && <p className="small"><a href={href(['c', form.cluster.id, 'new', 'outgoing'], { preset: soapPreset })}>{t('soap.client.create')}</a></p>}
+      </>
+    )
   }
   const isNew = choices.connection === ''
   return (
@@ -113,7 +122,7 @@ function TableFields({ mapper: { cluster, draft, update, table, keys, mapping },
 
 const placeholders = { http: '{"id": "A-1", "lines": [{"sku": "X", "quantity": 1}]}', soap: '{"sku": "X", "quantity": 1}', file: 'sku;price;valid_from' }
 
-function ExampleFields({ mapper: { update, exampleError }, target }: { mapper: MapperForm; target: Exclude<Target, SQLTarget> }) {
+function ExampleFields({ mapper: { update, exampleError, soap }, target }: { mapper: MapperForm; target: Exclude<Target, SQLTarget> }) {
   return (
     <>
       {target.kind === 'http' && (
@@ -122,7 +131,7 @@ function ExampleFields({ mapper: { update, exampleError }, target }: { mapper: M
           <TextInput label={t('guide.apiPath')} placeholder="/orders/{id}" maxLength={2000} spellCheck={false} value={target.path} onChange={(event) => update({ target: { ...target, path: event.currentTarget.value.trim() } })} />
         </div>
       )}
-      {target.kind === 'soap' && (
+      {target.kind === 'soap' && !soap && (
         <TextInput label={t('mapper.operation')} maxLength={500} spellCheck={false} value={target.operation} onChange={(event) => update({ target: { ...target, operation: event.currentTarget.value.trim() } })} />
       )}
       <Textarea

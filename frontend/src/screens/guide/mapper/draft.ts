@@ -6,7 +6,7 @@ import { serviceName } from '../../../shared/packages/templates'
 import { t } from '../../../text'
 import { type Choices, defaults, type Plan, planOf } from '../plan'
 import { channelSettings, type Settings } from './generate'
-import { type Column, type Field, isMapped, isTable, keyOf, labelOf, type Mapping, type Path, type Reading, repeatedSource, startsWith, type Target, type ValueType } from './model'
+import { type Column, type Field, groupOf, isMapped, isTable, keyOf, labelOf, type Mapping, type Path, type Reading, repeatedSource, startsWith, type Target, type ValueType } from './model'
 import { listsIn, propose, type SourceField } from './sample'
 import { columnName, createStatement } from './sql'
 
@@ -101,6 +101,8 @@ export function mappingOfDraft(draft: Draft, { reading, sources, columns, keys, 
   const { choices, report, track = [] } = draft
   const each = eachOf(draft, sources)
   let fields = columns.map((column): Field => ({ ...propose(column, sources, each), ...draft.edits[keyOf(column.target)] }))
+  const used = fields.filter(isMapped)
+  fields = fields.map((field) => (field.requiredInGroup && used.some((one) => startsWith(one.target, groupOf(field))) ? { ...field, needed: true } : field))
   let { target } = draft
   if (target.kind === 'sql') {
     const mapped = fields.filter(isMapped).map(columnName)

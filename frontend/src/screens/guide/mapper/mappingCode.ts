@@ -1,7 +1,7 @@
 // Generates src/mapping.ts: the schema of a record, and the function that converts one.
 import { block, indent, literal, member, property } from './literal'
 import {
-  type Field, isDate, isMapped, isNumber, isTable, keyOf, labelOf, listsOf, type Mapping, namesOf, type Path, recordsOf, sourceOfList, startsWith, targetLabel, type ValueType,
+  type Field, groupOf, isDate, isMapped, isNumber, isTable, keyOf, labelOf, listsOf, type Mapping, namesOf, type Path, recordsOf, sourceOfList, startsWith, targetLabel, type ValueType,
 } from './model'
 import { columnName, parametersOf } from './sql'
 import { isCSVTarget } from './targets'
@@ -77,7 +77,7 @@ function formatted(c: Context, field: Field, value: string, label: string): stri
   if (field.quoted && field.write !== '' && field.type === 'decimal') code = call(c, 'withComma', code)
   if (field.quoted && field.write !== '' && isDate(field.type)) code = call(c, 'formatDate', code, literal(field.write))
   if (field.maxLength !== undefined && field.type !== 'boolean') code = call(c, 'maxLength', code, String(field.maxLength), label)
-  return isNumber(field.type) && !field.quoted && target.kind !== 'sql' ? call(c, 'jsonNumber', code) : code
+  return isNumber(field.type) && !field.quoted && target.kind !== 'sql' && target.kind !== 'soap' ? call(c, 'jsonNumber', code) : code
 }
 
 function valueOf(c: Context, scope: Scope, field: Field): string {
@@ -108,15 +108,32 @@ function repeat(c: Context, scope: Scope, source: Path, mayBeEmpty: boolean, ele
   return deeper ? `${elements}.flatMap((${variable}) =>\n${indent(repeat(c, inner, source, mayBeEmpty, element))})` : `${elements}.map((${variable}) => (${element(inner)}))`
 }
 
+/** The child elements that a WSDL requires even if none of their fields is mapped. */
+function requiredObjects({ target, fields }: Mapping, path: Path): string[] {
+  if (target.kind !== 'soap' || target.example.trim() !== '') return []
+  const inside = fields.filter((field) => startsWith(field.target, path) && typeof field.target[path.length + 1] === 'string' && !field.groups?.includes(path.length + 1))
+  return inside.map((field) => String(field.target[path.length]))
+}
+
 /** The part of the result below a path of the target. */
 function structure(c: Context, scope: Scope, fields: readonly Field[], path: Path): string {
   const below = fields.filter((field) => startsWith(field.target, path))
   const leaf = below.find((field) => field.target.length === path.length)
   if (leaf) return valueOf(c, scope, leaf)
   const steps = [...new Set(below.map((field) => field.target[path.length]))]
-  if (steps.includes(0)) return repeat(c, scope, sourceOfList(fields, [...path, 0]), true, (inner) => structure(c, inner, fields, [...path, 0]))
-  return block('{', steps.map((name) => `${property(String(name))}: ${structure(c, scope, fields, [...path, String(name)])}`), '}')
+  if (steps.includes(0)) {
+    const list = repeat(c, scope, sourceOfList(fields, [...path, 0]), true, (inner) => structure(c, inner, fields, [...path, 0]))
+    return c.mapping.target.kind === 'soap' ? `${list}.filter((value) => value !== undefined)` : list
+  }
+  const names = new Set([...steps.map(String), ...requiredObjects(c.mapping, path)])
+  const object = block('{', [...names].map((name) => `${property(name)}: ${structure(c, scope, fields, [...path, name])}`), '}')
+  if (!below.some((field) => field.groups?.includes(path.length))) return object
+  const needs = below.filter((field) => field.requiredInGroup && groupOf(field).length === path.length).map((field) => `[${namesOfStart(field.target.slice(path.length)).map(literal).join(', ')}]`)
+  return call(c, 'optional', object, literal(labelOf(path)), ...new Set(needs))
 }
+
+/** The names of a path up to its first list. */
+const namesOfStart = (path: Path) => namesOf(listsOf(path)[0] ?? path)
 
 function resultOf(c: Context, scope: Scope): string {
   const fields = c.mapping.fields.filter(isMapped)

@@ -32,6 +32,12 @@ export interface Column {
   required: boolean
   /** The target has no default, so the column must be mapped. */
   needed?: boolean
+  /** The optional elements around a SOAP column, outermost first, each as the length of its path. One without values is omitted. */
+  groups?: readonly number[]
+  /** The innermost of them is incomplete without this value. */
+  requiredInGroup?: boolean
+  /** Other columns end in the same name, so a source with only that name is not proposed. */
+  incidental?: boolean
   maxLength?: number
   scale?: number
   /** The target's own name for the type. */
@@ -107,6 +113,9 @@ export const isMapped = (field: Rule) => field.from.length > 0 || field.value !=
 export const keyOf = (path: Path) => JSON.stringify(path)
 export const startsWith = (path: Path, prefix: Path) => prefix.every((step, i) => path[i] === step)
 export const namesOf = (path: Path) => path.filter((step) => step !== 0)
+
+/** The path of the innermost optional element around a column. */
+export const groupOf = ({ target, groups }: Column): Path => target.slice(0, groups?.at(-1) ?? 0)
 
 /** A path for people, such as lines[].sku. */
 export const labelOf = (path: Path) => path.slice(path[0] === 0 && path.length > 1 ? 1 : 0).map((step, i) => (step === 0 ? '[]' : i > 0 ? `.${step}` : step)).join('')

@@ -126,7 +126,7 @@ export function tableFor(sources: readonly SourceField[], each: Path): (Column &
 const normalized = (names: readonly string[]) => names.join('').normalize('NFKD').toLowerCase().replace(/[^\p{L}\p{N}]/gu, '')
 
 /** The joined names of each end of a path, longest first: buyer.name matches buyer_name, and then name. */
-const endings = (path: Path) => namesOf(path).map((_, i, names) => normalized(names.slice(i)))
+const endings = (path: Path) => namesOf(path).filter((name) => name !== '#text').map((_, i, names) => normalized(names.slice(i)))
 
 /** The source whose name matches best, ignoring case, accents and punctuation. The least nested one wins; a tie proposes none. */
 function matchOf(column: Column, sources: readonly SourceField[], each: Path): Path | undefined {
@@ -136,7 +136,7 @@ function matchOf(column: Column, sources: readonly SourceField[], each: Path): P
   const isRepeated = (field: SourceField) => inList && !isAvailable(field, each)
   const rank = (field: SourceField) => field.path.length - (isRepeated(field) ? 100 : 0)
   // An API document has many optional objects, whose id or name is not the record's own.
-  const isIncidental = column.needed === false && namesOf(column.target).length > 2
+  const isIncidental = column.incidental ?? (column.needed === false && namesOf(column.target).length > 2)
   const all = endings(column.target).filter(Boolean)
   for (const ending of all) {
     const fitting = isIncidental && ending === all.at(-1) ? candidates.filter(isRepeated) : candidates

@@ -99,7 +99,21 @@ function delivery(mapping: Mapping): Part {
         '});',
       ],
     }
-    case 'soap': return { imports: [], body: [`for (const body of rows) ctx.conn.soap(${connection}).call({ operation: ${literal(target.operation)}, body });`] }
+    case 'soap': return {
+      imports: ['ServiceError'],
+      body: [
+        'try {',
+        `  for (const body of rows) ctx.conn.soap(${connection}).call({ operation: ${literal(target.operation)}, body });`,
+        '} catch (error) {',
+        '  if (!ServiceError.is(error)) throw error;',
+        '  const { fault } = (error.details ?? {}) as { fault?: { code: string; subcodes?: string[] } };',
+        '  // A retry cannot fix a request that violates the WSDL or that the server blames, except for its credentials.',
+        '  const blamed = fault && /^(Client|Sender)\\b/.test(fault.code) && !/auth|security/i.test([fault.code, fault.subcodes].join());',
+        '  if (!blamed && error.code !== "invalid_arguments") throw error;',
+        `  throw new ServiceError(${errorCode(mapping, 'invalid_request')}, error.message, 422, error.details);`,
+        '}',
+      ],
+    }
     default: {
       const isCSV = isCSVTarget(target)
       const options = `{ delimiter: ${literal(delimiterOf(target.example))}, columns: [${fields.map((field) => literal(String(field.target[0]))).join(', ')}] }`

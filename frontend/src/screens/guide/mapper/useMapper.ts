@@ -7,6 +7,7 @@ import { packageFiles } from './generate'
 import { type Column, isMapped, type Mapping } from './model'
 import { type Opened, useColumns, usePreview, useStructure } from './queries'
 import { tableFor } from './sample'
+import { soapColumns, useSoapTarget } from './soap'
 import { columnOf } from './sql'
 import { exampleColumns } from './targets'
 
@@ -32,8 +33,9 @@ export function useMapper(cluster: Cluster, draft: Draft, opened: Opened | undef
   const found = sample && structure.query.data
   const sources = found?.fields ?? []
   const table = useColumns(cluster.id, choices.connection, target.kind === 'sql' ? target : undefined)
+  const soap = useSoapTarget(cluster.id, draft)
   const described: { columns: Column[]; error?: string } = target.kind !== 'sql'
-    ? exampleColumns(target)
+    ? (soap?.request ? { columns: soapColumns(soap.request.data?.fields ?? []) } : exampleColumns(target))
     : { columns: isNewTable(draft) ? tableFor(sources, eachOf(draft, sources)) : table.data?.columns.map(columnOf) ?? [] }
   const keys = table.data?.keys ?? []
   const mapping = mappingOfDraft(draft, { reading: readingOf(draft, found?.notation), sources, columns: described.columns, keys, service: opened?.mapping.service })
@@ -42,7 +44,7 @@ export function useMapper(cluster: Cluster, draft: Draft, opened: Opened | undef
   const example = canPreview ? preview.query.data?.example : undefined
   const isPending = sample !== undefined && (!structure.isCurrent || (canPreview && !preview.isCurrent))
   return {
-    mapping, sources, structure, table, keys, exampleError: described.error, preview: canPreview ? preview : undefined, isPending,
+    mapping, sources, structure, table, soap, keys, exampleError: described.error, preview: canPreview ? preview : undefined, isPending,
     files: example && packageFiles(mapping, example, opened?.files),
     obstacle: obstacleOf(draft, mapping) ?? (example ? undefined : t('mapper.todo.record')),
   }
