@@ -65,7 +65,8 @@ async function run(kit) {
   await step('it is run now, and what it answered is kept', async () => {
     await page.locator('.timeline').getByRole('link', { name: 'nightly' }).click()
     await heading('nightly')
-    await button('Run now').click()
+    await at('/d/job/nightly')
+    await page.getByRole('link', { name: 'Run now' }).click()
     await dialog.getByRole('button', { name: 'Run now' }).click()
     await page.locator('.run-box[data-run="done"]').getByText('{"counted":7}').waitFor()
   })

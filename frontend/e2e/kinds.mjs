@@ -21,7 +21,7 @@ export default async function kinds(kit) {
     await field('/height').fill('31')
     await field('/memory').fill('2MiB')
     await page.locator('[data-pointer="/sectors"]').getByRole('button', { name: 'Add' }).click()
-    await field('/sectors/0/from').fill('10')
+    await field('/sectors/0/from').and(page.locator(':focus')).fill('10')
     await field('/sectors/0/colour').click()
     await page.getByRole('option', { name: 'red' }).click()
     await field('/notes').fill('here be a kraken')

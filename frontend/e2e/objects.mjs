@@ -172,6 +172,19 @@ async function connection({ page, step, look, at, api, button, row, create }) {
       await page.locator('.activity-state').getByText('Healthy').waitFor()
       await look('connection-recovered')
     })
+    await step('a credential is tested through its connections, until a login is rejected', async () => {
+      await create('security', 'o.login', { type: 'basic', username: 'ann', password: 'expired' })
+      for (const name of ['o.a', 'o.b']) await create('outgoing', name, { url, allow: ['127.0.0.1'], security: 'o.login', ping_every: '0s' })
+      await at('/d/security/o.login')
+      status = 401
+      await button('Test credential').click()
+      await page.getByRole('status').filter({ hasText: /^o\.a: .*401/ }).waitFor()
+      await page.getByRole('status').filter({ hasText: /^o\.b: Skipped/ }).waitFor()
+      status = 200
+      await look('credential-test')
+      await page.keyboard.press('Escape')
+      for (const path of ['outgoing/o.a', 'outgoing/o.b', 'security/o.login']) assert.ok((await api(`definitions/${path}`, { method: 'DELETE', headers: { 'If-Match': '"1"' } })).status < 300)
+    })
     await step('the list of connections shows their targets', async () => {
       await at('/d/outgoing')
       await row(`o.partner Healthy HTTP ${url}`).waitFor()

@@ -56,7 +56,7 @@ export function Palette({ clusters, cluster, only, onClose }: Props) {
   const copy: Item[] = cluster ? [{ title: t('palette.copyLink'), hint: t('palette.here'), to: '!copy', run: () => void copyText(appLink(cluster)) }] : []
   const here: Item[] = screenActions().map((action) => ({ title: action.title, hint: t('palette.here'), to: '!' + action.title, run: action.run, words: action.words, of: cluster }))
   const offered = clusters.filter((one) => one === cluster || one.signed_in_as).sort((a, b) => Number(b === cluster) - Number(a === cluster)).flatMap((one) => offersOf(one, fixed).map((offer): Item => ({ title: t(offer.title), hint: one.name, to: offer.to(one), words: offer.words, of: one })))
-  const items: Item[] = only ? switches : [...here, ...copy, ...acts(cluster, fixed), ...switches, ...offered, ...objects]
+  const items: Item[] = only ? switches : [...here, ...copy, ...acts(cluster, fixed), ...switches, ...clusters.filter((one) => one !== cluster && one.signed_in_as).flatMap((one) => screensOf(one, false)), ...offered, ...objects]
   const known = new Map(items.map((item) => [item.to, item]))
   const start: Item[] = only ? items : [...recent.flatMap((one) => known.get(one.to) ?? []), ...items.filter((item) => !recent.some((one) => one.to === item.to))]
   const link = linkItem(typed)
@@ -131,9 +131,14 @@ function withKeyItem(typed: string, cluster: Cluster | undefined, found: Item[])
 /** Places and actions of the cluster on the screen. */
 function acts(cluster: Cluster | undefined, fixed: boolean): Item[] {
   const general = fixed ? [] : [{ title: t('home.title'), hint: 'g h', to: href([]) }, { title: t('add.title'), hint: '', to: href(['add']) }, { title: t('setup.title'), hint: '', to: href(['setup']) }, { title: t('drift.title'), hint: '', to: href(['compare']) }, { title: t('rollout.title'), hint: '', to: href(['rollouts']) }, { title: t('prefs.title'), hint: '', to: href(['preferences']) }, { title: t('prefs.import'), hint: '', to: href(['add'], { by: 'file' }) }, { title: t('about.title'), hint: '', to: href(['about']) }]
-  if (!cluster) return general
-  const mine = places.filter((place) => sees(cluster, place.role)).map((place) => ({ title: t(place.title), hint: `${cluster.name} · g ${place.key}`, to: addressOf(place, cluster), synonyms: optionalText(`synonyms.place.${place.id || 'overview'}`) }))
-  return [...mine, ...general]
+  return cluster ? [...screensOf(cluster, true), ...general] : general
+}
+
+/** The shortcuts apply only to the cluster on the screen. */
+function screensOf(cluster: Cluster, withKeys: boolean): Item[] {
+  return places.filter((place) => sees(cluster, place.role)).map((place) => ({
+    title: t(place.title), hint: withKeys ? `${cluster.name} · g ${place.key}` : cluster.name, to: addressOf(place, cluster), synonyms: optionalText(`synonyms.place.${place.id || 'overview'}`),
+  }))
 }
 
 /** Every definition of the clusters that can be asked now, and making a new one of each kind. */

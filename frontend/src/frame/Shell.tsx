@@ -51,6 +51,7 @@ export function Shell({ clusters, cluster, route, children }: Props) {
   return (
     <div className="shell">
       <header>
+        <button type="button" className="skip-link" onClick={() => document.getElementById('main')?.focus()}>{t('shell.skip')}</button>
         {cluster?.protected && <div className="band">{t('shell.protected', { name: cluster.name })}</div>}
         <TopBar clusters={clusters} cluster={cluster} route={route} onOpen={setOpen} />
         <div className="strips"><AppNotice /><PageAgain /><LockStrip /><KeyringStrip />{cluster && <Connection cluster={cluster} />}</div>

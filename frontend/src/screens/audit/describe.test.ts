@@ -7,6 +7,7 @@ it.each([['putKeyValue', 'Set state entry'], ['nodeStart', 'Node started'], ['li
 
 it.each([
   ['200', ''], ['200: signed in', 'signed in'], ['403: requires the role admin', 'requires the role admin (HTTP 403)'], ['500', '(HTTP 500)'], ['100 wrong passwords', '100 wrong passwords'],
+  ['200: configuration changed, changes 7, first channel/a', '7 objects changed'], ['200: packages deployed, packages 1, first a, reason fix, again', 'fix, again'], ['400: bad_request', 'bad request (HTTP 400)'],
 ])('shows the detail "%s" as "%s"', (detail, text) => {
   expect(detailText(detail)).toBe(text)
 })

@@ -16,7 +16,16 @@ export const outcomeLabel = (outcome: string): string => optionalText(`audit.out
 export function detailText(detail = ''): string {
   const [, status, text = ''] = /^([1-5]\d\d)(?:: (.*))?$/s.exec(detail) ?? []
   if (status === undefined) return detail
-  return Number(status) < 400 ? text : `${text} (HTTP ${status})`.trim()
+  if (Number(status) < 400) return revisionText(text) ?? text
+  return `${/^[a-z_]+$/.test(text) ? text.replaceAll('_', ' ') : text} (HTTP ${status})`.trim()
+}
+
+const revision = new RegExp(`^(?:${Text.ConfigChanged}, ${Text.ChangeCount} (\\d+)|packages deployed, packages (\\d+)), first .*?(?:, reason (.*))?$`, 's')
+
+/** The reason for a revision, or else its size. The subject already names the first object. */
+function revisionText(text: string): string | undefined {
+  const [whole, changes, packages, reason] = revision.exec(text) ?? []
+  return whole && (reason ?? t(changes ? 'audit.changed' : 'audit.deployed', { n: Number(changes ?? packages) }))
 }
 
 const changeCount = new RegExp(`^2\\d\\d: ${Text.ConfigChanged}, ${Text.ChangeCount} (\\d+)`)

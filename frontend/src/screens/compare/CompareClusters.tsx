@@ -15,6 +15,7 @@ import type { PromotionRequest } from '../../shared/promotion/promote'
 import { fieldsByKind } from '../../shared/promotion/spec'
 import { href, replace, type Route } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { kindName } from '../../shared/ui/kinds'
 import { Blank, Loading, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { number, t } from '../../text'
@@ -160,7 +161,7 @@ function columnsOf(rows: Row[], a: string, b: string): ShownColumn<Row>[] {
   const word = (row: Row) => t(`drift.${row.is}`, { a, b })
   return [
     { id: 'name', title: t('column.name'), standard: true, value: (row) => row.name, least: 180 },
-    { id: 'kind', title: t('column.kind'), standard: true, value: (row) => row.kind, options: [...new Set(rows.map((row) => row.kind))].sort(), width: 110 },
+    { id: 'kind', title: t('column.kind'), standard: true, value: (row) => kindName(row.kind), options: [...new Set(rows.map((row) => kindName(row.kind)))].sort(), width: 120 },
     { id: 'is', title: t('column.state'), standard: true, value: word, width: 190 },
     { id: 'places', title: t('drift.places'), standard: true, align: 'right', value: (row) => (row.is === 'differs' ? row.diff.length : undefined), width: 90 },
     { id: 'sealed', title: t('drift.sealed'), align: 'right', value: (row) => row.secrets || undefined, width: 110 },
@@ -182,7 +183,7 @@ function Detail({ row, a, b, onClose, onCopy }: DetailProps) {
   return (
     <section className="box drift-detail" aria-label={row.key}>
       <div className="row wrap">
-        <strong className="grow cut">{row.key}</strong>
+        <span className="grow cut"><span className="quiet">{kindName(row.kind)}</span> <strong>{row.name}</strong></span>
         {row.a && link(a)} {row.b && link(b)}
         {onCopy && <Button onClick={onCopy}>{t('drift.copy', { n: 1, name: b.name })}</Button>}
         <button type="button" className="link" aria-label={t('action.close')} onClick={onClose}>✕</button>

@@ -15,7 +15,7 @@ import { go, href, replace } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
-import { kindPlural, kindTitle, newKindText } from '../../shared/ui/kinds'
+import { kindName, kindPlural, kindTitle, newKindText } from '../../shared/ui/kinds'
 import { most, Rest } from '../../shared/ui/Rest'
 import { Blank, Failed, Loading, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
@@ -27,6 +27,7 @@ import { Editor } from './Editor'
 import { FromCode } from './FromCode'
 import { DefinitionHistory } from './History'
 import { CodeUses, StopsOf } from './Stops'
+import { TestCredential } from './TestCredential'
 import { offerUndo } from './undo'
 
 const Overview = lazy(() => import('./Overview'))
@@ -114,8 +115,7 @@ function Head({ cluster, kind, definition }: { cluster: Cluster; kind: Kind; def
           <CopyCommand cluster={cluster} words={['get', ...at, '-o', 'yaml']} />
           {scope && sees(cluster, 'support') && <Button variant="default" component="a" href={messagesAt(cluster.id, { [scope]: definition.name })}>{t('messages.button')}</Button>}
           {pings && <Button variant="default" loading={ping.isPending} onClick={() => ping.mutate()}>{t('ping.now')}</Button>}
-          {kind.name === 'job' && <Button variant="default" component="a" href={href(['c', cluster.id, 'jobs', definition.name])}>{t('objects.openJob')}</Button>}
-          {kind.name === 'notifier' && <TestNotifier cluster={cluster} name={definition.name} />}
+          <KindActions cluster={cluster} definition={definition} />
           {others && <Button variant="default" component="a" href={toOther}>{t('drift.copyThis')}</Button>}
           {writes && (
             <>
@@ -134,6 +134,17 @@ function Head({ cluster, kind, definition }: { cluster: Cluster; kind: Kind; def
       )}
       {ask === 'delete' && <Delete cluster={cluster} definition={definition} onClose={() => setAsk(undefined)} />}
       {ask === 'rename' && <Rename cluster={cluster} definition={definition} onClose={() => setAsk(undefined)} />}
+    </>
+  )
+}
+
+function KindActions({ cluster, definition: { kind, name } }: { cluster: Cluster; definition: Definition }) {
+  if (kind === 'notifier') return <TestNotifier cluster={cluster} name={name} />
+  if (kind === 'security') return may(cluster, 'developer') && <TestCredential cluster={cluster} name={name} />
+  return kind === 'job' && (
+    <>
+      <Button variant="default" component="a" href={href(['c', cluster.id, 'jobs', name])}>{t('objects.openJob')}</Button>
+      {may(cluster, 'operator') && <Button variant="default" component="a" href={href(['c', cluster.id, 'jobs', name], { act: 'run' })}>{t('jobs.runNow')}</Button>}
     </>
   )
 }
@@ -200,7 +211,7 @@ function WhereUsed({ cluster, definition }: { cluster: Cluster; definition: Defi
               <tbody>
                 {list.slice(0, most).map((one, i) => (
                   <tr key={`${one.kind} ${one.name} ${i}`}>
-                    <td>{one.kind}</td><td><a href={href(['c', cluster.id, 'd', one.kind, one.name])}>{one.name}</a></td><td>{one.code ?? one.pointer}</td>
+                    <td>{kindName(one.kind)}</td><td><a href={href(['c', cluster.id, 'd', one.kind, one.name])}>{one.name}</a></td><td>{one.code ?? one.pointer}</td>
                   </tr>
                 ))}
               </tbody>

@@ -52,5 +52,5 @@ function begin({ cluster, kind, stored, start }: Subject): Edit {
   const draft = start === undefined ? readDraft(cluster.id, kind.name, stored?.name ?? '') : null
   if (draft && (draft.version === 0) === (stored === undefined)) return { name: stored?.name ?? draft.name ?? '', spec: draft.spec, base: draft.base, version: draft.version, restored: draft.at }
   if (stored) return asStored(stored)
-  return { name: start?.name ?? '', spec: start?.spec ?? {}, base: {}, version: 0 }
+  return { name: start?.name ?? (kind.name === 'monitoring' ? 'main' : ''), spec: start?.spec ?? {}, base: {}, version: 0 }
 }

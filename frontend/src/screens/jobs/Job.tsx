@@ -1,5 +1,6 @@
 // One job: when it is called next, why it was not, and what became of its runs.
 import { Button } from '@mantine/core'
+import { useEffect } from 'react'
 import { may } from '../../api/role'
 import type { Cluster, Job } from '../../api/types'
 import { ObjectHealth } from '../../shared/health/HealthMark'
@@ -7,7 +8,7 @@ import { useFindingsOf } from '../../shared/health/useHealth'
 import { NextCalls } from '../../shared/jobs/NextCalls'
 import { useNext } from '../../shared/jobs/queries'
 import { useActions } from '../../shared/router/actions'
-import { href } from '../../shared/router/router'
+import { href, replace } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Shown } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -22,6 +23,12 @@ export function JobScreen({ cluster, name, query }: { cluster: Cluster; name: st
   const job = useJob(cluster, name)
   const schedule = useSchedule(cluster).data
   const { ask, dialog } = useJobActs(cluster)
+  // The job's definition links here to run it.
+  useEffect(() => {
+    if (query.act !== 'run' || !job.data) return
+    replace(href(['c', cluster.id, 'jobs', name]))
+    if (may(cluster, 'operator')) ask({ act: 'run', job: job.data })
+  }, [query.act, job.data, cluster, name, ask])
   return (
     <div className="page">
       {dialog}

@@ -76,6 +76,8 @@ interface GroupProps {
 function Group({ cluster, group, source, start }: GroupProps) {
   const { cause, count, sample } = group
   const fix = fixAt(cluster, source, sample.place, cause)
+  // An unavailable remote system is not a defect of the code.
+  const onlyResend = sample.code === 'outgoing_down'
   return (
     <li className="failure-group">
       <a className="failure-count" href={messagesAt(cluster.id, { cause })} aria-label={t('failures.show', { n: count })}><strong>{number(count)}</strong>{t('failures.unit', { n: count })}</a>
@@ -92,8 +94,8 @@ function Group({ cluster, group, source, start }: GroupProps) {
       {may(cluster, 'operator') && (
         <div className="row">
           <Button variant="subtle" color="gray" onClick={() => start('discard')}>{t('messages.discard')}</Button>
-          <Button variant="default" onClick={() => start('resend')}>{t('messages.send')}</Button>
-          {fix && <Button component="a" href={fix} leftSection={<Wrench size={14} aria-hidden />}>{t('fix.open')}</Button>}
+          <Button variant={onlyResend ? 'filled' : 'default'} onClick={() => start('resend')}>{t('messages.send')}</Button>
+          {fix && <Button variant={onlyResend ? 'default' : 'filled'} component="a" href={fix} leftSection={<Wrench size={14} aria-hidden />}>{t('fix.open')}</Button>}
         </div>
       )}
     </li>

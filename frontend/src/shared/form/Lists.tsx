@@ -1,6 +1,7 @@
 // Lists, which keep their order, and maps of texts.
 import { Button, TextInput } from '@mantine/core'
 import { useState } from 'react'
+import { flushSync } from 'react-dom'
 import { writeJSON } from '../../api/json'
 import { getAt, isObject, type Path, pointerOf } from '../../api/pointer'
 import { t } from '../../text'
@@ -13,6 +14,14 @@ import { SecretInput } from './Secret'
 import { credentialEncoding, isAuthorization } from './secrets'
 
 const single = new Set(['string', 'integer', 'number', 'boolean', 'duration', 'size', 'any'])
+
+/** Adds an entry to the list around an element, and focuses its input. */
+function addFocused(from: Element, add: () => void): void {
+  const items = from.closest('.items')
+  flushSync(add)
+  const added = [...items?.querySelectorAll(':scope > div > .item') ?? []].at(-1)
+  added?.querySelector<HTMLElement>('input, textarea')?.focus()
+}
 
 export function ListInput({ field, at }: { field: Field; at: Path }) {
   const { spec, readOnly, change } = useForm()
@@ -47,7 +56,7 @@ export function ListInput({ field, at }: { field: Field; at: Path }) {
           <Faults at={[...at, i]} />
         </div>
       ))}
-      {!readOnly && <div><Button variant="default" onClick={() => change(at, [...items, fresh(item)])}>{t('form.add')}</Button></div>}
+      {!readOnly && <div><Button variant="default" onClick={(event) => addFocused(event.currentTarget, () => change(at, [...items, fresh(item)]))}>{t('form.add')}</Button></div>}
     </div>
   )
 }
@@ -86,10 +95,10 @@ export function MapInput({ field, at }: { field: Field; at: Path }) {
   const value = getAt(spec, at)
   const map = isObject(value) ? value : {}
   const taken = Object.hasOwn(map, name)
-  const add = () => {
+  const add = (from: Element) => {
     if (name === '' || taken) return
-    change(at, { ...map, [name]: '' })
     setName('')
+    addFocused(from, () => change(at, { ...map, [name]: '' }))
   }
   return (
     <div className="items">
@@ -112,10 +121,10 @@ export function MapInput({ field, at }: { field: Field; at: Path }) {
             onKeyDown={(event) => {
               if (event.key !== 'Enter') return
               event.preventDefault()
-              add()
+              add(event.currentTarget)
             }}
           />
-          <Button variant="default" disabled={name === '' || taken} onClick={add}>{t('form.add')}</Button>
+          <Button variant="default" disabled={name === '' || taken} onClick={(event) => add(event.currentTarget)}>{t('form.add')}</Button>
         </div>
       )}
     </div>

@@ -18,7 +18,7 @@ export const chart = {
   'chart.median': 'Median',
   'chart.more': 'und {n} weitere',
   'chart.noData': 'keine Daten',
-  'chart.noFailures': 'Keine Fehler',
+  'chart.noFailures': 'Keine Fehler in diesem Zeitraum',
   'chart.noRequests': 'Keine Anfragen',
   'chart.per.hour': '{n}/h',
   'chart.per.minute': '{n}/min',

@@ -66,6 +66,7 @@ export const frame = {
   'shell.readOnly': 'Nur lesen',
   'shell.seen': 'zuletzt gesehen',
   'shell.signInEnded': 'Ihre Anmeldung ist beendet: {why}',
+  'shell.skip': 'Zum Inhalt springen',
   'shell.unknown': 'Zustand unbekannt',
   'synonyms.kind.alert': 'Schwellenwerte',
   'synonyms.kind.calendar': 'Feiertage',

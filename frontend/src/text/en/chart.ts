@@ -17,7 +17,7 @@ export const chart = {
   'chart.median': 'Median',
   'chart.more': 'and {n} more',
   'chart.noData': 'no data',
-  'chart.noFailures': 'No failures',
+  'chart.noFailures': 'No failures in this period',
   'chart.noRequests': 'No requests',
   'chart.per.hour': '{n}/h',
   'chart.per.minute': '{n}/min',

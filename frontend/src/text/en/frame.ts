@@ -65,6 +65,7 @@ export const frame = {
   'shell.readOnly': 'Read-only',
   'shell.seen': 'last seen',
   'shell.signInEnded': 'You were signed out: {why}',
+  'shell.skip': 'Skip to content',
   'shell.unknown': 'State unknown',
   'synonyms.kind.alert': 'thresholds alerting',
   'synonyms.kind.calendar': 'holidays',
