@@ -31,8 +31,8 @@ func (n *Node) openAdmin(context.Context) error {
 		LastAccess: n.lastAccess, Away: n.odbAway, AcceptODB: n.acceptODB, ClusterUpgrades: n.upgrades,
 		LocalTokenHash: n.localHash, Registerer: n.metrics, Log: n.log, LogPlace: n.opts.LogPlace, Events: n.events, Now: n.clock.Now,
 		Backups: n.archiver(), BackupSchedules: n.backups, SignInLifetime: n.cfg.SignInLifetime,
-		Identities: identity.New(identity.Config{Secrets: n.sealer, Cipher: n.keyring, Operations: n.outgoing.Operations(), Now: n.clock.Now}),
-		Ring:       n.keyring, FetchKey: n.secretSync.Fetch, ClusterName: n.cfg.Cluster, AdmitSecondFactor: func(ctx context.Context) error { return n.features().AdmitSecondFactor(ctx) },
+		Identities: identity.New(identity.Config{Secrets: n.sealer, Cipher: n.keyring, Operations: n.outgoing.Operations(), Now: n.clock.Now}), AdmitScheduledMute: func(ctx context.Context) error { return n.features().AdmitScheduledMute(ctx) },
+		Ring: n.keyring, FetchKey: n.secretSync.Fetch, ClusterName: n.cfg.Cluster, AdmitSecondFactor: func(ctx context.Context) error { return n.features().AdmitSecondFactor(ctx) },
 	})
 	if err != nil {
 		return err

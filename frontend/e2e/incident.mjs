@@ -79,6 +79,17 @@ async function configure({ page, step, look, at, api, heading, button, field, ro
   })
 }
 
+async function scheduleMute({ page, look, button }) {
+  await button('Mute…').click()
+  await page.getByLabel('Start', { exact: true }).selectOption('Later')
+  await look('alert-mute-later')
+  await button('Mute').click()
+  await page.getByText(/^From .* · Until /).waitFor()
+  assert.equal(await page.getByText(/^Muted until/).count(), 0)
+  await button('Unmute').click()
+  await button('Unmute').waitFor({ state: 'detached' })
+}
+
 async function outage(kit, partner, { mails }) {
   const { page, step, look, at, api, heading, button, until } = kit
   const title = 'Connection erp is down'
@@ -123,7 +134,7 @@ async function outage(kit, partner, { mails }) {
     await page.getByText(/by admin · <b>planned<\/b> maintenance/).waitFor()
     await look('alerts')
     await button('Unmute').click()
-    await button('Mute…').waitFor()
+    await scheduleMute(kit)
   })
   await step('the recovery sends one more mail, and the timeline has the whole incident', async () => {
     await page.getByRole('link', { name: alert.id }).click()

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/health"
@@ -77,12 +78,22 @@ func (a *API) muteAlerts(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	// An older coordinator would start the mute immediately.
+	if !request.From.IsZero() && a.cfg.AdmitScheduledMute != nil {
+		if err := a.cfg.AdmitScheduledMute(c.Context()); err != nil {
+			return nil, err
+		}
+	}
 	mute, err := a.cfg.Alerts.Mute(c.Context(), request, c.who.account)
 	if err != nil {
 		return nil, err
 	}
 	c.about("alert-mute", mute.ID)
-	a.audit(c, "alerts muted", "mute", mute.ID, "rule", mute.Rule, "object", mute.Object, "for", request.For, "reason", mute.Reason)
+	from := ""
+	if !mute.From.IsZero() {
+		from = mute.From.UTC().Format(time.RFC3339)
+	}
+	a.audit(c, "alerts muted", "mute", mute.ID, "rule", mute.Rule, "object", mute.Object, "from", from, "for", request.For, "reason", mute.Reason)
 	return mute, nil
 }
 

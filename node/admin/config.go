@@ -68,6 +68,8 @@ type Config struct {
 	ClusterName string
 	// AdmitSecondFactor returns an error unless every member supports second factors.
 	AdmitSecondFactor func(ctx context.Context) error
+	// AdmitScheduledMute does the same for mutes that start later. It may be nil.
+	AdmitScheduledMute func(ctx context.Context) error
 
 	Sealer       Sealer
 	Keys         Keys

@@ -42,7 +42,7 @@ type AlertNotification struct {
 	Error    string    `json:"error,omitempty" jsonschema:"why the latest attempt failed"`
 }
 
-// Alerts lists the open incidents and the active mutes.
+// Alerts lists the open incidents and the active and scheduled mutes.
 type Alerts struct {
 	Items   []Alert     `json:"items" jsonschema:"the most severe first"`
 	Mutes   []AlertMute `json:"mutes"`
@@ -54,6 +54,7 @@ type AlertMute struct {
 	ID     string    `json:"id"`
 	Rule   string    `json:"rule,omitempty" jsonschema:"absent for all rules"`
 	Object string    `json:"object,omitempty" jsonschema:"KIND/NAME, where * matches any text; absent for all objects"`
+	From   time.Time `json:"from,omitzero" jsonschema:"start of a scheduled mute; absent if it started immediately"`
 	Until  time.Time `json:"until"`
 	By     string    `json:"by"`
 	Reason string    `json:"reason,omitempty"`
@@ -61,10 +62,11 @@ type AlertMute struct {
 
 // MuteRequest creates an [AlertMute].
 type MuteRequest struct {
-	Rule   string `json:"rule,omitempty" jsonschema:"defaults to all rules"`
-	Object string `json:"object,omitempty" jsonschema:"KIND/NAME, where * matches any text; defaults to all objects"`
-	For    string `json:"for" jsonschema:"duration, such as 2h or 7d"`
-	Reason string `json:"reason,omitempty"`
+	Rule   string    `json:"rule,omitempty" jsonschema:"defaults to all rules"`
+	Object string    `json:"object,omitempty" jsonschema:"KIND/NAME, where * matches any text; defaults to all objects"`
+	From   time.Time `json:"from,omitzero" jsonschema:"start of the mute, at most 365 days ahead; defaults to now"`
+	For    string    `json:"for" jsonschema:"duration, such as 2h or 7d"`
+	Reason string    `json:"reason,omitempty"`
 }
 
 // AlertEvent is one entry of the timeline.

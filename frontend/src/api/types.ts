@@ -142,7 +142,7 @@ export interface AlertNotification {
   error?: string;
 }
 
-/** Alerts lists the open incidents and the active mutes. */
+/** Alerts lists the open incidents and the active and scheduled mutes. */
 export interface Alerts {
   /** the most severe first */
   items: Alert[];
@@ -158,6 +158,8 @@ export interface AlertMute {
   rule?: string;
   /** KIND/NAME, where * matches any text; absent for all objects */
   object?: string;
+  /** start of a scheduled mute; absent if it started immediately */
+  from?: string;
   until: string;
   by: string;
   reason?: string;
@@ -169,6 +171,8 @@ export interface MuteRequest {
   rule?: string;
   /** KIND/NAME, where * matches any text; defaults to all objects */
   object?: string;
+  /** start of the mute, at most 365 days ahead; defaults to now */
+  from?: string;
   /** duration, such as 2h or 7d */
   for: string;
   reason?: string;

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -89,6 +90,9 @@ func alertState(alert client.Alert) string {
 
 func describeMute(m client.AlertMute) string {
 	text := fmt.Sprintf("mute %s: rule %s, object %s, until %s, by %s", m.ID, cmp.Or(m.Rule, "*"), cmp.Or(m.Object, "*"), screen.LocalTime(m.Until), m.By)
+	if !m.From.IsZero() {
+		text += ", scheduled for " + screen.LocalTime(m.From)
+	}
 	if m.Reason != "" {
 		text += " (" + m.Reason + ")"
 	}
@@ -139,6 +143,7 @@ until its condition ends, and the recovery is still notified.`,
 func newAlertMute(a *app) *cobra.Command {
 	var in client.MuteRequest
 	var all bool
+	var from string
 	cmd := &cobra.Command{
 		Use: "mute [INCIDENT]", Short: "Suppress notifications for a time",
 		Long: `Suppresses the notifications of matching alerts, including alerts that fire
@@ -148,6 +153,7 @@ later. Select them by an incident, whose rule and object are used, by --rule and
 Muted alerts are still listed. One that is still open when the mute ends is
 notified then. An alert that was already notified still sends its recovery.`,
 		Example: `  signalbox alerts mute --object outgoing/erp --for 2h --reason "ERP maintenance"
+  signalbox alerts mute --object outgoing/erp --from "saturday 22:00" --for 4h
   signalbox alerts mute --rule backup-age --for 7d
   signalbox alerts mute --all --for 30m`,
 		Args: command.Args(0, 1, "INCIDENT"), ValidArgsFunction: a.completeAlerts(false),
@@ -162,6 +168,9 @@ notified then. An alert that was already notified still sends its recovery.`,
 					return err
 				}
 			}
+			if in.From, err = command.FlagTime("--from", from, time.Now(), true); err != nil {
+				return err
+			}
 			mute, err := c.MuteAlerts(ctx, in)
 			if err != nil {
 				return err
@@ -172,6 +181,7 @@ notified then. An alert that was already notified still sends its recovery.`,
 	cmd.Flags().StringVar(&in.Rule, "rule", "", "mute the alerts of this rule")
 	cmd.Flags().StringVar(&in.Object, "object", "", "mute the alerts about this object, as KIND/NAME or NAME")
 	cmd.Flags().BoolVar(&all, "all", false, "mute all alerts")
+	cmd.Flags().StringVar(&from, "from", "", "when the mute starts, as a local time or a duration from now (default: now)")
 	cmd.Flags().StringVar(&in.For, "for", "1h", "how long the mute lasts, at most 365d")
 	cmd.Flags().StringVar(&in.Reason, "reason", "", "note for other operators")
 	return cmd

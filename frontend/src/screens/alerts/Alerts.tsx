@@ -78,7 +78,7 @@ function MuteRow({ cluster, mute }: { cluster: Cluster; mute: AlertMute }) {
       <BellOff size={14} className="quiet" aria-hidden />
       <div className="grow">
         <div className="findings-title">{scopeOf(mute)}</div>
-        <div className="small quiet">{[t('alerts.mutedBy', { until: time(mute.until), by: mute.by }), mute.reason].filter(Boolean).join(' · ')}</div>
+        <div className="small quiet">{[mute.from && t('alerts.mutedFrom', { from: time(mute.from) }), t('alerts.mutedBy', { until: time(mute.until), by: mute.by }), mute.reason].filter(Boolean).join(' · ')}</div>
       </div>
       {may(cluster, 'operator') && <Button variant="default" loading={change.isPending} onClick={unmute}>{t('alerts.unmute')}</Button>}
     </li>

@@ -40,11 +40,18 @@ func (s *state) acknowledge(id string, a action, notifiers []notifier) response 
 func (m *Manager) Mute(ctx context.Context, r api.MuteRequest, by string) (api.AlertMute, error) {
 	const op = "mute alerts"
 	length, faults := checkMute(r, m.cfg.Snapshot())
+	now := m.now()
+	// A time that has just passed is accepted, because it was typed without seconds or by another clock.
+	if !r.From.IsZero() && (now.Sub(r.From) > 5*time.Minute || r.From.Sub(now) > maxMuteTime) {
+		faults.Add("/from", "must be in the future, at most 365d ahead; omit it to start now")
+	}
 	if err := faults.Err(op, ""); err != nil {
 		return api.AlertMute{}, err
 	}
-	now := m.now()
 	created := api.AlertMute{ID: odb.NewID(), Rule: odb.CleanName(r.Rule), Object: odb.CleanName(r.Object), Until: stamp(now.Add(length)), By: by, Reason: oneLine(r.Reason)}
+	if r.From.After(now) {
+		created.From, created.Until = stamp(r.From), stamp(r.From.Add(length))
+	}
 	return created, m.submit(ctx, request{Mute: &mute{AlertMute: created, Created: now}}).err(op, "")
 }
 

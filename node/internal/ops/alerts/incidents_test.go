@@ -236,6 +236,29 @@ func TestMutes(t *testing.T) {
 	})
 }
 
+func TestScheduledMute(t *testing.T) {
+	simulate(t, "a b", func(w *world) {
+		b := w.node("b")
+		r := api.MuteRequest{From: b.now().Add(10 * minute), For: "10m"}
+		for _, from := range []time.Duration{-time.Hour, maxMuteTime + time.Hour} {
+			if _, err := b.Mute(w.t.Context(), api.MuteRequest{From: b.now().Add(from), For: "1h"}, "ann"); odb.KindOf(err) != odb.Invalid {
+				t.Errorf("Mute(from %s) = %v, want Invalid", from, err)
+			}
+		}
+		if _, err := b.Mute(w.t.Context(), r, "ann"); err != nil {
+			t.Fatal(err)
+		}
+		w.find(down("before"))
+		w.pass(11 * minute)
+		w.expect("hook firing before")
+		w.find(down("before"), down("erp"))
+		w.pass(8 * minute)
+		w.expect()
+		w.pass(2 * minute)
+		w.expect("hook firing erp")
+	})
+}
+
 func TestInvalidMutes(t *testing.T) {
 	testkit.Sequential(t)
 	simulate(t, "a", func(w *world) {

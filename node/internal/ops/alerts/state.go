@@ -92,7 +92,7 @@ func (m *mute) end() time.Time { return instant.Earliest(m.Until, m.Removed.At) 
 // mutedUntil returns when the mutes that cover an incident at a given time end; zero if none does.
 func (s *state) mutedUntil(in *incident, at time.Time) (until time.Time) {
 	for _, m := range s.Mutes {
-		active := m.end().After(at) && (in.open() || !m.Created.After(at))
+		active := m.end().After(at) && !m.From.After(at) && (in.open() || !m.Created.After(at))
 		if active && selects([]string{m.Rule}, []string{m.Object}, in.key) {
 			until = instant.Latest(until, m.end())
 		}

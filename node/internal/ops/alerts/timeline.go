@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"signalbox.internal/node/api"
@@ -81,6 +82,9 @@ func (t *timeline) addOutcome(e api.AlertEvent, o outcome, step string) {
 
 func (t *timeline) addMute(m *mute) {
 	e := api.AlertEvent{ID: m.ID, Rule: m.Rule, Object: m.Object, Message: m.Reason, By: m.By}
+	if !m.From.IsZero() {
+		e.Message = strings.TrimSuffix("scheduled for "+m.From.UTC().Format(time.RFC3339)+": "+m.Reason, ": ")
+	}
 	t.add(e, api.AlertMuted, m.Created, "1")
 	e.By = m.Removed.By
 	t.add(e, api.AlertUnmuted, m.Removed.At, "2")

@@ -28,10 +28,12 @@ const (
 	supportRole = "the role support"
 	// secondFactor is support for accounts with a second factor.
 	secondFactor = "a second factor"
+	// scheduledMute is support for mutes that start later.
+	scheduledMute = "a scheduled mute"
 )
 
 // capabilities lists the features that cannot be derived from the fields of definitions.
-var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, DurableMessages, MovedMessages, supportRole, secondFactor}
+var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, DurableMessages, MovedMessages, supportRole, secondFactor, scheduledMute}
 
 // baselineText lists, one per line, the features of the releases that predate [Announce]. It never
 // changes.

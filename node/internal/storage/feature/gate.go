@@ -68,6 +68,11 @@ func (g Gate) AdmitSecondFactor(ctx context.Context) error {
 	return g.Require(ctx, secondFactor, "the account")
 }
 
+// AdmitScheduledMute is like [Gate.Admit], for a mute of alerts that starts later.
+func (g Gate) AdmitScheduledMute(ctx context.Context) error {
+	return g.Require(ctx, scheduledMute, "the request")
+}
+
 // check returns an error if another member lacks one of the used features, or if a member's
 // features are not known yet.
 func (g Gate) check(ctx context.Context, used usage) error {
