@@ -99,18 +99,18 @@ func showChanges(o *screen.Screen, changes []client.Change) {
 func showImported(o *screen.Screen, style screen.Style, title string, objects []importer.Object) {
 	var notes []string
 	section(o, style, title, objects, func(x importer.Object) {
-		line := x.Type + " " + x.Name
+		words := []string{x.Type, x.Name}
 		if x.Kind != "" {
-			line += " → " + x.Kind + "/" + x.As
+			words = append(words, "→", x.Kind+"/"+x.As)
 		}
 		for _, n := range x.Notes {
 			text := strings.TrimPrefix(n.Attribute+": "+n.Text, ": ")
 			if !slices.Contains(notes, text) {
 				notes = append(notes, text)
 			}
-			line += fmt.Sprintf(" [%d]", slices.Index(notes, text)+1)
+			words = append(words, fmt.Sprintf("[%d]", slices.Index(notes, text)+1))
 		}
-		o.Paragraph(screen.Plain, "  - ", line)
+		o.Paragraph(screen.Plain, "  - ", strings.Join(words, " "))
 	})
 	for i, text := range notes {
 		o.Paragraph(screen.Plain, fmt.Sprintf("  [%d] ", i+1), text)

@@ -23,8 +23,9 @@ func (s *site) revision() int64 {
 	return status.Revision
 }
 
-func (s *site) returns(service, want string) {
+func (s *site) showsConfig(want string) {
 	s.T.Helper()
+	const service = "config.show"
 	if a, err := s.API.Invoke(s.T.Context(), service, nil, ""); err != nil || string(a.Body) != want {
 		s.T.Errorf("%s: got %s, %v\nwant %s", service, a.Body, err, want)
 	}
@@ -64,7 +65,7 @@ func TestUserConfig(t *testing.T) {
 	if got := s.revision(); got != before+1 {
 		t.Errorf("the import created %d revisions, want 1", got-before)
 	}
-	s.returns("config.show", `{"max":10,"rate":1.5,"dry":false,"fast":true,"ids":[7,"a"],"token":"abc","hidden":"$HIDDEN","url":"abc/x","password":9}`)
+	s.showsConfig(`{"max":10,"rate":1.5,"dry":false,"fast":true,"ids":[7,"a"],"token":"abc","hidden":"$HIDDEN","url":"abc/x","password":9}`)
 	s.run("import zato "+dir, 0, "nothing to change")
 	err := filepath.WalkDir(s.Dir, func(path string, d fs.DirEntry, _ error) error {
 		if d != nil && d.Type().IsRegular() && !strings.HasSuffix(path, "-shm") && !strings.HasSuffix(path, "lock") {
@@ -80,14 +81,14 @@ func TestUserConfig(t *testing.T) {
 
 	s.run("keys replace --yes --keep-tokens", 0) // the next worker reads the re-encrypted file
 	s.run("import zato "+dir+" --profile 3.2", 0)
-	s.returns("config.show", `{"max":10,"rate":1.5,"dry":false,"fast":"yes","ids":["7","a"],"token":"abc","hidden":"$HIDDEN","url":"abc/x","password":9}`)
+	s.showsConfig(`{"max":10,"rate":1.5,"dry":false,"fast":"yes","ids":["7","a"],"token":"abc","hidden":"$HIDDEN","url":"abc/x","password":9}`)
 	s.run("set userconfig project.shop content=@"+filepath.Join(folder(t, "new.ini", "[order]\npassword = abc"), "new.ini"), 0)
-	s.returns("config.show", `{"password":3}`)
+	s.showsConfig(`{"password":3}`)
 	s.run("deploy "+dir, 0, "shop.conf: this file is stored unencrypted and has no effect")
 
 	// A package that contains the file, as those of earlier imports do, has strings.
 	s.run("delete userconfig project.shop", 0)
-	s.returns("config.show", `{"max":"10","rate":"1.5","dry":"False","fast":"yes","ids":["7","a"],"token":"$SHOP_TOKEN","hidden":"$HIDDEN","url":"%(token)s/x","password":9}`)
+	s.showsConfig(`{"max":"10","rate":"1.5","dry":"False","fast":"yes","ids":["7","a"],"token":"$SHOP_TOKEN","hidden":"$HIDDEN","url":"%(token)s/x","password":9}`)
 }
 
 const reviewedService = `import os
