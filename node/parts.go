@@ -39,6 +39,7 @@ import (
 	"signalbox.internal/node/internal/traffic/mesh"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/internal/traffic/topics"
+	"signalbox.internal/node/internal/traffic/zatoapi"
 	"signalbox.internal/node/resources"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -143,10 +144,11 @@ func (n *Node) openServices(context.Context) (err error) {
 	n.state = state.New(state.Config{Node: n.cfg.Name, Redis: n.redis, Store: n.store, Nodes: n.peers, Log: n.log})
 	n.topics = topics.New(topics.Config{
 		Node: n.cfg.Name, Store: n.durable, Leases: n.store, Peers: n.peers, Configuration: n.store, Now: n.clock.Now, Log: n.log,
-		Await: func(ctx context.Context, revision int64) error { return n.rec.Changed(ctx, revision) },
+		Await:  func(ctx context.Context, revision int64) error { return n.rec.Changed(ctx, revision) },
+		Commit: n.store.Apply, Announce: n.changed, Audit: func(e odb.AuditEntry) { n.audit.Add(e) },
 	})
 	n.onClose(n.topics.Close)
-	host, err := service.NewHost(n.topics.Operations(), n.outgoing.Operations(), n.state.Operations(), fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)))
+	host, err := service.NewHost(n.topics.Operations(), zatoapi.Operations(n.topics), n.outgoing.Operations(), n.state.Operations(), fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)))
 	if err != nil {
 		return err
 	}
@@ -177,7 +179,7 @@ func (n *Node) openEngines() (err error) {
 	n.python = python.New(workers)
 	n.onClose(func() error { n.python.Close(); return nil })
 	n.deployer, n.services, err = deploy.New(deploy.Config{
-		Store: n.store, Cache: n.code, Compiled: n.compiled(), Registry: n.registry, Log: n.log,
+		Store: n.store, Cache: n.code, Compiled: append(n.compiled(), zatoapi.Services(n.topics, n.security)), Registry: n.registry, Log: n.log,
 		Admit:   func(ctx context.Context, changes []odb.Change) error { return n.store.Admit(ctx, changes) },
 		Changed: n.changed, Peers: n.distribution, Engines: deploy.Engines{engine.TypeScript: n.engine, engine.Python: n.python},
 	})

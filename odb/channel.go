@@ -15,7 +15,7 @@ const TransportHTTP = "http"
 type ChannelSpec struct {
 	Transport  string    `json:"transport" title:"Transport" help:"How messages arrive. http: as requests to a path; file: as files in a folder, on a file server or in a bucket; topic: from a durable topic; amqp, mqtt, kafka: from a broker; sql: as rows of a table; imap: as mail; websocket: from a WebSocket server." enum:"*" default:"http"`
 	Enabled    bool      `json:"enabled" title:"Enabled" help:"A disabled channel accepts no messages and responds as if it did not exist." default:"true"`
-	Method     string    `json:"method" title:"Method" help:"HTTP method; ANY matches all methods." enum:"GET,POST,PUT,PATCH,DELETE,ANY" default:"GET" when:"transport=http"`
+	Method     string    `json:"method" title:"Method" help:"HTTP method; ANY matches all methods." enum:"GET,POST,PUT,PATCH,DELETE,OPTIONS,ANY" default:"GET" when:"transport=http"`
 	Path       string    `json:"path" title:"Path" help:"URL path. {name} matches one segment, and a trailing {name...} matches the rest of the path. The most specific pattern wins." required:"true" example:"/orders/{id}" when:"transport=http"`
 	Connection string    `json:"connection" title:"Connection" help:"The outgoing connection that messages are read from. Its type must match the transport; file channels accept folder, sftp, ftp and s3." ref:"outgoing" required:"true" when:"transport=file,amqp,mqtt,kafka,sql,imap,websocket"`
 	File       FileRules `json:"file" title:"Files" help:"Which files are picked up, when, and what happens to them afterwards." when:"transport=file"`

@@ -14,6 +14,7 @@ type TopicSource struct {
 	MaxMessages int      `json:"max_messages" title:"Max backlog messages" help:"How many undelivered messages are stored for the channel, delayed ones included. At the limit, publishers are rejected; nothing is dropped." default:"1000000" min:"1" max:"1000000000" advanced:"true"`
 	MaxBytes    Size     `json:"max_bytes" title:"Max backlog size" help:"Total size of the undelivered messages, including about 300 bytes of metadata each. At the limit, publishers are rejected; nothing is dropped." default:"2GiB" advanced:"true"`
 	Deduplicate Duration `json:"deduplicate" title:"Deduplication window" help:"A message is ignored if one with the same id or Idempotency-Key was accepted within this period. A topic uses the longest window of its subscriptions. 0s disables deduplication." default:"24h" advanced:"true"`
+	PushTo      string   `json:"push_to" title:"Push to" help:"The HTTP connection to which the service zato.pubsub.push posts each message." ref:"outgoing" advanced:"true"`
 }
 
 // Queued reports whether the channel's messages are stored in the ODB before they are processed.
@@ -30,6 +31,9 @@ func (s *ChannelSpec) validateTopic(f *Faults) {
 	if s.Body != "auto" && s.Body != "json" {
 		f.Add("/body", "must be auto or json, because the messages of a topic are JSON")
 	}
+	if s.Topic.PushTo != "" && s.Service != "zato.pubsub.push" {
+		f.Add("/topic/push_to", "requires service=zato.pubsub.push")
+	}
 	s.validateBacklog(f)
 }
 
@@ -43,6 +47,7 @@ func (s *ChannelSpec) validateAsync(f *Faults) {
 		}
 	}
 	conflict("/topic/name", s.Topic.Name != "", "the requests are stored for this channel only; call ctx.publish to reach a topic")
+	conflict("/topic/push_to", s.Topic.PushTo != "", "only the messages of a topic can be pushed")
 	conflict("/body", s.Body == "blob", "a blob exists only during its request; use binary for content of up to 3MiB")
 	conflict("/body", s.Body == "soap", "a SOAP client expects the service's response")
 	conflict("/multipart", s.Multipart, "uploaded files exist only during their request")

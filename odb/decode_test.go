@@ -120,7 +120,7 @@ func TestDecodeFaults(t *testing.T) {
 			}
 		})
 	}
-	if _, err := odb.Decode("chanel", nil); odb.KindOf(err) != odb.NotFound || !strings.Contains(err.Error(), "security, service, outgoing, channel, certificate, balancer") {
+	if _, err := odb.Decode("chanel", nil); odb.KindOf(err) != odb.NotFound || !strings.Contains(err.Error(), "security, service, outgoing, channel, pubsub, certificate, balancer") {
 		t.Errorf("Decode of an unknown kind = %v", err)
 	}
 }

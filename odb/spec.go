@@ -37,6 +37,7 @@ func Kinds() []Kind {
 		{"service", "Service", "Named code that handles requests, with its package and runtime limits.", func() Spec { return new(ServiceSpec) }, true, false},
 		{"outgoing", "Outgoing", "A connection to a remote system, which services use by name.", func() Spec { return new(OutgoingSpec) }, false, true},
 		{"channel", "Channel", "An inbound endpoint that calls a service.", func() Spec { return new(ChannelSpec) }, false, false},
+		{"pubsub", "Pub/sub client", "A client that publishes to topics and pulls their messages through Zato's REST API.", func() Spec { return new(PubSubSpec) }, false, false},
 		{"certificate", "Certificate", "A TLS certificate and private key for HTTPS on every node's traffic port.", func() Spec { return new(CertificateSpec) }, false, false},
 		{"balancer", "Balancer", "Admission control and load balancing for every node's traffic port.", func() Spec { return new(BalancerSpec) }, false, false},
 		{"calendar", "Calendar", "Days on which jobs do not run.", func() Spec { return new(CalendarSpec) }, false, false},

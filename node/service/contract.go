@@ -24,6 +24,10 @@ type Spec struct {
 	// Unparsed marks a service that parses and validates its own input and output. Its schemas are
 	// only descriptive, and HTTP channels pass it the body as described by [Unparsed].
 	Unparsed bool
+
+	// Options marks a service that handles the HTTP method OPTIONS. Channels without CORS settings
+	// pass such requests to it instead of responding themselves.
+	Options bool
 }
 
 // Service is named code that answers a request. Handle may be called by any

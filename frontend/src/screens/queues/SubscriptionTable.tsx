@@ -10,6 +10,9 @@ import { number, span, t } from '../../text'
 import { PublishDialog } from './PublishDialog'
 import { PurgeDialog } from './PurgeDialog'
 
+/** The kind and name behind a subscription. A pull subscription is listed as `pubsub/CLIENT/TOPIC`. */
+const definitionOf = (channel: string): string[] => (channel.includes('/') ? channel.split('/', 2) : ['channel', channel])
+
 export function SubscriptionTable({ cluster, list }: { cluster: Cluster; list: readonly Subscription[] }) {
   const [publishing, setPublishing] = useState<string>()
   const [purging, setPurging] = useState<Subscription>()
@@ -33,7 +36,7 @@ export function SubscriptionTable({ cluster, list }: { cluster: Cluster; list: r
             <tr key={one.id}>
               <td>{one.topic || <span className="quiet">{t('queues.async')}</span>}</td>
               <td>
-                {one.channel && <a href={href(['c', cluster.id, 'd', 'channel', one.channel])}>{one.channel}</a>}{' '}
+                {one.channel && <a href={href(['c', cluster.id, 'd', ...definitionOf(one.channel)])}>{one.channel}</a>}{' '}
                 {one.state !== 'active' && <span className="small warn-text">{t(one.state === 'disabled' ? 'queues.disabled' : 'queues.orphaned')}</span>}
               </td>
               <td className="right">{number(one.depth)}</td>

@@ -12,7 +12,7 @@ export interface Action {
 }
 
 const pages: Readonly<Record<string, string[]>> = { service: ['services'], job: ['jobs'], node: ['nodes', 'node'] }
-const definitionKinds: readonly string[] = ['outgoing', 'channel', 'certificate', 'security', 'balancer', 'calendar', 'cache', 'dictionary', 'monitoring', 'redis', 'alert', 'notifier', 'backup', 'identity']
+const definitionKinds: readonly string[] = ['outgoing', 'channel', 'pubsub', 'certificate', 'security', 'balancer', 'calendar', 'cache', 'dictionary', 'monitoring', 'redis', 'alert', 'notifier', 'backup', 'identity']
 
 /** The page of an object. Parts of a node, such as its clock, are shown on the nodes page. */
 export function objectAt(cluster: string, kind: string, name: string): string {

@@ -18,6 +18,7 @@ export const audit = {
   'audit.actions.beginUpgrade': 'Upgrade beginnen',
   'audit.actions.cancelRun': 'Joblauf abbrechen',
   'audit.actions.changePassword': 'Passwort ändern',
+  'audit.actions.changeSubscription': 'Abonnement ändern',
   'audit.actions.checkPackages': 'Paket prüfen',
   'audit.actions.claim': 'Cluster übernehmen',
   'audit.actions.clusterUpgrade': 'Cluster-Upgrade',

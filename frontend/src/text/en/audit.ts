@@ -17,6 +17,7 @@ export const audit = {
   'audit.actions.beginUpgrade': 'Start upgrade',
   'audit.actions.cancelRun': 'Cancel job run',
   'audit.actions.changePassword': 'Change password',
+  'audit.actions.changeSubscription': 'Change subscription',
   'audit.actions.checkPackages': 'Check package',
   'audit.actions.claim': 'Claim cluster',
   'audit.actions.clusterUpgrade': 'Cluster upgrade',

@@ -28,12 +28,14 @@ const (
 	supportRole = "the role support"
 	// secondFactor is support for accounts with a second factor.
 	secondFactor = "a second factor"
+	// zatoServices is support for the compiled-in services whose names start with "zato.".
+	zatoServices = "Zato's built-in services"
 	// scheduledMute is support for mutes that start later.
 	scheduledMute = "a scheduled mute"
 )
 
 // capabilities lists the features that cannot be derived from the fields of definitions.
-var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, DurableMessages, MovedMessages, supportRole, secondFactor, scheduledMute}
+var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, DurableMessages, MovedMessages, supportRole, secondFactor, scheduledMute, zatoServices}
 
 // baselineText lists, one per line, the features of the releases that predate [Announce]. It never
 // changes.
@@ -108,6 +110,9 @@ func featuresUsedBy(changes []odb.Change) usage {
 		var spec map[string]any
 		_ = json.Unmarshal(c.Spec, &spec) // a delete has no spec
 		used.add("kind "+c.Kind, c.Key())
+		if c.Kind == "service" && spec["engine"] == "go" && strings.HasPrefix(c.Name, "zato.") {
+			used.add(zatoServices, c.Key())
+		}
 		if len(odb.Bindings(c.Kind, c.Spec)) > 0 {
 			used.add("kind "+odb.KindVariable, c.Key())
 		}

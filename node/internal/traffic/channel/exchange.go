@@ -55,11 +55,13 @@ func (m *Manager) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	routes := m.routes.Load()
-	if r.Method == http.MethodOptions {
+	var e *endpoint
+	if r.Method != http.MethodOptions {
+		e = routes.route(r, parts)
+	} else if e = m.optionsHandler(r, routes, parts); e == nil {
 		m.options(w, r, routes, parts)
 		return
 	}
-	e := routes.route(r, parts)
 	if e == nil {
 		m.unmatched(w, r, routes, parts)
 		return

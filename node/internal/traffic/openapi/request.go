@@ -43,7 +43,7 @@ func (g *generator) addRequest(operation object, r route, path odb.Pattern, inpu
 		}
 		parameters = append(parameters, p)
 	}
-	bodiless := r.method == http.MethodGet || r.method == http.MethodDelete || r.S.Body == payload.None
+	bodiless := r.method == http.MethodGet || r.method == http.MethodDelete || r.method == http.MethodOptions || r.S.Body == payload.None
 	for _, name := range slices.Sorted(maps.Keys(propertiesOf(rest))) {
 		if merges && bodiless && !g.schemas.contains(propertiesOf(rest)[name], isObject) {
 			required := slices.Contains(requiredOf(rest), any(name))

@@ -55,6 +55,9 @@ func (r *routingTable) describe(state odb.QueueState) api.Subscription {
 		ID: state.Queue, Channel: c.Name, State: api.SubscriptionOrphaned, Depth: state.Messages, Delayed: state.Delayed,
 		Bytes: state.Bytes, Oldest: state.Oldest.Seconds(), Published: state.Published,
 	}
+	if q := r.clients.queues[state.Queue]; q != nil {
+		return q.describe(s)
+	}
 	if !exists || !c.S.Queued() {
 		if !strings.HasPrefix(state.Topic, asyncChannelTopicPrefix) {
 			s.Topic = state.Topic
@@ -128,6 +131,10 @@ func (m *Manager) Problems() []odb.Problem {
 	m.mu.Lock()
 	for _, o := range m.queues {
 		s := routes.describe(o.state)
+		if q := routes.clients.queues[s.ID]; q != nil {
+			all = append(all, q.problems(s)...)
+			continue
+		}
 		add(cmp.Or(s.Channel, s.ID), api.ConditionBacklog, backlogProblem(s))
 	}
 	m.mu.Unlock()
@@ -161,10 +168,14 @@ func backlogProblem(s api.Subscription) string {
 		return "this deleted channel left undelivered " + what + "; " + orphanAdvice(s.ID)
 	case s.State == api.SubscriptionOrphaned:
 		return "stored messages are not being delivered because the channel is no longer asynchronous or subscribed to a topic; restore that setting, " + orphanAdvice(s.ID)
-	case float64(messages) >= nearlyFullRatio*float64(s.MaxMessages) || float64(s.Bytes) >= nearlyFullRatio*float64(s.MaxBytes):
+	case nearlyFull(s):
 		return "the backlog is at least 80% full, and publishers are rejected at the limit; run signalbox topics for details, and check the service or raise topic.max_messages and topic.max_bytes"
 	}
 	return ""
+}
+
+func nearlyFull(s api.Subscription) bool {
+	return float64(s.Depth+s.Delayed) >= nearlyFullRatio*float64(s.MaxMessages) || float64(s.Bytes) >= nearlyFullRatio*float64(s.MaxBytes)
 }
 
 // orphanAdvice tells an operator which commands resolve an orphaned backlog.

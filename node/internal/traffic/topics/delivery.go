@@ -48,6 +48,9 @@ func (t *leaseTerm) newDelivery(m odb.Queued) *connector.Delivery {
 		return d
 	}
 	d.Meta = map[string]any{"topic": map[string]any{"name": h.Topic, "key": h.Key, "published": h.Published.Format(time.RFC3339Nano)}}
+	if t.channel.S.Topic.PushTo != "" {
+		d.Meta[PushMeta] = messageOf(h, seq, nil)
+	}
 	if limit := t.channel.S.MaxBody; int64(len(body)) > int64(limit) {
 		d.Fault = service.Errorf(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "the message has %d bytes, which exceeds the channel's max_body of %s; raise it and resend the message", len(body), limit)
 	}

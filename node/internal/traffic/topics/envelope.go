@@ -19,10 +19,11 @@ const (
 
 // header is the metadata that is stored as JSON before the body of a message.
 type header struct {
-	ID        string    `json:"id"`
-	Topic     string    `json:"topic,omitempty"` // empty for an HTTP request
-	Key       string    `json:"key,omitempty"`
-	Published time.Time `json:"at"`
+	ID        string      `json:"id"`
+	Topic     string      `json:"topic,omitempty"` // empty for an HTTP request
+	Key       string      `json:"key,omitempty"`
+	Published time.Time   `json:"at"`
+	Zato      *Properties `json:"zato,omitempty"` // nil unless it was published through Zato's API
 	connector.Origin
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"log/slog"
 	"maps"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -43,6 +44,13 @@ type Config struct {
 	Configuration Configuration
 	Await         func(ctx context.Context, revision int64) error
 
+	// Commit stores the definitions that change when a client subscribes or a service publishes to another
+	// service. Announce reports the new revision to all nodes and waits for this one, and Audit records it.
+	// Only those operations require them.
+	Commit   func(ctx context.Context, set odb.ChangeSet) (odb.Revision, error)
+	Announce func(ctx context.Context, revision int64) error
+	Audit    func(odb.AuditEntry)
+
 	Poll        time.Duration // interval at which all queues' states are read; 0 means 1s
 	Idle        time.Duration // after which a consumer without work releases its lease; 0 means 5s
 	LeaseTTL    time.Duration // 0 means 8s
@@ -62,7 +70,8 @@ type Manager struct {
 	hints      *wakeNotifier
 	metrics    *metrics
 	repoll     chan struct{}
-	leasesHeld atomic.Int64 // number of leases
+	pulling    chan struct{} // one element per pull that holds messages in memory
+	leasesHeld atomic.Int64  // number of leases
 	lowDisk    atomic.Pointer[diskShortage]
 
 	mu         sync.Mutex
@@ -75,7 +84,10 @@ type Manager struct {
 type routingTable struct {
 	channels   map[string]odb.Named[*odb.ChannelSpec] // all of them, by ID
 	topics     map[string]*publishTarget
-	queueCount int // number of channels that have a queue
+	queueCount int // number of channels and pull subscriptions that have a queue
+	snap       *odb.Snapshot
+	folded     map[string]*publishTarget // the channels of topics, by lowercase name
+	clients    clientTable
 }
 
 // publishTarget lists the subscription queues that receive a copy of each message published to a topic.
@@ -102,7 +114,7 @@ func New(cfg Config) *Manager {
 	m := &Manager{
 		cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "topics"), repoll: make(chan struct{}, 1),
 		hints: &wakeNotifier{peers: cfg.Peers, pending: map[string]map[string]bool{}}, metrics: newMetrics(),
-		sources: map[string]*source{}, queues: map[string]*queueStats{},
+		sources: map[string]*source{}, queues: map[string]*queueStats{}, pulling: make(chan struct{}, maxConcurrentPulls),
 	}
 	m.writer = newWriter(cfg.Store, m.wakeConsumers)
 	m.routes.Store(&routingTable{})
@@ -112,7 +124,9 @@ func New(cfg Config) *Manager {
 // Apply activates the subscriptions of snap. Disabled channels also keep their queue and receive
 // messages in it.
 func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
-	next := &routingTable{channels: map[string]odb.Named[*odb.ChannelSpec]{}, topics: map[string]*publishTarget{}}
+	next := &routingTable{channels: map[string]odb.Named[*odb.ChannelSpec]{}, topics: map[string]*publishTarget{}, folded: map[string]*publishTarget{}, snap: snap}
+	next.clients = newClientTable(snap, m.routes.Load().clients)
+	next.queueCount = len(next.clients.queues)
 	for _, c := range odb.Each[*odb.ChannelSpec](snap) {
 		next.channels[c.ID] = c
 		if c.S.Queued() {
@@ -120,6 +134,8 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 		}
 		if name := c.S.Topic.Name; c.S.Transport == odb.TransportTopic {
 			next.topics[name] = cmp.Or(next.topics[name], &publishTarget{name: name}).add(c)
+			lower := strings.ToLower(name)
+			next.folded[lower] = cmp.Or(next.folded[lower], &publishTarget{name: lower}).add(c)
 		}
 	}
 	if previous := m.routes.Swap(next); previous.queueCount+next.queueCount > 0 {

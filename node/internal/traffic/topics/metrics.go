@@ -10,6 +10,7 @@ import (
 
 type metrics struct {
 	published, duplicates, rejected  *prometheus.CounterVec
+	expired                          prometheus.Counter
 	messages, delayed, bytes, oldest *prometheus.Desc
 }
 
@@ -24,6 +25,7 @@ func newMetrics() *metrics {
 		published:  counter("published_total", "Messages that this node stored. The topic is empty for asynchronous HTTP channels.", "topic"),
 		duplicates: counter("duplicates_total", "Messages that this node ignored because their ID was already accepted.", "topic"),
 		rejected:   counter("rejected_total", "Publications that failed on this node, by error code.", "code"),
+		expired:    prometheus.NewCounter(prometheus.CounterOpts{Name: "signalbox_topic_expired_total", Help: "Messages that this node removed from pull subscriptions because their expiration had passed."}),
 		messages:   gauge("messages", "Messages of a subscription that are waiting or being processed."),
 		delayed:    gauge("delayed_messages", "Messages of a subscription that are not yet due."),
 		bytes:      gauge("bytes", "Stored size of a subscription's messages."),
@@ -53,6 +55,7 @@ func (m *Manager) Describe(ch chan<- *prometheus.Desc) {
 	for _, c := range []*prometheus.CounterVec{x.published, x.duplicates, x.rejected} {
 		c.Describe(ch)
 	}
+	x.expired.Describe(ch)
 	for _, d := range []*prometheus.Desc{x.messages, x.delayed, x.bytes, x.oldest} {
 		ch <- d
 	}
@@ -64,6 +67,7 @@ func (m *Manager) Collect(ch chan<- prometheus.Metric) {
 	for _, c := range []*prometheus.CounterVec{x.published, x.duplicates, x.rejected} {
 		c.Collect(ch)
 	}
+	x.expired.Collect(ch)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, o := range m.queues {

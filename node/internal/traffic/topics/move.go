@@ -44,6 +44,9 @@ func (r *routingTable) moveTarget(backlogID, channelName string) (string, error)
 	if c, exists := r.channels[backlogID]; exists && c.S.Queued() {
 		return "", odb.Errorf(odb.Conflict, opMove, backlogID, "the backlog belongs to the channel %s; only an orphaned backlog can be moved", c.Name)
 	}
+	if q := r.clients.queues[backlogID]; q != nil {
+		return "", odb.Errorf(odb.Conflict, opMove, backlogID, "the backlog belongs to the pub/sub client %s; only an orphaned backlog can be moved", q.client.Name)
+	}
 	for queue, c := range r.channels {
 		if c.Name != channelName {
 			continue

@@ -112,6 +112,9 @@ func (r *routingTable) statesOf(list []odb.QueueState) map[string]odb.QueueState
 			states[id] = odb.QueueState{Queue: id}
 		}
 	}
+	for id := range r.clients.queues {
+		states[id] = odb.QueueState{Queue: id}
+	}
 	for _, s := range list {
 		if _, subscribed := states[s.Queue]; subscribed || s.Messages+s.Delayed > 0 {
 			states[s.Queue] = s

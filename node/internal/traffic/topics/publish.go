@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -40,6 +41,7 @@ func (m *Manager) opPublish(ctx context.Context, c *service.Call, args json.RawM
 		ID    string          `json:"id"`
 		Key   string          `json:"key"`
 		Delay string          `json:"delay"`
+		Zato  *Properties     `json:"zato"` // set by the Zato shim
 	}
 	if err := service.DecodeArgs(opPublish, args, &in); err != nil {
 		return nil, err
@@ -47,7 +49,10 @@ func (m *Manager) opPublish(ctx context.Context, c *service.Call, args json.RawM
 	span := c.BeginOperation(in.Topic[:min(len(in.Topic), 4*odb.MaxName)], opPublish)
 	origin := traceOriginOf(c, span) //nolint:contextcheck // Lead only writes headers
 	origin.Keys = inheritedKeys(c.Keys(), in.Body)
-	out, err := m.publish(ctx, in.Topic, api.Publish{Body: in.Body, ID: in.ID, Key: in.Key, Delay: in.Delay}, origin)
+	if in.Zato != nil {
+		in.Zato.Publisher, in.Zato.External = c.Service, false
+	}
+	out, err := m.publish(ctx, in.Topic, api.Publish{Body: in.Body, ID: in.ID, Key: in.Key, Delay: in.Delay}, origin, in.Zato)
 	c.Exchange.End(span, service.AsError(err).Fault())
 	c.NoteUse(service.UseTopic, odb.CleanName(in.Topic), err)
 	return out, err
@@ -63,23 +68,28 @@ func traceOriginOf(c *service.Call, span int) connector.Origin {
 // Publish stores a message for every subscription of a topic, and returns once it is durable.
 // The error is a [*service.Error].
 func (m *Manager) Publish(ctx context.Context, cid, topic string, request api.Publish) (api.Published, error) {
-	return m.publish(ctx, topic, request, connector.Origin{CID: cid})
+	return m.publish(ctx, topic, request, connector.Origin{CID: cid}, nil)
 }
 
-func (m *Manager) publish(ctx context.Context, topic string, request api.Publish, origin connector.Origin) (api.Published, error) {
+func (m *Manager) publish(ctx context.Context, topic string, request api.Publish, origin connector.Origin, zato *Properties) (api.Published, error) {
 	topic = odb.CleanName(topic)
 	delay, err := validatePublish(topic, request)
 	if err != nil {
 		return api.Published{}, m.metrics.countRejected(err)
 	}
-	to, err := m.resolve(ctx, topic)
+	var to *publishTarget
+	if zato != nil {
+		to, err = m.resolveZato(ctx, topic, zato)
+	} else {
+		to, err = m.resolve(ctx, topic, topic, false)
+	}
 	if err != nil {
 		return api.Published{}, m.metrics.countRejected(err)
 	}
 	if len(request.Body) == 0 {
 		request.Body = json.RawMessage("null")
 	}
-	out, err := m.store(ctx, to, &header{ID: request.ID, Topic: topic, Key: request.Key, Origin: origin}, request.Body, delay)
+	out, err := m.store(ctx, to, &header{ID: request.ID, Topic: topic, Key: request.Key, Origin: origin, Zato: zato}, request.Body, delay)
 	return out, m.metrics.countRejected(err)
 }
 
@@ -108,19 +118,34 @@ func validatePublish(topic string, request api.Publish) (time.Duration, error) {
 }
 
 // resolve returns the queues that subscribe to a topic. If it finds none, it waits for the latest
-// configuration and looks again, because the first subscription may just have been created.
-func (m *Manager) resolve(ctx context.Context, topic string) (*publishTarget, error) {
-	if to := m.routes.Load().topics[topic]; to != nil {
+// configuration and looks again, because the first subscription may just have been created. The
+// arguments are those of [routingTable.target].
+func (m *Manager) resolve(ctx context.Context, topic, pulled string, anyCase bool) (*publishTarget, error) {
+	if to := m.routes.Load().target(topic, pulled, anyCase); to != nil {
 		return to, nil
 	}
 	if err := m.awaitLatestConfig(ctx); err != nil {
 		return nil, unavailableError(err)
 	}
-	if to := m.routes.Load().topics[topic]; to != nil {
+	if to := m.routes.Load().target(topic, pulled, anyCase); to != nil {
 		return to, nil
 	}
 	return nil, notStoredError(http.StatusServiceUnavailable, CodeNoSubscription,
 		"the message was not stored because the topic %s has no subscription; check the name, or create a channel with transport=topic and topic.name=%s", topic, topic)
+}
+
+// target returns the queues of the channels that subscribe to topic and of the clients that pull the topic
+// named pulled, or nil if there are none. With anyCase, it ignores the case of topic if no channel matches exactly.
+func (r *routingTable) target(topic, pulled string, anyCase bool) *publishTarget {
+	channels, pulls := r.topics[topic], r.clients.topics[strings.ToLower(pulled)]
+	if channels == nil && anyCase {
+		channels = r.folded[strings.ToLower(topic)]
+	}
+	if len(pulls) == 0 {
+		return channels
+	}
+	channels = cmp.Or(channels, &publishTarget{name: topic, dedupWindow: pullDedupWindow})
+	return &publishTarget{name: channels.name, queues: slices.Concat(channels.queues, pulls), dedupWindow: channels.dedupWindow}
 }
 
 // awaitLatestConfig returns once the manager has applied the latest stored configuration.
@@ -175,6 +200,10 @@ func (m *Manager) store(ctx context.Context, target *publishTarget, h *header, b
 		m.recordDiskShortage(service.AsError(err).Cause, len(p.Body)*len(p.Queues))
 		return api.Published{}, err
 	}
+	if q := m.routes.Load().clients.queues[outcome.Full]; q != nil {
+		return api.Published{}, notStoredError(http.StatusServiceUnavailable, CodeFull,
+			"the message was not stored because the backlog of the pub/sub client %s is full; try again later, or raise its max_messages and max_bytes", q.client.Name)
+	}
 	if outcome.Full != "" {
 		return api.Published{}, notStoredError(http.StatusServiceUnavailable, CodeFull,
 			"the message was not stored because the backlog of the channel %s is full; try again later, or raise its topic.max_messages and topic.max_bytes",
@@ -198,8 +227,9 @@ func (m *Manager) wakeConsumers(batch []odb.Publication) {
 			queues[q.Queue] = true
 		}
 	}
+	pulled := m.routes.Load().clients.queues
 	for queue := range queues {
-		if m.wake(queue) {
+		if pulled[queue] != nil || m.wake(queue) {
 			delete(queues, queue)
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/internal/ops/importer"
 	"signalbox.internal/odb"
 )
 
@@ -128,65 +127,4 @@ func (c *converter) kafkaChannel(j *job) {
 	j.set("kafka.topics", texts(j.o.attrs["topic"]))
 	j.copy("kafka.group", "group_id")
 	j.set("body", "text")
-}
-
-func topicAttributes() []attribute {
-	return slices.Concat(
-		noted(isSet, "topics have no hooks", "hook_service_name", "hook_service_id"),
-		harmless("every topic is durable; limits are set on its subscriptions", "has_gd", "max_depth", "max_depth_gd", "max_depth_non_gd", "depth_check_freq", "is_api_sub_allowed",
-			"pub_buffer_size_gd", "task_sync_interval", "task_delivery_interval", "limit_retention", "limit_message_expiry", "limit_sub_inactivity", "on_no_subs_pub", "is_audit_log_active"),
-	)
-}
-
-// topic creates nothing, because a topic exists through its subscriptions.
-func (c *converter) topic(j *job) {
-	if !slices.ContainsFunc(c.subscriptions[j.o.name], func(s *job) bool { return !s.left() }) {
-		j.leave("create a channel with transport=topic and this topic.name", "it has no imported subscription, so publishing to it fails")
-	}
-}
-
-const (
-	externalClients       = "external clients cannot use topics directly"
-	externalClientsRemedy = "publish from the service of an HTTP channel, and subscribe with a topic channel"
-)
-
-func endpointAttributes() []attribute {
-	return slices.Concat(
-		harmless("copied to the subscriptions that name this endpoint", "service_name", "service"),
-		harmless("only endpoints of type service or srv are imported", "endpoint_type"),
-		harmless("every service can publish to every topic", "topic_patterns", "role", "service_id", "security_name", "security_id", "ws_channel_id"),
-	)
-}
-
-// pubsubEndpoint creates nothing, because a subscription names its service directly.
-func (c *converter) pubsubEndpoint(j *job) {
-	if !j.o.isServiceEndpoint() {
-		j.leave(externalClientsRemedy, externalClients)
-	}
-}
-
-func subscriptionAttributes() []attribute {
-	return slices.Concat(
-		mapped("topic.name", "topic_list", "topic_list_json", "topic_name"),
-		mapped("service", "push_service", "service", "service_name", "endpoint_name"),
-		noted(isSet, "a failed message gets 5 attempts and then becomes a dead letter; set attempts and max_wait", "max_retry_time", "delivery_max_retry"),
-		harmless("only delivery to a service is imported", "delivery_type", "delivery_method", "push_type", "push_rest_endpoint", "security", "sub_key", "rest_connection", "endpoint_type"),
-	)
-}
-
-func (c *converter) subscription(j *job) {
-	name := j.text("push_service", "service", "service_name")
-	switch {
-	case j.text("push_rest_endpoint", "rest_connection") != "":
-		j.leave("create a topic channel whose service calls that connection", "it delivers to a REST connection, but a subscription must call a service")
-	case name == "" && j.o.isServiceEndpoint():
-		j.leave("add the endpoint with its service_name to the files and import again", "the service of its endpoint %s is not in the files", shownName(j.text("endpoint_name")))
-	case name == "":
-		j.leave("create a topic channel with a service", "it does not deliver to a service, and external clients cannot pull messages")
-	}
-	j.o.attrs["service"] = name
-	c.source(j, "topic")
-	topic := j.text("topic_name")
-	j.set("topic.name", importer.CleanName(topic))
-	c.subscriptions[topic] = append(c.subscriptions[topic], j)
 }

@@ -149,6 +149,9 @@ func (c *converter) service(j *job) {
 	if !mapped {
 		name = theirs
 	}
+	if !mapped && c.callsBuiltin(j, theirs) {
+		return
+	}
 	c.used[theirs] = true
 	switch {
 	case c.exists("service", name):

@@ -46,7 +46,7 @@ func Convert(in *Input, cfg Config) (importer.Result, error) {
 			return importer.Result{}, odb.Errorf(odb.Invalid, "convert", "", "allowed network %d: %w", i+1, err)
 		}
 	}
-	c := &converter{cfg: cfg, current: map[string]json.RawMessage{}, byName: map[string]*job{}, claims: map[string]*job{}, used: map[string]bool{}, made: map[string]bool{}, unsaid: map[family]bool{}, subscriptions: map[string][]*job{}}
+	c := &converter{cfg: cfg, current: map[string]json.RawMessage{}, byName: map[string]*job{}, claims: map[string]*job{}, used: map[string]bool{}, made: map[string]bool{}, unsaid: map[family]bool{}}
 	for _, d := range cfg.Current {
 		c.current[d.Key()] = d.Spec
 	}
@@ -72,6 +72,8 @@ func Convert(in *Input, cfg Config) (importer.Result, error) {
 		}
 	}
 	c.chain()
+	c.pubsub()
+	c.addBuiltins()
 	return c.result(), nil
 }
 
@@ -88,7 +90,7 @@ type converter struct {
 	notes   []string
 	unsaid  map[family]bool // of one of them the files do not say whether it is on
 
-	subscriptions map[string][]*job // by topic
+	added []odb.Document // definitions that do not correspond to one object
 }
 
 // need is a variable with the object that needs it.
@@ -108,6 +110,7 @@ type job struct {
 	reason  string
 	remedy  string
 	members []*job // of a group
+	client  string // the pubsub definition that it is part of
 }
 
 func (j *job) left() bool { return j.reason != "" }
@@ -325,6 +328,9 @@ func (c *converter) result() importer.Result {
 				made[j.o.typ.family] = true
 				r.Documents = append(r.Documents, c.document(j))
 			}
+			if j.client != "" {
+				o.Kind, o.As = kindClient, j.client
+			}
 			if o.Notes = j.notes; len(o.Notes) > 0 {
 				o.Outcome = importer.Changed
 				r.Report.Counts.Changed++
@@ -334,6 +340,7 @@ func (c *converter) result() importer.Result {
 		}
 		r.Report.Objects = append(r.Report.Objects, o)
 	}
+	r.Documents = append(r.Documents, c.added...)
 	order := odb.KindNames()
 	slices.SortStableFunc(r.Documents, func(a, b odb.Document) int {
 		return slices.Index(order, a.Kind) - slices.Index(order, b.Kind)

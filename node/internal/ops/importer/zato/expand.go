@@ -10,6 +10,7 @@ import (
 // expand restructures the objects that do not map to one definition each. In Zato a broker
 // channel has its own address, and a mailbox its own service; here a channel names a connection.
 func (in *Input) expand() {
+	in.prepareClients()
 	var all []*object
 	named := map[string][]*object{}
 	for _, o := range in.objects {
@@ -139,16 +140,7 @@ func (o *object) withConnection(section string, names ...string) []*object {
 
 // perTopic returns one subscription for each topic. Zato's subscriptions need no name.
 func (o *object) perTopic() (all []*object) {
-	var topics []string
-	if json.Unmarshal([]byte(o.first("topic_list_json")), &topics) != nil { // a list, not JSON text
-		topics = texts(o.attrs["topic_list_json"])
-	}
-	seen := map[string]bool{}
-	topics = slices.DeleteFunc(slices.Concat(texts(o.attrs["topic_list"]), topics, texts(o.attrs["topic_name"])), func(topic string) bool {
-		repeated := seen[topic]
-		seen[topic] = true
-		return repeated
-	})
+	topics := o.topics()
 	if len(topics) == 0 {
 		topics = []string{""}
 	}
@@ -158,10 +150,24 @@ func (o *object) perTopic() (all []*object) {
 		delete(one.attrs, "topic_list")
 		delete(one.attrs, "topic_list_json")
 		one.attrs["topic_name"] = topic
-		one.attrs["name"] = strings.Trim(topic+"."+o.first("push_service", "service_name", "service", "push_rest_endpoint", "security", "name"), "./")
+		one.attrs["name"] = strings.Trim(topic+"."+o.first("push_service", "push_service_name", "service_name", "service", "push_rest_endpoint", "security", "name"), "./")
 		all = append(all, one)
 	}
 	return all
+}
+
+// topics returns the distinct topics of a subscription.
+func (o *object) topics() []string {
+	var topics []string
+	if json.Unmarshal([]byte(o.first("topic_list_json")), &topics) != nil { // a list, not JSON text
+		topics = texts(o.attrs["topic_list_json"])
+	}
+	seen := map[string]bool{}
+	return slices.DeleteFunc(slices.Concat(texts(o.attrs["topic_list"]), topics, texts(o.attrs["topic_name"])), func(topic string) bool {
+		repeated := seen[topic]
+		seen[topic] = true
+		return repeated
+	})
 }
 
 // source makes a channel that consumes from its connection.

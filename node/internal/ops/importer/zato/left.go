@@ -11,7 +11,6 @@ func leftTypes() []objectType {
 		left("ZeroMQ is not supported", "", "channel_zmq", "outconn_zmq", "outgoing_zmq"),
 		left("Azure Service Bus is not supported", "", "channel_azure_service_bus", "outgoing_azure_service_bus"),
 		left("STOMP is not supported", "", "channel_stomp", "outconn_stomp"),
-		left(externalClients, externalClientsRemedy, "pubsub_permission"),
 		left("Memcached is not supported", "use a built-in cache", "cache_memcached"),
 		left("SMB is not supported", "mount the share and create a connection of type folder", "smb", "outconn_smb", "outgoing_smb"),
 		left("search engine connections are not supported", "", "search_es", "elastic_search", "outgoing_elastic_search", "search_solr"),

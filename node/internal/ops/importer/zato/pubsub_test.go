@@ -44,3 +44,55 @@ pubsub_topic:
 		}
 	}
 }
+
+func TestClients(t *testing.T) {
+	t.Parallel()
+	const file = `
+security:
+  - {name: a, type: basic_auth, username: a, password: password-a}
+  - {name: b, type: basic_auth, username: b, password: password-b}
+  - {name: key, type: apikey, username: X-Key, password: password-key}
+channel_rest:
+  - {name: own, service: pubsub.rest.get-messages, url_path: /pubsub/messages/get, is_active: false}
+pubsub_topic:
+  - {name: t.lost}
+  - {name: t.broker, backend_type: amqp}
+pubsub_permission:
+  - {security: a, pub: [t.*]}
+  - {security: a, sub: [u.*]}
+  - {security: a, pub: ["**"], is_active: false}
+  - {security: key, pub: ["**"]}
+  - {security: absent, pub: ["**"]}
+pubsub_endpoint:
+  - {name: old, endpoint_type: rest, security_name: b, role: sub-only, topic_patterns: "pub=/x/*\nsub=/y/*"}
+pubsub_subscription:
+  - {security: a, delivery_type: pull, topic_list: [v]}
+  - {security: a, delivery_type: push, push_rest_endpoint: absent, topic_list: [t.lost]}
+  - {endpoint_name: old, endpoint_type: rest, delivery_method: pull, topic_list_json: [/y/1]}
+`
+	in := &zato.Input{}
+	if err := in.Read("e.yaml", []byte(file), open); err != nil {
+		t.Fatal(err)
+	}
+	result, err := zato.Convert(in, zato.Config{Current: services("s"), References: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	specs := map[string]string{}
+	for _, d := range result.Documents {
+		specs[d.Kind+"/"+d.Name] = string(d.Spec)
+	}
+	for key, want := range map[string]string{
+		"pubsub/a":   `{"deny_publish":["t.broker","t.lost"],"publish":["t.*"],"security":"a","subscribe":["u.*"],"topics":["v"]}`,
+		"pubsub/old": `{"security":"b","subscribe":["/y/*"],"topics":["/y/1"]}`,
+		"pubsub/key": "", "channel/pubsub.rest.get-messages": "", "channel/zato.ping": "",
+		"service/zato.pubsub.get-messages": `{"engine":"go"}`, "service/zato.pubsub.v3.topic": `{"engine":"go"}`, "service/zato.pubsub.push": "",
+	} {
+		if specs[key] != want {
+			t.Errorf("%s is %s, want %s", key, specs[key], want)
+		}
+	}
+	if got := golden(t, result); result.Report.Counts.Left != 5 || !strings.Contains(got, "it receives v although no permission matches") {
+		t.Errorf("want 5 skipped objects and a note about v:\n%s", got)
+	}
+}

@@ -40,6 +40,8 @@ const (
 	familySubscription
 	familyTopic
 	familyEndpoint
+	familyPermission
+	familyPull
 
 	// familyConnectionOf is added to the family of a channel for the connection that is split off it.
 	familyConnectionOf
@@ -85,8 +87,9 @@ func types() []objectType {
 		{family: familyFileChannel, names: []string{"channel_file_transfer"}, kind: "channel", word: "file", attrs: fileTransferAttributes, convert: (*converter).fileTransfer},
 		{family: familyKafkaChannel, names: []string{"channel_kafka"}, kind: "channel", word: "kafka", attrs: kafkaChannelAttributes, convert: (*converter).kafkaChannel},
 		{family: familySubscription, names: []string{"pubsub_subscription", "pubsub_sub"}, kind: "channel", word: "topic", attrs: subscriptionAttributes, convert: (*converter).subscription},
-		{family: familyTopic, names: []string{"pubsub_topic"}, attrs: topicAttributes, convert: (*converter).topic},
-		{family: familyEndpoint, names: []string{"pubsub_endpoint"}, attrs: endpointAttributes, convert: (*converter).pubsubEndpoint},
+		{family: familyTopic, names: []string{"pubsub_topic"}, attrs: topicAttributes},
+		{family: familyPermission, names: []string{"pubsub_permission"}, attrs: permissionAttributes},
+		{family: familyEndpoint, names: []string{"pubsub_endpoint"}, attrs: endpointAttributes},
 	}
 }
 

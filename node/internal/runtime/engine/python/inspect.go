@@ -27,7 +27,7 @@ type declaration struct {
 	Input, Output      json.RawMessage
 	File               string
 	Line               int
-	Unparsed           bool
+	Unparsed, Options  bool
 	Uses               []service.Use
 }
 
@@ -177,7 +177,7 @@ func (m *module) declare(found inspection) error {
 	messages := found.Errors
 	m.plan, m.warnings, m.byName = found.Plan, found.Warnings, map[string]*deployed{}
 	for _, d := range found.Services {
-		spec := service.Spec{Name: d.Name, Doc: d.Doc, Input: d.Input, Output: d.Output, Unparsed: d.Unparsed}
+		spec := service.Spec{Name: d.Name, Doc: d.Doc, Input: d.Input, Output: d.Output, Unparsed: d.Unparsed, Options: d.Options}
 		errs := engine.CompleteSpec(&spec, d.Timeout)
 		if err := odb.CheckName(d.Name); err != nil {
 			errs = append(errs, fmt.Sprintf("service %s: %v", d.Name, err))

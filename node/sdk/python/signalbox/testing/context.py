@@ -111,6 +111,7 @@ class FakeContext(Context):
         return {"status": 200, "headers": {}, **response}
 
     def _publish(self, message: dict[str, Any]) -> dict[str, Any]:
+        message.pop("zato", None)  # attributes that only the node uses
         id = message.get("id")
         if id and any((p["topic"], p.get("id")) == (message["topic"], id) for p in self.published):
             return {"id": id, "duplicate": True}

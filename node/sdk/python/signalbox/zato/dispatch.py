@@ -32,7 +32,8 @@ class Runner:
 
     def spec(self) -> dict[str, Any]:
         doc = " ".join(inspect.cleandoc(self.cls.__doc__ or "").split("\n\n")[0].split())
-        return codec.given(doc=doc, unparsed=True, input=self.declaration.input.schema(), output=self.declaration.output_schema())
+        http = codec.given(unparsed=True, options="OPTIONS" in self.verbs or None)
+        return codec.given(doc=doc, **http, input=self.declaration.input.schema(), output=self.declaration.output_schema())
 
     def run(self, scope: Scope) -> bytes:
         """Returns the JSON of the result. An HTTP response that is not plain JSON is set with the respond operation."""

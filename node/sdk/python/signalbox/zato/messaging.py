@@ -15,6 +15,7 @@ from .unsupported import Partial
 _OPTIONS = frozenset(
     "cid correl_id expiration ext_client_id ext_pub_time group_id has_gd in_reply_to mime_type msg_id priority pub_time".split()  # noqa: SIM905
 )
+_TEXTS = ("correl_id", "in_reply_to", "ext_client_id", "pub_time")
 _PROPERTIES = ("content_type", "content_encoding", "correlation_id", "reply_to", "type", "app_id", "user_id", "priority")
 
 
@@ -38,7 +39,35 @@ class PubSub(Partial):
             data = {key: value for key, value in keywords.items() if key not in _OPTIONS} or ""
         body = json.loads(values.encode(data.decode() if isinstance(data, bytes) else data))
         options = codec.given(id=keywords.get("msg_id"), key=keywords.get("group_id"))
-        return MessageID(self._scope.run("topic.publish", {"topic": clean_name(topic_name), "body": body, **options})["id"])
+        zato = {name: str(keywords[name]) for name in _TEXTS if keywords.get(name)} | {"topic": topic_name}
+        zato = {"correl_id": str(keywords["cid"]), **zato} if keywords.get("cid") else zato
+        numbers = {name: int(keywords[name]) for name in ("priority", "expiration") if keywords.get(name) is not None}
+        message = {"topic": clean_name(topic_name), "body": body, "zato": {**zato, **numbers}, **options}
+        return MessageID(self._scope.run("topic.publish", message)["id"])
+
+    def subscribe(self, topic_name: str, sub_key: str | None = None, *, endpoint_name: str | None = None, **_: Any) -> str:
+        """Stores the topic's messages for `get_messages`. Zato 4.1 passes a key of its choice, and Zato 3 names a client."""
+        key = sub_key or endpoint_name
+        if not key:
+            raise TypeError("subscribe requires sub_key or endpoint_name; WebSocket subscriptions are not supported")
+        self._scope.run("pubsub.subscribe", {"sub_key": key, "topic": topic_name, "create": bool(sub_key)})
+        return key
+
+    def unsubscribe(self, topic_name: str, sub_key: str) -> None:
+        """Ends a subscription and deletes its messages."""
+        self._scope.run("pubsub.unsubscribe", {"sub_key": sub_key, "topic": topic_name})
+
+    def get_messages(
+        self, sub_key: str, max_messages: int | str = 50, max_len: int = 0, *_: Any, needs_details: bool = False, needs_msg_id: bool = False
+    ) -> list[dict[str, Any]]:
+        """Zato 4.1's form, `(sub_key, …)`, leaves the messages stored. Zato 3's form, `(topic_name, sub_key)`, removes them."""
+        messages: list[dict[str, Any]]
+        if isinstance(max_messages, str):
+            messages = self._scope.run("pubsub.pull", {"topic": sub_key, "sub_key": max_messages})
+        else:
+            limits = {"max_messages": min(max_messages, 1000), "max_len": min(max_len, 2**31 - 1)}
+            messages = self._scope.run("pubsub.peek", {"sub_key": sub_key, **limits})
+        return messages
 
 
 class AMQP(Partial):

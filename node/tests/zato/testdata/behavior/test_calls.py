@@ -199,7 +199,7 @@ def test_unsupported_api_fails_only_when_called():
     from zato.common.util import get_config
 
     assert PUBSUB.DEFAULT is not None
-    for work in (lambda s: IMAPMessage(), lambda s: get_config(), lambda s: s.outgoing.odoo["a"], lambda s: s.pubsub.subscribe("a")):
+    for work in (lambda s: IMAPMessage(), lambda s: get_config(), lambda s: s.outgoing.odoo["a"], lambda s: s.pubsub.get_topic("a")):
         try:
             within(work)
         except NotImplementedError as error:
