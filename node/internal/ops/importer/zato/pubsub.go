@@ -23,7 +23,7 @@ func topicAttributes() []attribute {
 
 func subscriptionAttributes() []attribute {
 	return slices.Concat(
-		mapped("topic.name, or topics of a pubsub client", "topic_list", "topic_list_json", "topic_name"),
+		formed(isTexts, mapped("topic.name, or topics of a pubsub client", "topic_list", "topic_list_json", "topic_name")),
 		mapped("service", "push_service", "push_service_name", "service", "service_name", "endpoint_name"),
 		mapped("topic.push_to", "push_rest_endpoint"),
 		formed(isTruth, mapped("enabled", "is_delivery_active")),

@@ -92,7 +92,11 @@ pubsub_subscription:
 			t.Errorf("%s is %s, want %s", key, specs[key], want)
 		}
 	}
-	if got := golden(t, result); result.Report.Counts.Left != 5 || !strings.Contains(got, "it receives v although no permission matches") {
+	got := golden(t, result)
+	if strings.Contains(got, "unrecognized format") {
+		t.Errorf("a valid attribute is reported as invalid:\n%s", got)
+	}
+	if result.Report.Counts.Left != 5 || !strings.Contains(got, "it receives v although no permission matches") {
 		t.Errorf("want 5 skipped objects and a note about v:\n%s", got)
 	}
 }
