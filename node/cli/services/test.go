@@ -219,7 +219,7 @@ func (t *tester) tellError(found *deploy.Found, e *engine.TestError) {
 	if e.File != "" {
 		at = client.BuildMessage{File: found.Path(e.File), Line: e.Line, Column: e.Column, Text: ""}.String()
 	}
-	o.Line("    %s%s", o.Paint(screen.Bold, screen.Clean(at)), screen.CleanLine(indentRest(e.Message)))
+	o.Line("    %s%s", o.Paint(screen.Bold, screen.Clean(at)), screen.CleanText(indentRest(e.Message)))
 	showExcerpt(o, string(found.Files[e.File]), e.Line, e.Column)
 }
 

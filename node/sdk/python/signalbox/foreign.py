@@ -13,6 +13,12 @@ def is_model(cls: Any) -> bool:
     return any(base.__name__ == "BaseModel" and base.__module__ in ("pydantic.main", "pydantic.v1.main") for base in bases)
 
 
+def has_constraints(metadata: tuple[Any, ...]) -> bool:
+    """Reports whether the metadata of an Annotated hint is for pydantic 2, as that of PositiveInt is."""
+    loaded = getattr(sys.modules.get("pydantic"), "VERSION", "1.")
+    return not loaded.startswith("1.") and any(type(m).__module__.startswith(("pydantic.", "annotated_types")) for m in metadata)
+
+
 def is_version_2(cls: Any) -> bool:
     return hasattr(cls, "__pydantic_validator__")
 

@@ -80,14 +80,10 @@ def _version_1(model: Any) -> Schema:
     return root
 
 
-def _reader(model: Any) -> Reader:
+def _reporting(validate: Reader) -> Reader:
     def read(value: Any) -> Any:
         try:
-            if not foreign.is_version_2(model):
-                return model.parse_obj(value)
-            if model.model_config.get("strict"):  # it accepts dates and decimals as strings only from JSON
-                return model.model_validate_json(codec.dumps(value))
-            return model.model_validate(value)
+            return validate(value)
         except ValueError as error:
             if not hasattr(error, "errors"):
                 raise
@@ -96,6 +92,20 @@ def _reader(model: Any) -> Reader:
         raise found[0]  # without pydantic's error, whose text repeats the input
 
     return read
+
+
+def _reader(model: Any) -> Reader:
+    if not foreign.is_version_2(model):
+        return _reporting(model.parse_obj)
+    if model.model_config.get("strict"):  # it accepts dates and decimals as strings only from JSON
+        return _reporting(lambda value: model.model_validate_json(codec.dumps(value)))
+    return _reporting(model.model_validate)
+
+
+def constrained(hint: Any, read: Reader) -> Reader:
+    """Adds the constraints and validators of an Annotated hint outside a model to its converter."""
+    adapter = importlib.import_module("pydantic").TypeAdapter(hint)
+    return _reporting(lambda value: adapter.validate_python(read(value)))
 
 
 def compile_model(model: Any, output: bool, definitions: dict[str, Schema]) -> tuple[Schema, Reader]:

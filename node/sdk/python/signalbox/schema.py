@@ -95,6 +95,12 @@ class _Compiler:
             for field in args[1:]:
                 schema = LOCAL if field is LOCAL_PATTERN else schema
                 schema = _constrain(schema, field) if isinstance(field, Field) else schema
+            # pydantic checks the fields of its own dataclasses.
+            checked = any(hasattr(cls, "__pydantic_validator__") for cls in self.open)
+            if not checked and foreign.has_constraints(args[1:]):
+                from .pydantic_schema import constrained
+
+                read = constrained(hint, read)
             return schema, read
         if getattr(origin, "_name", "") in ("Required", "NotRequired", "ReadOnly"):
             return self.compile(args[0])

@@ -44,6 +44,8 @@ func TestPydanticAndNumPy(t *testing.T) {
 		exchange{"line", `{"price":1}`, `["price"]`},
 		exchange{"batch", `{"orders":[` + order + `]}`, `{"first":"ä1","extra":true}`},
 		exchange{"batch", `{"orders":[{"orderCode":"x1","lines":[{"price":-1}]}]}`, `{"pointer":"/orders/0/lines/0/price"`},
+		exchange{"count", `{"n":1}`, "1"},
+		exchange{"count", `{"n":0}`, `400 invalid_input [{"pointer":"/n"`},
 		exchange{"total", "", `{"amount":"6"}`},
 		exchange{"arrays", "", `[9223372036854775808,0.1,true,[[1,0],[0,1]],[0.1],["2026-01-02T03:04:05"],5]`},
 		exchange{"arrays", `"nan"`, `500 invalid_output [{"pointer":"/value"`},

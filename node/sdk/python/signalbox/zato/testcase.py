@@ -22,6 +22,9 @@ from .simpleio import Declaration
 
 Request = dict[str, Any]
 
+_VERSION = [{"version": "3.45.0"}]
+"""The result of the query with which SQLAlchemy opens its first connection."""
+
 
 def module(name: str, profile: str | None) -> ModuleType:
     """Returns zato_testing or one of its submodules. They all have the same names."""
@@ -179,7 +182,7 @@ class ServiceTestCase(unittest.TestCase):
         if kind == "ldap":
             self._zato_fakes[kind][name] = _Directory(response)
         elif kind == "sql":
-            self._zato_fakes[kind][name] = lambda statement, params: response
+            self._zato_fakes[kind][name] = lambda statement, params: _VERSION if statement == "SELECT sqlite_version()" else response
         else:
             name = name if kind == "rest" else conn_name
             connection = self._zato_fakes["http"].setdefault(name, _REST(name))

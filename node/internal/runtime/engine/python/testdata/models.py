@@ -73,6 +73,24 @@ def batch(ctx: Context, value: Batch) -> Any:
     return {"first": ctx.invoke(order, value.orders[0]).code, "extra": value.extra is None}
 
 
+if VERSION.startswith("1."):
+
+    class Count(BaseModel):
+        n: int = Field(gt=0)
+
+else:
+    from pydantic import PositiveInt
+
+    @dataclass
+    class Count:
+        n: PositiveInt
+
+
+@service("count")
+def count(ctx: Context, value: Count) -> int:
+    return value.n
+
+
 @dataclass
 class Total:
     amount: Decimal
