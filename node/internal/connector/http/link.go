@@ -258,6 +258,7 @@ func (h *link) ping(ctx context.Context, send func(context.Context, plan) attemp
 	switch {
 	case a.err != nil && !errors.Is(a.err, errTooLarge):
 		return 0, h.failure(ctx, a, a.sent, true)
+	case a.answer.Status == http.StatusNotImplemented && p.method == http.MethodHead: // the server is up, but lacks HEAD
 	case a.answer.Status >= http.StatusInternalServerError && !h.rejectsPing(a.answer.Status):
 		return 0, h.answeredDown(a.answer.Status)
 	}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -97,6 +98,19 @@ func TestPingOnAClosedConnection(t *testing.T) {
 	})
 	if err != nil || n != 2 {
 		t.Errorf("Ping() = %v after %d requests, want success after 2", err, n)
+	}
+}
+
+func TestPingOfAServerWithoutHEAD(t *testing.T) {
+	t.Parallel()
+	for status, isUp := range map[int]bool{http.StatusNotImplemented: true, http.StatusBadGateway: false} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) }))
+		t.Cleanup(server.Close)
+		b := httpBox(t, server.URL, "")
+		t.Cleanup(func() { b.Close() })
+		if _, err := b.Ping(t.Context(), "crm"); (err == nil) != isUp {
+			t.Errorf("status %d: got %v", status, err)
+		}
 	}
 }
 
