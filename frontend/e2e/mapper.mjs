@@ -21,7 +21,7 @@ export default async function mapper(kit) {
   const received = []
   const server = createServer((request, response) => void text(request).then((body) => {
     if (body !== '') received.push({ method: request.method, url: request.url, body, ...(request.headers['x-tenant'] && { tenant: request.headers['x-tenant'], key: request.headers['x-key'] }) })
-    return request.url === '/soap' ? response.setHeader('Content-Type', 'text/xml').end(envelope) : response.writeHead(request.url.endsWith('/bad') ? 400 : 200).end()
+    return request.url === '/soap' ? response.setHeader('Content-Type', 'text/xml').end(envelope) : request.url.includes('/bad') ? response.writeHead(400, { 'Content-Type': 'text/plain' }).end('unknown order') : response.end()
   })).listen(0, '127.0.0.1')
   await once(server, 'listening')
   const id = await kit.add(up, 'Mapper')
@@ -213,7 +213,7 @@ async function jsonToREST({ page, step, look, start, choose, fill, select, creat
     const body = '{"placed":"2026-11-23","buyerName":"Ada","buyer_no":12345678901234567890,"lines":[{"sku":"A","price":1249.5},{"sku":"B","price":2.5}]}'
     assert.deepEqual(received.splice(0), [{ method: 'PUT', url: '/orders/a%2F1', body }])
     assert.match(await (await send('{"other": 1}')).text(), /expected at least one of these fields/)
-    assert.match(await (await send(order('bad'))).text(), /the API returned 400/)
+    assert.match(await (await send(order('bad'))).text(), /the API returned 400 for request 1 of 1: unknown order/)
     assert.equal(received.splice(0).length, 1)
   })
 }
@@ -294,10 +294,11 @@ async function orderToOpenAPI({ page, step, look, at, api, app, post, start, cho
   await step('a JSON order is sent to an operation of an OpenAPI document, and gets a business key', async () => {
     await start('ship')
     for (const card of ['REST', 'Public', 'HTTP API']) await choose(card)
+    await page.getByRole('radio', { name: 'Accept at once' }).check()
     await upload('order.json', order('1'))
     await upload('carrier.yaml', Buffer.from(`\ufeff${carrier(remote)}`, 'utf16le'), 'Upload OpenAPI document')
     await page.getByText('1 warning').click()
-    await select('Security definition', 'carrier.key')
+    await select('Credential of the API', 'carrier.key')
     await select('Operation', 'PUT /shipments/{order-id} – Ship an order')
     await select('Source of {order-id}', 'id')
     await fill('Constant or default of headers.X-Tenant', 'acme')
@@ -310,10 +311,16 @@ async function orderToOpenAPI({ page, step, look, at, api, app, post, start, cho
     await button('Use an example instead').scrollIntoViewIfNeeded()
     await look('mapper-openapi-target')
     await create('ship', 'ship.forward')
+    await page.getByText('--data-binary "@$FILE"').waitFor()
     received.length = 0
-    assert.equal((await fetch(`${up.traffic}/ship`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: order('4712') })).status, 200)
+    const send = (number) => fetch(`${up.traffic}/ship`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: order(number) })
+    assert.equal((await send('4712')).status, 202)
+    await until(() => received[0])
     const body = '{"buyerName":"Ada","placed":"2026-11-23","lines":[{"price":1249.5,"sku":"A"},{"price":2.5,"sku":"B"}]}'
     assert.deepEqual(received, [{ method: 'PUT', url: '/v1/shipments/4712?mode=air', body, tenant: 'acme', key: 'key-of-the-carrier-api' }])
+    await send('bad')
+    const rejected = await until(async () => (await api('messages?channel=ship&unresolved=true')).body.items[0])
+    assert.match(rejected.error, /unknown order/)
   })
   await step('the mapping reopens without its document, and its business keys can be replaced', async () => {
     await at('/services/ship.forward')

@@ -75,7 +75,7 @@ function Usage({ cluster, created: { choices, plan, apiKey, mapped } }: { cluste
     <>
       {choices.access === 'key' && <Panel title={t('guide.key')}><p className="quiet">{t('guide.key.help')}</p><Copyable label={t('guide.key')} text={`export API_KEY=${apiKey}`} /></Panel>}
       {choices.access === 'public' && <div className="box warn">{t('guide.public')}</div>}
-      <Endpoint cluster={cluster} name={name} />
+      <Endpoint cluster={cluster} name={name} fromFile={mapped} />
     </>
   )
 }

@@ -19,6 +19,7 @@ export function SourceSection({ form, mapped = false }: { form: Form; mapped?: b
     <Panel title={t('guide.source')} className="guide-section">
       <Cards label={t('guide.source')} cards={cards} value={choices.source} onChange={(source) => set({ source })} />
       {choices.source === 'http' && <EndpointFields form={form} />}
+      {choices.source === 'http' && mapped && <ResponseFields form={form} />}
       {choices.source === 'schedule' && (
         <>
           <div><CommonSchedule spec={{ ...choices.rule }} onRule={(rule) => set({ rule })} /><p className="small quiet">{t('guide.zone', { zone: choices.zone })}</p></div>
@@ -52,6 +53,16 @@ function EndpointFields({ form }: { form: Form }) {
       )}
       {choices.access === 'public' && <p className="small warn-text" role="status">{t('guide.public')}</p>}
     </>
+  )
+}
+
+function ResponseFields({ form: { choices, set } }: { form: Form }) {
+  return (
+    <Radio.Group label={t('mapper.response')} value={choices.queued ? 'queue' : 'wait'} onChange={(value) => set({ queued: value === 'queue' })}>
+      <div className="guide-options">
+        {(['wait', 'queue'] as const).map((value) => <Radio key={value} value={value} label={t(`mapper.response.${value}`)} description={t(`mapper.response.${value}.help`)} />)}
+      </div>
+    </Radio.Group>
   )
 }
 

@@ -16,6 +16,8 @@ export interface Choices {
   path?: string
   access: 'key' | 'credential' | 'public'
   credential: string
+  /** The HTTP channel stores each request and responds at once. */
+  queued?: boolean
   rule: Rule
   zone: string
   /** The job's payload, as JSON text. */
@@ -116,5 +118,5 @@ function sourceOf(c: Choices, service: string, apiKey: string, payload: unknown)
     return { needs, trigger: channel({ transport: 'file', connection: needs[0]?.name ?? c.inbox, file }) }
   }
   const needs = c.access === 'key' ? [{ kind: 'security', name: `${c.name}.key`, spec: { type: 'apikey', username: c.name, key: apiKey } }] : []
-  return { needs, trigger: channel({ method: c.method, path: path.trim(), ...(c.access !== 'public' && { security: [needs[0]?.name ?? c.credential] }) }) }
+  return { needs, trigger: channel({ method: c.method, path: path.trim(), ...(c.queued && { async: true }), ...(c.access !== 'public' && { security: [needs[0]?.name ?? c.credential] }) }) }
 }

@@ -13,7 +13,7 @@ import { useTrafficURLs } from './address'
 import { type ChannelSpec, curlOf, type SecuritySpec } from './curl'
 
 /** The URL of an HTTP channel and a curl command that calls it. It renders nothing for other channels. */
-export function Endpoint({ cluster, name }: { cluster: Cluster; name: string }) {
+export function Endpoint({ cluster, name, fromFile = false }: { cluster: Cluster; name: string; fromFile?: boolean | undefined }) {
   const channel = plainSpec(useDefinition(cluster.id, 'channel', name).data) as ChannelSpec | undefined
   const bases = useTrafficURLs(cluster)
   const [chosen, setChosen] = useState<string | null>(null)
@@ -22,12 +22,20 @@ export function Endpoint({ cluster, name }: { cluster: Cluster; name: string }) 
   const select = bases && bases.length > 1 && <Select w={260} aria-label={t('objects.address')} allowDeselect={false} data={bases} value={base ?? null} onChange={setChosen} />
   return (
     <Panel title={t('objects.endpoint')} className="endpoint" actions={select}>
-      {base === undefined ? <Loading /> : <Request cluster={cluster} channel={channel} base={base} />}
+      {base === undefined ? <Loading /> : <Request cluster={cluster} channel={channel} base={base} fromFile={fromFile} />}
     </Panel>
   )
 }
 
-function Request({ cluster, channel, base }: { cluster: Cluster; channel: ChannelSpec; base: string }) {
+interface RequestProps {
+  cluster: Cluster
+  channel: ChannelSpec
+  base: string
+  fromFile: boolean
+}
+
+function Request(props: RequestProps) {
+  const { channel, base } = props
   const socket = channel.upgrade === 'websocket'
   const url = (socket ? base.replace(/^http/, 'ws') : base) + (channel.path ?? '')
   return (
@@ -37,12 +45,12 @@ function Request({ cluster, channel, base }: { cluster: Cluster; channel: Channe
         <code>{url}</code>
         <Button variant="default" onClick={() => void copyText(url)}>{t('objects.copyUrl')}</Button>
       </div>
-      {!socket && <Curl cluster={cluster} channel={channel} base={base} />}
+      {!socket && <Curl {...props} />}
     </>
   )
 }
 
-function Curl({ cluster, channel, base }: { cluster: Cluster; channel: ChannelSpec; base: string }) {
+function Curl({ cluster, channel, base, fromFile }: RequestProps) {
   const service = useQuery({
     queryKey: ['c', cluster.id, 'endpoint-service', channel.service], retry: false,
     queryFn: ({ signal }) => admin<Service>(cluster.id, `services/${encodeURIComponent(channel.service ?? '')}`, { signal }),
@@ -55,7 +63,7 @@ function Curl({ cluster, channel, base }: { cluster: Cluster; channel: ChannelSp
   })
   if (service.isPending || credentials.some((one) => one.isPending)) return <Loading />
   const security = (credentials.find((one) => one.data && one.data.enabled !== false) ?? credentials[0])?.data
-  const { command, variables, incomplete } = curlOf(base, channel, service.data?.input, security)
+  const { command, variables, incomplete } = curlOf(base, channel, service.data?.input, security, fromFile)
   return (
     <>
       <div className="command">

@@ -49,8 +49,10 @@ interface Curl {
   incomplete: boolean
 }
 
-/** `input` is the JSON Schema of the service's input. */
-export function curlOf(base: string, channel: ChannelSpec, input: unknown, security?: SecuritySpec): Curl {
+const bodyFile: Option = ['--data-binary', '@', 'FILE']
+
+/** `input` is the JSON Schema of the service's input. With `fromFile`, the body is a file instead of an example. */
+export function curlOf(base: string, channel: ChannelSpec, input: unknown, security?: SecuritySpec, fromFile = false): Curl {
   const { method: declared = 'GET', body = 'auto' } = channel
   const example = exampleOf(input)
   const merges = channel.params !== 'separate' && ['auto', 'json', 'xml', 'form', 'none'].includes(body) && isObject(example)
@@ -59,7 +61,7 @@ export function curlOf(base: string, channel: ChannelSpec, input: unknown, secur
   const bodiless = body === 'none' || (['GET', 'DELETE'].includes(method) && (example === undefined || (merges && !pairsOf(rest).some(([, one]) => isObject(one)))))
   const query = bodiless && merges ? encoded(rest) : ''
   const first = ['curl', ...(method === 'GET' && bodiless ? [] : ['-X', method]), base + path + (query && '?' + query)]
-  const options = [...credentials(security), ...(bodiless ? [] : content(channel, rest))]
+  const options = [...credentials(security), ...(bodiless ? [] : content(channel, rest))].map((one) => (fromFile && one[0] === '--data-raw' ? bodyFile : one))
   return {
     command: [first.map(quote).join(' '), ...options.map(line)].join(' \\\n  '),
     variables: [...new Set(options.flatMap(([, , variable]) => variable ?? []))],
@@ -97,7 +99,7 @@ const fileTypes: Readonly<Record<string, string>> = {
 function content({ body = 'auto', multipart, xml }: ChannelSpec, value: unknown): Option[] {
   const raw = (type: string, data: string): Option[] => [['-H', `Content-Type: ${type}`], ['--data-raw', data]]
   const fileType = fileTypes[body]
-  if (fileType) return [['-H', `Content-Type: ${fileType}`], ['--data-binary', '@', 'FILE']]
+  if (fileType) return [['-H', `Content-Type: ${fileType}`], bodyFile]
   if (multipart && pairsOf(value).some(([, one]) => one === file)) {
     return pairsOf(value).map(([name, one]) => (one === file ? ['-F', `${name}=@`, 'FILE'] : ['--form-string', `${name}=${text(one)}`]))
   }

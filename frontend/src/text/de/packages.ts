@@ -76,7 +76,7 @@ export const packages = {
   'openapi.noStorage': 'Der lokale Speicher reicht für diesen Client nicht aus. Importieren Sie das Dokument stattdessen mit signalbox import openapi.',
   'openapi.notHttp': '{name} ist keine HTTP-Verbindung. Wählen Sie einen anderen Namen.',
   'openapi.operations': { one: '{n} Operation', other: '{n} Operationen' },
-  'openapi.security': 'Sicherheitsdefinition',
+  'openapi.security': 'Zugangsdaten der API',
   'openapi.start': 'Aus einem OpenAPI-Dokument …',
   'openapi.title': 'OpenAPI-Dokument importieren',
   'openapi.tooLarge': 'Das Dokument ist größer als {n} MiB. Entfernen Sie nicht benötigte Pfade.',

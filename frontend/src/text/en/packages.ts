@@ -75,7 +75,7 @@ export const packages = {
   'openapi.noStorage': 'There is not enough local storage for this client. Import the document with signalbox import openapi instead.',
   'openapi.notHttp': '{name} is not an HTTP connection. Choose another name.',
   'openapi.operations': { one: '{n} operation', other: '{n} operations' },
-  'openapi.security': 'Security definition',
+  'openapi.security': 'Credential of the API',
   'openapi.start': 'From an OpenAPI document…',
   'openapi.title': 'Import an OpenAPI document',
   'openapi.tooLarge': 'The document is larger than {n} MiB. Remove the paths that you do not need.',

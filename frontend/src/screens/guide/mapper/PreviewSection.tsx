@@ -54,7 +54,8 @@ function Rejected({ rejected }: { rejected: readonly Reject[] }) {
 
 function Results({ mapping: { target, fields }, rows }: { mapping: Mapping; rows: readonly unknown[] }) {
   if (target.kind !== 'sql' && !isCSVTarget(target)) {
-    return <CodeEditor label={t('mapper.results')} value={rows.slice(0, 10).map((row) => writeJSON(row, 2)).join('\n')} language="json" minHeight="4em" maxHeight="320px" />
+    const isOnlyBody = target.kind === 'http' && fields.filter(isMapped).every((field) => field.target[0] === 'json')
+    return <CodeEditor label={t('mapper.results')} value={rows.slice(0, 10).map((row) => writeJSON(isOnlyBody ? getAt(row, ['json']) : row, 2)).join('\n')} language="json" minHeight="4em" maxHeight="320px" />
   }
   const columns = target.kind === 'sql' ? [...parametersOf(fields)] : fields.filter(isMapped).map((field) => [columnName(field), columnName(field)] as const)
   const cell = (value: unknown) => (value === null ? <span className="quiet">{target.kind === 'sql' && 'NULL'}</span> : shown(value).slice(0, 200))

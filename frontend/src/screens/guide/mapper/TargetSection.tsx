@@ -68,6 +68,7 @@ function ConnectionFields({ mapper: { draft: { target, choices, document }, upda
           data={ofKind(form.existing, 'security').map((one) => one.name)} value={choices.security ?? null} onChange={(name) => form.set({ security: name ?? undefined })}
         />
       )}
+      {isNew && target.kind === 'http' && <p className="small"><a href={href(['c', form.cluster.id, 'new', 'security'])}>{t('mapper.credential.create')}</a></p>}
     </>
   )
 }

@@ -95,7 +95,10 @@ function delivery(mapping: Mapping): Part {
         '  if (response.ok) return;',
         '  // Status 502 makes a channel retry the message, and 422 does not.',
         '  const status = [400, 404, 409, 422].includes(response.status) ? 422 : 502;',
-        `  throw new ServiceError(${errorCode(mapping, 'api_failed')}, \`the API returned \${response.status} for request \${i + 1} of \${rows.length}\`, status);`,
+        '  // Only the response to an invalid request is quoted; others can describe the credentials or the server.',
+        '  const reason = status === 422 ? (response.text ?? JSON.stringify(response.json) ?? "").trim().slice(0, 300) : "";',
+        '  const message = `the API returned ${response.status} for request ${i + 1} of ${rows.length}`;',
+        `  throw new ServiceError(${errorCode(mapping, 'api_failed')}, reason ? \`\${message}: \${reason}\` : message, status);`,
         '});',
       ],
     }
