@@ -2,6 +2,7 @@ package health_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"path/filepath"
 	"strings"
@@ -33,6 +34,31 @@ func TestFailedFile(t *testing.T) {
 			}
 		})
 	}
+}
+
+// One file fails in the service, and later ones before they reach it.
+func TestFindingsShowTheirOwnErrors(t *testing.T) {
+	n := start(t, nodetest.Options{})
+	n.Deploy("work", services)
+	n.Apply(fileChannel(""))
+	drop := func(name, text string, want map[string]string) {
+		t.Helper()
+		writeFile(t, filepath.Join(n.Dir, datadir.Files, "inbox", name), text)
+		await(t, n, func(h client.ClusterHealth) error {
+			for _, f := range h.Findings {
+				if part, ok := want[fmt.Sprint(f.Name, " ", f.Value)]; !ok || !strings.Contains(f.Detail, part) {
+					return fmt.Errorf("got %+v, want %q", f, want)
+				}
+			}
+			if len(h.Findings) != len(want) {
+				return fmt.Errorf("want %q", want)
+			}
+			return nil
+		})
+	}
+	drop("a.json", `{"fail":true}`, map[string]string{"work 1": "a.json: "})
+	drop("b.json", `{x`, map[string]string{"work 1": "boom", "files 1": "'x'"})
+	drop("c.json", `{y`, map[string]string{"work 1": "boom", "files 2": "'y'"})
 }
 
 func TestSilentChannel(t *testing.T) {

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -17,7 +18,7 @@ func (e *evaluation) observeUnresolved() {
 			e.skip(e.whyUncounted(name), api.ConditionUnresolved)
 		}
 	}
-	counts, oldest := map[[2]string]int{}, map[[2]string]time.Time{}
+	counts, oldest, logged := map[[2]string]int{}, map[[2]string]time.Time{}, map[[2]string]string{}
 	for _, c := range e.unresolved {
 		key := [2]string{"service", c.Service}
 		if c.Service == "" && c.Channel != "" {
@@ -26,12 +27,13 @@ func (e *evaluation) observeUnresolved() {
 			key = [2]string{kindCluster, e.cluster}
 		}
 		counts[key], oldest[key] = counts[key]+c.Messages, instant.Earliest(oldest[key], c.Oldest)
+		logged[key] = c.Error
 	}
 	details := e.countRetained(counts)
 	for key, n := range counts {
 		subject := map[string]string{"service": "Service", "channel": "Channel", kindCluster: "Cluster"}[key[0]]
 		o := observe(api.ConditionUnresolved, key[0], key[1], fmt.Sprintf("%s %s has %s.", subject, key[1], plural(int64(n), "unresolved message")))
-		o.Value, o.Detail = float64(n), details[key]
+		o.Value, o.Detail = float64(n), cmp.Or(details[key], logged[key])
 		o.crossed = func(threshold float64) time.Time {
 			if threshold > 1 {
 				return time.Time{}
@@ -54,7 +56,8 @@ func (e *evaluation) whyUncounted(name string) string {
 }
 
 // countRetained adds the failed messages that sources retain but the message log does not have,
-// such as files whose records have expired. It returns their newest errors.
+// such as files whose records have expired. It returns the newest error of each source whose
+// messages all count for the service; any other source's may be of one that counts for the channel.
 func (e *evaluation) countRetained(counts map[[2]string]int) map[[2]string]string {
 	retained, details := map[[2]string]int{}, map[[2]string]string{}
 	for name, all := range e.channels {
@@ -62,11 +65,13 @@ func (e *evaluation) countRetained(counts map[[2]string]int) map[[2]string]strin
 		if !ok {
 			continue
 		}
-		key, dead := [2]string{"service", spec.Service}, 0
+		key, dead, ofChannel := [2]string{"service", spec.Service}, 0, counts[[2]string{"channel", name}]
 		for _, c := range all { // nodes usually share the source
-			dead, details[key] = max(dead, c.Dead), max(details[key], c.DeadError)
+			if dead = max(dead, c.Dead); ofChannel == 0 {
+				details[key] = max(details[key], c.DeadError)
+			}
 		}
-		if dead -= counts[[2]string{"channel", name}]; dead > 0 {
+		if dead -= ofChannel; dead > 0 {
 			retained[key] += dead
 		}
 	}

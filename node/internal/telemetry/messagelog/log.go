@@ -68,6 +68,7 @@ type Log struct {
 
 	failures         failureIndex
 	deadLetterCounts deadLetterCounts
+	countErrors      countErrors
 
 	rejections   recordRing
 	busy         sync.Map     // local IDs of the attempts that are being resent or discarded

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/odb/textlimit"
 )
 
 // Count is the number of unresolved messages of a service: failed messages that have been neither resent
@@ -18,6 +19,11 @@ type Count struct {
 	Channel  string    `json:"channel,omitempty"` // only for messages that were rejected before a service was called
 	Messages int       `json:"messages"`
 	Oldest   time.Time `json:"oldest"`
+
+	// Error is that of the counted message that failed last, and ErrorID is the local ID of that attempt,
+	// which orders attempts by time. Dead letters and nodes of earlier releases contribute neither.
+	Error   string `json:"error,omitempty"`
+	ErrorID int64  `json:"error_id,omitempty"`
 }
 
 // countsByService holds the numbers of unresolved messages, keyed by service, or by channel for
@@ -32,6 +38,9 @@ func (counts countsByService) add(c Count) {
 	if before, ok := counts[key]; ok {
 		if c.Messages += before.Messages; before.Oldest.Before(c.Oldest) {
 			c.Oldest = before.Oldest
+		}
+		if before.ErrorID > c.ErrorID {
+			c.Error, c.ErrorID = before.Error, before.ErrorID
 		}
 	}
 	counts[key] = c
@@ -76,9 +85,43 @@ func (l *Log) localCounts(ctx context.Context, _ struct{}) (nodeCounts, error) {
 	all := countsByService{}
 	l.failures.each(func(f *failure) {
 		o := f.origin.Value()
-		all.add(Count{Service: o.service, Channel: o.channel, Messages: 1, Oldest: timeOfID(f.id)})
+		all.add(Count{Service: o.service, Channel: o.channel, Messages: 1, Oldest: timeOfID(f.id), ErrorID: f.last.id})
 	})
-	return nodeCounts{all.sorted(), partial}, err
+	counts := all.sorted()
+	l.addErrors(ctx, counts)
+	return nodeCounts{counts, partial}, err
+}
+
+// maxCountError is the limit of [Count.Error], in bytes.
+const maxCountError = 2000
+
+// countErrors caches the errors of this node's counts by [Count.ErrorID].
+type countErrors struct {
+	mu   sync.Mutex
+	byID map[int64]string
+}
+
+// addErrors sets the Error of each count. It reads from disk only those that the previous call did not
+// return. An unreadable error stays empty, because the count is valid without it.
+func (l *Log) addErrors(ctx context.Context, counts []Count) {
+	l.countErrors.mu.Lock()
+	defer l.countErrors.mu.Unlock()
+	next := map[int64]string{}
+	var unread []int64
+	for _, c := range counts {
+		if text, ok := l.countErrors.byID[c.ErrorID]; ok {
+			next[c.ErrorID] = text
+		} else {
+			unread = append(unread, c.ErrorID)
+		}
+	}
+	if err := l.store.eachFailure(ctx, unread, func(r *record) { next[r.id] = textlimit.Bytes(r.summary.Error, maxCountError) }); err != nil {
+		l.cfg.Log.DebugContext(ctx, "cannot read the errors of unresolved messages", "error", err)
+	}
+	for i, c := range counts {
+		counts[i].Error = next[c.ErrorID]
+	}
+	l.countErrors.byID = next
 }
 
 // deadLetterCounts caches the dead letters' counts by channel ID.
