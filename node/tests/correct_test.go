@@ -187,7 +187,9 @@ func TestCorrectionLimits(t *testing.T) {
 
 	c.post("/secret", wrongSKU)
 	id := c.unresolved()
-	c.send(id, `{"sku":`, "skipped")
+	if got := c.send(id, "{\n\"sku\" 1}", "skipped"); !strings.Contains(got.Error, "line 2, column 7") {
+		t.Errorf("invalid JSON got %+v", got)
+	}
 	rejected := func(in client.Resend, by *client.Client, status int) {
 		t.Helper()
 		_, err := by.Resend(t.Context(), in)

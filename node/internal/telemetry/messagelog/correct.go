@@ -120,12 +120,22 @@ func (l *Log) completeCorrection(c *trace.Correction, r *record, req actionReque
 	}
 	c.By, c.Edited = req.By, append([]byte{}, req.Correction.Input...)
 	if !c.Body {
-		if err := json.Unmarshal(c.Edited, new(json.RawMessage)); err != nil {
-			return nil, fmt.Errorf("the corrected input is not valid JSON: %w", err)
-		}
-		return c, nil
+		return c, checkEditedJSON(c.Edited)
 	}
 	return c, checkEditedBody(c, spec)
+}
+
+// checkEditedJSON rejects invalid JSON with the line and column of the error. Columns count characters, from 1.
+func checkEditedJSON(text []byte) error {
+	// The added space moves the error of an incomplete text behind its last character.
+	padded := append(slices.Clip(text), ' ')
+	syntax, invalid := errors.AsType[*json.SyntaxError](json.Unmarshal(padded, new(json.RawMessage)))
+	if !invalid {
+		return nil
+	}
+	before := padded[:max(syntax.Offset-1, 0)]
+	line, column := 1+bytes.Count(before, []byte("\n")), 1+utf8.RuneCount(before[bytes.LastIndexByte(before, '\n')+1:])
+	return fmt.Errorf("the corrected input is not valid JSON: line %d, column %d: %w", line, column, syntax)
 }
 
 var xmlEncoding = regexp.MustCompile(`^<\?xml[^>]*encoding=["']([^"']+)`)
@@ -143,6 +153,9 @@ func checkEditedBody(c *trace.Correction, spec *odb.ChannelSpec) error {
 	other := slices.IndexFunc(charsets, func(name string) bool { return !slices.Contains([]string{"", "utf-8", "utf8"}, strings.ToLower(name)) })
 	if other >= 0 && utf8.RuneCount(c.Edited) != len(c.Edited) {
 		return fmt.Errorf("the message is read as %.40s, so the corrected input must contain only ASCII characters", charsets[other])
+	}
+	if len(c.Edited) > 0 && payload.MediaOf(c.Type, spec.Body).Kind == payload.JSON {
+		return checkEditedJSON(bytes.TrimPrefix(c.Edited, []byte("\ufeff")))
 	}
 	return nil
 }
