@@ -41,6 +41,7 @@ type Batches struct {
 	ahead     *records.Record  // read, but too large for the previous batch
 	position  Position
 	opened    Position // where the document starts
+	schema    json.RawMessage
 	validator *service.Validator
 	scratch   []byte
 }
@@ -60,7 +61,7 @@ func (b *Batches) read() (records.Record, error) {
 	if err == io.EOF { //nolint:errorlint // a wrapped one means a truncated file
 		table, hasHeader := b.document.Reader.(records.Table)
 		if b.document.Reader = nil; hasHeader && b.position == b.opened {
-			err = cmp.Or(b.located(checkHeader(table.Columns(), b.validator)), err)
+			err = cmp.Or(b.located(checkHeader(table.Columns(), b.rules.Shape(b.schema), b.validator)), err)
 		}
 		return r, err
 	}
@@ -118,12 +119,14 @@ func ignoreEOF(err error) error {
 // the last one. The records of a batch that an error cuts short are not returned.
 func (b *Batches) Next(schema json.RawMessage, validator *service.Validator) (Batch, error) {
 	var list []records.Record
+	var document records.Document // b.document loses its reader after the last record
 	size := 0
-	b.validator = validator
+	b.schema, b.validator = schema, validator
 	for len(list) < b.size && (len(list) == 0 || b.document.Reader != nil) {
 		if err := b.open(); err != nil {
 			return Batch{}, cmp.Or(ignoreEOF(err), b.checkCount(), err)
 		}
+		document = b.document
 		r, err := b.read()
 		if ignoreEOF(err) != nil {
 			return Batch{}, err
@@ -138,7 +141,7 @@ func (b *Batches) Next(schema json.RawMessage, validator *service.Validator) (Ba
 		b.count(r)
 		list, size = append(list, r), size+len(r.Raw)
 	}
-	batch, err := b.rules.batchOf(b.document, list, schema, validator)
+	batch, err := b.rules.batchOf(document, list, schema, validator)
 	batch.Size, batch.End = size, b.position
 	return batch, b.located(err)
 }
@@ -176,8 +179,12 @@ func (r *Rules) batchOf(d records.Document, list []records.Record, schema json.R
 	if batch.Valid = len(list) - len(bad); len(bad) == 0 {
 		return batch, nil
 	}
+	hint := ""
+	if table, ok := d.Reader.(records.Table); ok {
+		hint = columnHint(table.Columns(), r.Shape(schema))
+	}
 	for i, record := range list {
-		if err := headerError(bad[i]); err != nil && format.Columns {
+		if err := headerError(bad[i], hint); err != nil && format.Columns {
 			return batch, err
 		}
 		if bad[i] != nil {

@@ -60,7 +60,8 @@ func TestTypedTables(t *testing.T) {
 		"wrong mark":      {german, "no;quantity;price\nA1;1;12.50\n", `/0/price: line 2, field price: "12.50" is not a number such as 1.249,50; the channel has csv.decimal=comma`},
 		"empty optionals": {german, "no;quantity;price;day\nA1;12.000;;\n", `[{"no":"A1","quantity":12000}]`},
 		"lines":           {odb.CSVRules{Skip: 2}, "Stock\n\nno;quantity\n\"A\n1\";1\n\n;2\n", `/1/no: line 7, field no: must have at least 1 character, but has 0`},
-		"header": {odb.CSVRules{}, "\nNO,quantity\nA,1\nB,x\nC,3\n", `/0: line 2 (header): missing required field "no"; /0: line 2 (header): unknown field "NO"; ` +
+		"header": {odb.CSVRules{}, "\nNO,quantity\nA,1\nB,x\nC,3\n", `/0: line 2 (header): missing required field "no"; ` +
+			`column names must match in case and spaces, but the header has "NO" instead of "no"; /0: line 2 (header): unknown field "NO"; ` +
 			`/1/quantity: line 4, field quantity: "x" is not an integer such as 1249`},
 		"title": {odb.CSVRules{}, "Stock list;;\nno;quantity;day\nA;1;\n", "csv.header: column 3 has a value on line 2, but no name; if line 1 is a title or comment, " +
 			"set the number of lines to skip above the header; see the channel setting csv.skip"},

@@ -25,6 +25,7 @@ type problems struct {
 	notation   bool                      // a channel setting would fix a mismatch
 
 	header map[string]bool // header problems that are listed
+	hint   string          // for the first of them; see columnHint
 	faults odb.Faults
 	more   int
 }
@@ -85,7 +86,7 @@ func (p *problems) check(input []byte, schema json.RawMessage) error {
 		return nil
 	}
 	if p.table != nil && len(p.table.Lines) == 0 {
-		if err := checkHeader(p.table.Columns, p.rules.prepared(schema).validator()); err != nil {
+		if err := checkHeader(p.table.Columns, p.rules.Shape(schema), p.rules.prepared(schema).validator()); err != nil {
 			return service.InvalidInput(p.rules.service, odb.Faults{{Message: err.Error()}}, 0)
 		}
 	}
@@ -105,6 +106,9 @@ func (p *problems) check(input []byte, schema json.RawMessage) error {
 // removes that instead, and returns how often it did.
 func (p *problems) validate(input []byte, schema json.RawMessage, report func(service.Violation)) (reworded int) {
 	last := ""
+	if p.table != nil {
+		p.hint = columnHint(p.table.Columns, p.rules.Shape(schema))
+	}
 	p.rules.prepared(schema).validator().Validate(input, func(v service.Violation) {
 		pointer := v.Pointer()
 		if reworded > 0 && pointer == last {
@@ -138,6 +142,7 @@ func (p *problems) add(v service.Violation) {
 			p.header = map[string]bool{}
 		}
 		p.header[v.Message], where = true, fmt.Sprintf("line %d (header): ", p.table.HeaderLine)
+		v.Message, p.hint = v.Message+p.hint, ""
 	case inRow && field == "":
 		where = fmt.Sprintf("line %d: ", p.table.Lines[index])
 	case inRow:

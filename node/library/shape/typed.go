@@ -265,6 +265,20 @@ func (s *Shape) Complete(value any, form bool) {
 	}
 }
 
+// Required lists the properties that an object must have, in the order of the schema. It returns
+// none for a nil Shape, or if the value may be one of several kinds of objects.
+func (s *Shape) Required() (names []string) {
+	if s == nil {
+		return nil
+	}
+	for _, name := range s.fields() {
+		if s.requires(name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // fields lists the properties of an object; none when there are several kinds of objects
 // that a value may be.
 func (s *Shape) fields() []string {

@@ -260,6 +260,8 @@ func TestFileFails(t *testing.T) {
 		"bad record":       {inBatches, "n\n1\n2\n3\nx\n", 1, []string{`line 5, field n: \"x\"`, "file.bad_records=reject", "2 earlier records", `"line": 5`}},
 		"nothing is valid": {rejecting, "n\nx\ny\nz\n", 0, []string{"no record is valid (3 rejected)", "line 2"}},
 		"wrong header":     {rejecting, "m\n1\n", 0, []string{"the columns do not match"}},
+		"header case":      {rejecting, " N \n1\n", 0, []string{`the header has \"N\" instead of \"n\"`}},
+		"header only":      {rejecting, "N\n", 0, []string{`the header has \"N\" instead of \"n\"`}},
 		"one line":         {rejecting, "Service unavailable", 0, []string{"the columns do not match"}},
 		"one line, whole":  {`,"file":{"settle":"0s"}`, "1,2\n", 0, []string{"the columns do not match"}},
 		"truncated":        {rejecting + `,"body":"json"`, `[{"n":1},{"n":2},{"n":3}`, 1, []string{"truncated"}},
