@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"strings"
 	"time"
 
 	"signalbox.internal/node/internal/connector"
@@ -94,7 +95,19 @@ func (s *link) connectFailure(err error) error {
 	case fromDB && !f.lost && f.sqlstate != "":
 		return errors.New("the database rejected the connection: " + s.hidden.Clean(f.message))
 	}
-	return errors.New("the database could not be reached: " + s.hidden.Clean(err.Error()))
+	return errors.New("the database could not be reached: " + s.hidden.Clean(withoutRepeats(err.Error())))
+}
+
+// withoutRepeats omits each line that repeats the end of the previous one. The PostgreSQL driver
+// reports one line per attempt, and attempts with and without TLS usually fail alike.
+func withoutRepeats(text string) string {
+	var lines []string
+	for line := range strings.Lines(text) {
+		if line = strings.TrimSpace(line); lines == nil || !strings.HasSuffix(lines[len(lines)-1], line) {
+			lines = append(lines, line)
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 // describe adds what the database told to the details of an error.

@@ -4,7 +4,11 @@ import (
 	"context"
 	"encoding/json"
 	"log/slog"
+	"net"
+	"strings"
 	"testing"
+
+	"github.com/jackc/pgx/v5"
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
@@ -52,5 +56,21 @@ func TestValuesOfGo(t *testing.T) {
 	_, err = db.Exec(ctx, statement{SQL: "select :a", Params: map[string]any{"a": struct{}{}}})
 	if service.AsError(err).Code != service.CodeArguments {
 		t.Errorf("a struct as parameter: %v", err)
+	}
+}
+
+func TestUnknownHostIsReportedOnce(t *testing.T) {
+	t.Parallel()
+	conf, err := postgresConfig(&odb.OutgoingSpec{Host: "db.invalid"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	conf.LookupFunc = func(_ context.Context, host string) ([]string, error) {
+		return nil, &net.DNSError{Name: host, Err: "no such host"}
+	}
+	_, err = pgx.ConnectConfig(t.Context(), conf)
+	got := (&link{dialect: postgresDialect(true)}).connectFailure(err).Error()
+	if strings.Count(got, "lookup db.invalid: no such host") != 1 {
+		t.Errorf("got %q, want the cause once", got)
 	}
 }
