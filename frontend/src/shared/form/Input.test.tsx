@@ -116,3 +116,11 @@ it.each([['Authorization', 'hunter2'], ['X-Own', 'secret:hunter2']])('the header
   expect([input(`/headers/${name}`).type, input(`/headers/${name}`).value]).toEqual(['password', 'hunter2'])
   expect(JSON.stringify(held.spec)).toBe(JSON.stringify({ headers: { [name]: want, Accept: 'text/csv' } }))
 })
+
+it('Add focuses the new input of a list', async () => {
+  const { box, input } = await form({ allow: { type: 'array', items: { type: 'string' } } }, {})
+  for (const pointer of ['/allow/0', '/allow/1']) {
+    await click([...box.querySelectorAll('button')].find((one) => one.textContent === 'Add') as HTMLElement)
+    expect(document.activeElement).toBe(input(pointer))
+  }
+})
