@@ -25,7 +25,7 @@ func csvText(label string, data []byte) (string, error) {
 	if err := checkNotContainer(data); err != nil {
 		return "", err
 	}
-	guess := label
+	guess := tableCharset(label, data)
 	if label == "" && len(data) > 3 {
 		switch [4]bool{data[0] == 0, data[1] == 0, data[2] == 0, data[3] == 0} {
 		case [4]bool{true, false, true, false}:

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"signalbox.internal/node/library/charset"
 	"signalbox.internal/node/library/fault"
 	"signalbox.internal/node/library/ordered"
 )
@@ -45,7 +44,7 @@ func NewCSVStream(r io.Reader, o CSVOptions, maxRow int) (*CSVStream, error) {
 	if err := o.check(); err != nil {
 		return nil, err
 	}
-	text, err := charset.NewReader(o.Charset, r)
+	text, err := newTableText(o.Charset, r)
 	if err != nil {
 		return nil, err
 	}
