@@ -52,7 +52,8 @@ function Steps({ cluster, timeline: { key, messages, calls, more, coverage, scop
 
 function Step({ cluster, message, calls }: { cluster: Cluster; message: Message; calls: Span[] }) {
   const { at, attempt = 1, error } = message
-  const facts = [message.resent && t('trace.resend'), attempt > 1 && t('trace.attempt', { n: attempt }), message.transport, message.service, message.node, took(message.took_ms)]
+  const facts = [message.resent && t('trace.resend'), message.corrected_by && `${t('correct.by')} ${message.corrected_by}`,
+    attempt > 1 && t('trace.attempt', { n: attempt }), message.transport, message.service, message.node, took(message.took_ms)]
   return (
     <li>
       <time className="small" dateTime={at} title={at}>{timeAs(at, { month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' })}</time>
