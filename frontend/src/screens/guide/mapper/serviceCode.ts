@@ -1,7 +1,7 @@
 // Generates src/main.ts: the service that maps its input and writes the results to the target.
 import { block, indent, literal } from './literal'
 import { type Field, isBatched, isMapped, type Mapping, recordsOf, type Target } from './model'
-import { statementOf } from './sql'
+import { type SQLTarget, statementOf } from './sql'
 import { delimiterOf, isCSVTarget } from './targets'
 
 /** Statements of the handler, with the SDK's names and the module-level code that they need. */
@@ -66,25 +66,29 @@ function requestOf({ method, path, operation }: Extract<Target, { kind: 'http' }
   ].join(', ')
 }
 
+function sqlDelivery(mapping: Mapping, target: SQLTarget): Part {
+  return {
+    imports: ['ServiceError'],
+    before: [`const statement = ${block('[', statementOf(target, mapping.fields).map(sqlLiteral), ']')}.join(" ");`, ''],
+    body: [
+      'try {',
+      `  if (rows.length > 0) ctx.conn.sql(${literal(mapping.connection)}).execMany(statement, rows);`,
+      '} catch (error) {',
+      '  if (!ServiceError.is(error, "sql_failed")) throw error;',
+      '  const { constraint, sqlstate } = (error.details ?? {}) as { constraint?: string; sqlstate?: string };',
+      '  // A retry cannot fix a constraint violation or an invalid value (SQLSTATE class 22).',
+      '  if (constraint === undefined && !sqlstate?.startsWith("22")) throw error;',
+      `  throw new ServiceError(${errorCode(mapping, 'invalid_row')}, error.message, 422, error.details);`,
+      '}',
+    ],
+  }
+}
+
 function delivery(mapping: Mapping): Part {
   const { target, fields } = mapping
   const connection = literal(mapping.connection)
   switch (target.kind) {
-    case 'sql': return {
-      imports: ['ServiceError'],
-      before: [`const statement = ${block('[', statementOf(target, fields).map(sqlLiteral), ']')}.join(" ");`, ''],
-      body: [
-        'try {',
-        `  if (rows.length > 0) ctx.conn.sql(${connection}).execMany(statement, rows);`,
-        '} catch (error) {',
-        '  if (!ServiceError.is(error, "sql_failed")) throw error;',
-        '  const { constraint, sqlstate } = (error.details ?? {}) as { constraint?: string; sqlstate?: string };',
-        '  // A retry cannot fix a constraint violation or an invalid value (SQLSTATE class 22).',
-        '  if (constraint === undefined && !sqlstate?.startsWith("22")) throw error;',
-        `  throw new ServiceError(${errorCode(mapping, 'invalid_row')}, error.message, 422, error.details);`,
-        '}',
-      ],
-    }
+    case 'sql': return sqlDelivery(mapping, target)
     case 'http': return {
       imports: ['hash', 'ServiceError', 'uuid'],
       body: [
