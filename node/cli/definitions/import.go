@@ -99,7 +99,7 @@ func newImportZato(a *app) *cobra.Command {
 		Long: importZatoLong,
 		Example: `  signalbox import zato enmasse.yaml --dry-run
   signalbox import zato myproject
-  signalbox import zato myproject --exclude '*.zip' --exclude src/old --user-config stock=settings.ini
+  signalbox import zato myproject --exclude '*.zip' --user-config stock=settings.ini
   signalbox import zato services enmasse.yaml --user-config user-conf --profile 3.0
   signalbox import zato enmasse.yaml --map crm.get-customer=crm.customer
   signalbox import zato security.yaml channels.json --service-map services.yaml

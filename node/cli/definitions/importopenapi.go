@@ -45,7 +45,7 @@ func newImportOpenAPI(a *app) *cobra.Command {
 		Use: "openapi FILE DIR", Short: "Create a connection and a typed client from an OpenAPI document",
 		Long: importOpenAPILong,
 		Example: `  signalbox import openapi carrier.yaml --name carrier shipping
-  signalbox import openapi erp.json --name erp --url https://erp.example.com/api --security erp.key orders
+  signalbox import openapi erp.json --name erp --url https://erp.example --security erp.key orders
   signalbox import openapi erp.json --name erp --client-only orders`,
 		Args: command.Args(2, 2, "FILE DIR"),
 		RunE: func(cmd *cobra.Command, given []string) error {
