@@ -196,12 +196,15 @@ func wantWholeTraces(t *testing.T, nodes []*nodetest.Node) {
 	wantTimeline(t, entry, "last", "accept done", "shipments", "ship done", "carrier POST /ship/2 200")
 	stored := 0
 	for i := range orders {
-		found, err := nodes[0].API.Trace(t.Context(), fmt.Sprint("order-", i))
-		hop := slices.ContainsFunc(found.Spans, func(s client.Span) bool { return s.Kind == "hop" })
-		if whole := len(found.Messages) == 2 && hop; err != nil || !whole && len(found.Spans) > 0 {
-			t.Errorf("order-%d has %d messages, and a hop: %v; %v", i, len(found.Messages), hop, err)
-		}
-		stored += len(found.Messages) / 2
+		testkit.Succeeds(t, func() error { // deliveries run concurrently, so one can finish after the last order's
+			found, err := nodes[0].API.Trace(t.Context(), fmt.Sprint("order-", i))
+			hop := slices.ContainsFunc(found.Spans, func(s client.Span) bool { return s.Kind == "hop" })
+			if whole := len(found.Messages) == 2 && hop; err != nil || !whole && len(found.Spans) > 0 {
+				return fmt.Errorf("order-%d has the messages %+v, and a hop: %v: %w", i, found.Messages, hop, err)
+			}
+			stored += len(found.Messages) / 2
+			return nil
+		})
 	}
 	if stored == 0 {
 		t.Error("no trace was stored")

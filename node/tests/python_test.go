@@ -43,8 +43,14 @@ func TestEveryOperationHasAPythonBinding(t *testing.T) {
 		text, _ := fs.ReadFile(python.Files(), file)
 		sdk = append(sdk, text...)
 	}
+	kvdb, _ := fs.ReadFile(python.Files(), "signalbox/zato/kvdb.py")
+	onlyForZato := map[string]bool{"kv.addField": true, "kv.removeItems": true, "kv.ttl": true}
 	for _, name := range names {
-		if !regexp.MustCompile(`(run|host|send)\(\s*"` + regexp.QuoteMeta(name) + `"`).Match(sdk) {
+		source := sdk
+		if onlyForZato[name] {
+			source = kvdb
+		}
+		if !regexp.MustCompile(`(run|host|send)\(\s*"` + regexp.QuoteMeta(name) + `"`).Match(source) {
 			t.Errorf("no function in node/sdk/python/signalbox runs the operation %s", name)
 		}
 	}
