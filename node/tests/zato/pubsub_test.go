@@ -10,12 +10,30 @@ import (
 	"signalbox.internal/node/nodetest"
 )
 
-const pubsubServices = `from zato.server.service import Service
+const pubsubServices = `import json
+from dataclasses import dataclass
+from zato.server.service import Model, Service
+
+@dataclass(init=False)
+class Event(Model):
+    id: str
+
+class Show(Service):
+    name = 'p.show'
+    def handle(self):
+        payload = self.request.payload
+        self.kvdb.conn.rpush('seen', 'Event:' + payload.id if isinstance(payload, Event) else 'shown:' + repr(payload))
+
+class Declared(Service):
+    name = 'p.declared'
+    input = 'id'
+    def handle(self):
+        self.kvdb.conn.rpush('seen', 'declared:' + self.request.input.id)
 
 class Record(Service):
     name = 'p.record'
     def handle(self):
-        self.kvdb.conn.rpush('seen', str(self.request.payload['id']))
+        self.kvdb.conn.rpush('seen', json.loads(self.request.payload)['id'])
 
 class Run(Service):
     name = 'p.run'
@@ -23,6 +41,9 @@ class Run(Service):
         step = self.request.http.GET['step']
         if step == 'later':
             self.publish('p.record', {'id': 'later'})
+        elif step == 'forms':
+            self.publish('p.show', Event.from_dict({'id': 'model'}))
+            self.publish('p.declared', {'id': 'x'})
         elif step == 'typo':
             self.publish('p.recrod', {'id': 'typo'})
         elif step == 'own':
@@ -64,6 +85,7 @@ pubsub_permission:
 pubsub_subscription:
   - {security: erp, delivery_type: pull, topic_list: [orders.new]}
   - {security: shop, delivery_type: push, push_service: p.record, topic_list: [orders.new]}
+  - {security: shop, delivery_type: push, push_service: p.show, topic_list: [orders.shown]}
   - {security: shop, delivery_type: push, push_rest_endpoint: hook, topic_list: [orders.new]}
 `
 
@@ -108,6 +130,16 @@ func TestPublishSubscribeAfterOneImport(t *testing.T) {
 		s.want("GET", "/run?step=later", "", 200, "")
 	}
 	s.await("/run?step=seen", "later later")
+	s.want("GET", "/run?step=forms", "", 200, "")
+	s.want("POST", "/pubsub/topic/orders.shown", `{"data":"123"}`, 200, "msg_id", login("shop")...)
+	for _, form := range []string{"Event:model", "declared:x", "shown:'123'"} {
+		s.await("/run?step=seen", form)
+	}
+	// A channel that an earlier release imported has no variable, and importing again does not add one.
+	s.run("delete variable zato.channel.orders.shown.p.show", 0)
+	s.run(command, 0, "nothing to change")
+	s.want("POST", "/pubsub/topic/orders.shown", `{"data":{"a":1}}`, 200, "msg_id", login("shop")...)
+	s.await("/run?step=seen", "shown:{'a': 1}")
 	s.want("GET", "/run?step=typo", "", 503, "topic.no_subscription")
 	s.want("GET", "/run?step=own", "", 200, "[['high'], ['low', 'high'], []]")
 

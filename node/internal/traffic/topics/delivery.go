@@ -48,7 +48,7 @@ func (t *leaseTerm) newDelivery(m odb.Queued) *connector.Delivery {
 		return d
 	}
 	d.Meta = map[string]any{"topic": map[string]any{"name": h.Topic, "key": h.Key, "published": h.Published.Format(time.RFC3339Nano)}}
-	if t.channel.S.Topic.PushTo != "" {
+	if t.channel.S.Topic.PushTo != "" || h.Zato != nil && h.Zato.DataClass != "" {
 		d.Meta[PushMeta] = messageOf(h, seq, nil)
 	}
 	if limit := t.channel.S.MaxBody; int64(len(body)) > int64(limit) {

@@ -16,8 +16,8 @@ import (
 const (
 	// serviceTopicPrefix starts the name of the topic and channel that deliver what is published to a service's name.
 	serviceTopicPrefix = "zato.s.to."
-	// PushMeta is the key in [service.Message.Meta] under which a channel with topic.push_to passes a
-	// [Message] without its body.
+	// PushMeta is the key in [service.Message.Meta] under which a channel passes a [Message] without its
+	// body, if the channel has topic.push_to or the message has a DataClass.
 	PushMeta = "zato"
 
 	defaultPriority = 5
@@ -35,7 +35,8 @@ type Properties struct {
 	ExtClientID string `json:"ext_client_id,omitempty"`
 	PubTime     string `json:"pub_time,omitempty"` // as the publisher stated it
 	Publisher   string `json:"publisher,omitempty"`
-	External    bool   `json:"external,omitempty"` // the publisher is an API client, not a service
+	DataClass   string `json:"data_class,omitempty"` // the module and name of the published model
+	External    bool   `json:"external,omitempty"`   // the publisher is an API client, not a service
 }
 
 // Message is a stored message as Zato's API presents it.

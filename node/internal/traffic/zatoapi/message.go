@@ -80,7 +80,7 @@ func envelope(m topics.Message, subKey string) object {
 func record(m topics.Message) object {
 	text, out := serialized(m), attributes(m, isoLayout)
 	out["data"], out["data_size"], out["data_preview"] = text, size(text), fmt.Sprintf("%.*s", previewLength, text)
-	out["data_class"], out["sequence_id"] = "", m.Seq
+	out["data_class"], out["sequence_id"] = m.DataClass, m.Seq
 	addIfSet(out, map[string]string{"publisher": m.Publisher, "cid": m.CID})
 	return out
 }

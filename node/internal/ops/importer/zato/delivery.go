@@ -7,20 +7,35 @@ import (
 	"signalbox.internal/odb"
 )
 
-// deliveryPrefix starts the name of the variable that tells a Zato service how a file or mail channel
-// passed its input in Zato. The value is a list of KEY=VALUE, which delivery.py in the Python SDK reads.
+// deliveryPrefix starts the name of the variable that tells a Zato service how a file, mail or topic
+// channel passed its input in Zato. The value is a list of KEY=VALUE, which delivery.py in the Python SDK reads.
 const deliveryPrefix = "zato.channel."
 
 // deliverAsZato makes a channel pass its input in Zato's form, and reports whether the service expects
 // that: it must be Python code, and not a replacement.
 func (c *converter) deliverAsZato(j *job, settings ...string) bool {
+	if !c.setDelivery(j, settings) {
+		return false
+	}
+	j.set("body", "blob")
+	return true
+}
+
+// deliverAsText makes a topic channel pass its data unparsed, as Zato 4.1 does. An existing channel without
+// the variable continues to pass parsed data, because its service may rely on that.
+func (c *converter) deliverAsText(j *job) {
+	if !c.exists("channel", j.as) || c.exists(odb.KindVariable, deliveryPrefix+j.as) {
+		c.setDelivery(j, []string{"input=text"})
+	}
+}
+
+func (c *converter) setDelivery(j *job, settings []string) bool {
 	if !c.callsPython(j) || j.spec["service"] != j.text("service") {
 		return false
 	}
 	if odb.CheckName(deliveryPrefix+j.as) != nil {
 		j.leave("shorten it and import again", "its name is too long")
 	}
-	j.set("body", "blob")
 	j.delivery = settings
 	return true
 }

@@ -49,6 +49,9 @@ func (c *converter) subscription(j *job) {
 	}
 	j.o.attrs["service"] = name
 	c.source(j, "topic")
+	if j.text("push_service", "push_service_name") != "" && connection == "" {
+		c.deliverAsText(j)
+	}
 	j.set("topic.name", importer.CleanName(j.text("topic_name")))
 	if j.o.paused() {
 		j.set("enabled", false)

@@ -33,6 +33,10 @@ def _declaration(runner: "Runner", file: str, line: int) -> Declaration:
             from . import delivery
 
             return delivery.run(runner, scope)
+        if call.channel == "topic" and runner.profile == "4.1":
+            from . import delivery
+
+            return delivery.push(runner, scope)
         return runner.run(scope)
 
     return Declaration(runner.name, handle, file, line, runner.spec)

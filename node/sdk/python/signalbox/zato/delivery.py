@@ -1,13 +1,15 @@
-"""Passes the files and mail of imported channels to services in the form that Zato does.
+"""Passes the files, mail and topic messages of imported channels to services in the form that Zato does.
 
-The channel passes a blob, and the variable zato.channel.NAME describes the form. See delivery.go in the importer.
+The variable zato.channel.NAME describes the form. See delivery.go in the importer.
 """
 
 import csv
 import importlib
+import importlib.util
 import io
 import json
 import posixpath
+import sys
 import traceback
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
@@ -17,8 +19,9 @@ from typing import TYPE_CHECKING, Any
 from .. import dbapi
 from ..blob import Blob
 from ..errors import ServiceError
+from ..runtime import faults
 from ..schema import convert
-from . import facades, imap
+from . import facades, imap, models
 from .bunch import Bunch
 from .scope import Handoff, Scope
 
@@ -27,6 +30,7 @@ if TYPE_CHECKING:
 
 _UNSET = "not-set"
 _MAX_HANDLE = 4096
+_SERVICE_TOPIC = "zato.s.to."  # see serviceTopicPrefix in package topics
 
 
 @dataclass
@@ -138,3 +142,37 @@ def run(runner: "Runner", scope: Scope) -> bytes:
         with dbapi.closing_all():
             runner.run(replace(scope, handoff=Handoff(payload, {})))
     return b"null"
+
+
+def _model(name: str) -> Any:
+    """Returns the model of a message, or None. The publisher chooses the name, so only the package's modules are imported."""
+    module, _, cls = name.rpartition(".")
+    try:
+        if module not in sys.modules:
+            top = importlib.util.find_spec(module.partition(".")[0])
+            if not top or not any(map(faults.relative, [top.origin, *(top.submodule_search_locations or ())])):
+                return None
+        found = getattr(importlib.import_module(module), cls, None)
+    except (ImportError, ValueError):
+        return None
+    return found if isinstance(found, type) and issubclass(found, models.Model) else None
+
+
+def push(runner: "Runner", scope: Scope) -> bytes:
+    """Runs a call from a topic channel. Zato 4.1 passes the published model, or else the data as text."""
+    message = scope.run("call.message", None)
+    if not message:
+        return runner.run(scope)
+    channel = message["source"]
+    if not channel.startswith(_SERVICE_TOPIC) and (_settings(scope, channel) or {}).get("input") != "text":
+        return runner.run(scope)
+    payload, declared = json.loads(scope.input), runner.declaration.input.model
+    name = message.get("zato", {}).get("data_class")
+    if name and (model := _model(name)):
+        payload = models.read(model, payload, scope.cid)
+    elif declared and not models.is_model(declared):  # a list of models is read from parsed data
+        return runner.run(scope)
+    elif not isinstance(payload, str):
+        payload = json.dumps(payload)
+    with dbapi.closing_all():
+        return runner.run(replace(scope, handoff=Handoff(payload, {})))

@@ -7,6 +7,7 @@ from typing import Any
 from .. import codec
 from . import values
 from .bunch import Bunch
+from .models import Model
 from .outgoing import Store, clean_name
 from .scope import Scope
 from .unsupported import Partial
@@ -41,6 +42,8 @@ class PubSub(Partial):
         options = codec.given(id=keywords.get("msg_id"), key=keywords.get("group_id"))
         zato = {name: str(keywords[name]) for name in _TEXTS if keywords.get(name)} | {"topic": topic_name}
         zato = {"correl_id": str(keywords["cid"]), **zato} if keywords.get("cid") else zato
+        if isinstance(data, Model):
+            zato["data_class"] = f"{type(data).__module__}.{type(data).__qualname__}"
         numbers = {name: int(keywords[name]) for name in ("priority", "expiration") if keywords.get(name) is not None}
         message = {"topic": clean_name(topic_name), "body": body, "zato": {**zato, **numbers}, **options}
         return MessageID(self._scope.run("topic.publish", message)["id"])

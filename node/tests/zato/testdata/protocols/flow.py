@@ -1,3 +1,5 @@
+import json
+
 from zato.server.service import Service
 
 
@@ -13,7 +15,7 @@ class Forward(Service):
 
     def handle(self):
         assert self.channel.type == "publish"
-        self.outgoing.amqp.send(self.request.payload, "Broker", "/", "orders", headers={"tenant": "acme"})
+        self.outgoing.amqp.send(json.loads(self.request.payload), "Broker", "/", "orders", headers={"tenant": "acme"})
 
 
 class Store(Service):
