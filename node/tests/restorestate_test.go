@@ -7,10 +7,13 @@ import (
 	"path/filepath"
 	"runtime"
 	"testing"
+	"time"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/sqldb"
 )
 
 const stockServices = `import { service } from "@signalbox/sdk";
@@ -78,5 +81,34 @@ func TestRestoreKeepsSharedState(t *testing.T) {
 	}
 	if got := reserve(t, nodetest.Start(t, nodetest.Options{Dir: done.Config.Dir}), "known"); got.Count != 8 || got.Fence <= known.Fence {
 		t.Errorf("from the stopped node: got %+v after %+v, want the count 8 and a higher fence", got, known)
+	}
+}
+
+// A restored node does not wait for the leases of the old cluster.
+func TestRestoreReleasesLeases(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	take := func(dsn string) odb.Lease {
+		t.Helper()
+		db, err := sqldb.Open(t.Context(), sqldb.Config{DSN: dsn})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer func() { _ = db.Close() }()
+		lease, err := db.TakeLease(t.Context(), "example", "holder", time.Hour)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return lease
+	}
+	source := "sqlite:" + filepath.Join(t.TempDir(), "odb.sqlite")
+	old := take(source)
+	file, _ := backUp(t, nodetest.Start(t, nodetest.Options{Settings: map[string]string{"cluster": "acme", "odb": source}}))
+	done, err := recovery.Restore(t.Context(), recovery.RestoreConfig{File: file, Passphrase: phrase, Dir: filepath.Join(t.TempDir(), "node")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if lease := take(done.Config.ODB); lease.Term <= old.Term {
+		t.Errorf("got the term %d after %d, want a higher one", lease.Term, old.Term)
 	}
 }

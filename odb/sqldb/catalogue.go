@@ -152,6 +152,7 @@ var catalogue = withDurable([statements]sqlText{
 
 	highestLock:  {all: `SELECT MAX(term) FROM odb_lease WHERE name LIKE 'lock/%'`},
 	advanceLocks: {all: `UPDATE odb_lease SET term = ? WHERE name LIKE 'lock/%'`},
+	expireLeases: {all: `UPDATE odb_lease SET expires_us = 0 WHERE expires_us > {NOW}`},
 
 	lockAuditHead: {all: `UPDATE odb_audit_head SET seq = seq WHERE id = 1`},
 	readAuditHead: {all: `SELECT seq, hash, {NOW} FROM odb_audit_head WHERE id = 1`},

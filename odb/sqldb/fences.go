@@ -22,6 +22,15 @@ func (db *DB) AdvanceFences(ctx context.Context, margin, floor int64) error {
 	})
 }
 
+// ExpireLeases makes every lease and lock available at once, and retains their terms. No node may be
+// using the database.
+func (db *DB) ExpireLeases(ctx context.Context) error {
+	return db.change(ctx, "expire leases", "", func(t *tx) error {
+		_, err := t.run(expireLeases)
+		return err
+	})
+}
+
 // seedLockFloor creates the row whose term is the starting point of new locks.
 func (t *tx) seedLockFloor() error {
 	_, known, err := t.lease(odb.LockPrefix)

@@ -105,6 +105,7 @@ const (
 	raiseLocks
 	highestLock
 	advanceLocks
+	expireLeases
 	dropLock
 
 	lockAuditHead

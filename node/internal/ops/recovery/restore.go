@@ -242,6 +242,9 @@ func (r *restorer) fill(ctx context.Context, store *sqldb.DB) error {
 		now := time.Now()
 		err = store.AdvanceFences(ctx, fenceMargin(r.sum.MadeAt, now), fenceFloor(now))
 	}
+	if err == nil { // their holders use another database, so waiting would not exclude them
+		err = store.ExpireLeases(ctx)
+	}
 	if err == nil {
 		err = autobackup.PauseAll(ctx, store)
 	}
