@@ -2,6 +2,7 @@ package services
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -80,6 +81,22 @@ func explainMissing(ctx context.Context, c *client.Client, name string, err erro
 	return err
 }
 
+// detailsText returns a service's own validation errors as one line each, and other details as JSON.
+func detailsText(p *client.Problem) string {
+	var faults []map[string]string
+	if p.Code != "invalid_input" || json.Unmarshal(p.Details, &faults) != nil || len(faults) == 0 {
+		return string(p.Details)
+	}
+	lines := make([]string, len(faults))
+	for i, f := range faults {
+		if len(f) != 2 || f["pointer"] == "" || f["message"] == "" {
+			return string(p.Details)
+		}
+		lines[i] = f["pointer"] + ": " + f["message"]
+	}
+	return strings.Join(lines, "\n         ")
+}
+
 // invokeFailed tells a service's error with all that the API knows of it. The
 // exit code of an error that the service gave is 1 whatever its code.
 func (a *app) invokeFailed(name string, err error) error {
@@ -90,7 +107,7 @@ func (a *app) invokeFailed(name string, err error) error {
 	var b strings.Builder
 	for _, part := range []struct{ label, text string }{
 		{"code", p.Code},
-		{"details", string(p.Details)},
+		{"details", detailsText(p)},
 		{"cause", p.Cause},
 		{"stack", p.Stack},
 		{"cid", p.CID},

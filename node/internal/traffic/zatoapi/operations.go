@@ -57,8 +57,12 @@ func (a *restAPI) decode(ctx context.Context, c *service.Call, op string, raw js
 	if err := service.DecodeArgs(op, raw, &in); err != nil {
 		return nil, err
 	}
+	method := op // as the service called it
+	if op == "pubsub.peek" || op == "pubsub.pull" {
+		method = "pubsub.get_messages"
+	}
 	invalid := func(format string, args ...any) error {
-		return service.Errorf(http.StatusInternalServerError, service.CodeArguments, op+": "+format, args...)
+		return service.Errorf(http.StatusInternalServerError, service.CodeArguments, method+": "+format, args...)
 	}
 	if err := checkTopic(in.Topic); err != nil && op != "pubsub.peek" {
 		return nil, invalid("%s", service.AsError(err).Message)

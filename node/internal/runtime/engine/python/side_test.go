@@ -81,6 +81,19 @@ func TestThreads(t *testing.T) {
 	r.logged(`level=ERROR msg="Python service logged after its call ended" component=python package=demo service=leaves cid=cid-1 message="later canceled"`)
 }
 
+func TestUncaughtExceptionInThread(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, python.Config{}).deploy(source("a.py", `import threading
+from signalbox import service
+@service("f")
+def f(ctx):
+    thread = threading.Thread(target=lambda: 1 / 0)
+    thread.start()
+    thread.join()`))
+	r.must("f", "null")
+	r.logged(`cid=cid-1 message="uncaught exception in a thread: ZeroDivisionError: division by zero at a.py:5"`)
+}
+
 const zatoPool = `import multiprocessing
 from zato.server.service import Service
 class Pool(Service):

@@ -75,7 +75,16 @@ def _skip_breakpoint(*_: Any, **__: Any) -> None:
     _write("warn", f"breakpoint() at {at} is ignored because a worker has no terminal; debug the service in a test under pytest")
 
 
+def _thread_failed(failure: threading.ExceptHookArgs) -> None:
+    """Logs one record. The default hook would print each line of the traceback separately."""
+    if (error := failure.exc_value) is not None and not isinstance(error, SystemExit):
+        thread = failure.thread.name if failure.thread else ""
+        message = "; caused by ".join(map(faults.located, (error, *faults.causes(error))))
+        _write("error", "uncaught exception in a thread: " + message, thread=thread, stack=faults.chained_stack(error))
+
+
 def install() -> None:
+    threading.excepthook = _thread_failed
     sys.breakpointhook = _skip_breakpoint
     stdout, stderr = (_Stream(io.FileIO(fd, "w", closefd=False), encoding="utf-8") for fd in (1, 2))
     stderr.level = "warn"
