@@ -69,9 +69,14 @@ _encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",",
 _decode = json.JSONDecoder(parse_float=_fraction).decode
 
 
-def dumps(value: Any) -> bytes:
-    """Returns UTF-8 JSON. Decimal, date, time, UUID and bytes (as Base64) become strings."""
+def dumps(value: Any, *, masked: bool = False) -> bytes:
+    """Returns UTF-8 JSON. Decimal, date, time, UUID and bytes (as Base64) become strings.
+
+    A secret that its pydantic model masks is a TypeError, unless `masked` allows it, as for results and logs.
+    """
     text = _encode(value)
+    if not masked and foreign.MASK in text and (secret := next(foreign.secrets(value), None)):
+        raise TypeError(f"the field {secret[0]} is a secret and would be written as asterisks; pass its get_secret_value() in a dict")
     if _MARK in text:
         text = _MARKED.sub(r"\1", text)
     return text.encode("utf-8", "backslashreplace")  # a lone surrogate becomes its JSON escape

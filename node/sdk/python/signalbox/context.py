@@ -5,7 +5,7 @@ from datetime import timedelta
 from functools import cached_property, partial
 from typing import Any, Literal, ParamSpec, TypeVar, overload
 
-from . import blob, parallel, state
+from . import blob, foreign, parallel, state
 from .codec import Duration, duration, given
 from .declaration import Service
 from .host import Host
@@ -197,4 +197,9 @@ def _name(target: str | Service[..., Any]) -> str:
 
 
 def _typed(target: str | Service[..., Any], result: Any) -> Any:
-    return result if isinstance(target, str) else target.output[1](result)
+    if isinstance(target, str):
+        return result
+    value = target.output[1](result)
+    if field := foreign.masked_field(value, result):
+        raise TypeError(f"{target.name} has run, but the secret {field} is masked in its result; declare it as str, or omit it")
+    return value

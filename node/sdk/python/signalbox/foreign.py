@@ -1,10 +1,14 @@
 """Recognizes and converts the values of pydantic and NumPy without importing either."""
 
+import dataclasses
 import json
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator, Mapping
 from decimal import Decimal
 from typing import Any
+
+MASK = "**********"
+"""What pydantic writes instead of a secret."""
 
 
 def is_model(cls: Any) -> bool:
@@ -34,6 +38,30 @@ def dump_model(model: Any, number: Callable[[Decimal], Any]) -> Any:
         return from_numpy(value) if is_numpy(value) else model.__json_encoder__(value)
 
     return json.loads(model.json(by_alias=True, encoder=encode))
+
+
+def secrets(value: Any, name: Any = "the value") -> Iterator[tuple[Any, Any]]:
+    """Returns the field name and content of each SecretStr or SecretBytes, at any depth."""
+    if isinstance(value, str | int | float | None):
+        return
+    if hasattr(type(value), "get_secret_value"):
+        yield name, value.get_secret_value()
+    elif isinstance(value, list | tuple | set | frozenset):
+        for item in value:
+            yield from secrets(item, name)
+    elif dataclasses.is_dataclass(type(value)):
+        for field in dataclasses.fields(value):
+            yield from secrets(getattr(value, field.name, None), field.name)
+    elif isinstance(value, Mapping) or is_model(type(value)):
+        for key, item in (value if isinstance(value, Mapping) else vars(value)).items():
+            yield from secrets(item, key)
+
+
+def masked_field(value: Any, source: Any) -> Any:
+    """Returns the name of a secret that holds only asterisks in a value that was read from the parsed JSON `source`."""
+    if "pydantic" not in sys.modules or MASK not in repr(source):
+        return None
+    return next((name for name, content in secrets(value) if content in (MASK, MASK.encode())), None)
 
 
 def is_numpy(value: Any) -> bool:

@@ -77,7 +77,7 @@ def _culprit(value: Any, parents: set[int]) -> Mismatch | None:
     parts = dict(enumerate(value)) if isinstance(value, _ARRAYS) else _properties(value)
     if parts is None:
         try:
-            codec.dumps(value)
+            codec.dumps(value, masked=True)
         except (TypeError, ValueError) as error:
             return Mismatch(f"{value} is not a JSON number" if isinstance(value, float | Decimal) else str(error))
         return None
@@ -93,7 +93,7 @@ def _culprit(value: Any, parents: set[int]) -> Mismatch | None:
 def encode(service: str, value: Any) -> bytes:
     """Returns the JSON of a result, or raises invalid_output with the path of the part that has none."""
     try:
-        return codec.dumps(value)
+        return codec.dumps(value, masked=True)
     except (TypeError, ValueError) as error:
         found = _culprit(value, set()) or Mismatch(str(error))
     raise ServiceError("invalid_output", f"the output of {service} cannot be encoded as JSON: {found}", 500, found.details)

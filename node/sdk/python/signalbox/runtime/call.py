@@ -94,9 +94,10 @@ class Call:
 
     def _log(self, line: dict[str, Any]) -> None:
         try:
-            data = codec.dumps(line)
+            data = codec.dumps(line, masked=True)
         except (TypeError, ValueError):  # logging must not fail a call
-            data = codec.dumps({**line, "fields": {str(name): _loggable(value) for name, value in line["fields"].items()}})
+            fields = {str(name): _loggable(value) for name, value in line["fields"].items()}
+            data = codec.dumps({**line, "fields": fields}, masked=True)
         if len(data) > 1 << 20:
             data = codec.dumps({"level": line["level"], "message": line["message"][: 1 << 16] + " (truncated)"})
         try:
@@ -112,7 +113,7 @@ class Call:
 
 def _loggable(value: Any) -> Any:
     try:
-        codec.dumps(value)
+        codec.dumps(value, masked=True)
     except (TypeError, ValueError):
         return repr(value)
     return value

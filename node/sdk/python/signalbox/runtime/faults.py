@@ -91,7 +91,7 @@ def encode(error: BaseException) -> bytes:
     if isinstance(error, ServiceError):
         try:
             own = {"kind": "service", "code": error.code, "message": error.message, "status": error.status, "details": error.details}
-            return codec.dumps({**fault, **own})
+            return codec.dumps({**fault, **own}, masked=True)
         except Exception as reason:
             fault["causes"].append(f"the error cannot be returned: {text(reason)}")
     return codec.dumps(fault)

@@ -26,8 +26,8 @@ _JOB = {"name": "test", "run": "test-0001", "planned": "2026-01-01T00:00:00Z", "
 _USER = {"security": "test", "name": "test"}
 
 
-def _copy(value: Any) -> Any:
-    return codec.loads(codec.dumps(value))
+def _copy(value: Any, masked: bool = False) -> Any:
+    return codec.loads(codec.dumps(value, masked=masked))
 
 
 def _lookup(fakes: Mapping[str, Any] | None, name: str, what: str, option: str) -> Any:
@@ -158,7 +158,7 @@ class FakeContext(Context):
         return result
 
     def _run(self, operation: str, arguments: Any) -> Any:
-        arguments = _copy(arguments)
+        arguments = _copy(arguments, masked=operation == "log")
         fake = self._fakes.get(operation)
         if fake is None and isinstance(arguments, dict) and "connection" in arguments:
             fake = partial(self._generated, operation)
@@ -167,7 +167,7 @@ class FakeContext(Context):
         if not operation.startswith("call."):
             self.calls.append((operation, arguments))
         try:
-            result = _copy(fake(arguments))
+            result = _copy(fake(arguments), masked=operation == "invoke")
         except ServiceError as error:
             self._count(operation, arguments, error={"code": error.code, "status": error.status or 0, "details": error.details})
             raise
@@ -205,6 +205,6 @@ def _call(service: Service[..., R], input: Any, ctx: Context) -> R:
     finally:
         host.current.reset(token)
         ctx.service = caller
-    encode(service.name, result)
-    node("test.check", {"service": service.name, "schema": service.output[0], "value": result, "side": "output"})
+    encoded = codec.loads(encode(service.name, result))
+    node("test.check", {"service": service.name, "schema": service.output[0], "value": encoded, "side": "output"})
     return result

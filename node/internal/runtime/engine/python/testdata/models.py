@@ -7,7 +7,7 @@ from enum import Enum
 from typing import Any, Literal, Optional
 
 import numpy
-from pydantic import VERSION, BaseModel, Field, constr
+from pydantic import VERSION, BaseModel, Field, SecretStr, constr
 
 from signalbox import Context, service
 
@@ -99,6 +99,29 @@ class Total:
 @service("total")
 def total(ctx: Context) -> Total:
     return Total(numpy.arange(4).sum())
+
+
+class Login(BaseModel):
+    password: SecretStr
+
+
+@service("login")
+def login(ctx: Context, value: Login) -> Login:
+    ctx.log.info("login", value=value)
+    return value
+
+
+@service("length")
+def length(ctx: Context, value: Login) -> int:
+    return len(value.password.get_secret_value())
+
+
+@service("secret")
+def secret(ctx: Context, how: str) -> Any:
+    value, plain = Login(password="abc"), {"password": "abc"}
+    if how == "plain":
+        return ctx.invoke(length, plain)
+    return ctx.invoke(length, value) if how == "model" else ctx.invoke(login, plain)
 
 
 @service("arrays")
