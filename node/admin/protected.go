@@ -6,6 +6,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/odb"
 )
 
@@ -97,6 +98,11 @@ func (a *API) mayPlan(c *call, docs []odb.Document) error {
 func (a *API) seal(kind, name string, spec, current odb.Spec) error {
 	if s, ok := spec.(*odb.BackupSpec); ok && s.Passphrase.Clear() != "" {
 		if err := backup.CheckPassphrase(s.Passphrase.Clear()); err != nil {
+			return err
+		}
+	}
+	if s, ok := spec.(*odb.UserConfigSpec); ok {
+		if err := engine.CheckUserConfig(s.Content.Clear()); err != nil {
 			return err
 		}
 	}

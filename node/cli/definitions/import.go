@@ -30,9 +30,9 @@ what was imported, changed and skipped.`,
 }
 
 const importZatoLong = `Converts Zato enmasse files (YAML or JSON, versions 2.x to 4.x, with their
-includes) to definitions: security, REST channels, outgoing REST and SQL
-connections, caches and scheduler jobs. They are applied atomically, as one
-revision.
+includes) to definitions: security, channels (REST, SOAP, WebSocket, AMQP, Kafka,
+IMAP and file transfer), outgoing connections, publish/subscribe, caches and
+scheduler jobs. They are applied atomically, as one revision.
 
 If a PATH is a folder or a .py file, it is the project's code, which is deployed
 as a Python package in the same revision. Unless you specify enmasse files, those

@@ -60,8 +60,8 @@ func (p *project) code() *zato.Code {
 			}
 		}
 	}
-	for name, text := range p.found.Files {
-		code.Authorization = code.Authorization || engine.IsPythonSource(name) && readsAuthorization.Match(text)
+	for _, name := range (engine.Source{Files: p.found.Files}).PythonSources() {
+		code.Authorization = code.Authorization || readsAuthorization.Match(p.found.Files[name])
 	}
 	return code
 }
@@ -101,6 +101,7 @@ func (p *project) complete(result *importer.Result, current []odb.Definition) *i
 			out.Warnings = append(out.Warnings, at)
 		}
 	}
+	out.Warnings = append(out.Warnings, slices.Concat(p.servicesInTests(), p.missingTargets(result.Documents, current))...)
 	return out
 }
 

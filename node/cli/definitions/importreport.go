@@ -134,15 +134,21 @@ func showSkipped(o *screen.Screen, style screen.Style, title string, objects []i
 	})
 }
 
-// showWarnings has one section for each code of a message.
+// showWarnings has one section for each code of a message. It omits columns, which most checks do not know.
 func showWarnings(o *screen.Screen, warnings []client.BuildMessage) {
-	titles := map[string]string{
-		"api": "Unsupported API", "not_deployed": "Classes that are not deployed", "environment": "Environment variables that the code needs",
-		"path": "Paths that the code needs", "user_config": "Configuration that the code needs",
+	byCode := map[string][]client.BuildMessage{}
+	codes := []string{"api", "not_deployed", "environment", "path", "user_config", ""}
+	titles := []string{
+		"Unsupported API", "Classes that are not deployed", "Environment variables that the code needs",
+		"Paths that the code needs", "Configuration that the code needs", "Warnings about the code",
 	}
-	for _, group := range grouped(warnings, func(m client.BuildMessage) string { return titles[m.Code] }) {
-		title, known := titles[group[0].Code]
-		showMessages(o, screen.Yellow, screen.Pick(known, title, "Warnings about the code"), group)
+	for _, m := range warnings {
+		code := screen.Pick(slices.Contains(codes, m.Code), m.Code, "")
+		m.Column = 0
+		byCode[code] = append(byCode[code], m)
+	}
+	for i, code := range codes {
+		showMessages(o, screen.Yellow, titles[i], byCode[code])
 	}
 }
 

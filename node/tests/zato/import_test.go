@@ -60,7 +60,7 @@ func TestUserConfig(t *testing.T) {
 	})}
 	dir := folder(t, "a.py", configService, "user-conf/shop.conf", configFile, "enmasse.yaml", "channel_rest: [{name: show, url_path: /show, service: config.show}]")
 	before := s.revision()
-	out := s.run("import zato "+dir, 0, "create userconfig/project.shop", "shop.conf:8:1: the environment variable HIDDEN is not available")
+	out := s.run("import zato "+dir, 0, "create userconfig/project.shop", "shop.conf:8: the environment variable HIDDEN is not available")
 	lacks(t, out+s.run("export", 0)+s.run("history userconfig project.shop -o json", 0), "planted", "SHOP_TOKEN")
 	if got := s.revision(); got != before+1 {
 		t.Errorf("the import created %d revisions, want 1", got-before)
@@ -84,6 +84,18 @@ func TestUserConfig(t *testing.T) {
 	s.showsConfig(`{"max":10,"rate":1.5,"dry":false,"fast":"yes","ids":["7","a"],"token":"abc","hidden":"$HIDDEN","url":"abc/x","password":9}`)
 	s.run("set userconfig project.shop content=@"+filepath.Join(folder(t, "new.ini", "[order]\npassword = abc"), "new.ini"), 0)
 	s.showsConfig(`{"password":3}`)
+	for text, want := range map[string]string{
+		"[planted\n": "line 1: expected [section]", "a = '''x\ny'''\r\n[[b]]": "line 3: the section has no parent",
+		"[a]\nb = 1\n[[b]]": "line 3: the section has the name of a value", "# c\na = \"\"\"x\n": "line 2: the triple quote",
+	} {
+		lacks(t, s.run("set userconfig project.shop content=@"+filepath.Join(folder(t, "bad.ini", text), "bad.ini"), 1, want), "planted")
+	}
+	s.run("apply "+filepath.Join(folder(t, "d.yaml", "{kind: userconfig, name: project.shop, spec: {package: project, file: shop, content: '[a'}}"), "d.yaml"), 1, "line 1: expected [section]")
+	s.showsConfig(`{"password":3}`)
+
+	// The node cannot check a reference when it is set.
+	s.run("set userconfig project.shop content=file:"+filepath.Join(folder(t, "bad.ini", "[a]\n[b"), "bad.ini"), 0)
+	s.run("trace "+s.stored(s.want("GET", "/show", "", 500, "")), 0, "userconfig/project.shop:2: expected [section]")
 	s.run("deploy "+dir, 0, "shop.conf: this file is stored unencrypted and has no effect")
 
 	// A package that contains the file, as those of earlier imports do, has strings.
@@ -144,15 +156,15 @@ channel_rest:
 	}
 	before := s.revision()
 	findings := []string{
-		"main.py:8:1: self.absent_in_mixin is not supported", "main.py:17:1: self.absent_member is not", "main.py:18:1: self.request.absent_field is not",
-		"main.py:20:1: self.out.rest[…].conn.absent_method is not", `main.py:21:23: the connection "nowhere" does not exist`, "main.py:21:1: DATA_FORMAT.ABSENT is not",
-		"main.py:22:1: the environment variable Zato_Mode", "main.py:23:1: the path /opt/zato/rates.csv", "add /opt/zato to python_paths",
-		"main.py:33:1: service.request.absent_in_helper is not",
-		"main.py:25 the class Lost is not deployed", "main.py:27:1: the class Empty is not deployed, because it has no handle", "Base is not deployed, because it is a base class",
+		"main.py:8: self.absent_in_mixin is not defined by Signalbox or the project", "main.py:17: self.absent_member is not", "main.py:18: self.request.absent_field is not",
+		"main.py:20: self.out.rest[…].conn.absent_method is not", `main.py:21: the connection "nowhere" does not exist`, "main.py:21: DATA_FORMAT.ABSENT is not",
+		"main.py:22: the environment variable Zato_Mode", "main.py:23: the path /opt/zato/rates.csv", "add /opt/zato to python_paths",
+		"main.py:33: service.request.absent_in_helper is not",
+		"main.py:25 the class Lost is not deployed", "main.py:27: the class Empty is not deployed, because it has no handle", "Base is not deployed, because it is a base class",
 	}
 	out := s.run("import zato "+dir+" --dry-run", 1, append(findings,
 		"one.py:2:1: the module absent_a", "also imported at old/two.py:3", "one.py:2:1: the module absent_b", "two.py:2:1: the module absent_c", "lazy.py:1:1: the module absent_d",
-		"syntax.py:3:23: SyntaxError: invalid syntax (Python 3.", "one.py:7:1: self.absent_in_broken", "--user-config stock=FILE",
+		"syntax.py:3:23: SyntaxError: invalid syntax (Python 3.", "one.py:7: self.absent_in_broken", "--user-config stock=FILE",
 		"file dump.zip", "file sibling", "channel_rest one → channel/one", "the code has 5 errors")...)
 	lacks(t, out, "anything", "RESTWrapper", "not_a_service", "not_a_variable", "service.limit", "absent_e", `"crm" does not exist`, "PATH", "/orders/new", "/etc/passwd", "self.limit", "self.own", "incomplete", "taken", " left")
 	for line := range strings.Lines(out) {

@@ -128,7 +128,7 @@ func TestProjectRunsAfterOneImport(t *testing.T) {
 	const command = "import zato testdata/shop"
 	s.run(command+" --dry-run", 0, "package shop can be deployed", "create channel/orders", "nothing was changed")
 	s.want("GET", "/stats", "", 404, "not_found")
-	s.run(command, 0, "package shop deployed", "api.order-api.create-order", "testdata/shop/src/api/misc.py:55:1: self.sms is not supported", "cache/customers")
+	s.run(command, 0, "package shop deployed", "api.order-api.create-order", "testdata/shop/src/api/misc.py:55: self.sms is not supported", "cache/customers")
 	s.run(command, 0, "package shop unchanged", "nothing to change")
 
 	login := []string{"Authorization", "Basic c2hvcDpwbGFudGVkLXBhc3N3b3Jk"}
@@ -203,7 +203,7 @@ class Typo(Service):
 sql: [{name: crm, type: sqlite, db_name: crm.db}]
 channel_rest: [{name: both, url_path: /both, service: a.both}, {name: typo, url_path: /typo, service: a.typo}]
 `)
-	s.run("import zato "+dir, 0, "tools/report.py:1:1: SyntaxError", "the file is ignored", "a.py:13:1: self.kvdb.conn.zadd is not supported")
+	s.run("import zato "+dir, 0, "tools/report.py:1: SyntaxError", "the file is ignored", "a.py:13: self.kvdb.conn.zadd is not supported")
 	s.want("GET", "/both", "", 200, `["crm",1]`)
 	for _, how := range []string{"invoke", "invoke_async"} {
 		failed := s.want("POST", "/typo", `{"how":"`+how+`"}`, 500, "internal")

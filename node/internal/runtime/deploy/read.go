@@ -158,7 +158,7 @@ func readPackage(abs, given string, selection *selection) (Found, error) {
 	}
 	root, shown := abs, given
 	if !info.IsDir() {
-		if !info.Mode().IsRegular() || !IsSource(abs) {
+		if !info.Mode().IsRegular() || !IsSource(abs) && !isZatoServiceFile(abs) {
 			return Found{}, readFault(given, "expected a .ts, .js or .py file, or a directory that contains such files")
 		}
 		root, shown = filepath.Dir(abs), filepath.Dir(given)
@@ -225,7 +225,7 @@ func (r *reader) single(stem, ext string) error {
 		return err
 	}
 	for _, test := range testNames(stem + ext) {
-		if info, err := r.root.Lstat(test); err == nil && info.Mode().IsRegular() {
+		if info, err := r.root.Lstat(test); err == nil && info.Mode().IsRegular() && !isZatoServiceFile(filepath.Join(r.root.Name(), test)) {
 			return r.file(test)
 		}
 	}

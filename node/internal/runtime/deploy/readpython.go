@@ -1,6 +1,7 @@
 package deploy
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 
@@ -13,10 +14,20 @@ func isPythonSource(path string) bool {
 	return engine.IsPythonSource(base) && !strings.HasPrefix(base, ".")
 }
 
+// isZatoServiceFile is [engine.IsZatoServiceFile] for the file at a path.
+func isZatoServiceFile(path string) bool {
+	base := filepath.Base(path)
+	if info, err := os.Stat(path); !engine.IsPythonTest(base) || err != nil || !info.Mode().IsRegular() || info.Size() > maxPackage {
+		return false
+	}
+	text, err := os.ReadFile(path)
+	return err == nil && engine.IsZatoServiceFile(base, text)
+}
+
 // testedPython returns the path of the file that a Python test belongs to.
 func testedPython(path string) (string, bool) {
 	base := filepath.Base(path)
-	if !engine.IsPythonTest(base) || !isFile(path) {
+	if !engine.IsPythonTest(base) || !isFile(path) || isZatoServiceFile(path) {
 		return "", false
 	}
 	stem, prefixed := strings.CutPrefix(strings.TrimSuffix(base, ".py"), "test_")

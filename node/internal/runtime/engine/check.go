@@ -72,6 +72,7 @@ type Message struct {
 // The categories of messages that callers branch on.
 const (
 	MessageLostService  = "lost_service"   // a class that is a service in Zato cannot be deployed
+	MessageNotDeployed  = "not_deployed"   // a class is not deployed, which may be intended
 	MessageServiceInUse = "service_in_use" // a definition refers to a service that the package no longer has
 )
 

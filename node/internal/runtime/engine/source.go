@@ -71,11 +71,11 @@ func (s Source) SettingsObject() (json.RawMessage, error) {
 // TypeScript, so Python helper scripts do not change the meaning of a package.
 func Of(files map[string][]byte) string {
 	found := TypeScript
-	for name := range files {
+	for name, text := range files {
 		if IsScriptEntry(name) {
 			return TypeScript
 		}
-		if IsPythonSource(name) {
+		if IsPythonSource(name) || IsZatoServiceFile(name, text) {
 			found = Python
 		}
 	}

@@ -1,6 +1,9 @@
 package zato
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // general tells once what is different for all objects of a type.
 func (c *converter) general(made map[family]bool) []string {
@@ -23,17 +26,18 @@ func (c *converter) general(made map[family]bool) []string {
 	if made[familyChannel] && c.cfg.Current == nil {
 		out = append(out, "Channels: services and credentials that the files reference but do not define were not checked against a cluster.")
 	}
+	if c.anyLacks("timeout", familyREST) {
+		out = append(out, "Outgoing REST: the default timeout is 30 s. In Zato it is 10 s or 60 s, depending on the version.")
+	}
 	if made[familyREST] {
-		out = append(out,
-			"Outgoing REST: the default timeout is 30 s. In Zato it is 10 s or 60 s, depending on the version.",
-			"Outgoing REST: the server's certificate is verified unless the file sets tls_verify: false.")
+		out = append(out, "Outgoing REST: the server's certificate is verified unless the file sets tls_verify: false.")
 	}
 	if made[familyREST] && c.cfg.Code != nil {
 		out = append(out, "Outgoing REST: a circuit breaker pauses calls after repeated failures. Set breaker.failures=0 to disable it.")
 	} else if made[familyREST] {
 		out = append(out, "Outgoing REST: a failed call is retried twice when that is safe, and a circuit breaker pauses calls after repeated failures. Set retries=0 breaker.failures=0 to disable both.")
 	}
-	if (made[familyREST] || made[familySQL]) && len(c.cfg.Allow) == 0 {
+	if c.anyLacks("allow", familyREST, familySQL) {
 		out = append(out, "Outgoing: private and loopback addresses are blocked unless the connection allows them. For hosts in your own networks, import again with --allow NETWORK.")
 	}
 	if made[familyJob] {
@@ -45,6 +49,13 @@ func (c *converter) general(made map[family]bool) []string {
 		}
 	}
 	return out
+}
+
+// anyLacks reports whether an imported object of the families has no value for a field.
+func (c *converter) anyLacks(field string, families ...family) bool {
+	return slices.ContainsFunc(c.jobs, func(j *job) bool {
+		return !j.left() && slices.Contains(families, j.o.typ.family) && j.spec[field] == nil
+	})
 }
 
 func authorizationNote(passed bool) string {

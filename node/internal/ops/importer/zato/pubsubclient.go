@@ -22,6 +22,13 @@ func permissionAttributes() []attribute {
 	)
 }
 
+// pullAttributes are those of a subscription, except that no delivery is retried.
+func pullAttributes() []attribute {
+	retries := []string{"max_retry_time", "delivery_max_retry"}
+	others := slices.DeleteFunc(subscriptionAttributes(), func(a attribute) bool { return slices.Contains(retries, a.name) })
+	return append(others, harmless("the client pulls its messages", retries...)...)
+}
+
 func endpointAttributes() []attribute {
 	return slices.Concat(
 		harmless("copied to the subscriptions that name this endpoint", "service_name", "service"),
@@ -40,7 +47,7 @@ func (in *Input) prepareClients() {
 	for _, o := range in.objects {
 		pulled := o.first("delivery_type") == "pull" || o.first("delivery_method") == "pull" && !o.isServiceEndpoint()
 		if o.typ.family == familySubscription && pulled {
-			o.typ = &objectType{family: familyPull, attrs: subscriptionAttributes}
+			o.typ = &objectType{family: familyPull, attrs: pullAttributes}
 		}
 		if f := o.typ.family; f == familyPull || f == familyPermission {
 			name := cmp.Or(o.first("name", "security", "endpoint_name"), o.section)

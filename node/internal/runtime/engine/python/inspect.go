@@ -73,7 +73,7 @@ func (e *Engine) Check(ctx context.Context, src engine.Source) (engine.Checked, 
 		return engine.Checked{}, err
 	}
 	defer m.Close()
-	found, err := m.inspect(ctx, src.Names(engine.IsPythonSource))
+	found, err := m.inspect(ctx, src.PythonSources())
 	if err == nil {
 		err = m.declare(found)
 	}
@@ -89,7 +89,15 @@ func (e *Engine) build(ctx context.Context, src engine.Source) (*module, error) 
 	if err != nil {
 		return nil, err
 	}
-	found, err := m.inspect(ctx, src.Names(engine.IsPythonSource))
+	files := src.PythonSources()
+	found, err := m.inspect(ctx, files)
+	// Earlier versions ignored service files that are named like tests, so a stored package may have broken ones.
+	if plain := src.Names(engine.IsPythonSource); src.Stored && len(plain) < len(files) && len(found.Errors) > 0 {
+		if without, err := m.inspect(ctx, plain); err == nil && len(without.Errors) == 0 && len(without.Services) > 0 {
+			found = without
+			found.Warnings = append(found.Warnings, engine.Message{Text: "service files that are named like tests are ignored because they have errors; deploy the package again to see them"})
+		}
+	}
 	if err == nil {
 		err = m.declare(found)
 	}

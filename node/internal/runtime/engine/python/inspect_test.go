@@ -102,3 +102,15 @@ def b(ctx): ctx.cache("rates")
 		t.Errorf("got %+v", info)
 	}
 }
+
+func TestStoredPackageLoadsDespiteBrokenServiceFileNamedLikeATest(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, python.Config{})
+	src := source("a.py", declares+"def a(ctx): return 1", "b_test.py", "import no_such_module\nfrom zato.server.service import Service\nclass B(Service):\n  def handle(self): ...")
+	if _, err := r.Load(t.Context(), src); err == nil || !strings.Contains(err.Error(), "b_test.py:1") {
+		t.Errorf("got %v for a new package", err)
+	}
+	src.Stored = true
+	r.deploy(src).must("a", "")
+	r.logged("named like tests are ignored")
+}

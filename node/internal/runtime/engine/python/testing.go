@@ -21,7 +21,7 @@ func (e *Engine) Test(ctx context.Context, src engine.Source, opts engine.TestOp
 	}
 	defer m.Close()
 	opts.Timeout = cmp.Or(opts.Timeout, engine.DefaultTestTimeout)
-	for _, file := range src.Names(engine.IsPythonTest) {
+	for _, file := range src.PythonTests() {
 		s := suite{module: m, file: file, opts: opts, blobs: service.NewBlobs(nil)}
 		s.runAll(ctx, &report)
 		if ctx.Err() != nil {

@@ -44,13 +44,13 @@ func (m *module) userConfigNames() []string {
 // readUserConfig returns the decrypted files by name, with their version. A worker asks for them
 // when a call arrives with a version that it does not have. They are never written to disk.
 func (m *module) readUserConfig() ([]byte, error) {
-	c, files := m.userConfig(), map[string]string{}
+	c, files, definitions := m.userConfig(), map[string]string{}, map[string]string{}
 	for _, def := range c.files {
 		text, err := m.engine.cfg.OpenSecret(def.Kind, def.Name, "/content", def.S.Content)
 		if err != nil {
 			return nil, service.Errorf(http.StatusInternalServerError, service.CodeInternal, "%v", err)
 		}
-		files[def.S.File] = text
+		files[def.S.File], definitions[def.S.File] = text, def.Name
 	}
-	return json.Marshal(map[string]any{"version": c.version, "files": files})
+	return json.Marshal(map[string]any{"version": c.version, "files": files, "definitions": definitions})
 }

@@ -25,8 +25,8 @@ def _declaration(runner: "Runner", file: str, line: int) -> Declaration:
         line, _, data = body.partition(b"\n")  # see request in zato.go
         head = json.loads(line)
         if (version := head.get("config", "")) != config.version:
-            current: Any = call.host("call.user_config", None) if version else {"version": "", "files": {}}
-            config.store(current["version"], current["files"])
+            current: Any = call.host("call.user_config", None) if version else {"version": "", "files": {}, "definitions": {}}
+            config.store(current["version"], current["files"], current["definitions"])
         handoff = call.handoff if isinstance(call.handoff, Handoff) else None
         scope = Scope(call.host, call.invoke, call.cid, call.channel, data, head.get("http"), head.get("unparsed") or {}, handoff)
         if call.channel in ("file", "imap"):
@@ -48,6 +48,7 @@ class Zato(Adapter):
         self._warn: Report | None = None  # None except during an inspection
         self._lines: dict[tuple[str, str], int] = {}
         self._outcomes: dict[tuple[str, str], str] = {}  # see Review.classes
+        self._connections: dict[ast.AST, tuple[str, ast.expr]] = {}  # by adapter class
 
     def entries(self, trees: dict[str, "ast.Module"]) -> list[str]:
         from . import syntax
@@ -63,7 +64,10 @@ class Zato(Adapter):
     def check(self, trees: dict[str, "ast.Module"], warn: Report) -> None:
         import ast
 
+        from . import attributes, classes
+
         self._warn = warn
+        self._connections = attributes.connections(classes.Hierarchy(trees))
         self._lines = {(file, n.name): n.lineno for file, tree in trees.items() for n in ast.walk(tree) if isinstance(n, ast.ClassDef)}
 
     def review(self, trees: dict[str, "ast.Module"], reached: set[str], failed: set[str], warn: Report) -> Iterable[Declaration]:
@@ -81,7 +85,7 @@ class Zato(Adapter):
     def uses(self, node: "ast.AST") -> Iterable[tuple[str, "ast.expr"]]:
         from . import syntax
 
-        return syntax.uses(node)
+        return [self._connections[node]] if node in self._connections else syntax.uses(node)
 
     def prepare(self) -> None:
         from . import config, imports

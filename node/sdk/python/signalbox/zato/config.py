@@ -27,7 +27,7 @@ profile = "4.1"
 
 version: str | None = None
 """The node's version of `_stored`. It is None in tests."""
-_stored: dict[str, str] = {}
+_stored: dict[str, tuple[str, str]] = {}  # the text and the definition, by file name
 
 Observer = Callable[[int, str, Any], None]
 """Receives the line of each entry, the name of its environment variable if that is missing, and its value."""
@@ -86,6 +86,15 @@ def _interpolated(value: Any, sections: list[Bunch], depth: int = 0) -> Any:
     if isinstance(value, list):
         return [_interpolated(item, sections) for item in value]
     return _REFERENCE.sub(replace, value, count=8) if isinstance(value, str) and depth < 3 else value
+
+
+def unresolved(value: Any) -> str:
+    """Describes the reference that a parsed value still has, if any. It never quotes the value, which may be a password."""
+    if isinstance(value, str) and value.startswith("zato+secret://"):
+        return "zato+secret:// is not resolved, so services receive that text; replace it with the secret, or with $NAME"
+    if isinstance(value, str) and _REFERENCE.search(value):
+        return "a %(key)s in the value is not resolved, so services receive that text; define the key in this or an enclosing section"
+    return ""
 
 
 def _entries(text: str, file: str, top: Bunch) -> Iterator[tuple[int, list[Bunch], str, str, bool]]:
@@ -172,10 +181,10 @@ def packaged(root: str) -> Iterator[tuple[str, str, str]]:
                     yield name.partition(".")[0], os.path.relpath(path, root).replace(os.sep, "/"), source.read()
 
 
-def store(new_version: str, files: dict[str, str]) -> None:
-    """Replaces the text of the package's definitions."""
+def store(new_version: str, files: dict[str, str], definitions: dict[str, str]) -> None:
+    """Replaces the text of the package's definitions. `definitions` has their names by file name."""
     global version, _stored
-    _stored = files
+    _stored = {name: (text, "userconfig/" + definitions[name]) for name, text in files.items()}
     version = new_version  # last, because it selects the cached result
 
 
@@ -194,6 +203,6 @@ def load(root: str) -> Bunch:
         return _in_tests(root, profile)
     if (result := _loaded)[0] != current:
         files = Files((name, parse(text, path)) for name, path, text in packaged(root))
-        files.update((name, parse_typed(text, "user_config." + name)) for name, text in _stored.items())
+        files.update((name, parse_typed(text, definition)) for name, (text, definition) in _stored.items())
         result = _loaded = current, files
     return result[1]

@@ -17,6 +17,7 @@ from . import config, service
 from .bunch import Bunch
 from .classes import Class, Hierarchy, shim_bases
 from .dispatch import Runner
+from .rest import Connection
 from .scope import Scope
 from .unsupported import Unsupported, UnsupportedClass, explain
 
@@ -81,8 +82,8 @@ def _chain(node: ast.AST) -> Chain:
     return (node.id, *reversed(steps))
 
 
-def _chains(scope: ast.AST) -> Iterator[tuple[int, Chain]]:
-    """Yields the chains that a function reads. A variable that it assigns once, as in k = self.kvdb.conn, is expanded."""
+def _chains(scope: ast.AST, context: type[ast.expr_context] = ast.Load) -> Iterator[tuple[int, Chain]]:
+    """Yields the chains that a function reads or stores. A variable that it assigns once, as in k = self.kvdb.conn, is expanded."""
     nodes = list(ast.walk(scope))
     stores = Counter(n.id for n in nodes if isinstance(n, ast.Name) and isinstance(n.ctx, ast.Store))
     stores.update(n.arg for n in nodes if isinstance(n, ast.arg))
@@ -96,7 +97,7 @@ def _chains(scope: ast.AST) -> Iterator[tuple[int, Chain]]:
         if isinstance(target, ast.Name) and stores[target.id] == 1 and (chain := _chain(getattr(n, "value", n))):
             aliases[target.id] = expand(chain)
     for n in nodes:
-        if isinstance(n, ast.Attribute | ast.Subscript) and isinstance(n.ctx, ast.Load) and (chain := _chain(n)):
+        if isinstance(n, ast.Attribute | ast.Subscript) and isinstance(n.ctx, context) and (chain := _chain(n)):
             yield n.lineno, expand(chain)
 
 
@@ -109,8 +110,19 @@ def _methods(node: ast.AST) -> Iterator[ast.AST]:
             yield from _methods(child)
 
 
-def _shown(chain: Chain) -> str:
-    return "".join("." + step if isinstance(step, str) else "[…]" for step in chain)[1:]
+def _key(step: Step) -> str | None:
+    """Returns the name of an attribute, or the key of a subscript if that is a literal string."""
+    return step if isinstance(step, str) else step[0] if isinstance(step[0], str) else None
+
+
+def _shown(chain: Chain, keys: bool = False) -> str:
+    return "".join("." + s if isinstance(s, str) else f"[{s[0]!r}]" if keys and _key(s) else "[…]" for s in chain)[1:]
+
+
+def _changes_address(chain: Chain) -> bool:
+    """Reports whether the target of an assignment is the address or configuration of a REST connection."""
+    start = 2 if chain[1:2] in (("out",), ("outgoing",)) else 1
+    return chain[start : start + 1] in (("rest",), ("plain_http",)) and any(_key(s) in ("config", "address") for s in chain[start + 2 :])
 
 
 def _is_shim(value: Any) -> bool:
@@ -132,11 +144,20 @@ class Probe:
 
     def _follow(self, value: Any, chain: Chain) -> Finding | None:
         """Evaluates the steps after the first, until one fails or leads to a value that only a real call has."""
+        owner = None
         for i, step in enumerate(chain[1:], 2):
             if isinstance(value, config.Files):
                 return self._setting(chain, i - 1)
             if step in _DATA or not (_is_shim(value) or isinstance(value, ModuleType)):
                 return None
+            if not isinstance(step, str) and (key := _key(step)):
+                if isinstance(value, Connection) or (isinstance(owner, Connection) and type(value) is Bunch):
+                    if not hasattr(value, key):
+                        return explain(_shown(chain[:i], keys=True)), "api"
+                    step = key
+                elif not isinstance(value, ModuleType) and not hasattr(type(value), "__getitem__"):
+                    return explain(_shown(chain[:i], keys=True)), "api"
+            owner = value
             if isinstance(value, dict) and not (type(value) is Bunch and value and isinstance(step, str)):
                 return None
             try:
@@ -144,7 +165,9 @@ class Probe:
             except AttributeError:
                 if not isinstance(step, str) or _declares(value, step):
                     return None
-                return explain(_shown(chain[:i])) + (", or define it in the project" if isinstance(value, service.Service) else ""), "api"
+                if isinstance(value, service.Service):
+                    return f"{_shown(chain[:i])} is not defined by Signalbox or the project; correct the name, or define it", "api"
+                return explain(_shown(chain[:i])), "api"
             except NotImplementedError:
                 return explain(_shown(chain[:i])), "api"
             except Exception:
@@ -165,7 +188,7 @@ class Probe:
             elif i == start:
                 return f"user_config has no file {key}; add it with --user-config {key}=FILE", "user_config"
             else:
-                return f"user_config has no section or key {key} in {_shown(chain[:i])}; add it to the file", "user_config"
+                return f"user_config has no section or key {key} in {_shown(chain[:i], keys=True)}; add it to the file", "user_config"
         return None
 
     def members(self, cls: Class, loaded: type | None) -> Iterator[tuple[int, Finding]]:
@@ -186,6 +209,9 @@ class Probe:
                 findings = [self._follow(instance, chain) for instance in instances]
                 if all(findings) and findings[-1]:
                     yield line, findings[-1]
+            for line, chain in _chains(method, ast.Store):
+                if chain[0] == "self" and chain[1] not in own and _changes_address(chain):
+                    yield line, (f"assigning to {_shown(chain, keys=True)} has no effect on requests; change the connection instead", "api")
 
     def parameters(self, tree: ast.Module) -> Iterator[tuple[int, Finding]]:
         """Checks the uses of parameters that are annotated as a service."""

@@ -183,6 +183,13 @@ class Connection:
         host, kind = f"{url.scheme}://{url.netloc}", self._content_type
         return Bunch(name=self.name, address_host=host, host=host, address_url_path=url.path, url_path=url.path, content_type=kind)
 
+    def __getitem__(self, name: str) -> Any:
+        """In Zato, the connection is a Bunch of config, conn and ping."""
+        try:
+            return getattr(self, name)
+        except AttributeError:
+            raise KeyError(name) from None
+
     def ping(self, *_: Any, **__: Any) -> str:
         return ping(self._scope, self.name)
 

@@ -9,7 +9,7 @@ from typing import Any
 from ..runtime import faults
 from ..runtime.adapter import Report
 from ..runtime.package import Package
-from . import config, needs, syntax
+from . import attributes, config, needs, syntax
 from .classes import Class, Hierarchy
 from .probe import Finding, Probe
 from .service import Service
@@ -57,6 +57,8 @@ class Review:
             for item in value if isinstance(value, list) else [value]:
                 if finding := needs.path(item):
                     self._report(file, line, *finding)
+                if reason := config.unresolved(item):
+                    self._report(file, line, reason, "user_config")
 
         try:
             return config.parse_typed(text, file, observe)
@@ -74,6 +76,7 @@ class Review:
             found.update((file, *finding) for finding in (*probe.imports(tree), *probe.parameters(tree)))
             if self._package.import_file:
                 found.update((file, *finding) for finding in needs.of(tree))
+        found.update((file, line, (text, "api")) for file, line, text in attributes.unsupported(self._hierarchy) if file in reached)
         services = self._services()
         mixins = self._hierarchy.ancestry(*services)
         for cls in {*services, *(cls for cls in self._hierarchy.classes if cls.node.name in mixins)}:

@@ -10,6 +10,8 @@ from .unsupported import explain
 
 _CONNECTIONS = {"rest": "http", "plain_http": "http", "ftp": "file", "sftp": "file", "smtp": "mail"}
 _CONNECTIONS |= {kind: kind for kind in ("sql", "soap", "imap", "ldap", "kafka")}
+_REST_METHODS = ("get", "head", "options", "post", "send", "put", "patch", "delete", "http_request", "rest_call")
+SECURITY_OPTIONS = ("sec_def_name", "auth_scopes")
 
 
 def last_name(node: ast.AST) -> str:
@@ -40,7 +42,9 @@ def entries(trees: dict[str, ast.Module]) -> list[str]:
     from .classes import Hierarchy
 
     hierarchy = Hierarchy(trees)
-    return sorted({cls.file for cls in hierarchy.services()} or {cls.file for cls, _ in hierarchy.lost()})
+    files = {cls.file for cls in hierarchy.services()} or {cls.file for cls, _ in hierarchy.lost()}
+    # A later class replaces an earlier one, so a copy in orders_test.py must precede orders.py.
+    return sorted(files, key=lambda file: (not re.search(r"(^|/)test_[^/]*$|_test\.py$", file), file))
 
 
 def is_script(file: str, source: str, trees: dict[str, ast.Module]) -> bool:
@@ -64,7 +68,7 @@ def is_script(file: str, source: str, trees: dict[str, ast.Module]) -> bool:
 
 
 def uses(node: ast.AST) -> Iterator[tuple[str, ast.expr]]:
-    """Yields the kind and name of the service, connection or cache that a node refers to."""
+    """Yields the kind and name of the service, topic, connection or cache that a node refers to."""
     owner: list[str] = []
     name: ast.expr | None = None
     if isinstance(node, ast.Subscript):
@@ -74,8 +78,10 @@ def uses(node: ast.AST) -> Iterator[tuple[str, ast.expr]]:
         if called in (["self", "invoke"], ["self", "invoke_async"]) and not _built_in(name):
             by_class = isinstance(name, ast.Call) and isinstance(name.func, ast.Attribute) and name.func.attr == "get_name"
             yield "service", name.func.value if by_class else name  # type: ignore[attr-defined]
+        elif called in (["self", "publish"], ["self", "pubsub", "publish"]):
+            yield "topic", cleaned(name)
         elif called[-2:] in (["cache", "get_cache"], ["cache", "get_builtin_cache"]):
-            yield "cache", _cleaned(node.args[-1])
+            yield "cache", cleaned(node.args[-1])
         if called[-1] != "get":
             return
     elif isinstance(node, ast.Attribute) and _chain(node) == ["self", "cache", "default"]:
@@ -84,10 +90,10 @@ def uses(node: ast.AST) -> Iterator[tuple[str, ast.expr]]:
         kind = _CONNECTIONS.get(owner[-1]) if len(owner) > 2 or owner[0] != "self" or owner[1] in ("rest", "soap", "sftp") else None
         text = str(getattr(name, "value", ""))
         if kind and "://" not in text and not text.startswith("$"):  # self.rest also accepts URLs and variables
-            yield kind, _cleaned(name)
+            yield kind, cleaned(name)
 
 
-def _cleaned(name: ast.expr) -> ast.expr:
+def cleaned(name: ast.expr) -> ast.expr:
     if isinstance(name, ast.Constant) and isinstance(name.value, str):
         return ast.copy_location(ast.Constant(clean_name(name.value)), name)
     return name
@@ -95,6 +101,15 @@ def _cleaned(name: ast.expr) -> ast.expr:
 
 def _built_in(node: ast.expr) -> bool:
     return isinstance(node, ast.Constant) and (builtin.reserved(str(node.value)) or node.value in builtin.SERVICES)
+
+
+def is_set(node: ast.expr) -> bool:
+    """Reports whether an expression is anything but an empty constant."""
+    return not isinstance(node, ast.Constant) or bool(node.value)
+
+
+def per_call_security(name: str) -> str:
+    return f"{name} is not supported in Signalbox; remove it, and set the security of the connection instead"
 
 
 def unsupported(tree: ast.Module) -> Iterator[tuple[int, str]]:
@@ -108,5 +123,7 @@ def _problems(node: ast.Call) -> Iterator[str]:
     method = last_name(node.func)
     if method in ("invoke", "invoke_async") and node.args and _built_in(node.args[0]):
         yield from (explain("the built-in service " + name) for name in {ast.literal_eval(node.args[0])} - builtin.SERVICES.keys())
+    if method in _REST_METHODS:
+        yield from (per_call_security(k.arg) for k in node.keywords if k.arg in SECURITY_OPTIONS and is_set(k.value))
     if method in ("iteritems", "itervalues", "iterkeys", "has_key") and not node.args[method == "has_key" :]:
         yield f"{method} is a Python 2 method: it works on a Bunch, but fails on a dict"
