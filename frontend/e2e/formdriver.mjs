@@ -59,6 +59,8 @@ async function enterAll({ hash, name, entries }) {
   location.hash = hash
   await until(`the form at ${hash}`, () => document.querySelector(name ? '#name' : '[role=tabpanel] .fields'))
   if (name) await fill(document.getElementById('name'), name)
+  // The form offers an HTTP connection with SOAP settings as a type of its own.
+  const isSoap = entries.some((one) => one.pointer.startsWith('/soap/'))
   for (const entry of entries) {
     const { pointer, value } = entry
     const box = await until(`the field ${pointer}`, () => reveal(pointer))
@@ -77,7 +79,7 @@ async function enterAll({ hash, name, entries }) {
       await fill([...box.querySelectorAll('input')].at(-1), key)
       await click(byText('button', 'Add', box))
       await fill(field(`${pointer}/${key}`), text)
-    } else await enterValue(pointer, entry, value)
+    } else await enterValue(pointer, entry, pointer === '/type' && isSoap ? 'soap' : value)
     seen.storage.push(storage())
   }
   return seen

@@ -34,6 +34,7 @@ const hints = ({ address, secret, certificate, key, encryptedKey }) => ({
   'security certificate': { '/authority': certificate },
   'security jwt': { '/algorithms': ['HS256'] },
   'security oauth2': { '/grant': 'refresh_token', '/token_url': `https://${address}/token` },
+  'userconfig': { '/content': `[shop]\ntoken = ${secret}\n` },
 })
 
 /** The fields of a schema without the groups, in the order of the form. Each has the conditions of its groups too. */
