@@ -22,8 +22,8 @@ import (
 // ofEngine are the operations that the engine itself answers.
 var ofEngine = []string{"call.http", "call.job", "call.message", "call.settings", "call.user"}
 
-// forToolkits are the operations that only serve SQL toolkits of other languages.
-var forToolkits = []string{"sql.run", "sql.dialect"}
+// forToolkits are the operations that only serve the SQL toolkits of other languages, and Zato's kvdb.
+var forToolkits = []string{"sql.run", "sql.dialect", "kv.addField", "kv.removeItems", "kv.ttl"}
 
 // TestWrappers: the SDK wraps every operation of the node, and asks for no other one.
 func TestWrappers(t *testing.T) {
