@@ -53,6 +53,10 @@ func run(args []string) (passed bool, err error) {
 	}
 	if !r.verbose {
 		r.parallel = 2 // one suite computes while another waits
+		if dir := memoryTempDir(); dir != "" {
+			defer os.RemoveAll(dir)
+			r.env = append(r.env, "TMPDIR="+dir)
+		}
 	}
 	if ci, _ := strconv.ParseBool(os.Getenv("CI")); ci || os.Getenv(testkit.RequireVariable) == "1" {
 		r.require = true

@@ -1,0 +1,6 @@
+//go:build !linux
+
+package main
+
+// memoryTempDir returns "", because only Linux has a standard file system in memory.
+func memoryTempDir() string { return "" }
