@@ -24,7 +24,9 @@ export default async function start(kit, looked) {
     await button('Create administrator').click()
     await heading('Test bench')
     kit.id = (await page.evaluate(() => location.hash)).split('/')[2]
-    await page.getByText('All definitions are active').waitFor()
+    await page.getByText('All definitions are active').waitFor().catch(async (error) => {
+      assert.fail(`${error.message}\nproblems: ${JSON.stringify((await kit.api('problems')).body)}`)
+    })
     await look('overview')
   })
   await step('home shows the health of the cluster', async () => {
