@@ -28,7 +28,7 @@ func TestConformance(t *testing.T) {
 			t.Helper()
 			return sourcetest.Queue{
 				Connection: connectionSpec(r, spec{
-					"port": env.Proxy(r.Address()), "timeout": "5s", "ping_every": "1s", "amqp": spec{"heartbeat": "3s"},
+					"port": env.Proxy(r.Address()), "timeout": env.Timeout("5s"), "ping_every": "1s", "amqp": spec{"heartbeat": env.Timeout("3s")},
 				}),
 				Channel: spec{"transport": "amqp", "amqp": spec{"queue": env.Name, "declare": true, "order_by": "header", "order_header": "key"}},
 				Publish: func(ctx context.Context, messages []sourcetest.Message) error {
@@ -52,7 +52,7 @@ func TestStreamConformance(t *testing.T) {
 			t.Helper()
 			return sourcetest.Queue{
 				Connection: connectionSpec(r, spec{
-					"port": env.Proxy(r.Address()), "timeout": "5s", "ping_every": "1s", "amqp": spec{"heartbeat": "3s"},
+					"port": env.Proxy(r.Address()), "timeout": env.Timeout("5s"), "ping_every": "1s", "amqp": spec{"heartbeat": env.Timeout("3s")},
 				}),
 				Channel: spec{"transport": "amqp", "amqp": spec{
 					"queue": env.Name, "declare": true, "queue_type": "stream", "order_by": "header", "order_header": "key",

@@ -19,7 +19,9 @@ func TestConformance(t *testing.T) {
 			Full: testkit.In(testkit.Chaos), Server: broker, Order: sourcetest.ByKey, Single: true, UnstableIDs: true,
 			NewQueue: func(_ *testing.T, env sourcetest.Env) sourcetest.Queue {
 				return sourcetest.Queue{
-					Connection: connection(env.Proxy(broker.Address()), version, spec{"timeout": "3s", "mqtt": spec{"version": version, "keep_alive": "2s"}}),
+					Connection: connection(env.Proxy(broker.Address()), version, spec{
+						"timeout": env.Timeout("3s"), "mqtt": spec{"version": version, "keep_alive": env.Timeout("2s")},
+					}),
 					Channel:    spec{"transport": "mqtt", "mqtt": spec{"topics": env.Name + "/#"}},
 					Publish: func(ctx context.Context, messages []sourcetest.Message) error {
 						return publishAll(ctx, broker, env.Name+"/", messages)

@@ -87,6 +87,17 @@ type Env struct {
 	Proxy func(target string) (port int)
 	// API returns the client of a running node.
 	API func() *client.Client
+
+	steady bool // the scenario never interrupts the connection
+}
+
+// Timeout returns short if the scenario interrupts the connection, and a long timeout otherwise.
+// With a short one, a busy machine can cause a reconnect and with it a redelivery.
+func (e Env) Timeout(short string) string {
+	if e.steady {
+		return "30s"
+	}
+	return short
 }
 
 // Queue is a place that messages are published to.

@@ -36,12 +36,12 @@ type scenario struct {
 	next    int // number of the next message
 }
 
-func newScenario(t *testing.T, c *cluster) *scenario {
+func newScenario(t *testing.T, c *cluster, steady bool) *scenario {
 	t.Helper()
 	s := &scenario{cluster: c, ledger: newLedger(c.Body), t: t, name: "q" + strings.ToLower(rand.Text()[:10])}
 	c.restart()
 	c.recorder.ledgers.Store(s.name, s.ledger)
-	s.queue = c.NewQueue(t, Env{Name: s.name, API: c.api, Proxy: func(target string) int {
+	s.queue = c.NewQueue(t, Env{Name: s.name, API: c.api, steady: steady, Proxy: func(target string) int {
 		p := NewProxy(t, target)
 		s.proxies = append(s.proxies, p)
 		return p.Port

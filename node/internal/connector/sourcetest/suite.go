@@ -20,6 +20,9 @@ import (
 // patience bounds each wait. It exceeds the longest reconnect delay plus a lease takeover.
 const patience = 2 * testkit.Patience
 
+// steadyScenarios never interrupt a connection or a node.
+var steadyScenarios = []string{"failures", "retry", "order", "outage", "sharing"}
+
 // Run runs the suite in the integration tier. Its subtests are named CLUSTER/SCENARIO.
 func Run(t *testing.T, d Driver) {
 	t.Helper()
@@ -134,7 +137,7 @@ func (c *cluster) together(t *testing.T, scenarios map[string]func(*scenario)) {
 
 func (c *cluster) run(t *testing.T, name string, play func(*scenario)) {
 	t.Helper()
-	t.Run(name, func(t *testing.T) { play(newScenario(t, c)) })
+	t.Run(name, func(t *testing.T) { play(newScenario(t, c, slices.Contains(steadyScenarios, name))) })
 }
 
 func (c *cluster) running() []*nodetest.Box {
