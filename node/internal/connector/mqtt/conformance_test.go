@@ -22,7 +22,7 @@ func TestConformance(t *testing.T) {
 					Connection: connection(env.Proxy(broker.Address()), version, spec{
 						"timeout": env.Timeout("3s"), "mqtt": spec{"version": version, "keep_alive": env.Timeout("2s")},
 					}),
-					Channel:    spec{"transport": "mqtt", "mqtt": spec{"topics": env.Name + "/#"}},
+					Channel: spec{"transport": "mqtt", "mqtt": spec{"topics": env.Name + "/#"}},
 					Publish: func(ctx context.Context, messages []sourcetest.Message) error {
 						return publishAll(ctx, broker, env.Name+"/", messages)
 					},
