@@ -111,8 +111,8 @@ func (s *session) fetch(uid imap.UID, limit int64) (m message, err error) {
 
 // flag verifies its effect, because a server confirms the command even if the user lacks the
 // permission. The mail would then be processed again at every search.
-func (s *session) flag(uid imap.UID, flag imap.Flag) error {
-	set, flags := imap.UIDSetNum(uid), []imap.Flag{flag}
+func (s *session) flag(set imap.UIDSet, flag imap.Flag) error {
+	flags := []imap.Flag{flag}
 	if err := s.Store(set, &imap.StoreFlags{Op: imap.StoreFlagsAdd, Silent: true, Flags: flags}, nil).Close(); err != nil {
 		return err
 	}
@@ -120,7 +120,7 @@ func (s *session) flag(uid imap.UID, flag imap.Flag) error {
 	if err != nil {
 		return err
 	}
-	if unflagged, _ := found.All.(imap.UIDSet); unflagged.Contains(uid) {
+	if unflagged, _ := found.All.(imap.UIDSet); len(unflagged) > 0 {
 		return fmt.Errorf("the server did not set the flag %s; grant the user that permission, or set imap.after to keep", flag)
 	}
 	return nil
@@ -128,20 +128,20 @@ func (s *session) flag(uid imap.UID, flag imap.Flag) error {
 
 // remove only marks the mail as deleted if the server lacks UIDPLUS, because a plain EXPUNGE
 // would also destroy mail that a person has marked.
-func (s *session) remove(uid imap.UID) error {
-	if err := s.flag(uid, imap.FlagDeleted); err != nil || !s.Caps().Has(imap.CapUIDPlus) {
+func (s *session) remove(set imap.UIDSet) error {
+	if err := s.flag(set, imap.FlagDeleted); err != nil || !s.Caps().Has(imap.CapUIDPlus) {
 		return err
 	}
-	return s.UIDExpunge(imap.UIDSetNum(uid)).Close()
+	return s.UIDExpunge(set).Close()
 }
 
 // move avoids the library's fallback for servers without MOVE, which deletes the mail even if
 // copying it fails.
-func (s *session) move(uid imap.UID, folder string) (err error) {
+func (s *session) move(set imap.UIDSet, folder string) (err error) {
 	if s.Caps().Has(imap.CapMove) {
-		_, err = s.Move(imap.UIDSetNum(uid), folder).Wait()
-	} else if _, err = s.Copy(imap.UIDSetNum(uid), folder).Wait(); err == nil {
-		err = s.remove(uid)
+		_, err = s.Move(set, folder).Wait()
+	} else if _, err = s.Copy(set, folder).Wait(); err == nil {
+		err = s.remove(set)
 	}
 	if rejected(err) || temporary(err) {
 		return fmt.Errorf("cannot move the mail to %q: %w", folder, err)

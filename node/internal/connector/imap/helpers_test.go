@@ -42,6 +42,7 @@ type fixture struct {
 
 	mu     sync.Mutex
 	cursor map[string][]byte
+	outage error // of the ODB
 }
 
 func newFixture(t *testing.T, server *testservers.IMAPServer, extra spec) *fixture {
@@ -57,14 +58,16 @@ func newFixture(t *testing.T, server *testservers.IMAPServer, extra spec) *fixtu
 func (f *fixture) Load(context.Context) (map[string][]byte, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.cursor, nil
+	return f.cursor, f.outage
 }
 
 func (f *fixture) Save(_ context.Context, entries map[string][]byte) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.cursor = entries
-	return nil
+	if f.outage == nil {
+		f.cursor = entries
+	}
+	return f.outage
 }
 
 func (f *fixture) must(err error) {

@@ -140,9 +140,9 @@ func mark(ctx context.Context, l *link, c *service.Call, a *markArgs) (marked, e
 		c.NoteEffect()
 		for _, uid := range a.UIDs {
 			if a.Delete {
-				err = s.remove(imap.UID(uid))
+				err = s.remove(imap.UIDSetNum(imap.UID(uid)))
 			} else {
-				err = s.flag(imap.UID(uid), imap.FlagSeen)
+				err = s.flag(imap.UIDSetNum(imap.UID(uid)), imap.FlagSeen)
 			}
 			if err != nil {
 				return err

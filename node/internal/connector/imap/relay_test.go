@@ -18,6 +18,7 @@ type relay struct {
 	address string
 	size    atomic.Pointer[string]    // replaces RFC822.SIZE
 	rule    atomic.Pointer[relayRule] // which commands the server never sees
+	moves   atomic.Int64
 }
 
 type relayRule struct {
@@ -48,6 +49,9 @@ func newRelay(t *testing.T, target string) *relay {
 			})
 		}()
 		copyLines(server, client, func(line string) string {
+			if strings.Contains(line, " UID MOVE ") {
+				r.moves.Add(1)
+			}
 			rule := r.rule.Load()
 			if rule == nil || !rule.command.MatchString(line) {
 				return line

@@ -82,21 +82,42 @@ func (l *link) connect(ctx context.Context, arrived func()) (*session, error) {
 	ctx, cancel := context.WithTimeout(ctx, l.spec.Timeout.Std())
 	defer cancel()
 	return mail.Connect(ctx, l.host, l.spec, func(c mail.Credentials) (*session, error) {
-		conn, err := connector.Dial(ctx, l.host, l.spec, l.address)
-		if err != nil {
-			return nil, err
+		s, err := l.dial(ctx, c, arrived)
+		if err != nil || s.identify(ctx) {
+			return s, err
 		}
-		s := &session{host: l.host, socket: &socket{Conn: conn, timeout: l.spec.Timeout.Std()}, turn: make(chan struct{}, 1)}
-		defer s.socket.watch(ctx)()
-		if err = l.greet(s, arrived); err == nil {
-			err = s.login(l.spec.IMAP.Auth, c)
-		}
-		if err != nil {
-			mail.Abort(conn)
-			return nil, err
-		}
-		return s, nil
+		// The library closes the connection if the response to ID has a NIL value, which is valid.
+		mail.Abort(s.socket.Conn)
+		return l.dial(ctx, c, arrived)
 	})
+}
+
+func (l *link) dial(ctx context.Context, c mail.Credentials, arrived func()) (*session, error) {
+	conn, err := connector.Dial(ctx, l.host, l.spec, l.address)
+	if err != nil {
+		return nil, err
+	}
+	s := &session{host: l.host, socket: &socket{Conn: conn, timeout: l.spec.Timeout.Std()}, turn: make(chan struct{}, 1)}
+	defer s.socket.watch(ctx)()
+	if err = l.greet(s, arrived); err == nil {
+		err = s.login(l.spec.IMAP.Auth, c)
+	}
+	if err != nil {
+		mail.Abort(conn)
+		return nil, err
+	}
+	return s, nil
+}
+
+// identify sends ID (RFC 2971), without which some servers open no folder. It reports whether the
+// connection is still usable.
+func (s *session) identify(ctx context.Context) bool {
+	defer s.socket.watch(ctx)()
+	if !s.Caps().Has(imap.CapID) {
+		return true
+	}
+	_, err := s.ID(&imap.IDData{Name: "Signalbox"}).Wait()
+	return err == nil || errors.As(err, new(*imap.Error))
 }
 
 func (l *link) greet(s *session, arrived func()) (err error) {

@@ -42,8 +42,9 @@ type source struct {
 	life    context.Context
 	stop    context.CancelFunc
 
-	saving   sync.Mutex // guards position; taken before mu
+	saving   sync.Mutex // guards position and batch; taken before the session's turn and mu
 	position position
+	batch    batch
 
 	mu      sync.Mutex
 	queue   []imap.UID        // found and not yet delivered, ascending
@@ -70,21 +71,26 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (_ c
 		folder, err = s.session.open(rules)
 		return err
 	})
-	if err == nil && rules.After == "keep" {
-		err = s.resume(ctx, folder)
+	if rules.After == "flag" {
+		s.criteria.NotFlag = []imap.Flag{imap.Flag(rules.Flag)}
+	}
+	if err == nil {
+		if s.validity = folder.UIDValidity; rules.After == "keep" {
+			err = s.resume(ctx, folder)
+		} else {
+			err = s.resumeBatch(ctx)
+		}
 	}
 	if err != nil {
 		s.session.close(ctx)
 		return nil, err
 	}
-	if rules.After == "flag" {
-		s.criteria.NotFlag = []imap.Flag{imap.Flag(rules.Flag)}
-	}
 	if p := s.position; p.Renumbered && !p.Started.IsZero() {
 		s.criteria.Since = p.Started.AddDate(0, 0, -1) // servers compare dates in their own time zone
 	}
-	s.validity, s.highest, s.poll = folder.UIDValidity, s.position.Last, time.NewTicker(rules.Every.Std())
+	s.highest, s.poll = s.position.Last, time.NewTicker(rules.Every.Std())
 	s.life, s.stop = context.WithCancel(context.WithoutCancel(ctx))
+	s.working.Go(s.flushPeriodically)
 	return s, nil
 }
 
@@ -192,9 +198,14 @@ func (s *source) release(uid imap.UID, again bool) {
 	}
 }
 
+// idOf returns the message ID of a mail.
+func (s *source) idOf(uid imap.UID) string {
+	return fmt.Sprintf("%s-%d-%d", s.folderID, s.validity, uid)
+}
+
 // load downloads a mail. It returns nil if the mail is gone or was already processed.
 func (s *source) load(ctx context.Context, uid imap.UID) (*connector.Delivery, error) {
-	d := &connector.Delivery{ID: fmt.Sprintf("%s-%d-%d", s.folderID, s.validity, uid), Type: mail.MediaType}
+	d := &connector.Delivery{ID: s.idOf(uid), Type: mail.MediaType}
 	d.Settle = func(ctx context.Context, v connector.Verdict, _ []byte) error { return s.settle(ctx, uid, d.ID, v) }
 	if earlier, ok := s.link.unsettled.Load(s.channel.ID + d.ID); ok {
 		verdict, _ := earlier.(connector.Verdict)
@@ -232,14 +243,10 @@ func (s *source) settle(ctx context.Context, uid imap.UID, id string, v connecto
 		return nil
 	case s.rules.After == "keep":
 		err = s.advance(ctx, uid)
+	case v == connector.Done:
+		return s.finish(ctx, uid)
 	default:
-		err = s.session.do(ctx, func() error {
-			err := s.dispose(uid, v)
-			if err == nil {
-				s.release(uid, false) // within the turn, so that no search finds it again
-			}
-			return err
-		})
+		err = s.session.do(ctx, func() error { return s.dispose([]imap.UID{uid}, v) })
 	}
 	if err != nil {
 		s.link.unsettled.Store(s.channel.ID+id, v)
@@ -249,20 +256,39 @@ func (s *source) settle(ctx context.Context, uid imap.UID, id string, v connecto
 	return err
 }
 
-func (s *source) dispose(uid imap.UID, v connector.Verdict) error {
-	switch {
-	case s.rules.After == "flag":
-		return s.session.flag(uid, imap.Flag(s.rules.Flag))
-	case v == connector.Dead:
-		return s.session.move(uid, s.rules.Failed)
-	case s.rules.After == "move":
-		return s.session.move(uid, s.rules.Done)
+// dispose moves, flags or deletes finished mail. The caller has the session's turn, so that no search
+// finds the mail again.
+func (s *source) dispose(uids []imap.UID, v connector.Verdict) (err error) {
+	if len(uids) > 1 { // servers reject the whole set if a mail in it is gone and they have not yet reported that
+		if err := s.session.Noop().Wait(); err != nil {
+			return err
+		}
 	}
-	return s.session.remove(uid)
+	switch set := imap.UIDSetNum(uids...); {
+	case s.rules.After == "flag":
+		err = s.session.flag(set, imap.Flag(s.rules.Flag))
+	case v == connector.Dead:
+		err = s.session.move(set, s.rules.Failed)
+	case s.rules.After == "move":
+		err = s.session.move(set, s.rules.Done)
+	default:
+		err = s.session.remove(set)
+	}
+	if err != nil {
+		return err
+	}
+	for _, uid := range uids {
+		s.release(uid, false)
+		s.link.unsettled.Delete(s.channel.ID + s.idOf(uid))
+	}
+	return nil
 }
 
 // Probe implements [connector.Prober]. A running command has its own timeout, so it is not interrupted.
 func (s *source) Probe(ctx context.Context) error {
+	if err := s.batch.failure.Load(); err != nil {
+		return *err
+	}
 	select {
 	case s.session.turn <- struct{}{}:
 		defer s.signal()
@@ -281,6 +307,12 @@ func (s *source) Backlog(context.Context) (connector.Backlog, error) {
 
 // Close implements [connector.Source].
 func (s *source) Close() error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.life), logoutTime)
+	defer cancel()
+	defer context.AfterFunc(ctx, s.stop)()
+	if err := s.flush(ctx); err != nil {
+		s.link.host.Log().Warn("processed mail stays in its folder until the channel reconnects", "channel", s.channel.Name, "error", err)
+	}
 	s.stop()
 	s.working.Wait()
 	s.poll.Stop()
