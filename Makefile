@@ -33,6 +33,8 @@ H2SPEC    := $(CURDIR)/.tools/h2spec-$(H2SPEC_VERSION)/h2spec
 SERVERS := curl haproxy postgresql pgbouncer mariadb-server redis-server default-jdk-headless libh2-java iproute2 iptables strace python3-lxml python3-sqlalchemy \
 	python3-pytest python3-pydantic python3-numpy \
 	rabbitmq-server mosquitto mosquitto-clients openssh-server vsftpd dovecot-imapd slapd python3-zeep php-soap php-cli umoci oathtool zbar-tools
+# What only the chaos tier installs.
+CHAOS_SERVERS := kcat samba-ad-dc samba-ad-provision
 DESKTOP := gcc nodejs npm pkg-config libgtk-3-dev libwebkit2gtk-4.1-dev xvfb openbox xdotool imagemagick dbus fonts-dejavu-core
 
 # Runs a tier with the binary that test-binary builds once for all packages.
@@ -95,7 +97,7 @@ test-integration: test-binary test-servers test-package ## Run the integration t
 	@SIGNALBOX_TEST_SOURCE_NODE="$(TEST_DIR)/source-node" $(WITH_TOOLS) $(TIER) integration '$(value ONLY)'
 
 chaos: test-binary test-servers test-package ## Run the chaos tier: long fault runs with a random seed (select suites with ONLY=regexp)
-	@build/setup.sh --optional $(foreach v,$(MYSQL_OLDER),mysql-server=$(v)) rabbitmq-server=$(RABBITMQ_VERSION) \
+	@build/setup.sh --optional $(CHAOS_SERVERS) $(foreach v,$(MYSQL_OLDER),mysql-server=$(v)) rabbitmq-server=$(RABBITMQ_VERSION) \
 		$(foreach v,$(PYTHON_VERSIONS),python=$(v),$(PYTHON_LIBRARIES))
 	@if build/setup.sh --check nodejs npm; then build/plsql.sh; fi
 	@$(WITH_TOOLS) $(TIER) chaos '$(value ONLY)'

@@ -54,6 +54,8 @@ works() {
 	openssh-server) command -v sshd >/dev/null ;;
 	mosquitto-clients) command -v mosquitto_pub >/dev/null ;;
 	dovecot-imapd) command -v dovecot >/dev/null ;;
+	samba-ad-dc) command -v samba >/dev/null && command -v winbindd >/dev/null && ls /usr/lib/*/samba/ldb/dirsync.so >/dev/null 2>&1 ;;
+	samba-ad-provision) [ -d /usr/share/samba/setup/ad-schema ] ;;
 	php-cli) command -v php >/dev/null ;;
 	php-soap) php -r 'exit(class_exists("SoapClient") ? 0 : 1);' >/dev/null 2>&1 ;;
 	nsis) command -v makensis >/dev/null ;;

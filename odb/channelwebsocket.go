@@ -12,7 +12,10 @@ const UpgradeWebSocket = "websocket"
 
 // WebSocketSource holds the settings of a channel with the transport websocket.
 type WebSocketSource struct {
-	Subscribe string `json:"subscribe" title:"Subscribe message" help:"A text message that is sent each time the channel connects." multiline:"true"`
+	Subscribe      string   `json:"subscribe" title:"Subscribe message" help:"A text message that is sent each time the channel connects." multiline:"true"`
+	Heartbeat      string   `json:"heartbeat" title:"Heartbeat message" help:"A text message that is sent periodically, for servers that disconnect silent clients." advanced:"true"`
+	HeartbeatEvery Duration `json:"heartbeat_every" title:"Heartbeat interval" help:"How often the heartbeat message is sent." default:"20s" advanced:"true"`
+	HeartbeatReply string   `json:"heartbeat_reply" title:"Heartbeat reply" help:"The server's reply to a heartbeat. Messages with exactly this text are not delivered to the service." advanced:"true"`
 }
 
 // SocketRules hold the settings of an HTTP channel with upgrade=websocket.
@@ -23,7 +26,11 @@ type SocketRules struct {
 	MaxConnections int      `json:"max_connections" title:"Max connections" help:"How many clients can be connected to one node. Others receive 503." default:"1000" min:"1" max:"1000000"`
 }
 
-func (s *ChannelSpec) validateWebSocket(*Faults) {} // its only setting is free text
+func (s *ChannelSpec) validateWebSocket(f *Faults) {
+	if w := &s.WebSocket; w.Heartbeat != "" && w.HeartbeatEvery.Std() < 100*time.Millisecond {
+		f.Add("/websocket/heartbeat_every", "must be at least 100ms")
+	}
+}
 
 func (s *ChannelSpec) validateUpgrade(f *Faults) {
 	if s.Upgrade != UpgradeWebSocket {

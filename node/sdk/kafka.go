@@ -10,6 +10,7 @@ type KafkaInfo struct {
 	Headers   map[string]string `json:"headers"`    // a value that is not UTF-8 is base64
 	Timestamp time.Time         `json:"timestamp"`
 	Tombstone bool              `json:"tombstone"` // the record has no value
+	SchemaID  int64             `json:"schema_id"` // from the schema registry prefix of a JSON value; 0 without one
 }
 
 // Kafka describes the record of the call. It returns nil unless a Kafka channel made the call.

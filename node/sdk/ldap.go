@@ -1,6 +1,9 @@
 package sdk
 
-import "encoding/json"
+import (
+	"encoding/json"
+	"fmt"
+)
 
 // LDAPParams are the values of the :name parameters in a filter or DN: strings, numbers or
 // []byte. They are escaped.
@@ -32,6 +35,22 @@ func (c *Ctx) LDAP(connection string) LDAP { return LDAP{c, connection} }
 
 // Search returns all matching entries.
 func (l LDAP) Search(s LDAPSearch) (LDAPResult, error) { return l.ctx.ldapSearch(l.name, s) }
+
+// RootDSE returns attributes of the entry that describes the server.
+func (l LDAP) RootDSE(attributes ...string) (LDAPEntry, error) {
+	var result LDAPResult
+	err := l.ctx.Host("ldap.search", map[string]any{"connection": l.name, "base": "", "scope": "base", "filter": "(objectClass=*)", "attributes": attributes}, &result)
+	if err != nil {
+		return LDAPEntry{}, err
+	}
+	if len(result.Entries) == 0 {
+		return LDAPEntry{}, fmt.Errorf("%s: the server returned no root DSE; check the user's permissions", l.name)
+	}
+	return result.Entries[0], nil
+}
+
+// DirSync returns one page of the changes in Active Directory.
+func (l LDAP) DirSync(s LDAPDirSync) (LDAPDirSyncResult, error) { return l.ctx.ldapDirSync(l.name, s) }
 
 // Authenticate returns the user's DN; ok is false if the user is unknown or the password is wrong.
 func (l LDAP) Authenticate(login LDAPLogin) (dn string, ok bool, err error) {

@@ -69,3 +69,19 @@ func TestRedis(t *testing.T) {
 		return errors.Join(err1, err2)
 	})
 }
+
+func TestLDAPRootDSEAndDirSync(t *testing.T) {
+	t.Parallel()
+	directory := &sdktest.LDAP{Entries: map[string][]sdk.LDAPEntry{"(objectClass=*)": {{DN: "root"}}, "(cn=a)": {{DN: "cn=a"}}}}
+	callWithFakes(t, directory.Fakes(), func(c *sdk.Ctx) error {
+		l := c.LDAP("people")
+		root, err1 := l.RootDSE()
+		first, err2 := l.DirSync(sdk.LDAPDirSync{Filter: "(cn=:cn)", Params: sdk.LDAPParams{"cn": "a"}})
+		_, err3 := l.DirSync(sdk.LDAPDirSync{Filter: "(cn=a)", Cookie: first.Cookie})
+		_, err4 := l.Search(sdk.LDAPSearch{Filter: "(cn=a)", Controls: []sdk.LDAPControl{{OID: "1.2.3"}}})
+		if root.DN != "root" || len(first.Entries) != 1 || len(directory.Writes()) != 0 {
+			t.Errorf("got %+v and %+v", root, first)
+		}
+		return errors.Join(err1, err2, err3, err4)
+	})
+}

@@ -54,3 +54,11 @@ type IMAPInfo struct {
 
 // IMAP describes the mail of the call. It returns nil unless an IMAP channel made the call.
 func (c *Ctx) IMAP() *IMAPInfo { return brokerInfo[IMAPInfo](c, "imap") }
+
+// EMLParse parses a message in MIME format, such as an attached .eml file. charset applies to text
+// that declares none and is not UTF-8; empty means windows-1252.
+func (c *Ctx) EMLParse(message Blob, charset string) (Mail, error) {
+	var m Mail
+	err := c.Host("eml.parse", map[string]any{"blob": message, "charset": charset}, &m)
+	return m, err
+}

@@ -2,6 +2,7 @@ package sdk_test
 
 import (
 	"encoding/json"
+	"io"
 	"testing"
 
 	"signalbox.internal/node/internal/connector/mail"
@@ -36,4 +37,22 @@ func TestMail(t *testing.T) {
 	if string(id) != `"mail-1@example.com"` || got.To[0] != "ada@example.org" || got.Subject != "INBOX: Order" || string(kit.Bytes(*got.Attachments[0].Blob)) != "1,2" {
 		t.Errorf("sent %+v as %s", got, id)
 	}
+}
+
+func TestEMLParse(t *testing.T) {
+	t.Parallel()
+	callWithFakes(t, nil, func(c *sdk.Ctx) error {
+		message, err := c.Blobs().Write("", "", func(w io.Writer) error {
+			_, err := io.WriteString(w, "Subject: \xe1\nContent-Disposition: attachment; filename=a.csv\n\n1,2")
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		m, err := c.EMLParse(message, "iso-8859-7")
+		if m.Subject != "α" || len(m.Attachments) != 1 || m.Attachments[0].Blob.Size != 3 {
+			t.Errorf("got %+v", m)
+		}
+		return err
+	})
 }

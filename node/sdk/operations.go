@@ -106,6 +106,15 @@ func (c *Ctx) ldapAuthenticate(connection string, args LDAPLogin) (result *ldapU
 	return result, err
 }
 
+// ldapDirSync returns one page of the changes in Active Directory since a cookie.
+func (c *Ctx) ldapDirSync(connection string, args LDAPDirSync) (result LDAPDirSyncResult, err error) {
+	err = c.Host("ldap.dirSync", struct {
+		Connection string `json:"connection"`
+		LDAPDirSync
+	}{connection, args}, &result)
+	return result, err
+}
+
 // ldapSearch returns all entries that match a filter, reading as many pages as needed.
 func (c *Ctx) ldapSearch(connection string, args LDAPSearch) (result LDAPResult, err error) {
 	err = c.Host("ldap.search", struct {
@@ -403,29 +412,21 @@ type ldapUser struct {
 	DN string `json:"dn"`
 }
 
-// LDAPChange changes one attribute.
-type LDAPChange struct {
-	// add: add the values; delete: remove them; replace: replace all values. Without values, delete and
-	// replace remove the attribute.
-	Op        string     `json:"op"`
-	Attribute string     `json:"attribute"`
-	Values    LDAPValues `json:"values,omitempty"`
-}
-
-// LDAPSearch selects entries.
-type LDAPSearch struct {
-	// Search filter with :name parameters, such as (uid=:uid).
+// LDAPDirSync selects changes.
+type LDAPDirSync struct {
+	// Search filter with :name parameters, such as (objectClass=user).
 	Filter string `json:"filter"`
 	// Values of the parameters in filter and base. They are escaped.
 	Params LDAPParams `json:"params,omitempty"`
-	// DN at which the search starts. Defaults to the connection's base DN.
+	// The root of a directory partition, such as the domain. Defaults to the connection's base DN.
 	Base string `json:"base,omitempty"`
-	// sub (default): the base and everything below it; one: its children; base: only the base.
-	Scope string `json:"scope,omitempty"`
-	// Attributes to return. By default, all except operational ones; + selects those.
+	// Attributes whose changes are returned. By default, all. Include isDeleted to see deletions.
 	Attributes []string `json:"attributes,omitempty"`
-	// Fail if more entries match. It cannot exceed the connection's max_entries.
-	Max int `json:"max,omitempty"`
+	// The cookie of the previous result. Without it, all matching entries are returned.
+	Cookie string `json:"cookie,omitempty"`
+	// Return only what the user may read. Without it, the user needs the right Replicating Directory
+	// Changes.
+	ObjectSecurity bool `json:"object_security,omitempty"`
 }
 
 // LDAPEntry is an entry of a directory.
@@ -435,6 +436,57 @@ type LDAPEntry struct {
 	Attributes map[string][]string `json:"attributes"`
 	// Binary attributes.
 	Binary map[string][][]byte `json:"binary"`
+}
+
+// LDAPDirSyncResult is used in the results of ldap operations.
+type LDAPDirSyncResult struct {
+	// The changed entries with their changed attributes. A removed attribute has an empty list in
+	// attributes.
+	Entries []LDAPEntry `json:"entries"`
+	// The position after these changes. Store it when they have been processed.
+	Cookie string `json:"cookie"`
+	// Whether further changes are waiting.
+	More bool `json:"more"`
+}
+
+// LDAPChange changes one attribute.
+type LDAPChange struct {
+	// add: add the values; delete: remove them; replace: replace all values. Without values, delete and
+	// replace remove the attribute.
+	Op        string     `json:"op"`
+	Attribute string     `json:"attribute"`
+	Values    LDAPValues `json:"values,omitempty"`
+}
+
+// LDAPControl is used in the arguments of ldap operations.
+type LDAPControl struct {
+	// The control's type, such as 1.2.840.113556.1.4.2064.
+	OID string `json:"oid"`
+	// The control's value in BER, if it has one. The bytes are not encoded.
+	Value []byte `json:"base64,omitzero"`
+	// Let a server ignore the control if it does not support it. By default, the search then fails.
+	Optional bool `json:"optional,omitempty"`
+}
+
+// LDAPSearch selects entries.
+type LDAPSearch struct {
+	// Search filter with :name parameters, such as (uid=:uid).
+	Filter string `json:"filter"`
+	// Values of the parameters in filter and base. They are escaped.
+	Params LDAPParams `json:"params,omitempty"`
+	// DN at which the search starts. Defaults to the connection's base DN. An empty base with the scope
+	// base selects the root DSE.
+	Base string `json:"base,omitempty"`
+	// sub (default): the base and everything below it; one: its children; base: only the base.
+	Scope string `json:"scope,omitempty"`
+	// Attributes to return. By default, all except operational ones; + selects those.
+	Attributes []string `json:"attributes,omitempty"`
+	// Fail if more entries match. It cannot exceed the connection's max_entries.
+	Max int `json:"max,omitempty"`
+	// Also return the deleted entries of Active Directory.
+	ShowDeleted bool `json:"show_deleted,omitempty"`
+	// Further request controls. Response controls are not returned.
+	Controls []LDAPControl `json:"controls,omitempty"`
 }
 
 // LDAPResult is the result of a search.

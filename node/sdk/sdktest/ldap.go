@@ -15,7 +15,7 @@ import (
 // LDAP is a fake directory. It checks arguments as a node does, and records writes without
 // applying them. Filters and DNs have their parameters inserted.
 type LDAP struct {
-	Entries   map[string][]sdk.LDAPEntry // what a search finds, by its filter, such as (uid=ada)
+	Entries   map[string][]sdk.LDAPEntry // what a search or DirSync finds, by its filter, such as (uid=ada)
 	Passwords map[string]string          // by DN
 
 	writes recorder[LDAPWrite]
@@ -51,6 +51,8 @@ func (l *LDAP) respond(operation string, r ldap.Request, raw json.RawMessage) an
 	switch operation {
 	case "search":
 		return sdk.LDAPResult{Entries: found}
+	case "dirSync":
+		return sdk.LDAPDirSyncResult{Entries: found, Cookie: "ZmFrZQ=="}
 	case "authenticate":
 		if len(found) == 1 {
 			r.DN = found[0].DN

@@ -32,7 +32,7 @@ export type { ImapConnection, ImapPage, ImapStoredMail } from "./src/operations"
 export type { MqttInfo } from "./src/mqtt";
 export type { MqttConnection, MqttPublishArgs } from "./src/operations";
 export type { Published, PublishOptions, TopicInfo } from "./src/topics";
-export type { LdapChange, LdapConnection, LdapEntry, LdapSearchResult, RedisConnection } from "./src/operations";
+export type { LdapChange, LdapConnection, LdapControl, LdapDirSyncResult, LdapEntry, LdapSearchResult, RedisConnection } from "./src/operations";
 export type { WebsocketConnection, WebsocketResponse } from "./src/operations";
 export type { FileConnection, FileContent, FileInfo } from "./src/operations";
 export * from "./src/library/csv";
@@ -41,6 +41,7 @@ export { date } from "./src/library/date";
 export type { DateLike, DateSpan, DateSteps, DateUnit } from "./src/library/date";
 export { decimal } from "./src/library/decimal";
 export type { Decimal, DecimalFormat, Rounding } from "./src/library/decimal";
+export { eml } from "./src/library/eml";
 export { base64, hex } from "./src/library/encoding";
 export type { Base64Options } from "./src/library/encoding";
 export { hash, hmac, random, uuid } from "./src/library/hash";

@@ -131,7 +131,7 @@ func (c *client) bearer(ctx context.Context) (oauth.Auth, error) {
 		c.rejected = ""
 	}
 	c.logins.Add(1)
-	return oauth.Auth{Token: token}, nil
+	return oauth.Auth{Token: token, Extensions: c.link.spec.Kafka.SASLExtensions}, nil
 }
 
 // connectHook observes the outcome of connecting and logging in.

@@ -3,6 +3,8 @@ package kafka
 import (
 	"context"
 	"encoding/base64"
+	"encoding/binary"
+	"encoding/json"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -11,6 +13,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/broker"
+	"signalbox.internal/node/internal/payload"
 )
 
 // deliveryOf leaves Time unset: a record's timestamp is often an event time, and a channel that reads
@@ -46,7 +49,11 @@ func (s *source) deliveryOf(p *partition, r *kgo.Record) *connector.Delivery {
 		meta["key_base64"] = textOf(r.Key)
 	}
 	d.Meta = map[string]any{"kafka": meta}
-	broker.SetWholeBody(d, r.Value, int64(s.spec.MaxBody))
+	value := r.Value
+	if schema, text, framed := cutSchemaPrefix(value); framed && readsJSON(d.Type, s.spec.Body) {
+		meta["schema_id"], value = schema, text
+	}
+	broker.SetWholeBody(d, value, int64(s.spec.MaxBody))
 	d.Settle = func(_ context.Context, v connector.Verdict, _ []byte) error {
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -57,6 +64,22 @@ func (s *source) deliveryOf(p *partition, r *kgo.Record) *connector.Delivery {
 		return nil
 	}
 	return d
+}
+
+// cutSchemaPrefix splits JSON in the wire format of a schema registry: a zero byte, the schema's ID
+// in four bytes, and the text.
+func cutSchemaPrefix(value []byte) (schema int64, text []byte, found bool) {
+	const size = 5
+	if len(value) <= size || value[0] != 0 || !json.Valid(value[size:]) {
+		return 0, nil, false
+	}
+	return int64(binary.BigEndian.Uint32(value[1:])), value[size:], true
+}
+
+// readsJSON reports whether a channel with this body setting parses a record as JSON.
+func readsJSON(mediaType, setting string) bool {
+	kind := payload.MediaOfMessage(mediaType, setting).Kind
+	return kind == payload.JSON || kind == payload.Auto
 }
 
 // textOf returns UTF-8 as it is, and other bytes as base64.

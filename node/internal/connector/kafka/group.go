@@ -12,6 +12,19 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
+// balancer returns the assignment strategy that kafka.balancer names.
+func balancer(name string) kgo.GroupBalancer {
+	switch name {
+	case "range":
+		return kgo.RangeBalancer()
+	case "roundrobin":
+		return kgo.RoundRobinBalancer()
+	case "sticky":
+		return kgo.StickyBalancer()
+	}
+	return kgo.CooperativeStickyBalancer()
+}
+
 // adjustStart positions the assigned partitions that have no committed offset. One that was added
 // after the source started is read from its oldest record.
 func (s *source) adjustStart(ctx context.Context, fetched map[string]map[int32]kgo.Offset) (map[string]map[int32]kgo.Offset, error) {
@@ -106,6 +119,9 @@ func (s *source) groupFailed(err error) {
 		s.link.host.Log().Warn("the consumer group removed this node, which now rejoins", "group", s.group, "error", err)
 	case errors.Is(err, kerr.InvalidSessionTimeout):
 		s.end(fmt.Errorf("join group %s: %w; change kafka.session_timeout", s.group, err))
+	case errors.Is(err, kerr.InconsistentGroupProtocol):
+		s.end(fmt.Errorf("join group %s: %w; its other members do not support %s, so set kafka.balancer to their partition.assignment.strategy, usually range",
+			s.group, err, s.spec.Kafka.Balancer))
 	default:
 		s.end(fmt.Errorf("consume in group %s: %w", s.group, err))
 	}

@@ -194,6 +194,8 @@ func (l *link) publishError(c *client, topic string, sent bool, err error) error
 	case isAny(err, kerr.UnknownTopicOrPartition, kerr.UnknownTopicID):
 		c.PurgeTopicsFromProducing(topic) // so that a recreated topic is found
 		return connector.Rejected(name, missingTopic(topic))
+	case isAny(err, kerr.UnsupportedForMessageFormat, kerr.UnsupportedCompressionType) && l.spec.Kafka.Compression != "none":
+		return connector.Rejected(name, fmt.Errorf("%w; the broker may not support %s, as with Azure Event Hubs, so set kafka.compression to none", failed, l.spec.Kafka.Compression))
 	case strings.Contains(err.Error(), "invalid record partitioning choice"):
 		return connector.WrongArgs("kafka.publish", name, fmt.Errorf("topic %s has no such partition", topic))
 	case sent && response != nil && !response.Retriable && response != kerr.SaslAuthenticationFailed:

@@ -187,7 +187,7 @@ func TestRejectedTokenIsReplaced(t *testing.T) {
 			return r.ResponseKind(), nil, r.Mechanism == "OAUTHBEARER"
 		case *kmsg.SASLAuthenticateRequest:
 			response := r.ResponseKind().(*kmsg.SASLAuthenticateResponse)
-			if !strings.Contains(string(r.SASLAuthBytes), "auth=Bearer new-secret\x01") {
+			if !strings.Contains(string(r.SASLAuthBytes), "auth=Bearer new-secret\x01identityPoolId=pool-1\x01logicalCluster=lkc-1\x01\x01") {
 				response.ErrorCode, response.ErrorMessage = kerr.SaslAuthenticationFailed.Code, new("expired: old-secret")
 			}
 			return response, nil, true
@@ -196,7 +196,9 @@ func TestRejectedTokenIsReplaced(t *testing.T) {
 	})
 	b := connectortest.New(t, kafka.Connector{})
 	b.Vault["oauth2:login"] = "old-secret"
-	b.Put(connectortest.Specs{"broker": text(c.connection(spec{"security": "login"}, spec{"sasl": "oauth"}))})
+	b.Put(connectortest.Specs{"broker": text(c.connection(spec{"security": "login"}, spec{
+		"sasl": "oauth", "sasl_extensions": spec{"logicalCluster": "lkc-1", "identityPoolId": "pool-1"},
+	}))})
 	_, err := b.Ping(t.Context(), "broker")
 	wantError(t, err, "login failed")
 	b.Vault["oauth2:login:next"] = "new-secret"

@@ -71,7 +71,8 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 	s.mu.Lock() // adjustStart can run before newClient returns
 	defer s.mu.Unlock()
 	s.client, err = l.newClient( //nolint:contextcheck // the client outlives the call
-		kgo.ConsumerGroup(s.group), kgo.ConsumeTopics(k.Topics...), kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(),
+		kgo.ConsumerGroup(s.group), kgo.ConsumeTopics(k.Topics...), kgo.Balancers(balancer(k.Balancer)),
+		kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.KeepControlRecords(), kgo.WithDecompressor(s.decompressor),
 		kgo.FetchMaxBytes(fetchBytes), kgo.FetchMaxPartitionBytes(fetchPartitionBytes), kgo.FetchMaxWait(2*time.Second),
 		kgo.SessionTimeout(k.SessionTimeout.Std()), kgo.HeartbeatInterval(min(k.SessionTimeout.Std()/6, 3*time.Second)),

@@ -10,6 +10,8 @@ func Describe(args connector.Arguments) Request {
 	switch a := args.(type) {
 	case *searchArgs:
 		return Request{Filter: a.request.Filter}
+	case *dirSyncArgs:
+		return Request{Filter: a.request.Filter}
 	case *authenticateArgs:
 		return Request{DN: a.DN, Filter: a.Filter, Password: a.Password}
 	case *renameArgs:

@@ -46,6 +46,8 @@ func (c *conn) describe(err error) string {
 		text += "; referrals are not followed, so define a connection to the server that holds the entry"
 	case goldap.LDAPResultSizeLimitExceeded, goldap.LDAPResultAdminLimitExceeded:
 		text += "; narrow the filter, lower ldap.page_size, or raise the server's limit for this user"
+	case goldap.LDAPResultUnavailableCriticalExtension:
+		text += "; the server does not support a requested control, or not for this search"
 	case goldap.LDAPResultConfidentialityRequired, goldap.LDAPResultStrongAuthRequired:
 		text += "; the server requires TLS or a login"
 	}

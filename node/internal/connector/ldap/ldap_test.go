@@ -263,6 +263,10 @@ func TestWrongArguments(t *testing.T) {
 		{"search", `"filter":"(uid=x)","scope":"all"`, "scope must be"},
 		{"search", `"filter":"` + strings.Repeat("(!", 100_000) + `"`, "nested more than"},
 		{"search", `"filter":"(uid=` + strings.Repeat(":a ", 50_000) + `)","params":{"a":"` + strings.Repeat("x", 100_000) + `"}`, "longer than"},
+		{"search", `"filter":"(uid=x)","controls":[{"oid":"showDeleted"}]`, "control 1 needs a numeric oid"},
+		{"search", `"filter":"(uid=x)","controls":[{"oid":"1.2.840.113556.1.4.319"}]`, "paging control"},
+		{"search", `"filter":"(uid=x)","controls":[{"oid":"1.2.840.113556.1.4.841"}]`, "call dirSync"},
+		{"dirSync", `"filter":"(uid=x)","cookie":"?"`, "cookie must be"},
 		{"delete", `"dn":""`, "dn is required"},
 		{"delete", `"dn":"uid=:uid,dc=x","params":{"uid":""}`, "not empty"},
 		{"add", `"dn":"dc=x"`, "attributes is required"},
@@ -273,4 +277,21 @@ func TestWrongArguments(t *testing.T) {
 	} {
 		b.Refused("ldap."+c[0], args(c[1]), service.CodeArguments, c[2])
 	}
+}
+
+func TestRootDSEAndUnsupportedControls(t *testing.T) {
+	t.Parallel()
+	b := open(t, testservers.Slapd(t, "", "").Port, plain+base)
+	const all = `"filter":"(objectClass=*)","attributes":["namingContexts"]`
+	if r := search(t, b, all+`,"base":"","scope":"base"`); fmt.Sprint(r.Entries) != "[{ map[namingContexts:[dc=example,dc=com]] map[]}]" {
+		t.Errorf("the root DSE is %v", r.Entries)
+	}
+	for _, more := range []string{`,"scope":"base"`, `,"base":""`, `,"controls":[{"oid":"1.2.3","optional":true}]`} {
+		if r := search(t, b, all+more); len(r.Entries) == 0 || r.Entries[0].DN != "dc=example,dc=com" {
+			t.Errorf("%s: got %v, want the connection's base", more, r.Entries)
+		}
+	}
+	b.Refused("ldap.search", args(all+`,"controls":[{"oid":"1.2.3"}]`), service.CodeOutgoing, "does not support a requested control")
+	b.Refused("ldap.search", args(all+`,"show_deleted":true`), service.CodeOutgoing, "does not support a requested control")
+	b.Refused("ldap.dirSync", args(all), service.CodeOutgoing, "does not support a requested control")
 }

@@ -18,6 +18,7 @@ import (
 func (Connector) Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
 		"ldap.search":       connector.Do("ldap.search", "Returns all entries that match a filter, reading as many pages as needed.", runSearch),
+		"ldap.dirSync":      connector.Do("ldap.dirSync", "Returns one page of the changes in Active Directory since a cookie.", runDirSync),
 		"ldap.add":          connector.Do("ldap.add", "Creates an entry.", runAdd),
 		"ldap.modify":       connector.Do("ldap.modify", "Applies changes to an entry, in order and atomically.", runModify),
 		"ldap.rename":       connector.Do("ldap.rename", "Renames or moves an entry.", runRename),

@@ -163,3 +163,22 @@ func FuzzLimit(f *testing.F) {
 		}
 	})
 }
+
+// fixedServer returns the same page for every request.
+type fixedServer goldap.SearchResult
+
+func (s *fixedServer) Search(*goldap.SearchRequest) (*goldap.SearchResult, error) {
+	return (*goldap.SearchResult)(s), nil
+}
+
+func TestDirSyncPage(t *testing.T) {
+	t.Parallel()
+	s := &fixedServer{
+		Entries:  []*goldap.Entry{goldap.NewEntry("cn=a", map[string][]string{"mail": nil})},
+		Controls: []goldap.Control{&goldap.ControlDirSync{Flags: 1, Cookie: []byte{255}}},
+	}
+	result, err := new(link).dirSync(s, nil)
+	if got := fmt.Sprint(result); err != nil || got != "{[{cn=a map[mail:[]] map[]}] /w== true}" {
+		t.Errorf("got %s, %v", got, err)
+	}
+}

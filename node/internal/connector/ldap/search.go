@@ -24,12 +24,14 @@ const (
 
 type searchArgs struct {
 	connector.On
-	Filter     string                     `json:"filter" help:"Search filter with :name parameters, such as (uid=:uid)." required:"true"`
-	Params     map[string]connector.Value `json:"params" help:"Values of the parameters in filter and base. They are escaped."`
-	Base       string                     `json:"base" help:"DN at which the search starts. Defaults to the connection's base DN."`
-	Scope      string                     `json:"scope" help:"sub (default): the base and everything below it; one: its children; base: only the base." enum:"sub,one,base"`
-	Attributes []string                   `json:"attributes" help:"Attributes to return. By default, all except operational ones; + selects those."`
-	Max        int                        `json:"max" help:"Fail if more entries match. It cannot exceed the connection's max_entries."`
+	Filter      string                     `json:"filter" help:"Search filter with :name parameters, such as (uid=:uid)." required:"true"`
+	Params      map[string]connector.Value `json:"params" help:"Values of the parameters in filter and base. They are escaped."`
+	Base        *string                    `json:"base" help:"DN at which the search starts. Defaults to the connection's base DN. An empty base with the scope base selects the root DSE."`
+	Scope       string                     `json:"scope" help:"sub (default): the base and everything below it; one: its children; base: only the base." enum:"sub,one,base"`
+	Attributes  []string                   `json:"attributes" help:"Attributes to return. By default, all except operational ones; + selects those."`
+	Max         int                        `json:"max" help:"Fail if more entries match. It cannot exceed the connection's max_entries."`
+	ShowDeleted bool                       `json:"show_deleted" help:"Also return the deleted entries of Active Directory."`
+	Controls    []control                  `json:"controls" help:"Further request controls. Response controls are not returned."`
 
 	request goldap.SearchRequest
 }
@@ -39,10 +41,11 @@ func (a *searchArgs) Read(operation string) error {
 	scope, known := map[string]int{"sub": goldap.ScopeWholeSubtree, "one": goldap.ScopeSingleLevel, "base": goldap.ScopeBaseObject}[cmp.Or(a.Scope, "sub")]
 	b := newBinder(a.Params)
 	filter, filterErr := b.filter(a.Filter)
-	base, baseErr := b.dn("base", a.Base)
-	a.request = goldap.SearchRequest{BaseDN: base, Scope: scope, Filter: filter, Attributes: a.Attributes}
+	base, baseErr := b.dn("base", *cmp.Or(a.Base, new("")))
+	controls, controlsErr := a.controls()
+	a.request = goldap.SearchRequest{BaseDN: base, Scope: scope, Filter: filter, Attributes: a.Attributes, Controls: controls}
 	return wrongArgs(operation, a.On,
-		require(a.Filter != "", "filter is required; "+everything+" matches all entries"), filterErr, baseErr, b.unused(),
+		require(a.Filter != "", "filter is required; "+everything+" matches all entries"), filterErr, baseErr, controlsErr, b.unused(),
 		require(known, "scope must be sub, one or base"), require(a.Max >= 0, "max must not be negative"))
 }
 
@@ -67,7 +70,9 @@ func runSearch(ctx context.Context, l *link, _ *service.Call, a *searchArgs) (re
 	if a.Max > 0 {
 		limit = min(limit, a.Max)
 	}
-	a.request.BaseDN = cmp.Or(a.request.BaseDN, l.spec.LDAP.BaseDN)
+	if rootDSE := a.Base != nil && *a.Base == "" && a.Scope == "base"; !rootDSE {
+		a.request.BaseDN = cmp.Or(a.request.BaseDN, l.spec.LDAP.BaseDN)
+	}
 	err = l.do(ctx, fmt.Sprintf("search %q", a.request.BaseDN), func(c *conn) (err error) {
 		result, err = l.search(c.client, a.request, limit)
 		if errors.Is(err, goldap.ErrSizeLimitExceeded) {
@@ -82,7 +87,8 @@ func runSearch(ctx context.Context, l *link, _ *service.Call, a *searchArgs) (re
 func (l *link) search(s searcher, request goldap.SearchRequest, limit int) (searchResult, error) {
 	result := searchResult{Entries: []entry{}, Referrals: []string{}}
 	paging := goldap.NewControlPaging(uint32(min(l.spec.LDAP.PageSize, limit+1)))
-	request.Controls = []goldap.Control{paging}
+	controls := request.Controls
+	request.Controls = append(slices.Clone(controls), paging)
 	for {
 		page, err := s.Search(&request)
 		if err != nil {
@@ -106,7 +112,7 @@ func (l *link) search(s searcher, request goldap.SearchRequest, limit int) (sear
 	// Ranges are read last, because some servers keep only one paged search per connection.
 	if !slices.ContainsFunc(request.Attributes, func(name string) bool { return strings.Contains(strings.ToLower(name), rangeOption) }) {
 		for i := range result.Entries {
-			if err := l.completeRanges(s, &result.Entries[i]); err != nil {
+			if err := l.completeRanges(s, &result.Entries[i], controls); err != nil {
 				return result, err
 			}
 		}
@@ -141,7 +147,7 @@ func (l *link) set(e *entry, name string, values [][]byte) {
 
 // completeRanges reads the rest of each attribute that Active Directory returned in part, as in
 // member;range=0-1499, and stores it under its plain name.
-func (l *link) completeRanges(s searcher, e *entry) error {
+func (l *link) completeRanges(s searcher, e *entry, controls []goldap.Control) error {
 	parts := map[string][][]byte{}
 	for name, values := range e.Binary {
 		if strings.Contains(strings.ToLower(name), rangeOption) {
@@ -160,6 +166,7 @@ func (l *link) completeRanges(s searcher, e *entry) error {
 		for next > 0 {
 			page, err := s.Search(&goldap.SearchRequest{
 				BaseDN: e.DN, Scope: goldap.ScopeBaseObject, Filter: everything, Attributes: []string{fmt.Sprintf("%s%s%d-*", plain, rangeOption, next)},
+				Controls: controls,
 			})
 			if err != nil {
 				return err

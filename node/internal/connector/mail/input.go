@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"io"
+	"fmt"
 	"net/http"
 
 	"signalbox.internal/node/service"
@@ -36,34 +36,55 @@ func Input(raw []byte, channel *odb.ChannelSpec, blobs *service.Blobs) ([]byte, 
 		return json.Marshal(blob)
 	}
 	m, err := Parse(raw, channel.IMAP.Charset, int(channel.MaxBody))
+	if errors.Is(err, errTextTooLarge) {
+		err = fmt.Errorf("%w; raise the channel's max_body", err)
+	}
 	if errors.Is(err, ErrTooLarge) {
 		return nil, service.Errorf(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "%v", err)
 	}
 	if err != nil {
 		return nil, service.Errorf(http.StatusBadRequest, "invalid_body", "%v", err)
 	}
-	for i, a := range m.Attachments {
-		content := io.ReaderAt(bytes.NewReader(a.Content))
-		if a.Damaged {
-			content = damagedContent(a.Name)
-		}
-		if m.Attachments[i].Blob, err = blobs.Attach(content, int64(a.Size), a.Blob.Type, a.Name, nil); err != nil {
-			return nil, err
-		}
-	}
-	for _, d := range m.Defects {
-		if d.Blob == nil {
-			continue
-		}
-		if *d.Blob, err = attach(d.Content, d.Blob.Type, d.Name); err != nil {
-			return nil, err
-		}
+	if err := m.SetBlobs(blobs, attach); err != nil {
+		return nil, err
 	}
 	var input bytes.Buffer
 	encoder := json.NewEncoder(&input)
 	encoder.SetEscapeHTML(false)
 	err = encoder.Encode(m)
 	return bytes.TrimSpace(input.Bytes()), err
+}
+
+// SetBlobs creates the blobs of the attachments and defects. store adds intact content to blobs.
+// After an error, no blob remains.
+func (m *Message) SetBlobs(blobs *service.Blobs, store func(content []byte, mediaType, name string) (service.Blob, error)) (err error) {
+	var created []*service.Blob
+	defer func() {
+		for i := 0; err != nil && i < len(created); i++ {
+			blobs.Release(*created[i])
+		}
+	}()
+	for i := range m.Attachments {
+		if a := &m.Attachments[i]; a.Damaged {
+			a.Blob, err = blobs.Attach(damagedContent(a.Name), int64(a.Size), a.Blob.Type, a.Name, nil)
+		} else {
+			a.Blob, err = store(a.Content, a.Blob.Type, a.Name)
+		}
+		if err != nil {
+			return err
+		}
+		created = append(created, &m.Attachments[i].Blob)
+	}
+	for _, d := range m.Defects {
+		if d.Blob == nil {
+			continue
+		}
+		if *d.Blob, err = store(d.Content, d.Blob.Type, d.Name); err != nil {
+			return err
+		}
+		created = append(created, d.Blob)
+	}
+	return nil
 }
 
 // damagedContent is the content of the damaged attachment with this name. Reading it fails, so

@@ -26,6 +26,8 @@ const octetStream = "application/octet-stream"
 // ErrTooLarge marks a message that exceeds a limit.
 var ErrTooLarge = errors.New("the mail is too large")
 
+var errTextTooLarge = fmt.Errorf("%w: its text, HTML and headers exceed", ErrTooLarge)
+
 // Message is a parsed mail. Its lists, except Defects, are never nil.
 type Message struct {
 	MessageID   string              `json:"message_id"`
@@ -140,7 +142,7 @@ func unbracket(id string) string { return strings.Trim(id, "<> \t") }
 
 func (p *parser) count(size int) error {
 	if p.textBytes += size; p.textBytes > p.maxText {
-		return fmt.Errorf("%w: its text, HTML and headers exceed the channel's max_body of %d bytes", ErrTooLarge, p.maxText)
+		return fmt.Errorf("%w %d bytes", errTextTooLarge, p.maxText)
 	}
 	return nil
 }

@@ -239,7 +239,7 @@ func TestLimits(t *testing.T) {
 		"parts":          {multipart + fill("--b\n\n", size) + "--b--", "1000 parts"},
 		"headers":        {fill("a:\n", size), "512 KiB"},
 		"part headers":   {multipart + fill("--b\n"+fill("a: b\n", 10_000)+"\n", size) + "--b--", "512 KiB"},
-		"text":           {"A: b\n\n" + fill("x", size), "max_body"},
+		"text":           {"A: b\n\n" + fill("x", size), "text, HTML and headers exceed"},
 		"deepest":        {nested(20, "Content-Type: a/b\n\n"+fill("--b1x\n", size/4)), ""},
 		"padding":        {"Content-Type: a/b\nContent-Transfer-Encoding: base64\n\n" + fill("YQ==", size/4), ""},
 		"unclosed words": {"Subject: " + fill("=?a?b?", 100_000) + "?=\n\n", ""},

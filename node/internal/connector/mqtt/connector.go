@@ -111,10 +111,21 @@ func (l *link) publishing(ctx context.Context) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	// With the default prefix, the ID has 22 bytes; brokers need not accept more than 23.
-	id := l.spec.MQTT.ClientID + "-" + strings.ToLower(rand.Text()[:12])
-	l.publisher, err = l.login(ctx, w, options{clientID: id, window: 1, receive: func(*message) {}})
+	l.publisher, err = l.login(ctx, w, options{clientID: l.publisherID(), window: 1, receive: func(*message) {}})
 	return l.publisher, err
+}
+
+// publisherID returns the client ID of a new shared connection.
+func (l *link) publisherID() string {
+	prefix := l.spec.MQTT.ClientID
+	switch l.spec.MQTT.ClientIDSuffix {
+	case "none":
+		return prefix
+	case "node":
+		return prefix + "-" + l.host.Node()
+	}
+	// With the default prefix, the ID has 22 bytes; brokers need not accept more than 23.
+	return prefix + "-" + strings.ToLower(rand.Text()[:12])
 }
 
 // dial opens a connection on which payloads of up to limit bytes are received.

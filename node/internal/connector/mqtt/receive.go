@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/odb"
@@ -21,6 +22,10 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 		return nil, errors.New("mqtt.shared_group requires MQTT 5; set the connection's mqtt.version to 5, or remove the group")
 	}
 	clientID, filters := l.identity(channel)
+	if clientID == l.publisherID() {
+		return nil, fmt.Errorf("the connection uses the client ID %q for publishing and health checks, which would discard the channel's session; "+
+			"change the channel's mqtt.client_id or the connection's mqtt.client_id_suffix", clientID)
+	}
 	known, err := loadSubscriptions(ctx, l.cursor(channel), clientID, min(maxCursorWait, l.spec.Timeout.Std()/4))
 	if err != nil {
 		return nil, err

@@ -11,7 +11,7 @@ var releasedPrefixes = map[string]string{"amqp": "AMQP", "ldap": "LDAP", "mqtt":
 // releasedMethods names methods by operation. An unexported one has a handwritten wrapper.
 var releasedMethods = map[string]string{
 	"amqp.publish": "amqpPublish", "ldap.search": "ldapSearch", "ldap.authenticate": "ldapAuthenticate", "soap.call": "soapCall",
-	"websocket.request": "WebSocketCall",
+	"websocket.request": "WebSocketCall", "ldap.dirSync": "ldapDirSync",
 
 	// These have positional arguments.
 	"amqp.call": handwritten, "redis.command": handwritten, "redis.pipeline": handwritten,
@@ -52,7 +52,8 @@ var releasedTypes = map[string]releasedType{
 	},
 	"kafka.published": {name: "KafkaPosition", doc: "is where a record is stored."},
 
-	"ldap.searchArgs":   {name: "LDAPSearch", doc: "selects entries.", fields: map[string]string{"params": ldapParams}},
+	"ldap.searchArgs":   {name: "LDAPSearch", doc: "selects entries.", fields: map[string]string{"params": ldapParams, "base": "Base string"}},
+	"ldap.dirSyncArgs":  {name: "LDAPDirSync", doc: "selects changes.", fields: map[string]string{"params": ldapParams}},
 	"ldap.searchResult": {name: "LDAPResult", doc: "is the result of a search."},
 	"ldap.entry":        {name: "LDAPEntry", doc: "is an entry of a directory."},
 	"ldap.change":       {name: "LDAPChange", doc: "changes one attribute.", fields: map[string]string{"values": "Values LDAPValues"}},

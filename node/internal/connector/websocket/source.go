@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -26,6 +27,8 @@ type source struct {
 	closing  chan struct{}
 	ended    chan struct{}
 	err      error // why it ended
+
+	heartbeats sync.WaitGroup
 }
 
 // SingleConsumer implements [connector.Singleton]: a server would send each message to every node.
@@ -46,11 +49,30 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 		return nil, err
 	}
 	s := &source{link: l, channel: channel.ID, conn: c, inbox: inbox, closing: make(chan struct{}), ended: make(chan struct{})}
-	go s.read(int64(channel.S.MaxBody)) //nolint:contextcheck // it reads until the connection is closed
+	rules := &channel.S.WebSocket
+	go s.read(int64(channel.S.MaxBody), rules.HeartbeatReply) //nolint:contextcheck // it reads until the connection is closed
+	if rules.Heartbeat != "" {
+		s.heartbeats.Go(func() { s.sendHeartbeats(context.WithoutCancel(ctx), rules) })
+	}
 	return s, nil
 }
 
-func (s *source) read(maxBody int64) {
+// sendHeartbeats runs until the connection ends, which the reader reports.
+func (s *source) sendHeartbeats(ctx context.Context, rules *odb.WebSocketSource) {
+	for {
+		select {
+		case <-s.ended:
+			return
+		case <-time.After(rules.HeartbeatEvery.Std()):
+		}
+		if s.conn.Write(ctx, ws.MessageText, []byte(rules.Heartbeat)) != nil {
+			return
+		}
+	}
+}
+
+// read fills the inbox with all messages except the text ignored.
+func (s *source) read(maxBody int64, ignored string) {
 	defer close(s.ended)
 	prefix := odb.NewID() + "-"
 	for n := 1; ; n++ {
@@ -58,6 +80,9 @@ func (s *source) read(maxBody int64) {
 		if err != nil {
 			s.err = err
 			return
+		}
+		if ignored != "" && !m.binary && string(m.data) == ignored {
+			continue
 		}
 		s.progress.Add(1)
 		d := connector.Delivery{ID: prefix + strconv.Itoa(n), Time: time.Now(), Meta: map[string]any{"websocket": map[string]any{"binary": m.binary}}}
@@ -120,6 +145,7 @@ func (s *source) Close() error {
 	close(s.closing)
 	s.conn.shut()
 	<-s.ended
+	s.heartbeats.Wait()
 	s.link.releaseInbox(s.channel, s.inbox)
 	return nil
 }

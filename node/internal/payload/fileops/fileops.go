@@ -1,4 +1,4 @@
-// Package fileops provides the xlsx and zip operations of the service library. They are
+// Package fileops provides the xlsx, zip and eml operations of the service library. They are
 // not in package library because they use blobs and temporary files. They change no
 // other system. DESIGN.md lists their arguments.
 package fileops
@@ -26,6 +26,7 @@ func Operations(tempDir string) map[string]service.Operation {
 	add(ops, "zip.read", zipRead)
 	add(ops, "zip.extract", zipExtract)
 	add(ops, "zip.create", zipCreate)
+	add(ops, "eml.parse", emlParse)
 	return ops
 }
 

@@ -114,6 +114,9 @@ func (s singleCall) fillInput(ctx context.Context, c *service.Call) (callErr *se
 			if strings.Contains(callErr.Message, "after top-level value") {
 				callErr.Message += "; if each line is a JSON value, set body=jsonl"
 			}
+			if s.channel.S.Transport == "kafka" && len(d.Body) >= 5 && d.Body[0] == 0 {
+				callErr.Message += "; the value looks like Avro or Protobuf with a schema registry's prefix; set body=binary and decode it in the service"
+			}
 		}
 	}
 	if blank && (callErr != nil || s.violatesSchema(c.Service, c.Input)) {

@@ -39,3 +39,5 @@ class Kafka:
     timestamp: datetime | None = None
     tombstone: bool = False
     """Whether the record has no value."""
+    schema_id: int | None = None
+    """From the schema registry prefix of a JSON value."""

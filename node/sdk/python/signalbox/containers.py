@@ -1,4 +1,4 @@
-"""Zip archives and Excel workbooks. Import them from signalbox.library."""
+"""Zip archives, Excel workbooks and mail files. Import them from signalbox.library."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
@@ -9,6 +9,7 @@ from . import codec
 from .blob import Blob, BlobWriter, content
 from .codec import given
 from .host import run
+from .mail import Mail
 from .schema import convert
 
 
@@ -39,6 +40,13 @@ class zip:
     def create(files: Mapping[str, Blob | bytes | str], *, name: str | None = None) -> Blob:
         """Creates an archive from contents by path."""
         return convert(run("zip.create", given(name=name, files=[{"name": path, **content(data)} for path, data in files.items()])), Blob)
+
+
+class eml:
+    @staticmethod
+    def parse(message: Blob | bytes | str, *, charset: str | None = None) -> Mail:
+        """Parses a MIME message as an IMAP channel does. `charset` applies to text that declares none and is not UTF-8."""
+        return convert(run("eml.parse", given(charset=charset, **content(message))), Mail)
 
 
 def _lines(rows: Iterable[Any]) -> Blob:

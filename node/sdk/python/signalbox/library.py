@@ -9,6 +9,7 @@ from decimal import Decimal
 from typing import Any
 
 from .codec import content, from_base64, given, to_base64
+from .containers import eml as eml
 from .containers import xlsx as xlsx
 from .containers import zip as zip
 from .host import run

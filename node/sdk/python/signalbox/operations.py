@@ -105,6 +105,25 @@ class LdapUser:
 
 
 @dataclasses.dataclass(kw_only=True)
+class LdapEntry:
+    dn: str = dataclasses.field(metadata={"json": "dn"})
+    attributes: builtins.dict[str, builtins.list[str]] = dataclasses.field(metadata={"json": "attributes"})
+    """Text attributes, named as the server spells them."""
+    binary: builtins.dict[str, builtins.list[builtins.bytes]] = dataclasses.field(metadata={"json": "binary"})
+    """Binary attributes."""
+
+
+@dataclasses.dataclass(kw_only=True)
+class LdapDirSyncResult:
+    entries: builtins.list[LdapEntry] = dataclasses.field(metadata={"json": "entries"})
+    """The changed entries with their changed attributes. A removed attribute has an empty list in attributes."""
+    cookie: str = dataclasses.field(metadata={"json": "cookie"})
+    """The position after these changes. Store it when they have been processed."""
+    more: bool = dataclasses.field(metadata={"json": "more"})
+    """Whether further changes are waiting."""
+
+
+@dataclasses.dataclass(kw_only=True)
 class LdapChange:
     op: str = dataclasses.field(metadata={"json": "op"})
     """add: add the values; delete: remove them; replace: replace all values. Without values, delete and replace remove the attribute."""
@@ -113,12 +132,13 @@ class LdapChange:
 
 
 @dataclasses.dataclass(kw_only=True)
-class LdapEntry:
-    dn: str = dataclasses.field(metadata={"json": "dn"})
-    attributes: builtins.dict[str, builtins.list[str]] = dataclasses.field(metadata={"json": "attributes"})
-    """Text attributes, named as the server spells them."""
-    binary: builtins.dict[str, builtins.list[builtins.bytes]] = dataclasses.field(metadata={"json": "binary"})
-    """Binary attributes."""
+class LdapControl:
+    oid: str = dataclasses.field(metadata={"json": "oid"})
+    """The control's type, such as 1.2.840.113556.1.4.2064."""
+    data: builtins.bytes | None = dataclasses.field(default=None, metadata={"json": "base64"})
+    """The control's value in BER, if it has one."""
+    optional: bool | None = dataclasses.field(default=None, metadata={"json": "optional"})
+    """Let a server ignore the control if it does not support it. By default, the search then fails."""
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -401,6 +421,19 @@ class LdapConnection(Connection):
         result: bool = self._run("ldap.delete", given(**{"dn": dn, "params": tagged(params)}), bool)
         return result
 
+    def dir_sync(self, filter: str, *, params: typing.Mapping[str, str | int | float | builtins.bytes] | None = None, base: str | None = None, attributes: typing.Sequence[str] | None = None, cookie: str | None = None, object_security: bool | None = None) -> LdapDirSyncResult:
+        """Returns one page of the changes in Active Directory since a cookie.
+
+        filter: Search filter with :name parameters, such as (objectClass=user).
+        params: Values of the parameters in filter and base. They are escaped.
+        base: The root of a directory partition, such as the domain. Defaults to the connection's base DN.
+        attributes: Attributes whose changes are returned. By default, all. Include isDeleted to see deletions.
+        cookie: The cookie of the previous result. Without it, all matching entries are returned.
+        object_security: Return only what the user may read. Without it, the user needs the right Replicating Directory Changes.
+        """
+        result: LdapDirSyncResult = self._run("ldap.dirSync", given(**{"filter": filter, "params": tagged(params), "base": base, "attributes": attributes, "cookie": cookie, "object_security": object_security}), LdapDirSyncResult)
+        return result
+
     def modify(self, dn: str, changes: typing.Sequence[LdapChange], *, params: typing.Mapping[str, str | int | float | builtins.bytes] | None = None) -> LdapChanged:
         """Applies changes to an entry, in order and atomically.
 
@@ -420,17 +453,19 @@ class LdapConnection(Connection):
         result: LdapChanged = self._run("ldap.rename", given(**{"dn": dn, "params": tagged(params), "to": to}), LdapChanged)
         return result
 
-    def search(self, filter: str, *, params: typing.Mapping[str, str | int | float | builtins.bytes] | None = None, base: str | None = None, scope: typing.Literal["sub", "one", "base"] | None = None, attributes: typing.Sequence[str] | None = None, max: int | None = None) -> LdapSearchResult:
+    def search(self, filter: str, *, params: typing.Mapping[str, str | int | float | builtins.bytes] | None = None, base: str | None = None, scope: typing.Literal["sub", "one", "base"] | None = None, attributes: typing.Sequence[str] | None = None, max: int | None = None, show_deleted: bool | None = None, controls: typing.Sequence[LdapControl] | None = None) -> LdapSearchResult:
         """Returns all entries that match a filter, reading as many pages as needed.
 
         filter: Search filter with :name parameters, such as (uid=:uid).
         params: Values of the parameters in filter and base. They are escaped.
-        base: DN at which the search starts. Defaults to the connection's base DN.
+        base: DN at which the search starts. Defaults to the connection's base DN. An empty base with the scope base selects the root DSE.
         scope: sub (default): the base and everything below it; one: its children; base: only the base.
         attributes: Attributes to return. By default, all except operational ones; + selects those.
         max: Fail if more entries match. It cannot exceed the connection's max_entries.
+        show_deleted: Also return the deleted entries of Active Directory.
+        controls: Further request controls. Response controls are not returned.
         """
-        result: LdapSearchResult = self._run("ldap.search", given(**{"filter": filter, "params": tagged(params), "base": base, "scope": scope, "attributes": attributes, "max": max}), LdapSearchResult)
+        result: LdapSearchResult = self._run("ldap.search", given(**{"filter": filter, "params": tagged(params), "base": base, "scope": scope, "attributes": attributes, "max": max, "show_deleted": show_deleted, "controls": controls}), LdapSearchResult)
         return result
 
     def set_password(self, dn: str, password: str, *, params: typing.Mapping[str, str | int | float | builtins.bytes] | None = None, old_password: str | None = None) -> LdapChanged:

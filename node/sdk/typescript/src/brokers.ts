@@ -31,4 +31,6 @@ export interface KafkaInfo {
   readonly timestamp: string;
   /** Whether the record has no value. */
   readonly tombstone: boolean;
+  /** From the schema registry prefix of a JSON value. */
+  readonly schema_id?: number;
 }

@@ -443,6 +443,38 @@ export interface LdapEntryArgs {
   readonly params?: { readonly [name: string]: (string | number | { readonly base64: string }) };
 }
 
+export interface LdapDirSyncArgs {
+  /** Search filter with :name parameters, such as (objectClass=user). */
+  readonly filter: string;
+  /** Values of the parameters in filter and base. They are escaped. */
+  readonly params?: { readonly [name: string]: (string | number | { readonly base64: string }) };
+  /** The root of a directory partition, such as the domain. Defaults to the connection's base DN. */
+  readonly base?: string;
+  /** Attributes whose changes are returned. By default, all. Include isDeleted to see deletions. */
+  readonly attributes?: readonly string[];
+  /** The cookie of the previous result. Without it, all matching entries are returned. */
+  readonly cookie?: string;
+  /** Return only what the user may read. Without it, the user needs the right Replicating Directory Changes. */
+  readonly objectSecurity?: boolean;
+}
+
+export interface LdapEntry {
+  readonly dn: string;
+  /** Text attributes, named as the server spells them. */
+  readonly attributes: { readonly [name: string]: readonly string[] };
+  /** Binary attributes. */
+  readonly binary: { readonly [name: string]: readonly string[] };
+}
+
+export interface LdapDirSyncResult {
+  /** The changed entries with their changed attributes. A removed attribute has an empty list in attributes. */
+  readonly entries: readonly LdapEntry[];
+  /** The position after these changes. Store it when they have been processed. */
+  readonly cookie: string;
+  /** Whether further changes are waiting. */
+  readonly more: boolean;
+}
+
 export interface LdapChange {
   /** add: add the values; delete: remove them; replace: replace all values. Without values, delete and replace remove the attribute. */
   readonly op: "add" | "delete" | "replace";
@@ -467,12 +499,21 @@ export interface LdapRenameArgs {
   readonly to: string;
 }
 
+export interface LdapControl {
+  /** The control's type, such as 1.2.840.113556.1.4.2064. */
+  readonly oid: string;
+  /** The control's value in BER, if it has one. */
+  readonly base64?: string;
+  /** Let a server ignore the control if it does not support it. By default, the search then fails. */
+  readonly optional?: boolean;
+}
+
 export interface LdapSearchArgs {
   /** Search filter with :name parameters, such as (uid=:uid). */
   readonly filter: string;
   /** Values of the parameters in filter and base. They are escaped. */
   readonly params?: { readonly [name: string]: (string | number | { readonly base64: string }) };
-  /** DN at which the search starts. Defaults to the connection's base DN. */
+  /** DN at which the search starts. Defaults to the connection's base DN. An empty base with the scope base selects the root DSE. */
   readonly base?: string;
   /** sub (default): the base and everything below it; one: its children; base: only the base. */
   readonly scope?: "sub" | "one" | "base";
@@ -480,14 +521,10 @@ export interface LdapSearchArgs {
   readonly attributes?: readonly string[];
   /** Fail if more entries match. It cannot exceed the connection's max_entries. */
   readonly max?: number;
-}
-
-export interface LdapEntry {
-  readonly dn: string;
-  /** Text attributes, named as the server spells them. */
-  readonly attributes: { readonly [name: string]: readonly string[] };
-  /** Binary attributes. */
-  readonly binary: { readonly [name: string]: readonly string[] };
+  /** Also return the deleted entries of Active Directory. */
+  readonly showDeleted?: boolean;
+  /** Further request controls. Response controls are not returned. */
+  readonly controls?: readonly LdapControl[];
 }
 
 export interface LdapSearchResult {
@@ -515,6 +552,8 @@ export interface LdapConnection {
   authenticate(args: LdapAuthenticateArgs): LdapUser | null;
   /** Deletes an entry that has no children. Returns false if it did not exist. */
   delete(args: LdapEntryArgs): boolean;
+  /** Returns one page of the changes in Active Directory since a cookie. */
+  dirSync(args: LdapDirSyncArgs): LdapDirSyncResult;
   /** Applies changes to an entry, in order and atomically. */
   modify(args: LdapModifyArgs): LdapChanged;
   /** Renames or moves an entry. */
@@ -763,9 +802,10 @@ export const operations: { readonly [op: string]: { readonly args?: Names; reado
   "ldap.add": {},
   "ldap.authenticate": {},
   "ldap.delete": {},
+  "ldap.dirSync": { args: { object_security: ["objectSecurity"] } },
   "ldap.modify": {},
   "ldap.rename": {},
-  "ldap.search": {},
+  "ldap.search": { args: { show_deleted: ["showDeleted"] } },
   "ldap.setPassword": { args: { old_password: ["oldPassword"] } },
   "mail.send": { args: { reply_to: ["replyTo"], attachments: ["attachments", { content_id: ["contentId"] }], message_id: ["messageId"] }, result: { message_id: ["messageId"] } },
   "mqtt.publish": { args: { content_type: ["contentType"], response_topic: ["responseTopic"], correlation_data: ["correlationData"], expires_ms: ["expiresMs"] } },

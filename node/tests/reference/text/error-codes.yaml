@@ -335,6 +335,8 @@
       meaning: The scale is out of range.
     - code: decimal.zero
       meaning: The divisor is zero.
+    - code: eml.invalid
+      meaning: The file is not a MIME message, or none of its parts can be read.
     - code: encoding.base64
       meaning: The value is not valid Base64.
     - code: encoding.hex

@@ -156,6 +156,11 @@ class Kit(unittest.TestCase):
         book = lib.zip.read(archive, "a/b.xlsx")
         self.assertEqual([lib.xlsx.rows(book, sheet=s["name"], typed=True) for s in lib.xlsx.sheets(book)], [[{"n": 1.5}] * 2, [{"n": 7}]])
 
+    def test_eml(self):
+        mail = lib.eml.parse(Blob.of("From: a@example.com\nContent-Disposition: attachment; filename=a.csv\n\n1,2"))
+        self.assertEqual((mail.from_.address, mail.attachments[0].blob.read()), ("a@example.com", b"1,2"))
+        self.fails("eml.invalid", lambda: lib.eml.parse(b"%PDF"))
+
     def test_library(self):
         for got, want in [
             (lib.xml.parse(lib.xml.format({"a": {"b": "1"}})), {"a": {"b": "1"}}),

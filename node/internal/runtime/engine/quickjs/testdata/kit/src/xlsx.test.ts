@@ -1,4 +1,4 @@
-import { blobs, ServiceError, xlsx, zip } from "@signalbox/sdk";
+import { blobs, eml, ServiceError, xlsx, zip } from "@signalbox/sdk";
 import { describe, expect, test } from "@signalbox/sdk/test";
 
 function failure(run: () => unknown): string {
@@ -86,5 +86,13 @@ describe("zip", () => {
     for (const name of ["", ".", "../a", "/a", "a\\b", "C:a", "a/"]) {
       expect(failure(() => zip.create([{ name, data: "" }]))).toContain("zip.entry: file 1 has the invalid name");
     }
+  });
+});
+
+describe("eml", () => {
+  test("attachments are blobs", () => {
+    const mail = eml.parse(blobs.from("From: a@example.com\nContent-Disposition: attachment; filename=a.csv\n\n1,2"));
+    expect([mail.from.address, ...mail.attachments.map((a) => blobs.text(a.blob))]).toEqual(["a@example.com", "1,2"]);
+    expect(failure(() => eml.parse("%PDF"))).toContain("eml.invalid");
   });
 });
