@@ -134,7 +134,7 @@ func (n *Node) openServices(context.Context) (err error) {
 	n.outgoing, err = outgoing.New(outgoing.Config{
 		Node: n.cfg.Name, Secrets: n.sealer, Credentials: n.security, Tokens: n.tokens, Services: n.registry, Observer: n.recorder, Now: n.clock.Now, Log: n.log, Registerer: n.metrics,
 		Connectors: all.Connectors(all.Config{
-			DataFolder: n.cfg.DataFolder, Files: filepath.Join(n.cfg.Dir, datadir.Files), FileRoots: n.cfg.Roots(), Node: n.cfg.Name, Registerer: n.metrics, Spool: n.spool,
+			DataFolder: n.cfg.DataFolder, Files: filepath.Join(n.cfg.Dir, datadir.Files), FileRoots: n.cfg.Roots(), Node: n.cfg.Name, Registerer: n.metrics, Spool: n.spool, Listen: n.opts.Upgrade.ListenChannel, TLS: n.certificates.Secure, Log: n.log,
 		}),
 	})
 	if err != nil {
@@ -201,7 +201,7 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 		return err
 	}
 	n.intake, err = consumer.New(consumer.Config{
-		Node: n.cfg.Name, Invoker: n.invoker, Services: n.registry, Connections: n.outgoing, Topics: n.topics, Observer: n.recorder, Tracer: n.tracer, Log: n.log,
+		Node: n.cfg.Name, Invoker: n.invoker, Services: n.registry, Connections: n.outgoing, Topics: n.topics, Backlog: n.topics, Observer: n.recorder, Tracer: n.tracer, Log: n.log,
 		TempDir: filepath.Join(n.cfg.Dir, datadir.Spool), DeadLetters: n.letters, Leases: n.store, Cursors: n.durable, Now: n.clock.Now,
 		Members: func() ([]string, bool) { return n.roster.Names() }, NodeRemoved: func(name string) bool { return n.roster.Left(name) },
 		AcceptsWork: n.takesWork, Drain: n.cfg.DrainTimeout, BodyMemory: n.opts.Memory.Bodies / 2, NodeUp: func(name string) bool { return n.roster.IsUp(name) },

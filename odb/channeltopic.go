@@ -8,9 +8,9 @@ const TransportTopic = "topic"
 const MaxTopicMessage = 4 << 20
 
 // TopicSource holds the settings of a channel whose messages are stored in the ODB: a
-// subscription to a topic, or an asynchronous HTTP channel.
+// subscription to a topic, or an asynchronous channel.
 type TopicSource struct {
-	Name        string   `json:"name" title:"Topic name" help:"The topic to subscribe to. The channel receives every message that is published after its creation, and stores them while it is disabled. Asynchronous HTTP channels have no topic name." example:"orders"`
+	Name        string   `json:"name" title:"Topic name" help:"The topic to subscribe to. The channel receives every message that is published after its creation, and stores them while it is disabled. Asynchronous channels have no topic name." example:"orders"`
 	MaxMessages int      `json:"max_messages" title:"Max backlog messages" help:"How many undelivered messages are stored for the channel, delayed ones included. At the limit, publishers are rejected; nothing is dropped." default:"1000000" min:"1" max:"1000000000" advanced:"true"`
 	MaxBytes    Size     `json:"max_bytes" title:"Max backlog size" help:"Total size of the undelivered messages, including about 300 bytes of metadata each. At the limit, publishers are rejected; nothing is dropped." default:"2GiB" advanced:"true"`
 	Deduplicate Duration `json:"deduplicate" title:"Deduplication window" help:"A message is ignored if one with the same id or Idempotency-Key was accepted within this period. A topic uses the longest window of its subscriptions. 0s disables deduplication." default:"24h" advanced:"true"`
@@ -19,7 +19,7 @@ type TopicSource struct {
 
 // Queued reports whether the channel's messages are stored in the ODB before they are processed.
 func (s *ChannelSpec) Queued() bool {
-	return s.Transport == TransportTopic || s.Transport == TransportHTTP && s.Async
+	return s.Transport == TransportTopic || s.Async && (s.Transport == TransportHTTP || s.Listens())
 }
 
 func (s *ChannelSpec) validateTopic(f *Faults) {
@@ -52,7 +52,7 @@ func (s *ChannelSpec) validateAsync(f *Faults) {
 	conflict("/body", s.Body == "soap", "a SOAP client expects the service's response")
 	conflict("/multipart", s.Multipart, "uploaded files exist only during their request")
 	conflict("/pass_authorization", s.PassAuth, "credentials are not stored; authenticate callers with a security definition")
-	conflict("/status", s.Status != 200 && s.Status != 202, "the response is always 202")
+	conflict("/status", s.Transport == TransportHTTP && s.Status != 200 && s.Status != 202, "the response is always 202")
 	if s.MaxBody > MaxTopicMessage {
 		f.Add("/max_body", "must be at most 4MiB with async, because each request is stored in the ODB")
 	}

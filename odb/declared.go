@@ -10,6 +10,15 @@ import (
 // sourceSettings are the settings of a channel that apply to the source of every declared protocol.
 var sourceSettings = []string{"connection", "max_in_flight", "attempts", "backoff", "max_wait", "pause_after", "nodes", "expect_every"}
 
+// listenerSettings replace them if the protocol's channels accept connections. Retries apply only with async.
+var listenerSettings = []string{"async", "allow_ips", "nodes", "expect_every"}
+
+// Listens reports whether the channel accepts connections on a port of its own.
+func (s *ChannelSpec) Listens() bool {
+	p, _ := protocol.Find(s.Transport)
+	return p.Listens
+}
+
 // withProtocols adds the declared protocols to the fields of the spec type t, which it modifies.
 func withProtocols(t reflect.Type, fields []Field, protocols []protocol.Protocol) []Field {
 	for _, p := range protocols {
@@ -18,6 +27,9 @@ func withProtocols(t reflect.Type, fields []Field, protocols []protocol.Protocol
 		case t == reflect.TypeFor[OutgoingSpec]():
 			own.declared, own.Help = p.Connection.Struct, "Settings of the "+p.Title+" connection."
 			fields = withChoice(t, fields, own, p.Shared)
+		case t == reflect.TypeFor[ChannelSpec]() && p.Listens:
+			own.declared, own.Help = p.Source.Struct, "Settings of the "+p.Title+" listener."
+			fields = withChoice(t, fields, own, listenerSettings)
 		case t == reflect.TypeFor[ChannelSpec]() && p.Transport == p.Type:
 			own.declared, own.Help = p.Source.Struct, "Settings of the "+p.Title+" source."
 			fields = withChoice(t, fields, own, sourceSettings)
@@ -75,6 +87,9 @@ func (s *OutgoingSpec) validateDeclared(f *Faults) {
 
 func (s *ChannelSpec) validateDeclared(f *Faults) {
 	if p, ok := protocol.Find(s.Transport); ok {
+		if p.Listens {
+			s.validateAsync(f)
+		}
 		validateWith(p.Source, s, f)
 	}
 }

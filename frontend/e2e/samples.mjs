@@ -22,6 +22,7 @@ const hints = ({ address, secret, certificate, key, encryptedKey }) => ({
   'backup': { '/connection': 'outgoing.folder', '/cron': '0 3 29 2 *' },
   'certificate': { '/certificate': certificate, '/key': key },
   'channel file': { '/connection': 'outgoing.folder' },
+  'channel tcp': { '/tcp/listen': '127.0.0.1:2575', '/body': 'hl7' },
   'channel topic': { '/topic/name': 'orders' },
   'identity': { '/roles': { 'cn=readers,dc=example': 'viewer' }, '/connection': 'outgoing.ldap' },
   'job': { '/cron': '0 3 1 1 *' },

@@ -30,6 +30,16 @@ func TestLDAPGuide(t *testing.T) {
 	followConnectionGuide(t, "ldap.md", "port: 389", fmt.Sprint("port: ", s.Port), "$LDAP_PASSWORD", s.Password)
 }
 
+func TestHL7Guide(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	needPrograms(t, "mllp_send")
+	port := fmt.Sprint(testkit.Port(t))
+	listening := "until (: </dev/tcp/127.0.0.1/" + port + ") 2>/dev/null || ((SECONDS > 60)); do sleep 0.05; done\n"
+	listed := "until signalbox messages --unresolved | grep -q adt || ((SECONDS > 120)); do sleep 0.05; done\n"
+	followConnectionGuide(t, "hl7.md", "2575", port, "mllp_send", listening+"mllp_send", "signalbox messages", listed+"signalbox messages")
+}
+
 // followConnectionGuide runs the commands of a guide against a new node and compares their output
 // with the guide's. replacements adapt the commands to the test's servers, as old and new strings.
 func followConnectionGuide(t *testing.T, name string, replacements ...string) {

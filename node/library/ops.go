@@ -26,7 +26,7 @@ func Ops() map[string]Op { return OpsAt(time.Now) }
 func OpsAt(now func() time.Time) map[string]Op {
 	all := map[string]work{}
 	for _, group := range []map[string]work{
-		jsonOps(), xmlOps(), csvOps(), byteOps(), decimalOps(), dateOps(now), textOps(),
+		jsonOps(), xmlOps(), csvOps(), byteOps(), decimalOps(), dateOps(now), textOps(), hl7Ops(now),
 	} {
 		maps.Copy(all, group)
 	}

@@ -5,10 +5,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"reflect"
 	"time"
 
 	"github.com/google/jsonschema-go/jsonschema"
 
+	"signalbox.internal/node/library/hl7"
 	"signalbox.internal/node/service"
 )
 
@@ -55,7 +57,9 @@ func Func[I, O any](name string, f func(*Ctx, *I) (*O, error), opts ...Option) (
 }
 
 func schemaOf[T any]() (json.RawMessage, error) {
-	s, err := jsonschema.For[T](nil)
+	s, err := jsonschema.For[T](&jsonschema.ForOptions{TypeSchemas: map[reflect.Type]*jsonschema.Schema{
+		reflect.TypeFor[hl7.Message](): {Types: []string{"object", "null"}, Description: "An HL7 v2 message."},
+	}})
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,8 @@ package sdk
 import (
 	"encoding/json"
 	"time"
+
+	"signalbox.internal/node/library/hl7"
 )
 
 // amqpPublish publishes a message and waits for the broker's confirmation.
@@ -151,6 +153,32 @@ func (c *Ctx) soapCall(connection string, args SOAPRequest) (result SOAPResponse
 		TimeoutMS int64 `json:"timeout_ms,omitempty"`
 	}{connection, args, args.Timeout.Milliseconds()}, &result)
 	return result, err
+}
+
+// TCPHl7 sends an HL7 v2 message and waits for its acknowledgement. A negative one is an error.
+func (c *Ctx) TCPHl7(connection string, args TCPHl7Args) (result TCPAcknowledgement, err error) {
+	err = c.Host("tcp.hl7", struct {
+		Connection string `json:"connection"`
+		TCPHl7Args
+	}{connection, args}, &result)
+	return result, err
+}
+
+// TCPRequest sends one frame and returns the next frame from the server.
+func (c *Ctx) TCPRequest(connection string, args TCPMessageArgs) (result TCPReply, err error) {
+	err = c.Host("tcp.request", struct {
+		Connection string `json:"connection"`
+		TCPMessageArgs
+	}{connection, args}, &result)
+	return result, err
+}
+
+// TCPSend sends one frame and expects no reply, so success does not prove that it arrived.
+func (c *Ctx) TCPSend(connection string, args TCPMessageArgs) error {
+	return c.Host("tcp.send", struct {
+		Connection string `json:"connection"`
+		TCPMessageArgs
+	}{connection, args}, nil)
 }
 
 // WebSocketCall sends a message and returns the server's response.
@@ -612,6 +640,38 @@ type SOAPResponse struct {
 	XML string `json:"xml,omitempty"`
 	// The MIME parts whose content is not in body or headers.
 	Attachments []SOAPAttachment `json:"attachments,omitempty"`
+}
+
+// TCPHl7Args is used in the arguments of tcp operations.
+type TCPHl7Args struct {
+	// The message, parsed or as text. MSH-10 must identify it.
+	Message any `json:"message"`
+}
+
+// TCPAcknowledgement is used in the results of tcp operations.
+type TCPAcknowledgement struct {
+	// MSA-1, which is AA or CA. It is empty if the message requests no acknowledgement.
+	Code string `json:"code"`
+	// MSA-3.
+	Text string `json:"text"`
+	// The parsed reply, such as the result of a query.
+	Reply *hl7.Message `json:"reply,omitempty"`
+}
+
+// TCPMessageArgs is used in the arguments of tcp operations.
+type TCPMessageArgs struct {
+	// Text to send in the connection's character set.
+	Text *string `json:"text,omitempty"`
+	// Bytes to send. The bytes are not encoded.
+	Base64 []byte `json:"base64,omitzero"`
+}
+
+// TCPReply is used in the results of tcp operations.
+type TCPReply struct {
+	// The reply, if the request was text.
+	Text *string `json:"text,omitempty"`
+	// The reply, if the request was base64. The bytes are not encoded.
+	Base64 []byte `json:"base64,omitzero"`
 }
 
 // WebSocketMessage is a message to send. Exactly one of JSON, Text and Base64 is its content;

@@ -87,6 +87,7 @@ func (p *Process) Begin(ctx context.Context, in api.BeginUpgrade, q Question) (a
 	}
 	next.Next = p.comes(in.File)
 	p.state, p.program, p.within = next, file, within
+	p.sockets.setUpgrading(true)
 	p.wanted <- struct{}{}
 	return next, nil
 }

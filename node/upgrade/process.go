@@ -151,6 +151,7 @@ func (p *Process) Leaves(rest Rest) {
 
 // fails notes why the program before serves on.
 func (p *Process) fails(why error) {
+	p.sockets.setUpgrading(false)
 	p.set(api.UpgradeFailed, why)
 	p.log.Warn("upgrade failed; keeping the current binary", "error", why)
 }
@@ -290,7 +291,7 @@ func (p *Process) Serves(ctx context.Context) {
 		return
 	}
 	p.feeds()
-	p.sockets.drop() // of ports that the node is not set up for any more
+	p.sockets.dropUnused() // of ports that the node is not set up for any more
 	p.leave(ctx)
 	before := p.unproven()
 	if before == nil {

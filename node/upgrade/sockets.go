@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"os"
 	"sync"
@@ -23,6 +24,8 @@ type sockets struct {
 	mu   sync.Mutex
 	open map[socket]syscall.Conn
 	held map[socket]*os.File // open though no node uses them
+
+	upgrading bool // from the request until the upgrade has failed
 }
 
 // take returns the file of a socket that was held, which belongs to the caller; nil: none was.
@@ -52,15 +55,25 @@ func (s *sockets) use(of socket, l any) {
 func (s *sockets) hold() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if err := s.holdAll(s.open); err != nil {
+		return err
+	}
+	s.open = nil
+	return nil
+}
+
+// holdAll adds duplicates of the sockets to those that are held: all or none. The caller holds mu.
+func (s *sockets) holdAll(open map[socket]syscall.Conn) error {
 	held := map[socket]*os.File{}
-	for of, c := range s.open {
+	for of, c := range open {
 		f, err := keepOpen(c, of.Name)
 		if err != nil {
 			return errors.Join(fmt.Errorf("keep the %s port open: %w", of.Name, err), closeAll(held))
 		}
 		held[of] = f
 	}
-	s.held, s.open = held, nil
+	maps.Copy(held, s.held) // of channels that are not listening now
+	s.held = held
 	return nil
 }
 

@@ -83,6 +83,7 @@ func Declare(connectors []Connector) error {
 			Type: c.Type(), Title: d.Title, Transport: c.Transport(), Shared: d.Shared, StartTLS: d.StartTLS,
 			Connection: declaredSettings(d.Settings, d.Validate), Source: declaredSettings(d.Source, d.ValidateSource),
 		}
+		_, p.Listens = c.(Listener)
 		if err := cmp.Or(checkName(p), checkSettings(p)); err != nil {
 			return fmt.Errorf("declare protocol %q: %w", p.Type, err)
 		}

@@ -15,6 +15,20 @@ type Receiver interface {
 	Receive(ctx context.Context, channel Subscription) (Source, error)
 }
 
+// Listener is a [Connector] whose channels accept connections instead of using an outgoing one.
+// A sender waits for the outcome, so each message gets one attempt, or is stored if the channel
+// is asynchronous. The source is a [Prefetcher], which sets how many messages run at a time.
+type Listener interface {
+	// Listen opens the channel's port. ctx bounds only the opening. After an error it is retried.
+	Listen(ctx context.Context, channel Subscription) (Source, error)
+}
+
+// CharsetSettings is implemented by the settings of a source that has a default character set.
+type CharsetSettings interface {
+	// DefaultCharset applies to messages that declare none. It is empty for UTF-8.
+	DefaultCharset() string
+}
+
 // Source hands out the messages of one channel. Next belongs to one goroutine;
 // deliveries are settled by any.
 type Source interface {
@@ -77,6 +91,13 @@ type Delivery struct {
 	// Fault says why no service can ever take the message, such as a body above the
 	// channel's max_body: it is dead at once. Nil: nothing is wrong with it.
 	Fault *service.Error
+
+	// Repeatable reports that the sender of a [Listener] may send the message again with the same
+	// ID, so that an asynchronous channel must deduplicate it.
+	Repeatable bool
+
+	// CheckReply, if set, is called with the result of a successful call. Its error fails the attempt.
+	CheckReply func(reply []byte) *service.Error
 
 	// Settle tells the far side what became of the message. It is called once. reply is
 	// the service's answer, for protocols that have one; with Dead it is a [Failure] as

@@ -24,6 +24,7 @@ const (
 	XLSX   = "xlsx"
 	Blob   = "blob"
 	SOAP   = "soap" // converted by package soap
+	HL7    = "hl7"
 	None   = "none"
 )
 
@@ -124,6 +125,10 @@ var Formats = []*Format{
 		Format: records.Format{Name: XLSX, Extensions: []string{".xlsx", ".xlsm"}, Related: []string{".xls", ".xlsb", ".ods"}, Workbook: records.NewSheet},
 		Types:  []string{"application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"}, AnyType: true,
 		Schema: SchemaBinary, Binary: true, Columns: true,
+	},
+	{
+		Format: records.Format{Name: HL7}, Types: []string{"x-application/hl7-v2+er7"}, AnyType: true,
+		Parse: readHL7, Memory: (*Rules).hl7Memory, Schema: SchemaText, Typed: true,
 	},
 	{Format: records.Format{Name: SOAP}, Types: []string{"text/xml", "application/soap+xml", "multipart/related"}},
 	{Format: records.Format{Name: Blob}},

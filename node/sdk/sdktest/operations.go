@@ -341,3 +341,87 @@ func (f *MQTTBroker) Fakes() Fakes {
 		},
 	}
 }
+
+// TCPHl7Call is a call of [sdk.Ctx.TCPHl7].
+type TCPHl7Call struct {
+	Connection string `json:"connection"`
+	sdk.TCPHl7Args
+}
+
+// TCPRequestCall is a call of [sdk.Ctx.TCPRequest].
+type TCPRequestCall struct {
+	Connection string `json:"connection"`
+	sdk.TCPMessageArgs
+}
+
+// TCPSendCall is a call of [sdk.Ctx.TCPSend].
+type TCPSendCall struct {
+	Connection string `json:"connection"`
+	sdk.TCPMessageArgs
+}
+
+// TCP records the tcp operations that services run on any connection. The zero value is ready to
+// use.
+type TCP struct {
+	// Hl7 responds to [sdk.Ctx.TCPHl7]. If it is nil, the result is the zero value.
+	Hl7 func(TCPHl7Call) (sdk.TCPAcknowledgement, error)
+	// Request responds to [sdk.Ctx.TCPRequest]. If it is nil, the result is the zero value.
+	Request func(TCPRequestCall) (sdk.TCPReply, error)
+	// Send responds to [sdk.Ctx.TCPSend]. If it is nil, it succeeds.
+	Send func(TCPSendCall) error
+
+	hl7Calls     recorder[TCPHl7Call]
+	requestCalls recorder[TCPRequestCall]
+	sendCalls    recorder[TCPSendCall]
+}
+
+// Hl7Calls returns the calls of [sdk.Ctx.TCPHl7] in their order.
+func (f *TCP) Hl7Calls() []TCPHl7Call { return f.hl7Calls.list() }
+
+// RequestCalls returns the calls of [sdk.Ctx.TCPRequest] in their order.
+func (f *TCP) RequestCalls() []TCPRequestCall { return f.requestCalls.list() }
+
+// SendCalls returns the calls of [sdk.Ctx.TCPSend] in their order.
+func (f *TCP) SendCalls() []TCPSendCall { return f.sendCalls.list() }
+
+// Fakes returns the operations for [New].
+func (f *TCP) Fakes() Fakes {
+	return Fakes{
+		"tcp.hl7": func(_ context.Context, _ *service.Call, raw json.RawMessage) (any, error) {
+			var in struct{ TCPHl7Call }
+			if err := service.DecodeArgs("tcp.hl7", raw, &in); err != nil {
+				return nil, err
+			}
+			var result sdk.TCPAcknowledgement
+			f.hl7Calls.add(&in.TCPHl7Call, nil)
+			if f.Hl7 != nil {
+				return f.Hl7(in.TCPHl7Call)
+			}
+			return result, nil
+		},
+		"tcp.request": func(_ context.Context, _ *service.Call, raw json.RawMessage) (any, error) {
+			var in struct{ TCPRequestCall }
+			if err := service.DecodeArgs("tcp.request", raw, &in); err != nil {
+				return nil, err
+			}
+			var result sdk.TCPReply
+			f.requestCalls.add(&in.TCPRequestCall, nil)
+			if f.Request != nil {
+				return f.Request(in.TCPRequestCall)
+			}
+			return result, nil
+		},
+		"tcp.send": func(_ context.Context, _ *service.Call, raw json.RawMessage) (any, error) {
+			var in struct{ TCPSendCall }
+			if err := service.DecodeArgs("tcp.send", raw, &in); err != nil {
+				return nil, err
+			}
+			var result struct{}
+			f.sendCalls.add(&in.TCPSendCall, nil)
+			if f.Send != nil {
+				return result, f.Send(in.TCPSendCall)
+			}
+			return result, nil
+		},
+	}
+}

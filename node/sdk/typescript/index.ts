@@ -49,6 +49,8 @@ export type { HashAlgorithm, HmacAlgorithm } from "./src/library/hash";
 export { json } from "./src/library/json";
 export { template } from "./src/library/template";
 export type { TemplateOptions } from "./src/library/template";
+export { hl7 } from "./src/library/hl7";
+export type { Hl7Field, Hl7Fields, Hl7Message, Hl7Segment, Hl7Text } from "./src/library/hl7";
 export { form, url } from "./src/library/url";
 export type { FormValues, UrlParts } from "./src/library/url";
 export { xlsx } from "./src/library/xlsx";

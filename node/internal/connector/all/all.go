@@ -2,6 +2,11 @@
 package all
 
 import (
+	"context"
+	"crypto/tls"
+	"log/slog"
+	"net"
+
 	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/node/internal/connector"
@@ -18,6 +23,7 @@ import (
 	"signalbox.internal/node/internal/connector/sftp"
 	"signalbox.internal/node/internal/connector/smtp"
 	"signalbox.internal/node/internal/connector/sql"
+	"signalbox.internal/node/internal/connector/tcp"
 	"signalbox.internal/node/internal/connector/websocket"
 	"signalbox.internal/node/service"
 )
@@ -31,6 +37,11 @@ type Config struct {
 
 	Registerer prometheus.Registerer // may be nil
 	Spool      *service.Spool        // stores downloads; may be nil
+
+	// For channels that listen; see [tcp.Config].
+	Listen func(ctx context.Context, address string) (net.Listener, error)
+	TLS    func() (config *tls.Config, required bool)
+	Log    *slog.Logger
 }
 
 // Declare adds the settings of all protocols to the definitions that this process accepts; see
@@ -54,5 +65,6 @@ func Connectors(cfg Config) []connector.Connector {
 		ftp.Connector{Spool: cfg.Spool},
 		s3.Connector{Spool: cfg.Spool},
 		websocket.Connector{},
+		tcp.New(tcp.Config{Listen: cfg.Listen, TLS: cfg.TLS, Registerer: cfg.Registerer, Log: cfg.Log}),
 	}
 }

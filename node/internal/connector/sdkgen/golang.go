@@ -99,6 +99,7 @@ func (g *goFiles) source(pkg, declarations string) string {
 		{"json.Marshal", `"encoding/json"`},
 		{"time.Duration", `"time"`},
 		{"time.Time", `"time"`},
+		{"hl7.Message", "\n" + `"signalbox.internal/node/library/hl7"`},
 		{"sdk.", "\n" + `"signalbox.internal/node/sdk"`},
 		{"service.Call", `"signalbox.internal/node/service"`},
 	} {

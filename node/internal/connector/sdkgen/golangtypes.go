@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/library/hl7"
 	"signalbox.internal/node/service"
 )
 
@@ -44,6 +45,8 @@ func (g *goFiles) typeOf(group string, t reflect.Type, argument bool, qualifier 
 		return "[]byte"
 	case reflect.TypeFor[service.Blob]():
 		return qualifier + "Blob"
+	case reflect.TypeFor[hl7.Message]():
+		return "hl7.Message"
 	case reflect.TypeFor[service.Parts]():
 		return "[]" + qualifier + "Part"
 	case reflect.TypeFor[connector.Value]():

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/library/hl7"
 	"signalbox.internal/node/service"
 )
 
@@ -53,6 +54,8 @@ func (g *generator) typeOf(group string, t reflect.Type, inline bool) string {
 		return "(string | number | { readonly base64: string })"
 	case t == reflect.TypeFor[service.Blob]():
 		return "Blob"
+	case t == reflect.TypeFor[hl7.Message]():
+		return `import("./library/hl7").Hl7Message`
 	case t == reflect.TypeFor[service.Parts]():
 		return "Multipart"
 	case t == reflect.TypeFor[json.RawMessage](), t.Implements(reflect.TypeFor[json.Marshaler]()):

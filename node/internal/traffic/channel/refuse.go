@@ -157,7 +157,7 @@ func (x *exchange) serviceProblem(ctx context.Context, err error) *problem.Doc {
 // did not catch it meant nothing for the client by it.
 func ofLibrary(code string) bool {
 	group, _, ok := strings.Cut(code, ".")
-	return ok && slices.Contains(strings.Fields("library json xml xpath charset csv encoding hash hmac random decimal date template url form xlsx zip"), group)
+	return ok && slices.Contains(strings.Fields("library json xml xpath charset csv encoding hash hmac random decimal date template url form xlsx zip hl7"), group)
 }
 
 // bodyProblem turns the error of reading a body of at most so many bytes into an answer.

@@ -74,7 +74,7 @@ func (s singleCall) prepareCall(ctx context.Context, _ string) (int, bool) {
 // media returns the format of the body. Its Kind is empty if the channel does not accept it.
 func (s singleCall) media() payload.Media {
 	m := payload.MediaOfMessage(s.delivery.Type, s.channel.S.Body)
-	m.DefaultCharset = s.channel.S.File.Charset
+	m.DefaultCharset = defaultCharset(s.channel.S)
 	return m
 }
 

@@ -39,6 +39,12 @@ type Connections interface {
 	Check(ctx context.Context, name string) (outgoing.Health, error)
 }
 
+// Backlog stores the messages that the listeners of asynchronous channels receive.
+type Backlog interface {
+	// Enqueue returns once the message is durable. [Config.Topics] delivers it later.
+	Enqueue(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d *connector.Delivery) error
+}
+
 // DeadLetters stores permanently failed messages when their source cannot retain them.
 type DeadLetters interface {
 	// Put stores a message durably. It is repeated until it succeeds, so it must be idempotent.
@@ -62,8 +68,10 @@ type Config struct {
 	Invoker     Invoker
 	Services    Services
 	Connections Connections
-	// Topics feeds the channels with transport=topic and the HTTP channels with async=true.
+	// Topics feeds the channels with transport=topic and those with async=true.
 	Topics connector.Receiver
+	// Backlog is required by asynchronous channels with a [connector.Listener].
+	Backlog Backlog
 	// DeadLetters is required by all sources that cannot store their own failed messages (see
 	// [connector.Keeper]).
 	DeadLetters DeadLetters

@@ -22,6 +22,11 @@ func (s *session) deliver(w *worker, h *heldMessage) (connector.Verdict, error) 
 	if h.Redelivered && s.storesDead {
 		defer s.requestDeadListRefresh()
 	}
+	if s.listens && s.channel.S.Async {
+		if verdict := s.storeForLater(h); verdict != 0 {
+			return verdict, s.settle(w, h, verdict, nil)
+		}
+	}
 	if h.processor == nil {
 		h.processor = &processor{
 			channelRunner: s.channelRunner, delivery: h, sequence: s.newCallSequence(h.Delivery), cid: cidOf(h.Delivery), redelivered: h.Redelivered, backoff: s.channel.S.Backoff.Std(),
@@ -105,7 +110,7 @@ func (p *processor) callWithRetries(ctx, callCtx context.Context) connector.Verd
 			return verdict
 		}
 		class := classify(p.callErr, deployed)
-		if p.delivery.Fault != nil && !p.isFile() {
+		if p.delivery.Fault != nil && !p.isFile() || p.listens {
 			class = permanent
 		}
 		if class == retryable && p.waitForOutage(ctx) {
@@ -233,7 +238,7 @@ func (p *processor) attempt(ctx context.Context) {
 	}
 	exchange.End(span, p.callErr.Fault())
 	if p.callErr == nil {
-		p.response, p.callErr = p.call(ctx, c)
+		p.response, p.callErr = p.call(ctx, c, d.CheckReply)
 	} else {
 		p.observer().ChannelStart(p.channel.Name)
 		p.observer().ChannelEnd(p.channel.Name, p.callErr.HTTPStatus(), 0, sizeOf(d), 0)
@@ -268,8 +273,8 @@ func closeBlobs(c *service.Call) {
 	}
 }
 
-// call calls the service once.
-func (cr *channelRunner) call(ctx context.Context, c *service.Call) ([]byte, *service.Error) {
+// call calls the service once. checkReply can be nil.
+func (cr *channelRunner) call(ctx context.Context, c *service.Call, checkReply func([]byte) *service.Error) ([]byte, *service.Error) {
 	c.Deadline = time.Now().Add(cr.channel.S.Timeout.Std())
 	start, status := time.Now(), http.StatusOK
 	cr.m.calls.Add(1)
@@ -281,6 +286,11 @@ func (cr *channelRunner) call(ctx context.Context, c *service.Call) ([]byte, *se
 		callErr = service.AsError(err)
 	} else {
 		callErr = errorFromReplyStatus(c)
+	}
+	if callErr == nil && checkReply != nil {
+		if callErr = checkReply(response); callErr != nil && c.Exchange != nil {
+			c.Exchange.Fault, c.Exchange.Status = callErr.Fault(), callErr.HTTPStatus()
+		}
 	}
 	if callErr != nil {
 		status = callErr.HTTPStatus()

@@ -171,6 +171,7 @@ func (m *Manager) Status() []api.ChannelStatus {
 	for i, cr := range runners {
 		all[i] = cr.status()
 		cr.applyStandbyFromSource(&all[i])
+		cr.applyListenerStatus(&all[i])
 		signal(cr.measureNow)
 	}
 	return all
@@ -209,6 +210,9 @@ func (m *Manager) Problems() []odb.Problem {
 	members, known := m.members()
 	for _, cr := range runners {
 		reasons := append(cr.problemReasons(), cr.stuckReasons()...)
+		if cr.listener != nil {
+			reasons = append(reasons, cr.listener.problemReasons()...)
+		}
 		if node := cr.pinnedNode(); node != "" && node != m.cfg.Node && known && !slices.Contains(members, node) {
 			reasons = append(reasons, fmt.Sprintf("no node consumes this channel: the cluster has no node named %q; set nodes to all, one or the name of a node", node))
 		} else if node != "" && node != m.cfg.Node && m.cfg.NodeUp != nil && !m.cfg.NodeUp(node) {

@@ -104,6 +104,7 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 		}
 		rules.TempDir = m.cfg.TempDir
 		next[d.Name] = newChannelRunner(m, d, version, timeoutsOf(d.S, from.S), rules)
+		next[d.Name].configureListener()
 	}
 	for name, old := range m.runners {
 		if next[name] != old {

@@ -35,6 +35,8 @@ type channelRunner struct {
 	input    connector.InputFunc // replaces the rules if it is set
 	log      *slog.Logger
 	counters counters
+	listens  bool            // the source is a [connector.Listener]
+	listener *channelRunner  // stores the messages that this runner consumes; usually nil
 	started  bool            // guarded by the manager's lock
 	stopped  context.Context // canceled when another version replaces it
 	stop     context.CancelFunc
@@ -93,7 +95,7 @@ func versionOf(snap *odb.Snapshot, d odb.Named[*odb.ChannelSpec], conn odb.Named
 
 // usesTopics reports whether the channel's messages come from the cluster's topics.
 func (cr *channelRunner) usesTopics() bool {
-	return cr.channel.S.Transport == "topic" || cr.channel.S.Transport == odb.TransportHTTP
+	return cr.channel.S.Queued() && !cr.listens
 }
 
 // observer returns the Observer for the channel's service calls. An asynchronous HTTP channel gets a no-op,
@@ -125,6 +127,9 @@ func (cr *channelRunner) run(ctx, callCtx context.Context, predecessors []<-chan
 	defer context.AfterFunc(cr.stopped, cancel)() //nolint:contextcheck // either of the two cancels it
 	var checks sync.WaitGroup
 	defer checks.Wait()
+	if cr.listener != nil {
+		checks.Go(func() { cr.listener.run(ctx, callCtx, nil) })
+	}
 	if cr.channel.S.ExpectEvery > 0 {
 		checks.Go(func() { cr.watchArrivals(ctx) })
 	}

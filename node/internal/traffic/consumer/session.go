@@ -50,7 +50,11 @@ func (cr *channelRunner) serve(ctx, callCtx context.Context, source connector.So
 	s.settleCtx, s.cancelSettles = context.WithCancel(context.WithoutCancel(ctx))
 	defer s.cancelSettles()
 	defer context.AfterFunc(callCtx, s.shortenTimeouts)()
-	s.queue.init(cr.channel.S.MaxInFlight, s.prefetch())
+	workers, prefetch := cr.channel.S.MaxInFlight, s.prefetch()
+	if cr.listens {
+		workers = prefetch
+	}
+	s.queue.init(workers, prefetch)
 	cr.session.Store(s)
 	defer cr.session.Store(nil)
 	cr.markUp()

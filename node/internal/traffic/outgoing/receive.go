@@ -10,11 +10,15 @@ import (
 	"signalbox.internal/odb"
 )
 
-// Receive opens the source of a channel on the connection that the channel names. The caller
+// Receive opens the source of a channel on the connection that the channel names, or its listener. The caller
 // calls release after closing the source. Until then the connection stays open, even if its
 // definition changes.
 func (m *Manager) Receive(ctx context.Context, channel connector.Subscription) (source connector.Source, release func(), err error) {
 	name, transport := channel.S.Connection, channel.S.Transport
+	if listener, ok := m.connectors[transport].(connector.Listener); ok {
+		source, err = listener.Listen(ctx, channel)
+		return source, func() {}, err
+	}
 	c, err := m.acquire(name, nil)
 	if err != nil {
 		return nil, nil, err

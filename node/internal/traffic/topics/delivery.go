@@ -47,6 +47,10 @@ func (t *leaseTerm) newDelivery(m odb.Queued) *connector.Delivery {
 	if h.Decoded() { // the HTTP channel has checked the size of the request
 		return d
 	}
+	if h.Type != "" { // so has the listener
+		d.Type, d.Meta = h.Type, h.Meta
+		return d
+	}
 	d.Meta = map[string]any{"topic": map[string]any{"name": h.Topic, "key": h.Key, "published": h.Published.Format(time.RFC3339Nano)}}
 	if t.channel.S.Topic.PushTo != "" || h.Zato != nil && h.Zato.DataClass != "" {
 		d.Meta[PushMeta] = messageOf(h, seq, nil)

@@ -24,6 +24,9 @@ type header struct {
 	Key       string      `json:"key,omitempty"`
 	Published time.Time   `json:"at"`
 	Zato      *Properties `json:"zato,omitempty"` // nil unless it was published through Zato's API
+	// Type and Meta are those of a message that a listener has received. Its body need not be JSON.
+	Type string         `json:"type,omitempty"`
+	Meta map[string]any `json:"meta,omitempty"`
 	connector.Origin
 }
 

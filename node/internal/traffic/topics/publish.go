@@ -178,6 +178,17 @@ func (m *Manager) Defer(ctx context.Context, channel odb.Named[*odb.ChannelSpec]
 	return out, m.metrics.countRejected(err)
 }
 
+// Enqueue stores a message that the listener of an asynchronous channel has received, and returns
+// once it is durable. The error is a [*service.Error].
+func (m *Manager) Enqueue(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d *connector.Delivery) error {
+	h := &header{Type: d.Type, Meta: d.Meta}
+	if d.Repeatable {
+		h.ID = d.ID
+	}
+	_, err := m.store(ctx, (&publishTarget{name: asyncChannelTopicPrefix + channel.ID}).add(channel), h, d.Body, 0)
+	return m.metrics.countRejected(err)
+}
+
 // store writes a message to the target's queues, and returns once it is durable. If h has no ID, store
 // generates one and does not deduplicate the message.
 func (m *Manager) store(ctx context.Context, target *publishTarget, h *header, body []byte, delay time.Duration) (api.Published, error) {

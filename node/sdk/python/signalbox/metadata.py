@@ -10,5 +10,15 @@ import typing
 
 
 @dataclasses.dataclass(kw_only=True)
+class TcpInfo:
+    """Describes a message from the transport tcp."""
+    remote: str = dataclasses.field(metadata={"json": "remote"})
+    """IP address and port of the sender."""
+    subject: str | None = dataclasses.field(default=None, metadata={"json": "subject"})
+    """Subject of the verified client certificate."""
+
+
+@dataclasses.dataclass(kw_only=True)
 class Metadata:
     """What a source reports about a message, under the name of its transport."""
+    tcp: TcpInfo | None = dataclasses.field(default=None, metadata={"json": "tcp"})

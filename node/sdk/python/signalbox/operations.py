@@ -207,6 +207,29 @@ class SoapResponse:
 
 
 @dataclasses.dataclass(kw_only=True)
+class TcpAcknowledgement:
+    code: str = dataclasses.field(metadata={"json": "code"})
+    """MSA-1, which is AA or CA. It is empty if the message requests no acknowledgement."""
+    text: str = dataclasses.field(metadata={"json": "text"})
+    """MSA-3."""
+    reply: typing.Any | None = dataclasses.field(default=None, metadata={"json": "reply"})
+    """The parsed reply, such as the result of a query."""
+
+
+@dataclasses.dataclass(kw_only=True)
+class TcpReply:
+    text: str | None = dataclasses.field(default=None, metadata={"json": "text"})
+    """The reply, if the request was text."""
+    data: builtins.bytes | None = dataclasses.field(default=None, metadata={"json": "base64"})
+    """The reply, if the request was base64."""
+
+
+@dataclasses.dataclass(kw_only=True)
+class TcpSendResult:
+    pass
+
+
+@dataclasses.dataclass(kw_only=True)
 class WebsocketResponse:
     json: typing.Any | None = dataclasses.field(default=None, metadata={"json": "json"})
     """The response, if it is a text message that contains JSON."""
@@ -567,6 +590,36 @@ class SoapConnection(Connection):
         return result
 
 
+class TcpConnection(Connection):
+    """An outgoing tcp connection."""
+
+    def hl7(self, message: typing.Any) -> TcpAcknowledgement:
+        """Sends an HL7 v2 message and waits for its acknowledgement. A negative one is an error.
+
+        message: The message, parsed or as text. MSH-10 must identify it.
+        """
+        result: TcpAcknowledgement = self._run("tcp.hl7", given(**{"message": message}), TcpAcknowledgement)
+        return result
+
+    def request(self, *, text: str | None = None, data: builtins.bytes | None = None) -> TcpReply:
+        """Sends one frame and returns the next frame from the server.
+
+        text: Text to send in the connection's character set.
+        data: Bytes to send, encoded as base64.
+        """
+        result: TcpReply = self._run("tcp.request", given(**{"text": text, "base64": binary("data", data)}), TcpReply)
+        return result
+
+    def send(self, *, text: str | None = None, data: builtins.bytes | None = None) -> TcpSendResult:
+        """Sends one frame and expects no reply, so success does not prove that it arrived.
+
+        text: Text to send in the connection's character set.
+        data: Bytes to send, encoded as base64.
+        """
+        result: TcpSendResult = self._run("tcp.send", given(**{"text": text, "base64": binary("data", data)}), TcpSendResult)
+        return result
+
+
 class WebsocketConnection(Connection):
     """An outgoing websocket connection."""
 
@@ -625,6 +678,9 @@ class Generated:
 
     def soap(self, name: str) -> SoapConnection:
         return SoapConnection(self._host, name)
+
+    def tcp(self, name: str) -> TcpConnection:
+        return TcpConnection(self._host, name)
 
     def websocket(self, name: str) -> WebsocketConnection:
         return WebsocketConnection(self._host, name)

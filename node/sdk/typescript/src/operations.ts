@@ -114,6 +114,8 @@ export interface Operated {
   /** The outgoing connection of that name. */
   soap(name: string): SoapConnection;
   /** The outgoing connection of that name. */
+  tcp(name: string): TcpConnection;
+  /** The outgoing connection of that name. */
   websocket(name: string): WebsocketConnection;
 }
 
@@ -738,6 +740,49 @@ export interface SoapConnection {
   ping(): Health;
 }
 
+export interface TcpHl7Args {
+  /** The message, parsed or as text. MSH-10 must identify it. */
+  readonly message: unknown;
+}
+
+export interface TcpAcknowledgement {
+  /** MSA-1, which is AA or CA. It is empty if the message requests no acknowledgement. */
+  readonly code: string;
+  /** MSA-3. */
+  readonly text: string;
+  /** The parsed reply, such as the result of a query. */
+  readonly reply?: unknown;
+}
+
+export interface TcpMessageArgs {
+  /** Text to send in the connection's character set. */
+  readonly text?: string;
+  /** Bytes to send, encoded as base64. */
+  readonly base64?: string;
+}
+
+export interface TcpReply {
+  /** The reply, if the request was text. */
+  readonly text?: string;
+  /** The reply, if the request was base64. */
+  readonly base64?: string;
+}
+
+export interface TcpSendResult {
+}
+
+/** An outgoing connection for the operations tcp.*: it throws ServiceError. */
+export interface TcpConnection {
+  /** Sends an HL7 v2 message and waits for its acknowledgement. A negative one is an error. */
+  hl7(args: TcpHl7Args): TcpAcknowledgement;
+  /** Sends one frame and returns the next frame from the server. */
+  request(args?: TcpMessageArgs): TcpReply;
+  /** Sends one frame and expects no reply, so success does not prove that it arrived. */
+  send(args?: TcpMessageArgs): TcpSendResult;
+  /** Tries the connection and says how it is. */
+  ping(): Health;
+}
+
 export interface WebsocketRequestArgs {
   /** A value to send as JSON. */
   readonly json?: unknown;
@@ -812,6 +857,9 @@ export const operations: { readonly [op: string]: { readonly args?: Names; reado
   "redis.command": {},
   "redis.pipeline": {},
   "soap.call": { args: { http_headers: ["httpHeaders"], timeout_ms: ["timeoutMs"] } },
+  "tcp.hl7": {},
+  "tcp.request": {},
+  "tcp.send": {},
   "websocket.request": { args: { timeout_ms: ["timeoutMs"] } },
   "websocket.send": {},
 };

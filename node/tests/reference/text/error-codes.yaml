@@ -31,6 +31,9 @@
     - code: invalid_body
       status: [400]
       meaning: The request body is truncated or is not valid for its content type, or a service read a damaged mail attachment.
+    - code: invalid_frame
+      status: [400]
+      meaning: A TCP channel received an incomplete frame, or bytes outside a frame. Check that both sides use the same framing.
     - code: invalid_path
       status: [400]
       meaning: The request path is malformed or not in canonical form.
@@ -351,6 +354,16 @@
       meaning: The values are not an object, or one of them is not a string, number or boolean.
     - code: hash.algorithm
       meaning: The hash or HMAC algorithm is not supported.
+    - code: hl7.charset
+      meaning: The HL7 message cannot be decoded or encoded in its character set. Check MSH-18.
+    - code: hl7.limit
+      meaning: The HL7 message has too many fields or values, or is too large.
+    - code: hl7.path
+      meaning: The path is not of the form PID-5.1, PID-3[2].1 or OBX[2]-5.
+    - code: hl7.syntax
+      meaning: The text is not a single HL7 v2 message, or its delimiters are invalid.
+    - code: hl7.value
+      meaning: A segment, field or acknowledgement code cannot be written as HL7.
     - code: hmac.key
       meaning: The HMAC key is empty.
     - code: json.depth

@@ -120,6 +120,10 @@ var wrapped = map[string]struct{ code, want string }{
 	"url.decode":      {`[sdk.url.decode("a+b"), sdk.url.decode("a+b", "path")]`, `["a b","a+b"]`},
 	"url.parse":       {`sdk.url.parse("https://u:p@h:1/p?a=1&a=2#f")`, `{"scheme":"https","user":"u","host":"h","port":"1","path":"/p","query":{"a":["1","2"]},"fragment":"f"}`},
 	"form.parse":      {`sdk.form.parse("a=1&b=2&a=3")`, `{"a":["1","3"],"b":"2"}`},
+	"hl7.parse":       {`sdk.hl7.parse("MSH|^~\\&\rPID|1||a^b~c").segments[1]`, `{"PID":{"1":"1","3":{"repeat":[["a","b"],"c"]}}}`},
+	"hl7.get":         {`sdk.hl7.get({ segments: [{ OBX: { 5: "a" } }, { NTE: {} }, { OBX: { 5: ["b", "c"] } }] }, "OBX[2]-5.2")`, `"c"`},
+	"hl7.format":      {`sdk.hl7.format({ segments: [{ MSH: { 3: "a|b", 4: undefined } }] })`, `"MSH|^~\\&|a\\F\\b\r"`},
+	"hl7.ack":         {`sdk.hl7.ack({ segments: [{ MSH: { 10: "7" } }] }, { code: "AE", text: "no" }).segments[1]`, `{"MSA":{"1":"AE","2":"7","3":"no"}}`},
 	"form.format":     {`sdk.form.format({ a: [1, "x"], b: true })`, `"a=1&a=x&b=true"`},
 }
 

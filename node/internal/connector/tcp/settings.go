@@ -1,0 +1,121 @@
+package tcp
+
+import (
+	"crypto/x509"
+	"net"
+	"net/netip"
+	"slices"
+	"strconv"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/library/charset"
+	"signalbox.internal/odb"
+)
+
+// The values of ack_mode.
+const ackOriginal = "original"
+
+// The values of a channel's body setting that change its replies.
+const (
+	bodyHL7    = "hl7"
+	bodyJSON   = "json"
+	bodyBinary = "binary"
+)
+
+// mediaTypes maps the accepted values of a channel's body setting to the type of its messages.
+var mediaTypes = map[string]string{
+	bodyHL7: "text/plain", "text": "text/plain", bodyJSON: "application/json", "xml": "application/xml", bodyBinary: "application/octet-stream",
+}
+
+type channelSettings struct {
+	Listen         string       `json:"listen" title:"Listen address" help:"The port on which each node listens, with an optional IP address before the colon." required:"true" example:":2575"`
+	Framing        string       `json:"framing" title:"Framing" help:"How messages are delimited. mllp: between the bytes 0B and 1C 0D, as in HL7; line: by LF or CRLF; length: by a big-endian prefix with the number of bytes that follow it." enum:"mllp,line,length" default:"mllp"`
+	LengthBytes    int          `json:"length_bytes" title:"Length prefix" help:"Size of the length prefix in bytes." when:"framing=length" default:"4" min:"1" max:"4"`
+	TLS            bool         `json:"tls" title:"TLS" help:"Require TLS 1.2 or later, with the certificates of the traffic port."`
+	ClientCA       string       `json:"client_ca" title:"Client CA certificates" help:"PEM certificates. If set, a client needs a certificate that one of them has issued." multiline:"true" advanced:"true"`
+	Charset        string       `json:"charset" title:"Character set" help:"Character set of messages and replies, unless an HL7 message declares one in MSH-18. If empty, it is UTF-8." example:"windows-1252" advanced:"true"`
+	AckMode        string       `json:"ack_mode" title:"HL7 acknowledgements" help:"Applies if body is hl7. auto: as the sender requests in MSH-15 and MSH-16; original: always AA, AE or AR." enum:"auto,original" default:"auto" advanced:"true"`
+	Ack            string       `json:"ack" title:"Reply to success" help:"Unless body is hl7: sent when the service returns nothing or, with async, when the message is stored. If empty, nothing is sent." example:"OK" advanced:"true"`
+	Nack           string       `json:"nack" title:"Reply to failure" help:"Unless body is hl7: sent when a message fails. If empty, nothing is sent." example:"ERROR" advanced:"true"`
+	MaxConnections int          `json:"max_connections" title:"Max connections" help:"Connections per node; further ones are closed immediately. Each processes one message at a time." default:"100" min:"1" max:"1000" advanced:"true"`
+	IdleTimeout    odb.Duration `json:"idle_timeout" title:"Idle timeout" help:"A connection is closed after this long without a message. 0s disables the limit." default:"1h" advanced:"true"`
+	FrameTimeout   odb.Duration `json:"frame_timeout" title:"Frame timeout" help:"Time limit for the TLS handshake, for receiving a frame after its first byte, and for sending a reply." default:"30s" advanced:"true"`
+}
+
+// DefaultCharset implements [connector.CharsetSettings].
+func (s *channelSettings) DefaultCharset() string { return s.Charset }
+
+func (s *channelSettings) framing() framing { return framing{s.Framing, s.LengthBytes} }
+
+func validateChannel(spec *odb.ChannelSpec) (f odb.Faults) {
+	s := connector.SettingsOf[channelSettings](spec.Settings)
+	if s.Listen != "" && !isListenAddress(s.Listen) {
+		f.Add("/tcp/listen", "must be a port with an optional IP address, such as :2575 or 10.0.0.5:2575")
+	}
+	if mediaTypes[spec.Body] == "" {
+		f.Add("/body", "must be hl7, text, json, xml or binary, because a TCP message has no media type")
+	}
+	if s.ClientCA != "" && !s.TLS {
+		f.Add("/tcp/client_ca", "requires tcp.tls=true")
+	} else if s.ClientCA != "" && !x509.NewCertPool().AppendCertsFromPEM([]byte(s.ClientCA)) {
+		f.Add("/tcp/client_ca", "contains no PEM certificate")
+	}
+	if s.FrameTimeout == 0 {
+		f.Add("/tcp/frame_timeout", "must be greater than 0")
+	}
+	if s.AckMode == ackOriginal && spec.Body != bodyHL7 {
+		f.Add("/tcp/ack_mode", "requires body=hl7")
+	}
+	if !validateCharset(&f, s.Charset) {
+		return f
+	}
+	for _, reply := range [][2]string{{"/tcp/ack", s.Ack}, {"/tcp/nack", s.Nack}} {
+		if _, err := s.textFrame(reply[1]); err != nil {
+			f.Add(reply[0], "cannot be sent: %v", err)
+		} else if reply[1] != "" && spec.Body == bodyHL7 {
+			f.Add(reply[0], "cannot be combined with body=hl7, which sends HL7 acknowledgements")
+		}
+	}
+	return f
+}
+
+func isListenAddress(address string) bool {
+	host, port, err := net.SplitHostPort(address)
+	if n, invalid := strconv.ParseUint(port, 10, 16); err != nil || invalid != nil || n == 0 {
+		return false
+	}
+	_, err = netip.ParseAddr(host)
+	return host == "" || err == nil
+}
+
+// validateCharset requires a character set that contains ASCII, on which the framing relies.
+func validateCharset(f *odb.Faults, label string) bool {
+	const sample = "MSH|\r\n"
+	encoded, err := charset.Encode(label, []byte(sample))
+	valid := err == nil && slices.Equal(encoded, []byte(sample))
+	if !valid {
+		f.Add("/tcp/charset", "must be a character set that includes ASCII, such as utf-8, iso-8859-1 or windows-1252")
+	}
+	return valid
+}
+
+type connectionSettings struct {
+	Framing     string   `json:"framing" title:"Framing" help:"How messages are delimited. mllp: between the bytes 0B and 1C 0D, as in HL7; line: by LF or CRLF; length: by a big-endian prefix with the number of bytes that follow it." enum:"mllp,line,length" default:"mllp"`
+	LengthBytes int      `json:"length_bytes" title:"Length prefix" help:"Size of the length prefix in bytes." when:"framing=length" default:"4" min:"1" max:"4"`
+	Charset     string   `json:"charset" title:"Character set" help:"Character set of messages and replies, unless an HL7 message declares one in MSH-18. If empty, it is UTF-8." example:"windows-1252" advanced:"true"`
+	AckMode     string   `json:"ack_mode" title:"HL7 acknowledgements" help:"When an acknowledgement is expected. auto: as the message requests in MSH-15 and MSH-16; original: always." enum:"auto,original" default:"auto" advanced:"true"`
+	MaxOpen     int      `json:"max_open" title:"Max connections" help:"Connections per node. Each carries one message at a time, and further calls wait." default:"1" min:"1" max:"1000" advanced:"true"`
+	MaxReply    odb.Size `json:"max_reply" title:"Max reply size" help:"A larger reply fails the call. At most 16MiB." default:"1MiB" advanced:"true"`
+}
+
+func validateConnection(spec *odb.OutgoingSpec) (f odb.Faults) {
+	s := connector.SettingsOf[connectionSettings](spec.Settings)
+	if spec.Port == 0 {
+		f.Add("/port", "is required, for example 2575")
+	}
+	if s.MaxReply == 0 || s.MaxReply > 16<<20 {
+		f.Add("/tcp/max_reply", "must be greater than 0 and at most 16MiB")
+	}
+	validateCharset(&f, s.Charset)
+	return f
+}

@@ -1,0 +1,93 @@
+package consumer
+
+import (
+	"context"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/backoff"
+)
+
+// configureListener adapts the runner of a channel that accepts connections. An asynchronous
+// channel gets a second runner: that one listens and stores, and cr consumes what it has stored.
+func (cr *channelRunner) configureListener() {
+	if !cr.channel.S.Listens() {
+		return
+	}
+	spec := *cr.channel.S // it is shared
+	l := cr
+	if spec.Async {
+		l = newChannelRunner(cr.m, cr.channel, cr.version, cr.timeouts, cr.rules)
+		l.counters.settled[connector.Done] = newMetrics().countersFor("").settled[connector.Done] // cr counts the message
+		cr.listener, spec.ExpectEvery = l, 0
+	}
+	spec.Attempts, spec.MaxWait, spec.PauseAfter = 1, 0, 0
+	l.listens, l.channel.S = true, &spec
+}
+
+// storeForLater stores a message that the listener of an asynchronous channel has received. It
+// returns 0 for an unreadable message, which fails as on any other channel.
+func (s *session) storeForLater(h *heldMessage) connector.Verdict {
+	input := singleCall{s.channelRunner, h.Delivery}
+	size, _ := input.prepareCall(s.ctx, s.channel.S.Service)
+	release, err := s.m.reserveMemory(s.ctx, size)
+	if err != nil {
+		return connector.Returned
+	}
+	defer release()
+	c := &service.Call{Service: s.channel.S.Service}
+	defer closeBlobs(c)
+	if input.fillInput(s.ctx, c) != nil {
+		return 0
+	}
+	for {
+		ctx, cancel := context.WithTimeout(s.callCtx, s.channel.S.Timeout.Std())
+		err := s.m.cfg.Backlog.Enqueue(ctx, s.channel, h.Delivery)
+		cancel()
+		s.setStoreError(err)
+		if err == nil {
+			return connector.Done
+		}
+		// A sender that cannot be told about the failure would not retry.
+		if h.Revoked != nil || !backoff.Sleep(s.ctx, minRetryWait) {
+			return connector.Returned
+		}
+	}
+}
+
+// setStoreError records the result of storing a message as the reason in the channel's status.
+func (cr *channelRunner) setStoreError(err error) {
+	cr.mu.Lock()
+	defer cr.mu.Unlock()
+	if cr.state != api.ChannelUp {
+		return
+	}
+	if err == nil {
+		cr.reason = ""
+		return
+	}
+	if cr.reason == "" {
+		cr.log.Warn("cannot store a message", "error", err)
+	}
+	cr.reason = "the last message was rejected: " + errorMessage(err)
+}
+
+// applyListenerStatus shows that the listener of an asynchronous channel is down or rejects messages.
+func (cr *channelRunner) applyListenerStatus(status *api.ChannelStatus) {
+	if cr.listener == nil {
+		return
+	}
+	if l := cr.listener.status(); l.State == api.ChannelDown || l.State == api.ChannelUp && l.Reason != "" {
+		status.State, status.Reason, status.Since = l.State, l.Reason, l.Since
+	}
+}
+
+// defaultCharset returns the character set of messages that declare none.
+func defaultCharset(spec *odb.ChannelSpec) string {
+	if s, ok := spec.Settings.(connector.CharsetSettings); ok {
+		return s.DefaultCharset()
+	}
+	return spec.File.Charset
+}

@@ -1,0 +1,78 @@
+package library
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"signalbox.internal/node/library/hl7"
+	"signalbox.internal/node/library/ordered"
+)
+
+func hl7Ops(now func() time.Time) map[string]work {
+	return map[string]work{
+		"hl7.parse": hl7Parse, "hl7.get": hl7Get, "hl7.format": hl7Format,
+		"hl7.ack": func(_ context.Context, a *arguments) (any, error) {
+			m, code, text := a.hl7Message(), a.textOr("code", "AA"), a.textOr("text", "")
+			if err := a.done(); err != nil {
+				return nil, err
+			}
+			return hl7Result(m.Ack(code, text, now()))
+		},
+	}
+}
+
+func hl7Parse(_ context.Context, a *arguments) (any, error) {
+	data, isText := a.data()
+	fallback := a.textOr("charset", "")
+	if isText && fallback != "" {
+		a.wrong("charset", "applies only to bytes")
+	}
+	if err := a.done(); err != nil {
+		return nil, err
+	}
+	if isText {
+		return hl7Result(hl7.Parse(string(data)))
+	}
+	return hl7Result(hl7.Decode(data, fallback))
+}
+
+func hl7Get(_ context.Context, a *arguments) (any, error) {
+	m, path := a.hl7Message(), a.text("path")
+	if err := a.done(); err != nil {
+		return nil, err
+	}
+	return m.Get(path)
+}
+
+func hl7Format(_ context.Context, a *arguments) (any, error) {
+	m := a.hl7Message()
+	if err := a.done(); err != nil {
+		return nil, err
+	}
+	return m.Format()
+}
+
+func hl7Result(m hl7.Message, err error) (any, error) {
+	if err != nil {
+		return nil, err
+	}
+	text, err := m.MarshalJSON()
+	return json.RawMessage(text), err
+}
+
+// hl7Message reads the argument "message", which is a parsed message or its text.
+func (a *arguments) hl7Message() (m hl7.Message) {
+	raw, ok := a.need("message")
+	if !ok {
+		return m
+	}
+	var err error
+	if text, isText := ordered.Text(raw); isText {
+		m, err = hl7.Parse(text)
+	} else {
+		err = m.UnmarshalJSON(raw)
+	}
+	a.refuse(err)
+	return m
+}
