@@ -55,9 +55,19 @@ func TestSecondMarkWaitsForEveryNode(t *testing.T) {
 		return err
 	}
 	const paused = "async: true, pause_after: 3"
+	create := func(text string) error {
+		_, err := first.API.Apply(ctx, client.ApplyRequest{Documents: []client.Document{{Name: "new.yaml", Text: text}}})
+		return err
+	}
+	const (
+		pubsub     = "{kind: pubsub, name: erp, spec: {topics: [orders]}}"
+		userConfig = "{kind: userconfig, name: shop.a, spec: {package: shop, file: a, content: '[a]'}}"
+	)
 	rejected := func() {
 		t.Helper()
-		for what, err := range map[string]error{"pause_after": apply(first, "paused", paused), "moving stored messages": move()} {
+		for what, err := range map[string]error{
+			"pause_after": apply(first, "paused", paused), "moving stored messages": move(), "pubsub": create(pubsub), "userconfig": create(userConfig),
+		} {
 			if err == nil || !strings.Contains(err.Error(), what) || !strings.Contains(err.Error(), "not supported by node box2") {
 				t.Fatalf("%s in a mixed cluster: %v", what, err)
 			}
@@ -75,6 +85,7 @@ func TestSecondMarkWaitsForEveryNode(t *testing.T) {
 	restart(second, current)
 	nodetest.Eventually(t, func() error { return apply(second, "paused", paused) })
 	nodetest.Eventually(t, move)
+	nodetest.Eventually(t, func() error { return create(pubsub + "\n---\n" + userConfig) })
 	nodetest.Eventually(t, func() error {
 		if id, err := orphanOn(t, second); err != nil || id != "" {
 			return errors.Join(err, errors.New("the other replica still has the backlog"))

@@ -55,7 +55,7 @@ func TestServers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := newTestServer(t, name)
-			tests := append(serverTests(), serverTest{"room for a user's tests", serverMakesRoom})
+			tests := append(serverTests(), serverTest{"room for a user's tests", serverMakesRoom}, serverTest{"expire leases", serverExpiresLeases})
 			if s.Server != nil {
 				tests = append(tests, serverTest{"check", serverChecks}, serverTest{"credentials", serverRefusesCredentials}, serverTest{"fails over", serverFailsOver}, serverTest{"goes away", serverGoesAway}, serverTest{"unfit", serverIsUnfit})
 			}

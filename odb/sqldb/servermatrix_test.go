@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"signalbox.internal/odb/odbtest"
 )
@@ -15,6 +16,16 @@ func (s *testServer) conformance() odbtest.Config {
 }
 
 func serverConforms(t *testing.T, s *testServer) { odbtest.Run(t, s.conformance()) }
+
+func serverExpiresLeases(t *testing.T, s *testServer) {
+	db := s.store(t)
+	held, err := db.TakeLease(t.Context(), "scheduler", "old", time.Hour)
+	mustDo(t, err)
+	mustDo(t, db.ExpireLeases(t.Context()))
+	if next, err := db.TakeLease(t.Context(), "scheduler", "new", time.Hour); err != nil || next.Term <= held.Term {
+		t.Errorf("got %+v, %v; want a term after %d", next, err, held.Term)
+	}
+}
 
 // conformsIn runs the selected tests of the conformance suite.
 func conformsIn(selected func(test string) bool) func(*testing.T, *testServer) {
@@ -39,7 +50,7 @@ func withoutRepeats(server string, tests []serverTest) []serverTest {
 	return slices.DeleteFunc(tests, func(test serverTest) bool {
 		switch {
 		case server == "mysql": // MariaDB has the same dialect, and Open prepares every statement
-			return !slices.Contains([]string{"conformance", "opening", "deadlock", "faults", "hanging"}, test.name)
+			return !slices.Contains([]string{"conformance", "opening", "deadlock", "faults", "hanging", "expire leases"}, test.name)
 		case test.name == "room for a user's tests": // it tests this package's fixtures
 			return server != "postgres"
 		default:
