@@ -45,7 +45,7 @@ export async function closureOf(keys: readonly string[], sides: Sides, callsOf: 
   const warnings = new Set<string>()
   for (const [usedBy, definition] of included) { // also visits what the loop adds
     const edges: Edge[] = referencesOf(sides.fields.get(definition.kind) ?? [], definition.spec).map((key) => ({ key }))
-    if (definition.kind === 'service') edges.push(...siblingsOf(definition, sides), ...codeEdges(definition, await callsOf(definition), sides, warnings))
+    if (definition.kind === 'service') edges.push(...siblingsOf(definition, sides), ...userConfigOf(definition, sides), ...codeEdges(definition, await callsOf(definition), sides, warnings))
     for (const { key, role } of edges) {
       const found = source.get(key)
       if (!found || keys.includes(key)) continue
@@ -71,6 +71,21 @@ function siblingsOf(service: Definition, { source, target }: Sides): Edge[] {
   return [...source].filter(([, one]) => one !== service && hashOf(one) === hash).map(([key]) => ({ key, role: 'sibling' }))
 }
 
+/** Zato services read these definitions through `self.user_config`, without naming them. */
+function userConfigOf(service: Definition, { source }: Sides): Edge[] {
+  const name = getAt(service.spec, ['package'])
+  return [...source].filter(([, one]) => one.kind === 'userconfig' && getAt(one.spec, ['package']) === name).map(([key]) => ({ key }))
+}
+
+/** Zato's topics ignore case, and the code's `/orders/new` is reported as `orders-new`. */
+const topicKey = (name: unknown) => String(name).toLowerCase().replaceAll('/', '-').replace(/^-/u, '')
+
+function subscribes(definition: Definition, topic: string): boolean {
+  if (definition.kind === 'channel') return getAt(definition.spec, ['topic', 'name']) === topic
+  const pulled = definition.kind === 'pubsub' ? [getAt(definition.spec, ['topics']) ?? []].flat() : []
+  return pulled.some((one) => topicKey(one) === topicKey(topic))
+}
+
 /** Every other kind of call is a group of connection operations, as in node/admin/codeuse.go. */
 const namedKinds = new Set(['service', 'cache', 'dictionary', 'variable'])
 
@@ -82,7 +97,7 @@ function codeEdges(service: Definition, calls: ServiceCall[] | undefined, { sour
       warnings.add(t('promotion.warn.computed', { place }))
       return []
     }
-    if (call.kind === 'topic') return [...source].filter(([, one]) => one.kind === 'channel' && getAt(one.spec, ['topic', 'name']) === call.name).map(([key]) => ({ key, role: 'subscriber' }))
+    if (call.kind === 'topic') return [...source].filter(([, one]) => subscribes(one, call.name)).map(([key]) => ({ key, role: 'subscriber' }))
     const key = `${namedKinds.has(call.kind) ? call.kind : 'outgoing'}/${call.name}`
     if (!source.has(key) && !target.has(key)) warnings.add(t('promotion.warn.missing', { place, key }))
     return [{ key }]

@@ -98,6 +98,15 @@ describe('dependencies', () => {
   it('are found behind a definition that the target already has', async () => {
     expect((await closure(source.filter((d) => d.name !== 'login'))).dependencies.map((d) => d.key)).toEqual(['security/login'])
   })
+  it('include the user config of a Zato package, and the clients that pull its topics', async () => {
+    const zato = [
+      one('service/z', { hash: '3', package: 'shop' }), one('userconfig/shop.a', { package: 'shop' }), one('userconfig/crm.a', { package: 'crm' }),
+      one('pubsub/erp', { topics: ['/Orders/new'] }), one('pubsub/other', { topics: ['orders'] }),
+    ]
+    const sides = { source: new Map(zato.map((d) => [keyOf(d), d])), target: new Map(), fields: new Map() }
+    const { dependencies } = await closureOf(['service/z'], sides, () => Promise.resolve([call('topic', 'orders-new')]), noAnswers)
+    expect(dependencies.map((d) => [d.key, d.optional])).toEqual([['userconfig/shop.a', false], ['pubsub/erp', true]])
+  })
   it('can be deselected only if the target works without them', async () => {
     const none = Object.fromEntries(source.map((d) => [keyOf(d), false]))
     const { definitions } = await closure([one('service/b', { hash: '0' }), one('outgoing/erp', {})], none)
