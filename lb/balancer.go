@@ -59,6 +59,9 @@ type Config struct {
 	Refuse func(w http.ResponseWriter, r *http.Request, status int, code, detail string, retryAfter time.Duration)
 	Limits func() *Limits            // asked at each request, so it must be quick; required
 	Route  func(*http.Request) Route // asked at each request; nil: nothing is special
+	// Rewrite is called for a request whose path is rejected. If it changes the URL and returns true,
+	// the new path is validated instead. nil rewrites nothing.
+	Rewrite func(*http.Request) bool
 	// Trip is asked for whoever wants to know of a request that another node is to answer; it
 	// may say nil, and be nil.
 	Trip  func(*http.Request, *Record) Trip
@@ -70,16 +73,17 @@ type Config struct {
 // Balancer is the handler of the traffic port. It changes the request that it is
 // given: correlation id, forwarding headers and RemoteAddr are put right in place.
 type Balancer struct {
-	refuse func(w http.ResponseWriter, r *http.Request, status int, code, detail string, retryAfter time.Duration)
-	limits func() *Limits
-	route  func(*http.Request) Route
-	trip   func(*http.Request, *Record) Trip
-	about  func() Status
-	log    *slog.Logger
-	now    func() time.Time
-	keys   func() [][32]byte
-	epoch  time.Time    // from which the clock counts
-	cores  atomic.Int64 // see localFirstLimit
+	refuse  func(w http.ResponseWriter, r *http.Request, status int, code, detail string, retryAfter time.Duration)
+	limits  func() *Limits
+	route   func(*http.Request) Route
+	rewrite func(*http.Request) bool
+	trip    func(*http.Request, *Record) Trip
+	about   func() Status
+	log     *slog.Logger
+	now     func() time.Time
+	keys    func() [][32]byte
+	epoch   time.Time    // from which the clock counts
+	cores   atomic.Int64 // see localFirstLimit
 
 	local   *Backend
 	gate    gate
@@ -116,7 +120,7 @@ func New(cfg Config) (*Balancer, error) {
 		cfg.About = func() Status { return Status{} }
 	}
 	b := &Balancer{
-		refuse: cfg.Refuse, limits: cfg.Limits, route: cfg.Route, trip: cfg.Trip, about: cfg.About, now: cfg.Now, keys: cfg.Keys,
+		refuse: cfg.Refuse, limits: cfg.Limits, route: cfg.Route, rewrite: cfg.Rewrite, trip: cfg.Trip, about: cfg.About, now: cfg.Now, keys: cfg.Keys,
 		log:   cmp.Or(cfg.Log, slog.Default()).With("component", "lb"),
 		local: newBackend(cfg.ID, "local", cfg.Now),
 		epoch: time.Now(), changed: make(chan struct{}, 1),
@@ -156,7 +160,11 @@ func (b *Balancer) serve(w http.ResponseWriter, r *http.Request) {
 	dropHopHeaders(r.Header)
 	cid := correlate(r.Header)
 	w.Header()[cidHeader] = cid
-	if why, detail := checkTarget(r); why != admitted {
+	why, detail := checkTarget(r)
+	if why == refusedPath && b.rewrite != nil && b.rewrite(r) {
+		why, detail = checkTarget(r)
+	}
+	if why != admitted {
 		if why == refusedMethod {
 			w.Header()["Allow"] = []string{"GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS"}
 		}

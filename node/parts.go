@@ -213,7 +213,7 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 	n.balancer, err = lb.New(lb.Config{
 		Local: n.channels, ID: n.identity.ID(), Limits: n.limits.Limits, Route: n.limits.Route(n.channels.Find),
 		Keys:   func() [][32]byte { return n.keyring.Derive("balancer") },
-		Refuse: refuse, Trip: mesh.TraceHook(n.tracer, n.channels.PassSampling), Log: n.log,
+		Refuse: refuse, Trip: mesh.TraceHook(n.tracer, n.channels.PassSampling), Rewrite: n.channels.EscapeTopic, Log: n.log,
 		About: func() lb.Status { return lb.Status{Revision: n.rec.Snapshot().Revision(), Version: n.opts.Version} },
 	})
 	if err != nil {

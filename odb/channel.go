@@ -66,14 +66,15 @@ type ChannelSpec struct {
 
 	SOAP SOAPServer `json:"soap" title:"SOAP" help:"Settings of a channel with body=soap." when:"transport=http" show:"body=soap"`
 
-	XML         XMLRules        `json:"xml" title:"XML" help:"How XML requests and responses map to objects." advanced:"true"`
-	CSV         CSVRules        `json:"csv" title:"CSV" help:"Format of incoming CSV data." advanced:"true"`
-	CORS        CORSRules       `json:"cors" title:"CORS" help:"Which other origins may call the channel from a browser." when:"transport=http" advanced:"true"`
-	RateLimit   RateLimit       `json:"rate_limit" title:"Rate limit" help:"Requests over the limit are rejected with 429. Counted per node." when:"transport=http" advanced:"true"`
-	Balancing   BalancingRules  `json:"balancing" title:"Balancing" help:"Which node handles a request, and its priority in the queue." when:"transport=http" advanced:"true"`
-	Messages    ChannelMessages `json:"messages" title:"Messages" help:"What is stored about this channel's messages." advanced:"true"`
-	AllowIPs    []string        `json:"allow_ips" title:"Allowed addresses" help:"IP addresses or CIDR networks that may call the channel; all others receive 403, or are disconnected from a TCP channel. If empty, any address is allowed." example:"10.1.0.0/16" when:"transport=http" advanced:"true"`
-	Description string          `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true"`
+	XML         XMLRules          `json:"xml" title:"XML" help:"How XML requests and responses map to objects." advanced:"true"`
+	CSV         CSVRules          `json:"csv" title:"CSV" help:"Format of incoming CSV data." advanced:"true"`
+	CORS        CORSRules         `json:"cors" title:"CORS" help:"Which other origins may call the channel from a browser." when:"transport=http" advanced:"true"`
+	RateLimit   RateLimit         `json:"rate_limit" title:"Rate limit" help:"Requests over the limit are rejected with 429. Counted per node." when:"transport=http" advanced:"true"`
+	Balancing   BalancingRules    `json:"balancing" title:"Balancing" help:"Which node handles a request, and its priority in the queue." when:"transport=http" advanced:"true"`
+	Messages    ChannelMessages   `json:"messages" title:"Messages" help:"What is stored about this channel's messages." advanced:"true"`
+	AllowIPs    []string          `json:"allow_ips" title:"Allowed addresses" help:"IP addresses or CIDR networks that may call the channel; all others receive 403, or are disconnected from a TCP channel. If empty, any address is allowed." example:"10.1.0.0/16" when:"transport=http" advanced:"true"`
+	Zato        map[string]string `json:"zato" title:"Zato compatibility" help:"How the channel passes messages to a Zato service, or pushes them to a URL. signalbox import zato sets it; the Zato guide lists the keys." example:"input=text" advanced:"true"`
+	Description string            `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true"`
 
 	bindings
 }
@@ -126,6 +127,7 @@ func (s *ChannelSpec) Validate() Faults {
 	s.validateRecords(&f)
 	s.validateTransport(&f)
 	s.validateTrack(&f)
+	s.validateZato(&f)
 	if s.RateLimit.Requests > 0 && s.RateLimit.Per == 0 {
 		f.Add("/rate_limit/per", "must be greater than 0")
 	}

@@ -37,7 +37,7 @@ func TestFileTransferChannel(t *testing.T) {
 	s.run("import zato --disabled "+folder(t, "intake.py", source(t, "channels/intake.py"), "enmasse.yaml", seenChannel+`zato_generic_connection:
 - {name: drop, type_: channel-file-transfer, source_type: local, pickup_from_list: in, file_patterns: "*.csv", service_list: [intake.event], data_encoding: latin-1,
    should_read_on_pickup: true, should_parse_on_pickup: true, parse_with: "py:csv.reader", should_delete_after_pickup: true}
-`), 0, "create variable/zato.channel.drop")
+`), 0, "create channel/drop")
 	s.run("set channel seen enabled=true", 0)
 	s.run("set channel drop enabled=true file.settle=0s attempts=1", 0)
 	s.await("/seen", "drop in/a.csv [['Zoë', '1']] True")

@@ -105,7 +105,7 @@ func TestPublishSubscribeAfterOneImport(t *testing.T) {
 	command := "import zato --allow 127.0.0.0/8 " + folder(t, "services.py", pubsubServices, "enmasse.yaml", pubsubEnmasse)
 	s.want("GET", "/zato/ping", "", 404, "")
 	s.run(command+" --dry-run", 0, "pubsub/erp")
-	s.run(command, 0)
+	s.run(command, 0, "the most specific path matches")
 	s.want("GET", "/zato/ping", "", 200, `"is_ok":true`)
 
 	preflight := []string{"Origin", "https://shop.example", "Access-Control-Request-Method", "POST"}
@@ -135,11 +135,16 @@ func TestPublishSubscribeAfterOneImport(t *testing.T) {
 	for _, form := range []string{"Event:model", "declared:x", "shown:'123'"} {
 		s.await("/run?step=seen", form)
 	}
-	// A channel that an earlier release imported has no variable, and importing again does not add one.
-	s.run("delete variable zato.channel.orders.shown.p.show", 0)
+	// The first importer did not select a form, and importing again does not add one.
+	s.Apply("{kind: channel, name: orders.shown.p.show, spec: {transport: topic, topic: {name: orders.shown}, service: p.show}}")
 	s.run(command, 0, "nothing to change")
 	s.want("POST", "/pubsub/topic/orders.shown", `{"data":{"a":1}}`, 200, "msg_id", login("shop")...)
 	s.await("/run?step=seen", "shown:{'a': 1}")
+	// A later one used a variable, which importing again moves to the channel.
+	s.Apply("{kind: variable, name: zato.channel.orders.shown.p.show, spec: {value: [input=text]}}")
+	s.want("POST", "/pubsub/topic/orders.shown", `{"data":"456"}`, 200, "msg_id", login("shop")...)
+	s.await("/run?step=seen", "shown:'456'")
+	lacks(t, s.run(command, 0, "update channel/orders.shown.p.show"), "the most specific path matches")
 	s.want("GET", "/run?step=typo", "", 503, "topic.no_subscription")
 	s.want("GET", "/run?step=own", "", 200, "[['high'], ['low', 'high'], []]")
 

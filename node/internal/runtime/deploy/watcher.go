@@ -82,7 +82,8 @@ func (w *Watcher) look(ctx context.Context) {
 	for _, e := range entries {
 		name := e.Name()
 		hidden := strings.HasPrefix(name, ".") || name == "__pycache__"
-		if hidden || name == "node_modules" || !e.IsDir() && !IsSource(name) { // a test belongs to the file that it tests
+		isPackage := e.IsDir() || IsSource(name) || isZatoServiceFile(filepath.Join(w.cfg.Dir, name)) // a test belongs to the file that it tests
+		if hidden || name == "node_modules" || !isPackage {
 			continue
 		}
 		if ctx.Err() != nil {

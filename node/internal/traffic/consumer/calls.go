@@ -73,7 +73,11 @@ func (s singleCall) prepareCall(ctx context.Context, _ string) (int, bool) {
 
 // media returns the format of the body. Its Kind is empty if the channel does not accept it.
 func (s singleCall) media() payload.Media {
-	m := payload.MediaOfMessage(s.delivery.Type, s.channel.S.Body)
+	mediaType := s.delivery.Type
+	if s.channel.S.Zato["content_type"] == "ignore" {
+		mediaType = ""
+	}
+	m := payload.MediaOfMessage(mediaType, s.channel.S.Body)
 	m.DefaultCharset = defaultCharset(s.channel.S)
 	return m
 }

@@ -22,7 +22,15 @@ type description struct {
 	Folder      string `json:"folder,omitempty"` // of an SFTP connection
 	Name        string `json:"name,omitempty"`   // if the arguments give an identifier instead
 
+	Security *credential `json:"security,omitempty"`
+
 	Signature *signature `json:"signature,omitempty"` // of the SOAP operation that the arguments name
+}
+
+// credential identifies the security definition that a connection presents.
+type credential struct {
+	Name   string   `json:"name"`
+	Scopes []string `json:"scopes"`
 }
 
 // signature lists the input and output parameter names of a SOAP operation.
@@ -46,6 +54,15 @@ func describe(spec *odb.OutgoingSpec) description {
 		}
 	}
 	return d
+}
+
+// credentialOf returns nil if the connection presents no security definition.
+func credentialOf(snap *odb.Snapshot, spec *odb.OutgoingSpec) *credential {
+	security, ok := odb.Find[*odb.SecuritySpec](snap, "security", spec.Security)
+	if !ok {
+		return nil
+	}
+	return &credential{Name: spec.Security, Scopes: security.Scopes}
 }
 
 func identifierRune(r rune) rune {

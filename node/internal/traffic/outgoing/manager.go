@@ -165,6 +165,7 @@ func (m *Manager) applyOne(snap *odb.Snapshot, def odb.Named[*odb.OutgoingSpec])
 	if err != nil {
 		return m.refuse(def.Name, err)
 	}
+	c.description.Security = credentialOf(snap, def.S)
 	m.mu.Lock()
 	closed = m.closed
 	if !closed {

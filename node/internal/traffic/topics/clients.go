@@ -135,14 +135,14 @@ func (m *Manager) Identify(authenticate func(credentials []string) (string, erro
 // Client returns the named client, or nil.
 func (m *Manager) Client(name string) *Client { return m.routes.Load().clients.byName[name] }
 
-// PushTarget returns the topic.push_to setting of the named channel.
-func (m *Manager) PushTarget(channel string) string {
+// PushTarget returns the topic.push_to and zato settings of the named channel.
+func (m *Manager) PushTarget(channel string) (connection string, zato map[string]string) {
 	if snap := m.routes.Load().snap; snap != nil {
 		if spec, ok := odb.Find[*odb.ChannelSpec](snap, "channel", channel); ok {
-			return spec.Topic.PushTo
+			return spec.Topic.PushTo, spec.Zato
 		}
 	}
-	return ""
+	return "", nil
 }
 
 // retryLaterError omits the cause from the text, because it can contain host names.

@@ -241,14 +241,21 @@ func TestSubscriptions(t *testing.T) {
 func TestVersion3(t *testing.T) {
 	t.Parallel()
 	s := start(t, nodetest.Options{})
-	const topic, subscription = "/zato/pubsub/topic/%2Fshop/new", "/zato/pubsub/subscribe/topic/%2Fshop/new"
+	const topic, subscription = "/zato/pubsub/topic//shop/new", "/zato/pubsub/subscribe/topic//shop/new"
+	s.Apply("{kind: channel, name: files, spec: {method: ANY, path: '/files/{name...}', service: signalbox.echo}}")
+	for _, path := range []string{
+		"/files//a", "/pubsub/topic//a", "/zato/pubsub//topic/a", "/zato/pubsub/topic/a//b", topic + "//b", topic + "/../b",
+		"/zato/pubsub/topic///a", "/zato/pubsub/topic//../a", "/zato/pubsub/topic//%2e/a", "/zato/pubsub/topic//a%00",
+	} {
+		s.want("ann", path, `{"data":1}`, 400, "invalid_path")
+	}
 	s.want("bob", "PATCH "+topic, "", 400, "not subscribed")
 	s.want("bob:wrong", subscription, "", 403, "")
 	s.want("ann", subscription, "", 403, "")
 	s.want("bob", subscription, "", 200, `"sub_key":"bob"`)
 	s.want("bob", topic, `{"data":"x"}`, 403, "")
 	s.want("ann", topic, `{"data":"first","expiration":0}`, 200, "msg_id")
-	s.want("ann", topic, `{"data":{"n":2}}`, 200, "msg_id")
+	s.want("ann", "/zato/pubsub/topic/%2Fshop/new", `{"data":{"n":2}}`, 200, "msg_id")
 	s.publish("orders.new", "1")
 	// The name that a channel would use for /shop/new is another topic for clients.
 	if _, err := s.API.Publish(t.Context(), "shop-new", client.Publish{Body: []byte("1")}); err == nil {
@@ -312,6 +319,32 @@ func TestPushAndResend(t *testing.T) {
 	}
 	if <-received; <-received != first {
 		t.Errorf("the resent message differs from %s", first)
+	}
+}
+
+func TestPushInTheFormatOfVersion3(t *testing.T) {
+	t.Parallel()
+	received := make(chan string, 10)
+	partner := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if body, _ := io.ReadAll(r.Body); len(body) > 0 {
+			received <- r.Method + " " + string(body)
+		}
+	}))
+	defer partner.Close()
+	s := start(t, nodetest.Options{})
+	s.Apply(fmt.Sprintf(`{kind: service, name: zato.pubsub.push, spec: {engine: go}}
+---
+{kind: outgoing, name: erp, spec: {url: %q, allow: [127.0.0.0/8]}}
+---
+{kind: channel, name: a, spec: {transport: topic, topic: {name: shop-a, push_to: erp}, service: zato.pubsub.push, zato: {push: v3-list}}}
+---
+{kind: channel, name: b, spec: {transport: topic, topic: {name: shop-b, push_to: erp}, service: zato.pubsub.push, zato: {push: v3, method: PUT}}}`, partner.URL))
+	for topic, want := range map[string]string{"/shop/a": "POST [{", "/shop/b": "PUT {"} {
+		s.want("ann", "/zato/pubsub/topic/"+topic, `{"data":"x"}`, 200, "msg_id")
+		testkit.Eventually(t, "the message is pushed", func() bool { return len(received) > 0 })
+		if got := <-received; !strings.HasPrefix(got, want) || !strings.Contains(got, `"data":"x"`) || !strings.Contains(got, `"topic_name":"`+topic+`"`) {
+			t.Errorf("%s: got %s", topic, got)
+		}
 	}
 }
 

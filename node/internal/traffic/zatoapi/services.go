@@ -1,6 +1,7 @@
 package zatoapi
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"net/http"
@@ -75,8 +76,9 @@ func ping(_ context.Context, c *service.Call) ([]byte, error) {
 // the channel retries, as Zato does.
 func (a *restAPI) push(ctx context.Context, c *service.Call) ([]byte, error) {
 	var connection string
+	var settings map[string]string
 	if c.Message != nil {
-		connection = a.topics.PushTarget(c.Message.Source)
+		connection, settings = a.topics.PushTarget(c.Message.Source)
 	}
 	if connection == "" {
 		return nil, service.Errorf(http.StatusInternalServerError, service.CodeArguments, "%s must be the service of a topic channel that has topic.push_to", Push)
@@ -89,7 +91,14 @@ func (a *restAPI) push(ctx context.Context, c *service.Call) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	args, err := json.Marshal(object{"connection": connection, "method": http.MethodPost, "json": record(m), "as": "base64"})
+	var body any = record(m)
+	switch settings["push"] {
+	case "v3":
+		body = recordV3(m, c.Message.Source)
+	case "v3-list":
+		body = []object{recordV3(m, c.Message.Source)}
+	}
+	args, err := json.Marshal(object{"connection": connection, "method": cmp.Or(settings["method"], http.MethodPost), "json": body, "as": "base64"})
 	if err != nil {
 		return nil, err
 	}

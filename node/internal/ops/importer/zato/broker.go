@@ -87,6 +87,7 @@ func (c *converter) amqpChannel(j *job) {
 	}
 	if format := strings.ToLower(j.text("data_format")); format == "json" || format == "xml" {
 		j.set("body", format)
+		j.set("zato.content_type", "ignore")
 	} else {
 		j.set("body", "text")
 	}

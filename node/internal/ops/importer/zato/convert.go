@@ -101,8 +101,6 @@ type need struct {
 
 // job is one object on its way to a definition.
 type job struct {
-	delivery []string // see deliveryPrefix
-
 	o       *object
 	as      string
 	spec    map[string]any
@@ -150,6 +148,9 @@ func (c *converter) exists(kind, name string) bool {
 	_, ok := c.current[kind+"/"+name]
 	return ok || c.cfg.Current == nil
 }
+
+// isNew reports whether the cluster lacks the definition of an object, or is not known.
+func (c *converter) isNew(j *job) bool { return c.current[j.o.typ.kind+"/"+j.as] == nil }
 
 // prepare makes the jobs: variables filled in, and left what can be seen at once.
 func (c *converter) prepare(in *Input) {
@@ -324,8 +325,7 @@ func (c *converter) result() importer.Result {
 		default:
 			if o.Kind = j.o.typ.kind; o.Kind != "" {
 				o.As = j.as
-				r.Documents = append(r.Documents, j.deliveryDocuments()...)
-				made[j.o.typ.family] = true
+				made[j.o.typ.family] = made[j.o.typ.family] || c.isNew(j)
 				r.Documents = append(r.Documents, c.document(j))
 			}
 			if j.client != "" {

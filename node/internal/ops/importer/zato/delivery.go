@@ -3,13 +3,13 @@ package zato
 import (
 	"encoding/json"
 	"strconv"
+	"strings"
 
 	"signalbox.internal/odb"
 )
 
-// deliveryPrefix starts the name of the variable that tells a Zato service how a file, mail or topic
-// channel passed its input in Zato. The value is a list of KEY=VALUE, which delivery.py in the Python SDK reads.
-const deliveryPrefix = "zato.channel."
+// legacyDeliveryPrefix starts the name of the variable in which earlier imports stored a channel's zato setting.
+const legacyDeliveryPrefix = "zato.channel."
 
 // deliverAsZato makes a channel pass its input in Zato's form, and reports whether the service expects
 // that: it must be Python code, and not a replacement.
@@ -21,32 +21,26 @@ func (c *converter) deliverAsZato(j *job, settings ...string) bool {
 	return true
 }
 
-// deliverAsText makes a topic channel pass its data unparsed, as Zato 4.1 does. An existing channel without
-// the variable continues to pass parsed data, because its service may rely on that.
+// deliverAsText makes a topic channel pass its data unparsed, as Zato 4.1 does. An existing channel that
+// passes parsed data continues to do so, because its service may rely on that.
 func (c *converter) deliverAsText(j *job) {
-	if !c.exists("channel", j.as) || c.exists(odb.KindVariable, deliveryPrefix+j.as) {
+	var stored struct{ Zato map[string]string }
+	_ = json.Unmarshal(c.current["channel/"+j.as], &stored) // a new channel has no stored spec
+	if !c.exists("channel", j.as) || stored.Zato["input"] == "text" || c.exists(odb.KindVariable, legacyDeliveryPrefix+j.as) {
 		c.setDelivery(j, []string{"input=text"})
 	}
 }
 
+// setDelivery adds settings of the form KEY=VALUE to the channel's zato field, which delivery.py in the Python SDK reads.
 func (c *converter) setDelivery(j *job, settings []string) bool {
 	if !c.callsPython(j) || j.spec["service"] != j.text("service") {
 		return false
 	}
-	if odb.CheckName(deliveryPrefix+j.as) != nil {
-		j.leave("shorten it and import again", "its name is too long")
+	for _, setting := range settings {
+		key, value, _ := strings.Cut(setting, "=")
+		j.set("zato."+key, value)
 	}
-	j.delivery = settings
 	return true
-}
-
-// deliveryDocuments returns the variable of a channel, if it has one.
-func (j *job) deliveryDocuments() []odb.Document {
-	if j.delivery == nil {
-		return nil
-	}
-	spec, _ := json.Marshal(map[string]any{"value": j.delivery, "description": "How Zato services receive the input of the channel " + j.as + "."}) //nolint:errcheck // strings always encode
-	return []odb.Document{{Kind: odb.KindVariable, Name: deliveryPrefix + j.as, Spec: spec, From: place(j.o.file, j.o.line)}}
 }
 
 // pollInterval sets a field from an attribute with a number and one with its unit.

@@ -150,7 +150,7 @@ func (o *object) perTopic() (all []*object) {
 		delete(one.attrs, "topic_list")
 		delete(one.attrs, "topic_list_json")
 		one.attrs["topic_name"] = topic
-		one.attrs["name"] = strings.Trim(topic+"."+o.first("push_service", "push_service_name", "service_name", "service", "push_rest_endpoint", "security", "name"), "./")
+		one.attrs["name"] = strings.Trim(topic+"."+o.first("push_service", "push_service_name", "service_name", "service", "push_rest_endpoint", "rest_connection", "security", "name"), "./")
 		all = append(all, one)
 	}
 	return all

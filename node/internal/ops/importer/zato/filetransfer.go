@@ -165,7 +165,7 @@ func fileTransferAttributes() []attribute {
 		harmless("selects the connection that is copied", "ftp_source_name", "ftp_source_id", "sftp_source_name", "sftp_source_id"),
 		formed(isTexts, mapped("file.pattern", "file_patterns")),
 		mapped("file.after", "move_processed_to", "should_delete_after_pickup"),
-		mapped("the channel's variable", "channel_name", "should_read_on_pickup", "data_encoding", "should_parse_on_pickup", "parse_with"),
+		mapped("zato", "channel_name", "should_read_on_pickup", "data_encoding", "should_parse_on_pickup", "parse_with"),
 		barred(isTrue, "it deploys code; use signalbox deploy or a node's deploy folder", "is_hot_deploy"),
 		noted(hasItems, "files go only to the service, which can forward them", "topic_list", "topic_list_json", "outconn_rest_list", "outconn_rest_list_json"),
 		noted(isTrue, "subdirectories are not watched", "is_recursive"),

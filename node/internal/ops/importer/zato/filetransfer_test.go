@@ -16,13 +16,13 @@ func TestFileTransfer(t *testing.T) {
 	)
 	for text, wanted := range map[string][]string{
 		fmt.Sprintf(server, "{name: a, directory: /in, service: s, pattern: '[!x]*', run_every: 2, run_unit: hours, arrival_window: 60}"): {
-			`"folder":"/in"`, `"every":"7200s"`, `"pattern":"[^x]*"`, `"settle":"2s"`, `"expect_every":"60s"`, "zato.channel.p.a", "left 0",
+			`"folder":"/in"`, `"every":"7200s"`, `"pattern":"[^x]*"`, `"settle":"2s"`, `"expect_every":"60s"`, `"input":"item"`, "left 0",
 		},
 		fmt.Sprintf(server, "{name: a, service: s}, 7"):                                 {"e.yaml:1 its connection was skipped: it has no directory", "left 4"},
 		fmt.Sprintf(server, "{name: a, directory: /in, service: s, on_success: shred}"): {"on_success is unknown"},
 		fmt.Sprintf(server, "{name: a, directory: /in, service: native}"):               {"parsed according to its extension"},
 		fmt.Sprintf(channel, "source_type: ftp, ftp_source_id: 4, pickup_from_list: [/a, /b], service_list: [s]"): {
-			`c.2 {"ftp":{"folder":"/b"}`, `"after":"keep"`, `"name=c","directory=/b"`, "left 0",
+			`c.2 {"ftp":{"folder":"/b"}`, `"after":"keep"`, `"zato":{"directory":"/b","input":"event","name":"c"}`, "left 0",
 		},
 		fmt.Sprintf(channel, "source_type: sftp, sftp_source_name: f, pickup_from_list: /a, service_list: [s]"): {"its connection is not in the files"},
 		fmt.Sprintf(channel, `pickup_from_list: /a, service_list_json: '["s", "native"]'`):                      {"it has 2 services"},

@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// general tells once what is different for all objects of a type.
+// general returns the differences that apply to all objects of a type. made has the types with new definitions,
+// so importing again does not repeat them.
 func (c *converter) general(made map[family]bool) []string {
 	var out []string
 	if made[familyChannel] && c.cfg.Code != nil {
@@ -51,10 +52,10 @@ func (c *converter) general(made map[family]bool) []string {
 	return out
 }
 
-// anyLacks reports whether an imported object of the families has no value for a field.
+// anyLacks reports whether a new object of the families has no value for a field.
 func (c *converter) anyLacks(field string, families ...family) bool {
 	return slices.ContainsFunc(c.jobs, func(j *job) bool {
-		return !j.left() && slices.Contains(families, j.o.typ.family) && j.spec[field] == nil
+		return !j.left() && c.isNew(j) && slices.Contains(families, j.o.typ.family) && j.spec[field] == nil
 	})
 }
 

@@ -25,11 +25,13 @@ func subscriptionAttributes() []attribute {
 	return slices.Concat(
 		formed(isTexts, mapped("topic.name, or topics of a pubsub client", "topic_list", "topic_list_json", "topic_name")),
 		mapped("service", "push_service", "push_service_name", "service", "service_name", "endpoint_name"),
-		mapped("topic.push_to", "push_rest_endpoint"),
+		mapped("topic.push_to", "push_rest_endpoint", "rest_connection"),
+		mapped("zato.method", "rest_method", "out_http_method"),
+		mapped("zato.push", "wrap_one_msg_in_list", "delivery_batch_size"),
 		formed(isTruth, mapped("enabled", "is_delivery_active")),
 		noted(isSet, "a message becomes a dead letter after its last attempt; set attempts and max_wait", "max_retry_time", "delivery_max_retry"),
 		harmless("a pull subscription becomes part of its credential's pubsub client", "delivery_type", "delivery_method", "security"),
-		harmless("not needed", "push_type", "sub_key", "rest_connection", "endpoint_type"),
+		harmless("not needed", "push_type", "sub_key", "delivery_server", "endpoint_type"),
 	)
 }
 
@@ -40,8 +42,10 @@ func (c *converter) subscription(j *job) {
 	case connection != "":
 		name = zatoapi.Push
 		c.pushTo(j, connection)
-	case j.text("rest_connection") != "":
-		j.leave("create a topic channel whose service calls that connection", "it delivers to a REST connection in the format of Zato 3, which is not supported")
+	case j.text("rest_connection") != "" && !j.o.isServiceEndpoint():
+		name = zatoapi.Push
+		c.pushTo(j, j.text("rest_connection"))
+		j.pushAsV3()
 	case name == "" && j.o.isServiceEndpoint():
 		j.leave("add the endpoint with its service_name to the files and import again", "the service of its endpoint %s is not in the files", shownName(j.text("endpoint_name")))
 	case name == "":
@@ -76,6 +80,20 @@ func (c *converter) pushTo(j *job, connection string) {
 	j.set("topic.push_to", as)
 	j.set("attempts", pushAttempts)
 	j.set("max_body", "4MiB")
+}
+
+// pushAsV3 selects the format of Zato 3, which sends a list unless the subscription has batches of one
+// message and disables wrapping.
+func (j *job) pushAsV3() {
+	wrap, stated := truth(j.o.attrs["wrap_one_msg_in_list"])
+	if size, _ := integer(j.o.attrs["delivery_batch_size"]); size == 1 && stated && !wrap {
+		j.set("zato.push", "v3")
+	} else {
+		j.set("zato.push", "v3-list")
+	}
+	if method := strings.ToUpper(j.text("rest_method", "out_http_method")); method != "" && method != "POST" {
+		j.set("zato.method", method)
+	}
 }
 
 // pubsub converts what spans several objects: the clients, and the topics, which exist only through their

@@ -7,6 +7,30 @@ import (
 	"signalbox.internal/node/internal/ops/importer/zato"
 )
 
+func TestPushToAURLOf3x(t *testing.T) {
+	t.Parallel()
+	const file = `
+outconn_plain_http: [{name: crm, host: "https://crm.example"}]
+pubsub_subscription:
+  - {endpoint_type: rest, delivery_method: notify, rest_connection: crm, rest_method: PUT, topic_list_json: [/a]}
+  - {endpoint_type: rest, rest_connection: crm, delivery_batch_size: 1, wrap_one_msg_in_list: false, topic_list_json: [/b]}
+`
+	in := &zato.Input{}
+	if err := in.Read("e.yaml", []byte(file), open); err != nil {
+		t.Fatal(err)
+	}
+	result, err := zato.Convert(in, zato.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := golden(t, result)
+	for _, part := range []string{"is channel/a.crm", "push_to: crm", "method: PUT\n    push: v3-list\n", "push: v3\n"} {
+		if !strings.Contains(got, part) {
+			t.Errorf("there is no %q in\n%s", part, got)
+		}
+	}
+}
+
 func TestSubscriptionsOf3x(t *testing.T) {
 	t.Parallel()
 	const file = `
@@ -37,7 +61,7 @@ pubsub_topic:
 	}
 	for _, part := range []string{
 		"is channel/a.s", "is channel/b.s", "is channel/d.s", "enabled: false\n  topic:\n    name: c\n", `taken pubsub_topic "/a"`,
-		`taken pubsub_endpoint "one"`, `left pubsub_endpoint "client"`, "its endpoint absent is not in the files", "it delivers to a REST connection",
+		`taken pubsub_endpoint "one"`, `left pubsub_endpoint "client"`, "its endpoint absent is not in the files", "its connection crm is not in the files",
 	} {
 		if !strings.Contains(got, part) {
 			t.Errorf("there is no %q in\n%s", part, got)

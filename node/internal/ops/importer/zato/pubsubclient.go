@@ -126,9 +126,6 @@ func (cl *client) include(j *job) {
 	switch j.o.typ.family {
 	case familyEndpoint:
 		cl.name, cl.endpoint = cmp.Or(importer.CleanName(j.o.name), cl.name), j
-		if strings.Contains(strings.Join(texts(j.o.attrs["topic_patterns"]), " "), "=/") {
-			j.note("topic_patterns", "paths cannot contain //, so the client must write a topic's leading slash as %%2F")
-		}
 		for field, role := range map[string]string{"publish": "pub", "subscribe": "sub"} {
 			cl.add(field)
 			for _, line := range texts(j.o.attrs["topic_patterns"]) {

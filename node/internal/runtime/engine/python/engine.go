@@ -58,6 +58,7 @@ type Engine struct {
 	warned   sync.Once // that workers are not confined
 
 	userConfigs atomic.Pointer[map[string]userConfig] // by package
+	snapshot    atomic.Pointer[odb.Snapshot]          // for the zato setting of channels
 
 	setup       sync.Mutex // guards the next three fields
 	interpreter Interpreter

@@ -15,7 +15,7 @@ type userConfig struct {
 	files   []odb.Named[*odb.UserConfigSpec]
 }
 
-// Configure selects the userconfig definitions that subsequent calls read.
+// Configure selects the userconfig definitions and channel settings that subsequent calls read.
 func (e *Engine) Configure(snap *odb.Snapshot) {
 	byPackage := map[string]userConfig{}
 	for _, def := range odb.Each[*odb.UserConfigSpec](snap) {
@@ -23,6 +23,7 @@ func (e *Engine) Configure(snap *odb.Snapshot) {
 		byPackage[def.S.Package] = userConfig{version: fmt.Sprintf("%s%s:%d ", c.version, def.ID, def.Version), files: append(c.files, def)}
 	}
 	e.userConfigs.Store(&byPackage)
+	e.snapshot.Store(snap)
 }
 
 func (m *module) userConfig() userConfig {

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
 	"signalbox.internal/odb/textfile"
 )
 
@@ -45,6 +46,11 @@ func (s *deployed) request(c *service.Call) []byte {
 	head := map[string]any{}
 	if c.HTTP != nil {
 		head["http"], head["unparsed"] = engine.HTTPInfo(c.HTTP), c.HTTP.Unparsed
+	}
+	if snap := s.module.engine.snapshot.Load(); snap != nil && c.Message != nil {
+		if channel, ok := odb.Find[*odb.ChannelSpec](snap, "channel", c.Message.Source); ok && len(channel.Zato) > 0 {
+			head["delivery"] = channel.Zato
+		}
 	}
 	if version := s.module.userConfig().version; version != "" {
 		head["config"] = version

@@ -32,11 +32,11 @@ def _declaration(runner: "Runner", file: str, line: int) -> Declaration:
         if call.channel in ("file", "imap"):
             from . import delivery
 
-            return delivery.run(runner, scope)
+            return delivery.run(runner, scope, head.get("delivery"))
         if call.channel == "topic" and runner.profile == "4.1":
             from . import delivery
 
-            return delivery.push(runner, scope)
+            return delivery.push(runner, scope, head.get("delivery"))
         return runner.run(scope)
 
     return Declaration(runner.name, handle, file, line, runner.spec)
@@ -108,7 +108,8 @@ class Zato(Adapter):
                     )
                 profiles.add(runner.profile)
                 found[runner.name], service.local[runner.name] = _declaration(runner, file, line), runner.cls
-        config.profile = self.package.manifest.get("zato") or min(profiles, default="4.1")
+        config.declared_profile = self.package.manifest.get("zato")
+        config.profile = config.declared_profile or min(profiles, default="4.1")
         return found.values()
 
     def _runners(self, file: str, module: ModuleType) -> Iterator[tuple["Runner", int]]:

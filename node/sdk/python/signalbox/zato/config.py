@@ -25,6 +25,9 @@ _BOOLEANS = {"true": True, "yes": True, "on": True, "false": False, "no": False,
 profile = "4.1"
 """The profile that converts values. It is the same for all services of a package, because they share the files."""
 
+declared_profile: str | None = None
+"""The profile in signalbox.yaml."""
+
 version: str | None = None
 """The node's version of `_stored`. It is None in tests."""
 _stored: dict[str, tuple[str, str]] = {}  # the text and the definition, by file name

@@ -1,6 +1,6 @@
 """Passes the files, mail and topic messages of imported channels to services in the form that Zato does.
 
-The variable zato.channel.NAME describes the form. See delivery.go in the importer.
+The channel's zato setting describes the form. See delivery.go in the importer.
 """
 
 import csv
@@ -116,7 +116,8 @@ def _event(settings: dict[str, str], file: dict[str, Any], data: bytes) -> dict[
     return event
 
 
-def _settings(scope: Scope, channel: str) -> dict[str, str] | None:
+def _legacy_settings(scope: Scope, channel: str) -> dict[str, str] | None:
+    """Returns the settings of a channel that an earlier import stored in a variable."""
     try:
         return dict(item.split("=", 1) for item in scope.run("variable.get", {"name": "zato.channel." + channel}))
     except ServiceError as error:
@@ -125,13 +126,13 @@ def _settings(scope: Scope, channel: str) -> dict[str, str] | None:
         return None
 
 
-def run(runner: "Runner", scope: Scope) -> bytes:
+def run(runner: "Runner", scope: Scope, settings: dict[str, str] | None) -> bytes:
     """Runs a call from a file or mail channel. The input of a channel that was not imported stays as it is."""
     handle = json.loads(scope.input) if len(scope.input) < _MAX_HANDLE else ""
     if not (handle is None or (isinstance(handle, dict) and "$blob" in handle)):  # an empty file is null
         return runner.run(scope)
     message = scope.run("call.message", None)
-    if not message or not (settings := _settings(scope, message["source"])):
+    if not message or not (settings := settings or _legacy_settings(scope, message["source"])) or "input" not in settings:
         return runner.run(scope)
     data = b"".join(convert(handle, Blob).chunks()) if handle else b""
     if scope.channel == "imap":
@@ -158,13 +159,13 @@ def _model(name: str) -> Any:
     return found if isinstance(found, type) and issubclass(found, models.Model) else None
 
 
-def push(runner: "Runner", scope: Scope) -> bytes:
+def push(runner: "Runner", scope: Scope, settings: dict[str, str] | None) -> bytes:
     """Runs a call from a topic channel. Zato 4.1 passes the published model, or else the data as text."""
     message = scope.run("call.message", None)
     if not message:
         return runner.run(scope)
     channel = message["source"]
-    if not channel.startswith(_SERVICE_TOPIC) and (_settings(scope, channel) or {}).get("input") != "text":
+    if not channel.startswith(_SERVICE_TOPIC) and (settings or _legacy_settings(scope, channel) or {}).get("input") != "text":
         return runner.run(scope)
     payload, declared = json.loads(scope.input), runner.declaration.input.model
     name = message.get("zato", {}).get("data_class")

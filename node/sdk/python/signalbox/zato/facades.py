@@ -99,6 +99,13 @@ class Server(Partial):
         return config.load(faults.root)
 
 
+class Metrics:
+    """`self.metrics`. As in Zato 4.1, its methods record nothing."""
+
+    def push(self, event_name: str, value: float) -> None: ...
+    def incr(self, event_name: str, value: int = 1) -> None: ...
+
+
 class Lock:
     def __init__(self, scope: Scope, name: Any, wait: float) -> None:
         self._scope, self._wait, self._id = scope, wait, 0

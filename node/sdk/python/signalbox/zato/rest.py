@@ -19,7 +19,7 @@ from .. import codec
 from ..errors import ServiceError
 from . import errors, models, values
 from .bunch import Bunch
-from .outgoing import ping
+from .outgoing import clean_name, ping
 from .scope import Scope
 from .unsupported import Unsupported, fail
 
@@ -170,6 +170,7 @@ class Connection:
         self.name = name
         self.address: str = description["url"]
         self._content_type: str | None = description.get("content_type")
+        self._security: dict[str, Any] = description.get("security") or {}
 
     @cached_property
     def conn(self) -> "Connection":
@@ -193,13 +194,19 @@ class Connection:
     def ping(self, *_: Any, **__: Any) -> str:
         return ping(self._scope, self.name)
 
+    def _check_security(self, name: Any, scopes: Any) -> None:
+        """A call can name only the credential and the scopes that its connection presents anyway."""
+        if name and self._security.get("name") not in (name, clean_name(name)):
+            fail(f"sec_def_name={name!r}, which is not the security of the connection {self.name},")
+        wanted = set(scopes.split() if isinstance(scopes, str) else scopes or ())
+        if wanted and wanted != set(self._security.get("scopes") or ()):
+            fail(f"auth_scopes={scopes!r}, which differs from the scopes in the security of the connection {self.name},")
+
     def http_request(self, method: str, *args: Any, **options: Any) -> Response:
         """Accepts (cid, data, params), or (cid, params) for methods without a body."""
         if not method:
             fail("a REST call without a method")
-        for name in ("sec_def_name", "auth_scopes"):
-            if options.get(name):
-                fail(f"{name} in a REST call, instead of the security of the connection {self.name},")
+        self._check_security(options.get("sec_def_name"), options.get("auth_scopes"))
         method, profile = method.upper(), self._scope.profile
         bodiless = method in ("GET", "HEAD") or (method == "DELETE" and profile == "3.0")
         if args and isinstance(args[0], str | None) and (self._requires_cid or args[0] == self._scope.cid):

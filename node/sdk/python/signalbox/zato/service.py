@@ -7,6 +7,7 @@ import re
 import sys
 import time
 from collections import defaultdict
+from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import cached_property, partial
 from itertools import count
@@ -39,7 +40,7 @@ _OPTIONS = frozenset(
 
 UNSUPPORTED = frozenset(
     "as2 as4 audit_pii aws broker_client cassandra_conn cassandra_query cloud commands config_dispatcher def_ definition destination "  # noqa: SIM905
-    "es fhir grpc ibm_mq im invoke_by_id invoke_by_impl_name keysight llm metrics microsoft mllp mongodb msg new_instance odata odb "
+    "es fhir grpc ibm_mq im invoke_by_id invoke_by_impl_name keysight llm microsoft mllp mongodb msg odata odb "
     "rules sap schedule search security slack smb sms sso static_config translate vault worker_store".split()
 )
 
@@ -218,6 +219,7 @@ class Service:
         return Time(self._zato)
 
     crypto = Crypto()
+    metrics = facades.Metrics()
     job_type = None
 
     def sleep(self, timeout: float = 1) -> None:
@@ -237,6 +239,18 @@ class Service:
     def invoke(self, /, *args: Any, **keywords: Any) -> Any:
         """Calls a service by name or class, and returns its payload."""
         return invoke(self._zato, *arguments(args, keywords))
+
+    def new_instance(self, service_name: Any, *_: Any, **__: Any) -> "Service":
+        """Returns a service of this package that has the current request, without calling its handler."""
+        from .dispatch import Runner
+
+        if (name := name_of(service_name)) not in local:
+            raise KeyError(f"new_instance: {name} is not a Zato service of this package; call services of other packages with invoke")
+        runner = Runner(local[name], config.declared_profile)
+        scope = replace(self._zato, profile=runner.profile)
+        other = instance(runner.cls, name, runner.declaration, scope)
+        other.request.payload, other.request.input = self.request.payload, Bunch()
+        return other
 
     def invoke_async(self, /, *args: Any, **keywords: Any) -> str:
         """Starts a call in the background and returns its correlation ID. The call is lost if the node stops."""

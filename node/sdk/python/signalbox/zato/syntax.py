@@ -109,7 +109,7 @@ def is_set(node: ast.expr) -> bool:
 
 
 def per_call_security(name: str) -> str:
-    return f"{name} is not supported in Signalbox; remove it, and set the security of the connection instead"
+    return f"{name} is not supported in Signalbox unless it matches the connection's security definition; check that, or remove it"
 
 
 def unsupported(tree: ast.Module) -> Iterator[tuple[int, str]]:

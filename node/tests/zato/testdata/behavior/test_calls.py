@@ -76,6 +76,21 @@ def test_new_instance_and_replaced_headers():
     assert [request(cls).headers for _ in range(2)] == [{"Content-Type": "text/csv", "X-Calls": "1"}] * 2
 
 
+def test_new_instance_of_another_service():
+    def work(self):
+        self.metrics.incr("orders")
+        other = self.new_instance("other")
+        other.handle()
+        return other.name, other.cid == self.cid, other.response.payload, self.response.getvalue()
+
+    local["other"] = service(lambda s: setattr(s.response, "payload", s.request.payload["n"]), name="other")
+    try:
+        assert within(work, {"n": 7}) == ("other", True, 7, "")
+    finally:
+        del local["other"]
+    assert "not a Zato service of this package" in message(lambda: within(work))
+
+
 def test_verbs():
     cls = service(lambda s: setattr(s.response, "payload", "other"), handle_GET=lambda s: setattr(s.response, "payload", "get"), name="verbs")
     assert request(cls, method="GET").body == "get"

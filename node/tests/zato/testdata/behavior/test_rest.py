@@ -101,6 +101,14 @@ def test_settings_of_zatos_connection_are_rejected():
     assert not seen
 
 
+def test_call_can_name_the_security_of_its_connection():
+    ctx, seen = partner({}, security={"name": "crm.auth", "scopes": ["read", "write"]})
+    assert within(lambda s: s.rest["crm"].get(sec_def_name="crm.auth", auth_scopes="write read").ok, ctx=ctx)
+    for options in ({"sec_def_name": "other"}, {"auth_scopes": ["read"]}):
+        assert "is not supported" in message(lambda: within(lambda s: s.rest["crm"].get(**options), ctx=ctx))
+    assert len(seen) == 1
+
+
 def test_rest_adapter():
     class Update(RESTAdapter):
         conn_name, method, model, has_query_string_id = "crm", "put", Person, True

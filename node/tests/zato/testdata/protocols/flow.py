@@ -15,7 +15,7 @@ class Forward(Service):
 
     def handle(self):
         assert self.channel.type == "publish"
-        self.outgoing.amqp.send(json.loads(self.request.payload), "Broker", "/", "orders", headers={"tenant": "acme"})
+        self.outgoing.amqp.send(json.loads(self.request.payload), "Broker", "/", "orders", {"content_type": "text/plain"}, {"tenant": "acme"})
 
 
 class Store(Service):
