@@ -256,6 +256,12 @@ func (c *h2Conn) send(query string, args []driver.NamedValue) error {
 			}
 			c.write([]byte{'s'})
 			c.bytes([]byte(v))
+		case []byte:
+			if len(v) > 2000 {
+				return fmt.Errorf("value %d of %s has %d bytes; bind it as a BLOB", i+1, query, len(v))
+			}
+			c.write([]byte{'b'})
+			c.bytes(v)
 		case ora.Clob:
 			c.write([]byte{'s'})
 			c.nullable([]byte(v.String), !v.Valid)

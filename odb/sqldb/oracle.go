@@ -47,7 +47,7 @@ func oracleDialect() *dialect {
 		// 1,000 characters are 4,000 bytes at most, the usual limit.
 		text:     func(n string) string { return "VARCHAR2(" + n + " CHAR)" },
 		document: oraconn.Clob,
-		bytes:    oraconn.Blob,
+		bytes:    oracleBytes,
 		classify: classifyOracle,
 		absent:   func(err error) bool { return oraconn.Code(err) == 942 },
 		tooNew:   func(err error) bool { return oraconn.Code(err) == 1466 },
@@ -61,6 +61,18 @@ func oracleDialect() *dialect {
 		version:      `SELECT MAX(version) FROM product_component_version WHERE product LIKE 'Oracle%'`,
 		journalThere: `SELECT COUNT(*) FROM odb_schema WHERE version = 0`, // as on MySQL
 	}
+}
+
+// maxOracleRaw is the size of the largest RAW value.
+const maxOracleRaw = 2000
+
+// oracleBytes binds a value for a BLOB column. A temporary LOB costs four more round trips, so
+// small values are sent as RAW.
+func oracleBytes(b []byte) any {
+	if len(b) > 0 && len(b) <= maxOracleRaw {
+		return b
+	}
+	return oraconn.Blob(b)
 }
 
 func classifyOracle(err error) class {

@@ -40,6 +40,14 @@ func TestOracleConnectionsOnTheWire(t *testing.T) {
 		t.Fatal(err)
 	}
 	expect("a")
+	// The stand-in has no temporary LOBs, so a body can arrive only in the statement itself.
+	if _, err := db.Exec(insert, oracleDialect().blob([]byte("body"))); err != nil {
+		t.Errorf("a small body: %v", err)
+	}
+	expect("body")
+	if _, raw := oracleDialect().blob(make([]byte, maxOracleRaw+1)).([]byte); raw {
+		t.Error("a body that exceeds RAW is not bound as a BLOB")
+	}
 	if _, err := db.Exec(insert, oraclewire.CutBeforeResponse); err == nil || classifyOracle(err) != classAway {
 		t.Errorf("an unconfirmed write returned %v", err)
 	}
