@@ -95,6 +95,8 @@ linters:
               desc: database drivers are for odb/sqldb, odb/replica, node/internal/connector/sql and the files of node/internal/telemetry/messagelog
             - pkg: github.com/go-sql-driver/mysql
               desc: database drivers are for odb/sqldb, odb/replica, node/internal/connector/sql and the files of node/internal/telemetry/messagelog
+            - pkg: github.com/microsoft/go-mssqldb
+              desc: the SQL Server driver is for node/internal/connector/sql
         oracle:
           list-mode: lax
           files: ["**", "!**/odb/oraconn/**", "!$test"]

@@ -45,6 +45,7 @@ func rules() []rule {
 		{"POST", "/nodes/*/restart", destructive, false},
 		{"POST", "/gossip-keys/rotate", destructive, false},
 		{"POST", "/connections/test", reads, false},
+		{"POST", "/connections/*/verify", changesIt, false},
 		{"POST", "/connections/describe-wsdl", reads, false},
 		{"POST", "/restart", destructive, false},
 		{"POST", "/restart/abort", changesIt, false},

@@ -40,14 +40,21 @@ var (
 	})
 )
 
+func bracketAdvice(name string) string {
+	if strings.Contains(name, "[") {
+		return "; use double quotes instead of brackets"
+	}
+	return ""
+}
+
 func (s *ChannelSpec) validateSQL(f *Faults) {
 	q := &s.SQL
 	if q.Table != "" && !sqlTableName().MatchString(q.Table) {
-		f.Add("/sql/table", "must be a table name such as outbox or sales.outbox, got %q", q.Table)
+		f.Add("/sql/table", "must be a table name such as outbox or sales.outbox, got %q%s", q.Table, bracketAdvice(q.Table))
 	}
 	column := func(field, name string, optional bool) {
 		if (name != "" || !optional) && !sqlColumnName().MatchString(name) {
-			f.Add("/sql/"+field, "must be a column name, got %q", name)
+			f.Add("/sql/"+field, "must be a column name, got %q%s", name, bracketAdvice(name))
 		}
 	}
 	column("id_column", q.IDColumn, false)

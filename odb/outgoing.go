@@ -20,7 +20,7 @@ type OutgoingSpec struct {
 	Timeout        Duration          `json:"timeout" title:"Timeout" help:"Time limit for one attempt, including reading the response. The caller's deadline may be shorter." when:"type=http,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis,websocket" default:"30s" advanced:"true"`
 	Retries        int               `json:"retries" title:"Retries" help:"Number of retries after a network error or a 502, 503 or 504 response. A request is retried only when that is safe: its method is idempotent, or nothing was sent." when:"type=http" default:"2" min:"0" max:"10" advanced:"true"`
 	Breaker        BreakerRules      `json:"breaker" title:"Circuit breaker" help:"Suspends calls to a remote system that keeps failing." when:"type=http" advanced:"true"`
-	TLS            TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate settings." when:"type=http,amqp,mqtt,kafka,ftp,s3,smtp,imap,ldap,redis,websocket"`
+	TLS            TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate settings." when:"type=http,sql,amqp,mqtt,kafka,ftp,s3,smtp,imap,ldap,redis,websocket" show:"driver!=sqlite"`
 	Proxy          ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy through which requests are sent." when:"type=http,websocket" advanced:"true"`
 	FollowRedirect bool              `json:"follow_redirects" title:"Follow redirects" help:"Follow up to 10 redirects within the same origin (scheme, host and port). Otherwise the redirect is returned as the response." when:"type=http" advanced:"true"`
 	MaxAnswer      Size              `json:"max_answer" title:"Max response size" help:"A larger response causes an error." when:"type=http" default:"10MiB" advanced:"true"`
@@ -28,11 +28,11 @@ type OutgoingSpec struct {
 	PingPath       string            `json:"ping_path" title:"Ping path" help:"Path of the health check, relative to the URL. Any status below 500 counts as reachable; 401 is reported as rejected credentials." when:"type=http" advanced:"true"`
 	Allow          []string          `json:"allow" title:"Allowed networks" help:"Private, loopback, link-local and cloud metadata addresses are blocked unless they are in one of these networks." when:"type=http,sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis,websocket" example:"10.20.0.0/16" show:"driver!=sqlite"`
 
-	Driver       string            `json:"driver" title:"Driver" help:"Database type." when:"type=sql" enum:"sqlite,postgres,mysql,oracle" default:"postgres"`
-	Host         string            `json:"host" title:"Host" help:"Host name or address of the server. Not used with sqlite." when:"type=sql,amqp,mqtt,sftp,ftp,s3,smtp,imap,ldap,redis" show:"driver!=sqlite"`
+	Driver       string            `json:"driver" title:"Driver" help:"Database type." when:"type=sql" enum:"sqlite,postgres,mysql,oracle,sqlserver" default:"postgres"`
+	Host         string            `json:"host" title:"Host" help:"Host name or address of the server. For a named instance of SQL Server, HOST\\INSTANCE. Not used with sqlite." when:"type=sql,amqp,mqtt,sftp,ftp,s3,smtp,imap,ldap,redis" show:"driver!=sqlite"`
 	Port         int               `json:"port" title:"Port" help:"Server port; 0 means the protocol's default port." when:"type=sql,amqp,mqtt,sftp,ftp,s3,smtp,imap,ldap,redis" min:"0" max:"65535" show:"driver!=sqlite"`
 	Database     string            `json:"database" title:"Database" help:"Name of the database or Oracle service. For sqlite, the name of a file in the node's data_folder." when:"type=sql" required:"true"`
-	Username     string            `json:"username" title:"User" help:"User name. For LDAP, the bind DN; for S3, the access key ID." when:"type=sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis" show:"driver!=sqlite"`
+	Username     string            `json:"username" title:"User" help:"User name. For LDAP, the bind DN; for S3, the access key ID; for a domain login to SQL Server, DOMAIN\\USER." when:"type=sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis" show:"driver!=sqlite"`
 	Password     Secret            `json:"password" title:"Password" help:"The user's password. For S3, the secret access key." when:"type=sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis" show:"driver!=sqlite"`
 	Options      map[string]string `json:"options" title:"Options" help:"Driver options. Only options known to be safe are accepted." when:"type=sql" advanced:"true"`
 	Init         []string          `json:"init" title:"Init statements" help:"Statements run when the connection is first established, such as CREATE TABLE IF NOT EXISTS. They must be idempotent." when:"type=sql" multiline:"true"`
@@ -80,7 +80,7 @@ type OutgoingSpec struct {
 
 // TLSRules are the TLS options of a connection.
 type TLSRules struct {
-	Mode       string `json:"mode" title:"Mode" help:"required: the connection starts with a TLS handshake; starttls: it starts unencrypted and must be upgraded before login (SMTP, IMAP, FTP and LDAP); none: no encryption. With a URL, its scheme decides instead." enum:"required,starttls,none" default:"required" show:"type!=http,websocket,oauth2,oidc"`
+	Mode       string `json:"mode" title:"Mode" help:"required: the connection starts with a TLS handshake; starttls: it starts unencrypted and must be upgraded before login (SMTP, IMAP, FTP and LDAP); none: no encryption. With a URL, its scheme decides instead." enum:"required,starttls,none" default:"required" show:"type!=http,sql,websocket,oauth2,oidc"`
 	CA         string `json:"ca" title:"CA certificates" help:"PEM CA certificates used to verify the server. If empty, the system's are used." multiline:"true" advanced:"true"`
 	Cert       string `json:"cert" title:"Client certificate" help:"PEM certificate presented to the server." multiline:"true" advanced:"true"`
 	Key        Secret `json:"key" title:"Client key" help:"PEM private key of the client certificate." advanced:"true"`

@@ -13,10 +13,11 @@ const OptionPrepare = "prepare"
 // file, a command or a class to load.
 func sqlOptions(driver string) []string {
 	return map[string][]string{
-		"sqlite":   {"journal_mode", "synchronous", "busy_timeout", "foreign_keys"},
-		"postgres": {"sslmode", "application_name", "search_path", "timezone", "statement_timeout", "target_session_attrs", OptionPrepare},
-		"mysql":    {"tls", "charset", "collation", "time_zone", "sql_mode"},
-		"oracle":   {"SSL", "SSL VERIFY", "SID", "PREFETCH_ROWS", "LOB FETCH"},
+		"sqlserver": {"encrypt", "application_name", "application_intent"},
+		"sqlite":    {"journal_mode", "synchronous", "busy_timeout", "foreign_keys"},
+		"postgres":  {"sslmode", "application_name", "search_path", "timezone", "statement_timeout", "target_session_attrs", OptionPrepare},
+		"mysql":     {"tls", "charset", "collation", "time_zone", "sql_mode"},
+		"oracle":    {"SSL", "SSL VERIFY", "SID", "PREFETCH_ROWS", "LOB FETCH"},
 	}[driver]
 }
 
@@ -31,6 +32,10 @@ func (s *OutgoingSpec) validateSQL(f *Faults) {
 	} else if s.Host == "" {
 		f.Add("/host", "host is required for %s", s.Driver)
 	}
+	if s.Driver == "sqlserver" && s.Username == "" {
+		f.Add("/username", `is required for sqlserver; use a SQL login, or DOMAIN\USER`)
+	}
+	s.validateSQLTLS(f)
 	allowed := sqlOptions(s.Driver)
 	for _, name := range sortedKeys(s.Options) {
 		if !slices.Contains(allowed, name) {
@@ -39,5 +44,32 @@ func (s *OutgoingSpec) validateSQL(f *Faults) {
 	}
 	if s.QueryTimeout == 0 {
 		f.Add("/query_timeout", "must be greater than 0")
+	}
+}
+
+// CustomTLS reports whether the definition has TLS settings other than the defaults. An SQL
+// connection then requires TLS, whatever its driver does by default.
+func (s *OutgoingSpec) CustomTLS() bool {
+	r := &s.TLS
+	return r.CA != "" || r.Cert != "" || r.ServerName != "" || r.SkipVerify || r.MinVersion != "" && r.MinVersion != "1.2"
+}
+
+// validateSQLTLS rejects driver options that contradict the TLS settings.
+func (s *OutgoingSpec) validateSQLTLS(f *Faults) {
+	s.TLS.rejectMode(f, "the driver's options decide whether TLS is used")
+	if !s.CustomTLS() {
+		return
+	}
+	if s.Driver == "sqlite" {
+		f.Add("/tls", "does not apply to sqlite")
+		return
+	}
+	compatible := map[string][]string{
+		"sslmode": {"verify-full", "verify-ca"}, "tls": {"true"}, "SSL": {"true"}, "SSL VERIFY": {"true"}, "encrypt": {"true", "strict"},
+	}
+	for _, name := range sortedKeys(s.Options) {
+		if values := compatible[name]; values != nil && !slices.Contains(values, strings.ToLower(s.Options[name])) {
+			f.Add("/options/"+escapePointer(name), "contradicts the settings in tls; remove it, or set it to %s", strings.Join(values, " or "))
+		}
 	}
 }

@@ -185,6 +185,14 @@ async function connection({ page, step, look, at, api, button, row, create }) {
       await page.keyboard.press('Escape')
       for (const path of ['outgoing/o.a', 'outgoing/o.b', 'security/o.login']) assert.ok((await api(`definitions/${path}`, { method: 'DELETE', headers: { 'If-Match': '"1"' } })).status < 300)
     })
+    await step('a database is verified', async () => {
+      await at('/d/outgoing/o.db')
+      await button('Verify database').click()
+      await page.getByRole('status').filter({ hasText: 'All checks passed.' }).waitFor()
+      await page.getByText(/Passed: Connection, .*Commit, Rollback/).waitFor()
+      await look('database-verified')
+      await page.keyboard.press('Escape')
+    })
     await step('the list of connections shows their targets', async () => {
       await at('/d/outgoing')
       await row(`o.partner Healthy HTTP ${url}`).waitFor()

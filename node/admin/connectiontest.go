@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
@@ -15,11 +16,20 @@ type ConnectionTester interface {
 	Target(spec *odb.OutgoingSpec) string
 }
 
+// connectionVerifier is a [ConnectionTester] that also verifies saved SQL connections.
+type connectionVerifier interface {
+	Verify(ctx context.Context, name string) api.Verification
+}
+
 func (a *API) connectionTestRoutes() []route {
 	return []route{{
 		method: http.MethodPost, path: "/connections/test", effect: readOnly, role: odb.Developer, id: "testConnection", limit: 4 * smallBody,
 		body: api.TestConnection{}, answer: api.ConnectionTest{}, handle: a.testConnection,
 		summary: "Open and ping an outgoing connection from this node without saving it. The spec is validated as it is for a save. A remote system that fails is a result, not an error.",
+	}, {
+		method: http.MethodPost, path: "/connections/{name}/verify", effect: mutating, role: odb.Operator, id: "verifyConnection", timeout: 2 * time.Minute,
+		answer: api.Verification{}, handle: a.verifyConnection,
+		summary: "Check types, time zones, commit and rollback on the server of an SQL connection, in a temporary table. A failed check is a result, not an error.",
 	}, a.describeWSDLRoute()}
 }
 
@@ -50,5 +60,25 @@ func (a *API) testConnection(c *call) (any, error) {
 	spec, _ := decoded.(*odb.OutgoingSpec)
 	result := a.cfg.Tester.Test(c.Context(), name, spec)
 	a.audit(c, "connection tested", "type", spec.Type, "target", a.cfg.Tester.Target(spec), "ok", result.OK)
+	return result, nil
+}
+
+func (a *API) verifyConnection(c *call) (any, error) {
+	name := c.param("name")
+	c.about("outgoing", name)
+	snap, err := a.reader.newest(c.Context())
+	if err != nil {
+		return nil, err
+	}
+	spec, found := odb.Find[*odb.OutgoingSpec](snap, "outgoing", name)
+	verifier, able := a.cfg.Tester.(connectionVerifier)
+	switch {
+	case !found:
+		return nil, refuse(http.StatusNotFound, api.CodeNotFound, "outgoing %q not found", name)
+	case spec.Type != "sql" || !able:
+		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "only SQL connections can be verified, and %s has the type %s; ping it instead", name, spec.Type)
+	}
+	result := verifier.Verify(c.Context(), name)
+	a.audit(c, "connection verified", "target", a.cfg.Tester.Target(spec), "ok", result.OK)
 	return result, nil
 }

@@ -24,6 +24,10 @@ func (echoObjects) Test(_ context.Context, name string, spec *odb.OutgoingSpec) 
 	return client.ConnectionTest{Note: name + " " + spec.Type}
 }
 
+func (echoObjects) Verify(_ context.Context, name string) client.Verification {
+	return client.Verification{Name: name, Checks: []client.VerificationCheck{}}
+}
+
 func (echoObjects) Target(spec *odb.OutgoingSpec) string { return spec.Host }
 
 // objectCalls calls the routes behind the pages of channels and connections.
@@ -41,4 +45,6 @@ func objectCalls(t *testing.T, c *client.Client) {
 	if got := must2(c.TestConnection(t.Context(), client.TestConnection{Name: "new", Spec: json.RawMessage(folder)}))(t); got.Note != "new folder" {
 		t.Errorf("the test is %+v", got)
 	}
+	_, missing := c.VerifyConnection(t.Context(), "missing")
+	problemOf(t, missing, http.StatusNotFound)
 }

@@ -117,7 +117,7 @@ func TestRoleTable(t *testing.T) {
 		odb.Support: {"failedRequests", "listChannelFiles", "listFailureGroups", "listMessages", "logs", "messageContent", "messageTimeline", "runningRequests", "trace"},
 		odb.Operator: {
 			"abortRestart", "acknowledgeAlert", "backfill", "beginRestart", "cancelRun", "deleteKeyValue", "discardMessages", "invoke", "listKeyValues", "muteAlerts", "pauseJob", "pauseSchedule", "ping", "publish", "putKeyValue",
-			"resendMessages", "restartNode", "resumeJob", "resumeSchedule", "runJob", "setRotation", "setWeight", "showInvocation", "showKeyValue", "testNotifier", "unmuteAlerts",
+			"resendMessages", "restartNode", "resumeJob", "resumeSchedule", "runJob", "setRotation", "setWeight", "showInvocation", "showKeyValue", "testNotifier", "unmuteAlerts", "verifyConnection",
 		},
 		odb.Developer: {"apply", "checkPackages", "createDefinition", "deleteDefinition", "deploy", "describeWSDL", "generateClient", "importDictionary", "listColumns", "listTables", "plan", "previewJob", "previewSample", "putDefinition", "renameDefinition", "rollback", "rollbackService", "testConnection", "testPackage", "tryPackage"},
 		odb.Admin: {

@@ -52,6 +52,22 @@ type TestConnection struct {
 	Spec json.RawMessage `json:"spec"`
 }
 
+// Verification is the result of checking how a database handles values and transactions.
+type Verification struct {
+	Name   string              `json:"name"`
+	OK     bool                `json:"ok" jsonschema:"every check passed"`
+	Node   string              `json:"node" jsonschema:"the node that ran the checks"`
+	TookMS float64             `json:"took_ms"`
+	Checks []VerificationCheck `json:"checks" jsonschema:"in order; they end early if the connection or the temporary table is unusable"`
+}
+
+// VerificationCheck is one check of a [Verification].
+type VerificationCheck struct {
+	Name  string `json:"name" jsonschema:"a stable identifier, such as decimal, time_zone or rollback"`
+	OK    bool   `json:"ok"`
+	Error string `json:"error,omitempty"`
+}
+
 // ConnectionTest is the result of testing a connection on one node.
 type ConnectionTest struct {
 	OK     bool    `json:"ok"`

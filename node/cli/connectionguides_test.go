@@ -1,7 +1,9 @@
 package cli_test
 
 import (
+	"crypto/tls"
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -10,6 +12,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
+	"signalbox.internal/build/testservers/tdswire"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -17,6 +20,18 @@ func TestSQLSourcesGuide(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	followConnectionGuide(t, "sql-sources.md")
+}
+
+func TestSQLServerGuide(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	cert := testkit.Issue(t, nil, testkit.Wanted{Hosts: []string{"127.0.0.1"}, CA: true})
+	server := tdswire.Start(t, tdswire.Config{TLS: &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{cert.Leaf.Raw}, PrivateKey: cert.Key}}}})
+	ca := filepath.Join(t.TempDir(), "ca.pem")
+	if err := os.WriteFile(ca, []byte(cert.Cert), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	followConnectionGuide(t, "sql-server.md", "host=db.corp.example", fmt.Sprint("host=127.0.0.1 port=", server.Port), "10.20.0.0/16", "127.0.0.1", "corp-ca.pem", ca)
 }
 
 func TestRedisGuide(t *testing.T) {

@@ -2549,6 +2549,26 @@ export interface TestConnection {
   spec: unknown;
 }
 
+/** Verification is the result of checking how a database handles values and transactions. */
+export interface Verification {
+  name: string;
+  /** every check passed */
+  ok: boolean;
+  /** the node that ran the checks */
+  node: string;
+  took_ms: number;
+  /** in order; they end early if the connection or the temporary table is unusable */
+  checks: VerificationCheck[];
+}
+
+/** VerificationCheck is one check of a [Verification]. */
+export interface VerificationCheck {
+  /** a stable identifier, such as decimal, time_zone or rollback */
+  name: string;
+  ok: boolean;
+  error?: string;
+}
+
 /** ConnectionTest is the result of testing a connection on one node. */
 export interface ConnectionTest {
   ok: boolean;

@@ -34,6 +34,12 @@ type TestConnection = api.TestConnection
 // ConnectionTest is an alias for [api.ConnectionTest].
 type ConnectionTest = api.ConnectionTest
 
+// Verification is an alias for [api.Verification].
+type Verification = api.Verification
+
+// VerificationCheck is an alias for [api.VerificationCheck].
+type VerificationCheck = api.VerificationCheck
+
 // ChannelFiles lists the unfinished files of a file channel whose names contain search. A limit
 // of 0 means 100 files per list.
 func (c *Client) ChannelFiles(ctx context.Context, channel, search string, limit int) (ChannelFiles, error) {
@@ -47,6 +53,14 @@ func (c *Client) LastMessages(ctx context.Context) (LastMessages, error) {
 	var last LastMessages
 	err := c.get(ctx, path("channels", "last-messages"), nil, &last)
 	return last, err
+}
+
+// VerifyConnection checks types, time zones and transactions on the server of an SQL connection.
+// A failed check is a result, not an error.
+func (c *Client) VerifyConnection(ctx context.Context, name string) (Verification, error) {
+	var result Verification
+	err := c.post(ctx, path("connections", name, "verify"), nil, &result)
+	return result, err
 }
 
 // TestConnection opens and pings an outgoing connection without saving it.

@@ -3,6 +3,7 @@ package nodes
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -51,12 +52,18 @@ is down on any node.`,
 }
 
 func newPing(a *app) *cobra.Command {
-	return &cobra.Command{
+	var verify bool
+	cmd := &cobra.Command{
 		Use: "ping NAME", Short: "Test an outgoing connection",
 		Long: `Contacts the remote system of an outgoing connection from the responding node,
 and reports the latency. If the remote system does not respond, the exit code is
-1.`,
+1.
+
+With --verify, an SQL connection is also checked for correct handling of types,
+time zones, commit and rollback. The checks use a temporary table and do not
+touch your data. If one fails, the exit code is 1.`,
 		Example: `  signalbox ping erp
+  signalbox ping erp --verify
   signalbox ping erp -o json | jq .took_ms`,
 		Args: command.Args(1, 1, "NAME"),
 		ValidArgsFunction: func(cmd *cobra.Command, given []string, _ string) ([]string, cobra.ShellCompDirective) {
@@ -66,13 +73,12 @@ and reports the latency. If the remote system does not respond, the exit code is
 			return a.DefinitionNames(cmd, "outgoing"), command.NoFiles
 		},
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
+			if verify {
+				return verifyConnection(ctx, a, c, given[0])
+			}
 			p, err := c.Ping(ctx, given[0])
 			if err != nil {
-				err = fmt.Errorf("ping %s: %w", given[0], err)
-				if command.ExitCode(err) == command.ExitNotFound {
-					return command.Failf(command.ExitNotFound, "%w", err).Trying("signalbox connections")
-				}
-				return err
+				return pingFailure(given[0], err)
 			}
 			if p.OK || a.Flags.Output != command.OutputTable {
 				err = a.Show(p, func(o *screen.Screen) {
@@ -85,4 +91,40 @@ and reports the latency. If the remote system does not respond, the exit code is
 			return err
 		}),
 	}
+	cmd.Flags().BoolVar(&verify, "verify", false, "for SQL: check types, time zones and transactions in a temporary table")
+	return cmd
+}
+
+func pingFailure(name string, err error) error {
+	err = fmt.Errorf("ping %s: %w", name, err)
+	if command.ExitCode(err) == command.ExitNotFound {
+		return command.Failf(command.ExitNotFound, "%w", err).Trying("signalbox connections")
+	}
+	return err
+}
+
+func verifyConnection(ctx context.Context, a *app, c *client.Client, name string) error {
+	v, err := c.VerifyConnection(ctx, name)
+	if err != nil {
+		return pingFailure(name, err)
+	}
+	var rows [][]screen.Cell
+	var failed []string
+	for _, check := range v.Checks {
+		result := screen.Styled(screen.Green, "ok")
+		if !check.OK {
+			result, failed = screen.Styled(screen.Red, "failed"), append(failed, check.Name)
+		}
+		rows = append(rows, screen.Row(check.Name, result, screen.OrDash(check.Error)))
+	}
+	err = a.Show(v, func(o *screen.Screen) {
+		o.Table([]string{"CHECK", "RESULT", "ERROR"}, rows)
+		if v.OK {
+			o.Line("%s passed all %d checks in %s", screen.Clean(v.Name), len(rows), screen.FormatMillis(v.TookMS))
+		}
+	})
+	if err == nil && !v.OK {
+		return command.Failf(command.ExitFailed, "verify %s: failed checks: %s", v.Name, strings.Join(failed, ", "))
+	}
+	return err
 }

@@ -13,3 +13,9 @@ type Tester interface {
 	// system. note tells the user what it did not verify.
 	Test(ctx context.Context, spec *odb.OutgoingSpec, h Host) (note string, err error)
 }
+
+// Verifier is a [Link] that can check how its remote system handles values and transactions.
+type Verifier interface {
+	// Verify passes the result of each check to report. It leaves no data behind.
+	Verify(ctx context.Context, report func(check string, err error))
+}

@@ -3,6 +3,7 @@ import { Button, Tabs, TextInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { lazy, Suspense, useMemo, useState } from 'react'
 import { useOwnList } from '../../api/clusters'
+import { getAt } from '../../api/pointer'
 import { admin, definitionPath, useDefinition, useReferences } from '../../api/queries'
 import { may, sees, writerOf } from '../../api/role'
 import type { Cluster, Definition, Kind, Ping, Written } from '../../api/types'
@@ -29,6 +30,7 @@ import { DefinitionHistory } from './History'
 import { CodeUses, StopsOf } from './Stops'
 import { TestCredential } from './TestCredential'
 import { offerUndo } from './undo'
+import { VerifyConnection } from './VerifyConnection'
 
 const Overview = lazy(() => import('./Overview'))
 
@@ -138,7 +140,8 @@ function Head({ cluster, kind, definition }: { cluster: Cluster; kind: Kind; def
   )
 }
 
-function KindActions({ cluster, definition: { kind, name } }: { cluster: Cluster; definition: Definition }) {
+function KindActions({ cluster, definition: { kind, name, spec } }: { cluster: Cluster; definition: Definition }) {
+  if (kind === 'outgoing') return getAt(spec, ['type']) === 'sql' && may(cluster, 'operator') && <VerifyConnection cluster={cluster} name={name} />
   if (kind === 'notifier') return <TestNotifier cluster={cluster} name={name} />
   if (kind === 'security') return may(cluster, 'developer') && <TestCredential cluster={cluster} name={name} />
   return kind === 'job' && (

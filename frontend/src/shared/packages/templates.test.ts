@@ -12,6 +12,7 @@ it.each(['typescript', 'python'] as const)('keeps user text inside string litera
 
 it.each([
   ['postgres', 'CREATE TABLE IF NOT EXISTS "a""`b" ('], ['mysql', 'CREATE TABLE IF NOT EXISTS `a"``b` ('], ['oracle', 'CREATE TABLE "A""`B" ('],
+  ['sqlserver', 'IF OBJECT_ID(N\'"a""`b"\') IS NULL CREATE TABLE "a""`b" ('],
 ])('quotes the table for %s', (driver, start) => {
   expect(createTable('a"`b', driver)).toContain(start)
 })

@@ -42,6 +42,10 @@ function identifier(table: string, driver: string | undefined): string {
 
 /** The statement that creates the service's table. */
 export function createTable(table: string, driver: string | undefined): string {
+  if (driver === 'sqlserver') {
+    const name = identifier(table, driver)
+    return `IF OBJECT_ID(N'${name.replaceAll("'", "''")}') IS NULL CREATE TABLE ${name} (id NVARCHAR(255) PRIMARY KEY, received_at VARCHAR(40) NOT NULL, payload NVARCHAR(MAX) NOT NULL)`
+  }
   const text = driver === 'oracle' ? 'CLOB' : driver === 'mysql' ? 'LONGTEXT' : 'TEXT'
   const columns = `id VARCHAR(255) PRIMARY KEY, received_at VARCHAR(40) NOT NULL, payload ${text} NOT NULL`
   return `CREATE TABLE ${driver === 'oracle' ? '' : 'IF NOT EXISTS '}${identifier(table, driver)} (${columns})`

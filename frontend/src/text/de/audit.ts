@@ -100,6 +100,7 @@ export const audit = {
   'audit.actions.updateAccount': 'Konto ändern',
   'audit.actions.uploadBinary': 'Programmdatei hochladen',
   'audit.actions.useRecoveryCode': 'Wiederherstellungscode verwenden',
+  'audit.actions.verifyConnection': 'Datenbank prüfen',
   'audit.actor': 'Akteur',
   'audit.again': 'Aktualisieren',
   'audit.at': 'Zeit',

@@ -99,6 +99,7 @@ export const audit = {
   'audit.actions.updateAccount': 'Update account',
   'audit.actions.uploadBinary': 'Upload binary',
   'audit.actions.useRecoveryCode': 'Use recovery code',
+  'audit.actions.verifyConnection': 'Verify database',
   'audit.actor': 'Actor',
   'audit.again': 'Refresh',
   'audit.at': 'Time',

@@ -23,7 +23,7 @@ func Check(operation string, raw json.RawMessage) error {
 	for _, d := range []struct {
 		driver  string
 		dialect dialect
-	}{{"sqlite", sqliteDialect()}, {"oracle", oracleDialect()}, {"mysql", mysqlDialect("", time.UTC)}, {"postgres", postgresDialect(true)}} {
+	}{{"sqlite", sqliteDialect()}, {"oracle", oracleDialect()}, {"mysql", mysqlDialect("", time.UTC)}, {"sqlserver", sqlServerDialect()}, {"postgres", postgresDialect(true)}} {
 		l := &link{name: args.Target(), spec: &odb.OutgoingSpec{Driver: d.driver}, dialect: d.dialect}
 		if err = l.check(args); err == nil {
 			break

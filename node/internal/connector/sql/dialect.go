@@ -2,6 +2,7 @@ package sql
 
 import (
 	"context"
+	"crypto/tls"
 	"database/sql/driver"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"net"
 	"time"
 
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/odb"
 )
 
@@ -34,6 +36,8 @@ type dialect struct {
 	// streams means that the server sends a whole result unasked, so a connection is unusable
 	// until all rows are read.
 	streams bool
+	// countsMore means that the number of affected rows can include those of triggers.
+	countsMore bool
 	// readersBlock means that an unfinished query blocks all writers.
 	readersBlock bool
 	// many runs a statement for all rows, whose values are not bound; nil means one execution per row.
@@ -81,7 +85,8 @@ type sqlConfig struct {
 	spec     *odb.OutgoingSpec
 	password func() (string, error)
 	dial     func(ctx context.Context, network, address string) (net.Conn, error)
-	files    string // folder of SQLite files
+	tls      func() (*tls.Config, error) // by the definition's tls settings
+	files    string                      // folder of SQLite files
 	log      *slog.Logger
 }
 
@@ -104,6 +109,8 @@ func openDialect(cfg sqlConfig) (connectFunc, dialect, error) {
 		return openMySQL(cfg)
 	case "oracle":
 		return openOracle(cfg)
+	case "sqlserver":
+		return openSQLServer(cfg)
 	}
 	return nil, dialect{}, fmt.Errorf("unknown driver %q", cfg.spec.Driver)
 }
@@ -133,7 +140,11 @@ func (c opener) Connect(ctx context.Context) (driver.Conn, error) {
 	case ended(ctx):
 		return nil, &connectError{ctx.Err()}
 	case ended(inner):
-		return nil, &connectError{fmt.Errorf("could not connect within %s", c.timeout)}
+		late := fmt.Errorf("could not connect within %s", c.timeout)
+		if failed, ok := errors.AsType[*connector.StepError](err); ok {
+			late = connector.AtStep(failed.Step, late)
+		}
+		return nil, &connectError{late}
 	}
 	return nil, &connectError{err}
 }

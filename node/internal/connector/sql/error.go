@@ -2,6 +2,7 @@ package sql
 
 import (
 	"context"
+	"crypto/tls"
 	"database/sql"
 	"database/sql/driver"
 	"errors"
@@ -87,11 +88,17 @@ func (s *link) failure(ctx context.Context, err error) (e *service.Error, down b
 // because a driver also reports the attempts that preceded it, such as one with TLS.
 func (s *link) connectFailure(err error) error {
 	f, fromDB := s.dialect.fault(err)
+	step, named := errors.AsType[*connector.StepError](err)
+	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
 	switch {
 	case connector.IsLoginRejected(err):
 		return err
 	case f.denied:
 		return connector.LoginRejected(errors.New(s.hidden.Clean(f.message) + "; check username and password"))
+	case named:
+		return connector.AtStep(step.Step, errors.New(s.hidden.Clean(step.Err.Error())))
+	case untrusted:
+		return connector.AtStep(connector.StepTLS, errors.New(s.hidden.Clean(withoutRepeats(err.Error()))+"; check tls.ca and tls.server_name"))
 	case fromDB && !f.lost && f.sqlstate != "":
 		return errors.New("the database rejected the connection: " + s.hidden.Clean(f.message))
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // fitter gives times the form that their columns want, for databases that do not
-// read RFC 3339 and do not tell what a parameter is for: MySQL and Oracle. It
+// read RFC 3339 and do not tell what a parameter is for: MySQL, Oracle and SQL Server. It
 // looks the columns up in the database, once a statement.
 type fitter struct {
 	lexis lexis
@@ -19,6 +19,9 @@ type fitter struct {
 	lookUp func(ctx context.Context, on execer, words, written []string) ([]string, error)
 	// form gives a time the form of a column's type: itself where that takes texts.
 	form func(t timeText, typeName string) any
+	// adapt, if set, replaces wanted and form. It receives every string and NULL, with an empty
+	// type name if the column is unknown.
+	adapt func(v any, typeName string) any
 	// refused tells of an error which time was refused, and the type that was wanted;
 	// it may be nil.
 	refused func(err error) (text, typeName string, ok bool)
@@ -35,6 +38,9 @@ const maxKnown = time.Minute
 func (f *fitter) fit(ctx context.Context, on execer, b bound) ([]any, error) {
 	if f == nil {
 		return b.values, nil
+	}
+	if f.adapt != nil {
+		return f.adaptAll(ctx, on, b)
 	}
 	var values []any
 	var types []string
@@ -60,6 +66,27 @@ func (f *fitter) fit(ctx context.Context, on execer, b bound) ([]any, error) {
 	}
 	if values == nil {
 		return b.values, nil
+	}
+	return values, nil
+}
+
+func (f *fitter) adaptAll(ctx context.Context, on execer, b bound) (values []any, err error) {
+	values = slices.Clone(b.values)
+	var types []string
+	for i, v := range values {
+		if _, isText := v.(string); !isText && v != nil {
+			continue
+		}
+		if types == nil {
+			if types, err = f.types(ctx, on, b); err != nil {
+				return nil, err
+			}
+		}
+		typeName := ""
+		if i < len(types) {
+			typeName = types[i]
+		}
+		values[i] = f.adapt(v, typeName)
 	}
 	return values, nil
 }

@@ -2,6 +2,7 @@ package sql
 
 import (
 	"context"
+	"crypto/tls"
 	"database/sql"
 	"errors"
 	"fmt"
@@ -47,7 +48,11 @@ func open(spec *odb.OutgoingSpec, host connector.Host, files string) (*link, err
 	if err != nil {
 		return nil, fmt.Errorf("read the password: %w", err)
 	}
-	connect, d, err := openDialect(sqlConfig{spec: spec, password: password, dial: host.Dial, files: files, log: host.Log()})
+	secure := func() (*tls.Config, error) { return host.TLS(spec.TLS) }
+	if _, err := secure(); err != nil {
+		return nil, err
+	}
+	connect, d, err := openDialect(sqlConfig{spec: spec, password: password, dial: host.Dial, tls: secure, files: files, log: host.Log()})
 	if err != nil {
 		return nil, err
 	}

@@ -44,6 +44,10 @@ func openMySQL(cfg sqlConfig) (connectFunc, dialect, error) {
 		conf.Apply(mysql.BeforeConnect(func(_ context.Context, c *mysql.Config) error {
 			password, err := cfg.password()
 			c.Passwd = password
+			if err == nil && cfg.spec.CustomTLS() {
+				c.AllowFallbackToPlaintext = false
+				c.TLS, err = cfg.clientTLS(cfg.spec.Host)
+			}
 			return err
 		})),
 	); err != nil {

@@ -33,6 +33,14 @@ func openOracle(cfg sqlConfig) (connectFunc, dialect, error) {
 		if conf.Password, err = cfg.password(); err != nil {
 			return nil, err
 		}
+		if cfg.spec.CustomTLS() {
+			if conf.TLS, err = cfg.clientTLS(cfg.spec.Host); err != nil {
+				return nil, err
+			}
+			if cfg.spec.TLS.ServerName != "" { // the driver replaces it with the host
+				verifyAs(conf.TLS, cfg.spec.TLS.ServerName)
+			}
+		}
 		return conf.Connect(ctx)
 	}, oracleDialect(), nil
 }

@@ -31,13 +31,14 @@ type shape struct {
 	places      map[string]int // the first position of each name in names
 	description string         // for traces; see [withoutValues]
 	banned      bool           // it would change a pooled session
+	control     string         // see [tsqlBatch]
 }
 
 // shapeOf writes st with the database's own placeholders. Where once is set, a name
 // that occurs twice is one placeholder.
 func shapeOf(st parsedSQL, mark placeholder, once bool) *shape {
 	var b strings.Builder
-	sh := &shape{keyword: st.keyword, traits: st.traits, places: map[string]int{}}
+	sh := &shape{keyword: st.keyword, traits: st.traits, control: st.batch.control, places: map[string]int{}}
 	for i, p := range st.parts {
 		if p.name == "" {
 			b.WriteString(p.text)

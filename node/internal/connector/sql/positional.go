@@ -3,6 +3,7 @@ package sql
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"strconv"
 
 	"signalbox.internal/node/library/ordered"
@@ -38,6 +39,9 @@ func runAny(ctx context.Context, l *link, c *service.Call, a *queryArgs) (json.R
 func (s *link) mayReturnRows(b bound) bool {
 	if s.spec.Driver == "oracle" { // RETURNING needs output parameters there
 		return b.selects()
+	}
+	if s.spec.Driver == "sqlserver" && slices.Contains([]string{"CREATE", "ALTER", "DROP", "SET"}, b.keyword) {
+		return b.returning // a query has its own scope, with which temporary tables and settings would end
 	}
 	return !b.savepoint && (!b.modifies() || b.returning)
 }

@@ -29,6 +29,13 @@ func openPostgres(cfg sqlConfig) (connectFunc, dialect, error) {
 	inner := stdlib.GetConnector(*conf, stdlib.OptionBeforeConnect(func(_ context.Context, c *pgx.ConnConfig) error {
 		password, err := cfg.password()
 		c.Password = password
+		if err == nil && cfg.spec.CustomTLS() {
+			c.Fallbacks = nil // they would connect without TLS
+			c.TLSConfig, err = cfg.clientTLS(cfg.spec.Host)
+		}
+		if err == nil && cfg.spec.CustomTLS() && cfg.spec.Options["sslmode"] == "verify-ca" {
+			verifyAs(c.TLSConfig, "")
+		}
 		return err
 	}))
 	return func(ctx context.Context) (driver.Conn, error) {

@@ -112,6 +112,9 @@ func (s *link) allowed(st statement) (*shape, error) {
 	switch {
 	case err != nil:
 		return nil, err
+	case sh.control != "" && (st.Tx == "" || !sh.savepoint):
+		return nil, fmt.Errorf("%s is not allowed because it changes a pooled session or its transaction; use sql.transaction, and in it "+
+			"SAVE TRANSACTION name and ROLLBACK TRANSACTION name to undo a part", sh.control)
 	case sh.banned && st.Tx != "" && !sh.savepoint && slices.Contains([]string{"BEGIN", "START", "COMMIT", "END", "ROLLBACK", "ABORT"}, sh.keyword):
 		return nil, fmt.Errorf("%s is not allowed inside a transaction; return from the callback to commit, fail it to roll back, "+
 			"or use SAVEPOINT and ROLLBACK TO SAVEPOINT to undo a part", sh.keyword)

@@ -248,6 +248,10 @@ func TestPostgres(t *testing.T) {
 	t.Run("schema", func(t *testing.T) { schemaGrows(t, "postgres", b, s) })
 	t.Run("types", func(*testing.T) { postgresRetyped(b) })
 	t.Run("sessions", func(t *testing.T) { postgresSessions(t, b, s) })
+	t.Run("verify", func(t *testing.T) {
+		verified(t, "postgres", s, "")
+		verified(t, "postgres", s, `,"options":{"prepare":"false","timezone":"Asia/Tokyo"}`)
+	})
 	t.Run("bouncer", func(t *testing.T) { postgresBouncer(t, s) })
 	t.Run("guarded", func(t *testing.T) { guarded(t, "postgres", s) })
 	t.Run("secrecy", func(t *testing.T) { secrecy(t, "postgres", s) })
@@ -370,6 +374,13 @@ func mysqlServer(t *testing.T, s *testservers.Server) {
 	t.Run("times of a zone", func(t *testing.T) { mariadbZone(t, s) })
 	t.Run("numbers", func(t *testing.T) { roundTrips(t, b, mariadbNumbers()) })
 	t.Run("schema", func(t *testing.T) { schemaGrows(t, "mysql", b, s) })
+	t.Run("verify", func(t *testing.T) {
+		verified(t, "mysql", s, "")
+		verified(t, "mysql", s, `,"options":{"time_zone":"+09:00"}`)
+		if got := failedChecks(verifyServer(t, "mysql", s, `,"options":{"charset":"utf8mb3"}`)); got != "text" {
+			t.Errorf("with a character set that lacks emoji, the failed checks are %q, want text", got)
+		}
+	})
 	t.Run("procedures", func(t *testing.T) { mariadbProcedures(t, b) })
 	t.Run("sessions", func(t *testing.T) { mariadbSessions(t, b, s) })
 	t.Run("guarded", func(t *testing.T) { guarded(t, "mysql", s) })

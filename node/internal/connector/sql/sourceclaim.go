@@ -50,6 +50,8 @@ func clockOf(driver string) string {
 		return "(TIMESTAMPDIFF(MICROSECOND, '1970-01-01 00:00:00', UTC_TIMESTAMP(6)) DIV 1000)"
 	case "oracle":
 		return "ROUND((CAST(SYS_EXTRACT_UTC(SYSTIMESTAMP) AS DATE) - DATE '1970-01-01') * 86400000)"
+	case "sqlserver":
+		return "DATEDIFF_BIG(millisecond, '19700101', SYSUTCDATETIME())"
 	}
 	return "CAST(unixepoch('subsec') * 1000 AS INTEGER)"
 }
@@ -92,6 +94,14 @@ func (c *claimer) checkRowID(ctx context.Context) error {
 	return err
 }
 
+// timestamp is the SQL for the current time. SQL Server's CURRENT_TIMESTAMP is in the server's zone.
+func (c *claimer) timestamp() string {
+	if c.link.spec.Driver == "sqlserver" {
+		return "SYSUTCDATETIME()"
+	}
+	return "CURRENT_TIMESTAMP"
+}
+
 func (c *claimer) expiry() string {
 	return c.ClaimedUntilColumn + " = " + c.now + " + " + strconv.FormatInt(c.ClaimFor.Std().Milliseconds(), 10)
 }
@@ -122,7 +132,7 @@ func (c *claimer) find(ctx context.Context) ([]rowRef, bool, error) {
 	}
 	c.mu.Unlock()
 	n, err := c.exec(ctx, c.claimSQL(), c.params(refs))
-	if err == nil && n != int64(len(refs)) {
+	if err == nil && !c.changedAll(n, refs) {
 		refs, err = c.won(ctx, refs)
 	}
 	if err != nil {
@@ -136,6 +146,11 @@ func (c *claimer) find(ctx context.Context) ([]rowRef, bool, error) {
 		}
 	}
 	return refs, n > 0, nil
+}
+
+// changedAll reports whether the number of affected rows proves that all of refs were changed.
+func (c *claimer) changedAll(affected int64, refs []rowRef) bool {
+	return affected == int64(len(refs)) && !c.link.dialect.countsMore
 }
 
 // candidates returns the first rows that can be claimed. A row cannot while another source has
@@ -235,7 +250,7 @@ func (c *claimer) deliver(ref rowRef, d *connector.Delivery) {
 		case v == connector.Dead && unstorable:
 			text = "UPDATE " + c.Table + " SET " + c.ClaimedByColumn + " = 'failed', " + c.ClaimedUntilColumn + " = " + strconv.FormatInt(parked, 10)
 		case c.DoneColumn != "":
-			text = "UPDATE " + c.Table + " SET " + c.DoneColumn + " = CURRENT_TIMESTAMP, " + c.unclaimed()
+			text = "UPDATE " + c.Table + " SET " + c.DoneColumn + " = " + c.timestamp() + ", " + c.unclaimed()
 		}
 		return c.end(ctx, text, []rowRef{ref})
 	}
@@ -258,7 +273,7 @@ func (c *claimer) maintain(ctx context.Context) error {
 	for part := range slices.Chunk(claims, maxIDs) {
 		refs := refsOf(part)
 		n, err := c.exec(ctx, "UPDATE "+c.Table+" SET "+c.expiry()+c.mine(), c.params(refs))
-		if err == nil && n != int64(len(refs)) {
+		if err == nil && !c.changedAll(n, refs) {
 			var owned map[string]bool
 			owned, err = c.owned(ctx, refs)
 			revoke(part, owned)

@@ -60,8 +60,11 @@ func (t *table) selectFrom(columns, condition string) string {
 
 // first limits an ordered query.
 func (t *table) first(n int) string {
-	if t.link.spec.Driver == "oracle" {
+	switch t.link.spec.Driver {
+	case "oracle":
 		return " FETCH FIRST " + strconv.Itoa(n) + " ROWS ONLY"
+	case "sqlserver":
+		return " OFFSET 0 ROWS FETCH NEXT " + strconv.Itoa(n) + " ROWS ONLY"
 	}
 	return " LIMIT " + strconv.Itoa(n)
 }

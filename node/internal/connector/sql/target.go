@@ -31,15 +31,17 @@ func tokensOf(text string, lex lexis) (low, written []string) {
 		if comment || word == "" {
 			continue
 		}
-		if c := word[0]; c == '`' || c == '[' || c == '"' && !lex.doubleIsStr {
-			word = word[1 : len(word)-1]
+		if c := word[0]; c == '`' || c == '[' && (lex.bracket || lex.tsql) || c == '"' && !lex.doubleIsStr {
+			if name := word[1 : len(word)-1]; !isParam(name) {
+				word = name
+			}
 		}
 		low, written = append(low, strings.ToLower(word)), append(written, word)
 	}
 	return low, written
 }
 
-func isWord(word string) bool { return word != "" && isNameStart(word[0]) }
+func isWord(word string) bool { return word != "" && (isNameStart(word[0]) || word[0] == '#') }
 
 func isParam(word string) bool { return len(word) > 1 && word[0] == ':' && isNameStart(word[1]) }
 
@@ -56,6 +58,8 @@ func tablesOf(words, written []string) []tableName {
 			inFrom, expected = w == "from", true
 		case slices.Contains([]string{"where", "set", "select", "on", "values", "group", "order", "having", "limit"}, w):
 			inFrom, expected = false, false
+		case w == "":
+			expected = false
 		case w == "," && inFrom:
 			expected = true
 		case expected && isWord(w) && w != "ignore" && w != "low_priority":

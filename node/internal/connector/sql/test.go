@@ -2,7 +2,6 @@ package sql
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -50,13 +49,10 @@ func (s *link) probe(ctx context.Context) error {
 	}
 	e, _ := s.failure(ctx, err)
 	_, dns := errors.AsType[*net.DNSError](err)
-	_, certificate := errors.AsType[*tls.CertificateVerificationError](err)
 	op, _ := errors.AsType[*net.OpError](err)
 	switch {
 	case dns:
 		return connector.AtStep(connector.StepDNS, e)
-	case certificate:
-		return connector.AtStep(connector.StepTLS, e)
 	case op != nil && op.Op == "dial":
 		return connector.AtStep(connector.StepTCP, e)
 	}

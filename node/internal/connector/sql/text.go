@@ -21,6 +21,7 @@ type lexis struct {
 	quoteQ      bool   // q'[…]' quotes (Oracle)
 	refuse      string // characters that would be parameters of the database itself
 	colonDigit  bool   // :1 is a parameter of the database itself
+	tsql        bool   // ]] escapes a bracket, names can start with @ or #, and the text is a batch (SQL Server)
 }
 
 // part is a piece of a statement: text, or a parameter when name is set.
@@ -34,6 +35,7 @@ type parsedSQL struct {
 	parts   []part
 	keyword string // first word, in capitals
 	second  string // second word, in capitals
+	batch   tsqlBatch
 	traits
 }
 
@@ -47,6 +49,9 @@ func parseSQL(text string, lex lexis) (parsedSQL, error) {
 		}
 	}
 	s.flush(len(text))
+	if lex.tsql {
+		s.out.finishBatch()
+	}
 	return s.out, nil
 }
 
@@ -81,8 +86,8 @@ func (s *scanner) step() error {
 	switch {
 	case isNameStart(c):
 		return s.nameOrKeyword()
-	case c >= '0' && c <= '9':
-		for s.pos < len(s.text) && isNamePart(s.text[s.pos]) {
+	case c >= '0' && c <= '9', s.lex.tsql && (c == '@' || c == '#'):
+		for s.pos++; isNamePart(s.at(s.pos)) || s.lex.tsql && s.at(s.pos) == c; {
 			s.pos++
 		}
 		return nil
@@ -90,12 +95,16 @@ func (s *scanner) step() error {
 		s.depth++
 	case c == ')':
 		s.depth--
+	case c == ';':
+		s.out.batch.separated = true
 	case c == ':':
 		return s.colon()
 	case s.commentStarts():
 		return s.comment()
 	case c == '\'' || c == '"' || c == '`' && s.lex.backtick:
 		return s.quoted(c, s.lex.backslash && (c == '\'' || c == '"' && s.lex.doubleIsStr))
+	case c == '[' && s.lex.tsql:
+		return s.quoted(']', false)
 	case c == '[' && s.lex.bracket:
 		return s.until("]", "the name in […]")
 	case c == '$' && s.lex.dollar:
@@ -129,6 +138,9 @@ func (s *scanner) nameOrKeyword() error {
 		s.out.second = w
 	}
 	s.out.note(w, s.depth)
+	if s.lex.tsql {
+		s.out.noteInBatch(w, s.depth)
+	}
 	if s.at(s.pos) != '\'' {
 		return nil
 	}
@@ -234,7 +246,7 @@ func (s *scanner) quoted(quote byte, backslash bool) error {
 		}
 	}
 	s.pos = len(s.text)
-	return fmt.Errorf("the quote %c at byte %d is not closed", quote, start)
+	return fmt.Errorf("the quote %c at byte %d is not closed", s.text[start], start)
 }
 
 // quotedQ reads Oracle's q'[…]', with pos at the quote.

@@ -46,10 +46,7 @@ func (s *link) begin(ctx context.Context) (*transaction, error) {
 		if err != nil {
 			return nil, err
 		}
-		t := &transaction{conn: conn, on: conn}
-		if s.spec.Driver == "sqlite" {
-			t.on = sqliteConn{conn}
-		}
+		t := s.transactionOn(conn)
 		if err = t.start(ctx, s.dialect.begin); err == nil {
 			return t, nil
 		}
@@ -61,6 +58,14 @@ func (s *link) begin(ctx context.Context) (*transaction, error) {
 		}
 		s.leaveIdle()
 	}
+}
+
+// transactionOn returns a transaction that has not started.
+func (s *link) transactionOn(conn *sql.Conn) *transaction {
+	if s.spec.Driver == "sqlite" {
+		return &transaction{conn: conn, on: sqliteConn{conn}}
+	}
+	return &transaction{conn: conn, on: conn}
 }
 
 func (t *transaction) start(ctx context.Context, text string) error {

@@ -11,7 +11,7 @@ import (
 
 // databaseSystems maps database driver names to values of the db.system.name attribute. Drivers whose
 // name is already the right value are omitted.
-var databaseSystems = map[string]string{"postgres": "postgresql", "oracle": "oracle.db"}
+var databaseSystems = map[string]string{"postgres": "postgresql", "oracle": "oracle.db", "sqlserver": "microsoft.sql_server"}
 
 // clientAttributes returns the attributes by which OpenTelemetry's semantic conventions identify
 // the remote system of an outgoing call. Paths, queries and statements are never exported.

@@ -152,7 +152,7 @@ class SqlConnection(Executor, Connection):
     """An outgoing SQL connection."""
 
     def dialect(self) -> str:
-        """Returns "sqlite", "postgres", "mysql" or "oracle"."""
+        """Returns "sqlite", "postgres", "mysql", "oracle" or "sqlserver"."""
         return str(self._run("sql.dialect", {})["dialect"])
 
     @contextmanager

@@ -135,6 +135,8 @@ def __getattr__(driver: str) -> Any:
 
 def create_engine(name: str, driver: str) -> Any:
     """Returns an engine for an outgoing SQL connection. It holds no connections, so calls can share it."""
+    if driver not in _NAMES:
+        raise dbapi.NotSupportedError(f"{name}: SQLAlchemy is not supported with the driver {driver}; run SQL statements directly")
     registry.register(_NAMES[driver] + ".signalbox", __name__, driver)
     return sqlalchemy.create_engine(
         _NAMES[driver] + "+signalbox://", creator=lambda: dbapi.Connection(host.run, name, driver), poolclass=NullPool

@@ -115,6 +115,15 @@ _READERS: dict[str, dict[str, Reader]] = {
     "sqlite": {"NUMERIC": _sqlite_number, "DECIMAL": _sqlite_number}
     | dict.fromkeys(("DATE", "TIME", "DATETIME", "TIMESTAMP"), _sqlite_time),
     "oracle": {"NUMBER": _number, "DATE": _timestamp, "TIMESTAMP": _timestamp},
+    "sqlserver": {
+        **dict.fromkeys(("DECIMAL", "MONEY", "SMALLMONEY"), Decimal),
+        **dict.fromkeys(("REAL", "FLOAT"), float),
+        **dict.fromkeys(("SMALLDATETIME", "DATETIME", "DATETIME2"), _timestamp),
+        "DATETIMEOFFSET": lambda text: _timestamp(text).replace(tzinfo=timezone.utc),
+        "DATE": date.fromisoformat,
+        "TIME": lambda text: time.fromisoformat(_microseconds(text)),
+        "UNIQUEIDENTIFIER": UUID,
+    },
 }
 _ELEMENTS: dict[str, Reader] = {
     **_READERS["postgres"],

@@ -1,0 +1,52 @@
+// Checks how the server of an SQL connection handles types, time zones and transactions.
+import { Button } from '@mantine/core'
+import { useMutation } from '@tanstack/react-query'
+import { admin } from '../../api/queries'
+import type { Cluster, Verification } from '../../api/types'
+import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { Dialog } from '../../shared/ui/Dialog'
+import { Failed, Loading } from '../../shared/ui/states'
+import { t } from '../../text'
+
+const knownChecks = [
+  'autocommit', 'binary', 'boolean', 'commit', 'connect', 'constraint', 'create_table', 'date', 'datetime', 'decimal', 'drop_table', 'float',
+  'integer', 'list', 'long_text', 'money', 'null', 'polling', 'rollback', 'text', 'time_zone', 'timestamp', 'uuid', 'varchar',
+] as const
+
+/** A newer node can report checks that have no title here. */
+function titleOf(check: string): string {
+  const known = knownChecks.find((one) => one === check)
+  return known ? t(`objects.verify.check.${known}`) : check
+}
+
+export function VerifyConnection({ cluster, name }: { cluster: Cluster; name: string }) {
+  const verify = useMutation({ mutationFn: () => admin<Verification>(cluster.id, `connections/${encodeURIComponent(name)}/verify`, { method: 'POST' }) })
+  return (
+    <>
+      <Button variant="default" onClick={() => verify.mutate()}>{t('objects.verify.title')}</Button>
+      {!verify.isIdle && (
+        <Dialog title={t('objects.verify.title')} onClose={verify.reset}>
+          <p className="quiet">{t('objects.verify.help')}</p>
+          {verify.isPending && <Loading />}
+          {verify.isError && <Failed error={verify.error} />}
+          {verify.data && <Checks result={verify.data} />}
+          <CopyCommand cluster={cluster} words={['ping', name, '--verify']} />
+        </Dialog>
+      )}
+    </>
+  )
+}
+
+function Checks({ result: { ok, checks } }: { result: Verification }) {
+  const failed = checks.filter((check) => !check.ok)
+  const passed = checks.filter((check) => check.ok)
+  return (
+    <>
+      <div className={ok ? 'box good' : 'box bad'} role="status">
+        {ok ? t('objects.verify.ok') : t('objects.verify.notOk', { failed: failed.length, total: checks.length })}
+      </div>
+      {failed.map((check) => <p key={check.name}><strong>{titleOf(check.name)}</strong>: {check.error}</p>)}
+      {passed.length > 0 && <p className="small quiet">{t('objects.verify.passed')}: {passed.map((check) => titleOf(check.name)).join(', ')}</p>}
+    </>
+  )
+}

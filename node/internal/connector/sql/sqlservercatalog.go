@@ -1,0 +1,107 @@
+package sql
+
+import (
+	"context"
+	"slices"
+	"strings"
+)
+
+const (
+	// sqlServerObject follows a synonym. IDs are valid only in their own database.
+	sqlServerObject = "(SELECT OBJECT_ID(n) FROM (SELECT COALESCE((SELECT base_object_name FROM sys.synonyms WHERE object_id = OBJECT_ID(@signalbox_1)), @signalbox_1) AS n) AS o " +
+		"WHERE COALESCE(PARSENAME(n, 3), DB_NAME()) = DB_NAME())"
+	// The position is 0 because an INSERT without column names skips some kinds of columns.
+	sqlServerColumns     = "SELECT name, COALESCE(TYPE_NAME(system_type_id), ''), 0 FROM sys.columns WHERE object_id = " + sqlServerObject
+	sqlServerTempColumns = "SELECT name, COALESCE(TYPE_NAME(system_type_id), ''), 0 FROM tempdb.sys.columns WHERE object_id = OBJECT_ID('tempdb..' + @signalbox_1)"
+	sqlServerArguments   = "SELECT name, COALESCE(TYPE_NAME(system_type_id), ''), parameter_id FROM sys.parameters WHERE object_id = " + sqlServerObject
+)
+
+// sqlServerTypes returns the type of the column or procedure argument that each parameter is for.
+func sqlServerTypes(ctx context.Context, on execer, words, written []string) ([]string, error) {
+	words, written = standardWords(words, written)
+	var columns []columnType
+	for _, t := range tablesOf(words, written) {
+		query := sqlServerColumns
+		if strings.HasPrefix(t.name, "#") {
+			query = sqlServerTempColumns
+		}
+		found, err := columnsIn(ctx, on, t, query, []any{bracketed(t.schema, t.name)})
+		if err != nil {
+			return nil, err
+		}
+		columns = append(columns, found...)
+	}
+	var types []string
+	for from, to := 0, 1; from < len(words); to++ {
+		if to < len(words) && !slices.Contains([]string{";", "insert", "exec", "execute"}, words[to]) {
+			continue
+		}
+		targets, candidates := targetsOf(words[from:to]), columns
+		if name, arguments := procedureCall(words[from:to], written[from:to]); name != "" && len(targets) > 0 {
+			var err error
+			if candidates, err = columnsIn(ctx, on, tableName{}, sqlServerArguments, []any{name}); err != nil {
+				return nil, err
+			}
+			copy(targets, arguments)
+		}
+		for _, t := range targets {
+			types = append(types, typeOf(t, candidates))
+		}
+		from = to
+	}
+	return types, nil
+}
+
+// standardWords rewrites T-SQL tokens to the forms that [tablesOf] and [targetsOf] know.
+func standardWords(words, written []string) (low, original []string) {
+	for i, word := range words {
+		if word == "like" {
+			word = "="
+		}
+		low, original = append(low, word), append(original, written[i])
+		if word != "insert" && word != "merge" || i+1 == len(words) || words[i+1] == "into" {
+			continue
+		}
+		low, original = append(low, "into"), append(original, "into")
+		if words[i+1] == "(" { // the INSERT of a MERGE names no table
+			low, original = append(low, ""), append(original, "")
+		}
+	}
+	return low, original
+}
+
+// procedureCall reads EXEC [@status =] name arguments. It returns the quoted name, which is empty
+// for other statements, and the targets of the leading parameters.
+func procedureCall(words, written []string) (name string, targets []target) {
+	at := 1
+	if len(words) > 3 && words[2] == "=" {
+		at = 3
+	}
+	if len(words) <= at || words[0] != "exec" && words[0] != "execute" || !isWord(words[at]) {
+		return "", nil
+	}
+	parts := []string{written[at]}
+	for ; at+2 < len(words) && words[at+1] == "."; at += 2 {
+		parts = append(parts, written[at+2])
+	}
+	for i, place := at+1, 1; i < len(words); i++ {
+		switch w := words[i]; {
+		case w == ",":
+			place++
+		case !isParam(w):
+			if i != at+1 && words[i-1] != "," && words[i-1] != "=" && isWord(w) && w != "output" && w != "out" {
+				return bracketed(parts...), targets // the next statement starts
+			}
+		case words[i-1] == "=":
+			targets = append(targets, target{column: words[i-2]})
+		default:
+			targets = append(targets, target{place: place})
+		}
+	}
+	return bracketed(parts...), targets
+}
+
+// bracketed quotes the parts of a name, whose brackets are still escaped, and omits empty ones.
+func bracketed(parts ...string) string {
+	return "[" + strings.Join(slices.DeleteFunc(parts, func(p string) bool { return p == "" }), "].[") + "]"
+}
