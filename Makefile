@@ -99,6 +99,7 @@ test-integration: test-binary test-servers test-package ## Run the integration t
 chaos: test-binary test-servers test-package ## Run the chaos tier: long fault runs with a random seed (select suites with ONLY=regexp)
 	@build/setup.sh --optional $(CHAOS_SERVERS) $(foreach v,$(MYSQL_OLDER),mysql-server=$(v)) rabbitmq-server=$(RABBITMQ_VERSION) \
 		$(foreach v,$(PYTHON_VERSIONS),python=$(v),$(PYTHON_LIBRARIES))
+	@build/setup.sh --optional apache2-bin libapache2-mod-auth-gssapi gss-ntlmssp
 	@if build/setup.sh --check nodejs npm; then build/plsql.sh; fi
 	@$(WITH_TOOLS) $(TIER) chaos '$(value ONLY)'
 

@@ -56,6 +56,9 @@ works() {
 	dovecot-imapd) command -v dovecot >/dev/null ;;
 	samba-ad-dc) command -v samba >/dev/null && command -v winbindd >/dev/null && ls /usr/lib/*/samba/ldb/dirsync.so >/dev/null 2>&1 ;;
 	samba-ad-provision) [ -d /usr/share/samba/setup/ad-schema ] ;;
+	apache2-bin) command -v apache2 >/dev/null ;;
+	libapache2-mod-auth-gssapi) [ -f /usr/lib/apache2/modules/mod_auth_gssapi.so ] ;;
+	gss-ntlmssp) [ -d /usr/share/doc/gss-ntlmssp ] ;;
 	php-cli) command -v php >/dev/null ;;
 	php-soap) php -r 'exit(class_exists("SoapClient") ? 0 : 1);' >/dev/null 2>&1 ;;
 	nsis) command -v makensis >/dev/null ;;

@@ -79,11 +79,11 @@ func TestDecodeFaults(t *testing.T) {
 		"duration as a number": {"balancer", `{"queue_for":5}`, []string{"/queue_for: must be a duration with a unit, got the number 5; use a value such as 250ms, 2s, 1h30m or 7d"}},
 		"negative duration":    {"balancer", `{"queue_for":"-5s"}`, []string{`/queue_for: the duration "-5s" is negative`}},
 
-		"does not apply":     {"security", `{"type":"apikey","key":{"ref":"env:K"},"password":{"ref":"env:P"}}`, []string{"/password: password applies only when type is basic"}},
-		"applies to several": {"security", `{"type":"jwt","jwks_url":"https://h/","username":"u"}`, []string{"/username: username applies only when type is basic or apikey"}},
+		"does not apply":     {"security", `{"type":"apikey","key":{"ref":"env:K"},"password":{"ref":"env:P"}}`, []string{"/password: password applies only when type is basic or ntlm"}},
+		"applies to several": {"security", `{"type":"jwt","jwks_url":"https://h/","username":"u"}`, []string{"/username: username applies only when type is basic or apikey or ntlm"}},
 		"bad choice, no more": {
 			"security", `{"type":"basci","password":5,"claims":{}}`,
-			[]string{`/type: invalid value "basci"; must be one of basic, apikey, jwt, certificate, oauth2; did you mean "basic"?`},
+			[]string{`/type: invalid value "basci"; must be one of basic, apikey, jwt, certificate, oauth2, ntlm; did you mean "basic"?`},
 		},
 		"secret empty":       {"security", `{"username":"u","password":""}`, []string{"/password: the secret is empty"}},
 		"secret of a number": {"security", `{"username":"u","password":5}`, []string{`/password: a secret must be a string or {"ref": "env:NAME"}, {"ref": "file:PATH"}, {"ref": "cred:NAME"} or {"ref": "sealed:…"}`}},

@@ -98,6 +98,8 @@ func (f *Field) isStandard(v reflect.Value) bool {
 		return reflect.DeepEqual(v.Interface(), f.standard.Interface())
 	case f.Type == TypeList || f.Type == TypeMap:
 		return v.Len() == 0
+	case f.Default != "" && len(f.Enum) > 0 && v.IsZero():
+		return true // a Go literal that predates the field
 	case f.Default != "":
 		return v.Equal(f.standard)
 	}

@@ -16,13 +16,15 @@ type OutgoingSpec struct {
 	URL            string            `json:"url" title:"URL" help:"Base URL, to which a service can append a path. May contain {name} parameters. For websocket, the complete ws or wss URL." when:"type=http,websocket" required:"true" example:"https://api.partner.example/v1/customers/{id}"`
 	Headers        map[string]string `json:"headers" title:"Headers" help:"Headers sent with every request. Credentials are encrypted at rest. They are recognized by name (such as Authorization, Cookie or X-Api-Key), by value, or by the prefix secret: on the value." when:"type=http,websocket" credentials:"true"`
 	Query          map[string]string `json:"query" title:"Query" help:"Query parameters sent with every request. Credentials are encrypted at rest. They are recognized by name (such as key, token or sig) or by the prefix secret: on the value." when:"type=http,websocket" credentials:"true" advanced:"true"`
-	Security       string            `json:"security" title:"Security" help:"The security definition used to authenticate: Basic, API key or OAuth 2. Kafka and mail connections accept only OAuth 2." ref:"security" when:"type=http,kafka,smtp,imap,websocket"`
+	Security       string            `json:"security" title:"Security" help:"The security definition used to authenticate: Basic, API key, OAuth 2 or, for HTTP, NTLM. Kafka and mail connections accept only OAuth 2." ref:"security" when:"type=http,kafka,smtp,imap,websocket"`
 	Timeout        Duration          `json:"timeout" title:"Timeout" help:"Time limit for one attempt, including reading the response. The caller's deadline may be shorter." when:"type=http,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis,websocket" default:"30s" advanced:"true"`
 	Retries        int               `json:"retries" title:"Retries" help:"Number of retries after a network error or a 502, 503 or 504 response. A request is retried only when that is safe: its method is idempotent, or nothing was sent." when:"type=http" default:"2" min:"0" max:"10" advanced:"true"`
+	RetryThrottled bool              `json:"retry_throttled" title:"Retry when throttled" help:"Also retry after a 429 response, whatever the method, once its Retry-After time has passed." when:"type=http" advanced:"true"`
 	Breaker        BreakerRules      `json:"breaker" title:"Circuit breaker" help:"Suspends calls to a remote system that keeps failing." when:"type=http" advanced:"true"`
 	TLS            TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate settings." when:"type=http,sql,amqp,mqtt,kafka,ftp,s3,smtp,imap,ldap,redis,websocket" show:"driver!=sqlite"`
 	Proxy          ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy through which requests are sent." when:"type=http,websocket" advanced:"true"`
 	FollowRedirect bool              `json:"follow_redirects" title:"Follow redirects" help:"Follow up to 10 redirects within the same origin (scheme, host and port). Otherwise the redirect is returned as the response." when:"type=http" advanced:"true"`
+	Cookies        bool              `json:"cookies" title:"Retain cookies" help:"Store the server's cookies in memory and send them with later requests. All calls on a node share them, except those that set a Cookie header." when:"type=http" advanced:"true"`
 	MaxAnswer      Size              `json:"max_answer" title:"Max response size" help:"A larger response causes an error." when:"type=http" default:"10MiB" advanced:"true"`
 	PingMethod     string            `json:"ping_method" title:"Ping method" help:"HTTP method of the health check." when:"type=http" enum:"HEAD,GET,OPTIONS" default:"HEAD" advanced:"true"`
 	PingPath       string            `json:"ping_path" title:"Ping path" help:"Path of the health check, relative to the URL. Any status below 500 counts as reachable; 401 is reported as rejected credentials." when:"type=http" advanced:"true"`
@@ -80,12 +82,14 @@ type OutgoingSpec struct {
 
 // TLSRules are the TLS options of a connection.
 type TLSRules struct {
-	Mode       string `json:"mode" title:"Mode" help:"required: the connection starts with a TLS handshake; starttls: it starts unencrypted and must be upgraded before login (SMTP, IMAP, FTP and LDAP); none: no encryption. With a URL, its scheme decides instead." enum:"required,starttls,none" default:"required" show:"type!=http,sql,websocket,oauth2,oidc"`
+	Mode       string `json:"mode" title:"Mode" help:"required: the connection starts with a TLS handshake; starttls: it starts unencrypted and must be upgraded before login (SMTP, IMAP, FTP and LDAP); none: no encryption. With a URL, its scheme decides instead." enum:"required,starttls,none" default:"required" show:"type!=http,sql,websocket,oauth2,oidc,jwt"`
 	CA         string `json:"ca" title:"CA certificates" help:"PEM CA certificates used to verify the server. If empty, the system's are used." multiline:"true" advanced:"true"`
 	Cert       string `json:"cert" title:"Client certificate" help:"PEM certificate presented to the server." multiline:"true" advanced:"true"`
 	Key        Secret `json:"key" title:"Client key" help:"PEM private key of the client certificate." advanced:"true"`
 	ServerName string `json:"server_name" title:"Server name" help:"Name expected in the server's certificate. Defaults to the URL's host." advanced:"true"`
-	MinVersion string `json:"min_version" title:"Minimum version" help:"Minimum TLS version." enum:"1.2,1.3" default:"1.2" advanced:"true"`
+	MinVersion string `json:"min_version" title:"Minimum version" help:"Minimum TLS version. Versions 1.0 and 1.1 are insecure." enum:"1.0,1.1,1.2,1.3" default:"1.2" advanced:"true"`
+	MaxVersion string `json:"max_version" title:"Maximum version" help:"Maximum TLS version. Use 1.2 for a server that requests the client certificate only for some paths." enum:"1.2,1.3" default:"1.3" advanced:"true"`
+	Legacy     bool   `json:"legacy" title:"Legacy algorithms" help:"Also offer weak cipher suites that old servers require: RSA key exchange, CBC with SHA-256, and 3DES." advanced:"true"`
 	SkipVerify bool   `json:"skip_verify" title:"Skip verification" help:"Accept any server certificate. Use only for testing: the connection can then be intercepted." advanced:"true"`
 }
 
@@ -95,6 +99,15 @@ const (
 	TLSStart    = "starttls"
 	TLSNone     = "none"
 )
+
+// Validate implements [Spec].
+func (r *TLSRules) Validate() Faults {
+	var f Faults
+	if r.MinVersion == "1.3" && r.MaxVersion == "1.2" {
+		f.Add("/max_version", "must not be lower than min_version")
+	}
+	return f
+}
 
 // rejectMode reports a mode in settings where it would have no effect.
 func (r *TLSRules) rejectMode(f *Faults, why string) {

@@ -11,10 +11,10 @@ import (
 
 // SecuritySpec is a credential: a channel demands it or an outgoing presents it.
 type SecuritySpec struct {
-	Type     string `json:"type" title:"Type" help:"Authentication method. jwt and certificate apply only to incoming requests, and oauth2 only to outgoing connections." enum:"basic,apikey,jwt,certificate,oauth2" default:"basic"`
+	Type     string `json:"type" title:"Type" help:"Authentication method. jwt and certificate apply only to incoming requests, and oauth2 and ntlm only to outgoing connections." enum:"basic,apikey,jwt,certificate,oauth2,ntlm" default:"basic"`
 	Enabled  bool   `json:"enabled" title:"Enabled" help:"A disabled credential grants no access." default:"true"`
-	Username string `json:"username" title:"User" help:"User name for HTTP Basic. For an API key, the user name that services see." when:"type=basic,apikey"`
-	Password Secret `json:"password" title:"Password" help:"Password for HTTP Basic." when:"type=basic" required:"true"`
+	Username string `json:"username" title:"User" help:"User name for HTTP Basic or NTLM, where it can be DOMAIN\\user or user@domain. For an API key, the user name that services see." when:"type=basic,apikey,ntlm"`
+	Password Secret `json:"password" title:"Password" help:"Password for HTTP Basic or NTLM." when:"type=basic,ntlm" required:"true"`
 	Realm    string `json:"realm" title:"Realm" help:"Realm shown to the client." when:"type=basic" default:"Signalbox" advanced:"true"`
 
 	Header string `json:"header" title:"Header" help:"Header that carries the key." when:"type=apikey" default:"X-API-Key"`
@@ -27,7 +27,7 @@ type SecuritySpec struct {
 	JWKSFile   string            `json:"jwks_file" title:"JWKS file" help:"Path of a JWKS file on every node. It is reloaded when it changes." when:"type=jwt" advanced:"true"`
 	JWKSURL    string            `json:"jwks_url" title:"JWKS URL" help:"URL of a JWKS document. It is refreshed at the jwks_every interval and when a token has an unknown key ID (at most once every 10 seconds)." when:"type=jwt"`
 	JWKSEvery  Duration          `json:"jwks_every" title:"JWKS refresh" help:"How often the JWKS document is refreshed." when:"type=jwt" default:"15m" advanced:"true"`
-	JWKSAllow  []string          `json:"jwks_allow" title:"JWKS allowed networks" help:"The JWKS URL may resolve to a private, loopback or metadata address only if the address is in one of these networks." when:"type=jwt"`
+	JWKSAllow  []string          `json:"jwks_allow" title:"JWKS allowed networks" help:"The JWKS URL and its proxy may have a private, loopback or metadata address only if it is in one of these networks." when:"type=jwt"`
 	Issuer     string            `json:"issuer" title:"Issuer" help:"Required value of the iss claim. If empty, any issuer is accepted." when:"type=jwt"`
 	Audience   []string          `json:"audience" title:"Audience" help:"The aud claim must contain one of these values. If empty, any audience is accepted." when:"type=jwt"`
 	Claims     map[string]string `json:"claims" title:"Required claims" help:"Claims and their required values. An array claim must contain the value, and a scope claim is treated as a space-separated list. A valid token without them receives 403." when:"type=jwt" advanced:"true"`
@@ -40,17 +40,21 @@ type SecuritySpec struct {
 	RevokedFile string   `json:"revoked_file" title:"Revocation list file" help:"Path of a PEM or DER file of CRLs on every node. It is reloaded when it changes." when:"type=certificate" advanced:"true"`
 
 	TokenURL     string            `json:"token_url" title:"Token URL" help:"URL of the provider's token endpoint." when:"type=oauth2" required:"true" example:"https://login.partner.example/oauth/token"`
-	Grant        string            `json:"grant" title:"Grant" help:"client_credentials: the application acts on its own behalf; refresh_token: it acts for the user who authorized it." when:"type=oauth2" enum:"client_credentials,refresh_token" default:"client_credentials"`
+	Grant        string            `json:"grant" title:"Grant" help:"client_credentials: the application acts on its own behalf; refresh_token: it acts for the user who authorized it; password: it logs in with a user's name and password; jwt_bearer: it presents a signed assertion." when:"type=oauth2" enum:"client_credentials,refresh_token,password,jwt_bearer" default:"client_credentials"`
 	ClientID     string            `json:"client_id" title:"Client ID" help:"ID of the application at the provider." when:"type=oauth2" required:"true"`
-	ClientSecret Secret            `json:"client_secret" title:"Client secret" help:"Secret of the application. A public client with a refresh token has none." when:"type=oauth2"`
-	ClientAuth   string            `json:"client_auth" title:"Client authentication" help:"How the client ID and secret are sent. header: with HTTP Basic; body: as form fields." when:"type=oauth2" enum:"header,body" default:"header" advanced:"true"`
+	ClientSecret Secret            `json:"client_secret" title:"Client secret" help:"Secret of the application. A public client, and one that signs assertions, has none." when:"type=oauth2"`
+	ClientAuth   string            `json:"client_auth" title:"Client authentication" help:"How the client authenticates. header: with HTTP Basic, after form-encoding the ID and secret; header_raw: with HTTP Basic, without that encoding; body: with the ID and secret in the body; assertion: with a signed assertion instead of a secret." when:"type=oauth2" enum:"header,body,header_raw,assertion" default:"header" advanced:"true"`
 	RefreshToken Secret            `json:"refresh_token" title:"Refresh token" help:"The initial refresh token. If the provider rotates it, the cluster stores and uses its successors until you set a different one." when:"type=oauth2"`
+	User         OAuthUser         `json:"user" title:"Resource owner" help:"The user of the password grant." when:"type=oauth2" show:"grant=password"`
+	Assertion    OAuthAssertion    `json:"assertion" title:"Assertion" help:"The signed JWT (RFC 7523) for the grant jwt_bearer or the client authentication assertion." when:"type=oauth2" advanced:"true"`
 	Scopes       []string          `json:"scopes" title:"Scopes" help:"Scopes to request." when:"type=oauth2" example:"orders.write"`
 	Params       map[string]string `json:"params" title:"Parameters" help:"Additional form fields of the token request, such as audience or resource. They are not encrypted." when:"type=oauth2" advanced:"true"`
+	TokenFormat  string            `json:"token_format" title:"Request format" help:"Body of the token request. form: form fields, as the standard requires; json: a JSON object." when:"type=oauth2" enum:"form,json" default:"form" advanced:"true"`
+	TokenHeaders map[string]string `json:"token_headers" title:"Headers" help:"Additional headers of the token request. Credentials are encrypted at rest. They are recognized by name, by value, or by the prefix secret: on the value." when:"type=oauth2" credentials:"true" advanced:"true"`
 	TokenAllow   []string          `json:"token_allow" title:"Allowed networks" help:"The token endpoint and its proxy may have a private, loopback or metadata address only if it is in one of these networks." when:"type=oauth2"`
 	TokenTimeout Duration          `json:"token_timeout" title:"Token timeout" help:"Time limit for one token request." when:"type=oauth2" default:"10s" advanced:"true"`
-	TLS          TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate for the token endpoint." when:"type=oauth2"`
-	Proxy        ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy for token requests." when:"type=oauth2" advanced:"true"`
+	TLS          TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate for token_url or jwks_url." when:"type=oauth2,jwt"`
+	Proxy        ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy for token_url or jwks_url." when:"type=oauth2,jwt" advanced:"true"`
 
 	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true"`
 
@@ -66,6 +70,10 @@ func (s *SecuritySpec) Validate() Faults {
 		if s.Username == "" || strings.ContainsAny(s.Username, ":\r\n") {
 			f.Add("/username", "must be a user name without colons or line breaks, got %q", s.Username)
 		}
+	case "ntlm":
+		if s.Username == "" || strings.HasSuffix(s.Username, `\`) || strings.ContainsAny(s.Username, ":\r\n") {
+			f.Add("/username", `must be user, DOMAIN\user or user@domain, got %q`, s.Username)
+		}
 	case "apikey":
 		if !validHeader(s.Header, s.Prefix) {
 			f.Add("/header", "is not a valid header")
@@ -75,6 +83,7 @@ func (s *SecuritySpec) Validate() Faults {
 		}
 	case "jwt":
 		s.validateJWT(&f)
+		s.TLS.rejectMode(&f, "the scheme of jwks_url decides whether TLS is used")
 	case "certificate":
 		s.validateCertificate(&f)
 	case "oauth2":
@@ -82,6 +91,17 @@ func (s *SecuritySpec) Validate() Faults {
 		s.TLS.rejectMode(&f, "the scheme of token_url decides whether TLS is used")
 	}
 	return f
+}
+
+// tidy moves private keys out of the certificates, which are not encrypted.
+func (s *SecuritySpec) tidy() {
+	if s.Type == "jwt" { // stored oauth2 definitions must retain their form
+		s.TLS.tidy()
+	}
+	var keys string
+	if s.Assertion.Certificate, keys = keypair.Split(s.Assertion.Certificate); keys != "" && s.Assertion.Key.IsZero() {
+		s.Assertion.Key = ClearSecret(keys)
+	}
 }
 
 func (s *SecuritySpec) validateCertificate(f *Faults) {

@@ -4,13 +4,47 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
+
+	"signalbox.internal/odb/keypair"
 )
 
 // The values of [SecuritySpec.Grant].
 const (
 	GrantClientCredentials = "client_credentials"
 	GrantRefreshToken      = "refresh_token"
+	GrantPassword          = "password"
+	GrantJWTBearer         = "jwt_bearer"
 )
+
+// The values of [SecuritySpec.ClientAuth].
+const (
+	ClientAuthHeader    = "header"
+	ClientAuthRawHeader = "header_raw"
+	ClientAuthBody      = "body"
+	ClientAuthAssertion = "assertion"
+)
+
+// OAuthUser is the resource owner of the password grant.
+type OAuthUser struct {
+	Name     string `json:"name" title:"User" help:"The user's name at the provider."`
+	Password Secret `json:"password" title:"Password" help:"The user's password."`
+}
+
+// OAuthAssertion describes the JWT that is signed for each token request (RFC 7523).
+type OAuthAssertion struct {
+	Key         Secret            `json:"key" title:"Private key" help:"PEM private key that signs the assertion: RSA, ECDSA or Ed25519."`
+	KeyID       string            `json:"key_id" title:"Key ID" help:"Value of the kid header, if the provider requires one."`
+	Certificate string            `json:"certificate" title:"Certificate" help:"PEM certificate of the key. Its thumbprints are sent in the x5t and x5t#S256 headers." multiline:"true"`
+	Algorithm   string            `json:"algorithm" title:"Algorithm" help:"Signature algorithm. With auto, an RSA key uses RS256, and any other key the algorithm of its curve." enum:"auto,RS256,RS384,RS512,PS256,PS384,PS512" default:"auto"`
+	Claims      map[string]string `json:"claims" title:"Claims" help:"Additional claims, or other values for iss and sub (the client ID by default) and aud (the token URL by default). An empty value omits a claim."`
+}
+
+// OpenTokenHeaders returns the headers of a token request, and the texts of the secrets among them.
+// open decrypts the secret at a JSON pointer.
+func (s *SecuritySpec) OpenTokenHeaders(open func(pointer string, secret Secret) (string, error)) (headers map[string]string, secrets []string, err error) {
+	return openCredentials("/token_headers", s.TokenHeaders, open)
+}
 
 func (s *SecuritySpec) validateOAuth(f *Faults) {
 	switch u, err := url.Parse(s.TokenURL); {
@@ -19,17 +53,16 @@ func (s *SecuritySpec) validateOAuth(f *Faults) {
 	case u.User != nil:
 		f.Add("/token_url", "must not contain credentials; set client_id and client_secret")
 	}
-	switch refresh := s.Grant == GrantRefreshToken; {
-	case refresh && s.RefreshToken.IsZero():
-		f.Add("/refresh_token", "is required with grant=refresh_token")
-	case !refresh && !s.RefreshToken.IsZero():
-		f.Add("/refresh_token", "requires grant=refresh_token")
-	case !refresh && s.ClientSecret.IsZero():
-		f.Add("/client_secret", "is required with grant=client_credentials")
+	s.validateGrant(f)
+	s.validateAssertion(f)
+	for _, name := range sortedKeys(s.TokenHeaders) {
+		if !validHeader(name, s.TokenHeaders[name]) {
+			f.Add("/token_headers/"+escapePointer(name), "is not a valid header")
+		}
 	}
 	for _, name := range sortedKeys(s.Params) {
 		if slices.Contains([]string{"grant_type", "client_id", "client_secret", "refresh_token", "scope", "password"}, name) {
-			f.Add("/params/"+escapePointer(name), "cannot be set here; use the fields grant, client_id, client_secret, refresh_token and scopes")
+			f.Add("/params/"+escapePointer(name), "cannot be set here; use the fields grant, client_id, client_secret, refresh_token, user and scopes")
 		}
 	}
 	for i, a := range s.TokenAllow {
@@ -39,5 +72,51 @@ func (s *SecuritySpec) validateOAuth(f *Faults) {
 	}
 	if s.TokenTimeout == 0 {
 		f.Add("/token_timeout", "must be greater than 0")
+	}
+}
+
+func (s *SecuritySpec) validateGrant(f *Faults) {
+	onlyWith := func(grant, pointer string, set bool) {
+		if s.Grant == grant && !set {
+			f.Add(pointer, "is required with grant=%s", grant)
+		} else if s.Grant != grant && set {
+			f.Add(pointer, "requires grant=%s", grant)
+		}
+	}
+	onlyWith(GrantRefreshToken, "/refresh_token", !s.RefreshToken.IsZero())
+	onlyWith(GrantPassword, "/user/name", s.User.Name != "")
+	onlyWith(GrantPassword, "/user/password", !s.User.Password.IsZero())
+	switch signs := s.ClientAuth == ClientAuthAssertion; {
+	case signs && !s.ClientSecret.IsZero():
+		f.Add("/client_secret", "is not used with client_auth=assertion")
+	case signs && s.Grant == GrantJWTBearer:
+		f.Add("/client_auth", "cannot be assertion with grant=jwt_bearer, which already sends the assertion")
+	case !signs && s.Grant == GrantClientCredentials && s.ClientSecret.IsZero():
+		f.Add("/client_secret", "is required with grant=client_credentials")
+	case s.ClientAuth == ClientAuthRawHeader && strings.Contains(s.ClientID, ":"):
+		f.Add("/client_id", "must not contain a colon with client_auth=header_raw")
+	}
+}
+
+func (s *SecuritySpec) validateAssertion(f *Faults) {
+	a := &s.Assertion
+	switch used := s.Grant == GrantJWTBearer || s.ClientAuth == ClientAuthAssertion; {
+	case used && a.Key.IsZero():
+		f.Add("/assertion/key", "is required with grant=jwt_bearer or client_auth=assertion")
+	case !used && (!a.Key.IsZero() || a.KeyID+a.Certificate != "" || len(a.Claims) > 0):
+		f.Add("/assertion", "requires grant=jwt_bearer or client_auth=assertion")
+	}
+	if key := a.Key.Clear(); key != "" {
+		if found, err := keypair.Read([]byte(key)); err != nil || len(found.Keys) != 1 {
+			f.Add("/assertion/key", "must be one unencrypted private key in PEM format")
+		}
+	}
+	if a.Certificate != "" && !keypair.HasCertificate(a.Certificate) {
+		f.Add("/assertion/certificate", "no certificate found")
+	}
+	for _, name := range []string{"exp", "iat", "jti", "nbf"} {
+		if a.Claims[name] != "" {
+			f.Add("/assertion/claims/"+name, "is generated for each request; an empty value omits it")
+		}
 	}
 }

@@ -21,7 +21,7 @@ const (
 // SOAPClient holds the SOAP settings of an HTTP connection.
 type SOAPClient struct {
 	WSDL          string       `json:"wsdl" title:"WSDL" help:"The WSDL 1.1 document of the remote service. It is stored here and never fetched. On the command line, soap.wsdl=@FILE also uploads the files that it imports. Without a WSDL, calls specify their own XML." multiline:"true"`
-	Imports       []WSDLImport `json:"imports" title:"Imported documents" help:"The schemas and WSDL documents that the WSDL imports or includes. Together with the WSDL, they can have up to 2MiB."`
+	Imports       []WSDLImport `json:"imports" title:"Imported documents" help:"The schemas and WSDL documents that the WSDL imports or includes. Together with the WSDL, they can have up to 3.5MiB."`
 	Port          string       `json:"port" title:"Port" help:"Name of the WSDL port or binding to use. If empty, the first one that matches the SOAP version is used. Requests always go to the connection's URL."`
 	Version       string       `json:"version" title:"SOAP version" help:"auto: the version of the WSDL port, or 1.1 without a WSDL." enum:"auto,1.1,1.2" default:"auto"`
 	Action        string       `json:"action" title:"Default action" help:"SOAP action of calls for which neither the call nor the WSDL specifies one."`
@@ -35,7 +35,7 @@ type SOAPClient struct {
 // SOAPServer holds the SOAP settings of an HTTP channel.
 type SOAPServer struct {
 	WSDL          string       `json:"wsdl" title:"WSDL" help:"The WSDL 1.1 document that the channel implements. On the command line, soap.wsdl=@FILE also uploads the files that it imports. Without a WSDL, any operation is accepted and all values are strings." multiline:"true"`
-	Imports       []WSDLImport `json:"imports" title:"Imported documents" help:"The schemas and WSDL documents that the WSDL imports or includes. Together with the WSDL, they can have up to 2MiB."`
+	Imports       []WSDLImport `json:"imports" title:"Imported documents" help:"The schemas and WSDL documents that the WSDL imports or includes. Together with the WSDL, they can have up to 3.5MiB."`
 	Port          string       `json:"port" title:"Port" help:"Name of the WSDL port or binding to implement. If empty, the first one is used. The channel accepts both SOAP 1.1 and 1.2."`
 	Operations    []SOAPRoute  `json:"operations" title:"Services by operation" help:"Operations that have their own service. All other operations call the channel's service."`
 	Understood    []string     `json:"understood" title:"Understood headers" help:"SOAP headers that the service processes in addition to those in the WSDL, each as a local name or as {namespace}name. A request with any other mustUnderstand header receives a fault."`

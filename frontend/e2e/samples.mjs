@@ -34,9 +34,13 @@ const hints = ({ address, secret, certificate, key, encryptedKey }) => ({
   'redis': { '/addresses': [address] },
   'security certificate': { '/authority': certificate },
   'security jwt': { '/algorithms': ['HS256'] },
-  'security oauth2': { '/grant': 'refresh_token', '/token_url': `https://${address}/token` },
+  'security oauth2': { '/grant': 'refresh_token', '/token_url': `https://${address}/token`, '/user/password': undefined, '/assertion/key': undefined },
+  'security oauth2 password': { '/grant': 'password', '/user/name': 'ann', '/user/password': secret, '/client_auth': 'assertion', '/assertion/key': key, '/client_secret': undefined, '/refresh_token': undefined },
   'userconfig': { '/content': `[shop]\ntoken = ${secret}\n` },
 })
+
+/** Further samples of a type whose secrets exclude each other. Each has a hint whose key ends with its name. */
+const variants = { 'security oauth2': ['password'] }
 
 /** The fields of a schema without the groups, in the order of the form. Each has the conditions of its groups too. */
 export function fieldsOf(schema, at = '', outer = []) {
@@ -56,24 +60,26 @@ export function samplesOf(kind) {
   const [first] = fields
   const selects = first.enum && !first.required && !kind.fixed && fields.some((one) => one.conditions[0]?.pointer === first.pointer)
   const covered = new Set()
-  return (selects ? first.enum : [undefined]).map((type) => {
+  return (selects ? first.enum : [undefined]).flatMap((type) => {
     const applicable = fields.filter((one) => one.conditions.every(({ pointer, values }) => !selects || pointer !== first.pointer || values.includes(type)))
     // Groups such as tls are the same for every type, so their secrets are set once per kind.
     const secrets = applicable.filter((one) => one.secret && (one.pointer.lastIndexOf('/') === 0 || !covered.has(one.pointer)))
     for (const one of secrets) covered.add(one.pointer)
-    return { kind, type, name: [kind.name, type].filter(Boolean).join('.'), selector: selects ? first.pointer : undefined, fields: applicable, secrets }
+    return [undefined, ...(variants[`${kind.name} ${type}`] ?? [])].map((variant) => (
+      { kind, type, variant, name: [kind.name, type, variant].filter(Boolean).join('.'), selector: selects ? first.pointer : undefined, fields: applicable, secrets }
+    ))
   })
 }
 
 /** The fields to fill in, each with its `value`: the type, all secrets, what is required, and one free text. */
-export function entriesOf({ kind, type, selector, fields, secrets }, values) {
+export function entriesOf({ kind, type, variant, selector, fields, secrets }, values) {
   const all = hints(values)
   const chosen = selector ? { [selector]: type } : {}
   for (const { pointer, conditions, 'x-secret': single } of secrets) {
     for (const condition of conditions) chosen[condition.pointer] ??= condition.values[0]
     Object.assign(chosen, { [pointer]: single ? values.secret : { 'X-Token': values.secret } }, all[pointer])
   }
-  Object.assign(chosen, all[kind.name], all[`${kind.name} ${type}`])
+  Object.assign(chosen, all[kind.name], all[`${kind.name} ${type}`], all[`${kind.name} ${type} ${variant}`])
   const valueAt = (pointer) => chosen[pointer] ?? fields.find((one) => one.pointer === pointer)?.default
   const text = fields.findLast((one) => one['x-multiline'] && /^\/(description|notes?)$/.test(one.pointer))
   if (text) chosen[text.pointer] = `Round ${values.round}`

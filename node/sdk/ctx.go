@@ -98,7 +98,7 @@ func InvokeAs[O any](c *Ctx, name string, input any) (*O, error) {
 // JSON, Text, Base64, Blob and Multipart is its body.
 type HTTPRequest struct {
 	Method  string            `json:"method,omitempty"` // empty: GET, with a body POST
-	Path    string            `json:"path,omitempty"`   // below the connection's URL
+	Path    string            `json:"path,omitempty"`   // below the connection's URL, or a link to there; may have a query
 	Params  map[string]string `json:"params,omitempty"` // of the {name} parts of URL and path
 	Query   map[string]string `json:"query,omitempty"`
 	Headers map[string]string `json:"headers,omitempty"`
@@ -122,6 +122,15 @@ type HTTPAnswer struct {
 	Text    string              `json:"text"`
 	Base64  []byte              `json:"base64"`
 	Blob    *Blob               `json:"blob,omitempty"` // if the request had As "blob"
+
+	Redirects []HTTPRedirect `json:"redirects,omitempty"` // those that were followed, in order
+}
+
+// HTTPRedirect is a redirect that a connection followed.
+type HTTPRedirect struct {
+	Status   int    `json:"status"`
+	Location string `json:"location"`
+	Method   string `json:"method"` // of the request that followed it
 }
 
 // HTTPDo sends a request through the outgoing connection of that name.

@@ -638,6 +638,10 @@ type SOAPResponse struct {
 	Headers json.RawMessage `json:"headers"`
 	// The response envelope, if the call used xml.
 	XML string `json:"xml,omitempty"`
+	// HTTP headers by lowercase name. Each cookie in set-cookie has its own line.
+	HTTPHeaders map[string]string `json:"http_headers,omitempty"`
+	// The invalid characters that were repaired in the response.
+	Warnings []string `json:"warnings,omitempty"`
 	// The MIME parts whose content is not in body or headers.
 	Attachments []SOAPAttachment `json:"attachments,omitempty"`
 }

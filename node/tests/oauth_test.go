@@ -2,6 +2,7 @@ package tests_test
 
 import (
 	"encoding/json"
+	"encoding/pem"
 	"fmt"
 	"io"
 	"net"
@@ -10,6 +11,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
+
+	"github.com/go-jose/go-jose/v4"
+	"github.com/go-jose/go-jose/v4/jwt"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
@@ -197,6 +202,34 @@ func TestHTTPProxy(t *testing.T) {
 		ping, err := n.API.Ping(t.Context(), "shop")
 		if err != nil || ping.OK != (c.want == "") || !strings.Contains(ping.Error, c.want) {
 			t.Errorf("%s: got %+v, %v; want %q", name, ping, err, c.want)
+		}
+	}
+}
+
+func TestJWKSThroughProxyWithPrivateCA(t *testing.T) {
+	t.Parallel()
+	key := testkit.Issue(t, nil, testkit.Wanted{})
+	target := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, key.Cert) }))
+	t.Cleanup(target.Close)
+	proxy, ca := tunnelProxy(t, target.Listener.Addr().String()), pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: target.Certificate().Raw})
+	signer, err := jose.NewSigner(jose.SigningKey{Algorithm: jose.ES256, Key: key.Key}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	token, err := jwt.Signed(signer).Claims(jwt.Claims{Subject: "ann", Expiry: jwt.NewNumericDate(time.Now().Add(time.Hour))}).Serialize()
+	if err != nil {
+		t.Fatal(err)
+	}
+	n := nodetest.Start(t, nodetest.Options{})
+	for _, c := range []struct {
+		ca, password string
+		want         int
+	}{{"", "password", 503}, {string(ca), "wrong", 503}, {string(ca), "password", 200}} {
+		n.Apply(fmt.Sprintf(`{kind: security, name: idp, spec: {type: jwt, algorithms: [ES256], jwks_url: %q, jwks_allow: [127.0.0.1], tls: {ca: %q}, proxy: {url: %q, username: user, password: %s}}}
+---
+{kind: channel, name: echo, spec: {method: GET, path: /echo, service: signalbox.echo, security: [idp]}}`, target.URL, c.ca, proxy, c.password))
+		if got := n.Do(http.MethodGet, "/echo", "", "Authorization", "Bearer "+token); got.Status != c.want {
+			t.Errorf("with %d bytes of CA and the password %s: got %d %s, want %d", len(c.ca), c.password, got.Status, got.Body, c.want)
 		}
 	}
 }

@@ -59,6 +59,10 @@ type Host interface {
 	// on a request; nil when it names none.
 	Present() (func(*http.Request) error, error)
 
+	// NTLM returns a function that looks up the user name and password of the definition's security;
+	// nil unless that has the type ntlm, for which Present fails.
+	NTLM() func() (user, password string, err error)
+
 	// Token returns an OAuth 2 access token of the definition's security. After the remote
 	// system has rejected a token, pass it as rejected to get another one. The error is a [*StepError].
 	Token(ctx context.Context, rejected string) (string, error)

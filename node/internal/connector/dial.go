@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"signalbox.internal/node/internal/platform/tlsclient"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -105,7 +106,7 @@ func Dial(ctx context.Context, h Host, spec *odb.OutgoingSpec, address string) (
 		if _, rejected := errors.AsType[*tls.CertificateVerificationError](err); rejected {
 			return nil, AtStep(StepTLS, fmt.Errorf("%w; check tls.ca and tls.server_name", err))
 		}
-		return nil, AtStep(StepTLS, fmt.Errorf("%w; check that the server uses TLS on this port, or change tls.mode", err))
+		return nil, AtStep(StepTLS, fmt.Errorf("%w%s", err, cmp.Or(tlsclient.Advice(err), "; check that the server uses TLS on this port, or change tls.mode")))
 	}
 	return secured, nil
 }

@@ -59,6 +59,15 @@ func (v Vault) Present(name string) (func(*http.Request) error, error) {
 	}, nil
 }
 
+// NTLM returns the entry "ntlm:NAME", which has the form USER:PASSWORD.
+func (v Vault) NTLM(name string) func() (user, password string, err error) {
+	user, password, ok := strings.Cut(v["ntlm:"+name], ":")
+	if !ok {
+		return nil
+	}
+	return func() (string, string, error) { return user, password, nil }
+}
+
 // Has reports whether the vault has a token for the security definition: an entry "oauth2:NAME".
 func (v Vault) Has(name string) bool { return v["oauth2:"+name] != "" }
 

@@ -34,7 +34,7 @@ type response struct {
 	Body   []byte
 	Blob   *service.Blob // the body instead of Body
 
-	redirected bool // it responds to a later request than the one that the service made
+	redirects []redirect // that led to it
 }
 
 // read reads an answer up to the definition's limit; a larger one is an error.
@@ -42,7 +42,7 @@ type response struct {
 func (h *link) read(ctx context.Context, r *http.Response, into *service.Blobs) (response, error) {
 	limit := int64(h.spec.MaxAnswer)
 	tooLarge := fmt.Errorf("%w: more than %s (the connection's max_answer)", errTooLarge, h.spec.MaxAnswer)
-	answer := response{Status: r.StatusCode, Header: r.Header, redirected: r.Request.Response != nil}
+	answer := response{Status: r.StatusCode, Header: r.Header, redirects: redirectsOf(r)}
 	if r.ContentLength > limit && r.Request.Method != http.MethodHead {
 		return answer, tooLarge
 	}
@@ -79,15 +79,23 @@ func (r response) encode(as string) []byte {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		glue := ", "
-		if name == "Set-Cookie" {
-			glue = "\n"
-		}
 		b = append(ordered.AppendText(b, strings.ToLower(name)), ':')
-		b = ordered.AppendText(b, strings.Join(r.Header[name], glue))
+		b = ordered.AppendText(b, r.headerText(name))
 	}
 	b = append(b, `},`...)
+	if len(r.redirects) > 0 {
+		list, _ := json.Marshal(r.redirects) // strings and numbers always encode
+		b = append(append(append(b, `"redirects":`...), list...), ',')
+	}
 	return append(r.appendBody(b, as), '}')
+}
+
+// headerText joins the values of a header. Cookies can contain commas, so each has its own line.
+func (r response) headerText(name string) string {
+	if name == "Set-Cookie" {
+		return strings.Join(r.Header[name], "\n")
+	}
+	return strings.Join(r.Header[name], ", ")
 }
 
 // appendBody writes the body as json, text or base64, by its type unless as selects the form.

@@ -54,7 +54,7 @@ func (w *credentialWatch) ping(status int) {
 // there are none, or if they are an OAuth 2 token, which only a call replaces.
 func (h *link) notePing(ctx context.Context, status int) {
 	if status == http.StatusUnauthorized {
-		if h.present == nil && len(h.hidden) == 0 {
+		if h.spec.Security == "" && len(h.hidden) == 0 {
 			return
 		}
 		if _, err := h.token(ctx, ""); !errors.Is(err, connector.ErrNoOAuth) {

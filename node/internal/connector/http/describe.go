@@ -11,8 +11,11 @@ import (
 
 // describe returns a request's method and path for a trace. It omits the query and the connection's own URL,
 // which can hold credentials. A redacted parameter stays {name}.
-func (r request) describe(ctx context.Context, method string) string {
-	path := r.Path
+func (r request) describe(ctx context.Context, base baseURL, method string) string {
+	path, _, hasQuery := strings.Cut(r.Path, "?")
+	if link, err := base.linkPath(path, hasQuery); err == nil && link != "" {
+		path = base.prefix.ReplaceAllString(link, "")
+	}
 	for name, value := range r.Params {
 		if !trace.Redacts(ctx, name) {
 			path = strings.ReplaceAll(path, "{"+name+"}", strings.ReplaceAll(value, "{", "%7B"))

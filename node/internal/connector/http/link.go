@@ -5,39 +5,35 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/platform/httpproxy"
-	"signalbox.internal/node/internal/platform/httptransport"
 	"signalbox.internal/node/internal/platform/netguard"
+	"signalbox.internal/node/internal/platform/tlsclient"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
-const (
-	maxRedirects     = 10
-	maxAnswerHeaders = 256 << 10
-	mostConnections  = 256         // to one host
-	fairTime         = time.Second // a caller that leaves the far side less time proves nothing
-)
+const fairTime = time.Second // a caller that leaves the far side less time proves nothing
 
 // link is the client of one HTTP definition.
 type link struct {
-	name    string
-	spec    *odb.OutgoingSpec
-	base    baseURL
-	header  http.Header // of every request
-	host    string      // Host header, when the definition sets it
-	client  *http.Client
-	pool    *http.Transport
-	present func(*http.Request) error // nil without a credential
-	token   func(ctx context.Context, rejected string) (string, error)
-	breaker *breaker
-	soap    soapLink
-	hidden  connector.Redactor
+	name      string
+	spec      *odb.OutgoingSpec
+	base      baseURL
+	header    http.Header // of every request
+	host      string      // Host header, when the definition sets it
+	transport transport
+	cookies   http.CookieJar            // nil unless the definition retains cookies
+	present   func(*http.Request) error // nil without a credential
+	token     func(ctx context.Context, rejected string) (string, error)
+	breaker   *breaker
+	soap      soapLink
+	hidden    connector.Redactor
 
 	credentials credentialWatch
 }
@@ -56,9 +52,11 @@ func open(spec *odb.OutgoingSpec, host connector.Host) (*link, error) {
 	for _, text := range hidden {
 		h.hidden = append(h.hidden, credentialForms(text)...)
 	}
+	values := url.Values{}
 	for key, value := range query {
-		h.base.query.Set(key, value)
+		values.Set(key, value)
 	}
+	h.base.query = h.base.query.with(values)
 	for key, value := range headers {
 		if key = http.CanonicalHeaderKey(key); key == "Host" {
 			h.host = value
@@ -66,8 +64,10 @@ func open(spec *odb.OutgoingSpec, host connector.Host) (*link, error) {
 			return nil, err
 		}
 	}
-	if h.present, err = host.Present(); err != nil {
-		return nil, err
+	if host.NTLM() == nil {
+		if h.present, err = host.Present(); err != nil {
+			return nil, err
+		}
 	}
 	if _, err := h.base.fixed().build(spec.PingPath, nil, nil); err != nil {
 		return nil, fmt.Errorf("read the ping path: %w", err)
@@ -75,17 +75,11 @@ func open(spec *odb.OutgoingSpec, host connector.Host) (*link, error) {
 	if h.soap, err = openSOAP(spec, host); err != nil {
 		return nil, err
 	}
-	tlsConfig, err := host.TLS(spec.TLS)
-	if err != nil {
-		return nil, err
+	if spec.Cookies {
+		h.cookies = newJar()
 	}
-	h.pool = httptransport.New(httptransport.Config{
-		Dial: host.Dial, TLS: tlsConfig, Timeout: spec.ConnectTimeout.Std(), HTTP2: signsOfLife(spec), MaxHeaderBytes: maxAnswerHeaders,
-		// As many wait for the next call as were used: to open one costs more than a call.
-		MaxConns: mostConnections, MaxIdle: mostConnections, IdleTimeout: 90 * time.Second,
-	})
-	h.client = &http.Client{Transport: noReplay{h.pool}, CheckRedirect: h.redirect}
-	return h, host.UseProxy(h.pool)
+	h.transport, err = newTransport(spec, host)
+	return h, err
 }
 
 // credentialForms returns how messages may have a credential: whole, without its
@@ -96,20 +90,6 @@ func credentialForms(text string) []string {
 		forms = append(forms, connector.Hide(text[i+1:])...)
 	}
 	return slices.DeleteFunc(forms, func(form string) bool { return len(form) < 4 })
-}
-
-// redirect lets a redirect be followed where the definition allows it and it
-// stays with the host that the credentials are for; else it is the answer.
-func (h *link) redirect(next *http.Request, via []*http.Request) error {
-	first := via[0].URL
-	switch {
-	case !h.spec.FollowRedirect || next.URL.Scheme != first.Scheme || next.URL.Host != first.Host:
-		return http.ErrUseLastResponse
-	case len(via) > maxRedirects:
-		return fmt.Errorf("stopped after %d redirects", maxRedirects)
-	}
-	next.Host = via[0].Host
-	return nil
 }
 
 // attempt is one try of a request.
@@ -148,14 +128,17 @@ func (h *link) send(ctx context.Context, p plan) (a attempt) {
 		a.sent = trace.sent.Load() && !errors.Is(a.err, errUnread)
 		if a.err != nil && ctx.Err() == nil && limited.Err() != nil {
 			a.err, a.stale = errTooSlow, false
-			h.pool.CloseIdleConnections() // what silenced this one may have silenced them
+			h.transport.CloseIdleConnections() // what silenced this one may have silenced them
 		}
 	}()
 	r, err := h.request(limited, p, &trace)
 	if err != nil {
 		return attempt{err: err}
 	}
-	answer, err := h.client.Do(r)
+	answer, err := h.clientFor(p).Do(r)
+	if login, ok := errors.AsType[*connector.StepError](err); ok && login.Step == connector.StepLogin {
+		return attempt{err: h.credentialFailure(login)}
+	}
 	if err != nil {
 		return attempt{err: err, stale: trace.used.Load()}
 	}
@@ -216,7 +199,7 @@ func (h *link) failure(ctx context.Context, a attempt, sent, nameStep bool) erro
 	case errors.Is(a.err, errTooSlow):
 		return &connector.Seen{Down: true, Err: h.fail(http.StatusGatewayTimeout, service.CodeTimeout, fmt.Sprintf("%sno response within %s", at, h.spec.Timeout), details)}
 	}
-	return &connector.Seen{Down: true, Err: h.fail(http.StatusBadGateway, service.CodeOutgoing, at+reason(a.err), details)}
+	return &connector.Seen{Down: true, Err: h.fail(http.StatusBadGateway, service.CodeOutgoing, at+reason(a.err)+tlsclient.Advice(a.err), details)}
 }
 
 // fail makes an error with the connection in its details.
@@ -270,6 +253,6 @@ func (h *link) Breaker() string { return h.breaker.state() }
 
 // Close implements [connector.Link].
 func (h *link) Close() error {
-	h.pool.CloseIdleConnections()
+	h.transport.CloseIdleConnections()
 	return nil
 }

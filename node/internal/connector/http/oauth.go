@@ -6,6 +6,9 @@ import (
 	"errors"
 	"net"
 	"net/http"
+	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 
 	"signalbox.internal/node/internal/connector"
@@ -14,15 +17,15 @@ import (
 )
 
 // sendAuthorized sends a request, and once more with a new access token if the first was rejected.
-// A 401 means that the request had no effect, so this is safe for every method.
+// A rejection means that the request had no effect, so this is safe for every method.
 func (h *link) sendAuthorized(ctx context.Context, p plan) attempt {
 	a := h.send(ctx, p)
 	rejected, bearer := strings.CutPrefix(a.authorization, "Bearer ")
-	if !bearer || a.err != nil || a.answer.Status != http.StatusUnauthorized || h.present == nil {
+	if !bearer || a.err != nil || !rejectsToken(a.answer) || h.present == nil {
 		return a
 	}
 	next, err := h.token(ctx, rejected)
-	if errors.Is(err, connector.ErrNoOAuth) || next == rejected || a.answer.redirected {
+	if errors.Is(err, connector.ErrNoOAuth) || next == rejected || len(a.answer.redirects) > 0 {
 		return a
 	}
 	if a.answer.Blob != nil {
@@ -30,10 +33,18 @@ func (h *link) sendAuthorized(ctx context.Context, p plan) attempt {
 	}
 	if err != nil {
 		failure := h.credentialFailure(err)
-		failure.Message += "; the server had rejected the previous access token with status 401"
+		failure.Message += "; the server had rejected the previous access token with status " + strconv.Itoa(a.answer.Status)
 		return attempt{err: failure}
 	}
 	return h.send(ctx, p)
+}
+
+var invalidToken = regexp.MustCompile(`(?i)\berror\s*=\s*"?invalid_token\b`)
+
+// rejectsToken reports whether a response rejects the access token. Some APIs do that with 403.
+func rejectsToken(r response) bool {
+	return r.Status == http.StatusUnauthorized ||
+		r.Status == http.StatusForbidden && slices.ContainsFunc(r.Header.Values("Www-Authenticate"), invalidToken.MatchString)
 }
 
 // credentialFailure is the error of a request whose credentials are unavailable.

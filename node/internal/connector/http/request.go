@@ -33,7 +33,7 @@ const (
 // request is a call of an HTTP connection.
 type request struct {
 	Method      string            // empty means GET, or POST when there is a body
-	Path        string            // below the definition's URL
+	Path        string            // below the definition's URL, or a link to there; may have a query
 	Params      map[string]string // of {name} in the URL and the path
 	Query       url.Values        // over the definition's; an empty list takes one out
 	Header      map[string]string // over the definition's
@@ -44,6 +44,7 @@ type request struct {
 	Timeout     time.Duration     // of the whole call; 0 leaves it to ctx and the definition
 	Retry       retry
 	Idempotent  bool   // may be repeated regardless of its method
+	KeepMethod  bool   // a redirect that would change the method is the response
 	Described   bool   // its span already has a target
 	CID         string // sent on as X-Correlation-ID
 	NoteEffect  func() // see [service.Call.NoteEffect]; may be nil
@@ -60,6 +61,9 @@ type plan struct {
 	spool  *service.Blobs
 	safe   bool // may be sent again although it may have arrived
 	once   bool // never more than one attempt
+
+	keepMethod bool
+	cookies    http.CookieJar // nil sends no stored cookies
 }
 
 var methodText = regexp.MustCompile(`^[A-Z][A-Z_-]{0,19}$`)
@@ -74,6 +78,7 @@ func managed(name string) bool {
 // plan checks a request.
 func (h *link) plan(ctx context.Context, r request) (plan, error) {
 	p := plan{method: r.Method, body: r.Body, stream: r.Stream, spool: r.Spool, header: h.header.Clone(), host: h.host, once: r.Retry == retryNever}
+	p.keepMethod, p.cookies = r.KeepMethod, h.cookies
 	if p.method == "" {
 		p.method = http.MethodGet
 		if r.Body != nil || r.Stream != nil {
@@ -97,6 +102,9 @@ func (h *link) plan(ctx context.Context, r request) (plan, error) {
 		if name == "Host" {
 			return plan{}, fmt.Errorf("the Host header can be set only in the definition")
 		}
+		if name == "Cookie" { // the service has its own session
+			p.cookies = nil
+		}
 		if err := setHeader(p.header, name, value); err != nil {
 			return plan{}, err
 		}
@@ -107,7 +115,7 @@ func (h *link) plan(ctx context.Context, r request) (plan, error) {
 	trace.Tell(ctx, p.header)
 	trace.SetMethod(ctx, p.method)
 	if !r.Described {
-		trace.SetTarget(ctx, r.describe(ctx, p.method))
+		trace.SetTarget(ctx, r.describe(ctx, h.base, p.method))
 	}
 	p.safe = r.Idempotent || slices.Contains([]string{"GET", "HEAD", "OPTIONS", "PUT", "DELETE"}, p.method)
 	if r.Retry == retryKeyed && !p.safe {

@@ -43,11 +43,11 @@ func (h *link) do(ctx context.Context, r request) (response, error) {
 		if last.answer.Blob != nil {
 			p.spool.Release(*last.answer.Blob)
 		}
-		if sent || now.answer.redirected {
+		if sent || len(now.answer.redirects) > 0 {
 			r.noteEarlier(p.method)
 		}
 		last = now
-		sent = sent || last.sent
+		sent = sent || last.sent && !h.throttled(last)
 		wait, again := h.again(ctx, p, n, last)
 		if !again || !backoff.Sleep(ctx, wait) {
 			last.number = n
@@ -79,7 +79,7 @@ func (h *link) again(ctx context.Context, p plan, n int, a attempt) (time.Durati
 	wait = wait/2 + rand.N(wait/2+1)
 	switch {
 	case a.err == nil:
-		if !p.safe || !unavailable(a.answer.Status) {
+		if !h.throttled(a) && (!p.safe || !unavailable(a.answer.Status)) {
 			return 0, false
 		}
 		wait = max(wait, retryAfter(a.answer.Header.Get("Retry-After"), time.Now()))
@@ -92,6 +92,11 @@ func (h *link) again(ctx context.Context, p plan, n int, a attempt) (time.Durati
 		return 0, false // the answer that we have is worth more than a timeout
 	}
 	return wait, true
+}
+
+// throttled reports whether an attempt was rejected unprocessed with 429, and may be retried for that.
+func (h *link) throttled(a attempt) bool {
+	return h.spec.RetryThrottled && a.err == nil && a.answer.Status == http.StatusTooManyRequests && len(a.answer.redirects) == 0
 }
 
 // lasting reports whether an error would come again with the next attempt.
@@ -116,8 +121,8 @@ func unavailable(status int) bool {
 
 // retryAfter reads a Retry-After header: seconds or a date; 0 when it is neither.
 func retryAfter(text string, now time.Time) time.Duration {
-	if seconds, err := strconv.Atoi(text); err == nil {
-		return time.Duration(min(max(seconds, 0), 1<<30)) * time.Second
+	if seconds, err := strconv.ParseFloat(text, 64); err == nil && seconds >= 0 {
+		return time.Duration(min(seconds, 1<<30) * float64(time.Second))
 	}
 	if at, err := http.ParseTime(text); err == nil {
 		return max(0, at.Sub(now))

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"regexp"
 	"strings"
 	"time"
 
@@ -20,6 +21,8 @@ import (
 )
 
 const soapOp = "soap.call"
+
+var envelopeTag = regexp.MustCompile(`[<:]Envelope[\s>]`)
 
 // soapCall holds the arguments of soap.call.
 type soapCall struct {
@@ -43,7 +46,9 @@ type soapResponse struct {
 	Headers json.RawMessage `json:"headers" help:"SOAP headers by local name."`
 	XML     string          `json:"xml,omitempty" help:"The response envelope, if the call used xml."`
 
-	Attachments []soapAttachment `json:"attachments,omitempty" help:"The MIME parts whose content is not in body or headers."`
+	HTTPHeaders map[string]string `json:"http_headers,omitempty" help:"HTTP headers by lowercase name. Each cookie in set-cookie has its own line."`
+	Warnings    []string          `json:"warnings,omitempty" help:"The invalid characters that were repaired in the response."`
+	Attachments []soapAttachment  `json:"attachments,omitempty" help:"The MIME parts whose content is not in body or headers."`
 }
 
 // soapAttachment gives the type its name in the generated SDKs.
@@ -116,7 +121,7 @@ func callSOAP(ctx context.Context, l *link, c *service.Call, a *soapCall) (soapR
 		return soapResponse{}, connector.WrongArgs(soapOp, l.name, err)
 	}
 	r := request{
-		Method: http.MethodPost, Header: map[string]string{}, Body: p.Bytes, ContentType: p.ContentType, Idempotent: a.Idempotent, Described: true,
+		Method: http.MethodPost, Header: map[string]string{}, Body: p.Bytes, ContentType: p.ContentType, Idempotent: a.Idempotent, Described: true, KeepMethod: true,
 		Timeout: time.Duration(a.TimeoutMS) * time.Millisecond, CID: c.CID, NoteEffect: c.NoteEffect,
 	}
 	if l.soap.Version == soap.V11 {
@@ -152,6 +157,10 @@ func callSOAP(ctx context.Context, l *link, c *service.Call, a *soapCall) (soapR
 
 func (h *link) readSOAP(ctx context.Context, call soap.Call, received response, body *io.SectionReader) (soapResponse, error) {
 	out, success := soapResponse{Status: received.Status, Body: json.RawMessage("null"), Headers: json.RawMessage("{}")}, received.Status/100 == 2
+	out.HTTPHeaders = make(map[string]string, len(received.Header))
+	for name := range received.Header {
+		out.HTTPHeaders[strings.ToLower(name)] = received.headerText(name)
+	}
 	if body.Size() == 0 {
 		if success && (received.Status != http.StatusOK || !h.soap.ExpectsResponse(call.Operation)) {
 			return out, nil
@@ -162,7 +171,7 @@ func (h *link) readSOAP(ctx context.Context, call soap.Call, received response, 
 	if err != nil {
 		return out, err
 	}
-	if err := m.Parse(); err != nil {
+	if out.Warnings, err = m.ParseResponse(!success); err != nil {
 		return out, err
 	}
 	value, headers, err := h.soap.Response(call, m)
@@ -214,7 +223,12 @@ func (h *link) soapFailure(call soap.Call, received response, err error) error {
 	case http.StatusUnsupportedMediaType:
 		message += "; check soap.version and soap.mtom"
 	case http.StatusOK, http.StatusNotFound, http.StatusMethodNotAllowed:
-		message += "; check that the URL is the service's endpoint"
+		if !envelopeTag.Match(received.Body[:min(len(received.Body), 4096)]) {
+			message += "; check that the URL is the service's endpoint"
+		}
+	case http.StatusMovedPermanently, http.StatusFound, http.StatusSeeOther, http.StatusTemporaryRedirect, http.StatusPermanentRedirect:
+		location, _, _ := strings.Cut(received.Header.Get("Location"), "?")
+		message += fmt.Sprintf("; it redirects to %.200q, so check the URL", location)
 	}
 	return &connector.Seen{Down: unavailable(received.Status), Err: h.fail(http.StatusBadGateway, code, hidden.Clean(message), details)}
 }

@@ -16,10 +16,14 @@ import (
 type baseURL struct {
 	scheme, host string
 	path         string // with {name} parameters
-	query        url.Values
+	query        query
+	prefix       *regexp.Regexp // matches path at the start of a link's path
 }
 
-var hasScheme = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]*://`)
+var (
+	hasScheme   = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]*://`)
+	placeholder = regexp.MustCompile(`\{[^{}]*\}`)
+)
 
 // isPlainHTTP says whether u is an address of HTTP with a host and without credentials.
 func isPlainHTTP(u *url.URL) bool {
@@ -44,14 +48,47 @@ func parseBase(raw string) (baseURL, error) {
 	if strings.Contains(path+query, "#") {
 		return baseURL{}, errors.New("the URL must not have a fragment")
 	}
-	values, err := url.ParseQuery(query)
-	if err != nil {
-		return baseURL{}, errors.New("the URL has an invalid query")
-	}
 	if _, err := odb.PathParams(path); err != nil {
 		return baseURL{}, err
 	}
-	return baseURL{scheme: u.Scheme, host: u.Host, path: path, query: values}, nil
+	var pattern []string
+	for _, literal := range placeholder.Split(strings.TrimSuffix(path, "/"), -1) {
+		var escaped strings.Builder
+		escapeLiteral(&escaped, literal, "")
+		pattern = append(pattern, regexp.QuoteMeta(escaped.String()))
+	}
+	prefix, err := regexp.Compile("^" + strings.Join(pattern, "[^/]+") + "(/|$)")
+	return baseURL{scheme: u.Scheme, host: u.Host, path: path, query: parseQuery(query), prefix: prefix}, err
+}
+
+// sameHost reports whether u has a host and port, with or without the default port of its scheme.
+func sameHost(u *url.URL, host string) bool {
+	port := map[string]string{"http": ":80", "https": ":443"}[u.Scheme]
+	return strings.EqualFold(strings.TrimSuffix(u.Host, port), strings.TrimSuffix(host, port))
+}
+
+// linkPath returns the escaped path of a link, or "" if target is a path to append to the base. A
+// link is a full URL, or a path that starts with the base's and has a query.
+func (b baseURL) linkPath(target string, hasQuery bool) (string, error) {
+	full := hasScheme.MatchString(target) || strings.HasPrefix(target, "//")
+	if !full && (!hasQuery || strings.Trim(b.path, "/") == "") {
+		return "", nil
+	}
+	path, sameOrigin := target, true
+	if full {
+		scheme, rest, _ := strings.Cut(target, "//")
+		host, below, _ := strings.Cut(rest, "/")
+		path, sameOrigin = "/"+below, strings.EqualFold(scheme, b.scheme+":") && sameHost(&url.URL{Scheme: b.scheme, Host: host}, b.host)
+	}
+	var escaped strings.Builder
+	escapeLiteral(&escaped, path, "")
+	switch {
+	case sameOrigin && b.prefix.MatchString(escaped.String()):
+		return escaped.String(), nil
+	case full:
+		return "", fmt.Errorf("the path %q is a full URL that is not below the connection's URL; shorten that URL, or use another connection", target)
+	}
+	return "", nil
 }
 
 // fixed returns the base up to the first step that has a parameter; health
@@ -63,18 +100,21 @@ func (b baseURL) fixed() baseURL {
 	return b
 }
 
-// build makes the URL of a call: path goes below the base, params fill both, and
-// query replaces the base's by name. No input can change the scheme, the host or
-// the base's own path.
-func (b baseURL) build(path string, params map[string]string, query url.Values) (*url.URL, error) {
-	switch {
-	case hasScheme.MatchString(path) || strings.HasPrefix(path, "//"):
-		return nil, fmt.Errorf("the path %q is a full URL; use a path relative to the connection's URL", path)
-	case strings.ContainsAny(path, "?#"):
-		return nil, fmt.Errorf("the path %q contains ? or #; pass query parameters in query", path)
+// build makes the URL of a call: target is a path below the base or a link, params fill
+// both, and values replace query parameters by name. No input can change the scheme, the
+// host or the base's own path.
+func (b baseURL) build(target string, params map[string]string, values url.Values) (*url.URL, error) {
+	path, rawQuery, hasQuery := strings.Cut(target, "?")
+	if strings.Contains(target, "#") {
+		return nil, fmt.Errorf("the path %q or its query contains #; write it as %%23, or pass the value in params or query", path)
 	}
-	template := b.path
-	if path != "" {
+	template, err := b.linkPath(path, hasQuery)
+	switch {
+	case err != nil:
+		return nil, err
+	case path == "":
+		template = b.path
+	case template == "":
 		template = strings.TrimSuffix(b.path, "/") + "/" + strings.TrimPrefix(path, "/")
 	}
 	used := map[string]bool{}
@@ -96,22 +136,11 @@ func (b baseURL) build(path string, params map[string]string, query url.Values) 
 	if err != nil {
 		return nil, fmt.Errorf("invalid path %q: %w", template, err)
 	}
-	u := &url.URL{Scheme: b.scheme, Host: b.host, Path: plain, RawPath: escaped, RawQuery: b.merge(query).Encode()}
+	u := &url.URL{Scheme: b.scheme, Host: b.host, Path: plain, RawPath: escaped, RawQuery: parseQuery(rawQuery).or(b.query).with(values).String()}
 	if u.EscapedPath() != escaped {
 		return nil, fmt.Errorf("the path %q cannot be encoded as a URL", template)
 	}
 	return u, nil
-}
-
-// merge puts the call's parameters over the base's; an empty list takes one out.
-func (b baseURL) merge(query url.Values) url.Values {
-	all := maps.Clone(b.query)
-	for name, values := range query {
-		if delete(all, name); len(values) > 0 {
-			all[name] = values
-		}
-	}
-	return all
 }
 
 // fillPath writes template with its parameters filled in and everything escaped.
@@ -122,7 +151,7 @@ func fillPath(template string, params map[string]string, used map[string]bool) (
 		if open < 0 {
 			open = len(template)
 		}
-		escapeLiteral(&b, template[:open])
+		escapeLiteral(&b, template[:open], "")
 		if template = template[open:]; template == "" {
 			break
 		}
@@ -147,13 +176,14 @@ func fillPath(template string, params map[string]string, used map[string]bool) (
 	return b.String(), nil
 }
 
-// escapeLiteral writes text of a path: what is escaped already stays so.
-func escapeLiteral(b *strings.Builder, text string) {
+// escapeLiteral writes text of a URL: what is escaped already stays so, as do the characters in also.
+func escapeLiteral(b *strings.Builder, text, also string) {
 	for i := 0; i < len(text); i++ {
 		c := text[i]
 		switch {
 		case c == '%' && i+2 < len(text) && isHex(text[i+1]) && isHex(text[i+2]),
-			c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z', c >= '0' && c <= '9', strings.IndexByte("/-._~!$&'()*+,;=:@", c) >= 0:
+			c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z', c >= '0' && c <= '9', strings.IndexByte("/-._~!$&'()*+,;=:@", c) >= 0,
+			strings.IndexByte(also, c) >= 0:
 			b.WriteByte(c)
 		default:
 			fmt.Fprintf(b, "%%%02X", c)

@@ -34,14 +34,29 @@ func TestURLs(t *testing.T) {
 		"dots in a name":    {base: "https://api.example", path: "/a..b/...", want: "https://api.example/a..b/..."},
 		"query":             {base: "https://api.example/?a=1&b=2", query: url.Values{"b": {"3", "4"}, "c": {"&"}}, want: "https://api.example/?a=1&b=3&b=4&c=%26"},
 		"query taken out":   {base: "https://api.example/?a=1&b=2", query: url.Values{"b": nil}, want: "https://api.example/?a=1"},
+		"OData":             {base: "https://api.example", query: url.Values{"$filter": {"a eq 'b+c $'"}}, want: "https://api.example?$filter=a%20eq%20%27b%2Bc%20%24%27"},
+		"exact base query":  {base: "https://api.example/s?wsdl&b=a%20b&a=1;2", want: "https://api.example/s?wsdl&b=a%20b&a=1;2"},
+		"exact query":       {base: "https://api.example", path: "/x?z=a+b&f[a]=%2f,'&z&q=ü 100%", want: "https://api.example/x?z=a+b&f[a]=%2f,'&z&q=%C3%BC%20100%25"},
+		"only a query":      {base: "https://api.example/v1?k=1", path: "?page=2", want: "https://api.example/v1?page=2&k=1"},
+		"link":              {base: "https://api.example/v1?k=1&v=1", path: "https://API.example:443/v1/a%2Fb?v=2&c={}", want: "https://api.example/v1/a%2Fb?v=2&c=%7B%7D&k=1"},
+		"link with query":   {base: "https://api.example", path: "https://api.example?b=1&a=1", query: url.Values{"b": {"2"}}, want: "https://api.example/?a=1&b=2"},
+		"link, parameter":   {base: api, path: "https://api.example/v1/customers/7/x", want: "https://api.example/v1/customers/7/x"},
+		"rooted link":       {base: "https://api.example/v1/", path: "/v1/items?page=2", want: "https://api.example/v1/items?page=2"},
+		"relative link":     {base: "https://api.example/v1/", path: "/items?page=2", want: "https://api.example/v1/items?page=2"},
+		"repeated base":     {base: "https://api.example/v1", path: "/v1/items", want: "https://api.example/v1/v1/items"},
+		"link to sibling":   {base: "https://api.example/v1", path: "https://api.example/v10/x", want: "error: not below"},
+		"link downgrades":   {base: "https://api.example/v1", path: "http://api.example/v1/x", want: "error: not below"},
+		"link, other port":  {base: "https://api.example/v1", path: "https://api.example:80/v1/x", want: "error: not below"},
+		"link with user":    {base: "https://api.example", path: "https://api.example@other.example/", want: "error: not below"},
+		"link climbs":       {base: "https://api.example/v1", path: "https://api.example/v1/%2e%2e/x", want: "error: . or .."},
 		"missing":           {base: api, want: "error: no value for {id}"},
 		"empty":             {base: api, params: map[string]string{"id": ""}, want: "error: {id} is empty"},
 		"left over":         {base: "https://api.example", params: map[string]string{"id": "7"}, want: `error: "id" in params`},
 		"absolute":          {base: api, path: "http://evil.example/", want: "error: is a full URL"},
 		"other scheme":      {base: api, path: "file://x", want: "error: is a full URL"},
 		"no scheme":         {base: api, path: "//evil.example/", want: "error: is a full URL"},
-		"question mark":     {base: "https://api.example", path: "/x?a=1", want: "error: ? or #"},
-		"fragment":          {base: "https://api.example", path: "/x#a", want: "error: ? or #"},
+		"question mark":     {base: "https://api.example", path: "/x?a=1", want: "https://api.example/x?a=1"},
+		"fragment":          {base: "https://api.example", path: "/x#a", want: "error: contains #"},
 		"up":                {base: "https://api.example/v1", path: "../x", want: "error: . or .."},
 		"up later":          {base: "https://api.example/v1", path: "a/../../x", want: "error: . or .."},
 		"here":              {base: "https://api.example/v1", path: "./x", want: "error: . or .."},
@@ -112,6 +127,8 @@ func FuzzURL(f *testing.F) {
 		{"{x}?a", "?"},
 		{"{x}{x}", "."},
 		{"http://e/{x}", ":"},
+		{"https://api.example:8443/v1/base/a?b", ""},
+		{"/v1/base/../x?", ""},
 		{"{x}%", "2e"},
 		{"%{x}", "2e%2e"},
 		{"%2{x}", "e"},
@@ -135,11 +152,14 @@ func FuzzURL(f *testing.F) {
 		if err != nil {
 			t.Fatalf("%q: %v", u, err)
 		}
-		if again.Scheme != "https" || again.Host != "api.example:8443" || again.User != nil || again.RawQuery != "" || again.Fragment != "" {
+		if again.Scheme != "https" || again.Host != "api.example:8443" || again.User != nil || again.RawQuery != "" && !strings.Contains(template, "?") || again.Fragment != "" {
 			t.Errorf("%q with %q leads to %q", template, value, u)
 		}
 		if clean := path.Clean(again.Path); clean != "/v1/base" && !strings.HasPrefix(clean, "/v1/base/") {
 			t.Errorf("%q with %q climbs to %q", template, value, clean)
+		}
+		if strings.Contains(template, "?") || hasScheme.MatchString(template) {
+			return // a link repeats the base
 		}
 		want := strings.Count(strings.TrimPrefix(template, "/"), "/")
 		if template != "" {

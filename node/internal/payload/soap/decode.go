@@ -24,6 +24,9 @@ const (
 // can be referenced many times, so the size of the envelope does not bound it.
 const maxValue = 32 << 20
 
+// rpcResult names the part that holds the return value in SOAP 1.2. It is not a value itself.
+var rpcResult = xml.Name{Space: "http://www.w3.org/2003/05/soap-rpc", Local: "result"}
+
 // decoder converts the elements of one message to JSON values.
 type decoder struct {
 	service *wsdl.Service // may be nil
@@ -143,10 +146,13 @@ func (d *decoder) element(e *xmlmap.Element, declared *wsdl.Element) (any, error
 func (d *decoder) value(e *xmlmap.Element, t *wsdl.Type, text string) (any, error) {
 	out := &ordered.Object{}
 	t, err := d.actualType(e, t, out)
-	if err == nil {
-		err = d.attributes(e, t, out)
-	}
 	if err != nil {
+		return nil, err
+	}
+	if item := d.arrayItem(e, t); item != nil {
+		return d.array(e, item)
+	}
+	if err := d.attributes(e, t, out); err != nil {
 		return nil, err
 	}
 	var value any
@@ -188,11 +194,9 @@ func (d *decoder) actualType(e *xmlmap.Element, declared *wsdl.Type, out *ordere
 	if err := d.spend(len(name.Space) / 8); err != nil {
 		return nil, err
 	}
-	t := d.service.Type(wsdl.Key(name))
-	if name.Space == wsdl.SchemaNS {
-		t = wsdl.Builtin(name.Local)
-	}
-	switch {
+	switch t := d.namedType(name); {
+	case declared.Item != nil && (t == nil || t.Item == nil), isEncoding(name.Space) && t == nil: // Array or Struct
+		return declared, nil
 	case t == declared || declared.Simple != nil && (t == nil || len(t.Attributes) == 0):
 		return declared, nil
 	case t != nil && t.DerivesFrom(declared):
@@ -200,7 +204,7 @@ func (d *decoder) actualType(e *xmlmap.Element, declared *wsdl.Type, out *ordere
 			out.Set(typeKey, typeKeyOf(d.service, t))
 		}
 		return t, nil
-	case d.strict && !declared.Any && declared.Name.Local != "":
+	case d.strict && declared.Item == nil && !declared.Any && declared.Name.Local != "":
 		return nil, invalid("xsi:type %s does not derive from %s", fault.Quote(qualified), declared.Name.Local)
 	}
 	return declared, nil
@@ -258,6 +262,9 @@ func (d *decoder) object(e *xmlmap.Element, t *wsdl.Type, out *ordered.Object) (
 		out.Set(textKey, e.Text)
 	}
 	for _, child := range e.Children {
+		if child.Name == rpcResult && d.service != nil && d.service.Encoded {
+			continue
+		}
 		var err error
 		if f := t.Field(child.Name); f != nil {
 			err = d.field(out, f, child)

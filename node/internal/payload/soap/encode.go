@@ -21,6 +21,8 @@ type encoder struct {
 	service     *wsdl.Service // may be nil
 	blobs       *service.Blobs
 	mtom        bool
+	encoded     bool          // values follow SOAP encoding
+	styleFor    *wsdl.Element // the element that declares the encodingStyle
 	attachments []attachment
 }
 
@@ -57,6 +59,7 @@ func (w *encoder) headers(value any, m *wsdl.Message, security func()) error {
 
 // content writes the children of the Body.
 func (w *encoder) content(m *wsdl.Message, value any) error {
+	w.encoded, w.styleFor = m.Encoded, m.Wrapper
 	if m.Wrapper != nil {
 		if value == nil && m.Wrapper.Type.Simple == nil {
 			value = &ordered.Object{}
@@ -91,7 +94,7 @@ func (w *encoder) undeclared(key, space string, value any, preferred []*wsdl.Ele
 		e = &wsdl.Element{Name: name, Type: &wsdl.Type{Any: true}}
 	}
 	list, ok := value.([]any)
-	if !ok {
+	if !ok || e.Type.Item != nil || w.encoded {
 		return within(key, w.element(e, value))
 	}
 	for i, item := range list {
@@ -107,9 +110,15 @@ func (w *encoder) element(e *wsdl.Element, value any) error {
 		return w.text("")
 	}
 	w.open(e.Name)
+	if w.encoded && e == w.styleFor {
+		w.WriteString(` soap:encodingStyle="` + w.version.encodingNamespace() + `"`)
+	}
 	if value == nil {
 		w.WriteString(" " + w.qualify(xml.Name{Space: instanceNS, Local: "nil"}) + `="true"/>`)
 		return nil
+	}
+	if _, isList := value.([]any); e.Type.Item != nil || isList && w.encoded && e.Type.Any {
+		return w.array(e, value)
 	}
 	o, ok := value.(*ordered.Object)
 	if !ok || isBlob(value) {
@@ -119,6 +128,9 @@ func (w *encoder) element(e *wsdl.Element, value any) error {
 		o = ordered.Of(textKey, value)
 	}
 	t, err := w.actualType(e.Type, property(o, typeKey))
+	if err == nil && w.encoded && property(o, typeKey) == nil {
+		err = w.typeAttribute(t, property(o, textKey))
+	}
 	if err == nil {
 		err = w.attributes(t, o)
 	}

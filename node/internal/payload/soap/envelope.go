@@ -80,6 +80,7 @@ type Message struct {
 	Action  string  // the action parameter of the Content-Type
 
 	charset     string
+	failed      bool // it is a response whose HTTP status reports an error
 	attachments []*part
 	byContentID map[string]*part
 	root        *xmlmap.Element

@@ -55,7 +55,7 @@ func mapStrings(value any, change func(string) string) any {
 // fault returns the fault in the body, or nil.
 func (d *decoder) fault() *Fault {
 	e := d.message.body.Child("Fault")
-	if e == nil || e.Name.Space != d.message.Version.namespace() {
+	if e == nil || !d.isFault(e) {
 		return nil
 	}
 	local := func(e *xmlmap.Element) string {
@@ -65,19 +65,31 @@ func (d *decoder) fault() *Fault {
 	// Some services use the layout of the other version, so both are accepted.
 	f := &Fault{
 		Code:    local(cmp.Or(e.Child("faultcode"), e.Child("Code").Child("Value"))),
-		Message: trimmed(cmp.Or(e.Child("faultstring"), e.Child("Reason").Child("Text"))),
+		Message: trimmed(cmp.Or(e.Child("faultstring"), e.Child("Reason").Child("Text"), e.Child("Reason"), e)),
 		Actor:   trimmed(cmp.Or(e.Child("faultactor"), e.Child("Role"), e.Child("Node"))),
 	}
 	for sub := e.Child("Code").Child("Subcode"); sub != nil; sub = sub.Child("Subcode") {
 		f.Subcodes = append(f.Subcodes, local(sub.Child("Value")))
 	}
-	if detail := cmp.Or(e.Child("detail"), e.Child("Detail")); detail != nil {
+	detail := cmp.Or(e.Child("detail"), e.Child("Detail"))
+	if detail == nil && f.Code+f.Message == "" && len(e.Children) > 0 { // an unknown layout
+		detail = e
+	}
+	if detail != nil {
 		var err error
 		if f.Detail, err = d.element(detail, nil); err != nil {
 			f.Detail = "the detail cannot be read: " + err.Error()
 		}
 	}
 	return f
+}
+
+// isFault reports whether an element named Fault is one, although some services omit its namespace.
+func (d *decoder) isFault(e *xmlmap.Element) bool {
+	if e.Name.Space == envelope11 || e.Name.Space == envelope12 || d.message.failed {
+		return true
+	}
+	return d.service.Element(wsdl.Key(e.Name)) == nil && (e.Child("faultstring") != nil || e.Child("Reason").Child("Text") != nil)
 }
 
 // Failure is an error that a channel reports as a fault. It must contain no internals.

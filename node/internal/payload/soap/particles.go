@@ -41,7 +41,7 @@ func (w *encoder) children(t *wsdl.Type, space string, o *ordered.Object) error 
 			p.values, p.written = map[*wsdl.Field][]any{}, map[*wsdl.Field]int{}
 		}
 		switch list, isList := value.([]any); {
-		case value == nil && (!f.Element.Nillable || f.List):
+		case value == nil && (!f.Element.Nillable && !w.encoded || f.List): // in SOAP encoding, any value can be nil
 		case isList && f.List:
 			if slices.Contains(list, nil) && !f.Element.Nillable {
 				return within(key, invalid("contains null, but the element is not nillable"))

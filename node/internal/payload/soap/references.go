@@ -133,7 +133,7 @@ func (d *decoder) follow(e, target *xmlmap.Element, declared *wsdl.Element) (any
 	ownID := declared != nil && attributeNamed(declared.Type, "id") != nil
 	merged := *target
 	merged.Attrs = slices.DeleteFunc(slices.Clone(target.Attrs), func(a xml.Attr) bool {
-		return isID(a.Name) && !ownID || a.Name.Space == encoding11 || a.Name.Space == encoding12
+		return isID(a.Name) && !ownID || isEncoding(a.Name.Space) && !d.describesArray(a.Name)
 	})
 	for _, a := range e.Attrs {
 		if a.Name != (xml.Name{Local: "href"}) && a.Name.Space != encoding12 && a.Name.Space != instanceNS {
@@ -142,6 +142,10 @@ func (d *decoder) follow(e, target *xmlmap.Element, declared *wsdl.Element) (any
 	}
 	d.refs.budget -= len(target.Attrs)
 	return d.element(&merged, declared)
+}
+
+func (d *decoder) describesArray(attribute xml.Name) bool {
+	return d.service != nil && d.service.Encoded && slices.Contains([]string{"arrayType", "itemType", "offset"}, attribute.Local)
 }
 
 // expand counts an element that was reached through a reference.

@@ -15,15 +15,16 @@ import (
 	"signalbox.internal/odb"
 )
 
-// Limits of a WSDL with its imports. With JSON escapes or YAML indentation, MaxSize stays within
-// the 4 MiB of a definition.
+// Limits of a WSDL with its imports. A definition has at most 4 MiB as JSON or YAML, so above
+// compactFrom, MaxSize also counts the escapes and indentation that those add.
 const (
-	MaxSize      = 2 << 20
+	MaxSize      = 7 << 19
+	compactFrom  = 2 << 20
 	MaxDocuments = 500
 )
 
 // ErrTooLarge means that a WSDL and its imports exceed [MaxSize].
-var ErrTooLarge = errors.New("the WSDL and its imports are larger than 2 MiB; remove unused operations and types, or omit the WSDL and map the XML in the service")
+var ErrTooLarge = errors.New("the WSDL and its imports are larger than 3.5 MiB; remove unused operations and types, or omit the WSDL and map the XML in the service")
 
 // MissingError means that imported documents were not provided.
 type MissingError struct{ Documents string }
@@ -141,16 +142,12 @@ func resolve(base, location string) string {
 // is reported as an unsupported construct where it is used.
 func (l link) optional() bool {
 	return l.location == "" || isSchemaNS(l.namespace) ||
-		slices.Contains([]string{XMLNS, mimeNS, encodingNS, wsdlNS, xopNS}, l.namespace)
+		slices.Contains([]string{XMLNS, mimeNS, encodingNS, encoding12NS, wsdlNS, xopNS}, l.namespace)
 }
 
 // readDocuments parses a WSDL and its imports, and connects their links.
 func readDocuments(text string, imports []odb.WSDLImport) ([]*document, error) {
-	size := len(text)
-	for _, doc := range imports {
-		size += len(doc.Content)
-	}
-	if err := checkSize(size, len(imports)); err != nil {
+	if err := checkSize(sizeOf(text, imports), len(imports)); err != nil {
 		return nil, err
 	}
 	var docs []*document
@@ -199,11 +196,31 @@ func (l link) find(from *document, docs []*document, byLocation, byNamespace map
 	return nil
 }
 
-func checkSize(size, imports int) error {
+// size is the size of documents, and at most how much storing them in a definition adds.
+type size struct{ text, escapes int }
+
+func sizeOf(text string, imports []odb.WSDLImport) (s size) {
+	s.add(text)
+	for _, doc := range imports {
+		s.add(doc.Content)
+	}
+	return s
+}
+
+func (s *size) add(text string) {
+	const indentation = 10
+	s.text += len(text)
+	s.escapes += indentation * strings.Count(text, "\n")
+	for _, escaped := range []string{`"`, `\`, "\t", "\r"} {
+		s.escapes += strings.Count(text, escaped)
+	}
+}
+
+func checkSize(s size, imports int) error {
 	if imports > MaxDocuments {
 		return fmt.Errorf("the WSDL has more than %d imported documents", MaxDocuments)
 	}
-	if size > MaxSize {
+	if s.text > compactFrom && s.text+s.escapes > MaxSize {
 		return ErrTooLarge
 	}
 	return nil
@@ -225,7 +242,7 @@ func Collect(text string, find func(Reference) (location, content string, err er
 		return nil, err
 	}
 	var imports []odb.WSDLImport
-	size, asked, known := len(text), map[Reference]bool{}, map[string]bool{}
+	size, asked, known := sizeOf(text, nil), map[Reference]bool{}, map[string]bool{}
 	for queue := []*document{first}; len(queue) > 0; queue = queue[1:] {
 		for _, schema := range queue[0].schemas() {
 			asked[Reference{Namespace: schema.Attr("", "targetNamespace")}] = true
@@ -243,7 +260,8 @@ func Collect(text string, find func(Reference) (location, content string, err er
 			if content == "" || content == text || known[location] {
 				continue
 			}
-			known[location], size = true, size+len(content)
+			known[location] = true
+			size.add(content)
 			imports = append(imports, odb.WSDLImport{Location: location, Content: content})
 			if err := checkSize(size, len(imports)); err != nil {
 				return nil, err

@@ -14,7 +14,7 @@ import (
 )
 
 // Compacted is the warning for documents that [Gather] had to compact.
-const Compacted = "comments, documentation and indentation were removed from the WSDL to keep it within 2 MiB"
+const Compacted = "comments, documentation and indentation were removed from the WSDL because it is larger than 2 MiB"
 
 // Folder provides the files near a WSDL.
 type Folder interface {
@@ -30,12 +30,12 @@ func Text(raw []byte) (string, error) {
 	return strings.ReplaceAll(strings.TrimSpace(strings.TrimPrefix(string(raw), "\ufeff")), "\r\n", "\n"), err
 }
 
-// Gather returns a WSDL with the files of a folder that it imports. Documents that are too large
+// Gather returns a WSDL with the files of a folder that it imports. Documents that exceed 2 MiB
 // together are compacted.
 func Gather(text string, folder Folder) (src Source, compacted bool, err error) {
 	f := &finder{folder: folder}
 	imports, err := Collect(text, f.find)
-	if compacted = errors.Is(err, ErrTooLarge); compacted {
+	if compacted = errors.Is(err, ErrTooLarge) || sizeOf(text, imports).text > compactFrom; compacted {
 		text = Compact(text)
 		imports, err = Collect(text, func(ref Reference) (string, string, error) {
 			location, content, err := f.find(ref)

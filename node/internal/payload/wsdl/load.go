@@ -54,7 +54,8 @@ func Load(src Source) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Service{Port: p.name, Version: p.version, Address: p.address}
+	l.encoded = usesEncoding(p.binding)
+	s := &Service{Port: p.name, Version: p.version, Address: p.address, Encoded: l.encoded}
 	for _, other := range ports {
 		s.Ports = append(s.Ports, other.name)
 	}
@@ -204,12 +205,12 @@ func (l *loader) message(abstract, bound *xmlmap.Element, rpc bool, wrapper stri
 		return nil, fmt.Errorf("the message %s is not defined", fault.Quote(abstract.Attr("", "message")))
 	case bound.Child("multipartRelated") != nil:
 		return nil, errors.New("SOAP with Attachments (mime:multipartRelated) is not supported, only MTOM")
-	case body.Attr("", "use") == "encoded":
-		return nil, errors.New(`SOAP encoding (use="encoded") is not supported, only document/literal and rpc/literal`)
+	case body.Attr("", "use") == "encoded" && !rpc:
+		return nil, errors.New(`SOAP encoding (use="encoded") is supported only in the rpc style`)
 	case !l.spend(len(declared.Children)):
 		return nil, l.err
 	}
-	m, inHeader := &Message{}, map[*xmlmap.Element]bool{}
+	m, inHeader := &Message{Encoded: body.Attr("", "use") == "encoded"}, map[*xmlmap.Element]bool{}
 	for _, header := range children(bound, "header") {
 		if part := l.headerPart(header); part != nil {
 			m.Headers, inHeader[part] = append(m.Headers, l.part(part)), true

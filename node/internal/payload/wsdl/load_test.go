@@ -1,6 +1,7 @@
 package wsdl_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -39,7 +40,7 @@ func TestRejected(t *testing.T) {
 		"is an HTML page":       {WSDL: "<!-- help -->\n<HTML lang=en><HEAD><link rel=alternate></HEAD>"},
 		"with ?wsdl appended":   {WSDL: `<?xml version="1.0"?><!DOCTYPE html><html/>`},
 		"WSDL 2.0":              {WSDL: `<description xmlns="http://www.w3.org/ns/wsdl"/>`},
-		"larger than 2 MiB":     {WSDL: document(element, "") + strings.Repeat(" ", wsdl.MaxSize)},
+		"larger than 3.5 MiB":   {WSDL: document(element, "") + strings.Repeat(" ", wsdl.MaxSize)},
 		"one of Main, B":        {WSDL: document(element, ""), Port: "x"},
 		"no binding for SOAP":   {WSDL: strings.Replace(document(element, ""), "<s:binding/>", `<s:binding transport="urn:jms"/>`, 1)},
 		`use="encoded"`:         {WSDL: strings.Replace(document(element, ""), "literal", "encoded", 1)},
@@ -136,4 +137,25 @@ func FuzzLoad(f *testing.F) {
 			}
 		}
 	})
+}
+
+// A large WSDL that loads must also fit in a definition file.
+func TestLargeWSDL(t *testing.T) {
+	declarations := func(separator string) string {
+		var b strings.Builder
+		for i := 0; b.Len() < 3_200_000; i++ {
+			fmt.Fprintf(&b, `<element name="%s%d" type="string"/>%s`, strings.Repeat("a", 60), i, separator)
+		}
+		return document(element+b.String(), "")
+	}
+	if _, err := wsdl.Load(wsdl.Source{WSDL: declarations("\n\n")}); !errors.Is(err, wsdl.ErrTooLarge) {
+		t.Errorf("with many lines: got %v, want %v", err, wsdl.ErrTooLarge)
+	}
+	src, compacted, err := wsdl.Gather(declarations("\n"), wsdl.Upload{})
+	if err == nil {
+		_, err = wsdl.Load(src)
+	}
+	if err != nil || !compacted || len(src.WSDL) < 3_100_000 {
+		t.Errorf("got %d bytes, compacted: %t, %v", len(src.WSDL), compacted, err)
+	}
 }

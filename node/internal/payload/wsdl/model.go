@@ -32,6 +32,7 @@ type Service struct {
 	Version    string   // "1.1" or "1.2"
 	Address    string   // as written in the WSDL
 	Ports      []string // the names of all ports that use SOAP over HTTP
+	Encoded    bool     // some of its operations use SOAP encoding
 	Operations []*Operation
 	NamedTypes []*Type // in document order
 	// Warnings name the unsupported constructs that the port uses, and their consequences.
@@ -58,6 +59,7 @@ type Message struct {
 	// the value holds the body's elements, as described by Parts.
 	Wrapper *Element
 	RPC     bool // Wrapper is not declared in a schema, and its children are the parts
+	Encoded bool // it uses SOAP encoding
 	Parts   *Type
 	Headers []*Element
 }
@@ -83,6 +85,8 @@ type Type struct {
 	Wildcard     bool      // it accepts undeclared child elements
 	Attributes   []*Attribute
 	AnyAttribute bool
+	Item         *Element // the items of an array of SOAP encoding, which has no other content
+	Matrix       bool     // the array has several dimensions
 
 	byName map[xml.Name]*Field
 	byKey  map[string]*Field

@@ -62,6 +62,7 @@ type compiler struct {
 	pending     map[*Type]source
 	queue       []*Type
 	active      map[*Type]bool
+	encoded     bool // the binding uses SOAP encoding, so its array types are lists
 	budget      int
 	depth       int
 	warnings    []string
@@ -180,8 +181,10 @@ func (c *compiler) namedType(name xml.Name) *Type {
 	t := &Type{Name: name, Any: true}
 	s, declared := c.globals[globalName{"type", name}]
 	switch {
+	case c.encoded && encodingType(name) != nil:
+		t = encodingType(name)
 	case name.Space == encodingNS && builtin(name.Local) == nil:
-		c.warn("SOAP encoding (soapenc:%s) is not supported; such values are mapped without a schema", name.Local)
+		c.warn("SOAP encoding (soapenc:%s) is supported only in rpc/encoded bindings; such values are mapped without a schema", name.Local)
 	case declared && !isSchemaNS(name.Space):
 		t = c.newType(c.checked(name), s)
 	case (isSchemaNS(name.Space) || name.Space == mimeNS || name.Space == encodingNS) && builtin(name.Local) != nil:

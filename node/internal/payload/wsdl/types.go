@@ -77,6 +77,10 @@ func (c *compiler) complexType(t *Type, s source) {
 		}
 		s = s.with(derivation)
 		c.inherit(t, s, content.Name.Local == "simpleContent")
+		if t.Base != nil && t.Base.Item != nil {
+			c.array(t, s)
+			return
+		}
 	}
 	for _, child := range s.Children {
 		switch child.Name.Local {

@@ -1,6 +1,6 @@
 // Package oauth obtains and caches the access tokens of security definitions of type oauth2.
-// It implements the client side of the client credentials and refresh token grants; it does not
-// validate incoming tokens.
+// It implements the client side of the client credentials, refresh token, password and JWT bearer
+// grants; it does not validate incoming tokens.
 package oauth
 
 import (

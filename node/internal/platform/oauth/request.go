@@ -4,15 +4,15 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
+	"maps"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
-	"time"
-
-	"golang.org/x/oauth2"
-	"golang.org/x/oauth2/clientcredentials"
 
 	"signalbox.internal/node/internal/platform/httpproxy"
 	"signalbox.internal/node/internal/platform/httptransport"
@@ -21,8 +21,15 @@ import (
 	"signalbox.internal/odb"
 )
 
-// defaultLifetime applies to a token without expires_in.
-const defaultLifetime = 5 * time.Minute
+// errPasswordRejected marks a failure that must not be repeated soon, because the provider may lock the account.
+var errPasswordRejected = errors.New("check user.name and user.password")
+
+// tokenRequest is the content of a request to the token endpoint.
+type tokenRequest struct {
+	fields map[string]string
+	header http.Header
+	hidden []string // its credentials, which errors must not contain
+}
 
 // secret returns a secret of the definition, or "" if it is not set.
 func (s *source) secret(pointer string, secret odb.Secret) (string, error) {
@@ -32,10 +39,9 @@ func (s *source) secret(pointer string, secret odb.Secret) (string, error) {
 	return s.m.cfg.Secrets.Open("security", s.def.Name, pointer, secret)
 }
 
-// request calls the token endpoint, with the refresh token grant if refresh is not empty.
+// request calls the token endpoint. refresh is the token for the grant refresh_token.
 func (s *source) request(ctx context.Context, refresh string) (grant, error) {
-	spec := s.def.S
-	secret, err := s.secret("/client_secret", spec.ClientSecret)
+	r, err := s.newRequest(refresh)
 	if err != nil {
 		return grant{}, err
 	}
@@ -44,39 +50,111 @@ func (s *source) request(ctx context.Context, refresh string) (grant, error) {
 		return grant{}, err
 	}
 	defer transport.CloseIdleConnections()
-	// The library's client credentials flow also serves the refresh grant: unlike its refresher,
-	// it sends scopes and additional parameters.
-	config := clientcredentials.Config{ClientID: spec.ClientID, ClientSecret: secret, TokenURL: spec.TokenURL, Scopes: spec.Scopes, EndpointParams: url.Values{}}
-	config.AuthStyle = oauth2.AuthStyleInHeader
-	if spec.ClientAuth == "body" || secret == "" {
-		config.AuthStyle = oauth2.AuthStyleInParams
-	}
-	for name, value := range spec.Params {
-		config.EndpointParams.Set(name, value)
-	}
-	if refresh != "" {
-		config.EndpointParams.Set("grant_type", odb.GrantRefreshToken)
-		config.EndpointParams.Set("refresh_token", refresh)
-	}
-	ctx, cancel := context.WithTimeout(ctx, spec.TokenTimeout.Std())
+	ctx, cancel := context.WithTimeout(ctx, s.def.S.TokenTimeout.Std())
 	defer cancel()
-	// A redirect would forward the credentials.
-	client := &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	start := s.m.cfg.Now()
-	token, err := config.Token(context.WithValue(ctx, oauth2.HTTPClient, client))
-	if err == nil && strings.ContainsFunc(token.AccessToken, func(r rune) bool { return r < ' ' || r > '~' }) {
-		err = errors.New("the access token contains characters that a header cannot carry")
-	}
+	token, err := s.post(ctx, transport, r)
 	if err != nil {
 		s.m.requests.WithLabelValues(s.def.Name, "failed").Inc()
-		return grant{}, s.explain(ctx, err, secret, refresh)
+		return grant{}, s.explain(ctx, err, r.hidden)
 	}
 	s.m.requests.WithLabelValues(s.def.Name, "ok").Inc()
-	lifetime := defaultLifetime
-	if !token.Expiry.IsZero() {
-		lifetime = time.Until(token.Expiry).Round(time.Second)
+	return grant{Access: token.access, Refresh: cmp.Or(token.refresh, refresh), Renew: start.Add(token.lifetime / 5 * 4), Expires: start.Add(token.lifetime)}, nil
+}
+
+func (s *source) newRequest(refresh string) (*tokenRequest, error) {
+	spec := s.def.S
+	headers, hidden, err := spec.OpenTokenHeaders(s.secret)
+	if err != nil {
+		return nil, err
 	}
-	return grant{Access: token.AccessToken, Refresh: cmp.Or(token.RefreshToken, refresh), Renew: start.Add(lifetime / 5 * 4), Expires: start.Add(lifetime)}, nil
+	r := &tokenRequest{fields: map[string]string{"grant_type": spec.Grant}, header: http.Header{"Accept": {"application/json"}, "User-Agent": {"signalbox"}}, hidden: hidden}
+	maps.Copy(r.fields, spec.Params)
+	if len(spec.Scopes) > 0 {
+		r.fields["scope"] = strings.Join(spec.Scopes, " ")
+	}
+	var name, credential string
+	switch spec.Grant {
+	case odb.GrantRefreshToken:
+		name, credential = "refresh_token", refresh
+	case odb.GrantPassword:
+		name, r.fields["username"] = "password", spec.User.Name
+		credential, err = s.secret("/user/password", spec.User.Password)
+	case odb.GrantJWTBearer:
+		name, r.fields["grant_type"] = "assertion", "urn:ietf:params:oauth:grant-type:jwt-bearer"
+		credential, err = s.assertion()
+	}
+	if name != "" {
+		r.fields[name], r.hidden = credential, append(r.hidden, credential)
+	}
+	if err == nil {
+		err = s.authenticate(r)
+	}
+	for name, value := range headers {
+		r.header.Set(name, value)
+	}
+	return r, err
+}
+
+// authenticate adds the client's credentials.
+func (s *source) authenticate(r *tokenRequest) error {
+	spec := s.def.S
+	secret, err := s.secret("/client_secret", spec.ClientSecret)
+	switch {
+	case err != nil:
+		return err
+	case spec.ClientAuth == odb.ClientAuthAssertion:
+		secret, err = s.assertion()
+		r.fields["client_id"], r.fields["client_assertion"] = spec.ClientID, secret
+		r.fields["client_assertion_type"] = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"
+	case secret == "" && spec.Grant == odb.GrantJWTBearer: // the assertion identifies the client
+	case secret == "":
+		r.fields["client_id"] = spec.ClientID
+	case spec.ClientAuth == odb.ClientAuthBody:
+		r.fields["client_id"], r.fields["client_secret"] = spec.ClientID, secret
+	default:
+		pair := url.QueryEscape(spec.ClientID) + ":" + url.QueryEscape(secret) // RFC 6749, section 2.3.1
+		if spec.ClientAuth == odb.ClientAuthRawHeader {
+			pair = spec.ClientID + ":" + secret
+		}
+		basic := base64.StdEncoding.EncodeToString([]byte(pair))
+		r.header.Set("Authorization", "Basic "+basic)
+		r.hidden = append(r.hidden, basic)
+	}
+	r.hidden = append(r.hidden, secret)
+	return err
+}
+
+func (r *tokenRequest) body(format string) (text, contentType string) {
+	if format == "json" {
+		object, _ := json.Marshal(r.fields) // strings always encode
+		return string(object), "application/json"
+	}
+	form := url.Values{}
+	for name, value := range r.fields {
+		form.Set(name, value)
+	}
+	return form.Encode(), "application/x-www-form-urlencoded"
+}
+
+func (s *source) post(ctx context.Context, transport *http.Transport, r *tokenRequest) (issued, error) {
+	body, contentType := r.body(s.def.S.TokenFormat)
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, s.def.S.TokenURL, strings.NewReader(body))
+	if err != nil {
+		return issued{}, errors.New("token_url is not a valid URL")
+	}
+	request.Header, request.Host = r.header, r.header.Get("Host")
+	request.Header.Set("Content-Type", cmp.Or(r.header.Get("Content-Type"), contentType))
+	response, err := transport.RoundTrip(request) // follows no redirect, which would forward the credentials
+	if err != nil {
+		return issued{}, fmt.Errorf("cannot reach the token endpoint: %w", err)
+	}
+	defer response.Body.Close()
+	text, err := io.ReadAll(io.LimitReader(response.Body, maxResponse+1))
+	if err != nil {
+		return issued{}, fmt.Errorf("the response of the token endpoint was interrupted: %w", err)
+	}
+	return parseResponse(response.StatusCode, text)
 }
 
 func (s *source) transport() (*http.Transport, error) {
@@ -93,42 +171,54 @@ func (s *source) transport() (*http.Transport, error) {
 	return t, httpproxy.Use(t, spec.Proxy, allow, func(password odb.Secret) (string, error) { return s.secret("/proxy/password", password) })
 }
 
-// explain describes a failed request without the response's body, which can echo credentials.
-func (s *source) explain(ctx context.Context, err error, secret, refresh string) error {
-	text, advice := err.Error(), ""
-	if strings.HasPrefix(text, "oauth2: cannot parse") || strings.HasSuffix(text, "missing access_token") { // the library has no error types for these
-		advice = "; check token_url"
-	}
-	if failed, ok := errors.AsType[*url.Error](err); ok {
-		text = "cannot reach the token endpoint: " + failed.Err.Error()
-	}
+// explain describes a failed request without the hidden credentials, which a response can echo.
+func (s *source) explain(ctx context.Context, err error, hidden []string) error {
+	text, advice := err.Error(), tlsclient.Advice(err)
 	if _, ok := errors.AsType[*netguard.Error](err); ok {
 		advice = " (token_allow)"
 	}
-	if rejected, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
-		text = strings.TrimSpace(fmt.Sprintf("the token endpoint responded with status %d %s %s", rejected.Response.StatusCode, rejected.ErrorCode, rejected.ErrorDescription))
-		advice = adviceFor(rejected)
+	rejected, isRejection := errors.AsType[*rejectedError](err)
+	if isRejection {
+		advice = s.adviceFor(rejected)
 	} else if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		text = fmt.Sprintf("the token endpoint did not respond within %s", s.def.S.TokenTimeout)
 	}
-	basic := base64.StdEncoding.EncodeToString([]byte(url.QueryEscape(s.def.S.ClientID) + ":" + url.QueryEscape(secret)))
-	for _, hidden := range []string{basic, secret, url.QueryEscape(secret), refresh, url.QueryEscape(refresh)} {
-		if hidden != "" {
-			text = strings.ReplaceAll(text, hidden, "•••")
+	for _, secret := range hidden {
+		if secret != "" {
+			text = strings.NewReplacer(secret, "•••", url.QueryEscape(secret), "•••").Replace(text)
 		}
 	}
-	return fmt.Errorf("%.400s%s", strings.Join(strings.Fields(text), " "), advice)
+	text = strings.Join(strings.Fields(text), " ")
+	if isRejection && s.def.S.Grant == odb.GrantPassword && rejected.concernsUser() {
+		return fmt.Errorf("%.400s; %w", text, errPasswordRejected)
+	}
+	return fmt.Errorf("%.400s%s", text, advice)
 }
 
-func adviceFor(e *oauth2.RetrieveError) string {
-	switch status := e.Response.StatusCode; {
-	case e.ErrorCode == "invalid_grant":
+// concernsUser reports whether a rejection of the password grant may count as a failed login of the
+// user. Providers do not agree on invalid_grant for that.
+func (e *rejectedError) concernsUser() bool {
+	if slices.Contains([]string{"invalid_client", "unauthorized_client", "invalid_scope", "unsupported_grant_type", "temporarily_unavailable"}, e.code) {
+		return false
+	}
+	return e.code == "invalid_grant" || e.status == http.StatusBadRequest || e.status == http.StatusUnauthorized || e.status == http.StatusForbidden
+}
+
+func (s *source) adviceFor(e *rejectedError) string {
+	spec := s.def.S
+	badClient := e.code == "invalid_client" || e.status == http.StatusUnauthorized
+	switch {
+	case e.code == "invalid_grant" && spec.Grant == odb.GrantJWTBearer, badClient && !spec.Assertion.Key.IsZero():
+		return "; check client_id, assertion.key, assertion.claims and the node's clock"
+	case e.code == "invalid_grant":
 		return "; the grant has expired or was revoked: authorize the application again and set the new refresh_token"
-	case e.ErrorCode == "invalid_scope":
+	case e.code == "invalid_scope":
 		return "; check scopes"
-	case e.ErrorCode == "invalid_client", status == http.StatusUnauthorized:
+	case badClient:
 		return "; check client_id, client_secret and client_auth"
-	case e.ErrorCode == "" && status < http.StatusInternalServerError:
+	case e.status == http.StatusUnsupportedMediaType:
+		return "; check token_format"
+	case e.code == "" && e.status < http.StatusInternalServerError:
 		return "; check token_url"
 	}
 	return ""

@@ -3,15 +3,20 @@ package oauth
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/backoff"
 )
 
 const (
 	// retryDelay is how long a failure is returned before the endpoint is contacted again.
 	retryDelay = time.Second
+	// After a rejected user password, the delay doubles from firstLoginDelay to maxLoginDelay.
+	firstLoginDelay = time.Minute
+	maxLoginDelay   = 30 * time.Minute
 	// At most maxRejections tokens are replaced per rejectionWindow, so that an API that always
 	// responds with 401 does not cause a token request per call.
 	maxRejections   = 10
@@ -36,6 +41,7 @@ type source struct {
 	fetching   *fetch
 	failure    error
 	failedAt   time.Time
+	loginDelay time.Duration // after the last rejected user password; 0 after a success
 	rejections int
 	window     time.Time
 }
@@ -69,7 +75,11 @@ func (s *source) cached(rejected string) (string, *fetch, error) {
 	if rejected == s.current.Access && now.Before(s.current.Expires) && s.mayReplace(now) {
 		s.current.Renew, s.current.Expires = now, now
 	}
-	failedRecently := s.failure != nil && now.Sub(s.failedAt).Abs() < retryDelay
+	delay := retryDelay
+	if errors.Is(s.failure, errPasswordRejected) {
+		delay = s.loginDelay
+	}
+	failedRecently := s.failure != nil && now.Sub(s.failedAt).Abs() < delay
 	if !now.Before(s.current.Renew) && s.fetching == nil && !failedRecently {
 		s.start()
 	}
@@ -108,8 +118,12 @@ func (s *source) start() {
 func (s *source) finish(f *fetch, g grant, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if errors.Is(err, errPasswordRejected) {
+		s.loginDelay = backoff.Policy{First: firstLoginDelay, Max: maxLoginDelay}.Next(s.loginDelay)
+		err = fmt.Errorf("%w; the next login is delayed for %s, or until the definition changes", err, odb.Duration(s.loginDelay))
+	}
 	if err == nil {
-		s.current = g
+		s.current, s.loginDelay = g, 0
 	} else if s.failure == nil {
 		s.m.cfg.Log.Warn("cannot get an access token", "security", s.def.Name, "error", err)
 	}

@@ -50,11 +50,17 @@ func newRig(t *testing.T, cfg Config, more string, respond http.HandlerFunc) *ri
 	}))
 	t.Cleanup(server.Close)
 	spec := fmt.Sprintf(`{"type":"oauth2","token_url":%q,"client_id":"app","client_secret":{"ref":"env:HIDDEN"},"token_allow":["127.0.0.1"]%s}`, server.URL, more)
+	if strings.Contains(more, `"client_secret"`) {
+		spec = strings.Replace(spec, `"client_secret":{"ref":"env:HIDDEN"},`, "", 1)
+	}
 	var err error
 	if r.snap, err = odb.NewSnapshot(1, []odb.Definition{{ID: "id", Kind: "security", Name: "login", Version: 1, Spec: json.RawMessage(spec)}}); err != nil {
 		t.Fatal(err)
 	}
-	cfg.Secrets, cfg.Now = plainSecrets{}, func() time.Time { return time.Unix(1e9, r.elapsed.Load()) }
+	if cfg.Secrets == nil {
+		cfg.Secrets = plainSecrets{}
+	}
+	cfg.Now = func() time.Time { return time.Unix(1e9, r.elapsed.Load()) }
 	r.Manager = New(cfg)
 	t.Cleanup(func() { _ = r.Close() })
 	r.Apply(t.Context(), r.snap)
@@ -113,8 +119,8 @@ func TestRejectionsAreLimited(t *testing.T) {
 func TestBadResponses(t *testing.T) {
 	for want, respond := range map[string]http.HandlerFunc{
 		"missing access_token":   func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") },
-		"cannot parse json":      func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<html>HIDDEN") },
-		"value; check token_url": func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<html>") },
+		"neither a JSON object":  func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<html>HIDDEN") },
+		"utf-8; check token_url": func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<html>") },
 		"header cannot carry":    func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"access_token":"a\r\nb"}`) },
 		"status 307": func(w http.ResponseWriter, r *http.Request) {
 			http.Redirect(w, r, "/other", http.StatusTemporaryRedirect)

@@ -65,7 +65,7 @@ func loadToken(ctx context.Context, m *Manager, c *credential, spec *odb.Securit
 		t.source, err = fixedKeys(spec.PublicKeys, spec.Algorithms)
 	default:
 		c.outside = spec.JWKSFile != ""
-		t.source, err = m.moving(ctx, c.name, spec, prev)
+		t.source, err = m.moving(ctx, c, spec, prev)
 	}
 	if t.source == nil {
 		return err

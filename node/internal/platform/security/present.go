@@ -12,11 +12,11 @@ import (
 // definition and nothing secret. Only Basic and API keys can be presented: for tokens
 // and certificates there is only what checks them.
 func (m *Manager) Present(name string) (func(*http.Request) error, error) {
-	if _, err := m.presentable(name); err != nil {
+	if _, err := m.headerCredential(name); err != nil {
 		return nil, err
 	}
 	return func(r *http.Request) error {
-		c, err := m.presentable(name)
+		c, err := m.headerCredential(name)
 		if err != nil {
 			return err
 		}
@@ -25,13 +25,22 @@ func (m *Manager) Present(name string) (func(*http.Request) error, error) {
 	}, nil
 }
 
+// headerCredential returns a credential that is presented as one fixed header.
+func (m *Manager) headerCredential(name string) (*credential, error) {
+	c, err := m.presentable(name)
+	if err == nil && c.kind.name == ntlmType {
+		return nil, fmt.Errorf("present credentials: security/%s has type ntlm, which works only for HTTP and SOAP connections", name)
+	}
+	return c, err
+}
+
 func (m *Manager) presentable(name string) (*credential, error) {
 	c := m.table.Load().byName[name]
 	switch {
 	case c == nil:
 		return nil, fmt.Errorf("present credentials: security definition %q not found", name)
 	case !c.kind.outgoing:
-		return nil, fmt.Errorf("present credentials: security/%s has type %s, which works only for incoming requests; use basic, apikey or oauth2", name, c.kind.name)
+		return nil, fmt.Errorf("present credentials: security/%s has type %s, which works only for incoming requests; use basic, apikey, oauth2 or ntlm", name, c.kind.name)
 	case !c.enabled:
 		return nil, fmt.Errorf("present credentials: security/%s is disabled", name)
 	case c.fault != "":

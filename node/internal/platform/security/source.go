@@ -2,12 +2,12 @@ package security
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
-	"net/netip"
 	"net/url"
 	"os"
 	"slices"
@@ -16,7 +16,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"signalbox.internal/node/internal/platform/httpproxy"
 	"signalbox.internal/node/internal/platform/httptransport"
+	"signalbox.internal/node/internal/platform/tlsclient"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -147,7 +149,7 @@ func (s *keySource) done(set *keySet, err error) {
 // moving makes the source of a JWKS file or URL, or takes over the one that prev
 // has when it is the same. A file is read at once; a URL is fetched by Run, or for
 // the first token.
-func (m *Manager) moving(ctx context.Context, name string, spec *odb.SecuritySpec, prev *credential) (*keySource, error) {
+func (m *Manager) moving(ctx context.Context, c *credential, spec *odb.SecuritySpec, prev *credential) (*keySource, error) {
 	s := &keySource{from: "url", every: spec.JWKSEvery.Std(), now: m.now}
 	switch {
 	case spec.JWKSFile != "":
@@ -155,13 +157,13 @@ func (m *Manager) moving(ctx context.Context, name string, spec *odb.SecuritySpe
 		s.ident = strings.Join(append([]string{"file", spec.JWKSFile}, spec.Algorithms...), "\x00")
 		s.load = fileLoader(spec.JWKSFile, spec.Algorithms)
 	case spec.JWKSURL != "":
-		allow, err := httptransport.ParseAllow(spec.JWKSAllow)
+		transport, settings, err := m.keyTransport(c, spec)
 		if err != nil {
-			return nil, fmt.Errorf("read allowed networks: %w", err)
+			return nil, err
 		}
-		parts := slices.Concat([]string{"url", spec.JWKSURL, spec.JWKSEvery.String()}, spec.Algorithms, []string{""}, spec.JWKSAllow)
+		parts := slices.Concat([]string{"url", spec.JWKSURL, spec.JWKSEvery.String(), settings}, spec.Algorithms, []string{""}, spec.JWKSAllow)
 		s.ident = strings.Join(parts, "\x00")
-		s.load = urlLoader(spec.JWKSURL, spec.Algorithms, allow)
+		s.load = urlLoader(spec.JWKSURL, spec.Algorithms, transport)
 	default:
 		return nil, errors.New("no key source is configured")
 	}
@@ -169,7 +171,7 @@ func (m *Manager) moving(ctx context.Context, name string, spec *odb.SecuritySpe
 		s = prev.jwt.source
 	}
 	s.mu.Lock()
-	s.log = m.log.With("security", name) // it may have been renamed
+	s.log = m.log.With("security", c.name) // it may have been renamed
 	s.mu.Unlock()
 	if s.from == "file" {
 		s.refresh(ctx, 0)
@@ -212,10 +214,36 @@ func fileLoader(path string, algs []string) func(context.Context, *keySet) (*key
 	}
 }
 
-// urlLoader fetches a JWKS document, only from addresses that are allowed.
-func urlLoader(address string, algs []string, allow []netip.Prefix) func(context.Context, *keySet) (*keySet, error) {
+// keyTransport returns the transport for jwks_url, and a hash of its TLS and proxy settings.
+func (m *Manager) keyTransport(c *credential, spec *odb.SecuritySpec) (t *http.Transport, settings string, err error) {
+	allow, err := httptransport.ParseAllow(spec.JWKSAllow)
+	if err != nil {
+		return nil, "", fmt.Errorf("read allowed networks: %w", err)
+	}
+	// Secrets count by their text, so that re-encrypting them does not discard the fetched keys.
+	hash, rules, proxy := sha256.New(), spec.TLS, spec.Proxy
+	rules.Key, proxy.Password = odb.Secret{}, odb.Secret{}
+	_, _ = fmt.Fprintf(hash, "%+v %+v", rules, proxy)
+	opener := func(pointer string) func(odb.Secret) (string, error) {
+		return func(secret odb.Secret) (string, error) {
+			text, err := m.open(c, pointer, secret)
+			_, _ = fmt.Fprintf(hash, "%q", text)
+			return text, err
+		}
+	}
+	config, err := tlsclient.Config(spec.TLS, m.now, opener("/tls/key"))
+	if err != nil {
+		return nil, "", err
+	}
+	t = httptransport.New(httptransport.Config{Allow: allow, TLS: config, Timeout: fetchTimeout, HTTP2: &http.HTTP2Config{}, MaxHeaderBytes: 64 << 10})
+	err = httpproxy.Use(t, spec.Proxy, allow, opener("/proxy/password"))
+	return t, string(hash.Sum(nil)), err
+}
+
+// urlLoader fetches a JWKS document.
+func urlLoader(address string, algs []string, transport *http.Transport) func(context.Context, *keySet) (*keySet, error) {
 	client := &http.Client{
-		Transport: httptransport.New(httptransport.Config{Allow: allow, Timeout: fetchTimeout, HTTP2: &http.HTTP2Config{}, MaxHeaderBytes: 64 << 10}),
+		Transport: transport,
 		CheckRedirect: func(r *http.Request, via []*http.Request) error {
 			if len(via) > maxRedirects || via[0].URL.Scheme == "https" && r.URL.Scheme != "https" {
 				return errors.New("redirect rejected: too many redirects, or the target is not https")
@@ -248,7 +276,7 @@ func fetch(ctx context.Context, client *http.Client, address string) ([]byte, er
 		if ue, ok := errors.AsType[*url.Error](err); ok { // its text has the address, and that may hold a password
 			err = ue.Err
 		}
-		return nil, err
+		return nil, fmt.Errorf("%w%s", err, tlsclient.Advice(err))
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {

@@ -72,6 +72,7 @@ var securityTypes = []*securityType{
 		scheme: fixedScheme("jwt", map[string]any{"type": "http", "scheme": "bearer", "bearerFormat": "JWT"}),
 	},
 	{name: "oauth2", outgoing: true}, // package oauth obtains and presents its tokens
+	{name: ntlmType, outgoing: true, load: loadNTLM},
 }
 
 // typeOf returns the entry of a type. That of an unknown type fails to load.

@@ -1,5 +1,5 @@
 // Package tlsclient makes the TLS settings of a connection from what its definition says.
-// It offers [Config].
+// It offers [Config] and [Advice].
 package tlsclient
 
 import (
@@ -7,6 +7,8 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"signalbox.internal/odb"
@@ -22,8 +24,18 @@ func Config(rules odb.TLSRules, now func() time.Time, openKey func(odb.Secret) (
 		ServerName: rules.ServerName, MinVersion: tls.VersionTLS12,
 		InsecureSkipVerify: rules.SkipVerify,
 	}
-	if rules.MinVersion == "1.3" {
-		conf.MinVersion = tls.VersionTLS13
+	if version, ok := map[string]uint16{"1.0": tls.VersionTLS10, "1.1": tls.VersionTLS11, "1.3": tls.VersionTLS13}[rules.MinVersion]; ok {
+		conf.MinVersion = version
+	}
+	if rules.MaxVersion == "1.2" {
+		conf.MaxVersion = tls.VersionTLS12
+	}
+	if rules.Legacy {
+		conf.CipherSuites = legacySuites()
+	}
+	// IIS and Apache renegotiate to request a client certificate, or other ciphers, for some paths.
+	if rules.Legacy || rules.Cert != "" {
+		conf.Renegotiation = tls.RenegotiateFreelyAsClient
 	}
 	if rules.CA != "" {
 		conf.RootCAs = x509.NewCertPool()
@@ -48,4 +60,14 @@ func Config(rules odb.TLSRules, now func() time.Time, openKey func(odb.Secret) (
 	}
 	conf.Certificates = []tls.Certificate{pair}
 	return conf, nil
+}
+
+// legacySuites returns all cipher suites except RC4. crypto/tls still prefers the strong ones.
+func legacySuites() (ids []uint16) {
+	for _, suite := range slices.Concat(tls.CipherSuites(), tls.InsecureCipherSuites()) {
+		if !strings.Contains(suite.Name, "RC4") {
+			ids = append(ids, suite.ID)
+		}
+	}
+	return ids
 }

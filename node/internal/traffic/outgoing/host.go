@@ -105,6 +105,14 @@ func (h *host) Present() (func(*http.Request) error, error) {
 	return present, nil
 }
 
+// NTLM implements [connector.Host].
+func (h *host) NTLM() func() (user, password string, err error) {
+	if h.spec.Security == "" {
+		return nil
+	}
+	return h.m.cfg.Credentials.NTLM(h.spec.Security)
+}
+
 func (h *host) TLS(rules odb.TLSRules) (*tls.Config, error) {
 	return tlsclient.Config(rules, h.m.cfg.Now, func(key odb.Secret) (string, error) { return h.Secret("/tls/key", key) })
 }

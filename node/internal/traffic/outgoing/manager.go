@@ -28,6 +28,8 @@ type Secrets interface {
 // on a request. It may be called by any number of goroutines.
 type Credentials interface {
 	Present(security string) (func(*http.Request) error, error)
+	// NTLM returns nil unless the definition has the type ntlm.
+	NTLM(security string) func() (user, password string, err error)
 }
 
 // Tokens supplies the access tokens of OAuth 2 security definitions; *oauth.Manager implements it.

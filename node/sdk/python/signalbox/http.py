@@ -43,6 +43,8 @@ class Response:
         self.json: Any = data.get("json")
         """The parsed body, if it is JSON."""
         self.blob = convert(data["blob"], blob.Blob) if "blob" in data else None
+        self.redirects: list[dict[str, Any]] = data.get("redirects", [])
+        """The redirects that were followed: their status, location, and the method of the next request."""
 
     @property
     def ok(self) -> bool:
@@ -75,7 +77,7 @@ class HttpConnection(Connection):
     """An outgoing HTTP connection. It raises ServiceError only if there is no response."""
 
     def request(self, method: str, path: str = "", **options: "Unpack[Options]") -> Response:
-        """Sends a request to a path below the connection's URL."""
+        """Sends a request to a path below the connection's URL, or to a link to there."""
         arguments = codec.given(method=method, path=path, **options)
         if "xml" in arguments:
             arguments["text"] = self._host("xml.format", {"value": arguments.pop("xml"), "declaration": True})

@@ -202,6 +202,10 @@ class SoapResponse:
     """SOAP headers by local name."""
     xml: str | None = dataclasses.field(default=None, metadata={"json": "xml"})
     """The response envelope, if the call used xml."""
+    http_headers: builtins.dict[str, str] | None = dataclasses.field(default=None, metadata={"json": "http_headers"})
+    """HTTP headers by lowercase name. Each cookie in set-cookie has its own line."""
+    warnings: builtins.list[str] | None = dataclasses.field(default=None, metadata={"json": "warnings"})
+    """The invalid characters that were repaired in the response."""
     attachments: builtins.list[SoapAttachment] | None = dataclasses.field(default=None, metadata={"json": "attachments"})
     """The MIME parts whose content is not in body or headers."""
 

@@ -40,7 +40,7 @@ export interface HttpOptions {
 export interface HttpRequest extends HttpOptions {
   /** Left out: GET without a body, POST with one. */
   method?: string;
-  /** Below the connection's URL; may have `{name}` parts. */
+  /** A path below the connection's URL, or a link to there. It may have `{name}` parts and a query. */
   path?: string;
 }
 
@@ -60,6 +60,8 @@ export interface HttpResponse {
   readonly base64?: string;
   /** The body if the request had `as: "blob"`; otherwise undefined. */
   readonly blob?: Blob;
+  /** The redirects that were followed, each with the method of the next request; undefined if there were none. */
+  readonly redirects?: readonly { readonly status: number; readonly location: string; readonly method: string }[];
   /** The body read as XML. */
   xml(options?: XmlOptions): any;
 }

@@ -10,6 +10,7 @@ export interface ResponseData {
   text?: string;
   base64?: string;
   blob?: Blob;
+  redirects?: NonNullable<HttpResponse["redirects"]>;
 }
 
 export class Response implements HttpResponse {
@@ -19,6 +20,7 @@ export class Response implements HttpResponse {
   readonly text?: string;
   readonly base64?: string;
   readonly blob?: Blob;
+  readonly redirects?: NonNullable<HttpResponse["redirects"]>;
 
   constructor(answer: ResponseData) {
     this.status = answer.status;
@@ -27,6 +29,7 @@ export class Response implements HttpResponse {
     if (answer.text !== undefined) this.text = answer.text;
     if (answer.base64 !== undefined) this.base64 = answer.base64;
     if (answer.blob !== undefined) this.blob = answer.blob;
+    if (answer.redirects !== undefined) this.redirects = answer.redirects;
   }
 
   get ok(): boolean {

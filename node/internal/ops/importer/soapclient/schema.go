@@ -104,6 +104,10 @@ func (c *schemas) define() bool {
 			c.defs[c.names[d]] = c.simple(d.t.Simple, d.dir)
 			continue
 		}
+		if d.t.Item != nil {
+			c.defs[c.names[d]] = listOf(c.content(d.t.Item.Type, d.t.Item.Name.Local, d.dir))
+			continue
+		}
 		var choices []any
 		if !d.t.Abstract || len(c.derived[d.t]) == 0 {
 			choices = append(choices, c.object(d.t, d.dir, false))

@@ -1,0 +1,65 @@
+package http
+
+import (
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+)
+
+// query is a query string whose parameters retain their order and encoding.
+type query []parameter
+
+type parameter struct {
+	name string // decoded
+	text string // as it is sent
+}
+
+// parseQuery escapes only the characters that a URL cannot contain.
+func parseQuery(raw string) (q query) {
+	if raw == "" {
+		return nil
+	}
+	var escaped strings.Builder
+	escapeLiteral(&escaped, raw, "?[]")
+	for text := range strings.SplitSeq(escaped.String(), "&") {
+		name, _, _ := strings.Cut(text, "=")
+		name, _ = url.QueryUnescape(name) // all escapes are valid now
+		q = append(q, parameter{name, text})
+	}
+	return q
+}
+
+// with replaces parameters by name; an empty list removes one.
+func (q query) with(values url.Values) query {
+	q = slices.DeleteFunc(slices.Clone(q), func(p parameter) bool { return values.Has(p.name) })
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		for _, value := range values[name] {
+			// Some OData servers do not decode the $ of their options.
+			q = append(q, parameter{name, strings.ReplaceAll(escapeQuery(name), "%24", "$") + "=" + escapeQuery(value)})
+		}
+	}
+	return q
+}
+
+// or appends the defaults whose names q lacks.
+func (q query) or(defaults query) query {
+	own := q
+	for _, d := range defaults {
+		if !slices.ContainsFunc(own, func(p parameter) bool { return p.name == d.name }) {
+			q = append(q, d)
+		}
+	}
+	return q
+}
+
+func (q query) String() string {
+	texts := make([]string, len(q))
+	for i, p := range q {
+		texts[i] = p.text
+	}
+	return strings.Join(texts, "&")
+}
+
+// escapeQuery writes a space as %20, because not every server decodes +.
+func escapeQuery(text string) string { return strings.ReplaceAll(url.QueryEscape(text), "+", "%20") }

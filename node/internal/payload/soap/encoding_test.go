@@ -1,0 +1,57 @@
+package soap_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"signalbox.internal/node/internal/payload/soap"
+	"signalbox.internal/odb"
+)
+
+const (
+	encodingNames = ` xmlns:c="http://schemas.xmlsoap.org/soap/encoding/" xmlns:x="http://www.w3.org/2001/XMLSchema" xmlns:n="urn:encoded"`
+	// multiRefs is laid out as Axis does it.
+	multiRefs = `<R><lines href="#0"/><extra href="#3"/></R>` +
+		`<multiRef id="0" c:root="0" i:type="c:Array" c:arrayType="n:Line[1]"><lines href="#1"/></multiRef>` +
+		`<multiRef id="1" c:root="0" i:type="n:Line"><sku i:type="c:string">A</sku><sizes i:type="n:Sizes"><sizes href="#2"/></sizes></multiRef>` +
+		`<multiRef id="2" i:type="x:int">7</multiRef><multiRef id="3" c:arrayType="x:int[2]"><a>1</a><b i:nil="1"/></multiRef>`
+)
+
+// encodedResponse returns the value of a response to the operation Repeat, or its error.
+func encodedResponse(client *soap.Client, body string) string {
+	m := soap.NewMessage([]byte(strings.Replace(envelope("", body), "<e:Body", "<e:Body"+encodingNames, 1)), "text/xml")
+	if _, err := m.ParseResponse(false); err != nil {
+		return err.Error()
+	}
+	value, _, err := client.Response(soap.Call{Operation: "Repeat"}, m)
+	if err != nil {
+		return err.Error()
+	}
+	return string(must(soap.JSON(value)))
+}
+
+func encodedClient() *soap.Client {
+	return must(soap.NewClient(&odb.SOAPClient{WSDL: string(must(os.ReadFile("../../../tests/soap/testdata/encoded.wsdl")))}))
+}
+
+func TestEncodedResponses(t *testing.T) {
+	client := encodedClient()
+	for body, want := range map[string]string{
+		multiRefs:                                     `{"lines":[{"sku":"A","sizes":[7]}],"extra":[1,null]}`,
+		`<R><lines c:offset="[2]"/></R>`:              "lines: partially transmitted arrays are not supported",
+		`<R><lines>text</lines></R>`:                  "lines: expected the items of an array",
+		`<R><lines><a c:position="[5]"/></lines></R>`: "lines: sparse arrays are not supported",
+	} {
+		if got := encodedResponse(client, body); !strings.HasPrefix(got, want) {
+			t.Errorf("%s:\n got %s\nwant %s", body, got, want)
+		}
+	}
+}
+
+func FuzzEncodedResponse(f *testing.F) {
+	client := encodedClient()
+	f.Add(multiRefs)
+	f.Add("<R><extra>\xf6&#x1B;<![CDATA[\x00]]></extra></R>")
+	f.Fuzz(func(_ *testing.T, body string) { encodedResponse(client, body) })
+}
