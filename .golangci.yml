@@ -71,6 +71,12 @@ linters:
           deny:
             - pkg: signalbox.internal/odb/sqldb
               desc: only node chooses how the ODB is stored; everyone else takes an interface in odb's words
+        pgp:
+          list-mode: lax
+          files: ["**", "!**/node/internal/platform/pgp/**"]
+          deny:
+            - pkg: github.com/ProtonMail/go-crypto
+              desc: only node/internal/platform/pgp reads and writes OpenPGP
         gossip:
           list-mode: lax
           files: ["**", "!**/cluster/**"]

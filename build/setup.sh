@@ -59,6 +59,7 @@ works() {
 	apache2-bin) command -v apache2 >/dev/null ;;
 	libapache2-mod-auth-gssapi) [ -f /usr/lib/apache2/modules/mod_auth_gssapi.so ] ;;
 	gss-ntlmssp) [ -d /usr/share/doc/gss-ntlmssp ] ;;
+	gnupg) command -v gpg >/dev/null && command -v gpg-agent >/dev/null ;;
 	php-cli) command -v php >/dev/null ;;
 	php-soap) php -r 'exit(class_exists("SoapClient") ? 0 : 1);' >/dev/null 2>&1 ;;
 	nsis) command -v makensis >/dev/null ;;

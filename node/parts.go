@@ -148,7 +148,7 @@ func (n *Node) openServices(context.Context) (err error) {
 		Commit: n.store.Apply, Announce: n.changed, Audit: func(e odb.AuditEntry) { n.audit.Add(e) },
 	})
 	n.onClose(n.topics.Close)
-	host, err := service.NewHost(n.topics.Operations(), zatoapi.Operations(n.topics), n.outgoing.Operations(), n.state.Operations(), fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)))
+	host, err := service.NewHost(n.topics.Operations(), zatoapi.Operations(n.topics), n.outgoing.Operations(), n.state.Operations(), n.security.Operations(), fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)))
 	if err != nil {
 		return err
 	}
@@ -202,7 +202,7 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 	}
 	n.intake, err = consumer.New(consumer.Config{
 		Node: n.cfg.Name, Invoker: n.invoker, Services: n.registry, Connections: n.outgoing, Topics: n.topics, Backlog: n.topics, Observer: n.recorder, Tracer: n.tracer, Log: n.log,
-		TempDir: filepath.Join(n.cfg.Dir, datadir.Spool), DeadLetters: n.letters, Leases: n.store, Cursors: n.durable, Now: n.clock.Now,
+		TempDir: filepath.Join(n.cfg.Dir, datadir.Spool), DeadLetters: n.letters, Leases: n.store, Cursors: n.durable, Now: n.clock.Now, PGP: n.security,
 		Members: func() ([]string, bool) { return n.roster.Names() }, NodeRemoved: func(name string) bool { return n.roster.Left(name) },
 		AcceptsWork: n.takesWork, Drain: n.cfg.DrainTimeout, BodyMemory: n.opts.Memory.Bodies / 2, NodeUp: func(name string) bool { return n.roster.IsUp(name) },
 	})

@@ -22,6 +22,8 @@ type ChannelSpec struct {
 
 	Async bool `json:"async" title:"Asynchronous" help:"Store the request in the ODB, respond with 202 and a message ID, and then call the service with retries. An Idempotency-Key header deduplicates requests. A TCP channel acknowledges each message once it is stored." when:"transport=http"`
 
+	PGP PGPRules `json:"pgp" title:"PGP" help:"Decrypts files and verifies their signatures before the service is called. The format follows from the file name without .pgp, .gpg or .asc." when:"transport=file" advanced:"true"`
+
 	Topic TopicSource `json:"topic" title:"Topic" help:"Which topic the channel subscribes to, and the limits of its backlog." when:"transport=topic" or:"async"`
 
 	AMQP AMQPSource `json:"amqp" title:"AMQP" help:"Which queue is consumed." when:"transport=amqp"`
@@ -125,6 +127,7 @@ func (s *ChannelSpec) Validate() Faults {
 	}
 	s.CSV.validate(&f)
 	s.validateRecords(&f)
+	s.validatePGP(&f)
 	s.validateTransport(&f)
 	s.validateTrack(&f)
 	s.validateZato(&f)

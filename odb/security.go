@@ -11,7 +11,7 @@ import (
 
 // SecuritySpec is a credential: a channel demands it or an outgoing presents it.
 type SecuritySpec struct {
-	Type     string `json:"type" title:"Type" help:"Authentication method. jwt and certificate apply only to incoming requests, and oauth2 and ntlm only to outgoing connections." enum:"basic,apikey,jwt,certificate,oauth2,ntlm" default:"basic"`
+	Type     string `json:"type" title:"Type" help:"Authentication method. jwt and certificate apply only to incoming requests, and oauth2 and ntlm only to outgoing connections. pgp holds keys for files and blobs." enum:"basic,apikey,jwt,certificate,oauth2,ntlm,pgp" default:"basic"`
 	Enabled  bool   `json:"enabled" title:"Enabled" help:"A disabled credential grants no access." default:"true"`
 	Username string `json:"username" title:"User" help:"User name for HTTP Basic or NTLM, where it can be DOMAIN\\user or user@domain. For an API key, the user name that services see." when:"type=basic,apikey,ntlm"`
 	Password Secret `json:"password" title:"Password" help:"Password for HTTP Basic or NTLM." when:"type=basic,ntlm" required:"true"`
@@ -56,6 +56,8 @@ type SecuritySpec struct {
 	TLS          TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate for token_url or jwks_url." when:"type=oauth2,jwt"`
 	Proxy        ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy for token_url or jwks_url." when:"type=oauth2,jwt" advanced:"true"`
 
+	PGP PGPKeys `json:"pgp" title:"PGP" help:"OpenPGP keys that file channels and services use by this definition's name." when:"type=pgp"`
+
 	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true"`
 
 	bindings
@@ -86,6 +88,8 @@ func (s *SecuritySpec) Validate() Faults {
 		s.TLS.rejectMode(&f, "the scheme of jwks_url decides whether TLS is used")
 	case "certificate":
 		s.validateCertificate(&f)
+	case "pgp":
+		s.PGP.validate(&f)
 	case "oauth2":
 		s.validateOAuth(&f)
 		s.TLS.rejectMode(&f, "the scheme of token_url decides whether TLS is used")

@@ -1,5 +1,6 @@
 // Derives a valid definition of every kind and type from the server's schemas.
 import { keyPair } from './pem.mjs'
+import { pgpKey } from './pgp.mjs'
 
 /** Every generated secret contains this word or is a private key. */
 export const marker = 'hush'
@@ -7,15 +8,16 @@ export const marker = 'hush'
 /** The values of one round of editing. `address` is the only host that a sample refers to. */
 export function valuesOf(round, address) {
   const secret = `${marker}-${round}-0123456789abcdef0123456789abcdef`
-  return { round, address, secret, ...keyPair(secret) }
+  return { round, address, secret, pgp: pgpKey(), ...keyPair(secret) }
 }
 
 /**
  * What validation requires but a schema cannot express. A key is a kind, a kind with its type, or the
  * pointer of a secret; its values apply where the field does. Add an entry if the server rejects a sample.
  */
-const hints = ({ address, secret, certificate, key, encryptedKey }) => ({
+const hints = ({ address, secret, certificate, key, encryptedKey, pgp }) => ({
   '/password': { '/username': 'ann' },
+  '/pgp/private_key': { '/pgp/private_key': pgp },
   '/proxy/password': { '/proxy/url': `http://${address}`, '/proxy/username': 'ann' },
   '/sftp/private_key': { '/sftp/private_key': encryptedKey },
   '/tls/key': { '/tls/cert': certificate, '/tls/key': key },

@@ -6,6 +6,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/odb"
 )
@@ -104,6 +105,11 @@ func (a *API) seal(kind, name string, spec, current odb.Spec) error {
 	if s, ok := spec.(*odb.UserConfigSpec); ok {
 		if err := engine.CheckUserConfig(s.Content.Clear()); err != nil {
 			return err
+		}
+	}
+	if s, ok := spec.(*odb.SecuritySpec); ok {
+		if err := security.CheckPGP(s); err != nil {
+			return odb.Errorf(odb.Invalid, "check", kind+"/"+name, "%w", err)
 		}
 	}
 	if err := project.RetainSecrets(kind, name, spec, current); err != nil {

@@ -18,6 +18,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/payload/fileops"
+	"signalbox.internal/node/internal/platform/pgp"
 	"signalbox.internal/node/internal/runtime/state"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/sdk/python"
@@ -27,7 +28,7 @@ import (
 
 func TestEveryOperationHasAPythonBinding(t *testing.T) {
 	t.Parallel()
-	host, err := service.NewHost(state.New(state.Config{}).Operations(), fileops.Operations(""))
+	host, err := service.NewHost(state.New(state.Config{}).Operations(), fileops.Operations(""), pgp.FakeOperations())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,9 +8,11 @@ package sdktest
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"testing"
 
 	"signalbox.internal/node/internal/payload/fileops"
+	"signalbox.internal/node/internal/platform/pgp"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 )
@@ -31,14 +33,16 @@ type Kit struct {
 }
 
 // New returns a kit with these services and nothing else; what they use beyond
-// the built-in library must be in fakes.
+// the built-in library must be in fakes. PGP works without keys: any name is one.
 func New(t testing.TB, fakes Fakes, services ...service.Service) *Kit {
 	t.Helper()
 	p, err := service.Prepare(service.Compiled("under test", services...))
 	if err != nil {
 		t.Fatalf("prepare services: %v", err)
 	}
-	host, err := service.NewHost(fakes, fileops.Operations(""))
+	ops := pgp.FakeOperations()
+	maps.Copy(ops, fakes)
+	host, err := service.NewHost(ops, fileops.Operations(""))
 	if err != nil {
 		t.Fatalf("set up fakes: %v", err)
 	}

@@ -47,6 +47,8 @@ export type { Base64Options } from "./src/library/encoding";
 export { hash, hmac, random, uuid } from "./src/library/hash";
 export type { HashAlgorithm, HmacAlgorithm } from "./src/library/hash";
 export { json } from "./src/library/json";
+export { pgp } from "./src/library/pgp";
+export type { PgpInfo, PgpKeys, PgpSigner } from "./src/library/pgp";
 export { template } from "./src/library/template";
 export type { TemplateOptions } from "./src/library/template";
 export { hl7 } from "./src/library/hl7";

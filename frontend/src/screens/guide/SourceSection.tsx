@@ -34,7 +34,7 @@ export function SourceSection({ form, mapped = false }: { form: Form; mapped?: b
 
 function EndpointFields({ form }: { form: Form }) {
   const { choices, existing, errors, set } = form
-  const credentials = ofKind(existing, 'security').filter((one) => !['oauth2', 'ntlm'].includes(String(getAt(one.spec, ['type'])))).map((one) => one.name)
+  const credentials = ofKind(existing, 'security').filter((one) => !['oauth2', 'ntlm', 'pgp'].includes(String(getAt(one.spec, ['type'])))).map((one) => one.name)
   return (
     <>
       <div className="guide-fields">

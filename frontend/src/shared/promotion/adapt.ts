@@ -35,7 +35,7 @@ export interface Adapted {
 const connecting = new Set(['outgoing', 'security', 'notifier', 'redis', 'monitoring', 'certificate'])
 const addressFields = new Set([
   'url', 'host', 'port', 'addresses', 'brokers', 'fallback_hosts', 'master', 'endpoint', 'region', 'proxy', 'token_url', 'jwks_url', 'issuer', 'audience',
-  'allow', 'token_allow', 'jwks_allow', 'host_key', 'server_name', 'ca', 'cert', 'certificate', 'public_keys',
+  'allow', 'token_allow', 'jwks_allow', 'host_key', 'server_name', 'ca', 'cert', 'certificate', 'public_keys', 'public_key',
   'database', 'vhost', 'bucket', 'root', 'base_dn', 'username', 'user', 'sentinel_user', 'client_id',
 ])
 

@@ -33,6 +33,7 @@ type credential struct {
 	present  string    // value of the header that presents it; of basic and apikey
 	jwt      *tokens   // of jwt
 	client   *clients  // of certificate
+	pgp      *pgpKeys  // of pgp
 }
 
 // usable reports whether the credential may open anything.

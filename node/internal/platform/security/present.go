@@ -39,6 +39,8 @@ func (m *Manager) presentable(name string) (*credential, error) {
 	switch {
 	case c == nil:
 		return nil, fmt.Errorf("present credentials: security definition %q not found", name)
+	case c.kind.name == "pgp":
+		return nil, fmt.Errorf("present credentials: security/%s holds PGP keys, which are for a channel's pgp settings and for services", name)
 	case !c.kind.outgoing:
 		return nil, fmt.Errorf("present credentials: security/%s has type %s, which works only for incoming requests; use basic, apikey, oauth2 or ntlm", name, c.kind.name)
 	case !c.enabled:

@@ -73,6 +73,7 @@ var securityTypes = []*securityType{
 	},
 	{name: "oauth2", outgoing: true}, // package oauth obtains and presents its tokens
 	{name: ntlmType, outgoing: true, load: loadNTLM},
+	{name: "pgp", load: loadPGP},
 }
 
 // typeOf returns the entry of a type. That of an unknown type fails to load.

@@ -12,6 +12,7 @@ import (
 
 	"signalbox.internal/node/internal/connector/sql"
 	"signalbox.internal/node/internal/payload/fileops"
+	"signalbox.internal/node/internal/platform/pgp"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -84,6 +85,7 @@ func (h *TestHost) Run(ctx context.Context, op string, args []byte) ([]byte, err
 	}
 	onBlobs := service.BlobOperations()
 	maps.Copy(onBlobs, fileops.Operations(""))
+	maps.Copy(onBlobs, pgp.FakeOperations())
 	if run, ok := onBlobs[op]; ok {
 		result, err := run(ctx, &service.Call{Blobs: h.Blobs}, args)
 		if err != nil {

@@ -69,6 +69,8 @@ func (l *Log) correctionOf(t *actionTarget, req actionRequest, out *api.Resent) 
 	err := checkResendable(t.record, t.input)
 	isBody := t.summary.Service == ""
 	switch reason, _ := errors.AsType[notResendableError](err); {
+	case l.usesPGP(t):
+		return nil, errors.New("it cannot be corrected: its channel checks each file with PGP; ask the sender for a corrected file")
 	case l.isBatched(t):
 		return nil, errors.New("its channel processes files in batches; edit the file in the failed folder, then resend it")
 	case err != nil:

@@ -92,6 +92,8 @@ func (l *Log) prepareResend(ctx context.Context, t *actionTarget, cid string) (*
 		return r, errRetrying
 	case needsSource && t.skipReason() == "":
 		return r, errors.New("its source no longer has it among the failed messages: it was moved or removed; discard the message if it needs no further action")
+	case l.usesPGP(t):
+		return r, errors.New("its channel checks each file with PGP, and the source no longer has this one; to repeat it, copy it into the watched folder again")
 	case needsSource && (len(t.input) == 0 || string(t.input) == "null" || cx.Meta == nil): // without an input the service reads the source
 		return r, errors.New("its source no longer has it, and no complete copy is stored; to repeat a file, copy it into the watched folder again")
 	case needsSource:
@@ -105,6 +107,13 @@ func (l *Log) prepareResend(ctx context.Context, t *actionTarget, cid string) (*
 		r.warnings = append(r.warnings, warning)
 	}
 	return r, err
+}
+
+// usesPGP reports whether the channel of t decrypts or verifies its files. A stored or edited input
+// would then reach the service without those checks.
+func (l *Log) usesPGP(t *actionTarget) bool {
+	spec, ok := l.cfg.Sender.channel(t.record)
+	return ok && spec.PGP.Enabled()
 }
 
 // notResendableError says why the log does not hold enough of a message to resend it. Only the original sender

@@ -255,6 +255,8 @@ func (b *batchCalls) advance() bool {
 	return !s.info.Last
 }
 
+func (b *batchCalls) storable() *connector.Delivery { return b.delivery }
+
 // close closes the file and its journal, and removes the file from the progress list.
 func (b *batchCalls) close() {
 	if b.reader != nil {

@@ -28,13 +28,23 @@ type callSequence interface {
 	addLocation(callErr *service.Error) *service.Error
 	// advance records that the current call succeeded, and reports whether another follows.
 	advance() bool
+	// storable returns the delivery whose body the message log may store if fillInput fails; nil if none.
+	storable() *connector.Delivery
 	// close must be called before the delivery is settled.
 	close()
 }
 
-// newCallSequence returns the service calls for a delivery: one per batch for a file on a channel with
-// file.batch, otherwise a single call.
+// newCallSequence returns the service calls for a delivery. Every attempt and resend uses it, so none
+// can omit the channel's PGP checks.
 func (cr *channelRunner) newCallSequence(d *connector.Delivery) callSequence {
+	if cr.channel.S.PGP.Enabled() {
+		return &pgpCalls{channelRunner: cr, delivery: d}
+	}
+	return cr.newPlainSequence(d)
+}
+
+// newPlainSequence returns one call per batch for a file on a channel with file.batch, otherwise a single call.
+func (cr *channelRunner) newPlainSequence(d *connector.Delivery) callSequence {
 	if d.Stream != nil && d.Fault == nil && cr.channel.S.File.Batch > 0 {
 		return &batchCalls{channelRunner: cr, delivery: d}
 	}
@@ -49,6 +59,7 @@ type singleCall struct {
 
 func (singleCall) addLocation(callErr *service.Error) *service.Error { return callErr }
 func (singleCall) advance() bool                                     { return false }
+func (s singleCall) storable() *connector.Delivery                   { return s.delivery }
 func (singleCall) close()                                            {}
 
 // prepareCall implements [callSequence]. It returns the size to pass to [Manager.reserveMemory]: the length of

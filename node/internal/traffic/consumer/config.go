@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/pgp"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -75,6 +76,7 @@ type Config struct {
 	// DeadLetters is required by all sources that cannot store their own failed messages (see
 	// [connector.Keeper]).
 	DeadLetters DeadLetters
+	PGP         pgp.Keyring // required by channels with pgp.decrypt or pgp.verify
 	Observer    Observer
 	Tracer      *trace.Tracer // records attempts; nil records none
 	// Now is the cluster's clock, for all times that are stored or reported; nil means time.Now.

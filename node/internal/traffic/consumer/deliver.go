@@ -244,7 +244,9 @@ func (p *processor) attempt(ctx context.Context) {
 		p.observer().ChannelEnd(p.channel.Name, p.callErr.HTTPStatus(), 0, sizeOf(d), 0)
 		if exchange != nil {
 			exchange.Fault, exchange.Status = p.callErr.Fault(), p.callErr.HTTPStatus()
-			exchange.Input, exchange.InputType = d.Body, cmp.Or(d.Type, "application/octet-stream")
+			if stored := p.sequence.storable(); stored != nil {
+				exchange.Input, exchange.InputType = stored.Body, cmp.Or(stored.Type, "application/octet-stream")
+			}
 		}
 	}
 	if p.callErr == nil {

@@ -77,6 +77,26 @@ class File:
 
 
 @dataclass
+class PgpSigner:
+    """A verified signature."""
+
+    key: str
+    """The name of the security definition."""
+    fingerprint: str
+    time: datetime
+    """By the signer's clock."""
+
+
+@dataclass
+class Pgp:
+    """The result of the checks, on a file channel with `pgp.decrypt` or `pgp.verify`."""
+
+    name: str
+    """The file name without .pgp, .gpg or .asc."""
+    signer: PgpSigner | None = None
+
+
+@dataclass
 class Batch:
     """The position of the input in its file, on a channel with `file.batch`."""
 
@@ -124,6 +144,7 @@ class Message(Metadata):
     imap: Imap | None = None
     sql: SqlRow | None = None
     websocket: WebSocket | None = None
+    pgp: Pgp | None = None
 
 
 @dataclass

@@ -13,6 +13,7 @@ from .containers import eml as eml
 from .containers import xlsx as xlsx
 from .containers import zip as zip
 from .host import run
+from .openpgp import pgp as pgp
 from .scalars import parse_datetime
 
 Data = str | bytes

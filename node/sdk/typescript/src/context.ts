@@ -1,6 +1,7 @@
 import type { AmqpInfo, KafkaInfo } from "./brokers";
 import type { Blob } from "./blob";
 import type { HttpConnection } from "./connection";
+import type { PgpInfo } from "./library/pgp";
 import type { Operated } from "./operations";
 import type { Parallel } from "./parallel";
 import type { Service } from "./service";
@@ -67,6 +68,8 @@ export interface MessageInfo extends Metadata {
   readonly file?: { readonly name: string; readonly path: string; readonly size: number; readonly modified: string };
   /** The position of the input in its file, on a channel with `file.batch`. */
   readonly batch?: BatchInfo;
+  /** The result of the checks, on a file channel with `pgp.decrypt` or `pgp.verify`. */
+  readonly pgp?: PgpInfo;
   /** How the message was published, on a topic channel. */
   readonly topic?: TopicInfo;
   /** The properties and headers, on an AMQP channel. */

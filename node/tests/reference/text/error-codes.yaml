@@ -175,6 +175,21 @@
     - code: worker_failed
       status: [500, 503]
       meaning: The Python worker process crashed, exited or could not load its package. The call may have run in part and is not repeated. The next call starts a new worker.
+    - code: pgp_invalid
+      status: [400]
+      meaning: A file or blob is not a [PGP](../guides/pgp.md) message, is truncated or modified, or has other data after the message.
+    - code: pgp_key
+      status: [500]
+      meaning: A security definition that is named as a PGP key is missing, disabled or cannot be loaded, or has no valid key for the operation.
+    - code: pgp_recipient
+      status: [400]
+      meaning: The PGP message is not encrypted for any of the named keys.
+    - code: pgp_signature
+      status: [400]
+      meaning: The PGP message has no valid signature by one of the named keys, or that key is expired, revoked or weak.
+    - code: pgp_unprotected
+      status: [400]
+      meaning: The PGP message is not encrypted, or has no integrity protection. The sender must change their settings.
     - code: service_busy
       status: [503]
       meaning: The service has reached its `max_in_flight` limit, or the node has no capacity for another call. Retry later.

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/payload/fileops"
+	"signalbox.internal/node/internal/platform/pgp"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/internal/runtime/state"
 	"signalbox.internal/node/internal/traffic/topics"
@@ -33,6 +34,7 @@ func TestWrappers(t *testing.T) {
 		t.Fatal(err)
 	}
 	offered := slices.Concat(host.Names(), outgoingOperations(), ofEngine, slices.Collect(maps.Keys(fileops.Operations(""))),
+		slices.Collect(maps.Keys(pgp.FakeOperations())),
 		slices.Collect(maps.Keys(state.New(state.Config{}).Operations())), slices.Collect(maps.Keys(new(topics.Manager).Operations())))
 	used := usedOperations(t)
 	for _, op := range offered {

@@ -161,6 +161,17 @@ class Kit(unittest.TestCase):
         self.assertEqual((mail.from_.address, mail.attachments[0].blob.read()), ("a@example.com", b"1,2"))
         self.fails("eml.invalid", lambda: lib.eml.parse(b"%PDF"))
 
+    def test_pgp(self):
+        message = lib.pgp.encrypt(Blob.of("a;b", name="a.csv"), to="us", sign="bank")
+        opened = lib.pgp.decrypt(message, keys=["old", "us"], verify="bank")
+        self.assertEqual((opened.blob.name, opened.blob.text(), opened.signer.key), ("a.csv", "a;b", "bank"))
+        self.assertIsNone(lib.pgp.decrypt(message, keys="us").signer)
+        self.fails("pgp_signature", lambda: lib.pgp.decrypt(message, keys="us", verify="other"))
+        self.fails("invalid_arguments", lambda: lib.pgp.decrypt(message, keys="us", verify=[]))
+        self.assertEqual(lib.pgp.verify(opened.blob, keys="us", signature=lib.pgp.sign(opened.blob, key="us")).signer.key, "us")
+        ctx = FakeContext(message={"pgp": {"name": "a.csv", "signer": {"key": "bank", "fingerprint": "AB", "time": "2026-01-01T00:00:00Z"}}})
+        self.assertEqual(ctx.message.pgp.signer.time.year, 2026)
+
     def test_library(self):
         for got, want in [
             (lib.xml.parse(lib.xml.format({"a": {"b": "1"}})), {"a": {"b": "1"}}),
