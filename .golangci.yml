@@ -119,6 +119,8 @@ linters:
               desc: protocol clients belong in node/internal/connector
             - pkg: github.com/eclipse/paho
               desc: protocol clients belong in node/internal/connector
+            - pkg: github.com/cloudsoda/go-smb2
+              desc: protocol clients belong in node/internal/connector
             - pkg: github.com/minio/minio-go
               desc: protocol clients belong in node/internal/connector
         desktop:

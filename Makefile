@@ -32,7 +32,7 @@ H2SPEC    := $(CURDIR)/.tools/h2spec-$(H2SPEC_VERSION)/h2spec
 # What the integration, chaos and bench tiers install.
 SERVERS := curl haproxy postgresql pgbouncer mariadb-server redis-server default-jdk-headless libh2-java iproute2 iptables strace python3-lxml python3-sqlalchemy \
 	python3-pytest python3-pydantic python3-numpy python3-hl7 gnupg \
-	rabbitmq-server mosquitto mosquitto-clients openssh-server vsftpd dovecot-imapd slapd python3-zeep php-soap php-cli umoci oathtool zbar-tools
+	rabbitmq-server mosquitto mosquitto-clients openssh-server vsftpd samba smbclient dovecot-imapd slapd python3-zeep php-soap php-cli umoci oathtool zbar-tools
 # What only the chaos tier installs.
 CHAOS_SERVERS := kcat samba-ad-dc samba-ad-provision
 DESKTOP := gcc nodejs npm pkg-config libgtk-3-dev libwebkit2gtk-4.1-dev xvfb openbox xdotool imagemagick dbus fonts-dejavu-core

@@ -51,6 +51,7 @@ works() {
 	chromium) command -v "${CHROMIUM:-chromium}" >/dev/null || command -v chromium-headless-shell >/dev/null || command -v chromium-browser >/dev/null || command -v google-chrome >/dev/null ;;
 	default-jdk-headless) command -v javac >/dev/null ;;
 	libh2-java) [ -f /usr/share/java/h2.jar ] ;;
+	samba) command -v smbd >/dev/null ;;
 	openssh-server) command -v sshd >/dev/null ;;
 	mosquitto-clients) command -v mosquitto_pub >/dev/null ;;
 	dovecot-imapd) command -v dovecot >/dev/null ;;

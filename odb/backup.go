@@ -9,7 +9,7 @@ import (
 
 // BackupSpec schedules backups of the cluster to a file connection.
 type BackupSpec struct {
-	Connection  string `json:"connection" title:"Connection" help:"The outgoing connection that stores the files: a folder, SFTP, FTP or S3. It must allow listing, reading, writing and deleting." ref:"outgoing" required:"true"`
+	Connection  string `json:"connection" title:"Connection" help:"The outgoing connection that stores the files: a folder, SFTP, FTP, SMB or S3. It must allow listing, reading, writing and deleting." ref:"outgoing" required:"true"`
 	Path        string `json:"path" title:"Folder" help:"Folder for the files, relative to the connection's folder. It is created if necessary." example:"signalbox/nightly"`
 	Cron        string `json:"cron" title:"Cron" help:"When to back up: a cron expression, or a shortcut such as @daily." default:"0 3 * * *"`
 	Zone        string `json:"zone" title:"Time zone" help:"IANA time zone name." default:"UTC" example:"Europe/Warsaw"`

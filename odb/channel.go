@@ -17,7 +17,7 @@ type ChannelSpec struct {
 	Enabled    bool      `json:"enabled" title:"Enabled" help:"A disabled channel accepts no messages and responds as if it did not exist." default:"true"`
 	Method     string    `json:"method" title:"Method" help:"HTTP method; ANY matches all methods." enum:"GET,POST,PUT,PATCH,DELETE,OPTIONS,ANY" default:"GET" when:"transport=http"`
 	Path       string    `json:"path" title:"Path" help:"URL path. {name} matches one segment, and a trailing {name...} matches the rest of the path. The most specific pattern wins." required:"true" example:"/orders/{id}" when:"transport=http"`
-	Connection string    `json:"connection" title:"Connection" help:"The outgoing connection that messages are read from. Its type must match the transport; file channels accept folder, sftp, ftp and s3." ref:"outgoing" required:"true" when:"transport=file,amqp,mqtt,kafka,sql,imap,websocket"`
+	Connection string    `json:"connection" title:"Connection" help:"The outgoing connection that messages are read from. Its type must match the transport; file channels accept folder, sftp, ftp, smb and s3." ref:"outgoing" required:"true" when:"transport=file,amqp,mqtt,kafka,sql,imap,websocket"`
 	File       FileRules `json:"file" title:"Files" help:"Which files are picked up, when, and what happens to them afterwards." when:"transport=file"`
 
 	Async bool `json:"async" title:"Asynchronous" help:"Store the request in the ODB, respond with 202 and a message ID, and then call the service with retries. An Idempotency-Key header deduplicates requests. A TCP channel acknowledges each message once it is stored." when:"transport=http"`

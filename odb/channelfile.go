@@ -17,6 +17,8 @@ type FileRules struct {
 
 	DoneFile string `json:"done_file" title:"Marker file" help:"Pick up a file only when this marker file exists next to it. {name} stands for the file's name, and {stem} for its name without the extension. The marker is deleted afterwards, unless after is keep." example:"{name}.done" advanced:"true"`
 
+	InPlace bool `json:"in_place" title:"Process in place" help:"For servers that permit only downloading and deleting. Requires after=delete. The channel creates no folders and renames nothing: one node polls, failed files stay where they are, and the ODB records failures and progress." advanced:"true"`
+
 	Batch      int    `json:"batch" title:"Batch size" help:"Stream each file to the service as lists of at most this many records, also from gzip or zip. max_body then limits one batch. 0 passes the whole file in one call." min:"0" max:"100000" example:"1000"`
 	BadRecords string `json:"bad_records" title:"Bad records" help:"What happens to a record of a batch that cannot be read or does not match the service's input schema. fail: the file fails; reject: the record is written to a CSV file in the rejected folder and the others are processed." enum:"fail,reject" default:"fail" advanced:"true"`
 	MaxSize    Size   `json:"max_size" title:"Max file size" help:"Largest file that is streamed in batches or passed as a blob. It applies before and after decompression." default:"10GiB" advanced:"true"`
@@ -58,6 +60,12 @@ func (r *FileRules) Validate() Faults {
 	}
 	if r.After == "keep" && r.BadRecords == "reject" {
 		f.Add("/bad_records", "cannot be reject with file.after=keep, because the report is written to the folder")
+	}
+	if r.InPlace && r.After != "delete" {
+		f.Add("/in_place", "requires file.after=delete")
+	}
+	if r.InPlace && r.BadRecords == "reject" {
+		f.Add("/bad_records", "cannot be reject with file.in_place, because the report is written to the folder")
 	}
 	needsBatch := func(field string, set bool) {
 		if set && r.Batch == 0 {

@@ -22,7 +22,7 @@ type OutgoingSpec struct {
 	RetryThrottled bool              `json:"retry_throttled" title:"Retry when throttled" help:"Also retry after a 429 response, whatever the method, once its Retry-After time has passed." when:"type=http" advanced:"true"`
 	Breaker        BreakerRules      `json:"breaker" title:"Circuit breaker" help:"Suspends calls to a remote system that keeps failing." when:"type=http" advanced:"true"`
 	TLS            TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate settings." when:"type=http,sql,amqp,mqtt,kafka,ftp,s3,smtp,imap,ldap,redis,websocket" show:"driver!=sqlite"`
-	Proxy          ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy through which requests are sent." when:"type=http,websocket" advanced:"true"`
+	Proxy          ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy through which requests are sent." when:"type=http,websocket,sftp,s3" advanced:"true"`
 	FollowRedirect bool              `json:"follow_redirects" title:"Follow redirects" help:"Follow up to 10 redirects within the same origin (scheme, host and port). Otherwise the redirect is returned as the response." when:"type=http" advanced:"true"`
 	Cookies        bool              `json:"cookies" title:"Retain cookies" help:"Store the server's cookies in memory and send them with later requests. All calls on a node share them, except those that set a Cookie header." when:"type=http" advanced:"true"`
 	MaxAnswer      Size              `json:"max_answer" title:"Max response size" help:"A larger response causes an error." when:"type=http" default:"10MiB" advanced:"true"`
@@ -56,6 +56,8 @@ type OutgoingSpec struct {
 	FTP FTPConnection `json:"ftp" title:"FTP" help:"Settings of an FTP connection." when:"type=ftp"`
 
 	S3 S3Connection `json:"s3" title:"S3" help:"Settings of an S3 connection." when:"type=s3"`
+
+	Upload UploadRules `json:"upload" title:"Uploads" help:"How files are written to the server." when:"type=sftp,ftp,s3" advanced:"true"`
 
 	SMTP SMTPConnection `json:"smtp" title:"SMTP" help:"Settings of an SMTP connection." when:"type=smtp"`
 

@@ -6,8 +6,12 @@ import "strings"
 type S3Connection struct {
 	Bucket    string `json:"bucket" title:"Bucket" help:"Name of an existing bucket." required:"true" example:"orders"`
 	Prefix    string `json:"prefix" title:"Prefix" help:"Folder in the bucket that all paths are relative to. By default, the whole bucket." example:"partners/acme"`
-	Region    string `json:"region" title:"Region" help:"Region of the bucket, which requests are signed for." default:"us-east-1"`
+	Region    string `json:"region" title:"Region" help:"Region of the bucket, which requests are signed for. An Amazon host that names a region overrides the default." default:"us-east-1"`
 	PathStyle bool   `json:"path_style" title:"Path-style addressing" help:"Address the bucket as HOST/BUCKET. Otherwise it is addressed as BUCKET.HOST." default:"true" advanced:"true"`
+
+	SessionToken Secret `json:"session_token" title:"Session token" help:"The session token of temporary credentials." advanced:"true"`
+	Encryption   string `json:"encryption" title:"Server-side encryption" help:"The encryption that writes and moves request. bucket: none, so the bucket's default applies; s3: with keys that S3 manages (SSE-S3); kms: with a KMS key (SSE-KMS)." enum:"bucket,s3,kms" default:"bucket" advanced:"true"`
+	KMSKey       string `json:"kms_key" title:"KMS key" help:"ID or ARN of the key for encryption with KMS. By default, the account's key for S3." advanced:"true"`
 }
 
 func (s *OutgoingSpec) validateS3(f *Faults) {
@@ -18,6 +22,18 @@ func (s *OutgoingSpec) validateS3(f *Faults) {
 	}
 	if s.S3.Region == "" || strings.ContainsAny(s.S3.Region, "/, \t\r\n") {
 		f.Add("/s3/region", "must be a region such as us-east-1, got %q", s.S3.Region)
+	}
+	if s.S3.KMSKey != "" && s.S3.Encryption != "kms" {
+		f.Add("/s3/kms_key", "requires s3.encryption=kms")
+	}
+	if strings.ContainsAny(s.S3.KMSKey, "\x00 \t\r\n") {
+		f.Add("/s3/kms_key", "must be a key ID or ARN without spaces")
+	}
+	if s.Upload.TemporaryName != "" {
+		f.Add("/upload/temporary_name", "cannot be used with S3, where an object appears only when it is complete")
+	}
+	if s.Username == "" && !s.S3.SessionToken.IsZero() {
+		f.Add("/s3/session_token", "requires username and password, the access key that it belongs to")
 	}
 	if s.Username == "" && !s.Password.IsZero() {
 		f.Add("/username", "is required with a secret access key; set it to the access key ID")

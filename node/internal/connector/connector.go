@@ -79,6 +79,9 @@ type Host interface {
 	// UseProxy routes a transport through the proxy of the definition, if it has one.
 	UseProxy(t *http.Transport) error
 
+	// Tunnel is Dial for TCP through the proxy of the definition, if it has one; see [Tunneled].
+	Tunnel(ctx context.Context, address string) (net.Conn, error)
+
 	// Retain keeps the link open for a session, such as a transaction, until release is called
 	// once. Operations that name the session ([Continued]) reach this link even after its
 	// definition is changed or deleted. id must be unique on the node. When the node stops,

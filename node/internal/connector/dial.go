@@ -69,6 +69,16 @@ func DialTCP(ctx context.Context, h Host, address string) (net.Conn, error) {
 	return conn, AtStep(StepTCP, err)
 }
 
+// Tunneled returns a host for [Dial] and [DialTCP] that connects through the definition's proxy.
+func Tunneled(h Host) Host { return tunneled{h} }
+
+type tunneled struct{ Host }
+
+// Dial implements [Host].
+func (h tunneled) Dial(ctx context.Context, _, address string) (net.Conn, error) {
+	return h.Tunnel(ctx, address)
+}
+
 // TLSConfig returns the TLS settings of a definition for a server at address.
 func TLSConfig(h Host, spec *odb.OutgoingSpec, address string) (*tls.Config, error) {
 	config, err := h.TLS(spec.TLS)

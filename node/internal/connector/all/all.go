@@ -21,6 +21,7 @@ import (
 	"signalbox.internal/node/internal/connector/redis"
 	"signalbox.internal/node/internal/connector/s3"
 	"signalbox.internal/node/internal/connector/sftp"
+	"signalbox.internal/node/internal/connector/smb"
 	"signalbox.internal/node/internal/connector/smtp"
 	"signalbox.internal/node/internal/connector/sql"
 	"signalbox.internal/node/internal/connector/tcp"
@@ -63,6 +64,7 @@ func Connectors(cfg Config) []connector.Connector {
 		folder.Connector{Own: cfg.Files, Roots: cfg.FileRoots, Node: cfg.Node},
 		sftp.Connector{Spool: cfg.Spool},
 		ftp.Connector{Spool: cfg.Spool},
+		smb.Connector{Spool: cfg.Spool},
 		s3.Connector{Spool: cfg.Spool},
 		websocket.Connector{},
 		tcp.New(tcp.Config{Listen: cfg.Listen, TLS: cfg.TLS, Registerer: cfg.Registerer, Log: cfg.Log}),

@@ -183,7 +183,7 @@ func (p *poller) wantsCopy(size int64) bool {
 		return false
 	case p.spec.Body == "none" || !p.streams():
 		return true
-	case ReadOnly(p.spec): // download-once servers are usually read-only
+	case Tracked(p.spec): // download-once servers are usually read-only
 		return p.downloads.copies(size, math.MaxInt64)
 	}
 	return p.downloads.copies(size, maxCopied)

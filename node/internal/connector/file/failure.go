@@ -23,6 +23,23 @@ const (
 	reasonOther   = "failed"
 )
 
+// Denied returns an fs.ErrPermission whose message quotes a server. reply must contain no
+// credential, and can be empty.
+func Denied(reply string) error { return deniedError(reply) }
+
+type deniedError string
+
+// Error implements error.
+func (e deniedError) Error() string {
+	if e == "" {
+		return fs.ErrPermission.Error()
+	}
+	return fmt.Sprintf("%v (the server responded: %s)", fs.ErrPermission, string(e))
+}
+
+// Unwrap returns fs.ErrPermission.
+func (deniedError) Unwrap() error { return fs.ErrPermission }
+
 // failure makes the error that a service sees out of what a [System] said.
 func failure(ctx context.Context, connection, verb, name string, err error) error {
 	if seen, ok := errors.AsType[*connector.Seen](err); ok {
@@ -36,7 +53,11 @@ func failure(ctx context.Context, connection, verb, name string, err error) erro
 
 // refused is the error of a file; the connection is as it should be.
 func refused(connection, verb, name string, err error) error {
+	step, atStep := errors.AsType[*stepError](err)
 	reason, why := reasonOther, err.Error()
+	if atStep {
+		why = step.err.Error()
+	}
 	if in, ok := errors.AsType[*fs.PathError](err); ok { // without the path on the disk
 		why = in.Err.Error()
 	}
@@ -45,8 +66,13 @@ func refused(connection, verb, name string, err error) error {
 		reason, why = reasonMissing, "it does not exist"
 	case errors.Is(err, fs.ErrExist):
 		reason, why = reasonExists, "it already exists"
+	case errors.As(err, new(deniedError)):
+		reason = reasonDenied
 	case errors.Is(err, fs.ErrPermission):
 		reason, why = reasonDenied, "permission denied"
+	}
+	if atStep {
+		why = step.describe(why)
 	}
 	return &connector.Seen{Err: &service.Error{
 		Code: codeFile, Status: http.StatusInternalServerError, Cause: err,

@@ -42,9 +42,10 @@ func isODBError(err error) bool { return errors.As(err, new(odbError)) }
 type outcome struct {
 	ID      string             `json:"id"` // has the file's name, size and time
 	Failure *connector.Failure `json:"failure,omitempty"`
+	Delete  bool               `json:"delete,omitempty"` // the file must still be deleted
 }
 
-// ledger is the cursor of a read-only channel, with a copy in memory.
+// ledger is the cursor of a [tracker], with a copy in memory.
 type ledger struct {
 	cursor  connector.Cursor
 	removes atomic.Bool // the server has removed the last file after its download
@@ -105,7 +106,7 @@ func (l *ledger) save(ctx context.Context, entries map[string][]byte) error {
 // outcome returns the outcome of a message; false if it has none.
 func (l *ledger) outcome(id string) (outcome, bool) {
 	if r, ok := l.retainedFile(id); ok {
-		return outcome{id, r.Failure}, !r.waiting()
+		return outcome{ID: id, Failure: r.Failure}, !r.waiting()
 	}
 	o := l.fileOutcome(ledgerKey(filePrefix, originalName(id)))
 	return o, o.ID == id && id != ""
@@ -161,7 +162,11 @@ func (l *ledger) failures() (all []connector.Failure) {
 // prune deletes the outcomes of files that are not in the listing, and the journals that no
 // listed file can continue.
 func (l *ledger) prune(ctx context.Context, listing []Info) error {
-	for keys := range slices.Chunk(l.obsolete(listing), maxDeletes) {
+	return l.drop(ctx, l.obsolete(listing))
+}
+
+func (l *ledger) drop(ctx context.Context, all []string) error {
+	for keys := range slices.Chunk(all, maxDeletes) {
 		entries := make(map[string][]byte, len(keys))
 		for _, key := range keys {
 			entries[key] = nil

@@ -14,7 +14,7 @@ import (
 type marker struct {
 	prefix, suffix string
 	stem           bool // the file's extension is not part of the marker's name
-	kept           bool // markers are never deleted, so one can belong to an earlier version of its file
+	kept           bool // a marker is not deleted when its file is claimed, so it can belong to an earlier version of its file
 }
 
 func parseMarker(template string, kept bool) marker {
@@ -87,7 +87,7 @@ func (m markers) ready(f Info) bool {
 
 // dropMarker deletes a marker once all of its files have left the folder, so that it cannot
 // release a later file with the same name.
-func (p *picker) dropMarker(ctx context.Context, m marked) error {
+func (p *poller) dropMarker(ctx context.Context, m marked) error {
 	if m.name == "" {
 		return nil
 	}

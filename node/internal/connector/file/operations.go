@@ -60,7 +60,7 @@ func list(ctx context.Context, s System, _ *service.Call, a *listArgs) ([]Info, 
 		return nil, failure(ctx, a.Connection, "list", folder, err)
 	}
 	all = slices.DeleteFunc(all, func(i Info) bool {
-		return !pattern.Match(DecodeName(i.Name)) && a.Pattern != "" || IsTemporary(i.Name)
+		return !pattern.Match(DecodeName(i.Name)) && a.Pattern != "" || IsUploading(s, i.Name)
 	})
 	if len(all) > mostListed {
 		return nil, tooLarge(a.Connection, fmt.Sprintf("%s contains %d files; the limit for a listing is %d, so specify a pattern", folder, len(all), mostListed))

@@ -44,7 +44,7 @@ func newPicker(ctx context.Context, base *poller, node string, channel connector
 	}
 	for _, folder := range []string{p.work, doneFolder, failedFolder} { // before a file is claimed that could not go there
 		if err := p.system.MakeFolder(ctx, folder); err != nil {
-			return nil, fmt.Errorf("create folder %s: %w; if the folder is read-only, set file.after=keep", folder, err)
+			return nil, fmt.Errorf("create folder %s: %w; if the folder is read-only, set file.after=keep; if files can only be deleted, set file.after=delete and file.in_place=true", folder, err)
 		}
 	}
 	if err := p.loadStaged(channel.Dir); err != nil {

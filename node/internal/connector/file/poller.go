@@ -24,22 +24,24 @@ func Receive(ctx context.Context, s System, node string, channel connector.Subsc
 		return nil, fmt.Errorf("file.pattern: %w", err)
 	}
 	p := &poller{
-		system: s, channel: channel.Name, spec: channel.S, pattern: pattern, marker: parseMarker(channel.S.File.DoneFile, ReadOnly(channel.S)),
+		system: s, channel: channel.Name, spec: channel.S, pattern: pattern, marker: parseMarker(channel.S.File.DoneFile, Tracked(channel.S)),
 		held: map[string]bool{}, skipped: map[string]error{}, unsettled: map[string]unsettled{},
 		downloads: downloadsOf(s), copies: map[string]*localCopy{}, problems: map[string]connector.Stuck{}, now: channel.ClusterTime, dir: channel.Dir,
 	}
 	if p.downloads == nil {
 		p.now = time.Now
 	}
-	if ReadOnly(channel.S) {
+	if Tracked(channel.S) {
 		return newTracker(ctx, p, node, channel)
 	}
 	return newPicker(ctx, p, node, channel)
 }
 
-// ReadOnly reports whether a channel leaves its folder unchanged. Such a channel needs a single
-// consumer and a cursor; see [connector.Singleton].
-func ReadOnly(channel *odb.ChannelSpec) bool { return channel.File.After == "keep" }
+// Tracked reports whether a channel records its files in the ODB instead of moving them. Such a
+// channel needs a single consumer and a cursor; see [connector.Singleton].
+func Tracked(channel *odb.ChannelSpec) bool {
+	return channel.File.After == "keep" || channel.File.InPlace
+}
 
 // poller finds the files of a channel that are complete. It is the common part of [picker] and
 // [tracker].
@@ -165,7 +167,7 @@ func (p *poller) listFiles(ctx context.Context, folder string) (all []Info, comp
 // matching returns the files of a listing that match the channel's pattern.
 func (p *poller) matching(listing []Info) (files []Info) {
 	for _, f := range listing {
-		if p.pattern.Match(DecodeName(f.Name)) && !ignored(f.Name) && !p.marker.matches(f.Name) {
+		if p.pattern.Match(DecodeName(f.Name)) && !ignored(f.Name) && !IsUploading(p.system, f.Name) && !p.marker.matches(f.Name) {
 			files = append(files, f)
 		}
 	}

@@ -84,7 +84,7 @@ func (p *picker) loadStaged(dir string) error {
 
 // strandedCopies reports the staged downloads of a channel whose source can no longer upload them.
 func (p *poller) strandedCopies() []connector.Stuck {
-	if p.dir == "" || p.downloads != nil && !ReadOnly(p.spec) {
+	if p.dir == "" || p.downloads != nil && !Tracked(p.spec) {
 		return nil
 	}
 	var stuck []connector.Stuck

@@ -10,26 +10,28 @@ import (
 	"io/fs"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"signalbox.internal/node/internal/connector"
 )
 
-// tracker is the source of a channel with file.after=keep. It never writes to the folder: the
-// outcome of each file is in a ledger, and a failed file is resent from where it is, or from the
-// ledger if its server has removed it.
+// tracker is the source of a channel with file.after=keep or file.in_place. It creates and moves
+// nothing in the folder: the outcome of each file is in a ledger, and a failed file is resent from
+// where it is, or from the ledger if its server has removed it.
 type tracker struct {
 	*poller
 	node   string
 	ledger *ledger
 
-	open sync.Map // the unsettled deliveries, as keys of type *tracked
+	open    sync.Map                // the unsettled deliveries, as keys of type *tracked
+	markers atomic.Pointer[markers] // of the last poll
 }
 
 var _ connector.Reclaimer = (*tracker)(nil)
 
 func newTracker(ctx context.Context, base *poller, node string, channel connector.Subscription) (connector.Source, error) {
 	if channel.Cursor == nil {
-		return nil, errors.New("file.after=keep requires a cursor in the ODB")
+		return nil, errors.New("file.after=keep and file.in_place require a cursor in the ODB")
 	}
 	if _, err := base.system.Stat(ctx, "."); err != nil {
 		return nil, err
@@ -50,6 +52,7 @@ func (t *tracker) Next(ctx context.Context) (*connector.Delivery, error) {
 
 func (t *tracker) look(ctx context.Context) error {
 	unsaved := t.eachOpen(ctx, t.save) != nil
+	held := t.holding() // first: a file that is deleted during the listing is not new
 	listing, complete, err := t.listFiles(ctx, ".")
 	if err != nil {
 		return err
@@ -69,7 +72,12 @@ func (t *tracker) look(ctx context.Context) error {
 		}
 	}
 	files, markers := t.wanted(listing)
-	t.enqueue(slices.DeleteFunc(files, func(f Info) bool { return queued[messageID(f)] || t.known(f) }), markers)
+	files = slices.DeleteFunc(files, func(f Info) bool { return t.spec.File.InPlace && held[f.Name] })
+	t.enqueue(slices.DeleteFunc(slices.Clone(files), func(f Info) bool { return queued[messageID(f)] || t.known(f) }), markers)
+	if t.spec.File.InPlace {
+		t.markers.Store(&markers)
+		t.resumeDeletions(ctx, files)
+	}
 	return nil
 }
 
@@ -146,7 +154,18 @@ func (t *tracker) deliver(ctx context.Context, f Info, resend bool) (d *connecto
 	id := c.id
 	t.open.Store(c, nil)
 	d.Settle = func(ctx context.Context, v connector.Verdict, reply []byte) error {
-		t.finish(ctx, f.Name, func(ctx context.Context) error { return t.settle(ctx, c, v, reply) })
+		recorded, remove := false, t.deletion(c.Info)
+		t.finish(ctx, f.Name, func(ctx context.Context) error {
+			if !recorded {
+				if err := t.settle(ctx, c, v, reply); err != nil {
+					return err
+				}
+			}
+			if recorded = true; v == connector.Done && t.spec.File.InPlace {
+				return remove(ctx)
+			}
+			return nil
+		})
 		return nil
 	}
 	if d.Stream != nil {
@@ -159,7 +178,7 @@ func (t *tracker) deliver(ctx context.Context, f Info, resend bool) (d *connecto
 }
 
 func (t *tracker) settle(ctx context.Context, c *tracked, v connector.Verdict, reply []byte) error {
-	o := outcome{ID: c.id}
+	o := outcome{ID: c.id, Delete: v == connector.Done && t.spec.File.InPlace}
 	if v == connector.Done {
 		c.mu.Lock()
 		c.unsaved = false
@@ -192,6 +211,9 @@ func (t *tracker) Backlog(ctx context.Context) (connector.Backlog, error) {
 
 // Inspect implements [connector.Inspector].
 func (t *tracker) Inspect(context.Context) []connector.Stuck {
+	if t.spec.File.InPlace {
+		return t.ownStuck("delete it or record it in the ODB", "check the permission to delete files, and the ODB")
+	}
 	return t.ownStuck("record it in the ODB", "check the ODB")
 }
 
@@ -202,7 +224,7 @@ func (t *tracker) Close() (err error) {
 	defer t.staging.sweep(t.ledger.needsCopy)
 	defer t.freeCopies()
 	for name, u := range t.retryUnsettled(ctx) {
-		err = errors.Join(err, fmt.Errorf("record the processed file %s: %w", name, u.err))
+		err = errors.Join(err, fmt.Errorf("settle the processed file %s: %w", name, u.err))
 	}
 	return errors.Join(err, t.eachOpen(ctx, t.secure))
 }

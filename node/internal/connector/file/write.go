@@ -3,7 +3,6 @@ package file
 import (
 	"bytes"
 	"context"
-	"crypto/rand"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -75,7 +74,12 @@ func write(ctx context.Context, s System, c *service.Call, a *writeArgs) (Info, 
 			return Info{}, err
 		}
 	}
-	info, err := writeStream(ctx, s, name, source, a.Replace)
+	var info Info
+	if to, ok := s.(Uploader); ok && to.Uploads().Direct {
+		info, err = writeDirect(ctx, s, to, name, source, a.Replace)
+	} else {
+		info, err = writeStream(ctx, s, name, source, a.Replace)
+	}
 	if err != nil {
 		return Info{}, failure(ctx, a.Connection, "write", name, err)
 	}
@@ -90,13 +94,14 @@ func writeWhole(ctx context.Context, s System, name string, body []byte, replace
 
 // writeStream is writeWhole for a body of any size.
 func writeStream(ctx context.Context, s System, name string, body io.Reader, replace bool) (Info, error) {
-	return writeVia(ctx, s, destination{name, rand.Text(), replace}, body)
+	temporary, unique := uploadsOf(s).temporaryName(name)
+	return writeVia(ctx, s, destination{name, temporary, !unique, replace}, body)
 }
 
 // Upload writes a new file atomically and creates its parent folders. The temporary file has the
 // name that [UploadedAs] recognizes, so the caller can remove one that an interruption left behind.
 func Upload(ctx context.Context, s System, name string, body io.Reader) (Info, error) {
-	return writeVia(ctx, s, destination{name: name, stem: path.Base(name)}, body)
+	return writeVia(ctx, s, destination{name: name, temporary: halfBegin + path.Base(name) + halfEnd}, body)
 }
 
 // UploadedAs returns the base name that a temporary file of [Upload] was to receive.
@@ -106,9 +111,10 @@ func UploadedAs(temporary string) (name string, ok bool) {
 
 // destination is a file that is written through a temporary file.
 type destination struct {
-	name    string
-	stem    string // part of the temporary file's name
-	replace bool   // an existing file is overwritten
+	name      string
+	temporary string // base name
+	reused    bool   // an interrupted upload may have left the temporary file
+	replace   bool   // an existing file is overwritten
 }
 
 // writeVia writes body to the temporary file and then renames it.
@@ -117,16 +123,26 @@ func writeVia(ctx context.Context, s System, to destination, body io.Reader) (in
 	if store, ok := s.(ObjectStore); ok {
 		return store.Publish(ctx, name, body, replace)
 	}
-	half := path.Join(path.Dir(name), halfBegin+to.stem+halfEnd)
+	const direct = "if the server permits only uploads, or collects files at once, set upload.direct=true"
+	half := path.Join(path.Dir(name), to.temporary)
 	if err := s.MakeFolder(ctx, path.Dir(name)); err != nil {
-		return Info{}, err
+		return Info{}, atStep(s, "creating its folder", err, "")
 	}
-	err = s.Create(ctx, half, body)
+	if to.reused {
+		if err := s.Remove(ctx, half); fatal(ctx, err) { // Create reports a file that remains
+			return Info{}, err
+		}
+	}
+	err = atStep(s, "uploading the temporary file "+to.temporary, s.Create(ctx, half, body),
+		"if the server restricts names, set upload.temporary_name or upload.direct")
 	if err == nil {
 		info, err = s.Stat(ctx, half) // first: a consumer may remove the file as soon as it is published
+		err = atStep(s, "checking the uploaded file "+to.temporary, err, direct)
 	}
 	if err == nil {
-		err = place(ctx, s, half, name, replace)
+		if err = place(ctx, s, half, name, replace); !errors.Is(err, fs.ErrExist) {
+			err = atStep(s, "renaming the uploaded file "+to.temporary, err, direct)
+		}
 	}
 	if err != nil {
 		cleanup, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second) // the server may be frozen

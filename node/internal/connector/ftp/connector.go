@@ -9,6 +9,7 @@ import (
 	"net/textproto"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/jlaffaye/ftp"
 
@@ -36,7 +37,7 @@ func (Connector) Operations() map[string]connector.Operation { return file.Opera
 // Open implements [connector.Connector].
 func (c Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link, error) {
 	l := &link{spec: spec, host: h, pool: newPool(spec.FTP.MaxOpen), uploads: make(chan struct{}, max(1, spec.FTP.MaxOpen-1))}
-	l.downloads.Spool = c.Spool
+	l.downloads.Spool, l.uploadRules = c.Spool, file.NewUploads(spec.Upload)
 	l.downloads.Origin = "ftp://" + spec.Username + "@" + connector.Address(spec, 21, 990) + "/" + spec.FTP.Folder
 	if !strings.EqualFold(strings.ReplaceAll(spec.FTP.Charset, "-", ""), "utf8") {
 		l.names = names{spec.FTP.Charset}
@@ -60,12 +61,16 @@ type link struct {
 	pool  *pool
 	times timeCache
 
-	downloads file.Downloads
-	fallback  sync.Once // logs the use of NLST
+	downloads      file.Downloads
+	uploadRules    file.Uploads
+	fallback       sync.Once   // logs the use of NLST
+	noEPSV, noMLSD atomic.Bool // the server announces them, but they do not work
 
 	// uploads leaves one login free, because an upload may be reading a file of this connection.
 	uploads chan struct{}
 }
+
+var _ file.Uploader = (*link)(nil)
 
 // Ping implements [connector.Link]. It also opens a data connection, which firewalls often block.
 func (l *link) Ping(ctx context.Context) error {
@@ -86,6 +91,9 @@ func (l *link) Transferring() bool {
 	return len(l.pool.slots) == cap(l.pool.slots) && l.pool.progress.Recent()
 }
 
+// Uploads implements [file.Uploader].
+func (l *link) Uploads() *file.Uploads { return &l.uploadRules }
+
 // Downloads implements [file.Remote].
 func (l *link) Downloads() *file.Downloads { return &l.downloads }
 
@@ -95,7 +103,7 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 }
 
 // SingleConsumer implements [connector.Singleton].
-func (*link) SingleConsumer(channel *odb.ChannelSpec) bool { return file.ReadOnly(channel) }
+func (*link) SingleConsumer(channel *odb.ChannelSpec) bool { return file.Tracked(channel) }
 
 // Close implements [connector.Link].
 func (l *link) Close() error {

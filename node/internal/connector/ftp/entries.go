@@ -43,7 +43,12 @@ func (s *session) listText(command func() error) (string, error) {
 // [file.ErrIncomplete], it returns the entries that it has found.
 func (s *session) entries(folder, argument string, wanted func(name string) bool) ([]entry, error) {
 	text, err := s.listText(func() error { _, err := s.conn.List(argument); return err })
-	if unsupported(err) { // MLSD can be announced without being implemented
+	if s.retryLIST = unsupported(err) && s.conn.IsTimePreciseInList(); s.retryLIST { // MLSD can be announced without being implemented
+		s.link.noMLSD.Store(true)
+		s.close(err) // the library chooses the command at the login
+		return nil, err
+	}
+	if unsupported(err) {
 		return s.byName(folder, nil, wanted, fmt.Sprintf("the server rejects the command (%v)", s.describe(err)))
 	}
 	entries, unreadable := parseListing(text, time.Now())

@@ -170,13 +170,22 @@ func TestLineBreaksAreNotSent(t *testing.T) {
 	}
 }
 
+func TestUnreachableEPSVPort(t *testing.T) {
+	t.Parallel()
+	m := newMock(t, map[string]string{"EPSV": fmt.Sprintf("229 ok (|||%d|)", testkit.Port(t))})
+	if _, err := connect(t, m.address, plain).Ping(t.Context(), "c"); err != nil || !strings.Contains(m.received(), "PASV") {
+		t.Errorf("ping: %v; the server received:\n%s", err, m.received())
+	}
+}
+
 func TestBadResponses(t *testing.T) {
 	t.Parallel()
+	closed := testkit.Port(t)
 	for want, replies := range map[string]map[string]string{
 		"login failed: 530": {"PASS s3cret": "530 PASS s3cret is wrong"},
 		"too long":          {"PWD": "257 " + strings.Repeat("x", 2<<20)},
 		"malformed":         {"PWD": `257 "`},
-		"passive ports":     {"EPSV": fmt.Sprintf("229 ok (|||%d|)", testkit.Port(t))},
+		"passive ports":     {"EPSV": fmt.Sprintf("229 ok (|||%d|)", closed), "PASV": fmt.Sprintf("227 ok (127,0,0,1,%d,%d)", closed/256, closed%256)},
 		"522":               {"NLST": "522 session reuse required"},
 	} {
 		b := connect(t, newMock(t, replies).address, plain+`,"username":"u","password":{"ref":"env:P"}`)

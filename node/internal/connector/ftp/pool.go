@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/file/remote"
@@ -17,9 +18,10 @@ type pool struct {
 	slots    chan struct{}   // one for each session in use
 	progress remote.Progress // of all sessions
 
-	mu     sync.Mutex
-	idle   []*session
-	closed bool
+	mu        sync.Mutex
+	idle      []*session
+	suspended int // slots that the server's limit of connections makes unusable
+	closed    bool
 }
 
 func newPool(size int) *pool { return &pool{slots: make(chan struct{}, size)} }
@@ -56,6 +58,24 @@ func (p *pool) put(s *session) {
 	default:
 		p.idle = append(p.idle, s)
 	}
+}
+
+// suspendSlot keeps the caller's slot occupied for a minute, so that operations wait for the logins
+// that the server has accepted. It reports false, and does nothing, if there are none.
+func (p *pool) suspendSlot() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if others := len(p.slots) - p.suspended - 1 + len(p.idle); others <= 0 || p.suspended+1 == cap(p.slots) {
+		return false
+	}
+	p.suspended++
+	time.AfterFunc(time.Minute, func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.suspended--
+		<-p.slots
+	})
+	return true
 }
 
 // drop closes the idle sessions that have this download, or none if it is nil.
@@ -95,30 +115,44 @@ func (l *link) acquire(ctx context.Context, slots chan<- struct{}) error {
 }
 
 // do runs op on a session. op starts with a command that changes nothing, and is repeated after a
-// new login if the server has closed an idle session.
+// new login if the server has closed an idle session, or if it needs other commands.
 func (l *link) do(ctx context.Context, d *download, op func(*session) error) error {
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	if err := l.acquire(ctx, l.pool.slots); err != nil {
-		return err
-	}
-	s := l.pool.get(d)
-	defer func() { l.pool.put(s) }()
-	if s != nil {
-		s.started = false
-		err := s.run(ctx, op)
-		if s.life.Err() == nil || s.started || s.stalled.Load() || ctx.Err() != nil {
+	for {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if err := l.acquire(ctx, l.pool.slots); err != nil {
+			return err
+		}
+		s, err := l.attempt(ctx, l.pool.get(d), op)
+		if !s.overLimit || !l.pool.suspendSlot() {
+			l.pool.put(s)
 			return l.result(ctx, s, err)
 		}
 	}
-	s = l.newSession(ctx)
-	err := s.run(ctx, (*session).login)
-	if err != nil {
-		s.close(err)
-		return l.result(ctx, s, connector.AtStep(s.step, s.cause(err)))
+}
+
+// attempt runs op on an idle session, which can be nil, or on a new one. It returns the last session.
+func (l *link) attempt(ctx context.Context, s *session, op func(*session) error) (_ *session, err error) {
+	if s != nil {
+		s.started = false
+		err = s.run(ctx, op)
+		if s.life.Err() == nil || s.started && !s.retryPASV && !s.retryLIST || s.stalled.Load() || ctx.Err() != nil {
+			return s, err
+		}
 	}
-	return l.result(ctx, s, s.run(ctx, op))
+	for {
+		noEPSV := s != nil && (s.retryPASV || s.retryLIST && s.noEPSV)
+		s = l.newSession(ctx)
+		s.noEPSV = s.noEPSV || noEPSV
+		if err = s.run(ctx, (*session).login); err != nil {
+			s.close(err)
+			return s, connector.AtStep(s.step, s.cause(err))
+		}
+		if err = s.run(ctx, op); !s.retryPASV && !s.retryLIST || s.stalled.Load() || ctx.Err() != nil {
+			return s, err
+		}
+	}
 }
 
 // result converts the error of an operation.

@@ -34,14 +34,20 @@ type session struct {
 	progress remote.Progress
 	stalled  atomic.Bool
 
-	control *socket
-	tls     *tls.Config // nil without TLS
-	secured bool        // the server's certificate was accepted
-	conn    *ftp.ServerConn
-	tap     tap
-	hidden  connector.Redactor
-	step    connector.Step // of the login
-	root    string         // absolute, as on the wire
+	noEPSV    bool // it uses PASV
+	retryPASV bool // a port that EPSV announced was unreachable
+	retryLIST bool // the server has rejected MLSD
+
+	control   *socket
+	data      *socket     // the latest data connection
+	tls       *tls.Config // nil without TLS
+	secured   bool        // the server's certificate was accepted
+	conn      *ftp.ServerConn
+	tap       tap
+	hidden    connector.Redactor
+	step      connector.Step // of the login
+	overLimit bool           // the server has rejected the login because of its limit of connections
+	root      string         // absolute, as on the wire
 
 	started  bool      // the server has responded to the current operation
 	download *download // that is in progress, if any
@@ -50,7 +56,7 @@ type session struct {
 }
 
 func (l *link) newSession(ctx context.Context) *session {
-	s := &session{link: l, step: connector.StepTCP}
+	s := &session{link: l, step: connector.StepTCP, noEPSV: l.noEPSV.Load()}
 	s.life, s.close = context.WithCancelCause(context.WithoutCancel(ctx))
 	s.tap.overflow = func() { s.close(&localError{remote.ErrListing}) }
 	return s
@@ -118,12 +124,17 @@ var connectionLimit = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`(?i)(maximum|too many|limit).{0,40}(clients|connections|hosts|sessions|users)`)
 })
 
+const limitRemedy = "the server limits connections, so lower ftp.max_open or use the connection on fewer nodes"
+
 // loginError explains a failed login.
 func (s *session) loginError(err error) error {
+	if s.overLimit = connectionLimit().MatchString(err.Error()); s.overLimit {
+		return connector.AtStep(connector.StepLogin, errors.New(s.hidden.Clean(fmt.Sprintf("%v; %s", err, limitRemedy))))
+	}
 	explained := errors.New(s.hidden.Clean(fmt.Sprintf("%v; check username, password and tls.mode", s.cause(err))))
 	// The library omits the code of a negative reply to USER.
 	userRejected := code(err) == 0 && !s.control.failed && s.life.Err() == nil && !errors.Is(err, io.EOF)
-	if (userRejected || code(err) == ftp.StatusNotLoggedIn || code(err) == ftp.StatusInvalidCredentials) && !connectionLimit().MatchString(err.Error()) {
+	if userRejected || code(err) == ftp.StatusNotLoggedIn || code(err) == ftp.StatusInvalidCredentials {
 		return connector.LoginRejected(explained)
 	}
 	return connector.AtStep(connector.StepLogin, explained)
@@ -146,7 +157,10 @@ func (s *session) authenticate() error {
 		}
 		s.hidden = connector.Hide(password)
 	}
-	err := s.conn.Login(user, password)
+	exchanged, _, err := s.tap.record(func() error { return s.conn.Login(user, password) })
+	if code(err) == 0 && !s.control.failed && strings.Contains(exchanged, "\nOPTS UTF8 ON\r\n") {
+		err = nil // the login has succeeded, and a server that announces UTF8 uses it without this option
+	}
 	if _, rejected := errors.AsType[*tls.CertificateVerificationError](err); rejected { // explicit TLS starts with the first command
 		return connector.AtStep(connector.StepTLS, fmt.Errorf("%w; check tls.ca and tls.server_name", err))
 	}
@@ -183,7 +197,10 @@ func (s *session) currentFolder() (string, error) {
 func (s *session) greet() error {
 	spec, host := s.link.spec, s.link.host
 	address := connector.Address(spec, 21, 990)
-	options := []ftp.DialOption{ftp.DialWithDebugOutput(&s.tap), ftp.DialWithDisabledUTF8(s.link.names.charset != "")}
+	options := []ftp.DialOption{
+		ftp.DialWithDebugOutput(&s.tap), ftp.DialWithDisabledUTF8(s.link.names.charset != ""),
+		ftp.DialWithDisabledEPSV(s.noEPSV), ftp.DialWithDisabledMLSD(s.link.noMLSD.Load()),
+	}
 	if spec.TLS.Mode != odb.TLSNone {
 		config, err := connector.TLSConfig(host, spec, address)
 		if err != nil {
@@ -219,6 +236,8 @@ func (s *session) greet() error {
 	switch {
 	case err == nil:
 		return nil
+	case code(err) != 0 && connectionLimit().MatchString(err.Error()):
+		return s.loginError(err)
 	case spec.TLS.Mode == odb.TLSStart && code(err) >= 430:
 		return connector.AtStep(connector.StepTLS, fmt.Errorf("the server rejected AUTH TLS: %w; enable TLS on the server, or change tls.mode", err))
 	case code(err) == 0:

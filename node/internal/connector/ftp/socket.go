@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"strings"
 
 	"signalbox.internal/node/internal/connector"
 )
@@ -29,7 +30,17 @@ func (s *session) dial(address string, control bool) (*socket, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &socket{Conn: conn, session: s, control: control, detach: context.AfterFunc(s.life, func() { _ = conn.Close() })}, nil
+	c := &socket{Conn: conn, session: s, control: control}
+	c.detach = context.AfterFunc(s.life, c.reset)
+	return c, nil
+}
+
+// reset closes the socket. On a data connection, the server sees that the transfer was aborted.
+func (c *socket) reset() {
+	if tcp, ok := c.Conn.(*net.TCPConn); ok && !c.control {
+		_ = tcp.SetLinger(0)
+	}
+	_ = c.Conn.Close()
 }
 
 func (c *socket) touch() {
@@ -81,7 +92,11 @@ func (s *session) dialData(announced string) (net.Conn, error) {
 	host, _, _ := net.SplitHostPort(s.control.RemoteAddr().String())
 	_, port, _ := net.SplitHostPort(announced)
 	conn, err := s.dial(net.JoinHostPort(host, port), false)
-	if err != nil {
+	if s.life.Err() == nil {
+		s.link.noEPSV.Store(s.noEPSV && err == nil)
+	}
+	if s.data = conn; err != nil {
+		s.retryPASV = !s.noEPSV && !strings.Contains(host, ":") // PASV has no IPv6 addresses
 		return nil, connector.AtStep(connector.StepTCP, fmt.Errorf("open a data connection: %w; check that firewalls allow the server's passive ports", errors.Unwrap(err)))
 	}
 	if s.tls == nil {

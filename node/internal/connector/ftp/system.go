@@ -4,10 +4,10 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"io/fs"
 	"path"
 
+	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/node/internal/connector/file/remote"
 )
 
@@ -26,7 +26,7 @@ func (s *session) permission(err error) error {
 	if !denied(err) {
 		return err
 	}
-	return fmt.Errorf("%w: %w", fs.ErrPermission, s.describe(err))
+	return file.Denied(s.describe(err).Error())
 }
 
 // Rename implements [file.System], as the methods below do. Most servers overwrite, so it checks

@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"path"
+	"time"
 
 	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/node/internal/connector/file/remote"
@@ -143,17 +144,39 @@ func (s *session) retrieve(d *download, offset int64) error {
 }
 
 func (l *link) Create(ctx context.Context, name string, body io.Reader) error {
+	_, err := l.upload(ctx, name, body, true)
+	return err
+}
+
+// Put implements [file.Uploader]. FTP cannot create a file exclusively, so it asks for its size.
+func (l *link) Put(ctx context.Context, name string, body io.Reader, replace bool) error {
+	started, err := l.upload(ctx, name, body, replace)
+	if err != nil && started {
+		cleanup, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second) // the server may be frozen
+		defer cancel()
+		_ = l.Remove(cleanup, name) // a drop box denies it
+	}
+	return err
+}
+
+// upload stores a file. partial reports that the server has received only a part of it.
+func (l *link) upload(ctx context.Context, name string, body io.Reader, overwrite bool) (partial bool, err error) {
 	if err := l.acquire(ctx, l.uploads); err != nil {
-		return err
+		return false, err
 	}
 	defer func() { <-l.uploads }()
-	return l.do(ctx, nil, func(s *session) error {
+	err = l.do(ctx, nil, func(s *session) error {
 		wire, err := s.locate(name)
 		if err != nil {
 			return err
 		}
+		if !overwrite {
+			if _, err := s.conn.FileSize(wire); err == nil {
+				return fs.ErrExist
+			}
+		}
 		content := remote.NewBody(ctx, body, &s.progress)
-		err = s.conn.Stor(wire, content)
+		err = s.conn.Stor(wire, storedBody{content, s, &partial})
 		if content.Err() != nil {
 			return &localError{content.Err()}
 		}
@@ -162,4 +185,22 @@ func (l *link) Create(ctx context.Context, name string, body io.Reader) error {
 		}
 		return s.permission(err)
 	})
+	return partial, err
+}
+
+// storedBody resets the data connection if the content cannot be read. The server would take a
+// normal close for the end of the file.
+type storedBody struct {
+	content io.Reader
+	session *session
+	partial *bool
+}
+
+// Read implements [io.Reader].
+func (b storedBody) Read(p []byte) (int, error) {
+	n, err := b.content.Read(p)
+	if *b.partial = !errors.Is(err, io.EOF); *b.partial && err != nil {
+		b.session.data.reset()
+	}
+	return n, err
 }

@@ -3,17 +3,21 @@
 package s3
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"net/http"
+	"net/url"
 	"path"
 	"strings"
 	"time"
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
+	"github.com/minio/minio-go/v7/pkg/encrypt"
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 
 	"signalbox.internal/node/internal/connector"
@@ -49,7 +53,7 @@ func (c Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Lin
 		}
 	}
 	dial := func(ctx context.Context, _, address string) (net.Conn, error) {
-		return connector.Dial(ctx, h, spec, address)
+		return connector.Dial(ctx, connector.Tunneled(h), spec, address)
 	}
 	transport := httptransport.New(httptransport.Config{Dial: dial, MaxHeaderBytes: 1 << 20, MaxIdle: 16, IdleTimeout: time.Minute})
 	transport.DialTLSContext, transport.DisableCompression = dial, true
@@ -59,7 +63,7 @@ func (c Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Lin
 		l.prefix = prefix + "/"
 	}
 	options := &minio.Options{
-		Creds: credentials.New(keys{l}), Secure: secure, Transport: watched{l.transport}, Region: spec.S3.Region,
+		Creds: credentials.New(keys{l}), Secure: secure, Transport: watched{l.transport}, Region: region(spec),
 		BucketLookup: minio.BucketLookupDNS, MaxRetries: 3,
 	}
 	if spec.S3.PathStyle {
@@ -68,6 +72,9 @@ func (c Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Lin
 	endpoint := strings.TrimSuffix(connector.Address(spec, 80, 443), map[bool]string{false: ":80", true: ":443"}[secure])
 	l.downloads.Origin = "s3://" + endpoint + "/" + l.bucket + "/" + l.prefix
 	var err error
+	if l.encryption, err = encryption(spec.S3); err != nil {
+		return nil, fmt.Errorf("s3.kms_key: %w", err)
+	}
 	if l.core, err = minio.NewCore(endpoint, options); err != nil {
 		return nil, fmt.Errorf("host: %w", err)
 	}
@@ -75,15 +82,36 @@ func (c Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Lin
 	return l, nil
 }
 
+// region prefers the region in an Amazon host to the default, because the library derives the
+// host from the region.
+func region(spec *odb.OutgoingSpec) string {
+	if spec.S3.Region != "us-east-1" {
+		return spec.S3.Region
+	}
+	return cmp.Or(s3utils.GetRegionFromURL(url.URL{Host: spec.Host}), spec.S3.Region)
+}
+
+// encryption returns nil if requests ask for none.
+func encryption(rules odb.S3Connection) (encrypt.ServerSide, error) {
+	switch rules.Encryption {
+	case "s3":
+		return encrypt.NewSSE(), nil
+	case "kms":
+		return encrypt.NewSSEKMS(rules.KMSKey, nil)
+	}
+	return nil, nil
+}
+
 // link is a folder in a bucket.
 type link struct {
-	spec      *odb.OutgoingSpec
-	host      connector.Host
-	bucket    string
-	prefix    string // empty, or ends with a slash
-	transport *http.Transport
-	core      *minio.Core
-	downloads file.Downloads
+	spec       *odb.OutgoingSpec
+	host       connector.Host
+	bucket     string
+	prefix     string // empty, or ends with a slash
+	transport  *http.Transport
+	core       *minio.Core
+	downloads  file.Downloads
+	encryption encrypt.ServerSide // can be nil
 }
 
 var _ file.ObjectStore = (*link)(nil)
@@ -91,6 +119,9 @@ var _ file.ObjectStore = (*link)(nil)
 // Ping implements [connector.Link].
 func (l *link) Ping(ctx context.Context) error {
 	_, err := l.Stat(ctx, ".")
+	if l.spec.Upload.Direct && errors.Is(err, fs.ErrPermission) { // wrong credentials have other errors
+		return nil
+	}
 	return err
 }
 
@@ -124,7 +155,11 @@ func (k keys) Retrieve() (credentials.Value, error) {
 		return credentials.Value{}, connector.AtStep(connector.StepLogin, errors.New("password is empty; set it to the secret access key"))
 	}
 	secret, err := k.link.host.Secret("/password", spec.Password)
-	return credentials.Value{AccessKeyID: spec.Username, SecretAccessKey: secret, SignerType: credentials.SignatureV4}, connector.AtStep(connector.StepLogin, err)
+	value := credentials.Value{AccessKeyID: spec.Username, SecretAccessKey: secret, SignerType: credentials.SignatureV4}
+	if err == nil && !spec.S3.SessionToken.IsZero() {
+		value.SessionToken, err = k.link.host.Secret("/s3/session_token", spec.S3.SessionToken)
+	}
+	return value, connector.AtStep(connector.StepLogin, err)
 }
 
 // RetrieveWithCredContext implements [credentials.Provider].

@@ -3,7 +3,9 @@ package s3
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
+	"net/http"
 
 	"github.com/minio/minio-go/v7"
 
@@ -43,7 +45,9 @@ func (l *link) Replace(ctx context.Context, from, to string) error {
 		return err
 	}
 	source.Key = l.prefix + file.DecodeName(from)
-	if err := l.copy(ctx, &source, target); err != nil {
+	if err := l.copy(ctx, &source, target); errors.Is(err, fs.ErrPermission) {
+		return fmt.Errorf("copy the object, which needs s3:PutObject and, if it has tags, s3:GetObjectTagging and s3:PutObjectTagging: %w", err)
+	} else if err != nil {
 		return err
 	}
 	switch now, err := l.head(ctx, from); {
@@ -58,6 +62,13 @@ func (l *link) Replace(ctx context.Context, from, to string) error {
 func (l *link) copy(ctx context.Context, source *minio.ObjectInfo, target string) error {
 	unchanged := map[string]string{"x-amz-copy-source-if-match": `"` + source.ETag + `"`}
 	if source.Size <= copyPartSize {
+		if l.encryption != nil {
+			headers := http.Header{}
+			l.encryption.Marshal(headers)
+			for name := range headers {
+				unchanged[name] = headers.Get(name)
+			}
+		}
 		var copied minio.ObjectInfo
 		err := l.call(ctx, func(ctx context.Context) (err error) {
 			copied, err = l.core.CopyObject(ctx, l.bucket, source.Key, l.bucket, target, unchanged, minio.CopySrcOptions{}, minio.PutObjectOptions{})

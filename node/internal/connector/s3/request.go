@@ -16,6 +16,7 @@ import (
 	"github.com/minio/minio-go/v7"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/node/internal/connector/file/remote"
 )
 
@@ -92,7 +93,8 @@ func (l *link) run(ctx context.Context, op func(context.Context) error) error {
 
 // explain converts an error response. It tells those about one object from those about the connection.
 func (l *link) explain(r minio.ErrorResponse) error {
-	err := errors.New(connector.Redactor{}.Clean(fmt.Sprintf("the server responded %d %s: %s", r.StatusCode, r.Code, strings.TrimSuffix(r.Message, "."))))
+	reply := connector.Redactor{}.Clean(fmt.Sprintf("%d %s: %s", r.StatusCode, r.Code, strings.TrimSuffix(r.Message, ".")))
+	err := errors.New("the server responded " + reply)
 	unusable := func(step connector.Step, remedy string) error {
 		return connector.Unavailable(l.host.Name(), false, connector.AtStep(step, fmt.Errorf("%w; %s", err, remedy)))
 	}
@@ -102,11 +104,13 @@ func (l *link) explain(r minio.ErrorResponse) error {
 	case "PreconditionFailed", "ConditionalRequestConflict":
 		return remote.ErrChanged
 	case "AccessDenied":
-		return fmt.Errorf("%w: %w", fs.ErrPermission, err)
+		return file.Denied(reply)
 	case "NoSuchBucket":
 		return unusable(connector.StepPermission, "check s3.bucket and s3.path_style")
 	case "InvalidAccessKeyId", "SignatureDoesNotMatch":
 		return connector.Unavailable(l.host.Name(), false, connector.LoginRejected(fmt.Errorf("%w; check username (the access key ID) and password (the secret access key)", err)))
+	case "ExpiredToken", "InvalidToken", "InvalidTokenId":
+		return connector.Unavailable(l.host.Name(), false, connector.LoginRejected(fmt.Errorf("%w; renew s3.session_token, username and password", err)))
 	case "RequestTimeTooSkewed":
 		return unusable(connector.StepLogin, "check the node's clock")
 	case "AuthorizationHeaderMalformed", "PermanentRedirect", "InvalidRegion":

@@ -127,9 +127,10 @@ func (l *link) Stat(ctx context.Context, name string) (file.Info, error) {
 	keys, err := l.children(ctx, name)
 	_, seen := errors.AsType[*connector.Seen](err)
 	switch {
+	case name == "." && l.spec.Upload.Direct && errors.Is(err, fs.ErrPermission):
 	case name == "." && err != nil && !seen && ctx.Err() == nil:
 		err = connector.Unavailable(l.host.Name(), false, connector.AtStep(connector.StepPermission,
-			fmt.Errorf("cannot list the bucket: %w; check tls.mode, the credentials and their permission s3:ListBucket", err)))
+			fmt.Errorf("cannot list the bucket: %w; check tls.mode, the credentials and their permission s3:ListBucket, or set upload.direct=true for a write-only bucket", err)))
 	case name != "." && (err == nil && len(keys) == 0 || errors.Is(err, fs.ErrPermission)):
 		err = fs.ErrNotExist
 	}

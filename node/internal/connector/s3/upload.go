@@ -117,6 +117,7 @@ func (l *link) upload(ctx context.Context, key string, body io.Reader, options m
 		return 0, err
 	}
 	if size < partSize {
+		options.ServerSideEncryption = l.encryption
 		return size, conflict(l.call(ctx, func(ctx context.Context) error {
 			_, err := l.core.PutObject(ctx, l.bucket, key, bytes.NewReader(part.Bytes()), size, checksum, "", options)
 			return err
@@ -148,7 +149,7 @@ func conflict(err error) error {
 func (l *link) multipart(ctx context.Context, key string, options minio.PutObjectOptions, send func(id string, number int) (etag string, last bool, err error)) (err error) {
 	var id string
 	err = l.call(ctx, func(ctx context.Context) (err error) {
-		id, err = l.core.NewMultipartUpload(ctx, l.bucket, key, minio.PutObjectOptions{ContentType: options.ContentType, UserMetadata: options.UserMetadata})
+		id, err = l.core.NewMultipartUpload(ctx, l.bucket, key, minio.PutObjectOptions{ContentType: options.ContentType, UserMetadata: options.UserMetadata, ServerSideEncryption: l.encryption})
 		return err
 	})
 	if err != nil {

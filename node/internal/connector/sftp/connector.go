@@ -4,7 +4,6 @@ package sftp
 
 import (
 	"context"
-	"sync"
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/file"
@@ -30,50 +29,29 @@ func (Connector) Operations() map[string]connector.Operation { return file.Opera
 // Open implements [connector.Connector].
 func (c Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link, error) {
 	origin := "sftp://" + spec.Username + "@" + connector.Address(spec, 22, 22) + "/" + spec.SFTP.Folder
-	return &link{spec: spec, host: h, downloads: file.Downloads{Spool: c.Spool, Origin: origin}}, nil
+	l := &link{spec: spec, host: h, downloads: file.Downloads{Spool: c.Spool, Origin: origin}, uploads: file.NewUploads(spec.Upload)}
+	l.Shared = remote.Shared[*session]{Name: h.Name(), Timeout: spec.Timeout.Std(), Login: l.connect}
+	return l, nil
 }
 
-// link shares one SSH connection among all operations, and replaces it when it is lost.
+// link shares one SSH connection among all operations.
 type link struct {
+	remote.Shared[*session]
 	spec *odb.OutgoingSpec
 	host connector.Host
 
 	downloads file.Downloads
+	uploads   file.Uploads
 
 	keyType string // of the last accepted host key; only the one running login uses it
 	methods passwordMethods
-
-	mu      sync.Mutex
-	current *session
-	readers int // open files, which keep the connection open after Close
-	closed  bool
 }
 
-// session returns the open connection. Concurrent callers share one login.
-func (l *link) session(ctx context.Context) (*session, error) {
-	if err := ctx.Err(); err != nil {
-		return nil, err
-	}
-	l.mu.Lock()
-	if l.current == nil || l.current.over() {
-		l.current = l.connect(ctx)
-	}
-	s := l.current
-	l.mu.Unlock()
-	select {
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	case <-s.ready:
-	}
-	if s.loginErr != nil {
-		return nil, connector.Unavailable(l.host.Name(), false, s.loginErr)
-	}
-	return s, nil
-}
+var _ file.Uploader = (*link)(nil)
 
 // do runs an operation on the open connection; see [session.run].
 func (l *link) do(ctx context.Context, op func(*session) error) error {
-	s, err := l.session(ctx)
+	s, err := l.Get(ctx)
 	if err != nil {
 		return err
 	}
@@ -82,16 +60,11 @@ func (l *link) do(ctx context.Context, op func(*session) error) error {
 
 // Ping implements [connector.Link].
 func (l *link) Ping(ctx context.Context) error {
-	_, err := l.Stat(ctx, ".")
-	return err
+	return l.do(ctx, (*session).checkRoot)
 }
 
-// Transferring implements [file.Transferring].
-func (l *link) Transferring() bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.current != nil && l.current.life.Err() == nil && l.current.transfers.Recent()
-}
+// Uploads implements [file.Uploader].
+func (l *link) Uploads() *file.Uploads { return &l.uploads }
 
 // Downloads implements [file.Remote].
 func (l *link) Downloads() *file.Downloads { return &l.downloads }
@@ -102,21 +75,4 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 }
 
 // SingleConsumer implements [connector.Singleton].
-func (*link) SingleConsumer(channel *odb.ChannelSpec) bool { return file.ReadOnly(channel) }
-
-// Close implements [connector.Link].
-func (l *link) Close() error {
-	l.mu.Lock()
-	l.closed = true
-	l.mu.Unlock()
-	l.addReaders(0)
-	return nil
-}
-
-func (l *link) addReaders(delta int) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.readers += delta; l.closed && l.readers == 0 && l.current != nil {
-		l.current.end(errClosed)
-	}
-}
+func (*link) SingleConsumer(channel *odb.ChannelSpec) bool { return file.Tracked(channel) }

@@ -8,6 +8,8 @@ import (
 	"sync"
 
 	"github.com/pkg/sftp"
+
+	"signalbox.internal/node/internal/connector/file/remote"
 )
 
 // untyped reports whether a server has omitted the file type bits, as some on Windows do. The
@@ -38,7 +40,7 @@ func (s *session) typed(name string, info fs.FileInfo) (fs.FileInfo, error) {
 	if !untyped(info) {
 		return info, nil
 	}
-	ctx, cancel := context.WithCancel(s.life)
+	ctx, cancel := context.WithCancel(s.Life)
 	defer cancel()
 	requests := 0
 	_, err := s.client.ReadDirContext(listingLimit{ctx, func() {
@@ -46,10 +48,10 @@ func (s *session) typed(name string, info fs.FileInfo) (fs.FileInfo, error) {
 			cancel()
 		}
 	}}, name)
-	if s.life.Err() != nil {
-		return nil, errLost
+	if s.Life.Err() != nil {
+		return nil, remote.ErrLost
 	}
-	s.transfers.Touch()
+	s.Transfers.Touch()
 	if err == nil || errors.Is(err, context.Canceled) {
 		return asFolder{info}, nil
 	}
@@ -61,7 +63,7 @@ func (s *session) addTypes(folder string, entries []fs.FileInfo) error {
 	slots := make(chan struct{}, 32)
 	var probes sync.WaitGroup
 	for i, e := range entries {
-		if !untyped(e) || s.life.Err() != nil {
+		if !untyped(e) || s.Life.Err() != nil {
 			continue
 		}
 		slots <- struct{}{}
@@ -71,5 +73,5 @@ func (s *session) addTypes(folder string, entries []fs.FileInfo) error {
 		})
 	}
 	probes.Wait()
-	return s.life.Err()
+	return s.Life.Err()
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/x509"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"net"
@@ -86,7 +87,7 @@ func (l *link) authenticate(ctx context.Context) (*ssh.Client, error) {
 // handshake makes one attempt, and stores the server's first host key in presented.
 func (l *link) handshake(ctx context.Context, config ssh.ClientConfig, accept func(ssh.PublicKey) bool, presented *ssh.PublicKey) (*ssh.Client, error) {
 	address := connector.Address(l.spec, 22, 22)
-	conn, err := connector.DialTCP(ctx, l.host, address)
+	conn, err := connector.DialTCP(ctx, connector.Tunneled(l.host), address)
 	if err != nil {
 		return nil, err
 	}
@@ -132,9 +133,12 @@ func (l *link) explain(err error, verified bool, hidden connector.Redactor) erro
 	}
 	text := hidden.Clean(err.Error())
 	remedy := "check that this port belongs to an SFTP server (FTPS is type ftp)"
-	if _, mismatch := errors.AsType[*ssh.AlgorithmNegotiationError](err); mismatch {
+	if mismatch, ok := errors.AsType[*ssh.AlgorithmNegotiationError](err); ok {
 		remedy = "the server must enable a current algorithm"
-		if !l.spec.SFTP.Legacy {
+		offered := mismatch.RequestedAlgorithms
+		if slices.Contains(offered, "aes256-cbc") && !slices.ContainsFunc(ssh.InsecureAlgorithms().Ciphers, func(c string) bool { return slices.Contains(offered, c) }) {
+			remedy = "aes256-cbc is not supported; the server must enable aes256-ctr or another current cipher, or aes128-cbc for sftp.legacy=true"
+		} else if !l.spec.SFTP.Legacy {
 			remedy = "if the server supports only old algorithms, set sftp.legacy=true"
 		}
 	} else if verified {
@@ -216,7 +220,9 @@ func (l *link) signer() (ssh.Signer, error) {
 	}
 	key := []byte(strings.TrimSpace(strings.TrimPrefix(text, "\uFEFF")))
 	signer, err := ssh.ParsePrivateKey(key)
-	if _, encrypted := errors.AsType[*ssh.PassphraseMissingError](err); encrypted {
+	block, _ := pem.Decode(key)
+	pkcs8 := block != nil && block.Type == "ENCRYPTED PRIVATE KEY"
+	if _, encrypted := errors.AsType[*ssh.PassphraseMissingError](err); encrypted || pkcs8 {
 		if l.spec.SFTP.Passphrase.IsZero() {
 			return nil, errors.New("sftp.private_key is encrypted; set sftp.passphrase")
 		}
@@ -224,11 +230,17 @@ func (l *link) signer() (ssh.Signer, error) {
 		if passphrase, err = l.host.Secret("/sftp/passphrase", l.spec.SFTP.Passphrase); err != nil {
 			return nil, err
 		}
-		signer, err = ssh.ParsePrivateKeyWithPassphrase(key, []byte(passphrase))
+		if pkcs8 {
+			signer, err = decryptPKCS8(block.Bytes, passphrase)
+		} else {
+			signer, err = ssh.ParsePrivateKeyWithPassphrase(key, []byte(passphrase))
+		}
 	}
 	switch {
 	case errors.Is(err, x509.IncorrectPasswordError):
 		return nil, errors.New("sftp.passphrase does not decrypt sftp.private_key")
+	case errors.Is(err, errKeyEncryption):
+		return nil, err
 	case err != nil && strings.Contains(text, "PuTTY-User-Key-File"):
 		return nil, errors.New("sftp.private_key is in PuTTY's format; convert it with puttygen KEY.ppk -O private-openssh -o KEY")
 	case err != nil:

@@ -185,7 +185,7 @@ func (l *link) move(ctx context.Context, from, to string, rename func(s *session
 		if err != nil {
 			return err
 		}
-		sent.Store(s.life.Err() == nil)
+		sent.Store(s.Life.Err() == nil)
 		if err = rename(s, source.path, destination); err != nil { // some servers report a lost race as a general failure
 			if _, absent := s.client.Lstat(source.path); errors.Is(absent, fs.ErrNotExist) {
 				return absent

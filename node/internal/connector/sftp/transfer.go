@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"time"
@@ -27,7 +28,7 @@ func (l *link) Read(ctx context.Context, name string, offset, length int64) ([]b
 }
 
 func (l *link) Open(ctx context.Context, name string) (file.Reader, error) {
-	s, err := l.session(ctx)
+	s, err := l.Get(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +66,7 @@ func (l *link) Open(ctx context.Context, name string) (file.Reader, error) {
 		go release() // the file can still open after ctx has ended
 		return nil, err
 	}
-	l.addReaders(1)
+	l.AddReaders(1)
 	return remote.NewReader(ctx, remote.Content{
 		Info: infoOf(name, t.info), BlockSize: blockSize, Ahead: blocksAhead,
 		Fetch: func(ctx context.Context, p []byte, offset int64) (int, error) {
@@ -81,7 +82,7 @@ func (l *link) Open(ctx context.Context, name string) (file.Reader, error) {
 			}
 			return n, nil
 		},
-		Release: func() { release(); l.addReaders(-1) },
+		Release: func() { release(); l.AddReaders(-1) },
 	}), nil
 }
 
@@ -112,29 +113,57 @@ func changed(f *sftp.File, opened os.FileInfo) bool {
 }
 
 func (l *link) Create(ctx context.Context, name string, body io.Reader) error {
-	s, err := l.session(ctx)
+	return l.upload(ctx, name, body, false, false)
+}
+
+// Put implements [file.Uploader].
+func (l *link) Put(ctx context.Context, name string, body io.Reader, replace bool) error {
+	return l.upload(ctx, name, body, true, replace)
+}
+
+// upload writes a file. direct means that its recipient uses it under this name.
+func (l *link) upload(ctx context.Context, name string, body io.Reader, direct, replace bool) error {
+	s, err := l.Get(ctx)
 	if err != nil {
 		return err
 	}
 	var progress remote.Progress
 	return s.run(ctx, &progress, func() error {
-		t, err := s.resolve(name)
-		if err != nil {
-			return err
-		}
-		if t.info != nil {
-			return os.ErrExist
-		}
-		f, err := s.client.OpenFile(t.path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC) // not every server supports O_EXCL
+		f, err := s.create(name, direct, replace)
 		if err != nil {
 			return err
 		}
 		_, err = f.ReadFromWithConcurrency(remote.NewBody(ctx, body, &progress), writesAhead)
 		if version, _ := s.client.HasExtension("fsync@openssh.com"); err == nil && version == "1" {
-			if err = f.Sync(); errors.Is(err, os.ErrPermission) { // the server's configuration can deny the request
+			if err = f.Sync(); unavailable(err) { // the server's configuration can deny the request
 				err = nil
 			}
 		}
+		if err != nil && direct && s.client.Remove(f.Name()) != nil { // closing the file would declare it complete
+			s.End(fmt.Errorf("the upload of %s was aborted, and the server may have a part of it: %w", name, quoted(err)))
+			return err
+		}
 		return cmp.Or(err, f.Close())
 	})
+}
+
+func (s *session) create(name string, direct, replace bool) (*sftp.File, error) {
+	const flags = os.O_WRONLY | os.O_CREATE | os.O_TRUNC
+	t, err := s.resolve(name)
+	switch {
+	case err != nil:
+		return nil, err
+	case t.info != nil && (!replace || !t.info.Mode().IsRegular()):
+		return nil, os.ErrExist
+	case !direct || replace || errors.Is(t.absent, os.ErrNotExist): // not every server supports O_EXCL
+		return s.client.OpenFile(t.path, flags)
+	}
+	f, err := s.client.OpenFile(t.path, flags|os.O_EXCL)
+	switch {
+	case hasStatus(err, uint32(sftp.ErrSSHFxOpUnsupported)):
+		return s.client.OpenFile(t.path, flags)
+	case hasStatus(err, uint32(sftp.ErrSSHFxFailure)): // the protocol has no code for an existing file
+		return nil, fmt.Errorf("%w; the file may already exist, and replace: true would overwrite it", quoted(err))
+	}
+	return f, err
 }

@@ -1,5 +1,5 @@
-// Package httpproxy routes an HTTP transport through a proxy. It applies the address guard to
-// the target; the transport's dialer applies it to the proxy.
+// Package httpproxy routes HTTP transports and TCP connections through a proxy. It applies the
+// address guard to the target; the dialer applies it to the proxy.
 package httpproxy
 
 import (
@@ -39,20 +39,11 @@ func Use(t *http.Transport, rules odb.ProxyRules, allow []netip.Prefix, open fun
 	if rules.URL == "" {
 		return nil
 	}
-	address, err := url.Parse(rules.URL)
+	address, err := proxyURL(rules, open)
 	if err != nil {
-		return errors.New("proxy.url is not a valid URL")
+		return err
 	}
-	if rules.Username != "" {
-		password := ""
-		if !rules.Password.IsZero() {
-			if password, err = open(rules.Password); err != nil {
-				return fmt.Errorf("read the proxy password: %w", err)
-			}
-		}
-		address.User = url.UserPassword(rules.Username, password)
-	}
-	g := &guard{allow: allow, remoteDNS: rules.RemoteDNS, lookup: net.DefaultResolver.LookupNetIP}
+	g := newGuard(rules, allow)
 	t.Proxy = func(r *http.Request) (*url.URL, error) { return address, g.check(r.Context(), r.URL.Hostname()) }
 	t.OnProxyConnectResponse = func(_ context.Context, _ *url.URL, _ *http.Request, r *http.Response) error {
 		if r.StatusCode != http.StatusOK {
@@ -61,6 +52,28 @@ func Use(t *http.Transport, rules odb.ProxyRules, allow []netip.Prefix, open fun
 		return nil
 	}
 	return nil
+}
+
+// proxyURL returns the address of the proxy with its credentials.
+func proxyURL(rules odb.ProxyRules, open func(odb.Secret) (string, error)) (*url.URL, error) {
+	address, err := url.Parse(rules.URL)
+	if err != nil {
+		return nil, errors.New("proxy.url is not a valid URL")
+	}
+	if rules.Username != "" {
+		password := ""
+		if !rules.Password.IsZero() {
+			if password, err = open(rules.Password); err != nil {
+				return nil, fmt.Errorf("read the proxy password: %w", err)
+			}
+		}
+		address.User = url.UserPassword(rules.Username, password)
+	}
+	return address, nil
+}
+
+func newGuard(rules odb.ProxyRules, allow []netip.Prefix) *guard {
+	return &guard{allow: allow, remoteDNS: rules.RemoteDNS, lookup: net.DefaultResolver.LookupNetIP}
 }
 
 // guard checks targets, which the node does not dial itself.

@@ -77,6 +77,12 @@ func (h *host) UseProxy(t *http.Transport) error {
 	return httpproxy.Use(t, h.spec.Proxy, h.allow, func(password odb.Secret) (string, error) { return h.Secret("/proxy/password", password) })
 }
 
+// Tunnel implements [connector.Host].
+func (h *host) Tunnel(ctx context.Context, address string) (net.Conn, error) {
+	open := func(password odb.Secret) (string, error) { return h.Secret("/proxy/password", password) }
+	return httpproxy.Tunnel{Rules: h.spec.Proxy, Allow: h.allow, Open: open, Dialer: &h.dialer}.Dial(ctx, address)
+}
+
 func (h *host) Log() *slog.Logger { return h.m.log.With("outgoing", h.name) }
 
 func (h *host) Dial(ctx context.Context, network, address string) (net.Conn, error) {

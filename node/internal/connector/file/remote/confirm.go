@@ -38,7 +38,7 @@ func Moved(ctx context.Context, s file.System, from, to string) bool {
 	if !Absent(ctx, s, from) {
 		return false
 	}
-	if file.IsTemporary(from) {
+	if file.IsUploading(s, from) {
 		return true
 	}
 	_, err := s.Stat(ctx, to)

@@ -54,12 +54,17 @@ func (s *site) channel(settings string, subscription connector.Subscription) cha
 
 func (s *site) channelOn(node, settings string, subscription connector.Subscription) channel {
 	s.t.Helper()
+	source, err := s.receive(node, settings, subscription)
+	s.check(err)
+	return channel{s, source}
+}
+
+func (s *site) receive(node, settings string, subscription connector.Subscription) (connector.Source, error) {
+	s.t.Helper()
 	decoded, err := odb.Decode("channel", []byte(`{"transport":"file","connection":"c","service":"s","file":{"settle":"0s","every":"10ms"`+settings+`}}`))
 	s.check(err)
 	subscription.Named = odb.Named[*odb.ChannelSpec]{Definition: odb.Definition{Name: "orders"}, S: decoded.(*odb.ChannelSpec)}
-	source, err := file.Receive(s.t.Context(), s.system, node, subscription)
-	s.check(err)
-	return channel{s, source}
+	return file.Receive(s.t.Context(), s.system, node, subscription)
 }
 
 // next requires that the next delivery is the named file.

@@ -28,7 +28,7 @@ func TestConformance(t *testing.T) {
 			if kind == "folder" {
 				d.Settings, after = map[string]string{"file_roots": s.root}, "keep"
 			}
-			d.Single = kind == "folder" || kind == "s3"
+			d.Single = kind == "folder" || kind == "s3" || kind == "smb"
 			d.ClaimsUntilRemoved = !d.Single
 			d.NewQueue = func(t *testing.T, env sourcetest.Env) sourcetest.Queue { return s.queue(t, env, after) }
 			sourcetest.Run(t, d)

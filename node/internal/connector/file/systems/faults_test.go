@@ -156,6 +156,10 @@ func testPing(t *testing.T, s *site) {
 	case "ftp":
 		failures = append(failures, failure{missing, "permission failed"}, failure{spec{"tls": spec{"mode": "none"}}, "login failed"},
 			failure{spec{"tls": spec{"mode": "starttls"}}, "TLS failed: tls: failed to verify"}, failure{spec{"tls": nil}, "set tls.mode=starttls"})
+	case "smb":
+		failures = append(failures, failure{missing, "permission failed"}, failure{spec{"password": "wrong-secret"}, "login failed"},
+			failure{spec{"smb": spec{"share": "missing"}}, "permission failed: cannot connect to the share"},
+			failure{spec{"smb": spec{"share": "signed", "protection": "encryption"}}, "login failed: the server does not encrypt"})
 	case "s3":
 		failures = append(failures, failure{spec{"s3": spec{"bucket": "missing"}}, "permission failed"}, failure{spec{"tls": nil}, "TLS failed"},
 			failure{spec{"password": "wrong-secret"}, "login failed"}, failure{spec{"username": "", "password": nil}, "permission failed"})

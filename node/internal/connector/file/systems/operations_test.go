@@ -83,6 +83,13 @@ func testOperations(t *testing.T, s *site) {
 
 func testNames(t *testing.T, s *site) {
 	names := []string{"-l", "50% + a&b=c?#.txt", "[x]{y}*.csv", "a -> b", "two  spaces.csv", `quo"te`, "~root", "Müller 注文.csv"}
+	windows := s.connector.Type() == "smb"
+	if windows {
+		names = []string{"-l", "50% + a&b=c#.txt", "[x]{y}.csv", "two  spaces.csv", "~root", "Müller 注文 😀.csv"}
+		for _, invalid := range []string{"a:stream", "a*", `a\b`, "dot.", "space /a", "a\n", "M\uFFFD%FCller"} {
+			s.Refused("file.write", args(`"path":%q,"text":"x"`, invalid), "file_failed", "a name on a share")
+		}
+	}
 	slices.Sort(names)
 	for _, name := range names {
 		s.want("file.write", fmt.Sprintf(`"path":%q,"text":%q`, name+"/"+name, name), `"size"`)
@@ -101,7 +108,7 @@ func testNames(t *testing.T, s *site) {
 	if s.control != nil {
 		s.fails("file.write", `"path":"..\\x","text":"x"`, "not_allowed")
 	}
-	if s.root != "" {
+	if s.root != "" && !windows {
 		s.put("latin/M\xfcller", "x")
 		s.want("file.read", `"path":`+connectortest.Quote("latin/"+s.listed("latin")[0]), `"text":"x"`)
 	}
@@ -123,11 +130,19 @@ func testLinks(t *testing.T, s *site) {
 	s.fails("file.read", `"path":"file"`, "")
 	s.fails("file.read", `"path":"folder/secret"`, "")
 	s.fails("file.list", `"path":"folder"`, "")
-	s.fails("file.delete", `"path":"folder/secret"`, "")
+	if s.connector.Type() == "smb" { // Samba reports the link as missing
+		s.want("file.delete", `"path":"folder/secret"`, "false")
+	} else {
+		s.fails("file.delete", `"path":"folder/secret"`, "")
+	}
 	s.fails("file.write", `"path":"folder/new/x","text":"x"`, "")
 	s.fails("file.move", `"path":"mine","to":"folder/x"`, "")
 	s.fails("file.move", `"path":"folder/secret","to":"x"`, "")
-	s.want("file.write", `"path":"file","text":"x","replace":true`, `"size":1`)
+	if s.connector.Type() == "smb" { // Samba does not replace a link that it hides
+		s.fails("file.write", `"path":"file","text":"x","replace":true`, "")
+	} else {
+		s.want("file.write", `"path":"file","text":"x","replace":true`, `"size":1`)
+	}
 	if entries, _ := os.ReadDir(filepath.Join(s.root, "outside")); len(entries) != 1 || s.get("../outside/secret") != "secret" {
 		t.Errorf("the other folder was changed: %v", entries)
 	}

@@ -33,13 +33,14 @@ import (
 
 // quirks are the ways in which a partner's server deviates.
 type quirks struct {
-	size        func(actual int64) int64 // the reported size; negative if there is none
-	listingOnly bool                     // only listings have the wrong size
-	once        bool                     // a download removes the file
-	untyped     bool                     // SFTP entries have no type bits
-	noOverwrite bool                     // FTP does not rename to a name that is in use
-	collects    string                   // this file is removed when the server disconnects
-	spool       *service.Spool           // of the node
+	size        func(actual int64) int64      // the reported size; negative if there is none
+	listingOnly bool                          // only listings have the wrong size
+	once        bool                          // a download removes the file
+	untyped     bool                          // SFTP entries have no type bits
+	noOverwrite bool                          // FTP does not rename to a name that is in use
+	collects    string                        // this file is removed when the server disconnects
+	uploaded    func(p *partner, name string) // runs when an SFTP upload is closed
+	spool       *service.Spool                // of the node
 }
 
 // partner is a server in this process, whose files are on the disk.
@@ -175,7 +176,12 @@ func (h sftpHandler) Fileread(r *library.Request) (io.ReaderAt, error) {
 
 func (h sftpHandler) Filewrite(r *library.Request) (io.WriterAt, error) {
 	f, err := os.Create(h.path(r.Filepath))
-	return closing{f, func() { h.done("upload") }}, err
+	return closing{f, func() {
+		if h.uploaded != nil {
+			h.uploaded(h.partner, r.Filepath)
+		}
+		h.done("upload")
+	}}, err
 }
 
 func (h sftpHandler) Filecmd(r *library.Request) error {

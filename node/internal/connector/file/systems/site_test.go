@@ -29,6 +29,7 @@ import (
 	"signalbox.internal/node/internal/connector/ftp"
 	"signalbox.internal/node/internal/connector/s3"
 	"signalbox.internal/node/internal/connector/sftp"
+	"signalbox.internal/node/internal/connector/smb"
 	"signalbox.internal/node/internal/connector/sourcetest"
 	"signalbox.internal/odb"
 )
@@ -57,7 +58,7 @@ type store interface {
 }
 
 func servers() map[string]func(testing.TB) *server {
-	return map[string]func(testing.TB) *server{"folder": localFolder, "sftp": openSSH, "ftps": vsftpd, "s3": minIO}
+	return map[string]func(testing.TB) *server{"folder": localFolder, "sftp": openSSH, "ftps": vsftpd, "s3": minIO, "smb": samba}
 }
 
 func localFolder(t testing.TB) *server {
@@ -73,17 +74,26 @@ func remoteSpec(kind string, port int, more spec) spec {
 	return s
 }
 
-func openSSH(t testing.TB) *server {
-	s := testservers.OpenSSH(t)
+func openSSH(t testing.TB) *server { return sftpServer(testservers.OpenSSH(t)) }
+
+func sftpServer(s *testservers.SFTPServer) *server {
 	return &server{sftp.Connector{}, s, s.Address(), s.Port, s.Root, disk(s.Root), func(name string, port int) spec {
 		return remoteSpec("sftp", port, spec{"username": s.User, "sftp": spec{"private_key": s.Key, "host_key": s.Fingerprints["ed25519"], "folder": name}})
 	}}
 }
 
-func vsftpd(t testing.TB) *server {
-	s := testservers.VSFTPD(t, testservers.ExplicitTLS)
+func vsftpd(t testing.TB) *server { return ftpServer(testservers.VSFTPD(t, testservers.ExplicitTLS)) }
+
+func ftpServer(s *testservers.FTPServer) *server {
 	return &server{ftp.Connector{}, s, s.Address(), s.Port, s.Root, disk(s.Root), func(name string, port int) spec {
 		return remoteSpec("ftp", port, spec{"tls": spec{"mode": "starttls", "ca": s.CA}, "ftp": spec{"folder": name}})
+	}}
+}
+
+func samba(t testing.TB) *server {
+	s := testservers.Samba(t)
+	return &server{smb.Connector{}, s, s.Address(), s.Port, s.Root, disk(s.Root), func(name string, port int) spec {
+		return remoteSpec("smb", port, spec{"username": s.User, "password": s.Password, "smb": spec{"share": testservers.EncryptedShare, "folder": name, "protection": "encryption"}})
 	}}
 }
 
@@ -177,6 +187,7 @@ func (c capturing) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Lin
 func (s *server) site(t testing.TB) *site {
 	t.Helper()
 	at := &site{server: s, t: t, folder: path.Base(t.Name())}
+	at.check(connector.Declare([]connector.Connector{s.connector}))
 	at.Box = connectortest.New(t, capturing{s.connector, &at.system})
 	at.check(s.store.mkdir(at.folder))
 	at.connect(s.port, nil)
@@ -241,6 +252,7 @@ func TestSystems(t *testing.T) {
 		"failedUpload": testFailedUpload, "outlive": testReaderOutlivesLink, "outage": testOutage, "slow": testSlowTransfer, "ping": testPing,
 		"channel": testChannel, "resend": testResend, "journal": testJournal, "marker": testMarker, "keep": testKeep,
 		"orphans": testOrphans, "inPlace": testInPlace, "oldMarker": testOldMarker,
+		"direct": testDirectUpload, "temporaryName": testTemporaryName, "deleteInPlace": testDeleteInPlace,
 	}
 	for kind, start := range servers() {
 		t.Run(kind, func(t *testing.T) {
