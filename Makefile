@@ -34,7 +34,7 @@ SERVERS := curl haproxy postgresql pgbouncer mariadb-server redis-server default
 	python3-pytest python3-pydantic python3-numpy python3-hl7 gnupg \
 	rabbitmq-server mosquitto mosquitto-clients openssh-server vsftpd samba smbclient dovecot-imapd slapd python3-zeep php-soap php-cli umoci oathtool zbar-tools
 # What only the chaos tier installs.
-CHAOS_SERVERS := kcat samba-ad-dc samba-ad-provision
+CHAOS_SERVERS := kcat samba-ad-dc samba-ad-provision apache2-bin libapache2-mod-auth-gssapi gss-ntlmssp
 DESKTOP := gcc nodejs npm pkg-config libgtk-3-dev libwebkit2gtk-4.1-dev xvfb openbox xdotool imagemagick dbus fonts-dejavu-core
 
 # Runs a tier with the binary that test-binary builds once for all packages.
@@ -99,7 +99,6 @@ test-integration: test-binary test-servers test-package ## Run the integration t
 chaos: test-binary test-servers test-package ## Run the chaos tier: long fault runs with a random seed (select suites with ONLY=regexp)
 	@build/setup.sh --optional $(CHAOS_SERVERS) $(foreach v,$(MYSQL_OLDER),mysql-server=$(v)) rabbitmq-server=$(RABBITMQ_VERSION) \
 		$(foreach v,$(PYTHON_VERSIONS),python=$(v),$(PYTHON_LIBRARIES))
-	@build/setup.sh --optional apache2-bin libapache2-mod-auth-gssapi gss-ntlmssp
 	@if build/setup.sh --check nodejs npm; then build/plsql.sh; fi
 	@$(WITH_TOOLS) $(TIER) chaos '$(value ONLY)'
 

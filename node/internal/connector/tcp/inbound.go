@@ -43,7 +43,8 @@ type outcome struct {
 
 func (s *source) serve(socket net.Conn, ip netip.Addr) {
 	defer socket.Close() //nolint:errcheck // every reply was written
-	defer func() { // no input may stop the node
+	// No input may stop the node.
+	defer func() {
 		if p := recover(); p != nil {
 			s.log.Error("recovered from a panic in a connection", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 		}

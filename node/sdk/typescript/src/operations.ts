@@ -728,6 +728,10 @@ export interface SoapResponse {
   readonly headers: unknown;
   /** The response envelope, if the call used xml. */
   readonly xml?: string;
+  /** HTTP headers by lowercase name. Each cookie in set-cookie has its own line. */
+  readonly httpHeaders?: { readonly [name: string]: string };
+  /** The invalid characters that were repaired in the response. */
+  readonly warnings?: readonly string[];
   /** The MIME parts whose content is not in body or headers. */
   readonly attachments?: readonly SoapAttachment[];
 }
@@ -856,7 +860,7 @@ export const operations: { readonly [op: string]: { readonly args?: Names; reado
   "mqtt.publish": { args: { content_type: ["contentType"], response_topic: ["responseTopic"], correlation_data: ["correlationData"], expires_ms: ["expiresMs"] } },
   "redis.command": {},
   "redis.pipeline": {},
-  "soap.call": { args: { http_headers: ["httpHeaders"], timeout_ms: ["timeoutMs"] } },
+  "soap.call": { args: { http_headers: ["httpHeaders"], timeout_ms: ["timeoutMs"] }, result: { http_headers: ["httpHeaders"] } },
   "tcp.hl7": {},
   "tcp.request": {},
   "tcp.send": {},
