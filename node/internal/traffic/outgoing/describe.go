@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"unicode"
@@ -19,7 +20,7 @@ type description struct {
 	Driver      string `json:"driver,omitempty"`
 	URL         string `json:"url,omitempty"` // without its query
 	ContentType string `json:"content_type,omitempty"`
-	Folder      string `json:"folder,omitempty"` // of an SFTP connection
+	Folder      string `json:"folder,omitempty"` // of an SFTP connection, or SHARE/FOLDER of an SMB connection
 	Name        string `json:"name,omitempty"`   // if the arguments give an identifier instead
 
 	Security *credential `json:"security,omitempty"`
@@ -48,12 +49,24 @@ type signatureProvider interface {
 func describe(spec *odb.OutgoingSpec) description {
 	d := description{Type: spec.Type, Driver: spec.Driver, Folder: spec.SFTP.Folder}
 	d.URL, _, _ = strings.Cut(spec.URL, "?")
+	if spec.Type == "smb" {
+		d.Folder = sharedFolder(spec.Settings)
+	}
 	for name, value := range spec.Headers {
 		if strings.EqualFold(name, "Content-Type") {
 			d.ContentType = value
 		}
 	}
 	return d
+}
+
+// sharedFolder returns SHARE/FOLDER from the settings of an SMB connection, whose type is private to the connector.
+func sharedFolder(settings any) string {
+	var smb struct{ Share, Folder string }
+	if raw, err := json.Marshal(settings); err != nil || json.Unmarshal(raw, &smb) != nil {
+		return ""
+	}
+	return path.Join(smb.Share, smb.Folder)
 }
 
 // credentialOf returns nil if the connection presents no security definition.

@@ -191,6 +191,8 @@ func (c *converter) callers(j *job) {
 	case !noSecurity(name):
 		if s := c.find(familySecurity, name); s != nil && s.spec["type"] == "oauth2" {
 			j.leave("give the credential a jwks_url and import again", "its credential %s can fetch tokens but cannot verify them", shownName(name))
+		} else if s != nil && s.spec["type"] == "ntlm" {
+			j.leave("give it a credential of another type and import again", "its credential %s is for NTLM, which only outgoing connections support", shownName(name))
 		} else if as := c.demanded(j, name); as != "" {
 			j.set("security", []string{as})
 		}

@@ -71,6 +71,7 @@ func Convert(in *Input, cfg Config) (importer.Result, error) {
 			c.convert(j)
 		}
 	}
+	c.joinMLLP()
 	c.chain()
 	c.pubsub()
 	c.addBuiltins()
@@ -109,6 +110,7 @@ type job struct {
 	remedy  string
 	members []*job // of a group
 	client  string // the pubsub definition that it is part of
+	partOf  *job   // the MLLP channel of which it is a route
 }
 
 func (j *job) left() bool { return j.reason != "" }
@@ -234,7 +236,9 @@ func (c *converter) convert(j *job) {
 	if j.as != j.o.name {
 		j.note("name", "renamed to %s", j.as)
 	}
-	c.check(j)
+	if !j.sharesPort() { // joinMLLP checks the channel that gets the port
+		c.check(j)
+	}
 }
 
 // silent decides about a channel or a job of which the file does not say whether it is on: it
@@ -301,6 +305,9 @@ func (c *converter) check(j *job) {
 	}
 	for _, claim := range claimer.Claims() {
 		if other := c.claims[claim]; other != nil {
+			if j.o.typ.family == familyMLLPChannel {
+				j.leave("change the port of one of them", "channel %s already listens on its port", other.as)
+			}
 			j.leave("change the path or method of one of them", "channel %s already handles %s, and routes must be unique; Zato chose by the Accept header or by name order",
 				other.as, strings.TrimPrefix(claim, "answers "))
 			return
@@ -323,7 +330,9 @@ func (c *converter) result() importer.Result {
 			o.Outcome, o.Reason, o.Remedy = importer.Left, j.reason, j.remedy
 			r.Report.Counts.Left++
 		default:
-			if o.Kind = j.o.typ.kind; o.Kind != "" {
+			if o.Kind = j.o.typ.kind; j.partOf != nil {
+				o.As = j.partOf.as
+			} else if o.Kind != "" {
 				o.As = j.as
 				made[j.o.typ.family] = made[j.o.typ.family] || c.isNew(j)
 				r.Documents = append(r.Documents, c.document(j))

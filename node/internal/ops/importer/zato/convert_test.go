@@ -143,7 +143,7 @@ func TestObjects(t *testing.T) {
 		"user of a key":      {"security", `type: apikey, username: enmasse, password: planted-x`, importer.Taken, `"username":"enmasse"`, ""},
 		"claims":             {"security", `type: bearer_token, jwks_url: "https://id.example/keys", claims: [a=b, c]`, importer.Left, "", "name=value"},
 		"token service":      {"security", `type: bearer_token, auth_endpoint: "https://id.example", username: u, password: planted-x`, importer.Taken, `"type":"oauth2"`, ""},
-		"password grant":     {"security", `type: bearer_token, auth_endpoint: "https://id.example", grant_type: password`, importer.Left, "", "grant type"},
+		"other grant":        {"security", `type: bearer_token, auth_endpoint: "https://id.example", grant_type: implicit`, importer.Left, "", "grant type"},
 		"its own limit":      {"security", `type: basic_auth, username: u, password: planted-x, is_rate_limit_active: true, rate_limit_def: "*=1/m"`, importer.Changed, `"username":"u"`, "credential's rate limit"},
 		"number as password": {"security", `type: basic_auth, username: u, password: 0123456789`, importer.Taken, `"password":"0123456789"`, ""},
 

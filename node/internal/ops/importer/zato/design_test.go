@@ -57,7 +57,7 @@ func design() string {
 		}
 		b.WriteString(":\n\n" + attributeTable(t.attrs()))
 	}
-	b.WriteString("\nCredential types: `basic_auth` becomes basic; `apikey` becomes apikey; `bearer_token` becomes apikey (with `static_token`, `is_static_token` or `static_header`), jwt (with `jwks_url`) or oauth2 (with `auth_endpoint`). These types are skipped:\n\n")
+	b.WriteString("\nCredential types: `basic_auth` becomes basic; `apikey` becomes apikey; `ntlm` becomes ntlm; `bearer_token` becomes apikey (with `static_token`, `is_static_token` or `static_header`), jwt (with `jwks_url`) or oauth2 (with `auth_endpoint`). These types are skipped:\n\n")
 	for _, name := range sortedKeys(securityTypes()) {
 		if why := securityTypes()[name]; why != "" {
 			fmt.Fprintf(&b, "- `%s`: %s\n", name, why)

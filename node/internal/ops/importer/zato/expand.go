@@ -89,7 +89,7 @@ func (o *object) first(names ...string) string {
 // parts returns the objects that replace o, which is one of all.
 func (o *object) parts(all []*object) []*object {
 	switch o.typ.family {
-	case familySFTP:
+	case familySFTP, familySMB:
 		return o.withSchedules()
 	case familyFileChannel:
 		return o.perDirectory(all)

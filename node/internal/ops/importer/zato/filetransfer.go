@@ -22,7 +22,7 @@ func (o *object) watching(server *object, directory any) []*object {
 		if server == nil {
 			return mapped("folder.root", "directory")
 		}
-		return append(server.typ.attrs(), mapped("sftp.folder, ftp.folder", "directory")...)
+		return append(server.typ.attrs(), mapped("sftp.folder, ftp.folder, smb.share, smb.folder", "directory")...)
 	}
 	typ.convert = func(c *converter, j *job) {
 		switch directory := j.text("directory"); {
@@ -32,11 +32,17 @@ func (o *object) watching(server *object, directory any) []*object {
 			j.localFolder(directory)
 		default:
 			server.typ.convert(c, j)
+			if server.typ.family == familySMB {
+				var share string
+				share, directory = splitShare(directory)
+				j.set("smb.share", share)
+			}
 			j.set(scalarText(j.spec["type"])+".folder", directory)
 		}
 	}
 	o.connection = o.derive("connection", &typ)
 	if server != nil {
+		o.connection.server = server
 		maps.Copy(o.connection.attrs, server.attrs)
 		delete(o.connection.attrs, "schedules")
 		delete(o.connection.attrs, "default_directory")
@@ -55,7 +61,7 @@ func (j *job) localFolder(directory string) {
 	}
 }
 
-// withSchedules returns a 4.1 SFTP connection, and the channel and connection of each of its schedules.
+// withSchedules returns a 4.1 SFTP or SMB connection, and the channel and connection of each of its schedules.
 func (o *object) withSchedules() []*object {
 	all := []*object{o}
 	list, ok := o.attrs["schedules"].([]any)

@@ -31,27 +31,34 @@ func TestFileTransfer(t *testing.T) {
 			"its parser py:own.parse is not supported",
 		},
 	} {
-		in := &zato.Input{}
-		if err := in.Read("e.yaml", []byte(text), nil); err != nil {
-			t.Fatal(err)
-		}
-		result, err := zato.Convert(in, zato.Config{Current: []odb.Definition{
-			{Kind: "service", Name: "s", Spec: []byte(`{"engine":"python"}`)}, {Kind: "service", Name: "native", Spec: []byte("{}")},
-		}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		got := []string{fmt.Sprint("left ", result.Report.Counts.Left)}
-		for _, o := range result.Report.Objects {
-			got = append(got, fmt.Sprintf("%s %s %v", o.Place, o.Reason, o.Notes))
-		}
-		for _, d := range result.Documents {
-			got = append(got, d.Name+" "+string(d.Spec))
-		}
-		for _, want := range wanted {
-			if all := strings.Join(got, "\n"); !strings.Contains(all, want) {
-				t.Errorf("%s: the result lacks %s\n%s", text, want, all)
-			}
+		wantConverted(t, text, nil, wanted)
+	}
+}
+
+// wantConverted checks the report and the definitions of a file. A text that starts with ! must not occur.
+func wantConverted(t *testing.T, text string, code *zato.Code, wanted []string) {
+	t.Helper()
+	in := &zato.Input{}
+	if err := in.Read("e.yaml", []byte(text), nil); err != nil {
+		t.Fatal(err)
+	}
+	result, err := zato.Convert(in, zato.Config{Code: code, Current: []odb.Definition{
+		{Kind: "service", Name: "s", Spec: []byte(`{"engine":"python"}`)}, {Kind: "service", Name: "native", Spec: []byte("{}")},
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := []string{fmt.Sprint("left ", result.Report.Counts.Left)}
+	for _, o := range result.Report.Objects {
+		got = append(got, fmt.Sprintf("%s %s %v", o.Place, o.Reason, o.Notes))
+	}
+	for _, d := range result.Documents {
+		got = append(got, d.Name+" "+string(d.Spec))
+	}
+	for _, want := range wanted {
+		part, absent := strings.CutPrefix(want, "!")
+		if all := strings.Join(got, "\n"); strings.Contains(all, part) == absent {
+			t.Errorf("%s: want %s\n%s", text, want, all)
 		}
 	}
 }

@@ -42,6 +42,9 @@ func (c *converter) group(j *job) {
 		case member.left():
 			j.note("members", "%s was skipped", shownName(name))
 			continue
+		case member.spec["type"] == "ntlm":
+			j.note("members", "%s is for NTLM, which only outgoing connections support", shownName(name))
+			continue
 		}
 		j.members = append(j.members, member)
 	}

@@ -47,6 +47,7 @@ type object struct {
 
 	job        *job
 	connection *object // of a channel that consumes messages
+	server     *object // of a connection to a watched directory: the connection that it copies
 	polled     bool    // a channel was split off this mailbox
 	token      bool    // it has inherited a WS-Security UsernameToken
 }

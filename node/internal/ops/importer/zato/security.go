@@ -26,7 +26,7 @@ func securityTypes() map[string]string {
 		"bearer_token":       "",
 		"oauth":              "OAuth 1.0 signatures are not supported",
 		"jwt":                "these tokens are issued by Zato's login service, which Signalbox does not have; use basic, or jwt with an identity provider's keys",
-		"ntlm":               "NTLM is not supported",
+		"ntlm":               "",
 		"wss":                "a UsernameToken is copied to the outgoing SOAP connections that name it; for a channel, use a basic credential and set soap.username_token",
 		"aws":                "its access key is copied to the S3 connections that name it",
 		"openstack":          "OpenStack is not supported",
@@ -58,7 +58,7 @@ func securityAttributes() []attribute {
 		guarding(mapped("jwks_url", "jwks_url")),
 		formed(nil, mapped("claims", "claims")),
 		mapped("token_url", "auth_endpoint", "auth_server_url"),
-		mapped("grant, client_auth", "grant_type", "client_auth_method", "client_id_field", "client_secret_field", "data_format"),
+		mapped("grant, client_auth, user, token_format", "grant_type", "client_auth_method", "client_id_field", "client_secret_field", "data_format"),
 		formed(isTexts, mapped("scopes", "scopes")),
 		formed(nil, mapped("params", "extra_fields")),
 		noted(isTrue, "the credential's rate limit is not imported; set rate_limit on the channel", "is_rate_limit_active"),
@@ -88,6 +88,10 @@ func (c *converter) security(j *job) {
 		if realm := j.text("realm"); realm != "" {
 			j.set("realm", realm)
 		}
+		c.secret(j, "password", "password", "secret")
+	case "ntlm":
+		j.set("type", "ntlm")
+		j.set("username", j.text("username"))
 		c.secret(j, "password", "password", "secret")
 	case "apikey":
 		c.apiKey(j)

@@ -141,7 +141,7 @@ func fileServerAttributes() []attribute {
 	return slices.Concat(
 		mapped("host, port", "address", "host", "port"), loginAttributes(),
 		formed(isSeconds, mapped("timeout", "timeout")),
-		noted(isSet, "only the list of an SFTP connection is imported; each entry becomes a file channel and its connection", "schedules"),
+		noted(isSet, "only the list of an SFTP or SMB connection is imported; each entry becomes a file channel and its connection", "schedules"),
 		harmless("not needed", "should_store_content"),
 		genericAttributes(),
 	)

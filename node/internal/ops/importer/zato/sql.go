@@ -1,6 +1,7 @@
 package zato
 
 import (
+	"encoding/json"
 	"net/url"
 	"slices"
 	"strings"
@@ -18,7 +19,7 @@ func sqlAttributes() []attribute {
 		formed(isWhole, mapped("max_open", "pool_size")),
 		formed(nil, mapped("options, connect_timeout, max_lifetime", "extra")),
 		guarding(formed(isTruth, mapped("options", "ssl", "ssl_verify"))),
-		noted(isSet, "SQL connections use the system's certificates", "ssl_ca_file", "ssl_cert_file", "ssl_key_file"),
+		noted(isSet, "the file is not imported; set tls.ca, or tls.cert and tls.key", "ssl_ca_file", "ssl_cert_file", "ssl_key_file"),
 		formed(isSeconds, mapped("query_timeout", "timeout")),
 		harmless("display name of the engine", "engine_display_name"),
 		harmless("a Zato storage detail", "is_zato", "repeats"),
@@ -27,9 +28,10 @@ func sqlAttributes() []attribute {
 
 // driverOf finds our driver for an engine of SQLAlchemy; empty when there is none.
 func driverOf(engine string) string {
-	engine, _, _ = strings.Cut(strings.ToLower(engine), "+")
+	engine, _, _ = strings.Cut(strings.TrimPrefix(strings.ToLower(engine), "zato+"), "+")
 	return map[string]string{
 		"postgresql": "postgres", "postgres": "postgres", "mysql": "mysql", "mariadb": "mysql", "oracle": "oracle", "sqlite": "sqlite",
+		"mssql": "sqlserver", "mssql1": "sqlserver",
 	}[engine]
 }
 
@@ -42,14 +44,21 @@ func (c *converter) sql(j *job) {
 		j.leave("add an engine", "it has no engine")
 		return
 	case driver == "":
-		j.leave("", "%s is not supported; the available drivers are PostgreSQL, MySQL, Oracle and SQLite", shownName(engine))
+		j.leave("", "%s is not supported; the available drivers are PostgreSQL, MySQL, Oracle, SQL Server and SQLite", shownName(engine))
 		return
 	}
 	j.set("type", "sql")
 	j.set("driver", driver)
 	options := map[string]string{}
 	j.database(driver, options)
-	j.tls(driver, options)
+	if driver == "sqlserver" || j.text("ssl_ca_file", "ssl_cert_file") != "" {
+		c.retain(j, "tls")
+	}
+	if driver == "sqlserver" {
+		c.sqlServerTLS(j, options)
+	} else {
+		j.tls(driver, options)
+	}
 	j.extra(driver, options)
 	if driver != "sqlite" {
 		c.server(j)
@@ -115,10 +124,16 @@ func (j *job) extra(driver string, options map[string]string) {
 		value := pairs[key]
 		d, isTime := seconds(value)
 		switch {
-		case key == "connect_timeout" && isTime:
+		case (key == "connect_timeout" || key == "login_timeout") && isTime:
 			j.set("connect_timeout", d)
 		case key == "pool_recycle" && isTime:
 			j.set("max_lifetime", d)
+		case driver == "sqlserver" && key == "appname":
+			options["application_name"] = value
+		case driver == "sqlserver" && key == "readonly":
+			options["application_intent"] = map[bool]string{true: "ReadOnly", false: "ReadWrite"}[isTrue(value)]
+		case driver == "sqlserver" && key == "cafile":
+			j.note("extra", "the file in cafile is not imported; set tls.ca")
 		default:
 			j.option(driver, options, "extra", [2]string{key, value})
 		}
@@ -172,6 +187,24 @@ func (j *job) option(driver string, options map[string]string, attr string, pair
 		return
 	}
 	options[key] = value
+}
+
+// sqlServerTLS encrypts a connection if Zato does, or if the existing definition does.
+func (c *converter) sqlServerTLS(j *job, options map[string]string) {
+	var stored struct{ Options map[string]string }
+	_ = json.Unmarshal(c.current["outgoing/"+j.as], &stored) // a new connection has no stored spec
+	extra := map[string]string{}
+	(&job{}).pairs(j.o.attrs["extra"], extra) // extra reports what cannot be read
+	encrypted := isTrue(j.o.attrs["ssl"]) || extra["cafile"] != ""
+	if mode := stored.Options["encrypt"]; mode != "" && mode != "false" {
+		options["encrypt"] = mode
+	} else if !encrypted && (c.isNew(j) || mode == "false") {
+		options["encrypt"] = "false"
+		j.note("ssl", "as in Zato, the connection is not encrypted; to encrypt it, set options.encrypt=true")
+	}
+	if verify, said := truth(j.o.attrs["ssl_verify"]); encrypted && said && !verify {
+		j.set("tls.skip_verify", true)
+	}
 }
 
 // tls says whether the connection is encrypted.

@@ -31,12 +31,15 @@ const (
 	familyRedis
 	familySOAP
 	familyWebSocket
+	familySMB
+	familyMLLP
 	familySOAPChannel
 	familyWebSocketChannel
 	familyAMQPChannel
 	familyKafkaChannel
 	familyIMAPChannel
 	familyFileChannel
+	familyMLLPChannel
 	familySubscription
 	familyTopic
 	familyEndpoint
@@ -81,6 +84,9 @@ func types() []objectType {
 		{family: familyRedis, names: []string{"redis", "outconn_redis"}, kind: "outgoing", word: "redis", attrs: redisAttributes, convert: (*converter).redis},
 		{family: familySOAP, names: []string{"outgoing_soap", "outconn_soap"}, kind: "outgoing", word: "soap", attrs: soapAttributes, convert: (*converter).soap},
 		{family: familyWebSocket, names: []string{"outgoing_wsx", "outconn_wsx", "outgoing_websockets"}, kind: "outgoing", word: "websocket", attrs: websocketAttributes, convert: (*converter).websocket},
+		{family: familySMB, names: []string{"smb", "outconn_smb", "outgoing_smb"}, kind: "outgoing", word: "smb", attrs: fileServerAttributes, convert: (*converter).smb},
+		{family: familyMLLP, names: []string{"outgoing_mllp", "outgoing_hl7_mllp", "outconn_hl7_mllp"}, kind: "outgoing", word: "mllp", attrs: mllpAttributes, convert: (*converter).mllp},
+		{family: familyMLLPChannel, names: []string{"channel_mllp", "channel_hl7_mllp"}, kind: "channel", word: "mllp", attrs: mllpChannelAttributes, convert: (*converter).mllpChannel},
 		{family: familySOAPChannel, names: []string{"channel_soap"}, kind: "channel", word: "soap", attrs: soapChannelAttributes, convert: (*converter).soapChannel},
 		{family: familyWebSocketChannel, names: []string{"web_socket", "channel_wsx", "channel_websockets"}, kind: "channel", word: "websocket", attrs: websocketChannelAttributes, convert: (*converter).websocketChannel},
 		{family: familyAMQPChannel, names: []string{"channel_amqp"}, kind: "channel", word: "amqp", attrs: amqpChannelAttributes, convert: (*converter).amqpChannel},

@@ -33,6 +33,10 @@ def _declaration(runner: "Runner", file: str, line: int) -> Declaration:
             from . import delivery
 
             return delivery.run(runner, scope, head.get("delivery"))
+        if call.channel == "tcp" and head.get("delivery") and data.startswith(b"{"):
+            from . import mllp
+
+            return mllp.receive(runner, scope, head["delivery"])
         if call.channel == "topic" and runner.profile == "4.1":
             from . import delivery
 

@@ -23,6 +23,7 @@ from ..runtime import faults
 from ..schema import convert
 from . import facades, imap, models
 from .bunch import Bunch
+from .outgoing import Outgoing
 from .scope import Handoff, Scope
 
 if TYPE_CHECKING:
@@ -76,12 +77,12 @@ def _mail(scope: Scope, settings: dict[str, str], place: dict[str, Any], raw: by
         )
 
 
-def _item(settings: dict[str, str], file: dict[str, Any], data: bytes) -> FileTransferItem:
+def _item(scope: Scope, settings: dict[str, str], file: dict[str, Any], data: bytes) -> FileTransferItem:
     directory, name = settings["directory"].rstrip("/"), file["name"]
     modified = datetime.fromisoformat(file["modified"][:19]).isoformat()
-    return FileTransferItem(
-        "outconn-sftp", settings["connection"], settings["name"], directory, name, f"{directory}/{name}", len(data), modified, data
-    )
+    connection, out = settings["connection"], Outgoing(scope)
+    kind = "outconn-smb" if connection in out.smb and connection not in out.sftp else "outconn-sftp"
+    return FileTransferItem(kind, connection, settings["name"], directory, name, f"{directory}/{name}", len(data), modified, data)
 
 
 def _parser(name: str) -> Any:
@@ -137,8 +138,10 @@ def run(runner: "Runner", scope: Scope, settings: dict[str, str] | None) -> byte
     data = b"".join(convert(handle, Blob).chunks()) if handle else b""
     if scope.channel == "imap":
         payloads = _mail(scope, settings, message["imap"], data)
+    elif settings["input"] == "event":
+        payloads = iter([_event(settings, message["file"], data)])
     else:
-        payloads = iter([{"item": _item, "event": _event}[settings["input"]](settings, message["file"], data)])
+        payloads = iter([_item(scope, settings, message["file"], data)])
     for payload in payloads:
         with dbapi.closing_all():
             runner.run(replace(scope, handoff=Handoff(payload, {})))

@@ -90,6 +90,10 @@ class Request:
         return AMQPRequest(self._scope.run("call.message", None), self.raw_request)
 
     @cached_property
+    def hl7(self) -> Bunch | None:
+        return Bunch(data=self.payload) if self._scope.options.get("channel") == "hl7-mllp" else None
+
+    @cached_property
     def headers(self) -> dict[str, Any]:
         """The headers of a Kafka or AMQP message. Those of an HTTP request are in `http.headers`."""
         channel = self._scope.channel
@@ -134,6 +138,8 @@ class Request:
     def raw(self) -> Any:
         if self._body is not None:
             return self._body
+        if "raw" in self._scope.options:
+            return self._scope.options["raw"]
         if self._form is not None:
             return Body(urlencode(self._form, True).encode())
         if self._value is None:

@@ -15,6 +15,7 @@ from typing import Any
 from . import bunch, elements, errors, facades, models, values
 from .bunch import Bunch
 from .crypto import Crypto
+from .hl7 import HL7Message, parse_hl7
 from .mail import SMTPMessage
 from .restadapter import JSONAdapter, RESTAdapter, RESTAdapterResponse
 from .service import Service
@@ -44,7 +45,7 @@ _FORMATS = _constants("json", "xml", "csv", "dict", "post", "soap", FORM_DATA="f
 
 _CHANNELS = _constants(
     *("http-soap", "invoke", "invoke-async", "invoke-async-callback", "scheduler", "amqp", "publish", "service", "startup-service"),
-    *("websocket", "fanout-call", "fanout-on-target", "fanout-on-final", "parallel-exec-call", "parallel-exec-on_target"),
+    *("hl7-mllp", "websocket", "fanout-call", "fanout-on-target", "fanout-on-final", "parallel-exec-call", "parallel-exec-on_target"),
 )
 
 NAMES: dict[str, Any] = {
@@ -63,6 +64,8 @@ NAMES: dict[str, Any] = {
     "JSONAdapter": JSONAdapter,
     "RESTAdapterResponse": RESTAdapterResponse,
     "ADAPTER_PARAMS": _constants("apply-after-request", "apply-before-request"),
+    "HL7Message": HL7Message,
+    "parse_hl7": parse_hl7,
     "Message": Message,
     "SOAPMessage": SOAPMessage,
     "XMLMessage": SOAPMessage,

@@ -86,6 +86,18 @@ def _sftp(scope: Scope, name: str, description: dict[str, Any]) -> Any:
     return SFTP(scope, name, description)
 
 
+def _smb(scope: Scope, name: str, description: dict[str, Any]) -> Any:
+    from .smb import SMB
+
+    return SMB(scope, name, description)
+
+
+def _mllp(scope: Scope, name: str, description: dict[str, Any]) -> Any:
+    from .mllp import Connection
+
+    return Connection(scope, name, description)
+
+
 def _ldap(scope: Scope, name: str, _: dict[str, Any]) -> Any:
     from .ldap import LDAP
 
@@ -102,6 +114,13 @@ class Kafka(Partial):
         """Publishes to the connection's topic, and waits for the confirmation."""
         body = codec.content(data) if isinstance(data, str | bytes) else {"json": json.loads(values.encode(data))}
         self._scope.run("kafka.publish", {"connection": self.name, **body})
+
+
+class HL7(Partial):
+    _label = "self.out.hl7"
+
+    def __init__(self, scope: Scope) -> None:
+        self.mllp = Store(scope, "tcp", "mllp", _mllp)
 
 
 class REST(Store):
@@ -148,6 +167,14 @@ class Outgoing(Partial):
         self.ldap = Store(scope, "ldap", "ldap", _ldap)
         self.kafka = Store(scope, "kafka", "kafka", Kafka)
         self._scope = scope
+
+    @cached_property
+    def smb(self) -> Store:
+        return Store(self._scope, "smb", "smb", _smb)
+
+    @cached_property
+    def hl7(self) -> HL7:
+        return HL7(self._scope)
 
     @cached_property
     def amqp(self) -> Any:

@@ -31,6 +31,7 @@ Finding = tuple[str, str]
 _GET = object()
 _DATA = ("input", "payload")  # their attributes come from the request or the service
 _MODULES = ("exception", "service", "util", "api", "typing_")
+_PACKAGES = ("zato.server", "zato.common", "zato.client", "zato.hl7", "zato.fhir", "zato.edi", "zato.x12")
 _HTTP = {"method": "GET", "path": "/", "pattern": "/", "remote": "127.0.0.1", "params": {}, "queryAll": {}, "headers": {}}
 
 
@@ -233,7 +234,7 @@ class Probe:
         imported: dict[Step, Any] = {}
         for node in _run_time_nodes(tree):
             module = node.module if isinstance(node, ast.ImportFrom) and not node.level else None
-            if not module or not module.startswith(("zato.server", "zato.common", "zato.client")):
+            if not module or not module.startswith(_PACKAGES):
                 continue
             for alias in node.names:  # type: ignore[attr-defined]
                 if alias.name == "*":

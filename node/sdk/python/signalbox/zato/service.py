@@ -40,8 +40,8 @@ _OPTIONS = frozenset(
 
 UNSUPPORTED = frozenset(
     "as2 as4 audit_pii aws broker_client cassandra_conn cassandra_query cloud commands config_dispatcher def_ definition destination "  # noqa: SIM905
-    "es fhir grpc ibm_mq im invoke_by_id invoke_by_impl_name keysight llm microsoft mllp mongodb msg odata odb "
-    "rules sap schedule search security slack smb sms sso static_config translate vault worker_store".split()
+    "es fhir grpc ibm_mq im invoke_by_id invoke_by_impl_name keysight llm microsoft mongodb msg odata odb "
+    "rules sap schedule search security slack sms sso static_config translate vault worker_store".split()
 )
 
 local: dict[str, type["Service"]] = {}
@@ -162,6 +162,14 @@ class Service:
     @cached_property
     def sftp(self) -> Any:
         return Outgoing(self._zato).sftp
+
+    @cached_property
+    def smb(self) -> Any:
+        return Outgoing(self._zato).smb
+
+    @cached_property
+    def mllp(self) -> Any:
+        return Outgoing(self._zato).hl7.mllp
 
     @cached_property
     def patterns(self) -> Patterns:

@@ -17,7 +17,7 @@ _CHUNK = 4 << 20
 class Info(Partial):
     """A file or directory. The node does not report owners and permissions."""
 
-    _label = "the SFTP entry's attribute"
+    _label = "the entry's attribute"
     is_symlink = is_other = False
 
     def __init__(self, name: str, info: FileInfo) -> None:

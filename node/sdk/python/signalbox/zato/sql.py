@@ -131,6 +131,10 @@ class Pool:
 
     def session(self) -> Any:
         """Returns a new session. A transaction that is still open when the call ends is rolled back."""
+        if self._driver == "sqlserver":
+            from . import mssql
+
+            return mssql.Session(self._connect)
         if not _has_sqlalchemy():
             return Session(self._connect())
         from . import alchemy

@@ -8,8 +8,9 @@ from . import builtin
 from .outgoing import clean_name
 from .unsupported import explain
 
-_CONNECTIONS = {"rest": "http", "plain_http": "http", "ftp": "file", "sftp": "file", "smtp": "mail"}
+_CONNECTIONS = {"rest": "http", "plain_http": "http", "ftp": "file", "sftp": "file", "smb": "file", "smtp": "mail", "mllp": "tcp"}
 _CONNECTIONS |= {kind: kind for kind in ("sql", "soap", "imap", "ldap", "kafka")}
+_FACADES = ("rest", "soap", "sftp", "smb", "mllp")
 _REST_METHODS = ("get", "head", "options", "post", "send", "put", "patch", "delete", "http_request", "rest_call")
 SECURITY_OPTIONS = ("sec_def_name", "auth_scopes")
 
@@ -86,8 +87,8 @@ def uses(node: ast.AST) -> Iterator[tuple[str, ast.expr]]:
             return
     elif isinstance(node, ast.Attribute) and _chain(node) == ["self", "cache", "default"]:
         yield "cache", ast.copy_location(ast.Constant("default"), node)
-    if name and len(owner) > 1 and (owner[-2] in ("out", "outgoing") or owner[:-1] in (["self"], ["self", "email"])):
-        kind = _CONNECTIONS.get(owner[-1]) if len(owner) > 2 or owner[0] != "self" or owner[1] in ("rest", "soap", "sftp") else None
+    if name and len(owner) > 1 and (owner[-2] in ("out", "outgoing", "hl7") or owner[:-1] in (["self"], ["self", "email"])):
+        kind = _CONNECTIONS.get(owner[-1]) if len(owner) > 2 or owner[0] != "self" or owner[1] in _FACADES else None
         text = str(getattr(name, "value", ""))
         if kind and "://" not in text and not text.startswith("$"):  # self.rest also accepts URLs and variables
             yield kind, cleaned(name)

@@ -33,7 +33,7 @@ def scope_of(ctx: FakeContext, profile: str | None, urls: Mapping[str, str], fie
         name = arguments["connection"]
         if name in ctx._conn.get("http", ()):
             return {"type": "http", "url": urls.get(name, "http://localhost")}
-        for group, kind in {"amqp": "amqp", "mail": "smtp", "soap": "http", "file": "ftp"}.items():
+        for group, kind in {"amqp": "amqp", "mail": "smtp", "soap": "http", "file": "ftp", "tcp": "tcp"}.items():
             if name in ctx._conn.get(group, ()) and operation not in ctx._fakes:
                 return {"type": kind}
         return ctx.host(operation, arguments) if operation in ctx._fakes else None
