@@ -45,8 +45,12 @@ func newMock(t *testing.T, replies map[string]string) *mock {
 			m.mu.Unlock()
 			verb, _, _ := strings.Cut(lines.Text(), " ")
 			reply := cmp.Or(replies[lines.Text()], replies[verb], defaults[verb], "502 not implemented")
-			if slices.Contains([]string{"LIST", "MLSD", "NLST", "RETR"}, verb) {
+			if slices.Contains([]string{"LIST", "MLSD", "NLST", "RETR", "STOR"}, verb) {
 				transfer := <-data
+				if verb == "STOR" {
+					_, _ = io.WriteString(conn, "150 opening\r\n")
+					_, _ = io.Copy(io.Discard, transfer)
+				}
 				if content, ok := strings.CutPrefix(reply, "data:"); ok {
 					_, _ = io.WriteString(conn, "150 opening\r\n")
 					_, _ = io.WriteString(transfer, content)

@@ -137,7 +137,8 @@ func (l *link) attempt(ctx context.Context, s *session, op func(*session) error)
 	if s != nil {
 		s.started = false
 		err = s.run(ctx, op)
-		if s.life.Err() == nil || s.started && !s.retryPASV && !s.retryLIST || s.stalled.Load() || ctx.Err() != nil {
+		repeatable := s.life.Err() != nil && (!s.started || s.needsFallback())
+		if !repeatable || s.stalled.Load() || ctx.Err() != nil {
 			return s, err
 		}
 	}
@@ -149,11 +150,14 @@ func (l *link) attempt(ctx context.Context, s *session, op func(*session) error)
 			s.close(err)
 			return s, connector.AtStep(s.step, s.cause(err))
 		}
-		if err = s.run(ctx, op); !s.retryPASV && !s.retryLIST || s.stalled.Load() || ctx.Err() != nil {
+		if err = s.run(ctx, op); !s.needsFallback() || s.stalled.Load() || ctx.Err() != nil {
 			return s, err
 		}
 	}
 }
+
+// needsFallback reports whether the last operation can succeed on a new session with older commands.
+func (s *session) needsFallback() bool { return s.retryPASV || s.retryLIST }
 
 // result converts the error of an operation.
 func (l *link) result(ctx context.Context, s *session, err error) error {

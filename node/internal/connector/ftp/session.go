@@ -18,6 +18,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/file/remote"
+	"signalbox.internal/node/internal/platform/tlsclient"
 	"signalbox.internal/odb"
 )
 
@@ -165,7 +166,7 @@ func (s *session) authenticate() error {
 		return connector.AtStep(connector.StepTLS, fmt.Errorf("%w; check tls.ca and tls.server_name", err))
 	}
 	if err != nil && spec.TLS.Mode == odb.TLSStart && !s.secured {
-		return connector.AtStep(connector.StepTLS, s.cause(err))
+		return connector.AtStep(connector.StepTLS, fmt.Errorf("%w%s", s.cause(err), tlsclient.Advice(err)))
 	}
 	if err != nil {
 		return s.loginError(err)
@@ -249,6 +250,9 @@ func (s *session) greet() error {
 func handshakeError(err error) error {
 	if _, rejected := errors.AsType[*tls.CertificateVerificationError](err); rejected {
 		return fmt.Errorf("%w; check tls.ca and tls.server_name", err)
+	}
+	if advice := tlsclient.Advice(err); advice != "" {
+		return fmt.Errorf("%w%s", err, advice)
 	}
 	return fmt.Errorf("%w; tls.mode=required means implicit TLS, so set tls.mode=starttls for explicit TLS", err)
 }

@@ -150,8 +150,8 @@ func (l *link) Create(ctx context.Context, name string, body io.Reader) error {
 
 // Put implements [file.Uploader]. FTP cannot create a file exclusively, so it asks for its size.
 func (l *link) Put(ctx context.Context, name string, body io.Reader, replace bool) error {
-	started, err := l.upload(ctx, name, body, replace)
-	if err != nil && started {
+	partial, err := l.upload(ctx, name, body, replace)
+	if err != nil && partial {
 		cleanup, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second) // the server may be frozen
 		defer cancel()
 		_ = l.Remove(cleanup, name) // a drop box denies it
@@ -176,7 +176,9 @@ func (l *link) upload(ctx context.Context, name string, body io.Reader, overwrit
 			}
 		}
 		content := remote.NewBody(ctx, body, &s.progress)
-		err = s.conn.Stor(wire, storedBody{content, s, &partial})
+		stored := &storedBody{content: content, session: s}
+		err = s.conn.Stor(wire, stored)
+		partial = stored.started && (!stored.ended || code(err) != 0) // without a reply, the file may be complete
 		if content.Err() != nil {
 			return &localError{content.Err()}
 		}
@@ -191,15 +193,15 @@ func (l *link) upload(ctx context.Context, name string, body io.Reader, overwrit
 // storedBody resets the data connection if the content cannot be read. The server would take a
 // normal close for the end of the file.
 type storedBody struct {
-	content io.Reader
-	session *session
-	partial *bool
+	content        io.Reader
+	session        *session
+	started, ended bool
 }
 
 // Read implements [io.Reader].
-func (b storedBody) Read(p []byte) (int, error) {
+func (b *storedBody) Read(p []byte) (int, error) {
 	n, err := b.content.Read(p)
-	if *b.partial = !errors.Is(err, io.EOF); *b.partial && err != nil {
+	if b.started, b.ended = true, errors.Is(err, io.EOF); err != nil && !b.ended {
 		b.session.data.reset()
 	}
 	return n, err

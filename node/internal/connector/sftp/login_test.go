@@ -4,12 +4,14 @@ import (
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/rsa"
+	"crypto/x509"
 	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"net"
+	"os/exec"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -71,6 +73,19 @@ func TestHostKeysAndPrivateKeys(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	pkcs8 := func(options ...string) string {
+		plain, err := x509.MarshalPKCS8PrivateKey(*key.(*ed25519.PrivateKey))
+		if err != nil {
+			t.Fatal(err)
+		}
+		openssl := exec.CommandContext(t.Context(), testservers.Program(t, "openssl", "openssl"), append([]string{"pkcs8", "-topk8", "-passout", "pass:" + password}, options...)...)
+		openssl.Stdin = strings.NewReader(testkit.Block("PRIVATE KEY", plain))
+		out, err := openssl.Output()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(out)
+	}
 	const passphrase = `,"passphrase":{"ref":"env:PHRASE"}`
 	for _, c := range []struct {
 		key, settings, passphrase string
@@ -80,6 +95,12 @@ func TestHostKeysAndPrivateKeys(t *testing.T) {
 		{string(pem.EncodeToMemory(encrypted)), passphrase, password, nil},
 		{string(pem.EncodeToMemory(encrypted)), passphrase, "wrong", []string{"does not decrypt"}},
 		{key: string(pem.EncodeToMemory(encrypted)), want: []string{"set sftp.passphrase"}},
+		{pkcs8("-v2", "aes-128-cbc"), passphrase, password, nil}, // as ssh-keygen -m PKCS8
+		{pkcs8("-v2", "aes-256-cbc", "-v2prf", "hmacWithSHA512"), passphrase, password, nil},
+		{pkcs8("-v2", "des3", "-v2prf", "hmacWithSHA1"), passphrase, password, nil},
+		{pkcs8(), passphrase, "wrong", []string{"does not decrypt"}},
+		{pkcs8("-scrypt"), passphrase, password, []string{"convert it with openssl"}},
+		{key: pkcs8(), want: []string{"set sftp.passphrase"}},
 		{key: "PuTTY-User-Key-File-3: ssh-ed25519", want: []string{"puttygen"}},
 		{key: "…", want: []string{"not a private key"}},
 	} {
@@ -95,6 +116,7 @@ func TestLegacyAlgorithms(t *testing.T) {
 	hostKey := `,"host_key":"` + s.Fingerprints["ed25519"] + `"`
 	wantPing(t, withKey(t, s, hostKey), "set sftp.legacy=true")
 	wantPing(t, withKey(t, s, hostKey+`,"legacy":true`))
+	wantPing(t, withKey(t, testservers.OpenSSH(t, "Ciphers aes256-cbc"), `,"legacy":true`), "aes256-cbc is not supported")
 }
 
 // serve starts an SFTP server in this process, and connects to it with the password.

@@ -55,7 +55,8 @@ func decryptPKCS8(der []byte, passphrase string) (ssh.Signer, error) {
 		"2.16.840.1.101.3.4.1.2": {16, aes.NewCipher}, "2.16.840.1.101.3.4.1.22": {24, aes.NewCipher},
 		"2.16.840.1.101.3.4.1.42": {32, aes.NewCipher}, "1.2.840.113549.3.7": {24, des.NewTripleDESCipher},
 	}[scheme.Encryption.Algorithm.String()]
-	if !valid || !known || digest == nil || derivation.Iterations < 1 || derivation.Iterations > maxIterations {
+	supported := known && digest != nil && derivation.Iterations >= 1 && derivation.Iterations <= maxIterations
+	if !valid || !supported {
 		return nil, errKeyEncryption
 	}
 	secret, err := pbkdf2.Key(digest, passphrase, derivation.Salt, derivation.Iterations, encryption.keySize)
