@@ -19,6 +19,7 @@ func handover(s *scenario) {
 	s.publish(1, 1)
 	items := s.unresolved(2)
 	discarded := items[slices.IndexFunc(items, func(m client.Message) bool { return m.ID != resent.ID })]
+	s.acknowledged() // a failure is logged first; if the change interrupts its move, it is delivered again
 	s.follow(nil)
 
 	other := s.fleet.Boxes[slices.IndexFunc(s.fleet.Boxes, func(b *nodetest.Box) bool { return b.Name != resent.Node })]

@@ -191,6 +191,12 @@ func (s *scenario) delivered(messages []int) {
 			return fmt.Errorf("%d of %d are lost or stuck, such as %v; problems: %q", len(now), len(messages), now[:min(10, len(now))], s.problems())
 		})
 	}
+	s.acknowledged()
+}
+
+// acknowledged waits until the source has no unacknowledged message, if it can report that.
+func (s *scenario) acknowledged() {
+	s.t.Helper()
 	if s.queue.Remaining == nil {
 		return
 	}
