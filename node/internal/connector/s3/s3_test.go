@@ -20,13 +20,19 @@ const credentials = `,"username":"key","password":{"ref":"env:SECRET"}`
 // connect defines the connection "c" to the prefix "in" on a mock, for what MinIO does not do.
 func connect(t *testing.T, more string, handle http.HandlerFunc) *connectortest.Box {
 	t.Helper()
+	return connectWith(t, "", more, handle)
+}
+
+// connectWith also sets fields of s3, each after a comma.
+func connectWith(t *testing.T, settings, more string, handle http.HandlerFunc) *connectortest.Box {
+	t.Helper()
 	server := httptest.NewTLSServer(handle)
 	t.Cleanup(server.Close)
 	address, _ := url.Parse(server.URL)
 	b := connectortest.New(t, s3.Connector{})
 	b.Vault["SECRET"] = "secret"
-	b.Put(connectortest.Specs{"c": fmt.Sprintf(`{"type":"s3","host":"127.0.0.1","port":%s,"allow":["127.0.0.0/8"],"tls":{"ca":%q},"s3":{"bucket":"files","prefix":"/in/","region":"eu-north-1"}%s}`,
-		address.Port(), testkit.Block("CERTIFICATE", server.Certificate().Raw), more)})
+	b.Put(connectortest.Specs{"c": fmt.Sprintf(`{"type":"s3","host":"127.0.0.1","port":%s,"allow":["127.0.0.0/8"],"tls":{"ca":%q},"s3":{"bucket":"files","prefix":"/in/","region":"eu-north-1"%s}%s}`,
+		address.Port(), testkit.Block("CERTIFICATE", server.Certificate().Raw), settings, more)})
 	return b
 }
 

@@ -90,8 +90,9 @@ func ftpServer(s *testservers.FTPServer) *server {
 	}}
 }
 
-func samba(t testing.TB) *server {
-	s := testservers.Samba(t)
+func samba(t testing.TB) *server { return smbServer(testservers.Samba(t)) }
+
+func smbServer(s *testservers.SMBServer) *server {
 	return &server{smb.Connector{}, s, s.Address(), s.Port, s.Root, disk(s.Root), func(name string, port int) spec {
 		return remoteSpec("smb", port, spec{"username": s.User, "password": s.Password, "smb": spec{"share": testservers.EncryptedShare, "folder": name, "protection": "encryption"}})
 	}}
@@ -252,7 +253,7 @@ func TestSystems(t *testing.T) {
 		"failedUpload": testFailedUpload, "outlive": testReaderOutlivesLink, "outage": testOutage, "slow": testSlowTransfer, "ping": testPing,
 		"channel": testChannel, "resend": testResend, "journal": testJournal, "marker": testMarker, "keep": testKeep,
 		"orphans": testOrphans, "inPlace": testInPlace, "oldMarker": testOldMarker,
-		"direct": testDirectUpload, "temporaryName": testTemporaryName, "deleteInPlace": testDeleteInPlace,
+		"direct": testDirectUpload, "temporaryName": testTemporaryName, "deleteInPlace": testDeleteInPlace, "proxy": testProxy,
 	}
 	for kind, start := range servers() {
 		t.Run(kind, func(t *testing.T) {
