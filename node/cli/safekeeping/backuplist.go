@@ -45,7 +45,7 @@ newest first. Requires the admin role. The exit code is 1 if a destination
 cannot be listed.
 
 A schedule is a definition of the kind backup. It writes to an outgoing
-connection of type folder, sftp, ftp or s3; "signalbox kinds backup" describes
+connection of type folder, sftp, ftp, smb or s3; "signalbox kinds backup" describes
 its fields.`,
 		Example: `  signalbox backup list
   signalbox backup list nightly -o json | jq -r '.[0].files[0].name'`,

@@ -9,7 +9,7 @@ import type { Edge, Element } from './graph'
 
 const typeIcons: Readonly<Record<string, LucideIcon>> = {
   http: Globe, websocket: ArrowLeftRight, sql: Database, redis: Database, ldap: Users, smtp: Mail, imap: Mail, topic: Inbox,
-  file: Folder, folder: Folder, ftp: Folder, sftp: Folder, s3: Box, amqp: Network, mqtt: Network, kafka: Network,
+  file: Folder, folder: Folder, ftp: Folder, sftp: Folder, smb: Folder, s3: Box, amqp: Network, mqtt: Network, kafka: Network,
 }
 const kindIcons: Readonly<Record<string, LucideIcon>> = { service: Braces, job: Clock, topic: Radio }
 

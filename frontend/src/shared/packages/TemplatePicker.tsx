@@ -16,7 +16,7 @@ export interface TemplateChoice {
 
 export const greeting: TemplateChoice = { kind: 'greeting', connection: '' }
 
-const types: Record<string, readonly string[]> = { sql: ['sql'], http: ['http'], file: ['folder', 'sftp', 'ftp', 's3'] }
+const types: Record<string, readonly string[]> = { sql: ['sql'], http: ['http'], file: ['folder', 'sftp', 'ftp', 'smb', 's3'] }
 
 const field = ({ spec }: Definition, name: string) => getAt(spec, [name]) as string | undefined
 

@@ -11,7 +11,7 @@ export const backupSchedules = {
   'schedules.last': 'Zuletzt geprüft',
   'schedules.next': 'Nächster Lauf',
   'schedules.noFiles': 'Noch keine Dateien.',
-  'schedules.none': 'Es sind keine Sicherungen geplant. Ein Zeitplan schreibt geprüfte Sicherungen in eine Ordner-, SFTP-, FTP- oder S3-Verbindung und testet jede Woche die Wiederherstellung.',
+  'schedules.none': 'Es sind keine Sicherungen geplant. Ein Zeitplan schreibt geprüfte Sicherungen in eine Ordner-, SFTP-, FTP-, SMB- oder S3-Verbindung und testet jede Woche die Wiederherstellung.',
   'schedules.paused': 'Pausiert',
   'schedules.paused.help': 'Dieser Zeitplan ist pausiert, weil der Cluster aus einer Sicherung wiederhergestellt wurde. Er schreibt und löscht nichts, bis er fortgesetzt wird.',
   'schedules.phase.pruning': 'Alte Dateien werden gelöscht …',

@@ -10,7 +10,7 @@ export const backupSchedules = {
   'schedules.last': 'Last verified',
   'schedules.next': 'Next run',
   'schedules.noFiles': 'No files yet.',
-  'schedules.none': 'No backups are scheduled. A schedule writes verified backups to a folder, SFTP, FTP or S3 connection, and tests a restore every week.',
+  'schedules.none': 'No backups are scheduled. A schedule writes verified backups to a folder, SFTP, FTP, SMB or S3 connection, and tests a restore every week.',
   'schedules.paused': 'Paused',
   'schedules.paused.help': 'This schedule is paused because the cluster was restored from a backup. It writes and deletes nothing until you resume it.',
   'schedules.phase.pruning': 'Deleting old files…',

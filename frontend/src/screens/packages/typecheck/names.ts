@@ -9,7 +9,7 @@ export interface Names {
 }
 
 /** The connection types of each `ctx.conn` method that is not named after its only type. */
-const connectionTypes = new Map([['file', ['folder', 'sftp', 'ftp', 's3']], ['mail', ['smtp']], ['soap', ['http']]])
+const connectionTypes = new Map([['file', ['folder', 'sftp', 'ftp', 'smb', 's3']], ['mail', ['smtp']], ['soap', ['http']]])
 
 /** Returns null if no such name fits at the cursor. */
 export function completeName(names: Names, { text, offset }: Pick<Cursor, 'text' | 'offset'>): CompletionList | null {
