@@ -1,6 +1,7 @@
 package ftp_test
 
 import (
+	"bufio"
 	"fmt"
 	"io"
 	"net"
@@ -45,20 +46,26 @@ func TestServerLimitsLogins(t *testing.T) {
 			}
 			return
 		}
-		select {
-		case <-rejected:
-		case <-t.Context().Done():
-		}
 		if server, err := new(net.Dialer).DialContext(t.Context(), "tcp", m.address); err == nil {
-			go func() { _, _ = io.Copy(server, client); _ = server.Close() }()
-			_, _ = io.Copy(client, server)
+			go func() { _, _ = io.Copy(client, server) }()
+			for lines := bufio.NewScanner(client); lines.Scan(); {
+				if strings.Contains(lines.Text(), "busy") { // the login is in use until the others have been rejected
+					select {
+					case <-rejected:
+					case <-t.Context().Done():
+					}
+				}
+				_, _ = io.WriteString(server, lines.Text()+"\r\n")
+			}
+			_ = server.Close()
 		}
 	})
 	b := connect(t, address, plain+`,"timeout":"1m"`)
+	b.want("file.list", `"path":"."`, `"name":"a"`)
 	var calling sync.WaitGroup
 	for range calls {
 		calling.Go(func() {
-			if _, err := b.system.List(t.Context(), "."); err != nil {
+			if _, err := b.system.List(t.Context(), "busy"); err != nil {
 				t.Error(err)
 			}
 		})
