@@ -60,6 +60,10 @@ func TestSMBShares(t *testing.T) {
 		t.Errorf("read %d bytes: %v", len(got), err)
 	}
 	s.fails("file.write", `"path":"SIGNED","text":"x"`, "exists")
+	open, err := s.system.Open(t.Context(), "Signed")
+	s.check(err)
+	s.Refused("file.delete", args(`"path":"Signed"`), "file_failed", "sharing violation")
+	s.check(open.Close())
 
 	on(testservers.SignedShare, "signing", "guest")
 	s.Refused("file.list", args(`"path":"."`), "outgoing_failed", "smb.protection=none")
