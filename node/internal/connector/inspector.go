@@ -2,7 +2,7 @@ package connector
 
 import "context"
 
-// Inspector is a [Source] that skips the messages it cannot take or settle, and reports them.
+// Inspector is a [Source] that skips the messages it cannot take or settle, or misses some, and reports that.
 type Inspector interface {
 	// Inspect lists the messages that make no progress. It may run concurrently with Next.
 	Inspect(ctx context.Context) []Stuck

@@ -38,7 +38,8 @@ type link struct {
 	senders, requesters *pool
 
 	mu      sync.Mutex
-	inboxes map[string]*inbox // by channel ID
+	inboxes map[string]*inbox     // by channel ID
+	drops   map[string]dropStreak // likewise
 }
 
 // Open implements [connector.Connector].
@@ -49,7 +50,7 @@ func (Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link,
 	if _, err := h.Present(); err != nil {
 		return nil, err
 	}
-	l := &link{name: h.Name(), spec: spec, host: h, inboxes: map[string]*inbox{}}
+	l := &link{name: h.Name(), spec: spec, host: h, inboxes: map[string]*inbox{}, drops: map[string]dropStreak{}}
 	l.senders, l.requesters = newPool(l, 1), newPool(l, spec.WebSocket.MaxOpen)
 	return l, nil
 }

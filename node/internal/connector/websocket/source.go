@@ -22,6 +22,7 @@ type source struct {
 	channel string // ID
 	conn    *conn
 	inbox   *inbox
+	opened  time.Time
 
 	progress atomic.Int64 // changes whenever a message is read or has been stored; odd in between
 	closing  chan struct{}
@@ -48,7 +49,7 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 		l.releaseInbox(channel.ID, inbox)
 		return nil, err
 	}
-	s := &source{link: l, channel: channel.ID, conn: c, inbox: inbox, closing: make(chan struct{}), ended: make(chan struct{})}
+	s := &source{link: l, channel: channel.ID, conn: c, inbox: inbox, opened: time.Now(), closing: make(chan struct{}), ended: make(chan struct{})}
 	rules := &channel.S.WebSocket
 	go s.read(int64(channel.S.MaxBody), rules.HeartbeatReply) //nolint:contextcheck // it reads until the connection is closed
 	if rules.Heartbeat != "" {
@@ -79,6 +80,7 @@ func (s *source) read(maxBody int64, ignored string) {
 		m, err := s.conn.read(broker.ReadLimit(maxBody))
 		if err != nil {
 			s.err = err
+			s.recordDrop()
 			return
 		}
 		if ignored != "" && !m.binary && string(m.data) == ignored {

@@ -120,3 +120,20 @@ func TestFullInboxStopsReading(t *testing.T) {
 		t.Errorf("got %v and %d messages of 1 MiB, want a healthy source with 16", err, backlog())
 	}
 }
+
+func TestRepeatedDisconnectsAreReported(t *testing.T) {
+	t.Parallel()
+	b := connect(t, serve(t, func(_ context.Context, c *ws.Conn, _ *http.Request) {
+		_ = c.Close(ws.StatusPolicyViolation, "no heartbeat")
+	}), "")
+	testkit.Eventually(t, "the channel reports a problem", func() bool {
+		source, closeSource := receive(t, b)
+		defer closeSource()
+		_, _ = source.Next(t.Context())
+		stuck := source.(connector.Inspector).Inspect(t.Context())
+		if len(stuck) > 0 && (!strings.Contains(stuck[0].Reason, "times in a row") || !strings.Contains(stuck[0].Reason, "no heartbeat")) {
+			t.Errorf("got %q, want the streak and the server's reason", stuck[0].Reason)
+		}
+		return len(stuck) > 0
+	})
+}
