@@ -33,7 +33,7 @@ func TestConformance(t *testing.T) {
 				NewQueue: func(t *testing.T, env sourcetest.Env) sourcetest.Queue {
 					t.Helper()
 					r := newRelay(t, server.Address())
-					q := queue(mailtest.Mailbox{Server: server, User: env.Name}, env.Proxy(r.address), after)
+					q := queue(mailtest.Mailbox{Server: server, User: env.Name}, env.Proxy(r.address), env.Timeout("3s"), after)
 					q.StateSize, q.Throttle, q.RejectLogins = r.stateSize, r.throttle, r.rejectLogins
 					return q
 				},
@@ -42,9 +42,9 @@ func TestConformance(t *testing.T) {
 	}
 }
 
-func queue(box mailtest.Mailbox, port int, after string) sourcetest.Queue {
+func queue(box mailtest.Mailbox, port int, timeout, after string) sourcetest.Queue {
 	q := sourcetest.Queue{
-		Connection: connection(box, spec{"port": port, "password": box.Server.Password, "timeout": "3s", "ping_every": "1s"}),
+		Connection: connection(box, spec{"port": port, "password": box.Server.Password, "timeout": timeout, "ping_every": "1s"}),
 		Channel:    spec{"transport": "imap", "body": "auto", "imap": spec{"after": after, "every": "500ms"}},
 		Publish: func(_ context.Context, messages []sourcetest.Message) error {
 			var all [][]byte

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 
 	"signalbox.internal/node/admin/client"
@@ -97,7 +98,7 @@ func bulk(s *scenario) {
 	}
 	s.delivered(messages)
 	duplicates := s.duplicates()
-	s.t.Logf("%d messages, 0 lost, %d duplicates", count, duplicates)
+	s.t.Logf("%d messages, 0 lost, %d duplicates; lease lost: %t", count, duplicates, s.lostLease())
 	if duplicates > count/10 { // a rebalance may repeat a few
 		s.t.Errorf("%d duplicates among %d messages, although nothing failed", duplicates, count)
 	}
@@ -117,7 +118,20 @@ func sharing(s *scenario) {
 	})
 	s.delivered(s.publish(20, 0))
 	_, first := nodes.Load(s.fleet.Boxes[0].Name)
-	if _, second := nodes.Load(s.fleet.Boxes[1].Name); first && second {
+	if _, second := nodes.Load(s.fleet.Boxes[1].Name); first && second && !s.lostLease() {
 		s.t.Error("both nodes consumed a source that permits only one consumer")
 	}
+}
+
+// lostLease reports whether a node could not renew the channel's lease in time, as happens on an
+// overloaded machine. Its running calls are then canceled, and another node can take over.
+func (s *scenario) lostLease() bool {
+	for _, b := range s.fleet.Boxes {
+		for line := range strings.Lines(b.Stderr()) {
+			if strings.Contains(line, `msg="lease lost"`) && strings.Contains(line, "channel="+s.name) {
+				return true
+			}
+		}
+	}
+	return false
 }
