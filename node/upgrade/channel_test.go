@@ -6,7 +6,10 @@ import (
 	"bufio"
 	"context"
 	"fmt"
+	"io"
 	"net"
+	"net/http"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -14,6 +17,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/nodetest"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -69,4 +73,74 @@ func TestTCPChannelDuringUpgrade(t *testing.T) {
 	progress()
 	b.mustUpgrade()
 	progress()
+}
+
+// Senders that expect no reply lose nothing, on a synchronous and on an asynchronous channel.
+func TestUnacknowledgedTCPDuringUpgrade(t *testing.T) {
+	testkit.Needs(t, testkit.Chaos)
+	testkit.NoRerun(t)
+	b := startBy(t, "up --odb replicated")
+	b.Deploy("state", stateServices)
+	b.Apply(stateChannels)
+	ctx, stop := context.WithCancel(t.Context())
+	var senders sync.WaitGroup
+	defer senders.Wait()
+	defer stop()
+	var sent atomic.Int64
+	addresses := []string{testkit.Address(t), testkit.Address(t)}
+	apply := func(idle string) {
+		for i, address := range addresses {
+			b.Apply(fmt.Sprintf("kind: channel\nname: lines%d\nspec: {transport: tcp, tcp: {listen: %q, framing: line, idle_timeout: %s}, body: json, service: state.record, async: %t}",
+				i, address, idle, i == 1))
+		}
+	}
+	apply("1h")
+	for _, address := range addresses {
+		testkit.Succeeds(t, func() error { return sendBurst(ctx, address, &sent, 1) })
+		senders.Go(func() {
+			for backoff.Sleep(ctx, 100*time.Millisecond) {
+				if err := sendBurst(ctx, address, &sent, 20); err != nil {
+					t.Error(err)
+					return
+				}
+			}
+		})
+	}
+	progress := func() {
+		before := sent.Load()
+		testkit.Eventually(t, "messages are sent", func() bool { return sent.Load() > before+200 || t.Failed() })
+	}
+	progress()
+	b.mustUpgrade()
+	progress()
+	apply("2h")
+	progress()
+	stop()
+	senders.Wait()
+	var ids []string
+	for id := range sent.Load() {
+		ids = append(ids, strconv.FormatInt(id+1, 10))
+	}
+	testkit.Succeeds(t, func() error {
+		got, err := nodetest.TryDo(t.Context(), http.MethodPost, b.Traffic+"/totals", "["+strings.Join(ids, ",")+"]", "Content-Type", "application/json")
+		if err == nil && got.Body != "[0,0]" {
+			err = fmt.Errorf("the second number in %s is how many of %d messages are missing", got.Body, len(ids))
+		}
+		return err
+	})
+}
+
+// sendBurst writes the next numbers on a new connection, and closes it without reading.
+func sendBurst(ctx context.Context, address string, sent *atomic.Int64, count int) error {
+	c, err := new(net.Dialer).DialContext(context.WithoutCancel(ctx), "tcp", address)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	var lines strings.Builder
+	for range count {
+		fmt.Fprintln(&lines, sent.Add(1))
+	}
+	_, err = io.WriteString(c, lines.String())
+	return err
 }

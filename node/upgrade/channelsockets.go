@@ -40,6 +40,14 @@ type channelListener struct {
 	of      socket
 }
 
+// SetDeadline interrupts Accept without closing the socket.
+func (l *channelListener) SetDeadline(t time.Time) error {
+	if tcp, ok := l.Listener.(*net.TCPListener); ok {
+		return tcp.SetDeadline(t)
+	}
+	return errors.ErrUnsupported
+}
+
 // Close implements [net.Listener].
 func (l *channelListener) Close() error {
 	return errors.Join(l.sockets.release(l.of), l.Listener.Close())

@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
 )
 
 // Receiver is a [Link] that feeds channels.
@@ -21,6 +22,14 @@ type Receiver interface {
 type Listener interface {
 	// Listen opens the channel's port. ctx bounds only the opening. After an error it is retried.
 	Listen(ctx context.Context, channel Subscription) (Source, error)
+}
+
+// Drainer is a [Source] with messages that are [Delivery.Irreplaceable].
+type Drainer interface {
+	// Drain stops receiving, and returns when all received messages are settled or ctx ends. Next
+	// is still called meanwhile. successor is the definition with which the channel restarts on
+	// this node; nil if there is none or that is uncertain.
+	Drain(ctx context.Context, successor *odb.ChannelSpec)
 }
 
 // CharsetSettings is implemented by the settings of a source that has a default character set.
@@ -96,6 +105,10 @@ type Delivery struct {
 	// ID, so that an asynchronous channel must deduplicate it.
 	Repeatable bool
 
+	// Irreplaceable reports that the sender will not repeat the message. If the channel stops
+	// before it is processed, it becomes a dead letter instead of being returned.
+	Irreplaceable bool
+
 	// CheckReply, if set, is called with the result of a successful call. Its error fails the attempt.
 	CheckReply func(reply []byte) *service.Error
 
@@ -108,6 +121,10 @@ type Delivery struct {
 // CodeDeliveryLimit is the code of a [Delivery.Fault] that is not the message's own: the remote
 // system is about to drop it. Its dead letter can be resent.
 const CodeDeliveryLimit = "delivery_limit"
+
+// CodeChannelStopped is the code of an irreplaceable message for which a stopping channel had no
+// time. Its dead letter can be resent.
+const CodeChannelStopped = "channel_stopped"
 
 // Keeper is a [Source] whose dead messages stay at the far side, where people find them
 // and can have them tried again.

@@ -120,6 +120,8 @@ func asciiOnly(text string) string {
 
 func (r *hl7Responder) reportsFailure() bool { return r.request.level(false) != "" }
 
+func (r *hl7Responder) confirmsSuccess() bool { return r.request.level(true) != "" }
+
 // prepare uses a result that is an HL7 message as the reply, and ignores any other.
 func (r *hl7Responder) prepare(result []byte) *service.Error {
 	var reply hl7.Message

@@ -28,12 +28,13 @@ type Config struct {
 // Connector opens TCP connections and channels.
 type Connector struct {
 	cfg      Config
+	ports    *ports
 	rejected *prometheus.CounterVec
 }
 
 // New returns the connector, and registers its metrics.
 func New(cfg Config) Connector {
-	return Connector{cfg, promauto.With(cfg.Registerer).NewCounterVec(prometheus.CounterOpts{
+	return Connector{cfg, &ports{listen: cfg.Listen, parked: map[string]*parkedPort{}}, promauto.With(cfg.Registerer).NewCounterVec(prometheus.CounterOpts{
 		Name: "signalbox_channel_tcp_rejected_total",
 		Help: "Connections that a TCP channel closed before reading a message, by reason: address_denied, too_many_connections or tls_failed.",
 	}, []string{"channel", "reason"})}

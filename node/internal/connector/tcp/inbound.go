@@ -18,10 +18,6 @@ import (
 	"signalbox.internal/odb"
 )
 
-// lingerTime is how long a closing connection waits for the sender to close its side. Closing
-// with unread data resets the connection, which can destroy the last reply.
-const lingerTime = 500 * time.Millisecond
-
 // inbound is one accepted connection. It reads a message only after it has replied to the
 // previous one, which preserves their order and pairs each reply with its message.
 type inbound struct {
@@ -30,6 +26,8 @@ type inbound struct {
 	frames *frameReader
 	meta   map[string]any
 	sender string // the IP address
+	hungUp bool   // the socket is closed, and frames reads the remaining bytes from memory
+	lost   int    // irreplaceable messages that were neither processed nor stored
 
 	mu   sync.Mutex
 	idle bool // it waits for the first byte of a frame
@@ -62,12 +60,14 @@ func (s *source) serve(socket net.Conn, ip netip.Addr) {
 	for c.await() {
 		f := c.frames.read()
 		if !c.process(f) || f.last {
+			c.hangUp()
+		}
+		if f.last {
 			break
 		}
 	}
-	if half, ok := c.socket.(interface{ CloseWrite() error }); ok && half.CloseWrite() == nil {
-		_ = socket.SetReadDeadline(time.Now().Add(lingerTime))
-		_, _ = io.Copy(io.Discard, socket)
+	if c.lost > 0 {
+		s.log.Error("messages are lost: the channel has stopped and cannot store dead letters, and the sender expects no reply", "remote", c.sender, "messages", c.lost)
 	}
 }
 
@@ -76,8 +76,9 @@ func (c *inbound) handshake(info *metadata) error {
 	if config == nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(c.accepting, c.FrameTimeout.Std())
+	ctx, cancel := context.WithTimeout(c.alive, c.FrameTimeout.Std())
 	defer cancel()
+	defer context.AfterFunc(c.accepting, func() { time.AfterFunc(closeGrace, cancel) })()
 	secured := tls.Server(c.socket, config)
 	if err := secured.HandshakeContext(ctx); err != nil {
 		return err
@@ -91,12 +92,15 @@ func (c *inbound) handshake(info *metadata) error {
 
 // await waits for the start of a frame, and reports whether there is one.
 func (c *inbound) await() bool {
-	c.setIdle(true, c.IdleTimeout.Std())
-	if c.accepting.Err() != nil || c.frames.await() != nil {
-		return false
+	if !c.hungUp {
+		c.setIdle(true, c.IdleTimeout.Std())
+		found := c.accepting.Err() == nil && c.frames.await() == nil
+		if c.setIdle(false, c.FrameTimeout.Std()); found {
+			return true
+		}
+		c.hangUp()
 	}
-	c.setIdle(false, c.FrameTimeout.Std())
-	return true
+	return c.frames.await() == nil
 }
 
 func (c *inbound) setIdle(idle bool, limit time.Duration) {
@@ -118,7 +122,7 @@ func (c *inbound) interruptIfIdle() {
 	}
 }
 
-// process delivers a frame and sends the reply. It reports whether the connection can continue.
+// process delivers a frame and sends the reply. It reports whether the connection can stay open.
 func (c *inbound) process(f frame) bool {
 	settled := make(chan outcome, 1)
 	d := &connector.Delivery{
@@ -133,6 +137,9 @@ func (c *inbound) process(f frame) bool {
 		h := newHL7Responder(c.source, f.data)
 		r, d.ID = h, h.messageID(f.data)
 	}
+	if d.Irreplaceable = !r.confirmsSuccess(); c.hungUp && !d.Irreplaceable {
+		return false // the sender repeats it
+	}
 	if d.Repeatable, d.CheckReply = d.ID != "", r.prepare; d.ID == "" {
 		d.ID = odb.NewID()
 	}
@@ -141,17 +148,19 @@ func (c *inbound) process(f frame) bool {
 	} else if f.defect != nil {
 		d.Fault = service.Errorf(http.StatusBadRequest, "invalid_frame", "%v", f.defect)
 	}
-	if r.reportsFailure() { // otherwise, a message that was returned would be lost
+	if r.reportsFailure() && !c.hungUp { // otherwise, a message that was returned would be lost
 		expired := make(chan struct{})
 		defer time.AfterFunc(c.spec.Timeout.Std(), func() { close(expired) }).Stop()
 		d.Revoked = expired
 	}
 	o := c.deliver(d, settled)
-	if o.verdict == connector.Returned && c.accepting.Err() != nil {
-		// Senders retry after a disconnection, but may give up after a negative acknowledgement.
-		if !r.reportsFailure() {
-			c.log.Warn("message not processed because the channel is stopping; its sender expects no reply and may not retry", "remote", c.sender)
-		}
+	switch returned := o.verdict == connector.Returned; {
+	case returned && d.Irreplaceable && d.Revoked == nil:
+		c.lost++
+		return false
+	case returned && !d.Irreplaceable && c.accepting.Err() != nil:
+		return false // senders retry after a disconnection, but may give up after a negative acknowledgement
+	case c.hungUp:
 		return false
 	}
 	reply := r.reply(o)
@@ -170,7 +179,7 @@ func (c *inbound) process(f frame) bool {
 func (c *inbound) deliver(d *connector.Delivery, settled <-chan outcome) outcome {
 	select {
 	case c.deliveries <- d:
-	case <-c.accepting.Done():
+	case <-c.closed:
 		return outcome{verdict: connector.Returned}
 	}
 	select {

@@ -19,6 +19,9 @@ type responder interface {
 	reply(o outcome) []byte
 	// reportsFailure reports whether the sender learns that the message has failed.
 	reportsFailure() bool
+	// confirmsSuccess reports whether the sender is known to wait for a reply, so that it repeats
+	// the message if there is none.
+	confirmsSuccess() bool
 }
 
 func invalidReply(err error) *service.Error {
@@ -41,6 +44,8 @@ type plainResponder struct {
 }
 
 func (r *plainResponder) reportsFailure() bool { return r.Nack != "" }
+
+func (r *plainResponder) confirmsSuccess() bool { return r.Ack != "" }
 
 func (r *plainResponder) prepare(result []byte) *service.Error {
 	var err error

@@ -37,7 +37,7 @@ type channelSettings struct {
 	AckMode        string       `json:"ack_mode" title:"HL7 acknowledgements" help:"Applies if body is hl7. auto: as the sender requests in MSH-15 and MSH-16; original: always AA, AE or AR." enum:"auto,original" default:"auto" advanced:"true"`
 	Ack            string       `json:"ack" title:"Reply to success" help:"Unless body is hl7: sent when the service returns nothing or, with async, when the message is stored. If empty, nothing is sent." example:"OK" advanced:"true"`
 	Nack           string       `json:"nack" title:"Reply to failure" help:"Unless body is hl7: sent when a message fails. If empty, nothing is sent." example:"ERROR" advanced:"true"`
-	MaxConnections int          `json:"max_connections" title:"Max connections" help:"Connections per node; further ones are closed immediately. Each processes one message at a time." default:"100" min:"1" max:"1000" advanced:"true"`
+	MaxConnections int          `json:"max_connections" title:"Max connections" help:"Connections per node; further ones wait for up to 2s and are then closed. Each processes one message at a time." default:"100" min:"1" max:"1000" advanced:"true"`
 	IdleTimeout    odb.Duration `json:"idle_timeout" title:"Idle timeout" help:"A connection is closed after this long without a message. 0s disables the limit." default:"1h" advanced:"true"`
 	FrameTimeout   odb.Duration `json:"frame_timeout" title:"Frame timeout" help:"Time limit for the TLS handshake, for receiving a frame after its first byte, and for sending a reply." default:"30s" advanced:"true"`
 }

@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
+	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -26,7 +27,8 @@ import (
 const (
 	acceptPause = 100 * time.Millisecond // after a failure to accept, such as a lack of file descriptors
 	warnEvery   = time.Minute            // limits the log lines about rejected connections
-	closeGrace  = 2 * time.Second        // for the last replies when the channel stops
+	closeGrace  = 2 * time.Second        // for TLS handshakes and the last replies when the channel stops
+	slotWait    = 2 * time.Second        // how long after the last admitted connection a further one waits for a slot
 )
 
 var errNoCertificate = errors.New("tcp.tls needs a server certificate; create a definition of the kind certificate")
@@ -35,6 +37,7 @@ var errNoCertificate = errors.New("tcp.tls needs a server certificate; create a 
 type source struct {
 	*channelSettings
 	spec      *odb.ChannelSpec
+	ports     *ports
 	listener  net.Listener
 	allowed   []netip.Prefix
 	serverTLS func() (*tls.Config, bool)
@@ -45,8 +48,9 @@ type source struct {
 
 	deliveries chan *connector.Delivery
 	slots      chan struct{}   // one per connection
-	accepting  context.Context // canceled when no further message is read
+	accepting  context.Context // canceled when the channel stops
 	stop       context.CancelFunc
+	handOver   atomic.Bool   // the channel's next version takes over the port
 	closed     chan struct{} // closed when no further message is settled
 	alive      context.Context
 	abort      context.CancelFunc // closes all connections
@@ -57,7 +61,7 @@ type source struct {
 func (c Connector) Listen(ctx context.Context, channel connector.Subscription) (connector.Source, error) {
 	settings := connector.SettingsOf[channelSettings](channel.S.Settings)
 	s := &source{
-		channelSettings: settings, spec: channel.S, serverTLS: c.cfg.TLS,
+		channelSettings: settings, spec: channel.S, ports: c.ports, serverTLS: c.cfg.TLS,
 		log:        cmp.Or(c.cfg.Log, slog.Default()).With("component", "tcp", "channel", channel.Name),
 		rejected:   c.rejected.MustCurryWith(prometheus.Labels{"channel": channel.Name}),
 		deliveries: make(chan *connector.Delivery), slots: make(chan struct{}, settings.MaxConnections), closed: make(chan struct{}),
@@ -77,7 +81,7 @@ func (c Connector) Listen(ctx context.Context, channel connector.Subscription) (
 		return nil, err
 	}
 	var err error
-	if s.listener, err = c.cfg.Listen(ctx, s.Listen); errors.Is(err, syscall.EADDRINUSE) {
+	if s.listener, err = c.ports.open(ctx, s.Listen); errors.Is(err, syscall.EADDRINUSE) {
 		return nil, fmt.Errorf("%w; change tcp.listen, or set nodes=one if several nodes share this host", err)
 	} else if err != nil {
 		return nil, fmt.Errorf("%w; check tcp.listen", err)
@@ -87,7 +91,9 @@ func (c Connector) Listen(ctx context.Context, channel connector.Subscription) (
 	s.running.Go(s.accept)
 	s.running.Go(func() {
 		<-s.accepting.Done()
-		_ = s.listener.Close() // nothing is lost: waiting clients have no acknowledgement
+		if !s.handOver.Load() {
+			_ = s.listener.Close()
+		}
 	})
 	return s, nil
 }
@@ -108,18 +114,33 @@ func (s *source) tlsConfig() (*tls.Config, error) {
 	return config, nil
 }
 
-// Prefetch implements [connector.Prefetcher]. The extra one keeps a call of Next waiting, which
-// notices that the channel stops.
-func (s *source) Prefetch() int { return s.MaxConnections + 1 }
+// Prefetch implements [connector.Prefetcher].
+func (s *source) Prefetch() int { return s.MaxConnections }
 
-// Next implements [connector.Source]. When ctx ends, the port and the idle connections are closed.
+// Next implements [connector.Source].
 func (s *source) Next(ctx context.Context) (*connector.Delivery, error) {
 	select {
 	case d := <-s.deliveries:
 		return d, nil
 	case <-ctx.Done():
-		s.stop()
 		return nil, ctx.Err()
+	}
+}
+
+// Drain implements [connector.Drainer].
+func (s *source) Drain(ctx context.Context, successor *odb.ChannelSpec) {
+	if successor != nil && successor.Transport == s.spec.Transport && connector.SettingsOf[channelSettings](successor.Settings).Listen == s.Listen {
+		s.handOver.Store(setDeadline(s.listener, time.Now()) == nil)
+	}
+	s.stop()
+	drained := make(chan struct{})
+	go func() { // it exits when Close returns, at the latest
+		defer close(drained)
+		s.running.Wait()
+	}()
+	select {
+	case <-drained:
+	case <-ctx.Done():
 	}
 }
 
@@ -130,16 +151,21 @@ func (s *source) Close() error {
 	defer s.abort()
 	defer time.AfterFunc(closeGrace, s.abort).Stop()
 	s.running.Wait()
+	if s.handOver.Load() {
+		s.ports.park(s.Listen, s.listener)
+	}
 	return nil
 }
 
 func (s *source) accept() {
-	for s.accepting.Err() == nil {
+	var admitted time.Time
+	for {
 		socket, err := s.listener.Accept()
 		if err != nil {
-			if s.accepting.Err() == nil {
-				s.warn("cannot accept a connection", "error", err)
+			if s.accepting.Err() != nil || errors.Is(err, os.ErrDeadlineExceeded) {
+				return
 			}
+			s.warn("cannot accept a connection", "error", err)
 			backoff.Sleep(s.accepting, acceptPause)
 			continue
 		}
@@ -149,15 +175,33 @@ func (s *source) accept() {
 			s.reject(socket, "address_denied", errors.New("the address is not in allow_ips"))
 			continue
 		}
+		if !s.acquireSlot(admitted.Add(slotWait)) {
+			s.reject(socket, "too_many_connections", fmt.Errorf("%d connections are open; raise tcp.max_connections", s.MaxConnections))
+			continue
+		}
+		admitted = time.Now()
+		s.running.Go(func() {
+			defer func() { <-s.slots }()
+			s.serve(socket, ip)
+		})
+	}
+}
+
+// acquireSlot waits until the deadline, so that a burst of short connections is not rejected,
+// such as those that have queued up during an upgrade.
+func (s *source) acquireSlot(deadline time.Time) bool {
+	if len(s.slots) == cap(s.slots) {
 		select {
 		case s.slots <- struct{}{}:
-			s.running.Go(func() {
-				defer func() { <-s.slots }()
-				s.serve(socket, ip)
-			})
-		default:
-			s.reject(socket, "too_many_connections", fmt.Errorf("%d connections are open; raise tcp.max_connections", s.MaxConnections))
+			return true
+		case <-time.After(time.Until(deadline)):
 		}
+	}
+	select {
+	case s.slots <- struct{}{}:
+		return true
+	default:
+		return false
 	}
 }
 

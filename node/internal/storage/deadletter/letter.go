@@ -96,7 +96,7 @@ func KeyOf(channelID string, d *connector.Delivery) string {
 
 // hasPermanentError reports whether a message arrived with an error that also applies when it is resent.
 func hasPermanentError(d *connector.Delivery) bool {
-	return d.Fault != nil && d.Fault.Code != connector.CodeDeliveryLimit
+	return d.Fault != nil && d.Fault.Code != connector.CodeDeliveryLimit && d.Fault.Code != connector.CodeChannelStopped
 }
 
 // encodeMessage returns a message's stored form: a [messageHeader] line, then the body.

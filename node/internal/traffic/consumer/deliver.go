@@ -24,33 +24,43 @@ func (s *session) deliver(w *worker, h *heldMessage) (connector.Verdict, error) 
 	}
 	if s.listens && s.channel.S.Async {
 		if verdict := s.storeForLater(h); verdict != 0 {
-			return verdict, s.settle(w, h, verdict, nil)
+			return s.settleOrRescue(w, h, verdict, nil)
 		}
 	}
+	callCtx := s.callCtx
+	if h.Irreplaceable && s.drain.inTime.Err() == nil {
+		callCtx = s.drain.callCtx
+	} else if failure := s.rescue(h); failure != nil {
+		return connector.Dead, s.settle(w, h, connector.Dead, failure)
+	}
 	if h.processor == nil {
-		h.processor = &processor{
-			channelRunner: s.channelRunner, delivery: h, sequence: s.newCallSequence(h.Delivery), cid: cidOf(h.Delivery), redelivered: h.Redelivered, backoff: s.channel.S.Backoff.Std(),
-			message: service.Message{ID: h.ID, Source: s.channel.Name, Time: h.arrivedAt, Meta: h.Meta, Attempt: max(h.Attempt, 1)},
-		}
+		h.processor = s.newProcessor(h)
 	}
 	p := h.processor
 	defer p.clearWaiting()
-	verdict := p.completeAll(s.ctx, s.callCtx)
+	verdict := p.completeAll(s.ctx, callCtx)
 	if verdict == retryLater {
 		return verdict, nil
 	}
 	if verdict != connector.Dead {
-		return verdict, s.settle(w, h, verdict, p.response)
+		return s.settleOrRescue(w, h, verdict, p.response)
 	}
 	defer s.markDeadPending(h.ID)()
 	failure := s.newFailure(h.Delivery, p.cid, p.callErr, p.message.Attempt)
-	if !s.storesDead && !p.storeDeadLetter(s.ctx, failure) {
+	if !s.storesDead && !p.storeDeadLetter(s.drain.inTime, failure) {
 		s.endTrace(p.lastTrace, p.redelivered, true)
 		return connector.Returned, s.settle(w, h, connector.Returned, nil)
 	}
 	s.endTrace(p.lastTrace, p.redelivered, false)
 	defer s.requestDeadListRefresh()
 	return verdict, s.settle(w, h, verdict, s.reportDead(failure, p.callErr))
+}
+
+func (s *session) newProcessor(h *heldMessage) *processor {
+	return &processor{
+		channelRunner: s.channelRunner, delivery: h, sequence: s.newCallSequence(h.Delivery), cid: cidOf(h.Delivery), redelivered: h.Redelivered, backoff: s.channel.S.Backoff.Std(),
+		message: service.Message{ID: h.ID, Source: s.channel.Name, Time: h.arrivedAt, Meta: h.Meta, Attempt: max(h.Attempt, 1)},
+	}
 }
 
 // cidOf returns the correlation ID that a delivery carries, or generates a new ID.

@@ -51,7 +51,7 @@ func (s *session) storeForLater(h *heldMessage) connector.Verdict {
 			return connector.Done
 		}
 		// A sender that cannot be told about the failure would not retry.
-		if h.Revoked != nil || !backoff.Sleep(s.ctx, minRetryWait) {
+		if h.Revoked != nil || !backoff.Sleep(s.drain.inTime, minRetryWait) {
 			return connector.Returned
 		}
 	}

@@ -28,6 +28,8 @@ type session struct {
 	startedAt  time.Time
 	settledAny atomic.Bool // a message has been settled
 
+	drain drainState
+
 	settleCtx     context.Context // for settlements that start before shortenTimeouts is called
 	cancelSettles context.CancelFunc
 	shortenedAt   atomic.Int64 // when shortenTimeouts was first called (see [session.now]), or 0
@@ -45,8 +47,7 @@ func (cr *channelRunner) serve(ctx, callCtx context.Context, source connector.So
 	defer cr.shareSource(source, callCtx.Done())()
 	s := &session{channelRunner: cr, source: source, callCtx: callCtx, startedAt: time.Now(), wake: make(chan struct{}, 1)}
 	_, s.storesDead = source.(connector.Keeper)
-	s.ctx, s.end = context.WithCancelCause(ctx)
-	defer s.end(nil)
+	defer s.bind(ctx)()
 	s.settleCtx, s.cancelSettles = context.WithCancel(context.WithoutCancel(ctx))
 	defer s.cancelSettles()
 	defer context.AfterFunc(callCtx, s.shortenTimeouts)()

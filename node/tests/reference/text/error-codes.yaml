@@ -569,6 +569,9 @@
 - title: Traces and metrics
   intro: These codes are never returned to a client.
   codes:
+    - code: channel_stopped
+      status: [503]
+      meaning: A TCP channel [stopped](../guides/hl7.md#senders-that-expect-no-reply) before it could process a message that the sender will not repeat. Resend it.
     - code: delivery_limit
       status: [503]
       meaning: The message became a dead letter because its queue was about to drop it at the [delivery limit](../guides/amqp.md#delivery-guarantees). Resend it.
