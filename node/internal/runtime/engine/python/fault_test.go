@@ -170,9 +170,15 @@ func TestIsolation(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("Landlock and /proc require Linux")
 	}
-	shared, elsewhere := t.TempDir(), t.TempDir()
-	for _, dir := range []string{"data", "exports"} {
-		if err := os.Mkdir(filepath.Join(shared, dir), 0o700); err != nil {
+	// Not t.TempDir: the tiers put that in /dev/shm, where every worker may write.
+	root, err := os.MkdirTemp("/tmp", "signalbox-isolation")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = os.RemoveAll(root) })
+	shared, elsewhere := filepath.Join(root, "shared"), filepath.Join(root, "elsewhere")
+	for _, dir := range []string{shared + "/data", shared + "/exports", elsewhere} {
+		if err := os.MkdirAll(dir, 0o700); err != nil {
 			t.Fatal(err)
 		}
 	}
