@@ -42,7 +42,7 @@ type response struct {
 func (h *link) read(ctx context.Context, r *http.Response, into *service.Blobs) (response, error) {
 	limit := int64(h.spec.MaxAnswer)
 	tooLarge := fmt.Errorf("%w: more than %s (the connection's max_answer)", errTooLarge, h.spec.MaxAnswer)
-	answer := response{Status: r.StatusCode, Header: r.Header, redirects: redirectsOf(r)}
+	answer := response{Status: r.StatusCode, Header: r.Header, redirects: h.redirectsOf(r)}
 	if r.ContentLength > limit && r.Request.Method != http.MethodHead {
 		return answer, tooLarge
 	}

@@ -13,7 +13,7 @@ import (
 // which can hold credentials. A redacted parameter stays {name}.
 func (r request) describe(ctx context.Context, base baseURL, method string) string {
 	path, _, hasQuery := strings.Cut(r.Path, "?")
-	if link, err := base.linkPath(path, hasQuery); err == nil && link != "" {
+	if link, err := base.linkPath(path, hasQuery, r.Params); err == nil && link != "" {
 		path = base.prefix.ReplaceAllString(link, "")
 	}
 	for name, value := range r.Params {

@@ -52,10 +52,11 @@ func (h *link) checkRedirect(p plan, next *http.Request, via []*http.Request) er
 }
 
 // redirectsOf returns the redirects that led to r, and adds the cookies that they set to its header.
-func redirectsOf(r *http.Response) (all []redirect) {
+// A location often repeats the query, so the connection's credentials are hidden in it.
+func (h *link) redirectsOf(r *http.Response) (all []redirect) {
 	for request := r.Request; request.Response != nil; request = request.Response.Request {
 		earlier := request.Response
-		all = append(all, redirect{earlier.StatusCode, earlier.Header.Get("Location"), request.Method})
+		all = append(all, redirect{earlier.StatusCode, h.hidden.Clean(earlier.Header.Get("Location")), request.Method})
 		if cookies := earlier.Header["Set-Cookie"]; len(cookies) > 0 {
 			r.Header["Set-Cookie"] = slices.Concat(cookies, r.Header["Set-Cookie"])
 		}

@@ -45,6 +45,29 @@ func TestCookies(t *testing.T) {
 	b.wantOutcome(`,"headers":{"cookie":"own=1"}`, "GET [own=1]")
 }
 
+func TestRedirectsRevealNoCredential(t *testing.T) {
+	t.Parallel()
+	other := connectortest.Peer(t, func(_ http.ResponseWriter, r *http.Request) { t.Errorf("another origin received %v", r.Header) }).URL
+	b := newBox(t)
+	b.Vault["KEY"] = "key-1234"
+	url := connectortest.Peer(t, func(w http.ResponseWriter, r *http.Request) {
+		http.SetCookie(w, &http.Cookie{Name: "session", Value: "s1"})
+		switch r.URL.Path {
+		case "/items":
+			http.Redirect(w, r, "/items/?"+r.URL.RawQuery, http.StatusMovedPermanently)
+		case "/away":
+			http.Redirect(w, r, other, http.StatusTemporaryRedirect)
+		case "/":
+			http.Redirect(w, r, "/login;jsessionid=s1", http.StatusFound)
+		}
+	}).URL
+	b.Put(connectortest.Specs{"crm": connectortest.HTTPSpec(url, `,"follow_redirects":true,"cookies":true,"query":{"api_key":{"ref":"env:KEY"}}`)})
+	b.wantOutcome(`,"path":"/items"`, `"location":"/items/?api_key=•••"`)
+	b.wantOutcome(`,"path":"/away"`, `{"status":307`)
+	b.wantOutcome(`,"path":"`+other+`"`, "not below the connection's URL")
+	b.Refused("soap.call", `{"connection":"crm","xml":"<a/>"}`, service.CodeOutgoing, `it redirects to "/login",`)
+}
+
 func TestRedirectsDropNoRequest(t *testing.T) {
 	t.Parallel()
 	b := httpBox(t, connectortest.Peer(t, portal).URL+"/{status}", `,"follow_redirects":true`)

@@ -228,6 +228,7 @@ func (h *link) soapFailure(call soap.Call, received response, err error) error {
 		}
 	case http.StatusMovedPermanently, http.StatusFound, http.StatusSeeOther, http.StatusTemporaryRedirect, http.StatusPermanentRedirect:
 		location, _, _ := strings.Cut(received.Header.Get("Location"), "?")
+		location, _, _ = strings.Cut(location, ";") // a session ID can follow either
 		message += fmt.Sprintf("; it redirects to %.200q, so check the URL", location)
 	}
 	return &connector.Seen{Down: unavailable(received.Status), Err: h.fail(http.StatusBadGateway, code, hidden.Clean(message), details)}

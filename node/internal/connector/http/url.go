@@ -69,9 +69,10 @@ func sameHost(u *url.URL, host string) bool {
 
 // linkPath returns the escaped path of a link, or "" if target is a path to append to the base. A
 // link is a full URL, or a path that starts with the base's and has a query.
-func (b baseURL) linkPath(target string, hasQuery bool) (string, error) {
+func (b baseURL) linkPath(target string, hasQuery bool, params map[string]string) (string, error) {
 	full := hasScheme.MatchString(target) || strings.HasPrefix(target, "//")
-	if !full && (!hasQuery || strings.Trim(b.path, "/") == "") {
+	matchesAll := strings.Trim(b.fixed().path, "/") == "" && (len(params) == 0 || !strings.Contains(b.path, "{"))
+	if !full && (!hasQuery || matchesAll) {
 		return "", nil
 	}
 	path, sameOrigin := target, true
@@ -83,12 +84,21 @@ func (b baseURL) linkPath(target string, hasQuery bool) (string, error) {
 	var escaped strings.Builder
 	escapeLiteral(&escaped, path, "")
 	switch {
-	case sameOrigin && b.prefix.MatchString(escaped.String()):
+	case sameOrigin && b.contains(escaped.String(), params):
 		return escaped.String(), nil
 	case full:
 		return "", fmt.Errorf("the path %q is a full URL that is not below the connection's URL; shorten that URL, or use another connection", target)
 	}
 	return "", nil
+}
+
+// contains reports whether an escaped path is at or below the base's. Unless params fill all of the
+// base's parameters, these match any value.
+func (b baseURL) contains(path string, params map[string]string) bool {
+	if filled, err := fillPath(strings.TrimSuffix(b.path, "/"), params, map[string]bool{}); err == nil {
+		return strings.HasPrefix(path+"/", filled+"/")
+	}
+	return b.prefix.MatchString(path)
 }
 
 // fixed returns the base up to the first step that has a parameter; health
@@ -108,7 +118,7 @@ func (b baseURL) build(target string, params map[string]string, values url.Value
 	if strings.Contains(target, "#") {
 		return nil, fmt.Errorf("the path %q or its query contains #; write it as %%23, or pass the value in params or query", path)
 	}
-	template, err := b.linkPath(path, hasQuery)
+	template, err := b.linkPath(path, hasQuery, params)
 	switch {
 	case err != nil:
 		return nil, err
@@ -123,7 +133,7 @@ func (b baseURL) build(target string, params map[string]string, values url.Value
 		return nil, err
 	}
 	for _, name := range slices.Sorted(maps.Keys(params)) {
-		if !used[name] {
+		if !used[name] && !strings.Contains(b.path, "{"+name+"}") { // a link has the base's values already
 			return nil, fmt.Errorf("the parameter %q in params is not used in the URL or the path", name)
 		}
 	}
