@@ -19,6 +19,7 @@ const (
 	largeChangeSet = "more than 100,000 changes at once"
 	repairedPEM    = "a PKCS#7 bundle or irregular PEM formatting"
 	negativeSerial = "a certificate with a negative serial number"
+	largeWSDL      = "a WSDL larger than 2 MiB"
 
 	// DurableMessages is support for storing queues, dead letters and cursors in the ODB.
 	DurableMessages = "durable messages"
@@ -35,7 +36,7 @@ const (
 )
 
 // capabilities lists the features that cannot be derived from the fields of definitions.
-var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, DurableMessages, MovedMessages, supportRole, secondFactor, scheduledMute, zatoServices}
+var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, DurableMessages, MovedMessages, supportRole, secondFactor, scheduledMute, zatoServices}
 
 // baselineText lists, one per line, the features of the releases that predate [Announce]. It never
 // changes.
@@ -116,9 +117,26 @@ func featuresUsedBy(changes []odb.Change) usage {
 		if len(odb.Bindings(c.Kind, c.Spec)) > 0 {
 			used.add("kind "+odb.KindVariable, c.Key())
 		}
+		if wsdlSize(spec) > 2<<20 {
+			used.add(largeWSDL, c.Key())
+		}
 		used.addObject(c.Kind+" field ", odb.Fields(kind.New()), spec, c.Key())
 	}
 	return used
+}
+
+// wsdlSize returns the size of a connection's or channel's WSDL with its imports.
+func wsdlSize(spec map[string]any) int {
+	soap, _ := spec["soap"].(map[string]any)
+	text, _ := soap["wsdl"].(string)
+	imports, _ := soap["imports"].([]any)
+	size := len(text)
+	for _, item := range imports {
+		document, _ := item.(map[string]any)
+		text, _ = document["content"].(string)
+		size += len(text)
+	}
+	return size
 }
 
 // add records that the definition usedBy uses a feature, unless the feature is in the baseline or

@@ -144,6 +144,13 @@ func TestCapabilities(t *testing.T) {
 			t.Errorf("uses %q, want %q", got, want)
 		}
 	}
+	half := strings.Repeat("x", 1<<20)
+	for extra, want := range map[string]bool{"": false, "x": true} {
+		used := featuresUsedBy(change("outgoing", fmt.Sprintf(`{"soap":{"wsdl":%q,"imports":[{"content":%q}]}}`, half, half+extra)))
+		if got := used[largeWSDL] != ""; got != want {
+			t.Errorf("a WSDL of 2 MiB and %d bytes is large: %t, want %t", len(extra), got, want)
+		}
+	}
 }
 
 func TestGate(t *testing.T) {
