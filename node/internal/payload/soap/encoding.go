@@ -10,6 +10,9 @@ import (
 	"signalbox.internal/node/library/xmlmap"
 )
 
+// maxRanks limits the nesting that an arrayType describes, because an anonymous array can contain itself.
+const maxRanks = 16
+
 func (v Version) encodingNamespace() string {
 	if v == V12 {
 		return encoding12
@@ -107,7 +110,7 @@ func (w *encoder) array(e *wsdl.Element, value any) error {
 		item = &wsdl.Element{Name: xml.Name{Local: "item"}, Type: e.Type}
 	}
 	innermost, ranks := item.Type, ""
-	for innermost.Item != nil && innermost.Name.Local == "" && w.version == V11 {
+	for innermost.Item != nil && innermost.Name.Local == "" && w.version == V11 && len(ranks) < 2*maxRanks {
 		innermost, ranks = innermost.Item.Type, ranks+"[]"
 	}
 	itemType, size := innermost.Name, strconv.Itoa(len(list))

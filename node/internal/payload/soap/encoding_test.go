@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/internal/payload/soap"
+	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/odb"
 )
 
@@ -31,9 +32,11 @@ func encodedResponse(client *soap.Client, body string) string {
 	return string(must(soap.JSON(value)))
 }
 
-func encodedClient() *soap.Client {
-	return must(soap.NewClient(&odb.SOAPClient{WSDL: string(must(os.ReadFile("../../../tests/soap/testdata/encoded.wsdl")))}))
+func encodedWSDL() string {
+	return string(must(os.ReadFile("../../../tests/soap/testdata/encoded.wsdl")))
 }
+
+func encodedClient() *soap.Client { return must(soap.NewClient(&odb.SOAPClient{WSDL: encodedWSDL()})) }
 
 func TestEncodedResponses(t *testing.T) {
 	client := encodedClient()
@@ -46,6 +49,17 @@ func TestEncodedResponses(t *testing.T) {
 		if got := encodedResponse(client, body); !strings.HasPrefix(got, want) {
 			t.Errorf("%s:\n got %s\nwant %s", body, got, want)
 		}
+	}
+}
+
+func TestArrayThatContainsItself(t *testing.T) {
+	const tree = `<xs:element name="Tree"><xs:complexType><xs:complexContent><xs:restriction base="enc:Array">
+		<xs:sequence><xs:element ref="t:Tree"/></xs:sequence></xs:restriction></xs:complexContent></xs:complexType></xs:element></xs:schema>`
+	text := strings.NewReplacer("</xs:schema>", tree, `name="extra" type="xs:anyType"`, `name="extra" element="t:Tree"`).Replace(encodedWSDL())
+	client := must(soap.NewClient(&odb.SOAPClient{WSDL: text}))
+	p, _, err := client.Request(t.Context(), soap.Call{Operation: "Repeat", Body: ordered.Of("lines", []any{}, "Tree", []any{[]any{}})})
+	if err != nil || strings.Count(string(p.Bytes), "arrayType=") != 3 {
+		t.Errorf("got %s, %v; want three arrays", p.Bytes, err)
 	}
 }
 

@@ -3,6 +3,7 @@ package soapclient_test
 import (
 	"encoding/json"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 
@@ -61,6 +62,21 @@ func TestRequestFields(t *testing.T) {
 	const want = "[{[on] date true [] []} {[note] text false [] []} {[line 0 n] integer true [2] []} {[line 0 price #text] decimal true [2 3] []} {[line 0 price @in] text false [2 3] []}]"
 	if err != nil || fmt.Sprint(got.Fields) != want || got.MoreFields {
 		t.Errorf("got %v, %v, %v\nwant %s", got.Fields, got.MoreFields, err, want)
+	}
+}
+
+func TestEncodedArrays(t *testing.T) {
+	text, err := os.ReadFile("../../../../tests/soap/testdata/encoded.wsdl")
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := soapclient.Describe(api.DescribeWSDLRequest{WSDL: string(text), Operation: "Repeat"})
+	if fields := fmt.Sprint(got.Fields); err != nil || !strings.Contains(fields, "{[lines 0 sku] text") || !strings.Contains(fields, "{[lines 0 sizes 0] integer") {
+		t.Errorf("got the fields %s, %v", fields, err)
+	}
+	client, err := generate(string(text), false)
+	if err != nil || !strings.Contains(client.Source, "type Lines = Line[];") {
+		t.Errorf("got the client %s, %v", client.Source, err)
 	}
 }
 

@@ -109,7 +109,7 @@ func propertiesOf(t *wsdl.Type) []string {
 		names = append(names, "@"+a.Name.Local+map[bool]string{false: "?"}[a.Required])
 	}
 	for _, f := range t.Fields {
-		names = append(names, f.Key+map[bool]string{true: "[]"}[f.List]+map[bool]string{false: "?"}[f.Required])
+		names = append(names, f.Key+map[bool]string{true: "[]"}[f.List || f.Element.Type.Item != nil]+map[bool]string{false: "?"}[f.Required])
 	}
 	switch {
 	case t.Simple != nil:

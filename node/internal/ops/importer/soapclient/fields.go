@@ -76,15 +76,18 @@ func (w *walk) content(t *wsdl.Type, at position) {
 }
 
 func (w *walk) element(f *wsdl.Field, at position) {
-	t := f.Element.Type
+	t, list := f.Element.Type, f.List
+	if list {
+		at.path = append(at.path, 0)
+	}
+	for ; t.Item != nil && len(at.path) < maxFieldDepth; t = t.Item.Type { // arrays of SOAP encoding
+		at.path, list = append(at.path, 0), true
+	}
 	if w.steps++; w.full() || slices.Contains(w.enclosing, t) {
 		return
 	}
-	if f.List {
-		at.path = append(at.path, 0)
-	}
 	scalar := t.Any || t.Simple != nil && len(t.Attributes) == 0
-	if !at.required && (f.List || !scalar) {
+	if !at.required && (list || !scalar) {
 		at.optional, at.required = append(slices.Clip(at.optional), len(at.path)), true
 	}
 	switch {
