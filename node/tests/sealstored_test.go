@@ -83,7 +83,7 @@ func TestCredentialsInClearAreSealed(t *testing.T) {
 			for len(asked) > 0 {
 				r = <-asked
 			}
-			if r.Header.Get("Authorization") != authorization || r.URL.RawQuery != "key=hush-old-03&token=hush-old-04&v=1" {
+			if r.Header.Get("Authorization") != authorization || r.URL.RawQuery != "v=1&key=hush-old-03&token=hush-old-04" {
 				return fmt.Errorf("the remote system received %v %s", r.Header, r.URL)
 			}
 			return nil

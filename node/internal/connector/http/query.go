@@ -1,7 +1,6 @@
 package http
 
 import (
-	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -11,8 +10,9 @@ import (
 type query []parameter
 
 type parameter struct {
-	name string // decoded
-	text string // as it is sent
+	name    string // decoded
+	text    string // as it is sent
+	sortKey string // empty if it was written in a URL, and so retains its position
 }
 
 // parseQuery escapes only the characters that a URL cannot contain.
@@ -25,20 +25,23 @@ func parseQuery(raw string) (q query) {
 	for text := range strings.SplitSeq(escaped.String(), "&") {
 		name, _, _ := strings.Cut(text, "=")
 		name, _ = url.QueryUnescape(name) // all escapes are valid now
-		q = append(q, parameter{name, text})
+		q = append(q, parameter{name: name, text: text})
 	}
 	return q
 }
 
-// with replaces parameters by name; an empty list removes one.
+// with replaces parameters by name; an empty list removes one. Parameters that were not written in a URL
+// come last, sorted by name.
 func (q query) with(values url.Values) query {
 	q = slices.DeleteFunc(slices.Clone(q), func(p parameter) bool { return values.Has(p.name) })
-	for _, name := range slices.Sorted(maps.Keys(values)) {
-		for _, value := range values[name] {
+	for name, list := range values {
+		for _, value := range list {
 			// Some OData servers do not decode the $ of their options.
-			q = append(q, parameter{name, strings.ReplaceAll(escapeQuery(name), "%24", "$") + "=" + escapeQuery(value)})
+			text := strings.ReplaceAll(escapeQuery(name), "%24", "$") + "=" + escapeQuery(value)
+			q = append(q, parameter{name: name, text: text, sortKey: "=" + name})
 		}
 	}
+	slices.SortStableFunc(q, func(a, b parameter) int { return strings.Compare(a.sortKey, b.sortKey) })
 	return q
 }
 

@@ -45,6 +45,14 @@ func TestCookies(t *testing.T) {
 	b.wantOutcome(`,"headers":{"cookie":"own=1"}`, "GET [own=1]")
 }
 
+func TestQueryOrder(t *testing.T) {
+	t.Parallel()
+	url := connectortest.Peer(t, func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprint(w, strings.ReplaceAll(r.URL.RawQuery, "&", " "))
+	}).URL
+	httpBox(t, url+"?z&y=1", `,"query":{"b":"1","d":"1"}`).wantOutcome(`,"query":{"c":[2,1],"a":1}`, `"z y=1 a=1 b=1 c=2 c=1 d=1"`)
+}
+
 func TestRedirectsRevealNoCredential(t *testing.T) {
 	t.Parallel()
 	other := connectortest.Peer(t, func(_ http.ResponseWriter, r *http.Request) { t.Errorf("another origin received %v", r.Header) }).URL
