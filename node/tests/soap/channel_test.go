@@ -156,7 +156,7 @@ func TestChannel(t *testing.T) {
 			}
 		}
 		partly := withWSDL(object{})
-		partly["wsdl"] = strings.Replace(read(fixtures+"orders.wsdl"), `use="literal" namespace`, `use="encoded" namespace`, 1)
-		contains(t, strings.Join(must(plan(partly)).Warnings, "\n"), "the operation Add is unavailable: SOAP encoding")
+		partly["wsdl"] = strings.Replace(read(fixtures+"orders.wsdl"), `body use="literal"/></input>`, `body use="encoded"/></input>`, 1)
+		contains(t, strings.Join(must(plan(partly)).Warnings, "\n"), "the operation Upload is unavailable: SOAP encoding")
 	})
 }

@@ -24,7 +24,9 @@ func isEncoding(space string) bool { return space == encoding11 || space == enco
 
 // arrayItem returns the declaration of the items if e is an array of SOAP encoding, and otherwise nil.
 func (d *decoder) arrayItem(e *xmlmap.Element, t *wsdl.Type) *wsdl.Element {
-	if t.Item != nil && !t.Item.Type.Any || t.Item == nil && (!t.Any || d.service == nil || !d.service.Encoded) {
+	anyItems := t.Item != nil && t.Item.Type.Any
+	anyValue := t.Item == nil && t.Any && d.service != nil && d.service.Encoded
+	if !anyItems && !anyValue {
 		return t.Item
 	}
 	// The schema leaves the type open, so the message decides.
@@ -82,18 +84,28 @@ func (w *encoder) typeAttribute(t *wsdl.Type, text any) error {
 		case bool:
 			name = xml.Name{Space: wsdl.SchemaNS, Local: "boolean"}
 		case json.Number:
-			name = xml.Name{Space: wsdl.SchemaNS, Local: "double"}
-			if _, err := strconv.ParseInt(string(v), 10, 32); err == nil {
-				name.Local = "int"
-			} else if !strings.ContainsAny(string(v), "eE") {
-				name.Local = "decimal"
-			}
+			name = xml.Name{Space: wsdl.SchemaNS, Local: numberType(string(v))}
 		}
 	}
 	if name.Local == "" || name.Local == "anyType" && t.Any {
 		return nil
 	}
 	return w.attribute(xml.Name{Space: instanceNS, Local: "type"}, w.qualify(name))
+}
+
+// numberType returns the most common built-in type that holds a JSON number exactly. Some clients
+// read a decimal as a string.
+func numberType(text string) string {
+	if _, err := strconv.ParseInt(text, 10, 32); err == nil {
+		return "int"
+	}
+	if _, err := strconv.ParseInt(text, 10, 64); err == nil {
+		return "long"
+	}
+	if f, _ := strconv.ParseFloat(text, 64); strconv.FormatFloat(f, 'f', -1, 64) == text || strings.ContainsAny(text, "eE") {
+		return "double"
+	}
+	return "decimal"
 }
 
 // array completes the open start tag of e as an array of SOAP encoding.

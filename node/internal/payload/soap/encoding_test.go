@@ -1,6 +1,7 @@
 package soap_test
 
 import (
+	"encoding/json"
 	"os"
 	"strings"
 	"testing"
@@ -48,6 +49,16 @@ func TestEncodedResponses(t *testing.T) {
 	} {
 		if got := encodedResponse(client, body); !strings.HasPrefix(got, want) {
 			t.Errorf("%s:\n got %s\nwant %s", body, got, want)
+		}
+	}
+}
+
+func TestEncodedNumbers(t *testing.T) {
+	client := encodedClient()
+	for number, want := range map[json.Number]string{"7": "int", "4000000000": "long", "1.5": "double", "1e21": "double", "0.12345678901234567891": "decimal"} {
+		p, _, err := client.Request(t.Context(), soap.Call{Operation: "Repeat", Body: ordered.Of("lines", []any{}, "extra", number)})
+		if err != nil || !strings.Contains(string(p.Bytes), ":"+want+`"`) {
+			t.Errorf("%s: got %s, %v; want the type %s", number, p.Bytes, err, want)
 		}
 	}
 }
