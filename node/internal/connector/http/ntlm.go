@@ -24,6 +24,9 @@ const (
 	expectFrom = 64 << 10
 	// maxDiscard is how much of a 401 response is read to keep its connection open.
 	maxDiscard = 1 << 20
+	// maxHandshakes allows for a connection that closes midway, as at a server's limit of requests per
+	// connection. The request has not been processed then, so any method can be repeated.
+	maxHandshakes = 3
 )
 
 var errNTLMClosed = errors.New("the server closed the connection during the NTLM handshake; the server and any proxy must keep connections alive")
@@ -106,7 +109,11 @@ func (n *ntlm) exchange(single http.RoundTripper, r *http.Request, user, passwor
 	if err != nil {
 		return nil, err
 	}
-	response, err = handshake(single, r, scheme, user, password)
+	for range maxHandshakes {
+		if response, err = handshake(single, r, scheme, user, password); !errors.Is(err, errNTLMClosed) {
+			break
+		}
+	}
 	switch {
 	case err != nil:
 		finish(connector.ErrLoginUndecided)

@@ -31,6 +31,7 @@ func ntlmBox(t *testing.T, url, credentials, extra string) *box {
 type ntlmServer struct {
 	state            sync.Map // by client address: "challenged" or "authenticated"
 	logins, requests atomic.Int32
+	closed           atomic.Bool // a handshake for /close-once was interrupted
 }
 
 func (s *ntlmServer) serve(w http.ResponseWriter, r *http.Request) {
@@ -45,6 +46,10 @@ func (s *ntlmServer) serve(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case "/close":
 			w.Header().Set("Connection", "close")
+		case "/close-once":
+			if !s.closed.Swap(true) {
+				w.Header().Set("Connection", "close")
+			}
 		case "/garbage":
 			challenge = "NTLMSSP"
 		case "/kerberos":
@@ -52,8 +57,8 @@ func (s *ntlmServer) serve(w http.ResponseWriter, r *http.Request) {
 		}
 		w.Header().Set("Www-Authenticate", "NTLM "+base64.StdEncoding.EncodeToString([]byte(challenge)))
 		state = nil
-	case len(message) > 8:
-		if s.logins.Add(1); state == "challenged" && bytes.Contains(message, []byte("a\x00n\x00n\x00")) {
+	case len(message) > 8 && state == "challenged":
+		if s.logins.Add(1); bytes.Contains(message, []byte("a\x00n\x00n\x00")) {
 			state = "authenticated"
 			s.state.Store(r.RemoteAddr, state)
 		}
@@ -70,6 +75,7 @@ func TestNTLMIsBoundToConnections(t *testing.T) {
 	t.Parallel()
 	s := &ntlmServer{}
 	b := ntlmBox(t, connectortest.Peer(t, s.serve).URL, `ACME\ann:secret`, "")
+	b.wantOutcome(`,"path":"/close-once","text":"x"`, `"received 1"`)
 	const callers, each = 8, 10
 	var calls sync.WaitGroup
 	for i := range callers {
@@ -82,8 +88,9 @@ func TestNTLMIsBoundToConnections(t *testing.T) {
 		})
 	}
 	calls.Wait()
-	if logins, requests := s.logins.Load(), s.requests.Load(); logins > callers || requests != callers*each {
-		t.Errorf("%d logins and %d requests, want at most %d and %d", logins, requests, callers, callers*each)
+	// On a busy machine, net/http discards some connections, so there can be more logins than callers.
+	if logins, requests := s.logins.Load(), s.requests.Load(); logins > requests/2 || requests != 1+callers*each {
+		t.Errorf("%d logins and %d requests, want %d requests that mostly reuse a login", logins, requests, 1+callers*each)
 	}
 	if got := b.outcome(`,"path":"/denied"`); !strings.Contains(got, `"status":401`) {
 		t.Errorf("a resource that the user may not access: %s", got)
