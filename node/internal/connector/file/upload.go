@@ -63,13 +63,18 @@ func IsUploading(s System, name string) bool {
 	return IsTemporary(name) || pattern != nil && pattern.MatchString(path.Base(name))
 }
 
+type uploadSystem interface {
+	System
+	Uploader
+}
+
 // writeDirect writes a file under its final name. Its result is not read from the server.
-func writeDirect(ctx context.Context, s System, to Uploader, name string, body io.Reader, replace bool) (Info, error) {
+func writeDirect(ctx context.Context, s uploadSystem, name string, body io.Reader, replace bool) (Info, error) {
 	if err := s.MakeFolder(ctx, path.Dir(name)); fatal(ctx, err) { // the folder may exist although it cannot be examined
 		return Info{}, err
 	}
 	counted := &countingReader{Reader: body}
-	if err := to.Put(ctx, name, counted, replace); err != nil {
+	if err := s.Put(ctx, name, counted, replace); err != nil {
 		switch {
 		case errors.Is(err, fs.ErrExist):
 			return Info{}, err

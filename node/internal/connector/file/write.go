@@ -75,8 +75,8 @@ func write(ctx context.Context, s System, c *service.Call, a *writeArgs) (Info, 
 		}
 	}
 	var info Info
-	if to, ok := s.(Uploader); ok && to.Uploads().Direct {
-		info, err = writeDirect(ctx, s, to, name, source, a.Replace)
+	if to, ok := s.(uploadSystem); ok && to.Uploads().Direct {
+		info, err = writeDirect(ctx, to, name, source, a.Replace)
 	} else {
 		info, err = writeStream(ctx, s, name, source, a.Replace)
 	}

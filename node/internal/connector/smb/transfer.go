@@ -165,8 +165,10 @@ func (s *session) send(f *smb2.File, body io.Reader) error {
 		if len(block) < size {
 			block = make([]byte, size)
 		}
-		for more := 0; readErr == nil && n < len(block); n += more { // io.ReadFull would hide a truncated source
+		for readErr == nil && n < len(block) { // io.ReadFull would hide a truncated source
+			var more int
 			more, readErr = body.Read(block[n:])
+			n += more
 		}
 		offset += int64(n)
 		writes.Go(func() (err error) {
