@@ -100,12 +100,17 @@ func folder(t *testing.T, files ...string) string {
 	return dir
 }
 
+// The tests run locally, because a node limits their total time, which a busy machine exceeds.
 func TestBehavior(t *testing.T) {
 	t.Parallel()
-	report, err := start(t, testkit.Python(t)).API.Test(t.Context(), client.TestRequest{Package: pack(t, "behavior")})
-	if err != nil || report.Failed > 0 || report.Passed < 30 {
-		text, _ := json.Marshal(report)
-		t.Fatalf("%v\n%s", err, text)
+	var out, errs strings.Builder
+	code := cli.Main(t.Context(), cli.Env{
+		Args:  []string{"test", "testdata/behavior", "--python", testkit.Python(t), "--timeout", "1m", "-o", "json"},
+		Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs, LookupEnv: func(string) (string, bool) { return "", false },
+	})
+	var reports []struct{ Passed int }
+	if err := json.Unmarshal([]byte(out.String()), &reports); err != nil || code != 0 || reports[0].Passed < 80 {
+		t.Fatalf("exit code %d, %v\n%s\n%s", code, err, &errs, &out)
 	}
 }
 

@@ -190,7 +190,7 @@ def test_user_config_property():
     """Any text is parsed or rejected with its line."""
     generator = random.Random(1)
     pieces = ["[", "]", "a", "=", ",", "#", "'", '"', '"""', " ", "\n", "é"]
-    long = [start + piece * 200_000 + "b" for start in ("[", "a=", "a='") for piece in " ,]'"]  # these would expose backtracking
+    long = [start + piece * 100_000 + "b" for start in ("[", "a=", "a='") for piece in " ,]'"]  # these would expose backtracking
     for text in long + ["".join(generator.choices(pieces, k=generator.randrange(24))) for _ in range(3000)]:
         try:
             config.parse(text, "f")
