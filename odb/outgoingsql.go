@@ -51,7 +51,8 @@ func (s *OutgoingSpec) validateSQL(f *Faults) {
 // connection then requires TLS, whatever its driver does by default.
 func (s *OutgoingSpec) CustomTLS() bool {
 	r := &s.TLS
-	return r.CA != "" || r.Cert != "" || r.ServerName != "" || r.SkipVerify || r.MinVersion != "" && r.MinVersion != "1.2"
+	return r.CA != "" || r.Cert != "" || r.ServerName != "" || r.SkipVerify || r.Legacy ||
+		r.MinVersion != "" && r.MinVersion != "1.2" || r.MaxVersion == "1.2"
 }
 
 // validateSQLTLS rejects driver options that contradict the TLS settings.

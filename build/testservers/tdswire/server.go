@@ -29,6 +29,10 @@ type Request struct {
 	RPC          bool
 }
 
+// leadingResult is the query that the connector puts before procedure calls. The stand-in responds
+// to it, and omits it from [Request.Text].
+const leadingResult = "SELECT 0 AS signalbox_start; "
+
 // Server is a running stand-in.
 type Server struct {
 	Port int
@@ -97,8 +101,12 @@ func (s *Server) serve(socket net.Conn) {
 		if !ok {
 			return
 		}
-		s.record(request)
 		r := &Response{Open: open, rpc: request.RPC}
+		if text, found := strings.CutPrefix(request.Text, leadingResult); found {
+			request.Text = text
+			r.Rows([]Cell{Int("signalbox_start", 0)})
+		}
+		s.record(request)
 		s.respond(kind, request, r)
 		if r.Silent {
 			continue

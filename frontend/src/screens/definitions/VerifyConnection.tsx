@@ -10,7 +10,7 @@ import { t } from '../../text'
 
 const knownChecks = [
   'autocommit', 'binary', 'boolean', 'commit', 'connect', 'constraint', 'create_table', 'date', 'datetime', 'decimal', 'drop_table', 'float',
-  'integer', 'list', 'long_text', 'money', 'null', 'polling', 'rollback', 'text', 'time_zone', 'timestamp', 'uuid', 'varchar',
+  'integer', 'list', 'long_text', 'money', 'null', 'polling', 'procedure', 'rollback', 'text', 'time_zone', 'timestamp', 'uuid', 'varchar',
 ] as const
 
 /** A newer node can report checks that have no title here. */

@@ -79,6 +79,7 @@ export const objects = {
   'objects.verify.check.money': 'Typ money',
   'objects.verify.check.null': 'NULL',
   'objects.verify.check.polling': 'Abfragen durch Kanäle',
+  'objects.verify.check.procedure': 'Gespeicherte Prozeduren',
   'objects.verify.check.rollback': 'Rollback',
   'objects.verify.check.text': 'Unicode-Text',
   'objects.verify.check.time_zone': 'Zeitstempel mit Zeitzone',

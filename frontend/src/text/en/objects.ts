@@ -78,6 +78,7 @@ export const objects = {
   'objects.verify.check.money': 'Type money',
   'objects.verify.check.null': 'NULL',
   'objects.verify.check.polling': 'Polling by channels',
+  'objects.verify.check.procedure': 'Stored procedures',
   'objects.verify.check.rollback': 'Rollback',
   'objects.verify.check.text': 'Unicode text',
   'objects.verify.check.time_zone': 'Timestamps with a time zone',

@@ -70,25 +70,38 @@ func (f *fitter) fit(ctx context.Context, on execer, b bound) ([]any, error) {
 	return values, nil
 }
 
-func (f *fitter) adaptAll(ctx context.Context, on execer, b bound) (values []any, err error) {
-	values = slices.Clone(b.values)
-	var types []string
+func (f *fitter) adaptAll(ctx context.Context, on execer, b bound) ([]any, error) {
+	if !slices.ContainsFunc(b.values, adaptable) {
+		return b.values, nil
+	}
+	types, err := f.types(ctx, on, b)
+	if err != nil {
+		return nil, err
+	}
+	return f.adapted(b.values, types), nil
+}
+
+func adaptable(v any) bool {
+	_, isText := v.(string)
+	return isText || v == nil
+}
+
+// adapted applies adapt, if there is one. Values beyond types are for unknown columns.
+func (f *fitter) adapted(values []any, types []string) []any {
+	if f.adapt == nil {
+		return values
+	}
+	values = slices.Clone(values)
 	for i, v := range values {
-		if _, isText := v.(string); !isText && v != nil {
-			continue
-		}
-		if types == nil {
-			if types, err = f.types(ctx, on, b); err != nil {
-				return nil, err
-			}
-		}
 		typeName := ""
 		if i < len(types) {
 			typeName = types[i]
 		}
-		values[i] = f.adapt(v, typeName)
+		if adaptable(v) {
+			values[i] = f.adapt(v, typeName)
+		}
 	}
-	return values, nil
+	return values
 }
 
 // types returns the types of the columns that the parameters of b meet; empty for

@@ -49,8 +49,10 @@ func open(spec *odb.OutgoingSpec, host connector.Host, files string) (*link, err
 		return nil, fmt.Errorf("read the password: %w", err)
 	}
 	secure := func() (*tls.Config, error) { return host.TLS(spec.TLS) }
-	if _, err := secure(); err != nil {
-		return nil, err
+	if spec.CustomTLS() {
+		if _, err := secure(); err != nil {
+			return nil, err
+		}
 	}
 	connect, d, err := openDialect(sqlConfig{spec: spec, password: password, dial: host.Dial, tls: secure, files: files, log: host.Log()})
 	if err != nil {

@@ -223,8 +223,8 @@ func (s *link) rowLimit(maxRows int) int {
 // that failed because of a time of which that was not known runs once more.
 func (s *link) fitted(ctx context.Context, on execer, b bound, do func(values []any) error) error {
 	values, err := s.dialect.fit.fit(ctx, on, b)
-	if f, ok := s.dialect.fault(err); ok && !f.lost {
-		values, err = b.values, nil // the columns are not to be seen: the texts may do
+	if f, ok := s.dialect.fault(err); ok && !f.lost && !f.transient { // a deadlock has ended the transaction
+		values, err = s.dialect.fit.adapted(b.values, nil), nil // the catalog is not readable
 	}
 	if err != nil {
 		return err

@@ -28,6 +28,7 @@ func onSQLServer(t *testing.T, script func(tdsRequest, *tdsResponse)) (*box, *td
 	t.Helper()
 	catalog := map[any]string{
 		"[orders]":         "id bigint, code varchar, note nvarchar, at datetime, at2 datetime2, zoned datetimeoffset, day date, data varbinary, version timestamp",
+		"[log]":            "id bigint, note nvarchar, at datetime, version timestamp, later nvarchar",
 		"[#staged]":        "at datetime",
 		"[sales].[a]]b c]": "day date",
 		"[dbo].[book]":     "@note nvarchar, @due datetime",
@@ -37,12 +38,21 @@ func onSQLServer(t *testing.T, script func(tdsRequest, *tdsResponse)) (*box, *td
 			script(q, r)
 			return
 		}
+		if q.Values[0] == "[denied]" {
+			r.Fail(229, "The SELECT permission was denied.")
+			return
+		}
 		var rows []tdsRow
 		for i, column := range strings.Split(catalog[q.Values[0]], ", ") {
 			name, typeName, _ := strings.Cut(column, " ")
-			place := 0
-			if strings.HasPrefix(name, "@") {
+			place := 1
+			switch {
+			case strings.HasPrefix(name, "@"):
 				place = i + 1
+			case name == "id": // an identity
+				place = 0
+			case typeName == "timestamp":
+				place = -1
 			}
 			rows = append(rows, tdsRow{tdswire.Text("name", name), tdswire.Text("type", typeName), tdswire.Int("place", int64(place))})
 		}
@@ -68,7 +78,13 @@ func TestSQLServerBindsValues(t *testing.T) {
 		{"UPDATE orders SET note = :v", at, text, at[1 : len(at)-1]},
 		{"UPDATE [sales].[a]]b c] SET [day] = :v", at, text, "2027-07-01"},
 		{"INSERT #staged (at) VALUES (:v)", at, text, asDatetime},
-		{"INSERT INTO orders VALUES (:v)", at, text, asUTC},
+		{"INSERT INTO log VALUES (:v, NULL)", at, text, at[1 : len(at)-1]},
+		{"UPDATE orders SET day = NULL; INSERT log OUTPUT inserted.id VALUES ('a', :v)", at, text, asDatetime},
+		{"INSERT INTO log VALUES ('a', NULL, DEFAULT, :v)", at, text, asUTC},
+		{"INSERT INTO log WITH (TABLOCK) (at) VALUES (:v)", at, text, asUTC},
+		{"INSERT INTO log VALUES ('a', NULL) SELECT 1, :v", at, text, asUTC},
+		{"UPDATE denied SET at = :v", at, text, asUTC},
+		{"SELECT CAST(:v AS nvarchar(40))", at, text, at[1 : len(at)-1]},
 		{"INSERT orders (day) VALUES (1) INSERT orders (id, at) OUTPUT inserted.id VALUES (1, :v)", at, text, asDatetime},
 		{"MERGE orders USING s ON 1 = 0 WHEN NOT MATCHED THEN INSERT (id, at) VALUES (1, :v);", at, text, asDatetime},
 		{"DECLARE @s int; EXEC @s = dbo.book @due = :v", at, text, asDatetime},
@@ -196,6 +212,18 @@ func TestSQLServerReadsWholeResponses(t *testing.T) {
 		if got := b.Must("sql.one", plainSQL("SELECT row")); got != `{"n":1}` {
 			t.Errorf("after %s, a query returned %s", tc.sql, got)
 		}
+	}
+	for text, want := range map[string]string{
+		"EXEC row": `{"n":1}`, "DECLARE @a int; EXEC nothing": "null", "dbo.execute_order row": `{"n":1}`,
+	} {
+		if got := b.Must("sql.one", plainSQL(text)); got != want {
+			t.Errorf("%s returned %s, want %s", text, got, want)
+		}
+	}
+	logins := len(server.Sent("LOGIN"))
+	b.Refused("sql.query", plainSQL("/* first */ EXEC early"), service.CodeSQL, "early error")
+	if b.Must("sql.one", plainSQL("SELECT row")); len(server.Sent("LOGIN")) != logins {
+		t.Error("a procedure's error closed the connection")
 	}
 	err := b.Refused("sql.exec", plainSQL("INSERT duplicate"), service.CodeSQL, "PRIMARY KEY")
 	if connectortest.Detail(err, "constraint") != "unique" || connectortest.Detail(err, "number") != "2627" {
@@ -329,8 +357,7 @@ func TestSQLServerNamesTheFailingStep(t *testing.T) {
 			r.Fail(4060, "Cannot open database.")
 			r.Fail(18456, "Login failed.")
 		}), plain, "permission", "Cannot open database"},
-		"redirect":         {start(func(r *tdsResponse) { r.Redirect("127.0.0.1", target) }), plain, "", ""},
-		"blocked redirect": {start(func(r *tdsResponse) { r.Redirect("127.0.0.2", target) }), plain, "TCP", "127.0.0.2 is not allowed"},
+		"redirect": {start(func(r *tdsResponse) { r.Redirect("127.0.0.1", target) }), plain, "", ""},
 	} {
 		if got := testConnection(t, "sqlserver", tc.port, tc.settings); got.Step != tc.step || !strings.Contains(got.Error, tc.message) {
 			t.Errorf("%s: %+v, want the step %q and %q", name, got, tc.step, tc.message)

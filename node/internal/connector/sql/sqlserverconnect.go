@@ -34,6 +34,8 @@ func openSQLServer(cfg sqlConfig) (connectFunc, dialect, error) {
 			if conf.TLSConfig, err = cfg.clientTLS(conf.Host); err != nil {
 				return nil, connector.AtStep(connector.StepTLS, err)
 			}
+			// The server expects one TLS record per packet. The driver omits this in strict mode.
+			conf.TLSConfig.DynamicRecordSizingDisabled = true
 		}
 		if instance != "" && conf.Port == 0 {
 			if conf.Port, err = instancePort(ctx, cfg, conf.Host, instance); err != nil {
@@ -48,7 +50,8 @@ func openSQLServer(cfg sqlConfig) (connectFunc, dialect, error) {
 func sqlServerConfig(cfg sqlConfig) (conf msdsn.Config, instance string, err error) {
 	spec := cfg.spec
 	host, instance, named := strings.Cut(spec.Host, `\`)
-	if host == "" || strings.ContainsAny(spec.Host, ",;/ \x00") || named && (instance == "" || len(instance) > 32) {
+	badInstance := named && (instance == "" || len(instance) > 32)
+	if host == "" || strings.ContainsAny(spec.Host, ",;/ \x00") || badInstance {
 		return conf, "", fmt.Errorf(`the host %q must be HOST or HOST\INSTANCE; put a port in the field port`, spec.Host)
 	}
 	conf = msdsn.Config{

@@ -3,6 +3,7 @@ package sql
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"net"
 	"net/netip"
 	"strconv"
@@ -67,10 +68,31 @@ func TestSQLServerInstances(t *testing.T) {
 	}
 }
 
+func TestSQLServerRedirectIsGuarded(t *testing.T) {
+	t.Parallel()
+	replica := tdswire.Start(t, tdswire.Config{})
+	listener := tdswire.Start(t, tdswire.Config{Login: func(r *tdswire.Response) { r.Redirect("127.0.0.1", replica.Port) }})
+	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
+		if address != "127.0.0.1:"+strconv.Itoa(listener.Port) {
+			return nil, &netguard.Error{Addr: netip.MustParseAddr("127.0.0.1"), Kind: "loopback"}
+		}
+		return new(net.Dialer).DialContext(ctx, network, address)
+	}
+	connect, _, err := openSQLServer(sqlConfig{dial: dial, password: func() (string, error) { return "pw", nil }, spec: &odb.OutgoingSpec{
+		Host: "127.0.0.1", Port: listener.Port, Username: "u", Options: map[string]string{"encrypt": "false"},
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := connect(t.Context()); !errors.As(err, new(*netguard.Error)) || len(replica.Sent("")) > 0 {
+		t.Errorf("connect returned %v, and the blocked server received %+v", err, replica.Sent(""))
+	}
+}
+
 // Every parameter of any batch gets exactly one type.
 func FuzzSQLServerTypes(f *testing.F) {
 	for _, seed := range []string{
-		"EXEC @s = a.b.[c]]] @x = :p OUTPUT, :q SELECT :r", "exec", "EXEC :p", "insert(:p", "merge insert (a) values (:p);;", "select @@a, ##b, [] where x like :p", "exec p. :a", "select [:a], :b",
+		"EXEC @s = a.b.[c]]] @x = :p OUTPUT, :q SELECT :r", "exec", "EXEC :p", "insert(:p", "merge insert (a) values (:p);;", "select @@a, ##b, [] where x like :p", "exec p. :a", "select [:a], :b", "insert t values (:a)", "insert into",
 	} {
 		f.Add(seed)
 	}

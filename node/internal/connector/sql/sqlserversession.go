@@ -99,8 +99,8 @@ func isSimple(text string) bool {
 // settle follows a statement that ended with err. An error or a procedure can end the transaction,
 // or leave one open that the next reset of the session would silently roll back.
 func (c *sqlServerSession) settle(ctx context.Context, text string, err error) error {
-	ends := text == "COMMIT" || text == "ROLLBACK"
-	if err == nil && (ends || isSimple(text)) || err != nil && c.socket.isCut() || c.aborted {
+	predictable := err == nil && (text == "COMMIT" || text == "ROLLBACK" || isSimple(text))
+	if predictable || err != nil && c.socket.isCut() || c.aborted {
 		return err
 	}
 	var open, expected int64
@@ -120,7 +120,8 @@ func (c *sqlServerSession) settle(ctx context.Context, text string, err error) e
 		return err
 	})
 	// In a transaction that the server has ended, the driver fails with the number 0 and sends nothing.
-	if f, fromDB := sqlServerFault(failure); c.inTx && (failure == nil && open == 0 || fromDB && f.number == 0) {
+	f, fromDB := sqlServerFault(failure)
+	if noneOpen := failure == nil && open == 0 || fromDB && f.number == 0; c.inTx && noneOpen {
 		c.aborted, failure = true, errors.New("the statement ended the transaction")
 	} else if failure == nil && open != expected {
 		failure = errors.New("the statement left a transaction open, so its changes were rolled back")
@@ -164,13 +165,46 @@ func (c *sqlServerSession) open(ctx context.Context, text string, args []driver.
 	return rows, err
 }
 
-// QueryContext implements [driver.QueryerContext]. The driver stops reading at an error before the
-// first result set, and its next request hangs if more of the response follows. With sp_executesql,
-// errors come last, except possibly those of a procedure.
+// leadingResult precedes a query that may run a procedure. At an error before the first result set,
+// the driver abandons the response, and its reader blocks forever if more follows. Other errors
+// of sp_executesql come last.
+const leadingResult = "SELECT 0 AS signalbox_start; "
+
+// canFollow reports whether text is valid after another statement. A definition or a procedure's
+// name without EXEC is not.
+func canFollow(text string) bool {
+	p, err := parseSQL(text, lexis{tsql: true, nested: true})
+	return err == nil && slices.Contains([]string{
+		"EXEC", "EXECUTE", "DECLARE", "SET", "IF", "BEGIN", "WHILE", "SELECT", "INSERT", "UPDATE", "DELETE", "MERGE", "WITH", "DROP", "TRUNCATE",
+	}, p.keyword)
+}
+
+// skipResultSet advances to the next result set, if there is one. After an error, it reads the
+// response to its end.
+func skipResultSet(rows *mssql.Rows) error {
+	err := rows.Next(nil)
+	for err == nil {
+		err = rows.Next(nil)
+	}
+	if !isEnd(err) {
+		return drainAfter(rows, err)
+	}
+	_ = rows.NextResultSet() //nolint:errcheck // without one, there are no columns and no rows
+	return nil
+}
+
+// QueryContext implements [driver.QueryerContext].
 func (c *sqlServerSession) QueryContext(ctx context.Context, text string, args []driver.NamedValue) (driver.Rows, error) {
 	r := &sqlServerRows{session: c, ctx: ctx, text: text}
+	simple, sent := isSimple(text), text
+	if !simple && canFollow(text) {
+		sent = leadingResult + text
+	}
 	err := c.request(ctx, func(ctx context.Context) (err error) {
-		if r.inner, err = c.open(ctx, text, args, true); err == nil {
+		if r.inner, err = c.open(ctx, sent, args, true); err == nil && sent != text {
+			err = skipResultSet(r.inner)
+		}
+		if err == nil {
 			for i := range r.Columns() {
 				r.types = append(r.types, r.inner.ColumnTypeDatabaseTypeName(i))
 			}
@@ -178,7 +212,7 @@ func (c *sqlServerSession) QueryContext(ctx context.Context, text string, args [
 		return err
 	})
 	if err != nil {
-		if !isSimple(text) && ctx.Err() == nil {
+		if !simple && sent == text && ctx.Err() == nil { // the response may be unfinished
 			c.socket.cut()
 		}
 		return nil, c.settle(ctx, text, err)
@@ -294,14 +328,22 @@ func (r *sqlServerRows) Close() error {
 // finish reads the rest of the response, and returns its first error.
 func (r *sqlServerRows) finish(err error) error {
 	c := r.session
-	if _, fromDB := sqlServerFault(err); err == nil || fromDB {
-		if rest := withoutPanic(func() error { return drain(r.inner) }); err == nil || rest != nil && !errors.As(rest, new(mssql.Error)) {
-			err = rest
-		}
-	}
+	err = drainAfter(r.inner, err)
 	r.stop()
 	r.done, c.used = true, time.Now()
 	return c.settle(r.ctx, r.text, c.classify(r.ctx, err))
+}
+
+// drainAfter drains a response unless err, which may be nil, has interrupted it. An interruption
+// takes precedence over an error that the server reported.
+func drainAfter(rows *mssql.Rows, err error) error {
+	if _, fromDB := sqlServerFault(err); err != nil && !fromDB {
+		return err
+	}
+	if rest := withoutPanic(func() error { return drain(rows) }); err == nil || rest != nil && !errors.As(rest, new(mssql.Error)) {
+		return rest
+	}
+	return err
 }
 
 // isEnd distinguishes the end of a result set from a network error that wraps [io.EOF].

@@ -31,7 +31,7 @@ func tokensOf(text string, lex lexis) (low, written []string) {
 		if comment || word == "" {
 			continue
 		}
-		if c := word[0]; c == '`' || c == '[' && (lex.bracket || lex.tsql) || c == '"' && !lex.doubleIsStr {
+		if lex.quotesName(word[0]) {
 			if name := word[1 : len(word)-1]; !isParam(name) {
 				word = name
 			}
@@ -39,6 +39,17 @@ func tokensOf(text string, lex lexis) (low, written []string) {
 		low, written = append(low, strings.ToLower(word)), append(written, word)
 	}
 	return low, written
+}
+
+// quotesName reports whether c opens a quoted identifier.
+func (l lexis) quotesName(c byte) bool {
+	switch c {
+	case '[':
+		return l.bracket || l.tsql
+	case '"':
+		return !l.doubleIsStr
+	}
+	return c == '`'
 }
 
 func isWord(word string) bool { return word != "" && (isNameStart(word[0]) || word[0] == '#') }

@@ -119,6 +119,8 @@ func TestTLSContradictions(t *testing.T) {
 		server + `"driver":"oracle","options":{"SSL VERIFY":"false"}`: "contradicts",
 		server + `"driver":"sqlserver","options":{"encrypt":"false"}`: "contradicts",
 		`"driver":"sqlite","tls":{"skip_verify":true}`:                "does not apply",
+		`"driver":"sqlite","tls":{"legacy":true}`:                     "does not apply",
+		`"driver":"sqlite","tls":{"max_version":"1.2"}`:               "does not apply",
 		`"driver":"sqlserver","host":"h"`:                             "is required for sqlserver",
 		`"driver":"postgres","host":"h","tls":{"mode":"none"}`:        "options decide",
 	} {

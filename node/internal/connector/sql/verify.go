@@ -54,6 +54,9 @@ func (s *link) Verify(ctx context.Context, report func(check string, err error))
 	run("list", v.lists)
 	run("constraint", v.constraint)
 	run("polling", v.polling)
+	if s.spec.Driver == "sqlserver" {
+		run("procedure", v.procedure)
+	}
 	run("autocommit", v.autocommit)
 	run("commit", func(ctx context.Context) error { return v.ends(ctx, "COMMIT", 1) })
 	run("rollback", func(ctx context.Context) error { return v.ends(ctx, "ROLLBACK", 0) })
@@ -222,6 +225,15 @@ func (v *verifier) polling(ctx context.Context) error {
 		return mismatch(fmt.Sprintf("the server's clock is %.60q; expected Unix milliseconds", valueText(rows[0][0])))
 	}
 	return nil
+}
+
+// procedure reads the result of a procedure that every SQL Server has.
+func (v *verifier) procedure(ctx context.Context) error {
+	rows, err := v.rows(ctx, "EXEC sp_executesql N'SELECT @n AS n', N'@n int', :n", map[string]any{"n": int64(7)})
+	if err == nil && (len(rows) != 1 || valueText(rows[0][0]) != "7") {
+		return mismatch(fmt.Sprintf("a procedure returned %v; expected one row with 7", rows))
+	}
+	return err
 }
 
 // inTransaction runs do in a transaction that ends with the given statement.

@@ -37,6 +37,8 @@ def parameter(value: Any, driver: str) -> Any:
         return str(value)
     if isinstance(value, Decimal):
         return codec.LongNumber(format(value, "f"))
+    if isinstance(value, datetime) and driver == "sqlserver":
+        return value.isoformat()  # without the T, the login's language decides the order of day and month
     if isinstance(value, datetime):
         return value.isoformat(" " if value.tzinfo is None or driver == "sqlite" else "T")
     if isinstance(value, timedelta):
