@@ -120,11 +120,11 @@ func (v *verifier) create(ctx context.Context) error {
 	case "sqlserver":
 		kind, v.table = "TABLE ", "#"+v.table
 	}
-	columns := "id INTEGER PRIMARY KEY"
+	columns := []string{"id INTEGER PRIMARY KEY"}
 	for _, c := range v.values {
-		columns += ", " + c.column() + " " + c.columnType + " NULL"
+		columns = append(columns, c.column()+" "+c.columnType+" NULL")
 	}
-	_, err := v.exec(ctx, "CREATE "+kind+v.table+" ("+columns+")"+suffix, nil)
+	_, err := v.exec(ctx, "CREATE "+kind+v.table+" ("+strings.Join(columns, ", ")+")"+suffix, nil)
 	if _, fromDB := v.dialect.fault(err); fromDB {
 		e, _ := v.failure(ctx, err)
 		return advise(e, "the checks need a writable database and the permission to create temporary tables")
