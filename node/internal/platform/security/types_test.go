@@ -23,7 +23,7 @@ func TestEveryTypeHasAnEntry(t *testing.T) {
 				t.Errorf("%s: %s must be set if and only if digest or verify is", kind.name, part)
 			}
 		}
-		if !verifies && !kind.outgoing {
+		if !verifies && !kind.outgoing && kind.name != "pgp" { // its keys are for files and blobs
 			t.Errorf("%s works neither for requests nor for outgoing connections", kind.name)
 		}
 	}

@@ -53,11 +53,11 @@ func TestSignedFileFromDownloadOnceServer(t *testing.T) {
 		}
 		resend := func(outcome string, calls int) {
 			t.Helper()
-			out, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{failed.ID}})
-			s.check(err)
-			testkit.Succeeds(t, func() error {
+			testkit.Succeeds(t, func() error { // the same key returns the outcome of a resend that was still processing
+				out, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{failed.ID}, Key: outcome})
+				s.check(err)
 				written, _ := filepath.Glob(filepath.Join(n.Dir, "files", "out", "[AB]"))
-				if got := out.Items[0]; got.Outcome != outcome && got.Outcome != "processing" || len(written) != calls {
+				if got := out.Items[0]; got.Outcome != outcome || len(written) != calls {
 					return fmt.Errorf("the resend returned %+v and wrote %v; want %s and %d files", got, written, outcome, calls)
 				}
 				return nil
