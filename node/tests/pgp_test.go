@@ -1,9 +1,11 @@
 package tests_test
 
 import (
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"io/fs"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -139,12 +141,17 @@ func TestPGPResendIsVerifiedAgain(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	s := startPGP(t)
-	s.channel("", "")
+	s.channel("", "pattern: forged*") // with its own pattern, a file waits until the changed channel runs
 	resend := func(id, outcome, want string, input *string) {
 		t.Helper()
-		if got := resendOne(t, s.Node, client.Resend{IDs: []string{id}, Input: input}, outcome); !strings.Contains(got.Error, want) {
-			t.Errorf("the resend returned %+v, want %q", got, want)
-		}
+		request := client.Resend{IDs: []string{id}, Key: rand.Text(), Input: input}
+		testkit.Succeeds(t, func() error { // the same key returns the outcome of a resend that was still processing
+			out, err := s.API.Resend(t.Context(), request)
+			if err != nil || out.Items[0].Outcome != outcome || !strings.Contains(out.Items[0].Error, want) {
+				return fmt.Errorf("the resend returned %+v, %w; want %s with %q", out.Items, err, outcome, want)
+			}
+			return nil
+		})
 	}
 
 	// An unverified file is not stored, and cannot be corrected or resent.
@@ -160,7 +167,7 @@ func TestPGPResendIsVerifiedAgain(t *testing.T) {
 	}
 
 	// A resend uses the current keys, and so does a file that continues from its checkpoint.
-	s.channel("", "batch: 1")
+	s.channel("", "pattern: a.*, batch: 1")
 	s.put("in/a.csv.pgp", s.sealed("sku\nA\nlate\nC\n", "bank"))
 	id = s.unresolved()
 	s.put("out/open", "")
@@ -172,12 +179,10 @@ func TestPGPResendIsVerifiedAgain(t *testing.T) {
 	s.wantOutput("a.csv.0 a.csv.1 a.csv.2 open")
 
 	// The stored input of a processed file is not a way around the checks.
-	s.channel("messages: {content: all, keep: all}", "")
-	s.put("in/b.csv.pgp", s.sealed("sku\nB\n", "bank"))
-	done := awaitListed(t, s.Node, client.MessageQuery{Search: "b.csv.pgp"}, 1)[0].ID
-	if got := resendOne(t, s.Node, client.Resend{IDs: []string{done}}, "skipped"); !strings.Contains(got.Error, "checks each file with PGP") {
-		t.Errorf("the resend of a stored input returned %+v", got)
-	}
+	s.channel("messages: {content: all, keep: all}", "pattern: b.*")
+	s.put("in/b.csv.pgp", s.sealed("sku\nbolt\n", "bank"))
+	done := awaitListed(t, s.Node, client.MessageQuery{Search: "bolt"}, 1)[0].ID
+	resend(done, "skipped", "checks each file with PGP", nil)
 }
 
 func TestPGPKeysAreCredentials(t *testing.T) {
@@ -197,6 +202,22 @@ func TestPGPKeysAreCredentials(t *testing.T) {
 - {kind: security, name: unset, spec: {type: pgp, pgp: {private_key: {ref: "env:NO_SUCH_PGP_KEY"}}}}`, s.gpg.Public("bank")))
 	for name, want := range map[string]string{"nothing": "does not exist", "password": "not pgp", "disabled": "is disabled", "unset": "cannot be loaded", "": "must name"} {
 		wantInvoke(t, s.API, "seal", `{"to":"`+name+`"}`, want)
+	}
+
+	s.Apply("- {kind: channel, name: seal, spec: {path: /seal, method: POST, service: seal, security: [bank]}}")
+	if got := s.Do(http.MethodPost, "/seal", `{"to":"bank"}`, "Authorization", "Bearer bank"); got.Status != http.StatusUnauthorized {
+		t.Errorf("a PGP key as the credential of an HTTP channel: got %+v", got)
+	}
+
+	// A channel reports keys that cannot work before a file arrives.
+	for rules, want := range map[string]string{"decrypt: [bank]": "bank has no private key", "verify: [password]": "not pgp"} {
+		s.Apply("- {kind: channel, name: in, spec: {transport: file, connection: in, service: load, pgp: {" + rules + "}}}")
+		testkit.Succeeds(t, func() error {
+			if problems, err := s.API.Problems(t.Context()); !strings.Contains(fmt.Sprint(problems), want) {
+				return fmt.Errorf("the problems are %+v, %w; want %q", problems, err, want)
+			}
+			return nil
+		})
 	}
 
 	s.gpg.Generate("locked", "--passphrase", "right")

@@ -76,8 +76,8 @@ func (r *reader) noRecipient() error {
 	switch {
 	case len(keys) == 0:
 		return onlyVerifying()
-	case !slices.ContainsFunc(keys, func(k Keys) bool { return slices.ContainsFunc(k.entities, hasPrivateKey) }):
-		return KeyError("cannot decrypt: %s has no private key; set its pgp.private_key", namesOf(keys))
+	case !slices.ContainsFunc(keys, Keys.hasPrivateKey):
+		return noPrivateKey(keys)
 	case len(r.sessionKeys) == 0 && r.hasPassword:
 		return wrongRecipient("the PGP message is encrypted with a password, which is not supported; ask the sender to encrypt it for the public key of %s", namesOf(keys))
 	case len(r.sessionKeys) == 0:

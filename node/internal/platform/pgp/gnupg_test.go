@@ -87,6 +87,7 @@ func TestExpiryRevocationAndRotation(t *testing.T) {
 	expired := parse(t, "old", "", g.Private("old"), "")
 	wantRejected(t, byOld, pgp.Policy{Verify: expired}, pgp.CodeSignature, "expired on 2021-01-01")
 	wantContent(t, forOld, pgp.Policy{Decrypt: expired}, orders)
+	wantError(t, pgp.Policy{Decrypt: expired, Verify: expired, Now: time.Now()}.Check(), pgp.CodeKey, "cannot verify: the key")
 	for _, o := range []pgp.Output{{To: expired}, {Signer: &expired[0]}} {
 		_, err := tryWrite(t, orders, o)
 		wantError(t, err, pgp.CodeKey, "expired on 2021-01-01")
@@ -96,6 +97,7 @@ func TestExpiryRevocationAndRotation(t *testing.T) {
 	rotating, current := parse(t, "both", "", g.Private("old")+g.Private("new"), ""), parse(t, "new", "", g.Private("new"), "")
 	wantContent(t, forOld, pgp.Policy{Decrypt: rotating}, orders)
 	wantContent(t, forOld, pgp.Policy{Decrypt: slices.Concat(current, expired)}, orders)
+	must(t, pgp.Policy{Decrypt: expired, Verify: rotating, Now: time.Now()}.Check())
 	message := write(t, orders, pgp.Output{To: rotating, Signer: &rotating[0]})
 	if signer := wantContent(t, message, pgp.Policy{Decrypt: current, Verify: slices.Concat(expired, current)}, orders); signer.Key != "new" {
 		t.Errorf("the signer is %+v", signer)

@@ -90,7 +90,7 @@ func parseBlocks(text string) (list []*openpgp.Entity, err error) {
 				break
 			}
 			if err != nil {
-				return nil, fmt.Errorf("key %d is damaged or unsupported (%w); export the whole key again, also to revoke it", len(list)+1, err)
+				return nil, fmt.Errorf("key %d is damaged or unsupported (%w); export the whole key again, also to revoke it; version 5 keys, such as GnuPG's Ed448, are not supported", len(list)+1, err)
 			}
 			list = append(list, e)
 		}

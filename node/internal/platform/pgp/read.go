@@ -91,7 +91,8 @@ func newReader(content io.Writer, p Policy) *reader {
 }
 
 // finish returns the signer of a message that was read, or the most specific error.
-func (r *reader) finish(err error) (*Signer, error) {
+func (r *reader) finish(err error) (_ *Signer, result error) {
+	defer recoverDamage(&result)
 	if failure := r.failure.get(); failure != nil {
 		return nil, failure
 	}

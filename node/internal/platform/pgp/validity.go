@@ -4,6 +4,7 @@ import (
 	"crypto"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/ProtonMail/go-crypto/openpgp/packet"
@@ -104,6 +105,43 @@ func (k Keys) describe(e *openpgp.Entity) string {
 }
 
 func isUsable(private *packet.PrivateKey) bool { return private != nil && !private.Dummy() }
+
+// Check returns a [KeyError] if the keys are such that every message would be rejected.
+func (p Policy) Check() error {
+	if len(p.Decrypt) > 0 && !slices.ContainsFunc(p.Decrypt, Keys.hasPrivateKey) {
+		return noPrivateKey(p.Decrypt)
+	}
+	var err error
+	for _, k := range p.Verify {
+		for _, e := range k.entities {
+			reason := k.checkSigner(e, p.Now)
+			if reason == nil {
+				return nil
+			}
+			err = KeyError("cannot verify: %s %v", k.describe(e), reason)
+		}
+	}
+	return err
+}
+
+// checkSigner returns nil if a signature by the primary key or by any subkey can be accepted now.
+func (k Keys) checkSigner(e *openpgp.Entity, now time.Time) error {
+	_, err := k.signingKey(e, 0, now)
+	accepted := func(key *packet.PublicKey) bool {
+		_, err := k.signingKey(e, key.KeyId, now)
+		return err == nil
+	}
+	if err == nil || accepted(e.PrimaryKey) || slices.ContainsFunc(e.Subkeys, func(s openpgp.Subkey) bool { return accepted(s.PublicKey) }) {
+		return nil
+	}
+	return err
+}
+
+func (k Keys) hasPrivateKey() bool { return slices.ContainsFunc(k.entities, hasPrivateKey) }
+
+func noPrivateKey(keys []Keys) error {
+	return KeyError("cannot decrypt: %s has no private key; set its pgp.private_key", namesOf(keys))
+}
 
 // recipients returns all keys of the definition that can encrypt now.
 func (k Keys) recipients(now time.Time) (list []*openpgp.Entity, err error) {

@@ -209,7 +209,7 @@ func (m *Manager) Problems() []odb.Problem {
 	var all []odb.Problem
 	members, known := m.members()
 	for _, cr := range runners {
-		reasons := append(cr.problemReasons(), cr.stuckReasons()...)
+		reasons := slices.Concat(cr.problemReasons(), cr.stuckReasons(), cr.pgpReasons())
 		if cr.listener != nil {
 			reasons = append(reasons, cr.listener.problemReasons()...)
 		}

@@ -153,18 +153,40 @@ type sharedContent struct{ io.ReaderAt }
 // Close implements [io.Closer].
 func (sharedContent) Close() error { return nil }
 
-// policy looks up the keys for each file, so that a changed key needs no restart of the channel.
-func (s *pgpCalls) policy() (p pgp.Policy, err error) {
-	spec, keyring := s.channel.S, s.m.cfg.PGP
-	p = pgp.Policy{Now: s.m.cfg.Now(), MaxSize: int64(spec.File.MaxSize), Setting: "file.max_size"}
+// policy returns the channel's keys and the limit for this file.
+func (s *pgpCalls) policy() (pgp.Policy, error) {
+	p, err := s.pgpKeys()
+	p.MaxSize, p.Setting = int64(s.channel.S.File.MaxSize), "file.max_size"
 	if s.delivery.Stream == nil {
-		p.MaxSize, p.Setting = int64(spec.MaxBody), "set by max_body or the node's memory; set file.batch or body=blob for larger files"
+		p.MaxSize, p.Setting = int64(s.channel.S.MaxBody), "set by max_body or the node's memory; set file.batch or body=blob for larger files"
 	}
+	return p, err
+}
+
+// pgpKeys looks up the keys on each use, so that a changed key needs no restart of the channel.
+func (cr *channelRunner) pgpKeys() (p pgp.Policy, err error) {
+	rules, keyring := cr.channel.S.PGP, cr.m.cfg.PGP
 	if keyring == nil {
 		return p, pgp.KeyError("this node has no PGP keys")
 	}
-	if p.Decrypt, err = keyring.PGPKeys(spec.PGP.Decrypt); err == nil {
-		p.Verify, err = keyring.PGPKeys(spec.PGP.Verify)
+	if p.Decrypt, err = keyring.PGPKeys(rules.Decrypt); err == nil {
+		p.Verify, err = keyring.PGPKeys(rules.Verify)
 	}
+	p.Now = cr.m.cfg.Now()
 	return p, err
+}
+
+// pgpReasons reports keys with which no file can pass, before one arrives.
+func (cr *channelRunner) pgpReasons() []string {
+	if !cr.channel.S.PGP.Enabled() {
+		return nil
+	}
+	p, err := cr.pgpKeys()
+	if err == nil {
+		err = p.Check()
+	}
+	if err == nil {
+		return nil
+	}
+	return []string{"every file will fail: " + errorMessage(err)}
 }
