@@ -66,7 +66,12 @@ func followConnectionGuide(t *testing.T, name string, replacements ...string) {
 	}
 	dir := t.TempDir()
 	nodetest.Up(t, binary, filepath.Join(dir, "signalbox-data"))
-	out := typed(t, dir, strings.NewReplacer(replacements...).Replace(guideBlocks(t, name, "sh")))
+	wantGuideOutput(t, name, typed(t, dir, strings.NewReplacer(replacements...).Replace(guideBlocks(t, name, "sh"))))
+}
+
+// wantGuideOutput checks that out has the lines of a guide's output blocks, in order.
+func wantGuideOutput(t *testing.T, name, out string) {
+	t.Helper()
 	rest := out
 	for line := range strings.Lines(guideBlocks(t, name, "")) {
 		want := strings.TrimSpace(line)
