@@ -127,7 +127,7 @@ func (s *pgpCalls) readStream(ctx context.Context, policy pgp.Policy) (*connecto
 	if err != nil {
 		return nil, nil, &pgp.ReadError{Err: err}
 	}
-	defer message.Close()
+	defer func() { _ = message.Close() }() // only read
 	if source.Size == 0 {
 		return nil, nil, connector.EmptyFile()
 	}
