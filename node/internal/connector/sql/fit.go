@@ -21,7 +21,7 @@ type fitter struct {
 	form func(t timeText, typeName string) any
 	// adapt, if set, replaces wanted and form. It receives every string and NULL, with an empty
 	// type name if the column is unknown.
-	adapt func(v any, typeName string) any
+	adapt func(v any, typeName string) (any, error)
 	// refused tells of an error which time was refused, and the type that was wanted;
 	// it may be nil.
 	refused func(err error) (text, typeName string, ok bool)
@@ -78,7 +78,7 @@ func (f *fitter) adaptAll(ctx context.Context, on execer, b bound) ([]any, error
 	if err != nil {
 		return nil, err
 	}
-	return f.adapted(b.values, types), nil
+	return f.adapted(b.values, types)
 }
 
 func adaptable(v any) bool {
@@ -87,9 +87,9 @@ func adaptable(v any) bool {
 }
 
 // adapted applies adapt, if there is one. Values beyond types are for unknown columns.
-func (f *fitter) adapted(values []any, types []string) []any {
+func (f *fitter) adapted(values []any, types []string) ([]any, error) {
 	if f.adapt == nil {
-		return values
+		return values, nil
 	}
 	values = slices.Clone(values)
 	for i, v := range values {
@@ -98,10 +98,13 @@ func (f *fitter) adapted(values []any, types []string) []any {
 			typeName = types[i]
 		}
 		if adaptable(v) {
-			values[i] = f.adapt(v, typeName)
+			var err error
+			if values[i], err = f.adapt(v, typeName); err != nil {
+				return nil, err
+			}
 		}
 	}
-	return values
+	return values, nil
 }
 
 // types returns the types of the columns that the parameters of b meet; empty for

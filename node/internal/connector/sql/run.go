@@ -224,7 +224,10 @@ func (s *link) rowLimit(maxRows int) int {
 func (s *link) fitted(ctx context.Context, on execer, b bound, do func(values []any) error) error {
 	values, err := s.dialect.fit.fit(ctx, on, b)
 	if f, ok := s.dialect.fault(err); ok && !f.lost && !f.transient { // a deadlock has ended the transaction
-		values, err = s.dialect.fit.adapted(b.values, nil), nil // the catalog is not readable
+		values, err = s.dialect.fit.adapted(b.values, nil) // the catalog is not readable
+	}
+	if errors.Is(err, errUnknownTimeType) {
+		return s.wrong(err)
 	}
 	if err != nil {
 		return err

@@ -80,16 +80,12 @@ func TestSQLServerBindsValues(t *testing.T) {
 		{"INSERT #staged (at) VALUES (:v)", at, text, asDatetime},
 		{"INSERT INTO log VALUES (:v, NULL)", at, text, at[1 : len(at)-1]},
 		{"UPDATE orders SET day = NULL; INSERT log OUTPUT inserted.id VALUES ('a', :v)", at, text, asDatetime},
-		{"INSERT INTO log VALUES ('a', NULL, DEFAULT, :v)", at, text, asUTC},
-		{"INSERT INTO log WITH (TABLOCK) (at) VALUES (:v)", at, text, asUTC},
-		{"INSERT INTO log VALUES ('a', NULL) SELECT 1, :v", at, text, asUTC},
-		{"UPDATE denied SET at = :v", at, text, asUTC},
+		{"UPDATE denied SET at = :v", `"` + asUTC + `"`, text, asUTC},
 		{"SELECT CAST(:v AS nvarchar(40))", at, text, at[1 : len(at)-1]},
 		{"INSERT orders (day) VALUES (1) INSERT orders (id, at) OUTPUT inserted.id VALUES (1, :v)", at, text, asDatetime},
 		{"MERGE orders USING s ON 1 = 0 WHEN NOT MATCHED THEN INSERT (id, at) VALUES (1, :v);", at, text, asDatetime},
 		{"DECLARE @s int; EXEC @s = dbo.book @due = :v", at, text, asDatetime},
 		{"EXEC dbo.book N'a', :v", at, text, asDatetime},
-		{"EXEC unknown :v", at, text, asUTC},
 		{"SELECT CAST(:v AS date)", at, text, "2027-07-01"},
 		{"DELETE FROM orders WHERE code LIKE :v", `"a'; --%"`, "varchar(8000)", "a'; --%"},
 		{"DELETE FROM orders WHERE code = :v", `"Grüße"`, text, "Grüße"},
@@ -111,6 +107,15 @@ func TestSQLServerBindsValues(t *testing.T) {
 		if last := sent[len(sent)-1]; last.Declarations != "@signalbox_1 "+tc.declared || fmt.Sprint(last.Values[0]) != tc.want {
 			t.Errorf("%s with %.40s sent %s = %.40v, want %s = %.40s", tc.sql, tc.value, last.Declarations, last.Values[0], tc.declared, tc.want)
 		}
+	}
+	for _, unknownColumn := range []string{
+		"INSERT INTO log VALUES ('a', NULL, DEFAULT, :v)",
+		"INSERT INTO log WITH (TABLOCK) (at) VALUES (:v)",
+		"INSERT INTO log VALUES ('a', NULL) SELECT 1, :v",
+		"UPDATE denied SET at = :v",
+		"EXEC unknown :v",
+	} {
+		b.Refused("sql.exec", fmt.Sprintf(`{"connection":"db","sql":%q,"params":{"v":%s}}`, unknownColumn, at), service.CodeArguments, "CAST")
 	}
 	for _, number := range []string{"0." + strings.Repeat("3", 39), "1e999999999", "1e-999"} {
 		b.Refused("sql.exec", `{"connection":"db","sql":"SELECT :v","params":{"v":`+number+`}}`, service.CodeArguments, "38 digits")

@@ -81,30 +81,38 @@ func sized(typeName string, length, limit int) string {
 	return typeName + "(" + strconv.Itoa(limit) + ")"
 }
 
+// errUnknownTimeType rejects a value that has no safe form: unchanged, a datetime column would
+// ignore its offset; converted to UTC, a text column would store another text.
+var errUnknownTimeType = errors.New("a parameter is a timestamp with an offset, and its column's type is unknown; " +
+	"write CAST(:name AS datetime2), CAST(:name AS datetimeoffset) or CAST(:name AS nvarchar(40)), or pass the time in UTC")
+
 // adaptSQLServer prepares a string or NULL for the type of its column.
-func adaptSQLServer(v any, typeName string) any {
+func adaptSQLServer(v any, typeName string) (any, error) {
 	text, isText := v.(string)
 	switch {
 	case !isText && slices.Contains([]string{"binary", "varbinary", "image", "timestamp"}, typeName):
-		return []byte(nil) // a NULL of type nvarchar cannot be converted to these
+		return []byte(nil), nil // a NULL of type nvarchar cannot be converted to these
 	case !isText:
-		return v
+		return v, nil
 	case typeName == "varchar" || typeName == "char":
 		// With nvarchar, the server would convert the column and scan its index. Other characters
 		// could be lost in the database's code page.
 		if strings.IndexFunc(text, func(r rune) bool { return r >= utf8.RuneSelf }) < 0 {
-			return declared{sized("varchar", len(text), 8000), text}
+			return declared{sized("varchar", len(text), 8000), text}, nil
 		}
 	case typeName == "timestamp": // rowversion
 		if version, err := hex.DecodeString(strings.TrimPrefix(text, "0x")); err == nil && len(version) == 8 {
-			return version
+			return version, nil
 		}
 	default:
 		if t, ok := readTime(text); ok {
-			return sqlServerTime(t, typeName)
+			if typeName == "" && t.shifted() {
+				return nil, errUnknownTimeType
+			}
+			return sqlServerTime(t, typeName), nil
 		}
 	}
-	return text
+	return text, nil
 }
 
 // sqlServerTime formats a time so that no language setting changes its meaning. The server converts
@@ -123,10 +131,6 @@ func sqlServerTime(t timeText, typeName string) string {
 		return t.at.Format(time.DateOnly)
 	case "time":
 		return t.at.Format(clock)
-	case "":
-		if t.shifted() {
-			return instant(t.at)
-		}
 	}
 	return t.text
 }
