@@ -247,21 +247,6 @@ class Get(Service):
 	s.run("import zato "+dir+" --profile 2", 2, "must be 3.0, 3.2 or 4.1")
 }
 
-func pack(t *testing.T, name string) client.Package {
-	t.Helper()
-	files, root := map[string][]byte{}, filepath.Join("testdata", name)
-	err := filepath.WalkDir(root, func(path string, d os.DirEntry, err error) error {
-		if err == nil && !d.IsDir() {
-			files[filepath.ToSlash(path[len(root)+1:])], err = os.ReadFile(path)
-		}
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return client.NewPackage(name, files)
-}
-
 func TestSessions(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
