@@ -54,7 +54,7 @@ func run(args []string) (passed bool, err error) {
 	if !r.verbose {
 		r.parallel = 2 // one suite computes while another waits
 		if dir := memoryTempDir(); dir != "" {
-			defer os.RemoveAll(dir)
+			defer func() { _ = os.RemoveAll(dir) }()
 			r.env = append(r.env, "TMPDIR="+dir)
 		}
 	}
