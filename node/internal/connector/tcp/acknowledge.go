@@ -201,5 +201,8 @@ func describeFailure(o outcome) (text string, permanent bool) {
 	if transient || f.Status >= http.StatusInternalServerError || f.Code == service.CodeNotFound || f.Code == service.CodeDisabled {
 		return "processing failed; reference " + f.CID, false
 	}
-	return textlimit.Bytes(f.Error, maxAckText), true
+	if len(f.Error) > maxAckText { // with ASCII dots, because that is HL7's default character set
+		return textlimit.Prefix(f.Error, maxAckText-len("...")) + "...", true
+	}
+	return f.Error, true
 }
