@@ -110,6 +110,9 @@ func atStep(s System, step string, err error, remedy string) error {
 	if _, remote := s.(Uploader); !remote || err == nil || errors.As(err, new(*connector.Seen)) {
 		return err
 	}
+	if errors.Is(err, fs.ErrInvalid) { // no upload setting makes the name valid
+		remedy = ""
+	}
 	return &stepError{step, err, remedy}
 }
 

@@ -3,6 +3,7 @@ package smb
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"path"
@@ -18,7 +19,7 @@ import (
 	"signalbox.internal/odb/backoff"
 )
 
-var errName = errors.New(`a name on a share must be valid UTF-8, contain no control characters and none of \ : * ? " < > |, and not end with a dot or space`)
+var errName = fmt.Errorf(`%w: a name on a share must be valid UTF-8, contain no control characters and none of \ : * ? " < > |, and not end with a dot or space`, fs.ErrInvalid)
 
 // validName rejects what Windows rejects or reinterprets. A colon would select a stream of another file.
 func validName(name string) bool {
