@@ -68,7 +68,9 @@ func TestRestoreFromOldImage(t *testing.T) {
 			t.Errorf("%s reads %+v, %v", b.cfg.ID, m, err)
 		}
 	}
-	testkit.Eventually(t, "it to vote again", func() bool { v, _ := countVoters(t, late); return v == 3 })
+	for _, b := range all { // raft denies its vote to a candidate whose promotion it has not received
+		testkit.Eventually(t, b.cfg.ID+" to know three voters", func() bool { v, _ := countVoters(t, b); return v == 3 })
+	}
 	testkit.Eventually(t, "it to speak again", func() bool { return old.inst.noVoteUntil.Load() == 0 })
 	must(t, third.Close())
 	must(t, late.SetMark(t.Context(), "m", "4")) // its vote counts
