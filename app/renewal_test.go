@@ -115,8 +115,11 @@ func TestSignInIsRenewed(t *testing.T) {
 	if err := n.API.DeleteToken(t.Context(), renewableTokens(t, n)[0]); err != nil {
 		t.Fatal(err)
 	}
-	r.do("GET", path+"/v1/me", nil)
-	r.until(id, func(c api.Cluster) bool { return c.SignedInAs == "" && strings.Contains(c.SignInEnded, "revoked") })
+	r.until(id, func(c api.Cluster) bool {
+		at.add(10 * time.Second) // a renewal that overlapped the revocation is retried only after this long
+		r.do("GET", path+"/v1/me", nil)
+		return c.SignedInAs == "" && strings.Contains(c.SignInEnded, "revoked")
+	})
 }
 
 func (r *ring) snapshot() (values []string) {
