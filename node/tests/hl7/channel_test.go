@@ -69,7 +69,7 @@ func TestFailuresAreListedAndResent(t *testing.T) {
 	p.expect("MSA|AR|2|")
 	p.expect("MSA|AR|3|")
 	p.expect("MSA|AE|4|", "max_body")
-	p.expect("MSA|AE|5|", "hl7.charset")
+	p.expect("MSA|AE|5|", "hl7.charset", "...\r")
 	p.expect("MSA|AE||", "must start with an MSH")
 	p.expect("MSA|AA|6\r") // the frame without an end has no reply
 

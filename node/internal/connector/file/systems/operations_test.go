@@ -87,7 +87,10 @@ func testNames(t *testing.T, s *site) {
 	if windows {
 		names = []string{"-l", "50% + a&b=c#.txt", "[x]{y}.csv", "two  spaces.csv", "~root", "Müller 注文 😀.csv"}
 		for _, invalid := range []string{"a:stream", "a*", `a\b`, "dot.", "space /a", "a\n", "M\uFFFD%FCller"} {
-			s.Refused("file.write", args(`"path":%q,"text":"x"`, invalid), "file_failed", "a name on a share")
+			err := s.Refused("file.write", args(`"path":%q,"text":"x"`, invalid), "file_failed", "a name on a share")
+			if strings.Contains(err.Message, "upload.direct") {
+				s.T.Errorf("the error suggests a setting that cannot help: %s", err.Message)
+			}
 		}
 	}
 	slices.Sort(names)
