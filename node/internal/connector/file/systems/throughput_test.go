@@ -99,9 +99,11 @@ func compareThroughput(t *testing.T, s *site, settings spec, put string, referen
 			t.Fatalf("the %s is incomplete: %v", direction, err)
 		}
 		t.Logf("%s: %.0f MB/s, %s %.0f MB/s; RSS grew by %d MB", direction, float64(size)/1e6/ours.Seconds(), filepath.Base(client.Path), float64(size)/1e6/theirs.Seconds(), growth/1e6)
-		if s.folder != "smb-signed" { // no target: the library signs with a slow AES-CMAC, and smbclient with AES-GMAC
-			testkit.Within(t, direction, ours, theirs*10/7)
+		limit := theirs * 100 / 70
+		if s.folder == "smb-signed" { // the library signs with a slow AES-CMAC, and smbclient with AES-GMAC
+			limit = theirs * 100 / 45
 		}
+		testkit.Within(t, direction, ours, limit)
 		if growth >= 50e6 {
 			t.Errorf("the %s grew the RSS by %d MB, want less than 50", direction, growth/1e6)
 		}
