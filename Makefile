@@ -31,7 +31,7 @@ H2SPEC    := $(CURDIR)/.tools/h2spec-$(H2SPEC_VERSION)/h2spec
 
 # What the integration, chaos and bench tiers install.
 SERVERS := curl haproxy postgresql pgbouncer mariadb-server redis-server default-jdk-headless libh2-java iproute2 iptables strace python3-lxml python3-sqlalchemy \
-	python3-pytest python3-pydantic python3-numpy python3-hl7 gnupg \
+	python3-pytest python3-pydantic python3-numpy python3-hl7 python3-pymodbus python3-serial-asyncio gnupg \
 	rabbitmq-server mosquitto mosquitto-clients openssh-server vsftpd samba smbclient dovecot-imapd slapd python3-zeep php-soap php-cli umoci oathtool zbar-tools
 # What only the chaos tier installs.
 CHAOS_SERVERS := kcat samba-ad-dc samba-ad-provision apache2-bin libapache2-mod-auth-gssapi gss-ntlmssp

@@ -74,6 +74,7 @@ works() {
 	dbus) command -v dbus-daemon >/dev/null ;;
 	fonts-dejavu-core) [ -d /usr/share/fonts/truetype/dejavu ] ;;
 	iproute2) command -v ip >/dev/null ;;
+	python3-serial-asyncio) /usr/bin/python3 -c 'import serial_asyncio' >/dev/null 2>&1 ;;
 	python3-venv) /usr/bin/python3 -c 'import ensurepip' >/dev/null 2>&1 ;;
 	python3-*) /usr/bin/python3 -c "import ${1#python3-}" >/dev/null 2>&1 ;; # Debian's own, whatever PATH says
 	*) command -v "$1" >/dev/null ;;

@@ -24,6 +24,7 @@ const hints = ({ address, secret, certificate, key, encryptedKey, pgp }) => ({
   'backup': { '/connection': 'outgoing.folder', '/cron': '0 3 29 2 *' },
   'certificate': { '/certificate': certificate, '/key': key },
   'channel file': { '/connection': 'outgoing.folder' },
+  'channel modbus': { '/modbus/registers': { level: 'holding:0' } },
   'channel tcp': { '/tcp/listen': '127.0.0.1:2575', '/body': 'hl7' },
   'channel topic': { '/topic/name': 'orders' },
   'identity': { '/roles': { 'cn=readers,dc=example': 'viewer' }, '/connection': 'outgoing.ldap' },

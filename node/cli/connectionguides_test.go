@@ -55,6 +55,11 @@ func TestHL7Guide(t *testing.T) {
 	followConnectionGuide(t, "hl7.md", "2575", port, "mllp_send", listening+"mllp_send", "signalbox messages", listed+"signalbox messages")
 }
 
+func TestModbusGuide(t *testing.T) {
+	t.Parallel()
+	followConnectionGuide(t, "modbus.md", "port: 5020", fmt.Sprint("port: ", testservers.Modbus(t).Port))
+}
+
 // followConnectionGuide runs the commands of a guide against a new node and compares their output
 // with the guide's. replacements adapt the commands to the test's servers, as old and new strings.
 func followConnectionGuide(t *testing.T, name string, replacements ...string) {

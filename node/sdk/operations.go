@@ -136,6 +136,24 @@ func (c *Ctx) MailSend(connection string, args OutgoingMail) (result MailSent, e
 	return result, err
 }
 
+// ModbusRead reads consecutive registers or bits in one request.
+func (c *Ctx) ModbusRead(connection string, args ModbusReadArgs) (result ModbusReadResult, err error) {
+	err = c.Host("modbus.read", struct {
+		Connection string `json:"connection"`
+		ModbusReadArgs
+	}{connection, args}, &result)
+	return result, err
+}
+
+// ModbusWrite writes consecutive holding registers or coils in one request, which is never
+// repeated.
+func (c *Ctx) ModbusWrite(connection string, args ModbusWriteArgs) error {
+	return c.Host("modbus.write", struct {
+		Connection string `json:"connection"`
+		ModbusWriteArgs
+	}{connection, args}, nil)
+}
+
 // MQTTPublish publishes a message. With QoS 1 or 2, it returns when the broker has confirmed it.
 func (c *Ctx) MQTTPublish(connection string, args MQTTMessage) error {
 	return c.Host("mqtt.publish", struct {
@@ -578,6 +596,48 @@ type MailSent struct {
 	MessageID string `json:"message_id"`
 	// Recipients that the server rejected permanently. The others were accepted.
 	Rejected []MailRejection `json:"rejected"`
+}
+
+// ModbusReadArgs is used in the arguments of modbus operations.
+type ModbusReadArgs struct {
+	// The table to read from.
+	Table string `json:"table"`
+	// The first address, counted from 0.
+	Address *int `json:"address"`
+	// Number of values; 1 by default. They must fit in 125 registers or 2,000 bits.
+	Count int `json:"count,omitempty"`
+	// Type of the values in registers; uint16 by default.
+	Type string `json:"type,omitempty"`
+	// Byte order; by default, that of the connection.
+	Order string `json:"order,omitempty"`
+	// Unit ID from 1 to 255; by default, that of the connection.
+	Unit int `json:"unit,omitempty"`
+}
+
+// ModbusReadResult is used in the results of modbus operations.
+type ModbusReadResult struct {
+	// The values in the order of their addresses. A bit is 0 or 1.
+	Values []float64 `json:"values"`
+	// When the response arrived.
+	Time time.Time `json:"time"`
+}
+
+// ModbusWriteArgs is used in the arguments of modbus operations.
+type ModbusWriteArgs struct {
+	// The table to write to.
+	Table string `json:"table"`
+	// The first address, counted from 0.
+	Address *int `json:"address"`
+	// The values, which must fit in 123 registers or 1,968 coils. A coil is 0 or 1.
+	Values []float64 `json:"values"`
+	// Type of the values in registers; uint16 by default.
+	Type string `json:"type,omitempty"`
+	// Byte order; by default, that of the connection.
+	Order string `json:"order,omitempty"`
+	// Unit ID from 1 to 255; by default, that of the connection.
+	Unit int `json:"unit,omitempty"`
+	// Use function 15 or 16 even for a single address, for devices that lack 5 and 6.
+	Multiple bool `json:"multiple,omitempty"`
 }
 
 // MQTTMessage is a message to publish.

@@ -302,6 +302,66 @@ func (f *Outbox) Fakes() Fakes {
 	}
 }
 
+// ModbusReadCall is a call of [sdk.Ctx.ModbusRead].
+type ModbusReadCall struct {
+	Connection string `json:"connection"`
+	sdk.ModbusReadArgs
+}
+
+// ModbusWriteCall is a call of [sdk.Ctx.ModbusWrite].
+type ModbusWriteCall struct {
+	Connection string `json:"connection"`
+	sdk.ModbusWriteArgs
+}
+
+// Modbus records the modbus operations that services run on any connection. The zero value is ready
+// to use.
+type Modbus struct {
+	// Read responds to [sdk.Ctx.ModbusRead]. If it is nil, the result is the zero value.
+	Read func(ModbusReadCall) (sdk.ModbusReadResult, error)
+	// Write responds to [sdk.Ctx.ModbusWrite]. If it is nil, it succeeds.
+	Write func(ModbusWriteCall) error
+
+	readCalls  recorder[ModbusReadCall]
+	writeCalls recorder[ModbusWriteCall]
+}
+
+// ReadCalls returns the calls of [sdk.Ctx.ModbusRead] in their order.
+func (f *Modbus) ReadCalls() []ModbusReadCall { return f.readCalls.list() }
+
+// WriteCalls returns the calls of [sdk.Ctx.ModbusWrite] in their order.
+func (f *Modbus) WriteCalls() []ModbusWriteCall { return f.writeCalls.list() }
+
+// Fakes returns the operations for [New].
+func (f *Modbus) Fakes() Fakes {
+	return Fakes{
+		"modbus.read": func(_ context.Context, _ *service.Call, raw json.RawMessage) (any, error) {
+			var in struct{ ModbusReadCall }
+			if err := service.DecodeArgs("modbus.read", raw, &in); err != nil {
+				return nil, err
+			}
+			var result sdk.ModbusReadResult
+			f.readCalls.add(&in.ModbusReadCall, nil)
+			if f.Read != nil {
+				return f.Read(in.ModbusReadCall)
+			}
+			return result, nil
+		},
+		"modbus.write": func(_ context.Context, _ *service.Call, raw json.RawMessage) (any, error) {
+			var in struct{ ModbusWriteCall }
+			if err := service.DecodeArgs("modbus.write", raw, &in); err != nil {
+				return nil, err
+			}
+			var result struct{}
+			f.writeCalls.add(&in.ModbusWriteCall, nil)
+			if f.Write != nil {
+				return result, f.Write(in.ModbusWriteCall)
+			}
+			return result, nil
+		},
+	}
+}
+
 // MQTTPublication is a call of [sdk.Ctx.MQTTPublish].
 type MQTTPublication struct {
 	Connection string `json:"connection"`

@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/node/internal/connector/imap"
 	"signalbox.internal/node/internal/connector/kafka"
 	"signalbox.internal/node/internal/connector/ldap"
+	"signalbox.internal/node/internal/connector/modbus"
 	"signalbox.internal/node/internal/connector/mqtt"
 	"signalbox.internal/node/internal/connector/redis"
 	"signalbox.internal/node/internal/connector/s3"
@@ -68,5 +69,6 @@ func Connectors(cfg Config) []connector.Connector {
 		s3.Connector{Spool: cfg.Spool},
 		websocket.Connector{},
 		tcp.New(tcp.Config{Listen: cfg.Listen, TLS: cfg.TLS, Registerer: cfg.Registerer, Log: cfg.Log}),
+		modbus.Connector{},
 	}
 }

@@ -181,6 +181,19 @@ class MailSent:
 
 
 @dataclasses.dataclass(kw_only=True)
+class ModbusReadResult:
+    values: builtins.list[float] = dataclasses.field(metadata={"json": "values"})
+    """The values in the order of their addresses. A bit is 0 or 1."""
+    time: datetime.datetime = dataclasses.field(metadata={"json": "time"})
+    """When the response arrived."""
+
+
+@dataclasses.dataclass(kw_only=True)
+class ModbusWriteResult:
+    pass
+
+
+@dataclasses.dataclass(kw_only=True)
 class MqttPublished:
     pass
 
@@ -529,6 +542,37 @@ class MailConnection(Connection):
         return result
 
 
+class ModbusConnection(Connection):
+    """An outgoing modbus connection."""
+
+    def read(self, table: typing.Literal["holding", "input", "coil", "discrete"], address: int, *, count: int | None = None, type: typing.Literal["uint16", "int16", "uint32", "int32", "uint64", "int64", "float32", "float64"] | None = None, order: typing.Literal["abcd", "cdab", "badc", "dcba"] | None = None, unit: int | None = None) -> ModbusReadResult:
+        """Reads consecutive registers or bits in one request.
+
+        table: The table to read from.
+        address: The first address, counted from 0.
+        count: Number of values; 1 by default. They must fit in 125 registers or 2,000 bits.
+        type: Type of the values in registers; uint16 by default.
+        order: Byte order; by default, that of the connection.
+        unit: Unit ID from 1 to 255; by default, that of the connection.
+        """
+        result: ModbusReadResult = self._run("modbus.read", given(**{"table": table, "address": address, "count": count, "type": type, "order": order, "unit": unit}), ModbusReadResult)
+        return result
+
+    def write(self, table: typing.Literal["holding", "coil"], address: int, values: typing.Sequence[float], *, type: typing.Literal["uint16", "int16", "uint32", "int32", "uint64", "int64", "float32", "float64"] | None = None, order: typing.Literal["abcd", "cdab", "badc", "dcba"] | None = None, unit: int | None = None, multiple: bool | None = None) -> ModbusWriteResult:
+        """Writes consecutive holding registers or coils in one request, which is never repeated.
+
+        table: The table to write to.
+        address: The first address, counted from 0.
+        values: The values, which must fit in 123 registers or 1,968 coils. A coil is 0 or 1.
+        type: Type of the values in registers; uint16 by default.
+        order: Byte order; by default, that of the connection.
+        unit: Unit ID from 1 to 255; by default, that of the connection.
+        multiple: Use function 15 or 16 even for a single address, for devices that lack 5 and 6.
+        """
+        result: ModbusWriteResult = self._run("modbus.write", given(**{"table": table, "address": address, "values": values, "type": type, "order": order, "unit": unit, "multiple": multiple}), ModbusWriteResult)
+        return result
+
+
 class MqttConnection(Connection):
     """An outgoing mqtt connection."""
 
@@ -673,6 +717,9 @@ class Generated:
 
     def mail(self, name: str) -> MailConnection:
         return MailConnection(self._host, name)
+
+    def modbus(self, name: str) -> ModbusConnection:
+        return ModbusConnection(self._host, name)
 
     def mqtt(self, name: str) -> MqttConnection:
         return MqttConnection(self._host, name)

@@ -108,6 +108,8 @@ export interface Operated {
   /** The outgoing connection of that name. */
   mail(name: string): MailConnection;
   /** The outgoing connection of that name. */
+  modbus(name: string): ModbusConnection;
+  /** The outgoing connection of that name. */
   mqtt(name: string): MqttConnection;
   /** The outgoing connection of that name. */
   redis(name: string): RedisConnection;
@@ -630,6 +632,58 @@ export interface MailConnection {
   ping(): Health;
 }
 
+export interface ModbusReadArgs {
+  /** The table to read from. */
+  readonly table: "holding" | "input" | "coil" | "discrete";
+  /** The first address, counted from 0. */
+  readonly address: number;
+  /** Number of values; 1 by default. They must fit in 125 registers or 2,000 bits. */
+  readonly count?: number;
+  /** Type of the values in registers; uint16 by default. */
+  readonly type?: "uint16" | "int16" | "uint32" | "int32" | "uint64" | "int64" | "float32" | "float64";
+  /** Byte order; by default, that of the connection. */
+  readonly order?: "abcd" | "cdab" | "badc" | "dcba";
+  /** Unit ID from 1 to 255; by default, that of the connection. */
+  readonly unit?: number;
+}
+
+export interface ModbusReadResult {
+  /** The values in the order of their addresses. A bit is 0 or 1. */
+  readonly values: readonly number[];
+  /** When the response arrived. */
+  readonly time: string;
+}
+
+export interface ModbusWriteArgs {
+  /** The table to write to. */
+  readonly table: "holding" | "coil";
+  /** The first address, counted from 0. */
+  readonly address: number;
+  /** The values, which must fit in 123 registers or 1,968 coils. A coil is 0 or 1. */
+  readonly values: readonly number[];
+  /** Type of the values in registers; uint16 by default. */
+  readonly type?: "uint16" | "int16" | "uint32" | "int32" | "uint64" | "int64" | "float32" | "float64";
+  /** Byte order; by default, that of the connection. */
+  readonly order?: "abcd" | "cdab" | "badc" | "dcba";
+  /** Unit ID from 1 to 255; by default, that of the connection. */
+  readonly unit?: number;
+  /** Use function 15 or 16 even for a single address, for devices that lack 5 and 6. */
+  readonly multiple?: boolean;
+}
+
+export interface ModbusWriteResult {
+}
+
+/** An outgoing connection for the operations modbus.*: it throws ServiceError. */
+export interface ModbusConnection {
+  /** Reads consecutive registers or bits in one request. */
+  read(args: ModbusReadArgs): ModbusReadResult;
+  /** Writes consecutive holding registers or coils in one request, which is never repeated. */
+  write(args: ModbusWriteArgs): ModbusWriteResult;
+  /** Tries the connection and says how it is. */
+  ping(): Health;
+}
+
 export interface MqttPublishArgs {
   /** Topic name, without wildcards. */
   readonly topic: string;
@@ -857,6 +911,8 @@ export const operations: { readonly [op: string]: { readonly args?: Names; reado
   "ldap.search": { args: { show_deleted: ["showDeleted"] } },
   "ldap.setPassword": { args: { old_password: ["oldPassword"] } },
   "mail.send": { args: { reply_to: ["replyTo"], attachments: ["attachments", { content_id: ["contentId"] }], message_id: ["messageId"] }, result: { message_id: ["messageId"] } },
+  "modbus.read": {},
+  "modbus.write": {},
   "mqtt.publish": { args: { content_type: ["contentType"], response_topic: ["responseTopic"], correlation_data: ["correlationData"], expires_ms: ["expiresMs"] } },
   "redis.command": {},
   "redis.pipeline": {},

@@ -228,8 +228,8 @@
       status: [503]
       meaning: The operation was not attempted, for example because the connection is disabled, its circuit breaker is open or the node is stopping. It is safe to retry.
     - code: outgoing_failed
-      status: [502]
-      meaning: The remote system was unreachable or failed. The operation may have taken effect.
+      status: [424, 502]
+      meaning: The remote system was unreachable or failed. The operation may have taken effect. The status is 424 for an unconfirmed write to a device, which channels do not retry.
     - code: outgoing_not_found
       status: [500]
       meaning: No outgoing connection of the required type has this name.
@@ -571,7 +571,7 @@
   codes:
     - code: channel_stopped
       status: [503]
-      meaning: A TCP channel [stopped](../guides/hl7.md#senders-that-expect-no-reply) before it could process a message that the sender will not repeat. Resend it.
+      meaning: A TCP or device channel [stopped](../guides/hl7.md#senders-that-expect-no-reply) before it could process a message that the sender will not repeat. Resend it.
     - code: delivery_limit
       status: [503]
       meaning: The message became a dead letter because its queue was about to drop it at the [delivery limit](../guides/amqp.md#delivery-guarantees). Resend it.

@@ -1,0 +1,140 @@
+package modbus
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/service"
+)
+
+const (
+	readOp  = "modbus.read"
+	writeOp = "modbus.write"
+)
+
+type readArgs struct {
+	connector.On
+	Table   string `json:"table" required:"true" enum:"holding,input,coil,discrete" help:"The table to read from."`
+	Address *int   `json:"address" required:"true" help:"The first address, counted from 0."`
+	Count   int    `json:"count" help:"Number of values; 1 by default. They must fit in 125 registers or 2,000 bits."`
+	Type    string `json:"type" enum:"uint16,int16,uint32,int32,uint64,int64,float32,float64" help:"Type of the values in registers; uint16 by default."`
+	Order   string `json:"order" enum:"abcd,cdab,badc,dcba" help:"Byte order; by default, that of the connection."`
+	Unit    int    `json:"unit" help:"Unit ID from 1 to 255; by default, that of the connection."`
+
+	register register
+}
+
+// Read implements [connector.Reader].
+func (a *readArgs) Read(operation string) error {
+	err := checkTarget(a.Address, a.Unit)
+	if err == nil {
+		a.register, err = newRegister(a.Table, *a.Address, cmp.Or(a.Count, 1), a.Type, a.Order)
+	}
+	if err != nil {
+		return connector.WrongArgs(operation, a.Connection, err)
+	}
+	return nil
+}
+
+// Describe implements [connector.Described].
+func (a *readArgs) Describe(connector.Link) string { return a.register.String() }
+
+func checkTarget(address *int, unit int) error {
+	switch {
+	case address == nil:
+		return errors.New("address is required")
+	case unit < 0 || unit > 255:
+		return fmt.Errorf("unit must be from 1 to 255, got %d", unit)
+	}
+	return nil
+}
+
+type readResult struct {
+	Values []float64 `json:"values" help:"The values in the order of their addresses. A bit is 0 or 1."`
+	Time   time.Time `json:"time" help:"When the response arrived."`
+}
+
+func read(ctx context.Context, l *link, _ *service.Call, a *readArgs) (readResult, error) {
+	r := a.register
+	data, err := l.read(ctx, cmp.Or(a.Unit, l.Unit), r.span)
+	if err != nil {
+		return readResult{}, err
+	}
+	values, err := r.decode(data, r.address, cmp.Or(r.order, l.Order))
+	if err != nil {
+		return readResult{}, connector.Rejected(l.host.Name(), err)
+	}
+	return readResult{values, time.Now().UTC()}, nil
+}
+
+type writeArgs struct {
+	connector.On
+	Table    string   `json:"table" required:"true" enum:"holding,coil" help:"The table to write to."`
+	Address  *int     `json:"address" required:"true" help:"The first address, counted from 0."`
+	Values   []number `json:"values" required:"true" help:"The values, which must fit in 123 registers or 1,968 coils. A coil is 0 or 1."`
+	Type     string   `json:"type" enum:"uint16,int16,uint32,int32,uint64,int64,float32,float64" help:"Type of the values in registers; uint16 by default."`
+	Order    string   `json:"order" enum:"abcd,cdab,badc,dcba" help:"Byte order; by default, that of the connection."`
+	Unit     int      `json:"unit" help:"Unit ID from 1 to 255; by default, that of the connection."`
+	Multiple bool     `json:"multiple" help:"Use function 15 or 16 even for a single address, for devices that lack 5 and 6."`
+
+	register register
+}
+
+// number is a float64 that rejects null, which is also how JavaScript encodes NaN and undefined.
+type number float64
+
+// UnmarshalJSON implements [json.Unmarshaler].
+func (n *number) UnmarshalJSON(text []byte) error {
+	value, err := strconv.ParseFloat(string(text), 64)
+	if err != nil {
+		return fmt.Errorf("each value must be a finite number, got %.20s", text)
+	}
+	*n = number(value)
+	return nil
+}
+
+// Read implements [connector.Reader].
+func (a *writeArgs) Read(operation string) error {
+	err := checkTarget(a.Address, a.Unit)
+	most := tables[a.Table].maxWrite / max(valueTypes[a.Type].words, 1)
+	switch {
+	case err != nil:
+	case most == 0:
+		err = fmt.Errorf("the table must be holding or coil, got %.20q", a.Table)
+	case len(a.Values) == 0 || len(a.Values) > most:
+		err = fmt.Errorf("one request writes 1 to %d such values, got %d", most, len(a.Values))
+	default:
+		a.register, err = newRegister(a.Table, *a.Address, len(a.Values), a.Type, a.Order)
+	}
+	if err != nil {
+		return connector.WrongArgs(operation, a.Connection, err)
+	}
+	return nil
+}
+
+// Describe implements [connector.Described].
+func (a *writeArgs) Describe(connector.Link) string { return a.register.String() }
+
+type writeResult struct{}
+
+func write(ctx context.Context, l *link, _ *service.Call, a *writeArgs) (writeResult, error) {
+	if !l.Writable {
+		return writeResult{}, connector.WrongArgs(writeOp, a.Connection, errors.New("the connection is read-only; set modbus.writable=true to allow writes"))
+	}
+	r := a.register
+	data, err := r.encode(a.Values, cmp.Or(r.order, l.Order))
+	if err != nil {
+		return writeResult{}, connector.WrongArgs(writeOp, a.Connection, err)
+	}
+	_, _, err = l.exchange(ctx, writeRequest(cmp.Or(a.Unit, l.Unit), r.span, data, a.Multiple), r.span)
+	if e, ok := errors.AsType[exception](err); ok && e.unexecuted() {
+		return writeResult{}, err
+	}
+	return writeResult{}, readings.Unconfirmed(err)
+}

@@ -1,0 +1,2 @@
+// Package devices holds the tests of device protocols, such as Modbus, on complete nodes.
+package devices
