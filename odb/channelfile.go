@@ -30,6 +30,7 @@ type FileRules struct {
 	BytePositions bool `json:"byte_positions,omitempty" title:"Count bytes" help:"file.columns and file.record_length count the bytes of the file instead of characters. Set it if the sender pads fields by bytes, as printf does." show:"body=fixed"`
 	RecordLength  int  `json:"record_length,omitempty" title:"Record length" help:"Length of each record with body=fixed, for files without line ends, such as mainframe exports. 0 reads one record per line." min:"0" max:"1048576" example:"80" show:"body=fixed"`
 	MinRecords    int  `json:"min_records,omitempty" title:"Minimum records" help:"With file.batch, a file with fewer records fails, and no batch is marked as the last. Set it to 1 or more if an empty result means that the export failed." min:"0" max:"1000000000" example:"1" advanced:"true"`
+	Parallel      int  `json:"parallel,omitempty" title:"Parallel batches" help:"With file.batch, how many batches of one file may run at the same time. Set it only if their order does not matter. The last batch starts after all others have succeeded. 0 and 1 run one batch at a time." min:"0" max:"64" example:"2" advanced:"true"`
 }
 
 // Validate implements [Spec].
@@ -76,6 +77,7 @@ func (r *FileRules) Validate() Faults {
 	needsBatch("/entries", r.Entries != "")
 	needsBatch("/record", r.Record != "")
 	needsBatch("/min_records", r.MinRecords > 0)
+	needsBatch("/parallel", r.Parallel > 1)
 	return f
 }
 

@@ -27,6 +27,8 @@ func TestFileChannels(t *testing.T) {
 		"length of CSV":    {good + `,"body":"csv","file":{"record_length":8}`, "requires body=fixed"},
 		"bytes of CSV":     {good + `,"body":"csv","file":{"byte_positions":true}`, "requires body=fixed"},
 		"minimum, whole":   {good + `,"file":{"min_records":1}`, "requires file.batch"},
+		"parallel":         {good + `,"file":{"batch":10,"parallel":4}`, ""},
+		"parallel, whole":  {good + `,"file":{"parallel":2}`, "requires file.batch"},
 		"bad zone":         {good + `,"csv":{"zone":"Berlin"}`, "must be an IANA time zone"},
 		"bad charset":      {good + `,"file":{"charset":"utf-8; x"}`, "must be a character set"},
 	} {

@@ -10,6 +10,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -120,6 +122,43 @@ func TestLargeCSV(t *testing.T) {
 				t.Error("a target is missed")
 			}
 		})
+	}
+}
+
+// minParallelRate is the target of TestLargeCSVInParallel, as a multiple of Python's rate.
+const minParallelRate = 1.0
+
+// TestLargeCSVInParallel maps three fields of 100 MB of CSV with file.parallel=2, in turns with a
+// csv.DictReader loop. The peak RSS must stay under 200 MB.
+func TestLargeCSVInParallel(t *testing.T) {
+	testkit.Needs(t, testkit.Bench)
+	const code = `import { service } from "@signalbox/sdk";
+export const load = service({ name: "prices.load", handle(ctx, rows: Record<string, string>[]) {
+  return rows.map((r) => ({ article: r.sku, text: r.name.toUpperCase(), amount: Number(r.stock) * Number(r.price) })).length;
+} });
+`
+	const loop = `import csv, sys
+for r in csv.DictReader(open(sys.argv[1])):
+    {"article": r["sku"], "text": r["name"].upper(), "amount": int(r["stock"]) * float(r["price"])}
+`
+	python := testservers.Program(t, "python3", "python3")
+	path, rows := writeTable(t, 100e6)
+	var rates, peaks []float64
+	for range 3 {
+		start := time.Now()
+		if out, err := exec.CommandContext(t.Context(), python, "-c", loop, path).CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		reference := time.Since(start)
+		took, peak := streamFile(t, path, code, strings.Replace(batchChannel, "batch: 1000", "batch: 1000, parallel: 2", 1))
+		t.Logf("%d rows in %.1f s, Python in %.1f s; peak RSS %.0f MB", rows, took.Seconds(), reference.Seconds(), peak)
+		rates, peaks = append(rates, reference.Seconds()/took.Seconds()), append(peaks, peak)
+	}
+	slices.Sort(rates)
+	rate, peak := rates[len(rates)/2], slices.Max(peaks)
+	t.Logf("%.2f x Python's rate (target: at least %.2f); peak RSS %.0f MB (target: under 200)", rate, minParallelRate, peak)
+	if rate < minParallelRate || peak >= 200 {
+		t.Error("a target is missed")
 	}
 }
 

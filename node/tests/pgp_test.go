@@ -123,6 +123,7 @@ func TestPGPChannelPassesOnlyVerifiedFiles(t *testing.T) {
 		{"whole", "max_body: 1MiB", "", "whole.csv.all", "A,B,C by bank"},
 		{"blob", "body: blob", "max_size: 1MiB", "blob.csv.all", "blob.csv:" + table + " by bank"},
 		{"batches", "", "batch: 2, max_size: 1MiB", "batches.csv.1", "C by bank"},
+		{"parallel", "", "batch: 1, parallel: 2, max_size: 1MiB", "parallel.csv.2", "C by bank"},
 	} {
 		s.channel(c.settings, "pattern: "+c.name+"*, "+c.file)
 		for name, file := range bad {
@@ -134,7 +135,8 @@ func TestPGPChannelPassesOnlyVerifiedFiles(t *testing.T) {
 			s.await("in/failed/"+c.name+"-"+name+".error.json", file[1])
 		}
 	}
-	s.wantOutput("batches.csv.0 batches.csv.1 blob.csv.all whole.csv.all")
+	s.await("out/parallel.csv.1", "B by bank")
+	s.wantOutput("batches.csv.0 batches.csv.1 blob.csv.all parallel.csv.0 parallel.csv.1 parallel.csv.2 whole.csv.all")
 }
 
 func TestPGPResendIsVerifiedAgain(t *testing.T) {

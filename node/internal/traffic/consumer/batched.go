@@ -9,6 +9,7 @@ import (
 	"hash/crc32"
 	"io"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -31,6 +32,7 @@ type batchCalls struct {
 	unsaved   bool       // completed is not in the journal yet
 
 	current     *readyBatch
+	ahead       []*readyBatch  // follow current; with file.parallel, all but the newest have started
 	loadErr     *service.Error // why there is no current batch
 	firstReject *payload.Reject
 }
@@ -39,6 +41,9 @@ type batchCalls struct {
 type readyBatch struct {
 	payload.Batch
 	info service.Batch
+
+	unrecorded []payload.Reject // not in the journal yet, because earlier batches have no checkpoint
+	early      *earlyAttempt    // nil unless its first attempt started before it became current
 }
 
 // prepareCall implements [callSequence]. It reopens the file if the service's input schema has changed.
@@ -49,7 +54,7 @@ func (b *batchCalls) prepareCall(ctx context.Context, serviceName string) (int, 
 		b.loadErr = service.Errorf(http.StatusNotFound, service.CodeNotFound, "service %q not found", serviceName)
 		return 0, true
 	}
-	if b.reader != nil && !bytes.Equal(info.Input, b.schema) {
+	if b.reader != nil && !bytes.Equal(info.Input, b.schema) && !b.nextHasStarted() {
 		b.close()
 	}
 	err := b.prepare(ctx, serviceName, info.Input)
@@ -136,12 +141,38 @@ func (b *batchCalls) settingsChecksum() uint32 {
 	return crc32.ChecksumIEEE(fmt.Appendf(nil, "%q", values))
 }
 
-// loadNextBatch sets b.current to the next batch that contains a valid record. Following batches that contain
-// only rejected records are merged into b.current, so that the service can be told whether it is receiving
-// the last batch.
+// loadNextBatch sets b.current to the next batch that contains a valid record.
 func (b *batchCalls) loadNextBatch(ctx context.Context) error {
-	s := &readyBatch{info: service.Batch{Index: b.completed.Batches, Rejected: b.completed.Rejected}}
-	s.Input, s.End = []byte("[]"), b.completed.Position
+	s := newReadyBatch(b.completed.Batches, b.completed.Rejected, b.completed.Position)
+	if len(b.ahead) > 0 {
+		s = b.ahead[0]
+	}
+	if err := b.recordRejects(s.unrecorded); err != nil {
+		return err
+	}
+	if s.early == nil {
+		if _, err := b.fill(s, false); err != nil {
+			return err
+		}
+	}
+	if err := b.finishFile(ctx, s); err != nil {
+		return err
+	}
+	b.current, b.ahead = s, slices.Delete(b.ahead, 0, min(1, len(b.ahead)))
+	return nil
+}
+
+// newReadyBatch returns an empty batch at a position, before which rejected records were rejected.
+func newReadyBatch(index int, rejected int64, at payload.Position) *readyBatch {
+	return &readyBatch{Batch: payload.Batch{Input: []byte("[]"), End: at}, info: service.Batch{Index: index, Rejected: rejected}}
+}
+
+// fill reads records into s until it has a valid one. Following batches that contain only rejected records are
+// merged into s, so that the service can be told whether it is receiving the last batch.
+//
+// With ahead, fill leaves the journal unchanged. It stops before a batch without a valid record, because their
+// number is unbounded, and reports that s is incomplete. Calling it again continues there.
+func (b *batchCalls) fill(s *readyBatch, ahead bool) (complete bool, _ error) {
 	for {
 		batch, err := b.reader.peek()
 		if err == nil && len(batch.Rejects) > 0 && b.channel.S.File.BadRecords != "reject" {
@@ -149,25 +180,22 @@ func (b *batchCalls) loadNextBatch(ctx context.Context) error {
 		}
 		s.info.Last = err == io.EOF //nolint:errorlint // a wrapped one means a truncated file
 		if s.info.Last || s.Valid > 0 && (err != nil || batch.Valid > 0) {
-			break // an error recurs when the next batch is due
+			return true, nil // an error recurs when the next batch is due
 		}
-		if err != nil {
-			return err
+		if err != nil || ahead && batch.Valid == 0 {
+			return false, err
 		}
 		b.reader.advance()
-		if err := b.recordRejects(batch.Rejects); err != nil {
-			return err
+		if ahead {
+			s.unrecorded = batch.Rejects
+		} else if err := b.recordRejects(batch.Rejects); err != nil {
+			return false, err
 		}
 		if batch.Valid > 0 {
 			s.Batch, s.info.Entry = batch, batch.Entry
 		}
 		s.End, s.info.Rejected = batch.End, s.info.Rejected+int64(len(batch.Rejects))
 	}
-	if err := b.finishFile(ctx, s); err != nil {
-		return err
-	}
-	b.current = s
-	return nil
 }
 
 // recordRejects appends invalid records of the file to the journal. It also retains the file's first invalid
@@ -257,8 +285,10 @@ func (b *batchCalls) advance() bool {
 
 func (b *batchCalls) storable() *connector.Delivery { return b.delivery }
 
-// close closes the file and its journal, and removes the file from the progress list.
+// close waits for the batches that are running, closes the file and its journal, and removes the file from the
+// progress list.
 func (b *batchCalls) close() {
+	b.discardAhead()
 	if b.reader != nil {
 		b.reader.close()
 	}

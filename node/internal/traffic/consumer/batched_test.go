@@ -49,8 +49,9 @@ func wantBatches(t *testing.T, i *importer, want ...string) {
 	}
 }
 
-func wantText(t *testing.T, dir, name string, parts ...string) {
+func wantErrorFile(t *testing.T, dir string, parts ...string) {
 	t.Helper()
+	const name = "failed/a.csv.error.json"
 	text, err := os.ReadFile(filepath.Join(dir, name))
 	for _, part := range parts {
 		if !strings.Contains(string(text), part) {
@@ -110,7 +111,7 @@ func TestFailedBatchIsContinued(t *testing.T) {
 		write(t, filepath.Join(dir, "a.csv"), "n\n1\n=x\n3\ny\n5\n6\n")
 		time.Sleep(time.Minute)
 		wantBatches(t, i, "0 [1]", "0 [1]", "1 [3]", "1 [3]")
-		wantText(t, dir, "failed/a.csv.error.json", "batch 1 (lines 4 to 5)")
+		wantErrorFile(t, dir, "batch 1 (lines 4 to 5)")
 
 		var inputs []string
 		c := &service.Call{CID: "resend", Message: &service.Message{ID: i.messages[0].ID, Source: "orders"}}
@@ -277,7 +278,7 @@ func TestFileFails(t *testing.T) {
 				start(t, "a", dir, typed{i}, c.settings)
 				write(t, filepath.Join(dir, "a.csv"), c.content)
 				time.Sleep(time.Minute)
-				wantText(t, dir, "failed/a.csv.error.json", c.want...)
+				wantErrorFile(t, dir, c.want...)
 				if got := i.seen(); len(got) != c.calls {
 					t.Errorf("the service got %q, want %d calls", got, c.calls)
 				}
@@ -315,7 +316,7 @@ func TestWholeFiles(t *testing.T) {
 					return
 				}
 				wantCalls(t, i)
-				wantText(t, dir, "failed/a.csv.error.json", "the file is empty")
+				wantErrorFile(t, dir, "the file is empty")
 			})
 		})
 	}

@@ -153,8 +153,8 @@ func (p *processor) callWithRetries(ctx, callCtx context.Context) connector.Verd
 	}
 }
 
-// try reserves memory and makes one attempt at the current call. If the attempt fails, it returns 0 (no
-// verdict) and leaves the error in p.callErr.
+// try makes one attempt at the current call. If the attempt fails, it returns 0 (no verdict) and leaves the
+// error in p.callErr.
 func (p *processor) try(ctx, callCtx context.Context) connector.Verdict {
 	if p.delivery.revoked() {
 		return connector.Returned
@@ -163,6 +163,28 @@ func (p *processor) try(ctx, callCtx context.Context) connector.Verdict {
 	if !ok {
 		return connector.Done
 	}
+	var verdict connector.Verdict
+	if early := p.startAhead(ctx, callCtx); early != nil {
+		verdict = p.adopt(early)
+	} else {
+		verdict = p.reserveAndAttempt(ctx, callCtx, size)
+	}
+	if verdict == connector.Returned {
+		p.endTrace(p.lastTrace, p.redelivered, true)
+	}
+	if verdict == connector.Done {
+		p.hasNextCall = p.sequence.advance()
+		p.endTrace(p.lastTrace, p.redelivered, false)
+		p.recordSuccess()
+		p.resetDeadLetterCount()
+	}
+	return verdict
+}
+
+// reserveAndAttempt reserves memory for size bytes and attempts the prepared call. It returns 0 if the attempt
+// fails. The caller must end p.lastTrace, which is nil if no attempt was made.
+func (p *processor) reserveAndAttempt(ctx, callCtx context.Context, size int) connector.Verdict {
+	p.lastTrace = nil
 	release, err := p.m.reserveMemory(ctx, size)
 	defer release()
 	if err != nil || p.delivery.revoked() {
@@ -173,13 +195,8 @@ func (p *processor) try(ctx, callCtx context.Context) connector.Verdict {
 	p.attempt(callCtx)
 	switch {
 	case p.callErr == nil:
-		p.hasNextCall = p.sequence.advance()
-		p.endTrace(p.lastTrace, p.redelivered, false)
-		p.recordSuccess()
-		p.resetDeadLetterCount()
 		return connector.Done
 	case callCtx.Err() != nil: // the call was canceled; the service did not fail
-		p.endTrace(p.lastTrace, p.redelivered, true)
 		return connector.Returned
 	}
 	return 0

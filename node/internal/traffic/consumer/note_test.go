@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"signalbox.internal/node/trace"
 )
@@ -14,12 +15,18 @@ import (
 type noted struct {
 	mu  sync.Mutex
 	all []string
+
+	newest   time.Time // the latest start of a failed attempt
+	retrying bool      // whether that attempt will be retried
 }
 
 // Take implements [trace.Sink].
 func (n *noted) Take(e *trace.Exchange) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if e.Fault.Code != "" && !e.At.Before(n.newest) {
+		n.newest, n.retrying = e.At, e.Retrying
+	}
 	file, _, _ := strings.Cut(e.Source, "/")
 	n.all = append(n.all, fmt.Sprintf("%s, attempt %d: %d %s", file, e.Attempt, e.Status, e.Fault.Code))
 }
