@@ -49,6 +49,13 @@ func (o *Object) Set(key string, val any) {
 		return
 	}
 	o.own()
+	if cap(o.keys) == 0 { // one allocation for the first two members, instead of four
+		first := new(struct {
+			keys [2]string
+			vals [2]any
+		})
+		o.keys, o.vals = first.keys[:0], first.vals[:0]
+	}
 	o.keys = append(o.keys, key)
 	o.vals = append(o.vals, val)
 	switch {

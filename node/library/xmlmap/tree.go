@@ -36,7 +36,6 @@ func (n *node) isText() bool { return n.name == nil && n.parent != nil }
 
 // reader builds the tree of one document.
 type reader struct {
-	dec   *xml.Decoder
 	names *namer
 	nodes int // nodes that may still come
 	limit int
@@ -46,8 +45,27 @@ type reader struct {
 	marks []int  // scope marks of the open elements
 	raw   []xml.Name
 	first bool   // nothing was read yet
-	src   []byte // the document
-	from  int64  // where the current token starts in it
+	token []byte // the document from the start of the current token
+
+	nodeSlab slab[node]
+	kidSlab  slab[*node]
+}
+
+// slab allocates many small slices from few large ones.
+type slab[T any] struct {
+	free []T
+	size int
+}
+
+// take returns a zeroed slice whose length and capacity are n.
+func (s *slab[T]) take(n int) []T {
+	if len(s.free) < n {
+		s.size = min(2*s.size+4, 64)
+		s.free = make([]T, max(n, s.size))
+	}
+	taken := s.free[:n:n]
+	s.free = s.free[n:]
+	return taken
 }
 
 // read parses a document into a tree.
@@ -66,25 +84,32 @@ func read(doc []byte, o ParseOptions) (*node, error) {
 		return nil, tooLarge(limit)
 	}
 	doc = bytes.TrimPrefix(doc, []byte("\uFEFF"))
-	r := &reader{
-		dec: xml.NewDecoder(bytes.NewReader(doc)), names: newNamer(o, limit),
-		limit: cmp.Or(o.MaxNodes, MaxNodes), doc: &node{}, first: true, src: doc,
+	if r := newReader(o); r.scan(doc) == nil {
+		return r.doc, nil
 	}
-	r.dec.CharsetReader = func(_ string, in io.Reader) (io.Reader, error) { return in, nil }
+	return newReader(o).decode(doc) // reports the error with its position
+}
+
+func newReader(o ParseOptions) *reader {
+	r := &reader{names: newNamer(o, cmp.Or(o.MaxBytes, MaxBytes)), limit: cmp.Or(o.MaxNodes, MaxNodes), doc: &node{}, first: true}
 	r.nodes, r.cur = r.limit, r.doc
-	if err := r.run(); err != nil {
-		return nil, r.place(err)
-	}
-	return r.doc, nil
+	return r
+}
+
+// newDecoder returns a decoder of UTF-8 that ignores the declared encoding.
+func newDecoder(doc []byte) *xml.Decoder {
+	dec := xml.NewDecoder(bytes.NewReader(doc))
+	dec.CharsetReader = func(_ string, in io.Reader) (io.Reader, error) { return in, nil }
+	return dec
 }
 
 func tooLarge(limit int) error {
 	return fault.New("xml.limit", "the document is larger than %d bytes", limit).With(ordered.Of("limit", limit))
 }
 
-// place adds line and column to an error.
-func (r *reader) place(err error) error {
-	line, col := r.dec.InputPos()
+// withPosition adds line and column to an error.
+func withPosition(dec *xml.Decoder, err error) error {
+	line, col := dec.InputPos()
 	if se, ok := errors.AsType[*xml.SyntaxError](err); ok {
 		err = fault.New("xml.syntax", "%s", se.Msg)
 	}
@@ -96,33 +121,42 @@ func (r *reader) place(err error) error {
 	return at.With(ordered.Of("line", line, "column", col))
 }
 
-func (r *reader) run() error {
+// decode builds the tree with encoding/xml alone. It defines which documents are accepted.
+func (r *reader) decode(doc []byte) (*node, error) {
+	dec := newDecoder(doc)
 	for {
-		r.from = r.dec.InputOffset()
-		tok, err := r.dec.RawToken()
+		r.token = doc[dec.InputOffset():]
+		tok, err := dec.RawToken()
 		if errors.Is(err, io.EOF) && tok == nil {
-			return r.end()
+			if err = r.end(); err == nil {
+				return r.doc, nil
+			}
+		}
+		if err == nil {
+			err = r.accept(tok)
 		}
 		if err != nil {
-			return err
-		}
-		switch tok := tok.(type) {
-		case xml.StartElement:
-			err = r.open(tok)
-		case xml.EndElement:
-			err = r.close(tok)
-		case xml.CharData:
-			err = r.chars(tok)
-		case xml.Directive:
-			err = r.directive(string(tok))
-		case xml.ProcInst:
-			err = r.instruction(tok)
-		}
-		if err != nil {
-			return err
+			return nil, withPosition(dec, err)
 		}
 		r.first = false
 	}
+}
+
+// accept adds a token to the tree.
+func (r *reader) accept(tok xml.Token) error {
+	switch tok := tok.(type) {
+	case xml.StartElement:
+		return r.open(tok)
+	case xml.EndElement:
+		return r.close(tok)
+	case xml.CharData:
+		return r.chars(tok)
+	case xml.Directive:
+		return r.directive(string(tok))
+	case xml.ProcInst:
+		return r.instruction(tok)
+	}
+	return nil
 }
 
 func (r *reader) end() error {
@@ -146,7 +180,7 @@ func (r *reader) open(tok xml.StartElement) error {
 		return err
 	}
 	if len(tok.Attr) > 0 {
-		normalize(r.src[r.from:r.dec.InputOffset()], tok.Attr)
+		normalize(r.token, tok.Attr)
 	}
 	r.marks = append(r.marks, r.names.scope.mark())
 	r.raw = append(r.raw, tok.Name)
@@ -161,11 +195,10 @@ func (r *reader) open(tok xml.StartElement) error {
 	if err != nil {
 		return err
 	}
-	n := &node{name: name}
-	if err := r.add(n); err != nil {
+	if err := r.add(name, ""); err != nil {
 		return err
 	}
-	r.cur = n
+	r.cur = r.cur.kids[len(r.cur.kids)-1]
 	return r.attributes(tok.Attr)
 }
 
@@ -293,16 +326,21 @@ func (r *reader) flush() error {
 	if len(r.text) == 0 {
 		return nil
 	}
-	n := &node{text: string(r.text)}
+	text := string(r.text)
 	r.text = r.text[:0]
-	return r.add(n)
+	return r.add(nil, text)
 }
 
-func (r *reader) add(n *node) error {
+// add appends an element or, without a name, a text to the current element.
+func (r *reader) add(name *qname, text string) error {
 	if r.nodes--; r.nodes < 0 {
 		return r.tooMany()
 	}
-	n.parent, n.at = r.cur, len(r.cur.kids)
+	n := &r.nodeSlab.take(1)[0]
+	n.name, n.text, n.parent, n.at = name, text, r.cur, len(r.cur.kids)
+	if r.cur.kids == nil {
+		r.cur.kids = r.kidSlab.take(2)[:0]
+	}
 	r.cur.kids = append(r.cur.kids, n)
 	return nil
 }

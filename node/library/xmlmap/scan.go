@@ -1,0 +1,143 @@
+package xmlmap
+
+import (
+	"encoding/xml"
+	"strings"
+	"unicode/utf8"
+)
+
+// scan builds the same tree as [reader.decode], but reads plain text and plain tags itself, as substrings of
+// one copy of the document. It passes every other token to encoding/xml. Its errors have no position.
+func (r *reader) scan(doc []byte) error {
+	s := scanner{reader: r}
+	for rest := string(doc); rest != ""; r.first = false {
+		r.token = doc[len(doc)-len(rest):]
+		var n int
+		var err error
+		if rest[0] == '<' {
+			n, err = s.tag(rest)
+		} else {
+			n, err = s.plainText(rest)
+		}
+		if n == 0 && err == nil {
+			n, err = s.delegate()
+		}
+		if err != nil {
+			return err
+		}
+		rest = rest[n:]
+	}
+	return r.end()
+}
+
+// scanner has the methods of [reader.scan]. Each adds the token at the start of its argument to the tree and
+// returns the token's length. If the token is not plain, it adds nothing and returns 0.
+type scanner struct {
+	*reader
+	attrs []xml.Attr // reused for each tag
+}
+
+// delegate reads the current token with encoding/xml.
+func (s *scanner) delegate() (int, error) {
+	dec := newDecoder(s.token)
+	tok, err := dec.RawToken()
+	if err != nil {
+		return 0, err
+	}
+	n := int(dec.InputOffset())
+	if start, ok := tok.(xml.StartElement); ok {
+		return n, s.element(start, s.token[n-2] == '/')
+	}
+	return n, s.accept(tok)
+}
+
+// element opens an element, and closes it if its tag is an empty-element tag.
+func (s *scanner) element(start xml.StartElement, empty bool) error {
+	if err := s.open(start); err != nil || !empty {
+		return err
+	}
+	return s.close(start.End())
+}
+
+// plainText reads text without references that a tag follows.
+func (s *scanner) plainText(rest string) (int, error) {
+	n := strings.IndexByte(rest, '<')
+	if n < 0 || n+1 == len(rest) || !isPlain(rest[:n]) {
+		return 0, nil
+	}
+	text := rest[:n]
+	if strings.IndexByte(text, '\r') >= 0 {
+		text = strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n")
+	}
+	if next := rest[n+1]; s.cur == s.doc || len(s.text) > 0 || next == '!' || next == '?' { // not a whole text node
+		return n, s.chars([]byte(text))
+	}
+	return n, s.add(nil, text)
+}
+
+// tag reads a tag whose names are ASCII and whose attributes have the form name="plain text".
+func (s *scanner) tag(rest string) (int, error) {
+	if tail, ok := strings.CutPrefix(rest, "</"); ok {
+		name, tail := cutName(tail)
+		if name.Local == "" || !strings.HasPrefix(tail, ">") {
+			return 0, nil
+		}
+		return len(rest) - len(tail) + 1, s.close(xml.EndElement{Name: name})
+	}
+	name, tail := cutName(rest[1:])
+	for s.attrs = s.attrs[:0]; name.Local != ""; {
+		for tail != "" && (tail[0] == ' ' || tail[0] == '\n' || tail[0] == '\t' || tail[0] == '\r') {
+			tail = tail[1:]
+		}
+		if after, empty := strings.CutPrefix(tail, "/"); strings.HasPrefix(after, ">") {
+			return len(rest) - len(after) + 1, s.element(xml.StartElement{Name: name, Attr: s.attrs}, empty)
+		}
+		var a xml.Attr
+		if a.Name, tail = cutName(tail); a.Name.Local == "" || !strings.HasPrefix(tail, `="`) && !strings.HasPrefix(tail, "='") {
+			break
+		}
+		var closed bool
+		if a.Value, tail, closed = strings.Cut(tail[2:], tail[1:2]); !closed || !isPlain(a.Value) || strings.Contains(a.Value, "\r") {
+			break
+		}
+		s.attrs = append(s.attrs, a)
+	}
+	return 0, nil
+}
+
+// cutName removes an ASCII name with an optional prefix from the start of s. Local is empty if there is none.
+func cutName(s string) (name xml.Name, rest string) {
+	n := asciiName(s)
+	if n > 0 && n < len(s) && s[n] == ':' {
+		name.Space, s = s[:n], s[n+1:]
+		n = asciiName(s)
+	}
+	name.Local = s[:n]
+	return name, s[n:]
+}
+
+// asciiName returns the length of the ASCII name without a colon at the start of s.
+func asciiName(s string) int {
+	for i := range len(s) {
+		c := s[i]
+		letter := 'a' <= c|0x20 && c|0x20 <= 'z' || c == '_'
+		if !letter && (i == 0 || (c < '0' || c > '9') && c != '-' && c != '.') {
+			return i
+		}
+	}
+	return len(s)
+}
+
+// isPlain reports whether s has only valid characters, and no markup, reference or "]]>".
+func isPlain(s string) bool {
+	ascii := true
+	for i := range len(s) {
+		switch c := s[i]; {
+		case c == '<', c == '&', c == '>' && strings.HasSuffix(s[:i], "]]"), c < ' ' && c != '\n' && c != '\t' && c != '\r':
+			return false
+		case c >= utf8.RuneSelf:
+			ascii = false
+		}
+	}
+	return ascii || isText(s)
+}
