@@ -49,7 +49,7 @@ func Main() {
 		return
 	}
 	short := flag.Bool("short", false, "measure for a second each, to see that it works")
-	only := flag.String("only", "start,requests,typescript,python,noting,convert,outgoing,deploy,odb,cluster,gossip,hop,figures", "measure only these groups of figures")
+	only := flag.String("only", "start,requests,typescript,mapping,python,noting,convert,outgoing,deploy,odb,cluster,gossip,hop,figures", "measure only these groups of figures")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
@@ -79,6 +79,7 @@ func run(ctx context.Context, short bool, only string) error {
 		{"start", b.start, true},
 		{"requests", b.requests, false},
 		{"typescript", b.typescript, false},
+		{"mapping", b.mapping, true},
 		{"python", b.python, true},
 		{"noting", b.noting, false},
 		{"convert", b.convert, true},

@@ -44,7 +44,7 @@ func (b *bench) start(ctx context.Context) error {
 	}
 	b.add("up --demo, fresh folder, to the first 200", median(fresh) < 2, "under 2 s", "%.2f s", median(fresh))
 	b.add("up --demo, old folder, to the first 200", median(old) < 1, "under 1 s", "%.2f s", median(old))
-	b.add("memory of the idle node (RSS)", median(memory) < 80, "under 80 MB", "%.0f MB", median(memory))
+	b.add("anonymous memory of the idle node", median(memory) < 35, "under 35 MB", "%.0f MB", median(memory))
 	return nil
 }
 
@@ -73,7 +73,7 @@ func (b *bench) firstAnswer(ctx context.Context, dir string) (took time.Duration
 	case <-ctx.Done():
 		return 0, 0, ctx.Err()
 	}
-	mb, err = rss(p.cmd.Process.Pid)
+	mb, err = megabytes(p.cmd.Process.Pid, "RssAnon")
 	return took, mb, err
 }
 

@@ -104,19 +104,19 @@ func (b *bench) reservePort(ctx context.Context) (string, error) {
 	return strconv.Itoa(port), nil
 }
 
-// rss returns the resident memory of a process in MB.
-func rss(pid int) (float64, error) {
+// megabytes returns a memory field of /proc/PID/status, such as VmRSS.
+func megabytes(pid int, field string) (float64, error) {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
 		return 0, err
 	}
 	for line := range strings.Lines(string(text)) {
-		if kb, ok := strings.CutPrefix(line, "VmRSS:"); ok {
+		if kb, ok := strings.CutPrefix(line, field+":"); ok {
 			n, err := strconv.ParseFloat(strings.Fields(kb)[0], 64)
 			return n / 1024, err
 		}
 	}
-	return 0, fmt.Errorf("process %d has no VmRSS", pid)
+	return 0, fmt.Errorf("process %d has no %s", pid, field)
 }
 
 // cpuTime returns how long a process and its children have worked.

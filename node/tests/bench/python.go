@@ -111,7 +111,7 @@ func (b *bench) idleWorker(ctx context.Context, api *client.Client) error {
 	if err != nil {
 		return err
 	}
-	mb, err := rss(pid)
+	mb, err := megabytes(pid, "VmRSS")
 	b.add("memory of an idle Python worker (RSS)", mb < 20, "under 20 MB", "%.1f MB", mb)
 	return err
 }

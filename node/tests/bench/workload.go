@@ -81,23 +81,25 @@ def app(environ, start_response):
     return [body]
 `
 
-// body returns what a request of that method brings: the order, or nothing.
-func body(method string) io.Reader {
-	if method == http.MethodPost {
-		return strings.NewReader(order())
-	}
-	return http.NoBody
-}
-
 // sameAnswers checks that two services answer alike.
 func sameAnswers(ctx context.Context, method, x, y string) error {
+	body := ""
+	if method == http.MethodPost {
+		body = order()
+	}
+	return sameResponses(ctx, method, "application/json", body, [2]string{x, y})
+}
+
+// sameResponses checks that two URLs respond to a request with the same JSON.
+func sameResponses(ctx context.Context, method, mediaType, body string, urls [2]string) error {
 	var got [2]any
-	for i, url := range []string{x, y} {
-		req, err := http.NewRequestWithContext(ctx, method, url, body(method))
+	for i, url := range urls {
+		req, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
 		if err != nil {
 			return err
 		}
-		req.Header.Set("Content-Type", "application/json")
+		req.Header.Set("Content-Type", mediaType)
+		req.Header.Set("Accept", "application/json")
 		res, err := http.DefaultClient.Do(req)
 		if err != nil {
 			return err
