@@ -86,7 +86,7 @@ func (s *scanner) tag(rest string) (int, error) {
 	}
 	name, tail := cutName(rest[1:])
 	for s.attrs = s.attrs[:0]; name.Local != ""; {
-		for tail != "" && (tail[0] == ' ' || tail[0] == '\n' || tail[0] == '\t' || tail[0] == '\r') {
+		for tail != "" && isSpaceByte(tail[0]) {
 			tail = tail[1:]
 		}
 		if after, empty := strings.CutPrefix(tail, "/"); strings.HasPrefix(after, ">") {
@@ -121,7 +121,8 @@ func asciiName(s string) int {
 	for i := range len(s) {
 		c := s[i]
 		letter := 'a' <= c|0x20 && c|0x20 <= 'z' || c == '_'
-		if !letter && (i == 0 || (c < '0' || c > '9') && c != '-' && c != '.') {
+		inner := '0' <= c && c <= '9' || c == '-' || c == '.'
+		if !letter && (i == 0 || !inner) {
 			return i
 		}
 	}
@@ -133,7 +134,7 @@ func isPlain(s string) bool {
 	ascii := true
 	for i := range len(s) {
 		switch c := s[i]; {
-		case c == '<', c == '&', c == '>' && strings.HasSuffix(s[:i], "]]"), c < ' ' && c != '\n' && c != '\t' && c != '\r':
+		case c == '<', c == '&', c == '>' && strings.HasSuffix(s[:i], "]]"), c < ' ' && !isSpaceByte(c):
 			return false
 		case c >= utf8.RuneSelf:
 			ascii = false
@@ -141,3 +142,5 @@ func isPlain(s string) bool {
 	}
 	return ascii || isText(s)
 }
+
+func isSpaceByte(c byte) bool { return c == ' ' || c == '\n' || c == '\t' || c == '\r' }
