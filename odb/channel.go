@@ -13,7 +13,7 @@ const TransportHTTP = "http"
 
 // ChannelSpec is an inbound endpoint that calls a service.
 type ChannelSpec struct {
-	Transport  string    `json:"transport" title:"Transport" help:"How messages arrive. http: as requests to a path; file: as files in a folder, on a file server or in a bucket; topic: from a durable topic; amqp, mqtt, kafka: from a broker; sql: as rows of a table; imap: as mail; websocket: from a WebSocket server; tcp: as frames on a TCP port, such as HL7 over MLLP; modbus: as readings that are polled from a device." enum:"*" default:"http"`
+	Transport  string    `json:"transport" title:"Transport" help:"How messages arrive. http: as requests to a path; file: as files in a folder, on a file server or in a bucket; topic: from a durable topic; amqp, mqtt, kafka: from a broker; sql: as rows of a table; imap: as mail; websocket: from a WebSocket server; tcp: as frames on a TCP port, such as HL7 over MLLP; modbus, opcua: as readings from a device." enum:"*" default:"http"`
 	Enabled    bool      `json:"enabled" title:"Enabled" help:"A disabled channel accepts no messages and responds as if it did not exist." default:"true"`
 	Method     string    `json:"method" title:"Method" help:"HTTP method; ANY matches all methods." enum:"GET,POST,PUT,PATCH,DELETE,OPTIONS,ANY" default:"GET" when:"transport=http"`
 	Path       string    `json:"path" title:"Path" help:"URL path. {name} matches one segment, and a trailing {name...} matches the rest of the path. The most specific pattern wins." required:"true" example:"/orders/{id}" when:"transport=http"`

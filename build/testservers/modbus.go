@@ -26,14 +26,17 @@ func Modbus(t testing.TB) *Server {
 	testkit.Needs(t, testkit.Integration)
 	s := &Server{Host: "127.0.0.1", Port: testkit.Port(t), t: t, program: testkit.PythonWith(t, "pymodbus", "serial_asyncio"), soft: syscall.SIGTERM, hard: syscall.SIGKILL}
 	s.args = []string{"-c", modbusDevice, strconv.Itoa(s.Port)}
-	s.ready = func() error {
-		c, err := new(net.Dialer).DialContext(t.Context(), "tcp", s.Address())
-		if err != nil {
-			return err
-		}
-		return c.Close()
-	}
+	s.ready = s.accepts
 	t.Cleanup(s.Kill)
 	s.Start()
 	return s
+}
+
+// accepts checks that the server's port is open.
+func (s *Server) accepts() error {
+	c, err := new(net.Dialer).DialContext(s.t.Context(), "tcp", s.Address())
+	if err != nil {
+		return err
+	}
+	return c.Close()
 }

@@ -60,6 +60,14 @@ func TestModbusGuide(t *testing.T) {
 	followConnectionGuide(t, "modbus.md", "port: 5020", fmt.Sprint("port: ", testservers.Modbus(t).Port))
 }
 
+func TestOPCUAGuide(t *testing.T) {
+	testkit.Needs(t, testkit.Chaos)
+	t.Parallel()
+	needPrograms(t, "openssl")
+	server, fingerprint := testservers.OPCUA(t)
+	followConnectionGuide(t, "opcua.md", "port=4840", fmt.Sprint("port=", server.Port), "$FINGERPRINT", fingerprint)
+}
+
 // followConnectionGuide runs the commands of a guide against a new node and compares their output
 // with the guide's. replacements adapt the commands to the test's servers, as old and new strings.
 func followConnectionGuide(t *testing.T, name string, replacements ...string) {

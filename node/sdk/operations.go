@@ -163,6 +163,23 @@ func (c *Ctx) MQTTPublish(connection string, args MQTTMessage) error {
 	}{connection, args, args.Expires.Milliseconds()}, nil)
 }
 
+// OPCUARead reads the values of variables, each with its time and quality.
+func (c *Ctx) OPCUARead(connection string, args OPCUAReadArgs) (result OPCUAReadResult, err error) {
+	err = c.Host("opcua.read", struct {
+		Connection string `json:"connection"`
+		OPCUAReadArgs
+	}{connection, args}, &result)
+	return result, err
+}
+
+// OPCUAWrite writes the value of a variable. The request is never repeated.
+func (c *Ctx) OPCUAWrite(connection string, args OPCUAWriteArgs) error {
+	return c.Host("opcua.write", struct {
+		Connection string `json:"connection"`
+		OPCUAWriteArgs
+	}{connection, args}, nil)
+}
+
 // soapCall calls a SOAP operation. A fault is an error with details.fault.
 func (c *Ctx) soapCall(connection string, args SOAPRequest) (result SOAPResponse, err error) {
 	err = c.Host("soap.call", struct {
@@ -665,6 +682,44 @@ type MQTTMessage struct {
 	CorrelationData []byte `json:"correlation_data,omitempty"`
 	// The broker discards the message after this time, rounded up to seconds. Requires MQTT 5.
 	Expires time.Duration `json:"-"`
+}
+
+// OPCUAReadArgs is used in the arguments of opcua operations.
+type OPCUAReadArgs struct {
+	// Up to 1,000 node IDs, such as nsu=urn:plant;s=Level.
+	Nodes []string `json:"nodes"`
+}
+
+// OPCUAReading is used in the results of opcua operations.
+type OPCUAReading struct {
+	// The node ID, as it was requested.
+	Node string `json:"node"`
+	// The value; null if the quality is bad.
+	Value any `json:"value"`
+	// Whether the value is usable.
+	Quality string `json:"quality"`
+	// Name of the status code, such as Good or BadNodeIdUnknown.
+	Status string `json:"status"`
+	// The source's timestamp; otherwise the server's, or the time of arrival.
+	Time time.Time `json:"time"`
+	// Why the quality is bad, if the status does not come from the server.
+	Error string `json:"error,omitempty"`
+}
+
+// OPCUAReadResult is used in the results of opcua operations.
+type OPCUAReadResult struct {
+	// One for each node, in the same order. A node that cannot be read has the quality bad.
+	Readings []OPCUAReading `json:"readings"`
+}
+
+// OPCUAWriteArgs is used in the arguments of opcua operations.
+type OPCUAWriteArgs struct {
+	// The node ID.
+	Node string `json:"node"`
+	// The value, or a list for an array.
+	Value any `json:"value"`
+	// The value's type; by default, that of the variable's current value.
+	Type string `json:"type,omitempty"`
 }
 
 // SOAPRequest is a call of a SOAP operation.

@@ -402,6 +402,66 @@ func (f *MQTTBroker) Fakes() Fakes {
 	}
 }
 
+// OPCUAReadCall is a call of [sdk.Ctx.OPCUARead].
+type OPCUAReadCall struct {
+	Connection string `json:"connection"`
+	sdk.OPCUAReadArgs
+}
+
+// OPCUAWriteCall is a call of [sdk.Ctx.OPCUAWrite].
+type OPCUAWriteCall struct {
+	Connection string `json:"connection"`
+	sdk.OPCUAWriteArgs
+}
+
+// OPCUA records the opcua operations that services run on any connection. The zero value is ready
+// to use.
+type OPCUA struct {
+	// Read responds to [sdk.Ctx.OPCUARead]. If it is nil, the result is the zero value.
+	Read func(OPCUAReadCall) (sdk.OPCUAReadResult, error)
+	// Write responds to [sdk.Ctx.OPCUAWrite]. If it is nil, it succeeds.
+	Write func(OPCUAWriteCall) error
+
+	readCalls  recorder[OPCUAReadCall]
+	writeCalls recorder[OPCUAWriteCall]
+}
+
+// ReadCalls returns the calls of [sdk.Ctx.OPCUARead] in their order.
+func (f *OPCUA) ReadCalls() []OPCUAReadCall { return f.readCalls.list() }
+
+// WriteCalls returns the calls of [sdk.Ctx.OPCUAWrite] in their order.
+func (f *OPCUA) WriteCalls() []OPCUAWriteCall { return f.writeCalls.list() }
+
+// Fakes returns the operations for [New].
+func (f *OPCUA) Fakes() Fakes {
+	return Fakes{
+		"opcua.read": func(_ context.Context, _ *service.Call, raw json.RawMessage) (any, error) {
+			var in struct{ OPCUAReadCall }
+			if err := service.DecodeArgs("opcua.read", raw, &in); err != nil {
+				return nil, err
+			}
+			var result sdk.OPCUAReadResult
+			f.readCalls.add(&in.OPCUAReadCall, nil)
+			if f.Read != nil {
+				return f.Read(in.OPCUAReadCall)
+			}
+			return result, nil
+		},
+		"opcua.write": func(_ context.Context, _ *service.Call, raw json.RawMessage) (any, error) {
+			var in struct{ OPCUAWriteCall }
+			if err := service.DecodeArgs("opcua.write", raw, &in); err != nil {
+				return nil, err
+			}
+			var result struct{}
+			f.writeCalls.add(&in.OPCUAWriteCall, nil)
+			if f.Write != nil {
+				return result, f.Write(in.OPCUAWriteCall)
+			}
+			return result, nil
+		},
+	}
+}
+
 // TCPHl7Call is a call of [sdk.Ctx.TCPHl7].
 type TCPHl7Call struct {
 	Connection string `json:"connection"`

@@ -4,5 +4,5 @@ package typescript
 
 // Groups returns the methods of ctx.conn: the groups of the operations of connections.
 func Groups() []string {
-	return []string{"amqp", "file", "http", "imap", "kafka", "ldap", "mail", "modbus", "mqtt", "redis", "soap", "sql", "tcp", "websocket"}
+	return []string{"amqp", "file", "http", "imap", "kafka", "ldap", "mail", "modbus", "mqtt", "opcua", "redis", "soap", "sql", "tcp", "websocket"}
 }

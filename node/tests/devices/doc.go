@@ -1,2 +1,2 @@
-// Package devices holds the tests of device protocols, such as Modbus, on complete nodes.
+// Package devices holds the tests of Modbus and OPC UA on complete nodes.
 package devices

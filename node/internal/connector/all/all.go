@@ -19,6 +19,7 @@ import (
 	"signalbox.internal/node/internal/connector/ldap"
 	"signalbox.internal/node/internal/connector/modbus"
 	"signalbox.internal/node/internal/connector/mqtt"
+	"signalbox.internal/node/internal/connector/opcua"
 	"signalbox.internal/node/internal/connector/redis"
 	"signalbox.internal/node/internal/connector/s3"
 	"signalbox.internal/node/internal/connector/sftp"
@@ -70,5 +71,6 @@ func Connectors(cfg Config) []connector.Connector {
 		websocket.Connector{},
 		tcp.New(tcp.Config{Listen: cfg.Listen, TLS: cfg.TLS, Registerer: cfg.Registerer, Log: cfg.Log}),
 		modbus.Connector{},
+		opcua.Connector{},
 	}
 }

@@ -6,7 +6,7 @@ package main
 // handwritten marks a method or a fake that is not generated.
 const handwritten = "-"
 
-var releasedPrefixes = map[string]string{"amqp": "AMQP", "ldap": "LDAP", "mqtt": "MQTT", "soap": "SOAP", "tcp": "TCP", "websocket": "WebSocket"}
+var releasedPrefixes = map[string]string{"amqp": "AMQP", "ldap": "LDAP", "mqtt": "MQTT", "opcua": "OPCUA", "soap": "SOAP", "tcp": "TCP", "websocket": "WebSocket"}
 
 // releasedMethods names methods by operation. An unexported one has a handwritten wrapper.
 var releasedMethods = map[string]string{

@@ -199,6 +199,33 @@ class MqttPublished:
 
 
 @dataclasses.dataclass(kw_only=True)
+class OpcuaReading:
+    node: str = dataclasses.field(metadata={"json": "node"})
+    """The node ID, as it was requested."""
+    value: typing.Any = dataclasses.field(metadata={"json": "value"})
+    """The value; null if the quality is bad."""
+    quality: str = dataclasses.field(metadata={"json": "quality"})
+    """Whether the value is usable."""
+    status: str = dataclasses.field(metadata={"json": "status"})
+    """Name of the status code, such as Good or BadNodeIdUnknown."""
+    time: datetime.datetime = dataclasses.field(metadata={"json": "time"})
+    """The source's timestamp; otherwise the server's, or the time of arrival."""
+    error: str | None = dataclasses.field(default=None, metadata={"json": "error"})
+    """Why the quality is bad, if the status does not come from the server."""
+
+
+@dataclasses.dataclass(kw_only=True)
+class OpcuaReadResult:
+    readings: builtins.list[OpcuaReading] = dataclasses.field(metadata={"json": "readings"})
+    """One for each node, in the same order. A node that cannot be read has the quality bad."""
+
+
+@dataclasses.dataclass(kw_only=True)
+class OpcuaWriteResult:
+    pass
+
+
+@dataclasses.dataclass(kw_only=True)
 class SoapAttachment:
     id: str = dataclasses.field(metadata={"json": "id"})
     """Content-ID without angle brackets, which the message refers to as cid:ID. It can be empty."""
@@ -595,6 +622,28 @@ class MqttConnection(Connection):
         return result
 
 
+class OpcuaConnection(Connection):
+    """An outgoing opcua connection."""
+
+    def read(self, nodes: typing.Sequence[str]) -> OpcuaReadResult:
+        """Reads the values of variables, each with its time and quality.
+
+        nodes: Up to 1,000 node IDs, such as nsu=urn:plant;s=Level.
+        """
+        result: OpcuaReadResult = self._run("opcua.read", given(**{"nodes": nodes}), OpcuaReadResult)
+        return result
+
+    def write(self, node: str, value: typing.Any, *, type: typing.Literal["boolean", "sbyte", "byte", "int16", "uint16", "int32", "uint32", "int64", "uint64", "float", "double", "string", "datetime", "bytestring"] | None = None) -> OpcuaWriteResult:
+        """Writes the value of a variable. The request is never repeated.
+
+        node: The node ID.
+        value: The value, or a list for an array.
+        type: The value's type; by default, that of the variable's current value.
+        """
+        result: OpcuaWriteResult = self._run("opcua.write", given(**{"node": node, "value": value, "type": type}), OpcuaWriteResult)
+        return result
+
+
 class RedisConnection(Connection):
     """An outgoing redis connection."""
 
@@ -723,6 +772,9 @@ class Generated:
 
     def mqtt(self, name: str) -> MqttConnection:
         return MqttConnection(self._host, name)
+
+    def opcua(self, name: str) -> OpcuaConnection:
+        return OpcuaConnection(self._host, name)
 
     def redis(self, name: str) -> RedisConnection:
         return RedisConnection(self._host, name)

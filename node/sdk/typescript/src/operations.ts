@@ -112,6 +112,8 @@ export interface Operated {
   /** The outgoing connection of that name. */
   mqtt(name: string): MqttConnection;
   /** The outgoing connection of that name. */
+  opcua(name: string): OpcuaConnection;
+  /** The outgoing connection of that name. */
   redis(name: string): RedisConnection;
   /** The outgoing connection of that name. */
   soap(name: string): SoapConnection;
@@ -720,6 +722,53 @@ export interface MqttConnection {
   ping(): Health;
 }
 
+export interface OpcuaReadArgs {
+  /** Up to 1,000 node IDs, such as nsu=urn:plant;s=Level. */
+  readonly nodes: readonly string[];
+}
+
+export interface OpcuaReading {
+  /** The node ID, as it was requested. */
+  readonly node: string;
+  /** The value; null if the quality is bad. */
+  readonly value: unknown;
+  /** Whether the value is usable. */
+  readonly quality: "good" | "uncertain" | "bad";
+  /** Name of the status code, such as Good or BadNodeIdUnknown. */
+  readonly status: string;
+  /** The source's timestamp; otherwise the server's, or the time of arrival. */
+  readonly time: string;
+  /** Why the quality is bad, if the status does not come from the server. */
+  readonly error?: string;
+}
+
+export interface OpcuaReadResult {
+  /** One for each node, in the same order. A node that cannot be read has the quality bad. */
+  readonly readings: readonly OpcuaReading[];
+}
+
+export interface OpcuaWriteArgs {
+  /** The node ID. */
+  readonly node: string;
+  /** The value, or a list for an array. */
+  readonly value: unknown;
+  /** The value's type; by default, that of the variable's current value. */
+  readonly type?: "boolean" | "sbyte" | "byte" | "int16" | "uint16" | "int32" | "uint32" | "int64" | "uint64" | "float" | "double" | "string" | "datetime" | "bytestring";
+}
+
+export interface OpcuaWriteResult {
+}
+
+/** An outgoing connection for the operations opcua.*: it throws ServiceError. */
+export interface OpcuaConnection {
+  /** Reads the values of variables, each with its time and quality. */
+  read(args: OpcuaReadArgs): OpcuaReadResult;
+  /** Writes the value of a variable. The request is never repeated. */
+  write(args: OpcuaWriteArgs): OpcuaWriteResult;
+  /** Tries the connection and says how it is. */
+  ping(): Health;
+}
+
 export interface RedisCommandArgs {
   /** Name of the command, such as GET. */
   readonly command: string;
@@ -914,6 +963,8 @@ export const operations: { readonly [op: string]: { readonly args?: Names; reado
   "modbus.read": {},
   "modbus.write": {},
   "mqtt.publish": { args: { content_type: ["contentType"], response_topic: ["responseTopic"], correlation_data: ["correlationData"], expires_ms: ["expiresMs"] } },
+  "opcua.read": {},
+  "opcua.write": {},
   "redis.command": {},
   "redis.pipeline": {},
   "soap.call": { args: { http_headers: ["httpHeaders"], timeout_ms: ["timeoutMs"] }, result: { http_headers: ["httpHeaders"] } },

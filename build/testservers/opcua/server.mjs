@@ -1,0 +1,35 @@
+// An OPC UA server for tests: node server.mjs PORT FOLDER. It trusts every client, and stores its certificate in FOLDER.
+import { DataType, MessageSecurityMode, OPCUACertificateManager, OPCUAServer, SecurityPolicy, StatusCodes, VariantArrayType } from 'node-opcua'
+
+const [port, folder] = process.argv.slice(2)
+const server = new OPCUAServer({
+  port: Number(port),
+  host: '127.0.0.1',
+  hostname: 'localhost',
+  securityModes: [MessageSecurityMode.None, MessageSecurityMode.Sign, MessageSecurityMode.SignAndEncrypt],
+  securityPolicies: [SecurityPolicy.None, SecurityPolicy.Basic256Sha256, SecurityPolicy.Aes128_Sha256_RsaOaep, SecurityPolicy.Aes256_Sha256_RsaPss],
+  serverCertificateManager: new OPCUACertificateManager({ rootFolder: folder, automaticallyAcceptUnknownCertificate: true }),
+  userCertificateManager: new OPCUACertificateManager({ rootFolder: `${folder}/users` }),
+  userManager: { isValidUser: (user, password) => user === 'operator' && password === 'plant-s3cret' },
+  maxConnectionsPerEndpoint: 100,
+  serverCapabilities: { maxSessions: 100 },
+})
+await server.initialize()
+
+const space = server.engine.addressSpace
+const plant = space.registerNamespace('urn:plant')
+const add = (name, dataType, value, more = {}) => {
+  const arrayType = Array.isArray(value) ? VariantArrayType.Array : VariantArrayType.Scalar
+  const variable = plant.addVariable({ organizedBy: space.rootFolder.objects, nodeId: `s=${name}`, browseName: name, dataType, valueRank: Array.isArray(value) ? 1 : -1, ...more })
+  variable.setValueFromSource({ dataType, arrayType, value }, more.status)
+}
+add('Level', DataType.Double, 1.5)
+add('Setpoint', DataType.Float, 21.3)
+add('Count', DataType.Int16, -2)
+add('Total', DataType.UInt64, 7)
+add('Running', DataType.Boolean, false)
+add('Recipe', DataType.String, 'Käse')
+add('Profile', DataType.Int32, [1, 2, 3])
+add('Serial', DataType.String, 'A1', { accessLevel: 'CurrentRead', userAccessLevel: 'CurrentRead' })
+add('Drift', DataType.Double, 9, { status: StatusCodes.UncertainSensorNotAccurate })
+await server.start()
