@@ -14,12 +14,10 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/sshpin"
 )
 
-var (
-	errHostKey  = errors.New("the host key is not accepted")
-	errPassword = errors.New("the server rejected the credentials")
-)
+var errPassword = errors.New("the server rejected the credentials")
 
 // passwordMethods avoids sending a wrong password twice in one login, which counts as two failures
 // at the server. A few servers offer the method "password" but accept only "keyboard-interactive",
@@ -52,78 +50,34 @@ func (l *link) login(ctx context.Context) (*ssh.Client, error) {
 	return client, err
 }
 
-// authenticate connects again without the negotiated key type after a mismatch, because a server
-// presents only the host key of that type, and a fingerprint does not reveal its type.
 func (l *link) authenticate(ctx context.Context) (*ssh.Client, error) {
 	config, hidden, err := l.config()
 	if err != nil {
 		return nil, connector.AtStep(connector.StepLogin, err)
 	}
 	accepted := l.spec.SFTP.Fingerprints()
-	var rejected []ssh.PublicKey
-	for {
-		var presented ssh.PublicKey
-		client, err := l.handshake(ctx, *config, func(key ssh.PublicKey) bool {
-			return slices.Contains(accepted, ssh.FingerprintSHA256(key))
-		}, &presented)
+	client, hostKey, err := sshpin.Connect(func() (net.Conn, error) {
+		conn, err := connector.DialTCP(ctx, connector.Tunneled(l.host), connector.Address(l.spec, 22, 22))
 		if err == nil {
-			l.keyType = presented.Type()
-			return client, nil
+			context.AfterFunc(ctx, func() { _ = conn.Close() })
 		}
-		if errors.Is(err, errHostKey) {
-			rejected = append(rejected, presented)
-			before := len(config.HostKeyAlgorithms)
-			config.HostKeyAlgorithms = slices.DeleteFunc(config.HostKeyAlgorithms, func(a string) bool { return keyType(a) == presented.Type() })
-			if left := len(config.HostKeyAlgorithms); len(accepted) > 0 && left > 0 && left < before {
-				continue
-			}
-		} else if presented != nil || len(rejected) == 0 {
-			return nil, l.explain(err, presented != nil, hidden)
-		}
-		return nil, connector.AtStep(connector.StepLogin, hostKeyError(rejected, len(accepted) > 0))
-	}
-}
-
-// handshake makes one attempt, and stores the server's first host key in presented.
-func (l *link) handshake(ctx context.Context, config ssh.ClientConfig, accept func(ssh.PublicKey) bool, presented *ssh.PublicKey) (*ssh.Client, error) {
-	address := connector.Address(l.spec, 22, 22)
-	conn, err := connector.DialTCP(ctx, connector.Tunneled(l.host), address)
-	if err != nil {
-		return nil, err
-	}
-	context.AfterFunc(ctx, func() { _ = conn.Close() })
-	first := make(chan ssh.PublicKey, 1) // the callback also runs at each later key exchange
-	config.HostKeyCallback = func(_ string, _ net.Addr, key ssh.PublicKey) error {
-		select {
-		case first <- key:
-		default:
-		}
-		if !accept(key) {
-			return errHostKey
-		}
-		return nil
-	}
-	secured, channels, requests, err := ssh.NewClientConn(conn, address, &config)
-	select {
-	case *presented = <-first:
-	default:
+		return conn, err
+	}, *config, accepted)
+	if mismatch, ok := errors.AsType[*sshpin.MismatchError](err); ok {
+		return nil, connector.AtStep(connector.StepLogin, hostKeyError(mismatch, len(accepted) > 0))
 	}
 	if err != nil {
-		return nil, err
+		return nil, l.explain(err, hostKey != nil, hidden)
 	}
-	return ssh.NewClient(secured, channels, requests), nil
+	l.keyType = hostKey.Type()
+	return client, nil
 }
 
-func hostKeyError(keys []ssh.PublicKey, configured bool) error {
-	var shown []string
-	for _, key := range keys {
-		shown = append(shown, fmt.Sprintf("%s (%s)", ssh.FingerprintSHA256(key), key.Type()))
-	}
+func hostKeyError(mismatch *sshpin.MismatchError, configured bool) error {
 	if !configured {
-		return fmt.Errorf("unknown host key %s; verify the fingerprint with the server's operator, then set sftp.host_key to it", shown[0])
+		return fmt.Errorf("unknown host key %s; verify the fingerprint with the server's operator, then set sftp.host_key to it", mismatch.Keys[0])
 	}
-	return fmt.Errorf("the host key has changed or the connection is being intercepted: the server presents %s; verify the fingerprint with the server's operator, then add it to sftp.host_key",
-		strings.Join(shown, ", "))
+	return fmt.Errorf("%w; verify the fingerprint with the server's operator, then add it to sftp.host_key", mismatch)
 }
 
 // explain adds a remedy to the error of a handshake. verified is whether the host key was accepted.
@@ -155,14 +109,6 @@ func (l *link) explain(err error, verified bool, hidden connector.Redactor) erro
 	return connector.AtStep(connector.StepLogin, fmt.Errorf("%s; %s", text, remedy))
 }
 
-// keyType returns the type of the keys that a host key algorithm uses.
-func keyType(algorithm string) string {
-	if algorithm == ssh.KeyAlgoRSASHA256 || algorithm == ssh.KeyAlgoRSASHA512 {
-		return ssh.KeyAlgoRSA
-	}
-	return algorithm
-}
-
 // config opens the secrets, which can change between logins.
 func (l *link) config() (*ssh.ClientConfig, connector.Redactor, error) {
 	algorithms := ssh.SupportedAlgorithms()
@@ -177,13 +123,7 @@ func (l *link) config() (*ssh.ClientConfig, connector.Redactor, error) {
 		User: l.spec.Username, Config: ssh.Config{KeyExchanges: algorithms.KeyExchanges, Ciphers: algorithms.Ciphers, MACs: algorithms.MACs},
 	}
 	// Ed25519 comes first by default, so that the fingerprint is the one that OpenSSH shows.
-	for _, preferred := range []bool{true, false} {
-		for _, a := range algorithms.HostKeys {
-			if !strings.Contains(a, "-cert") && (keyType(a) == cmp.Or(l.keyType, ssh.KeyAlgoED25519)) == preferred {
-				config.HostKeyAlgorithms = append(config.HostKeyAlgorithms, a)
-			}
-		}
-	}
+	config.HostKeyAlgorithms = sshpin.Algorithms(algorithms.HostKeys, cmp.Or(l.keyType, ssh.KeyAlgoED25519))
 	if !l.spec.SFTP.PrivateKey.IsZero() {
 		signer, err := l.signer()
 		if err != nil {
