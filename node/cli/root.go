@@ -49,7 +49,7 @@ func newRoot(a *command.App) *cobra.Command {
 	f := root.PersistentFlags()
 	f.SortFlags = false
 	f.StringVarP(&a.Flags.Output, "output", "o", command.OutputTable, "output format: table, json or yaml")
-	f.StringSliceVar(&a.Flags.URLs, "url", nil, "control address of a node, https://HOST:8183; multiple addresses are tried in order (SIGNALBOX_URL)")
+	f.StringSliceVar(&a.Flags.URLs, "url", nil, "control address of a node, https://HOST:8183 or ssh://USER@RELAY/PORT; multiple addresses are tried in order (SIGNALBOX_URL)")
 	f.StringVar(&a.Flags.Token, "token", "", "bearer token; prefer SIGNALBOX_TOKEN, which other users cannot see")
 	f.StringVar(&a.Flags.Dir, "dir", "", "data directory of a local node (SIGNALBOX_DIR; default signalbox-data)")
 	f.StringVar(&a.Flags.CA, "ca", "", "PEM file with the cluster's CA certificate (SIGNALBOX_CA)")

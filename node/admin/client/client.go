@@ -13,6 +13,7 @@ import (
 	"net/http/httptrace"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -28,7 +29,7 @@ const MaxAnswer = 256 << 20
 
 // Config says where the API is and how to sign in.
 type Config struct {
-	URLs      []string         // control addresses, "https://host:8183"; tried in turn; at least one
+	URLs      []string         // control addresses, "https://host:8183", or without HTTP those of [ParseRelay]; tried in turn; at least one
 	Token     string           // bearer token; empty signs in as nobody
 	CAs       *x509.CertPool   // certificate authorities of the cluster; nil means the system's
 	HTTP      *http.Client     // nil makes one with CAs; one that is given must not follow redirects with the token
@@ -43,6 +44,7 @@ type Config struct {
 // Client calls the admin API. Any number of goroutines may use it.
 type Client struct {
 	urls  []*url.URL
+	names []string // of urls, for display
 	token string
 	agent string
 	http  *http.Client
@@ -57,13 +59,13 @@ func New(cfg Config) (*Client, error) {
 	if len(cfg.URLs) == 0 {
 		faults = append(faults, errors.New("the URL is required"))
 	}
+	var own *http.Transport
+	if c.http == nil {
+		own = newTransport(tlsConfig(cfg))
+		c.http = &http.Client{Transport: own, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	}
 	for _, raw := range cfg.URLs {
-		u, err := parseURL(raw)
-		if err != nil {
-			faults = append(faults, err)
-			continue
-		}
-		c.urls = append(c.urls, u)
+		faults = append(faults, c.addAddress(strings.TrimSpace(raw), own))
 	}
 	if strings.ContainsAny(c.token+c.agent, "\r\n\x00") {
 		faults = append(faults, errors.New("the token or user agent contains a line break"))
@@ -71,20 +73,27 @@ func New(cfg Config) (*Client, error) {
 	if err := errors.Join(faults...); err != nil {
 		return nil, fmt.Errorf("admin client config: %w", err)
 	}
-	if c.http == nil {
-		c.http = newHTTP(tlsConfig(cfg))
-	}
 	return c, nil
 }
 
-// URLs returns the addresses that the client tries.
-func (c *Client) URLs() []string {
-	out := make([]string, len(c.urls))
-	for i, u := range c.urls {
-		out[i] = u.String()
+// addAddress adds a control address. own is nil if the caller supplied the transport.
+func (c *Client) addAddress(raw string, own *http.Transport) error {
+	if own != nil && strings.HasPrefix(raw, "ssh://") {
+		relay, err := ParseRelay(raw)
+		if err == nil {
+			c.urls, c.names = append(c.urls, relay.Attach(own)), append(c.names, raw)
+		}
+		return err
 	}
-	return out
+	u, err := parseURL(raw)
+	if err == nil {
+		c.urls, c.names = append(c.urls, u), append(c.names, u.String())
+	}
+	return err
 }
+
+// URLs returns the addresses that the client tries.
+func (c *Client) URLs() []string { return slices.Clone(c.names) }
 
 // Close ends idle connections.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
@@ -138,21 +147,18 @@ func tlsConfig(cfg Config) *tls.Config {
 	return conf
 }
 
-func newHTTP(conf *tls.Config) *http.Client {
-	return &http.Client{
-		Transport: &http.Transport{
-			Proxy:                 http.ProxyFromEnvironment,
-			DialContext:           (&net.Dialer{Timeout: 5 * time.Second, KeepAlive: 15 * time.Second}).DialContext,
-			TLSClientConfig:       conf,
-			TLSHandshakeTimeout:   10 * time.Second,
-			IdleConnTimeout:       60 * time.Second,
-			ExpectContinueTimeout: time.Second,
-			MaxIdleConnsPerHost:   4,
-			ForceAttemptHTTP2:     true,
-			// A connection that something on the way has forgotten is given up; a busy node has time to answer.
-			HTTP2: &http.HTTP2Config{SendPingTimeout: 15 * time.Second, PingTimeout: 15 * time.Second},
-		},
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+func newTransport(conf *tls.Config) *http.Transport {
+	return &http.Transport{
+		Proxy:                 http.ProxyFromEnvironment,
+		DialContext:           (&net.Dialer{Timeout: 5 * time.Second, KeepAlive: 15 * time.Second}).DialContext,
+		TLSClientConfig:       conf,
+		TLSHandshakeTimeout:   10 * time.Second,
+		IdleConnTimeout:       60 * time.Second,
+		ExpectContinueTimeout: time.Second,
+		MaxIdleConnsPerHost:   4,
+		ForceAttemptHTTP2:     true,
+		// A connection that something on the way has forgotten is given up; a busy node has time to answer.
+		HTTP2: &http.HTTP2Config{SendPingTimeout: 15 * time.Second, PingTimeout: 15 * time.Second},
 	}
 }
 
@@ -188,7 +194,7 @@ func (c *Client) send(ctx context.Context, req request) (*http.Response, error) 
 		if ctx.Err() != nil {
 			return nil, fmt.Errorf("%s %s: %w", req.method, req.path, context.Cause(ctx))
 		}
-		failed = &Unreachable{URL: c.urls[i].String(), Err: reason(err)}
+		failed = &Unreachable{URL: c.names[i], Err: reason(err)}
 		if req.method != http.MethodGet && sent.Load() {
 			failed.Sent = true
 			break
