@@ -20,7 +20,7 @@ func (n *Node) newUpgradeMember() *rolling.Member {
 		Fetch:    rolling.FetchFrom(func() cluster.PeerConfig { return n.trust }, func() []member.View { return n.roster.Views() }),
 		Problems: func(ctx context.Context) map[string]string {
 			self, _ := n.roster.Self()
-			return rolling.NodeProblems(n.rec.Problems(), n.isReady() || rolling.TakenOutOfRotation(self.Rotation), n.Alive(ctx))
+			return rolling.NodeProblems(append(n.tunnels.Unconfirmed(), n.rec.Problems()...), n.isReady() || rolling.TakenOutOfRotation(self.Rotation), n.Alive(ctx))
 		},
 	})
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/cluster/clock"
 	"signalbox.internal/lb"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/health"
@@ -70,20 +69,4 @@ func (n *Node) newMonitor() *health.Monitor {
 		Snapshot: func() *odb.Snapshot { return n.rec.Snapshot() }, ODB: func() api.Part { return n.cluster.ODBState() }, Group: func(ctx context.Context) *api.ODBGroup { return n.group.View(ctx) },
 		LastBackup: func(ctx context.Context) (*api.LastBackup, error) { return recovery.LastBackup(ctx, n.store) },
 	})
-}
-
-// timekeeper has a wrong clock of the box count for the node's health.
-type timekeeper struct {
-	*clock.Clock
-	node string
-}
-
-var _, _ = troubled(timekeeper{}), worker(timekeeper{})
-
-// Problems implements troubled.
-func (t timekeeper) Problems() []odb.Problem {
-	if why := t.Problem(); why != "" {
-		return []odb.Problem{{Kind: "clock", Name: t.node, Reason: why}}
-	}
-	return nil
 }

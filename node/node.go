@@ -31,6 +31,7 @@ import (
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/ops/keysync"
 	"signalbox.internal/node/internal/ops/rolling"
+	"signalbox.internal/node/internal/ops/tunnel"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/advertise"
@@ -170,6 +171,7 @@ type Node struct {
 	health       *health.Monitor
 	alerts       *alerts.Manager
 	backups      *autobackup.Manager
+	tunnels      *tunnel.Manager
 	secretSync   *keysync.Secrets
 	gossipSync   *keysync.Gossip
 	replacement  *keysync.Replacement

@@ -17,7 +17,9 @@ import (
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/ops/demo"
 	"signalbox.internal/node/internal/ops/flowmap"
+	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/internal/ops/joining"
+	"signalbox.internal/node/internal/ops/tunnel"
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/oauth"
@@ -61,12 +63,12 @@ type troubled interface{ Problems() []odb.Problem }
 func (n *Node) parts() []any {
 	list := []any{
 		// The ODB, what is kept of it, and the cluster.
-		timekeeper{n.clock, n.cfg.Name},
+		health.Clock{Clock: n.clock, Node: n.cfg.Name},
 		n.store, n.rec, n.cache, n.folder,
 		n.roster, n.group, n.certs, n.gossipSync, n.secretSync, n.replacement, n.rolling, n.upgrades,
 		n.mesh, n.redis, n.floating, n.figures,
 		// What follows the configuration: what is referred to before what refers to it.
-		n.security, n.tokens, n.letters, n.certificates, n.state, n.services, n.outgoing, n.topics, n.channels, n.intake, n.limits, n.schedule, n.messages, n.traces, n.backups,
+		n.security, n.tokens, n.letters, n.certificates, n.state, n.services, n.outgoing, n.topics, n.channels, n.intake, n.limits, n.schedule, n.messages, n.traces, n.backups, n.tunnels,
 		// What runs, counts and remembers.
 		n.engine, n.python, n.audit, n.health, n.alerts, n.access, n.book, n.recorder, n.edges, stats.Refusals(n.refused),
 		stats.Spool{Source: n.spool},
@@ -233,6 +235,7 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 	}
 	n.events, n.health = admin.NewEvents(n.clock.Now), n.newMonitor()
 	n.alerts, n.backups = n.newAlerts(), n.newBackups()
+	n.tunnels = tunnel.New(tunnel.Config{Secrets: n.sealer, Nodes: n.peers, Log: n.log})
 	n.rec, err = reconcile.New(reconcile.Config{
 		ODB: n.store, Managers: partsOf[reconcile.Manager](n.parts()), Log: n.log,
 		Prepare: n.beforeFirstRead, OnAdvance: n.publish, OnRead: n.cache.InForce,

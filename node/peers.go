@@ -114,6 +114,7 @@ func (n *Node) peerRoutes() http.Handler {
 	mux := http.NewServeMux()
 	n.cluster.Handle(mux)
 	n.health.Handle(mux)
+	n.tunnels.Handle(mux)
 	n.alerts.Handle(mux)
 	n.group.Handle(mux)
 	n.place.Handle(mux)

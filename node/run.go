@@ -71,6 +71,7 @@ func (n *Node) run(ctx context.Context) error {
 	if len(early) == 0 {
 		g.Go(func() error { return ports.Serve(control, n.controlConns.Listen(n.control)) })
 	}
+	g.Go(func() error { return ports.Serve(control, n.tunnels.Listener()) })
 	close(n.configured)
 	if err := n.announce(work); err != nil {
 		stop()

@@ -51,6 +51,7 @@ func Kinds() []Kind {
 		{"alert", "Alert rule", "A condition that affects the cluster's health and fires an alert.", func() Spec { return new(AlertSpec) }, false, false},
 		{"backup", "Backup schedule", "A schedule for backing up the cluster to a file connection.", func() Spec { return new(BackupSpec) }, false, false},
 		{"identity", "Identity provider", "An OpenID Connect provider or LDAP directory whose users can sign in to the cluster.", func() Spec { return new(IdentitySpec) }, false, false},
+		{"tunnel", "Tunnel", "An outbound SSH connection to a relay, through which administrators reach a cluster behind NAT.", func() Spec { return new(TunnelSpec) }, false, false},
 	}, testKinds()...)
 }
 

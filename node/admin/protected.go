@@ -6,6 +6,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/ops/tunnel"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/odb"
@@ -13,7 +14,7 @@ import (
 
 // isProtected reports whether a kind confers or protects administrative power. Only an admin may
 // change its definitions, and those that they refer to.
-func isProtected(kind string) bool { return kind == "backup" || kind == "identity" }
+func isProtected(kind string) bool { return kind == "backup" || kind == "identity" || kind == "tunnel" }
 
 func (a *API) denyChange(c *call, what string) error {
 	a.counters.refused("role")
@@ -100,6 +101,11 @@ func (a *API) seal(kind, name string, spec, current odb.Spec) error {
 	if s, ok := spec.(*odb.BackupSpec); ok && s.Passphrase.Clear() != "" {
 		if err := backup.CheckPassphrase(s.Passphrase.Clear()); err != nil {
 			return err
+		}
+	}
+	if s, ok := spec.(*odb.TunnelSpec); ok && s.PrivateKey.Clear() != "" {
+		if _, err := tunnel.ParseKey(s.PrivateKey.Clear()); err != nil {
+			return odb.Errorf(odb.Invalid, "check", kind+"/"+name, "%w", err)
 		}
 	}
 	if s, ok := spec.(*odb.UserConfigSpec); ok {

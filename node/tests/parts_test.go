@@ -18,6 +18,7 @@ import (
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/ops/keysync"
 	"signalbox.internal/node/internal/ops/rolling"
+	"signalbox.internal/node/internal/ops/tunnel"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/platform/certificates"
 	"signalbox.internal/node/internal/platform/datadir"
@@ -85,6 +86,16 @@ var (
 		prometheus.Collector
 		Run(context.Context) error
 	} = (*autobackup.Manager)(nil)
+	_ interface {
+		reconcile.Manager
+		prometheus.Collector
+		Run(context.Context) error
+		Problems() []odb.Problem
+	} = (*tunnel.Manager)(nil)
+	_ interface {
+		Run(context.Context) error
+		Problems() []odb.Problem
+	} = health.Clock{}
 	_ = []trace.Sink{
 		(*flowmap.Counter)(nil), (*health.Monitor)(nil), (*messagelog.Log)(nil), (*otlp.Exporter)(nil),
 	}

@@ -13,7 +13,7 @@ export function may(cluster: Cluster, needed: Role): boolean {
 }
 
 /** The role that changes definitions of a kind. */
-export const writerOf = (kind: string): Role => (kind === 'backup' || kind === 'identity' ? 'admin' : 'developer')
+export const writerOf = (kind: string): Role => (kind === 'backup' || kind === 'identity' || kind === 'tunnel' ? 'admin' : 'developer')
 
 /** Whether the account may look at what only administrators see, in read-only mode too. */
 export function sees(cluster: Cluster, needed: Role): boolean {

@@ -22,7 +22,7 @@ var metricSections = []section{
 	{"Jobs", "scheduler"},
 	{"Caches and Redis", "cache redis"},
 	{"Certificates", "certificate"},
-	{"Admin API and audit log", "admin audit"},
+	{"Admin API and audit log", "admin audit tunnel"},
 	{"Logs, messages, traces and statistics", "access log messages trace figures"},
 }
 

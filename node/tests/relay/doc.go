@@ -1,0 +1,2 @@
+// Package relay tests tunnels on complete nodes, against OpenSSH.
+package relay
