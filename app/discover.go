@@ -101,9 +101,7 @@ func (a *App) look(r *http.Request, c *conn) (any, error) {
 	c.mu.Lock()
 	saved := c.saved
 	c.mu.Unlock()
-	ctx, cancel := context.WithTimeout(r.Context(), lookTime)
-	defer cancel()
-	found := lookAll(ctx, saved.URLs)
+	found := lookAll(r.Context(), saved.URLs)
 	for i := range found {
 		found[i].URL = saved.URLs[i]
 		found[i].Matches = found[i].Reachable && found[i].Fingerprint == saved.Fingerprint

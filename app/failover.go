@@ -30,6 +30,7 @@ const (
 // others. The typed client and the proxy share one, and with it what it has learnt.
 type failover struct {
 	urls  []*url.URL
+	names []string // of urls, for display
 	base  *http.Transport
 	last  atomic.Int64 // index of the address that answered last
 	notes notes
@@ -57,8 +58,12 @@ func newFailover(s SaveCluster, now func() time.Time, changed func()) (*failover
 		if err != nil {
 			return nil, fmt.Errorf("read address: %w", err)
 		}
-		f.urls = append(f.urls, u)
-		f.notes.all = append(f.notes.all, api.Address{URL: u.String(), State: api.StateUnknown})
+		name := u.String()
+		if relay, err := client.ParseRelay(raw); err == nil {
+			u = relay.Attach(f.base)
+		}
+		f.urls, f.names = append(f.urls, u), append(f.names, name)
+		f.notes.all = append(f.notes.all, api.Address{URL: name, State: api.StateUnknown})
 	}
 	if len(f.urls) == 0 {
 		return nil, errors.New("read address: no address is saved")
@@ -111,7 +116,7 @@ func (f *failover) tryAddresses(r *http.Request, body *onceBody) (*http.Response
 			return resp, nil
 		}
 		maybeDone := sent.Load() && r.Method != http.MethodGet && r.Method != http.MethodHead
-		failed = &client.Unreachable{URL: f.urls[i].String(), Sent: maybeDone, Err: err}
+		failed = &client.Unreachable{URL: f.names[i], Sent: maybeDone, Err: err}
 		if r.Context().Err() != nil {
 			return nil, failed
 		}
@@ -130,7 +135,7 @@ func (f *failover) skip(i int) {
 }
 
 // address returns the address that answered last.
-func (f *failover) address() string { return f.urls[f.last.Load()].String() }
+func (f *failover) address() string { return f.names[f.last.Load()] }
 
 // close ends idle connections.
 func (f *failover) close() { f.base.CloseIdleConnections() }

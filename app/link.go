@@ -69,6 +69,9 @@ func parseLink(text string) (Parsed, error) {
 		if err != nil {
 			return Parsed{}, err
 		}
+		if isRelay(address) { // any web page can open a link, which must not start a login with the user's SSH keys
+			return Parsed{}, errors.New("a link cannot contain a relay address; paste the ssh:// address itself")
+		}
 		p.Cluster.URLs = append(p.Cluster.URLs, address)
 	}
 	if len(p.Cluster.URLs) == 0 {
@@ -125,6 +128,12 @@ func parseFile(text string) ([]SaveCluster, error) {
 // parseAddress makes a control address of what people type: host, host:port or URL.
 func parseAddress(raw string) (string, error) {
 	raw = strings.TrimRight(strings.TrimSpace(raw), "/")
+	if isRelay(raw) {
+		if _, err := client.ParseRelay(raw); err != nil {
+			return "", err
+		}
+		return raw, nil
+	}
 	if !strings.Contains(raw, "://") {
 		raw = "https://" + raw
 	}
@@ -140,6 +149,9 @@ func parseAddress(raw string) (string, error) {
 	}
 	return u.String(), nil
 }
+
+// isRelay reports whether an address is reached by running ssh.
+func isRelay(address string) bool { return strings.HasPrefix(address, "ssh://") }
 
 func hostOf(address string) string {
 	u, err := url.Parse(address)

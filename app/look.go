@@ -6,17 +6,21 @@ import (
 	"errors"
 	"net"
 	"net/url"
+	"slices"
 	"sync"
 	"time"
+
+	"signalbox.internal/node/admin/client"
 )
 
 // lookTime is how long one look at an address may take.
 const lookTime = 5 * time.Second
 
+// relayLookTime replaces lookTime if an address requires an SSH login.
+const relayLookTime = 15 * time.Second
+
 // look tells which authority the addresses of a link show. It sends no request.
 func look(ctx context.Context, s SaveCluster) *Shown {
-	ctx, cancel := context.WithTimeout(ctx, lookTime)
-	defer cancel()
 	found := lookAll(ctx, s.URLs)
 	best := Shown{Why: "no address given"}
 	for i, one := range found {
@@ -40,6 +44,12 @@ func look(ctx context.Context, s SaveCluster) *Shown {
 
 // lookAll looks at all addresses at once.
 func lookAll(ctx context.Context, urls []string) []Shown {
+	timeout := lookTime
+	if slices.ContainsFunc(urls, isRelay) {
+		timeout = relayLookTime
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
 	found := make([]Shown, len(urls))
 	var wg sync.WaitGroup
 	for i, raw := range urls {
@@ -50,17 +60,12 @@ func lookAll(ctx context.Context, urls []string) []Shown {
 }
 
 func lookAt(ctx context.Context, raw string) Shown {
-	u, err := url.Parse(raw)
-	if err != nil {
-		return Shown{Why: "invalid address"}
-	}
 	shown := Shown{URL: raw}
-	d := tls.Dialer{
-		NetDialer: &net.Dialer{Timeout: dialTime},
-		Config:    shownTLS(func(fingerprint string) { shown.Reachable, shown.Fingerprint = true, fingerprint }),
-	}
-	conn, err := d.DialContext(ctx, "tcp", u.Host)
+	conn, err := dialAddress(ctx, raw)
 	if err == nil {
+		config := shownTLS(func(fingerprint string) { shown.Reachable, shown.Fingerprint = true, fingerprint })
+		config.ServerName = hostOf(raw) // a proxy may route by it
+		err = tls.Client(conn, config).HandshakeContext(ctx)
 		_ = conn.Close()
 	}
 	if err != nil && !errors.Is(err, seenError{}) {
@@ -69,4 +74,16 @@ func lookAt(ctx context.Context, raw string) Shown {
 		shown.Why = reason(err)
 	}
 	return shown
+}
+
+// dialAddress connects to a control address, directly or through its relay.
+func dialAddress(ctx context.Context, raw string) (net.Conn, error) {
+	if relay, err := client.ParseRelay(raw); err == nil {
+		return relay.Dial(ctx)
+	}
+	u, err := url.Parse(raw)
+	if err != nil {
+		return nil, errors.New("invalid address")
+	}
+	return (&net.Dialer{Timeout: dialTime}).DialContext(ctx, "tcp", u.Host)
 }

@@ -3,7 +3,7 @@ import type { Text } from '../text'
 
 export const clusters = {
   'add.addresses': 'Adressen',
-  'add.addresses.help': 'Steueradressen von Knoten, https://host:8183, mehrere durch Leerzeichen getrennt. Sie werden der Reihe nach versucht.',
+  'add.addresses.help': 'Steueradressen von Knoten, https://host:8183 oder ssh://benutzer@relay/18183, mehrere durch Leerzeichen getrennt. Sie werden der Reihe nach versucht.',
   'add.by.file': 'Datei',
   'add.by.link': 'Link',
   'add.by.network': 'Lokales Netz',

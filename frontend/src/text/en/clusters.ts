@@ -2,7 +2,7 @@ import type { Text } from '../text'
 
 export const clusters = {
   'add.addresses': 'Addresses',
-  'add.addresses.help': 'Node control addresses such as https://host:8183, separated by spaces. They are tried in order.',
+  'add.addresses.help': 'Node control addresses such as https://host:8183 or ssh://user@relay/18183, separated by spaces. They are tried in order.',
   'add.by.file': 'File',
   'add.by.link': 'Link',
   'add.by.network': 'Local network',
