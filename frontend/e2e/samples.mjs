@@ -41,7 +41,7 @@ const hints = ({ address, secret, certificate, key, encryptedKey, pgp }) => ({
   'security jwt': { '/algorithms': ['HS256'] },
   'security oauth2': { '/grant': 'refresh_token', '/token_url': `https://${address}/token`, '/user/password': undefined, '/assertion/key': undefined },
   'security oauth2 password': { '/grant': 'password', '/user/name': 'ann', '/user/password': secret, '/client_auth': 'assertion', '/assertion/key': key, '/client_secret': undefined, '/refresh_token': undefined },
-  'tunnel': { '/host': '127.0.0.1', '/port': Number(address.split(':')[1]), '/host_key': `SHA256:${'A'.repeat(43)}`, '/private_key': key },
+  'tunnel': { '/host': '127.0.0.1', '/port': Number(address.split(':')[1]), '/host_key': `SHA256:${'A'.repeat(43)}`, '/private_key': key, '/remote_port': 18183 },
   'userconfig': { '/content': `[shop]\ntoken = ${secret}\n` },
 })
 
