@@ -56,7 +56,7 @@ func TestGuideAndTakeover(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
 	dir := t.TempDir()
 	siteKeys := filepath.Join(dir, "authorized_keys")
-	settings := strings.Split(strings.Replace(guideBlock(t, "Match User site7"), "Interval 10", "Interval 2", 1), "\n")[1:]
+	settings := strings.Split(strings.Replace(guideBlock(t, "Match User site7"), "CountMax 10", "CountMax 3", 1), "\n")[1:]
 	relay := testservers.OpenSSHRelay(t, append(settings, "AuthorizedKeysFile "+siteKeys)...)
 	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: builder.Binary(t), Nodes: 3, ODB: "replicated"})
 	first := f.Boxes[0]
@@ -84,9 +84,7 @@ func TestGuideAndTakeover(t *testing.T) {
 		"SHA256:RELAY", relay.Fingerprints["ed25519"], "18183", strconv.Itoa(relay.RemotePort),
 	).Replace(guideBlock(t, "signalbox set tunnel")))
 	awaitFinding(t, first.API, "refuses to listen")
-	authorize(relay.RemotePort)
-	relay.Stop()
-	relay.Start()
+	authorize(relay.RemotePort) // applies only to new logins
 	frozen := holder(t, f.Boxes)
 	awaitFinding(t, first.API, "")
 	run(fmt.Sprintf("export SIGNALBOX_CA=%q SIGNALBOX_TOKEN=%q\n%s", first.CA, token,

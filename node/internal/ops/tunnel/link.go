@@ -28,6 +28,9 @@ const (
 	// lingerTime lets the response to a change of the tunnel pass through the previous connection.
 	lingerTime = 5 * time.Second
 	maxReason  = 600
+	// maxRejections is the number of binds in a row that may fail without a holder before the node logs
+	// in again. A relay applies corrected settings and key options only to new logins.
+	maxRejections = 12
 )
 
 type phase int
@@ -138,7 +141,11 @@ func (l *link) session(parent context.Context) error {
 			_, _, _ = client.SendRequest("keepalive@openssh.com", true, nil) // a failure also ends Wait
 		}
 	})
-	if l.acquire(ctx, client) {
+	acquired, err := l.acquire(ctx, client)
+	if err != nil {
+		return err
+	}
+	if acquired {
 		l.wait(ctx, nil)
 		_, _, _ = client.SendRequest("cancel-tcpip-forward", false, ssh.Marshal(l.bind)) // closing releases the port too
 		l.state.Store(&state{connecting, "the port on the relay was released"})
@@ -154,26 +161,31 @@ func (l *link) session(parent context.Context) error {
 	return fmt.Errorf("lost the connection to the relay %s: %w", l.address, context.Cause(ctx))
 }
 
-// acquire retries the bind until it succeeds. It returns false if the session is over.
-func (l *link) acquire(ctx context.Context, client *ssh.Client) bool {
-	for unexplained := false; ; {
+// acquire retries the bind until it succeeds. It returns false if the session is over, and an error
+// after maxRejections.
+func (l *link) acquire(ctx context.Context, client *ssh.Client) (bool, error) {
+	for rejections := 0; ; {
 		granted, _, err := client.SendRequest("tcpip-forward", true, ssh.Marshal(l.bind))
 		switch {
 		case err != nil: // Wait reports why
 		case granted:
 			l.set(ctx, bound, "")
-			return true
+			return true, nil
 		case l.manager.isHeld(ctx, l.name):
-			unexplained = false
+			rejections = 0
 			l.set(ctx, standby, "")
-		case unexplained:
-			l.set(ctx, failed, fmt.Sprintf("the relay %s refuses to listen on port %d of %s, and no reachable node holds it; "+
-				"check permitlisten, AllowTcpForwarding and ClientAliveInterval there, and that nothing else uses the port", l.address, l.bind.Port, l.bind.Address))
-		default: // the holder may have just acquired or released the port
-			unexplained = true
+		case rejections == 0: // the holder may have just acquired or released the port
+			rejections++
+		default:
+			rejected := fmt.Errorf("the relay %s refuses to listen on port %d of %s, and no reachable node holds it; "+
+				"check permitlisten, AllowTcpForwarding and ClientAliveInterval there, and that nothing else uses the port", l.address, l.bind.Port, l.bind.Address)
+			if rejections++; rejections == maxRejections {
+				return false, rejected
+			}
+			l.set(ctx, failed, rejected.Error())
 		}
 		if !l.wait(ctx, time.After(bindEvery)) {
-			return false
+			return false, nil
 		}
 	}
 }
