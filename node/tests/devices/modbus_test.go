@@ -52,9 +52,9 @@ func TestModbusWithPymodbus(t *testing.T) {
 	server.Start()
 	r.await(t, `"quality":"good"`, `"n":0`)
 
-	n.Apply(modbusChannel(registers+`, missing: "input:2000"}`, "service: record"))
+	n.Apply(modbusChannel(registers+`, last: "input:1999", missing: "input:2000"}`, "service: record"))
 	for range 2 {
-		r.await(t, `"errors":{"missing":"plc: input:2000 of unit 1: exception 2`, `"quality":"partial"`, `"missing":null,"n":0`)
+		r.await(t, `"errors":{"missing":"plc: input:2000 of unit 1: exception 2`, `"quality":"partial"`, `"last":1999,"missing":null,"n":0`)
 	}
 }
 

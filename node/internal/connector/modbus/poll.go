@@ -44,14 +44,19 @@ func plan(registers map[string]string) (blocks []block, f odb.Faults) {
 	slices.SortStableFunc(all, func(a, b namedRegister) int {
 		return cmp.Or(cmp.Compare(a.table.name, b.table.name), cmp.Compare(a.address, b.address))
 	})
-	for _, r := range all {
+	return combine(all), f
+}
+
+// combine returns the blocks of registers that are sorted by table and address.
+func combine(sorted []namedRegister) (blocks []block) {
+	for _, r := range sorted {
 		if n := len(blocks) - 1; n < 0 || blocks[n].table != r.table || r.address > blocks[n].end() || r.end()-blocks[n].address > r.table.maxRead {
 			blocks = append(blocks, block{span: r.span})
 		}
 		b := &blocks[len(blocks)-1]
 		b.size, b.registers = max(b.size, r.end()-b.address), append(b.registers, r)
 	}
-	return blocks, f
+	return blocks
 }
 
 // SingleConsumer implements [connector.Singleton]: each node would deliver the same readings.
@@ -108,15 +113,22 @@ func (p *poller) run(ctx context.Context, q *readings.Queue) {
 }
 
 // poll reads all blocks. Once the device is unreachable, it skips the rest, so that a poll waits
-// for one timeout at most.
+// for one timeout at most. A block with an illegal address is read again in halves, so that its
+// other registers have values.
 func (p *poller) poll(ctx context.Context) (r reading, err error) {
 	values := make(map[string]any, len(p.Registers))
 	var unreachable error
-	for _, b := range p.blocks {
+	for pending := p.blocks; len(pending) > 0; {
+		b := pending[0]
+		pending = pending[1:]
 		var data []byte
 		errBlock := unreachable
 		if errBlock == nil {
 			data, errBlock = p.link.read(ctx, cmp.Or(p.Unit, p.link.Unit), b.span)
+		}
+		if half := len(b.registers) / 2; half > 0 && errors.Is(errBlock, illegalAddress) {
+			pending = slices.Concat(combine(b.registers[:half]), combine(b.registers[half:]), pending)
+			continue
 		}
 		if seen, ok := errors.AsType[*connector.Seen](errBlock); errBlock != nil && (!ok || seen.Down) || errors.Is(errBlock, targetSilent) {
 			unreachable = errBlock
