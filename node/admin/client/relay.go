@@ -110,13 +110,21 @@ func (r Relay) Dial(ctx context.Context) (net.Conn, error) {
 	go func() { _, _ = io.Copy(stdin, far) }()
 	go func() {
 		if err := cmd.Wait(); err != nil && ctx.Err() == nil {
-			conn.failure = fmt.Errorf("ssh failed (%w): %s; check that ssh can log in to %s without a prompt, and that the tunnel is up",
-				err, textlimit.Bytes(strings.Join(strings.Fields(stderr.String()), " "), 500), r.host)
+			conn.failure = r.failure(err, stderr.String())
 		}
 		close(conn.exited)
 		_ = far.Close()
 	}()
 	return conn, nil
+}
+
+// failure describes an exit of ssh, and distinguishes a site that is offline from a failed login.
+func (r Relay) failure(exit error, stderr string) error {
+	if strings.Contains(stderr, "open failed: connect failed: Connection refused") {
+		return fmt.Errorf("logged in to %s, but no node holds its port %s (Connection refused); check the port, the site's uplink and the tunnel", r.host, r.port)
+	}
+	return fmt.Errorf("ssh failed (%w): %s; check that ssh can log in to %s without a prompt, and that the tunnel is up",
+		exit, textlimit.Bytes(strings.Join(strings.Fields(stderr), " "), 500), r.host)
 }
 
 // relayConn is the standard input and output of ssh.

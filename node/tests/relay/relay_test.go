@@ -68,8 +68,8 @@ func TestTunnel(t *testing.T) {
 	n := nodetest.Start(t, nodetest.Options{})
 	ctx := t.Context()
 	jump := connect(t, relay.SSHURL(t), n.CA, n.Token, "")
-	if _, err := jump.Me(ctx); err == nil || !strings.Contains(err.Error(), "Connection refused") || !strings.Contains(err.Error(), "ssh://") {
-		t.Errorf("without a tunnel, got %v, want the address and the error of ssh", err)
+	if _, err := jump.Me(ctx); err == nil || !strings.Contains(err.Error(), "no node holds its port") || !strings.Contains(err.Error(), "ssh://") {
+		t.Errorf("without a tunnel, got %v, want the address and the reason", err)
 	}
 
 	for want, change := range map[string][2]string{
