@@ -14,7 +14,7 @@ export const clusters = {
   'add.exists': 'Dieser Cluster steht schon in der Liste.',
   'add.fingerprint': 'Fingerabdruck',
   'add.go': 'Cluster hinzufügen',
-  'add.help': 'Fügen Sie den Link ein, den ein Knoten beim Start zeigt. Er beginnt mit signalbox://',
+  'add.help': 'Fügen Sie den signalbox://-Link ein, den ein Knoten beim Start zeigt, oder eine Adresse wie ssh://user@relay/18183.',
   'add.link': 'Verbindungslink',
   'add.look': 'Ansehen',
   'add.matches': 'Der Cluster antwortet, und es ist der des Links.',

@@ -13,7 +13,7 @@ export const clusters = {
   'add.exists': 'This cluster is already in the list.',
   'add.fingerprint': 'Fingerprint',
   'add.go': 'Add cluster',
-  'add.help': 'Paste the link that a node prints at startup. It starts with signalbox://',
+  'add.help': 'Paste the signalbox:// link that a node prints at startup, or an address such as ssh://user@relay/18183.',
   'add.link': 'Connection link',
   'add.look': 'Check connection',
   'add.matches': 'The cluster is reachable and its fingerprint matches the link.',
