@@ -22,7 +22,7 @@ func TestConformance(t *testing.T) {
 				testkit.Needs(t, testkit.Chaos)
 			}
 			t.Parallel()
-			server := testservers.Dovecot(t, nil)
+			server := testservers.Dovecot(t, nil, "mail_location = sdbox:~/mail") // Maildir rescans the folder after each change
 			sourcetest.Run(t, sourcetest.Driver{
 				Full: testkit.In(testkit.Chaos), Partners: true, Bulk: 100, Server: server, Order: sourcetest.FIFO, Single: true,
 				Body: func(input []byte) ([]byte, error) {

@@ -176,9 +176,11 @@ func (s *scenario) publish(count, keys int) []int {
 func (s *scenario) delivered(messages []int) {
 	s.t.Helper()
 	for missing := s.missing(messages); len(missing) > 0; missing = s.missing(messages) {
-		emptyPolls := 0
+		emptyPolls, began := 0, time.Now()
 		s.await("messages are delivered", func() error { // each wait ends on progress
-			empty := s.empty() // first, because a success precedes its acknowledgement
+			// First, because a success precedes its acknowledgement. Counting a large backlog is
+			// expensive, so it waits until delivery has stalled.
+			empty := time.Since(began) > warmupEvery && s.empty()
 			now := s.missing(missing)
 			if len(now) < len(missing) {
 				return nil
