@@ -55,12 +55,12 @@ func TestWindowOpensManyPages(t *testing.T) {
 	a.says(t, "path=/kinds status=200")
 	for n := range *pages {
 		next := screens[n%len(screens)]
-		s.load(a, next.loads, "g", next.key)
+		s.load(a, "g "+next.key, next.loads)
 		if s.showsError() {
 			t.Fatalf("page %d (g %s) shows an error", n+1, next.key)
 		}
 		if (n+1)%(len(screens)-1) == 0 { // the reloaded screen is cached too
-			s.load(a, next.loads, "ctrl+r")
+			s.load(a, "ctrl+r", "/kinds", next.loads) // until /kinds, the old page may still be polling
 		}
 	}
 	failures := regexp.MustCompile(`.*(ReverseProxy|response aborted|cannot forward request|level=ERROR|status=5\d\d).*`).FindAllString(a.log.String(), 10)
@@ -133,14 +133,18 @@ func saveCluster(t *testing.T, dir, link, token string) string {
 	return saved.Fingerprint
 }
 
-// load presses keys and waits until the page has received a route.
-func (s *screen) load(a *started, route string, keys ...string) {
+// load presses keys and waits until the page has received the routes, in order.
+func (s *screen) load(a *started, keys string, routes ...string) {
 	s.t.Helper()
 	from := len(a.log.String())
-	s.do("xdotool", append([]string{"windowactivate", "--sync", s.window(), "key"}, keys...)...)
-	testkit.Eventually(s.t, strings.Join(keys, " ")+" loads "+route, func() bool {
-		return strings.Contains(a.log.String()[from:], "path="+route+" status=200")
-	})
+	s.do("xdotool", append([]string{"windowactivate", "--sync", s.window(), "key"}, strings.Fields(keys)...)...)
+	for _, route := range routes {
+		testkit.Eventually(s.t, keys+" loads "+route, func() bool {
+			at := strings.Index(a.log.String()[from:], "path="+route+" status=200")
+			from += max(at, 0)
+			return at >= 0
+		})
+	}
 }
 
 // showsError looks for the background of an error box (--sb-bad), which is wider than any badge.
