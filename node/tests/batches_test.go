@@ -144,6 +144,7 @@ func TestPriceListSurvivesKillAndResend(t *testing.T) {
 	exec(fmt.Sprintf(`create function pause() returns trigger language plpgsql as $$ begin perform pg_advisory_xact_lock(1); return new; end $$;
 		create trigger pause before insert on batches for each row when (new.index = %d) execute function pause(); select pg_advisory_lock(1)`, half))
 	dropPriceList(t, filepath.Join(dir, "files", "inbox"), rows)
+	awaitStoredBatches(t, db, half)
 	testkit.Succeeds(t, func() error {
 		s, err := p.API.Status(t.Context())
 		if err != nil || len(s.Files) != 1 || s.Files[0].Batches != half || s.Files[0].Records != int64(half)*1000 {
@@ -155,6 +156,7 @@ func TestPriceListSurvivesKillAndResend(t *testing.T) {
 	exec("select pg_advisory_unlock(1)")
 
 	p = nodetest.Up(t, builder.Binary(t), dir)
+	awaitStoredBatches(t, db, late)
 	failed := awaitMessage(t, p.API, "failed")
 	if want := fmt.Sprintf("batch %d (prices.csv, lines %d to %d)", late, late*1000+2, late*1000+1001); !strings.Contains(failed.Error, want) {
 		t.Errorf("the error is %q, want %q", failed.Error, want)
@@ -171,6 +173,21 @@ func TestPriceListSurvivesKillAndResend(t *testing.T) {
 		t.Errorf("got %d rows with %d keys, want %d; row 7 is %q (%v)", all, distinct, want, sample, err)
 	}
 	wantReport(t, filepath.Join(dir, "files", "reports", "rejected.xlsx"), rows/badEvery)
+}
+
+// awaitStoredBatches waits until the database has so many batches, for as long as their number grows.
+func awaitStoredBatches(t *testing.T, db *pgx.Conn, want int) {
+	t.Helper()
+	for stored := 0; stored < want; {
+		goal := min(stored+50, want)
+		testkit.Succeeds(t, func() error {
+			err := db.QueryRow(t.Context(), "select count(*) from batches").Scan(&stored)
+			if err == nil && stored < goal {
+				err = fmt.Errorf("%d of %d batches are stored", stored, want)
+			}
+			return err
+		})
+	}
 }
 
 // awaitMessage waits until the log has exactly one message, in a state.
