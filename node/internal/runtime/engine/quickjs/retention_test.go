@@ -3,8 +3,11 @@ package quickjs_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
+	"runtime"
 	"strings"
 	"testing"
+	"weak"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
@@ -37,4 +40,23 @@ export const loop = service({ name: "loop", handle(ctx, input: any) {
 	for range 40 {
 		n.want("echo", big, big)
 	}
+}
+
+// An idle VM must not retain its last call, which refers to the input, the result and the request.
+func TestIdleVMRetainsNoCall(t *testing.T) {
+	n := newNode(t, quickjs.Config{}, nil)
+	n.deploy(source(`import { service } from "@signalbox/sdk";
+export const echo = service({ name: "echo", handle: (_, input) => input });`))
+	call := &service.Call{CID: "cid-1234", Service: "echo", Channel: "test", Input: []byte(`{"price":12.50,"name":"hex bolt"}`)}
+	input := weak.Make(&call.Input[0])
+	if _, err := n.invoker.Invoke(t.Context(), call); err != nil {
+		t.Fatal(err)
+	}
+	testkit.Succeeds(t, func() error {
+		runtime.GC()
+		if input.Value() != nil {
+			return errors.New("the input is still reachable")
+		}
+		return nil
+	})
 }

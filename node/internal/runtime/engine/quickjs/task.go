@@ -61,8 +61,12 @@ func (t *task) run(m *machine) (string, error) {
 	answer, err := m.perform(t.name, t.call.CID, t.call.Channel, input)
 	t.digits, m.digits = m.digits, digits{}
 	t.result, m.result = m.result, nil
+	m.settle = noCall // t.host would retain the call's input, result and request while the VM is idle
 	return answer, err
 }
+
+// noCall is the host of an idle VM.
+func noCall(string, []byte) ([]byte, error) { return nil, errGone }
 
 // host runs a host operation for the script.
 func (t *task) host(op string, args []byte) ([]byte, error) {
