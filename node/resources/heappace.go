@@ -7,9 +7,12 @@ import (
 	"runtime/metrics"
 )
 
-// heapRoom is how far the Go heap may grow beyond what is live before it is
-// collected, unless more than that is live.
-const heapRoom = 128 << 20
+// Between collections, the Go heap may grow by the size of the live data, within these
+// bounds, or by half of it if that is more.
+const (
+	minHeapGrowth = 64 << 20
+	maxHeapGrowth = 128 << 20
+)
 
 // HeapPace makes the collector's percentage fit the heap: a high one, which saves a
 // small node processor time, would let that of 50,000 definitions grow to a
@@ -40,7 +43,9 @@ func (p HeapPace) Run(ctx context.Context) error {
 			return nil
 		case <-collected:
 		}
-		if next := pacePercent(gauge("/gc/heap/live:bytes"), usual); next != now {
+		// The runtime applies the percentage to stacks and global variables too.
+		live := gauge("/gc/heap/live:bytes") + gauge("/gc/scan/stack:bytes") + gauge("/gc/scan/globals:bytes")
+		if next := pacePercent(live, usual); next != now {
 			now = next
 			debug.SetGCPercent(next)
 		}
@@ -49,7 +54,8 @@ func (p HeapPace) Run(ctx context.Context) error {
 
 // pacePercent returns the percentage for a live heap, at most usual.
 func pacePercent(live uint64, usual int) int {
-	return int(min(uint64(usual), max(50, heapRoom*100/max(live, 1)))) //nolint:gosec // at most usual
+	growth := min(max(live, minHeapGrowth), maxHeapGrowth)
+	return int(min(uint64(usual), max(50, growth*100/max(live, 1)))) //nolint:gosec // at most usual
 }
 
 func gauge(name string) uint64 {

@@ -6,7 +6,6 @@ import (
 	"math"
 	"os"
 	"runtime/debug"
-	"runtime/metrics"
 	"strconv"
 	"time"
 
@@ -85,11 +84,7 @@ func (m Memory) State() int64 { return m.Total / 16 }
 // FreeStart gives the memory that a start used back to the system.
 func FreeStart() { debug.FreeOSMemory() }
 
-const (
-	lookAtMemory = 500 * time.Millisecond
-	quietFor     = 10       // looks without a request, after which memory is given back
-	worthFreeing = 64 << 20 // bytes
-)
+const lookAtMemory = 500 * time.Millisecond
 
 // HeapTuner lets the Go heap have what the rest of the process leaves, and gives memory
 // back when a rush is over.
@@ -104,24 +99,21 @@ func (t HeapTuner) Run(ctx context.Context) error {
 	tick := time.NewTicker(lookAtMemory)
 	defer tick.Stop()
 	m, now := t.Memory, int64(0)
-	for quiet, rest := 0, heldByGo(); ; {
+	policy := newReleasePolicy(m.Total, readUsage())
+	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-tick.C:
 		}
-		held := heldByGo()
-		if next := m.heapBeside(residentMemory() - held); t.OwnLimit && m.Total > 0 && abs(next-now) > m.Total/50 {
+		used := readUsage()
+		if next := m.heapBeside(residentMemory() - used.held); t.OwnLimit && m.Total > 0 && abs(next-now) > m.Total/50 {
 			now = next
 			debug.SetMemoryLimit(next)
 		}
-		quiet++
-		if t.Busy() {
-			quiet = 0
-		}
-		if quiet >= quietFor && held > rest+worthFreeing {
-			debug.FreeOSMemory()
-			quiet, rest = 0, heldByGo()
+		if policy.due(used, t.Busy()) {
+			releaseMemory()
+			policy.released(readUsage())
 		}
 	}
 }
@@ -132,13 +124,6 @@ func (m Memory) heapBeside(others int64) int64 {
 }
 
 func abs(n int64) int64 { return max(n, -n) }
-
-// heldByGo is how much memory the Go runtime has from the system.
-func heldByGo() int64 {
-	s := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
-	metrics.Read(s)
-	return int64(s[0].Value.Uint64() - s[1].Value.Uint64()) //nolint:gosec // far below
-}
 
 // residentMemory is how much memory of its own the process has in use, without files; 0
 // where the system does not tell.
