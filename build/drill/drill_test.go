@@ -3,9 +3,11 @@
 package drill_test
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -105,6 +107,9 @@ func (c *cluster) logMemory(n *node, every time.Duration) (stop func()) {
 			}
 			c.logf("RSS of %s after %s: %d MiB, of which %d MiB anonymous", n.Name, time.Since(began).Round(time.Second),
 				mebibytes(string(status), "VmRSS:"), mebibytes(string(status), "RssAnon:"))
+			if *profileDir != "" {
+				c.saveProfiles(n, fmt.Sprintf("%05.0f", time.Since(began).Seconds()))
+			}
 			select {
 			case <-done:
 				return
@@ -115,6 +120,25 @@ func (c *cluster) logMemory(n *node, every time.Duration) (stop func()) {
 	return func() {
 		close(done)
 		sampler.Wait()
+	}
+}
+
+// saveProfiles writes a node's metrics and its heap and goroutine profiles to -profiles. It
+// skips those that a fault makes unavailable.
+func (c *cluster) saveProfiles(n *node, suffix string) {
+	ctx, cancel := context.WithTimeout(c.t.Context(), 5*time.Second)
+	defer cancel()
+	for name, fetch := range map[string]func() ([]byte, error){
+		"metrics":   func() ([]byte, error) { return n.admin.Metrics(ctx) },
+		"heap":      func() ([]byte, error) { return n.admin.Profile(ctx, n.Name, "heap", 0) },
+		"goroutine": func() ([]byte, error) { return n.admin.Profile(ctx, n.Name, "goroutine", 0) },
+	} {
+		data, err := fetch()
+		if err != nil {
+			c.logf("  skipped the %s of %s: %v", name, n.Name, err)
+		} else if err := os.WriteFile(filepath.Join(*profileDir, name+"-"+suffix), data, 0o600); err != nil {
+			c.t.Errorf("save the %s of %s: %v", name, n.Name, err)
+		}
 	}
 }
 

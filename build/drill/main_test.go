@@ -20,6 +20,7 @@ var (
 
 	chaosRounds  = flag.Int("rounds", 100, "number of faults that TestDrill injects in the chaos tier")
 	soakDuration = flag.Duration("soak", 0, "duration of TestSoak; 0 skips it")
+	profileDir   = flag.String("profiles", "", "existing directory for the metrics and profiles that TestSoak collects; an absolute path without spaces")
 )
 
 // flagsVariable passes the flags above to the test process in the network namespace.
@@ -28,7 +29,7 @@ const flagsVariable = "SIGNALBOX_TEST_DRILL_FLAGS"
 func TestMain(m *testing.M) {
 	os.Args = append(os.Args, strings.Fields(os.Getenv(flagsVariable))...)
 	flag.Parse()
-	os.Setenv(flagsVariable, fmt.Sprintf("-rounds=%d -soak=%s", *chaosRounds, *soakDuration))
+	os.Setenv(flagsVariable, fmt.Sprintf("-rounds=%d -soak=%s -profiles=%s", *chaosRounds, *soakDuration, *profileDir))
 	os.Setenv("SIGNALBOX_SUPERVISED", "1") // the tests restart a node that exits for a rolling restart
 	code := m.Run()
 	builder.Remove()
