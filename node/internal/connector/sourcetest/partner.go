@@ -98,6 +98,8 @@ func login(s *scenario) {
 		s.t.Skip("the suite's broker has no login; the connector's own tests cover it")
 	case "mqtt": // the suite's broker accepts everyone
 		reject = func(on bool) { p.respondWith(on, connack(changed, "\x05", "\x87")) }
+	case "websocket": // it has no username
+		reject = func(on bool) { p.respondWith(on, "HTTP/1.1 401 Unauthorized\r\nContent-Length: 0\r\n\r\n") }
 	}
 	s.open(Spec{"attempts": 1})
 	if reject != nil {
