@@ -178,7 +178,9 @@ func (l *Log) refreshFailures(ctx context.Context) (partial bool, err error) {
 	case <-ctx.Done():
 		return false, ctx.Err()
 	}
-	l.awaitFlush(ctx)
+	if l.flushIsDue() { // health checks call this constantly, and need no deferred record
+		l.awaitFlush(ctx)
+	}
 	until := time.Now().Add(maxRefreshTime)
 	l.failures.refreshing.Lock()
 	defer l.failures.refreshing.Unlock()

@@ -139,21 +139,24 @@ func (l *Log) eachAttempt(ctx context.Context, q historyQuery, visit func(r *rec
 		}
 	}
 	const related = "m.kind < 8 AND m.id IN (SELECT value FROM json_each(?1) UNION SELECT id FROM message WHERE cid IN (SELECT value FROM json_each(?2))"
-	m, values := l.newMatcher(q.Filter), []any{jsonList(localIDs), jsonList(q.CIDs)}
+	m, values := l.newMatcher(q.Filter), []any{jsonList(localIDs), jsonList(q.CIDs), jsonList(q.Identities)}
 	onNode := q.Filter.Node == "" || q.Filter.Node == l.cfg.Node || q.Filter.Node == l.cfg.ID
 	scans := l.store.scans(listQuery{From: 1, To: math.MaxInt64})
 	defer closeAll(scans)
 	for _, s := range scans {
 		err := s.connect(ctx)
-		var indexed int64
-		if err == nil {
-			indexed, err = queryInt(s.conn, "SELECT count(*) FROM sqlite_schema WHERE name = 'attempt'")
+		where, bound := related, values[:2]
+		for _, table := range []string{"attempt", "unindexed_attempt"} {
+			var exists bool
+			if err == nil {
+				exists, err = hasObject(s.conn, table)
+			}
+			if exists {
+				where, bound = where+" UNION SELECT id FROM "+table+" WHERE identity IN (SELECT value FROM json_each(?3))", values
+			}
 		}
-		if err == nil && indexed == 0 {
-			err = s.query(m.selectSQL(related+")", false), values)
-		} else if err == nil {
-			where := related + " UNION SELECT id FROM attempt WHERE identity IN (SELECT value FROM json_each(?3)))"
-			err = s.query(m.selectSQL(where, false), append(values[:2:2], jsonList(q.Identities)))
+		if err == nil {
+			err = s.query(m.selectSQL(where+")", false), bound)
 		}
 		if err != nil && !isRemoved(s.path) {
 			return err

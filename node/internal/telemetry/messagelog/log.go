@@ -52,6 +52,13 @@ const (
 	trimInterval   = 10 * time.Minute // how often expired messages are deleted, even if no new ones arrive
 )
 
+// Each write costs several pages of flash memory, so deferrable records wait until deferInterval has passed
+// since the last write, or until maxDeferredBytes are queued.
+const (
+	deferInterval    = 30 * time.Second
+	maxDeferredBytes = 256 << 10
+)
+
 // Log is a node's message log. It is safe for concurrent use.
 type Log struct {
 	cfg   Config
@@ -59,9 +66,11 @@ type Log struct {
 	rules atomic.Pointer[rules]
 	store *store
 
-	mu          sync.Mutex // guards queue and queuedBytes
+	mu          sync.Mutex // guards the following four fields
 	queue       []*record
 	queuedBytes int64
+	urgent      bool      // the queue has a record that is not deferrable
+	flushedAt   time.Time // when records were last taken from the queue, by the host's clock
 
 	keySecret atomic.Pointer[keySecret] // nil until a message has business keys
 	decisions decisions
@@ -126,7 +135,9 @@ func (l *Log) Run(ctx context.Context) error {
 		case <-l.filling:
 			l.flush()
 		case <-tick.C:
-			l.flush()
+			if l.reencryptKeySecret(); l.flushIsDue() {
+				l.flush()
+			}
 			if r := l.rules.Load(); r != nil && l.cfg.Now().Sub(trimmed) > trimInterval {
 				trimmed = l.cfg.Now()
 				l.store.trim(r.retention, 0)
@@ -135,12 +146,22 @@ func (l *Log) Run(ctx context.Context) error {
 	}
 }
 
+// flushIsDue reports whether the queued messages must be written without waiting for more.
+func (l *Log) flushIsDue() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.urgent || l.queuedBytes > maxDeferredBytes || l.cfg.HostNow().Sub(l.flushedAt).Abs() >= deferInterval
+}
+
 // flush writes the queued messages. After an error, the unwritten ones are requeued.
 func (l *Log) flush() {
 	l.reencryptKeySecret()
 	l.mu.Lock()
 	all := l.queue
-	l.queue, l.queuedBytes = nil, 0
+	if len(all) > 0 {
+		l.flushedAt = l.cfg.HostNow()
+	}
+	l.queue, l.queuedBytes, l.urgent = nil, 0, false
 	l.mu.Unlock()
 	for len(all) > 0 {
 		n, bytes := 0, int64(0)
@@ -163,7 +184,7 @@ func (l *Log) flush() {
 func (l *Log) requeue(records []*record) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.queue = append(records, l.queue...)
+	l.queue, l.urgent = append(records, l.queue...), true
 	for _, r := range records {
 		l.queuedBytes += r.size()
 	}

@@ -25,7 +25,16 @@ PRAGMA user_version = 1;`
 	// attemptIndex creates the table that maps a message to its attempts. It is optional in format 1:
 	// earlier releases neither create nor read it.
 	attemptIndex = `CREATE TABLE IF NOT EXISTS attempt(identity TEXT NOT NULL, id INTEGER NOT NULL, PRIMARY KEY(identity, id)) STRICT, WITHOUT ROWID;`
+
+	// unindexedAttempts holds the rows of attempt in the order of arrival, until [writer.index] moves them. It
+	// is optional too.
+	unindexedAttempts = `CREATE TABLE IF NOT EXISTS unindexed_attempt(identity TEXT NOT NULL, id INTEGER PRIMARY KEY) STRICT;`
+	insertAttempt     = "INSERT OR IGNORE INTO attempt VALUES(?, ?)"
 )
+
+// maxUnindexedBytes is the size up to which the active segment of routine messages has no indexes of correlation
+// IDs and attempts, so that lookups scan it. Their keys are random, so each message would rewrite a page of each.
+const maxUnindexedBytes = 16 << 20
 
 // pageSize is SQLite's default.
 const pageSize = 4096
@@ -87,6 +96,8 @@ func openReadOnly(path string) (*sqlite3.Conn, error) {
 type writer struct {
 	conn                                                 *sqlite3.Conn
 	message, summary, content, resent, attempt, keyIndex *sqlite3.Stmt
+
+	unindexed bool // see [maxUnindexedBytes]
 }
 
 // openWriter opens or creates a segment of a tier that is expected to grow to size bytes.
@@ -126,8 +137,15 @@ func (w *writer) prepare(tier string, size int64) error {
 	case version != formatVersion:
 		return fmt.Errorf("its format is %d, but this release supports %d: %w", version, formatVersion, sqlite3.NOTADB)
 	}
-	indexes := attemptIndex + keyIndexSchema
-	if tier != tierTracked {
+	hasCIDIndex, err := hasObject(w.conn, "message_cid")
+	if err != nil {
+		return err
+	}
+	indexes, attempt := attemptIndex+keyIndexSchema, insertAttempt
+	switch w.unindexed = tier == tierRoutine && !hasCIDIndex; {
+	case w.unindexed:
+		indexes, attempt = indexes+unindexedAttempts, "INSERT OR IGNORE INTO unindexed_attempt VALUES(?, ?)"
+	case tier != tierTracked:
 		indexes += cidIndex
 	}
 	if err := w.conn.Exec(indexes); err != nil {
@@ -137,7 +155,7 @@ func (w *writer) prepare(tier string, size int64) error {
 		&w.message:  "INSERT OR IGNORE INTO message VALUES(?, ?, ?, ?, ?, ?)",
 		&w.summary:  "INSERT OR IGNORE INTO summary VALUES(?, ?)",
 		&w.content:  "INSERT OR IGNORE INTO content VALUES(?, ?, ?)",
-		&w.attempt:  "INSERT OR IGNORE INTO attempt VALUES(?, ?)",
+		&w.attempt:  attempt,
 		&w.keyIndex: "INSERT OR IGNORE INTO key_index VALUES(?, ?, ?)",
 		&w.resent:   "INSERT OR REPLACE INTO resent VALUES(?, ?, ?)",
 	} {
@@ -146,6 +164,30 @@ func (w *writer) prepare(tier string, size int64) error {
 		}
 	}
 	return nil
+}
+
+// index builds the indexes that an unindexed segment lacks. Later writes maintain them.
+func (w *writer) index() error {
+	if !w.unindexed {
+		return nil
+	}
+	insert, _, err := w.conn.Prepare(insertAttempt)
+	if err != nil {
+		return err
+	}
+	err = w.inTransaction(func() error {
+		return w.conn.Exec(cidIndex + "INSERT OR IGNORE INTO attempt SELECT identity, id FROM unindexed_attempt ORDER BY identity; DELETE FROM unindexed_attempt")
+	})
+	if err == nil {
+		w.attempt, insert, w.unindexed = insert, w.attempt, false
+	}
+	return errors.Join(err, insert.Close())
+}
+
+// hasObject reports whether a segment has a table or index. name must be a constant.
+func hasObject(c *sqlite3.Conn, name string) (bool, error) {
+	n, err := queryInt(c, "SELECT count(*) FROM sqlite_schema WHERE name = '"+name+"'")
+	return n > 0, err
 }
 
 // queryInt returns the integer result of a query, or 0 if it has no rows.
@@ -231,7 +273,7 @@ func (w *writer) close() error {
 // finish adds the indexes that would have slowed down writes, merges the WAL into the database
 // and closes it.
 func (w *writer) finish() error {
-	return errors.Join(w.conn.Exec(cidIndex+`
+	return errors.Join(w.index(), w.conn.Exec(cidIndex+`
 CREATE INDEX IF NOT EXISTS message_service ON message(service);
 CREATE INDEX IF NOT EXISTS message_channel ON message(channel);
 PRAGMA journal_mode = delete`), w.close())

@@ -170,6 +170,11 @@ func (s *store) write(tier string, records []*encryptedRecord, limits retention)
 		reserve += 3 * (r.size() + int64(len(r.encryptedInput)+len(r.encryptedOutput))) // the WAL holds a copy
 	}
 	s.trim(limits, reserve)
+	if f.size > maxUnindexedBytes {
+		if err := f.writer.index(); err != nil { // lookups still work, and the next write tries again
+			s.log.Debug("cannot index message file", "file", f.path, "error", err)
+		}
+	}
 	if err := f.writer.add(records); err != nil {
 		if isCorrupt(err) {
 			s.drop(f, func() { s.quarantine(f, err) })
@@ -232,7 +237,7 @@ func (s *store) activeSegment(tier string, limits retention) (*segment, error) {
 
 // finish ends writing to a segment; see [writer.finish]. It only logs a failure.
 func (s *store) finish(f *segment) {
-	if f.writer == nil && f.tier == tierTracked { // it filled up before a restart, and needs its indexes
+	if f.writer == nil && f.tier != tierImportant { // it filled up before a restart, and needs its indexes
 		f.writer, _ = openWriter(f.path, f.tier, f.size)
 	}
 	if f.writer == nil {

@@ -37,7 +37,8 @@ func (l *Log) Take(e *trace.Exchange) {
 	rec.redact, rec.correction = rule.redact, e.Correction
 	rec.redactTargets(e.Input)
 	rec.captureContent(e, rule)
-	l.enqueue(rec)
+	deferrable := outcome == outcomeDone && !important && len(keys)+droppedKeys == 0 && rule.keep == keepSome
+	l.enqueue(rec, deferrable)
 }
 
 // captureContent copies the input, output and call context that the rule selects from e.
@@ -61,8 +62,9 @@ func (r *record) captureContent(e *trace.Exchange, rule *rule) {
 	}
 }
 
-// enqueue queues a record for the writer, or counts it as lost if the queue is full.
-func (l *Log) enqueue(rec *record) {
+// enqueue queues a record for the writer, or counts it as lost if the queue is full. A deferrable
+// record may wait for [deferInterval].
+func (l *Log) enqueue(rec *record, deferrable bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.queuedBytes > maxQueuedBytes {
@@ -70,7 +72,7 @@ func (l *Log) enqueue(rec *record) {
 		return
 	}
 	l.queuedBytes += rec.size()
-	l.queue = append(l.queue, rec)
+	l.queue, l.urgent = append(l.queue, rec), l.urgent || !deferrable
 	if l.queuedBytes > 2*maxBatchBytes && l.disk.healthy() {
 		select {
 		case l.filling <- struct{}{}:
