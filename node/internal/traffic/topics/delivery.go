@@ -17,6 +17,18 @@ import (
 // transaction.
 const ackBatchDelay = 25 * time.Millisecond
 
+// A steady trickle of messages would still cost one synced write per acknowledgement. Once a term has had
+// deferredAcks messages, the acknowledgements of small, successful ones therefore wait until that many are
+// queued, or until none has been added for ackQuietTime.
+const (
+	deferredAcks     = 10
+	ackQuietTime     = 2 * time.Second
+	maxDeferredBytes = 64 << 10 // size of a message
+	// minDeferringCapacity is how many such messages a queue must hold, so that the deferred ones use at most
+	// 1% of its capacity.
+	minDeferringCapacity = 100 * deferredAcks
+)
+
 // newDelivery converts a stored message into a delivery for the consumer. The delivery of a damaged or
 // oversized message carries an error.
 func (t *leaseTerm) newDelivery(m odb.Queued) *connector.Delivery {
@@ -29,7 +41,7 @@ func (t *leaseTerm) newDelivery(m odb.Queued) *connector.Delivery {
 			if attempts > 0 {
 				t.mu.Lock()
 				defer t.mu.Unlock()
-				t.queueAck(seq, attempts)
+				t.queueAck(seq, attempts, false)
 			}
 		},
 		Settle: func(_ context.Context, v connector.Verdict, _ []byte) error {
@@ -71,19 +83,34 @@ func (t *leaseTerm) settle(seq, size int64, v connector.Verdict) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if v != connector.Returned {
-		t.queueAck(seq, 0)
+		t.settlements++
+		t.queueAck(seq, 0, v == connector.Done && t.mayDeferAck(size))
 	}
 	t.inFlight--
 	t.bytes -= size
 	signal(t.settled)
 }
 
+// mayDeferAck reports whether the acknowledgement of a successful message may wait for later ones. The caller
+// holds t.mu.
+func (t *leaseTerm) mayDeferAck(size int64) bool {
+	limits := t.channel.S.Topic
+	isSmallQueue := limits.MaxMessages > 0 && limits.MaxMessages < minDeferringCapacity ||
+		limits.MaxBytes > 0 && int64(limits.MaxBytes) < size*minDeferringCapacity
+	return t.settlements > deferredAcks && size <= maxDeferredBytes && !isSmallQueue
+}
+
 // queueAck queues an ODB write for the message with sequence number seq. If attempts is 0, the write
 // acknowledges the message; otherwise it stores attempts as the number of failed attempts. The caller holds
 // t.mu.
-func (t *leaseTerm) queueAck(seq int64, attempts int) {
-	if !t.lost {
-		t.acks = append(t.acks, odb.Settlement{Queue: t.channel.ID, Seq: seq, Attempts: attempts})
+func (t *leaseTerm) queueAck(seq int64, attempts int, deferrable bool) {
+	if t.lost {
+		return
+	}
+	t.acks = append(t.acks, odb.Settlement{Queue: t.channel.ID, Seq: seq, Attempts: attempts})
+	if deferrable && len(t.acks) < deferredAcks {
+		t.quiet.Reset(ackQuietTime)
+	} else {
 		signal(t.ackQueued)
 	}
 }
@@ -95,6 +122,7 @@ func (t *leaseTerm) acknowledge(ctx context.Context) {
 		select {
 		case <-t.ackQueued:
 			backoff.Sleep(ctx, ackBatchDelay)
+		case <-t.quiet.C:
 		case <-ctx.Done():
 		}
 		last := ctx.Err() != nil

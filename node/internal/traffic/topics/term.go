@@ -37,7 +37,8 @@ type leaseTerm struct {
 	revoked   context.Context // ends when no further attempt may start
 	revoke    context.CancelFunc
 	settled   chan struct{} // a delivery was settled, or acknowledgements were written
-	ackQueued chan struct{} // acks has grown
+	ackQueued chan struct{} // acks must be written
+	quiet     *time.Timer   // fires when deferred acknowledgements have waited long enough
 
 	mu       sync.Mutex
 	lastSeq  int64     // the last sequence number that was read
@@ -47,10 +48,13 @@ type leaseTerm struct {
 	bytes    int64 // of ready and inFlight
 	acks     []odb.Settlement
 	lost     bool // the queue may belong to another node or database, so nothing may be written
+
+	settlements int // how many messages the term has finished
 }
 
 func newLeaseTerm(s *source, held *lease.Held) *leaseTerm {
 	t := &leaseTerm{source: s, held: held, settled: make(chan struct{}, 1), ackQueued: make(chan struct{}, 1)}
+	t.quiet = time.NewTimer(ackQuietTime)
 	t.revoked, t.revoke = context.WithCancel(context.Background())
 	return t
 }
