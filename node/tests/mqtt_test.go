@@ -81,19 +81,24 @@ func connectMQTT(t *testing.T, broker *testservers.Server) paho.Client {
 	return c
 }
 
-// startSensors publishes 20 readings per second. The first is retained, so that it arrives even
-// if it precedes the subscription. sent counts the confirmed ones.
+// publishReading publishes reading number n, counted from 0 across all sensors. The first is
+// retained, so that it arrives even if it precedes the subscription.
+func publishReading(t *testing.T, c paho.Client, n int) {
+	t.Helper()
+	at := time.Date(2027, 1, 4, 8, 0, n, 0, time.UTC).Format(time.RFC3339)
+	token := c.Publish(fmt.Sprint("field/sensor", n%sensorCount), 1, n == 0, fmt.Sprintf(`{"time":%q,"value":%d}`, at, n/sensorCount+1))
+	if token.Wait(); token.Error() != nil {
+		t.Error(token.Error())
+	}
+}
+
+// startSensors publishes 20 readings per second. sent counts the confirmed ones.
 func startSensors(t *testing.T, broker *testservers.Server, subscribed func()) (sent *atomic.Int64, stop func()) {
 	t.Helper()
 	c := connectMQTT(t, broker)
 	sent = new(atomic.Int64)
 	publish := func() {
-		n := sent.Load()
-		at := time.Date(2027, 1, 4, 8, 0, int(n), 0, time.UTC).Format(time.RFC3339)
-		token := c.Publish(fmt.Sprint("field/sensor", n%sensorCount), 1, n == 0, fmt.Sprintf(`{"time":%q,"value":%d}`, at, n/sensorCount+1))
-		if token.Wait(); token.Error() != nil {
-			t.Error(token.Error())
-		}
+		publishReading(t, c, int(sent.Load()))
 		sent.Add(1)
 	}
 	publish()
@@ -168,6 +173,29 @@ spec: {transport: mqtt, connection: broker, mqtt: {topics: [ask]}, service: plan
 	testkit.Eventually(t, "the reply has the correlation data", func() bool { return reply.String() == "\x00\xff" })
 }
 
+// startReadingsFleet starts nodes that forward readings as the MQTT guide describes.
+func startReadingsFleet(t *testing.T, config nodetest.FleetConfig, brokerPort, apiPort int) *nodetest.Fleet {
+	t.Helper()
+	config.Binary, config.Settings = builder.Binary(t), map[string]string{"log_level": "info"}
+	fleet := nodetest.NewFleet(t, config)
+	first := fleet.Boxes[0].API
+	testkit.Eventually(t, "the ODB tolerates the loss of a node", func() bool {
+		group, err := first.ODBGroup(t.Context())
+		return config.ODB == "" || err == nil && group.Spare > 0
+	})
+	file := func(name string) string { return page(t, "docs/guides/mqtt.md", "cat > "+name+" <<'END'\n", "END\n") }
+	code := client.NewPackage("readings", map[string][]byte{"main.ts": []byte(file("readings.ts"))})
+	if _, err := first.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{code}}); err != nil {
+		t.Fatal(err)
+	}
+	connection, _, _ := strings.Cut(file("sensors.yaml"), "---")
+	yaml := strings.NewReplacer("1883", strconv.Itoa(brokerPort), "8080", strconv.Itoa(apiPort)).Replace(connection + "---\n" + file("readings.yaml"))
+	if _, err := first.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "readings.yaml", Text: yaml}}}); err != nil {
+		t.Fatal(err)
+	}
+	return fleet
+}
+
 // Three nodes with a replicated ODB run the design of the MQTT guide. The API is down, for ten
 // minutes in the chaos tier, and the consuming node is killed meanwhile. The broker has its
 // default queue of 1,000 messages, which the long outage exceeds twelve times.
@@ -184,22 +212,7 @@ func TestReadingsSurviveOutageAndNodeLoss(t *testing.T) {
 	t.Cleanup(server.Close)
 	network := sourcetest.NewProxy(t, server.Listener.Addr().String())
 
-	fleet := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: builder.Binary(t), Nodes: 3, ODB: dsn, Settings: map[string]string{"log_level": "info"}})
-	first := fleet.Boxes[0].API
-	testkit.Eventually(t, "the ODB tolerates the loss of a node", func() bool {
-		group, err := first.ODBGroup(t.Context())
-		return dsn == "" || err == nil && group.Spare > 0
-	})
-	file := func(name string) string { return page(t, "docs/guides/mqtt.md", "cat > "+name+" <<'END'\n", "END\n") }
-	code := client.NewPackage("readings", map[string][]byte{"main.ts": []byte(file("readings.ts"))})
-	if _, err := first.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{code}}); err != nil {
-		t.Fatal(err)
-	}
-	connection, _, _ := strings.Cut(file("sensors.yaml"), "---")
-	yaml := strings.NewReplacer("1883", strconv.Itoa(broker.Port), "8080", strconv.Itoa(network.Port)).Replace(connection + "---\n" + file("readings.yaml"))
-	if _, err := first.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "readings.yaml", Text: yaml}}}); err != nil {
-		t.Fatal(err)
-	}
+	fleet := startReadingsFleet(t, nodetest.FleetConfig{Nodes: 3, ODB: dsn}, broker.Port, network.Port)
 	sent, stop := startSensors(t, broker, func() { api.await(1) })
 	api.await(2 * sensorCount)
 
