@@ -64,7 +64,8 @@ function ByLink({ link, announced, onBack }: ByLinkProps) {
     mutationFn: () => call<Parsed>('clusters/parse', { method: 'POST', body: { link: text.trim() } }),
     onSuccess: (parsed) => {
       setTrusted(false)
-      setWanted({ colour: '#1d6870', ...parsed.cluster })
+      // Without a fingerprint from the link or the cluster, there is nothing to confirm.
+      setWanted(parsed.cluster.fingerprint ? { colour: '#1d6870', ...parsed.cluster } : undefined)
     },
   })
   const add = useMutation({
@@ -85,15 +86,16 @@ function ByLink({ link, announced, onBack }: ByLinkProps) {
           label={t('add.link')} placeholder="signalbox://connect?ca=sha256:…&url=https://…" minRows={2} autoFocus value={text} required spellCheck={false} styles={{ input: { fontFamily: 'var(--sb-mono)' } }}
           onChange={(event) => { setText(event.currentTarget.value); parse.reset(); setWanted(undefined) }}
         />}
-        {!wanted && (
+        {(!wanted || parsed?.shown?.reachable === false) && (
           <div className="row" style={{ marginTop: 'var(--sb-3)' }}>
             <Button type="submit" loading={parse.isPending} disabled={text.trim() === ''} autoFocus={announced}>{t('add.look')}</Button>
-            {onBack && <Button variant="default" onClick={onBack}>{t('found.back')}</Button>}
+            {onBack && !wanted && <Button variant="default" onClick={onBack}>{t('found.back')}</Button>}
           </div>
         )}
       </form>
       {parse.isError && <div style={{ marginTop: 'var(--sb-3)' }}><Failed error={parse.error} /></div>}
       {parsed?.exists && <div className="box warn" style={{ marginTop: 'var(--sb-3)' }}>{t('add.exists')} <a href={href(['c', parsed.exists])}>{t('form.open')}</a></div>}
+      {!wanted && parsed && <div style={{ marginTop: 'var(--sb-4)' }}><Certainty shown={parsed.shown} fingerprint="" announced={announced} /></div>}
       {wanted && parsed && (
         <form style={{ display: 'grid', gap: 'var(--sb-3)', marginTop: 'var(--sb-4)' }} onSubmit={(event) => { event.preventDefault(); add.mutate(wanted) }}>
           <Certainty shown={parsed.shown} fingerprint={wanted.fingerprint} announced={announced} />
@@ -119,7 +121,7 @@ function Certainty({ shown, fingerprint, announced }: { shown: Shown | undefined
       <strong>{title}</strong>
       {shown?.why && <p>{shown.why}</p>}
       <dl className="facts" style={{ margin: 'var(--sb-2) 0 0' }}>
-        <dt>{t('add.fingerprint')}</dt><dd className="mono">{fingerprint}</dd>
+        {fingerprint && <><dt>{t('add.fingerprint')}</dt><dd className="mono">{fingerprint}</dd></>}
         {shown?.fingerprint && shown.fingerprint !== fingerprint && <><dt>{t('add.shown')}</dt><dd className="mono">{shown.fingerprint}</dd></>}
       </dl>
     </div>
