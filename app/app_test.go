@@ -253,25 +253,31 @@ func blackHole(t *testing.T) string {
 	return "https://" + l.Addr().String()
 }
 
+// addMockCluster adds a cluster whose requests go to handle.
+func addMockCluster(t *testing.T, r *rig, handle http.HandlerFunc) api.Cluster {
+	t.Helper()
+	ca := testkit.Issue(t, nil, testkit.Wanted{Subject: "Mock", CA: true})
+	leaf := testkit.Issue(t, ca, testkit.Wanted{Hosts: []string{"127.0.0.1"}})
+	srv := httptest.NewUnstartedServer(handle)
+	srv.TLS = &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{leaf.Leaf.Raw, ca.Leaf.Raw}, PrivateKey: leaf.Key}}}
+	srv.StartTLS()
+	t.Cleanup(srv.Close)
+	return ok[api.Cluster](r, r.do("POST", "/api/clusters", app.SaveCluster{
+		Name: "stalled", URLs: []string{srv.URL}, Fingerprint: fmt.Sprintf("sha256:%x", sha256.Sum256(ca.Leaf.Raw)),
+	}))
+}
+
 // stallRequest adds a cluster that accepts requests but never responds, and leaves one
 // request pending there. Unlike a black hole, it does not run into the handshake timeout.
 func stallRequest(t *testing.T, r *rig) (pending func() bool) {
 	t.Helper()
 	var arrived, ended atomic.Bool
-	ca := testkit.Issue(t, nil, testkit.Wanted{Subject: "Stalled", CA: true})
-	leaf := testkit.Issue(t, ca, testkit.Wanted{Hosts: []string{"127.0.0.1"}})
-	srv := httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, req *http.Request) {
+	c := addMockCluster(t, r, func(_ http.ResponseWriter, req *http.Request) {
 		if req.URL.Query().Has("stall") {
 			arrived.Store(true)
 		}
 		<-t.Context().Done()
-	}))
-	srv.TLS = &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{leaf.Leaf.Raw, ca.Leaf.Raw}, PrivateKey: leaf.Key}}}
-	srv.StartTLS()
-	t.Cleanup(srv.Close)
-	c := ok[api.Cluster](r, r.do("POST", "/api/clusters", app.SaveCluster{
-		Name: "stalled", URLs: []string{srv.URL}, Fingerprint: fmt.Sprintf("sha256:%x", sha256.Sum256(ca.Leaf.Raw)),
-	}))
+	})
 	go func() {
 		defer ended.Store(true)
 		r.do("GET", "/api/clusters/"+c.ID+"/v1/health?stall=1", nil)

@@ -57,6 +57,8 @@ type shell struct {
 	saves *shellSaves
 	// binaries maps the ID of each binary that the user has chosen to its path.
 	binaries sync.Map
+	// uploads maps a cluster's ID to the *os.File that is being uploaded to it.
+	uploads sync.Map
 
 	mu    sync.Mutex
 	inbox []ShellEvent
@@ -82,6 +84,7 @@ func (s *shell) routes(r chi.Router) {
 		{post, "/api/shell/download", s.download},
 		{post, "/api/shell/choose-binaries", s.chooseBinaries},
 		{post, "/api/shell/upload-binaries", s.uploadBinaries},
+		{post, "/api/shell/upload-progress", s.uploadProgress},
 		{get, "/api/shell/settings", s.getSettings},
 		{put, "/api/shell/settings", s.putSettings},
 		{put, "/api/shell/page", s.putPage},

@@ -29,6 +29,12 @@ type UploadBinaries struct {
 	File    string `json:"file,omitempty" jsonschema:"ID of a binary from choose-binaries; without it, a dialog asks for the files"`
 }
 
+// UploadProgress is how much of a binary has been sent. Both numbers are 0 while no upload is running.
+type UploadProgress struct {
+	Sent int64 `json:"sent"`
+	Size int64 `json:"size"`
+}
+
 // pickBinaries asks the user for binaries. Choosing a signature selects its binary.
 func (s *shell) pickBinaries(ctx context.Context, title string) ([]string, error) {
 	paths, err := s.PickFiles(ctx, PickFiles{Title: printable(title, maxName), Multiple: true})
@@ -111,6 +117,8 @@ func (s *shell) uploadBinary(ctx context.Context, cluster, path string) (binary 
 		return binary, unreadable(path, "")
 	}
 	defer file.Close() //nolint:errcheck // only read
+	s.uploads.Store(cluster, file)
+	defer s.uploads.CompareAndDelete(cluster, file)
 	route := "/api/clusters/" + url.PathEscape(cluster) + "/v1/upgrade/cluster/binaries"
 	req, err := Request{Method: http.MethodPost, Path: route}.make(ctx)
 	if err != nil {
@@ -127,6 +135,23 @@ func (s *shell) uploadBinary(ctx context.Context, cluster, path string) (binary 
 		return binary, out.refusal()
 	}
 	return binary, json.Unmarshal(out.problem.Bytes(), &binary)
+}
+
+// uploadProgress reports the position in the file that is being uploaded to a cluster.
+func (s *shell) uploadProgress(r *http.Request) (any, error) {
+	in, err := problem.Decode[UploadBinaries](r)
+	if err != nil {
+		return nil, err
+	}
+	var progress UploadProgress
+	stored, _ := s.uploads.Load(in.Cluster)
+	if file, running := stored.(*os.File); running {
+		sent, seekErr := file.Seek(0, io.SeekCurrent)
+		if info, err := file.Stat(); err == nil && seekErr == nil { // otherwise the upload has just ended
+			progress = UploadProgress{sent, info.Size()}
+		}
+	}
+	return progress, nil
 }
 
 func readSignature(binary string) ([]byte, error) {

@@ -1,9 +1,12 @@
 package app_test
 
 import (
+	"context"
 	"net/http"
+	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"signalbox.internal/app"
@@ -41,4 +44,41 @@ func TestUploadBinaries(t *testing.T) {
 	r.refused(r.do("POST", "/api/shell/upload-binaries", ask), http.StatusConflict, "conflict")
 	ask.File = filepath.Join(dir, "signalbox")
 	r.refused(r.do("POST", "/api/shell/upload-binaries", ask), http.StatusNotFound, "not_found")
+}
+
+func TestUploadProgress(t *testing.T) {
+	t.Parallel()
+	const size = 200 << 20 // more than the sockets buffer
+	dir, p := t.TempDir(), &person{}
+	p.picks = []string{filepath.Join(dir, "signalbox")}
+	write(t, dir, "signalbox", "signalbox.minisig")
+	if err := os.Truncate(p.picks[0], size); err != nil {
+		t.Fatal(err)
+	}
+	r := startIn(t, "", p)
+	stalled, reject := context.WithCancel(t.Context())
+	c := addMockCluster(t, r, func(w http.ResponseWriter, req *http.Request) {
+		if !strings.HasSuffix(req.URL.Path, "/binaries") {
+			w.Header().Set("Content-Type", "application/json")
+			_, _ = w.Write([]byte(`{"role":"admin"}`))
+			return
+		}
+		<-stalled.Done()
+		w.WriteHeader(http.StatusConflict)
+	})
+	ok[api.Cluster](r, r.do("POST", "/api/clusters/"+c.ID+"/sign-in", api.SignIn{Token: "sbt_mock"}))
+	ask := app.UploadBinaries{Cluster: c.ID}
+	progress := func() app.UploadProgress {
+		return ok[app.UploadProgress](r, r.do("POST", "/api/shell/upload-progress", ask))
+	}
+	var upload sync.WaitGroup
+	upload.Go(func() { r.do("POST", "/api/shell/upload-binaries", ask) })
+	testkit.Eventually(t, "a part is sent", func() bool {
+		got := progress()
+		return got.Size == size && got.Sent > 0 && got.Sent < size
+	})
+	reject()
+	if upload.Wait(); progress() != (app.UploadProgress{}) {
+		t.Errorf("after the upload, the progress is %+v", progress())
+	}
 }

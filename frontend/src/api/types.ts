@@ -4175,6 +4175,12 @@ export interface UploadBinaries {
   file?: string;
 }
 
+/** UploadProgress is how much of a binary has been sent. Both numbers are 0 while no upload is running. */
+export interface UploadProgress {
+  sent: number;
+  size: number;
+}
+
 /** SaveCluster is a saved cluster as the user describes it. */
 export interface SaveCluster {
   /** unique in the list; entered to confirm destructive actions on a protected cluster */

@@ -28,8 +28,9 @@ export async function uploadBinaries(cluster: string, progress: (text: string) =
   const uploaded: UpgradeBinary[] = []
   const chosen = await chooseBinaries()
   for (const binary of chosen) {
-    progress(t('upgrade.uploadingOne', { name: binary.name, at: uploaded.length + 1, of: chosen.length }))
-    uploaded.push(await binary.upload(cluster))
+    const text = t('upgrade.uploadingOne', { name: binary.name, at: uploaded.length + 1, of: chosen.length })
+    progress(text)
+    uploaded.push(await binary.upload(cluster, (percent) => progress(`${text} ${percent}\u00a0%`)))
   }
   return uploaded
 }

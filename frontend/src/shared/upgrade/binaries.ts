@@ -2,12 +2,13 @@
 import { type OpenedFile, openFiles, shellInfo } from '../../api/files'
 import { call } from '../../api/http'
 import { adminPath } from '../../api/queries'
-import type { List, Picked, PickedFile, UpgradeBinary, UploadBinaries } from '../../api/types'
+import type { List, Picked, PickedFile, UpgradeBinary, UploadBinaries, UploadProgress } from '../../api/types'
 import { t } from '../../text'
 
 export interface ChosenBinary {
   name: string
-  upload: (cluster: string) => Promise<UpgradeBinary>
+  /** Only the desktop window reports the percentage that has been sent. */
+  upload: (cluster: string, sent?: (percent: number) => void) => Promise<UpgradeBinary>
 }
 
 const suffix = '.minisig'
@@ -33,8 +34,13 @@ function fromBrowser(files: OpenedFile[]): ChosenBinary[] {
 
 /** The desktop window streams the file from disk. */
 function fromWindow({ id, name }: PickedFile): ChosenBinary {
-  const upload = async (cluster: string) => {
-    const [uploaded] = (await call<List<UpgradeBinary>>('shell/upload-binaries', { method: 'POST', body: { cluster, file: id } satisfies UploadBinaries })).items
+  const upload: ChosenBinary['upload'] = async (cluster, sent) => {
+    const request = { method: 'POST', body: { cluster, file: id } satisfies UploadBinaries } as const
+    let running = true
+    const report = (progress: UploadProgress) => { if (running && progress.size > 0) sent?.(Math.floor((100 * progress.sent) / progress.size)) }
+    // The upload itself reports any failure.
+    const timer = sent && setInterval(() => void call<UploadProgress>('shell/upload-progress', request).then(report, () => undefined), 1_000)
+    const [uploaded] = (await call<List<UpgradeBinary>>('shell/upload-binaries', request).finally(() => { running = false; clearInterval(timer) })).items
     if (!uploaded) throw new Error(t('upgrade.missing', { name }))
     return uploaded
   }

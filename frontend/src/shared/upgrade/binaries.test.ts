@@ -1,0 +1,30 @@
+import { afterEach, expect, test, vi } from 'vitest'
+import { chooseBinaries } from './binaries'
+
+vi.mock('../../api/files', () => ({ shellInfo: () => Promise.resolve({ dialogs: true }) }))
+
+afterEach(() => {
+  vi.useRealTimers()
+  vi.unstubAllGlobals()
+})
+
+test('an upload from the window reports its percentage until it ends', async () => {
+  const json = (body: unknown) => new Response(JSON.stringify(body), { headers: { 'Content-Type': 'application/json' } })
+  let finish = () => {}
+  vi.stubGlobal('fetch', (path: string) => {
+    if (path.endsWith('choose-binaries')) return Promise.resolve(json({ items: [{ id: 'f', name: 'signalbox' }] }))
+    if (path.endsWith('upload-progress')) return Promise.resolve(json({ sent: 50, size: 200 }))
+    return new Promise((resolve) => { finish = () => resolve(json({ items: [{ sha256: 'abc' }] })) })
+  })
+  const [binary] = await chooseBinaries()
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  const sent = vi.fn()
+  const upload = binary?.upload('site', sent)
+  await vi.waitFor(() => {
+    vi.advanceTimersByTime(1_000)
+    expect(sent).toHaveBeenCalledWith(25)
+  }, 60_000)
+  finish()
+  expect(await upload).toEqual({ sha256: 'abc' })
+  expect(vi.getTimerCount()).toBe(0)
+})
