@@ -12,7 +12,10 @@ import (
 )
 
 // HasBlob reports whether JSON that a service or the node wrote contains a blob handle.
-func HasBlob(text []byte) bool { return bytes.Contains(text, []byte(`"$blob":"`+blobPrefix)) }
+func HasBlob(text []byte) bool {
+	// The second search stops at every quote, so the first is much faster.
+	return bytes.IndexByte(text, '$') >= 0 && bytes.Contains(text, []byte(`"$blob":"`+blobPrefix))
+}
 
 // checkStorable rejects a handle in the arguments of an operation that stores values.
 func checkStorable(op string, args []byte) error {
