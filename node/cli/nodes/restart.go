@@ -262,22 +262,9 @@ func (r *restarter) abort(ctx context.Context) error {
 func (r *restarter) awaitLevel(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, r.given.timeout)
 	defer cancel()
-	tick := time.NewTicker(lookEvery)
-	defer tick.Stop()
-	for {
-		var s client.Status
-		err := r.call(func(c *client.Client) (err error) {
-			s, err = c.Status(ctx)
-			return err
-		})
-		if err == nil && s.Level && s.Nodes.Down+s.Nodes.Unknown == 0 {
-			return nil
-		}
-		select {
-		case <-ctx.Done():
-			return errors.Join(command.Failf(command.ExitFailed, "the nodes were restarted, but after %s some nodes are still not up or not at the latest revision", r.given.timeout).
-				Trying("signalbox nodes"), err)
-		case <-tick.C:
-		}
+	if synced, err := command.AwaitSync(ctx, r.call); !synced {
+		return errors.Join(command.Failf(command.ExitFailed, "the nodes were restarted, but after %s some nodes are still not up or not at the latest revision", r.given.timeout).
+			Trying("signalbox nodes"), err)
 	}
+	return nil
 }

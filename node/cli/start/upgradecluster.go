@@ -185,23 +185,10 @@ func upgradeFailure(now client.ClusterUpgrade, aborting bool) error {
 func (u *clusterUpgrader) awaitSync(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, u.given.timeout)
 	defer cancel()
-	tick := time.NewTicker(clusterPollEvery)
-	defer tick.Stop()
-	for {
-		var s client.Status
-		err := u.call(func(c *client.Client) (err error) {
-			s, err = c.Status(ctx)
-			return err
-		})
-		if err == nil && s.Level && s.Nodes.Down+s.Nodes.Unknown == 0 {
-			return nil
-		}
-		select {
-		case <-ctx.Done():
-			return errors.Join(command.Failf(command.ExitFailed, "after %s, some nodes are still not up or not at the latest revision", u.given.timeout).Trying("signalbox nodes"), err)
-		case <-tick.C:
-		}
+	if synced, err := command.AwaitSync(ctx, u.call); !synced {
+		return errors.Join(command.Failf(command.ExitFailed, "after %s, some nodes are still not up or not at the latest revision", u.given.timeout).Trying("signalbox nodes"), err)
 	}
+	return nil
 }
 
 // upgradeStatus is the output of upgrade --status.
