@@ -1,6 +1,8 @@
 package floating_test
 
 import (
+	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -39,7 +41,12 @@ func TestRandomFailures(t *testing.T) {
 			t.Logf("%s %s is well", time.Now().UTC().Format(time.TimeOnly), b.name)
 			delete(suffers, b)
 		default:
-			suffers[b] = &all[rng.IntN(len(all))]
+			next := &all[rng.IntN(len(all))]
+			// Two mute nodes are isolated from each other, so both may take the address; see DESIGN.md.
+			if next.name == "mute" && slices.Contains(slices.Collect(maps.Values(suffers)), next) {
+				continue
+			}
+			suffers[b] = next
 			suffers[b].failure(n, b)
 			t.Logf("%s %s %s", time.Now().UTC().Format(time.TimeOnly), b.name, suffers[b].name)
 		}
