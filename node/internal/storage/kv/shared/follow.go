@@ -100,7 +100,7 @@ func (s *Shared) follow(ctx context.Context) error {
 	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
 	for {
-		if v, found := s.primaryNode(); found {
+		if v, found := s.primaryNode(); found && !s.handedOver.Load() {
 			err := s.replicateFrom(ctx, v)
 			if err != nil && ctx.Err() == nil {
 				s.log.DebugContext(ctx, "embedded Redis replication interrupted", "holder", v.Name, "error", err)

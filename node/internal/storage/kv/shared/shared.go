@@ -83,6 +83,10 @@ type Shared struct {
 	client atomic.Pointer[primaryClient]      // nil unless another node is the primary
 	leave  atomic.Pointer[context.CancelFunc] // stops competing for the lease
 	left   chan struct{}                      // closed once this node has stepped down and stopped competing for the lease
+
+	// handedOver is set when the primary leaves. It then does not follow its successor, because joining the
+	// in-sync set just before it exits would delay all writes by maxLag.
+	handedOver atomic.Bool
 }
 
 // New returns a Shared that serves no commands until [Shared.Run] is called.
@@ -157,6 +161,9 @@ func (s *Shared) Leave(ctx context.Context) {
 		return
 	}
 	hadFollowers := s.IsPrimary() && len(s.cfg.Data.Followers(0)) > 0
+	if hadFollowers {
+		s.handedOver.Store(true)
+	}
 	(*leave)()
 	select {
 	case <-ctx.Done():
