@@ -76,7 +76,11 @@ func (a *API) byToken(c *call, hash string) (principal, error) {
 	}
 	t, err := a.token(c, hash)
 	if odb.KindOf(err) == odb.NotFound {
-		a.guard.failed(key)
+		// A revoked token is not a guess. It bypasses the wait above, so counting it would block
+		// renewals and sign-ins from its address for as long as a client keeps sending it.
+		if !a.guard.isKnown(hash) {
+			a.guard.failed(key)
+		}
 		a.counters.refused("token")
 		return principal{}, a.unauthorized(c, "the token is not valid; it may have been revoked")
 	}
