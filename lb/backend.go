@@ -60,6 +60,8 @@ type standing struct {
 	why   string    // it gets nothing, or less, for people
 	use   use
 	until int64 // an ejection ends, by the balancer's clock
+
+	yields bool // see [Backend.Yield]
 }
 
 // use says which requests a backend gets.
@@ -100,6 +102,17 @@ func (b *Backend) SetState(s State) {
 		next.use = regular
 	}
 	b.stand(next)
+}
+
+// Yield sets the local backend down in favor of the other nodes. Unlike with SetState, it is up
+// again as soon as a request reaches none of them.
+func (b *Backend) Yield() { b.stand(standing{state: Down, yields: true}) }
+
+// resume sets the backend up if it has yielded.
+func (b *Backend) resume() {
+	if old := b.standing.Load(); old.yields {
+		b.standing.CompareAndSwap(old, &standing{state: Up, since: b.now(), use: regular})
+	}
 }
 
 // SetWeight changes the part that the local backend has of the work: 100 is usual; with 0

@@ -161,6 +161,24 @@ func TestDrainedNodeForwards(t *testing.T) {
 	}
 }
 
+func TestYieldedNodeResumes(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, respondWith, "a", "b")
+	c[0].Local().Yield()
+	if status, text := c[0].send(t, "POST", "/", "order"); status != 200 || text != "b" || c[0].Local().State() != Down {
+		t.Errorf("with another node: %d %q, and the node is %s", status, text, c[0].Local().State())
+	}
+	c[1].Local().SetState(Down)
+	if status, text := c[0].send(t, "POST", "/", "order"); status != 200 || text != "a" || c[0].Local().State() != Up {
+		t.Errorf("without another node: %d %q, and the node is %s", status, text, c[0].Local().State())
+	}
+	c[0].Local().Yield()
+	c[0].Local().SetState(Down)
+	if status, _ := c[0].get(t, "/"); status != 503 {
+		t.Errorf("a node that was set down responded with %d", status)
+	}
+}
+
 // Unreachable and rejecting nodes cause no client errors.
 func TestImmediateFailover(t *testing.T) {
 	t.Parallel()

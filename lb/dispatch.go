@@ -85,6 +85,9 @@ func (b *Balancer) tryLocal(d *dispatch) attemptOutcome {
 // queueing if necessary. If this node is not up, the request is queued on a remote node that
 // rejected it earlier for lack of capacity. If that fails too, the client gets an error.
 func (b *Balancer) serveLastResort(d *dispatch) {
+	if d.overloaded == nil {
+		b.local.resume()
+	}
 	why := b.localRejection()
 	if why == admitted {
 		d.body.rewind()

@@ -121,6 +121,10 @@ func (m *Mesh) UpdateBackends() {
 	}
 	if local.State() != want {
 		m.log.Info("rotation changed", "backend", string(want), "in_flight", m.cfg.Balancer.InFlight())
+	}
+	if want == lb.Down {
+		local.Yield() // the other nodes can fail before the next update
+	} else {
 		local.SetState(want)
 	}
 }

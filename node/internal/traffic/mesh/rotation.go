@@ -82,9 +82,12 @@ func (m *Mesh) isInSync(views []member.View) bool {
 func (m *Mesh) Leave(ctx context.Context) {
 	m.mu.Lock()
 	m.left = true
-	if local := m.cfg.Balancer.Local(); local.State() == lb.Up {
-		local.SetState(lb.Draining)
+	local := m.cfg.Balancer.Local()
+	state := local.State()
+	if state == lb.Up {
+		state = lb.Draining
 	}
+	local.SetState(state) // also keeps a node that has yielded from resuming
 	m.mu.Unlock()
 	m.AnnounceLeave(ctx)
 }
