@@ -129,6 +129,20 @@ func TestPriceListSurvivesKillAndResend(t *testing.T) {
 	if testkit.In(testkit.Chaos) {
 		rows = 1_400_000
 	}
+	testPriceList(t, rows, 1)
+}
+
+// At the kill, a later batch is stored but has no checkpoint.
+func TestParallelPriceListSurvivesKillAndResend(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Chaos)
+	t.Parallel()
+	testPriceList(t, 20_000, 3)
+}
+
+func testPriceList(t *testing.T, rows, parallel int) {
+	t.Helper()
+	definitions := strings.Replace(priceDefinitions, "batch: 1000,", fmt.Sprintf("batch: 1000, parallel: %d,", parallel), 1)
 	server, db := openShop(t)
 	exec := func(sql string) {
 		t.Helper()
@@ -140,11 +154,11 @@ func TestPriceListSurvivesKillAndResend(t *testing.T) {
 	exec(fmt.Sprintf("alter table batches add constraint late check (index <> %d)", late))
 	dir := filepath.Join(t.TempDir(), "node")
 	p := nodetest.Up(t, builder.Binary(t), dir)
-	install(t, p.API, priceCode, shopDefinition(server)+priceDefinitions)
+	install(t, p.API, priceCode, shopDefinition(server)+definitions)
 	exec(fmt.Sprintf(`create function pause() returns trigger language plpgsql as $$ begin perform pg_advisory_xact_lock(1); return new; end $$;
 		create trigger pause before insert on batches for each row when (new.index = %d) execute function pause(); select pg_advisory_lock(1)`, half))
 	dropPriceList(t, filepath.Join(dir, "files", "inbox"), rows)
-	awaitStoredBatches(t, db, half)
+	awaitStoredBatches(t, db, half+parallel-1)
 	testkit.Succeeds(t, func() error {
 		s, err := p.API.Status(t.Context())
 		if err != nil || len(s.Files) != 1 || s.Files[0].Batches != half || s.Files[0].Records != int64(half)*1000 {

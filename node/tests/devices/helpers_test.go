@@ -64,13 +64,19 @@ func containsAll(text string, parts ...string) bool {
 
 func startNode(t *testing.T) (*nodetest.Node, *recorder) {
 	t.Helper()
+	return startNodeIn(t, "")
+}
+
+// startNodeIn starts a node in a data directory, or in a new one if dir is empty.
+func startNodeIn(t *testing.T, dir string) (*nodetest.Node, *recorder) {
+	t.Helper()
 	r := new(recorder)
 	s, err := sdk.Func("record", r.handle)
 	module, err := sdk.NewModule("record", []service.Service{s}, err)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return nodetest.Start(t, nodetest.Options{Compiled: []service.Module{module}}), r
+	return nodetest.Start(t, nodetest.Options{Dir: dir, Compiled: []service.Module{module}}), r
 }
 
 // serveOperations lets POST /VERB run an operation of the connection "plc", and returns a function
