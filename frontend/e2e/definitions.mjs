@@ -1,5 +1,6 @@
 // Every kind of definition by its schema alone: forms, lists, what is safe about them, keys and palette.
 import assert from 'node:assert/strict'
+import { generateKeyPairSync } from 'node:crypto'
 
 /** Opens a fold of the form, unless it is open. */
 export async function unfold(page, title) {
@@ -147,5 +148,25 @@ export default async function definitions(kit) {
     await page.getByRole('switch', { name: 'Protected' }).uncheck({ force: true })
     await button('Save').click()
     await page.getByText('Protected: Test bench').waitFor({ state: 'detached' })
+  })
+  await step('changing or deleting a tunnel warns of a lockout', async () => {
+    const key = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' })
+    const spec = { enabled: false, host: '127.0.0.1', username: 'site', private_key: key, host_key: `SHA256:${'A'.repeat(43)}`, remote_port: 18183 }
+    const created = await api('definitions/tunnel/e2e-office', { method: 'PUT', headers: { 'If-None-Match': '*' }, body: JSON.stringify({ spec }) })
+    assert.equal(created.status, 201, JSON.stringify(created.body))
+    await at('/d/tunnel/e2e-office')
+    await page.getByRole('tab', { name: 'Form' }).click()
+    await field('/username').fill('other')
+    await button('Review and save').click()
+    await page.getByText(/Saving reconnects the tunnel/).waitFor()
+    await page.getByText('Ready to save').waitFor()
+    await look('tunnel-review')
+    await button('Save').click()
+    await page.getByText('version 2').waitFor()
+    await button('Delete').click()
+    await page.getByRole('dialog').getByText(/only through this tunnel loses access/).waitFor()
+    await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
+    assert.equal((await api('definitions/tunnel/e2e-office')).status, 404)
   })
 }

@@ -45,6 +45,7 @@ export function Review(props: Props) {
   // The server's diff is what will be stored. It also has other users' changes if the draft is outdated.
   const reviewed = plan.data && (stored?.version ?? 0) === wanted.version ? plan.data.changes.filter((one) => one.kind === wanted.kind).flatMap((one) => one.diff) : changes
   const users = plan.data?.changes.filter((one) => one.kind !== wanted.kind) ?? []
+  const disables = changes.some((change) => change.pointer === '/enabled' && change.after === false)
   const faults = refused ? specFaults(refused, true) : []
   return (
     <Dialog onClose={onClose} title={title} size="xl">
@@ -68,9 +69,8 @@ export function Review(props: Props) {
             <Button variant="default" onClick={() => onFaults(faults)}>{t('save.mend')}</Button>
           </div>
         )}
-        {stored && changes.some((change) => change.pointer === '/enabled' && change.after === false) && (
-          <div className="box warn"><strong>{t('save.stops')}</strong><StopsOf cluster={cluster} definitions={[stored]} /></div>
-        )}
+        {stored && disables && <div className="box warn"><strong>{t('save.stops')}</strong><StopsOf cluster={cluster} definitions={[stored]} /></div>}
+        {stored?.kind === 'tunnel' && !disables && <div className="box warn">{t('save.tunnel')}</div>}
         {failure !== undefined && failure !== null && <Failed error={failure} />}
         <TextInput mt="sm" label={t('save.reason')} description={t('save.reason.help')} placeholder={because} value={reason} data-autofocus onChange={(event) => setReason(event.currentTarget.value)} />
         <div className="row end" style={{ marginTop: 'var(--sb-4)' }}>

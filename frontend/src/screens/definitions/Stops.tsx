@@ -28,6 +28,7 @@ export function StopsOf({ cluster, definitions }: { cluster: Cluster; definition
           return (
             <li key={one.name}>
               <strong>{one.name}</strong>{endpointOf(one)}
+              {one.kind === 'tunnel' && <div style={{ color: 'var(--sb-down)' }}>{t('stops.tunnel')}</div>}
               {figures && figures.count > 0 && <div style={{ color: 'var(--sb-down)' }}>{t('stops.calls', { n: figures.count, since: time(figures.from) })}{figures.in_flight > 0 && ' ' + t('stops.now', { n: figures.in_flight })}</div>}
               {figures && figures.count === 0 && <div className="quiet">{t('stops.noCalls')}</div>}
               {users.length > 0 && (
