@@ -193,9 +193,15 @@ func (d *diskDrill) stopAtReserve() {
 }
 
 func (d *diskDrill) shrinkFollower() {
-	s, err := d.admin().Status(d.t.Context())
-	must(d.t, err)
-	follower := s.ODBGroup.Members[slices.IndexFunc(s.ODBGroup.Members, func(m client.ODBMember) bool { return !m.Leader })].Name
+	var follower string
+	await(d.t, "all replicas to join", func() error {
+		group, err := d.admin().ODBGroup(d.t.Context())
+		if err != nil || group.Spare != 1 {
+			return fmt.Errorf("the group is %+v: %w", group, err)
+		}
+		follower = group.Members[slices.IndexFunc(group.Members, func(m client.ODBMember) bool { return !m.Leader })].Name
+		return nil
+	})
 	for _, b := range d.fleet.Boxes {
 		size := "size=1g"
 		if b.Name == follower {
