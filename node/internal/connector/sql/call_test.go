@@ -23,8 +23,10 @@ type params = map[string]any
 type database struct {
 	driver string
 	server *testservers.Server
-	tables atomic.Int64
 }
+
+// tables numbers the tables of all tests, because several share a server.
+var tables atomic.Int64
 
 // suite runs the tests of transactions, execMany, lists and cursors.
 func suite(t *testing.T, driver string, s *testservers.Server) {
@@ -66,7 +68,7 @@ type rig struct {
 
 func (d *database) rig(t *testing.T, extra string) *rig {
 	t.Helper()
-	r := &rig{box: newBox(t), t: t, db: d, table: fmt.Sprintf("suite%d", d.tables.Add(1))}
+	r := &rig{box: newBox(t), t: t, db: d, table: fmt.Sprintf("suite%d", tables.Add(1))}
 	if d.server != nil {
 		r.Vault["PW"] = d.server.Password
 	}

@@ -89,7 +89,6 @@ func postgresBouncer(t *testing.T, s *testservers.Server) {
 	}
 	calls.Wait()
 	pooled := &database{driver: "postgres", server: pooler}
-	pooled.tables.Store(1000)
 	r := pooled.rig(t, `,"options":{"prepare":"false"}`)
 	r.fill(3)
 	manyTimes(t, r)
