@@ -82,8 +82,12 @@ func injectFaults(c *cluster, rng *rand.Rand, span time.Duration) {
 	c.advance(5 * time.Second)
 	from := time.Now()
 	changes := 0
+	var stopped *testNode
 	for next := 3; time.Since(from) < span; changes++ {
 		c.advance(time.Duration(rng.Int64N(int64(4 * time.Minute))))
+		if stopped != nil {
+			stopped.cut.Store(true) // as the member list would; otherwise every leader polls all former nodes
+		}
 		b := c.leader()
 		switch rng.IntN(3) {
 		case 0:
@@ -91,6 +95,7 @@ func injectFaults(c *cluster, rng *rand.Rand, span time.Duration) {
 			c.boot(fmt.Sprint("n", next))
 			next++
 		case 1:
+			stopped = b
 			b.stop()
 			c.boot(fmt.Sprint("n", next))
 			next++
