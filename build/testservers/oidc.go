@@ -1,14 +1,11 @@
 package testservers
 
 import (
-	"bytes"
 	"html"
 	"io"
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -29,20 +26,10 @@ type OIDCProvider struct {
 func OIDC(t testing.TB, consoles ...string) *OIDCProvider {
 	t.Helper()
 	node := Program(t, "node", "nodejs")
-	folder, err := exec.CommandContext(t.Context(), "go", "list", "-m", "-f", "{{.Dir}}").Output()
-	if err != nil {
-		t.Fatalf("find the repository: %v", err)
-	}
-	var output bytes.Buffer
-	install := exec.CommandContext(t.Context(), filepath.Join(strings.TrimSpace(string(folder)), "build", "testservers", "oidc", "install.sh"))
-	install.Stderr = &output
-	script, err := install.Output()
-	if err != nil {
-		testkit.Missing(t, "cannot install oidc-provider from npm: %v\n%s", err, &output)
-	}
+	script := npmScript(t, "oidc", "provider.mjs")
 	s := &Server{Host: "127.0.0.1", Port: testkit.Port(t), User: "signalbox", Password: "client-s3cret", t: t, program: node, soft: syscall.SIGTERM, hard: syscall.SIGKILL}
 	p := &OIDCProvider{Server: s, Issuer: "http://" + s.Address()}
-	s.args = append([]string{strings.TrimSpace(string(script)), strconv.Itoa(s.Port)}, consoles...)
+	s.args = append([]string{script, strconv.Itoa(s.Port)}, consoles...)
 	s.ready = func() error {
 		_, _, err := p.send(p.Browser("").client, http.MethodGet, p.Issuer+"/test/logins", "")
 		return err

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { patience, watch } from './kit.mjs'
 
 async function startProvider(consoleURL) {
-  const script = execFileSync(join(import.meta.dirname, '../../build/testservers/oidc/install.sh'), { encoding: 'utf8' }).trim()
+  const script = execFileSync(join(import.meta.dirname, '../../build/testservers/npm.sh'), ['oidc', 'provider.mjs'], { encoding: 'utf8' }).trim()
   const probe = createServer().listen(0, '127.0.0.1')
   await once(probe, 'listening')
   const { port } = probe.address()
