@@ -85,6 +85,8 @@ func TestParallelBatchFails(t *testing.T) {
 			switch c.Message.Batch.Index {
 			case 0:
 				time.Sleep(time.Second)
+			case 1:
+				time.Sleep(time.Millisecond) // an immediate failure could prevent the start of batch 2
 			case 2:
 				time.Sleep(9 * time.Second)
 				if _, err := os.Stat(filepath.Join(dir, "failed/a.csv")); err == nil {
