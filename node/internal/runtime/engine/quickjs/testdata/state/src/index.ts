@@ -60,7 +60,7 @@ const steps: readonly [step: (ctx: Ctx) => unknown, gives: unknown][] = [
   [(ctx) => ctx.once("fails", () => { throw new ServiceError("no.money", ""); }), { error: "no.money" }],
   [(ctx) => ctx.once("fails", () => 1), 1],
   [(ctx) => ctx.once("late", () => { throw new ServiceError("timeout", "", 504); }), { error: "timeout" }],
-  [(ctx) => ctx.once("late", () => 1, { wait: "1ms" }), { error: "once.lost" }],
+  [(ctx) => ctx.once("late", () => 1, { wait: "10s" }), { error: "once.lost" }],
   [(ctx) => ctx.once("late", () => 1, { lost: "again" }), 1],
   [(ctx) => ctx.once("wrapped", () => { throw new ServiceError("bank", "", 504); }), { error: "bank" }],
   [(ctx) => ctx.once("wrapped", () => { throw new ServiceError("no.money", ""); }, { lost: "again" }), { error: "no.money" }],
