@@ -151,7 +151,7 @@ export default async function definitions(kit) {
   })
   await step('changing or deleting a tunnel warns of a lockout', async () => {
     const key = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' })
-    const spec = { enabled: false, host: '127.0.0.1', username: 'site', private_key: key, host_key: `SHA256:${'A'.repeat(43)}`, remote_port: 18183 }
+    const spec = { host: '127.0.0.1', port: 1, username: 'site', private_key: key, host_key: `SHA256:${'A'.repeat(43)}`, remote_port: 18183 }
     const created = await api('definitions/tunnel/e2e-office', { method: 'PUT', headers: { 'If-None-Match': '*' }, body: JSON.stringify({ spec }) })
     assert.equal(created.status, 201, JSON.stringify(created.body))
     await at('/d/tunnel/e2e-office')

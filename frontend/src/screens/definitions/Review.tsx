@@ -3,7 +3,7 @@ import { Button, TextInput } from '@mantine/core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { problemOf } from '../../api/http'
-import { pointerOf } from '../../api/pointer'
+import { getAt, pointerOf } from '../../api/pointer'
 import type { Cluster, Definition, Plan } from '../../api/types'
 import { DiffTable } from '../../shared/changes/Diff'
 import type { Fault } from '../../shared/form/check'
@@ -46,6 +46,7 @@ export function Review(props: Props) {
   const reviewed = plan.data && (stored?.version ?? 0) === wanted.version ? plan.data.changes.filter((one) => one.kind === wanted.kind).flatMap((one) => one.diff) : changes
   const users = plan.data?.changes.filter((one) => one.kind !== wanted.kind) ?? []
   const disables = changes.some((change) => change.pointer === '/enabled' && change.after === false)
+  const reconnects = stored?.kind === 'tunnel' && getAt(before, ['enabled']) !== false && !disables
   const faults = refused ? specFaults(refused, true) : []
   return (
     <Dialog onClose={onClose} title={title} size="xl">
@@ -70,7 +71,7 @@ export function Review(props: Props) {
           </div>
         )}
         {stored && disables && <div className="box warn"><strong>{t('save.stops')}</strong><StopsOf cluster={cluster} definitions={[stored]} /></div>}
-        {stored?.kind === 'tunnel' && !disables && <div className="box warn">{t('save.tunnel')}</div>}
+        {reconnects && <div className="box warn">{t('save.tunnel')}</div>}
         {failure !== undefined && failure !== null && <Failed error={failure} />}
         <TextInput mt="sm" label={t('save.reason')} description={t('save.reason.help')} placeholder={because} value={reason} data-autofocus onChange={(event) => setReason(event.currentTarget.value)} />
         <div className="row end" style={{ marginTop: 'var(--sb-4)' }}>

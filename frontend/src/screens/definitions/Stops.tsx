@@ -1,5 +1,6 @@
 // What stops when a definition goes or is switched off: who refers to it, and who calls it.
 import { useQueries } from '@tanstack/react-query'
+import { getAt } from '../../api/pointer'
 import { admin, definitionPath, useStats } from '../../api/queries'
 import type { Cluster, Definition, Figures, List, Reference } from '../../api/types'
 import { href } from '../../shared/router/router'
@@ -28,7 +29,7 @@ export function StopsOf({ cluster, definitions }: { cluster: Cluster; definition
           return (
             <li key={one.name}>
               <strong>{one.name}</strong>{endpointOf(one)}
-              {one.kind === 'tunnel' && <div style={{ color: 'var(--sb-down)' }}>{t('stops.tunnel')}</div>}
+              {one.kind === 'tunnel' && getAt(plainSpec(one), ['enabled']) !== false && <div style={{ color: 'var(--sb-down)' }}>{t('stops.tunnel')}</div>}
               {figures && figures.count > 0 && <div style={{ color: 'var(--sb-down)' }}>{t('stops.calls', { n: figures.count, since: time(figures.from) })}{figures.in_flight > 0 && ' ' + t('stops.now', { n: figures.in_flight })}</div>}
               {figures && figures.count === 0 && <div className="quiet">{t('stops.noCalls')}</div>}
               {users.length > 0 && (
