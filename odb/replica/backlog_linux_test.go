@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -81,18 +82,25 @@ func TestBacklog(t *testing.T) {
 		small = 100_000
 	}
 	b, stored := onDiskNode(t), 0
-	measure := func(backlog int) (time.Duration, int) {
+	measure := func(backlog int) (took time.Duration, wrote, rss int) {
 		for ; stored < backlog; stored += 500 {
 			must(t, b.publish(t.Context(), 500, storedBody))
 		}
-		took := b.flow(t, small/2)
-		rss := residentKB(t)
-		t.Logf("backlog %d: %d messages/s, RSS %d MB", backlog, time.Second/took, rss>>10)
-		return took, rss
+		// The median excludes a stall while the disk stores the backlog. The bytes include all periodic work.
+		rounds, before := make([]time.Duration, 9), written(t)
+		for i := range rounds {
+			rounds[i] = b.flow(t, small/10)
+		}
+		took, wrote, rss = slices.Sorted(slices.Values(rounds))[len(rounds)/2], written(t)-before, residentKB(t)
+		t.Logf("backlog %d: %d messages/s, %d MB written, RSS %d MB; rounds: %v", backlog, time.Second/took, wrote>>20, rss>>10, rounds)
+		return took, wrote, rss
 	}
-	took, rss := measure(small)
-	tookLarge, rssLarge := measure(10 * small)
+	took, wrote, rss := measure(small)
+	tookLarge, wroteLarge, rssLarge := measure(10 * small)
 	testkit.Within(t, "a message behind the large backlog", tookLarge, took*5/4) // 80 % of the rate
+	if wroteLarge > wrote*6/5 {
+		t.Errorf("the bytes written grew from %d to %d", wrote, wroteLarge)
+	}
 	if rssLarge > rss*6/5 {
 		t.Errorf("RSS grew from %d to %d kB", rss, rssLarge)
 	}
