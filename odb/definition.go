@@ -82,10 +82,13 @@ func EachSecret(spec Spec, visit func(pointer string, s *Secret) error) error {
 	return err
 }
 
-// walk calls visit for every leaf value of an object, list elements included.
+// walk calls visit for every leaf value of an object, list elements included. It skips zero
+// fields, which are most of a spec and contain no reference or secret.
 func walk(v reflect.Value, fields []Field, at string, visit func(reflect.Value, Field, string)) {
-	for _, f := range fields {
-		walkValue(f.valueIn(v), f, at+"/"+f.Name, visit)
+	for i := range fields {
+		if value := fields[i].valueIn(v); !value.IsZero() {
+			walkValue(value, fields[i], at+"/"+fields[i].Name, visit)
+		}
 	}
 }
 
