@@ -134,7 +134,7 @@ bench: test-binary test-servers $(BENCHSTAT) ## Run the bench tier: Go benchmark
 		echo "==> benchstat: previous run compared with this run"; \
 		$(BENCHSTAT) build/dev/bench-before.txt build/dev/bench.txt; \
 	fi
-	@build/setup.sh wrk haproxy nginx gunicorn python3-gevent python3-psycopg2 python3-requests postgresql mariadb-server
+	@build/setup.sh wrk haproxy nginx gunicorn python3-gevent python3-psycopg2 python3-requests postgresql mariadb-server e2fsprogs
 	@$(WITH_DESKTOP) $(TIER) bench
 
 fmt: go $(GOLANGCI) ## Format all Go code (gofumpt, grouped imports) and the Python SDK

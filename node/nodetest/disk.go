@@ -2,6 +2,7 @@ package nodetest
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -21,8 +22,12 @@ func (f *Fleet) mount(b *Box) {
 	}
 	sweepDisks()
 	name := netPrefix + strconv.Itoa(os.Getpid()%1_000_000)
-	if out, err := exec.Command("mount", "-t", "tmpfs", "-o", "mode=700,size="+f.cfg.Disk, name, b.Dir).CombinedOutput(); err != nil { //nolint:noctx // at once
-		f.T.Fatalf("give %s a disk: %v: %s", b.Name, err, out)
+	if f.cfg.Metered {
+		image := filepath.Join(f.T.TempDir(), name)
+		b.runTool("mkfs.ext4", "-q", "-b", "4096", "-O", "^has_journal", "-E", "lazy_itable_init=0", image, f.cfg.Disk)
+		b.runTool("mount", "-o", "loop", image, b.Dir)
+	} else {
+		b.runTool("mount", "-t", "tmpfs", "-o", "mode=700,size="+f.cfg.Disk, name, b.Dir)
 	}
 	f.T.Cleanup(func() {
 		b.Kill()
@@ -32,12 +37,44 @@ func (f *Fleet) mount(b *Box) {
 	})
 }
 
+// runTool runs a command for the box's disk and returns its output.
+func (b *Box) runTool(name string, args ...string) string {
+	t := b.fleet.T
+	t.Helper()
+	out, err := exec.CommandContext(t.Context(), name, args...).CombinedOutput()
+	if err != nil {
+		t.Fatalf("run %s for the disk of %s: %v: %s", name, b.Name, err, out)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+// BytesWritten syncs the box's metered disk and returns how many bytes the device has received.
+// A process's write_bytes is no substitute: it counts a whole folio of up to 2 MB for one changed page.
+func (b *Box) BytesWritten() int64 {
+	t := b.fleet.T
+	t.Helper()
+	b.runTool("sync", "--file-system", b.Dir)
+	device := filepath.Base(b.runTool("findmnt", "--noheadings", "--output=SOURCE", b.Dir))
+	text, err := os.ReadFile(filepath.Join("/sys/block", device, "stat"))
+	var other, sectors int64
+	if err == nil {
+		_, err = fmt.Sscan(string(text), &other, &other, &other, &other, &other, &other, &sectors)
+	}
+	if err != nil {
+		t.Fatalf("read the disk statistics of %s: %v", b.Name, err)
+	}
+	return sectors * 512
+}
+
 // sweepDisks removes what tests of processes that are gone left behind.
 func sweepDisks() {
 	mounts, _ := os.ReadFile("/proc/mounts") // where there is none, nothing was mounted
 	for line := range strings.Lines(string(mounts)) {
 		name, rest, _ := strings.Cut(line, " ")
 		dir, _, _ := strings.Cut(rest, " ")
+		if image, err := os.ReadFile(filepath.Join("/sys/block", filepath.Base(name), "loop/backing_file")); err == nil {
+			name = filepath.Base(strings.TrimSpace(string(image)))
+		}
 		owner, isOurs := strings.CutPrefix(name, netPrefix)
 		if pid, err := strconv.Atoi(owner); isOurs && err == nil && !alive(pid) {
 			_ = exec.Command("umount", dir).Run() //nolint:noctx // another test program may sweep as well

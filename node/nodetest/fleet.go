@@ -30,6 +30,7 @@ type FleetConfig struct {
 	ODB      string            // DSN; empty: a file that all share
 	Fixed    bool              // with Net: the boxes have the usual ports, else free ones at each start
 	Disk     string            // size of the disk that each box has for itself, such as "64m"; empty: none
+	Metered  bool              // with Disk: the disks are ext4 on loop devices, for [Box.BytesWritten]
 	Settings map[string]string // of node.toml, by key
 }
 

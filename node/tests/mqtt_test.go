@@ -181,7 +181,7 @@ func startReadingsFleet(t *testing.T, config nodetest.FleetConfig, brokerPort, a
 	first := fleet.Boxes[0].API
 	testkit.Eventually(t, "the ODB tolerates the loss of a node", func() bool {
 		group, err := first.ODBGroup(t.Context())
-		return config.ODB == "" || err == nil && group.Spare > 0
+		return config.ODB != "replicated" || err == nil && group.Spare > 0
 	})
 	file := func(name string) string { return page(t, "docs/guides/mqtt.md", "cat > "+name+" <<'END'\n", "END\n") }
 	code := client.NewPackage("readings", map[string][]byte{"main.ts": []byte(file("readings.ts"))})

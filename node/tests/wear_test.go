@@ -1,60 +1,54 @@
 package tests_test
 
 import (
-	"fmt"
 	"net"
 	"net/http/httptest"
 	"os"
-	"regexp"
+	"path/filepath"
 	"slices"
-	"strconv"
+	"sync"
 	"testing"
 	"time"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 )
 
-var writeBytes = regexp.MustCompile(`(?m)^write_bytes: (\d+)`)
-
-// bytesWritten returns how many bytes a node has caused to be written to storage.
-func bytesWritten(t *testing.T, b *nodetest.Box) float64 {
-	t.Helper()
-	nodes, err := b.API.Nodes(t.Context())
-	i := slices.IndexFunc(nodes, func(n client.Node) bool { return n.Name == b.Name })
-	if i < 0 {
-		t.Fatalf("%s does not list itself: %v", b.Name, err)
+// raftSnapshots returns the paths of the snapshots of all replicas.
+func raftSnapshots(fleet *nodetest.Fleet) (paths []string) {
+	for _, b := range fleet.Boxes {
+		found, _ := filepath.Glob(filepath.Join(b.Dir, "replica/snapshots/*")) // the pattern is valid
+		paths = append(paths, found...)
 	}
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/io", nodes[i].PID))
-	match := writeBytes.FindSubmatch(text)
-	if match == nil {
-		t.Fatalf("read the I/O counters of %s: %v", b.Name, err)
-	}
-	n, _ := strconv.ParseFloat(string(match[1]), 64)
-	return n
+	return paths
 }
 
 // The design of the MQTT guide forwards one reading per second. Earlier readings first fill the
 // indexes, because a random key costs more in a large index. The measurement covers a flush of a
-// replica's state.
+// replica's state. It restarts after a Raft snapshot, which the earlier readings can cause, but
+// which occurs only about once an hour at this rate.
 func TestWearOfReadings(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
 	const earlier, measured = 10_000, 330
-	replicated := nodetest.FleetConfig{Nodes: 3, ODB: "replicated"}
+	if os.Geteuid() != 0 {
+		testkit.Missing(t, "mounting loop devices needs root")
+	}
+	single := nodetest.FleetConfig{Nodes: 1, ODB: "sqlite:odb.sqlite", Disk: "4g", Metered: true}
+	replicated := nodetest.FleetConfig{Nodes: 3, ODB: "replicated", Disk: "4g", Metered: true}
+	var variants sync.WaitGroup // they mostly wait, so they run at once despite -parallel=1
+	defer variants.Wait()
 	for name, variant := range map[string]struct {
 		fleet             nodetest.FleetConfig
 		keep, deduplicate string
 		maxGBPerDay       float64 // the target of 1 is missed, so these bounds detect regressions
 	}{
-		"sqlite":     {nodetest.FleetConfig{Nodes: 1}, "some", "24h", 2.75},
-		"replicated": {replicated, "some", "24h", 2.35},
-		"lean":       {replicated, "failed", "0s", 1.22},
+		"sqlite":     {single, "some", "24h", 3.15},
+		"replicated": {replicated, "some", "24h", 2.8},
+		"lean":       {replicated, "failed", "0s", 1.8},
 	} {
-		t.Run(name, func(t *testing.T) {
-			broker := testservers.Mosquitto(t, nil)
-			t.Parallel()
+		broker := testservers.Mosquitto(t, nil)
+		measure := func(t *testing.T) {
 			api := &readingsAPI{t: t, last: map[string]int{}}
 			server := httptest.NewServer(api)
 			t.Cleanup(server.Close)
@@ -76,26 +70,31 @@ func TestWearOfReadings(t *testing.T) {
 			api.await(earlier)
 			keep(variant.keep)
 
-			var before []float64
-			tick := time.Tick(time.Second)
-			const settling = 40 // seconds in which the earlier readings are written
-			for n := range settling + measured {
-				if <-tick; n == settling {
-					for _, b := range fleet.Boxes {
-						before = append(before, bytesWritten(t, b))
+			const settling = 40 // seconds in which the earlier readings or a snapshot are written
+			var snapshots []string
+			before, sent, tick := make([]int64, len(fleet.Boxes)), earlier, time.Tick(time.Second)
+			for n := 0; n < settling+measured; n, sent = n+1, sent+1 {
+				<-tick
+				if now := raftSnapshots(fleet); !slices.Equal(now, snapshots) {
+					snapshots, n = now, 0
+				}
+				if n == settling {
+					for i, b := range fleet.Boxes {
+						before[i] = b.BytesWritten()
 					}
 				}
-				publishReading(t, c, earlier+n)
+				publishReading(t, c, sent)
 			}
-			api.await(earlier + settling + measured)
+			api.await(sent)
 			for i, b := range fleet.Boxes {
-				perReading := (bytesWritten(t, b) - before[i]) / measured
+				perReading := float64(b.BytesWritten()-before[i]) / measured
 				perDay := perReading * (24 * time.Hour).Seconds()
 				t.Logf("%s writes %.1f kB per reading, %.2f GB per day", b.Name, perReading/1e3, perDay/1e9)
 				if perDay == 0 || perDay >= variant.maxGBPerDay*1e9 {
-					t.Errorf("%s: want less than %.2f GB per day, on a file system that counts writes", b.Name, variant.maxGBPerDay)
+					t.Errorf("%s: want less than %.2f GB per day", b.Name, variant.maxGBPerDay)
 				}
 			}
-		})
+		}
+		variants.Go(func() { t.Run(name, measure) })
 	}
 }
