@@ -4,7 +4,8 @@ import (
 	"context"
 	"errors"
 	"net"
-	"syscall"
+
+	"signalbox.internal/odb/syserr"
 )
 
 // listenTries is how many free ports are tried until one is free by TCP and UDP.
@@ -17,7 +18,7 @@ func Listen(ctx context.Context, address string, byUDP, orFree bool) (net.Listen
 	for attempt := 1; ; attempt++ {
 		tcp, udp, err := listenBoth(ctx, address, byUDP)
 		host, port, splitErr := net.SplitHostPort(address)
-		taken := errors.Is(err, syscall.EADDRINUSE) && splitErr == nil && attempt < listenTries
+		taken := syserr.Is(err, syserr.AddressInUse) && splitErr == nil && attempt < listenTries
 		switch {
 		case !taken:
 			return tcp, udp, err

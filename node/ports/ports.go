@@ -8,7 +8,8 @@ import (
 	"net"
 	"strconv"
 	"strings"
-	"syscall"
+
+	"signalbox.internal/odb/syserr"
 )
 
 // Port is a TCP port that a node needs.
@@ -60,7 +61,7 @@ func (e *portError) Unwrap() error { return e.cause }
 func portFault(ctx context.Context, name, address string, err error) string {
 	host, text, splitErr := net.SplitHostPort(address)
 	port, numberErr := strconv.ParseUint(text, 10, 16)
-	if !errors.Is(err, syscall.EADDRINUSE) || errors.Join(splitErr, numberErr) != nil {
+	if !syserr.Is(err, syserr.AddressInUse) || errors.Join(splitErr, numberErr) != nil {
 		return fmt.Sprintf("listen on the %s port %s: %v; choose another with --%s", name, address, err, name)
 	}
 	return fmt.Sprintf("the %s port %s is in use by %s; choose another with --%s %s",

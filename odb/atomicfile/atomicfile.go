@@ -12,7 +12,8 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"syscall"
+
+	"signalbox.internal/odb/syserr"
 )
 
 // Write replaces path with a file that only its owner can read.
@@ -101,7 +102,7 @@ func SyncDir(dir string) error {
 	if err == nil {
 		err = errors.Join(d.Sync(), d.Close())
 	}
-	if err == nil || errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EINVAL) || errors.Is(err, fs.ErrPermission) {
+	if err == nil || errors.Is(err, errors.ErrUnsupported) || syserr.Is(err, syserr.InvalidArgument) || errors.Is(err, fs.ErrPermission) {
 		return nil
 	}
 	return fmt.Errorf("sync directory: %w", err)

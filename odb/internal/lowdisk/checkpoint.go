@@ -7,7 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"syscall"
+
+	"signalbox.internal/odb/syserr"
 )
 
 // Suffixes of the files that belong to a database.
@@ -207,7 +208,7 @@ func (w *wal) copyFitting(db *os.File, pages []int64) (frames []int, err error) 
 		}
 		if _, err = db.WriteAt(data, (page-1)*w.pageSize); err == nil {
 			frames = append(frames, n)
-		} else if !errors.Is(err, syscall.ENOSPC) {
+		} else if !syserr.Is(err, syserr.DiskFull) {
 			return nil, err
 		} else if len(frames) > 0 { // trying all others in each pass would take quadratic time
 			break

@@ -12,9 +12,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 
 	"signalbox.internal/odb/bytesize"
+	"signalbox.internal/odb/syserr"
 )
 
 // Volume is a file system as this process sees it.
@@ -89,15 +89,15 @@ func Why(path string, err error) string {
 	}
 	const goesOn = "; writes then resume automatically"
 	switch full := v.Full(); {
-	case errors.Is(err, syscall.EDQUOT):
+	case syserr.Is(err, syserr.QuotaExceeded):
 		return path + " cannot be written: this user's quota on " + on + " is exhausted; free up space" + goesOn
-	case errors.Is(err, syscall.ENOSPC) || full:
+	case syserr.Is(err, syserr.DiskFull) || full:
 		return path + " cannot be written: " + on + " is full; free up space" + goesOn
-	case errors.Is(err, syscall.EROFS) || v.ReadOnly:
+	case syserr.Is(err, syserr.ReadOnly) || v.ReadOnly:
 		return path + " cannot be written: " + on + " is read-only; check the system log for the cause and remount it read-write" + goesOn
 	case errors.Is(err, fs.ErrPermission):
 		return path + " cannot be written: permission denied on " + on + "; check the owner and permissions of the file and its directory"
-	case errors.Is(err, syscall.EIO):
+	case syserr.Is(err, syserr.DeviceFailure):
 		return path + " cannot be written: " + on + " has I/O errors; check the system log"
 	}
 	return ""

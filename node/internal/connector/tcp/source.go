@@ -14,7 +14,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -22,6 +21,7 @@ import (
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
+	"signalbox.internal/odb/syserr"
 )
 
 const (
@@ -81,7 +81,7 @@ func (c Connector) Listen(ctx context.Context, channel connector.Subscription) (
 		return nil, err
 	}
 	var err error
-	if s.listener, err = c.ports.open(ctx, s.Listen); errors.Is(err, syscall.EADDRINUSE) {
+	if s.listener, err = c.ports.open(ctx, s.Listen); syserr.Is(err, syserr.AddressInUse) {
 		return nil, fmt.Errorf("%w; change tcp.listen, or set nodes=one if several nodes share this host", err)
 	} else if err != nil {
 		return nil, fmt.Errorf("%w; check tcp.listen", err)

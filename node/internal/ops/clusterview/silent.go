@@ -3,12 +3,12 @@ package clusterview
 import (
 	"errors"
 	"sync"
-	"syscall"
 	"time"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/odb/syserr"
 )
 
 // silences remembers since when nodes that gossip reports as up have not responded.
@@ -33,7 +33,7 @@ func (s *silences) correct(v member.View, err error) member.View {
 		s.since[v.ID] = time.Now()
 	}
 	v.State, v.Since, v.Why = cluster.Unknown, s.since[v.ID], "it does not respond on its control port: "+err.Error()
-	if errors.Is(err, syscall.ECONNREFUSED) {
+	if syserr.Is(err, syserr.ConnectionRefused) {
 		v.State, v.Why = cluster.Down, "nothing is listening at its address"
 	}
 	return v

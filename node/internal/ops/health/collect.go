@@ -6,13 +6,13 @@ import (
 	"maps"
 	"net/http"
 	"slices"
-	"syscall"
 	"time"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/odb/syserr"
 )
 
 const (
@@ -107,7 +107,7 @@ func (p *peerCache) resolve(replies []peer.Reply[report], now time.Time) []nodeR
 		case responded:
 			n.State, n.outdated = cluster.Up, refusal.Status == http.StatusNotFound
 		case n.State != cluster.Up:
-		case errors.Is(r.Err, syscall.ECONNREFUSED):
+		case syserr.Is(r.Err, syserr.ConnectionRefused):
 			n.State, n.Since, n.Why = cluster.Down, now, "nothing is listening at its address"
 		default:
 			since := instant.Earliest(p.silent[n.ID], now)

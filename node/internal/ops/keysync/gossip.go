@@ -5,13 +5,13 @@ import (
 	"errors"
 	"log/slog"
 	"net/http"
-	"syscall"
 	"time"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/syserr"
 )
 
 // compareEvery is how often a node that does not hear all others compares its gossip
@@ -101,7 +101,7 @@ func (g *Gossip) takeAll(ctx context.Context, step keyStep) ([]api.KeyedNode, er
 	for _, r := range peer.AskAll(ctx, g.cfg.Nodes, "/gossip-keys", step, own) {
 		k := api.KeyedNode{Name: r.Node.Name, Keys: r.Answer}
 		switch {
-		case r.Err != nil && r.Node.State == cluster.Down, errors.Is(r.Err, syscall.ECONNREFUSED):
+		case r.Err != nil && r.Node.State == cluster.Down, syserr.Is(r.Err, syserr.ConnectionRefused):
 			k.Error = "it is down and will receive the keys when it returns"
 		case r.Err != nil:
 			k.Error = r.Err.Error()

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/syserr"
 )
 
 // State is how a node is.
@@ -144,7 +144,7 @@ func (r *Roster) noteProbe(id string, err error) {
 	switch {
 	case err == nil:
 		state = cluster.Up
-	case errors.Is(err, syscall.ECONNREFUSED):
+	case syserr.Is(err, syserr.ConnectionRefused):
 		state = cluster.Down
 	case errors.Is(err, ErrRemoved):
 		r.expelled.Store(true)

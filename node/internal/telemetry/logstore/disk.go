@@ -10,7 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"sync/atomic"
-	"syscall"
+
+	"signalbox.internal/odb/syserr"
 )
 
 // segmentCount is how many segments the disk limit is divided into. The oldest is deleted to make
@@ -86,7 +87,7 @@ func (d *diskLog) write(firstSeq uint64, text []byte) error {
 			err = d.appendToSegment(text)
 		}
 	}
-	if all := d.list(); errors.Is(err, syscall.ENOSPC) && len(all) > 1 {
+	if all := d.list(); syserr.Is(err, syserr.DiskFull) && len(all) > 1 {
 		err = errors.Join(err, os.Remove(all[0].path)) // free space for the retry: new lines matter more
 	}
 	return err

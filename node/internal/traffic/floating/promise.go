@@ -6,12 +6,12 @@ import (
 	"net/http"
 	"slices"
 	"sync"
-	"syscall"
 	"time"
 
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/syserr"
 )
 
 // promise is this node's time-limited commitment to another node not to take the floating address,
@@ -118,7 +118,7 @@ func (f *Floating) requestPromises(ctx context.Context, ignoreUnresponsive bool)
 		switch {
 		case r.err == nil && !r.response.Granted:
 			return false
-		case r.err == nil, errors.Is(r.err, syscall.ECONNREFUSED), errors.As(r.err, &older) && older.Status == http.StatusNotFound:
+		case r.err == nil, syserr.Is(r.err, syserr.ConnectionRefused), errors.As(r.err, &older) && older.Status == http.StatusNotFound:
 		case !ignoreUnresponsive:
 			return false
 		}

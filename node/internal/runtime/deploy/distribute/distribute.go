@@ -7,7 +7,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"syscall"
 	"time"
 
 	"signalbox.internal/cluster"
@@ -15,6 +14,7 @@ import (
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/syserr"
 	"signalbox.internal/odb/transfer"
 )
 
@@ -72,7 +72,7 @@ func (p *Peers) prepareOn(ctx context.Context, v member.View, want []packageRef)
 	ctx, cancel := p.whileThere(ctx, v)
 	defer cancel(nil)
 	err := p.nodes.Ask(ctx, v, "/prepare", want, nil)
-	if errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) { // a kept connection that was closed over there
+	if errors.Is(err, io.EOF) || syserr.Is(err, syserr.ConnectionReset) { // a kept connection that was closed over there
 		err = p.nodes.Ask(ctx, v, "/prepare", want, nil) // preparing twice does what once does
 	}
 	if cause := context.Cause(ctx); err != nil && cause != nil {
@@ -144,7 +144,7 @@ func (p *Peers) counts(ctx context.Context, v member.View, err error) bool {
 	if errors.Is(err, errNotUp) && v.State != cluster.Up {
 		return false // it comes up only now, and was not asked
 	}
-	return p.up(v.ID) && !errors.Is(p.probe(ctx, v, probeAgain), syscall.ECONNREFUSED)
+	return p.up(v.ID) && !syserr.Is(p.probe(ctx, v, probeAgain), syserr.ConnectionRefused)
 }
 
 // TakeOut implements [deploy.Peers].
