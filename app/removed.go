@@ -3,6 +3,7 @@ package app
 import (
 	"context"
 	"errors"
+	"io/fs"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -130,12 +131,13 @@ func (a *App) forgetRemoved() {
 
 // sweep forgets what an app that crashed left of removed clusters.
 func (a *App) sweep(ctx context.Context) {
-	files, err := filepath.Glob(filepath.Join(a.cfg.Dir, stateDir, "*.json"))
+	dir := filepath.Join(a.cfg.Dir, stateDir)
+	files, err := fs.Glob(os.DirFS(dir), "*.json")
 	if err != nil {
 		return
 	}
-	for _, path := range files {
-		id := strings.TrimSuffix(filepath.Base(path), ".json")
+	for _, name := range files {
+		id := strings.TrimSuffix(name, ".json")
 		a.mu.Lock()
 		_, live := a.conns[id]
 		_, back := a.removed[id]
@@ -147,6 +149,6 @@ func (a *App) sweep(ctx context.Context) {
 			a.log.Warn("cannot delete credential of removed cluster", "error", err)
 			continue
 		}
-		a.dropState(path)
+		a.dropState(filepath.Join(dir, name))
 	}
 }

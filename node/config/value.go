@@ -154,6 +154,9 @@ func checkAddress(s string) error {
 	return nil
 }
 
+// sqliteOptions matches the query of a SQLite URI. Any other question mark belongs to the path.
+var sqliteOptions = regexp.MustCompile(`\?\w+=`)
+
 // checkODB takes the databases that this program speaks. What is refused is not
 // repeated, since a DSN may carry a password.
 func checkODB(s string) error {
@@ -161,7 +164,7 @@ func checkODB(s string) error {
 	if err != nil {
 		return err
 	}
-	if strings.ContainsAny(dsn.File, "?#") {
+	if sqliteOptions.MatchString(dsn.File) {
 		return errors.New("must not have options; expected sqlite:FILE, such as sqlite:odb.sqlite")
 	}
 	return nil

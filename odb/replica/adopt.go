@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -45,9 +46,10 @@ func Adopt(ctx context.Context, cfg Config, address string) (*Adoption, error) {
 	}
 	cfg.Log = cmp.Or(cfg.Log, slog.Default())
 	a := &Adoption{cfg: cfg, address: address, staging: cfg.Folder + stagingSuffix}
-	stale, err := filepath.Glob(filepath.Join(filepath.Dir(cfg.Folder), "*"+stagingSuffix)) // left by a killed process
+	parent := filepath.Dir(cfg.Folder)
+	stale, err := fs.Glob(os.DirFS(parent), "*"+stagingSuffix) // left by a killed process
 	for _, f := range stale {
-		err = errors.Join(err, os.RemoveAll(f))
+		err = errors.Join(err, os.RemoveAll(filepath.Join(parent, f)))
 	}
 	if err = errors.Join(err, os.MkdirAll(a.staging, 0o700)); err == nil {
 		a.content, err = sqldb.OpenReplica(ctx, filepath.Join(a.staging, "state.sqlite"), cfg.Clock, cfg.Log)

@@ -10,6 +10,8 @@ import (
 
 	"github.com/hashicorp/raft"
 	"github.com/ncruces/go-sqlite3"
+
+	"signalbox.internal/odb/sqliteuri"
 )
 
 // logStore implements [raft.LogStore] and [raft.StableStore] in one SQLite file. A disk error stops
@@ -41,7 +43,7 @@ func openLogStore(path string, stop *stopper) (*logStore, error) {
 	if err := f.Close(); err != nil {
 		return nil, err
 	}
-	db, err := sqlite3.Open(path)
+	db, err := sqlite3.Open(sqliteuri.Of(path, nil))
 	if err != nil {
 		return nil, fmt.Errorf("open %s: %w", path, err)
 	}

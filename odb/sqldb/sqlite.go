@@ -18,6 +18,7 @@ import (
 
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb/volume"
+	"signalbox.internal/odb/sqliteuri"
 )
 
 // sqliteReaders is how many connections may read at a time; each keeps a page
@@ -163,13 +164,7 @@ func sqlitePool(path string, o sqliteOptions, options url.Values) (*sql.DB, erro
 		options.Set("vfs", o.files)
 	}
 	options.Set("modeof", path) // the write-ahead log gets the file's mode
-	u := url.URL{
-		Scheme: "file",
-		Opaque: (&url.URL{Path: filepath.ToSlash(path)}).EscapedPath(),
-		// SQLite does not read a plus sign as a blank.
-		RawQuery: strings.ReplaceAll(options.Encode(), "+", "%20"),
-	}
-	c, err := new(driver.SQLite).OpenConnector(u.String())
+	c, err := new(driver.SQLite).OpenConnector(sqliteuri.Of(path, options))
 	if err != nil {
 		return nil, err
 	}

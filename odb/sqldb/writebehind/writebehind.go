@@ -16,6 +16,8 @@ import (
 	"github.com/ncruces/go-sqlite3"
 	"github.com/ncruces/go-sqlite3/util/vfsutil"
 	"github.com/ncruces/go-sqlite3/vfs"
+
+	"signalbox.internal/odb/sqliteuri"
 )
 
 // Files is a file system that keeps the write-ahead logs of its databases in memory. What they
@@ -182,7 +184,7 @@ func Recover(path string) error {
 	if left, err := os.Stat(path + "-wal"); errors.Is(err, os.ErrNotExist) || err == nil && left.Size() == 0 {
 		return nil
 	}
-	c, err := sqlite3.Open(path)
+	c, err := sqlite3.Open(sqliteuri.Of(path, nil))
 	if err != nil {
 		return err
 	}

@@ -19,6 +19,7 @@ import (
 	sqlite "github.com/ncruces/go-sqlite3/driver"
 
 	"signalbox.internal/odb/backoff"
+	"signalbox.internal/odb/sqliteuri"
 )
 
 // pragmaDefaults are set on every connection, in this order: waiting for a lock
@@ -50,13 +51,11 @@ func openSQLite(cfg sqlConfig) (connectFunc, dialect, error) {
 		return nil, dialect{}, fmt.Errorf("resolve the data folder: %w", err)
 	}
 	query.Set("modeof", path) // the write-ahead log gets the file's mode
-	// SQLite does not read a plus sign as a blank.
-	dsn := "file:" + (&url.URL{Path: filepath.ToSlash(path)}).EscapedPath() + "?" + strings.ReplaceAll(query.Encode(), "+", "%20")
 	private := []string{path}
 	if slices.Contains(query["_pragma"], "journal_mode(wal)") {
 		private = append(private, path+"-shm")
 	}
-	inner, err := (&sqlite.SQLite{}).OpenConnector(dsn)
+	inner, err := (&sqlite.SQLite{}).OpenConnector(sqliteuri.Of(path, query))
 	if err != nil {
 		return nil, dialect{}, fmt.Errorf("open %s: %w", cfg.spec.Database, err)
 	}

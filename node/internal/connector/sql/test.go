@@ -14,6 +14,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/sqliteuri"
 )
 
 // Test implements [connector.Tester]. It neither runs init statements nor creates a SQLite file.
@@ -68,7 +69,7 @@ func checkSQLiteFile(name string) error {
 	if _, err := os.Stat(path); err != nil {
 		return err
 	}
-	db, err := sqlite3.OpenFlags("file:"+(&url.URL{Path: filepath.ToSlash(path)}).EscapedPath()+"?immutable=1", sqlite3.OPEN_READONLY|sqlite3.OPEN_URI)
+	db, err := sqlite3.OpenFlags(sqliteuri.Of(path, url.Values{"immutable": {"1"}}), sqlite3.OPEN_READONLY|sqlite3.OPEN_URI)
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package datadir
 import (
 	"context"
 	"errors"
+	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -104,11 +105,10 @@ func (f *Folder) Keep(name string, content []byte) {
 // Floor is where the node's clock finds the newest time that the node has seen.
 func (f *Folder) Floor() clock.Floor {
 	floor := clock.Floor{File: filepath.Join(f.dir, Clock), Write: func(content []byte) { f.Keep(Clock, content) }}
-	for _, name := range []string{".", Data, Run, Logs} {
+	replicas, _ := fs.Glob(os.DirFS(f.dir), "replica*") // the pattern is valid
+	for _, name := range append([]string{".", Data, Run, Logs}, replicas...) {
 		floor.Folders = append(floor.Folders, filepath.Join(f.dir, name))
 	}
-	replicas, _ := filepath.Glob(filepath.Join(f.dir, "replica*")) // the pattern is a good one
-	floor.Folders = append(floor.Folders, replicas...)
 	return floor
 }
 

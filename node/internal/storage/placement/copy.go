@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -96,9 +97,10 @@ func (p *Place) copyToGroup(ctx context.Context, c *copyRequest, cfg sqldb.CopyC
 // their last step. Those groups were never used, and can no longer be used now that the ODB has
 // moved to currentGroup.
 func (p *Place) removeUnusedGroups(ctx context.Context, currentGroup string) {
-	all, err := filepath.Glob(raftgroup.ReplicaDir(p.Dir, "*"))
-	for _, f := range all {
-		used, _ := filepath.Glob(filepath.Join(f, "state*")) //nolint:errcheck // the pattern is valid
+	all, err := fs.Glob(os.DirFS(p.Dir), raftgroup.ReplicaDir("", "*"))
+	for _, name := range all {
+		f := filepath.Join(p.Dir, name)
+		used, _ := fs.Glob(os.DirFS(f), "state*") //nolint:errcheck // the pattern is valid
 		if len(used) == 0 && f != raftgroup.ReplicaDir(p.Dir, currentGroup) {
 			err = errors.Join(err, os.RemoveAll(f))
 		}

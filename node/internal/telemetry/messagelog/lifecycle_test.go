@@ -290,7 +290,7 @@ func TestFileWithoutAttemptIndex(t *testing.T) {
 	if err != nil || len(files) != 1 {
 		t.Fatal(files, err)
 	}
-	c, err := openDB(files[0], "", sqlite3.OPEN_READWRITE)
+	c, err := openDB(files[0], nil, sqlite3.OPEN_READWRITE)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 
 	"github.com/ncruces/go-sqlite3"
+
+	"signalbox.internal/odb/sqliteuri"
 )
 
 // A segment is a SQLite database. The searchable columns are separate from summaries and content,
@@ -63,10 +65,9 @@ func (r *record) kind() int64 {
 	return k
 }
 
-// openDB opens a SQLite file. options is the query string of its URI.
-func openDB(path, options string, flags sqlite3.OpenFlag) (*sqlite3.Conn, error) {
-	u := url.URL{Scheme: "file", Opaque: (&url.URL{Path: filepath.ToSlash(path)}).EscapedPath(), RawQuery: options}
-	c, err := sqlite3.OpenFlags(u.String(), flags|sqlite3.OPEN_URI)
+// openDB opens a SQLite file. options are the parameters of its URI.
+func openDB(path string, options url.Values, flags sqlite3.OpenFlag) (*sqlite3.Conn, error) {
+	c, err := sqlite3.OpenFlags(sqliteuri.Of(path, options), flags|sqlite3.OPEN_URI)
 	if err != nil {
 		return nil, fmt.Errorf("open %s: %w", filepath.Base(path), err)
 	}
@@ -79,7 +80,7 @@ func openDB(path, options string, flags sqlite3.OpenFlag) (*sqlite3.Conn, error)
 // openReadOnly opens a segment for reading. The segment may have an active writer or be on a read-only
 // disk.
 func openReadOnly(path string) (*sqlite3.Conn, error) {
-	c, err := openDB(path, "mode=ro", sqlite3.OPEN_READONLY)
+	c, err := openDB(path, url.Values{"mode": {"ro"}}, sqlite3.OPEN_READONLY)
 	if err == nil {
 		if err = c.Exec("SELECT 1 FROM message LIMIT 1"); err == nil {
 			return c, nil
@@ -89,7 +90,7 @@ func openReadOnly(path string) (*sqlite3.Conn, error) {
 	if !errors.Is(err, sqlite3.CANTOPEN) && !errors.Is(err, sqlite3.READONLY) {
 		return nil, err
 	}
-	return openDB(path, "mode=ro&immutable=1", sqlite3.OPEN_READONLY)
+	return openDB(path, url.Values{"mode": {"ro"}, "immutable": {"1"}}, sqlite3.OPEN_READONLY)
 }
 
 // writer adds messages to one segment.
@@ -107,7 +108,7 @@ func openWriter(path, tier string, size int64) (*writer, error) {
 		return nil, err
 	}
 	_ = f.Close() // nothing was written
-	c, err := openDB(path, "modeof="+url.QueryEscape(path), sqlite3.OPEN_READWRITE)
+	c, err := openDB(path, url.Values{"modeof": {path}}, sqlite3.OPEN_READWRITE)
 	if err != nil {
 		return nil, err
 	}

@@ -64,20 +64,24 @@ type store struct {
 	evictedID atomic.Int64 // the highest ID that the size limit deleted, or 0
 }
 
-// openStore loads the existing segments and quarantines corrupt ones.
+// openStore loads the existing segments, deletes empty files and quarantines corrupt ones.
 func openStore(dir string, now func() time.Time, log *slog.Logger) *store {
 	s := &store{dir: dir, now: now, log: log}
-	paths, _ := filepath.Glob(filepath.Join(dir, "*"+segmentSuffix)) // the pattern is valid
-	for _, path := range paths {
-		tier, _, _ := strings.Cut(filepath.Base(path), "-")
-		f := &segment{path: path, tier: tier}
+	names, _ := fs.Glob(os.DirFS(dir), "*"+segmentSuffix) // the pattern is valid
+	for _, name := range names {
+		tier, _, _ := strings.Cut(name, "-")
+		f := &segment{path: filepath.Join(dir, name), tier: tier}
+		if info, err := os.Stat(f.path); err == nil && info.Size() == 0 { // left by a crash, or a failed open in an earlier release
+			s.remove(f)
+			continue
+		}
 		err := f.loadRange()
 		if isCorrupt(err) {
 			s.quarantine(f, err)
 			continue
 		}
 		if err != nil {
-			log.Warn("cannot read messages", "file", path, "error", err)
+			log.Warn("cannot read messages", "file", f.path, "error", err)
 			continue
 		}
 		s.segments = append(s.segments, f)
@@ -220,7 +224,9 @@ func (s *store) activeSegment(tier string, limits retention) (*segment, error) {
 	}
 	w, err := openWriter(last.path, tier, limits.segmentSize())
 	if err != nil {
-		if !isNew && isCorrupt(err) {
+		if isNew {
+			s.remove(last) // the next attempt uses another name
+		} else if isCorrupt(err) {
 			s.drop(last, func() { s.quarantine(last, err) })
 		}
 		return nil, err
