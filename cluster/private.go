@@ -6,6 +6,7 @@ import (
 	"runtime"
 
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/shellword"
 )
 
 // CheckPrivate refuses a file or folder that anybody but its owner may read,
@@ -24,7 +25,7 @@ func CheckPrivate(path string) error {
 		want = 0o700
 	}
 	if mode := info.Mode().Perm(); mode&0o077 != 0 {
-		return fmt.Errorf("%s has mode %04o, so other users can read it; run: chmod %04o %s", path, mode, want, path)
+		return fmt.Errorf("%s has mode %04o, so other users can read it; run: chmod %04o %s", path, mode, want, shellword.Quote(path))
 	}
 	return nil
 }

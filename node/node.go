@@ -72,6 +72,7 @@ import (
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/node/upgrade"
+	"signalbox.internal/odb/shellword"
 )
 
 // Options say how to open a node.
@@ -244,7 +245,7 @@ func (n *Node) Close() error {
 
 func (n *Node) openFolder(context.Context) error {
 	if !config.Exists(n.cfg.Dir) {
-		return fmt.Errorf("open node in %s: the directory contains no node; create one with: signalbox init --dir %s", n.cfg.Dir, n.cfg.Dir)
+		return fmt.Errorf("open node in %s: the directory contains no node; create one with: signalbox init --dir %s", n.cfg.Dir, shellword.Quote(n.cfg.Dir))
 	}
 	var err error
 	if n.folder, err = datadir.Open(n.cfg.Dir, n.log); err != nil {

@@ -19,6 +19,7 @@ import (
 
 	"signalbox.internal/cluster/clock"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textfile"
@@ -182,7 +183,7 @@ func (a *App) NodeTarget(dir string) (Target, error) {
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return Target{}, Failf(ExitUnreachable, "no node is running in %s: %s does not exist", dir, path).
-			Trying("signalbox up --dir %s", dir)
+			Trying("signalbox up --dir %s", screen.Quote(dir))
 	}
 	if err != nil {
 		return Target{}, notReadable(err)

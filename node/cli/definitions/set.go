@@ -163,9 +163,9 @@ func (s *setter) fileSpec(fields []odb.Field) (json.RawMessage, error) {
 		case len(docs) == 0:
 			return nil, command.Usagef("read %s: no definitions found", s.file)
 		case len(docs) != 1:
-			return nil, command.Usagef("read %s: the file contains %s, but set accepts only one", s.file, screen.Plural(len(docs), "definition")).Trying("signalbox apply -f %s", s.file)
+			return nil, command.Usagef("read %s: the file contains %s, but set accepts only one", s.file, screen.Plural(len(docs), "definition")).Trying("signalbox apply -f %s", screen.Quote(s.file))
 		case docs[0].Kind != s.kind || odb.CleanName(docs[0].Name) != s.name:
-			return nil, command.Usagef("read %s: the file defines %s/%s, not %s", s.file, docs[0].Kind, docs[0].Name, s.key()).Trying("signalbox apply -f %s", s.file)
+			return nil, command.Usagef("read %s: the file defines %s/%s, not %s", s.file, docs[0].Kind, docs[0].Name, s.key()).Trying("signalbox apply -f %s", screen.Quote(s.file))
 		}
 		return docs[0].Spec, nil
 	}
@@ -234,7 +234,7 @@ func removalsFor(err error) string {
 	var edits []string
 	for _, f := range p.Errors {
 		if path, inSpec := strings.CutPrefix(f.Pointer, "/spec/"); inSpec && f.Inapplicable() {
-			edits = append(edits, strings.ReplaceAll(path, "/", ".")+":=null")
+			edits = append(edits, screen.Quote(strings.ReplaceAll(path, "/", ".")+":=null"))
 		}
 	}
 	return strings.Join(edits, " ")

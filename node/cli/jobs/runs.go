@@ -103,7 +103,7 @@ func runTable(o *screen.Screen, page client.List[client.Run]) {
 	}
 	o.Table([]string{"SCHEDULED", "JOB", "STATE", "BY", "NODE", "DELAY", "DURATION", "REASON"}, rows)
 	if page.Next != "" {
-		o.Line("next page:  --before %s", page.Next)
+		o.Line("next page:  --before %s", screen.Quote(page.Next))
 	}
 }
 

@@ -203,7 +203,7 @@ func messageTable(o *screen.Screen, page client.Messages, identify bool) {
 		o.Table(head, rows)
 	}
 	if page.Next != "" {
-		o.Line("next page:  --after %s", page.Next)
+		o.Line("next page:  --after %s", screen.Quote(page.Next))
 	}
 	showScope(o, page.Scope, len(rows) == 0)
 	lineOfMissing(o, page.Coverage)

@@ -165,7 +165,7 @@ func describeStep(now client.KeyReplacement) string {
 		client.ReplaceDrop:    "Removing the old CA",
 	}[now.Step])
 	for _, w := range now.Waiting {
-		fmt.Fprintf(&text, "\n  waiting for %s: %s\n  start it, or continue without it: signalbox keys replace --without %s", screen.Clean(w.Name), screen.CleanLine(w.Error), screen.Clean(w.Name))
+		fmt.Fprintf(&text, "\n  waiting for %s: %s\n  start it, or continue without it: signalbox keys replace --without %s", screen.Clean(w.Name), screen.CleanLine(w.Error), screen.Quote(screen.Clean(w.Name)))
 	}
 	return text.String()
 }

@@ -122,7 +122,7 @@ func (a *app) awaitRotation(ctx context.Context, nodes lister, n client.Node, to
 		return last, command.Failf(command.ExitFailed, "%s is not accepting requests yet: %s", n.Name, screen.Pick(last.Why == "", "no reason reported; check its log", last.Why))
 	}
 	return last, command.Failf(command.ExitFailed, "%s still has %s in flight; its rotation state remains %s", n.Name, screen.Plural(last.InFlight, "request"), last.Rotation).
-		Trying("signalbox nodes %s %s --wait to keep waiting", map[odb.Rotation]string{odb.Draining: "drain", odb.Maintenance: "maintenance"}[to], n.Name)
+		Trying("signalbox nodes %s %s --wait to keep waiting", map[odb.Rotation]string{odb.Draining: "drain", odb.Maintenance: "maintenance"}[to], screen.Quote(n.Name))
 }
 
 // lister lists the nodes.

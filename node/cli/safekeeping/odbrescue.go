@@ -59,7 +59,7 @@ has newer changes. A copy of the replica is saved next to the original.`,
 				o.Line("The database now continues from the replica on %s.", done.Node)
 				o.Line("A copy of the previous state is saved in %s.", done.Saved)
 				if len(done.Lost) > 0 {
-					o.Line("Remove the nodes that are permanently lost: signalbox nodes remove %s", done.Lost[0])
+					o.Line("Remove the nodes that are permanently lost: signalbox nodes remove %s", screen.Quote(done.Lost[0]))
 				}
 			})
 		},

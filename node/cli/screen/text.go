@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/bytesize"
+	"signalbox.internal/odb/shellword"
 )
 
 // Pick returns one text or the other.
@@ -95,12 +96,7 @@ func Plural[N int | int64](n N, one string) string {
 }
 
 // Quote writes a name the way a shell takes it.
-func Quote(s string) string {
-	if s != "" && !strings.ContainsAny(s, " ()'\"") {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
-}
+func Quote(s string) string { return shellword.Quote(s) }
 
 // OrDash is a dash where there is no text.
 func OrDash(s string) string {

@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"signalbox.internal/node"
@@ -190,8 +189,8 @@ func (s started) samples() string { return filepath.Join(s.dir, "samples") }
 func tryDemo(o *screen.Screen, s started) {
 	o.Line("")
 	o.Line("Try the demo, in this order:")
-	for _, c := range demo.Tour(s.line.Traffic)[:tried] {
-		o.Line("  %s", strings.ReplaceAll(c, "@node/internal/ops/demo/samples/", "@"+command.ShownDir(s.samples())+"/"))
+	for _, c := range demo.Tour(s.line.Traffic, command.ShownDir(s.samples()))[:tried] {
+		o.Line("  %s", c)
 	}
 	o.Line("")
 	o.Line("The demo calls a mock partner API at %s.", s.line.Partner)

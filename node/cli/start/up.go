@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/node"
 	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/internal/runtime/engine/python"
@@ -117,7 +118,7 @@ func (a *app) sameODB(b command.Box, given map[string]string) error {
 	}
 	want, _, err := a.LoadFrom(b.Folders[0], given)
 	if err == nil && want.ODB != has.ODB {
-		err = command.Usagef("the node in %s uses a different ODB than --odb specifies; move the ODB while the node is running", b.Folders[0]).Trying("signalbox odb copy --to %s", wanted)
+		err = command.Usagef("the node in %s uses a different ODB than --odb specifies; move the ODB while the node is running", b.Folders[0]).Trying("signalbox odb copy --to %s", screen.Quote(wanted))
 	}
 	return err
 }

@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/shellword"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -41,7 +42,7 @@ func Init(ctx context.Context, cfg Config) error {
 		return fmt.Errorf("create node in %s: %w", cfg.Dir, err)
 	}
 	if config.Exists(dir) {
-		return fmt.Errorf("create node in %s: the directory already contains a node; run it with: signalbox run --dir %s", dir, dir)
+		return fmt.Errorf("create node in %s: the directory already contains a node; run it with: signalbox run --dir %s", dir, shellword.Quote(dir))
 	}
 	if err := datadir.Make(dir); err != nil {
 		return err

@@ -132,7 +132,7 @@ func TestTour(t *testing.T) {
 		t.Fatal(err)
 	}
 	file := regexp.MustCompile(`@node/internal/ops/demo/samples/(\S+)`)
-	for _, command := range Tour("http://127.0.0.1:4711") {
+	for _, command := range Tour("http://127.0.0.1:4711", "node/internal/ops/demo/samples") {
 		if !strings.Contains(command, "http://127.0.0.1:4711/demo/") {
 			t.Errorf("%q does not call the demo", command)
 		}

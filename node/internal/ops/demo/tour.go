@@ -1,20 +1,30 @@
 package demo
 
+import (
+	"path/filepath"
+	"runtime"
+
+	"signalbox.internal/odb/shellword"
+)
+
 // Tour returns the commands that show the demo, in the order to try them.
-// traffic is the node's traffic address, such as http://127.0.0.1:11223. The
-// input files are named as seen from the top folder of the repository.
-func Tour(traffic string) []string {
-	const (
-		samples = " --data-binary @node/internal/ops/demo/samples/"
-		xml     = "curl -s -H 'Content-Type: application/xml'" + samples
-		json    = "curl -s -H 'Content-Type: application/json'" + samples
-	)
+// traffic is the node's traffic address, such as http://127.0.0.1:11223, and
+// samples is the folder with the input files.
+func Tour(traffic, samples string) []string {
+	curl := "curl -s "
+	if runtime.GOOS == "windows" {
+		curl = "curl.exe -s " // in Windows PowerShell, curl is an alias of Invoke-WebRequest
+	}
+	address := func(path string) string { return shellword.Quote(traffic + "/demo/" + path) }
+	body := func(format, name string) string {
+		return "-H " + shellword.Quote("Content-Type: application/"+format) + " --data-binary " + shellword.Quote("@"+filepath.Join(samples, name)) + " "
+	}
 	return []string{
-		xml + "ecb-rates.xml " + traffic + "/demo/rates",
-		"curl -s '" + traffic + "/demo/convert?from=USD&to=PLN&amount=10'",
-		"curl -s -i -H 'Content-Type: application/xml'" + samples + "order.xml " + traffic + "/demo/orders",
-		json + "order-bad.json " + traffic + "/demo/orders",
-		"curl -s " + traffic + "/demo/orders/PO-1001",
-		"curl -s -u demo:demo-password-1 " + traffic + "/demo/secure/whoami",
+		curl + body("xml", "ecb-rates.xml") + address("rates"),
+		curl + address("convert?from=USD&to=PLN&amount=10"),
+		curl + "-i " + body("xml", "order.xml") + address("orders"),
+		curl + body("json", "order-bad.json") + address("orders"),
+		curl + address("orders/PO-1001"),
+		curl + "-u demo:demo-password-1 " + address("secure/whoami"),
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
+	"signalbox.internal/odb/shellword"
 )
 
 // Witnesses is the group of nodes that keep the ODB, as far as it concerns its witnesses.
@@ -54,7 +55,7 @@ func (a *Admission) Witness(ctx context.Context, in api.WitnessAsk) (api.Witness
 			return api.WitnessAnswer{}, odb.Errorf(odb.Conflict, op, in.Name, "the node %s already has this name; choose another with --name", v.ID)
 		}
 		if slices.ContainsFunc(all, func(w replica.Witness) bool { return w.Name == name }) {
-			return api.WitnessAnswer{}, odb.Errorf(odb.Conflict, op, in.Name, "another witness already has this name; choose another with --name, or remove that witness: signalbox witness remove %s", name)
+			return api.WitnessAnswer{}, odb.Errorf(odb.Conflict, op, in.Name, "another witness already has this name; choose another with --name, or remove that witness: signalbox witness remove %s", shellword.Quote(name))
 		}
 		if _, err := a.cfg.Store.UseJoinToken(ctx, in.Token, witnessHash(in.Secret)); err != nil {
 			return api.WitnessAnswer{}, err

@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/shellword"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -98,7 +99,7 @@ func (r *Replacement) Warnings(ctx context.Context) (out []string) {
 		return nil // the status tells of the ODB itself
 	}
 	for _, w := range now.Waiting {
-		out = append(out, "the old keys remain valid because "+w.Name+" has not accepted the new ones ("+w.Error+"); start it, or continue without it: signalbox keys replace --without "+w.Name)
+		out = append(out, "the old keys remain valid because "+w.Name+" has not accepted the new ones ("+w.Error+"); start it, or continue without it: signalbox keys replace --without "+shellword.Quote(w.Name))
 	}
 	return out
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/shellword"
 )
 
 // countInterval is how often dead letters are recounted, and thus how soon a node notices those
@@ -100,7 +101,7 @@ func (s *Store) countsByChannelName() map[string]int64 {
 // Problems reports the channels that have dead letters.
 func (s *Store) Problems() (all []odb.Problem) {
 	for name, n := range s.countsByChannelName() {
-		p := odb.Problem{Kind: "channel", Name: name, Reason: fmt.Sprintf("%d failed; resend or discard them (signalbox messages --unresolved --channel %s)", n, name)}
+		p := odb.Problem{Kind: "channel", Name: name, Reason: fmt.Sprintf("%d failed; resend or discard them (signalbox messages --unresolved --channel %s)", n, shellword.Quote(name))}
 		if name == "" {
 			p = odb.Problem{Reason: fmt.Sprintf("deleted channels have failed messages: %d; discard them, or restore the channel to resend them (signalbox messages --unresolved)", n)}
 		}

@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb/backoff"
+	"signalbox.internal/odb/shellword"
 )
 
 const (
@@ -132,7 +133,7 @@ func (cr *channelRunner) refreshDeadList(ctx context.Context, source connector.K
 		return
 	}
 	if _, ok := source.(connector.Reclaimer); ok {
-		found.remedy = fmt.Sprintf("resend or discard it (signalbox messages --unresolved --channel %s), or %s", cr.channel.Name, found.remedy)
+		found.remedy = fmt.Sprintf("resend or discard it (signalbox messages --unresolved --channel %s), or %s", shellword.Quote(cr.channel.Name), found.remedy)
 	}
 	cr.mu.Lock()
 	defer cr.mu.Unlock()

@@ -9,6 +9,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb/backoff"
+	"signalbox.internal/odb/shellword"
 )
 
 // pauseCheckEvery is how soon a node notices that a channel was paused or resumed elsewhere.
@@ -69,7 +70,7 @@ func (cr *channelRunner) awaitUnpaused(ctx context.Context) (_ context.Context, 
 		return ctx, func() {}
 	}
 	reason := fmt.Sprintf("paused after dead letters in a row (pause_after=%d); fix their cause, and then resend or discard them to resume "+
-		"(signalbox messages resend --unresolved --channel %s), or raise pause_after", cr.channel.S.PauseAfter, cr.channel.Name)
+		"(signalbox messages resend --unresolved --channel %s), or raise pause_after", cr.channel.S.PauseAfter, shellword.Quote(cr.channel.Name))
 	cr.awaitResume(ctx, reason)
 	ctx, cancel := context.WithCancelCause(ctx)
 	r := &cr.deadStreak

@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/odb/shellword"
 )
 
 // retryLater is an internal verdict: the message stays unsettled, and its worker processes other messages until
@@ -105,7 +106,7 @@ func (cr *channelRunner) applyRetryStall(status *api.ChannelStatus, s retryStall
 		return
 	}
 	status.Reason = fmt.Sprintf("messages are waiting for retries (%d), the oldest after status %d; for the errors, run signalbox messages --channel %s --outcome failed",
-		s.retries, s.oldest.status, cr.channel.Name)
+		s.retries, s.oldest.status, shellword.Quote(cr.channel.Name))
 	if s.duration >= retryStallThreshold {
 		status.State, status.Since = api.ChannelPaused, cr.m.cfg.Now().Add(-s.duration).UTC()
 	}

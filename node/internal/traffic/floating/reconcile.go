@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
+	"signalbox.internal/odb/shellword"
 )
 
 const (
@@ -214,7 +215,7 @@ func (f *Floating) checkUsable(ifc nic) error {
 	}
 	err := ifc.checkPermission()
 	if isPermissionDenied(err) {
-		return fmt.Errorf("this process lacks the CAP_NET_ADMIN and CAP_NET_RAW capabilities; run as root: signalbox config rights --dir %s (%w)", f.cfg.Dir, err)
+		return fmt.Errorf("this process lacks the CAP_NET_ADMIN and CAP_NET_RAW capabilities; run as root: signalbox config rights --dir %s (%w)", shellword.Quote(f.cfg.Dir), err)
 	}
 	return err
 }

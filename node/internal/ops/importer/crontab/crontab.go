@@ -14,6 +14,7 @@ import (
 
 	"signalbox.internal/node/internal/ops/importer"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/shellword"
 )
 
 // Config says how to convert.
@@ -177,7 +178,7 @@ func (c *converter) obstacle(l *line) (reason, remedy string) {
 		return "it also runs " + strings.Join(l.others, ", ") + ", which a job would omit", "split the line, map all its programs to one service, or " + mapWhole
 	case l.service == "":
 		return "it runs a command, but a job can only call a service",
-			"write an equivalent service and import again with --map " + importer.Quote(l.program+"=SERVICE")
+			"write an equivalent service and import again with --map " + shellword.Quote(l.program+"=SERVICE")
 	case !deployed && c.cfg.Current != nil:
 		return fmt.Sprintf("its service %s is not in the cluster", l.service), "deploy it and import again"
 	case l.repeats != nil:

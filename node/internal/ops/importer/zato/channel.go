@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/internal/ops/importer"
+	"signalbox.internal/odb/shellword"
 )
 
 // channelAttributes says what becomes of the attributes of REST channels.
@@ -161,16 +161,16 @@ func (c *converter) service(j *job) {
 		}
 	case c.cfg.Placeholder != "":
 		j.set("service", c.cfg.Placeholder)
-		j.note("service", "it calls the placeholder %s; after you deploy %s, run: signalbox set %s %s service=%s", c.cfg.Placeholder, shownName(name), j.o.typ.kind, importer.Quote(j.as), importer.Quote(shownName(name)))
+		j.note("service", "it calls the placeholder %s; after you deploy %s, run: signalbox set %s %s service=%s", c.cfg.Placeholder, shownName(name), j.o.typ.kind, shellword.Quote(j.as), shellword.Quote(shownName(name)))
 	case mapped:
 		j.leave("deploy that service, or map to a different one", "its service %s was mapped to %s, which is not in the cluster", shownName(theirs), shownName(name))
 	case isZatoService(theirs):
-		j.leave("if you need it, write a replacement and import again with --map "+importer.Quote(shownName(theirs))+"=SERVICE",
+		j.leave("if you need it, write a replacement and import again with --map "+shellword.Quote(shownName(theirs)+"=SERVICE"),
 			"its service %s is built into Zato, and Signalbox has no equivalent", shownName(theirs))
 	case c.cfg.Code != nil && c.cfg.Code.Broken:
 		j.leave("correct the errors in the code first", "its service %s is not in the cluster, or in a file that could be read", shownName(theirs))
 	default:
-		j.leave("deploy a service with that name, map it to another with --map "+importer.Quote(shownName(theirs))+"=SERVICE, or use --placeholder SERVICE; then import again",
+		j.leave("deploy a service with that name, map it to another with --map "+shellword.Quote(shownName(theirs)+"=SERVICE")+", or use --placeholder SERVICE; then import again",
 			"its service %s is not in the cluster", shownName(theirs))
 	}
 }

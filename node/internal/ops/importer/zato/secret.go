@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/ops/importer"
+	"signalbox.internal/odb/shellword"
 )
 
 // secret moves a secret into a field. attrs are the attributes that may have it; a
@@ -83,7 +84,7 @@ func (c *converter) keep(j *job, attr, field, why string) {
 		name = stored
 	}
 	c.refer(j, field, name, why)
-	j.note(attr, "%s; set it with: signalbox set %s %s %s=-", why, j.o.typ.kind, importer.Quote(j.as), field)
+	j.note(attr, "%s; set it with: signalbox set %s %s %s=-", why, j.o.typ.kind, shellword.Quote(j.as), field)
 }
 
 // retain starts an object of settings from the cluster's, because it holds what the files lack and

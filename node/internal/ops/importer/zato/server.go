@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/shellword"
 )
 
 func loginAttributes() []attribute {
@@ -190,7 +191,7 @@ func (c *converter) sftp(j *job) {
 	}
 	c.retain(j, "sftp")
 	if settings, _ := j.spec["sftp"].(map[string]any); settings["host_key"] == nil {
-		j.note("address", "the host key must be set: signalbox ping %s shows its fingerprint; verify it and set sftp.host_key", j.as)
+		j.note("address", "the host key must be set: signalbox ping %s shows its fingerprint; verify it and set sftp.host_key", shellword.Quote(j.as))
 	}
 }
 

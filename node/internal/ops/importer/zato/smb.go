@@ -3,7 +3,7 @@ package zato
 import (
 	"strings"
 
-	"signalbox.internal/node/internal/ops/importer"
+	"signalbox.internal/odb/shellword"
 )
 
 // unknownShare is the share of a connection until an administrator sets it. Zato has the share in each path.
@@ -24,7 +24,7 @@ func (c *converter) smb(j *job) {
 			return
 		}
 	}
-	j.note("host", "a connection has one share, so set the one that the services use: signalbox set outgoing %s smb.share=SHARE", importer.Quote(j.as))
+	j.note("host", "a connection has one share, so set the one that the services use: signalbox set outgoing %s smb.share=SHARE", shellword.Quote(j.as))
 }
 
 // splitShare splits a path such as share/orders/in.
