@@ -81,6 +81,7 @@ type Config struct {
 
 	UpgradeKeys string // see ParseUpgradeKeys; empty: the key of this release, if it has one
 
+	roots     string // FileRoots as loaded, separated by NUL, because Dir can contain commas
 	overrides string // see encodeOverrides
 }
 

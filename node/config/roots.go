@@ -8,6 +8,9 @@ import (
 
 // Roots returns the folders of FileRoots.
 func (c *Config) Roots() []string {
+	if c.roots != "" && c.FileRoots == strings.ReplaceAll(c.roots, "\x00", ",") {
+		return strings.Split(c.roots, "\x00")
+	}
 	var roots []string
 	for root := range strings.SplitSeq(c.FileRoots, ",") {
 		if root = strings.TrimSpace(root); root != "" {
@@ -29,7 +32,7 @@ func (l *loader) fileRoots() {
 			l.faults = append(l.faults, fmt.Errorf("file_roots includes %s, which would expose the node's keys (%s); choose a different directory", root, c.Dir))
 		}
 	}
-	c.FileRoots = strings.Join(roots, ",")
+	c.FileRoots, c.roots = strings.Join(roots, ","), strings.Join(roots, "\x00")
 }
 
 // holds reports whether a path is the folder or below it.

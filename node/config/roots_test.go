@@ -36,3 +36,13 @@ func TestFileRoots(t *testing.T) {
 		}
 	}
 }
+
+func TestRelativeRootBelowComma(t *testing.T) {
+	t.Parallel()
+	parent := filepath.Join(t.TempDir(), "Doe, Jane")
+	env := func(key string) (string, bool) { return "../in,../out", key == "SIGNALBOX_FILE_ROOTS" }
+	cfg, _, err := Load(filepath.Join(parent, "node"), env, nil)
+	if want := []string{filepath.Join(parent, "in"), filepath.Join(parent, "out")}; err != nil || !slices.Equal(cfg.Roots(), want) {
+		t.Errorf("roots %q, %v; want %q", cfg.Roots(), err, want)
+	}
+}
