@@ -155,6 +155,7 @@ type started struct {
 
 func (s *screen) start(dir string, args ...string) *started {
 	s.t.Helper()
+	testkit.AllowRerun(s.t, "WebKit")
 	a := &started{dir: dir, log: &testkit.Buffer{}, done: make(chan error, 1)}
 	a.Cmd = exec.Command(os.Getenv(program), append([]string{"-dir", dir, "-log", "debug"}, args...)...)
 	a.Env, a.Stderr, a.Stdout = s.env, a.log, a.log

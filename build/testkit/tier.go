@@ -31,6 +31,7 @@ const (
 	OtherTierMarker = "runs in another tier: "
 	MissingMarker   = "NOT TESTED: "
 	NoRerunMarker   = "data integrity test: a failure is never rerun"
+	RerunMarker     = "a failure may be rerun: the test uses "
 )
 
 // In reports whether one of the tiers is running.
@@ -79,4 +80,13 @@ func Within(tb testing.TB, what string, took, limit time.Duration) {
 func NoRerun(tb testing.TB) {
 	tb.Helper()
 	tb.Log(NoRerunMarker)
+}
+
+// AllowRerun lets the integration tier rerun a failure of this test or its subtests. Only the helpers
+// that start an external server, a browser or several node processes call it. [NoRerun] takes precedence.
+func AllowRerun(tb testing.TB, uses string) {
+	tb.Helper()
+	if In(Integration) {
+		tb.Logf("%s%s", RerunMarker, uses)
+	}
 }

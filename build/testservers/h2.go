@@ -12,6 +12,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 //go:embed Bridge.java
@@ -23,6 +25,7 @@ var bridgeSource []byte
 func H2(t testing.TB) (address string) {
 	t.Helper()
 	integration(t)
+	testkit.AllowRerun(t, "H2")
 	const packages = "default-jdk-headless and libh2-java"
 	java, err := find("java", "/usr/lib/jvm/*/bin/java")
 	if err != nil {

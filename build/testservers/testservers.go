@@ -111,6 +111,7 @@ func (s *Server) Kill() { s.t.Helper(); s.end(s.hard) }
 // launch starts the process, bound to the life of this one.
 func (s *Server) launch() {
 	s.t.Helper()
+	testkit.AllowRerun(s.t, filepath.Base(s.program))
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	cmd := exec.CommandContext(context.Background(), s.program, s.args...)

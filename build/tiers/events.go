@@ -36,6 +36,11 @@ func (r *result) isSubtest() bool {
 	return strings.Contains(r.test, "/") && !strings.Contains(r.test, " ")
 }
 
+// contains reports whether sub is a subtest of r, at any depth.
+func (r *result) contains(sub *result) bool {
+	return sub.pkg == r.pkg && strings.HasPrefix(sub.test, r.test+"/")
+}
+
 func (r *result) failed() bool { return r.status == "fail" || r.status == "" }
 
 var logPrefix = regexp.MustCompile(`^\s*(\S+\.go:\d+: )?`)
@@ -109,7 +114,7 @@ func (r *result) apply(e event, out io.Writer) {
 func (all results) failureOutput(of *result) string {
 	var text strings.Builder
 	for _, r := range all {
-		if r == of || r.pkg == of.pkg && r.failed() && strings.HasPrefix(r.test, of.test+"/") {
+		if r == of || r.failed() && of.contains(r) {
 			text.WriteString(strings.Join(r.output, ""))
 		}
 	}
@@ -125,30 +130,4 @@ func (all results) aborted(pkg *result) bool {
 	}
 	testFailed := slices.ContainsFunc(all, func(r *result) bool { return r.pkg == pkg.pkg && r.test != "" && r.status == "fail" })
 	return !testFailed || !slices.Contains(pkg.output, "FAIL\n")
-}
-
-// rerunVeto says why a failed test must not be rerun, or returns "".
-func (all results) rerunVeto(test *result) string {
-	output := all.failureOutput(test)
-	if strings.Contains(output, testkit.NoRerunMarker) {
-		return "it checks for lost or duplicated data"
-	}
-	aborted := false
-	for _, r := range all {
-		if r.pkg != test.pkg {
-			continue
-		}
-		// The race detector's report can appear in the output of any test that runs in parallel.
-		if r.logged("WARNING: DATA RACE") {
-			return "data race"
-		}
-		aborted = aborted || r.test == "" && all.aborted(r)
-	}
-	switch {
-	case strings.Contains(output, "panic: "), strings.Contains(output, "fatal error: "):
-		return "panic"
-	case aborted:
-		return "the test binary did not finish"
-	}
-	return ""
 }

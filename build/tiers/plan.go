@@ -25,6 +25,7 @@ type suite struct {
 	env     []string
 	missing string                          // why it cannot run on this machine; empty if it can
 	plain   bool                            // it prints text, and its exit status is one test
+	browser bool                            // all its tests use a browser, which allows a rerun
 	alone   func(pkg, test string) []string // the command that reruns one test
 }
 
@@ -146,7 +147,7 @@ func browser(areas ...string) suite {
 	base := []string{"build/ui.sh", "e2e", "--short", "--json"}
 	s := suite{
 		name: "UI in Chromium", command: slices.Concat(base, areas), missing: absent("nodejs", "npm", "chromium", "iproute2"),
-		alone: func(_, area string) []string { return append(slices.Clone(base), area) },
+		browser: true, alone: func(_, area string) []string { return append(slices.Clone(base), area) },
 	}
 	if s.missing == "" {
 		if out, err := exec.Command("build/ownnet/ownnet.sh", "true").CombinedOutput(); err != nil { //nolint:noctx // returns at once

@@ -22,7 +22,7 @@ const maxReruns = 10
 type runner struct {
 	out      io.Writer // written by all running suites at once
 	env      []string
-	rerun    bool // a failed test runs once more, alone
+	rerun    bool // a failed test that allows it runs once more, alone
 	require  bool // a suite that cannot run here is a failure
 	verbose  bool // the output of passing tests is printed too
 	parallel int  // how many suites run at a time; 0 means 1
@@ -120,6 +120,9 @@ func (r *runner) settle(ctx context.Context, s suite, all results, test *result,
 		return
 	}
 	veto := all.rerunVeto(test)
+	if veto == "" && !s.browser && !all.allowsRerun(test) {
+		veto = "it uses no external server, browser or second node process"
+	}
 	if veto == "" && failures > maxReruns {
 		veto = fmt.Sprintf("more than %d tests failed", maxReruns)
 	}

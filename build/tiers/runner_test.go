@@ -31,6 +31,13 @@ func TestRunner(t *testing.T) {
 			},
 			not: []string{"output of a passing test"},
 		},
+		"only failures with an external program are rerun": {
+			suite: sample("TestUnit", "TestServerFails", "TestBothFail"), rerun: true,
+			want: []string{
+				"TestUnit (not rerun: it uses no external server", "TestBothFail (not rerun: it uses no external server",
+				"FLAKY   build/tiers/testdata/sample TestServerFails", "1 passed, 2 failed",
+			},
+		},
 		"measurements are printed": {
 			suite: sample("TestPasses"), verbose: true, passes: true, want: []string{"output of a passing test"},
 		},
@@ -78,7 +85,7 @@ func TestRunner(t *testing.T) {
 			t.Parallel()
 			var out strings.Builder
 			r := &runner{out: &out, rerun: c.rerun, require: c.require, verbose: c.verbose, env: []string{
-				"SAMPLE_STATE=" + t.TempDir(), testkit.TierVariable + "=unit", testkit.RequireVariable + "=" + map[bool]string{true: "1"}[c.require],
+				"SAMPLE_STATE=" + t.TempDir(), testkit.TierVariable + "=integration", testkit.RequireVariable + "=" + map[bool]string{true: "1"}[c.require],
 			}}
 			if passed := r.run(t.Context(), "tier", []suite{c.suite}); passed != c.passes {
 				t.Errorf("the tier passed: %t, want %t", passed, c.passes)

@@ -118,6 +118,7 @@ listen front
 // startHAProxy starts HAProxy in front of a server and returns its address.
 func startHAProxy(t *testing.T, server string) string {
 	t.Helper()
+	testkit.AllowRerun(t, "HAProxy")
 	program := testservers.Program(t, "haproxy", "haproxy")
 	ln := listen(t)
 	port, err := ln.(*net.TCPListener).File() // HAProxy accepts from it

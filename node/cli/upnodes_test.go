@@ -62,6 +62,7 @@ func program(t *testing.T, args ...string) *exec.Cmd {
 func startBox(t *testing.T, dir string, nodes int, args ...string) *boxUp {
 	t.Helper()
 	b := &boxUp{dir: dir, ended: make(chan error, 1), stderr: &testkit.Buffer{}}
+	testkit.AllowRerun(t, "several node processes")
 	args = slices.Concat([]string{"up", "--dir", dir, "--nodes", strconv.Itoa(nodes), "-o", "json"}, testkit.ClusterFlags(t), args)
 	b.cmd = program(t, args...)
 	b.cmd.Stderr = b.stderr

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/bootstrap"
@@ -68,6 +69,9 @@ func NewFleet(t testing.TB, cfg FleetConfig) *Fleet {
 		name := fmt.Sprintf("box%d", i+1)
 		f.Boxes = append(f.Boxes, &Box{Name: name, Dir: filepath.Join(dir, name), Index: i, fleet: f})
 		f.mount(f.Boxes[i])
+	}
+	if cfg.Nodes > 1 {
+		testkit.AllowRerun(t, "several node processes")
 	}
 	first := f.Boxes[0]
 	f.found(first)

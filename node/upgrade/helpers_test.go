@@ -71,6 +71,7 @@ func startBy(t *testing.T, command string, env ...string) *box {
 	}
 	addresses := []string{"--traffic", "127.0.0.1:0", "--control", "127.0.0.1:0", "--gossip", "127.0.0.1:0"}
 	if strings.Contains(command, "--nodes") {
+		testkit.AllowRerun(t, "several node processes")
 		addresses = testkit.ClusterFlags(t)
 	}
 	// The command's own flags come last, so that they override these.

@@ -66,6 +66,7 @@ func proxiedNode(t *testing.T, ca *testkit.Issued, host string) client.Node {
 // certificate is from the same CA but for another name.
 func TestHAProxyVerifiesNodes(t *testing.T) {
 	t.Parallel()
+	testkit.AllowRerun(t, "HAProxy")
 	program, dir := testservers.Program(t, "haproxy", "haproxy"), t.TempDir()
 	ca := testkit.Issue(t, nil, testkit.Wanted{Subject: "test CA", CA: true})
 	h := haproxy{Bind: testkit.Address(t), CA: filepath.Join(dir, "ca.pem"), Ping: lb.PingPath, Proxy: true, ServerName: "shop.example"}

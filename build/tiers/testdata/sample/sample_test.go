@@ -22,13 +22,18 @@ func failOnce(t *testing.T, message string) {
 
 func TestPasses(t *testing.T) { t.Log("output of a passing test") }
 
-func TestAlwaysFails(t *testing.T) { t.Error("wrong every time") }
+func TestAlwaysFails(t *testing.T) {
+	testkit.AllowRerun(t, "a server")
+	t.Error("wrong every time")
+}
 
 func TestFlaky(t *testing.T) {
+	testkit.AllowRerun(t, "a server")
 	t.Run("case", func(t *testing.T) { failOnce(t, "wrong the first time") })
 }
 
 func TestLedger(t *testing.T) {
+	testkit.AllowRerun(t, "a server")
 	testkit.NoRerun(t)
 	t.Run("case", func(t *testing.T) { failOnce(t, "a write was lost") })
 }
@@ -43,3 +48,20 @@ func TestRace(t *testing.T) {
 func TestNoServer(t *testing.T) { testkit.Missing(t, "no %s here", "PostgreSQL") }
 
 func TestLong(t *testing.T) { testkit.Needs(t, testkit.Chaos) }
+
+func TestUnit(t *testing.T) { failOnce(t, "wrong the first time") }
+
+func onServer(t *testing.T) {
+	testkit.AllowRerun(t, "a server")
+	t.Run("case", func(t *testing.T) { failOnce(t, "wrong the first time") })
+}
+
+func TestServerFails(t *testing.T) {
+	t.Run("server", onServer)
+	t.Run("embedded", func(*testing.T) {})
+}
+
+func TestBothFail(t *testing.T) {
+	t.Run("server", onServer)
+	t.Run("embedded", func(t *testing.T) { failOnce(t, "wrong the first time") })
+}

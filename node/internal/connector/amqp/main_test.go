@@ -49,6 +49,7 @@ func rabbit(t testing.TB) *testservers.Rabbit {
 	if os.Getenv("SIGNALBOX_TEST_RABBITMQ") == "" {
 		testservers.Program(t, "rabbitmq-server", "rabbitmq-server")
 	}
+	testkit.AllowRerun(t, "RabbitMQ")
 	shared.once.Do(func() {
 		started := make(chan struct{})
 		shared.stop, shared.stopped = make(chan struct{}), make(chan struct{})
