@@ -77,13 +77,12 @@ e2e: go ## Run the UI tests in Chromium against a real cluster, in light and dar
 screenshots: go ## Capture every screen in both themes and two sizes, into build/dev/screenshots (or DIR=…)
 	@build/ui.sh e2e $(or $(DIR),build/dev/screenshots/)
 
-lint: go $(GOLANGCI) ## Check formatting, lint rules for Go, TypeScript and Python, types, go.mod and licences
+lint: go $(GOLANGCI) ## Check formatting, lint rules for Go on every platform, TypeScript and Python, types, go.mod and licences
 	@echo "==> go mod tidy -diff"
 	@go mod tidy -diff
 	@echo "==> golangci-lint fmt --diff (fix with: make fmt)"
 	@$(GOLANGCI) fmt --diff
-	@echo "==> golangci-lint run"
-	@$(GOLANGCI) run
+	@build/golint.sh $(GOLANGCI)
 	@build/ui.sh lint
 	@build/typecheck.sh
 	@build/pycheck.sh
@@ -116,11 +115,7 @@ test-package: test-binary test-servers $(NFPM)
 	@rm -f "$(TEST_DIR)/signalbox.deb"
 	@if build/setup.sh --check nodejs npm dpkg-deb >/dev/null; then NFPM=$(NFPM) build/dist.sh deb "$(TEST_DIR)/signalbox.deb"; fi
 
-check: lint ## Run the pre-commit checks: make lint, cross-platform builds, then make test
-	@for os in windows darwin; do \
-		echo "==> GOOS=$$os go build ./node/cmd/signalbox"; \
-		GOOS=$$os go build -o /dev/null ./node/cmd/signalbox; \
-	done
+check: lint ## Run the pre-commit checks: make lint, the desktop app for Windows, then make test
 	@build/desktop.sh windows
 	@$(MAKE) test
 
