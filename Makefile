@@ -33,6 +33,8 @@ H2SPEC    := $(CURDIR)/.tools/h2spec-$(H2SPEC_VERSION)/h2spec
 SERVERS := curl haproxy postgresql pgbouncer mariadb-server redis-server default-jdk-headless libh2-java iproute2 iptables strace python3-lxml python3-sqlalchemy \
 	python3-pytest python3-pydantic python3-numpy python3-hl7 python3-pymodbus python3-serial-asyncio gnupg \
 	rabbitmq-server mosquitto mosquitto-clients openssh-server vsftpd samba smbclient dovecot-imapd slapd python3-zeep php-soap php-cli umoci oathtool zbar-tools
+# What build/wine.sh needs to run Windows binaries.
+WINE_PACKAGES := wine wine64 gcc-mingw-w64-x86-64-win32
 # What only the chaos tier installs.
 CHAOS_SERVERS := kcat samba-ad-dc samba-ad-provision apache2-bin libapache2-mod-auth-gssapi gss-ntlmssp
 DESKTOP := gcc nodejs npm pkg-config libgtk-3-dev libwebkit2gtk-4.1-dev xvfb openbox xdotool imagemagick dbus fonts-dejavu-core
@@ -106,7 +108,7 @@ test-binary: go
 	@go build -o "$(TEST_DIR)/signalbox" ./node/cmd/signalbox
 
 test-servers: go $(H2SPEC)
-	@build/setup.sh --optional $(SERVERS) $(DESKTOP) chromium mysql-server=$(MYSQL_VERSION) minio-server=$(MINIO_VERSION)
+	@build/setup.sh --optional $(SERVERS) $(WINE_PACKAGES) $(DESKTOP) chromium mysql-server=$(MYSQL_VERSION) minio-server=$(MINIO_VERSION)
 	@rm -f "$(TEST_DIR)/signalbox-desktop"
 	@if build/setup.sh --check nodejs npm >/dev/null; then build/ui.sh deps; fi
 	@if build/setup.sh --check $(DESKTOP) >/dev/null; then build/desktop.sh build "$(TEST_DIR)/signalbox-desktop"; fi

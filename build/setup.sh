@@ -63,6 +63,8 @@ works() {
 	gnupg) command -v gpg >/dev/null && command -v gpg-agent >/dev/null ;;
 	php-cli) command -v php >/dev/null ;;
 	php-soap) php -r 'exit(class_exists("SoapClient") ? 0 : 1);' >/dev/null 2>&1 ;;
+	wine64) [ -x /usr/lib/wine/wine64 ] ;;
+	gcc-mingw-w64-x86-64-win32) command -v x86_64-w64-mingw32-gcc >/dev/null ;;
 	nsis) command -v makensis >/dev/null ;;
 	debootstrap) [ -x /usr/sbin/debootstrap ] ;;
 	systemd-container) command -v systemd-nspawn >/dev/null ;;
