@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"runtime"
 
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/syserr"
 )
 
@@ -63,19 +64,33 @@ func (f *File) Commit() error {
 // Discard removes the temporary file. It does nothing after Commit.
 func (f *File) Discard() {
 	_ = f.temporary.Close()
-	_ = os.Remove(f.temporary.Name())
+	_ = hostfs.Remove(f.temporary.Name())
 }
 
 // Rename moves a file whose content is already synced, and syncs the new directory entry. If
 // only that sync fails, the file has its new name despite the error.
 func Rename(from, to string) error {
-	if err := os.Rename(from, to); err != nil {
+	if err := hostfs.Rename(from, to); err != nil {
 		return err
 	}
 	return SyncDir(filepath.Dir(to))
 }
 
-// MkdirAll creates a private directory and its missing parents, and syncs their entries.
+// MkdirPrivate creates each directory in turn with [MkdirAll], and makes it private on Windows too
+// unless it has content. Use it for the top of a tree: the rest inherits the permissions.
+func MkdirPrivate(dirs ...string) error {
+	for _, dir := range dirs {
+		if err := MkdirAll(dir); err != nil {
+			return err
+		}
+		if err := hostfs.RestrictNew(dir); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// MkdirAll creates a directory and its missing parents with mode 0700, and syncs their entries.
 func MkdirAll(dir string) error {
 	dir = filepath.Clean(dir)
 	existing := dir

@@ -1,0 +1,5 @@
+//go:build !windows
+
+package hostfs
+
+func isBusy(error) bool { return false }
