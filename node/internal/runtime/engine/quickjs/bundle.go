@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -25,6 +26,15 @@ const (
 // banner begins every bundle. Its first line is empty: the SDK is one line, so
 // line 1 in a stack trace is the SDK's and all others are the package's.
 const banner = "\n\"use strict\";"
+
+// virtualRoot is esbuild's working directory for builds that read nothing from disk. It must be
+// an absolute path, but need not exist.
+func virtualRoot() string {
+	if runtime.GOOS == "windows" {
+		return `C:\`
+	}
+	return "/"
+}
 
 // bundle is a package as one script.
 type bundle struct {
@@ -82,7 +92,7 @@ func (b *bundler) run() (*bundle, error) {
 		defines = npmDefines()
 	}
 	result := api.Build(api.BuildOptions{
-		EntryPoints: []string{entryModule}, Bundle: true, Write: false, Outfile: "bundle.js", AbsWorkingDir: "/",
+		EntryPoints: []string{entryModule}, Bundle: true, Write: false, Outfile: "bundle.js", AbsWorkingDir: virtualRoot(),
 		Format: api.FormatIIFE, Platform: api.PlatformNeutral, Target: api.ES2023, TsconfigRaw: "{}", Define: defines,
 		Sourcemap: api.SourceMapExternal, SourcesContent: api.SourcesContentExclude,
 		Banner: map[string]string{"js": banner}, LegalComments: api.LegalCommentsNone, LogLevel: api.LogLevelSilent,

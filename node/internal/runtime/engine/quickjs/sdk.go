@@ -111,7 +111,7 @@ func bundleSDK(entry string) (string, error) { return bundleLine(entry, "__signa
 func bundleLine(entry, global string) (string, error) {
 	files := typescript.Files()
 	result := api.Build(api.BuildOptions{
-		EntryPoints: []string{entry}, Bundle: true, Write: false, Outfile: "sdk.js", AbsWorkingDir: "/",
+		EntryPoints: []string{entry}, Bundle: true, Write: false, Outfile: "sdk.js", AbsWorkingDir: virtualRoot(),
 		Format: api.FormatIIFE, GlobalName: global, Platform: api.PlatformNeutral, Target: api.ES2023,
 		// A field that is set without being defined first costs each call less.
 		TsconfigRaw: `{"compilerOptions":{"useDefineForClassFields":false}}`, MinifyWhitespace: true, MinifySyntax: true, MinifyIdentifiers: true, LegalComments: api.LegalCommentsNone,
