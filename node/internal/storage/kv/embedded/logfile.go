@@ -17,6 +17,7 @@ import (
 
 	"signalbox.internal/odb/atomicfile"
 	"signalbox.internal/odb/backoff"
+	"signalbox.internal/odb/hostfs"
 )
 
 const (
@@ -82,7 +83,7 @@ func (l *logFile) load(d *Data) error {
 		l.log.Error("the log of the embedded Redis is damaged; the records after the damage are not loaded", "file", l.path, "offset", l.size)
 		d.lastTerm.Store(0) // any intact replica is better, whatever position the loaded records claim
 	}
-	if readOnly || l.damaged || f.Truncate(l.size) != nil {
+	if readOnly || l.damaged || hostfs.Truncate(f, l.size) != nil {
 		return f.Close() // it is rewritten once the disk is writable
 	}
 	l.f = f
@@ -262,7 +263,7 @@ func (l *logFile) rewrite(ctx context.Context, d *Data) (err error) {
 	defer func() {
 		if err != nil {
 			d.unsubscribe(next.buffer)
-			err = errors.Join(fmt.Errorf("rewrite the Redis data file: %w", err), next.close(), os.Remove(path))
+			err = errors.Join(fmt.Errorf("rewrite the Redis data file: %w", err), next.close(), hostfs.Remove(path))
 		}
 	}()
 	next.unsynced = []byte(magic)
@@ -288,15 +289,33 @@ func (l *logFile) rewrite(ctx context.Context, d *Data) (err error) {
 	if err := l.setAsideIfDamaged(d.cfg.Now()); err != nil {
 		return err
 	}
-	if err := os.Rename(path, l.path); err != nil {
+	if err := next.close(); err != nil {
+		return err
+	}
+	if err := l.replaceWith(path); err != nil {
 		return err
 	}
 	_ = atomicfile.SyncDir(filepath.Dir(l.path)) // the old file is gone, so the new one must be used in any case
 	d.unsubscribe(l.buffer)
-	_ = l.close()
-	l.f, l.buffer, l.unsynced, l.needsRewrite, l.size, l.baseSize = next.f, next.buffer, nil, false, next.size, next.size
+	l.buffer, l.unsynced, l.needsRewrite, l.size, l.baseSize = next.buffer, nil, false, next.size, next.size
 	l.shards.Store(shards)
 	return nil
+}
+
+// replaceWith renames a closed file to l.path and opens it. It closes the old log first, as Windows
+// requires, and continues with it if the rename fails.
+func (l *logFile) replaceWith(path string) error {
+	appending := l.f != nil
+	_ = l.close()
+	err := hostfs.Rename(path, l.path)
+	if err == nil || appending {
+		// Without an open file, the next flush schedules another rewrite.
+		_ = hostfs.Retry(func() (err error) {
+			l.f, err = os.OpenFile(l.path, os.O_RDWR, 0)
+			return err
+		})
+	}
+	return err
 }
 
 // DiskError returns the error that prevents writes from reaching the disk. It returns nil if writes
