@@ -73,10 +73,14 @@ func Grant(dir string, account *windows.SID) error {
 	})
 }
 
-// Exposure says which groups other than Administrators can access a file or its directory, and how
-// to prevent that. Both texts are empty if there are none.
+// Exposure says which groups other than Administrators can access a directory, or a file or its
+// directory, and how to prevent that. Both texts are empty if there are none.
 func Exposure(path string) (problem, advice string, err error) {
-	for _, path := range []string{filepath.Dir(path), path} {
+	paths := []string{path}
+	if info, err := os.Stat(path); err == nil && !info.IsDir() {
+		paths = []string{filepath.Dir(path), path}
+	}
+	for _, path := range paths {
 		list, err := readAccess(path)
 		if err != nil {
 			return "", "", err

@@ -2,4 +2,5 @@
 
 package hostfs
 
-func isBusy(error) bool { return false }
+// IsBusy is always false on Unix, where an open file can be renamed and deleted.
+func IsBusy(error) bool { return false }

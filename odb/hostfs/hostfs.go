@@ -27,7 +27,7 @@ const (
 )
 
 // Retry runs op. On Windows, it repeats op for about two seconds while a file is in use.
-func Retry(op func() error) error { return retry(op, isBusy) }
+func Retry(op func() error) error { return retry(op, IsBusy) }
 
 func retry(op func() error, temporary func(error) bool) error {
 	var waited time.Duration
@@ -51,7 +51,7 @@ func Remove(path string) error { return Retry(func() error { return os.Remove(pa
 func RemoveAll(path string) error {
 	return retry(func() error { return os.RemoveAll(path) }, func(err error) bool {
 		// A directory is not empty until the last handle of each deleted file is closed.
-		return isBusy(err) || onWindows && errors.Is(err, fs.ErrExist)
+		return IsBusy(err) || onWindows && errors.Is(err, fs.ErrExist)
 	})
 }
 
