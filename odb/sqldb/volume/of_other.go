@@ -1,9 +1,6 @@
-//go:build !linux
+//go:build !linux && !windows && !darwin
 
 package volume
-
-// Tight does not know.
-func Tight(string) bool { return false }
 
 // of knows nothing there.
 func of(string) (Volume, error) { return Volume{}, nil }

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"signalbox.internal/odb/bytesize"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/syserr"
 )
 
@@ -51,7 +52,7 @@ func Of(path string) (Volume, error) {
 func (v Volume) Remote() bool {
 	return slices.Contains([]string{
 		"nfs", "nfs4", "cifs", "smb", "smbfs", "smb2", "smb3", "9p", "afs", "ceph", "coda", "glusterfs", "gfs2", "lustre", "ncpfs", "ocfs2",
-		"fuse.sshfs", "fuse.glusterfs", "fuse.ceph", "fuse.s3fs", "fuse.rclone", "fuse.davfs",
+		"fuse.sshfs", "fuse.glusterfs", "fuse.ceph", "fuse.s3fs", "fuse.rclone", "fuse.davfs", "afpfs", "webdav",
 	}, v.Kind)
 }
 
@@ -110,7 +111,7 @@ func Try(dir string) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = os.Remove(f.Name()) }()
+	defer func() { _ = hostfs.Remove(f.Name()) }()
 	_, err = f.Write(make([]byte, 4096))
 	if err == nil {
 		err = f.Sync()
