@@ -2,7 +2,6 @@ package odb
 
 import (
 	"path"
-	"path/filepath"
 	"strings"
 )
 
@@ -16,7 +15,7 @@ func (r *FolderRules) Validate() Faults {
 	var f Faults
 	switch {
 	case r.Root == "" || strings.TrimSpace(r.Root) != r.Root || strings.ContainsRune(r.Root, 0):
-	case path.IsAbs(r.Root) || filepath.IsAbs(r.Root) || filepath.IsLocal(r.Root):
+	case !strings.HasPrefix(path.Clean(r.Root)+"/", "../"): // the same on every replica's operating system
 		return nil
 	}
 	f.Add("/root", "must be a folder path such as orders or /srv/orders, without .. or surrounding whitespace, got %q", r.Root)

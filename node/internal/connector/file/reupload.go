@@ -17,6 +17,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 )
 
 // A [picker] uploads a file again that a download-once server has removed, so that it can be moved
@@ -173,7 +174,7 @@ func (p *picker) unstage(name string) error {
 	p.reuploads.mu.Lock()
 	defer p.reuploads.mu.Unlock()
 	if _, ok := p.reuploads.staged[name]; ok {
-		if err := os.Remove(filepath.Join(p.staging.dir, name+stagedSuffix)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := hostfs.Remove(filepath.Join(p.staging.dir, name+stagedSuffix)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("delete the node's copy: %w", err)
 		}
 		_ = atomicfile.SyncDir(p.staging.dir) // otherwise a power failure can repeat the file

@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/internal/platform/diskspace"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 )
 
 // staged names a file in the [staging] folder of a node.
@@ -74,7 +75,7 @@ func (s *staging) read(name string) (*localCopy, error) {
 	if s.dir == "" || name == "" {
 		return nil, nil
 	}
-	f, err := os.Open(filepath.Join(s.dir, name))
+	f, err := hostfs.Open(filepath.Join(s.dir, name))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	} else if err != nil {
@@ -91,7 +92,7 @@ func (s *staging) read(name string) (*localCopy, error) {
 func (s *staging) sweep(needed func(name string) bool) {
 	for key := range s.own.Range {
 		if name, ok := key.(string); ok && !needed(name) {
-			if err := os.Remove(filepath.Join(s.dir, name)); err == nil || errors.Is(err, fs.ErrNotExist) {
+			if err := hostfs.Remove(filepath.Join(s.dir, name)); err == nil || errors.Is(err, fs.ErrNotExist) {
 				s.own.Delete(name)
 			}
 		}

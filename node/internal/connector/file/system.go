@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"path"
-	"path/filepath"
 	"strings"
 	"time"
 )
@@ -65,8 +64,9 @@ type Info struct {
 
 func byName(x, y Info) int { return strings.Compare(x.Name, y.Name) }
 
-// clean returns a path as [System] has it; false when it leads out of the folder.
+// clean returns a path as [System] has it; false when it leads out of the folder. The rules
+// of this host do not apply, because the files may be on another one.
 func clean(name string) (string, bool) {
 	name = path.Clean(name)
-	return name, filepath.IsLocal(filepath.FromSlash(name)) && !strings.ContainsRune(name, 0)
+	return name, !path.IsAbs(name) && !strings.HasPrefix(name+"/", "../") && !strings.ContainsRune(name, 0)
 }

@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 )
 
 // Connector opens folders.
@@ -69,7 +70,10 @@ func (c Connector) Test(ctx context.Context, spec *odb.OutgoingSpec, h connector
 // resolve finds the allowed root of a folder, without accessing the disk.
 func (c Connector) resolve(spec *odb.OutgoingSpec, h connector.Host) (*link, error) {
 	wanted := filepath.FromSlash(spec.Folder.Root)
-	if !filepath.IsAbs(wanted) {
+	if !filepath.IsAbs(wanted) && !strings.HasPrefix(spec.Folder.Root, "/") {
+		if err := hostfs.CheckName(filepath.ToSlash(wanted)); err != nil {
+			return nil, err
+		}
 		return &link{name: h.Name(), node: c.Node, root: c.Own, below: filepath.Clean(wanted), own: true}, nil
 	}
 	best := &link{}

@@ -7,13 +7,12 @@ import (
 	"path"
 
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/connector/file"
 )
 
 // OpenJournal implements [file.Journals].
 func (l *link) OpenJournal(ctx context.Context, name string) (journal connector.Journal, err error) {
-	name = file.DecodeName(name)
-	err = l.use(ctx, func(r *os.Root) error {
+	name = diskName(name)
+	err = l.useFile(ctx, "journal", name, func(r *os.Root) error {
 		folder, err := r.Stat(path.Dir(name))
 		if err != nil {
 			return err

@@ -10,11 +10,15 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 )
 
 // link is a folder. It is opened for each use: a disk that was away is there again.
@@ -22,6 +26,7 @@ type link struct {
 	name, node  string
 	root, below string // nothing leads out of root
 	own         bool   // below the node's own folder: made when missing
+	busy        busyFiles
 }
 
 var (
@@ -72,9 +77,27 @@ func reason(err error) error {
 	return err
 }
 
-// use runs f in the folder.
-func (l *link) use(ctx context.Context, f func(*os.Root) error) error {
+// diskName converts a name of [file.System] to a slash-separated path on the disk.
+func diskName(name string) string { return filepath.ToSlash(file.DecodeName(name)) }
+
+// useFile is [link.use] for an operation that is repeated while its file is in use.
+func (l *link) useFile(ctx context.Context, verb, name string, f func(*os.Root) error) error {
+	return l.use(ctx, name, func(r *os.Root) error {
+		return l.busy.retry(verb, name, func() error {
+			if err := ctx.Err(); err != nil {
+				return err
+			}
+			return f(r)
+		})
+	})
+}
+
+// use runs f in the folder, unless this host forbids the name that f accesses.
+func (l *link) use(ctx context.Context, name string, f func(*os.Root) error) error {
 	if err := ctx.Err(); err != nil {
+		return err
+	}
+	if err := hostfs.CheckName(name); err != nil {
 		return err
 	}
 	folder, err := l.open()
@@ -86,7 +109,7 @@ func (l *link) use(ctx context.Context, f func(*os.Root) error) error {
 
 // Ping implements [connector.Link].
 func (l *link) Ping(ctx context.Context) error {
-	return l.use(ctx, func(r *os.Root) error { _, err := r.Stat("."); return err })
+	return l.use(ctx, ".", func(r *os.Root) error { _, err := r.Stat("."); return err })
 }
 
 // Receive implements [connector.Receiver].
@@ -108,8 +131,8 @@ func infoOf(name string, i fs.FileInfo) file.Info {
 // List implements [file.System], as the methods below do. What is neither a file nor a
 // folder is left out, and so is a link out of the folder.
 func (l *link) List(ctx context.Context, folder string) (all []file.Info, err error) {
-	folder = file.DecodeName(folder)
-	err = l.use(ctx, func(r *os.Root) error {
+	folder = diskName(folder)
+	err = l.use(ctx, folder, func(r *os.Root) error {
 		dir, err := r.Open(folder)
 		if err != nil {
 			return err
@@ -119,9 +142,13 @@ func (l *link) List(ctx context.Context, folder string) (all []file.Info, err er
 		if err != nil {
 			return errNoFolder
 		}
+		listed := sync.OnceValue(func() []fs.DirEntry {
+			entries, _ := fs.ReadDir(r.FS(), folder) //nolint:errcheck // it was just read
+			return entries
+		})
 		for _, name := range names {
 			name = path.Join(folder, name)
-			info, err := r.Lstat(name)
+			info, err := lstat(r, name, listed)
 			isLink := err == nil && info.Mode()&fs.ModeSymlink != 0
 			if isLink {
 				info, err = r.Stat(name)
@@ -137,9 +164,24 @@ func (l *link) List(ctx context.Context, folder string) (all []file.Info, err er
 	return all, err
 }
 
+// lstat also describes a file that Windows cannot open because of its name or a lock, so that a
+// channel reports that file instead of overlooking it. listed returns its folder's sorted entries.
+func lstat(r *os.Root, name string, listed func() []fs.DirEntry) (fs.FileInfo, error) {
+	if hostfs.CheckName(name) == nil {
+		if info, err := r.Lstat(name); !hostfs.IsBusy(err) {
+			return info, err
+		}
+	}
+	i, found := slices.BinarySearchFunc(listed(), path.Base(name), func(e fs.DirEntry, base string) int { return strings.Compare(e.Name(), base) })
+	if !found {
+		return nil, fs.ErrNotExist
+	}
+	return listed()[i].Info()
+}
+
 func (l *link) Stat(ctx context.Context, name string) (info file.Info, err error) {
-	name = file.DecodeName(name)
-	err = l.use(ctx, func(r *os.Root) error {
+	name = diskName(name)
+	err = l.useFile(ctx, "stat", name, func(r *os.Root) error {
 		i, err := r.Stat(name)
 		if err != nil {
 			return err
@@ -169,8 +211,8 @@ type openFile struct {
 func (f openFile) Info() file.Info { return f.info }
 
 func (l *link) Open(ctx context.Context, name string) (opened file.Reader, err error) {
-	name = file.DecodeName(name)
-	err = l.use(ctx, func(r *os.Root) error {
+	name = diskName(name)
+	err = l.useFile(ctx, "open", name, func(r *os.Root) error {
 		if i, err := r.Stat(name); err != nil || !i.Mode().IsRegular() { // a pipe would wait for its other end
 			return errors.Join(err, errNoFile)
 		}
@@ -193,8 +235,8 @@ func (l *link) Open(ctx context.Context, name string) (opened file.Reader, err e
 
 // Create writes a file that those may read and write who may do so with its folder.
 func (l *link) Create(ctx context.Context, name string, body io.Reader) error {
-	name = file.DecodeName(name)
-	return l.use(ctx, func(r *os.Root) error {
+	name = diskName(name)
+	return l.use(ctx, name, func(r *os.Root) error {
 		folder, err := r.Stat(path.Dir(name))
 		if err != nil {
 			return err
@@ -214,8 +256,11 @@ func (l *link) Create(ctx context.Context, name string, body io.Reader) error {
 }
 
 func (l *link) Rename(ctx context.Context, from, to string) error {
-	from, to = file.DecodeName(from), file.DecodeName(to)
-	return l.use(ctx, func(r *os.Root) error {
+	from, to = diskName(from), diskName(to)
+	if err := hostfs.CheckName(to); err != nil {
+		return err
+	}
+	return l.useFile(ctx, "move", from, func(r *os.Root) error {
 		err := renameNoReplace(r, from, to)
 		if errors.Is(err, errors.ErrUnsupported) {
 			err = renameByLink(r, from, to)
@@ -228,9 +273,12 @@ func (l *link) Rename(ctx context.Context, from, to string) error {
 }
 
 func (l *link) Replace(ctx context.Context, from, to string) error {
-	from, to = file.DecodeName(from), file.DecodeName(to)
-	return l.use(ctx, func(r *os.Root) error {
-		err := r.Rename(from, to)
+	from, to = diskName(from), diskName(to)
+	if err := hostfs.CheckName(to); err != nil {
+		return err
+	}
+	return l.useFile(ctx, "move", from, func(r *os.Root) error {
+		err := renameReplace(r, from, to)
 		if err == nil {
 			syncParent(r, to)
 		}
@@ -248,11 +296,13 @@ func syncParent(r *os.Root, name string) {
 }
 
 func (l *link) Remove(ctx context.Context, name string) error {
-	return l.use(ctx, func(r *os.Root) error { return r.Remove(file.DecodeName(name)) })
+	name = diskName(name)
+	return l.useFile(ctx, "delete", name, func(r *os.Root) error { return r.Remove(name) })
 }
 
 func (l *link) MakeFolder(ctx context.Context, name string) error {
-	return l.use(ctx, func(r *os.Root) error { return makeFolder(r, file.DecodeName(name)) })
+	name = diskName(name)
+	return l.use(ctx, name, func(r *os.Root) error { return makeFolder(r, name) })
 }
 
 // makeFolder makes a folder with the rights of the one that it is in.

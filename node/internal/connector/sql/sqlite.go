@@ -19,6 +19,7 @@ import (
 	sqlite "github.com/ncruces/go-sqlite3/driver"
 
 	"signalbox.internal/odb/backoff"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/sqliteuri"
 )
 
@@ -34,6 +35,9 @@ var pragmaValue = regexp.MustCompile(`^[A-Za-z0-9_]{1,40}$`)
 func openSQLite(cfg sqlConfig) (connectFunc, dialect, error) {
 	if cfg.spec.Database != filepath.Base(cfg.spec.Database) {
 		return nil, dialect{}, fmt.Errorf("the database %q is not a plain file name", cfg.spec.Database)
+	}
+	if err := hostfs.CheckName(cfg.spec.Database); err != nil {
+		return nil, dialect{}, err
 	}
 	query := url.Values{}
 	for _, p := range pragmaDefaults() {
