@@ -10,8 +10,10 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -23,6 +25,7 @@ import (
 	"signalbox.internal/node/library"
 	sdk "signalbox.internal/node/sdk/python"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 )
 
 // Config says what the engine may use.
@@ -118,7 +121,7 @@ func (e *Engine) install() (dir string, err error) {
 	}
 	e.lock = flock.New(filepath.Join(dir, lockFile))
 	if err := errors.Join(e.lock.Lock(), os.CopyFS(filepath.Join(dir, "runtime"), sdk.Files())); err != nil {
-		return "", errors.Join(fmt.Errorf("install the Python runtime: %w", err), e.lock.Close(), os.RemoveAll(dir))
+		return "", errors.Join(fmt.Errorf("install the Python runtime: %w", err), e.lock.Close(), hostfs.RemoveAll(dir))
 	}
 	e.dir = dir
 	return dir, nil
@@ -175,6 +178,9 @@ func (e *Engine) unpack(ctx context.Context, src engine.Source) (*module, error)
 }
 
 func writeFiles(dir string, files map[string][]byte) error {
+	if err := hostfs.CheckNames(slices.Collect(maps.Keys(files))); err != nil {
+		return err
+	}
 	for name, content := range files {
 		local, err := filepath.Localize(name)
 		if err != nil {
@@ -209,7 +215,7 @@ func (e *Engine) Close() {
 }
 
 func (e *Engine) remove(dir string) {
-	if err := os.RemoveAll(dir); err != nil {
+	if err := hostfs.RemoveAll(dir); err != nil {
 		e.log.Warn("cannot remove the files of a Python worker", "error", err)
 	}
 }

@@ -29,3 +29,5 @@ func contain(p *os.Process) (release func()) {
 		}
 	}
 }
+
+func systemEnv(string) []string { return nil }

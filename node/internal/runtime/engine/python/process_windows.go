@@ -14,6 +14,17 @@ const systemPath = `;C:\Windows\System32`
 // memoryEvery is the interval at which the memory of a busy worker is measured.
 const memoryEvery = 50 * time.Millisecond
 
+// systemEnv returns the variables in which libraries look for the user and the home directory.
+func systemEnv(home string) []string {
+	name := "signalbox"
+	if token, err := windows.GetCurrentProcessToken().GetTokenUser(); err == nil {
+		if account, _, _, err := token.User.Sid.LookupAccount(""); err == nil {
+			name = account
+		}
+	}
+	return []string{"USERNAME=" + name, "USERPROFILE=" + home, "APPDATA=" + home, "LOCALAPPDATA=" + home, "TMP=" + home}
+}
+
 func processAttributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{CreationFlags: windows.CREATE_NEW_PROCESS_GROUP | windows.CREATE_NO_WINDOW}
 }

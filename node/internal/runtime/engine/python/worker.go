@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 
@@ -141,11 +142,11 @@ func (w *worker) command(temp string) (*exec.Cmd, error) {
 	}
 	cmd := exec.CommandContext(w.life, m.command[0], m.command[1:]...)
 	cmd.Dir, cmd.SysProcAttr = m.root(), processAttributes()
-	cmd.Env = append([]string{
+	cmd.Env = slices.Concat([]string{
 		"PATH=" + filepath.Dir(m.command[0]) + systemPath, "LANG=C.UTF-8",
 		"HOME=" + temp, "TMPDIR=" + temp, "TEMP=" + temp,
 		"MALLOC_ARENA_MAX=2", // glibc would give each thread its own heap
-	}, cfg.Env...)
+	}, systemEnv(temp), cfg.Env)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = bytes.NewReader(boot), &w.output, &w.output
 	cmd.WaitDelay = 200 * time.Millisecond // a child process may hold the output open
 	return cmd, nil
