@@ -95,7 +95,7 @@ func Open(cfg Config) (*App, error) {
 	if cfg.Environ == nil {
 		cfg.Environ = func() []string { return nil }
 	}
-	if err := atomicfile.MkdirAll(filepath.Join(cfg.Dir, stateDir)); err != nil {
+	if err := atomicfile.MkdirPrivate(cfg.Dir, filepath.Join(cfg.Dir, stateDir)); err != nil {
 		return nil, fmt.Errorf("create directory: %w", err)
 	}
 	a := &App{cfg: cfg, log: cfg.Log.With("component", "app"), lock: flock.New(filepath.Join(cfg.Dir, lockFile), flock.SetPermissions(0o600)), conns: map[string]*conn{}, removed: map[string]*removedCluster{}, started: cfg.Now().UTC()}

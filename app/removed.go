@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/app/problem"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/odb/hostfs"
 )
 
 // undoFor is how long a cluster that was taken off the list can come back.
@@ -110,7 +111,7 @@ func (a *App) forget(ctx context.Context, c *conn) {
 }
 
 func (a *App) dropState(path string) {
-	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := hostfs.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 		a.log.Warn("cannot delete cached state of removed cluster", "error", err)
 	}
 }

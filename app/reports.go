@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"signalbox.internal/app/private"
+	"signalbox.internal/odb/hostfs"
 )
 
 const (
@@ -117,7 +118,7 @@ func (r *reports) keep(where, text string) (string, error) {
 		return path, err
 	}
 	for _, old := range entries[:max(0, len(entries)-maxReports)] {
-		err = cmp.Or(err, os.Remove(filepath.Join(dir, old.Name())))
+		err = cmp.Or(err, hostfs.Remove(filepath.Join(dir, old.Name())))
 	}
 	return path, err
 }
@@ -135,7 +136,7 @@ func (r *reports) collect() string {
 		r.log.Warn("cannot save error report", "error", err)
 		return ""
 	}
-	if err := os.Remove(path); err != nil {
+	if err := hostfs.Remove(path); err != nil {
 		r.log.Warn("cannot remove error report", "error", err)
 	}
 	return "The app crashed. A report that contains none of your data was saved to " + report + "."

@@ -21,6 +21,7 @@ import (
 	"signalbox.internal/app/problem"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 )
 
 const (
@@ -173,7 +174,7 @@ func (a *App) deleteRollout(req *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := os.Remove(r.path(current.ID)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := hostfs.Remove(r.path(current.ID)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	delete(r.all, current.ID)

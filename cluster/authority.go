@@ -14,13 +14,13 @@ import (
 	"fmt"
 	"io/fs"
 	"math/big"
-	"os"
 	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"signalbox.internal/cluster/clock"
+	"signalbox.internal/odb/hostfs"
 )
 
 // Names of the files of an authority, and how long certificates live.
@@ -200,7 +200,7 @@ func sign(tmpl, parent *x509.Certificate, key *ecdsa.PublicKey, parentKey *ecdsa
 }
 
 func readCertificate(path string) (*x509.Certificate, error) {
-	text, err := os.ReadFile(path) //nolint:gosec // a file of the node's own folder
+	text, err := hostfs.ReadFile(path) //nolint:gosec // a file of the node's own folder
 	if err != nil {
 		return nil, err
 	}

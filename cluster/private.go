@@ -6,6 +6,7 @@ import (
 	"runtime"
 
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/shellword"
 )
 
@@ -39,5 +40,5 @@ func readPrivate(path string) ([]byte, error) {
 	if err := CheckPrivate(path); err != nil {
 		return nil, err
 	}
-	return os.ReadFile(path) //nolint:gosec // a file of the node's own folder
+	return hostfs.ReadFile(path) //nolint:gosec // a file of the node's own folder
 }

@@ -20,6 +20,7 @@ import (
 
 	"signalbox.internal/app"
 	"signalbox.internal/app/internal/localnode"
+	"signalbox.internal/odb/hostfs"
 )
 
 // Config is what the program gives.
@@ -176,7 +177,10 @@ func watchCrash(dir string) (func(), error) {
 	if err := debug.SetCrashOutput(f, debug.CrashOptions{}); err != nil {
 		return nil, err
 	}
-	return func() { _ = os.Remove(path) }, nil
+	return func() {
+		_ = debug.SetCrashOutput(nil, debug.CrashOptions{}) // closes the runtime's handle
+		_ = hostfs.Remove(path)
+	}, nil
 }
 
 // buildVersion is what Go knows of the build.

@@ -11,6 +11,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"signalbox.internal/odb/hostfs"
 )
 
 // A second start speaks to the first by a socket in the app's folder, which only its
@@ -30,7 +32,7 @@ type hand struct {
 // listen waits for second starts. The caller holds the lock of dir.
 func listen(ctx context.Context, dir string) (net.Listener, error) {
 	path := filepath.Join(dir, socketFile)
-	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := hostfs.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("remove old socket: %w", err)
 	}
 	l, err := (&net.ListenConfig{}).Listen(ctx, "unix", path)

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 )
 
 // MaxFile is the largest file of its own that the app reads.
@@ -81,7 +82,7 @@ func SetAside(path string, now time.Time, cause error) (string, error) {
 		if _, err := os.Lstat(aside); !errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
-		if err := os.Rename(path, aside); err != nil {
+		if err := hostfs.Rename(path, aside); err != nil {
 			return "", fmt.Errorf("move %s aside: %w", filepath.Base(path), err)
 		}
 		return fmt.Sprintf("%s could not be read (%v). The file was preserved as %s.", filepath.Base(path), cause, aside), nil

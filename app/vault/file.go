@@ -21,6 +21,7 @@ import (
 	"signalbox.internal/app/problem"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/odb/hostfs"
 )
 
 const (
@@ -246,7 +247,7 @@ func (f *file) save() error {
 	}
 	f.sealed = file.Sealed
 	if f.kdf != nil { // a key of before has nothing to open any more
-		if err := os.Remove(f.path + keySuffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := hostfs.Remove(f.path + keySuffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return broken("the old key cannot be removed", err)
 		}
 	}
@@ -256,7 +257,7 @@ func (f *file) save() error {
 // remove deletes the file and its key.
 func (f *file) remove() error {
 	for _, path := range []string{f.path, f.path + keySuffix} {
-		if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := hostfs.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/textfile"
 )
 
@@ -44,7 +45,7 @@ func readText(path string) ([]byte, error) {
 	}
 	var raw []byte
 	if err == nil {
-		raw, err = os.ReadFile(path)
+		raw, err = hostfs.ReadFile(path)
 	}
 	var text string
 	if err == nil {

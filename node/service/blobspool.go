@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"sync"
 	"sync/atomic"
+
+	"signalbox.internal/odb/hostfs"
 )
 
 // DefaultSpoolSize is the default limit on the total size of a node's blobs, in bytes.
@@ -45,7 +47,7 @@ func NewSpool(dir string, limit int64) *Spool {
 	entries, _ := os.ReadDir(dir) // an unusable directory is reported when a blob needs it
 	for _, e := range entries {
 		if ours, _ := filepath.Match(spoolPattern, e.Name()); ours {
-			_ = os.Remove(filepath.Join(dir, e.Name())) // fails while a predecessor on Windows uses it
+			_ = hostfs.Remove(filepath.Join(dir, e.Name())) // fails while a predecessor on Windows uses it
 		}
 	}
 	return &Spool{dir: dir, limit: cmp.Or(limit, DefaultSpoolSize)}
@@ -151,8 +153,7 @@ func (d *spooled) writeFile(p []byte) (err error) {
 		if d.file, err = os.CreateTemp(d.spool.dir, spoolPattern); err != nil {
 			return err
 		}
-		// Without a name, the file disappears even if the process is killed. Windows does not allow that.
-		d.unlinked = os.Remove(d.file.Name()) == nil
+		d.unlinked = hostfs.Unlink(d.file)
 		if _, err := d.file.Write(d.memory); err != nil {
 			return err
 		}
@@ -208,7 +209,7 @@ func (d *spooled) free(err error) {
 	if d.file != nil {
 		_ = d.file.Close() // the content is being discarded
 		if !d.unlinked {
-			_ = os.Remove(d.file.Name()) // otherwise removed at the next start
+			_ = hostfs.Remove(d.file.Name()) // otherwise removed at the next start
 		}
 	}
 	d.spool.used.Add(-d.size)

@@ -16,6 +16,7 @@ import (
 
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -49,13 +50,13 @@ func Adopt(ctx context.Context, cfg Config, address string) (*Adoption, error) {
 	parent := filepath.Dir(cfg.Folder)
 	stale, err := fs.Glob(os.DirFS(parent), "*"+stagingSuffix) // left by a killed process
 	for _, f := range stale {
-		err = errors.Join(err, os.RemoveAll(filepath.Join(parent, f)))
+		err = errors.Join(err, hostfs.RemoveAll(filepath.Join(parent, f)))
 	}
-	if err = errors.Join(err, os.MkdirAll(a.staging, 0o700)); err == nil {
+	if err = errors.Join(err, atomicfile.MkdirPrivate(a.staging)); err == nil {
 		a.content, err = sqldb.OpenReplica(ctx, filepath.Join(a.staging, "state.sqlite"), cfg.Clock, cfg.Log)
 	}
 	if err != nil {
-		return nil, odb.Errorf(odb.Unavailable, op, cfg.Folder, "%w", errors.Join(err, os.RemoveAll(a.staging)))
+		return nil, odb.Errorf(odb.Unavailable, op, cfg.Folder, "%w", errors.Join(err, hostfs.RemoveAll(a.staging)))
 	}
 	a.db = a.content.Whole(archiveDir{a.staging})
 	return a, nil
@@ -88,7 +89,10 @@ func (a *Adoption) writeReplicaFolder(ctx context.Context) error {
 	if err := os.Mkdir(a.cfg.Folder, 0o700); err != nil {
 		return err
 	}
-	err := os.Rename(archiveDir{a.staging}.dir(), archiveDir{a.cfg.Folder}.dir())
+	if err := hostfs.RestrictNew(a.cfg.Folder); err != nil {
+		return err
+	}
+	err := hostfs.Rename(archiveDir{a.staging}.dir(), archiveDir{a.cfg.Folder}.dir())
 	if err != nil && !errors.Is(err, os.ErrNotExist) { // there may be none
 		return err
 	}
@@ -139,16 +143,16 @@ func (a *Adoption) writeSnapshot(ctx context.Context) error {
 }
 
 // Drop undoes a committed import: it removes the replica's folder.
-func (a *Adoption) Drop() error { return os.RemoveAll(a.cfg.Folder) }
+func (a *Adoption) Drop() error { return hostfs.RemoveAll(a.cfg.Folder) }
 
 // Close closes and removes the staging database. The replica's folder of a committed import remains.
-func (a *Adoption) Close() error { return errors.Join(a.content.Close(), os.RemoveAll(a.staging)) }
+func (a *Adoption) Close() error { return errors.Join(a.content.Close(), hostfs.RemoveAll(a.staging)) }
 
 // dir returns the directory that contains the archives.
 func (d archiveDir) dir() string { return filepath.Join(d.folder, "packages") }
 
 // Archive returns the package archive with the given hash. It implements [sqldb.Archives].
-func (d archiveDir) Archive(hash string) ([]byte, error) { return os.ReadFile(d.path(hash)) }
+func (d archiveDir) Archive(hash string) ([]byte, error) { return hostfs.ReadFile(d.path(hash)) }
 
 // KeepArchive stores a package archive under its hash. It implements [sqldb.Archives].
 func (d archiveDir) KeepArchive(hash string, archive []byte) error {

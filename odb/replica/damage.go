@@ -11,6 +11,8 @@ import (
 
 	"github.com/hashicorp/raft"
 	"github.com/ncruces/go-sqlite3"
+
+	"signalbox.internal/odb/hostfs"
 )
 
 var (
@@ -176,7 +178,7 @@ func (s *Store) quarantine(ctx context.Context, cause error, patterns ...string)
 	}
 	to, err := os.MkdirTemp(s.cfg.Folder, damagedPrefix+s.cfg.Clock().UTC().Format("20060102-150405.000-"))
 	for i := 0; i < len(files) && err == nil; i++ {
-		err = os.Rename(files[i], filepath.Join(to, filepath.Base(files[i])))
+		err = hostfs.Rename(files[i], filepath.Join(to, filepath.Base(files[i])))
 	}
 	if err != nil {
 		return fmt.Errorf("move the damaged files aside: %w", err)
@@ -184,7 +186,7 @@ func (s *Store) quarantine(ctx context.Context, cause error, patterns ...string)
 	s.log.WarnContext(ctx, "the replica of the ODB was damaged and is being replaced; check the disk", "damaged_files", to, "error", cause)
 	older := slices.DeleteFunc(s.quarantineFolders(), func(dir string) bool { return dir == to })
 	for _, dir := range older[:max(0, len(older)-(maxQuarantined-1))] {
-		_ = os.RemoveAll(dir) // it only takes space
+		_ = hostfs.RemoveAll(dir) // it only takes space
 	}
 	return nil
 }

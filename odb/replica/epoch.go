@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"signalbox.internal/odb/hostfs"
 )
 
 // epoch identifies one generation of the Raft group. Each forced recovery after a lost quorum
@@ -122,7 +124,7 @@ func (s *Store) resetForNewEpoch(ls *logStore) error {
 	}
 	name, err := ls.Get([]byte(stateFileKey))
 	if err == nil {
-		err = os.RemoveAll(filepath.Join(s.cfg.Folder, snapshotFolder))
+		err = hostfs.RemoveAll(filepath.Join(s.cfg.Folder, snapshotFolder))
 	}
 	if err != nil {
 		return err
@@ -141,9 +143,9 @@ func (s *Store) resetForNewEpoch(ls *logStore) error {
 	s.nextEpoch = epoch{}
 	savedPath := filepath.Join(s.cfg.Folder, supersededStateFile)
 	for _, part := range []string{"-wal", ""} {
-		err := os.Remove(savedPath + part)
+		err := hostfs.Remove(savedPath + part)
 		if err == nil || errors.Is(err, os.ErrNotExist) {
-			err = os.Rename(old+part, savedPath+part)
+			err = hostfs.Rename(old+part, savedPath+part)
 		}
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err

@@ -16,6 +16,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -80,7 +81,7 @@ func (f *fsm) removeOtherStateFiles(current string) error {
 	for _, file := range files {
 		base := filepath.Base(file)
 		if base != current && !strings.HasPrefix(base, current+"-") {
-			err = errors.Join(err, os.Remove(file))
+			err = errors.Join(err, hostfs.Remove(file))
 		}
 	}
 	return err

@@ -3,13 +3,13 @@ package replica
 import (
 	"context"
 	"errors"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/hashicorp/raft"
 	"github.com/ncruces/go-sqlite3"
 
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/internal/lowdisk"
 )
 
@@ -24,7 +24,7 @@ func (s *Store) recoverSpace(ctx context.Context) error {
 	s.reserveFile().Release()
 	temporary, _ := globIn(s.cfg.Folder, "saved.sqlite", "state*.copy", "state*-rest", "state*-own-shm", snapshotFolder+"/*.tmp") //nolint:errcheck // the patterns are valid
 	for _, path := range temporary {
-		_ = os.RemoveAll(path)
+		_ = hostfs.RemoveAll(path)
 	}
 	for progress := true; ; {
 		if err := s.forEachDatabase(lowdisk.Checkpoint); err != nil {
@@ -127,7 +127,7 @@ func (f *fsm) dropSupersededState(ctx context.Context, snapshot raft.SnapshotMet
 	_ = f.close() //nolint:contextcheck // closing has no context, and the content is obsolete
 	files, err := globIn(f.folder, stateFilePattern)
 	for _, path := range slices.Backward(files) { // a write-ahead log must not outlast its database
-		err = errors.Join(err, os.Remove(path))
+		err = errors.Join(err, hostfs.Remove(path))
 	}
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -88,7 +89,7 @@ func (s *Store) withStateCopy(ctx context.Context, opName string, do func(db *sq
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(folder)) }()
+	defer func() { err = errors.Join(err, hostfs.RemoveAll(folder)) }()
 	path := filepath.Join(folder, "state.sqlite")
 	if err := s.saveStateCopy(ctx, path); err != nil {
 		return err

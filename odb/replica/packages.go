@@ -20,6 +20,7 @@ import (
 
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/sqldb"
 	"signalbox.internal/odb/transfer"
 )
@@ -84,7 +85,7 @@ func (d archiveDir) removeOrphans(referenced map[string]bool) error {
 	for _, f := range files {
 		info, ierr := f.Info()
 		if ierr == nil && !referenced[transfer.Name(f.Name())] && time.Since(info.ModTime()) > orphanRetention {
-			err = errors.Join(err, os.Remove(d.path(f.Name())))
+			err = errors.Join(err, hostfs.Remove(d.path(f.Name())))
 		}
 	}
 	return err
@@ -217,7 +218,7 @@ func (s *Store) Package(ctx context.Context, hash string) (odb.Package, error) {
 		err = s.ensureArchive(ctx, hash)
 	}
 	if err == nil {
-		p.Archive, err = os.ReadFile(s.packages.path(hash))
+		p.Archive, err = hostfs.ReadFile(s.packages.path(hash))
 	}
 	if err != nil {
 		return odb.Package{}, odb.Errorf(odb.Unavailable, op, hash, "%w", err)

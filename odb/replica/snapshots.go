@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/ncruces/go-sqlite3"
 
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/internal/lowdisk"
 )
 
@@ -38,7 +39,7 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 		return emptySnapshot{}, f.db.Save(context.Background())
 	}
 	path := filepath.Join(f.folder, "saved.sqlite")
-	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := hostfs.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, err
 	}
 	return fileSnapshot(path), f.db.SaveTo(context.Background(), path)
@@ -61,7 +62,7 @@ func (s fileSnapshot) Persist(sink raft.SnapshotSink) error {
 }
 
 // Release removes the file.
-func (s fileSnapshot) Release() { _ = os.Remove(string(s)) } // otherwise the next snapshot does
+func (s fileSnapshot) Release() { _ = hostfs.Remove(string(s)) } // otherwise the next snapshot does
 
 // emptySnapshot is a [raft.FSMSnapshot] without content; the state's own file has the data.
 type emptySnapshot struct{}

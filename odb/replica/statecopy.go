@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/internal/lowdisk"
 	"signalbox.internal/odb/sqldb"
 )
@@ -63,7 +64,7 @@ func (s *snapshotStore) openNewest() (*raft.SnapshotMeta, io.ReadCloser, error) 
 func (s *snapshotStore) openCopy(meta raft.SnapshotMeta) (*os.File, error) {
 	s.lastOpened = time.Now()
 	if s.path != "" && s.meta.Index >= meta.Index {
-		if f, err := os.Open(s.path); err == nil {
+		if f, err := hostfs.Open(s.path); err == nil {
 			return f, nil
 		}
 	}
@@ -74,7 +75,7 @@ func (s *snapshotStore) openCopy(meta raft.SnapshotMeta) (*os.File, error) {
 		return nil, err
 	}
 	s.meta = meta
-	return os.Open(s.path)
+	return hostfs.Open(s.path)
 }
 
 // dropCopy removes the copy of the state database if no transfer uses it and it has not been opened
@@ -92,7 +93,7 @@ func (s *snapshotStore) dropCopy(minIdle time.Duration) {
 // removeCopy deletes the copy of the state database, if there is one; mu is held.
 func (s *snapshotStore) removeCopy() {
 	if s.path != "" {
-		_ = os.Remove(s.path) // otherwise the next start does
+		_ = hostfs.Remove(s.path) // otherwise the next start does
 		s.path = ""
 	}
 }

@@ -118,7 +118,7 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	if err := faults.Err(op, cfg.Folder); err != nil {
 		return nil, err
 	}
-	if err := atomicfile.MkdirAll(cfg.Folder); err != nil {
+	if err := atomicfile.MkdirPrivate(cfg.Folder); err != nil {
 		return nil, odb.Errorf(odb.Unavailable, op, cfg.Folder, "%w", err)
 	}
 	cfg.setDefaults()

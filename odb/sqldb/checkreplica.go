@@ -2,6 +2,8 @@ package sqldb
 
 import (
 	"context"
+	"path/filepath"
+	"runtime"
 
 	"signalbox.internal/odb"
 )
@@ -11,6 +13,9 @@ func (r *Replica) Check(ctx context.Context, archives Archives) odb.CheckReport 
 	c := checker{CheckReport: odb.CheckReport{Kind: "sqlite", Where: r.where, Knows: SchemaVersion()}, db: r.Whole(archives)}
 	c.want(ctx, setting{"integrity", "PRAGMA integrity_check", []string{"ok"}, odb.FindingFault, brokenReplicaDo})
 	c.want(ctx, setting{"broken foreign keys", "SELECT COUNT(*) FROM pragma_foreign_key_check", []string{"0"}, odb.FindingFault, brokenReplicaDo})
+	if runtime.GOOS == "windows" { // elsewhere, every release has created a private directory
+		c.access(filepath.Dir(c.Where))
+	}
 	c.disk()
 	if err := c.db.read.db.QueryRowContext(ctx, c.db.dialect.version).Scan(&c.Version); err != nil {
 		c.note("version", err, "", "")

@@ -3,11 +3,11 @@ package sqldb
 import (
 	"context"
 	"fmt"
-	"os"
 	"regexp"
 	"strconv"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/sqldb/volume"
 )
 
@@ -37,10 +37,15 @@ func (c *checker) sqlite(ctx context.Context) {
 	c.want(ctx, setting{"synchronous", "PRAGMA synchronous", []string{"2", "3"}, odb.FindingFault, "a power failure can lose acknowledged changes"})
 	c.want(ctx, setting{"integrity", "PRAGMA integrity_check", []string{"ok"}, odb.FindingFault, "stop the node, save a copy of the file, and restore a backup"})
 	c.want(ctx, setting{"broken foreign keys", "SELECT COUNT(*) FROM pragma_foreign_key_check", []string{"0"}, odb.FindingFault, "stop the node, save a copy of the file, and restore a backup"})
-	if info, err := os.Stat(c.Where); err == nil && info.Mode().Perm()&0o077 != 0 {
-		c.Add("file mode", odb.FindingWarning, fmt.Sprintf("other users can read %s (%s)", c.Where, info.Mode().Perm()), "chmod 600")
-	}
+	c.access(c.Where)
 	c.disk()
+}
+
+// access warns if other users can access a path.
+func (c *checker) access(path string) {
+	if problem, advice, err := hostfs.Exposure(path); err == nil && problem != "" {
+		c.Add("file mode", odb.FindingWarning, problem, advice)
+	}
 }
 
 // disk looks at the file system that a SQLite file is on.

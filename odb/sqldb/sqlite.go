@@ -17,6 +17,7 @@ import (
 	"github.com/ncruces/go-sqlite3/driver"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/sqldb/volume"
 	"signalbox.internal/odb/sqliteuri"
 )
@@ -224,7 +225,7 @@ func sqliteFile(path string) (string, error) {
 	for _, name := range []string{path, path + "-shm"} {
 		f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o600)
 		if err == nil {
-			err = errors.Join(ownerOnly(f), f.Close())
+			err = errors.Join(ownerOnly(f), f.Close(), hostfs.RestrictNew(name))
 		}
 		if why := volume.Why(name, err); err != nil && why != "" {
 			return "", unavailable(&odb.Unwritable{Why: why, Err: err})

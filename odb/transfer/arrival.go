@@ -13,6 +13,7 @@ import (
 	"os"
 
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 )
 
 // arrival is a file that is on its way. Its bytes go through Write, in their order.
@@ -45,7 +46,7 @@ func (a *arrival) close(whole bool) error {
 		return atomicfile.Rename(a.path+rest, a.path)
 	}
 	if err == nil && info.Size() == 0 {
-		return os.Remove(a.path + rest)
+		return hostfs.Remove(a.path + rest)
 	}
 	return err
 }
@@ -77,7 +78,7 @@ func (a *arrival) learn(ctx context.Context, open Source) error {
 	if _, err := a.file.Seek(a.have, io.SeekStart); err != nil {
 		return err
 	}
-	return a.file.Truncate(a.have)
+	return hostfs.Truncate(a.file, a.have)
 }
 
 // Write takes the next bytes. When a piece is not as it should be, it goes back to the
@@ -133,8 +134,8 @@ func (a *arrival) check() error {
 	}
 	got := hex.EncodeToString(sum.Sum(nil))
 	if got == a.hash {
-		return a.file.Truncate(a.have)
+		return hostfs.Truncate(a.file, a.have)
 	}
 	a.have, a.pieces = 0, nil
-	return errors.Join(fmt.Errorf("%w: it arrived with hash %.12s", errDamaged, got), a.file.Truncate(0))
+	return errors.Join(fmt.Errorf("%w: it arrived with hash %.12s", errDamaged, got), hostfs.Truncate(a.file, 0))
 }

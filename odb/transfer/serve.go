@@ -8,8 +8,9 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"strconv"
+
+	"signalbox.internal/odb/hostfs"
 )
 
 // pieceSize is how much is checked at once, in bytes.
@@ -24,7 +25,7 @@ type pieces struct {
 // Serve answers a [Source] with a file that has the hash: 404 without one. A damaged file
 // is removed and counts as none.
 func Serve(w http.ResponseWriter, r *http.Request, path, hash string) {
-	f, err := os.Open(path)
+	f, err := hostfs.Open(path)
 	if err != nil {
 		http.Error(w, "this node does not have the file", http.StatusNotFound)
 		return
@@ -34,7 +35,7 @@ func Serve(w http.ResponseWriter, r *http.Request, path, hash string) {
 	if q.Has("pieces") {
 		p, err := survey(f, hash)
 		if errors.Is(err, errDamaged) {
-			err = errors.Join(err, os.Remove(path))
+			err = errors.Join(err, hostfs.Remove(path))
 		}
 		if err != nil {
 			http.Error(w, "this node cannot read its file: "+err.Error(), http.StatusNotFound)

@@ -15,6 +15,7 @@ import (
 
 	"signalbox.internal/app/private"
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 )
 
 const anyPort = "127.0.0.1:0"
@@ -155,10 +156,10 @@ func (n *Node) Stop() {
 func (n *Node) Reset() error {
 	n.Stop()
 	// The settings go last, so that a failed reset remains visible and can be repeated.
-	if err := os.RemoveAll(n.DataDir()); err != nil {
+	if err := hostfs.RemoveAll(n.DataDir()); err != nil {
 		return err
 	}
-	return os.RemoveAll(n.cfg.Dir)
+	return hostfs.RemoveAll(n.cfg.Dir)
 }
 
 // freeAddress returns the loopback address with the port of lastURL if that port is free, so

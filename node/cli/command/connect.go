@@ -22,6 +22,7 @@ import (
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/textfile"
 )
 
@@ -180,7 +181,7 @@ func answers(t Target) bool {
 // only by whoever runs the node; others need one of their own.
 func (a *App) NodeTarget(dir string) (Target, error) {
 	path := filepath.Join(dir, datadir.Info)
-	text, err := os.ReadFile(path)
+	text, err := hostfs.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return Target{}, Failf(ExitUnreachable, "no node is running in %s: %s does not exist", dir, path).
 			Trying("signalbox up --dir %s", screen.Quote(dir))
@@ -197,7 +198,7 @@ func (a *App) NodeTarget(dir string) (Target, error) {
 	if t.CA != "" && !filepath.IsAbs(t.CA) {
 		t.CA = filepath.Join(dir, t.CA)
 	}
-	token, err := os.ReadFile(filepath.Join(dir, datadir.LocalToken))
+	token, err := hostfs.ReadFile(filepath.Join(dir, datadir.LocalToken))
 	switch {
 	case err == nil:
 		t.Token = strings.TrimSpace(string(token))
@@ -222,7 +223,7 @@ const clusterCAPrefix = "Signalbox cluster "
 // readCA reads a PEM file of CA certificates. ofCluster reports that each of them is the CA of a
 // cluster, which certifies only that cluster's members.
 func readCA(path string) (pool *x509.CertPool, ofCluster bool, err error) {
-	text, err := os.ReadFile(path)
+	text, err := hostfs.ReadFile(path)
 	if err != nil {
 		return nil, false, notReadable(fmt.Errorf("read CA certificate: %w", err))
 	}

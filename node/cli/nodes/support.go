@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/odb/hostfs"
 )
 
 // written is what commands that write a file tell scripts.
@@ -92,7 +93,7 @@ func (a *app) writeNew(path string, text []byte) error {
 		err = cerr
 	}
 	if err != nil {
-		_ = os.Remove(path) // half of it is of no use
+		_ = hostfs.Remove(path) // half of it is of no use
 		return fmt.Errorf("write %s: %w", path, err)
 	}
 	return a.Show(written{path, len(text)}, func(o *screen.Screen) {

@@ -5,12 +5,17 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+
+	"signalbox.internal/odb/hostfs"
 )
 
 // Sources writes files, given by their slash-separated paths, into the TypeScript package in
 // dir, and returns their names. With isNew, dir must be missing or empty, and also gets the
 // settings of a new package and the SDK's types.
 func Sources(dir string, sources map[string]string, isNew bool) (files []string, err error) {
+	if err := hostfs.CheckNames(slices.Collect(maps.Keys(sources))); err != nil {
+		return nil, fmt.Errorf("write into package %s: %w", dir, err)
+	}
 	if isNew {
 		if files, err = create("package", dir, []string{"tsconfig.json", ".gitignore"}); err != nil {
 			return nil, err

@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/config"
+	"signalbox.internal/odb/hostfs"
 )
 
 const (
@@ -97,7 +98,7 @@ func (r *rights) write() error {
 		return errors.New("systemd is available only on Linux")
 	}
 	if len(r.Capabilities) == 0 {
-		if err := os.Remove(r.File); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := hostfs.Remove(r.File); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 		return nil

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/syserr"
 )
 
@@ -33,7 +34,7 @@ func Checkpoint(path string) error {
 		return nil
 	}
 	defer db.Close()                        //nolint:errcheck // every write is synced
-	_ = os.Remove(path + "-shm")            // SQLite rebuilds this index
+	_ = hostfs.Remove(path + "-shm")        // SQLite rebuilds this index
 	if _ = detach(db); !interrupted(path) { // as above
 		return nil
 	}
@@ -110,12 +111,12 @@ func detach(db *os.File) error {
 	}
 	// The exchange is atomic: without a log and a link, SQLite would open the database as it is.
 	link := path + mergingSuffix
-	_ = os.Remove(link) // left by a crash
+	_ = hostfs.Remove(link) // left by a crash
 	if err := os.Symlink(filepath.Base(link), link); err != nil {
 		return err
 	}
 	if err := exchange(path+walSuffix, link); err != nil {
-		return errors.Join(err, os.Remove(link))
+		return errors.Join(err, hostfs.Remove(link))
 	}
 	return nil
 }
@@ -135,13 +136,13 @@ func merge(db *os.File) error {
 			err = copyPages(db, f)
 		}
 		if err == nil {
-			err = errors.Join(os.Remove(f.Name()), syncDir(path))
+			err = errors.Join(hostfs.Remove(f.Name()), syncDir(path))
 		}
 	} else if errors.Is(err, fs.ErrNotExist) {
 		err = nil
 	}
 	if err == nil {
-		err = errors.Join(os.Remove(path+walSuffix), syncDir(path))
+		err = errors.Join(hostfs.Remove(path+walSuffix), syncDir(path))
 	}
 	if err != nil {
 		return fmt.Errorf("checkpoint %s on a full disk: %w", path, err)

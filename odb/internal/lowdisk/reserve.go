@@ -7,6 +7,7 @@ import (
 	"math"
 	"os"
 
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/sqldb/volume"
 )
 
@@ -56,7 +57,7 @@ func (b Ballast) Ensure(d Disk) {
 }
 
 // Release deletes the file and reports whether it existed.
-func (b Ballast) Release() bool { return os.Remove(string(b)) == nil }
+func (b Ballast) Release() bool { return hostfs.Remove(string(b)) == nil }
 
 // Size returns the length of a file, or 0 if it cannot be determined.
 func Size(path string) int64 {

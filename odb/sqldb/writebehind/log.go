@@ -10,6 +10,8 @@ import (
 	"sync"
 
 	"github.com/ncruces/go-sqlite3/vfs"
+
+	"signalbox.internal/odb/hostfs"
 )
 
 // The format of a write-ahead log: https://sqlite.org/fileformat2.html#the_write_ahead_log
@@ -214,7 +216,7 @@ func (m *memory) truncate(size int64) {
 func (m *memory) drop() {
 	if m.rest != nil {
 		_ = m.rest.Close() // nobody reads it again
-		_ = os.Remove(m.name)
+		_ = hostfs.Remove(m.name)
 		m.rest = nil
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 )
 
 // Target is a file that is to be written whole or not at all.
@@ -28,7 +29,7 @@ func Save(t Target) error {
 		return err
 	}
 	part := t.Path + ".part"
-	if err := os.Remove(part); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := hostfs.Remove(part); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("clean up after an interrupted backup: %w", err)
 	}
 	f, err := os.OpenFile(part, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
@@ -37,17 +38,17 @@ func Save(t Target) error {
 	}
 	if err := t.write(f, part); err != nil {
 		if t.checkNotReplaced(f, part) == nil {
-			err = errors.Join(err, f.Close(), os.Remove(part))
+			err = errors.Join(err, f.Close(), hostfs.Remove(part))
 		} else {
 			err = errors.Join(err, f.Close())
 		}
 		return err
 	}
 	if err := errors.Join(f.Close(), t.free()); err != nil {
-		return errors.Join(err, os.Remove(part))
+		return errors.Join(err, hostfs.Remove(part))
 	}
 	if err := atomicfile.Rename(part, t.Path); err != nil {
-		return errors.Join(err, os.RemoveAll(part))
+		return errors.Join(err, hostfs.RemoveAll(part))
 	}
 	return nil
 }

@@ -9,7 +9,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"log/slog"
-	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -20,6 +19,7 @@ import (
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 )
 
 // How long a box may wait for approval, and how many commitments are kept.
@@ -280,7 +280,7 @@ func (a *Admission) bundle() (api.JoinAnswer, error) {
 		datadir.CACert: &b.CACert, datadir.CAKey: &b.CAKey, datadir.SecretKeys: &b.Secrets,
 	} {
 		var err error
-		if *to, err = os.ReadFile(filepath.Join(a.cfg.Dir, file)); err != nil {
+		if *to, err = hostfs.ReadFile(filepath.Join(a.cfg.Dir, file)); err != nil {
 			return api.JoinAnswer{}, fmt.Errorf("send the cluster's keys: %w", err)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"os"
 	"path/filepath"
 	"slices"
 
@@ -12,6 +11,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/replica"
 	"signalbox.internal/odb/shellword"
 )
@@ -76,7 +76,7 @@ func (a *Admission) witnessAnswer(request []byte) (api.WitnessAnswer, error) {
 	if out.Certificate, err = a.cfg.Certify(request); err != nil {
 		return out, err
 	}
-	if out.Authorities, err = os.ReadFile(filepath.Join(a.cfg.Dir, datadir.CACert)); err != nil {
+	if out.Authorities, err = hostfs.ReadFile(filepath.Join(a.cfg.Dir, datadir.CACert)); err != nil {
 		return out, fmt.Errorf("send the CA certificate: %w", err)
 	}
 	for _, v := range a.cfg.Roster.Views() {

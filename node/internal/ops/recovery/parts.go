@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/odb/hostfs"
 )
 
 // Parts of a backup that are no files.
@@ -59,7 +59,7 @@ func readKeyFiles(dir string) (keyFiles, error) {
 		if err != nil {
 			return nil, err
 		}
-		content, err := os.ReadFile(path)
+		content, err := hostfs.ReadFile(path)
 		if err != nil {
 			return nil, err
 		}

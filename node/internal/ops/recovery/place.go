@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"os"
 	"path/filepath"
 
 	"signalbox.internal/cluster"
@@ -12,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/replica"
 	"signalbox.internal/odb/sqldb"
 )
@@ -53,7 +53,7 @@ func (r *restorer) beginGroup(ctx context.Context, identity *cluster.Identity) e
 	}
 	place := raftgroup.ReplicaDir(r.settings.Dir, dsn.Group)
 	if r.begun.again { // what was interrupted has left it
-		if err := os.RemoveAll(place); err != nil {
+		if err := hostfs.RemoveAll(place); err != nil {
 			return err
 		}
 	}

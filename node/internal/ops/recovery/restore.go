@@ -21,6 +21,7 @@ import (
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -151,7 +152,11 @@ func (r *restorer) settle(dir string) error {
 func (r *restorer) restore(ctx context.Context) error {
 	dir := r.settings.Dir
 	for _, d := range datadir.All(dir) {
-		if err := r.made.folder(d); err != nil {
+		err := r.made.folder(d)
+		if err == nil {
+			err = hostfs.RestrictNew(d)
+		}
+		if err != nil {
 			return errors.Join(err, r.made.undo())
 		}
 	}
@@ -160,6 +165,7 @@ func (r *restorer) restore(ctx context.Context) error {
 		return errors.Join(err, r.made.undo())
 	}
 	defer func() { _ = release() }()
+	r.made.unlock = release
 	r.made.file(datadir.LockFiles(dir)...)
 	err = r.make(ctx)
 	if err != nil && r.begun.Filled && r.begun.File == "" {
@@ -189,7 +195,7 @@ func (r *restorer) make(ctx context.Context) error {
 	if err := config.WriteTemplate(r.settings.Dir, r.values); err != nil {
 		return err
 	}
-	_ = os.Remove(filepath.Join(r.settings.Dir, datadir.Restore)) // beside node.toml it says nothing
+	_ = hostfs.Remove(filepath.Join(r.settings.Dir, datadir.Restore)) // beside node.toml it says nothing
 	return nil
 }
 

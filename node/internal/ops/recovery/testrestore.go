@@ -20,6 +20,7 @@ import (
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/bytesize"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -45,7 +46,7 @@ func (n Running) TestRestore(ctx context.Context, passphrase string, r io.Reader
 
 // CleanUp implements autobackup.Archiver.
 func (n Running) CleanUp() error {
-	return os.RemoveAll(filepath.Join(n.Settings.Dir, datadir.RestoreTest))
+	return hostfs.RemoveAll(filepath.Join(n.Settings.Dir, datadir.RestoreTest))
 }
 
 // checkSpace fails if needed bytes would use the reserve of the ODB: 5% of the disk, between 8 and

@@ -7,12 +7,14 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 )
 
 // unfinished is what a restore leaves for the next one, should it be killed.
@@ -106,7 +108,7 @@ func removeDatabase(file string) error {
 		return nil
 	}
 	for _, f := range databaseFiles(file) {
-		if err := os.Remove(f); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := hostfs.Remove(f); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}
@@ -118,6 +120,8 @@ func removeDatabase(file string) error {
 type leftovers struct {
 	paths []string
 	group string // folder of a replica, with all that is in it; empty: there is none
+
+	unlock func() error // releases the data directory; set before its lock files are noted
 }
 
 // folder makes a folder that is not there yet, with those above it.
@@ -143,11 +147,15 @@ func (l *leftovers) file(paths ...string) { l.paths = append(l.paths, paths...) 
 func (l *leftovers) undo() error {
 	var errs []error
 	if l.group != "" {
-		errs = append(errs, os.RemoveAll(l.group))
+		errs = append(errs, hostfs.RemoveAll(l.group))
 	}
 	for _, path := range slices.Backward(l.paths) {
-		err := os.Remove(path)
-		if info, lerr := os.Lstat(path); err != nil && lerr == nil && !info.IsDir() && !slices.Contains(datadir.LockFiles(filepath.Dir(path)), path) {
+		isLock := slices.Contains(datadir.LockFiles(filepath.Dir(path)), path)
+		if isLock && l.unlock != nil && runtime.GOOS == "windows" {
+			_ = l.unlock() // an open file cannot be deleted
+		}
+		err := hostfs.Remove(path)
+		if info, lerr := os.Lstat(path); err != nil && lerr == nil && !info.IsDir() && !isLock {
 			errs = append(errs, err)
 		}
 	}

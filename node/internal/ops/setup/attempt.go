@@ -39,7 +39,7 @@ func beginAttempt(dir string, action client.SetupAction) error {
 				name, config.FileName)
 		}
 	}
-	if err := atomicfile.MkdirAll(filepath.Join(dir, stateDir)); err != nil {
+	if err := atomicfile.MkdirPrivate(dir, filepath.Join(dir, stateDir)); err != nil {
 		return err
 	}
 	return atomicfile.Write(filepath.Join(dir, attemptFile), []byte(action))

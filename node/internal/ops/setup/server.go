@@ -90,7 +90,7 @@ func Open(ctx context.Context, cfg Config) (*Server, error) {
 }
 
 func (s *Server) open(ctx context.Context) error {
-	if err := atomicfile.MkdirAll(filepath.Join(s.cfg.Dir, stateDir)); err != nil {
+	if err := atomicfile.MkdirPrivate(s.cfg.Dir, filepath.Join(s.cfg.Dir, stateDir)); err != nil {
 		return err
 	}
 	wait, cancel := context.WithTimeout(ctx, 5*pollInterval) // Link and Stop hold the lock briefly

@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/config"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 )
 
 // The state of setup mode in the data directory.
@@ -44,7 +45,7 @@ type state struct {
 
 func readState(dir string) (state, error) {
 	var s state
-	text, err := os.ReadFile(filepath.Join(dir, stateFile))
+	text, err := hostfs.ReadFile(filepath.Join(dir, stateFile))
 	if err == nil {
 		err = json.Unmarshal(text, &s)
 	}
@@ -168,7 +169,7 @@ func removeAll(dir string, names ...string) error {
 	defer root.Close() //nolint:errcheck // a directory handle
 	var errs []error
 	for _, name := range names {
-		errs = append(errs, root.RemoveAll(name))
+		errs = append(errs, hostfs.Retry(func() error { return root.RemoveAll(name) }))
 	}
 	return errors.Join(errs...)
 }

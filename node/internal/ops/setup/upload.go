@@ -11,6 +11,7 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 )
 
 // upload stores one chunk of the backup. Chunks keep requests small enough for the desktop
@@ -38,7 +39,7 @@ func (s *Server) upload(w http.ResponseWriter, r *http.Request) (any, error) {
 		return nil, odb.Errorf(odb.Conflict, op, "", "the chunk starts at byte %d, but the host has only %d; upload the file again", offset, stored)
 	}
 	if err := writeChunk(path, offset, chunk); err != nil {
-		return nil, errors.Join(fmt.Errorf("%s: %w", op, err), os.Remove(path)) // frees a full disk
+		return nil, errors.Join(fmt.Errorf("%s: %w", op, err), hostfs.Remove(path)) // frees a full disk
 	}
 	return struct{}{}, nil
 }
@@ -48,7 +49,7 @@ func writeChunk(path string, offset int64, chunk []byte) error {
 	if err != nil {
 		return err
 	}
-	if err = f.Truncate(offset); err == nil {
+	if err = hostfs.Truncate(f, offset); err == nil {
 		_, err = f.WriteAt(chunk, offset)
 	}
 	return errors.Join(err, f.Close())

@@ -57,7 +57,7 @@ func Join(ctx context.Context, cfg Config) error {
 		return err
 	}
 	keys := filepath.Join(cfg.Dir, datadir.Keys)
-	if err := atomicfile.MkdirAll(keys); err != nil {
+	if err := atomicfile.MkdirPrivate(cfg.Dir, keys); err != nil {
 		return fmt.Errorf("create witness in %s: %w", cfg.Dir, err)
 	}
 	id, err := cluster.OpenIdentity(keys)

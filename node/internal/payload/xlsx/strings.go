@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+
+	"signalbox.internal/odb/hostfs"
 )
 
 // sharedStrings is the workbook's string table, which cells refer to by index.
@@ -81,7 +83,7 @@ func (s *spill) append(data []byte) (err error) {
 		if s.file, err = os.CreateTemp(s.dir, "xlsx-*"); err != nil {
 			return fmt.Errorf("buffer the workbook: %w", err)
 		}
-		s.unlinked = os.Remove(s.file.Name()) == nil // where possible, a crash leaves no file
+		s.unlinked = hostfs.Unlink(s.file)
 		s.writer = bufio.NewWriterSize(s.file, 64<<10)
 	}
 	if _, err := s.writer.Write(data[n:]); err != nil {
@@ -113,7 +115,7 @@ func (s *spill) close() error {
 	}
 	err := s.file.Close()
 	if !s.unlinked {
-		err = errors.Join(err, os.Remove(s.file.Name()))
+		err = errors.Join(err, hostfs.Remove(s.file.Name()))
 	}
 	s.file = nil
 	return err

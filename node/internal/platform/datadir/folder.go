@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/cluster/clock"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/sqldb/volume"
 )
 
@@ -181,7 +182,7 @@ func (f *Folder) tidy() {
 			if !half.MatchString(e.Name()) || !e.Type().IsRegular() {
 				continue
 			}
-			if err := os.Remove(filepath.Join(f.dir, sub, e.Name())); err != nil {
+			if err := hostfs.Remove(filepath.Join(f.dir, sub, e.Name())); err != nil {
 				f.log.Warn("cannot remove partial file from previous run", "file", filepath.Join(sub, e.Name()), "error", err)
 			}
 		}

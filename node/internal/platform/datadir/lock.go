@@ -4,12 +4,14 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 
 	"github.com/gofrs/flock"
 
 	"signalbox.internal/node/config"
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/sqldb/volume"
 )
 
@@ -35,7 +37,7 @@ func Lock(dir string) (release func() error, err error) { return lockBy(dir, loc
 // LockBox takes the folder of the nodes of one box for this process, until
 // release, or says which process has it.
 func LockBox(dir string) (release func() error, err error) {
-	if err := atomicfile.MkdirAll(dir); err != nil {
+	if err := atomicfile.MkdirPrivate(dir); err != nil {
 		return nil, fmt.Errorf("lock data directory %s: %w", dir, err)
 	}
 	return lockBy(dir, boxLockFile)
@@ -43,8 +45,13 @@ func LockBox(dir string) (release func() error, err error) {
 
 func lockBy(dir, file string) (release func() error, err error) {
 	lock := flock.New(filepath.Join(dir, file), flock.SetPermissions(0o600))
-	ok, err := lock.TryLock()
-	if err != nil && volume.Why(dir, err) != "" { // there is no room for the lock's file: another that is there does
+	var ok bool
+	err = hostfs.Retry(func() (err error) {
+		ok, err = lock.TryLock()
+		return err
+	})
+	advisory := runtime.GOOS != "windows"                     // there, a lock would make the settings unreadable
+	if err != nil && advisory && volume.Why(dir, err) != "" { // there is no room for the lock's file: another that is there does
 		lock = flock.New(filepath.Join(dir, config.FileName), flock.SetFlag(os.O_RDONLY))
 		ok, err = lock.TryLock()
 	}

@@ -4,13 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"strings"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/config"
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 )
 
 // The folders in a node's folder; filepath.Join makes paths of these and of the files below.
@@ -61,17 +61,15 @@ func All(dir string) []string {
 
 // Make makes the folders of a node, as far as they are missing.
 func Make(dir string) error {
-	for _, d := range All(dir) {
-		if err := atomicfile.MkdirAll(d); err != nil {
-			return fmt.Errorf("create node in %s: %w", dir, err)
-		}
+	if err := atomicfile.MkdirPrivate(All(dir)...); err != nil {
+		return fmt.Errorf("create node in %s: %w", dir, err)
 	}
 	return nil
 }
 
 // Remove removes a file of a node's folder, if it is there.
 func Remove(dir, name string) error {
-	if err := os.Remove(filepath.Join(dir, name)); !errors.Is(err, fs.ErrNotExist) {
+	if err := hostfs.Remove(filepath.Join(dir, name)); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil
@@ -79,7 +77,7 @@ func Remove(dir, name string) error {
 
 // Token reads a token's file; empty when there is none.
 func Token(dir, name string) string {
-	text, err := os.ReadFile(filepath.Join(dir, name))
+	text, err := hostfs.ReadFile(filepath.Join(dir, name))
 	if err != nil {
 		return ""
 	}

@@ -16,6 +16,7 @@ import (
 
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/transfer"
 )
 
@@ -107,7 +108,7 @@ func (c *Cache) read(ctx context.Context, hash string) ([]byte, bool) {
 	case err == nil && fits(archive, hash):
 		return archive, true
 	case err == nil:
-		err = errors.Join(errors.New("the file is truncated or corrupt"), os.Remove(path))
+		err = errors.Join(errors.New("the file is truncated or corrupt"), hostfs.Remove(path))
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, false
 	}
@@ -166,7 +167,7 @@ func (c *Cache) prune(used map[string]bool) error {
 	}
 	var errs []error
 	for _, name := range old {
-		if err := os.Remove(filepath.Join(c.dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := hostfs.Remove(filepath.Join(c.dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			errs = append(errs, fmt.Errorf("prune packages: %w", err))
 		}
 	}

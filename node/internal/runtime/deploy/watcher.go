@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 )
 
 // Suffixes of the report files that a watcher writes beside each package.
@@ -153,7 +154,7 @@ func (w *Watcher) deploy(ctx context.Context, name string, sources []Source, err
 func (w *Watcher) report(ctx context.Context, name, suffix, text string) {
 	path := filepath.Join(w.cfg.Dir, name)
 	for _, s := range []string{deployedSuffix, failedSuffix} {
-		if err := os.Remove(path + s); err != nil && !errors.Is(err, os.ErrNotExist) {
+		if err := hostfs.Remove(path + s); err != nil && !errors.Is(err, os.ErrNotExist) {
 			w.log.WarnContext(ctx, "cannot remove old deployment report", "file", path+s, "error", err)
 		}
 	}

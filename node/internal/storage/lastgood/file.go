@@ -4,12 +4,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"time"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 )
 
 // The first line of the file: what it is and which form it has.
@@ -112,7 +112,7 @@ func (f *File) Write(s State) error {
 // that is cut, of another cluster or of another program's form is an error that
 // says so.
 func (f *File) Read() (State, error) {
-	text, err := os.ReadFile(f.cfg.Path)
+	text, err := hostfs.ReadFile(f.cfg.Path)
 	if err != nil {
 		return State{}, fmt.Errorf("read last good configuration: %w", err)
 	}

@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/replica"
 	"signalbox.internal/odb/sqldb"
 )
@@ -102,7 +103,7 @@ func (p *Place) removeUnusedGroups(ctx context.Context, currentGroup string) {
 		f := filepath.Join(p.Dir, name)
 		used, _ := fs.Glob(os.DirFS(f), "state*") //nolint:errcheck // the pattern is valid
 		if len(used) == 0 && f != raftgroup.ReplicaDir(p.Dir, currentGroup) {
-			err = errors.Join(err, os.RemoveAll(f))
+			err = errors.Join(err, hostfs.RemoveAll(f))
 		}
 	}
 	if err != nil {

@@ -19,6 +19,7 @@ import (
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/link"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -82,7 +83,7 @@ func address(text string) string {
 }
 
 func (p *Place) moves() moves {
-	text, err := os.ReadFile(filepath.Join(p.Dir, datadir.MovedODB))
+	text, err := hostfs.ReadFile(filepath.Join(p.Dir, datadir.MovedODB))
 	m := moves{}
 	if errors.Is(err, fs.ErrNotExist) {
 		return m

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 )
 
 // spool is a file of entries that wait, one JSON object a line, each on disk
@@ -64,7 +65,7 @@ func openSpool(path string, limit int64) (s *spool, damaged string, err error) {
 	s = &spool{path: path, limit: limit}
 	if err = s.open(); errors.Is(err, errDamaged) {
 		damaged = path + ".damaged"
-		if err = os.Rename(path, damaged); err == nil {
+		if err = hostfs.Rename(path, damaged); err == nil {
 			err = s.open()
 		}
 	}
@@ -108,7 +109,7 @@ func (s *spool) read() error {
 	if s.done < headerLen || s.done > s.size || s.lost < 0 {
 		return errDamaged
 	}
-	return s.file.Truncate(s.size)
+	return hostfs.Truncate(s.file, s.size)
 }
 
 // lastLine returns where the last whole line of a file of that size ends.
@@ -130,7 +131,7 @@ func lastLine(f io.ReaderAt, size int64) (int64, error) {
 
 // reset empties the file; what was lost stays told.
 func (s *spool) reset() error {
-	if err := s.file.Truncate(headerLen); err != nil {
+	if err := hostfs.Truncate(s.file, headerLen); err != nil {
 		return err
 	}
 	s.size, s.done = headerLen, headerLen
@@ -197,7 +198,7 @@ func (s *spool) store(lines []spooledEntry) (kept int, err error) {
 		err = s.file.Sync()
 	}
 	if err != nil {
-		return 0, errors.Join(err, s.file.Truncate(s.size))
+		return 0, errors.Join(err, hostfs.Truncate(s.file, s.size))
 	}
 	s.size += int64(len(b))
 	return kept, nil

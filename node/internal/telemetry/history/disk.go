@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 )
 
 // spillFileExt is the extension of the files in which a stopping node saves the per-minute statistics that
@@ -85,7 +86,7 @@ func (a *Archive) recoverFiles() {
 // removeRecovered deletes the recovered files once their minutes are written. The caller holds mu.
 func (a *Archive) removeRecovered() {
 	for path := range a.recovered {
-		if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := hostfs.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			a.log.Warn("cannot remove statistics file after writing it to Redis", "file", path, "error", err)
 			continue
 		}

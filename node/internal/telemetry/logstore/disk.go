@@ -11,6 +11,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/syserr"
 )
 
@@ -88,7 +89,7 @@ func (d *diskLog) write(firstSeq uint64, text []byte) error {
 		}
 	}
 	if all := d.list(); syserr.Is(err, syserr.DiskFull) && len(all) > 1 {
-		err = errors.Join(err, os.Remove(all[0].path)) // free space for the retry: new lines matter more
+		err = errors.Join(err, hostfs.Remove(all[0].path)) // free space for the retry: new lines matter more
 	}
 	return err
 }
@@ -100,7 +101,7 @@ func (d *diskLog) appendToSegment(text []byte) error {
 		return err
 	}
 	if _, err = f.Write(text); err != nil {
-		if f.Truncate(d.size) != nil {
+		if hostfs.Truncate(f, d.size) != nil {
 			d.path = "" // it ends in a partial line
 		}
 		return errors.Join(err, f.Close())
@@ -116,7 +117,7 @@ func (d *diskLog) evictFor(n int64) {
 		n += f.info.Size()
 	}
 	for _, f := range all {
-		if n <= d.limit.Load() || os.Remove(f.path) != nil {
+		if n <= d.limit.Load() || hostfs.Remove(f.path) != nil {
 			return
 		}
 		n -= f.info.Size()

@@ -2,9 +2,10 @@ package logstore
 
 import (
 	"bytes"
-	"os"
 	"strings"
 	"time"
+
+	"signalbox.internal/odb/hostfs"
 )
 
 // filter rejects most non-matching lines by their raw text, which is much faster than parsing them.
@@ -49,7 +50,7 @@ func (flt *filter) chunkText(p chunk) []byte {
 	text := p.text
 	if p.file != nil {
 		flt.fileBuf.Reset()
-		if f, err := os.Open(p.file.path); err == nil {
+		if f, err := hostfs.Open(p.file.path); err == nil {
 			_, _ = flt.fileBuf.ReadFrom(f) // use whatever was read
 			_ = f.Close()
 		}

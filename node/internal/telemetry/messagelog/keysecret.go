@@ -21,6 +21,7 @@ import (
 
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 )
 
 // keySecretFile is the file in the log's directory that holds the encrypted [keySecret].
@@ -42,7 +43,7 @@ var errKeySecretUnreadable = errors.New("it is damaged or was encrypted with a k
 
 // loadKeySecret activates the stored secret, if there is one.
 func (l *Log) loadKeySecret() error {
-	text, err := os.ReadFile(filepath.Join(l.cfg.Dir, keySecretFile))
+	text, err := hostfs.ReadFile(filepath.Join(l.cfg.Dir, keySecretFile))
 	if err != nil {
 		return err
 	}

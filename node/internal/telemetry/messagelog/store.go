@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/ncruces/go-sqlite3"
+
+	"signalbox.internal/odb/hostfs"
 )
 
 // A tier is a separate series of segment files. Failed and slow messages have their own tier, so that
@@ -62,6 +64,7 @@ type store struct {
 	seq      int64        // the sequence number in the last ID; see [store.nextID]
 
 	evictedID atomic.Int64 // the highest ID that the size limit deleted, or 0
+	undeleted []string     // paths of dropped segments; only the writer uses it
 }
 
 // openStore loads the existing segments, deletes empty files and quarantines corrupt ones.
@@ -136,11 +139,12 @@ func isCorrupt(err error) bool {
 // quarantine moves a corrupt segment aside. Only the latest one is retained for inspection.
 func (s *store) quarantine(f *segment, reason error) {
 	s.log.Error("cannot read message file; moving it aside and starting a new one", "file", f.path, "aside", filepath.Join(s.dir, quarantineName), "error", reason)
-	if err := os.Rename(f.path, filepath.Join(s.dir, quarantineName)); err != nil {
+	if err := hostfs.Rename(f.path, filepath.Join(s.dir, quarantineName)); err != nil {
 		s.log.Error("cannot move message file aside", "error", err)
+		return
 	}
-	_ = os.Remove(f.path + "-wal") // they may not exist
-	_ = os.Remove(f.path + "-shm")
+	_ = hostfs.Remove(f.path + "-wal") // they may not exist
+	_ = hostfs.Remove(f.path + "-shm")
 }
 
 // nextID returns an ID for a message with the given arrival time.
@@ -268,14 +272,18 @@ func (s *store) drop(f *segment, remove func()) {
 	remove()
 }
 
-// remove deletes a segment. If that fails, the segment is loaded again at the next start.
+// remove deletes a segment. If that fails, as it does on Windows during a long search, the next
+// call tries again.
 func (s *store) remove(f *segment) {
-	s.drop(f, func() {
+	s.drop(f, func() { s.undeleted = append(s.undeleted, f.path) })
+	s.undeleted = slices.DeleteFunc(s.undeleted, func(path string) bool {
 		for _, ext := range []string{"", "-wal", "-shm"} {
-			if err := os.Remove(f.path + ext); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			if err := hostfs.Remove(path + ext); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				s.log.Warn("cannot remove old messages", "error", err)
+				return false
 			}
 		}
+		return true
 	})
 }
 
@@ -311,7 +319,7 @@ func (s *store) trim(limits retention, neededBytes int64) {
 			victim = important
 		}
 		if victim == nil {
-			_ = os.Remove(filepath.Join(s.dir, quarantineName)) // it may not exist
+			_ = hostfs.Remove(filepath.Join(s.dir, quarantineName)) // it may not exist
 			return
 		}
 		s.remove(victim)

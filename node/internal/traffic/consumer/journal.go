@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/library/formula"
+	"signalbox.internal/odb/hostfs"
 )
 
 // syncEvery is the minimum interval between fsyncs of a journal, and so bounds the progress lost in a power
@@ -77,12 +78,16 @@ func (j *journal) recover() (last checkpoint, err error) {
 	if err != nil {
 		return checkpoint{}, err
 	}
-	return last, j.file.Truncate(j.end)
+	return last, j.truncate()
 }
 
 func (j *journal) reset() error {
 	j.end = 0
-	return j.file.Truncate(0)
+	return j.truncate()
+}
+
+func (j *journal) truncate() error {
+	return hostfs.Retry(func() error { return j.file.Truncate(j.end) })
 }
 
 func (j *journal) append(lines ...journalLine) error {

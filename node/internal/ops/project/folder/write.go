@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 )
 
 const opWrite = "export project to"
@@ -84,6 +85,9 @@ func (w *writer) run(e Export) (err error) {
 		return err
 	}
 	names := slices.Sorted(maps.Keys(w.wanted))
+	if err := hostfs.CheckNames(names); err != nil {
+		return err
+	}
 	edited, err := w.editedFiles(names)
 	if err != nil {
 		return err
@@ -143,12 +147,12 @@ func (w *writer) deleteStale() error {
 		if content, err := readFile(w.files, name); err != nil || !w.previous.wrote(name, content) {
 			continue
 		}
-		if err := w.root.Remove(name); err != nil {
+		if err := w.remove(name); err != nil {
 			return err
 		}
 		w.result.Deleted = append(w.result.Deleted, name)
 		for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
-			if info, err := w.root.Lstat(dir); err != nil || !info.IsDir() || w.root.Remove(dir) != nil {
+			if info, err := w.root.Lstat(dir); err != nil || !info.IsDir() || w.remove(dir) != nil {
 				break
 			}
 		}
@@ -162,12 +166,16 @@ func (w *writer) write(name string, content []byte) (bool, error) {
 		return false, nil
 	}
 	if info, err := w.root.Lstat(name); err == nil && info.Mode()&fs.ModeSymlink != 0 {
-		if err := w.root.Remove(name); err != nil { // its target may be an unrelated file
+		if err := w.remove(name); err != nil { // its target may be an unrelated file
 			return false, err
 		}
 	}
 	if err := w.root.MkdirAll(path.Dir(name), 0o755); err != nil {
 		return false, err
 	}
-	return true, w.root.WriteFile(name, content, 0o644)
+	return true, hostfs.Retry(func() error { return w.root.WriteFile(name, content, 0o644) })
+}
+
+func (w *writer) remove(name string) error {
+	return hostfs.Retry(func() error { return w.root.Remove(name) })
 }

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"signalbox.internal/odb/hostfs"
 )
 
 // damagedSuffix and a timestamp are appended to the name of a damaged log that is set aside.
@@ -63,7 +65,7 @@ func (l *logFile) setAsideIfDamaged(now time.Time) error {
 		return nil
 	}
 	to := l.path + damagedSuffix + now.UTC().Format("20060102T150405.000Z")
-	if err := os.Rename(l.path, to); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := hostfs.Rename(l.path, to); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
 	l.damaged, l.damagedPaths = false, append(l.damagedPaths, to)
