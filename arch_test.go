@@ -160,6 +160,8 @@ var rules = map[string]func(file) []string{
 	"tests are repeatable":       seededTests,
 	"nothing is left unfinished": noUnfinished,
 	"long conditions have names": shortConditions,
+	"paths are not patterns":     literalPaths,
+	"system errors are portable": portableErrors,
 }
 
 // TestFiles holds every source file to every rule.
@@ -562,6 +564,16 @@ func TestRulesCatch(t *testing.T) {
 			"panic":   {"odb/a.go", `package odb; func f() { panic("x") }`, bad},
 			"in test": {"lb/a_test.go", `package lb; func f() { panic("x") }`, ok},
 			"recover": {"lb/a.go", `package lb; func f() { recover() }`, ok},
+		},
+		"paths are not patterns": {
+			"variable": {"lb/a.go", `package lb; var a, _ = filepath.Glob(dir + "/*")`, bad},
+			"literal":  {"lb/a.go", `package lb; var a, _ = filepath.Glob("/proc/*")`, ok},
+		},
+		"system errors are portable": {
+			"any system": {"lb/a.go", `package lb; var a = syscall.ENOSPC`, bad},
+			"Windows":    {"lb/a_windows.go", `package lb; var a = syscall.ENOSPC`, bad},
+			"Win32 code": {"lb/a_windows.go", `package lb; var a = syscall.ERROR_ACCESS_DENIED`, ok},
+			"Linux":      {"lb/a_linux.go", `package lb; var a = syscall.ENOSPC`, ok},
 		},
 		"no linkname": {
 			"linkname": {"lb/a.go", "package lb\n\n//go:linkname now time.now\nfunc now()", bad},

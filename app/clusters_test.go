@@ -187,7 +187,7 @@ func TestSweep(t *testing.T) {
 	keys := newRing()
 	const id = "abcdefghijklmnopqrstuvwxyz"
 	keys.values[id] = "a credential"
-	dir := filepath.Join(t.TempDir(), "app")
+	dir := filepath.Join(testkit.DataDir(t), "app")
 	state := filepath.Join(dir, "state", id+".json")
 	if err := os.MkdirAll(filepath.Dir(state), 0o700); err != nil {
 		t.Fatal(err)

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync/atomic"
@@ -177,7 +178,9 @@ func TestAbandonedMove(t *testing.T) {
 	t.Parallel()
 	old, _ := newDatabase(t)
 	populate(t, old)
-	cfg := Config{ID: "one", Folder: filepath.Join(t.TempDir(), "one"), Log: testLog(t)}
+	dir := filepath.Join(t.TempDir(), "old[2")
+	must(t, os.MkdirAll(filepath.Join(dir, "killed"+stagingSuffix), 0o700))
+	cfg := Config{ID: "one", Folder: filepath.Join(dir, "one"), Log: testLog(t)}
 	a, err := Adopt(t.Context(), cfg, "one")
 	must(t, err)
 	c := copyConfig(old, a.ODB(), "sqlite:group")
@@ -187,7 +190,7 @@ func TestAbandonedMove(t *testing.T) {
 		t.Errorf("copied: %v", err)
 	}
 	must(t, errors.Join(a.Close(), old.SetMark(t.Context(), "m", "on")))
-	if left, err := filepath.Glob(cfg.Folder + "*"); len(left) > 0 || err != nil {
+	if left, err := os.ReadDir(dir); len(left) > 0 || err != nil {
 		t.Errorf("it leaves %v, %v", left, err)
 	}
 
