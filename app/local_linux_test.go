@@ -165,7 +165,7 @@ func TestLocalClusterExitsWithKilledApp(t *testing.T) {
 		return
 	}
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
-	cmd.Env = append(os.Environ(), "KILLED_APP_DIR="+t.TempDir(), "KILLED_APP_NODE="+nodeBinary(t))
+	cmd.Env = append(os.Environ(), "KILLED_APP_DIR="+testkit.DataDir(t), "KILLED_APP_NODE="+nodeBinary(t))
 	cmd.StdinPipe()
 	stdout, _ := cmd.StdoutPipe()
 	if err := cmd.Start(); err != nil {

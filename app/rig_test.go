@@ -120,7 +120,7 @@ func startWith(t *testing.T, dir string, keys vault.Keyring, change func(*app.Co
 	t.Helper()
 	r := &rig{t: t, dir: dir, log: &testkit.Buffer{}}
 	if r.dir == "" {
-		r.dir = filepath.Join(t.TempDir(), "app")
+		r.dir = filepath.Join(testkit.DataDir(t), "app")
 	}
 	if keys == nil {
 		keys = newRing()

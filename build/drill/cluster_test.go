@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -58,7 +59,7 @@ func newCluster(t *testing.T, network *nodetest.Net, binary, odb string) *cluste
 	c.serveExternal()
 	t.Cleanup(c.checkLogs)
 	c.fleet = nodetest.NewFleet(t, nodetest.FleetConfig{
-		Binary: binary, Older: true, Nodes: 3, Net: network, ODB: odb, Fixed: true,
+		Binary: binary, Older: true, Dir: dirFor(t, binary), Nodes: 3, Net: network, ODB: odb, Fixed: true,
 		Settings: map[string]string{"file_roots": c.files, "log_level": "info", "network": "wired", "drain_timeout": "30s"},
 	})
 	token, err := os.ReadFile(filepath.Join(c.fleet.Boxes[0].Dir, "keys", "admin.token"))
@@ -275,4 +276,13 @@ func (c *cluster) find(role string, nameOf func(context.Context) (string, error)
 
 func (c *cluster) others(n *node) []*node {
 	return slices.DeleteFunc(slices.Clone(c.nodes), func(o *node) bool { return o == n })
+}
+
+// dirFor returns the parent of a fleet's data directories. Earlier releases need a plain name.
+func dirFor(t *testing.T, binary string) string {
+	t.Helper()
+	if binary != builder.Binary(t) {
+		return t.TempDir()
+	}
+	return testkit.DataDir(t)
 }

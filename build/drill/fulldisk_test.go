@@ -88,7 +88,7 @@ func newDiskDrill(t *testing.T, binary string, nodes int, replicated bool) *disk
 	receiver.Start()
 	t.Cleanup(receiver.Close)
 	cfg := nodetest.FleetConfig{
-		Binary: binary, Older: true, Nodes: nodes, Net: network, Fixed: true, ODB: "sqlite:odb.sqlite", Disk: "48m",
+		Binary: binary, Older: true, Dir: dirFor(t, binary), Nodes: nodes, Net: network, Fixed: true, ODB: "sqlite:odb.sqlite", Disk: "48m",
 		Settings: map[string]string{"log_level": "info", "network": "wired"},
 	}
 	if replicated {

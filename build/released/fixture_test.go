@@ -65,7 +65,7 @@ func history(t *testing.T, release string) []client.Revision {
 // unpack returns a temporary copy of a released data directory, set to listen on free ports.
 func unpack(t *testing.T, release, archive string) string {
 	t.Helper()
-	root := t.TempDir()
+	root := testkit.DataDir(t)
 	if err := extract(filepath.Join(release, archive), root); err != nil {
 		t.Fatal(err)
 	}
@@ -119,11 +119,7 @@ func extract(archive, dir string) error {
 // is its id: microseconds times 2048, plus a counter.
 func shiftMessages(t *testing.T, dir string, by time.Duration) {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(dir, "data", "messages", "*.messages"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, file := range files {
+	for _, file := range testkit.Glob(t, dir, "data/messages/*.messages") {
 		execute(t, file, fmt.Sprintf(`
 			UPDATE message SET id = id + %[1]d;
 			UPDATE summary SET id = id + %[1]d;

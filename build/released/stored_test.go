@@ -82,7 +82,7 @@ func TestBackup(t *testing.T) {
 		t.Run(release, func(t *testing.T) {
 			testkit.NoRerun(t)
 			t.Parallel()
-			dir := filepath.Join(t.TempDir(), "node")
+			dir := filepath.Join(testkit.DataDir(t), "node")
 			err := releasekit.Restore(t.Context(), releasekit.RestoreConfig{
 				File: filepath.Join(release, "cluster.sbx"), Passphrase: "correct horse battery staple", Dir: dir,
 				Values: map[string]string{"name": "again", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0"},
@@ -349,7 +349,7 @@ func checkFileChannel(t *testing.T, n *nodetest.Node) {
 		t.Fatal(err)
 	}
 	testkit.Eventually(t, "rows.csv is in the folder done", func() bool {
-		done, _ := filepath.Glob(filepath.Join(inbox, "done", "*", "rows.csv"))
+		done := testkit.Glob(t, inbox, "done/*/rows.csv")
 		return len(done) == 1
 	})
 	if rows, err := n.API.KeyValue(t.Context(), "keep:rows"); err != nil || string(rows.Value) != "3" {

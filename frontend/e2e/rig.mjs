@@ -52,7 +52,7 @@ async function start({ stops, panics }, bin, args, env = {}) {
 export async function rig({ node, console: bin, ui }) {
   const stops = []
   const panics = []
-  const dir = mkdtempSync(join(tmpdir(), 'signalbox-e2e-'))
+  const dir = mkdtempSync(join(tmpdir(), 'signalbox-e2e [ü]-'))
   let count = 0
   const stop = async () => {
     for (const one of stops.reverse()) await one()

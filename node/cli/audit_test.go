@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/odb"
@@ -19,7 +20,7 @@ import (
 // Somebody edits the database of a node that is stopped: verify names what he did,
 // and who has kept a receipt is not fooled by a chain that was made anew.
 func TestAuditVerifyFindsTampering(t *testing.T) {
-	dir := filepath.Join(t.TempDir(), "box")
+	dir := filepath.Join(testkit.DataDir(t), "box")
 	n := nodetest.Start(t, nodetest.Options{Dir: dir})
 	n.Apply("kind: security\nname: partner\nspec: {username: acme, password: planted-secret-1}\n")
 	n.Apply("kind: outgoing\nname: erp\nspec: {url: 'https://erp.example'}\n")

@@ -47,7 +47,7 @@ func TestNobodyReadsTheLog(t *testing.T) {
 		t.Run(strconv.Itoa(nodes), func(t *testing.T) {
 			t.Parallel()
 			r, w := fullPipe(t)
-			cmd := program(t, "up", "--dir", filepath.Join(t.TempDir(), "n"), "--nodes", strconv.Itoa(nodes), "--log-level", "debug", "-o", "json")
+			cmd := program(t, "up", "--dir", filepath.Join(testkit.DataDir(t), "n"), "--nodes", strconv.Itoa(nodes), "--log-level", "debug", "-o", "json")
 			cmd.Args = append(cmd.Args, testkit.ClusterFlags(t)...)
 			cmd.Env = append(cmd.Env, "SIGNALBOX_ANNOUNCE=false")
 			cmd.Stderr = w

@@ -111,7 +111,7 @@ func TestLocalNetworkScripts(t *testing.T) {
 
 func runScripts(t *testing.T, dir string) {
 	testscript.Run(t, testscript.Params{
-		Dir: routedThroughExecute(t, dir), RequireExplicitExec: true, RequireUniqueNames: true,
+		Dir: routedThroughExecute(t, dir), RequireExplicitExec: true, RequireUniqueNames: true, WorkdirRoot: testkit.DataDir(t),
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("TZ", "UTC")
 			e.Setenv("NO_COLOR", "1")

@@ -170,7 +170,7 @@ func TestUpNodesHeals(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	linuxOnly(t)
-	b := startBox(t, filepath.Join(t.TempDir(), "box"), 3)
+	b := startBox(t, filepath.Join(testkit.DataDir(t), "box"), 3)
 	for i, victim := range b.Nodes[:2] {
 		p, err := os.FindProcess(victim.PID)
 		if err == nil {
@@ -215,7 +215,7 @@ func TestUpNodesHeals(t *testing.T) {
 // The demo is deployed once and works on every node with the same data.
 func TestUpNodesDemo(t *testing.T) {
 	t.Parallel()
-	b := startBox(t, filepath.Join(t.TempDir(), "box"), 2, "--demo")
+	b := startBox(t, filepath.Join(testkit.DataDir(t), "box"), 2, "--demo")
 	sample, err := os.ReadFile("../internal/ops/demo/samples/ecb-rates.xml")
 	if err != nil {
 		t.Fatal(err)
@@ -246,7 +246,7 @@ func TestUpNodesDemo(t *testing.T) {
 func TestUpNodesLeavesNoOrphans(t *testing.T) {
 	t.Parallel()
 	linuxOnly(t)
-	b := startBox(t, filepath.Join(t.TempDir(), "box"), 2)
+	b := startBox(t, filepath.Join(testkit.DataDir(t), "box"), 2)
 	_ = b.stop(t, os.Kill)
 	b.allGone(t)
 }
@@ -259,7 +259,7 @@ func TestUpNodesSecondSignal(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	linuxOnly(t)
-	b := startBox(t, filepath.Join(t.TempDir(), "box"), 2)
+	b := startBox(t, filepath.Join(testkit.DataDir(t), "box"), 2)
 	api := nodetest.NewClient(t, b.Nodes[1].Control, b.CA, localToken(t, b.Nodes[1].Dir))
 	if _, err := api.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{client.NewPackage("slow", map[string][]byte{"a.ts": []byte(slowService)})}}); err != nil {
 		t.Fatal(err)
@@ -315,7 +315,7 @@ func localToken(t *testing.T, dir string) string {
 func TestUpNodesRemoved(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	b := startBox(t, filepath.Join(t.TempDir(), "box"), 3)
+	b := startBox(t, filepath.Join(testkit.DataDir(t), "box"), 3)
 	api := nodetest.NewClient(t, b.Nodes[0].Control, b.CA, b.Token)
 	if err := api.RemoveNode(t.Context(), "node-2"); err != nil {
 		t.Fatal(err)

@@ -72,6 +72,7 @@ func sweepDisks() {
 	for line := range strings.Lines(string(mounts)) {
 		name, rest, _ := strings.Cut(line, " ")
 		dir, _, _ := strings.Cut(rest, " ")
+		dir = strings.ReplaceAll(dir, `\040`, " ")
 		if image, err := os.ReadFile(filepath.Join("/sys/block", filepath.Base(name), "loop/backing_file")); err == nil {
 			name = filepath.Base(strings.TrimSpace(string(image)))
 		}

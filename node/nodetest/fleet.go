@@ -27,6 +27,7 @@ type FleetConfig struct {
 	Binary   string
 	Older    bool // Binary is an older program: it makes the nodes itself
 	Nodes    int
+	Dir      string            // parent of the data directories; empty: a temporary one
 	Net      *Net              // nil: all on loopback
 	ODB      string            // DSN; empty: a file that all share
 	Fixed    bool              // with Net: the boxes have the usual ports, else free ones at each start
@@ -61,7 +62,12 @@ type Box struct {
 func NewFleet(t testing.TB, cfg FleetConfig) *Fleet {
 	t.Helper()
 	f := &Fleet{T: t, cfg: cfg}
-	dir := t.TempDir()
+	if cfg.Dir == "" && cfg.Older {
+		f.cfg.Dir = t.TempDir() // earlier releases fail on spaces and brackets
+	} else if cfg.Dir == "" {
+		f.cfg.Dir = testkit.DataDir(t)
+	}
+	dir := f.cfg.Dir
 	if f.cfg.ODB == "" {
 		f.cfg.ODB = "sqlite:" + filepath.Join(dir, "odb.sqlite")
 	}
@@ -182,7 +188,11 @@ func (f *Fleet) Host(b *Box) string {
 // Add makes one more box, which is no node yet.
 func (f *Fleet) Add() *Box {
 	b := &Box{Name: fmt.Sprintf("box%d", len(f.Boxes)+1), Index: len(f.Boxes), fleet: f}
-	b.Dir = filepath.Join(f.T.TempDir(), b.Name)
+	parent, err := os.MkdirTemp(f.cfg.Dir, "") // a removed node may have had the same name
+	if err != nil {
+		f.T.Fatal(err)
+	}
+	b.Dir = filepath.Join(parent, b.Name)
 	f.Boxes = append(f.Boxes, b)
 	return b
 }

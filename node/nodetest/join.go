@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/joining"
 )
@@ -37,7 +38,7 @@ func (n *Node) Fingerprint() string {
 // Join makes a node of a cluster by a join token and runs it until the test ends.
 func Join(t testing.TB, name, token string, more ...map[string]string) *Node {
 	t.Helper()
-	dir := filepath.Join(t.TempDir(), name)
+	dir := filepath.Join(testkit.DataDir(t), name)
 	values := map[string]string{"name": name, "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0", "announce": "false", "deploy_every": "50ms"}
 	for _, m := range more {
 		maps.Copy(values, m)

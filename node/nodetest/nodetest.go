@@ -78,7 +78,7 @@ func noEnv(string) (string, bool) { return "", false }
 
 func open(t testing.TB, o Options) (*Node, error) {
 	if o.Dir == "" {
-		o.Dir = filepath.Join(t.TempDir(), "node")
+		o.Dir = filepath.Join(testkit.DataDir(t), "node")
 	}
 	if o.Log == nil {
 		o.Log = io.Discard

@@ -26,7 +26,7 @@ import (
 // tryJoin joins a fresh box that must not get in and returns why it did not.
 func tryJoin(t *testing.T, token string) error {
 	t.Helper()
-	dir := filepath.Join(t.TempDir(), "box")
+	dir := filepath.Join(testkit.DataDir(t), "box")
 	_, err := joining.Join(t.Context(), joining.Config{
 		Dir: dir, Values: map[string]string{"name": "intruder"}, Env: func(string) (string, bool) { return "", false }, Token: token,
 	})
@@ -69,7 +69,7 @@ func TestTokensThatLetNobodyIn(t *testing.T) {
 	}
 	used := token(n, client.CreateJoinToken{}).Token
 	if _, err := joining.Join(t.Context(), joining.Config{
-		Dir: filepath.Join(t.TempDir(), "box"), Values: map[string]string{"name": "guest"}, Token: used,
+		Dir: filepath.Join(testkit.DataDir(t), "box"), Values: map[string]string{"name": "guest"}, Token: used,
 		Env: func(string) (string, bool) { return "", false },
 	}); err != nil {
 		t.Fatal(err)

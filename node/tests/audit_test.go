@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 )
@@ -15,7 +16,7 @@ import (
 // What a node does by itself is in the audit log: start, stop, deploy folder, demo.
 func TestAuditOfTheNodeItself(t *testing.T) {
 	t.Parallel()
-	dir := filepath.Join(t.TempDir(), "node")
+	dir := filepath.Join(testkit.DataDir(t), "node")
 	n := nodetest.Start(t, nodetest.Options{Dir: dir, Demo: true})
 	file := filepath.Join(dir, "deploy", "hello.ts")
 	for _, step := range []struct{ code, report string }{{helloV1, ".deployed"}, {"export const x = 1 +;\n", ".failed"}} {

@@ -530,7 +530,7 @@ func TestRestoreKilled(t *testing.T) {
 		n.Apply(docs.String())
 	}
 	file, revision := backUp(t, n)
-	dir := filepath.Join(t.TempDir(), "node")
+	dir := filepath.Join(testkit.DataDir(t), "node")
 	restore := func(dir string) *exec.Cmd {
 		cmd := exec.CommandContext(t.Context(), binary, "restore", file, "--dir", dir, "--node", "phoenix", "--traffic", "127.0.0.1:0", "--control", "127.0.0.1:0")
 		cmd.Env = []string{"SIGNALBOX_PASSPHRASE=" + phrase}
@@ -569,7 +569,7 @@ func TestRestoreKilled(t *testing.T) {
 			if again {
 				break
 			}
-			dir = filepath.Join(t.TempDir(), "node")
+			dir = filepath.Join(testkit.DataDir(t), "node")
 			continue
 		}
 		if begun() {
@@ -608,7 +608,7 @@ func TestRestoreGoesOn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir := filepath.Join(t.TempDir(), "node")
+	dir := filepath.Join(testkit.DataDir(t), "node")
 	values := map[string]string{
 		"odb": "sqlite:" + filepath.Join(t.TempDir(), "elsewhere.sqlite"), "traffic": "127.0.0.1:0", "control": "127.0.0.1:0",
 		"gossip": "127.0.0.1:0", "announce": "false",
@@ -650,7 +650,7 @@ func TestRestoreGoesOn(t *testing.T) {
 // What is left in a database after the ODB has moved is not the cluster.
 func TestBackupOfAMovedODB(t *testing.T) {
 	t.Parallel()
-	dir := filepath.Join(t.TempDir(), "node")
+	dir := filepath.Join(testkit.DataDir(t), "node")
 	if err := bootstrap.Init(t.Context(), bootstrap.Config{Dir: dir}); err != nil {
 		t.Fatal(err)
 	}

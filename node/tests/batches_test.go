@@ -152,7 +152,7 @@ func testPriceList(t *testing.T, rows, parallel int) {
 	}
 	half, late := rows/2000, rows/1000-3
 	exec(fmt.Sprintf("alter table batches add constraint late check (index <> %d)", late))
-	dir := filepath.Join(t.TempDir(), "node")
+	dir := filepath.Join(testkit.DataDir(t), "node")
 	p := nodetest.Up(t, builder.Binary(t), dir)
 	install(t, p.API, priceCode, shopDefinition(server)+definitions)
 	exec(fmt.Sprintf(`create function pause() returns trigger language plpgsql as $$ begin perform pg_advisory_xact_lock(1); return new; end $$;

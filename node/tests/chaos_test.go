@@ -295,7 +295,7 @@ func TestKillInTheMiddleOfAppliesOnPostgres(t *testing.T) {
 		kills = 25
 	}
 	s := testservers.Postgres(t)
-	dir := filepath.Join(t.TempDir(), "node")
+	dir := filepath.Join(testkit.DataDir(t), "node")
 	err := bootstrap.Init(t.Context(), bootstrap.Config{
 		Dir: dir, Values: map[string]string{"name": "test", "odb": dsnOf("postgres", s)}, Env: func(string) (string, bool) { return "", false },
 	})

@@ -123,7 +123,7 @@ func TestDemoSecurity(t *testing.T) {
 func TestDemoIsNotInstalledTwice(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
-	dir := filepath.Join(t.TempDir(), "node")
+	dir := filepath.Join(testkit.DataDir(t), "node")
 	first := nodetest.Start(t, nodetest.Options{Dir: dir, Demo: true})
 	first.Apply("kind: channel\nname: demo.rates.convert\nspec: {path: /other, service: rates.convert}\n")
 	if err := first.Stop(); err != nil {

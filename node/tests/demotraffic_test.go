@@ -35,7 +35,7 @@ func runDemoTraffic(t *testing.T, n *nodetest.Node, payload string) {
 func TestDemoTraffic(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	options := nodetest.Options{Dir: filepath.Join(t.TempDir(), "node"), Demo: true}
+	options := nodetest.Options{Dir: filepath.Join(testkit.DataDir(t), "node"), Demo: true}
 	n := nodetest.Start(t, options)
 	messages := func(q client.MessageQuery) []client.Message {
 		list, err := n.API.Messages(t.Context(), q)

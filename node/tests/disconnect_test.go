@@ -163,7 +163,7 @@ func TestStopDrainsAsyncCalls(t *testing.T) {
 func TestDrainTimeoutFailsCalls(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	options := nodetest.Options{Dir: t.TempDir(), Settings: map[string]string{"drain_timeout": "1s"}}
+	options := nodetest.Options{Dir: testkit.DataDir(t), Settings: map[string]string{"drain_timeout": "1s"}}
 	n := nodetest.Start(t, options)
 	b := openBank(t, n)
 	if _, err := n.API.Start(t.Context(), "transfer", nil, ""); err != nil {

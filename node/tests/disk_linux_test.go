@@ -173,7 +173,7 @@ func fill(t *testing.T, path string) {
 // next start; other files stay.
 func TestHalfFilesGo(t *testing.T) {
 	t.Parallel()
-	o := nodetest.Options{Dir: filepath.Join(t.TempDir(), "n")}
+	o := nodetest.Options{Dir: filepath.Join(testkit.DataDir(t), "n")}
 	if err := nodetest.Start(t, o).Stop(); err != nil {
 		t.Fatal(err)
 	}

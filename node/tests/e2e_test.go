@@ -94,7 +94,7 @@ func TestDeployFolder(t *testing.T) {
 // somebody may have rolled it back or replaced it since.
 func TestDeployFolderAfterRestart(t *testing.T) {
 	t.Parallel()
-	dir := filepath.Join(t.TempDir(), "node")
+	dir := filepath.Join(testkit.DataDir(t), "node")
 	n := nodetest.Start(t, nodetest.Options{Dir: dir})
 	file := filepath.Join(dir, "deploy", "hello.ts")
 	if err := os.WriteFile(file, []byte(helloV1), 0o600); err != nil {
@@ -125,7 +125,7 @@ func TestDeployFolderAfterRestart(t *testing.T) {
 
 func TestRestartContinues(t *testing.T) {
 	t.Parallel()
-	dir := filepath.Join(t.TempDir(), "node")
+	dir := filepath.Join(testkit.DataDir(t), "node")
 	first := nodetest.Start(t, nodetest.Options{Dir: dir})
 	first.Deploy("hello", helloV1)
 	first.Apply(helloChannel)

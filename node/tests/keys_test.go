@@ -107,7 +107,7 @@ func TestBusinessKeysAndSamplingAcrossNodes(t *testing.T) {
 
 func TestBusinessKeysOfFilesSurviveKeyRotation(t *testing.T) {
 	t.Parallel()
-	dir, ctx := filepath.Join(t.TempDir(), "node"), t.Context()
+	dir, ctx := filepath.Join(testkit.DataDir(t), "node"), t.Context()
 	n := nodetest.Start(t, nodetest.Options{Dir: dir})
 	startShop(t, n, ", async: true, track: {order: number}").open.Store(true)
 	for track, want := range map[string]string{`{"a b": x}`: "invalid key name", "{a: x..y}": "separated by dots"} {

@@ -39,7 +39,7 @@ func TestKillInTheMiddleOfApplies(t *testing.T) {
 	if testkit.In(testkit.Chaos) {
 		kills = 100
 	}
-	killInApplies(t, filepath.Join(t.TempDir(), "node"), kills)
+	killInApplies(t, filepath.Join(testkit.DataDir(t), "node"), kills)
 }
 
 // killInApplies starts the node in dir and kills it during a stream of applies, kills times.

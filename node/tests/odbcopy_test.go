@@ -156,7 +156,7 @@ func TestCopyODBLive(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	var log logText
-	o := nodetest.Options{Dir: filepath.Join(t.TempDir(), "node"), Log: &log}
+	o := nodetest.Options{Dir: filepath.Join(testkit.DataDir(t), "node"), Log: &log}
 	n := nodetest.Start(t, o)
 	n.Deploy("hello", helloV1)
 	n.Apply(helloChannel)
@@ -250,7 +250,7 @@ func TestCopyODBAround(t *testing.T) {
 	}
 	pg, maria := testservers.Postgres(t), testservers.MariaDB(t)
 	var log logText
-	o := nodetest.Options{Dir: filepath.Join(t.TempDir(), "node"), Log: &log}
+	o := nodetest.Options{Dir: filepath.Join(testkit.DataDir(t), "node"), Log: &log}
 	n := nodetest.Start(t, o)
 	n.Deploy("hello", helloV1)
 	n.Apply(helloChannel)

@@ -87,7 +87,7 @@ const plantedKey = "planted-api-key-7f3a"
 func TestStartWithoutODB(t *testing.T) {
 	t.Parallel()
 	s := testservers.Postgres(t)
-	dir := filepath.Join(t.TempDir(), "node")
+	dir := filepath.Join(testkit.DataDir(t), "node")
 	var log logText
 	o := nodetest.Options{Dir: dir, Settings: map[string]string{"odb": dsnOf("postgres", s)}, Log: &log}
 	n := nodetest.Start(t, o)
@@ -214,7 +214,7 @@ func noSecretIn(t *testing.T, dir string, secrets ...string) {
 func TestDamagedSnapshot(t *testing.T) {
 	t.Parallel()
 	s := testservers.MariaDB(t)
-	dir := filepath.Join(t.TempDir(), "node")
+	dir := filepath.Join(testkit.DataDir(t), "node")
 	var log logText
 	o := nodetest.Options{Dir: dir, Settings: map[string]string{"odb": dsnOf("mysql", s)}, Log: &log}
 	n := nodetest.Start(t, o)
@@ -263,7 +263,7 @@ func TestDamagedSnapshot(t *testing.T) {
 // of its database.
 func sqliteNode(t *testing.T) (o nodetest.Options, file string, revision int64) {
 	t.Helper()
-	o = nodetest.Options{Dir: filepath.Join(t.TempDir(), "node")}
+	o = nodetest.Options{Dir: filepath.Join(testkit.DataDir(t), "node")}
 	n := nodetest.Start(t, o)
 	n.Deploy("hello", helloV1)
 	n.Apply(helloChannel)

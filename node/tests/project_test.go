@@ -234,7 +234,7 @@ func TestProjectAfterRestore(t *testing.T) {
 	code := replying("shop", "1", "a")
 	applyProject(t, n.API, projectOf(channelTo("a")+fmt.Sprintf(key, partnerKey), code), "create channel/shop, create security/s, create service/a")
 	file, _ := backUp(t, n)
-	dir := filepath.Join(t.TempDir(), "restored")
+	dir := filepath.Join(testkit.DataDir(t), "restored")
 	values := map[string]string{"traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0", "announce": "false"}
 	if _, err := recovery.Restore(t.Context(), recovery.RestoreConfig{File: file, Passphrase: phrase, Dir: dir, Values: values}); err != nil {
 		t.Fatal(err)

@@ -64,7 +64,7 @@ func TestRebuiltODBHasItsCode(t *testing.T) {
 	if err := os.WriteFile(path, saved.Bytes(), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	dir := filepath.Join(t.TempDir(), "restored")
+	dir := filepath.Join(testkit.DataDir(t), "restored")
 	done, err := recovery.Restore(t.Context(), recovery.RestoreConfig{File: path, Passphrase: phrase, Dir: dir, Values: map[string]string{
 		"name": "phoenix", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0", "announce": "false",
 	}})

@@ -73,7 +73,7 @@ func TestRestoreKeepsSharedState(t *testing.T) {
 	}
 	known = reserve(t, restored, "known") // the restore of the newer backup must exceed this one too
 	done, err := recovery.Restore(t.Context(), recovery.RestoreConfig{
-		File: stopped, Passphrase: phrase, Dir: filepath.Join(t.TempDir(), "node"),
+		File: stopped, Passphrase: phrase, Dir: filepath.Join(testkit.DataDir(t), "node"),
 		Values: map[string]string{"traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0", "announce": "false"},
 	})
 	if err != nil || !done.KeyValues || done.FloatingAddress != floating || done.Config.FloatingAddress != "" {
@@ -104,7 +104,7 @@ func TestRestoreReleasesLeases(t *testing.T) {
 	source := "sqlite:" + filepath.Join(t.TempDir(), "odb.sqlite")
 	old := take(source)
 	file, _ := backUp(t, nodetest.Start(t, nodetest.Options{Settings: map[string]string{"cluster": "acme", "odb": source}}))
-	done, err := recovery.Restore(t.Context(), recovery.RestoreConfig{File: file, Passphrase: phrase, Dir: filepath.Join(t.TempDir(), "node")})
+	done, err := recovery.Restore(t.Context(), recovery.RestoreConfig{File: file, Passphrase: phrase, Dir: filepath.Join(testkit.DataDir(t), "node")})
 	if err != nil {
 		t.Fatal(err)
 	}

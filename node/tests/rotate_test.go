@@ -112,7 +112,7 @@ func TestRotateKilled(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
 	binary := builder.Binary(t)
-	dir := filepath.Join(t.TempDir(), "node")
+	dir := filepath.Join(testkit.DataDir(t), "node")
 	p := nodetest.Up(t, binary, dir)
 	yaml := manyKeys(350) + "---\nkind: channel\nname: c\nspec: {method: GET, path: /c, service: signalbox.echo, security: [key000, key349]}\n"
 	if _, err := p.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "f", Text: yaml}}}); err != nil {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/odb/sqldb"
@@ -13,7 +14,7 @@ import (
 // A node whose traffic port has no good certificate ends before it begins any work.
 func TestWrongCertificateBeginsNothing(t *testing.T) {
 	t.Parallel()
-	dir := filepath.Join(t.TempDir(), "node")
+	dir := filepath.Join(testkit.DataDir(t), "node")
 	_, err := nodetest.TryStart(t, nodetest.Options{Dir: dir, Settings: map[string]string{"traffic_tls_cert": "none.pem", "traffic_tls_key": "none.key"}})
 	if err == nil || !strings.Contains(err.Error(), "traffic port certificate") {
 		t.Fatalf("it ended with %v", err)

@@ -44,7 +44,7 @@ func TestCredentialsInClearAreSealed(t *testing.T) {
 	asked := make(chan *http.Request, 10)
 	far := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { asked <- r }))
 	defer far.Close()
-	dir := filepath.Join(t.TempDir(), "node")
+	dir := filepath.Join(testkit.DataDir(t), "node")
 	p := nodetest.Up(t, builder.Binary(t), dir)
 	var revisions []int64
 	for _, value := range []string{"one", "two"} {
@@ -114,7 +114,7 @@ func TestCredentialsInClearAreSealed(t *testing.T) {
 // While a node of another version runs, credentials stay as that one can read them.
 func TestCredentialsWaitForTheLastNode(t *testing.T) {
 	t.Parallel()
-	dir := filepath.Join(t.TempDir(), "node")
+	dir := filepath.Join(testkit.DataDir(t), "node")
 	n := nodetest.Start(t, nodetest.Options{Dir: dir})
 	for _, value := range []string{"one", "two"} {
 		n.Apply(`{kind: outgoing, name: far, spec: {url: "http://127.0.0.1:1/base?v=1", ping_every: 0s, headers: {X-Plain: ` + value + `}, query: {plain: q}}}`)

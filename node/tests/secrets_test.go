@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/odb"
@@ -56,7 +57,7 @@ spec: {method: POST, path: /c, service: signalbox.echo, security: [basic, key, j
 // is and looks for them in all that it writes and answers, and in its folder.
 func TestSecretsStayInTheProcess(t *testing.T) {
 	t.Parallel()
-	dir := filepath.Join(t.TempDir(), "node")
+	dir := filepath.Join(testkit.DataDir(t), "node")
 	outside := filepath.Join(t.TempDir(), "secret.txt")
 	if err := os.WriteFile(outside, []byte("hush-file-05\n"), 0o600); err != nil {
 		t.Fatal(err)

@@ -48,7 +48,7 @@ func TestODBOnServers(t *testing.T) {
 			where := fmt.Sprintf("%s:%d/%s", s.Host, s.Port, s.Database)
 			dsn := url.URL{Scheme: scheme, User: url.UserPassword(s.User, s.Password), Host: fmt.Sprintf("%s:%d", s.Host, s.Port), Path: s.Database}
 			var log logText
-			o := nodetest.Options{Dir: filepath.Join(t.TempDir(), "node"), Settings: map[string]string{"odb": dsn.String()}, Log: &log}
+			o := nodetest.Options{Dir: filepath.Join(testkit.DataDir(t), "node"), Settings: map[string]string{"odb": dsn.String()}, Log: &log}
 			n := nodetest.Start(t, o)
 			n.Deploy("hello", helloV1)
 			n.Apply(helloChannel)

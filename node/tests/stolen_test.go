@@ -199,7 +199,7 @@ func (s *thief) isRefused(first, second *nodetest.Node) {
 			s.t.Errorf("clients that trust %s trust the thief", n.Name)
 		}
 	}
-	_, err := joining.Join(s.t.Context(), joining.Config{Dir: filepath.Join(s.t.TempDir(), "box"), Values: map[string]string{"name": "box"}, Token: s.joinToken})
+	_, err := joining.Join(s.t.Context(), joining.Config{Dir: filepath.Join(testkit.DataDir(s.t), "box"), Values: map[string]string{"name": "box"}, Token: s.joinToken})
 	if err == nil {
 		s.t.Error("a join token from before let a box in")
 	}

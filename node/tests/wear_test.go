@@ -4,7 +4,6 @@ import (
 	"net"
 	"net/http/httptest"
 	"os"
-	"path/filepath"
 	"slices"
 	"sync"
 	"testing"
@@ -18,8 +17,7 @@ import (
 // raftSnapshots returns the paths of the snapshots of all replicas.
 func raftSnapshots(fleet *nodetest.Fleet) (paths []string) {
 	for _, b := range fleet.Boxes {
-		found, _ := filepath.Glob(filepath.Join(b.Dir, "replica/snapshots/*")) // the pattern is valid
-		paths = append(paths, found...)
+		paths = append(paths, testkit.Glob(fleet.T, b.Dir, "replica/snapshots/*")...)
 	}
 	return paths
 }

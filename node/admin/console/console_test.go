@@ -160,7 +160,7 @@ func TestMain(m *testing.M) {
 // interface, and its first administrator comes in by the code that it printed.
 func TestProcessWithoutUserInterface(t *testing.T) {
 	t.Parallel()
-	p := nodetest.Up(t, builder.Binary(t), filepath.Join(t.TempDir(), "node"))
+	p := nodetest.Up(t, builder.Binary(t), filepath.Join(testkit.DataDir(t), "node"))
 	b := browserAt(t, p.Control, p.CA)
 	if res := b.ask("GET", "/", ""); res.status != 200 || !strings.Contains(res.body, "-tags ui") {
 		t.Errorf("the page: %d %s", res.status, res.body)

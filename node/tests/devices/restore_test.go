@@ -30,7 +30,7 @@ func TestReadingsSurviveARestore(t *testing.T) {
 	if err := n.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	file, dir := filepath.Join(t.TempDir(), "backup.sbx"), filepath.Join(t.TempDir(), "node")
+	file, dir := filepath.Join(t.TempDir(), "backup.sbx"), filepath.Join(testkit.DataDir(t), "node")
 	if err := os.WriteFile(file, backup.Bytes(), 0o600); err != nil {
 		t.Fatal(err)
 	}

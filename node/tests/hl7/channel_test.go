@@ -94,7 +94,7 @@ func TestFailuresAreListedAndResent(t *testing.T) {
 
 func TestAsync(t *testing.T) {
 	t.Parallel()
-	o := nodetest.Options{Dir: t.TempDir(), Settings: map[string]string{"drain_timeout": "1s"}}
+	o := nodetest.Options{Dir: testkit.DataDir(t), Settings: map[string]string{"drain_timeout": "1s"}}
 	n, w := startWard(t, o)
 	address := listen(t, n, "adt", "", "body: hl7, service: ward, async: true, topic: {max_messages: 4}")
 	p := dial(t, address)

@@ -55,7 +55,7 @@ func TestChangeProcessesReceivedMessages(t *testing.T) {
 
 func TestStopStoresWhatItCannotProcess(t *testing.T) {
 	t.Parallel()
-	o := nodetest.Options{Dir: t.TempDir(), Settings: map[string]string{"drain_timeout": "1s"}}
+	o := nodetest.Options{Dir: testkit.DataDir(t), Settings: map[string]string{"drain_timeout": "1s"}}
 	n, w := startWard(t, o)
 	p := dial(t, listen(t, n, "adt", "", ""))
 	p.send(unacknowledged("Slow", "Second", "Third")...)

@@ -98,7 +98,7 @@ func mllpRate(t *testing.T, address string) float64 {
 func TestPaceOfMLLP(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
 	python := "127.0.0.1:" + startPythonServer(t, "bench")
-	n := &nodetest.Node{T: t, API: nodetest.Up(t, builder.Binary(t), filepath.Join(t.TempDir(), "node")).API}
+	n := &nodetest.Node{T: t, API: nodetest.Up(t, builder.Binary(t), filepath.Join(testkit.DataDir(t), "node")).API}
 	n.Deploy("adt", `import { hl7, service } from "@signalbox/sdk";
 export const receive = service({ name: "adt.receive", handle: (ctx, message: any) => {
   if (hl7.get(message, "PID-5.1") !== "Doe") throw new Error("wrong patient");

@@ -89,13 +89,13 @@ func loadPrices(t *testing.T, n *nodetest.Node, driver string, database, inbox m
 		fmt.Fprintf(&many, "A%d;1,00;;;no;;\r\n", i)
 	}
 	put("1.csv", many.String()+"B1;on request;;;;;\r\nB2;1,00;;;;X;\r\nB3;1,005;;;;;\r\nA7;1.249,50;01.03.2027;12.000;yes;D;\"');--\"\r\n")
-	awaitText(t, filepath.Join(folder, "done", "*", "*"), "A2499")
-	awaitText(t, filepath.Join(folder, "rejected", "*"), "on request", "has no iso code", "more than 2 decimal places")
+	awaitText(t, folder, "done/*/*", "A2499")
+	awaitText(t, folder, "rejected/*", "on request", "has no iso code", "more than 2 decimal places")
 	expectCount(t, n, 2500, table, "1 = 1")
 	expectCount(t, n, 1, table, "sku = 'A7' AND price = 1249.5 AND valid_from = '2027-03-01' AND stock = 12000 AND active AND country = 'DE' AND "+quoted(driver, noteName)+" = ''');--'")
 
 	put("2.csv", "C1;1,00;;;;;\r\nC2;-1,00;;;;;\r\n") // only the database rejects a negative price
-	awaitText(t, filepath.Join(folder, "failed", "*.error.json"), "prices.invalid_row", "lines 2 to 3")
+	awaitText(t, folder, "failed/*.error.json", "prices.invalid_row", "lines 2 to 3")
 	expectCount(t, n, 0, table, "sku = 'C1'")
 }
 
@@ -134,12 +134,11 @@ func deployGenerated(t *testing.T, n *nodetest.Node, driver string) {
 }
 
 // awaitText waits until the files that match a pattern contain all texts.
-func awaitText(t *testing.T, pattern string, texts ...string) {
+func awaitText(t *testing.T, dir, pattern string, texts ...string) {
 	t.Helper()
 	nodetest.Eventually(t, func() error {
 		var all []byte
-		paths, err := filepath.Glob(pattern)
-		for _, path := range paths {
+		for _, path := range testkit.Glob(t, dir, pattern) {
 			content, _ := os.ReadFile(path) // a temporary file may be gone
 			all = append(all, content...)
 		}
@@ -148,7 +147,7 @@ func awaitText(t *testing.T, pattern string, texts ...string) {
 				return fmt.Errorf("%s: got %.1000q; want %q", pattern, all, text)
 			}
 		}
-		return err
+		return nil
 	})
 }
 

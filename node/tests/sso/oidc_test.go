@@ -77,7 +77,7 @@ func restored(t *testing.T, n *nodetest.Node) *nodetest.Node {
 	file := must(os.Create(filepath.Join(t.TempDir(), "cluster.sbx")))(t)
 	defer file.Close()
 	must(n.API.Backup(t.Context(), password, file))(t)
-	dir := filepath.Join(t.TempDir(), "restored")
+	dir := filepath.Join(testkit.DataDir(t), "restored")
 	must(recovery.Restore(t.Context(), recovery.RestoreConfig{
 		File: file.Name(), Passphrase: password, Dir: dir,
 		Values: map[string]string{"name": "restored", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0", "announce": "false"},

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"path/filepath"
 	"testing"
 
 	"signalbox.internal/build/testkit"
@@ -56,7 +55,7 @@ func TestSignedFileFromDownloadOnceServer(t *testing.T) {
 			testkit.Succeeds(t, func() error { // the same key returns the outcome of a resend that was still processing
 				out, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{failed.ID}, Key: outcome})
 				s.check(err)
-				written, _ := filepath.Glob(filepath.Join(n.Dir, "files", "out", "[AB]"))
+				written := testkit.Glob(t, n.Dir, "files/out/[AB]")
 				if got := out.Items[0]; got.Outcome != outcome || len(written) != calls {
 					return fmt.Errorf("the resend returned %+v and wrote %v; want %s and %d files", got, written, outcome, calls)
 				}
