@@ -6,7 +6,7 @@ import { NextCalls } from '../../shared/jobs/NextCalls'
 import { useNext } from '../../shared/jobs/queries'
 import { RecentMessages } from '../../shared/messages/RecentMessages'
 import { href } from '../../shared/router/router'
-import { quote } from '../../shared/ui/command'
+import { quote, setVariable } from '../../shared/ui/command'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Panel } from '../../shared/ui/Panel'
@@ -62,18 +62,19 @@ function Usage({ cluster, created: { choices, plan, apiKey, mapped } }: { cluste
   if (choices.source === 'topic') return <Panel title={t('guide.use.topic')}><CopyCommand open cluster={cluster} words={['topics', 'publish', topic.trim(), '-d', mapped ? '@message.json' : sampleInput]} /></Panel>
   if (choices.source === 'file') {
     const root = inboxFolder.trim()
-    if (mapped) return <Panel title={t('guide.use.file')}><p className="quiet">{choices.inbox === '' ? t('mapper.use.folder', { folder: root.startsWith('/') ? root : `DIR/files/${root}` }) : t('mapper.use.connection', { name: choices.inbox })}</p></Panel>
+    const absolute = /^([A-Za-z]:)?[\\/]/.test(root)
+    if (mapped) return <Panel title={t('guide.use.file')}><p className="quiet">{choices.inbox === '' ? t('mapper.use.folder', { folder: absolute ? root : `DIR/files/${root}` }) : t('mapper.use.connection', { name: choices.inbox })}</p></Panel>
     return (
       <Panel title={t('guide.use.file')}>
         {choices.inbox === ''
-          ? <><p className="quiet">{t('guide.use.folder')}</p><Copyable label={t('command.line')} text={`echo ${quote(sampleInput)} > ${quote(`${root.startsWith('/') ? '' : 'files/'}${root}/test.json`)}`} /></>
+          ? <><p className="quiet">{t('guide.use.folder')}</p><Copyable label={t('command.line')} text={`echo ${quote(sampleInput)} > ${quote(`${absolute ? '' : 'files/'}${root}/test.json`)}`} /></>
           : <p className="quiet">{t('guide.use.connection', { name: choices.inbox })}</p>}
       </Panel>
     )
   }
   return (
     <>
-      {choices.access === 'key' && <Panel title={t('guide.key')}><p className="quiet">{t('guide.key.help')}</p><Copyable label={t('guide.key')} text={`export API_KEY=${apiKey}`} /></Panel>}
+      {choices.access === 'key' && <Panel title={t('guide.key')}><p className="quiet">{t('guide.key.help')}</p><Copyable label={t('guide.key')} text={setVariable('API_KEY', apiKey)} /></Panel>}
       {choices.access === 'public' && <div className="box warn">{t('guide.public')}</div>}
       <Endpoint cluster={cluster} name={name} fromFile={mapped} />
     </>

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import type { Node } from '../../api/types'
 import { trafficURLs } from './address'
 import { type ChannelSpec, curlOf, type SecuritySpec } from './curl'
@@ -50,4 +50,10 @@ it('prefers a certified name, then the floating address, then a node in rotation
   const node = (host: string, rotation: string) => ({ traffic: `https://${host}:8443`, state: 'up', rotation }) as Node
   expect(trafficURLs([node('a', 'draining'), node('b', 'online')], { certified: ['*.example', 'api.example'], floating: 'fd00::1', admin: 'https://b:1' }))
     .toEqual(['https://api.example:8443', 'https://[fd00::1]:8443', 'https://b:8443', 'https://a:8443'])
+})
+
+it('calls curl.exe in one line on Windows', () => {
+  const agent = vi.spyOn(navigator, 'userAgent', 'get').mockReturnValue('Windows NT 10.0')
+  onTestFinished(() => agent.mockRestore())
+  expect(curlOf('http://h', { path: '/o' }, undefined, { username: 'a$b' }).command).toBe('curl.exe http://h/o -u "a`$b:$PASSWORD"')
 })

@@ -1,7 +1,7 @@
 // The curl command that calls an HTTP channel.
 import { shown, writeJSON } from '../../api/json'
 import { isObject } from '../../api/pointer'
-import { quote } from '../ui/command'
+import { onWindows, quote, withVariable } from '../ui/command'
 import { exampleOf, file } from './example'
 
 /** The stored spec of a channel; an absent field has its default. */
@@ -32,8 +32,7 @@ export interface SecuritySpec {
 type Option = readonly [flag: string, value: string, variable?: string]
 
 function line([flag, value, variable]: Option): string {
-  if (variable === undefined) return `${flag} ${quote(value)}`
-  return `${flag} ` + (/^[\w :=@.-]*$/.test(value) ? `"${value}$${variable}"` : `${quote(value)}"$${variable}"`)
+  return `${flag} ${variable === undefined ? quote(value) : withVariable(value, variable)}`
 }
 
 const text = (value: unknown): string => (typeof value === 'object' ? writeJSON(value) : shown(value))
@@ -60,10 +59,10 @@ export function curlOf(base: string, channel: ChannelSpec, input: unknown, secur
   const method = declared === 'ANY' ? (body === 'none' ? 'GET' : 'POST') : declared
   const bodiless = body === 'none' || (['GET', 'DELETE'].includes(method) && (example === undefined || (merges && !pairsOf(rest).some(([, one]) => isObject(one)))))
   const query = bodiless && merges ? encoded(rest) : ''
-  const first = ['curl', ...(method === 'GET' && bodiless ? [] : ['-X', method]), base + path + (query && '?' + query)]
+  const first = [onWindows() ? 'curl.exe' : 'curl', ...(method === 'GET' && bodiless ? [] : ['-X', method]), base + path + (query && '?' + query)]
   const options = [...credentials(security), ...(bodiless ? [] : content(channel, rest))].map((one) => (fromFile && one[0] === '--data-raw' ? bodyFile : one))
   return {
-    command: [first.map(quote).join(' '), ...options.map(line)].join(' \\\n  '),
+    command: [first.map(quote).join(' '), ...options.map(line)].join(onWindows() ? ' ' : ' \\\n  '),
     variables: [...new Set(options.flatMap(([, , variable]) => variable ?? []))],
     incomplete: example === undefined && options.some(([flag]) => flag === '--data-raw'),
   }

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process'
-import { describe, expect, it } from 'vitest'
-import { commandLine, quote } from './command'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import spellings from '../../../../odb/shellword/testdata/windows.json'
+import { commandLine, quote, setVariable } from './command'
 
 /** What a real sh makes of a line: its words and its standard input. */
 function shell(line: string): { words: string[]; input: string } {
@@ -26,5 +27,18 @@ describe('a command line', () => {
     const got = shell(commandLine(undefined, ['set', 'channel', 'a', '-f', '-'], input))
     expect(got.words).toEqual(['set', 'channel', 'a', '-f', '-'])
     expect(got.input).toBe(input === '' || input.endsWith('\n') ? input : input + '\n')
+  })
+})
+
+describe('on Windows', () => {
+  beforeEach(() => { vi.spyOn(navigator, 'userAgent', 'get').mockReturnValue('Mozilla/5.0 (Windows NT 10.0; Win64; x64)') })
+  afterEach(() => { vi.restoreAllMocks() })
+
+  it.each(Object.entries(spellings))('quotes %j as the CLI does', (word, want) => {
+    expect(quote(word)).toBe(want)
+  })
+  it('uses PowerShell for variables and standard input', () => {
+    expect(setVariable('API_KEY', 'abc')).toBe("$API_KEY = 'abc'")
+    expect(commandLine(undefined, ['apply', '-f', '-'], "it's")).toBe("'it''s' | signalbox apply -f -")
   })
 })
