@@ -45,7 +45,11 @@ func TestSocketErrors(t *testing.T) {
 	}
 	server.(*net.TCPConn).SetLinger(0)
 	server.Close()
-	_, err = client.Read(make([]byte, 1))
+	if runtime.GOOS == "windows" { // Wine reports a reset to readers as EOF
+		testkit.Eventually(t, "a write fails", func() bool { _, err = client.Write([]byte("a")); return err != nil })
+	} else {
+		_, err = client.Read(make([]byte, 1))
+	}
 	wantOnly(t, err, ConnectionReset)
 }
 
