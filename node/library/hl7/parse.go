@@ -11,7 +11,7 @@ import (
 const blank = " \t\r\n"
 
 // Parse parses a message that is already text. Segments end with CR or CRLF, or with LF if the
-// header does.
+// header does or a standard or Z segment follows.
 func Parse(text string) (Message, error) {
 	if !utf8.ValidString(text) {
 		return Message{}, fault.New(codeCharset, "the text is not valid UTF-8; pass it as bytes, so that MSH-18 applies")
@@ -23,6 +23,7 @@ func Parse(text string) (Message, error) {
 
 type parser struct {
 	delimiters
+	header  string // "MSH" and the delimiters
 	charset string // of hexadecimal escape sequences
 	values  int
 	err     error
@@ -36,21 +37,16 @@ func parse(text, charset string) (Message, error) {
 	if len(text) < 4 || !strings.HasPrefix(text, "MSH") || strings.ContainsAny(text[3:4], "\r\n") {
 		return Message{}, fault.New(codeSyntax, "an HL7 message must start with an MSH segment")
 	}
-	end := strings.IndexAny(text, "\r\n")
-	terminator := "\r"
-	if end < 0 {
-		end = len(text)
-	} else if text[end] == '\n' {
-		terminator, text = "\n", strings.ReplaceAll(text, "\r", "\n")
-	}
-	encoding, _, _ := strings.Cut(text[4:end], text[3:4])
+	text = normalizeTerminators(text, text[3])
+	first, _, _ := strings.Cut(text, "\r")
+	encoding, _, _ := strings.Cut(first[4:], text[3:4])
 	d, err := newDelimiters(text[3:4] + encoding)
 	if err != nil {
 		return Message{}, err
 	}
-	p := &parser{delimiters: d, charset: charset}
+	p := &parser{delimiters: d, header: text[:4+len(encoding)], charset: charset}
 	var m Message
-	for line := range strings.SplitSeq(strings.TrimRight(text, "\r\n"), terminator) {
+	for line := range strings.SplitSeq(text, "\r") {
 		if line = strings.TrimLeft(line, blank); line == "" {
 			continue
 		}
@@ -65,10 +61,10 @@ func (p *parser) segment(line string, position int) Segment {
 	name, rest, _ := strings.Cut(line, string(p.field))
 	s, number := Segment{Name: name, Fields: Fields{}}, 1
 	switch {
+	case name == "MSH" && position > 1, containsHeader(line, p.header):
+		p.err = fault.New(codeSyntax, "segment %d starts a second message; send one message at a time", position)
 	case !isSegmentName(name):
 		p.err = fault.New(codeSyntax, "segment %d does not start with a name of three capital letters or digits; a line break in a field must be escaped", position)
-	case name == "MSH" && position > 1:
-		p.err = fault.New(codeSyntax, "segment %d starts a second message; send one message at a time", position)
 	case name == "MSH":
 		s.Fields[1], number = string(p.field), 3
 		s.Fields[2], rest, _ = strings.Cut(rest, string(p.field))

@@ -1,0 +1,62 @@
+package hl7
+
+import "strings"
+
+// standardSegments are the names that start a segment after a line feed. Accepting any three capital letters
+// would cut off free text whose last line is "NEG". PCR is omitted because it is far more common in such text.
+const standardSegments = "ABS ACC ADD ADJ AFF AIG AIL AIP AIS AL1 APR ARQ ARV AUT BHS BLC BLG BPO BPX BTS BTX BUI " +
+	"CDM CDO CER CM0 CM1 CM2 CNS CON CSP CSR CSS CTD CTI DB1 DG1 DMI DON DPS DRG DSC DSP ECD ECR EDU EQL EQP EQU ERQ ERR EVN " +
+	"FAC FHS FT1 FTS GOL GP1 GP2 GT1 IAM IAR IIM ILT IN1 IN2 IN3 INV IPC IPR ISD ITM IVC IVT LAN LCC LCH LDP LOC LRL " +
+	"MCP MFA MFE MFI MRG MSA MSH NCK NDS NK1 NPU NSC NST NTE OBR OBX ODS ODT OM1 OM2 OM3 OM4 OM5 OM6 OM7 OMC ORC ORG OVR " +
+	"PAC PCE PD1 PDA PDC PEO PES PID PKG PM1 PMT PR1 PRA PRB PRC PRD PRT PSG PSH PSL PSS PTH PV1 PV2 PYE " +
+	"QAK QID QPD QRD QRF QRI RCP RDF RDT REL RF1 RFI RGS RMI ROL RQ1 RQD RXA RXC RXD RXE RXG RXO RXR RXV " +
+	"SAC SCD SCH SCP SDD SFT SGH SGT SHP SID SLT SPM SPR STF STZ TCC TCD TQ1 TQ2 TXA UAC UB1 UB2 URD URS VAR VND VTQ"
+
+// standardHeader starts a message with the recommended delimiters.
+const standardHeader = "MSH" + standardDelimiters
+
+// normalizeTerminators replaces each LF that ends a segment with CR. Other line feeds are text.
+func normalizeTerminators(text string, field byte) string {
+	first := strings.IndexByte(text, '\n')
+	if first < 0 {
+		return text
+	}
+	if !strings.Contains(text[:first], "\r") { // the header ends with LF
+		return strings.ReplaceAll(text, "\n", "\r")
+	}
+	data := []byte(text)
+	for i := first; i < len(text); i++ {
+		if text[i] != '\n' {
+			continue
+		}
+		next := strings.TrimLeftFunc(text[i:], func(r rune) bool { return r <= ' ' || r == '\ufeff' })
+		end := len(text) - len(next)
+		if next == "" || !strings.Contains(text[i:end], "\r") && startsSegment(next, field) {
+			data[i] = '\r'
+		}
+		i = end - 1
+	}
+	return string(data)
+}
+
+// startsSegment reports whether text starts with a standard segment, a Z segment, or a header with other delimiters.
+func startsSegment(text string, field byte) bool {
+	if len(text) < 4 || !isSegmentName(text[:3]) {
+		return false
+	}
+	if text[3] == field {
+		return text[0] == 'Z' || strings.Contains(standardSegments, text[:3])
+	}
+	if text[:3] != "MSH" {
+		return false
+	}
+	encoding, _, closed := strings.Cut(text[4:min(len(text), len(standardHeader+"#|"))], text[3:4])
+	_, err := newDelimiters(text[3:4] + encoding)
+	return closed && err == nil
+}
+
+// containsHeader reports whether another message starts inside a segment, as it does if messages without a final
+// terminator are concatenated. header is "MSH" and the delimiters of the first message.
+func containsHeader(segment, header string) bool {
+	return strings.Contains(segment[1:], header) || header != standardHeader && strings.Contains(segment[1:], standardHeader)
+}
