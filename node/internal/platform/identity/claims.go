@@ -95,7 +95,7 @@ func (c *oidcClient) user(ctx context.Context, token claims, accessToken string)
 }
 
 func (c *oidcClient) userInfo(ctx context.Context, accessToken, subject string) (all claims, err error) {
-	info, err := c.provider.UserInfo(ctx, oauth2.StaticTokenSource(&oauth2.Token{AccessToken: accessToken}))
+	info, err := c.provider.UserInfo(oidc.ClientContext(ctx, c.http), oauth2.StaticTokenSource(&oauth2.Token{AccessToken: accessToken}))
 	if err != nil {
 		return nil, fmt.Errorf("read the user info: %w", c.transport.cause())
 	}
