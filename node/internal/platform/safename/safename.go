@@ -10,9 +10,9 @@ import (
 	"signalbox.internal/odb"
 )
 
-// From replaces each run of characters that a name cannot contain with a dash, and shortens a long
-// name. The result is empty if no valid character remains.
-func From(name string) string {
+// Replace replaces each run of characters that a name cannot contain with a dash, or removes it at
+// either end.
+func Replace(name string) string {
 	var b strings.Builder
 	for _, r := range odb.CleanName(name) {
 		plain := unicode.IsLetter(r) || unicode.IsDigit(r)
@@ -23,7 +23,12 @@ func From(name string) string {
 			b.WriteByte('-')
 		}
 	}
-	out := odb.CleanName(strings.TrimRight(b.String(), "- "))
+	return odb.CleanName(strings.TrimRight(b.String(), "- "))
+}
+
+// From is like [Replace], but also shortens a long name. The result is empty if no valid character remains.
+func From(name string) string {
+	out := Replace(name)
 	if utf8.RuneCountInString(out) > odb.MaxName {
 		out = odb.CleanName(string([]rune(out)[:odb.MaxName-10])) + "-" + Digest(name)
 	}

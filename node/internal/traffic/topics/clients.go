@@ -25,6 +25,7 @@ const (
 type Client struct {
 	odb.Named[*odb.PubSubSpec]
 	publish, denyPublish, subscribe patterns
+	channels                        channelAccess
 	queues                          map[string]*pullQueue // by lowercase topic
 }
 
@@ -49,7 +50,7 @@ func (c *Client) queueID(topic string) string {
 
 func newClient(d odb.Named[*odb.PubSubSpec]) *Client {
 	c := &Client{
-		Named: d, queues: map[string]*pullQueue{},
+		Named: d, queues: map[string]*pullQueue{}, channels: newChannelAccess(d.S.Publish, d.S.DenyPublish),
 		publish: compilePatterns(d.S.Publish), denyPublish: compilePatterns(d.S.DenyPublish), subscribe: compilePatterns(d.S.Subscribe),
 	}
 	permitted := slices.DeleteFunc(slices.Clone(d.S.Subscribed), func(topic string) bool { return !c.MaySubscribe(topic) })
@@ -155,8 +156,11 @@ func retryLaterError(what string, cause error) *service.Error {
 // patterns is a compiled list of topic patterns.
 type patterns []*regexp.Regexp
 
+// withinSegment is the translation of *.
+const withinSegment = `[^./]*`
+
 // wildcards translates a quoted pattern. ** next to a dot also matches no segment at all.
-var wildcards = strings.NewReplacer(`\.\*\*`, `(\..*)?`, `\*\*\.`, `(.*\.)?`, `\*\*`, `.*`, `\*`, `[^./]*`)
+var wildcards = strings.NewReplacer(`\.\*\*`, `(\..*)?`, `\*\*\.`, `(.*\.)?`, `\*\*`, `.*`, `\*`, withinSegment)
 
 func compilePatterns(list []string) (all patterns) {
 	for _, pattern := range list {

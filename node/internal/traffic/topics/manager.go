@@ -95,6 +95,7 @@ type publishTarget struct {
 	name        string // scope of deduplication
 	queues      []odb.QueueLimit
 	dedupWindow time.Duration
+	pullOnly    bool // no queue belongs to a channel
 }
 
 // add adds the queue of a subscribing channel, and returns t.

@@ -144,8 +144,8 @@ func (r *routingTable) target(topic, pulled string, anyCase bool) *publishTarget
 	if len(pulls) == 0 {
 		return channels
 	}
-	channels = cmp.Or(channels, &publishTarget{name: topic, dedupWindow: pullDedupWindow})
-	return &publishTarget{name: channels.name, queues: slices.Concat(channels.queues, pulls), dedupWindow: channels.dedupWindow}
+	channels = cmp.Or(channels, &publishTarget{name: topic, dedupWindow: pullDedupWindow, pullOnly: true})
+	return &publishTarget{name: channels.name, queues: slices.Concat(channels.queues, pulls), dedupWindow: channels.dedupWindow, pullOnly: channels.pullOnly}
 }
 
 // awaitLatestConfig returns once the manager has applied the latest stored configuration.

@@ -96,7 +96,7 @@ func TestPullLosesNothing(t *testing.T) {
 	}
 	publish := func(body string, expiration int64) {
 		t.Helper()
-		if _, err := m.PublishFor(t.Context(), &service.Call{}, json.RawMessage(body), topics.Properties{Topic: "T", Expiration: expiration}); err != nil {
+		if _, err := m.PublishFor(t.Context(), &service.Call{}, &topics.Client{}, json.RawMessage(body), topics.Properties{Topic: "T", Expiration: expiration}); err != nil {
 			t.Fatal(err)
 		}
 	}

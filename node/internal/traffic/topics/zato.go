@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"net/http"
 	"strings"
 	"time"
 
@@ -37,6 +38,8 @@ type Properties struct {
 	Publisher   string `json:"publisher,omitempty"`
 	DataClass   string `json:"data_class,omitempty"` // the module and name of the published model
 	External    bool   `json:"external,omitempty"`   // the publisher is an API client, not a service
+
+	client *Client // set while an external message is published
 }
 
 // Message is a stored message as Zato's API presents it.
@@ -72,9 +75,9 @@ func IsExternal(topic string) bool {
 }
 
 // PublishFor stores a message that the call c received from an API client. The error is a [*service.Error].
-func (m *Manager) PublishFor(ctx context.Context, c *service.Call, body json.RawMessage, p Properties) (api.Published, error) {
+func (m *Manager) PublishFor(ctx context.Context, c *service.Call, client *Client, body json.RawMessage, p Properties) (api.Published, error) {
 	topic := safename.From(p.Topic)
-	p.External = true
+	p.External, p.client = true, client
 	span := c.BeginOperation(topic, opPublish)
 	origin := traceOriginOf(c, span) //nolint:contextcheck // Lead only writes headers
 	origin.Keys = inheritedKeys(c.Keys(), body)
@@ -91,7 +94,12 @@ func (m *Manager) PublishFor(ctx context.Context, c *service.Call, body json.Raw
 func (m *Manager) resolveZato(ctx context.Context, topic string, p *Properties) (*publishTarget, error) {
 	p.Expiration = min(p.Expiration, maxExpiration)
 	if p.External {
-		return m.resolve(ctx, topic, p.Topic, true)
+		to, err := m.resolve(ctx, topic, p.Topic, true)
+		if err == nil && !to.pullOnly && !p.client.channels.permits(p.Topic) {
+			return nil, service.Errorf(http.StatusForbidden, "forbidden",
+				"Permission denied: %s is delivered as the topic %s; check the client's publish and deny_publish for that name", p.Topic, topic)
+		}
+		return to, err
 	}
 	if len(m.routes.Load().clients.byName) > 0 { // a client may just have subscribed on another node
 		if err := m.awaitLatestConfig(ctx); err != nil {

@@ -180,7 +180,7 @@ func (a *restAPI) store(ctx context.Context, r *request, topic string, denied in
 	if n, ok := r.number("expiration"); ok {
 		p.Expiration = int64(max(n, 1))
 	}
-	out, err := a.topics.PublishFor(ctx, r.Call, data, p)
+	out, err := a.topics.PublishFor(ctx, r.Call, r.client, data, p)
 	if err != nil && service.AsError(err).Code == topics.CodeNoSubscription {
 		return odb.NewID(), false, nil
 	}

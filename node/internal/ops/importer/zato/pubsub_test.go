@@ -80,9 +80,12 @@ channel_rest:
   - {name: own, service: pubsub.rest.get-messages, url_path: /pubsub/messages/get, is_active: false}
 pubsub_topic:
   - {name: t.lost}
+  - {name: /s/new-order}
+  - {name: /s/a-b}
+  - {name: /s/a/b}
   - {name: t.broker, backend_type: amqp}
 pubsub_permission:
-  - {security: a, pub: [t.*]}
+  - {security: a, pub: [t.*, /s/*]}
   - {security: a, sub: [u.*]}
   - {security: a, pub: ["**"], is_active: false}
   - {security: key, pub: ["**"]}
@@ -107,7 +110,7 @@ pubsub_subscription:
 		specs[d.Kind+"/"+d.Name] = string(d.Spec)
 	}
 	for key, want := range map[string]string{
-		"pubsub/a":   `{"deny_publish":["t.broker","t.lost"],"publish":["t.*"],"security":"a","subscribe":["u.*"],"topics":["v"]}`,
+		"pubsub/a":   `{"deny_publish":["t.broker","t.lost"],"publish":["t.*","/s/*","/s/new-order"],"security":"a","subscribe":["u.*"],"topics":["v"]}`,
 		"pubsub/old": `{"security":"b","subscribe":["/y/*"],"topics":["/y/1"]}`,
 		"pubsub/key": "", "channel/pubsub.rest.get-messages": "", "channel/zato.ping": "",
 		"service/zato.pubsub.get-messages": `{"engine":"go"}`, "service/zato.pubsub.v3.topic": `{"engine":"go"}`, "service/zato.pubsub.push": "",

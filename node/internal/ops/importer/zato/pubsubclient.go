@@ -170,8 +170,12 @@ func (c *converter) addClient(cl *client, open map[string]bool) {
 	}
 	cl.add("deny_publish", slices.DeleteFunc(stored.DenyPublish, func(topic string) bool { return open[topic] })...)
 	for _, topic := range sortedKeys(open) {
-		if !open[topic] && topics.Matches(cl.lists["publish"], topic) {
+		switch publish := cl.lists["publish"]; {
+		case !topics.Matches(publish, topic):
+		case !open[topic]:
 			cl.add("deny_publish", topic)
+		case !topics.ReachesChannels(publish, topic) && !sharesName(topic, open):
+			cl.add("publish", topic)
 		}
 	}
 	for field, list := range cl.lists {
@@ -189,4 +193,15 @@ func (c *converter) addClient(cl *client, open map[string]bool) {
 			j.leave("correct it in the file and import again", "the resulting definition is invalid: %s", importer.Reasons(err))
 		}
 	}
+}
+
+// sharesName reports whether channels subscribe to topic and to another key of all under the same name.
+func sharesName(topic string, all map[string]bool) bool {
+	name := importer.CleanName(topic)
+	for other := range all {
+		if other != topic && importer.CleanName(other) == name {
+			return true
+		}
+	}
+	return false
 }
