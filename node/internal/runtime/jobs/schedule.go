@@ -77,7 +77,8 @@ func New(cfg Config) (*Schedule, error) {
 	var err error
 	s.scheduler, err = scheduler.New(scheduler.Config{
 		Node: cfg.Node, Store: cfg.Store, Crew: s.nodes, Own: cfg.Own, Clock: cfg.Clock, Log: cfg.Log,
-		Candidate: func() bool { return cfg.Leads && !cfg.Stops() }, OnEvent: s.onEvent, OnRun: s.figures.count,
+		// Unless Leave finds a successor, a stopping node must record its own last runs, or they would repeat.
+		Candidate: func() bool { return cfg.Leads && (!cfg.Stops() || s.InHand() > 0) }, OnEvent: s.onEvent, OnRun: s.figures.count,
 		Alone:    func() bool { return len(cfg.Peers.Views()) <= 1 },
 		Succeeds: true, // it has the node's folder
 	})
