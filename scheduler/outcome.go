@@ -39,6 +39,9 @@ func (l *leader) handleOutcome(r *run, rep crew.Report, onWritten func()) {
 		l.handleLost(r, rep.Reason, onWritten)
 		return
 	case odb.RunFailed, odb.RunTimedOut:
+		if rep.Final {
+			break
+		}
 		if r.abortReason != "" {
 			r.Reason = "the run was stopped because " + r.abortReason
 			break

@@ -133,6 +133,8 @@ type Call struct {
 
 	effects atomic.Pointer[effects] // nil unless this call or a calling one watches them
 	outages outages                 // only of a root call
+
+	writes atomic.Pointer[deviceWrites] // only of a root call; nil before its first write
 }
 
 // Root returns the call that began the tree of calls; it is the same one for all of them.

@@ -21,6 +21,8 @@ type Error struct {
 
 	reported bool // in the log already, by the call that it began in
 	omitted  int  // violations that Details does not list
+
+	unconfirmed bool // see [Error.Unconfirmed]
 }
 
 // Error returns code and message.

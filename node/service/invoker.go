@@ -90,10 +90,12 @@ func (i *Invoker) Invoke(ctx context.Context, c *Call) ([]byte, error) {
 		}()
 	}
 	c.bodyMissing = false
+	c.writes.Store(nil)
 	out, err := i.run(ctx, c)
 	if ownBlobs && c.Reply.Blob != nil {
 		if err == nil {
 			out, err = c.inlineReply(out)
+			err = c.MarkUnconfirmed(err)
 		}
 		c.Reply.Blob = nil
 	}
@@ -144,6 +146,9 @@ func (i *Invoker) run(ctx context.Context, c *Call) ([]byte, *Error) {
 	out, err := i.admitted(ctx, c, e, n)
 	status := 0
 	if err != nil {
+		if !c.Nested() {
+			err = c.MarkUnconfirmed(err)
+		}
 		status = err.HTTPStatus()
 		i.report(ctx, c, e, err)
 	}
@@ -242,7 +247,7 @@ func (i *Invoker) report(ctx context.Context, c *Call, e *entry, err *Error) {
 	err.reported = true
 	level := slog.LevelError
 	switch status := err.HTTPStatus(); {
-	case status < http.StatusInternalServerError:
+	case status < http.StatusInternalServerError && !err.unconfirmed:
 		level = slog.LevelDebug
 	case status == http.StatusServiceUnavailable:
 		level = slog.LevelWarn

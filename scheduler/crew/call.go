@@ -31,12 +31,12 @@ func (w *Worker) execute(ctx context.Context, t *task, receivedAt time.Time) {
 	}
 	start := time.Now()
 	out := w.call(ctx, t.Order)
-	if ctx.Err() != nil && out.State != odb.RunDone && !out.Refused {
+	if ctx.Err() != nil && out.State != odb.RunDone && !out.Refused && !out.Final {
 		out.State, out.Reason = canceledOutcome(ctx)
 	}
 	w.storeReport(t, Report{
 		Attempt: t.Attempt, State: out.State, Reason: sanitize(out.Reason), Waited: start.Sub(receivedAt), Took: time.Since(start),
-		Version: out.Version, Size: int64(len(out.Output)), Output: outputTail(out.Output), Refused: out.Refused,
+		Version: out.Version, Size: int64(len(out.Output)), Output: outputTail(out.Output), Refused: out.Refused, Final: out.Final,
 	})
 }
 

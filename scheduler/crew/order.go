@@ -42,6 +42,7 @@ type Report struct {
 	Size    int64         `json:"size"`
 	Output  string        `json:"output,omitempty"`  // the last [odb.MaxRunOutput] bytes at most
 	Refused bool          `json:"refused,omitempty"` // rejected without being started, so another node may run it; State is failed
+	Final   bool          `json:"final,omitempty"`   // the failed run must not be retried
 }
 
 // Ask is a request from the scheduler leader to a worker. It can carry commands to start job runs,

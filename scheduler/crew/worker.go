@@ -27,6 +27,7 @@ type Outcome struct {
 	Version string // hash of the service's package
 	Output  []byte // the service's complete response
 	Refused bool   // the service was not called, so another node may run it
+	Final   bool   // the failed run must not be repeated, even if it was interrupted
 }
 
 // Config configures a [Worker].

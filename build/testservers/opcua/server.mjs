@@ -22,6 +22,7 @@ const add = (name, dataType, value, more = {}) => {
   const arrayType = Array.isArray(value) ? VariantArrayType.Array : VariantArrayType.Scalar
   const variable = plant.addVariable({ organizedBy: space.rootFolder.objects, nodeId: `s=${name}`, browseName: name, dataType, valueRank: Array.isArray(value) ? 1 : -1, ...more })
   variable.setValueFromSource({ dataType, arrayType, value }, more.status)
+  return variable
 }
 add('Level', DataType.Double, 1.5)
 add('Setpoint', DataType.Float, 21.3)
@@ -32,4 +33,7 @@ add('Recipe', DataType.String, 'Käse')
 add('Profile', DataType.Int32, [1, 2, 3])
 add('Serial', DataType.String, 'A1', { accessLevel: 'CurrentRead', userAccessLevel: 'CurrentRead' })
 add('Drift', DataType.Double, 9, { status: StatusCodes.UncertainSensorNotAccurate })
+// Dose counts its writes and never confirms them.
+const dose = add('Dose', DataType.Double, 0)
+dose.writeValue = () => dose.setValueFromSource({ dataType: DataType.Double, value: dose.readValue().value.value + 1 })
 await server.start()

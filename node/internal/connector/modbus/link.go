@@ -11,6 +11,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/pool"
+	"signalbox.internal/node/internal/connector/readings"
 	"signalbox.internal/odb"
 )
 
@@ -60,17 +61,23 @@ func (l *link) Close() error {
 // because many devices close idle connections within seconds.
 func (l *link) read(ctx context.Context, unit int, s span) ([]byte, error) {
 	r := readRequest(unit, s)
-	data, stale, err := l.exchange(ctx, r, s)
+	data, stale, err := l.exchange(ctx, r, s, nil)
 	if stale {
-		data, _, err = l.exchange(ctx, r, s)
+		data, _, err = l.exchange(ctx, r, s, nil)
 	}
 	return data, err
 }
 
 // exchange sends a request once. stale reports that the device closed a reused connection. The
 // connection is closed unless its response is complete, so a late one never reaches another request.
-func (l *link) exchange(ctx context.Context, r request, s span) (data []byte, stale bool, err error) {
+// w is nil for a read.
+func (l *link) exchange(ctx context.Context, r request, s span, w *readings.Write) (data []byte, stale bool, err error) {
 	err = l.conns.Do(ctx, func(c *conn) (clean bool, err error) {
+		if w != nil {
+			if err := w.Begin(ctx); err != nil {
+				return false, err
+			}
+		}
 		reused := c.idle != nil
 		data, err = c.exchange(r)
 		e, rejected := errors.AsType[exception](err)

@@ -160,10 +160,17 @@ func TestRejectedBeforeSending(t *testing.T) {
 		`"table":"holding","address":0,"values":[1.5]`:                   "must be an integer",
 		`"table":"holding","address":0,"values":[1e39],"type":"float32"`: "too large",
 		`"table":"holding","address":-1,"values":[1]`:                    "between 0 and 65535",
+		`"table":"coil","address":0,"values":[1],"unit":0`:               "from 1 to 255, got 0",
+		`"table":"coil","address":0,"values":[1],"unit":null`:            "from 1 to 255, got null",
 		`"table":"coil","address":0,"values":[2]`:                        "0 or 1",
 		`"table":"coil","address":0,"values":[1],"unit":256`:             "from 1 to 255",
 	} {
 		b.Refused("modbus.write", `{"connection":"plc",`+args+"}", service.CodeArguments, want)
+	}
+	for _, option := range []string{"unit", "count"} {
+		for _, value := range []string{"0", "null", "-1", "1.5", `"2"`} {
+			b.Refused("modbus.read", `{"connection":"plc","table":"holding","address":7,"`+option+`":`+value+"}", service.CodeArguments, option+" must be")
+		}
 	}
 	if requests.Load() != 0 {
 		t.Errorf("the device got %d requests", requests.Load())
@@ -173,5 +180,21 @@ func TestRejectedBeforeSending(t *testing.T) {
 	b, _ = device(t, `"allow":[]`, nil)
 	if got, err := b.Do(t.Context(), "modbus.read", readSeven); err == nil || connectortest.Detail(err, "step") != "TCP" || !strings.Contains(err.Message, "allow") {
 		t.Errorf("got %s, %v; want the address to be blocked", got, err)
+	}
+}
+
+func TestWriteReachesItsUnit(t *testing.T) {
+	t.Parallel()
+	units := make(chan byte, 1)
+	b, _ := device(t, `"allow":["127.0.0.1"],"modbus":{"writable":true,"unit":0}`, func(_ int64, c net.Conn, request []byte) bool {
+		units <- request[6]
+		c.Write(request)
+		return true
+	})
+	for option, want := range map[string]byte{"": 0, `"unit":1,`: 1, `"unit":255,`: 255} {
+		b.Must("modbus.write", "{"+option+writeOne[1:])
+		if got := <-units; got != want {
+			t.Errorf("%q: unit %d got the write, want %d", option, got, want)
+		}
 	}
 }

@@ -20,21 +20,21 @@ const (
 
 type readArgs struct {
 	connector.On
-	Table   string `json:"table" required:"true" enum:"holding,input,coil,discrete" help:"The table to read from."`
-	Address *int   `json:"address" required:"true" help:"The first address, counted from 0."`
-	Count   int    `json:"count" help:"Number of values; 1 by default. They must fit in 125 registers or 2,000 bits."`
-	Type    string `json:"type" enum:"uint16,int16,uint32,int32,uint64,int64,float32,float64" help:"Type of the values in registers; uint16 by default."`
-	Order   string `json:"order" enum:"abcd,cdab,badc,dcba" help:"Byte order; by default, that of the connection."`
-	Unit    int    `json:"unit" help:"Unit ID from 1 to 255; by default, that of the connection."`
+	Table   string     `json:"table" required:"true" enum:"holding,input,coil,discrete" help:"The table to read from."`
+	Address *int       `json:"address" required:"true" help:"The first address, counted from 0."`
+	Count   valueCount `json:"count" help:"Number of values; 1 by default. They must fit in 125 registers or 2,000 bits."`
+	Type    string     `json:"type" enum:"uint16,int16,uint32,int32,uint64,int64,float32,float64" help:"Type of the values in registers; uint16 by default."`
+	Order   string     `json:"order" enum:"abcd,cdab,badc,dcba" help:"Byte order; by default, that of the connection."`
+	Unit    unitID     `json:"unit" help:"Unit ID from 1 to 255; by default, that of the connection."`
 
 	register register
 }
 
 // Read implements [connector.Reader].
 func (a *readArgs) Read(operation string) error {
-	err := checkTarget(a.Address, a.Unit)
+	err := checkAddress(a.Address)
 	if err == nil {
-		a.register, err = newRegister(a.Table, *a.Address, cmp.Or(a.Count, 1), a.Type, a.Order)
+		a.register, err = newRegister(a.Table, *a.Address, cmp.Or(int(a.Count), 1), a.Type, a.Order)
 	}
 	if err != nil {
 		return connector.WrongArgs(operation, a.Connection, err)
@@ -45,13 +45,36 @@ func (a *readArgs) Read(operation string) error {
 // Describe implements [connector.Described].
 func (a *readArgs) Describe(connector.Link) string { return a.register.String() }
 
-func checkTarget(address *int, unit int) error {
-	switch {
-	case address == nil:
+func checkAddress(address *int) error {
+	if address == nil {
 		return errors.New("address is required")
-	case unit < 0 || unit > 255:
-		return fmt.Errorf("unit must be from 1 to 255, got %d", unit)
 	}
+	return nil
+}
+
+// unitID is 0 only if it was omitted: an explicit 0 or null must not select another device.
+type unitID int
+
+// UnmarshalJSON implements [json.Unmarshaler].
+func (u *unitID) UnmarshalJSON(text []byte) error {
+	n, err := strconv.Atoi(string(text))
+	if err != nil || n < 1 || n > 255 {
+		return fmt.Errorf("unit must be from 1 to 255, got %.20s; omit it to use the connection's modbus.unit, which can be 0", text)
+	}
+	*u = unitID(n)
+	return nil
+}
+
+// valueCount is 0 only if it was omitted.
+type valueCount int
+
+// UnmarshalJSON implements [json.Unmarshaler].
+func (c *valueCount) UnmarshalJSON(text []byte) error {
+	n, err := strconv.Atoi(string(text))
+	if err != nil || n < 1 {
+		return fmt.Errorf("count must be a positive integer, got %.20s", text)
+	}
+	*c = valueCount(n)
 	return nil
 }
 
@@ -62,7 +85,7 @@ type readResult struct {
 
 func read(ctx context.Context, l *link, _ *service.Call, a *readArgs) (readResult, error) {
 	r := a.register
-	data, err := l.read(ctx, cmp.Or(a.Unit, l.Unit), r.span)
+	data, err := l.read(ctx, cmp.Or(int(a.Unit), l.Unit), r.span)
 	if err != nil {
 		return readResult{}, err
 	}
@@ -80,7 +103,7 @@ type writeArgs struct {
 	Values   []number `json:"values" required:"true" help:"The values, which must fit in 123 registers or 1,968 coils. A coil is 0 or 1."`
 	Type     string   `json:"type" enum:"uint16,int16,uint32,int32,uint64,int64,float32,float64" help:"Type of the values in registers; uint16 by default."`
 	Order    string   `json:"order" enum:"abcd,cdab,badc,dcba" help:"Byte order; by default, that of the connection."`
-	Unit     int      `json:"unit" help:"Unit ID from 1 to 255; by default, that of the connection."`
+	Unit     unitID   `json:"unit" help:"Unit ID from 1 to 255; by default, that of the connection."`
 	Multiple bool     `json:"multiple" help:"Use function 15 or 16 even for a single address, for devices that lack 5 and 6."`
 
 	register register
@@ -101,7 +124,7 @@ func (n *number) UnmarshalJSON(text []byte) error {
 
 // Read implements [connector.Reader].
 func (a *writeArgs) Read(operation string) error {
-	err := checkTarget(a.Address, a.Unit)
+	err := checkAddress(a.Address)
 	most := tables[a.Table].maxWrite / max(valueTypes[a.Type].words, 1)
 	switch {
 	case err != nil:
@@ -123,7 +146,7 @@ func (a *writeArgs) Describe(connector.Link) string { return a.register.String()
 
 type writeResult struct{}
 
-func write(ctx context.Context, l *link, _ *service.Call, a *writeArgs) (writeResult, error) {
+func write(ctx context.Context, l *link, c *service.Call, a *writeArgs) (writeResult, error) {
 	if !l.Writable {
 		return writeResult{}, connector.WrongArgs(writeOp, a.Connection, errors.New("the connection is read-only; set modbus.writable=true to allow writes"))
 	}
@@ -132,9 +155,8 @@ func write(ctx context.Context, l *link, _ *service.Call, a *writeArgs) (writeRe
 	if err != nil {
 		return writeResult{}, connector.WrongArgs(writeOp, a.Connection, err)
 	}
-	_, _, err = l.exchange(ctx, writeRequest(cmp.Or(a.Unit, l.Unit), r.span, data, a.Multiple), r.span)
-	if e, ok := errors.AsType[exception](err); ok && e.unexecuted() {
-		return writeResult{}, err
-	}
-	return writeResult{}, readings.Unconfirmed(err)
+	w := readings.Write{Call: c, Connection: a.Connection}
+	_, _, err = l.exchange(ctx, writeRequest(cmp.Or(int(a.Unit), l.Unit), r.span, data, a.Multiple), r.span, &w)
+	e, rejected := errors.AsType[exception](err)
+	return writeResult{}, w.End(err, rejected && e.unexecuted())
 }

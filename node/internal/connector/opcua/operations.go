@@ -93,7 +93,7 @@ func (a *writeArgs) Describe(connector.Link) string { return a.Node }
 
 type writeResult struct{}
 
-func write(ctx context.Context, l *link, _ *service.Call, a *writeArgs) (writeResult, error) {
+func write(ctx context.Context, l *link, c *service.Call, a *writeArgs) (writeResult, error) {
 	if !l.Writable {
 		return writeResult{}, connector.WrongArgs(writeOp, a.Connection, errors.New("the connection is read-only; set opcua.writable=true to allow writes"))
 	}
@@ -101,8 +101,12 @@ func write(ctx context.Context, l *link, _ *service.Call, a *writeArgs) (writeRe
 	if err != nil {
 		return writeResult{}, err
 	}
+	w := readings.Write{Call: c, Connection: a.Connection}
 	_, err = l.once(ctx, func(s *session) error {
 		ids, err := s.resolve(a.node)
+		if err == nil {
+			err = w.Begin(ctx)
+		}
 		if err != nil {
 			return err
 		}
@@ -117,10 +121,8 @@ func write(ctx context.Context, l *link, _ *service.Call, a *writeArgs) (writeRe
 		}
 		return err
 	})
-	if f, ok := errors.AsType[fault](err); ok && f.unexecuted() {
-		return writeResult{}, err
-	}
-	return writeResult{}, readings.Unconfirmed(err)
+	f, rejected := errors.AsType[fault](err)
+	return writeResult{}, w.End(err, rejected && f.unexecuted())
 }
 
 // variant converts the value to its type. It reads the variable even if the type is given, so

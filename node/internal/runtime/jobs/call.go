@@ -40,6 +40,7 @@ func callFor(invoker Invoker) func(context.Context, crew.Order) crew.Outcome {
 		}
 		fault := service.AsError(err)
 		out.State, out.Reason, out.Refused = odb.RunFailed, reasonOf(fault), fault.Code == service.CodeBusy && !c.Begun()
+		out.Final = fault.Unconfirmed()
 		if fault.Code == service.CodeTimeout {
 			out.State = odb.RunTimedOut
 		}

@@ -35,10 +35,11 @@ func (s *session) deliver(w *worker, h *heldMessage) (connector.Verdict, error) 
 	}
 	if h.processor == nil {
 		h.processor = s.newProcessor(h)
+		h.unconfirmed.Store(s.m.unconfirmed.find(s.channel.ID, h.Delivery))
 	}
 	p := h.processor
 	defer p.clearWaiting()
-	verdict := p.completeAll(s.ctx, callCtx)
+	verdict := p.failIfUnconfirmed(callCtx, p.completeAll(s.ctx, callCtx))
 	if verdict == retryLater {
 		return verdict, nil
 	}
@@ -46,6 +47,7 @@ func (s *session) deliver(w *worker, h *heldMessage) (connector.Verdict, error) 
 		return s.settleOrRescue(w, h, verdict, p.response)
 	}
 	defer s.markDeadPending(h.ID)()
+	forget := s.m.unconfirmed.add(s.channel.ID, h)
 	failure := s.newFailure(h.Delivery, p.cid, p.callErr, p.message.Attempt)
 	if !s.storesDead && !p.storeDeadLetter(s.drain.inTime, failure) {
 		s.endTrace(p.lastTrace, p.redelivered, true)
@@ -53,7 +55,12 @@ func (s *session) deliver(w *worker, h *heldMessage) (connector.Verdict, error) 
 	}
 	s.endTrace(p.lastTrace, p.redelivered, false)
 	defer s.requestDeadListRefresh()
-	return verdict, s.settle(w, h, verdict, s.reportDead(failure, p.callErr))
+	claimed := s.storesDead || !h.revoked() && callCtx.Err() == nil // otherwise the source may ignore the verdict
+	err := s.settle(w, h, verdict, s.reportDead(failure, p.callErr))
+	if err == nil && claimed {
+		forget()
+	}
+	return verdict, err
 }
 
 func (s *session) newProcessor(h *heldMessage) *processor {
@@ -120,7 +127,7 @@ func (p *processor) callWithRetries(ctx, callCtx context.Context) connector.Verd
 			return verdict
 		}
 		class := classify(p.callErr, deployed)
-		if p.delivery.Fault != nil && !p.isFile() || p.listens {
+		if p.delivery.Fault != nil && !p.isFile() || p.listens || p.callErr.Unconfirmed() {
 			class = permanent
 		}
 		if class == retryable && p.waitForOutage(ctx) {
@@ -196,7 +203,7 @@ func (p *processor) reserveAndAttempt(ctx, callCtx context.Context, size int) co
 	switch {
 	case p.callErr == nil:
 		return connector.Done
-	case callCtx.Err() != nil: // the call was canceled; the service did not fail
+	case callCtx.Err() != nil && !p.callErr.Unconfirmed(): // the call was canceled; the service did not fail
 		return connector.Returned
 	}
 	return 0
@@ -260,7 +267,7 @@ func (p *processor) attempt(ctx context.Context) {
 	}
 	d.Origin.Restore(c)
 	span := exchange.Begin(trace.Root, trace.Input, "")
-	if err := recoverPanic(p.log, func() error { p.callErr = p.sequence.fillInput(ctx, c); return nil }); err != nil {
+	if err := recoverPanic(p.log, func() error { p.callErr = p.fillInput(ctx, c); return nil }); err != nil {
 		p.callErr = service.Errorf(http.StatusInternalServerError, service.CodeInternal, "cannot read the message: %v", err)
 	}
 	exchange.End(span, p.callErr.Fault())
@@ -276,7 +283,7 @@ func (p *processor) attempt(ctx context.Context) {
 			}
 		}
 	}
-	if p.callErr == nil {
+	if p.callErr == nil || p.callErr == p.delivery.unconfirmed.Load() {
 		return
 	}
 	p.outages, p.serviceRan = suspectedOutages(c.TakeOutages(), p.callErr), c.Begun()
@@ -284,7 +291,9 @@ func (p *processor) attempt(ctx context.Context) {
 	if exchange != nil && c.Message.Batch != nil {
 		exchange.Fault.Message = located.Fault().Message
 	}
-	p.callErr = located
+	if p.callErr = located; located.Unconfirmed() {
+		p.delivery.unconfirmed.CompareAndSwap(nil, located)
+	}
 }
 
 // sizeOf returns the size of a delivery's content in bytes, whether it is streamed or in memory.
@@ -317,7 +326,7 @@ func (cr *channelRunner) call(ctx context.Context, c *service.Call, checkReply f
 		callErr = errorFromReplyStatus(c)
 	}
 	if callErr == nil && checkReply != nil {
-		if callErr = checkReply(response); callErr != nil && c.Exchange != nil {
+		if callErr = c.MarkUnconfirmed(checkReply(response)); callErr != nil && c.Exchange != nil {
 			c.Exchange.Fault, c.Exchange.Status = callErr.Fault(), callErr.HTTPStatus()
 		}
 	}
@@ -334,7 +343,7 @@ func errorFromReplyStatus(c *service.Call) *service.Error {
 	if c.Reply.Status < http.StatusBadRequest {
 		return nil
 	}
-	callErr := service.Errorf(c.Reply.Status, "error_status", "the service responded with status %d", c.Reply.Status)
+	callErr := c.MarkUnconfirmed(service.Errorf(c.Reply.Status, "error_status", "the service responded with status %d", c.Reply.Status))
 	if c.Exchange != nil {
 		c.Exchange.Fault = callErr.Fault()
 	}

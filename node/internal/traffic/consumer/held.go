@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/service"
 )
 
 // heldMessage is a delivery that has not been settled.
@@ -23,6 +24,8 @@ type heldMessage struct {
 
 	processor *processor                 // nil before the first attempt
 	retry     atomic.Pointer[retryState] // set while its current call has failed and will be retried
+
+	unconfirmed atomic.Pointer[service.Error] // the first failure after an unconfirmed device write
 
 	claimExpired chan struct{} // closed when Extend has failed; nil without Extend
 	renewal      *renewal

@@ -16,6 +16,7 @@ import (
 
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/backoff"
 )
 
 const (
@@ -32,9 +33,10 @@ type Manager struct {
 	bodyMemory *semaphore.Weighted // nil: no limit
 	calls      atomic.Int64        // running calls of services
 
-	accepting  gate // open while the node accepts work
-	singleNode gate // open while the cluster has no other node
-	outages    outageRegistry
+	accepting   gate // open while the node accepts work
+	singleNode  gate // open while the cluster has no other node
+	outages     outageRegistry
+	unconfirmed unconfirmedMessages
 
 	leaving chan struct{} // closed when Leave is called
 	leave   func()        // closes leaving once
@@ -179,12 +181,13 @@ func (m *Manager) Run(ctx context.Context) error {
 }
 
 // Leave stops all channels permanently. It waits until their messages are settled and their
-// leases released, or ctx is canceled. A node calls it while it can still reach the ODB.
+// leases released, or until shortly after ctx is canceled. A node calls it while it can still reach the ODB.
 func (m *Manager) Leave(ctx context.Context) {
 	m.leave()
 	select {
 	case <-m.left:
-	case <-ctx.Done():
+	case <-ctx.Done(): // calls are canceled only now, and an unconfirmed write still needs its dead letter
+		backoff.SleepOr(context.WithoutCancel(ctx), storeTimeout/2, m.left)
 	}
 }
 

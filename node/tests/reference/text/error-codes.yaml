@@ -229,7 +229,7 @@
       meaning: The operation was not attempted, for example because the connection is disabled, its circuit breaker is open or the node is stopping. It is safe to retry.
     - code: outgoing_failed
       status: [424, 502]
-      meaning: The remote system was unreachable or failed. The operation may have taken effect. The status is 424 for an unconfirmed write to a device, which channels do not retry.
+      meaning: The remote system was unreachable or failed. The operation may have taken effect. The status is 424 for an unconfirmed write to a device, which channels and jobs do not retry.
     - code: outgoing_not_found
       status: [500]
       meaning: No outgoing connection of the required type has this name.
