@@ -105,6 +105,9 @@ func (s *Store) serveFreeStorage(ctx context.Context, inst *instance, r request)
 	if err := decode(r.Args, &a); err != nil {
 		return outcome{}, err
 	}
+	if out, err := s.renewLostOnces(ctx, inst); err != nil || out.Fault != nil {
+		return out, err
+	}
 	p, err := s.leaderReadIndex(ctx, inst)
 	if err != nil {
 		return outcome{}, err

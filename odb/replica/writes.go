@@ -235,6 +235,9 @@ func (s *Store) DecideJoin(ctx context.Context, id string, state odb.JoinState, 
 // Free deletes the data that is past its retention period and shrinks this replica's files.
 // oldestActiveRevision is the oldest configuration revision that is active on any node.
 func (s *Store) Free(ctx context.Context, retention odb.Retention, oldestActiveRevision int64) (odb.Storage, error) {
+	if err := s.renewLostOncesAsCaller(ctx); err != nil {
+		return odb.Storage{}, err
+	}
 	out, err := submit[odb.Storage](ctx, s, "free storage", "", freeing{Keep: retention, Running: oldestActiveRevision})
 	if err != nil {
 		return out, err

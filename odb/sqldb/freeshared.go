@@ -3,6 +3,7 @@ package sqldb
 import (
 	"context"
 	"database/sql"
+	"math"
 	"time"
 
 	"signalbox.internal/odb"
@@ -12,8 +13,9 @@ const (
 	// idleLock is how long a lock must have been free to be removed: whoever is taking it has
 	// come to an end by then.
 	idleLock = time.Hour
-	// lostOnce is how long work is remembered whose holder was lost.
-	lostOnce = 30 * 24 * time.Hour
+	// replayedLostOnce is the age at which a replayed [DB.Free] removes a lost once record. Replicas of
+	// all releases must agree on it, so such records are renewed first; see [Replica.OncesToRenew].
+	replayedLostOnce = 30 * 24 * time.Hour
 )
 
 // freeLocks removes the locks that nobody has taken for a while, and remembers the highest
@@ -44,8 +46,38 @@ func (db *DB) freeLocks(ctx context.Context) error {
 	})
 }
 
-// expiredOnce selects the once records that can be removed; its argument is [lostOnce].
+// expiredOnce selects the once records that can be removed; its argument is [tx.lostOnceAge].
 const expiredOnce = ` WHERE until_us < {NOW} AND (state = 'done' OR until_us < {NOW} - ?)`
+
+// lostOnceAge returns the age in microseconds at which a lost once record is removed. Outside a replay,
+// no record reaches it.
+func (t *tx) lostOnceAge() int64 {
+	if replayOf(t.ctx) != nil {
+		return replayedLostOnce.Microseconds()
+	}
+	return time.Duration(math.MaxInt64).Microseconds()
+}
+
+// OncesToRenew returns the keys and holders of lost once records that a replayed [DB.Free] would remove
+// within 15 days. To retain them, renew them for a millisecond, and repeat until none is returned.
+func (r *Replica) OncesToRenew(ctx context.Context) ([]odb.Once, error) {
+	const op = "read lost idempotency keys"
+	rows, err := r.read.db.QueryContext(ctx, `SELECT name, holder FROM odb_once WHERE state = 'begun'
+		AND until_us < (SELECT MAX(at_us, replay_now()) FROM replay_position) - ? LIMIT ?`, replayedLostOnce.Microseconds()/2, freeRows)
+	if err != nil {
+		return nil, r.dialect.typed(ctx, op, r.where, err)
+	}
+	defer rows.Close()
+	var all []odb.Once
+	for rows.Next() {
+		var o odb.Once
+		if err := rows.Scan(&o.Key, &o.Holder); err != nil {
+			return nil, r.dialect.typed(ctx, op, r.where, err)
+		}
+		all = append(all, o)
+	}
+	return all, r.dialect.typed(ctx, op, r.where, rows.Err())
+}
 
 // spareOnces counts the once records, and those that [DB.freeOnces] would remove.
 func (t *tx) spareOnces() (odb.Stored, error) {
@@ -55,14 +87,14 @@ func (t *tx) spareOnces() (odb.Stored, error) {
 		return out, err
 	}
 	out.Bytes = sum(keys, answers) + out.Kept*rowBytes
-	err := t.one(countOldOnces, []any{lostOnce.Microseconds()}, &out.Spare)
+	err := t.one(countOldOnces, []any{t.lostOnceAge()}, &out.Spare)
 	return out, err
 }
 
 // freeOnces removes work whose answer need not be kept any more.
 func (db *DB) freeOnces(ctx context.Context) error {
 	return db.freePages(ctx, "free idempotency results", func(t *tx) (n int, err error) {
-		err = t.each(oldOnces, []any{lostOnce.Microseconds(), freeRows}, func(rows *sql.Rows) error {
+		err = t.each(oldOnces, []any{t.lostOnceAge(), freeRows}, func(rows *sql.Rows) error {
 			var key, holder string
 			err := rows.Scan(&key, &holder)
 			t.later(write{s: forgetOnce, args: []any{key, holder}, what: "remove idempotency key " + key})

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -18,6 +19,7 @@ func serverFreesShared(t *testing.T, s *testServer) { freesShared(t, s.store(t))
 // freesShared removes locks and answers that are old. The numbers of locks go on.
 func freesShared(t *testing.T, db *DB) {
 	t.Helper()
+	testkit.NoRerun(t)
 	ctx := t.Context()
 	take := func(name string) odb.Lease {
 		t.Helper()
@@ -63,8 +65,11 @@ func freesShared(t *testing.T, db *DB) {
 			t.Fatal(err)
 		}
 	}
-	if free(); rows("odb_lease") != 3 || rows("odb_once") != 0 { // the scheduler's stays, and one remembers the numbers
+	if free(); rows("odb_lease") != 3 || rows("odb_once") != 1 { // the scheduler's stays, and one remembers the numbers
 		t.Errorf("of what is old, %d leases and %d pieces of work are left", rows("odb_lease"), rows("odb_once"))
+	}
+	if o, err := db.BeginOnce(ctx, lost.Key, "resend", time.Minute, false); err != nil || o.State != odb.OnceLost {
+		t.Errorf("a key that was lost in 1970 is %+v, %v; want it to remain lost", o, err)
 	}
 	if l := take("lock/often"); l.Term != 4 {
 		t.Errorf("after it was removed, the lock has the number %d", l.Term)
