@@ -24,14 +24,14 @@ func (c *clock) now() time.Time {
 // monotonic returns a time for measuring durations, unaffected by clock changes.
 func (*clock) monotonic() time.Time { return time.Now() }
 
-// syncTo sets the clock to the leader's time.
+// syncTo sets the clock to the leader's time or, on a leading witness, to a node's.
 func (c *clock) syncTo(leaderTime time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.offset = leaderTime.Sub(c.wall())
 }
 
-// useLocal resets the offset to zero. The leader calls it, because its own clock is the group's clock.
+// useLocal resets the offset to zero. A leading node calls it, because its own clock is the group's clock.
 func (c *clock) useLocal() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

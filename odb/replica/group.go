@@ -104,31 +104,30 @@ func (s *Store) hasQuorumWithout(inst *instance, id string) bool {
 // stepDownForRemoval transfers leadership, so that the new leader can remove this member.
 func (s *Store) stepDownForRemoval(ctx context.Context, inst *instance) (outcome, error) {
 	others := s.otherServers(inst)
-	if !slices.ContainsFunc(others, func(x raft.Server) bool { return x.Suffrage == raft.Voter }) {
-		i := slices.IndexFunc(others, func(x raft.Server) bool { return s.inSync(ctx, inst, x) })
-		if i < 0 {
-			return rejected(odb.Errorf(odb.Conflict, "remove from the group", s.cfg.ID, "no other member has a complete replica yet; retry when one is reachable")), nil
-		}
-		if err := inst.raft.AddVoter(others[i].ID, others[i].Address, 0, s.cfg.Pace).Error(); err != nil {
-			return outcome{}, fmt.Errorf("%w: %w", errNoLeader, err)
-		}
+	err := s.transferLeadership(ctx, inst, others)
+	if errors.Is(err, errNoSuccessor) && !slices.ContainsFunc(others, isVoter) {
+		return rejected(odb.Errorf(odb.Conflict, "remove from the group", s.cfg.ID, "no other member has a complete replica yet; retry when one is reachable")), nil
 	}
-	return outcome{}, errors.Join(errNoLeader, inst.raft.LeadershipTransfer().Error())
+	return outcome{}, errors.Join(errNoLeader, err)
 }
 
-// HandOver transfers leadership to another voter. It does nothing if this member is not the leader
-// or is the only voter.
+// HandOver transfers leadership to a voter that is in sync, preferably a node. It does nothing if this
+// member is not the leader or is the only voter.
 func (s *Store) HandOver(ctx context.Context) error {
 	inst, err := s.acquire()
 	if err != nil {
 		return odb.Errorf(odb.Unavailable, "transfer leadership", s.cfg.ID, "%w", err)
 	}
-	defer inst.release()
-	if inst.raft.State() != raft.Leader || !slices.ContainsFunc(s.otherServers(inst), func(x raft.Server) bool { return x.Suffrage == raft.Voter }) {
+	voters := slices.DeleteFunc(s.otherServers(inst), func(x raft.Server) bool { return !isVoter(x) })
+	if inst.raft.State() != raft.Leader || len(voters) == 0 {
+		inst.release()
 		return nil
 	}
 	done := make(chan error, 1)
-	go func() { done <- inst.raft.LeadershipTransfer().Error() }()
+	go func() { // pending commands can outlast ctx
+		defer inst.release()
+		done <- s.transferLeadership(ctx, inst, voters)
+	}()
 	select {
 	case err = <-done:
 	case <-ctx.Done():

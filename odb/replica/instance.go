@@ -40,6 +40,8 @@ type instance struct {
 	rpcs             chan raft.RPC // incoming RPCs for raft
 	starts           openings      // the start counter, sent in handshakes
 	noVoteUntil      atomic.Uint64 // no voting before this log index is committed; 0 if it may vote
+	warnedTerm       atomic.Uint64 // the last term in which a witness logged a failed leadership transfer
+	proposals        sync.RWMutex  // read-locked by each pending command, locked by a leadership transfer
 	inUse            sync.RWMutex  // read-locked from acquire to release
 
 	epochMu sync.Mutex

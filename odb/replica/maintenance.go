@@ -53,9 +53,8 @@ var errRestarting = errors.New("the replica is being reinitialized")
 // campaign starts an election without waiting for the election timeout.
 func (inst *instance) campaign() error {
 	response := make(chan raft.RPCResponse, 1)
-	q := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: inst.config.ProtocolVersion, ID: []byte(inst.config.LocalID)}}
 	select {
-	case inst.rpcs <- raft.RPC{Command: q, RespChan: response}:
+	case inst.rpcs <- raft.RPC{Command: inst.electionRequest(), RespChan: response}:
 		return (<-response).Error
 	case <-inst.stopper.done:
 		return inst.stopper.stopped()

@@ -276,11 +276,18 @@ func (t *observingTransport) AppendEntries(id raft.ServerID, target raft.ServerA
 	req.Entries = limitBatch(req.Entries) // raft derives the member's progress from the request
 	sentAt := time.Now()
 	err := t.NetworkTransport.AppendEntries(id, target, req, resp)
-	if err == nil && resp.Success {
+	if err != nil {
+		if req.PrevLogEntry > 0 || len(req.Entries) > 0 { // not a heartbeat
+			t.inst.awaitMember(id, req.Term)
+		}
+		return err
+	}
+	t.inst.heartbeats.responded(id)
+	if resp.Success {
 		t.inst.leadershipAcks.record(id, req.Term, sentAt)
 	}
-	if err == nil && len(req.Entries) == 0 { // otherwise LastLog is from before the entries
+	if len(req.Entries) == 0 { // otherwise LastLog is from before the entries
 		t.inst.peers.recordProgress(string(id), cmp.Or(resp.Term, req.Term), resp.LastLog)
 	}
-	return err
+	return nil
 }

@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,7 +17,8 @@ type request struct {
 	ID    string // the same in every attempt
 	Name  string
 	Args  []byte
-	Again bool // this is a retry, and an earlier attempt may have been applied
+	Again bool      // this is a retry, and an earlier attempt may have been applied
+	Now   time.Time // the sending node's time; zero from a witness or an older release
 }
 
 // Errors for a request that received no result. After errOutcomeUnknown, the request may still have
@@ -96,17 +98,21 @@ func (s *Store) sendToLeader(ctx context.Context, inst *instance, r request) (ou
 	if address == "" {
 		return outcome{}, errNoLeader
 	}
+	if !inst.isWitness() {
+		r.Now = s.cfg.Clock()
+	}
 	var out outcome
 	return out, s.forward(ctx, address, r, &out)
 }
 
-// leaderAddress returns the leader's address, or "" if there is no leader.
+// leaderAddress returns the leader's address, or "" if there is no leader. The address that the leader
+// advertises is the last resort, because that of a witness cannot be dialed.
 func (s *Store) leaderAddress(inst *instance) string {
-	address, id := inst.raft.LeaderWithID()
-	if now := s.cfg.Address(string(id)); id != "" && now != "" {
-		return now
+	advertised, id := inst.raft.LeaderWithID()
+	if id == "" {
+		return ""
 	}
-	return string(address)
+	return cmp.Or(s.cfg.Address(string(id)), inst.peers.address(string(id)), string(advertised))
 }
 
 // leaderHandler serves one kind of request on the leader.
@@ -144,6 +150,11 @@ func (s *Store) serveAsLeader(ctx context.Context, inst *instance, r request) (o
 	if inst.raft.State() != raft.Leader {
 		return outcome{}, errNoLeader
 	}
+	if inst.isWitness() {
+		if err := s.adoptNodeTime(r); err != nil {
+			return outcome{}, err
+		}
+	}
 	return handlerFor(r.Name)(s, ctx, inst, r)
 }
 
@@ -161,10 +172,14 @@ func (s *Store) propose(ctx context.Context, inst *instance, requestID, name str
 	if older := s.findOutdatedMember(ctx, inst, formatOf(name)); older != "" {
 		return rejected(odb.Errorf(odb.Unavailable, name, "", "member %s runs an older version that does not support this operation; upgrade it first", older)), nil
 	}
+	if !inst.proposals.TryRLock() {
+		return outcome{}, errNoLeader
+	}
+	defer inst.proposals.RUnlock()
 	f := inst.raft.Apply(encode(command{Format: formatOf(name), ID: requestID, Name: name, At: s.clock.now(), Args: args}), s.cfg.Pace)
 	if err := f.Error(); err != nil {
 		// Raft guarantees that the entry was not appended after these errors.
-		for _, notAppended := range []error{raft.ErrNotLeader, raft.ErrLeadershipTransferInProgress, raft.ErrEnqueueTimeout} {
+		for _, notAppended := range []error{raft.ErrNotLeader, raft.ErrEnqueueTimeout} {
 			if errors.Is(err, notAppended) {
 				return outcome{}, errNoLeader
 			}
@@ -211,7 +226,9 @@ func (s *Store) leaderReadIndex(ctx context.Context, inst *instance) (point, err
 			if err := s.confirmLeadership(ctx, inst, p.Term, requestedAt); err != nil {
 				return p, fmt.Errorf("%w: %w", errNoLeader, err)
 			}
-			s.clock.useLocal()
+			if !inst.isWitness() {
+				s.clock.useLocal()
+			}
 			p.Now = s.clock.now()
 			return p, nil
 		}

@@ -60,6 +60,7 @@ func (o openings) startID(n uint64) (uint64, bool) {
 type introduction struct {
 	ID       string
 	Address  string   // in the group's configuration; empty if not yet known
+	Endpoint string   // see [Config.Endpoint]; empty from older releases
 	Openings openings // its start counter
 	Term     uint64   // its stored term, which must never decrease
 	Last     uint64   // its last log index
@@ -217,9 +218,16 @@ func (s *Store) handshake(inst *instance, conn net.Conn) error {
 	if err != nil {
 		return err
 	}
+	self := introduction{ID: s.cfg.ID, Address: inst.peers.address(s.cfg.ID), Openings: inst.starts, Term: term, Last: last}
+	if s.cfg.Endpoint != nil {
+		self.Endpoint = s.cfg.Endpoint()
+	}
 	var peer introduction
-	if err := exchangeMessages(conn, introduction{ID: s.cfg.ID, Address: inst.peers.address(s.cfg.ID), Openings: inst.starts, Term: term, Last: last}, &peer); err != nil {
+	if err := exchangeMessages(conn, self, &peer); err != nil {
 		return err
+	}
+	if s.cfg.OnEndpoint != nil && peer.Endpoint != "" {
+		s.cfg.OnEndpoint(peer.ID, peer.Endpoint)
 	}
 	if leader, _ := inst.leader.current(); leader == peer.ID { // the leader has just restarted or is reconnecting
 		inst.peers.recordLeaderProgress(leader)

@@ -60,6 +60,7 @@ func (t *observingTransport) InstallSnapshot(id raft.ServerID, target raft.Serve
 	heartbeat := &raft.AppendEntriesRequest{RPCHeader: req.RPCHeader, Term: req.Term, Leader: req.Leader} //nolint:staticcheck // as in raft's own heartbeats
 	if err := t.AppendEntries(id, target, heartbeat, &beat); err != nil {
 		inst.snapshotBackoffs.reset(id)
+		inst.awaitMember(id, req.Term)
 		return err
 	}
 	if beat.Term > req.Term {

@@ -31,6 +31,11 @@ type Config struct {
 	Dial     func(ctx context.Context, address string) (net.Conn, error)
 	Address  func(id string) string // a member's current address; nil or "" means the one that it was added with
 
+	// Endpoint returns this member's host:port. Each member that it connects to passes the value to its
+	// OnEndpoint, and so learns it without a quorum. Both may be nil, and are called concurrently.
+	Endpoint   func() string
+	OnEndpoint func(id, endpoint string)
+
 	// AsItIs reports whether schema migrations are forbidden, because a fallback to the previous binary is
 	// still possible. It may be nil.
 	AsItIs func() bool

@@ -16,9 +16,12 @@ type heartbeatTracker struct {
 	since map[raft.ServerID]time.Time // the first failed heartbeat of each unreachable member
 }
 
-// observe subscribes to raft's notifications of failed and resumed heartbeats.
+// observe subscribes to raft's notifications of failed heartbeats. Only a leader learns that a member
+// has returned, so the records end with the leadership.
 func (t *heartbeatTracker) observe(r *raft.Raft) {
+	t.mu.Lock()
 	t.since = map[raft.ServerID]time.Time{}
+	t.mu.Unlock()
 	r.RegisterObserver(raft.NewObserver(nil, false, func(o *raft.Observation) bool {
 		t.mu.Lock()
 		defer t.mu.Unlock()
@@ -27,11 +30,36 @@ func (t *heartbeatTracker) observe(r *raft.Raft) {
 			if _, known := t.since[x.PeerID]; !known {
 				t.since[x.PeerID] = time.Now()
 			}
-		case raft.ResumedHeartbeatObservation:
-			delete(t.since, x.PeerID)
+		case raft.LeaderObservation:
+			clear(t.since)
 		}
 		return false
 	}))
+}
+
+// responded records that a member is reachable. Raft's notification of resumed heartbeats is not enough:
+// none follows a failure that a heartbeat of an earlier term reports late.
+func (t *heartbeatTracker) responded(id raft.ServerID) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	delete(t.since, id)
+}
+
+// awaitMember blocks while this member leads in term and the member id fails its heartbeats. Failed
+// replication calls it, because raft would otherwise back off for up to 10 s, and commit nothing in that
+// time if the quorum needs the member as soon as it returns.
+func (inst *instance) awaitMember(id raft.ServerID, term uint64) {
+	r := inst.peers.raft.Load()
+	for r != nil && r.State() == raft.Leader && r.CurrentTerm() == term && inst.peers.address(string(id)) != "" {
+		if _, silent := inst.heartbeats.unreachable()[string(id)]; !silent {
+			return
+		}
+		select {
+		case <-inst.stopper.done:
+			return
+		case <-time.After(100 * time.Millisecond):
+		}
+	}
 }
 
 // unreachable returns, by member ID, how long each member that fails heartbeats has been
@@ -96,10 +124,10 @@ func (s *Store) reconcileVoters(ctx context.Context, inst *instance) error {
 	if inst.raft.State() != raft.Leader {
 		return nil
 	}
-	all := raftServers(inst)
-	if yields, err := s.transferFromWitness(inst, all); yields {
+	if yields, err := s.transferFromWitness(ctx, inst); yields {
 		return err
 	}
+	all := raftServers(inst)
 	slices.SortStableFunc(all, func(a, b raft.Server) int {
 		self := raft.ServerID(s.cfg.ID)
 		return cmp.Or(inst.heartbeats.rank(a, self, s.cfg.Pace)-inst.heartbeats.rank(b, self, s.cfg.Pace), cmp.Compare(a.ID, b.ID))

@@ -1,7 +1,10 @@
 package replica
 
 import (
+	"context"
 	"encoding/hex"
+	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/hashicorp/raft"
@@ -42,21 +45,43 @@ func isWitness(x raft.Server) bool {
 	return is
 }
 
-// transferFromWitness transfers leadership to a reachable voting node if this member, the leader,
-// is a witness. It reports whether it attempted a transfer.
-func (s *Store) transferFromWitness(inst *instance, members []raft.Server) (bool, error) {
-	self := raft.ServerID(s.cfg.ID)
-	var successor *raft.Server
-	for i, x := range members {
-		if x.ID == self && !isWitness(x) {
-			return false, nil
-		}
-		if x.ID != self && x.Suffrage == raft.Voter && !isWitness(x) && inst.heartbeats.rank(x, self, s.cfg.Pace) == rankVoter {
-			successor = &members[i]
-		}
+// isWitness reports whether this member is a witness.
+func (inst *instance) isWitness() bool {
+	_, is := WitnessAt(inst.peers.address(string(inst.config.LocalID)))
+	return is
+}
+
+// adoptNodeTime sets a leading witness's clock to the time of the node that sent r. A witness takes no
+// part in the nodes' agreement on the time, and a stored time never moves backward, so its own clock must
+// not be used. A request that needs the time and does not carry it has to wait until a node leads.
+func (s *Store) adoptNodeTime(r request) error {
+	switch r.Name {
+	case "list nodes", "add to the group", "remove from the group", "lay down vote":
+		return nil
 	}
-	if successor == nil {
+	if r.Now.IsZero() {
+		return fmt.Errorf("%w: the witness has not transferred leadership to a node yet", errNoLeader)
+	}
+	s.clock.syncTo(r.Now)
+	return nil
+}
+
+// transferFromWitness transfers leadership to a node if this member, the leader, is a witness. It
+// reports whether any node is a candidate, even if that node is not in sync yet.
+func (s *Store) transferFromWitness(ctx context.Context, inst *instance) (bool, error) {
+	if !inst.isWitness() {
 		return false, nil
 	}
-	return true, inst.raft.LeadershipTransferToServer(successor.ID, successor.Address).Error()
+	nodes := slices.DeleteFunc(s.otherServers(inst), func(x raft.Server) bool {
+		return inst.heartbeats.rank(x, "", s.cfg.Pace) >= rankWitness
+	})
+	if len(nodes) == 0 {
+		return false, nil
+	}
+	term := inst.raft.CurrentTerm()
+	err := s.transferLeadership(ctx, inst, nodes)
+	if err != nil && ctx.Err() == nil && inst.warnedTerm.Swap(term) != term {
+		s.log.WarnContext(ctx, "witness cannot transfer ODB Raft leadership to a node yet; retrying", "error", err)
+	}
+	return true, err
 }

@@ -23,6 +23,8 @@ type Config struct {
 	Profile cluster.Profile
 	Trust   cluster.PeerConfig // its Member check is replaced by one that also consults the group
 	Nodes   *peer.Nodes
+	// Control returns the address at which others reach this node. It is nil on a witness.
+	Control func() string
 	// IsMember reports whether a node is a member according to the cached member list. It does not
 	// query the ODB.
 	IsMember func(id string) (member, known bool)
@@ -40,6 +42,7 @@ type Group struct {
 	log       *slog.Logger
 	confirmed confirmedMemberCache
 	view      viewCache
+	endpoints sync.Map // by node ID: the control address in its latest handshake
 
 	mu      sync.RWMutex
 	current *openReplica   // nil unless a replica is in use
@@ -96,7 +99,8 @@ func (g *Group) Open(ctx context.Context, name string) (odb.Store, error) {
 	q := peer.NewQueue(nodeAddr(g.cfg.ID))
 	s, err := replica.Open(ctx, replica.Config{
 		ID: g.cfg.ID, Folder: ReplicaDir(g.cfg.Dir, name), Listener: q,
-		Dial: func(ctx context.Context, address string) (net.Conn, error) { return g.dial(ctx, name, address) },
+		Dial:     func(ctx context.Context, address string) (net.Conn, error) { return g.dial(ctx, name, address) },
+		Endpoint: g.cfg.Control, OnEndpoint: func(id, endpoint string) { g.endpoints.Store(id, endpoint) },
 		Pace: baseInterval(g.cfg.Profile), ElectionTimeout: electionTimeout(g.cfg.Profile),
 		Clock: g.cfg.Clock, AsItIs: g.cfg.NoMigrate, Log: g.cfg.Log,
 	})

@@ -1,6 +1,7 @@
 package raftgroup
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -60,11 +61,11 @@ func (g *Group) serve(conn *tls.Conn) {
 // to the node's current control address, or a witness address.
 func (g *Group) dial(ctx context.Context, group, address string) (net.Conn, error) {
 	id, _, _ := strings.Cut(address, ":") // HTTP clients append a port
-	hostPort := ""
+	var hostPort string
 	if w, ok := replica.WitnessAt(id); ok {
 		id, hostPort = w.ID, w.At
-	} else if v, known := member.Find(g.cfg.Nodes.Views(), id); known {
-		hostPort = v.Control
+	} else {
+		hostPort = g.controlAddress(id)
 	}
 	if hostPort == "" {
 		return nil, fmt.Errorf("reach the replica on node %s: its address is unknown", id)
@@ -78,6 +79,15 @@ func (g *Group) dial(ctx context.Context, group, address string) (net.Conn, erro
 		return nil, errors.Join(err, conn.Close())
 	}
 	return conn, nil
+}
+
+// controlAddress returns a node's control address from gossip, its handshake or the member list, or "". The
+// list comes last, because updating it may need that very node. A witness has no gossip.
+func (g *Group) controlAddress(id string) string {
+	stored, _ := g.endpoints.Load(id)
+	sent, _ := stored.(string)
+	v, _ := member.Find(g.cfg.Nodes.Views(), id)
+	return cmp.Or(v.Meta.Control, sent, v.Control)
 }
 
 // isAuthorized reports whether a node may connect to the replica. The node must be in the member
