@@ -57,7 +57,11 @@ class Zato(Adapter):
     def entries(self, trees: dict[str, "ast.Module"]) -> list[str]:
         from . import syntax
 
-        return syntax.entries(trees)
+        if not syntax.imports_zato(trees):
+            return []
+        from . import classes
+
+        return classes.entries(trees)
 
     def ignores(self, file: str, trees: dict[str, "ast.Module"]) -> bool:
         from . import syntax
@@ -99,7 +103,7 @@ class Zato(Adapter):
             config.parse(text, path)  # an invalid file stops the deployment
 
     def discover(self, modules: dict[str, ModuleType]) -> Iterable[Declaration]:
-        from . import config, imports, service
+        from . import calls, config, imports
 
         imports.add_builtins()
         found: dict[str, Declaration] = {}
@@ -111,14 +115,14 @@ class Zato(Adapter):
                         file, line, f"this class replaces the service {runner.name} at {earlier.file}:{earlier.line}", "not_deployed"
                     )
                 profiles.add(runner.profile)
-                found[runner.name], service.local[runner.name] = _declaration(runner, file, line), runner.cls
+                found[runner.name], calls.local[runner.name] = _declaration(runner, file, line), runner.cls
         config.declared_profile = self.package.manifest.get("zato")
         config.profile = config.declared_profile or min(profiles, default="4.1")
         return found.values()
 
     def _runners(self, file: str, module: ModuleType) -> Iterator[tuple["Runner", int]]:
-        from .dispatch import OLD_HOOKS, Runner, overrides
-        from .service import Service
+        from .dispatch import Runner
+        from .service import OLD_HOOKS, Service, overrides
 
         for cls in dict.fromkeys(value for value in list(vars(module).values()) if isinstance(value, type)):
             if not issubclass(cls, Service) or cls.__module__ != module.__name__:

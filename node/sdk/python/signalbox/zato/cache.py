@@ -16,7 +16,7 @@ from typing import Any
 from .. import codec, state
 from .bunch import Bunch
 from .kvdb import KVDB
-from .outgoing import clean_name
+from .lookup import clean_name
 from .scope import Scope
 from .unsupported import Partial, fail
 

@@ -120,3 +120,11 @@ class Hierarchy:
                 if cls not in services and (_SERVICE_BASE.fullmatch(base) or "handle" in cls.attributes):
                     found[cls] = base
         return list(found.items())
+
+
+def entries(trees: dict[str, ast.Module]) -> list[str]:
+    """Returns the files with classes that derive from Service. Other files, such as scripts, run only if those import them."""
+    hierarchy = Hierarchy(trees)
+    files = {cls.file for cls in hierarchy.services()} or {cls.file for cls, _ in hierarchy.lost()}
+    # A later class replaces an earlier one, so a copy in orders_test.py must precede orders.py.
+    return sorted(files, key=lambda file: (not re.search(r"(^|/)test_[^/]*$|_test\.py$", file), file))

@@ -8,15 +8,10 @@ from typing import Any
 
 from .. import codec, dbapi
 from . import errors, facades, patterns, soap, values, xmltree
+from .calls import invoke, name_of
 from .scope import Scope
-from .service import Service, instance, invoke, name_of
-from .simpleio import Declaration, nested_io
-
-OLD_HOOKS = ("validate_input", "validate_output", "finalize_handle")
-
-
-def overrides(cls: type[Service], method: str) -> bool:
-    return getattr(cls, method) is not getattr(Service, method)
+from .service import Service, instance, overrides, profile_of
+from .simpleio import Declaration
 
 
 class Runner:
@@ -25,8 +20,7 @@ class Runner:
     def __init__(self, cls: type[Service], profile: str | None) -> None:
         self.cls = cls
         self.name = name_of(cls)
-        old_style = hasattr(cls, "SimpleIO") or (any(overrides(cls, hook) for hook in OLD_HOOKS) and not nested_io(cls))
-        self.profile = profile or ("3.2" if old_style else "4.1")
+        self.profile = profile_of(cls, profile)
         self.declaration = Declaration(cls, self.profile)
         self.verbs = {name[7:] for name in dir(cls) if re.fullmatch("handle_[A-Z]+", name)}
 

@@ -10,7 +10,7 @@ from typing import Any
 
 from .. import codec
 from .bunch import Bunch
-from .outgoing import ping
+from .lookup import ping
 from .scope import Scope
 from .unsupported import Partial
 

@@ -9,7 +9,7 @@ from typing import Any
 from ..errors import ServiceError
 from ..operations import LdapChange, LdapConnection, LdapEntry
 from . import values
-from .outgoing import ping
+from .lookup import ping
 from .scope import Scope
 from .unsupported import Partial, fail
 

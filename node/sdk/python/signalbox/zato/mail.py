@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from .. import codec
-from .outgoing import Store
+from .lookup import Store
 from .scope import Scope
 from .unsupported import Partial
 

@@ -7,8 +7,8 @@ from typing import Any
 from .. import codec
 from . import values
 from .bunch import Bunch
+from .lookup import Store, clean_name
 from .models import Model
-from .outgoing import Store, clean_name
 from .scope import Scope
 from .unsupported import Partial
 

@@ -12,6 +12,7 @@ from urllib.parse import parse_qsl
 from .. import codec, dbapi
 from ..errors import ServiceError
 from . import errors, values
+from .calls import invoke
 from .hl7 import HL7Message
 from .scope import Handoff, Scope
 from .unsupported import Partial
@@ -108,8 +109,6 @@ def _route(received: _Received, routes: str) -> tuple[str, str]:
 
 def receive(runner: "Runner", scope: Scope, settings: dict[str, str]) -> bytes:
     """Runs a call from a TCP channel. A result that is an HL7 message with an MSA segment becomes the reply."""
-    from .service import invoke
-
     received = _Received(codec.loads(scope.input))
     name, form = _route(received, settings["routes"]) if settings.get("routes") else (runner.name, settings.get("input", "hl7"))
     handoff = Handoff(received.payload(form), {"channel": "hl7-mllp"})

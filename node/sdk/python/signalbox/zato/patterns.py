@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from ..errors import ServiceError
 from ..state import KeyValues
 from . import errors, facades, values
+from .calls import arguments, name_of
 from .scope import Scope
 
 if TYPE_CHECKING:
@@ -43,8 +44,6 @@ def start(scope: Scope, source: str, kind: str, **task: Any) -> str:
 
 def names(services: Any) -> list[str]:
     """Returns the names of none, one or several services."""
-    from .service import name_of
-
     return [name_of(one) for one in (services if isinstance(services, list | tuple) else [services]) if one]
 
 
@@ -172,8 +171,6 @@ class InvokeRetry:
         return {"retry_repeats": repeats, "retry_seconds": seconds or 60 * (minutes or 0), "callbacks": callbacks, "context": context}
 
     def _start(self, target: Any, args: tuple[Any, ...], keywords: dict[str, Any], settings: Task) -> str:
-        from .service import arguments
-
         service, cid = self._service, keywords.setdefault("cid", facades.new_cid())
         name, payload, options = arguments((target, *args), keywords)
         state = {"cid": cid, "orig_cid": service.cid, "req_ts_utc": _now(), "left": settings["retry_repeats"], "due": 0}

@@ -19,7 +19,7 @@ from .. import codec
 from ..errors import ServiceError
 from . import errors, models, values
 from .bunch import Bunch
-from .outgoing import clean_name, ping
+from .lookup import clean_name, ping
 from .scope import Scope
 from .unsupported import Unsupported, fail
 

@@ -13,11 +13,11 @@ from functools import cached_property, partial
 from itertools import count
 from typing import Any
 
-from ..errors import ServiceError
 from ..runtime import faults
-from . import builtin, config, errors, facades, message, patterns, values
-from .bunch import Bunch, bunchify
+from . import builtin, config, facades, message, patterns, values
+from .bunch import Bunch
 from .cache import Caches
+from .calls import arguments, check_supported, invoke, local, name_of
 from .clock import Time
 from .crypto import Crypto
 from .kvdb import KVDB
@@ -25,18 +25,12 @@ from .mail import Email
 from .messaging import AMQP, MessageID, PubSub
 from .outgoing import REST, Outgoing
 from .patterns import Patterns
-from .scope import Handoff, Scope
-from .simpleio import Declaration
+from .scope import Scope
+from .simpleio import Declaration, nested_io
 from .threads import Spawned
 from .unsupported import Unsupported
 
 _WORD = re.compile(r"(?<=[a-z])(?=[A-Z])|(?<=[^.])(?=[A-Z][a-z])")
-
-# The keywords of invoke that are not part of the payload.
-_OPTIONS = frozenset(
-    "as_bunch callback channel channel_params cid data_format environ expiration job_type raise_timeout serialize "  # noqa: SIM905
-    "set_response_func skip_response_elem timeout to_json_string transport wsgi_environ zato_ctx".split()
-)
 
 UNSUPPORTED = frozenset(
     "as2 as4 audit_pii aws broker_client cassandra_conn cassandra_query cloud commands config_dispatcher def_ definition destination "  # noqa: SIM905
@@ -44,8 +38,7 @@ UNSUPPORTED = frozenset(
     "rules sap schedule search security slack sms sso static_config translate vault worker_store".split()
 )
 
-local: dict[str, type["Service"]] = {}
-"""The Zato services of this package, by name."""
+OLD_HOOKS = ("validate_input", "validate_output", "finalize_handle")
 
 _calls: dict[str, "count[int]"] = defaultdict(lambda: count(1))
 
@@ -250,13 +243,10 @@ class Service:
 
     def new_instance(self, service_name: Any, *_: Any, **__: Any) -> "Service":
         """Returns a service of this package that has the current request, without calling its handler."""
-        from .dispatch import Runner
-
         if (name := name_of(service_name)) not in local:
             raise KeyError(f"new_instance: {name} is not a Zato service of this package; call services of other packages with invoke")
-        runner = Runner(local[name], config.declared_profile)
-        scope = replace(self._zato, profile=runner.profile)
-        other = instance(runner.cls, name, runner.declaration, scope)
+        profile = profile_of(local[name], config.declared_profile)
+        other = instance(local[name], name, Declaration(local[name], profile), replace(self._zato, profile=profile))
         other.request.payload, other.request.input = self.request.payload, Bunch()
         return other
 
@@ -269,7 +259,7 @@ class Service:
         callbacks = patterns.names(options.get("callback") or (f"{self.name}-async-callback" in local and f"{self.name}-async-callback"))
         if not callbacks and name not in builtin.SERVICES and not builtin.reserved(name):
             return patterns.detach(self._zato, name, value)
-        _check_supported(name)
+        check_supported(name)
         passed = {"channel": "invoke-async", "cid": options.get("cid") or facades.new_cid(), "environ": options.get("environ")}
         patterns.start(self._zato, self.name, "call", target=name, payload=value, options=passed, callbacks=callbacks)
         return str(passed["cid"])
@@ -292,13 +282,14 @@ for _name in UNSUPPORTED:
     setattr(Service, _name, Unsupported("self." + _name))
 
 
-def name_of(target: Any) -> str:
-    if isinstance(target, str):
-        return target
-    if not hasattr(target, "get_name"):
-        return str(target.name)  # a function with @service
-    get_name = target.get_name
-    return str(get_name() if hasattr(get_name, "__self__") or not get_name.__code__.co_argcount else get_name(target))
+def overrides(cls: type[Service], method: str) -> bool:
+    return getattr(cls, method) is not getattr(Service, method)
+
+
+def profile_of(cls: type[Service], declared: str | None) -> str:
+    """Returns the Zato version that the package declares, or else the one that the style of the class suggests."""
+    old_style = hasattr(cls, "SimpleIO") or (any(overrides(cls, hook) for hook in OLD_HOOKS) and not nested_io(cls))
+    return declared or ("3.2" if old_style else "4.1")
 
 
 def instance(cls: type[Service], name: str, declaration: Declaration, scope: Scope) -> Service:
@@ -311,44 +302,3 @@ def instance(cls: type[Service], name: str, declaration: Declaration, scope: Sco
         service.logger = logging.getLogger(name)
     cls.__init__(service)
     return service
-
-
-def arguments(args: tuple[Any, ...], keywords: dict[str, Any]) -> tuple[str, Any, dict[str, Any]]:
-    """Returns the name, payload and options of invoke. Other keywords, even "name", are the payload if there is none."""
-    target = args[0] if args else keywords.pop("zato_name", None) or keywords.pop("name")
-    keywords.update(zip(("payload", "channel", "data_format", "transport"), args[1:], strict=False))
-    if (payload := keywords.pop("payload", None)) is None:
-        payload = {key: value for key, value in keywords.items() if key not in _OPTIONS} or None
-    return name_of(target), payload, {key: value for key, value in keywords.items() if key in _OPTIONS}
-
-
-def _check_supported(name: str) -> None:
-    if builtin.reserved(name) and name not in local and name not in builtin.SERVICES:
-        Unsupported("the built-in service " + name)()
-
-
-def _call(scope: Scope, name: str, payload: Any, options: dict[str, Any]) -> Any:
-    _check_supported(name)
-    if builtin.reserved(name) and name not in local:
-        return builtin.SERVICES[name](payload, scope.cid)
-    handoff = Handoff(payload, options)
-    try:
-        data = scope.invoke(name, (values.outline if name in local else values.encode)(payload), handoff)
-    except ServiceError as error:
-        if error.code == "service_not_found" and name in builtin.SERVICES and name not in local:
-            return builtin.SERVICES[name](payload, scope.cid)
-        raised = handoff.error or errors.from_callee(error, scope.cid)
-    else:
-        return handoff.result if handoff.done else json.loads(data)
-    raise raised
-
-
-def invoke(scope: Scope, name: str, payload: Any, options: dict[str, Any]) -> Any:
-    """Calls a service, and returns its payload in the form that the options select."""
-    result = _call(scope, name, payload, options)
-    if options.get("skip_response_elem") and isinstance(result, dict) and len(result) == 1:
-        key = getattr(getattr(local.get(name), "SimpleIO", None), "response_elem", "response")
-        result = result.get("zato_ping_response" if builtin.reserved(name) else key, result)
-    if options.get("serialize") and not isinstance(result, str | bytes):
-        return values.dumps(result)
-    return bunchify(result) if options.get("as_bunch") else result

@@ -10,7 +10,7 @@ from ..errors import ServiceError
 from ..schema import convert
 from . import values
 from .bunch import Bunch, bunchify
-from .outgoing import ping
+from .lookup import ping
 from .scope import Scope
 from .unsupported import Partial, fail
 from .xmltree import SOAPMessage, from_json, from_xml, to_xml

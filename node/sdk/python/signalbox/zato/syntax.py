@@ -1,11 +1,11 @@
-"""Finds service files, dependencies and unsupported calls in syntax trees."""
+"""Finds scripts, dependencies and unsupported calls in syntax trees."""
 
 import ast
 import re
 from collections.abc import Iterator
 
 from . import builtin
-from .outgoing import clean_name
+from .lookup import clean_name
 from .unsupported import explain
 
 _CONNECTIONS = {"rest": "http", "plain_http": "http", "ftp": "file", "sftp": "file", "smb": "file", "smtp": "mail", "mllp": "tcp"}
@@ -30,22 +30,14 @@ def _is_zato(module: str | None) -> bool:
     return (module or "").partition(".")[0] == "zato"
 
 
-def _imports_zato(node: ast.AST) -> bool:
+def _is_zato_import(node: ast.AST) -> bool:
     if isinstance(node, ast.ImportFrom):
         return not node.level and _is_zato(node.module)
     return isinstance(node, ast.Import) and any(_is_zato(alias.name) for alias in node.names)
 
 
-def entries(trees: dict[str, ast.Module]) -> list[str]:
-    """Returns the files with classes that derive from Service. Other files, such as scripts, run only if those import them."""
-    if not any(_imports_zato(node) for tree in trees.values() for node in ast.walk(tree)):
-        return []
-    from .classes import Hierarchy
-
-    hierarchy = Hierarchy(trees)
-    files = {cls.file for cls in hierarchy.services()} or {cls.file for cls, _ in hierarchy.lost()}
-    # A later class replaces an earlier one, so a copy in orders_test.py must precede orders.py.
-    return sorted(files, key=lambda file: (not re.search(r"(^|/)test_[^/]*$|_test\.py$", file), file))
+def imports_zato(trees: dict[str, ast.Module]) -> bool:
+    return any(_is_zato_import(node) for tree in trees.values() for node in ast.walk(tree))
 
 
 def is_script(file: str, source: str, trees: dict[str, ast.Module]) -> bool:

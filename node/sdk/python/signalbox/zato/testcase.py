@@ -14,7 +14,7 @@ from unittest import mock
 from .. import codec, dbapi
 from ..runtime import faults
 from ..testing import FakeContext
-from . import config, errors, models, names, outgoing, service, testing, values
+from . import calls, config, errors, models, names, outgoing, service, testing, values
 from .bunch import Bunch, bunchify
 from .dispatch import Runner
 from .scope import Handoff
@@ -35,14 +35,14 @@ def module(name: str, profile: str | None) -> ModuleType:
 
 
 def register_service(cls: type[service.Service]) -> None:
-    service.local[service.name_of(cls)] = cls
+    calls.local[calls.name_of(cls)] = cls
 
 
 def _register_imported(base: type[service.Service] = service.Service) -> None:
     """Makes the services that only a test file declares available by name."""
     for cls in base.__subclasses__():
         with suppress(Exception):  # the get_name of a base class can fail
-            service.local.setdefault(service.name_of(cls), cls)
+            calls.local.setdefault(calls.name_of(cls), cls)
         _register_imported(cls)
 
 
@@ -230,9 +230,9 @@ def _find(target: Any) -> type[service.Service]:
     if isinstance(target, type) and issubclass(target, service.Service):
         register_service(target)
         return target
-    if not isinstance(target, str) or target not in service.local:
+    if not isinstance(target, str) or target not in calls.local:
         raise ValueError(f"{target!r} is neither a subclass of Service nor the name of a service in this package")
-    return service.local[target]
+    return calls.local[target]
 
 
 def _put(section: Bunch, path: list[str], value: Any) -> None:

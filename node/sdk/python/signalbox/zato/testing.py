@@ -10,7 +10,7 @@ from urllib.parse import urlencode
 from .. import codec, host
 from ..errors import ServiceError
 from ..testing import FakeContext
-from . import service, values
+from . import calls, service, values
 from .dispatch import Runner
 from .scope import Handoff, Scope
 
@@ -39,10 +39,10 @@ def scope_of(ctx: FakeContext, profile: str | None, urls: Mapping[str, str], fie
         return ctx.host(operation, arguments) if operation in ctx._fakes else None
 
     def invoke(name: str, data: bytes, handoff: Handoff) -> bytes:
-        if name in (ctx._services or ()) or name not in service.local:
+        if name in (ctx._services or ()) or name not in calls.local:
             return codec.dumps(ctx.invoke(name, json.loads(data)))
         try:
-            return run(ctx, service.local[name], profile, urls, {"channel": "invoke", "input": data, "handoff": handoff})
+            return run(ctx, calls.local[name], profile, urls, {"channel": "invoke", "input": data, "handoff": handoff})
         except Exception as error:
             raise ServiceError("internal", "the service failed") from error
 

@@ -11,7 +11,8 @@ from services.crm_api import Echo, GetHTTPStatus
 from services.helper import counter
 from signalbox.testing import FakeContext
 from signalbox.zato import config
-from signalbox.zato.service import derived_name, local
+from signalbox.zato.calls import local
+from signalbox.zato.service import derived_name
 from zato.common import exception
 
 
