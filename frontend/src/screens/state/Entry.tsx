@@ -14,8 +14,8 @@ import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { In } from '../../shared/ui/time'
 import { t } from '../../text'
 import { DeleteEntries } from './DeleteEntries'
+import { sizeText, typeText } from './labels'
 import { putEntry, useEntry } from './queries'
-import { sizeText, typeText } from './State'
 import { leftOf, parsed } from './value'
 
 export function EntryScreen({ cluster, name }: { cluster: Cluster; name: string }) {

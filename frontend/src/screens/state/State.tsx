@@ -13,10 +13,11 @@ import { kindTitle } from '../../shared/ui/kinds'
 import { Blank, Shown } from '../../shared/ui/states'
 import { Tabs } from '../../shared/ui/Tabs'
 import { In } from '../../shared/ui/time'
-import { type Key, number, t } from '../../text'
+import { t } from '../../text'
 import { DeleteEntries } from './DeleteEntries'
 import { Dictionaries } from './Dictionaries'
 import { EntryScreen } from './Entry'
+import { sizeText, typeText } from './labels'
 import { NewEntry } from './NewEntry'
 import { useEntries } from './queries'
 
@@ -80,11 +81,6 @@ function Prefix({ prefix, put }: { prefix: string; put: (prefix: string) => void
     </form>
   )
 }
-
-const types: Readonly<Record<string, Key>> = { value: 'state.type.value', list: 'state.type.list', hash: 'state.type.hash' }
-export const typeText = (type: string): string => (types[type] ? t(types[type]) : type)
-const sizes: Readonly<Record<string, Key>> = { value: 'state.size.value', list: 'state.size.list', hash: 'state.size.hash' }
-export const sizeText = ({ type, size }: Pick<KeyValue, 'type' | 'size'>): string => (sizes[type] ? t(sizes[type], { n: size }) : number(size))
 
 const columnsOf = (): ShownColumn<KeyValue>[] => [
   { id: 'key', title: t('state.key'), standard: true, least: 240, value: (row) => row.key },

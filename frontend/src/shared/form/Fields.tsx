@@ -131,7 +131,7 @@ function One(placed: Placed) {
 export function Value({ field, at, id }: { field: Field; at: Path; id: string }): ReactNode {
   const name = boundTo(field, getAt(useForm().spec, at))
   if (name !== undefined) return <Bound field={field} at={at} id={id} name={name} />
-  if (field.variableValue) return <VariableValue field={field} at={at} id={id} />
+  if (field.variableValue) return <VariableValue field={field} at={at} id={id} Value={Value} />
   switch (field.type) {
     case 'list': return <ListInput field={field} at={at} />
     case 'map': return <MapInput field={field} at={at} />

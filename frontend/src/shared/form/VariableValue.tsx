@@ -1,13 +1,12 @@
 // The input of a variable's own value: a choice of its type, and the input for that type.
 import { Select } from '@mantine/core'
-import { useState } from 'react'
+import { type ComponentType, useState } from 'react'
 import { readNumber, writeJSON } from '../../api/json'
 import { getAt } from '../../api/pointer'
 import { t } from '../../text'
 import { valueText } from '../values/binding'
 import { same } from '../values/diff'
 import { useForm } from './context'
-import { Value } from './Fields'
 import type { InputProps } from './Input'
 import type { Field } from './model'
 
@@ -42,7 +41,8 @@ function convert(value: unknown, type: ValueType): unknown {
   return types[type].type === 'list' && items.length > 0 ? items : items[0]
 }
 
-export function VariableValue({ field, at, id }: InputProps) {
+/** `Value` is the form's input for any field, which in turn renders this component. */
+export function VariableValue({ field, at, id, Value }: InputProps & { Value: ComponentType<InputProps> }) {
   const { spec, stored, readOnly, change } = useForm()
   const value = getAt(spec, at)
   const [chosen, setChosen] = useState({ type: typeOf(value), value })
