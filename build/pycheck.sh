@@ -1,5 +1,5 @@
 #!/bin/sh
-# Checks the Python SDK with ruff and mypy --strict; with --fix, formats it instead.
+# Checks the Python SDK and templates with ruff and mypy --strict; with --fix, formats the SDK instead.
 # Both tools are installed into .tools on first use: from conda-forge if micromamba is
 # available, and otherwise from PyPI.
 set -eu
@@ -23,13 +23,24 @@ if [ ! -f "$tools/complete" ]; then
 	touch "$tools/complete"
 fi
 
+cycles=$PWD/build/pycycles.py
+templates=$PWD/build/dev/templates/python
+[ "${1:-}" = --fix ] || build/ui.sh templates
 cd node/sdk/python
 export RUFF_NO_CACHE=true
 if [ "${1:-}" = --fix ]; then
 	"$tools/bin/ruff" check --quiet --select I --fix
-	exec "$tools/bin/ruff" format --quiet
+	exec "$tools/bin/ruff" format --quiet . "$cycles"
 fi
-echo "==> ruff format --check (fix with: make fmt), ruff check, mypy --strict"
-"$tools/bin/ruff" format --quiet --diff
-"$tools/bin/ruff" check --quiet
-"$tools/bin/mypy" --no-error-summary --cache-dir "$tools/cache"
+echo "==> ruff format --check (fix with: make fmt), ruff check, mypy --strict, import cycles"
+"$tools/bin/ruff" format --quiet --diff . "$cycles"
+"$tools/bin/ruff" check --quiet . "$cycles"
+"$tools/bin/mypy" --no-error-summary --cache-dir "$tools/cache" . "$cycles"
+"$tools/bin/python" "$cycles" signalbox
+
+echo "==> ruff check, mypy --strict (rendered templates)"
+for package in "$templates"/*; do
+	# The length of a line and the order of imports depend on the user's names.
+	"$tools/bin/ruff" check --quiet --config pyproject.toml --ignore E501,I "$package"/*.py
+	"$tools/bin/mypy" --no-error-summary --cache-dir "$tools/cache" "$package"/*.py
+done

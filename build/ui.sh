@@ -3,6 +3,7 @@
 #
 #   build/ui.sh deps|build|fresh|test|lint    fresh builds when something is newer than the last
 #       build; lint looks over all TypeScript of the repository, by .oxlintrc.json
+#   build/ui.sh templates                     renders the code templates into build/dev/templates
 #   build/ui.sh test --json                   prints events for build/tiers, as does e2e --json
 #   build/ui.sh e2e [--short] [--json] [FOLDER] [AREA…]
 #       drives it in Chromium against a real cluster; pictures go into FOLDER, which has a
@@ -52,10 +53,14 @@ test)
 	[ "${2:-}" != --json ] || reporter=./reporter.ts
 	node_modules/.bin/vitest run --reporter=$reporter
 	;;
+templates) node templates/render.mjs ;;
 lint)
+	node templates/render.mjs
 	echo "==> oxlint --type-aware (all TypeScript; .oxlintrc.json has the rules)"
 	PATH=$PWD/node_modules/.bin:$PATH
-	cd .. && oxlint --type-aware --quiet --deny-warnings frontend node/sdk/typescript node/internal/ops/demo build
+	cd .. && oxlint --type-aware --quiet --deny-warnings frontend node/sdk/typescript node/internal/ops/demo node/internal/ops/importer build
+	# oxlint skips folders that Git ignores, so the files are named. A mapping has a line per field.
+	oxlint --type-aware --quiet --deny-warnings --allow max-lines-per-function build/dev/templates/typescript/*/src/*.ts
 	;;
 e2e)
 	../build/setup.sh chromium
@@ -85,7 +90,7 @@ pictures)
 	node e2e/pictures.mjs ../build/dev/pictures-node ../build/dev/e2e-console ../docs/images
 	;;
 *)
-	echo "build/ui.sh: unknown command $1; expected deps, build, fresh, test, lint, e2e or pictures" >&2
+	echo "build/ui.sh: unknown command $1; expected deps, build, fresh, test, templates, lint, e2e or pictures" >&2
 	exit 1
 	;;
 esac

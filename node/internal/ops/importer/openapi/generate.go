@@ -30,8 +30,14 @@ const (
 
 var errTooLarge = errors.New("the client would exceed 4 MiB; remove the paths that you do not need from the document")
 
-//go:embed runtime.ts.tmpl
+//go:embed runtime.ts
 var runtimeSource string
+
+// Runtime returns a runtime.ts without its first declarations, which exist only for the type checker.
+func Runtime(source string) string {
+	_, code, _ := strings.Cut(source, "copies the rest of this file.")
+	return strings.TrimLeft(code, "\r\n")
+}
 
 // generator holds the state of one conversion.
 type generator struct {
@@ -78,7 +84,7 @@ func generate(name, document, selected string) (api.GeneratedClient, error) {
 		out.Operations = append(out.Operations, api.ClientOperation{Function: op.function, Method: op.method, Path: op.path, Summary: op.summary, MediaType: op.mediaType})
 	}
 	source.WriteString(g.declarations())
-	fmt.Fprintf(&source, "\nconst connection = %s;\nconst errorCode = %s;\n\n%s", literal(name), literal(strings.ReplaceAll(module, "-", "_")+".api_failed"), runtimeSource)
+	fmt.Fprintf(&source, "\nconst connection = %s;\nconst errorCode = %s;\n\n%s", literal(name), literal(strings.ReplaceAll(module, "-", "_")+".api_failed"), Runtime(runtimeSource))
 	switch {
 	case g.exhausted() || source.Len() > maxSource:
 		return out, errTooLarge

@@ -73,7 +73,7 @@ func (g *generator) isSent(op *operation, at node, in, name string) bool {
 	return false
 }
 
-// serialization returns the schema of a parameter, and its style as runtime.ts.tmpl names it.
+// serialization returns the schema of a parameter, and its style as runtime.ts names it.
 // The default style of its location is empty.
 func (g *generator) serialization(at node) (schema node, style string) {
 	if mediaType, media := g.pickMedia(at.get("content")); isJSON(mediaType) {

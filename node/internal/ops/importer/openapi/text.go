@@ -72,7 +72,7 @@ func words(text string) []string { return wordPattern.FindAllString(text[:min(le
 // names counts the uses of each top-level identifier.
 type names map[string]int
 
-// reservedNames has the keywords, and the names that runtime.ts.tmpl declares or uses.
+// reservedNames has the keywords, and the names that runtime.ts declares or uses.
 func reservedNames() names {
 	all := names{}
 	for name := range strings.FieldsSeq(`arguments await break case catch class const continue debugger default delete do else enum eval

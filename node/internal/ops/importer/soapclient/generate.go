@@ -21,7 +21,7 @@ const maxSource = 4 << 20 // bytes of a client
 
 var errTooLarge = errors.New("the client would exceed 4 MiB; remove the operations that you do not need from the WSDL, or use ctx.conn.soap")
 
-//go:embed runtime.ts.tmpl
+//go:embed runtime.ts
 var runtimeSource string
 
 // operation is a function of the client, with the schemas of its messages.
@@ -68,7 +68,7 @@ func generate(connection odb.Definition) (out api.GeneratedClient, err error) {
 	}
 	source.WriteString("\n/** The elements that the WSDL declares for the detail of a fault. */\nexport type FaultDetail = " + m.Type(detail) + ";\n")
 	declarations, complete := m.Declarations()
-	fmt.Fprintf(&source, "%s\nconst connection = %s;\n\n%s", declarations, openapi.Literal(connection.Name), runtimeSource)
+	fmt.Fprintf(&source, "%s\nconst connection = %s;\n\n%s", declarations, openapi.Literal(connection.Name), openapi.Runtime(runtimeSource))
 	if !complete || source.Len() > maxSource {
 		return out, errTooLarge
 	}

@@ -1,3 +1,11 @@
+import { form, ServiceError } from "@signalbox/sdk";
+import type { Blob, Ctx, HttpRequest, HttpResponse, MultipartValue, Scalar } from "@signalbox/sdk";
+
+declare const connection: string;
+declare const errorCode: string;
+export { send }; // called by the generated operations
+
+// The generator writes the declarations above, and copies the rest of this file.
 /** Options of one call. `connection` selects another connection to the same API. */
 export type ApiOptions = Pick<HttpRequest, "headers" | "timeoutMs" | "retry"> & { connection?: string };
 
@@ -115,5 +123,6 @@ function entries(values: object | undefined): Pair[] {
 }
 
 function isObject(value: unknown): value is object {
+  // oxlint-disable-next-line unicorn/no-instanceof-builtins -- the SDK boxes numbers that a float cannot hold
   return typeof value === "object" && value !== null && !(value instanceof Number);
 }

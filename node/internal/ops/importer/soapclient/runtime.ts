@@ -1,3 +1,11 @@
+import { ServiceError } from "@signalbox/sdk";
+import type { Ctx } from "@signalbox/sdk";
+
+declare const connection: string;
+type FaultDetail = unknown;
+export { send }; // called by the generated operations
+
+// The generator writes the declarations above, and copies the rest of this file.
 type SoapConnection = ReturnType<Ctx["conn"]["soap"]>;
 type SoapCall = NonNullable<Parameters<SoapConnection["call"]>[0]>;
 type SoapResponse = ReturnType<SoapConnection["call"]>;
