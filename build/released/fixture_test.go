@@ -4,6 +4,7 @@ import (
 	"archive/tar"
 	"compress/gzip"
 	"crypto/x509"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -30,6 +32,11 @@ import (
 // other release must have all of them.
 const firstRelease = "ecc4c95"
 
+// passphrase protects the released backups and the credentials of the desktop app.
+const passphrase = "correct horse battery staple"
+
+const freePorts = "traffic = \"127.0.0.1:0\"\ncontrol = \"127.0.0.1:0\"\ngossip = \"127.0.0.1:0\"\n"
+
 // releases returns the names of the release folders.
 func releases(t *testing.T) []string {
 	t.Helper()
@@ -41,6 +48,13 @@ func releases(t *testing.T) []string {
 		found[i] = filepath.Dir(found[i])
 	}
 	return found
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }
 
 func readFile(t *testing.T, path ...string) []byte {
@@ -70,7 +84,7 @@ func unpack(t *testing.T, release, archive string) string {
 		t.Fatal(err)
 	}
 	dir := filepath.Join(root, "box")
-	appendSettings(t, dir, "traffic = \"127.0.0.1:0\"\ncontrol = \"127.0.0.1:0\"\ngossip = \"127.0.0.1:0\"\n")
+	appendSettings(t, dir, freePorts)
 	shiftMessages(t, dir, time.Since(history(t, release)[0].At)-time.Hour)
 	return dir
 }
@@ -125,7 +139,27 @@ func shiftMessages(t *testing.T, dir string, by time.Duration) {
 			UPDATE summary SET id = id + %[1]d;
 			UPDATE content SET id = id + %[1]d;
 			UPDATE resent SET message = message + %[1]d`, by.Microseconds()*2048))
+		shiftKeyIndex(t, file, by.Microseconds()*2048)
 	}
+}
+
+// shiftKeyIndex moves the message ids in the index of business keys, if the file has one.
+func shiftKeyIndex(t *testing.T, file string, by int64) {
+	t.Helper()
+	db, err := sqlite3.OpenFlags(file, sqlite3.OPEN_READWRITE)
+	must(t, err)
+	defer db.Close()
+	if db.Exec("SELECT 1 FROM key_index") != nil {
+		return
+	}
+	must(t, db.CreateFunction("shifted", 1, 0, func(ctx sqlite3.Context, arg ...sqlite3.Value) {
+		entries := arg[0].Blob(nil)
+		for entry := range slices.Chunk(entries, 16) { // a hash and an id
+			binary.LittleEndian.PutUint64(entry[8:], binary.LittleEndian.Uint64(entry[8:])+uint64(by))
+		}
+		ctx.ResultBlob(entries)
+	}))
+	must(t, db.Exec(fmt.Sprintf("UPDATE key_index SET first_id = first_id + %d, entries = shifted(entries)", by)))
 }
 
 // backdateRestore replaces the timestamps that a restore takes from the system clock, so that a

@@ -34,27 +34,13 @@ func awaitKey(t *testing.T, n *nodetest.Node, key, want string) {
 // checkQueues delivers the released backlog and dead letter. It adds two revisions.
 func checkQueues(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	waiting, err := n.API.Definition(t.Context(), "channel", "keep.waiting")
-	if err != nil {
-		t.Fatal(err)
-	}
-	disabled := waiting.Spec
-	waiting.Spec = json.RawMessage(strings.Replace(string(waiting.Spec), `"enabled":false`, `"enabled":true`, 1))
-	if _, err := n.API.UpdateDefinition(t.Context(), waiting, ""); err != nil {
-		t.Fatal(err)
-	}
+	disable := enable(t, n, "channel", "keep.waiting")
 	awaitKey(t, n, "queue:keep.waiting", "[1,2,3]")
 	if _, err := n.API.Publish(t.Context(), "keep-orders", client.Publish{Body: json.RawMessage(`{"n":4}`)}); err != nil {
 		t.Fatal(err)
 	}
 	awaitKey(t, n, "queue:keep.waiting", "[1,2,3,4]")
-	if waiting, err = n.API.Definition(t.Context(), "channel", "keep.waiting"); err == nil {
-		waiting.Spec = disabled
-		_, err = n.API.UpdateDefinition(t.Context(), waiting, "")
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	disable()
 
 	if _, err := n.API.SetKeyValue(t.Context(), "keep:fixed", client.SetKeyValue{Value: json.RawMessage("true")}); err != nil {
 		t.Fatal(err)

@@ -57,6 +57,13 @@ func TestDataDirectories(t *testing.T) {
 					checkMute(t, n)
 					checkPython(t, n)
 				}
+				if hasPackage(release, "vault") {
+					checkVault(t, n, release)
+					checkBusinessKey(t, n)
+					checkScheduledBackup(t, n)
+					checkTCP(t, n)
+					checkModbus(t, n)
+				}
 				checkIntegrity(t, n)
 				t.Run("scheduler and metrics", func(t *testing.T) {
 					if kind == "replicated" {
@@ -65,6 +72,9 @@ func TestDataDirectories(t *testing.T) {
 					}
 					if release != firstRelease {
 						checkNewRun(t, n)
+					}
+					if hasPackage(release, "vault") {
+						checkNewBackup(t, n)
 					}
 					checkMetrics(t, n, release)
 				})
@@ -84,7 +94,7 @@ func TestBackup(t *testing.T) {
 			t.Parallel()
 			dir := filepath.Join(testkit.DataDir(t), "node")
 			err := releasekit.Restore(t.Context(), releasekit.RestoreConfig{
-				File: filepath.Join(release, "cluster.sbx"), Passphrase: "correct horse battery staple", Dir: dir,
+				File: filepath.Join(release, "cluster.sbx"), Passphrase: passphrase, Dir: dir,
 				Values: map[string]string{"name": "again", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0"},
 			})
 			if err != nil {
@@ -106,6 +116,9 @@ func TestBackup(t *testing.T) {
 				checkQueues(t, n)
 				checkPython(t, n)
 			}
+			if hasPackage(release, "vault") {
+				checkVault(t, n, release)
+			}
 			checkIntegrity(t, n)
 		})
 	}
@@ -119,7 +132,11 @@ func TestToday(t *testing.T) {
 		t.Run(release, func(t *testing.T) {
 			testkit.NoRerun(t)
 			t.Parallel()
-			checkPermanentData(t, startResolved(t, release), release)
+			n := startResolved(t, release)
+			checkPermanentData(t, n, release)
+			if hasPackage(release, "vault") {
+				checkProject(t, n, release)
+			}
 		})
 	}
 }
@@ -337,24 +354,21 @@ func checkState(t *testing.T, n *nodetest.Node, limit string) {
 // checkFileChannel delivers a CSV file to keep.rows, which stores the number of rows.
 func checkFileChannel(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	inbox := filepath.Join(n.Dir, "files", "inbox")
-	if err := os.MkdirAll(inbox, 0o700); err != nil {
-		t.Fatal(err)
-	}
-	partial := filepath.Join(inbox, "rows.csv.part")
-	if err := os.WriteFile(partial, []byte("no,price\nA1,1\nA2,2\nA3,3\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Rename(partial, filepath.Join(inbox, "rows.csv")); err != nil {
-		t.Fatal(err)
-	}
-	testkit.Eventually(t, "rows.csv is in the folder done", func() bool {
-		done := testkit.Glob(t, inbox, "done/*/rows.csv")
-		return len(done) == 1
-	})
+	deliverFile(t, filepath.Join(n.Dir, "files", "inbox"), "rows.csv", "no,price\nA1,1\nA2,2\nA3,3\n")
 	if rows, err := n.API.KeyValue(t.Context(), "keep:rows"); err != nil || string(rows.Value) != "3" {
 		t.Errorf("keep:rows is %s, %v, want 3", rows.Value, err)
 	}
+}
+
+// deliverFile puts a file into the folder of a channel, and waits until it is processed.
+func deliverFile(t *testing.T, inbox, name, content string) {
+	t.Helper()
+	path := filepath.Join(inbox, name)
+	must(t, errors.Join(os.MkdirAll(inbox, 0o700), os.WriteFile(path+".part", []byte(content), 0o600), os.Rename(path+".part", path)))
+	testkit.Eventually(t, name+" is in the folder done", func() bool {
+		done := testkit.Glob(t, inbox, "done/*/"+name)
+		return len(done) == 1
+	})
 }
 
 // checkResend finds the released failed message, removes the cause and resends it.

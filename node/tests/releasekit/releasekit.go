@@ -5,10 +5,12 @@ package releasekit
 import (
 	"context"
 	"net/http"
+	"time"
 
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/ops/demo"
 	"signalbox.internal/node/internal/ops/recovery"
+	"signalbox.internal/node/internal/platform/secondfactor"
 )
 
 // BackupFormat is the version of the backup format that this release writes.
@@ -25,3 +27,6 @@ func Restore(ctx context.Context, cfg RestoreConfig) error {
 
 // NewPartner returns the partner API that the demo calls.
 func NewPartner() http.Handler { return demo.NewPartner() }
+
+// SecondFactorCode returns the TOTP code of a key at a time.
+func SecondFactorCode(key []byte, at time.Time) string { return secondfactor.Code(key, at) }
