@@ -3,10 +3,10 @@ package binstore
 import (
 	"fmt"
 	"log/slog"
-	"os"
 	"path/filepath"
 
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/odb/hostfs"
 )
 
 // MaxStarts is the number of failed starts after which the previous binary runs.
@@ -32,7 +32,7 @@ func (s *Store) Select(installedPath, installedVersion string, log *slog.Logger)
 	}
 	defer unlock() //nolint:errcheck // a lock that remains is reported by the next attempt to take it
 	state.Installed = installedPath
-	_ = os.Remove(filepath.Join(s.dir, startedFile)) // it usually does not exist
+	_ = hostfs.Remove(filepath.Join(s.dir, startedFile)) // it usually does not exist
 	selected := s.choose(&state, installedVersion, log)
 	if err := s.Save(state); err != nil {
 		log.Warn("cannot count this start", "error", err)

@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 )
 
 // startedFile exists once the selected binary runs its member. It is not part of [State], whose
@@ -23,7 +24,7 @@ func (s *Store) MarkFinal(a Attempt) error {
 
 // WasFinal reports whether the last call of [Store.MarkFinal] was for an attempt.
 func (s *Store) WasFinal(a Attempt) bool {
-	text, err := os.ReadFile(filepath.Join(s.dir, finalFile))
+	text, err := hostfs.ReadFile(filepath.Join(s.dir, finalFile))
 	return err == nil && string(text) == a.Upgrade+" "+a.To.SHA256
 }
 

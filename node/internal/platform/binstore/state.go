@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"time"
 
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 )
 
 const stateFile = "state.json"
@@ -81,7 +81,7 @@ func (s *State) Commit() {
 func (s *Store) State() (State, error) {
 	var state State
 	path := filepath.Join(s.dir, stateFile)
-	text, err := os.ReadFile(path)
+	text, err := hostfs.ReadFile(path)
 	if err == nil {
 		err = json.Unmarshal(text, &state)
 	}

@@ -20,6 +20,7 @@ import (
 	"signalbox.internal/node/internal/platform/diskspace"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/hostfs"
 )
 
 const (
@@ -90,10 +91,10 @@ func (s *Store) Receive(binary io.Reader, size int64, signature string) (api.Upg
 	}
 	defer s.receiving.Unlock()
 	incoming := filepath.Join(s.dir, incomingDir)
-	if err := errors.Join(os.RemoveAll(incoming), atomicfile.MkdirAll(incoming)); err != nil {
+	if err := errors.Join(hostfs.RemoveAll(incoming), atomicfile.MkdirAll(incoming)); err != nil {
 		return api.UpgradeBinary{}, unwritable(err)
 	}
-	defer os.RemoveAll(incoming) //nolint:errcheck // the next call removes it
+	defer hostfs.RemoveAll(incoming) //nolint:errcheck // the next call removes it
 	hash := sha256.New()
 	signed := minisign.NewReader(io.TeeReader(binary, hash))
 	if err := s.write(filepath.Join(incoming, executableName()), signed, size); err != nil {
@@ -164,7 +165,7 @@ func (s *Store) add(hash string) (api.UpgradeBinary, error) {
 		return added, invalid(err)
 	}
 	if s.Verify(hash) != nil { // an intact copy may be running
-		err = errors.Join(os.RemoveAll(place), atomicfile.Rename(incoming, place))
+		err = errors.Join(hostfs.RemoveAll(place), atomicfile.Rename(incoming, place))
 	} else {
 		err = atomicfile.Rename(filepath.Join(incoming, signatureFile), filepath.Join(place, signatureFile))
 	}
@@ -187,11 +188,11 @@ func (s *Store) Describe(hash string) (api.UpgradeBinary, error) {
 
 func describe(dir, hash string) (api.UpgradeBinary, error) {
 	b := api.UpgradeBinary{SHA256: hash}
-	signature, err := os.ReadFile(filepath.Join(dir, signatureFile))
+	signature, err := hostfs.ReadFile(filepath.Join(dir, signatureFile))
 	if err != nil {
 		return b, err
 	}
-	file, err := os.Open(filepath.Join(dir, executableName()))
+	file, err := hostfs.Open(filepath.Join(dir, executableName()))
 	if err != nil {
 		return b, err
 	}
@@ -215,7 +216,7 @@ func (s *Store) Verify(hash string) error {
 	if err != nil {
 		return err
 	}
-	file, err := os.Open(s.Path(hash))
+	file, err := hostfs.Open(s.Path(hash))
 	if err != nil {
 		return err
 	}
@@ -243,7 +244,10 @@ func (s *Store) Prune(matches func(api.UpgradeBinary) bool) {
 	}
 	for _, e := range entries {
 		if b, err := s.Describe(e.Name()); err == nil && !slices.Contains(used, b.SHA256) && matches(b) {
-			_ = os.RemoveAll(filepath.Join(s.dir, b.SHA256))
+			// If Windows cannot delete the binary now, the next call needs its signature to find it.
+			if hostfs.Remove(s.Path(b.SHA256)) == nil {
+				_ = hostfs.RemoveAll(filepath.Join(s.dir, b.SHA256))
+			}
 		}
 	}
 }
