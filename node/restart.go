@@ -14,7 +14,7 @@ var ErrRestart = errors.New("the node is exiting to restart")
 // the node from the cluster. Starting it again is of no use.
 var ErrRemoved = member.ErrRemoved
 
-var errUnsupervised = errors.New("the node was started manually, so nothing would restart it; run it under systemd with the supplied unit or with signalbox up --nodes, or restart it yourself")
+var errUnsupervised = errors.New("the node was started manually, so nothing would restart it; run it under systemd with the supplied unit, as a Windows service or with signalbox up --nodes, or restart it yourself")
 
 // Restart has Run end gracefully with [ErrRestart]. It is refused when nothing
 // would start the node again.

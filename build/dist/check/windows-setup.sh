@@ -1,5 +1,5 @@
-# Runs in the container: the installer for Windows, in Wine. The program itself cannot run
-# there: this Wine is too old for it and has no WebView2.
+# Runs in the container: the installer for Windows, in Wine. The desktop app cannot run
+# there, because Wine has no WebView2.
 set -eu
 . /proof/common.sh
 export WINEDEBUG=-all WINEPREFIX=/root/wine WINEARCH=win64
@@ -20,6 +20,11 @@ wrestool -x --raw -t 24 /proof/signalbox-desktop.exe | grep -q permonitorv2
 
 step "old Windows versions are rejected"
 quietly windows winecfg -v win7
+fails windows /proof/setup.exe /S
+quietly windows winecfg -v win10
+for name in CurrentBuild CurrentBuildNumber; do # that of Windows Server 2016
+	quietly windows reg add 'HKLM\Software\Microsoft\Windows NT\CurrentVersion' /f /v $name /d 14393
+done
 fails windows /proof/setup.exe /S
 quietly windows winecfg -v win10
 

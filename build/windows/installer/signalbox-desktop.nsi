@@ -49,8 +49,8 @@ VIAddVersionKey "ProductVersion" "${VERSION}"
 !insertmacro MUI_LANGUAGE "English"
 !insertmacro MUI_LANGUAGE "German"
 
-LangString tooOld ${LANG_ENGLISH} "Signalbox requires 64-bit Windows 10 or newer."
-LangString tooOld ${LANG_GERMAN} "Signalbox braucht Windows 10 oder neuer, 64 Bit."
+LangString tooOld ${LANG_ENGLISH} "Signalbox requires 64-bit Windows 10 version 1803, Windows Server 2019 or later."
+LangString tooOld ${LANG_GERMAN} "Signalbox braucht Windows 10 Version 1803, Windows Server 2019 oder neuer, 64 Bit."
 LangString runs ${LANG_ENGLISH} "Signalbox is running. Close its window, then try again."
 LangString runs ${LANG_GERMAN} "Signalbox läuft gerade. Schließen Sie das Fenster und versuchen Sie es noch einmal."
 LangString getsRuntime ${LANG_ENGLISH} "Installing the Microsoft WebView2 runtime (requires internet access)"
@@ -61,6 +61,7 @@ LangString noRuntime ${LANG_GERMAN} "Die WebView2-Laufzeit von Microsoft ließ s
 Function .onInit
 	${IfNot} ${RunningX64}
 	${OrIfNot} ${AtLeastWin10}
+	${OrIfNot} ${AtLeastBuild} 17134
 		MessageBox MB_OK|MB_ICONSTOP "$(tooOld)" /SD IDOK
 		SetErrorLevel 2
 		Quit

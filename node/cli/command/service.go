@@ -8,11 +8,15 @@ import (
 	"strings"
 
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/internal/platform/winservice"
 )
 
 // StartCommand is how the node of a folder is started: by its service, where one is
 // installed for that folder.
 func StartCommand(dir string) string {
+	if service, err := winservice.Installed(); err == nil && strings.EqualFold(service.Dir, dir) {
+		return winservice.StartCommand
+	}
 	if service := serviceOf(os.DirFS("/"), dir); service != "" {
 		return "systemctl enable --now " + service
 	}

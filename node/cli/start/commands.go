@@ -21,8 +21,10 @@ type app struct {
 // Commands returns the commands that run nodes on this box, in the order of the help.
 func Commands(shared *command.App) []*cobra.Command {
 	a := &app{App: shared}
+	member := command.NeedsSupportedOS
 	return []*cobra.Command{
-		a.withStoredBinary(newUp(a)), newInit(a), newJoin(a), a.withStoredBinary(newRun(a)), newSetup(a), newWitness(a), newUpgrade(a), newHealthcheck(a),
+		member(a.withStoredBinary(newUp(a))), member(newInit(a)), member(newJoin(a)), member(a.withStoredBinary(newRun(a))),
+		newSetup(a), member(newWitness(a)), newWinService(a), newUpgrade(a), newHealthcheck(a),
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/platform/logwriter"
+	"signalbox.internal/node/internal/platform/winservice"
 	"signalbox.internal/node/systemd"
 )
 
@@ -35,10 +36,21 @@ func (a *app) logger(cfg config.Config) *slog.Logger {
 	return form(a.log)
 }
 
+// logFormat returns the log_format setting, or its variable if the settings are invalid.
+func (a *app) logFormat() string {
+	if cfg, _, err := config.Load(a.NodeDir(), a.Env.LookupEnv, nil); err == nil {
+		return cfg.LogFormat
+	}
+	return a.Getenv("SIGNALBOX_LOG_FORMAT")
+}
+
 // logPlace says where administrators find what a node of this process logs.
 func (a *app) logPlace() string {
 	if systemd.IsJournal(a.Env.Stderr, a.Getenv("JOURNAL_STREAM")) {
 		return "in the journal on its host: journalctl -u signalbox"
+	}
+	if a.inWindowsService() {
+		return "on its host, in " + winservice.LogPath(a.NodeDir())
 	}
 	if command.IsTerminal(a.Env.Stderr) {
 		return "in the terminal where it was started"

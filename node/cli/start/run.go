@@ -66,7 +66,7 @@ func newRun(a *app) *cobra.Command {
 			if err := manager.Tell(ctx, "READY=1"); err != nil {
 				return err
 			}
-			if info.Claim != "" && cfg.LogFormat != "json" { // a log that machines read is kept; the code does not belong there
+			if info.Claim != "" && cfg.LogFormat != "json" && !a.inWindowsService() { // a log that machines read is kept; the code does not belong there
 				showClaim(a.Err, info)
 			}
 			info.Claim = ""

@@ -3,6 +3,7 @@ package start
 import (
 	"context"
 	"fmt"
+	"runtime"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -15,6 +16,7 @@ import (
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/setup"
+	"signalbox.internal/node/internal/platform/winservice"
 )
 
 const setupLong = `Sets up a host that is waiting in "signalbox run --setup", as the packaged
@@ -93,11 +95,14 @@ func (a *app) showSetupLink() error {
 	if _, err := setup.Link(dir); err != nil && a.Flags.Dir == "" && a.Getenv("SIGNALBOX_DIR") == "" {
 		if command.HasService(command.PackagedDir) && !config.Exists(dir) {
 			dir = command.PackagedDir
+		} else if service, err := winservice.Installed(); err == nil && !config.Exists(dir) {
+			dir = service.Dir
 		}
 	}
 	link, err := setup.Link(dir)
 	if command.ExitCode(err) == command.ExitNotFound {
-		return command.Failf(command.ExitNotFound, "%w", err).Trying("systemctl start signalbox, or signalbox run --setup --dir %s", screen.Quote(dir))
+		start := screen.Pick(runtime.GOOS == "windows", "signalbox winservice install", "systemctl start signalbox")
+		return command.Failf(command.ExitNotFound, "%w", err).Trying("%s, or signalbox run --setup --dir %s", start, screen.Quote(dir))
 	}
 	if err != nil {
 		return err

@@ -82,12 +82,8 @@ func (a *app) waitForSetup(ctx context.Context, in setup.Config, cfg *config.Con
 	flush := a.AtEnd
 	a.AtEnd = func() { flush(); server.Close() }
 	in.Log.InfoContext(ctx, "waiting for setup; run signalbox setup --link to print the link", "component", "setup", "urls", server.Link().URLs)
-	if cfg.LogFormat != "json" && watchdog.manager == nil { // a collected log, such as the journal, must not contain the code
-		a.Err.Line("This host is waiting for setup. Open this link in the desktop app, or pass it to")
-		a.Err.Line("signalbox setup. Anyone who has the link can set up the host:")
-		a.Err.Line("")
-		a.Err.Line("    %s", server.Link().Text())
-		a.Err.Line("")
+	if cfg.LogFormat != "json" && watchdog.manager == nil && !a.inWindowsService() { // a collected log, such as the journal, must not contain the code
+		showSetupInvitation(a.Err, server.Link().Text())
 	}
 	if err := watchdog.start(ctx, in.Log); err != nil {
 		return err
@@ -104,6 +100,14 @@ func (a *app) waitForSetup(ctx context.Context, in setup.Config, cfg *config.Con
 		cfg.Control = server.ControlAddress(*cfg)
 	}
 	return err
+}
+
+func showSetupInvitation(o *screen.Screen, link string) {
+	o.Line("This host is waiting for setup. Open this link in the desktop app, or pass it to")
+	o.Line("signalbox setup. Anyone who has the link can set up the host:")
+	o.Line("")
+	o.Line("    %s", link)
+	o.Line("")
 }
 
 // firstStartTimeout equals the unit's TimeoutStartSec, which no longer applies once setup mode

@@ -24,6 +24,8 @@ type launcher struct {
 	// inPlace replaces this process with the stored binary, which hands over to the next one.
 	// Otherwise this process stays as the parent and starts each binary.
 	inPlace bool
+	// stopsAtEOF means that the member must stop when standard input closes.
+	stopsAtEOF bool
 }
 
 // withStoredBinary makes a command that runs one node switch to a stored binary first.
@@ -35,7 +37,12 @@ func (a *app) withStoredBinary(cmd *cobra.Command) *cobra.Command {
 		if count, err := flags.GetInt("nodes"); flags.Changed(upgrade.TryFlag) || supervisor || err == nil && count > 1 {
 			return run(cmd, args)
 		}
-		return launcher{app: a, args: a.Env.Args, inPlace: canExec}.run(cmd.Context(), func() error { return run(cmd, args) })
+		child, _ := flags.GetBool("child") // only up has it
+		l := launcher{app: a, args: a.Env.Args, inPlace: canExec, stopsAtEOF: child && !canExec || a.inWindowsService()}
+		return l.run(cmd.Context(), func(ctx context.Context) error {
+			cmd.SetContext(ctx)
+			return run(cmd, args)
+		})
 	}
 	return cmd
 }
@@ -64,12 +71,17 @@ func (a *app) installedBinary() string {
 }
 
 // run runs the member until it ends, by calling here if no stored binary is selected.
-func (l launcher) run(ctx context.Context, here func() error) error {
+func (l launcher) run(ctx context.Context, here func(context.Context) error) error {
+	if l.stopsAtEOF {
+		var stop context.CancelFunc
+		ctx, stop = l.untilEOF(ctx)
+		defer stop()
+	}
 	selected := l.selectBinary()
 	for failures := 0; ; {
 		var err error
 		if selected == "" {
-			err = l.runHere(here)
+			err = l.runHere(func() error { return here(ctx) })
 		} else {
 			err = l.runStored(ctx, selected)
 		}
@@ -111,11 +123,7 @@ func (l launcher) selectBinary() string {
 
 // startLog returns an unbuffered log, because this process may be replaced immediately.
 func (l launcher) startLog() *slog.Logger {
-	format := l.Getenv("SIGNALBOX_LOG_FORMAT")
-	if cfg, _, err := config.Load(l.NodeDir(), l.Env.LookupEnv, nil); err == nil {
-		format = cfg.LogFormat
-	}
-	return command.NewLogger(l.Env.Stderr, "info", format).With("component", "upgrade")
+	return command.NewLogger(l.Env.Stderr, "info", l.logFormat()).With("component", "upgrade")
 }
 
 // failedStart reports whether a stored binary ended with err before its start counted as successful.

@@ -53,6 +53,14 @@ func (l launcher) runStored(ctx context.Context, file string) error {
 	defer kill()
 	cmd := exec.CommandContext(alive, file, l.args...) //nolint:gosec // its signature was verified
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = l.Env.Stdin, l.Env.Stdout, l.Env.Stderr
+	if l.stopsAtEOF { // on Windows, this process's pending read would block the child's calls on a shared pipe
+		cmd.Stdin = nil
+		input, err := cmd.StdinPipe()
+		if err != nil {
+			return err
+		}
+		defer context.AfterFunc(ctx, func() { _ = input.Close() })()
+	}
 	output := binstore.Output{Tee: l.Env.Stderr}
 	attempt, pending := store.PendingAt(file)
 	if pending {

@@ -29,12 +29,8 @@ func (a *app) upChild(ctx context.Context, given map[string]string, withDemo boo
 	if err != nil {
 		return err
 	}
-	ctx, stop := context.WithCancel(ctx)
+	ctx, stop := a.untilEOF(ctx)
 	defer stop()
-	go func() {
-		_, _ = io.Copy(io.Discard, a.Env.Stdin) // ends with the process at the latest
-		stop()
-	}()
 	ended := make(chan struct{})
 	defer close(ended)
 	go func() {
@@ -48,6 +44,16 @@ func (a *app) upChild(ctx context.Context, given map[string]string, withDemo boo
 	return a.runNode(ctx, node.Options{Config: cfg, Demo: withDemo}, nil, func(info node.Info, _ bool) error {
 		return a.writeReady(ready(info))
 	})
+}
+
+// untilEOF returns a context that also ends when standard input closes.
+func (a *app) untilEOF(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, stop := context.WithCancel(ctx)
+	go func() {
+		_, _ = io.Copy(io.Discard, a.Env.Stdin) // ends with the process at the latest
+		stop()
+	}()
+	return ctx, stop
 }
 
 // child is one node of up --nodes.

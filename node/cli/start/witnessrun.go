@@ -16,7 +16,7 @@ import (
 // launchWitness runs the witness of the data directory, in a stored binary if one is selected.
 func (a *app) launchWitness(ctx context.Context) error {
 	args := []string{"witness", "--dir", a.NodeDir(), "-o", a.Flags.Output} // without the token of a first start
-	return launcher{app: a, args: args}.run(ctx, func() error { return a.runWitness(ctx, args) })
+	return launcher{app: a, args: args, stopsAtEOF: a.inWindowsService()}.run(ctx, func(ctx context.Context) error { return a.runWitness(ctx, args) })
 }
 
 // runWitness runs the witness in this process. It returns [node.ErrRestart] to switch binaries.

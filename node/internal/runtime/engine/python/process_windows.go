@@ -7,6 +7,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/windows"
+
+	"signalbox.internal/node/internal/platform/supervise"
 )
 
 const systemPath = `;C:\Windows\System32`
@@ -31,17 +33,7 @@ func processAttributes() *syscall.SysProcAttr {
 
 // contain puts a worker in a job object, which kills it and its children when it is released or the
 // node exits. If that fails, the worker still exits when its control link closes.
-func contain(p *os.Process) (release func()) {
-	job, err := windows.CreateJobObject(nil, nil)
-	if err != nil {
-		return func() {}
-	}
-	var limits windows.JOBOBJECT_EXTENDED_LIMIT_INFORMATION
-	limits.BasicLimitInformation.LimitFlags = windows.JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE
-	_, _ = windows.SetInformationJobObject(job, windows.JobObjectExtendedLimitInformation, uintptr(unsafe.Pointer(&limits)), uint32(unsafe.Sizeof(limits)))
-	_ = p.WithHandle(func(process uintptr) { _ = windows.AssignProcessToJobObject(job, windows.Handle(process)) })
-	return func() { _ = windows.CloseHandle(job) }
-}
+func contain(p *os.Process) (release func()) { return supervise.Contain(p) }
 
 // residentMemory returns the working set of a process in bytes; 0 if unknown.
 func residentMemory(pid int) int64 {
