@@ -21,6 +21,7 @@ MINIO_VERSION     := 2025.01.20.14.49.07
 RABBITMQ_VERSION  := 4.2.5
 # The oldest and the newest supported CPython, which make chaos tests, each with its libraries.
 PYTHON_VERSIONS   := 3.10,pydantic=1 3.14,pydantic=2
+WINDOWS_PYTHON    := 3.11
 PYTHON_LIBRARIES  := pytest,numpy,lxml,sqlalchemy
 GOLANGCI  := $(CURDIR)/.tools/golangci-lint-$(GOLANGCI_VERSION)/golangci-lint
 BENCHSTAT := $(CURDIR)/.tools/benchstat-$(BENCHSTAT_VERSION)/benchstat
@@ -44,7 +45,8 @@ TEST_DIR := $(CURDIR)/build/dev/test
 TIER     := SIGNALBOX_TEST_BINARY="$(TEST_DIR)/signalbox" go run ./build/tiers
 # Names the desktop app only if test-servers could build it.
 WITH_DESKTOP := SIGNALBOX_TEST_DESKTOP="$$(ls "$(TEST_DIR)/signalbox-desktop" 2>/dev/null || true)"
-WITH_TOOLS   := $(WITH_DESKTOP) PATH="$(dir $(H2SPEC)):$$PATH" SIGNALBOX_TEST_PACKAGE="$(TEST_DIR)/signalbox.deb"
+WITH_TOOLS   := $(WITH_DESKTOP) PATH="$(dir $(H2SPEC)):$$PATH" SIGNALBOX_TEST_PACKAGE="$(TEST_DIR)/signalbox.deb" \
+	SIGNALBOX_TEST_WINDOWS_BINARY="$(TEST_DIR)/signalbox.exe"
 
 # One Go binary without cgo is what we ship; the race detector alone needs cgo, hence gcc.
 export CGO_ENABLED := 0
@@ -99,7 +101,7 @@ test-integration: test-binary test-servers test-package ## Run the integration t
 
 chaos: test-binary test-servers test-package ## Run the chaos tier: long fault runs with a random seed (select suites with ONLY=regexp)
 	@build/setup.sh --optional $(CHAOS_SERVERS) $(foreach v,$(MYSQL_OLDER),mysql-server=$(v)) rabbitmq-server=$(RABBITMQ_VERSION) \
-		$(foreach v,$(PYTHON_VERSIONS),python=$(v),$(PYTHON_LIBRARIES))
+		$(foreach v,$(PYTHON_VERSIONS),python=$(v),$(PYTHON_LIBRARIES)) windows-python=$(WINDOWS_PYTHON)
 	@if build/setup.sh --check nodejs npm; then build/plsql.sh; fi
 	@$(WITH_TOOLS) $(TIER) chaos '$(value ONLY)'
 
@@ -116,6 +118,8 @@ test-servers: go $(H2SPEC)
 test-package: test-binary test-servers $(NFPM)
 	@rm -f "$(TEST_DIR)/signalbox.deb"
 	@if build/setup.sh --check nodejs npm dpkg-deb >/dev/null; then NFPM=$(NFPM) build/dist.sh deb "$(TEST_DIR)/signalbox.deb"; fi
+	@if build/setup.sh --check $(WINE_PACKAGES) >/dev/null; then echo "==> GOOS=windows go build ./node/cmd/signalbox"; \
+		GOOS=windows GOARCH=amd64 go build -ldflags='-s -w' -o "$(TEST_DIR)/signalbox.exe" ./node/cmd/signalbox; fi
 
 check: lint ## Run the pre-commit checks: make lint, the desktop app for Windows, then make test
 	@build/desktop.sh windows

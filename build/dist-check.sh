@@ -85,6 +85,8 @@ say "the node's .rpm"
 contained node-rpm.sh "$(one "signalbox-[0-9]*.x86_64.rpm")"
 say "the desktop's .deb (downloads GTK and WebKit from the mirror)"
 network= contained desktop-deb.sh "$desktop_deb"
+say "the Windows node, in Wine"
+build/dist/check/windows-node.sh "$(one "signalbox-[0-9]*-windows-amd64.zip")"
 say "the Windows installer (downloads Wine from the mirror)"
 unpacked=$(mktemp -d)
 unzip -qj "$(one "signalbox-desktop-*-windows-amd64.zip")" '*/signalbox-desktop.exe' -d "$unpacked"

@@ -9,6 +9,7 @@
 # installed. "go" is only checked: Debian's own is too old, so it is never installed.
 # What has a version is no Debian package: it comes from conda-forge into .tools,
 # together with the packages that follow it after commas, as in python=3.14,pytest.
+# The prefix windows- selects the build of one package for Wine.
 set -eu
 cd "$(dirname "$0")/.."
 PATH=$PATH:/usr/sbin:/sbin # servers and iptables, which a user's PATH lacks on Debian
@@ -114,6 +115,7 @@ conda_forge() {
 	fi
 	say "micromamba create $* from conda-forge into .tools (once)"
 	rm -rf "$folder"
+	case $1 in windows-*) set -- "${1#windows-}" --platform win-64 --no-pyc ;; esac
 	if micromamba create --yes --quiet --override-channels --channel conda-forge --prefix "$PWD/$folder" "$@" >/dev/null; then
 		touch "$folder/complete"
 	else

@@ -80,6 +80,12 @@ static BOOL WINAPI shim_UnmapViewOfFile2(HANDLE process, void *address, ULONG fl
 	return UnmapViewOfFile(address);
 }
 
+// Wine runs every service with the user's privileges, and rejects the setting that limits them.
+static BOOL WINAPI shim_ChangeServiceConfig2W(SC_HANDLE service, DWORD setting, void *value) {
+	return ChangeServiceConfig2W(service, setting, value) ||
+	       (setting == SERVICE_CONFIG_REQUIRED_PRIVILEGES_INFO && GetLastError() == ERROR_INVALID_LEVEL);
+}
+
 static const struct substitute {
 	const char *name;
 	void *function;
@@ -91,6 +97,7 @@ static const struct substitute {
 	{"VirtualFree", shim_VirtualFree},
 	{"MapViewOfFile3", shim_MapViewOfFile3},
 	{"UnmapViewOfFile2", shim_UnmapViewOfFile2},
+	{"ChangeServiceConfig2W", shim_ChangeServiceConfig2W},
 	{NULL},
 };
 
