@@ -209,8 +209,29 @@ func (l accessList) restrict(path string, dir bool, more ...string) error {
 	if err == nil {
 		err = windows.SetNamedSecurityInfo(path, windows.SE_FILE_OBJECT, windows.DACL_SECURITY_INFORMATION|windows.PROTECTED_DACL_SECURITY_INFORMATION, nil, nil, acl, nil)
 	}
+	if err == nil {
+		err = ensureProtected(path, sd)
+	}
 	if err != nil {
 		return &fs.PathError{Op: "set the access control list of", Path: path, Err: err}
 	}
 	return nil
+}
+
+// ensureProtected writes a descriptor directly if the system has ignored the request to stop
+// inheriting, as Wine does.
+func ensureProtected(path string, sd *windows.SECURITY_DESCRIPTOR) error {
+	if list, err := readAccess(path); err != nil || list.protected {
+		return err
+	}
+	name, err := windows.UTF16PtrFromString(path)
+	if err != nil {
+		return err
+	}
+	file, err := windows.CreateFile(name, windows.READ_CONTROL|windows.WRITE_DAC, windows.FILE_SHARE_READ|windows.FILE_SHARE_WRITE|windows.FILE_SHARE_DELETE,
+		nil, windows.OPEN_EXISTING, windows.FILE_FLAG_BACKUP_SEMANTICS, 0)
+	if err != nil {
+		return err
+	}
+	return errors.Join(windows.SetKernelObjectSecurity(file, windows.DACL_SECURITY_INFORMATION, sd), windows.CloseHandle(file))
 }
