@@ -175,14 +175,11 @@ func (s *Sealer) readFile(path string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("read secret file: %w", err)
 	}
-	keys, err := filepath.Abs(filepath.Dir(s.ring.path))
-	if err == nil {
-		keys, err = filepath.EvalSymlinks(keys)
-	}
+	keys, err := os.Stat(filepath.Dir(s.ring.path))
 	if err != nil {
 		return "", fmt.Errorf("resolve the key ring directory: %w", err)
 	}
-	if rel, err := filepath.Rel(keys, real); err == nil && filepath.IsLocal(rel) {
+	if isInside(real, keys) {
 		return "", fmt.Errorf("the file %s is in the node's key directory and cannot be used as a secret", path)
 	}
 	info, err := os.Stat(real)
@@ -274,4 +271,14 @@ func secretsOf(spec odb.Spec) map[string]odb.Secret {
 // place is the additional data of a secret: a value moved elsewhere does not open.
 func place(kind, name, pointer string) []byte {
 	return []byte(kind + "\x00" + name + "\x00" + pointer)
+}
+
+// isInside reports whether path is dir or below it. It compares files instead of names, because a
+// directory has many names on Windows and macOS.
+func isInside(path string, dir fs.FileInfo) bool {
+	if info, err := os.Stat(path); err == nil && os.SameFile(info, dir) {
+		return true
+	}
+	parent := filepath.Dir(path)
+	return parent != path && isInside(parent, dir)
 }

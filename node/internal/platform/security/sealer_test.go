@@ -7,7 +7,9 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
+	"syscall"
 	"testing"
 
 	"signalbox.internal/odb"
@@ -206,7 +208,7 @@ func TestOpen(t *testing.T) {
 		"variable in cp1252":  {odb.SecretRef("env:ANSI"), "", "env:ANSI: line 1, column 1"},
 		"empty file":          {odb.SecretRef("file:" + file("d", "\n")), "", "empty"},
 		"large file":          {odb.SecretRef("file:" + file("e", strings.Repeat("x", maxSecretFile+1))), "", "larger than"},
-		"no file":             {odb.SecretRef("file:/nonexistent/x"), "", "no such file"},
+		"no file":             {odb.SecretRef("file:" + filepath.Join(dir, "missing")), "", syscall.ENOENT.Error()},
 		"folder":              {odb.SecretRef("file:" + dir), "", "not a regular file"},
 		"relative":            {odb.SecretRef("file:x"), "", "absolute"},
 		"the key ring":        {odb.SecretRef("file:" + s.ring.Path()), "", "node's key directory"},
@@ -219,6 +221,12 @@ func TestOpen(t *testing.T) {
 		"credential dots":     {odb.SecretRef("cred:../a"), "", "escapes"},
 		"unknown scheme":      {odb.SecretRef("vault:x"), "", "unknown scheme"},
 		"sealed, but garbage": {odb.SecretRef("sealed:xyz"), "", "form"},
+	}
+	if runtime.GOOS == "windows" { // Wine cannot create symbolic links
+		delete(tests, "credential link out")
+		alias := tests["the key ring"]
+		alias.secret = odb.SecretRef(`file:\\?\` + s.ring.Path())
+		tests["a link to the ring"] = alias
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
