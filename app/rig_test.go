@@ -12,6 +12,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -254,7 +255,7 @@ func (r *rig) nowhere(secrets ...string) {
 				r.t.Errorf("%s has a secret in clear", path)
 			}
 		}
-		if info, err := d.Info(); err == nil && info.Mode().Perm()&0o077 != 0 {
+		if info, err := d.Info(); err == nil && runtime.GOOS != "windows" && info.Mode().Perm()&0o077 != 0 {
 			r.t.Errorf("%s has mode %v", path, info.Mode())
 		}
 		return nil

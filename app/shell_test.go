@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -97,6 +98,9 @@ func TestOnlyAWindowHasShell(t *testing.T) {
 }
 
 func TestOpenFiles(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("Wine cannot create symbolic links")
+	}
 	t.Parallel()
 	dir := t.TempDir()
 	write(t, dir, "a.yaml", "hello/hello.ts", "hello/src/b.ts", "hello/.git/config", "hello/node_modules/x/y.ts", "hello/old.ts~", "other.txt")
@@ -283,7 +287,7 @@ func TestDownloadBackup(t *testing.T) {
 	ask := app.Download{Name: "all.backup", Request: app.Request{Method: "POST", Path: "/api/clusters/" + c.ID + "/v1/backup", Body: `{"passphrase":"correct horse battery staple"}`}}
 	got := ok[app.Saved](r, r.do("POST", "/api/shell/download", ask))
 	info, err := os.Stat(p.target)
-	if err != nil || info.Size() != got.Size || got.Size < 1000 || info.Mode().Perm() != 0o600 {
+	if err != nil || info.Size() != got.Size || got.Size < 1000 || runtime.GOOS != "windows" && info.Mode().Perm() != 0o600 {
 		t.Errorf("saved %+v as %v, %v", got, info, err)
 	}
 	ask.Request.Body = `{"passphrase":"short"}`

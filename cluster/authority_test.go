@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -125,6 +126,9 @@ func TestIdentityIsKept(t *testing.T) {
 }
 
 func TestWideModesAreRefused(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("Windows has no mode bits")
+	}
 	for name, spoil := range map[string]func(dir string) error{
 		"folder": func(dir string) error { return os.Chmod(dir, 0o755) },
 		"key":    func(dir string) error { return os.Chmod(filepath.Join(dir, "ca.key"), 0o640) },

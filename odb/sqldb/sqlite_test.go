@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -14,6 +15,9 @@ import (
 
 // Whatever the umask, nobody but the owner reads the ODB.
 func TestFilesAreTheOwnersOnly(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("Windows has no mode bits")
+	}
 	dir := t.TempDir()
 	path := filepath.Join(dir, "odb.sqlite")
 	if err := os.WriteFile(path, nil, 0o644); err != nil { //nolint:gosec // the test's point

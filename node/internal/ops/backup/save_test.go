@@ -81,6 +81,9 @@ func TestSaveFails(t *testing.T) {
 			t.Errorf("%s: %d files are there, %v", name, len(entries), err)
 		}
 	}
+	if runtime.GOOS == "windows" {
+		return // an open file cannot be replaced there
+	}
 	// Somebody else takes the name meanwhile: theirs stays.
 	err := backup.Save(backup.Target{Path: path, Force: true, Fill: func(w io.Writer) error {
 		return errors.Join(fill("mine")(w), os.Remove(path+".part"), os.WriteFile(path+".part", []byte("theirs"), 0o600))

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/odb/hostfs"
 )
 
 func open(t *testing.T, dir string) *datadir.Folder {
@@ -124,5 +125,22 @@ func TestToken(t *testing.T) {
 	}
 	if got := datadir.Token(dir, datadir.LocalToken); got != "abc" {
 		t.Errorf("the token is %q", got)
+	}
+}
+
+func TestNewDirectoryIsPrivate(t *testing.T) {
+	t.Parallel()
+	node, host := filepath.Join(t.TempDir(), "node"), filepath.Join(t.TempDir(), "host")
+	release, err := datadir.LockBox(host)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(release(), datadir.Make(node)); err != nil {
+		t.Fatal(err)
+	}
+	for _, dir := range append(datadir.All(node), host) {
+		if problem, _, err := hostfs.Exposure(dir); err != nil || problem != "" {
+			t.Errorf("got %q, %v; want a private directory", problem, err)
+		}
 	}
 }

@@ -65,6 +65,9 @@ func TestKeyringRefuses(t *testing.T) {
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+			if runtime.GOOS == "windows" && (tc.file|tc.dir)&0o077 != 0 {
+				t.Skip("Windows has no mode bits")
+			}
 			dir := filepath.Join(t.TempDir(), "keys")
 			path := filepath.Join(dir, "secrets.keys")
 			if err := os.Mkdir(dir, 0o700); err != nil {

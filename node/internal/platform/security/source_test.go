@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -305,7 +306,7 @@ func TestKeyFile(t *testing.T) {
 	of1, of2 := token(t, jose.ES256, one, nil, nil), token(t, jose.ES256, two, nil, nil)
 
 	problems := h.Apply(t.Context(), snapshot(t, d))
-	if len(problems) != 1 || !strings.Contains(problems[0].Reason, "no such file") {
+	if len(problems) != 1 || !strings.Contains(problems[0].Reason, syscall.ENOENT.Error()) {
 		t.Fatalf("without a file: %+v", problems)
 	}
 	if got := outcome(h, of1, "tokens"); got != "unavailable" {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"testing"
 	"time"
 
@@ -92,7 +93,7 @@ func TestCache(t *testing.T) {
 		store.away = true
 		get(0)
 	}
-	if info, err := os.Stat(filepath.Join(dir, hashes[0])); err != nil || info.Mode().Perm() != 0o600 {
+	if info, err := os.Stat(filepath.Join(dir, hashes[0])); err != nil || runtime.GOOS != "windows" && info.Mode().Perm() != 0o600 {
 		t.Errorf("mode %v, %v", info.Mode(), err)
 	}
 	for _, hash := range []string{"", "../../secret", "x"} {

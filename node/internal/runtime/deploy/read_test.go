@@ -6,8 +6,10 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"signalbox.internal/odb"
@@ -24,6 +26,9 @@ func tree(t *testing.T, files map[string]string) string {
 			t.Fatal(err)
 		}
 		if target, ok := strings.CutPrefix(text, "-> "); ok {
+			if runtime.GOOS == "windows" {
+				t.Skip("Wine cannot create symbolic links")
+			}
 			if err := os.Symlink(target, p); err != nil {
 				t.Fatal(err)
 			}
@@ -159,7 +164,7 @@ func TestReadPackagesRefuses(t *testing.T) {
 		want  string
 		kind  odb.ErrorKind
 	}{
-		"missing":          {nil, []string{"x.ts"}, "no such file", odb.NotFound},
+		"missing":          {nil, []string{"x.ts"}, syscall.ENOENT.Error(), odb.NotFound},
 		"other type":       {map[string]string{"a.rb": ""}, []string{"a.rb"}, "expected a .ts, .js or .py file, or a directory", odb.Invalid},
 		"types only":       {map[string]string{"a.d.ts": ""}, []string{"a.d.ts"}, "expected a .ts, .js or .py file", odb.Invalid},
 		"lonely test":      {map[string]string{"a.test.ts": ""}, []string{"a.test.ts"}, "a.ts is not in the same directory", odb.Invalid},
@@ -207,6 +212,9 @@ func TestReadPackagesReportsAllPaths(t *testing.T) {
 
 // What is no plain file must not be opened: reading it may never end.
 func TestReadPackagesRefusesSocket(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("Wine has no Unix sockets")
+	}
 	dir, err := os.MkdirTemp("", "s") // short: a socket's path has at most about 100 characters
 	if err != nil {
 		t.Fatal(err)

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -205,7 +206,7 @@ func TestSpool(t *testing.T) {
 		r.clock.Add(int64(time.Second))
 	}
 	info, err := os.Stat(r.path)
-	if err != nil || info.Mode().Perm() != fs.FileMode(0o600) {
+	if err != nil || runtime.GOOS != "windows" && info.Mode().Perm() != fs.FileMode(0o600) {
 		t.Fatalf("the spool: %v, %v", info, err)
 	}
 	stop()
@@ -390,6 +391,7 @@ func TestSpoolWithoutDisk(t *testing.T) {
 				w.Write(did(fmt.Sprint(n + 1)))
 				if name == "no more" && n == 0 {
 					w.spool.mu.Lock()
+					_ = w.spool.file.Close()
 					f, err := os.Open(r.path) // takes no writing
 					w.spool.file = f
 					w.spool.mu.Unlock()

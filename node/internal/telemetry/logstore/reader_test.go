@@ -75,6 +75,8 @@ func TestPages(t *testing.T) {
 	for i := range 50 {
 		b := all[i*i%3]
 		b.log.Info("line", "i", i)
+		logged := time.Now().UnixNano()
+		testkit.Eventually(t, "the clock, which is coarse on Windows, has advanced", func() bool { return time.Now().UnixNano() > logged })
 		want = append(want, fmt.Sprintf("%s line i=%d", b.Name, i))
 	}
 	for _, limit := range []int{1, 7, 50, 1000} {

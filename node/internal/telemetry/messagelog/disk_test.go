@@ -2,6 +2,7 @@ package messagelog
 
 import (
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -160,5 +161,21 @@ func TestKilled(t *testing.T) {
 	again.waitFlushed(t)
 	if got := again.list(t, api.MessageQuery{}); len(got) != 2 || !got[1].Input {
 		t.Errorf("after a kill there are %+v", got)
+	}
+}
+
+// On Windows, a search prevents the deletion of the segment that it reads.
+func TestOpenSegmentIsDeletedLater(t *testing.T) {
+	t.Parallel()
+	s := openStore(t.TempDir(), time.Now, slog.New(slog.DiscardHandler))
+	reader, err := os.Create(filepath.Join(s.dir, "first"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.remove(&segment{path: reader.Name()})
+	reader.Close()
+	s.remove(&segment{path: filepath.Join(s.dir, "second")})
+	if left, err := os.ReadDir(s.dir); err != nil || len(left) > 0 {
+		t.Errorf("got %v, %v; want no files", left, err)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -168,6 +169,9 @@ func TestExportStaysInItsFolder(t *testing.T) {
 			parent := t.TempDir()
 			dir := filepath.Join(parent, "project")
 			if c.link != "" {
+				if runtime.GOOS == "windows" {
+					t.Skip("Wine cannot create symbolic links")
+				}
 				if err := errors.Join(os.Mkdir(dir, 0o755), os.Symlink("..", filepath.Join(dir, c.link))); err != nil {
 					t.Skip(err)
 				}

@@ -60,9 +60,13 @@ func TestWorkerDies(t *testing.T) {
 	close(g.open)
 	r := newRig(t, python.Config{}, g.ops()).deploy(src).deploy(source("other.py", bystander))
 	other := r.must("other", "null")
+	crash := "signal: segmentation fault"
+	if runtime.GOOS == "windows" {
+		crash = "exit status"
+	}
 	for name, want := range map[string]string{
 		"exit":  "worker_failed: the Python worker of package demo exited unexpectedly (exit status 3)",
-		"crash": "exited unexpectedly (signal: segmentation fault",
+		"crash": "exited unexpectedly (" + crash,
 	} {
 		before := r.must("pid", "null")
 		_, err := r.call(t.Context(), name, "null")

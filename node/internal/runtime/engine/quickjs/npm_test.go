@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -19,6 +20,9 @@ func install(t *testing.T, dir string, files map[string]string) {
 		file := filepath.Join(dir, name)
 		err := os.MkdirAll(filepath.Dir(file), 0o700)
 		if target, link := strings.CutPrefix(text, "-> "); err == nil && link {
+			if runtime.GOOS == "windows" {
+				t.Skip("Wine cannot create symbolic links")
+			}
 			err = os.Symlink(target, file)
 		} else if err == nil {
 			err = os.WriteFile(file, []byte(text), 0o600)

@@ -51,7 +51,8 @@ def exit(ctx: Context) -> None:
 
 @service("crash")
 def crash(ctx: Context) -> None:
-    ctypes.string_at(0)  # crashes
+    # On Windows, ctypes turns the invalid access into an exception.
+    os.abort() if os.name == "nt" else ctypes.string_at(0)  # crashes
 
 
 @service("child")
