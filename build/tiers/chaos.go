@@ -11,7 +11,8 @@ import (
 )
 
 // chaos runs the tests that have a long form or use the seed, the tests of other server
-// and Python versions, and the end-to-end tests under the race detector. Each suite can be run on its own.
+// and Python versions and of Windows, and the end-to-end tests under the race detector.
+// Each suite can be run on its own.
 func chaos(flags []string) ([]suite, error) {
 	found, err := findTests(os.DirFS("."), "testkit.Chaos", "testkit.Seed", "testkit.Rand")
 	var suites []suite
@@ -26,7 +27,8 @@ func chaos(flags []string) ([]suite, error) {
 	}
 	components, _, raceErr := racePackages(os.DirFS("."))
 	python, pythonErr := pythonSuites(flags)
-	return slices.Concat(suites, mysqlSuites(flags), rabbitSuites(flags), python, fullRaceSuites(flags, components)), errors.Join(err, raceErr, pythonErr)
+	wine, wineErr := wineSuites(flags)
+	return slices.Concat(suites, mysqlSuites(flags), rabbitSuites(flags), python, wine, fullRaceSuites(flags, components)), errors.Join(err, raceErr, pythonErr, wineErr)
 }
 
 // longest are the packages with one suite per test, because all of them could exceed the timeout.
