@@ -153,6 +153,7 @@ var rules = map[string]func(file) []string{
 	"no cgo":                     noCgo,
 	"no init function":           noInit,
 	"no panic":                   noPanic,
+	"busy files are awaited":     waitsForBusyFiles,
 	"no linkname":                noLinkname,
 	"Wails is at home":           wailsAtHome,
 	"no sleep in tests":          noSleepInTest,
@@ -536,6 +537,14 @@ func TestRulesCatch(t *testing.T) {
 			"imports a test kit":    {"node/cli/a.go", `package cli; import "signalbox.internal/odb/odbtest"`, bad},
 			"no layer":              {"node/internal/util/a.go", `package util`, bad},
 			"ignored by the build":  {"util/a.go", "//go:build ignore\n\npackage main", ok},
+		},
+		"busy files are awaited": {
+			"rename":        {"odb/a.go", `package odb; var _ = os.Rename(a, b)`, bad},
+			"in a root":     {"odb/a.go", `package odb; var _ = w.root.Remove(a)`, bad},
+			"hostfs":        {"odb/a.go", `package odb; var _ = hostfs.Rename(a, b)`, ok},
+			"retried":       {"odb/a.go", `package odb; var _ = hostfs.Retry(func() error { return root.Remove(a) })`, ok},
+			"after a retry": {"odb/a.go", `package odb; var _, _ = hostfs.Retry(f), os.Remove(a)`, bad},
+			"Linux only":    {"odb/a_linux.go", `package odb; var _ = os.Remove(a)`, ok},
 		},
 		"Wails is at home": {
 			"in the window": {"app/desktop/a.go", `package desktop; import "github.com/wailsapp/wails/v2"`, ok},

@@ -25,6 +25,7 @@ var winePackages = []struct{ dir, tests string }{
 	{"node/internal/platform/datadir", ".*"},
 	{"node/internal/platform/security", ".*"},
 	{"node/internal/platform/supervise", ".*"},
+	{"node/internal/platform/winservice", ".*"},
 	{"node/internal/runtime/deploy", ".*"},
 	{"node/internal/runtime/engine/python", ".*"},
 	{"node/internal/runtime/engine/quickjs", "OrderService|Dependencies|Errors|BuildErrors"},

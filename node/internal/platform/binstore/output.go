@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"signalbox.internal/node/internal/platform/redact"
+	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -89,7 +90,9 @@ func (s *Store) SaveOutput(o *Output) {
 }
 
 // ClearOutput discards the recorded output. It is best effort.
-func (s *Store) ClearOutput() { _ = os.Truncate(filepath.Join(s.dir, outputFile), 0) }
+func (s *Store) ClearOutput() {
+	_ = hostfs.Retry(func() error { return os.Truncate(filepath.Join(s.dir, outputFile), 0) })
+}
 
 // Explain is [Output.Explain] for the recorded output.
 func (s *Store) Explain(why string) string { return s.output().Explain(why) }

@@ -5,6 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+
+	"signalbox.internal/odb/hostfs"
 )
 
 // maxLog is the size limit of the log and of its predecessor, in bytes.
@@ -46,7 +48,7 @@ func rotate(path string) error {
 	if content, err := os.ReadFile(path); err == nil {
 		_ = os.WriteFile(path+".1", content, 0o600) // on a full disk, the newest lines matter most
 	}
-	return os.Truncate(path, 0)
+	return hostfs.Retry(func() error { return os.Truncate(path, 0) })
 }
 
 // Close closes the file.
