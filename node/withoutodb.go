@@ -187,8 +187,9 @@ func (n *Node) acceptODB(ctx context.Context) (int64, []string, error) {
 func (n *Node) newDurable() *durable.Store {
 	return durable.New(durable.Config{
 		ODB: n.store, Ring: n.keyring, Metadata: n.store,
-		Admit:     func(ctx context.Context) error { return n.features().Require(ctx, feature.DurableMessages, "it") },
-		AdmitMove: func(ctx context.Context) error { return n.features().Require(ctx, feature.MovedMessages, "the move") },
-		FetchKey:  func(ctx context.Context, id string) { n.secretSync.Fetch(ctx, id) },
+		Admit:        func(ctx context.Context) error { return n.features().Require(ctx, feature.DurableMessages, "it") },
+		AdmitMove:    func(ctx context.Context) error { return n.features().Require(ctx, feature.MovedMessages, "the move") },
+		AdmitJournal: func(ctx context.Context) error { return n.features().Require(ctx, feature.Origins, "the request") },
+		FetchKey:     func(ctx context.Context, id string) { n.secretSync.Fetch(ctx, id) },
 	})
 }

@@ -31,6 +31,7 @@ func durableTests() map[string]func(*testing.T, *world) {
 		"dead letters/pages":            deadLetterPages,
 		"dead letters/concurrent limit": concurrentDeadLetters,
 		"cursors/life and fence":        cursorLife,
+		"cursors/journal":               journaledChanges,
 		"payloads/scan and replace":     payloadScan,
 	} {
 		all[name] = func(t *testing.T, w *world) {

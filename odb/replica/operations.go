@@ -92,7 +92,8 @@ func allCommands() map[string]commandFunc {
 		"apply": commandWithResult(func(ctx context.Context, db *sqldb.DB, a odb.ChangeSet) (odb.Revision, error) {
 			return db.Apply(ctx, a)
 		}),
-		"rewrite": commandWithResult(applyRewrite),
+		journaledCommand: commandWithResult(applyJournaled),
+		"rewrite":        commandWithResult(applyRewrite),
 		"put packages": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a list[odb.Package]) error {
 			return db.PutPackages(ctx, a.All)
 		}),

@@ -32,6 +32,8 @@ type Config struct {
 	Admit func(ctx context.Context) error
 	// AdmitMove returns an error while a member does not support [Store.MoveQueue]. It may be nil.
 	AdmitMove func(ctx context.Context) error
+	// AdmitJournal does the same for [Store.ApplyJournaled]. It may be nil.
+	AdmitJournal func(ctx context.Context) error
 	// FetchKey asks other nodes for an encryption key that Ring lacks. It may be nil.
 	FetchKey func(ctx context.Context, id string)
 	// Metadata gives access to the ODB's metadata entries. They store the key history, from which a node

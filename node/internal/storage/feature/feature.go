@@ -25,6 +25,8 @@ const (
 	DurableMessages = "durable messages"
 	// MovedMessages is support for moving stored messages from one queue to another.
 	MovedMessages = "moving stored messages"
+	// Origins is support for recording what a promotion sent, in the transaction of its revision.
+	Origins = "the record of promotions"
 	// supportRole is support for accounts and tokens with the role [odb.Support].
 	supportRole = "the role support"
 	// secondFactor is support for accounts with a second factor.
@@ -36,7 +38,7 @@ const (
 )
 
 // capabilities lists the features that cannot be derived from the fields of definitions.
-var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, DurableMessages, MovedMessages, supportRole, secondFactor, scheduledMute, zatoServices}
+var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, DurableMessages, MovedMessages, Origins, supportRole, secondFactor, scheduledMute, zatoServices}
 
 // baselineText lists, one per line, the features of the releases that predate [Announce]. It never
 // changes.
