@@ -10,14 +10,14 @@ import (
 // AlertSpec is a rule of the health model. A definition with the name of a built-in rule
 // replaces that rule; any other name adds a rule.
 type AlertSpec struct {
-	Condition   string   `json:"condition" title:"Condition" help:"What the rule checks. A definition with the name of a built-in rule replaces that rule." enum:"connection_down,connection_missing,node_down,node_drained,error_rate,unresolved,job_failed,job_late,backlog,channel_silent,channel_down,certificate,disk,backup_age,backup_failed,odb,redis,inactive,credentials_rejected,latency,rejected_requests" required:"true"`
-	Threshold   float64  `json:"threshold" title:"Threshold" help:"The value at which the condition holds; 0 uses the built-in rule's value. error_rate, rejected_requests and disk: percent. unresolved and backlog: messages. job_late and latency: seconds. certificate: days left. backup_age: days." when:"condition=error_rate,unresolved,job_late,backlog,certificate,disk,backup_age,latency,rejected_requests" min:"0" max:"1000000000"`
-	For         Duration `json:"for" title:"Alert after" help:"How long the condition must hold before an alert fires. The finding is shown immediately." example:"5m"`
-	Severity    string   `json:"severity" title:"Severity" help:"The severity of the rule's findings and alerts." enum:"warning,critical" default:"warning"`
-	Objects     []string `json:"objects" title:"Objects" help:"Names of the objects to check, where * matches any text and a leading ! excludes. Defaults to all objects." example:"orders.*, !orders.test"`
-	Notify      bool     `json:"notify" title:"Fire alerts" help:"If disabled, findings are shown but never fire an alert." default:"true"`
-	Enabled     bool     `json:"enabled" title:"Enabled" help:"A disabled rule is not evaluated." default:"true"`
-	Description string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+	Condition   string   `json:"condition" title:"Condition" help:"What the rule checks. A definition with the name of a built-in rule replaces that rule." enum:"connection_down,connection_missing,node_down,node_drained,error_rate,unresolved,job_failed,job_late,backlog,channel_silent,channel_down,certificate,disk,backup_age,backup_failed,odb,redis,inactive,credentials_rejected,latency,rejected_requests" required:"true" class:"site"`
+	Threshold   float64  `json:"threshold" title:"Threshold" help:"The value at which the condition holds; 0 uses the built-in rule's value. error_rate, rejected_requests and disk: percent. unresolved and backlog: messages. job_late and latency: seconds. certificate: days left. backup_age: days." when:"condition=error_rate,unresolved,job_late,backlog,certificate,disk,backup_age,latency,rejected_requests" min:"0" max:"1000000000" class:"site"`
+	For         Duration `json:"for" title:"Alert after" help:"How long the condition must hold before an alert fires. The finding is shown immediately." example:"5m" class:"site"`
+	Severity    string   `json:"severity" title:"Severity" help:"The severity of the rule's findings and alerts." enum:"warning,critical" default:"warning" class:"site"`
+	Objects     []string `json:"objects" title:"Objects" help:"Names of the objects to check, where * matches any text and a leading ! excludes. Defaults to all objects." example:"orders.*, !orders.test" class:"site"`
+	Notify      bool     `json:"notify" title:"Fire alerts" help:"If disabled, findings are shown but never fire an alert." default:"true" class:"site"`
+	Enabled     bool     `json:"enabled" title:"Enabled" help:"A disabled rule is not evaluated." default:"true" class:"site"`
+	Description string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true" class:"site"`
 
 	bindings
 }

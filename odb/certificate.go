@@ -9,11 +9,11 @@ import (
 // CertificateSpec is a certificate that the traffic port of every node shows to the
 // clients that ask for one of its hosts.
 type CertificateSpec struct {
-	Enabled     bool   `json:"enabled" title:"Enabled" help:"A disabled certificate is not served to clients." default:"true"`
-	Certificate string `json:"certificate" title:"Certificate" help:"The PEM certificate and its intermediate CA certificates, in any order. A private key included here is moved to the key field. Leave empty if key refers to a file on the nodes that also contains the certificates." multiline:"true"`
-	Key         Secret `json:"key" title:"Key" help:"The PEM private key: RSA, ECDSA or Ed25519, without a passphrase. A key file on the nodes is reloaded when it changes, along with any certificates in it."`
-	Default     bool   `json:"default" title:"Default" help:"Serve this certificate to clients that send no host name (SNI), or one that no certificate matches. If no default is set, the first certificate by host name is used."`
-	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+	Enabled     bool   `json:"enabled" title:"Enabled" help:"A disabled certificate is not served to clients." default:"true" class:"site"`
+	Certificate string `json:"certificate" title:"Certificate" help:"The PEM certificate and its intermediate CA certificates, in any order. A private key included here is moved to the key field. Leave empty if key refers to a file on the nodes that also contains the certificates." multiline:"true" class:"site"`
+	Key         Secret `json:"key" title:"Key" help:"The PEM private key: RSA, ECDSA or Ed25519, without a passphrase. A key file on the nodes is reloaded when it changes, along with any certificates in it." class:"site" with:"certificate"`
+	Default     bool   `json:"default" title:"Default" help:"Serve this certificate to clients that send no host name (SNI), or one that no certificate matches. If no default is set, the first certificate by host name is used." class:"site"`
+	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true" class:"site"`
 
 	bindings
 }

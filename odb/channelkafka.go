@@ -7,14 +7,14 @@ import (
 
 // KafkaSource holds the settings of a channel with the transport kafka.
 type KafkaSource struct {
-	Topics         []string `json:"topics" title:"Topics" help:"Names of the topics to consume. They must exist." required:"true" example:"orders"`
-	Group          string   `json:"group" title:"Consumer group" help:"The consumer group that stores the channel's offsets. Defaults to the channel's name; set it before you rename the channel."`
-	From           string   `json:"from" title:"Start position" help:"Where to start in a partition for which the group has no offset. newest: with records published from now on; oldest: with the oldest retained record." enum:"newest,oldest" default:"newest"`
-	OrderBy        string   `json:"order_by" title:"Order by" help:"Which records are processed one at a time, in order. key: those of a partition with the same key, and those of a partition without a key; partition: all records of a partition; none: no order." enum:"key,partition,none" default:"key" advanced:"true"`
-	Prefetch       int      `json:"prefetch" title:"Prefetch" help:"How many unprocessed records one node looks ahead to find records that can run in parallel. 0 means four times max_in_flight." min:"0" max:"10000" advanced:"true"`
-	Balancer       string   `json:"balancer" title:"Partition assignment" help:"How the group assigns partitions. Every member must support it. Other clients usually support range by default." enum:"cooperative-sticky,range,roundrobin,sticky" default:"cooperative-sticky" advanced:"true"`
-	CommitEvery    Duration `json:"commit_every" title:"Commit interval" help:"How often the offsets of processed records are committed. After a crash, the records processed since the last commit are delivered again." default:"1s" advanced:"true"`
-	SessionTimeout Duration `json:"session_timeout" title:"Session timeout" help:"How long the group waits for a node that has stopped sending heartbeats before it reassigns the node's partitions. Brokers accept 6s to 30m by default." default:"30s" advanced:"true"`
+	Topics         []string `json:"topics" title:"Topics" help:"Names of the topics to consume. They must exist." required:"true" example:"orders" class:"portable"`
+	Group          string   `json:"group" title:"Consumer group" help:"The consumer group that stores the channel's offsets. Defaults to the channel's name; set it before you rename the channel." class:"site"`
+	From           string   `json:"from" title:"Start position" help:"Where to start in a partition for which the group has no offset. newest: with records published from now on; oldest: with the oldest retained record." enum:"newest,oldest" default:"newest" class:"portable"`
+	OrderBy        string   `json:"order_by" title:"Order by" help:"Which records are processed one at a time, in order. key: those of a partition with the same key, and those of a partition without a key; partition: all records of a partition; none: no order." enum:"key,partition,none" default:"key" advanced:"true" class:"portable"`
+	Prefetch       int      `json:"prefetch" title:"Prefetch" help:"How many unprocessed records one node looks ahead to find records that can run in parallel. 0 means four times max_in_flight." min:"0" max:"10000" advanced:"true" class:"portable"`
+	Balancer       string   `json:"balancer" title:"Partition assignment" help:"How the group assigns partitions. Every member must support it. Other clients usually support range by default." enum:"cooperative-sticky,range,roundrobin,sticky" default:"cooperative-sticky" advanced:"true" class:"portable"`
+	CommitEvery    Duration `json:"commit_every" title:"Commit interval" help:"How often the offsets of processed records are committed. After a crash, the records processed since the last commit are delivered again." default:"1s" advanced:"true" class:"portable"`
+	SessionTimeout Duration `json:"session_timeout" title:"Session timeout" help:"How long the group waits for a node that has stopped sending heartbeats before it reassigns the node's partitions. Brokers accept 6s to 30m by default." default:"30s" advanced:"true" class:"portable"`
 }
 
 func (s *ChannelSpec) validateKafka(f *Faults) {

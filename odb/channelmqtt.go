@@ -10,14 +10,14 @@ import (
 
 // MQTTSource holds the settings of a channel with the transport mqtt.
 type MQTTSource struct {
-	Topics      []string `json:"topics" title:"Topic filters" help:"Filters to subscribe to. + matches one level, and a trailing # matches all remaining levels." required:"true" example:"plant/+/temperature"`
-	QoS         int      `json:"qos" title:"QoS" help:"1: the broker stores each message until it has been processed, if it was published with QoS 1 or 2; 0: messages can be lost." default:"1" min:"0" max:"1"`
-	ClientID    string   `json:"client_id" title:"Client ID" help:"Identifies the channel's session at the broker; no other client may use it. By default, it is derived from the channel's ID. With shared_group, the node's name is appended." advanced:"true"`
-	Session     Duration `json:"session" title:"Session expiry" help:"How long the broker retains the session and its queued messages while no node is connected. With MQTT 3.1.1, the broker's configuration decides instead." default:"168h" advanced:"true"`
-	Retained    string   `json:"retained" title:"Retained messages" help:"deliver: retained messages are delivered once, when a filter is first subscribed to; ignore: only messages published after that are delivered." enum:"deliver,ignore" default:"deliver" advanced:"true"`
-	SharedGroup string   `json:"shared_group" title:"Shared subscription group" help:"If set, every node consumes and the broker distributes the messages among them, so order is not preserved. Requires MQTT 5. By default, one node consumes at a time." advanced:"true"`
-	Prefetch    int      `json:"prefetch" title:"Prefetch" help:"How many unacknowledged messages a node holds, so that other topics proceed while one is being retried. The broker may send fewer." default:"100" min:"1" max:"10000" advanced:"true"`
-	Buffer      Size     `json:"buffer" title:"QoS 0 buffer" help:"Memory for QoS 0 messages that wait for the service. When it is full, further QoS 0 messages are dropped and counted." default:"16MiB" advanced:"true"`
+	Topics      []string `json:"topics" title:"Topic filters" help:"Filters to subscribe to. + matches one level, and a trailing # matches all remaining levels." required:"true" example:"plant/+/temperature" class:"portable"`
+	QoS         int      `json:"qos" title:"QoS" help:"1: the broker stores each message until it has been processed, if it was published with QoS 1 or 2; 0: messages can be lost." default:"1" min:"0" max:"1" class:"portable"`
+	ClientID    string   `json:"client_id" title:"Client ID" help:"Identifies the channel's session at the broker; no other client may use it. By default, it is derived from the channel's ID. With shared_group, the node's name is appended." advanced:"true" class:"site"`
+	Session     Duration `json:"session" title:"Session expiry" help:"How long the broker retains the session and its queued messages while no node is connected. With MQTT 3.1.1, the broker's configuration decides instead." default:"168h" advanced:"true" class:"portable"`
+	Retained    string   `json:"retained" title:"Retained messages" help:"deliver: retained messages are delivered once, when a filter is first subscribed to; ignore: only messages published after that are delivered." enum:"deliver,ignore" default:"deliver" advanced:"true" class:"portable"`
+	SharedGroup string   `json:"shared_group" title:"Shared subscription group" help:"If set, every node consumes and the broker distributes the messages among them, so order is not preserved. Requires MQTT 5. By default, one node consumes at a time." advanced:"true" class:"site"`
+	Prefetch    int      `json:"prefetch" title:"Prefetch" help:"How many unacknowledged messages a node holds, so that other topics proceed while one is being retried. The broker may send fewer." default:"100" min:"1" max:"10000" advanced:"true" class:"portable"`
+	Buffer      Size     `json:"buffer" title:"QoS 0 buffer" help:"Memory for QoS 0 messages that wait for the service. When it is full, further QoS 0 messages are dropped and counted." default:"16MiB" advanced:"true" class:"portable"`
 }
 
 func (s *ChannelSpec) validateMQTT(f *Faults) {

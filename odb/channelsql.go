@@ -10,25 +10,25 @@ import (
 
 // SQLSource holds the settings of a channel with the transport sql.
 type SQLSource struct {
-	Mode       string   `json:"mode" title:"Mode" help:"claim: nodes claim rows of an outbox table, and delete or mark them after processing; position: one node reads new rows in order without writing to the table." enum:"claim,position" default:"claim"`
-	Table      string   `json:"table" title:"Table" help:"Name of the table or view, optionally with its schema. Quote names as you would in SQL." required:"true" example:"outbox"`
-	IDColumn   string   `json:"id_column" title:"ID column" help:"A column whose values are unique and never reused. Rows are claimed in its order." default:"id"`
-	KeyColumn  string   `json:"key_column" title:"Ordering key column" help:"Rows with the same value in this column are processed one at a time, in order." example:"customer_id" advanced:"true"`
-	BodyColumn string   `json:"body_column" title:"Body column" help:"The column that holds the message body. If empty, the service receives the row as an object." example:"payload"`
-	Columns    []string `json:"columns" title:"Columns" help:"Columns of the row object; by default, all. With body_column, the listed columns are passed in ctx.message.sql.row." advanced:"true"`
-	Where      string   `json:"where" title:"Condition" help:"An SQL condition that rows must satisfy." example:"kind = 'order'"`
-	Every      Duration `json:"every" title:"Poll interval" help:"How often the table is queried while it has no new rows." default:"1s" advanced:"true"`
-	Batch      int      `json:"batch" title:"Batch size" help:"How many rows a node reads or claims at a time. The service is still called once per row." default:"100" min:"1" max:"500" advanced:"true"`
+	Mode       string   `json:"mode" title:"Mode" help:"claim: nodes claim rows of an outbox table, and delete or mark them after processing; position: one node reads new rows in order without writing to the table." enum:"claim,position" default:"claim" class:"portable"`
+	Table      string   `json:"table" title:"Table" help:"Name of the table or view, optionally with its schema. Quote names as you would in SQL." required:"true" example:"outbox" class:"portable"`
+	IDColumn   string   `json:"id_column" title:"ID column" help:"A column whose values are unique and never reused. Rows are claimed in its order." default:"id" class:"portable"`
+	KeyColumn  string   `json:"key_column" title:"Ordering key column" help:"Rows with the same value in this column are processed one at a time, in order." example:"customer_id" advanced:"true" class:"portable"`
+	BodyColumn string   `json:"body_column" title:"Body column" help:"The column that holds the message body. If empty, the service receives the row as an object." example:"payload" class:"portable"`
+	Columns    []string `json:"columns" title:"Columns" help:"Columns of the row object; by default, all. With body_column, the listed columns are passed in ctx.message.sql.row." advanced:"true" class:"portable"`
+	Where      string   `json:"where" title:"Condition" help:"An SQL condition that rows must satisfy." example:"kind = 'order'" class:"portable"`
+	Every      Duration `json:"every" title:"Poll interval" help:"How often the table is queried while it has no new rows." default:"1s" advanced:"true" class:"portable"`
+	Batch      int      `json:"batch" title:"Batch size" help:"How many rows a node reads or claims at a time. The service is still called once per row." default:"100" min:"1" max:"500" advanced:"true" class:"portable"`
 
-	ClaimedByColumn    string   `json:"claimed_by_column" title:"Claim owner column" help:"A nullable text column of at least 100 characters that records who has claimed the row." when:"mode=claim" default:"claimed_by" advanced:"true"`
-	ClaimedUntilColumn string   `json:"claimed_until_column" title:"Claim expiry column" help:"A nullable 64-bit integer column that records when the claim expires." when:"mode=claim" default:"claimed_until" advanced:"true"`
-	ClaimFor           Duration `json:"claim_for" title:"Claim duration" help:"How long the rows of a failed node stay claimed. A running node extends its claims automatically." when:"mode=claim" default:"30s" advanced:"true"`
-	DoneColumn         string   `json:"done_column" title:"Completion column" help:"A nullable timestamp column that is set when the row has been processed. If empty, processed rows are deleted." when:"mode=claim" example:"processed_at"`
+	ClaimedByColumn    string   `json:"claimed_by_column" title:"Claim owner column" help:"A nullable text column of at least 100 characters that records who has claimed the row." when:"mode=claim" default:"claimed_by" advanced:"true" class:"portable"`
+	ClaimedUntilColumn string   `json:"claimed_until_column" title:"Claim expiry column" help:"A nullable 64-bit integer column that records when the claim expires." when:"mode=claim" default:"claimed_until" advanced:"true" class:"portable"`
+	ClaimFor           Duration `json:"claim_for" title:"Claim duration" help:"How long the rows of a failed node stay claimed. A running node extends its claims automatically." when:"mode=claim" default:"30s" advanced:"true" class:"portable"`
+	DoneColumn         string   `json:"done_column" title:"Completion column" help:"A nullable timestamp column that is set when the row has been processed. If empty, processed rows are deleted." when:"mode=claim" example:"processed_at" class:"portable"`
 
-	PositionColumn string   `json:"position_column" title:"Position column" help:"A column whose values increase as rows are written, such as a sequence number or a modification time. Values may repeat. By default, the ID column." when:"mode=position" example:"updated_at"`
-	Overlap        Duration `json:"overlap" title:"Overlap" help:"How long a transaction may take to commit after it has assigned a position. A row that commits later than this can be skipped." when:"mode=position" default:"1m" advanced:"true"`
-	Start          string   `json:"start" title:"Start" help:"Where a new channel starts. oldest: with the first row; newest: after the current last row; after: after the position in start_after. Changing it resets the position." when:"mode=position" enum:"oldest,newest,after" default:"oldest"`
-	StartAfter     string   `json:"start_after" title:"Start after" help:"The last position to skip, with start=after." when:"mode=position" example:"2026-01-01 00:00:00"`
+	PositionColumn string   `json:"position_column" title:"Position column" help:"A column whose values increase as rows are written, such as a sequence number or a modification time. Values may repeat. By default, the ID column." when:"mode=position" example:"updated_at" class:"portable"`
+	Overlap        Duration `json:"overlap" title:"Overlap" help:"How long a transaction may take to commit after it has assigned a position. A row that commits later than this can be skipped." when:"mode=position" default:"1m" advanced:"true" class:"portable"`
+	Start          string   `json:"start" title:"Start" help:"Where a new channel starts. oldest: with the first row; newest: after the current last row; after: after the position in start_after. Changing it resets the position." when:"mode=position" enum:"oldest,newest,after" default:"oldest" class:"portable"`
+	StartAfter     string   `json:"start_after" title:"Start after" help:"The last position to skip, with start=after." when:"mode=position" example:"2026-01-01 00:00:00" class:"site"`
 }
 
 const sqlIdentifier = "(?:[\\pL_][\\pL\\pN_$#]*|\"[^\"\\\\\\x00]+\"|`[^`\\x00]+`)"

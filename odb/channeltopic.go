@@ -10,11 +10,11 @@ const MaxTopicMessage = 4 << 20
 // TopicSource holds the settings of a channel whose messages are stored in the ODB: a
 // subscription to a topic, or an asynchronous channel.
 type TopicSource struct {
-	Name        string   `json:"name" title:"Topic name" help:"The topic to subscribe to. The channel receives every message that is published after its creation, and stores them while it is disabled. Asynchronous channels have no topic name." example:"orders"`
-	MaxMessages int      `json:"max_messages" title:"Max backlog messages" help:"How many undelivered messages are stored for the channel, delayed ones included. At the limit, publishers are rejected; nothing is dropped." default:"1000000" min:"1" max:"1000000000" advanced:"true"`
-	MaxBytes    Size     `json:"max_bytes" title:"Max backlog size" help:"Total size of the undelivered messages, including about 300 bytes of metadata each. At the limit, publishers are rejected; nothing is dropped." default:"2GiB" advanced:"true"`
-	Deduplicate Duration `json:"deduplicate" title:"Deduplication window" help:"A message is ignored if one with the same id or Idempotency-Key was accepted within this period. A topic uses the longest window of its subscriptions. 0s disables deduplication." default:"24h" advanced:"true"`
-	PushTo      string   `json:"push_to" title:"Push to" help:"The HTTP connection to which the service zato.pubsub.push posts each message." ref:"outgoing" advanced:"true"`
+	Name        string   `json:"name" title:"Topic name" help:"The topic to subscribe to. The channel receives every message that is published after its creation, and stores them while it is disabled. Asynchronous channels have no topic name." example:"orders" class:"portable"`
+	MaxMessages int      `json:"max_messages" title:"Max backlog messages" help:"How many undelivered messages are stored for the channel, delayed ones included. At the limit, publishers are rejected; nothing is dropped." default:"1000000" min:"1" max:"1000000000" advanced:"true" class:"portable"`
+	MaxBytes    Size     `json:"max_bytes" title:"Max backlog size" help:"Total size of the undelivered messages, including about 300 bytes of metadata each. At the limit, publishers are rejected; nothing is dropped." default:"2GiB" advanced:"true" class:"portable"`
+	Deduplicate Duration `json:"deduplicate" title:"Deduplication window" help:"A message is ignored if one with the same id or Idempotency-Key was accepted within this period. A topic uses the longest window of its subscriptions. 0s disables deduplication." default:"24h" advanced:"true" class:"portable"`
+	PushTo      string   `json:"push_to" title:"Push to" help:"The HTTP connection to which the service zato.pubsub.push posts each message." ref:"outgoing" advanced:"true" class:"portable"`
 }
 
 // Queued reports whether the channel's messages are stored in the ODB before they are processed.

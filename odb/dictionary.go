@@ -10,9 +10,9 @@ import (
 
 // DictionarySpec translates the codes of one system into those of another.
 type DictionarySpec struct {
-	Table       string `json:"table" title:"Table" help:"CSV data. The first line names the systems, and each following line lists their codes for one item. An empty field means that the system has no code for it. If a code appears more than once, the first line that also has a code for the target system is used." required:"true" multiline:"true" example:"erp,shop"`
-	IgnoreCase  bool   `json:"ignore_case" title:"Ignore case" help:"Match codes case-insensitively."`
-	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+	Table       string `json:"table" title:"Table" help:"CSV data. The first line names the systems, and each following line lists their codes for one item. An empty field means that the system has no code for it. If a code appears more than once, the first line that also has a code for the target system is used." required:"true" multiline:"true" example:"erp,shop" class:"portable"`
+	IgnoreCase  bool   `json:"ignore_case" title:"Ignore case" help:"Match codes case-insensitively." class:"portable"`
+	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true" class:"portable"`
 
 	bindings
 }

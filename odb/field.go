@@ -37,6 +37,9 @@ const (
 // `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which
 // credentials are kept like secrets), `literal` (cannot be bound to a variable).
 //
+// Every field but an object needs `class`, a [FieldClass]. `with` names a field of the same
+// object with which a merge treats it as one value.
+//
 // Three tags affect only forms, through [Schema]: `advanced` folds the field; `show`
 // ("body=soap" or "driver!=sqlite") hides it while it is empty and the condition is false, and
 // may name a field of an enclosing object; `oneof` titles a choice among the fields that share it.
@@ -61,6 +64,9 @@ type Field struct {
 
 	Credentials bool `json:"credentials,omitempty"` // credentials in the map are secrets
 	Variable    bool `json:"variable,omitempty"`    // accepts {"var": NAME}; for a map, its values do
+
+	Class FieldClass `json:"-"`
+	With  string     `json:"-"`
 
 	index    int           // in the struct
 	chooser  int           // index of WhenField in the struct; -1 when the field always applies
@@ -157,6 +163,7 @@ func (f *Field) readTags(tag reflect.StructTag) {
 	f.Title, f.Help = tag.Get("title"), tag.Get("help")
 	f.Default, f.Example = tag.Get("default"), tag.Get("example")
 	f.Ref, f.WhenOr = tag.Get("ref"), tag.Get("or")
+	f.Class, f.With = FieldClass(tag.Get("class")), tag.Get("with")
 	f.Required = tag.Get("required") == "true"
 	f.Multiline = tag.Get("multiline") == "true"
 	f.literal = tag.Get("literal") == "true"

@@ -17,33 +17,33 @@ const (
 
 // IdentitySpec lets the users of an OpenID Connect provider or an LDAP directory sign in to the cluster.
 type IdentitySpec struct {
-	Type  string `json:"type" title:"Type" help:"oidc: an OpenID Connect provider; ldap: an LDAP directory or Active Directory." enum:"oidc,ldap" default:"oidc"`
-	Label string `json:"label" title:"Label" help:"Shown on the sign-in page. Defaults to the name." example:"Acme ID"`
+	Type  string `json:"type" title:"Type" help:"oidc: an OpenID Connect provider; ldap: an LDAP directory or Active Directory." enum:"oidc,ldap" default:"oidc" class:"site"`
+	Label string `json:"label" title:"Label" help:"Shown on the sign-in page. Defaults to the name." example:"Acme ID" class:"site"`
 
-	Issuer       string   `json:"issuer" title:"Issuer" help:"The provider's issuer URL, exactly as its discovery document states it." when:"type=oidc" required:"true" example:"https://id.example.com"`
-	ClientID     string   `json:"client_id" title:"Client ID" help:"ID of the application at the provider." when:"type=oidc" required:"true"`
-	ClientSecret Secret   `json:"client_secret" title:"Client secret" help:"Secret of the application. A public client has none." when:"type=oidc"`
-	ConsoleURLs  []string `json:"console_urls" title:"Web console addresses" help:"The addresses at which users open the web console. Register each one at the provider as a redirect URI, followed by /oidc/callback. The desktop app and the CLI use http://127.0.0.1:28183/oidc/callback instead." when:"type=oidc" example:"https://node1.example.com:8183"`
-	Allow        []string `json:"allow" title:"Allowed networks" help:"The provider and its proxy may have a private, loopback or metadata address only if it is in one of these networks." when:"type=oidc"`
+	Issuer       string   `json:"issuer" title:"Issuer" help:"The provider's issuer URL, exactly as its discovery document states it." when:"type=oidc" required:"true" example:"https://id.example.com" class:"site"`
+	ClientID     string   `json:"client_id" title:"Client ID" help:"ID of the application at the provider." when:"type=oidc" required:"true" class:"site"`
+	ClientSecret Secret   `json:"client_secret" title:"Client secret" help:"Secret of the application. A public client has none." when:"type=oidc" class:"site"`
+	ConsoleURLs  []string `json:"console_urls" title:"Web console addresses" help:"The addresses at which users open the web console. Register each one at the provider as a redirect URI, followed by /oidc/callback. The desktop app and the CLI use http://127.0.0.1:28183/oidc/callback instead." when:"type=oidc" example:"https://node1.example.com:8183" class:"site"`
+	Allow        []string `json:"allow" title:"Allowed networks" help:"The provider and its proxy may have a private, loopback or metadata address only if it is in one of these networks." when:"type=oidc" class:"site"`
 
-	Connection string `json:"connection" title:"Connection" help:"An outgoing connection of type ldap. Services can use it too, so its account should only be allowed to read." when:"type=ldap" ref:"outgoing" required:"true"`
-	GroupBase  string `json:"group_base" title:"Group base DN" help:"Where groups are searched. Defaults to the connection's base DN. Required unless every group in roles is a full DN." when:"type=ldap" example:"ou=groups,dc=example,dc=com"`
+	Connection string `json:"connection" title:"Connection" help:"An outgoing connection of type ldap. Services can use it too, so its account should only be allowed to read." when:"type=ldap" ref:"outgoing" required:"true" class:"site"`
+	GroupBase  string `json:"group_base" title:"Group base DN" help:"Where groups are searched. Defaults to the connection's base DN. Required unless every group in roles is a full DN." when:"type=ldap" example:"ou=groups,dc=example,dc=com" class:"site"`
 
-	Roles   map[string]string `json:"roles" title:"Roles" help:"Maps groups to viewer, support, operator, developer or admin. A user gets the highest role of their groups, and no access without one."`
-	Recheck Duration          `json:"recheck" title:"Recheck interval" help:"A user who loses a group loses its role within this time: browser sessions and tokens expire, and the desktop app renews its sign-in. From 5m to 12h." default:"12h"`
-	Enabled bool              `json:"enabled" title:"Enabled" help:"Disabling the provider denies access to its users immediately." default:"true"`
+	Roles   map[string]string `json:"roles" title:"Roles" help:"Maps groups to viewer, support, operator, developer or admin. A user gets the highest role of their groups, and no access without one." class:"site"`
+	Recheck Duration          `json:"recheck" title:"Recheck interval" help:"A user who loses a group loses its role within this time: browser sessions and tokens expire, and the desktop app renews its sign-in. From 5m to 12h." default:"12h" class:"site"`
+	Enabled bool              `json:"enabled" title:"Enabled" help:"Disabling the provider denies access to its users immediately." default:"true" class:"site"`
 
-	Scopes      []string          `json:"scopes" title:"Scopes" help:"Scopes to request in addition to openid. By default, those of profile, email and groups that the provider supports." when:"type=oidc" advanced:"true"`
-	UserClaim   string            `json:"user_claim" title:"User claim" help:"Claim that names the user in the audit log. If it is missing, email or sub is used." when:"type=oidc" default:"preferred_username" advanced:"true"`
-	GroupsClaim string            `json:"groups_claim" title:"Groups claim" help:"Claim that lists the groups, in the ID token or else in the user info. Dots select a nested claim, as in realm_access.roles." when:"type=oidc" default:"groups" advanced:"true"`
-	Params      map[string]string `json:"params" title:"Parameters" help:"Additional parameters of the authorization request, such as prompt or acr_values." when:"type=oidc" advanced:"true"`
+	Scopes      []string          `json:"scopes" title:"Scopes" help:"Scopes to request in addition to openid. By default, those of profile, email and groups that the provider supports." when:"type=oidc" advanced:"true" class:"site"`
+	UserClaim   string            `json:"user_claim" title:"User claim" help:"Claim that names the user in the audit log. If it is missing, email or sub is used." when:"type=oidc" default:"preferred_username" advanced:"true" class:"site"`
+	GroupsClaim string            `json:"groups_claim" title:"Groups claim" help:"Claim that lists the groups, in the ID token or else in the user info. Dots select a nested claim, as in realm_access.roles." when:"type=oidc" default:"groups" advanced:"true" class:"site"`
+	Params      map[string]string `json:"params" title:"Parameters" help:"Additional parameters of the authorization request, such as prompt or acr_values." when:"type=oidc" advanced:"true" class:"site"`
 	TLS         TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate for the provider." when:"type=oidc" advanced:"true"`
 	Proxy       ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy for requests to the provider." when:"type=oidc" advanced:"true"`
 
-	UserFilter  string `json:"user_filter" title:"User filter" help:"Finds the user. :username stands for the name that was entered." when:"type=ldap" default:"(|(uid=:username)(sAMAccountName=:username)(userPrincipalName=:username))" advanced:"true"`
-	GroupFilter string `json:"group_filter" title:"Group filter" help:"Finds the user's groups. :dn stands for the user's DN, and :uid for the user's uid or sAMAccountName." when:"type=ldap" default:"(|(member=:dn)(uniqueMember=:dn)(memberUid=:uid))" advanced:"true"`
+	UserFilter  string `json:"user_filter" title:"User filter" help:"Finds the user. :username stands for the name that was entered." when:"type=ldap" default:"(|(uid=:username)(sAMAccountName=:username)(userPrincipalName=:username))" advanced:"true" class:"site"`
+	GroupFilter string `json:"group_filter" title:"Group filter" help:"Finds the user's groups. :dn stands for the user's DN, and :uid for the user's uid or sAMAccountName." when:"type=ldap" default:"(|(member=:dn)(uniqueMember=:dn)(memberUid=:uid))" advanced:"true" class:"site"`
 
-	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true"`
+	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true" class:"site"`
 }
 
 // Validate implements [Spec].

@@ -14,48 +14,48 @@ import (
 // MonitoringSpec says what the nodes remember of what came through them, and whom they
 // tell. A cluster has at most one; without it the defaults hold.
 type MonitoringSpec struct {
-	Slow        Duration     `json:"slow" title:"Slow threshold" help:"A message that takes longer counts as slow and is stored like a failed one." default:"1s"`
-	Zone        string       `json:"zone" title:"Time zone" help:"IANA time zone that defines the day, week and month boundaries in statistics." default:"UTC" example:"Europe/Warsaw"`
+	Slow        Duration     `json:"slow" title:"Slow threshold" help:"A message that takes longer counts as slow and is stored like a failed one." default:"1s" class:"site"`
+	Zone        string       `json:"zone" title:"Time zone" help:"IANA time zone that defines the day, week and month boundaries in statistics." default:"UTC" example:"Europe/Warsaw" class:"site"`
 	Messages    MessageRules `json:"messages" title:"Messages" help:"What each node stores about the messages it handles."`
 	Logs        LogRules     `json:"logs" title:"Logs" help:"Log levels and log retention."`
 	Traces      TraceRules   `json:"traces" title:"Traces" help:"Trace export over the OpenTelemetry protocol (OTLP)."`
-	ConsoleURL  string       `json:"console_url" title:"Console URL" help:"Address of the web console for the link in each alert notification. Defaults to the control address of the node that sends it." example:"https://signalbox.example.com"`
-	Description string       `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+	ConsoleURL  string       `json:"console_url" title:"Console URL" help:"Address of the web console for the link in each alert notification. Defaults to the control address of the node that sends it." example:"https://signalbox.example.com" class:"site"`
+	Description string       `json:"description" title:"Description" help:"Free-form notes." multiline:"true" class:"site"`
 
 	bindings
 }
 
 // MessageRules say which messages a node keeps, how long, and with how much of their content.
 type MessageRules struct {
-	Keep       string   `json:"keep" title:"Store" help:"Which messages are stored. some: failed and slow messages, plus the first ten per second on each channel and the messages that those cause; all: every message; failed: only failed and slow messages; none: no messages. A message with business keys is stored with every value except none." enum:"some,all,failed,none" default:"some"`
-	Days       int      `json:"days" title:"Retention (days)" help:"Messages older than this many days are deleted." default:"7" min:"1" max:"3650"`
-	Size       Size     `json:"size" title:"Max disk space" help:"Disk space for messages on each node. The oldest messages are deleted first." default:"256MiB"`
-	Content    string   `json:"content" title:"Content" help:"Which message content is stored, encrypted at rest. failed: the input of failed messages, so that they can be resent; all: the input and output of every stored message; none: no content." enum:"failed,all,none" default:"failed"`
-	MaxContent Size     `json:"max_content" title:"Max content size" help:"Larger content is not stored at all, so stored content is never truncated." default:"64KiB"`
-	Redact     []string `json:"redact" title:"Redact" help:"Names of fields whose values are never stored. They match at any depth, ignoring case." example:"password"`
-	ReadRole   string   `json:"read_role" title:"Minimum role" help:"The lowest role that may read message content. Every access is recorded in the audit log." enum:"support,operator,developer,admin" default:"operator"`
+	Keep       string   `json:"keep" title:"Store" help:"Which messages are stored. some: failed and slow messages, plus the first ten per second on each channel and the messages that those cause; all: every message; failed: only failed and slow messages; none: no messages. A message with business keys is stored with every value except none." enum:"some,all,failed,none" default:"some" class:"site"`
+	Days       int      `json:"days" title:"Retention (days)" help:"Messages older than this many days are deleted." default:"7" min:"1" max:"3650" class:"site"`
+	Size       Size     `json:"size" title:"Max disk space" help:"Disk space for messages on each node. The oldest messages are deleted first." default:"256MiB" class:"site"`
+	Content    string   `json:"content" title:"Content" help:"Which message content is stored, encrypted at rest. failed: the input of failed messages, so that they can be resent; all: the input and output of every stored message; none: no content." enum:"failed,all,none" default:"failed" class:"site"`
+	MaxContent Size     `json:"max_content" title:"Max content size" help:"Larger content is not stored at all, so stored content is never truncated." default:"64KiB" class:"site"`
+	Redact     []string `json:"redact" title:"Redact" help:"Names of fields whose values are never stored. They match at any depth, ignoring case." example:"password" class:"site"`
+	ReadRole   string   `json:"read_role" title:"Minimum role" help:"The lowest role that may read message content. Every access is recorded in the audit log." enum:"support,operator,developer,admin" default:"operator" class:"site"`
 }
 
 // ChannelMessages say what is special about the messages of one channel.
 type ChannelMessages struct {
-	Keep    string   `json:"keep" title:"Store" help:"Which messages are stored. monitoring: use the setting of the monitoring definition, whose help describes the other values." enum:"monitoring,some,all,failed,none" default:"monitoring"`
-	Content string   `json:"content" title:"Content" help:"Which message content is stored. monitoring: use the setting of the monitoring definition." enum:"monitoring,failed,all,none" default:"monitoring"`
-	Redact  []string `json:"redact" title:"Redact" help:"Names of additional fields whose values are never stored." example:"iban"`
+	Keep    string   `json:"keep" title:"Store" help:"Which messages are stored. monitoring: use the setting of the monitoring definition, whose help describes the other values." enum:"monitoring,some,all,failed,none" default:"monitoring" class:"site"`
+	Content string   `json:"content" title:"Content" help:"Which message content is stored. monitoring: use the setting of the monitoring definition." enum:"monitoring,failed,all,none" default:"monitoring" class:"site"`
+	Redact  []string `json:"redact" title:"Redact" help:"Names of additional fields whose values are never stored." example:"iban" class:"portable"`
 }
 
 // LogRules say what the nodes log.
 type LogRules struct {
-	Levels map[string]string `json:"levels" title:"Levels" help:"Log level (debug, info, warn or error) per component, as named in the log lines. Overrides the node's own level." example:"mesh=debug"`
-	Size   Size              `json:"size" title:"Max size" help:"How much recent log output each node retains for signalbox logs." default:"64MiB"`
+	Levels map[string]string `json:"levels" title:"Levels" help:"Log level (debug, info, warn or error) per component, as named in the log lines. Overrides the node's own level." example:"mesh=debug" class:"site"`
+	Size   Size              `json:"size" title:"Max size" help:"How much recent log output each node retains for signalbox logs." default:"64MiB" class:"site"`
 }
 
 // TraceRules say where spans go.
 type TraceRules struct {
-	Endpoint string            `json:"endpoint" title:"Endpoint" help:"URL of an OTLP/HTTP collector. If empty, no traces are exported." example:"https://collector.example:4318/v1/traces"`
-	Headers  map[string]string `json:"headers" title:"Headers" help:"Headers sent with every request to the collector." credentials:"true"`
-	Allow    []string          `json:"allow" title:"Allowed networks" help:"Networks in which the collector may be located, in addition to the public internet." example:"10.20.0.0/16"`
-	CA       string            `json:"ca" title:"CA certificates" help:"PEM CA certificates used to verify the collector. If empty, the system's are used." multiline:"true"`
-	OneIn    int               `json:"one_in" title:"Sample one in" help:"Export one in this many successful requests, or those whose traceparent header marks them as sampled. Unsuccessful requests are always exported." default:"1" min:"1" max:"1000000"`
+	Endpoint string            `json:"endpoint" title:"Endpoint" help:"URL of an OTLP/HTTP collector. If empty, no traces are exported." example:"https://collector.example:4318/v1/traces" class:"site"`
+	Headers  map[string]string `json:"headers" title:"Headers" help:"Headers sent with every request to the collector." credentials:"true" class:"site"`
+	Allow    []string          `json:"allow" title:"Allowed networks" help:"Networks in which the collector may be located, in addition to the public internet." example:"10.20.0.0/16" class:"site"`
+	CA       string            `json:"ca" title:"CA certificates" help:"PEM CA certificates used to verify the collector. If empty, the system's are used." multiline:"true" class:"site"`
+	OneIn    int               `json:"one_in" title:"Sample one in" help:"Export one in this many successful requests, or those whose traceparent header marks them as sampled. Unsuccessful requests are always exported." default:"1" min:"1" max:"1000000" class:"site"`
 }
 
 // The least room for what nodes keep.

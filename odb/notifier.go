@@ -16,28 +16,28 @@ const (
 
 // NotifierSpec is a destination for alert notifications.
 type NotifierSpec struct {
-	Type    string `json:"type" title:"Type" help:"mail: send a mail through an SMTP connection; webhook: post JSON to a URL; service: call a service." enum:"mail,webhook,service" default:"mail"`
-	Enabled bool   `json:"enabled" title:"Enabled" help:"A disabled notifier receives no alerts, but can still be tested." default:"true"`
+	Type    string `json:"type" title:"Type" help:"mail: send a mail through an SMTP connection; webhook: post JSON to a URL; service: call a service." enum:"mail,webhook,service" default:"mail" class:"site"`
+	Enabled bool   `json:"enabled" title:"Enabled" help:"A disabled notifier receives no alerts, but can still be tested." default:"true" class:"site"`
 
-	Connection string   `json:"connection" title:"Connection" help:"The outgoing connection of type smtp that sends the mail." ref:"outgoing" when:"type=mail" required:"true"`
-	To         []string `json:"to" title:"Recipients" help:"Mail addresses, optionally with names." when:"type=mail" required:"true" example:"ops@example.com"`
-	From       string   `json:"from" title:"Sender" help:"Sender address. Defaults to smtp.from of the connection." when:"type=mail" example:"Signalbox <signalbox@example.com>" advanced:"true"`
+	Connection string   `json:"connection" title:"Connection" help:"The outgoing connection of type smtp that sends the mail." ref:"outgoing" when:"type=mail" required:"true" class:"site"`
+	To         []string `json:"to" title:"Recipients" help:"Mail addresses, optionally with names." when:"type=mail" required:"true" example:"ops@example.com" class:"site"`
+	From       string   `json:"from" title:"Sender" help:"Sender address. Defaults to smtp.from of the connection." when:"type=mail" example:"Signalbox <signalbox@example.com>" advanced:"true" class:"site"`
 
-	URL     Secret            `json:"url" title:"URL" help:"The http or https URL that receives the POST requests. It is treated as a secret, because webhook URLs usually contain a token." when:"type=webhook" required:"true"`
-	Format  string            `json:"format" title:"Format" help:"json: the notification as a JSON object; slack: a message for a Slack incoming webhook; teams: an Adaptive Card for a Microsoft Teams workflow." enum:"json,slack,teams" default:"json" when:"type=webhook"`
-	Headers map[string]string `json:"headers" title:"Headers" help:"Headers sent with every request. Credentials are encrypted at rest. They are recognized by name (such as Authorization or X-Api-Key), by value, or by the prefix secret: on the value." when:"type=webhook" credentials:"true" advanced:"true"`
-	Allow   []string          `json:"allow" title:"Allowed networks" help:"Private, loopback, link-local and cloud metadata addresses are blocked unless they are in one of these networks." when:"type=webhook" example:"10.20.0.0/16"`
+	URL     Secret            `json:"url" title:"URL" help:"The http or https URL that receives the POST requests. It is treated as a secret, because webhook URLs usually contain a token." when:"type=webhook" required:"true" class:"site"`
+	Format  string            `json:"format" title:"Format" help:"json: the notification as a JSON object; slack: a message for a Slack incoming webhook; teams: an Adaptive Card for a Microsoft Teams workflow." enum:"json,slack,teams" default:"json" when:"type=webhook" class:"site"`
+	Headers map[string]string `json:"headers" title:"Headers" help:"Headers sent with every request. Credentials are encrypted at rest. They are recognized by name (such as Authorization or X-Api-Key), by value, or by the prefix secret: on the value." when:"type=webhook" credentials:"true" advanced:"true" class:"site"`
+	Allow   []string          `json:"allow" title:"Allowed networks" help:"Private, loopback, link-local and cloud metadata addresses are blocked unless they are in one of these networks." when:"type=webhook" example:"10.20.0.0/16" class:"site"`
 	TLS     TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate settings." when:"type=webhook" advanced:"true"`
 	Proxy   ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy through which requests are sent." when:"type=webhook" advanced:"true"`
 
-	Service string `json:"service" title:"Service" help:"The service that receives the notification as its input." ref:"service" when:"type=service" required:"true"`
+	Service string `json:"service" title:"Service" help:"The service that receives the notification as its input." ref:"service" when:"type=service" required:"true" class:"site"`
 
-	Severity string   `json:"severity" title:"Minimum severity" help:"warning: all alerts; critical: only critical alerts." enum:"warning,critical" default:"warning"`
-	Rules    []string `json:"rules" title:"Rules" help:"Only alerts of these rules; * matches any text and a leading ! excludes. If empty, all rules." example:"connection*" advanced:"true"`
-	Objects  []string `json:"objects" title:"Objects" help:"Only alerts about these objects, as KIND/NAME or NAME; * matches any text and a leading ! excludes. If empty, all objects." example:"service/orders.*" advanced:"true"`
+	Severity string   `json:"severity" title:"Minimum severity" help:"warning: all alerts; critical: only critical alerts." enum:"warning,critical" default:"warning" class:"site"`
+	Rules    []string `json:"rules" title:"Rules" help:"Only alerts of these rules; * matches any text and a leading ! excludes. If empty, all rules." example:"connection*" advanced:"true" class:"site"`
+	Objects  []string `json:"objects" title:"Objects" help:"Only alerts about these objects, as KIND/NAME or NAME; * matches any text and a leading ! excludes. If empty, all objects." example:"service/orders.*" advanced:"true" class:"site"`
 
-	Timeout     Duration `json:"timeout" title:"Timeout" help:"Time limit for one delivery attempt. Failed deliveries are retried." default:"10s" advanced:"true"`
-	Description string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true"`
+	Timeout     Duration `json:"timeout" title:"Timeout" help:"Time limit for one delivery attempt. Failed deliveries are retried." default:"10s" advanced:"true" class:"site"`
+	Description string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true" class:"site"`
 
 	bindings
 }

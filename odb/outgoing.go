@@ -10,39 +10,39 @@ import (
 // type is a protocol. What only one type has is an object named after it: a field here, or
 // Settings. HTTP and SQL have such settings at the top level.
 type OutgoingSpec struct {
-	Type    string `json:"type" title:"Type" help:"Type of the remote system." enum:"*" default:"http"`
-	Enabled bool   `json:"enabled" title:"Enabled" help:"Calls through a disabled connection fail immediately." default:"true"`
+	Type    string `json:"type" title:"Type" help:"Type of the remote system." enum:"*" default:"http" class:"portable"`
+	Enabled bool   `json:"enabled" title:"Enabled" help:"Calls through a disabled connection fail immediately." default:"true" class:"site"`
 
-	URL            string            `json:"url" title:"URL" help:"Base URL, to which a service can append a path. May contain {name} parameters. For websocket, the complete ws or wss URL." when:"type=http,websocket" required:"true" example:"https://api.partner.example/v1/customers/{id}"`
-	Headers        map[string]string `json:"headers" title:"Headers" help:"Headers sent with every request. Credentials are encrypted at rest. They are recognized by name (such as Authorization, Cookie or X-Api-Key), by value, or by the prefix secret: on the value." when:"type=http,websocket" credentials:"true"`
-	Query          map[string]string `json:"query" title:"Query" help:"Query parameters sent with every request. Credentials are encrypted at rest. They are recognized by name (such as key, token or sig) or by the prefix secret: on the value." when:"type=http,websocket" credentials:"true" advanced:"true"`
-	Security       string            `json:"security" title:"Security" help:"The security definition used to authenticate: Basic, API key, OAuth 2 or, for HTTP, NTLM. Kafka and mail connections accept only OAuth 2." ref:"security" when:"type=http,kafka,smtp,imap,websocket"`
-	Timeout        Duration          `json:"timeout" title:"Timeout" help:"Time limit for one attempt, including reading the response. The caller's deadline may be shorter." when:"type=http,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis,websocket" default:"30s" advanced:"true"`
-	Retries        int               `json:"retries" title:"Retries" help:"Number of retries after a network error or a 502, 503 or 504 response. A request is retried only when that is safe: its method is idempotent, or nothing was sent." when:"type=http" default:"2" min:"0" max:"10" advanced:"true"`
-	RetryThrottled bool              `json:"retry_throttled" title:"Retry when throttled" help:"Also retry after a 429 response, whatever the method, once its Retry-After time has passed." when:"type=http" advanced:"true"`
+	URL            string            `json:"url" title:"URL" help:"Base URL, to which a service can append a path. May contain {name} parameters. For websocket, the complete ws or wss URL." when:"type=http,websocket" required:"true" example:"https://api.partner.example/v1/customers/{id}" class:"site"`
+	Headers        map[string]string `json:"headers" title:"Headers" help:"Headers sent with every request. Credentials are encrypted at rest. They are recognized by name (such as Authorization, Cookie or X-Api-Key), by value, or by the prefix secret: on the value." when:"type=http,websocket" credentials:"true" class:"portable"`
+	Query          map[string]string `json:"query" title:"Query" help:"Query parameters sent with every request. Credentials are encrypted at rest. They are recognized by name (such as key, token or sig) or by the prefix secret: on the value." when:"type=http,websocket" credentials:"true" advanced:"true" class:"site"`
+	Security       string            `json:"security" title:"Security" help:"The security definition used to authenticate: Basic, API key, OAuth 2 or, for HTTP, NTLM. Kafka and mail connections accept only OAuth 2." ref:"security" when:"type=http,kafka,smtp,imap,websocket" class:"portable"`
+	Timeout        Duration          `json:"timeout" title:"Timeout" help:"Time limit for one attempt, including reading the response. The caller's deadline may be shorter." when:"type=http,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis,websocket" default:"30s" advanced:"true" class:"portable"`
+	Retries        int               `json:"retries" title:"Retries" help:"Number of retries after a network error or a 502, 503 or 504 response. A request is retried only when that is safe: its method is idempotent, or nothing was sent." when:"type=http" default:"2" min:"0" max:"10" advanced:"true" class:"portable"`
+	RetryThrottled bool              `json:"retry_throttled" title:"Retry when throttled" help:"Also retry after a 429 response, whatever the method, once its Retry-After time has passed." when:"type=http" advanced:"true" class:"portable"`
 	Breaker        BreakerRules      `json:"breaker" title:"Circuit breaker" help:"Suspends calls to a remote system that keeps failing." when:"type=http" advanced:"true"`
 	TLS            TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate settings." when:"type=http,sql,amqp,mqtt,kafka,ftp,s3,smtp,imap,ldap,redis,websocket" show:"driver!=sqlite"`
 	Proxy          ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy through which requests are sent." when:"type=http,websocket,sftp,s3" advanced:"true"`
-	FollowRedirect bool              `json:"follow_redirects" title:"Follow redirects" help:"Follow up to 10 redirects within the same origin (scheme, host and port). Otherwise the redirect is returned as the response." when:"type=http" advanced:"true"`
-	Cookies        bool              `json:"cookies" title:"Retain cookies" help:"Store the server's cookies in memory and send them with later requests. All calls on a node share them, except those that set a Cookie header." when:"type=http" advanced:"true"`
-	MaxAnswer      Size              `json:"max_answer" title:"Max response size" help:"A larger response causes an error." when:"type=http" default:"10MiB" advanced:"true"`
-	PingMethod     string            `json:"ping_method" title:"Ping method" help:"HTTP method of the health check." when:"type=http" enum:"HEAD,GET,OPTIONS" default:"HEAD" advanced:"true"`
-	PingPath       string            `json:"ping_path" title:"Ping path" help:"Path of the health check, relative to the URL. Any status below 500 counts as reachable; 401 is reported as rejected credentials." when:"type=http" advanced:"true"`
-	Allow          []string          `json:"allow" title:"Allowed networks" help:"Private, loopback, link-local and cloud metadata addresses are blocked unless they are in one of these networks." when:"type=http,sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis,websocket" example:"10.20.0.0/16" show:"driver!=sqlite"`
+	FollowRedirect bool              `json:"follow_redirects" title:"Follow redirects" help:"Follow up to 10 redirects within the same origin (scheme, host and port). Otherwise the redirect is returned as the response." when:"type=http" advanced:"true" class:"portable"`
+	Cookies        bool              `json:"cookies" title:"Retain cookies" help:"Store the server's cookies in memory and send them with later requests. All calls on a node share them, except those that set a Cookie header." when:"type=http" advanced:"true" class:"portable"`
+	MaxAnswer      Size              `json:"max_answer" title:"Max response size" help:"A larger response causes an error." when:"type=http" default:"10MiB" advanced:"true" class:"portable"`
+	PingMethod     string            `json:"ping_method" title:"Ping method" help:"HTTP method of the health check." when:"type=http" enum:"HEAD,GET,OPTIONS" default:"HEAD" advanced:"true" class:"portable"`
+	PingPath       string            `json:"ping_path" title:"Ping path" help:"Path of the health check, relative to the URL. Any status below 500 counts as reachable; 401 is reported as rejected credentials." when:"type=http" advanced:"true" class:"portable"`
+	Allow          []string          `json:"allow" title:"Allowed networks" help:"Private, loopback, link-local and cloud metadata addresses are blocked unless they are in one of these networks." when:"type=http,sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis,websocket" example:"10.20.0.0/16" show:"driver!=sqlite" class:"site"`
 
-	Driver       string            `json:"driver" title:"Driver" help:"Database type." when:"type=sql" enum:"sqlite,postgres,mysql,oracle,sqlserver" default:"postgres"`
-	Host         string            `json:"host" title:"Host" help:"Host name or address of the server. For a named instance of SQL Server, HOST\\INSTANCE. Not used with sqlite." when:"type=sql,amqp,mqtt,sftp,ftp,s3,smtp,imap,ldap,redis" show:"driver!=sqlite"`
-	Port         int               `json:"port" title:"Port" help:"Server port; 0 means the protocol's default port." when:"type=sql,amqp,mqtt,sftp,ftp,s3,smtp,imap,ldap,redis" min:"0" max:"65535" show:"driver!=sqlite"`
-	Database     string            `json:"database" title:"Database" help:"Name of the database or Oracle service. For sqlite, the name of a file in the node's data_folder." when:"type=sql" required:"true"`
-	Username     string            `json:"username" title:"User" help:"User name. For LDAP, the bind DN; for S3, the access key ID; for a domain login to SQL Server, DOMAIN\\USER." when:"type=sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis" show:"driver!=sqlite"`
-	Password     Secret            `json:"password" title:"Password" help:"The user's password. For S3, the secret access key." when:"type=sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis" show:"driver!=sqlite"`
-	Options      map[string]string `json:"options" title:"Options" help:"Driver options. Only options known to be safe are accepted." when:"type=sql" advanced:"true"`
-	Init         []string          `json:"init" title:"Init statements" help:"Statements run when the connection is first established, such as CREATE TABLE IF NOT EXISTS. They must be idempotent." when:"type=sql" multiline:"true"`
-	MaxOpen      int               `json:"max_open" title:"Max connections" help:"Maximum number of open connections per node." when:"type=sql" default:"10" min:"1" max:"1000" advanced:"true"`
-	MaxIdle      int               `json:"max_idle" title:"Idle connections" help:"Number of connections kept open while the pool is idle." when:"type=sql" default:"2" min:"0" max:"1000" advanced:"true"`
-	MaxLifetime  Duration          `json:"max_lifetime" title:"Max lifetime" help:"A connection is replaced after this time." when:"type=sql" default:"30m" advanced:"true"`
-	QueryTimeout Duration          `json:"query_timeout" title:"Query timeout" help:"Time limit for one statement. The caller's deadline may be shorter." when:"type=sql" default:"30s" advanced:"true"`
-	MaxRows      int               `json:"max_rows" title:"Max rows" help:"A query that returns more rows fails; results are never silently truncated." when:"type=sql" default:"10000" min:"1" max:"1000000" advanced:"true"`
+	Driver       string            `json:"driver" title:"Driver" help:"Database type." when:"type=sql" enum:"sqlite,postgres,mysql,oracle,sqlserver" default:"postgres" class:"site"`
+	Host         string            `json:"host" title:"Host" help:"Host name or address of the server. For a named instance of SQL Server, HOST\\INSTANCE. Not used with sqlite." when:"type=sql,amqp,mqtt,sftp,ftp,s3,smtp,imap,ldap,redis" show:"driver!=sqlite" class:"site"`
+	Port         int               `json:"port" title:"Port" help:"Server port; 0 means the protocol's default port." when:"type=sql,amqp,mqtt,sftp,ftp,s3,smtp,imap,ldap,redis" min:"0" max:"65535" show:"driver!=sqlite" class:"site"`
+	Database     string            `json:"database" title:"Database" help:"Name of the database or Oracle service. For sqlite, the name of a file in the node's data_folder." when:"type=sql" required:"true" class:"site"`
+	Username     string            `json:"username" title:"User" help:"User name. For LDAP, the bind DN; for S3, the access key ID; for a domain login to SQL Server, DOMAIN\\USER." when:"type=sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis" show:"driver!=sqlite" class:"site"`
+	Password     Secret            `json:"password" title:"Password" help:"The user's password. For S3, the secret access key." when:"type=sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis" show:"driver!=sqlite" class:"site"`
+	Options      map[string]string `json:"options" title:"Options" help:"Driver options. Only options known to be safe are accepted." when:"type=sql" advanced:"true" class:"site"`
+	Init         []string          `json:"init" title:"Init statements" help:"Statements run when the connection is first established, such as CREATE TABLE IF NOT EXISTS. They must be idempotent." when:"type=sql" multiline:"true" class:"portable"`
+	MaxOpen      int               `json:"max_open" title:"Max connections" help:"Maximum number of open connections per node." when:"type=sql" default:"10" min:"1" max:"1000" advanced:"true" class:"portable"`
+	MaxIdle      int               `json:"max_idle" title:"Idle connections" help:"Number of connections kept open while the pool is idle." when:"type=sql" default:"2" min:"0" max:"1000" advanced:"true" class:"portable"`
+	MaxLifetime  Duration          `json:"max_lifetime" title:"Max lifetime" help:"A connection is replaced after this time." when:"type=sql" default:"30m" advanced:"true" class:"portable"`
+	QueryTimeout Duration          `json:"query_timeout" title:"Query timeout" help:"Time limit for one statement. The caller's deadline may be shorter." when:"type=sql" default:"30s" advanced:"true" class:"portable"`
+	MaxRows      int               `json:"max_rows" title:"Max rows" help:"A query that returns more rows fails; results are never silently truncated." when:"type=sql" default:"10000" min:"1" max:"1000000" advanced:"true" class:"portable"`
 	Folder       FolderRules       `json:"folder" title:"Folder" help:"Location of the files." when:"type=folder"`
 
 	AMQP AMQPConnection `json:"amqp" title:"AMQP" help:"Settings of an AMQP connection." when:"type=amqp"`
@@ -75,24 +75,24 @@ type OutgoingSpec struct {
 	// store them under the type's name. Their Go type is not part of the public API.
 	Settings any `json:"-"`
 
-	ConnectTimeout Duration `json:"connect_timeout" title:"Connect timeout" help:"Time limit for connecting to the remote system." when:"type=http,sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis,websocket" default:"5s" advanced:"true" show:"driver!=sqlite"`
-	PingEvery      Duration `json:"ping_every" title:"Ping interval" help:"How often the remote system's health is checked. With 0s, health is inferred from regular calls only." default:"30s" advanced:"true"`
-	Description    string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true"`
+	ConnectTimeout Duration `json:"connect_timeout" title:"Connect timeout" help:"Time limit for connecting to the remote system." when:"type=http,sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis,websocket" default:"5s" advanced:"true" show:"driver!=sqlite" class:"portable"`
+	PingEvery      Duration `json:"ping_every" title:"Ping interval" help:"How often the remote system's health is checked. With 0s, health is inferred from regular calls only." default:"30s" advanced:"true" class:"portable"`
+	Description    string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true" class:"portable"`
 
 	bindings
 }
 
 // TLSRules are the TLS options of a connection.
 type TLSRules struct {
-	Mode       string `json:"mode" title:"Mode" help:"required: the connection starts with a TLS handshake; starttls: it starts unencrypted and must be upgraded before login (SMTP, IMAP, FTP and LDAP); none: no encryption. With a URL, its scheme decides instead." enum:"required,starttls,none" default:"required" show:"type!=http,sql,websocket,oauth2,oidc,jwt"`
-	CA         string `json:"ca" title:"CA certificates" help:"PEM CA certificates used to verify the server. If empty, the system's are used." multiline:"true" advanced:"true"`
-	Cert       string `json:"cert" title:"Client certificate" help:"PEM certificate presented to the server." multiline:"true" advanced:"true"`
-	Key        Secret `json:"key" title:"Client key" help:"PEM private key of the client certificate." advanced:"true"`
-	ServerName string `json:"server_name" title:"Server name" help:"Name expected in the server's certificate. Defaults to the URL's host." advanced:"true"`
-	MinVersion string `json:"min_version" title:"Minimum version" help:"Minimum TLS version. Versions 1.0 and 1.1 are insecure." enum:"1.0,1.1,1.2,1.3" default:"1.2" advanced:"true"`
-	MaxVersion string `json:"max_version" title:"Maximum version" help:"Maximum TLS version. Use 1.2 for a server that requests the client certificate only for some paths." enum:"1.2,1.3" default:"1.3" advanced:"true"`
-	Legacy     bool   `json:"legacy" title:"Legacy algorithms" help:"Also offer weak cipher suites that old servers require: RSA key exchange, CBC with SHA-256, and 3DES." advanced:"true"`
-	SkipVerify bool   `json:"skip_verify" title:"Skip verification" help:"Accept any server certificate. Use only for testing: the connection can then be intercepted." advanced:"true"`
+	Mode       string `json:"mode" title:"Mode" help:"required: the connection starts with a TLS handshake; starttls: it starts unencrypted and must be upgraded before login (SMTP, IMAP, FTP and LDAP); none: no encryption. With a URL, its scheme decides instead." enum:"required,starttls,none" default:"required" show:"type!=http,sql,websocket,oauth2,oidc,jwt" class:"site"`
+	CA         string `json:"ca" title:"CA certificates" help:"PEM CA certificates used to verify the server. If empty, the system's are used." multiline:"true" advanced:"true" class:"site"`
+	Cert       string `json:"cert" title:"Client certificate" help:"PEM certificate presented to the server." multiline:"true" advanced:"true" class:"site"`
+	Key        Secret `json:"key" title:"Client key" help:"PEM private key of the client certificate." advanced:"true" class:"site" with:"cert"`
+	ServerName string `json:"server_name" title:"Server name" help:"Name expected in the server's certificate. Defaults to the URL's host." advanced:"true" class:"site"`
+	MinVersion string `json:"min_version" title:"Minimum version" help:"Minimum TLS version. Versions 1.0 and 1.1 are insecure." enum:"1.0,1.1,1.2,1.3" default:"1.2" advanced:"true" class:"site"`
+	MaxVersion string `json:"max_version" title:"Maximum version" help:"Maximum TLS version. Use 1.2 for a server that requests the client certificate only for some paths." enum:"1.2,1.3" default:"1.3" advanced:"true" class:"site"`
+	Legacy     bool   `json:"legacy" title:"Legacy algorithms" help:"Also offer weak cipher suites that old servers require: RSA key exchange, CBC with SHA-256, and 3DES." advanced:"true" class:"site"`
+	SkipVerify bool   `json:"skip_verify" title:"Skip verification" help:"Accept any server certificate. Use only for testing: the connection can then be intercepted." advanced:"true" class:"site"`
 }
 
 // The values of [TLSRules.Mode].

@@ -4,20 +4,20 @@ import "time"
 
 // AMQPConnection holds the settings of an outgoing connection of type amqp.
 type AMQPConnection struct {
-	VHost     string   `json:"vhost" title:"Virtual host" help:"The virtual host that contains the exchanges and queues." default:"/"`
-	Auth      string   `json:"auth" title:"Authentication" help:"plain: log in with username and password; external: log in with the TLS client certificate." enum:"plain,external" default:"plain" advanced:"true"`
-	Heartbeat Duration `json:"heartbeat" title:"Heartbeat" help:"Heartbeat timeout, from 1s to 1h. A connection that stays silent for longer is replaced." default:"10s" advanced:"true"`
+	VHost     string   `json:"vhost" title:"Virtual host" help:"The virtual host that contains the exchanges and queues." default:"/" class:"site"`
+	Auth      string   `json:"auth" title:"Authentication" help:"plain: log in with username and password; external: log in with the TLS client certificate." enum:"plain,external" default:"plain" advanced:"true" class:"site"`
+	Heartbeat Duration `json:"heartbeat" title:"Heartbeat" help:"Heartbeat timeout, from 1s to 1h. A connection that stays silent for longer is replaced." default:"10s" advanced:"true" class:"portable"`
 
-	Exchange        string   `json:"exchange" title:"Default exchange" help:"Exchange for messages that name none. If empty, the broker's default exchange routes each message to the queue that its routing key names."`
-	RoutingKey      string   `json:"routing_key" title:"Default routing key" help:"Routing key for messages that name none."`
-	Persistent      bool     `json:"persistent" title:"Persistent" help:"By default, the broker writes messages to disk before it confirms them." default:"true" advanced:"true"`
-	Mandatory       bool     `json:"mandatory" title:"Mandatory" help:"By default, publishing fails if no queue receives the message. Otherwise the broker drops such messages." default:"true" advanced:"true"`
-	Priority        int      `json:"priority" title:"Default priority" help:"Priority of messages that specify none. It only affects priority queues." min:"0" max:"255" advanced:"true"`
-	Expiration      Duration `json:"expiration" title:"Default expiration" help:"How long a message may wait in a queue, unless it specifies its own limit. 0s means no limit." advanced:"true"`
-	ContentType     string   `json:"content_type" title:"Default content type" help:"Content type of text and binary messages that specify none." example:"application/xml" advanced:"true"`
-	ContentEncoding string   `json:"content_encoding" title:"Default content encoding" help:"The content_encoding property of messages that specify none. It does not change the body." advanced:"true"`
-	AppID           string   `json:"app_id" title:"Application ID" help:"The app_id property of messages that specify none." advanced:"true"`
-	MaxMessage      Size     `json:"max_message" title:"Max message size" help:"Largest body that a service can publish or receive as a reply." default:"16MiB" advanced:"true"`
+	Exchange        string   `json:"exchange" title:"Default exchange" help:"Exchange for messages that name none. If empty, the broker's default exchange routes each message to the queue that its routing key names." class:"portable"`
+	RoutingKey      string   `json:"routing_key" title:"Default routing key" help:"Routing key for messages that name none." class:"portable"`
+	Persistent      bool     `json:"persistent" title:"Persistent" help:"By default, the broker writes messages to disk before it confirms them." default:"true" advanced:"true" class:"portable"`
+	Mandatory       bool     `json:"mandatory" title:"Mandatory" help:"By default, publishing fails if no queue receives the message. Otherwise the broker drops such messages." default:"true" advanced:"true" class:"portable"`
+	Priority        int      `json:"priority" title:"Default priority" help:"Priority of messages that specify none. It only affects priority queues." min:"0" max:"255" advanced:"true" class:"portable"`
+	Expiration      Duration `json:"expiration" title:"Default expiration" help:"How long a message may wait in a queue, unless it specifies its own limit. 0s means no limit." advanced:"true" class:"portable"`
+	ContentType     string   `json:"content_type" title:"Default content type" help:"Content type of text and binary messages that specify none." example:"application/xml" advanced:"true" class:"portable"`
+	ContentEncoding string   `json:"content_encoding" title:"Default content encoding" help:"The content_encoding property of messages that specify none. It does not change the body." advanced:"true" class:"portable"`
+	AppID           string   `json:"app_id" title:"Application ID" help:"The app_id property of messages that specify none." advanced:"true" class:"portable"`
+	MaxMessage      Size     `json:"max_message" title:"Max message size" help:"Largest body that a service can publish or receive as a reply." default:"16MiB" advanced:"true" class:"portable"`
 }
 
 // amqpNameLimit is the length of an AMQP short string, in bytes.

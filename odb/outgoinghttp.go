@@ -8,8 +8,8 @@ import (
 
 // BreakerRules say when a circuit breaker opens and for how long.
 type BreakerRules struct {
-	Failures int      `json:"failures" title:"Failures" help:"Number of consecutive failures that open the breaker; 0 disables it." default:"5" min:"0" max:"1000"`
-	OpenFor  Duration `json:"open_for" title:"Open for" help:"How long calls fail immediately before a trial call is allowed through." default:"10s"`
+	Failures int      `json:"failures" title:"Failures" help:"Number of consecutive failures that open the breaker; 0 disables it." default:"5" min:"0" max:"1000" class:"portable"`
+	OpenFor  Duration `json:"open_for" title:"Open for" help:"How long calls fail immediately before a trial call is allowed through." default:"10s" class:"portable"`
 }
 
 func (s *OutgoingSpec) validateHTTP(f *Faults) {

@@ -9,13 +9,13 @@ import (
 
 // KafkaConnection holds the settings of an outgoing connection of type kafka.
 type KafkaConnection struct {
-	Brokers        []string          `json:"brokers" title:"Bootstrap brokers" help:"Brokers to contact first, as HOST:PORT. The addresses that they advertise must also be reachable and allowed." required:"true" example:"kafka-1.example.com:9093"`
-	SASL           string            `json:"sasl" title:"SASL mechanism" help:"How to log in. plain and scram use username and password; oauth uses the OAuth 2 definition named in security." enum:"none,plain,scram-sha-256,scram-sha-512,oauth" default:"none"`
-	SASLExtensions map[string]string `json:"sasl_extensions" title:"SASL extensions" help:"Values that are sent with the token, such as logicalCluster and identityPoolId for Confluent Cloud." when:"sasl=oauth"`
-	ClientID       string            `json:"client_id" title:"Client ID" help:"Identifies this client in the brokers' logs and quotas." default:"signalbox" advanced:"true"`
-	Topic          string            `json:"topic" title:"Default topic" help:"Topic for records that name none."`
-	Compression    string            `json:"compression" title:"Compression" help:"Compression of published record batches. Channels read every format." enum:"none,gzip,snappy,lz4,zstd" default:"snappy" advanced:"true"`
-	MaxMessage     Size              `json:"max_message" title:"Max message size" help:"Largest record batch that is published, before compression, from 1KiB to 64MiB. Keep it within the topic's max.message.bytes." default:"1MiB" advanced:"true"`
+	Brokers        []string          `json:"brokers" title:"Bootstrap brokers" help:"Brokers to contact first, as HOST:PORT. The addresses that they advertise must also be reachable and allowed." required:"true" example:"kafka-1.example.com:9093" class:"site"`
+	SASL           string            `json:"sasl" title:"SASL mechanism" help:"How to log in. plain and scram use username and password; oauth uses the OAuth 2 definition named in security." enum:"none,plain,scram-sha-256,scram-sha-512,oauth" default:"none" class:"site"`
+	SASLExtensions map[string]string `json:"sasl_extensions" title:"SASL extensions" help:"Values that are sent with the token, such as logicalCluster and identityPoolId for Confluent Cloud." when:"sasl=oauth" class:"site"`
+	ClientID       string            `json:"client_id" title:"Client ID" help:"Identifies this client in the brokers' logs and quotas." default:"signalbox" advanced:"true" class:"site"`
+	Topic          string            `json:"topic" title:"Default topic" help:"Topic for records that name none." class:"portable"`
+	Compression    string            `json:"compression" title:"Compression" help:"Compression of published record batches. Channels read every format." enum:"none,gzip,snappy,lz4,zstd" default:"snappy" advanced:"true" class:"portable"`
+	MaxMessage     Size              `json:"max_message" title:"Max message size" help:"Largest record batch that is published, before compression, from 1KiB to 64MiB. Keep it within the topic's max.message.bytes." default:"1MiB" advanced:"true" class:"portable"`
 }
 
 // CheckKafkaTopic returns an error unless Kafka accepts name as the name of a topic.

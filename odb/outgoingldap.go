@@ -8,13 +8,13 @@ import (
 
 // LDAPConnection holds the settings of an outgoing connection of type ldap.
 type LDAPConnection struct {
-	BaseDN           string   `json:"base_dn" title:"Base DN" help:"Where searches start unless they specify a base." example:"dc=example,dc=com"`
-	FallbackHosts    []string `json:"fallback_hosts" title:"Fallback hosts" help:"Servers that are tried in order, on the same port, if the host cannot be reached." advanced:"true"`
-	PageSize         int      `json:"page_size" title:"Page size" help:"Number of entries requested at a time. It must not exceed the server's limit." default:"500" min:"1" max:"10000" advanced:"true"`
-	MaxEntries       int      `json:"max_entries" title:"Max entries" help:"A search that finds more entries fails; results are never silently truncated." default:"10000" min:"1" max:"1000000" advanced:"true"`
-	MaxResult        Size     `json:"max_result" title:"Max result size" help:"A search fails if the server sends more data." default:"16MiB" advanced:"true"`
-	BinaryAttributes []string `json:"binary_attributes" title:"Binary attributes" help:"Attributes that are always returned as binary data, in addition to well-known ones such as objectGUID, objectSid and jpegPhoto." advanced:"true"`
-	MaxOpen          int      `json:"max_open" title:"Max connections" help:"Maximum number of concurrent operations per node, each on its own connection." default:"10" min:"1" max:"1000" advanced:"true"`
+	BaseDN           string   `json:"base_dn" title:"Base DN" help:"Where searches start unless they specify a base." example:"dc=example,dc=com" class:"site"`
+	FallbackHosts    []string `json:"fallback_hosts" title:"Fallback hosts" help:"Servers that are tried in order, on the same port, if the host cannot be reached." advanced:"true" class:"site"`
+	PageSize         int      `json:"page_size" title:"Page size" help:"Number of entries requested at a time. It must not exceed the server's limit." default:"500" min:"1" max:"10000" advanced:"true" class:"portable"`
+	MaxEntries       int      `json:"max_entries" title:"Max entries" help:"A search that finds more entries fails; results are never silently truncated." default:"10000" min:"1" max:"1000000" advanced:"true" class:"portable"`
+	MaxResult        Size     `json:"max_result" title:"Max result size" help:"A search fails if the server sends more data." default:"16MiB" advanced:"true" class:"portable"`
+	BinaryAttributes []string `json:"binary_attributes" title:"Binary attributes" help:"Attributes that are always returned as binary data, in addition to well-known ones such as objectGUID, objectSid and jpegPhoto." advanced:"true" class:"portable"`
+	MaxOpen          int      `json:"max_open" title:"Max connections" help:"Maximum number of concurrent operations per node, each on its own connection." default:"10" min:"1" max:"1000" advanced:"true" class:"portable"`
 }
 
 func (s *OutgoingSpec) validateLDAP(f *Faults) {

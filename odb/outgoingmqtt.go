@@ -10,10 +10,10 @@ import (
 
 // MQTTConnection holds the settings of an outgoing connection of type mqtt.
 type MQTTConnection struct {
-	Version        int      `json:"version" title:"Protocol version" help:"5 for MQTT 5, or 3 for MQTT 3.1.1." default:"5" min:"3" max:"5"`
-	KeepAlive      Duration `json:"keep_alive" title:"Keep-alive interval" help:"How often the broker is pinged. A connection is replaced if the broker does not respond within another interval." default:"30s"`
-	ClientID       string   `json:"client_id" title:"Client ID prefix" help:"Start of the generated client IDs, for brokers that grant permissions by client ID." default:"signalbox"`
-	ClientIDSuffix string   `json:"client_id_suffix" title:"Client ID suffix" help:"What follows the prefix in the client ID for publishing and health checks. random: random characters; node: a hyphen and the node's name; none: nothing, so several nodes disconnect each other." enum:"random,node,none" default:"random" advanced:"true"`
+	Version        int      `json:"version" title:"Protocol version" help:"5 for MQTT 5, or 3 for MQTT 3.1.1." default:"5" min:"3" max:"5" class:"portable"`
+	KeepAlive      Duration `json:"keep_alive" title:"Keep-alive interval" help:"How often the broker is pinged. A connection is replaced if the broker does not respond within another interval." default:"30s" class:"portable"`
+	ClientID       string   `json:"client_id" title:"Client ID prefix" help:"Start of the generated client IDs, for brokers that grant permissions by client ID." default:"signalbox" class:"site"`
+	ClientIDSuffix string   `json:"client_id_suffix" title:"Client ID suffix" help:"What follows the prefix in the client ID for publishing and health checks. random: random characters; node: a hyphen and the node's name; none: nothing, so several nodes disconnect each other." enum:"random,node,none" default:"random" advanced:"true" class:"site"`
 }
 
 func (s *OutgoingSpec) validateMQTT(f *Faults) {

@@ -7,10 +7,10 @@ import (
 
 // RedisConnection holds the settings of an outgoing connection of type redis.
 type RedisConnection struct {
-	Database int      `json:"database" title:"Database" help:"Number of the logical database." min:"0" max:"65535"`
-	Commands []string `json:"commands" title:"Allowed commands" help:"Commands that services may run, such as GET or CONFIG GET. @read stands for the commands that read data, and @write for those that change it. If empty, both groups are allowed; they exclude scripts, KEYS, FLUSHDB and administration." example:"@read"`
-	MaxReply Size     `json:"max_reply" title:"Max reply size" help:"A call fails if its replies are larger in total." default:"10MiB" advanced:"true"`
-	MaxOpen  int      `json:"max_open" title:"Max connections" help:"Maximum number of open connections per node." default:"10" min:"1" max:"1000" advanced:"true"`
+	Database int      `json:"database" title:"Database" help:"Number of the logical database." min:"0" max:"65535" class:"site"`
+	Commands []string `json:"commands" title:"Allowed commands" help:"Commands that services may run, such as GET or CONFIG GET. @read stands for the commands that read data, and @write for those that change it. If empty, both groups are allowed; they exclude scripts, KEYS, FLUSHDB and administration." example:"@read" class:"portable"`
+	MaxReply Size     `json:"max_reply" title:"Max reply size" help:"A call fails if its replies are larger in total." default:"10MiB" advanced:"true" class:"portable"`
+	MaxOpen  int      `json:"max_open" title:"Max connections" help:"Maximum number of open connections per node." default:"10" min:"1" max:"1000" advanced:"true" class:"portable"`
 }
 
 var redisCommand = regexp.MustCompile(`^(@read|@write|[A-Za-z][\w.-]*( [A-Za-z][\w-]*)?)$`)

@@ -4,14 +4,14 @@ import "strings"
 
 // S3Connection holds the settings of an outgoing connection of type s3.
 type S3Connection struct {
-	Bucket    string `json:"bucket" title:"Bucket" help:"Name of an existing bucket." required:"true" example:"orders"`
-	Prefix    string `json:"prefix" title:"Prefix" help:"Folder in the bucket that all paths are relative to. By default, the whole bucket." example:"partners/acme"`
-	Region    string `json:"region" title:"Region" help:"Region of the bucket, which requests are signed for. An Amazon host that names a region overrides the default." default:"us-east-1"`
-	PathStyle bool   `json:"path_style" title:"Path-style addressing" help:"Address the bucket as HOST/BUCKET. Otherwise it is addressed as BUCKET.HOST." default:"true" advanced:"true"`
+	Bucket    string `json:"bucket" title:"Bucket" help:"Name of an existing bucket." required:"true" example:"orders" class:"site"`
+	Prefix    string `json:"prefix" title:"Prefix" help:"Folder in the bucket that all paths are relative to. By default, the whole bucket." example:"partners/acme" class:"site"`
+	Region    string `json:"region" title:"Region" help:"Region of the bucket, which requests are signed for. An Amazon host that names a region overrides the default." default:"us-east-1" class:"site"`
+	PathStyle bool   `json:"path_style" title:"Path-style addressing" help:"Address the bucket as HOST/BUCKET. Otherwise it is addressed as BUCKET.HOST." default:"true" advanced:"true" class:"site"`
 
-	SessionToken Secret `json:"session_token" title:"Session token" help:"The session token of temporary credentials." advanced:"true"`
-	Encryption   string `json:"encryption" title:"Server-side encryption" help:"The encryption that writes and moves request. bucket: none, so the bucket's default applies; s3: with keys that S3 manages (SSE-S3); kms: with a KMS key (SSE-KMS)." enum:"bucket,s3,kms" default:"bucket" advanced:"true"`
-	KMSKey       string `json:"kms_key" title:"KMS key" help:"ID or ARN of the key for encryption with KMS. By default, the account's key for S3." advanced:"true"`
+	SessionToken Secret `json:"session_token" title:"Session token" help:"The session token of temporary credentials." advanced:"true" class:"site"`
+	Encryption   string `json:"encryption" title:"Server-side encryption" help:"The encryption that writes and moves request. bucket: none, so the bucket's default applies; s3: with keys that S3 manages (SSE-S3); kms: with a KMS key (SSE-KMS)." enum:"bucket,s3,kms" default:"bucket" advanced:"true" class:"site"`
+	KMSKey       string `json:"kms_key" title:"KMS key" help:"ID or ARN of the key for encryption with KMS. By default, the account's key for S3." advanced:"true" class:"site"`
 }
 
 func (s *OutgoingSpec) validateS3(f *Faults) {

@@ -7,11 +7,11 @@ import (
 
 // SFTPConnection holds the settings of an outgoing connection of type sftp.
 type SFTPConnection struct {
-	Folder     string `json:"folder" title:"Folder" help:"Existing folder on the server that all paths are relative to. A relative path starts at the user's home folder." default:"." example:"/out"`
-	HostKey    string `json:"host_key" title:"Host key fingerprints" help:"SHA256 fingerprints of the accepted host keys, separated by commas. Any other key is rejected, and the connection test shows its fingerprint." example:"SHA256:4k1…"`
-	PrivateKey Secret `json:"private_key" title:"Private key" help:"The user's private key, in OpenSSH or PEM format. It can be combined with a password if the server requires both."`
-	Passphrase Secret `json:"passphrase" title:"Passphrase" help:"Passphrase of an encrypted private key."`
-	Legacy     bool   `json:"legacy" title:"Legacy algorithms" help:"Also offer weak algorithms that old servers require, such as CBC ciphers, SHA-1 key exchange, and ssh-rsa and ssh-dss host keys." advanced:"true"`
+	Folder     string `json:"folder" title:"Folder" help:"Existing folder on the server that all paths are relative to. A relative path starts at the user's home folder." default:"." example:"/out" class:"site"`
+	HostKey    string `json:"host_key" title:"Host key fingerprints" help:"SHA256 fingerprints of the accepted host keys, separated by commas. Any other key is rejected, and the connection test shows its fingerprint." example:"SHA256:4k1…" class:"site"`
+	PrivateKey Secret `json:"private_key" title:"Private key" help:"The user's private key, in OpenSSH or PEM format. It can be combined with a password if the server requires both." class:"site"`
+	Passphrase Secret `json:"passphrase" title:"Passphrase" help:"Passphrase of an encrypted private key." class:"site"`
+	Legacy     bool   `json:"legacy" title:"Legacy algorithms" help:"Also offer weak algorithms that old servers require, such as CBC ciphers, SHA-1 key exchange, and ssh-rsa and ssh-dss host keys." advanced:"true" class:"site"`
 }
 
 // Fingerprints returns the entries of HostKey, without base64 padding.

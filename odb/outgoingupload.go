@@ -4,8 +4,8 @@ import "strings"
 
 // UploadRules say how files are written to a server.
 type UploadRules struct {
-	Direct        bool   `json:"direct" title:"Direct upload" help:"For write-only drop boxes: services write files under their final name, and neither they nor the connection test need permission to list, stat or rename. Except on S3, the recipient can see a file before it is complete."`
-	TemporaryName string `json:"temporary_name" title:"Temporary name" help:"Name of a file until its upload is complete. {name} stands for the final name and {random} for a unique text. By default, a random name that ends in .part. Listings and channels ignore files whose name has this form." example:"{name}.filepart" show:"type!=s3"`
+	Direct        bool   `json:"direct" title:"Direct upload" help:"For write-only drop boxes: services write files under their final name, and neither they nor the connection test need permission to list, stat or rename. Except on S3, the recipient can see a file before it is complete." class:"portable"`
+	TemporaryName string `json:"temporary_name" title:"Temporary name" help:"Name of a file until its upload is complete. {name} stands for the final name and {random} for a unique text. By default, a random name that ends in .part. Listings and channels ignore files whose name has this form." example:"{name}.filepart" show:"type!=s3" class:"portable"`
 }
 
 // Validate implements [Spec].

@@ -8,10 +8,10 @@ import (
 
 // WebSocketConnection holds the settings of an outgoing connection of type websocket.
 type WebSocketConnection struct {
-	Subprotocols []string `json:"subprotocols" title:"Subprotocols" help:"Subprotocols to offer, in order of preference. The server must select one of them." example:"ocpp1.6"`
-	Login        Secret   `json:"login" title:"Login message" help:"A text message that is sent first on every connection, for servers that authenticate after the handshake." advanced:"true"`
-	MaxMessage   Size     `json:"max_message" title:"Max message size" help:"Size limit of the messages that services send, and of the responses to their requests." default:"1MiB" advanced:"true"`
-	MaxOpen      int      `json:"max_open" title:"Max concurrent requests" help:"How many requests one node runs at a time. Each uses a connection of its own." default:"4" min:"1" max:"1000" advanced:"true"`
+	Subprotocols []string `json:"subprotocols" title:"Subprotocols" help:"Subprotocols to offer, in order of preference. The server must select one of them." example:"ocpp1.6" class:"portable"`
+	Login        Secret   `json:"login" title:"Login message" help:"A text message that is sent first on every connection, for servers that authenticate after the handshake." advanced:"true" class:"site"`
+	MaxMessage   Size     `json:"max_message" title:"Max message size" help:"Size limit of the messages that services send, and of the responses to their requests." default:"1MiB" advanced:"true" class:"portable"`
+	MaxOpen      int      `json:"max_open" title:"Max concurrent requests" help:"How many requests one node runs at a time. Each uses a connection of its own." default:"4" min:"1" max:"1000" advanced:"true" class:"portable"`
 }
 
 func (s *OutgoingSpec) validateWebSocket(f *Faults) {

@@ -7,10 +7,10 @@ import (
 
 // ProxyRules name the HTTP proxy of a connection.
 type ProxyRules struct {
-	URL       string `json:"url" title:"Proxy URL" help:"Address of the HTTP proxy. If empty, the connection is direct; proxy environment variables are ignored. The address guard checks both the proxy and the target." example:"http://proxy.acme.example:3128"`
-	Username  string `json:"username" title:"Proxy user" help:"User name for Basic authentication at the proxy."`
-	Password  Secret `json:"password" title:"Proxy password" help:"The proxy user's password."`
-	RemoteDNS bool   `json:"remote_dns" title:"Proxy resolves names" help:"Also accept a target whose name only the proxy can resolve. The address guard cannot check such a target."`
+	URL       string `json:"url" title:"Proxy URL" help:"Address of the HTTP proxy. If empty, the connection is direct; proxy environment variables are ignored. The address guard checks both the proxy and the target." example:"http://proxy.acme.example:3128" class:"site"`
+	Username  string `json:"username" title:"Proxy user" help:"User name for Basic authentication at the proxy." class:"site"`
+	Password  Secret `json:"password" title:"Proxy password" help:"The proxy user's password." class:"site"`
+	RemoteDNS bool   `json:"remote_dns" title:"Proxy resolves names" help:"Also accept a target whose name only the proxy can resolve. The address guard cannot check such a target." class:"site"`
 }
 
 // Validate implements [Spec].

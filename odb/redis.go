@@ -8,18 +8,18 @@ import (
 // RedisSpec says which Redis server holds what changes fast: figures, and the state of
 // services. A cluster has at most one; without it the nodes keep that themselves.
 type RedisSpec struct {
-	Type             string   `json:"type" title:"Type" help:"Deployment type. server: a standalone server, or one that fails over behind a fixed address; sentinel: a primary managed by Redis Sentinel; cluster: a Redis Cluster." enum:"server,sentinel,cluster" default:"server"`
-	Addresses        []string `json:"addresses" title:"Addresses" help:"Host and port of the server. For Sentinel or Cluster, list as many nodes as possible; at least one must be reachable. The default port is 6379, or 26379 for Sentinel." example:"10.0.0.5:6379"`
-	Master           string   `json:"master" title:"Master" help:"Master name configured in Sentinel." when:"type=sentinel" required:"true" example:"mymaster"`
-	User             string   `json:"user" title:"User" help:"ACL user name. If empty, the default user is used."`
-	Password         Secret   `json:"password" title:"Password" help:"Password of the ACL user."`
-	SentinelUser     string   `json:"sentinel_user" title:"Sentinel user" help:"User name for Sentinel, if it requires authentication." when:"type=sentinel"`
-	SentinelPassword Secret   `json:"sentinel_password" title:"Sentinel password" help:"Password of the Sentinel user." when:"type=sentinel"`
-	Database         int      `json:"database" title:"Database" help:"Database number. Redis Cluster supports only 0." default:"0" min:"0" max:"1000000"`
-	Encryption       string   `json:"encryption" title:"Encryption" help:"Whether connections to the server and to Sentinel use TLS." enum:"none,tls" default:"none"`
+	Type             string   `json:"type" title:"Type" help:"Deployment type. server: a standalone server, or one that fails over behind a fixed address; sentinel: a primary managed by Redis Sentinel; cluster: a Redis Cluster." enum:"server,sentinel,cluster" default:"server" class:"site"`
+	Addresses        []string `json:"addresses" title:"Addresses" help:"Host and port of the server. For Sentinel or Cluster, list as many nodes as possible; at least one must be reachable. The default port is 6379, or 26379 for Sentinel." example:"10.0.0.5:6379" class:"site"`
+	Master           string   `json:"master" title:"Master" help:"Master name configured in Sentinel." when:"type=sentinel" required:"true" example:"mymaster" class:"site"`
+	User             string   `json:"user" title:"User" help:"ACL user name. If empty, the default user is used." class:"site"`
+	Password         Secret   `json:"password" title:"Password" help:"Password of the ACL user." class:"site"`
+	SentinelUser     string   `json:"sentinel_user" title:"Sentinel user" help:"User name for Sentinel, if it requires authentication." when:"type=sentinel" class:"site"`
+	SentinelPassword Secret   `json:"sentinel_password" title:"Sentinel password" help:"Password of the Sentinel user." when:"type=sentinel" class:"site"`
+	Database         int      `json:"database" title:"Database" help:"Database number. Redis Cluster supports only 0." default:"0" min:"0" max:"1000000" class:"site"`
+	Encryption       string   `json:"encryption" title:"Encryption" help:"Whether connections to the server and to Sentinel use TLS." enum:"none,tls" default:"none" class:"site"`
 	TLS              TLSRules `json:"tls" title:"TLS" help:"Server verification and client certificate settings." when:"encryption=tls"`
-	ConnectTimeout   Duration `json:"connect_timeout" title:"Connect timeout" help:"Time limit for opening a connection." default:"1s"`
-	Description      string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+	ConnectTimeout   Duration `json:"connect_timeout" title:"Connect timeout" help:"Time limit for opening a connection." default:"1s" class:"site"`
+	Description      string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true" class:"site"`
 
 	bindings
 }

@@ -11,54 +11,54 @@ import (
 
 // SecuritySpec is a credential: a channel demands it or an outgoing presents it.
 type SecuritySpec struct {
-	Type     string `json:"type" title:"Type" help:"Authentication method. jwt and certificate apply only to incoming requests, and oauth2 and ntlm only to outgoing connections. pgp holds keys for files and blobs." enum:"basic,apikey,jwt,certificate,oauth2,ntlm,pgp" default:"basic"`
-	Enabled  bool   `json:"enabled" title:"Enabled" help:"A disabled credential grants no access." default:"true"`
-	Username string `json:"username" title:"User" help:"User name for HTTP Basic or NTLM, where it can be DOMAIN\\user or user@domain. For an API key, the user name that services see." when:"type=basic,apikey,ntlm"`
-	Password Secret `json:"password" title:"Password" help:"Password for HTTP Basic or NTLM." when:"type=basic,ntlm" required:"true"`
-	Realm    string `json:"realm" title:"Realm" help:"Realm shown to the client." when:"type=basic" default:"Signalbox" advanced:"true"`
+	Type     string `json:"type" title:"Type" help:"Authentication method. jwt and certificate apply only to incoming requests, and oauth2 and ntlm only to outgoing connections. pgp holds keys for files and blobs." enum:"basic,apikey,jwt,certificate,oauth2,ntlm,pgp" default:"basic" class:"portable"`
+	Enabled  bool   `json:"enabled" title:"Enabled" help:"A disabled credential grants no access." default:"true" class:"site"`
+	Username string `json:"username" title:"User" help:"User name for HTTP Basic or NTLM, where it can be DOMAIN\\user or user@domain. For an API key, the user name that services see." when:"type=basic,apikey,ntlm" class:"site"`
+	Password Secret `json:"password" title:"Password" help:"Password for HTTP Basic or NTLM." when:"type=basic,ntlm" required:"true" class:"site"`
+	Realm    string `json:"realm" title:"Realm" help:"Realm shown to the client." when:"type=basic" default:"Signalbox" advanced:"true" class:"portable"`
 
-	Header string `json:"header" title:"Header" help:"Header that carries the key." when:"type=apikey" default:"X-API-Key"`
-	Prefix string `json:"prefix" title:"Prefix" help:"Text that precedes the key in the header, such as Bearer." when:"type=apikey" advanced:"true"`
-	Key    Secret `json:"key" title:"Key" help:"The API key." when:"type=apikey" required:"true"`
+	Header string `json:"header" title:"Header" help:"Header that carries the key." when:"type=apikey" default:"X-API-Key" class:"portable"`
+	Prefix string `json:"prefix" title:"Prefix" help:"Text that precedes the key in the header, such as Bearer." when:"type=apikey" advanced:"true" class:"portable"`
+	Key    Secret `json:"key" title:"Key" help:"The API key." when:"type=apikey" required:"true" class:"site"`
 
-	Algorithms []string          `json:"algorithms" title:"Algorithms" help:"Accepted signature algorithms. All must be from one family: HS, or RS/PS/ES/EdDSA." when:"type=jwt" default:"RS256" enum:"HS256,HS384,HS512,RS256,RS384,RS512,PS256,PS384,PS512,ES256,ES384,ES512,EdDSA"`
-	Secret     Secret            `json:"secret" title:"Shared secret" help:"Shared secret for the HS algorithms, at least 32 bytes long." when:"type=jwt"`
-	PublicKeys string            `json:"public_keys" title:"Public keys" help:"PEM public keys or certificates, or a JWKS document." when:"type=jwt" multiline:"true"`
-	JWKSFile   string            `json:"jwks_file" title:"JWKS file" help:"Path of a JWKS file on every node. It is reloaded when it changes." when:"type=jwt" advanced:"true"`
-	JWKSURL    string            `json:"jwks_url" title:"JWKS URL" help:"URL of a JWKS document. It is refreshed at the jwks_every interval and when a token has an unknown key ID (at most once every 10 seconds)." when:"type=jwt"`
-	JWKSEvery  Duration          `json:"jwks_every" title:"JWKS refresh" help:"How often the JWKS document is refreshed." when:"type=jwt" default:"15m" advanced:"true"`
-	JWKSAllow  []string          `json:"jwks_allow" title:"JWKS allowed networks" help:"The JWKS URL and its proxy may have a private, loopback or metadata address only if it is in one of these networks." when:"type=jwt"`
-	Issuer     string            `json:"issuer" title:"Issuer" help:"Required value of the iss claim. If empty, any issuer is accepted." when:"type=jwt"`
-	Audience   []string          `json:"audience" title:"Audience" help:"The aud claim must contain one of these values. If empty, any audience is accepted." when:"type=jwt"`
-	Claims     map[string]string `json:"claims" title:"Required claims" help:"Claims and their required values. An array claim must contain the value, and a scope claim is treated as a space-separated list. A valid token without them receives 403." when:"type=jwt" advanced:"true"`
-	UserClaim  string            `json:"user_claim" title:"User claim" help:"Claim that services see as the user name." when:"type=jwt" default:"sub" advanced:"true"`
-	Leeway     Duration          `json:"leeway" title:"Leeway" help:"Allowed clock skew." when:"type=jwt" default:"30s" advanced:"true"`
+	Algorithms []string          `json:"algorithms" title:"Algorithms" help:"Accepted signature algorithms. All must be from one family: HS, or RS/PS/ES/EdDSA." when:"type=jwt" default:"RS256" enum:"HS256,HS384,HS512,RS256,RS384,RS512,PS256,PS384,PS512,ES256,ES384,ES512,EdDSA" class:"portable"`
+	Secret     Secret            `json:"secret" title:"Shared secret" help:"Shared secret for the HS algorithms, at least 32 bytes long." when:"type=jwt" class:"site"`
+	PublicKeys string            `json:"public_keys" title:"Public keys" help:"PEM public keys or certificates, or a JWKS document." when:"type=jwt" multiline:"true" class:"site"`
+	JWKSFile   string            `json:"jwks_file" title:"JWKS file" help:"Path of a JWKS file on every node. It is reloaded when it changes." when:"type=jwt" advanced:"true" class:"site"`
+	JWKSURL    string            `json:"jwks_url" title:"JWKS URL" help:"URL of a JWKS document. It is refreshed at the jwks_every interval and when a token has an unknown key ID (at most once every 10 seconds)." when:"type=jwt" class:"site"`
+	JWKSEvery  Duration          `json:"jwks_every" title:"JWKS refresh" help:"How often the JWKS document is refreshed." when:"type=jwt" default:"15m" advanced:"true" class:"portable"`
+	JWKSAllow  []string          `json:"jwks_allow" title:"JWKS allowed networks" help:"The JWKS URL and its proxy may have a private, loopback or metadata address only if it is in one of these networks." when:"type=jwt" class:"site"`
+	Issuer     string            `json:"issuer" title:"Issuer" help:"Required value of the iss claim. If empty, any issuer is accepted." when:"type=jwt" class:"site"`
+	Audience   []string          `json:"audience" title:"Audience" help:"The aud claim must contain one of these values. If empty, any audience is accepted." when:"type=jwt" class:"site"`
+	Claims     map[string]string `json:"claims" title:"Required claims" help:"Claims and their required values. An array claim must contain the value, and a scope claim is treated as a space-separated list. A valid token without them receives 403." when:"type=jwt" advanced:"true" class:"site"`
+	UserClaim  string            `json:"user_claim" title:"User claim" help:"Claim that services see as the user name." when:"type=jwt" default:"sub" advanced:"true" class:"portable"`
+	Leeway     Duration          `json:"leeway" title:"Leeway" help:"Allowed clock skew." when:"type=jwt" default:"30s" advanced:"true" class:"portable"`
 
-	Authority   string   `json:"authority" title:"Certificate authority" help:"PEM certificates of the CAs that issue client certificates. An individual client's certificate can also be listed." when:"type=certificate" required:"true" multiline:"true"`
-	Subjects    []string `json:"subjects" title:"Subjects" help:"The client certificate must contain one of these as its common name, DNS name, email address or URI. If empty, any certificate issued by the CA is accepted." when:"type=certificate" example:"erp.acme.example"`
-	Revoked     string   `json:"revoked" title:"Revocation lists" help:"Certificate revocation lists (CRLs) from the CAs, in PEM format." when:"type=certificate" multiline:"true" advanced:"true"`
-	RevokedFile string   `json:"revoked_file" title:"Revocation list file" help:"Path of a PEM or DER file of CRLs on every node. It is reloaded when it changes." when:"type=certificate" advanced:"true"`
+	Authority   string   `json:"authority" title:"Certificate authority" help:"PEM certificates of the CAs that issue client certificates. An individual client's certificate can also be listed." when:"type=certificate" required:"true" multiline:"true" class:"site"`
+	Subjects    []string `json:"subjects" title:"Subjects" help:"The client certificate must contain one of these as its common name, DNS name, email address or URI. If empty, any certificate issued by the CA is accepted." when:"type=certificate" example:"erp.acme.example" class:"site"`
+	Revoked     string   `json:"revoked" title:"Revocation lists" help:"Certificate revocation lists (CRLs) from the CAs, in PEM format." when:"type=certificate" multiline:"true" advanced:"true" class:"site"`
+	RevokedFile string   `json:"revoked_file" title:"Revocation list file" help:"Path of a PEM or DER file of CRLs on every node. It is reloaded when it changes." when:"type=certificate" advanced:"true" class:"site"`
 
-	TokenURL     string            `json:"token_url" title:"Token URL" help:"URL of the provider's token endpoint." when:"type=oauth2" required:"true" example:"https://login.partner.example/oauth/token"`
-	Grant        string            `json:"grant" title:"Grant" help:"client_credentials: the application acts on its own behalf; refresh_token: it acts for the user who authorized it; password: it logs in with a user's name and password; jwt_bearer: it presents a signed assertion." when:"type=oauth2" enum:"client_credentials,refresh_token,password,jwt_bearer" default:"client_credentials"`
-	ClientID     string            `json:"client_id" title:"Client ID" help:"ID of the application at the provider." when:"type=oauth2" required:"true"`
-	ClientSecret Secret            `json:"client_secret" title:"Client secret" help:"Secret of the application. A public client, and one that signs assertions, has none." when:"type=oauth2"`
-	ClientAuth   string            `json:"client_auth" title:"Client authentication" help:"How the client authenticates. header: with HTTP Basic, after form-encoding the ID and secret; header_raw: with HTTP Basic, without that encoding; body: with the ID and secret in the body; assertion: with a signed assertion instead of a secret." when:"type=oauth2" enum:"header,body,header_raw,assertion" default:"header" advanced:"true"`
-	RefreshToken Secret            `json:"refresh_token" title:"Refresh token" help:"The initial refresh token. If the provider rotates it, the cluster stores and uses its successors until you set a different one." when:"type=oauth2"`
+	TokenURL     string            `json:"token_url" title:"Token URL" help:"URL of the provider's token endpoint." when:"type=oauth2" required:"true" example:"https://login.partner.example/oauth/token" class:"site"`
+	Grant        string            `json:"grant" title:"Grant" help:"client_credentials: the application acts on its own behalf; refresh_token: it acts for the user who authorized it; password: it logs in with a user's name and password; jwt_bearer: it presents a signed assertion." when:"type=oauth2" enum:"client_credentials,refresh_token,password,jwt_bearer" default:"client_credentials" class:"portable"`
+	ClientID     string            `json:"client_id" title:"Client ID" help:"ID of the application at the provider." when:"type=oauth2" required:"true" class:"site"`
+	ClientSecret Secret            `json:"client_secret" title:"Client secret" help:"Secret of the application. A public client, and one that signs assertions, has none." when:"type=oauth2" class:"site"`
+	ClientAuth   string            `json:"client_auth" title:"Client authentication" help:"How the client authenticates. header: with HTTP Basic, after form-encoding the ID and secret; header_raw: with HTTP Basic, without that encoding; body: with the ID and secret in the body; assertion: with a signed assertion instead of a secret." when:"type=oauth2" enum:"header,body,header_raw,assertion" default:"header" advanced:"true" class:"portable"`
+	RefreshToken Secret            `json:"refresh_token" title:"Refresh token" help:"The initial refresh token. If the provider rotates it, the cluster stores and uses its successors until you set a different one." when:"type=oauth2" class:"site"`
 	User         OAuthUser         `json:"user" title:"Resource owner" help:"The user of the password grant." when:"type=oauth2" show:"grant=password"`
 	Assertion    OAuthAssertion    `json:"assertion" title:"Assertion" help:"The signed JWT (RFC 7523) for the grant jwt_bearer or the client authentication assertion." when:"type=oauth2" advanced:"true"`
-	Scopes       []string          `json:"scopes" title:"Scopes" help:"Scopes to request." when:"type=oauth2" example:"orders.write"`
-	Params       map[string]string `json:"params" title:"Parameters" help:"Additional form fields of the token request, such as audience or resource. They are not encrypted." when:"type=oauth2" advanced:"true"`
-	TokenFormat  string            `json:"token_format" title:"Request format" help:"Body of the token request. form: form fields, as the standard requires; json: a JSON object." when:"type=oauth2" enum:"form,json" default:"form" advanced:"true"`
-	TokenHeaders map[string]string `json:"token_headers" title:"Headers" help:"Additional headers of the token request. Credentials are encrypted at rest. They are recognized by name, by value, or by the prefix secret: on the value." when:"type=oauth2" credentials:"true" advanced:"true"`
-	TokenAllow   []string          `json:"token_allow" title:"Allowed networks" help:"The token endpoint and its proxy may have a private, loopback or metadata address only if it is in one of these networks." when:"type=oauth2"`
-	TokenTimeout Duration          `json:"token_timeout" title:"Token timeout" help:"Time limit for one token request." when:"type=oauth2" default:"10s" advanced:"true"`
+	Scopes       []string          `json:"scopes" title:"Scopes" help:"Scopes to request." when:"type=oauth2" example:"orders.write" class:"site"`
+	Params       map[string]string `json:"params" title:"Parameters" help:"Additional form fields of the token request, such as audience or resource. They are not encrypted." when:"type=oauth2" advanced:"true" class:"site"`
+	TokenFormat  string            `json:"token_format" title:"Request format" help:"Body of the token request. form: form fields, as the standard requires; json: a JSON object." when:"type=oauth2" enum:"form,json" default:"form" advanced:"true" class:"portable"`
+	TokenHeaders map[string]string `json:"token_headers" title:"Headers" help:"Additional headers of the token request. Credentials are encrypted at rest. They are recognized by name, by value, or by the prefix secret: on the value." when:"type=oauth2" credentials:"true" advanced:"true" class:"site"`
+	TokenAllow   []string          `json:"token_allow" title:"Allowed networks" help:"The token endpoint and its proxy may have a private, loopback or metadata address only if it is in one of these networks." when:"type=oauth2" class:"site"`
+	TokenTimeout Duration          `json:"token_timeout" title:"Token timeout" help:"Time limit for one token request." when:"type=oauth2" default:"10s" advanced:"true" class:"portable"`
 	TLS          TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate for token_url or jwks_url." when:"type=oauth2,jwt"`
 	Proxy        ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy for token_url or jwks_url." when:"type=oauth2,jwt" advanced:"true"`
 
 	PGP PGPKeys `json:"pgp" title:"PGP" help:"OpenPGP keys that file channels and services use by this definition's name." when:"type=pgp"`
 
-	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true"`
+	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true" class:"portable"`
 
 	bindings
 }

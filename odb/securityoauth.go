@@ -27,17 +27,17 @@ const (
 
 // OAuthUser is the resource owner of the password grant.
 type OAuthUser struct {
-	Name     string `json:"name" title:"User" help:"The user's name at the provider."`
-	Password Secret `json:"password" title:"Password" help:"The user's password."`
+	Name     string `json:"name" title:"User" help:"The user's name at the provider." class:"site"`
+	Password Secret `json:"password" title:"Password" help:"The user's password." class:"site"`
 }
 
 // OAuthAssertion describes the JWT that is signed for each token request (RFC 7523).
 type OAuthAssertion struct {
-	Key         Secret            `json:"key" title:"Private key" help:"PEM private key that signs the assertion: RSA, ECDSA or Ed25519."`
-	KeyID       string            `json:"key_id" title:"Key ID" help:"Value of the kid header, if the provider requires one."`
-	Certificate string            `json:"certificate" title:"Certificate" help:"PEM certificate of the key. Its thumbprints are sent in the x5t and x5t#S256 headers." multiline:"true"`
-	Algorithm   string            `json:"algorithm" title:"Algorithm" help:"Signature algorithm. With auto, an RSA key uses RS256, and any other key the algorithm of its curve." enum:"auto,RS256,RS384,RS512,PS256,PS384,PS512" default:"auto"`
-	Claims      map[string]string `json:"claims" title:"Claims" help:"Additional claims, or other values for iss and sub (the client ID by default) and aud (the token URL by default). An empty value omits a claim."`
+	Key         Secret            `json:"key" title:"Private key" help:"PEM private key that signs the assertion: RSA, ECDSA or Ed25519." class:"site" with:"certificate"`
+	KeyID       string            `json:"key_id" title:"Key ID" help:"Value of the kid header, if the provider requires one." class:"site"`
+	Certificate string            `json:"certificate" title:"Certificate" help:"PEM certificate of the key. Its thumbprints are sent in the x5t and x5t#S256 headers." multiline:"true" class:"site"`
+	Algorithm   string            `json:"algorithm" title:"Algorithm" help:"Signature algorithm. With auto, an RSA key uses RS256, and any other key the algorithm of its curve." enum:"auto,RS256,RS384,RS512,PS256,PS384,PS512" default:"auto" class:"site"`
+	Claims      map[string]string `json:"claims" title:"Claims" help:"Additional claims, or other values for iss and sub (the client ID by default) and aud (the token URL by default). An empty value omits a claim." class:"site"`
 }
 
 // OpenTokenHeaders returns the headers of a token request, and the texts of the secrets among them.

@@ -4,10 +4,10 @@ import "strings"
 
 // PGPKeys are the OpenPGP keys of one party. Each field can hold several keys.
 type PGPKeys struct {
-	PublicKey  string `json:"public_key" title:"Public key" help:"A partner's key, to encrypt for them and to verify their signatures: the output of gpg --export --armor. It can contain several keys." multiline:"true"`
-	PrivateKey Secret `json:"private_key" title:"Private key" help:"Your own key, to decrypt and to sign: the output of gpg --export-secret-keys --armor. It can contain several keys." multiline:"true"`
-	Passphrase Secret `json:"passphrase" title:"Passphrase" help:"Passphrase of the private key, if it has one."`
-	Legacy     bool   `json:"legacy" title:"Allow legacy algorithms" help:"Also use DSA and ElGamal keys and RSA keys of 1024 to 2047 bits, and accept SHA-1 signatures. These are weak; set this only for a partner that cannot upgrade." advanced:"true"`
+	PublicKey  string `json:"public_key" title:"Public key" help:"A partner's key, to encrypt for them and to verify their signatures: the output of gpg --export --armor. It can contain several keys." multiline:"true" class:"site"`
+	PrivateKey Secret `json:"private_key" title:"Private key" help:"Your own key, to decrypt and to sign: the output of gpg --export-secret-keys --armor. It can contain several keys." multiline:"true" class:"site"`
+	Passphrase Secret `json:"passphrase" title:"Passphrase" help:"Passphrase of the private key, if it has one." class:"site"`
+	Legacy     bool   `json:"legacy" title:"Allow legacy algorithms" help:"Also use DSA and ElGamal keys and RSA keys of 1024 to 2047 bits, and accept SHA-1 signatures. These are weak; set this only for a partner that cannot upgrade." advanced:"true" class:"site"`
 }
 
 // validate does not parse the keys, because stored definitions must remain valid in every release.

@@ -20,30 +20,30 @@ const (
 
 // SOAPClient holds the SOAP settings of an HTTP connection.
 type SOAPClient struct {
-	WSDL          string       `json:"wsdl" title:"WSDL" help:"The WSDL 1.1 document of the remote service. It is stored here and never fetched. On the command line, soap.wsdl=@FILE also uploads the files that it imports. Without a WSDL, calls specify their own XML." multiline:"true"`
-	Imports       []WSDLImport `json:"imports" title:"Imported documents" help:"The schemas and WSDL documents that the WSDL imports or includes. Together with the WSDL, they can have up to 3.5MiB."`
-	Port          string       `json:"port" title:"Port" help:"Name of the WSDL port or binding to use. If empty, the first one that matches the SOAP version is used. Requests always go to the connection's URL."`
-	Version       string       `json:"version" title:"SOAP version" help:"auto: the version of the WSDL port, or 1.1 without a WSDL." enum:"auto,1.1,1.2" default:"auto"`
-	Action        string       `json:"action" title:"Default action" help:"SOAP action of calls for which neither the call nor the WSDL specifies one."`
-	MTOM          bool         `json:"mtom" title:"MTOM" help:"Send binary content as MTOM attachments, and return binary content to services as blobs instead of base64 strings."`
-	UsernameToken string       `json:"username_token" title:"UsernameToken" help:"Authenticate with a WS-Security UsernameToken. text: sends the password, so use it only with TLS; digest: sends a hash of the password, a nonce and the time." enum:"none,text,digest" default:"none"`
-	Username      string       `json:"username" title:"User" help:"User name in the UsernameToken." when:"username_token=text,digest" required:"true"`
-	Password      Secret       `json:"password" title:"Password" help:"Password for the UsernameToken." when:"username_token=text,digest" required:"true"`
-	Timestamp     bool         `json:"timestamp" title:"Timestamp" help:"Add a WS-Security Timestamp that expires after 5 minutes. WCF services usually require it."`
+	WSDL          string       `json:"wsdl" title:"WSDL" help:"The WSDL 1.1 document of the remote service. It is stored here and never fetched. On the command line, soap.wsdl=@FILE also uploads the files that it imports. Without a WSDL, calls specify their own XML." multiline:"true" class:"portable"`
+	Imports       []WSDLImport `json:"imports" title:"Imported documents" help:"The schemas and WSDL documents that the WSDL imports or includes. Together with the WSDL, they can have up to 3.5MiB." class:"portable" with:"wsdl"`
+	Port          string       `json:"port" title:"Port" help:"Name of the WSDL port or binding to use. If empty, the first one that matches the SOAP version is used. Requests always go to the connection's URL." class:"portable"`
+	Version       string       `json:"version" title:"SOAP version" help:"auto: the version of the WSDL port, or 1.1 without a WSDL." enum:"auto,1.1,1.2" default:"auto" class:"portable"`
+	Action        string       `json:"action" title:"Default action" help:"SOAP action of calls for which neither the call nor the WSDL specifies one." class:"portable"`
+	MTOM          bool         `json:"mtom" title:"MTOM" help:"Send binary content as MTOM attachments, and return binary content to services as blobs instead of base64 strings." class:"portable"`
+	UsernameToken string       `json:"username_token" title:"UsernameToken" help:"Authenticate with a WS-Security UsernameToken. text: sends the password, so use it only with TLS; digest: sends a hash of the password, a nonce and the time." enum:"none,text,digest" default:"none" class:"portable"`
+	Username      string       `json:"username" title:"User" help:"User name in the UsernameToken." when:"username_token=text,digest" required:"true" class:"site"`
+	Password      Secret       `json:"password" title:"Password" help:"Password for the UsernameToken." when:"username_token=text,digest" required:"true" class:"site"`
+	Timestamp     bool         `json:"timestamp" title:"Timestamp" help:"Add a WS-Security Timestamp that expires after 5 minutes. WCF services usually require it." class:"portable"`
 }
 
 // SOAPServer holds the SOAP settings of an HTTP channel.
 type SOAPServer struct {
-	WSDL          string       `json:"wsdl" title:"WSDL" help:"The WSDL 1.1 document that the channel implements. On the command line, soap.wsdl=@FILE also uploads the files that it imports. Without a WSDL, any operation is accepted and all values are strings." multiline:"true"`
-	Imports       []WSDLImport `json:"imports" title:"Imported documents" help:"The schemas and WSDL documents that the WSDL imports or includes. Together with the WSDL, they can have up to 3.5MiB."`
-	Port          string       `json:"port" title:"Port" help:"Name of the WSDL port or binding to implement. If empty, the first one is used. The channel accepts both SOAP 1.1 and 1.2."`
-	Operations    []SOAPRoute  `json:"operations" title:"Services by operation" help:"Operations that have their own service. All other operations call the channel's service."`
-	Understood    []string     `json:"understood" title:"Understood headers" help:"SOAP headers that the service processes in addition to those in the WSDL, each as a local name or as {namespace}name. A request with any other mustUnderstand header receives a fault."`
-	MTOM          bool         `json:"mtom" title:"MTOM" help:"Pass binary content to the service as blobs instead of base64 strings, and send binary content in responses as MTOM attachments. MTOM requests are accepted regardless of this setting."`
-	UsernameToken string       `json:"username_token" title:"UsernameToken" help:"Require a WS-Security UsernameToken instead of HTTP authentication. It must match one of the channel's Basic security definitions. text, digest: the required password type; any: either type." enum:"none,text,digest,any" default:"none"`
-	TokenWindow   Duration     `json:"token_window" title:"Token time window" help:"Maximum difference between a token's creation time and the node's clock. Each node rejects a nonce that it has already seen within this window." when:"username_token=text,digest,any" default:"5m"`
-	Publish       string       `json:"publish" title:"Publish WSDL" help:"Who can download the WSDL with GET ?wsdl. public: any allowed address; authenticated: only callers with HTTP credentials for the channel; none: the WSDL is not served." enum:"public,authenticated,none" default:"public"`
-	Address       string       `json:"address" title:"Public address" help:"URL of the channel in the published WSDL. If empty, it is derived from the request. Set it if the cluster is behind a proxy." example:"https://api.acme.example/soap/orders"`
+	WSDL          string       `json:"wsdl" title:"WSDL" help:"The WSDL 1.1 document that the channel implements. On the command line, soap.wsdl=@FILE also uploads the files that it imports. Without a WSDL, any operation is accepted and all values are strings." multiline:"true" class:"portable"`
+	Imports       []WSDLImport `json:"imports" title:"Imported documents" help:"The schemas and WSDL documents that the WSDL imports or includes. Together with the WSDL, they can have up to 3.5MiB." class:"portable" with:"wsdl"`
+	Port          string       `json:"port" title:"Port" help:"Name of the WSDL port or binding to implement. If empty, the first one is used. The channel accepts both SOAP 1.1 and 1.2." class:"portable"`
+	Operations    []SOAPRoute  `json:"operations" title:"Services by operation" help:"Operations that have their own service. All other operations call the channel's service." class:"portable"`
+	Understood    []string     `json:"understood" title:"Understood headers" help:"SOAP headers that the service processes in addition to those in the WSDL, each as a local name or as {namespace}name. A request with any other mustUnderstand header receives a fault." class:"portable"`
+	MTOM          bool         `json:"mtom" title:"MTOM" help:"Pass binary content to the service as blobs instead of base64 strings, and send binary content in responses as MTOM attachments. MTOM requests are accepted regardless of this setting." class:"portable"`
+	UsernameToken string       `json:"username_token" title:"UsernameToken" help:"Require a WS-Security UsernameToken instead of HTTP authentication. It must match one of the channel's Basic security definitions. text, digest: the required password type; any: either type." enum:"none,text,digest,any" default:"none" class:"portable"`
+	TokenWindow   Duration     `json:"token_window" title:"Token time window" help:"Maximum difference between a token's creation time and the node's clock. Each node rejects a nonce that it has already seen within this window." when:"username_token=text,digest,any" default:"5m" class:"portable"`
+	Publish       string       `json:"publish" title:"Publish WSDL" help:"Who can download the WSDL with GET ?wsdl. public: any allowed address; authenticated: only callers with HTTP credentials for the channel; none: the WSDL is not served." enum:"public,authenticated,none" default:"public" class:"portable"`
+	Address       string       `json:"address" title:"Public address" help:"URL of the channel in the published WSDL. If empty, it is derived from the request. Set it if the cluster is behind a proxy." example:"https://api.acme.example/soap/orders" class:"site"`
 }
 
 // WSDLImport is a document that a WSDL imports or includes, directly or indirectly.

@@ -11,16 +11,16 @@ import (
 
 // TunnelSpec forwards a port of an SSH server, the relay, to the control port of one node.
 type TunnelSpec struct {
-	Host          string   `json:"host" title:"Host" help:"Host name or address of the relay, an OpenSSH server." required:"true" example:"relay.example.com"`
-	Port          int      `json:"port" title:"Port" help:"The relay's SSH port." default:"22" min:"1" max:"65535"`
-	Username      string   `json:"username" title:"User" help:"The cluster's account on the relay." required:"true"`
-	PrivateKey    Secret   `json:"private_key" title:"Private key" help:"The account's private key, in OpenSSH or PEM format and without a passphrase. It is encrypted at rest." required:"true"`
-	HostKey       string   `json:"host_key" title:"Host key fingerprints" help:"SHA256 fingerprints of the relay's accepted host keys, separated by commas. Any other key is rejected." required:"true" example:"SHA256:4k1…"`
-	RemotePort    int      `json:"remote_port" title:"Port on the relay" help:"The port on the relay that is forwarded to the cluster. Each cluster needs its own." required:"true" min:"1" max:"65535" example:"18183"`
-	RemoteAddress string   `json:"remote_address" title:"Address on the relay" help:"The IP address on which the relay listens. With a loopback address, clients must log in to the relay. Any other, such as 0.0.0.0, requires GatewayPorts clientspecified there." default:"127.0.0.1"`
-	Allow         []string `json:"allow" title:"Allowed networks" help:"The relay may have a private, loopback or metadata address only if it is in one of these networks." example:"10.20.0.0/16"`
-	Enabled       bool     `json:"enabled" title:"Enabled" help:"Disabling a tunnel closes the connections that use it." default:"true"`
-	Description   string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true"`
+	Host          string   `json:"host" title:"Host" help:"Host name or address of the relay, an OpenSSH server." required:"true" example:"relay.example.com" class:"site"`
+	Port          int      `json:"port" title:"Port" help:"The relay's SSH port." default:"22" min:"1" max:"65535" class:"site"`
+	Username      string   `json:"username" title:"User" help:"The cluster's account on the relay." required:"true" class:"site"`
+	PrivateKey    Secret   `json:"private_key" title:"Private key" help:"The account's private key, in OpenSSH or PEM format and without a passphrase. It is encrypted at rest." required:"true" class:"site"`
+	HostKey       string   `json:"host_key" title:"Host key fingerprints" help:"SHA256 fingerprints of the relay's accepted host keys, separated by commas. Any other key is rejected." required:"true" example:"SHA256:4k1…" class:"site"`
+	RemotePort    int      `json:"remote_port" title:"Port on the relay" help:"The port on the relay that is forwarded to the cluster. Each cluster needs its own." required:"true" min:"1" max:"65535" example:"18183" class:"site"`
+	RemoteAddress string   `json:"remote_address" title:"Address on the relay" help:"The IP address on which the relay listens. With a loopback address, clients must log in to the relay. Any other, such as 0.0.0.0, requires GatewayPorts clientspecified there." default:"127.0.0.1" class:"site"`
+	Allow         []string `json:"allow" title:"Allowed networks" help:"The relay may have a private, loopback or metadata address only if it is in one of these networks." example:"10.20.0.0/16" class:"site"`
+	Enabled       bool     `json:"enabled" title:"Enabled" help:"Disabling a tunnel closes the connections that use it." default:"true" class:"site"`
+	Description   string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true" class:"site"`
 }
 
 // Fingerprints returns the entries of HostKey, without base64 padding.

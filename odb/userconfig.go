@@ -11,10 +11,10 @@ const MaxUserConfig = 1 << 20
 // UserConfigSpec is an INI file that the Zato services of one package read as self.user_config.NAME.
 // It is a definition instead of a file of the package, because it often contains passwords.
 type UserConfigSpec struct {
-	Package     string `json:"package" title:"Package" help:"The package whose Zato services can read the file." required:"true" literal:"true" example:"shop"`
-	File        string `json:"file" title:"File name" help:"The NAME in self.user_config.NAME, without an extension." required:"true" literal:"true" example:"settings"`
-	Content     Secret `json:"content" title:"Content" help:"The INI text, up to 1MiB. A change applies to the next call." required:"true" multiline:"true"`
-	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+	Package     string `json:"package" title:"Package" help:"The package whose Zato services can read the file." required:"true" literal:"true" example:"shop" class:"portable"`
+	File        string `json:"file" title:"File name" help:"The NAME in self.user_config.NAME, without an extension." required:"true" literal:"true" example:"settings" class:"portable"`
+	Content     Secret `json:"content" title:"Content" help:"The INI text, up to 1MiB. A change applies to the next call." required:"true" multiline:"true" class:"site"`
+	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true" class:"portable"`
 }
 
 // Validate checks the names and the size.

@@ -11,8 +11,8 @@ const KindVariable = "variable"
 // VariableSpec is a value that belongs to one cluster. A field of another definition is bound
 // to it with {"var": NAME}, and services read it by name.
 type VariableSpec struct {
-	Value       JSON   `json:"value" title:"Value" help:"A string, a number, a boolean or a list of these. It is not encrypted and every role can read it, so it must not be a secret." required:"true" example:"https://erp.example/api"`
-	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+	Value       JSON   `json:"value" title:"Value" help:"A string, a number, a boolean or a list of these. It is not encrypted and every role can read it, so it must not be a secret." required:"true" example:"https://erp.example/api" class:"site"`
+	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true" class:"site"`
 }
 
 // maxVariable limits a value as JSON, in bytes. Every definition that uses it stores a copy.

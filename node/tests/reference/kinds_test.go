@@ -87,5 +87,8 @@ func fieldDescription(prefix string, f odb.Field) string {
 	if f.Example != "" {
 		add("Example: %s.", code(f.Example))
 	}
+	if f.Class == odb.ClassSite {
+		add("Site field.")
+	}
 	return strings.Join(parts, " ")
 }

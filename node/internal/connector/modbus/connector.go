@@ -37,11 +37,11 @@ func (Connector) Operations() map[string]connector.Operation {
 }
 
 type connectionSettings struct {
-	Unit         int    `json:"unit" title:"Unit ID" help:"Address of the device behind a gateway. Other devices usually expect 1 or 255." default:"1" min:"0" max:"255"`
-	Order        string `json:"order" title:"Byte order" help:"How the device stores a value whose most significant byte is A. abcd: big-endian; cdab: with the registers in reverse order; badc: with the bytes of each register swapped; dcba: little-endian." enum:"abcd,cdab,badc,dcba" default:"abcd"`
-	Writable     bool   `json:"writable" title:"Allow writes" help:"Allow services to write to the device. Otherwise the connection is read-only."`
-	PingRegister string `json:"ping_register" title:"Ping register" help:"The register that the health check reads, as TABLE:ADDRESS. An exception from the device also counts as a response." default:"holding:0" advanced:"true"`
-	MaxOpen      int    `json:"max_open" title:"Max connections" help:"Connections per node. Each carries one request at a time, and further requests wait." default:"1" min:"1" max:"100" advanced:"true"`
+	Unit         int    `json:"unit" title:"Unit ID" help:"Address of the device behind a gateway. Other devices usually expect 1 or 255." default:"1" min:"0" max:"255" class:"site"`
+	Order        string `json:"order" title:"Byte order" help:"How the device stores a value whose most significant byte is A. abcd: big-endian; cdab: with the registers in reverse order; badc: with the bytes of each register swapped; dcba: little-endian." enum:"abcd,cdab,badc,dcba" default:"abcd" class:"site"`
+	Writable     bool   `json:"writable" title:"Allow writes" help:"Allow services to write to the device. Otherwise the connection is read-only." class:"site"`
+	PingRegister string `json:"ping_register" title:"Ping register" help:"The register that the health check reads, as TABLE:ADDRESS. An exception from the device also counts as a response." default:"holding:0" advanced:"true" class:"site"`
+	MaxOpen      int    `json:"max_open" title:"Max connections" help:"Connections per node. Each carries one request at a time, and further requests wait." default:"1" min:"1" max:"100" advanced:"true" class:"portable"`
 }
 
 func validateConnection(spec *odb.OutgoingSpec) (f odb.Faults) {
@@ -57,10 +57,10 @@ const (
 )
 
 type channelSettings struct {
-	Registers   map[string]string `json:"registers" title:"Registers" help:"Maps names to TABLE:ADDRESS[:TYPE[:ORDER]]. The table is holding, input, coil or discrete, and addresses start at 0. The type is uint16 (default), int16, uint32, int32, uint64, int64, float32 or float64. A count at the end, as in holding:0[10], reads a list." required:"true" example:"temperature=holding:100:float32"`
-	Every       odb.Duration      `json:"every" title:"Poll interval" help:"How often the registers are read. At least 10ms." default:"1s"`
-	ChangesOnly bool              `json:"changes_only" title:"Changes only" help:"Deliver a reading only if a value or its quality differs from the previous reading."`
-	Unit        int               `json:"unit" title:"Unit ID" help:"Address of the device behind a gateway; 0 means that of the connection." min:"0" max:"255" advanced:"true"`
+	Registers   map[string]string `json:"registers" title:"Registers" help:"Maps names to TABLE:ADDRESS[:TYPE[:ORDER]]. The table is holding, input, coil or discrete, and addresses start at 0. The type is uint16 (default), int16, uint32, int32, uint64, int64, float32 or float64. A count at the end, as in holding:0[10], reads a list." required:"true" example:"temperature=holding:100:float32" class:"portable"`
+	Every       odb.Duration      `json:"every" title:"Poll interval" help:"How often the registers are read. At least 10ms." default:"1s" class:"portable"`
+	ChangesOnly bool              `json:"changes_only" title:"Changes only" help:"Deliver a reading only if a value or its quality differs from the previous reading." class:"portable"`
+	Unit        int               `json:"unit" title:"Unit ID" help:"Address of the device behind a gateway; 0 means that of the connection." min:"0" max:"255" advanced:"true" class:"site"`
 }
 
 func validateChannel(spec *odb.ChannelSpec) odb.Faults {

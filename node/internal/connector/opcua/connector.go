@@ -49,14 +49,14 @@ func (Connector) Operations() map[string]connector.Operation {
 }
 
 type connectionSettings struct {
-	Path        string     `json:"path" title:"Path" help:"The part of the endpoint URL after the port, if the server requires one." example:"/UA/Server" advanced:"true"`
-	Policy      string     `json:"policy" title:"Security policy" help:"The algorithms that sign and encrypt messages. With none, anyone on the network can read and alter them." enum:"basic256sha256,aes128_sha256_rsaoaep,aes256_sha256_rsapss,none" default:"basic256sha256"`
-	SignOnly    bool       `json:"sign_only" title:"Sign only" help:"Sign messages without encrypting them." advanced:"true"`
-	Fingerprint string     `json:"fingerprint" title:"Server fingerprint" help:"SHA-256 of the server's certificate, in hexadecimal. A security policy requires it. If it is empty, the connection test fails and shows the server's."`
-	Certificate string     `json:"certificate" title:"Client certificate" help:"PEM certificate with an RSA key and an application URI, which the server must trust. Required with a security policy." multiline:"true"`
-	Key         odb.Secret `json:"key" title:"Client key" help:"PEM private key of the client certificate."`
-	Writable    bool       `json:"writable" title:"Allow writes" help:"Allow services to write to the device. Otherwise the connection is read-only."`
-	MaxOpen     int        `json:"max_open" title:"Max connections" help:"Sessions per node for services. Each carries one request at a time. A channel has a session of its own." default:"1" min:"1" max:"100" advanced:"true"`
+	Path        string     `json:"path" title:"Path" help:"The part of the endpoint URL after the port, if the server requires one." example:"/UA/Server" advanced:"true" class:"site"`
+	Policy      string     `json:"policy" title:"Security policy" help:"The algorithms that sign and encrypt messages. With none, anyone on the network can read and alter them." enum:"basic256sha256,aes128_sha256_rsaoaep,aes256_sha256_rsapss,none" default:"basic256sha256" class:"site"`
+	SignOnly    bool       `json:"sign_only" title:"Sign only" help:"Sign messages without encrypting them." advanced:"true" class:"site"`
+	Fingerprint string     `json:"fingerprint" title:"Server fingerprint" help:"SHA-256 of the server's certificate, in hexadecimal. A security policy requires it. If it is empty, the connection test fails and shows the server's." class:"site"`
+	Certificate string     `json:"certificate" title:"Client certificate" help:"PEM certificate with an RSA key and an application URI, which the server must trust. Required with a security policy." multiline:"true" class:"site"`
+	Key         odb.Secret `json:"key" title:"Client key" help:"PEM private key of the client certificate." class:"site" with:"certificate"`
+	Writable    bool       `json:"writable" title:"Allow writes" help:"Allow services to write to the device. Otherwise the connection is read-only." class:"site"`
+	MaxOpen     int        `json:"max_open" title:"Max connections" help:"Sessions per node for services. Each carries one request at a time. A channel has a session of its own." default:"1" min:"1" max:"100" advanced:"true" class:"portable"`
 }
 
 // fingerprint returns the setting in lowercase without colons.
@@ -91,8 +91,8 @@ func validateConnection(spec *odb.OutgoingSpec) (f odb.Faults) {
 }
 
 type channelSettings struct {
-	Nodes map[string]string `json:"nodes" title:"Variables" help:"Maps names to node IDs. Prefer a namespace URI (nsu=) to an index (ns=), which can change when the server restarts." required:"true" example:"level=nsu=urn:plant;s=Level"`
-	Every odb.Duration      `json:"every" title:"Sampling interval" help:"How often the server checks the variables for changes, from 10ms to 1m. The server may choose another interval." default:"1s"`
+	Nodes map[string]string `json:"nodes" title:"Variables" help:"Maps names to node IDs. Prefer a namespace URI (nsu=) to an index (ns=), which can change when the server restarts." required:"true" example:"level=nsu=urn:plant;s=Level" class:"portable"`
+	Every odb.Duration      `json:"every" title:"Sampling interval" help:"How often the server checks the variables for changes, from 10ms to 1m. The server may choose another interval." default:"1s" class:"portable"`
 }
 
 func validateChannel(spec *odb.ChannelSpec) (f odb.Faults) {

@@ -17,10 +17,10 @@ func (Connector) Descriptor() connector.Descriptor {
 }
 
 type settings struct {
-	Share      string `json:"share" title:"Share" help:"Name of the share, without the server. DFS namespaces are not supported." required:"true" example:"archive"`
-	Folder     string `json:"folder" title:"Folder" help:"Existing folder in the share that all paths are relative to. By default, the whole share." example:"orders/in"`
-	Domain     string `json:"domain" title:"Domain" help:"Windows domain of the user. By default, the one in the user name, or else the server's." example:"ACME"`
-	Protection string `json:"protection" title:"Required protection" help:"The connection fails unless it has this protection. The server decides whether it is encrypted. signing: messages are signed or encrypted; encryption: messages are encrypted; none: unprotected sessions, such as those of guests, are also accepted." enum:"signing,encryption,none" default:"signing"`
+	Share      string `json:"share" title:"Share" help:"Name of the share, without the server. DFS namespaces are not supported." required:"true" example:"archive" class:"site"`
+	Folder     string `json:"folder" title:"Folder" help:"Existing folder in the share that all paths are relative to. By default, the whole share." example:"orders/in" class:"site"`
+	Domain     string `json:"domain" title:"Domain" help:"Windows domain of the user. By default, the one in the user name, or else the server's." example:"ACME" class:"site"`
+	Protection string `json:"protection" title:"Required protection" help:"The connection fails unless it has this protection. The server decides whether it is encrypted. signing: messages are signed or encrypted; encryption: messages are encrypted; none: unprotected sessions, such as those of guests, are also accepted." enum:"signing,encryption,none" default:"signing" class:"site"`
 }
 
 // root returns the folder with slashes; empty for the whole share.

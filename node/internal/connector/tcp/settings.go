@@ -28,18 +28,18 @@ var mediaTypes = map[string]string{
 }
 
 type channelSettings struct {
-	Listen         string       `json:"listen" title:"Listen address" help:"The port on which each node listens, with an optional IP address before the colon." required:"true" example:":2575"`
-	Framing        string       `json:"framing" title:"Framing" help:"How messages are delimited. mllp: between the bytes 0B and 1C 0D, as in HL7; line: by LF or CRLF; length: by a big-endian prefix with the number of bytes that follow it." enum:"mllp,line,length" default:"mllp"`
-	LengthBytes    int          `json:"length_bytes" title:"Length prefix" help:"Size of the length prefix in bytes." when:"framing=length" default:"4" min:"1" max:"4"`
-	TLS            bool         `json:"tls" title:"TLS" help:"Require TLS 1.2 or later, with the certificates of the traffic port."`
-	ClientCA       string       `json:"client_ca" title:"Client CA certificates" help:"PEM certificates. If set, a client needs a certificate that one of them has issued." multiline:"true" advanced:"true"`
-	Charset        string       `json:"charset" title:"Character set" help:"Character set of messages and replies, unless an HL7 message declares one in MSH-18. If empty, it is UTF-8." example:"windows-1252" advanced:"true"`
-	AckMode        string       `json:"ack_mode" title:"HL7 acknowledgements" help:"Applies if body is hl7. auto: as the sender requests in MSH-15 and MSH-16; original: always AA, AE or AR." enum:"auto,original" default:"auto" advanced:"true"`
-	Ack            string       `json:"ack" title:"Reply to success" help:"Unless body is hl7: sent when the service returns nothing or, with async, when the message is stored. If empty, nothing is sent." example:"OK" advanced:"true"`
-	Nack           string       `json:"nack" title:"Reply to failure" help:"Unless body is hl7: sent when a message fails. If empty, nothing is sent." example:"ERROR" advanced:"true"`
-	MaxConnections int          `json:"max_connections" title:"Max connections" help:"Connections per node; further ones wait for up to 2s and are then closed. Each processes one message at a time." default:"100" min:"1" max:"1000" advanced:"true"`
-	IdleTimeout    odb.Duration `json:"idle_timeout" title:"Idle timeout" help:"A connection is closed after this long without a message. 0s disables the limit." default:"1h" advanced:"true"`
-	FrameTimeout   odb.Duration `json:"frame_timeout" title:"Frame timeout" help:"Time limit for the TLS handshake, for receiving a frame after its first byte, and for sending a reply." default:"30s" advanced:"true"`
+	Listen         string       `json:"listen" title:"Listen address" help:"The port on which each node listens, with an optional IP address before the colon." required:"true" example:":2575" class:"site"`
+	Framing        string       `json:"framing" title:"Framing" help:"How messages are delimited. mllp: between the bytes 0B and 1C 0D, as in HL7; line: by LF or CRLF; length: by a big-endian prefix with the number of bytes that follow it." enum:"mllp,line,length" default:"mllp" class:"portable"`
+	LengthBytes    int          `json:"length_bytes" title:"Length prefix" help:"Size of the length prefix in bytes." when:"framing=length" default:"4" min:"1" max:"4" class:"portable"`
+	TLS            bool         `json:"tls" title:"TLS" help:"Require TLS 1.2 or later, with the certificates of the traffic port." class:"site"`
+	ClientCA       string       `json:"client_ca" title:"Client CA certificates" help:"PEM certificates. If set, a client needs a certificate that one of them has issued." multiline:"true" advanced:"true" class:"site"`
+	Charset        string       `json:"charset" title:"Character set" help:"Character set of messages and replies, unless an HL7 message declares one in MSH-18. If empty, it is UTF-8." example:"windows-1252" advanced:"true" class:"portable"`
+	AckMode        string       `json:"ack_mode" title:"HL7 acknowledgements" help:"Applies if body is hl7. auto: as the sender requests in MSH-15 and MSH-16; original: always AA, AE or AR." enum:"auto,original" default:"auto" advanced:"true" class:"portable"`
+	Ack            string       `json:"ack" title:"Reply to success" help:"Unless body is hl7: sent when the service returns nothing or, with async, when the message is stored. If empty, nothing is sent." example:"OK" advanced:"true" class:"portable"`
+	Nack           string       `json:"nack" title:"Reply to failure" help:"Unless body is hl7: sent when a message fails. If empty, nothing is sent." example:"ERROR" advanced:"true" class:"portable"`
+	MaxConnections int          `json:"max_connections" title:"Max connections" help:"Connections per node; further ones wait for up to 2s and are then closed. Each processes one message at a time." default:"100" min:"1" max:"1000" advanced:"true" class:"portable"`
+	IdleTimeout    odb.Duration `json:"idle_timeout" title:"Idle timeout" help:"A connection is closed after this long without a message. 0s disables the limit." default:"1h" advanced:"true" class:"portable"`
+	FrameTimeout   odb.Duration `json:"frame_timeout" title:"Frame timeout" help:"Time limit for the TLS handshake, for receiving a frame after its first byte, and for sending a reply." default:"30s" advanced:"true" class:"portable"`
 }
 
 // DefaultCharset implements [connector.CharsetSettings].
@@ -100,12 +100,12 @@ func validateCharset(f *odb.Faults, label string) bool {
 }
 
 type connectionSettings struct {
-	Framing     string   `json:"framing" title:"Framing" help:"How messages are delimited. mllp: between the bytes 0B and 1C 0D, as in HL7; line: by LF or CRLF; length: by a big-endian prefix with the number of bytes that follow it." enum:"mllp,line,length" default:"mllp"`
-	LengthBytes int      `json:"length_bytes" title:"Length prefix" help:"Size of the length prefix in bytes." when:"framing=length" default:"4" min:"1" max:"4"`
-	Charset     string   `json:"charset" title:"Character set" help:"Character set of messages and replies, unless an HL7 message declares one in MSH-18. If empty, it is UTF-8." example:"windows-1252" advanced:"true"`
-	AckMode     string   `json:"ack_mode" title:"HL7 acknowledgements" help:"When an acknowledgement is expected. auto: as the message requests in MSH-15 and MSH-16; original: always." enum:"auto,original" default:"auto" advanced:"true"`
-	MaxOpen     int      `json:"max_open" title:"Max connections" help:"Connections per node. Each carries one message at a time, and further calls wait." default:"1" min:"1" max:"1000" advanced:"true"`
-	MaxReply    odb.Size `json:"max_reply" title:"Max reply size" help:"A larger reply fails the call. At most 16MiB." default:"1MiB" advanced:"true"`
+	Framing     string   `json:"framing" title:"Framing" help:"How messages are delimited. mllp: between the bytes 0B and 1C 0D, as in HL7; line: by LF or CRLF; length: by a big-endian prefix with the number of bytes that follow it." enum:"mllp,line,length" default:"mllp" class:"portable"`
+	LengthBytes int      `json:"length_bytes" title:"Length prefix" help:"Size of the length prefix in bytes." when:"framing=length" default:"4" min:"1" max:"4" class:"portable"`
+	Charset     string   `json:"charset" title:"Character set" help:"Character set of messages and replies, unless an HL7 message declares one in MSH-18. If empty, it is UTF-8." example:"windows-1252" advanced:"true" class:"portable"`
+	AckMode     string   `json:"ack_mode" title:"HL7 acknowledgements" help:"When an acknowledgement is expected. auto: as the message requests in MSH-15 and MSH-16; original: always." enum:"auto,original" default:"auto" advanced:"true" class:"portable"`
+	MaxOpen     int      `json:"max_open" title:"Max connections" help:"Connections per node. Each carries one message at a time, and further calls wait." default:"1" min:"1" max:"1000" advanced:"true" class:"portable"`
+	MaxReply    odb.Size `json:"max_reply" title:"Max reply size" help:"A larger reply fails the call. At most 16MiB." default:"1MiB" advanced:"true" class:"portable"`
 }
 
 func validateConnection(spec *odb.OutgoingSpec) (f odb.Faults) {

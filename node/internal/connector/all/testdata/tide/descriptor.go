@@ -19,10 +19,10 @@ func (Connector) Descriptor() connector.Descriptor {
 }
 
 type settings struct {
-	Harbour  string     `json:"harbour" title:"Harbour" help:"Location of the gauge." required:"true"`
-	Key      odb.Secret `json:"key" title:"Key" help:"Access key of the gauge."`
-	Depth    int        `json:"depth" title:"Depth" help:"In metres at low tide." default:"4" min:"1"`
-	Fallback string     `json:"fallback" title:"Fallback" help:"Another gauge." ref:"outgoing"`
+	Harbour  string     `json:"harbour" title:"Harbour" help:"Location of the gauge." required:"true" class:"site"`
+	Key      odb.Secret `json:"key" title:"Key" help:"Access key of the gauge." class:"site"`
+	Depth    int        `json:"depth" title:"Depth" help:"In metres at low tide." default:"4" min:"1" class:"portable"`
+	Fallback string     `json:"fallback" title:"Fallback" help:"Another gauge." ref:"outgoing" class:"portable"`
 }
 
 func validate(spec *odb.OutgoingSpec) (f odb.Faults) {
@@ -37,7 +37,7 @@ func validate(spec *odb.OutgoingSpec) (f odb.Faults) {
 }
 
 type sourceSettings struct {
-	Station string `json:"station" title:"Station" help:"The station to read." required:"true"`
+	Station string `json:"station" title:"Station" help:"The station to read." required:"true" class:"portable"`
 }
 
 func validateSource(spec *odb.ChannelSpec) (f odb.Faults) {
