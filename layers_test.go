@@ -19,7 +19,7 @@ type layer struct {
 var layers = []layer{
 	{"libraries", []string{"cluster/...", "lb/...", "odb/...", "scheduler/..."}},
 	{"contracts", []string{
-		"node/admin/client", "node/api", "node/config", "node/internal/mediatype", "node/library/...", "node/ports",
+		"node/admin/client", "node/api/...", "node/config", "node/internal/mediatype", "node/library/...", "node/ports",
 		"node/resources", "node/sdk/...", "node/service", "node/systemd", "node/trace",
 	}},
 	{"user interface", []string{".", "app/...", "frontend/..."}},

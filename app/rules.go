@@ -77,5 +77,9 @@ func rules() []rule {
 		{"POST", "/backups/*/run", changesIt, false},
 		{"POST", "/backups/*/resume", destructive, false},
 		{"POST", "/channels/preview", reads, false},
+		{"POST", "/merge/plan", reads, false},
+		{"POST", "/merge", destructive, false},
+		{"POST", "/revert", destructive, true},
+		{"POST", "/verify", reads, false},
 	}
 }

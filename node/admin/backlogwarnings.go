@@ -4,71 +4,109 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
 
+	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/odb"
 )
 
-// stoppedConsumers maps the IDs of channels that stop consuming stored messages to their names.
-type stoppedConsumers map[string]string
-
-// add records a channel if a change from one spec to another orphans its queue.
-func (s stoppedConsumers) add(id, name string, before, after json.RawMessage) {
-	if hasQueue(before) && !hasQueue(after) {
-		s[id] = name
-	}
+// stoppedConsumer is a channel that stops consuming stored messages, or a client's subscription that ends.
+type stoppedConsumer struct {
+	kind, name, queue string
+	topic             string // of a client's subscription
 }
 
-func hasQueue(raw json.RawMessage) bool {
-	if len(raw) == 0 {
-		return false
+// stoppedBy returns the queues that a change of a definition to another spec orphans.
+func stoppedBy(before odb.Definition, after json.RawMessage) (stopped []stoppedConsumer) {
+	had, has := queuesOf(before.Kind, before.ID, before.Spec), queuesOf(before.Kind, before.ID, after)
+	for _, topic := range slices.Sorted(maps.Keys(had)) {
+		if has[topic] == "" {
+			stopped = append(stopped, stoppedConsumer{before.Kind, before.Name, had[topic], topic})
+		}
 	}
-	spec, err := odb.Decode("channel", raw)
-	channel, ok := spec.(*odb.ChannelSpec)
-	return err == nil && ok && channel.Queued()
+	return stopped
+}
+
+// queuesOf returns the IDs of a definition's queues by topic. That of a channel has no topic.
+func queuesOf(kind, id string, raw json.RawMessage) map[string]string {
+	if len(raw) == 0 || kind != "channel" && kind != "pubsub" {
+		return nil
+	}
+	spec, _ := odb.Decode(kind, raw) //nolint:errcheck // an unreadable definition consumes nothing
+	if client, ok := spec.(*odb.PubSubSpec); ok {
+		return topics.ClientQueues(id, client)
+	}
+	if channel, ok := spec.(*odb.ChannelSpec); ok && channel.Queued() {
+		return map[string]string{"": id}
+	}
+	return nil
+}
+
+func plannedStops(snap *odb.Snapshot, planned []odb.PlannedChange) (stopped []stoppedConsumer) {
+	for _, p := range planned {
+		unchanged := p.Op == odb.Rename && p.Spec == nil
+		if def, exists := snap.Get(p.Kind, p.Name); exists && p.Op != odb.Create && !unchanged {
+			stopped = append(stopped, stoppedBy(def, p.Spec)...)
+		}
+	}
+	return stopped
 }
 
 // plannedOrphans returns the warnings about the messages that planned changes would orphan.
 func (a *API) plannedOrphans(ctx context.Context, snap *odb.Snapshot, planned []odb.PlannedChange) []string {
-	stopped := stoppedConsumers{}
-	for _, p := range planned {
-		unchanged := p.Op == odb.Rename && p.Spec == nil
-		if def, exists := snap.Get(p.Kind, p.Name); exists && p.Kind == "channel" && p.Op != odb.Create && !unchanged {
-			stopped.add(def.ID, def.Name, def.Spec, p.Spec)
-		}
-	}
-	return a.orphanWarnings(ctx, stopped, "would orphan")
+	return a.orphanWarnings(ctx, plannedStops(snap, planned), "would orphan")
 }
 
 // committedOrphans returns the warnings about the messages that a revision has orphaned.
 func (a *API) committedOrphans(ctx context.Context, rev odb.Revision) []string {
-	stopped := stoppedConsumers{}
+	var stopped []stoppedConsumer
 	for _, e := range rev.Changes {
-		if e.Kind == "channel" {
-			stopped.add(e.ID, e.Name, e.Before, e.After)
+		if e.Op != odb.Create {
+			stopped = append(stopped, stoppedBy(odb.Definition{ID: e.ID, Kind: e.Kind, Name: e.Name, Spec: e.Before}, e.After)...)
 		}
 	}
 	return a.orphanWarnings(ctx, stopped, "orphaned")
 }
 
-func (a *API) orphanWarnings(ctx context.Context, stopped stoppedConsumers, verb string) (warnings []string) {
-	if len(stopped) == 0 || a.cfg.Topics == nil {
-		return nil
-	}
-	all, err := a.cfg.Topics.Subscriptions(ctx)
+func (a *API) orphanWarnings(ctx context.Context, stopped []stoppedConsumer, verb string) (warnings []string) {
+	waiting, err := a.waitingIn(ctx, stopped)
 	if err != nil {
-		return []string{"cannot determine whether this change " + verb + " waiting messages; check with signalbox topics"}
+		return []string{unknownOrphans(verb)}
 	}
-	for _, s := range all {
-		name, n := stopped[s.ID], s.Depth+s.Delayed
-		if name == "" || n == 0 {
-			continue
+	for _, s := range stopped {
+		if n := waiting[s.queue]; n > 0 || s.topic != "" {
+			warnings = append(warnings, s.warning(verb, n))
 		}
-		noun := "messages"
-		if n == 1 {
-			noun = "message"
-		}
-		warnings = append(warnings, fmt.Sprintf("channel %s: this change %s %d waiting %s; an orphaned backlog is stored but not delivered until you run signalbox topics move %s CHANNEL",
-			name, verb, n, noun, s.ID))
 	}
 	return warnings
+}
+
+func unknownOrphans(verb string) string {
+	return "cannot determine whether this change " + verb + " waiting messages; check with signalbox topics"
+}
+
+// waitingIn counts the messages by queue, unless no consumer stops.
+func (a *API) waitingIn(ctx context.Context, stopped []stoppedConsumer) (map[string]int64, error) {
+	if len(stopped) == 0 || a.cfg.Topics == nil {
+		return nil, nil
+	}
+	all, err := a.cfg.Topics.Subscriptions(ctx)
+	waiting := map[string]int64{}
+	for _, s := range all {
+		waiting[s.ID] = s.Depth + s.Delayed
+	}
+	return waiting, err
+}
+
+func (s stoppedConsumer) warning(verb string, waiting int64) string {
+	noun := "messages"
+	if waiting == 1 {
+		noun = "message"
+	}
+	if s.topic != "" {
+		return fmt.Sprintf("pubsub %s: this change ends its subscription to %s, which has %d waiting %s; the client receives no further messages of that topic", s.name, s.topic, waiting, noun)
+	}
+	return fmt.Sprintf("channel %s: this change %s %d waiting %s; an orphaned backlog is stored but not delivered until you run signalbox topics move %s CHANNEL",
+		s.name, verb, waiting, noun, s.queue)
 }

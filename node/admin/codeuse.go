@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -22,6 +23,18 @@ func (a *API) namedInCode(snap *odb.Snapshot, kind, name string) []api.Reference
 		}
 	}
 	return items
+}
+
+// needs maps each definition to those that its spec or its code names.
+func (a *API) needs(snap *odb.Snapshot) map[string][]string {
+	return project.Needs(snap, func(name string) (keys []string) {
+		info, _ := a.cfg.Services.Get(name)
+		uses, _ := a.cfg.Services.Uses(name)
+		for _, u := range outgoing.Resolve(snap, info.Spec, uses) {
+			keys = append(keys, definitionKind(u)+"/"+u.Name)
+		}
+		return keys
+	})
 }
 
 // missingVariable returns a warning if a use names a variable that does not exist, and otherwise "".

@@ -66,12 +66,15 @@ type Config struct {
 	FetchKey func(ctx context.Context, id string)
 	// ClusterName labels accounts in authenticator apps. It may be empty.
 	ClusterName string
+	// ClusterID identifies the cluster as the source of its exported projects.
+	ClusterID string
 	// AdmitSecondFactor returns an error unless every member supports second factors.
 	AdmitSecondFactor func(ctx context.Context) error
 	// AdmitScheduledMute does the same for mutes that start later. It may be nil.
 	AdmitScheduledMute func(ctx context.Context) error
 
 	Sealer       Sealer
+	Origins      OriginStore
 	Keys         Keys
 	Encrypted    EncryptedMessages // may be nil
 	Cluster      Cluster
@@ -131,6 +134,8 @@ type Sealer interface {
 	Seal(kind, name string, spec, current odb.Spec) error
 	// Reseal makes the sealed secrets of a renamed definition belong to its new name.
 	Reseal(kind, oldName, newName string, spec odb.Spec) error
+	// Open returns the plaintext of a secret.
+	Open(kind, name, pointer string, secret odb.Secret) (string, error)
 }
 
 // Keys are the keys that seal secrets; *security.Keyring is one.
@@ -298,6 +303,7 @@ func (cfg *Config) check() error {
 	need("Problems", cfg.Problems != nil)
 	need("AcceptODB", cfg.AcceptODB != nil)
 	need("Sealer", cfg.Sealer != nil)
+	need("Origins", cfg.Origins != nil)
 	need("Ring", cfg.Ring != nil)
 	need("AdmitSecondFactor", cfg.AdmitSecondFactor != nil)
 	need("Keys", cfg.Keys != nil)

@@ -27,7 +27,7 @@ func (a *API) plan(c *call) (any, error) {
 	if in.Packages != nil {
 		return a.planProject(c, snap, in)
 	}
-	planned, warnings, err := a.planFiles(c, snap, in.Documents, in.Prune, nil)
+	planned, warnings, err := a.planFiles(c, snap, in.Documents, in.Prune)
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +67,7 @@ func (a *API) applyFiles(c *call) (any, error) {
 	if in.Packages != nil {
 		return a.applyProject(c, snap, in, reason)
 	}
-	planned, warnings, err := a.planFiles(c, snap, in.Documents, in.Prune, nil)
+	planned, warnings, err := a.planFiles(c, snap, in.Documents, in.Prune)
 	if err != nil {
 		return nil, err
 	}
@@ -93,17 +93,18 @@ func (a *API) unchanged(snap *odb.Snapshot) api.Applied {
 	return api.Applied{Revision: snap.Revision(), Changes: []api.Change{}, Running: a.runs(snap.Revision())}
 }
 
-// planFiles reads the files and plans; the faults of all files come together. For packages, see [project.Plan].
-func (a *API) planFiles(c *call, snap *odb.Snapshot, files []api.Document, prune bool, packages []odb.Package) (planned []odb.PlannedChange, warnings []string, err error) {
+// parseFiles returns the documents of each file; the faults of all files come together. packages is
+// the number of packages in the same request.
+func (a *API) parseFiles(c *call, files []api.Document, packages int) (byFile [][]odb.Document, err error) {
 	if len(files) > maxFiles {
-		return nil, nil, refuse(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "got %d files; at most %d are allowed", len(files), maxFiles)
+		return nil, refuse(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "got %d files; at most %d are allowed", len(files), maxFiles)
 	}
 	count := 0
 	for _, f := range files {
 		count += odb.CountDocuments(f.Text)
 	}
 	if err := odb.CheckCount(count); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	var docs []odb.Document
 	var faults odb.Faults
@@ -116,20 +117,31 @@ func (a *API) planFiles(c *call, snap *odb.Snapshot, files []api.Document, prune
 		if err != nil {
 			faults.Add("/documents/"+strconv.Itoa(i)+"/text", "%v", err)
 		}
-		docs = append(docs, parsed...)
+		docs, byFile = append(docs, parsed...), append(byFile, parsed)
 		if err := odb.CheckCount(len(docs)); err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 	}
-	if len(files) > 0 && len(docs)+len(packages) == 0 && len(faults) == 0 {
+	if len(files) > 0 && len(docs)+packages == 0 && len(faults) == 0 {
 		faults.Add("/documents", "the documents contain no definitions")
 	}
 	if err := faults.Err("plan", ""); err != nil {
+		return nil, err
+	}
+	return byFile, a.mayPlan(c, docs)
+}
+
+// planFiles plans files without packages.
+func (a *API) planFiles(c *call, snap *odb.Snapshot, files []api.Document, prune bool) ([]odb.PlannedChange, []string, error) {
+	parsed, err := a.parseFiles(c, files, 0)
+	if err != nil {
 		return nil, nil, err
 	}
-	if err := a.mayPlan(c, docs); err != nil {
-		return nil, nil, err
-	}
+	return a.planDocuments(snap, slices.Concat(parsed...), prune, nil)
+}
+
+// planDocuments plans parsed files. For packages, see [project.Plan].
+func (a *API) planDocuments(snap *odb.Snapshot, docs []odb.Document, prune bool, packages []odb.Package) (planned []odb.PlannedChange, warnings []string, err error) {
 	planned, err = project.Plan(odb.PlanInput{Current: snap, Documents: docs, Prune: prune, Seal: a.seal}, packages)
 	if err == nil {
 		err = checkWSDLs(planned)

@@ -7,6 +7,8 @@ import (
 	"strconv"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/odb"
 )
 
@@ -177,21 +179,29 @@ func (a *API) rollback(c *call) (any, error) {
 	if in.Revision < 1 {
 		return nil, odb.Faults{{Pointer: "/revision", Message: "must be 1 or greater"}}.Err("roll back", "")
 	}
-	now, err := a.reader.newest(c.Context())
-	if err != nil {
-		return nil, err
-	}
 	target, err := a.reader.at(c.Context(), in.Revision)
 	if err != nil {
 		return nil, err
 	}
-	planned := odb.PlanTo(now, target)
+	in.Reason = cmp.Or(reason, "roll back to revision "+strconv.FormatInt(in.Revision, 10))
+	var out api.Applied
+	err = a.onNewest(c, func(now *odb.Snapshot, last bool) (err error) {
+		out, err = a.rollBackTo(c, now, target, in, last)
+		return err
+	})
+	return out, err
+}
+
+// rollBackTo restores the definitions and the origins of target.
+func (a *API) rollBackTo(c *call, now, target *odb.Snapshot, in api.RollbackRequest, lastAttempt bool) (api.Applied, error) {
+	planned := project.Rollback(now, target)
+	restored := noticeTexts(a.secrets().Restored(now, planned))
 	switch {
 	case in.DryRun:
 		if err := cmp.Or(odb.CheckGrowth(now, odb.Changes(planned)), a.checkSupport(c, odb.Changes(planned))); err != nil {
-			return nil, err
+			return api.Applied{}, err
 		}
-		warnings := append(a.lostSecrets(target, planned), a.plannedOrphans(c.Context(), now, planned)...)
+		warnings := slices.Concat(a.lostSecrets(target, planned), restored, a.plannedOrphans(c.Context(), now, planned))
 		for _, p := range planned {
 			warnings = append(warnings, a.specWarnings(p.Kind, p.Name, p.Spec, configurationOf(target))...)
 		}
@@ -199,7 +209,11 @@ func (a *API) rollback(c *call) (any, error) {
 	case len(planned) == 0:
 		return a.unchanged(now), nil
 	}
-	return a.apply(c, cmp.Or(reason, "roll back to revision "+strconv.FormatInt(in.Revision, 10)), odb.Changes(planned))
+	p := promotion{snap: now, changes: odb.Changes(planned)}
+	unrecorded := a.withOrigins(c, &p, lastAttempt, func(j project.Journal) merge.Origins { return j.At(target.Revision()) })
+	out, err := a.promote(c, in.Reason, p)
+	out.Warnings = slices.Concat(out.Warnings, restored, unrecorded)
+	return out, err
 }
 
 // lostSecrets warns of definitions that a roll-back brings back with secrets whose

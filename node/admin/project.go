@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/odb"
@@ -21,7 +22,15 @@ func (a *API) exportProject(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return project.Export(snap, stored, func(kind string) bool { return kind == "variable" || isProtected(kind) })
+	out, err := project.Export(snap, stored, func(kind string) bool { return kind == "variable" || merge.IsProtected(kind) })
+	if err != nil {
+		return nil, err
+	}
+	out.Source.ID, out.Source.Name = a.cfg.ClusterID, a.cfg.ClusterName
+	if selected := c.URL.Query()["definition"]; len(selected) > 0 {
+		return project.Narrow(out, selected, a.needs(snap))
+	}
+	return out, nil
 }
 
 // planProject compares documents and packages with the configuration and changes nothing.
@@ -34,10 +43,11 @@ func (a *API) planProject(c *call, snap *odb.Snapshot, in api.PlanRequest) (any,
 	if err != nil {
 		return nil, err
 	}
-	planned, warnings, err := a.planWithCode(c, snap, in.Documents, in.Prune, code)
+	plan, err := a.planWithCode(c, snap, in, code)
 	if err != nil {
 		return nil, err
 	}
+	planned, warnings := plan.planned, slices.Concat(plan.warnings, plan.harms)
 	out := api.Plan{Revision: snap.Revision(), Changes: changesOf(planned), Warnings: append(warnings, a.plannedOrphans(c.Context(), snap, planned)...)}
 	after, waiting := project.After(snap, planned), a.sampleBacklogs(c.Context(), code.changedNames()...)
 	var differ project.Differ
@@ -58,18 +68,50 @@ func (a *API) planProject(c *call, snap *odb.Snapshot, in api.PlanRequest) (any,
 	return out, nil
 }
 
+// projectPlan is a plan in which a project replaces the definitions of the same names.
+type projectPlan struct {
+	planned  []odb.PlannedChange
+	warnings []string // about the specs
+	harms    []string // warnings about what the cluster loses
+	input    merge.Input
+}
+
 // planWithCode plans documents with compiled packages, and makes every check of the commit that
 // needs no write.
-func (a *API) planWithCode(c *call, snap *odb.Snapshot, files []api.Document, prune bool, code projectCode) ([]odb.PlannedChange, []string, error) {
-	planned, warnings, err := a.planFiles(c, snap, files, prune, code.packages())
+func (a *API) planWithCode(c *call, snap *odb.Snapshot, in api.PlanRequest, code projectCode) (p projectPlan, err error) {
+	parsed, err := a.parseFiles(c, in.Documents, len(code))
 	if err != nil {
-		return nil, nil, err
+		return p, err
 	}
-	changes := odb.Changes(planned)
+	if p.planned, p.warnings, err = a.planDocuments(snap, slices.Concat(parsed...), in.Prune, code.packages()); err != nil {
+		return p, err
+	}
+	changes := odb.Changes(p.planned)
 	if err := a.mayCommit(c, changes); err != nil {
-		return nil, nil, err
+		return p, err
 	}
-	return planned, warnings, a.checkSupport(c, changes)
+	p.input = merge.Input{Target: snap, Packages: code.packages()}
+	p.input.Documents, p.input.Local = splitLocal(in.Documents, parsed, in.Local)
+	if in.Source != nil {
+		p.input.Source = *in.Source
+	}
+	if in.Source != nil || in.FromFolder {
+		p.harms = a.replacementWarnings(c, p.input, p.planned)
+	}
+	p.harms = append(p.harms, noticeTexts(a.secrets().Mismatches(p.planned))...)
+	return p, a.checkSupport(c, changes)
+}
+
+// replacementWarnings compares a plan with what a merge would do.
+func (a *API) replacementWarnings(c *call, in merge.Input, planned []odb.PlannedChange) []string {
+	journal, err := project.ReadJournal(c.Context(), a.cfg.Origins)
+	if err != nil {
+		return []string{"cannot determine whether the project overwrites local changes: " + err.Error()}
+	}
+	in.Origins = journal.At(in.Target.Revision())
+	result, _ := merge.Merge(in) //nolint:errcheck // nothing is compiled
+	project.History(a.cfg.Store.History).AttributeItems(c.Context(), result.Items)
+	return project.ReplacementWarnings(result, planned)
 }
 
 // projectApply is one request that applies documents and packages.
@@ -80,10 +122,9 @@ type projectApply struct {
 	reason string
 	code   projectCode
 
-	snap     *odb.Snapshot // the basis of planned
-	planned  []odb.PlannedChange
-	warnings []string
-	out      api.Applied
+	snap *odb.Snapshot // the basis of planned
+	projectPlan
+	out api.Applied
 }
 
 // applyProject commits documents and packages as one revision, after every node has compiled the
@@ -127,27 +168,37 @@ func (p *projectApply) plan(compiled []odb.Package) (err error) {
 	for _, pkg := range compiled {
 		p.code.named(pkg.Name).Services = pkg.Services
 	}
-	p.planned, p.warnings, err = p.a.planWithCode(p.c, p.snap, p.in.Documents, p.in.Prune, p.code)
+	in := api.PlanRequest{Documents: p.in.Documents, Prune: p.in.Prune, FromFolder: p.in.FromFolder, Source: p.in.Source, Local: p.in.Local}
+	p.projectPlan, err = p.a.planWithCode(p.c, p.snap, in, p.code)
 	return err
 }
 
 // commit writes the revision. Compiling takes time, so the plan may have to be renewed first.
-func (p *projectApply) commit() error {
-	now, err := p.a.reader.newest(p.c.Context())
-	if err != nil {
-		return err
-	}
+func (p *projectApply) commit() error { return p.a.onNewest(p.c, p.commitOn) }
+
+func (p *projectApply) commitOn(now *odb.Snapshot, lastAttempt bool) (err error) {
 	if now.Revision() != p.snap.Revision() {
 		if err := p.replan(now); err != nil {
 			return err
 		}
 	}
-	if len(p.planned) == 0 {
-		p.out = p.a.unchanged(p.snap)
-		p.out.Warnings = p.warnings
-		return nil
+	next := promotion{snap: p.snap, changes: odb.Changes(p.planned), source: p.in.Source}
+	var unrecorded []string
+	if p.in.Source != nil {
+		for i, change := range next.changes {
+			if change.Op == odb.Create {
+				next.changes[i].ID = odb.NewID()
+			}
+		}
+		unrecorded = p.a.withOrigins(p.c, &next, lastAttempt, func(j project.Journal) merge.Origins {
+			p.input.Origins = j.At(p.snap.Revision())
+			return merge.Replaced(p.input, next.changes)
+		})
 	}
-	p.out, err = p.a.apply(p.c, p.reason, odb.Changes(p.planned))
+	if p.out, err = p.a.promote(p.c, p.reason, next); len(p.planned) == 0 {
+		p.out.Warnings = p.warnings
+	}
+	p.out.Warnings = slices.Concat(p.out.Warnings, p.harms, unrecorded)
 	return err
 }
 
@@ -161,6 +212,11 @@ func (p *projectApply) replan(now *odb.Snapshot) error {
 			return refuse(http.StatusConflict, api.CodeConflict, "another deployment changed the package %s during this one; nothing was changed; plan again", pkg.Name)
 		}
 	}
+	previous := p.snap
 	p.snap = now
-	return p.plan(nil)
+	err := p.plan(nil)
+	if err != nil { // another attempt must not commit the failed plan
+		p.snap = previous
+	}
+	return err
 }

@@ -72,7 +72,16 @@ func activeVersions(snap *odb.Snapshot) map[string]map[string]bool {
 
 // readCode validates the packages of a request and finds those that differ from the active code.
 // Only these are compiled, so only these need the role that their engine requires.
-func (a *API) readCode(c *call, snap *odb.Snapshot, packages []api.Package, fromFolder bool) (code projectCode, err error) {
+func (a *API) readCode(c *call, snap *odb.Snapshot, packages []api.Package, fromFolder bool) (projectCode, error) {
+	code, err := a.identifyCode(c, snap, packages, fromFolder)
+	if err != nil {
+		return nil, err
+	}
+	return code, a.mayRun(c, code.changedSources()...)
+}
+
+// identifyCode is readCode without the check of the role.
+func (a *API) identifyCode(c *call, snap *odb.Snapshot, packages []api.Package, fromFolder bool) (code projectCode, err error) {
 	if len(packages) == 0 {
 		return nil, nil
 	}
@@ -104,7 +113,7 @@ func (a *API) readCode(c *call, snap *odb.Snapshot, packages []api.Package, from
 		p.changed = len(p.Services) == 0 || !slices.Equal(versions, []string{p.Hash})
 		code = append(code, p)
 	}
-	return code, a.mayRun(c, code.changedSources()...)
+	return code, nil
 }
 
 // identify sets the name, engine and hash of a package.

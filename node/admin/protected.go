@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/ops/tunnel"
@@ -12,10 +13,6 @@ import (
 	"signalbox.internal/odb"
 )
 
-// isProtected reports whether a kind confers or protects administrative power. Only an admin may
-// change its definitions, and those that they refer to.
-func isProtected(kind string) bool { return kind == "backup" || kind == "identity" || kind == "tunnel" }
-
 func (a *API) denyChange(c *call, what string) error {
 	a.counters.refused("role")
 	return refuse(http.StatusForbidden, api.CodeForbidden, "changing %s requires the role %s; %s has the role %s", what, odb.Admin, c.who.account, c.who.role)
@@ -23,7 +20,7 @@ func (a *API) denyChange(c *call, what string) error {
 
 // mayChangeKind checks that the caller may change definitions of a kind.
 func (a *API) mayChangeKind(c *call, kind string) error {
-	if c.who.role != odb.Admin && isProtected(kind) {
+	if c.who.role != odb.Admin && merge.IsProtected(kind) {
 		return a.denyChange(c, "a definition of the kind "+kind)
 	}
 	return nil
@@ -38,15 +35,7 @@ func (a *API) mayChangeProtected(c *call, changes []odb.Change) error {
 	if err != nil {
 		return err
 	}
-	users := map[string]string{}
-	for _, kind := range odb.KindNames() {
-		if !isProtected(kind) {
-			continue
-		}
-		for _, def := range snap.List(kind) {
-			addUsed(users, snap, def.Kind, def.Name, def.Key())
-		}
-	}
+	users := merge.Protected(snap)
 	for _, change := range changes {
 		if err := a.mayChangeKind(c, change.Kind); err != nil {
 			return err
@@ -58,25 +47,11 @@ func (a *API) mayChangeProtected(c *call, changes []odb.Change) error {
 	return nil
 }
 
-// addUsed maps the key of everything that a definition refers to, directly or not, to user.
-func addUsed(users map[string]string, snap *odb.Snapshot, kind, name, user string) {
-	spec, ok := odb.Find[odb.Spec](snap, kind, name)
-	if !ok {
-		return
-	}
-	for _, ref := range odb.Refs(spec) {
-		if key := ref.Kind + "/" + ref.Name; users[key] == "" {
-			users[key] = user
-			addUsed(users, snap, ref.Kind, ref.Name, user)
-		}
-	}
-}
-
 // mayPlan rejects plaintext secrets of protected kinds from other roles, because a plan without
 // changes would confirm a guess. An exported definition, whose secrets are encrypted, passes.
 func (a *API) mayPlan(c *call, docs []odb.Document) error {
 	for _, doc := range docs {
-		if !isProtected(doc.Kind) {
+		if !merge.IsProtected(doc.Kind) {
 			continue
 		}
 		spec, err := odb.Decode(doc.Kind, doc.Spec)

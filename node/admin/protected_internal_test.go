@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"signalbox.internal/node/api/merge"
 	"signalbox.internal/odb"
 )
 
@@ -15,7 +16,7 @@ func TestProtectedKindsAcceptNoVariables(t *testing.T) {
 		return f.Variable || slices.ContainsFunc(f.Fields, accepts) || f.Item != nil && accepts(*f.Item)
 	}
 	for _, k := range odb.Kinds() {
-		if isProtected(k.Name) && slices.ContainsFunc(odb.Fields(k.New()), accepts) {
+		if merge.IsProtected(k.Name) && slices.ContainsFunc(odb.Fields(k.New()), accepts) {
 			t.Errorf("the spec of %s must not embed bindings", k.Name)
 		}
 	}

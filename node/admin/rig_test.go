@@ -32,6 +32,7 @@ import (
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/internal/telemetry/audit"
 	"signalbox.internal/node/internal/telemetry/stats"
 	"signalbox.internal/node/service"
@@ -99,8 +100,8 @@ func newRigWith(t testing.TB, change func(*admin.Config, *box)) *rig {
 	cfg := admin.Config{
 		Node: "node-1", Store: r.store, Snapshot: r.running.Load, Changed: r.changed, Problems: r.problemList,
 		Sealer: r.sealer, Keys: r.ring, Cluster: r.box, Joins: r.box, Restarts: r.box, Replacement: replacement{}, Upgrades: &upgrades{}, Scheduler: &scheduler{}, Messages: messages{}, Trials: trials{}, Invoker: r.invoker, Services: r.registry, Deployer: r.box, Outgoings: r.box, ODB: r.box,
-		ClusterUpgrades: clusterUpgrades{},
-		Ring:            r.ring, ClusterName: "test", AdmitSecondFactor: func(context.Context) error { return nil },
+		ClusterUpgrades: clusterUpgrades{}, Origins: durable.New(durable.Config{ODB: durable.FixedODB{Store: r.store.(odb.Durable)}, Ring: r.ring}),
+		Ring: r.ring, ClusterName: "test", AdmitSecondFactor: func(context.Context) error { return nil },
 		Stats: r.figures, Figures: r.figuresRange, Metrics: promhttp.HandlerFor(reg, promhttp.HandlerOpts{}), LocalTokenHash: hash, RotateGossipKeys: r.rotateGossipKeys,
 		KeyValues: &keyValues{}, Topics: noTopics{}, Alerts: echoAlerts{}, Dictionaries: theDictionaries(),
 		Logs: r.box, Diagnosis: r.box, NodeSettings: r.NodeSettings, Channels: echoObjects{}, Tester: echoObjects{},

@@ -114,7 +114,7 @@ func (a *API) rotateKeys(c *call) (any, error) {
 		if len(part.changes) == 0 {
 			return a.finishRotation(c.Context(), part.Rotation)
 		}
-		rev, err := a.commit(c, rotateReason, part.changes)
+		rev, err := a.commit(c, rotateReason, part.changes, nil)
 		if err == nil {
 			a.force(c, rev.Revision)
 			part.Revision, part.Done = rev.Revision, part.Done+len(part.changes)

@@ -15,6 +15,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -73,6 +74,11 @@ func TestClientCoversTheAPI(t *testing.T) {
 	must2(c.Apply(ctx, client.ApplyRequest{}))(t)
 	must2(c.Export(ctx))(t)
 	must2(c.Project(ctx))(t)
+	must2(c.PlanMerge(ctx, api.MergeRequest{}))(t)
+	must2(c.Merge(ctx, api.MergeRequest{}))(t)
+	must2(c.Revert(ctx, api.RevertRequest{Revision: 2, DryRun: true}))(t)
+	must2(c.Verify(ctx, api.VerifyRequest{Revision: 2}))(t)
+	must2(c.Drift(ctx))(t)
 	must2(c.History(ctx, client.HistoryQuery{}))(t)
 	must2(c.Diff(ctx, 0, 0))(t)
 	must2(c.State(ctx, 0))(t)

@@ -75,7 +75,7 @@ func (a *API) table() []route {
 		a.odbRoutes(), a.storageRoutes(), a.joinRoutes(), a.nodeRoutes(), a.balancerRoutes(), a.consumerRoutes(), a.channelFileRoutes(), a.connectionTestRoutes(), a.restartRoutes(), a.replacementRoutes(), a.upgradeRoutes(), a.certificateRoutes(),
 		a.scheduleRoutes(), a.jobRoutes(), a.runRoutes(), a.keyValueRoutes(), a.dictionaryRoutes(), a.messageRoutes(), a.topicRoutes(), a.alertRoutes(), a.flowRoutes(),
 		a.backupScheduleRoutes(), a.identityRoutes(),
-		a.mapperRoutes(),
+		a.mapperRoutes(), a.mergeRoutes(),
 	)
 	for i := range all {
 		rt := &all[i]
@@ -194,7 +194,7 @@ func (a *API) changeRoutes() []route {
 		{method: post, path: "/plan", effect: readOnly, role: odb.Developer, id: "plan", summary: "Compare definition files, and optionally packages, with the configuration without changing anything. Each validation error names a document and points into its spec.", limit: largeBody, timeout: 2 * time.Minute, body: api.PlanRequest{}, answer: api.Plan{}, handle: a.plan},
 		{method: post, path: "/apply", effect: destructive, role: odb.Developer, id: "apply", summary: "Apply definition files, and optionally packages, atomically as one revision. Every node compiles the packages first. New Python code requires the admin role.", limit: largeBody, timeout: 5 * time.Minute, body: api.ApplyRequest{}, answer: api.Applied{}, handle: a.applyFiles},
 		{method: get, path: "/export", role: odb.Viewer, id: "export", summary: "Export definitions as YAML documents. Identical configurations produce identical output.", query: []param{{"kind", "array", "filter by kind; may be repeated", false}, {"definition", "array", "include a definition as KIND/NAME, in addition to kind; may be repeated", false}}, media: "application/yaml", handle: a.export},
-		{method: get, path: "/project", role: odb.Viewer, id: "exportProject", summary: "Export the definitions and package versions that can be applied to other clusters. Secrets are placeholders; variables and admin-only kinds are omitted.", answer: api.Project{}, handle: a.exportProject},
+		{method: get, path: "/project", role: odb.Viewer, id: "exportProject", summary: "Export the definitions and package versions that can be applied to other clusters. Secrets are placeholders; variables and admin-only kinds are omitted.", query: []param{{"definition", "array", "export only this, as KIND/NAME or package/NAME, and what it needs; may be repeated", false}}, answer: api.Project{}, handle: a.exportProject},
 		{
 			method: get, path: "/history", role: odb.Viewer, id: "history", summary: "List revisions, newest first.", answer: api.List[api.Revision]{}, handle: a.history,
 			query: pages(

@@ -187,7 +187,7 @@ func (a *API) deleteDefinition(c *call) (any, error) {
 
 // written applies one change and answers with the definition after it.
 func (a *API) written(c *call, reason string, change odb.Change, warnings ...string) (any, error) {
-	rev, err := a.commit(c, reason, []odb.Change{change})
+	rev, err := a.commit(c, reason, []odb.Change{change}, nil)
 	name := change.Name
 	switch {
 	case change.Op == odb.Rename:
@@ -216,7 +216,12 @@ func (a *API) written(c *call, reason string, change odb.Change, warnings ...str
 
 // apply applies changes and answers with what became of them.
 func (a *API) apply(c *call, reason string, changes []odb.Change) (api.Applied, error) {
-	rev, err := a.commit(c, reason, changes)
+	return a.applyJournaled(c, reason, changes, nil)
+}
+
+// applyJournaled is apply with a write to the record of promotions, which may be nil.
+func (a *API) applyJournaled(c *call, reason string, changes []odb.Change, write *odb.JournalWrite) (api.Applied, error) {
+	rev, err := a.commit(c, reason, changes, write)
 	if err != nil {
 		return api.Applied{}, err
 	}
@@ -257,7 +262,7 @@ func diff(before, after json.RawMessage) []odb.FieldDiff {
 
 // commit writes a change set. A conflict carries the current state of the first
 // definition that it is about.
-func (a *API) commit(c *call, reason string, changes []odb.Change) (odb.Revision, error) {
+func (a *API) commit(c *call, reason string, changes []odb.Change, write *odb.JournalWrite) (odb.Revision, error) {
 	if err := a.mayCommit(c, changes); err != nil {
 		return odb.Revision{}, err
 	}
@@ -273,7 +278,7 @@ func (a *API) commit(c *call, reason string, changes []odb.Change) (odb.Revision
 			return odb.Revision{}, err
 		}
 	}
-	rev, err := a.cfg.Store.Apply(c.Context(), odb.ChangeSet{Actor: c.actor(), Reason: reason, Changes: changes})
+	rev, err := a.store(c, odb.ChangeSet{Actor: c.actor(), Reason: reason, Changes: changes}, write)
 	if odb.KindOf(err) == odb.Conflict {
 		p := problemOf(err)
 		if snap, loadErr := a.reader.newest(c.Context()); loadErr == nil {

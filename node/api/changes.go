@@ -19,6 +19,9 @@ type PlanRequest struct {
 
 	Packages   []Package `json:"packages,omitzero" jsonschema:"code to activate in the same revision; if present, references are checked too, and a service's document may omit engine, package and hash"`
 	FromFolder bool      `json:"from_folder,omitempty" jsonschema:"the packages come from a project folder: a file that differs from the active one only in its line endings or byte order mark counts as unchanged"`
+
+	Source *ProjectSource `json:"source,omitempty" jsonschema:"with packages, the project's identity; applying it records the origins for later merges"`
+	Local  []string       `json:"local,omitempty" jsonschema:"with source, names of the documents that are not part of the project"`
 }
 
 // ApplyRequest is a plan that is to be carried out.
@@ -31,6 +34,9 @@ type ApplyRequest struct {
 	Packages   []Package `json:"packages,omitzero" jsonschema:"code to activate in the same revision; if present, references are checked too, and a service's document may omit engine, package and hash"`
 	FromFolder bool      `json:"from_folder,omitempty" jsonschema:"the packages come from a project folder: a file that differs from the active one only in its line endings or byte order mark counts as unchanged"`
 	Force      bool      `json:"force,omitempty" jsonschema:"apply even if a node cannot run the packages; that node is taken out of rotation"`
+
+	Source *ProjectSource `json:"source,omitempty" jsonschema:"with packages, the project's identity; applying it records the origins for later merges"`
+	Local  []string       `json:"local,omitempty" jsonschema:"with source, names of the documents that are not part of the project"`
 }
 
 // Change is one definition that a plan, an apply or a diff touches.

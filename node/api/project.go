@@ -35,6 +35,7 @@ type Project struct {
 	Definitions []ProjectDefinition `json:"definitions"`
 	Packages    []ProjectPackage    `json:"packages"`
 	Warnings    []string            `json:"warnings,omitempty" jsonschema:"why a plan of this project would not be empty"`
+	Source      *ProjectSource      `json:"source,omitempty" jsonschema:"absent in older releases"`
 }
 
 // ProjectDefinition is a definition with variable bindings instead of values, and with

@@ -195,7 +195,9 @@ func startNode(t *testing.T, ts *testscript.TestScript, args []string) {
 		o.Settings["control"] = net.JoinHostPort(ownnet.Address, "0")
 	}
 	for _, arg := range args {
-		if key, value, ok := strings.Cut(arg, "="); ok {
+		if key, value, ok := strings.Cut(arg, "="); key == "dir" { // for a second cluster
+			o.Dir = ts.MkAbs(value)
+		} else if ok {
 			o.Settings[key] = value
 		}
 	}

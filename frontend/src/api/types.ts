@@ -582,6 +582,10 @@ export interface PlanRequest {
   packages?: Package[];
   /** the packages come from a project folder: a file that differs from the active one only in its line endings or byte order mark counts as unchanged */
   from_folder?: boolean;
+  /** with packages, the project's identity; applying it records the origins for later merges */
+  source?: ProjectSource;
+  /** with source, names of the documents that are not part of the project */
+  local?: string[];
 }
 
 /** ApplyRequest is a plan that is to be carried out. */
@@ -599,6 +603,10 @@ export interface ApplyRequest {
   from_folder?: boolean;
   /** apply even if a node cannot run the packages; that node is taken out of rotation */
   force?: boolean;
+  /** with packages, the project's identity; applying it records the origins for later merges */
+  source?: ProjectSource;
+  /** with source, names of the documents that are not part of the project */
+  local?: string[];
 }
 
 /** Change is one definition that a plan, an apply or a diff touches. */
@@ -2176,6 +2184,182 @@ export interface LogLines {
   coverage: Coverage;
 }
 
+/** ProjectSource identifies a project and its definitions across promotions. */
+export interface ProjectSource {
+  /** ID of the exporting cluster, or any stable text; without it, no deletion is proposed */
+  id?: string;
+  /** for display */
+  name?: string;
+  /** revision of the exporting cluster */
+  revision?: number;
+  /** the project is a part of the source, so a missing definition is not a deletion */
+  partial?: boolean;
+  /** by KIND/NAME or package/NAME; a definition without an entry is matched by name */
+  definitions?: Record<string, SourceDefinition>;
+}
+
+/** SourceDefinition is the identity of a definition or package in its source. */
+export interface SourceDefinition {
+  id?: string;
+  /** revision of the source that last changed it */
+  revision?: number;
+  /** exported only because a selected definition needs it */
+  dependency?: boolean;
+}
+
+/** MergeAnswers decides on the items of a merge. An entry is an item's ID, or a prefix that names a definition or an object in it. The most specific entry applies. */
+export interface MergeAnswers {
+  /** use the source's value; all settles conflicts only; a site field must be named */
+  take?: string[];
+  /** use the cluster's value until the source changes it again; all settles conflicts only */
+  keep?: string[];
+  /** leave unchanged now, and offer it again in the next merge */
+  skip?: string[];
+  /** values for this cluster by KIND/NAME/FIELD, such as the address and secret of a new connection; null is the default */
+  values?: Record<string, unknown>;
+}
+
+/** MergeRequest promotes a project with a three-way merge. */
+export interface MergeRequest {
+  source?: ProjectSource;
+  documents?: Document[];
+  packages?: Package[];
+  /** a file that differs from the active one only in its line endings or byte order mark counts as unchanged */
+  from_folder?: boolean;
+  /** names of the documents that are not part of the project; they are applied as written */
+  local?: string[];
+  /** merge only these, as KIND/NAME or package/NAME */
+  select?: string[];
+  answers?: MergeAnswers;
+  /** delete what this source created and has since deleted */
+  prune?: boolean;
+  /** reject the request unless the plan still has this digest */
+  digest?: string;
+  /** reject the request unless the ODB is at this revision */
+  revision?: number;
+  /** reason recorded in the change log */
+  reason?: string;
+  /** apply even if a node cannot run the packages; that node is taken out of rotation */
+  force?: boolean;
+}
+
+/** RevertRequest undoes one revision. In the result, the source is the state before that revision. */
+export interface RevertRequest {
+  /** the revision to undo */
+  revision: number;
+  answers?: MergeAnswers;
+  /** return the plan without applying it */
+  dry_run?: boolean;
+  /** reject the request unless the plan still has this digest */
+  digest?: string;
+  /** reason recorded in the change log */
+  reason?: string;
+}
+
+/** MergeItem is one difference between the source and the cluster. */
+export interface MergeItem {
+  /** for answers: KIND/NAME, KIND/NAME/FIELD, KIND/NAME/name for a rename, package/NAME, or source */
+  id: string;
+  kind: string;
+  /** name in the source; for a deletion, on the cluster */
+  name: string;
+  /** with dots, such as tls.ca */
+  field?: string;
+  /** what copying does */
+  op: Op;
+  /** copy, retain or conflict, after the answers */
+  action: string;
+  /** source_changed, target_changed, both_changed, no_origin, site, cluster_setting, protected, dependency, not_pruned, shared, no_code, duplicate, subscription, older_source or value */
+  cause: string;
+  /** take, keep or skip, if an answer applies */
+  answer?: string;
+  /** absent for the default; secrets are masked, and long values abbreviated */
+  source?: unknown;
+  target?: unknown;
+  /** the source has changed this field since the last promotion */
+  source_changed?: boolean;
+  /** for protected and duplicate, the other definition */
+  related?: string;
+  /** ID of the definition on the cluster; KIND/NAME for services and packages */
+  target_id?: string;
+  /** the local change, if it is in the recent history */
+  changed?: Attribution;
+}
+
+/** Attribution says who made a change, when and why. */
+export interface Attribution {
+  revision: number;
+  at: string;
+  actor: string;
+  reason?: string;
+}
+
+/** MergeNotice is a risk or an error of a plan. */
+export interface MergeNotice {
+  /** risks: backlog, subscription, site_copied, site_retained, secret_restored; errors: invalid, duplicate_id, name_in_use, unknown_item, key_mismatch, secret_missing, undefined_variable */
+  code: string;
+  /** KIND/NAME or KIND/NAME/FIELD */
+  item?: string;
+  message: string;
+}
+
+/** Merge is the plan or the result of a merge or revert. A plan with conflicts or errors cannot be applied. */
+export interface Merge {
+  /** the new revision, or the current one if nothing changed */
+  revision: number;
+  applied: boolean;
+  /** identifies what is copied, the conflicts and the kinds of risks; equal on clusters with the same plan */
+  digest: string;
+  items: MergeItem[];
+  /** number of items that need an answer */
+  conflicts: number;
+  errors?: MergeNotice[];
+  risks?: MergeNotice[];
+  /** the resulting changes of definitions */
+  changes: Change[];
+  /** packages that differ; changed is false unless the source's version is copied */
+  packages?: PlannedPackage[];
+  warnings?: string[];
+  /** whether the responding node has activated the applied revision */
+  running?: boolean;
+  /** changed definitions that the node cannot activate */
+  problems?: OdbProblem[];
+}
+
+/** Drift is what has changed on a cluster since it was promoted to. */
+export interface Drift {
+  revision: number;
+  /** the latest promotion from each source, newest first */
+  promotions: Promotion[];
+  items: DriftItem[];
+}
+
+/** Promotion is the release of one source that a cluster has. */
+export interface Promotion {
+  source: string;
+  source_name?: string;
+  source_revision?: number;
+  applied: Attribution;
+}
+
+/** DriftItem is one local change of something that was promoted. */
+export interface DriftItem {
+  source: string;
+  /** a kind of definition, or package */
+  kind: string;
+  name: string;
+  field?: string;
+  /** update, rename or delete */
+  op: Op;
+  /** absent for the default; long values are abbreviated */
+  promoted?: unknown;
+  current?: unknown;
+  /** ID of the definition; KIND/NAME for services and packages */
+  target_id: string;
+  /** absent if the change is not in the recent history */
+  changed?: Attribution;
+}
+
 /** Message is one that came through the cluster, and what became of it. */
 export interface Message {
   /** unique in the cluster */
@@ -2771,6 +2955,8 @@ export interface Project {
   packages: ProjectPackage[];
   /** why a plan of this project would not be empty */
   warnings?: string[];
+  /** absent in older releases */
+  source?: ProjectSource;
 }
 
 /** ProjectDefinition is a definition with variable bindings instead of values, and with placeholders instead of encrypted secrets. */
@@ -3480,6 +3666,45 @@ export interface BeginUpgrade {
   file: string;
   /** timeout for the new binary to become ready; 1 to 600, default 30 */
   timeout_seconds?: number;
+}
+
+/** VerifyRequest asks whether the calls that a revision affects succeed. */
+export interface VerifyRequest {
+  revision: number;
+  /** from the first response; without it, counting starts now */
+  checkpoint?: string;
+}
+
+/** CallVerification compares the calls since a checkpoint with those before it, on all nodes. */
+export interface CallVerification {
+  revision: number;
+  /** passed, failed or not_verified */
+  result: string;
+  /** why it has not passed */
+  detail?: string;
+  /** opaque; valid on every node */
+  checkpoint?: string;
+  items: VerifiedCalls[];
+}
+
+/** VerifiedCalls is the result for one service or channel. */
+export interface VerifiedCalls {
+  kind: string;
+  name: string;
+  /** passed, failed or not_verified */
+  result: string;
+  /** in the 15 minutes before the checkpoint */
+  before: CallOutcomes;
+  after: CallOutcomes;
+}
+
+/** CallOutcomes counts completed calls. */
+export interface CallOutcomes {
+  succeeded: number;
+  /** status 500 or higher */
+  failed: number;
+  /** status 400 to 499 */
+  rejected: number;
 }
 
 /** WitnessAsk is what a witness sends that wants to take part, or another certificate. */
@@ -4291,7 +4516,7 @@ export interface OdbProblem {
   reason: string;
 }
 
-/** Field describes one field of a spec, read off its struct tags: `json` (name), `title`, `help`, `default`, `enum` (comma-separated; * stands for all values that the `when` of other fields have), `ref` (a kind), `required`, `when` ("type=http,sql": only with that value of that field), `or` (an earlier boolean field that makes the field apply regardless of `when`), `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which credentials are kept like secrets), `literal` (cannot be bound to a variable). Three tags affect only forms, through [Schema]: `advanced` folds the field; `show` ("body=soap" or "driver!=sqlite") hides it while it is empty and the condition is false, and may name a field of an enclosing object; `oneof` titles a choice among the fields that share it. */
+/** Field describes one field of a spec, read off its struct tags: `json` (name), `title`, `help`, `default`, `enum` (comma-separated; * stands for all values that the `when` of other fields have), `ref` (a kind), `required`, `when` ("type=http,sql": only with that value of that field), `or` (an earlier boolean field that makes the field apply regardless of `when`), `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which credentials are kept like secrets), `literal` (cannot be bound to a variable). Every field but an object needs `class`, a [FieldClass]. `with` names a field of the same object with which a merge treats it as one value. Three tags affect only forms, through [Schema]: `advanced` folds the field; `show` ("body=soap" or "driver!=sqlite") hides it while it is empty and the condition is false, and may name a field of an enclosing object; `oneof` titles a choice among the fields that share it. */
 export interface Field {
   name: string;
   title: string;

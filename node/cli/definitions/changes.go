@@ -90,6 +90,10 @@ func countByOp(changes []client.Change, format func(n int, op string) string) st
 
 // changedTo writes the outcome of a change set.
 func (a *app) changedTo(applied client.Applied, verb string) error {
+	return a.showApplied(appliedOutput{Applied: applied}, verb)
+}
+
+func (a *app) showApplied(applied appliedOutput, verb string) error {
 	a.warnProblems(applied.Problems)
 	a.warnAll(applied.Warnings)
 	return a.Show(applied, func(o *screen.Screen) {

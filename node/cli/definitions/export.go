@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -27,19 +29,22 @@ are byte-identical, and "signalbox plan" reports no changes for an export.
 With --project, definitions and packages are written to a folder that can be
 applied to other clusters. It contains placeholders instead of secrets, and
 neither variables nor the kinds that require the admin role. In an existing
-folder, only unchanged files of an earlier export are replaced or deleted.`,
+folder, only unchanged files of an earlier export are replaced or deleted. With
+KIND/NAME or package/NAME, only those and what they need are exported, and the
+rest of the folder is left unchanged.`,
 		Example: `  signalbox export > config.yaml
   signalbox export --project shop
+  signalbox export --project shop channel/orders.create
   signalbox export channel security > edge.yaml
   signalbox export service/orders.create channel/orders.create
   signalbox export -o json | jq -r '.[] | select(.kind == "channel") | .spec.path'`,
 		Args: command.Args(0, -1, "KIND or KIND/NAME"), ValidArgsFunction: a.CompleteKind(true),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, kinds []string) error {
 			switch {
-			case project != "" && len(kinds) > 0:
-				return command.Usagef("--project exports the whole cluster and accepts no KIND or KIND/NAME")
+			case project != "" && slices.ContainsFunc(kinds, func(key string) bool { return !strings.Contains(key, "/") }):
+				return command.Usagef("--project accepts KIND/NAME and package/NAME, but no KIND")
 			case project != "":
-				return a.exportProject(ctx, c, project, overwrite)
+				return a.exportProject(ctx, c, project, kinds, overwrite)
 			case overwrite:
 				return command.Usagef("--overwrite requires --project")
 			}

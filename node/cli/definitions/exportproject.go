@@ -21,12 +21,15 @@ type exportedProject struct {
 }
 
 // exportProject writes the cluster's project to a folder. It downloads everything first.
-func (a *app) exportProject(ctx context.Context, c *client.Client, dir string, overwrite bool) error {
-	p, err := c.Project(ctx)
+func (a *app) exportProject(ctx context.Context, c *client.Client, dir string, keys []string, overwrite bool) error {
+	p, err := c.PartialProject(ctx, keys...)
 	if err != nil {
 		return fmt.Errorf("export: %w", err)
 	}
-	export := folder.Export{Definitions: p.Definitions, Overwrite: overwrite}
+	if len(keys) > 0 && p.Source == nil {
+		return command.Failf(command.ExitFailed, "export: this cluster's release exports only whole projects").Trying("upgrade the cluster")
+	}
+	export := folder.Export{Source: p.Source, Definitions: p.Definitions, Overwrite: overwrite}
 	for _, pkg := range p.Packages {
 		if len(pkg.Services) == 0 {
 			return fmt.Errorf("export: the cluster lists no service for the package %s", pkg.Package)

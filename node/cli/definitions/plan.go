@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 )
@@ -15,17 +16,27 @@ type fileFlags struct {
 	files   []string
 	project string
 	prune   bool
+	merge   bool
+	answers api.MergeAnswers
 }
 
 func (f *fileFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVarP(&f.files, "file", "f", nil, "file or folder of definitions, or - for standard input (repeatable)")
 	cmd.Flags().StringVar(&f.project, "project", "", "project folder with definitions/ and packages/")
 	_ = cmd.MarkFlagDirname("project") // the flag exists
-	cmd.Flags().BoolVar(&f.prune, "prune", false, "also delete definitions that are missing from the files, for the kinds that the files contain")
+	cmd.Flags().BoolVar(&f.prune, "prune", false, "also delete definitions that are missing from the files, for the kinds that the files contain; with --merge, only what the project created and has since deleted")
+	cmd.Flags().BoolVar(&f.merge, "merge", false, "with --project, copy only what changed in the project, and retain the cluster's own changes")
+	addAnswerFlags(cmd, &f.answers, "the project's")
 }
 
 // read reads what the flag and the arguments after it name.
 func (f *fileFlags) read(a *app, given []string) (input, error) {
+	if f.merge && f.project == "" {
+		return input{}, command.Usagef("--merge requires --project")
+	}
+	if !f.merge && len(f.answers.Take)+len(f.answers.Keep) > 0 {
+		return input{}, command.Usagef("--take and --keep require --merge")
+	}
 	paths := append(append([]string{}, f.files...), given...)
 	if f.project != "" {
 		return a.readProject(f.project, paths)
@@ -47,10 +58,10 @@ all files are reported together. The exit code is 0 whether or not there are
 changes.
 
 With --project, the cluster also compiles the project's changed packages, and
-the plan shows their changes as a unified diff.`,
+the plan shows their changes as a unified diff.` + mergeLong,
 		Example: `  signalbox plan -f config/
   signalbox plan -f channels.yaml -f security.yaml --prune
-  signalbox plan --project shop
+  signalbox plan --project shop --merge
   signalbox export | signalbox plan -f -
   signalbox plan -f config/ -o json | jq '.changes | length'`,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
@@ -58,7 +69,15 @@ the plan shows their changes as a unified diff.`,
 			if err != nil {
 				return err
 			}
-			p, err := c.Plan(ctx, client.PlanRequest{Documents: in.documents, Packages: in.packages, FromFolder: in.packages != nil, Prune: files.prune})
+			if files.merge {
+				return a.planMerge(ctx, c, &files, in)
+			}
+			request := client.PlanRequest{Documents: in.documents, Packages: in.packages, FromFolder: in.packages != nil, Source: in.source, Local: in.local, Prune: files.prune}
+			p, err := c.Plan(ctx, request)
+			if lacksSource(err) {
+				request.Source, request.Local = nil, nil
+				p, err = c.Plan(ctx, request)
+			}
 			if err != nil {
 				return in.failed("plan", err)
 			}
@@ -102,43 +121,23 @@ are applied in the same revision, or not at all. Every node compiles the changed
 packages first. -f adds more files, such as the variables of one cluster.`
 
 func newApply(a *app) *cobra.Command {
-	var (
-		files    fileFlags
-		reason   string
-		revision int64
-		force    bool
-	)
+	var flags applyFlags
 	cmd := &cobra.Command{
 		Use: "apply {-f PATH... | --project DIR}", Short: "Apply definitions from files, or a project",
-		Long: applyLong,
+		Long: applyLong + mergeLong,
 		Example: `  signalbox plan -f config/                  preview the changes first
   signalbox apply -f config/ --reason "release 12"
   signalbox apply -f config/ --prune --revision 812
-  signalbox apply --project shop --reason "release 12"`,
+  signalbox apply --project shop --merge --reason "release 12"
+  signalbox apply --project shop --merge --keep package/billing --verify-for 2m`,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			if force && files.project == "" {
-				return command.Usagef("--force requires --project")
-			}
-			in, err := files.read(a, given)
-			if err != nil {
-				return err
-			}
-			applied, err := c.Apply(ctx, client.ApplyRequest{
-				Documents: in.documents, Packages: in.packages, FromFolder: in.packages != nil, Prune: files.prune, Reason: reason, Revision: revision, Force: force,
-			})
-			if err != nil {
-				return in.failed("apply", err)
-			}
-			for _, pkg := range applied.Packages {
-				a.warnOfCode(in, pkg.Warnings)
-			}
-			applied.Changes = command.NotNil(applied.Changes)
-			return a.changedTo(applied, "applied")
+			return a.apply(ctx, c, &flags, given)
 		}),
 	}
-	files.add(cmd)
-	cmd.Flags().StringVarP(&reason, "reason", "m", "", "reason to record in the history")
-	cmd.Flags().Int64Var(&revision, "revision", 0, "fail with exit code 4 unless this revision, as reported by plan, is still the latest")
-	cmd.Flags().BoolVar(&force, "force", false, "with --project, apply even if a node cannot run the code, and take that node out of rotation")
+	flags.add(cmd)
+	cmd.Flags().DurationVar(&flags.verifyFor, "verify-for", 0, "count the calls of the changed services for this long, and exit with code 1 unless they passed")
+	cmd.Flags().StringVarP(&flags.reason, "reason", "m", "", "reason to record in the history")
+	cmd.Flags().Int64Var(&flags.revision, "revision", 0, "fail with exit code 4 unless this revision, as reported by plan, is still the latest")
+	cmd.Flags().BoolVar(&flags.force, "force", false, "with --project, apply even if a node cannot run the code, and take that node out of rotation")
 	return cmd
 }

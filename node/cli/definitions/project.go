@@ -4,10 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/ops/project/folder"
@@ -19,6 +21,8 @@ type input struct {
 	documents []client.Document
 	packages  []client.Package // nil without --project
 	found     []deploy.Found
+	source    *api.ProjectSource // nil without --project
+	local     []string           // names of the documents that -f adds to a project
 }
 
 // readProject reads a project folder and the definition files that are given in addition.
@@ -33,7 +37,7 @@ func (a *app) readProject(dir string, more []string) (input, error) {
 			a.Warn("%s is skipped, because it is not in definitions/; move it there or add it with -f", screen.Clean(file))
 		}
 	}
-	in := input{documents: []client.Document{}, packages: []client.Package{}, found: contents.Packages}
+	in := input{documents: []client.Document{}, packages: []client.Package{}, found: contents.Packages, source: &contents.Source}
 	var unbundled []client.BuildMessage
 	for _, f := range contents.Packages {
 		in.packages = append(in.packages, client.NewPackage(f.Name, f.Files))
@@ -46,6 +50,15 @@ func (a *app) readProject(dir string, more []string) (input, error) {
 	}
 	if paths := slices.Concat(contents.DefinitionFiles, more); len(paths) > 0 {
 		in.documents, err = a.readDocuments(paths)
+	}
+	own := map[string]bool{}
+	for _, file := range contents.DefinitionFiles {
+		own[filepath.ToSlash(file)] = true
+	}
+	for _, doc := range in.documents {
+		if !own[filepath.ToSlash(doc.Name)] {
+			in.local = append(in.local, doc.Name)
+		}
 	}
 	return in, err
 }

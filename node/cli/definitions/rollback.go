@@ -19,7 +19,8 @@ func newRollback(a *app) *cobra.Command {
 		Use: "rollback REV", Short: "Restore the configuration of an earlier revision",
 		Long: `Restores the configuration of an earlier revision, including service code. A
 rollback creates a new revision, so no history is lost and the rollback itself
-can be undone.
+can be undone. Pub/sub clients retain their own subscriptions. To undo one
+revision and retain the later ones, use "signalbox revert".
 
 The command shows the changes, including deletions, and asks for confirmation.
 Without a terminal, --yes is required.`,
@@ -42,6 +43,7 @@ Without a terminal, --yes is required.`,
 				return a.changedTo(plan, "dry run")
 			}
 			if !yes {
+				a.warnAll(plan.Warnings)
 				changeTable(a.Err, plan.Changes)
 				if err := a.Confirm(fmt.Sprintf("roll back to revision %d (%s)", rev, countChanges(plan.Changes))); err != nil {
 					return err

@@ -45,7 +45,9 @@ const isAddress = (kind: string, at: Path) => connecting.has(kind) && addressFie
 /** These fields of a service follow its code. */
 const codeFields = new Set(['/engine', '/package', '/hash'])
 
-export function adapt(fields: Field[], source: Definition, target: Definition | undefined, answers: Answers): Adapted {
+export function adapt(fields: Field[], given: Definition, target: Definition | undefined, answers: Answers): Adapted {
+  // A client's own subscriptions are never promoted.
+  const source: Definition = given.kind === 'pubsub' ? { ...given, spec: setAt(given.spec, ['subscribed'], getAt(target?.spec, ['subscribed'])) ?? {} } : given
   const key = keyOf(source)
   const leaves = leavesOf(fields, source.spec)
   const bound = new Set(leaves.filter((leaf) => variableOf(leaf) !== undefined).map((leaf) => pointerOf(leaf.at)))

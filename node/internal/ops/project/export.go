@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/merge"
 	"signalbox.internal/odb"
 )
 
@@ -16,11 +17,14 @@ const opExport = "export project"
 // stored lists the packages in the ODB.
 func Export(snap *odb.Snapshot, stored []odb.Package, omit func(kind string) bool) (api.Project, error) {
 	out := api.Project{Revision: snap.Revision(), Definitions: []api.ProjectDefinition{}, Packages: []api.ProjectPackage{}}
+	out.Source = &api.ProjectSource{Revision: snap.Revision(), Definitions: map[string]api.SourceDefinition{}}
+	runtime := merge.NewRuntimeFields()
 	for d := range snap.All() {
 		if omit(d.Kind) {
 			continue
 		}
-		text, err := portable(d)
+		out.Source.Definitions[d.Key()] = api.SourceDefinition{ID: d.ID, Revision: d.Revision}
+		text, err := portable(d, runtime)
 		if err != nil {
 			return out, odb.Errorf(odb.Conflict, opExport, d.Key(), "this node cannot read the definition; use a node with the newest release: %v", err)
 		}
@@ -39,6 +43,7 @@ func Export(snap *odb.Snapshot, stored []odb.Package, omit func(kind string) boo
 				out.Warnings = append(out.Warnings, fmt.Sprintf("package %s defines the deleted service %s, which applying the project creates again", p.Name, name))
 			}
 		}
+		out.Source.Definitions[merge.KindPackage+"/"+p.Name] = api.SourceDefinition{}
 		out.Packages = append(out.Packages, api.ProjectPackage{Package: p.Name, Hash: p.Hash, Services: p.Services})
 	}
 	return out, nil
@@ -53,13 +58,13 @@ func ServicesByHash(stored []odb.Package) map[string][]string {
 	return services
 }
 
-// portable formats a definition without its secrets and, for a service, without its code's version.
-func portable(d odb.Definition) ([]byte, error) {
-	spec, err := odb.Decode(d.Kind, d.Spec) // a copy, because snapshots share their specs
+// portable formats a definition without its secrets, its run-time fields and, for a service, without its code's version.
+func portable(d odb.Definition, runtime merge.RuntimeFields) ([]byte, error) {
+	spec, err := odb.Decode(d.Kind, runtime.Retain(d.Kind, d.Spec, nil)) // a copy, because snapshots share their specs
 	if err != nil {
 		return nil, err
 	}
-	changed := hideSecrets(spec)
+	changed := hideSecrets(spec) || len(runtime[d.Kind]) > 0
 	if s, ok := spec.(*odb.ServiceSpec); ok && s.Engine != engineGo {
 		s.Engine, s.Package, s.Hash, changed = "typescript", "", "", true // defaults are not encoded
 	}

@@ -1,27 +1,48 @@
 package project
 
-import "signalbox.internal/odb"
+import (
+	"cmp"
+	"slices"
 
-// After returns the configuration that results from the creates, updates and deletes of a plan.
+	"signalbox.internal/odb"
+)
+
+// After returns the configuration that results from a plan whose renames have specs.
 func After(current *odb.Snapshot, planned []odb.PlannedChange) *odb.Snapshot {
 	if len(planned) == 0 {
 		return current
 	}
 	var defs []odb.Definition
-	changed := map[string]bool{}
+	changed, renamed := map[string]bool{}, map[string]string{}
 	for _, p := range planned {
 		changed[p.Key()] = true
 		if p.Op != odb.Delete {
-			defs = append(defs, odb.Definition{Kind: p.Kind, Name: p.Name, Spec: p.Spec})
+			defs = append(defs, odb.Definition{Kind: p.Kind, Name: cmp.Or(p.NewName, p.Name), Spec: p.Spec})
+		}
+		if p.Op == odb.Rename {
+			renamed[p.Key()] = p.NewName
 		}
 	}
 	for d := range current.All() {
 		if !changed[d.Key()] {
-			defs = append(defs, d)
+			defs = append(defs, followRenames(current, d, renamed))
 		}
 	}
 	after, _ := odb.NewSnapshot(current.Revision(), defs) //nolint:errcheck // only definitions of a newer release can be unreadable
 	return after
+}
+
+// followRenames returns a definition with the new names of what it refers to, as the ODB rewrites it.
+func followRenames(current *odb.Snapshot, d odb.Definition, renamed map[string]string) odb.Definition {
+	shared, ok := odb.Find[odb.Spec](current, d.Kind, d.Name)
+	if len(renamed) == 0 || !ok || !slices.ContainsFunc(odb.Refs(shared), func(r odb.Ref) bool { return renamed[r.Kind+"/"+r.Name] != "" }) {
+		return d
+	}
+	if spec, err := odb.Decode(d.Kind, d.Spec); err == nil {
+		odb.MapRefs(spec, func(kind, name string) string { return cmp.Or(renamed[kind+"/"+name], name) })
+		d.Spec, _ = odb.Encode(spec) //nolint:errcheck // a stored spec has no plaintext secret
+	}
+	return d
 }
 
 // checkLinks reports the references and claims that the ODB would reject. Checking them first

@@ -5,12 +5,14 @@ import (
 	"encoding/json"
 	"slices"
 
+	"signalbox.internal/node/api/merge"
 	"signalbox.internal/odb"
 )
 
 // Plan is [odb.NewPlan] for documents and compiled packages. The changes also create, update and
 // delete the services of the packages, and the resulting configuration has no dangling reference
-// and no duplicate claim. If packages is nil, Plan is exactly [odb.NewPlan].
+// and no duplicate claim. Definitions retain their run-time fields.
+// If packages is nil, Plan is exactly [odb.NewPlan].
 func Plan(in odb.PlanInput, packages []odb.Package) ([]odb.PlannedChange, error) {
 	if packages == nil {
 		return odb.NewPlan(in)
@@ -48,10 +50,13 @@ func (m *merger) merge(packages []odb.Package) []odb.Document {
 			m.assign(name, p)
 		}
 	}
-	docs := slices.Clone(m.in.Documents)
+	docs, runtime := slices.Clone(m.in.Documents), merge.NewRuntimeFields()
 	for i, doc := range docs {
 		if doc.Kind == "service" {
 			docs[i].Spec = m.complete(doc)
+		} else {
+			current, _ := m.in.Current.Get(doc.Kind, odb.CleanName(doc.Name))
+			docs[i].Spec = runtime.Retain(doc.Kind, doc.Spec, current.Spec)
 		}
 	}
 	for _, p := range packages {

@@ -526,6 +526,28 @@
     - code: undefined_variable
       meaning: 'In the `errors` of an invalid definition: the field is bound to a [variable](../guides/variables.md) that does not exist. Create the variable first.'
 
+- title: Merge plans
+  intro: The plan of a [merge or revert](../guides/projects.md) lists these codes in `risks` and `errors`. An error prevents applying it.
+  codes:
+    - code: backlog
+      meaning: 'Risk: a channel stops consuming its stored messages.'
+    - code: duplicate_id
+      meaning: 'Error: two definitions have the same ID in `.signalbox-source`.'
+    - code: key_mismatch
+      meaning: 'Error: a certificate does not match the private key on the cluster.'
+    - code: name_in_use
+      meaning: 'Error: another definition or package retains the name.'
+    - code: secret_restored
+      meaning: 'Risk: a revert restores an earlier secret.'
+    - code: site_copied
+      meaning: 'Risk: a site field without a value on the cluster gets that of the source.'
+    - code: site_retained
+      meaning: 'Risk: the source changed a site field, which is not copied.'
+    - code: subscription
+      meaning: 'Risk: a subscription of a pub/sub client ends.'
+    - code: unknown_item
+      meaning: 'Error: an answer or selection names something that is not part of the merge.'
+
 - title: Web console and desktop app
   intro: The web console and the [desktop app](../operations/desktop.md) add these codes and statuses to those of the admin API.
   codes:

@@ -3,6 +3,7 @@
 //	definitions/       YAML and JSON files, at any depth
 //	packages/          one folder or one source file per package
 //	.signalbox-export  the files that the last export wrote
+//	.signalbox-source  the IDs of the project and of its definitions
 //
 // Everything else in the folder belongs to the user. The package does not contact a cluster.
 package folder
@@ -18,6 +19,7 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/odb"
@@ -34,6 +36,7 @@ type Contents struct {
 	DefinitionFiles []string
 	Packages        []deploy.Found
 	Misplaced       []string // files of definitions in the project's root, which are not part of it
+	Source          api.ProjectSource
 	Warnings        []string
 }
 
@@ -49,6 +52,9 @@ func Read(dir string) (Contents, error) {
 		if holdsDefinitions(root, e) {
 			out.Misplaced = append(out.Misplaced, filepath.Join(dir, e.Name()))
 		}
+	}
+	if out.Source, err = readSource(root); err != nil {
+		return out, fileError(opRead, dir, err)
 	}
 	definitions, skipped, err := definitionFiles(root)
 	if err != nil {

@@ -23,7 +23,8 @@ const opWrite = "export project to"
 type Export struct {
 	Definitions []api.ProjectDefinition
 	Packages    []deploy.Source
-	Overwrite   bool // replace files that the user wrote or changed
+	Source      *api.ProjectSource // nil if the cluster reports none
+	Overwrite   bool               // replace files that the user wrote or changed
 }
 
 // Result lists what [Write] did, with slash-separated paths within the folder.
@@ -72,10 +73,18 @@ type writer struct {
 	next     manifest          // the wanted files that contain nothing of the user's
 	wanted   map[string][]byte // the content after the export
 	result   Result
+
+	source   []byte // the new source file; nil leaves it unchanged
+	partial  bool
+	renamed  map[string]bool // the former keys of a partial export's definitions
+	replaced []string        // the files and folders that a partial export covers
 }
 
 func (w *writer) run(e Export) (err error) {
 	if w.previous, err = readManifest(w.files); err != nil {
+		return err
+	}
+	if err := w.placeSource(e.Source); err != nil {
 		return err
 	}
 	if err := w.placeDefinitions(e.Definitions); err != nil {
@@ -111,7 +120,17 @@ func (w *writer) run(e Export) (err error) {
 	if _, err := w.write(manifestFile, w.next.format()); err != nil {
 		return err
 	}
+	if w.source != nil {
+		if _, err := w.write(SourceFile, w.source); err != nil {
+			return err
+		}
+	}
 	return w.warnOfLocalCode()
+}
+
+// covers reports whether the export decides on a file.
+func (w *writer) covers(name string) bool {
+	return !w.partial || slices.ContainsFunc(w.replaced, func(entry string) bool { return strings.HasPrefix(name+"/", entry+"/") })
 }
 
 // own adds a file whose whole content comes from the cluster.
@@ -142,6 +161,10 @@ func (w *writer) editedFiles(names []string) (edited []string, err error) {
 func (w *writer) deleteStale() error {
 	for _, name := range slices.Sorted(maps.Keys(w.previous)) {
 		if _, wanted := w.wanted[name]; wanted {
+			continue
+		}
+		if !w.covers(name) {
+			w.next[name] = w.previous[name]
 			continue
 		}
 		if content, err := readFile(w.files, name); err != nil || !w.previous.wrote(name, content) {

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"signalbox.internal/node/api"
@@ -62,6 +63,13 @@ func (w *writer) updateFile(name string, unplaced map[string]api.ProjectDefiniti
 	if err != nil {
 		return err
 	}
+	if w.partial && !slices.ContainsFunc(docs, func(doc odb.Document) bool {
+		key := doc.Kind + "/" + odb.CleanName(doc.Name)
+		return unplaced[key].Kind != "" || w.renamed[key]
+	}) {
+		return nil
+	}
+	w.replaced = append(w.replaced, name)
 	exported := w.previous.wrote(name, content)
 	var texts []string
 	changed, local := false, false
@@ -70,13 +78,15 @@ func (w *writer) updateFile(name string, unplaced map[string]api.ProjectDefiniti
 		if d, ok := unplaced[key]; ok {
 			delete(unplaced, key)
 			texts, changed = append(texts, d.Text), changed || !sameSpec(doc, d)
-		} else if !exported {
+		} else if !exported || w.partial && !w.renamed[key] {
 			text, err := odb.FormatDocuments([]odb.Definition{{Kind: doc.Kind, Name: doc.Name, Spec: doc.Spec}})
 			if err != nil {
 				return err
 			}
-			texts, local = append(texts, string(text)), true
-			w.warn("%s: %s is not part of the export and was left in place", name, key)
+			texts, local = append(texts, string(text)), !exported
+			if !w.partial || w.renamed[key] {
+				w.warn("%s: %s is not part of the export and was left in place", name, key)
+			}
 		}
 	}
 	if len(texts) == 0 {

@@ -38,6 +38,7 @@ func (w *writer) placePackages(packages []deploy.Source) error {
 			}
 			taken[strings.ToLower(dir)] = true
 		}
+		w.replaced = append(w.replaced, dir)
 		if ok && w.isFile(dir) {
 			p.Files = maps.Clone(p.Files)
 			delete(p.Files, quickjs.DependencyFile) // it is generated from node_modules whenever the file is read
@@ -110,7 +111,7 @@ func (w *writer) warnOfLocalCode() error {
 		if err != nil {
 			return err
 		}
-		files = slices.DeleteFunc(files, func(name string) bool { _, ok := w.wanted[name]; return ok })
+		files = slices.DeleteFunc(files, func(name string) bool { _, ok := w.wanted[name]; return ok || !w.covers(name) })
 		if len(files) == 1 {
 			w.warn("%s is not in the cluster and was left in place, so a plan is not empty", files[0])
 		} else if len(files) > 1 {

@@ -1,0 +1,65 @@
+package client
+
+import (
+	"context"
+	"net/url"
+
+	"signalbox.internal/node/api"
+)
+
+// MergeRequest is an alias for [api.MergeRequest].
+type MergeRequest = api.MergeRequest
+
+// RevertRequest is an alias for [api.RevertRequest].
+type RevertRequest = api.RevertRequest
+
+// Merge is an alias for [api.Merge].
+type Merge = api.Merge
+
+// Drift is an alias for [api.Drift].
+type Drift = api.Drift
+
+// VerifyRequest is an alias for [api.VerifyRequest].
+type VerifyRequest = api.VerifyRequest
+
+// CallVerification is an alias for [api.CallVerification].
+type CallVerification = api.CallVerification
+
+// PartialProject is like [Client.Project] for some definitions or packages, as KIND/NAME or
+// package/NAME, and what they need. Without any, it returns the whole project.
+func (c *Client) PartialProject(ctx context.Context, keys ...string) (p Project, err error) {
+	err = c.get(ctx, path("project"), url.Values{"definition": keys}, &p)
+	return p, err
+}
+
+// PlanMerge returns what [Client.Merge] would do. Conflicts and invalid definitions are part of the result.
+func (c *Client) PlanMerge(ctx context.Context, in MergeRequest) (m Merge, err error) {
+	err = c.post(ctx, path("merge", "plan"), in, &m)
+	return m, err
+}
+
+// Merge promotes a project. If the plan has conflicts, errors or another digest, nothing changes,
+// and the error is a [*Problem] whose Details are the plan.
+func (c *Client) Merge(ctx context.Context, in MergeRequest) (m Merge, err error) {
+	err = c.post(ctx, path("merge"), in, &m)
+	return m, err
+}
+
+// Revert undoes one revision and retains later changes. It fails as [Client.Merge] does.
+func (c *Client) Revert(ctx context.Context, in RevertRequest) (m Merge, err error) {
+	err = c.post(ctx, path("revert"), in, &m)
+	return m, err
+}
+
+// Drift returns the local changes of what was promoted to the cluster.
+func (c *Client) Drift(ctx context.Context) (d Drift, err error) {
+	err = c.get(ctx, path("drift"), nil, &d)
+	return d, err
+}
+
+// Verify counts the calls that a revision affects. Call it right after the revision, and then
+// with the checkpoint that it returned.
+func (c *Client) Verify(ctx context.Context, in VerifyRequest) (v CallVerification, err error) {
+	err = c.post(ctx, path("verify"), in, &v)
+	return v, err
+}

@@ -1,0 +1,185 @@
+package admin
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/odb"
+)
+
+func (a *API) mergeRoutes() []route {
+	post := http.MethodPost
+	return []route{
+		{
+			method: post, path: "/merge/plan", effect: readOnly, role: odb.Developer, id: "planMerge", limit: largeBody, timeout: 2 * time.Minute, body: api.MergeRequest{}, answer: api.Merge{}, handle: a.planMerge,
+			summary: "Compare a project and the configuration with what the same source promoted before. Returns what is copied, what is retained, conflicts, risks and errors. Changes nothing.",
+		},
+		{
+			method: post, path: "/merge", effect: destructive, role: odb.Developer, id: "merge", limit: largeBody, timeout: 5 * time.Minute, body: api.MergeRequest{}, answer: api.Merge{}, handle: a.applyMerge,
+			summary: "Merge a project as one revision. With conflicts or another digest (409), or with errors (422), nothing changes and the problem's details are the plan. New Python code requires the admin role.",
+		},
+		{
+			method: post, path: "/revert", effect: destructive, dryRun: true, role: odb.Developer, id: "revert", timeout: 2 * time.Minute, body: api.RevertRequest{}, answer: api.Merge{}, handle: a.revert,
+			summary: "Undo one revision and retain later changes. It is rejected as a merge is. A dry run returns the plan.",
+		},
+		{
+			method: http.MethodGet, path: "/drift", role: odb.Viewer, id: "drift", answer: api.Drift{}, handle: a.drift,
+			summary: "Get the latest promotion from each source, and the local changes of what was promoted.",
+		},
+		{
+			method: post, path: "/verify", effect: readOnly, role: odb.Developer, id: "verifyRevision", limit: inputBody, body: api.VerifyRequest{}, answer: api.CallVerification{}, handle: a.verifyRevision, quiet: true,
+			summary: "Count the calls that a revision affects. Call it right after the revision, then poll with the checkpoint of that response.",
+		},
+	}
+}
+
+// mergeRun is one request that plans or applies a merge.
+type mergeRun struct {
+	a       *API
+	c       *call
+	in      api.MergeRequest
+	input   merge.Input
+	code    projectCode
+	copied  projectCode
+	checked map[string]deploy.Checked // the packages that were compiled
+
+	promotion promotion
+	out       api.Merge
+}
+
+// newMergeRun reads a request and plans it.
+func (a *API) newMergeRun(c *call) (*mergeRun, error) {
+	in, err := decode[api.MergeRequest](c)
+	if err != nil {
+		return nil, err
+	}
+	if in.Prune && in.Source.ID == "" {
+		return nil, odb.Errorf(odb.Invalid, "merge", "", `pruning requires a source ID; export the project, or write {"id": "NAME"} to its file .signalbox-source`)
+	}
+	if err := a.cfg.Origins.AdmitJournal(c.Context()); err != nil {
+		return nil, err
+	}
+	parsed, err := a.parseFiles(c, in.Documents, len(in.Packages))
+	if err != nil {
+		return nil, err
+	}
+	snap, err := a.reader.newest(c.Context())
+	if err != nil {
+		return nil, err
+	}
+	r := &mergeRun{a: a, c: c, in: in}
+	if r.code, err = a.identifyCode(c, snap, in.Packages, in.FromFolder); err != nil {
+		return nil, err
+	}
+	r.input = merge.Input{Source: in.Source, Packages: r.code.packages(), Compile: r.compile, Select: in.Select, Answers: in.Answers, Prune: in.Prune}
+	r.input.Documents, r.input.Local = splitLocal(in.Documents, parsed, in.Local)
+	after, err := r.plan(snap)
+	if err != nil {
+		return nil, err
+	}
+	return r, r.describeCode(after)
+}
+
+// compile compiles only the packages that are copied, so that retained code needs no role and no engine.
+func (r *mergeRun) compile(copied []odb.Package) (err error) {
+	if r.promotion.snap == nil { // a later plan that copies others has another digest
+		for _, p := range copied {
+			r.copied = append(r.copied, r.code.named(p.Name))
+		}
+		if err := r.a.mayRun(r.c, r.copied.changedSources()...); err != nil {
+			return err
+		}
+		r.checked, err = r.a.compile(r.c, r.copied)
+	}
+	for i, p := range copied {
+		copied[i].Services = r.code.named(p.Name).Services
+	}
+	return err
+}
+
+// plan merges into a configuration, and returns the resulting one.
+func (r *mergeRun) plan(snap *odb.Snapshot) (*odb.Snapshot, error) {
+	journal, err := project.ReadJournal(r.c.Context(), r.a.cfg.Origins)
+	if err := cmp.Or(err, checkPlanned(snap, r.in.Revision)); err != nil {
+		return nil, err
+	}
+	r.input.Target, r.input.Origins = snap, journal.At(snap.Revision())
+	result, err := merge.Merge(r.input)
+	if err != nil {
+		return nil, err
+	}
+	out, resolved, err := r.a.review(r.c, snap, result, false)
+	out.Packages = r.out.Packages
+	r.out, r.promotion = out, promotion{snap, journal, odb.Changes(resolved.Planned), result.Origins, &r.in.Source}
+	return resolved.After, err
+}
+
+// describeCode adds the source diffs of the packages that have an item.
+func (r *mergeRun) describeCode(after *odb.Snapshot) error {
+	var differ project.Differ
+	waiting := r.a.sampleBacklogs(r.c.Context(), r.copied.changedNames()...)
+	for _, item := range r.out.Items {
+		if item.Kind != merge.KindPackage || item.Op == odb.Delete {
+			continue
+		}
+		p := r.code.named(item.Name)
+		active, err := r.a.activeFiles(r.c, p.current)
+		if err != nil {
+			return err
+		}
+		r.out.Packages = append(r.out.Packages, api.PlannedPackage{
+			Package: p.Name, Hash: p.Hash, Current: p.current, Changed: item.Action == api.MergeCopy, Services: append([]string{}, p.Services...),
+			Files:    differ.Files(active, p.source.Files),
+			Warnings: messagesOf(p.Name, slices.Concat(p.warnings, r.a.codeWarnings(after, r.checked[p.Name].Services, waiting))),
+		})
+	}
+	return nil
+}
+
+func (a *API) planMerge(c *call) (any, error) {
+	r, err := a.newMergeRun(c)
+	if err != nil {
+		return nil, err
+	}
+	return r.out, nil
+}
+
+// applyMerge commits a merge after every node has compiled its code.
+func (a *API) applyMerge(c *call) (any, error) {
+	r, err := a.newMergeRun(c)
+	if err != nil {
+		return nil, err
+	}
+	reason, err := c.reason(r.in.Reason)
+	if err := cmp.Or(err, rejectPlan(r.out, r.in.Digest)); err != nil {
+		return nil, err
+	}
+	digest := r.out.Digest
+	commit := func() error {
+		return a.onNewest(c, func(snap *odb.Snapshot, _ bool) error {
+			_, err := r.plan(snap)
+			if err := cmp.Or(err, rejectPlan(r.out, digest)); err != nil {
+				return err
+			}
+			return a.commitPlan(c, reason, r.promotion, &r.out)
+		})
+	}
+	if len(r.copied) == 0 {
+		err = commit()
+		return r.out, err
+	}
+	_, err = a.cfg.Deployer.Deploy(c.Context(), deploy.Request{
+		Sources: r.copied.changedSources(), Actor: c.actor(), Force: r.in.Force, Accept: func([]odb.Package) error { return nil }, Commit: commit,
+	})
+	if err != nil {
+		return nil, a.deployProblem(c, err)
+	}
+	a.cfg.Events.Publish(api.Event{Type: EventDeploy, Revision: r.out.Revision, Actor: c.who.account, Text: shorten(r.copied.changedNames())})
+	return r.out, nil
+}

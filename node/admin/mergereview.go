@@ -1,0 +1,126 @@
+package admin
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/odb"
+)
+
+// The codes of the risks to queues.
+const (
+	codeBacklog      = "backlog"
+	codeSubscription = "subscription"
+)
+
+// review turns the result of a merge or revert into a plan, with every check that needs no write.
+func (a *API) review(c *call, snap *odb.Snapshot, result merge.Result, reverts bool) (out api.Merge, resolved project.Resolved, err error) {
+	// This precedes the comparison of secrets, which would confirm a guess.
+	if err := a.mayChangeProtected(c, result.Changes); err != nil {
+		return out, resolved, err
+	}
+	if len(result.Errors) > 0 {
+		result.Changes = nil
+	}
+	resolved = project.Resolve(snap, result.Changes, a.secrets())
+	changes := odb.Changes(resolved.Planned)
+	if err := cmp.Or(a.mayCommit(c, changes), a.checkSupport(c, changes), checkWSDLs(resolved.Planned), odb.CheckGrowth(snap, changes)); err != nil {
+		return out, resolved, err
+	}
+	result.Errors = append(result.Errors, resolved.Errors...)
+	if reverts {
+		result.Risks = append(result.Risks, a.secrets().Restored(snap, resolved.Planned)...)
+	}
+	result.Risks = append(result.Risks, a.backlogRisks(c, snap, result.Items, resolved.Planned)...)
+	project.History(a.cfg.Store.History).AttributeItems(c.Context(), result.Items)
+	out = api.Merge{
+		Revision: snap.Revision(), Digest: result.Digest(), Items: append([]api.MergeItem{}, result.Items...), Conflicts: result.Conflicts(),
+		Errors: result.Errors, Risks: result.Risks, Changes: changesOf(resolved.Planned),
+	}
+	for _, p := range resolved.Planned {
+		out.Warnings = append(out.Warnings, a.specWarnings(p.Kind, cmp.Or(p.NewName, p.Name), p.Spec, configurationOf(resolved.After))...)
+		if p.Op == odb.Rename || p.Op == odb.Delete {
+			out.Warnings = append(out.Warnings, a.staleCodeWarnings(snap, resolved.After, p.Change)...)
+		}
+	}
+	return out, resolved, nil
+}
+
+// staleCodeWarnings names the unchanged code that uses a name which a change removes.
+func (a *API) staleCodeWarnings(before, after *odb.Snapshot, change odb.Change) (warnings []string) {
+	if _, exists := after.Get(change.Kind, change.Name); exists {
+		return nil
+	}
+	for _, ref := range a.namedInCode(before, change.Kind, change.Name) {
+		old, _ := odb.Find[*odb.ServiceSpec](before, ref.Kind, ref.Name)
+		if now, ok := odb.Find[*odb.ServiceSpec](after, ref.Kind, ref.Name); ok && old != nil && now.Hash == old.Hash {
+			warnings = append(warnings, fmt.Sprintf("the code of service %s (%s) still uses %s, which this change %ss", ref.Name, ref.Code, change.Key(), change.Op))
+		}
+	}
+	return warnings
+}
+
+// backlogRisks names the queues that lose their consumer, also through deletions that are only
+// proposed. An empty queue counts too, so that the digest does not change with the traffic.
+func (a *API) backlogRisks(c *call, snap *odb.Snapshot, items []api.MergeItem, planned []odb.PlannedChange) (risks []api.MergeNotice) {
+	proposed := map[string]bool{}
+	for _, item := range items {
+		if item.Op == odb.Delete && item.Action != api.MergeCopy && item.Answer == "" {
+			proposed[item.ID] = true
+			planned = append(slices.Clip(planned), odb.PlannedChange{Change: odb.Change{Op: odb.Delete, Kind: item.Kind, Name: item.Name}})
+		}
+	}
+	stopped := plannedStops(snap, planned)
+	waiting, err := a.waitingIn(c.Context(), stopped)
+	for _, s := range stopped {
+		n := api.MergeNotice{Code: codeBacklog, Item: s.kind + "/" + s.name, Message: s.warning("would orphan", waiting[s.queue])}
+		if s.topic != "" {
+			n.Code = codeSubscription
+		}
+		if err != nil {
+			n.Message = n.Item + ": " + unknownOrphans("would orphan")
+		}
+		if proposed[n.Item] {
+			n.Message = "proposed deletion of " + n.Message
+		}
+		risks = append(risks, n)
+	}
+	return risks
+}
+
+// rejectPlan returns why a plan cannot be applied, with the plan as its details. An empty digest accepts any.
+func rejectPlan(plan api.Merge, digest string) error {
+	var p *api.Problem
+	switch {
+	case digest != "" && digest != plan.Digest:
+		p = refuse(http.StatusConflict, api.CodeConflict, "the plan is no longer the one that was reviewed; nothing was changed; review it again")
+	case plan.Conflicts > 0:
+		p = refuse(http.StatusConflict, api.CodeConflict, "the plan has conflicts; nothing was changed; answer each with take or keep")
+	case len(plan.Errors) > 0:
+		p = refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "the plan has errors; nothing was changed")
+	default:
+		return nil
+	}
+	for _, e := range plan.Errors {
+		p.Errors = append(p.Errors, odb.Fault{Code: e.Code, Message: e.Message})
+	}
+	var err error
+	if p.Details, err = marshal(plan); err != nil {
+		return err
+	}
+	return p
+}
+
+// commitPlan commits a promotion and adds the outcome to its plan.
+func (a *API) commitPlan(c *call, reason string, p promotion, plan *api.Merge) error {
+	applied, err := a.promote(c, reason, p)
+	if err == nil {
+		plan.Applied, plan.Revision, plan.Changes, plan.Running, plan.Problems = true, applied.Revision, applied.Changes, applied.Running, applied.Problems
+	}
+	return err
+}

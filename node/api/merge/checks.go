@@ -1,0 +1,125 @@
+package merge
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// checkAge adds a conflict if the target has received a later state of the source. Without it,
+// the old values would count as the source's changes.
+func (m *merger) checkAge() {
+	var given, received int64
+	compare := func(source, origin int64) {
+		if source != 0 && source < origin && origin > received {
+			given, received = source, origin
+		}
+	}
+	if !m.in.Source.Partial {
+		compare(m.in.Source.Revision, m.in.Origins[Key{m.in.Source.ID, sourceItem}].SourceRevision)
+	}
+	for _, p := range m.pairs {
+		if p.source != nil && p.origin != nil && m.isSelected(p) {
+			compare(p.source.identity.Revision, p.origin.SourceRevision)
+		}
+	}
+	if received == 0 {
+		return
+	}
+	item := api.MergeItem{
+		ID: sourceItem, Kind: sourceItem, Name: m.in.Source.Name, Op: odb.Update, Action: api.MergeConflict, Cause: api.CauseOlder,
+		Source: encode(given), Target: encode(received),
+	}
+	if m.answers[sourceItem] == take {
+		item.Action, item.Answer = api.MergeCopy, take
+	}
+	m.out.Items = append(m.out.Items, item)
+}
+
+// checkNames reports the creations and renames whose name another definition retains.
+func (m *merger) checkNames() {
+	leaving := map[*object]bool{}
+	for _, p := range m.pairs {
+		if p.target != nil && p.name != p.target.name {
+			leaving[p.target] = true
+		}
+	}
+	for _, p := range m.pairs {
+		if other := m.target.byKey[p.kind+"/"+p.name]; other != nil && other != p.target && !leaving[other] {
+			m.fail(codeNameInUse, p.key(), "%s: another %s on this cluster has that name; rename or delete it, or promote its rename or deletion too", p.key(), p.kind)
+		}
+	}
+}
+
+// checkDuplicates turns the creation of a consumer into a conflict if one that the project lacks
+// does the same work. That is how a rename appears when no ID links the two names.
+func (m *merger) checkDuplicates() {
+	created, accounted := map[string][]*pair{}, map[*object]bool{}
+	for _, p := range m.pairs {
+		accounted[p.target] = p.source != nil || p.name == ""
+		if p.target == nil && p.name != "" && m.answers[p.key()] != take {
+			work := p.fields.workOf(p.kind, p.values)
+			created[work] = append(created[work], p)
+		}
+	}
+	if delete(created, ""); len(created) == 0 {
+		return
+	}
+	for _, o := range m.target.all {
+		if accounted[o] {
+			continue
+		}
+		for _, p := range created[m.layouts.of(o.kind).workOf(o.kind, o.values)] {
+			p.items[0].Action, p.items[0].Cause, p.items[0].Related = api.MergeConflict, api.CauseDuplicate, o.key()
+		}
+	}
+}
+
+// workOf identifies what a channel or job consumes and which service it calls; empty for anything
+// else. Claims already keep HTTP channels apart.
+func (l layout) workOf(kind string, values odb.Values) string {
+	if kind != "job" && (kind != "channel" || values["/transport"].JSON == "") {
+		return ""
+	}
+	optional := strings.Fields("transport connection service name queue topics table where path pattern folder listen subscribe push_to cron interval at payload")
+	parts := []string{kind}
+	for _, pointer := range slices.Sorted(maps.Keys(values)) {
+		if f := l.at(pointer); f.Required || isAddressMap(f, pointer) || slices.Contains(optional, f.Name) {
+			parts = append(parts, pointer, values[pointer].JSON)
+		}
+	}
+	return strings.Join(parts, "\n")
+}
+
+// isAddressMap reports whether a value is an entry of a map in a source's settings, such as a device's register.
+func isAddressMap(f *leaf, pointer string) bool {
+	return f.Type == odb.TypeMap && strings.Count(pointer, "/") > 2
+}
+
+// addRisks names the site fields that a reviewer should look at.
+func (m *merger) addRisks(p *pair) {
+	var copied, retained []string
+	for _, item := range p.items {
+		switch {
+		case item.Cause != api.CauseSite, item.Answer != "", m.in.Answers.Values[item.ID] != nil:
+		case item.Action == api.MergeCopy && string(item.Source) == masked: // a placeholder is an error instead
+		case item.Action == api.MergeCopy:
+			copied = append(copied, item.Field)
+		case item.SourceChanged:
+			retained = append(retained, item.Field)
+		}
+	}
+	if len(copied) > 0 {
+		m.out.Risks = append(m.out.Risks, api.MergeNotice{
+			Code: "site_copied", Item: p.key(), Message: p.key() + " gets the source's " + strings.Join(copied, ", ") + "; check that this is right for this cluster",
+		})
+	}
+	if len(retained) > 0 {
+		m.out.Risks = append(m.out.Risks, api.MergeNotice{
+			Code: "site_retained", Item: p.key(), Message: p.key() + ": the source changed " + strings.Join(retained, ", ") + ", but this cluster retains its own value",
+		})
+	}
+}

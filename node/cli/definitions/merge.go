@@ -1,0 +1,171 @@
+package definitions
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/screen"
+	projects "signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/odb"
+)
+
+const mergeLong = `
+
+With --merge, the project is compared with what it promoted before. Changes in
+the project are copied, including renames. Changes on the cluster are retained,
+and so are its addresses, credentials and own settings. If both changed, nothing
+is applied and the exit code is 4; decide with --take or --keep.`
+
+func addAnswerFlags(cmd *cobra.Command, answers *api.MergeAnswers, taken string) {
+	cmd.Flags().StringArrayVar(&answers.Take, "take", nil, "use "+taken+" value for KIND/NAME[/FIELD] or package/NAME; all settles conflicts only (repeatable)")
+	cmd.Flags().StringArrayVar(&answers.Keep, "keep", nil, "use the cluster's current value; accepts the same names as --take (repeatable)")
+}
+
+func (f *fileFlags) mergeRequest(in input) api.MergeRequest {
+	return api.MergeRequest{Source: *in.source, Documents: in.documents, Local: in.local, Packages: in.packages, FromFolder: true, Answers: f.answers, Prune: f.prune}
+}
+
+// lacksSource reports whether an older release has rejected the source of a request.
+func lacksSource(err error) bool {
+	p, ok := errors.AsType[*client.Problem](err)
+	return ok && slices.ContainsFunc(p.Errors, func(f odb.Fault) bool { return f.Pointer == "/source" })
+}
+
+// mergeOutput is the JSON output of a merge or revert.
+type mergeOutput struct {
+	api.Merge
+	Verification *api.CallVerification `json:"verification,omitempty"`
+}
+
+func (a *app) planMerge(ctx context.Context, c *client.Client, files *fileFlags, in input) error {
+	plan, err := c.PlanMerge(ctx, files.mergeRequest(in))
+	if err != nil {
+		return a.mergeFailed(in, "plan", err)
+	}
+	return a.showMerge(in, mergeOutput{Merge: plan})
+}
+
+// mergeFailed shows the plan that a rejection contains, if any, and returns the command's error.
+func (a *app) mergeFailed(in input, op string, err error) error {
+	var plan api.Merge
+	p, ok := errors.AsType[*client.Problem](err)
+	if ok && json.Unmarshal(p.Details, &plan) == nil {
+		if err := a.showMerge(in, mergeOutput{Merge: plan}); err != nil {
+			return err
+		}
+	} else if ok && p.Code == client.CodeNotFound && in.source != nil {
+		return command.Failf(command.ExitFailed, "%s: %w", op, err).Trying("upgrade the cluster; earlier releases do not support --merge")
+	}
+	return in.failed(op, err)
+}
+
+// showMerge writes a plan or its outcome, and returns an error if it has conflicts or errors.
+func (a *app) showMerge(in input, m mergeOutput) error {
+	a.warnOfMerge(in, m.Merge)
+	if err := a.Show(m, func(o *screen.Screen) { mergeText(o, m.Merge) }); err != nil {
+		return err
+	}
+	var details strings.Builder
+	for _, e := range m.Errors {
+		details.WriteString("\n" + e.Message)
+	}
+	switch {
+	case m.Conflicts > 0:
+		return command.Failf(command.ExitConflict, "the plan has %s; nothing was changed%s", screen.Plural(m.Conflicts, "conflict"), &details).
+			Trying("add --take or --keep with the name of each conflict, or with all")
+	case len(m.Errors) > 0:
+		return command.Failf(command.ExitFailed, "the plan has %s; nothing was changed%s", screen.Plural(len(m.Errors), "error"), &details)
+	}
+	return nil
+}
+
+func (a *app) warnOfMerge(in input, m api.Merge) {
+	for _, risk := range m.Risks {
+		a.Warn("%s", screen.Clean(risk.Message))
+	}
+	a.warnAll(m.Warnings)
+	a.warnProblems(m.Problems)
+	for _, pkg := range m.Packages {
+		a.warnOfCode(in, pkg.Warnings)
+	}
+}
+
+func mergeText(o *screen.Screen, m api.Merge) {
+	for _, item := range m.Items {
+		if item.Action == api.MergeConflict {
+			itemText(o, screen.Red, "! conflict", item)
+			conflictingCode(o, item, m.Packages)
+		}
+	}
+	if !m.Applied {
+		sourceDiffs(o, m.Packages)
+	}
+	changeTable(o, m.Changes)
+	for _, item := range m.Items {
+		if item.Action == api.MergeRetain {
+			itemText(o, screen.Dim, "= retain", item)
+		}
+	}
+	switch {
+	case m.Conflicts+len(m.Errors) > 0:
+	case len(m.Changes) == 0:
+		o.Line("no changes: the cluster remains at revision %d", m.Revision)
+	case m.Applied:
+		o.Line("applied: %s (revision %d)", countApplied(m.Changes), m.Revision)
+	default:
+		o.Line("plan: %s, based on revision %d", countChanges(m.Changes), m.Revision)
+	}
+}
+
+func conflictingCode(o *screen.Screen, item api.MergeItem, packages []api.PlannedPackage) {
+	for _, p := range packages {
+		if item.ID == "package/"+p.Package {
+			for _, f := range p.Files {
+				fileDiff(o, screen.Clean(p.Package+"/"+f.Path), f)
+			}
+		}
+	}
+}
+
+func itemText(o *screen.Screen, style screen.Style, label string, item api.MergeItem) {
+	o.Line("%s  %s", o.Paint(style, label+" "+screen.Clean(item.ID)), screen.Clean(causeText(item)+projects.Author(item.Changed)))
+	if item.Field != "" {
+		o.Line("    keep: %s  take: %s", valueText(item.Target), valueText(item.Source))
+	}
+}
+
+func causeText(item api.MergeItem) string {
+	switch deleted := item.Op == odb.Delete; {
+	case item.Action == api.MergeRetain && item.Answer != "":
+		return "as requested"
+	case deleted && item.Cause == api.CauseBoth:
+		return "would be deleted, but was changed on this cluster"
+	case deleted && item.Cause == api.CauseNoOrigin:
+		return "deleted in the project, but it existed before its first recorded promotion"
+	case item.Op == odb.Create && (item.Cause == api.CauseBoth || item.Cause == api.CauseTarget):
+		return "deleted on this cluster"
+	}
+	return map[string]string{
+		api.CauseTarget:       "changed on this cluster",
+		api.CauseBoth:         "also changed on this cluster",
+		api.CauseNoOrigin:     "differs, and no earlier promotion is recorded",
+		api.CauseSite:         "belongs to this cluster",
+		api.CauseSetting:      "a setting of this cluster",
+		api.CauseProtected:    "used by " + item.Related,
+		api.CauseDependency:   "an existing dependency",
+		api.CauseNotPruned:    "deleted in the project; --prune deletes it",
+		api.CauseShared:       "deleted in the project, but another source also promotes it",
+		api.CauseNoCode:       "not created, because its package is not deployed by this change",
+		api.CauseDuplicate:    "does the same work as " + item.Related + "; rename or delete that one, or answer this conflict by name",
+		api.CauseSubscription: "deleting it ends the client's subscriptions; take it by name",
+		api.CauseOlder:        "the export is from revision " + string(item.Source) + ", but this cluster has received revision " + string(item.Target) + "; export again, or add --take source",
+	}[item.Cause]
+}

@@ -1,0 +1,62 @@
+package project
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/merge"
+	"signalbox.internal/odb"
+)
+
+// Needs maps each definition and package to those that it needs directly, all as KIND/NAME.
+// inCode lists the definitions that the code of a service names.
+func Needs(snap *odb.Snapshot, inCode func(service string) []string) map[string][]string {
+	needs := map[string][]string{}
+	for _, d := range odb.Each[odb.Spec](snap) {
+		key := d.Key()
+		for _, ref := range odb.Refs(d.S) {
+			needs[key] = append(needs[key], ref.Kind+"/"+ref.Name)
+		}
+		if d.Kind == "service" {
+			needs[key] = append(needs[key], inCode(d.Name)...)
+		}
+	}
+	return needs
+}
+
+// Narrow reduces a project to the selected definitions and packages, and to what they need. A
+// selected service includes its package. A topic's subscribers are not needed by its publishers.
+func Narrow(p api.Project, selected []string, needs map[string][]string) (api.Project, error) {
+	packageOf := map[string]string{}
+	for _, pkg := range p.Packages {
+		key := merge.KindPackage + "/" + pkg.Package
+		for _, name := range pkg.Services {
+			service := "service/" + name
+			packageOf[service], needs[service], needs[key] = key, append(needs[service], key), append(needs[key], service)
+		}
+	}
+	chosen, included := map[string]bool{}, map[string]api.SourceDefinition{}
+	for _, key := range selected {
+		kind, name, _ := strings.Cut(key, "/")
+		key = kind + "/" + odb.CleanName(name)
+		if _, ok := p.Source.Definitions[key]; !ok {
+			return p, odb.Errorf(odb.NotFound, opExport, key, "it does not exist, or projects do not contain its kind; use KIND/NAME or package/NAME")
+		}
+		chosen[key], chosen[packageOf[key]] = true, true
+	}
+	for queue := slices.Collect(maps.Keys(chosen)); len(queue) > 0; queue = queue[1:] {
+		identity, exported := p.Source.Definitions[queue[0]]
+		if _, seen := included[queue[0]]; exported && !seen {
+			identity.Dependency = !chosen[queue[0]]
+			included[queue[0]] = identity
+			queue = append(queue, needs[queue[0]]...)
+		}
+	}
+	omitted := func(key string) bool { _, ok := included[key]; return !ok }
+	p.Source.Definitions, p.Source.Partial = included, true
+	p.Definitions = slices.DeleteFunc(p.Definitions, func(d api.ProjectDefinition) bool { return omitted(d.Kind + "/" + d.Name) })
+	p.Packages = slices.DeleteFunc(p.Packages, func(pkg api.ProjectPackage) bool { return omitted(merge.KindPackage + "/" + pkg.Package) })
+	return p, nil
+}

@@ -1,0 +1,54 @@
+package project_test
+
+import (
+	"strings"
+	"testing"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/odb"
+)
+
+func TestVerify(t *testing.T) {
+	t.Parallel()
+	type calls = [3]int64 // succeeded, failed, rejected
+	for name, c := range map[string]struct {
+		before, after calls
+		want          string
+	}{
+		"healthy":                  {calls{80}, calls{20}, api.VerificationPassed},
+		"broken":                   {calls{80}, calls{0, 23}, api.VerificationFailed},
+		"a faulty fix":             {calls{0, 23}, calls{0, 24}, api.VerificationFailed},
+		"some failed before":       {calls{75, 5}, calls{0, 64}, api.VerificationFailed},
+		"few calls":                {calls{0, 1}, calls{0, 3}, api.VerificationFailed},
+		"a new required field":     {calls{80}, calls{0, 0, 18}, api.VerificationFailed},
+		"half are rejected":        {calls{80}, calls{9, 0, 9}, api.VerificationFailed},
+		"more fail":                {calls{75, 5}, calls{44, 20}, api.VerificationFailed},
+		"as many fail as before":   {calls{75, 5}, calls{58, 6}, api.VerificationPassed},
+		"only the channel is used": {calls{80}, calls{}, api.NotVerified},
+		"lost statistics":          {calls{0, 9}, calls{5, -2}, api.NotVerified},
+	} {
+		first := map[string]api.CallOutcomes{"service/s": {Succeeded: c.before[0], Failed: c.before[1], Rejected: c.before[2]}}
+		second := map[string]api.CallOutcomes{
+			"service/s": {Succeeded: c.before[0] + c.after[0], Failed: c.before[1] + c.after[1], Rejected: c.before[2] + c.after[2]}, "channel/c": {Succeeded: 9},
+		}
+		if got := project.Verify([]string{"channel/c", "service/s"}, first, second); got.Result != c.want {
+			t.Errorf("%s: got %+v, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestAffected(t *testing.T) {
+	t.Parallel()
+	needs := map[string][]string{
+		"channel/web": {"service/a", "security/key"}, "service/a": {"outgoing/erp"}, "service/caller": {"service/a"}, "job/night": {"service/b"},
+	}
+	for changed, want := range map[string]string{
+		"service/a": "channel/web service/a", "outgoing/erp": "channel/web service/a", "security/key": "channel/web service/a", "job/night": "service/b", "cache/c": "",
+	} {
+		kind, name, _ := strings.Cut(changed, "/")
+		if got := strings.Join(project.Affected([]odb.LogEntry{{Op: odb.Update, Kind: kind, Name: name}}, needs), " "); got != want {
+			t.Errorf("%s: got %q, want %q", changed, got, want)
+		}
+	}
+}
