@@ -66,10 +66,13 @@ type Log struct {
 	rules atomic.Pointer[rules]
 	store *store
 
-	mu          sync.Mutex // guards the following four fields
+	queryWait time.Duration // how long a query waits for queued records to be written
+
+	mu          sync.Mutex // guards the following five fields
 	queue       []*record
 	queuedBytes int64
 	urgent      bool      // the queue has a record that is not deferrable
+	writing     bool      // records have left the queue, but may not be stored yet
 	flushedAt   time.Time // when records were last taken from the queue, by the host's clock
 
 	keySecret atomic.Pointer[keySecret] // nil until a message has business keys
@@ -100,8 +103,8 @@ func New(cfg Config) *Log {
 	cfg.Log = cfg.Log.With("component", "messages")
 	return &Log{
 		cfg: cfg, tag: nodeTag(cfg.ID), store: &store{dir: cfg.Dir, now: cfg.Now, log: cfg.Log}, failures: failureIndex{byIdentity: map[string]*failure{}},
-		decisions: decisions{seed: maphash.MakeSeed()},
-		tasks:     make(chan func()), filling: make(chan struct{}, 1), opened: make(chan struct{}), stopped: make(chan struct{}),
+		decisions: decisions{seed: maphash.MakeSeed()}, queryWait: flushInterval,
+		tasks: make(chan func()), filling: make(chan struct{}, 1), opened: make(chan struct{}), stopped: make(chan struct{}),
 	}
 }
 
@@ -161,8 +164,13 @@ func (l *Log) flush() {
 	if len(all) > 0 {
 		l.flushedAt = l.cfg.HostNow()
 	}
-	l.queue, l.queuedBytes, l.urgent = nil, 0, false
+	l.queue, l.queuedBytes, l.urgent, l.writing = nil, 0, false, len(all) > 0
 	l.mu.Unlock()
+	defer func() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.writing = false
+	}()
 	for len(all) > 0 {
 		n, bytes := 0, int64(0)
 		for n < len(all) && (n == 0 || bytes < min(maxBatchBytes, l.rules.Load().retention.segmentSize())) {
@@ -329,15 +337,15 @@ func (l *Log) runOnWriter(ctx context.Context, f func() error) error {
 }
 
 // awaitFlush flushes the queue, so that a query finds the newest messages. It waits at most
-// [flushInterval] for a slow disk.
+// l.queryWait for a slow disk.
 func (l *Log) awaitFlush(ctx context.Context) {
 	l.mu.Lock()
-	empty := len(l.queue) == 0
+	empty := len(l.queue) == 0 && !l.writing
 	l.mu.Unlock()
 	if empty {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, flushInterval)
+	ctx, cancel := context.WithTimeout(ctx, l.queryWait)
 	defer cancel()
 	written := make(chan struct{})
 	select {

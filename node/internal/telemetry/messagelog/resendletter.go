@@ -98,7 +98,8 @@ func (l *Log) resendClaimed(ctx context.Context, c *deadletter.Claim, req action
 	}
 	if out.Outcome == outcomes[outcomeDone] {
 		if correction != nil {
-			l.awaitFlush(ctx) // the new attempt has the only other copy of the original
+			// The new attempt has the only other copy of the original, so wait even for a slow disk.
+			_ = l.runOnWriter(ctx, func() error { l.flush(); return nil })
 		}
 		err = c.Remove(ctx)
 		l.recordDeadLetterResolution(ctx, t.message, req, *out)

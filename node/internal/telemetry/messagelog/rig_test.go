@@ -86,6 +86,7 @@ func newRig(t testing.TB, n *peertest.Node, dir string, snap *odb.Snapshot) *rig
 			},
 		},
 	})
+	r.queryWait = testkit.Patience
 	r.tracer.Tell(r.Log)
 	r.Apply(t.Context(), snap)
 	r.Handle(n.Mux)
