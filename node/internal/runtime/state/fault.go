@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"signalbox.internal/node/internal/storage/kv"
+	"signalbox.internal/node/internal/storage/kv/embedded"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -65,6 +66,8 @@ func redisFault(what, key string, err error) error {
 		f = fault(http.StatusInternalServerError, service.CodeArguments, "%s %s: after is invalid; pass the next value from the previous page", what, key)
 	case strings.Contains(refusal.Error(), "WRONGTYPE"):
 		f = fault(http.StatusInternalServerError, codeType, "%s %s: the key holds a different type; a key is either a value, a list or a hash", what, key)
+	case strings.Contains(refusal.Error(), embedded.ErrDiskFull.Error()): // another node sends only the text
+		f = fault(http.StatusServiceUnavailable, codeFull, "%s %s: the disk of the embedded Redis is full, so nothing was done; free some space", what, key)
 	case strings.Contains(refusal.Error(), "OOM"):
 		f = fault(http.StatusServiceUnavailable, codeFull, "%s %s: Redis is out of memory; set keys to expire or delete some", what, key)
 	case strings.Contains(refusal.Error(), "not an integer"), strings.Contains(refusal.Error(), "overflow"):

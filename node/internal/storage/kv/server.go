@@ -198,7 +198,7 @@ func (s *Store) Problems() []odb.Problem {
 		all = append(all, odb.Problem{Kind: "redis", Name: "embedded", Reason: err.Error()})
 	}
 	if err := s.local.DiskError(); err != nil {
-		all = append(all, odb.Problem{Kind: "redis", Name: "embedded", Reason: err.Error() + "; service state and statistics will be lost if the node stops now"})
+		all = append(all, odb.Problem{Kind: "redis", Name: "embedded", Reason: err.Error() + "; new service state and statistics cannot be stored on this node"})
 	}
 	return all
 }

@@ -272,7 +272,7 @@
       meaning: Redis is unavailable, and the operation was not performed. `signalbox status` shows the reason.
     - code: kv.full
       status: [503]
-      meaning: Redis is out of memory. Delete keys, or set them to expire.
+      meaning: Redis is out of memory or disk space. Delete keys, set them to expire, or free space.
     - code: kv.key
       status: [500]
       meaning: The key is empty, too long or contains invalid characters.

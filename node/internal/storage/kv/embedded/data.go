@@ -186,8 +186,11 @@ func (d *Data) Eval(script, key string, args ...string) any {
 	return reply
 }
 
-// checkMemory returns an OOM error if the command would exceed the memory limit.
+// checkMemory returns an OOM error if the command would exceed the memory limit, or the disk is full.
 func (d *Data) checkMemory(effect Effect, command []string) error {
+	if effect == Grows && d.rejectsWrites() {
+		return ErrDiskFull
+	}
 	limit := d.memoryLimit.Load()
 	if effect != Grows || limit == 0 {
 		return nil

@@ -29,6 +29,8 @@ const (
 	// rewriteGrowthMargin delays the compaction of small logs. A log is compacted when it exceeds twice its
 	// size after the last rewrite plus this many bytes.
 	rewriteGrowthMargin = 8 << 20
+	// compactionRetry is the delay after a compaction has run out of space. Appending continues.
+	compactionRetry = time.Minute
 	// magic starts each file and identifies its format.
 	magic = "signalbox redis 1\n"
 )
@@ -51,8 +53,11 @@ type logFile struct {
 	size         int64        // bytes on disk
 	baseSize     int64        // size after the last rewrite
 	needsRewrite bool         // the file is missing writes
+	rewrittenAt  time.Time    // of the last attempt to rewrite it
+	rewriteErr   error        // of that attempt
 
 	shards    atomic.Pointer[[shardCount]*shard] // the shards whose changes it records
+	full      atomic.Bool                        // the disk has no space for the reserve
 	attempted chan struct{}                      // signals each write attempt
 
 	mu           sync.Mutex
@@ -134,6 +139,9 @@ func (l *logFile) read(d *Data, f *os.File) error {
 func (l *logFile) run(ctx context.Context, d *Data) {
 	var last time.Time
 	var pause time.Duration
+	if l.ensureReserve(); l.full.Load() {
+		l.buffer.wake()
+	}
 	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
@@ -148,7 +156,7 @@ func (l *logFile) run(ctx context.Context, d *Data) {
 			wait.Stop()
 		}
 		last = time.Now()
-		err := l.persist(ctx, d)
+		err := l.persistWithReserve(ctx, d)
 		if ctx.Err() != nil || errors.Is(err, errReplaced) {
 			continue
 		}
@@ -157,7 +165,7 @@ func (l *logFile) run(ctx context.Context, d *Data) {
 		}
 		notify(l.attempted)
 	}
-	if err := errors.Join(l.persist(context.WithoutCancel(ctx), d), l.close()); err != nil {
+	if err := errors.Join(l.persistWithReserve(context.WithoutCancel(ctx), d), l.close()); err != nil && !errors.Is(err, errNoReserve) {
 		l.log.Warn("cannot write latest embedded Redis changes to disk", "file", l.path, "error", err)
 	}
 }
@@ -168,10 +176,13 @@ func (l *logFile) persist(ctx context.Context, d *Data) error {
 	if l.shards.Load() != d.currentShards() {
 		l.scheduleRewrite()
 	}
-	if l.needsRewrite || l.f != nil && l.size > 2*l.baseSize+rewriteGrowthMargin {
-		return l.rewrite(ctx, d)
+	if !l.needsRewrite && (l.f == nil || l.size <= 2*l.baseSize+rewriteGrowthMargin) {
+		return err
 	}
-	return err
+	if l.needsRewrite || !outOfSpace(l.rewriteErr) || time.Since(l.rewrittenAt) >= compactionRetry {
+		l.rewriteErr, l.rewrittenAt = l.rewrite(ctx, d), time.Now()
+	}
+	return l.rewriteErr
 }
 
 // isPersisting reports whether the file contains the given shards and the last write to it
@@ -210,7 +221,11 @@ func (l *logFile) recordResult(err error, lastDelay time.Duration) time.Duration
 	if l.writeErr = err; err == nil {
 		return 0
 	}
-	return backoff.Policy{First: minRetryDelay, Max: maxRetryDelay}.Next(lastDelay)
+	delay := backoff.Policy{First: minRetryDelay, Max: maxRetryDelay}.Next(lastDelay)
+	if l.full.Load() || outOfSpace(err) { // pending writes must not outgrow the reserve
+		return min(delay, maxFullDelay)
+	}
+	return delay
 }
 
 // flush writes and syncs the buffered frames.
