@@ -9,6 +9,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
+	"signalbox.internal/odb/hostfs"
 )
 
 // codeFile is the code of the error of a file that cannot be used as asked. Its details
@@ -70,6 +71,9 @@ func refused(connection, verb, name string, err error) error {
 		reason = reasonDenied
 	case errors.Is(err, fs.ErrPermission):
 		reason, why = reasonDenied, "permission denied"
+		if hostfs.IsBusy(err) {
+			why += ", or another program has the file open"
+		}
 	}
 	if atStep {
 		why = step.describe(why)

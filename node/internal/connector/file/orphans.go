@@ -22,7 +22,10 @@ func (p *picker) adoptOrphans(ctx context.Context) error {
 		if !other || !removed && !p.exclusive {
 			continue
 		}
-		folder := path.Join(workFolder, node.Name, p.channel)
+		folder, _, err := p.claimsFolder(ctx, node.Name)
+		if err != nil {
+			return err
+		}
 		if err := p.adopt(ctx, folder); fatal(ctx, err) {
 			return err
 		}

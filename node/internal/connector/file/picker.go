@@ -47,6 +47,9 @@ func newPicker(ctx context.Context, base *poller, node string, channel connector
 			return nil, fmt.Errorf("create folder %s: %w; if the folder is read-only, set file.after=keep; if files can only be deleted, set file.after=delete and file.in_place=true", folder, err)
 		}
 	}
+	if err := p.separateWorkFolder(ctx); err != nil {
+		return nil, fmt.Errorf("create folder %s: %w", p.work, err)
+	}
 	if err := p.loadStaged(channel.Dir); err != nil {
 		return nil, fmt.Errorf("read the node's copies of downloaded files: %w", err)
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 
@@ -154,8 +153,11 @@ func (p *picker) otherClaims(ctx context.Context) (stuck []connector.Stuck) {
 	nodes, _ := p.system.List(ctx, workFolder) // Next reports a folder that is unavailable
 	slices.SortFunc(nodes, byName)
 	for _, node := range nodes {
-		folder := path.Join(workFolder, node.Name, p.channel)
-		if folder == p.work {
+		if node.Name == p.node && !p.inPlace {
+			continue
+		}
+		folder, _, err := p.claimsFolder(ctx, node.Name)
+		if err != nil {
 			continue
 		}
 		if files, _ := p.files(ctx, folder); len(files) > 0 { // the folder need not exist

@@ -65,7 +65,11 @@ func (p *picker) withoutFile(ctx context.Context, journals []string) ([]string, 
 		return nil, err
 	}
 	for _, node := range slices.DeleteFunc(nodes, func(f Info) bool { return !f.Folder }) {
-		claimed, err := p.names(ctx, path.Join(workFolder, node.Name, p.channel))
+		folder, shared, err := p.claimsFolder(ctx, node.Name)
+		if err != nil || shared { // the journals may belong to the other channel
+			return nil, err
+		}
+		claimed, err := p.names(ctx, folder)
 		if err != nil {
 			return nil, err
 		}
