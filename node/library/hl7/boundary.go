@@ -1,6 +1,9 @@
 package hl7
 
-import "strings"
+import (
+	"regexp"
+	"strings"
+)
 
 // standardSegments are the names that start a segment after a line feed. Accepting any three capital letters
 // would cut off free text whose last line is "NEG". PCR is omitted because it is far more common in such text.
@@ -14,6 +17,11 @@ const standardSegments = "ABS ACC ADD ADJ AFF AIG AIL AIP AIS AL1 APR ARQ ARV AU
 
 // standardHeader starts a message with the recommended delimiters.
 const standardHeader = "MSH" + standardDelimiters
+
+// maxHeaderStart is the maximum length of MSH-1 to MSH-9.
+const maxHeaderStart = 1024
+
+var encodingCharacters = regexp.MustCompile(`^[[:punct:]]{2,5}$`)
 
 // normalizeTerminators replaces each LF that ends a segment with CR. Other line feeds are text.
 func normalizeTerminators(text string, field byte) string {
@@ -58,5 +66,23 @@ func startsSegment(text string, field byte) bool {
 // containsHeader reports whether another message starts inside a segment, as it does if messages without a final
 // terminator are concatenated. header is "MSH" and the delimiters of the first message.
 func containsHeader(segment, header string) bool {
-	return strings.Contains(segment[1:], header) || header != standardHeader && strings.Contains(segment[1:], standardHeader)
+	for rest := segment[1:]; ; rest = rest[len("MSH"):] {
+		i := strings.Index(rest, "MSH")
+		if i < 0 {
+			return false
+		}
+		if rest = rest[i:]; strings.HasPrefix(rest, header) || strings.HasPrefix(rest, standardHeader) || startsHeader(rest) {
+			return true
+		}
+	}
+}
+
+// startsHeader reports whether text, which starts with MSH, continues with delimiters and has a message
+// type in MSH-9. That tells a header with unusual or too few delimiters from a value that ends with MSH.
+func startsHeader(text string) bool {
+	if len(text) < 5 || isAlphanumeric(text[3]) || isAlphanumeric(text[4]) {
+		return false
+	}
+	fields := strings.SplitN(text[:min(len(text), maxHeaderStart)], text[3:4], 10)
+	return len(fields) == 10 && encodingCharacters.MatchString(fields[1]) && len(fields[8]) >= 3 && isSegmentName(fields[8][:3])
 }
