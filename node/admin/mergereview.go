@@ -86,7 +86,7 @@ func (a *API) backlogRisks(c *call, snap *odb.Snapshot, items []api.MergeItem, p
 			n.Message = n.Item + ": " + unknownOrphans("would orphan")
 		}
 		if proposed[n.Item] {
-			n.Message = "proposed deletion of " + n.Message
+			n.Message = "proposed deletion of " + n.Message + "; it continues to receive messages until it is deleted"
 		}
 		risks = append(risks, n)
 	}

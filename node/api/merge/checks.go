@@ -101,6 +101,7 @@ func isAddressMap(f *leaf, pointer string) bool {
 
 // addRisks names the site fields that a reviewer should look at.
 func (m *merger) addRisks(p *pair) {
+	m.addRuntimeRisks(p)
 	var copied, retained []string
 	for _, item := range p.items {
 		switch {

@@ -3,7 +3,9 @@ package merge
 import (
 	"encoding/json"
 	"maps"
+	"slices"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -26,6 +28,24 @@ func NewRuntimeFields() RuntimeFields {
 // Retain returns spec with the run-time fields of current, or with none if current is nil. The
 // result is not canonical. A malformed spec is returned as it is.
 func (r RuntimeFields) Retain(kind string, spec, current json.RawMessage) json.RawMessage {
+	return r.combine(kind, spec, current, func(_, own json.RawMessage) json.RawMessage { return own })
+}
+
+// Extend is [RuntimeFields.Retain], but adds the entries that spec lists. Run-time fields are lists of texts.
+func (r RuntimeFields) Extend(kind string, spec, current json.RawMessage) json.RawMessage {
+	return r.combine(kind, spec, current, func(given, own json.RawMessage) json.RawMessage {
+		var added, all []string
+		if given == nil {
+			return own
+		}
+		if json.Unmarshal(given, &added) != nil || json.Unmarshal(own, &all) != nil {
+			return given
+		}
+		return encode(append(all, slices.DeleteFunc(added, func(entry string) bool { return slices.Contains(all, entry) })...))
+	})
+}
+
+func (r RuntimeFields) combine(kind string, spec, current json.RawMessage, choose func(given, own json.RawMessage) json.RawMessage) json.RawMessage {
 	var given, own map[string]json.RawMessage
 	if len(r[kind]) == 0 || json.Unmarshal(spec, &given) != nil {
 		return spec
@@ -34,9 +54,24 @@ func (r RuntimeFields) Retain(kind string, spec, current json.RawMessage) json.R
 	out := map[string]json.RawMessage{}
 	maps.Copy(out, given)
 	for _, name := range r[kind] {
-		if delete(out, name); own[name] != nil {
-			out[name] = own[name]
+		if out[name] = choose(given[name], own[name]); out[name] == nil {
+			delete(out, name)
 		}
 	}
 	return encode(out)
+}
+
+// addRuntimeRisks names the run-time values that a project lists in vain. An export has none.
+func (m *merger) addRuntimeRisks(p *pair) {
+	if m.exact || p.source == nil || p.name == "" || !m.isSelected(p) {
+		return
+	}
+	for pointer, v := range p.source.values {
+		if f := p.fields.at(pointer); f != nil && f.Class == odb.ClassRuntime && v != p.values[pointer] {
+			m.out.Risks = append(m.out.Risks, api.MergeNotice{
+				Code: "site_retained", Item: p.key(),
+				Message: p.key() + ": " + FieldName(pointer) + " " + v.JSON + " is not copied, because the client sets it; list permanent subscriptions in topics",
+			})
+		}
+	}
 }

@@ -67,7 +67,7 @@ func TestSubscriptionsSurvive(t *testing.T) {
 - {kind: security, name: erp, spec: {username: erp, password: password-of-erp}}
 - {kind: service, name: zato.pubsub.subscribe, spec: {engine: go}}
 - {kind: channel, name: subscribe, spec: {method: POST, path: "/subscribe/{topic_name}", service: zato.pubsub.subscribe, pass_authorization: true}}
-- {kind: pubsub, name: erp, spec: {security: erp, subscribe: ["orders.*"], subscribed: [orders.test], description: ` + note + "}}")
+- {kind: pubsub, name: erp, spec: {security: erp, subscribe: ["orders.*"], description: ` + note + "}}")
 	}
 	first := ok(n.API.Merge(ctx, version("first")))(t)
 	if got := n.Do(http.MethodPost, "/subscribe/orders.new", "", "Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte("erp:password-of-erp"))); got.Status != http.StatusOK {
@@ -96,6 +96,21 @@ func TestSubscriptionsSurvive(t *testing.T) {
 	wantProblem(t, err, http.StatusConflict, "conflicts")
 	wantWarning(t, ok(n.API.Rollback(ctx, api.RollbackRequest{Revision: first.Revision - 1, DryRun: true}))(t).Warnings, ends)
 	wantWarning(t, ok(n.API.Apply(ctx, api.ApplyRequest{Documents: version("file").Documents}))(t).Warnings, ends)
+}
+
+func TestSubscriptionsInAProject(t *testing.T) {
+	t.Parallel()
+	n, ctx := nodetest.Start(t, nodetest.Options{}), t.Context()
+	const project = `{kind: pubsub, name: erp, spec: {subscribe: ["a.*"], subscribed: [%s]}}`
+	if got := ok(n.API.Merge(ctx, request(fmt.Sprintf(project, "a.test"))))(t); !strings.Contains(fmt.Sprint(got.Risks), "a.test") {
+		t.Errorf("got the risks %+v, want the subscription that is not copied", got.Risks)
+	}
+	for i, topics := range []string{"a.one", "a.two", "a.one, a.three"} {
+		ok(n.API.Apply(ctx, plain(request(fmt.Sprintf(project, topics)))))(t)
+		if all := ok(n.API.Subscriptions(ctx))(t); len(all) != i+1 {
+			t.Errorf("after %s: got %+v, want %d subscriptions", topics, all, i+1)
+		}
+	}
 }
 
 func keyPair(t *testing.T) (cert, key string) {

@@ -56,7 +56,7 @@ func (m *merger) merge(packages []odb.Package) []odb.Document {
 			docs[i].Spec = m.complete(doc)
 		} else {
 			current, _ := m.in.Current.Get(doc.Kind, odb.CleanName(doc.Name))
-			docs[i].Spec = runtime.Retain(doc.Kind, doc.Spec, current.Spec)
+			docs[i].Spec = runtime.Extend(doc.Kind, doc.Spec, current.Spec)
 		}
 	}
 	for _, p := range packages {
