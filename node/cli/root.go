@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -16,6 +17,7 @@ import (
 	"signalbox.internal/node/cli/services"
 	"signalbox.internal/node/cli/start"
 	"signalbox.internal/node/cli/state"
+	"signalbox.internal/odb/hostfs"
 )
 
 const rootLong = `Signalbox is an integration server. Channels receive messages, services process
@@ -99,6 +101,9 @@ func begin(a *command.App, c *cobra.Command) error {
 	forms := []string{command.OutputTable, command.OutputJSON, command.OutputYAML}
 	if !slices.Contains(forms, a.Flags.Output) {
 		return command.Usagef("invalid --output %q: must be one of %s", a.Flags.Output, strings.Join(forms, ", "))
+	}
+	if err := hostfs.CheckName(filepath.ToSlash(a.Flags.Dir[len(filepath.VolumeName(a.Flags.Dir)):])); err != nil {
+		return command.Usagef("invalid --dir: %v", err)
 	}
 	return nil
 }

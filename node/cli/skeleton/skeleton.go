@@ -18,6 +18,7 @@ import (
 
 	"signalbox.internal/node/sdk/typescript"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/hostfs"
 )
 
 // Their names end in .tmpl, so that no tool takes them for code of this repository.
@@ -28,6 +29,9 @@ var templates embed.FS
 // NameOf returns the name that what is made in dir gets; an error says that the folder's
 // name is none.
 func NameOf(dir string) (string, error) {
+	if err := hostfs.CheckName(filepath.Base(dir)); err != nil {
+		return "", err
+	}
 	abs, err := filepath.Abs(dir)
 	if err != nil {
 		return "", err

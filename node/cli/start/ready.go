@@ -195,7 +195,7 @@ func tryDemo(o *screen.Screen, s started) {
 	o.Line("")
 	o.Line("The demo calls a mock partner API at %s.", s.line.Partner)
 	o.Line("Make its next two calls fail:")
-	o.Line("  curl -s -d '{\"fail\":2}' %s/v1/simulate", s.line.Partner)
+	o.Line("  %s", demo.FailTwice(s.line.Partner))
 }
 
 func writeSamples(dir string) error {

@@ -11,10 +11,7 @@ import (
 // traffic is the node's traffic address, such as http://127.0.0.1:11223, and
 // samples is the folder with the input files.
 func Tour(traffic, samples string) []string {
-	curl := "curl -s "
-	if runtime.GOOS == "windows" {
-		curl = "curl.exe -s " // in Windows PowerShell, curl is an alias of Invoke-WebRequest
-	}
+	curl := curlCommand()
 	address := func(path string) string { return shellword.Quote(traffic + "/demo/" + path) }
 	body := func(format, name string) string {
 		return "-H " + shellword.Quote("Content-Type: application/"+format) + " --data-binary " + shellword.Quote("@"+filepath.Join(samples, name)) + " "
@@ -27,4 +24,16 @@ func Tour(traffic, samples string) []string {
 		curl + address("orders/PO-1001"),
 		curl + "-u demo:demo-password-1 " + address("secure/whoami"),
 	}
+}
+
+// FailTwice returns the command that makes the next two calls of the mock partner fail.
+func FailTwice(partner string) string {
+	return curlCommand() + "-d " + shellword.Quote(`{"fail":2}`) + " " + partner + "/v1/simulate"
+}
+
+func curlCommand() string {
+	if runtime.GOOS == "windows" {
+		return "curl.exe -s " // in Windows PowerShell, curl is an alias of Invoke-WebRequest
+	}
+	return "curl -s "
 }

@@ -112,7 +112,7 @@ var told = map[string]struct {
 	service.CodeSpoolFull: {noSpaceDetail, spoolRetryAfter},
 	service.CodeTooLarge:  {"the request, or data read or produced while processing it, exceeds a size limit", 0},
 
-	topics.CodeFull:           {"the message was not stored because the backlog is full; try again later", 5 * time.Second},
+	topics.CodeFull:           {"the message was not stored because the disk or the backlog is full; try again later", 5 * time.Second},
 	topics.CodeNoSubscription: {"the message was not stored because it has no recipient", 0},
 	topics.CodeUnavailable:    {"the message was not stored; try again later", 5 * time.Second},
 	topics.CodeOutcomeUnknown: {"the message may or may not have been stored; try again with the same idempotency key", time.Second},
