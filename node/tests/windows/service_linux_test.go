@@ -60,7 +60,7 @@ func TestWindowsService(t *testing.T) {
 	h.with("SIGNALBOX_DIR=").expect(0, installed.Link, "setup", "--link")
 	h.signalbox("setup", installed.Link, "--init")
 	h.await("", "kv", "set", "last-order", "4711")
-	h.expect(4, "already installed", "winservice", "install", "--dir", top+`\other`)
+	h.expect(4, "already installed", "winservice", "install", "--dir", top+`\second`)
 
 	h.restarts(func() { h.signalbox("restart", "--rolling") })
 	h.await("done", "restart", "--status")
