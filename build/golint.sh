@@ -34,8 +34,8 @@ lint() {
 # This file only embeds frontend/dist, which need not be built.
 echo ./frontend/embed_ui.go >"$work/linted"
 lint linux amd64
+lint darwin arm64 # before Windows, for which some tests do not compile
 lint windows amd64
-lint darwin arm64
 lint linux amd64 testkind
 lint linux riscv64 race
 
