@@ -31,8 +31,8 @@ lint() {
 	"$golangci" run --build-tags "$tags" $(sed 's,/[^/]*$,,' "$work/new" | sort -u) || status=1
 }
 
-# This file only embeds frontend/dist, which need not be built.
-echo ./frontend/embed_ui.go >"$work/linted"
+# Exempt: the first only embeds frontend/dist, which need not be built; no supported system uses the second.
+printf '%s\n' ./frontend/embed_ui.go ./odb/sqldb/volume/of_other.go >"$work/linted"
 lint linux amd64
 lint darwin arm64 # before Windows, for which some tests do not compile
 lint windows amd64

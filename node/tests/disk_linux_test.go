@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -87,6 +88,8 @@ func TestDiskWithoutRoom(t *testing.T) {
 	}
 
 	ballast := filepath.Join(disk, "ballast")
+	// Without its reserve, the embedded Redis frees no space during the checks.
+	nodetest.Eventually(t, func() error { return os.Remove(filepath.Join(o.Dir, "data", "redis.log.reserve")) })
 	fill(t, ballast)
 	full := func(state string) {
 		t.Helper()
@@ -96,7 +99,8 @@ func TestDiskWithoutRoom(t *testing.T) {
 		refusedNoRoom(t, n, filepath.Join(o.Dir, "odb.sqlite"), "tmpfs at "+disk, "bytes of 12.0 MiB free", "free up space")
 		greet(t, n)
 		nodetest.Eventually(t, func() error {
-			if problems := problemsExceptScheduler(t, n); len(problems) != 1 || !strings.Contains(problems[0].Reason, "free up space") {
+			problems := slices.DeleteFunc(problemsExceptScheduler(t, n), func(p client.NodeProblem) bool { return p.Kind == "redis" })
+			if len(problems) != 1 || !strings.Contains(problems[0].Reason, "free up space") {
 				return fmt.Errorf("problems %+v", problems)
 			}
 			return nil

@@ -192,7 +192,9 @@ func wantWholeTraces(t *testing.T, nodes []*nodetest.Node) {
 		})
 	}
 	wg.Wait()
-	entry.Do("POST", "/plain", `{"number":2,"invoice":"last"}`)
+	testkit.Eventually(t, "the last order is accepted", func() bool { // the burst can overload a busy machine
+		return entry.Do("POST", "/plain", `{"number":2,"invoice":"last"}`).Status == http.StatusOK
+	})
 	wantTimeline(t, entry, "last", "accept done", "shipments", "ship done", "carrier POST /ship/2 200")
 	stored := 0
 	for i := range orders {

@@ -50,8 +50,7 @@ func TestWear(t *testing.T) {
 	}
 }
 
-// TestAbsentMemberWear counts what a leader writes while raft retries to send a snapshot to a
-// member that is off.
+// TestAbsentMemberWear counts what a leader writes while a member that needs a snapshot is off.
 func TestAbsentMemberWear(t *testing.T) {
 	testkit.Sequential(t)
 	testkit.Needs(t, testkit.Integration)
@@ -59,13 +58,13 @@ func TestAbsentMemberWear(t *testing.T) {
 	if !ownProcess(t) {
 		return
 	}
-	attempts := &logCounter{text: "failed to install snapshot"}
+	attempts := &logCounter{text: "failed to heartbeat"}
 	one, two := newPair(t, attempts.option)
 	one.fill(t, 100, time.Hour)
 	must(t, two.Close())
 	one.writeAndCompact(t, "2")
 	before, earlier := written(t), attempts.Load()
-	testkit.Eventually(t, "two more attempts", func() bool { return attempts.Load() >= earlier+2 })
+	testkit.Eventually(t, "ten more attempts to reach it", func() bool { return attempts.Load() >= earlier+10 })
 	bytes := written(t) - before
 	t.Logf("%d attempts wrote %d bytes", attempts.Load()-earlier, bytes)
 	if bytes > 1<<20 {
