@@ -314,8 +314,10 @@ func makeFolder(r *os.Root, name string) error {
 		return nil
 	}
 	parent := path.Dir(name)
-	if err := makeFolder(r, parent); err != nil {
-		return err
+	if parent != name { // the root cannot be created; the next call reports its error
+		if err := makeFolder(r, parent); err != nil {
+			return err
+		}
 	}
 	above, err := r.Stat(parent)
 	if err != nil {
