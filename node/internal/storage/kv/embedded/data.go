@@ -188,7 +188,7 @@ func (d *Data) Eval(script, key string, args ...string) any {
 
 // checkMemory returns an OOM error if the command would exceed the memory limit, or the disk is full.
 func (d *Data) checkMemory(effect Effect, command []string) error {
-	if effect == Grows && d.rejectsWrites() {
+	if effect == Grows && d.cannotStore(command) {
 		return ErrDiskFull
 	}
 	limit := d.memoryLimit.Load()

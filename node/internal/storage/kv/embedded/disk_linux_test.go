@@ -33,6 +33,9 @@ func TestFullDisk(t *testing.T) {
 			t.Fatalf("fill the disk: %v", err)
 		}
 		expect(t, d, "SET b "+value, "OK")
+		if got := d.Do("SET", "c", strings.Repeat("x", 3<<20)); got != any(embedded.ErrDiskFull) {
+			t.Errorf("a write beyond the reserve returned %v, want %v", got, embedded.ErrDiskFull)
+		}
 		for range 2 { // before and after a restart
 			testkit.Eventually(t, "the full disk is reported", func() bool { return d.DiskError() != nil })
 			if got := d.Do("INCR", "a"); got != any(embedded.ErrDiskFull) {

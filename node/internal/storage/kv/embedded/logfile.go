@@ -58,6 +58,7 @@ type logFile struct {
 
 	shards    atomic.Pointer[[shardCount]*shard] // the shards whose changes it records
 	full      atomic.Bool                        // the disk has no space for the reserve
+	pending   atomic.Int64                       // estimated bytes of the confirmed writes that the file lacks
 	attempted chan struct{}                      // signals each write attempt
 
 	mu           sync.Mutex

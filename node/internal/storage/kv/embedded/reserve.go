@@ -30,13 +30,35 @@ const ErrDiskFull = Error("OOM the disk of the embedded Redis is full; free at l
 
 var errNoReserve = errors.New("the disk is full; free at least 4 MiB")
 
-// rejectsWrites reports whether neither the disk nor a follower could store a write.
-func (d *Data) rejectsWrites() bool {
-	return d.file != nil && d.file.full.Load() && len(d.RequiredNodes()) == 0
+// cannotStore reports whether neither the disk nor a follower could store a write. It measures the
+// free space only for what the reserve does not cover.
+func (d *Data) cannotStore(command []string) bool {
+	if d.file == nil {
+		return false
+	}
+	need := d.file.pending.Load() + loggedSize(command)
+	return (d.file.full.Load() || need > reserveSize/2 && d.file.lacksSpace(need)) && len(d.RequiredNodes()) == 0
+}
+
+// loggedSize estimates how many bytes commands add to the log.
+func loggedSize(commands ...[]string) int64 {
+	size := int64(32) // the frame's header, position and time
+	for _, command := range commands {
+		for _, arg := range command {
+			size += int64(len(arg)) + 1
+		}
+	}
+	return size
+}
+
+func (l *logFile) lacksSpace(bytes int64) bool {
+	disk := diskspace.Of(filepath.Dir(l.path))
+	return disk.Total() > 0 && disk.Free < bytes
 }
 
 // persistWithReserve is [logFile.persist], using the reserve if the disk is full.
 func (l *logFile) persistWithReserve(ctx context.Context, d *Data) error {
+	defer l.pending.Add(-l.pending.Load()) // afterwards, they are stored or the error is known
 	err := l.persist(ctx, d)
 	if outOfSpace(err) && l.isBehind() {
 		l.full.Store(true)
@@ -64,7 +86,7 @@ func (l *logFile) ensureReserve() {
 		l.full.Store(false)
 		return
 	}
-	if disk := diskspace.Of(filepath.Dir(path)); disk.Total() > 0 && disk.Free < minFreeSpace {
+	if l.lacksSpace(minFreeSpace) {
 		l.full.Store(true)
 		return
 	}
