@@ -21,7 +21,11 @@ const standardHeader = "MSH" + standardDelimiters
 // maxHeaderStart is the maximum length of MSH-1 to MSH-9.
 const maxHeaderStart = 1024
 
-var encodingCharacters = regexp.MustCompile(`^[[:punct:]]{2,5}$`)
+var (
+	encodingCharacters = regexp.MustCompile(`^[[:punct:]]{2,5}$`)
+	messageTypeStart   = regexp.MustCompile(`^[A-Z]{3}([[:punct:]]|$)`)
+	timestampStart     = regexp.MustCompile(`^(19|20)\d{6}`)
+)
 
 // normalizeTerminators replaces each LF that ends a segment with CR. Other line feeds are text.
 func normalizeTerminators(text string, field byte) string {
@@ -77,12 +81,13 @@ func containsHeader(segment, header string) bool {
 	}
 }
 
-// startsHeader reports whether text, which starts with MSH, continues with delimiters and has a message
-// type in MSH-9. That tells a header with unusual or too few delimiters from a value that ends with MSH.
+// startsHeader reports whether text, which starts with MSH, has a message type in MSH-9, and delimiters
+// in MSH-2 or a date in MSH-7. That tells a header with unusual or invalid delimiters from a value that ends with MSH.
 func startsHeader(text string) bool {
 	if len(text) < 5 || isAlphanumeric(text[3]) || isAlphanumeric(text[4]) {
 		return false
 	}
 	fields := strings.SplitN(text[:min(len(text), maxHeaderStart)], text[3:4], 10)
-	return len(fields) == 10 && encodingCharacters.MatchString(fields[1]) && len(fields[8]) >= 3 && isSegmentName(fields[8][:3])
+	return len(fields) == 10 && messageTypeStart.MatchString(fields[8]) &&
+		(encodingCharacters.MatchString(fields[1]) || timestampStart.MatchString(fields[6]))
 }

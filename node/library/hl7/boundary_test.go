@@ -55,7 +55,7 @@ func TestLineFeedsInFreeText(t *testing.T) {
 
 func TestSecondHeaderWithOtherDelimiters(t *testing.T) {
 	t.Parallel()
-	for _, second := range []string{`MSH|^~\|L||H||2026||ORU^R01|2`, `MSH|^~|L||H||2026||ORU^R01|2`, `MSH#$~\&#L##H##2026##ORU$R01#2`} {
+	for _, second := range []string{`MSH||L||H||20260301||ADT^A01|2`, `MSH|^˜\&|L||H||20260301||ADT^A01|2`, `MSH|^~\|L||H||2026||ORU^R01|2`, `MSH|^~|L||H||2026||ORU^R01|2`, `MSH#$~\&#L##H##2026##ORU$R01#2`} {
 		if _, err := hl7.Parse(header + "\rOBX|1|NM|K||4.1" + second + "\rPID|1||2002"); err == nil || !strings.Contains(err.Error(), "second message") {
 			t.Errorf("%s: got %v, want an error about a second message", second, err)
 		}
