@@ -102,8 +102,24 @@ func begin(a *command.App, c *cobra.Command) error {
 	if !slices.Contains(forms, a.Flags.Output) {
 		return command.Usagef("invalid --output %q: must be one of %s", a.Flags.Output, strings.Join(forms, ", "))
 	}
-	if err := hostfs.CheckName(filepath.ToSlash(a.Flags.Dir[len(filepath.VolumeName(a.Flags.Dir)):])); err != nil {
-		return command.Usagef("invalid --dir: %v", err)
+	return checkPaths(a, c)
+}
+
+// checkPaths rejects a data directory or an output that this host would store under another name, or not at all.
+func checkPaths(a *command.App, c *cobra.Command) error {
+	paths := []string{a.NodeDir()}
+	if to := c.Flags().Lookup("to"); to != nil {
+		if _, isFile := to.Annotations[cobra.BashCompFilenameExt]; isFile {
+			paths = append(paths, to.Value.String())
+		}
+	}
+	if project := c.Flags().Lookup("project"); project != nil {
+		paths = append(paths, project.Value.String())
+	}
+	for _, path := range paths {
+		if err := hostfs.CheckName(filepath.ToSlash(path[len(filepath.VolumeName(path)):])); err != nil {
+			return command.Usagef("%v", err)
+		}
 	}
 	return nil
 }

@@ -29,7 +29,7 @@ var templates embed.FS
 // NameOf returns the name that what is made in dir gets; an error says that the folder's
 // name is none.
 func NameOf(dir string) (string, error) {
-	if err := hostfs.CheckName(filepath.Base(dir)); err != nil {
+	if err := hostfs.CheckName(filepath.ToSlash(dir[len(filepath.VolumeName(dir)):])); err != nil {
 		return "", err
 	}
 	abs, err := filepath.Abs(dir)
