@@ -34,7 +34,7 @@ type Data struct {
 	seed     maphash.Seed
 	shards   atomic.Pointer[[shardCount]*shard]
 	file     *logFile      // nil without persistence
-	replaced chan struct{} // signals that another node's snapshot has replaced the shards
+	replaced chan struct{} // requests a sync at once, as after another node's snapshot has replaced the shards
 
 	term, lastTerm, lastSeq atomic.Int64 // the lease's term; the last write's term; its sequence number
 	memoryLimit             atomic.Int64 // the smallest memory limit of this node and its followers; 0 means unlimited

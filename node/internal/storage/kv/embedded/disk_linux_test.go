@@ -19,7 +19,7 @@ func TestFullDisk(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	dir := t.TempDir()
-	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=8m"); err != nil {
+	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=16m"); err != nil {
 		testkit.Missing(t, "cannot mount a small disk: %v", err)
 	}
 	t.Cleanup(func() { syscall.Unmount(dir, syscall.MNT_DETACH) })
@@ -29,7 +29,11 @@ func TestFullDisk(t *testing.T) {
 		stop := running(t, d)
 		expect(t, d, "SET a 1", "OK")
 		synctest.Wait()
-		if err := os.WriteFile(filler, make([]byte, 8<<20), 0o600); !errors.Is(err, syscall.ENOSPC) {
+		for range 10 { // more than the reserve, within one sync interval
+			expect(t, d, "SET burst "+strings.Repeat("x", 400_000), "OK")
+			synctest.Wait()
+		}
+		if err := os.WriteFile(filler, make([]byte, 16<<20), 0o600); !errors.Is(err, syscall.ENOSPC) {
 			t.Fatalf("fill the disk: %v", err)
 		}
 		expect(t, d, "SET b "+value, "OK")
