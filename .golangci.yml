@@ -212,6 +212,10 @@ linters:
       - path: _test\.go$
         linters: [revive]
         text: argument-limit
+      # Only the Linux files use this constant.
+      - path: ^odb/sqldb/server\.go$
+        linters: [unused]
+        text: unansweredFor
       # Calls of Wails take the context of its window, whoever asks for them.
       - path: ^app/desktop/
         linters: [contextcheck]
