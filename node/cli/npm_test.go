@@ -63,9 +63,9 @@ func installNPM(t *testing.T) string {
 	return dir
 }
 
-// TestPopularNPMPackages runs zod, lodash, date-fns and fast-xml-parser on a node.
+// TestPopularNPMPackages runs zod, lodash, date-fns and fast-xml-parser on a node. It is not parallel,
+// because loading them has a time limit.
 func TestPopularNPMPackages(t *testing.T) {
-	t.Parallel()
 	dir := installNPM(t)
 	binary, err := exec.LookPath("signalbox") // without the race detector, which slows the engine tenfold
 	if err != nil {
@@ -73,9 +73,16 @@ func TestPopularNPMPackages(t *testing.T) {
 	}
 	data := filepath.Join(t.TempDir(), "data")
 	n := nodetest.Up(t, binary, data)
-	if code, stdout, stderr := run(t, "deploy", dir, "--dir", data); code != 0 || !strings.HasPrefix(stdout, "package npm deployed") {
-		t.Fatalf("exit code %d, want 0 and no warnings:\n%s%s", code, stdout, stderr)
-	}
+	testkit.Succeeds(t, func() error {
+		code, stdout, stderr := run(t, "deploy", dir, "--dir", data)
+		if strings.Contains(stdout+stderr, "top-level code ran for more than") { // that limit is wall time, which a busy machine exceeds
+			return errors.New(stdout + stderr)
+		}
+		if code != 0 || !strings.HasPrefix(stdout, "package npm deployed") {
+			t.Fatalf("exit code %d, want 0 and no warnings:\n%s%s", code, stdout, stderr)
+		}
+		return nil
+	})
 	for _, c := range []struct{ service, input, want string }{
 		{"validate", `"a@b.de"`, `{"email":true,"url":false,"base64":false}`},
 		{"validate", `"https://example.com/a"`, `{"email":false,"url":true,"base64":false}`},
