@@ -98,7 +98,7 @@ func (s *store) scans(q listQuery) []*scan {
 		if outside || failuresOnly && f.tier != tierImportant {
 			continue
 		}
-		sc := &scan{segment: *f, next: min(f.lastID, q.To-1)}
+		sc := &scan{segment: segment{path: f.path, tier: f.tier, firstID: f.firstID, lastID: f.lastID, size: f.size}, next: min(f.lastID, q.To-1)} // s.mu does not guard f.writer
 		if q.Oldest {
 			sc.next = max(f.firstID, q.From)
 		}
