@@ -116,6 +116,8 @@ func (s *deployed) run(ctx context.Context, c *service.Call, t *thread) ([]byte,
 // operate runs a host operation. "invoke:SERVICE" has the input as its arguments.
 func (m *module) operate(ctx context.Context, c *service.Call, t *thread, op string, args []byte) ([]byte, error) {
 	switch op {
+	case "log": // a line can arrive between the cancellation and the end of the call
+		ctx = context.WithoutCancel(ctx)
 	case "call.user":
 		return json.Marshal(c.User)
 	case "call.http":

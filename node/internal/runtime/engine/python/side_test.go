@@ -122,3 +122,32 @@ func TestProcessPools(t *testing.T) {
 		t.Errorf("a Zato service got %s", got)
 	}
 }
+
+// TestLogAfterCancellation logs from a thread while the call is canceled but has not yet returned.
+func TestLogAfterCancellation(t *testing.T) {
+	t.Parallel()
+	g := newGate()
+	defer close(g.open)
+	hold := func(context.Context, *service.Call, json.RawMessage) (any, error) {
+		g.entered <- struct{}{}
+		<-g.open
+		return true, nil
+	}
+	r := newRig(t, python.Config{}, g.ops(), map[string]service.Operation{"hold": hold}).deploy(source("a.py", `import threading
+from signalbox import ServiceError, service
+def wait(ctx):
+    try:
+        ctx.host("gate", {})
+    except ServiceError as error:
+        print("cleanup after", error.code)
+@service("f")
+def f(ctx):
+    threading.Thread(target=wait, args=(ctx,)).start()
+    ctx.host("hold", {})`))
+	ctx, cancel := context.WithCancel(t.Context())
+	r.start(ctx, "f")
+	<-g.entered
+	<-g.entered
+	cancel()
+	r.logged(`cid=cid-1 message="cleanup after canceled"`)
+}
