@@ -2,8 +2,11 @@ package kafka_test
 
 import (
 	"context"
+	"fmt"
+	"slices"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"signalbox.internal/build/testkit"
@@ -30,6 +33,7 @@ func TestConformance(t *testing.T) {
 					}
 					return producer.ProduceSync(ctx, records...).FirstErr()
 				},
+				Ready: func(nodes int) error { return c.balanced(env.Name, nodes) },
 				Remaining: func(context.Context) (lag int, _ error) {
 					for _, p := range c.PartitionInfos(topic) {
 						lag += int(p.HighWatermark - max(c.offset(env.Name, p.Partition), 0))
@@ -39,4 +43,15 @@ func TestConformance(t *testing.T) {
 			}
 		},
 	})
+}
+
+// balanced returns nil if so many members each have partitions. Unlike Kafka, kfake may never
+// expire a member whose connection breaks while it is joining, which stalls the group.
+func (c *cluster) balanced(group string, members int) error {
+	info := c.GroupInfo(group)
+	if info == nil || info.State != "Stable" || len(info.Members) != members ||
+		slices.ContainsFunc(info.Members, func(m kfake.GroupMember) bool { return m.NumAssigned() == 0 }) {
+		return fmt.Errorf("the group is %+v", info)
+	}
+	return nil
 }

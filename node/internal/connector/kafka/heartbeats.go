@@ -15,8 +15,9 @@ import (
 type heartbeats struct {
 	source *source
 
-	mu    sync.Mutex
-	timer *time.Timer
+	mu      sync.Mutex
+	timer   *time.Timer
+	joining time.Time // the first join since the last heartbeat; zero if there was none
 }
 
 // OnBrokerWrite implements [kgo.HookBrokerWrite]. A member sends no heartbeats while it waits for
@@ -24,7 +25,19 @@ type heartbeats struct {
 func (h *heartbeats) OnBrokerWrite(_ kgo.BrokerMetadata, key int16, _ int, _, _ time.Duration, err error) { //nolint:revive // the signature of the hook
 	if err == nil && kmsg.Key(key) == kmsg.JoinGroup {
 		h.extend(h.source.finishTimeout() + h.source.link.spec.Timeout.Std())
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		if h.joining.IsZero() {
+			h.joining = time.Now()
+		}
 	}
+}
+
+// stalled reports whether a rebalance has lasted longer than the expiry of a failed member explains.
+func (h *heartbeats) stalled() bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return !h.joining.IsZero() && time.Since(h.joining) > 3*h.source.spec.Kafka.SessionTimeout.Std()
 }
 
 // OnBrokerE2E implements [kgo.HookBrokerE2E].
@@ -33,6 +46,9 @@ func (h *heartbeats) OnBrokerE2E(_ kgo.BrokerMetadata, key int16, e2e kgo.Broker
 	case e2e.Err() != nil:
 	case request == kmsg.Heartbeat:
 		h.extend(-e2e.DurationE2E())
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		h.joining = time.Time{}
 	case request == kmsg.JoinGroup, request == kmsg.SyncGroup:
 		h.extend(0)
 	}

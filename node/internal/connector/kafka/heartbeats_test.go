@@ -1,6 +1,8 @@
 package kafka_test
 
 import (
+	"context"
+	"strings"
 	"testing"
 	"time"
 
@@ -44,4 +46,21 @@ func TestUnconfirmedHeartbeatsCancelCalls(t *testing.T) {
 	awaitLost(t, d)
 	_, err := tryNext(t, s)
 	wantError(t, err, "confirmed no heartbeat")
+}
+
+func TestStalledRebalanceIsReported(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	c := newCluster(t, 1)
+	stall, resume := context.WithCancel(t.Context())
+	defer resume()
+	c.ControlKey(int16(kmsg.JoinGroup), func(kmsg.Request) (kmsg.Response, error, bool) {
+		c.DropControl()
+		c.SleepControl(func() { <-stall.Done() })
+		return nil, nil, false
+	})
+	s := must(receive(t, c.open(nil, nil), nil))(t)
+	testkit.Eventually(t, "the rebalance is reported", func() bool { return strings.Contains(text(s.Inspect(t.Context())), "still rebalancing") })
+	resume()
+	testkit.Eventually(t, "the report ends", func() bool { return len(s.Inspect(t.Context())) == 0 })
 }

@@ -33,6 +33,7 @@ type source struct {
 	group        string
 	starts       offsets // where partitions without a committed offset start; others at their oldest record
 	decompressor *budgetedDecompressor
+	heartbeats   heartbeats
 
 	life       context.Context
 	end        context.CancelCauseFunc
@@ -57,6 +58,7 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 		link: l, spec: channel.S, group: cmp.Or(k.Group, channel.Name),
 		assigned: map[partitionID]*partition{}, committing: make(chan struct{}, 1),
 	}
+	s.heartbeats.source = s
 	c, err := l.client() //nolint:contextcheck // the client outlives the call
 	if err != nil {
 		return nil, err
@@ -78,7 +80,7 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 		kgo.SessionTimeout(k.SessionTimeout.Std()), kgo.HeartbeatInterval(min(k.SessionTimeout.Std()/6, 3*time.Second)),
 		kgo.RebalanceTimeout(s.finishTimeout()+l.spec.Timeout.Std()+10*time.Second),
 		kgo.AdjustFetchOffsetsFn(s.adjustStart), kgo.OnPartitionsRevoked(s.onRevoked), kgo.OnPartitionsLost(s.onLost),
-		kgo.WithHooks(groupHook(s.groupFailed), &heartbeats{source: s}),
+		kgo.WithHooks(groupHook(s.groupFailed), &s.heartbeats),
 	)
 	if err != nil {
 		s.end(err)
@@ -219,6 +221,10 @@ func (s *source) Probe(ctx context.Context) error {
 
 // Inspect implements [connector.Inspector].
 func (s *source) Inspect(context.Context) (stuck []connector.Stuck) {
+	if s.heartbeats.stalled() {
+		stuck = append(stuck, connector.Stuck{Reason: "group " + s.group + " is still rebalancing after three session timeouts, " +
+			"so records may be waiting; check its other members for a call that does not end"})
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.unreachable != nil {

@@ -114,6 +114,8 @@ type Queue struct {
 	// Remaining counts the messages that have not been acknowledged, including those in flight
 	// and excluding failed ones. It is nil if the server cannot report that.
 	Remaining func(ctx context.Context) (int, error)
+	// Ready, if set, returns nil once so many nodes have subscribed. Faults start only then.
+	Ready func(nodes int) error
 
 	// RejectLogins makes the server reject the connection's credentials, or accept them again. If
 	// it is nil, the suite changes the connection's username and password instead.

@@ -26,6 +26,9 @@ func (s *scenario) called(messages ...int) (first call) {
 // hold publishes a message and blocks its first call. release lets that call end with outcome.
 func (s *scenario) hold(outcome reply) (held call, release func()) {
 	s.t.Helper()
+	if s.queue.Ready != nil {
+		s.await("all nodes have subscribed", func() error { return s.queue.Ready(len(s.running())) })
+	}
 	n, gate := s.next, make(chan struct{})
 	release = sync.OnceFunc(func() { close(gate) })
 	s.t.Cleanup(release)
