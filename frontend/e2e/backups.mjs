@@ -47,7 +47,12 @@ export default async function backups({ page, step, look, at, api, button, field
     await schedule.getByText(/The last backup failed\. the outgoing connection "e2e-vault" is disabled/).waitFor()
     await look('backups-failed')
     await at('/')
-    await page.getByRole('link', { name: 'Back up: Backup schedule e2e-nightly needs attention' }).click()
+    // Findings that earlier areas left can push this one into the collapsed part of the list.
+    const more = page.locator('.findings').getByRole('button', { name: /^\d+ more$/ })
+    const finding = page.getByRole('link', { name: 'Back up: Backup schedule e2e-nightly needs attention' })
+    await finding.or(more).first().waitFor()
+    await more.evaluateAll((all) => { for (const one of all) one.click() })
+    await finding.click()
     await schedule.waitFor()
     await at('/')
     for (const path of ['definitions/backup/e2e-nightly', 'definitions/outgoing/e2e-vault']) {
