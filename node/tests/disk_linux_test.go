@@ -88,8 +88,6 @@ func TestDiskWithoutRoom(t *testing.T) {
 	}
 
 	ballast := filepath.Join(disk, "ballast")
-	// Without its reserve, the embedded Redis frees no space during the checks.
-	nodetest.Eventually(t, func() error { return os.Remove(filepath.Join(o.Dir, "data", "redis.log.reserve")) })
 	fill(t, ballast)
 	full := func(state string) {
 		t.Helper()

@@ -3,6 +3,7 @@ package embedded
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"hash/maphash"
 	"log/slog"
 	"slices"
@@ -30,11 +31,11 @@ type Config struct {
 
 // Data is an in-memory Redis database. It is safe for concurrent use.
 type Data struct {
-	cfg      Config
-	seed     maphash.Seed
-	shards   atomic.Pointer[[shardCount]*shard]
-	file     *logFile      // nil without persistence
-	replaced chan struct{} // requests a sync at once, as after another node's snapshot has replaced the shards
+	cfg     Config
+	seed    maphash.Seed
+	shards  atomic.Pointer[[shardCount]*shard]
+	file    *logFile      // nil without persistence
+	syncNow chan struct{} // requests a sync without waiting for syncInterval
 
 	term, lastTerm, lastSeq atomic.Int64 // the lease's term; the last write's term; its sequence number
 	memoryLimit             atomic.Int64 // the smallest memory limit of this node and its followers; 0 means unlimited
@@ -60,7 +61,7 @@ func Open(cfg Config) (*Data, error) {
 		cfg.Now = time.Now
 	}
 	cfg.Log = cmp.Or(cfg.Log, slog.Default()).With("component", "redis")
-	d := &Data{cfg: cfg, seed: maphash.MakeSeed(), replaced: make(chan struct{}, 1), followersChanged: make(chan struct{}), acknowledged: map[string]int64{}}
+	d := &Data{cfg: cfg, seed: maphash.MakeSeed(), syncNow: make(chan struct{}, 1), followersChanged: make(chan struct{}), acknowledged: map[string]int64{}}
 	shards, err := newShards()
 	if err != nil {
 		return nil, err
@@ -70,10 +71,14 @@ func Open(cfg Config) (*Data, error) {
 	if cfg.File == "" {
 		return d, nil
 	}
-	d.file = &logFile{path: cfg.File, log: cfg.Log, buffer: newFrameBuffer(d.bufferLimit()), attempted: make(chan struct{}, 1)}
+	d.file = &logFile{path: cfg.File, log: cfg.Log, reserve: newReserve(cfg.File), buffer: newFrameBuffer(d.bufferLimit()), attempted: make(chan struct{}, 1)}
 	d.file.shards.Store(shards)
 	if err := d.file.load(d); err != nil {
 		return nil, err
+	}
+	if err := d.file.loadSpilled(d); err != nil {
+		_ = d.file.close()
+		return nil, fmt.Errorf("read the reserve of the Redis data: %w; move the file away to start without it", err)
 	}
 	d.sweepNow(context.Background())
 	for _, s := range shards {
@@ -148,13 +153,16 @@ func (d *Data) apply(r record) {
 // int64, a string, a []any of those, or an [Error].
 func (d *Data) Do(command ...string) any {
 	effect, err := EffectOf(command[0], len(command)-2)
-	if err == nil {
-		if err = d.checkMemory(effect, command); err != nil {
-			d.rejected.Add(1)
-		}
-	}
 	if err != nil {
 		return err
+	}
+	if effect != Reads {
+		size := loggedSize(command)
+		if err := d.admitWrite(effect, command, size); err != nil {
+			d.rejected.Add(1)
+			return err
+		}
+		defer d.endWrite(size)
 	}
 	s := d.shardFor(d.currentShards(), command[1])
 	s.mu.Lock()
@@ -170,11 +178,17 @@ func (d *Data) Do(command ...string) any {
 // Eval runs a Lua script atomically on one key, passed as KEYS[1], with args as ARGV. The script
 // must terminate on its own.
 func (d *Data) Eval(script, key string, args ...string) any {
+	size := loggedSize(args, []string{script, key, key}) // an estimate of its writes
+	oom := d.admitWrite(Grows, args, size)
+	admitted := oom == nil || d.admitWrite(Writes, args, size) == nil
+	if admitted {
+		defer d.endWrite(size)
+	}
 	s := d.shardFor(d.currentShards(), key)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	nowMS := d.now()
-	s.oom, s.oomRejected = d.checkMemory(Grows, args), false
+	s.oom, s.noDeletes, s.oomRejected = oom, !admitted, false
 	reply, newKey, effects := s.eval(nowMS, script, key, args)
 	if _, failed := reply.(Error); failed && s.oomRejected {
 		d.rejected.Add(1)
@@ -186,11 +200,24 @@ func (d *Data) Eval(script, key string, args ...string) any {
 	return reply
 }
 
-// checkMemory returns an OOM error if the command would exceed the memory limit, or the disk is full.
-func (d *Data) checkMemory(effect Effect, command []string) error {
-	if effect == Grows && d.cannotStore(command) {
+// admitWrite returns an OOM error unless there is memory for a command and disk space for size bytes
+// of log. The space stays claimed until [Data.endWrite].
+func (d *Data) admitWrite(effect Effect, command []string, size int64) error {
+	err := d.checkMemoryLimit(effect, command)
+	if err == nil && d.file != nil && !d.file.reserve.claim(effect, size) {
 		return ErrDiskFull
 	}
+	return err
+}
+
+func (d *Data) endWrite(size int64) {
+	if d.file != nil {
+		d.file.reserve.unclaim(size)
+	}
+}
+
+// checkMemoryLimit returns an OOM error if the command would exceed the memory limit.
+func (d *Data) checkMemoryLimit(effect Effect, command []string) error {
 	limit := d.memoryLimit.Load()
 	if effect != Grows || limit == 0 {
 		return nil
@@ -233,12 +260,12 @@ func (s *shard) keys(nowMS int64, prefix, after string, limit int) []string {
 	return all
 }
 
-// Run removes expired keys and persists writes until ctx ends.
+// Run removes expired keys and persists writes until ctx ends. It fails if confirmed writes cannot be saved then.
 func (d *Data) Run(ctx context.Context) error {
 	var g errgroup.Group
 	g.Go(func() error { return d.sweep(ctx) })
 	if d.file != nil {
-		g.Go(func() error { d.file.run(ctx, d); return nil })
+		g.Go(func() error { return d.file.run(ctx, d) })
 	}
 	return g.Wait()
 }

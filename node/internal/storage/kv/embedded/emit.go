@@ -29,9 +29,7 @@ func mayHaveChanged(command []string, reply any) bool {
 // followers. newKey means that the key did not exist before. The caller holds the lock of the key's
 // shard.
 func (d *Data) appendWrite(s *shard, nowMS int64, newKey bool, commands ...[]string) {
-	if d.file != nil && d.file.pending.Add(loggedSize(commands...)) > reserveSize/2 {
-		defer notify(d.replaced) // before the writes outgrow the reserve
-	}
+	defer d.trackWrite(commands, true)
 	d.orderMu.Lock()
 	defer d.orderMu.Unlock()
 	d.lastTerm.Store(d.term.Load())

@@ -26,6 +26,8 @@ const (
 	syncInterval = 800 * time.Millisecond
 	// minRetryDelay and maxRetryDelay bound the backoff after a failed disk write.
 	minRetryDelay, maxRetryDelay = time.Second, 5 * time.Minute
+	// maxFullDelay limits how long writes are still rejected after space was freed.
+	maxFullDelay = 5 * time.Second
 	// rewriteGrowthMargin delays the compaction of small logs. A log is compacted when it exceeds twice its
 	// size after the last rewrite plus this many bytes.
 	rewriteGrowthMargin = 8 << 20
@@ -50,6 +52,9 @@ type logFile struct {
 	f            *os.File     // nil if there is no file to append to
 	buffer       *frameBuffer // frames waiting to be written
 	unsynced     []byte       // frames taken from buffer but not yet synced
+	spilled      int          // bytes of unsynced that are in the reserve
+	hasGap       bool         // frames were dropped, so only a rewrite can store later ones
+	loadedTimeMS int64        // of the last record that load read
 	size         int64        // bytes on disk
 	baseSize     int64        // size after the last rewrite
 	needsRewrite bool         // the file is missing writes
@@ -57,8 +62,8 @@ type logFile struct {
 	rewriteErr   error        // of that attempt
 
 	shards    atomic.Pointer[[shardCount]*shard] // the shards whose changes it records
-	full      atomic.Bool                        // the disk has no space for the reserve
-	pending   atomic.Int64                       // estimated bytes of the confirmed writes that the file lacks
+	reserve   *reserve                           // space for the writes that the file lacks
+	unsaved   atomic.Int64                       // confirmed writes that are in neither the file nor the reserve
 	attempted chan struct{}                      // signals each write attempt
 
 	mu           sync.Mutex
@@ -131,33 +136,36 @@ func (l *logFile) read(d *Data, f *os.File) error {
 			return err
 		}
 		d.apply(r)
-		l.size += size
+		l.size, l.loadedTimeMS = l.size+size, r.timeMS
 		snapshot = snapshot && len(r.commands) > 0
 	}
 }
 
 // run persists writes until ctx ends, and then flushes the remainder.
-func (l *logFile) run(ctx context.Context, d *Data) {
+func (l *logFile) run(ctx context.Context, d *Data) error {
 	var last time.Time
 	var pause time.Duration
-	if l.ensureReserve(); l.full.Load() {
+	if !l.isBehind() {
+		l.reserve.resume(0)
+	}
+	if l.isBehind() || d.DiskFull() {
 		l.buffer.wake()
 	}
 	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
-		case <-d.replaced: // written at once: the follower acknowledges nothing before
+		case <-d.syncNow:
 		case <-l.buffer.ready:
 			wait := time.NewTimer(max(pause, syncInterval-time.Since(last)))
 			select {
 			case <-ctx.Done():
-			case <-d.replaced:
+			case <-d.syncNow:
 			case <-wait.C:
 			}
 			wait.Stop()
 		}
 		last = time.Now()
-		err := l.persistWithReserve(ctx, d)
+		err := l.persistOrSpill(ctx, d)
 		if ctx.Err() != nil || errors.Is(err, errReplaced) {
 			continue
 		}
@@ -166,9 +174,7 @@ func (l *logFile) run(ctx context.Context, d *Data) {
 		}
 		notify(l.attempted)
 	}
-	if err := errors.Join(l.persistWithReserve(context.WithoutCancel(ctx), d), l.close()); err != nil && !errors.Is(err, errNoReserve) {
-		l.log.Warn("cannot write latest embedded Redis changes to disk", "file", l.path, "error", err)
-	}
+	return l.finish(context.WithoutCancel(ctx), d)
 }
 
 // persist brings the file up to date, rewriting it if necessary.
@@ -194,7 +200,7 @@ func (l *logFile) isPersisting(shards *[shardCount]*shard) bool {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.writeErr == nil && l.shards.Load() == shards
+	return l.writeErr == nil && !l.reserve.full.Load() && l.shards.Load() == shards
 }
 
 // waitUntilPersisting waits until [logFile.isPersisting] is true for shards, or until timeout has
@@ -223,7 +229,7 @@ func (l *logFile) recordResult(err error, lastDelay time.Duration) time.Duration
 		return 0
 	}
 	delay := backoff.Policy{First: minRetryDelay, Max: maxRetryDelay}.Next(lastDelay)
-	if l.full.Load() || outOfSpace(err) { // pending writes must not outgrow the reserve
+	if l.reserve.full.Load() || outOfSpace(err) {
 		return min(delay, maxFullDelay)
 	}
 	return delay
@@ -233,10 +239,14 @@ func (l *logFile) recordResult(err error, lastDelay time.Duration) time.Duration
 func (l *logFile) flush() error {
 	frames, complete := l.buffer.take()
 	l.unsynced = append(l.unsynced, frames...)
-	if !complete || len(l.unsynced) > l.buffer.limit || l.f == nil && len(l.unsynced) > 0 {
+	if !complete || len(l.unsynced) > l.buffer.limit || l.hasGap {
 		l.scheduleRewrite()
 	}
 	if len(l.unsynced) == 0 {
+		return nil
+	}
+	if l.f == nil {
+		l.needsRewrite = true
 		return nil
 	}
 	_, err := l.f.WriteAt(l.unsynced, l.size)
@@ -247,7 +257,7 @@ func (l *logFile) flush() error {
 		return fmt.Errorf("write the Redis data: %w", err)
 	}
 	l.size += int64(len(l.unsynced))
-	l.unsynced = nil
+	l.unsynced, l.spilled = nil, 0
 	return nil
 }
 
@@ -255,7 +265,7 @@ func (l *logFile) flush() error {
 // The file stays on disk until the rewrite.
 func (l *logFile) scheduleRewrite() {
 	_ = l.close()
-	l.unsynced, l.needsRewrite = nil, true
+	l.unsynced, l.spilled, l.needsRewrite, l.hasGap = nil, 0, true, true
 }
 
 func (l *logFile) close() error {
@@ -314,6 +324,7 @@ func (l *logFile) rewrite(ctx context.Context, d *Data) (err error) {
 	_ = atomicfile.SyncDir(filepath.Dir(l.path)) // the old file is gone, so the new one must be used in any case
 	d.unsubscribe(l.buffer)
 	l.buffer, l.unsynced, l.needsRewrite, l.size, l.baseSize = next.buffer, nil, false, next.size, next.size
+	l.spilled, l.hasGap = 0, false
 	l.shards.Store(shards)
 	return nil
 }

@@ -196,6 +196,7 @@ func (d *Data) Follow(conn net.Conn, reader io.Reader, onSync func(promiseReques
 			}
 			if complete {
 				d.setPosition(r.Position)
+				d.trackWrite(r.commands, d.file.isPersisting(shards))
 			}
 			continue
 		}
@@ -235,6 +236,6 @@ func (d *Data) installShards(shards *[shardCount]*shard, p Position) {
 	d.lastTerm.Store(p.Term)
 	d.lastSeq.Store(p.Number)
 	if d.shards.Swap(shards) != shards {
-		notify(d.replaced)
+		notify(d.syncNow)
 	}
 }

@@ -35,6 +35,7 @@ type shard struct {
 	scriptKey   string     // the key of the running script; empty if none is running
 	effects     [][]string // the write commands that the running script has executed
 	oom         error      // the error for a script whose first write needs memory; nil below the limit
+	noDeletes   bool       // oom also applies to writes that need no memory
 	oomRejected bool       // the script was rejected with oom
 }
 
@@ -69,7 +70,7 @@ func (s *shard) checkScriptCommand(c *server.Peer, name string, args ...string) 
 	case err != nil:
 	case len(args) == 0 || args[0] != s.scriptKey:
 		err = Error("ERR a script can access only its own key")
-	case effect == Grows && s.oom != nil && len(s.effects) == 0: // as in Redis, a script that has written runs to its end
+	case (effect == Grows || effect == Writes && s.noDeletes) && s.oom != nil && len(s.effects) == 0: // as in Redis, a script that has written runs to its end
 		err, s.oomRejected = s.oom, true
 	case s.overflows(c, name, args):
 		err = errOverflow

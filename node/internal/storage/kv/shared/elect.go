@@ -57,6 +57,9 @@ func (s *Shared) shouldAcquire(freeFor time.Duration) bool {
 		s.log.Warn("this node cannot take over the embedded Redis now", "error", err)
 		return false
 	}
+	if s.cfg.Data.DiskFull() && len(last.Members) > 1 && freeFor < waitForSilent {
+		return false // another member may have space
+	}
 	s.electionRecord = last
 	e := election{inSyncRecord: last, freeFor: freeFor, followed: time.Since(time.Unix(0, s.lastInSync.Load())) < recentSyncWindow}
 	for _, r := range s.replicaStatuses(context.Background()) {

@@ -134,7 +134,8 @@ func (set *inSyncSet) write(ctx context.Context, active bool, followers []string
 
 // maintain updates the set until ctx ends: it adds followers that have caught up and removes followers that
 // lag. If storing the [inSyncRecord] fails, the set cannot change again in this lease term. maintain then
-// returns as soon as the ODB responds again, so that a new term can start.
+// returns as soon as the ODB responds again, so that a new term can start. It also returns if the disk is
+// full and a follower can take over.
 func (set *inSyncSet) maintain(ctx context.Context) {
 	data := set.s.cfg.Data
 	tick := time.NewTicker(pollInterval)
@@ -149,6 +150,10 @@ func (set *inSyncSet) maintain(ctx context.Context) {
 		} else if err := set.adjust(ctx, candidates); err != nil {
 			set.s.log.WarnContext(ctx, "the in-sync set of the embedded Redis cannot be changed in this term", "error", err)
 		}
+		if data.DiskFull() && set.hasSuccessor() {
+			set.s.log.WarnContext(ctx, "the disk is full, so another node takes over the embedded Redis")
+			return
+		}
 		if time.Since(sampled) > maxLag/2 {
 			recent, sampled = data.Position().Number, time.Now()
 		}
@@ -160,6 +165,11 @@ func (set *inSyncSet) maintain(ctx context.Context) {
 		connected := slices.DeleteFunc(data.Followers(0), func(id string) bool { return !slices.Contains(set.followers, id) })
 		candidates = union(connected, data.Followers(recent))
 	}
+}
+
+// hasSuccessor reports whether a follower could acquire the lease now.
+func (set *inSyncSet) hasSuccessor() bool {
+	return !set.failed && len(set.followers) > 0 && set.s.elector.Seen().Err == nil
 }
 
 // adjust changes the in-sync set to those candidates (node IDs) that acknowledge within maxLag. Writes always

@@ -12,9 +12,6 @@ import (
 )
 
 const (
-	// statsKeyPrefix is the prefix of the keys that hold statistics. Commands on these keys do not wait for
-	// followers.
-	statsKeyPrefix = "stats:"
 	// lagRemovalTimeout is the time allowed for removing a lagging follower from the in-sync set. A command
 	// waits up to maxLag plus lagRemovalTimeout for acknowledgements, which is less than a calling node's
 	// timeout.
@@ -95,13 +92,13 @@ func (s *Shared) executeOne(c []string) any {
 }
 
 // needsAcknowledgement reports whether a command's reply must wait until the in-sync followers have
-// acknowledged all writes so far. Commands on keys that start with [statsKeyPrefix] do not wait.
+// acknowledged all writes so far. Commands on keys that start with [embedded.StatsKeyPrefix] do not wait.
 func needsAcknowledgement(c []string) bool {
 	key := 1
 	if c[0] == "EVAL" {
 		key = 3
 	}
-	return len(c) > key && !strings.HasPrefix(c[key], statsKeyPrefix)
+	return len(c) > key && !strings.HasPrefix(c[key], embedded.StatsKeyPrefix)
 }
 
 // isWrite reports whether a command may modify data. Every script counts as a write.
