@@ -18,13 +18,16 @@ const standardSegments = "ABS ACC ADD ADJ AFF AIG AIL AIP AIS AL1 APR ARQ ARV AU
 // standardHeader starts a message with the recommended delimiters.
 const standardHeader = "MSH" + standardDelimiters
 
-// maxHeaderStart is the maximum length of MSH-1 to MSH-9.
+// maxHeaderStart is the maximum length of MSH-1 to MSH-12.
 const maxHeaderStart = 1024
 
 var (
-	encodingCharacters = regexp.MustCompile(`^[[:punct:]]{2,5}$`)
-	messageTypeStart   = regexp.MustCompile(`^[A-Z]{3}([[:punct:]]|$)`)
-	timestampStart     = regexp.MustCompile(`^(19|20)\d{6}`)
+	encodingCharacters  = regexp.MustCompile(`^[[:punct:]]{2,5}$`)
+	messageTypeStart    = regexp.MustCompile(`^[A-Z]{3}([[:punct:]]|$)`)
+	messageTypeAndEvent = regexp.MustCompile(`^[A-Z]{3}[[:punct:]][A-Z]\d\d([[:punct:]][A-Z]{3}(_\w{3})?)?$`)
+	processingID        = regexp.MustCompile(`^[PTD]([[:punct:]][A-Z]?)?$`)
+	versionStart        = regexp.MustCompile(`^2\.\d(\.\d)?($|[^\d.])`)
+	timestampStart      = regexp.MustCompile(`^(19|20)\d{6}`)
 )
 
 // normalizeTerminators replaces each LF that ends a segment with CR. Other line feeds are text.
@@ -81,13 +84,21 @@ func containsHeader(segment, header string) bool {
 	}
 }
 
-// startsHeader reports whether text, which starts with MSH, has a message type in MSH-9, and delimiters
-// in MSH-2 or a date in MSH-7. That tells a header with unusual or invalid delimiters from a value that ends with MSH.
+// startsHeader tells a header with unusual or invalid delimiters from a value that ends with MSH. text starts
+// with MSH. A header has a message type in MSH-9, and other fields that confirm it.
 func startsHeader(text string) bool {
-	if len(text) < 5 || isAlphanumeric(text[3]) || isAlphanumeric(text[4]) {
+	if len(text) < 5 || isAlphanumeric(text[3]) {
 		return false
 	}
-	fields := strings.SplitN(text[:min(len(text), maxHeaderStart)], text[3:4], 10)
-	return len(fields) == 10 && messageTypeStart.MatchString(fields[8]) &&
-		(encodingCharacters.MatchString(fields[1]) || timestampStart.MatchString(fields[6]))
+	var msh [14]string // by field number
+	copy(msh[1:], strings.SplitN(text[:min(len(text), maxHeaderStart)], text[3:4], len(msh)-1))
+	hasEvent, hasMode, hasVersion := messageTypeAndEvent.MatchString(msh[9]), processingID.MatchString(msh[11]), versionStart.MatchString(msh[12])
+	if hasEvent && (hasMode || hasVersion || timestampStart.MatchString(msh[7])) {
+		return true
+	}
+	if hasMode && hasVersion && len(msh[9]) >= 3 && isSegmentName(msh[9][:3]) { // no event, or a letter as its separator
+		return true
+	}
+	return messageTypeStart.MatchString(msh[9]) && !isAlphanumeric(text[4]) &&
+		(encodingCharacters.MatchString(msh[2]) || timestampStart.MatchString(msh[7]))
 }

@@ -53,9 +53,30 @@ func TestLineFeedsInFreeText(t *testing.T) {
 	}
 }
 
+func TestValuesThatEndWithMSH(t *testing.T) {
+	t.Parallel()
+	for _, segment := range []string{
+		`OBX|1|NM|D000521^alpha-MSH^MSH||2.5|pg/mL|2.1-9|N|||F|||20260301`,
+		`OBX|1|CE|DX||D003920^Diabetes^MSH|mg|||||F||LAB|20260301|P|X`,
+		`OBR|1|||MSH|R|20260301|||||20260301|LAB^A01|||`,
+		`ZLB|MSH|ACTH|||||20260301|TSH|1|N|2.5`,
+		`ZLB|MSH|ACTH|||||||TSH|1|N|2.5`,
+		`ZLB|MSH|ACTH|||||||TSH|1|P|2.51`,
+		`PV1|1|I|MSH||||||||ICU^B12|7|A`,
+	} {
+		if _, err := hl7.Parse(header + "\r" + segment); err != nil {
+			t.Errorf("%s: %v", segment, err)
+		}
+	}
+}
+
 func TestSecondHeaderWithOtherDelimiters(t *testing.T) {
 	t.Parallel()
-	for _, second := range []string{`MSH||L||H||20260301||ADT^A01|2`, `MSH|^˜\&|L||H||20260301||ADT^A01|2`, `MSH|^~\|L||H||2026||ORU^R01|2`, `MSH|^~|L||H||2026||ORU^R01|2`, `MSH#$~\&#L##H##2026##ORU$R01#2`} {
+	for _, second := range []string{
+		`MSH|abcd|L||H||||ADT^A01|2|P|2.5`, `MSH|abcd|L||H||||ADTaA01|2|P|2.5`, `MSH|abcd|L||H||20260301||ADT^A01|2`,
+		`MSH||L||H||||ADT^A01^ADT_A01|2||2.5.1`, `MSH||L||H||today||ACK|2|T|2.3|||AL`, `MSH||L||H||||ORU^R01|2|P`,
+		`MSH||L||H||20260301||ADT^A01|2`, `MSH|^˜\&|L||H||20260301||ADT^A01|2`, `MSH|^~\|L||H||2026||ORU^R01|2`, `MSH|^~|L||H||2026||ORU^R01|2`, `MSH#$~\&#L##H##2026##ORU$R01#2`,
+	} {
 		if _, err := hl7.Parse(header + "\rOBX|1|NM|K||4.1" + second + "\rPID|1||2002"); err == nil || !strings.Contains(err.Error(), "second message") {
 			t.Errorf("%s: got %v, want an error about a second message", second, err)
 		}
