@@ -220,10 +220,16 @@ func certificateOwner(t *table, r *http.Request, names []string) string {
 	return ""
 }
 
-// onlyCertificates says whether nothing but a client certificate opens.
+// onlyCertificates reports whether a client certificate grants access, and nothing else does.
 func (t *table) onlyCertificates(names []string) bool {
-	return !slices.ContainsFunc(names, func(name string) bool {
-		c := t.byName[name]
-		return c != nil && c.enabled && !c.kind.handshake
-	})
+	found := false
+	for _, name := range names {
+		if c := t.byName[name]; c != nil && c.enabled {
+			if !c.kind.handshake {
+				return false
+			}
+			found = true
+		}
+	}
+	return found
 }

@@ -39,6 +39,7 @@ func TestClientCertificates(t *testing.T) {
 	m.apply(t,
 		clientsDef("partners", map[string]any{"authority": root.Cert + alone.Cert, "revoked": root.Revoke(t, gone)}),
 		clientsDef("acme", map[string]any{"authority": root.Cert, "subjects": "ACME"}),
+		def("key", `{"type":"apikey","key":{"ref":"env:KEY"},"enabled":false}`),
 		clientsDef("off", map[string]any{"authority": other.Cert, "enabled": false}),
 	)
 	for name, tc := range map[string]struct {
@@ -56,7 +57,9 @@ func TestClientCertificates(t *testing.T) {
 		"none":               {nil, "partners", "a client certificate is required"},
 		"of the subject":     {[]*testkit.Issued{acme}, "acme", "acme"},
 		"another subject":    {[]*testkit.Issued{below, middle}, "acme", "valid but do not grant access"},
-		"switched off":       {[]*testkit.Issued{stranger}, "off", "required"},
+		"switched off":       {[]*testkit.Issued{stranger}, "off", "authentication is required"},
+		"disabled API key":   {nil, "key", "authentication is required"},
+		"unknown definition": {nil, "missing", "authentication is required"},
 	} {
 		r := httptest.NewRequest(http.MethodGet, "/", nil)
 		r.TLS = &tls.ConnectionState{}
