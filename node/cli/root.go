@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 	"signalbox.internal/node/cli/access"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/definitions"
+	"signalbox.internal/node/cli/internal/hostpath"
 	"signalbox.internal/node/cli/jobs"
 	"signalbox.internal/node/cli/messages"
 	"signalbox.internal/node/cli/nodes"
@@ -17,7 +17,6 @@ import (
 	"signalbox.internal/node/cli/services"
 	"signalbox.internal/node/cli/start"
 	"signalbox.internal/node/cli/state"
-	"signalbox.internal/odb/hostfs"
 )
 
 const rootLong = `Signalbox is an integration server. Channels receive messages, services process
@@ -117,7 +116,7 @@ func checkPaths(a *command.App, c *cobra.Command) error {
 		paths = append(paths, project.Value.String())
 	}
 	for _, path := range paths {
-		if err := hostfs.CheckName(filepath.ToSlash(path[len(filepath.VolumeName(path)):])); err != nil {
+		if err := hostpath.Check(path); err != nil {
 			return command.Usagef("%v", err)
 		}
 	}

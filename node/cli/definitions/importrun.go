@@ -32,6 +32,7 @@ func (im *importRun) flags(cmd *cobra.Command) {
 	fl.BoolVar(&im.dryRun, "dry-run", false, "show the report and the changes without applying them")
 	fl.StringVar(&im.to, "to", "", "write the definitions to this new file instead of applying them; requires no cluster")
 	fl.StringVarP(&im.reason, "reason", "m", "", "reason to record in the history")
+	_ = cmd.MarkFlagFilename("to")
 	cmd.MarkFlagsMutuallyExclusive("to", "dry-run")
 	cmd.MarkFlagsMutuallyExclusive("to", "reason")
 }

@@ -22,7 +22,6 @@ import (
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb"
-	"signalbox.internal/odb/hostfs"
 )
 
 const backupLong = `Backs up the cluster to a single file: the database with its full history,
@@ -95,9 +94,6 @@ func newBackup(a *app) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if target.file == "" {
 			return command.Usagef("--to FILE is required").Trying("signalbox backup --to cluster.sbx")
-		}
-		if err := hostfs.CheckName(filepath.Base(target.file)); err != nil {
-			return command.Usagef("--to: %v", err)
 		}
 		secret, err := phrase.forMaking()
 		if err != nil {

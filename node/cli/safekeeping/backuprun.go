@@ -125,6 +125,7 @@ verified one. The file stays encrypted. Requires the admin role.`,
 		Args:    command.Args(1, 2, "NAME [FILE]"), ValidArgsFunction: a.completeSchedule,
 	}
 	cmd.Flags().StringVar(&target.Path, "to", "", "file to write (default: the file's name, in the current directory)")
+	_ = cmd.MarkFlagFilename("to")
 	cmd.Flags().BoolVar(&target.Force, "force", false, "overwrite an existing file")
 	cmd.RunE = a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 		file, err := chooseFile(ctx, c, given[0], given[1:])

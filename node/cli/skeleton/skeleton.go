@@ -16,9 +16,9 @@ import (
 	"strings"
 	"text/template"
 
+	"signalbox.internal/node/cli/internal/hostpath"
 	"signalbox.internal/node/sdk/typescript"
 	"signalbox.internal/odb"
-	"signalbox.internal/odb/hostfs"
 )
 
 // Their names end in .tmpl, so that no tool takes them for code of this repository.
@@ -29,7 +29,7 @@ var templates embed.FS
 // NameOf returns the name that what is made in dir gets; an error says that the folder's
 // name is none.
 func NameOf(dir string) (string, error) {
-	if err := hostfs.CheckName(filepath.ToSlash(dir[len(filepath.VolumeName(dir)):])); err != nil {
+	if err := hostpath.Check(dir); err != nil {
 		return "", err
 	}
 	abs, err := filepath.Abs(dir)

@@ -17,6 +17,7 @@ func TestWindowsNode(t *testing.T) {
 
 	node := h.start("up", "--demo")
 	h.runsReadmeExample()
+	h.rejectsForbiddenNames()
 	h.with("SIGNALBOX_CONTROL="+testkit.Address(t), "SIGNALBOX_GOSSIP="+testkit.Address(t)).expect(1, "in use", "up", "--dir", top+`\busy`)
 
 	h.signalbox("kv", "set", "last-order", "4711")
@@ -74,6 +75,24 @@ func (h *host) rejectsOldWindows() {
 	if _, err := os.Stat(h.path(dataDir)); err == nil {
 		h.Fatal("a rejected command created the data directory")
 	}
+}
+
+func (h *host) rejectsForbiddenNames() {
+	for _, args := range [][]string{
+		{"support", "--to", `\\.\nul`},
+		{"support", "--to", `//?/NUL`},
+		{"support", "--to", `\\?\` + top + `\a:b`},
+		{"backup", "--to", "nul"},
+		{"backup", "-o", top + `\aux.sbx`},
+		{"backup", "download", "nightly", "file", "--to", "nul"},
+		{"import", "crontab", "file", "--to", "nul"},
+		{"export", "--project", top + `\project.`},
+		{"init", "--dir", top + `\con\node`},
+		{"new", `\\.\nul`},
+	} {
+		h.expect(2, "forbidden on Windows", args...)
+	}
+	h.signalbox("version", "--dir", `\\?\`+dataDir)
 }
 
 func (h *host) runsReadmeExample() {
