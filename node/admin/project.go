@@ -15,6 +15,9 @@ import (
 // exportProject returns what can be applied to other clusters.
 func (a *API) exportProject(c *call) (any, error) {
 	snap, err := a.reader.newest(c.Context())
+	if err == nil && c.URL.Query().Get("revision") != "" {
+		snap, err = a.stateAt(c, "revision")
+	}
 	if err != nil {
 		return nil, err
 	}
