@@ -53,6 +53,8 @@ func (a *App) routes() []route {
 		{post, "/api/rollouts", a.createRollout},
 		{put, "/api/rollouts/{id}", a.updateRollout},
 		{del, "/api/rollouts/{id}", a.deleteRollout},
+		{get, "/api/rollouts/{id}/export", a.getRolloutExport},
+		{put, "/api/rollouts/{id}/export", a.putRolloutExport},
 		{get, "/api/vault", a.getVault},
 		{put, "/api/vault", a.putVault},
 		{del, "/api/vault", a.deleteVault},

@@ -140,8 +140,10 @@ func (a *App) createRollout(req *http.Request) (any, error) {
 	r := a.rollouts
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if len(r.all) >= maxRollouts {
-		return nil, problem.Refuse(http.StatusConflict, client.CodeConflict, "the app stores at most %d rollouts; delete a finished one first", maxRollouts)
+	if len(r.all) >= maxRollouts && validateRollout(in) == nil {
+		if err := r.evict(); err != nil {
+			return nil, err
+		}
 	}
 	in.ID, in.Version, in.Created = newID(), 0, a.cfg.Now().UTC()
 	return r.store(in)
@@ -174,9 +176,32 @@ func (a *App) deleteRollout(req *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := hostfs.Remove(r.path(current.ID)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, err
+	return nil, r.remove(current.ID)
+}
+
+// remove deletes a rollout and its export. The caller holds r.mu.
+func (r *rollouts) remove(id string) error {
+	for _, path := range []string{r.exportPath(id), r.path(id)} {
+		if err := hostfs.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
 	}
-	delete(r.all, current.ID)
-	return nil, nil
+	delete(r.all, id)
+	return nil
+}
+
+// evict removes the oldest finished promotion to a single cluster, because every copy adds one.
+// The caller holds r.mu.
+func (r *rollouts) evict() error {
+	finished := slices.DeleteFunc(slices.Collect(maps.Values(r.all)), func(one Rollout) bool {
+		final := "done"
+		if one.Reverting {
+			final = "rolled_back"
+		}
+		return one.Source == nil || len(one.Targets) != 1 || one.Targets[0].State != final
+	})
+	if len(finished) == 0 {
+		return problem.Refuse(http.StatusConflict, client.CodeConflict, "the app stores at most %d rollouts; delete a finished one first", maxRollouts)
+	}
+	return r.remove(slices.MinFunc(finished, func(x, y Rollout) int { return x.Created.Compare(y.Created) }).ID)
 }

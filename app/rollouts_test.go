@@ -1,7 +1,9 @@
 package app_test
 
 import (
+	"encoding/json"
 	"net/http"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -47,4 +49,42 @@ func TestRolloutsSurviveARestart(t *testing.T) {
 	if got := ok[client.List[app.Rollout]](r, r.do("GET", "/api/rollouts", nil)).Items; len(got) != 0 {
 		t.Errorf("a deleted rollout came back: %+v", got)
 	}
+}
+
+func TestRolloutExport(t *testing.T) {
+	t.Parallel()
+	r := start(t, "", nil)
+	draft := app.Rollout{Name: "orders", Source: &app.RolloutSource{Cluster: "test", Revision: 7}, Targets: []app.RolloutTarget{{Cluster: "north"}}}
+	path := "/api/rollouts/" + ok[app.Rollout](r, r.do("POST", "/api/rollouts", draft)).ID
+	r.refused(r.do("GET", path+"/export", nil), http.StatusNotFound, "not_found")
+	r.refused(r.do("PUT", path+"/export", app.RolloutExport{Revision: 8}), http.StatusUnprocessableEntity, "invalid")
+	export := app.RolloutExport{Revision: 7, Request: client.MergeRequest{Select: []string{"job/nightly"}}}
+	r.do("PUT", path+"/export", export)
+	export.Request.Answers.Values = map[string]json.RawMessage{"security/erp/password": json.RawMessage(`"secret"`)}
+	r.refused(r.do("PUT", path+"/export", export), http.StatusUnprocessableEntity, "invalid")
+
+	r.stop()
+	r = start(t, r.dir, nil)
+	if got := ok[app.RolloutExport](r, r.do("GET", path+"/export", nil)).Request; len(got.Select) != 1 || got.Answers.Values != nil {
+		t.Errorf("after the restart: %+v, want the export without values", got)
+	}
+	r.do("DELETE", path, nil)
+	if left, err := os.ReadDir(filepath.Join(r.dir, "rollouts")); err != nil || len(left) > 0 {
+		t.Errorf("files of a deleted rollout: %v, %v", left, err)
+	}
+}
+
+func TestOnlyAFinishedCopyIsEvicted(t *testing.T) {
+	t.Parallel()
+	r := start(t, "", nil)
+	draft := app.Rollout{Name: "orders", Source: &app.RolloutSource{}, Targets: []app.RolloutTarget{{Cluster: "north", State: "unverified"}}}
+	var last app.Rollout
+	for range 200 {
+		last = ok[app.Rollout](r, r.do("POST", "/api/rollouts", draft))
+	}
+	r.refused(r.do("POST", "/api/rollouts", draft), http.StatusConflict, "conflict")
+	last.Targets[0].State = "done"
+	ok[app.Rollout](r, r.do("PUT", "/api/rollouts/"+last.ID, last))
+	ok[app.Rollout](r, r.do("POST", "/api/rollouts", draft))
+	r.refused(r.do("DELETE", "/api/rollouts/"+last.ID, nil), http.StatusNotFound, "not_found")
 }

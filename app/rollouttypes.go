@@ -1,6 +1,11 @@
 package app
 
-import "time"
+import (
+	"encoding/json"
+	"time"
+
+	"signalbox.internal/node/api"
+)
 
 // Rollout is a promotion or a binary upgrade of several clusters in waves. The page runs it and
 // stores each step here, so that it can continue after a restart. It contains no secrets.
@@ -9,18 +14,28 @@ type Rollout struct {
 	Version        int64           `json:"version" jsonschema:"incremented by each update; an update that is based on another version is a conflict"`
 	Created        time.Time       `json:"created" jsonschema:"assigned by the app"`
 	Name           string          `json:"name" jsonschema:"also the reason in each cluster's history"`
-	ObserveSeconds int             `json:"observe_seconds" jsonschema:"how long a cluster must stay healthy after its change"`
+	ObserveSeconds int             `json:"observe_seconds" jsonschema:"how long each cluster is observed after its change"`
 	Source         *RolloutSource  `json:"source,omitempty" jsonschema:"what is promoted; absent for a binary upgrade"`
 	Binaries       []RolloutBinary `json:"binaries,omitempty" jsonschema:"the binaries of an upgrade"`
-	Reverting      bool            `json:"reverting,omitempty" jsonschema:"a rollback has started, so the promotion cannot continue"`
+	Reverting      bool            `json:"reverting,omitempty" jsonschema:"a revert has started, so the promotion cannot continue"`
 	Targets        []RolloutTarget `json:"targets"`
+
+	AllowUnverified bool `json:"allow_unverified,omitempty" jsonschema:"continue after a cluster whose calls were not verified"`
 }
 
 // RolloutSource identifies the definitions that a rollout promotes.
 type RolloutSource struct {
 	Cluster  string   `json:"cluster" jsonschema:"ID of the cluster"`
 	Revision int64    `json:"revision"`
-	Keys     []string `json:"keys" jsonschema:"kind/name of each selected definition"`
+	Keys     []string `json:"keys" jsonschema:"kind/name of each selected definition or package; empty for the whole cluster"`
+}
+
+// RolloutExport is what every cluster of a promotion receives, so that a pending one does not need the source.
+type RolloutExport struct {
+	Revision  int64                      `json:"revision" jsonschema:"of the source"`
+	Request   api.MergeRequest           `json:"request" jsonschema:"without answers"`
+	Variables map[string]json.RawMessage `json:"variables,omitempty" jsonschema:"specs of the source's variables by name, each with an empty value of the same type"`
+	Warnings  []string                   `json:"warnings,omitempty"`
 }
 
 // RolloutBinary pins a binary at its first upload, so that every cluster receives the same one.
@@ -35,11 +50,16 @@ type RolloutTarget struct {
 	Cluster  string   `json:"cluster" jsonschema:"ID of the cluster"`
 	Name     string   `json:"name" jsonschema:"shown if the cluster is removed from the list"`
 	Wave     int      `json:"wave" jsonschema:"lower numbers run first"`
-	State    string   `json:"state" jsonschema:"pending, applying, observing, done, failed, skipped or rolled_back"`
+	State    string   `json:"state" jsonschema:"pending, applying, observing, unverified, done, failed, skipped or rolled_back"`
 	Detail   string   `json:"detail,omitempty" jsonschema:"why the cluster is pending or has failed"`
-	Baseline []string `json:"baseline,omitempty" jsonschema:"the findings that the cluster had before the change"`
+	Baseline []string `json:"baseline,omitempty" jsonschema:"the findings that the cluster had before an upgrade"`
 	Before   *int64   `json:"before,omitempty" jsonschema:"the cluster's revision before the promotion"`
 	Revision int64    `json:"revision,omitempty" jsonschema:"the revision that the promotion created"`
 	Upgrade  string   `json:"upgrade,omitempty" jsonschema:"ID of the cluster's latest upgrade before this one"`
-	Changed  bool     `json:"changed,omitempty" jsonschema:"the change is complete, so only the health check remains"`
+	Changed  bool     `json:"changed,omitempty" jsonschema:"the change is complete, so only the observation remains"`
+
+	Deselected []string            `json:"deselected,omitempty" jsonschema:"IDs of the items that the last review skipped"`
+	Checkpoint string              `json:"checkpoint,omitempty" jsonschema:"of a verification that has no result yet"`
+	Result     string              `json:"result,omitempty" jsonschema:"of the verification: passed, failed or not_verified"`
+	Calls      []api.VerifiedCalls `json:"calls,omitempty" jsonschema:"the most relevant counts of the verification"`
 }
