@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/admin/client"
 )
 
 // Rollout is a promotion or a binary upgrade of several clusters in waves. The page runs it and
@@ -33,7 +33,7 @@ type RolloutSource struct {
 // RolloutExport is what every cluster of a promotion receives, so that a pending one does not need the source.
 type RolloutExport struct {
 	Revision  int64                      `json:"revision" jsonschema:"of the source"`
-	Request   api.MergeRequest           `json:"request" jsonschema:"without answers"`
+	Request   client.MergeRequest        `json:"request" jsonschema:"without answers"`
 	Variables map[string]json.RawMessage `json:"variables,omitempty" jsonschema:"specs of the source's variables by name, each with an empty value of the same type"`
 	Warnings  []string                   `json:"warnings,omitempty"`
 }
@@ -58,8 +58,8 @@ type RolloutTarget struct {
 	Upgrade  string   `json:"upgrade,omitempty" jsonschema:"ID of the cluster's latest upgrade before this one"`
 	Changed  bool     `json:"changed,omitempty" jsonschema:"the change is complete, so only the observation remains"`
 
-	Deselected []string            `json:"deselected,omitempty" jsonschema:"IDs of the items that the last review skipped"`
-	Checkpoint string              `json:"checkpoint,omitempty" jsonschema:"of a verification that has no result yet"`
-	Result     string              `json:"result,omitempty" jsonschema:"of the verification: passed, failed or not_verified"`
-	Calls      []api.VerifiedCalls `json:"calls,omitempty" jsonschema:"the most relevant counts of the verification"`
+	Deselected []string               `json:"deselected,omitempty" jsonschema:"IDs of the items that the last review skipped"`
+	Checkpoint string                 `json:"checkpoint,omitempty" jsonschema:"of a verification that has no result yet"`
+	Result     string                 `json:"result,omitempty" jsonschema:"of the verification: passed, failed or not_verified"`
+	Calls      []client.VerifiedCalls `json:"calls,omitempty" jsonschema:"the most relevant counts of the verification"`
 }

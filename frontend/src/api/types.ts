@@ -4187,15 +4187,17 @@ export interface Rollout {
   created: string;
   /** also the reason in each cluster's history */
   name: string;
-  /** how long a cluster must stay healthy after its change */
+  /** how long each cluster is observed after its change */
   observe_seconds: number;
   /** what is promoted; absent for a binary upgrade */
   source?: RolloutSource;
   /** the binaries of an upgrade */
   binaries?: RolloutBinary[];
-  /** a rollback has started, so the promotion cannot continue */
+  /** a revert has started, so the promotion cannot continue */
   reverting?: boolean;
   targets: RolloutTarget[];
+  /** continue after a cluster whose calls were not verified */
+  allow_unverified?: boolean;
 }
 
 /** RolloutSource identifies the definitions that a rollout promotes. */
@@ -4203,8 +4205,19 @@ export interface RolloutSource {
   /** ID of the cluster */
   cluster: string;
   revision: number;
-  /** kind/name of each selected definition */
+  /** kind/name of each selected definition or package; empty for the whole cluster */
   keys: string[];
+}
+
+/** RolloutExport is what every cluster of a promotion receives, so that a pending one does not need the source. */
+export interface RolloutExport {
+  /** of the source */
+  revision: number;
+  /** without answers */
+  request: MergeRequest;
+  /** specs of the source's variables by name, each with an empty value of the same type */
+  variables?: Record<string, unknown>;
+  warnings?: string[];
 }
 
 /** RolloutBinary pins a binary at its first upload, so that every cluster receives the same one. */
@@ -4223,11 +4236,11 @@ export interface RolloutTarget {
   name: string;
   /** lower numbers run first */
   wave: number;
-  /** pending, applying, observing, done, failed, skipped or rolled_back */
+  /** pending, applying, observing, unverified, done, failed, skipped or rolled_back */
   state: string;
   /** why the cluster is pending or has failed */
   detail?: string;
-  /** the findings that the cluster had before the change */
+  /** the findings that the cluster had before an upgrade */
   baseline?: string[];
   /** the cluster's revision before the promotion */
   before?: number;
@@ -4235,8 +4248,16 @@ export interface RolloutTarget {
   revision?: number;
   /** ID of the cluster's latest upgrade before this one */
   upgrade?: string;
-  /** the change is complete, so only the health check remains */
+  /** the change is complete, so only the observation remains */
   changed?: boolean;
+  /** IDs of the items that the last review skipped */
+  deselected?: string[];
+  /** of a verification that has no result yet */
+  checkpoint?: string;
+  /** of the verification: passed, failed or not_verified */
+  result?: string;
+  /** the most relevant counts of the verification */
+  calls?: VerifiedCalls[];
 }
 
 /** Settings are the app's own on this machine. Language and look belong to the page, what concerns the window to the shell. */

@@ -25,6 +25,9 @@ type VerifyRequest = api.VerifyRequest
 // CallVerification is an alias for [api.CallVerification].
 type CallVerification = api.CallVerification
 
+// VerifiedCalls is an alias for [api.VerifiedCalls].
+type VerifiedCalls = api.VerifiedCalls
+
 // PartialProject is like [Client.Project] for some definitions or packages, as KIND/NAME or
 // package/NAME, and what they need. Without any, it returns the whole project.
 func (c *Client) PartialProject(ctx context.Context, keys ...string) (p Project, err error) {
