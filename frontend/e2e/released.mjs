@@ -53,9 +53,14 @@ async function finish({ page, app, button }, sites) {
   await page.getByRole('link', { name: 'Rollouts (1 unfinished)' }).click()
   await page.getByRole('link', { name: 'Orders 2' }).click()
   await button('Review and continue…').click()
+  await page.getByRole('region', { name: 'West', exact: true }).getByLabel('Copy from Staging').check() // that release recorded no origins
   await button('Promote to 2 clusters').click()
+  for (const name of ['South', 'West']) {
+    await page.getByText(`The change is active on ${name},`).waitFor()
+    await button('Accept and continue').click()
+  }
   await page.locator('[data-rollout=done]').waitFor()
   assert.deepEqual(await running(), ['Staging v3 r6', 'North v2 r5', 'South v2 r5', 'West v2 r5'])
   const [{ targets }] = (await app('rollouts')).body.items
-  assert.deepEqual(targets.map(({ before, revision }) => [before, revision]), [[4, 5], [4, 5], [4, 5]], 'every cluster can be rolled back')
+  assert.deepEqual(targets.map(({ before, revision }) => [before, revision]), [[4, 5], [4, 5], [4, 5]], 'every cluster can be reverted')
 }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { site } from './sites.mjs'
+import { reviewPage, site } from './sites.mjs'
 import { signer } from './upgrade.mjs'
 
 const code = (version, connection = 'erp') => `import { service } from '@signalbox/sdk'
@@ -15,32 +15,28 @@ export default async function rollouts(kit) {
   const sites = []
   for (const name of ['Staging', 'North', 'South', 'West']) sites.push(await site(kit, name, name === 'West' ? {} : { SIGNALBOX_UPGRADE_KEYS: trusted.key }))
   const [test, north, south, west] = sites
-  const dialog = page.getByRole('dialog')
   const env = {
-    ...kit, trusted, test, north, south, west, dialog, production: [north, south, west],
-    summary: (state) => page.locator(`[data-rollout=${state}]`).waitFor(),
+    ...kit, ...reviewPage(page), trusted, test, north, south, west, production: [north, south, west],
     states: () => page.locator('[data-target]').evaluateAll((all) => all.map((one) => `${one.dataset.target} ${one.dataset.state}`)),
     async create() {
       await kit.button('Select production').click()
-      await page.getByLabel('Observation time in seconds').fill('1')
+      await page.getByLabel('Observation time in seconds').fill('0')
       await kit.look('rollout-new')
       await kit.button('Create rollout').click()
-      await kit.button('Review and start…').click()
     },
     async promote() {
       await page.evaluate((to) => { location.hash = to }, `#/compare?a=${test.id}&b=${north.id}`)
       await page.getByText(`Staging at revision ${await test.revision()}, North at revision ${await north.revision()}`).waitFor()
-      await kit.row(/orders\.accept/).getByRole('checkbox').check()
-      if (await kit.row(/channel/).count()) await kit.row(/channel/).getByRole('checkbox').check()
-      await page.getByRole('link', { name: 'Roll out…' }).click()
+      await page.getByRole('link', { name: 'Roll out all changes…' }).click()
       await env.create()
+      await env.planned()
     },
-    async confirm(action, typed) {
-      const confirm = dialog.getByRole('button', { name: action })
-      await confirm.waitFor()
-      await dialog.getByLabel(/^Type/).fill(typed)
-      await confirm.click()
-    },
+    /** Handles each request that ends an observation, so that calls count however slow the machine is. */
+    beforeResult: (one, handle) => page.route(`**/clusters/${one.id}/v1/verify`, (route) => (route.request().postDataJSON().checkpoint ? handle(route) : route.continue())),
+    withTraffic: (one) => env.beforeResult(one, async (route) => {
+      await one.order()
+      await route.continue()
+    }),
   }
   try {
     await test.put({
@@ -53,6 +49,7 @@ export default async function rollouts(kit) {
     for (const one of env.production) await one.protect()
     for (const part of [first, outage, failure, upgrade]) await part(env)
   } finally {
+    await page.unrouteAll({ behavior: 'ignoreErrors' })
     await kit.home()
     for (const one of sites) {
       await kit.app(`clusters/${one.id}`, { method: 'DELETE' })
@@ -66,59 +63,58 @@ async function expectVersion(version, ...sites) {
   for (const one of sites) assert.deepEqual(await one.order(), { version, partner: { name: one.name, login: `shop:${one.name} password` } })
 }
 
-async function first({ page, step, look, button, desktop, dialog, production, promote, confirm, summary }) {
-  const enterValues = async () => {
-    for (const one of production) {
-      const section = dialog.getByRole('region', { name: one.name, exact: true })
-      await section.getByLabel('erp_url', { exact: true }).fill(one.url)
-      await section.getByLabel('security/erp /password', { exact: true }).fill(`${one.name} password`)
-    }
-    await dialog.getByRole('button', { name: 'Promote to 3 clusters' }).waitFor()
-  }
+async function first({ page, step, look, button, desktop, production, north, south, west, promote, enter, planned, confirm, summary, states, withTraffic }) {
   await step('without rollouts, the list says how to start one', async () => {
     await page.getByRole('link', { name: 'Rollouts', exact: true }).click()
     await page.getByText('No rollouts yet').waitFor()
     await look('rollouts-empty')
   })
-  await step('the first promotion asks for the values of each cluster, and stores no secret in the app', async () => {
+  await step('clusters with their own values share one plan, and a wave without calls waits', async () => {
     await promote()
-    await enterValues()
+    for (const one of production) {
+      await enter(one, 'variable/erp_url', one.url)
+      await enter(one, 'security/erp/password', `${one.name} password`)
+    }
+    await planned()
+    await page.getByRole('region', { name: 'North, South, West' }).waitFor()
     await look('rollout-review')
     await confirm('Promote to 3 clusters', '3')
+    await summary('unverified')
+    assert.deepEqual(await states(), ['North unverified', 'South pending', 'West pending'])
+    assert.deepEqual(await south.names('channel'), [])
+    await look('rollout-unverified')
+  })
+  await step('calls or the administrator let it continue, and the app stores no secret or value', async () => {
+    await withTraffic(north)
+    await withTraffic(south)
+    await button('Verify again').click()
+    await page.getByText('The change is active on West,').waitFor()
+    await page.locator('[data-target=North]').getByText('Verification passed').waitFor()
+    await button('Accept and continue').click()
     await summary('done')
+    await withTraffic(west)
     await expectVersion('one', ...production)
     const folder = join(desktop.dir, 'rollouts')
     const stored = readdirSync(folder).map((name) => readFileSync(join(folder, name), 'utf8')).join('')
     assert.match(stored, /orders\.accept/)
-    assert.doesNotMatch(stored, /password/)
-  })
-  await step('a rollback removes the promotion and its variables from every cluster', async () => {
-    await button('Roll back…').click()
-    await confirm('Roll back 3 clusters', '3')
-    await summary('reverted')
-    for (const one of production) assert.deepEqual((await one.api('state')).definitions.map(({ name }) => name), ['signalbox.echo'])
-    await promote()
-    await enterValues()
-    await confirm('Promote to 3 clusters', '3')
-    await summary('done')
+    assert.doesNotMatch(stored, /(Staging|North|South|West) password|sealed:(?!existing)|http:\/\/127/)
   })
 }
 
-async function outage({ page, step, look, button, home, rig, desktop, dialog, test, north, south, west, promote, confirm, summary, states }) {
+async function outage({ page, step, look, button, home, rig, desktop, test, north, south, west, item, promote, confirm, summary, states }) {
   await step('an offline cluster stays pending while the others get the new code in two waves', async () => {
     await test.deploy('orders', code('two'))
+    await test.put({ 'cache/debug': {} })
     await west.up.stop()
     await promote()
-    await dialog.getByRole('region', { name: 'West', exact: true }).getByText('Not included in this run.').waitFor()
-    await dialog.getByRole('region', { name: 'South', exact: true }).locator('[data-sign="+"]').getByText("version: 'two'").waitFor()
-    await dialog.getByText('This run includes North, South. Not included: West.').waitFor()
+    await page.getByRole('region', { name: 'North, South' }).locator('[data-sign="+"]').getByText("version: 'two'").waitFor()
+    await item('cache/debug').getByRole('checkbox').uncheck()
+    await page.getByText('Not included: West.').waitFor()
+    await look('rollout-offline')
     await confirm('Promote to 2 clusters', '2')
-    await page.locator('[data-target=South][data-state=done]').waitFor()
     await summary('pending')
     assert.deepEqual(await states(), ['North done', 'South done', 'West pending'])
     await expectVersion('two', north, south)
-    const [before, after] = await Promise.all([north, south].map(async (one) => Date.parse((await one.api('history?limit=1')).items[0].at)))
-    assert.ok(after - before >= 1000, 'the second wave waited for the observation time')
     await look('rollout-pending')
   })
   await step('Home lists the alerts of all clusters, and their versions and backup ages', async () => {
@@ -139,61 +135,86 @@ async function outage({ page, step, look, button, home, rig, desktop, dialog, te
     await look('rollouts')
     await page.getByRole('row', { name: /Clusters are pending/ }).getByRole('link').click()
     await page.locator('[data-target=West]').getByText(/^Last attempt: /).waitFor()
+    await page.route(`**/clusters/${test.id}/v1/**`, (route) => route.abort())
     await button('Review and continue…').click()
-    await page.route(`**/clusters/${west.id}/v1/apply`, async (route) => {
+    await page.route(`**/clusters/${west.id}/v1/history?*`, (route) => route.abort(), { times: 1 })
+    await page.route(`**/clusters/${west.id}/v1/merge`, async (route) => {
       await route.fetch()
       await route.abort()
     }, { times: 1 })
     await confirm('Promote to 1 cluster', 'West')
     await page.locator('[data-target=West][data-state=interrupted]').getByText(/unknown whether the change was applied/).waitFor()
+    await page.unroute(`**/clusters/${test.id}/v1/**`)
     await expectVersion('two', west)
+    for (const one of [north, south, west]) assert.deepEqual(await one.names('cache'), [])
   })
-  await step('after a lost response, continuing finds the revision instead of applying it again', async () => {
+  await step('after a lost response, continuing finds the revision and verifies it', async () => {
     const revision = await west.revision()
     await button('Review and continue…').click()
     await confirm('Promote to 1 cluster', 'West')
     await summary('done')
-    await page.locator('[data-target=West]').getByRole('link', { name: `Revision ${revision}` }).waitFor()
+    for (const text of [`Revision ${revision}`, 'Verification passed']) await page.locator('[data-target=West]').getByText(text).waitFor()
     assert.equal(await west.revision(), revision)
   })
 }
 
-async function failure({ page, step, look, app, button, dialog, test, north, south, west, promote, confirm, summary, states }) {
-  await step('a new finding in the first wave stops the rollout', async () => {
+async function failure({ page, step, look, app, until, button, test, north, south, west, item, promote, planned, confirm, summary, states, beforeResult }) {
+  await step('calls that fail while the page is closed stop the rollout', async () => {
     await test.deploy('orders', code('four', 'missing'))
     await promote()
+    let observing = false
+    await beforeResult(north, () => { observing = true })
+    await confirm('Promote to 3 clusters', '3')
+    await until(() => observing, 'the checkpoint is stored')
+    await page.reload()
+    await north.order()
+    await beforeResult(north, (route) => route.continue())
+    await button('Review and continue…').click()
     await confirm('Promote to 3 clusters', '3')
     await summary('failed')
     assert.deepEqual(await states(), ['North failed', 'South pending', 'West pending'])
-    await page.locator('[data-target=North]').getByText(/The health check failed.*orders\.accept/).waitFor()
+    await page.locator('[data-target=North]').getByText('service/orders.accept 0 succeeded, 1 failed').waitFor()
     await expectVersion('two', south, west)
     await look('rollout-failed')
   })
-  await step('the review of an older rollout warns that a later one has changed the cluster', async () => {
+  await step('an older rollout is a conflict on a cluster that has a later one', async () => {
     const here = page.url()
     const [, older] = (await app('rollouts')).body.items
     await app(`rollouts/${older.id}`, { method: 'PUT', body: { ...older, targets: [{ cluster: north.id, name: north.name, wave: 1, state: 'pending' }] } })
     await page.goto(here.replace(/[^/]+$/, older.id))
     await page.reload()
     await button('Review and start…').click()
-    await dialog.getByText(/^The later rollout .* has already changed this cluster/).waitFor()
+    await item('source').getByLabel('Promote the older revision').waitFor()
     await page.goto(here)
   })
-  await step('a rollback undoes later changes only if the user agrees', async () => {
-    await north.put({ 'cache/rates': {} })
-    await button('Roll back…').click()
-    await dialog.getByText('The cluster has been changed since the promotion.').waitFor()
-    assert.ok(await dialog.getByRole('button', { name: 'Roll back 0 clusters' }).isDisabled())
-    await dialog.getByLabel('Undo the later changes too').check()
-    await look('rollout-rollback')
-    await confirm('Roll back 1 cluster', 'North')
+  await step('a revert retains a secret that was replaced afterwards', async () => {
+    await north.patch('security/erp', { password: 'replaced' })
+    await button('Revert…').click()
+    await planned()
+    await item('package/orders').locator('[data-sign="+"]').getByText("version: 'two'").waitFor()
+    await look('rollout-revert')
+    await confirm('Revert 1 cluster', 'North')
     await summary('reverted')
-    await expectVersion('two', north)
+    assert.deepEqual(await north.order(), { version: 'two', partner: { name: 'North', login: 'shop:replaced' } })
+    await north.patch('security/erp', { password: 'North password' })
+  })
+  await step('a cluster without revert is rolled back, and loses later changes only if the user agrees', async () => {
+    await page.route(`**/clusters/${south.id}/v1/revert`, (route) => route.fulfill({ status: 404, json: { code: 'not_found' } }))
+    await page.goto(page.url().replace(/[^/]+$/, `${(await app('rollouts')).body.items[2].id}/revert`))
+    await button('Roll back…').click()
+    const dialog = page.getByRole('dialog')
+    await dialog.getByText('The cluster has been changed since the promotion.').waitFor()
+    assert.ok(await button('Roll back 0 clusters').isDisabled())
+    await dialog.getByLabel('Undo the later changes too').check()
+    await dialog.getByLabel(/^Type/).fill('South')
+    await button('Roll back 1 cluster').click()
+    await summary('reverting')
+    assert.deepEqual([await south.names('channel'), await west.names('channel')], [[], ['orders']])
   })
 }
 
 async function upgrade({ page, step, look, button, rig, node, trusted, north, west, create, confirm, summary, states }) {
-  await step('an upgrade that a later wave rejects is retained by the first, and offers no rollback', async () => {
+  await step('an upgrade that a later wave rejects is retained by the first, and offers no revert', async () => {
     const signature = join(rig.dir, basename(node) + '.minisig')
     writeFileSync(signature, trusted.sign(readFileSync(node)))
     await page.getByRole('link', { name: 'Rollouts', exact: true }).click()
@@ -202,7 +223,6 @@ async function upgrade({ page, step, look, button, rig, node, trusted, north, we
     await button('Choose binaries…').click()
     await (await chooser).setFiles([node, signature])
     await create()
-    await page.keyboard.press('Escape')
     await button('Skip: South').click()
     await button('Include: South').waitFor()
     await button('Review and continue…').click()
@@ -211,7 +231,7 @@ async function upgrade({ page, step, look, button, rig, node, trusted, north, we
     assert.deepEqual(await states(), ['North done', 'South skipped', 'West failed'])
     assert.equal((await north.api('upgrade/cluster')).state, 'done')
     assert.equal((await west.api('upgrade/cluster')).id, undefined)
-    assert.equal(await button('Roll back…').count(), 0)
+    assert.equal(await button('Revert…').count(), 0)
     await expectVersion('two', north)
     await look('rollout-upgrade')
   })

@@ -23,11 +23,19 @@ export async function site(kit, name, env) {
   }
   const spec = async (key) => (await api(`definitions/${key}`)).spec
   const put = (all) => api('apply', { documents: Object.entries(all).map(([key, one]) => ({ name: key, text: JSON.stringify({ kind: key.split('/')[0], name: key.split('/')[1], spec: one }) })) })
+  const write = async (key, suffix, init) => {
+    const { version } = await api(`definitions/${key}`)
+    const response = await kit.app(`clusters/${id}/v1/definitions/${key}${suffix}`, { ...init, headers: { 'If-Match': `"${version}"`, 'X-Confirm': name } })
+    assert.ok(response.status < 300, `${key}: ${JSON.stringify(response.body)}`)
+  }
   return {
     get up() { return up },
     name, id, api, spec, put, url: await partner(name),
     patch: async (key, change) => put({ [key]: { ...await spec(key), ...change } }),
-    deploy: (pack, text) => api('deploy', { packages: [{ name: pack, files: { 'main.ts': { text } } }] }),
+    deploy: (pack, text, reason) => api('deploy', { reason, packages: [{ name: pack, files: { 'main.ts': { text } } }] }),
+    rename: (key, to) => write(key, '/rename', { method: 'POST', body: { name: to } }),
+    remove: (key) => write(key, '', { method: 'DELETE' }),
+    names: async (kind) => (await api('state')).definitions.filter((one) => one.kind === kind).map((one) => one.name),
     async protect() {
       const { urls, fingerprint } = (await kit.app('clusters')).body.items.find((one) => one.id === id)
       assert.equal((await kit.app(`clusters/${id}`, { method: 'PUT', body: { name, urls, fingerprint, environment: 'production', protected: true } })).status, 200)
@@ -39,5 +47,22 @@ export async function site(kit, name, env) {
     },
     revision: async () => (await api('state')).revision,
     order: async () => (await fetch(`${up.traffic}/orders`, { method: 'POST' })).json(),
+  }
+}
+
+/** The controls of the review page and of a rollout's page. */
+export function reviewPage(page) {
+  const planned = () => page.locator('[data-review=ready]').waitFor()
+  return {
+    planned,
+    item: (id) => page.locator(`[data-item="${id}"]`),
+    summary: (state) => page.locator(`[data-rollout=${state}]`).waitFor(),
+    enter: (one, id, text) => page.getByRole('region', { name: `Values for ${one.name}` }).getByLabel(id, { exact: true }).fill(text),
+    async confirm(action, typed) {
+      const button = page.getByRole('button', { name: action })
+      await button.waitFor()
+      await page.getByLabel(/^Type/).fill(typed)
+      await button.click()
+    },
   }
 }

@@ -10,17 +10,16 @@ import type { Cluster, Kind, State } from '../../api/types'
 import { DiffTable } from '../../shared/changes/Diff'
 import { SourceChanges } from '../../shared/changes/SourceChanges'
 import { withShortHashes } from '../../shared/changes/versions'
+import { fieldsOfKind } from '../../shared/form/model'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
-import type { PromotionRequest } from '../../shared/promotion/promote'
-import { fieldsByKind } from '../../shared/promotion/spec'
-import { href, replace, type Route } from '../../shared/router/router'
+import { go, href, replace, type Route } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { kindName } from '../../shared/ui/kinds'
 import { Blank, Loading, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { number, t } from '../../text'
 import { compareStates, type Is, type Row } from './compare'
-import { CopyTo } from './CopyTo'
+import { outcomeOf, type Outcomes, selectionOf, useOutcomes } from './outcome'
 
 interface Side {
   cluster: Cluster | undefined
@@ -114,15 +113,17 @@ const states: Record<Is, string> = { differs: 'unknown', onlyA: 'up', onlyB: 'do
 
 function Compared({ a, b, left, right, schemas, only, to }: StatesProps & { schemas: Kind[] }) {
   const oneCluster = a.cluster.id === b.cluster.id
-  const rows = useMemo(() => compareStates(left.definitions, right.definitions, fieldsByKind(schemas), oneCluster), [left, right, schemas, oneCluster])
+  const rows = useMemo(() => compareStates(left.definitions, right.definitions, new Map(schemas.map((kind) => [kind.name, fieldsOfKind(kind)])), oneCluster), [left, right, schemas, oneCluster])
   const [is, setIs] = useState<Is | 'drift' | 'all'>('drift')
-  const [copying, setCopying] = useState<PromotionRequest>()
-  const copy = (picked: Row[]) => setCopying({ from: a.cluster, revision: left.revision, keys: picked.map((row) => row.key), to: b.cluster })
+  const writes = may(b.cluster, 'developer') && b.revision === undefined
+  const { data: outcomes, error } = useOutcomes(a.cluster.id, left.revision, b.cluster.id, right.revision, writes && !oneCluster)
+  const source = (picked: Row[]) => ({ from: a.cluster.id, revision: String(left.revision), keys: selectionOf(picked, outcomes) })
+  const copy = (picked: Row[]) => go(href(['rollouts', 'copy'], { ...source(picked), to: b.cluster.id }))
+  const rollOut = (picked: Row[]) => href(['rollouts', 'new'], { ...source(picked), clusters: b.cluster.id })
   const names = { a: a.cluster.name, b: b.cluster.name }
   const shown = useMemo(() => rows.filter((row) => is === 'all' || (is === 'drift' ? row.is !== 'same' || row.key === only : row.is === is)), [rows, is, only])
-  const columns = useMemo(() => columnsOf(rows, names.a, names.b), [rows, names.a, names.b])
+  const columns = useMemo(() => columnsOf(rows, names.a, names.b, outcomes), [rows, names.a, names.b, outcomes])
   const count = (what: Is) => rows.filter((row) => row.is === what).length
-  const writes = may(b.cluster, 'developer') && b.revision === undefined
   const detail = rows.find((row) => row.key === only)
   return (
     <>
@@ -134,36 +135,28 @@ function Compared({ a, b, left, right, schemas, only, to }: StatesProps & { sche
           ))}
           <button type="button" className="chip" aria-pressed={is === 'all'} onClick={() => setIs(is === 'all' ? 'drift' : 'all')}>{t('drift.n.all', { n: rows.length })}</button>
         </span>
+        {writes && !oneCluster && <span className="row push"><Button variant="default" onClick={() => copy([])}>{t('review.copyAll')}</Button><Button variant="default" component="a" href={rollOut([])}>{t('review.rollOutAll')}</Button></span>}
       </div>
-      {detail && <Detail row={detail} a={a.cluster} b={b.cluster} onClose={() => replace(to(undefined))} onCopy={writes && detail.a ? () => copy([detail]) : undefined} />}
+      {detail && <Detail row={detail} a={a.cluster} b={b.cluster} onClose={() => replace(to(undefined))} onCopy={writes ? () => copy([detail]) : undefined} />}
       <DataTable
         name="drift" label={t('drift.title')} rows={shown} columns={columns} id={(row) => row.key} text={(row) => row.key} open={(row) => to(row.key)}
         empty={<Blank title={is === 'drift' ? t('drift.level', names) : t('list.nothing')}>{is === 'drift' && <p className="quiet">{t('drift.level.help', { n: number(rows.length) })}</p>}</Blank>}
-        {...(writes && { selected: (picked: Row[], clear: () => void) => <><Take picked={picked} to={names.b} onTake={(taken) => { copy(taken); clear() }} /><RollOut picked={picked} from={a.cluster} revision={left.revision} to={b.cluster} /></> })}
+        {...(writes && { selected: (picked: Row[]) => picked.length > 0 && <><Button onClick={() => copy(picked)}>{t('drift.copy', { n: picked.length, name: names.b })}</Button><Button variant="default" component="a" href={rollOut(picked)}>{t('rollout.start')}</Button></> })}
       />
       {!writes && <p className="quiet small">{b.revision !== undefined ? t('drift.old') : t('drift.mayNot', { name: names.b })}</p>}
-      {copying && <CopyTo request={copying} onClose={() => setCopying(undefined)} />}
+      {error && <p className="quiet small">{t('review.noPreview', { why: error.message })}</p>}
     </>
   )
 }
 
-function RollOut({ picked, from, revision, to }: { picked: Row[]; from: Cluster; revision: number; to: Cluster }) {
-  const keys = picked.filter((row) => row.a).map((row) => row.key).join('\n')
-  return keys && <Button variant="default" component="a" href={href(['rollouts', 'new'], { from: from.id, revision: String(revision), keys, clusters: to.id })}>{t('rollout.start')}</Button>
-}
-
-function Take({ picked, to, onTake }: { picked: Row[]; to: string; onTake: (rows: Row[]) => void }) {
-  const takable = picked.filter((row) => row.a)
-  return <Button disabled={takable.length === 0} onClick={() => onTake(takable)}>{t('drift.copy', { n: takable.length, name: to })}</Button>
-}
-
-function columnsOf(rows: Row[], a: string, b: string): ShownColumn<Row>[] {
+function columnsOf(rows: Row[], a: string, b: string, outcomes: Outcomes | undefined): ShownColumn<Row>[] {
   const word = (row: Row) => t(`drift.${row.is}`, { a, b })
   return [
     { id: 'name', title: t('column.name'), standard: true, value: (row) => row.name, least: 180 },
     { id: 'kind', title: t('column.kind'), standard: true, value: (row) => kindName(row.kind), options: [...new Set(rows.map((row) => kindName(row.kind)))].sort(), width: 120 },
-    { id: 'is', title: t('column.state'), standard: true, value: word, width: 190 },
-    { id: 'places', title: t('drift.places'), standard: true, align: 'right', value: (row) => (row.is === 'differs' ? row.diff.length : undefined), width: 90 },
+    { id: 'is', title: t('column.state'), standard: true, value: word, width: 170 },
+    { id: 'outcome', title: t('rollout.promotion'), standard: true, value: (row) => outcomes && outcomeOf(row, outcomes), width: 110 },
+    { id: 'places', title: t('drift.places'), align: 'right', value: (row) => (row.is === 'differs' ? row.diff.length : undefined), width: 90 },
     { id: 'sealed', title: t('drift.sealed'), align: 'right', value: (row) => row.secrets || undefined, width: 110 },
     { id: 'a', title: t('drift.changed', { name: a }), standard: true, value: (row) => row.a?.updated, width: 130, show: (row) => (row.a ? <Ago at={row.a.updated} /> : '') },
     { id: 'b', title: t('drift.changed', { name: b }), standard: true, value: (row) => row.b?.updated, width: 130, show: (row) => (row.b ? <Ago at={row.b.updated} /> : '') },

@@ -26,7 +26,7 @@ it('ignores secrets and the values of variables between clusters, but not betwee
 })
 
 it('reports a binding to another variable', () => {
-  expect(compareStates([one('p', { url: { var: 'a' } })], [one('p', { url: { var: 'b' } })], fields)[0]?.diff).toEqual([{ pointer: '/url', before: '{var: b}', after: '{var: a}' }])
+  expect(compareStates([one('p', { url: { var: 'a' } })], [one('p', { url: { var: 'b' } })], fields)[0]?.diff).toEqual([{ pointer: '/url', before: { var: 'b' }, after: { var: 'a' } }])
 })
 
 it('compares 5,000 definitions without a noticeable delay', () => {

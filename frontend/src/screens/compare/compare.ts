@@ -1,8 +1,9 @@
 // What differs between the configurations of two clusters, or of two revisions of one cluster.
+import { setAt } from '../../api/pointer'
 import type { Definition } from '../../api/types'
 import { keyOf } from '../../shared/changes/groups'
+import type { Field } from '../../shared/form/model'
 import { secretPaths } from '../../shared/form/secrets'
-import { comparable, type FieldsByKind, hidden } from '../../shared/promotion/spec'
 import { diff, type Difference, same, unsealed } from '../../shared/values/diff'
 
 export type Is = 'onlyA' | 'onlyB' | 'differs' | 'same'
@@ -14,7 +15,7 @@ export interface Row {
   is: Is
   a?: Definition
   b?: Definition
-  /** What copying would change: `before` is the value in b, `after` the value in a. */
+  /** For display only: `before` is the value in b, `after` the value in a. */
   diff: Difference[]
   /** Number of secrets in a, if both sides have the definition. */
   secrets: number
@@ -24,8 +25,8 @@ export interface Row {
  * Every definition of either side. Secrets and the values of variables belong to a cluster, so two clusters do not
  * differ in them. Two revisions of one cluster do, except in encrypted secrets.
  */
-export function compareStates(a: readonly Definition[], b: readonly Definition[], fields: FieldsByKind, oneCluster = false): Row[] {
-  const view = (one: Definition | undefined) => one && (oneCluster ? unsealed(one.spec, hidden) : comparable(fields.get(one.kind) ?? [], one.spec))
+export function compareStates(a: readonly Definition[], b: readonly Definition[], fields: ReadonlyMap<string, Field[]>, oneCluster = false): Row[] {
+  const view = (one: Definition | undefined) => one && (oneCluster ? [] : secretPaths(fields.get(one.kind) ?? [], one.spec)).reduce((spec, at) => setAt(spec, at, '•••'), unsealed(one.spec))
   const theirs = new Map(b.map((one) => [keyOf(one), one]))
   const rows = a.map((one): Row => {
     const key = keyOf(one)

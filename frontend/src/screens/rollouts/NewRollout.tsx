@@ -1,5 +1,5 @@
 // Chooses the clusters and waves of a rollout. Creating it changes no cluster.
-import { Button, Checkbox, NumberInput, TextInput } from '@mantine/core'
+import { Button, Checkbox, NumberInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import { createRollout, rolloutsKey } from '../../api/rollouts'
@@ -10,6 +10,7 @@ import { Panel } from '../../shared/ui/Panel'
 import { Blank, Failed } from '../../shared/ui/states'
 import { chooseBinaries } from '../../shared/upgrade/binaries'
 import { t } from '../../text'
+import { defaultOptions, OptionInputs, SourceText } from './Options'
 import { chosenBinaries } from './upgrade'
 
 /** The wave of each chosen cluster, by ID. */
@@ -25,20 +26,19 @@ function withClusters(waves: Waves, added: Cluster[]): Waves {
   return next
 }
 
-/** The query has `from`, `revision` and `keys` for a promotion, and `clusters` to preselect. Lists have one item per line. */
+/** The query has `from`, `revision` and optionally `keys` for a promotion, and `clusters` to preselect. Lists have one item per line. */
 export function NewRollout({ clusters, query }: { clusters: Cluster[]; query: Record<string, string> }) {
   const queries = useQueryClient()
-  const source: RolloutSource | undefined = query.from && query.keys ? { cluster: query.from, revision: Number(query.revision), keys: query.keys.split('\n') } : undefined
+  const source: RolloutSource | undefined = query.from ? { cluster: query.from, revision: Number(query.revision), keys: query.keys ? query.keys.split('\n') : [] } : undefined
   const from = clusters.find((one) => one.id === source?.cluster)
   const candidates = clusters.filter((one) => one !== from && !one.read_only)
   const [waves, setWaves] = useState(() => withClusters(new Map(), candidates.filter((one) => query.clusters?.split('\n').includes(one.id))))
-  const [name, setName] = useState(source ? t('rollout.name.promotion', { name: from?.name ?? '', revision: source.revision }) : t('place.upgrade'))
-  const [seconds, setSeconds] = useState<number | string>(60)
+  const [options, setOptions] = useState(defaultOptions(source ? t('rollout.name.promotion', { name: from?.name ?? '', revision: source.revision }) : t('place.upgrade')))
   const binaries = useMutation({ mutationFn: chooseBinaries })
   const files = binaries.data ?? []
   const create = useMutation({
     mutationFn: () => createRollout({
-      name: name.trim(), observe_seconds: Number(seconds), ...(source ? { source } : { binaries: files.map((one) => ({ name: one.name })) }),
+      ...options, name: options.name.trim(), ...(source ? { source } : { binaries: files.map((one) => ({ name: one.name })) }),
       targets: candidates.flatMap(({ id, name: label }) => {
         const wave = waves.get(id)
         return wave === undefined ? [] : [{ cluster: id, name: label, wave, state: 'pending' }]
@@ -47,24 +47,23 @@ export function NewRollout({ clusters, query }: { clusters: Cluster[]; query: Re
     onSuccess: async ({ id }) => {
       chosenBinaries.set(id, files)
       await queries.refetchQueries({ queryKey: rolloutsKey })
-      replace(href(['rollouts', id]))
+      replace(href(['rollouts', id, ...(source ? ['review'] : [])]))
     },
   })
   if (candidates.length === 0 || (source && !from)) return <Blank title={t(source && !from ? 'cluster.gone' : 'rollout.noClusters')}><a href={href([])}>{t('home.title')}</a></Blank>
-  const ready = waves.size > 0 && name.trim() !== '' && seconds !== '' && (source !== undefined || files.length > 0)
+  const ready = waves.size > 0 && options.name.trim() !== '' && (source !== undefined || files.length > 0)
   return (
     <div className="page">
       <div className="head"><div className="grow"><h1>{t(source ? 'rollout.new.promotion' : 'rollout.new.upgrade')}</h1><div className="quiet">{t('rollout.new.help')}</div></div></div>
       <Panel title={t(source ? 'rollout.promotion' : 'upgrade.release')}>
-        {source ? <p>{t('rollout.source', { name: from?.name ?? '', revision: source.revision })} <Keys keys={source.keys} /></p> : (
+        {source ? <p><SourceText name={from?.name ?? ''} source={source} /></p> : (
           <>
             <p className="quiet">{t('rollout.binaries.help')}</p>
             <div className="row wrap"><Button variant="default" onClick={() => binaries.mutate()}>{t('upgrade.choose')}</Button><code>{files.map((one) => one.name).join(', ')}</code></div>
             {binaries.isError && <Failed error={binaries.error} />}
           </>
         )}
-        <TextInput mt="sm" label={t('column.name')} description={source && t('rollout.name.help')} maxLength={100} value={name} onChange={(event) => setName(event.currentTarget.value)} />
-        <NumberInput mt="sm" label={t('rollout.observe')} description={t('rollout.observe.help')} hideControls min={0} max={3600} allowDecimal={false} value={seconds} onChange={setSeconds} />
+        <OptionInputs promotion={source !== undefined} options={options} onChange={setOptions} />
       </Panel>
       <WavePicker clusters={candidates} waves={waves} onChange={setWaves} />
       {create.isError && <Failed error={create.error} />}
@@ -74,10 +73,6 @@ export function NewRollout({ clusters, query }: { clusters: Cluster[]; query: Re
       </div>
     </div>
   )
-}
-
-export function Keys({ keys }: { keys: string[] }) {
-  return <><code>{keys.slice(0, 20).join(', ')}</code>{keys.length > 20 && ` ${t('health.more', { n: keys.length - 20 })}`}</>
 }
 
 function WavePicker({ clusters, waves, onChange }: { clusters: Cluster[]; waves: Waves; onChange: (next: Waves) => void }) {

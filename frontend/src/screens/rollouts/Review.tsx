@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react'
 import { isOpen } from '../../api/rollouts'
 import { may } from '../../api/role'
 import type { Cluster, Role, Rollout, RolloutTarget } from '../../api/types'
+import { listed } from '../../shared/changes/RollBack'
 import { Dialog } from '../../shared/ui/Dialog'
 import { t } from '../../text'
 
@@ -22,7 +23,7 @@ export interface Candidate {
 }
 
 /** The clusters that an action concerns, in the order of their waves. */
-export function candidatesOf({ rollout, clusters }: ReviewProps, role: Role, concerns = isOpen): Candidate[] {
+export function candidatesOf({ rollout, clusters }: Omit<ReviewProps, 'onClose'>, role: Role, concerns = isOpen): Candidate[] {
   return rollout.targets.filter(concerns).toSorted((a, b) => a.wave - b.wave).map((target) => {
     const cluster = clusters.find((one) => one.id === target.cluster)
     if (!cluster) return { target, name: target.name, obstacle: t('cluster.gone') }
@@ -32,7 +33,7 @@ export function candidatesOf({ rollout, clusters }: ReviewProps, role: Role, con
   })
 }
 
-/** A review is a snapshot: it is read once, and again when the dialog is reopened. */
+/** A review is a snapshot: it is read once, and again when it is reopened. */
 export const once = { retry: false, gcTime: 0, staleTime: Infinity, refetchOnWindowFocus: false, refetchOnReconnect: false } as const
 
 interface DialogProps {
@@ -48,12 +49,18 @@ interface DialogProps {
 }
 
 /** One protected cluster is confirmed by its name, and several by their number. */
-export function ReviewDialog({ title, action, chosen, candidates, ready, children, onConfirm, onClose }: DialogProps) {
+export function useConfirmation(chosen: Cluster[]): { input: ReactNode; given: boolean } {
   const [typed, setTyped] = useState('')
   const guarded = chosen.filter((one) => one.protected).map((one) => one.name)
-  const excluded = candidates.filter(({ target }) => !chosen.some((one) => one.id === target.cluster)).map((one) => one.name)
   const expected = guarded.length > 1 ? String(guarded.length) : guarded[0]
-  const label = guarded.length > 1 ? t('rollout.confirm', { n: guarded.length, names: guarded.join(', ') }) : t('confirm.type', { name: expected ?? '' })
+  if (expected === undefined) return { input: null, given: true }
+  const label = guarded.length > 1 ? t('rollout.confirm', { n: guarded.length, names: listed(guarded) }) : t('confirm.type', { name: expected })
+  return { input: <TextInput label={label} value={typed} onChange={(event) => setTyped(event.currentTarget.value)} />, given: typed === expected }
+}
+
+export function ReviewDialog({ title, action, chosen, candidates, ready, children, onConfirm, onClose }: DialogProps) {
+  const confirmation = useConfirmation(chosen)
+  const excluded = candidates.filter(({ target }) => !chosen.some((one) => one.id === target.cluster)).map((one) => one.name)
   return (
     <Dialog size="xl" title={title} onClose={onClose}>
       {children}
@@ -62,10 +69,10 @@ export function ReviewDialog({ title, action, chosen, candidates, ready, childre
           {chosen.length > 0 && t('rollout.includes', { names: chosen.map((one) => one.name).join(', ') })} {excluded.length > 0 && t('rollout.excludes', { names: excluded.join(', ') })}
         </div>
       )}
-      {expected !== undefined && <TextInput mt="md" label={label} value={typed} onChange={(event) => setTyped(event.currentTarget.value)} />}
+      {confirmation.input}
       <div className="row end" style={{ marginTop: 'var(--sb-4)' }}>
         <Button variant="default" onClick={onClose}>{t('action.cancel')}</Button>
-        <Button disabled={!ready || chosen.length === 0 || (expected !== undefined && typed !== expected)} onClick={() => { onConfirm(); onClose() }}>{action}</Button>
+        <Button disabled={!ready || chosen.length === 0 || !confirmation.given} onClick={() => { onConfirm(); onClose() }}>{action}</Button>
       </div>
     </Dialog>
   )

@@ -1,90 +1,108 @@
-// The plan for each cluster, with the values that it lacks, before a promotion starts or continues.
+// The review of a promotion: of a stored rollout, or of a copy, which becomes a rollout when it is confirmed.
 import { useQuery, useQueryClient } from '@tanstack/react-query'
-import { useCallback, useEffect, useState } from 'react'
-import { isRevertible, useRollouts } from '../../api/rollouts'
-import type { Cluster, Rollout, RolloutSource } from '../../api/types'
-import { Needs } from '../../shared/promotion/Needs'
-import { type Answers, noAnswers, planPromotion } from '../../shared/promotion/promote'
-import { PromotionChanges } from '../../shared/promotion/PromotionChanges'
-import { useSettled } from '../../shared/ui/useSettled'
+import { type ReactNode, useState } from 'react'
+import { admin } from '../../api/queries'
+import { createRollout, isRevertible, rolloutsKey, useRollouts } from '../../api/rollouts'
+import type { Cluster, Rollout, RolloutExport, RolloutSource, RolloutTarget, State } from '../../api/types'
+import { exportOf } from '../../shared/promotion/export'
+import { href, replace } from '../../shared/router/router'
+import { Panel } from '../../shared/ui/Panel'
+import { Blank, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
-import { messageOf } from './progress'
-import { promotionStep } from './promotion'
-import { type Candidate, candidatesOf, once, ReviewDialog, type ReviewProps, ReviewSection } from './Review'
-import { startRun } from './runs'
-import { runWaves, type Step } from './waves'
+import { loadExport, missingVariables, planMerge, storeExport } from './merge'
+import { defaultOptions, OptionInputs, SourceText } from './Options'
+import { isOlder, promotedRevision, promotionStep } from './promotion'
+import { candidatesOf, once } from './Review'
+import { mergeAnswers } from './review/answers'
+import { Inputs } from './review/Inputs'
+import { emptyPlan, type Entry, isPlanned, type Planned, type Planner } from './review/plans'
+import { ReviewPage } from './review/ReviewPage'
+import { startWaves } from './runs'
+import type { Step } from './waves'
 
-interface Origin {
+interface Props {
+  rollout: Rollout
   source: RolloutSource
-  from: Cluster | undefined
+  clusters: Cluster[]
 }
 
-/** A cluster's step, or why it has none; undefined while it is being planned. */
-type Outcome = Step | string | undefined
+export function ReviewPromotion(props: Props): ReactNode {
+  const { rollout, source } = props
+  const query = useQuery({ ...once, queryKey: ['review', 'export', rollout.id], queryFn: () => loadExport(rollout.id, source) })
+  return <Shown of={query}>{(exported) => <Review {...props} exported={exported} title={rollout.name} back={href(['rollouts', rollout.id])} store={() => Promise.resolve(rollout)} />}</Shown>
+}
 
-/** For a cluster that already has the promotion. runWaves then only checks its health. */
-const noChange: Step = () => Promise.resolve()
-
-export function ReviewPromotion({ source, from, ...props }: ReviewProps & Origin) {
-  const { rollout, onClose } = props
+/** The query has `from` and `to`, and optionally `revision` and `keys`, one per line. */
+export function ReviewCopy({ clusters, query }: { clusters: Cluster[]; query: Record<string, string> }): ReactNode {
   const queries = useQueryClient()
-  // The list of clusters changes with every status, which must not restart the planning.
-  const [{ candidates, origin }] = useState(() => ({ candidates: candidatesOf(props, 'developer'), origin: { source, from } }))
-  const [outcomes, setOutcomes] = useState<ReadonlyMap<string, Outcome>>(new Map())
-  const report = useCallback((cluster: string, outcome: Outcome) => setOutcomes((before) => new Map(before).set(cluster, outcome)), [])
-  const steps = new Map(candidates.flatMap(({ target }) => {
-    const outcome = outcomes.get(target.cluster)
-    return outcome === undefined ? [] : [[target.cluster, outcome] as const]
-  }))
-  const chosen = candidates.flatMap(({ cluster }) => (cluster && typeof steps.get(cluster.id) === 'function' ? [cluster] : []))
+  const [from, to] = [query.from, query.to].map((id) => clusters.find((one) => one.id === id))
+  const keys = query.keys ? query.keys.split('\n') : []
+  const reason = t('drift.reason', { name: from?.name ?? '' }).slice(0, 100)
+  const [options, setOptions] = useState(defaultOptions(reason))
+  const [created] = useState(() => new Date().toISOString())
+  const loaded = useQuery({ ...once, queryKey: ['review', 'export', query], enabled: !!from && !!to, queryFn: () => exportOf(query.from ?? '', query.revision ? Number(query.revision) : undefined, keys) })
+  if (!from || !to) return <Blank title={t('cluster.gone')}><a href={href([])}>{t('home.title')}</a></Blank>
+  return (
+    <Shown of={loaded}>
+      {(exported) => {
+        const source = { cluster: from.id, revision: exported.revision, keys }
+        const draft = { ...options, name: options.name.trim() || reason, source, targets: [{ cluster: to.id, name: to.name, wave: 1, state: 'pending' }] }
+        const store = async () => {
+          const stored = await createRollout(draft)
+          await storeExport(stored.id, exported)
+          await queries.refetchQueries({ queryKey: rolloutsKey })
+          return stored
+        }
+        return (
+          <Review rollout={{ ...draft, id: '', version: 0, created }} source={source} clusters={clusters} exported={exported} store={store} title={t('drift.copy.title', { from: from.name, to: to.name })} back={href(['compare'], { a: from.id, b: to.id })}>
+            <Panel title={t('review.options')}><OptionInputs promotion options={options} onChange={setOptions} /></Panel>
+          </Review>
+        )
+      }}
+    </Shown>
+  )
+}
+
+interface ReviewProps extends Props {
+  exported: RolloutExport
+  title: string
+  back: string
+  /** Returns the stored rollout. */
+  store: () => Promise<Rollout>
+  children?: ReactNode
+}
+
+function Review({ rollout, source, clusters, exported, title, back, store, children }: ReviewProps): ReactNode {
+  const queries = useQueryClient()
   const all = useRollouts().data ?? []
-  const newerOn = (cluster: string) =>
-    all.find((other) => Date.parse(other.created) > Date.parse(rollout.created) && other.targets.some((one) => one.cluster === cluster && isRevertible(one)))
+  const name = clusters.find((one) => one.id === source.cluster)?.name ?? exported.request.source?.name ?? '–'
+  const examples = useQuery({ ...once, queryKey: ['review', 'state', source.cluster], queryFn: ({ signal }) => admin<State>(source.cluster, 'state', { signal }) }).data?.definitions ?? []
+  const planner: Planner = async ({ id }, answers, signal) => {
+    const target = rollout.targets.find((one) => one.cluster === id)
+    if (!target || target.changed) return emptyPlan(t('rollout.verifyOnly'))
+    const { plan } = await planMerge(id, exported, answers, signal)
+    if (!isOlder(plan) && await promotedRevision(rollout, target) !== undefined) return emptyPlan(t('rollout.verifyOnly'))
+    const newer = all.find((other) => Date.parse(other.created) > Date.parse(rollout.created) && other.targets.some((one) => one.cluster === id && isRevertible(one)))
+    return { ...plan, missing: await missingVariables(id, plan, exported, source.keys, answers), warnings: [...(newer ? [t('rollout.newer', { name: newer.name })] : []), ...plan.warnings ?? []] }
+  }
+  const confirm = async (chosen: Planned[], others: Entry[]) => {
+    const stored = await store()
+    const steps = new Map<string, Step | string>(others.map((one) => [one.id, one.obstacle ?? one.failure ?? t('rollout.excluded')]))
+    for (const { id, cluster, plan, answers } of chosen) steps.set(id, promotionStep(cluster, plan.digest, (signal) => planMerge(id, exported, answers, signal)))
+    startWaves({ ...stored, targets: stored.targets.map((one) => withDeselected(one, chosen)) }, queries, steps)
+    replace(href(['rollouts', stored.id]))
+  }
   return (
-    <ReviewDialog
-      title={rollout.name} action={t('rollout.promoteN', { n: chosen.length })} chosen={chosen} candidates={candidates} ready={steps.size === candidates.length} onClose={onClose}
-      onConfirm={() => startRun(rollout, queries, (progress, signal) => runWaves(progress, steps, signal))}
-    >
-      {candidates.map((one) => <ClusterPlan key={one.target.cluster} candidate={one} origin={origin} report={report} newer={newerOn(one.target.cluster)} />)}
-    </ReviewDialog>
+    <ReviewPage
+      title={title} subtitle={<SourceText name={name} source={source} />} source={name} back={back} candidates={candidatesOf({ rollout, clusters }, 'developer')} planner={planner} onConfirm={confirm}
+      aside={(entries, plans) => <>{entries.filter(isPlanned).map((one) => <Inputs key={one.id} entry={one} plans={plans} source={name} examples={examples} />)}{children}</>}
+    />
   )
 }
 
-interface PlanProps {
-  candidate: Candidate
-  origin: Origin
-  report: (cluster: string, outcome: Outcome) => void
-  /** A later promotion that has already changed the cluster. */
-  newer: Rollout | undefined
-}
-
-function ClusterPlan({ candidate, origin, report, newer }: PlanProps) {
-  const { target, cluster: to } = candidate
-  const { source: { revision, keys }, from } = origin
-  // The answers can contain secrets, so the query's key has only their sequence number.
-  const [typed, setTyped] = useState<{ answers: Answers; sequence: number }>({ answers: noAnswers, sequence: 0 })
-  const settled = useSettled(typed, 400)
-  const wanted = !!to && !target.changed
-  const { data, error, isFetching } = useQuery({
-    ...once, queryKey: ['review', 'promotion', target.cluster, settled.sequence], enabled: wanted, placeholderData: (previous) => previous, structuralSharing: false,
-    queryFn: async () => {
-      if (!from?.signed_in_as || !to) throw new Error(t('rollout.noSource'))
-      const replan = () => planPromotion({ from, revision, keys, to }, settled.answers)
-      const plan = await replan()
-      return { plan, step: promotionStep(to, plan, replan) }
-    },
-  })
-  const loading = wanted && (isFetching || settled !== typed)
-  const incomplete = data?.plan.ready === false ? t('rollout.incomplete') : undefined
-  const obstacle = candidate.obstacle ?? (error ? messageOf(error) : incomplete)
-  const outcome = loading ? undefined : obstacle ?? (target.changed ? noChange : data?.step)
-  useEffect(() => report(target.cluster, outcome), [report, target.cluster, outcome])
-  return (
-    <ReviewSection of={candidate} loading={loading} obstacle={data && !error ? undefined : obstacle}>
-      {target.changed && <p>{t('rollout.checkOnly')}</p>}
-      {newer && !!data?.plan.changes.length && <div className="box warn" role="status">{t('rollout.newer', { name: newer.name })}</div>}
-      {data && <Needs plan={data.plan} answers={typed.answers} onChange={(answers) => setTyped({ answers, sequence: typed.sequence + 1 })} />}
-      {data && <PromotionChanges plan={data.plan} />}
-    </ReviewSection>
-  )
+/** A cluster that was not reviewed starts its review without the items that all the others skipped. */
+function withDeselected(target: RolloutTarget, chosen: Planned[]): RolloutTarget {
+  const own = chosen.find((one) => one.id === target.cluster)
+  const [first = [], ...rest] = (own ? [own] : chosen).map((one) => mergeAnswers(one.answers).skip ?? [])
+  return !own && target.deselected ? target : { ...target, deselected: first.filter((id) => rest.every((other) => other.includes(id))) }
 }

@@ -1,19 +1,18 @@
-// What undoing a promotion would change on each cluster.
+// What a rollback would change on the clusters that cannot revert a promotion.
 import { Checkbox } from '@mantine/core'
 import { useQueries, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import { isRevertible } from '../../api/rollouts'
 import { Changes } from '../../shared/changes/Changes'
 import { t } from '../../text'
 import { messageOf } from './progress'
-import { planRollback, revert } from './promotion'
+import { applyRollback, planRollback } from './promotion'
 import { candidatesOf, once, ReviewDialog, type ReviewProps, ReviewSection } from './Review'
 import { startRun } from './runs'
 
-export function ReviewRollback(props: ReviewProps) {
+export function ReviewRollback({ only, ...props }: ReviewProps & { only: string[] }) {
   const { rollout, onClose } = props
   const queries = useQueryClient()
-  const candidates = candidatesOf(props, 'developer', isRevertible)
+  const candidates = candidatesOf(props, 'developer', (one) => only.includes(one.cluster))
   const plans = useQueries({ queries: candidates.map(({ target, cluster }) => ({ ...once, queryKey: ['review', 'rollback', rollout.id, target.cluster], enabled: !!cluster, queryFn: () => planRollback(rollout, target) })) })
   const [forced, setForced] = useState<string[]>([])
   const rows = candidates.map((candidate, i) => {
@@ -27,7 +26,7 @@ export function ReviewRollback(props: ReviewProps) {
   const start = () => startRun(rollout, queries, async (progress) => {
     await progress.update((now) => ({ ...now, reverting: true }))
     await Promise.all(rows.map(({ id, cluster, plan, obstacle }) =>
-      cluster ? revert(progress, cluster, plan).catch((error: unknown) => progress.set(id, { detail: messageOf(error) })) : progress.set(id, { detail: obstacle })))
+      cluster ? applyRollback(progress, cluster, plan).catch((error: unknown) => progress.set(id, { detail: messageOf(error) })) : progress.set(id, { detail: obstacle })))
   })
   return (
     <ReviewDialog title={t('rollout.rollBack.ask', { name: rollout.name })} action={t('rollout.rollBackN', { n: chosen.length })} chosen={chosen} candidates={candidates} ready={!rows.some((row) => row.loading)} onConfirm={start} onClose={onClose}>

@@ -6,9 +6,8 @@ import { chooseBinaries } from '../../shared/upgrade/binaries'
 import { t } from '../../text'
 import { messageOf } from './progress'
 import { candidatesOf, once, ReviewDialog, type ReviewProps, ReviewSection } from './Review'
-import { startRun } from './runs'
+import { startWaves } from './runs'
 import { chosenBinaries, membersOf, upgradeStep } from './upgrade'
-import { runWaves } from './waves'
 
 export function ReviewUpgrade(props: ReviewProps) {
   const { rollout, onClose } = props
@@ -26,7 +25,7 @@ export function ReviewUpgrade(props: ReviewProps) {
   const chosen = rows.flatMap((row) => row.cluster ?? [])
   const start = () => {
     const steps = new Map(rows.map((row) => [row.candidate.target.cluster, row.cluster ? upgradeStep(row.cluster) : row.obstacle ?? '']))
-    startRun(rollout, queries, (progress, signal) => runWaves(progress, steps, signal))
+    startWaves(rollout, queries, steps)
   }
   return (
     <ReviewDialog title={rollout.name} action={t('rollout.upgradeN', { n: chosen.length })} chosen={chosen} candidates={candidates} ready={missing.length === 0 && !rows.some((row) => row.loading)} onConfirm={start} onClose={onClose}>

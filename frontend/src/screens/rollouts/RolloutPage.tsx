@@ -5,28 +5,28 @@ import { useState } from 'react'
 import { deleteRollout, isOpen, isRevertible, isUnfinished, rolloutsKey } from '../../api/rollouts'
 import type { Cluster, Rollout, RolloutTarget } from '../../api/types'
 import { ClusterHealthMark } from '../../shared/health/HealthMark'
-import { href, replace } from '../../shared/router/router'
+import { go, href, replace } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { notifyFailure } from '../../shared/ui/notice'
 import { Panel } from '../../shared/ui/Panel'
 import { Failed } from '../../shared/ui/states'
 import { type Key, t } from '../../text'
-import { Keys } from './NewRollout'
-import { ReviewPromotion } from './ReviewPromotion'
-import { ReviewRollback } from './ReviewRollback'
+import { Keys, SourceText } from './Options'
 import { ReviewUpgrade } from './ReviewUpgrade'
 import { progressOf, useRuns } from './runs'
 import { summaryOf, toneOf } from './summary'
+import { Calls, Unverified } from './Verification'
 import { wavesOf } from './waves'
 
 export function RolloutPage({ rollout, clusters }: { rollout: Rollout; clusters: Cluster[] }) {
   const run = useRuns().get(rollout.id)
-  const [dialog, setDialog] = useState<'review' | 'rollback' | 'delete'>()
+  const [dialog, setDialog] = useState<'review' | 'delete'>()
   const props = { rollout, clusters, onClose: () => setDialog(undefined) }
   const summary = summaryOf(rollout, run !== undefined)
   const { source } = rollout
   const from = clusters.find((one) => one.id === source?.cluster)
   const started = rollout.targets.some((one) => one.state !== 'pending')
+  const offersRevert = summary === 'failed' && rollout.targets.some(isRevertible)
   const editable = !run && !rollout.reverting
   return (
     <div className="page">
@@ -39,15 +39,16 @@ export function RolloutPage({ rollout, clusters }: { rollout: Rollout; clusters:
         <div className="actions">
           {run && !rollout.reverting && <Button variant="default" onClick={() => run.abort()}>{t('rollout.pause')}</Button>}
           {!run && <Button variant="default" onClick={() => setDialog('delete')}>{t('action.delete')}</Button>}
-          {!run && rollout.targets.some(isRevertible) && <Button variant="default" onClick={() => setDialog('rollback')}>{t('rollout.rollBack')}</Button>}
-          {editable && isUnfinished(rollout) && <Button onClick={() => setDialog('review')}>{t(started ? 'rollout.review.continue' : 'rollout.review.start')}</Button>}
+          {!run && rollout.targets.some(isRevertible) && <Button variant={offersRevert ? 'filled' : 'default'} onClick={() => go(href(['rollouts', rollout.id, 'revert']))}>{t('rollout.revert')}</Button>}
+          {editable && isUnfinished(rollout) && summary !== 'unverified' && <Button variant={offersRevert ? 'default' : 'filled'} onClick={() => (source ? go(href(['rollouts', rollout.id, 'review'])) : setDialog('review'))}>{t(started ? 'rollout.review.continue' : 'rollout.review.start')}</Button>}
         </div>
       </div>
       <p>
-        {source ? <>{t('rollout.source', { name: from?.name ?? '–', revision: source.revision })} <Keys keys={source.keys} /></> : <Keys keys={rollout.binaries?.map((one) => one.name) ?? []} />}
+        {source ? <SourceText name={from?.name ?? '–'} source={source} /> : <Keys keys={rollout.binaries?.map((one) => one.name) ?? []} />}
       </p>
       <p className="quiet">{t('rollout.observe.is', { n: rollout.observe_seconds })} {run && t('rollout.running.help')}</p>
       {summary === 'failed' && <div className="box bad" role="alert">{t(source ? 'rollout.failed.promotion' : 'rollout.failed.upgrade')}</div>}
+      {summary === 'unverified' && <Unverified rollout={rollout} />}
       {wavesOf(rollout).map((wave) => (
         <Panel key={wave} title={t('rollout.waveN', { wave })}>
           <table className="plain" style={{ tableLayout: 'fixed' }}>
@@ -58,8 +59,7 @@ export function RolloutPage({ rollout, clusters }: { rollout: Rollout; clusters:
           </table>
         </Panel>
       ))}
-      {dialog === 'review' && (source ? <ReviewPromotion {...props} source={source} from={from} /> : <ReviewUpgrade {...props} />)}
-      {dialog === 'rollback' && <ReviewRollback {...props} />}
+      {dialog === 'review' && <ReviewUpgrade {...props} />}
       {dialog === 'delete' && <Delete {...props} />}
     </div>
   )
@@ -84,12 +84,13 @@ function TargetRow({ rollout, target, cluster, running, editable }: RowProps) {
     <tr data-target={name} data-state={state}>
       <td className="cut">{cluster ? <a href={href(['c', cluster.id, ...(rollout.source ? [] : ['upgrade'])])}>{name}</a> : name}</td>
       <td>{cluster && <ClusterHealthMark cluster={cluster} status={cluster.status?.status} />}</td>
-      <td><span className="state" data-state={toneOf(state)}>{t(`rollout.state.${state}` as Key)}</span></td>
+      <td><span className="state" data-state={toneOf(state)}>{t(`rollout.state.${state}` as Key)}</span>{state === 'done' && target.result && <div className="quiet small">{t(target.result === 'passed' ? 'rollout.passed' : 'rollout.state.unverified')}</div>}</td>
       <td>
         <div className="row">
           <div className="grow" style={{ overflowWrap: 'anywhere' }}>
             {target.revision !== undefined && target.state !== 'rolled_back' && <div><a href={href(['c', target.cluster, 'history', String(target.revision)])}>{t('rollout.revision', { revision: target.revision })}</a></div>}
             {detailOf(rollout, target)}
+            {target.state !== 'rolled_back' && <Calls target={target} />}
           </div>
           {editable && (skipped || isOpen(target)) && <Button variant="default" style={{ flex: 'none' }} aria-label={`${action}: ${name}`} loading={toggle.isPending} onClick={() => toggle.mutate()}>{action}</Button>}
         </div>
@@ -98,8 +99,7 @@ function TargetRow({ rollout, target, cluster, running, editable }: RowProps) {
   )
 }
 
-function detailOf(rollout: Rollout, { state, detail, before, revision }: RolloutTarget): string | undefined {
-  if (state === 'rolled_back') return t('rollout.restored', { revision: before ?? 0 })
+function detailOf(rollout: Rollout, { state, detail, revision }: RolloutTarget): string | undefined {
   if (state === 'done' && rollout.source && revision === undefined) return t('promotion.nothing')
   return state === 'pending' && detail ? t('rollout.lastAttempt', { why: detail }) : detail
 }

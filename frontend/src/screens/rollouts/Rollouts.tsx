@@ -8,19 +8,27 @@ import { Blank, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
 import { NewRollout } from './NewRollout'
+import { ReviewCopy, ReviewPromotion } from './ReviewPromotion'
+import { ReviewRevert } from './ReviewRevert'
 import { RolloutPage } from './RolloutPage'
 import { useRuns } from './runs'
 import { summaryOf, toneOf } from './summary'
 
 export default function Rollouts({ clusters, route }: { clusters: Cluster[]; route: Route }) {
   const rollouts = useRollouts()
-  const [, id] = route.path
+  const runs = useRuns()
+  const [, id, view] = route.path
   if (id === 'new') return <NewRollout key={href(route.path, route.query)} clusters={clusters} query={route.query} />
+  if (id === 'copy') return <ReviewCopy key={href(route.path, route.query)} clusters={clusters} query={route.query} />
   return (
     <Shown of={rollouts}>
       {(all) => {
         if (id === undefined) return <RolloutList rollouts={all} />
         const rollout = all.find((one) => one.id === id)
+        if (rollout?.source && !runs.has(id)) {
+          if (view === 'review' && !rollout.reverting) return <ReviewPromotion key={`${id} ${rollout.version}`} rollout={rollout} source={rollout.source} clusters={clusters} />
+          if (view === 'revert') return <ReviewRevert key={`${id} ${rollout.version}`} rollout={rollout} clusters={clusters} />
+        }
         return rollout
           ? <RolloutPage key={id} rollout={rollout} clusters={clusters} />
           : <Blank title={t('error.title.missing')}><a href={href(['rollouts'])}>{t('rollout.title')}</a></Blank>

@@ -1,4 +1,4 @@
-// The health check that each cluster must pass before the next wave starts.
+// The health check that each cluster must pass after an upgrade.
 import { clusterHealth } from '../../api/findings'
 import { admin } from '../../api/queries'
 import type { Finding, RolloutTarget, Status } from '../../api/types'
@@ -21,10 +21,10 @@ export async function baselineOf(cluster: string): Promise<string[]> {
 }
 
 /** Why the cluster is not healthy; undefined if it is. */
-function regression(status: Status, { baseline = [], revision = 0 }: RolloutTarget): string | undefined {
+function regression(status: Status, { baseline = [] }: RolloutTarget): string | undefined {
   const added = clusterHealth(status).findings.filter((one) => !baseline.includes(keyOf(one)))
   if (added.length > 0) return added.slice(0, 3).map(titleOf).join('; ')
-  return status.level && status.revision >= revision ? undefined : t('rollout.outOfSync')
+  return status.level ? undefined : t('rollout.outOfSync')
 }
 
 /**

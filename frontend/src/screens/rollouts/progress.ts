@@ -38,8 +38,8 @@ export function isUnavailable(error: unknown): boolean {
 
 /** The error with the causes that the server lists. */
 export function messageOf(error: unknown): string {
-  const { detail, title, errors = [] } = problemOf(error)
-  return [detail ?? title, ...errors.slice(0, 5).map((one) => `${one.pointer} ${one.message}`)].join('; ')
+  const { detail, title, errors = [], messages = [] } = problemOf(error)
+  return [detail ?? title, ...errors.slice(0, 5).map((one) => `${one.pointer} ${one.message}`), ...messages.slice(0, 5).map((one) => `${one.file}:${one.line}: ${one.text}`)].join('; ')
 }
 
 /** Waits, and rejects as soon as the run is paused. */

@@ -1,46 +1,58 @@
-// The promotion of one cluster in a rollout, and its rollback.
-import { writeJSON } from '../../api/json'
+// The promotion of one cluster in a rollout, and the rollback of a cluster that cannot revert.
+import { problemOf } from '../../api/http'
 import { admin } from '../../api/queries'
 import { confirmed } from '../../api/role'
-import type { Applied, Cluster, List, Revision, Rollout, RolloutTarget } from '../../api/types'
+import type { Applied, Cluster, List, Merge, Revision, Rollout, RolloutTarget } from '../../api/types'
 import { isConflict, rollBack } from '../../shared/changes/queries'
-import { applyPromotion, type PromotionPlan } from '../../shared/promotion/promote'
 import { t } from '../../text'
+import type { Prepared } from './merge'
 import { isUnavailable, Postponed, type Progress } from './progress'
 import type { Step } from './waves'
 
 /** The reason in a cluster's history. Its suffix identifies the rollout. */
-const reasonOf = ({ name, id }: Rollout) => `${name} (rollout ${id.slice(0, 8)})`
+export const reasonOf = ({ name, id }: Rollout) => `${name} (rollout ${id.slice(0, 8)})`
+
+/** A cluster of an older release may get its code and its definitions in separate revisions, so one revision does not prove that all arrived. */
+export const isOlder = (plan: Merge): boolean => plan.risks?.some((one) => one.code === 'older_release') ?? false
+
+/** How many revisions after `before` can belong to a promotion. */
+const maxRevisions = 3
 
 /**
- * The revision that the rollout created on a cluster, if any. A promotion is conditional on the revision
- * that it was planned for, so after a lost response only the next one can be its own.
+ * The last revision that the rollout created on a cluster, if any. A promotion is conditional on the revision
+ * that it was planned for, so after a lost response only the next ones can be its own.
  */
 export async function promotedRevision(rollout: Rollout, { cluster, before, revision }: RolloutTarget): Promise<number | undefined> {
   if (revision !== undefined || before === undefined) return revision
-  const [next] = (await admin<List<Revision>>(cluster, `history?limit=1&before=${before + 2}`)).items
-  return next?.revision === before + 1 && next.reason === reasonOf(rollout) ? next.revision : undefined
+  const { items } = await admin<List<Revision>>(cluster, `history?limit=${maxRevisions}&before=${before + maxRevisions + 1}`)
+  return items.find((one) => one.revision > before && one.reason === reasonOf(rollout))?.revision
 }
 
-/** Applies what the user has reviewed. `plan` plans it again, because earlier waves may have taken long. */
-export const promotionStep = (to: Cluster, reviewed: PromotionPlan, plan: () => Promise<PromotionPlan>): Step => async (progress) => {
-  const earlier = await promotedRevision(progress.rollout, progress.target(to.id))
-  if (earlier !== undefined) return progress.set(to.id, { revision: earlier })
+/** Applies a plan if it still has the reviewed digest. `prepare` plans it again, because earlier waves may have taken long. */
+export const promotionStep = (to: Cluster, digest: string, prepare: (signal: AbortSignal) => Promise<Prepared>): Step => async (progress, signal) => {
+  const arrived = () => promotedRevision(progress.rollout, progress.target(to.id))
+  // In this order, an earlier request that is still running is either found or makes the new one a conflict.
+  const { plan, request } = await prepare(signal)
+  const earlier = await arrived()
+  if (earlier !== undefined && !isOlder(plan)) return progress.set(to.id, { revision: earlier })
   const untouched = () => progress.set(to.id, { state: 'pending', before: undefined })
-  await untouched()
-  const now = await plan()
-  if (!now.ready || (now.revision !== reviewed.revision && writeJSON(now.changes) !== writeJSON(reviewed.changes))) throw new Postponed(t('rollout.moved'))
-  if (now.changes.length === 0) return
-  await progress.set(to.id, { state: 'applying', before: now.revision, detail: undefined })
-  let applied: Applied
+  if (earlier === undefined && progress.target(to.id).before !== plan.revision) await untouched()
+  if (plan.digest !== digest) throw new Postponed(t('rollout.moved'))
+  if (!request) return
+  signal.throwIfAborted()
+  await progress.set(to.id, { state: 'applying', before: progress.target(to.id).before ?? plan.revision, detail: undefined })
+  let merged: Merge
   try {
-    applied = await applyPromotion(now, reasonOf(progress.rollout))
+    merged = await admin<Merge>(to.id, 'merge', { method: 'POST', headers: confirmed(to), body: { ...request, digest, revision: plan.revision, reason: reasonOf(progress.rollout) } })
   } catch (error) {
-    if (!isUnavailable(error)) await untouched()
-    throw isConflict(error) ? new Postponed(t('rollout.moved')) : error
+    const revision = await arrived()
+    if (revision !== undefined && !isOlder(plan)) return progress.set(to.id, { revision })
+    if (revision === undefined && !isUnavailable(error) && problemOf(error).status < 500) await untouched()
+    throw isConflict(error) && revision === undefined ? new Postponed(t('rollout.moved')) : error
   }
-  await progress.set(to.id, { revision: applied.revision, changed: true })
-  const [problem] = applied.problems ?? []
+  const revision = merged.changes.length > 0 ? merged.revision : earlier
+  await progress.set(to.id, { revision, changed: true, ...(revision === undefined && { before: undefined }) })
+  const [problem] = merged.problems ?? []
   if (problem) throw new Error(`${problem.kind}/${problem.name}: ${problem.reason}`)
 }
 
@@ -54,11 +66,13 @@ export async function planRollback(rollout: Rollout, target: RolloutTarget): Pro
   const revision = await promotedRevision(rollout, target)
   if (revision === undefined || target.before === undefined) return null
   const plan = await rollBack(target.cluster, { revision: target.before, dry_run: true })
-  return { ...plan, later: plan.revision !== revision && plan.changes.length > 0 }
+  const { before } = target
+  const { items } = await admin<List<Revision>>(target.cluster, `history?limit=${maxRevisions}&before=${plan.revision + 1}`)
+  return { ...plan, later: plan.changes.length > 0 && (items.length < plan.revision - before || items.some((one) => one.revision > before && one.reason !== reasonOf(rollout))) }
 }
 
 /** Rolls one cluster back, unless it has changed since the review. */
-export async function revert(progress: Progress, cluster: Cluster, reviewed: RollbackPlan | null): Promise<void> {
+export async function applyRollback(progress: Progress, cluster: Cluster, reviewed: RollbackPlan | null): Promise<void> {
   const target = progress.target(cluster.id)
   const now = await planRollback(progress.rollout, target)
   if (now && target.before !== undefined && now.changes.length > 0) {

@@ -7,8 +7,11 @@ import { notify, notifyFailure } from '../../shared/ui/notice'
 import { t } from '../../text'
 import { Progress } from './progress'
 import { summaryOf } from './summary'
+import { runWaves, type Steps } from './waves'
 
 let runs: ReadonlyMap<string, AbortController> = new Map()
+/** The reviewed steps of rollouts that wait for a decision. They hold the entered secrets, so they are never stored. */
+const waiting = new Map<string, Steps>()
 const listeners = new Set<() => void>()
 
 function publish(next: typeof runs): void {
@@ -34,6 +37,7 @@ export const progressOf = (rollout: Rollout, queries: QueryClient) =>
 /** Starts work on a rollout, unless some is running, and reports its result in a notice. */
 export function startRun(rollout: Rollout, queries: QueryClient, work: (progress: Progress, signal: AbortSignal) => Promise<void>): void {
   if (runs.has(rollout.id)) return
+  waiting.delete(rollout.id)
   const pause = new AbortController()
   const progress = progressOf(rollout, queries)
   const report = () => {
@@ -45,4 +49,19 @@ export function startRun(rollout: Rollout, queries: QueryClient, work: (progress
     publish(new Map([...runs].filter(([id]) => id !== rollout.id)))
     void queries.invalidateQueries({ queryKey: rolloutsKey })
   })
+}
+
+/** Stores the rollout as it is given, and runs its waves. */
+export function startWaves(rollout: Rollout, queries: QueryClient, steps: Steps): void {
+  startRun(rollout, queries, async (progress, signal) => {
+    await progress.update((now) => now)
+    await runWaves(progress, steps, signal)
+    if (summaryOf(progress.rollout, false) === 'unverified') waiting.set(rollout.id, steps)
+  })
+}
+
+/** Continues after "not verified". After a restart of the app, it only verifies, and pending clusters need a new review. */
+export function resumeWaves(rollout: Rollout, queries: QueryClient): void {
+  const changed = rollout.targets.filter((one) => one.changed).map((one) => [one.cluster, () => Promise.resolve()] as const)
+  startWaves(rollout, queries, new Map([...waiting.get(rollout.id) ?? [], ...changed]))
 }

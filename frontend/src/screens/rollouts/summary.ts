@@ -1,13 +1,14 @@
 import { isUnfinished } from '../../api/rollouts'
 import type { Rollout } from '../../api/types'
 
-export type Summary = 'new' | 'running' | 'failed' | 'pending' | 'done' | 'reverting' | 'reverted'
+export type Summary = 'new' | 'running' | 'failed' | 'unverified' | 'pending' | 'done' | 'reverting' | 'reverted'
 
 /** The state of a whole rollout. */
 export function summaryOf(rollout: Rollout, running: boolean): Summary {
   if (running) return 'running'
   if (rollout.reverting) return isUnfinished(rollout) ? 'reverting' : 'reverted'
   if (rollout.targets.some((one) => one.state === 'failed')) return 'failed'
+  if (rollout.targets.some((one) => one.state === 'unverified')) return 'unverified'
   if (rollout.targets.every((one) => one.state === 'pending' && !one.detail)) return 'new'
   return isUnfinished(rollout) ? 'pending' : 'done'
 }

@@ -1,7 +1,8 @@
 // Runs a rollout: the clusters of a wave concurrently, and the waves in order.
 import { isOpen } from '../../api/rollouts'
-import type { Rollout } from '../../api/types'
+import type { Rollout, RolloutTarget } from '../../api/types'
 import { t } from '../../text'
+import { verify } from './gate'
 import { baselineOf, observe } from './health'
 import { isUnavailable, messageOf, Postponed, type Progress } from './progress'
 
@@ -20,7 +21,7 @@ export const wavesOf = (rollout: Rollout): number[] => [...new Set(rollout.targe
 export async function runWaves(progress: Progress, steps: Steps, signal: AbortSignal): Promise<void> {
   for (const wave of wavesOf(progress.rollout)) {
     const members = () => progress.rollout.targets.filter((one) => one.wave === wave)
-    const runs = members().filter(isOpen).map((one) => runTarget(progress, one.cluster, steps.get(one.cluster) ?? '', signal))
+    const runs = members().filter(isOpen).map((one) => runTarget(progress, one.cluster, steps.get(one.cluster), signal))
     await Promise.allSettled(runs)
     await Promise.all(runs)
     if (signal.aborted || members().some(blocks)) return
@@ -31,9 +32,10 @@ export async function runWaves(progress: Progress, steps: Steps, signal: AbortSi
 }
 
 /** A cluster that has failed, or that may have the change but did not pass the check. */
-const blocks = ({ state }: { state: string }) => ['failed', 'applying', 'observing'].includes(state)
+const blocks = (target: RolloutTarget) => isOpen(target) && (target.state !== 'pending' || target.changed === true || target.before !== undefined)
 
-async function runTarget(progress: Progress, cluster: string, step: Step | string, signal: AbortSignal): Promise<void> {
+async function runTarget(progress: Progress, cluster: string, step: Step | string | undefined, signal: AbortSignal): Promise<void> {
+  if (step === undefined) return
   if (typeof step === 'string') {
     if (progress.target(cluster).state !== 'failed') await progress.set(cluster, { detail: step })
     return
@@ -41,10 +43,11 @@ async function runTarget(progress: Progress, cluster: string, step: Step | strin
   try {
     if (!progress.target(cluster).changed) {
       // An interrupted attempt retains its baseline, which would otherwise include what the change broke.
-      if (progress.target(cluster).state !== 'applying') await progress.set(cluster, { baseline: await baselineOf(cluster) })
+      if (!progress.rollout.source && progress.target(cluster).state !== 'applying') await progress.set(cluster, { baseline: await baselineOf(cluster) })
       await step(progress, signal)
     }
-    await progress.set(cluster, { state: 'observing', changed: true, detail: undefined })
+    await progress.set(cluster, { state: 'observing', changed: true, detail: undefined, result: undefined })
+    if (progress.rollout.source) return await verify(progress, cluster, signal)
     await observe(progress.target(cluster), progress.rollout.observe_seconds, signal)
     await progress.set(cluster, { state: 'done' })
   } catch (error) {

@@ -16,11 +16,9 @@ interface Props {
   changes: readonly Change[]
   /** They are done: what they made may be there. */
   past?: boolean
-  /** ID of the cluster that has the new code, if it is another one. */
-  codeFrom?: string
 }
 
-export function Changes({ cluster, changes, past = false, codeFrom }: Props) {
+export function Changes({ cluster, changes, past = false }: Props) {
   const [open, setOpen] = useState(changes.length <= 3)
   const [turn, setTurn] = useState(0)
   const groups = grouped(changes)
@@ -31,7 +29,7 @@ export function Changes({ cluster, changes, past = false, codeFrom }: Props) {
         <Button variant="subtle" onClick={() => { setOpen(!open); setTurn(turn + 1) }}>{open ? t('changes.close') : t('changes.open')}</Button>
       </div>
       {groups.map((group) => <One key={group.op + String(turn)} cluster={cluster} past={past} group={group} open={open} />)}
-      <SourceChanges cluster={cluster.id} codeFrom={codeFrom} changes={changes} />
+      <SourceChanges cluster={cluster.id} changes={changes} />
     </div>
   )
 }

@@ -1,0 +1,69 @@
+// Asks a target for the plan of an export with the user's answers.
+import { call, problemOf } from '../../api/http'
+import { writeJSON } from '../../api/json'
+import { getAt } from '../../api/pointer'
+import { admin, definitionPath } from '../../api/queries'
+import type { Merge, MergeRequest, RolloutExport, RolloutSource } from '../../api/types'
+import { listed } from '../../shared/changes/RollBack'
+import { exportOf } from '../../shared/promotion/export'
+import { t } from '../../text'
+import { messageOf } from './progress'
+import { type Answers, mergeAnswers, parseInput } from './review/answers'
+import { emptyPlan, type Plan } from './review/plans'
+
+export const storeExport = (id: string, exported: RolloutExport): Promise<undefined> => call(`rollouts/${id}/export`, { method: 'PUT', body: exported })
+
+/** Reads the source only if the rollout has no export yet. */
+export async function loadExport(id: string, { cluster, revision, keys }: RolloutSource): Promise<RolloutExport> {
+  const stored = await call<RolloutExport>(`rollouts/${id}/export`).catch(ifMissing)
+  if (stored) return stored
+  const exported = await exportOf(cluster, revision, keys).catch((error: unknown) => { throw new Error(t('rollout.noSource', { why: messageOf(error) })) })
+  await storeExport(id, exported)
+  return exported
+}
+
+function ifMissing(error: unknown): undefined {
+  if (problemOf(error).status !== 404) throw error
+  return undefined
+}
+
+export interface Prepared {
+  plan: Plan
+  /** Absent if there is nothing to send. */
+  request?: MergeRequest
+}
+
+/** Plans again without the answers and deletions that do not exist on this cluster. */
+export async function planMerge(cluster: string, exported: RolloutExport, answers: Answers, signal: AbortSignal, unknown: string[] = []): Promise<Prepared> {
+  const request = requestOf(exported, answers, unknown)
+  const ignored = exported.request.select?.filter((key) => unknown.includes(key)) ?? []
+  const warnings = [...exported.warnings ?? [], ...(ignored.length > 0 ? [t('review.notDeleted', { names: listed(ignored) })] : [])]
+  // To the server, an empty selection means everything.
+  if (request.select?.length === 0 || (request.source?.partial && !request.documents?.length)) return { plan: { ...emptyPlan(t('promotion.nothing')), warnings } }
+  const plan = await admin<Merge>(cluster, 'merge/plan', { method: 'POST', body: request, signal })
+  const more = plan.errors?.flatMap(({ code, item }) => (code === 'unknown_item' && item && !unknown.includes(item) ? [item] : [])) ?? []
+  if (more.length > 0) return planMerge(cluster, exported, answers, signal, [...unknown, ...more])
+  return { request, plan: { ...plan, warnings: [...warnings, ...plan.warnings ?? []] } }
+}
+
+function requestOf({ request, variables = {} }: RolloutExport, answers: Answers, unknown: string[]): MergeRequest {
+  const documents = Object.entries(answers.variables).map(([name, text]) => {
+    const spec = { ...(variables[name] as object), value: parseInput(text, getAt(variables[name], ['value']) ?? '') }
+    return { name: `variable/${name}`, text: writeJSON({ kind: 'variable', name, spec }) }
+  })
+  const local = documents.map((one) => one.name)
+  return {
+    ...request, documents: [...request.documents ?? [], ...documents], local, answers: mergeAnswers(answers, unknown),
+    ...(request.select && { select: [...request.select.filter((key) => !unknown.includes(key)), ...local] }),
+  }
+}
+
+/** The source's variables that the plan reports as missing, and the selected ones that the cluster lacks. */
+export async function missingVariables(cluster: string, plan: Merge, { variables = {} }: RolloutExport, keys: string[], answers: Answers): Promise<string[]> {
+  const reports = [...plan.errors?.map((one) => one.message) ?? [], ...plan.packages?.flatMap((one) => one.warnings?.map(({ text }) => text) ?? []) ?? []].join('\n')
+  const lacks = async (name: string) => reports.includes(`variable "${name}" does not exist`)
+    || (keys.includes(`variable/${name}`) && !await admin(cluster, definitionPath('variable', name)).catch(ifMissing))
+  const names = Object.keys(variables).filter((name) => !Object.hasOwn(answers.variables, name))
+  const lacking = await Promise.all(names.map(lacks))
+  return names.filter((_, i) => lacking[i])
+}

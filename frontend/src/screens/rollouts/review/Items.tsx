@@ -1,0 +1,103 @@
+// The items of a plan, each with the control that answers it.
+import { Button, Checkbox, Radio } from '@mantine/core'
+import { type ReactNode, useState } from 'react'
+import type { MergeItem } from '../../../api/types'
+import { show } from '../../../shared/changes/Diff'
+import { keyOf } from '../../../shared/changes/groups'
+import { listed } from '../../../shared/changes/RollBack'
+import { Ago } from '../../../shared/ui/time'
+import { type Key, t } from '../../../text'
+import { type Answer, withChoice } from './answers'
+import { CodeDiff } from './CodeDiff'
+import type { Plans } from './plans'
+import { groupBy, type Row } from './rows'
+
+export interface Scope {
+  plans: Plans
+  /** Name of the source; undefined in a revert. */
+  source: string | undefined
+  /** Number of clusters that share the plan. */
+  size: number
+}
+
+interface RowProps {
+  row: Row
+  scope: Scope
+}
+
+const pageSize = 50
+const causes = new Set(['target_changed', 'both_changed', 'no_origin', 'site', 'cluster_setting', 'protected', 'dependency', 'not_pruned', 'shared', 'no_code', 'duplicate', 'subscription', 'older_source'])
+const tones: Record<string, string> = { create: 'ok', delete: 'critical', rename: 'warning' }
+
+/** One card per definition or package. */
+export function Items({ rows, scope }: { rows: Row[]; scope: Scope }): ReactNode {
+  const [limit, setLimit] = useState(pageSize)
+  const cards = groupBy(rows, ({ item }) => keyOf(item))
+  return (
+    <>
+      {cards.slice(0, limit).map((card) => (
+        <div key={keyOf(card[0].item)} className="review-card">
+          {card[0].item.field && <strong>{keyOf(card[0].item)}</strong>}
+          {card.map((row) => <Item key={row.key} row={row} scope={scope} />)}
+        </div>
+      ))}
+      {cards.length > limit && <Button variant="default" onClick={() => setLimit(cards.length)}>{t('changes.more', { n: cards.length - limit })}</Button>}
+    </>
+  )
+}
+
+function Item({ row, scope }: RowProps): ReactNode {
+  const { item, entry, section, all } = row
+  const answer = entry.answers.choices[item.id]?.answer
+  const choose = (next: Answer | undefined) => scope.plans.answer(all.map((one) => one.entry.id), (now) => withChoice(now, item.id, next && { answer: next, section }))
+  const selected = answer ? answer === 'take' : section !== 'retained'
+  const toggle = () => choose(answer ? undefined : selected ? 'skip' : 'take')
+  const label = <>{item.field ?? <strong>{keyOf(item)}</strong>} {(!item.field || item.op === 'rename') && <span className="badge" data-tone={selected ? tones[item.op] : undefined}>{t(`review.op.${item.op}`)}</span>}</>
+  return (
+    <div className="review-item" data-item={item.id} data-selected={selected}>
+      <div className={item.field ? '' : 'review-wide'}>{section === 'conflicts' ? label : <Checkbox label={label} aria-label={item.id} checked={selected} disabled={item.cause === 'no_code'} onChange={toggle} />}</div>
+      {item.field && <Values row={row} />}
+      <Explanation row={row} scope={scope} />
+      {section === 'conflicts' && (
+        <div className="review-wide row wrap review-choices" role="radiogroup" aria-label={item.id}>
+          {choicesOf(item, scope.source).map(([value, text]) => <Radio key={value} name={`${entry.id} ${row.key}`} label={text} checked={answer === value} onChange={() => choose(value)} />)}
+        </div>
+      )}
+      {item.kind === 'package' && <div className="review-wide"><CodeDiff entry={entry} item={item} open={section !== 'retained' && item.op === 'update'} /></div>}
+    </div>
+  )
+}
+
+function choicesOf(item: MergeItem, source: string | undefined): [Answer, string][] {
+  if (item.cause === 'older_source') return [['take', t('review.takeOlder')]]
+  if (source === undefined) return [['take', t('review.restore')], ['keep', t('review.keep')]]
+  const take = item.field || item.op === 'update' ? t('review.take', { name: source }) : t(`review.op.${item.op}`)
+  return [['take', take], ['keep', t('review.keep')], ['skip', t('review.skip')]]
+}
+
+function Values({ row: { item, all } }: { row: Row }): ReactNode {
+  const current = groupBy(all, (one) => show(one.item.target))
+  const entered = all.every(({ entry }) => item.id in entry.answers.values)
+  return (
+    <div className="review-values">
+      {item.op !== 'create' && current.map((same) => (
+        <span key={same[0].entry.id}>{current.length > 1 && `${listed(same.map((one) => one.entry.name))}: `}<code data-side="target">{show(same[0].item.target)}</code></span>
+      ))}
+      <span>{item.op !== 'create' && '→ '}{entered ? t('review.entered') : <code data-side="source">{show(item.source)}</code>}</span>
+    </div>
+  )
+}
+
+function Explanation({ row: { item, all }, scope }: RowProps): ReactNode {
+  const cause = causes.has(item.cause) && !(item.cause === 'site' && item.op === 'create')
+  const key = scope.source === undefined && item.cause === 'both_changed' ? 'target_changed' : item.cause
+  return (
+    <div className="review-wide quiet small">
+      {all.length < scope.size && `${t('review.only', { names: listed(all.map((one) => one.entry.name)) })} `}
+      {cause && t(`review.cause.${key}` as Key, { related: item.related ?? '', given: show(item.source), received: show(item.target) })}
+      {all.map(({ entry, item: { changed } }) => changed && (
+        <div key={entry.id}>{t('review.changedBy', { name: entry.name, revision: changed.revision, actor: changed.actor })}, <Ago at={changed.at} />{changed.reason && `: ${changed.reason}`}</div>
+      ))}
+    </div>
+  )
+}

@@ -1,0 +1,102 @@
+// The plan that one or more clusters share: conflicts and risks, code, other changes, and what is retained.
+import { Button } from '@mantine/core'
+import { type ReactNode, useState } from 'react'
+import type { MergeNotice } from '../../../api/types'
+import { listed } from '../../../shared/changes/RollBack'
+import { type Key, t } from '../../../text'
+import { type Answer, type Section, withChoice } from './answers'
+import { Items, type Scope } from './Items'
+import type { Planned } from './plans'
+import { groupBy, type Row, rowsOf } from './rows'
+
+export function PlanGroup({ members, ...rest }: Omit<Scope, 'size'> & { members: [Planned, ...Planned[]] }): ReactNode {
+  const scope = { ...rest, size: members.length }
+  const rows = rowsOf(members)
+  const within = (section: Section) => rows.filter((row) => row.section === section)
+  const [conflicts, changes, retained] = [within('conflicts'), within('changes'), within('retained')]
+  const [code, other] = [changes.filter((row) => row.item.kind === 'package'), changes.filter((row) => row.item.kind !== 'package')]
+  const [{ plan }] = members
+  const names = members.map((one) => one.name).join(', ')
+  const empty = conflicts.length + changes.length + plan.changes.length === 0 && !plan.errors?.length && !plan.missing?.length
+  const variables = plan.items.filter((one) => one.kind === 'variable' && one.cause === 'value').map((one) => one.name)
+  const [open, setOpen] = useState(empty || retained.length <= 10)
+  return (
+    <section className="panel" aria-label={names}>
+      <div className="panel-head"><h2>{names}</h2>{members.length > 1 && <span className="badge">{t('review.samePlan', { n: members.length })}</span>}</div>
+      <Notices members={members} tone="bad" of={errorsOf} />
+      {conflicts.length > 0 && <><ConflictsHead rows={conflicts} scope={scope} /><Items rows={conflicts} scope={scope} /></>}
+      <Notices members={members} tone="warn" of={risksOf} />
+      {empty && <p>{plan.note ?? t('promotion.nothing')}</p>}
+      {code.length > 0 && <><h3>{t('review.code')}</h3><Items rows={code} scope={scope} /></>}
+      {other.length > 0 && <><h3>{t('review.changes')}</h3><Items rows={other} scope={scope} /></>}
+      {variables.length > 0 && <p>{t('review.setsVariables', { n: variables.length, names: listed(variables) })}</p>}
+      {retained.length > 0 && (
+        <details className="fold" open={open} onToggle={(event) => setOpen(event.currentTarget.open)}>
+          <summary><h3>{t('review.retained', { n: retained.length })}</h3></summary>
+          {open && <><p className="quiet small">{t('review.retained.help')}</p><Items rows={retained} scope={scope} /></>}
+        </details>
+      )}
+    </section>
+  )
+}
+
+function ConflictsHead({ rows, scope }: { rows: Row[]; scope: Scope }): ReactNode {
+  // Anything that creates or deletes needs an answer of its own.
+  const plain = rows.filter(({ item }) => item.op === 'update' && item.cause !== 'older_source').flatMap((row) => row.all)
+  const answerAll = (answer: Answer) => {
+    for (const own of groupBy(plain, ({ entry }) => entry.id)) {
+      scope.plans.answer([own[0].entry.id], (now) => own.reduce((next, { item }) => withChoice(next, item.id, { answer, section: 'conflicts' }), now))
+    }
+  }
+  return (
+    <div className="row wrap">
+      <h3 className="grow">{t('review.conflicts')}</h3>
+      {plain.length > scope.size && <><Button variant="default" onClick={() => answerAll('take')}>{t('review.takeAll')}</Button><Button variant="default" onClick={() => answerAll('keep')}>{t('review.keepAll')}</Button></>}
+    </div>
+  )
+}
+
+const translated = new Set(['site_copied', 'site_retained', 'secret_restored', 'secret_missing', 'key_mismatch', 'older_release', 'two_revisions'])
+/** The server's message has counts or names that the code lacks. */
+const titled = new Set(['backlog', 'subscription', 'name_in_use', 'duplicate_id', 'possible_duplicate'])
+
+function textOf({ code, item = '', message }: MergeNotice, { plan, answers }: Planned): string {
+  if (titled.has(code)) return `${t(`review.notice.${code}` as Key)}: ${message}`
+  if (!translated.has(code) || (code === 'older_release' && item)) return message
+  const fields = plan.items.filter((one) => one.cause === 'site' && one.id.startsWith(`${item}/`) && !(one.id in answers.values)
+    && (code === 'site_copied' ? one.action === 'copy' && one.source !== '•••' : one.action === 'retain' && one.source_changed))
+  return t(`review.notice.${code}` as Key, { item, fields: fields.map((one) => one.field).join(', ') })
+}
+
+function errorsOf(entry: Planned): string[] {
+  const { errors = [], missing = [] } = entry.plan
+  return [
+    ...(entry.failure === undefined ? [] : [entry.failure]),
+    ...(missing.length > 0 ? [t('review.missing', { n: missing.length, names: listed(missing) })] : []),
+    ...errors.filter((one) => one.code !== 'undefined_variable' || missing.length === 0).map((one) => textOf(one, entry)),
+  ]
+}
+
+function risksOf(entry: Planned): string[] {
+  const { risks = [], warnings = [], packages = [], items } = entry.plan
+  const deleted = items.filter((one) => one.op === 'delete' && one.action === 'copy').map((one) => one.id)
+  return [
+    ...(deleted.length > 0 ? [t('review.deletes', { names: listed(deleted) })] : []),
+    ...risks.map((one) => textOf(one, entry)), ...warnings,
+    ...packages.flatMap((one) => one.warnings?.map(({ file, line, text }) => `${one.package}/${file}:${line}: ${text}`) ?? []),
+  ]
+}
+
+function Notices({ members, tone, of }: { members: Planned[]; tone: 'bad' | 'warn'; of: (entry: Planned) => string[] }): ReactNode {
+  const notices = groupBy(members.flatMap((entry) => [...new Set(of(entry))].map((text) => ({ text, name: entry.name }))), (one) => one.text)
+  return notices.length > 0 && (
+    <>
+      <h3>{t(tone === 'bad' ? 'review.errors' : 'review.risks')}</h3>
+      <div className={`box ${tone}`} role={tone === 'bad' ? 'alert' : 'status'}>
+        <ul className="marks">
+          {notices.map((same) => <li key={same[0].text}>{same.length < members.length && <strong>{listed(same.map((one) => one.name))}: </strong>}{same[0].text}</li>)}
+        </ul>
+      </div>
+    </>
+  )
+}

@@ -1,0 +1,83 @@
+// The page on which a copy, a rollout or a revert is reviewed and confirmed.
+import { Button, Checkbox } from '@mantine/core'
+import { useMutation } from '@tanstack/react-query'
+import type { ReactNode } from 'react'
+import { listed } from '../../../shared/changes/RollBack'
+import { Panel } from '../../../shared/ui/Panel'
+import { Blank, Failed, Loading } from '../../../shared/ui/states'
+import { t } from '../../../text'
+import { type Candidate, useConfirmation } from '../Review'
+import { PlanGroup } from './PlanGroup'
+import { type Entry, isApplicable, isPlanned, type Planned, type Planner, type Plans, usePlans } from './plans'
+import { groupBy } from './rows'
+import './review.css'
+
+interface Props {
+  title: string
+  subtitle: ReactNode
+  /** Name of the source; undefined in a revert. */
+  source?: string
+  candidates: Candidate[]
+  planner: Planner
+  /** Where Cancel leads. */
+  back: string
+  aside: (entries: Entry[], plans: Plans) => ReactNode
+  onConfirm: (chosen: Planned[], others: Entry[]) => Promise<void> | void
+}
+
+export function ReviewPage({ title, subtitle, source, candidates, planner, back, aside, onConfirm }: Props): ReactNode {
+  const [entries, plans] = usePlans(candidates, planner)
+  const chosen = entries.filter(isPlanned)
+  const others = entries.filter((one) => !isPlanned(one))
+  const busy = entries.some((one) => one.busy && !one.excluded)
+  const blocked = chosen.filter((one) => !isApplicable(one))
+  const confirmation = useConfirmation(chosen.map((one) => one.cluster))
+  const confirm = useMutation({ gcTime: 0, mutationFn: async () => { await onConfirm(chosen, others) } })
+  const urgency = ([{ plan, answers }]: [Planned, ...Planned[]]) => Number(plan.conflicts > 0 || Object.values(answers.choices).some((one) => one.section === 'conflicts'))
+  const groups = groupBy(chosen, (one) => one.plan.digest).sort((a, b) => urgency(b) - urgency(a))
+  const names = (some: Entry[]) => ({ names: listed(some.map((one) => one.name)) })
+  return (
+    <div className="page review" data-review={busy ? 'planning' : 'ready'}>
+      <div className="head">
+        <div className="grow"><h1>{title}</h1><div className="quiet">{subtitle}</div></div>
+        <div className="actions"><Button variant="default" onClick={() => plans.planAll()}>{t('review.again')}</Button></div>
+      </div>
+      <div className="review-columns">
+        <div aria-busy={busy}>
+          {groups.map((members) => <PlanGroup key={members[0].id} members={members} plans={plans} source={source} />)}
+          {groups.length === 0 && (busy ? <Loading /> : <Blank title={t('review.empty')}><p className="quiet">{t('review.empty.help')}</p></Blank>)}
+        </div>
+        <div>
+          <Panel title={t('home.title')}>{entries.map((one) => <ClusterRow key={one.id} entry={one} plans={plans} several={entries.length > 1} />)}</Panel>
+          {aside(entries, plans)}
+        </div>
+      </div>
+      <div className="foot">
+        {confirm.isError && <Failed error={confirm.error} />}
+        <div className="grow" role="status">
+          {busy ? t('review.planning') : blocked.length > 0 ? t('review.blocked', names(blocked)) : others.length > 0 && t('rollout.excludes', names(others))}
+        </div>
+        {confirmation.input}
+        <Button variant="default" component="a" href={back}>{t('action.cancel')}</Button>
+        <Button disabled={busy || blocked.length > 0 || chosen.length === 0 || !confirmation.given} loading={confirm.isPending} onClick={() => confirm.mutate()}>
+          {t(source === undefined ? 'rollout.revertN' : 'rollout.promoteN', { n: chosen.length })}
+        </Button>
+      </div>
+    </div>
+  )
+}
+
+function ClusterRow({ entry, plans, several }: { entry: Entry; plans: Plans; several: boolean }): ReactNode {
+  const unavailable = !entry.plan && !entry.busy
+  const status = entry.excluded || unavailable ? 'excluded' : !isPlanned(entry) ? 'planning' : isApplicable(entry) ? 'ready' : 'blocked'
+  return (
+    <div className="review-cluster" data-cluster={entry.name}>
+      <div className="row wrap">
+        <Checkbox label={entry.name} checked={status !== 'excluded'} disabled={unavailable} onChange={() => plans.exclude(entry.id, !entry.excluded)} />
+        {several && <span className="tag">{t('rollout.waveN', { wave: entry.target.wave })}</span>}
+        <span className="badge push" data-tone={status === 'ready' ? 'ok' : status === 'blocked' ? 'warning' : undefined}>{t(`review.status.${status}`)}</span>
+      </div>
+      {unavailable && <div className="bad small">{entry.obstacle ?? entry.failure}</div>}
+    </div>
+  )
+}

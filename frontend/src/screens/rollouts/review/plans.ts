@@ -1,0 +1,97 @@
+// Holds each cluster's answers and its plan for them. Answers can contain secrets, so they stay out of the query cache.
+import { useEffect, useState, useSyncExternalStore } from 'react'
+import type { Cluster, Merge } from '../../../api/types'
+import { messageOf } from '../progress'
+import type { Candidate } from '../Review'
+import { type Answers, initialAnswers } from './answers'
+
+export interface Plan extends Merge {
+  /** Shown instead of "no changes". */
+  note?: string
+  /** Variables that the user must enter. */
+  missing?: string[]
+}
+
+export const emptyPlan = (note: string): Plan => ({ revision: 0, applied: false, digest: note, items: [], conflicts: 0, changes: [], note })
+
+export type Planner = (cluster: Cluster, answers: Answers, signal: AbortSignal) => Promise<Plan>
+
+export interface Entry extends Candidate {
+  id: string
+  answers: Answers
+  /** The latest plan. It remains after a failure, so that the answer that caused it can be changed. */
+  plan?: Plan
+  failure?: string | undefined
+  busy: boolean
+  /** The user has deselected the cluster. */
+  excluded: boolean
+}
+
+export type Planned = Entry & { cluster: Cluster; plan: Plan }
+
+export const isPlanned = (entry: Entry): entry is Planned => !entry.excluded && entry.cluster !== undefined && entry.plan !== undefined
+
+export const isApplicable = ({ plan, failure }: Planned): boolean => failure === undefined && plan.conflicts === 0 && !plan.errors?.length && !plan.missing?.length
+
+/** How long an answer must rest before it is planned. */
+const restMs = 250
+
+export class Plans {
+  private entries: Entry[]
+  private readonly requests = new Map<string, AbortController>()
+  private readonly listeners = new Set<() => void>()
+
+  constructor(candidates: Candidate[], private readonly planner: Planner) {
+    this.entries = candidates.map((one) => ({ ...one, id: one.target.cluster, answers: initialAnswers(one.target.deselected), busy: one.cluster !== undefined, excluded: false }))
+  }
+
+  readonly snapshot = (): Entry[] => this.entries
+
+  readonly subscribe = (changed: () => void): (() => void) => {
+    this.listeners.add(changed)
+    return () => this.listeners.delete(changed)
+  }
+
+  planAll(): void {
+    for (const entry of this.entries) this.plan(entry, entry.answers, 0)
+  }
+
+  answer(ids: string[], change: (now: Answers) => Answers): void {
+    for (const entry of this.entries.filter((one) => ids.includes(one.id))) this.plan(entry, change(entry.answers), restMs)
+  }
+
+  exclude(id: string, excluded: boolean): void {
+    this.set(id, { excluded })
+  }
+
+  cancel(): void {
+    for (const request of this.requests.values()) request.abort()
+  }
+
+  private set(id: string, patch: Partial<Entry>): void {
+    this.entries = this.entries.map((one) => (one.id === id ? { ...one, ...patch } : one))
+    for (const listener of this.listeners) listener()
+  }
+
+  private plan({ id, cluster }: Entry, answers: Answers, delayMs: number): void {
+    if (!cluster) return
+    const request = new AbortController()
+    this.requests.get(id)?.abort()
+    this.requests.set(id, request)
+    this.set(id, { answers, busy: true })
+    const finish = (patch: Partial<Entry>) => { if (!request.signal.aborted) this.set(id, { ...patch, busy: false }) }
+    setTimeout(() => {
+      if (!request.signal.aborted) this.planner(cluster, answers, request.signal).then((plan) => finish({ plan, failure: undefined }), (error: unknown) => finish({ failure: messageOf(error) }))
+    }, delayMs)
+  }
+}
+
+/** Uses the arguments of the first render: a plan changes only when the user asks for it. */
+export function usePlans(candidates: Candidate[], planner: Planner): [Entry[], Plans] {
+  const [plans] = useState(() => new Plans(candidates, planner))
+  useEffect(() => {
+    plans.planAll()
+    return () => plans.cancel()
+  }, [plans])
+  return [useSyncExternalStore(plans.subscribe, plans.snapshot), plans]
+}
