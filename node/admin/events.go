@@ -18,6 +18,8 @@ const (
 	EventDeploy   = "deploy"   // packages were deployed
 	EventProblems = "problems" // the list of problems changed
 	EventNode     = "node"     // something happened to a node
+
+	eventPromotion = "promotion" // a promotion without a revision was recorded
 )
 
 const (

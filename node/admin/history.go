@@ -194,25 +194,27 @@ func (a *API) rollback(c *call) (any, error) {
 
 // rollBackTo restores the definitions and the origins of target.
 func (a *API) rollBackTo(c *call, now, target *odb.Snapshot, in api.RollbackRequest, lastAttempt bool) (api.Applied, error) {
-	planned := project.Rollback(now, target)
-	restored := noticeTexts(a.secrets().Restored(now, planned))
+	planned, retained := project.Rollback(now, target)
+	notes := slices.Concat(retained, noticeTexts(a.secrets().Restored(now, planned)))
 	switch {
 	case in.DryRun:
 		if err := cmp.Or(odb.CheckGrowth(now, odb.Changes(planned)), a.checkSupport(c, odb.Changes(planned))); err != nil {
 			return api.Applied{}, err
 		}
-		warnings := slices.Concat(a.lostSecrets(target, planned), restored, a.plannedOrphans(c.Context(), now, planned))
+		warnings := slices.Concat(a.lostSecrets(target, planned), notes, a.plannedOrphans(c.Context(), now, planned))
 		for _, p := range planned {
 			warnings = append(warnings, a.specWarnings(p.Kind, p.Name, p.Spec, configurationOf(target))...)
 		}
 		return api.Applied{Revision: now.Revision(), Changes: changesOf(planned), DryRun: true, Running: a.runs(now.Revision()), Warnings: warnings}, nil
 	case len(planned) == 0:
-		return a.unchanged(now), nil
+		out := a.unchanged(now)
+		out.Warnings = notes
+		return out, nil
 	}
 	p := promotion{snap: now, changes: odb.Changes(planned)}
 	unrecorded := a.withOrigins(c, &p, lastAttempt, func(j project.Journal) merge.Origins { return j.At(target.Revision()) })
 	out, err := a.promote(c, in.Reason, p)
-	out.Warnings = slices.Concat(out.Warnings, restored, unrecorded)
+	out.Warnings = slices.Concat(out.Warnings, notes, unrecorded)
 	return out, err
 }
 

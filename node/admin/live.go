@@ -20,6 +20,7 @@ func (a *API) status(c *call) (any, error) {
 	health := make(chan *api.ClusterHealth, 1)
 	go func() { health <- a.clusterHealth(c.Context()) }() // both wait for nodes that hang
 	s := a.cfg.Cluster.Status(c.Context())
+	s.ClusterID = a.cfg.ClusterID
 	if s.Health = <-health; s.Health != nil {
 		s.Health.Findings = c.visibleFindings(s.Health.Findings)
 	}

@@ -2,6 +2,9 @@ package admin
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
 	"net/http"
 	"slices"
 	"time"
@@ -10,6 +13,7 @@ import (
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/odb"
 )
 
@@ -44,6 +48,7 @@ type mergeRun struct {
 	a       *API
 	c       *call
 	in      api.MergeRequest
+	request string // identifies a request that has a digest
 	input   merge.Input
 	code    projectCode
 	copied  projectCode
@@ -74,10 +79,20 @@ func (a *API) newMergeRun(c *call) (*mergeRun, error) {
 		return nil, err
 	}
 	r := &mergeRun{a: a, c: c, in: in}
+	if in.Digest != "" {
+		sum := sha256.New()
+		if err := json.NewEncoder(sum).Encode([]any{c.actor().Name, in}); err != nil {
+			return nil, err
+		}
+		r.request = hex.EncodeToString(sum.Sum(nil))
+	}
 	if r.code, err = a.identifyCode(c, snap, in.Packages, in.FromFolder); err != nil {
 		return nil, err
 	}
-	r.input = merge.Input{Source: in.Source, Packages: r.code.packages(), Compile: r.compile, Select: in.Select, Answers: in.Answers, Prune: in.Prune}
+	r.input = merge.Input{
+		Source: in.Source, Packages: r.code.packages(), Compile: r.compile, Select: in.Select, Answers: in.Answers, Prune: in.Prune,
+		FromFolder: in.FromFolder, Matches: topics.Matches,
+	}
 	r.input.Documents, r.input.Local = splitLocal(in.Documents, parsed, in.Local)
 	after, err := r.plan(snap)
 	if err != nil {
@@ -109,14 +124,19 @@ func (r *mergeRun) plan(snap *odb.Snapshot) (*odb.Snapshot, error) {
 	if err := cmp.Or(err, checkPlanned(snap, r.in.Revision)); err != nil {
 		return nil, err
 	}
-	r.input.Target, r.input.Origins = snap, journal.At(snap.Revision())
+	if r.input.Target = snap; !r.in.Untracked {
+		r.input.Origins = journal.At(snap.Revision())
+	}
 	result, err := merge.Merge(r.input)
 	if err != nil {
 		return nil, err
 	}
-	out, resolved, err := r.a.review(r.c, snap, result, false)
+	if r.in.Untracked {
+		result.Origins = nil
+	}
+	out, resolved, err := r.a.review(r.c, snap, journal, result, false)
 	out.Packages = r.out.Packages
-	r.out, r.promotion = out, promotion{snap, journal, odb.Changes(resolved.Planned), result.Origins, &r.in.Source}
+	r.out, r.promotion = out, promotion{snap, journal, odb.Changes(resolved.Planned), result.Origins, &r.in.Source, r.request}
 	return resolved.After, err
 }
 
@@ -150,11 +170,33 @@ func (a *API) planMerge(c *call) (any, error) {
 	return r.out, nil
 }
 
+// replay reports whether the same request created the source's latest promotion, and sets its
+// result if so. A client whose response was lost needs that revision to verify or revert it.
+func (r *mergeRun) replay() (repeated bool, err error) {
+	latest := r.input.Origins.Latest(r.in.Source.ID)
+	pending := r.out.Digest == r.in.Digest && len(r.out.Changes) > 0
+	if r.request == "" || latest.Request != r.request || latest.Applied.Revision == 0 || pending {
+		return false, nil
+	}
+	rev, err := r.a.loggedRevision(r.c, latest.Applied.Revision)
+	r.out = api.Merge{
+		Revision: rev.Revision, Applied: true, Digest: r.in.Digest, Items: []api.MergeItem{},
+		Running: r.a.runs(rev.Revision), Problems: r.a.problemsOf(changedBy(rev)...),
+	}
+	for _, e := range rev.Changes {
+		r.out.Changes = append(r.out.Changes, changeOf(e))
+	}
+	return true, err
+}
+
 // applyMerge commits a merge after every node has compiled its code.
 func (a *API) applyMerge(c *call) (any, error) {
 	r, err := a.newMergeRun(c)
 	if err != nil {
 		return nil, err
+	}
+	if repeated, err := r.replay(); repeated {
+		return r.out, err
 	}
 	reason, err := c.reason(r.in.Reason)
 	if err := cmp.Or(err, rejectPlan(r.out, r.in.Digest)); err != nil {
@@ -163,8 +205,13 @@ func (a *API) applyMerge(c *call) (any, error) {
 	digest := r.out.Digest
 	commit := func() error {
 		return a.onNewest(c, func(snap *odb.Snapshot, _ bool) error {
-			_, err := r.plan(snap)
-			if err := cmp.Or(err, rejectPlan(r.out, digest)); err != nil {
+			if _, err := r.plan(snap); err != nil {
+				return err
+			}
+			if repeated, err := r.replay(); repeated {
+				return err
+			}
+			if err := rejectPlan(r.out, digest); err != nil {
 				return err
 			}
 			return a.commitPlan(c, reason, r.promotion, &r.out)

@@ -19,7 +19,7 @@ const (
 )
 
 // review turns the result of a merge or revert into a plan, with every check that needs no write.
-func (a *API) review(c *call, snap *odb.Snapshot, result merge.Result, reverts bool) (out api.Merge, resolved project.Resolved, err error) {
+func (a *API) review(c *call, snap *odb.Snapshot, journal project.Journal, result merge.Result, reverts bool) (out api.Merge, resolved project.Resolved, err error) {
 	// This precedes the comparison of secrets, which would confirm a guess.
 	if err := a.mayChangeProtected(c, result.Changes); err != nil {
 		return out, resolved, err
@@ -37,10 +37,10 @@ func (a *API) review(c *call, snap *odb.Snapshot, result merge.Result, reverts b
 		result.Risks = append(result.Risks, a.secrets().Restored(snap, resolved.Planned)...)
 	}
 	result.Risks = append(result.Risks, a.backlogRisks(c, snap, result.Items, resolved.Planned)...)
-	project.History(a.cfg.Store.History).AttributeItems(c.Context(), result.Items)
+	project.History(a.cfg.Store.History).AttributeItems(c.Context(), journal, result.Items)
 	out = api.Merge{
 		Revision: snap.Revision(), Digest: result.Digest(), Items: append([]api.MergeItem{}, result.Items...), Conflicts: result.Conflicts(),
-		Errors: result.Errors, Risks: result.Risks, Changes: changesOf(resolved.Planned),
+		Errors: result.Errors, Risks: result.Risks, Warnings: result.Warnings, Changes: changesOf(resolved.Planned),
 	}
 	for _, p := range resolved.Planned {
 		out.Warnings = append(out.Warnings, a.specWarnings(p.Kind, cmp.Or(p.NewName, p.Name), p.Spec, configurationOf(resolved.After))...)

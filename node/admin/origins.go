@@ -29,6 +29,7 @@ type promotion struct {
 	changes []odb.Change
 	origins merge.Origins      // nil leaves them unchanged
 	source  *api.ProjectSource // nil for a rollback or revert
+	request string             // see [merge.Origin.Request]
 }
 
 // promote commits a promotion. Without changes, it stores only the origins.
@@ -38,7 +39,9 @@ func (a *API) promote(c *call, reason string, p promotion) (api.Applied, error) 
 		return a.applyJournaled(c, reason, p.changes, write)
 	}
 	if write != nil {
-		_, err = a.cfg.Origins.ApplyJournaled(c.Context(), odb.ChangeSet{}, *write)
+		if _, err = a.cfg.Origins.ApplyJournaled(c.Context(), odb.ChangeSet{}, *write); err == nil {
+			a.cfg.Events.Publish(api.Event{Type: eventPromotion, Revision: p.snap.Revision(), Actor: c.who.account, Text: "the record of promotions was updated"})
+		}
 	}
 	return a.unchanged(p.snap), err
 }
@@ -52,7 +55,7 @@ func (a *API) journalWrite(c *call, reason string, p promotion) (*odb.JournalWri
 		if len(p.changes) > 0 {
 			applied.Revision = p.snap.Revision() + 1
 		}
-		p.origins.Stamp(*p.source, applied)
+		p.origins.Stamp(*p.source, applied, p.request)
 	}
 	history, _, err := a.cfg.Store.LogStarts(c.Context())
 	if err != nil {
@@ -146,6 +149,6 @@ func (a *API) drift(c *call) (any, error) {
 		return nil, err
 	}
 	out := merge.Drift(snap, journal.At(snap.Revision()))
-	project.History(a.cfg.Store.History).AttributeDrift(c.Context(), out.Items)
+	project.History(a.cfg.Store.History).AttributeDrift(c.Context(), journal, out.Items)
 	return out, nil
 }

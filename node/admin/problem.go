@@ -81,11 +81,14 @@ func invalid(e *odb.Error) *api.Problem {
 	if e.Key != "" {
 		what += " " + e.Key
 	}
+	if what != "" {
+		what += ": "
+	}
 	count := fmt.Sprintf("%d validation errors", len(e.Faults))
 	if len(e.Faults) == 1 {
 		count = "1 validation error"
 	}
-	p := refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "%s: the input has %s", what, count)
+	p := refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "%sthe input has %s", what, count)
 	p.Errors = e.Faults
 	return p
 }

@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/odb"
 )
 
@@ -25,7 +26,11 @@ func (a *API) exportProject(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	out, err := project.Export(snap, stored, func(kind string) bool { return kind == "variable" || merge.IsProtected(kind) })
+	omit := func(kind string) bool { return kind == "variable" || merge.IsProtected(kind) }
+	out, err := project.Export(snap, stored, omit)
+	if err == nil {
+		err = project.History(a.cfg.Store.History).Annotate(c.Context(), out.Source, omit)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +98,7 @@ func (a *API) planWithCode(c *call, snap *odb.Snapshot, in api.PlanRequest, code
 	if err := a.mayCommit(c, changes); err != nil {
 		return p, err
 	}
-	p.input = merge.Input{Target: snap, Packages: code.packages()}
+	p.input = merge.Input{Target: snap, Packages: code.packages(), FromFolder: in.FromFolder, Matches: topics.Matches}
 	p.input.Documents, p.input.Local = splitLocal(in.Documents, parsed, in.Local)
 	if in.Source != nil {
 		p.input.Source = *in.Source
@@ -113,8 +118,13 @@ func (a *API) replacementWarnings(c *call, in merge.Input, planned []odb.Planned
 	}
 	in.Origins = journal.At(in.Target.Revision())
 	result, _ := merge.Merge(in) //nolint:errcheck // nothing is compiled
-	project.History(a.cfg.Store.History).AttributeItems(c.Context(), result.Items)
-	return project.ReplacementWarnings(result, planned)
+	duplicates := slices.DeleteFunc(result.Errors, func(e api.MergeNotice) bool { return e.Code != merge.CodeDuplicateID })
+	if len(duplicates) > 0 { // the merge stopped before it compared anything
+		in.Source.Definitions, in.Source.LastDeletion = nil, 0
+		result, _ = merge.Merge(in) //nolint:errcheck // nothing is compiled
+	}
+	project.History(a.cfg.Store.History).AttributeItems(c.Context(), journal, result.Items)
+	return append(noticeTexts(duplicates), project.ReplacementWarnings(result, planned)...)
 }
 
 // projectApply is one request that applies documents and packages.

@@ -7,6 +7,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/odb"
 )
 
@@ -40,12 +41,16 @@ func (a *API) revert(c *call) (any, error) {
 		result := merge.Revert(
 			merge.Version{Snapshot: before, Origins: journal.At(in.Revision - 1)},
 			merge.Version{Snapshot: after, Origins: journal.Committed(in.Revision)},
-			merge.Version{Snapshot: now, Origins: journal.At(now.Revision())}, in.Answers)
+			merge.Version{Snapshot: now, Origins: journal.At(now.Revision())}, in.Answers, topics.Matches)
 		var resolved project.Resolved
-		if out, resolved, err = a.review(c, now, result, true); err != nil || in.DryRun {
+		if out, resolved, err = a.review(c, now, journal, result, true); err != nil || in.DryRun {
 			return err
 		}
-		if err := rejectPlan(out, in.Digest); err != nil {
+		digest := in.Digest
+		if len(out.Changes) == 0 { // already undone, perhaps by a request whose response was lost
+			digest = ""
+		}
+		if err := rejectPlan(out, digest); err != nil {
 			return err
 		}
 		p := promotion{snap: now, journal: journal, changes: odb.Changes(resolved.Planned), origins: result.Origins}

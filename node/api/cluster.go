@@ -27,6 +27,8 @@ type Me struct {
 
 // Status is the cluster at a glance.
 type Status struct {
+	ClusterID string `json:"cluster_id,omitempty" jsonschema:"the source ID of the projects that this cluster exports"`
+
 	Cluster  string     `json:"cluster"`
 	Revision int64      `json:"revision"`
 	Nodes    NodeCounts `json:"nodes"`
@@ -234,7 +236,7 @@ type Ping struct {
 // Event says that something changed; look at the object itself for the truth.
 type Event struct {
 	At       time.Time `json:"at"`
-	Type     string    `json:"type" jsonschema:"revision, deploy, problems or node"`
+	Type     string    `json:"type" jsonschema:"revision, deploy, promotion, problems or node"`
 	Revision int64     `json:"revision,omitempty"`
 	Actor    string    `json:"actor,omitempty"`
 	Node     string    `json:"node,omitempty" jsonschema:"the node that the event concerns"`

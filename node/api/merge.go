@@ -14,6 +14,8 @@ type ProjectSource struct {
 	Revision int64  `json:"revision,omitempty" jsonschema:"revision of the exporting cluster"`
 	Partial  bool   `json:"partial,omitempty" jsonschema:"the project is a part of the source, so a missing definition is not a deletion"`
 
+	LastDeletion int64 `json:"last_deletion,omitempty" jsonschema:"revision of the source that last deleted a definition"`
+
 	Definitions map[string]SourceDefinition `json:"definitions,omitempty" jsonschema:"by KIND/NAME or package/NAME; a definition without an entry is matched by name"`
 }
 
@@ -22,6 +24,9 @@ type SourceDefinition struct {
 	ID         string `json:"id,omitempty"`
 	Revision   int64  `json:"revision,omitempty" jsonschema:"revision of the source that last changed it"`
 	Dependency bool   `json:"dependency,omitempty" jsonschema:"exported only because a selected definition needs it"`
+	Edited     bool   `json:"edited,omitempty" jsonschema:"the project folder has changes of it that no export wrote"`
+
+	FormerNames []string `json:"former_names,omitempty" jsonschema:"newest first; they identify a rename on a cluster that has not recorded the ID"`
 }
 
 // MergeAnswers decides on the items of a merge. An entry is an item's ID, or a prefix that names a
@@ -44,7 +49,8 @@ type MergeRequest struct {
 	Select     []string      `json:"select,omitempty" jsonschema:"merge only these, as KIND/NAME or package/NAME"`
 	Answers    MergeAnswers  `json:"answers,omitzero"`
 	Prune      bool          `json:"prune,omitempty" jsonschema:"delete what this source created and has since deleted"`
-	Digest     string        `json:"digest,omitempty" jsonschema:"reject the request unless the plan still has this digest"`
+	Untracked  bool          `json:"untracked,omitempty" jsonschema:"ignore earlier promotions and do not record this one, as for copying a hotfix back"`
+	Digest     string        `json:"digest,omitempty" jsonschema:"reject the request unless the plan still has this digest; repeating the source's latest applied request returns its revision"`
 	Revision   int64         `json:"revision,omitempty" jsonschema:"reject the request unless the ODB is at this revision"`
 	Reason     string        `json:"reason,omitempty" jsonschema:"reason recorded in the change log"`
 	Force      bool          `json:"force,omitempty" jsonschema:"apply even if a node cannot run the packages; that node is taken out of rotation"`
@@ -80,7 +86,7 @@ const (
 	CauseShared       = "shared"          // another source also promotes the definition
 	CauseNoCode       = "no_code"         // a service that the cluster's code does not define
 	CauseDuplicate    = "duplicate"       // another definition consumes the same messages
-	CauseSubscription = "subscription"    // a client that has subscriptions of its own
+	CauseSubscription = "subscription"    // copying would end a client's own subscription
 	CauseOlder        = "older_source"    // the cluster has received a newer export
 	CauseValue        = "value"           // given in [MergeAnswers.Values], or in a local document
 )

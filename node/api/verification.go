@@ -13,7 +13,7 @@ type VerifyRequest struct {
 	Checkpoint string `json:"checkpoint,omitempty" jsonschema:"from the first response; without it, counting starts now"`
 }
 
-// CallVerification compares the calls since a checkpoint with those before it, on all nodes.
+// CallVerification compares the calls since a checkpoint with those before the revision, on all nodes.
 type CallVerification struct {
 	Revision   int64           `json:"revision"`
 	Result     string          `json:"result" jsonschema:"passed, failed or not_verified"`
@@ -27,7 +27,7 @@ type VerifiedCalls struct {
 	Kind   string       `json:"kind"`
 	Name   string       `json:"name"`
 	Result string       `json:"result" jsonschema:"passed, failed or not_verified"`
-	Before CallOutcomes `json:"before" jsonschema:"in the 15 minutes before the checkpoint"`
+	Before CallOutcomes `json:"before" jsonschema:"in the 15 whole minutes before the revision"`
 	After  CallOutcomes `json:"after"`
 }
 

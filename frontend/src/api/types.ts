@@ -892,6 +892,8 @@ export interface Me {
 
 /** Status is the cluster at a glance. */
 export interface Status {
+  /** the source ID of the projects that this cluster exports */
+  cluster_id?: string;
   cluster: string;
   revision: number;
   nodes: NodeCounts;
@@ -1142,7 +1144,7 @@ export interface Ping {
 /** Event says that something changed; look at the object itself for the truth. */
 export interface Event {
   at: string;
-  /** revision, deploy, problems or node */
+  /** revision, deploy, promotion, problems or node */
   type: string;
   revision?: number;
   actor?: string;
@@ -2194,6 +2196,8 @@ export interface ProjectSource {
   revision?: number;
   /** the project is a part of the source, so a missing definition is not a deletion */
   partial?: boolean;
+  /** revision of the source that last deleted a definition */
+  last_deletion?: number;
   /** by KIND/NAME or package/NAME; a definition without an entry is matched by name */
   definitions?: Record<string, SourceDefinition>;
 }
@@ -2205,6 +2209,10 @@ export interface SourceDefinition {
   revision?: number;
   /** exported only because a selected definition needs it */
   dependency?: boolean;
+  /** the project folder has changes of it that no export wrote */
+  edited?: boolean;
+  /** newest first; they identify a rename on a cluster that has not recorded the ID */
+  former_names?: string[];
 }
 
 /** MergeAnswers decides on the items of a merge. An entry is an item's ID, or a prefix that names a definition or an object in it. The most specific entry applies. */
@@ -2233,7 +2241,9 @@ export interface MergeRequest {
   answers?: MergeAnswers;
   /** delete what this source created and has since deleted */
   prune?: boolean;
-  /** reject the request unless the plan still has this digest */
+  /** ignore earlier promotions and do not record this one, as for copying a hotfix back */
+  untracked?: boolean;
+  /** reject the request unless the plan still has this digest; repeating the source's latest applied request returns its revision */
   digest?: string;
   /** reject the request unless the ODB is at this revision */
   revision?: number;
@@ -3675,7 +3685,7 @@ export interface VerifyRequest {
   checkpoint?: string;
 }
 
-/** CallVerification compares the calls since a checkpoint with those before it, on all nodes. */
+/** CallVerification compares the calls since a checkpoint with those before the revision, on all nodes. */
 export interface CallVerification {
   revision: number;
   /** passed, failed or not_verified */
@@ -3693,7 +3703,7 @@ export interface VerifiedCalls {
   name: string;
   /** passed, failed or not_verified */
   result: string;
-  /** in the 15 minutes before the checkpoint */
+  /** in the 15 whole minutes before the revision */
   before: CallOutcomes;
   after: CallOutcomes;
 }

@@ -19,7 +19,7 @@ func (m *merger) checkAge() {
 		}
 	}
 	if !m.in.Source.Partial {
-		compare(m.in.Source.Revision, m.in.Origins[Key{m.in.Source.ID, sourceItem}].SourceRevision)
+		compare(max(m.in.Source.Revision, lastChange(m.in.Source)), m.in.Origins.Latest(m.in.Source.ID).LastChange)
 	}
 	for _, p := range m.pairs {
 		if p.source != nil && p.origin != nil && m.isSelected(p) {
@@ -75,6 +75,30 @@ func (m *merger) checkDuplicates() {
 		for _, p := range created[m.layouts.of(o.kind).workOf(o.kind, o.values)] {
 			p.items[0].Action, p.items[0].Cause, p.items[0].Related = api.MergeConflict, api.CauseDuplicate, o.key()
 		}
+	}
+}
+
+// warnOfUntracked names the channels and jobs that the source may have deleted before origins were
+// recorded. It does so only in a merge that records the first origin of existing code or consumers.
+func (m *merger) warnOfUntracked() {
+	runs := func(kind string) bool { return kind == "channel" || kind == "job" }
+	paired, adopts := map[*object]bool{}, false
+	for _, p := range m.pairs {
+		paired[p.target] = true
+		adopts = adopts || p.origin == nil && p.next != nil && p.next.Adopted && (runs(p.kind) || p.kind == KindPackage)
+	}
+	if !adopts || m.exact || !m.isComplete() || m.in.Origins == nil {
+		return
+	}
+	var keys []string
+	for _, o := range m.target.all {
+		if runs(o.kind) && !paired[o] && !m.shared[o.id] {
+			keys = append(keys, o.key())
+		}
+	}
+	if len(keys) > 0 {
+		m.out.Warnings = append(m.out.Warnings, "the source lacks "+strings.Join(keys, ", ")+
+			", and no promotion of them is recorded, so no merge deletes them; delete any that an earlier promotion left behind")
 	}
 }
 

@@ -30,7 +30,7 @@ func (m *merger) decideExistence(p *pair) {
 func (m *merger) newOrigin(p *pair) *Origin {
 	o := &Origin{
 		Key: Key{m.in.Source.ID, p.id}, Kind: p.kind, Name: p.label, SourceID: p.source.identity.ID, SourceRevision: p.source.identity.Revision,
-		Fields: p.fields.fingerprints(p.source.values, m.exact),
+		Fields: p.fields.fingerprints(p.source.values, m.exact), Edited: p.source.identity.Edited,
 	}
 	o.Adopted = p.target != nil && (p.origin == nil || p.origin.Adopted || p.origin.ID != p.id)
 	if p.origin != nil {
@@ -52,6 +52,12 @@ func (p *pair) threeWay(known, sourceChanged, targetChanged bool) (action, cause
 		return api.MergeConflict, api.CauseBoth
 	}
 	return api.MergeCopy, api.CauseSource
+}
+
+// undoesEdit reports whether a pair was last promoted with edits from a project folder, and now
+// comes directly from the cluster. What looks like a change in the source may be the lack of those edits.
+func (m *merger) undoesEdit(p *pair) bool {
+	return p.origin != nil && p.origin.Edited && !m.in.FromFolder
 }
 
 // reserve retains an item of a definition that changes only on request.
@@ -104,13 +110,13 @@ func (m *merger) decideName(p *pair) {
 		base = p.origin.Name
 	}
 	item := api.MergeItem{Op: odb.Rename, Field: nameField, Source: encode(p.label), Target: encode(p.name)}
-	item.Action, item.Cause = p.threeWay(p.origin != nil, p.label != base, p.name != base)
+	item.Action, item.Cause = p.threeWay(p.origin != nil, p.label != base, p.name != base || m.undoesEdit(p))
 	item = m.decide(p, m.reserve(p, item), nil)
 	if item.Action == api.MergeCopy {
 		p.name = p.label
 	}
 	if !isSettled(item) {
-		p.next.Name = base
+		p.next.Name, p.next.Edited = base, p.next.Edited || m.undoesEdit(p)
 	}
 }
 
@@ -136,7 +142,7 @@ func (m *merger) decideDeletion(p *pair) {
 		item.Cause = api.CauseShared
 	case p.origin.Adopted:
 		item.Cause = api.CauseNoOrigin
-	case p.name != p.origin.Name, m.differs(p, p.values):
+	case p.name != p.origin.Name, m.differs(p, p.values), m.undoesEdit(p):
 		item.Cause = api.CauseBoth
 	default:
 		item.Action, item.Cause = api.MergeCopy, api.CauseSource

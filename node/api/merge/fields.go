@@ -98,6 +98,7 @@ func (f fieldMerge) merge(u unit) {
 
 // postpone leaves the origin of a unit as it was.
 func (f fieldMerge) postpone(u unit) {
+	f.p.next.Edited = f.p.next.Edited || f.undoesEdit(f.p)
 	for _, pointer := range u {
 		setField(f.p.next.Fields, pointer, f.base[pointer])
 	}
@@ -133,7 +134,10 @@ func (f fieldMerge) item(u unit) api.MergeItem {
 	case site:
 		item.Action, item.Cause = api.MergeRetain, api.CauseSite
 	default:
-		item.Action, item.Cause = p.threeWay(known, item.SourceChanged, !u.same(f.base, f.ours) || f.discardsOwn(u))
+		item.Action, item.Cause = p.threeWay(known, item.SourceChanged, !u.same(f.base, f.ours) || f.discardsOwn(u) || f.undoesEdit(p))
+	}
+	if item.Action != api.MergeRetain && f.endsSubscription(u) {
+		item.Action, item.Cause = api.MergeConflict, api.CauseSubscription
 	}
 	return f.reserve(p, item)
 }

@@ -36,7 +36,7 @@ func (m *merger) read() (objects []*object) {
 		o.identity = m.in.Source.Definitions[o.key()]
 		switch id := o.identity.ID; {
 		case isFixed(o.kind), o.local, id == "":
-			o.identity.ID = ""
+			o.identity.ID, o.identity.FormerNames = "", nil
 		case len(id) > maxIdentity:
 			m.fail("invalid", o.key(), "%s: its ID is longer than %d bytes", o.key(), maxIdentity)
 			o.identity.ID = ""
@@ -91,8 +91,11 @@ func (m *merger) matchOrigins() {
 		}
 	}
 	slices.SortFunc(own, func(a, b *Origin) int { return cmp.Compare(a.ID, b.ID) })
-	byID, byKey := map[string]*pair{}, map[string]*pair{}
+	byID, byKey, byFormerKey := map[string]*pair{}, map[string]*pair{}, map[string]*pair{}
 	for _, p := range m.pairs {
+		for _, name := range p.source.identity.FormerNames {
+			byFormerKey[p.kind+"/"+name] = p
+		}
 		if byKey[p.key()] = p; p.source.identity.ID != "" {
 			byID[p.kind+"/"+p.source.identity.ID] = p
 		}
@@ -105,11 +108,16 @@ func (m *merger) matchOrigins() {
 		return true
 	}
 	own = slices.DeleteFunc(own, func(o *Origin) bool { return assign(byID[o.Kind+"/"+o.SourceID], o) })
+	// A source that was restored from this cluster's backup has its IDs.
+	own = slices.DeleteFunc(own, func(o *Origin) bool { return assign(byID[o.Kind+"/"+o.ID], o) })
+	for _, byName := range []map[string]*pair{byKey, byFormerKey} {
+		own = slices.DeleteFunc(own, func(o *Origin) bool {
+			p := byName[o.Kind+"/"+o.Name]
+			return p != nil && m.continues(p.source, o) && assign(p, o)
+		})
+	}
 	for _, o := range own {
-		p := byKey[o.Kind+"/"+o.Name]
-		if p == nil || !m.continues(p.source, o) || !assign(p, o) {
-			m.pairs = append(m.pairs, &pair{kind: o.Kind, label: o.Name, origin: o})
-		}
+		m.pairs = append(m.pairs, &pair{kind: o.Kind, label: o.Name, origin: o})
 	}
 }
 
@@ -158,6 +166,14 @@ func (m *merger) matchTargets() {
 	for _, p := range m.pairs {
 		if p.source != nil {
 			assign(p, m.target.byKey[p.key()])
+		}
+	}
+	for _, p := range m.pairs {
+		if p.origin != nil {
+			continue
+		}
+		for _, name := range p.source.identity.FormerNames { // renamed before its first recorded promotion
+			assign(p, m.target.byKey[p.kind+"/"+name])
 		}
 	}
 }

@@ -37,12 +37,16 @@ type Input struct {
 	Select  []string // see [api.MergeRequest]
 	Answers api.MergeAnswers
 	Prune   bool
+
+	FromFolder bool         // the project comes from a folder, not directly from its cluster
+	Matches    TopicMatcher // if nil, removing any pattern of a subscribed client is a conflict
 }
 
 // Result is the outcome of a merge. It must not be applied if it has conflicts or errors.
 type Result struct {
 	Items         []api.MergeItem
 	Risks, Errors []api.MergeNotice
+	Warnings      []string
 	// Changes have specs as users write them: with bindings, and with secrets that may be
 	// placeholders, plaintext, or encrypted for the name before a rename.
 	Changes  []odb.Change
@@ -144,6 +148,7 @@ func (m *merger) run() (Result, error) {
 	}
 	m.checkNames()
 	m.checkDuplicates()
+	m.warnOfUntracked()
 	m.finish()
 	return m.out, nil
 }
@@ -160,6 +165,7 @@ func (m *merger) finish() {
 		m.addRisks(p)
 		if p.origin != nil {
 			delete(m.out.Origins, p.origin.Key)
+			delete(m.out.Origins, Key{ID: p.id}) // from before the project had an ID
 		}
 		if p.next != nil {
 			m.out.Origins[p.next.Key] = *p.next

@@ -1,6 +1,7 @@
 package merge
 
 import (
+	"cmp"
 	"maps"
 
 	"signalbox.internal/node/api"
@@ -14,9 +15,14 @@ type Origin struct {
 	SourceID       string `json:"source_id,omitempty"`
 	SourceRevision int64  `json:"source_revision,omitempty"`
 	Adopted        bool   `json:"adopted,omitempty"` // the source did not create it
+	Edited         bool   `json:"edited,omitempty"`  // in a project folder, so the exporting cluster may lack these values
 
-	Fields  map[string]string `json:"fields,omitempty"` // fingerprints by JSON pointer
-	Applied api.Attribution   `json:"applied,omitzero"` // only in the entry of the source itself
+	Fields map[string]string `json:"fields,omitempty"` // fingerprints by JSON pointer
+
+	// Only the entry of the source itself has these.
+	Applied    api.Attribution `json:"applied,omitzero"`
+	Request    string          `json:"request,omitempty"`     // identifies the request that created Applied.Revision
+	LastChange int64           `json:"last_change,omitempty"` // see [lastChange]
 }
 
 // Key identifies an [Origin].
@@ -38,22 +44,38 @@ const (
 // Equal reports whether two origins are the same.
 func (o Origin) Equal(other Origin) bool {
 	return o.Key == other.Key && o.Name == other.Name && o.SourceID == other.SourceID && o.SourceRevision == other.SourceRevision &&
-		o.Adopted == other.Adopted && o.Applied.Revision == other.Applied.Revision && maps.Equal(o.Fields, other.Fields)
+		o.Adopted == other.Adopted && o.Edited == other.Edited && o.LastChange == other.LastChange &&
+		o.Applied.Revision == other.Applied.Revision && maps.Equal(o.Fields, other.Fields)
 }
 
 // Stamp records a source's latest promotion. One that created no revision has the revision 0, and
 // does not replace an earlier attribution.
-func (all Origins) Stamp(source api.ProjectSource, applied api.Attribution) {
+func (all Origins) Stamp(source api.ProjectSource, applied api.Attribution, request string) {
 	key := Key{source.ID, sourceItem}
 	o, known := all[key]
 	if !known || applied.Revision != 0 {
-		o.Applied = applied
+		o.Applied, o.Request = applied, request
 	}
-	if !source.Partial || source.Revision > o.SourceRevision {
-		o.SourceRevision = source.Revision
+	changed := lastChange(source)
+	if !source.Partial && changed < o.LastChange { // a downgrade
+		o.SourceRevision, o.LastChange = 0, 0
 	}
+	o.SourceRevision, o.LastChange = max(o.SourceRevision, source.Revision, changed), max(o.LastChange, changed)
 	o.Key, o.Name = key, source.Name
 	all[key] = o
+}
+
+// Latest returns the entry that describes a source's latest promotion, or the zero value.
+func (all Origins) Latest(source string) Origin { return all[Key{source, sourceItem}] }
+
+// lastChange returns the source's newest revision that affects a project. Unlike the cluster's
+// revision, it can also be derived from a project folder.
+func lastChange(source api.ProjectSource) int64 {
+	last := source.LastDeletion
+	for _, d := range source.Definitions {
+		last = max(last, d.Revision)
+	}
+	return cmp.Or(last, source.Revision)
 }
 
 func (all Origins) clone() Origins {

@@ -15,8 +15,8 @@ type Version struct {
 
 // Revert undoes the step from before to after, and retains what has changed since. It is a merge
 // with before as the source and after as the origin.
-func Revert(before, after, now Version, answers api.MergeAnswers) Result {
-	m := newMerger(Input{Target: now.Snapshot, Packages: odb.UsedPackages(before.Snapshot), Origins: Origins{}, Answers: answers, Prune: true})
+func Revert(before, after, now Version, answers api.MergeAnswers, matches TopicMatcher) Result {
+	m := newMerger(Input{Target: now.Snapshot, Packages: odb.UsedPackages(before.Snapshot), Origins: Origins{}, Answers: answers, Prune: true, Matches: matches})
 	m.exact = true
 	old, promoted := stateOf(before.Snapshot, m.layouts), stateOf(after.Snapshot, m.layouts)
 	same := func(a, b *object) bool { return b != nil && a.name == b.name && maps.Equal(a.values, b.values) }
@@ -80,7 +80,7 @@ func undoOrigins(before, after, now Origins) Origins {
 		old, promoted, current := before[key], after[key], now[key]
 		switch {
 		case old.Equal(promoted):
-		case current.Equal(promoted):
+		case current.Equal(promoted), key.ID == sourceItem && current.Applied.Revision == promoted.Applied.Revision:
 			if out[key] = old; old.ID == "" {
 				delete(out, key)
 			}
@@ -101,6 +101,7 @@ func undoFields(before, after, now Origin) Origin {
 			}
 		}
 	}
+	now.Edited = now.Edited || before.Edited
 	if now.Fields = fields; now.Name == after.Name {
 		now.Name = before.Name
 	}

@@ -75,3 +75,24 @@ func (m *merger) addRuntimeRisks(p *pair) {
 		}
 	}
 }
+
+// TopicMatcher reports whether one of a pub/sub client's patterns matches a topic.
+type TopicMatcher func(patterns []string, topic string) bool
+
+// endsSubscription reports whether copying a unit removes the pattern that one of a client's own subscriptions needs.
+func (f fieldMerge) endsSubscription(u unit) bool {
+	if f.p.kind != "pubsub" || u[0] != "/subscribe" {
+		return false
+	}
+	list := func(v odb.Value) (texts []string) {
+		_ = json.Unmarshal([]byte(v.JSON), &texts) // a default or a binding matches nothing
+		return texts
+	}
+	before, after := list(f.current[u[0]]), list(f.p.source.values[u[0]])
+	return slices.ContainsFunc(list(f.current["/subscribed"]), func(topic string) bool {
+		if f.in.Matches == nil {
+			return slices.ContainsFunc(before, func(pattern string) bool { return !slices.Contains(after, pattern) })
+		}
+		return f.in.Matches(before, topic) && !f.in.Matches(after, topic)
+	})
+}

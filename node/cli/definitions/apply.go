@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"signalbox.internal/node/admin/client"
@@ -54,6 +55,7 @@ func (a *app) apply(ctx context.Context, c *client.Client, f *applyFlags, given 
 	applied, err := c.Apply(ctx, request)
 	if lacksSource(err) {
 		request.Source, request.Local = nil, nil
+		in.warnings = append(in.warnings, olderCluster)
 		applied, err = c.Apply(ctx, request)
 	}
 	if err != nil {
@@ -62,8 +64,8 @@ func (a *app) apply(ctx context.Context, c *client.Client, f *applyFlags, given 
 	for _, pkg := range applied.Packages {
 		a.warnOfCode(in, pkg.Warnings)
 	}
-	applied.Changes = command.NotNil(applied.Changes)
-	verification, err := a.verify(ctx, c, applied, f.verifyFor)
+	applied.Changes, applied.Warnings = command.NotNil(applied.Changes), append(applied.Warnings, in.warnings...)
+	verification, err := a.verify(ctx, c, in, applied, f.verifyFor)
 	return cmp.Or(a.showApplied(appliedOutput{applied, verification}, "applied"), err)
 }
 
@@ -74,19 +76,29 @@ func (a *app) applyMerge(ctx context.Context, c *client.Client, f *applyFlags, i
 	if err != nil {
 		return a.mergeFailed(in, "apply", err)
 	}
-	verification, err := a.verify(ctx, c, api.Applied{Revision: merged.Revision, Changes: merged.Changes}, f.verifyFor)
+	verification, err := a.verify(ctx, c, in, api.Applied{Revision: merged.Revision, Changes: merged.Changes}, f.verifyFor)
 	return cmp.Or(a.showMerge(in, mergeOutput{merged, verification}), err)
 }
 
 // verify counts the calls that a revision affects for a period, and returns an error unless they
-// passed. A change without a revision is not verified: a repeated CI job must not pass a failed release.
-func (a *app) verify(ctx context.Context, c *client.Client, applied api.Applied, period time.Duration) (*api.CallVerification, error) {
+// passed. Without changes, it verifies the project's latest promotion, as a repeated CI job needs.
+func (a *app) verify(ctx context.Context, c *client.Client, in input, applied api.Applied, period time.Duration) (*api.CallVerification, error) {
 	if period == 0 {
 		return nil, nil
 	}
 	if len(applied.Changes) == 0 {
-		v := &api.CallVerification{Revision: applied.Revision, Result: api.NotVerified, Detail: "nothing changed", Items: []api.VerifiedCalls{}}
-		return v, command.Failf(command.ExitFailed, "not verified: nothing changed, so there are no calls to count").Trying("omit --verify-for")
+		drift, err := c.Drift(ctx)
+		if err != nil {
+			return nil, command.Failf(command.ExitFailed, "not verified: %w", err)
+		}
+		i := slices.IndexFunc(drift.Promotions, func(p api.Promotion) bool {
+			return in.source != nil && p.Source == in.source.ID && p.Applied.Revision != 0
+		})
+		if i < 0 {
+			v := &api.CallVerification{Revision: applied.Revision, Result: api.NotVerified, Detail: "nothing changed", Items: []api.VerifiedCalls{}}
+			return v, command.Failf(command.ExitFailed, "not verified: nothing changed, so there are no calls to count").Trying("omit --verify-for")
+		}
+		applied.Revision = drift.Promotions[i].Applied.Revision
 	}
 	v, err := c.Verify(ctx, api.VerifyRequest{Revision: applied.Revision})
 	if err == nil {

@@ -24,13 +24,15 @@ the project are copied, including renames. Changes on the cluster are retained,
 and so are its addresses, credentials and own settings. If both changed, nothing
 is applied and the exit code is 4; decide with --take or --keep.`
 
+const olderCluster = "this cluster's release does not record promotions, so it cannot warn about local changes that the project overwrites"
+
 func addAnswerFlags(cmd *cobra.Command, answers *api.MergeAnswers, taken string) {
 	cmd.Flags().StringArrayVar(&answers.Take, "take", nil, "use "+taken+" value for KIND/NAME[/FIELD] or package/NAME; all settles conflicts only (repeatable)")
 	cmd.Flags().StringArrayVar(&answers.Keep, "keep", nil, "use the cluster's current value; accepts the same names as --take (repeatable)")
 }
 
 func (f *fileFlags) mergeRequest(in input) api.MergeRequest {
-	return api.MergeRequest{Source: *in.source, Documents: in.documents, Local: in.local, Packages: in.packages, FromFolder: true, Answers: f.answers, Prune: f.prune}
+	return api.MergeRequest{Source: *in.source, Documents: in.documents, Local: in.local, Packages: in.packages, FromFolder: true, Answers: f.answers, Prune: f.prune, Untracked: f.untracked}
 }
 
 // lacksSource reports whether an older release has rejected the source of a request.
@@ -109,11 +111,7 @@ func mergeText(o *screen.Screen, m api.Merge) {
 		sourceDiffs(o, m.Packages)
 	}
 	changeTable(o, m.Changes)
-	for _, item := range m.Items {
-		if item.Action == api.MergeRetain {
-			itemText(o, screen.Dim, "= retain", item)
-		}
-	}
+	retainedText(o, m.Items)
 	switch {
 	case m.Conflicts+len(m.Errors) > 0:
 	case len(m.Changes) == 0:
@@ -122,6 +120,23 @@ func mergeText(o *screen.Screen, m api.Merge) {
 		o.Line("applied: %s (revision %d)", countApplied(m.Changes), m.Revision)
 	default:
 		o.Line("plan: %s, based on revision %d", countChanges(m.Changes), m.Revision)
+	}
+}
+
+// retainedText lists what is retained. Site fields always differ, so they are only counted unless the project changed them.
+func retainedText(o *screen.Screen, items []api.MergeItem) {
+	site := 0
+	for _, item := range items {
+		switch {
+		case item.Action != api.MergeRetain:
+		case (item.Cause == api.CauseSite || item.Cause == api.CauseSetting && item.Field != "") && !item.SourceChanged && item.Answer == "":
+			site++
+		default:
+			itemText(o, screen.Dim, "= retain", item)
+		}
+	}
+	if site > 0 {
+		o.Line("%s  -o json lists them", o.Paint(screen.Dim, "= retain "+screen.Plural(site, "site field")))
 	}
 }
 
@@ -165,7 +180,7 @@ func causeText(item api.MergeItem) string {
 		api.CauseShared:       "deleted in the project, but another source also promotes it",
 		api.CauseNoCode:       "not created, because its package is not deployed by this change",
 		api.CauseDuplicate:    "does the same work as " + item.Related + "; rename or delete that one, or answer this conflict by name",
-		api.CauseSubscription: "deleting it ends the client's subscriptions; take it by name",
+		api.CauseSubscription: "would end a subscription of the client; answer it by name",
 		api.CauseOlder:        "the export is from revision " + string(item.Source) + ", but this cluster has received revision " + string(item.Target) + "; export again, or add --take source",
 	}[item.Cause]
 }

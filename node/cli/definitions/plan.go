@@ -13,11 +13,12 @@ import (
 
 // fileFlags are the flags of the commands that read definitions from files.
 type fileFlags struct {
-	files   []string
-	project string
-	prune   bool
-	merge   bool
-	answers api.MergeAnswers
+	files     []string
+	project   string
+	prune     bool
+	merge     bool
+	untracked bool
+	answers   api.MergeAnswers
 }
 
 func (f *fileFlags) add(cmd *cobra.Command) {
@@ -26,6 +27,7 @@ func (f *fileFlags) add(cmd *cobra.Command) {
 	_ = cmd.MarkFlagDirname("project") // the flag exists
 	cmd.Flags().BoolVar(&f.prune, "prune", false, "also delete definitions that are missing from the files, for the kinds that the files contain; with --merge, only what the project created and has since deleted")
 	cmd.Flags().BoolVar(&f.merge, "merge", false, "with --project, copy only what changed in the project, and retain the cluster's own changes")
+	cmd.Flags().BoolVar(&f.untracked, "untracked", false, "with --merge, ignore earlier promotions and do not record this one, as for copying a hotfix back")
 	addAnswerFlags(cmd, &f.answers, "the project's")
 }
 
@@ -37,9 +39,12 @@ func (f *fileFlags) read(a *app, given []string) (input, error) {
 	if !f.merge && len(f.answers.Take)+len(f.answers.Keep) > 0 {
 		return input{}, command.Usagef("--take and --keep require --merge")
 	}
+	if f.untracked && (!f.merge || f.prune) {
+		return input{}, command.Usagef("--untracked requires --merge and cannot be combined with --prune")
+	}
 	paths := append(append([]string{}, f.files...), given...)
 	if f.project != "" {
-		return a.readProject(f.project, paths)
+		return a.readProject(f.project, paths, f.merge)
 	}
 	if len(paths) == 0 {
 		return input{}, command.Usagef("-f PATH is required unless --project DIR is set")
@@ -76,12 +81,13 @@ the plan shows their changes as a unified diff.` + mergeLong,
 			p, err := c.Plan(ctx, request)
 			if lacksSource(err) {
 				request.Source, request.Local = nil, nil
+				in.warnings = append(in.warnings, olderCluster)
 				p, err = c.Plan(ctx, request)
 			}
 			if err != nil {
 				return in.failed("plan", err)
 			}
-			p.Changes = command.NotNil(p.Changes)
+			p.Changes, p.Warnings = command.NotNil(p.Changes), append(p.Warnings, in.warnings...)
 			a.warnAll(p.Warnings)
 			for _, pkg := range p.Packages {
 				a.warnOfCode(in, pkg.Warnings)

@@ -23,10 +23,11 @@ type input struct {
 	found     []deploy.Found
 	source    *api.ProjectSource // nil without --project
 	local     []string           // names of the documents that -f adds to a project
+	warnings  []string           // for the result
 }
 
 // readProject reads a project folder and the definition files that are given in addition.
-func (a *app) readProject(dir string, more []string) (input, error) {
+func (a *app) readProject(dir string, more []string, merges bool) (input, error) {
 	contents, err := folder.Read(dir)
 	if err != nil {
 		return input{}, err
@@ -38,6 +39,12 @@ func (a *app) readProject(dir string, more []string) (input, error) {
 		}
 	}
 	in := input{documents: []client.Document{}, packages: []client.Package{}, found: contents.Packages, source: &contents.Source}
+	if err := contents.SourceErr; err != nil {
+		if merges {
+			return in, command.Failf(command.ExitFailed, "read project %s: %w", dir, err)
+		}
+		in.source, in.warnings = nil, []string{"the promotion is not recorded, because " + err.Error()}
+	}
 	var unbundled []client.BuildMessage
 	for _, f := range contents.Packages {
 		in.packages = append(in.packages, client.NewPackage(f.Name, f.Files))
@@ -56,7 +63,7 @@ func (a *app) readProject(dir string, more []string) (input, error) {
 		own[filepath.ToSlash(file)] = true
 	}
 	for _, doc := range in.documents {
-		if !own[filepath.ToSlash(doc.Name)] {
+		if in.source != nil && !own[filepath.ToSlash(doc.Name)] {
 			in.local = append(in.local, doc.Name)
 		}
 	}

@@ -19,8 +19,9 @@ func newRollback(a *app) *cobra.Command {
 		Use: "rollback REV", Short: "Restore the configuration of an earlier revision",
 		Long: `Restores the configuration of an earlier revision, including service code. A
 rollback creates a new revision, so no history is lost and the rollback itself
-can be undone. Pub/sub clients retain their own subscriptions. To undo one
-revision and retain the later ones, use "signalbox revert".
+can be undone. Pub/sub clients retain their own subscriptions, and a client
+that has any is not deleted. To undo one revision and retain the later ones, use
+"signalbox revert".
 
 The command shows the changes, including deletions, and asks for confirmation.
 Without a terminal, --yes is required.`,

@@ -94,7 +94,7 @@ func TestSubscriptionsSurvive(t *testing.T) {
 	const ends = "pubsub erp: this change ends its subscription to orders.new, which has 4 waiting messages"
 	_, err := n.API.Revert(ctx, api.RevertRequest{Revision: first.Revision})
 	wantProblem(t, err, http.StatusConflict, "conflicts")
-	wantWarning(t, ok(n.API.Rollback(ctx, api.RollbackRequest{Revision: first.Revision - 1, DryRun: true}))(t).Warnings, ends)
+	wantWarning(t, ok(n.API.Rollback(ctx, api.RollbackRequest{Revision: first.Revision - 1}))(t).Warnings, "pubsub erp and its credential are retained")
 	wantWarning(t, ok(n.API.Apply(ctx, api.ApplyRequest{Documents: version("file").Documents}))(t).Warnings, ends)
 }
 
@@ -268,6 +268,59 @@ func TestVerificationCountsCalls(t *testing.T) {
 	first.Revision++
 	_, err := n.API.Verify(ctx, first)
 	wantProblem(t, err, http.StatusUnprocessableEntity, "checkpoint")
+}
+
+func TestVerificationOnTwoNodes(t *testing.T) {
+	t.Parallel()
+	a, ctx := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"odb": "replicated"}}), t.Context()
+	b := nodetest.Join(t, "second", a.JoinToken(client.CreateJoinToken{}).Token)
+	a.Deploy("s", `import { service } from "@signalbox/sdk"; export const s = service({ name: "s", handle: () => 1 });`)
+	applied := ok(a.API.Apply(ctx, plain(request("{kind: channel, name: s, spec: {path: /s, service: s}}"))))(t)
+	var ask api.VerifyRequest
+	nodetest.Eventually(t, func() error { // a busy node may miss a reading
+		ask = api.VerifyRequest{Revision: applied.Revision}
+		ask.Checkpoint = ok(a.API.Verify(ctx, ask))(t).Checkpoint
+		b.Do(http.MethodGet, "/s", "")
+		if got := ok(a.API.Verify(ctx, ask))(t); got.Result != api.VerificationPassed {
+			return fmt.Errorf("got %+v, want passed", got)
+		}
+		return nil
+	})
+	b.Stop()
+	nodetest.Start(t, nodetest.Options{Dir: b.Dir})
+	nodetest.Eventually(t, func() error {
+		if got := ok(a.API.Verify(ctx, ask))(t); got.Result != api.NotVerified || !strings.Contains(got.Detail, "second restarted") && !strings.Contains(got.Detail, "Redis") {
+			return fmt.Errorf("got %+v, want not verified", got)
+		}
+		return nil
+	})
+}
+
+func TestRepeatedRequests(t *testing.T) {
+	t.Parallel()
+	n, ctx := nodetest.Start(t, nodetest.Options{}), t.Context()
+	ok(n.API.Merge(ctx, request("{kind: cache, name: old}")))(t)
+	in := request("{kind: cache, name: new}")
+	in.Answers.Take = []string{"cache/old"}
+	in.Digest = ok(n.API.PlanMerge(ctx, in))(t).Digest
+	first := ok(n.API.Merge(ctx, in))(t)
+	n.Apply("{kind: cache, name: unrelated}")
+	if got := ok(n.API.Merge(ctx, in))(t); !got.Applied || got.Revision != first.Revision || len(got.Changes) != 2 {
+		t.Errorf("got %+v, want the result of revision %d", got, first.Revision)
+	}
+	other := request("{kind: cache, name: other}")
+	other.Digest = in.Digest
+	_, err := n.API.Merge(ctx, other)
+	wantProblem(t, err, http.StatusConflict, "review it again")
+
+	undo := api.RevertRequest{Revision: first.Revision, DryRun: true}
+	undo.Digest = ok(n.API.Revert(ctx, undo))(t).Digest
+	undo.DryRun = false
+	ok(n.API.Revert(ctx, undo))(t)
+	reverted := ok(n.API.Revert(ctx, undo))(t)
+	if got := ok(n.API.Merge(ctx, in))(t); got.Revision != reverted.Revision+1 {
+		t.Errorf("after a revert: got %+v, want a new revision", got)
+	}
 }
 
 // A tenth of the definitions have changed in the source, and a hundredth on the target.

@@ -1,6 +1,7 @@
 package project
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"slices"
@@ -10,64 +11,89 @@ import (
 	"signalbox.internal/odb"
 )
 
-// The part of the history that is searched for authors.
-const historyPage, historyPages = 50, 100
-
-// History reads revisions, as [odb.Definitions] does.
-type History func(ctx context.Context, q odb.HistoryQuery) ([]odb.Revision, error)
-
-// question asks for the last change of a field, or of anything in a definition if field is empty.
+// question asks who set the value of a field, or last changed a definition or package if field is empty.
 type question struct {
-	field  string
-	answer **api.Attribution
+	kind, field string
+	answer      **api.Attribution
+	latest      *odb.LogEntry // the newest change of the value
 }
 
 // AttributeItems sets who made the local changes among the items of a merge.
-func (h History) AttributeItems(ctx context.Context, items []api.MergeItem) {
-	open := map[string][]question{}
+func (h History) AttributeItems(ctx context.Context, j Journal, items []api.MergeItem) {
+	open := map[string][]*question{}
 	for i, item := range items {
 		if item.Cause == api.CauseTarget || item.Cause == api.CauseBoth || item.Cause == api.CauseNoOrigin {
-			open[item.TargetID] = append(open[item.TargetID], question{item.Field, &items[i].Changed})
+			open[item.TargetID] = append(open[item.TargetID], &question{kind: item.Kind, field: item.Field, answer: &items[i].Changed})
 		}
 	}
-	h.attribute(ctx, open)
+	h.attribute(ctx, j, open)
 }
 
 // AttributeDrift sets who made each change.
-func (h History) AttributeDrift(ctx context.Context, items []api.DriftItem) {
-	open := map[string][]question{}
+func (h History) AttributeDrift(ctx context.Context, j Journal, items []api.DriftItem) {
+	open := map[string][]*question{}
 	for i, item := range items {
-		open[item.TargetID] = append(open[item.TargetID], question{item.Field, &items[i].Changed})
+		open[item.TargetID] = append(open[item.TargetID], &question{kind: item.Kind, field: item.Field, answer: &items[i].Changed})
 	}
-	h.attribute(ctx, open)
+	h.attribute(ctx, j, open)
 }
 
-// attribute answers questions, which are indexed by target ID. Authors are optional, so an error only ends the search.
-func (h History) attribute(ctx context.Context, open map[string][]question) {
-	q := odb.HistoryQuery{Limit: historyPage}
-	for page := 0; page < historyPages && len(open) > 0; page++ {
-		revisions, err := h(ctx, q)
-		if err != nil || len(revisions) == 0 {
-			return
-		}
-		for _, r := range revisions {
-			q.Before = r.Revision
-			by := &api.Attribution{Revision: r.Revision, At: r.At, Actor: r.Actor.Name, Reason: r.Reason}
-			for _, e := range r.Changes {
-				for _, id := range append(changedPackages(e), merge.TargetID(e.Kind, e.Name, e.ID)) {
-					open[id] = slices.DeleteFunc(open[id], func(asked question) bool {
-						if touches(e, asked.field) {
-							*asked.answer = by
-						}
-						return *asked.answer != nil
-					})
-					if len(open[id]) == 0 {
-						delete(open, id)
-					}
+// attribute answers questions, which are indexed by target ID.
+func (h History) attribute(ctx context.Context, j Journal, open map[string][]*question) {
+	if len(open) == 0 {
+		return
+	}
+	recorded := map[int64]bool{} // promotions, and their reverts and rollbacks
+	for _, r := range j.records {
+		recorded[r.Revision] = recorded[r.Revision] || !r.Later
+	}
+	_ = h.each(ctx, 0, func(r odb.Revision) bool { // authors are optional
+		by := &api.Attribution{Revision: r.Revision, At: r.At, Actor: r.Actor.Name, Reason: r.Reason}
+		// Deletions come last, because a removed service does not show the new version of its package.
+		slices.SortStableFunc(r.Changes, func(a, b odb.LogEntry) int { return len(b.After) - len(a.After) })
+		for _, e := range r.Changes {
+			for _, id := range append(changedPackages(e), merge.TargetID(e.Kind, e.Name, e.ID)) {
+				open[id] = slices.DeleteFunc(open[id], func(q *question) bool { return q.consider(e, by, !recorded[r.Revision]) })
+				if len(open[id]) == 0 {
+					delete(open, id)
 				}
 			}
 		}
+		return len(open) > 0
+	})
+}
+
+// consider reports whether a change is the final answer. Undoing a promotion only restores a value,
+// so the search then continues for the local change that set it.
+func (q *question) consider(e odb.LogEntry, by *api.Attribution, local bool) bool {
+	if !touches(e, q.field) {
+		return false
 	}
+	if q.latest == nil {
+		q.latest, *q.answer = &e, by
+	}
+	if !local || !q.hasLatestValue(e) {
+		return false
+	}
+	*q.answer = by
+	return true
+}
+
+func (q *question) hasLatestValue(e odb.LogEntry) bool {
+	switch {
+	case q.kind == merge.KindPackage:
+		return codeOf(e.After) == codeOf(q.latest.After)
+	case q.field == "name":
+		return e.Name == q.latest.Name
+	case q.field == "":
+		return bytes.Equal(e.After, q.latest.After)
+	}
+	return !touches(odb.LogEntry{Kind: e.Kind, Before: e.After, After: q.latest.After}, q.field)
+}
+
+func codeOf(service json.RawMessage) (code struct{ Package, Hash string }) {
+	_ = json.Unmarshal(service, &code) // it may be absent
+	return code
 }
 
 // changedPackages returns the target IDs of the packages whose code a change replaced.
@@ -75,8 +101,7 @@ func changedPackages(e odb.LogEntry) []string {
 	if e.Kind != "service" {
 		return nil
 	}
-	var before, after struct{ Package, Hash string }
-	_, _ = json.Unmarshal(e.Before, &before), json.Unmarshal(e.After, &after) // either may be absent
+	before, after := codeOf(e.Before), codeOf(e.After)
 	if before == after {
 		return nil
 	}

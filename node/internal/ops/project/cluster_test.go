@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -88,11 +89,13 @@ func (c *cluster) do(steps string) {
 func (c *cluster) export(keys ...string) merge.Input {
 	c.t.Helper()
 	snap := c.snap()
-	p := ok(project.Export(snap, nil, func(kind string) bool { return kind == "variable" || merge.IsProtected(kind) }))(c.t)
+	omit := func(kind string) bool { return kind == "variable" || merge.IsProtected(kind) }
+	p := ok(project.Export(snap, nil, omit))(c.t)
+	ok(0, project.History(c.db.History).Annotate(c.t.Context(), p.Source, omit))(c.t)
 	if p.Source.ID = "test"; len(keys) > 0 {
 		p = ok(project.Narrow(p, keys, project.Needs(snap, func(string) []string { return nil })))(c.t)
 	}
-	in := merge.Input{Source: *p.Source, Packages: []odb.Package{}}
+	in := merge.Input{Source: *p.Source, Packages: []odb.Package{}, Matches: topics.Matches}
 	for _, d := range p.Definitions {
 		in.Documents = append(in.Documents, ok(odb.ParseDocuments(d.Name, []byte(d.Text)))(c.t)...)
 	}
@@ -122,7 +125,7 @@ func (c *cluster) merge(in merge.Input) merge.Result {
 	c.t.Helper()
 	r := c.plan(in)
 	if applicable(r) {
-		r.Origins.Stamp(in.Source, api.Attribution{})
+		r.Origins.Stamp(in.Source, api.Attribution{}, "")
 		c.commit(r.Changes, r.Origins)
 	}
 	return r
@@ -132,7 +135,7 @@ func (c *cluster) revert(revision int64, answers api.MergeAnswers) merge.Result 
 	c.t.Helper()
 	j, now := c.journal(), c.snap()
 	r := c.resolve(merge.Revert(merge.Version{Snapshot: c.at(revision - 1), Origins: j.At(revision - 1)},
-		merge.Version{Snapshot: c.at(revision), Origins: j.Committed(revision)}, merge.Version{Snapshot: now, Origins: j.At(now.Revision())}, answers))
+		merge.Version{Snapshot: c.at(revision), Origins: j.Committed(revision)}, merge.Version{Snapshot: now, Origins: j.At(now.Revision())}, answers, topics.Matches))
 	if applicable(r) {
 		c.commit(r.Changes, r.Origins)
 	}

@@ -141,6 +141,8 @@ func TestSecondMerge(t *testing.T) {
 		"pruning what is in use": {test: "job/night -", prod: "job/own {service: s, interval: 5h, on_success: night}", prune: true, want: "copy job/night source_changed; invalid"},
 		"subscriptions":          {test: "pubsub/client {subscribed: [orders.test], description: d}", prod: "pubsub/client {subscribed: [orders.new]}", want: "copy pubsub/client/description source_changed", specs: specs{"pubsub/client": `["orders.new"]`}},
 		"pruning a subscriber":   {test: "pubsub/client -", prod: "pubsub/client {subscribed: [orders.new]}", prune: true, take: "all", want: "conflict pubsub/client subscription"},
+		"a narrower pattern":     {test: "pubsub/client {subscribe: [orders.old]}", prod: "pubsub/client {subscribed: [orders.new]}", take: "all", want: "conflict pubsub/client/subscribe subscription"},
+		"a wider pattern":        {test: `pubsub/client {subscribe: ["**"]}`, prod: "pubsub/client {subscribed: [orders.new]}", want: "copy pubsub/client/subscribe source_changed"},
 		"cluster settings": {
 			test: `redis/main {addresses: ["test.example:6379"]}; monitoring/main {messages: {days: 1}}`, take: "all monitoring/main",
 			want: "copy monitoring/main cluster_setting; retain redis/main cluster_setting", again: "retain redis/main cluster_setting",

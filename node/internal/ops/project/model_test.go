@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"path"
 	"slices"
 	"testing"
 
@@ -13,23 +14,33 @@ import (
 	"signalbox.internal/odb"
 )
 
-// consumer is the model of a channel: its name, two portable fields and a site field. The zero
-// value does not exist.
+// consumer is the model of a channel, job or package: its key, up to two portable fields and a site
+// field. The zero value does not exist.
 type consumer [4]string
 
 const siteField = 3
 
-// consumers are indexed by their queue, which never changes. The model knows no IDs.
+// consumers are indexed by a channel's queue, a job's payload or a package's name, which never change.
+// The model knows no IDs.
 type consumers map[string]consumer
 
 func observe(t *testing.T, snap *odb.Snapshot) consumers {
 	all := consumers{}
-	for _, c := range odb.Each[*odb.ChannelSpec](snap) {
-		if other := all[c.S.AMQP.Queue]; other[0] != "" {
-			t.Fatalf("%s and %s both consume %s", other[0], c.Name, c.S.AMQP.Queue)
+	add := func(queue string, c consumer) {
+		if other := all[queue]; other[0] != "" {
+			t.Fatalf("%s and %s both consume %s", other[0], c[0], queue)
 		}
+		all[queue] = c
+	}
+	for _, j := range odb.Each[*odb.JobSpec](snap) {
+		add(string(j.S.Payload), consumer{j.Key(), j.S.Description, fmt.Sprint(j.S.Cron, j.S.Interval)})
+	}
+	for _, p := range odb.UsedPackages(snap) {
+		add(p.Name, consumer{"package/" + p.Name, fmt.Sprint(p.Hash[:1], p.Services)})
+	}
+	for _, c := range odb.Each[*odb.ChannelSpec](snap) {
 		broker, _ := odb.Find[*odb.OutgoingSpec](snap, "outgoing", c.S.Connection)
-		all[c.S.AMQP.Queue] = consumer{c.Name, c.S.Description, broker.Host, fmt.Sprint(c.S.Nodes)}
+		add(c.S.AMQP.Queue, consumer{c.Key(), c.S.Description, broker.Host, fmt.Sprint(c.S.Nodes)})
 	}
 	return all
 }
@@ -90,8 +101,53 @@ func (s *site) base(revision int64) consumers {
 	return maps.Clone(s.bases[revision])
 }
 
-// edit makes a random change. Only the source swaps names.
+// edit makes a random change.
 func (s *site) edit(fresh string, isSource bool) {
+	switch s.random.IntN(4) {
+	case 0:
+		s.editJob(fresh)
+	case 1:
+		s.editPackage(fresh)
+	default:
+		s.editChannel(fresh, isSource)
+	}
+}
+
+func (s *site) editJob(fresh string) {
+	jobs := s.snap().List("job")
+	if s.random.IntN(3*len(jobs)+1) == 0 {
+		s.do(fmt.Sprintf("job/%s {service: s, interval: 1h, payload: %[1]s}", fresh))
+		return
+	}
+	steps := []string{"-", fresh, "{description: " + fresh + "}", `{interval: null, cron: "0 3 * * *"}`, "{interval: 2h, cron: null}"}
+	s.do(jobs[s.random.IntN(len(jobs))].Key() + " " + steps[s.random.IntN(len(steps))])
+}
+
+// editPackage deploys a version that has as many services as its number, so 0 deletes the package.
+func (s *site) editPackage(name string) {
+	snap, version := s.snap(), s.random.IntN(5)
+	if all := odb.UsedPackages(snap); s.random.IntN(3*len(all)+1) > 0 {
+		name = all[s.random.IntN(len(all))].Name
+	}
+	var changes []odb.Change
+	for i := range 4 {
+		c := odb.Change{Op: odb.Create, Kind: "service", Name: fmt.Sprint(name, ".s", i)}
+		d, exists := snap.Get(c.Kind, c.Name)
+		if exists {
+			c.Op, c.Base = odb.Update, d.Version
+		}
+		if i < version {
+			c.Spec = fmt.Appendf(nil, `{"package":%q,"hash":"%d%063x"}`, name, version, name)
+		} else if c.Op = odb.Delete; !exists {
+			continue
+		}
+		changes = append(changes, c)
+	}
+	s.apply(changes...)
+}
+
+// editChannel swaps names only in the source.
+func (s *site) editChannel(fresh string, isSource bool) {
 	snap := s.snap()
 	channels, broker := snap.List("channel"), snap.List("outgoing")[s.random.IntN(2)].Name
 	if len(channels) < 2 || s.random.IntN(len(channels)+2) == 0 {
@@ -134,8 +190,9 @@ func (s *site) expect(what string, before *odb.Snapshot, want consumers) {
 		s.t.Fatalf("%s:\nwas  %v\ngot  %v\nwant %v", what, observe(s.t, before), got, want)
 	}
 	for queue, c := range observe(s.t, before) {
-		old, _ := before.Get("channel", c[0])
-		if now, exists := after.Get("channel", want[queue][0]); exists && now.ID != old.ID {
+		kind := path.Dir(c[0])
+		old, _ := before.Get(kind, path.Base(c[0]))
+		if now, exists := after.Get(kind, path.Base(want[queue][0])); exists && now.ID != old.ID {
 			s.t.Fatalf("%s: %s has another ID", what, now.Name)
 		}
 	}
@@ -143,10 +200,11 @@ func (s *site) expect(what string, before *odb.Snapshot, want consumers) {
 
 // adopts reports whether a promotion meets a consumer without an origin. Names decide then, which
 // TestFirstMerge covers and the model does not.
-func adopts(base, sent, target consumers) bool {
+func adopts(base, sent, target consumers, source api.ProjectSource) bool {
 	for own, c := range target {
 		for queue := range sent {
-			sameName := target[queue][0] == "" && (sent[queue][0] == c[0] || base[queue][0] == c[0])
+			former := slices.Contains(source.Definitions[sent[queue][0]].FormerNames, path.Base(c[0]))
+			sameName := target[queue][0] == "" && (sent[queue][0] == c[0] || base[queue][0] == c[0] || former)
 			if base[own][0] == "" && (queue == own || sameName) {
 				return true
 			}
@@ -160,9 +218,9 @@ func (s *site) promote(source *site) bool {
 	base, want := s.base(before.Revision()), observe(s.t, before)
 	queues := queuesOf(base, sent)
 	if one := queuesOf(sent)[s.random.IntN(len(sent))]; s.random.IntN(3) == 0 {
-		queues, in = []string{one}, source.export("channel/"+sent[one][0])
+		queues, in = []string{one}, source.export(sent[one][0])
 	}
-	if adopts(base, sent, want) {
+	if adopts(base, sent, want, in.Source) {
 		return false
 	}
 	in.Prune = s.random.IntN(3) > 0
@@ -178,7 +236,7 @@ func (s *site) promote(source *site) bool {
 			base.set(queue, sent[queue])
 		}
 	}
-	asked := slices.ContainsFunc(unanswered.Items, func(i api.MergeItem) bool { return i.Kind == "channel" && i.Action == api.MergeConflict })
+	asked := slices.ContainsFunc(unanswered.Items, func(i api.MergeItem) bool { return i.Kind != "outgoing" && i.Action == api.MergeConflict })
 	r := s.merge(in)
 	if applicable(r) == hasDuplicateName(want) || asked != conflicts {
 		s.t.Fatalf("promotion: %s %v\nwas  %v\nsent %v\nbase %v\nwant %v, conflicts: %t", summary(r), r.Errors, observe(s.t, before), sent, s.base(before.Revision()), want, conflicts)
@@ -229,7 +287,8 @@ func (s *site) revertLast() bool {
 func (s *site) rollBack(earliest int64) {
 	now := s.snap()
 	to := max(earliest, now.Revision()-s.random.Int64N(8))
-	if changes := odb.Changes(project.Rollback(now, s.at(to))); len(changes) > 0 {
+	planned, _ := project.Rollback(now, s.at(to))
+	if changes := odb.Changes(planned); len(changes) > 0 {
 		s.commit(changes, s.journal().At(to))
 		s.bases[now.Revision()+1], s.promoted = s.base(to), 0
 	}
@@ -270,9 +329,9 @@ func runModel(t *testing.T, random *rand.Rand, done map[string]int) {
 	for _, target := range targets {
 		target.merge(source.export())
 	}
-	source.edit("first", true)
+	source.editChannel("first", true)
 	start := source.snap().Revision()
-	for step := range 150 {
+	for step := range 200 {
 		target, fresh := targets[random.IntN(2)], fmt.Sprint("v", step)
 		switch n := random.IntN(40); {
 		case n < 14:

@@ -13,14 +13,17 @@ import (
 // Needs maps each definition and package to those that it needs directly, all as KIND/NAME.
 // inCode lists the definitions that the code of a service names.
 func Needs(snap *odb.Snapshot, inCode func(service string) []string) map[string][]string {
-	needs := map[string][]string{}
+	needs, userConfigs := map[string][]string{}, map[string][]string{}
+	for _, d := range odb.Each[*odb.UserConfigSpec](snap) { // code reads them without naming them
+		userConfigs[d.S.Package] = append(userConfigs[d.S.Package], d.Key())
+	}
 	for _, d := range odb.Each[odb.Spec](snap) {
 		key := d.Key()
 		for _, ref := range odb.Refs(d.S) {
 			needs[key] = append(needs[key], ref.Kind+"/"+ref.Name)
 		}
-		if d.Kind == "service" {
-			needs[key] = append(needs[key], inCode(d.Name)...)
+		if s, ok := d.S.(*odb.ServiceSpec); ok {
+			needs[key] = slices.Concat(needs[key], inCode(d.Name), userConfigs[s.Package])
 		}
 	}
 	return needs
@@ -55,7 +58,7 @@ func Narrow(p api.Project, selected []string, needs map[string][]string) (api.Pr
 		}
 	}
 	omitted := func(key string) bool { _, ok := included[key]; return !ok }
-	p.Source.Definitions, p.Source.Partial = included, true
+	p.Source.Definitions, p.Source.Partial, p.Source.LastDeletion = included, true, 0
 	p.Definitions = slices.DeleteFunc(p.Definitions, func(d api.ProjectDefinition) bool { return omitted(d.Kind + "/" + d.Name) })
 	p.Packages = slices.DeleteFunc(p.Packages, func(pkg api.ProjectPackage) bool { return omitted(merge.KindPackage + "/" + pkg.Package) })
 	return p, nil

@@ -56,14 +56,15 @@ func Affected(changes []odb.LogEntry, needs map[string][]string) []string {
 	return slices.Sorted(maps.Keys(affected))
 }
 
-// Verify judges the calls between two readings of the same counters. It passes if nothing failed
-// and at least one service passed; a channel can accept messages that no service has processed yet.
-func Verify(keys []string, first, second map[string]api.CallOutcomes) api.CallVerification {
+// Verify judges the calls between two readings of the same counters against a baseline.
+// It passes if nothing failed and at least one service passed; a channel can accept messages
+// that no service has processed yet.
+func Verify(keys []string, baseline, first, second map[string]api.CallOutcomes) api.CallVerification {
 	out := api.CallVerification{Result: api.NotVerified, Detail: "no affected service was called", Items: []api.VerifiedCalls{}}
 	var failed []string
 	for _, key := range keys {
 		a, b := first[key], second[key]
-		item := api.VerifiedCalls{Before: a, After: api.CallOutcomes{Succeeded: b.Succeeded - a.Succeeded, Failed: b.Failed - a.Failed, Rejected: b.Rejected - a.Rejected}}
+		item := api.VerifiedCalls{Before: baseline[key], After: api.CallOutcomes{Succeeded: b.Succeeded - a.Succeeded, Failed: b.Failed - a.Failed, Rejected: b.Rejected - a.Rejected}}
 		item.Kind, item.Name, _ = strings.Cut(key, "/")
 		if min(item.After.Succeeded, item.After.Failed, item.After.Rejected) < 0 {
 			return api.CallVerification{Result: api.NotVerified, Detail: "statistics were lost during the verification", Items: []api.VerifiedCalls{}}
@@ -93,7 +94,9 @@ func judge(before, after api.CallOutcomes) string {
 	switch {
 	case calls == 0:
 		return api.NotVerified
-	case after.Succeeded == 0, exceeds(before.Failed, after.Failed, failureMargin), exceeds(before.Rejected, after.Rejected, rejectionMargin):
+	case after.Succeeded == 0, after.Failed > after.Succeeded: // a broken predecessor is no excuse
+		return api.VerificationFailed
+	case exceeds(before.Failed, after.Failed, failureMargin), exceeds(before.Rejected, after.Rejected, rejectionMargin):
 		return api.VerificationFailed
 	}
 	return api.VerificationPassed

@@ -19,6 +19,7 @@ func TestVerify(t *testing.T) {
 		"healthy":                  {calls{80}, calls{20}, api.VerificationPassed},
 		"broken":                   {calls{80}, calls{0, 23}, api.VerificationFailed},
 		"a faulty fix":             {calls{0, 23}, calls{0, 24}, api.VerificationFailed},
+		"a fix that mostly fails":  {calls{0, 23}, calls{2, 22}, api.VerificationFailed},
 		"some failed before":       {calls{75, 5}, calls{0, 64}, api.VerificationFailed},
 		"few calls":                {calls{0, 1}, calls{0, 3}, api.VerificationFailed},
 		"a new required field":     {calls{80}, calls{0, 0, 18}, api.VerificationFailed},
@@ -32,7 +33,7 @@ func TestVerify(t *testing.T) {
 		second := map[string]api.CallOutcomes{
 			"service/s": {Succeeded: c.before[0] + c.after[0], Failed: c.before[1] + c.after[1], Rejected: c.before[2] + c.after[2]}, "channel/c": {Succeeded: 9},
 		}
-		if got := project.Verify([]string{"channel/c", "service/s"}, first, second); got.Result != c.want {
+		if got := project.Verify([]string{"channel/c", "service/s"}, first, first, second); got.Result != c.want {
 			t.Errorf("%s: got %+v, want %s", name, got, c.want)
 		}
 	}

@@ -16,11 +16,7 @@ func ReplacementWarnings(result merge.Result, planned []odb.PlannedChange) (warn
 	for _, p := range planned {
 		plan[p.Key()] = p
 	}
-	for _, e := range result.Errors {
-		if e.Code == merge.CodeDuplicateID {
-			warnings = append(warnings, e.Message)
-		}
-	}
+	warnings = result.Warnings
 	type group struct{ key, text string }
 	var groups []group
 	fields := map[group][]string{}

@@ -37,6 +37,7 @@ type Contents struct {
 	Packages        []deploy.Found
 	Misplaced       []string // files of definitions in the project's root, which are not part of it
 	Source          api.ProjectSource
+	SourceErr       error // why Source cannot be used; only a merge requires it
 	Warnings        []string
 }
 
@@ -52,9 +53,6 @@ func Read(dir string) (Contents, error) {
 		if holdsDefinitions(root, e) {
 			out.Misplaced = append(out.Misplaced, filepath.Join(dir, e.Name()))
 		}
-	}
-	if out.Source, err = readSource(root); err != nil {
-		return out, fileError(opRead, dir, err)
 	}
 	definitions, skipped, err := definitionFiles(root)
 	if err != nil {
@@ -73,6 +71,9 @@ func Read(dir string) (Contents, error) {
 	}
 	for _, name := range within(dir, empty) {
 		out.Warnings = append(out.Warnings, fmt.Sprintf("%s is skipped, because it contains no code", name))
+	}
+	if out.Source, out.SourceErr = readSource(root); out.SourceErr == nil {
+		out.SourceErr = markEdited(root, &out.Source, definitions, packages)
 	}
 	out.DefinitionFiles = within(dir, definitions)
 	out.Packages, err = deploy.FindPackages(within(dir, packages)...)

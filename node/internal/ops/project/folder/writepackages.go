@@ -2,6 +2,7 @@ package folder
 
 import (
 	"fmt"
+	"io/fs"
 	"maps"
 	"net/url"
 	"path"
@@ -22,7 +23,7 @@ func (w *writer) placePackages(packages []deploy.Source) error {
 	}
 	located, taken := map[string]string{}, map[string]bool{}
 	for _, entry := range entries {
-		located[w.packageName(entry)], taken[strings.ToLower(entry)] = entry, true
+		located[packageName(w.files, entry)], taken[strings.ToLower(entry)] = entry, true
 	}
 	for _, p := range packages {
 		if err := odb.CheckName(p.Name); err != nil {
@@ -39,7 +40,7 @@ func (w *writer) placePackages(packages []deploy.Source) error {
 			taken[strings.ToLower(dir)] = true
 		}
 		w.replaced = append(w.replaced, dir)
-		if ok && w.isFile(dir) {
+		if ok && isFile(w.files, dir) {
 			p.Files = maps.Clone(p.Files)
 			delete(p.Files, quickjs.DependencyFile) // it is generated from node_modules whenever the file is read
 			if !fitsFile(p, path.Base(dir)) {
@@ -73,21 +74,21 @@ func (w *writer) placeFiles(dir string, p deploy.Source) error {
 	return nil
 }
 
-func (w *writer) isFile(name string) bool {
-	info, err := w.root.Stat(name)
+func isFile(root fs.FS, name string) bool {
+	info, err := fs.Stat(root, name)
 	return err == nil && !info.IsDir()
 }
 
 // packageName returns the name that a deployment would give the package in a folder or file.
-func (w *writer) packageName(entry string) string {
+func packageName(root fs.FS, entry string) string {
 	src := deploy.Source{Name: path.Base(entry)}
-	if w.isFile(entry) {
+	if isFile(root, entry) {
 		return odb.CleanName(strings.TrimSuffix(src.Name, path.Ext(src.Name)))
 	}
 	if decoded, err := url.PathUnescape(src.Name); err == nil {
 		src.Name = decoded
 	}
-	if settings, err := readFile(w.files, path.Join(entry, "signalbox.yaml")); err == nil {
+	if settings, err := readFile(root, path.Join(entry, "signalbox.yaml")); err == nil {
 		src.Files = map[string][]byte{"signalbox.yaml": settings}
 		_, _ = src.Check() // it sets the name; with invalid settings, that of the folder remains
 	}

@@ -1,0 +1,57 @@
+package project
+
+import (
+	"cmp"
+	"context"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// The part of the history that is searched.
+const historyPage, historyPages = 50, 100
+
+// History reads revisions, as [odb.Definitions] does.
+type History func(ctx context.Context, q odb.HistoryQuery) ([]odb.Revision, error)
+
+// each visits the recent revisions, newest first, until visit returns false.
+func (h History) each(ctx context.Context, before int64, visit func(odb.Revision) bool) error {
+	for range historyPages {
+		revisions, err := h(ctx, odb.HistoryQuery{Before: before, Limit: historyPage})
+		if err != nil || len(revisions) == 0 {
+			return err
+		}
+		for _, r := range revisions {
+			if before = r.Revision; !visit(r) {
+				return nil
+			}
+		}
+	}
+	return nil
+}
+
+// Annotate adds the former names and the last deletion to the source of a complete export.
+func (h History) Annotate(ctx context.Context, source *api.ProjectSource, omit func(kind string) bool) error {
+	keys := make(map[string]string, len(source.Definitions))
+	for key, d := range source.Definitions {
+		keys[d.ID] = key
+	}
+	claimed := map[string]bool{} // a name belongs to the definition that had it last
+	return h.each(ctx, source.Revision+1, func(r odb.Revision) bool {
+		for _, e := range r.Changes {
+			if e.Op != odb.Delete && e.Op != odb.Rename || omit(e.Kind) {
+				continue
+			}
+			former := e.Kind + "/" + cmp.Or(e.OldName, e.Name)
+			_, inUse := source.Definitions[former]
+			if e.Op == odb.Delete {
+				source.LastDeletion = max(source.LastDeletion, r.Revision)
+			} else if d, exists := source.Definitions[keys[e.ID]]; exists && !inUse && !claimed[former] {
+				d.FormerNames = append(d.FormerNames, e.OldName)
+				source.Definitions[keys[e.ID]] = d
+			}
+			claimed[former] = true
+		}
+		return true
+	})
+}

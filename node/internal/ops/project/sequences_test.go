@@ -1,0 +1,150 @@
+package project_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/odb"
+)
+
+func taking(in merge.Input, ids ...string) merge.Input {
+	in.Answers.Take = ids
+	return in
+}
+
+func TestChangesBeforeTheFirstMerge(t *testing.T) {
+	t.Parallel()
+	test, prod := newCluster(t), newCluster(t)
+	test.do(shop + "; channel/charge bill; channel/bill pay; outgoing/erp sap; job/night -")
+	prod.do(shop + `; outgoing/erp {url: "http://prod.example"}`)
+	before, _ := prod.snap().Get("channel", "charge")
+	wantSummary(t, prod.merge(test.export()), "conflict outgoing/sap/name no_origin; retain outgoing/sap/url site; conflict channel/pay/name no_origin")
+	if r := prod.merge(taking(test.export(), "all")); !strings.Contains(fmt.Sprint(r.Warnings), "lacks job/night,") {
+		t.Errorf("got the warnings %q, want the deleted job", r.Warnings)
+	}
+	prod.want("outgoing/sap", "prod.example")
+	if after, _ := prod.snap().Get("channel", "pay"); after.ID != before.ID {
+		t.Error("the renamed channel has lost its ID")
+	}
+	if r := prod.plan(test.export()); len(r.Warnings) > 0 {
+		t.Errorf("the second merge warns again: %q", r.Warnings)
+	}
+}
+
+func TestSourceRestoredFromATarget(t *testing.T) {
+	t.Parallel()
+	test, prod := promoted(t)
+	other := newCluster(t)
+	other.merge(test.export())
+	restored := newCluster(t)
+	restored.apply(odb.Changes(odb.PlanTo(restored.snap(), prod.snap()))...)
+	restored.do("channel/charge pay")
+	const want = "copy source older_source; copy channel/pay/name source_changed"
+	wantSummary(t, prod.merge(taking(restored.export("channel/pay"), "source")), want)
+	wantSummary(t, other.merge(taking(restored.export(), "source")), want)
+	wantSummary(t, other.merge(restored.export()), "")
+}
+
+func TestHotfixCopiedBack(t *testing.T) {
+	t.Parallel()
+	test, prod := promoted(t)
+	other := newCluster(t)
+	other.merge(test.export())
+	for _, versions := range []string{"bc", "de"} {
+		prod.do(code("bill", versions[:1]))
+		back := taking(prod.export("package/billing"), "all")
+		back.Source.ID = "prod"
+		test.merge(back)
+		wantSummary(t, prod.merge(test.export()), "")
+		wantSummary(t, other.merge(test.export()), "copy package/billing source_changed")
+		test.do(code("bill", versions[1:]))
+		wantSummary(t, prod.merge(test.export()), "copy package/billing source_changed")
+	}
+}
+
+func TestFolderAndClusterAlternate(t *testing.T) {
+	t.Parallel()
+	test, prod := promoted(t)
+	folder := func() merge.Input {
+		in := test.export()
+		in.FromFolder, in.Source.Revision = true, 0
+		return in
+	}
+	old := folder()
+	test.do("variable/unrelated {value: 1}")
+	prod.merge(test.export())
+	wantSummary(t, prod.merge(old), "")
+
+	test.do("pubsub/client -")
+	prod.merge(taking(test.export(), "pubsub/client"))
+	wantSummary(t, prod.merge(old), "conflict source older_source; copy pubsub/client source_changed")
+
+	edited := folder()
+	edited.Packages[0].Hash, edited.Source.Definitions["package/billing"] = strings.Repeat("b", 64), api.SourceDefinition{Edited: true}
+	wantSummary(t, prod.merge(edited), "copy package/billing source_changed")
+	skipping := test.export()
+	skipping.Answers.Skip = []string{"all"}
+	prod.merge(skipping)
+	wantSummary(t, prod.merge(test.export()), "conflict package/billing both_changed")
+	wantSummary(t, prod.merge(folder()), "copy package/billing source_changed")
+}
+
+func TestConflictCitesTheHotfixAfterARevert(t *testing.T) {
+	t.Parallel()
+	test, prod := promoted(t)
+	prod.do(code("bill", "b") + "job/night mine; job/mine {retries: 4}") // revisions 2 to 4
+	test.do(code("bill", "c") + code("added", "c") + "job/night day; job/day {retries: 5}")
+	prod.merge(taking(test.export(), "all"))
+	prod.revert(5, api.MergeAnswers{})
+	r, cited := prod.plan(test.export()), ""
+	project.History(prod.db.History).AttributeItems(t.Context(), prod.journal(), r.Items)
+	for _, item := range r.Items {
+		if item.Changed != nil {
+			cited += fmt.Sprint(item.Changed.Revision)
+		}
+	}
+	if cited != "234" {
+		t.Errorf("%s: got the revisions %s, want 234", summary(r), cited)
+	}
+}
+
+func TestPartialExportHasUserConfig(t *testing.T) {
+	t.Parallel()
+	test := newCluster(t)
+	test.do(code("bill", "a") + `userconfig/u {package: billing, file: f, content: {ref: "sealed:x"}}`)
+	if got := test.export("service/bill").Source.Definitions; !got["userconfig/u"].Dependency {
+		t.Errorf("got %v, want userconfig/u as a dependency", got)
+	}
+}
+
+func TestRollbackRetainsSubscribers(t *testing.T) {
+	t.Parallel()
+	const login = `security/erp {username: {var: user}, password: {ref: "env:P"}};`
+	const client = `pubsub/erp {security: erp, subscribe: ["orders.*"], subscribed: [orders.new]};`
+	for name, c := range map[string]struct{ before, after, key, want string }{
+		"a new client":         {"", "variable/user {value: b};" + login + client, "security/erp", `"/username":"a"`},
+		"a renamed credential": {login + "security/erp old", "security/old erp;" + client, "pubsub/erp", `"security":"old"`},
+		"a replaced client":    {login + "pubsub/old {security: erp}", "pubsub/old -;" + client, "pubsub/old", ""},
+		"a new pattern":        {login + "pubsub/erp {subscribe: [a]}", client, "pubsub/erp", `"subscribe":["a","orders.new"]`},
+		"no subscription":      {"", login + client + "pubsub/idle {}", "pubsub/idle", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			prod := newCluster(t)
+			prod.do("variable/user {value: a};" + c.before)
+			target := prod.snap()
+			prod.do(c.after)
+			before, _ := prod.snap().Get("pubsub", "erp")
+			planned, warnings := project.Rollback(prod.snap(), target)
+			prod.apply(odb.Changes(planned)...)
+			prod.want(c.key, c.want)
+			prod.want("pubsub/erp", `"subscribed":["orders.new"]`)
+			if after, _ := prod.snap().Get("pubsub", "erp"); after.ID != before.ID || len(warnings) != 1 {
+				t.Errorf("got the ID %s and %q, want %s and one warning", after.ID, warnings, before.ID)
+			}
+		})
+	}
+}
