@@ -121,6 +121,7 @@ async function hotfix({ page, step, look, at, on, button, test, prod, item, open
     await open('channel/orders')
     assert.deepEqual(await page.locator('.review h3').allTextContents(), ['Conflicts', 'Risks', 'Code', 'Other changes', 'Retained (2)'])
     await showsSourceDiff(page.locator('.review'), 'one')
+    await page.getByText(/orders\.archive \(main\.ts:6\) computes a name/).waitFor()
     await look('promotion-review')
   })
   await step('a hotfix during the review is not overwritten, and the next review names its reason', async () => {

@@ -9,7 +9,6 @@ import { may } from '../../api/role'
 import type { Cluster, Kind, State } from '../../api/types'
 import { DiffTable } from '../../shared/changes/Diff'
 import { SourceChanges } from '../../shared/changes/SourceChanges'
-import { withShortHashes } from '../../shared/changes/versions'
 import { fieldsOfKind } from '../../shared/form/model'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { go, href, replace, type Route } from '../../shared/router/router'
@@ -172,6 +171,7 @@ interface DetailProps {
 }
 
 function Detail({ row, a, b, onClose, onCopy }: DetailProps) {
+  const fields = row.diff.filter((one) => row.kind !== 'service' || one.pointer !== '/hash')
   const link = (cluster: Cluster): ReactNode => <a href={href(['c', cluster.id, 'd', row.kind, row.name])}>{t('drift.open', { name: cluster.name })}</a>
   return (
     <section className="box drift-detail" aria-label={row.key}>
@@ -182,7 +182,7 @@ function Detail({ row, a, b, onClose, onCopy }: DetailProps) {
         <button type="button" className="link" aria-label={t('action.close')} onClick={onClose}>✕</button>
       </div>
       {row.secrets > 0 && <p className="quiet small">{t('drift.sealed.help', { n: row.secrets })}</p>}
-      {row.kind === 'variable' && row.is === 'same' && a.id !== b.id ? <p className="quiet">{t('drift.variable')}</p> : <DiffTable changes={withShortHashes(row)} heads={[b.name, a.name]} />}
+      {row.kind === 'variable' && row.is === 'same' && a.id !== b.id ? <p className="quiet">{t('drift.variable')}</p> : (fields.length > 0 || row.is === 'same') && <DiffTable changes={fields} heads={[b.name, a.name]} />}
       <SourceChanges cluster={b.id} codeFrom={a.id} changes={[row]} />
     </section>
   )

@@ -16,7 +16,9 @@ export function useOutcomes(from: string, revision: number, to: string, targetRe
     queryKey: ['review', 'outcomes', from, revision, to, targetRevision], enabled, retry: false, gcTime: 0, staleTime: Infinity,
     queryFn: async ({ signal }) => {
       const { request } = await exportOf(from, revision, [])
-      const { items } = await admin<Merge>(to, 'merge/plan', { method: 'POST', body: request, signal })
+      // The target compiles the packages that it would copy, and a comparison must not load code there.
+      const skip = request.packages?.map((one) => `package/${one.name}`)
+      const { items } = await admin<Merge>(to, 'merge/plan', { method: 'POST', body: { ...request, answers: { skip } }, signal })
       const outcomes = new Map<string, MergeItem[]>()
       for (const item of items) {
         for (const key of [keyOf(item), ...(item.op === 'rename' ? [`${item.kind}/${item.target as string}`] : [])]) outcomes.set(key, [...outcomes.get(key) ?? [], item])
@@ -31,10 +33,13 @@ function packageOf(row: Row): string | undefined {
   return typeof name === 'string' ? `package/${name}` : undefined
 }
 
+const skippedActions: Record<string, string> = { source_changed: 'copy', both_changed: 'conflict', no_origin: 'conflict' }
+const actionOf = (item: MergeItem) => (item.answer === 'skip' ? skippedActions[item.cause] : item.action)
+
 export function outcomeOf(row: Row, outcomes: Outcomes): string {
   const items = [row.key, packageOf(row) ?? ''].flatMap((key) => outcomes.get(key) ?? [])
-  if (items.some((one) => one.action === 'conflict')) return t('review.conflict')
-  const copied = items.find((one) => one.action === 'copy')
+  if (items.some((one) => actionOf(one) === 'conflict')) return t('review.conflict')
+  const copied = items.find((one) => actionOf(one) === 'copy')
   if (!copied) return row.b && row.is !== 'same' ? t('review.keep') : ''
   return t(`review.op.${copied.op === 'rename' ? 'rename' : !row.a ? 'delete' : row.b ? 'update' : 'create'}`)
 }

@@ -17,8 +17,9 @@ const mostRelevant = (items: VerifiedCalls[]) => items.toSorted((a, b) => order.
 
 /** Stores the cluster's final state. If it rejects, the checkpoint remains, so the next attempt also counts the calls in between. */
 export async function verify(progress: Progress, cluster: string, signal: AbortSignal): Promise<void> {
-  const { revision, wave } = progress.target(cluster)
-  const unverified = progress.rollout.allow_unverified ? 'done' : 'unverified'
+  const { revision, wave, result: earlier } = progress.target(cluster)
+  // Only successful calls or the administrator clear an earlier failure.
+  const unverified = progress.rollout.allow_unverified && earlier !== 'failed' ? 'done' : 'unverified'
   if (revision === undefined) {
     // A cluster that already had the change, perhaps from a rollout that failed, has tested nothing for the later waves.
     const { targets } = progress.rollout
@@ -27,7 +28,10 @@ export async function verify(progress: Progress, cluster: string, signal: AbortS
   }
   const { result, detail, items } = await count(progress, cluster, revision, signal)
   const state = result === 'passed' ? 'done' : result === 'failed' ? 'failed' : unverified
-  return progress.set(cluster, { state, result, detail, calls: mostRelevant(items), checkpoint: undefined })
+  return progress.set(cluster, {
+    state, result: result === 'not_verified' ? earlier ?? result : result, calls: mostRelevant(items), checkpoint: undefined,
+    detail: state === 'failed' && items.some((one) => one.result === 'failed') ? undefined : detail,
+  })
 }
 
 async function count(progress: Progress, cluster: string, revision: number, signal: AbortSignal): Promise<CallVerification> {

@@ -51,8 +51,8 @@ export const promotionStep = (to: Cluster, digest: string, prepare: (signal: Abo
     throw isConflict(error) && revision === undefined ? new Postponed(t('rollout.moved')) : error
   }
   const revision = merged.changes.length > 0 ? merged.revision : earlier
-  await progress.set(to.id, { revision, changed: true, ...(revision === undefined && { before: undefined }) })
   const [problem] = merged.problems ?? []
+  await progress.set(to.id, { revision, changed: true, result: problem && 'failed', ...(revision === undefined && { before: undefined }) })
   if (problem) throw new Error(`${problem.kind}/${problem.name}: ${problem.reason}`)
 }
 

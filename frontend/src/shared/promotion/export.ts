@@ -16,7 +16,7 @@ export async function exportOf(cluster: string, revision: number | undefined, ke
   const whole = await projectAt(cluster, revision, [])
   const { definitions } = await admin<State>(cluster, `state?revision=${whole.revision}`)
   const all = whole.source?.definitions ?? {}
-  const needed = await closureOf(cluster, whole.revision, keys.filter((key) => key in all))
+  const { needed, warnings } = await closureOf(cluster, whole.revision, keys.filter((key) => key in all))
   const adminOnly = definitions.filter((one) => writerOf(one.kind) === 'admin' && keys.includes(keyOf(one)))
   for (const one of adminOnly) needed[keyOf(one)] = { id: one.id, revision: one.revision }
   const deleted = keys.filter((key) => !(key in needed) && !key.startsWith('variable/'))
@@ -35,7 +35,7 @@ export async function exportOf(cluster: string, revision: number | undefined, ke
       ...(deleted.length > 0 && { select: [...Object.keys(needed), ...deleted] }),
     },
     variables: Object.fromEntries(definitions.filter((one) => one.kind === 'variable').map((one) => [one.name, { ...(one.spec as object), value: emptyLike(getAt(one.spec, ['value'])) }])),
-    warnings: whole.warnings ?? [],
+    warnings: keys.length > 0 ? warnings : whole.warnings ?? [],
   }
 }
 
@@ -47,15 +47,17 @@ async function projectAt(cluster: string, revision: number | undefined, keys: st
   return project
 }
 
-async function closureOf(cluster: string, revision: number, keys: string[]): Promise<Record<string, SourceDefinition>> {
+async function closureOf(cluster: string, revision: number, keys: string[]): Promise<{ needed: Record<string, SourceDefinition>; warnings: string[] }> {
+  const warnings: string[] = []
   const needed: Record<string, SourceDefinition> = {}
   for (let i = 0; i < keys.length; i += keysPerRequest) {
-    const { source } = await projectAt(cluster, revision, keys.slice(i, i + keysPerRequest))
+    const { source, warnings: more = [] } = await projectAt(cluster, revision, keys.slice(i, i + keysPerRequest))
+    warnings.push(...more)
     for (const [key, one] of Object.entries(source?.definitions ?? {})) {
       if (!one.dependency || !(key in needed)) needed[key] = one
     }
   }
-  return needed
+  return { needed, warnings }
 }
 
 /** Formats a kind that projects omit, with placeholders for its secrets. */

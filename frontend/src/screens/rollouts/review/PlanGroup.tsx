@@ -41,8 +41,8 @@ export function PlanGroup({ members, ...rest }: Omit<Scope, 'size'> & { members:
 }
 
 function ConflictsHead({ rows, scope }: { rows: Row[]; scope: Scope }): ReactNode {
-  // Anything that creates or deletes needs an answer of its own.
-  const plain = rows.filter(({ item }) => item.op === 'update' && item.cause !== 'older_source').flatMap((row) => row.all)
+  // Anything that creates, deletes or ends a subscription needs an answer of its own.
+  const plain = rows.filter(({ item }) => item.op === 'update' && ['both_changed', 'no_origin'].includes(item.cause)).flatMap((row) => row.all)
   const answerAll = (answer: Answer) => {
     for (const own of groupBy(plain, ({ entry }) => entry.id)) {
       scope.plans.answer([own[0].entry.id], (now) => own.reduce((next, { item }) => withChoice(next, item.id, { answer, section: 'conflicts' }), now))
@@ -78,12 +78,13 @@ function errorsOf(entry: Planned): string[] {
 }
 
 function risksOf(entry: Planned): string[] {
-  const { risks = [], warnings = [], packages = [], items } = entry.plan
+  const { risks = [], warnings = [], packages = [], errors = [], items } = entry.plan
   const deleted = items.filter((one) => one.op === 'delete' && one.action === 'copy').map((one) => one.id)
   return [
     ...(deleted.length > 0 ? [t('review.deletes', { names: listed(deleted) })] : []),
     ...risks.map((one) => textOf(one, entry)), ...warnings,
-    ...packages.flatMap((one) => one.warnings?.map(({ file, line, text }) => `${one.package}/${file}:${line}: ${text}`) ?? []),
+    // With errors, the code is checked against an incomplete configuration.
+    ...(errors.length > 0 ? [] : packages).flatMap((one) => one.warnings?.map(({ file, line, text }) => `${one.package}/${file}:${line}: ${text}`) ?? []),
   ]
 }
 

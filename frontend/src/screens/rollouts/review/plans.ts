@@ -1,9 +1,10 @@
 // Holds each cluster's answers and its plan for them. Answers can contain secrets, so they stay out of the query cache.
 import { useEffect, useState, useSyncExternalStore } from 'react'
 import type { Cluster, Merge } from '../../../api/types'
+import { same } from '../../../shared/values/diff'
 import { messageOf } from '../progress'
 import type { Candidate } from '../Review'
-import { type Answers, initialAnswers } from './answers'
+import { type Answers, initialAnswers, withChoice } from './answers'
 
 export interface Plan extends Merge {
   /** Shown instead of "no changes". */
@@ -73,15 +74,23 @@ export class Plans {
     for (const listener of this.listeners) listener()
   }
 
-  private plan({ id, cluster }: Entry, answers: Answers, delayMs: number): void {
+  private plan(entry: Entry, answers: Answers, delayMs: number): void {
+    const { id, cluster } = entry
     if (!cluster) return
     const request = new AbortController()
     this.requests.get(id)?.abort()
     this.requests.set(id, request)
     this.set(id, { answers, busy: true })
     const finish = (patch: Partial<Entry>) => { if (!request.signal.aborted) this.set(id, { ...patch, busy: false }) }
+    const accept = (plan: Plan) => {
+      // An answer permits overwriting only the value that the user saw.
+      const seen = new Map(entry.plan?.items.filter((one) => one.cause !== 'value').map((one) => [one.id, one.target]))
+      const outdated = plan.items.filter((one) => one.cause !== 'value' && answers.choices[one.id]?.answer === 'take' && seen.has(one.id) && !same(seen.get(one.id), one.target))
+      if (outdated.length === 0) finish({ plan, failure: undefined })
+      else if (!request.signal.aborted) this.plan(entry, outdated.reduce((next, one) => withChoice(next, one.id, undefined), answers), 0)
+    }
     setTimeout(() => {
-      if (!request.signal.aborted) this.planner(cluster, answers, request.signal).then((plan) => finish({ plan, failure: undefined }), (error: unknown) => finish({ failure: messageOf(error) }))
+      if (!request.signal.aborted) this.planner(cluster, answers, request.signal).then(accept, (error: unknown) => finish({ failure: messageOf(error) }))
     }, delayMs)
   }
 }
