@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -27,7 +27,7 @@ func (a *API) namedInCode(snap *odb.Snapshot, kind, name string) []api.Reference
 
 // needs maps each definition to those that its spec or its code names.
 func (a *API) needs(snap *odb.Snapshot) map[string][]string {
-	return project.Needs(snap, func(name string) (keys []string) {
+	return promote.Needs(snap, func(name string) (keys []string) {
 		info, _ := a.cfg.Services.Get(name)
 		uses, _ := a.cfg.Services.Uses(name)
 		for _, u := range outgoing.Resolve(snap, info.Spec, uses) {

@@ -11,6 +11,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/traffic/topics"
@@ -142,7 +143,7 @@ func (r *mergeRun) plan(snap *odb.Snapshot) (*odb.Snapshot, error) {
 
 // describeCode adds the source diffs of the packages that have an item.
 func (r *mergeRun) describeCode(after *odb.Snapshot) error {
-	var differ project.Differ
+	var differ promote.Differ
 	waiting := r.a.sampleBacklogs(r.c.Context(), r.copied.changedNames()...)
 	for _, item := range r.out.Items {
 		if item.Kind != merge.KindPackage || item.Op == odb.Delete {

@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/odb"
 )
@@ -19,7 +20,7 @@ const (
 )
 
 // review turns the result of a merge or revert into a plan, with every check that needs no write.
-func (a *API) review(c *call, snap *odb.Snapshot, journal project.Journal, result merge.Result, reverts bool) (out api.Merge, resolved project.Resolved, err error) {
+func (a *API) review(c *call, snap *odb.Snapshot, journal project.Journal, result merge.Result, reverts bool) (out api.Merge, resolved promote.Resolved, err error) {
 	// This precedes the comparison of secrets, which would confirm a guess.
 	if err := a.mayChangeProtected(c, result.Changes); err != nil {
 		return out, resolved, err
@@ -27,7 +28,7 @@ func (a *API) review(c *call, snap *odb.Snapshot, journal project.Journal, resul
 	if len(result.Errors) > 0 {
 		result.Changes = nil
 	}
-	resolved = project.Resolve(snap, result.Changes, a.secrets())
+	resolved = promote.Resolve(snap, result.Changes, a.secrets())
 	changes := odb.Changes(resolved.Planned)
 	if err := cmp.Or(a.mayCommit(c, changes), a.checkSupport(c, changes), checkWSDLs(resolved.Planned), odb.CheckGrowth(snap, changes)); err != nil {
 		return out, resolved, err

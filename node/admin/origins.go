@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/odb"
 )
@@ -115,8 +116,8 @@ func (a *API) withOrigins(c *call, p *promotion, lastAttempt bool, next func(pro
 	return nil
 }
 
-func (a *API) secrets() project.Secrets {
-	return project.Secrets{Seal: a.seal, Reseal: a.cfg.Sealer.Reseal, Open: a.cfg.Sealer.Open}
+func (a *API) secrets() promote.Secrets {
+	return promote.Secrets{Seal: a.seal, Reseal: a.cfg.Sealer.Reseal, Open: a.cfg.Sealer.Open}
 }
 
 // splitLocal separates the parsed documents of a project from those of the named files.

@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/traffic/topics"
@@ -27,7 +28,7 @@ func (a *API) exportProject(c *call) (any, error) {
 		return nil, err
 	}
 	omit := func(kind string) bool { return kind == "variable" || merge.IsProtected(kind) }
-	out, err := project.Export(snap, stored, omit)
+	out, err := promote.Export(snap, stored, omit)
 	if err == nil {
 		err = project.History(a.cfg.Store.History).Annotate(c.Context(), out.Source, omit)
 	}
@@ -36,7 +37,7 @@ func (a *API) exportProject(c *call) (any, error) {
 	}
 	out.Source.ID, out.Source.Name = a.cfg.ClusterID, a.cfg.ClusterName
 	if selected := c.URL.Query()["definition"]; len(selected) > 0 {
-		return project.Narrow(out, selected, a.needs(snap))
+		return promote.Narrow(out, selected, a.needs(snap))
 	}
 	return out, nil
 }
@@ -57,8 +58,8 @@ func (a *API) planProject(c *call, snap *odb.Snapshot, in api.PlanRequest) (any,
 	}
 	planned, warnings := plan.planned, slices.Concat(plan.warnings, plan.harms)
 	out := api.Plan{Revision: snap.Revision(), Changes: changesOf(planned), Warnings: append(warnings, a.plannedOrphans(c.Context(), snap, planned)...)}
-	after, waiting := project.After(snap, planned), a.sampleBacklogs(c.Context(), code.changedNames()...)
-	var differ project.Differ
+	after, waiting := promote.After(snap, planned), a.sampleBacklogs(c.Context(), code.changedNames()...)
+	var differ promote.Differ
 	for _, p := range code {
 		item := api.PlannedPackage{Package: p.Name, Hash: p.Hash, Current: p.current, Changed: p.changed, Services: p.Services, Files: []api.FileChange{}}
 		services := a.runningServices(p.Services)

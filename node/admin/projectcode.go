@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
@@ -93,7 +94,7 @@ func (a *API) identifyCode(c *call, snap *odb.Snapshot, packages []api.Package, 
 	if err != nil {
 		return nil, err
 	}
-	active, services := activeVersions(snap), project.ServicesByHash(stored)
+	active, services := activeVersions(snap), promote.ServicesByHash(stored)
 	for i, src := range sources {
 		if _, err := src.Check(); err != nil { // its settings file may rename it
 			return nil, err

@@ -5,8 +5,8 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/ops/backup"
-	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/ops/tunnel"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/engine"
@@ -93,7 +93,7 @@ func (a *API) seal(kind, name string, spec, current odb.Spec) error {
 			return odb.Errorf(odb.Invalid, "check", kind+"/"+name, "%w", err)
 		}
 	}
-	if err := project.RetainSecrets(kind, name, spec, current); err != nil {
+	if err := promote.RetainSecrets(kind, name, spec, current); err != nil {
 		return err
 	}
 	return a.cfg.Sealer.Seal(kind, name, spec, current)

@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/odb"
@@ -42,7 +43,7 @@ func (a *API) revert(c *call) (any, error) {
 			merge.Version{Snapshot: before, Origins: journal.At(in.Revision - 1)},
 			merge.Version{Snapshot: after, Origins: journal.Committed(in.Revision)},
 			merge.Version{Snapshot: now, Origins: journal.At(now.Revision())}, in.Answers, topics.Matches)
-		var resolved project.Resolved
+		var resolved promote.Resolved
 		if out, resolved, err = a.review(c, now, journal, result, true); err != nil || in.DryRun {
 			return err
 		}

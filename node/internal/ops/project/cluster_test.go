@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/odb"
@@ -22,8 +23,8 @@ type cluster struct {
 	db *sqldb.DB
 }
 
-var unencrypted = project.Secrets{
-	Seal:   project.RetainSecrets,
+var unencrypted = promote.Secrets{
+	Seal:   promote.RetainSecrets,
 	Reseal: func(_, _, _ string, _ odb.Spec) error { return nil },
 	Open:   func(_, _, _ string, s odb.Secret) (string, error) { return s.Ref(), nil },
 }
@@ -90,10 +91,10 @@ func (c *cluster) export(keys ...string) merge.Input {
 	c.t.Helper()
 	snap := c.snap()
 	omit := func(kind string) bool { return kind == "variable" || merge.IsProtected(kind) }
-	p := ok(project.Export(snap, nil, omit))(c.t)
+	p := ok(promote.Export(snap, nil, omit))(c.t)
 	ok(0, project.History(c.db.History).Annotate(c.t.Context(), p.Source, omit))(c.t)
 	if p.Source.ID = "test"; len(keys) > 0 {
-		p = ok(project.Narrow(p, keys, project.Needs(snap, func(string) []string { return nil })))(c.t)
+		p = ok(promote.Narrow(p, keys, promote.Needs(snap, func(string) []string { return nil })))(c.t)
 	}
 	in := merge.Input{Source: *p.Source, Packages: []odb.Package{}, Matches: topics.Matches}
 	for _, d := range p.Definitions {
@@ -113,7 +114,7 @@ func (c *cluster) plan(in merge.Input) merge.Result {
 
 func (c *cluster) resolve(r merge.Result) merge.Result {
 	if len(r.Errors) == 0 {
-		resolved := project.Resolve(c.snap(), r.Changes, unencrypted)
+		resolved := promote.Resolve(c.snap(), r.Changes, unencrypted)
 		r.Changes, r.Errors = odb.Changes(resolved.Planned), resolved.Errors
 	}
 	return r

@@ -1,7 +1,6 @@
 // Package project treats definitions and packages as one unit that is portable between clusters.
-// It plans both as one change set, compares package sources, and exports definitions without
-// what belongs to one cluster. For merges, it encodes the journal of origins, validates the
-// result and judges the calls that follow.
+// It plans both as one change set. For merges, it encodes the journal of origins and judges the
+// calls that follow.
 //
 // It neither compiles nor stores anything; the admin API does. Package folder has the layout on disk.
 package project

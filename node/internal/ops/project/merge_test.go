@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/odb"
 )
@@ -265,7 +266,7 @@ func FuzzMerge(f *testing.F) {
 		docs, _ := odb.ParseDocuments("f", []byte(text))
 		answers := api.MergeAnswers{Take: []string{id, "all"}, Values: map[string]json.RawMessage{id: []byte(value)}}
 		r := ok(merge.Merge(merge.Input{Target: target, Documents: docs, Answers: answers}))(t)
-		project.Resolve(target, r.Changes, unencrypted)
+		promote.Resolve(target, r.Changes, unencrypted)
 		ok(json.Marshal([]any{r.Items, merge.Drift(target, r.Origins)}))(t)
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/api/promote"
 	"signalbox.internal/odb"
 )
 
@@ -29,7 +30,7 @@ func Plan(in odb.PlanInput, packages []odb.Package) ([]odb.PlannedChange, error)
 	if !in.Prune { // pruning has deleted them already
 		planned = append(planned, m.removedServices()...)
 	}
-	return planned, checkLinks(in.Current, After(in.Current, planned))
+	return planned, promote.CheckLinks(in.Current, promote.After(in.Current, planned))
 }
 
 // merger gives every service of the packages a document that points to its code.

@@ -6,16 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/runtime/deploy"
-	"signalbox.internal/odb/textfile"
 )
-
-// Text returns a file's content without a byte order mark and with LF instead of CRLF.
-// It returns false for a binary file.
-func Text(content []byte) (string, bool) {
-	text, err := textfile.Decode(content)
-	return strings.ReplaceAll(text, "\r\n", "\n"), err == nil
-}
 
 // SameText reports whether two files are equal apart from what Git and editors change on their own:
 // line endings and the byte order mark.
@@ -23,8 +16,8 @@ func SameText(a, b []byte) bool {
 	if bytes.Equal(a, b) {
 		return true
 	}
-	x, isText := Text(a)
-	y, bothText := Text(b)
+	x, isText := promote.Text(a)
+	y, bothText := promote.Text(b)
 	return isText && bothText && x == y
 }
 

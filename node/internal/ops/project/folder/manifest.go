@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
 )
@@ -23,7 +24,7 @@ type manifest map[string]string
 
 // digest identifies a file's content, whatever line endings the checkout has.
 func digest(content []byte) string {
-	if text, ok := project.Text(content); ok {
+	if text, ok := promote.Text(content); ok {
 		content = []byte(text)
 	}
 	return fmt.Sprintf("%x", sha256.Sum256(content))
@@ -37,7 +38,7 @@ func readManifest(root fs.FS) (manifest, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return m, nil
 	}
-	text, _ := project.Text(content)
+	text, _ := promote.Text(content)
 	for line := range strings.SplitSeq(text, "\n") {
 		sum, name, _ := strings.Cut(line, "  ")
 		managed := strings.HasPrefix(name, definitionsDir+"/") || strings.HasPrefix(name, packagesDir+"/")

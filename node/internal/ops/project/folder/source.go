@@ -13,7 +13,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
-	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/api/promote"
 	"signalbox.internal/odb"
 )
 
@@ -29,7 +29,7 @@ func readSource(root fs.FS) (source api.ProjectSource, err error) {
 	if err != nil {
 		return source, err
 	}
-	text, _ := project.Text(content)
+	text, _ := promote.Text(content)
 	if err = json.Unmarshal([]byte(text), &source); err == nil && source.ID == "" {
 		err = errors.New("id is required")
 	}

@@ -1,4 +1,4 @@
-package project
+package promote
 
 import (
 	"cmp"
@@ -45,9 +45,9 @@ func followRenames(current *odb.Snapshot, d odb.Definition, renamed map[string]s
 	return d
 }
 
-// checkLinks reports the references and claims that the ODB would reject. Checking them first
+// CheckLinks reports the references and claims that the ODB would reject. Checking them first
 // lets a plan fail as its apply would, and prevents storing code that is never activated.
-func checkLinks(before, after *odb.Snapshot) error {
+func CheckLinks(before, after *odb.Snapshot) error {
 	var faults odb.Faults
 	claimed := map[[2]string]string{}
 	for _, d := range odb.Each[odb.Spec](after) {

@@ -1,4 +1,4 @@
-package project
+package promote
 
 import (
 	"bytes"
@@ -45,7 +45,7 @@ func Resolve(current *odb.Snapshot, changes []odb.Change, secrets Secrets) Resol
 	}
 	out.After = After(current, out.Planned)
 	if len(out.Errors) == 0 && len(out.Planned) > 0 {
-		out.Errors = append(noticesOf("", cmp.Or(checkLinks(current, out.After), checkLoops(out.After))), secrets.Mismatches(out.Planned)...)
+		out.Errors = append(noticesOf("", cmp.Or(CheckLinks(current, out.After), checkLoops(out.After))), secrets.Mismatches(out.Planned)...)
 	}
 	return out
 }

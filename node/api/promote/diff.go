@@ -1,4 +1,4 @@
-package project
+package promote
 
 import (
 	"bytes"
@@ -9,8 +9,8 @@ import (
 	"github.com/rogpeppe/go-internal/diff"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/textfile"
 )
 
 // Limits of the source diffs in one plan, in bytes.
@@ -18,6 +18,16 @@ const (
 	maxFileDiff = 256 << 10
 	maxPlanDiff = 8 << 20
 )
+
+// dependencyFile holds the npm packages that a package bundles.
+const dependencyFile = "signalbox.npm.json"
+
+// Text returns a file's content without a byte order mark and with LF instead of CRLF.
+// It returns false for a binary file.
+func Text(content []byte) (string, bool) {
+	text, err := textfile.Decode(content)
+	return strings.ReplaceAll(text, "\r\n", "\n"), err == nil
+}
 
 // Differ compares the versions of the packages in one plan. The zero value is ready to use.
 type Differ struct{ total int }
@@ -50,7 +60,7 @@ func (d *Differ) hunks(change api.FileChange, before, after []byte) (hunks, note
 	old, wasText := Text(before)
 	now, isText := Text(after)
 	switch {
-	case change.Path == quickjs.DependencyFile:
+	case change.Path == dependencyFile:
 		return "", "bundled npm dependencies"
 	case !wasText || !isText:
 		return "", "binary file"

@@ -1,4 +1,4 @@
-package project
+package promote
 
 import (
 	"cmp"
@@ -65,7 +65,7 @@ func portable(d odb.Definition, runtime merge.RuntimeFields) ([]byte, error) {
 		return nil, err
 	}
 	changed := hideSecrets(spec) || len(runtime[d.Kind]) > 0
-	if s, ok := spec.(*odb.ServiceSpec); ok && s.Engine != engineGo {
+	if s, ok := spec.(*odb.ServiceSpec); ok && s.Engine != "go" {
 		s.Engine, s.Package, s.Hash, changed = "typescript", "", "", true // defaults are not encoded
 	}
 	if changed {
