@@ -1,6 +1,9 @@
 package app
 
 import (
+	"crypto/tls"
+	"net/http"
+
 	"signalbox.internal/cluster/discovery"
 )
 
@@ -14,3 +17,19 @@ func (a *App) FoundOf(name, ca, node string, control []string, from string) []Fo
 
 // CleanSaved checks what describes a cluster.
 func CleanSaved(s SaveCluster) error { return s.clean() }
+
+type interceptor func(*http.Request) (*http.Response, error)
+
+func (f interceptor) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
+// Intercept passes all further requests to a cluster through a function. It returns a cleanup function.
+func (a *App) Intercept(id string, through func(*http.Request, http.RoundTripper) (*http.Response, error)) func() {
+	c, _ := a.conn(id)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	next := c.way
+	c.way, _ = newFailover(c.saved, c.now, func() {})
+	c.way.base = &http.Transport{TLSNextProto: map[string]func(string, *tls.Conn) http.RoundTripper{}}
+	c.way.base.RegisterProtocol("https", interceptor(func(r *http.Request) (*http.Response, error) { return through(r, next) }))
+	return next.close
+}
