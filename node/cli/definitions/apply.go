@@ -107,7 +107,8 @@ func (a *app) verify(ctx context.Context, c *client.Client, in input, applied ap
 		v, err = c.Verify(ctx, api.VerifyRequest{Revision: applied.Revision, Checkpoint: v.Checkpoint})
 	}
 	if err != nil {
-		return nil, command.Failf(command.ExitFailed, "revision %d is applied, but not verified: %w", applied.Revision, err)
+		return nil, command.Failf(command.ExitFailed, "revision %d is applied, but not verified: %w", applied.Revision, err).
+			Trying("check signalbox status; for a project, the same command verifies it again")
 	}
 	v.Checkpoint = ""
 	for _, item := range v.Items {
