@@ -37,7 +37,7 @@ func (a *API) exportProject(c *call) (any, error) {
 	}
 	out.Source.ID, out.Source.Name = a.cfg.ClusterID, a.cfg.ClusterName
 	if selected := c.URL.Query()["definition"]; len(selected) > 0 {
-		return promote.Narrow(out, selected, a.needs(snap))
+		return a.narrowProject(c, snap, out, selected)
 	}
 	return out, nil
 }

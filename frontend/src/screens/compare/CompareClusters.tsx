@@ -117,7 +117,7 @@ function Compared({ a, b, left, right, schemas, only, to }: StatesProps & { sche
   const writes = may(b.cluster, 'developer') && b.revision === undefined
   const { data: outcomes, error } = useOutcomes(a.cluster.id, left.revision, b.cluster.id, right.revision, writes && !oneCluster)
   const source = (picked: Row[]) => ({ from: a.cluster.id, revision: String(left.revision), keys: selectionOf(picked, outcomes) })
-  const copy = (picked: Row[]) => go(href(['rollouts', 'copy'], { ...source(picked), to: b.cluster.id }))
+  const copy = (picked: Row[]) => go(href(['rollouts', 'copy'], { ...source(picked), to: b.cluster.id, untracked: oneCluster ? 'true' : undefined }))
   const rollOut = (picked: Row[]) => href(['rollouts', 'new'], { ...source(picked), clusters: b.cluster.id })
   const names = { a: a.cluster.name, b: b.cluster.name }
   const shown = useMemo(() => rows.filter((row) => is === 'all' || (is === 'drift' ? row.is !== 'same' || row.key === only : row.is === is)), [rows, is, only])

@@ -1,0 +1,78 @@
+package admin
+
+import (
+	"fmt"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/odb"
+)
+
+// narrowProject reduces an export to a selection and what it needs, and warns where that may be incomplete.
+func (a *API) narrowProject(c *call, snap *odb.Snapshot, whole api.Project, selected []string) (api.Project, error) {
+	code, err := a.analyzedCode(c, snap)
+	if err != nil {
+		return whole, err
+	}
+	out, err := promote.Narrow(whole, selected, promote.Needs(snap, func(name string) (keys []string) {
+		for _, u := range outgoing.Resolve(snap, code[name].Spec, code[name].Uses) {
+			keys = append(keys, definitionKind(u)+"/"+u.Name)
+		}
+		return keys
+	}))
+	for _, d := range out.Definitions {
+		if d.Kind != "service" {
+			continue
+		}
+		s, known := code[d.Name]
+		if !known {
+			out.Warnings = append(out.Warnings, fmt.Sprintf("the code of service %s was not analyzed; check that the target has everything that it uses", d.Name))
+		}
+		for _, u := range s.Uses {
+			if u.Name == "" {
+				out.Warnings = append(out.Warnings, fmt.Sprintf("service %s (%s:%d) computes a name at run time; check that the target has what it refers to", d.Name, u.File, u.Line))
+			}
+		}
+	}
+	return out, err
+}
+
+// analyzedCode returns what the services of any revision use, by name. Of the versions that are not
+// running, it compiles only TypeScript, because loading Python runs it without a sandbox.
+func (a *API) analyzedCode(c *call, snap *odb.Snapshot) (map[string]engine.CheckedService, error) {
+	code, inactive := map[string]engine.CheckedService{}, map[string]bool{}
+	for _, d := range odb.Each[*odb.ServiceSpec](snap) {
+		info, _ := a.cfg.Services.Get(d.Name)
+		if uses, known := a.cfg.Services.Uses(d.Name); known && info.Hash == d.S.Hash {
+			code[d.Name] = engine.CheckedService{Spec: info.Spec, Uses: uses}
+		} else if d.S.Engine == "typescript" {
+			inactive[d.S.Hash] = true
+		}
+	}
+	if len(inactive) == 0 {
+		return code, nil
+	}
+	var sources []deploy.Source
+	for hash := range inactive {
+		if source, err := a.cfg.Deployer.Source(c.Context(), hash); err == nil {
+			sources = append(sources, source)
+		} else if odb.KindOf(err) != odb.NotFound {
+			return nil, err
+		}
+	}
+	done, err := a.checkSlot(c.Context())
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	checked, err := a.cfg.Deployer.Check(c.Context(), new(odb.Snapshot), sources)
+	for _, p := range checked {
+		for _, s := range p.Services {
+			code[s.Name] = s
+		}
+	}
+	return code, err
+}
