@@ -3,6 +3,7 @@ import { call, problemOf } from '../../api/http'
 import { writeJSON } from '../../api/json'
 import { getAt } from '../../api/pointer'
 import { admin, definitionPath } from '../../api/queries'
+import { writerOf } from '../../api/role'
 import type { Merge, MergeRequest, RolloutExport, RolloutSource } from '../../api/types'
 import { listed } from '../../shared/changes/RollBack'
 import { exportOf } from '../../shared/promotion/export'
@@ -43,12 +44,14 @@ export async function planMerge(cluster: string, exported: RolloutExport, answer
   const plan = await admin<Merge>(cluster, 'merge/plan', { method: 'POST', body: request, signal })
   const more = plan.errors?.flatMap(({ code, item }) => (code === 'unknown_item' && item && !unknown.includes(item) ? [item] : [])) ?? []
   if (more.length > 0) return planMerge(cluster, exported, answers, signal, [...unknown, ...more])
-  return { request, plan: { ...plan, warnings: [...warnings, ...plan.warnings ?? []] } }
+  // An export omits the admin's kinds unless they are selected, so their absence is no deletion.
+  const items = plan.items.filter((one) => request.select || one.op !== 'delete' || one.action !== 'retain' || writerOf(one.kind) !== 'admin')
+  return { request, plan: { ...plan, items, warnings: [...warnings, ...plan.warnings ?? []] } }
 }
 
 function requestOf({ request, variables = {} }: RolloutExport, answers: Answers, unknown: string[]): MergeRequest {
-  const documents = Object.entries(answers.variables).map(([name, text]) => {
-    const spec = { ...(variables[name] as object), value: parseInput(text, getAt(variables[name], ['value']) ?? '') }
+  const documents = Object.entries(answers.variables).filter(([, text]) => text !== '').map(([name, text]) => {
+    const spec = { ...(variables[name] as object), value: parseInput(text === '""' ? '' : text, getAt(variables[name], ['value']) ?? '') }
     return { name: `variable/${name}`, text: writeJSON({ kind: 'variable', name, spec }) }
   })
   const local = documents.map((one) => one.name)
@@ -63,7 +66,7 @@ export async function missingVariables(cluster: string, plan: Merge, { variables
   const reports = [...plan.errors?.map((one) => one.message) ?? [], ...plan.packages?.flatMap((one) => one.warnings?.map(({ text }) => text) ?? []) ?? []].join('\n')
   const lacks = async (name: string) => reports.includes(`variable "${name}" does not exist`)
     || (keys.includes(`variable/${name}`) && !await admin(cluster, definitionPath('variable', name)).catch(ifMissing))
-  const names = Object.keys(variables).filter((name) => !Object.hasOwn(answers.variables, name))
+  const names = Object.keys(variables).filter((name) => !answers.variables[name])
   const lacking = await Promise.all(names.map(lacks))
   return names.filter((_, i) => lacking[i])
 }

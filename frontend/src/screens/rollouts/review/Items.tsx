@@ -26,6 +26,7 @@ interface RowProps {
 }
 
 const pageSize = 50
+const maxValue = 160
 const causes = new Set(['target_changed', 'both_changed', 'no_origin', 'site', 'cluster_setting', 'protected', 'dependency', 'not_pruned', 'shared', 'no_code', 'duplicate', 'subscription', 'older_source'])
 const tones: Record<string, string> = { create: 'ok', delete: 'critical', rename: 'warning' }
 
@@ -81,11 +82,18 @@ function Values({ row: { item, all } }: { row: Row }): ReactNode {
   return (
     <div className="review-values">
       {item.op !== 'create' && current.map((same) => (
-        <span key={same[0].entry.id}>{current.length > 1 && `${listed(same.map((one) => one.entry.name))}: `}<code data-side="target">{show(same[0].item.target)}</code></span>
+        <span key={same[0].entry.id}>{current.length > 1 && `${listed(same.map((one) => one.entry.name))}: `}<Value side="target" value={same[0].item.target} /></span>
       ))}
-      <span>{item.op !== 'create' && '→ '}{entered ? t('review.entered') : <code data-side="source">{show(item.source)}</code>}</span>
+      <span>{item.op !== 'create' && '→ '}{entered ? t('review.entered') : <Value side="source" value={item.source} />}</span>
     </div>
   )
+}
+
+function Value({ side, value }: { side: 'source' | 'target'; value: unknown }): ReactNode {
+  const [whole, setWhole] = useState(false)
+  const text = typeof value === 'string' ? show(value) : show(value).replaceAll(/\n */g, ' ')
+  if (whole || text.length <= maxValue) return <code data-side={side}>{text}</code>
+  return <><code data-side={side}>{text.slice(0, maxValue)}…</code> <button type="button" className="link" onClick={() => setWhole(true)}>{t('review.showAll')}</button></>
 }
 
 function Explanation({ row: { item, all }, scope }: RowProps): ReactNode {
