@@ -15,7 +15,7 @@ import { isOlder, promotedRevision, promotionStep } from './promotion'
 import { candidatesOf, once } from './Review'
 import { mergeAnswers } from './review/answers'
 import { Inputs } from './review/Inputs'
-import { emptyPlan, type Entry, isPlanned, type Planned, type Planner } from './review/plans'
+import { emptyPlan, type Entry, isPlanned, type Planned, type Planner, type Plans } from './review/plans'
 import { ReviewPage } from './review/ReviewPage'
 import { startWaves } from './runs'
 import type { Step } from './waves'
@@ -92,10 +92,11 @@ function Review({ rollout, source, clusters, exported, title, back, store, child
     startWaves({ ...stored, targets: stored.targets.map((one) => withDeselected(one, chosen)) }, queries, steps)
     replace(href(['rollouts', stored.id]))
   }
+  const inputs = (entries: Entry[], plans: Plans) => <>{entries.filter(isPlanned).map((one) => <Inputs key={one.id} entry={one} plans={plans} source={name} examples={examples} />)}{children}</>
   return (
     <ReviewPage
       title={title} subtitle={<SourceText name={name} source={source} />} source={name} back={back} candidates={candidatesOf({ rollout, clusters }, 'developer')} planner={planner} onConfirm={confirm}
-      aside={(entries, plans) => <>{entries.filter(isPlanned).map((one) => <Inputs key={one.id} entry={one} plans={plans} source={name} examples={examples} />)}{children}</>}
+      aside={inputs}
     />
   )
 }

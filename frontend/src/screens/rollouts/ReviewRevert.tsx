@@ -46,11 +46,12 @@ export function ReviewRevert({ rollout, clusters }: { rollout: Rollout; clusters
     })
     replace(back)
   }
+  const fallback = () => older.length > 0 && <Button onClick={() => setRollingBack(true)}>{t('rollout.rollBack')}</Button>
   return (
     <>
       <ReviewPage
         title={t('rollout.revert.title', { name: rollout.name })} subtitle={t('rollout.revert.help')} back={back} candidates={candidates} planner={planner} onConfirm={confirm}
-        aside={() => older.length > 0 && <Button onClick={() => setRollingBack(true)}>{t('rollout.rollBack')}</Button>}
+        aside={fallback}
       />
       {rollingBack && <ReviewRollback rollout={rollout} clusters={clusters} only={older} onClose={() => replace(back)} />}
     </>
