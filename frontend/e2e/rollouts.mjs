@@ -215,6 +215,7 @@ async function failure({ page, step, look, app, until, button, test, north, sout
 
 async function upgrade({ page, step, look, button, rig, node, trusted, north, west, create, confirm, summary, states }) {
   await step('an upgrade that a later wave rejects is retained by the first, and offers no revert', async () => {
+    await page.unrouteAll({ behavior: 'ignoreErrors' }) // with any route, the test's process receives each uploaded binary
     const signature = join(rig.dir, basename(node) + '.minisig')
     writeFileSync(signature, trusted.sign(readFileSync(node)))
     await page.getByRole('link', { name: 'Rollouts', exact: true }).click()
