@@ -537,6 +537,14 @@
       meaning: 'Error: a certificate does not match the private key on the cluster.'
     - code: name_in_use
       meaning: 'Error: another definition or package retains the name.'
+    - code: older_release
+      meaning: 'Risk, in the app: the target does not record promotions. As an error, it names a rename that must be made on the target.'
+    - code: partly_applied
+      meaning: 'Error, in the app: an older release has, or may have, the new code without the definitions. Promote again, or roll back.'
+    - code: possible_duplicate
+      meaning: 'Risk, in the app: on an older release, a new channel or job may repeat the work of an existing one.'
+    - code: two_revisions
+      meaning: 'Risk, in the app: an older release gets the code and the definitions in separate revisions.'
     - code: secret_restored
       meaning: 'Risk: a revert restores an earlier secret.'
     - code: site_copied
