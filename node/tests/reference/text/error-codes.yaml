@@ -539,8 +539,6 @@
       meaning: 'Error: another definition or package retains the name.'
     - code: older_release
       meaning: 'Risk, in the app: the target does not record promotions. As an error, it names a rename that must be made on the target.'
-    - code: partly_applied
-      meaning: 'Error, in the app: an older release has, or may have, the new code without the definitions. Promote again, or roll back.'
     - code: possible_duplicate
       meaning: 'Risk, in the app: on an older release, a new channel or job may repeat the work of an existing one.'
     - code: two_revisions
@@ -574,6 +572,9 @@
     - code: not_here
       status: [403]
       meaning: The route is not proxied to the admin API, because signing in, signing out and claiming a cluster have their own routes.
+    - code: partly_applied
+      status: [424, 502]
+      meaning: A cluster of an older release has, or may have, the promoted code without the definitions. Promote again, or roll back.
     - code: read_only
       status: [403]
       meaning: The saved connection to the cluster is read-only.
