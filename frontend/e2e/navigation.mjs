@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 const released = [
   ['/messages', 'm', 'Messages'], ['', 'o', 'Overview'], ['/queues', 'q', 'Queues'], ['/statistics', 't', 'Statistics'], ['/logs', 'i', 'Logs'],
   ['/services', 's', 'Services'], ['/jobs', 'j', 'Jobs'], ['/nodes', 'n', 'Nodes'], ['/balancer', 'l', 'Load balancing'], ['/state', 'v', 'Shared state'],
-  ['/history', 'r', 'History'], ['/apply', 'p', 'Plan and apply'], ['/export', 'e', 'Export'], ['/access', 'y', 'Your access'], ['/audit', 'a', 'Audit log'],
+  ['/history', 'r', 'History'], ['/drift', '5', 'Drift'], ['/apply', 'p', 'Plan and apply'], ['/export', 'e', 'Export'], ['/access', 'y', 'Your access'], ['/audit', 'a', 'Audit log'],
   ['/accounts', 'u', 'Accounts'], ['/keys', 'k', 'Keys and CA'], ['/backup', 'b', 'Backup'], ['/odb', 'd', 'Database'],
   ['/d/security', '', 'Credentials'], ['/d/service', '', 'Services'], ['/d/outgoing', '', 'Connections'], ['/d/channel', '', 'Channels'],
   ['/d/certificate', '', 'Certificates'], ['/d/balancer', '', 'Load balancing'], ['/d/calendar', '', 'Calendars'], ['/d/job', '', 'Jobs'], ['/d/cache', '', 'Caches'],

@@ -11,6 +11,8 @@ import { parseArgs } from 'node:util'
 import { makeKit } from './kit.mjs'
 import start from './start.mjs'
 
+const bench = process.env.SIGNALBOX_TEST_TIER === 'bench'
+
 /**
  * The order is fixed, so that an area always finds the same state. Each group gets a new kit. The areas in
  * `standalone` start their own clusters or need no second node, so in the short form their kit has only one node.
@@ -19,7 +21,7 @@ import start from './start.mjs'
 const lanes = [{
   theme: 'dark',
   clustered: ['screens', 'navigation', 'labels', 'manual', 'monitoring', 'services', 'npm', 'editor', 'openapi', 'files', 'queues', 'keys', 'security', 'secondfactor', 'clusters'],
-  standalone: ['incident', 'charts', 'guide', 'mapper', 'setup', 'local', 'home', 'full'],
+  standalone: ['incident', 'charts', 'guide', 'mapper', 'setup', 'local', 'home', 'drift', ...(bench ? ['reviewbench'] : []), 'full'],
 }, {
   theme: 'light',
   clustered: ['definitions', 'objects', 'variables', 'kinds', 'jobs', 'safety', 'configuration', 'system', 'backups'],
@@ -79,7 +81,7 @@ async function group(areas, options) {
 
 async function lane({ theme, clustered, standalone }) {
   const audited = new Set()
-  const nodes = short && process.env.SIGNALBOX_TEST_TIER !== 'bench' ? 1 : 3
+  const nodes = short && !bench ? 1 : 3
   return [await group(clustered, { theme, audited }), await group(standalone, { theme, audited, nodes })].every(Boolean)
 }
 

@@ -15,7 +15,7 @@ const order = [
   ['shared/code', 'shared/form', 'shared/health', 'shared/list', 'shared/secondFactor', 'shared/upgrade'],
   ['shared/chart', 'shared/packages'],
   ['shared/changes', 'shared/connections', 'shared/jobs', 'shared/messages', 'shared/nodes'],
-  ['shared/activity', 'shared/demo', 'shared/promotion'],
+  ['shared/activity', 'shared/demo', 'shared/promotion', 'shared/drift'],
   ['screens/*'],
   ['frame'],
   ['main.tsx'],

@@ -30,6 +30,7 @@ const Rollouts = lazy(() => import('../screens/rollouts/Rollouts'))
 const ServiceScreen = lazy(() => import('../screens/services/Service'))
 const PackageScreen = lazy(() => import('../screens/packages/PackageScreen'))
 const Compare = lazy(() => import('../screens/history/Compare'))
+const RevertRevision = lazy(() => import('../screens/rollouts/RevertRevision'))
 const AtRevision = lazy(() => import('../screens/history/AtRevision'))
 
 export function App() {
@@ -85,6 +86,7 @@ function Inside({ route, cluster }: { route: Route; cluster: Cluster }): ReactNo
   if (section === 'new') return <OfKind cluster={cluster} kind={first ?? ''}>{(kind) => <NewDefinition key={kind.name + (route.query.from ?? '') + (route.query.draft ?? '') + (route.query.at ?? '')} cluster={cluster} kind={kind} query={route.query} view={route.query.tab === 'yaml' ? 'yaml' : 'form'} />}</OfKind>
   if (section === 'package') return <PackageScreen key={first ?? ''} cluster={cluster} route={route} />
   if (section === 'services' && first !== undefined) return <ServiceScreen key={first} cluster={cluster} name={first} />
+  if ((section === 'history' || section === 'drift') && rest[0] === 'revert') return <RevertRevision key={href(route.path)} cluster={cluster} revision={Number(first)} from={section} />
   if (section === 'history' && first === 'compare') return <Compare key={href(route.path, route.query)} cluster={cluster} route={route} />
   if (section === 'history' && first !== undefined) return <AtRevision key={first} cluster={cluster} revision={Number(first)} />
   const place = places.find((one) => one.id === id)

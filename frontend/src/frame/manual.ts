@@ -27,6 +27,7 @@ export const clusterTopics = {
   backup: 'operations/backup',
   balancer: 'guides/balancer',
   d: 'reference/kinds',
+  drift: 'operations/drift',
   export: 'operations/desktop#change-the-configuration',
   flow: 'operations/flow-map',
   guide: 'getting-started/first-integration',

@@ -38,6 +38,7 @@ export const places: Place[] = [
   { id: 'balancer', title: 'place.balancer', key: 'l', role: 'viewer', screen: lazy(() => import('../screens/balancer/Balancer')) },
   { id: 'state', title: 'place.state', key: 'v', role: 'operator', screen: lazy(() => import('../screens/state/State')) },
   { id: 'history', title: 'place.history', key: 'r', role: 'viewer', screen: lazy(() => import('../screens/history/History')) },
+  { id: 'drift', title: 'place.drift', key: '5', role: 'viewer', screen: lazy(() => import('../screens/drift/Drift')) },
   { id: 'apply', title: 'place.apply', key: 'p', role: 'developer', screen: lazy(() => import('../screens/apply/Apply')) },
   { id: 'export', title: 'place.export', key: 'e', role: 'viewer', screen: lazy(() => import('../screens/export/Export')) },
   { id: 'access', title: 'place.access', key: 'y', role: 'viewer', screen: lazy(() => import('../screens/access/Access')) },

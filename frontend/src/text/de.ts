@@ -15,6 +15,7 @@ import { common } from './de/common'
 import { compare } from './de/compare'
 import { definitions } from './de/definitions'
 import { diagnostics } from './de/diagnostics'
+import { drift } from './de/drift'
 import { exporting } from './de/export'
 import { failures } from './de/failures'
 import { flow } from './de/flow'
@@ -68,6 +69,7 @@ export const de = {
   ...compare,
   ...definitions,
   ...diagnostics,
+  ...drift,
   ...exporting,
   ...failures,
   ...flow,

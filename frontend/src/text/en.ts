@@ -15,6 +15,7 @@ import { common } from './en/common'
 import { compare } from './en/compare'
 import { definitions } from './en/definitions'
 import { diagnostics } from './en/diagnostics'
+import { drift } from './en/drift'
 import { exporting } from './en/export'
 import { failures } from './en/failures'
 import { flow } from './en/flow'
@@ -69,6 +70,7 @@ export const en = {
   ...compare,
   ...definitions,
   ...diagnostics,
+  ...drift,
   ...exporting,
   ...failures,
   ...flow,

@@ -17,8 +17,10 @@ import './home.css'
 import { HomeAlerts } from './HomeAlerts'
 import { type ChipName, chips } from './homeChips'
 import { columnsOfHome } from './homeColumns'
+import { promotionColumns } from './HomePromotion'
 import { lastHourKey } from './HomeTraffic'
 import { LocalCluster } from './LocalCluster'
+import { useDrifts } from './useDrifts'
 import { worstFirst } from './worst'
 
 const id = (row: Cluster) => row.id
@@ -26,13 +28,14 @@ const text = (row: Cluster) => [row.name, row.environment, row.tag, row.signed_i
 
 export function Home({ clusters, tab }: { clusters: Cluster[]; tab: string | undefined }) {
   const [only, setOnly] = useState<ChipName>()
-  const counted = useMemo(() => chips(clusters), [clusters])
+  const drifts = useDrifts(clusters)
+  const counted = useMemo(() => chips(clusters, drifts), [clusters, drifts])
   const active = counted.find((one) => one.name === only && one.rows.length > 0)
   const sorted = useMemo(() => worstFirst(active?.rows ?? clusters), [active, clusters])
   const alerts = useMemo(() => allFindings(sorted), [sorted])
   const showsAlerts = tab === 'alerts' && clusters.length > 0
   const queries = useQueryClient()
-  const columns = useMemo(() => columnsOfHome((row) => queries.getQueryData<FiguresRange>(lastHourKey(row))), [queries])
+  const columns = useMemo(() => columnsOfHome((row) => queries.getQueryData<FiguresRange>(lastHourKey(row)), promotionColumns(drifts)), [queries, drifts])
   const add = <Button component="a" href={href(['add'])} data-new>{t('add.title')}</Button>
   const setUp = <Button variant="default" component="a" href={href(['setup'])}>{t('setup.title')}</Button>
   return (

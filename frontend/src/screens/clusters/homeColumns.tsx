@@ -32,15 +32,16 @@ const states = { down: 'state.down', critical: 'health.state.critical', unknown:
 const stateText = (row: Cluster) => t(Object.entries(states).find(([state]) => state === stateOf(row))?.[1] ?? 'health.state.warning')
 
 /** lastHour returns the statistics that have been loaded for a row, for sorting, filters and CSV. */
-export function columnsOfHome(lastHour: (row: Cluster) => FiguresRange | undefined): ShownColumn<Cluster>[] {
+export function columnsOfHome(lastHour: (row: Cluster) => FiguresRange | undefined, promotion: ShownColumn<Cluster>[] = []): ShownColumn<Cluster>[] {
   return [
     { id: 'name', title: t('column.cluster'), standard: true, value: (row) => row.name, width: 164, show: (row) => <Name row={row} /> },
-    { id: 'state', title: t('column.state'), standard: true, value: stateText, options: Object.values(states).map((key) => t(key)), width: 144, show: (row) => <State row={row} /> },
-    { id: 'findings', title: t('overview.attention'), standard: true, least: 176, value: findingCount, show: (row) => <Findings row={row} /> },
-    { id: 'requests', title: t('chart.requests'), standard: true, width: 96, value: (row) => lastHour(row)?.all.count, show: (row) => <Trend cluster={row} of="requests" /> },
-    { id: 'failures', title: t('chart.failures'), standard: true, width: 96, value: (row) => lastHour(row)?.all.failed, show: (row) => <Trend cluster={row} of="failures" /> },
-    { id: 'latency', title: t('figures.p99'), standard: true, width: 96, value: (row) => lastHour(row)?.all.p99_ms, show: (row) => <Trend cluster={row} of="latency" /> },
-    { id: 'worst', title: t('home.worstService'), standard: true, width: 124, value: (row) => worstOf(lastHour(row))?.name, show: (row) => <WorstService cluster={row} /> },
+    { id: 'state', title: t('column.state'), standard: true, value: stateText, options: Object.values(states).map((key) => t(key)), width: 128, show: (row) => <State row={row} /> },
+    { id: 'findings', title: t('overview.attention'), standard: true, least: 168, value: findingCount, show: (row) => <Findings row={row} /> },
+    ...promotion,
+    { id: 'requests', title: t('chart.requests'), standard: true, width: 76, value: (row) => lastHour(row)?.all.count, show: (row) => <Trend cluster={row} of="requests" /> },
+    { id: 'failures', title: t('chart.failures'), standard: true, width: 76, value: (row) => lastHour(row)?.all.failed, show: (row) => <Trend cluster={row} of="failures" /> },
+    { id: 'latency', title: t('figures.p99'), standard: true, width: 88, value: (row) => lastHour(row)?.all.p99_ms, show: (row) => <Trend cluster={row} of="latency" /> },
+    { id: 'worst', title: t('home.worstService'), standard: true, width: 108, value: (row) => worstOf(lastHour(row))?.name, show: (row) => <WorstService cluster={row} /> },
     { id: 'since', title: t('column.since'), value: (row) => row.since, width: 84, show: (row) => <For at={row.since} /> },
     { id: 'seen', title: t('column.seen'), value: (row) => row.seen, width: 82, show: (row) => <Ago at={row.seen} /> },
     { id: 'nodes', title: t('column.nodes'), width: 58, value: (row) => known(row)?.nodes.up, show: (row) => <NodeCounts row={row} /> },

@@ -97,6 +97,7 @@ function Entry({ cluster, revision, picked, newest, onPick, onBack }: EntryProps
             <div className="row wrap" style={{ marginTop: 'var(--sb-2)' }}>
               <Button component="a" variant="default" href={href(['c', cluster.id, 'history', String(revision.revision)])}>{t('history.state', { n: revision.revision })}</Button>
               {!newest && <Button component="a" variant="default" href={href(['c', cluster.id, 'history', 'compare'], { from: String(revision.revision) })}>{t('history.compareNow')}</Button>}
+              {may(cluster, 'developer') && <Button component="a" variant="default" href={href(['c', cluster.id, 'history', String(revision.revision), 'revert'])}>{t('revertRevision.open', { n: revision.revision })}</Button>}
               {may(cluster, 'developer') && !newest && <Button variant="default" onClick={onBack}>{t('history.all', { n: revision.revision })}</Button>}
             </div>
           </div>

@@ -32,15 +32,21 @@ export function ReviewPromotion(props: Props): ReactNode {
   return <Shown of={query}>{(exported) => <Review {...props} exported={exported} title={rollout.name} back={href(['rollouts', rollout.id])} store={() => Promise.resolve(rollout)} />}</Shown>
 }
 
-/** The query has `from` and `to`, and optionally `revision` and `keys`, one per line. */
+/** The query has `from` and `to`, and optionally `revision` and `keys`, one per line. `untracked` copies a hotfix back, without recording a promotion. */
 export function ReviewCopy({ clusters, query }: { clusters: Cluster[]; query: Record<string, string> }): ReactNode {
   const queries = useQueryClient()
   const [from, to] = [query.from, query.to].map((id) => clusters.find((one) => one.id === id))
   const keys = query.keys ? query.keys.split('\n') : []
   const reason = t('drift.reason', { name: from?.name ?? '' }).slice(0, 100)
-  const [options, setOptions] = useState(defaultOptions(reason))
+  const untracked = query.untracked === 'true'
+  // A test cluster often has no calls to verify.
+  const [options, setOptions] = useState<ReturnType<typeof defaultOptions>>({ ...defaultOptions(reason), allow_unverified: untracked })
   const [created] = useState(() => new Date().toISOString())
-  const loaded = useQuery({ ...once, queryKey: ['review', 'export', query], enabled: !!from && !!to, queryFn: () => exportOf(query.from ?? '', query.revision ? Number(query.revision) : undefined, keys) })
+  const load = async (): Promise<RolloutExport> => {
+    const exported = await exportOf(query.from ?? '', query.revision ? Number(query.revision) : undefined, keys)
+    return untracked ? { ...exported, request: { ...exported.request, untracked } } : exported
+  }
+  const loaded = useQuery({ ...once, queryKey: ['review', 'export', query], enabled: !!from && !!to, queryFn: load })
   if (!from || !to) return <Blank title={t('cluster.gone')}><a href={href([])}>{t('home.title')}</a></Blank>
   return (
     <Shown of={loaded}>
@@ -54,7 +60,7 @@ export function ReviewCopy({ clusters, query }: { clusters: Cluster[]; query: Re
           return stored
         }
         return (
-          <Review rollout={{ ...draft, id: '', version: 0, created }} source={source} clusters={clusters} exported={exported} store={store} title={t('drift.copy.title', { from: from.name, to: to.name })} back={href(['compare'], { a: from.id, b: to.id })}>
+          <Review rollout={{ ...draft, id: '', version: 0, created }} source={source} clusters={clusters} exported={exported} store={store} title={t('drift.copy.title', { from: from.name, to: to.name })} back={untracked ? href(['c', from.id, 'drift']) : href(['compare'], { a: from.id, b: to.id })}>
             <Panel title={t('review.options')}><OptionInputs promotion options={options} onChange={setOptions} /></Panel>
           </Review>
         )

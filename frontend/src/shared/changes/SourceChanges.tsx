@@ -31,7 +31,7 @@ function Entry({ change, open: first, ...clusters }: Clusters & { change: Versio
   )
 }
 
-function SourceDiff({ cluster, codeFrom = cluster, change }: Clusters & { change: VersionChange }) {
+export function SourceDiff({ cluster, codeFrom = cluster, change }: Clusters & { change: VersionChange }) {
   const before = useSource(cluster, change.before?.services, change.before?.hash)
   const after = useSource(codeFrom, change.after.services, change.after.hash)
   const failed = [before, after].find((one) => one.isError)

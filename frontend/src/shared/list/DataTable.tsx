@@ -13,6 +13,8 @@ import { type Column, csv, nextSort, plainView, visibleRows } from './rows'
 
 export interface ShownColumn<Row> extends Column<Row> {
   show?: (row: Row) => ReactNode
+  /** Shown until the user hides it, even if the stored choice of columns predates it. */
+  automatic?: boolean
 }
 
 export interface TableProps<Row> {
@@ -36,6 +38,7 @@ export interface TableProps<Row> {
 
 const shape = z.object({
   columns: z.array(z.string()),
+  hidden: z.optional(z.array(z.string())),
   sort: z.string(),
   down: z.boolean(),
   filters: z.record(z.string(), z.string()),
@@ -48,7 +51,8 @@ export function DataTable<Row>(props: TableProps<Row>) {
   const [view, setView] = useStored('list.' + props.name, shape, { columns: standard, sort: '', down: false, filters: {} })
   const [search, setSearch] = useState('')
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set())
-  const shown = useMemo(() => columns.filter((column) => view.columns.includes(column.id)), [columns, view.columns])
+  const shown = useMemo(() => columns.filter((column) => (column.automatic ? !view.hidden?.includes(column.id) : view.columns.includes(column.id))), [columns, view.columns, view.hidden])
+  const shownIds = shown.map((column) => column.id)
   const remote = props.filters !== undefined
   const visible = useMemo(
     () => visibleRows(rows, columns, { ...plainView, ...view, search, ...(remote && { filters: {} }) }, text),
@@ -58,6 +62,7 @@ export function DataTable<Row>(props: TableProps<Row>) {
   const filtering = local && (view.filtering === true || Object.keys(view.filters).length > 0)
   const picked = rows.filter((row) => chosen.has(id(row)))
   const set = (change: Partial<typeof view>) => setView({ ...view, ...change })
+  const choose = (ids: string[]) => set({ columns: ids, hidden: columns.map((column) => column.id).filter((one) => !ids.includes(one)) })
   if (rows.length === 0 && !remote) return <>{props.empty}</>
   return (
     <div className="list">
@@ -74,7 +79,7 @@ export function DataTable<Row>(props: TableProps<Row>) {
         <span className="quiet small push" role="status">
           {props.found ?? (visible.length === rows.length ? t('list.count', { n: rows.length }) : t('list.some', { n: visible.length, all: rows.length }))}
         </span>
-        <ColumnMenu columns={columns} shown={view.columns} onToggle={(column) => set({ columns: toggled(view.columns, column, columns) })} />
+        <ColumnMenu columns={columns} shown={shownIds} onToggle={(column) => choose(toggled(shownIds, column, columns))} />
         {!remote && <Button variant="subtle" color="gray" px="sm" leftSection={<Download size={14} aria-hidden />} onClick={() => saveText(props.name + '.csv', csv(visible, shown), 'text/csv')}>CSV</Button>}
       </div>
       {rows.length === 0 ? props.empty : visible.length === 0 && !filtering

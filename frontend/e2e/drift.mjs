@@ -1,0 +1,112 @@
+// A hotfix in production: found on Home and copied back. Then a revert in the web console, and an outage.
+import assert from 'node:assert/strict'
+import { password, patience, watch } from './kit.mjs'
+import { mergeRequest, orders } from './merge.mjs'
+import { site } from './sites.mjs'
+
+export default async function drift(kit) {
+  const [test, plant] = [await site(kit, 'Staging'), await site(kit, 'Plant')]
+  const env = {
+    test, plant,
+    cell: (of, text) => kit.page.locator(`.home-promotion[href="#/c/${of.id}/drift"]`, { hasText: text }),
+    promote: async () => plant.api('merge', { ...await mergeRequest(test), reason: 'weekly release' }),
+  }
+  try {
+    await test.deploy('orders', orders('one'))
+    await test.put({ 'channel/orders': { method: 'POST', path: '/orders', service: 'orders.accept' }, 'channel/legacy': { path: '/legacy', service: 'orders.accept' } })
+    await env.promote()
+    for (const part of [hotfix, revert, unavailable]) await part(kit, env)
+  } finally {
+    await kit.page.unrouteAll({ behavior: 'wait' })
+    await kit.home()
+    for (const { id } of (await kit.app('rollouts')).body.items) await kit.app(`rollouts/${id}`, { method: 'DELETE' })
+    for (const one of [test, plant]) {
+      await kit.app(`clusters/${one.id}`, { method: 'DELETE' })
+      await one.up.stop()
+    }
+  }
+}
+
+async function hotfix({ page, step, look, button, ...kit }, { test, plant, cell, promote }) {
+  await step('Home shows the release and the local changes, and one click their authors and reasons', async () => {
+    await cell(plant, `StagingRevision ${await test.revision()}No local changes`).waitFor()
+    await cell(test, 'None recorded').waitFor()
+    await plant.api('deploy', { packages: [{ name: 'orders', files: { 'main.ts': { text: orders('hotfix') } } }], reason: 'rounding error' })
+    await plant.patch('service/orders.accept', { timeout: '45s' })
+    await kit.app(`clusters/${plant.id}/v1/definitions/channel/legacy`, { method: 'DELETE', headers: { 'If-Match': '"1"' } })
+    await cell(plant, '3 local changes').waitFor()
+    await look('drift-home')
+    await button('1 changed locally').click()
+    await cell(test).waitFor({ state: 'detached' })
+    await cell(plant).click()
+    await page.locator('.change', { hasText: /package\/orders.*rounding erroradmin.*'one'.*'hotfix'/s }).waitFor()
+    await kit.row(/timeout default 45s .*admin/).waitFor()
+    await look('drift')
+  })
+  await step('the hotfix is copied back, and is no longer drift after the next promotion', async () => {
+    await page.getByRole('link', { name: 'Copy back to Staging…' }).click()
+    await button('Replace all values').click()
+    await button('Promote to 1 cluster').click()
+    await kit.until(async () => (await test.order()).version === 'hotfix', 'Staging runs the hotfix')
+    assert.equal((await test.spec('service/orders.accept')).timeout, '45s')
+    assert.deepEqual((await test.api('drift')).promotions, [], 'production has not become a source')
+    await kit.home()
+    await cell(plant, '3 local changes').waitFor()
+    assert.deepEqual((await promote()).changes, [])
+    await cell(plant, `StagingRevision ${await test.revision()}1 local change`).waitFor()
+  })
+}
+
+async function revert(kit, { test, plant, promote }) {
+  await test.deploy('orders', orders('broken'))
+  await test.patch('service/orders.accept', { timeout: '1m' })
+  const { revision } = await promote()
+  const context = await kit.browser.newContext({ ...kit.media, ignoreHTTPSErrors: true, viewport: { width: 1024, height: 768 }, locale: 'en-US' })
+  context.setDefaultTimeout(patience)
+  const [desktop, page] = [kit.page, await context.newPage()]
+  watch(page, kit.broken)
+  kit.page = page
+  await kit.step('the web console reverts a promotion, and asks again after a concurrent change', async () => {
+    await page.goto(plant.up.control)
+    await page.locator('input[autocomplete=username]').fill('admin')
+    await page.locator('input[type=password]').fill(password)
+    await page.keyboard.press('Enter')
+    for (const name of ['Cluster', 'Drift', `Revert revision ${revision}…`]) await page.getByRole('link', { name, exact: true }).click()
+    await page.locator('[data-review=ready]').waitFor()
+    await plant.patch('service/orders.accept', { timeout: '50s' })
+    const confirm = page.getByRole('button', { name: 'Revert 1 cluster' })
+    await confirm.click()
+    await page.getByRole('radio', { name: 'Retain' }).check()
+    assert.equal((await plant.order()).version, 'broken')
+    await kit.look('drift-revert')
+    await confirm.click()
+    await page.getByRole('row', { name: /timeout 45s 50s/ }).waitFor()
+    await kit.until(async () => (await plant.order()).version === 'hotfix', 'the previous code runs')
+    await kit.look('drift-console')
+  }).finally(() => {
+    kit.page = desktop
+    return context.close()
+  })
+}
+
+async function unavailable({ page, step, look, ...kit }, { test, plant, cell }) {
+  await step('Home retains the drift of an offline cluster, and distinguishes an older release from a failure', async () => {
+    await cell(plant, '2 local changes').waitFor()
+    await plant.up.stop()
+    let status = 404
+    await page.route(`**/${test.id}/v1/drift`, (route) => route.fulfill({ status, contentType: 'application/problem+json', json: { status, code: status === 404 ? 'not_found' : 'unavailable', detail: 'the ODB is unavailable' } }))
+    await page.reload()
+    await cell(plant, '2 local changesas of').waitFor()
+    await cell(test, 'Needs upgrade').waitFor()
+    await look('drift-offline')
+    await cell(test).click()
+    await page.getByText('does not support this feature').waitFor()
+    status = 503
+    await kit.home()
+    await cell(kit).click()
+    await page.getByText('No promotion to this cluster is recorded').waitFor()
+    await look('drift-empty')
+    await kit.on(test.id, () => kit.at('/drift'))
+    await page.getByRole('alert').getByText('the ODB is unavailable').waitFor()
+  })
+}
