@@ -37,7 +37,7 @@ func checkOlderTarget(t *testing.T, test, prod *site, release string) {
 	if release != withoutProjects {
 		checkSubscriptions(test, prod)
 	}
-	prod.deploy("billing.rate", "30")
+	prod.deploy("30")
 	test.promote(prod.export("service/billing.rate"))
 	test.serves("30")
 	checkRenamedService(test, prod, release)
@@ -57,7 +57,7 @@ func checkCodeAndSettings(t *testing.T, test, prod *site, release string) {
 	prod.refused(prod.call("POST", "/merge", unanswered), http.StatusConflict, api.CodeConflict)
 
 	in.Digest = prod.plan(in).Digest
-	prod.deploy("billing.rate", "21")
+	prod.deploy("21")
 	prod.refused(prod.call("POST", "/merge", in), http.StatusConflict, api.CodeConflict)
 	prod.serves("21")
 
@@ -119,7 +119,7 @@ func checkConcurrentChange(test, prod *site, release string) {
 	}
 	test.define(`{kind: outgoing, name: erp, spec: {url: "` + test.traffic + `", timeout: 8s}}`)
 	request := func(rate string) api.MergeRequest {
-		test.deploy("billing.rate", rate)
+		test.deploy(rate)
 		return test.export("service/billing.rate", "outgoing/erp")
 	}
 	interrupt := func(rate, path string, hook func() error, want string) {
@@ -143,7 +143,7 @@ func checkConcurrentChange(test, prod *site, release string) {
 	prod.serves("24")
 
 	prod.hooks[map[bool]string{true: "/deploy", false: "/apply"}[release == withoutProjects]] = func() error {
-		prod.deploy("billing.rate", "26")
+		prod.deploy("26")
 		return nil
 	}
 	prod.refused(prod.call("POST", "/merge", request("25")), http.StatusConflict, api.CodeConflict)

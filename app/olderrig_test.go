@@ -99,10 +99,10 @@ func (s *site) define(documents ...string) {
 }
 
 // deploy deploys the package billing, whose only service returns an expression.
-func (s *site) deploy(service, result string) {
+func (s *site) deploy(result string) {
 	s.t.Helper()
 	code := `import { service } from "@signalbox/sdk";
-export const s = service({ name: "` + service + `", handle: (input: any, ctx) => input?.erp ? ctx.conn.http("erp").get("/") : ` + result + " });\n"
+export const s = service({ name: "billing.rate", handle: (input: any, ctx) => input?.erp ? ctx.conn.http("erp").get("/") : ` + result + " });\n"
 	s.require(s.admin.Deploy(s.t.Context(), api.DeployRequest{Packages: []api.Package{api.NewPackage("billing", map[string][]byte{"billing.ts": []byte(code)})}}))
 }
 
@@ -172,7 +172,7 @@ func (s *site) serves(want string) {
 // install creates an integration with the site's own key and address.
 func (s *site) install(rate string) {
 	s.t.Helper()
-	s.deploy("billing.rate", rate)
+	s.deploy(rate)
 	s.define(`{kind: security, name: partner, spec: {type: apikey, key: key-of-`+s.id+`}}`,
 		`{kind: outgoing, name: erp, spec: {url: "`+s.traffic+`/signalbox/ping"}}`,
 		`{kind: channel, name: rate, spec: {method: GET, path: /rate, service: billing.rate, security: partner}}`)

@@ -69,7 +69,7 @@ func (c *conn) pass(w http.ResponseWriter, r *http.Request, path string) error {
 	}
 	defer c.leave()
 	limitBody(w, r, size)
-	proxy := c.proxy(path, token)
+	proxy := c.proxy(path, token) //nolint:contextcheck // check takes it from the request
 	if older.Handles(r.Method, path) {
 		admin, err := c.client(c.via(), token)
 		if err != nil {
@@ -77,7 +77,7 @@ func (c *conn) pass(w http.ResponseWriter, r *http.Request, path string) error {
 		}
 		proxy.Transport = older.Transport{Next: proxy.Transport, Client: admin, ClusterID: clusterID, Now: c.now}
 	}
-	proxy.ServeHTTP(w, r.WithContext(ctx)) //nolint:contextcheck // check takes it from the request
+	proxy.ServeHTTP(w, r.WithContext(ctx))
 	return nil
 }
 

@@ -41,7 +41,8 @@ func Handles(method, path string) bool {
 // RoundTrip implements [http.RoundTripper] for the routes that [Handles] accepts. The caller limits
 // the size of the body.
 func (t Transport) RoundTrip(r *http.Request) (*http.Response, error) {
-	r = r.Clone(r.Context())
+	ctx := r.Context()
+	r = r.Clone(ctx)
 	r.Header.Del("Accept-Encoding") // the response is read here
 	request, err := buffer(&r.Body)
 	if err != nil {
@@ -52,7 +53,7 @@ func (t Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 	path := strings.TrimPrefix(r.URL.Path, api.Prefix)
-	lacks, err := t.lacks(r.Context(), path, resp)
+	lacks, err := t.lacks(ctx, path, resp)
 	if err == nil && !lacks {
 		return resp, nil
 	}
@@ -63,13 +64,13 @@ func (t Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	var out any
 	switch path {
 	case "/project":
-		out, err = t.export(r.Context(), t.ClusterID(resp.TLS), r.URL.Query())
+		out, err = t.export(ctx, t.ClusterID(resp.TLS), r.URL.Query())
 	case "/merge/plan":
-		out, err = handle(r.Context(), request, t.planMerge)
+		out, err = handle(ctx, request, t.planMerge)
 	case "/merge":
-		out, err = handle(r.Context(), request, t.applyMerge)
+		out, err = handle(ctx, request, t.applyMerge)
 	default:
-		out, err = handle(r.Context(), request, t.verify)
+		out, err = handle(ctx, request, t.verify)
 	}
 	if err != nil {
 		return nil, asProblem(err)
