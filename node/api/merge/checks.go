@@ -1,6 +1,7 @@
 package merge
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -78,6 +79,33 @@ func (m *merger) checkDuplicates() {
 	}
 }
 
+// checkReplacements turns the creation of a channel into a conflict if one that the source deleted
+// remains only because the merge does not prune, and consumes the same messages with any service.
+func (m *merger) checkReplacements() {
+	inputOf := func(p *pair) string {
+		values := maps.Clone(p.values)
+		delete(values, "/service")
+		return p.fields.workOf(p.kind, values)
+	}
+	remaining := map[string]string{}
+	for _, p := range m.pairs {
+		if p.kind == "channel" && len(p.items) > 0 && p.items[0].Cause == api.CauseNotPruned && p.items[0].Answer == "" {
+			remaining[inputOf(p)] = p.key()
+		}
+	}
+	if delete(remaining, ""); len(remaining) == 0 {
+		return
+	}
+	for _, p := range m.pairs {
+		if p.target != nil || p.name == "" || m.answers[p.key()] == take {
+			continue
+		}
+		if other := remaining[inputOf(p)]; other != "" {
+			p.items[0].Action, p.items[0].Cause, p.items[0].Related = api.MergeConflict, api.CauseDuplicate, other
+		}
+	}
+}
+
 // warnOfUntracked names the channels and jobs that the source may have deleted before origins were
 // recorded. It does so only in a merge that records the first origin of existing code or consumers.
 func (m *merger) warnOfUntracked() {
@@ -123,9 +151,10 @@ func isAddressMap(f *leaf, pointer string) bool {
 	return f.Type == odb.TypeMap && strings.Count(pointer, "/") > 2
 }
 
-// addRisks names the site fields that a reviewer should look at.
+// addRisks names the changes and site fields that a reviewer should look at.
 func (m *merger) addRisks(p *pair) {
 	m.addRuntimeRisks(p)
+	m.addTrafficRisks(p)
 	var copied, retained []string
 	for _, item := range p.items {
 		switch {
@@ -145,6 +174,24 @@ func (m *merger) addRisks(p *pair) {
 	if len(retained) > 0 {
 		m.out.Risks = append(m.out.Risks, api.MergeNotice{
 			Code: "site_retained", Item: p.key(), Message: p.key() + ": the source changed " + strings.Join(retained, ", ") + ", but this cluster retains its own value",
+		})
+	}
+}
+
+// addTrafficRisks names a channel that becomes public, and a channel or job that stops.
+func (m *merger) addTrafficRisks(p *pair) {
+	if p.name == "" || p.kind != "channel" && p.kind != "job" {
+		return
+	}
+	before := cmp.Or(p.target, p.source) // a new channel can have its security skipped
+	if before.values["/security"].JSON != "" && p.values["/security"].JSON == "" {
+		m.out.Risks = append(m.out.Risks, api.MergeNotice{
+			Code: "security_removed", Item: p.key(), Message: p.key() + " will have no security, so it accepts callers without credentials",
+		})
+	}
+	if p.target != nil && before.values["/enabled"].JSON != "false" && p.values["/enabled"].JSON == "false" {
+		m.out.Risks = append(m.out.Risks, api.MergeNotice{
+			Code: "stops_running", Item: p.key(), Message: p.key() + " will be disabled, which a verification does not count as a failure",
 		})
 	}
 }

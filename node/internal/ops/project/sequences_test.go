@@ -2,6 +2,7 @@ package project_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -146,5 +147,37 @@ func TestRollbackRetainsSubscribers(t *testing.T) {
 				t.Errorf("got the ID %s and %q, want %s and one warning", after.ID, warnings, before.ID)
 			}
 		})
+	}
+}
+
+func TestTrafficRisks(t *testing.T) {
+	t.Parallel()
+	test, prod := promoted(t)
+	test.do(`channel/new {path: /new, service: s, security: [key]}; channel/public {path: /public, service: s};
+		channel/web {path: /web, service: s, security: []}; job/night {service: s, interval: 1h, enabled: false}`)
+	in := test.export()
+	in.Answers.Skip = []string{"channel/new/security"}
+	var got []string
+	for _, risk := range prod.merge(in).Risks {
+		got = append(got, risk.Code+" "+risk.Item)
+	}
+	slices.Sort(got)
+	if want := []string{"security_removed channel/new", "security_removed channel/web", "stops_running job/night"}; !slices.Equal(got, want) {
+		t.Errorf("got the risks %q, want %q", got, want)
+	}
+	if risks := prod.plan(test.export()).Risks; len(risks) > 0 {
+		t.Errorf("the next plan repeats %v", risks)
+	}
+}
+
+func TestReplacedConsumerNeedsPruning(t *testing.T) {
+	t.Parallel()
+	test, prod := promoted(t)
+	test.do("channel/charge -; service/other {engine: go}; channel/pay {transport: topic, topic: {name: orders}, service: other}")
+	in := test.export()
+	for _, in.Prune = range []bool{false, true} {
+		if got := summary(prod.plan(in)); strings.Contains(got, "conflict channel/pay "+api.CauseDuplicate) == in.Prune {
+			t.Errorf("with prune %t: got %s", in.Prune, got)
+		}
 	}
 }

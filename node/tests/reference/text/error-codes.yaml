@@ -545,6 +545,10 @@
       meaning: 'Risk, in the app: an older release gets the code and the definitions in separate revisions.'
     - code: secret_restored
       meaning: 'Risk: a revert restores an earlier secret.'
+    - code: security_removed
+      meaning: 'Risk: a channel loses its security, or is created without that of the source.'
+    - code: stops_running
+      meaning: 'Risk: an enabled channel or job is disabled.'
     - code: site_copied
       meaning: 'Risk: a site field without a value on the cluster gets that of the source.'
     - code: site_retained
