@@ -21,17 +21,22 @@ interface Scenario {
   /** The result after 60 s; null is no response. */
   result?: string | null
   allow?: boolean
+  /** The cluster's state in an earlier rollout, and the service that failed there. */
+  earlier?: [string, string]
 }
 
 /** Promotes to one cluster at revision 4, and reports whether the second wave started. */
-async function run({ stored, plan: patch, error, commits = true, result = 'passed', allow = false }: Scenario) {
+async function run({ stored, plan: patch, error, commits = true, result = 'passed', allow = false, earlier }: Scenario) {
   const began = Date.now()
   const plan: Merge = { revision: 4, applied: false, digest: 'reviewed', items: [], conflicts: 0, changes: [{ op: 'update', kind: 'service', name: 'orders', diff: [] }], ...patch }
   const failure = (status: number, code: string) => Response.json({ code }, { status })
   let committed = false
+  const rollouts = earlier ? [{ source: {}, targets: [{ cluster: 'first', state: earlier[0], result: 'failed', calls: [{ kind: 'service', name: earlier[1], result: 'failed' }] }] }] : []
+  const items = [{ kind: 'service', name: 'orders', result }]
   const respond = (url: string) => {
+    if (url.endsWith('rollouts')) return Response.json({ items: rollouts })
     if (url.includes('/history')) return Response.json({ items: [{ revision: 5, reason: committed ? 'r (rollout r)' : 'hotfix' }] })
-    if (url.endsWith('/verify')) return result === null ? failure(502, 'unreachable') : Response.json({ result: Date.now() - began < 60_000 ? 'passed' : result, checkpoint: 'c', items: [] })
+    if (url.endsWith('/verify')) return result === null ? failure(502, 'unreachable') : Response.json({ result: Date.now() - began < 60_000 ? 'passed' : result, checkpoint: 'c', items })
     committed = commits
     return error ? failure(...error) : Response.json({ ...plan, revision: 5 })
   }
@@ -52,6 +57,10 @@ it.each<[string, Scenario, string]>([
   ['not verified waits', { result: 'not_verified' }, 'unverified revertible'],
   ['not verified continues if the rollout allows it', { result: 'not_verified', allow: true }, 'done revertible continued'],
   ['a failed cluster does not pass by having no calls', { stored: { state: 'failed', result: 'failed', changed: true, before: 4, revision: 5 }, result: 'not_verified', allow: true }, 'unverified revertible'],
+  ['an unrelated change does not pass an earlier failure on', { earlier: ['failed', 'billing'], allow: true }, 'unverified revertible'],
+  ['no change does not pass an earlier failure on', { earlier: ['failed', 'billing'], allow: true, plan: { changes: [] } }, 'unverified'],
+  ['a fix of an earlier failure passes', { earlier: ['failed', 'orders'] }, 'done revertible continued'],
+  ['a reverted failure does not count', { earlier: ['rolled_back', 'billing'] }, 'done revertible continued'],
   ['a silent cluster never passes', { result: null, allow: true }, 'observing revertible'],
   ['a cluster without changes has tested nothing', { plan: { changes: [] } }, 'unverified'],
   ['another plan needs a new review', { plan: { digest: 'other' } }, 'pending'],
