@@ -105,7 +105,7 @@ type MergeItem struct {
 	Target json.RawMessage `json:"target,omitempty"`
 
 	SourceChanged bool         `json:"source_changed,omitempty" jsonschema:"the source has changed this field since the last promotion"`
-	Related       string       `json:"related,omitempty" jsonschema:"for protected and duplicate, the other definition"`
+	Related       string       `json:"related,omitempty" jsonschema:"for protected and duplicate, the other definition; for older_source, the outdated one"`
 	TargetID      string       `json:"target_id,omitempty" jsonschema:"ID of the definition on the cluster; KIND/NAME for services and packages"`
 	Changed       *Attribution `json:"changed,omitempty" jsonschema:"the local change, if it is in the recent history"`
 }
@@ -120,7 +120,7 @@ type Attribution struct {
 
 // MergeNotice is a risk or an error of a plan.
 type MergeNotice struct {
-	Code    string `json:"code" jsonschema:"risks: backlog, subscription, site_copied, site_retained, secret_restored; errors: invalid, duplicate_id, name_in_use, unknown_item, key_mismatch, secret_missing, undefined_variable"`
+	Code    string `json:"code" jsonschema:"risks: backlog, subscription, site_copied, site_retained, secret_restored, security_removed, stops_running; errors: invalid, duplicate_id, name_in_use, unknown_item, key_mismatch, secret_missing, undefined_variable"`
 	Item    string `json:"item,omitempty" jsonschema:"KIND/NAME or KIND/NAME/FIELD"`
 	Message string `json:"message"`
 }
@@ -139,6 +139,8 @@ type Merge struct {
 	Warnings  []string         `json:"warnings,omitempty"`
 	Running   bool             `json:"running,omitempty" jsonschema:"whether the responding node has activated the applied revision"`
 	Problems  []odb.Problem    `json:"problems,omitempty" jsonschema:"changed definitions that the node cannot activate"`
+
+	MissingVariables []string `json:"missing_variables,omitempty" jsonschema:"variables that the copied definitions or code use and the cluster lacks"`
 }
 
 // Drift is what has changed on a cluster since it was promoted to.

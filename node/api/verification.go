@@ -7,16 +7,34 @@ const (
 	NotVerified        = "not_verified"
 )
 
+// The reasons why a [CallVerification] has not passed. The first two are failures.
+const (
+	ReasonCallsFailed       = "calls_failed"
+	ReasonEarlierFailure    = "earlier_failure"  // a change that failed before is still active
+	ReasonNothingToCount    = "nothing_to_count" // no service or channel is affected, so waiting has no effect
+	ReasonNoCalls           = "no_calls"
+	ReasonSilent            = "silent"             // a service that was busy gets no calls
+	ReasonEarlierUnverified = "earlier_unverified" // no calls have verified an earlier promotion
+	ReasonIncomplete        = "incomplete"         // calls may be missing, or be those of another version
+)
+
 // VerifyRequest asks whether the calls that a revision affects succeed.
 type VerifyRequest struct {
-	Revision   int64  `json:"revision"`
+	Revision   int64  `json:"revision,omitempty" jsonschema:"the default is the latest promotion"`
 	Checkpoint string `json:"checkpoint,omitempty" jsonschema:"from the first response; without it, counting starts now"`
+	Final      bool   `json:"final,omitempty" jsonschema:"this is the last reading, so the cluster records what has passed; it always records failures"`
+}
+
+// AcceptRequest stops failed and unverified revisions from affecting later verifications.
+type AcceptRequest struct {
+	Revision int64 `json:"revision,omitempty" jsonschema:"accept this and all earlier revisions; the default is the newest"`
 }
 
 // CallVerification compares the calls since a checkpoint with those before the revision, on all nodes.
 type CallVerification struct {
 	Revision   int64           `json:"revision"`
 	Result     string          `json:"result" jsonschema:"passed, failed or not_verified"`
+	Reason     string          `json:"reason,omitempty" jsonschema:"failed: calls_failed or earlier_failure; not verified: nothing_to_count, no_calls, silent, earlier_unverified or incomplete"`
 	Detail     string          `json:"detail,omitempty" jsonschema:"why it has not passed"`
 	Checkpoint string          `json:"checkpoint,omitempty" jsonschema:"opaque; valid on every node"`
 	Items      []VerifiedCalls `json:"items"`
@@ -24,11 +42,13 @@ type CallVerification struct {
 
 // VerifiedCalls is the result for one service or channel.
 type VerifiedCalls struct {
-	Kind   string       `json:"kind"`
-	Name   string       `json:"name"`
-	Result string       `json:"result" jsonschema:"passed, failed or not_verified"`
-	Before CallOutcomes `json:"before" jsonschema:"in the 15 whole minutes before the revision"`
-	After  CallOutcomes `json:"after"`
+	Kind     string       `json:"kind"`
+	Name     string       `json:"name"`
+	Result   string       `json:"result" jsonschema:"passed, failed or not_verified"`
+	Reason   string       `json:"reason,omitempty" jsonschema:"calls_failed, earlier_failure, no_calls, silent or earlier_unverified"`
+	Revision int64        `json:"revision,omitempty" jsonschema:"the revision that affects it, which may precede the requested one"`
+	Before   CallOutcomes `json:"before" jsonschema:"in the 15 whole minutes before the first change that has not passed"`
+	After    CallOutcomes `json:"after"`
 }
 
 // CallOutcomes counts completed calls.

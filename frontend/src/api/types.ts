@@ -2288,7 +2288,7 @@ export interface MergeItem {
   target?: unknown;
   /** the source has changed this field since the last promotion */
   source_changed?: boolean;
-  /** for protected and duplicate, the other definition */
+  /** for protected and duplicate, the other definition; for older_source, the outdated one */
   related?: string;
   /** ID of the definition on the cluster; KIND/NAME for services and packages */
   target_id?: string;
@@ -2306,7 +2306,7 @@ export interface Attribution {
 
 /** MergeNotice is a risk or an error of a plan. */
 export interface MergeNotice {
-  /** risks: backlog, subscription, site_copied, site_retained, secret_restored; errors: invalid, duplicate_id, name_in_use, unknown_item, key_mismatch, secret_missing, undefined_variable */
+  /** risks: backlog, subscription, site_copied, site_retained, secret_restored, security_removed, stops_running; errors: invalid, duplicate_id, name_in_use, unknown_item, key_mismatch, secret_missing, undefined_variable */
   code: string;
   /** KIND/NAME or KIND/NAME/FIELD */
   item?: string;
@@ -2334,6 +2334,8 @@ export interface Merge {
   running?: boolean;
   /** changed definitions that the node cannot activate */
   problems?: OdbProblem[];
+  /** variables that the copied definitions or code use and the cluster lacks */
+  missing_variables?: string[];
 }
 
 /** Drift is what has changed on a cluster since it was promoted to. */
@@ -3680,9 +3682,18 @@ export interface BeginUpgrade {
 
 /** VerifyRequest asks whether the calls that a revision affects succeed. */
 export interface VerifyRequest {
-  revision: number;
+  /** the default is the latest promotion */
+  revision?: number;
   /** from the first response; without it, counting starts now */
   checkpoint?: string;
+  /** this is the last reading, so the cluster records what has passed; it always records failures */
+  final?: boolean;
+}
+
+/** AcceptRequest stops failed and unverified revisions from affecting later verifications. */
+export interface AcceptRequest {
+  /** accept this and all earlier revisions; the default is the newest */
+  revision?: number;
 }
 
 /** CallVerification compares the calls since a checkpoint with those before the revision, on all nodes. */
@@ -3690,6 +3701,8 @@ export interface CallVerification {
   revision: number;
   /** passed, failed or not_verified */
   result: string;
+  /** failed: calls_failed or earlier_failure; not verified: nothing_to_count, no_calls, silent, earlier_unverified or incomplete */
+  reason?: string;
   /** why it has not passed */
   detail?: string;
   /** opaque; valid on every node */
@@ -3703,7 +3716,11 @@ export interface VerifiedCalls {
   name: string;
   /** passed, failed or not_verified */
   result: string;
-  /** in the 15 whole minutes before the revision */
+  /** calls_failed, earlier_failure, no_calls, silent or earlier_unverified */
+  reason?: string;
+  /** the revision that affects it, which may precede the requested one */
+  revision?: number;
+  /** in the 15 whole minutes before the first change that has not passed */
   before: CallOutcomes;
   after: CallOutcomes;
 }

@@ -22,6 +22,9 @@ type Drift = api.Drift
 // VerifyRequest is an alias for [api.VerifyRequest].
 type VerifyRequest = api.VerifyRequest
 
+// AcceptRequest is an alias for [api.AcceptRequest].
+type AcceptRequest = api.AcceptRequest
+
 // CallVerification is an alias for [api.CallVerification].
 type CallVerification = api.CallVerification
 
@@ -65,4 +68,9 @@ func (c *Client) Drift(ctx context.Context) (d Drift, err error) {
 func (c *Client) Verify(ctx context.Context, in VerifyRequest) (v CallVerification, err error) {
 	err = c.post(ctx, path("verify"), in, &v)
 	return v, err
+}
+
+// AcceptRevision stops a revision and earlier ones from affecting later verifications.
+func (c *Client) AcceptRevision(ctx context.Context, in AcceptRequest) error {
+	return c.post(ctx, path("verify", "accept"), in, nil)
 }

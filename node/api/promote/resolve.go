@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 
@@ -24,12 +25,21 @@ type Resolved struct {
 	Planned []odb.PlannedChange
 	After   *odb.Snapshot
 	Errors  []api.MergeNotice
+
+	MissingVariables []string // sorted
 }
 
 // Resolve validates the changes of a merge, and gives them the cluster's variables and secrets.
 func Resolve(current *odb.Snapshot, changes []odb.Change, secrets Secrets) Resolved {
 	var out Resolved
-	variables := variablesAfter(current, changes)
+	defined, missing := variablesAfter(current, changes), map[string]bool{}
+	variables := func(name string) (odb.JSON, bool) {
+		value, ok := defined(name)
+		if !ok {
+			missing[name] = true
+		}
+		return value, ok
+	}
 	// After a rename, an unchanged spec can refer to another definition.
 	renames := slices.ContainsFunc(changes, func(c odb.Change) bool { return c.Op == odb.Rename })
 	for _, c := range changes {
@@ -43,7 +53,7 @@ func Resolve(current *odb.Snapshot, changes []odb.Change, secrets Secrets) Resol
 			out.Planned = append(out.Planned, odb.PlannedChange{Change: c, Diff: odb.Diff(before.Spec, c.Spec)})
 		}
 	}
-	out.After = After(current, out.Planned)
+	out.After, out.MissingVariables = After(current, out.Planned), slices.Sorted(maps.Keys(missing))
 	if len(out.Errors) == 0 && len(out.Planned) > 0 {
 		out.Errors = append(noticesOf("", cmp.Or(CheckLinks(current, out.After), checkLoops(out.After))), secrets.Mismatches(out.Planned)...)
 	}
