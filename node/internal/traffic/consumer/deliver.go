@@ -100,6 +100,8 @@ type processor struct {
 	outage        *outage // the outage that it waits for, if any
 	falseAlarms   int     // how often other calls succeeded while it waited for a connection
 	breakerWaits  int     // how often it has waited for a circuit breaker
+
+	repeatedAttempt int // the attempt at the current call that retryUnsent has repeated
 }
 
 // completeAll makes the service calls of a message in order, and returns the message's verdict. It stops at
@@ -108,7 +110,7 @@ func (p *processor) completeAll(ctx, callCtx context.Context) connector.Verdict 
 	defer p.sequence.close()
 	verdict := p.callWithRetries(ctx, callCtx)
 	for verdict == connector.Done && p.hasNextCall {
-		p.message.Attempt, p.backoff = 1, p.channel.S.Backoff.Std()
+		p.message.Attempt, p.repeatedAttempt, p.backoff = 1, 0, p.channel.S.Backoff.Std()
 		p.delivery.retry.Store(nil)
 		verdict = p.callWithRetries(ctx, callCtx)
 	}

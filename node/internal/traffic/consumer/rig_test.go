@@ -56,6 +56,8 @@ func (h *handler) calls() []string {
 // topic.publish.
 type partner struct {
 	down, unpingable, breaker, full atomic.Bool
+
+	refusals atomic.Int64 // so many calls cannot connect, although pings can
 }
 
 type send struct {
@@ -82,6 +84,8 @@ func (*partner) Operations() map[string]connector.Operation {
 			switch {
 			case p.breaker.Load():
 				return false, service.Errorf(http.StatusServiceUnavailable, service.CodeOutDown, "the circuit breaker is open")
+			case p.refusals.Add(-1) >= 0:
+				return false, connector.Unavailable("crm", false, errors.New("connection refused"))
 			case p.down.Load() || args.Poison:
 				return false, connector.Unavailable("crm", true, errors.New("status 503"))
 			}

@@ -81,7 +81,26 @@ func (p *processor) waitForOutage(ctx context.Context) bool {
 			return true
 		}
 	}
-	return false
+	return p.retryUnsent(ctx)
+}
+
+// retryUnsent reports whether to repeat an attempt whose request was never sent, although the ping has succeeded:
+// the outage ended between the two. It allows one repetition per attempt, because a ping can be wrong.
+func (p *processor) retryUnsent(ctx context.Context) bool {
+	if p.repeatedAttempt == p.message.Attempt || p.interrupted(ctx) || !slices.ContainsFunc(p.outages, isUnsent) {
+		return false
+	}
+	p.repeatedAttempt = p.message.Attempt
+	if !p.markedWaiting {
+		p.endTrace(p.lastTrace, p.redelivered, true)
+	}
+	return true
+}
+
+func isUnsent(o service.Outage) bool {
+	details, _ := o.Err.Details.(map[string]any)
+	sent, known := details["sent"].(bool)
+	return known && !sent
 }
 
 // reportWaiting marks the message as waiting for an outage to end. It writes the failed attempt to the message

@@ -75,6 +75,20 @@ func TestPoisonMessageUsesItsAttempts(t *testing.T) {
 	})
 }
 
+func TestOutageEndsBeforeThePing(t *testing.T) {
+	for refusals, want := range map[int64]string{1: "1 done", 100: "1 dead"} {
+		synctest.Test(t, func(t *testing.T) {
+			b, h := &broker{}, forwarding("partner.send")
+			r := run(t, "n", newStore("n"), b, h, `,"attempts":1`)
+			r.partner.refusals.Store(refusals)
+			b.publish("", "1")
+			pass(time.Minute)
+			wantList(t, "calls", h.calls(), "1", "1")
+			wantList(t, "verdicts", b.verdicts(), want)
+		})
+	}
+}
+
 // Calls that succeed show that a connection works, even if its pings never do.
 func TestUnreliablePings(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
