@@ -111,6 +111,7 @@ func (t *leaseTerm) queueAck(seq int64, attempts int, deferrable bool) {
 	if deferrable && len(t.acks) < deferredAcks {
 		t.quiet.Reset(ackQuietTime)
 	} else {
+		t.quiet.Stop() // this write includes the deferred ones
 		signal(t.ackQueued)
 	}
 }
