@@ -43,6 +43,7 @@ func openAt(t *testing.T, c embedded.Config, at *clock) (*embedded.Data, *clock)
 	if err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(d.CloseLog)
 	return d, at
 }
 
