@@ -44,6 +44,9 @@ func (m *merger) readAnswers() {
 		answer := []string{take, keep, skip}[i]
 		for _, id := range ids {
 			id = odb.CleanName(id)
+			if key, field := splitID(id); strings.Contains(field, "/") && !known[key].has(field) && known[key].has(FieldName(field)) {
+				id = key + "/" + FieldName(field) // a JSON pointer, as diffs show it
+			}
 			if id != allConflicts && id != sourceItem {
 				check(id, func(l layout, field string) bool { return field == "" || field == nameField || l.has(field) })
 			}

@@ -14,17 +14,18 @@ import (
 // the old values would count as the source's changes.
 func (m *merger) checkAge() {
 	var given, received int64
-	compare := func(source, origin int64) {
+	var outdated string
+	compare := func(key string, source, origin int64) {
 		if source != 0 && source < origin && origin > received {
-			given, received = source, origin
+			outdated, given, received = key, source, origin
 		}
 	}
 	if !m.in.Source.Partial {
-		compare(max(m.in.Source.Revision, lastChange(m.in.Source)), m.in.Origins.Latest(m.in.Source.ID).LastChange)
+		compare("", max(m.in.Source.Revision, lastChange(m.in.Source)), m.in.Origins.Latest(m.in.Source.ID).LastChange)
 	}
 	for _, p := range m.pairs {
 		if p.source != nil && p.origin != nil && m.isSelected(p) {
-			compare(p.source.identity.Revision, p.origin.SourceRevision)
+			compare(p.key(), p.source.identity.Revision, p.origin.SourceRevision)
 		}
 	}
 	if received == 0 {
@@ -32,7 +33,7 @@ func (m *merger) checkAge() {
 	}
 	item := api.MergeItem{
 		ID: sourceItem, Kind: sourceItem, Name: m.in.Source.Name, Op: odb.Update, Action: api.MergeConflict, Cause: api.CauseOlder,
-		Source: encode(given), Target: encode(received),
+		Source: encode(given), Target: encode(received), Related: outdated,
 	}
 	if m.answers[sourceItem] == take {
 		item.Action, item.Answer = api.MergeCopy, take
@@ -50,57 +51,47 @@ func (m *merger) checkNames() {
 	}
 	for _, p := range m.pairs {
 		if other := m.target.byKey[p.kind+"/"+p.name]; other != nil && other != p.target && !leaving[other] {
-			m.fail(codeNameInUse, p.key(), "%s: another %s on this cluster has that name; rename or delete it, or promote its rename or deletion too", p.key(), p.kind)
+			subject := p.key()
+			if p.target != nil {
+				subject = "cannot rename " + p.target.key() + " to " + p.name
+			}
+			m.fail(codeNameInUse, p.key(), "%s: another %s on this cluster has that name; rename or delete it, or promote its rename or deletion too", subject, p.kind)
 		}
 	}
 }
 
 // checkDuplicates turns the creation of a consumer into a conflict if one that the project lacks
-// does the same work. That is how a rename appears when no ID links the two names.
+// does the same work. That is how a rename appears when no ID links the two names. A channel that
+// remains only because the merge does not prune is a duplicate with any service.
 func (m *merger) checkDuplicates() {
-	created, accounted := map[string][]*pair{}, map[*object]bool{}
+	work := func(kind string, values odb.Values, anyService bool) string {
+		if anyService {
+			values = maps.Clone(values)
+			delete(values, "/service")
+		}
+		return m.layouts.of(kind).workOf(kind, values)
+	}
+	var created []*pair
+	accounted, unpruned := map[*object]bool{}, map[*object]bool{}
 	for _, p := range m.pairs {
 		accounted[p.target] = p.source != nil || p.name == ""
 		if p.target == nil && p.name != "" && m.answers[p.key()] != take {
-			work := p.fields.workOf(p.kind, p.values)
-			created[work] = append(created[work], p)
+			created = append(created, p)
+		} else if p.kind == "channel" && len(p.items) > 0 && p.items[0].Cause == api.CauseNotPruned && p.items[0].Answer == "" {
+			unpruned[p.target] = true
 		}
 	}
-	if delete(created, ""); len(created) == 0 {
-		return
-	}
+	remaining := map[string]string{} // keys by work
 	for _, o := range m.target.all {
-		if accounted[o] {
-			continue
-		}
-		for _, p := range created[m.layouts.of(o.kind).workOf(o.kind, o.values)] {
-			p.items[0].Action, p.items[0].Cause, p.items[0].Related = api.MergeConflict, api.CauseDuplicate, o.key()
-		}
-	}
-}
-
-// checkReplacements turns the creation of a channel into a conflict if one that the source deleted
-// remains only because the merge does not prune, and consumes the same messages with any service.
-func (m *merger) checkReplacements() {
-	inputOf := func(p *pair) string {
-		values := maps.Clone(p.values)
-		delete(values, "/service")
-		return p.fields.workOf(p.kind, values)
-	}
-	remaining := map[string]string{}
-	for _, p := range m.pairs {
-		if p.kind == "channel" && len(p.items) > 0 && p.items[0].Cause == api.CauseNotPruned && p.items[0].Answer == "" {
-			remaining[inputOf(p)] = p.key()
+		if len(created) > 0 && !accounted[o] {
+			remaining[work(o.kind, o.values, unpruned[o])] = o.key()
 		}
 	}
 	if delete(remaining, ""); len(remaining) == 0 {
 		return
 	}
-	for _, p := range m.pairs {
-		if p.target != nil || p.name == "" || m.answers[p.key()] == take {
-			continue
-		}
-		if other := remaining[inputOf(p)]; other != "" {
+	for _, p := range created {
+		if other := cmp.Or(remaining[work(p.kind, p.values, true)], remaining[work(p.kind, p.values, false)]); other != "" {
 			p.items[0].Action, p.items[0].Cause, p.items[0].Related = api.MergeConflict, api.CauseDuplicate, other
 		}
 	}
@@ -191,7 +182,7 @@ func (m *merger) addTrafficRisks(p *pair) {
 	}
 	if p.target != nil && before.values["/enabled"].JSON != "false" && p.values["/enabled"].JSON == "false" {
 		m.out.Risks = append(m.out.Risks, api.MergeNotice{
-			Code: "stops_running", Item: p.key(), Message: p.key() + " will be disabled, which a verification does not count as a failure",
+			Code: "stops_running", Item: p.key(), Message: p.key() + " will be disabled, so it no longer calls its service",
 		})
 	}
 }

@@ -148,7 +148,6 @@ func (m *merger) run() (Result, error) {
 	}
 	m.checkNames()
 	m.checkDuplicates()
-	m.checkReplacements()
 	m.warnOfUntracked()
 	m.finish()
 	return m.out, nil
