@@ -194,7 +194,10 @@ func (a *API) rollback(c *call) (any, error) {
 
 // rollBackTo restores the definitions and the origins of target.
 func (a *API) rollBackTo(c *call, now, target *odb.Snapshot, in api.RollbackRequest, lastAttempt bool) (api.Applied, error) {
-	planned, retained := project.Rollback(now, target)
+	planned, retained, err := project.History(a.cfg.Store.History).Rollback(c.Context(), now, target)
+	if err != nil {
+		return api.Applied{}, err
+	}
 	notes := slices.Concat(retained, noticeTexts(a.secrets().Restored(now, planned)))
 	switch {
 	case in.DryRun:

@@ -19,8 +19,9 @@ import (
 
 // cluster is an ODB that is promoted to as the admin API does it, but without encryption and compilers.
 type cluster struct {
-	t  *testing.T
-	db *sqldb.DB
+	t     *testing.T
+	db    *sqldb.DB
+	actor odb.Actor
 }
 
 var unencrypted = promote.Secrets{
@@ -42,7 +43,7 @@ func ok[V any](v V, err error) func(*testing.T) V {
 func newCluster(t *testing.T) *cluster {
 	db := ok(sqldb.Open(t.Context(), sqldb.Config{DSN: "sqlite:" + filepath.Join(t.TempDir(), "odb"), Log: slog.New(slog.DiscardHandler)}))(t)
 	t.Cleanup(func() { _ = db.Close() })
-	return &cluster{t, db}
+	return &cluster{t: t, db: db}
 }
 
 func (c *cluster) snap() *odb.Snapshot { return ok(c.db.Load(c.t.Context()))(c.t) }
@@ -56,7 +57,7 @@ func (c *cluster) journal() project.Journal { return ok(project.ReadJournal(c.t.
 func (c *cluster) apply(changes ...odb.Change) {
 	c.t.Helper()
 	if len(changes) > 0 {
-		ok(c.db.Apply(c.t.Context(), odb.ChangeSet{Changes: changes}))(c.t)
+		ok(c.db.Apply(c.t.Context(), odb.ChangeSet{Actor: c.actor, Changes: changes}))(c.t)
 	}
 }
 
@@ -141,6 +142,11 @@ func (c *cluster) revert(revision int64, answers api.MergeAnswers) merge.Result 
 		c.commit(r.Changes, r.Origins)
 	}
 	return r
+}
+
+func (c *cluster) planRollback(target *odb.Snapshot) ([]odb.PlannedChange, []string) {
+	planned, warnings, err := project.History(c.db.History).Rollback(c.t.Context(), c.snap(), target)
+	return ok(planned, err)(c.t), warnings
 }
 
 func (c *cluster) commit(changes []odb.Change, origins merge.Origins) {

@@ -10,7 +10,6 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/odb"
 )
 
@@ -287,7 +286,7 @@ func (s *site) revertLast() bool {
 func (s *site) rollBack(earliest int64) {
 	now := s.snap()
 	to := max(earliest, now.Revision()-s.random.Int64N(8))
-	planned, _ := project.Rollback(now, s.at(to))
+	planned, _ := s.planRollback(s.at(to))
 	if changes := odb.Changes(planned); len(changes) > 0 {
 		s.commit(changes, s.journal().At(to))
 		s.bases[now.Revision()+1], s.promoted = s.base(to), 0

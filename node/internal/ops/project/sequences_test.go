@@ -126,11 +126,14 @@ func TestRollbackRetainsSubscribers(t *testing.T) {
 	t.Parallel()
 	const login = `security/erp {username: {var: user}, password: {ref: "env:P"}};`
 	const client = `pubsub/erp {security: erp, subscribe: ["orders.*"], subscribed: [orders.new]};`
+	displaced := map[string]int{"a reused name": 2, "a reused credential": 1}
 	for name, c := range map[string]struct{ before, after, key, want string }{
 		"a new client":         {"", "variable/user {value: b};" + login + client, "security/erp", `"/username":"a"`},
 		"a renamed credential": {login + "security/erp old", "security/old erp;" + client, "pubsub/erp", `"security":"old"`},
 		"a replaced client":    {login + "pubsub/old {security: erp}", "pubsub/old -;" + client, "pubsub/old", ""},
 		"a new pattern":        {login + "pubsub/erp {subscribe: [a]}", client, "pubsub/erp", `"subscribe":["a","orders.new"]`},
+		"a reused name":        {login + "pubsub/erp {}; pubsub/b {}", "pubsub/b c; pubsub/erp b; pubsub/b {publish: [x]};" + client, "pubsub/b", "{}"},
+		"a reused credential":  {login + "pubsub/old {security: erp}", `pubsub/old {security: "", publish: [x]};` + client, "pubsub/old", "{}"},
 		"no subscription":      {"", login + client + "pubsub/idle {}", "pubsub/idle", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -139,14 +142,43 @@ func TestRollbackRetainsSubscribers(t *testing.T) {
 			target := prod.snap()
 			prod.do(c.after)
 			before, _ := prod.snap().Get("pubsub", "erp")
-			planned, warnings := project.Rollback(prod.snap(), target)
+			planned, warnings := prod.planRollback(target)
 			prod.apply(odb.Changes(planned)...)
 			prod.want(c.key, c.want)
 			prod.want("pubsub/erp", `"subscribed":["orders.new"]`)
-			if after, _ := prod.snap().Get("pubsub", "erp"); after.ID != before.ID || len(warnings) != 1 {
-				t.Errorf("got the ID %s and %q, want %s and one warning", after.ID, warnings, before.ID)
+			if after, _ := prod.snap().Get("pubsub", "erp"); after.ID != before.ID || len(warnings) != 1+displaced[name] {
+				t.Errorf("got the ID %s and %q, want %s and a warning for each client", after.ID, warnings, before.ID)
 			}
 		})
+	}
+}
+
+func TestRollbackRetainsExactTopics(t *testing.T) {
+	t.Parallel()
+	prod := newCluster(t)
+	prod.do("pubsub/erp {}")
+	target := prod.snap()
+	prod.actor.Source = "pubsub"
+	prod.do("pubsub/erp {topics: [service, ended]}; pubsub/created {topics: [service]}")
+	prod.actor.Source = "cli"
+	prod.do(`pubsub/erp {topics: [service, granted], subscribe: ["a.*"], subscribed: ["a.*", "revoked.*"]}`)
+	for range 2 {
+		planned, _ := prod.planRollback(target)
+		prod.apply(odb.Changes(planned)...)
+		prod.want("pubsub/created", `"topics":["service"]`)
+		if erp, _ := odb.Find[*odb.PubSubSpec](prod.snap(), "pubsub", "erp"); fmt.Sprint(erp.Topics, erp.Subscribe) != "[service a.*] []" {
+			t.Errorf("got %+v, want the topics service and a.*, and no pattern", erp)
+		}
+	}
+}
+
+func TestRenameOntoAUsedName(t *testing.T) {
+	t.Parallel()
+	test, prod := promoted(t)
+	test.do("job/night day")
+	prod.do("job/day {service: s, interval: 2h}")
+	if got := fmt.Sprint(prod.plan(test.export()).Errors); !strings.Contains(got, "cannot rename job/night to day") {
+		t.Errorf("got %s, want both names", got)
 	}
 }
 
