@@ -81,5 +81,6 @@ func rules() []rule {
 		{"POST", "/merge", destructive, false},
 		{"POST", "/revert", destructive, true},
 		{"POST", "/verify", reads, false},
+		{"POST", "/verify/accept", changesIt, false},
 	}
 }

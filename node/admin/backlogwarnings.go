@@ -99,14 +99,32 @@ func (a *API) waitingIn(ctx context.Context, stopped []stoppedConsumer) (map[str
 	return waiting, err
 }
 
+func waitingText(count int64) string {
+	if count == 1 {
+		return "1 waiting message"
+	}
+	return fmt.Sprintf("%d waiting messages", count)
+}
+
 func (s stoppedConsumer) warning(verb string, waiting int64) string {
-	noun := "messages"
-	if waiting == 1 {
-		noun = "message"
+	switch {
+	case s.topic != "":
+		return fmt.Sprintf("pubsub %s: this change ends its subscription to %s, which has %s; the client receives no further messages of that topic", s.name, s.topic, waitingText(waiting))
+	case waiting == 0:
+		return "channel " + s.name + " stops consuming messages; none are waiting"
 	}
-	if s.topic != "" {
-		return fmt.Sprintf("pubsub %s: this change ends its subscription to %s, which has %d waiting %s; the client receives no further messages of that topic", s.name, s.topic, waiting, noun)
+	return fmt.Sprintf("channel %s: this change %s %s; an orphaned backlog is stored but not delivered until you run signalbox topics move %s CHANNEL",
+		s.name, verb, waitingText(waiting), s.queue)
+}
+
+// proposal is the warning for a deletion that a merge only proposes.
+func (s stoppedConsumer) proposal(waiting int64) string {
+	text := s.kind + " " + s.name + ": the source deleted it, but it receives messages until it is deleted here"
+	switch {
+	case s.topic != "":
+		return text + "; that would end its subscription to " + s.topic + ", which has " + waitingText(waiting)
+	case waiting > 0:
+		return text + "; that would orphan " + waitingText(waiting)
 	}
-	return fmt.Sprintf("channel %s: this change %s %d waiting %s; an orphaned backlog is stored but not delivered until you run signalbox topics move %s CHANNEL",
-		s.name, verb, waiting, noun, s.queue)
+	return text
 }

@@ -39,7 +39,11 @@ func (a *API) mergeRoutes() []route {
 		},
 		{
 			method: post, path: "/verify", effect: readOnly, role: odb.Developer, id: "verifyRevision", limit: inputBody, body: api.VerifyRequest{}, answer: api.CallVerification{}, handle: a.verifyRevision, quiet: true,
-			summary: "Count the calls that a revision affects. Call it right after the revision, then poll with the checkpoint of that response.",
+			summary: "Count the calls that a revision affects, and those of active changes that failed or were never verified. Call it right after the revision, then poll with the checkpoint of that response. The cluster records the result.",
+		},
+		{
+			method: post, path: "/verify/accept", effect: mutating, role: odb.Developer, id: "acceptRevision", body: api.AcceptRequest{}, handle: a.acceptRevision,
+			summary: "Accept a revision and all earlier ones although they failed or were not verified, so that later verifications can pass.",
 		},
 	}
 }
@@ -136,12 +140,14 @@ func (r *mergeRun) plan(snap *odb.Snapshot) (*odb.Snapshot, error) {
 		result.Origins = nil
 	}
 	out, resolved, err := r.a.review(r.c, snap, journal, result, false)
-	out.Packages = r.out.Packages
+	if r.promotion.snap != nil { // describeCode has completed the first plan
+		out.Packages, out.MissingVariables = r.out.Packages, r.out.MissingVariables
+	}
 	r.out, r.promotion = out, promotion{snap, journal, odb.Changes(resolved.Planned), result.Origins, &r.in.Source, r.request}
 	return resolved.After, err
 }
 
-// describeCode adds the source diffs of the packages that have an item.
+// describeCode adds the source diffs of the packages that have an item, and the variables that copied code lacks.
 func (r *mergeRun) describeCode(after *odb.Snapshot) error {
 	var differ promote.Differ
 	waiting := r.a.sampleBacklogs(r.c.Context(), r.copied.changedNames()...)
@@ -150,6 +156,13 @@ func (r *mergeRun) describeCode(after *odb.Snapshot) error {
 			continue
 		}
 		p := r.code.named(item.Name)
+		for _, s := range r.checked[p.Name].Services {
+			for _, u := range s.Uses {
+				if missingVariable(after, u) != "" {
+					r.out.MissingVariables = append(r.out.MissingVariables, u.Name)
+				}
+			}
+		}
 		active, err := r.a.activeFiles(r.c, p.current)
 		if err != nil {
 			return err
@@ -160,6 +173,8 @@ func (r *mergeRun) describeCode(after *odb.Snapshot) error {
 			Warnings: messagesOf(p.Name, slices.Concat(p.warnings, r.a.codeWarnings(after, r.checked[p.Name].Services, waiting))),
 		})
 	}
+	slices.Sort(r.out.MissingVariables)
+	r.out.MissingVariables = slices.Compact(r.out.MissingVariables)
 	return nil
 }
 

@@ -41,7 +41,7 @@ func (a *API) review(c *call, snap *odb.Snapshot, journal project.Journal, resul
 	project.History(a.cfg.Store.History).AttributeItems(c.Context(), journal, result.Items)
 	out = api.Merge{
 		Revision: snap.Revision(), Digest: result.Digest(), Items: append([]api.MergeItem{}, result.Items...), Conflicts: result.Conflicts(),
-		Errors: result.Errors, Risks: result.Risks, Warnings: result.Warnings, Changes: changesOf(resolved.Planned),
+		Errors: result.Errors, Risks: result.Risks, Warnings: result.Warnings, Changes: changesOf(resolved.Planned), MissingVariables: resolved.MissingVariables,
 	}
 	for _, p := range resolved.Planned {
 		out.Warnings = append(out.Warnings, a.specWarnings(p.Kind, cmp.Or(p.NewName, p.Name), p.Spec, configurationOf(resolved.After))...)
@@ -70,10 +70,11 @@ func (a *API) staleCodeWarnings(before, after *odb.Snapshot, change odb.Change) 
 // proposed. An empty queue counts too, so that the digest does not change with the traffic.
 func (a *API) backlogRisks(c *call, snap *odb.Snapshot, items []api.MergeItem, planned []odb.PlannedChange) (risks []api.MergeNotice) {
 	proposed := map[string]bool{}
+	planned = slices.Clip(planned)
 	for _, item := range items {
 		if item.Op == odb.Delete && item.Action != api.MergeCopy && item.Answer == "" {
 			proposed[item.ID] = true
-			planned = append(slices.Clip(planned), odb.PlannedChange{Change: odb.Change{Op: odb.Delete, Kind: item.Kind, Name: item.Name}})
+			planned = append(planned, odb.PlannedChange{Change: odb.Change{Op: odb.Delete, Kind: item.Kind, Name: item.Name}})
 		}
 	}
 	stopped := plannedStops(snap, planned)
@@ -85,9 +86,8 @@ func (a *API) backlogRisks(c *call, snap *odb.Snapshot, items []api.MergeItem, p
 		}
 		if err != nil {
 			n.Message = n.Item + ": " + unknownOrphans("would orphan")
-		}
-		if proposed[n.Item] {
-			n.Message = "proposed deletion of " + n.Message + "; it continues to receive messages until it is deleted"
+		} else if proposed[n.Item] {
+			n.Message = s.proposal(waiting[s.queue])
 		}
 		risks = append(risks, n)
 	}
@@ -121,6 +121,15 @@ func rejectPlan(plan api.Merge, digest string) error {
 func (a *API) commitPlan(c *call, reason string, p promotion, plan *api.Merge) error {
 	applied, err := a.promote(c, reason, p)
 	if err == nil {
+		renames := map[string][]odb.FieldDiff{} // unlike the history, the plan omits re-encrypted secrets
+		for _, change := range plan.Changes {
+			renames[change.Kind+"/"+change.NewName] = change.Diff
+		}
+		for i, change := range applied.Changes {
+			if change.Op == odb.Rename {
+				applied.Changes[i].Diff = renames[change.Kind+"/"+change.NewName]
+			}
+		}
 		plan.Applied, plan.Revision, plan.Changes, plan.Running, plan.Problems = true, applied.Revision, applied.Changes, applied.Running, applied.Problems
 	}
 	return err

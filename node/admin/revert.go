@@ -44,7 +44,10 @@ func (a *API) revert(c *call) (any, error) {
 			merge.Version{Snapshot: after, Origins: journal.Committed(in.Revision)},
 			merge.Version{Snapshot: now, Origins: journal.At(now.Revision())}, in.Answers, topics.Matches)
 		var resolved promote.Resolved
-		if out, resolved, err = a.review(c, now, journal, result, true); err != nil || in.DryRun {
+		if out, resolved, err = a.review(c, now, journal, result, true); err != nil {
+			return err
+		}
+		if out.Packages, err = a.revertedCode(c, now, before, out.Items); err != nil || in.DryRun {
 			return err
 		}
 		digest := in.Digest
@@ -58,4 +61,33 @@ func (a *API) revert(c *call) (any, error) {
 		return a.commitPlan(c, cmp.Or(reason, "revert revision "+strconv.FormatInt(in.Revision, 10)), p, &out)
 	})
 	return out, err
+}
+
+// revertedCode returns the source diffs of the packages that have an item.
+func (a *API) revertedCode(c *call, now, before *odb.Snapshot, items []api.MergeItem) (packages []api.PlannedPackage, err error) {
+	byName := func(snap *odb.Snapshot) map[string]odb.Package {
+		used := map[string]odb.Package{}
+		for _, p := range odb.UsedPackages(snap) {
+			used[p.Name] = p
+		}
+		return used
+	}
+	var differ promote.Differ
+	active, earlier := byName(now), byName(before)
+	for _, item := range items {
+		if item.Kind != merge.KindPackage || item.Op == odb.Delete {
+			continue
+		}
+		p := api.PlannedPackage{
+			Package: item.Name, Hash: earlier[item.Name].Hash, Current: active[item.Name].Hash, Changed: item.Action == api.MergeCopy, Services: earlier[item.Name].Services,
+		}
+		from, fromErr := a.activeFiles(c, p.Current)
+		to, toErr := a.activeFiles(c, p.Hash)
+		if err := cmp.Or(fromErr, toErr); err != nil {
+			return nil, err
+		}
+		p.Files = differ.Files(from, to)
+		packages = append(packages, p)
+	}
+	return packages, nil
 }

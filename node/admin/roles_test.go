@@ -119,7 +119,7 @@ func TestRoleTable(t *testing.T) {
 			"abortRestart", "acknowledgeAlert", "backfill", "beginRestart", "cancelRun", "deleteKeyValue", "discardMessages", "invoke", "listKeyValues", "muteAlerts", "pauseJob", "pauseSchedule", "ping", "publish", "putKeyValue",
 			"resendMessages", "restartNode", "resumeJob", "resumeSchedule", "runJob", "setRotation", "setWeight", "showInvocation", "showKeyValue", "testNotifier", "unmuteAlerts", "verifyConnection",
 		},
-		odb.Developer: {"apply", "checkPackages", "createDefinition", "deleteDefinition", "deploy", "describeWSDL", "generateClient", "importDictionary", "listColumns", "listTables", "merge", "plan", "planMerge", "previewJob", "previewSample", "putDefinition", "renameDefinition", "revert", "rollback", "rollbackService", "testConnection", "testPackage", "tryPackage", "verifyRevision"},
+		odb.Developer: {"acceptRevision", "apply", "checkPackages", "createDefinition", "deleteDefinition", "deploy", "describeWSDL", "generateClient", "importDictionary", "listColumns", "listTables", "merge", "plan", "planMerge", "previewJob", "previewSample", "putDefinition", "renameDefinition", "revert", "rollback", "rollbackService", "testConnection", "testPackage", "tryPackage", "verifyRevision"},
 		odb.Admin: {
 			"abortClusterUpgrade", "acceptODB", "auditChain", "auditRevisions", "backup", "beginClusterUpgrade", "beginUpgrade", "checkODB", "copyODB", "createAccount", "createJoinToken", "createToken",
 			"decideJoin", "deleteAccount", "deleteJoinToken", "deleteToken", "downloadBackup", "forgetKeys", "freeStorage", "inspectBackup", "listAccounts", "listAudit", "listBackupFiles", "listBackupSchedules", "listJoinRequests",

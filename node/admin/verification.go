@@ -16,16 +16,15 @@ import (
 	"signalbox.internal/odb/backoff"
 )
 
-const (
-	baselinePeriod = 15 * time.Minute // before the revision
-	activationWait = 10 * time.Second // for all nodes to run the revision, before counting starts
-)
+// activationWait is how long all nodes may take to run the revision, before counting starts.
+const activationWait = 10 * time.Second
 
 // checkpoint is the first reading of a verification. Statistics are stored by the minute, so only
 // the difference of two readings separates the calls of two versions. The client holds it, which
 // lets any node continue.
 type checkpoint struct {
 	Revision int64                       `json:"revision"`
+	Newest   int64                       `json:"newest"` // the cluster's revision
 	From     time.Time                   `json:"from"`
 	Start    time.Time                   `json:"start"` // of the statistics that were available
 	Baseline map[string]api.CallOutcomes `json:"baseline"`
@@ -35,14 +34,11 @@ type checkpoint struct {
 }
 
 func (a *API) loggedRevision(c *call, number int64) (odb.Revision, error) {
-	revisions, err := a.cfg.Store.History(c.Context(), odb.HistoryQuery{After: max(0, number-1), Oldest: true, Limit: 1})
-	if err != nil {
-		return odb.Revision{}, err
+	rev, err := project.History(a.cfg.Store.History).Revision(c.Context(), number)
+	if err == nil && rev.Revision == 0 {
+		err = missing("revision", strconv.FormatInt(number, 10))
 	}
-	if len(revisions) == 0 || revisions[0].Revision != number {
-		return odb.Revision{}, missing("revision", strconv.FormatInt(number, 10))
-	}
-	return revisions[0], nil
+	return rev, err
 }
 
 func (a *API) verifyRevision(c *call) (any, error) {
@@ -50,7 +46,96 @@ func (a *API) verifyRevision(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	rev, err := a.loggedRevision(c, in.Revision)
+	var first checkpoint
+	starts := in.Checkpoint == ""
+	if !starts {
+		text, err := base64.RawURLEncoding.DecodeString(in.Checkpoint)
+		if err != nil || json.Unmarshal(text, &first) != nil || in.Revision != 0 && first.Revision != in.Revision {
+			return nil, odb.Faults{{Pointer: "/checkpoint", Message: "is not a checkpoint of this revision; omit it to start again"}}.Err("verify", "")
+		}
+	}
+	scope, err := a.verificationScope(c, cmp.Or(in.Revision, first.Revision), first.Newest)
+	if err == nil && starts {
+		first, in.Checkpoint, err = a.newCheckpoint(c, scope)
+	}
+	if err != nil {
+		return nil, err
+	}
+	r := project.Readings{
+		Baseline: first.Baseline, First: first.Calls, Second: first.Calls,
+		Incomplete: cmp.Or(a.uncounted(c, first), changedAgain(scope.Snapshot, scope.Revision), a.inactiveChange(c, scope)),
+	}
+	if !starts {
+		var start time.Time
+		if r.Second, start, err = a.countCalls(c, slices.Collect(maps.Keys(first.Calls)), first.From, a.cfg.Now().Add(time.Minute)); err != nil {
+			return nil, err
+		}
+		if !first.Start.Equal(start) { // the difference would include calls of the previous version
+			r.Second, r.Incomplete = r.First, "statistics were incomplete during the verification; check Redis"
+		}
+	}
+	out := scope.Verify(r)
+	out.Checkpoint = in.Checkpoint
+	err = a.updateVerifications(c, func(v *project.Verifications) { v.Record(scope, out, in.Final && r.Incomplete == "", a.cfg.Now()) })
+	if err != nil { // the result is still valid, and the promotion remains unverified for the next one
+		out.Detail = strings.TrimPrefix(out.Detail+"; the result was not recorded: "+err.Error(), "; ")
+	}
+	return out, nil
+}
+
+// verificationScope returns the scope of a revision, by default of the latest promotion. started
+// is the cluster's revision at the checkpoint, or 0 without one.
+func (a *API) verificationScope(c *call, number, started int64) (*project.Scope, error) {
+	journal, err := project.ReadJournal(c.Context(), a.cfg.Origins)
+	if err != nil {
+		return nil, err
+	}
+	earlier, err := project.ReadVerifications(c.Context(), a.cfg.Origins)
+	if err != nil {
+		return nil, err
+	}
+	s, history := &project.Scope{}, project.History(a.cfg.Store.History)
+	if number != 0 {
+		s.Revision, err = a.loggedRevision(c, number)
+	} else if started == 0 {
+		s.Revision, err = history.Revision(c.Context(), journal.LatestPromotion())
+	}
+	if err != nil {
+		return nil, err
+	}
+	if s.Snapshot, err = a.reader.newest(c.Context()); err != nil {
+		return nil, err
+	}
+	if s.Started, s.Needs = s.Snapshot.Revision(), a.needs(s.Snapshot); started != 0 {
+		s.Started = min(s.Started, started)
+	}
+	return s, s.Load(c.Context(), history, journal, earlier)
+}
+
+// updateVerifications changes the record, and tries again if another writer or a revision intervenes.
+func (a *API) updateVerifications(c *call, change func(*project.Verifications)) error {
+	for attempt := 1; ; attempt++ {
+		snap, err := a.reader.newest(c.Context())
+		if err != nil {
+			return err
+		}
+		v, err := project.ReadVerifications(c.Context(), a.cfg.Origins)
+		if err != nil {
+			return err
+		}
+		change(&v)
+		write := v.Write(snap.Revision())
+		if write == nil {
+			return nil
+		}
+		if _, err = a.cfg.Origins.ApplyJournaled(c.Context(), odb.ChangeSet{}, *write); err == nil || odb.KindOf(err) != odb.Conflict || attempt == commitAttempts {
+			return err
+		}
+	}
+}
+
+func (a *API) acceptRevision(c *call) (any, error) {
+	in, err := decode[api.AcceptRequest](c)
 	if err != nil {
 		return nil, err
 	}
@@ -58,49 +143,20 @@ func (a *API) verifyRevision(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	starts := in.Checkpoint == ""
-	if starts {
-		if in.Checkpoint, err = a.newCheckpoint(c, snap, rev); err != nil {
-			return nil, err
-		}
+	number := cmp.Or(in.Revision, snap.Revision())
+	if number < 0 || number > snap.Revision() {
+		return nil, missing("revision", strconv.FormatInt(number, 10))
 	}
-	var first checkpoint
-	text, err := base64.RawURLEncoding.DecodeString(in.Checkpoint)
-	if err != nil || json.Unmarshal(text, &first) != nil || first.Revision != in.Revision {
-		return nil, odb.Faults{{Pointer: "/checkpoint", Message: "is not a checkpoint of this revision; omit it to start again"}}.Err("verify", "")
-	}
-	keys := slices.Sorted(maps.Keys(first.Calls))
-	calls, start := first.Calls, first.Start
-	if !starts {
-		if calls, start, err = a.countCalls(c, keys, first.From, a.cfg.Now().Add(time.Minute)); err != nil {
-			return nil, err
-		}
-	}
-	out := project.Verify(keys, first.Baseline, first.Calls, calls)
-	out.Revision, out.Checkpoint = in.Revision, in.Checkpoint
-	if why := cmp.Or(a.uncounted(c, first), changedAgain(snap, rev)); why != "" && out.Result != api.VerificationFailed {
-		out.Result, out.Detail = api.NotVerified, why
-	}
-	if !first.Start.Equal(start) { // the difference would include calls of the previous version
-		out.Result, out.Detail = api.NotVerified, "statistics were incomplete during the verification; check Redis"
-	}
-	if out.Result == api.VerificationPassed {
-		for _, p := range a.cfg.Cluster.Problems(c.Context()) {
-			if slices.ContainsFunc(rev.Changes, func(e odb.LogEntry) bool { return e.Kind == p.Kind && e.Name == p.Name }) {
-				out.Result, out.Detail = api.NotVerified, p.Kind+"/"+p.Name+" on node "+p.Node+": "+p.Reason
-			}
-		}
-	}
-	return out, nil
+	c.about("revision", strconv.FormatInt(number, 10))
+	return nil, a.updateVerifications(c, func(v *project.Verifications) { v.Accept(number) })
 }
 
-// newCheckpoint takes the first reading once no node runs the previous version. The baseline ends
-// before the revision's minute, so a late or repeated verification never compares a version with itself.
-func (a *API) newCheckpoint(c *call, snap *odb.Snapshot, rev odb.Revision) (encoded string, err error) {
-	first := checkpoint{Revision: rev.Revision, From: a.cfg.Now().Add(-baselinePeriod), Started: map[string]time.Time{}}
+// newCheckpoint takes the first reading once no node runs the previous version.
+func (a *API) newCheckpoint(c *call, s *project.Scope) (first checkpoint, encoded string, err error) {
+	first = checkpoint{Revision: s.Revision.Revision, Newest: s.Started, From: a.cfg.Now().Add(-project.BaselinePeriod), Started: map[string]time.Time{}}
 	for start := time.Now(); ; first.Behind = nil {
 		for _, n := range a.cfg.Cluster.Nodes(c.Context()) {
-			if first.Started[n.Name] = n.Started; !n.Started.IsZero() && n.Revision < rev.Revision {
+			if first.Started[n.Name] = n.Started; !n.Started.IsZero() && n.Revision < s.Started {
 				first.Behind = append(first.Behind, n.Name)
 			}
 		}
@@ -108,15 +164,29 @@ func (a *API) newCheckpoint(c *call, snap *odb.Snapshot, rev odb.Revision) (enco
 			break
 		}
 	}
-	keys, end := project.Affected(rev.Changes, a.needs(snap)), rev.At.Truncate(time.Minute)
-	if first.Baseline, _, err = a.countCalls(c, keys, end.Add(-baselinePeriod), end); err != nil {
-		return "", err
+	keys := s.Keys()
+	first.Baseline, err = s.Baseline(func(from, to time.Time) (map[string]api.CallOutcomes, error) {
+		calls, _, err := a.countCalls(c, keys, from, to)
+		return calls, err
+	})
+	if err != nil {
+		return first, "", err
 	}
 	if first.Calls, first.Start, err = a.countCalls(c, keys, first.From, a.cfg.Now().Add(time.Minute)); err != nil {
-		return "", err
+		return first, "", err
 	}
 	text, err := json.Marshal(first)
-	return base64.RawURLEncoding.EncodeToString(text), err
+	return first, base64.RawURLEncoding.EncodeToString(text), err
+}
+
+// inactiveChange names a changed definition that a node cannot activate; empty if there is none.
+func (a *API) inactiveChange(c *call, s *project.Scope) string {
+	for _, p := range a.cfg.Cluster.Problems(c.Context()) {
+		if key := p.Kind + "/" + p.Name; s.Changed(key) {
+			return key + " on node " + p.Node + ": " + p.Reason
+		}
+	}
+	return ""
 }
 
 // countCalls returns the calls of services and channels on all nodes, and the start of the available statistics.

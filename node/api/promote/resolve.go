@@ -3,6 +3,7 @@ package promote
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
@@ -50,7 +51,7 @@ func Resolve(current *odb.Snapshot, changes []odb.Change, secrets Secrets) Resol
 		if err := secrets.resolve(&c, current, variables); err != nil {
 			out.Errors = append(out.Errors, noticesOf(c.Kind+"/"+cmp.Or(c.NewName, c.Name), err)...)
 		} else if c.Op != odb.Update || !bytes.Equal(c.Spec, before.Spec) || renames {
-			out.Planned = append(out.Planned, odb.PlannedChange{Change: c, Diff: odb.Diff(before.Spec, c.Spec)})
+			out.Planned = append(out.Planned, odb.PlannedChange{Change: c, Diff: secrets.diff(before.Spec, c)})
 		}
 	}
 	out.After, out.MissingVariables = After(current, out.Planned), slices.Sorted(maps.Keys(missing))
@@ -79,6 +80,27 @@ func (s Secrets) resolve(c *odb.Change, snap *odb.Snapshot, variables odb.Variab
 		c.Spec, err = odb.Encode(spec)
 	}
 	return err
+}
+
+// diff omits the secrets that a rename only encrypts again.
+func (s Secrets) diff(before json.RawMessage, c odb.Change) []odb.FieldDiff {
+	diff := odb.Diff(before, c.Spec)
+	if c.Op != odb.Rename {
+		return diff
+	}
+	plaintexts := func(name string, raw json.RawMessage) map[string]string {
+		texts := map[string]string{}
+		if spec, err := odb.Decode(c.Kind, raw); err == nil {
+			eachSecret(spec, func(pointer string, secret *odb.Secret) {
+				if !secret.IsZero() && !secret.IsOutside() {
+					texts[pointer], _ = s.Open(c.Kind, name, pointer, *secret) //nolint:errcheck // unreadable counts as changed
+				}
+			})
+		}
+		return texts
+	}
+	old, now := plaintexts(c.Name, before), plaintexts(c.NewName, c.Spec)
+	return slices.DeleteFunc(diff, func(d odb.FieldDiff) bool { return old[d.Pointer] != "" && old[d.Pointer] == now[d.Pointer] })
 }
 
 func variablesAfter(current *odb.Snapshot, changes []odb.Change) odb.Variables {

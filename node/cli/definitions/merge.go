@@ -1,6 +1,7 @@
 package definitions
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -82,11 +83,26 @@ func (a *app) showMerge(in input, m mergeOutput) error {
 	switch {
 	case m.Conflicts > 0:
 		return command.Failf(command.ExitConflict, "the plan has %s; nothing was changed%s", screen.Plural(m.Conflicts, "conflict"), &details).
-			Trying("add --take or --keep with the name of each conflict, or with all")
+			Trying("%s", conflictHint(m.Items))
 	case len(m.Errors) > 0:
 		return command.Failf(command.ExitFailed, "the plan has %s; nothing was changed%s", screen.Plural(len(m.Errors), "error"), &details)
 	}
 	return nil
+}
+
+// conflictHint suggests all only if it settles every conflict.
+func conflictHint(items []api.MergeItem) string {
+	const byName = "add --take or --keep with the name of each conflict"
+	for _, item := range items {
+		switch {
+		case item.Action != api.MergeConflict:
+		case item.Cause == api.CauseOlder:
+			return "use a newer export; for a downgrade, or if the source was restored from a backup, add --take source"
+		case item.Cause == api.CauseDuplicate, item.Cause == api.CauseSubscription:
+			return byName + "; --take all does not apply to " + item.ID
+		}
+	}
+	return byName + ", or with all"
 }
 
 func (a *app) warnOfMerge(in input, m api.Merge) {
@@ -107,10 +123,7 @@ func mergeText(o *screen.Screen, m api.Merge) {
 			conflictingCode(o, item, m.Packages)
 		}
 	}
-	if !m.Applied {
-		sourceDiffs(o, m.Packages)
-	}
-	changeTable(o, m.Changes)
+	mergeChanges(o, m)
 	retainedText(o, m.Items)
 	switch {
 	case m.Conflicts+len(m.Errors) > 0:
@@ -121,6 +134,21 @@ func mergeText(o *screen.Screen, m api.Merge) {
 	default:
 		o.Line("plan: %s, based on revision %d", countChanges(m.Changes), m.Revision)
 	}
+}
+
+// mergeChanges writes the changes, with the versions of packages instead of each service's hash. Only a plan has diffs.
+func mergeChanges(o *screen.Screen, m api.Merge) {
+	packages, changes := slices.Clone(m.Packages), slices.Clone(m.Changes)
+	if m.Applied {
+		for i := range packages {
+			packages[i].Files = nil
+		}
+	}
+	for i, c := range changes {
+		changes[i].Diff = slices.DeleteFunc(slices.Clone(c.Diff), func(d odb.FieldDiff) bool { return c.Kind == "service" && d.Pointer == "/hash" })
+	}
+	sourceDiffs(o, packages)
+	changeTable(o, changes)
 }
 
 // retainedText lists what is retained. Site fields always differ, so they are only counted unless the project changed them.
@@ -181,6 +209,6 @@ func causeText(item api.MergeItem) string {
 		api.CauseNoCode:       "not created, because its package is not deployed by this change",
 		api.CauseDuplicate:    "does the same work as " + item.Related + "; rename or delete that one, or answer this conflict by name",
 		api.CauseSubscription: "would end a subscription of the client; answer it by name",
-		api.CauseOlder:        "the export is from revision " + string(item.Source) + ", but this cluster has received revision " + string(item.Target) + "; export again, or add --take source",
+		api.CauseOlder:        cmp.Or(item.Related, "the project") + " was last changed in the source's revision " + string(item.Source) + ", but this cluster has received a change from its revision " + string(item.Target),
 	}[item.Cause]
 }

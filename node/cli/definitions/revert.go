@@ -38,7 +38,7 @@ The command shows the changes and asks for confirmation. Without a terminal,
 			result, err := c.Revert(ctx, request)
 			if confirm := !dryRun && !yes && result.Conflicts+len(result.Errors) == 0; err == nil && confirm {
 				a.warnOfMerge(input{}, result)
-				changeTable(a.Err, result.Changes)
+				mergeChanges(a.Err, result)
 				if err := a.Confirm(op); err != nil {
 					return err
 				}

@@ -6,6 +6,7 @@ export const audit = {
   'audit.actions.abortClusterUpgrade': 'Cluster-Upgrade abbrechen',
   'audit.actions.abortRestart': 'Neustart abbrechen',
   'audit.actions.acceptODB': 'Datenbank übernehmen',
+  'audit.actions.acceptRevision': 'Revision akzeptieren',
   'audit.actions.acknowledgeAlert': 'Alarm bestätigen',
   'audit.actions.apply': 'Definitionen anwenden',
   'audit.actions.auditChain': 'Audit-Log prüfen',

@@ -5,6 +5,7 @@ export const audit = {
   'audit.actions.abortClusterUpgrade': 'Abort cluster upgrade',
   'audit.actions.abortRestart': 'Abort rolling restart',
   'audit.actions.acceptODB': 'Accept database',
+  'audit.actions.acceptRevision': 'Accept revision',
   'audit.actions.acknowledgeAlert': 'Acknowledge alert',
   'audit.actions.apply': 'Apply definitions',
   'audit.actions.auditChain': 'Verify audit log',

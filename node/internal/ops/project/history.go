@@ -14,6 +14,15 @@ const historyPage, historyPages = 50, 100
 // History reads revisions, as [odb.Definitions] does.
 type History func(ctx context.Context, q odb.HistoryQuery) ([]odb.Revision, error)
 
+// Revision returns one revision, or the zero value if it is not in the history.
+func (h History) Revision(ctx context.Context, number int64) (odb.Revision, error) {
+	revisions, err := h(ctx, odb.HistoryQuery{After: max(0, number-1), Oldest: true, Limit: 1})
+	if err != nil || len(revisions) == 0 || revisions[0].Revision != number {
+		return odb.Revision{}, err
+	}
+	return revisions[0], nil
+}
+
 // each visits the recent revisions, newest first, until visit returns false.
 func (h History) each(ctx context.Context, before int64, visit func(odb.Revision) bool) error {
 	for range historyPages {

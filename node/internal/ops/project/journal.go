@@ -95,6 +95,24 @@ func (j Journal) Committed(revision int64) merge.Origins {
 	return j.fold(func(r record) bool { return r.Revision < revision || r.Revision == revision && !r.Later })
 }
 
+// promotions lists the revisions that promotions created, oldest first.
+func (j Journal) promotions() (revisions []int64) {
+	for _, r := range j.records {
+		if !r.Later && slices.ContainsFunc(r.Set, func(o merge.Origin) bool { return o.Applied.Revision == r.Revision }) {
+			revisions = append(revisions, r.Revision)
+		}
+	}
+	return revisions
+}
+
+// LatestPromotion returns the revision of the newest promotion that was not undone, or 0.
+func (j Journal) LatestPromotion() (revision int64) {
+	for _, o := range j.At(math.MaxInt64) {
+		revision = max(revision, o.Applied.Revision)
+	}
+	return revision
+}
+
 func (j Journal) fold(include func(record) bool) merge.Origins {
 	all := merge.Origins{}
 	for _, r := range j.records {

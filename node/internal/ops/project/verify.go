@@ -1,6 +1,7 @@
 package project
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -15,6 +16,9 @@ import (
 // Rejections have more room, because clients cause them too.
 const failureMargin, rejectionMargin = 0.02, 0.10
 
+// busyCalls is the number of calls in a [BaselinePeriod] from which a service must be called to pass.
+const busyCalls = 15
+
 // Affected returns the services and channels whose calls show whether changes work, as sorted
 // keys: those that are or need a changed definition, and the services of such channels and jobs.
 func Affected(changes []odb.LogEntry, needs map[string][]string) []string {
@@ -28,6 +32,9 @@ func Affected(changes []odb.LogEntry, needs map[string][]string) []string {
 	for _, e := range changes {
 		if e.Op != odb.Delete {
 			queue = append(queue, e.Kind+"/"+e.Name)
+		}
+		if e.Op == odb.Delete || e.Op == odb.Rename { // code may still use the name
+			queue = append(queue, users[e.Kind+"/"+cmp.Or(e.OldName, e.Name)]...)
 		}
 	}
 	seen, affected := map[string]bool{}, map[string]bool{}
@@ -56,30 +63,110 @@ func Affected(changes []odb.LogEntry, needs map[string][]string) []string {
 	return slices.Sorted(maps.Keys(affected))
 }
 
-// Verify judges the calls between two readings of the same counters against a baseline.
-// It passes if nothing failed and at least one service passed; a channel can accept messages
-// that no service has processed yet.
-func Verify(keys []string, baseline, first, second map[string]api.CallOutcomes) api.CallVerification {
-	out := api.CallVerification{Result: api.NotVerified, Detail: "no affected service was called", Items: []api.VerifiedCalls{}}
-	var failed []string
-	for _, key := range keys {
-		a, b := first[key], second[key]
-		item := api.VerifiedCalls{Before: baseline[key], After: api.CallOutcomes{Succeeded: b.Succeeded - a.Succeeded, Failed: b.Failed - a.Failed, Rejected: b.Rejected - a.Rejected}}
-		item.Kind, item.Name, _ = strings.Cut(key, "/")
-		if min(item.After.Succeeded, item.After.Failed, item.After.Rejected) < 0 {
-			return api.CallVerification{Result: api.NotVerified, Detail: "statistics were lost during the verification", Items: []api.VerifiedCalls{}}
+// Readings are the calls by key that a verification compares.
+type Readings struct {
+	Baseline map[string]api.CallOutcomes
+	// First and Second are readings of the same counters, which start one [BaselinePeriod] before First.
+	First, Second map[string]api.CallOutcomes
+	Incomplete    string // why successful calls prove nothing, if so
+}
+
+// Verify judges the calls between two readings. It passes if nothing failed, every busy service was
+// called, and each promotion has a service that passed; a channel can accept messages that no
+// service has processed yet.
+func (s *Scope) Verify(r Readings) api.CallVerification {
+	for key, a := range r.First {
+		if b := r.Second[key]; b.Succeeded < a.Succeeded || b.Failed < a.Failed || b.Rejected < a.Rejected {
+			r.Second, r.Incomplete = r.First, "statistics were lost during the verification"
 		}
-		if item.Result = judge(item.Before, item.After); item.Result == api.VerificationFailed {
-			failed = append(failed, fmt.Sprintf("%s: %d of %d calls failed or were rejected", key, item.After.Failed+item.After.Rejected, total(item.After)))
-		} else if item.Result == api.VerificationPassed && item.Kind == "service" {
-			out.Result, out.Detail = api.VerificationPassed, ""
-		}
-		out.Items = append(out.Items, item)
 	}
-	if len(failed) > 0 {
-		out.Result, out.Detail = api.VerificationFailed, strings.Join(failed, "; ")
+	out := api.CallVerification{Revision: s.Revision.Revision, Result: api.VerificationPassed, Items: []api.VerifiedCalls{}}
+	passed := map[string]bool{}
+	for _, key := range s.Keys() {
+		item := s.verifyKey(key, r)
+		out.Items, passed[key] = append(out.Items, item), item.Kind == "service" && item.Result == api.VerificationPassed
+	}
+	hasPassed := func(keys []string) bool {
+		return slices.ContainsFunc(keys, func(key string) bool { return passed[key] })
+	}
+	untested := map[string]bool{}
+	for _, keys := range s.unverified {
+		if !hasPassed(keys) {
+			for _, key := range keys {
+				untested[key] = true
+			}
+		}
+	}
+	details := map[string][]string{}
+	for i := range out.Items {
+		item := &out.Items[i]
+		if key := item.Kind + "/" + item.Name; item.Kind == "service" && item.Reason == api.ReasonNoCalls && (untested[key] || s.subjects[key].required) {
+			item.Reason = api.ReasonEarlierUnverified
+		}
+		if text := describeCalls(*item); text != "" {
+			details[item.Reason] = append(details[item.Reason], text)
+		}
+	}
+	switch {
+	case len(out.Items) == 0:
+		details[api.ReasonNothingToCount] = []string{"no service or channel is affected, so there are no calls to count"}
+	case r.Incomplete != "":
+		details[api.ReasonIncomplete] = []string{r.Incomplete}
+	case len(s.own) > 0 && !hasPassed(s.own), !hasPassed(s.Keys()):
+		details[api.ReasonNoCalls] = []string{"no affected service was called"}
+	}
+	return conclude(out, details)
+}
+
+// conclude sets the result from the most serious reason that has details.
+func conclude(out api.CallVerification, details map[string][]string) api.CallVerification {
+	failures := []string{api.ReasonCallsFailed, api.ReasonEarlierFailure}
+	others := []string{api.ReasonNothingToCount, api.ReasonIncomplete, api.ReasonSilent, api.ReasonNoCalls, api.ReasonEarlierUnverified}
+	for i, reason := range slices.Concat(failures, others) {
+		if len(details[reason]) > 0 {
+			if out.Result, out.Reason, out.Detail = api.NotVerified, reason, strings.Join(details[reason], "; "); i < len(failures) {
+				out.Result = api.VerificationFailed
+			}
+			break
+		}
 	}
 	return out
+}
+
+func (s *Scope) verifyKey(key string, r Readings) api.VerifiedCalls {
+	a, b, sub := r.First[key], r.Second[key], s.subjects[key]
+	item := api.VerifiedCalls{
+		Revision: sub.revision, Before: r.Baseline[key],
+		After: api.CallOutcomes{Succeeded: b.Succeeded - a.Succeeded, Failed: b.Failed - a.Failed, Rejected: b.Rejected - a.Rejected},
+	}
+	item.Kind, item.Name, _ = strings.Cut(key, "/")
+	switch item.Result = judge(item.Before, item.After); {
+	case item.Result == api.VerificationFailed:
+		item.Reason = api.ReasonCallsFailed
+	case sub.failed && (item.Result == api.NotVerified || r.Incomplete != "" || sub.revision > s.Started):
+		item.Result, item.Reason = api.VerificationFailed, api.ReasonEarlierFailure
+	case item.Result == api.VerificationPassed:
+	case item.Kind == "service" && max(total(item.Before), total(a)) >= busyCalls:
+		item.Reason = api.ReasonSilent
+	default:
+		item.Reason = api.ReasonNoCalls
+	}
+	return item
+}
+
+// describeCalls says why an item prevents a pass; empty if it does not.
+func describeCalls(item api.VerifiedCalls) string {
+	switch key := item.Kind + "/" + item.Name; item.Reason {
+	case api.ReasonCallsFailed:
+		return fmt.Sprintf("%s: %d of %d calls failed or were rejected", key, item.After.Failed+item.After.Rejected, total(item.After))
+	case api.ReasonEarlierFailure:
+		return fmt.Sprintf("%s failed with revision %d, which is still active, and has not passed since", key, item.Revision)
+	case api.ReasonSilent:
+		return key + " was busy before, but has had no calls since"
+	case api.ReasonEarlierUnverified:
+		return key + " has an earlier change that has not passed, and was not called"
+	}
+	return ""
 }
 
 func total(c api.CallOutcomes) int64 { return c.Succeeded + c.Failed + c.Rejected }

@@ -12,6 +12,9 @@ import (
 func TestVerify(t *testing.T) {
 	t.Parallel()
 	type calls = [3]int64 // succeeded, failed, rejected
+	prod := newCluster(t)
+	prod.do("service/s {engine: go}; channel/c {path: /c, service: s}")
+	scope, _ := prod.scope()
 	for name, c := range map[string]struct {
 		before, after calls
 		want          string
@@ -33,7 +36,7 @@ func TestVerify(t *testing.T) {
 		second := map[string]api.CallOutcomes{
 			"service/s": {Succeeded: c.before[0] + c.after[0], Failed: c.before[1] + c.after[1], Rejected: c.before[2] + c.after[2]}, "channel/c": {Succeeded: 9},
 		}
-		if got := project.Verify([]string{"channel/c", "service/s"}, first, first, second); got.Result != c.want {
+		if got := scope.Verify(project.Readings{Baseline: first, First: first, Second: second}); got.Result != c.want {
 			t.Errorf("%s: got %+v, want %s", name, got, c.want)
 		}
 	}

@@ -1,0 +1,91 @@
+package definitions
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/odb/backoff"
+)
+
+// showAndVerify shows what was applied, and verifies it if requested. JSON and YAML are written last, because they contain the result.
+func (a *app) showAndVerify(ctx context.Context, c *client.Client, f *applyFlags, in input, applied api.Applied, show func(*api.CallVerification) error) error {
+	if f.verifyFor == 0 {
+		return show(nil)
+	}
+	if a.Flags.Output == command.OutputJSON || a.Flags.Output == command.OutputYAML {
+		v, err := a.verify(ctx, c, f, in, applied)
+		return cmp.Or(show(v), err)
+	}
+	if err := show(nil); err != nil {
+		return err
+	}
+	_, err := a.verify(ctx, c, f, in, applied)
+	return err
+}
+
+// verify returns an error unless the calls that a revision affects pass or the result is accepted.
+// Without changes, it verifies the project's latest promotion, as a repeated CI job needs, or else the cluster's.
+func (a *app) verify(ctx context.Context, c *client.Client, f *applyFlags, in input, applied api.Applied) (*api.CallVerification, error) {
+	revision := applied.Revision
+	if len(applied.Changes) == 0 {
+		drift, err := c.Drift(ctx)
+		if err != nil {
+			return nil, command.Failf(command.ExitFailed, "not verified: %w", err)
+		}
+		revision = 0
+		if i := slices.IndexFunc(drift.Promotions, func(p api.Promotion) bool { return in.source != nil && p.Source == in.source.ID }); i >= 0 {
+			revision = drift.Promotions[i].Applied.Revision
+		}
+	}
+	v, err := a.countCalls(ctx, c, revision, f.verifyFor)
+	if err != nil {
+		return nil, command.Failf(command.ExitFailed, "revision %d is applied, but not verified: %w", applied.Revision, err).
+			Trying("check signalbox status; for a project, the same command verifies it again")
+	}
+	var failed int64
+	for _, item := range v.Items {
+		a.Err.Line("%-12s  %s: %d succeeded, %d failed, %d rejected", item.Result, screen.Clean(item.Kind+"/"+item.Name), item.After.Succeeded, item.After.Failed, item.After.Rejected)
+		if item.Result == api.VerificationFailed {
+			failed = max(failed, item.Revision)
+		}
+	}
+	if revision == 0 && v.Result == api.VerificationPassed { // those calls say nothing about these files
+		v.Result, v.Reason, v.Detail = api.NotVerified, api.ReasonNothingToCount, "nothing changed"
+	}
+	switch revision = cmp.Or(revision, applied.Revision); {
+	case v.Result == api.VerificationPassed:
+		if v.Detail != "" {
+			a.Warn("%s", screen.Clean(v.Detail))
+		}
+		return &v, nil
+	case v.Result == f.accept, f.accept == api.VerificationFailed:
+		a.Warn("accepting the result %s: %s", v.Result, screen.Clean(v.Detail))
+		if err := c.AcceptRevision(ctx, api.AcceptRequest{Revision: applied.Revision}); err != nil {
+			return &v, command.Failf(command.ExitFailed, "revision %d is applied, but not accepted: %w", revision, err)
+		}
+		return &v, nil
+	case v.Result == api.VerificationFailed:
+		return &v, command.Failf(command.ExitFailed, "revision %d is applied, but its verification failed: %s", revision, v.Detail).
+			Trying("signalbox revert %d, then resend any dead letters with signalbox messages resend", failed)
+	}
+	return &v, command.Failf(command.ExitFailed, "revision %d is applied, but not verified: %s", revision, v.Detail).
+		Trying("to continue without verification, add --accept not_verified")
+}
+
+// countCalls observes a revision for a period, unless there is nothing to count.
+func (a *app) countCalls(ctx context.Context, c *client.Client, revision int64, period time.Duration) (api.CallVerification, error) {
+	v, err := c.Verify(ctx, api.VerifyRequest{Revision: revision})
+	if err == nil && v.Reason != api.ReasonNothingToCount {
+		a.Err.Line("counting calls for %s", period)
+		backoff.Sleep(ctx, period)
+		v, err = c.Verify(ctx, api.VerifyRequest{Revision: revision, Checkpoint: v.Checkpoint, Final: true})
+	}
+	v.Checkpoint = ""
+	return v, err
+}

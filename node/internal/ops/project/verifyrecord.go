@@ -1,0 +1,92 @@
+package project
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+const (
+	verificationCursor = "verifications"
+	maxFailures        = 2000 // so that the record fits one cursor entry; the oldest are dropped
+)
+
+// Verifications is what a cluster stores about earlier verifications, as JSON in one cursor entry.
+type Verifications struct {
+	Settled  int64     `json:"settled"`            // the promotions up to this revision have passed or were accepted
+	Failures []failure `json:"failures,omitempty"` // oldest first
+
+	stored odb.CursorEntry
+}
+
+// failure is a service or channel whose calls failed. It outlives a revert, which can itself be undone.
+type failure struct {
+	ID       string           `json:"id"` // see [merge.TargetID]
+	Revision int64            `json:"revision"`
+	Baseline api.CallOutcomes `json:"baseline"`
+	Cleared  time.Time        `json:"cleared,omitzero"` // when its calls passed again
+}
+
+// ReadVerifications reads the record; a cluster without one has the zero value.
+func ReadVerifications(ctx context.Context, store CursorReader) (v Verifications, err error) {
+	entries, err := store.ReadCursor(ctx, verificationCursor, "", 1)
+	if err == nil && len(entries) > 0 {
+		v.stored = entries[0]
+		err = json.Unmarshal(v.stored.Value, &v)
+	}
+	if err != nil {
+		return v, fmt.Errorf("read the record of verifications: %w", err)
+	}
+	return v, nil
+}
+
+// Write returns the write that replaces the record that was read, or nil if it is unchanged.
+// revision is the newest one.
+func (v *Verifications) Write(revision int64) *odb.JournalWrite {
+	value, _ := json.Marshal(v) //nolint:errcheck // plain data
+	if bytes.Equal(value, v.stored.Value) || v.stored.Key == "" && v.Settled == 0 && len(v.Failures) == 0 {
+		return nil
+	}
+	number, _ := strconv.ParseInt(v.stored.Key, 10, 64) //nolint:errcheck // 0 before the first write
+	w := &odb.JournalWrite{Cursor: verificationCursor, Revision: revision, Last: v.stored.Key, Insert: []odb.CursorEntry{{Key: fmt.Sprintf("%012d", number+1), Value: value}}}
+	if w.Last != "" {
+		w.Delete = []string{w.Last}
+	}
+	return w
+}
+
+// Accept discards the failures and the unverified promotions up to a revision.
+func (v *Verifications) Accept(revision int64) {
+	v.Settled = max(v.Settled, revision)
+	v.Failures = slices.DeleteFunc(v.Failures, func(f failure) bool { return f.Revision <= revision })
+}
+
+// Record adds the failures of a result. If it is final, it also records what has passed.
+func (v *Verifications) Record(s *Scope, result api.CallVerification, final bool, now time.Time) {
+	passed := map[string]bool{}
+	for _, item := range result.Items {
+		id := s.ids[item.Kind+"/"+item.Name]
+		passed[id] = final && item.Result == api.VerificationPassed
+		known := func(f failure) bool { return f.ID == id && f.Revision == item.Revision && f.Cleared.IsZero() }
+		if id != "" && item.Reason == api.ReasonCallsFailed && !slices.ContainsFunc(v.Failures, known) {
+			v.Failures = append(v.Failures, failure{ID: id, Revision: item.Revision, Baseline: item.Before})
+		}
+	}
+	for i, f := range v.Failures {
+		if passed[f.ID] && f.Cleared.IsZero() && f.Revision <= s.Started {
+			v.Failures[i].Cleared = now.UTC()
+		}
+	}
+	v.Failures = slices.DeleteFunc(v.Failures, func(f failure) bool { return !f.Cleared.IsZero() && now.Sub(f.Cleared) > maxBaselineAge })
+	v.Failures = v.Failures[max(0, len(v.Failures)-maxFailures):]
+	if final && result.Result == api.VerificationPassed {
+		v.Settled = max(v.Settled, s.Started)
+	}
+}

@@ -1,0 +1,146 @@
+package project_test
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/odb"
+)
+
+type callsByKey = map[string]api.CallOutcomes
+
+// scope returns the scope of the newest revision.
+func (c *cluster) scope() (*project.Scope, project.Verifications) {
+	ctx, history, snap := c.t.Context(), project.History(c.db.History), c.snap()
+	v := ok(project.ReadVerifications(ctx, c.db))(c.t)
+	s := &project.Scope{
+		Revision: ok(history.Revision(ctx, snap.Revision()))(c.t), Started: snap.Revision(), Snapshot: snap,
+		Needs: promote.Needs(snap, func(service string) []string { return []string{"cache/" + service} }),
+	}
+	return ok(s, s.Load(ctx, history, c.journal(), v))(c.t), v
+}
+
+func (c *cluster) store(v project.Verifications) (err error) {
+	if w := v.Write(c.snap().Revision()); w != nil {
+		_, err = c.db.ApplyJournaled(c.t.Context(), odb.ChangeSet{}, *w)
+	}
+	return err
+}
+
+// release applies steps to a source and promotes it.
+func (c *cluster) release(source *cluster, steps string) {
+	source.do(steps)
+	in := source.export()
+	in.Prune = true
+	r := c.plan(in)
+	r.Origins.Stamp(in.Source, api.Attribution{Revision: c.snap().Revision() + 1}, "")
+	c.commit(r.Changes, r.Origins)
+}
+
+// parseCalls reads words of the form KEY=SUCCEEDED/FAILED. The default kind is service.
+func parseCalls(text string) callsByKey {
+	all := callsByKey{}
+	for word := range strings.FieldsSeq(text) {
+		var calls api.CallOutcomes
+		key, counts, _ := strings.Cut(word, "=")
+		fmt.Sscanf(counts, "%d/%d", &calls.Succeeded, &calls.Failed)
+		if !strings.Contains(key, "/") {
+			key = "service/" + key
+		}
+		all[key] = calls
+	}
+	return all
+}
+
+func TestVerificationSequences(t *testing.T) {
+	t.Parallel()
+	broken, fix := "release "+code("bill", "b"), "release "+code("bill", "c") // the first creates revision 2
+	const fails, unrelated = "calls_failed bill=0/3", "release service/s {timeout: 7s}"
+	// A step is a command, or the expected reason and the calls of a verification.
+	for name, steps := range map[string][]string{
+		"an unrelated release": {broken, fails, "earlier_failure", unrelated, "earlier_failure s=5", "calls_failed s=5 bill=0/1"},
+		"another setting":      {broken, fails, "release service/bill {timeout: 7s}", "earlier_failure"},
+		"successful calls":     {broken, fails, "passed bill=3", unrelated, "passed s=5"},
+		"an abandoned reading": {broken, "poll", fails, "passed bill=1", "earlier_failure"},
+		"a revert":             {broken, fails, unrelated, "revert", "local service/s {timeout: 8s}", "passed s=5"},
+		"the same code again":  {broken, fails, "revert", unrelated, "earlier_failure s=5"},
+		"a hotfix":             {broken, fails, "local " + code("bill", "c"), unrelated, "passed s=5"},
+		"a new version":        {broken, fails, fix + "service/s {timeout: 7s}", "earlier_unverified s=5", "passed bill=1"},
+		"acceptance":           {broken, fails, "accept", unrelated, "passed s=5"},
+		"a renamed channel":    {"release channel/c {timeout: 1s}", "calls_failed channel/c=0/3", "release channel/c d", "earlier_failure s=5"},
+		"a failing baseline":   {broken, "calls_failed bill=70/30", "before bill=70/30", fix, "calls_failed bill=70/30"},
+		"a recent failure":     {broken, fails, "passed bill=3", "before bill=70/30", fix, "calls_failed bill=70/30"},
+		"never verified":       {broken, unrelated, "earlier_unverified s=5", "calls_failed s=5 bill=0/1"},
+		"not verified":         {broken, "no_calls", unrelated, "earlier_unverified s=5", "passed s=5 bill=1", "passed s=1"},
+		"a silent service":     {broken + "service/s {timeout: 7s}", "before bill=15", "silent s=5", "before bill=14", "passed s=5"},
+		"a deleted channel":    {"release channel/c -", "nothing_to_count", unrelated, "passed s=1"},
+		"a deleted dependency": {"release cache/bill -", fails, "release channel/c -", "earlier_failure"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			test, prod := newCluster(t), newCluster(t)
+			test.do(code("bill", "a") + "service/s {engine: go}; channel/c {path: /c, service: s}; cache/bill {}")
+			prod.merge(test.export())
+			before, final := callsByKey{}, true
+			for i, step := range steps {
+				s, v := prod.scope()
+				switch verb, rest, _ := strings.Cut(step, " "); verb {
+				case "release":
+					prod.release(test, rest)
+				case "local":
+					prod.do(rest)
+				case "revert":
+					prod.revert(2, api.MergeAnswers{})
+				case "accept":
+					v.Accept(2)
+				case "before":
+					before = parseCalls(rest)
+				case "poll":
+					final = false
+				default:
+					baseline := ok(s.Baseline(func(_, _ time.Time) (callsByKey, error) { return before, nil }))(t)
+					got := s.Verify(project.Readings{Baseline: baseline, Second: parseCalls(rest)})
+					if cmp.Or(got.Reason, got.Result) != verb {
+						t.Fatalf("step %d: got %+v, want %s", i, got, verb)
+					}
+					v.Record(s, got, final, time.Now())
+				}
+				ok(0, prod.store(v))(t)
+			}
+		})
+	}
+}
+
+func TestBaselinePrecedesAnUnverifiedVersion(t *testing.T) {
+	t.Parallel()
+	test, prod := promoted(t)
+	prod.release(test, code("bill", "b"))
+	first, _ := prod.scope()
+	prod.release(test, code("bill", "c"))
+	s, v := prod.scope()
+	s.Revision.At = s.Revision.At.Add(time.Hour)
+	ok(0, s.Load(t.Context(), prod.db.History, prod.journal(), v))(t)
+	var end time.Time
+	ok(s.Baseline(func(_, to time.Time) (callsByKey, error) { end = to; return nil, nil }))(t)
+	if want := first.Revision.At.Truncate(time.Minute); !end.Equal(want) {
+		t.Errorf("the baseline ends at %v, want %v", end, want)
+	}
+}
+
+func TestConcurrentVerifiers(t *testing.T) {
+	t.Parallel()
+	prod := newCluster(t)
+	for revision := range int64(2) {
+		_, v := prod.scope()
+		v.Accept(revision + 1)
+		ok(0, prod.store(v))(t)
+		if err := prod.store(v); odb.KindOf(err) != odb.Conflict {
+			t.Errorf("a stale write: got %v, want a conflict", err)
+		}
+	}
+}

@@ -1,0 +1,83 @@
+package promotion_test
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/nodetest"
+)
+
+func withCode(in api.MergeRequest, handler string) api.MergeRequest {
+	in.Packages = []api.Package{client.NewPackage("shop", map[string][]byte{
+		"main.ts": []byte(`import { service } from "@signalbox/sdk"; export const s = service({ name: "shop", handle: ` + handler + " });"),
+	})}
+	return in
+}
+
+func TestFailureSurvivesARestart(t *testing.T) {
+	t.Parallel()
+	n, ctx := nodetest.Start(t, nodetest.Options{}), t.Context()
+	check := func(ask api.VerifyRequest, reason string) error {
+		if got := ok(n.API.Verify(ctx, ask))(t); got.Reason != reason {
+			return fmt.Errorf("got %+v, want %s", got, reason)
+		}
+		return nil
+	}
+	ok(0, check(api.VerifyRequest{}, api.ReasonNothingToCount))(t)
+	broken := ok(n.API.Merge(ctx, withCode(request("{kind: channel, name: shop, spec: {path: /shop, service: shop}}"), `() => { throw new Error("broken") }`)))(t)
+	nodetest.Eventually(t, func() error {
+		ask := api.VerifyRequest{Checkpoint: ok(n.API.Verify(ctx, api.VerifyRequest{}))(t).Checkpoint}
+		n.Do(http.MethodGet, "/shop", "")
+		return check(ask, api.ReasonCallsFailed)
+	})
+	n.Stop()
+	n = nodetest.Start(t, nodetest.Options{Dir: n.Dir})
+	ask := api.VerifyRequest{Revision: ok(n.API.Merge(ctx, request("{kind: cache, name: unrelated}")))(t).Revision}
+	if got := ok(n.API.Verify(ctx, ask))(t); got.Result != api.VerificationFailed || got.Items[0].Revision != broken.Revision {
+		t.Errorf("got %+v, want the failure of revision %d", got, broken.Revision)
+	}
+	wantProblem(t, n.API.AcceptRevision(ctx, api.AcceptRequest{Revision: ask.Revision + 1}), http.StatusNotFound, "revision")
+	ok(0, n.API.AcceptRevision(ctx, api.AcceptRequest{}))(t)
+	ok(0, check(ask, api.ReasonNothingToCount))(t)
+}
+
+func TestDataForTheApp(t *testing.T) {
+	t.Parallel()
+	n, ctx := nodetest.Start(t, nodetest.Options{}), t.Context()
+	if got, want := ok(n.API.Status(ctx))(t).ClusterID, ok(n.API.Project(ctx))(t).Source.ID; got == "" || got != want {
+		t.Errorf("got the cluster ID %q, want the source ID %q", got, want)
+	}
+
+	in := withCode(request("{kind: channel, name: c, spec: {path: {var: path}, service: shop}}"), `(ctx) => ctx.variable("limit")`)
+	if got := ok(n.API.PlanMerge(ctx, in))(t); !slices.Equal(got.MissingVariables, []string{"limit", "path"}) {
+		t.Errorf("got %+v, want the variables of the code and the channel", got)
+	}
+
+	n.Apply("{kind: cache, name: c}")
+	cursor := ok(n.API.Events(ctx, ""))(t).Cursor
+	ok(n.API.Merge(ctx, request("{kind: cache, name: c}")))(t)
+	if got := ok(n.API.Events(ctx, cursor))(t); !slices.ContainsFunc(got.Events, func(e api.Event) bool { return e.Type == "promotion" }) {
+		t.Errorf("a promotion without changes: got %+v, want its event", got)
+	}
+}
+
+func TestDeletionOfIdleConsumers(t *testing.T) {
+	t.Parallel()
+	n, ctx := nodetest.Start(t, nodetest.Options{}), t.Context()
+	ok(n.API.Merge(ctx, withCode(request(`
+- {kind: channel, name: idle, spec: {transport: topic, topic: {name: a}, service: shop}}
+- {kind: pubsub, name: erp, spec: {topics: [a]}}`), "() => 1")))(t)
+	in := request("{kind: cache, name: c}")
+	for prune, wrong := range map[bool]string{false: "no further messages", true: "until it is deleted"} {
+		in.Prune = prune
+		risks := ok(n.API.PlanMerge(ctx, in))(t).Risks
+		if text := fmt.Sprint(risks); len(risks) != 2 || strings.Contains(text, wrong) || strings.Contains(text, "orphan") {
+			t.Errorf("with prune %t: got %s", prune, text)
+		}
+	}
+}
