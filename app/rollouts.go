@@ -90,13 +90,15 @@ func (r *rollouts) store(next Rollout) (any, error) {
 	return next, nil
 }
 
-// find returns the rollout that a request names. The caller holds r.mu.
-func (r *rollouts) find(req *http.Request) (Rollout, error) {
+// with calls use with the rollout that a request names, while it holds r.mu.
+func (r *rollouts) with(req *http.Request, use func(Rollout) (any, error)) (any, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	found, exists := r.all[chi.URLParam(req, "id")]
 	if !exists {
-		return found, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "the rollout does not exist; it may have been deleted")
+		return nil, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "the rollout does not exist; it may have been deleted")
 	}
-	return found, nil
+	return use(found)
 }
 
 func validateRollout(in Rollout) error {
@@ -154,29 +156,19 @@ func (a *App) updateRollout(req *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := a.rollouts
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	current, err := r.find(req)
-	if err != nil {
-		return nil, err
-	}
-	if in.Version != current.Version {
-		return nil, problem.Refuse(http.StatusConflict, client.CodeConflict, "the rollout was changed in another window; check its state before you continue")
-	}
-	in.ID, in.Created = current.ID, current.Created
-	return r.store(in)
+	return a.rollouts.with(req, func(current Rollout) (any, error) {
+		if in.Version != current.Version {
+			return nil, problem.Refuse(http.StatusConflict, client.CodeConflict, "the rollout was changed in another window; check its state before you continue")
+		}
+		in.ID, in.Created = current.ID, current.Created
+		return a.rollouts.store(in)
+	})
 }
 
 func (a *App) deleteRollout(req *http.Request) (any, error) {
-	r := a.rollouts
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	current, err := r.find(req)
-	if err != nil {
-		return nil, err
-	}
-	return nil, r.remove(current.ID)
+	return a.rollouts.with(req, func(current Rollout) (any, error) {
+		return nil, a.rollouts.remove(current.ID)
+	})
 }
 
 // remove deletes a rollout and its export. The caller holds r.mu.

@@ -74,6 +74,18 @@ func TestRolloutExport(t *testing.T) {
 	}
 }
 
+func TestACopyBackRejectsATrackedExport(t *testing.T) {
+	t.Parallel()
+	r := start(t, "", nil)
+	draft := app.Rollout{Name: "hotfix", Source: &app.RolloutSource{Revision: 7, Drift: []string{"package/orders"}}, Targets: []app.RolloutTarget{{Cluster: "test"}}}
+	path := "/api/rollouts/" + ok[app.Rollout](r, r.do("POST", "/api/rollouts", draft)).ID + "/export"
+	r.refused(r.do("PUT", path, app.RolloutExport{Revision: 7}), http.StatusUnprocessableEntity, "invalid")
+	r.do("PUT", path, app.RolloutExport{Revision: 7, Request: client.MergeRequest{Untracked: true}})
+	if got := ok[app.RolloutExport](r, r.do("GET", path, nil)); !got.Request.Untracked {
+		t.Errorf("export = %+v, want it untracked", got)
+	}
+}
+
 func TestOnlyAFinishedCopyIsEvicted(t *testing.T) {
 	t.Parallel()
 	r := start(t, "", nil)

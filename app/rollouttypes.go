@@ -28,6 +28,7 @@ type RolloutSource struct {
 	Cluster  string   `json:"cluster" jsonschema:"ID of the cluster"`
 	Revision int64    `json:"revision"`
 	Keys     []string `json:"keys" jsonschema:"kind/name of each selected definition or package; empty for the whole cluster"`
+	Drift    []string `json:"drift,omitempty" jsonschema:"for a copy back, which is not recorded as a promotion: the local changes, as KIND/NAME/FIELD or package/NAME"`
 }
 
 // RolloutExport is what every cluster of a promotion receives, so that a pending one does not need the source.
@@ -58,8 +59,10 @@ type RolloutTarget struct {
 	Upgrade  string   `json:"upgrade,omitempty" jsonschema:"ID of the cluster's latest upgrade before this one"`
 	Changed  bool     `json:"changed,omitempty" jsonschema:"the change is complete, so only the observation remains"`
 
-	Deselected []string               `json:"deselected,omitempty" jsonschema:"IDs of the items that the last review skipped"`
+	Deselected []string               `json:"deselected,omitempty" jsonschema:"IDs of the items that this cluster's last review deselected"`
 	Checkpoint string                 `json:"checkpoint,omitempty" jsonschema:"of a verification that has no result yet"`
 	Result     string                 `json:"result,omitempty" jsonschema:"of the verification: passed, failed or not_verified"`
+	Reason     string                 `json:"reason,omitempty" jsonschema:"the cluster's code for why the verification has not passed"`
+	Verified   int64                  `json:"verified,omitempty" jsonschema:"the revision that is verified; after an empty plan, that of the latest promotion"`
 	Calls      []client.VerifiedCalls `json:"calls,omitempty" jsonschema:"the most relevant counts of the verification"`
 }

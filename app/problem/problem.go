@@ -63,12 +63,15 @@ func Write(w http.ResponseWriter, p *client.Problem) {
 }
 
 // Decode reads the body of a request strictly; an empty one is the zero value.
-func Decode[T any](r *http.Request) (T, error) {
+func Decode[T any](r *http.Request) (T, error) { return DecodeUpTo[T](r, MaxBody) }
+
+// DecodeUpTo is [Decode] for a body of at most limit bytes.
+func DecodeUpTo[T any](r *http.Request, limit int64) (T, error) {
 	var in T
-	text, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, MaxBody))
+	text, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, limit))
 	if err != nil {
 		if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
-			return in, Refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "the request body exceeds %d MiB", MaxBody>>20)
+			return in, Refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "the request body exceeds %d MiB", limit>>20)
 		}
 		return in, Refuse(http.StatusBadRequest, client.CodeBadRequest, "the request body is truncated")
 	}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -47,6 +48,23 @@ func (p *plan) compareCode(ctx context.Context) (packages []odb.Package, err err
 		p.code[source.Name], packages = c, append(packages, odb.Package{Name: source.Name, Hash: hash})
 	}
 	return packages, nil
+}
+
+// missingVariable matches a warning of release 3e6959c, which has no code for it.
+var missingVariable = regexp.MustCompile(`the variable "([^"]+)" does not exist`)
+
+// addCodeVariables adds the missing variables that only the copied code uses.
+func (p *plan) addCodeVariables() {
+	names := p.out.MissingVariables
+	for _, c := range p.code {
+		for _, w := range c.planned.Warnings {
+			if match := missingVariable.FindStringSubmatch(w.Text); match != nil && !slices.Contains(p.in.Local, "variable/"+match[1]) {
+				names = append(names, match[1])
+			}
+		}
+	}
+	slices.Sort(names)
+	p.out.MissingVariables = slices.Compact(names)
 }
 
 func contents(files map[string]api.File) map[string][]byte {

@@ -33,6 +33,32 @@ func TestConnectorFields(t *testing.T) {
 	}
 }
 
+func TestMissingVariables(t *testing.T) {
+	t.Parallel()
+	p := plan{snap: snapshotOf(api.State{}), inProject: map[string]bool{}}
+	p.in.Documents = []api.Document{{Text: "{kind: outgoing, name: erp, spec: {url: {var: url}}}"}}
+	if err := p.merge(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	p.resolve()
+	p.code = map[string]*code{"orders": {}}
+	if err := json.Unmarshal([]byte(`[{"text":"the variable \"region\" does not exist; create it or correct the name"}]`), &p.code["orders"].planned.Warnings); err != nil {
+		t.Fatal(err)
+	}
+	p.addCodeVariables()
+	if got := strings.Join(p.out.MissingVariables, " "); got != "region url" {
+		t.Errorf("missing variables = %q, want region and url", got)
+	}
+}
+
+func TestVerifyAfterAnEmptyPlan(t *testing.T) {
+	t.Parallel()
+	got, err := Transport{}.verify(t.Context(), api.VerifyRequest{})
+	if err != nil || got.Result != api.NotVerified || got.Reason != api.ReasonNothingToCount {
+		t.Errorf("got %+v, %v, want nothing to count", got, err)
+	}
+}
+
 func TestRegressions(t *testing.T) {
 	t.Parallel()
 	known := api.Finding{Rule: "backlog", Kind: "channel", Name: "orders", Severity: api.HealthWarning}

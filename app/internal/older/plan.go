@@ -73,6 +73,7 @@ func (t Transport) newPlan(ctx context.Context, in api.MergeRequest) (*plan, err
 			return nil, err
 		}
 	}
+	p.addCodeVariables()
 	r := p.result
 	p.out.Digest, p.out.Items, p.out.Conflicts, p.out.Errors, p.out.Risks = r.Digest(), append([]api.MergeItem{}, r.Items...), r.Conflicts(), r.Errors, r.Risks
 	for _, item := range r.Items {
@@ -124,7 +125,7 @@ func (p *plan) resolve() {
 	resolved := promote.Resolve(p.snap, p.result.Changes, promote.Secrets{
 		Seal: maskSecrets, Open: func(_, _, _ string, _ odb.Secret) (string, error) { return "", errors.ErrUnsupported },
 	})
-	p.result.Errors = resolved.Errors
+	p.result.Errors, p.out.MissingVariables = resolved.Errors, resolved.MissingVariables
 	for _, c := range resolved.Planned {
 		p.out.Changes = append(p.out.Changes, api.Change{Op: c.Op, Kind: c.Kind, Name: c.Name, Diff: append([]odb.FieldDiff{}, c.Diff...)})
 		p.checkQueues(c.Change, resolved.After)

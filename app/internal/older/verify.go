@@ -15,6 +15,8 @@ import (
 // settleTime is how long the nodes may take to activate a revision.
 const settleTime = 15 * time.Second
 
+const reasonNewFindings = "new_findings"
+
 // checkpoint is the state of a verification, which the caller holds.
 type checkpoint struct {
 	Started  time.Time `json:"started"`  // by the app's clock
@@ -25,7 +27,11 @@ type checkpoint struct {
 func (t Transport) verify(ctx context.Context, in api.VerifyRequest) (api.CallVerification, error) {
 	out := api.CallVerification{
 		Revision: in.Revision, Checkpoint: in.Checkpoint, Items: []api.VerifiedCalls{},
-		Result: api.NotVerified, Detail: "this cluster runs an older release, which cannot count the calls of a revision",
+		Result: api.NotVerified, Reason: codeOlderRelease, Detail: "this cluster runs an older release, which cannot count the calls of a revision",
+	}
+	if in.Revision == 0 { // the cluster has no record of its latest promotion
+		out.Reason = api.ReasonNothingToCount
+		return out, nil
 	}
 	status, err := t.Client.Status(ctx)
 	if err != nil || status.Health == nil {
@@ -41,7 +47,8 @@ func (t Transport) verify(ctx context.Context, in api.VerifyRequest) (api.CallVe
 		return out, problem.Refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid checkpoint; omit it to start again")
 	}
 	if found := c.regressions(status, in.Revision, t.Now()); len(found) > 0 {
-		out.Result, out.Detail = api.VerificationFailed, "new since the promotion: "+strings.Join(found[:min(len(found), 3)], " ")
+		out.Result, out.Reason = api.VerificationFailed, reasonNewFindings
+		out.Detail = "new since the promotion: " + strings.Join(found[:min(len(found), 3)], " ")
 	}
 	return out, nil
 }

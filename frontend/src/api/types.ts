@@ -4234,6 +4234,8 @@ export interface RolloutSource {
   revision: number;
   /** kind/name of each selected definition or package; empty for the whole cluster */
   keys: string[];
+  /** for a copy back, which is not recorded as a promotion: the local changes, as KIND/NAME/FIELD or package/NAME */
+  drift?: string[];
 }
 
 /** RolloutExport is what every cluster of a promotion receives, so that a pending one does not need the source. */
@@ -4277,12 +4279,16 @@ export interface RolloutTarget {
   upgrade?: string;
   /** the change is complete, so only the observation remains */
   changed?: boolean;
-  /** IDs of the items that the last review skipped */
+  /** IDs of the items that this cluster's last review deselected */
   deselected?: string[];
   /** of a verification that has no result yet */
   checkpoint?: string;
   /** of the verification: passed, failed or not_verified */
   result?: string;
+  /** the cluster's code for why the verification has not passed */
+  reason?: string;
+  /** the revision that is verified; after an empty plan, that of the latest promotion */
+  verified?: number;
   /** the most relevant counts of the verification */
   calls?: VerifiedCalls[];
 }
