@@ -9,7 +9,7 @@ export default async function drift(kit) {
   const env = {
     test, plant,
     cell: (of, text) => kit.page.locator(`.home-promotion[href="#/c/${of.id}/drift"]`, { hasText: text }),
-    promote: async () => plant.api('merge', { ...await mergeRequest(test), reason: 'weekly release' }),
+    promote: async (answers) => plant.api('merge', { ...await mergeRequest(test), answers, reason: 'weekly release' }),
   }
   try {
     await test.deploy('orders', orders('one'))
@@ -43,16 +43,24 @@ async function hotfix({ page, step, look, button, ...kit }, { test, plant, cell,
     await kit.row(/timeout default 45s .*admin/).waitFor()
     await look('drift')
   })
-  await step('the hotfix is copied back, and is no longer drift after the next promotion', async () => {
+  await step('a hotfix that was retained in a conflict still shows its diff', async () => {
+    await test.deploy('orders', orders('two'))
+    await promote({ keep: ['package/orders'] })
+    await page.reload()
+    await page.locator('.change', { hasText: /does not store the promoted version.*'one'.*'hotfix'/s }).waitFor()
+  })
+  await step('only the hotfix is copied back, and is no longer drift after the next promotion', async () => {
+    await test.patch('service/orders.accept', { max_in_flight: 7 })
     await page.getByRole('link', { name: 'Copy back to Staging…' }).click()
     await button('Replace all values').click()
     await button('Promote to 1 cluster').click()
     await kit.until(async () => (await test.order()).version === 'hotfix', 'Staging runs the hotfix')
-    assert.equal((await test.spec('service/orders.accept')).timeout, '45s')
+    const { timeout, max_in_flight: limit } = await test.spec('service/orders.accept')
+    assert.deepEqual([timeout, limit], ['45s', 7])
     assert.deepEqual((await test.api('drift')).promotions, [], 'production has not become a source')
     await kit.home()
     await cell(plant, '3 local changes').waitFor()
-    assert.deepEqual((await promote()).changes, [])
+    assert.deepEqual((await promote()).changes.flatMap((one) => one.diff.map(({ pointer }) => pointer)), ['/max_in_flight'])
     await cell(plant, `StagingRevision ${await test.revision()}1 local change`).waitFor()
   })
 }

@@ -164,7 +164,7 @@ async function renameAndDelete({ page, step, look, button, row, test, prod, open
     await compare('')
     for (const name of [/audit.*Rename/, /legacy.*Delete/, /own.*Retain/]) await row(name).getByRole('checkbox').check()
     await button('Copy 3 definitions to Production').click()
-    await page.getByText(/^Backlog: .*legacy.* 3 /).waitFor()
+    await page.getByRole('listitem').filter({ hasText: /^Any messages that wait for channel\/legacy.* 3 / }).waitFor()
     await look('promotion-rename')
     await copy()
     assert.deepEqual([await prod.names('channel'), await prod.names('cache')], [['journal', 'orders'], ['own']])

@@ -24,11 +24,12 @@ export default async function rollouts(kit) {
       await kit.look('rollout-new')
       await kit.button('Create rollout').click()
     },
-    async promote() {
+    /** Later promotions start with the clusters, waves and observation time of the first. */
+    async promote(create = () => kit.button('Create rollout').click()) {
       await page.evaluate((to) => { location.hash = to }, `#/compare?a=${test.id}&b=${north.id}`)
       await page.getByText(`Staging at revision ${await test.revision()}, North at revision ${await north.revision()}`).waitFor()
       await page.getByRole('link', { name: 'Roll out all changes…' }).click()
-      await env.create()
+      await create()
       await env.planned()
     },
     /** Handles each request that ends an observation, so that calls count however slow the machine is. */
@@ -47,7 +48,7 @@ export default async function rollouts(kit) {
     await test.deploy('orders', code('one'))
     await test.put({ 'channel/orders': { method: 'POST', path: '/orders', service: 'orders.accept' } })
     for (const one of env.production) await one.protect()
-    for (const part of [first, outage, failure, upgrade]) await part(env)
+    for (const part of [first, outage, failure, revert, upgrade]) await part(env)
   } finally {
     await page.unrouteAll({ behavior: 'ignoreErrors' })
     await kit.home()
@@ -63,14 +64,14 @@ async function expectVersion(version, ...sites) {
   for (const one of sites) assert.deepEqual(await one.order(), { version, partner: { name: one.name, login: `shop:${one.name} password` } })
 }
 
-async function first({ page, step, look, button, desktop, production, north, south, west, promote, enter, planned, confirm, summary, states, withTraffic }) {
+async function first({ page, step, look, button, desktop, production, north, south, west, create, promote, enter, planned, confirm, summary, states, withTraffic }) {
   await step('without rollouts, the list says how to start one', async () => {
     await page.getByRole('link', { name: 'Rollouts', exact: true }).click()
     await page.getByText('No rollouts yet').waitFor()
     await look('rollouts-empty')
   })
   await step('clusters with their own values share one plan, and a wave without calls waits', async () => {
-    await promote()
+    await promote(create)
     for (const one of production) {
       await enter(one, 'variable/erp_url', one.url)
       await enter(one, 'security/erp/password', `${one.name} password`)
@@ -90,7 +91,9 @@ async function first({ page, step, look, button, desktop, production, north, sou
     await button('Verify again').click()
     await page.getByText('The change is active on West,').waitFor()
     await page.locator('[data-target=North]').getByText('Verification passed').waitFor()
+    const accepted = page.waitForResponse(`**/clusters/${west.id}/v1/verify/accept`)
     await button('Accept and continue').click()
+    assert.equal((await accepted).status(), 204)
     await summary('done')
     await withTraffic(west)
     await expectVersion('one', ...production)
@@ -115,6 +118,7 @@ async function outage({ page, step, look, button, home, rig, desktop, test, nort
     await summary('pending')
     assert.deepEqual(await states(), ['North done', 'South done', 'West pending'])
     await expectVersion('two', north, south)
+    await page.getByText('Observation time: 0 s.').waitFor()
     await look('rollout-pending')
   })
   await step('Home lists the alerts of all clusters, and their versions and backup ages', async () => {
@@ -137,6 +141,8 @@ async function outage({ page, step, look, button, home, rig, desktop, test, nort
     await page.locator('[data-target=West]').getByText(/^Last attempt: /).waitFor()
     await page.route(`**/clusters/${test.id}/v1/**`, (route) => route.abort())
     await button('Review and continue…').click()
+    await page.getByText(/^Selected here, but deselected for North.*South: cache\/debug/).waitFor()
+    await item('cache/debug').getByRole('checkbox').uncheck()
     await page.route(`**/clusters/${west.id}/v1/history?*`, (route) => route.abort(), { times: 1 })
     await page.route(`**/clusters/${west.id}/v1/merge`, async (route) => {
       await route.fetch()
@@ -158,7 +164,7 @@ async function outage({ page, step, look, button, home, rig, desktop, test, nort
   })
 }
 
-async function failure({ page, step, look, app, until, button, test, north, south, west, item, promote, planned, confirm, summary, states, beforeResult }) {
+async function failure({ page, step, look, app, until, button, test, north, south, west, item, promote, confirm, summary, states, beforeResult }) {
   await step('calls that fail while the page is closed stop the rollout', async () => {
     await test.deploy('orders', code('four', 'missing'))
     await promote()
@@ -172,10 +178,13 @@ async function failure({ page, step, look, app, until, button, test, north, sout
     await button('Review and continue…').click()
     await confirm('Promote to 3 clusters', '3')
     await summary('failed')
-    assert.deepEqual(await states(), ['North failed', 'South pending', 'West pending'])
+    assert.deepEqual(await states(), ['North failed', 'South untouched', 'West untouched'])
     await page.locator('[data-target=North]').getByText('service/orders.accept 0 succeeded, 1 failed').waitFor()
     await expectVersion('two', south, west)
     await look('rollout-failed')
+    await page.getByRole('listitem').filter({ hasText: 'service/orders.accept' }).getByRole('link', { name: '1 failed' }).click()
+    await page.getByRole('row', { name: /orders\.accept/ }).first().waitFor()
+    await page.goBack()
   })
   await step('an older rollout is a conflict on a cluster that has a later one', async () => {
     const here = page.url()
@@ -187,6 +196,19 @@ async function failure({ page, step, look, app, until, button, test, north, sout
     await item('source').getByLabel('Promote the older revision').waitFor()
     await page.goto(here)
   })
+  await step('the failure also holds the next rollout, which has nothing to apply there', async () => {
+    const [here, revision] = [page.url(), await north.revision()]
+    await promote()
+    await confirm('Promote to 3 clusters', '3')
+    await summary('unverified')
+    await page.locator('[data-target=North]').getByRole('link', { name: `Revert revision ${revision}…` }).waitFor()
+    await expectVersion('two', south, west)
+    await page.goto(here)
+    await summary('failed')
+  })
+}
+
+async function revert({ page, step, look, app, button, north, south, west, item, planned, confirm, summary }) {
   await step('a revert retains a secret that was replaced afterwards', async () => {
     await north.patch('security/erp', { password: 'replaced' })
     await button('Revert…').click()
@@ -195,12 +217,13 @@ async function failure({ page, step, look, app, until, button, test, north, sout
     await look('rollout-revert')
     await confirm('Revert 1 cluster', 'North')
     await summary('reverted')
+    await page.locator('[data-target=North]').getByRole('link', { name: 'Show unresolved messages' }).waitFor()
     assert.deepEqual(await north.order(), { version: 'two', partner: { name: 'North', login: 'shop:replaced' } })
     await north.patch('security/erp', { password: 'North password' })
   })
   await step('a cluster without revert is rolled back, and loses later changes only if the user agrees', async () => {
     await page.route(`**/clusters/${south.id}/v1/revert`, (route) => route.fulfill({ status: 404, json: { code: 'not_found' } }))
-    await page.goto(page.url().replace(/[^/]+$/, `${(await app('rollouts')).body.items[2].id}/revert`))
+    await page.goto(page.url().replace(/[^/]+$/, `${(await app('rollouts')).body.items.at(-1).id}/revert`))
     await button('Roll back…').click()
     const dialog = page.getByRole('dialog')
     await dialog.getByText('The cluster has been changed since the promotion.').waitFor()

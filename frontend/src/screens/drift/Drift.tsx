@@ -65,13 +65,15 @@ function Source({ cluster, promotion, changes }: SourceProps) {
 function CopyBack({ cluster, promotion, changes }: SourceProps) {
   const sources = sourcesOf(promotion.source, cluster, useClusters().data ?? [])
   const fixed = useFixed()
-  const keys = changes.filter((items) => items.every((item) => item.op === 'update')).map(([item]) => keyOf(item))
+  const updated = changes.filter((items) => items.every((item) => item.op === 'update'))
+  const keys = updated.map(([item]) => keyOf(item))
+  const drift = updated.flat().map((item) => (item.field ? `${keyOf(item)}/${item.field}` : keyOf(item)))
   if (keys.length === 0) return null
   if (sources.length === 0) {
     return <><span className="quiet small">{t(fixed ? 'promoted.export' : 'promoted.exportOrAdd')}</span><CopyCommand cluster={cluster} words={['export', '--project', 'hotfix', ...keys]} /></>
   }
   return sources.map((source) => (may(source, 'developer')
-    ? <Button key={source.id} component="a" href={href(['rollouts', 'copy'], { from: cluster.id, to: source.id, keys: keys.join('\n'), untracked: 'true' })}>{t('promoted.copyBack', { name: source.name })}</Button>
+    ? <Button key={source.id} component="a" href={href(['rollouts', 'copy'], { from: cluster.id, to: source.id, keys: keys.join('\n'), drift: drift.join('\n') })}>{t('promoted.copyBack', { name: source.name })}</Button>
     : <span key={source.id} className="quiet small">{t('promoted.noAccess', { name: source.name })}</span>
   ))
 }

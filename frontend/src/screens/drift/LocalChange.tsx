@@ -1,13 +1,17 @@
 // The local changes of one definition or package, each with its author and reason.
 import { useState } from 'react'
+import { problemOf } from '../../api/http'
 import { useServices } from '../../api/queries'
 import type { Attribution, Cluster, DriftItem } from '../../api/types'
 import { SourceDiff } from '../../shared/changes/SourceChanges'
+import { ShortValue } from '../../shared/changes/ShortValue'
 import type { ChangedObject } from '../../shared/drift/drift'
+import { useSource } from '../../shared/packages/queries'
 import { href } from '../../shared/router/router'
 import { Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
+import { useVersionChanges } from './queries'
 
 export function Author({ cluster, of }: { cluster: Cluster; of: Attribution | undefined }) {
   if (!of) return <div className="drift-author quiet">{t('promoted.noAuthor')}</div>
@@ -45,7 +49,7 @@ export function LocalChange({ cluster, items, open: initially }: { cluster: Clus
 }
 
 function Value({ of }: { of: unknown }) {
-  return of === undefined ? <span className="quiet">{t('promoted.default')}</span> : <code>{typeof of === 'string' && of !== '' ? of : JSON.stringify(of)}</code>
+  return of === undefined ? <span className="quiet">{t('promoted.default')}</span> : <ShortValue value={of} />
 }
 
 function Fields({ cluster, items }: { cluster: Cluster; items: DriftItem[] }) {
@@ -63,12 +67,21 @@ function Fields({ cluster, items }: { cluster: Cluster; items: DriftItem[] }) {
 
 /** The values of a package's item are the hashes of its two versions. */
 function Code({ cluster, item }: { cluster: Cluster; item: DriftItem }) {
+  const all = useServices(cluster.id)
+  const services = all.data?.filter((one) => one.package === item.name).map((one) => one.name) ?? []
+  const [before, after] = [item.promoted, item.current].map((hash) => (typeof hash === 'string' && services.length > 0 ? { hash, services } : undefined))
+  const promoted = useSource(cluster.id, services, before?.hash)
+  if (after && item.changed && promoted.isError && problemOf(promoted.error).status === 404) return <LatestChange cluster={cluster} revision={item.changed.revision} hash={after.hash} />
+  return <Shown of={all}>{() => (before && after ? <SourceDiff cluster={cluster.id} change={{ before, after }} /> : <p className="quiet">{t('changes.source.missing')}</p>)}</Shown>
+}
+
+/** A cluster that retained its own code in a conflict never stored the promoted version. */
+function LatestChange({ cluster, revision, hash }: { cluster: Cluster; revision: number; hash: string }) {
   return (
-    <Shown of={useServices(cluster.id)}>
+    <Shown of={useVersionChanges(cluster.id, revision)}>
       {(all) => {
-        const services = all.filter((one) => one.package === item.name).map((one) => one.name)
-        if (services.length === 0 || typeof item.promoted !== 'string' || typeof item.current !== 'string') return <p className="quiet">{t('changes.source.missing')}</p>
-        return <SourceDiff cluster={cluster.id} change={{ before: { hash: item.promoted, services }, after: { hash: item.current, services } }} />
+        const change = all.find((one) => one.after.hash === hash)
+        return <><p className="quiet">{change ? t('promoted.latestChange', { revision }) : t('changes.source.missing')}</p>{change && <SourceDiff cluster={cluster.id} change={change} />}</>
       }}
     </Shown>
   )

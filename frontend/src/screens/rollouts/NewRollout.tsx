@@ -3,7 +3,7 @@ import { Button, Checkbox, NumberInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import { createRollout, rolloutsKey } from '../../api/rollouts'
-import type { Cluster, RolloutSource } from '../../api/types'
+import type { Cluster, Rollout, RolloutSource } from '../../api/types'
 import { ClusterHealthMark } from '../../shared/health/HealthMark'
 import { href, replace } from '../../shared/router/router'
 import { Panel } from '../../shared/ui/Panel'
@@ -26,14 +26,21 @@ function withClusters(waves: Waves, added: Cluster[]): Waves {
   return next
 }
 
+/** The newest promotion from a source to several clusters that included the preselected ones. */
+const previousOf = (rollouts: Rollout[], from: Cluster, preselected: Cluster[]): Rollout | undefined =>
+  rollouts.find(({ source, targets }) => source?.cluster === from.id && targets.length > 1 && preselected.every(({ id }) => targets.some((one) => one.cluster === id)))
+
 /** The query has `from`, `revision` and optionally `keys` for a promotion, and `clusters` to preselect. Lists have one item per line. */
-export function NewRollout({ clusters, query }: { clusters: Cluster[]; query: Record<string, string> }) {
+export function NewRollout({ clusters, rollouts, query }: { clusters: Cluster[]; rollouts: Rollout[]; query: Record<string, string> }) {
   const queries = useQueryClient()
   const source: RolloutSource | undefined = query.from ? { cluster: query.from, revision: Number(query.revision), keys: query.keys ? query.keys.split('\n') : [] } : undefined
   const from = clusters.find((one) => one.id === source?.cluster)
   const candidates = clusters.filter((one) => one !== from && !one.read_only)
-  const [waves, setWaves] = useState(() => withClusters(new Map(), candidates.filter((one) => query.clusters?.split('\n').includes(one.id))))
-  const [options, setOptions] = useState(defaultOptions(source ? t('rollout.name.promotion', { name: from?.name ?? '', revision: source.revision }) : t('place.upgrade')))
+  const preselected = candidates.filter((one) => query.clusters?.split('\n').includes(one.id))
+  const [previous] = useState(() => from && previousOf(rollouts, from, preselected))
+  const [waves, setWaves] = useState(() => withClusters(new Map(previous?.targets.filter((one) => candidates.some(({ id }) => id === one.cluster)).map((one) => [one.cluster, one.wave])), preselected))
+  const name = source ? t('rollout.name.promotion', { name: from?.name ?? '', revision: source.revision }) : t('place.upgrade')
+  const [options, setOptions] = useState(defaultOptions(name, previous?.observe_seconds))
   const binaries = useMutation({ mutationFn: chooseBinaries })
   const files = binaries.data ?? []
   const create = useMutation({
@@ -54,7 +61,7 @@ export function NewRollout({ clusters, query }: { clusters: Cluster[]; query: Re
   const ready = waves.size > 0 && options.name.trim() !== '' && (source !== undefined || files.length > 0)
   return (
     <div className="page">
-      <div className="head"><div className="grow"><h1>{t(source ? 'rollout.new.promotion' : 'rollout.new.upgrade')}</h1><div className="quiet">{t('rollout.new.help')}</div></div></div>
+      <div className="head"><div className="grow"><h1>{t(source ? 'rollout.new.promotion' : 'rollout.new.upgrade')}</h1><div className="quiet">{t('rollout.new.help')} {previous && t('rollout.new.previous', { name: previous.name })}</div></div></div>
       <Panel title={t(source ? 'rollout.promotion' : 'upgrade.release')}>
         {source ? <p><SourceText name={from?.name ?? ''} source={source} /></p> : (
           <>

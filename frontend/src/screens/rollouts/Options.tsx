@@ -8,7 +8,7 @@ type Options = Required<Pick<Rollout, 'name' | 'observe_seconds' | 'allow_unveri
 
 const defaultSeconds = 60
 
-export const defaultOptions = (name: string): Options => ({ name, observe_seconds: defaultSeconds, allow_unverified: false })
+export const defaultOptions = (name: string, seconds = defaultSeconds): Options => ({ name, observe_seconds: seconds, allow_unverified: false })
 
 export function OptionInputs({ promotion, options, onChange }: { promotion: boolean; options: Options; onChange: (next: Options) => void }): ReactNode {
   return (

@@ -2,18 +2,19 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
 import { admin } from '../../api/queries'
-import { createRollout, isRevertible, rolloutsKey, useRollouts } from '../../api/rollouts'
-import type { Cluster, Rollout, RolloutExport, RolloutSource, RolloutTarget, State } from '../../api/types'
-import { exportOf } from '../../shared/promotion/export'
+import { isRevertible, rolloutsKey, useRollouts } from '../../api/rollouts'
+import type { Cluster, Rollout, RolloutExport, RolloutSource, State } from '../../api/types'
 import { href, replace } from '../../shared/router/router'
 import { Panel } from '../../shared/ui/Panel'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
-import { loadExport, missingVariables, planMerge, storeExport } from './merge'
+import { planCopyBack } from './copyBack'
+import { deselectedElsewhere, withDeselected } from './deselected'
+import { exportSource, loadExport, missingVariables, planMerge, storeCopy } from './merge'
 import { defaultOptions, OptionInputs, SourceText } from './Options'
 import { isOlder, promotedRevision, promotionStep } from './promotion'
 import { candidatesOf, once } from './Review'
-import { mergeAnswers } from './review/answers'
+import type { Answers } from './review/answers'
 import { Inputs } from './review/Inputs'
 import { emptyPlan, type Entry, isPlanned, type Planned, type Planner, type Plans } from './review/plans'
 import { ReviewPage } from './review/ReviewPage'
@@ -32,30 +33,26 @@ export function ReviewPromotion(props: Props): ReactNode {
   return <Shown of={query}>{(exported) => <Review {...props} exported={exported} title={rollout.name} back={href(['rollouts', rollout.id])} store={() => Promise.resolve(rollout)} />}</Shown>
 }
 
-/** The query has `from` and `to`, and optionally `revision` and `keys`, one per line. `untracked` copies a hotfix back, without recording a promotion. */
+/** The query has `from` and `to`, and optionally `revision` and `keys`, one per line. `drift` lists the local changes of a copy back. */
 export function ReviewCopy({ clusters, query }: { clusters: Cluster[]; query: Record<string, string> }): ReactNode {
   const queries = useQueryClient()
   const [from, to] = [query.from, query.to].map((id) => clusters.find((one) => one.id === id))
-  const keys = query.keys ? query.keys.split('\n') : []
+  const selection = { cluster: query.from ?? '', keys: query.keys ? query.keys.split('\n') : [], ...(query.drift && { drift: query.drift.split('\n') }) }
   const reason = t('drift.reason', { name: from?.name ?? '' }).slice(0, 100)
-  const untracked = query.untracked === 'true'
+  const untracked = selection.drift !== undefined
   // A test cluster often has no calls to verify.
   const [options, setOptions] = useState<ReturnType<typeof defaultOptions>>({ ...defaultOptions(reason), allow_unverified: untracked })
   const [created] = useState(() => new Date().toISOString())
-  const load = async (): Promise<RolloutExport> => {
-    const exported = await exportOf(query.from ?? '', query.revision ? Number(query.revision) : undefined, keys)
-    return untracked ? { ...exported, request: { ...exported.request, untracked } } : exported
-  }
+  const load = () => exportSource(selection, query.revision ? Number(query.revision) : undefined)
   const loaded = useQuery({ ...once, queryKey: ['review', 'export', query], enabled: !!from && !!to, queryFn: load })
   if (!from || !to) return <Blank title={t('cluster.gone')}><a href={href([])}>{t('home.title')}</a></Blank>
   return (
     <Shown of={loaded}>
       {(exported) => {
-        const source = { cluster: from.id, revision: exported.revision, keys }
+        const source = { ...selection, revision: exported.revision }
         const draft = { ...options, name: options.name.trim() || reason, source, targets: [{ cluster: to.id, name: to.name, wave: 1, state: 'pending' }] }
         const store = async () => {
-          const stored = await createRollout(draft)
-          await storeExport(stored.id, exported)
+          const stored = await storeCopy(draft, exported)
           await queries.refetchQueries({ queryKey: rolloutsKey })
           return stored
         }
@@ -83,18 +80,20 @@ function Review({ rollout, source, clusters, exported, title, back, store, child
   const all = useRollouts().data ?? []
   const name = clusters.find((one) => one.id === source.cluster)?.name ?? exported.request.source?.name ?? '–'
   const examples = useQuery({ ...once, queryKey: ['review', 'state', source.cluster], queryFn: ({ signal }) => admin<State>(source.cluster, 'state', { signal }) }).data?.definitions ?? []
+  const prepare = (id: string, answers: Answers, signal: AbortSignal) => (source.drift ? planCopyBack(id, exported, source.drift, answers, signal) : planMerge(id, exported, answers, signal))
   const planner: Planner = async ({ id }, answers, signal) => {
     const target = rollout.targets.find((one) => one.cluster === id)
     if (!target || target.changed) return emptyPlan(t('rollout.verifyOnly'))
-    const { plan } = await planMerge(id, exported, answers, signal)
+    const { plan } = await prepare(id, answers, signal)
     if (!isOlder(plan) && await promotedRevision(rollout, target) !== undefined) return emptyPlan(t('rollout.verifyOnly'))
     const newer = all.find((other) => Date.parse(other.created) > Date.parse(rollout.created) && other.targets.some((one) => one.cluster === id && isRevertible(one)))
-    return { ...plan, missing: await missingVariables(id, plan, exported, source.keys, answers), warnings: [...(newer ? [t('rollout.newer', { name: newer.name })] : []), ...plan.warnings ?? []] }
+    const warnings = [...(newer ? [t('rollout.newer', { name: newer.name })] : []), ...deselectedElsewhere(plan, rollout.targets.filter((one) => one !== target)), ...plan.warnings ?? []]
+    return { ...plan, missing: await missingVariables(id, plan, exported, source.keys, answers), warnings }
   }
   const confirm = async (chosen: Planned[], others: Entry[]) => {
     const stored = await store()
     const steps = new Map<string, Step | string>(others.map((one) => [one.id, one.obstacle ?? one.failure ?? t('rollout.excluded')]))
-    for (const { id, cluster, plan, answers } of chosen) steps.set(id, promotionStep(cluster, plan.digest, (signal) => planMerge(id, exported, answers, signal)))
+    for (const { id, cluster, plan, answers } of chosen) steps.set(id, promotionStep(cluster, plan.digest, (signal) => prepare(id, answers, signal)))
     startWaves({ ...stored, targets: stored.targets.map((one) => withDeselected(one, chosen)) }, queries, steps)
     replace(href(['rollouts', stored.id]))
   }
@@ -105,11 +104,4 @@ function Review({ rollout, source, clusters, exported, title, back, store, child
       aside={inputs}
     />
   )
-}
-
-/** A cluster that was not reviewed starts its review without the items that all the others skipped. */
-function withDeselected(target: RolloutTarget, chosen: Planned[]): RolloutTarget {
-  const own = chosen.find((one) => one.id === target.cluster)
-  const [first = [], ...rest] = (own ? [own] : chosen).map((one) => mergeAnswers(one.answers).skip ?? [])
-  return !own && target.deselected ? target : { ...target, deselected: first.filter((id) => rest.every((other) => other.includes(id))) }
 }

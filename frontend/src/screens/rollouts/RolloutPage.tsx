@@ -14,8 +14,8 @@ import { type Key, t } from '../../text'
 import { Keys, SourceText } from './Options'
 import { ReviewUpgrade } from './ReviewUpgrade'
 import { progressOf, useRuns } from './runs'
-import { summaryOf, toneOf } from './summary'
-import { Calls, Unverified } from './Verification'
+import { stateOf, summaryOf, toneOf } from './summary'
+import { Calls, Reason, Unverified } from './Verification'
 import { wavesOf } from './waves'
 
 export function RolloutPage({ rollout, clusters }: { rollout: Rollout; clusters: Cluster[] }) {
@@ -78,7 +78,7 @@ function TargetRow({ rollout, target, cluster, running, editable }: RowProps) {
   const skipped = target.state === 'skipped'
   const toggle = useMutation({ mutationFn: () => progressOf(rollout, queries).set(target.cluster, { state: skipped ? 'pending' : 'skipped' }), onError: notifyFailure })
   const name = cluster?.name ?? target.name
-  const state = !running && (target.state === 'applying' || target.state === 'observing') ? 'interrupted' : target.state
+  const state = stateOf(rollout, target, running)
   const action = t(skipped ? 'rollout.include' : 'rollout.skip')
   return (
     <tr data-target={name} data-state={state}>
@@ -89,19 +89,16 @@ function TargetRow({ rollout, target, cluster, running, editable }: RowProps) {
         <div className="row">
           <div className="grow" style={{ overflowWrap: 'anywhere' }}>
             {target.revision !== undefined && target.state !== 'rolled_back' && <div><a href={href(['c', target.cluster, 'history', String(target.revision)])}>{t('rollout.revision', { revision: target.revision })}</a></div>}
-            {detailOf(rollout, target)}
-            {target.state !== 'rolled_back' && <Calls target={target} />}
+            {rollout.source && target.changed && target.revision === undefined && <div>{t('promotion.nothing')}</div>}
+            <Reason target={target} />
+            {target.state === 'pending' && target.detail ? t('rollout.lastAttempt', { why: target.detail }) : target.detail}
+            <Calls rollout={rollout} target={target} cluster={cluster} />
           </div>
           {editable && (skipped || isOpen(target)) && <Button variant="default" style={{ flex: 'none' }} aria-label={`${action}: ${name}`} loading={toggle.isPending} onClick={() => toggle.mutate()}>{action}</Button>}
         </div>
       </td>
     </tr>
   )
-}
-
-function detailOf(rollout: Rollout, { state, detail, revision }: RolloutTarget): string | undefined {
-  if (state === 'done' && rollout.source && revision === undefined) return t('promotion.nothing')
-  return state === 'pending' && detail ? t('rollout.lastAttempt', { why: detail }) : detail
 }
 
 function Delete({ rollout, onClose }: { rollout: Rollout; onClose: () => void }) {

@@ -18,12 +18,12 @@ export default function Rollouts({ clusters, route }: { clusters: Cluster[]; rou
   const rollouts = useRollouts()
   const runs = useRuns()
   const [, id, view] = route.path
-  if (id === 'new') return <NewRollout key={href(route.path, route.query)} clusters={clusters} query={route.query} />
   if (id === 'copy') return <ReviewCopy key={href(route.path, route.query)} clusters={clusters} query={route.query} />
   return (
     <Shown of={rollouts}>
       {(all) => {
         if (id === undefined) return <RolloutList rollouts={all} />
+        if (id === 'new') return <NewRollout key={href(route.path, route.query)} clusters={clusters} rollouts={all} query={route.query} />
         const rollout = all.find((one) => one.id === id)
         if (rollout?.source && !runs.has(id)) {
           if (view === 'review' && !rollout.reverting) return <ReviewPromotion key={`${id} ${rollout.version}`} rollout={rollout} source={rollout.source} clusters={clusters} />

@@ -2,31 +2,66 @@
 import { Button } from '@mantine/core'
 import { useQueryClient } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
-import type { Rollout, RolloutTarget } from '../../api/types'
+import { sees } from '../../api/role'
+import type { Cluster, Rollout, RolloutTarget, VerifiedCalls } from '../../api/types'
 import { keyOf } from '../../shared/changes/groups'
 import { listed } from '../../shared/changes/RollBack'
-import { t } from '../../text'
+import { type MessageFilter, messagesAt } from '../../shared/router/behind'
+import { href } from '../../shared/router/router'
+import { optionalText, t } from '../../text'
 import { resumeWaves } from './runs'
 
-export function Calls({ target: { calls = [] } }: { target: RolloutTarget }): ReactNode {
-  const idle = calls.filter((one) => one.result === 'not_verified')
-  return calls.length > 0 && (
+/** Why a verification has not passed, and the earlier revisions that fail, which reverting this rollout does not undo. */
+export function Reason({ target: { cluster, state, result, reason = '', revision, calls = [] } }: { target: RolloutTarget }): ReactNode {
+  const earlier = new Set(calls.flatMap((one) => (one.result === 'failed' && one.revision && one.revision !== revision ? [one.revision] : [])))
+  return (
+    <>
+      {state !== 'rolled_back' && <div className={result === 'failed' ? 'bad' : undefined}>{optionalText(`rollout.reason.${reason}`)}</div>}
+      {state !== 'done' && [...earlier].map((n) => <div key={n}><a href={href(['c', cluster, 'drift', String(n), 'revert'])}>{t('revertRevision.open', { n })}</a></div>)}
+    </>
+  )
+}
+
+/** The address of a cluster's messages, if the user may read them. */
+type Messages = (filter: MessageFilter) => string | undefined
+
+/** After a revert, only the failures remain relevant. */
+export function Calls({ rollout, target: { calls = [], state }, cluster }: { rollout: Rollout; target: RolloutTarget; cluster: Cluster | undefined }): ReactNode {
+  const messages: Messages = (filter) => (cluster && sees(cluster, 'support') ? messagesAt(cluster.id, filter) : undefined)
+  const unresolved = messages({ unresolved: 'true' })
+  const reverted = state === 'rolled_back'
+  const shown = calls.filter((one) => !reverted || one.result === 'failed')
+  const idle = shown.filter(({ after }) => after.succeeded + after.failed + after.rejected === 0)
+  return (reverted || shown.length > 0) && (
     <ul className="marks">
-      {calls.filter((one) => !idle.includes(one)).map((one) => <li key={keyOf(one)}><code>{keyOf(one)}</code> <span className={one.result === 'failed' ? 'bad' : 'quiet'}>{t('rollout.calls', { ...one.after })}</span></li>)}
+      {shown.filter((one) => !idle.includes(one)).map((one) => <Counts key={keyOf(one)} of={one} since={rollout.created} messages={messages} />)}
       {idle.length > 0 && <li className="quiet">{t('rollout.calls.none', { names: listed(idle.map(keyOf)) })}</li>}
+      {reverted && <li>{t('rollout.resend')} {unresolved && <a href={unresolved}>{t('rollout.resend.open')}</a>}</li>}
     </ul>
+  )
+}
+
+function Counts({ of, since, messages }: { of: VerifiedCalls; since: string; messages: Messages }): ReactNode {
+  const count = (name: 'failed' | 'rejected', outcome: string) => {
+    const text = t(`rollout.calls.${name}`, { n: of.after[name] })
+    const to = of.after[name] > 0 && messages({ [of.kind]: of.name, outcome, from: since })
+    return to ? <a className="bad-text" style={{ textDecoration: 'underline' }} href={to}>{text}</a> : text
+  }
+  return (
+    <li>
+      <code>{keyOf(of)}</code> <span className={of.result === 'failed' ? 'bad' : 'quiet'}>{t('rollout.calls.succeeded', { n: of.after.succeeded })}, {count('failed', 'failed')}, {count('rejected', 'refused')}</span>
+    </li>
   )
 }
 
 export function Unverified({ rollout }: { rollout: Rollout }): ReactNode {
   const queries = useQueryClient()
   const waiting = rollout.targets.filter((one) => one.state === 'unverified')
-  const accepted = { ...rollout, targets: rollout.targets.map((one) => (waiting.includes(one) ? { ...one, state: 'done' } : one)) }
   return (
     <div className="box warn row wrap" role="status">
       <span className="grow">{t('rollout.unverified', { names: listed(waiting.map((one) => one.name)) })}</span>
-      <Button variant="default" onClick={() => resumeWaves(rollout, queries)}>{t('rollout.verifyAgain')}</Button>
-      <Button onClick={() => resumeWaves(accepted, queries)}>{t('rollout.accept')}</Button>
+      {waiting.some((one) => one.reason !== 'nothing_to_count') && <Button variant="default" onClick={() => resumeWaves(rollout, queries)}>{t('rollout.verifyAgain')}</Button>}
+      <Button onClick={() => resumeWaves(rollout, queries, waiting.map((one) => one.cluster))}>{t('rollout.accept')}</Button>
     </div>
   )
 }

@@ -4,7 +4,8 @@ import { writeJSON } from '../../api/json'
 import { getAt } from '../../api/pointer'
 import { admin, definitionPath } from '../../api/queries'
 import { writerOf } from '../../api/role'
-import type { Merge, MergeRequest, RolloutExport, RolloutSource } from '../../api/types'
+import { createRollout, deleteRollout } from '../../api/rollouts'
+import type { Merge, MergeRequest, Rollout, RolloutExport, RolloutSource } from '../../api/types'
 import { listed } from '../../shared/changes/RollBack'
 import { exportOf } from '../../shared/promotion/export'
 import { t } from '../../text'
@@ -12,13 +13,32 @@ import { messageOf } from './progress'
 import { type Answers, mergeAnswers, parseInput } from './review/answers'
 import { emptyPlan, type Plan } from './review/plans'
 
-export const storeExport = (id: string, exported: RolloutExport): Promise<undefined> => call(`rollouts/${id}/export`, { method: 'PUT', body: exported })
+const storeExport = (id: string, exported: RolloutExport): Promise<undefined> => call(`rollouts/${id}/export`, { method: 'PUT', body: exported })
+
+/** Exports the latest revision unless one is given. */
+export async function exportSource({ cluster, keys, drift }: Omit<RolloutSource, 'revision'>, revision: number | undefined): Promise<RolloutExport> {
+  const exported = await exportOf(cluster, revision, keys)
+  return drift ? { ...exported, request: { ...exported.request, untracked: true } } : exported
+}
+
+/** Stores a rollout with its export, or neither. */
+export async function storeCopy(draft: Parameters<typeof createRollout>[0], exported: RolloutExport): Promise<Rollout> {
+  const stored = await createRollout(draft)
+  try {
+    await storeExport(stored.id, exported)
+  } catch (error) {
+    // If the rollout remains, its review exports the source again.
+    await deleteRollout(stored).catch(() => undefined)
+    throw error
+  }
+  return stored
+}
 
 /** Reads the source only if the rollout has no export yet. */
-export async function loadExport(id: string, { cluster, revision, keys }: RolloutSource): Promise<RolloutExport> {
+export async function loadExport(id: string, source: RolloutSource): Promise<RolloutExport> {
   const stored = await call<RolloutExport>(`rollouts/${id}/export`).catch(ifMissing)
   if (stored) return stored
-  const exported = await exportOf(cluster, revision, keys).catch((error: unknown) => { throw new Error(t('rollout.noSource', { why: messageOf(error) })) })
+  const exported = await exportSource(source, source.revision).catch((error: unknown) => { throw new Error(t('rollout.noSource', { why: messageOf(error) })) })
   await storeExport(id, exported)
   return exported
 }
@@ -63,8 +83,7 @@ function requestOf({ request, variables = {} }: RolloutExport, answers: Answers,
 
 /** The source's variables that the plan reports as missing, and the selected ones that the cluster lacks. */
 export async function missingVariables(cluster: string, plan: Merge, { variables = {} }: RolloutExport, keys: string[], answers: Answers): Promise<string[]> {
-  const reports = [...plan.errors?.map((one) => one.message) ?? [], ...plan.packages?.flatMap((one) => one.warnings?.map(({ text }) => text) ?? []) ?? []].join('\n')
-  const lacks = async (name: string) => reports.includes(`variable "${name}" does not exist`)
+  const lacks = async (name: string) => plan.missing_variables?.includes(name) === true
     || (keys.includes(`variable/${name}`) && !await admin(cluster, definitionPath('variable', name)).catch(ifMissing))
   const names = Object.keys(variables).filter((name) => !answers.variables[name])
   const lacking = await Promise.all(names.map(lacks))

@@ -5,6 +5,7 @@ import { rolloutsKey, saveRollout } from '../../api/rollouts'
 import type { Rollout } from '../../api/types'
 import { notify, notifyFailure } from '../../shared/ui/notice'
 import { t } from '../../text'
+import { accept } from './gate'
 import { Progress } from './progress'
 import { summaryOf } from './summary'
 import { runWaves, type Steps } from './waves'
@@ -51,17 +52,18 @@ export function startRun(rollout: Rollout, queries: QueryClient, work: (progress
   })
 }
 
-/** Stores the rollout as it is given, and runs its waves. */
-export function startWaves(rollout: Rollout, queries: QueryClient, steps: Steps): void {
+/** Stores the rollout as it is given, accepts the results of the listed clusters, and runs its waves. */
+export function startWaves(rollout: Rollout, queries: QueryClient, steps: Steps, accepted: string[] = []): void {
   startRun(rollout, queries, async (progress, signal) => {
     await progress.update((now) => now)
+    await Promise.all(accepted.map((cluster) => accept(progress, cluster)))
     await runWaves(progress, steps, signal)
     if (summaryOf(progress.rollout, false) === 'unverified') waiting.set(rollout.id, steps)
   })
 }
 
 /** Continues after "not verified". After a restart of the app, it only verifies, and pending clusters need a new review. */
-export function resumeWaves(rollout: Rollout, queries: QueryClient): void {
+export function resumeWaves(rollout: Rollout, queries: QueryClient, accepted: string[] = []): void {
   const changed = rollout.targets.filter((one) => one.changed).map((one) => [one.cluster, () => Promise.resolve()] as const)
-  startWaves(rollout, queries, new Map([...waiting.get(rollout.id) ?? [], ...changed]))
+  startWaves(rollout, queries, new Map([...waiting.get(rollout.id) ?? [], ...changed]), accepted)
 }

@@ -1,5 +1,5 @@
 import { isUnfinished } from '../../api/rollouts'
-import type { Rollout } from '../../api/types'
+import type { Rollout, RolloutTarget } from '../../api/types'
 
 export type Summary = 'new' | 'running' | 'failed' | 'unverified' | 'pending' | 'done' | 'reverting' | 'reverted'
 
@@ -13,9 +13,16 @@ export function summaryOf(rollout: Rollout, running: boolean): Summary {
   return isUnfinished(rollout) ? 'pending' : 'done'
 }
 
+/** The state that a cluster's row shows. */
+export function stateOf(rollout: Rollout, { state, before, changed }: RolloutTarget, running: boolean): string {
+  if (!running && (state === 'applying' || state === 'observing')) return 'interrupted'
+  const stopped = rollout.reverting === true || summaryOf(rollout, running) === 'failed'
+  return stopped && state === 'pending' && before === undefined && !changed ? 'untouched' : state
+}
+
 /** The `data-state` of the mark for a summary or a cluster's state. */
 export function toneOf(state: string): string {
   if (state === 'done') return 'up'
   if (state === 'failed') return 'down'
-  return ['skipped', 'rolled_back', 'reverted'].includes(state) ? 'stopped' : 'unknown'
+  return ['skipped', 'rolled_back', 'reverted', 'untouched'].includes(state) ? 'stopped' : 'unknown'
 }

@@ -46,7 +46,7 @@ async function runTarget(progress: Progress, cluster: string, step: Step | strin
       if (!progress.rollout.source && progress.target(cluster).state !== 'applying') await progress.set(cluster, { baseline: await baselineOf(cluster) })
       await step(progress, signal)
     }
-    await progress.set(cluster, { state: 'observing', changed: true, detail: undefined })
+    await progress.set(cluster, { state: 'observing', changed: true, reason: undefined, detail: undefined })
     if (progress.rollout.source) return await verify(progress, cluster, signal)
     await observe(progress.target(cluster), progress.rollout.observe_seconds, signal)
     await progress.set(cluster, { state: 'done' })

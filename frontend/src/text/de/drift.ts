@@ -19,6 +19,7 @@ export const drift = {
   'promoted.from': 'Übertragen von {name}',
   'promoted.fromRevision': 'Übertragen von {name}, dortige Revision {revision}',
   'promoted.help': 'Lokale Änderungen an übertragenem Code und Definitionen. Adressen, Zugangsdaten und Variablen werden nicht verglichen.',
+  'promoted.latestChange': 'Dieser Cluster speichert die übertragene Version nicht. Dies sind die Änderungen der Revision {revision}.',
   'promoted.never': 'Nicht verzeichnet',
   'promoted.noAccess': 'Das Zurückkopieren erfordert Schreibzugriff auf {name}.',
   'promoted.noAuthor': 'Nicht im jüngeren Verlauf',

@@ -18,6 +18,7 @@ export const drift = {
   'promoted.from': 'Promoted from {name}',
   'promoted.fromRevision': 'Promoted from {name} at its revision {revision}',
   'promoted.help': 'Local changes to promoted code and definitions. Addresses, credentials and variables are not compared.',
+  'promoted.latestChange': 'This cluster does not store the promoted version. These are the changes of revision {revision}.',
   'promoted.never': 'None recorded',
   'promoted.noAccess': 'Copying back requires write access to {name}.',
   'promoted.noAuthor': 'Not in the recent history',

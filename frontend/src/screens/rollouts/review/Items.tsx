@@ -5,6 +5,7 @@ import type { MergeItem } from '../../../api/types'
 import { show } from '../../../shared/changes/Diff'
 import { keyOf } from '../../../shared/changes/groups'
 import { listed } from '../../../shared/changes/RollBack'
+import { ShortValue } from '../../../shared/changes/ShortValue'
 import { Ago } from '../../../shared/ui/time'
 import { type Key, t } from '../../../text'
 import { type Answer, withChoice } from './answers'
@@ -26,8 +27,7 @@ interface RowProps {
 }
 
 const pageSize = 50
-const maxValue = 160
-const causes = new Set(['target_changed', 'both_changed', 'no_origin', 'site', 'cluster_setting', 'protected', 'dependency', 'not_pruned', 'shared', 'no_code', 'duplicate', 'subscription', 'older_source'])
+const causes = new Set(['target_changed', 'both_changed', 'no_origin', 'site', 'cluster_setting', 'protected', 'dependency', 'not_pruned', 'shared', 'no_code', 'duplicate', 'subscription', 'older_source', 'drift'])
 const tones: Record<string, string> = { create: 'ok', delete: 'critical', rename: 'warning' }
 
 /** One card per definition or package. */
@@ -82,18 +82,11 @@ function Values({ row: { item, all } }: { row: Row }): ReactNode {
   return (
     <div className="review-values">
       {item.op !== 'create' && current.map((same) => (
-        <span key={same[0].entry.id}>{current.length > 1 && `${listed(same.map((one) => one.entry.name))}: `}<Value side="target" value={same[0].item.target} /></span>
+        <span key={same[0].entry.id}>{current.length > 1 && `${listed(same.map((one) => one.entry.name))}: `}<ShortValue side="target" value={same[0].item.target} /></span>
       ))}
-      <span>{item.op !== 'create' && '→ '}{entered ? t('review.entered') : <Value side="source" value={item.source} />}</span>
+      <span>{item.op !== 'create' && '→ '}{entered ? t('review.entered') : <ShortValue side="source" value={item.source} />}</span>
     </div>
   )
-}
-
-function Value({ side, value }: { side: 'source' | 'target'; value: unknown }): ReactNode {
-  const [whole, setWhole] = useState(false)
-  const text = typeof value === 'string' ? show(value) : show(value).replaceAll(/\n */g, ' ')
-  if (whole || text.length <= maxValue) return <code data-side={side}>{text}</code>
-  return <><code data-side={side}>{text.slice(0, maxValue)}…</code> <button type="button" className="link" onClick={() => setWhole(true)}>{t('review.showAll')}</button></>
 }
 
 function Explanation({ row: { item, all }, scope }: RowProps): ReactNode {

@@ -19,7 +19,7 @@ export function PlanGroup({ members, ...rest }: Omit<Scope, 'size'> & { members:
   const names = members.map((one) => one.name).join(', ')
   const empty = conflicts.length + changes.length + plan.changes.length === 0 && !plan.errors?.length && !plan.missing?.length
   const variables = plan.items.filter((one) => one.kind === 'variable' && one.cause === 'value').map((one) => one.name)
-  const [open, setOpen] = useState(empty || retained.length <= 10)
+  const [open, setOpen] = useState(retained.length <= 10)
   return (
     <section className="panel" aria-label={names}>
       <div className="panel-head"><h2>{names}</h2>{members.length > 1 && <span className="badge">{t('review.samePlan', { n: members.length })}</span>}</div>
@@ -42,7 +42,7 @@ export function PlanGroup({ members, ...rest }: Omit<Scope, 'size'> & { members:
 
 function ConflictsHead({ rows, scope }: { rows: Row[]; scope: Scope }): ReactNode {
   // Anything that creates, deletes or ends a subscription needs an answer of its own.
-  const plain = rows.filter(({ item }) => item.op === 'update' && ['both_changed', 'no_origin'].includes(item.cause)).flatMap((row) => row.all)
+  const plain = rows.filter(({ item }) => item.op === 'update' && ['both_changed', 'no_origin', 'drift'].includes(item.cause)).flatMap((row) => row.all)
   const answerAll = (answer: Answer) => {
     for (const own of groupBy(plain, ({ entry }) => entry.id)) {
       scope.plans.answer([own[0].entry.id], (now) => own.reduce((next, { item }) => withChoice(next, item.id, { answer, section: 'conflicts' }), now))
@@ -57,12 +57,13 @@ function ConflictsHead({ rows, scope }: { rows: Row[]; scope: Scope }): ReactNod
 }
 
 const translated = new Set(['site_copied', 'site_retained', 'secret_restored', 'secret_missing', 'key_mismatch', 'older_release', 'two_revisions', 'security_removed', 'stops_running'])
-/** The server's message has counts or names that the code lacks. */
-const titled = new Set(['backlog', 'subscription', 'name_in_use', 'duplicate_id', 'possible_duplicate'])
+/** The server's message follows as the detail, because it has counts or names that the code lacks. */
+const titled = new Set(['backlog', 'subscription', 'name_in_use', 'duplicate_id', 'possible_duplicate', 'invalid', 'undefined_variable'])
 
 function textOf({ code, item = '', message }: MergeNotice, { plan, answers }: Planned): string {
-  if (titled.has(code)) return `${t(`review.notice.${code}` as Key)}: ${message}`
-  if (!translated.has(code) || (code === 'older_release' && item)) return message
+  if (titled.has(code)) return `${t(`review.notice.${code}` as Key, { item })}\n${message}`
+  if (code === 'older_release' && item) return `${t('review.unsupported', { item })}\n${message}`
+  if (!translated.has(code)) return message
   const fields = plan.items.filter((one) => one.cause === 'site' && one.id.startsWith(`${item}/`) && !(one.id in answers.values)
     && (code === 'site_copied' ? one.action === 'copy' && one.source !== '•••' : one.action === 'retain' && one.source_changed))
   return t(`review.notice.${code}` as Key, { item, fields: fields.map((one) => one.field).join(', ') })
@@ -88,14 +89,28 @@ function risksOf(entry: Planned): string[] {
   ]
 }
 
+/** The first line of a notice is its text, and the others are its detail, which can differ by cluster. */
 function Notices({ members, tone, of }: { members: Planned[]; tone: 'bad' | 'warn'; of: (entry: Planned) => string[] }): ReactNode {
-  const notices = groupBy(members.flatMap((entry) => [...new Set(of(entry))].map((text) => ({ text, name: entry.name }))), (one) => one.text)
+  const all = members.flatMap((entry) => [...new Set(of(entry))].map((notice) => {
+    const [text = '', ...detail] = notice.split('\n')
+    return { text, detail: detail.join(' '), entry }
+  }))
+  const notices = groupBy(all, (one) => one.text)
+  const only = (some: typeof all) => {
+    const names = [...new Set(some.map((one) => one.entry))].map((one) => one.name)
+    return names.length < members.length && <strong>{listed(names)}: </strong>
+  }
   return notices.length > 0 && (
     <>
       <h3>{t(tone === 'bad' ? 'review.errors' : 'review.risks')}</h3>
       <div className={`box ${tone}`} role={tone === 'bad' ? 'alert' : 'status'}>
         <ul className="marks">
-          {notices.map((same) => <li key={same[0].text}>{same.length < members.length && <strong>{listed(same.map((one) => one.name))}: </strong>}{same[0].text}</li>)}
+          {notices.map((same) => (
+            <li key={same[0].text}>
+              {only(same)}{same[0].text}
+              {groupBy(same.filter((one) => one.detail), (one) => one.detail).map((part) => <div key={part[0].detail} className="small">{part.length < same.length && only(part)}{part[0].detail}</div>)}
+            </li>
+          ))}
         </ul>
       </div>
     </>

@@ -8,8 +8,8 @@ import { Blank, Failed, Loading } from '../../../shared/ui/states'
 import { t } from '../../../text'
 import { type Candidate, useConfirmation } from '../Review'
 import { PlanGroup } from './PlanGroup'
-import { type Entry, isApplicable, isPlanned, type Planned, type Planner, type Plans, usePlans } from './plans'
-import { groupBy } from './rows'
+import { type Entry, hasErrors, isApplicable, isPlanned, type Planned, type Planner, type Plans, usePlans } from './plans'
+import { planGroups } from './rows'
 import './review.css'
 
 interface Props {
@@ -25,6 +25,13 @@ interface Props {
   onConfirm: (chosen: Planned[], others: Entry[]) => Promise<void> | void
 }
 
+const names = (some: Entry[]) => ({ names: listed(some.map((one) => one.name)) })
+
+function blockedText(blocked: Planned[]): string {
+  const [conflicts, errors] = [blocked.filter((one) => one.plan.conflicts > 0), blocked.filter(hasErrors)]
+  return [conflicts.length > 0 && t('review.blocked.conflicts', names(conflicts)), errors.length > 0 && t('review.blocked.errors', names(errors))].filter(Boolean).join(' ')
+}
+
 export function ReviewPage({ title, subtitle, source, candidates, planner, back, aside, onConfirm }: Props): ReactNode {
   const [entries, plans] = usePlans(candidates, planner)
   const chosen = entries.filter(isPlanned)
@@ -33,9 +40,7 @@ export function ReviewPage({ title, subtitle, source, candidates, planner, back,
   const blocked = chosen.filter((one) => !isApplicable(one))
   const confirmation = useConfirmation(chosen.map((one) => one.cluster))
   const confirm = useMutation({ gcTime: 0, mutationFn: async () => { await onConfirm(chosen, others) } })
-  const urgency = ([{ plan, answers }]: [Planned, ...Planned[]]) => Number(plan.conflicts > 0 || Object.values(answers.choices).some((one) => one.section === 'conflicts'))
-  const groups = groupBy(chosen, (one) => one.plan.digest).sort((a, b) => urgency(b) - urgency(a))
-  const names = (some: Entry[]) => ({ names: listed(some.map((one) => one.name)) })
+  const groups = planGroups(chosen)
   return (
     <div className="page review" data-review={busy ? 'planning' : 'ready'}>
       <div className="head">
@@ -55,7 +60,7 @@ export function ReviewPage({ title, subtitle, source, candidates, planner, back,
       <div className="foot">
         {confirm.isError && <Failed error={confirm.error} />}
         <div className="grow" role="status">
-          {busy ? t('review.planning') : blocked.length > 0 ? t('review.blocked', names(blocked)) : others.length > 0 && t('rollout.excludes', names(others))}
+          {busy ? t('review.planning') : blocked.length > 0 ? blockedText(blocked) : others.length > 0 && t('rollout.excludes', names(others))}
         </div>
         {confirmation.input}
         <Button variant="default" component="a" href={back}>{t('action.cancel')}</Button>

@@ -1,6 +1,7 @@
 // The user's answers to one cluster's plan.
 import { readJSON, readNumber, shown, writeJSON } from '../../../api/json'
-import type { MergeAnswers } from '../../../api/types'
+import type { MergeAnswers, MergeItem } from '../../../api/types'
+import { isBinding } from '../../../shared/values/binding'
 
 export type Answer = 'take' | 'keep' | 'skip'
 export type Section = 'conflicts' | 'changes' | 'retained'
@@ -37,6 +38,19 @@ export function withChoice(answers: Answers, id: string, choice: Choice | undefi
 export function mergeAnswers({ choices, values }: Answers, omitted: string[] = []): MergeAnswers {
   const ids = (answer: Answer) => Object.keys(choices).filter((id) => choices[id]?.answer === answer && !omitted.includes(id))
   return { take: ids('take'), keep: ids('keep'), skip: ids('skip'), values }
+}
+
+/** How a plan shows a secret or an abbreviated value. */
+const incomplete = /•••|…/
+
+/** Proposes for each missing variable the cluster's current value of the fields that will use it. Returns `answers` if there is none. */
+export function withCurrentValues(answers: Answers, missing: string[], items: MergeItem[]): Answers {
+  const proposed = missing.filter((name) => !Object.hasOwn(answers.variables, name)).flatMap((name) => {
+    const fields = items.filter(({ op, action, source }) => op === 'update' && action === 'copy' && isBinding(source) && source.var === name)
+    const [text, ...different] = new Set(fields.map(({ target }) => (target === undefined || isBinding(target) ? '' : inputText(target))))
+    return text && different.length === 0 && !incomplete.test(text) ? [[name, text] as const] : []
+  })
+  return proposed.length > 0 ? { ...answers, variables: { ...answers.variables, ...Object.fromEntries(proposed) } } : answers
 }
 
 /** Formats a value for a text input. */

@@ -4,7 +4,7 @@ import type { Cluster, Merge } from '../../../api/types'
 import { same } from '../../../shared/values/diff'
 import { messageOf } from '../progress'
 import type { Candidate } from '../Review'
-import { type Answers, initialAnswers, withChoice } from './answers'
+import { type Answers, initialAnswers, withChoice, withCurrentValues } from './answers'
 
 export interface Plan extends Merge {
   /** Shown instead of "no changes". */
@@ -32,7 +32,9 @@ export type Planned = Entry & { cluster: Cluster; plan: Plan }
 
 export const isPlanned = (entry: Entry): entry is Planned => !entry.excluded && entry.cluster !== undefined && entry.plan !== undefined
 
-export const isApplicable = ({ plan, failure }: Planned): boolean => failure === undefined && plan.conflicts === 0 && !plan.errors?.length && !plan.missing?.length
+export const hasErrors = ({ plan, failure }: Planned): boolean => failure !== undefined || !!plan.errors?.length || !!plan.missing?.length
+
+export const isApplicable = (entry: Planned): boolean => entry.plan.conflicts === 0 && !hasErrors(entry)
 
 /** How long an answer must rest before it is planned. */
 const restMs = 250
@@ -86,8 +88,9 @@ export class Plans {
       // An answer permits overwriting only the value that the user saw.
       const seen = new Map(entry.plan?.items.filter((one) => one.cause !== 'value').map((one) => [one.id, one.target]))
       const outdated = plan.items.filter((one) => one.cause !== 'value' && answers.choices[one.id]?.answer === 'take' && seen.has(one.id) && !same(seen.get(one.id), one.target))
-      if (outdated.length === 0) finish({ plan, failure: undefined })
-      else if (!request.signal.aborted) this.plan(entry, outdated.reduce((next, one) => withChoice(next, one.id, undefined), answers), 0)
+      const next = outdated.length > 0 ? outdated.reduce((now, one) => withChoice(now, one.id, undefined), answers) : withCurrentValues(answers, plan.missing ?? [], plan.items)
+      if (next === answers) finish({ plan, failure: undefined })
+      else if (!request.signal.aborted) this.plan(entry, next, 0)
     }
     setTimeout(() => {
       if (!request.signal.aborted) this.planner(cluster, answers, request.signal).then(accept, (error: unknown) => finish({ failure: messageOf(error) }))

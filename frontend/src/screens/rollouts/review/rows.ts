@@ -1,7 +1,8 @@
 // Arranges the plans of clusters for display.
 import type { MergeItem } from '../../../api/types'
+import { isBinding } from '../../../shared/values/binding'
 import type { Answers, Section } from './answers'
-import type { Planned } from './plans'
+import type { Plan, Planned } from './plans'
 
 export function groupBy<T>(all: readonly T[], keyOf: (one: T) => string): [T, ...T[]][] {
   const groups = new Map<string, [T, ...T[]]>()
@@ -12,6 +13,23 @@ export function groupBy<T>(all: readonly T[], keyOf: (one: T) => string): [T, ..
   }
   return [...groups.values()]
 }
+
+/** Like the digest, but ignores each cluster's own value of a field that moves into a variable. */
+function planKey({ digest, items, risks = [], errors = [] }: Plan): string {
+  const offered = items.filter((one) => one.action !== 'retain')
+  if (!offered.some((one) => isBinding(one.source))) return digest
+  const parts = offered.map(({ id, op, action, source, target }) => JSON.stringify([id, op, action, source, isBinding(source) ? null : target]))
+  return [...parts, ...[...risks, ...errors].map(({ code, item = '' }) => `${code} ${item}`)].toSorted().join('\n')
+}
+
+/** Answered items count, so that a group does not move while the user works on it. */
+function urgency({ plan, answers }: Planned): number {
+  const sections = new Set(plan.items.map((item) => sectionOf(item, answers)))
+  return sections.has('conflicts') ? 2 : Number(sections.has('changes') || !!plan.errors?.length || !!plan.missing?.length)
+}
+
+/** The clusters that share a plan: first those with conflicts, and last those without changes. */
+export const planGroups = (all: Planned[]): [Planned, ...Planned[]][] => groupBy(all, (one) => planKey(one.plan)).sort(([a], [b]) => urgency(b) - urgency(a))
 
 interface Occurrence {
   entry: Planned
