@@ -78,6 +78,7 @@ func TestClientCoversTheAPI(t *testing.T) {
 	must2(c.Merge(ctx, api.MergeRequest{}))(t)
 	must2(c.Revert(ctx, api.RevertRequest{Revision: 2, DryRun: true}))(t)
 	must2(c.Verify(ctx, api.VerifyRequest{Revision: 2}))(t)
+	must2(0, c.AcceptRevision(ctx, api.AcceptRequest{}))(t)
 	must2(c.Drift(ctx))(t)
 	must2(c.History(ctx, client.HistoryQuery{}))(t)
 	must2(c.Diff(ctx, 0, 0))(t)
