@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net"
 	netmail "net/mail"
 	"slices"
 	"strings"
@@ -18,12 +19,14 @@ import (
 	gosmtp "github.com/emersion/go-smtp"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/internal/connector/mail"
 	"signalbox.internal/node/internal/connector/mail/mailtest"
 	"signalbox.internal/node/internal/connector/smtp"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
 )
 
 type object = map[string]any
@@ -38,6 +41,20 @@ func encode(t *testing.T, base, extra object) string {
 	return string(text)
 }
 
+// untimedDial completes the TCP handshake even after a deadline, so that a short timeout always
+// takes effect in the SMTP session.
+type untimedDial struct{ smtp.Connector }
+
+func (c untimedDial) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link, error) {
+	return c.Connector.Open(spec, untimedHost{h})
+}
+
+type untimedHost struct{ connector.Host }
+
+func (h untimedHost) Dial(ctx context.Context, network, address string) (net.Conn, error) {
+	return h.Host.Dial(context.WithoutCancel(ctx), network, address)
+}
+
 type fixture struct {
 	*connectortest.Box
 	*mailtest.SMTP
@@ -47,7 +64,7 @@ type fixture struct {
 
 func newFixture(t *testing.T, server mailtest.SMTPOptions, settings object) *fixture {
 	t.Helper()
-	f := &fixture{connectortest.New(t, smtp.Connector{}), mailtest.NewSMTP(t, server), t, &service.Call{Blobs: service.NewBlobs(nil)}}
+	f := &fixture{connectortest.New(t, untimedDial{}), mailtest.NewSMTP(t, server), t, &service.Call{Blobs: service.NewBlobs(nil)}}
 	t.Cleanup(f.call.Blobs.Close)
 	maps.Copy(f.Vault, connectortest.Vault{"RIGHT": "pässword-1", "WRONG": "pässword-2", "oauth2:token": "pässword-0", "oauth2:token:next": "pässword-1"})
 	f.Put(connectortest.Specs{"mail": encode(t, object{
