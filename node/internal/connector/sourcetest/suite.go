@@ -20,8 +20,8 @@ import (
 // patience bounds each wait. It exceeds the longest reconnect delay plus a lease takeover.
 const patience = 2 * testkit.Patience
 
-// steadyScenarios never interrupt a connection or a node.
-var steadyScenarios = []string{"failures", "retry", "order", "outage", "sharing"}
+// steadyScenarios never interrupt a connection or kill a node.
+var steadyScenarios = []string{"failures", "retry", "order", "outage", "sharing", "bulk", "handover", "sizes", "drain"}
 
 // Run runs the suite in the integration tier. Its subtests are named CLUSTER/SCENARIO.
 func Run(t *testing.T, d Driver) {

@@ -30,7 +30,8 @@ func TestConformance(t *testing.T) {
 			})
 			return sourcetest.Queue{
 				Connection: sourcetest.Spec{
-					"type": "websocket", "url": "ws://127.0.0.1:" + strconv.Itoa(env.Proxy(address)), "allow": "127.0.0.1", "timeout": "3s", "ping_every": "1s",
+					"type": "websocket", "url": "ws://127.0.0.1:" + strconv.Itoa(env.Proxy(address)), "allow": "127.0.0.1",
+					"timeout": env.Timeout("3s"), "ping_every": "1s",
 				},
 				Channel: sourcetest.Spec{"transport": "websocket", "websocket": sourcetest.Spec{"subscribe": "all"}},
 				Publish: func(ctx context.Context, messages []sourcetest.Message) error {

@@ -57,7 +57,7 @@ func (s *server) queue(t *testing.T, env sourcetest.Env, after string) sourcetes
 		return q
 	}
 	q.Connection = s.spec(env.Name, env.Proxy(s.address))
-	maps.Copy(q.Connection, spec{"timeout": "3s", "ping_every": "1s"})
+	maps.Copy(q.Connection, spec{"timeout": env.Timeout("3s"), "ping_every": "1s"})
 	q.Remaining = func(context.Context) (int, error) {
 		names, err := s.store.walk(env.Name)
 		return len(slices.DeleteFunc(names, func(name string) bool {
