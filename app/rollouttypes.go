@@ -64,5 +64,6 @@ type RolloutTarget struct {
 	Result     string                 `json:"result,omitempty" jsonschema:"of the verification: passed, failed or not_verified"`
 	Reason     string                 `json:"reason,omitempty" jsonschema:"the cluster's code for why the verification has not passed"`
 	Verified   int64                  `json:"verified,omitempty" jsonschema:"the revision that is verified; after an empty plan, that of the latest promotion"`
+	Inherited  bool                   `json:"inherited,omitempty" jsonschema:"a verification has failed because of an earlier promotion"`
 	Calls      []client.VerifiedCalls `json:"calls,omitempty" jsonschema:"the most relevant counts of the verification"`
 }

@@ -4289,6 +4289,8 @@ export interface RolloutTarget {
   reason?: string;
   /** the revision that is verified; after an empty plan, that of the latest promotion */
   verified?: number;
+  /** a verification has failed because of an earlier promotion */
+  inherited?: boolean;
   /** the most relevant counts of the verification */
   calls?: VerifiedCalls[];
 }

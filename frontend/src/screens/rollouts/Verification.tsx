@@ -9,15 +9,16 @@ import { listed } from '../../shared/changes/RollBack'
 import { type MessageFilter, messagesAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
 import { optionalText, t } from '../../text'
+import { earlierFailures } from './gate'
 import { resumeWaves } from './runs'
 
 /** Why a verification has not passed, and the earlier revisions that fail, which reverting this rollout does not undo. */
-export function Reason({ target: { cluster, state, result, reason = '', revision, calls = [] } }: { target: RolloutTarget }): ReactNode {
-  const earlier = new Set(calls.flatMap((one) => (one.result === 'failed' && one.revision && one.revision !== revision ? [one.revision] : [])))
+export function Reason({ target: { cluster, state, result, reason = '', revision, inherited, calls = [] } }: { target: RolloutTarget }): ReactNode {
   return (
     <>
       {state !== 'rolled_back' && <div className={result === 'failed' ? 'bad' : undefined}>{optionalText(`rollout.reason.${reason}`)}</div>}
-      {state !== 'done' && [...earlier].map((n) => <div key={n}><a href={href(['c', cluster, 'drift', String(n), 'revert'])}>{t('revertRevision.open', { n })}</a></div>)}
+      {inherited && state !== 'done' && <div>{t('rollout.inherited')}</div>}
+      {inherited && state !== 'done' && earlierFailures(calls, revision).map((n) => <div key={n}><a href={href(['c', cluster, 'drift', String(n), 'revert'])}>{t('revertRevision.open', { n })}</a></div>)}
     </>
   )
 }

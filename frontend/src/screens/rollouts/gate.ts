@@ -21,18 +21,24 @@ const maxCalls = 20
 const rank = ({ result, reason = 'no_calls' }: VerifiedCalls) => (result === 'failed' ? 0 : result === 'passed' ? 2 : reason === 'no_calls' ? 3 : 1)
 const mostRelevant = (items: VerifiedCalls[]) => items.toSorted((a, b) => rank(a) - rank(b)).slice(0, maxCalls)
 
+/** The revisions other than the rollout's own whose calls fail. */
+export const earlierFailures = (calls: VerifiedCalls[], own: number | undefined): number[] =>
+  [...new Set(calls.flatMap(({ result, revision }) => (result === 'failed' && revision && revision !== own ? [revision] : [])))]
+
 /** Stores the cluster's final state. If it rejects, the checkpoint remains, so the next attempt also counts the calls in between. */
 export async function verify(progress: Progress, cluster: string, signal: AbortSignal): Promise<void> {
   const { revision, wave, result: earlier } = progress.target(cluster)
   const { result, reason, detail, items, revision: verified } = await count(progress, cluster, signal)
+  const inherited = progress.target(cluster).inherited === true || earlierFailures(items, revision).length > 0
   const finish = (state: string) => progress.set(cluster, {
     state, result: result === 'not_verified' ? earlier ?? result : result, reason, detail: reason && explained.has(reason) ? undefined : detail,
-    verified, calls: mostRelevant(items), checkpoint: undefined,
+    verified, inherited, calls: mostRelevant(items), checkpoint: undefined,
   })
-  if (result === 'passed') return finish('done')
+  // Reverting the earlier promotion repairs this cluster, but not the export that the others receive.
+  if (result === 'passed') return finish(inherited ? 'unverified' : 'done')
   if (result === 'failed' && reason !== 'earlier_failure') return finish('failed')
   // Only successful calls or the administrator clear an earlier failure.
-  if (result === 'failed' || earlier === 'failed') return finish('unverified')
+  if (inherited || [result, earlier].includes('failed')) return finish('unverified')
   if (progress.rollout.allow_unverified) {
     await finish('unverified')
     return accept(progress, cluster)

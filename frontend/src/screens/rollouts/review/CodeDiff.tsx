@@ -2,12 +2,11 @@
 import { type ReactNode, useState } from 'react'
 import type { FileChange, MergeItem } from '../../../api/types'
 import { listed } from '../../../shared/changes/RollBack'
-import { SourceChanges } from '../../../shared/changes/SourceChanges'
 import { dependencyFile } from '../../../shared/packages/files'
 import { t } from '../../../text'
 import type { Planned } from './plans'
 
-export function CodeDiff({ entry: { id, plan }, item, open }: { entry: Planned; item: MergeItem; open: boolean }): ReactNode {
+export function CodeDiff({ entry: { plan }, item, open }: { entry: Planned; item: MergeItem; open: boolean }): ReactNode {
   const files = plan.packages?.find((one) => one.package === item.name)?.files
   const services = plan.changes.filter((one) => one.kind === 'service')
   const deleted = services.filter((one) => one.op === 'delete' && one.diff?.some(({ pointer, before }) => pointer === '/package' && before === item.name))
@@ -15,8 +14,6 @@ export function CodeDiff({ entry: { id, plan }, item, open }: { entry: Planned; 
     <>
       {deleted.length > 0 && <p>{t('review.deletesServices', { n: deleted.length, names: listed(deleted.map((one) => one.name)) })}</p>}
       {files?.map((file) => <FileDiff key={file.path} file={file} open={open && files.length <= 5 && file.path !== dependencyFile} />)}
-      {/* A revert has no files in its plan, because the cluster has both versions. */}
-      {!files && <SourceChanges cluster={id} changes={services.filter((one) => one.diff?.some(({ pointer, after }) => pointer === '/hash' && after === item.source))} />}
     </>
   )
 }

@@ -108,7 +108,7 @@ function Notices({ members, tone, of }: { members: Planned[]; tone: 'bad' | 'war
           {notices.map((same) => (
             <li key={same[0].text}>
               {only(same)}{same[0].text}
-              {groupBy(same.filter((one) => one.detail), (one) => one.detail).map((part) => <div key={part[0].detail} className="small">{part.length < same.length && only(part)}{part[0].detail}</div>)}
+              {groupBy(same.filter((one) => one.detail), (one) => one.detail).map((part) => <div key={part[0].detail} className="review-detail">{part.length < same.length && only(part)}{part[0].detail}</div>)}
             </li>
           ))}
         </ul>
