@@ -147,8 +147,12 @@ func (a *API) acceptRevision(c *call) (any, error) {
 	if number < 0 || number > snap.Revision() {
 		return nil, missing("revision", strconv.FormatInt(number, 10))
 	}
+	journal, err := project.ReadJournal(c.Context(), a.cfg.Origins)
+	if err != nil {
+		return nil, err
+	}
 	c.about("revision", strconv.FormatInt(number, 10))
-	return nil, a.updateVerifications(c, func(v *project.Verifications) { v.Accept(number) })
+	return nil, a.updateVerifications(c, func(v *project.Verifications) { v.Accept(journal, number) })
 }
 
 // newCheckpoint takes the first reading once no node runs the previous version.

@@ -218,6 +218,7 @@ func TestOriginsWaitForEveryMember(t *testing.T) {
 	wantProblem(t, err, http.StatusUnprocessableEntity, "node older")
 	applied := ok(n.API.Apply(ctx, plain(in)))(t)
 	wantWarning(t, applied.Warnings, "the record of promotions was not updated")
+	wantProblem(t, n.API.AcceptRevision(ctx, api.AcceptRequest{}), http.StatusUnprocessableEntity, "node older")
 	if names := ok(db.CursorNames(ctx))(t); len(applied.Changes) != 1 || len(names) > 0 {
 		t.Errorf("got the changes %+v and the cursors %q, want one change and no cursor", applied.Changes, names)
 	}

@@ -1,6 +1,7 @@
 package promotion_test
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"slices"
@@ -44,6 +45,40 @@ func TestFailureSurvivesARestart(t *testing.T) {
 	wantProblem(t, n.API.AcceptRevision(ctx, api.AcceptRequest{Revision: ask.Revision + 1}), http.StatusNotFound, "revision")
 	ok(0, n.API.AcceptRevision(ctx, api.AcceptRequest{}))(t)
 	ok(0, check(ask, api.ReasonNothingToCount))(t)
+}
+
+func TestFailureOnASecondNode(t *testing.T) {
+	t.Parallel()
+	a, ctx := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"odb": "replicated"}}), t.Context()
+	b := nodetest.Join(t, "second", a.JoinToken(client.CreateJoinToken{}).Token)
+	in := request("{kind: channel, name: shop, spec: {path: /shop, service: shop}}")
+	var working api.Merge
+	nodetest.Eventually(t, func() (err error) { // until the new member has announced its features
+		working, err = a.API.Merge(ctx, withCode(in, "() => 1"))
+		return err
+	})
+	ok(a.API.Merge(ctx, withCode(in, `() => { throw new Error("broken") }`)))(t)
+	want := func(n *nodetest.Node, outcome string) {
+		t.Helper()
+		nodetest.Eventually(t, func() error { // a busy node may miss a reading
+			ask := api.VerifyRequest{Checkpoint: ok(n.API.Verify(ctx, api.VerifyRequest{}))(t).Checkpoint, Final: true}
+			n.Do(http.MethodGet, "/shop", "")
+			if got := ok(n.API.Verify(ctx, ask))(t); cmp.Or(got.Reason, got.Result) != outcome || strings.Contains(got.Detail, "not recorded") {
+				return fmt.Errorf("got %+v, want %s", got, outcome)
+			}
+			return nil
+		})
+	}
+	want(a, api.ReasonCallsFailed)
+
+	in = request("{kind: channel, name: shop, spec: {path: /shop, service: shop, timeout: 9s}}")
+	ok(a.API.Deploy(ctx, api.DeployRequest{Packages: withCode(in, `() => "hotfix"`).Packages}))(t)
+	ok(a.API.Merge(ctx, withCode(in, `() => { throw new Error("broken") }`)))(t)
+	want(b, api.ReasonEarlierFailure)
+
+	ok(a.API.Rollback(ctx, api.RollbackRequest{Revision: working.Revision}))(t)
+	ok(a.API.Merge(ctx, withCode(in, "() => 1")))(t)
+	want(b, api.VerificationPassed)
 }
 
 func TestDataForTheApp(t *testing.T) {

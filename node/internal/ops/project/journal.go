@@ -95,10 +95,26 @@ func (j Journal) Committed(revision int64) merge.Origins {
 	return j.fold(func(r record) bool { return r.Revision < revision || r.Revision == revision && !r.Later })
 }
 
+// isPromotion reports whether a promotion wrote the record and created its revision.
+func (r *record) isPromotion() bool {
+	return !r.Later && slices.ContainsFunc(r.Set, func(o merge.Origin) bool { return o.Applied.Revision == r.Revision })
+}
+
+// countWhile returns how many records were ever written before the first that is not included.
+func (j Journal) countWhile(include func(record) bool) (count int64) {
+	for _, r := range j.records {
+		if !include(r) {
+			break
+		}
+		count = r.number + 1
+	}
+	return count
+}
+
 // promotions lists the revisions that promotions created, oldest first.
 func (j Journal) promotions() (revisions []int64) {
 	for _, r := range j.records {
-		if !r.Later && slices.ContainsFunc(r.Set, func(o merge.Origin) bool { return o.Applied.Revision == r.Revision }) {
+		if r.isPromotion() {
 			revisions = append(revisions, r.Revision)
 		}
 	}

@@ -103,7 +103,7 @@ func (s *Scope) Verify(r Readings) api.CallVerification {
 		if key := item.Kind + "/" + item.Name; item.Kind == "service" && item.Reason == api.ReasonNoCalls && (untested[key] || s.subjects[key].required) {
 			item.Reason = api.ReasonEarlierUnverified
 		}
-		if text := describeCalls(*item); text != "" {
+		if text := s.describeCalls(*item); text != "" {
 			details[item.Reason] = append(details[item.Reason], text)
 		}
 	}
@@ -112,6 +112,8 @@ func (s *Scope) Verify(r Readings) api.CallVerification {
 		details[api.ReasonNothingToCount] = []string{"no service or channel is affected, so there are no calls to count"}
 	case r.Incomplete != "":
 		details[api.ReasonIncomplete] = []string{r.Incomplete}
+	case s.hotfix != "" && !s.local:
+		details[api.ReasonIncomplete] = []string{s.hotfix + " was changed on this cluster, so no calls here verify the version that other clusters receive"}
 	case len(s.own) > 0 && !hasPassed(s.own), !hasPassed(s.Keys()):
 		details[api.ReasonNoCalls] = []string{"no affected service was called"}
 	}
@@ -143,7 +145,7 @@ func (s *Scope) verifyKey(key string, r Readings) api.VerifiedCalls {
 	switch item.Result = judge(item.Before, item.After); {
 	case item.Result == api.VerificationFailed:
 		item.Reason = api.ReasonCallsFailed
-	case sub.failed && (item.Result == api.NotVerified || r.Incomplete != "" || sub.revision > s.Started):
+	case sub.hotfixed && !s.local, sub.failed && (item.Result == api.NotVerified || r.Incomplete != "" || sub.revision > s.Started):
 		item.Result, item.Reason = api.VerificationFailed, api.ReasonEarlierFailure
 	case item.Result == api.VerificationPassed:
 	case item.Kind == "service" && max(total(item.Before), total(a)) >= busyCalls:
@@ -155,11 +157,14 @@ func (s *Scope) verifyKey(key string, r Readings) api.VerifiedCalls {
 }
 
 // describeCalls says why an item prevents a pass; empty if it does not.
-func describeCalls(item api.VerifiedCalls) string {
+func (s *Scope) describeCalls(item api.VerifiedCalls) string {
 	switch key := item.Kind + "/" + item.Name; item.Reason {
 	case api.ReasonCallsFailed:
 		return fmt.Sprintf("%s: %d of %d calls failed or were rejected", key, item.After.Failed+item.After.Rejected, total(item.After))
 	case api.ReasonEarlierFailure:
+		if s.subjects[key].hotfixed {
+			return fmt.Sprintf("%s failed with revision %d, which was changed only on this cluster; correct the source and promote again", key, item.Revision)
+		}
 		return fmt.Sprintf("%s failed with revision %d, which is still active, and has not passed since", key, item.Revision)
 	case api.ReasonSilent:
 		return key + " was busy before, but has had no calls since"

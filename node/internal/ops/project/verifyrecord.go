@@ -21,6 +21,7 @@ const (
 // Verifications is what a cluster stores about earlier verifications, as JSON in one cursor entry.
 type Verifications struct {
 	Settled  int64     `json:"settled"`            // the promotions up to this revision have passed or were accepted
+	Records  int64     `json:"records,omitempty"`  // likewise, this many records of the journal, some of which have no revision
 	Failures []failure `json:"failures,omitempty"` // oldest first
 
 	stored odb.CursorEntry
@@ -62,8 +63,10 @@ func (v *Verifications) Write(revision int64) *odb.JournalWrite {
 	return w
 }
 
-// Accept discards the failures and the unverified promotions up to a revision.
-func (v *Verifications) Accept(revision int64) {
+// Accept discards the failures and the unverified promotions up to a revision, and the promotions
+// without changes that follow it, which are verified under its number.
+func (v *Verifications) Accept(j Journal, revision int64) {
+	v.Records = max(v.Records, j.countWhile(func(r record) bool { return r.Revision <= revision || !r.isPromotion() }))
 	v.Settled = max(v.Settled, revision)
 	v.Failures = slices.DeleteFunc(v.Failures, func(f failure) bool { return f.Revision <= revision })
 }
@@ -72,8 +75,9 @@ func (v *Verifications) Accept(revision int64) {
 func (v *Verifications) Record(s *Scope, result api.CallVerification, final bool, now time.Time) {
 	passed := map[string]bool{}
 	for _, item := range result.Items {
-		id := s.ids[item.Kind+"/"+item.Name]
-		passed[id] = final && item.Result == api.VerificationPassed
+		key := item.Kind + "/" + item.Name
+		id := s.ids[key]
+		passed[id] = final && item.Result == api.VerificationPassed && !s.subjects[key].hotfixed
 		known := func(f failure) bool { return f.ID == id && f.Revision == item.Revision && f.Cleared.IsZero() }
 		if id != "" && item.Reason == api.ReasonCallsFailed && !slices.ContainsFunc(v.Failures, known) {
 			v.Failures = append(v.Failures, failure{ID: id, Revision: item.Revision, Baseline: item.Before})
@@ -88,5 +92,8 @@ func (v *Verifications) Record(s *Scope, result api.CallVerification, final bool
 	v.Failures = v.Failures[max(0, len(v.Failures)-maxFailures):]
 	if final && result.Result == api.VerificationPassed {
 		v.Settled = max(v.Settled, s.Started)
+		if s.hotfix == "" {
+			v.Records = max(v.Records, s.records)
+		}
 	}
 }

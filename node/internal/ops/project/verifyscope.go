@@ -34,12 +34,17 @@ type Scope struct {
 	subjects   map[string]subject
 	own        []string   // the keys that Revision affects
 	unverified [][]string // those of each other promotion
+
+	local   bool   // Revision is no promotion, so hotfixes do not affect its result
+	hotfix  string // the key of a local change that overrides an unverified value, if any
+	records int64  // of the journal, up to Started
 }
 
 // subject is the state of a service or channel.
 type subject struct {
 	revision int64             // that affects it; 0 if it is not counted
 	failed   bool              // that revision has failed before
+	hotfixed bool              // a local change overrides a promotion that has failed
 	required bool              // another version has failed, and none has passed since
 	since    time.Time         // its first change that has not passed
 	baseline *api.CallOutcomes // from before a failure
@@ -64,7 +69,10 @@ func (s *Scope) Load(ctx context.Context, h History, j Journal, v Verifications)
 		s.unverified = append(s.unverified, keys)
 		s.add(rev, changes, keys)
 	}
-	return s.addFailures(ctx, h, v.Failures)
+	if err := s.addFailures(ctx, h, v.Failures); err != nil {
+		return err
+	}
+	return s.addHotfixes(ctx, h, j, v)
 }
 
 // add includes changes of a revision and the keys that they affect.

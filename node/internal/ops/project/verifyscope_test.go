@@ -3,6 +3,7 @@ package project_test
 import (
 	"cmp"
 	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -33,13 +34,17 @@ func (c *cluster) store(v project.Verifications) (err error) {
 	return err
 }
 
-// release applies steps to a source and promotes it.
+// release applies steps to a source and promotes it. Conflicts retain the local value.
 func (c *cluster) release(source *cluster, steps string) {
 	source.do(steps)
 	in := source.export()
-	in.Prune = true
+	in.Prune, in.Answers.Keep = true, []string{"all"}
 	r := c.plan(in)
-	r.Origins.Stamp(in.Source, api.Attribution{Revision: c.snap().Revision() + 1}, "")
+	var applied api.Attribution
+	if len(r.Changes) > 0 {
+		applied.Revision = c.snap().Revision() + 1
+	}
+	r.Origins.Stamp(in.Source, applied, "")
 	c.commit(r.Changes, r.Origins)
 }
 
@@ -62,6 +67,8 @@ func TestVerificationSequences(t *testing.T) {
 	t.Parallel()
 	broken, fix := "release "+code("bill", "b"), "release "+code("bill", "c") // the first creates revision 2
 	const fails, unrelated = "calls_failed bill=0/3", "release service/s {timeout: 7s}"
+	const another = "release service/s {timeout: 9s}"
+	hotfix := "local " + code("bill", "c")
 	// A step is a command, or the expected reason and the calls of a verification.
 	for name, steps := range map[string][]string{
 		"an unrelated release": {broken, fails, "earlier_failure", unrelated, "earlier_failure s=5", "calls_failed s=5 bill=0/1"},
@@ -70,7 +77,15 @@ func TestVerificationSequences(t *testing.T) {
 		"an abandoned reading": {broken, "poll", fails, "passed bill=1", "earlier_failure"},
 		"a revert":             {broken, fails, unrelated, "revert", "local service/s {timeout: 8s}", "passed s=5"},
 		"the same code again":  {broken, fails, "revert", unrelated, "earlier_failure s=5"},
-		"a hotfix":             {broken, fails, "local " + code("bill", "c"), unrelated, "passed s=5"},
+		"a hotfix":             {broken, fails, hotfix, "passed bill=3", unrelated, "earlier_failure s=5 bill=3", "accept", another, "passed s=5"},
+		"a hotfix copied back": {broken, fails, hotfix, fix + "service/s {timeout: 7s}", "passed s=5 bill=3"},
+		"a corrected field":    {"release channel/c {timeout: 1s}", "calls_failed channel/c=0/3", "local channel/c {timeout: 5s}", unrelated, "earlier_failure s=5 channel/c=5"},
+		"an early hotfix":      {broken, hotfix, "passed bill=3", unrelated, "incomplete s=5 bill=3"},
+		"a late hotfix":        {broken, "passed bill=3", hotfix, unrelated, "passed s=5"},
+		"a retained hotfix":    {unrelated, "passed s=5", hotfix, another, "passed s=5", broken, "incomplete s=5 bill=3", "accept", unrelated, "passed s=5"},
+		"another local field":  {broken, "passed bill=3", "local service/s {max_in_flight: 2}", unrelated, "passed s=5"},
+		"a rollback":           {broken, fails, "rollback 1", "local service/s {timeout: 8s}", "passed s=5", "rollback 2", "earlier_failure s=5"},
+		"a restore":            {broken, fails, "restore", unrelated, "earlier_failure s=5"},
 		"a new version":        {broken, fails, fix + "service/s {timeout: 7s}", "earlier_unverified s=5", "passed bill=1"},
 		"acceptance":           {broken, fails, "accept", unrelated, "passed s=5"},
 		"a renamed channel":    {"release channel/c {timeout: 1s}", "calls_failed channel/c=0/3", "release channel/c d", "earlier_failure s=5"},
@@ -97,7 +112,13 @@ func TestVerificationSequences(t *testing.T) {
 				case "revert":
 					prod.revert(2, api.MergeAnswers{})
 				case "accept":
-					v.Accept(2)
+					v.Accept(prod.journal(), s.Started)
+				case "rollback":
+					to := ok(strconv.ParseInt(rest, 10, 64))(t)
+					planned, _ := prod.planRollback(prod.at(to))
+					prod.commit(odb.Changes(planned), prod.journal().At(to))
+				case "restore":
+					prod.backUp()()
 				case "before":
 					before = parseCalls(rest)
 				case "poll":
@@ -137,7 +158,7 @@ func TestConcurrentVerifiers(t *testing.T) {
 	prod := newCluster(t)
 	for revision := range int64(2) {
 		_, v := prod.scope()
-		v.Accept(revision + 1)
+		v.Accept(prod.journal(), revision+1)
 		ok(0, prod.store(v))(t)
 		if err := prod.store(v); odb.KindOf(err) != odb.Conflict {
 			t.Errorf("a stale write: got %v, want a conflict", err)
