@@ -60,6 +60,7 @@ type RolloutTarget struct {
 	Changed  bool     `json:"changed,omitempty" jsonschema:"the change is complete, so only the observation remains"`
 
 	Deselected []string               `json:"deselected,omitempty" jsonschema:"IDs of the items that this cluster's last review deselected"`
+	Untested   []string               `json:"untested,omitempty" jsonschema:"IDs of the items that this cluster retains and a later wave is the first to receive"`
 	Checkpoint string                 `json:"checkpoint,omitempty" jsonschema:"of a verification that has no result yet"`
 	Result     string                 `json:"result,omitempty" jsonschema:"of the verification: passed, failed or not_verified"`
 	Reason     string                 `json:"reason,omitempty" jsonschema:"the cluster's code for why the verification has not passed"`

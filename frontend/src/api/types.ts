@@ -4281,6 +4281,8 @@ export interface RolloutTarget {
   changed?: boolean;
   /** IDs of the items that this cluster's last review deselected */
   deselected?: string[];
+  /** IDs of the items that this cluster retains and a later wave is the first to receive */
+  untested?: string[];
   /** of a verification that has no result yet */
   checkpoint?: string;
   /** of the verification: passed, failed or not_verified */

@@ -9,7 +9,7 @@ import { Panel } from '../../shared/ui/Panel'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 import { planCopyBack } from './copyBack'
-import { deselectedElsewhere, withDeselected } from './deselected'
+import { deselectedElsewhere, withDeselected, withUntested } from './deselected'
 import { exportSource, loadExport, missingVariables, planMerge, storeCopy } from './merge'
 import { defaultOptions, OptionInputs, SourceText } from './Options'
 import { isOlder, promotedRevision, promotionStep } from './promotion'
@@ -94,7 +94,7 @@ function Review({ rollout, source, clusters, exported, title, back, store, child
     const stored = await store()
     const steps = new Map<string, Step | string>(others.map((one) => [one.id, one.obstacle ?? one.failure ?? t('rollout.excluded')]))
     for (const { id, cluster, plan, answers } of chosen) steps.set(id, promotionStep(cluster, plan.digest, (signal) => prepare(id, answers, signal)))
-    startWaves({ ...stored, targets: stored.targets.map((one) => withDeselected(one, chosen)) }, queries, steps)
+    startWaves({ ...stored, targets: stored.targets.map((one) => withUntested(withDeselected(one, chosen), stored.targets, chosen)) }, queries, steps)
     replace(href(['rollouts', stored.id]))
   }
   const inputs = (entries: Entry[], plans: Plans) => <>{entries.filter(isPlanned).map((one) => <Inputs key={one.id} entry={one} plans={plans} source={name} examples={examples} />)}{children}</>

@@ -27,8 +27,11 @@ export const earlierFailures = (calls: VerifiedCalls[], own: number | undefined)
 
 /** Stores the cluster's final state. If it rejects, the checkpoint remains, so the next attempt also counts the calls in between. */
 export async function verify(progress: Progress, cluster: string, signal: AbortSignal): Promise<void> {
-  const { revision, wave, result: earlier } = progress.target(cluster)
-  const { result, reason, detail, items, revision: verified } = await count(progress, cluster, signal)
+  const { revision, wave, result: earlier, untested: retained = [] } = progress.target(cluster)
+  const counted = await count(progress, cluster, signal)
+  const { result, reason, detail, items, revision: verified } = counted.result === 'passed' && retained.length > 0
+    ? { ...counted, result: 'not_verified', reason: 'retained', detail: retained.join(', ') }
+    : counted
   const inherited = progress.target(cluster).inherited === true || earlierFailures(items, revision).length > 0
   const finish = (state: string) => progress.set(cluster, {
     state, result: result === 'not_verified' ? earlier ?? result : result, reason, detail: reason && explained.has(reason) ? undefined : detail,

@@ -64,6 +64,7 @@ it.each<[string, Scenario, string]>([
   ['a failed cluster does not pass by having no calls', { stored: { state: 'failed', result: 'failed', changed: true, before: 4, revision: 5 }, result: 'not_verified', allow: true }, 'unverified revertible'],
   ['a remembered failure is never accepted automatically', { result: 'failed', reason: 'earlier_failure', allow: true }, 'unverified revertible'],
   ['reverting an earlier failure does not pass it on', { stored: { state: 'failed', result: 'failed', inherited: true, changed: true }, allow: true }, 'unverified'],
+  ['calls do not verify what only later waves receive', { stored: { untested: ['package/orders'] } }, 'unverified revertible'],
   ['a cluster without changes fails if its calls do', { result: 'failed', reason: 'calls_failed', allow: true, plan: { changes: [] } }, 'failed'],
   ['a cluster without changes passes if its calls do', { plan: { changes: [] } }, 'done continued'],
   ['nothing to count skips the observation time', { result: 'not_verified', reason: 'nothing_to_count' }, 'unverified revertible'],
