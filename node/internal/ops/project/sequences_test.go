@@ -213,3 +213,15 @@ func TestReplacedConsumerNeedsPruning(t *testing.T) {
 		}
 	}
 }
+
+func TestSignInRetainsItsDirectory(t *testing.T) {
+	t.Parallel()
+	test, prod := newCluster(t), newCluster(t)
+	test.do("outgoing/dir {type: ldap, host: test.example, timeout: 7s}")
+	prod.do("outgoing/dir {type: ldap, host: prod.example}; identity/corp {type: ldap, connection: dir, roles: {'cn=a,dc=b': admin}}")
+	in := test.export()
+	in.Answers.Take = []string{"all"}
+	if r := prod.plan(in); len(r.Changes) > 0 || !strings.Contains(summary(r), "retain outgoing/dir/timeout protected") {
+		t.Errorf("got %s, want the connection retained", summary(r))
+	}
+}
