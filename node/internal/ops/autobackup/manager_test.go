@@ -1,6 +1,7 @@
 package autobackup
 
 import (
+	"context"
 	"maps"
 	"strings"
 	"testing"
@@ -8,6 +9,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/lease"
 )
 
 const day = 24 * time.Hour
@@ -97,6 +99,23 @@ func TestAnotherNodeTakesOver(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A keeper that loses its lease cancels the work first, and [lease.Held.Valid] afterwards.
+func TestNothingIsStoredWhileTheLeaseIsBeingLost(t *testing.T) {
+	inCluster(t, manual+`"keep":1`, func(r *rig) {
+		r.archiver.duration.Store(int64(time.Hour))
+		ctx, stop := context.WithCancel(r.t.Context())
+		r.check(lease.New(lease.Config{Store: r.store, Name: leaseName, Log: r.log, Work: func(ctx context.Context, held *lease.Held) {
+			defer stop()
+			ctx, cancel := context.WithTimeoutCause(ctx, time.Second, lease.ErrLost)
+			defer cancel()
+			r.handle(ctx, held, request{id: r.def.ID, by: "ada", started: func(error) {}})
+		}}).Run(ctx))
+		if s := r.after(0); s.Failures != 1 {
+			r.t.Errorf("got %+v, want one interrupted run", s)
+		}
+	})
 }
 
 func TestStartConflicts(t *testing.T) {

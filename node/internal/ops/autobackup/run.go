@@ -76,7 +76,7 @@ func (r *run) prepare() (err error) {
 
 // store saves the state, also while the node stops, but never after the lease is lost.
 func (r *run) store(ctx context.Context) error {
-	if r.held.Valid().Err() != nil {
+	if errors.Is(context.Cause(ctx), lease.ErrLost) || r.held.Valid().Err() != nil { // ctx is canceled first
 		return lease.ErrLost
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), min(saveTimeout, time.Until(r.held.Until())))
