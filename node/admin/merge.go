@@ -96,7 +96,7 @@ func (a *API) newMergeRun(c *call) (*mergeRun, error) {
 	}
 	r.input = merge.Input{
 		Source: in.Source, Packages: r.code.packages(), Compile: r.compile, Select: in.Select, Answers: in.Answers, Prune: in.Prune,
-		FromFolder: in.FromFolder, Matches: topics.Matches,
+		Untracked: in.Untracked, FromFolder: in.FromFolder, Matches: topics.Matches,
 	}
 	r.input.Documents, r.input.Local = splitLocal(in.Documents, parsed, in.Local)
 	after, err := r.plan(snap)

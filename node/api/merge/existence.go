@@ -87,15 +87,18 @@ func (m *merger) decideCreation(p *pair) {
 	item := api.MergeItem{Op: odb.Create, Action: api.MergeCopy, Cause: api.CauseSource}
 	if p.origin != nil {
 		item.Action, item.Cause = p.threeWay(true, m.differs(p, p.source.values), true)
+	} else if m.in.Untracked {
+		item.Action, item.Cause = api.MergeConflict, api.CauseNoOrigin
 	}
 	if p.kind == KindPackage {
 		item.Source = p.fields.show(unit{"/hash"}, p.source.values, nil)
 	}
 	item = m.decide(p, m.reserve(p, item), nil)
-	if item.Action == api.MergeCopy {
+	// An untracked creation is planned before its answer, to show its fields, risks and duplicates.
+	if item.Action == api.MergeCopy || item.Action == api.MergeConflict && m.in.Untracked {
 		p.name = p.label
 	}
-	if isSettled(item) {
+	if p.name != "" || isSettled(item) {
 		p.next = m.newOrigin(p)
 	}
 }

@@ -38,6 +38,7 @@ type Input struct {
 	Answers api.MergeAnswers
 	Prune   bool
 
+	Untracked  bool         // the target may have deleted whatever it lacks, so each creation is a conflict
 	FromFolder bool         // the project comes from a folder, not directly from its cluster
 	Matches    TopicMatcher // if nil, removing any pattern of a subscribed client is a conflict
 }

@@ -193,6 +193,8 @@ func causeText(item api.MergeItem) string {
 		return "would be deleted, but was changed on this cluster"
 	case deleted && item.Cause == api.CauseNoOrigin:
 		return "deleted in the project, but it existed before its first recorded promotion"
+	case item.Op == odb.Create && item.Cause == api.CauseNoOrigin:
+		return "does not exist on this cluster; --take creates it"
 	case item.Op == odb.Create && (item.Cause == api.CauseBoth || item.Cause == api.CauseTarget):
 		return "deleted on this cluster"
 	}
