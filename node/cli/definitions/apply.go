@@ -64,7 +64,8 @@ func (a *app) apply(ctx context.Context, c *client.Client, f *applyFlags, given 
 		a.warnOfCode(in, pkg.Warnings)
 	}
 	applied.Changes, applied.Warnings = command.NotNil(applied.Changes), append(applied.Warnings, in.warnings...)
-	return a.showAndVerify(ctx, c, f, in, applied, func(v *api.CallVerification) error { return a.showApplied(appliedOutput{applied, v}, "applied") })
+	verify := func() (*api.CallVerification, error) { return a.verify(ctx, c, f, in, applied) }
+	return a.showAndVerify(f, verify, func(v *api.CallVerification) error { return a.showApplied(appliedOutput{applied, v}, "applied") })
 }
 
 func (a *app) applyMerge(ctx context.Context, c *client.Client, f *applyFlags, in input) error {
@@ -75,5 +76,6 @@ func (a *app) applyMerge(ctx context.Context, c *client.Client, f *applyFlags, i
 		return a.mergeFailed(in, "apply", err)
 	}
 	applied := api.Applied{Revision: merged.Revision, Changes: merged.Changes}
-	return a.showAndVerify(ctx, c, f, in, applied, func(v *api.CallVerification) error { return a.showMerge(in, mergeOutput{merged, v}) })
+	verify := func() (*api.CallVerification, error) { return a.verify(ctx, c, f, in, applied) }
+	return a.showAndVerify(f, verify, func(v *api.CallVerification) error { return a.showMerge(in, mergeOutput{merged, v}) })
 }

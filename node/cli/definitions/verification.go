@@ -3,6 +3,7 @@ package definitions
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -14,18 +15,18 @@ import (
 )
 
 // showAndVerify shows what was applied, and verifies it if requested. JSON and YAML are written last, because they contain the result.
-func (a *app) showAndVerify(ctx context.Context, c *client.Client, f *applyFlags, in input, applied api.Applied, show func(*api.CallVerification) error) error {
+func (a *app) showAndVerify(f *applyFlags, verify func() (*api.CallVerification, error), show func(*api.CallVerification) error) error {
 	if f.verifyFor == 0 {
 		return show(nil)
 	}
 	if a.Flags.Output == command.OutputJSON || a.Flags.Output == command.OutputYAML {
-		v, err := a.verify(ctx, c, f, in, applied)
+		v, err := verify()
 		return cmp.Or(show(v), err)
 	}
 	if err := show(nil); err != nil {
 		return err
 	}
-	_, err := a.verify(ctx, c, f, in, applied)
+	_, err := verify()
 	return err
 }
 
@@ -85,7 +86,17 @@ func (a *app) countCalls(ctx context.Context, c *client.Client, revision int64, 
 		a.Err.Line("counting calls for %s", period)
 		backoff.Sleep(ctx, period)
 		v, err = c.Verify(ctx, api.VerifyRequest{Revision: revision, Checkpoint: v.Checkpoint, Final: true})
+		err = explainLostToken(err)
 	}
 	v.Checkpoint = ""
 	return v, err
+}
+
+// explainLostToken explains the rejection of a token that was valid when counting started.
+func explainLostToken(err error) error {
+	var p *client.Problem
+	if errors.As(err, &p) && p.Code == client.CodeUnauthorized {
+		return errors.New("the node restarted during the verification, which replaces its local token, or your token expired or was revoked")
+	}
+	return err
 }
