@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -63,7 +64,7 @@ func (a *API) verifyRevision(c *call) (any, error) {
 	}
 	r := project.Readings{
 		Baseline: first.Baseline, First: first.Calls, Second: first.Calls,
-		Incomplete: cmp.Or(a.uncounted(c, first), changedAgain(scope.Snapshot, scope.Revision), a.inactiveChange(c, scope)),
+		Incomplete: cmp.Or(a.uncounted(c, first), scope.ChangedAgain(), a.inactiveChange(c, scope)),
 	}
 	if !starts {
 		var start time.Time
@@ -151,8 +152,12 @@ func (a *API) acceptRevision(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	scope, err := a.failureScope(c, snap)
+	if err != nil {
+		return nil, err
+	}
 	c.about("revision", strconv.FormatInt(number, 10))
-	return nil, a.updateVerifications(c, func(v *project.Verifications) { v.Accept(journal, number) })
+	return nil, a.updateVerifications(c, func(v *project.Verifications) { v.Accept(scope, journal, number, a.cfg.Now()) })
 }
 
 // newCheckpoint takes the first reading once no node runs the previous version.
@@ -183,10 +188,14 @@ func (a *API) newCheckpoint(c *call, s *project.Scope) (first checkpoint, encode
 	return first, base64.RawURLEncoding.EncodeToString(text), err
 }
 
+// deadLetterProblem matches the problem of a channel that has dead letters; nodes exchange only its
+// text. They may be old, and new ones count as failed calls.
+var deadLetterProblem = regexp.MustCompile(`^\d+ failed; `)
+
 // inactiveChange names a changed definition that a node cannot activate; empty if there is none.
 func (a *API) inactiveChange(c *call, s *project.Scope) string {
 	for _, p := range a.cfg.Cluster.Problems(c.Context()) {
-		if key := p.Kind + "/" + p.Name; s.Changed(key) {
+		if key := p.Kind + "/" + p.Name; s.Changed(key) && !deadLetterProblem.MatchString(p.Reason) {
 			return key + " on node " + p.Node + ": " + p.Reason
 		}
 	}
@@ -234,13 +243,26 @@ func (a *API) uncounted(c *call, first checkpoint) string {
 	return ""
 }
 
-// changedAgain says why successful calls may be those of a later version; empty if not.
-func changedAgain(now *odb.Snapshot, rev odb.Revision) string {
-	for _, e := range rev.Changes {
-		// A client changes its own definition when it subscribes.
-		if d, _ := now.Get(e.Kind, e.Name); e.Op != odb.Delete && e.Kind != "pubsub" && d.Revision != rev.Revision {
-			return e.Kind + "/" + e.Name + " was changed again after this revision"
-		}
+// failureScope returns a scope that has only the recorded failures, as they apply to a configuration.
+func (a *API) failureScope(c *call, snap *odb.Snapshot) (*project.Scope, error) {
+	v, err := project.ReadVerifications(c.Context(), a.cfg.Origins)
+	s := &project.Scope{Snapshot: snap}
+	if err != nil || len(v.Failures) == 0 {
+		return s, err
 	}
-	return ""
+	s.Needs = a.needs(snap)
+	return s, s.Load(c.Context(), a.cfg.Store.History, project.Journal{}, v)
+}
+
+// reactivatedFailures warns of the failed versions that a change restores. An unreadable record does not prevent the change.
+func (a *API) reactivatedFailures(c *call, now, next *odb.Snapshot) []string {
+	if next == nil {
+		return nil
+	}
+	before, errBefore := a.failureScope(c, now)
+	after, errAfter := a.failureScope(c, next)
+	if err := cmp.Or(errBefore, errAfter); err != nil {
+		return []string{"cannot check whether this restores a failed version: " + err.Error()}
+	}
+	return after.Reactivated(before)
 }

@@ -75,6 +75,10 @@ func TestFailureOnASecondNode(t *testing.T) {
 	ok(a.API.Deploy(ctx, api.DeployRequest{Packages: withCode(in, `() => "hotfix"`).Packages}))(t)
 	ok(a.API.Merge(ctx, withCode(in, `() => { throw new Error("broken") }`)))(t)
 	want(b, api.ReasonEarlierFailure)
+	hotfix := working.Revision + 2
+	if got := ok(a.API.Revert(ctx, api.RevertRequest{Revision: hotfix, DryRun: true}))(t); !strings.Contains(fmt.Sprint(got.Warnings), "verification failed") {
+		t.Errorf("reverting the hotfix: got %+v, want a warning", got)
+	}
 
 	ok(a.API.Rollback(ctx, api.RollbackRequest{Revision: working.Revision}))(t)
 	ok(a.API.Merge(ctx, withCode(in, "() => 1")))(t)

@@ -72,8 +72,8 @@ type Readings struct {
 }
 
 // Verify judges the calls between two readings. It passes if nothing failed, every busy service was
-// called, and each promotion has a service that passed; a channel can accept messages that no
-// service has processed yet.
+// called, and each promotion and changed package has a service that passed; a channel can accept
+// messages that no service has processed yet.
 func (s *Scope) Verify(r Readings) api.CallVerification {
 	for key, a := range r.First {
 		if b := r.Second[key]; b.Succeeded < a.Succeeded || b.Failed < a.Failed || b.Rejected < a.Rejected {
@@ -107,6 +107,7 @@ func (s *Scope) Verify(r Readings) api.CallVerification {
 			details[item.Reason] = append(details[item.Reason], text)
 		}
 	}
+	details[api.ReasonNoCalls] = s.idlePackages(hasPassed)
 	switch {
 	case len(out.Items) == 0:
 		details[api.ReasonNothingToCount] = []string{"no service or channel is affected, so there are no calls to count"}
@@ -118,6 +119,17 @@ func (s *Scope) Verify(r Readings) api.CallVerification {
 		details[api.ReasonNoCalls] = []string{"no affected service was called"}
 	}
 	return conclude(out, details)
+}
+
+// idlePackages describes the packages that Revision changed and that have not passed.
+func (s *Scope) idlePackages(hasPassed func(keys []string) bool) (details []string) {
+	for name, keys := range servicesByPackage(s.Revision.Changes) {
+		if !hasPassed(keys) {
+			details = append(details, "no service of package "+name+" was called")
+		}
+	}
+	slices.Sort(details)
+	return details
 }
 
 // conclude sets the result from the most serious reason that has details.
@@ -142,10 +154,11 @@ func (s *Scope) verifyKey(key string, r Readings) api.VerifiedCalls {
 		After: api.CallOutcomes{Succeeded: b.Succeeded - a.Succeeded, Failed: b.Failed - a.Failed, Rejected: b.Rejected - a.Rejected},
 	}
 	item.Kind, item.Name, _ = strings.Cut(key, "/")
+	outweighed := item.After.Succeeded >= max(1, sub.calls) && r.Incomplete == "" && max(sub.revision, s.defs[s.ids[key]].Revision) <= s.Started
 	switch item.Result = judge(item.Before, item.After); {
 	case item.Result == api.VerificationFailed:
 		item.Reason = api.ReasonCallsFailed
-	case sub.hotfixed && !s.local, sub.failed && (item.Result == api.NotVerified || r.Incomplete != "" || sub.revision > s.Started):
+	case sub.hotfixed && !s.local, sub.failed && !outweighed:
 		item.Result, item.Reason = api.VerificationFailed, api.ReasonEarlierFailure
 	case item.Result == api.VerificationPassed:
 	case item.Kind == "service" && max(total(item.Before), total(a)) >= busyCalls:
@@ -165,7 +178,7 @@ func (s *Scope) describeCalls(item api.VerifiedCalls) string {
 		if s.subjects[key].hotfixed {
 			return fmt.Sprintf("%s failed with revision %d, which was changed only on this cluster; correct the source and promote again", key, item.Revision)
 		}
-		return fmt.Sprintf("%s failed with revision %d, which is still active, and has not passed since", key, item.Revision)
+		return fmt.Sprintf("%s failed with revision %d, which is still active, and has not passed since (successful calls required: %d)", key, item.Revision, max(1, s.subjects[key].calls))
 	case api.ReasonSilent:
 		return key + " was busy before, but has had no calls since"
 	case api.ReasonEarlierUnverified:

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"time"
@@ -27,12 +28,27 @@ type Verifications struct {
 	stored odb.CursorEntry
 }
 
-// failure is a service or channel whose calls failed. It outlives a revert, which can itself be undone.
+// failure is a service or channel whose calls failed. It outlives a revert or a fix, which can be undone.
 type failure struct {
 	ID       string           `json:"id"` // see [merge.TargetID]
 	Revision int64            `json:"revision"`
 	Baseline api.CallOutcomes `json:"baseline"`
-	Cleared  time.Time        `json:"cleared,omitzero"` // when its calls passed again
+	Cleared  time.Time        `json:"cleared,omitzero"` // when any version passed or was accepted
+	Passed   bool             `json:"passed,omitempty"` // the version that failed has passed since
+	Calls    int64            `json:"calls,omitempty"`  // the successful calls that this version needs to pass
+}
+
+type failureKey struct {
+	id       string
+	revision int64
+}
+
+func (f failure) key() failureKey { return failureKey{f.ID, f.Revision} }
+
+// callsToOutweigh returns the length of a run of successes that a version with these outcomes
+// produces less than once in 100 attempts. Laplace's estimate allows for small samples.
+func callsToOutweigh(c api.CallOutcomes) int64 {
+	return int64(math.Ceil(math.Log(0.01) / math.Log(float64(c.Succeeded+1)/float64(total(c)+2))))
 }
 
 // ReadVerifications reads the record; a cluster without one has the zero value.
@@ -63,12 +79,17 @@ func (v *Verifications) Write(revision int64) *odb.JournalWrite {
 	return w
 }
 
-// Accept discards the failures and the unverified promotions up to a revision, and the promotions
+// Accept discards the active failures and the unverified promotions up to a revision, and the promotions
 // without changes that follow it, which are verified under its number.
-func (v *Verifications) Accept(j Journal, revision int64) {
+func (v *Verifications) Accept(s *Scope, j Journal, revision int64, now time.Time) {
 	v.Records = max(v.Records, j.countWhile(func(r record) bool { return r.Revision <= revision || !r.isPromotion() }))
 	v.Settled = max(v.Settled, revision)
-	v.Failures = slices.DeleteFunc(v.Failures, func(f failure) bool { return f.Revision <= revision })
+	v.Failures = slices.DeleteFunc(v.Failures, func(f failure) bool { return f.Revision <= revision && s.failing[f.key()] })
+	for i, f := range v.Failures {
+		if f.Revision <= revision && f.Cleared.IsZero() {
+			v.Failures[i].Cleared = now.UTC()
+		}
+	}
 }
 
 // Record adds the failures of a result. If it is final, it also records what has passed.
@@ -78,17 +99,16 @@ func (v *Verifications) Record(s *Scope, result api.CallVerification, final bool
 		key := item.Kind + "/" + item.Name
 		id := s.ids[key]
 		passed[id] = final && item.Result == api.VerificationPassed && !s.subjects[key].hotfixed
-		known := func(f failure) bool { return f.ID == id && f.Revision == item.Revision && f.Cleared.IsZero() }
-		if id != "" && item.Reason == api.ReasonCallsFailed && !slices.ContainsFunc(v.Failures, known) {
-			v.Failures = append(v.Failures, failure{ID: id, Revision: item.Revision, Baseline: item.Before})
+		if id != "" && item.Reason == api.ReasonCallsFailed {
+			v.addFailure(failure{ID: id, Revision: item.Revision, Baseline: item.Before, Calls: callsToOutweigh(item.After)})
 		}
 	}
 	for i, f := range v.Failures {
-		if passed[f.ID] && f.Cleared.IsZero() && f.Revision <= s.Started {
-			v.Failures[i].Cleared = now.UTC()
+		if active := s.failing[f.key()]; passed[f.ID] && (active || f.Cleared.IsZero()) && f.Revision <= s.Started {
+			v.Failures[i].Cleared, v.Failures[i].Passed = now.UTC(), active
 		}
 	}
-	v.Failures = slices.DeleteFunc(v.Failures, func(f failure) bool { return !f.Cleared.IsZero() && now.Sub(f.Cleared) > maxBaselineAge })
+	v.Failures = slices.DeleteFunc(v.Failures, func(f failure) bool { return f.Passed && now.Sub(f.Cleared) > maxBaselineAge })
 	v.Failures = v.Failures[max(0, len(v.Failures)-maxFailures):]
 	if final && result.Result == api.VerificationPassed {
 		v.Settled = max(v.Settled, s.Started)
@@ -96,4 +116,14 @@ func (v *Verifications) Record(s *Scope, result api.CallVerification, final bool
 			v.Records = max(v.Records, s.records)
 		}
 	}
+}
+
+func (v *Verifications) addFailure(f failure) {
+	i := slices.IndexFunc(v.Failures, func(known failure) bool { return known.key() == f.key() })
+	if i < 0 {
+		v.Failures = append(v.Failures, f)
+		return
+	}
+	f.Calls = max(f.Calls, v.Failures[i].Calls)
+	v.Failures[i] = f
 }

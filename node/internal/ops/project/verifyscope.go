@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"signalbox.internal/node/api"
@@ -32,8 +33,10 @@ type Scope struct {
 	ids        map[string]string         // target IDs by key
 	changed    map[string]bool           // keys of the definitions whose changes are verified
 	subjects   map[string]subject
-	own        []string   // the keys that Revision affects
-	unverified [][]string // those of each other promotion
+	own        []string            // the keys that Revision affects
+	unverified [][]string          // those of each other promotion, and of each package that it changed
+	included   []odb.Revision      // Revision and those promotions, with the changes that are verified
+	failing    map[failureKey]bool // the failures whose version is active
 
 	local   bool   // Revision is no promotion, so hotfixes do not affect its result
 	hotfix  string // the key of a local change that overrides an unverified value, if any
@@ -44,6 +47,7 @@ type Scope struct {
 type subject struct {
 	revision int64             // that affects it; 0 if it is not counted
 	failed   bool              // that revision has failed before
+	calls    int64             // the successful calls that outweigh that failure
 	hotfixed bool              // a local change overrides a promotion that has failed
 	required bool              // another version has failed, and none has passed since
 	since    time.Time         // its first change that has not passed
@@ -66,7 +70,7 @@ func (s *Scope) Load(ctx context.Context, h History, j Journal, v Verifications)
 			return err
 		}
 		changes, keys := s.active(rev)
-		s.unverified = append(s.unverified, keys)
+		s.unverified = slices.AppendSeq(append(s.unverified, keys), maps.Values(servicesByPackage(changes)))
 		s.add(rev, changes, keys)
 	}
 	if err := s.addFailures(ctx, h, v.Failures); err != nil {
@@ -77,6 +81,7 @@ func (s *Scope) Load(ctx context.Context, h History, j Journal, v Verifications)
 
 // add includes changes of a revision and the keys that they affect.
 func (s *Scope) add(rev odb.Revision, changes []odb.LogEntry, keys []string) {
+	s.included = append(s.included, odb.Revision{Revision: rev.Revision, Changes: changes})
 	for _, e := range changes {
 		s.changed[e.Kind+"/"+e.Name] = true
 	}
@@ -93,32 +98,18 @@ func (s *Scope) add(rev odb.Revision, changes []odb.LogEntry, keys []string) {
 	}
 }
 
-func (s *Scope) addFailures(ctx context.Context, h History, failures []failure) error {
-	active, expired := map[int64][]string{}, map[int64]bool{}
-	for _, f := range failures {
-		d, exists := s.defs[f.ID]
-		if !exists || !f.Cleared.IsZero() && s.Revision.At.Sub(f.Cleared) > BaselinePeriod+time.Minute {
+// servicesByPackage returns the keys of the services that get new code.
+func servicesByPackage(changes []odb.LogEntry) map[string][]string {
+	services := map[string][]string{}
+	for _, e := range changes {
+		if len(changedPackages(e)) == 0 {
 			continue
 		}
-		if _, read := active[f.Revision]; !read {
-			rev, err := h.Revision(ctx, f.Revision)
-			if err != nil {
-				return err
-			}
-			_, active[f.Revision] = s.active(rev)
-			expired[f.Revision] = rev.Revision == 0
+		if name := codeOf(e.After).Package; name != "" {
+			services[name] = append(services[name], e.Kind+"/"+e.Name)
 		}
-		sub := s.subjects[d.Key()]
-		sub.baseline = &f.Baseline
-		if f.Cleared.IsZero() {
-			sub.required = true
-			if slices.Contains(active[f.Revision], d.Key()) || expired[f.Revision] && d.Revision <= f.Revision {
-				sub.revision, sub.failed = f.Revision, true
-			}
-		}
-		s.subjects[d.Key()] = sub
 	}
-	return nil
+	return services
 }
 
 // active returns the changes of a revision that still apply, under their current names, and the
@@ -150,9 +141,36 @@ func stillApplies(e odb.LogEntry, now odb.Definition) bool {
 	if e.Op == odb.Create || e.Op == odb.Rename && now.Name != e.OldName {
 		return true
 	}
-	remaining := odb.Diff(e.Before, now.Spec) // secrets are masked, so re-encryption does not count as a new value
+	return setsAny(e, odb.Diff(e.Before, now.Spec)) // secrets are masked, so re-encryption does not count as a new value
+}
+
+// setsAny reports whether a change sets any of the new values in diffs.
+func setsAny(e odb.LogEntry, diffs []odb.FieldDiff) bool {
 	return slices.ContainsFunc(odb.Diff(e.Before, e.After), func(set odb.FieldDiff) bool {
-		return slices.ContainsFunc(remaining, func(d odb.FieldDiff) bool { return d.Pointer == set.Pointer && bytes.Equal(d.After, set.After) })
+		return slices.ContainsFunc(diffs, func(d odb.FieldDiff) bool { return d.Pointer == set.Pointer && bytes.Equal(d.After, set.After) })
+	})
+}
+
+// ChangedAgain says why successful calls may not verify the values that Revision set; empty if they do.
+func (s *Scope) ChangedAgain() string {
+	for _, e := range s.Revision.Changes {
+		d, exists := s.Snapshot.Get(e.Kind, e.Name)
+		// A client changes its own definition when it subscribes.
+		edited := e.Op != odb.Delete && e.Kind != "pubsub" && d.Revision != s.Revision.Revision
+		if edited && (!exists || overwritten(e, d)) {
+			return e.Kind + "/" + e.Name + " was changed again after this revision"
+		}
+	}
+	return ""
+}
+
+// overwritten reports whether a definition has lost any of the values that a change set.
+func overwritten(e odb.LogEntry, now odb.Definition) bool {
+	set := odb.Diff(e.Before, e.After)
+	return slices.ContainsFunc(odb.Diff(e.After, now.Spec), func(later odb.FieldDiff) bool {
+		return e.Op == odb.Create || slices.ContainsFunc(set, func(d odb.FieldDiff) bool {
+			return strings.HasPrefix(d.Pointer+"/", later.Pointer+"/") || strings.HasPrefix(later.Pointer, d.Pointer+"/")
+		})
 	})
 }
 

@@ -67,14 +67,14 @@ func TestVerificationSequences(t *testing.T) {
 	t.Parallel()
 	broken, fix := "release "+code("bill", "b"), "release "+code("bill", "c") // the first creates revision 2
 	const fails, unrelated = "calls_failed bill=0/3", "release service/s {timeout: 7s}"
-	const another = "release service/s {timeout: 9s}"
+	const another, other = "release service/s {timeout: 9s}", "local service/s {timeout: 8s}"
 	hotfix := "local " + code("bill", "c")
 	// A step is a command, or the expected reason and the calls of a verification.
 	for name, steps := range map[string][]string{
 		"an unrelated release": {broken, fails, "earlier_failure", unrelated, "earlier_failure s=5", "calls_failed s=5 bill=0/1"},
 		"another setting":      {broken, fails, "release service/bill {timeout: 7s}", "earlier_failure"},
 		"successful calls":     {broken, fails, "passed bill=3", unrelated, "passed s=5"},
-		"an abandoned reading": {broken, "poll", fails, "passed bill=1", "earlier_failure"},
+		"an abandoned reading": {broken, "poll", fails, "passed bill=3", "earlier_failure"},
 		"a revert":             {broken, fails, unrelated, "revert", "local service/s {timeout: 8s}", "passed s=5"},
 		"the same code again":  {broken, fails, "revert", unrelated, "earlier_failure s=5"},
 		"a hotfix":             {broken, fails, hotfix, "passed bill=3", unrelated, "earlier_failure s=5 bill=3", "accept", another, "passed s=5"},
@@ -85,15 +85,20 @@ func TestVerificationSequences(t *testing.T) {
 		"a retained hotfix":    {unrelated, "passed s=5", hotfix, another, "passed s=5", broken, "incomplete s=5 bill=3", "accept", unrelated, "passed s=5"},
 		"another local field":  {broken, "passed bill=3", "local service/s {max_in_flight: 2}", unrelated, "passed s=5"},
 		"a rollback":           {broken, fails, "rollback 1", "local service/s {timeout: 8s}", "passed s=5", "rollback 2", "earlier_failure s=5"},
+		"an undone fix":        {broken, fails, fix, "passed bill=1", "rollback 2", other, "earlier_failure s=5", "passed s=5 bill=3", "passed s=5"},
+		"an accepted fix":      {broken, fails, fix, "accept", "rollback 2", other, "earlier_failure s=5", "accept", "passed s=5"},
+		"a passed version":     {broken, fails, "passed bill=3", fix, "passed bill=1", "rollback 2", other, "passed s=5"},
+		"lucky calls":          {broken, "calls_failed bill=23/14", "calls_failed bill=0/2", "earlier_failure bill=9", "passed bill=10"},
+		"an idle package":      {broken + "service/s {timeout: 7s}", "no_calls s=5", another, "earlier_unverified s=5", "passed s=5 bill=1"},
 		"a restore":            {broken, fails, "restore", unrelated, "earlier_failure s=5"},
-		"a new version":        {broken, fails, fix + "service/s {timeout: 7s}", "earlier_unverified s=5", "passed bill=1"},
+		"a new version":        {broken, fails, fix + "service/s {timeout: 7s}", "no_calls s=5", "passed bill=1"},
 		"acceptance":           {broken, fails, "accept", unrelated, "passed s=5"},
 		"a renamed channel":    {"release channel/c {timeout: 1s}", "calls_failed channel/c=0/3", "release channel/c d", "earlier_failure s=5"},
 		"a failing baseline":   {broken, "calls_failed bill=70/30", "before bill=70/30", fix, "calls_failed bill=70/30"},
 		"a recent failure":     {broken, fails, "passed bill=3", "before bill=70/30", fix, "calls_failed bill=70/30"},
 		"never verified":       {broken, unrelated, "earlier_unverified s=5", "calls_failed s=5 bill=0/1"},
 		"not verified":         {broken, "no_calls", unrelated, "earlier_unverified s=5", "passed s=5 bill=1", "passed s=1"},
-		"a silent service":     {broken + "service/s {timeout: 7s}", "before bill=15", "silent s=5", "before bill=14", "passed s=5"},
+		"a silent service":     {unrelated + "; service/bill {timeout: 7s}", "before bill=15", "silent s=5", "before bill=14", "passed s=5"},
 		"a deleted channel":    {"release channel/c -", "nothing_to_count", unrelated, "passed s=1"},
 		"a deleted dependency": {"release cache/bill -", fails, "release channel/c -", "earlier_failure"},
 	} {
@@ -112,7 +117,7 @@ func TestVerificationSequences(t *testing.T) {
 				case "revert":
 					prod.revert(2, api.MergeAnswers{})
 				case "accept":
-					v.Accept(prod.journal(), s.Started)
+					v.Accept(s, prod.journal(), s.Started, time.Now())
 				case "rollback":
 					to := ok(strconv.ParseInt(rest, 10, 64))(t)
 					planned, _ := prod.planRollback(prod.at(to))
@@ -157,11 +162,47 @@ func TestConcurrentVerifiers(t *testing.T) {
 	t.Parallel()
 	prod := newCluster(t)
 	for revision := range int64(2) {
-		_, v := prod.scope()
-		v.Accept(prod.journal(), revision+1)
+		s, v := prod.scope()
+		v.Accept(s, prod.journal(), revision+1, time.Now())
 		ok(0, prod.store(v))(t)
 		if err := prod.store(v); odb.KindOf(err) != odb.Conflict {
 			t.Errorf("a stale write: got %v, want a conflict", err)
+		}
+	}
+}
+
+func TestRevertHints(t *testing.T) {
+	t.Parallel()
+	test, prod := promoted(t)
+	fail := func(version string) *project.Scope {
+		prod.release(test, code("bill", version))
+		s, v := prod.scope()
+		got := s.Verify(project.Readings{Second: parseCalls("bill=0/3")})
+		if item := got.Items[len(got.Items)-1]; item.Revision != s.Started {
+			t.Errorf("got %+v, want revision %d", item, s.Started)
+		}
+		v.Record(s, got, true, time.Now())
+		ok(0, prod.store(v))(t)
+		return s
+	}
+	first, second := fail("b"), fail("c")
+	prod.revert(second.Started, api.MergeAnswers{})
+	reverted, _ := prod.scope()
+	if got := reverted.Reactivated(second); len(got) != 1 || !strings.Contains(got[0], fmt.Sprint("revert ", first.Started)) {
+		t.Errorf("got the warnings %q, want one for revision %d", got, first.Started)
+	}
+	fail("c")
+}
+
+func TestChangedAgain(t *testing.T) {
+	t.Parallel()
+	prod := newCluster(t)
+	prod.do("service/s {engine: go}; channel/c {path: /c, service: s, enabled: false}; channel/c {timeout: 1s}")
+	s, _ := prod.scope()
+	for i, step := range []string{"channel/c {enabled: true}", "channel/c {timeout: 2s}", "channel/c -"} {
+		prod.do(step)
+		if s.Snapshot = prod.snap(); (s.ChangedAgain() == "") != (i == 0) {
+			t.Errorf("%s: got %q", step, s.ChangedAgain())
 		}
 	}
 }
