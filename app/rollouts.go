@@ -152,7 +152,7 @@ func (a *App) createRollout(req *http.Request) (any, error) {
 }
 
 func (a *App) updateRollout(req *http.Request) (any, error) {
-	in, err := problem.Decode[Rollout](req)
+	in, err := problem.DecodeUpTo[Rollout](req, maxUpload) // it has the answers of every cluster
 	if err != nil {
 		return nil, err
 	}

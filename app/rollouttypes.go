@@ -46,6 +46,13 @@ type RolloutBinary struct {
 	Platform string `json:"platform,omitempty"`
 }
 
+// RolloutChoice is the answer to one item of a cluster's plan.
+type RolloutChoice struct {
+	Answer   string `json:"answer" jsonschema:"take, keep or skip"`
+	Section  string `json:"section" jsonschema:"where the review shows the item: conflicts, changes or retained"`
+	Revision int64  `json:"revision" jsonschema:"of the cluster at the review; take is valid only for this revision"`
+}
+
 // RolloutTarget is the progress of a rollout on one cluster.
 type RolloutTarget struct {
 	Cluster  string   `json:"cluster" jsonschema:"ID of the cluster"`
@@ -59,12 +66,14 @@ type RolloutTarget struct {
 	Upgrade  string   `json:"upgrade,omitempty" jsonschema:"ID of the cluster's latest upgrade before this one"`
 	Changed  bool     `json:"changed,omitempty" jsonschema:"the change is complete, so only the observation remains"`
 
-	Deselected []string               `json:"deselected,omitempty" jsonschema:"IDs of the items that this cluster's last review deselected"`
-	Untested   []string               `json:"untested,omitempty" jsonschema:"IDs of the items that this cluster retains and a later wave is the first to receive"`
-	Checkpoint string                 `json:"checkpoint,omitempty" jsonschema:"of a verification that has no result yet"`
-	Result     string                 `json:"result,omitempty" jsonschema:"of the verification: passed, failed or not_verified"`
-	Reason     string                 `json:"reason,omitempty" jsonschema:"the cluster's code for why the verification has not passed"`
-	Verified   int64                  `json:"verified,omitempty" jsonschema:"the revision that is verified; after an empty plan, that of the latest promotion"`
-	Inherited  bool                   `json:"inherited,omitempty" jsonschema:"a verification has failed because of an earlier promotion"`
-	Calls      []client.VerifiedCalls `json:"calls,omitempty" jsonschema:"the most relevant counts of the verification"`
+	Excluded   bool                     `json:"excluded,omitempty" jsonschema:"the last review deselected this cluster"`
+	Choices    map[string]RolloutChoice `json:"choices,omitempty" jsonschema:"the answers of this cluster's last review, by item ID"`
+	Retained   []string                 `json:"retained,omitempty" jsonschema:"IDs of the items that this cluster's plan does not copy, except site fields"`
+	Untested   []string                 `json:"untested,omitempty" jsonschema:"IDs of the items that this cluster retains and a later wave is the first to receive"`
+	Checkpoint string                   `json:"checkpoint,omitempty" jsonschema:"of a verification that has no result yet"`
+	Result     string                   `json:"result,omitempty" jsonschema:"of the verification: passed, failed or not_verified"`
+	Reason     string                   `json:"reason,omitempty" jsonschema:"the cluster's code for why the verification has not passed"`
+	Verified   int64                    `json:"verified,omitempty" jsonschema:"the revision that is verified; after an empty plan, that of the latest promotion"`
+	Inherited  bool                     `json:"inherited,omitempty" jsonschema:"a verification has failed because of an earlier promotion"`
+	Calls      []client.VerifiedCalls   `json:"calls,omitempty" jsonschema:"the most relevant counts of the verification"`
 }

@@ -49,17 +49,27 @@ async function hotfix({ page, step, look, button, ...kit }, { test, plant, cell,
     await page.reload()
     await page.locator('.change', { hasText: /does not store the promoted version.*'one'.*'hotfix'/s }).waitFor()
   })
-  await step('only the hotfix is copied back, and is no longer drift after the next promotion', async () => {
+  await step('only the hotfix is copied back, also after a rename in the source, and is no longer drift after the next promotion', async () => {
     await test.patch('service/orders.accept', { max_in_flight: 7 })
+    await test.rename('channel/orders', 'shop')
+    await plant.patch('channel/orders', { description: 'hotfix' })
+    await kit.row(/description default hotfix/).waitFor()
     await page.getByRole('link', { name: 'Copy back to Staging…' }).click()
     await button('Replace all values').click()
-    await button('Promote to 1 cluster').click()
+    // The answers survive a switch of the language.
+    for (const [menu, language] of [['Menu', 'Deutsch'], ['Menü', 'English']]) {
+      await page.getByRole('button', { name: menu, exact: true }).click()
+      await page.getByRole('menuitemradio', { name: language }).click()
+    }
+    await button('Copy back to Staging').click()
     await kit.until(async () => (await test.order()).version === 'hotfix', 'Staging runs the hotfix')
     const { timeout, max_in_flight: limit } = await test.spec('service/orders.accept')
     assert.deepEqual([timeout, limit], ['45s', 7])
+    assert.deepEqual([await test.names('channel'), (await test.spec('channel/shop')).description], [['legacy', 'shop'], 'hotfix'])
+    await test.rename('channel/shop', 'orders')
     assert.deepEqual((await test.api('drift')).promotions, [], 'production has not become a source')
     await kit.home()
-    await cell(plant, '3 local changes').waitFor()
+    await cell(plant, '4 local changes').waitFor()
     assert.deepEqual((await promote()).changes.flatMap((one) => one.diff.map(({ pointer }) => pointer)), ['/max_in_flight'])
     await cell(plant, `StagingRevision ${await test.revision()}1 local change`).waitFor()
   })

@@ -4257,6 +4257,16 @@ export interface RolloutBinary {
   platform?: string;
 }
 
+/** RolloutChoice is the answer to one item of a cluster's plan. */
+export interface RolloutChoice {
+  /** take, keep or skip */
+  answer: string;
+  /** where the review shows the item: conflicts, changes or retained */
+  section: string;
+  /** of the cluster at the review; take is valid only for this revision */
+  revision: number;
+}
+
 /** RolloutTarget is the progress of a rollout on one cluster. */
 export interface RolloutTarget {
   /** ID of the cluster */
@@ -4279,8 +4289,12 @@ export interface RolloutTarget {
   upgrade?: string;
   /** the change is complete, so only the observation remains */
   changed?: boolean;
-  /** IDs of the items that this cluster's last review deselected */
-  deselected?: string[];
+  /** the last review deselected this cluster */
+  excluded?: boolean;
+  /** the answers of this cluster's last review, by item ID */
+  choices?: Record<string, RolloutChoice>;
+  /** IDs of the items that this cluster's plan does not copy, except site fields */
+  retained?: string[];
   /** IDs of the items that this cluster retains and a later wave is the first to receive */
   untested?: string[];
   /** of a verification that has no result yet */

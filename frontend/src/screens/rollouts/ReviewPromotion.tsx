@@ -9,7 +9,7 @@ import { Panel } from '../../shared/ui/Panel'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 import { planCopyBack } from './copyBack'
-import { deselectedElsewhere, withDeselected, withUntested } from './deselected'
+import { crossCheck, resumed, withReview, withUntested } from './deselected'
 import { exportSource, loadExport, missingVariables, planMerge, storeCopy } from './merge'
 import { defaultOptions, OptionInputs, SourceText } from './Options'
 import { isOlder, promotedRevision, promotionStep } from './promotion'
@@ -18,6 +18,7 @@ import type { Answers } from './review/answers'
 import { Inputs } from './review/Inputs'
 import { emptyPlan, type Entry, isPlanned, type Planned, type Planner, type Plans } from './review/plans'
 import { ReviewPage } from './review/ReviewPage'
+import { useReviewState } from './review/state'
 import { startWaves } from './runs'
 import type { Step } from './waves'
 
@@ -41,7 +42,7 @@ export function ReviewCopy({ clusters, query }: { clusters: Cluster[]; query: Re
   const reason = t('drift.reason', { name: from?.name ?? '' }).slice(0, 100)
   const untracked = selection.drift !== undefined
   // A test cluster often has no calls to verify.
-  const [options, setOptions] = useState<ReturnType<typeof defaultOptions>>({ ...defaultOptions(reason), allow_unverified: untracked })
+  const [options, setOptions] = useReviewState<ReturnType<typeof defaultOptions>>('options', () => ({ ...defaultOptions(reason), allow_unverified: untracked }))
   const [created] = useState(() => new Date().toISOString())
   const load = () => exportSource(selection, query.revision ? Number(query.revision) : undefined)
   const loaded = useQuery({ ...once, queryKey: ['review', 'export', query], enabled: !!from && !!to, queryFn: load })
@@ -87,21 +88,21 @@ function Review({ rollout, source, clusters, exported, title, back, store, child
     const { plan } = await prepare(id, answers, signal)
     if (!isOlder(plan) && await promotedRevision(rollout, target) !== undefined) return emptyPlan(t('rollout.verifyOnly'))
     const newer = all.find((other) => Date.parse(other.created) > Date.parse(rollout.created) && other.targets.some((one) => one.cluster === id && isRevertible(one)))
-    const warnings = [...(newer ? [t('rollout.newer', { name: newer.name })] : []), ...deselectedElsewhere(plan, rollout.targets.filter((one) => one !== target)), ...plan.warnings ?? []]
+    const warnings = [...(newer ? [t('rollout.newer', { name: newer.name })] : []), ...plan.warnings ?? []]
     return { ...plan, missing: await missingVariables(id, plan, exported, source.keys, answers), warnings }
   }
   const confirm = async (chosen: Planned[], others: Entry[]) => {
     const stored = await store()
     const steps = new Map<string, Step | string>(others.map((one) => [one.id, one.obstacle ?? one.failure ?? t('rollout.excluded')]))
     for (const { id, cluster, plan, answers } of chosen) steps.set(id, promotionStep(cluster, plan.digest, (signal) => prepare(id, answers, signal)))
-    startWaves({ ...stored, targets: stored.targets.map((one) => withUntested(withDeselected(one, chosen), stored.targets, chosen)) }, queries, steps)
+    startWaves({ ...stored, targets: stored.targets.map((one) => withUntested(withReview(one, [...chosen, ...others]), stored.targets, chosen)) }, queries, steps)
     replace(href(['rollouts', stored.id]))
   }
   const inputs = (entries: Entry[], plans: Plans) => <>{entries.filter(isPlanned).map((one) => <Inputs key={one.id} entry={one} plans={plans} source={name} examples={examples} />)}{children}</>
   return (
     <ReviewPage
-      title={title} subtitle={<SourceText name={name} source={source} />} source={name} back={back} candidates={candidatesOf({ rollout, clusters }, 'developer')} planner={planner} onConfirm={confirm}
-      aside={inputs}
+      title={title} subtitle={<SourceText name={name} source={source} />} source={name} back={back} candidates={candidatesOf({ rollout, clusters }, 'developer').map(resumed)} planner={planner} onConfirm={confirm}
+      aside={inputs} check={(entries) => crossCheck(entries, rollout.targets)} action={source.drift && t('review.copyBack', { name: rollout.targets[0]?.name ?? '' })}
     />
   )
 }

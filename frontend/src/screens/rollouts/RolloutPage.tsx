@@ -91,7 +91,7 @@ function TargetRow({ rollout, target, cluster, running, editable }: RowProps) {
             {target.revision !== undefined && target.state !== 'rolled_back' && <div><a href={href(['c', target.cluster, 'history', String(target.revision)])}>{t('rollout.revision', { revision: target.revision })}</a></div>}
             {rollout.source && target.changed && target.revision === undefined && <div>{t('promotion.nothing')}</div>}
             <Reason target={target} />
-            {target.state === 'pending' && target.detail ? t('rollout.lastAttempt', { why: target.detail }) : target.detail}
+            {detailOf(target)}
             <Calls rollout={rollout} target={target} cluster={cluster} />
           </div>
           {editable && (skipped || isOpen(target)) && <Button variant="default" style={{ flex: 'none' }} aria-label={`${action}: ${name}`} loading={toggle.isPending} onClick={() => toggle.mutate()}>{action}</Button>}
@@ -99,6 +99,11 @@ function TargetRow({ rollout, target, cluster, running, editable }: RowProps) {
       </td>
     </tr>
   )
+}
+
+function detailOf({ state, excluded, detail }: RolloutTarget): string | undefined {
+  if (state !== 'pending') return detail
+  return excluded ? t('rollout.deselected') : detail && t('rollout.lastAttempt', { why: detail })
 }
 
 function Delete({ rollout, onClose }: { rollout: Rollout; onClose: () => void }) {

@@ -13,10 +13,13 @@ import { earlierFailures } from './gate'
 import { resumeWaves } from './runs'
 
 /** Why a verification has not passed, and the earlier revisions that fail, which reverting this rollout does not undo. */
-export function Reason({ target: { cluster, state, result, reason = '', revision, inherited, calls = [] } }: { target: RolloutTarget }): ReactNode {
+export function Reason({ target: { cluster, state, result, reason = '', detail, revision, inherited, calls = [] } }: { target: RolloutTarget }): ReactNode {
+  // These codes have several causes, and the row shows the cluster's message, which names the actual one.
+  const detailed = !!detail && ['incomplete', 'earlier_failure'].includes(reason)
+  const subjects = ['silent', 'earlier_unverified'].includes(reason) ? calls.filter((one) => one.reason === reason).map(keyOf) : []
   return (
     <>
-      {state !== 'rolled_back' && <div className={result === 'failed' ? 'bad' : undefined}>{optionalText(`rollout.reason.${reason}`)}</div>}
+      {state !== 'rolled_back' && !detailed && <div className={result === 'failed' ? 'bad' : undefined}>{optionalText(`rollout.reason.${reason}`)}{subjects.length > 0 && <> <code>{listed(subjects)}</code></>}</div>}
       {inherited && state !== 'done' && <div>{t('rollout.inherited')}</div>}
       {inherited && state !== 'done' && earlierFailures(calls, revision).map((n) => <div key={n}><a href={href(['c', cluster, 'drift', String(n), 'revert'])}>{t('revertRevision.open', { n })}</a></div>)}
     </>
@@ -26,12 +29,12 @@ export function Reason({ target: { cluster, state, result, reason = '', revision
 /** The address of a cluster's messages, if the user may read them. */
 type Messages = (filter: MessageFilter) => string | undefined
 
-/** After a revert, only the failures remain relevant. */
-export function Calls({ rollout, target: { calls = [], state }, cluster }: { rollout: Rollout; target: RolloutTarget; cluster: Cluster | undefined }): ReactNode {
+/** Shows only failures after a revert, or if the successes after a failure may be those of another version. */
+export function Calls({ rollout, target: { calls = [], state, result, reason }, cluster }: { rollout: Rollout; target: RolloutTarget; cluster: Cluster | undefined }): ReactNode {
   const messages: Messages = (filter) => (cluster && sees(cluster, 'support') ? messagesAt(cluster.id, filter) : undefined)
   const unresolved = messages({ unresolved: 'true' })
   const reverted = state === 'rolled_back'
-  const shown = calls.filter((one) => !reverted || one.result === 'failed')
+  const shown = calls.filter((one) => !(reverted || (result === 'failed' && reason === 'incomplete')) || one.result === 'failed')
   const idle = shown.filter(({ after }) => after.succeeded + after.failed + after.rejected === 0)
   return (reverted || shown.length > 0) && (
     <ul className="marks">
@@ -58,11 +61,14 @@ function Counts({ of, since, messages }: { of: VerifiedCalls; since: string; mes
 export function Unverified({ rollout }: { rollout: Rollout }): ReactNode {
   const queries = useQueryClient()
   const waiting = rollout.targets.filter((one) => one.state === 'unverified')
+  const failed = waiting.filter((one) => one.result === 'failed' || one.inherited)
+  const others = waiting.filter((one) => !failed.includes(one))
+  const names = (some: RolloutTarget[]) => ({ names: listed(some.map((one) => one.name)) })
   return (
-    <div className="box warn row wrap" role="status">
-      <span className="grow">{t('rollout.unverified', { names: listed(waiting.map((one) => one.name)) })}</span>
+    <div className={`box ${failed.length > 0 ? 'bad' : 'warn'} row wrap`} role="status">
+      <span className="grow">{failed.length > 0 && t('rollout.unverified.failed', names(failed))} {others.length > 0 && t('rollout.unverified', names(others))}</span>
       {waiting.some((one) => one.reason !== 'nothing_to_count') && <Button variant="default" onClick={() => resumeWaves(rollout, queries)}>{t('rollout.verifyAgain')}</Button>}
-      <Button onClick={() => resumeWaves(rollout, queries, waiting.map((one) => one.cluster))}>{t('rollout.accept')}</Button>
+      <Button variant={failed.length > 0 ? 'default' : 'filled'} onClick={() => resumeWaves(rollout, queries, waiting.map((one) => one.cluster))}>{t('rollout.accept')}</Button>
     </div>
   )
 }

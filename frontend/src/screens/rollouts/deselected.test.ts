@@ -1,16 +1,66 @@
-import { expect, it } from 'vitest'
-import { deselectedElsewhere, withDeselected, withUntested } from './deselected'
-import { initialAnswers, withChoice } from './review/answers'
-import { emptyPlan } from './review/plans'
+import { afterEach, expect, it, vi } from 'vitest'
+import type { Cluster, RolloutTarget } from '../../api/types'
+import { crossCheck, resumed, withReview, withUntested } from './deselected'
+import { type Answer, withChoice } from './review/answers'
+import { isPlanned, Plans } from './review/plans'
+import { planGroups } from './review/rows'
 
-it('a deselection stays with its cluster, and the other reviews name it', () => {
-  const id = 'channel/portal/security'
-  const answers = withChoice(initialAnswers([id]), 'package/orders', { answer: 'skip', section: 'conflicts' })
-  const targets = ['north', 'south', 'west'].map((name) => withDeselected({ cluster: name, name, wave: 1, state: 'pending' }, [{ id: 'north', answers }]))
-  expect(targets.map((one) => one.deselected)).toEqual([[id], undefined, undefined])
-  const warnings = (action: string) => deselectedElsewhere({ ...emptyPlan(''), items: [{ id, kind: 'channel', name: 'portal', op: 'create', cause: 'source_changed', action }] }, targets)
-  expect(warnings('copy')).toEqual([`Selected here, but deselected for north: ${id}.`])
-  expect(warnings('retain')).toEqual([])
+afterEach(() => { vi.useRealTimers() })
+
+const id = 'channel/portal/security'
+const pending: RolloutTarget[] = ['north', 'south', 'west'].map((name, i) => ({ cluster: name, name, wave: i === 0 ? 1 : 2, state: 'pending' }))
+const answer = (plans: Plans, names: string[], given: Answer) => plans.answer(names, (now) => withChoice(now, id, { answer: given, section: 'changes' }))
+
+/** Reviews one item on the pending clusters. */
+async function review(targets: RolloutTarget[], act?: (plans: Plans) => void, revision = 4) {
+  vi.useFakeTimers()
+  const candidates = targets.filter((one) => one.state === 'pending').map((target) => resumed({ target, name: target.name, cluster: { id: target.cluster } as Cluster }))
+  const plans = new Plans(candidates, (_, { choices }) => {
+    const action = (choices[id]?.answer ?? 'take') === 'take' ? 'copy' : 'retain'
+    return Promise.resolve({ revision, applied: false, digest: action, conflicts: 0, changes: [], items: [{ id, kind: 'channel', name: 'portal', op: 'update', cause: 'source_changed', action }] })
+  })
+  plans.planAll()
+  act?.(plans)
+  await vi.runAllTimersAsync()
+  const entries = crossCheck(plans.snapshot(), targets)
+  const groups = planGroups(entries.filter(isPlanned)).map((group) => {
+    const [{ plan }] = group
+    return `${group.map((one) => one.id).join()} ${plan.conflicts > 0 ? 'conflict' : plan.digest}${plan.warnings?.length ? ' untested' : ''}`
+  })
+  return { groups, stored: targets.map((one) => withReview(one, entries)) }
+}
+
+it('a deselected cluster stays deselected, with its own answers', async () => {
+  const { stored } = await review(pending, (plans) => {
+    answer(plans, ['north', 'south', 'west'], 'skip')
+    plans.exclude('west', true)
+  })
+  expect((await review(stored)).groups).toEqual(['north,south retain'])
+  expect((await review(stored, (plans) => plans.exclude('west', false), 5)).groups).toEqual(['north,south,west retain'])
+})
+
+it('a deselection needs an answer on the other clusters, which expires when they change', async () => {
+  const { groups, stored } = await review(pending, (plans) => {
+    answer(plans, ['north'], 'skip')
+    answer(plans, ['south'], 'take')
+  })
+  expect(groups).toEqual(['west conflict untested', 'south copy untested', 'north retain'])
+  const later = stored.map((one) => (one.wave === 1 ? { ...one, state: 'done', changed: true } : one))
+  expect((await review(later)).groups).toEqual(['west conflict untested', 'south copy untested'])
+  expect((await review(later, undefined, 5)).groups).toEqual(['south,west conflict untested'])
+})
+
+it('warns only if no earlier wave runs the item', async () => {
+  expect((await review(pending, (plans) => plans.exclude('north', true))).groups).toEqual(['south,west copy untested'])
+  expect((await review(pending.map((one) => (one.wave === 1 ? { ...one, state: 'done', changed: true } : one)))).groups).toEqual(['south,west copy'])
+})
+
+it('does not store an answer that depends on an entered value', async () => {
+  const { stored } = await review(pending, (plans) => {
+    answer(plans, ['north'], 'take')
+    plans.answer(['north'], (now) => ({ ...now, values: { [id]: 'own' } }))
+  })
+  expect(stored[0]?.choices).toEqual({})
 })
 
 it.each([

@@ -1,17 +1,35 @@
-// A deselection applies only to the clusters for which it was reviewed. The reviews of the others name it.
-import type { Merge, RolloutTarget } from '../../api/types'
+// An answer applies only to the clusters for which it was given. The others neither inherit nor ignore a deselection.
+import type { Merge, MergeItem, RolloutTarget } from '../../api/types'
+import { keyOf } from '../../shared/changes/groups'
 import { listed } from '../../shared/changes/RollBack'
 import { t } from '../../text'
-import type { Planned } from './review/plans'
+import type { Candidate } from './Review'
+import { type Answers, initialAnswers } from './review/answers'
+import { type Entry, isPlanned, type Plan, type Planned, type Start } from './review/plans'
 import { groupBy } from './review/rows'
 
 const maxUntested = 20
 
-/** Stores a cluster's own deselections for its next review, which asks about conflicts again. */
-export function withDeselected(target: RolloutTarget, reviewed: Pick<Planned, 'id' | 'answers'>[]): RolloutTarget {
-  const choices = reviewed.find((one) => one.id === target.cluster)?.answers.choices
-  return choices ? { ...target, deselected: Object.entries(choices).filter(([, one]) => one.answer === 'skip' && one.section === 'changes').map(([id]) => id) } : target
+/** A plan with a note has no items, for example because the change has already arrived. */
+const retainedBy = (target: RolloutTarget, plan: Plan | undefined): string[] =>
+  (!plan || plan.note ? target.retained ?? [] : plan.items.filter((one) => one.action === 'retain' && one.cause !== 'site').map((one) => one.id))
+
+/** Stores a cluster's answers for its next review, also if the cluster is deselected. */
+export function withReview(target: RolloutTarget, entries: Entry[]): RolloutTarget {
+  const entry = entries.find((one) => one.id === target.cluster)
+  if (!entry) return target
+  const { plan, answers, excluded } = entry
+  if (!plan) return { ...target, excluded }
+  // Entered values are not stored, so without them the answer would copy the source's.
+  const definitionOf = (id: string) => id.split('/', 2).join('/')
+  const entered = new Set(Object.keys(answers.values).map(definitionOf))
+  const choices = Object.entries(answers.choices).filter(([id, one]) => one.answer !== 'take' || !entered.has(definitionOf(id)))
+  return { ...target, excluded, retained: retainedBy(target, plan), choices: Object.fromEntries(choices.map(([id, one]) => [id, { revision: plan.revision, ...one }])) }
 }
+
+/** Restores what withReview stored. */
+export const resumed = (one: Candidate): Start =>
+  ({ ...one, excluded: one.target.excluded === true, answers: { ...initialAnswers(), choices: (one.target.choices ?? {}) as Answers['choices'] } })
 
 /** Stores what a cluster retains although a later wave is the first to receive it. Its calls cannot verify those items. */
 export function withUntested(target: RolloutTarget, all: RolloutTarget[], reviewed: { id: string; plan: Pick<Merge, 'items'> }[]): RolloutTarget {
@@ -23,9 +41,32 @@ export function withUntested(target: RolloutTarget, all: RolloutTarget[], review
   return { ...target, untested: idsOf(target, 'retain').filter((id) => later.has(id) && !earlier.has(id)).slice(0, maxUntested) }
 }
 
-/** Warnings about what a plan copies although it was deselected for other clusters. */
-export function deselectedElsewhere({ items }: Merge, others: RolloutTarget[]): string[] {
-  const copied = new Set(items.filter((one) => one.action === 'copy').map((one) => one.id))
-  const found = others.map(({ name, deselected = [] }) => ({ name, items: deselected.filter((id) => copied.has(id)).toSorted().join(', ') })).filter((one) => one.items !== '')
-  return groupBy(found, (one) => one.items).map((same) => t('review.deselectedElsewhere', { items: same[0].items, names: listed(same.map((one) => one.name)) }))
+/** Adds to each plan what follows from the other clusters: from their current answers, or else their stored ones. */
+export function crossCheck(entries: Entry[], targets: RolloutTarget[]): Entry[] {
+  const all = targets.map((target) => {
+    const entry = entries.find((one) => one.id === target.cluster)
+    const choices: Record<string, { answer: string }> = entry?.answers.choices ?? target.choices ?? {}
+    const runs = target.changed === true || (entry !== undefined && !entry.excluded && (entry.busy || isPlanned(entry)))
+    return { target, choices, runs, retained: new Set(retainedBy(target, entry?.plan)) }
+  })
+  const skips = all.flatMap(({ target, choices }) => Object.keys(choices).filter((id) => choices[id]?.answer === 'skip').map((id) => ({ id, name: target.name })))
+  const deselected = new Map(groupBy(skips, (one) => one.id).map((same) => [same[0].id, listed(same.map((one) => one.name))]))
+  return entries.map((entry) => {
+    if (!isPlanned(entry)) return entry
+    const earlier = all.filter(({ target }) => target.wave < entry.target.wave || target.state === 'done')
+    const isTested = (item: MergeItem) => earlier.length === 0 || earlier.some(({ runs, retained }) => runs && !retained.has(item.id) && !retained.has(keyOf(item)))
+    const untested = entry.plan.items.filter((one) => one.action === 'copy' && one.cause !== 'site' && one.cause !== 'value' && !isTested(one)).map((one) => one.id)
+    const warnings = [...(untested.length > 0 ? [t('review.untested', { items: listed(untested) })] : []), ...entry.plan.warnings ?? []]
+    return { ...entry, plan: { ...requireAnswers(entry, deselected), warnings } }
+  })
+}
+
+/** Turns the deselected items that a plan would copy without an answer into conflicts. */
+function requireAnswers({ plan, answers }: Planned, deselected: ReadonlyMap<string, string>): Plan {
+  const open = new Set(plan.items.filter((one) => one.action === 'copy' && one.cause !== 'value' && deselected.has(one.id) && !answers.choices[one.id]).map((one) => one.id))
+  return {
+    ...plan, deselected, conflicts: plan.conflicts + open.size, items: plan.items.map((one) => (open.has(one.id) ? { ...one, action: 'conflict' } : one)),
+    // Separates the cluster from those that have answered.
+    digest: [plan.digest, ...open].join(' '),
+  }
 }

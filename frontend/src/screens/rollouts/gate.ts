@@ -14,7 +14,7 @@ const pollMs = 3_000
 const graceMs = 15_000
 
 /** For these reasons, the cluster's message would only repeat the page's text and counts. */
-const explained = new Set(['calls_failed', 'no_calls', 'nothing_to_count', 'older_release'])
+const explained = new Set(['calls_failed', 'no_calls', 'nothing_to_count', 'older_release', 'silent', 'earlier_unverified'])
 
 const maxCalls = 20
 /** What holds the rollout comes first, and what was merely idle last. */

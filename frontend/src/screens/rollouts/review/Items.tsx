@@ -52,6 +52,7 @@ function Item({ row, scope }: RowProps): ReactNode {
   const answer = entry.answers.choices[item.id]?.answer
   const choose = (next: Answer | undefined) => scope.plans.answer(all.map((one) => one.entry.id), (now) => withChoice(now, item.id, next && { answer: next, section }))
   const selected = answer ? answer === 'take' : section !== 'retained'
+  const deselectedFor = section === 'conflicts' && answer !== 'skip' && entry.plan.deselected?.get(item.id)
   const toggle = () => choose(answer ? undefined : selected ? 'skip' : 'take')
   const label = <>{item.field ?? <strong>{keyOf(item)}</strong>} {(!item.field || item.op === 'rename') && <span className="badge" data-tone={selected ? tones[item.op] : undefined}>{t(`review.op.${item.op}`)}</span>}</>
   return (
@@ -59,6 +60,7 @@ function Item({ row, scope }: RowProps): ReactNode {
       <div className={item.field ? '' : 'review-wide'}>{section === 'conflicts' ? label : <Checkbox label={label} aria-label={item.id} checked={selected} disabled={item.cause === 'no_code'} onChange={toggle} />}</div>
       {item.field && <Values row={row} />}
       <Explanation row={row} scope={scope} />
+      {deselectedFor && <div className="review-wide small">{t('review.deselectedElsewhere', { names: deselectedFor })}</div>}
       {section === 'conflicts' && (
         <div className="review-wide row wrap review-choices" role="radiogroup" aria-label={item.id}>
           {choicesOf(item, scope.source).map(([value, text]) => <Radio key={value} name={`${entry.id} ${row.key}`} label={text} checked={answer === value} onChange={() => choose(value)} />)}

@@ -6,9 +6,9 @@ import { listed } from '../../../shared/changes/RollBack'
 import { Panel } from '../../../shared/ui/Panel'
 import { Blank, Failed, Loading } from '../../../shared/ui/states'
 import { t } from '../../../text'
-import { type Candidate, useConfirmation } from '../Review'
+import { useConfirmation } from '../Review'
 import { PlanGroup } from './PlanGroup'
-import { type Entry, hasErrors, isApplicable, isPlanned, type Planned, type Planner, type Plans, usePlans } from './plans'
+import { type Entry, hasErrors, isApplicable, isPlanned, type Planned, type Planner, type Plans, type Start, usePlans } from './plans'
 import { planGroups } from './rows'
 import './review.css'
 
@@ -17,8 +17,12 @@ interface Props {
   subtitle: ReactNode
   /** Name of the source; undefined in a revert. */
   source?: string
-  candidates: Candidate[]
+  candidates: Start[]
   planner: Planner
+  /** Adds the conflicts and risks that depend on several clusters. */
+  check?: (entries: Entry[]) => Entry[]
+  /** Replaces the text of the confirming button. */
+  action?: string | undefined
   /** Where Cancel leads. */
   back: string
   aside: (entries: Entry[], plans: Plans) => ReactNode
@@ -32,8 +36,9 @@ function blockedText(blocked: Planned[]): string {
   return [conflicts.length > 0 && t('review.blocked.conflicts', names(conflicts)), errors.length > 0 && t('review.blocked.errors', names(errors))].filter(Boolean).join(' ')
 }
 
-export function ReviewPage({ title, subtitle, source, candidates, planner, back, aside, onConfirm }: Props): ReactNode {
-  const [entries, plans] = usePlans(candidates, planner)
+export function ReviewPage({ title, subtitle, source, candidates, planner, check, action, back, aside, onConfirm }: Props): ReactNode {
+  const [own, plans] = usePlans(candidates, planner)
+  const entries = check?.(own) ?? own
   const chosen = entries.filter(isPlanned)
   const others = entries.filter((one) => !isPlanned(one))
   const busy = entries.some((one) => one.busy && !one.excluded)
@@ -65,7 +70,7 @@ export function ReviewPage({ title, subtitle, source, candidates, planner, back,
         {confirmation.input}
         <Button variant="default" component="a" href={back}>{t('action.cancel')}</Button>
         <Button disabled={busy || blocked.length > 0 || chosen.length === 0 || !confirmation.given} loading={confirm.isPending} onClick={() => confirm.mutate()}>
-          {t(source === undefined ? 'rollout.revertN' : 'rollout.promoteN', { n: chosen.length })}
+          {action ?? t(source === undefined ? 'rollout.revertN' : 'rollout.promoteN', { n: chosen.length })}
         </Button>
       </div>
     </div>

@@ -9,6 +9,8 @@ export type Section = 'conflicts' | 'changes' | 'retained'
 interface Choice {
   answer: Answer
   section: Section
+  /** For an answer from an earlier review, the cluster's revision at that time. */
+  revision?: number
 }
 
 /** They can contain plaintext secrets: never store them or use them in a query key. */

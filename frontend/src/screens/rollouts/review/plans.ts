@@ -1,16 +1,19 @@
 // Holds each cluster's answers and its plan for them. Answers can contain secrets, so they stay out of the query cache.
-import { useEffect, useState, useSyncExternalStore } from 'react'
-import type { Cluster, Merge } from '../../../api/types'
+import { useEffect, useSyncExternalStore } from 'react'
+import type { Cluster, Merge, MergeItem } from '../../../api/types'
 import { same } from '../../../shared/values/diff'
 import { messageOf } from '../progress'
 import type { Candidate } from '../Review'
 import { type Answers, initialAnswers, withChoice, withCurrentValues } from './answers'
+import { useReviewState } from './state'
 
 export interface Plan extends Merge {
   /** Shown instead of "no changes". */
   note?: string
   /** Variables that the user must enter. */
   missing?: string[]
+  /** By item ID, the names of the clusters for which it is deselected or postponed. */
+  deselected?: ReadonlyMap<string, string>
 }
 
 export const emptyPlan = (note: string): Plan => ({ revision: 0, applied: false, digest: note, items: [], conflicts: 0, changes: [], note })
@@ -28,6 +31,9 @@ export interface Entry extends Candidate {
   excluded: boolean
 }
 
+/** A cluster, optionally with the state of its last review. */
+export type Start = Candidate & Partial<Pick<Entry, 'answers' | 'excluded'>>
+
 export type Planned = Entry & { cluster: Cluster; plan: Plan }
 
 export const isPlanned = (entry: Entry): entry is Planned => !entry.excluded && entry.cluster !== undefined && entry.plan !== undefined
@@ -44,8 +50,8 @@ export class Plans {
   private readonly requests = new Map<string, AbortController>()
   private readonly listeners = new Set<() => void>()
 
-  constructor(candidates: Candidate[], private readonly planner: Planner) {
-    this.entries = candidates.map((one) => ({ ...one, id: one.target.cluster, answers: initialAnswers(one.target.deselected), busy: one.cluster !== undefined, excluded: false }))
+  constructor(candidates: Start[], private readonly planner: Planner) {
+    this.entries = candidates.map((one) => ({ answers: initialAnswers(), excluded: false, ...one, id: one.target.cluster, busy: one.cluster !== undefined }))
   }
 
   readonly snapshot = (): Entry[] => this.entries
@@ -87,7 +93,8 @@ export class Plans {
     const accept = (plan: Plan) => {
       // An answer permits overwriting only the value that the user saw.
       const seen = new Map(entry.plan?.items.filter((one) => one.cause !== 'value').map((one) => [one.id, one.target]))
-      const outdated = plan.items.filter((one) => one.cause !== 'value' && answers.choices[one.id]?.answer === 'take' && seen.has(one.id) && !same(seen.get(one.id), one.target))
+      const hasChanged = (item: MergeItem) => (seen.has(item.id) ? !same(seen.get(item.id), item.target) : (answers.choices[item.id]?.revision ?? plan.revision) !== plan.revision)
+      const outdated = plan.items.filter((one) => one.cause !== 'value' && answers.choices[one.id]?.answer === 'take' && hasChanged(one))
       const next = outdated.length > 0 ? outdated.reduce((now, one) => withChoice(now, one.id, undefined), answers) : withCurrentValues(answers, plan.missing ?? [], plan.items)
       if (next === answers) finish({ plan, failure: undefined })
       else if (!request.signal.aborted) this.plan(entry, next, 0)
@@ -99,8 +106,8 @@ export class Plans {
 }
 
 /** Uses the arguments of the first render: a plan changes only when the user asks for it. */
-export function usePlans(candidates: Candidate[], planner: Planner): [Entry[], Plans] {
-  const [plans] = useState(() => new Plans(candidates, planner))
+export function usePlans(candidates: Start[], planner: Planner): [Entry[], Plans] {
+  const [plans] = useReviewState('plans', () => new Plans(candidates, planner))
   useEffect(() => {
     plans.planAll()
     return () => plans.cancel()

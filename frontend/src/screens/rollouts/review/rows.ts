@@ -25,11 +25,15 @@ function planKey({ digest, items, risks = [], errors = [] }: Plan): string {
 /** Answered items count, so that a group does not move while the user works on it. */
 function urgency({ plan, answers }: Planned): number {
   const sections = new Set(plan.items.map((item) => sectionOf(item, answers)))
-  return sections.has('conflicts') ? 2 : Number(sections.has('changes') || !!plan.errors?.length || !!plan.missing?.length)
+  if (sections.has('conflicts')) return 4
+  const notices = [plan.errors, plan.missing, plan.risks, plan.warnings, ...plan.packages?.map((one) => one.warnings) ?? []]
+  const risky = notices.some((some) => !!some?.length) || plan.items.some((one) => one.op === 'delete' && sectionOf(one, answers) === 'changes')
+  return (risky ? 2 : 0) + Number(sections.has('changes'))
 }
 
-/** The clusters that share a plan: first those with conflicts, and last those without changes. */
-export const planGroups = (all: Planned[]): [Planned, ...Planned[]][] => groupBy(all, (one) => planKey(one.plan)).sort(([a], [b]) => urgency(b) - urgency(a))
+/** The clusters that share a plan: first those with conflicts, then those with errors or risks, and last those without changes. */
+export const planGroups = (all: Planned[]): [Planned, ...Planned[]][] =>
+  groupBy(all, (one) => planKey(one.plan)).map((group) => ({ group, rank: Math.max(...group.map(urgency)) })).sort((a, b) => b.rank - a.rank).map((one) => one.group)
 
 interface Occurrence {
   entry: Planned
