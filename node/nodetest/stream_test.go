@@ -45,7 +45,11 @@ func startStream(t *testing.T, to *nodetest.Box, there *far, rate int) *stream {
 	t.Helper()
 	tr := &http.Transport{MaxIdleConnsPerHost: 1000}
 	ctx, stop := context.WithCancel(t.Context())
-	s := &stream{t: t, far: there, client: &http.Client{Transport: tr, Timeout: testkit.Patience}, stop: stop, orders: map[string]bool{}, places: make(chan struct{}, 5*rate)}
+	waiting := rate // with more, a machine that has stalled once may never catch up
+	if testkit.In(testkit.Chaos, testkit.Bench) {
+		waiting *= 5
+	}
+	s := &stream{t: t, far: there, client: &http.Client{Transport: tr, Timeout: testkit.Patience}, stop: stop, orders: map[string]bool{}, places: make(chan struct{}, waiting)}
 	s.call(to)
 	t.Cleanup(func() { stop(); s.g.Wait(); tr.CloseIdleConnections() })
 	s.g.Go(func() {
