@@ -117,9 +117,9 @@ func (s stoppedConsumer) warning(verb string, waiting int64) string {
 		s.name, verb, waitingText(waiting), s.queue)
 }
 
-// proposal is the warning for a deletion that a merge only proposes.
+// proposal is the warning for a deletion that a merge or revert only proposes.
 func (s stoppedConsumer) proposal(waiting int64) string {
-	text := s.kind + " " + s.name + ": the source deleted it, but it receives messages until it is deleted here"
+	text := s.kind + " " + s.name + ": its deletion is proposed, but it receives messages until it is deleted here"
 	switch {
 	case s.topic != "":
 		return text + "; that would end its subscription to " + s.topic + ", which has " + waitingText(waiting)

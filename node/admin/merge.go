@@ -131,6 +131,8 @@ func (r *mergeRun) plan(snap *odb.Snapshot) (*odb.Snapshot, error) {
 	}
 	if r.input.Target = snap; !r.in.Untracked {
 		r.input.Origins = journal.At(snap.Revision())
+	} else if r.input.Renamed, err = project.History(r.a.cfg.Store.History).Renamed(r.c.Context(), snap.Revision()); err != nil {
+		return nil, err
 	}
 	result, err := merge.Merge(r.input)
 	if err != nil {

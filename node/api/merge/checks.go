@@ -75,7 +75,7 @@ func (m *merger) checkDuplicates() {
 	accounted, unpruned := map[*object]bool{}, map[*object]bool{}
 	for _, p := range m.pairs {
 		accounted[p.target] = p.source != nil || p.name == ""
-		if p.target == nil && p.name != "" && m.answers[p.key()] != take {
+		if p.target == nil && p.name != "" && (m.in.Untracked || m.answers[p.key()] != take) {
 			created = append(created, p)
 		} else if p.kind == "channel" && len(p.items) > 0 && p.items[0].Cause == api.CauseNotPruned && p.items[0].Answer == "" {
 			unpruned[p.target] = true
@@ -91,7 +91,11 @@ func (m *merger) checkDuplicates() {
 		return
 	}
 	for _, p := range created {
-		if other := cmp.Or(remaining[work(p.kind, p.values, true)], remaining[work(p.kind, p.values, false)]); other != "" {
+		switch other := cmp.Or(remaining[work(p.kind, p.values, true)], remaining[work(p.kind, p.values, false)]); {
+		case other == "":
+		case m.answers[p.key()] == take: // every untracked creation needs that answer, so it does not confirm a duplicate
+			m.fail("invalid", p.key(), "%s would do the same work as %s; make the change in %[2]s instead, or rename that to %s and copy again", p.key(), other, p.label)
+		default:
 			p.items[0].Action, p.items[0].Cause, p.items[0].Related = api.MergeConflict, api.CauseDuplicate, other
 		}
 	}

@@ -113,6 +113,11 @@ func (m *merger) decideName(p *pair) {
 		base = p.origin.Name
 	}
 	item := api.MergeItem{Op: odb.Rename, Field: nameField, Source: encode(p.label), Target: encode(p.name)}
+	if p.renamedHere && m.answers[p.key()+"/"+nameField] == "" { // taking a hotfix does not undo the rename
+		item.Action, item.Cause = api.MergeRetain, api.CauseTarget
+		p.add(item)
+		return
+	}
 	item.Action, item.Cause = p.threeWay(p.origin != nil, p.label != base, p.name != base || m.undoesEdit(p))
 	item = m.decide(p, m.reserve(p, item), nil)
 	if item.Action == api.MergeCopy {

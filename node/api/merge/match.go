@@ -57,6 +57,7 @@ func (m *merger) match(sources []*object) {
 	}
 	m.matchOrigins()
 	m.matchTargets()
+	m.matchReplacements()
 	order := map[string]int{}
 	for i, kind := range odb.KindNames() {
 		order[kind] = i + 1 // after packages
@@ -175,6 +176,15 @@ func (m *merger) matchTargets() {
 		for _, name := range p.source.identity.FormerNames { // renamed before its first recorded promotion
 			assign(p, m.target.byKey[p.kind+"/"+name])
 		}
+	}
+	for _, p := range m.pairs {
+		if p.origin != nil || p.target != nil || p.source.local {
+			continue
+		}
+		for _, name := range append([]string{p.label}, p.source.identity.FormerNames...) {
+			assign(p, m.target.byID[m.in.Renamed[p.kind+"/"+name]])
+		}
+		p.renamedHere = p.target != nil
 	}
 }
 

@@ -34,6 +34,9 @@ type Input struct {
 	Target  *odb.Snapshot
 	Origins Origins // nil for a target that records none
 
+	// Renamed maps a former KIND/NAME on the target to an ID. It replaces the origins in an untracked merge.
+	Renamed map[string]string
+
 	Select  []string // see [api.MergeRequest]
 	Answers api.MergeAnswers
 	Prune   bool
@@ -88,6 +91,7 @@ type pair struct {
 	origin          *Origin
 	fields          layout
 	items           []api.MergeItem
+	renamedHere     bool // it was matched by a former name of the target
 
 	name         string // after the merge; empty if it does not exist then
 	values, code odb.Values
@@ -149,6 +153,8 @@ func (m *merger) run() (Result, error) {
 	}
 	m.checkNames()
 	m.checkDuplicates()
+	m.checkPositions()
+	m.addDuplicateRisks()
 	m.warnOfUntracked()
 	m.finish()
 	return m.out, nil

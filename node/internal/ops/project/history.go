@@ -64,3 +64,16 @@ func (h History) Annotate(ctx context.Context, source *api.ProjectSource, omit f
 		return true
 	})
 }
+
+// Renamed maps each former KIND/NAME to the ID of the definition that had it last, up to a revision.
+func (h History) Renamed(ctx context.Context, revision int64) (map[string]string, error) {
+	ids := map[string]string{}
+	return ids, h.each(ctx, revision+1, func(r odb.Revision) bool {
+		for _, e := range r.Changes {
+			if former := e.Kind + "/" + cmp.Or(e.OldName, e.Name); ids[former] == "" && (e.Op == odb.Rename || e.Op == odb.Delete) {
+				ids[former] = e.ID
+			}
+		}
+		return true
+	})
+}

@@ -540,13 +540,15 @@
     - code: older_release
       meaning: 'Risk, in the app: the target does not record promotions. As an error, it names a rename that must be made on the target.'
     - code: possible_duplicate
-      meaning: 'Risk, in the app: on an older release, a new channel or job may repeat the work of an existing one.'
+      meaning: 'Risk: a new or changed channel or job may repeat the work of an existing one.'
     - code: two_revisions
       meaning: 'Risk, in the app: an older release gets the code and the definitions in separate revisions.'
     - code: secret_restored
       meaning: 'Risk: a revert restores an earlier secret.'
     - code: security_removed
       meaning: 'Risk: a channel loses its security, or is created without that of the source.'
+    - code: reads_from_start
+      meaning: 'Risk: a new channel has no position, so it processes existing files, mail, rows or records.'
     - code: stops_running
       meaning: 'Risk: an enabled channel or job is disabled.'
     - code: site_copied

@@ -56,7 +56,7 @@ function ConflictsHead({ rows, scope }: { rows: Row[]; scope: Scope }): ReactNod
   )
 }
 
-const translated = new Set(['site_copied', 'site_retained', 'secret_restored', 'secret_missing', 'key_mismatch', 'older_release', 'two_revisions', 'security_removed', 'stops_running'])
+const translated = new Set(['site_copied', 'site_retained', 'secret_restored', 'secret_missing', 'key_mismatch', 'older_release', 'two_revisions', 'security_removed', 'stops_running', 'reads_from_start'])
 /** The server's message follows as the detail, because it has counts or names that the code lacks. */
 const titled = new Set(['backlog', 'subscription', 'name_in_use', 'duplicate_id', 'possible_duplicate', 'invalid', 'undefined_variable'])
 
