@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/traffic/topics"
@@ -34,6 +35,13 @@ func (a *API) exportProject(c *call) (any, error) {
 	}
 	if err != nil {
 		return nil, err
+	}
+	restore, err := autobackup.RestoreID(c.Context(), a.cfg.Store)
+	if err != nil {
+		return nil, err
+	}
+	if restore != "" {
+		out.Source.Definitions[merge.RestoreKey] = api.SourceDefinition{ID: restore}
 	}
 	out.Source.ID, out.Source.Name = a.cfg.ClusterID, a.cfg.ClusterName
 	if selected := c.URL.Query()["definition"]; len(selected) > 0 {

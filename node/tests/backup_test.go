@@ -180,6 +180,9 @@ func sameCluster(t *testing.T, old, restored *nodetest.Node, revision int64, vie
 	if status.LastBackup == nil || status.LastBackup.Revision != revision || status.LastBackup.By != "admin" {
 		t.Errorf("the last backup is %+v", status.LastBackup)
 	}
+	if p, err := restored.API.PartialProject(ctx, "service/hello.say"); err != nil || p.Source.Definitions["restore"].ID == "" {
+		t.Errorf("the export does not identify the restore: %+v, %v", p.Source, err)
+	}
 	versions, err := restored.API.Versions(ctx, "hello.say")
 	if err != nil || len(versions) != 2 {
 		t.Errorf("versions %+v, %v", versions, err)

@@ -28,17 +28,9 @@ func (m *merger) checkAge() {
 			compare(p.key(), p.source.identity.Revision, p.origin.SourceRevision)
 		}
 	}
-	if received == 0 {
-		return
+	if received != 0 {
+		m.addSourceConflict(api.MergeItem{Source: encode(given), Target: encode(received), Related: outdated})
 	}
-	item := api.MergeItem{
-		ID: sourceItem, Kind: sourceItem, Name: m.in.Source.Name, Op: odb.Update, Action: api.MergeConflict, Cause: api.CauseOlder,
-		Source: encode(given), Target: encode(received), Related: outdated,
-	}
-	if m.answers[sourceItem] == take {
-		item.Action, item.Answer = api.MergeCopy, take
-	}
-	m.out.Items = append(m.out.Items, item)
 }
 
 // checkNames reports the creations and renames whose name another definition retains.

@@ -50,7 +50,8 @@ func (m *merger) matchReplacements() {
 		}
 	}
 	for _, p := range m.pairs {
-		if len(deleted) == 0 || p.source == nil || p.source.local || p.origin != nil || !hasPosition(p.source.values) || p.target != nil {
+		isNew := p.source != nil && !p.source.local && p.origin == nil && p.target == nil
+		if !isNew || !hasPosition(p.source.values) {
 			continue
 		}
 		values := maps.Clone(p.source.values)

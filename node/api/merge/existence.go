@@ -30,7 +30,7 @@ func (m *merger) decideExistence(p *pair) {
 func (m *merger) newOrigin(p *pair) *Origin {
 	o := &Origin{
 		Key: Key{m.in.Source.ID, p.id}, Kind: p.kind, Name: p.label, SourceID: p.source.identity.ID, SourceRevision: p.source.identity.Revision,
-		Fields: p.fields.fingerprints(p.source.values, m.exact), Edited: p.source.identity.Edited,
+		Fields: p.fields.fingerprints(p.source.values, m.exact), Edited: p.source.identity.Edited, Restore: m.restoreID(),
 	}
 	o.Adopted = p.target != nil && (p.origin == nil || p.origin.Adopted || p.origin.ID != p.id)
 	if p.origin != nil {

@@ -12,7 +12,7 @@ const maxIdentity = 200
 
 // read parses the source.
 func (m *merger) read() (objects []*object) {
-	if max(len(m.in.Source.ID), len(m.in.Source.Name)) > maxIdentity {
+	if max(len(m.in.Source.ID), len(m.in.Source.Name), len(m.restoreID())) > maxIdentity {
 		m.fail("invalid", sourceItem, "the ID and the name of the source are limited to %d bytes", maxIdentity)
 	}
 	for _, p := range m.in.Packages {

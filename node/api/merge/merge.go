@@ -151,6 +151,7 @@ func (m *merger) run() (Result, error) {
 	if err := m.mergeServices(); err != nil {
 		return m.out, err
 	}
+	m.checkRestore()
 	m.checkNames()
 	m.checkDuplicates()
 	m.checkPositions()

@@ -57,6 +57,9 @@ func Narrow(p api.Project, selected []string, needs map[string][]string) (api.Pr
 			queue = append(queue, needs[queue[0]]...)
 		}
 	}
+	if restore, ok := p.Source.Definitions[merge.RestoreKey]; ok {
+		included[merge.RestoreKey] = restore
+	}
 	omitted := func(key string) bool { _, ok := included[key]; return !ok }
 	p.Source.Definitions, p.Source.Partial, p.Source.LastDeletion = included, true, 0
 	p.Definitions = slices.DeleteFunc(p.Definitions, func(d api.ProjectDefinition) bool { return omitted(d.Kind + "/" + d.Name) })

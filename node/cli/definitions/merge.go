@@ -12,6 +12,7 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	projects "signalbox.internal/node/internal/ops/project"
@@ -189,6 +190,8 @@ func causeText(item api.MergeItem) string {
 	switch deleted := item.Op == odb.Delete; {
 	case item.Action == api.MergeRetain && item.Answer != "":
 		return "as requested"
+	case item.Related == merge.RestoreKey:
+		return "was restored from a backup, so these changes may undo earlier promotions"
 	case deleted && item.Cause == api.CauseBoth:
 		return "would be deleted, but was changed on this cluster"
 	case deleted && item.Cause == api.CauseNoOrigin:

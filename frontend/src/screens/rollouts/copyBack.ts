@@ -28,7 +28,7 @@ async function followRenames(cluster: string, exported: RolloutExport, missing: 
 /** `drift` has the IDs of the changed fields and packages. What they need and the target lacks is still created. */
 export async function planCopyBack(cluster: string, original: RolloutExport, drift: string[], answers: Answers, signal: AbortSignal): Promise<Prepared> {
   const byName = await planMerge(cluster, original, answers, signal)
-  const exported = await followRenames(cluster, original, byName.plan.items.filter((one) => one.op === 'create' && !one.field), signal)
+  const exported = await followRenames(cluster, original, byName.plan.items.filter((one) => (one.op === 'create' && !one.field) || (one.op === 'rename' && one.cause === 'target_changed')), signal)
   const whole = exported === original ? byName : await planMerge(cluster, exported, answers, signal)
   const others = whole.plan.items.filter((one) => one.op === 'rename' || (one.op === 'update' && one.cause !== 'value' && !fieldsOf(one).some((id) => drift.includes(id)))).map((one) => one.id)
   const limited = others.length === 0 ? whole : await planMerge(cluster, exported, { ...answers, choices: { ...answers.choices, ...initialAnswers(others).choices } }, signal)

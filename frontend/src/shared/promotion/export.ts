@@ -32,7 +32,7 @@ export async function exportOf(cluster: string, revision: number | undefined, ke
       documents: [...whole.definitions.map((one) => ({ name: keyOf(one), text: one.text })).filter((one) => included(one.name)), ...adminOnly.map(documentOf)],
       packages,
       prune: !partial && !!whole.source?.id,
-      ...(deleted.length > 0 && { select: [...Object.keys(needed), ...deleted] }),
+      ...(deleted.length > 0 && { select: [...Object.keys(needed).filter((key) => key !== 'restore'), ...deleted] }),
     },
     variables: Object.fromEntries(definitions.filter((one) => one.kind === 'variable').map((one) => [one.name, { ...(one.spec as object), value: emptyLike(getAt(one.spec, ['value'])) }])),
     warnings: keys.length > 0 ? warnings : whole.warnings ?? [],

@@ -16,6 +16,7 @@ export const rollouts = {
   'review.cause.older_definition': 'Das Ziel hat {related} aus Revision {received} der Quelle, diese Fassung stammt aber aus Revision {given}. Wählen Sie den Cluster ab, um ihn unverändert zu lassen.',
   'review.cause.older_source': 'Das Ziel hat bereits Revision {received} der Quelle; dies ist Revision {given}. Wählen Sie den Cluster ab, um ihn nicht zu ändern.',
   'review.cause.protected': '{related} verwendet es für Anmeldung oder Sicherungen.',
+  'review.cause.restored': 'Die Quelle wurde aus einer Sicherung wiederhergestellt; diese Änderungen können daher bereits Übertragenes rückgängig machen.',
   'review.cause.shared': 'Auch eine andere Quelle überträgt es.',
   'review.cause.site': 'Für jeden Cluster eigen.',
   'review.cause.subscription': 'Dieser Client hat eigene Abonnements, die enden würden.',

@@ -15,6 +15,7 @@ export const rollouts = {
   'review.cause.older_definition': 'The target has {related} from revision {received} of the source, but this version is from revision {given}. Deselect the cluster to leave it unchanged.',
   'review.cause.older_source': 'The target already has revision {received} of the source, and this is revision {given}. Deselect the cluster to leave it unchanged.',
   'review.cause.protected': '{related} uses it for sign-in or backups.',
+  'review.cause.restored': 'The source was restored from a backup, so these changes may undo earlier promotions.',
   'review.cause.shared': 'Another source also promotes it.',
   'review.cause.site': 'Specific to each cluster.',
   'review.cause.subscription': 'This client has subscriptions of its own, which would end.',

@@ -173,6 +173,11 @@ func Schedules(ctx context.Context, store StateReader, snap *odb.Snapshot, now t
 	return views, err
 }
 
+// RestoreID identifies the latest restore of an ODB; it is empty if there was none.
+func RestoreID(ctx context.Context, store StateReader) (string, error) {
+	return readMark(ctx, store, markRestore)
+}
+
 // PauseAll pauses the schedules of an ODB that has just been restored, including deleted ones that
 // a rollback could bring back. A test copy would otherwise delete the original cluster's files.
 func PauseAll(ctx context.Context, store odb.Store) error {

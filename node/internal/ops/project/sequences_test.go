@@ -225,3 +225,24 @@ func TestSignInRetainsItsDirectory(t *testing.T) {
 		t.Errorf("got %s, want the connection retained", summary(r))
 	}
 }
+
+func TestRestoredSourceOvertakes(t *testing.T) {
+	t.Parallel()
+	test, prod := promoted(t)
+	restore := test.backUp()
+	test.do(code("bill", "b") + "channel/n2 {path: /n2, service: s}")
+	prod.merge(test.export())
+	restore()
+	test.do(code("bill", "c") + code("bill", "d") + code("bill", "e"))
+	export := func(keys ...string) merge.Input {
+		in := test.export(keys...)
+		in.Prune, in.Source.Definitions[merge.RestoreKey] = true, api.SourceDefinition{ID: "first"}
+		return in
+	}
+	wantSummary(t, prod.merge(taking(export("package/billing"), "all")), "conflict source older_source; copy package/billing source_changed")
+	prod.merge(taking(export("package/billing"), "source"))
+	wantSummary(t, prod.merge(export()), "conflict source older_source; copy channel/n2 source_changed")
+	prod.merge(taking(export(), "source"))
+	test.do(code("bill", "f"))
+	wantSummary(t, prod.merge(export()), "copy package/billing source_changed")
+}

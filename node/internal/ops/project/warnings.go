@@ -57,6 +57,8 @@ func ReplacementWarnings(result merge.Result, planned []odb.PlannedChange) (warn
 func harmOf(item api.MergeItem, plan map[string]odb.PlannedChange) string {
 	change, changed := plan[item.Kind+"/"+item.Name]
 	switch {
+	case item.Related == merge.RestoreKey:
+		return "is from a source that was restored from a backup; applying it may undo earlier promotions"
 	case item.Cause == api.CauseOlder:
 		return fmt.Sprintf("is from revision %s of its source, but this cluster has received revision %s; applying it is a downgrade", item.Source, item.Target)
 	case item.Op == odb.Rename:

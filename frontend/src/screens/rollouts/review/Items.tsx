@@ -93,7 +93,7 @@ function Values({ row: { item, all } }: { row: Row }): ReactNode {
 
 function Explanation({ row: { item, all }, scope }: RowProps): ReactNode {
   const cause = causes.has(item.cause) && !(item.cause === 'site' && item.op === 'create')
-  const key = scope.source === undefined && item.cause === 'both_changed' ? 'target_changed' : item.cause === 'older_source' && item.related ? 'older_definition' : item.cause
+  const key = scope.source === undefined && item.cause === 'both_changed' ? 'target_changed' : item.related === 'restore' ? 'restored' : item.cause === 'older_source' && item.related ? 'older_definition' : item.cause
   return (
     <div className="review-wide quiet small">
       {all.length < scope.size && `${t('review.only', { names: listed(all.map((one) => one.entry.name)) })} `}
