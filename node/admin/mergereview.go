@@ -49,6 +49,7 @@ func (a *API) review(c *call, snap *odb.Snapshot, journal project.Journal, resul
 			out.Warnings = append(out.Warnings, a.staleCodeWarnings(snap, resolved.After, p.Change)...)
 		}
 	}
+	out.Warnings = append(out.Warnings, a.reactivatedFailures(c, snap, resolved.Planned, reverts)...)
 	return out, resolved, nil
 }
 

@@ -47,7 +47,6 @@ func (a *API) revert(c *call) (any, error) {
 		if out, resolved, err = a.review(c, now, journal, result, true); err != nil {
 			return err
 		}
-		out.Warnings = append(out.Warnings, a.reactivatedFailures(c, now, resolved.After)...)
 		if out.Packages, err = a.revertedCode(c, now, before, out.Items); err != nil || in.DryRun {
 			return err
 		}

@@ -255,14 +255,17 @@ func (a *API) failureScope(c *call, snap *odb.Snapshot) (*project.Scope, error) 
 }
 
 // reactivatedFailures warns of the failed versions that a change restores. An unreadable record does not prevent the change.
-func (a *API) reactivatedFailures(c *call, now, next *odb.Snapshot) []string {
-	if next == nil {
+func (a *API) reactivatedFailures(c *call, now *odb.Snapshot, planned []odb.PlannedChange, reverts bool) []string {
+	if len(planned) == 0 {
 		return nil
 	}
 	before, errBefore := a.failureScope(c, now)
-	after, errAfter := a.failureScope(c, next)
+	if errBefore == nil && before.Needs == nil { // no failure is recorded
+		return nil
+	}
+	after, errAfter := a.failureScope(c, project.Preview(now, planned))
 	if err := cmp.Or(errBefore, errAfter); err != nil {
 		return []string{"cannot check whether this restores a failed version: " + err.Error()}
 	}
-	return after.Reactivated(before)
+	return after.Reactivated(before, reverts)
 }

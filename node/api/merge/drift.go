@@ -8,6 +8,9 @@ import (
 	"signalbox.internal/odb"
 )
 
+// HotfixDetail is part of the detail of a verification that fails because the source lacks a hotfix.
+const HotfixDetail = "a hotfix overrides it on this cluster, but the source still has the version that failed"
+
 // Drift compares the names, portable fields and code of a cluster with their origins. If several
 // sources promote a definition, the one with the latest promotion counts.
 func Drift(snap *odb.Snapshot, origins Origins) api.Drift {
@@ -29,7 +32,9 @@ func Drift(snap *odb.Snapshot, origins Origins) api.Drift {
 		if again := m.target.byKey[o.Kind+"/"+o.Name]; now == nil && again != nil && latest[again.id].ID == "" {
 			now = again
 		}
-		out.Items = append(out.Items, m.driftOf(o, now)...)
+		if now != nil || !o.Declined {
+			out.Items = append(out.Items, m.driftOf(o, now)...)
+		}
 	}
 	slices.SortFunc(out.Promotions, func(a, b api.Promotion) int { return newer(a.Source, b.Source) })
 	slices.SortFunc(out.Items, func(a, b api.DriftItem) int {

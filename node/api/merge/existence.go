@@ -100,6 +100,7 @@ func (m *merger) decideCreation(p *pair) {
 	}
 	if p.name != "" || isSettled(item) {
 		p.next = m.newOrigin(p)
+		p.next.Declined = p.name == "" && (p.origin == nil || p.origin.Declined)
 	}
 }
 

@@ -14,9 +14,10 @@ type Origin struct {
 	Name           string `json:"name,omitempty"` // in the source
 	SourceID       string `json:"source_id,omitempty"`
 	SourceRevision int64  `json:"source_revision,omitempty"`
-	Restore        string `json:"restore,omitempty"` // see [RestoreKey]
-	Adopted        bool   `json:"adopted,omitempty"` // the source did not create it
-	Edited         bool   `json:"edited,omitempty"`  // in a project folder, so the exporting cluster may lack these values
+	Restore        string `json:"restore,omitempty"`  // see [RestoreKey]
+	Adopted        bool   `json:"adopted,omitempty"`  // the source did not create it
+	Edited         bool   `json:"edited,omitempty"`   // in a project folder, so the exporting cluster may lack these values
+	Declined       bool   `json:"declined,omitempty"` // its creation was declined, so its absence is no local change
 
 	Fields map[string]string `json:"fields,omitempty"` // fingerprints by JSON pointer
 
@@ -45,7 +46,7 @@ const (
 // Equal reports whether two origins are the same.
 func (o Origin) Equal(other Origin) bool {
 	return o.Key == other.Key && o.Name == other.Name && o.SourceID == other.SourceID && o.SourceRevision == other.SourceRevision &&
-		o.Restore == other.Restore && o.Adopted == other.Adopted && o.Edited == other.Edited && o.LastChange == other.LastChange &&
+		o.Restore == other.Restore && o.Adopted == other.Adopted && o.Edited == other.Edited && o.Declined == other.Declined && o.LastChange == other.LastChange &&
 		o.Applied.Revision == other.Applied.Revision && maps.Equal(o.Fields, other.Fields)
 }
 

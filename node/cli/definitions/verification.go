@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/odb/backoff"
@@ -49,12 +52,8 @@ func (a *app) verify(ctx context.Context, c *client.Client, f *applyFlags, in in
 		return nil, command.Failf(command.ExitFailed, "revision %d is applied, but not verified: %w", applied.Revision, err).
 			Trying("check signalbox status; for a project, the same command verifies it again")
 	}
-	var failed int64
 	for _, item := range v.Items {
 		a.Err.Line("%-12s  %s: %d succeeded, %d failed, %d rejected", item.Result, screen.Clean(item.Kind+"/"+item.Name), item.After.Succeeded, item.After.Failed, item.After.Rejected)
-		if item.Result == api.VerificationFailed {
-			failed = max(failed, item.Revision)
-		}
 	}
 	if revision == 0 && v.Result == api.VerificationPassed { // those calls say nothing about these files
 		v.Result, v.Reason, v.Detail = api.NotVerified, api.ReasonNothingToCount, "nothing changed"
@@ -73,10 +72,24 @@ func (a *app) verify(ctx context.Context, c *client.Client, f *applyFlags, in in
 		return &v, nil
 	case v.Result == api.VerificationFailed:
 		return &v, command.Failf(command.ExitFailed, "revision %d is applied, but its verification failed: %s", revision, v.Detail).
-			Trying("signalbox revert %d, then resend any dead letters with signalbox messages resend", failed)
+			Trying("%s", failureHint(v))
 	}
 	return &v, command.Failf(command.ExitFailed, "revision %d is applied, but not verified: %s", revision, v.Detail).
 		Trying("to continue without verification, add --accept not_verified")
+}
+
+// failureHint says how to recover from a failed verification. A revert would conflict with a hotfix.
+func failureHint(v api.CallVerification) string {
+	if strings.Contains(v.Detail, merge.HotfixDetail) {
+		return "export what signalbox drift lists, and apply it to the source with --merge --untracked"
+	}
+	var failed int64
+	for _, item := range v.Items {
+		if item.Result == api.VerificationFailed {
+			failed = max(failed, item.Revision)
+		}
+	}
+	return fmt.Sprintf("signalbox revert %d, then resend any dead letters with signalbox messages resend", failed)
 }
 
 // countCalls observes a revision for a period, unless there is nothing to count.

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/merge"
 )
 
 func TestExplainLostToken(t *testing.T) {
@@ -14,6 +16,16 @@ func TestExplainLostToken(t *testing.T) {
 		err := explainLostToken(fmt.Errorf("verify: %w", &client.Problem{Code: code}))
 		if strings.Contains(err.Error(), "node restarted") != want {
 			t.Errorf("%s: got %v", code, err)
+		}
+	}
+}
+
+func TestFailureHint(t *testing.T) {
+	t.Parallel()
+	for detail, want := range map[string]string{"3 calls failed": "revert 29", "service/s: " + merge.HotfixDetail: "--untracked"} {
+		v := api.CallVerification{Detail: detail, Items: []api.VerifiedCalls{{Result: api.VerificationFailed, Revision: 29}}}
+		if got := failureHint(v); !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q", detail, got, want)
 		}
 	}
 }

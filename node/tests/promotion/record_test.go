@@ -83,6 +83,17 @@ func TestFailureOnASecondNode(t *testing.T) {
 	ok(a.API.Rollback(ctx, api.RollbackRequest{Revision: working.Revision}))(t)
 	ok(a.API.Merge(ctx, withCode(in, "() => 1")))(t)
 	want(b, api.VerificationPassed)
+
+	in = withCode(in, `() => { throw new Error("broken") }`)
+	for i, warnings := range [][]string{
+		ok(a.API.Rollback(ctx, api.RollbackRequest{Revision: working.Revision + 1, DryRun: true}))(t).Warnings,
+		ok(a.API.PlanMerge(ctx, in))(t).Warnings,
+		ok(a.API.Merge(ctx, in))(t).Warnings,
+	} {
+		if !strings.Contains(fmt.Sprint(warnings), "verification failed") {
+			t.Errorf("request %d activates the failed version: got %q, want a warning", i, warnings)
+		}
+	}
 }
 
 func TestDataForTheApp(t *testing.T) {

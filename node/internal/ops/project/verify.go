@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/merge"
 	"signalbox.internal/odb"
 )
 
@@ -176,7 +177,7 @@ func (s *Scope) describeCalls(item api.VerifiedCalls) string {
 		return fmt.Sprintf("%s: %d of %d calls failed or were rejected", key, item.After.Failed+item.After.Rejected, total(item.After))
 	case api.ReasonEarlierFailure:
 		if s.subjects[key].hotfixed {
-			return fmt.Sprintf("%s failed with revision %d, which was changed only on this cluster; correct the source and promote again", key, item.Revision)
+			return fmt.Sprintf("%s failed with revision %d: %s; copy the hotfix back and promote again", key, item.Revision, merge.HotfixDetail)
 		}
 		return fmt.Sprintf("%s failed with revision %d, which is still active, and has not passed since (successful calls required: %d)", key, item.Revision, max(1, s.subjects[key].calls))
 	case api.ReasonSilent:

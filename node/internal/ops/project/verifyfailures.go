@@ -1,11 +1,13 @@
 package project
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"time"
 
+	"signalbox.internal/node/api/promote"
 	"signalbox.internal/odb"
 )
 
@@ -67,11 +69,33 @@ func (s *Scope) activatedBy(rev odb.Revision) map[string]int64 {
 	return revisions
 }
 
+// Preview is [promote.After] with the IDs and revisions by which failures are matched.
+func Preview(now *odb.Snapshot, planned []odb.PlannedChange) *odb.Snapshot {
+	ids := map[string]string{}
+	for _, p := range planned {
+		if d, _ := now.Get(p.Kind, p.Name); p.Op != odb.Delete {
+			ids[p.Kind+"/"+cmp.Or(p.NewName, p.Name)] = cmp.Or(p.ID, d.ID)
+		}
+	}
+	defs := slices.Collect(promote.After(now, planned).All())
+	for i, d := range defs {
+		if id, changed := ids[d.Key()]; changed {
+			defs[i].ID, defs[i].Revision = id, now.Revision()+1
+		}
+	}
+	next, _ := odb.NewSnapshot(now.Revision()+1, defs) //nolint:errcheck // only definitions of a newer release can be unreadable
+	return next
+}
+
 // Reactivated returns a warning for each failed revision that is active in s, but not in before.
-func (s *Scope) Reactivated(before *Scope) (warnings []string) {
+func (s *Scope) Reactivated(before *Scope, reverts bool) (warnings []string) {
+	format := "this restores changes of revision %d, whose verification failed"
+	if reverts {
+		format += "; revert %[1]d too"
+	}
 	for f := range s.failing {
 		if !before.failing[f] {
-			warnings = append(warnings, fmt.Sprintf("this restores changes of revision %d, whose verification failed; revert %[1]d too", f.revision))
+			warnings = append(warnings, fmt.Sprintf(format, f.revision))
 		}
 	}
 	slices.Sort(warnings)

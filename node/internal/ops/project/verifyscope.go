@@ -73,6 +73,9 @@ func (s *Scope) Load(ctx context.Context, h History, j Journal, v Verifications)
 		s.unverified = slices.AppendSeq(append(s.unverified, keys), maps.Values(servicesByPackage(changes)))
 		s.add(rev, changes, keys)
 	}
+	if err := s.addAdopted(ctx, h, j, v); err != nil {
+		return err
+	}
 	if err := s.addFailures(ctx, h, v.Failures); err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package project_test
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"strconv"
 	"strings"
@@ -35,11 +36,14 @@ func (c *cluster) store(v project.Verifications) (err error) {
 }
 
 // release applies steps to a source and promotes it. Conflicts retain the local value.
-func (c *cluster) release(source *cluster, steps string) {
+func (c *cluster) release(source *cluster, steps string, keep ...string) {
 	source.do(steps)
 	in := source.export()
-	in.Prune, in.Answers.Keep = true, []string{"all"}
+	in.Prune, in.Answers.Keep = true, append(keep, "all")
 	r := c.plan(in)
+	if len(r.Errors) > 0 {
+		c.t.Fatal(r.Errors)
+	}
 	var applied api.Attribution
 	if len(r.Changes) > 0 {
 		applied.Revision = c.snap().Revision() + 1
@@ -79,6 +83,17 @@ func TestVerificationSequences(t *testing.T) {
 		"the same code again":  {broken, fails, "revert", unrelated, "earlier_failure s=5"},
 		"a hotfix":             {broken, fails, hotfix, "passed bill=3", unrelated, "earlier_failure s=5 bill=3", "accept", another, "passed s=5"},
 		"a hotfix copied back": {broken, fails, hotfix, fix + "service/s {timeout: 7s}", "passed s=5 bill=3"},
+		"a broken copy back":   {unrelated, "passed s=5", broken, fails, hotfix, fix + "service/s {timeout: 9s}", "calls_failed s=5 bill=0/3", unrelated, "earlier_failure s=5"},
+		"no earlier failure":   {hotfix, fix + "service/s {timeout: 7s}", "earlier_unverified s=5", "passed s=5 bill=1", another, "passed s=5"},
+		"an empty promotion":   {unrelated, "passed s=5", hotfix, fix, another, "calls_failed s=5 bill=0/3", "accept", unrelated, "passed s=5"},
+		"a field copied back":  {"local cache/bill {items: 7}", unrelated + "; cache/bill {items: 7}", "calls_failed s=5 bill=0/3"},
+		"the same deletion":    {"local cache/bill -", unrelated + "; cache/bill -", "calls_failed s=5 bill=0/3"},
+		"the same rename":      {"local cache/bill b", unrelated + "; cache/bill b", "calls_failed s=5 bill=0/3"},
+		"the same creation":    {"local channel/n {path: /n, service: bill}", unrelated + "; channel/n {path: /n, service: bill}", "earlier_unverified s=5"},
+		"a reverted pass":      {broken, "passed bill=3", "revert", other, "passed s=5"},
+		"a declined creation":  {"decline channel/n {path: /n, service: s}", unrelated, "passed s=5"},
+		"a declined package":   {"decline package/extra;" + strings.Replace(code("extra", "d"), "billing", "extra", 1), unrelated, "passed s=5"},
+		"a deleted creation":   {"release channel/n {path: /n, service: s}", "local channel/n -", unrelated, "incomplete s=5"},
 		"a corrected field":    {"release channel/c {timeout: 1s}", "calls_failed channel/c=0/3", "local channel/c {timeout: 5s}", unrelated, "earlier_failure s=5 channel/c=5"},
 		"an early hotfix":      {broken, hotfix, "passed bill=3", unrelated, "incomplete s=5 bill=3"},
 		"a late hotfix":        {broken, "passed bill=3", hotfix, unrelated, "passed s=5"},
@@ -112,6 +127,8 @@ func TestVerificationSequences(t *testing.T) {
 				switch verb, rest, _ := strings.Cut(step, " "); verb {
 				case "release":
 					prod.release(test, rest)
+				case "decline":
+					prod.release(test, rest, strings.FieldsFunc(rest, func(r rune) bool { return r == ' ' || r == ';' })[0])
 				case "local":
 					prod.do(rest)
 				case "revert":
@@ -188,10 +205,46 @@ func TestRevertHints(t *testing.T) {
 	first, second := fail("b"), fail("c")
 	prod.revert(second.Started, api.MergeAnswers{})
 	reverted, _ := prod.scope()
-	if got := reverted.Reactivated(second); len(got) != 1 || !strings.Contains(got[0], fmt.Sprint("revert ", first.Started)) {
+	if got := reverted.Reactivated(second, true); len(got) != 1 || !strings.Contains(got[0], fmt.Sprint("revert ", first.Started)) {
 		t.Errorf("got the warnings %q, want one for revision %d", got, first.Started)
 	}
 	fail("c")
+}
+
+func TestFirstPromotionCountsWhatItAdopts(t *testing.T) {
+	t.Parallel()
+	test, prod := newCluster(t), newCluster(t)
+	prod.do(code("bill", "a"))
+	prod.release(test, code("bill", "a")+"service/s {engine: go}")
+	s, v := prod.scope()
+	expired := func(context.Context, odb.HistoryQuery) ([]odb.Revision, error) { return nil, nil }
+	for _, history := range []project.History{prod.db.History, expired} {
+		ok(0, s.Load(t.Context(), history, prod.journal(), v))(t)
+		for calls, want := range map[string]string{"s=5": api.VerificationPassed, "s=5 bill=0/3": api.VerificationFailed} {
+			if got := s.Verify(project.Readings{Second: parseCalls(calls)}); got.Result != want {
+				t.Errorf("%s: got %+v, want %s", calls, got, want)
+			}
+		}
+	}
+}
+
+func TestPlanReactivatesAFailedField(t *testing.T) {
+	t.Parallel()
+	prod := newCluster(t)
+	prod.do("service/s {engine: go}; channel/c {path: /c, service: s}; channel/c {timeout: 1s}")
+	failed, v := prod.scope()
+	v.Record(failed, failed.Verify(project.Readings{Second: parseCalls("channel/c=0/3")}), true, time.Now())
+	ok(0, prod.store(v))(t)
+	prod.do("channel/c {timeout: 5s}")
+	before, _ := prod.scope()
+	for want := range 2 {
+		planned, _ := prod.planRollback(prod.at(failed.Started - 1 + int64(want)))
+		after := &project.Scope{Snapshot: project.Preview(prod.snap(), planned), Needs: before.Needs}
+		ok(0, after.Load(t.Context(), prod.db.History, project.Journal{}, v))(t)
+		if got := after.Reactivated(before, false); len(got) != want {
+			t.Errorf("got the warnings %q, want %d", got, want)
+		}
+	}
 }
 
 func TestChangedAgain(t *testing.T) {
