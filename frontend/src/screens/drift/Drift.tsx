@@ -69,11 +69,12 @@ function CopyBack({ cluster, promotion, changes }: SourceProps) {
   const keys = updated.map(([item]) => keyOf(item))
   const drift = updated.flat().map((item) => (item.field ? `${keyOf(item)}/${item.field}` : keyOf(item)))
   if (keys.length === 0) return null
-  if (sources.length === 0) {
-    return <><span className="quiet small">{t(fixed ? 'promoted.export' : 'promoted.exportOrAdd')}</span><CopyCommand cluster={cluster} words={['export', '--project', 'hotfix', ...keys]} /></>
+  const writable = sources.filter((source) => may(source, 'developer'))
+  if (writable.length === 0) {
+    const help = sources[0] ? t('promoted.noAccess', { name: sources[0].name }) : t(fixed ? 'promoted.export' : 'promoted.exportOrAdd')
+    return <><span className="quiet small">{help}</span><CopyCommand cluster={cluster} words={['export', '--project', 'hotfix', ...keys]} /></>
   }
-  return sources.map((source) => (may(source, 'developer')
-    ? <Button key={source.id} component="a" href={href(['rollouts', 'copy'], { from: cluster.id, to: source.id, keys: keys.join('\n'), drift: drift.join('\n') })}>{t('promoted.copyBack', { name: source.name })}</Button>
-    : <span key={source.id} className="quiet small">{t('promoted.noAccess', { name: source.name })}</span>
+  return writable.map((source) => (
+    <Button key={source.id} component="a" href={href(['rollouts', 'copy'], { from: cluster.id, to: source.id, keys: keys.join('\n'), drift: drift.join('\n') })}>{t('promoted.copyBack', { name: source.name })}</Button>
   ))
 }

@@ -1,9 +1,9 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import type { Cluster, RolloutTarget } from '../../api/types'
+import type { Cluster, MergeItem, RolloutTarget } from '../../api/types'
 import { crossCheck, resumed, withReview, withUntested } from './deselected'
-import { type Answer, withChoice } from './review/answers'
-import { isPlanned, Plans } from './review/plans'
-import { planGroups } from './review/rows'
+import { type Answer, initialAnswers, withChoice } from './review/answers'
+import { emptyPlan, isPlanned, Plans } from './review/plans'
+import { choicesOf, planGroups } from './review/rows'
 
 afterEach(() => { vi.useRealTimers() })
 
@@ -25,7 +25,7 @@ async function review(targets: RolloutTarget[], act?: (plans: Plans) => void, re
   const entries = crossCheck(plans.snapshot(), targets)
   const groups = planGroups(entries.filter(isPlanned)).map((group) => {
     const [{ plan }] = group
-    return `${group.map((one) => one.id).join()} ${plan.conflicts > 0 ? 'conflict' : plan.digest}${plan.warnings?.length ? ' untested' : ''}`
+    return `${group.map((one) => one.id).join()} ${plan.conflicts > 0 ? 'conflict' : plan.digest}${plan.warnings?.length ? ' untested' : ''}${plan.errors?.length ? ' blocked' : ''}`
   })
   return { groups, stored: targets.map((one) => withReview(one, entries)) }
 }
@@ -53,6 +53,25 @@ it('a deselection needs an answer on the other clusters, which expires when they
 it('warns only if no earlier wave runs the item', async () => {
   expect((await review(pending, (plans) => plans.exclude('north', true))).groups).toEqual(['south,west copy untested'])
   expect((await review(pending.map((one) => (one.wave === 1 ? { ...one, state: 'done', changed: true } : one)))).groups).toEqual(['south,west copy'])
+})
+
+it.each([['failed', 'south,west copy blocked'], ['skipped', 'south,west copy']])('after a %s cluster that is not included: %s', async (state, want) => {
+  expect((await review(pending.map((one) => (one.wave === 1 ? { ...one, state, changed: true } : one)))).groups).toEqual([want])
+})
+
+const creation: MergeItem = { id: 'channel/new', kind: 'channel', name: 'new', op: 'create', cause: 'source_changed', action: 'copy' }
+
+it('asks about a deselected creation without listing its fields', () => {
+  const north: RolloutTarget = { cluster: 'north', name: 'north', wave: 1, state: 'done', changed: true, retained: [creation.id], choices: { [creation.id]: { answer: 'skip', section: 'changes', revision: 1 } } }
+  const target: RolloutTarget = { cluster: 'west', name: 'west', wave: 2, state: 'pending' }
+  const plan = { ...emptyPlan(''), items: [creation, { ...creation, id: 'channel/new/service', field: 'service' }] }
+  const [west] = crossCheck([{ id: 'west', name: 'west', target, cluster: { id: 'west' } as Cluster, answers: initialAnswers(), busy: false, excluded: false, plan }], [north, target])
+  expect(west?.plan).toMatchObject({ items: [{ action: 'conflict' }], warnings: ['No earlier wave runs these changes: channel/new.'] })
+  expect(choicesOf(creation, 'test', false)).toContainEqual(['keep', 'Do not create'])
+})
+
+it('does not offer a rename to an older release', () => {
+  expect(choicesOf({ ...creation, op: 'rename', field: 'name' }, 'test', true).map(([value]) => value)).toEqual(['keep', 'skip'])
 })
 
 it('does not store an answer that depends on an entered value', async () => {

@@ -7,8 +7,11 @@ import type { Candidate } from './Review'
 import { type Answers, initialAnswers } from './review/answers'
 import { type Entry, isPlanned, type Plan, type Planned, type Start } from './review/plans'
 import { groupBy } from './review/rows'
+import { blocks } from './waves'
 
 const maxUntested = 20
+
+const isNewField = (item: MergeItem): boolean => item.op === 'create' && !!item.field
 
 /** A plan with a note has no items, for example because the change has already arrived. */
 const retainedBy = (target: RolloutTarget, plan: Plan | undefined): string[] =>
@@ -46,8 +49,8 @@ export function crossCheck(entries: Entry[], targets: RolloutTarget[]): Entry[] 
   const all = targets.map((target) => {
     const entry = entries.find((one) => one.id === target.cluster)
     const choices: Record<string, { answer: string }> = entry?.answers.choices ?? target.choices ?? {}
-    const runs = target.changed === true || (entry !== undefined && !entry.excluded && (entry.busy || isPlanned(entry)))
-    return { target, choices, runs, retained: new Set(retainedBy(target, entry?.plan)) }
+    const included = entry !== undefined && !entry.excluded && (entry.busy || isPlanned(entry))
+    return { target, choices, included, runs: target.changed === true || included, retained: new Set(retainedBy(target, entry?.plan)) }
   })
   const skips = all.flatMap(({ target, choices }) => Object.keys(choices).filter((id) => choices[id]?.answer === 'skip').map((id) => ({ id, name: target.name })))
   const deselected = new Map(groupBy(skips, (one) => one.id).map((same) => [same[0].id, listed(same.map((one) => one.name))]))
@@ -55,9 +58,13 @@ export function crossCheck(entries: Entry[], targets: RolloutTarget[]): Entry[] 
     if (!isPlanned(entry)) return entry
     const earlier = all.filter(({ target }) => target.wave < entry.target.wave || target.state === 'done')
     const isTested = (item: MergeItem) => earlier.length === 0 || earlier.some(({ runs, retained }) => runs && !retained.has(item.id) && !retained.has(keyOf(item)))
-    const untested = entry.plan.items.filter((one) => one.action === 'copy' && one.cause !== 'site' && one.cause !== 'value' && !isTested(one)).map((one) => one.id)
-    const warnings = [...(untested.length > 0 ? [t('review.untested', { items: listed(untested) })] : []), ...entry.plan.warnings ?? []]
-    return { ...entry, plan: { ...requireAnswers(entry, deselected), warnings } }
+    const untested = entry.plan.items.filter((one) => one.action === 'copy' && one.cause !== 'site' && one.cause !== 'value' && !isTested(one))
+    const ids = new Set(untested.map((one) => one.id))
+    const items = listed(untested.filter((one) => !(isNewField(one) && ids.has(keyOf(one)))).map((one) => one.id))
+    const warnings = [...(untested.length > 0 ? [t('review.untested', { items })] : []), ...entry.plan.warnings ?? []]
+    const blocking = earlier.filter(({ target, included }) => !included && blocks(target)).map(({ target }) => target.name)
+    const errors = [...(blocking.length > 0 ? [{ code: 'earlier_wave', message: t('review.waveBlocked', { names: listed(blocking) }) }] : []), ...entry.plan.errors ?? []]
+    return { ...entry, plan: { ...requireAnswers(entry, deselected), warnings, errors } }
   })
 }
 
@@ -65,7 +72,8 @@ export function crossCheck(entries: Entry[], targets: RolloutTarget[]): Entry[] 
 function requireAnswers({ plan, answers }: Planned, deselected: ReadonlyMap<string, string>): Plan {
   const open = new Set(plan.items.filter((one) => one.action === 'copy' && one.cause !== 'value' && deselected.has(one.id) && !answers.choices[one.id]).map((one) => one.id))
   return {
-    ...plan, deselected, conflicts: plan.conflicts + open.size, items: plan.items.map((one) => (open.has(one.id) ? { ...one, action: 'conflict' } : one)),
+    ...plan, deselected, conflicts: plan.conflicts + open.size,
+    items: plan.items.filter((one) => open.has(one.id) || !(isNewField(one) && open.has(keyOf(one)))).map((one) => (open.has(one.id) ? { ...one, action: 'conflict' } : one)),
     // Separates the cluster from those that have answered.
     digest: [plan.digest, ...open].join(' '),
   }

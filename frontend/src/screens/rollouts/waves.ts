@@ -32,7 +32,7 @@ export async function runWaves(progress: Progress, steps: Steps, signal: AbortSi
 }
 
 /** A cluster that has failed, or that may have the change but did not pass the check. */
-const blocks = (target: RolloutTarget) => isOpen(target) && (target.state !== 'pending' || target.changed === true || target.before !== undefined)
+export const blocks = (target: RolloutTarget): boolean => isOpen(target) && (target.state !== 'pending' || target.changed === true || target.before !== undefined)
 
 async function runTarget(progress: Progress, cluster: string, step: Step | string | undefined, signal: AbortSignal): Promise<void> {
   if (step === undefined) return

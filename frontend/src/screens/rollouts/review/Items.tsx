@@ -1,17 +1,17 @@
 // The items of a plan, each with the control that answers it.
 import { Button, Checkbox, Radio } from '@mantine/core'
 import { type ReactNode, useState } from 'react'
-import type { MergeItem } from '../../../api/types'
 import { show } from '../../../shared/changes/Diff'
 import { keyOf } from '../../../shared/changes/groups'
 import { listed } from '../../../shared/changes/RollBack'
 import { ShortValue } from '../../../shared/changes/ShortValue'
 import { Ago } from '../../../shared/ui/time'
 import { type Key, t } from '../../../text'
+import { isOlder } from '../promotion'
 import { type Answer, withChoice } from './answers'
 import { CodeDiff } from './CodeDiff'
 import type { Plans } from './plans'
-import { groupBy, type Row } from './rows'
+import { choicesOf, groupBy, type Row } from './rows'
 
 export interface Scope {
   plans: Plans
@@ -61,21 +61,15 @@ function Item({ row, scope }: RowProps): ReactNode {
       {item.field && <Values row={row} />}
       <Explanation row={row} scope={scope} />
       {deselectedFor && <div className="review-wide small">{t('review.deselectedElsewhere', { names: deselectedFor })}</div>}
+      {item.op === 'rename' && isOlder(entry.plan) && <div className="review-wide small">{t('review.unsupportedRename')}</div>}
       {section === 'conflicts' && (
         <div className="review-wide row wrap review-choices" role="radiogroup" aria-label={item.id}>
-          {choicesOf(item, scope.source).map(([value, text]) => <Radio key={value} name={`${entry.id} ${row.key}`} label={text} checked={answer === value} onChange={() => choose(value)} />)}
+          {choicesOf(item, scope.source, isOlder(entry.plan)).map(([value, text]) => <Radio key={value} name={`${entry.id} ${row.key}`} label={text} checked={answer === value} onChange={() => choose(value)} />)}
         </div>
       )}
       {item.kind === 'package' && <div className="review-wide"><CodeDiff entry={entry} item={item} open={section !== 'retained' && item.op === 'update'} /></div>}
     </div>
   )
-}
-
-function choicesOf(item: MergeItem, source: string | undefined): [Answer, string][] {
-  if (item.cause === 'older_source') return [['take', t('review.takeOlder')]]
-  if (source === undefined) return [['take', t('review.restore')], ['keep', t('review.keep')]]
-  const take = item.field || item.op === 'update' ? t('review.take', { name: source }) : t(`review.op.${item.op}`)
-  return [['take', take], ['keep', t('review.keep')], ['skip', t('review.skip')]]
 }
 
 function Values({ row: { item, all } }: { row: Row }): ReactNode {

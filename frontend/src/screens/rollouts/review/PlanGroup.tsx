@@ -62,7 +62,7 @@ const titled = new Set(['backlog', 'subscription', 'name_in_use', 'duplicate_id'
 
 function textOf({ code, item = '', message }: MergeNotice, { plan, answers }: Planned): string {
   if (titled.has(code)) return `${t(`review.notice.${code}` as Key, { item })}\n${message}`
-  if (code === 'older_release' && item) return `${t('review.unsupported', { item })}\n${message}`
+  if (code === 'older_release' && item) return message
   if (!translated.has(code)) return message
   const fields = plan.items.filter((one) => one.cause === 'site' && one.id.startsWith(`${item}/`) && !(one.id in answers.values)
     && (code === 'site_copied' ? one.action === 'copy' && one.source !== '•••' : one.action === 'retain' && one.source_changed))

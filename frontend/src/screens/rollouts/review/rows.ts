@@ -1,7 +1,8 @@
 // Arranges the plans of clusters for display.
 import type { MergeItem } from '../../../api/types'
 import { isBinding } from '../../../shared/values/binding'
-import type { Answers, Section } from './answers'
+import { t } from '../../../text'
+import type { Answer, Answers, Section } from './answers'
 import type { Plan, Planned } from './plans'
 
 export function groupBy<T>(all: readonly T[], keyOf: (one: T) => string): [T, ...T[]][] {
@@ -51,6 +52,15 @@ export interface Row extends Occurrence {
 function sectionOf(item: MergeItem, answers: Answers): Section {
   if (item.action === 'conflict') return 'conflicts'
   return answers.choices[item.id]?.section ?? (item.action === 'copy' ? 'changes' : 'retained')
+}
+
+/** The answers to a conflict, with their labels. A revert has no source, and an older release cannot promote a rename. */
+export function choicesOf(item: MergeItem, source: string | undefined, older: boolean): [Answer, string][] {
+  if (item.cause === 'older_source') return [['take', t('review.takeOlder')]]
+  if (source === undefined) return [['take', t('review.restore')], ['keep', t('review.keep')]]
+  const take = item.field || item.op === 'update' ? t('review.take', { name: source }) : t(`review.op.${item.op}`)
+  const others: [Answer, string][] = [['keep', t(item.op === 'create' && !item.field ? 'review.keepAbsent' : 'review.keep')], ['skip', t('review.skip')]]
+  return older && item.op === 'rename' ? others : [['take', take], ...others]
 }
 
 /** Omits the values that the user has entered, which their inputs show. */
