@@ -43,6 +43,15 @@ async function hotfix({ page, step, look, button, ...kit }, { test, plant, cell,
     await kit.row(/timeout default 45s .*admin/).waitFor()
     await look('drift')
   })
+  await step('a viewer of the source gets the export command', async () => {
+    const items = (await kit.app('clusters')).body.items
+    items.find((one) => one.id === test.id).role = 'viewer'
+    await page.route('**/api/clusters', (route) => route.fulfill({ json: { items } }))
+    await page.reload()
+    await page.locator('.drift .toolbar', { hasText: 'developer role' }).locator('.cli').click()
+    await page.getByText('export --project hotfix').waitFor()
+    await page.unroute('**/api/clusters')
+  })
   await step('a hotfix that was retained in a conflict still shows its diff', async () => {
     await test.deploy('orders', orders('two'))
     await promote({ keep: ['package/orders'] })

@@ -20,7 +20,7 @@ export const drift = {
   'promoted.help': 'Local changes to promoted code and definitions. Addresses, credentials and variables are not compared.',
   'promoted.latestChange': 'This cluster does not store the promoted version. These are the changes of revision {revision}.',
   'promoted.never': 'None recorded',
-  'promoted.noAccess': 'Copying back requires the developer role on {name}. You can export the changes instead:',
+  'promoted.noAccess': 'Copying back requires write access to {name} with the developer role. You can export the changes instead:',
   'promoted.noAuthor': 'Not in the recent history',
   'promoted.older': 'Needs upgrade',
   'promoted.repeat': 'Renamed and deleted items are not copied back. Repeat the change in the source.',
