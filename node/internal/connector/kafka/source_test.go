@@ -100,10 +100,12 @@ func TestRebalanceWaitsAndCommits(t *testing.T) {
 	t.Parallel()
 	testkit.NoRerun(t)
 	c := newCluster(t, 2)
-	c.produce(0, "first", "second")
-	c.produce(1, "first", "second")
+	c.produce(0, "first")
+	c.produce(1, "first")
 	one := must(receive(t, c.open(nil, nil), spec{"commit_every": "1h"}))(t)
 	revoked, kept := next(t, one, "first"), next(t, one, "first")
+	c.produce(0, "second") // only now, because the first fetch may contain just one partition
+	c.produce(1, "second")
 	two := must(receive(t, c.open(nil, nil), nil))(t)
 	select {
 	case <-revoked.Revoked:
