@@ -56,7 +56,7 @@ async function finish({ page, app, button }, sites) {
   await page.getByRole('region', { name: 'West', exact: true }).getByLabel('Copy from Staging').check() // that release recorded no origins
   await button('Promote to 2 clusters').click()
   for (const name of ['South', 'West']) {
-    await page.getByText(`The change is active on ${name},`).waitFor()
+    await page.getByText(`The change is not verified on ${name}`).waitFor()
     await button('Accept and continue').click()
   }
   await page.locator('[data-rollout=done]').waitFor()
