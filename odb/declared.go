@@ -75,7 +75,8 @@ func (s *OutgoingSpec) validateDeclared(f *Faults) {
 	if !ok {
 		return
 	}
-	if slices.Contains(p.Shared, "host") {
+	local, canBeLocal := s.Settings.(interface{ UsesLocalDevice() bool })
+	if slices.Contains(p.Shared, "host") && (!canBeLocal || !local.UsesLocalDevice()) {
 		s.validateHost(f)
 	}
 	s.validateStartTLS(f, p.StartTLS)
