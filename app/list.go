@@ -90,12 +90,19 @@ func (l *list) all() []entry {
 
 // of returns the cluster with an authority; a zero one when there is none.
 func (l *list) of(fingerprint string) entry {
-	for _, e := range l.all() {
-		if e.Fingerprint == fingerprint {
-			return e
-		}
+	found, _ := l.identify(fingerprint, "")
+	return found
+}
+
+// identify returns the cluster with a CA. A restored test copy has the CA of its original, so id
+// chooses among several; if it names none of them, the result is the first and is not certain.
+func (l *list) identify(fingerprint, id string) (found entry, certain bool) {
+	same := slices.DeleteFunc(l.all(), func(e entry) bool { return e.Fingerprint != fingerprint })
+	if len(same) == 0 {
+		return entry{}, false
 	}
-	return entry{}
+	i := slices.IndexFunc(same, func(e entry) bool { return e.ID == id })
+	return same[max(i, 0)], i >= 0 || len(same) == 1
 }
 
 // put adds a cluster, or replaces the one with the id, and writes the file.

@@ -35,8 +35,9 @@ type WaitingHost struct {
 
 // SetUpHost asks the app to set up the host of a link.
 type SetUpHost struct {
-	Link  string       `json:"link"`
-	Setup client.Setup `json:"setup"`
+	Link    string       `json:"link"`
+	Setup   client.Setup `json:"setup"`
+	Cluster string       `json:"cluster,omitempty" jsonschema:"ID of the saved cluster that issued the join token; it distinguishes a test copy from its original"`
 }
 
 // HostSetUp is the outcome of a setup. The host is a node even if a later step failed.
@@ -174,16 +175,17 @@ func (a *App) setUpHost(r *http.Request) (any, error) {
 		return nil, asInvalid(err)
 	}
 	out.Result.Token = ""
-	if err := a.adopt(r.Context(), &out, in.Setup); err != nil {
+	if err := a.adopt(r.Context(), &out, in.Setup, in.Cluster); err != nil {
 		out.Problem = reason(problemText(err))
 	}
 	return out, nil
 }
 
 // adopt saves the cluster of a new node, waits for the node, and signs in if there is a password.
-func (a *App) adopt(ctx context.Context, out *HostSetUp, in client.Setup) error {
+func (a *App) adopt(ctx context.Context, out *HostSetUp, in client.Setup, issuer string) error {
 	result := out.Result
-	out.Cluster = a.list.of(result.CA).ID
+	known, certain := a.list.identify(result.CA, issuer)
+	out.Cluster = known.ID
 	if out.Existed = out.Cluster != ""; !out.Existed {
 		c, err := a.add(SaveCluster{Name: a.unusedName(result.Cluster), URLs: result.URLs, Fingerprint: result.CA}) //nolint:contextcheck // its worker outlives the request
 		if err != nil {
@@ -207,8 +209,11 @@ func (a *App) adopt(ctx context.Context, out *HostSetUp, in client.Setup) error 
 	}
 	c.poke()
 	if out.Existed && in.Action == client.SetupJoin {
-		saved := a.list.of(result.CA).SaveCluster
-		if len(saved.URLs) == maxURLs || slices.Contains(saved.URLs, result.URLs[0]) {
+		c.mu.Lock()
+		saved := c.saved
+		c.mu.Unlock()
+		// With an address of its test copy, a cluster's requests would fail over to the copy.
+		if !certain || len(saved.URLs) == maxURLs || slices.Contains(saved.URLs, result.URLs[0]) {
 			return nil
 		}
 		saved.URLs = append(slices.Clone(saved.URLs), result.URLs[0])

@@ -4606,6 +4606,8 @@ export interface WaitingHost {
 export interface SetUpHost {
   link: string;
   setup: Setup;
+  /** ID of the saved cluster that issued the join token; it distinguishes a test copy from its original */
+  cluster?: string;
 }
 
 /** HostSetUp is the outcome of a setup. The host is a node even if a later step failed. */

@@ -35,7 +35,7 @@ export function Result({ done: { result, problem, existed, cluster: id }, restor
       {problem && <div className="box bad" role="alert"><strong>{t('setup.problem')}</strong><p>{problem}</p></div>}
       {result.warnings?.map((warning) => <div key={warning} className="box warn">{warning}</div>)}
       {cluster && !restored && may(cluster, 'admin') && <LostNodes cluster={cluster} replaced={result.node} />}
-      {cluster && outdated && <Redirect cluster={cluster} urls={result.urls} />}
+      {cluster && outdated && <Redirect cluster={cluster} urls={result.urls} clusters={clusters} />}
       {cluster && !outdated && (
         <div className="row wrap">
           <Button component="a" href={href(['c', cluster.id])}>{t('setup.open', { name: cluster.name })}</Button>
@@ -47,7 +47,7 @@ export function Result({ done: { result, problem, existed, cluster: id }, restor
 }
 
 /** A restored cluster has the CA of the saved one. It may be only a test copy, so the user decides. */
-function Redirect({ cluster, urls }: { cluster: Cluster; urls: string[] }) {
+function Redirect({ cluster, urls, clusters }: { cluster: Cluster; urls: string[]; clusters: Cluster[] }) {
   const queries = useQueryClient()
   const [confirming, setConfirming] = useState(false)
   const { name, fingerprint, colour = '', tag = '', environment = '', protected: isProtected, read_only } = cluster
@@ -55,10 +55,20 @@ function Redirect({ cluster, urls }: { cluster: Cluster; urls: string[] }) {
     mutationFn: () => call('clusters/' + encodeURIComponent(cluster.id), { method: 'PUT', body: { name, urls, fingerprint, colour, tag, environment, protected: isProtected, read_only } satisfies SaveCluster }),
     onSuccess: () => queries.invalidateQueries({ queryKey: ['clusters'] }),
   })
+  const addCopy = useMutation({
+    mutationFn: () => call<Cluster>('clusters', { method: 'POST', body: { name: copyName(name, clusters), urls, fingerprint, environment: 'test' } satisfies SaveCluster }),
+    onSuccess: () => queries.invalidateQueries({ queryKey: ['clusters'] }),
+  })
+  const copy = clusters.find((one) => one.id === addCopy.data?.id)
+  if (copy) return <div className="row"><Button component="a" href={href(['c', copy.id])}>{t('setup.open', { name: copy.name })}</Button></div>
   return (
     <div className="box warn">
       <p>{t('setup.redirect.help', { name })}</p>
-      <Button variant="default" onClick={() => setConfirming(true)}>{t('setup.redirect')}</Button>
+      <div className="row wrap">
+        <Button loading={addCopy.isPending} onClick={() => addCopy.mutate()}>{t('setup.copy')}</Button>
+        <Button variant="default" onClick={() => setConfirming(true)}>{t('setup.redirect')}</Button>
+      </div>
+      {addCopy.isError && <Failed error={addCopy.error} />}
       {confirming && (
         <Confirm cluster={cluster} title={t('setup.redirect')} action={t('setup.redirect.action')} busy={save.isPending} onConfirm={() => save.mutate()} onClose={() => setConfirming(false)}>
           <p>{t('setup.redirect.confirm', { name })}</p>
@@ -69,4 +79,10 @@ function Redirect({ cluster, urls }: { cluster: Cluster; urls: string[] }) {
       )}
     </div>
   )
+}
+
+/** Returns the first numbered name that is free. The original's name is cut to leave room for the suffix. */
+function copyName(original: string, clusters: Cluster[], number = 1): string {
+  const name = t('setup.copy.name', { name: original.slice(0, 80), number })
+  return clusters.some((one) => one.name.toLowerCase() === name.toLowerCase()) ? copyName(original, clusters, number + 1) : name
 }

@@ -56,7 +56,7 @@ export function useSetUp(link: string, host: SetupHost, clusters: readonly Clust
       const cluster = joins(plan) ? clusters.find((one) => one.id === plan.cluster) : undefined
       const token = cluster ? await createToken(cluster) : plan.token.trim()
       if (via) return forwardSetup(via, { link, setup: requestOf(plan, host, token) })
-      return call<HostSetUp>('setup', { method: 'POST', body: { link, setup: requestOf(plan, host, token) } satisfies SetUpHost })
+      return call<HostSetUp>('setup', { method: 'POST', body: { link, setup: requestOf(plan, host, token), cluster: cluster?.id } satisfies SetUpHost })
     },
     onSuccess: () => queries.invalidateQueries({ queryKey: ['clusters'] }),
   })
