@@ -32,7 +32,11 @@ func withProtocols(t reflect.Type, fields []Field, protocols []protocol.Protocol
 			fields = withChoice(t, fields, own, listenerSettings)
 		case t == reflect.TypeFor[ChannelSpec]() && p.Transport == p.Type:
 			own.declared, own.Help = p.Source.Struct, "Settings of the "+p.Title+" source."
-			fields = withChoice(t, fields, own, sourceSettings)
+			shared := sourceSettings
+			if p.Readings {
+				shared = append(slices.Clip(shared), "readings")
+			}
+			fields = withChoice(t, fields, own, shared)
 		}
 	}
 	return fields

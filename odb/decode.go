@@ -200,6 +200,10 @@ func (d *decoder) value(value any, f *Field, to reflect.Value, at string) {
 		}
 		d.object(obj, f.Fields, to, at)
 	case TypeMap:
+		if f.Item != nil {
+			d.objectMap(value, f, to, at)
+			return
+		}
 		d.texts(value, f, to, at)
 	default:
 		if msg := scalar(value, f, to); msg != "" {

@@ -124,6 +124,9 @@ func (e encoder) field(v reflect.Value, f *Field, at string) (out []byte, skip b
 			out = append(out, b...)
 		}
 		return append(out, ']'), false, nil
+	case f.Type == TypeMap && f.Item != nil:
+		out, err = marshalPlain(encodeEntries(v, f))
+		return out, false, err
 	case f.Type == TypeList && v.IsNil() && !e.binds(at):
 		return []byte("[]"), false, nil
 	}

@@ -24,7 +24,7 @@ const (
 	TypeSize     FieldType = "size"     // written as "1MiB"
 	TypeSecret   FieldType = "secret"   // write-only
 	TypeList     FieldType = "list"     // Item says of what
-	TypeMap      FieldType = "map"      // text to text
+	TypeMap      FieldType = "map"      // text to text, or to objects if Item is set
 	TypeObject   FieldType = "object"   // Fields says with what
 	TypeJSON     FieldType = "json"     // any value, see [JSON]
 )
@@ -147,7 +147,7 @@ func whenValues(t reflect.Type, name string) []string {
 	var all []string
 	for other := range t.Fields() {
 		field, values, _ := strings.Cut(other.Tag.Get("when"), "=")
-		if field != name {
+		if field != name || values == "" {
 			continue
 		}
 		for value := range strings.SplitSeq(values, ",") {
@@ -174,7 +174,7 @@ func (f *Field) readTags(tag reflect.StructTag) {
 		f.Enum = strings.Split(enum, ",")
 	}
 	if field, values, ok := strings.Cut(tag.Get("when"), "="); ok {
-		f.WhenField, f.WhenIn = field, strings.Split(values, ",")
+		f.WhenField, f.WhenIn = field, strings.FieldsFunc(values, func(r rune) bool { return r == ',' })
 	}
 	if f.Item != nil {
 		f.Item.Ref, f.Item.Enum = f.Ref, f.Enum
@@ -232,6 +232,9 @@ func typed(t reflect.Type) Field {
 		item := typed(t.Elem())
 		return Field{Type: TypeList, Item: &item}
 	case reflect.Map:
+		if item := typed(t.Elem()); item.Type == TypeObject {
+			return Field{Type: TypeMap, Item: &item}
+		}
 		return Field{Type: TypeMap}
 	case reflect.Struct:
 		return Field{Type: TypeObject, Fields: structFields(t)}

@@ -166,6 +166,9 @@ func typeSchema(f Field) map[string]any {
 	case TypeList:
 		return map[string]any{"type": "array", "items": fieldSchema(*f.Item)}
 	case TypeMap:
+		if f.Item != nil {
+			return map[string]any{"type": "object", "additionalProperties": typeSchema(*f.Item)}
+		}
 		return map[string]any{"type": "object", "additionalProperties": map[string]any{"type": "string"}}
 	case TypeObject:
 		return objectSchema(f.Fields)

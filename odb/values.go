@@ -87,6 +87,12 @@ func (e encoder) flatten(out Values, object reflect.Value, fields []Field, at st
 }
 
 func (e encoder) flattenMap(out Values, v reflect.Value, f *Field, at string) {
+	if f.Item != nil {
+		for key, text := range encodeEntries(v, f) {
+			out[at+"/"+escapePointer(key)] = Value{JSON: string(text)}
+		}
+		return
+	}
 	entries, _ := reflect.TypeAssert[map[string]string](v)
 	for key, text := range entries {
 		value := Value{JSON: string(plainJSON(text))}

@@ -39,6 +39,7 @@ const (
 	ConditionLatency             = "latency"              // kind channel; the value is the 95th percentile in seconds
 	ConditionRejectedRequests    = "rejected_requests"    // kind channel; the value is a percentage
 	ConditionSignInReused        = "sign_in_reused"       // kind account: a renewal secret was used twice
+	ConditionReadingsLost        = "readings_lost"        // kind channel
 	ConditionUnknownOutcome      = "unknown_outcome"      // kind service or cluster: the number of operations to settle
 )
 

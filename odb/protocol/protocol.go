@@ -20,6 +20,7 @@ type Protocol struct {
 	Transport string   // of its channels: Type, "file", or empty if it has none
 	Shared    []string // names of the shared settings of outgoing connections that apply
 	Listens   bool     // whether its channels accept connections instead of using an outgoing one
+	Readings  bool     // whether its channels have the readings settings
 	StartTLS  bool     // whether tls.mode can be starttls
 
 	Connection Settings

@@ -89,6 +89,9 @@ func (ed editor) object(obj map[string]any, fields []odb.Field, rest string, e e
 			sub = map[string]any{}
 		}
 		obj[name] = sub
+		if f.Item != nil {
+			return ed.entry(sub, *f.Item, inner, e)
+		}
 		value := odb.Field{Name: inner, Type: odb.TypeString}
 		if f.Credentials && odb.IsCredential(inner) {
 			value.Type = odb.TypeSecret
@@ -113,6 +116,20 @@ func (ed editor) object(obj map[string]any, fields []odb.Field, rest string, e e
 	default:
 		return fmt.Errorf("%s has type %s and no nested fields", name, f.Type)
 	}
+}
+
+// entry changes one object in a map, or a field of it. Its key may contain dots.
+func (ed editor) entry(entries map[string]any, item odb.Field, rest string, e edit) error {
+	dot := strings.LastIndexByte(rest, '.')
+	if dot < 0 || entries[rest] != nil {
+		return ed.assign(entries, rest, item, e)
+	}
+	sub, _ := entries[rest[:dot]].(map[string]any)
+	if sub == nil {
+		sub = map[string]any{}
+	}
+	entries[rest[:dot]] = sub
+	return ed.object(sub, item.Fields, rest[dot+1:], e)
 }
 
 // element changes one element of a list, or a field of it; the number after the

@@ -65,6 +65,9 @@ func addFields(rows *[][]screen.Cell, prefix string, fields []odb.Field) {
 		case f.Type == odb.TypeList && f.Item != nil && f.Item.Type == odb.TypeObject:
 			addFields(rows, name+".N.", f.Item.Fields)
 			continue
+		case f.Type == odb.TypeMap && f.Item != nil:
+			addFields(rows, name+".NAME.", f.Item.Fields)
+			continue
 		case f.Type == odb.TypeMap:
 			name += ".NAME"
 		}

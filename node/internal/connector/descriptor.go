@@ -43,6 +43,8 @@ type Descriptor struct {
 	// transport is its type. Both can be nil.
 	Source         any
 	ValidateSource func(*odb.ChannelSpec) odb.Faults
+	// Readings gives channels the readings settings. Their source must come from package readings.
+	Readings bool
 	// Metadata is the zero value of the struct that deliveries have in Meta under the type's
 	// name. Its fields have json and help tags. The SDKs' types are generated from it.
 	Metadata any
@@ -80,7 +82,7 @@ func Declare(connectors []Connector) error {
 			continue
 		}
 		p := protocol.Protocol{
-			Type: c.Type(), Title: d.Title, Transport: c.Transport(), Shared: d.Shared, StartTLS: d.StartTLS,
+			Type: c.Type(), Title: d.Title, Transport: c.Transport(), Shared: d.Shared, StartTLS: d.StartTLS, Readings: d.Readings,
 			Connection: declaredSettings(d.Settings, d.Validate), Source: declaredSettings(d.Source, d.ValidateSource),
 		}
 		_, p.Listens = c.(Listener)

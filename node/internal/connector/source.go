@@ -109,6 +109,9 @@ type Delivery struct {
 	// before it is processed, it becomes a dead letter instead of being returned.
 	Irreplaceable bool
 
+	// WaitsForever exempts the message from max_wait, unless that is 0.
+	WaitsForever bool
+
 	// CheckReply, if set, is called with the result of a successful call. Its error fails the attempt.
 	CheckReply func(reply []byte) *service.Error
 

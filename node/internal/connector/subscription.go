@@ -23,6 +23,8 @@ type Subscription struct {
 	// Dir is the channel's folder on this node, for data that must survive a restart. The source
 	// creates it. It is empty if the node has no data directory.
 	Dir string
+	// Buffer is the channel's *readings.Buffer on this node, if it has [Descriptor.Readings].
+	Buffer any
 }
 
 // ClusterTime returns the time for comparisons with other hosts' times.

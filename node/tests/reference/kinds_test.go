@@ -41,7 +41,9 @@ func fieldRows(prefix string, fields []odb.Field) [][]string {
 		}
 		rows = append(rows, []string{code(prefix + f.Name), fieldType(f), standard, fieldDescription(prefix, f)})
 		rows = append(rows, fieldRows(prefix+f.Name+".", f.Fields)...)
-		if f.Item != nil {
+		if f.Item != nil && f.Type == odb.TypeMap {
+			rows = append(rows, fieldRows(prefix+f.Name+".NAME.", f.Item.Fields)...)
+		} else if f.Item != nil {
 			rows = append(rows, fieldRows(prefix+f.Name+"[].", f.Item.Fields)...)
 		}
 	}
@@ -51,7 +53,7 @@ func fieldRows(prefix string, fields []odb.Field) [][]string {
 func fieldType(f odb.Field) string {
 	switch {
 	case f.Item != nil:
-		return "list of " + fieldType(*f.Item) + "s"
+		return string(f.Type) + " of " + fieldType(*f.Item) + "s"
 	case f.Ref != "":
 		return link(f.Ref, f.Ref) + " name"
 	}

@@ -24,7 +24,7 @@ func (Connector) Descriptor() connector.Descriptor {
 	return connector.Descriptor{
 		Title: "Modbus", Settings: connectionSettings{}, Validate: validateConnection,
 		Shared: []string{"host", "port", "allow", "timeout", "connect_timeout"},
-		Source: channelSettings{}, ValidateSource: validateChannel,
+		Source: channelSettings{}, ValidateSource: validateChannel, Readings: true,
 	}
 }
 

@@ -36,7 +36,7 @@ func (Connector) Descriptor() connector.Descriptor {
 	return connector.Descriptor{
 		Title: "OPC UA", Settings: connectionSettings{}, Validate: validateConnection,
 		Shared: []string{"host", "port", "username", "password", "allow", "timeout", "connect_timeout"},
-		Source: channelSettings{}, ValidateSource: validateChannel,
+		Source: channelSettings{}, ValidateSource: validateChannel, Readings: true,
 	}
 }
 

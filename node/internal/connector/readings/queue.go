@@ -71,7 +71,12 @@ func ValidateBody(f *odb.Faults, spec *odb.ChannelSpec) {
 
 // Add appends a message with a JSON body. If the queue is full, it drops the message, reports
 // that as a problem and returns false.
-func (q *Queue) Add(body []byte) bool {
+func (q *Queue) Add(body []byte) bool { return q.add("", body) }
+
+// AddChange appends the change of one variable, whose name is the ordering key.
+func (q *Queue) AddChange(name string, body []byte) { q.add(name, body) }
+
+func (q *Queue) add(key string, body []byte) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	now := time.Now()
@@ -84,7 +89,7 @@ func (q *Queue) Add(body []byte) bool {
 		return false
 	}
 	q.added++
-	d := &connector.Delivery{ID: q.prefix + strconv.Itoa(q.added), Time: now, Irreplaceable: true, Revoked: q.expired}
+	d := &connector.Delivery{ID: q.prefix + strconv.Itoa(q.added), Key: key, Time: now, Irreplaceable: true, Revoked: q.expired}
 	broker.SetBody(d, body, q.maxBody)
 	d.Type = "application/json"
 	q.waiting, q.unsettled, q.bytes = append(q.waiting, d), q.unsettled+1, q.bytes+len(d.Body)
@@ -212,4 +217,9 @@ func signal(c chan<- struct{}) {
 	case c <- struct{}{}:
 	default:
 	}
+}
+
+// Gap reports a period in which the device's readings were missed. The times are the cluster's.
+func (q *Queue) Gap(from, to time.Time, cause string) {
+	q.log.Warn("readings are missing", "from", from, "to", to, "cause", cause)
 }

@@ -26,6 +26,7 @@ const (
 	Spool    = Data + "/spool"    // large blobs of running calls
 	Messages = Data + "/messages" // that came through the node
 	Outcomes = Data + "/outcomes" // records of device writes and results that the ODB does not have yet
+	Readings = Data + "/readings" // buffered readings of devices, and their gaps
 
 	RestoreTest = Data + "/restore-test" // exists only during the test restore of a scheduled backup
 )
@@ -37,6 +38,7 @@ const (
 	NodeKey    = Keys + "/" + cluster.NodeKeyFile
 	GossipKeys = Keys + "/" + cluster.GossipKeysFile
 	SecretKeys = Keys + "/secrets.keys" // the key ring that seals secrets
+	BufferKeys = Keys + "/buffer.keys"  // this node's own key for buffered readings
 	AdminToken = Keys + "/admin.token"  // of the first administrator
 	LocalToken = Keys + "/local.token"  // lets this box in, new with each start
 	MovedODB   = Keys + "/odb.moved"    // where the ODB has gone, sealed

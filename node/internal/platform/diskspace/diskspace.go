@@ -14,6 +14,9 @@ type Usage struct {
 // Total returns the space that this process could use if the file system were empty.
 func (u Usage) Total() int64 { return u.Used + u.Free }
 
+// Reserve returns the free space that the ODB needs to drain a backlog.
+func (u Usage) Reserve() int64 { return min(max(u.Total()/20, 8<<20), 256<<20, u.Total()/4) }
+
 // Of returns the usage of the file system that contains a directory, or the zero value.
 func Of(dir string) Usage {
 	used, free := volume.Space(dir)

@@ -183,6 +183,12 @@ func valueOrDefault(name string, fields []odb.Field, object map[string]any) stri
 
 // addValue records the features that one field's JSON value uses, including nested values.
 func (u usage) addValue(name string, f odb.Field, value any, usedBy string) {
+	if entries, ok := value.(map[string]any); ok && f.Type == odb.TypeMap && f.Item != nil {
+		for _, entry := range entries {
+			u.addValue(name, *f.Item, entry, usedBy)
+		}
+		return
+	}
 	if f.Item != nil {
 		f = *f.Item
 	}
