@@ -19,11 +19,13 @@ func (a *API) specWarnings(kind, name string, spec json.RawMessage, after config
 	spec = odb.PlainSpec(kind, spec)
 	switch kind {
 	case "channel":
-		return slices.Concat(channelWarnings(name, spec), connectionWarnings(name, spec, after), wsdlWarnings(kind, name, spec))
+		return slices.Concat(channelWarnings(name, spec), socketWarnings(name, spec, after), connectionWarnings(name, spec, after), wsdlWarnings(kind, name, spec))
 	case "outgoing":
 		return wsdlWarnings(kind, name, spec)
 	case odb.KindVariable:
 		return variableWarnings(name, spec)
+	case "security":
+		return signatureWarnings(name, spec, after)
 	case "backup":
 		return backupWarnings(name, spec, after)
 	case "identity":
@@ -79,11 +81,14 @@ func configurationOf(snap *odb.Snapshot, docs ...odb.Document) configuration {
 }
 
 // connection returns the spec of an outgoing connection, or nil.
-func (c configuration) connection(name string) json.RawMessage {
-	if spec, ok := c.given["outgoing"][name]; ok || c.snap == nil {
+func (c configuration) connection(name string) json.RawMessage { return c.spec("outgoing", name) }
+
+// spec returns the spec of a definition, or nil.
+func (c configuration) spec(kind, name string) json.RawMessage {
+	if spec, ok := c.given[kind][name]; ok || c.snap == nil {
 		return spec
 	}
-	def, _ := c.snap.Get("outgoing", name)
+	def, _ := c.snap.Get(kind, name)
 	return def.Plain()
 }
 

@@ -152,3 +152,44 @@ func TestSignedWebhooksAcrossNodes(t *testing.T) {
 		return nil
 	})
 }
+
+func TestDeliveriesSurviveAChangeOfAsync(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	l := &webhookLedger{ids: map[string][]string{}}
+	n := nodetest.Start(t, nodetest.Options{})
+	n.Deploy("hook", webhookServices)
+	n.Apply(fmt.Sprintf(webhookDefinitions, serveHTTP(t, l)))
+	testWebhook{path: "/sync/a", id: "declined"}.want(t, n, "500", "")
+	ids := []string{"first", "declined", "third", "fourth"}
+	for i, status := range []string{"200", "202", "200", "202"} {
+		n.Apply(fmt.Sprintf("{kind: channel, name: sync, spec: {method: POST, path: /hook, service: hook.book, security: [shop], async: %t}}", status == "202"))
+		for _, id := range slices.Repeat(ids[:i], 2) {
+			testWebhook{path: "/hook", id: id}.want(t, n, status, `"duplicate":true`)
+		}
+		testWebhook{path: "/hook", id: ids[i]}.want(t, n, status, "")
+		testkit.Eventually(t, fmt.Sprint("the ledger has exactly ", ids[:i+1]), func() bool {
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			return slices.Equal(l.booked, ids[:i+1])
+		})
+	}
+}
+
+func TestSignedWebSocketWarns(t *testing.T) {
+	t.Parallel()
+	n := nodetest.Start(t, nodetest.Options{})
+	n.Deploy("hook", webhookServices)
+	const socket = "{kind: channel, name: live, spec: {path: /live, service: hook.book, upgrade: websocket, security: [%s]}}"
+	const signed = "{kind: security, name: %s, spec: {type: hmac, hmac: {secret: whsec_b2xk}}}"
+	n.Apply(fmt.Sprintf("[{kind: security, name: key, spec: {type: apikey, key: s3cret-s3cret-s3cret}}, "+signed+", "+socket+"]", "shop", "key"))
+	for text, want := range map[string]int{
+		fmt.Sprintf(socket, "key"): 0, fmt.Sprintf(socket, "shop"): 1, fmt.Sprintf(signed, "key"): 1, fmt.Sprintf(signed, "new"): 0,
+		fmt.Sprintf("["+signed+", "+socket+"]", "key", "key"): 1,
+	} {
+		plan, err := n.API.Plan(t.Context(), client.PlanRequest{Documents: []client.Document{{Name: "a.yaml", Text: text}}})
+		if err != nil || strings.Count(fmt.Sprint(plan.Warnings), "cannot authenticate a WebSocket") != want {
+			t.Errorf("%s: got %q and %v, want %d warnings", text, plan.Warnings, err, want)
+		}
+	}
+}

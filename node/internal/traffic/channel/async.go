@@ -19,6 +19,8 @@ type Backlog interface {
 	Defer(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, idempotencyKey string) (api.Published, error)
 	// DeferDelivery is like Defer, but ignores a call whose id the channel accepted within window.
 	DeferDelivery(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, id string, window time.Duration) (api.Published, error)
+	// HasDelivery reports whether DeferDelivery would ignore id.
+	HasDelivery(ctx context.Context, channelID, id string) (bool, error)
 }
 
 // Validators provides the input validators of services. [*service.Registry] implements it.
@@ -47,6 +49,9 @@ func (x *exchange) enqueue(ctx context.Context) {
 	delete(x.info.Header, "Proxy-Authorization")
 	ctx, cancel := context.WithDeadline(ctx, x.call.Deadline)
 	defer cancel()
+	if x.delivery.Key != "" && !x.checkUnclaimed(ctx) {
+		return
+	}
 	stored, err := x.store(ctx)
 	if err != nil {
 		p := x.serviceProblem(ctx, err)

@@ -53,8 +53,8 @@ type Config struct {
 	Backlog  Backlog       // required for asynchronous channels
 	Observer Observer      // nil observes nothing
 	Tracer   *trace.Tracer // is told of every request; nil: nobody is
-	// Deliveries records the signed deliveries of synchronous channels, which require it.
-	Deliveries odb.Onces
+	// Deliveries records the signed deliveries of synchronous channels. All signed channels require it.
+	Deliveries Deliveries
 	Node       string // this node's name in those records
 	// Takes reports whether the node accepts work. While it does not, WebSocket connections are
 	// closed. nil means that it always does.
@@ -87,7 +87,7 @@ type Manager struct {
 	nonces   soap.Nonces
 	bodies   *bodyMemory // nil: no bound
 
-	deliveries odb.Onces
+	deliveries Deliveries
 	node       string
 }
 

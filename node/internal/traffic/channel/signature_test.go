@@ -74,7 +74,7 @@ func TestSignedBodies(t *testing.T) {
 	}
 }
 
-type unavailableOnces struct{ odb.Onces }
+type unavailableOnces struct{ channel.Deliveries }
 
 func (unavailableOnces) BeginOnce(context.Context, string, string, time.Duration, bool) (odb.Once, error) {
 	return odb.Once{}, errInside

@@ -186,6 +186,20 @@ func (m *Manager) DeferDelivery(ctx context.Context, channel odb.Named[*odb.Chan
 	return out, m.metrics.countRejected(err)
 }
 
+// HasDelivery reports whether [Manager.DeferDelivery] would ignore id. It stores nothing.
+func (m *Manager) HasDelivery(ctx context.Context, channelID, id string) (bool, error) {
+	queues, err := m.cfg.Store.QueueStates(ctx)
+	if err != nil || !slices.ContainsFunc(queues, func(q odb.QueueState) bool { return q.Queue == channelID }) {
+		return false, err
+	}
+	// The ODB cannot look up an ID, but it reports a duplicate before it rejects a message that does not fit.
+	outcome, err := m.writer.write(ctx, odb.Publication{
+		Topic: asyncChannelTopicPrefix + channelID, ID: id, Remember: time.Second,
+		Queues: []odb.QueueLimit{{Queue: channelID, MaxBytes: 1}}, Body: []byte("probe"),
+	})
+	return outcome.Duplicate, err
+}
+
 // Enqueue stores a message that the listener of an asynchronous channel has received, and returns
 // once it is durable. The error is a [*service.Error].
 func (m *Manager) Enqueue(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d *connector.Delivery) error {
