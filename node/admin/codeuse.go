@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"slices"
 	"strconv"
 
 	"signalbox.internal/node/api"
@@ -18,7 +19,9 @@ func (a *API) namedInCode(snap *odb.Snapshot, kind, name string) []api.Reference
 		uses, _ := a.cfg.Services.Uses(s.Name)
 		for _, u := range outgoing.Resolve(snap, s.Spec, uses) {
 			if u.Name == name && definitionKind(u) == kind {
-				items = append(items, api.Reference{Kind: "service", Name: s.Name, Code: u.File + ":" + strconv.Itoa(u.Line)})
+				if ref := (api.Reference{Kind: "service", Name: s.Name, Code: u.File + ":" + strconv.Itoa(u.Line)}); !slices.Contains(items, ref) {
+					items = append(items, ref)
+				}
 			}
 		}
 	}
