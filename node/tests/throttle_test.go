@@ -17,10 +17,14 @@ import (
 
 const throttledTS = `import { service, t } from "@signalbox/sdk";
 export const pay = service({ name: "pay", input: t.string(), handle(ctx, id) {
+  ctx.once("audit/" + id, () => ctx.conn.file("inbox").write({ path: "audit/" + id, text: id })); // a restart does not repeat it
   return ctx.once(id, () => ctx.conn.http("api").post("/" + id, { json: 1 }).status);
 }});
 export const forward = service({ name: "forward", input: t.string(), handle(ctx, id) {
   return ctx.conn.http("api").post("/" + id, { json: 1 }).status;
+}});
+export const careless = service({ name: "careless", input: t.string(), handle(ctx, id) {
+  ctx.conn.http("api").post("/before", { json: 1 }); return ctx.once(id, () => ctx.conn.http("api").post("/" + id, { json: 1 }).status);
 }});
 export const drop = service({ name: "drop", input: t.string(), handle(ctx, id) {
   ctx.conn.file("inbox").write({ path: id + ".json", text: JSON.stringify(id) });
@@ -103,6 +107,32 @@ func TestThrottledPaymentsAreChargedOnce(t *testing.T) {
 	}
 	if accepted, rejected := partner.counts(); accepted != 4 || rejected != 4 {
 		t.Errorf("%d requests were accepted and %d rejected, want 4 each", accepted, rejected)
+	}
+}
+
+func TestThrottlingAfterAnUnprotectedWrite(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	partner := &throttlingAPI{reject: func(path string) (string, bool) { return "3600", path != "/before" }}
+	n := nodetest.Start(t, nodetest.Options{})
+	partner.serve(t, n)("")
+	n.Apply(`
+- {kind: channel, name: sync, spec: {method: POST, path: /sync, service: forward}}
+- {kind: channel, name: async, spec: {method: POST, path: /async, service: careless, async: true, attempts: 1}}`)
+	n.Do("POST", "/async", `"a"`)
+	testkit.Eventually(t, "the hold", func() bool { _, rejected := partner.counts(); return rejected > 0 })
+	for range 6 {
+		n.Do("POST", "/sync", `"b"`)
+	}
+	testkit.Succeeds(t, func() error {
+		status, err := n.API.Status(t.Context())
+		if text := fmt.Sprint(status.Health, err); !strings.Contains(text, "careless") || !strings.Contains(text, "forward") || strings.Contains(text, "error-rate") {
+			return fmt.Errorf("got %s, want unresolved messages of both services and no error rate", text)
+		}
+		return nil
+	})
+	if refs, err := n.API.References(t.Context(), "outgoing", "api"); len(refs) != 3 {
+		t.Errorf("got the references %v and %v, want each of three lines once", refs, err)
 	}
 }
 

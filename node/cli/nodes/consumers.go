@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/internal/traffic/consumer"
 )
 
 func newConsumers(a *app) *cobra.Command {
@@ -72,12 +73,16 @@ func consumerRow(s client.ChannelStatus) []screen.Cell {
 			oldest = (time.Duration(b.OldestSeconds) * time.Second).String()
 		}
 	}
-	return screen.Row(s.Channel, s.Transport, screen.State(s.State), s.InFlight, s.Waiting, backlog, oldest, s.LastMessage, s.Reason)
+	return screen.Row(s.Channel, s.Transport, screen.State(consumerState(s)), s.InFlight, s.Waiting, backlog, oldest, s.LastMessage, s.Reason)
+}
+
+func consumerState(s client.ChannelStatus) string {
+	return screen.Pick(consumer.IsThrottled(s), "throttled", s.State)
 }
 
 func idleText(s client.ChannelStatus) string {
 	if s.State == client.ChannelStandby { // Since is when a node went on standby, not when consumption stopped
 		return fmt.Sprintf("%s is on standby on all responding nodes: %s", s.Channel, s.Reason)
 	}
-	return fmt.Sprintf("%s has been %s since %s: %s", s.Channel, s.State, screen.LocalTime(s.Since), s.Reason)
+	return fmt.Sprintf("%s has been %s since %s: %s", s.Channel, consumerState(s), screen.LocalTime(s.Since), s.Reason)
 }

@@ -1,6 +1,6 @@
 // The state of each consuming channel, with the reason if it is not up.
 import { Fragment } from 'react'
-import type { ChannelSummary, Cluster } from '../../api/types'
+import type { ChannelStatus, ChannelSummary, Cluster } from '../../api/types'
 import { href } from '../../shared/router/router'
 import { most, Rest } from '../../shared/ui/Rest'
 import { StateMark } from '../../shared/ui/State'
@@ -30,8 +30,8 @@ export function ConsumerTable({ cluster, list }: { cluster: Cluster; list: reado
               <tr>
                 <td><a href={href(['c', cluster.id, 'd', 'channel', one.channel])}>{one.channel}</a></td>
                 <td>{one.transport}</td>
-                <td className="whole"><State state={one.state} /> {one.since && <span className="small quiet"><For at={one.since} /></span>}</td>
-                <td className="right" title={one.nodes.map((node) => `${node.node}: ${node.state}`).join('\n')}>{one.nodes.filter((node) => node.state === 'up').length} / {one.nodes.length}</td>
+                <td className="whole"><State state={stateOf(one)} /> {one.since && <span className="small quiet"><For at={one.since} /></span>}</td>
+                <td className="right" title={one.nodes.map((node) => `${node.node}: ${stateOf(node)}`).join('\n')}>{one.nodes.filter((node) => node.state === 'up').length} / {one.nodes.length}</td>
                 <td className="right">{number(one.in_flight)}</td>
                 <td className="right">{number(one.waiting)}</td>
                 <td className="right">{one.backlog ? number(one.backlog.messages) : '–'}</td>
@@ -45,6 +45,11 @@ export function ConsumerTable({ cluster, list }: { cluster: Cluster; list: reado
       <Rest all={list.length} />
     </div>
   )
+}
+
+/** The API reports a throttled channel as paused, with a fixed text in its reason. */
+function stateOf({ state, reason }: ChannelStatus): string {
+  return state === 'paused' && reason?.includes(' is throttled; they use no attempts') ? 'throttled' : state
 }
 
 function State({ state }: { state: string }) {

@@ -15,6 +15,9 @@ import (
 // startGrace is how long a channel may connect or wait for its lease before it counts as down.
 const startGrace = 10 * time.Second
 
+// throttleGrace is how long messages may wait after a 429 response before they count as stuck.
+const throttleGrace = 15 * time.Minute
+
 func (e *evaluation) observeConnections() {
 	down, nodes := map[string]observation{}, map[string][]string{}
 	for _, n := range e.nodes {
@@ -71,6 +74,12 @@ func (e *evaluation) channelDown(name string, all []consumer.Observation) (obser
 	var failedOn, reasons []string
 	o := observe(api.ConditionChannelDown, "channel", name, fmt.Sprintf("Channel %s is not consuming messages.", name))
 	for _, c := range all {
+		if consumer.IsThrottled(c.ChannelStatus) {
+			c.State, c.InFlight, c.Waiting = api.ChannelUp, 0, 0
+			if e.now.Sub(c.Since) > throttleGrace {
+				reasons = appendNew(reasons, c.Reason)
+			}
+		}
 		statuses = append(statuses, c.ChannelStatus)
 		if c.Failure != "" {
 			failedOn, reasons, o.Since = append(failedOn, c.Node), appendNew(reasons, c.Failure), instant.Earliest(o.Since, c.Since)

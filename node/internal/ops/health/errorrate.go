@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/telemetry/stats"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/internal/traffic/throttle"
 	"signalbox.internal/node/trace"
 )
 
@@ -20,7 +21,7 @@ const minFailures = 5
 // note is what the counters do not reveal about an object's failures since the last sample.
 type note struct {
 	own          int64            // of a channel: failures in which no service failed
-	inJobs       int64            // of a service: failures in job runs
+	omitted      int64            // of a service: failures in job runs, or because a connection is throttled
 	byConnection map[string]int64 // of a service: failures that followed a failed operation of a connection
 	lastError    string
 }
@@ -58,10 +59,10 @@ func (m *Monitor) Take(e *trace.Exchange) {
 	}
 	spans, _ := e.Spans()
 	m.failedUsers.note(e, spans, m.cfg.Now())
-	connection, serviceFailed := "", false
+	connection, throttled, serviceFailed := "", false, false
 	for i := range spans {
 		if s := &spans[i]; s.Kind == trace.Outgoing && s.Fault.Status >= http.StatusInternalServerError {
-			connection = s.Name
+			connection, throttled = s.Name, s.Fault.Code == throttle.CodeThrottled
 		}
 	}
 	for i := range spans {
@@ -72,8 +73,8 @@ func (m *Monitor) Take(e *trace.Exchange) {
 		serviceFailed = true
 		m.rates.notes.add(stats.Key{Scope: stats.Service, Name: s.Name}, s.Fault.Message, func(n *note) {
 			switch {
-			case e.Transport == "scheduler":
-				n.inJobs++
+			case e.Transport == "scheduler" || throttled:
+				n.omitted++
 			case connection != "" && n.byConnection == nil:
 				n.byConnection = map[string]int64{connection: 1}
 			case connection != "":
@@ -81,7 +82,7 @@ func (m *Monitor) Take(e *trace.Exchange) {
 			}
 		})
 	}
-	if !serviceFailed && e.Channel != "" {
+	if !serviceFailed && !throttled && e.Channel != "" {
 		message := cmp.Or(e.Fault.Message, fmt.Sprintf("status %d", e.Status))
 		m.rates.notes.add(stats.Key{Scope: stats.Channel, Name: e.Channel}, message, func(n *note) { n.own++ })
 	}

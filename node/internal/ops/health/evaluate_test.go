@@ -154,3 +154,15 @@ func TestMissingWitnessIsAWarning(t *testing.T) {
 		t.Errorf("got %+v, want a warning", got)
 	}
 }
+
+func TestThrottledChannelIsNotDown(t *testing.T) {
+	t.Parallel()
+	h := history{t: t, now: time.Now()}
+	status := api.ChannelStatus{Channel: "files", State: api.ChannelPaused, Since: h.now, Waiting: 1, Reason: "crm is throttled; they use no attempts"}
+	replies := []peer.Reply[report]{reply("a", report{Channels: []consumer.Observation{{ChannelStatus: status}}}, nil)}
+	h.expect(time.Minute, replies)
+	h.expect(time.Minute, replies)
+	if got := h.expect(throttleGrace, replies, "channel-down files"); got.State != api.HealthWarning {
+		t.Errorf("got %+v, want a warning", got)
+	}
+}

@@ -111,7 +111,7 @@ func (r *rates) sample(recorder *stats.Recorder, now time.Time, connections []ou
 		if k.Scope == stats.Channel {
 			failed = w.failed + n.own
 		}
-		omitted := n.inJobs
+		omitted := n.omitted
 		for connection, count := range n.byConnection {
 			// A service that was failing before the outage remains its own incident.
 			if outages[connection] && watched(connection) && w.sum().Failed < minFailures {

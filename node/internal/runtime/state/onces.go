@@ -115,7 +115,9 @@ func (s *onces) does(root *service.Call, key string) bool {
 // hold tells the ODB that the call is at it. When the call ends and has not said what came
 // of the work, the work counts as lost.
 func (s *onces) hold(ctx context.Context, c *service.Call, o odb.Once, keep time.Duration) onceAnswer {
-	renewing, end := context.WithCancel(context.WithoutCancel(ctx))
+	renewing, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	unprotect := outcomes.Protect(ctx, c)
+	end := func() { cancel(); unprotect() }
 	w := &work{Once: o, root: c.Root(), end: end, hadEffect: c.WatchEffects(), call: c, tracker: outcomes.Of(c), keep: keep}
 	w.tracker.AddRunning(1)
 	id := s.begun.add(w)

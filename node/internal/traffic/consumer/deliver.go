@@ -208,6 +208,9 @@ func (p *processor) reserveAndAttempt(ctx, callCtx context.Context, size int) co
 	if !admitted {
 		return connector.Returned
 	}
+	if p.yieldWorker(ticket) {
+		return retryLater
+	}
 	release, err := p.m.reserveMemory(ctx, size)
 	defer release()
 	if err != nil || p.delivery.revoked() {
@@ -277,7 +280,7 @@ func (p *processor) attempt(ctx context.Context, ticket *throttle.Ticket) {
 	d, spec, exchange := p.delivery.Delivery, p.channel.S, p.m.cfg.Tracer.Begin(p.cid, time.Now())
 	c := &service.Call{CID: p.cid, Service: spec.Service, Channel: spec.Transport, Message: new(p.message), Exchange: exchange}
 	defer closeBlobs(c)
-	ticket.Bind(c)
+	ctx = ticket.Bind(ctx, c)
 	if p.lastTrace = exchange; exchange != nil {
 		exchange.Transport, exchange.Channel, exchange.Source, exchange.Attempt, exchange.In = c.Channel, p.channel.Name, d.ID, c.Message.Attempt, sizeOf(d)
 		exchange.Call = c

@@ -157,10 +157,15 @@ func (p *processor) clearWaiting() {
 
 // waitingReason returns why messages are waiting, or "". The caller holds cr.mu.
 func (cr *channelRunner) waitingReason() (why string) {
+	var throttled string // must not hide a failure
 	for _, cause := range cr.waiting {
-		why = max(why, "messages are waiting: "+cause.text) // the same one each time
+		if text := "messages are waiting: " + cause.text; strings.Contains(text, throttledMarker) {
+			throttled = max(throttled, text)
+		} else {
+			why = max(why, text) // the same one each time
+		}
 	}
-	return why
+	return cmp.Or(why, throttled)
 }
 
 // Status returns the status of each channel on this node, sorted by name. It performs no I/O, but requests a

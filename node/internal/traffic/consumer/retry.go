@@ -21,6 +21,8 @@ const retryStallThreshold = time.Minute
 type retryState struct {
 	since  time.Time // time of its first failure
 	status int       // HTTP status of its last failure
+
+	throttledBy string // the connection whose hold it waits for, if any
 }
 
 func (p *processor) recordRetry() {
@@ -32,12 +34,13 @@ func (p *processor) recordRetry() {
 }
 
 // releasesWorker reports whether the message's worker may process other messages until the next attempt. It
-// may not in three cases:
+// may not in four cases:
 //   - max_in_flight is 1, so all messages must stay in order;
 //   - the error has a retry delay, which must also hold back other messages;
+//   - other messages would run into the same hold, and repeat their writes too;
 //   - the message is an open stream.
 func (p *processor) releasesWorker() bool {
-	return p.channel.S.MaxInFlight > 1 && p.requestedDelay() == 0 && p.delivery.Stream == nil
+	return p.channel.S.MaxInFlight > 1 && p.requestedDelay() == 0 && !p.throttled.outcome.Repeats && p.delivery.Stream == nil
 }
 
 // delay detaches a message from its worker until its next attempt is due. The message then queues behind
@@ -103,6 +106,11 @@ func (q *queue) currentStall() (s retryStall) {
 // viewers may not see.
 func (cr *channelRunner) applyRetryStall(status *api.ChannelStatus, s retryStall) {
 	if s.retries == 0 || status.State != api.ChannelUp {
+		return
+	}
+	if connection := s.oldest.throttledBy; connection != "" {
+		status.State, status.Reason = api.ChannelPaused, "messages are waiting: "+cr.throttledReason(connection)
+		status.Since = cr.m.cfg.Now().Add(-time.Since(s.oldest.since)).UTC()
 		return
 	}
 	status.Reason = fmt.Sprintf("messages are waiting for retries (%d), the oldest after status %d; for the errors, run signalbox messages --channel %s --outcome failed",

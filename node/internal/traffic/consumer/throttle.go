@@ -4,8 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 	"time"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/traffic/throttle"
 	"signalbox.internal/node/service"
 )
@@ -13,11 +15,23 @@ import (
 // throttledPause separates the attempts of a message that is admitted, but whose request is not.
 const throttledPause = 100 * time.Millisecond
 
+// throttledMarker is part of a throttled channel's reason. It must not change: other nodes, the CLI and the
+// app search for it.
+const throttledMarker = " is throttled; they use no attempts"
+
+// IsThrottled reports whether a channel is paused because a remote system has responded with 429.
+func IsThrottled(s api.ChannelStatus) bool {
+	return s.State == api.ChannelPaused && strings.Contains(s.Reason, throttledMarker)
+}
+
+func (cr *channelRunner) throttledReason(connection string) string {
+	return fmt.Sprintf("the outgoing connection %s%s for up to %s (max_wait)", connection, throttledMarker, cr.channel.S.MaxWait)
+}
+
 // throttleState is what outgoing limits have done to a message's current call.
 type throttleState struct {
 	started time.Time        // of the first attempt
 	outcome throttle.Outcome // of the last attempt
-	logged  bool             // the message log has a throttled attempt
 }
 
 // remainingThrottleWait is like remainingWait, but counts from the first attempt at a file's current batch,
@@ -36,7 +50,7 @@ func (p *processor) remainingThrottleWait() time.Duration {
 // or if a sender is waiting for the result. ok is false if the message must go back to its source.
 func (p *processor) admit(ctx context.Context) (ticket *throttle.Ticket, ok bool) {
 	limits := p.m.cfg.Connections.Limits()
-	if p.listens || !limits.Applies(p.channel.S.Service) {
+	if p.listens || !limits.Applies(p.channel.Name, p.channel.S.Service) {
 		return nil, true
 	}
 	p.sleeping.Add(1)
@@ -52,17 +66,32 @@ func (p *processor) admit(ctx context.Context) (ticket *throttle.Ticket, ok bool
 		case <-p.delivery.claimExpired:
 		}
 	}()
+	rejectedBy := p.throttled.outcome.Connection
 	ticket = limits.Admit(waiting, throttle.Message{
-		Service: p.channel.S.Service, Expires: time.Now().Add(p.remainingThrottleWait()), RejectedBy: p.throttled.outcome.Connection, Held: p.markThrottled,
+		Channel: p.channel.Name, Service: p.channel.S.Service, Expires: time.Now().Add(p.remainingThrottleWait()),
+		RejectedBy: rejectedBy, MayYield: rejectedBy != "" && !p.isFile() && p.releasesWorker(), Held: p.markThrottled,
 	})
 	return ticket, waiting.Err() == nil || p.delivery.Irreplaceable
+}
+
+// yieldWorker reports whether the message waits without its worker, and records that for the channel's status.
+func (p *processor) yieldWorker(ticket *throttle.Ticket) bool {
+	r := p.delivery.retry.Load()
+	switch yielded := r != nil && r.throttledBy != ""; {
+	case ticket.Yields() && !yielded:
+		p.delay = time.Second
+		p.delivery.retry.Store(&retryState{since: time.Now(), throttledBy: p.throttled.outcome.Connection})
+	case !ticket.Yields() && yielded:
+		p.delivery.retry.Store(nil)
+	}
+	return ticket.Yields()
 }
 
 // markThrottled reports a wait in the channel's status. Parallel calls of one message can wait at the same
 // time, so each wait has its own entry.
 func (cr *channelRunner) markThrottled(connection string) (done func()) {
 	entry := &processor{channelRunner: cr}
-	entry.markWaiting(fmt.Sprintf("the outgoing connection %s is throttled; they use no attempts for up to %s (max_wait)", connection, cr.channel.S.MaxWait), false)
+	entry.markWaiting(cr.throttledReason(connection), false)
 	return entry.clearWaiting
 }
 
@@ -72,10 +101,7 @@ func (p *processor) waitForLimits(ctx context.Context) bool {
 	if !p.throttled.outcome.Wait || p.interrupted(ctx) {
 		return false
 	}
-	if !p.throttled.logged {
-		p.throttled.logged = true
-		p.endTrace(p.lastTrace, p.redelivered, true)
-	}
+	p.endTrace(p.lastTrace, p.redelivered, true)
 	p.clearWaiting()
 	p.sleep(ctx, throttledPause, nil, nil)
 	return true

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -69,6 +70,9 @@ func (q *quota) want(t *testing.T, accepted, mostRejected int) {
 	}
 }
 
+// otherPartner is a message that does not use the quota.
+const otherPartner = "4711"
+
 // limitedRig has a backlog for a service that writes to a quota, and replaces its errors.
 type limitedRig struct {
 	*rig
@@ -80,6 +84,9 @@ func runLimited(t *testing.T, q *quota, messages, requestsEach int, connection, 
 	t.Helper()
 	r := &limitedRig{broker: &broker{prefetch: 100}}
 	r.handler = &handler{do: func(ctx context.Context, c *service.Call) error {
+		if strings.Contains(string(c.Input), otherPartner) {
+			return nil
+		}
 		for range requestsEach {
 			if q.send(r.box.Limits().Pace(ctx, "crm", c)) != nil {
 				return errors.New("forwarding failed")
@@ -119,6 +126,32 @@ func TestThrottledBacklogUsesNoAttempts(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestRepeatedWritesUseAttempts(t *testing.T) {
+	testkit.NoRerun(t)
+	synctest.Test(t, func(t *testing.T) {
+		q := &quota{requests: 1, window: time.Minute}
+		r := runLimited(t, q, 1, 2, waitThrottled, `,"attempts":3`)
+		pass(time.Hour)
+		q.want(t, 3, 3)
+		wantList(t, "verdicts", r.broker.verdicts(), "0 dead")
+	})
+}
+
+func TestHoldSparesOtherPartners(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := &quota{requests: 5, used: 5, window: time.Hour, resets: time.Now().Add(time.Hour)}
+		r := runLimited(t, q, 5, 1, waitThrottled, `,"attempts":1,"max_in_flight":2`)
+		pass(10500 * time.Millisecond)
+		r.wantState(api.ChannelPaused, "crm is throttled; they use no attempts")
+		r.broker.publish("", otherPartner)
+		pass(time.Second)
+		wantList(t, "verdicts", r.broker.verdicts(), otherPartner+" done")
+		pass(time.Hour)
+		q.want(t, 5, 2)
+		r.wantState(api.ChannelUp, "")
+	})
 }
 
 func TestMaxWaitBoundsThrottling(t *testing.T) {

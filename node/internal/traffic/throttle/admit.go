@@ -14,7 +14,9 @@ import (
 // probeFor is how long other messages wait for the first one to show which connections a service uses.
 const probeFor = 2 * time.Second
 
-// usage lists the limited connections of a service.
+type consumer struct{ channel, service string }
+
+// usage lists the limited connections of a channel's service.
 type usage struct {
 	named    []string                 // by its code
 	recent   atomic.Pointer[[]string] // by the last message that used any
@@ -25,54 +27,71 @@ type usage struct {
 	endProbe func()
 }
 
-func (m *Manager) usageOf(t *table, serviceName string) *usage {
+func (m *Manager) usageOf(t *table, c consumer) *usage {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if u := t.usages[serviceName]; u != nil {
+	if u := t.usages[c]; u != nil {
 		return u
 	}
 	u := &usage{probed: make(chan struct{})}
 	u.endProbe = sync.OnceFunc(func() { close(u.probed) })
 	u.recent.Store(new([]string))
 	if m.cfg.Uses != nil {
-		u.named, u.complete = m.cfg.Uses(t.snap, serviceName)
+		u.named, u.complete = m.cfg.Uses(t.snap, c.service)
 		u.named = slices.DeleteFunc(u.named, func(name string) bool { return t.limiters[name] == nil })
 	}
-	t.usages[serviceName] = u
+	t.usages[c] = u
 	return u
 }
 
-// Applies reports whether a service may use a connection that has limits.
-func (m *Manager) Applies(serviceName string) bool {
+// Applies reports whether a channel's service may use a connection that has limits.
+func (m *Manager) Applies(channel, serviceName string) bool {
 	t := m.active.Load()
 	if len(t.limiters) == 0 {
 		return false
 	}
-	u := m.usageOf(t, serviceName)
+	u := m.usageOf(t, consumer{channel, serviceName})
 	return !u.complete || len(u.named) > 0
 }
 
-// Admit blocks until a message may start its service, or ctx ends. The caller must close the ticket.
+// Admit blocks until a message may start its service, it yields, or ctx ends. The caller must close the ticket.
 func (m *Manager) Admit(ctx context.Context, message Message) *Ticket {
 	active := m.active.Load()
-	u := m.usageOf(active, message.Service)
-	t := &Ticket{m: m, message: message, usage: u, watch: active.hasRates}
+	u := m.usageOf(active, consumer{message.Channel, message.Service})
+	t := &Ticket{m: m, message: message, usage: u}
 	if active.hasRates && !u.complete && !u.probe.CompareAndSwap(nil, new(time.Now())) {
 		backoff.SleepOr(ctx, probeFor-time.Since(*u.probe.Load()), u.probed)
 	}
-	names := slices.Concat(u.named, *u.recent.Load(), []string{message.RejectedBy})
+	names := slices.Concat(u.named, *u.recent.Load())
 	slices.Sort(names)
+	t.await(ctx, message.RejectedBy)
 	for _, name := range slices.Compact(names) {
-		for l := m.limiter(name); l != nil && ctx.Err() == nil; l = m.limiter(name) {
-			if l.hold.sync(ctx) > 0 && !t.expired() {
-				l.sleepWhileHeld(ctx, t, func(time.Duration) bool { return m.limiter(name) == l })
-			} else if l.admit(ctx, t) {
-				t.admitted = append(t.admitted, l)
-				break
-			}
+		if name != message.RejectedBy && !t.yields {
+			t.await(ctx, name)
 		}
 	}
 	return t
+}
+
+// await waits for the message's admission to one connection.
+func (t *Ticket) await(ctx context.Context, name string) {
+	computed := !slices.Contains(t.usage.named, name)
+	for l := t.m.limiter(name); l != nil && ctx.Err() == nil; l = t.m.limiter(name) {
+		switch {
+		case l.hold.sync(ctx) == 0 || t.expired():
+			if l.admit(ctx, t) {
+				t.admitted = append(t.admitted, l)
+				return
+			}
+		case computed && name != t.message.RejectedBy: // only another message is known to need it
+			return
+		case computed && t.message.MayYield:
+			t.yields, t.rejectedBy = true, name
+			return
+		default:
+			l.sleepWhileHeld(ctx, t, func(time.Duration) bool { return t.m.limiter(name) == l })
+		}
+	}
 }
 
 // admit waits for a message's turn. It returns false if ctx ends, a hold starts or the connection changes.

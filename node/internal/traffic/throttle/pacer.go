@@ -10,8 +10,10 @@ import (
 	"signalbox.internal/odb/backoff"
 )
 
+// CodeThrottled is the error code of an operation that could not wait for a hold.
+const CodeThrottled = "outgoing_throttled"
+
 const (
-	codeThrottled   = "outgoing_throttled"
 	codeRateLimited = "outgoing_rate_limited"
 
 	// A third of the time until the deadline, within these bounds, is reserved for the request itself.
@@ -121,7 +123,7 @@ func (p *pacer) Accepted(ctx context.Context) {
 
 func (p *pacer) throttledError() *service.Error {
 	left := max(p.hold.remaining(), time.Second)
-	return p.reject(codeThrottled, left, "the connection is throttled after a 429 response; retry in "+left.Round(time.Second).String())
+	return p.reject(CodeThrottled, left, "the connection is throttled after a 429 response; retry in "+left.Round(time.Second).String())
 }
 
 func (p *pacer) reject(code string, wait time.Duration, why string) *service.Error {

@@ -47,7 +47,7 @@ type table struct {
 	hasRates bool
 
 	mu     sync.Mutex
-	usages map[string]*usage // by service
+	usages map[consumer]*usage
 }
 
 // limiter belongs to one version of one connection.
@@ -68,7 +68,7 @@ func New(cfg Config) *Manager {
 
 // Apply activates the limits in snap. Any change to a connection ends its hold.
 func (m *Manager) Apply(snap *odb.Snapshot) {
-	next := &table{snap: snap, limiters: map[string]*limiter{}, usages: map[string]*usage{}}
+	next := &table{snap: snap, limiters: map[string]*limiter{}, usages: map[consumer]*usage{}}
 	for _, d := range odb.Each[*odb.OutgoingSpec](snap) {
 		if !d.S.Enabled || !d.S.WaitThrottled && d.S.RateLimit.Requests == 0 {
 			continue

@@ -6,14 +6,17 @@ import (
 	"sync"
 	"time"
 
+	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/service"
 )
 
 // Message describes a queued message that is about to be attempted.
 type Message struct {
+	Channel    string
 	Service    string
 	Expires    time.Time // the end of max_wait; the message then ignores holds, but not rate limits
 	RejectedBy string    // [Outcome.Connection] of its previous attempt
+	MayYield   bool      // it can wait without its worker
 	// Held is called when the message starts to wait for a hold, also from its running service.
 	Held func(connection string) (done func())
 }
@@ -22,6 +25,7 @@ type Message struct {
 type Outcome struct {
 	Connection string
 	Wait       bool // the message is not at fault, and can wait for its next admission
+	Repeats    bool // a hold stopped the service after a write that the next attempt repeats
 	Final      bool // the rate limit stopped a service that had changed another system, so it must not restart
 }
 
@@ -31,24 +35,29 @@ type Ticket struct {
 	message   Message
 	usage     *usage
 	admitted  []*limiter
-	watch     bool
 	call      *service.Call
 	hadEffect func() bool
+	repeats   func() bool // like hadEffect, but outside ctx.once
+	yields    bool
 
 	mu               sync.Mutex
 	used, sent       []string // connections
 	rejectedBy, code string
 }
 
-// Bind associates the ticket with the attempt's root call, before that call starts.
-func (t *Ticket) Bind(c *service.Call) {
+// Yields reports that the message was not admitted, and should release its worker: it waits for a
+// connection with a computed name, which the next message may not need.
+func (t *Ticket) Yields() bool { return t != nil && t.yields }
+
+// Bind associates the ticket with the attempt's root call, and returns the context in which to start it.
+func (t *Ticket) Bind(ctx context.Context, c *service.Call) context.Context {
 	if t == nil {
-		return
+		return ctx
 	}
-	if t.call = c; t.watch {
-		t.hadEffect = c.WatchEffects()
-	}
+	t.call, t.hadEffect = c, c.WatchEffects()
+	ctx, t.repeats = outcomes.WatchUnprotected(ctx, c)
 	t.m.tickets.Store(c, t)
+	return ctx
 }
 
 func (t *Ticket) expired() bool { return t != nil && !time.Now().Before(t.message.Expires) }
@@ -89,9 +98,13 @@ func (t *Ticket) Close(ctx context.Context) Outcome {
 			}
 		}
 	}
-	o := Outcome{Connection: t.rejectedBy, Wait: t.code == codeThrottled}
-	if t.code == codeRateLimited {
-		o.Final = t.hadEffect != nil && t.hadEffect()
+	o := Outcome{Connection: t.rejectedBy}
+	switch t.code {
+	case CodeThrottled:
+		o.Repeats = t.repeats()
+		o.Wait = !o.Repeats
+	case codeRateLimited:
+		o.Final = t.hadEffect()
 		o.Wait = !o.Final && !slices.Contains(t.sent, t.rejectedBy) // otherwise it may need more slots than ever fit
 	}
 	o.Wait = o.Wait && !t.expired()
