@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"signalbox.internal/build/testkit"
@@ -28,7 +29,7 @@ var onceWork = map[string]bool{
 	`p.post("/200")`:                                    false,
 	`p.post("/500")`:                                    false,
 	`p.post("/redirect")`:                               false, // to a 404
-	`p.put("/drop-then-409")`:                           false,
+	`p.put("/drop-then-409", { retry: true })`:          false,
 	`ctx.invoke("once.inner")`:                          false,
 	`ctx.parallel([{ service: "once.inner" }])`:         false,
 	`db.exec("insert into paid values (2)")`:            false,
@@ -182,4 +183,31 @@ func TestOnceWithConnections(t *testing.T) {
 	}
 	n.Deploy("state", string(code))
 	want("state.promised", "", "[[6,8],[6,8],42]")
+}
+
+func TestOnceDoesNotRetryALostResponse(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	var received atomic.Int64
+	partner := serveHTTP(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/a" {
+			received.Add(1)
+			panic(http.ErrAbortHandler)
+		}
+	}))
+	n := nodetest.Start(t, nodetest.Options{})
+	n.Apply(fmt.Sprintf(onceDefinitions, partner, testkit.Address(t)))
+	n.Deploy("lost", `import { service } from "@signalbox/sdk";
+export const lost = service({ name: "lost", handle(ctx, key: string) {
+  const p = ctx.conn.http("p");
+  const work: any = { put: () => p.put("/a"), delete: () => p.delete("/a"), get: () => p.get("/a"), retry: () => p.put("/a", { retry: true }), after: () => 1 };
+  ctx.once(key, work[key]);
+  p.put("/a");
+} });`)
+	for key, want := range map[string]int64{"put": 1, "delete": 1, "get": 2, "retry": 2, "after": 2} {
+		code := invoked(t, n, "lost", strconv.Quote(key))
+		if got := received.Swap(0); got != want {
+			t.Errorf("%s: got %d requests and %s, want %d requests", key, got, code, want)
+		}
+	}
 }

@@ -5,6 +5,7 @@ package http
 import (
 	"context"
 	"encoding/json"
+	"net/http"
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
@@ -38,6 +39,7 @@ const requestOp = "http.request"
 func send(ctx context.Context, l *link, c *service.Call, a *arguments) (json.RawMessage, error) {
 	r := a.read
 	r.CID, r.NoteEffect = c.CID, c.NoteEffect
+	r.InOnce = (r.Method == http.MethodPut || r.Method == http.MethodDelete) && inOnce(c)
 	if a.As == asBlob {
 		r.Spool = c.Blobs
 	}
@@ -54,4 +56,10 @@ func send(ctx context.Context, l *link, c *service.Call, a *arguments) (json.Raw
 		err = l.answeredDown(answer.Status)
 	}
 	return answer.encode(a.As), err
+}
+
+// inOnce reports whether c is running an operation of ctx.once.
+func inOnce(c *service.Call) bool {
+	tracker, ok := c.Tracker().(interface{ InOnce() bool })
+	return ok && tracker.InOnce()
 }

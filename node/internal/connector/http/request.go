@@ -47,6 +47,7 @@ type request struct {
 	Timeout     time.Duration     // of the whole call; 0 leaves it to ctx and the definition
 	Retry       retry
 	Idempotent  bool   // may be repeated regardless of its method
+	InOnce      bool   // a PUT or DELETE inside ctx.once
 	KeepMethod  bool   // a redirect that would change the method is the response
 	Described   bool   // its span already has a target
 	CID         string // sent on as X-Correlation-ID
@@ -65,9 +66,10 @@ type plan struct {
 	safe   bool // may be sent again although it may have arrived
 	once   bool // never more than one attempt
 
-	keepMethod bool
-	cookies    http.CookieJar // nil sends no stored cookies
-	deliveryID string         // of a signed request, in every attempt
+	lossIsFinal bool // although safe, it is not repeated if its response is lost
+	keepMethod  bool
+	cookies     http.CookieJar // nil sends no stored cookies
+	deliveryID  string         // of a signed request, in every attempt
 }
 
 var methodText = regexp.MustCompile(`^[A-Z][A-Z_-]{0,19}$`)
@@ -127,6 +129,7 @@ func (h *link) plan(ctx context.Context, r request) (plan, error) {
 		trace.SetTarget(ctx, r.describe(ctx, h.base, p.method))
 	}
 	p.safe = r.Idempotent || slices.Contains([]string{"GET", "HEAD", "OPTIONS", "PUT", "DELETE"}, p.method)
+	p.lossIsFinal = r.InOnce && r.Retry != retryKeyed
 	if r.Retry == retryKeyed && !p.safe {
 		if p.header.Get("Idempotency-Key") == "" && p.header.Get("X-Idempotency-Key") == "" {
 			return plan{}, fmt.Errorf("retrying %s requires an Idempotency-Key header, so that the remote system can detect duplicates", p.method)

@@ -86,7 +86,7 @@ func (h *link) again(ctx context.Context, p plan, n int, a attempt) (time.Durati
 			return 0, false
 		}
 		wait = max(wait, retryAfter(a.answer.Header.Get("Retry-After"), time.Now()))
-	case !p.safe && a.sent, lasting(a.err):
+	case (!p.safe || p.lossIsFinal) && a.sent, lasting(a.err):
 		return 0, false
 	case a.stale && n == 1:
 		wait = 0 // a new connection is all that it takes
