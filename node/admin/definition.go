@@ -2,6 +2,7 @@ package admin
 
 import (
 	"cmp"
+	"context"
 	"encoding/base64"
 	"encoding/json"
 	"net/http"
@@ -19,7 +20,7 @@ func (a *API) listKinds(c *call) (any, error) {
 	}
 	var items []api.Kind
 	for _, k := range odb.Kinds() {
-		kind, err := kindOf(k, snap)
+		kind, err := a.kindOf(c.Context(), k, snap)
 		if err != nil {
 			return nil, err
 		}
@@ -37,11 +38,11 @@ func (a *API) showKind(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return kindOf(k, snap)
+	return a.kindOf(c.Context(), k, snap)
 }
 
-func kindOf(k odb.Kind, snap *odb.Snapshot) (api.Kind, error) {
-	schema, err := marshal(odb.Schema(k))
+func (a *API) kindOf(ctx context.Context, k odb.Kind, snap *odb.Snapshot) (api.Kind, error) {
+	schema, err := marshal(a.kindSchema(ctx, k))
 	return api.Kind{
 		Name: k.Name, Title: k.Title, Help: k.Help, Fields: odb.Fields(k.New()),
 		Schema: schema, Count: len(snap.List(k.Name)), Fixed: k.Fixed, Pings: k.Pings,

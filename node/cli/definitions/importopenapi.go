@@ -146,11 +146,15 @@ func (im *openAPIImport) createConnection(ctx context.Context, documentURL strin
 	if im.url = cmp.Or(im.url, documentURL); im.url == "" {
 		return "", command.Usagef("the document has no absolute server URL; specify one with --url")
 	}
-	err = im.create(ctx, c, true)
-	if problem, ok := errors.AsType[*client.Problem](err); ok && problem.Code == client.CodeInvalid { // a member may have an earlier release
-		err = im.create(ctx, c, false)
-	}
-	return "created", err
+	return "created", im.create(ctx, c, !lacksWaitThrottled(ctx, c))
+}
+
+// lacksWaitThrottled reports whether a member of the cluster runs a release without that setting.
+func lacksWaitThrottled(ctx context.Context, c *client.Client) bool {
+	const probe = `{kind: outgoing, name: import-probe, spec: {url: "https://example.invalid", wait_throttled: true}}`
+	_, err := c.Plan(ctx, client.PlanRequest{Documents: []client.Document{{Name: "probe.yaml", Text: probe}}})
+	problem, ok := errors.AsType[*client.Problem](err)
+	return ok && problem.Code == client.CodeInvalid
 }
 
 func (im *openAPIImport) create(ctx context.Context, c *client.Client, waitThrottled bool) error {

@@ -25,6 +25,8 @@ type importRun struct {
 	reason string
 	dryRun bool
 	code   *project // deployed in the same revision; nil if there is none
+
+	noWaitThrottled bool // see lacksWaitThrottled
 }
 
 func (im *importRun) flags(cmd *cobra.Command) {
@@ -73,6 +75,7 @@ func (im *importRun) run(ctx context.Context, convert func(current []odb.Definit
 	if err != nil {
 		return err
 	}
+	im.noWaitThrottled = lacksWaitThrottled(ctx, c)
 	result, err := convert(current)
 	if err != nil {
 		return err

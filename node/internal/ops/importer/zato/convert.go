@@ -32,6 +32,8 @@ type Config struct {
 	Disabled  bool
 	LookupEnv func(string) (string, bool) // nil finds no variable
 	Code      *Code                       // nil if only configuration is imported
+	// NoWaitThrottled omits wait_throttled, because a member of the cluster does not support it.
+	NoWaitThrottled bool
 }
 
 // Convert makes definitions of an input. It changes the input, which must not be

@@ -41,7 +41,7 @@ func restAttributes() []attribute {
 // rest makes an outgoing connection of type http.
 func (c *converter) rest(j *job) {
 	j.set("type", "http")
-	if c.current[j.o.typ.kind+"/"+j.as] == nil {
+	if c.current[j.o.typ.kind+"/"+j.as] == nil && !c.cfg.NoWaitThrottled {
 		j.set("wait_throttled", true)
 	}
 	c.retain(j, "wait_throttled")
