@@ -93,7 +93,7 @@ channel_soap: [{name: soap, url_path: /soap, service: api.echo}]
 outconn_plain_http: [{name: Form, host: %[1]q, url_path: /f, data_format: null}, {name: Items, host: %[1]q, url_path: "/items/{sku}"}]
 `, remote.URL))
 	command := "import zato --profile 3.0 " + filepath.Join(project, "shop")
-	s.run(command, 0, "conn.post ignores verify;", "conn.send ignores params;", "client().set_options is not supported", "ignores the keys of DictList('rows')")
+	s.run(command, 0, "conn.post ignores verify;", "conn.send ignores params;", "client().set_options is not supported", "ignores the keys of ListOfDicts('rows')")
 	s.run(command, 0, "nothing to change")
 
 	s.want("POST", "/calls", "", 200, `/f application/x-www-form-urlencoded a=b+c|/f application/json []|/f text/plain |/items/ application/json {"a": "b c", "n": null}`)

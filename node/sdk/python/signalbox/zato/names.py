@@ -24,6 +24,11 @@ from .tree import Message
 from .xmltree import SOAPMessage
 
 
+def _alias(name: str, element: type[elements.Elem]) -> dict[str, type]:
+    """Subclasses an element type, so that warnings use the name that the code has."""
+    return {name: type(name, (element,), {})}
+
+
 def _classes(module: Any, base: type) -> dict[str, Any]:
     return {name: value for name, value in vars(module).items() if isinstance(value, type) and issubclass(value, base)}
 
@@ -76,14 +81,14 @@ NAMES: dict[str, Any] = {
     "CryptoManager": Crypto,
     **dict.fromkeys(("SEC_DEF_TYPE", "Sec_Def_Type"), _constants("apikey", "basic_auth", "jwt", "mtls", "oauth")),
     "Model": models.Model,
-    "Integer": elements.Int,
-    "Boolean": elements.Bool,
-    "Unicode": elements.Text,
-    "Secret": elements.Text,
-    "Nested": elements.Opaque,
+    **_alias("Integer", elements.Int),
+    **_alias("Boolean", elements.Bool),
+    **_alias("Unicode", elements.Text),
+    **_alias("Secret", elements.Text),
+    **_alias("Nested", elements.Opaque),
     "ServiceInput": Bunch,
     "ForceType": elements.Elem,
-    "ListOfDicts": elements.DictList,
+    **_alias("ListOfDicts", elements.DictList),
     "json_dumps": values.dumps,
     "json_loads": json.loads,
     "new_cid": facades.new_cid,
