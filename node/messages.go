@@ -16,7 +16,7 @@ import (
 func (n *Node) openMessages(context.Context) error {
 	n.messages = messagelog.New(messagelog.Config{
 		Node: n.cfg.Name, ID: n.identity.ID(), Dir: filepath.Join(n.cfg.Dir, datadir.Messages), Nodes: n.peers, Cipher: n.keyring, Secrets: n.book.Secrets(), Runs: n.store, DeadLetters: n.letters, Now: n.clock.Now, Log: n.log,
-		Members: func() []odb.Member { return n.roster.History() }, ResendWarning: n.outcomes.ResendWarning,
+		Members: func() []odb.Member { return n.roster.History() }, CheckResend: n.outcomes.CheckResend,
 		Sender: &messagelog.Sender{
 			Tracer: n.tracer, Invoker: n.invoker, Services: n.registry, InvokerAt: n.callThen, Snapshot: func() *odb.Snapshot { return n.rec.Snapshot() },
 			Sources: func() messagelog.Sources { return n.intake },

@@ -143,7 +143,7 @@ func (n *Node) openServices(context.Context) (err error) {
 	n.onClose(n.outgoing.Close)
 	n.state = state.New(state.Config{Node: n.cfg.Name, Redis: n.redis, Store: n.store, Nodes: n.peers, Now: n.clock.Now, Log: n.log})
 	n.outcomes = outcomes.New(outcomes.Config{
-		Node: n.cfg.Name, Dir: filepath.Join(n.cfg.Dir, datadir.Outcomes), Store: n.store, Now: n.clock.Now, Log: n.log,
+		Node: n.cfg.Name, Dir: filepath.Join(n.cfg.Dir, datadir.Outcomes), Store: n.store, Secrets: n.book.Secrets(), Now: n.clock.Now, Log: n.log,
 		Admit: func(ctx context.Context) error { return n.features().Require(ctx, feature.Outcomes, "the request") },
 	})
 	n.topics = topics.New(topics.Config{

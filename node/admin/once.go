@@ -3,6 +3,7 @@ package admin
 import (
 	"cmp"
 	"context"
+	"errors"
 	"net/http"
 
 	"signalbox.internal/node/api"
@@ -57,19 +58,23 @@ func (a *API) decideOnce(what string, decide func(*ledger.Ledger, context.Contex
 			return nil, err
 		}
 		in.Key = textlimit.Runes(in.Key, 2*odb.MaxOnceKey) // for errors; it is still too long to exist
-		c.about("once", in.Key)
+		shown := a.mask(in.Key)
+		c.about("once", shown)
 		if a.cfg.Outcomes == nil {
-			return nil, odb.Errorf(odb.NotFound, "decide", in.Key, "there is no such key")
+			return nil, odb.Errorf(odb.NotFound, "decide", shown, "there is no such key")
 		}
 		d, err := decide(a.cfg.Outcomes, c.Context(), in)
+		if e, ok := errors.AsType[*odb.Error](err); ok && a.mask(e.Key) != e.Key {
+			return nil, &odb.Error{Op: e.Op, Key: shown, Kind: e.Kind, Err: e.Err}
+		}
 		if err != nil {
 			return nil, err
 		}
-		out := api.OnceDecided{Key: in.Key, Resent: []api.Resent{}}
+		out := api.OnceDecided{Key: shown, Resent: []api.Resent{}}
 		if !in.NoResend {
 			resent, err := d.Continue(c.Context(), a.cfg.Messages, c.who.account)
 			if out.Resent = append(out.Resent, resent...); err != nil {
-				out.Warning = err.Error()
+				out.Warning = a.mask(err.Error())
 			}
 		}
 		a.audit(c, what, "was", d.Record.State, "service", d.Record.Service, "connection", d.Record.Connection, "target", d.Record.Target, "original_cid", d.Record.CID, "resent", len(out.Resent))

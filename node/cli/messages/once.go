@@ -3,6 +3,7 @@ package messages
 import (
 	"context"
 	"encoding/json"
+	"net/http"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -62,9 +63,9 @@ func showOnces(o *screen.Screen, records []client.OnceRecord) {
 			keys = append(keys, k.Name+"="+k.Value)
 		}
 		rows = append(rows, screen.Row(r.Key, screen.Styled(outcomeStyle(r.State), r.State), screen.LocalTime(r.At), screen.OrDash(r.Service),
-			screen.OrDash(strings.TrimSpace(r.Connection+" "+r.Target)), screen.OrDash(r.CID), screen.OrDash(strings.Join(keys, " "))))
+			screen.OrDash(strings.TrimSpace(r.Connection+" "+r.Target)), screen.OrDash(r.CID), screen.OrDash(strings.Join(keys, " ")), r.Version))
 	}
-	o.Table([]string{"KEY", "STATE", "STARTED", "SERVICE", "CONNECTION", "CORRELATION ID", "BUSINESS KEYS"}, rows)
+	o.Table([]string{"KEY", "STATE", "STARTED", "SERVICE", "CONNECTION", "CORRELATION ID", "BUSINESS KEYS", "VERSION"}, rows)
 }
 
 func newOnceSettle(a *app) *cobra.Command {
@@ -89,7 +90,7 @@ Messages that failed on the key are resent and receive that result.`,
 	}
 	cmd.Flags().StringVar(&result, "result", "", "the JSON that ctx.once returns from now on; not for a device write")
 	cmd.Flags().BoolVar(&in.Force, "force", false, "replace a stored result without running the operation again")
-	cmd.Flags().BoolVar(&in.NoResend, "no-resend", false, "do not resend the messages that failed on this key")
+	decisionFlags(cmd, &in)
 	return cmd
 }
 
@@ -111,18 +112,29 @@ Messages that failed on the key are resent and repeat the operation.`,
 		}),
 	}
 	cmd.Flags().BoolVar(&in.Force, "force", false, "release the key even if its operation has completed")
-	cmd.Flags().BoolVar(&in.NoResend, "no-resend", false, "do not resend the messages that failed on this key")
+	decisionFlags(cmd, &in)
 	return cmd
 }
 
+func decisionFlags(cmd *cobra.Command, in *client.OnceDecision) {
+	cmd.Flags().StringVar(&in.Version, "version", "", "the listed version of the attempt that you checked; required if the operation has run since an earlier decision")
+	cmd.Flags().BoolVar(&in.NoResend, "no-resend", false, "do not resend the messages that failed on this key")
+}
+
 func (a *app) decided(verb string, out client.OnceDecided) error {
-	if out.Warning != "" {
-		a.Warn("%s", screen.Clean(out.Warning))
-	}
-	return a.Show(out, func(o *screen.Screen) {
+	err := a.Show(out, func(o *screen.Screen) {
 		o.Line("%s %s; resent %s", verb, screen.Clean(out.Key), screen.Plural(len(out.Resent), "message"))
 		for _, r := range out.Resent {
 			o.Line("%s", screen.Clean(strings.TrimSpace(r.ID+": "+r.Outcome+" "+r.Error)))
 		}
 	})
+	for line := range strings.Lines(out.Warning) {
+		a.Warn("%s", screen.Clean(strings.TrimSpace(line)))
+	}
+	for _, r := range out.Resent {
+		if err == nil && r.Status >= http.StatusBadRequest {
+			return command.Failf(command.ExitFailed, "the decision is recorded, but message %s failed again", screen.Clean(r.ID))
+		}
+	}
+	return err
 }

@@ -188,8 +188,8 @@ func TestSettledWritesAreExecutedOnce(t *testing.T) {
 	n.Apply(modbusConnection(port, ", ping_every: 0s"))
 	publishToShop(t, n, "shop.dose", "0", "3")
 	records := onceRecords(t, n, true, 2)
-	if out, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{records[0].CID}, DryRun: true}); err != nil || !out.Items[0].MayRepeat {
-		t.Errorf("no warning in %+v, %v", out, err)
+	if out, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{records[0].CID}}); err != nil || out.Items[0].Outcome != "skipped" {
+		t.Errorf("a resend before the decision: %+v, %v", out, err)
 	}
 	for _, r := range records {
 		decide(t, n, r.Key, !strings.Contains(r.Target, fmt.Sprint(dropped)))

@@ -161,8 +161,8 @@ func TestUnconfirmedWriteOnEveryRoute(t *testing.T) {
 			}
 		}
 	}
-	if got := writes[3].Load(); got != 2 {
-		t.Errorf("got %d writes after a resend, want 2", got)
+	if got := writes[3].Load(); got != 1 {
+		t.Errorf("got %d writes after a resend, want 1", got)
 	}
 }
 

@@ -38,7 +38,7 @@ func (e *evaluation) observeOutcomes() {
 			kind, subject, name = kindCluster, "Cluster", e.cluster
 		}
 		o := observe(api.ConditionUnknownOutcome, kind, name, fmt.Sprintf("%s %s has %s.", subject, name, plural(n, "unknown outcome")))
-		o.Value, o.Detail = float64(n), "check the remote system, then settle or release each key of signalbox once list --lost"
+		o.Value, o.Detail = float64(n), "check in the remote system whether each operation happened, then record the decision; signalbox once list --lost lists them"
 		e.add(o)
 	}
 }

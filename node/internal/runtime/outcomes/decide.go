@@ -26,6 +26,7 @@ type Decision struct {
 	Record api.OnceRecord // as it was before
 
 	ledger  *Ledger
+	key     string // not masked
 	waiting []messageRef
 }
 
@@ -37,7 +38,7 @@ func (l *Ledger) Settle(ctx context.Context, in api.OnceDecision) (Decision, err
 	if !isWrite(in.Key) && (json.Compact(&result, in.Result) != nil || result.Len() > odb.MaxOnceAnswer || !utf8.Valid(in.Result)) {
 		return Decision{}, odb.Errorf(odb.Invalid, op, in.Key, "a result is required: the JSON that the function would have returned, at most 1 MiB, or null")
 	}
-	o, err := l.undecided(ctx, op, in)
+	o, err := l.undecided(ctx, op, &in)
 	if err != nil {
 		return Decision{}, err
 	}
@@ -61,12 +62,12 @@ func (l *Ledger) Settle(ctx context.Context, in api.OnceDecision) (Decision, err
 		d.At = l.cfg.Now()
 		to.Left, to.Answer = forever, d.encode()
 	}
-	return Decision{l.describe(o), l, d.Messages}, l.change(ctx, slices.Insert(changes, 0, odb.OnceChange{From: &o, To: to})...)
+	return Decision{l.describe(o), l, o.Key, d.Messages}, l.commit(ctx, op, in, o, slices.Insert(changes, 0, odb.OnceChange{From: &o, To: to}))
 }
 
 // replaceResult corrects a stored result and the copies that failed messages retain.
 func (l *Ledger) replaceResult(ctx context.Context, o odb.Once, result []byte) (Decision, error) {
-	out, to := Decision{Record: l.describe(o), ledger: l}, l.decided(o)
+	out, to := Decision{Record: l.describe(o), ledger: l, key: o.Key}, l.decided(o)
 	to.Left, to.Answer = max(o.Left, DefaultKeep), result
 	changes := []odb.OnceChange{{From: &o, To: to}}
 	if err := l.scan(ctx, retainedKey(o.Key, ""), "", func(retained odb.Once) bool {
@@ -88,11 +89,11 @@ func (l *Ledger) Release(ctx context.Context, in api.OnceDecision) (Decision, er
 	if len(in.Result) > 0 {
 		return Decision{}, odb.Errorf(odb.Invalid, op, in.Key, "an operation that did not happen has no result; settle the key to store one")
 	}
-	o, err := l.undecided(ctx, op, in)
+	o, err := l.undecided(ctx, op, &in)
 	if err != nil && odb.KindOf(err) != odb.NotFound {
 		return Decision{}, err
 	}
-	out, results := Decision{l.describe(o), l, detailsOf(o).Messages}, [][]byte{}
+	out, results := Decision{l.describe(o), l, in.Key, detailsOf(o).Messages}, [][]byte{}
 	var changes []odb.OnceChange
 	if to := l.decided(o); err == nil {
 		if isWrite(o.Key) {
@@ -119,19 +120,24 @@ func (l *Ledger) Release(ctx context.Context, in api.OnceDecision) (Decision, er
 	if !in.Force && (strings.HasPrefix(out.Record.Version, decidedMark) || slices.ContainsFunc(results, func(r []byte) bool { return ResultWarning(r) == "" })) {
 		return Decision{}, odb.Errorf(odb.Conflict, op, in.Key, "it has already completed, or another operator has settled or released it; use --force only if it must run again")
 	}
-	return out, l.change(ctx, changes...)
+	return out, l.commit(ctx, op, in, o, changes)
 }
 
-// undecided returns the record that a decision refers to, unless it is running or has changed.
-func (l *Ledger) undecided(ctx context.Context, op string, in api.OnceDecision) (odb.Once, error) {
+// undecided returns the record that a decision refers to, unless it is running or has changed. It replaces
+// a masked key with the stored one.
+func (l *Ledger) undecided(ctx context.Context, op string, in *api.OnceDecision) (odb.Once, error) {
 	if in.Key == "" {
 		return odb.Once{}, odb.Errorf(odb.Invalid, op, "", "a key is required")
+	}
+	var err error
+	if in.Key, err = l.storedKey(ctx, in.Key); err != nil {
+		return odb.Once{}, err
 	}
 	o, err := l.get(ctx, in.Key)
 	switch r := l.describe(o); {
 	case err != nil:
 	case in.Version != "" && in.Version != r.Version, o.State == "" && isWrite(in.Key):
-		err = odb.Errorf(odb.Conflict, op, in.Key, "another operator or call has changed it; list it again")
+		err = odb.Errorf(odb.Conflict, op, in.Key, "another operator or call has changed it since it was listed")
 	case r.Version == "":
 		return odb.Once{}, odb.Errorf(odb.NotFound, op, in.Key, "there is no such key; see signalbox once list")
 	case o.State == odb.OnceBegun:
@@ -146,7 +152,8 @@ func (l *Ledger) decided(o odb.Once) odb.Once {
 	return odb.Once{Key: o.Key, Holder: holder(r.Node, decidedMark+odb.NewID(), r.Service, r.CID), State: odb.OnceDone}
 }
 
-// Continue resends the unresolved messages that had failed on the record. The error says why some were not resent.
+// Continue resends the unresolved messages that had failed on the record. The error says why some were not resent,
+// and which outcomes the others have left unknown.
 func (d Decision) Continue(ctx context.Context, log Messages, account string) ([]api.Resent, error) {
 	var ids []string
 	var problems []error
@@ -171,8 +178,12 @@ func (d Decision) Continue(ctx context.Context, log Messages, account string) ([
 	if len(ids) == 0 {
 		return nil, errors.Join(problems...)
 	}
+	if last := len(ids) - 1; last > 0 && isWrite(d.key) {
+		problems = append(problems, fmt.Errorf("not resent, because they may be other deliveries of the same message: %s; discard them, or resend them to write again", strings.Join(ids[:last], ", ")))
+		ids = ids[last:]
+	}
 	out, err := log.Resend(ctx, api.Resend{IDs: ids, Key: odb.NewID(), SkipResolved: true}, account)
-	return out.Items, errors.Join(append(problems, err)...)
+	return out.Items, errors.Join(append(problems, err, d.reportUnknown(ctx, out.Items))...)
 }
 
 var errIncomplete = errors.New("not all messages could be searched")

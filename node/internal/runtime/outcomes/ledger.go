@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -20,7 +21,7 @@ type Store interface {
 	odb.Marks
 }
 
-// Config holds the dependencies of a [Ledger]. All are required.
+// Config holds the dependencies of a [Ledger]. All except Secrets are required.
 type Config struct {
 	Node  string
 	Dir   string // holds records that the ODB does not have yet; created on demand
@@ -28,6 +29,8 @@ type Config struct {
 	Admit func(context.Context) error // fails unless every member supports [odb.OnceRecords]
 	Now   func() time.Time
 	Log   *slog.Logger
+
+	Secrets *redact.Values // masked in the records that operators see
 }
 
 // Ledger stores the outcomes of a cluster's operations. It is safe for concurrent use.
@@ -37,7 +40,7 @@ type Ledger struct {
 	snapshot  atomic.Pointer[odb.Snapshot]
 	admitted  atomic.Bool
 	bypassODB atomic.Bool // a request has failed, so calls do not wait for the ODB until Run reaches it
-	active    sync.Map    // the keys of the device writes of running calls
+	active    sync.Map    // the keys and origins of the device writes of running calls
 }
 
 // New returns a ledger.

@@ -77,7 +77,7 @@ func TestAnotherNodeDoesNotRepeatAWrite(t *testing.T) {
 			t.Errorf("%s: after settling, sent %t and succeeded %t", name, sent, ok)
 		}
 	}
-	if left, err := db.ListOnces(ctx, odb.OnceQuery{}); err != nil || len(left) > 0 {
+	if left, err := db.ListOnces(ctx, odb.OnceQuery{After: retainedPrefix}); err != nil || len(left) > 0 {
 		t.Errorf("left %+v, %v", left, err)
 	}
 }
@@ -139,7 +139,7 @@ func TestResultIsRetainedUntilResolved(t *testing.T) {
 			t.Errorf("after %d years: retained %t, %v", i, found, err)
 		}
 	}
-	if before, after := l.ResendWarning(ctx, api.Message{At: time.Now().Add(-time.Hour)}), l.ResendWarning(ctx, api.Message{At: time.Now()}); before == "" || after != "" {
+	if before, after := l.expiryWarning(ctx, api.Message{At: time.Now().Add(-time.Hour)}), l.expiryWarning(ctx, api.Message{At: time.Now()}); before == "" || after != "" {
 		t.Errorf("warnings for messages from before and after the upgrade: %q, %q", before, after)
 	}
 }

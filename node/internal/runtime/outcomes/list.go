@@ -19,10 +19,14 @@ func (l *Ledger) lost(ctx context.Context) ([]odb.Once, error) {
 // List returns one page of records. q.Limit must be positive.
 func (l *Ledger) List(ctx context.Context, q api.OnceQuery) (api.List[api.OnceRecord], error) {
 	out := api.List[api.OnceRecord]{Items: []api.OnceRecord{}}
+	after, err := l.storedCursor(ctx, q.After)
+	if err != nil {
+		return out, err
+	}
 	add := func(o odb.Once) bool {
 		hidden := o.State == odb.OnceDone && o.Left == 0 || !q.Lost && isGenerated(o.Key)
 		switch r := l.describe(o); {
-		case hidden, r.Version == "", o.Key <= q.After, q.Service != "" && r.Service != q.Service:
+		case hidden, r.Version == "", o.Key <= after, q.Service != "" && r.Service != q.Service:
 		case len(out.Items) < q.Limit:
 			out.Items = append(out.Items, r)
 		default:
@@ -31,7 +35,7 @@ func (l *Ledger) List(ctx context.Context, q api.OnceQuery) (api.List[api.OnceRe
 		return out.Next == ""
 	}
 	if !q.Lost {
-		err := l.scan(ctx, "", q.After, add)
+		err = l.scan(ctx, "", after, add)
 		return out, err
 	}
 	all, err := l.lost(ctx)
@@ -49,7 +53,12 @@ func (l *Ledger) unknownWrite(ctx context.Context, m api.Message) (string, error
 	all, err := l.lost(ctx)
 	cids := correlationIDs(m)
 	for _, o := range all {
-		if isWrite(o.Key) && slices.ContainsFunc(detailsOf(o).Messages, func(r messageRef) bool { return slices.Contains(cids, r.CID) && r.matches(m) }) {
+		refs := detailsOf(o).Messages
+		if len(refs) == 0 { // no message has failed on it
+			r := l.describe(o)
+			refs = []messageRef{{CID: r.CID, Service: r.Service}}
+		}
+		if isWrite(o.Key) && slices.ContainsFunc(refs, func(r messageRef) bool { return slices.Contains(cids, r.CID) && r.matches(m) }) {
 			return o.Key, nil
 		}
 	}
@@ -61,5 +70,5 @@ func correlationIDs(m api.Message) []string {
 	for _, a := range m.History {
 		cids = append(cids, a.CID)
 	}
-	return cids
+	return slices.DeleteFunc(cids, func(cid string) bool { return cid == "" })
 }

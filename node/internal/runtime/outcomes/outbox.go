@@ -73,6 +73,21 @@ func (b *outbox) get(key string) (odb.Once, bool) {
 	return odb.Once{}, false
 }
 
+// writes returns the pending records of device writes by key. A deleted one is empty.
+func (b *outbox) writes() map[string]odb.Once {
+	b.lock()
+	defer b.mu.Unlock()
+	all := map[string]odb.Once{}
+	for key, p := range b.pending {
+		if p.To.State == "" {
+			all[key] = odb.Once{}
+		} else if isWrite(key) {
+			all[key] = p.To
+		}
+	}
+	return all
+}
+
 func (b *outbox) put(c odb.OnceChange, isNew bool) {
 	b.lock()
 	defer b.mu.Unlock()

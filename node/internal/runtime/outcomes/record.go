@@ -26,6 +26,7 @@ const DefaultKeep = 7 * 24 * time.Hour
 const (
 	writePrefix    = ReservedPrefix + "write/"
 	retainedPrefix = ReservedPrefix + "retained/"
+	decidedPrefix  = ReservedPrefix + "decided/"
 	forever        = 100 * 365 * 24 * time.Hour
 	maxListed      = 20  // business keys, and messages, of one record
 	decidedMark    = "!" // starts the attempt in the holder of a record that an operator has decided
@@ -70,7 +71,9 @@ type details struct {
 	At         time.Time         `json:"at,omitzero"`
 	Connection string            `json:"connection,omitempty"`
 	Target     string            `json:"target,omitempty"`
-	Value      string            `json:"value,omitempty"` // a digest
+	Value      string            `json:"value,omitempty"`   // a digest
+	Content    string            `json:"content,omitempty"` // a digest of a message without an ID
+	Origin     string            `json:"origin,omitempty"`  // with Content: the identity that the key is derived from
 	Keys       []api.BusinessKey `json:"keys,omitempty"`
 	Keep       time.Duration     `json:"keep,omitempty"`
 	Messages   []messageRef      `json:"messages,omitempty"`
@@ -143,5 +146,6 @@ func (l *Ledger) describe(o odb.Once) api.OnceRecord {
 	if o.State == odb.OnceDone {
 		r.Expires, r.Warning = l.cfg.Now().Add(o.Left), ResultWarning(o.Answer)
 	}
+	l.mask(&r)
 	return r
 }

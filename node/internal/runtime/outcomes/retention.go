@@ -3,6 +3,8 @@ package outcomes
 import (
 	"context"
 	"errors"
+	"fmt"
+	"net/http"
 	"slices"
 	"time"
 
@@ -54,13 +56,21 @@ func unresolvedCIDs(ctx context.Context, log Messages) (map[string]bool, error) 
 	})
 }
 
-// ResendWarning says what a resend of m may do a second time, or returns "".
-func (l *Ledger) ResendWarning(ctx context.Context, m api.Message) string {
+// CheckResend returns an error if m waits for a decision about a device write. Otherwise, the warning says
+// what a resend may do a second time.
+func (l *Ledger) CheckResend(ctx context.Context, m api.Message) (warning string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, odbWait)
 	defer cancel()
-	if key, err := l.unknownWrite(ctx, m); err == nil && key != "" {
-		return "a resend repeats a write that the device may have executed; to skip it, settle " + key
+	switch key, err := l.unknownWrite(ctx, m); {
+	case key != "":
+		return "", fmt.Errorf("the device may have executed its write; check the device, then settle or release the unknown outcome %s", key)
+	case err != nil && m.Status == http.StatusFailedDependency:
+		return "", fmt.Errorf("cannot check whether it has a write with an unknown outcome; try again when the ODB is available: %w", err)
 	}
+	return l.expiryWarning(ctx, m), nil
+}
+
+func (l *Ledger) expiryWarning(ctx context.Context, m api.Message) string {
 	if l.cfg.Now().Sub(m.At) < DefaultKeep {
 		return ""
 	}

@@ -29,6 +29,8 @@ type Tracker struct {
 	lost     map[string]details // by key
 	writes   []*write
 	counts   map[string]int // of writes, by address
+	origin   string         // the identity in the keys of writes; set at the first one
+	content  string         // a digest of the message, if it has no ID
 }
 
 // Track implements [service.Outcomes].
@@ -41,9 +43,7 @@ func (l *Ledger) Track(root *service.Call) service.Tracker {
 	switch {
 	case root.Message != nil:
 		m.Identity, m.Source = digest(l.channelID(root.Message.Source), root.Message.ID), textlimit.Prefix(root.Message.ID, maxSource)
-		// Equal AMQP messages without an ID share one, so only the broker knows a first delivery.
-		amqp, _ := root.Message.Meta["amqp"].(map[string]any)
-		t.repeats = amqp["redelivered"] != false || root.Message.Attempt > 1 || t.resent
+		t.repeats = !isFirstDelivery(root.Message) || root.Message.Attempt > 1 || t.resent
 	case root.Job != nil:
 		m.Identity = digest(root.Job.Run)
 	default:

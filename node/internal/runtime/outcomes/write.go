@@ -39,7 +39,7 @@ func (t *Tracker) writeKey(to service.DeviceWrite) string {
 		address = digest(address, m.Batch.Entry, strconv.Itoa(m.Batch.Index))
 	}
 	t.counts[address]++
-	return writePrefix + digest(t.message.Identity, address, strconv.Itoa(t.counts[address]))
+	return writePrefix + digest(t.origin, address, strconv.Itoa(t.counts[address]))
 }
 
 // RecordWrite implements [service.Tracker].
@@ -49,6 +49,9 @@ func (t *Tracker) RecordWrite(ctx context.Context, to service.DeviceWrite) (func
 	if t.ended || t.running > 0 {
 		return func(service.WriteOutcome) {}, nil
 	}
+	if t.origin == "" {
+		t.identify(ctx)
+	}
 	l := t.ledger
 	w := &write{
 		Once: odb.Once{Key: t.writeKey(to), Holder: holder(l.cfg.Node, odb.NewID(), to.Service, t.root.CID)},
@@ -57,14 +60,21 @@ func (t *Tracker) RecordWrite(ctx context.Context, to service.DeviceWrite) (func
 			Keys: t.businessKeys(), Messages: []messageRef{t.message},
 		},
 	}
+	if t.content != "" {
+		w.details.Content, w.details.Origin = t.content, t.origin
+	}
 	t.writes = append(t.writes, w)
 	before := t.findEarlier(ctx, w)
 	d, r := detailsOf(before), l.describe(before)
 	switch {
 	case before.State == odb.OnceDone && (t.resent || d.Value == w.details.Value || strings.HasPrefix(r.Version, decidedMark)):
-		w.Once, w.earlier = before, true
+		w.Once, w.details, w.earlier = before, d, true
+		if !slices.Contains(d.Messages, t.message) { // a redelivery can have new IDs
+			w.details.addMessage(t.message)
+			l.put(ctx, w.change(odb.OnceDone), false)
+		}
 		return nil, nil //nolint:nilnil // the contract for a write that is skipped
-	case before.State != "" && before.State != odb.OnceDone && !t.resent:
+	case before.State != "" && before.State != odb.OnceDone:
 		// A new holder prevents a node that has lost its lease from deleting the record.
 		w.Holder, w.details, w.earlier = holder(r.Node, odb.NewID(), r.Service, r.CID), d, true
 		w.details.addMessage(t.message)
@@ -84,7 +94,9 @@ func (t *Tracker) RecordWrite(ctx context.Context, to service.DeviceWrite) (func
 func (t *Tracker) findEarlier(ctx context.Context, w *write) odb.Once {
 	if _, concurrent := t.ledger.active.LoadOrStore(w.Key, true); !concurrent {
 		before := t.ledger.lookUp(ctx, w.Key)
-		if before.State == "" || t.repeats && len(detailsOf(before).Messages) > 0 {
+		d := detailsOf(before) // without messages if the service has caught the error
+		same := len(d.Messages) > 0 || t.resent || d.Value == w.details.Value
+		if before.State == "" || t.repeats && same {
 			return before
 		}
 		t.ledger.active.Delete(w.Key)
@@ -121,4 +133,5 @@ func (t *Tracker) endWrites(ctx context.Context, failed bool) {
 		}
 		l.active.Delete(w.Key)
 	}
+	l.active.Delete(t.origin)
 }

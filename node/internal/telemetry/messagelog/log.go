@@ -38,7 +38,7 @@ type Config struct {
 
 	Members func() []odb.Member // including the removed ones; nil means that none was removed
 
-	ResendWarning func(context.Context, api.Message) string // what a resend may repeat; can be nil
+	CheckResend func(context.Context, api.Message) (string, error) // what a resend may repeat, or why it must wait; can be nil
 }
 
 // Cipher encrypts and decrypts content with the cluster's keys; *security.Keyring implements it.

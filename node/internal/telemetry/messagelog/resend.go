@@ -305,8 +305,12 @@ func (l *Log) resendLocked(ctx context.Context, t *actionTarget, req actionReque
 	if err != nil {
 		return err
 	}
+	repeats, err := l.checkRepeats(ctx, t.message, out)
+	if err != nil {
+		return err
+	}
 	r, err := l.prepareResend(ctx, t, trace.NewCID())
-	r.warnings = append(r.warnings, l.repeatWarnings(ctx, t.message, out)...)
+	r.warnings = append(r.warnings, repeats...)
 	r.correction, out.Warning = correction, strings.Join(r.warnings, "; ")
 	if err != nil {
 		return err
@@ -332,13 +336,16 @@ func (l *Log) resendLocked(ctx context.Context, t *actionTarget, req actionReque
 	return err
 }
 
-// repeatWarnings returns what a resend of m may do a second time, and marks out accordingly.
-func (l *Log) repeatWarnings(ctx context.Context, m api.Message, out *api.Resent) []string {
-	if l.cfg.ResendWarning != nil {
-		if warning := l.cfg.ResendWarning(ctx, m); warning != "" {
-			out.MayRepeat = true
-			return []string{warning}
-		}
+// checkRepeats returns what a resend of m may do a second time, and marks out accordingly. After an error,
+// m must not be resent.
+func (l *Log) checkRepeats(ctx context.Context, m api.Message, out *api.Resent) ([]string, error) {
+	if l.cfg.CheckResend == nil {
+		return nil, nil
 	}
-	return nil
+	warning, err := l.cfg.CheckResend(ctx, m)
+	if warning == "" {
+		return nil, err
+	}
+	out.MayRepeat = true
+	return []string{warning}, err
 }

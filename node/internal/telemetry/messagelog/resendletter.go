@@ -68,8 +68,11 @@ func (l *Log) resendClaimed(ctx context.Context, c *deadletter.Claim, req action
 	if correction != nil {
 		message.Body = correction.Edited // the stored dead letter retains the original
 	}
+	warnings, err := l.checkRepeats(ctx, messageOfDeadLetter(c.Letter), out)
+	if err != nil {
+		return err
+	}
 	deliver, timeout, err := l.cfg.Sender.Sources().Redeliver(ctx, c.ChannelID, message)
-	warnings := l.repeatWarnings(ctx, messageOfDeadLetter(c.Letter), out)
 	if err == nil && message.Key != "" {
 		warnings = append(warnings, outOfOrderWarning)
 	}

@@ -1,0 +1,52 @@
+package outcomes
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// commit stores a decision about o. If the operation has run since an earlier decision, in must name the
+// version: its operator may have examined the earlier attempt.
+func (l *Ledger) commit(ctx context.Context, op string, in api.OnceDecision, o odb.Once, changes []odb.OnceChange) error {
+	marker := odb.Once{Key: decidedPrefix + digest(in.Key), Holder: odb.NewID(), State: odb.OnceDone, Left: DefaultKeep}
+	if r := l.describe(o); in.Version != r.Version && !strings.HasPrefix(r.Version, decidedMark) {
+		earlier, err := l.get(ctx, marker.Key)
+		if err != nil {
+			return err
+		}
+		if earlier.Left > 0 {
+			return odb.Errorf(odb.Conflict, op, in.Key, "an operator has already decided it, and it has run again since; %s", checkAdvice(r))
+		}
+	}
+	return l.change(ctx, append(changes, odb.OnceChange{To: marker})...)
+}
+
+func checkAdvice(r api.OnceRecord) string {
+	return fmt.Sprintf("check the remote system for the attempt at %s, then decide that attempt (--version %s)", r.At.UTC().Format(time.RFC3339), r.Version)
+}
+
+// reportUnknown returns an error for each unknown outcome that the resent messages have caused.
+func (d Decision) reportUnknown(ctx context.Context, resent []api.Resent) error {
+	l := d.ledger
+	all, err := l.lost(ctx)
+	own, ownErr := l.get(ctx, d.key) // its claim may not have expired yet
+	problems := []error{err, ownErr}
+	for _, o := range append(slices.DeleteFunc(all, func(o odb.Once) bool { return o.Key == d.key }), own) {
+		r := l.describe(o)
+		switch {
+		case o.State == odb.OnceDone, r.CID == "", !slices.ContainsFunc(resent, func(m api.Resent) bool { return m.CID == r.CID }):
+		case o.Key == d.key:
+			problems = append(problems, fmt.Errorf("the outcome of %s is unknown again; %s", r.Key, checkAdvice(r)))
+		default:
+			problems = append(problems, fmt.Errorf("the outcome of another operation, %s, is now unknown; %s", r.Key, checkAdvice(r)))
+		}
+	}
+	return errors.Join(problems...)
+}

@@ -1,0 +1,46 @@
+package outcomes
+
+import (
+	"context"
+	"strings"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/redact"
+	"signalbox.internal/odb"
+)
+
+// mask hides the secrets in r. A masked key ends with the version, so that it still names one record.
+func (l *Ledger) mask(r *api.OnceRecord) {
+	mask := l.cfg.Secrets.Mask
+	if key := mask(r.Key); key != r.Key {
+		r.Key = key + "@" + strings.TrimPrefix(r.Version, decidedMark)
+	}
+	r.Target = mask(r.Target)
+	for i, k := range r.Keys {
+		r.Keys[i].Value = mask(k.Value)
+	}
+}
+
+// storedKey returns the key of the record that is listed as listed, or else listed itself.
+func (l *Ledger) storedKey(ctx context.Context, listed string) (key string, err error) {
+	key = listed
+	if prefix, _, masked := strings.Cut(listed, redact.Hidden); masked {
+		err = l.scan(ctx, prefix, "", func(o odb.Once) bool {
+			if l.describe(o).Key == listed {
+				key = o.Key
+			}
+			return key == listed
+		})
+	}
+	return key, err
+}
+
+// storedCursor returns the key after which a page starts. If a masked record has changed since it was
+// listed, the page repeats records instead of skipping any.
+func (l *Ledger) storedCursor(ctx context.Context, after string) (string, error) {
+	key, err := l.storedKey(ctx, after)
+	if prefix, rest, _ := strings.Cut(key, redact.Hidden); strings.Contains(rest, "@") {
+		key = prefix
+	}
+	return key, err
+}

@@ -1,0 +1,134 @@
+package outcomes
+
+import (
+	"context"
+	"maps"
+	"testing"
+	"time"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+)
+
+func brokerCall(id, protocol string, meta map[string]any) *service.Call {
+	c := delivery()
+	c.Input, c.Message.ID, c.Message.Meta = []byte("5"), id, map[string]any{protocol: meta}
+	return c
+}
+
+func mqttCall(again bool) *service.Call {
+	return brokerCall(odb.NewID(), "mqtt", map[string]any{"topic": "dose", "duplicate": again})
+}
+
+func resendOf(c *service.Call) *service.Call {
+	return &service.Call{CID: odb.NewID(), RepeatID: c.CID, Service: c.Service, Input: c.Input, Message: c.Message}
+}
+
+// device counts the writes by address.
+type device map[string]int
+
+// run writes to a, b and c, unless the node crashes while it writes to crashAt.
+func (d device) run(ctx context.Context, l *Ledger, c *service.Call, crashAt string) {
+	tracker := l.Track(c)
+	for _, target := range []string{"a", "b", "c"} {
+		end, err := tracker.RecordWrite(ctx, service.DeviceWrite{Target: target})
+		if err != nil {
+			tracker.End(ctx, true)
+			return
+		}
+		if end == nil {
+			continue
+		}
+		if d[target]++; target == crashAt {
+			return
+		}
+		end(service.WriteExecuted)
+	}
+	tracker.End(ctx, false)
+}
+
+func TestRedeliveryAfterACrashWaitsForADecision(t *testing.T) {
+	testkit.NoRerun(t)
+	db, ctx := openODB(t), t.Context()
+	for name, call := range map[string]func(again bool) *service.Call{
+		"mqtt": mqttCall,
+		"mqtt, retained": func(again bool) *service.Call {
+			return brokerCall(odb.NewID(), "mqtt", map[string]any{"retained": again})
+		},
+		"amqp without an ID": func(again bool) *service.Call {
+			return brokerCall(odb.NewID(), "amqp", map[string]any{"redelivered": again})
+		},
+		"stream": func(bool) *service.Call {
+			return brokerCall("7.f", "amqp", map[string]any{"redelivered": false, "headers": map[string]any{"x-stream-offset": 7}})
+		},
+	} {
+		l := newLedger(db, t.TempDir())
+		l.cfg.Now = func() time.Time { return time.Now().Add(confirmWait) }
+		for repeats, decide := range []func(context.Context, api.OnceDecision) (Decision, error){l.Settle, l.Release} {
+			got, again := device{}, call(true)
+			got.run(ctx, newLedger(db, t.TempDir()), call(false), "b")
+			got.run(ctx, l, again, "")
+			got.run(ctx, l, resendOf(again), "")
+			if want := (device{"a": 1, "b": 1}); !maps.Equal(got, want) {
+				t.Fatalf("%s: before a decision, got %v, want %v", name, got, want)
+			}
+			r := listLost(t, l, 1)[0]
+			if _, err := decide(ctx, api.OnceDecision{Key: r.Key, Version: r.Version}); err != nil {
+				t.Fatal(err)
+			}
+			got.run(ctx, l, resendOf(again), "")
+			if want := (device{"a": 1, "b": 1 + repeats, "c": 1}); !maps.Equal(got, want) {
+				t.Errorf("%s: got %v, want %v", name, got, want)
+			}
+		}
+	}
+}
+
+func TestOnlyAnEqualRedeliveryWaits(t *testing.T) {
+	testkit.NoRerun(t)
+	down := openODB(t)
+	down.Close()
+	l, other, again := newLedger(down, testkit.DataDir(t)), mqttCall(true), mqttCall(true)
+	other.Input = []byte("6")
+	for i, c := range []*service.Call{mqttCall(false), mqttCall(false), other, again} {
+		if sent, _ := attempt(t.Context(), l, c, service.WriteUnknown); sent != (c != again) {
+			t.Errorf("message %d: sent %t", i, sent)
+		}
+	}
+}
+
+func TestCaughtUnknownWriteIsNotRepeated(t *testing.T) {
+	testkit.NoRerun(t)
+	l, c, ctx := newLedger(openODB(t), t.TempDir()), delivery(), t.Context()
+	tracker := l.Track(c)
+	tracker.RecordWrite(ctx, service.DeviceWrite{Service: c.Service})
+	tracker.End(ctx, false)
+	if _, err := l.CheckResend(ctx, api.Message{CID: c.CID, Service: c.Service}); err == nil {
+		t.Error("a resend is allowed")
+	}
+	if sent, _ := attempt(ctx, l, delivery(), service.WriteExecuted); sent {
+		t.Error("a redelivery repeated the write")
+	}
+}
+
+func (fixedLog) Resend(_ context.Context, in api.Resend, _ string) (api.ResentMessages, error) {
+	return api.ResentMessages{Items: make([]api.Resent, len(in.IDs))}, nil
+}
+
+func TestOneOfTwoFailedDeliveriesContinues(t *testing.T) {
+	testkit.NoRerun(t)
+	l, log, ctx := newLedger(openODB(t), t.TempDir()), fixedLog{}, t.Context()
+	for _, c := range []*service.Call{mqttCall(false), mqttCall(true)} {
+		attempt(ctx, l, c, service.WriteUnknown)
+		log.page.Items = append(log.page.Items, api.Message{ID: c.CID, CID: c.CID, Service: c.Service, Source: c.Message.ID})
+	}
+	d, err := l.Settle(ctx, api.OnceDecision{Key: listLost(t, l, 1)[0].Key})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if resent, warning := d.Continue(ctx, log, ""); len(resent) != 1 || warning == nil {
+		t.Errorf("resent %d messages with the warning %v, want one with a warning", len(resent), warning)
+	}
+}
