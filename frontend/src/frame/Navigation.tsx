@@ -7,7 +7,7 @@ import { useHealth } from '../shared/health/useHealth'
 import { href, type Route } from '../shared/router/router'
 import { useNow } from '../shared/ui/time'
 import { t } from '../text'
-import { findingsByEntry } from './badges'
+import { findingsByEntry, problemCount } from './badges'
 import { currentEntry, type Section, sectionsOf } from './sections'
 
 export function Navigation({ cluster, route }: { cluster: Cluster; route: Route }) {
@@ -53,7 +53,7 @@ function Item({ section: { title, icon: Icon, gap, entries }, current, findings 
 }
 
 function Badge({ findings }: { findings: Finding[] }) {
-  const n = findings.length
+  const n = problemCount(findings)
   if (n === 0) return null
   const tone = findings.some((finding) => finding.severity === 'critical') ? 'critical' : 'warning'
   const label = t(`shell.problems.${tone}`, { n })

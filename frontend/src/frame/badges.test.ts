@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { Finding } from '../api/types'
-import { findingsByEntry } from './badges'
+import { findingsByEntry, problemCount } from './badges'
 
 const since = '2026-01-02T03:04:05Z'
 const finding = (condition: string, kind: string, more: Partial<Finding> = {}): Finding => ({ rule: condition, condition, severity: 'warning', kind, name: 'x', since, message: '', ...more })
@@ -27,4 +27,10 @@ it('counts for Alerts only once the rule fires', () => {
   expect(badged(down, ['alerts'], 29)).toEqual([])
   expect(badged(down, ['alerts'], 30)).toEqual(['alerts'])
   expect(badged({ ...down, no_alert: true }, ['alerts'], 30)).toEqual([])
+})
+
+it('counts each unknown outcome, but one alert for all', () => {
+  const findings = [finding('unknown_outcome', 'service', { value: 6 }), finding('backlog', 'channel', { value: 9 })]
+  const found = findingsByEntry(findings, new Set(['outcomes', 'queues', 'alerts']), 0)
+  expect([...found.values()].map(problemCount)).toEqual([6, 1, 2])
 })

@@ -17,7 +17,11 @@ export function findingsByEntry(findings: readonly Finding[], visible: ReadonlyS
   for (const finding of findings) {
     const id = candidates(finding).find((one) => one !== undefined && visible.has(one))
     if (id !== undefined) found.get(id)?.push(finding)
-    if (fires(finding, now)) found.get('alerts')?.push(finding)
+    if (fires(finding, now)) found.get('alerts')?.push({ ...finding, value: 1 }) // one alert, whatever it counts
   }
   return found
 }
+
+/** The number on a badge. Each unknown outcome needs its own decision, although a service has one finding for all. */
+export const problemCount = (findings: readonly Finding[]): number =>
+  findings.reduce((sum, { condition, value }) => sum + (condition === 'unknown_outcome' ? value ?? 1 : 1), 0)

@@ -1,6 +1,7 @@
 // Records whether one operation happened, and shows what became of its messages.
 import { Button, Checkbox, Textarea } from '@mantine/core'
 import { useState } from 'react'
+import { problemOf } from '../../api/http'
 import { readJSON } from '../../api/json'
 import type { Cluster, OnceDecided, OnceRecord } from '../../api/types'
 import { ResentItems } from '../../shared/messages/ResendProgress'
@@ -8,7 +9,8 @@ import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { Failed } from '../../shared/ui/states'
-import { t } from '../../text'
+import { t, time } from '../../text'
+import { businessKeys, decisionLabel } from './labels'
 import { useDecide, type Verb } from './queries'
 
 function parsed(text: string): unknown {
@@ -23,36 +25,49 @@ export function Decide({ cluster, record, verb, onClose }: { cluster: Cluster; r
   const [text, setText] = useState('')
   const [resend, setResend] = useState(true)
   const decide = useDecide(cluster.id, verb)
-  if (decide.data) return <Decided cluster={cluster} decided={decide.data} onClose={onClose} />
+  if (decide.data) return <Decided cluster={cluster} record={record} decided={decide.data} onClose={onClose} />
   const { key, version } = record
   const needsResult = verb === 'settle' && record.kind !== 'write'
   const force = record.state === 'done'
   const result = parsed(text)
+  const conflict = decide.isError && problemOf(decide.error).status === 409
   return (
     <Confirm
-      cluster={cluster} title={t(`outcomes.${verb}`)} action={t('outcomes.record')} calm={!force} busy={decide.isPending} ready={!needsResult || result !== undefined}
+      cluster={cluster} title={decisionLabel(record, verb)} action={t('outcomes.record')} calm={!force} busy={decide.isPending} ready={!conflict && (!needsResult || result !== undefined)}
       onConfirm={() => decide.mutate({ key, version, force, result, no_resend: !resend })} onClose={onClose}
-      aside={<CopyCommand cluster={cluster} words={['once', verb, key, ...(needsResult ? ['--result', text] : []), force && '--force', !resend && '--no-resend']} />}
+      aside={<CopyCommand cluster={cluster} words={['once', verb, key, '--version', version, ...(needsResult ? ['--result', text] : []), force && '--force', !resend && '--no-resend']} />}
     >
-      <p><code>{record.target ?? key}</code> {record.connection}</p>
-      <p>{t(force ? 'outcomes.force' : `outcomes.${verb}.help`)}</p>
+      <Operation record={record} />
+      <p>{t(force ? `outcomes.${verb}.force` : `outcomes.${verb}.help`)}</p>
       {needsResult && (
         <Textarea
           label={t('outcomes.result')} description={t('outcomes.result.help')} rows={4} mb="sm" data-autofocus
           value={text} onChange={(event) => setText(event.currentTarget.value)} error={text !== '' && result === undefined && t('outcomes.result.invalid')}
         />
       )}
-      <Checkbox label={t('outcomes.resend')} checked={resend} onChange={(event) => setResend(event.currentTarget.checked)} />
+      <Checkbox mb="sm" label={t('outcomes.resend')} checked={resend} onChange={(event) => setResend(event.currentTarget.checked)} />
       {decide.error && <Failed error={decide.error} />}
+      {conflict && <p>{t('outcomes.conflict')}</p>}
     </Confirm>
   )
 }
 
-function Decided({ cluster, decided: { resent, warning }, onClose }: { cluster: Cluster; decided: OnceDecided; onClose: () => void }) {
+function Operation({ record }: { record: OnceRecord }) {
+  return (
+    <>
+      <p><code>{record.target ?? record.key}</code> {record.connection}</p>
+      {record.keys && <p>{t('outcomes.column.keys')}: {businessKeys(record)}</p>}
+      <p>{t('outcomes.column.started')}: {time(record.at)}</p>
+    </>
+  )
+}
+
+function Decided({ cluster, record, decided: { resent, warning }, onClose }: { cluster: Cluster; record: OnceRecord; decided: OnceDecided; onClose: () => void }) {
   return (
     <Dialog title={t('outcomes.recorded')} size="xl" onClose={onClose}>
+      <Operation record={record} />
       <p role="status">{t('outcomes.resent', { n: resent.length })}</p>
-      {warning && <p className="warn-text">{warning}</p>}
+      {warning?.split('\n').map((line) => <p key={line} className="warn-text" role="alert">{line}</p>)}
       <ResentItems cluster={cluster} items={resent} />
       <div className="row end"><Button onClick={onClose}>{t('action.close')}</Button></div>
     </Dialog>

@@ -9,6 +9,7 @@ import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t, time } from '../../text'
 import { Decide } from './Decide'
+import { businessKeys, decisionLabel } from './labels'
 import { useRecords, type Verb } from './queries'
 
 const columns = ['operation', 'service', 'connection', 'keys', 'started', 'outcome'] as const
@@ -47,18 +48,18 @@ export default function Outcomes({ cluster }: { cluster: Cluster }) {
 
 function Row({ cluster, record, onDecide }: { cluster: Cluster; record: OnceRecord; onDecide: (verb: Verb) => void }) {
   const state = record.state === 'lost' || record.state === 'done' ? record.state : 'running'
-  const verbs = ({ lost: ['settle', 'release'], done: ['release'], running: [] } as const)[state]
+  const verbs: Verb[] = state === 'running' ? [] : ['settle', 'release']
   return (
     <tr>
       <td><code>{record.target ?? record.key}</code>{record.warning && <div className="warn-text">{record.warning}</div>}</td>
       <td>{record.service ?? '–'}</td>
       <td>{record.connection ?? '–'}</td>
-      <td>{record.keys?.map(({ name, value }) => `${name}=${value}`).join(', ') ?? '–'}</td>
-      <td>{time(record.at)}{record.cid && <div className="small"><Cid cid={record.cid} /></div>}</td>
+      <td>{businessKeys(record)}</td>
+      <td>{time(record.at)}{record.cid && <div className="small"><div className="quiet">{t('error.cid')}</div><Cid cid={record.cid} /></div>}</td>
       <td>
         <Stack gap="xs" w="max-content">
           {t(`outcomes.${state}`)}
-          {may(cluster, 'operator') && verbs.map((verb) => <Button key={verb} variant="default" onClick={() => onDecide(verb)}>{t(`outcomes.${verb}`)}</Button>)}
+          {may(cluster, 'operator') && verbs.map((verb) => <Button key={verb} variant="default" onClick={() => onDecide(verb)}>{decisionLabel(record, verb)}</Button>)}
         </Stack>
       </td>
     </tr>
