@@ -574,6 +574,74 @@ export interface RequestRecords {
   coverage: Coverage;
 }
 
+/** BrowseRequest selects a page of the children of a node in an OPC UA server's address space. */
+export interface BrowseRequest {
+  /** OPC UA node ID; by default, the Objects folder */
+  parent?: string;
+  /** the cluster node that contacts the server; by default, the responding one */
+  node?: string;
+  /** case-insensitive substring of a child's name or node ID */
+  search?: string;
+  /** next from the previous page */
+  offset?: number;
+  /** maximum number of items; default 200, at most 1000 */
+  limit?: number;
+}
+
+/** BrowseResult is a page of children, in the server's order. */
+export interface BrowseResult {
+  /** the cluster node that contacted the server */
+  node: string;
+  items: BrowseItem[];
+  /** offset of the next page; absent on the last one */
+  next?: number;
+  /** why the list is missing or incomplete */
+  error?: string;
+  /** the server's certificate, if it does not match opcua.fingerprint */
+  untrusted?: ServerCertificate;
+}
+
+/** BrowseItem is an object or a variable. Both can have children. */
+export interface BrowseItem {
+  /** node ID for services and channels, with the namespace URI if the server has one */
+  id: string;
+  name: string;
+  /** object or variable; the remaining fields describe variables */
+  class: string;
+  /** data type, such as Double, or Float[] for an array */
+  type?: string;
+  /** current value; absent if the quality is bad or the value exceeds 1KiB */
+  value?: unknown;
+  /** good, uncertain or bad */
+  quality?: string;
+  /** name of the OPC UA status code */
+  status?: string;
+  /** why the value is absent or partial, if the status does not say */
+  note?: string;
+  /** the server lets the connection's user write it */
+  writable?: boolean;
+}
+
+/** ServerCertificate is an unverified certificate. Compare a fingerprint with the one that the device shows before trusting it. */
+export interface ServerCertificate {
+  subject: string;
+  /** in hexadecimal; the value for opcua.fingerprint */
+  sha256: string;
+  /** in hexadecimal; most devices show this as the thumbprint */
+  sha1: string;
+  until: string;
+  /** the connection trusts a different certificate */
+  changed?: boolean;
+}
+
+/** ClientCertificate has new values for opcua.certificate and opcua.key. */
+export interface ClientCertificate {
+  /** self-signed, in PEM */
+  certificate: string;
+  /** reference to the encrypted key; valid only in the connection with the requested name */
+  key: unknown;
+}
+
 /** Certificates are the cluster's authority and what its nodes show; never a key. */
 export interface Certificates {
   authority: Certificate;

@@ -10,6 +10,7 @@ import (
 	"math"
 	"net"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/gopcua/opcua/ua"
@@ -44,13 +45,15 @@ var noSecurity = security{policy: ua.SecurityPolicyURINone, mode: ua.MessageSecu
 type channel struct {
 	security
 	socket     net.Conn
-	chunkSize  int // that the server accepts
+	chunkSize  int   // that the server accepts
+	maxRequest int64 // bytes of a request's body that it accepts; 0 means any number
 	asymmetric protection
 	tokens     map[uint32]protection // the current security token and its predecessor
 	token, id  uint32
 	renewAt    time.Time
 
 	sent, received, request uint32 // sequence numbers and the last request's ID
+	bytesReceived           atomic.Int64
 }
 
 // fault is the status with which a server rejects a request.
@@ -91,6 +94,10 @@ func openChannel(socket net.Conn, url string, s security) (*channel, error) {
 		return nil, errors.New("the server's buffer size is invalid")
 	}
 	c.chunkSize = int(min(binary.LittleEndian.Uint32(ack[12:]), maxChunk))
+	c.maxRequest = int64(binary.LittleEndian.Uint32(ack[20:]))
+	if inChunks := int64(binary.LittleEndian.Uint32(ack[24:])) * int64(c.chunkSize-chunkOverhead); inChunks > 0 {
+		c.maxRequest = min(inChunks, cmp.Or(c.maxRequest, inChunks))
+	}
 	return c, c.requestToken(ua.SecurityTokenRequestTypeIssue)
 }
 
@@ -153,6 +160,7 @@ func (c *channel) roundTrip(kind string, request ua.Request, session *ua.NodeID)
 	if err != nil {
 		return nil, err
 	}
+	c.bytesReceived.Add(int64(len(body)))
 	_, message, err := ua.DecodeService(body)
 	response, ok := message.(ua.Response)
 	if err != nil || !ok {
@@ -171,6 +179,9 @@ func (c *channel) send(kind string, request ua.Request, session *ua.NodeID) erro
 	body.WriteStruct(ua.NewFourByteExpandedNodeID(0, ua.ServiceTypeID(request)))
 	if body.WriteStruct(request); body.Error() != nil {
 		return body.Error()
+	}
+	if c.maxRequest > 0 && int64(body.Len()) > c.maxRequest {
+		return fault(ua.StatusBadRequestTooLarge) // the server would close the connection
 	}
 	header, p := ua.NewBuffer([]byte(kind+"F\x00\x00\x00\x00")), c.tokens[c.token]
 	if header.WriteUint32(c.id); kind == "OPN" {
@@ -229,7 +240,11 @@ func (c *channel) receive(kind string) (body []byte, err error) {
 		c.received, body = sequence, append(body, payload[sequenceSize:]...)
 		switch {
 		case chunk[3] == 'A':
-			return nil, abortOf(payload[sequenceSize:])
+			cause := abortOf(payload[sequenceSize:])
+			if tooLarge(fault(cause.status)) { // only this response is aborted
+				return nil, fault(ua.StatusBadResponseTooLarge)
+			}
+			return nil, cause
 		case len(body) > maxMessage:
 			return nil, errors.New("the response exceeds 4MiB; read fewer nodes at once")
 		case chunk[3] == 'F':

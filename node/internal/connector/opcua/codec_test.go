@@ -53,7 +53,7 @@ func TestValues(t *testing.T) {
 			t.Errorf("%q: got %s of the type %v", c, got, decoded.Type())
 		}
 	}
-	if r := newReading(node{}, &ua.DataValue{Value: ua.MustVariant([]float32{1, float32(math.NaN())})}, time.Now()); r.Quality != qualityBad || r.Value != nil {
+	if r := newReading(node{}, &ua.DataValue{Value: ua.MustVariant(float32(math.NaN()))}, time.Now()); r.Quality != qualityBad || r.Value != nil {
 		t.Errorf("got %+v for NaN, want bad quality", r)
 	}
 }

@@ -1,5 +1,6 @@
 // Package opcua is an OPC UA client for the binary protocol over TCP: services read and write the
-// values of variables, and channels subscribe to them. It does not browse or call methods.
+// values of variables, and channels subscribe to them. Operators can browse the address space. It
+// does not call methods.
 package opcua
 
 import (
@@ -109,5 +110,6 @@ func validateChannel(spec *odb.ChannelSpec) (f odb.Faults) {
 		f.Add("/opcua/every", "must be from 10ms to 1m")
 	}
 	readings.ValidateBody(&f, spec)
+	readings.ValidateValues(&f, spec, s.Nodes)
 	return f
 }

@@ -18,16 +18,17 @@ const defaultPort = 4840
 // link is the sessions with one server that services and pings share.
 type link struct {
 	*connectionSettings
-	spec     *odb.OutgoingSpec
-	host     connector.Host
-	address  string
-	sessions *pool.Pool[*session]
+	spec      *odb.OutgoingSpec
+	host      connector.Host
+	address   string
+	sessions  *pool.Pool[*session]
+	abandoned abandonedSessions
 }
 
 // Open implements [connector.Connector].
 func (Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link, error) {
 	l := &link{connectionSettings: connector.SettingsOf[connectionSettings](spec.Settings), spec: spec, host: h, address: connector.Address(spec, defaultPort, defaultPort)}
-	l.sessions = pool.New(h.Name(), l.MaxOpen, spec.Timeout.Std(), l.connect)
+	l.sessions = pool.New(h.Name(), l.MaxOpen, spec.Timeout.Std(), func(ctx context.Context) (*session, error) { return l.connect(ctx, sessionTimeout) })
 	return l, nil
 }
 
@@ -44,6 +45,9 @@ func (l *link) Ping(ctx context.Context) error {
 // Close implements [connector.Link].
 func (l *link) Close() error {
 	l.sessions.Prune(0)
+	ctx, cancel := context.WithTimeout(context.Background(), closeWait)
+	defer cancel()
+	l.closeAbandoned(ctx, (*session).unambiguous)
 	return nil
 }
 

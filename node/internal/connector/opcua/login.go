@@ -5,10 +5,8 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/rsa"
-	"crypto/sha256"
 	"crypto/tls"
 	"encoding/binary"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"slices"
@@ -34,8 +32,8 @@ var policyURIs = map[string]string{
 	"aes256_sha256_rsapss":  ua.SecurityPolicyURIAes256Sha256RsaPss,
 }
 
-// connect returns an activated session.
-func (l *link) connect(ctx context.Context) (*session, error) {
+// connect returns an activated session, which the server should delete after being idle so long.
+func (l *link) connect(ctx context.Context, idle time.Duration) (*session, error) {
 	s, err := connector.Login(ctx, l.host, func() (s *session, err error) {
 		protected, uri := noSecurity, "urn:signalbox"
 		if l.Policy != policyNone {
@@ -46,12 +44,16 @@ func (l *link) connect(ctx context.Context) (*session, error) {
 				return nil, err
 			}
 		}
+		l.closeAbandoned(ctx, (*session).unambiguous)
 		err = l.dial(ctx, protected, func(c *channel) error {
-			s = &session{channel: c}
+			s = &session{channel: c, timeout: idle}
 			return connector.AtStep(connector.StepLogin, l.login(s, uri))
 		})
 		return s, err
 	})
+	if err == nil {
+		l.closeAbandoned(ctx, s.sameServerRun)
+	}
 	return s, pool.Explain(ctx, err)
 }
 
@@ -87,12 +89,21 @@ func (l *link) dial(ctx context.Context, s security, use func(*channel) error) e
 	case err == nil:
 		err = use(c)
 	case s.key != nil:
-		err = connector.AtStep(stepCertificate, fmt.Errorf("%w; check that the server trusts opcua.certificate", err))
+		err = connector.AtStep(stepCertificate, s.explainRejection(err))
 	}
 	if err != nil {
 		pool.Abort(socket)
 	}
 	return connector.AtStep(stepHandshake, err)
+}
+
+// explainRejection adds how to find the client's certificate at the server.
+func (s security) explainRejection(err error) error {
+	leaf := s.cert
+	if cert, invalid := uapolicy.ParseCertificate(s.cert); invalid == nil {
+		leaf = cert.Raw
+	}
+	return fmt.Errorf("%w; check that the server trusts opcua.certificate, which it may list as rejected with the thumbprint %x", err, uapolicy.Thumbprint(leaf))
 }
 
 // discover adds the server's certificate to s. The URLs that the server advertises are ignored.
@@ -134,8 +145,8 @@ func (l *link) trust(chain []byte) (*rsa.PublicKey, error) {
 	if err != nil {
 		return nil, connector.AtStep(stepCertificate, fmt.Errorf("the server's certificate is invalid: %w", err))
 	}
-	if sum := sha256.Sum256(cert.Raw); hex.EncodeToString(sum[:]) != l.fingerprint() {
-		return nil, connector.AtStep(stepCertificate, fmt.Errorf("the server's certificate is not trusted; verify it at the server, and set opcua.fingerprint=%x", sum))
+	if err := checkFingerprint(cert, l.fingerprint()); err != nil {
+		return nil, connector.AtStep(stepCertificate, err)
 	}
 	key, err := uapolicy.PublicKey(chain)
 	return key, connector.AtStep(stepCertificate, err)
@@ -148,31 +159,54 @@ func (l *link) login(s *session, uri string) error {
 	created, err := expect[*ua.CreateSessionResponse](s.call(&ua.CreateSessionRequest{
 		ClientDescription: &ua.ApplicationDescription{ApplicationURI: uri, ProductURI: "urn:signalbox", ApplicationName: ua.NewLocalizedText("Signalbox"), ApplicationType: ua.ApplicationTypeClient},
 		EndpointURL:       l.url(), SessionName: l.host.Name() + "@" + l.host.Node(), ClientNonce: nonce, ClientCertificate: c.cert,
-		RequestedSessionTimeout: float64(sessionTimeout.Milliseconds()), MaxResponseMessageSize: maxMessage,
+		RequestedSessionTimeout: float64(s.timeout.Milliseconds()), MaxResponseMessageSize: maxMessage,
 	}))
-	if err != nil {
+	switch {
+	case hasStatus(err, ua.StatusBadTooManySessions):
+		return fmt.Errorf("create a session: %w; disconnect other clients, or wait until the sessions of a crashed one expire", err)
+	case c.key != nil && hasStatus(err, ua.StatusBadCertificateUntrusted, ua.StatusBadSecurityChecksFailed):
+		return connector.AtStep(stepCertificate, c.explainRejection(err))
+	case err != nil:
 		return fmt.Errorf("create a session: %w", err)
 	}
-	s.token, s.timeout = created.AuthenticationToken, milliseconds(created.RevisedSessionTimeout)
-	if err = l.activate(s, created, nonce); err != nil {
+	s.created, s.token, s.timeout = created, created.AuthenticationToken, milliseconds(created.RevisedSessionTimeout)
+	if err = c.verifyServer(created.ServerSignature.Signature, nonce); err == nil {
+		err = l.activate(s)
+	}
+	if err == nil {
+		s.abandoned = &l.abandoned
+		err = s.readCapabilities()
+	}
+	if err != nil {
 		s.Close()
 	}
-	if f, ok := errors.AsType[fault](err); ok && slices.Contains([]ua.StatusCode{ua.StatusBadUserAccessDenied, ua.StatusBadIdentityTokenRejected, ua.StatusBadIdentityTokenInvalid}, ua.StatusCode(f)) {
+	if hasStatus(err, ua.StatusBadUserAccessDenied, ua.StatusBadIdentityTokenRejected, ua.StatusBadIdentityTokenInvalid) {
 		return connector.LoginRejected(fmt.Errorf("%w; check username and password", err))
 	}
 	return err
 }
 
-func (l *link) activate(s *session, created *ua.CreateSessionResponse, nonce []byte) error {
-	c, signature := s.channel, new(ua.SignatureData)
+// verifyServer checks the signature of a new session. Servers sign either the client's whole chain
+// or only its first certificate.
+func (c *channel) verifyServer(signature, nonce []byte) error {
+	if c.key == nil {
+		return nil
+	}
+	signed := func(cert []byte) bool {
+		return c.asymmetric.VerifySignature(slices.Concat(cert, nonce), signature) == nil
+	}
+	if client, err := uapolicy.ParseCertificate(c.cert); err != nil || !signed(client.Raw) && !signed(c.cert) {
+		return errUnverified
+	}
+	return nil
+}
+
+// activate authenticates a session, and binds it to its current channel.
+func (l *link) activate(s *session) error {
+	c, created, signature := s.channel, s.created, new(ua.SignatureData)
 	if c.key != nil {
-		// Servers sign either the client's whole chain or only its first certificate.
-		client, errClient := uapolicy.ParseCertificate(c.cert)
-		server, errServer := uapolicy.ParseCertificate(c.server)
-		signed := func(cert []byte) bool {
-			return c.asymmetric.VerifySignature(slices.Concat(cert, nonce), created.ServerSignature.Signature) == nil
-		}
-		if errClient != nil || errServer != nil || !signed(client.Raw) && !signed(c.cert) {
+		server, err := uapolicy.ParseCertificate(c.server)
+		if err != nil {
 			return errUnverified
 		}
 		own, err := c.asymmetric.Signature(slices.Concat(server.Raw, created.ServerNonce))
@@ -185,9 +219,12 @@ func (l *link) activate(s *session, created *ua.CreateSessionResponse, nonce []b
 	if err != nil {
 		return err
 	}
-	_, err = expect[*ua.ActivateSessionResponse](s.call(&ua.ActivateSessionRequest{
+	activated, err := expect[*ua.ActivateSessionResponse](s.call(&ua.ActivateSessionRequest{
 		ClientSignature: signature, UserIdentityToken: ua.NewExtensionObject(identity), UserTokenSignature: new(ua.SignatureData),
 	}))
+	if err == nil {
+		created.ServerNonce = activated.ServerNonce
+	}
 	return err
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/gopcua/opcua/ua"
 )
@@ -27,6 +28,24 @@ func parseNode(text string) (node, error) {
 		}
 	}
 	return node{}, fmt.Errorf("must be a node ID such as nsu=urn:plant;s=Level or ns=2;i=1001, got %.80q", text)
+}
+
+// formatNode returns the text of an ID, with the namespace's URI if the syntax permits that.
+func formatNode(id *ua.ExpandedNodeID, namespaces []string) string {
+	text, index, uri := id.NodeID.String(), int(id.NodeID.Namespace()), id.NamespaceURI
+	if uri == "" && index > 0 && index < len(namespaces) {
+		uri = namespaces[index]
+		if strings.Contains(uri, ";") || slices.Index(namespaces, uri) != index {
+			uri = ""
+		}
+	}
+	if uri != "" {
+		text = "nsu=" + uri + ";" + strings.TrimPrefix(text, fmt.Sprintf("ns=%d;", index))
+	}
+	if id.ServerIndex != 0 {
+		text = fmt.Sprintf("svr=%d;%s", id.ServerIndex, text)
+	}
+	return text
 }
 
 // in returns the ID on a server with these namespaces, or the null ID.

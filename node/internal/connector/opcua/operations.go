@@ -165,5 +165,6 @@ func (f fault) unexecuted() bool {
 	return f.endsSession() || slices.Contains([]ua.StatusCode{
 		ua.StatusBadNodeIDUnknown, ua.StatusBadNodeIDInvalid, ua.StatusBadNotWritable, ua.StatusBadUserAccessDenied,
 		ua.StatusBadTypeMismatch, ua.StatusBadOutOfRange, ua.StatusBadWriteNotSupported,
+		ua.StatusBadTooManyOperations, ua.StatusBadRequestTooLarge,
 	}, ua.StatusCode(f))
 }

@@ -1,6 +1,7 @@
 package opcua_test
 
 import (
+	"context"
 	"crypto/rand"
 	"crypto/rsa"
 	"crypto/x509"
@@ -10,6 +11,7 @@ import (
 	"net"
 	"net/url"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -86,6 +88,39 @@ func TestSecurityWithNodeOPCUA(t *testing.T) {
 	b := open(t, server.Port, vault, client+`,"fingerprint":"`+fingerprint+`"`, user)
 	b.Refused("opcua.read", readLevel, service.CodeOutgoing, "check username and password")
 	b.Refused("opcua.read", readLevel, service.CodeOutgoing, "the next login is delayed")
+}
+
+func TestAbandonedSessionsAreClosed(t *testing.T) {
+	testkit.Needs(t, testkit.Chaos)
+	t.Parallel()
+	server, fingerprint := testservers.OPCUA(t)
+	cert, key := clientCertificate(t, 2048)
+	observer := open(t, server.Port, nil, `"policy":"none"`, "")
+	hasValue := func(node string, want int) error {
+		if got := observer.Must("opcua.read", `{"connection":"plc","nodes":["`+node+`"]}`); !strings.Contains(got, fmt.Sprintf(`"value":%d,`, want)) {
+			return fmt.Errorf("got %s, want %d", got, want)
+		}
+		return nil
+	}
+	doses, sessions := 0, 1
+	for policy, user := range map[string]string{"none": "", "basic256sha256": `,"username":"operator","password":{"ref":"env:PASSWORD"}`} {
+		b := open(t, server.Port, map[string]string{"KEY": key, "PASSWORD": server.Password},
+			fmt.Sprintf(`"writable":true,"policy":%q,"fingerprint":%q,"certificate":%q,"key":{"ref":"env:KEY"}`, policy, fingerprint, cert), user)
+		for range 3 {
+			ctx, cancel := context.WithCancel(t.Context())
+			var write sync.WaitGroup
+			write.Go(func() { b.Do(ctx, "opcua.write", `{"connection":"plc","node":"nsu=urn:plant;s=Dose","value":1}`) })
+			doses++
+			testkit.Succeeds(t, func() error { return hasValue("nsu=urn:plant;s=Dose", doses) })
+			cancel()
+			write.Wait()
+		}
+		b.Must("opcua.read", readLevel)
+		sessions++
+		if err := hasValue("nsu=urn:plant;s=Sessions", sessions); err != nil {
+			t.Errorf("%s: %v", policy, err)
+		}
+	}
 }
 
 func TestFailuresWithoutAServer(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// sessionTimeout outlasts the pool's idle time and the longest publishing interval.
+	// sessionTimeout outlasts the pool's idle time.
 	sessionTimeout = 90 * time.Second
 	// closeWait is how long closing a session waits for the server.
 	closeWait = time.Second
@@ -28,8 +28,15 @@ type session struct {
 	namespaces []string
 	used       bool // by a request from the pool
 
-	mu     sync.Mutex // held during a request
-	broken bool
+	created     *ua.CreateSessionResponse // with the latest nonce, which the next activation must sign
+	abandoned   *abandonedSessions        // receives the session if it cannot be closed; can be nil
+	serverStart time.Time
+
+	readLimit, monitorLimit int // items per request
+
+	closing sync.Once
+	mu      sync.Mutex // held during a request
+	broken  bool
 }
 
 // call sends a request and waits for its response.
@@ -47,16 +54,27 @@ func (s *session) Reusable(idle time.Duration) bool { return idle < s.timeout }
 // Close implements [pool.Conn]. It deletes an idle session at the server, which permits only a few.
 func (s *session) Close() {
 	defer pool.Abort(s.channel.socket)
+	s.closing.Do(func() {
+		if !s.closeAtServer() && s.abandoned != nil {
+			s.abandoned.add(abandonedSession{s, time.Now().Add(s.timeout)})
+		}
+	})
+}
+
+// closeAtServer reports whether the server no longer has the session.
+func (s *session) closeAtServer() bool {
 	if !s.mu.TryLock() {
-		return
+		return false
 	}
 	defer s.mu.Unlock()
-	if !s.broken && s.channel.socket.SetDeadline(time.Now().Add(closeWait)) == nil {
-		if _, err := s.channel.call(&ua.CloseSessionRequest{DeleteSubscriptions: true}, s.token); err == nil {
-			s.channel.close()
-		}
+	if s.broken || s.channel.socket.SetDeadline(time.Now().Add(closeWait)) != nil {
+		return false
 	}
-	s.broken = true
+	_, err := s.channel.call(&ua.CloseSessionRequest{DeleteSubscriptions: true}, s.token)
+	if err == nil {
+		s.channel.close()
+	}
+	return err == nil || hasStatus(err, ua.StatusBadSessionIDInvalid, ua.StatusBadSessionClosed)
 }
 
 // close announces the end of the channel, and closes its socket.
@@ -65,17 +83,38 @@ func (c *channel) close() {
 	_ = c.socket.Close()
 }
 
-func valueOf(node *ua.NodeID) *ua.ReadValueID {
-	return &ua.ReadValueID{NodeID: node, AttributeID: ua.AttributeIDValue, DataEncoding: new(ua.QualifiedName)}
+func valueOf(node *ua.NodeID) *ua.ReadValueID { return attributeOf(node, ua.AttributeIDValue) }
+
+func attributeOf(node *ua.NodeID, attribute ua.AttributeID) *ua.ReadValueID {
+	return &ua.ReadValueID{NodeID: node, AttributeID: attribute, DataEncoding: new(ua.QualifiedName)}
 }
 
-// read returns one result for each item.
-func (s *session) read(items ...*ua.ReadValueID) ([]*ua.DataValue, error) {
-	r, err := expect[*ua.ReadResponse](s.call(&ua.ReadRequest{TimestampsToReturn: ua.TimestampsToReturnBoth, NodesToRead: items}))
-	if err != nil {
-		return nil, err
+// read returns one result for each item, in as many requests as the server's limits require.
+func (s *session) read(items ...*ua.ReadValueID) (values []*ua.DataValue, err error) {
+	start := s.channel.bytesReceived.Load()
+	err = inBatches(&s.readLimit, items, func(batch []*ua.ReadValueID) error {
+		r, err := expect[*ua.ReadResponse](s.call(&ua.ReadRequest{TimestampsToReturn: ua.TimestampsToReturnBoth, NodesToRead: batch}))
+		switch f, _ := errors.AsType[fault](err); {
+		case len(batch) == 1 && tooLarge(err):
+			values = append(values, &ua.DataValue{Status: ua.StatusCode(f), Value: new(ua.Variant)})
+			return nil
+		case err != nil:
+			return err
+		case s.channel.bytesReceived.Load()-start > maxReadBytes:
+			return errors.New("the values exceed 16MiB; read fewer nodes at once")
+		}
+		values = append(values, r.Results...)
+		return checkCount(len(r.Results), len(batch))
+	})
+	return values, err
+}
+
+func (s *session) readNamespaces() error {
+	values, err := s.read(valueOf(ua.NewNumericNodeID(0, id.Server_NamespaceArray)))
+	if err == nil {
+		s.namespaces, _ = values[0].Value.Value().([]string)
 	}
-	return r.Results, checkCount(len(r.Results), len(items))
+	return err
 }
 
 func checkCount(results, requested int) error {
@@ -89,11 +128,9 @@ func checkCount(results, requested int) error {
 // the null ID, for which the server reports a bad status.
 func (s *session) resolve(nodes ...node) ([]*ua.NodeID, error) {
 	if slices.ContainsFunc(nodes, func(n node) bool { return n.uri != "" && !slices.Contains(s.namespaces, n.uri) }) {
-		values, err := s.read(valueOf(ua.NewNumericNodeID(0, id.Server_NamespaceArray)))
-		if err != nil {
+		if err := s.readNamespaces(); err != nil {
 			return nil, err
 		}
-		s.namespaces, _ = values[0].Value.Value().([]string)
 	}
 	ids := make([]*ua.NodeID, len(nodes))
 	for i, n := range nodes {

@@ -3,7 +3,6 @@ package opcua
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -20,11 +19,13 @@ import (
 )
 
 const (
-	keepAlive    = 2 * time.Second // how often a server without changes must respond
-	retryNodes   = 30 * time.Second
-	serverQueue  = 100  // changes of one variable that the server retains between two responses
-	itemsPerCall = 100  // small servers limit this
-	maxChanges   = 1000 // in one response
+	keepAlive   = 2 * time.Second // how often a server without changes must respond
+	retryNodes  = 30 * time.Second
+	serverQueue = 100  // changes of one variable that the server retains between two responses
+	maxChanges  = 1000 // in one response
+	// sessionGrace is how long a session outlives its next keep-alive. It is short, so that the
+	// session of a killed node does not lock out its successor.
+	sessionGrace = 20 * time.Second
 )
 
 // SingleConsumer implements [connector.Singleton]: each node would deliver the same changes.
@@ -33,7 +34,7 @@ func (*link) SingleConsumer(*odb.ChannelSpec) bool { return true }
 // Receive implements [connector.Receiver].
 func (l *link) Receive(ctx context.Context, channel connector.Subscription) (connector.Source, error) {
 	settings := connector.SettingsOf[channelSettings](channel.S.Settings)
-	s := &subscriber{link: l, every: settings.Every.Std(), now: channel.ClusterTime}
+	s := &subscriber{link: l, every: settings.Every.Std(), now: channel.ClusterTime, values: channel.S.Readings.Values}
 	for _, name := range slices.Sorted(maps.Keys(settings.Nodes)) {
 		n, err := parseNode(settings.Nodes[name])
 		if err != nil {
@@ -51,24 +52,27 @@ type subscriber struct {
 	now       func() time.Time
 	variables []variable // an index is the client handle
 	queue     *readings.Queue
+	values    readings.Values
+
+	period     time.Duration // between keep-alives, as the server last revised it
+	sequence   sequence
+	heard      time.Time // until when all changes have been received
+	gapStart   time.Time // zero unless the subscription is interrupted
+	renumbered string    // the problem that checkNamespaces found
 }
 
 type variable struct {
 	node
 	name      string
 	monitored bool
-	badStatus string // of the last delivered reading; empty unless its quality was bad
-}
-
-// change is the input of the channel's service.
-type change struct {
-	Name string `json:"name"`
-	reading
-	Overflow bool `json:"overflow,omitempty"`
+	last      reading   // that was delivered
+	received  time.Time // of the last reading, delivered or not
+	firstURI  string    // of the namespace that its index first named
 }
 
 func (s *subscriber) run(ctx context.Context, q *readings.Queue) {
 	s.queue = q
+	defer s.endGap()
 	retry := backoff.Policy{First: time.Second, Max: 10 * time.Second}
 	for wait := retry.First; ; wait = retry.Next(wait) {
 		started := time.Now()
@@ -76,6 +80,7 @@ func (s *subscriber) run(ctx context.Context, q *readings.Queue) {
 		if ctx.Err() != nil {
 			return
 		}
+		s.gapStart = cmp.Or(s.gapStart, s.heard)
 		q.Report("the subscription is interrupted: " + err.Error())
 		for i := range s.variables {
 			s.variables[i].monitored = false
@@ -94,7 +99,7 @@ func (s *subscriber) run(ctx context.Context, q *readings.Queue) {
 func (s *subscriber) subscribe(ctx context.Context) error {
 	timeout := s.link.spec.Timeout.Std()
 	connecting, cancel := context.WithTimeout(ctx, timeout)
-	session, err := s.link.connect(connecting)
+	session, err := s.link.connect(connecting, max(s.period, s.every, keepAlive)+sessionGrace)
 	if cancel(); err != nil {
 		return err
 	}
@@ -103,6 +108,10 @@ func (s *subscriber) subscribe(ctx context.Context) error {
 	socket := session.channel.socket
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(keepAlive+closeWait, func() { _ = socket.Close() }) })()
 	_ = socket.SetDeadline(time.Now().Add(timeout))
+	if err = ignoreFault(session.readNamespaces()); err != nil {
+		return err
+	}
+	s.checkNamespaces(session.namespaces)
 	count := uint32(max(1, keepAlive/s.every))
 	created, err := expect[*ua.CreateSubscriptionResponse](session.call(&ua.CreateSubscriptionRequest{
 		RequestedPublishingInterval: s.interval(), RequestedMaxKeepAliveCount: count, RequestedLifetimeCount: max(3*count, uint32(time.Minute/s.every)),
@@ -111,7 +120,8 @@ func (s *subscriber) subscribe(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("create the subscription: %w", err)
 	}
-	silence := milliseconds(created.RevisedPublishingInterval*float64(created.RevisedMaxKeepAliveCount)) + timeout
+	s.period, s.sequence = milliseconds(created.RevisedPublishingInterval*float64(created.RevisedMaxKeepAliveCount)), sequence{}
+	silence := s.period + timeout
 	var acks []*ua.SubscriptionAcknowledgement
 	for monitorAt := time.Now(); err == nil && ctx.Err() == nil; {
 		if _ = socket.SetDeadline(time.Now().Add(silence)); time.Now().Before(monitorAt) {
@@ -119,7 +129,7 @@ func (s *subscriber) subscribe(ctx context.Context) error {
 		} else {
 			monitorAt, err = time.Now().Add(retryNodes), s.monitor(session, created.SubscriptionID)
 		}
-		s.reportBad()
+		s.reportProblem()
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		return fmt.Errorf("the server sent no keep-alive for %s", silence)
@@ -149,10 +159,15 @@ func (s *subscriber) monitor(session *session, subscription uint32) error {
 			RequestedParameters: &ua.MonitoringParameters{ClientHandle: uint32(handles[i]), SamplingInterval: s.interval(), QueueSize: serverQueue, DiscardOldest: true},
 		}
 	}
-	for batch := range slices.Chunk(items, itemsPerCall) {
+	return inBatches(&session.monitorLimit, items, func(batch []*ua.MonitoredItemCreateRequest) error {
+		_ = session.channel.socket.SetDeadline(time.Now().Add(s.link.spec.Timeout.Std()))
 		r, err := expect[*ua.CreateMonitoredItemsResponse](session.call(&ua.CreateMonitoredItemsRequest{
 			SubscriptionID: subscription, TimestampsToReturn: ua.TimestampsToReturnBoth, ItemsToCreate: batch,
 		}))
+		if len(batch) == 1 && hasStatus(err, ua.StatusBadTooManyMonitoredItems) {
+			s.deliver(int(batch[0].RequestedParameters.ClientHandle), &ua.DataValue{Status: ua.StatusBadTooManyMonitoredItems}, "")
+			return nil
+		}
 		if err == nil {
 			err = checkCount(len(r.Results), len(batch))
 		}
@@ -165,59 +180,45 @@ func (s *subscriber) monitor(session *session, subscription uint32) error {
 				s.deliver(handle, &ua.DataValue{Status: result.StatusCode}, "")
 			}
 		}
-	}
-	return nil
+		return nil
+	})
 }
 
 // publish waits for changes or a keep-alive, and returns what the next request must acknowledge.
 func (s *subscriber) publish(session *session, acks []*ua.SubscriptionAcknowledgement) ([]*ua.SubscriptionAcknowledgement, error) {
 	r, err := expect[*ua.PublishResponse](session.call(&ua.PublishRequest{SubscriptionAcknowledgements: acks}))
-	if err != nil || len(r.NotificationMessage.NotificationData) == 0 {
+	if err != nil {
 		return nil, err
 	}
-	for _, data := range r.NotificationMessage.NotificationData {
+	message := r.NotificationMessage
+	if err = s.deliverAll(message); err != nil {
+		return nil, err
+	}
+	if n := s.sequence.missed(message.SequenceNumber, len(message.NotificationData) == 0); n > 0 {
+		return nil, fmt.Errorf("the server has discarded %d notifications", n) // a new subscription has the current values
+	}
+	s.endGap()
+	if s.heard = s.now(); len(message.NotificationData) == 0 {
+		return nil, nil
+	}
+	return []*ua.SubscriptionAcknowledgement{{SubscriptionID: r.SubscriptionID, SequenceNumber: message.SequenceNumber}}, nil
+}
+
+func (s *subscriber) deliverAll(message *ua.NotificationMessage) error {
+	for _, data := range message.NotificationData {
 		switch n := data.Value.(type) {
 		case *ua.DataChangeNotification:
 			for _, item := range n.MonitoredItems {
 				if int64(item.ClientHandle) >= int64(len(s.variables)) {
-					return nil, fmt.Errorf("the server reports a change for the unknown handle %d", item.ClientHandle)
+					return fmt.Errorf("the server reports a change for the unknown handle %d", item.ClientHandle)
 				}
 				s.deliver(int(item.ClientHandle), item.Value, "")
 			}
 		case *ua.StatusChangeNotification:
-			return nil, fmt.Errorf("the server has ended it with %s", statusName(n.Status))
+			return fmt.Errorf("the server has ended it with %s", statusName(n.Status))
 		default:
-			return nil, errors.New("the server sent an unknown notification")
+			return errors.New("the server sent an unknown notification")
 		}
 	}
-	return []*ua.SubscriptionAcknowledgement{{SubscriptionID: r.SubscriptionID, SequenceNumber: r.NotificationMessage.SequenceNumber}}, nil
-}
-
-// deliver queues a reading, unless it repeats a bad status. cause explains a status that is not the server's.
-func (s *subscriber) deliver(handle int, value *ua.DataValue, cause string) {
-	v := &s.variables[handle]
-	c := change{v.name, newReading(v.node, value, s.now()), value.Status&overflowBits == overflowBits}
-	c.Error = cmp.Or(c.Error, cause)
-	badStatus := ""
-	if c.Quality == qualityBad {
-		badStatus = c.Status
-	}
-	if badStatus != "" && badStatus == v.badStatus {
-		return
-	}
-	body, err := json.Marshal(c)
-	if err != nil {
-		s.link.host.Log().Error("cannot encode a reading", "variable", v.name, "error", err)
-	} else if s.queue.Add(body) {
-		v.badStatus = badStatus
-	}
-}
-
-// reportBad reports the first variable with bad quality as the channel's problem.
-func (s *subscriber) reportBad() {
-	problem := ""
-	if i := slices.IndexFunc(s.variables, func(v variable) bool { return v.badStatus != "" }); i >= 0 {
-		problem = fmt.Sprintf("cannot read %s: %s", s.variables[i].name, s.variables[i].badStatus)
-	}
-	s.queue.Report(problem)
+	return nil
 }

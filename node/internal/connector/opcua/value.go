@@ -23,6 +23,9 @@ const (
 	overflowBits = 0x480     // in the status of a value: the server's queue has discarded earlier ones
 )
 
+// largeInteger is an integer beyond maxExact, in decimal.
+type largeInteger string
+
 type reading struct {
 	Node    string    `json:"node" help:"The node ID, as it was requested."`
 	Value   any       `json:"value" help:"The value; null if the quality is bad."`
@@ -59,25 +62,31 @@ func newReading(n node, v *ua.DataValue, arrived time.Time) reading {
 		return r
 	}
 	var err error
-	if r.Value, err = toJSON(v.Value.Value()); err != nil {
-		r.Value, r.Quality, r.Status, r.Error = nil, qualityBad, statusName(ua.StatusBadDataEncodingUnsupported), err.Error()
+	if r.Value, err = toJSON(v.Value.Value()); err == nil {
+		return r
+	}
+	if r.Error = err.Error(); r.Value == nil {
+		r.Quality, r.Status = qualityBad, statusName(ua.StatusBadDataEncodingUnsupported)
+	} else if r.Quality == qualityGood {
+		r.Quality, r.Status = qualityUncertain, statusName(ua.StatusUncertainSubNormal)
 	}
 	return r
 }
 
-// toJSON converts the value of a variant to one that JSON represents without loss.
+// toJSON converts the value of a variant to one that JSON represents without loss. If only some
+// elements of an array have no such form, it returns the array with nil for those, and an error.
 func toJSON(value any) (any, error) {
 	switch v := value.(type) {
 	case nil, bool, string, int8, uint8, int16, uint16, int32, uint32, []byte, ua.XMLElement:
 		return v, nil
 	case int64:
 		if v > maxExact || v < -maxExact {
-			return strconv.FormatInt(v, 10), nil
+			return largeInteger(strconv.FormatInt(v, 10)), nil
 		}
 		return v, nil
 	case uint64:
 		if v > maxExact {
-			return strconv.FormatUint(v, 10), nil
+			return largeInteger(strconv.FormatUint(v, 10)), nil
 		}
 		return v, nil
 	case float32, float64:
@@ -102,14 +111,23 @@ func toJSON(value any) (any, error) {
 	if list.Kind() != reflect.Slice {
 		return nil, errors.New("structures are not supported; read their members")
 	}
-	items := make([]any, list.Len())
+	return arrayToJSON(list)
+}
+
+func arrayToJSON(list reflect.Value) (any, error) {
+	items, usable := make([]any, list.Len()), false
+	var first error
 	for i := range items {
 		var err error
-		if items[i], err = toJSON(list.Index(i).Interface()); err != nil {
-			return nil, err
+		if items[i], err = toJSON(list.Index(i).Interface()); err != nil && first == nil {
+			first = fmt.Errorf("element %d: %w", i, err)
 		}
+		usable = usable || items[i] != nil
 	}
-	return items, nil
+	if first != nil && !usable {
+		return nil, first
+	}
+	return items, first
 }
 
 // writableTypes lists the built-in types from Boolean to ByteString in the order of their IDs, which start at 1.
