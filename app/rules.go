@@ -81,6 +81,8 @@ func rules() []rule {
 		{"POST", "/backups/*/resume", destructive, false},
 		{"POST", "/resume", destructive, false},
 		{"POST", "/identity-providers/*/test", reads, false},
+		{"POST", "/connections/*/browse", reads, false},
+		{"POST", "/connections/*/certificate", reads, false},
 		{"POST", "/channels/preview", reads, false},
 		{"POST", "/once/settle", changesIt, false},
 		{"POST", "/once/release", changesIt, false},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
+	"strings"
 	"testing"
 
 	"signalbox.internal/node/admin/client"
@@ -39,6 +40,10 @@ func objectCalls(t *testing.T, c *client.Client) {
 	if got := must2(c.ChannelFiles(t.Context(), "files", "a b", 7))(t).Waiting; got.Total != 7 || got.Items[0].Name != "files/a b" {
 		t.Errorf("the waiting files are %+v", got)
 	}
+	_, notOPCUA := c.Browse(t.Context(), "inbox", client.BrowseRequest{})
+	problemOf(t, notOPCUA, http.StatusBadRequest)
+	_, badName := c.GenerateClientCertificate(t.Context(), strings.Repeat("x", 300))
+	problemOf(t, badName, http.StatusUnprocessableEntity)
 	must2(c.LastMessages(t.Context()))(t)
 	_, noWSDL := c.DescribeWSDL(t.Context(), client.DescribeWSDLRequest{})
 	problemOf(t, noWSDL, http.StatusUnprocessableEntity)

@@ -116,10 +116,10 @@ func TestRoleTable(t *testing.T) {
 		"":          {"claim", "commitToJoin", "finishOIDC", "health", "join", "joinAsWitness", "listIdentityProviders", "renewSignIn", "signIn", "startOIDC"},
 		odb.Support: {"failedRequests", "listChannelFiles", "listFailureGroups", "listMessages", "listOnce", "logs", "messageContent", "messageTimeline", "runningRequests", "trace"},
 		odb.Operator: {
-			"abortRestart", "acknowledgeAlert", "backfill", "beginRestart", "cancelRun", "deleteKeyValue", "discardMessages", "invoke", "listKeyValues", "muteAlerts", "pauseJob", "pauseSchedule", "ping", "publish", "putKeyValue",
+			"abortRestart", "acknowledgeAlert", "backfill", "beginRestart", "browseConnection", "cancelRun", "deleteKeyValue", "discardMessages", "invoke", "listKeyValues", "muteAlerts", "pauseJob", "pauseSchedule", "ping", "publish", "putKeyValue",
 			"releaseOnce", "resendMessages", "restartNode", "resumeJob", "resumeSchedule", "runJob", "setRotation", "setWeight", "settleOnce", "showInvocation", "showKeyValue", "testNotifier", "unmuteAlerts", "verifyConnection",
 		},
-		odb.Developer: {"acceptRevision", "apply", "checkPackages", "createDefinition", "deleteDefinition", "deploy", "describeWSDL", "generateClient", "importDictionary", "listColumns", "listTables", "merge", "plan", "planMerge", "previewJob", "previewSample", "putDefinition", "renameDefinition", "revert", "rollback", "rollbackService", "testConnection", "testPackage", "tryPackage", "verifyRevision"},
+		odb.Developer: {"acceptRevision", "apply", "checkPackages", "createDefinition", "deleteDefinition", "deploy", "describeWSDL", "generateClient", "generateClientCertificate", "importDictionary", "listColumns", "listTables", "merge", "plan", "planMerge", "previewJob", "previewSample", "putDefinition", "renameDefinition", "revert", "rollback", "rollbackService", "testConnection", "testPackage", "tryPackage", "verifyRevision"},
 		odb.Admin: {
 			"abortClusterUpgrade", "acceptODB", "auditChain", "auditRevisions", "backup", "beginClusterUpgrade", "beginUpgrade", "checkODB", "copyODB", "createAccount", "createJoinToken", "createToken",
 			"decideJoin", "deleteAccount", "deleteJoinToken", "deleteToken", "downloadBackup", "forgetKeys", "forwardSetup", "freeStorage", "inspectBackup", "inspectHost", "listAccounts", "listAudit", "listBackupFiles", "listBackupSchedules", "listJoinRequests",

@@ -63,7 +63,6 @@ func TestModbusGuide(t *testing.T) {
 func TestOPCUAGuide(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
 	t.Parallel()
-	needPrograms(t, "openssl")
 	server, fingerprint := testservers.OPCUA(t)
 	followConnectionGuide(t, "opcua.md", "port=4840", fmt.Sprint("port=", server.Port), "$FINGERPRINT", fingerprint)
 }

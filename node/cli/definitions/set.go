@@ -44,6 +44,7 @@ never overwritten: the command fails with a conflict (exit code 4).`
 
 func newSet(a *app) *cobra.Command {
 	var file, reason string
+	var certificate bool
 	cmd := &cobra.Command{
 		Use: "set KIND NAME [field=value]...", Short: "Create or update a definition",
 		Long: setLong,
@@ -56,11 +57,15 @@ func newSet(a *app) *cobra.Command {
 		Args: command.Args(2, -1, "KIND and NAME"), ValidArgsFunction: a.completeSet,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			s := setter{a: a, c: c, in: a.NewInput(), kind: given[0], name: odb.CleanName(given[1]), file: file, reason: reason}
+			if certificate {
+				return s.runWithCertificate(ctx, given[2:])
+			}
 			return s.run(ctx, given[2:])
 		}),
 	}
 	cmd.Flags().StringVarP(&file, "file", "f", "", "file containing the spec or the whole definition, or - for standard input")
 	cmd.Flags().StringVarP(&reason, "reason", "m", "", "reason to record in the history")
+	cmd.Flags().BoolVar(&certificate, "generate-certificate", false, "for an OPC UA connection: set opcua.certificate and opcua.key to a new self-signed pair")
 	return cmd
 }
 
@@ -75,6 +80,18 @@ type setter struct {
 }
 
 func (s *setter) key() string { return s.kind + "/" + s.name }
+
+// runWithCertificate also sets a generated client certificate and its key.
+func (s *setter) runWithCertificate(ctx context.Context, given []string) error {
+	if s.kind != "outgoing" {
+		return command.Usagef("set %s: --generate-certificate applies only to outgoing connections of type opcua", s.key())
+	}
+	pair, err := s.c.GenerateClientCertificate(ctx, s.name)
+	if err != nil {
+		return fmt.Errorf("generate a certificate for %s: %w", s.key(), err)
+	}
+	return s.run(ctx, append(given, "opcua.certificate="+pair.Certificate, "opcua.key:="+string(pair.Key)))
+}
 
 func (s *setter) run(ctx context.Context, given []string) error {
 	if len(given) == 0 && s.file == "" {

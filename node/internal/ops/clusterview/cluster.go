@@ -50,6 +50,7 @@ type Store interface {
 
 // Outgoings are the outgoing connections of this node.
 type Outgoings interface {
+	Browse(ctx context.Context, name string, q api.BrowseRequest) api.BrowseResult
 	Health() []outgoing.Health
 	Ping(ctx context.Context, name string) (outgoing.Health, error)
 	SkipLoginDelay(name string)
@@ -106,6 +107,7 @@ func (c *Cluster) Handle(mux *http.ServeMux) {
 	mux.HandleFunc("GET /connections", peer.Tell(c.namedConnections))
 	mux.HandleFunc("POST /skip-login-delay", peer.Take(c.skipLoginDelay))
 	mux.HandleFunc("GET /consumers", peer.Tell(c.ownConsumers))
+	mux.HandleFunc("POST /browse", peer.Take(c.browseLocally))
 	mux.HandleFunc("GET /balancer", peer.Tell(c.ownBalancing))
 	mux.HandleFunc("GET /running", peer.Tell(c.ownRunning))
 	mux.HandleFunc("GET /failed", peer.Tell(c.ownFailed))

@@ -1,0 +1,42 @@
+package client
+
+import (
+	"context"
+
+	"signalbox.internal/node/api"
+)
+
+// These constants are documented in package [api].
+const (
+	BrowseObject   = api.BrowseObject
+	BrowseVariable = api.BrowseVariable
+)
+
+// BrowseRequest is an alias for [api.BrowseRequest].
+type BrowseRequest = api.BrowseRequest
+
+// BrowseResult is an alias for [api.BrowseResult].
+type BrowseResult = api.BrowseResult
+
+// BrowseItem is an alias for [api.BrowseItem].
+type BrowseItem = api.BrowseItem
+
+// ServerCertificate is an alias for [api.ServerCertificate].
+type ServerCertificate = api.ServerCertificate
+
+// ClientCertificate is an alias for [api.ClientCertificate].
+type ClientCertificate = api.ClientCertificate
+
+// Browse lists the children of a node of an OPC UA server. A server that fails is a result, not an error.
+func (c *Client) Browse(ctx context.Context, connection string, in BrowseRequest) (BrowseResult, error) {
+	var result BrowseResult
+	err := c.post(ctx, path("connections", connection, "browse"), in, &result)
+	return result, err
+}
+
+// GenerateClientCertificate returns a certificate and key for an OPC UA connection without saving them.
+func (c *Client) GenerateClientCertificate(ctx context.Context, connection string) (ClientCertificate, error) {
+	var result ClientCertificate
+	err := c.post(ctx, path("connections", connection, "certificate"), nil, &result)
+	return result, err
+}
