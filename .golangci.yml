@@ -115,6 +115,8 @@ linters:
           deny:
             - pkg: github.com/rabbitmq/amqp091-go
               desc: protocol clients belong in node/internal/connector
+            - pkg: go.bug.st/serial
+              desc: protocol clients belong in node/internal/connector
             - pkg: github.com/gopcua/opcua
               desc: protocol clients belong in node/internal/connector
             - pkg: github.com/twmb/franz-go

@@ -27,7 +27,7 @@ func (n *Node) openAdmin(context.Context) error {
 		Sealer: n.sealer, Keys: n.secretSync, Encrypted: n.durable, Origins: n.durable, Cluster: n.cluster, Consumers: n.cluster.Consumers, RotateGossipKeys: n.gossipSync.Rotate, Joins: n.admission, Restarts: n.rolling, Replacement: n.replacement, Authorities: n.authority.Trusted, Scheduler: n.schedule, Messages: n.messages, Outcomes: n.outcomes, Invoker: n.invoker, Services: n.registry,
 		Deployer: n.deployer, Outgoings: n.cluster, Audit: n.audit, ODB: n.place, Stats: n.cluster.Stats, Figures: n.cluster.Figures,
 		Trials: n.trials(), Masker: n.book.Secrets(), CheckUse: n.outgoing.CheckUse, Logs: n.logs, Flow: n.flow.Flow, Diagnosis: n.diagnosis, NodeSettings: n.diagnosis.Settings,
-		KeyValues: n.state, Dictionaries: n.state, Topics: n.topics, Channels: n.channelView(), Tester: n.outgoing,
+		KeyValues: n.state, Dictionaries: n.state, Topics: n.topics, Channels: n.channelView(), Tester: n.cluster.Tester(n.outgoing),
 		Metrics:    promhttp.HandlerFor(n.metrics, promhttp.HandlerOpts{}),
 		Upgrades:   upgrade.API{Process: n.opts.Upgrade, ODB: n.store.Where, Health: n.store.Health, Messages: n.running},
 		LastAccess: n.lastAccess, Credentials: n.durable, AccessPeers: n.accessSync, Away: n.odbAway, AcceptODB: n.acceptODB, ClusterUpgrades: n.upgrades,

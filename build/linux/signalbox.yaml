@@ -24,6 +24,8 @@ suggests: [bash-completion]
 contents:
   - {src: "${STAGE}/signalbox", dst: /usr/bin/signalbox, expand: true, file_info: {mode: 0755}}
   - {src: build/systemd/signalbox.service, dst: /usr/lib/systemd/system/signalbox.service, file_info: {mode: 0644}}
+  - {dst: /usr/share/signalbox, type: dir, file_info: {mode: 0755}}
+  - {src: build/systemd/serial.conf, dst: /usr/share/signalbox/serial.conf, file_info: {mode: 0644}}
   - {dst: /etc/signalbox, type: dir, file_info: {mode: 0750}}
   - {src: build/linux/environment, dst: /etc/signalbox/environment, type: config|noreplace, file_info: {mode: 0600}}
   - {src: "${STAGE}/signalbox.1.gz", dst: /usr/share/man/man1/signalbox.1.gz, expand: true, file_info: {mode: 0644}}

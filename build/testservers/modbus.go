@@ -23,9 +23,14 @@ StartTcpServer(context=ModbusServerContext(slaves=device, single=True), address=
 // start as 0, an input register contains its address, and every third discrete input is set.
 func Modbus(t testing.TB) *Server {
 	t.Helper()
+	return pymodbus(t, modbusDevice)
+}
+
+func pymodbus(t testing.TB, script string) *Server {
+	t.Helper()
 	testkit.Needs(t, testkit.Integration)
 	s := &Server{Host: "127.0.0.1", Port: testkit.Port(t), t: t, program: testkit.PythonWith(t, "pymodbus", "serial_asyncio"), soft: syscall.SIGTERM, hard: syscall.SIGKILL}
-	s.args = []string{"-c", modbusDevice, strconv.Itoa(s.Port)}
+	s.args = []string{"-c", script, strconv.Itoa(s.Port)}
 	s.ready = s.accepts
 	t.Cleanup(s.Kill)
 	s.Start()

@@ -25,7 +25,7 @@ func (a *API) connectionTestRoutes() []route {
 	return []route{{
 		method: http.MethodPost, path: "/connections/test", effect: readOnly, role: odb.Developer, id: "testConnection", limit: 4 * smallBody,
 		body: api.TestConnection{}, answer: api.ConnectionTest{}, handle: a.testConnection,
-		summary: "Open and ping an outgoing connection from this node without saving it. The spec is validated as it is for a save. A remote system that fails is a result, not an error.",
+		summary: "Open and ping an outgoing connection without saving it, from this node or the node of its serial line. The spec is validated as it is for a save. A remote system that fails is a result, not an error.",
 	}, {
 		method: http.MethodPost, path: "/connections/{name}/verify", effect: mutating, role: odb.Operator, id: "verifyConnection", timeout: 2 * time.Minute,
 		answer: api.Verification{}, handle: a.verifyConnection,

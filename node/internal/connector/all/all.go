@@ -70,7 +70,7 @@ func Connectors(cfg Config) []connector.Connector {
 		s3.Connector{Spool: cfg.Spool},
 		websocket.Connector{},
 		tcp.New(tcp.Config{Listen: cfg.Listen, TLS: cfg.TLS, Registerer: cfg.Registerer, Log: cfg.Log}),
-		modbus.Connector{},
+		modbus.New(),
 		opcua.Connector{},
 	}
 }

@@ -79,7 +79,7 @@ func TestPlan(t *testing.T) {
 	blocks, faults := plan(map[string]string{
 		"a": "holding:0:float32", "overlaps": "holding:1", "adjacent": "holding:2", "after a gap": "holding:4[125]",
 		"beyond the limit": "holding:129", "other table": "input:130", "a/b": "nothing",
-	})
+	}, 125)
 	var got []string
 	for _, b := range blocks {
 		got = append(got, b.String())

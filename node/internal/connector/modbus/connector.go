@@ -1,5 +1,5 @@
-// Package modbus is a Modbus TCP client: services read and write a device's registers, and
-// channels poll them. It is not a server, and does not support serial lines.
+// Package modbus is a Modbus TCP and RTU client: services read and write a device's registers, and
+// channels poll them. It is not a server.
 package modbus
 
 import (
@@ -10,8 +10,11 @@ import (
 	"signalbox.internal/odb"
 )
 
-// Connector opens Modbus TCP connections.
-type Connector struct{}
+// Connector opens Modbus connections. Those of its zero value do not share RTU lines.
+type Connector struct{ lines *lines }
+
+// New returns the connector of a node, whose connections to the same RTU line take turns.
+func New() Connector { return Connector{new(lines)} }
 
 // Type implements [connector.Connector].
 func (Connector) Type() string { return "modbus" }
@@ -22,7 +25,7 @@ func (Connector) Transport() string { return "modbus" }
 // Descriptor implements [connector.Describer].
 func (Connector) Descriptor() connector.Descriptor {
 	return connector.Descriptor{
-		Title: "Modbus", Settings: connectionSettings{}, Validate: validateConnection,
+		Title: "Modbus", Settings: connectionSettings{}, Validate: validateConnection, Target: target,
 		Shared: []string{"host", "port", "allow", "timeout", "connect_timeout"},
 		Source: channelSettings{}, ValidateSource: validateChannel, Readings: true,
 	}
@@ -36,28 +39,13 @@ func (Connector) Operations() map[string]connector.Operation {
 	}
 }
 
-type connectionSettings struct {
-	Unit         int    `json:"unit" title:"Unit ID" help:"Address of the device behind a gateway. Other devices usually expect 1 or 255." default:"1" min:"0" max:"255" class:"site"`
-	Order        string `json:"order" title:"Byte order" help:"How the device stores a value whose most significant byte is A. abcd: big-endian; cdab: with the registers in reverse order; badc: with the bytes of each register swapped; dcba: little-endian." enum:"abcd,cdab,badc,dcba" default:"abcd" class:"site"`
-	Writable     bool   `json:"writable" title:"Allow writes" help:"Allow services to write to the device. Otherwise the connection is read-only." class:"site"`
-	PingRegister string `json:"ping_register" title:"Ping register" help:"The register that the health check reads, as TABLE:ADDRESS. An exception from the device also counts as a response." default:"holding:0" advanced:"true" class:"site"`
-	MaxOpen      int    `json:"max_open" title:"Max connections" help:"Connections per node. Each carries one request at a time, and further requests wait." default:"1" min:"1" max:"100" advanced:"true" class:"portable"`
-}
-
-func validateConnection(spec *odb.OutgoingSpec) (f odb.Faults) {
-	if _, err := parseRegister(connector.SettingsOf[connectionSettings](spec.Settings).PingRegister); err != nil {
-		f.Add("/modbus/ping_register", "%v", err)
-	}
-	return f
-}
-
 const (
 	minInterval  = 10 * time.Millisecond
 	maxRegisters = 1000 // names in one channel
 )
 
 type channelSettings struct {
-	Registers   map[string]string `json:"registers" title:"Registers" help:"Maps names to TABLE:ADDRESS[:TYPE[:ORDER]]. The table is holding, input, coil or discrete, and addresses start at 0. The type is uint16 (default), int16, uint32, int32, uint64, int64, float32 or float64. A count at the end, as in holding:0[10], reads a list." required:"true" example:"temperature=holding:100:float32" class:"portable"`
+	Registers   map[string]string `json:"registers" title:"Registers" help:"Maps names to TABLE:ADDRESS[:TYPE[:ORDER]]. The table is holding, input, coil or discrete, and addresses start at 0. The type is uint16 (default), int16, uint32, int32, uint64, int64, float32, float64, bit0 to bit15, or string. A count at the end, as in holding:0[10], reads a list; for a string, it is the number of registers." required:"true" example:"temperature=holding:100:float32" class:"portable"`
 	Every       odb.Duration      `json:"every" title:"Poll interval" help:"How often the registers are read. At least 10ms." default:"1s" class:"portable"`
 	ChangesOnly bool              `json:"changes_only" title:"Changes only" help:"Deliver a reading only if a value or its quality differs from the previous reading." class:"portable"`
 	Unit        int               `json:"unit" title:"Unit ID" help:"Address of the device behind a gateway; 0 means that of the connection." min:"0" max:"255" advanced:"true" class:"site"`
@@ -65,7 +53,7 @@ type channelSettings struct {
 
 func validateChannel(spec *odb.ChannelSpec) odb.Faults {
 	s := connector.SettingsOf[channelSettings](spec.Settings)
-	_, f := plan(s.Registers)
+	_, f := plan(s.Registers, 1)
 	if len(s.Registers) > maxRegisters {
 		f.Add("/modbus/registers", "must have at most %d names", maxRegisters)
 	}
@@ -73,5 +61,6 @@ func validateChannel(spec *odb.ChannelSpec) odb.Faults {
 		f.Add("/modbus/every", "must be at least %s", minInterval)
 	}
 	readings.ValidateBody(&f, spec)
+	readings.ValidateValues(&f, spec, s.Registers)
 	return f
 }

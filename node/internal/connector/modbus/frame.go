@@ -58,7 +58,7 @@ func (r request) response(in io.Reader, transaction uint16) ([]byte, error) {
 	size := int(binary.BigEndian.Uint16(header[4:])) - 1
 	switch id := binary.BigEndian.Uint16(header[:]); {
 	case header[2] != 0 || header[3] != 0 || size < 2 || size > maxPDU:
-		return nil, malformed(fmt.Sprintf("it starts with % x; check that the port uses Modbus TCP, not RTU over TCP", header))
+		return nil, malformed(fmt.Sprintf("it starts with % x; check that the port uses Modbus TCP, not RTU over TCP, or set modbus.framing=rtu", header))
 	case id != transaction:
 		return nil, malformed(fmt.Sprintf("it has the transaction ID %d instead of %d", id, transaction))
 	case header[6] != r.unit:
@@ -102,7 +102,7 @@ const (
 var exceptionTexts = map[exception]string{
 	illegalFunction: "illegal function; check the table, or write with multiple",
 	illegalAddress:  "illegal data address; addresses start at 0, so register 40001 is holding:0",
-	illegalValue:    "illegal data value; check the count and the values",
+	illegalValue:    "illegal data value; check the count, the values and modbus.max_registers",
 	deviceFailure:   "device failure",
 	acknowledged:    "the device is still processing the request",
 	deviceBusy:      "the device is busy",

@@ -2,137 +2,127 @@ package modbus
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"net"
-	"os"
+	"sync/atomic"
 	"time"
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/pool"
-	"signalbox.internal/node/internal/connector/readings"
 	"signalbox.internal/odb"
 )
 
-const defaultPort = 502
+const (
+	defaultPort = 502
+	// pingGrace is how long a response shows that a line works, in addition to one response timeout.
+	pingGrace = 10 * time.Second
+)
 
-// link is the connections to one device or gateway, which services, channels and pings share.
+// link is the connection to one device, gateway or serial line, which services, channels and pings share.
 type link struct {
 	*connectionSettings
-	host  connector.Host
+	host                     connector.Host
+	address                  string
+	ping                     span
+	timeout, responseTimeout time.Duration
+	pollers                  atomic.Int64
+
+	bus   *bus // with Modbus TCP
 	conns *pool.Pool[*conn]
-	ping  span
+
+	lines        *lines // with RTU
+	portSettings string // links with equal ones can use the same open port
 }
 
 // Open implements [connector.Connector].
-func (Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link, error) {
+func (c Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link, error) {
 	s := connector.SettingsOf[connectionSettings](spec.Settings)
 	ping, err := parseRegister(s.PingRegister)
 	if err != nil {
 		return nil, fmt.Errorf("modbus.ping_register: %w", err)
 	}
-	connect := func(ctx context.Context) (*conn, error) {
-		socket, err := connector.DialTCP(ctx, h, connector.Address(spec, defaultPort, defaultPort))
+	l := &link{connectionSettings: s, host: h, address: connector.Address(spec, defaultPort, defaultPort), ping: ping.span, timeout: spec.Timeout.Std()}
+	if s.Framing == framingRTU {
+		l.responseTimeout = cmp.Or(s.ResponseTimeout.Std(), min(rtuResponseTimeout, l.timeout))
+		l.lines, l.portSettings = cmp.Or(c.lines, new(lines)), fmt.Sprint(s.Serial.Baud, s.Serial.Parity, s.Serial.StopBits, spec.Allow)
+		return l, nil
+	}
+	l.responseTimeout, l.bus = cmp.Or(s.ResponseTimeout.Std(), l.timeout), newBus(s.MaxOpen)
+	l.conns = pool.New(h.Name(), s.MaxOpen, l.timeout, func(ctx context.Context) (*conn, error) {
+		socket, err := connector.DialTCP(ctx, h, l.address)
 		if err != nil {
 			return nil, err
 		}
 		return &conn{socket: socket, in: bufio.NewReaderSize(socket, headerSize+maxPDU)}, nil
-	}
-	return &link{s, h, pool.New(h.Name(), s.MaxOpen, spec.Timeout.Std(), connect), ping.span}, nil
+	})
+	return l, nil
 }
 
-// Ping implements [connector.Link].
+// sender sends a transaction whose turn it is.
+type sender func(context.Context, *transaction) ([]byte, error)
+
+// route returns the link's bus. That of a serial port can change, because its name can be a symbolic link.
+func (l *link) route() (*bus, sender, error) {
+	if l.Framing != framingRTU {
+		return l.bus, l.sendTCP, nil
+	}
+	name := l.address
+	if l.UsesLocalDevice() {
+		var err error
+		if name, err = resolveDevice(l.Serial.Device); err != nil {
+			return nil, nil, connector.Unavailable(l.host.Name(), false, l.deviceError(err))
+		}
+	}
+	ln := l.lines.get(name)
+	return ln.bus, func(ctx context.Context, t *transaction) ([]byte, error) { return ln.send(ctx, l, t) }, nil
+}
+
+// Ping implements [connector.Link]. It succeeds if any unit responds.
 func (l *link) Ping(ctx context.Context) error {
-	_, err := l.read(ctx, l.Unit, l.ping)
-	if e, ok := errors.AsType[exception](err); ok && !e.fromGateway() {
+	b, _, err := l.route()
+	if err != nil {
+		return err
+	}
+	unit, _ := b.units.responder(l, noUnit)
+	t := newRead(unit, l.ping)
+	t.ping = true
+	if _, err = l.read(ctx, t); unitResponded(err) {
+		return nil
+	}
+	if !t.sent {
+		unit = noUnit
+	}
+	_, at := b.units.responder(l, unit)
+	if (unitFailed(err) || ctx.Err() != nil) && time.Since(at) < l.responseTimeout+pingGrace {
 		return nil
 	}
 	return err
 }
 
+// SkipsHealthChecks is true for an RTU converter that any node can use, except on a node that polls
+// it. Concurrent requests from other nodes would collide on the line.
+func (l *link) SkipsHealthChecks() bool {
+	return l.Framing == framingRTU && l.Serial.Node == "" && l.pollers.Load() == 0
+}
+
 // Close implements [connector.Link].
 func (l *link) Close() error {
-	l.conns.Prune(0)
+	if l.Framing == framingRTU {
+		l.lines.release(l)
+	} else {
+		l.conns.Prune(0)
+	}
 	return nil
 }
 
-// read returns the data of a span. It retries once if a connection that was used before breaks,
-// because many devices close idle connections within seconds.
-func (l *link) read(ctx context.Context, unit int, s span) ([]byte, error) {
-	r := readRequest(unit, s)
-	data, stale, err := l.exchange(ctx, r, s, nil)
-	if stale {
-		data, _, err = l.exchange(ctx, r, s, nil)
+// read retries once if a connection that was used before breaks, because many devices close idle
+// connections within seconds.
+func (l *link) read(ctx context.Context, t *transaction) ([]byte, error) {
+	data, err := l.exchange(ctx, t)
+	if _, lost := errors.AsType[lostError](err); lost && t.reused {
+		return l.exchange(ctx, t)
 	}
 	return data, err
 }
-
-// exchange sends a request once. stale reports that the device closed a reused connection. The
-// connection is closed unless its response is complete, so a late one never reaches another request.
-// w is nil for a read.
-func (l *link) exchange(ctx context.Context, r request, s span, w *readings.Write) (data []byte, stale bool, err error) {
-	err = l.conns.Do(ctx, func(c *conn) (clean bool, err error) {
-		if w != nil {
-			if err := w.Begin(ctx); err != nil {
-				return false, err
-			}
-		}
-		reused := c.idle != nil
-		data, err = c.exchange(r)
-		e, rejected := errors.AsType[exception](err)
-		if clean = err == nil || rejected; clean {
-			c.watch()
-		}
-		if _, invalid := errors.AsType[malformed](err); rejected || invalid {
-			seen := connector.Rejected(l.host.Name(), fmt.Errorf("%s of unit %d: %w", s, r.unit, err))
-			if rejected {
-				seen.Err.Details = map[string]any{"connection": l.host.Name(), "sent": true, "exception": int(e)}
-			}
-			return clean, seen
-		}
-		stale = reused && err != nil && !errors.Is(err, net.ErrClosed) // a timeout closes the socket
-		return clean, err
-	})
-	return data, stale, err
-}
-
-// conn is one TCP connection.
-type conn struct {
-	socket      net.Conn
-	in          *bufio.Reader
-	transaction uint16
-	idle        chan bool // receives the result of watch: whether the connection is still usable
-}
-
-func (c *conn) exchange(r request) ([]byte, error) {
-	c.transaction++
-	if _, err := c.socket.Write(r.frame(c.transaction)); err != nil {
-		return nil, err
-	}
-	return r.response(c.in, c.transaction)
-}
-
-// watch closes an idle connection as soon as the device closes it or sends anything.
-func (c *conn) watch() {
-	if c.idle == nil {
-		c.idle = make(chan bool, 1)
-	}
-	go func() {
-		_, err := c.in.Peek(1)
-		usable := errors.Is(err, os.ErrDeadlineExceeded)
-		if !usable {
-			c.Close()
-		}
-		c.idle <- usable
-	}()
-}
-
-// Reusable implements [pool.Conn].
-func (c *conn) Reusable(time.Duration) bool {
-	_ = c.socket.SetReadDeadline(time.Unix(1, 0))
-	return <-c.idle && c.socket.SetReadDeadline(time.Time{}) == nil
-}
-
-// Close implements [pool.Conn].
-func (c *conn) Close() { _ = c.socket.Close() }

@@ -198,3 +198,13 @@ func TestWriteReachesItsUnit(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyItsNodeUsesALine(t *testing.T) {
+	t.Parallel()
+	b, _ := device(t, `"allow":["127.0.0.1"],"modbus":{"writable":true,"framing":"rtu","serial":{"node":"edge"}}`, nil)
+	b.Refused("modbus.read", readSeven, service.CodeOutDown, "belongs to node edge")
+	b.Refused("modbus.write", writeOne, service.CodeOutDown, "belongs to node edge")
+	if h := b.HealthOf("plc"); !h.Enabled || h.State != "unknown" {
+		t.Errorf("got %+v, want an enabled connection that is not down", h)
+	}
+}

@@ -85,7 +85,7 @@ type readResult struct {
 
 func read(ctx context.Context, l *link, _ *service.Call, a *readArgs) (readResult, error) {
 	r := a.register
-	data, err := l.read(ctx, cmp.Or(int(a.Unit), l.Unit), r.span)
+	data, err := l.read(ctx, newRead(cmp.Or(int(a.Unit), l.Unit), r.span))
 	if err != nil {
 		return readResult{}, err
 	}
@@ -158,7 +158,7 @@ func write(ctx context.Context, l *link, c *service.Call, a *writeArgs) (writeRe
 	w := readings.Write{Call: c, Connection: a.Connection}
 	unit := cmp.Or(int(a.Unit), l.Unit)
 	return writeResult{}, w.Do(ctx, fmt.Sprintf("%s of unit %d", r.span, unit), data, func() error {
-		_, _, err := l.exchange(ctx, writeRequest(unit, r.span, data, a.Multiple), r.span, &w)
+		_, err := l.exchange(ctx, &transaction{request: writeRequest(unit, r.span, data, a.Multiple), span: r.span, write: &w})
 		e, rejected := errors.AsType[exception](err)
 		return w.End(err, rejected && e.unexecuted())
 	})

@@ -1,7 +1,6 @@
 package modbus
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -9,7 +8,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"signalbox.internal/node/internal/connector"
@@ -18,58 +16,18 @@ import (
 	"signalbox.internal/odb"
 )
 
-// block is the registers that one request reads.
-type block struct {
-	span
-	registers []namedRegister
-}
-
-type namedRegister struct {
-	register
-	name string
-}
-
-// plan combines adjacent and overlapping registers into blocks. A block has no gaps, because
-// devices reject a request that includes an unassigned address.
-func plan(registers map[string]string) (blocks []block, f odb.Faults) {
-	var all []namedRegister
-	for _, name := range slices.Sorted(maps.Keys(registers)) {
-		r, err := parseRegister(registers[name])
-		if err != nil {
-			f.Add("/modbus/registers/"+strings.NewReplacer("~", "~0", "/", "~1").Replace(name), "%v", err)
-			continue
-		}
-		all = append(all, namedRegister{r, name})
-	}
-	slices.SortStableFunc(all, func(a, b namedRegister) int {
-		return cmp.Or(cmp.Compare(a.table.name, b.table.name), cmp.Compare(a.address, b.address))
-	})
-	return combine(all), f
-}
-
-// combine returns the blocks of registers that are sorted by table and address.
-func combine(sorted []namedRegister) (blocks []block) {
-	for _, r := range sorted {
-		if n := len(blocks) - 1; n < 0 || blocks[n].table != r.table || r.address > blocks[n].end() || r.end()-blocks[n].address > r.table.maxRead {
-			blocks = append(blocks, block{span: r.span})
-		}
-		b := &blocks[len(blocks)-1]
-		b.size, b.registers = max(b.size, r.end()-b.address), append(b.registers, r)
-	}
-	return blocks
-}
-
 // SingleConsumer implements [connector.Singleton]: each node would deliver the same readings.
 func (*link) SingleConsumer(*odb.ChannelSpec) bool { return true }
 
 // Receive implements [connector.Receiver].
 func (l *link) Receive(ctx context.Context, channel connector.Subscription) (connector.Source, error) {
 	s := connector.SettingsOf[channelSettings](channel.S.Settings)
-	blocks, faults := plan(s.Registers)
+	blocks, faults := plan(s.Registers, l.MaxRegisters)
 	if len(faults) > 0 {
 		return nil, fmt.Errorf("%s %s", faults[0].Pointer, faults[0].Message)
 	}
-	p := &poller{channelSettings: s, link: l, blocks: blocks, now: channel.ClusterTime}
+	p := &poller{channelSettings: s, link: l, blocks: blocks, rules: readings.Values(channel.S.Readings.Values), now: channel.ClusterTime}
+	l.pollers.Add(1) // until run returns
 	return readings.Start(ctx, channel, l.host.Log(), p.run), nil
 }
 
@@ -78,6 +36,7 @@ type poller struct {
 	*channelSettings
 	link   *link
 	blocks []block
+	rules  readings.Values
 	now    func() time.Time
 }
 
@@ -85,23 +44,26 @@ type poller struct {
 type reading struct {
 	Time    time.Time         `json:"time"`
 	Quality string            `json:"quality"`
-	Values  json.RawMessage   `json:"values"`
+	Values  map[string]any    `json:"values"`
+	Units   map[string]string `json:"units,omitempty"`
 	Errors  map[string]string `json:"errors,omitempty"`
 }
 
 func (p *poller) run(ctx context.Context, q *readings.Queue) {
+	defer p.link.pollers.Add(-1)
 	ticker := time.NewTicker(p.Every.Std())
 	defer ticker.Stop()
-	var delivered json.RawMessage
+	rate := pollRate{every: p.Every.Std(), start: time.Now()}
+	var delivered map[string]any
 	for {
-		r, err := p.poll(ctx)
+		r := p.poll(ctx)
 		if ctx.Err() != nil && r.Errors != nil { // the failure is not the device's
 			return
 		}
-		body, errBody := json.Marshal(r)
-		if err = cmp.Or(err, errBody); err != nil {
+		rate.count(r.Errors != nil)
+		if body, err := json.Marshal(r); err != nil {
 			q.Report("cannot encode a reading: " + err.Error())
-		} else if q.Report(r.problem()); (!p.ChangesOnly || !bytes.Equal(r.Values, delivered)) && q.Add(body) {
+		} else if q.Report(cmp.Or(r.problem(), rate.problem)); p.wanted(delivered, r.Values) && q.Add(body) {
 			delivered = r.Values
 		}
 		select {
@@ -112,57 +74,73 @@ func (p *poller) run(ctx context.Context, q *readings.Queue) {
 	}
 }
 
-// poll reads all blocks. Once the device is unreachable, it skips the rest, so that a poll waits
-// for one timeout at most. A block with an illegal address is read again in halves, so that its
-// other registers have values.
-func (p *poller) poll(ctx context.Context) (r reading, err error) {
-	values := make(map[string]any, len(p.Registers))
-	var unreachable error
-	for pending := p.blocks; len(pending) > 0; {
-		b := pending[0]
-		pending = pending[1:]
-		var data []byte
-		errBlock := unreachable
-		if errBlock == nil {
-			data, errBlock = p.link.read(ctx, cmp.Or(p.Unit, p.link.Unit), b.span)
-		}
-		if half := len(b.registers) / 2; half > 0 && errors.Is(errBlock, illegalAddress) {
-			pending = slices.Concat(combine(b.registers[:half]), combine(b.registers[half:]), pending)
-			continue
-		}
-		if seen, ok := errors.AsType[*connector.Seen](errBlock); errBlock != nil && (!ok || seen.Down) || errors.Is(errBlock, targetSilent) {
-			unreachable = errBlock
-		}
-		for _, one := range b.registers {
-			err := errBlock
-			if values[one.name] = nil; err == nil {
-				values[one.name], err = one.value(data, b.address, cmp.Or(one.order, p.link.Order))
-			}
-			r.fail(one.name, err)
+// wanted applies changes_only and the deadbands. delivered is nil before the first reading.
+func (p *poller) wanted(delivered, values map[string]any) bool {
+	if delivered == nil || !p.ChangesOnly && !p.rules.HasDeadband() {
+		return true
+	}
+	for name, value := range values {
+		if p.rules.Changed(name, delivered[name], value) {
+			return true
 		}
 	}
+	return false
+}
+
+func (p *poller) poll(ctx context.Context) reading {
+	r := reading{Values: make(map[string]any, len(p.Registers)), Units: p.rules.Units()}
+	scan{link: p.link, unit: cmp.Or(p.Unit, p.link.Unit), poll: true}.run(ctx, p.blocks, func(one namedRegister, data []byte, first int, err error) {
+		var value any
+		if err == nil {
+			value, err = one.value(data, first, cmp.Or(one.order, p.link.Order))
+		}
+		if err == nil {
+			value, err = p.rules.Convert(one.name, value)
+		}
+		r.Values[one.name] = value
+		r.fail(one.name, err)
+	})
 	switch r.Time = p.now().UTC(); len(r.Errors) {
 	case 0:
 		r.Quality = "good"
-	case len(values):
+	case len(r.Values):
 		r.Quality = "bad"
 	default:
 		r.Quality = "partial"
 	}
-	r.Values, err = json.Marshal(values)
-	return r, err
+	return r
 }
 
-// value returns a number, a list of numbers, or nil with an error.
-func (r register) value(data []byte, first int, order string) (any, error) {
-	values, err := r.decode(data, first, order)
-	switch {
-	case err != nil:
-		return nil, err
-	case r.list:
-		return values, nil
+// rateWindow is the shortest period over which polls are counted.
+const rateWindow = 30 * time.Second
+
+// pollRate detects a channel that misses more than a fifth of its polls.
+type pollRate struct {
+	every   time.Duration
+	start   time.Time
+	polls   int64
+	failed  bool   // the previous poll
+	problem string // about the previous period
+}
+
+func (r *pollRate) restart() { *r = pollRate{every: r.every, start: time.Now()} }
+
+// count starts a new period after a failure and after the recovery, which explain their own delay.
+func (r *pollRate) count(failed bool) {
+	if failed || r.failed {
+		r.restart()
+		r.failed = failed
+		return
 	}
-	return values[0], nil
+	r.polls++
+	period := time.Since(r.start)
+	polls, due := r.polls, int64(period/r.every)
+	if period < rateWindow || due < 5 {
+		return
+	}
+	if r.restart(); 5*polls < 4*due {
+		r.problem = fmt.Sprintf("polls are late: %d of %d ran in %s; raise modbus.every, or lower the connection's modbus.response_timeout if a unit is silent", polls, due, period.Round(time.Second))
+	}
 }
 
 // fail records why a register has no value, unless err is nil.
@@ -173,10 +151,14 @@ func (r *reading) fail(name string, err error) {
 	if r.Errors == nil {
 		r.Errors = map[string]string{}
 	}
-	r.Errors[name] = err.Error()
+	r.Values[name], r.Errors[name] = nil, errorText(err)
+}
+
+func errorText(err error) string {
 	if e, ok := errors.AsType[*service.Error](err); ok {
-		r.Errors[name] = e.Message
+		return e.Message
 	}
+	return err.Error()
 }
 
 // problem describes the registers without a value; it is empty if there are none.

@@ -23,6 +23,14 @@ var tables = map[string]table{
 	"input":    {"input", false, 4, 0, 0, 125, 0},
 }
 
+// limit returns how many addresses take the space of so many registers.
+func (t table) limit(registers int) int {
+	if t.bits {
+		return 16 * registers
+	}
+	return registers
+}
+
 // span is consecutive addresses of a table.
 type span struct {
 	table         table
@@ -52,6 +60,8 @@ type register struct {
 	kind  valueType
 	order string // empty for the connection's
 	list  bool
+	text  bool   // the registers are one string
+	mask  uint16 // selects one bit of the register; 0 for all
 }
 
 // newRegister checks that count values fit in one read. kind and order can be empty.
@@ -76,6 +86,16 @@ func newRegister(tableName string, address, count int, kind, order string) (regi
 	return r, nil
 }
 
+// bitMask returns the mask of the types bit0 to bit15, and otherwise 0.
+func bitMask(kind string) uint16 {
+	for n := range 16 {
+		if kind == "bit"+strconv.Itoa(n) {
+			return 1 << n
+		}
+	}
+	return 0
+}
+
 var registerSyntax = regexp.MustCompile(`^([a-z]+):(\d{1,9})(?::(\w+)(?::(\w+))?)?(?:\[(\d{1,9})\])?$`)
 
 // parseRegister parses TABLE:ADDRESS[:TYPE[:ORDER]] with an optional count in brackets.
@@ -86,7 +106,18 @@ func parseRegister(text string) (register, error) {
 	}
 	address, errAddress := strconv.Atoi(m[2])
 	count, errCount := strconv.Atoi(cmp.Or(m[5], "1"))
-	r, err := newRegister(m[1], address, count, m[3], m[4])
-	r.list = m[5] != ""
+	kind, mask := m[3], bitMask(m[3])
+	switch {
+	case kind == "string" && m[5] == "":
+		return register{}, errors.New("a string needs its number of registers, such as holding:20:string[8] for 16 characters")
+	case mask != 0 && m[5] != "":
+		return register{}, errors.New("a bit has no count; give each bit its own name")
+	case kind == "string" || mask != 0:
+		kind = "uint16"
+	case kind != "" && valueTypes[kind].words == 0:
+		return register{}, fmt.Errorf("the type must be uint16, int16, uint32, int32, uint64, int64, float32, float64, bit0 to bit15 or string, got %.20q", kind)
+	}
+	r, err := newRegister(m[1], address, count, kind, m[4])
+	r.list, r.text, r.mask = m[5] != "", m[3] == "string", mask
 	return r, cmp.Or(errAddress, errCount, err)
 }

@@ -1,11 +1,14 @@
 package modbus
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
 	"math"
 	"slices"
 	"strconv"
+	"strings"
+	"unicode/utf8"
 )
 
 // maxExact is the largest integer that every JSON reader represents exactly.
@@ -63,6 +66,40 @@ func (r register) decode(data []byte, first int, order string) ([]float64, error
 		values = append(values, n)
 	}
 	return values, nil
+}
+
+// value is like decode, but returns a number, a list of numbers, a string, or nil with an error.
+func (r register) value(data []byte, first int, order string) (any, error) {
+	if r.text {
+		return decodeText(data[2*(r.address-first):][:r.bytes()], order), nil
+	}
+	values, err := r.decode(data, first, order)
+	switch {
+	case err != nil:
+		return nil, err
+	case r.mask != 0:
+		return float64(min(uint16(values[0])&r.mask, 1)), nil
+	case r.list:
+		return values, nil
+	}
+	return values[0], nil
+}
+
+// decodeText returns UTF-8 or else Latin-1 text without its padding. The order applies within each register.
+func decodeText(data []byte, order string) string {
+	data = bytes.Clone(data)
+	for word := range slices.Chunk(data, 2) {
+		reorder(word, order)
+	}
+	data, _, _ = bytes.Cut(bytes.TrimLeft(data, "\x00"), []byte{0})
+	if data = bytes.TrimRight(data, " "); utf8.Valid(data) {
+		return string(data)
+	}
+	var text strings.Builder
+	for _, b := range data {
+		text.WriteRune(rune(b))
+	}
+	return text.String()
 }
 
 func (t valueType) number(bits uint64) float64 {

@@ -54,6 +54,7 @@ type Outgoings interface {
 	Health() []outgoing.Health
 	Ping(ctx context.Context, name string) (outgoing.Health, error)
 	SkipLoginDelay(name string)
+	Test(ctx context.Context, name string, spec *odb.OutgoingSpec) api.ConnectionTest
 }
 
 // Config is what is shown, and what it takes to change it.
@@ -105,6 +106,8 @@ func (c *Cluster) Handle(mux *http.ServeMux) {
 	mux.HandleFunc("GET /certificates", peer.Tell(c.ownCertificates))
 	mux.HandleFunc("GET /requests", peer.Tell(c.ownRequests))
 	mux.HandleFunc("GET /connections", peer.Tell(c.namedConnections))
+	mux.HandleFunc("POST /ping-connection", peer.Take(c.ownPing))
+	mux.HandleFunc("POST /test-connection", peer.Take(c.ownTest))
 	mux.HandleFunc("POST /skip-login-delay", peer.Take(c.skipLoginDelay))
 	mux.HandleFunc("GET /consumers", peer.Tell(c.ownConsumers))
 	mux.HandleFunc("POST /browse", peer.Take(c.browseLocally))

@@ -20,9 +20,8 @@ func (c *Cluster) Connections(ctx context.Context, all bool) []api.Connection {
 	return c.ownConnections()
 }
 
-// Ping asks the far side of a connection now. An error means that there is no such
-// connection; a far side that does not answer is a result.
-func (c *Cluster) Ping(ctx context.Context, name string) (api.Ping, error) {
+// ownPing is [Cluster.Ping] from this node.
+func (c *Cluster) ownPing(ctx context.Context, name string) (api.Ping, error) {
 	start := time.Now()
 	h, err := c.cfg.Outgoings.Ping(ctx, name)
 	c.figures.connections.drop()

@@ -42,7 +42,7 @@ const (
 )
 
 // capabilities lists the features that cannot be derived from the fields of definitions.
-var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, DurableMessages, MovedMessages, Origins, TimeSteps, Outcomes, supportRole, secondFactor, scheduledMute, zatoServices}
+var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, modbusBitsAndStrings, DurableMessages, MovedMessages, Origins, TimeSteps, Outcomes, supportRole, secondFactor, scheduledMute, zatoServices}
 
 // baselineText lists, one per line, the features of the releases that predate [Announce]. It never
 // changes.
@@ -122,6 +122,9 @@ func featuresUsedBy(changes []odb.Change) usage {
 		}
 		if len(odb.Bindings(c.Kind, c.Spec)) > 0 {
 			used.add("kind "+odb.KindVariable, c.Key())
+		}
+		if usesModbusBitsOrStrings(c) {
+			used.add(modbusBitsAndStrings, c.Key())
 		}
 		if wsdlSize(spec) > 2<<20 {
 			used.add(largeWSDL, c.Key())

@@ -97,7 +97,7 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 			next[d.Name] = old
 			continue
 		}
-		d = m.capMaxBody(d)
+		d = pinToConnection(m.capMaxBody(d), from.S)
 		rules, err := payload.RulesOf(d.S)
 		if err != nil {
 			problems = append(problems, odb.Problem{Kind: "channel", Name: d.Name, Reason: err.Error()})

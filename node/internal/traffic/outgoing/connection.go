@@ -28,7 +28,8 @@ type connection struct {
 	name, typ   string
 	fingerprint string
 	description description
-	link        connector.Link // nil while the definition is disabled or paused
+	link        connector.Link // nil while the definition is disabled or paused, or has otherNode
+	otherNode   string         // the only node that can use it, unless that is this one
 	paused      bool
 	peer        *trace.Peer
 	tracker     *tracker
@@ -78,7 +79,10 @@ func (m *Manager) open(name string, spec *odb.OutgoingSpec, sum string, paused b
 	if !ok {
 		return nil, fmt.Errorf("unknown type %q", spec.Type)
 	}
-	if spec.Enabled && !paused {
+	if spec.Enabled {
+		c.otherNode = m.otherNode(spec)
+	}
+	if spec.Enabled && !paused && c.otherNode == "" {
 		h, err := m.hostOf(c, spec)
 		if err != nil {
 			return nil, err
@@ -187,7 +191,7 @@ func (c *connection) see(s *connector.Seen) {
 func (c *connection) report() Health {
 	h := c.tracker.report()
 	h.Type = c.typ
-	h.Enabled = c.link != nil
+	h.Enabled, h.OtherNode = c.link != nil || c.otherNode != "", c.otherNode
 	if c.paused {
 		h.Enabled, h.LastError = true, pausedError("outgoing", c.name).Message
 	}

@@ -32,6 +32,9 @@ type Health struct {
 	InFlight    int64     `json:"in_flight"`             // calls, without pings
 	Breaker     string    `json:"breaker,omitempty"`     // "closed", "open", "half_open"; only of HTTP
 
+	// OtherNode is the only node that can use the connection, unless that is this one.
+	OtherNode string `json:"-"`
+
 	// Rejected says why a reachable server seems to reject the credentials. Only HTTP sets it; with other
 	// protocols, a rejected login makes the connection down.
 	Rejected string `json:"rejected,omitempty"`

@@ -292,6 +292,8 @@ func (m *Manager) acquire(name string, types []string) (*connection, error) {
 		return nil, notThere(name, fmt.Sprintf("the outgoing connection %q is of type %s, not %s", name, c.typ, oneOf(types)))
 	case c.paused:
 		return nil, pausedError("outgoing", name)
+	case c.otherNode != "":
+		return nil, m.otherNodeError(name, c.otherNode)
 	case c.link == nil:
 		return nil, unusable(name, "is disabled", nil)
 	}

@@ -16,6 +16,7 @@ type ProblemReporter interface {
 
 // Problems returns the problems that connections report through [ProblemReporter], sorted by connection name.
 func (m *Manager) Problems() (all []odb.Problem) {
+	all = m.missingNodeProblems()
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for name, c := range m.conns {

@@ -39,6 +39,7 @@ func (m *Manager) Receive(ctx context.Context, channel connector.Subscription) (
 	if err != nil {
 		return nil, nil, fmt.Errorf("receive messages from %s: %w", name, err)
 	}
+	m.poke() // a source can make the connection monitored
 	return source, c.release, nil
 }
 

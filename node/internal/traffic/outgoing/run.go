@@ -82,7 +82,7 @@ func (m *Manager) untilNext(now time.Time) time.Duration {
 func (c *connection) isDue(now time.Time) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.link == nil || c.pingEvery == 0 || c.pinging || now.Before(c.nextPing) {
+	if !c.monitored() || c.pinging || now.Before(c.nextPing) {
 		return false
 	}
 	c.pinging = true
@@ -93,7 +93,7 @@ func (c *connection) isDue(now time.Time) bool {
 func (c *connection) next() (time.Time, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.nextPing, c.link != nil && c.pingEvery > 0 && !c.pinging
+	return c.nextPing, c.monitored() && !c.pinging
 }
 
 // schedule says when the next ping is: after ping_every, or after a wait that

@@ -45,6 +45,9 @@ func (m *Manager) test(ctx context.Context, name string, spec *odb.OutgoingSpec)
 	if err := m.snap.Load().CheckResumed("outgoing", name); err != nil {
 		return "", connector.AtStep(connector.StepSettings, err)
 	}
+	if node := m.otherNode(spec); node != "" {
+		return "", connector.AtStep(connector.StepSettings, m.otherNodeError(name, node))
+	}
 	protocol, ok := m.connectors[spec.Type]
 	if !ok {
 		return "", connector.AtStep(connector.StepSettings, fmt.Errorf("unknown type %q", spec.Type))

@@ -1,0 +1,69 @@
+package modbus
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"fmt"
+	"strconv"
+)
+
+// LiveValue is the current content of a register.
+type LiveValue struct {
+	Words []uint16 `json:"words,omitempty"` // as received, also if they cannot be decoded; 0 or 1 for each coil
+	Value any      `json:"value"`           // float64, []float64, string or nil
+	Error string   `json:"error,omitempty"`
+}
+
+// LiveReader is implemented by the links of Modbus connections.
+type LiveReader interface {
+	// ReadLive reads registers as a channel would, and returns one result for each. Unit 0 is the
+	// connection's. The error is only about the arguments.
+	ReadLive(ctx context.Context, unit int, registers []string) ([]LiveValue, error)
+}
+
+// CheckRegister checks the syntax of a channel's register.
+func CheckRegister(text string) error {
+	_, err := parseRegister(text)
+	return err
+}
+
+// ReadLive implements [LiveReader].
+func (l *link) ReadLive(ctx context.Context, unit int, registers []string) ([]LiveValue, error) {
+	if unit < 0 || unit > 255 || len(registers) > maxRegisters {
+		return nil, fmt.Errorf("the unit must be from 0 to 255, with at most %d registers", maxRegisters)
+	}
+	values, named, results := make([]LiveValue, len(registers)), map[string]string{}, map[string]*LiveValue{}
+	for i, text := range registers {
+		if err := CheckRegister(text); err != nil {
+			values[i].Error = err.Error()
+		} else {
+			named[strconv.Itoa(i)], results[strconv.Itoa(i)] = text, &values[i]
+		}
+	}
+	blocks, _ := plan(named, l.MaxRegisters)
+	scan{link: l, unit: cmp.Or(unit, l.Unit)}.run(ctx, blocks, func(r namedRegister, data []byte, first int, err error) {
+		v := results[r.name]
+		if err == nil {
+			v.Words = r.words(data, first)
+			v.Value, err = r.value(data, first, cmp.Or(r.order, l.Order))
+		}
+		if err != nil {
+			v.Error = errorText(err)
+		}
+	})
+	return values, nil
+}
+
+// words returns the span's addresses from data that starts at first.
+func (s span) words(data []byte, first int) []uint16 {
+	words := make([]uint16, s.size)
+	for i := range words {
+		if at := s.address - first + i; s.table.bits {
+			words[i] = uint16(data[at/8] >> (at % 8) & 1)
+		} else {
+			words[i] = binary.BigEndian.Uint16(data[2*at:])
+		}
+	}
+	return words
+}
