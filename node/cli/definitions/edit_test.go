@@ -56,6 +56,7 @@ func TestEdit(t *testing.T) {
 		"value with =":                 {"outgoing", `{}`, []string{"url=https://x?a=b"}, `{"url":"https://x?a=b"}`},
 		"replace":                      {"channel", `{"path":"/a","method":"PUT"}`, []string{"path=/b"}, `{"method":"PUT","path":"/b"}`},
 		"number":                       {"channel", `{}`, []string{"status=201"}, `{"status":201}`},
+		"object in a map":              {"channel", `{}`, []string{"readings.values.a.b.scale=0.1"}, `{"readings":{"values":{"a.b":{"scale":0.1}}}}`},
 		"number with sign":             {"channel", `{}`, []string{"status=+201"}, `{"status":201}`},
 		"no number":                    {"channel", `{}`, []string{"status=ok"}, `error: status: must be an integer, not "ok"`},
 		"empty number is the default":  {"channel", `{"status":201}`, []string{"status="}, `{}`},

@@ -1,60 +1,90 @@
 package readings
 
 import (
-	"context"
-	"log/slog"
-	"strings"
+	"slices"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/odb"
 )
 
-func start(t *testing.T) *Queue {
-	t.Helper()
-	channel := connector.Subscription{Named: odb.Named[*odb.ChannelSpec]{S: &odb.ChannelSpec{MaxBody: 100}}}
-	return Start(t.Context(), channel, slog.New(slog.DiscardHandler), func(ctx context.Context, _ *Queue) { <-ctx.Done() })
-}
-
 func TestFullQueueReportsItsLoss(t *testing.T) {
 	t.Parallel()
-	q := start(t)
-	for range maxMessages + 2 {
-		q.Add([]byte("1"))
+	r := newRig(t, "memory")
+	r.read(maxInMemory + 2)
+	r.wantGap(causeFull, r.times[maxInMemory], r.clock)
+	if s := r.status(); s.Gaps[0].Readings != 2 || len(s.Problems) != 1 {
+		t.Errorf("got %+v, want 2 dropped readings and a problem", s)
 	}
-	if got := q.Inspect(t.Context()); len(got) != 1 || !strings.HasPrefix(got[0].Reason, "2 readings were dropped") {
-		t.Errorf("got %v, want 2 dropped readings", got)
-	}
-	d, _ := q.Next(t.Context())
-	if d.Settle(t.Context(), connector.Done, nil); !q.Add([]byte("1")) {
+	if r.settle(r.pop(), connector.Done); !r.read(1) {
 		t.Error("a settled message has not freed its capacity")
 	}
-	if err := q.Close(); err == nil {
-		t.Error("Close has not reported the unsettled readings")
+	r.deliver()
+}
+
+func TestLatestDroppedChangeFollows(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, "memory")
+	r.read(maxInMemory)
+	r.AddChange("alarm", []byte(`{"value":1}`))
+	r.AddChange("alarm", []byte(`{"value":2}`))
+	for range maxInMemory {
+		r.settle(r.pop(), connector.Done)
+	}
+	r.AddChange("alarm", []byte(`{"value":3}`))
+	for _, want := range []string{`{"overflow":true,"value":2}`, `{"value":3}`} {
+		if d := r.pop(); d == nil || string(d.Body) != want || d.Key != "variable/alarm" {
+			t.Errorf("got %+v, want %s with the variable as its key", d, want)
+		}
 	}
 }
 
-func TestStalledDrainFailsTheRest(t *testing.T) {
+func TestStalledDrainFailsOrRetainsTheRest(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		q := start(t)
-		q.Add([]byte("1"))
-		q.Add([]byte("2"))
+		r := newRig(t, "memory")
+		r.read(3)
 		drained := make(chan struct{})
-		go func() { q.Drain(t.Context(), nil); close(drained) }()
-		d, _ := q.Next(t.Context())
+		go func() { r.Drain(t.Context(), nil); close(drained) }()
+		d := r.pop()
 		<-d.Revoked
-		d.Settle(t.Context(), connector.Returned, nil)
-		for _, want := range []string{"1", "2"} {
-			if d, _ = q.Next(t.Context()); string(d.Body) != want || d.Fault == nil || d.Fault.Code != connector.CodeChannelStopped {
-				t.Errorf("got %+v, want %s as a dead letter", d, want)
+		r.settle(d, connector.Returned)
+		for i, verdict := range []connector.Verdict{connector.Dead, connector.Returned} {
+			if d = r.pop(); r.decode(d)[0].Number != i+1 || d.Fault == nil || d.Fault.Code != connector.CodeChannelStopped {
+				t.Errorf("got %+v, want reading %d as a dead letter", d, i+1)
 			}
-			d.Settle(t.Context(), connector.Dead, nil)
+			r.settle(d, verdict)
 		}
 		<-drained
-		if err := q.Close(); err != nil {
-			t.Error(err)
+		r.start()
+		if got := r.deliver(); !slices.Equal(got, []int{2, 3}) {
+			t.Errorf("got %v, want the readings without a dead letter", got)
+		}
+	})
+}
+
+func TestBatchIsCompleteAndStable(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t, "disk")
+		r.rules.Batch = odb.Duration(10 * time.Second)
+		r.start()
+		r.read(3)
+		started := time.Now()
+		first, _ := r.Next(t.Context())
+		if len(r.decode(first)) != 3 || time.Since(started) != 10*time.Second {
+			t.Errorf("got %s after %s", first.Body, time.Since(started))
+		}
+		r.clock = r.clock.Add(-time.Hour)
+		r.read(2)
+		r.crash()
+		if again := r.pop(); again.ID != first.ID || string(again.Body) != string(first.Body) {
+			t.Errorf("got %s %s, want %s %s", again.ID, again.Body, first.ID, first.Body)
+		}
+		if got := r.deliver(); !slices.Equal(got, []int{4, 5}) {
+			t.Errorf("got %v, want the unfinished batch", got)
 		}
 	})
 }

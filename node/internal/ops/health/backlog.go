@@ -4,24 +4,25 @@ import (
 	"fmt"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/odb"
 )
 
 // backlogs returns the number of waiting messages by channel. A queue in the ODB is known even if
 // its channel is disabled; any other source is measured by the nodes that consume it.
 func (e *evaluation) backlogs() map[string]int64 {
-	all, newest := map[string]int64{}, map[string]api.ChannelBacklog{}
+	all, measured := map[string]int64{}, map[string]*api.ChannelBacklog{}
 	for _, n := range e.nodes {
 		for name, depth := range n.Queues {
 			all[name] = max(all[name], depth)
 		}
 		for _, c := range n.Channels {
-			if c.Backlog != nil && c.Backlog.Measured.After(newest[c.Channel].Measured) {
-				newest[c.Channel] = *c.Backlog
+			if c.Backlog != nil {
+				measured[c.Channel] = consumer.MergeBacklog(measured[c.Channel], c.ChannelStatus)
 			}
 		}
 	}
-	for name, backlog := range newest {
+	for name, backlog := range measured {
 		if spec, ok := odb.Find[*odb.ChannelSpec](e.snap, "channel", name); ok && !spec.Queued() {
 			all[name] = backlog.Messages
 		}

@@ -54,6 +54,7 @@ func byChannel(nodes []nodeReport) map[string][]consumer.Observation {
 
 func (e *evaluation) observeChannels() {
 	for name, all := range e.channels {
+		e.observeLostReadings(name, all)
 		spec, ok := odb.Find[*odb.ChannelSpec](e.snap, "channel", name)
 		if !ok {
 			continue

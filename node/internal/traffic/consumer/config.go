@@ -104,6 +104,7 @@ type Config struct {
 	// BodyMemory limits the memory of all messages that services are processing, including
 	// their decoded bodies, in bytes; 0 means no limit.
 	BodyMemory int64
+	DataDir    string       // the node's, for buffered readings; empty keeps them in memory
 	TempDir    string       // for the string tables of large workbooks and for [connector.Subscription.Dir]; empty means the system's
 	Log        *slog.Logger // nil means slog.Default()
 }

@@ -177,6 +177,7 @@ func (m *Manager) Status() []api.ChannelStatus {
 		all[i] = cr.status()
 		cr.applyStandbyFromSource(&all[i])
 		cr.applyListenerStatus(&all[i])
+		cr.applyPollerStatus(&all[i])
 		signal(cr.measureNow)
 	}
 	return all
@@ -215,6 +216,9 @@ func (m *Manager) Problems() []odb.Problem {
 	members, known := m.members()
 	for _, cr := range runners {
 		reasons := slices.Concat(cr.problemReasons(), cr.stuckReasons(), cr.pgpReasons())
+		if cr.poller != nil {
+			reasons = slices.Concat(reasons, cr.poller.problemReasons(), cr.pollerProblems())
+		}
 		if cr.listener != nil {
 			reasons = append(reasons, cr.listener.problemReasons()...)
 		}
@@ -269,9 +273,7 @@ func Summarize(statuses []api.ChannelStatus) []api.ChannelSummary {
 		if s.LastMessage.After(sum.LastMessage) {
 			sum.LastMessage = s.LastMessage
 		}
-		if s.Backlog != nil && (sum.Backlog == nil || s.Backlog.Measured.After(sum.Backlog.Measured)) {
-			sum.Backlog = s.Backlog
-		}
+		sum.Backlog = MergeBacklog(sum.Backlog, s)
 		sum.InFlight, sum.Waiting, sum.Nodes = sum.InFlight+s.InFlight, sum.Waiting+s.Waiting, append(sum.Nodes, s)
 	}
 	for i := range all {

@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/semaphore"
 
+	"signalbox.internal/node/internal/connector/readings"
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
@@ -38,6 +39,7 @@ type Manager struct {
 	singleNode  gate // open while the cluster has no other node
 	outages     outageRegistry
 	unconfirmed unconfirmedMessages
+	buffers     *readings.Store
 
 	leaving chan struct{} // closed when Leave is called
 	leave   func()        // closes leaving once
@@ -68,6 +70,7 @@ func New(cfg Config) (*Manager, error) {
 		cfg: cfg, log: cfg.Log.With("component", "intake"), wake: make(chan struct{}, 1),
 		leaving: make(chan struct{}), left: make(chan struct{}), records: newRecordCounter(), metrics: newMetrics(),
 	}
+	m.buffers = readings.NewStore(cfg.DataDir, cfg.Now, m.log)
 	m.leave = sync.OnceFunc(func() { close(m.leaving) })
 	if cfg.BodyMemory > 0 {
 		m.bodyMemory = semaphore.NewWeighted(cfg.BodyMemory)
@@ -87,7 +90,9 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	for _, c := range odb.Each[*odb.OutgoingSpec](snap) {
 		connections[c.Name] = c
 	}
-	for _, d := range odb.Each[*odb.ChannelSpec](snap) {
+	channels := odb.Each[*odb.ChannelSpec](snap)
+	m.buffers.Apply(channels)
+	for _, d := range channels {
 		if !d.S.Enabled || d.S.Transport == odb.TransportHTTP && !d.S.Async {
 			continue
 		}
@@ -109,6 +114,7 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 		rules.TempDir = m.cfg.TempDir
 		next[d.Name] = newChannelRunner(m, d, version, timeoutsOf(d.S, from.S), rules)
 		next[d.Name].configureListener()
+		next[d.Name].configurePoller()
 		next[d.Name].holdForPause(checkResumed(snap, d))
 	}
 	for name, old := range m.runners {
@@ -150,6 +156,11 @@ func (m *Manager) reserveMemory(ctx context.Context, size int) (release func(), 
 // [Config.Drain] to finish.
 func (m *Manager) Run(ctx context.Context) error {
 	defer close(m.left)
+	var buffers sync.WaitGroup
+	defer buffers.Wait()
+	buffering, closeBuffers := context.WithCancel(context.WithoutCancel(ctx))
+	defer closeBuffers()
+	buffers.Go(func() { m.buffers.Run(buffering) })
 	callCtx, cancelCalls := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancelCalls()
 	ctx, cancel := context.WithCancel(ctx)

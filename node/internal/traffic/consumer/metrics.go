@@ -32,7 +32,7 @@ func newMetrics() *metrics {
 		up:       gauge("signalbox_consumer_up", "1 if the channel consumes messages on this node; 0 if it is down, paused or on standby."),
 		inFlight: gauge("signalbox_consumer_in_flight", "Messages that the channel is processing on this node."),
 		waiting:  gauge("signalbox_consumer_waiting", "Messages on this node that wait for their turn, a retry or an outgoing connection."),
-		backlog:  gauge("signalbox_consumer_backlog_messages", "Messages that wait at the channel's source, for all nodes."),
+		backlog:  gauge("signalbox_consumer_backlog_messages", "Messages that wait at the channel's source, for all nodes; for a device, the readings in this node's buffer."),
 		oldest:   gauge("signalbox_consumer_backlog_oldest_seconds", "Age of the oldest message at the channel's source; 0 if there is none or it is unknown."),
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/readings"
 )
 
 // Observation is a channel's status on this node, with the failure details from which the node's health is
@@ -19,6 +20,8 @@ type Observation struct {
 	Dead        int       `json:"dead,omitempty"`        // failed messages that the source retains
 	DeadError   string    `json:"dead_error,omitempty"`  // of the newest one
 	NeedsODB    *bool     `json:"needs_odb,omitempty"`   // absent from older nodes; see BlockedByODB
+
+	Gaps []readings.Gap `json:"gaps,omitempty"`
 }
 
 // BlockedByODB reports whether an outage of the ODB explains why the channel does not consume.
@@ -62,7 +65,8 @@ func (m *Manager) Observe() []Observation {
 		}
 		o.NeedsODB = new(cr.blockedByODB())
 		cr.mu.Unlock()
+		cr.observePoller(&o)
 		all[i] = o
 	}
-	return all
+	return m.withBuffers(all)
 }

@@ -3,7 +3,9 @@ package consumer
 import (
 	"context"
 	"errors"
+	"sync"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/odb/lease"
 )
@@ -24,6 +26,16 @@ func (cr *channelRunner) pinnedNode() string {
 		return nodes
 	}
 	return ""
+}
+
+// standByIfPinnedElsewhere reports whether only another node may consume, and if so sets the state.
+func (cr *channelRunner) standByIfPinnedElsewhere() bool {
+	node := cr.pinnedNode()
+	if node == "" || node == cr.m.cfg.Node {
+		return false
+	}
+	cr.setState(api.ChannelStandby, "only node "+node+standbyReasonSuffix)
+	return true
 }
 
 // requiresSingleConsumer reports whether the channel's connection permits only one consumer in the cluster.
@@ -47,9 +59,13 @@ func (cr *channelRunner) leaseName() string { return "channel/" + cr.channel.ID 
 func (cr *channelRunner) consumeInRole(ctx, callCtx context.Context) {
 	ctx, unwatch := cr.awaitUnpaused(ctx)
 	defer unwatch()
-	if ctx.Err() != nil {
-		return
+	if ctx.Err() == nil {
+		cr.consumeUnpaused(ctx, callCtx)
 	}
+}
+
+// consumeUnpaused is consumeInRole regardless of pause_after.
+func (cr *channelRunner) consumeUnpaused(ctx, callCtx context.Context) {
 	r := role{singleton: cr.requiresSingleConsumer(), exclusive: true}
 	if cr.pinnedNode() != "" {
 		cr.consumeUncontested(ctx, callCtx, r)
@@ -111,12 +127,18 @@ func (cr *channelRunner) consumeElected(ctx, callCtx context.Context, r role, ot
 			cr.consumeAsLeader(leased, callCtx, r, held)
 			if leased.Err() == nil {
 				cancel() // the role has changed
+			} else if ctx.Err() == nil && cr.fills != nil {
+				cr.fills.LeaseLost()
 			}
 		},
 	})
 	cr.setElection(elector)
 	defer cr.setElection(nil)
+	var watcher sync.WaitGroup
+	watcher.Go(func() { cr.watchHolder(ctx, elector) })
 	_ = elector.Run(ctx) // it never fails
+	cancel()
+	watcher.Wait()
 }
 
 // consumeAsLeader consumes under a lease. Running calls may finish during a handover, but are canceled

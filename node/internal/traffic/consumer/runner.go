@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/readings"
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
@@ -42,6 +43,9 @@ type channelRunner struct {
 	stopped  context.Context // canceled when another version replaces it
 	stop     context.CancelFunc
 	done     chan struct{} // closed when all its messages are settled
+
+	poller *channelRunner   // fills the buffer that this runner consumes; usually nil
+	fills  *readings.Buffer // set only on a poller
 
 	deadListStale chan struct{} // the dead messages have changed
 	stuck         atomic.Pointer[[]connector.Stuck]
@@ -138,14 +142,16 @@ func (cr *channelRunner) run(ctx, callCtx context.Context, predecessors []<-chan
 	if cr.channel.S.ExpectEvery > 0 {
 		checks.Go(func() { cr.watchArrivals(ctx) })
 	}
-	if node := cr.pinnedNode(); node != "" && node != cr.m.cfg.Node {
-		cr.setState(api.ChannelStandby, "only node "+node+standbyReasonSuffix)
+	consume := cr.consumeInRole
+	if cr.poller != nil {
+		consume = cr.pollAndDeliver
+	} else if cr.standByIfPinnedElsewhere() {
 		<-ctx.Done()
 	}
 	for ctx.Err() == nil {
 		active, exit, opened := cr.m.accepting.enter(ctx, errNotAcceptingWork)
 		if opened == nil {
-			cr.consumeInRole(active, callCtx)
+			consume(active, callCtx)
 			exit()
 			continue
 		}
@@ -164,7 +170,9 @@ func (cr *channelRunner) consume(ctx, callCtx context.Context, r role) {
 	retry := backoff.Policy{First: minRetryWait, Max: maxRetryWait}
 	for wait := retry.First; ctx.Err() == nil && cr.requiresSingleConsumer() == r.singleton; wait = retry.Next(wait) {
 		source, release, err := cr.open(ctx, r)
-		if err == nil {
+		if err == nil && cr.fills != nil {
+			cr.poll(ctx, source, release)
+		} else if err == nil {
 			started := time.Now()
 			if settledAny := cr.serve(ctx, callCtx, source, release); settledAny || time.Since(started) > maxRetryWait {
 				wait = minRetryWait

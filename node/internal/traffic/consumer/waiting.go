@@ -40,6 +40,9 @@ func (p *processor) unavailableReason() string {
 // remainingWait returns how much longer the message may wait for an outage to end, which is the channel's
 // max_wait minus the message's age.
 func (p *processor) remainingWait() time.Duration {
+	if p.delivery.WaitsForever && p.channel.S.MaxWait > 0 {
+		return 365 * 24 * time.Hour // renewed with each attempt
+	}
 	created := p.delivery.Time
 	if created.IsZero() || created.After(p.delivery.fetchedAt) {
 		created = p.delivery.fetchedAt
@@ -110,6 +113,10 @@ func (p *processor) reportWaiting(cause string, outage service.Outage) {
 		p.endTrace(p.lastTrace, p.redelivered, true)
 	}
 	isTopic := outage.Connection == ""
+	if p.delivery.WaitsForever {
+		p.markWaiting(cause+"; they stay in the disk buffer", isTopic)
+		return
+	}
 	p.markWaiting(fmt.Sprintf("%s; they use no attempts until they are %s old (max_wait)", cause, p.channel.S.MaxWait), isTopic)
 }
 

@@ -1,0 +1,6 @@
+package opcua
+
+import "time"
+
+// PollInterval implements readings.Periodic.
+func (s *channelSettings) PollInterval() time.Duration { return s.Every.Std() }

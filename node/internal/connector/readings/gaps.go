@@ -1,0 +1,167 @@
+package readings
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"signalbox.internal/node/internal/platform/instant"
+)
+
+const (
+	// reportGaps is how long a gap is reported, and how long the buffer of a deleted channel remains.
+	reportGaps = 24 * time.Hour
+	maxGaps    = 20
+	// minInterruption is the longest orderly restart or handover that is not a gap.
+	minInterruption = 5 * time.Second
+)
+
+// The causes of gaps. They are stored.
+const (
+	causeFull      = "the buffer was full"
+	causeCrash     = "the node stopped unexpectedly"
+	causeStopped   = "the channel was not running"
+	causeSuspended = "the node was suspended"
+	causeLease     = "the node lost the channel's lease"
+	causeTakeover  = "no node held the channel's lease"
+	causeDamage    = "the buffer file was damaged or missing"
+	causeUnsaved   = "the node stopped with readings in memory"
+	causeDeleted   = "the channel was deleted before their delivery"
+	causeSeveral   = "several gaps, which the node's log lists"
+)
+
+// Gap is a period in which readings may be missing. Its times are the cluster's.
+type Gap struct {
+	From     time.Time `json:"from"`
+	To       time.Time `json:"to"`
+	Readings int64     `json:"readings,omitempty"` // 0 if unknown
+	Cause    string    `json:"cause"`
+	Reported time.Time `json:"reported"`
+}
+
+// String rounds the period outward to whole seconds.
+func (g Gap) String() string {
+	text := fmt.Sprintf("%s to %s: %s", g.From.UTC().Format(time.RFC3339), g.To.Add(time.Second-1).UTC().Format(time.RFC3339), g.Cause)
+	if g.Readings > 0 {
+		text += fmt.Sprintf(" (%d lost)", g.Readings)
+	}
+	return text
+}
+
+func (g Gap) join(later Gap) Gap {
+	later.From, later.To, later.Readings = instant.Earliest(g.From, later.From), instant.Latest(g.To, later.To), g.Readings+later.Readings
+	return later
+}
+
+// history is what a node stores about a channel to find and report its gaps after a restart.
+type history struct {
+	Name    string    `json:"name"`
+	Polled  time.Time `json:"polled,omitzero"`  // until when some node has polled; zero if this node is not responsible
+	Cause   string    `json:"cause,omitempty"`  // of the gap if nothing was polled since
+	Alive   time.Time `json:"alive,omitzero"`   // when this node was last known to poll
+	Unsaved time.Time `json:"unsaved,omitzero"` // the oldest reading in memory
+	Stored  time.Time `json:"stored,omitzero"`  // the oldest reading in the file
+	Deleted time.Time `json:"deleted,omitzero"`
+	Gaps    []Gap     `json:"gaps,omitempty"` // shared with the published status, so never modified in place
+}
+
+// Periodic is implemented by a channel's protocol settings if its device is read at an interval.
+type Periodic interface {
+	// PollInterval returns the interval. A shorter interruption is not a gap.
+	PollInterval() time.Duration
+}
+
+// addGap records a gap. It extends the last one with the same cause if they overlap or continues is set.
+func (b *Buffer) addGap(g Gap, continues bool) {
+	g.From, g.To, g.Reported = instant.Earliest(g.From, g.To), instant.Latest(g.From, g.To), b.store.now() // the clock may have stepped back
+	gaps := slices.Clone(b.history.Gaps)
+	for i, old := range slices.Backward(gaps) {
+		overlaps := !g.From.After(old.To) && !g.To.Before(old.From)
+		if old.Cause == g.Cause && (continues || overlaps) {
+			gaps[i], b.history.Gaps = old.join(g), gaps
+			return
+		}
+	}
+	if gaps = append(gaps, g); len(gaps) > maxGaps {
+		gaps[1] = gaps[0].join(gaps[1])
+		gaps[1].Cause, gaps = causeSeveral, gaps[1:]
+	}
+	b.history.Gaps = gaps
+	b.log().Warn("readings are missing", "from", g.From, "to", g.To, "cause", g.Cause)
+	signal(b.store.changed)
+}
+
+// restore continues from the history of the previous process, whose memory is lost.
+func (b *Buffer) restore(h history) {
+	defer b.lock()()
+	b.history = h
+	b.history.Unsaved = time.Time{}
+	if h.Cause == causeCrash {
+		b.history.Polled = instant.Earliest(h.Polled, h.Unsaved)
+	} else if !h.Unsaved.IsZero() {
+		b.addGap(Gap{From: h.Unsaved, To: h.Alive, Cause: causeUnsaved}, false)
+	}
+}
+
+func (b *Buffer) startPolling() {
+	defer b.lock()()
+	if b.producers++; b.producers == 1 {
+		b.endInterruption(b.store.now())
+		b.markPolled(causeCrash) // unless stopPolling replaces it
+		signal(b.store.changed)
+	}
+}
+
+func (b *Buffer) stopPolling() {
+	defer b.lock()()
+	if b.producers--; b.producers == 0 {
+		b.markPolled(causeStopped)
+		b.closeBatch()
+		signal(b.progress)
+		signal(b.store.changed)
+	}
+}
+
+func (b *Buffer) markPolled(cause string) {
+	now := b.store.now()
+	b.history.Polled, b.history.Alive, b.history.Cause = now, now, cause
+}
+
+// endInterruption records the time without polling as a gap, unless it was orderly and short.
+func (b *Buffer) endInterruption(end time.Time) {
+	tolerance := minInterruption
+	if p, ok := b.spec.Settings.(Periodic); ok {
+		tolerance = max(tolerance, p.PollInterval())
+	}
+	if h := b.history; !h.Polled.IsZero() && (h.Cause == causeCrash || end.Sub(h.Polled).Abs() > tolerance) {
+		b.addGap(Gap{From: h.Polled, To: end, Cause: h.Cause}, false)
+	}
+}
+
+// LeaseLost records that the producer has stopped although no other node may be able to take over.
+func (b *Buffer) LeaseLost() {
+	defer b.lock()()
+	if b.history.Cause == causeStopped {
+		b.history.Cause = causeLease
+	}
+}
+
+// Standby records that this node need not poll. renewed is when another node last renewed the
+// channel's lease, or zero if this node cannot take over.
+func (b *Buffer) Standby(renewed time.Time) {
+	defer b.lock()()
+	b.standby(renewed)
+}
+
+func (b *Buffer) standby(renewed time.Time) {
+	if b.producers > 0 {
+		return
+	}
+	switch b.history.Cause {
+	case causeCrash: // the node that took over reports the time after the crash
+		b.endInterruption(instant.Earliest(b.store.now(), b.history.Alive.Add(saveEvery+syncEvery)))
+	case causeLease:
+		b.endInterruption(b.store.now())
+	}
+	b.history.Polled, b.history.Cause = renewed, causeTakeover
+}

@@ -1,0 +1,188 @@
+package readings
+
+import (
+	"bytes"
+	"context"
+	"net/http"
+	"slices"
+	"strconv"
+	"time"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/broker"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+)
+
+const (
+	// drainStall is how long a stopping channel may settle nothing before the readings in its memory
+	// become dead letters.
+	drainStall = 5 * time.Second
+	// diskDrain is how long a stopping channel with a disk buffer continues to deliver.
+	diskDrain = time.Second
+)
+
+// Reader is the [connector.Source] of a buffer. Only one may be in use at a time.
+type Reader struct {
+	buffer   *Buffer
+	stopping <-chan struct{}
+	revoked  chan struct{} // closed when it leaves the phase delivering
+
+	// Guarded by the buffer's lock.
+	phase phase
+	held  map[*connector.Delivery][]*record
+}
+
+type phase int
+
+const (
+	delivering phase = iota
+	failing          // the remaining readings become dead letters
+	retaining        // they stay in the buffer
+)
+
+// Reader returns a new source. stopping is closed once the producer has been told to stop; until
+// then, Drain leaves the readings in the buffer.
+func (b *Buffer) Reader(stopping <-chan struct{}) *Reader {
+	return &Reader{buffer: b, stopping: stopping, revoked: make(chan struct{}), held: map[*connector.Delivery][]*record{}}
+}
+
+// Next implements [connector.Source].
+func (r *Reader) Next(ctx context.Context) (*connector.Delivery, error) {
+	for ctx.Err() == nil {
+		if d := r.pop(); d != nil {
+			return d, nil
+		}
+		select {
+		case <-r.buffer.arrived:
+		case <-ctx.Done():
+		}
+	}
+	return nil, ctx.Err()
+}
+
+func (r *Reader) pop() *connector.Delivery {
+	defer r.buffer.lock()()
+	if r.phase == retaining {
+		return nil
+	}
+	records := r.buffer.take()
+	if len(records) == 0 {
+		return nil
+	}
+	d := r.buffer.message(records)
+	if r.phase == delivering {
+		d.Revoked = r.revoked
+	} else if d.Fault == nil {
+		d.Fault = service.Errorf(http.StatusServiceUnavailable, connector.CodeChannelStopped, "the channel stopped before the reading was processed; resend it")
+	}
+	d.Settle = func(_ context.Context, v connector.Verdict, _ []byte) error {
+		r.settle(d, v)
+		return nil
+	}
+	r.held[d] = records
+	return d
+}
+
+// message returns readings in the form that the channel's current settings ask for.
+func (b *Buffer) message(records []*record) *connector.Delivery {
+	first, batched := records[0], b.spec.Readings.Batch > 0
+	durable := usesDisk(b.spec) || first.row != 0
+	d := &connector.Delivery{ID: first.id, Key: first.key, Type: "application/json", Time: first.added, Irreplaceable: !durable, WaitsForever: durable}
+	if d.Time.IsZero() {
+		d.Time = time.Now().Add(first.at.Sub(b.store.now()))
+	}
+	bodies := make([][]byte, len(records))
+	for i, r := range records {
+		if bodies[i] = r.body; batched || usesDisk(b.spec) {
+			bodies[i] = withField(r.body, `"id":"`+r.id+`"`)
+		}
+	}
+	body := bodies[0]
+	if batched {
+		body = slices.Concat([]byte(`{"readings":[`), bytes.Join(bodies, []byte(",")), []byte("]}"))
+		d.ID += "-" + strconv.Itoa(len(records))
+		if d.Key != "" {
+			d.Key = "batch" // any two batches may have the same variable
+		}
+	}
+	broker.SetBody(d, body, int64(b.spec.MaxBody))
+	return d
+}
+
+func (r *Reader) settle(d *connector.Delivery, v connector.Verdict) {
+	defer r.buffer.lock()()
+	defer signal(r.buffer.progress)
+	records := r.held[d]
+	delete(r.held, d)
+	if v != connector.Returned {
+		r.buffer.remove(records)
+		return
+	}
+	if r.buffer.release(records); d.Revoked == nil { // its dead letter could not be stored
+		r.enter(retaining)
+	}
+}
+
+// enter advances to a later phase. The caller holds the buffer's lock.
+func (r *Reader) enter(next phase) {
+	if r.phase == delivering {
+		close(r.revoked)
+	}
+	r.phase = max(r.phase, next)
+}
+
+// Drain implements [connector.Drainer]. Readings that are neither processed nor stored as dead
+// letters stay in the buffer.
+func (r *Reader) Drain(ctx context.Context, successor *odb.ChannelSpec) {
+	limit, next := r.drainPlan(successor)
+	timer := time.NewTimer(limit)
+	defer timer.Stop()
+	for !r.drained() && ctx.Err() == nil {
+		select {
+		case <-r.buffer.progress:
+			if next == failing {
+				timer.Reset(limit)
+			}
+		case <-timer.C:
+			unlock := r.buffer.lock()
+			r.enter(next)
+			unlock()
+		case <-ctx.Done():
+		}
+	}
+}
+
+// drainPlan returns how long delivery continues, and what happens then.
+func (r *Reader) drainPlan(successor *odb.ChannelSpec) (time.Duration, phase) {
+	b := r.buffer
+	defer b.lock()()
+	select {
+	case <-r.stopping:
+	default:
+		r.enter(retaining)
+	}
+	if usesDisk(b.spec) || usesDisk(successor) || b.waiting() > int64(len(b.memory)) {
+		return diskDrain, retaining
+	}
+	return drainStall, failing
+}
+
+func (r *Reader) drained() bool {
+	defer r.buffer.lock()()
+	if r.phase == retaining {
+		return len(r.held) == 0
+	}
+	return r.buffer.producers == 0 && r.buffer.waiting() == 0
+}
+
+// Close implements [connector.Source].
+func (r *Reader) Close() error {
+	defer r.buffer.lock()()
+	r.enter(retaining)
+	for _, records := range r.held {
+		r.buffer.release(records)
+	}
+	clear(r.held)
+	return nil
+}

@@ -1,0 +1,117 @@
+package readings
+
+import (
+	"bytes"
+	"os"
+	"slices"
+	"testing"
+	"time"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/connector"
+)
+
+func TestGapSurvivesRestartsAndExpires(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, "disk")
+	r.read(3)
+	r.deliver()
+	r.crash()
+	r.shutDown()
+	r.boot()
+	r.wantGap(causeCrash, r.times[2], r.clock)
+	r.clock = r.clock.Add(reportGaps + time.Second)
+	if r.store.maintain(false); len(r.status().Gaps) > 0 {
+		t.Errorf("got %v after a day", r.status().Gaps)
+	}
+}
+
+func TestTakeoverReportsOnlyTheTimeWithoutAHolder(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, "memory")
+	r.Close()
+	renewed := r.clock.Add(time.Hour)
+	r.clock = renewed.Add(10 * time.Second)
+	r.buffer.Standby(renewed)
+	r.start()
+	r.wantGap(causeTakeover, renewed, r.clock)
+}
+
+func TestDeletedChannelReportsItsBacklog(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, "disk")
+	r.read(3)
+	r.Close()
+	r.store.Apply(nil)
+	r.store.maintain(false)
+	r.wantGap(causeDeleted, r.times[0], r.clock)
+	r.clock = r.clock.Add(reportGaps + time.Second)
+	r.store.maintain(false)
+	if files := testkit.Glob(t, r.store.dir, "c1*"); len(files)+len(r.store.Statuses()) > 0 {
+		t.Errorf("got %v and %v after a day", files, r.store.Statuses())
+	}
+}
+
+func TestReserveIsNotUsed(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, "disk")
+	r.read(1)
+	r.diskFull = true
+	if r.read(2); r.buffer.file.rows != 1 || len(r.status().Problems) != 1 {
+		t.Errorf("got %d rows and %+v", r.buffer.file.rows, r.status())
+	}
+	r.diskFull = false
+	if r.store.maintain(false); r.buffer.file.rows != 3 || len(r.status().Problems) != 0 {
+		t.Errorf("got %d rows and %+v", r.buffer.file.rows, r.status())
+	}
+}
+
+func TestDeliveredBacklogFreesItsSpace(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, "disk")
+	r.Add(make([]byte, 5<<20))
+	r.read(1)
+	r.settle(r.pop(), connector.Done)
+	r.store.maintain(false)
+	info, err := os.Stat(r.buffer.path())
+	if r.must(err); info.Size() > 1<<20 || len(r.deliver()) != 1 || len(r.status().Problems) > 0 {
+		t.Errorf("got %d bytes and %+v", info.Size(), r.status())
+	}
+}
+
+func TestDamagedFile(t *testing.T) {
+	t.Parallel()
+	const total = 200
+	for name, c := range map[string]struct {
+		damage  func([]byte) []byte
+		atLeast int
+	}{
+		"bit":       {func(b []byte) []byte { b[10<<10-5] ^= 1; return b }, total - 1},
+		"page":      {func(b []byte) []byte { clear(b[10<<10 : 11<<10]); return b }, total - 12},
+		"truncated": {func(b []byte) []byte { return b[:15<<10] }, total / 4},
+		"header":    {func(b []byte) []byte { clear(b[:100]); return b }, 0},
+		"empty":     {func([]byte) []byte { return nil }, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRig(t, "disk")
+			r.read(total)
+			r.shutDown()
+			content, err := os.ReadFile(r.buffer.path())
+			if r.must(err); bytes.Contains(content, []byte("number")) {
+				t.Error("the file is not encrypted")
+			}
+			r.must(os.WriteFile(r.buffer.path(), c.damage(content), 0o600))
+			r.boot()
+			r.read(1)
+			got, s := r.deliver(), r.status()
+			if len(got) <= c.atLeast || !slices.IsSorted(got) || len(s.Gaps) != 1 || len(s.Problems)+int(s.Waiting) > 0 {
+				t.Fatalf("got %v and %+v", got, s)
+			}
+			for n := 1; n <= total+1; n++ {
+				if !slices.Contains(got, n) && !r.inGap(n) {
+					t.Errorf("reading %d is missing outside %v", n, s.Gaps)
+				}
+			}
+		})
+	}
+}

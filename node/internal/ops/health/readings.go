@@ -1,0 +1,30 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/internal/traffic/consumer"
+)
+
+// observeLostReadings reports the periods in which a channel has lost readings, the newest first.
+func (e *evaluation) observeLostReadings(name string, all []consumer.Observation) {
+	o := observe(api.ConditionReadingsLost, "channel", name, "")
+	var periods []string
+	for _, c := range all {
+		for _, gap := range c.Gaps {
+			periods, o.Since = append(periods, fmt.Sprintf("%s, on node %s", gap, c.Node)), instant.Earliest(o.Since, gap.From)
+		}
+	}
+	if len(periods) == 0 {
+		return
+	}
+	slices.Sort(periods)
+	slices.Reverse(periods)
+	o.Message = fmt.Sprintf("Channel %s has %s in its readings.", name, plural(int64(len(periods)), "gap"))
+	o.Value, o.Detail = float64(len(periods)), strings.Join(periods, "; ")
+	e.add(o)
+}

@@ -1,0 +1,132 @@
+package consumer
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/odb/backoff"
+	"signalbox.internal/odb/lease"
+)
+
+// configurePoller gives a channel with a buffer a second runner, which has the node's role and fills
+// the buffer. The channel's own runner delivers from the buffer on every node.
+func (cr *channelRunner) configurePoller() {
+	if readings.Buffered(cr.channel.S.Transport) {
+		cr.poller = newChannelRunner(cr.m, cr.channel, cr.version, cr.timeouts, cr.rules)
+	}
+}
+
+// pollAndDeliver runs both sides of the channel's buffer until ctx is canceled.
+func (cr *channelRunner) pollAndDeliver(ctx, callCtx context.Context) {
+	buffer := cr.m.buffers.Buffer(cr.channel)
+	cr.poller.fills = buffer
+	var polling sync.WaitGroup
+	defer polling.Wait()
+	if cr.poller.standByIfPinnedElsewhere() {
+		buffer.Standby(time.Time{})
+	} else {
+		polling.Go(func() {
+			for ctx.Err() == nil {
+				cr.poller.consumeUnpaused(ctx, callCtx)
+			}
+		})
+	}
+	for ok := true; ok; ok = backoff.Sleep(ctx, minRetryWait) {
+		unpaused, unwatch := cr.awaitUnpaused(ctx)
+		if unpaused.Err() == nil {
+			cr.serve(unpaused, callCtx, buffer.Reader(ctx.Done()), func() {})
+		}
+		unwatch()
+	}
+}
+
+// poll keeps a source open, and so its producer running, until ctx is canceled.
+func (cr *channelRunner) poll(ctx context.Context, source connector.Source, release func()) {
+	defer cr.close(ctx, source, release)
+	cr.markUp()
+	if inspector, ok := source.(connector.Inspector); ok {
+		cr.inspect(ctx, inspector)
+	}
+	<-ctx.Done()
+}
+
+// watchHolder records until when another node has polled, so that a takeover can report its gap.
+func (cr *channelRunner) watchHolder(ctx context.Context, elector *lease.Keeper) {
+	for cr.fills != nil && backoff.Sleep(ctx, 2*pollEvery) {
+		if seen := elector.Seen(); seen.Left > 0 && holderOf(seen.Lease) != cr.m.cfg.Node {
+			cr.fills.Standby(cr.m.cfg.Now().Add(min(seen.Left-cr.m.cfg.LeaseTTL, 0)))
+		}
+	}
+}
+
+// applyPollerStatus adds the buffer's backlog, and shows the poller's state unless delivery is blocked.
+func (cr *channelRunner) applyPollerStatus(status *api.ChannelStatus) {
+	if cr.poller == nil {
+		return
+	}
+	if p := cr.poller.status(); status.State == api.ChannelUp && p.State != api.ChannelUp {
+		status.State, status.Reason, status.Since = p.State, p.Reason, p.Since
+	}
+	buffer, now := cr.m.buffers.Status(cr.channel.ID), cr.m.cfg.Now()
+	status.Backlog = &api.ChannelBacklog{Messages: buffer.Waiting, Measured: now.UTC()}
+	if buffer.Waiting > 0 {
+		status.Backlog.OldestSeconds = max(now.Sub(buffer.Oldest), 0).Seconds()
+	}
+}
+
+// pollerProblems describes what the device and the buffer report.
+func (cr *channelRunner) pollerProblems() []string {
+	if cr.poller == nil {
+		return nil
+	}
+	return slices.Concat(cr.poller.stuckReasons(), cr.m.buffers.Status(cr.channel.ID).Problems)
+}
+
+func (cr *channelRunner) observePoller(o *Observation) {
+	if cr.poller == nil {
+		return
+	}
+	cr.applyPollerStatus(&o.ChannelStatus)
+	o.Stuck = cr.pollerProblems()
+	cr.poller.mu.Lock()
+	defer cr.poller.mu.Unlock()
+	if o.Failure == "" && cr.poller.downReason != "" {
+		o.Failure, o.NeedsODB = cr.poller.downReason, new(cr.poller.downByODB)
+	}
+}
+
+// withBuffers adds the gaps of all buffers, and the backlogs of disabled channels.
+func (m *Manager) withBuffers(all []Observation) []Observation {
+	for _, b := range m.buffers.Statuses() {
+		if i := slices.IndexFunc(all, func(o Observation) bool { return o.Channel == b.Name }); i >= 0 {
+			all[i].Gaps = slices.Concat(all[i].Gaps, b.Gaps)
+			continue
+		}
+		o := Observation{ChannelStatus: api.ChannelStatus{Channel: b.Name, Node: m.cfg.Node, State: api.ChannelUp}, Gaps: b.Gaps, NeedsODB: new(false)}
+		if b.Waiting > 0 {
+			o.Stuck = []string{fmt.Sprintf("%d readings wait on node %s until the channel is enabled", b.Waiting, m.cfg.Node)}
+		}
+		all = append(all, o)
+	}
+	return all
+}
+
+// MergeBacklog combines a node's backlog with that of the others. Each node has its own buffer of
+// readings, but all share any other source.
+func MergeBacklog(sum *api.ChannelBacklog, s api.ChannelStatus) *api.ChannelBacklog {
+	switch b := s.Backlog; {
+	case b == nil:
+		return sum
+	case sum != nil && readings.Buffered(s.Transport):
+		return &api.ChannelBacklog{Messages: sum.Messages + b.Messages, OldestSeconds: max(sum.OldestSeconds, b.OldestSeconds), Measured: latest(sum.Measured, b.Measured)}
+	case sum == nil || b.Measured.After(sum.Measured):
+		return b
+	}
+	return sum
+}
