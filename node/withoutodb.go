@@ -81,7 +81,7 @@ func (n *Node) readLastGood(ctx context.Context, file *lastgood.File) {
 func (n *Node) untilFirst(ctx context.Context) error {
 	for {
 		if !n.opts.Upgrade.TakenOver() { // the previous process has checked, and clients are waiting
-			if err := n.group.CheckRemoval(ctx); err != nil {
+			if err := n.group.CheckRemovalAtStart(ctx); err != nil {
 				return err
 			}
 		}

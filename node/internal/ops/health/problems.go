@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/runtime/jobs"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/storage/kv"
+	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/internal/traffic/mesh"
 	"signalbox.internal/node/internal/traffic/outgoing"
@@ -58,6 +59,8 @@ func (m *Monitor) classify(part any, p odb.Problem) (problem, bool) {
 		return problem{}, false // see observeChannels, observeUnresolved and observeJobs
 	case *kv.Store:
 		condition, p.Kind, p.Name = api.ConditionRedis, kindCluster, m.cfg.Cluster
+	case *raftgroup.Group:
+		p.Kind, p.Name = kindCluster, m.cfg.Cluster
 	case *datadir.Folder:
 		condition = api.ConditionDisk
 	case *mesh.Mesh: // it names the node that it has a problem with, if any
@@ -116,8 +119,11 @@ func (e *evaluation) observeProblems() {
 			o.Message, o.transient = fmt.Sprintf("Channel %s cannot use its queue.", p.Name), true
 		default:
 			o.Message = fmt.Sprintf("The definition %s/%s is not fully active%s.", p.Kind, p.Name, e.onNodes(m.nodes))
-			if p.Kind == kindNode {
+			switch p.Kind {
+			case kindNode:
 				o.Message = fmt.Sprintf("Node %s has a problem.", p.Name)
+			case kindCluster:
+				o.Message = "A removed host is running."
 			}
 		}
 		e.add(o)

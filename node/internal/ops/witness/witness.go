@@ -166,7 +166,7 @@ func (w *Witness) answer(ctx context.Context) error {
 	removal := w.group.RemovalService() //nolint:contextcheck // the service has its own deadline for each connection
 	anyMember := w.trust(func(string) bool { return true }).ServerTLS(removal.Protocols...)
 	conf.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
-		if slices.Equal(hello.SupportedProtos, removal.Protocols) {
+		if len(hello.SupportedProtos) == 1 && slices.Contains(removal.Protocols, hello.SupportedProtos[0]) {
 			return anyMember, nil
 		}
 		return conf, nil

@@ -49,6 +49,7 @@ type Group struct {
 	confirmed confirmedMemberCache
 	view      viewCache
 	removal   removalChecks
+	sightings sync.Map     // by node ID: the latest sighting of a removed node
 	rescuing  sync.RWMutex // locked during a rescue, which drops the witnesses and adds them again
 	endpoints sync.Map     // by node ID: the control address in its latest handshake
 
@@ -73,6 +74,7 @@ func New(cfg Config) *Group {
 	g := &Group{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "odb group")}
 	g.confirmed.expiresAt = map[string]time.Time{}
 	g.removal.next = map[member.Contact]time.Time{}
+	g.removal.notices = make(chan removalReply, maxPendingNotices)
 	return g
 }
 

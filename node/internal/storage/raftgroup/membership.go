@@ -23,6 +23,7 @@ const removalGrace = 10 * time.Second
 func (g *Group) Run(ctx context.Context) error {
 	work, ctx := errgroup.WithContext(ctx)
 	work.Go(func() error { return g.watchRemoval(ctx) })
+	work.Go(func() error { return g.notifyRemoved(ctx) })
 	work.Go(func() error { return g.maintain(ctx) })
 	return work.Wait()
 }

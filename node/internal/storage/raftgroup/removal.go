@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"signalbox.internal/cluster"
@@ -48,7 +49,7 @@ func (g *Group) RecordRemoval(err error) error {
 // watchRemoval runs [Group.CheckRemoval] until it fails or ctx is done.
 func (g *Group) watchRemoval(ctx context.Context) error {
 	for backoff.Sleep(ctx, syncInterval) {
-		if err := g.CheckRemoval(ctx); err != nil {
+		if err := g.CheckRemoval(ctx); err != nil && !g.removal.starting.Load() {
 			return err
 		}
 	}
@@ -60,6 +61,9 @@ type removalChecks struct {
 	mu   sync.Mutex // held during a check
 	next map[member.Contact]time.Time
 	err  error // the removal, once it is known
+
+	notices  chan removalReply // received and not yet checked
+	starting atomic.Bool       // [Group.CheckRemovalAtStart] reports the removal
 }
 
 // CheckRemoval asks the peers that were not asked recently whether this member was removed, and if
@@ -80,14 +84,47 @@ func (g *Group) CheckRemoval(ctx context.Context) error {
 			if reply.confirms(due[i]) {
 				c.next[due[i]] = time.Now().Add(removalRecheck)
 			}
-			if reply.Removal != nil && g.acceptsRemoval(ctx, o, reply) {
-				g.log.ErrorContext(ctx, "a peer reports that this member was removed from the cluster", "peer", reply.from, "address", due[i].Control)
-				c.err = g.RecordRemoval(member.ErrRemoved)
-				return c.err
+			if reply.Removal != nil && g.acceptsRemoval(ctx, o, reply, reply.from == due[i].ID && !due[i].Unlisted) {
+				return g.obeyRemoval(ctx, reply)
 			}
 		}
 	}
+	for range len(c.notices) {
+		if notice := <-c.notices; g.acceptsRemoval(ctx, o, notice, false) {
+			return g.obeyRemoval(ctx, notice)
+		}
+	}
 	return nil
+}
+
+// obeyRemoval records an accepted report. The caller holds the lock of the checks.
+func (g *Group) obeyRemoval(ctx context.Context, reply removalReply) error {
+	g.log.ErrorContext(ctx, "a peer reports that this member was removed from the cluster", "peer", reply.from)
+	g.removal.err = g.RecordRemoval(member.ErrRemoved)
+	return g.removal.err
+}
+
+// CheckRemovalAtStart is [Group.CheckRemoval] for a node that has done no work yet. A node that does not
+// confirm the membership may have been rescued, so it then also waits for a notice from an unknown address.
+func (g *Group) CheckRemovalAtStart(ctx context.Context) error {
+	g.removal.starting.Store(true)
+	deadline := time.Now().Add(g.noticeInterval() * 3 / 2)
+	for {
+		err := g.CheckRemoval(ctx)
+		if err != nil || time.Now().After(deadline) || g.allNodesConfirm() || !backoff.Sleep(ctx, 100*time.Millisecond) {
+			g.removal.starting.Store(err != nil)
+			return err
+		}
+	}
+}
+
+func (g *Group) allNodesConfirm() bool {
+	g.removal.mu.Lock()
+	defer g.removal.mu.Unlock()
+	return g.currentReplica() == nil || !slices.ContainsFunc(g.contacts(), func(p member.Contact) bool {
+		isNode, _ := g.cfg.IsMember(p.ID)
+		return isNode && time.Until(g.removal.next[p]) <= removalRetry
+	})
 }
 
 // contacts returns the other nodes and witnesses.
@@ -109,18 +146,21 @@ func (g *Group) contacts() []member.Contact {
 	return slices.DeleteFunc(all, func(p member.Contact) bool { return p.ID == g.cfg.ID || p.Control == "" })
 }
 
-// acceptsRemoval decides whether a peer's report of this member's removal is authoritative.
-func (g *Group) acceptsRemoval(ctx context.Context, o *openReplica, reply removalReply) bool {
+// acceptsRemoval decides whether a peer's report of this member's removal is authoritative. direct
+// means that a listed member responded at its own address.
+func (g *Group) acceptsRemoval(ctx context.Context, o *openReplica, reply removalReply, direct bool) bool {
 	own, err := o.awaitHistory(ctx)
-	if err != nil || own.Removed[reply.from] || !reply.Removal.evicts(g.cfg.ID, g.cfg.Witness, own) {
+	if err != nil || !reply.Removal.evicts(g.cfg.ID, reply.from, g.cfg.Witness, own) {
 		g.log.DebugContext(ctx, "ignoring a report of this member's removal", "peer", reply.from, "history", *reply.Removal, "own", own, "error", err)
 		return false
 	}
-	if listed, known := g.cfg.IsMember(reply.from); known || g.inGroup(reply.from) {
+	if listed, known := g.cfg.IsMember(reply.from); direct || known && !listed {
 		return listed || !known
 	}
-	// A stolen host can issue certificates, so an unknown peer cannot overrule all known ones.
-	listed := slices.DeleteFunc(g.contacts(), func(p member.Contact) bool { return p.Unlisted })
+	// A stolen host can issue certificates, and a cloned one can be rescued. The report therefore cannot
+	// overrule all the members from which it could descend.
+	shared := reply.Removal.sharesMember(own)
+	listed := slices.DeleteFunc(g.contacts(), func(p member.Contact) bool { return p.Unlisted || shared && !reply.Removal.hasMember(p.ID) })
 	for i, other := range g.queryRemovals(ctx, listed) {
 		if !other.confirms(listed[i]) {
 			return ctx.Err() == nil

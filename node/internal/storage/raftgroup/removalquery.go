@@ -34,13 +34,18 @@ func (r removalReply) confirms(p member.Contact) bool {
 	return r.from == p.ID && r.Removal == nil && !p.Unlisted
 }
 
-// RemovalService responds to [Group.CheckRemoval]. A removed node may lack a certificate of the current CA.
+// RemovalService responds to [Group.CheckRemoval], and receives notices. A removed node
+// may lack a certificate of the current CA.
 func (g *Group) RemovalService() peer.Service {
-	return peer.Service{Protocols: []string{removalProtocol}, Anybody: true, Serve: func(conn *tls.Conn) {
+	return peer.Service{Protocols: []string{removalProtocol, noticeProtocol}, Anybody: true, Serve: func(conn *tls.Conn) {
 		defer conn.Close() //nolint:errcheck // the caller retries
+		if conn.ConnectionState().NegotiatedProtocol == noticeProtocol {
+			g.receiveNotice(conn)
+			return
+		}
 		ctx, cancel := context.WithTimeout(context.Background(), handshakeTimeout)
 		defer cancel()
-		reply, err := g.removalOf(ctx, conn.ConnectionState())
+		reply, err := g.removalOf(ctx, conn)
 		if err == nil {
 			err = errors.Join(conn.SetDeadline(time.Now().Add(handshakeTimeout)), json.NewEncoder(conn).Encode(reply))
 		}
@@ -50,8 +55,8 @@ func (g *Group) RemovalService() peer.Service {
 	}}
 }
 
-func (g *Group) removalOf(ctx context.Context, caller tls.ConnectionState) (reply removalReply, err error) {
-	o := g.currentReplica()
+func (g *Group) removalOf(ctx context.Context, conn *tls.Conn) (reply removalReply, err error) {
+	o, caller := g.currentReplica(), conn.ConnectionState()
 	id, err := cluster.IDOf(caller.PeerCertificates[0].PublicKey)
 	if err != nil || o == nil {
 		return reply, err
@@ -65,6 +70,9 @@ func (g *Group) removalOf(ctx context.Context, caller tls.ConnectionState) (repl
 		return reply, err
 	}
 	removed, isNode := h.Removed[id]
+	if removed && h.Epoch > 0 {
+		g.noteRunning(id, conn.RemoteAddr())
+	}
 	if !isNode && h.Epoch > 0 && !g.inGroup(id) && g.verifyCertificate(caller) == nil {
 		removed, err = g.leftGroup(ctx, o, id)
 	}
