@@ -1,11 +1,15 @@
 package admin_test
 
 import (
+	"context"
+	"io"
 	"net/http"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
@@ -58,5 +62,41 @@ func TestSignOutFollowsDerivedTokens(t *testing.T) {
 	}
 	if !slices.Equal(done.Accounts, want) {
 		t.Errorf("got the accounts %+v, want %+v", done.Accounts, want)
+	}
+}
+
+type unwritableCursors struct {
+	odb.Cursors
+	cause atomic.Pointer[error]
+}
+
+func (c *unwritableCursors) WriteCursor(ctx context.Context, name string, fence odb.Lease, entries []odb.CursorEntry) error {
+	if cause := c.cause.Load(); cause != nil {
+		return odb.Errorf(odb.Unavailable, "write cursor", "", "%w", *cause)
+	}
+	return c.Cursors.WriteCursor(ctx, name, fence, entries)
+}
+
+func TestNoTokenWithoutItsCreators(t *testing.T) {
+	t.Parallel()
+	ctx, cursors := t.Context(), &unwritableCursors{}
+	r := newRigWith(t, func(cfg *admin.Config, _ *box) { cursors.Cursors, cfg.Credentials = cfg.Credentials, cursors })
+	root, forBob := r.as(t, odb.Admin), api.CreateToken{Account: "bob", NoExpiry: true}
+	must(t, r.store.CreateAccount(ctx, odb.Account{Name: "bob", Role: odb.Admin}))
+	derived := r.with(t, must2(root.CreateToken(ctx, forBob))(t).Secret)
+	var faults odb.Faults
+	faults.Add("", "a member runs an earlier release")
+	failure, unsupported := io.EOF, faults.Err("", "")
+	for _, cause := range []*error{&unsupported, &failure} {
+		cursors.cause.Store(cause)
+		problemOf(t, second(derived.CreateToken(ctx, forBob)), http.StatusServiceUnavailable)
+		problemOf(t, second(derived.CreateJoinToken(ctx, api.CreateJoinToken{})), http.StatusServiceUnavailable)
+	}
+	problemOf(t, second(root.CreateToken(ctx, forBob)), http.StatusServiceUnavailable)
+	cursors.cause.Store(&unsupported)
+	must2(root.CreateToken(ctx, forBob))(t)
+	cursors.cause.Store(nil)
+	if held := must2(root.AccountAccess(ctx, "bob"))(t).Held; len(held) != 2 {
+		t.Errorf("got %+v, want the two issued tokens", held)
 	}
 }
