@@ -21,15 +21,26 @@ import (
 	"signalbox.internal/odb/sqldb"
 )
 
-var errNotSoleMember = errors.New("other members have replicas of this ODB; start this node to fetch a new copy, " +
-	`or run "signalbox odb rescue" on another node if they have no quorum`)
+// ErrNotSoleMember rejects a [Salvage] of a replica whose group has other members.
+var ErrNotSoleMember = errors.New("other members have replicas of this ODB; start this node to fetch a new copy, " +
+	`or run "signalbox odb rescue" on another node if they have no quorum; if they are permanently lost, add --last-survivor`)
 
 // Salvage is [sqldb.Salvage] for the closed replica of a group's only member. The new replica has the
 // readable rows of the state, with the rest of the log applied to them.
 func Salvage(ctx context.Context, id, folder string, cfg sqldb.SalvageConfig) (odb.SalvageReport, error) {
-	folder, cfg.Log = replace.Resolve(folder), cmp.Or(cfg.Log, slog.Default())
-	return replace.Run(folder, cfg.DryRun, func(target string, report *odb.SalvageReport) error {
-		s := salvage{id: id, folder: folder, cfg: cfg, report: report}
+	return (&salvage{id: id, folder: folder, cfg: cfg}).run(ctx)
+}
+
+// SalvageSurvivor is [Salvage] for a replica whose other members are permanently lost. Like [Store.Alone],
+// it makes the replica the only member of a new epoch. It does not change an intact replica.
+func SalvageSurvivor(ctx context.Context, id, folder string, cfg sqldb.SalvageConfig) (odb.SalvageReport, error) {
+	return (&salvage{id: id, folder: folder, cfg: cfg, survivor: true}).run(ctx)
+}
+
+func (s *salvage) run(ctx context.Context) (odb.SalvageReport, error) {
+	s.folder, s.cfg.Log = replace.Resolve(s.folder), cmp.Or(s.cfg.Log, slog.Default())
+	return replace.Run(s.folder, s.cfg.DryRun, func(target string, report *odb.SalvageReport) error {
+		s.report = report
 		return s.build(ctx, target)
 	})
 }
@@ -39,6 +50,7 @@ type salvage struct {
 	id, folder string
 	cfg        sqldb.SalvageConfig
 	report     *odb.SalvageReport
+	survivor   bool // the other members are lost
 
 	log      *damagedLog
 	snapshot raft.SnapshotMeta
@@ -63,8 +75,8 @@ func (s *salvage) build(ctx context.Context, target string) error {
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(s.log.servers, func(x raft.Server) bool { return string(x.ID) != s.id }) {
-		return errNotSoleMember
+	if !s.survivor && slices.ContainsFunc(s.log.servers, func(x raft.Server) bool { return string(x.ID) != s.id }) {
+		return ErrNotSoleMember
 	}
 	s.fromState = base == state
 	job := sqldb.ReplicaSalvage{Source: base, Target: filepath.Join(target, stateFile(nil))}
@@ -76,7 +88,14 @@ func (s *salvage) build(ctx context.Context, target string) error {
 			s.report.Intact = sqlitefile.Intact(ctx, state)
 		}
 		s.report.Intact = s.report.Intact && !s.report.RecentLost && !s.log.loss.Any && sqlitefile.Intact(ctx, filepath.Join(s.folder, logFile))
-		return s.checkMembers(ctx, r)
+		if !s.survivor {
+			return s.checkMembers(ctx, r)
+		}
+		if !s.report.Intact {
+			s.report.RecentLost = true // the others may have committed more
+			s.report.Notes = append(s.report.Notes, "This node continues as the only replica. Remove or replace the lost nodes, and join any witness again.")
+		}
+		return nil
 	}
 	if err := sqldb.SalvageReplica(ctx, job, s.cfg, s.report); err != nil || s.report.Intact {
 		return err
@@ -123,7 +142,7 @@ func (s *salvage) checkMembers(ctx context.Context, r *sqldb.Replica) error {
 	}
 	members, err := r.ListMembers(ctx)
 	if slices.ContainsFunc(members, func(m odb.Member) bool { return m.ID != s.id && m.Removed.IsZero() }) {
-		return errNotSoleMember
+		return ErrNotSoleMember
 	}
 	return err
 }
@@ -194,7 +213,7 @@ func (s *salvage) writeRaftState(target string) error {
 	if err != nil {
 		return err
 	}
-	err = errors.Join(ls.SetUint64([]byte(termKey), term), ls.Set([]byte(epochKey), s.log.values[epochKey]), stop.stopped(), ls.close())
+	err = errors.Join(ls.SetUint64([]byte(termKey), term), s.writeEpoch(ls), stop.stopped(), ls.close())
 	if err != nil {
 		return err
 	}
@@ -203,8 +222,8 @@ func (s *salvage) writeRaftState(target string) error {
 		return err
 	}
 	self := raft.Server{ID: raft.ServerID(s.id), Address: raft.ServerAddress(s.id)}
-	if len(s.log.servers) > 0 {
-		self.Address = s.log.servers[0].Address
+	if i := slices.IndexFunc(s.log.servers, func(x raft.Server) bool { return x.ID == self.ID }); i >= 0 {
+		self.Address = s.log.servers[i].Address
 	}
 	_, encoder := raft.NewInmemTransport("") // only encodes addresses
 	sink, err := store.Create(1, s.position, term, raft.Configuration{Servers: []raft.Server{self}}, s.position, encoder)
@@ -212,4 +231,15 @@ func (s *salvage) writeRaftState(target string) error {
 		return err
 	}
 	return sink.Close()
+}
+
+// writeEpoch retains the epoch, or starts the next one for a survivor. Its start count must exceed any that
+// a returning member has seen, which would otherwise report a disk rollback.
+func (s *salvage) writeEpoch(ls *logStore) error {
+	stored := s.log.values[epochKey]
+	if !s.survivor {
+		return ls.Set([]byte(epochKey), stored)
+	}
+	starts := openings{}.reset(s.position * maxStartsPerLogIndex)
+	return errors.Join(ls.Set([]byte(epochKey), decodeEpoch(stored).next().bytes()), ls.Set([]byte(startCountKey), encode(starts)))
 }

@@ -136,7 +136,7 @@ func TestSoleReplicaDeliversAroundDamage(t *testing.T) {
 		t.Errorf("%d messages remain, %v", len(messages), err)
 	}
 	must(t, b.Close())
-	if _, err := b.salvage(t); !errors.Is(err, errNotSoleMember) {
+	if _, err := b.salvage(t); !errors.Is(err, ErrNotSoleMember) {
 		t.Errorf("with two members: %v", err)
 	}
 	b.open(t)
@@ -162,4 +162,43 @@ func TestLostLogCommitsNeedSalvage(t *testing.T) {
 	}
 	b.open(t)
 	must(t, b.SetMark(ctx, "m", "2"))
+}
+
+func TestSalvageLastSurvivor(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	ctx, all := t.Context(), newGroup(t, large)
+	b := all[1]
+	b.publishOrders(t, 1, 5)
+	must(t, b.SetMark(ctx, "m", "1"))
+	b.has(t, "1")
+	must(t, errors.Join(all[0].Close(), all[2].Close()))
+	path := filepath.Join(b.cfg.Folder, logFile+"-wal")
+	wal, err := os.ReadFile(path)
+	must(t, errors.Join(err, b.Close()))
+	cfg := sqldb.SalvageConfig{Log: slog.New(slog.DiscardHandler)}
+	if report, err := SalvageSurvivor(ctx, b.cfg.ID, b.cfg.Folder, cfg); err != nil || !report.Intact {
+		t.Fatalf("before the damage: %+v, %v", report, err)
+	}
+	clear(wal[:512])
+	must(t, os.WriteFile(path, wal, 0o600))
+	if _, err := b.openInstance(ctx); !strings.Contains(fmt.Sprint(err), "odb salvage") {
+		t.Fatalf("opening the damaged log: %v", err)
+	}
+	if _, err := b.salvage(t); !strings.Contains(fmt.Sprint(err), "--last-survivor") {
+		t.Fatalf("a plain salvage: %v", err)
+	}
+	if report, err := SalvageSurvivor(ctx, b.cfg.ID, b.cfg.Folder, cfg); err != nil || !report.RecentLost || !report.Paused {
+		t.Fatalf("the report is %+v, %v", report, err)
+	}
+	b.open(t)
+	must(t, b.SetMark(ctx, "m", "2"))
+	for _, returned := range []*testNode{all[0], all[2]} {
+		returned.open(t)
+		testkit.Succeeds(t, func() error { return b.Add(ctx, returned.cfg.ID, returned.address) })
+		testkit.Eventually(t, "the lost member to follow", reads(returned, "2"))
+	}
+	if messages, err := b.ReadQueue(ctx, odb.QueueQuery{Queue: "q"}); err != nil || len(messages) != 5 {
+		t.Errorf("%d messages, %v; want 5", len(messages), err)
+	}
 }

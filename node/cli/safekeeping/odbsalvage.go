@@ -27,6 +27,7 @@ paused until you run "signalbox resume --all".`,
 		Args: command.NoArgs,
 	}
 	dryRun := cmd.Flags().Bool("dry-run", false, "show what would be lost without changing anything")
+	survivor := cmd.Flags().Bool("last-survivor", false, "continue from this damaged replica because all other nodes are permanently lost")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if len(a.Flags.URLs) > 0 {
 			return command.Usagef("salvage works only on the host of a stopped node; use --dir instead of --url")
@@ -36,7 +37,11 @@ paused until you run "signalbox resume --all".`,
 			return err
 		}
 		defer a.HandOver(a.NodeDir())
-		report, err := s.Salvage(cmd.Context(), *dryRun)
+		salvage := s.Salvage
+		if *survivor {
+			salvage = s.SalvageSurvivor
+		}
+		report, err := salvage(cmd.Context(), *dryRun)
 		if err = errors.Join(err, s.Close()); err != nil {
 			return fmt.Errorf("salvage the ODB: %w", err)
 		}

@@ -20,6 +20,15 @@ import (
 // Salvage replaces a damaged SQLite ODB, or the only replica of a replicated one, with a copy of its
 // readable rows. A dry run only reports the outcome.
 func (s *Stopped) Salvage(ctx context.Context, dryRun bool) (odb.SalvageReport, error) {
+	return s.salvage(ctx, dryRun, false)
+}
+
+// SalvageSurvivor is [Stopped.Salvage] for a replica whose other members are permanently lost.
+func (s *Stopped) SalvageSurvivor(ctx context.Context, dryRun bool) (odb.SalvageReport, error) {
+	return s.salvage(ctx, dryRun, true)
+}
+
+func (s *Stopped) salvage(ctx context.Context, dryRun, survivor bool) (odb.SalvageReport, error) {
 	dsn, err := odb.ParseDSN(s.place.Start(ctx)) // DSN would open the damaged file, which changes it
 	if err != nil {
 		return odb.SalvageReport{}, err
@@ -32,6 +41,11 @@ func (s *Stopped) Salvage(ctx context.Context, dryRun bool) (odb.SalvageReport, 
 	cfg.Corrupt = func(p odb.Payload) bool { return durable.Corrupt(s.place.Keyring, p) }
 	if !dryRun {
 		cfg.Finish = func(ctx context.Context, db *sqldb.DB, report *odb.SalvageReport) error {
+			if report.RecentLost && dsn.Kind == odb.Replicated {
+				if err := restoreMembers(ctx, db, s.cachedMembers(), survivor); err != nil {
+					return err
+				}
+			}
 			return s.finishSalvage(ctx, db, report, identity.ID())
 		}
 	}
@@ -39,7 +53,11 @@ func (s *Stopped) Salvage(ctx context.Context, dryRun bool) (odb.SalvageReport, 
 	case "sqlite":
 		return sqldb.Salvage(ctx, dsn.File, cfg)
 	case odb.Replicated:
-		return replica.Salvage(ctx, identity.ID(), raftgroup.ReplicaDir(s.place.Dir, dsn.Group), cfg)
+		salvage := replica.Salvage
+		if survivor {
+			salvage = replica.SalvageSurvivor
+		}
+		return salvage(ctx, identity.ID(), raftgroup.ReplicaDir(s.place.Dir, dsn.Group), cfg)
 	}
 	return odb.SalvageReport{}, fmt.Errorf("it is on the database server %s; use the server's own recovery tools, or restore a backup", dsn.Where())
 }
