@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -37,10 +38,7 @@ func (n *Node) Run(ctx context.Context) error {
 	if errors.Is(err, upgrade.ErrMakeRoom) { // what is left of it closes it
 		return err
 	}
-	if cerr := n.Close(); err == nil {
-		err = cerr
-	}
-	return err
+	return cmp.Or(err, n.Close())
 }
 
 func (n *Node) run(ctx context.Context) error {
@@ -103,6 +101,7 @@ func (n *Node) awaitEnd(ctx, work context.Context) error {
 	for {
 		select {
 		case <-ctx.Done():
+			n.health.AnnounceShutdown(work)
 			return nil
 		case <-work.Done():
 			return nil

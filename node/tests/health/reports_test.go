@@ -62,5 +62,7 @@ func TestPlannedRestart(t *testing.T) {
 	first = nodetest.Start(t, nodetest.Options{Dir: first.Dir})
 	expect(t, second, client.HealthOK)
 	stop(t, first)
-	expect(t, second, client.HealthCritical, down)
+	if f := expect(t, second, client.HealthWarning, down).Findings[0]; f.Message != "Node "+first.Name+" was shut down and may be restarting." {
+		t.Errorf("got %+v, want the grace period of a shutdown", f)
+	}
 }

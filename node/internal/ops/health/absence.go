@@ -6,18 +6,26 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
+	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/ops/rolling"
+	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/odb"
 	"signalbox.internal/odb/atomicfile"
 	"signalbox.internal/odb/hostfs"
 )
 
 const (
 	absencePath = "/health/absence"
+	// shutdownPath receives the absences with Signal, which earlier releases would take for restarts.
+	shutdownPath = "/health/shutdown"
+	// shutdownGrace equals the default delay of the node-down alert.
+	shutdownGrace = 30 * time.Second
 	// defaultAbsence is how long a node may take to return, unless a rolling restart or cluster
 	// upgrade sets the timeout.
 	defaultAbsence = 2 * time.Minute
@@ -31,6 +39,7 @@ type absence struct {
 	Upgrade  bool      `json:"upgrade,omitempty"`
 	Until    time.Time `json:"until"`
 	Returned bool      `json:"returned,omitempty"`
+	Signal   bool      `json:"signal,omitempty"` // it was stopped from outside, and may not return
 }
 
 // absences holds the latest announcement of each node.
@@ -65,16 +74,26 @@ func (s *absences) all() map[string]absence {
 // AnnounceStop notifies the other nodes and this node's next process that it stops for a restart or,
 // with handover, for a new binary. A node that misses the announcement reports an ordinary outage.
 func (m *Monitor) AnnounceStop(ctx context.Context, handover bool) {
-	m.absences.sending.Lock()
-	defer m.absences.sending.Unlock()
-	m.absences.stopping = true
 	reading, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	p, ok := rolling.Current(reading, m.cfg.Store)
 	if !ok {
 		p = rolling.Procedure{Upgrade: handover, Timeout: defaultAbsence}
 	}
-	a := absence{Node: m.cfg.Node, Upgrade: p.Upgrade, Until: m.cfg.Now().Add(p.Timeout)}
+	m.beginAbsence(ctx, absence{Node: m.cfg.Node, Upgrade: p.Upgrade, Until: m.cfg.Now().Add(p.Timeout)})
+}
+
+// AnnounceShutdown is [Monitor.AnnounceStop] for a stop by a signal, which may be part of a restart.
+func (m *Monitor) AnnounceShutdown(ctx context.Context) {
+	if slices.ContainsFunc(m.cfg.Nodes.Views(), func(v member.View) bool { return !v.Local && v.State == cluster.Up }) {
+		m.beginAbsence(ctx, absence{Node: m.cfg.Node, Signal: true, Until: m.cfg.Now().Add(shutdownGrace)})
+	}
+}
+
+func (m *Monitor) beginAbsence(ctx context.Context, a absence) {
+	m.absences.sending.Lock()
+	defer m.absences.sending.Unlock()
+	m.absences.stopping = true
 	if text, err := json.Marshal(a); err == nil {
 		_ = atomicfile.Write(m.absenceFile(), text) // a full disk must not prevent a restart
 	}
@@ -86,7 +105,11 @@ func (m *Monitor) absenceFile() string { return filepath.Join(m.cfg.Dir, datadir
 func (m *Monitor) announce(ctx context.Context, a absence) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	peer.AskAll(ctx, m.cfg.Nodes, absencePath, a, func(ctx context.Context) (struct{}, error) { return m.absences.receive(ctx, a) })
+	path := absencePath
+	if a.Signal {
+		path = shutdownPath
+	}
+	peer.AskAll(ctx, m.cfg.Nodes, path, a, func(ctx context.Context) (struct{}, error) { return m.absences.receive(ctx, a) })
 }
 
 // loadAbsence continues the absence that the previous process announced, if any.
@@ -118,4 +141,17 @@ func (m *Monitor) announceReturn(ctx context.Context, a absence) {
 	_ = hostfs.Remove(m.absenceFile()) // its content expires anyway
 	a.Returned, a.Until = true, m.cfg.Now().Add(reconnectTime)
 	m.announce(ctx, a)
+}
+
+// drainedForRestart returns the names of the nodes that a rolling restart has drained. The last result
+// applies while the ODB fails over.
+func (m *Monitor) drainedForRestart(ctx context.Context, nodes []nodeReport) []string {
+	if !slices.ContainsFunc(nodes, func(n nodeReport) bool { return n.Rotation == odb.Draining }) {
+		m.drained = nil
+	} else if m.cfg.ODB().State == "up" {
+		if names, err := rolling.Drained(ctx, m.cfg.Store, reconnectTime); err == nil {
+			m.drained = names
+		}
+	}
+	return m.drained
 }

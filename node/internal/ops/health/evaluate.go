@@ -31,6 +31,7 @@ type evaluation struct {
 
 	nodes      []nodeReport
 	absences   map[string]absence // by node name
+	drained    []string           // by a rolling restart
 	ledger     ledgerFacts
 	group      *api.ODBGroup
 	unresolved []messagelog.Count
@@ -72,6 +73,7 @@ func (m *Monitor) evaluate(ctx context.Context) *result {
 		asked.Go(func() { e.unresolved, e.counted = m.cfg.Messages.Unresolved(ctx) })
 	}
 	e.nodes = m.collect(ctx, previous)
+	e.drained = m.drainedForRestart(ctx, e.nodes)
 	asked.Wait()
 	e.absences = m.absences.all()
 	e.now, e.before = m.cfg.Now(), newestMemory(previous, e.nodes)
@@ -83,6 +85,7 @@ func (m *Monitor) evaluate(ctx context.Context) *result {
 // run observes causes before their effects, so that an effect can be omitted.
 func (e *evaluation) run() {
 	e.channels, e.waiting = byChannel(e.nodes), e.backlogs()
+	e.limitShutdowns()
 	e.observeNodes()
 	e.observeODB()
 	e.observeDamage()

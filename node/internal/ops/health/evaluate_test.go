@@ -27,6 +27,7 @@ type history struct {
 
 	counted  api.Coverage
 	absences map[string]absence
+	drained  []string
 }
 
 func reply(name string, r report, err error) peer.Reply[report] {
@@ -43,7 +44,7 @@ func (h *history) expect(delay time.Duration, replies []peer.Reply[report], want
 	h.now = h.now.Add(delay)
 	e := newEvaluation("prod", snap)
 	e.now, e.before, e.group, e.nodes, e.ledger = h.now, h.last, h.group, h.peers.resolve(replies, h.now), ledgerFacts{jobsKnown: true, backupKnown: true}
-	e.counted, e.absences = h.counted, h.absences
+	e.counted, e.absences, e.drained = h.counted, h.absences, h.drained
 	e.run()
 	var health api.ClusterHealth
 	health, h.last = e.conclude()

@@ -71,8 +71,9 @@ type Monitor struct {
 	absences    absences
 
 	// Only the evaluating goroutine uses these.
-	peers  peerCache
-	ledger ledger
+	peers   peerCache
+	ledger  ledger
+	drained []string // see drainedForRestart
 
 	mu      sync.Mutex
 	last    *result
@@ -98,6 +99,7 @@ func New(cfg Config) *Monitor {
 func (m *Monitor) Handle(mux *http.ServeMux) {
 	mux.HandleFunc("POST "+reportPath, peer.Take(m.ownReport))
 	mux.HandleFunc("POST "+absencePath, peer.Take(m.absences.receive))
+	mux.HandleFunc("POST "+shutdownPath, peer.Take(m.absences.receive))
 }
 
 // Run performs the requested evaluations and samples the call counters until ctx is canceled.

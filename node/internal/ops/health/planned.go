@@ -2,10 +2,13 @@ package health
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/odb"
 )
@@ -21,6 +24,9 @@ func (a absence) work() string {
 }
 
 func (a absence) describe() string {
+	if a.Signal {
+		return fmt.Sprintf("Node %s was shut down and may be restarting.", a.Node)
+	}
 	if a.Upgrade {
 		return fmt.Sprintf("Node %s is being upgraded.", a.Node)
 	}
@@ -29,6 +35,14 @@ func (a absence) describe() string {
 
 // isAbsent reports whether a node's restart or upgrade is on schedule.
 func (e *evaluation) isAbsent(node string) bool { return e.now.Before(e.absences[node].Until) }
+
+// limitShutdowns ignores a stop by a signal after its grace period, or if the cluster no longer serves.
+func (e *evaluation) limitShutdowns() {
+	serves := (e.group == nil || e.group.Majority) && slices.ContainsFunc(e.nodes, func(n nodeReport) bool {
+		return n.State == cluster.Up && n.Rotation == odb.Online && (len(n.Roles) == 0 || slices.Contains(n.Roles, config.RoleServer))
+	})
+	maps.DeleteFunc(e.absences, func(name string, a absence) bool { return a.Signal && (!serves || !e.isAbsent(name)) })
+}
 
 // observeAbsence reports a node that has announced a restart or upgrade. It returns false if that
 // does not explain the node's state.
@@ -39,7 +53,10 @@ func (e *evaluation) observeAbsence(n nodeReport) bool {
 		o = nodeDown(n)
 	}
 	switch {
-	case a.Until.IsZero(), up && a.Returned:
+	case up && n.Rotation == odb.Draining && slices.Contains(e.drained, n.Name):
+		a = absence{Node: n.Name}
+		o.Message, o.Planned, o.minor, o.NoAlert = a.describe(), a.work(), true, true
+	case a.Until.IsZero(), up && a.Returned, a.Signal && (up || n.Rotation != odb.Online):
 		return false
 	case e.isAbsent(n.Name):
 		o.Message, o.Planned, o.minor, o.NoAlert = a.describe(), a.work(), true, true

@@ -55,3 +55,39 @@ func TestPlannedAbsence(t *testing.T) {
 		})
 	}
 }
+
+func TestShutdownGrace(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		after    time.Duration
+		quorum   bool
+		other    odb.Rotation
+		findings string
+		want     string
+	}{
+		"serving":       {shutdownGrace - time.Second, true, odb.Online, "node-down b", api.HealthWarning},
+		"overdue":       {shutdownGrace, true, odb.Online, "node-down b", api.HealthCritical},
+		"no quorum":     {0, false, odb.Online, "node-down b", api.HealthCritical},
+		"no other node": {0, true, odb.Draining, "node-down b,node-drained a", api.HealthCritical},
+	} {
+		h := history{t: t, now: time.Now(), group: &api.ODBGroup{Majority: c.quorum}}
+		h.absences = map[string]absence{"b": {Node: "b", Signal: true, Until: h.now.Add(shutdownGrace)}}
+		a, b := reply("a", report{}, nil), reply("b", report{}, io.EOF)
+		a.Node.Rotation, b.Node.State = c.other, cluster.Down
+		if got := h.expect(c.after, []peer.Reply[report]{a, b}, strings.Split(c.findings, ",")...); got.State != c.want {
+			t.Errorf("%s: got %+v, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestDrainOfARollingRestartIsPlanned(t *testing.T) {
+	t.Parallel()
+	a, b := reply("a", report{}, nil), reply("b", report{}, nil)
+	a.Node.Rotation, b.Node.Rotation = odb.Draining, odb.Draining
+	for when, announced := range map[string]absence{"before the stop": {}, "after the return": {Node: "b", Returned: true, Until: time.Now()}} {
+		h := history{t: t, now: time.Now(), drained: []string{"b"}, absences: map[string]absence{"b": announced}}
+		if got := h.expect(0, []peer.Reply[report]{a, b}, "node-drained a", "node-drained b").Findings; got[0].Planned != "" || got[1].Planned != "restart" {
+			t.Errorf("%s: got %+v", when, got)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -20,4 +21,17 @@ func Current(ctx context.Context, marks odb.Marks) (p Procedure, ok bool) {
 	}
 	u, _, err := loadUpgrade(ctx, marks)
 	return Procedure{Upgrade: true, Timeout: time.Duration(u.TimeoutSeconds) * time.Second}, err == nil && !u.Over()
+}
+
+// Drained returns the names of the nodes that a rolling restart is draining, or has put back into rotation
+// within lag.
+func Drained(ctx context.Context, marks odb.Marks, lag time.Duration) (names []string, err error) {
+	r, _, err := load(ctx, marks)
+	for _, s := range r.Nodes {
+		recent := s.Ended == nil || s.State != api.StepFailed && time.Since(*s.Ended).Abs() < lag
+		if s.Begun != nil && isOnline(s.Rotation) && recent {
+			names = append(names, s.Name)
+		}
+	}
+	return names, err
 }

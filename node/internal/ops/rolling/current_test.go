@@ -1,0 +1,46 @@
+package rolling
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+type markMap struct {
+	odb.Marks
+	values map[string]string
+}
+
+func (m *markMap) Mark(_ context.Context, name string) (odb.Mark, error) {
+	if m.values[name] == "" {
+		return odb.Mark{}, odb.Errorf(odb.NotFound, "read mark", name, "not set")
+	}
+	return odb.Mark{Value: m.values[name]}, nil
+}
+
+func (m *markMap) SetMark(_ context.Context, name, value string) error {
+	m.values[name] = value
+	return nil
+}
+
+func TestDrainedByTheRestart(t *testing.T) {
+	t.Parallel()
+	now, earlier, online, marks := time.Now(), time.Now().Add(-2*time.Hour), string(odb.Online), &markMap{values: map[string]string{}}
+	if err := save(t.Context(), marks, api.RollingRestart{Nodes: []api.RestartStep{
+		{Name: "done earlier", Rotation: online, State: api.StepDone, Begun: &earlier, Ended: &earlier},
+		{Name: "just done", Rotation: online, State: api.StepDone, Begun: &now, Ended: &now},
+		{Name: "failed", Rotation: online, State: api.StepFailed, Begun: &now, Ended: &now},
+		{Name: "drained manually", Rotation: string(odb.Draining), State: api.StepDraining, Begun: &now},
+		{Name: "draining", Rotation: online, State: api.StepDraining, Begun: &now},
+		{Name: "waiting", Rotation: online, State: api.StepWaiting},
+	}}); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := Drained(t.Context(), marks, time.Hour); err != nil || !slices.Equal(got, []string{"just done", "draining"}) {
+		t.Errorf("got %q, %v", got, err)
+	}
+}
