@@ -52,6 +52,8 @@ type Config struct {
 	Now func() time.Time
 	// ClockUnchecked is [embedded.Config.ClockUnchecked].
 	ClockUnchecked func() bool
+	// RetainsTTL is [embedded.Config.RetainsTTL].
+	RetainsTTL func() bool
 }
 
 // Secrets decrypts the secrets of definitions.
@@ -86,7 +88,7 @@ type Store struct {
 // New returns a Store with this node's persisted data. It serves commands once [Store.Run] has
 // started.
 func New(cfg Config) (*Store, error) {
-	local, err := embedded.Open(embedded.Config{Memory: cfg.Memory, File: cfg.File, Now: cfg.Now, ClockUnchecked: cfg.ClockUnchecked, Log: cfg.Log})
+	local, err := embedded.Open(embedded.Config{Memory: cfg.Memory, File: cfg.File, Now: cfg.Now, ClockUnchecked: cfg.ClockUnchecked, RetainsTTL: cfg.RetainsTTL, Log: cfg.Log})
 	if err != nil {
 		return nil, err
 	}

@@ -30,6 +30,9 @@ type Config struct {
 	// ClockUnchecked reports whether other nodes have yet to check Now. Expired keys are then not swept,
 	// for at most clockCheckWait after Open. It may be nil.
 	ClockUnchecked func() bool
+	// RetainsTTL reports whether keys would retain their remaining time if Now jumped. It must be false
+	// if another node may be the primary. It may be nil.
+	RetainsTTL func() bool
 }
 
 // Data is an in-memory Redis database. It is safe for concurrent use.
@@ -45,6 +48,8 @@ type Data struct {
 	memoryLimit             atomic.Int64 // the smallest memory limit of this node and its followers; 0 means unlimited
 	rejected                atomic.Int64 // commands rejected at the memory limit
 	primaryTime             atomic.Int64 // the primary's clock at its last heartbeat, in Unix ms; 0 unless this is a replica
+
+	clockBase atomic.Pointer[time.Time] // the time of expiry minus the uptime; nil unless TTLs are retained
 
 	// orderMu makes numbering a write and publishing it one step, so that a position never
 	// precedes one of its records in a file or on a connection.
@@ -109,11 +114,8 @@ func (d *Data) shardFor(shards *[shardCount]*shard, key string) *shard {
 	return shards[maphash.String(d.seed, key)%shardCount]
 }
 
-// Now returns the time by which keys expire.
-func (d *Data) Now() time.Time { return d.cfg.Now() }
-
 // now returns the current time in Unix milliseconds.
-func (d *Data) now() int64 { return d.cfg.Now().UnixMilli() }
+func (d *Data) now() int64 { return d.Now().UnixMilli() }
 
 // termKey is a key that never has a value. A DEL of this key is logged to mark the start of a new
 // primary's term.

@@ -61,9 +61,10 @@ func (s *shard) publish(r record) {
 }
 
 // subscribe adds a snapshot of the shard to b, and registers b to receive every later write.
-func (s *shard) subscribe(b *frameBuffer, nowMS int64, position Position) {
+func (s *shard) subscribe(b *frameBuffer, now func() int64, position Position) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	nowMS := now() // under the lock, because expiry times move with the clock
 	s.byKey.Ascend(func(e *entry) bool {
 		if e.expiresAt == 0 || e.expiresAt > nowMS {
 			b.add(appendFrame(nil, record{Position: position, timeMS: nowMS, newKey: true, commands: dumpKey(s.db, e)}))

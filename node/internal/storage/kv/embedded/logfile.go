@@ -295,7 +295,7 @@ func (l *logFile) rewrite(ctx context.Context, d *Data) (err error) {
 	next.unsynced = []byte(magic)
 	shards := d.currentShards()
 	for _, s := range shards {
-		s.subscribe(next.buffer, d.now(), d.Position())
+		s.subscribe(next.buffer, d.now, d.Position())
 		if err := errors.Join(next.flush(), ctx.Err()); err != nil {
 			return err
 		}

@@ -51,7 +51,7 @@ func (d *Data) Replicate(ctx context.Context, replica Replica) error {
 		})
 	}()
 	for _, s := range shards {
-		s.subscribe(buf, d.now(), d.Position())
+		s.subscribe(buf, d.now, d.Position())
 		if err := buf.send(to); err != nil {
 			return err
 		}

@@ -27,6 +27,7 @@ func (d *Data) sweep(ctx context.Context) error {
 			return nil
 		case <-tick.C:
 		}
+		d.followClock()
 		d.sweepNow(ctx)
 		for _, s := range d.currentShards() {
 			if err := s.compact(); err != nil {
