@@ -272,3 +272,15 @@ func TestWhyNot(t *testing.T) {
 		t.Errorf("the refusal is %q", p.Detail)
 	}
 }
+
+func TestRunsOmitSkippedFutureRows(t *testing.T) {
+	t.Parallel()
+	j := newJobRig(t)
+	for day, state := range map[int]odb.RunState{0: odb.RunSkipped, 3: odb.RunSkipped, 4: odb.RunSkipped, 5: odb.RunSkipped, 6: odb.RunDone} {
+		j.write(t, "hourly", odb.Run{Planned: j.base.AddDate(0, 0, day), State: state})
+	}
+	got := must2(j.Runs(t.Context(), client.RunQuery{Job: "hourly", Limit: 2}))(t)
+	if len(got.Items) != 2 || got.Items[0].State != "done" || !got.Items[1].Planned.Equal(j.base) || got.Next != "" {
+		t.Errorf("got %+v, want the run that started early and the past one", got)
+	}
+}

@@ -112,7 +112,7 @@ func (a *API) listRuns(c *call) (any, error) {
 	}
 	limit := min(q.Limit, 999)
 	q.Limit = limit + 1
-	runs, err := a.cfg.Store.ListRuns(c.Context(), q)
+	runs, err := a.readRuns(c, q)
 	switch {
 	case err != nil:
 		return nil, err
@@ -128,6 +128,26 @@ func (a *API) listRuns(c *call) (any, error) {
 		out.Items = append(out.Items, runOf(c.visibleRun(r)))
 	}
 	return out, nil
+}
+
+// readRuns omits the future runs that were skipped while the clock was ahead, because they will still run.
+// A query with an end time includes them.
+func (a *API) readRuns(c *call, q odb.RunQuery) (runs []odb.Run, err error) {
+	future := a.cfg.Now().Add(time.Minute)
+	for wanted := q.Limit; len(runs) < wanted; q.Limit = 1000 {
+		page, err := a.cfg.Store.ListRuns(c.Context(), q)
+		for _, r := range page {
+			q.Before = r.ID
+			skippedEarly := r.State == odb.RunSkipped && r.Origin == odb.BySchedule && r.Attempt == 0 && r.Planned.After(future)
+			if !skippedEarly || !q.To.IsZero() {
+				runs = append(runs, r)
+			}
+		}
+		if err != nil || len(page) < q.Limit {
+			return runs, err
+		}
+	}
+	return runs, nil
 }
 
 // runQuery reads which runs are wanted, but for their job.
