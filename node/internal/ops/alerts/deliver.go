@@ -69,6 +69,20 @@ func (s *state) plan(notifiers []notifier, now time.Time) (changed bool) {
 	return changed
 }
 
+// dropOutdated cancels the notifications of incidents that were resolved before their notifier was resumed,
+// unless it has received the firing. It reports whether there were any.
+func (s *state) dropOutdated(p *odb.Pause) (changed bool) {
+	for _, in := range s.Incidents {
+		for id, d := range in.Deliveries {
+			if !in.open() && d.Firing.Sent.IsZero() && in.Resolved.Before(p.ResumedAt(id)) {
+				delete(in.Deliveries, id)
+				changed = true
+			}
+		}
+	}
+	return changed
+}
+
 // due returns the status of the notification that a notifier should receive next; "" if none.
 func (s *state) due(in *incident, n notifier, now time.Time) string {
 	if in == nil || in.Deliveries[n.ID] == nil || !in.open() && now.Sub(in.Resolved) > giveUpAfter {

@@ -89,7 +89,8 @@ func (m *Manager) evaluate(health api.ClusterHealth, notifiers []notifier) {
 
 // maintain plans deliveries and applies the retention. The caller holds the lock.
 func (m *Manager) maintain(notifiers []notifier) {
-	if planned, pruned := m.state.plan(notifiers, m.now()), m.state.prune(m.now()); planned || pruned {
+	dropped := m.state.dropOutdated(m.cfg.Snapshot().Pause())
+	if planned, pruned := m.state.plan(notifiers, m.now()), m.state.prune(m.now()); planned || pruned || dropped {
 		m.changed()
 	}
 }
