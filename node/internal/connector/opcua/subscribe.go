@@ -71,7 +71,7 @@ type variable struct {
 }
 
 func (s *subscriber) run(ctx context.Context, q *readings.Queue) {
-	s.queue = q
+	s.queue, s.heard = q, s.now()
 	defer s.endGap()
 	retry := backoff.Policy{First: time.Second, Max: 10 * time.Second}
 	for wait := retry.First; ; wait = retry.Next(wait) {
