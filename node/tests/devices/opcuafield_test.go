@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -112,7 +113,7 @@ func TestOPCUAChanges(t *testing.T) {
 	server.Kill()
 	server.Start()
 	awaitProblem(t, n, "replace ns=2 with nsu=urn:plant")
-	awaitProblem(t, n, "the subscription was interrupted")
+	(&bufferedSite{t: t, admin: n}).awaitFinding(api.ConditionReadingsLost, "the subscription was interrupted")
 
 	// There are more variables than the server accepts in one request, and they fill the buffer.
 	var nodes strings.Builder
