@@ -2,6 +2,7 @@ package library
 
 import (
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"time"
 
@@ -11,7 +12,7 @@ import (
 
 func hl7Ops(now func() time.Time) map[string]work {
 	return map[string]work{
-		"hl7.parse": hl7Parse, "hl7.get": hl7Get, "hl7.format": hl7Format,
+		"hl7.parse": hl7Parse, "hl7.get": hl7Get, "hl7.format": hl7Format, "hl7.set": hl7Set, "hl7.bytes": hl7Bytes,
 		"hl7.ack": func(_ context.Context, a *arguments) (any, error) {
 			m, code, text := a.hl7Message(), a.textOr("code", "AA"), a.textOr("text", "")
 			if err := a.done(); err != nil {
@@ -51,6 +52,28 @@ func hl7Format(_ context.Context, a *arguments) (any, error) {
 		return nil, err
 	}
 	return m.Format()
+}
+
+func hl7Set(_ context.Context, a *arguments) (any, error) {
+	m, path := a.hl7Message(), a.text("path")
+	raw, _ := a.need("value")
+	if err := a.done(); err != nil {
+		return nil, err
+	}
+	value, err := hl7.UnmarshalValue(raw)
+	if err == nil {
+		err = m.Set(path, value)
+	}
+	return hl7Result(m, err)
+}
+
+func hl7Bytes(_ context.Context, a *arguments) (any, error) {
+	m := a.hl7Message()
+	if err := a.done(); err != nil {
+		return nil, err
+	}
+	data, err := m.Bytes()
+	return base64.StdEncoding.EncodeToString(data), err
 }
 
 func hl7Result(m hl7.Message, err error) (any, error) {

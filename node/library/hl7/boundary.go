@@ -70,16 +70,16 @@ func startsSegment(text string, field byte) bool {
 	return closed && err == nil
 }
 
-// containsHeader reports whether another message starts inside a segment, as it does if messages without a final
-// terminator are concatenated. header is "MSH" and the delimiters of the first message.
-func containsHeader(segment, header string) bool {
+// indexHeader returns where another message starts inside a segment, as it does if messages without a final
+// terminator are concatenated, or -1. header is "MSH" and the delimiters of the first message.
+func indexHeader(segment, header string) int {
 	for rest := segment[1:]; ; rest = rest[len("MSH"):] {
 		i := strings.Index(rest, "MSH")
 		if i < 0 {
-			return false
+			return -1
 		}
 		if rest = rest[i:]; strings.HasPrefix(rest, header) || strings.HasPrefix(rest, standardHeader) || startsHeader(rest) {
-			return true
+			return len(segment) - len(rest)
 		}
 	}
 }

@@ -2,11 +2,19 @@ package hl7
 
 import (
 	"bytes"
+	"cmp"
 	"strings"
+	"unicode/utf8"
 
 	"signalbox.internal/node/library/charset"
 	"signalbox.internal/node/library/fault"
 )
+
+const ascii = "us-ascii"
+
+func isASCII(text string) bool {
+	return !strings.ContainsFunc(text, func(c rune) bool { return c >= utf8.RuneSelf })
+}
 
 // charsetLabel converts a value of MSH-18 (HL7 table 0211) to a label of package charset. Other
 // values are returned unchanged, because senders also use IANA names.
@@ -16,7 +24,7 @@ func charsetLabel(declared, fallback string) string {
 	case "":
 		return fallback
 	case "ASCII", "ISO IR6":
-		return "us-ascii"
+		return ascii
 	case "UNICODE", "UNICODE UTF-8":
 		return "utf-8"
 	case "GB 18030-2000":
@@ -30,6 +38,24 @@ func charsetLabel(declared, fallback string) string {
 		return "iso-8859-" + part
 	}
 	return declared
+}
+
+// receivedLabel is [charsetLabel], but ignores ASCII, which many senders declare whatever they send.
+func receivedLabel(declared, fallback string) string {
+	if label := charsetLabel(declared, fallback); label != ascii {
+		return label
+	}
+	return fallback
+}
+
+// markedEncoding returns the encoding of data that starts with a byte order mark, or "".
+func markedEncoding(data []byte) string {
+	for _, mark := range [][2]string{{byteOrderMark, "utf-8"}, {"\xfe\xff", "utf-16be"}, {"\xff\xfe", "utf-16le"}} {
+		if bytes.HasPrefix(data, []byte(mark[0])) {
+			return mark[1]
+		}
+	}
+	return ""
 }
 
 // declaredCharset returns the first repetition of MSH-18 in a message that is not decoded yet.
@@ -51,30 +77,80 @@ func declaredCharset(data []byte) string {
 // Decode parses the bytes of a message in the character set that MSH-18 declares. fallback
 // applies if it declares none or ASCII; an empty fallback means UTF-8.
 func Decode(data []byte, fallback string) (Message, error) {
-	data = bytes.TrimLeft(data, blank)
-	declared := declaredCharset(data)
-	label := charsetLabel(declared, fallback)
-	if label == "us-ascii" { // the default of many senders, whatever they send
-		label = fallback
+	return decode(data, fallback, &layout{})
+}
+
+// DecodeFrame is [Decode] for a message from a connection, whose line ends [Message.Encode] retains.
+func DecodeFrame(data []byte, fallback string) (Message, error) {
+	return decode(data, fallback, &layout{Framed: true})
+}
+
+// DecodeLatin1 reads a message as ISO 8859-1, in which every byte is valid, whatever it declares.
+func DecodeLatin1(data []byte) (Message, error) {
+	const latin1 = "iso-8859-1"
+	text, err := charset.UTF8(latin1, bytes.TrimPrefix(data, []byte(byteOrderMark)))
+	if err != nil {
+		return Message{}, charsetError("decode", "", err)
 	}
+	return parse(string(text), latin1, nil)
+}
+
+func decode(whole []byte, fallback string, l *layout) (Message, error) {
+	data := bytes.TrimLeft(whole, blank)
+	declared := declaredCharset(data)
+	label := receivedLabel(declared, fallback)
 	text, err := charset.UTF8(label, data)
 	if err != nil {
 		return Message{}, charsetError("decode", declared, err)
 	}
-	return parse(string(text), label)
+	if l.Prefix, l.Unicode = string(whole[:len(whole)-len(data)]), markedEncoding(data); l.Unicode != "" {
+		l.Prefix += byteOrderMark
+	} else if !bytes.Equal(data, text) {
+		l.Variants = variantsOf(data, text, label)
+	}
+	return parse(string(text), label, l)
 }
 
-// Encode formats the message in the character set that MSH-18 declares, or else in fallback. An
-// empty fallback means UTF-8. A character that the set lacks is an error.
+// Encode returns the bytes to send, in the character set that MSH-18 declares, or else in fallback.
+// An empty fallback means UTF-8. A character that the set lacks is an error. Line ends become CR,
+// unless the message is from [DecodeFrame].
 func (m Message) Encode(fallback string) ([]byte, error) {
-	text, err := m.Format()
+	l := m.layoutForCharset()
+	label := charsetLabel(m.headerText(18), fallback)
+	if !l.Framed {
+		l.standardizeLineEnds(true)
+	}
+	if l.Unicode != "" {
+		label = l.Charset
+	} else if label == ascii && l.Charset != "" { // it was received with other characters
+		label = cmp.Or(fallback, l.Charset)
+	}
+	return m.encode(l, label)
+}
+
+// Bytes returns the bytes from which the message was decoded, with the changes made since.
+func (m Message) Bytes() ([]byte, error) {
+	l := m.layoutForCharset()
+	return m.encode(l, cmp.Or(l.Charset, charsetLabel(m.headerText(18), "")))
+}
+
+// layoutForCharset returns the layout, without its encoding if MSH-18 has been changed.
+func (m Message) layoutForCharset() layout {
+	l := unpackLayout(m.layout)
+	if l.Declared != m.headerText(18) || strings.Trim(l.Prefix, blank+byteOrderMark) != "" {
+		return layout{Framed: l.Framed, Segments: l.Segments}
+	}
+	return l
+}
+
+func (m Message) encode(l layout, label string) ([]byte, error) {
+	text, err := m.formatAs(l, label)
 	if err != nil {
 		return nil, err
 	}
-	declared := m.headerText(18)
-	data, err := charset.Encode(charsetLabel(declared, fallback), []byte(text))
+	data, err := l.Variants.encode(l.Prefix+text, cmp.Or(l.Unicode, label))
 	if err != nil {
-		return nil, charsetError("encode", declared, err)
+		return nil, charsetError("encode", m.headerText(18), err)
 	}
 	return data, nil
 }

@@ -20,6 +20,11 @@ func (d delimiters) all() string {
 	return strings.TrimSuffix(string([]byte{d.field, d.component, d.repeat, d.escape, d.subcomponent, d.truncation}), "\x00")
 }
 
+// separator returns the delimiter at an index of a [position].
+func (d delimiters) separator(depth int) byte {
+	return [...]byte{d.field, d.repeat, d.component, d.subcomponent}[depth]
+}
+
 // unescape decodes the escape sequences of a text. Formatting sequences stay as they are, and
 // are reported. An escape character that starts no known sequence is text, as in C:\temp.
 func (d delimiters) unescape(text, label string) (plain string, formatted bool, err error) {

@@ -13,24 +13,34 @@ var pathSyntax = regexp.MustCompile(`^([A-Z][A-Z0-9]{2})(?:\[([1-9]\d{0,6})\])?-
 // such as "PID-5.1" or "OBX[2]-5". Numbers start at 1, which is also the default of each optional
 // part. A value that is missing or [Null] is "". Formatting sequences remain in the text.
 func (m Message) Get(path string) (string, error) {
+	index, at, err := m.locate(path)
+	if index < 0 {
+		return "", err
+	}
+	repetition := item[Repeat](m.Segments[index].Fields[at[0]], max(at[1], 1))
+	return m.textOf(item[[]any](item[[]any](repetition, max(at[2], 1)), max(at[3], 1)), path)
+}
+
+// locate returns the index of a path's segment, or -1, and the numbers of its field, repetition,
+// component and subcomponent, which are 0 if they are omitted.
+func (m Message) locate(path string) (index int, at [4]int, err error) {
 	parts := pathSyntax.FindStringSubmatch(path)
 	if parts == nil {
-		return "", fault.New(codePath, "%s is not a path such as PID-5.1, PID-3[2].1 or OBX[2]-5", fault.Quote(path))
+		return -1, at, fault.New(codePath, "%s is not a path such as PID-5.1, PID-3[2].1 or OBX[2]-5", fault.Quote(path))
 	}
-	number := func(i int) int {
-		n, _ := strconv.Atoi(parts[i]) // 0 if it is omitted
-		return max(n, 1)
+	for i := range at {
+		at[i], _ = strconv.Atoi(parts[3+i])
 	}
-	occurrence := number(2)
-	for _, s := range m.Segments {
+	occurrence, _ := strconv.Atoi(parts[2])
+	for i, s := range m.Segments {
 		if s.Name != parts[1] {
 			continue
 		}
-		if occurrence--; occurrence == 0 {
-			return m.textOf(item[[]any](item[[]any](item[Repeat](s.Fields[number(3)], number(4)), number(5)), number(6)), path)
+		if occurrence--; occurrence <= 0 {
+			return i, at, nil
 		}
 	}
-	return "", nil
+	return -1, at, nil
 }
 
 // item returns the nth item of a list. Any other value counts as a list of one.

@@ -28,7 +28,10 @@ func (m Message) MarshalJSON() (out []byte, err error) {
 		}
 		out = append(out, "}}"...)
 	}
-	return append(out, "]}"...), nil
+	if out = append(out, ']'); m.layout != "" {
+		out = ordered.AppendText(append(out, `,"layout":`...), m.layout)
+	}
+	return append(out, '}'), nil
 }
 
 func appendComma(out []byte, index int) []byte {
@@ -64,6 +67,9 @@ func (m *Message) UnmarshalJSON(data []byte) error {
 	if err != nil {
 		return err
 	}
+	object, _ := value.(map[string]any)
+	m.layout, _ = object["layout"].(string)
+	delete(object, "layout")
 	key, value := onlyMember(value)
 	list, ok := value.([]any)
 	if key != "segments" || !ok {
@@ -103,6 +109,18 @@ func segmentOfJSON(value any) (Segment, error) {
 		}
 	}
 	return s, nil
+}
+
+// UnmarshalValue converts the JSON form of a value of [Fields].
+func UnmarshalValue(data []byte) (any, error) {
+	value, err := ordered.DecodeMaps(data)
+	if err != nil {
+		return nil, err
+	}
+	if value, err = valueOfJSON(value); err != nil {
+		return nil, fault.New(codeValue, "the value %v", err)
+	}
+	return value, nil
 }
 
 func valueOfJSON(value any) (_ any, err error) {

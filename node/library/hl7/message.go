@@ -1,6 +1,6 @@
 // Package hl7 parses, queries, formats and acknowledges HL7 v2 messages in the delimited
 // (ER7) encoding. It knows the syntax only: it does not check message structures or data
-// types, and it does not read batch files. Its errors are [*fault.Error]s.
+// types. Its errors are [*fault.Error]s.
 package hl7
 
 import (
@@ -26,8 +26,14 @@ const (
 )
 
 // Message is one message. In JSON it is {"segments": [{"PID": {"5": ["Doe", "John"]}}, …]}.
+//
+// A parsed message also records how it was written, so whatever is not changed is written the
+// same way again. In JSON, that is the opaque member "layout". Message{Segments: m.Segments} is
+// written in the standard form.
 type Message struct {
 	Segments []Segment
+
+	layout string // see [layout.pack]
 }
 
 // Segment is one line of a message.
@@ -64,7 +70,7 @@ func newDelimiters(text string) (delimiters, error) {
 	valid := len(text) == 5 || len(text) == 6
 	for i := 0; valid && i < len(text); i++ {
 		c := text[i]
-		valid = c > ' ' && c < 0x7f && !isAlphanumeric(c) && c != '.' && c != '"' && strings.IndexByte(text, c) == i
+		valid = isPunctuation(c) && c != '.' && c != '"' && strings.IndexByte(text, c) == i
 	}
 	if !valid {
 		return delimiters{}, fault.New(codeSyntax, "MSH-1 and MSH-2 must be five or six different punctuation characters such as %s, got %s", standardDelimiters, fault.Quote(text))
@@ -101,6 +107,8 @@ func (m Message) header() Fields {
 func isAlphanumeric(c byte) bool {
 	return c >= '0' && c <= '9' || c >= 'A' && c <= 'Z' || c >= 'a' && c <= 'z'
 }
+
+func isPunctuation(c byte) bool { return c > ' ' && c < 0x7f && !isAlphanumeric(c) }
 
 func isSegmentName(name string) bool {
 	return len(name) == 3 && name[0] >= 'A' && strings.Trim(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789") == ""

@@ -20,9 +20,12 @@ const (
 	repairedPEM    = "a PKCS#7 bundle or irregular PEM formatting"
 	negativeSerial = "a certificate with a negative serial number"
 	largeWSDL      = "a WSDL larger than 2 MiB"
+	hl7Batches     = "file.batch with body=hl7"
 
 	// DurableMessages is support for storing queues, dead letters and cursors in the ODB.
 	DurableMessages = "durable messages"
+	// HL7Layout is support for parsed HL7 messages that record how they were written.
+	HL7Layout = "the layout of HL7 messages"
 	// MovedMessages is support for moving stored messages from one queue to another.
 	MovedMessages = "moving stored messages"
 	// Origins is support for recording what a promotion sent, in the transaction of its revision.
@@ -42,7 +45,7 @@ const (
 )
 
 // capabilities lists the features that cannot be derived from the fields of definitions.
-var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, modbusBitsAndStrings, DurableMessages, MovedMessages, Origins, TimeSteps, Outcomes, supportRole, secondFactor, scheduledMute, zatoServices}
+var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, modbusBitsAndStrings, hl7Batches, HL7Layout, DurableMessages, MovedMessages, Origins, TimeSteps, Outcomes, supportRole, secondFactor, scheduledMute, zatoServices}
 
 // baselineText lists, one per line, the features of the releases that predate [Announce]. It never
 // changes.
@@ -125,6 +128,9 @@ func featuresUsedBy(changes []odb.Change) usage {
 		}
 		if usesModbusBitsOrStrings(c) {
 			used.add(modbusBitsAndStrings, c.Key())
+		}
+		if file, _ := spec["file"].(map[string]any); spec["body"] == "hl7" && file["batch"] != nil && file["batch"] != 0.0 {
+			used.add(hl7Batches, c.Key())
 		}
 		if wsdlSize(spec) > 2<<20 {
 			used.add(largeWSDL, c.Key())

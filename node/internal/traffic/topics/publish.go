@@ -224,7 +224,10 @@ func (m *Manager) store(ctx context.Context, target *publishTarget, h *header, b
 		h.ID = odb.NewID()
 	}
 	h.Published = m.cfg.Now().UTC().Truncate(time.Millisecond)
-	var err error
+	body, err := m.layouts.admit(ctx, m.requireLayouts, body)
+	if err != nil {
+		return api.Published{}, err
+	}
 	if p.Body, err = encode(h, body); err != nil {
 		return api.Published{}, service.AsError(err)
 	}

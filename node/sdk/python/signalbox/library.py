@@ -12,6 +12,7 @@ from .codec import content, from_base64, given, to_base64
 from .containers import eml as eml
 from .containers import xlsx as xlsx
 from .containers import zip as zip
+from .er7 import hl7 as hl7
 from .host import run
 from .openpgp import pgp as pgp
 from .scalars import parse_datetime
@@ -230,27 +231,3 @@ class form:
     @staticmethod
     def format(values: Mapping[str, Any]) -> str:
         return str(run("form.format", {"values": values}))
-
-
-class hl7:
-    """HL7 v2 messages, as dicts such as {"segments": [{"PID": {"5": ["Doe", "John"]}}]}."""
-
-    @staticmethod
-    def parse(data: Data, charset: str | None = None) -> dict[str, Any]:
-        """Bytes are decoded as MSH-18 declares, or else in `charset` or UTF-8."""
-        return dict(run("hl7.parse", {**content(data), **given(charset=charset)}))
-
-    @staticmethod
-    def get(message: Mapping[str, Any] | str, path: str) -> str:
-        """Returns the text at a path such as PID-5.1, PID-3[2].1 or OBX[2]-5; "" if there is none."""
-        return str(run("hl7.get", {"message": message, "path": path}))
-
-    @staticmethod
-    def format(message: Mapping[str, Any]) -> str:
-        """Returns the message as text, with every string escaped and a CR after each segment."""
-        return str(run("hl7.format", {"message": message}))
-
-    @staticmethod
-    def ack(message: Mapping[str, Any] | str, code: str = "AA", text: str = "") -> dict[str, Any]:
-        """Builds the acknowledgement of a message."""
-        return dict(run("hl7.ack", {"message": message, "code": code, "text": text}))

@@ -129,9 +129,17 @@ var wrapped = map[string]struct{ code, want string }{
 	"form.parse":      {`sdk.form.parse("a=1&b=2&a=3")`, `{"a":["1","3"],"b":"2"}`},
 	"hl7.parse":       {`sdk.hl7.parse("MSH|^~\\&\rPID|1||a^b~c").segments[1]`, `{"PID":{"1":"1","3":{"repeat":[["a","b"],"c"]}}}`},
 	"hl7.get":         {`sdk.hl7.get({ segments: [{ OBX: { 5: "a" } }, { NTE: {} }, { OBX: { 5: ["b", "c"] } }] }, "OBX[2]-5.2")`, `"c"`},
-	"hl7.format":      {`sdk.hl7.format({ segments: [{ MSH: { 3: "a|b", 4: undefined } }] })`, `"MSH|^~\\&|a\\F\\b\r"`},
-	"hl7.ack":         {`sdk.hl7.ack({ segments: [{ MSH: { 10: "7" } }] }, { code: "AE", text: "no" }).segments[1]`, `{"MSA":{"1":"AE","2":"7","3":"no"}}`},
-	"form.format":     {`sdk.form.format({ a: [1, "x"], b: true })`, `"a=1&a=x&b=true"`},
+	"hl7.set": {`(() => {
+		const m = sdk.hl7.parse("MSH|^~\\&" + "\rOBX\rNTE".repeat(50)), get = (i) => sdk.hl7.get(m, "OBX[" + i + "]-1");
+		for (let i = 1; i <= 50; i++) sdk.hl7.set(m, "OBX[" + i + "]-1", i);
+		const before = [get(51), get(49), get(48)];
+		m.segments.push(m.segments.splice(1, 1)[0]);
+		return [...before, get(48), sdk.hl7.get(sdk.hl7.format(m), "OBX[50]-1")];
+	})()`, `["","49","48","49","1"]`},
+	"hl7.bytes":   {`sdk.hl7.bytes(sdk.hl7.parse({ base64: "TVNIfF5+XCZ8/HwK" }, { charset: "latin1" }))`, `{"base64":"TVNIfF5+XCZ8/HwK"}`},
+	"hl7.format":  {`sdk.hl7.format({ segments: [{ MSH: { 3: "a|b", 4: undefined } }] })`, `"MSH|^~\\&|a\\F\\b\r"`},
+	"hl7.ack":     {`sdk.hl7.ack({ segments: [{ MSH: { 10: "7" } }] }, { code: "AE", text: "no" }).segments[1]`, `{"MSA":{"1":"AE","2":"7","3":"no"}}`},
+	"form.format": {`sdk.form.format({ a: [1, "x"], b: true })`, `"a=1&a=x&b=true"`},
 }
 
 // TestLibrary calls every wrapper of the library.

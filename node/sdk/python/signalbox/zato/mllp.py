@@ -28,6 +28,12 @@ def _er7(message: Any) -> Any:
     return message.to_er7() if hasattr(type(message), "to_er7") else message.decode() if isinstance(message, bytes) else message
 
 
+def _outgoing(message: Any) -> Any:
+    """Returns the text to send, with the final CR that serializers omit."""
+    text = _er7(message)
+    return text + "\r" if isinstance(text, str) and not text.endswith(("\r", "\n")) else text
+
+
 def _reply(ack: dict[str, Any]) -> str:
     return HL7Message(ack["reply"]).serialize() if ack.get("reply") else ""
 
@@ -52,7 +58,7 @@ class Connection(Partial):
     def send(self, data: Any, *, needs_audit: bool = True) -> AckResult:
         """Returns the acknowledgement, even a negative one, which has no ack_text. Other failures raise."""
         try:
-            ack = self._scope.run("tcp.hl7", {"connection": self.name, "message": _er7(data)})
+            ack = self._scope.run("tcp.hl7", {"connection": self.name, "message": _outgoing(data)})
         except ServiceError as error:
             if not isinstance(error.details, dict) or "code" not in error.details:
                 raise
@@ -67,7 +73,7 @@ class Connection(Partial):
 
     def invoke(self, data: Any) -> bytes:
         """Returns the reply without its frame. A negative acknowledgement raises."""
-        ack = self._scope.run("tcp.hl7", {"connection": self.name, "message": _er7(data)})
+        ack = self._scope.run("tcp.hl7", {"connection": self.name, "message": _outgoing(data)})
         return values.Body(_reply(ack).encode())
 
 

@@ -1,5 +1,6 @@
 import { host } from "../host";
 import { type Data, dataArgs } from "./data";
+import { findSegment } from "./hl7find";
 
 /** Plain text, or text as it is written in a message: with formatting such as `\H\`, or the HL7 null `""`. */
 export type Hl7Text = string | number | null | undefined | { escaped: string };
@@ -19,12 +20,28 @@ export type Hl7Segment = { [name: string]: Hl7Fields | undefined };
 /** An HL7 v2 message. */
 export interface Hl7Message {
   segments: Hl7Segment[];
+  /** Opaque: how the message was written. Without it, the message is sent in the standard form. */
+  layout?: string;
 }
 
-/** Omits the segments that a call does not read, because each call encodes its arguments. */
-function only(message: Hl7Message | string, name: string): Hl7Message | string {
-  if (typeof message === "string" || !Array.isArray(message?.segments)) return message;
-  return { segments: message.segments.filter((segment) => segment?.MSH || segment?.[name]) };
+/** Reduces a message to its header and the segment of a path, because each call encodes its arguments. */
+function narrow(message: Hl7Message | string, path: string): { args: { message: Hl7Message | string; path: string }; fields?: Hl7Fields | undefined } {
+  const [, name, occurrence, rest] = /^(\w{3})(?:\[([1-9]\d{0,6})\])?(-.*)$/.exec(path) ?? [];
+  if (typeof message === "string" || !Array.isArray(message?.segments) || !name) return { args: { message, path } };
+  const found = findSegment(message.segments, name, Number(occurrence ?? 1));
+  const segments = name !== "MSH" && message.segments[0]?.MSH ? [message.segments[0]] : [];
+  if (!found) return { args: { message: { segments }, path } };
+  return { args: { message: { segments: [...segments, found] }, path: name + rest }, fields: found[name] };
+}
+
+const maxCachedText = 256 * 1024;
+let cached: { text: string; message: Hl7Message } | undefined;
+
+/** Parses a text only once for a loop over its segments. */
+function forReading(text: Hl7Message | string, path: string): Hl7Message | string {
+  if (typeof text !== "string" || text.length > maxCachedText || String(path)[3] !== "[") return text;
+  if (cached?.text !== text) cached = { text, message: host<Hl7Message>("hl7.parse", { text }) };
+  return cached.message;
 }
 
 /** HL7 v2 messages. */
@@ -35,7 +52,19 @@ export const hl7 = {
 
   /** Returns the text at a path such as `PID-5.1`, `PID-3[2].1` or `OBX[2]-5`; `""` if there is none. */
   get: (message: Hl7Message | string, path: string): string =>
-    host<string>("hl7.get", { message: only(message, String(path).slice(0, 3)), path }),
+    host<string>("hl7.get", narrow(forReading(message, path), path).args),
+
+  /** Replaces a field (`PID-5`), repetition (`PID-3[2]`) or component (`PID-5.1`) in place, and returns the message. */
+  set(message: Hl7Message | string, path: string, value: Hl7Field): Hl7Message {
+    const { args, fields } = narrow(message, path);
+    const changed = host<Hl7Message>("hl7.set", { ...args, value: value ?? "" });
+    if (!fields || typeof message === "string") return changed;
+    Object.assign(fields, changed.segments[changed.segments.length - 1]?.[path.slice(0, 3)]);
+    return message;
+  },
+
+  /** Returns the bytes from which the message was parsed, with the changes made since. */
+  bytes: (message: Hl7Message | string): { base64: string } => ({ base64: host<string>("hl7.bytes", { message }) }),
 
   /** Returns the message as text, with every string escaped and a CR after each segment. */
   format: (message: Hl7Message): string => host<string>("hl7.format", { message }),
@@ -44,5 +73,5 @@ export const hl7 = {
   ack: (
     message: Hl7Message | string,
     options: { code?: "AA" | "AE" | "AR" | "CA" | "CE" | "CR"; text?: string } = {},
-  ): Hl7Message => host<Hl7Message>("hl7.ack", { message: only(message, "MSH"), ...options }),
+  ): Hl7Message => host<Hl7Message>("hl7.ack", { message: narrow(message, "MSH-1").args.message, ...options }),
 };

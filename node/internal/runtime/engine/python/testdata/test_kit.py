@@ -199,6 +199,8 @@ class Kit(unittest.TestCase):
             (len(lib.random.uuid() + lib.random.token(2, "hex")), 40),
             (lib.url.decode(lib.url.encode("a b")) + lib.url.parse("http://h/")["host"], "a bh"),
             (lib.hl7.get(lib.hl7.parse(b"MSH|^~\\&|\xe9", charset="latin1"), "MSH-3"), "é"),
+            (lib.hl7.bytes(lib.hl7.set(lib.hl7.parse(b"MSH|^~\\&|\xe9||\n", "latin1"), "MSH-4", "a")), b"MSH|^~\\&|\xe9|a|\n"),
+            (lib.hl7.get("MSH|^~\\&\rOBX|a\rNTE\rOBX|b", "OBX[2]-1"), "b"),
             (lib.hl7.format(lib.hl7.ack({"segments": [{"MSH": {"10": "7"}}]}, "AE", "a|b")).split("\r")[1], "MSA|AE|7|a\\F\\b"),
             (lib.form.parse(lib.form.format({"a": 1})), {"a": "1"}),
         ]:

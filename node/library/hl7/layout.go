@@ -1,0 +1,115 @@
+package hl7
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"hash/crc32"
+	"slices"
+	"strings"
+)
+
+// LayoutPrefix starts the member "layout" of a message in JSON.
+const LayoutPrefix = "er7_"
+
+// layout records how a message was written, where its segments do not determine that. It has no
+// copy of the values, so a field that a service deletes or the message log redacts is gone.
+// Its JSON form is stored in topics and logs, and must stay readable.
+type layout struct {
+	Framed   bool   `json:"f,omitempty"` // the line ends are the sender's, not those of a file
+	Prefix   string `json:"p,omitempty"` // blanks and a byte order mark before MSH
+	Unicode  string `json:"u,omitempty"` // the encoding that a byte order mark has selected
+	Charset  string `json:"c,omitempty"` // if MSH-18 does not name it
+	Declared string `json:"d,omitempty"` // MSH-18; the other encodings apply while it is unchanged
+
+	Variants variants        `json:"v,omitempty"`
+	Segments []segmentLayout `json:"s,omitempty"`
+}
+
+type segmentLayout struct {
+	Name      string            `json:"n"`
+	Sum       uint16            `json:"h,omitempty"` // tells segments of the same name apart
+	Width     int               `json:"w,omitempty"` // the number of the last field, if that is empty
+	End       *string           `json:"e,omitempty"` // unless it is one CR
+	Spellings map[string]string `json:"t,omitempty"` // by [position.key]
+}
+
+func (s segmentLayout) isUnusual() bool { return s.Width > 0 || s.End != nil || s.Spellings != nil }
+
+// pack returns the layout of a message as an opaque string; "" if the standard form is exact.
+func (l layout) pack(m Message, d delimiters) string {
+	if !slices.ContainsFunc(l.Segments, segmentLayout.isUnusual) {
+		if l.Segments = nil; l.Prefix+l.Charset == "" && l.Variants == nil {
+			return ""
+		}
+	}
+	count := map[string]int{}
+	for _, s := range l.Segments {
+		count[s.Name]++
+	}
+	for i, s := range l.Segments {
+		if count[s.Name] > 1 {
+			l.Segments[i].Sum = d.checksum(m.Segments[i])
+		}
+	}
+	l.Declared = m.headerText(18)
+	text, _ := json.Marshal(l) //nolint:errcheck // it has only strings and numbers
+	return LayoutPrefix + base64.RawURLEncoding.EncodeToString(text)
+}
+
+// unpackLayout ignores an unreadable layout, because the segments alone determine the content.
+func unpackLayout(packed string) (l layout) {
+	if text, err := base64.RawURLEncoding.DecodeString(strings.TrimPrefix(packed, LayoutPrefix)); err != nil || json.Unmarshal(text, &l) != nil {
+		return layout{}
+	}
+	return l
+}
+
+func (d delimiters) checksum(s Segment) uint16 {
+	w := writer{delimiters: d}
+	text, _ := w.appendSegment(nil, s) // formatting the message reports the error
+	return uint16(crc32.ChecksumIEEE(text))
+}
+
+// match returns the layout of each segment, although segments may have been changed, added,
+// removed or reordered. It pairs them by position and content, then by content, then by name.
+func (l layout) match(segments []Segment, d delimiters) []segmentLayout {
+	type key struct {
+		name       string
+		sum, index int
+	}
+	sums := make([]int, len(segments))
+	for i, s := range segments {
+		sums[i] = int(d.checksum(s))
+	}
+	matched, used := make([]segmentLayout, len(segments)), make([]bool, len(l.Segments))
+	for _, reduce := range []func(key) key{
+		func(k key) key { return k },
+		func(k key) key { return key{name: k.name, sum: k.sum} },
+		func(k key) key { return key{name: k.name} },
+	} {
+		free := map[key][]int{}
+		for i, s := range l.Segments {
+			if k := reduce(key{s.Name, int(s.Sum), i}); !used[i] {
+				free[k] = append(free[k], i)
+			}
+		}
+		for i, s := range segments {
+			if k := reduce(key{s.Name, sums[i], i}); matched[i].Name == "" && len(free[k]) > 0 {
+				first := free[k][0]
+				matched[i], used[first], free[k] = l.Segments[first], true, free[k][1:]
+			}
+		}
+	}
+	return matched
+}
+
+// standardizeLineEnds removes what belongs to a text file: the prefix, and line ends other than
+// CR. With keepOpen, a message that has only CRs can remain without a final one.
+func (l *layout) standardizeLineEnds(keepOpen bool) {
+	l.Prefix, l.Unicode = "", ""
+	for i, s := range l.Segments {
+		if s.End != nil && (*s.End != "" || !keepOpen) {
+			l.Segments[i].End, keepOpen = nil, false
+		}
+	}
+}
