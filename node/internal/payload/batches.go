@@ -210,7 +210,7 @@ func (r *Rules) convert(format *Format, record records.Record, schema json.RawMe
 		reason := ownLine.ReplaceAllString(records.Reason(withSetting(record.Err)), "")
 		return nil, []service.Violation{{Message: reason}}
 	case format.Typed:
-		return record.Value, nil
+		return hl7Input(record.Value, schema, "items."), nil
 	}
 	value, violations := r.Record(record.Value, schema, record.Delimiter)
 	if format.Complete != nil {

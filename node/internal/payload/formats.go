@@ -127,7 +127,7 @@ var Formats = []*Format{
 		Schema: SchemaBinary, Binary: true, Columns: true,
 	},
 	{
-		Format: records.Format{Name: HL7}, Types: []string{"x-application/hl7-v2+er7"}, AnyType: true,
+		Format: records.Format{Name: HL7, Read: records.ReadHL7, Verify: records.VerifyHL7}, Types: []string{"x-application/hl7-v2+er7"}, AnyType: true,
 		Parse: readHL7, Memory: (*Rules).hl7Memory, Schema: SchemaText, Typed: true,
 	},
 	{Format: records.Format{Name: SOAP}, Types: []string{"text/xml", "application/soap+xml", "multipart/related"}},

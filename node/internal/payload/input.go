@@ -53,6 +53,7 @@ func (r *Rules) inputTyped(f *Format, body []byte, m Media, schema json.RawMessa
 	if err != nil {
 		return nil, err
 	}
+	value = hl7Input(value, schema, "")
 	s, found := r.Shape(schema), problems{rules: r}
 	if table, ok := value.(*library.CSVTable); ok {
 		value, s, found.table = table.Rows, s.In(r.notationOf(table.Delimiter)), table

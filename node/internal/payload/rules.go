@@ -23,6 +23,7 @@ type Rules struct {
 	notation   shape.Notation
 	maxBody    int64
 	minRecords int64
+	framed     bool // each body is a frame of a connection
 	csv        odb.CSVRules
 	xml        library.XMLOptions
 	records    records.Options
@@ -54,7 +55,7 @@ func RulesOf(s *odb.ChannelSpec) (*Rules, error) {
 			return nil, fmt.Errorf("invalid csv.zone: %w", err)
 		}
 	}
-	r.minRecords = int64(s.File.MinRecords)
+	r.minRecords, r.framed = int64(s.File.MinRecords), s.Transport == "tcp"
 	columns, err := odb.ParseColumns(s.File.Columns)
 	if err != nil {
 		return nil, fmt.Errorf("invalid file.columns: %w", err)

@@ -174,6 +174,9 @@ func (f *File) open(d document) (Reader, error) {
 	}
 	f.filled.Store(true)
 	if d.format.Workbook == nil {
+		if err := f.verify(d); err != nil {
+			return nil, err
+		}
 		return d.format.Read(buffered, o)
 	}
 	if d.open != nil {
@@ -188,6 +191,23 @@ func (f *File) open(d document) (Reader, error) {
 		f.closers = append(f.closers, sheet.Close)
 	}
 	return sheet, err
+}
+
+// verify runs the check of a document's format, which does not count as progress.
+func (f *File) verify(d document) error {
+	if d.format.Verify == nil {
+		return nil
+	}
+	defer f.content.read.Store(f.content.read.Load())
+	if d.open == nil {
+		return d.format.Verify(f.buffered(), f.options)
+	}
+	stream, err := d.open()
+	if err != nil {
+		return err
+	}
+	defer stream.Close()
+	return d.format.Verify(stream, f.options)
 }
 
 // checkReadable rejects a document that starts like an archive or, unless it is read as one, a

@@ -22,6 +22,9 @@ type Format struct {
 	// archive. At most one of them is set.
 	Read     func(io.Reader, Options) (Reader, error)
 	Workbook func(*io.SectionReader, Options) (*Sheet, error)
+
+	// Verify, if set, checks a document in a pass of its own, before any record is read.
+	Verify func(io.Reader, Options) error
 }
 
 // HasRecords reports whether the format can be read one record at a time.

@@ -1,5 +1,5 @@
 // Package records reads the records of a file one at a time, in bounded memory: CSV, JSON Lines,
-// a JSON array, repeated XML elements, fixed-width text, plain lines and xlsx, also inside gzip
+// a JSON array, repeated XML elements, fixed-width text, plain lines, HL7 and xlsx, also inside gzip
 // or zip.
 //
 // It does not convert or validate values; package payload does that.
@@ -26,7 +26,7 @@ var ErrTooLarge = errors.New("too large")
 type Record struct {
 	Line int    // where it starts, from 1; the row number in a sheet
 	Raw  string // its text in the file
-	// Value is a *library.Object, []any, []string, string or json.RawMessage; nil if Err is set.
+	// Value is a *library.Object, []any, []string, string, hl7.Message or json.RawMessage; nil if Err is set.
 	Value any
 	Err   error // why the record cannot be read; the records after it can
 
