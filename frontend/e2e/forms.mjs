@@ -52,6 +52,7 @@ async function everyType(kit, driver, kind, [first, second]) {
       const { name } = sample
       const hash = `#/c/${kit.id}/d/${kind.name}/${name}?tab=form`
       let base = kind.name === 'outgoing' && (specOf(before).type ?? 'http') === 'http' ? { wait_throttled: true } : {} // the app's preset
+      if (name === 'outgoing.tcp') base = { tcp: { connection_per_message: true, final_ae: true } }
       if (kind.fixed) base = (await succeeds(kit, `definitions/${kind.name}/${name}`)).spec // code has created it
       else {
         await submit(kit, driver, { hash: `#/c/${kit.id}/new/${kind.name}`, name, entries: before, next: hash })

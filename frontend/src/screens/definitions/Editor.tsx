@@ -4,6 +4,7 @@ import { Search } from 'lucide-react'
 import { type Dispatch, lazy, type ReactNode, type SetStateAction, Suspense, useState } from 'react'
 import { setAt } from '../../api/pointer'
 import { may, writerOf } from '../../api/role'
+import { withTcpPreset } from '../../shared/connections/tcpPreset'
 import { type Fault, place, shownPointers } from '../../shared/form/check'
 import { type FormContext, FormParts } from '../../shared/form/context'
 import { Fields } from '../../shared/form/Fields'
@@ -103,7 +104,10 @@ function Draft({ cluster, kind, fields, stored, view, edit, setEdit, spec, fault
     variables: { cluster: cluster.id, owner: edit.name.trim() },
     link: (other, name) => href(['c', cluster.id, 'd', other, name]),
     ...(writes && { make: (other: string, pointer: string) => href(['c', cluster.id, 'new', other], { for: kind.name, name: stored?.name ?? '', at: pointer }) }),
-    change: (path, value) => setEdit(({ broken: _, ...now }) => ({ ...now, spec: setAt(now.spec, path, value) ?? {} })),
+    change: (path, value) => setEdit(({ broken: _, ...now }) => {
+      const changed = setAt(now.spec, path, value) ?? {}
+      return { ...now, spec: stored ? changed : withTcpPreset(kind, now.spec, changed) }
+    }),
   }
   const shown = useSoapForm(kind.name, fields, parts)
   const after = shown.soap && writes && { '/enabled': <Suspense fallback={null}><WsdlPanel cluster={cluster.id} /></Suspense> }

@@ -84,11 +84,7 @@ func newHL7Responder(s *source, data []byte) *hl7Responder {
 	r := &hl7Responder{source: s, encoding: s.Charset}
 	var err error
 	if r.header, err = hl7.Decode(line, s.Charset); err != nil {
-		characters := make([]rune, len(line))
-		for i, b := range line {
-			characters[i] = rune(b)
-		}
-		if r.header, err = hl7.Parse(string(characters)); err != nil {
+		if r.header, err = hl7.DecodeLatin1(line); err != nil {
 			r.header = hl7.Message{Segments: []hl7.Segment{{Name: "MSH", Fields: hl7.Fields{11: "P", 12: "2.5"}}}}
 		}
 		r.encoding = latin1
@@ -128,9 +124,9 @@ func (r *hl7Responder) prepare(result []byte) *service.Error {
 	var err error
 	switch text, isText := ordered.Text(result); {
 	case isText && strings.HasPrefix(text, "MSH"):
-		reply, err = hl7.Parse(text)
+		reply, err = hl7.Parse(strings.TrimRight(text, "\r\n") + "\r")
 	case bytes.HasPrefix(result, []byte("MSH")): // a response with its own media type
-		reply, err = hl7.Parse(string(result))
+		reply, err = hl7.Parse(strings.TrimRight(string(result), "\r\n") + "\r")
 	case gjson.GetBytes(result, "segments").IsArray():
 		err = reply.UnmarshalJSON(result)
 	default:
@@ -149,11 +145,7 @@ func (r *hl7Responder) prepare(result []byte) *service.Error {
 }
 
 func (r *hl7Responder) frameOf(m hl7.Message) ([]byte, error) {
-	data, err := m.Encode(r.encoding)
-	if err != nil {
-		return nil, err
-	}
-	return r.framing().wrap(data)
+	return r.framing().wrapHL7(m, r.encoding)
 }
 
 func (r *hl7Responder) reply(o outcome) []byte {
@@ -200,6 +192,10 @@ func describeFailure(o outcome) (text string, permanent bool) {
 	transient := f.Status == http.StatusRequestTimeout || f.Status == http.StatusTooEarly || f.Status == http.StatusTooManyRequests
 	if transient || f.Status >= http.StatusInternalServerError || f.Code == service.CodeNotFound || f.Code == service.CodeDisabled {
 		return "processing failed; reference " + f.CID, false
+	}
+	details, _ := f.Details.(map[string]any)
+	if reason, _ := details["text"].(string); f.Code == service.CodeOutgoing && details["code"] == "AE" && reason != "" {
+		f.Error = reason // of a receiver with tcp.final_ae
 	}
 	if len(f.Error) > maxAckText { // with ASCII dots, because that is HL7's default character set
 		return textlimit.Prefix(f.Error, maxAckText-len("...")) + "...", true

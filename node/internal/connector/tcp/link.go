@@ -23,31 +23,28 @@ const (
 	pingReuse = time.Minute
 )
 
-// link has separate connections for messages without a reply, so that a request cannot read a
-// reply that the server has sent anyway.
+// link is the connections of one definition.
 type link struct {
 	*connectionSettings
-	spec            *odb.OutgoingSpec
-	host            connector.Host
-	framing         framing
-	requests, sends *pool.Pool[*outbound]
-	open            atomic.Int64 // connections of the pools
+	spec    *odb.OutgoingSpec
+	host    connector.Host
+	framing framing
+	pool    *pool.Pool[*slot]
+	open    atomic.Int64 // connections of the pool
 }
 
 // Open implements [connector.Connector].
 func (Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link, error) {
 	s := connector.SettingsOf[connectionSettings](spec.Settings)
 	l := &link{connectionSettings: s, spec: spec, host: h, framing: framing{s.Framing, s.LengthBytes}}
-	l.requests = pool.New(h.Name(), s.MaxOpen, spec.Timeout.Std(), l.connect)
-	l.sends = pool.New(h.Name(), s.MaxOpen, spec.Timeout.Std(), l.connect)
+	l.pool = pool.New(h.Name(), s.MaxOpen, spec.Timeout.Std(), l.newSlot)
 	return l, nil
 }
 
 // Ping implements [connector.Link]. It sends nothing, and opens no second connection while one
 // is in use, because many devices accept only one.
 func (l *link) Ping(ctx context.Context) error {
-	l.requests.Prune(pingReuse)
-	l.sends.Prune(pingReuse)
+	l.pool.Prune(pingReuse)
 	if l.open.Load() > 0 {
 		return nil
 	}
@@ -68,8 +65,7 @@ func (l *link) Ping(ctx context.Context) error {
 
 // Close implements [connector.Link].
 func (l *link) Close() error {
-	l.requests.Prune(0)
-	l.sends.Prune(0)
+	l.pool.Prune(0)
 	return nil
 }
 
@@ -97,6 +93,8 @@ type outbound struct {
 	socket   net.Conn
 	frames   *frameReader
 	close    func()
+	used     bool          // by an earlier call
+	oneWay   bool          // it discards replies
 	unusable chan struct{} // closed when the server has closed the connection or sent a frame unasked
 	watched  chan struct{} // closed when the goroutine of watch has exited; nil if it never does
 }
@@ -116,10 +114,10 @@ func (c *outbound) watch() {
 
 // discard drops whatever the server sends, until it closes the connection.
 func (c *outbound) discard() {
-	if c.unusable != nil {
+	if c.oneWay {
 		return
 	}
-	c.unusable = make(chan struct{})
+	c.oneWay, c.unusable = true, make(chan struct{})
 	go func() {
 		_, _ = io.Copy(io.Discard, c.socket)
 		close(c.unusable)
@@ -127,8 +125,20 @@ func (c *outbound) discard() {
 	}()
 }
 
-// Reusable implements [pool.Conn].
-func (c *outbound) Reusable(time.Duration) bool {
+// finish closes the connection after the server has, or after a limit. Closing it at once could
+// reset it before the server has read everything, or let the next connection overtake it.
+func (c *outbound) finish(limit time.Duration) {
+	defer time.AfterFunc(limit, c.close).Stop()
+	c.discard()
+	if socket, ok := c.socket.(interface{ CloseWrite() error }); ok {
+		_ = socket.CloseWrite() // it fails if the server has closed the connection
+	}
+	<-c.unusable
+	c.close()
+}
+
+// reusable stops watching the connection, and reports whether it is still open and quiet.
+func (c *outbound) reusable() bool {
 	if c.watched != nil {
 		_ = c.socket.SetReadDeadline(time.Now())
 		<-c.watched
@@ -142,12 +152,11 @@ func (c *outbound) Reusable(time.Duration) bool {
 	}
 }
 
-// Close implements [pool.Conn].
-func (c *outbound) Close() { c.close() }
-
 // receive returns the next message from the server.
 func (c *outbound) receive() ([]byte, error) {
-	if err := c.frames.await(); err != nil {
+	if err := c.frames.await(); err != nil && c.used {
+		return nil, fmt.Errorf("no reply (%w)", err)
+	} else if err != nil {
 		return nil, fmt.Errorf("no reply (%w); check tcp.framing and tls.mode", err)
 	}
 	f := c.frames.read()

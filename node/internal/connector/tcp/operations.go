@@ -1,12 +1,15 @@
 package tcp
 
 import (
+	"bytes"
 	"context"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
+	"time"
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/library/charset"
@@ -58,32 +61,7 @@ func send(ctx context.Context, l *link, _ *service.Call, a *messageArgs) (sendRe
 	if err != nil {
 		return sendResult{}, err
 	}
-	return sendResult{}, l.send(ctx, frame)
-}
-
-func (l *link) send(ctx context.Context, frame []byte) error {
-	return l.sends.Do(ctx, func(c *outbound) (bool, error) {
-		c.discard()
-		_, err := c.socket.Write(frame)
-		return err == nil, err
-	})
-}
-
-// exchange sends a frame and calls read for the reply. The connection is closed unless read
-// reports it as clean, so that a late reply never reaches a later call.
-func (l *link) exchange(ctx context.Context, frame []byte, read func(c *outbound) (clean bool, err error)) error {
-	return l.requests.Do(ctx, func(c *outbound) (clean bool, err error) {
-		if _, err = c.socket.Write(frame); err != nil {
-			return false, err
-		}
-		if clean, err = read(c); clean {
-			c.watch()
-		}
-		if _, responded := errors.AsType[*replyError](err); responded {
-			return clean, connector.Rejected(l.host.Name(), err)
-		}
-		return clean, err
-	})
+	return sendResult{}, l.exchange(ctx, frame, nil)
 }
 
 type reply struct {
@@ -145,10 +123,7 @@ type acknowledgement struct {
 }
 
 func sendHL7(ctx context.Context, l *link, _ *service.Call, a *hl7Args) (out acknowledgement, err error) {
-	frame, err := a.message.Encode(l.Charset)
-	if err == nil {
-		frame, err = l.framing.wrap(frame)
-	}
+	frame, err := l.framing.wrapHL7(a.message, l.Charset)
 	wanted := ackRequestOf(a.message, l.AckMode)
 	if err == nil && wanted.level(true) == "" && wanted.level(false) != "" {
 		err = errors.New("MSH-15 and MSH-16 request an acknowledgement only after an error, so success cannot be confirmed; use AL or NE, or set tcp.ack_mode=original")
@@ -157,10 +132,13 @@ func sendHL7(ctx context.Context, l *link, _ *service.Call, a *hl7Args) (out ack
 		return out, connector.WrongArgs(hl7Op, a.Connection, err)
 	}
 	if wanted.level(true) == "" {
-		return out, l.send(ctx, frame)
+		return out, l.exchange(ctx, frame, nil)
 	}
 	err = l.exchange(ctx, frame, func(c *outbound) (bool, error) {
 		m, err := l.awaitAck(c, a.message)
+		if err == nil && l.ApplicationAck && expectsApplicationAck(a.message, m) {
+			m, err = l.awaitApplicationAck(ctx, c, a.message)
+		}
 		if err != nil {
 			return false, err
 		}
@@ -174,6 +152,76 @@ func sendHL7(ctx context.Context, l *link, _ *service.Call, a *hl7Args) (out ack
 	return out, err
 }
 
+// wrapHL7 returns the frame of a message. If that was written with bytes that the framing reserves,
+// it uses the standard form, which escapes them.
+func (f framing) wrapHL7(m hl7.Message, fallback string) ([]byte, error) {
+	data, err := m.Encode(fallback)
+	if err != nil {
+		return nil, err
+	}
+	if frame, err := f.wrap(data); err == nil {
+		return frame, nil
+	}
+	if data, err = (hl7.Message{Segments: m.Segments}).Encode(fallback); err != nil {
+		return nil, err
+	}
+	return f.wrap(data)
+}
+
+func expectsApplicationAck(sent, reply hl7.Message) bool {
+	return textAt(reply, "MSA-1") == "CA" && slices.Contains([]string{"AL", "SU"}, textAt(sent, "MSH-16"))
+}
+
+// awaitApplicationAck returns the reply that follows CA, and confirms it if it requests that. The
+// server has stored the message, so a failure has a status that is not retried.
+func (l *link) awaitApplicationAck(ctx context.Context, c *outbound, sent hl7.Message) (hl7.Message, error) {
+	defer time.AfterFunc(timeLeft(ctx, l.spec.Timeout.Std()), c.close).Stop()
+	m, err := l.awaitAck(c, sent)
+	for err == nil && textAt(m, "MSA-1") == "CA" {
+		m, err = l.awaitAck(c, sent)
+	}
+	if err != nil {
+		seen := connector.Rejected(l.host.Name(), errors.New("the server accepted the message with CA, but sent no valid application acknowledgement in time; "+
+			"check the message there, and unset tcp.application_ack if the server replies on another connection"))
+		seen.Err.Status, seen.Err.Cause = http.StatusFailedDependency, err
+		return m, seen
+	}
+	if ackRequestOf(m, "").level(true) == "C" {
+		confirmation, _ := m.Ack("CA", "", time.Now()) // the code and the header are valid
+		if frame, err := l.framing.wrapHL7(confirmation, l.Charset); err == nil {
+			_, _ = c.socket.Write(frame) // a failure does not change the message's outcome
+		}
+	}
+	return m, nil
+}
+
+// decodeReply tolerates a wrong character set or a line break in the text of an acknowledgement, whose
+// verdict is still readable. A reply with data, such as a query result, must be valid.
+func decodeReply(data []byte, fallback string) (hl7.Message, error) {
+	m, err := hl7.Decode(data, fallback)
+	lines := bytes.FieldsFunc(data, func(c rune) bool { return c == '\r' || c == '\n' })
+	if err == nil || len(lines) == 0 || len(lines[0]) < len("MSH|") {
+		return m, err
+	}
+	joined, field := slices.Clone(lines[0]), lines[0][3]
+	for _, line := range lines[1:] {
+		separator := byte(' ')
+		if len(line) > 3 && line[3] == field {
+			separator = '\r'
+		}
+		joined = append(append(joined, separator), line...)
+	}
+	m, invalid := hl7.Decode(joined, fallback)
+	if invalid != nil {
+		m, invalid = hl7.DecodeLatin1(joined)
+	}
+	isData := func(s hl7.Segment) bool { return !slices.Contains([]string{"MSH", "SFT", "MSA", "ERR", "NTE"}, s.Name) }
+	if invalid != nil || textAt(m, "MSH-9") != "ACK" && slices.ContainsFunc(m.Segments, isData) {
+		return m, err
+	}
+	return m, nil
+}
+
 // awaitAck returns the first reply that refers to the message, and skips those for others.
 func (l *link) awaitAck(c *outbound, sent hl7.Message) (hl7.Message, error) {
 	id, skipped := textAt(sent, "MSH-10"), ""
@@ -185,7 +233,7 @@ func (l *link) awaitAck(c *outbound, sent hl7.Message) (hl7.Message, error) {
 		if err != nil {
 			return hl7.Message{}, err
 		}
-		m, err := hl7.Decode(data, l.Charset)
+		m, err := decodeReply(data, l.Charset)
 		if err != nil {
 			return m, &replyError{fmt.Errorf("the reply is not valid HL7: %w", err)}
 		}
@@ -210,5 +258,8 @@ func (l *link) negative(ack acknowledgement) error {
 	ack.Code, ack.Text = textlimit.Bytes(ack.Code, 10), textlimit.Bytes(ack.Text, 500)
 	seen := connector.Rejected(l.host.Name(), fmt.Errorf("the server did not accept the message: %s %q", ack.Code, ack.Text))
 	seen.Err.Details = map[string]any{"connection": l.host.Name(), "sent": true, "code": ack.Code, "text": ack.Text}
+	if l.FinalAE && ack.Code == "AE" {
+		seen.Err.Status = http.StatusUnprocessableEntity
+	}
 	return seen
 }

@@ -106,6 +106,10 @@ type connectionSettings struct {
 	AckMode     string   `json:"ack_mode" title:"HL7 acknowledgements" help:"When an acknowledgement is expected. auto: as the message requests in MSH-15 and MSH-16; original: always." enum:"auto,original" default:"auto" advanced:"true" class:"portable"`
 	MaxOpen     int      `json:"max_open" title:"Max connections" help:"Connections per node. Each carries one message at a time, and further calls wait." default:"1" min:"1" max:"1000" advanced:"true" class:"portable"`
 	MaxReply    odb.Size `json:"max_reply" title:"Max reply size" help:"A larger reply fails the call. At most 16MiB." default:"1MiB" advanced:"true" class:"portable"`
+
+	ConnectionPerMessage bool `json:"connection_per_message,omitempty" title:"One connection per message" help:"Close the connection after each message. Without it, a receiver that closes connections itself can miss messages." class:"portable"`
+	FinalAE              bool `json:"final_ae,omitempty" title:"Treat AE as final" help:"An HL7 message that the receiver rejects with AE is not retried, and a waiting sender gets AE with the receiver's text." class:"portable"`
+	ApplicationAck       bool `json:"application_ack,omitempty" title:"Wait for application acknowledgement" help:"After CA, wait for AA, AE or AR if MSH-16 is AL or SU. Set it if the receiver sends both on the same connection." class:"portable"`
 }
 
 func validateConnection(spec *odb.OutgoingSpec) (f odb.Faults) {

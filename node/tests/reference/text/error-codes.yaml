@@ -234,8 +234,8 @@
       status: [503]
       meaning: The operation was not attempted, for example because the connection is disabled, its circuit breaker is open or the node is stopping. It is safe to retry.
     - code: outgoing_failed
-      status: [424, 502]
-      meaning: The remote system was unreachable or failed. The operation may have taken effect. The status is 424 for an unconfirmed write to a device, which channels and jobs do not retry.
+      status: [422, 424, 502]
+      meaning: The remote system was unreachable or failed. The operation may have taken effect. A final HL7 `AE` has the status 422, and a missing application acknowledgement 424. The status is 424 for an unconfirmed write to a device, which channels and jobs do not retry.
     - code: outgoing_rate_limited
       status: [503]
       meaning: The request was not sent, because the connection's `rate_limit` had no free slot before the call's deadline. `details.retry_after_ms` is the time until the next one.
@@ -395,7 +395,7 @@
     - code: hl7.limit
       meaning: The HL7 message has too many fields or values, or is too large.
     - code: hl7.path
-      meaning: The path is not of the form PID-5.1, PID-3[2].1 or OBX[2]-5.
+      meaning: The path is not of the form PID-5.1, PID-3[2].1 or OBX[2]-5, or it cannot be set.
     - code: hl7.syntax
       meaning: The text is not a single HL7 v2 message, or its delimiters are invalid.
     - code: hl7.value
