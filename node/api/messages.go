@@ -96,6 +96,26 @@ type Content struct {
 	Size   int64  `json:"size"`
 	Text   string `json:"text,omitempty"`
 	Base64 []byte `json:"base64,omitempty" jsonschema:"used if the content is not text"`
+
+	HL7 *HL7View `json:"hl7,omitempty" jsonschema:"the segments and fields, if the content is HL7 v2"`
+}
+
+// HL7View is one or more HL7 v2 messages, prepared for display.
+type HL7View struct {
+	Segments  []HL7Segment `json:"segments"`
+	Truncated bool         `json:"truncated,omitempty" jsonschema:"further values are omitted"`
+}
+
+// HL7Segment is a segment of an [HL7View].
+type HL7Segment struct {
+	Name   string     `json:"name" jsonschema:"with its occurrence from the second on, as in OBX[2]"`
+	Values []HL7Value `json:"values" jsonschema:"those that are not empty"`
+}
+
+// HL7Value is a field, component or subcomponent.
+type HL7Value struct {
+	Path string `json:"path" jsonschema:"as for hl7.get, such as PID-5.1"`
+	Text string `json:"text"`
 }
 
 // MessageContent is what is kept of the content of a message.

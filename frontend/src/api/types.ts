@@ -2718,6 +2718,30 @@ export interface Content {
   text?: string;
   /** used if the content is not text */
   base64?: string;
+  /** the segments and fields, if the content is HL7 v2 */
+  hl7?: HL7View;
+}
+
+/** HL7View is one or more HL7 v2 messages, prepared for display. */
+export interface HL7View {
+  segments: HL7Segment[];
+  /** further values are omitted */
+  truncated?: boolean;
+}
+
+/** HL7Segment is a segment of an [HL7View]. */
+export interface HL7Segment {
+  /** with its occurrence from the second on, as in OBX[2] */
+  name: string;
+  /** those that are not empty */
+  values: HL7Value[];
+}
+
+/** HL7Value is a field, component or subcomponent. */
+export interface HL7Value {
+  /** as for hl7.get, such as PID-5.1 */
+  path: string;
+  text: string;
 }
 
 /** MessageContent is what is kept of the content of a message. */

@@ -38,6 +38,14 @@ type CharsetSettings interface {
 	DefaultCharset() string
 }
 
+// DefaultCharset returns the character set of a channel's messages that declare none.
+func DefaultCharset(spec *odb.ChannelSpec) string {
+	if s, ok := spec.Settings.(CharsetSettings); ok {
+		return s.DefaultCharset()
+	}
+	return spec.File.Charset
+}
+
 // Source hands out the messages of one channel. Next belongs to one goroutine;
 // deliveries are settled by any.
 type Source interface {

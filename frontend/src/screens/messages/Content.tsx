@@ -8,6 +8,7 @@ import type { Cluster, Message, MessageContent, Role, Content as Text } from '..
 import { copyText } from '../../shared/ui/copy'
 import { Shown } from '../../shared/ui/states'
 import { number, t } from '../../text'
+import { Hl7Fields } from './Hl7Fields'
 import { useContent, useReadRole } from './queries'
 
 export function Content({ cluster, message }: { cluster: Cluster; message: Message }) {
@@ -50,12 +51,16 @@ function Parts({ of: { input, output, metadata, omitted, original, corrected } }
 }
 
 function Part({ title, of, absent }: { title: string; of: Text | undefined; absent?: string | undefined }) {
+  const [asStored, setAsStored] = useState(false)
   if (!of) return <div><h3>{title}</h3><p className="quiet small">{absent ?? t('trace.content.notKept')}</p></div>
   const text = pretty(of)
   return (
     <div>
       <h3>{title} <span className="quiet small">{of.type}, {t('trace.bytes', { n: number(of.size) })}</span> {text !== undefined && <button type="button" className="link" onClick={() => void copyText(text)}>{t('action.copy')}</button>}</h3>
-      {text === undefined ? <pre className="yaml" tabIndex={0} aria-label={title}>{of.base64}</pre> : <pre className="yaml" tabIndex={0} aria-label={title}>{text}</pre>}
+      {of.hl7 && <button type="button" className="link small" onClick={() => setAsStored(!asStored)}>{t(asStored ? 'trace.hl7.fields' : 'trace.hl7.stored')}</button>}
+      {of.hl7 && !asStored
+        ? <Hl7Fields view={of.hl7} title={title} />
+        : <pre className="yaml" tabIndex={0} aria-label={title}>{text?.replace(/\r\n?/g, '\n') ?? of.base64}</pre>}
     </div>
   )
 }

@@ -132,7 +132,7 @@ func (l *Log) deadLetterContent(ctx context.Context, key string) (api.MessageCon
 	if rule.content == keepNone {
 		return api.MessageContent{Omitted: "the setting messages.content=none hides it"}, nil
 	}
-	return l.masked(redactedDeadLetter(d, message, rule.redact)), nil
+	return l.masked(d.Channel, redactedDeadLetter(d, message, rule.redact)), nil
 }
 
 // isListedAttempt reports whether m is the row that represents its message in the message list; h is that

@@ -228,7 +228,7 @@ func (l *Log) localContent(ctx context.Context, m messageRef) (contentResponse, 
 		return contentResponse{}, err
 	}
 	original, edited := l.correctionContent(r)
-	return contentResponse{Found: true, Content: l.masked(api.MessageContent{
+	return contentResponse{Found: true, Content: l.masked(r.summary.Channel, api.MessageContent{
 		Original: original, Corrected: edited,
 		Input: apiContent(input, r.summary.InType, r.summary.HasIn), Output: apiContent(output, r.summary.OutType, r.summary.HasOut),
 	})}, nil

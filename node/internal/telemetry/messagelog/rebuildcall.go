@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/service"
@@ -119,7 +120,7 @@ func (s *Sender) setCallInput(c *service.Call, r *record, input []byte) error {
 	if m.Kind == "" {
 		return service.Errorf(http.StatusUnsupportedMediaType, "unsupported_media_type", "the channel does not accept %s", r.summary.InType)
 	}
-	c.Service, m.DefaultCharset = spec.Service, spec.File.Charset
+	c.Service, m.DefaultCharset = spec.Service, connector.DefaultCharset(spec)
 	info, _ := s.Services.Get(spec.Service)
 	var merge func(*library.Object)
 	if h := c.HTTP; h != nil && spec.Params == "merge" && len(h.Query)+len(h.Params) > 0 {

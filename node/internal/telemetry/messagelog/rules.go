@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 )
@@ -43,6 +44,7 @@ type rule struct {
 	maxContent            int64         // in bytes
 	redact                []string      // in lower case
 	declared              []declaredKey // the setting track
+	charset               string        // of bodies that declare none
 	successes, rejections rateLimiter
 }
 
@@ -66,6 +68,7 @@ func rulesOf(snap *odb.Snapshot) *rules {
 		}
 		channelRule.redact = append(channelRule.redact, lowerAll(overrides.Redact)...)
 		channelRule.declared = declaredKeysOf(ch.S.Track, channelRule.redact)
+		channelRule.charset = connector.DefaultCharset(ch.S)
 		r.channels[ch.Name] = channelRule
 	}
 	return r

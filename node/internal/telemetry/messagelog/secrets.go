@@ -11,8 +11,9 @@ import (
 // errHasSecret rejects a trial, whose code could reveal its input by returning it.
 var errHasSecret = errors.New("it contains a secret, which undeployed code must not read; use sample input instead")
 
-// masked hides secrets in content for display. Inputs are stored intact, so that they can be resent.
-func (l *Log) masked(m api.MessageContent) api.MessageContent {
+// masked hides secrets in content for display, and adds the HL7 view. Inputs are stored intact, so that they
+// can be resent.
+func (l *Log) masked(channel string, m api.MessageContent) api.MessageContent {
 	for _, c := range []*api.Content{m.Input, m.Output, m.Metadata, m.Original, m.Corrected} {
 		if c == nil {
 			continue
@@ -20,6 +21,7 @@ func (l *Log) masked(m api.MessageContent) api.MessageContent {
 		if c.Text = l.cfg.Secrets.Mask(c.Text); c.Base64 != nil {
 			c.Base64 = []byte(l.cfg.Secrets.Mask(string(c.Base64)))
 		}
+		c.HL7 = hl7ViewOf(c, l.rules.Load().forChannel(channel).charset, l.cfg.Secrets.Mask)
 	}
 	return m
 }

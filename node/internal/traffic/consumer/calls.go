@@ -89,7 +89,7 @@ func (s singleCall) media() payload.Media {
 		mediaType = ""
 	}
 	m := payload.MediaOfMessage(mediaType, s.channel.S.Body)
-	m.DefaultCharset = defaultCharset(s.channel.S)
+	m.DefaultCharset = connector.DefaultCharset(s.channel.S)
 	return m
 }
 

@@ -6,7 +6,6 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
-	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -82,12 +81,4 @@ func (cr *channelRunner) applyListenerStatus(status *api.ChannelStatus) {
 	if l := cr.listener.status(); l.State == api.ChannelDown || l.State == api.ChannelUp && l.Reason != "" {
 		status.State, status.Reason, status.Since = l.State, l.Reason, l.Since
 	}
-}
-
-// defaultCharset returns the character set of messages that declare none.
-func defaultCharset(spec *odb.ChannelSpec) string {
-	if s, ok := spec.Settings.(connector.CharsetSettings); ok {
-		return s.DefaultCharset()
-	}
-	return spec.File.Charset
 }
