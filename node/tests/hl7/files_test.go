@@ -1,0 +1,55 @@
+package hl7_test
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/nodetest"
+)
+
+func TestBatchFiles(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	dir := testkit.DataDir(t)
+	n, l := startRelay(t, nodetest.Options{Dir: dir})
+	n.Apply("kind: outgoing\nname: inbox\nspec: {type: folder, folder: {root: inbox}}")
+	n.Apply("kind: channel\nname: files\nspec: {transport: file, connection: inbox, body: hl7, service: ts.relay, file: {batch: 1, settle: 0s, every: 20ms}}")
+	fails := func(name, content, want string) (failed client.Message) {
+		t.Helper()
+		inbox, staged := filepath.Join(dir, "files", "inbox"), filepath.Join(dir, name)
+		if err := errors.Join(os.MkdirAll(inbox, 0o700), os.WriteFile(staged, []byte(content), 0o600), os.Rename(staged, filepath.Join(inbox, name))); err != nil {
+			t.Fatal(err)
+		}
+		testkit.Eventually(t, want, func() bool {
+			page, _ := n.API.Messages(t.Context(), client.MessageQuery{Unresolved: true})
+			for _, failed = range page.Items {
+				if strings.Contains(failed.Error, want) {
+					return true
+				}
+			}
+			return false
+		})
+		return failed
+	}
+	messages := generate(testkit.Rand(t), 20, "\r")
+	batch := "FHS|^~\\&\rBHS|^~\\&\r" + strings.Join(messages, "")
+
+	l.rejects.Store(new("|M9|"))
+	failed := fails("results.hl7", batch+"BTS|20\rFTS|1\r\x1a", "unknown patient")
+	l.expect(t, messages[:10]...)
+	l.rejects.Store(nil)
+	if _, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{failed.ID}}); err != nil {
+		t.Fatal(err)
+	}
+	l.expect(t, messages[9:]...) // from the checkpoint
+
+	fails("truncated.hl7", batch, "line 2: BHS has no BTS")
+	fails("miscounted.hl7", batch+"BTS|21\rFTS|1\r", "the number of messages in the batch is 20")
+	fails("damaged.hl7", messages[0]+messages[1][1:]+messages[2], "message 2: ")
+	l.expect(t, messages[0])
+}
