@@ -29,7 +29,7 @@ func TestWearOfBufferedReadings(t *testing.T) {
 		testkit.Missing(t, "mounting loop devices needs root")
 	}
 	const window = 2 * time.Minute
-	boxes := replicatedFleet(t, nodetest.FleetConfig{Disk: "4g", Metered: true})
+	boxes := replicatedFleet(t, nodetest.FleetConfig{Disk: "4g", Metered: true, Settings: map[string]string{"log_level": "info"}})
 	s := newBufferedSite(t, boxes[0].API)
 	s.uplink.Start()
 	s.poll("1s", batchedOnDisk+", nodes: "+boxes[0].Name)
@@ -73,7 +73,7 @@ func fillBuffer(t *testing.T, dir string, d odb.Definition, count int) {
 func TestDrainingAWeekOfReadings(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
 	const week, limit = 7 * 24 * 3600, 10 * time.Minute
-	box := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: builder.Binary(t), Nodes: 1}).Boxes[0]
+	box := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: builder.Binary(t), Nodes: 1, Settings: map[string]string{"log_level": "info"}}).Boxes[0]
 	s := newBufferedSite(t, box.API)
 	s.poll("1s", batchedOnDisk+", enabled: false")
 	d, err := box.API.Definition(t.Context(), "channel", "poll")

@@ -80,7 +80,7 @@ func TestBatchIsCompleteAndStable(t *testing.T) {
 		r.clock = r.clock.Add(-time.Hour)
 		r.read(2)
 		r.crash()
-		if again := r.pop(); again.ID != first.ID || string(again.Body) != string(first.Body) {
+		if again := r.pop(); again.ID != first.ID || !again.Redelivered || string(again.Body) != string(first.Body) {
 			t.Errorf("got %s %s, want %s %s", again.ID, again.Body, first.ID, first.Body)
 		}
 		if got := r.deliver(); !slices.Equal(got, []int{4, 5}) {

@@ -29,8 +29,9 @@ type Reader struct {
 	revoked  chan struct{} // closed when it leaves the phase delivering
 
 	// Guarded by the buffer's lock.
-	phase phase
-	held  map[*connector.Delivery][]*record
+	phase   phase
+	repeats int64 // how many more messages an earlier reader may have delivered
+	held    map[*connector.Delivery][]*record
 }
 
 type phase int
@@ -44,7 +45,11 @@ const (
 // Reader returns a new source. stopping is closed once the producer has been told to stop; until
 // then, Drain leaves the readings in the buffer.
 func (b *Buffer) Reader(stopping <-chan struct{}) *Reader {
-	return &Reader{buffer: b, stopping: stopping, revoked: make(chan struct{}), held: map[*connector.Delivery][]*record{}}
+	defer b.lock()()
+	return &Reader{
+		buffer: b, stopping: stopping, revoked: make(chan struct{}), held: map[*connector.Delivery][]*record{},
+		repeats: min(b.waiting(), int64(max(b.spec.MaxInFlight, 1))),
+	}
 }
 
 // Next implements [connector.Source].
@@ -71,6 +76,7 @@ func (r *Reader) pop() *connector.Delivery {
 		return nil
 	}
 	d := r.buffer.message(records)
+	d.Redelivered, r.repeats = r.repeats > 0, r.repeats-1
 	if r.phase == delivering {
 		d.Revoked = r.revoked
 	} else if d.Fault == nil {
