@@ -136,6 +136,8 @@ func TestDiskBufferOutlivesItsChannel(t *testing.T) {
 	ctx, dir := t.Context(), testkit.DataDir(t)
 	n, _ := startNodeIn(t, dir)
 	s := newBufferedSite(t, n.API)
+	// An open circuit breaker would only prolong the test.
+	n.Apply(fmt.Sprintf(`{kind: outgoing, name: uplink, spec: {url: "http://127.0.0.1:%d", type: http, allow: [127.0.0.1], breaker: {failures: 0}}}`, s.uplink.Port))
 	s.poll("50ms", "service: site.send")
 	s.awaitPolls(10)
 	const disk = "service: site.send, max_wait: 1ms, attempts: 1, readings: {buffer: disk, batch: 200ms}"
