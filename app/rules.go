@@ -79,6 +79,8 @@ func rules() []rule {
 		{"POST", "/notifiers/*/test", changesIt, false},
 		{"POST", "/backups/*/run", changesIt, false},
 		{"POST", "/backups/*/resume", destructive, false},
+		{"POST", "/connections/*/registers", reads, false},
+		{"POST", "/channels/register-list", reads, false},
 		{"POST", "/resume", destructive, false},
 		{"POST", "/identity-providers/*/test", reads, false},
 		{"POST", "/connections/*/browse", reads, false},

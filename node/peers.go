@@ -139,7 +139,7 @@ func (n *Node) peerRoutes() http.Handler {
 }
 
 func (n *Node) channelView() channelview.View {
-	return channelview.View{Nodes: n.peers, HTTP: n.channels, Consumers: n.intake}
+	return channelview.View{Nodes: n.peers, HTTP: n.channels, Consumers: n.intake, Connections: n.outgoing}
 }
 
 // condition tells how this node is now.

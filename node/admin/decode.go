@@ -96,6 +96,8 @@ func checkType(value any, t reflect.Type, at string, faults *odb.Faults) {
 		expect[string](value, "a string", at, faults)
 	case t.Kind() == reflect.Bool:
 		expect[bool](value, "a boolean", at, faults)
+	case t.Kind() == reflect.Float64:
+		expect[json.Number](value, "a number", at, faults)
 	case t.Kind() == reflect.Slice:
 		if list, ok := expect[[]any](value, "an array", at, faults); ok {
 			for i, v := range list {

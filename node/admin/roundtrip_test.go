@@ -190,6 +190,9 @@ func sampleCalls(t *testing.T, c *client.Client) {
 	ctx := t.Context()
 	problemOf(t, second(c.PreviewSample(ctx, client.SampleRequest{Channel: []byte("{}")})), http.StatusUnprocessableEntity)
 	problemOf(t, second(c.Tables(ctx, "none")), http.StatusNotFound)
+	problemOf(t, second(c.ReadRegisters(ctx, "none", client.RegisterQuery{})), http.StatusNotFound)
+	problemOf(t, second(c.ParseRegisterList(ctx, client.RegisterImport{})), http.StatusUnprocessableEntity)
+	problemOf(t, second(c.SerialPorts(ctx, "none")), http.StatusNotFound)
 	problemOf(t, second(c.Columns(ctx, "none", client.SQLTable{Name: "orders"})), http.StatusNotFound)
 }
 

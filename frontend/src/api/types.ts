@@ -3330,6 +3330,84 @@ export interface ProjectPackage {
   services: string[];
 }
 
+/** Register is a named Modbus register with the conversion of its value. */
+export interface Register {
+  name: string;
+  /** TABLE:ADDRESS[:TYPE[:ORDER]], as in modbus.registers */
+  register: string;
+  /** 0 means 1 */
+  scale?: number;
+  offset?: number;
+  unit?: string;
+  deadband?: number;
+}
+
+/** RegisterQuery selects registers to read once. */
+export interface RegisterQuery {
+  /** default: this node; a serial connection always uses its own */
+  node?: string;
+  /** 0 means that of the connection */
+  unit?: number;
+  /** at most 200 */
+  registers: Register[];
+}
+
+/** RegisterValues has one item per register of a [RegisterQuery], in the same order. */
+export interface RegisterValues {
+  node: string;
+  items: RegisterValue[];
+}
+
+/** RegisterValue is the content of a register, or the reason why it has no value. */
+export interface RegisterValue {
+  name: string;
+  /** as the device sent them */
+  words?: number[];
+  /** decoded, before scale and offset */
+  raw: unknown;
+  /** as a channel would deliver it */
+  value: unknown;
+  /** Value in each byte order, for a number of 32 or 64 bits */
+  orders?: Record<string, unknown>;
+  error?: string;
+}
+
+/** RegisterImport is a vendor's register list. */
+export interface RegisterImport {
+  /** CSV or xlsx, at most 2 MiB */
+  file: string;
+  /** by the name of a [RegisterOption] */
+  options?: Record<string, string>;
+}
+
+/** RegisterList is a parsed register list. It has no rows while an option lacks its value. */
+export interface RegisterList {
+  options: RegisterOption[];
+  /** columns that are not used */
+  ignored?: string[];
+  rows: RegisterRow[];
+}
+
+/** RegisterOption is a decision about how to read a register list. */
+export interface RegisterOption {
+  name: string;
+  /** empty if the user must choose */
+  value: string;
+  choices: string[];
+  /** a cell that the option applies to */
+  example?: string;
+}
+
+/** RegisterRow is a row of a register list, with either a register or an error. */
+export interface RegisterRow {
+  /** from 1 */
+  row: number;
+  /** as written in the file */
+  address: string;
+  register?: Register;
+  error?: string;
+}
+
 /** ReplaceKeys asks for new keys in the place of all that the nodes share. */
 export interface ReplaceKeys {
   /** names or IDs of nodes to evict first: those that are compromised or cannot take part */

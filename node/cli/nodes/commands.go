@@ -22,5 +22,5 @@ func Commands(shared *command.App) []*cobra.Command {
 // Look returns the commands that show how a cluster is, in the order of the help.
 func Look(shared *command.App) []*cobra.Command {
 	a := &app{shared}
-	return []*cobra.Command{newStatus(a), newAlerts(a), newStats(a), newSlow(a), newConnections(a), newConsumers(a), newFlow(a), newPing(a), newBrowse(a), newLogs(a), newSupport(a), newProfile(a)}
+	return []*cobra.Command{newStatus(a), newAlerts(a), newStats(a), newSlow(a), newConnections(a), newConsumers(a), newFlow(a), newPing(a), newBrowse(a), newRegisters(a), newSerialPorts(a), newLogs(a), newSupport(a), newProfile(a)}
 }

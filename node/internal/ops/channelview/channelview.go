@@ -1,5 +1,5 @@
-// Package channelview combines what all nodes know about channels: their unfinished files and the
-// time of their last message. It changes nothing.
+// Package channelview combines what all nodes know about channels: their unfinished files, the
+// time of their last message and the devices that they can read. It changes nothing.
 package channelview
 
 import (
@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/traffic/channel"
 	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/node/internal/traffic/outgoing"
 )
 
 const (
@@ -20,15 +21,18 @@ const (
 
 // View queries the nodes. It is safe for concurrent use.
 type View struct {
-	Nodes     *peer.Nodes
-	HTTP      *channel.Manager
-	Consumers *consumer.Manager
+	Nodes       *peer.Nodes
+	HTTP        *channel.Manager
+	Consumers   *consumer.Manager
+	Connections *outgoing.Manager
 }
 
 // Handle adds the routes that other nodes call.
 func (v View) Handle(mux *http.ServeMux) {
 	mux.Handle("GET "+lastPath, peer.Tell(v.ownLastMessages))
 	mux.Handle("POST "+filesPath, peer.Take(v.ownFiles))
+	mux.Handle("POST "+registersPath, peer.Take(v.ownRegisters))
+	mux.Handle("POST "+serialPortsPath, peer.Take(ownSerialPorts))
 }
 
 // LastMessages returns when each channel last received a message, on any responding node.

@@ -1,0 +1,107 @@
+package nodes
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/odb/shellword"
+)
+
+const maxRegisterList = 2 << 20
+
+func newRegistersImport(a *app) *cobra.Command {
+	var skip bool
+	cmd := &cobra.Command{
+		Use: "import FILE [OPTION=VALUE...]", Short: "Convert a CSV or xlsx register list to channel settings",
+		Long: `Prints modbus.registers and readings.values for the spec of a channel. If the file
+is ambiguous, the error lists the options to add. The option numbering is required:
+zero (addresses as written), one (register 1 is address 0) or modicon (40001 is holding:0).`,
+		Example: `  signalbox registers import meter.xlsx numbering=modicon
+  signalbox registers import meter.csv numbering=one table=input column.name=Label`,
+		Args: command.Args(1, -1, "FILE"),
+		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
+			in, err := registerImport(given[0], given[1:])
+			if err != nil {
+				return err
+			}
+			list, err := c.ParseRegisterList(ctx, in)
+			if err = cmp.Or(err, missingOptions(list.Options)); err != nil {
+				return err
+			}
+			if len(list.Ignored) > 0 {
+				a.Warn("unused columns: %s", screen.Clean(strings.Join(list.Ignored, ", ")))
+			}
+			var valid []client.Register
+			for _, r := range list.Rows {
+				if r.Register == nil {
+					a.Warn("row %d: %s", r.Row, screen.Clean(r.Error))
+				} else {
+					valid = append(valid, *r.Register)
+				}
+			}
+			if len(valid) == 0 || len(valid) < len(list.Rows) && !skip {
+				return command.Failf(command.ExitFailed, "%d of %d rows are valid; correct the others, or omit them with --skip-invalid", len(valid), len(list.Rows))
+			}
+			return a.Show(valid, func(o *screen.Screen) { showRegisterSettings(o, valid) })
+		}),
+	}
+	cmd.Flags().BoolVar(&skip, "skip-invalid", false, "report invalid rows, and convert the others")
+	return cmd
+}
+
+func registerImport(name string, options []string) (client.RegisterImport, error) {
+	in := client.RegisterImport{Options: map[string]string{}}
+	for _, option := range options {
+		key, value, ok := strings.Cut(option, "=")
+		if !ok {
+			return in, command.Usagef("%q must be OPTION=VALUE, such as numbering=one", option)
+		}
+		in.Options[key] = value
+	}
+	f, err := os.Open(name)
+	if err != nil {
+		return in, command.FileError(name, err)
+	}
+	defer f.Close() //nolint:errcheck // nothing was written
+	if in.File, err = command.ReadAll(f, maxRegisterList); err != nil {
+		return in, command.FileError(name, err)
+	}
+	return in, nil
+}
+
+func missingOptions(options []client.RegisterOption) error {
+	var missing []string
+	for _, o := range options {
+		if o.Value == "" {
+			missing = append(missing, screen.Clean(shellword.Quote(o.Name)+"="+strings.Join(o.Choices, "|")))
+		}
+	}
+	if len(missing) == 0 {
+		return nil
+	}
+	return command.Usagef("the file can be read in several ways; add %s", strings.Join(missing, " and "))
+}
+
+func showRegisterSettings(o *screen.Screen, registers []client.Register) {
+	o.Line("modbus:")
+	o.Line("  registers:")
+	for _, r := range registers {
+		o.Line("    %q: %q", r.Name, r.Register)
+	}
+	converted := slices.DeleteFunc(slices.Clone(registers), func(r client.Register) bool { return r == client.Register{Name: r.Name, Register: r.Register} })
+	if len(converted) > 0 {
+		o.Line("readings:")
+		o.Line("  values:")
+	}
+	for _, r := range converted {
+		o.Line("    %q: {scale: %s, offset: %s, unit: %q, deadband: %s}", r.Name, registerText(cmp.Or(r.Scale, 1)), registerText(r.Offset), r.Unit, registerText(r.Deadband))
+	}
+}

@@ -1,0 +1,103 @@
+package channelview
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/http"
+	"regexp"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector/modbus"
+	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/service"
+)
+
+const (
+	registersPath   = "/channels/registers"
+	serialPortsPath = "/channels/serial-ports"
+)
+
+type registerRequest struct {
+	Connection string            `json:"connection"`
+	Query      api.RegisterQuery `json:"query"`
+}
+
+// ReadRegisters returns what a channel on the node q.Node would read.
+func (v View) ReadRegisters(ctx context.Context, connection string, q api.RegisterQuery) (api.RegisterValues, error) {
+	return onNode(ctx, v.Nodes, q.Node, registersPath, registerRequest{connection, q}, v.ownRegisters)
+}
+
+// SerialPorts lists the serial ports of a node's host.
+func (v View) SerialPorts(ctx context.Context, node string) ([]string, error) {
+	return onNode(ctx, v.Nodes, node, serialPortsPath, struct{}{}, ownSerialPorts)
+}
+
+func ownSerialPorts(context.Context, struct{}) ([]string, error) { return modbus.SerialPorts() }
+
+// onNode calls own if name is this node, and otherwise the peer route that serves own.
+func onNode[In, Out any](ctx context.Context, nodes *peer.Nodes, name, path string, in In, own func(context.Context, In) (Out, error)) (out Out, err error) {
+	node, found := nodes.View(name)
+	switch {
+	case !found:
+		return out, errors.New("the cluster has no such node; list them with signalbox nodes")
+	case node.Local:
+		return own(ctx, in)
+	}
+	err = nodes.Ask(ctx, node, path, in, &out)
+	if refusal, ok := errors.AsType[*peer.Refusal](err); ok {
+		if refusal.Status == http.StatusNotFound {
+			return out, errors.New("it runs an earlier release; upgrade it")
+		}
+		return out, errors.New(refusal.Reason)
+	}
+	return out, err
+}
+
+var (
+	byteOrders = []string{"abcd", "cdab", "badc", "dcba"}
+	wideNumber = regexp.MustCompile(`^(\w+:\d+:[a-z]+(?:32|64))(?::\w+)?$`)
+)
+
+func (v View) ownRegisters(ctx context.Context, in registerRequest) (api.RegisterValues, error) {
+	out := api.RegisterValues{Node: in.Query.Node}
+	var specs []string
+	for _, r := range in.Query.Registers {
+		specs = append(specs, r.Register)
+		if m := wideNumber.FindStringSubmatch(r.Register); m != nil {
+			for _, order := range byteOrders { // overlapping registers share one request
+				specs = append(specs, m[1]+":"+order)
+			}
+		}
+	}
+	live, err := v.Connections.ReadRegisters(ctx, in.Connection, in.Query.Unit, specs)
+	if err != nil {
+		return out, errors.New(service.AsError(err).Message)
+	}
+	for _, r := range in.Query.Registers {
+		value := convert(r, live[0])
+		if live = live[1:]; wideNumber.MatchString(r.Register) {
+			value.Orders = map[string]any{}
+			for i, order := range byteOrders {
+				if other := convert(r, live[i]); other.Error == "" {
+					value.Orders[order] = other.Value
+				}
+			}
+			live = live[len(byteOrders):]
+		}
+		out.Items = append(out.Items, value)
+	}
+	return out, nil
+}
+
+func convert(r api.Register, live modbus.LiveValue) api.RegisterValue {
+	out := api.RegisterValue{Name: r.Name, Words: live.Words, Raw: live.Value, Error: live.Error}
+	rules := readings.Values{r.Name: {Scale: cmp.Or(r.Scale, 1), Offset: r.Offset}}
+	if value, err := rules.Convert(r.Name, live.Value); err != nil {
+		out.Error = err.Error()
+	} else {
+		out.Value = value
+	}
+	return out
+}

@@ -1,0 +1,99 @@
+package registerlist
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/payload/xlsx/xlsxtest"
+)
+
+const plain = "numbering=zero table=input type=int16 "
+
+var workbook = string(xlsxtest.Workbook([][]string{{"Notes"}}, [][]string{{"Name", "Address", "Deadband"}, {"t", "7", "<c><v>1.125</v></c>"}}))
+
+// Each case has a file, options, and the open options (?NAME), rows or error that result.
+var lists = map[string][3]string{
+	"numbering is always asked": {"Name,Address\nt,40001", "", "?numbering"},
+	"one-based":                 {"Name,Address\nt,40001\nu,0", plain + "numbering=one", "{t input:40000:int16 0 0  0}|3: the address 0 does not exist"},
+	"modicon":                   {"Tag,Register,Type\na,40001,REAL\nb,300101,U32\nc,00002,BOOL\nd,2,U16", "numbering=modicon", "{a holding:0:float32|{b input:100:uint32|{c coil:1 |5: the address"},
+	"modicon and function":      {"Name,Address,Function code\nt,30001,03", "numbering=modicon", "2: the address 30001 is in the table input"},
+	"table as a digit":          {"Name,Address,Table\nt,1,3", plain, "?table.3"},
+	"missing table":             {"Name,Address\nt,1", "numbering=zero", "?table"},
+	"marked hex":                {"Name,Address\na,0x10\nb,1Fh", plain, "{a input:16:|{b input:31:"},
+	"unmarked hex is asked":     {"Name,Address\na,10\nb,1A", plain, "?radix"},
+	"unmarked hex":              {"Name,Address (hex)\na,10", plain + "radix=hex", "{a input:16:"},
+	"two address columns":       {"Name,Register,Address\nt,1,0", plain, "?column.address"},
+	"offset may be an address":  {"Name,Register,Offset\na,40001,0\nb,40003,2", plain, "?column.offset"},
+	"unknown headings":          {"Nom,Registre\nt,4", plain + "column.name=Nom column.address=Registre", "{t input:4:"},
+	"German with a title":       {"Z\xe4hler\r\n\r\nBezeichnung;Adresse;Faktor;Offset;Einheit;Totband\r\nK\xfchler\x00;3;0,1;-40;\xb0C;0,5\r\n", plain, "{Kühler input:3:int16 0.1 -40 °C 0.5}"},
+	"unquoted decimal comma":    {"Name,Address,Offset,Unit\nt,1,-1,5,", plain, "2: the row has more cells"},
+	"thousands are asked":       {"Name;Address;Scale\nt;1;1.000", plain, "?decimal"},
+	"large scale is asked":      {"Name;Address;Scale\nt;1;10", plain, "?scale"},
+	"divisor":                   {"Name;Address;Gain\nt;1;1.000\nu;2;0", plain + "decimal=comma scale=divide", "{t input:1:int16 0.001 |3: the scale must not be 0"},
+	"exponent":                  {"Name;Address;Scale\nt;1;-2\nu;2;1", plain + "scale=exponent", "{t input:1:int16 0.01 |{u input:2:int16 10 "},
+	"unknown words":             {"Name,Address,Type,Word order\na,1,LONG,\nb,3,float,little endian", plain, "?type.LONG|?order.little endian"},
+	"lengths and bits":          {"Name,Address,Type,Size,Bit\na,1,ASCII,8,\nb,9,BOOL,1,3\nc,10,float,4,", plain, "{a input:1:string[8]|{b input:9:bit3|4: the length of float32"},
+	"invalid rows":              {"Name,Address,Scale\nt,1,\nt,2,\nu,65536,\nv,,\nw,1-2,\nx,1,NaN", plain, "{t |3: row 2 has|4: all addresses|5: the row has no address|6: the address|7: the scale must"},
+	"sheet is asked":            {workbook, plain, "?sheet"},
+	"number cell":               {workbook, plain + "sheet=2", "{t input:7:int16 0 0  1.125}"},
+	"no header":                 {"t,1\nu,2", plain, "expected a header"},
+	"empty":                     {"", plain, "expected a header"},
+	"misspelled value":          {"Name,Address\nt,1", "numbering=1", "the option numbering must be"},
+	"misspelled option":         {"Name,Address\nt,1", plain + "column.scael=Name", "unknown option"},
+	"too many rows":             {"Name,Address\n" + strings.Repeat("t,1\n", maxRows), plain, "the list has more than"},
+	"too large":                 {strings.Repeat(" ", maxFile+1), plain, "the file is larger"},
+}
+
+func parse(file, options string) (api.RegisterList, error) {
+	in := api.RegisterImport{File: []byte(file), Options: map[string]string{}}
+	for option := range strings.FieldsSeq(options) {
+		name, value, _ := strings.Cut(option, "=")
+		in.Options[name] = value
+	}
+	return Parse(in)
+}
+
+func describe(list api.RegisterList, err error) (lines []string) {
+	if err != nil {
+		return []string{err.Error()}
+	}
+	for _, o := range list.Options {
+		if o.Value == "" {
+			lines = append(lines, "?"+o.Name)
+		}
+	}
+	for _, r := range list.Rows {
+		if r.Register == nil {
+			lines = append(lines, fmt.Sprintf("%d: %s", r.Row, r.Error))
+		} else {
+			lines = append(lines, fmt.Sprint(*r.Register))
+		}
+	}
+	return lines
+}
+
+func TestParse(t *testing.T) {
+	for name, c := range lists {
+		if got, want := describe(parse(c[0], c[1])), strings.Split(c[2], "|"); !slices.EqualFunc(got, want, strings.HasPrefix) {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
+	}
+}
+
+func FuzzParse(f *testing.F) {
+	for _, c := range lists {
+		if len(c[0]) < 10_000 {
+			f.Add(c[0], c[1])
+		}
+	}
+	f.Fuzz(func(t *testing.T, file, options string) {
+		list, _ := parse(file, options)
+		if _, err := json.Marshal(list); err != nil {
+			t.Error(err)
+		}
+	})
+}
