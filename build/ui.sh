@@ -78,6 +78,7 @@ e2e)
 	esac
 	set -- $flags "$@"
 	echo "==> node e2e/run.mjs $* (a real cluster, a real browser)"
+	../build/testservers/npm.sh opcua server.mjs >/dev/null # the tests have no network
 	../build/setup.sh iproute2 # clusters announce themselves, and no network may hear of these
 	../build/ownnet/ownnet.sh node e2e/run.mjs ../build/dev/e2e-node ../build/dev/e2e-console "$@"
 	;;

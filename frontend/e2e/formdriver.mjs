@@ -76,6 +76,8 @@ async function enterAll({ hash, name, entries }) {
       await enterValue(`${pointer}/0`, entry.items, value[0])
     } else if (typeof value === 'object') {
       const [key, text] = Object.entries(value)[0]
+      const asText = byText('button', 'Edit as text', box)
+      if (asText) await click(asText)
       await fill([...box.querySelectorAll('input')].at(-1), key)
       await click(byText('button', 'Add', box))
       await fill(field(`${pointer}/${key}`), text)

@@ -11,6 +11,13 @@ import { entriesOf, fieldsOf, marker, samplesOf, specOf, valuesOf } from './samp
 const anySecret = new RegExp(`${marker}-|PRIVATE KEY`)
 const code = "import { service } from '@signalbox/sdk'\nexport const sample = service({ name: 'service', handle: () => null })\n"
 
+const buffered = { readings: { buffer: 'disk' } }
+/** The settings that the app adds to new definitions. */
+const proposed = {
+  'outgoing.http': { wait_throttled: true }, 'outgoing.tcp': { tcp: { connection_per_message: true, final_ae: true } },
+  'outgoing.modbus': { modbus: { response_timeout: '1s' } }, 'channel.modbus': buffered, 'channel.opcua': buffered,
+}
+
 export default async function forms(kit) {
   const partner = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')
   await once(partner, 'listening')
@@ -51,8 +58,7 @@ async function everyType(kit, driver, kind, [first, second]) {
     await kit.step(`${sample.name} is created and edited in its form`, async () => {
       const { name } = sample
       const hash = `#/c/${kit.id}/d/${kind.name}/${name}?tab=form`
-      let base = kind.name === 'outgoing' && (specOf(before).type ?? 'http') === 'http' ? { wait_throttled: true } : {} // the app's preset
-      if (name === 'outgoing.tcp') base = { tcp: { connection_per_message: true, final_ae: true } }
+      let base = structuredClone(proposed[name] ?? {})
       if (kind.fixed) base = (await succeeds(kit, `definitions/${kind.name}/${name}`)).spec // code has created it
       else {
         await submit(kit, driver, { hash: `#/c/${kit.id}/new/${kind.name}`, name, entries: before, next: hash })

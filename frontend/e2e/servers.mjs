@@ -4,7 +4,7 @@ import { createServer as httpServer } from 'node:http'
 import { createServer } from 'node:net'
 import { createInterface } from 'node:readline'
 
-async function listen(server) {
+export async function listen(server) {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   server.unref()
   return server.address().port

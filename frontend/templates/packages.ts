@@ -45,6 +45,7 @@ export function* packages(): Generator<[string, Files]> {
     yield [`${language}/new`, template('orders', language)]
     for (const target of targets) yield [`${language}/guide_${target}`, templateFiles({ name: 'orders', language, target, connection: 'erp' })]
   }
+  yield ['typescript/readings', templateFiles({ name: 'readings', language: 'typescript', target: 'http', connection: 'erp', withChannel: true })]
   for (const [name, target] of Object.entries<Target>({ ...emptyTargets, json: { kind: 'file', example: '{}' } })) {
     for (const format of ['csv', 'xml'] as const) yield [`typescript/mapper_${format}_${name}`, mapped(target, format)]
   }

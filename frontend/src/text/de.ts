@@ -14,6 +14,7 @@ import { clusters } from './de/clusters'
 import { common } from './de/common'
 import { compare } from './de/compare'
 import { definitions } from './de/definitions'
+import { devices } from './de/devices'
 import { diagnostics } from './de/diagnostics'
 import { drift } from './de/drift'
 import { exporting } from './de/export'
@@ -70,6 +71,7 @@ export const de = {
   ...common,
   ...compare,
   ...definitions,
+  ...devices,
   ...diagnostics,
   ...drift,
   ...exporting,

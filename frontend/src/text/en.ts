@@ -14,6 +14,7 @@ import { clusters } from './en/clusters'
 import { common } from './en/common'
 import { compare } from './en/compare'
 import { definitions } from './en/definitions'
+import { devices } from './en/devices'
 import { diagnostics } from './en/diagnostics'
 import { drift } from './en/drift'
 import { exporting } from './en/export'
@@ -71,6 +72,7 @@ export const en = {
   ...common,
   ...compare,
   ...definitions,
+  ...devices,
   ...diagnostics,
   ...drift,
   ...exporting,

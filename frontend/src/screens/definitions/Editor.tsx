@@ -17,6 +17,7 @@ import { aids } from './aids'
 import { Conflict } from './Conflict'
 import { TestResult, useConnectionTest } from './ConnectionTest'
 import './definitions.css'
+import { useDeviceForm } from './devices/useDeviceForm'
 import type { Errand } from './draft'
 import { useNames } from './names'
 import { Review } from './Review'
@@ -109,8 +110,9 @@ function Draft({ cluster, kind, fields, stored, view, edit, setEdit, spec, fault
       return { ...now, spec: stored ? changed : withTcpPreset(kind, now.spec, changed) }
     }),
   }
-  const shown = useSoapForm(kind.name, fields, parts)
-  const after = shown.soap && writes && { '/enabled': <Suspense fallback={null}><WsdlPanel cluster={cluster.id} /></Suspense> }
+  const { soap, ...generic } = useSoapForm(kind.name, fields, parts)
+  const shown = useDeviceForm(cluster, kind, !stored, generic)
+  const after = soap && writes && { '/enabled': <Suspense fallback={null}><WsdlPanel cluster={cluster.id} /></Suspense> }
   return (
     <FormParts value={{ ...shown.form, ...(after && { after }) }}>
       <div className={view === 'form' ? 'form definition-form' + (Beside ? ' aided' : '') : 'form wide'}>

@@ -12,6 +12,8 @@ import { href } from '../../shared/router/router'
 import { plainSpec, variablesOf } from '../../shared/values/binding'
 import { t } from '../../text'
 import { ChannelFiles } from './ChannelFiles'
+import { DeviceChannel, DeviceConnection } from './devices/DeviceStatus'
+import { isDevice } from './devices/proposed'
 import { PublicBadge } from './useColumns'
 
 interface Props {
@@ -33,6 +35,8 @@ export default function Overview({ kind, ...props }: Props & { kind: 'channel' |
         {variables.length > 0 && <div><dt>{t('kinds.many.variable')}</dt><dd><Links cluster={cluster} to={variables} /></dd></div>}
       </dl>
       {kind === 'channel' && <Endpoint cluster={cluster} name={name} />}
+      {isDevice(getAt(spec, ['type'])) && <DeviceConnection {...props} />}
+      {isDevice(getAt(spec, ['transport'])) && <DeviceChannel {...props} />}
       {listsFiles && <ChannelFiles cluster={cluster} channel={name} />}
     </Activity>
   )

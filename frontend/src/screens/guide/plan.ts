@@ -1,4 +1,5 @@
 // Turns the user's choices into a package and definitions. It has no side effects.
+import { privateNetwork } from '../../shared/connections/network'
 import type { Rule } from '../../shared/jobs/rules'
 import type { Files } from '../../shared/packages/files'
 import { createTable, serviceName, type Target, type TemplateLanguage, templateFiles } from '../../shared/packages/templates'
@@ -45,14 +46,6 @@ export const initialChoices = (name: string, zone: string): Choices => ({
   name, source: 'http', method: 'POST', access: 'key', credential: '', rule: { interval: '5m' }, zone, payload: sampleInput, inbox: '',
   language: 'typescript', target: 'sql', connection: '', url: '', apiPath: '',
 })
-
-/** The network that a URL's host needs in `allow`, if it is loopback or a private IPv4 address. */
-export function privateNetwork(url: string): string {
-  const host = /^https?:\/\/(?:[^/@]*@)?(\[[^\]]*\]|[^/:?#]*)/i.exec(url.trim())?.[1]?.toLowerCase() ?? ''
-  if (host === 'localhost') return '127.0.0.1, ::1'
-  if (host === '[::1]') return '::1'
-  return /^(127\.\d+|10\.\d+|192\.168|172\.(1[6-9]|2\d|3[01]))\.\d+\.\d+$/.test(host) ? host : ''
-}
 
 /** The values of the fields that follow the name until the user edits them. */
 export const defaults = (c: Choices) => ({

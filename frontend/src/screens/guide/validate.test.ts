@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import type { Definition, Service } from '../../api/types'
-import { type Choices, initialChoices, planOf, privateNetwork } from './plan'
+import { privateNetwork } from '../../shared/connections/network'
+import { type Choices, initialChoices, planOf } from './plan'
 import { validate } from './validate'
 
 const existing = {

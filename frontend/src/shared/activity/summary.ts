@@ -22,6 +22,7 @@ export function targetOf(spec: unknown): string {
   const type = at('type') || 'http'
   const server = joined(':', at('host'), at('port'))
   if (at('url')) return at('url').replace(/\?.*/s, '')
+  if (at(type, 'serial', 'device')) return joined(': ', at(type, 'serial', 'node'), at(type, 'serial', 'device'))
   if (type === 'folder') return at('folder', 'root') || '.'
   if (type === 'sql') return `${at('driver') || 'postgres'}: ${joined('/', server, at('database'))}`
   return joined('/', server || at(type, 'brokers'), at(type, 'bucket'), (at(type, 'folder') || at(type, 'prefix')).replace(/^\//, ''))

@@ -99,11 +99,12 @@ function Unused({ at, unusedWith }: Placed) {
 
 function One(placed: Placed) {
   const { field, at } = placed
-  const { spec, stored, readOnly, change } = useForm()
+  const { spec, stored, readOnly, change, inputs } = useForm()
   const value = getAt(spec, at)
   const changed = !same(value, getAt(stored, at))
   const id = 'f' + pointerOf(at)
   const help = selectedHelp(field, spec, at, placed.chooser)
+  const input = <Value field={field} at={at} id={id} />
   const composed = field.type === 'list' || field.type === 'map'
   return (
     <div className="field" data-pointer={pointerOf(at)} data-wide={isWide(field) || undefined} data-changed={changed || undefined} role={composed ? 'group' : undefined} aria-labelledby={composed ? id + '-label' : undefined}>
@@ -119,7 +120,7 @@ function One(placed: Placed) {
         )}
         {field.type !== 'map' && <BindButton field={field} at={at} id={id} />}
       </div>
-      <Value field={field} at={at} id={id} />
+      {inputs?.[pointerOf(at)]?.(input) ?? input}
       <Faults at={at} />
       <Unused {...placed} />
       {help && <Help id={id + '-help'} text={help} />}

@@ -16,6 +16,8 @@ export interface FormContext {
   offers?: Readonly<Record<string, () => string[]>> | undefined
   /** Content that follows a field, by its pointer. */
   after?: Readonly<Record<string, ReactNode>>
+  /** Replaces or extends the input of a field, by its pointer. */
+  inputs?: Readonly<Record<string, (input: ReactNode) => ReactNode>>
   /** The cluster whose variables fields can use, and the name of the edited definition. */
   variables?: { cluster: string; owner: string }
   /** Address of the definition that a reference names. */

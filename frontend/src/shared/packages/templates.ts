@@ -20,6 +20,8 @@ export interface Template {
   tableExists?: boolean
   /** http: path relative to the connection's URL. */
   path?: string
+  /** http in TypeScript: the input is an object, and the name of its channel is added to it. */
+  withChannel?: boolean
 }
 
 const verbs: Record<Target, string> = { sql: 'store', http: 'forward', file: 'write', respond: 'respond' }
@@ -59,13 +61,15 @@ interface Parts {
   /** Absent if the service does not create its table. Oracle has no IF NOT EXISTS before 23ai. */
   create: string | undefined
   failure: string
+  withChannel: boolean
 }
 
-function partsOf({ name, connection, table, driver, tableExists, path = '' }: Template): Parts {
+function partsOf({ name, connection, table, driver, tableExists, path = '', withChannel = false }: Template): Parts {
   const [into, dialect] = table === undefined ? ['messages', undefined] : [table, driver ?? 'sqlite']
   return {
     connection: literal(connection),
     path: literal(path),
+    withChannel,
     insert: sqlLiteral(`INSERT INTO ${identifier(into, dialect)} (id, received_at, payload) VALUES (:id, :received_at, :payload)`),
     create: tableExists || driver === 'oracle' ? undefined : sqlLiteral(createTable(into, dialect)),
     failure: literal(`${name.toLowerCase().replace(/[^a-z0-9]+/g, '_')}.api_failed`),
@@ -107,7 +111,7 @@ function typescript(service: string, target: Target, p: Parts): string {
       ...id,
       `const response = ctx.conn.http(${p.connection}).post(${p.path}, {`,
       '  headers: { "Idempotency-Key": encodeURIComponent(id) },',
-      '  json: input ?? {},',
+      p.withChannel ? '  json: { channel: ctx.message?.source, ...(input as object) },' : '  json: input ?? {},',
       '});',
       'if (!response.ok) {',
       `  throw new ServiceError(${p.failure}, \`the API returned \${response.status}\`, 502);`,

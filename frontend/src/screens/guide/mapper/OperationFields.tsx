@@ -7,7 +7,7 @@ import { generateClient, readDocument } from '../../../shared/packages/apiDocume
 import { pickFiles } from '../../../shared/ui/file'
 import { Failed, Loading } from '../../../shared/ui/states'
 import { t } from '../../../text'
-import { privateNetwork } from '../plan'
+import { privateNetwork } from '../../../shared/connections/network'
 import { type ApiDocument, emptyTargets } from './draft'
 import type { Target } from './model'
 import { isMappable, targetOf } from './openapi'

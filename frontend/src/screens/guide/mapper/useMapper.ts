@@ -1,7 +1,7 @@
 // Combines the draft with what the cluster reports about the sample and the target.
 import type { Cluster } from '../../../api/types'
 import { t } from '../../../text'
-import { privateNetwork } from '../plan'
+import { privateNetwork } from '../../../shared/connections/network'
 import { type Draft, eachOf, fieldErrors, isNewTable, isRunnable, mappingOfDraft, needsDecimalMark, readingOf } from './draft'
 import { packageFiles } from './generate'
 import { type Column, isMapped, type Mapping } from './model'

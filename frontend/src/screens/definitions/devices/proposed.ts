@@ -1,0 +1,14 @@
+import { getAt, setAt } from '../../../api/pointer'
+import type { Kind } from '../../../api/types'
+
+/** Whether the cluster's release has a field. */
+export const hasField = (kind: Kind, ...at: string[]): boolean => getAt(kind.schema, at.flatMap((name) => ['properties', name])) !== undefined
+
+export const isDevice = (type: unknown): type is 'modbus' | 'opcua' => type === 'modbus' || type === 'opcua'
+
+/** Adds the settings that new device channels and connections get instead of the defaults. */
+export function withProposed(kind: Kind, spec: unknown): unknown {
+  const propose = (at: string[], value: string) => (hasField(kind, ...at) && getAt(spec, at) === undefined ? setAt(spec, at, value) : spec)
+  if (isDevice(getAt(spec, ['transport']))) return propose(['readings', 'buffer'], 'disk')
+  return getAt(spec, ['type']) === 'modbus' ? propose(['modbus', 'response_timeout'], '1s') : spec
+}
