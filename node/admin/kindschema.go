@@ -7,17 +7,26 @@ import (
 	"signalbox.internal/odb"
 )
 
+// presets has, for each kind and field that the app presets, a spec that uses the field.
+var presets = map[string]map[string]string{
+	"outgoing": {"wait_throttled": `{"wait_throttled":true}`, "modbus.response_timeout": `{"type":"modbus","modbus":{"response_timeout":"1s"}}`},
+	"channel":  {"readings.buffer": `{"transport":"modbus","readings":{"buffer":"disk"}}`},
+}
+
 // kindSchema returns the JSON Schema of a kind. During an upgrade, its keyword x-unsupported marks the
 // fields that the app must not preset, because another member lacks them.
 func (a *API) kindSchema(ctx context.Context, k odb.Kind) map[string]any {
 	schema := odb.Schema(k)
-	if k.Name != "outgoing" || a.cfg.Admit == nil {
+	if presets[k.Name] == nil || a.cfg.Admit == nil {
 		return schema
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second) // kinds are also served without the ODB
 	defer cancel()
-	if err := a.cfg.Admit(ctx, []odb.Change{{Kind: k.Name, Name: "new", Spec: []byte(`{"wait_throttled":true}`)}}); odb.KindOf(err) == odb.Invalid {
-		schema["x-unsupported"] = map[string]bool{"wait_throttled": true}
+	unsupported := map[string]bool{}
+	for field, spec := range presets[k.Name] {
+		if err := a.cfg.Admit(ctx, []odb.Change{{Kind: k.Name, Name: "new", Spec: []byte(spec)}}); odb.KindOf(err) == odb.Invalid {
+			unsupported[field], schema["x-unsupported"] = true, unsupported
+		}
 	}
 	return schema
 }

@@ -6,9 +6,10 @@ export const hasField = (kind: Kind, ...at: string[]): boolean => getAt(kind.sch
 
 export const isDevice = (type: unknown): type is 'modbus' | 'opcua' => type === 'modbus' || type === 'opcua'
 
-/** Adds the settings that new device channels and connections get instead of the defaults. */
+/** Adds the settings that new device channels and connections get instead of the defaults, if all members support them. */
 export function withProposed(kind: Kind, spec: unknown): unknown {
-  const propose = (at: string[], value: string) => (hasField(kind, ...at) && getAt(spec, at) === undefined ? setAt(spec, at, value) : spec)
+  const supported = (at: string[]) => hasField(kind, ...at) && getAt(kind.schema, ['x-unsupported', at.join('.')]) !== true
+  const propose = (at: string[], value: string) => (supported(at) && getAt(spec, at) === undefined ? setAt(spec, at, value) : spec)
   if (isDevice(getAt(spec, ['transport']))) return propose(['readings', 'buffer'], 'disk')
   return getAt(spec, ['type']) === 'modbus' ? propose(['modbus', 'response_timeout'], '1s') : spec
 }
