@@ -24,7 +24,7 @@ func (m *Manager) ReadRegisters(ctx context.Context, connection string, unit int
 	defer done()
 	values, err := reader.ReadLive(ctx, unit, registers)
 	if err != nil {
-		return nil, service.Errorf(http.StatusBadRequest, service.CodeArguments, "%v", err)
+		return nil, service.Errorf(http.StatusBadRequest, service.CodeInvalid, "%v", err)
 	}
 	return values, nil
 }
