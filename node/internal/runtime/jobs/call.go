@@ -20,8 +20,27 @@ type Invoker interface {
 	Invoke(ctx context.Context, c *service.Call) ([]byte, error)
 }
 
+// Limits applies the limits of outgoing connections to jobs.
+type Limits interface {
+	// RunJob returns the error of invoke, or why it was not called. final forbids a retry.
+	RunJob(ctx context.Context, c *service.Call, invoke func(context.Context) error) (final bool, err error)
+}
+
+func invokeWithin(ctx context.Context, limits Limits, invoker Invoker, c *service.Call) (answer []byte, final bool, err error) {
+	invoke := func(ctx context.Context) (err error) {
+		answer, err = invoker.Invoke(ctx, c)
+		return err
+	}
+	if limits == nil {
+		err = invoke(ctx)
+	} else {
+		final, err = limits.RunJob(ctx, c, invoke)
+	}
+	return answer, final, err
+}
+
 // callFor returns what calls the service of an order.
-func callFor(invoker Invoker) func(context.Context, crew.Order) crew.Outcome {
+func callFor(invoker Invoker, limits Limits) func(context.Context, crew.Order) crew.Outcome {
 	return func(ctx context.Context, o crew.Order) crew.Outcome {
 		c := &service.Call{
 			CID: o.CID, Service: o.Service, Channel: channelName, Input: o.Payload,
@@ -30,7 +49,7 @@ func callFor(invoker Invoker) func(context.Context, crew.Order) crew.Outcome {
 		if end, ok := ctx.Deadline(); ok {
 			c.Deadline = end
 		}
-		answer, err := invoker.Invoke(ctx, c)
+		answer, final, err := invokeWithin(ctx, limits, invoker, c)
 		out := crew.Outcome{State: odb.RunDone, Version: c.Version(), Output: answer}
 		if c.Reply.Raw != nil {
 			out.Output = c.Reply.Raw
@@ -43,7 +62,7 @@ func callFor(invoker Invoker) func(context.Context, crew.Order) crew.Outcome {
 		}
 		fault := service.AsError(err)
 		out.State, out.Reason, out.Refused = odb.RunFailed, reasonOf(fault), fault.Code == service.CodeBusy && !c.Begun()
-		out.Final = fault.Unconfirmed()
+		out.Final = final || fault.Unconfirmed()
 		if fault.Code == service.CodeTimeout {
 			out.State = odb.RunTimedOut
 		}

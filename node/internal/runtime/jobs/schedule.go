@@ -26,6 +26,7 @@ type Config struct {
 	Store   scheduler.Store
 	Peers   *peer.Nodes
 	Invoker Invoker
+	Limits  Limits      // can be nil
 	Takes   func() bool // whether the node takes work now
 	// Leads says that the node has the role scheduler.
 	Leads    bool
@@ -71,7 +72,7 @@ func New(cfg Config) (*Schedule, error) {
 		}
 		return nil
 	}
-	s.worker = crew.New(crew.Config{Do: callFor(cfg.Invoker), Takes: takes, Payloads: cfg.Payloads})
+	s.worker = crew.New(crew.Config{Do: callFor(cfg.Invoker, cfg.Limits), Takes: takes, Payloads: cfg.Payloads})
 	s.nodes = &nodes{peers: cfg.Peers, own: s.worker, takes: takes, revision: cfg.Revision}
 	s.figures = newFigures()
 	var err error

@@ -19,7 +19,8 @@ const throttledPause = 100 * time.Millisecond
 // app search for it.
 const throttledMarker = " is throttled; they use no attempts"
 
-// IsThrottled reports whether a channel is paused because a remote system has responded with 429.
+// IsThrottled reports whether a channel is paused because a remote system has responded with 429, or
+// by a rate limit.
 func IsThrottled(s api.ChannelStatus) bool {
 	return s.State == api.ChannelPaused && strings.Contains(s.Reason, throttledMarker)
 }
@@ -69,7 +70,7 @@ func (p *processor) admit(ctx context.Context) (ticket *throttle.Ticket, ok bool
 	rejectedBy := p.throttled.outcome.Connection
 	ticket = limits.Admit(waiting, throttle.Message{
 		Channel: p.channel.Name, Service: p.channel.S.Service, Expires: time.Now().Add(p.remainingThrottleWait()),
-		RejectedBy: rejectedBy, MayYield: rejectedBy != "" && !p.isFile() && p.releasesWorker(), Held: p.markThrottled,
+		RejectedBy: rejectedBy, MayYield: rejectedBy != "" && !p.isFile() && p.releasesWorker(), Held: p.markThrottled, Limited: p.markLimited,
 	})
 	return ticket, waiting.Err() == nil || p.delivery.Irreplaceable
 }
@@ -92,6 +93,12 @@ func (p *processor) yieldWorker(ticket *throttle.Ticket) bool {
 func (cr *channelRunner) markThrottled(connection string) (done func()) {
 	entry := &processor{channelRunner: cr}
 	entry.markWaiting(cr.throttledReason(connection), false)
+	return entry.clearWaiting
+}
+
+func (cr *channelRunner) markLimited(connection string) (done func()) {
+	entry := &processor{channelRunner: cr}
+	entry.markWaiting("the outgoing connection "+connection+throttledMarker+" while they wait for its rate_limit", false)
 	return entry.clearWaiting
 }
 

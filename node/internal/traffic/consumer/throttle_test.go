@@ -222,3 +222,13 @@ func TestRequestedDelayIsBoundedByMaxWait(t *testing.T) {
 		})
 	}
 }
+
+func TestLongWaitForARateLimitIsReported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := runLimited(t, &quota{requests: 1, window: time.Minute}, 2, 1, `,"rate_limit":{"requests":1,"per":"10m"}`, "")
+		pass(time.Minute)
+		r.wantState(api.ChannelPaused, "rate_limit")
+		pass(time.Hour)
+		r.wantState(api.ChannelUp, "")
+	})
+}

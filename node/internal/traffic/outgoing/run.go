@@ -22,6 +22,7 @@ func (m *Manager) Run(ctx context.Context) error {
 	defer done()
 	var pings sync.WaitGroup
 	defer pings.Wait()
+	pings.Go(func() { m.limits.Run(ctx) })
 	slots := make(chan struct{}, maxPings)
 	timer := time.NewTimer(0)
 	defer timer.Stop()

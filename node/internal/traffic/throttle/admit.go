@@ -14,6 +14,9 @@ import (
 // probeFor is how long other messages wait for the first one to show which connections a service uses.
 const probeFor = 2 * time.Second
 
+// reportAfter is the shortest wait for a rate limit that a channel reports.
+const reportAfter = 10 * time.Second
+
 type consumer struct{ channel, service string }
 
 // usage lists the limited connections of a channel's service.
@@ -25,6 +28,10 @@ type usage struct {
 	probe    atomic.Pointer[time.Time] // when the first message started
 	probed   chan struct{}
 	endProbe func()
+}
+
+func (u *usage) connections() []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(u.named, *u.recent.Load()))))
 }
 
 func (m *Manager) usageOf(t *table, c consumer) *usage {
@@ -62,10 +69,9 @@ func (m *Manager) Admit(ctx context.Context, message Message) *Ticket {
 	if active.hasRates && !u.complete && !u.probe.CompareAndSwap(nil, new(time.Now())) {
 		backoff.SleepOr(ctx, probeFor-time.Since(*u.probe.Load()), u.probed)
 	}
-	names := slices.Concat(u.named, *u.recent.Load())
-	slices.Sort(names)
+	names := u.connections()
 	t.await(ctx, message.RejectedBy)
-	for _, name := range slices.Compact(names) {
+	for _, name := range names {
 		if name != message.RejectedBy && !t.yields {
 			t.await(ctx, name)
 		}
@@ -102,6 +108,12 @@ func (l *limiter) admit(ctx context.Context, t *Ticket) bool {
 	case <-ctx.Done():
 		return false
 	}
+	var done func()
+	defer func() {
+		if done != nil {
+			done()
+		}
+	}()
 	for ctx.Err() == nil && t.m.limiter(l.name) == l && (l.hold.sync(ctx) == 0 || t.expired()) {
 		wait := l.hold.ramp(opAdmit)
 		if wait == 0 && l.rate != nil {
@@ -111,6 +123,9 @@ func (l *limiter) admit(ctx context.Context, t *Ticket) bool {
 		}
 		if wait == 0 {
 			return true
+		}
+		if wait > reportAfter && done == nil && t.message.Limited != nil {
+			done = t.message.Limited(l.name)
 		}
 		backoff.SleepOr(ctx, min(wait, pollEvery), l.refunded)
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/storage/kv"
@@ -90,4 +91,14 @@ func TestHoldIsShared(t *testing.T) {
 	want(maxHold)
 	a.accept(time.Now().Add(time.Second), true)
 	want(0)
+}
+
+func TestIdleNodeReportsAHold(t *testing.T) {
+	redis := startRedis(t)
+	idle, h := oneOfThree(redis), &hold{m: oneOfThree(redis), key: "h", enabled: true}
+	idle.active.Store(&table{limiters: map[string]*limiter{"crm": {hold: hold{m: idle, key: "h", enabled: true}}}})
+	h.extend(time.Hour)
+	h.sync(t.Context())
+	go idle.Run(t.Context())
+	testkit.Eventually(t, "the hold is known", func() bool { return idle.HeldFor("crm") > 0 })
 }

@@ -19,6 +19,8 @@ type Message struct {
 	MayYield   bool      // it can wait without its worker
 	// Held is called when the message starts to wait for a hold, also from its running service.
 	Held func(connection string) (done func())
+	// Limited is like Held, for a long wait for a rate limit. It can be nil.
+	Limited func(connection string) (done func())
 }
 
 // Outcome says how the limits affected an attempt. It is zero if they failed no operation.
