@@ -83,7 +83,8 @@ func (a *app) showMerge(in input, m mergeOutput) error {
 	}
 	switch {
 	case m.Conflicts > 0:
-		return command.Failf(command.ExitConflict, "the plan has %s; nothing was changed%s", screen.Plural(m.Conflicts, "conflict"), &details).
+		also := screen.Pick(len(m.Errors) > 0, ". It also has "+screen.Plural(len(m.Errors), "error")+":", "")
+		return command.Failf(command.ExitConflict, "the plan has %s; nothing was changed%s%s", screen.Plural(m.Conflicts, "conflict"), also, &details).
 			Trying("%s", conflictHint(m.Items))
 	case len(m.Errors) > 0:
 		return command.Failf(command.ExitFailed, "the plan has %s; nothing was changed%s", screen.Plural(len(m.Errors), "error"), &details)

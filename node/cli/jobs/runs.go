@@ -97,7 +97,7 @@ func runTable(o *screen.Screen, page client.List[client.Run]) {
 	var rows [][]screen.Cell
 	for _, r := range page.Items {
 		rows = append(rows, screen.Row(
-			r.Planned, r.Job, screen.Styled(runStyle(r.State), runWord(r.State)), r.Origin, screen.OrDash(r.Node),
+			r.Planned, r.Job, screen.Styled(runStyle(r.State), runWord(r.State)), screen.Pick(r.Origin == "hand", "manual", r.Origin), screen.OrDash(r.Node),
 			screen.Styled(screen.StyleIf(r.Late, screen.Yellow), screen.FormatMillis(r.DelayMS)), screen.Millis(r.TookMS), screen.OrDash(r.Reason),
 		))
 	}

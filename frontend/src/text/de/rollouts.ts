@@ -49,7 +49,7 @@ export const rollouts = {
   'review.notice.older_release': 'Das Ziel verwendet eine ältere Version, die Übertragungen nicht vermerkt. Jeder Unterschied braucht eine Antwort, Umbenennungen und Löschungen werden nicht kopiert, und Aufrufe werden nicht gezählt.',
   'review.notice.possible_duplicate': '{item} erledigt möglicherweise dieselbe Arbeit wie eine vorhandene Definition.',
   'review.notice.reads_from_start': '{item} startet ohne Position und verarbeitet daher vorhandene Daten, auch solche, die ein früherer Kanal bereits verarbeitet hat.',
-  'review.notice.secret_missing': 'Geben Sie das Geheimnis {item} ein.',
+  'review.notice.secret_missing': 'Geben Sie einen Wert für {item} ein.',
   'review.notice.secret_restored': '{item} erhält ein früheres Geheimnis zurück.',
   'review.notice.security_removed': '{item} hat danach keine Absicherung und nimmt Aufrufe ohne Zugangsdaten an.',
   'review.notice.site_copied': '{item} erhält {fields} aus der Quelle, sofern Sie keine anderen Werte eingeben.',

@@ -48,7 +48,7 @@ export const rollouts = {
   'review.notice.older_release': 'The target runs an older release, which does not record promotions. Every difference needs an answer, renames and deletions are not copied, and calls are not counted.',
   'review.notice.possible_duplicate': '{item} may duplicate the work of an existing definition.',
   'review.notice.reads_from_start': '{item} starts without a position, so it processes existing data, including any that an earlier channel has processed.',
-  'review.notice.secret_missing': 'Enter the secret {item}.',
+  'review.notice.secret_missing': 'Enter a value for {item}.',
   'review.notice.secret_restored': '{item} gets an earlier secret back.',
   'review.notice.security_removed': '{item} will have no security, so it accepts callers without credentials.',
   'review.notice.site_copied': '{item} gets the source’s {fields}, unless you enter other values.',

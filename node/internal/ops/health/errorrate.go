@@ -57,6 +57,9 @@ func (m *Monitor) Take(e *trace.Exchange) {
 	if cmp.Or(e.Fault.Status, e.Status) < http.StatusInternalServerError || e.Handed {
 		return
 	}
+	if e.Fault.Code == "delivery_in_progress" { // a duplicate webhook, which its sender retries
+		return
+	}
 	spans, _ := e.Spans()
 	m.failedUsers.note(e, spans, m.cfg.Now())
 	connection, throttled, serviceFailed := "", false, false
