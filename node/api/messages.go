@@ -190,7 +190,7 @@ type Resent struct {
 	Resolved bool   `json:"resolved,omitempty" jsonschema:"the message had already succeeded or been discarded before this request"`
 	Warning  string `json:"warning,omitempty" jsonschema:"the resend repeats work or differs from the original call"`
 
-	MayRepeat bool `json:"may_repeat,omitempty" jsonschema:"the resend may repeat a device write or a ctx.once operation; see warning"`
+	MayRepeat bool `json:"may_repeat,omitempty" jsonschema:"the resend may repeat an unconfirmed device write that has no record, or a ctx.once operation whose result has expired; see warning"`
 
 	Message *Message `json:"message,omitempty" jsonschema:"the original message; only in a dry run"`
 

@@ -18,6 +18,7 @@ type OnceRecord struct {
 	CID        string        `json:"cid,omitempty"`
 	Connection string        `json:"connection,omitempty" jsonschema:"the last connection on which the operation may have had an effect, if known"`
 	Target     string        `json:"target,omitempty" jsonschema:"the address of a device write"`
+	Value      string        `json:"value,omitempty" jsonschema:"the value of a device write; may be truncated"`
 	Keys       []BusinessKey `json:"keys,omitempty"`
 	Warning    string        `json:"warning,omitempty"`
 }

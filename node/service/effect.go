@@ -14,6 +14,7 @@ type effects struct {
 	outer   *effects // of the nearest calling service that watches
 	running atomic.Int64
 	seen    atomic.Int64
+	writes  atomic.Int64 // those of seen that wrote to a device
 
 	connection atomic.Pointer[string] // of the last such operation
 }
@@ -28,6 +29,15 @@ func (c *Call) WatchEffects() (happened func() bool) {
 	e := c.effects.Load()
 	before := e.seen.Load()
 	return func() bool { return e.running.Load() > 0 || e.seen.Load() > before }
+}
+
+// WatchOtherEffects is like [Call.WatchEffects], but ignores device writes that have returned, which
+// the [Tracker] records.
+func (c *Call) WatchOtherEffects() (happened func() bool) {
+	c.WatchEffects()
+	e := c.effects.Load()
+	before := e.seen.Load() - e.writes.Load()
+	return func() bool { return e.running.Load() > 0 || e.seen.Load()-e.writes.Load() != before }
 }
 
 // NoteEffect records that the call may have changed another system. An operation uses it
@@ -51,6 +61,9 @@ func (c *Call) beginEffect(op string, args json.RawMessage) (end func(effect boo
 		if effect {
 			c.NoteEffect()
 			watched.noteConnection(args)
+			for e := watched; e != nil && (op == "modbus.write" || op == "opcua.write"); e = e.outer {
+				e.writes.Add(1)
+			}
 		}
 		watched.addRunning(-n)
 	}

@@ -26,6 +26,7 @@ type DeviceWrite struct {
 	Service, Connection string
 	Target              string // the address within the connection
 	Value               []byte
+	Text                string // the value as operators see it
 }
 
 // WriteOutcome is what is known about a write after its request has ended.

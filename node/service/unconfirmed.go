@@ -8,7 +8,7 @@ import (
 )
 
 // unconfirmedAdvice ends the message of an error that follows an unconfirmed write.
-const unconfirmedAdvice = "may have executed the write, so read the value before you repeat it"
+const unconfirmedAdvice = "may have executed the write, so check the device, then settle or release the unknown outcome"
 
 // deviceWrites lists the writes of one tree of calls that have no known outcome.
 type deviceWrites struct {

@@ -2837,7 +2837,7 @@ export interface Resent {
   resolved?: boolean;
   /** the resend repeats work or differs from the original call */
   warning?: string;
-  /** the resend may repeat a device write or a ctx.once operation; see warning */
+  /** the resend may repeat an unconfirmed device write that has no record, or a ctx.once operation whose result has expired; see warning */
   may_repeat?: boolean;
   /** the original message; only in a dry run */
   message?: Message;
@@ -3157,6 +3157,8 @@ export interface OnceRecord {
   connection?: string;
   /** the address of a device write */
   target?: string;
+  /** the value of a device write; may be truncated */
+  value?: string;
   keys?: BusinessKey[];
   warning?: string;
 }

@@ -24,7 +24,8 @@ func newOnceList(a *app) *cobra.Command {
 	var q client.OnceQuery
 	cmd := &cobra.Command{
 		Use: "list", Short: "List the records of ctx.once, or all unknown outcomes",
-		Long: `An outcome is unknown if a reply was lost or a node failed during the operation.
+		Long: `The state lost means that the outcome is unknown: a reply was lost, or a node
+failed during the operation.
 Check the remote system, then settle or release its key.`,
 		Example: "  signalbox once list --lost",
 		Args:    command.Args(0, 0, ""),
@@ -63,9 +64,9 @@ func showOnces(o *screen.Screen, records []client.OnceRecord) {
 			keys = append(keys, k.Name+"="+k.Value)
 		}
 		rows = append(rows, screen.Row(r.Key, screen.Styled(outcomeStyle(r.State), r.State), screen.LocalTime(r.At), screen.OrDash(r.Service),
-			screen.OrDash(strings.TrimSpace(r.Connection+" "+r.Target)), screen.OrDash(r.CID), screen.OrDash(strings.Join(keys, " ")), r.Version))
+			screen.OrDash(strings.TrimSpace(r.Connection+" "+r.Target)), screen.OrDash(r.CID), screen.OrDash(strings.Join(keys, " ")), screen.OrDash(r.Value), r.Version))
 	}
-	o.Table([]string{"KEY", "STATE", "STARTED", "SERVICE", "CONNECTION", "CORRELATION ID", "BUSINESS KEYS", "VERSION"}, rows)
+	o.Table([]string{"KEY", "STATE", "STARTED", "SERVICE", "CONNECTION", "CORRELATION ID", "BUSINESS KEYS", "VALUE", "VERSION"}, rows)
 }
 
 func newOnceSettle(a *app) *cobra.Command {
@@ -89,7 +90,7 @@ Messages that failed on the key are resent and receive that result.`,
 		}),
 	}
 	cmd.Flags().StringVar(&result, "result", "", "the JSON that ctx.once returns from now on; not for a device write")
-	cmd.Flags().BoolVar(&in.Force, "force", false, "replace a stored result without running the operation again")
+	cmd.Flags().BoolVar(&in.Force, "force", false, "replace a stored result without running the operation again, or omit its remaining device writes")
 	decisionFlags(cmd, &in)
 	return cmd
 }

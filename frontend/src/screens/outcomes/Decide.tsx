@@ -10,8 +10,10 @@ import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { Failed } from '../../shared/ui/states'
 import { t, time } from '../../text'
-import { businessKeys, decisionLabel } from './labels'
+import { businessKeys, decisionLabel, operation, warningText } from './labels'
 import { useDecide, type Verb } from './queries'
+
+const httpResult = '{"status":200,"headers":{},"json":…}'
 
 function parsed(text: string): unknown {
   try {
@@ -28,7 +30,8 @@ export function Decide({ cluster, record, verb, onClose }: { cluster: Cluster; r
   if (decide.data) return <Decided cluster={cluster} record={record} decided={decide.data} onClose={onClose} />
   const { key, version } = record
   const needsResult = verb === 'settle' && record.kind !== 'write'
-  const force = record.state === 'done'
+  const completed = record.state === 'done'
+  const force = completed || (needsResult && record.warning !== undefined)
   const result = parsed(text)
   const conflict = decide.isError && problemOf(decide.error).status === 409
   return (
@@ -38,10 +41,11 @@ export function Decide({ cluster, record, verb, onClose }: { cluster: Cluster; r
       aside={<CopyCommand cluster={cluster} words={['once', verb, key, '--version', version, ...(needsResult ? ['--result', text] : []), force && '--force', !resend && '--no-resend']} />}
     >
       <Operation record={record} />
-      <p>{t(force ? `outcomes.${verb}.force` : `outcomes.${verb}.help`)}</p>
+      {record.warning && <p className="warn-text">{record.warning}</p>}
+      <p>{t(completed ? `outcomes.${verb}.force` : `outcomes.${verb}.help`)}</p>
       {needsResult && (
         <Textarea
-          label={t('outcomes.result')} description={t('outcomes.result.help')} rows={4} mb="sm" data-autofocus
+          label={t('outcomes.result')} description={`${t('outcomes.result.help')} ${httpResult}`} rows={4} mb="sm" data-autofocus
           value={text} onChange={(event) => setText(event.currentTarget.value)} error={text !== '' && result === undefined && t('outcomes.result.invalid')}
         />
       )}
@@ -55,7 +59,8 @@ export function Decide({ cluster, record, verb, onClose }: { cluster: Cluster; r
 function Operation({ record }: { record: OnceRecord }) {
   return (
     <>
-      <p><code>{record.target ?? record.key}</code> {record.connection}</p>
+      <p><code>{operation(record)}</code></p>
+      {record.connection && <p>{t('outcomes.column.connection')}: {record.connection}</p>}
       {record.keys && <p>{t('outcomes.column.keys')}: {businessKeys(record)}</p>}
       <p>{t('outcomes.column.started')}: {time(record.at)}</p>
     </>
@@ -67,7 +72,7 @@ function Decided({ cluster, record, decided: { resent, warning }, onClose }: { c
     <Dialog title={t('outcomes.recorded')} size="xl" onClose={onClose}>
       <Operation record={record} />
       <p role="status">{t('outcomes.resent', { n: resent.length })}</p>
-      {warning?.split('\n').map((line) => <p key={line} className="warn-text" role="alert">{line}</p>)}
+      {warning?.split('\n').map((line) => <p key={line} className="warn-text" role="alert">{warningText(line)}</p>)}
       <ResentItems cluster={cluster} items={resent} />
       <div className="row end"><Button onClick={onClose}>{t('action.close')}</Button></div>
     </Dialog>

@@ -1,5 +1,5 @@
 // Operations that may or may not have happened, for an operator to decide.
-import { Button, SegmentedControl, Stack } from '@mantine/core'
+import { Box, Button, SegmentedControl, Stack } from '@mantine/core'
 import { CircleCheck } from 'lucide-react'
 import { useState } from 'react'
 import { may } from '../../api/role'
@@ -9,7 +9,7 @@ import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t, time } from '../../text'
 import { Decide } from './Decide'
-import { businessKeys, decisionLabel } from './labels'
+import { businessKeys, decisionLabel, operation } from './labels'
 import { useRecords, type Verb } from './queries'
 
 const columns = ['operation', 'service', 'connection', 'keys', 'started', 'outcome'] as const
@@ -51,9 +51,9 @@ function Row({ cluster, record, onDecide }: { cluster: Cluster; record: OnceReco
   const verbs: Verb[] = state === 'running' ? [] : ['settle', 'release']
   return (
     <tr>
-      <td><code>{record.target ?? record.key}</code>{record.warning && <div className="warn-text">{record.warning}</div>}</td>
-      <td>{record.service ?? '–'}</td>
-      <td>{record.connection ?? '–'}</td>
+      <td><code>{operation(record)}</code>{record.warning && <div className="warn-text">{record.warning}</div>}</td>
+      <td><Box w="max-content" maw={200}>{record.service ?? '–'}</Box></td>
+      <td><Box w="max-content" maw={160}>{record.connection ?? '–'}</Box></td>
       <td>{businessKeys(record)}</td>
       <td>{time(record.at)}{record.cid && <div className="small"><div className="quiet">{t('error.cid')}</div><Cid cid={record.cid} /></div>}</td>
       <td>

@@ -155,7 +155,7 @@ func write(ctx context.Context, l *link, c *service.Call, a *writeArgs) (writeRe
 	if err != nil {
 		return writeResult{}, connector.WrongArgs(writeOp, a.Connection, err)
 	}
-	w := readings.Write{Call: c, Connection: a.Connection}
+	w := readings.Write{Call: c, Connection: a.Connection, Text: fmt.Sprint(a.Values)}
 	unit := cmp.Or(int(a.Unit), l.Unit)
 	return writeResult{}, w.Do(ctx, fmt.Sprintf("%s of unit %d", r.span, unit), data, func() error {
 		_, err := l.exchange(ctx, &transaction{request: writeRequest(unit, r.span, data, a.Multiple), span: r.span, write: &w})

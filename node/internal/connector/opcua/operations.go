@@ -101,7 +101,7 @@ func write(ctx context.Context, l *link, c *service.Call, a *writeArgs) (writeRe
 	if err != nil {
 		return writeResult{}, err
 	}
-	w := readings.Write{Call: c, Connection: a.Connection}
+	w := readings.Write{Call: c, Connection: a.Connection, Text: string(a.Value)}
 	return writeResult{}, w.Do(ctx, a.Node, a.Value, func() error { return a.send(ctx, l, value, &w) })
 }
 

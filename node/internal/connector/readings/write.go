@@ -13,6 +13,7 @@ import (
 type Write struct {
 	Call       *service.Call
 	Connection string
+	Text       string // the value as operators see it
 
 	resolve func() // nil unless the outcome is unknown
 }
@@ -24,7 +25,7 @@ func (w *Write) Do(ctx context.Context, target string, value []byte, send func()
 	if tracker == nil {
 		return send()
 	}
-	end, err := tracker.RecordWrite(ctx, service.DeviceWrite{Service: w.Call.Service, Connection: w.Connection, Target: target, Value: value})
+	end, err := tracker.RecordWrite(ctx, service.DeviceWrite{Service: w.Call.Service, Connection: w.Connection, Target: target, Value: value, Text: w.Text})
 	if err != nil {
 		w.Call.BeginWrite(w.Connection) // never resolved, so the call is not retried
 		return w.Call.MarkUnconfirmed(service.AsError(err))

@@ -41,7 +41,9 @@ func (d Decision) reportUnknown(ctx context.Context, resent []api.Resent) error 
 	for _, o := range append(slices.DeleteFunc(all, func(o odb.Once) bool { return o.Key == d.key }), own) {
 		r := l.describe(o)
 		switch {
-		case o.State == odb.OnceDone, r.CID == "", !slices.ContainsFunc(resent, func(m api.Resent) bool { return m.CID == r.CID }):
+		case o.State == odb.OnceDone, detailsOf(o).Write != "", r.CID == "", !slices.ContainsFunc(resent, func(m api.Resent) bool { return m.CID == r.CID }):
+		case detailsOf(o).Held != "":
+			problems = append(problems, fmt.Errorf("%s needs a decision: %s", r.Key, r.Warning))
 		case o.Key == d.key:
 			problems = append(problems, fmt.Errorf("the outcome of %s is unknown again; %s", r.Key, checkAdvice(r)))
 		default:

@@ -28,6 +28,8 @@ type Decision struct {
 	ledger  *Ledger
 	key     string // not masked
 	waiting []messageRef
+	inOnce  bool  // the key is that of a write inside ctx.once
+	note    error // why no message continues
 }
 
 // Settle records that an operation with an unknown outcome happened. The error is Conflict if the outcome is known,
@@ -48,21 +50,19 @@ func (l *Ledger) Settle(ctx context.Context, in api.OnceDecision) (Decision, err
 	if o.State == odb.OnceDone {
 		return Decision{}, odb.Errorf(odb.Conflict, op, in.Key, "it has already completed, or another operator has settled or released it")
 	}
-	d, to := detailsOf(o), l.decided(o)
-	var changes []odb.OnceChange
-	switch {
-	case !isWrite(o.Key):
-		to.Left, to.Answer = cmp.Or(d.Keep, DefaultKeep), result.Bytes()
-		for _, m := range d.Messages {
-			changes = append(changes, l.retain(o.Key, to.Answer, m))
-		}
-	case len(d.Messages) == 0:
-		to.State = ""
-	default:
-		d.At = l.cfg.Now()
-		to.Left, to.Answer = forever, d.encode()
+	if isWrite(o.Key) {
+		return l.decideWrite(ctx, op, in, o, true)
 	}
-	return Decision{l.describe(o), l, o.Key, d.Messages}, l.commit(ctx, op, in, o, slices.Insert(changes, 0, odb.OnceChange{From: &o, To: to}))
+	changes, err := l.abandonWrites(ctx, in, o)
+	if err != nil {
+		return Decision{}, err
+	}
+	d, to := detailsOf(o), l.decided(o)
+	to.Left, to.Answer = cmp.Or(d.Keep, DefaultKeep), result.Bytes()
+	for _, m := range d.Messages {
+		changes = append(changes, l.retain(o.Key, to.Answer, m))
+	}
+	return Decision{Record: l.describe(o), ledger: l, key: o.Key, waiting: d.Messages}, l.commit(ctx, op, in, o, slices.Insert(changes, 0, odb.OnceChange{From: &o, To: to}))
 }
 
 // replaceResult corrects a stored result and the copies that failed messages retain.
@@ -93,8 +93,23 @@ func (l *Ledger) Release(ctx context.Context, in api.OnceDecision) (Decision, er
 	if err != nil && odb.KindOf(err) != odb.NotFound {
 		return Decision{}, err
 	}
-	out, results := Decision{l.describe(o), l, in.Key, detailsOf(o).Messages}, [][]byte{}
-	var changes []odb.OnceChange
+	if isWrite(o.Key) && o.State == odb.OnceLost {
+		return l.decideWrite(ctx, op, in, o, false)
+	}
+	return l.release(ctx, in, o, err)
+}
+
+// release releases o and the retained copies of its result. err is NotFound if only copies can exist.
+func (l *Ledger) release(ctx context.Context, in api.OnceDecision, o odb.Once, err error) (Decision, error) {
+	const op = "release"
+	out, results := Decision{Record: l.describe(o), ledger: l, key: in.Key, waiting: detailsOf(o).Messages}, [][]byte{}
+	changes, writesErr := l.writesOf(ctx, op, in.Key)
+	if writesErr != nil {
+		return Decision{}, writesErr
+	}
+	if o.State != odb.OnceDone || o.Left == 0 {
+		changes = nil // the next attempt skips these writes
+	}
 	if to := l.decided(o); err == nil {
 		if isWrite(o.Key) {
 			to.State = ""
@@ -155,8 +170,8 @@ func (l *Ledger) decided(o odb.Once) odb.Once {
 // Continue resends the unresolved messages that had failed on the record. The error says why some were not resent,
 // and which outcomes the others have left unknown.
 func (d Decision) Continue(ctx context.Context, log Messages, account string) ([]api.Resent, error) {
-	var ids []string
-	var problems []error
+	ids, err := d.unlisted(ctx, log)
+	problems := []error{d.note, err}
 	for _, ref := range d.waiting {
 		if !ref.Resend {
 			continue
@@ -178,12 +193,33 @@ func (d Decision) Continue(ctx context.Context, log Messages, account string) ([
 	if len(ids) == 0 {
 		return nil, errors.Join(problems...)
 	}
-	if last := len(ids) - 1; last > 0 && isWrite(d.key) {
+	if last := len(ids) - 1; last > 0 && isWrite(d.key) && !d.inOnce {
 		problems = append(problems, fmt.Errorf("not resent, because they may be other deliveries of the same message: %s; discard them, or resend them to write again", strings.Join(ids[:last], ", ")))
 		ids = ids[last:]
 	}
 	out, err := log.Resend(ctx, api.Resend{IDs: ids, Key: odb.NewID(), SkipResolved: true}, account)
+	for i := range out.Items {
+		if r := &out.Items[i]; strings.Contains(r.Warning, unrecordedWarning) { // the operator has just checked the device
+			r.Warning, r.MayRepeat = strings.Trim(strings.Replace(r.Warning, unrecordedWarning, "", 1), "; "), false
+		}
+	}
 	return out.Items, errors.Join(append(problems, err, d.reportUnknown(ctx, out.Items))...)
+}
+
+// unlisted returns the messages that failed on a key under a release whose records name no messages.
+func (d Decision) unlisted(ctx context.Context, log Messages) (ids []string, err error) {
+	if d.Record.Service != "" || isWrite(d.key) {
+		return nil, nil
+	}
+	err = eachUnresolved(ctx, log, "", func(m api.Message) {
+		if len(ids) < maxListed && m.Code == "once.lost" && strings.Contains(m.Error, "the operation "+d.key+" started on ") {
+			ids = append(ids, m.ID)
+		}
+	})
+	if err == nil && len(ids)+len(d.waiting) == 0 {
+		err = errors.New("the record is from an earlier release and names no message; resend any that failed on it")
+	}
+	return ids, err
 }
 
 var errIncomplete = errors.New("not all messages could be searched")
@@ -192,7 +228,7 @@ var errIncomplete = errors.New("not all messages could be searched")
 func eachUnresolved(ctx context.Context, log Messages, cid string, visit func(api.Message)) error {
 	var incomplete error
 	for q := (api.MessageQuery{CID: cid, Unresolved: true, Limit: 1000}); ; {
-		page, err := log.List(ctx, q, false)
+		page, err := log.List(ctx, q, true)
 		for _, m := range page.Items {
 			visit(m)
 		}

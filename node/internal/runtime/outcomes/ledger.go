@@ -133,9 +133,10 @@ func (l *Ledger) put(ctx context.Context, c odb.OnceChange, isNew bool) bool {
 	return true
 }
 
+const pageSize = 50 // a record can have 1 MiB
+
 // scan visits the ODB's records that follow after and have a prefix, until visit returns false.
 func (l *Ledger) scan(ctx context.Context, prefix, after string, visit func(odb.Once) bool) error {
-	const pageSize = 50 // a record can have 1 MiB
 	for after = max(prefix, after); ; {
 		page, err := l.cfg.Store.ListOnces(ctx, odb.OnceQuery{After: after, Limit: pageSize})
 		for _, o := range page {

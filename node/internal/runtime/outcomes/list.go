@@ -41,7 +41,8 @@ func (l *Ledger) List(ctx context.Context, q api.OnceQuery) (api.List[api.OnceRe
 	all, err := l.lost(ctx)
 	slices.SortFunc(all, func(a, b odb.Once) int { return strings.Compare(a.Key, b.Key) })
 	for _, o := range all {
-		if !add(o) {
+		_, replaced := slices.BinarySearchFunc(all, detailsOf(o).Write, func(o odb.Once, key string) int { return strings.Compare(o.Key, key) })
+		if !replaced && !add(o) {
 			break
 		}
 	}

@@ -68,6 +68,8 @@ const maxSource = 200
 
 // details is stored as the answer of every record, except the result of ctx.once itself.
 type details struct {
+	progress
+
 	At         time.Time         `json:"at,omitzero"`
 	Connection string            `json:"connection,omitempty"`
 	Target     string            `json:"target,omitempty"`
@@ -78,6 +80,19 @@ type details struct {
 	Keep       time.Duration     `json:"keep,omitempty"`
 	Messages   []messageRef      `json:"messages,omitempty"`
 	Result     []byte            `json:"result,omitempty"`
+
+	// Of a device write; absent in the records of earlier releases.
+	Journal  string   `json:"journal,omitempty"`
+	Once     string   `json:"once,omitempty"` // the key of the incomplete operation that it is part of
+	Batch    []string `json:"batch,omitempty"`
+	Position int      `json:"position,omitempty"`  // in the last attempt that reached it
+	Device   string   `json:"device,omitempty"`    // see [Ledger.deviceID]
+	Address  string   `json:"address,omitempty"`   // a digest of the whole target
+	Code     string   `json:"code,omitempty"`      // a digest of the service's version
+	Text     string   `json:"text,omitempty"`      // the value as operators see it
+	Held     string   `json:"held,omitempty"`      // why it was not sent
+	AnyValue bool     `json:"any_value,omitempty"` // with Held: the decision does not depend on the value
+	Send     bool     `json:"send,omitempty"`      // with Held: an operator has released it
 }
 
 func detailsOf(o odb.Once) (d details) {
@@ -135,7 +150,12 @@ func (l *Ledger) describe(o odb.Once) api.OnceRecord {
 	d, by := detailsOf(o), append(strings.SplitN(o.Holder, " ", 4), "", "", "")
 	r := api.OnceRecord{
 		Key: o.Key, Kind: "once", State: string(o.State), Node: by[0], Version: by[1], Service: by[2], CID: by[3],
-		At: cmp.Or(d.At, o.Begun), Connection: d.Connection, Target: d.Target, Keys: d.Keys,
+		At: cmp.Or(d.At, o.Begun), Connection: d.Connection, Target: d.Target, Keys: d.Keys, Value: d.Text, Warning: d.Held,
+	}
+	if d.Partial {
+		r.Warning = partialWarning
+	} else if !isWrite(o.Key) && l.isDevice(d.Connection) {
+		r.Warning = "its device writes were not recorded. Releasing repeats all of them; settling omits the remaining ones"
 	}
 	if isWrite(o.Key) {
 		r.Kind = "write"

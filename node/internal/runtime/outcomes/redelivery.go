@@ -3,6 +3,7 @@ package outcomes
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -54,7 +55,8 @@ func (t *Tracker) identify(ctx context.Context) {
 func (t *Tracker) adoptOrigin(ctx context.Context) {
 	l := t.ledger
 	var equal []odb.Once
-	for _, o := range l.knownWrites(ctx) {
+	all, _ := l.knownWrites(ctx, math.MaxInt)
+	for _, o := range all {
 		switch d := detailsOf(o); {
 		case d.Origin == "":
 		case slices.ContainsFunc(d.Messages, func(m messageRef) bool { return m.Identity == t.message.Identity }):
@@ -88,18 +90,21 @@ func (l *Ledger) wasInterrupted(ctx context.Context, o odb.Once) bool {
 	return o.State == odb.OnceBegun || o.State == odb.OnceLost || strings.HasPrefix(l.describe(o).Version, decidedMark)
 }
 
-// knownWrites returns the records of device writes by key, as far as this node can know them.
-func (l *Ledger) knownWrites(ctx context.Context) map[string]odb.Once {
-	all := l.outbox.writes()
+// knownWrites returns the records of device writes by key, as far as this node can know them. It reads
+// at most limit from the ODB.
+func (l *Ledger) knownWrites(ctx context.Context, limit int) (all map[string]odb.Once, complete bool) {
+	all = l.outbox.writes()
 	if !l.bypassODB.Load() {
-		_ = l.briefly(ctx, func(ctx context.Context) error { // the call continues without them
+		err := l.briefly(ctx, func(ctx context.Context) error { // the call continues without them
 			return l.scan(ctx, writePrefix, "", func(o odb.Once) bool {
 				if _, local := all[o.Key]; !local {
 					all[o.Key] = o
 				}
-				return true
+				limit--
+				return limit > 0
 			})
 		})
+		complete = err == nil && limit > 0
 	}
-	return all
+	return all, complete
 }

@@ -105,7 +105,7 @@ func TestCaughtUnknownWriteIsNotRepeated(t *testing.T) {
 	tracker := l.Track(c)
 	tracker.RecordWrite(ctx, service.DeviceWrite{Service: c.Service})
 	tracker.End(ctx, false)
-	if _, err := l.CheckResend(ctx, api.Message{CID: c.CID, Service: c.Service}); err == nil {
+	if _, err := l.CheckResend(ctx, api.Message{CID: c.CID, Service: c.Service}, false); err == nil {
 		t.Error("a resend is allowed")
 	}
 	if sent, _ := attempt(ctx, l, delivery(), service.WriteExecuted); sent {

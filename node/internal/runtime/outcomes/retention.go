@@ -4,11 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
@@ -33,6 +36,9 @@ func (l *Ledger) Prune(ctx context.Context, log Messages) error {
 		if o.State != odb.OnceDone || d.At.IsZero() || l.cfg.Now().Sub(d.At) < DefaultKeep {
 			return true
 		}
+		if l.awaitsOnce(ctx, d.Once) {
+			return true
+		}
 		if unresolved == nil {
 			unresolved, failure = unresolvedCIDs(ctx, log)
 		}
@@ -47,6 +53,15 @@ func (l *Ledger) Prune(ctx context.Context, log Messages) error {
 	return errors.Join(err, failure)
 }
 
+// awaitsOnce reports whether a key of ctx.once may still need a decision.
+func (l *Ledger) awaitsOnce(ctx context.Context, key string) bool {
+	if key == "" {
+		return false
+	}
+	o, err := l.get(ctx, key)
+	return err != nil || o.State == odb.OnceLost
+}
+
 func unresolvedCIDs(ctx context.Context, log Messages) (map[string]bool, error) {
 	set := map[string]bool{}
 	return set, eachUnresolved(ctx, log, "", func(m api.Message) {
@@ -57,8 +72,8 @@ func unresolvedCIDs(ctx context.Context, log Messages) (map[string]bool, error) 
 }
 
 // CheckResend returns an error if m waits for a decision about a device write. Otherwise, the warning says
-// what a resend may do a second time.
-func (l *Ledger) CheckResend(ctx context.Context, m api.Message) (warning string, err error) {
+// what a resend may do a second time. bulk means that a filter has selected m.
+func (l *Ledger) CheckResend(ctx context.Context, m api.Message, bulk bool) (warning string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, odbWait)
 	defer cancel()
 	switch key, err := l.unknownWrite(ctx, m); {
@@ -67,7 +82,31 @@ func (l *Ledger) CheckResend(ctx context.Context, m api.Message) (warning string
 	case err != nil && m.Status == http.StatusFailedDependency:
 		return "", fmt.Errorf("cannot check whether it has a write with an unknown outcome; try again when the ODB is available: %w", err)
 	}
+	if failedOnWrite(m) && !l.hasWrites(ctx, m) {
+		if bulk {
+			return "", errors.New(unrecordedWarning + "; check the device, then resend it by its ID")
+		}
+		return unrecordedWarning, nil
+	}
 	return l.expiryWarning(ctx, m), nil
+}
+
+const unrecordedWarning = "it failed after an unconfirmed device write that has no record, so a resend sends all its writes again"
+
+// failedOnWrite reports whether a message, of any release, failed after an unconfirmed device write.
+func failedOnWrite(m api.Message) bool {
+	return m.Status == http.StatusFailedDependency && m.Code == service.CodeOutgoing || strings.Contains(m.Error, "may have executed the write")
+}
+
+func (l *Ledger) hasWrites(ctx context.Context, m api.Message) bool {
+	all, _ := l.knownWrites(ctx, math.MaxInt)
+	cids := correlationIDs(m)
+	for _, o := range all {
+		if slices.ContainsFunc(detailsOf(o).Messages, func(r messageRef) bool { return slices.Contains(cids, r.CID) && r.matches(m) }) {
+			return true
+		}
+	}
+	return false
 }
 
 func (l *Ledger) expiryWarning(ctx context.Context, m api.Message) string {

@@ -23,20 +23,22 @@ type Tracker struct {
 
 	mu       sync.Mutex
 	ended    bool
-	running  int                // operations of ctx.once
-	results  map[string][]byte  // by key: those that the message does not retain yet
-	retained []odb.Once         // the copies that it has used
-	lost     map[string]details // by key
-	writes   []*write
-	counts   map[string]int // of writes, by address
-	origin   string         // the identity in the keys of writes; set at the first one
-	content  string         // a digest of the message, if it has no ID
+	running  []*journal          // of the operations of ctx.once, innermost last
+	onces    []*journal          // including those that have ended
+	progress map[string]progress // by key
+	results  map[string][]byte   // by key: those that the message does not retain yet
+	retained []odb.Once          // the copies that it has used
+	lost     map[string]details  // by key
+	journal  journal             // of the writes outside ctx.once
+	blocked  error               // why no more writes are sent
+	origin   string              // the identity in the keys of writes; set at the first one
+	content  string              // a digest of the message, if it has no ID
 }
 
 // Track implements [service.Outcomes].
 func (l *Ledger) Track(root *service.Call) service.Tracker {
 	m := messageRef{CID: root.CID, Service: root.Service, Resend: root.Channel != "alert"}
-	t := &Tracker{ledger: l, root: root, repeats: true, resent: m.Resend && root.RepeatID != "", results: map[string][]byte{}, lost: map[string]details{}, counts: map[string]int{}}
+	t := &Tracker{ledger: l, root: root, repeats: true, resent: m.Resend && root.RepeatID != "", results: map[string][]byte{}, lost: map[string]details{}, progress: map[string]progress{}}
 	if t.resent {
 		m.CID = root.RepeatID
 	}
@@ -98,9 +100,6 @@ func (t *Tracker) Retained(ctx context.Context, key string) (result []byte, foun
 	return detailsOf(o).Result, true, nil
 }
 
-// AddRunning counts the running operations of ctx.once, whose records cover their device writes.
-func (t *Tracker) AddRunning(n int) { t.update(func() { t.running += n }) }
-
 // Used records a result that the message retains if the call fails.
 func (t *Tracker) Used(key string, result []byte) { t.update(func() { t.results[key] = result }) }
 
@@ -146,6 +145,9 @@ func (t *Tracker) describeLost(ctx context.Context, key string, known details, f
 		}
 		d, to := detailsOf(o), o
 		d.Connection, d.Keep = cmp.Or(d.Connection, known.Connection), max(d.Keep, known.Keep)
+		if p, ran := t.progress[key]; ran {
+			d.progress = p
+		}
 		if len(d.Keys) == 0 {
 			d.Keys = t.businessKeys()
 		}

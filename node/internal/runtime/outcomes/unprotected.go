@@ -46,6 +46,6 @@ func (w *effectWatch) addRunning(n int) (happened bool) {
 
 // InOnce reports whether the tree of calls is running an operation of ctx.once.
 func (t *Tracker) InOnce() (running bool) {
-	t.update(func() { running = t.running > 0 })
+	t.update(func() { running = len(t.running) > 0 })
 	return running
 }

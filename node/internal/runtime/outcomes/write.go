@@ -1,11 +1,11 @@
 package outcomes
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"net/http"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"signalbox.internal/node/service"
@@ -21,7 +21,13 @@ type write struct {
 	odb.Once
 	details details
 	earlier bool // it is that of an earlier attempt
+	matched bool // this attempt has reached it
+	omitted bool // this attempt has continued without it
 }
+
+func (w *write) unknown() bool { return w.State == odb.OnceBegun || w.State == odb.OnceLost }
+
+func (w *write) unmatched() bool { return w.earlier && !w.matched && w.State == odb.OnceDone }
 
 func (w *write) change(state odb.OnceState, otherHolders ...string) odb.OnceChange {
 	w.State, w.Left, w.Answer = state, forever, w.details.encode()
@@ -31,78 +37,180 @@ func (w *write) change(state odb.OnceState, otherHolders ...string) odb.OnceChan
 	return odb.OnceChange{To: w.Once, Holders: append(otherHolders, w.Holder)}
 }
 
-// writeKey returns a key that is the same in each attempt at the message. It omits the value, which
-// can depend on the time or on the device.
-func (t *Tracker) writeKey(to service.DeviceWrite) string {
-	address := digest(to.Connection, to.Target)
-	if m := t.root.Message; m != nil && m.Batch != nil {
-		address = digest(address, m.Batch.Entry, strconv.Itoa(m.Batch.Index))
+// currentJournal returns the journal of the innermost ctx.once, or else that of the message.
+func (t *Tracker) currentJournal(ctx context.Context) *journal {
+	if n := len(t.running); n > 0 {
+		return t.running[n-1]
 	}
-	t.counts[address]++
-	return writePrefix + digest(t.origin, address, strconv.Itoa(t.counts[address]))
+	if t.origin == "" {
+		t.identify(ctx)
+		t.journal.origin, t.journal.batch = t.origin, t.batch()
+	}
+	return &t.journal
+}
+
+func (t *Tracker) newWrite(j *journal, to service.DeviceWrite) *write {
+	l := t.ledger
+	j.position++
+	w := &write{
+		Once: odb.Once{Holder: holder(l.cfg.Node, odb.NewID(), to.Service, t.root.CID)},
+		details: details{
+			At: l.cfg.Now(), Connection: to.Connection, Target: textlimit.Bytes(to.Target, maxSource), Value: digest(string(to.Value)),
+			Keys: t.businessKeys(), Messages: []messageRef{t.message}, Text: textlimit.Bytes(l.cfg.Secrets.Mask(to.Text), maxSource),
+			Journal: j.id(), Once: j.once, Batch: t.batch(), Position: j.position,
+			Device: l.deviceID(to.Connection), Address: digest(to.Target), Code: digest(t.root.Version()),
+		},
+	}
+	if t.content != "" && j.once == "" {
+		w.details.Content, w.details.Origin = t.content, t.origin
+	}
+	return w
 }
 
 // RecordWrite implements [service.Tracker].
 func (t *Tracker) RecordWrite(ctx context.Context, to service.DeviceWrite) (func(service.WriteOutcome), error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.ended || t.running > 0 {
+	if t.ended {
 		return func(service.WriteOutcome) {}, nil
 	}
-	if t.origin == "" {
-		t.identify(ctx)
+	j := t.currentJournal(ctx)
+	if j.blocked = t.blocked; j.blocked != nil {
+		return nil, j.blocked
 	}
-	l := t.ledger
-	w := &write{
-		Once: odb.Once{Key: t.writeKey(to), Holder: holder(l.cfg.Node, odb.NewID(), to.Service, t.root.CID)},
-		details: details{
-			At: l.cfg.Now(), Connection: to.Connection, Target: textlimit.Bytes(to.Target, maxSource), Value: digest(string(to.Value)),
-			Keys: t.businessKeys(), Messages: []messageRef{t.message},
-		},
+	if j.unrecorded {
+		return func(service.WriteOutcome) {}, nil
 	}
-	if t.content != "" {
-		w.details.Content, w.details.Origin = t.content, t.origin
+	w := t.newWrite(j, to)
+	taken := t.findEarlier(ctx, j, w)
+	if t.resent && !j.complete {
+		return nil, t.block(j, w, "cannot read the writes of earlier attempts; resend the message when the ODB is available")
 	}
-	t.writes = append(t.writes, w)
-	before := t.findEarlier(ctx, w)
-	d, r := detailsOf(before), l.describe(before)
-	switch {
-	case before.State == odb.OnceDone && (t.resent || d.Value == w.details.Value || strings.HasPrefix(r.Version, decidedMark)):
-		w.Once, w.details, w.earlier = before, d, true
-		if !slices.Contains(d.Messages, t.message) { // a redelivery can have new IDs
-			w.details.addMessage(t.message)
-			l.put(ctx, w.change(odb.OnceDone), false)
-		}
-		return nil, nil //nolint:nilnil // the contract for a write that is skipped
-	case before.State != "" && before.State != odb.OnceDone:
-		// A new holder prevents a node that has lost its lease from deleting the record.
-		w.Holder, w.details, w.earlier = holder(r.Node, odb.NewID(), r.Service, r.CID), d, true
-		w.details.addMessage(t.message)
-		l.put(ctx, w.change(odb.OnceLost, before.Holder), false)
-	case l.put(ctx, w.change(odb.OnceBegun, before.Holder), before.State == ""):
-		return func(o service.WriteOutcome) { t.update(func() { t.finishWrite(ctx, w, o) }) }, nil
-	default: // another node has just started it
+	if unknown := j.filter(func(e *write) bool { return e.earlier && e.unknown() }); len(unknown) > 0 {
+		return nil, t.awaitDecision(ctx, j, unknown)
+	}
+	if send, err := t.replay(ctx, j, w); !send {
+		return nil, err
+	}
+	if !taken {
+		_, taken = t.ledger.active.LoadOrStore(w.Key, true)
+	}
+	if taken { // by another message with the same ID, so no resend may find this record
+		w.Key, w.details.Messages = writePrefix+digest(w.Holder), nil
+	}
+	j.writes = append(j.writes, w)
+	if !t.ledger.put(ctx, w.change(odb.OnceBegun), true) { // another node has just started it
 		w.earlier = true
+		t.ledger.active.Delete(w.Key)
+		return nil, t.blockOnUnknown(j, w)
 	}
-	err := service.Errorf(http.StatusFailedDependency, service.CodeOutgoing, "an earlier attempt to write to %s has an unknown outcome; see %s in signalbox once list --lost", to.Connection, w.Key)
-	err.Details = map[string]any{"connection": to.Connection, "sent": true}
-	return nil, err
+	return func(o service.WriteOutcome) { t.update(func() { t.finishWrite(ctx, w, o) }) }, nil
 }
 
-// findEarlier returns the record of an earlier attempt at w, if there is one. If the key belongs to another
-// message with the same ID, w gets a unique key, which no resend finds.
-func (t *Tracker) findEarlier(ctx context.Context, w *write) odb.Once {
-	if _, concurrent := t.ledger.active.LoadOrStore(w.Key, true); !concurrent {
-		before := t.ledger.lookUp(ctx, w.Key)
-		d := detailsOf(before) // without messages if the service has caught the error
-		same := len(d.Messages) > 0 || t.resent || d.Value == w.details.Value
-		if before.State == "" || t.repeats && same {
-			return before
-		}
-		t.ledger.active.Delete(w.Key)
+// findEarlier reads the records of earlier attempts, sets the key of w, and reports whether another
+// message has that key.
+func (t *Tracker) findEarlier(ctx context.Context, j *journal, w *write) (taken bool) {
+	repeats := t.repeats || j.once != ""
+	if m := t.root.Message; repeats && j.position == 1 {
+		t.load(ctx, j, t.resent || m != nil && m.Attempt > 1)
 	}
-	w.Key, w.details.Messages = writePrefix+digest(w.Holder), nil
-	return odb.Once{}
+	for {
+		w.Key = j.freeKey(&w.details)
+		before := t.ledger.lookUp(ctx, w.Key)
+		if before.State == "" || !repeats {
+			return before.State != ""
+		}
+		t.load(ctx, j, true)
+		t.adopt(j, before, len(j.writes)+1)
+		if j.has(w.Key) {
+			continue
+		}
+		d := detailsOf(before) // without messages if the service has caught the error
+		if before.State != odb.OnceLost || !t.resent && d.Value != w.details.Value {
+			return true
+		}
+		j.writes = append(j.writes, &write{Once: before, details: d, earlier: true})
+	}
+}
+
+// replay compares w with the earlier attempts, and reports whether it must be sent.
+func (t *Tracker) replay(ctx context.Context, j *journal, w *write) (send bool, err error) {
+	now := &w.details
+	decided, varies := j.decision(now)
+	if decided != nil && decided.details.Send {
+		t.ledger.put(ctx, decided.change(""), false)
+		return true, nil
+	}
+	if decided != nil {
+		if p := j.pending(); len(p) > 0 && p[0].details.Target == now.Target {
+			p[0].omitted = true // the operator has accepted it for this write
+		}
+		t.skip(ctx, decided, now)
+		return false, nil
+	}
+	same, conflict := j.match(now)
+	if same != nil {
+		t.skip(ctx, same, now)
+		return false, nil
+	}
+	if conflict = cmp.Or(conflict, t.bypassed(j)); conflict != nil {
+		return false, t.holdBack(ctx, j, w, &conflict.details, varies)
+	}
+	return true, nil
+}
+
+func (t *Tracker) skip(ctx context.Context, w *write, now *details) {
+	w.matched = true
+	if d := &w.details; d.Position != now.Position || !slices.Contains(d.Messages, t.message) { // a redelivery can have new IDs
+		d.Position = now.Position
+		d.addMessage(t.message)
+		t.ledger.put(ctx, w.change(odb.OnceDone), false)
+	}
+}
+
+// holdBack lists a write that diverges from the earlier attempts, for an operator to decide.
+func (t *Tracker) holdBack(ctx context.Context, j *journal, w *write, earlier *details, varies bool) error {
+	d := &w.details
+	d.Held = fmt.Sprintf("this write was not sent, because it diverges from an earlier attempt, which wrote %s to %s on %s. Settling skips it; releasing sends it",
+		cmp.Or(earlier.Text, "a value"), earlier.Target, earlier.Connection)
+	if d.AnyValue = varies; varies {
+		d.Held += ". Its value changes with each attempt, so the decision applies to any value"
+	}
+	w.Key = writePrefix + digest(w.Holder)
+	j.writes = append(j.writes, w)
+	t.ledger.put(ctx, w.change(odb.OnceLost), true)
+	return t.block(j, w, "the writes diverge from those of an earlier attempt, so no more were sent; see "+w.Key+" in signalbox once list --lost")
+}
+
+// awaitDecision adds the message to the unknown writes of earlier attempts.
+func (t *Tracker) awaitDecision(ctx context.Context, j *journal, unknown []*write) error {
+	for _, w := range j.filter((*write).unmatched) {
+		t.skip(ctx, w, &w.details)
+	}
+	for _, w := range unknown {
+		// A new holder prevents a node that has lost its lease from deleting the record.
+		r, previous := t.ledger.describe(w.Once), w.Holder
+		w.Holder = holder(r.Node, odb.NewID(), r.Service, r.CID)
+		w.details.addMessage(t.message)
+		t.ledger.put(ctx, w.change(odb.OnceLost, previous), false)
+	}
+	return t.blockOnUnknown(j, unknown[0])
+}
+
+func (t *Tracker) blockOnUnknown(j *journal, w *write) error {
+	return t.block(j, w, fmt.Sprintf("an earlier attempt to write to %s has an unknown outcome; see %s in signalbox once list --lost", w.details.Connection, w.Key))
+}
+
+// block rejects all further writes, and fails the call even if its service catches the error.
+func (t *Tracker) block(j *journal, w *write, why string) error {
+	err := service.Errorf(http.StatusFailedDependency, service.CodeOutgoing, "%s", why)
+	err.Details = map[string]any{"connection": w.details.Connection, "sent": true}
+	t.blocked, j.blocked = err, err
+	t.root.CheckAtReturn(func() (blocked error) {
+		t.update(func() { blocked = t.blocked })
+		return blocked
+	})
+	return err
 }
 
 func (t *Tracker) finishWrite(ctx context.Context, w *write, o service.WriteOutcome) {
@@ -115,12 +223,13 @@ func (t *Tracker) finishWrite(ctx context.Context, w *write, o service.WriteOutc
 	}
 }
 
-// endWrites stores the unknown outcomes. Confirmed writes are retained only if the message now waits for
-// an operator; after any other failure, a retry writes again.
+// endWrites stores the unknown outcomes. Confirmed writes are retained only if the message waits for an
+// operator or was resumed, or their ctx.once is incomplete; after any other failure, a retry writes again.
 func (t *Tracker) endWrites(ctx context.Context, failed bool) {
 	l := t.ledger
-	waits := failed && (len(t.lost) > 0 || slices.ContainsFunc(t.writes, func(w *write) bool { return w.State == odb.OnceBegun || w.State == odb.OnceLost }))
-	for _, w := range t.writes {
+	writes := t.allWrites()
+	waits := failed && (len(t.lost) > 0 || slices.ContainsFunc(writes, func(w *write) bool { return w.unknown() || w.earlier }))
+	for _, w := range writes {
 		switch {
 		case w.State == odb.OnceBegun && !w.earlier:
 			if w.details.Keys = t.businessKeys(); !failed {
@@ -128,10 +237,12 @@ func (t *Tracker) endWrites(ctx context.Context, failed bool) {
 			}
 			l.cfg.Log.WarnContext(ctx, "device write outcome is unknown", "key", w.Key, "connection", w.details.Connection, "cid", t.root.CID)
 			l.put(ctx, w.change(odb.OnceLost), false)
-		case w.State == odb.OnceDone && (!failed || !waits && !w.earlier):
+		case w.State == odb.OnceDone && !waits && w.details.Once == "":
 			l.put(ctx, deletion(w.Once), false)
 		}
-		l.active.Delete(w.Key)
+		if !w.earlier {
+			l.active.Delete(w.Key)
+		}
 	}
 	l.active.Delete(t.origin)
 }

@@ -34,6 +34,9 @@ type work struct {
 	call      *service.Call
 	tracker   *outcomes.Tracker
 	keep      time.Duration
+
+	hadOtherEffect func() bool // like hadEffect, but without device writes
+	blocked        error       // why one of its device writes was held back
 }
 
 type onceArgs struct {
@@ -99,6 +102,7 @@ func (s *onces) claim(ctx context.Context, c *service.Call, in onceArgs, wait, k
 	case o.State == odb.OnceDone:
 		return onceAnswer{found: found{Found: true, Value: o.Answer}}, nil
 	case o.Holder == holder:
+		outcomes.Of(c).BeginOnce(in.Key, in.Lost == "again")
 		return s.hold(ctx, c, o, keep), nil
 	case o.State == odb.OnceLost:
 		outcomes.Of(c).Lost(in.Key, "", keep)
@@ -119,7 +123,7 @@ func (s *onces) hold(ctx context.Context, c *service.Call, o odb.Once, keep time
 	unprotect := outcomes.Protect(ctx, c)
 	end := func() { cancel(); unprotect() }
 	w := &work{Once: o, root: c.Root(), end: end, hadEffect: c.WatchEffects(), call: c, tracker: outcomes.Of(c), keep: keep}
-	w.tracker.AddRunning(1)
+	w.hadOtherEffect = c.WatchOtherEffects()
 	id := s.begun.add(w)
 	go renew(renewing, s.ttl, time.Now().Add(s.ttl), func(ctx context.Context) error { return s.store.RenewOnce(ctx, o, s.ttl) })
 	c.AtEnd(func() { s.leave(ctx, id) })
@@ -131,7 +135,7 @@ func (s *onces) take(id int64) *work {
 	w := s.begun.take(id)
 	if w != nil {
 		w.end()
-		w.tracker.AddRunning(-1)
+		w.blocked = w.tracker.EndOnce(w.Key, w.hadOtherEffect())
 	}
 	return w
 }
@@ -153,6 +157,10 @@ func (s *onces) finish(ctx context.Context, in onceEnd) error {
 	w := s.take(in.ID)
 	if w == nil {
 		return fault(http.StatusInternalServerError, service.CodeArguments, "this call has no running operation with id %d", in.ID)
+	}
+	if w.blocked != nil {
+		s.markLost(ctx, w)
+		return w.blocked
 	}
 	// Dropping a later attempt would also erase the unknown outcome of the earlier one.
 	if in.Unknown || in.Failed && (w.hadEffect() || w.Attempt > 1) {
@@ -182,6 +190,7 @@ func (s *onces) storeResult(ctx context.Context, w *work, keep time.Duration) er
 	})
 	if err == nil {
 		w.tracker.Used(w.Key, w.Answer)
+		w.tracker.Completed(ctx, w.Key)
 		return nil
 	}
 	f := fault(http.StatusServiceUnavailable, codeODB, "the operation %s completed, but the ODB did not confirm storing its result; later calls get the result or once.lost. Do not repeat it with lost: \"again\"", w.Key)

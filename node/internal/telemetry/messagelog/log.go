@@ -38,7 +38,7 @@ type Config struct {
 
 	Members func() []odb.Member // including the removed ones; nil means that none was removed
 
-	CheckResend func(context.Context, api.Message) (string, error) // what a resend may repeat, or why it must wait; can be nil
+	CheckResend func(ctx context.Context, m api.Message, bulk bool) (string, error) // what a resend may repeat, or why it must wait; can be nil
 }
 
 // Cipher encrypts and decrypts content with the cluster's keys; *security.Keyring implements it.

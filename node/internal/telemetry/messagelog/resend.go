@@ -89,6 +89,7 @@ func (l *Log) resendAll(ctx context.Context, in api.Resend, account string) (api
 			break
 		}
 		req.Key, req.Version, req.DryRun, req.By = in.Key, in.Version, in.DryRun, account
+		req.Bulk = in.Query != nil
 		req.SkipResolved = req.SkipResolved || in.SkipResolved
 		if result := l.routeResend(ctx, req); !result.AlreadyResolved || result.Resolved && in.Query == nil {
 			out.Items = append(out.Items, result.Resent)
@@ -224,8 +225,9 @@ type actionRequest struct {
 	SkipResolved bool   `json:"once"`
 	Version      string `json:"version"` // versionCurrent or versionOriginal
 	DryRun       bool   `json:"dry_run"`
-	By           string `json:"by"`        // the requesting account
-	Forwarded    bool   `json:"forwarded"` // ID is already the attempt to act on; do not forward again
+	By           string `json:"by"`             // the requesting account
+	Forwarded    bool   `json:"forwarded"`      // ID is already the attempt to act on; do not forward again
+	Bulk         bool   `json:"bulk,omitempty"` // a query has selected the message
 
 	Correction *correctionRequest `json:"correction,omitempty"` // only for correctPath
 
@@ -305,7 +307,7 @@ func (l *Log) resendLocked(ctx context.Context, t *actionTarget, req actionReque
 	if err != nil {
 		return err
 	}
-	repeats, err := l.checkRepeats(ctx, t.message, out)
+	repeats, err := l.checkRepeats(ctx, t.message, req, out)
 	if err != nil {
 		return err
 	}
@@ -338,11 +340,11 @@ func (l *Log) resendLocked(ctx context.Context, t *actionTarget, req actionReque
 
 // checkRepeats returns what a resend of m may do a second time, and marks out accordingly. After an error,
 // m must not be resent.
-func (l *Log) checkRepeats(ctx context.Context, m api.Message, out *api.Resent) ([]string, error) {
+func (l *Log) checkRepeats(ctx context.Context, m api.Message, req actionRequest, out *api.Resent) ([]string, error) {
 	if l.cfg.CheckResend == nil {
 		return nil, nil
 	}
-	warning, err := l.cfg.CheckResend(ctx, m)
+	warning, err := l.cfg.CheckResend(ctx, m, req.Bulk)
 	if warning == "" {
 		return nil, err
 	}

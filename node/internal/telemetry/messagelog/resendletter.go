@@ -68,7 +68,7 @@ func (l *Log) resendClaimed(ctx context.Context, c *deadletter.Claim, req action
 	if correction != nil {
 		message.Body = correction.Edited // the stored dead letter retains the original
 	}
-	warnings, err := l.checkRepeats(ctx, messageOfDeadLetter(c.Letter), out)
+	warnings, err := l.checkRepeats(ctx, messageOfDeadLetter(c.Letter), req, out)
 	if err != nil {
 		return err
 	}

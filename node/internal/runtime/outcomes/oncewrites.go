@@ -1,0 +1,134 @@
+package outcomes
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// partialWarning describes a ctx.once operation that was interrupted after a device write.
+const partialWarning = "its function was interrupted after a device write. Releasing runs it again and skips only its recorded writes; settling omits its remaining writes"
+
+// BeginOnce records the following device writes under a key of ctx.once, so that whichever message runs the
+// function next skips them. With again, they are not recorded.
+func (t *Tracker) BeginOnce(key string, again bool) {
+	t.update(func() {
+		j := onceJournal(key)
+		j.unrecorded = again
+		t.running, t.onces = append(t.running, j), append(t.onces, j)
+	})
+}
+
+// EndOnce ends what BeginOnce has started. It returns an error if a write was held back, in which case the
+// function has not completed.
+func (t *Tracker) EndOnce(key string, otherEffects bool) (err error) {
+	t.update(func() {
+		i := slices.IndexFunc(t.running, func(j *journal) bool { return j.once == key })
+		if i < 0 {
+			return
+		}
+		j := t.running[i]
+		t.running, err = slices.Delete(t.running, i, i+1), j.blocked
+		p := progress{Partial: slices.ContainsFunc(j.writes, func(w *write) bool { return w.State != "" })}
+		if unknown := j.filter((*write).unknown); len(unknown) == 1 && !otherEffects {
+			p.Write = unknown[0].Key
+		}
+		t.progress[key] = p
+	})
+	return err
+}
+
+// Completed deletes the confirmed writes of an operation whose result is stored.
+func (t *Tracker) Completed(ctx context.Context, key string) {
+	t.update(func() {
+		for _, j := range t.onces {
+			if j.once != key {
+				continue
+			}
+			for _, w := range j.writes {
+				if w.details.Once, w.details.Journal = "", closedJournal; w.State == odb.OnceDone {
+					t.ledger.put(ctx, w.change(""), false)
+				}
+			}
+		}
+	})
+}
+
+// progress says how far an interrupted function of ctx.once has got.
+type progress struct {
+	Partial bool `json:"partial,omitempty"` // it has recorded device writes
+	// Write is the key of its one unknown write, if it had no effects except device writes. That record
+	// is listed and decided instead.
+	Write string `json:"write,omitempty"`
+}
+
+// resumeOnce adds to a decision about a write the release of its operation, if that repeats nothing.
+func (l *Ledger) resumeOnce(ctx context.Context, out *Decision, key string) ([]odb.OnceChange, error) {
+	if key == "" {
+		return nil, nil
+	}
+	o, err := l.get(ctx, key)
+	d, to := detailsOf(o), o
+	switch {
+	case err != nil, o.State == "", o.State == odb.OnceDone:
+		return nil, err
+	case d.Write == out.key:
+		out.waiting, out.inOnce, to = slices.Concat(out.waiting, d.Messages), true, l.decided(o)
+	default:
+		out.waiting, out.note = nil, fmt.Errorf("the write is part of %s, which may have had other effects; decide that operation too", l.describe(o).Key)
+		d.Partial = true
+		to.Answer = d.encode()
+	}
+	return []odb.OnceChange{{From: &o, To: to}}, nil
+}
+
+// writesOf returns the deletions of an operation's writes. The error is Conflict if one needs a decision.
+func (l *Ledger) writesOf(ctx context.Context, op, key string) (deletions []odb.OnceChange, err error) {
+	unknown := ""
+	err = l.scan(ctx, writePrefix, "", func(o odb.Once) bool {
+		if detailsOf(o).Once == key {
+			if deletions = append(deletions, deletion(o)); o.State != odb.OnceDone {
+				unknown = o.Key
+			}
+		}
+		return unknown == ""
+	})
+	if unknown != "" {
+		err = odb.Errorf(odb.Conflict, op, key, "one of its device writes has an unknown outcome; decide %s first", unknown)
+	}
+	return deletions, err
+}
+
+// abandonWrites returns the changes with which settling o ends its device writes.
+func (l *Ledger) abandonWrites(ctx context.Context, in api.OnceDecision, o odb.Once) ([]odb.OnceChange, error) {
+	deletions, err := l.writesOf(ctx, "settle", o.Key)
+	d, to := detailsOf(o), o
+	if err != nil || in.Force || len(deletions) == 0 && !d.Partial {
+		return deletions, err
+	}
+	d.Partial = true // a crashed node has not stored that
+	to.Answer = d.encode()
+	if err := l.change(ctx, odb.OnceChange{From: &o, To: to}); err != nil {
+		return nil, err
+	}
+	return nil, odb.Errorf(odb.Conflict, "settle", o.Key, "%s, and requires --force", partialWarning)
+}
+
+// decideWrite stores a decision about a device write.
+func (l *Ledger) decideWrite(ctx context.Context, op string, in api.OnceDecision, o odb.Once, happened bool) (Decision, error) {
+	d, to := detailsOf(o), l.decided(o)
+	out := Decision{Record: l.describe(o), ledger: l, key: o.Key, waiting: d.Messages}
+	d.At, d.Send = l.cfg.Now(), !happened
+	to.Left, to.Answer = forever, d.encode()
+	if len(d.Messages) == 0 && d.Once == "" || !happened && d.Held == "" {
+		to.State = ""
+	}
+	changes, err := l.resumeOnce(ctx, &out, d.Once)
+	if err != nil {
+		return Decision{}, err
+	}
+	return out, l.commit(ctx, op, in, o, append(changes, odb.OnceChange{From: &o, To: to}))
+}
