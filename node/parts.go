@@ -149,7 +149,7 @@ func (n *Node) openServices(context.Context) (err error) {
 	n.topics = topics.New(topics.Config{
 		Node: n.cfg.Name, Store: n.durable, Leases: n.store, Peers: n.peers, Configuration: n.store, Now: n.clock.Now, Log: n.log,
 		Await:  func(ctx context.Context, revision int64) error { return n.rec.Changed(ctx, revision) },
-		Commit: n.store.Apply, Announce: n.changed, Audit: func(e odb.AuditEntry) { n.audit.Add(e) }, Features: n.features,
+		Commit: n.store.Apply, Announce: n.changed, Audit: func(e odb.AuditEntry) { n.audit.Add(e) },
 	})
 	n.onClose(n.topics.Close)
 	n.secrets = secrets.New(secrets.Config{Open: n.sealer.Open, Masked: n.book.Secrets(), Cursors: n.durable, Leases: n.store, Log: n.log})

@@ -69,6 +69,8 @@ type ChannelSpec struct {
 	Upgrade string      `json:"upgrade" title:"Upgrade" help:"websocket: accept WebSocket connections instead of requests. Each message calls the service, and its result is sent back." enum:"none,websocket" default:"none" when:"transport=http" advanced:"true" class:"portable"`
 	Socket  SocketRules `json:"socket" title:"WebSocket server" help:"Settings of a channel with upgrade=websocket." when:"upgrade=websocket"`
 
+	HL7Exact bool `json:"hl7_exact,omitempty" title:"Exact HL7 forwarding" help:"Add the member layout to each parsed HL7 message, so that it can be forwarded byte for byte. Input schemas must allow that member. Otherwise, a message is forwarded in the standard form." show:"body=hl7" class:"portable"`
+
 	SOAP SOAPServer `json:"soap" title:"SOAP" help:"Settings of a channel with body=soap." when:"transport=http" show:"body=soap"`
 
 	XML         XMLRules          `json:"xml" title:"XML" help:"How XML requests and responses map to objects." advanced:"true"`
@@ -134,6 +136,9 @@ func (s *ChannelSpec) Validate() Faults {
 	s.validateTransport(&f)
 	s.validateTrack(&f)
 	s.validateZato(&f)
+	if s.HL7Exact && s.Body != "hl7" {
+		f.Add("/hl7_exact", "requires body=hl7")
+	}
 	if s.RateLimit.Requests > 0 && s.RateLimit.Per == 0 {
 		f.Add("/rate_limit/per", "must be greater than 0")
 	}

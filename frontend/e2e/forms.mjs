@@ -15,7 +15,7 @@ const buffered = { readings: { buffer: 'disk' } }
 /** The settings that the app adds to new definitions. */
 const proposed = {
   'outgoing.http': { wait_throttled: true }, 'outgoing.tcp': { tcp: { connection_per_message: true, final_ae: true } },
-  'outgoing.modbus': { modbus: { response_timeout: '1s' } }, 'channel.modbus': buffered, 'channel.opcua': buffered,
+  'outgoing.modbus': { modbus: { response_timeout: '1s' } }, 'channel.modbus': buffered, 'channel.opcua': buffered, 'channel.tcp': { hl7_exact: true },
 }
 
 export default async function forms(kit) {

@@ -9,8 +9,11 @@ import (
 
 // presets has, for each kind and field that the app presets, a spec that uses the field.
 var presets = map[string]map[string]string{
-	"outgoing": {"wait_throttled": `{"wait_throttled":true}`, "modbus.response_timeout": `{"type":"modbus","modbus":{"response_timeout":"1s"}}`},
-	"channel":  {"readings.buffer": `{"transport":"modbus","readings":{"buffer":"disk"}}`},
+	"outgoing": {
+		"tcp.final_ae":   `{"type":"tcp","tcp":{"final_ae":true}}`,
+		"wait_throttled": `{"wait_throttled":true}`, "modbus.response_timeout": `{"type":"modbus","modbus":{"response_timeout":"1s"}}`,
+	},
+	"channel": {"readings.buffer": `{"transport":"modbus","readings":{"buffer":"disk"}}`, "hl7_exact": `{"body":"hl7","hl7_exact":true}`},
 }
 
 // kindSchema returns the JSON Schema of a kind. During an upgrade, its keyword x-unsupported marks the

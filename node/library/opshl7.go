@@ -14,7 +14,7 @@ func hl7Ops(now func() time.Time) map[string]work {
 	return map[string]work{
 		"hl7.parse": hl7Parse, "hl7.get": hl7Get, "hl7.format": hl7Format, "hl7.set": hl7Set, "hl7.bytes": hl7Bytes,
 		"hl7.ack": func(_ context.Context, a *arguments) (any, error) {
-			m, code, text := a.hl7Message(), a.textOr("code", "AA"), a.textOr("text", "")
+			m, code, text := a.hl7Message(hl7.Parse), a.textOr("code", "AA"), a.textOr("text", "")
 			if err := a.done(); err != nil {
 				return nil, err
 			}
@@ -25,7 +25,10 @@ func hl7Ops(now func() time.Time) map[string]work {
 
 func hl7Parse(_ context.Context, a *arguments) (any, error) {
 	data, isText := a.data()
-	fallback := a.textOr("charset", "")
+	fallback, parse, decode := a.textOr("charset", ""), hl7.Parse, hl7.Decode
+	if a.flag("exact", false) {
+		parse, decode = hl7.ParseExact, hl7.DecodeExact
+	}
 	if isText && fallback != "" {
 		a.wrong("charset", "applies only to bytes")
 	}
@@ -33,13 +36,13 @@ func hl7Parse(_ context.Context, a *arguments) (any, error) {
 		return nil, err
 	}
 	if isText {
-		return hl7Result(hl7.Parse(string(data)))
+		return hl7Result(parse(string(data)))
 	}
-	return hl7Result(hl7.Decode(data, fallback))
+	return hl7Result(decode(data, fallback))
 }
 
 func hl7Get(_ context.Context, a *arguments) (any, error) {
-	m, path := a.hl7Message(), a.text("path")
+	m, path := a.hl7Message(hl7.Parse), a.text("path")
 	if err := a.done(); err != nil {
 		return nil, err
 	}
@@ -47,7 +50,7 @@ func hl7Get(_ context.Context, a *arguments) (any, error) {
 }
 
 func hl7Format(_ context.Context, a *arguments) (any, error) {
-	m := a.hl7Message()
+	m := a.hl7Message(hl7.Parse)
 	if err := a.done(); err != nil {
 		return nil, err
 	}
@@ -55,7 +58,7 @@ func hl7Format(_ context.Context, a *arguments) (any, error) {
 }
 
 func hl7Set(_ context.Context, a *arguments) (any, error) {
-	m, path := a.hl7Message(), a.text("path")
+	m, path := a.hl7Message(hl7.ParseExact), a.text("path")
 	raw, _ := a.need("value")
 	if err := a.done(); err != nil {
 		return nil, err
@@ -68,7 +71,7 @@ func hl7Set(_ context.Context, a *arguments) (any, error) {
 }
 
 func hl7Bytes(_ context.Context, a *arguments) (any, error) {
-	m := a.hl7Message()
+	m := a.hl7Message(hl7.ParseExact)
 	if err := a.done(); err != nil {
 		return nil, err
 	}
@@ -85,14 +88,14 @@ func hl7Result(m hl7.Message, err error) (any, error) {
 }
 
 // hl7Message reads the argument "message", which is a parsed message or its text.
-func (a *arguments) hl7Message() (m hl7.Message) {
+func (a *arguments) hl7Message(parse func(string) (hl7.Message, error)) (m hl7.Message) {
 	raw, ok := a.need("message")
 	if !ok {
 		return m
 	}
 	var err error
 	if text, isText := ordered.Text(raw); isText {
-		m, err = hl7.Parse(text)
+		m, err = parse(text)
 	} else {
 		err = m.UnmarshalJSON(raw)
 	}

@@ -29,6 +29,9 @@ type Batch struct {
 	First, Last int    // lines on which its first and last records start
 	Rejects     []Reject
 	End         Position
+
+	FirstMessage, LastMessage int     // the numbers of its HL7 messages in the document; otherwise 0
+	Only                      *Reject // describes its only HL7 message, in case the service rejects that
 }
 
 // Batches reads a file in batches. Their boundaries depend only on the file and the channel, not
@@ -118,6 +121,9 @@ func ignoreEOF(err error) error {
 // Next returns the next batch, converted and validated for a service. It returns io.EOF after
 // the last one. The records of a batch that an error cuts short are not returned.
 func (b *Batches) Next(schema json.RawMessage, validator *service.Validator) (Batch, error) {
+	if err := b.rules.checkLayoutDeclared(schema); err != nil {
+		return Batch{}, err
+	}
 	var list []records.Record
 	var document records.Document // b.document loses its reader after the last record
 	size := 0
@@ -157,6 +163,10 @@ func (b *Batches) checkCount() error {
 // batchOf converts and validates records, of which there is at least one.
 func (r *Rules) batchOf(d records.Document, list []records.Record, schema json.RawMessage, validator *service.Validator) (Batch, error) {
 	batch := Batch{Entry: d.Entry, First: list[0].Line, Last: list[len(list)-1].Line}
+	batch.FirstMessage, batch.LastMessage = list[0].Message, list[len(list)-1].Message
+	if batch.FirstMessage > 0 && len(list) == 1 {
+		batch.Only = new(rejectOf(d.Entry, list[0], nil))
+	}
 	values, from := make([]any, 0, len(list)), make([]int, 0, len(list))
 	bad, format := map[int][]service.Violation{}, FormatOf(d.Format)
 	for i, record := range list {
@@ -210,7 +220,7 @@ func (r *Rules) convert(format *Format, record records.Record, schema json.RawMe
 		reason := ownLine.ReplaceAllString(records.Reason(withSetting(record.Err)), "")
 		return nil, []service.Violation{{Message: reason}}
 	case format.Typed:
-		return hl7Input(record.Value, schema, "items."), nil
+		return hl7Input(record.Value), nil
 	}
 	value, violations := r.Record(record.Value, schema, record.Delimiter)
 	if format.Complete != nil {

@@ -13,10 +13,16 @@ import (
 
 // readHL7 prefers the character set in MSH-18 to that of the media type.
 func readHL7(r *Rules, body []byte, m Media) (any, error) {
-	if r.framed {
-		return hl7.DecodeFrame(body, m.label())
+	decode, decodePart := hl7.Decode, hl7.Part.Decode
+	if r.records.ExactHL7 && r.framed {
+		decode = hl7.DecodeFrame
+	} else if r.records.ExactHL7 {
+		decode, decodePart = hl7.DecodeExact, hl7.Part.DecodeExact
 	}
-	message, err := hl7.Decode(body, m.label())
+	message, err := decode(body, m.label())
+	if r.framed {
+		return message, err
+	}
 	if err == nil && !bytes.HasSuffix(body, []byte{0x1a}) {
 		return message, nil
 	}
@@ -33,7 +39,7 @@ func readHL7(r *Rules, body []byte, m Media) (any, error) {
 	}
 	switch _, failure = s.Next(); {
 	case errors.Is(failure, io.EOF):
-		return only.Decode()
+		return decodePart(only)
 	case failure != nil:
 		return nil, failure
 	case bytes.HasPrefix(body, []byte{0x0b}):
@@ -42,16 +48,24 @@ func readHL7(r *Rules, body []byte, m Media) (any, error) {
 	return message, err
 }
 
-// hl7Input converts an HL7 message to JSON, and returns other values unchanged. It omits the layout
-// if the message's schema, which is at the path prefix, would reject that.
-func hl7Input(value any, schema json.RawMessage, prefix string) any {
+// checkLayoutDeclared rejects an input type that would drop or reject the layout of some messages.
+func (r *Rules) checkLayoutDeclared(schema json.RawMessage) error {
+	if !r.records.ExactHL7 {
+		return nil
+	}
+	for _, properties := range gjson.GetManyBytes(schema, "properties", "items.properties") {
+		if properties.Get("segments").Exists() && !properties.Get("layout").Exists() {
+			return errors.New("hl7_exact requires an optional string layout in the service's input type; add it, or unset hl7_exact")
+		}
+	}
+	return nil
+}
+
+// hl7Input converts an HL7 message to JSON, and returns other values unchanged.
+func hl7Input(value any) any {
 	m, ok := value.(hl7.Message)
 	if !ok {
 		return value
-	}
-	others := gjson.GetBytes(schema, prefix+"additionalProperties")
-	if (others.Type == gjson.False || others.Get("type").Exists()) && !gjson.GetBytes(schema, prefix+"properties.layout").Exists() {
-		m = hl7.Message{Segments: m.Segments}
 	}
 	input, _ := m.MarshalJSON() // every parsed value has a JSON form
 	return json.RawMessage(input)

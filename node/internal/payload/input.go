@@ -50,10 +50,10 @@ func (r *Rules) formatOfBody(body []byte, m Media) *Format {
 // inputTyped converts a body whose format has no types of its own.
 func (r *Rules) inputTyped(f *Format, body []byte, m Media, schema json.RawMessage, merge func(*library.Object)) ([]byte, error) {
 	value, err := r.decode(f, body, m)
-	if err != nil {
+	if err = cmp.Or(err, r.checkLayoutDeclared(schema)); err != nil {
 		return nil, err
 	}
-	value = hl7Input(value, schema, "")
+	value = hl7Input(value)
 	s, found := r.Shape(schema), problems{rules: r}
 	if table, ok := value.(*library.CSVTable); ok {
 		value, s, found.table = table.Rows, s.In(r.notationOf(table.Delimiter)), table

@@ -16,6 +16,11 @@ func isASCII(text string) bool {
 	return !strings.ContainsFunc(text, func(c rune) bool { return c >= utf8.RuneSelf })
 }
 
+func includesASCII(label string) bool {
+	sample, _ := charset.Encode(label, []byte("MSH"))
+	return string(sample) == "MSH"
+}
+
 // charsetLabel converts a value of MSH-18 (HL7 table 0211) to a label of package charset. Other
 // values are returned unchanged, because senders also use IANA names.
 func charsetLabel(declared, fallback string) string {
@@ -77,10 +82,21 @@ func declaredCharset(data []byte) string {
 // Decode parses the bytes of a message in the character set that MSH-18 declares. fallback
 // applies if it declares none or ASCII; an empty fallback means UTF-8.
 func Decode(data []byte, fallback string) (Message, error) {
+	return decode(data, fallback, nil)
+}
+
+// CharsetOf returns the label of the character set in which [Decode] reads a message.
+func CharsetOf(data []byte, fallback string) string {
+	data = bytes.TrimLeft(data, blank+startBlock)
+	return cmp.Or(markedEncoding(data), receivedLabel(declaredCharset(data), fallback))
+}
+
+// DecodeExact is [Decode], but records the message's layout like [ParseExact].
+func DecodeExact(data []byte, fallback string) (Message, error) {
 	return decode(data, fallback, &layout{})
 }
 
-// DecodeFrame is [Decode] for a message from a connection, whose line ends [Message.Encode] retains.
+// DecodeFrame is [DecodeExact] for a message from a connection, whose line ends [Message.Encode] retains.
 func DecodeFrame(data []byte, fallback string) (Message, error) {
 	return decode(data, fallback, &layout{Framed: true})
 }
@@ -103,6 +119,9 @@ func decode(whole []byte, fallback string, l *layout) (Message, error) {
 	if err != nil {
 		return Message{}, charsetError("decode", declared, err)
 	}
+	if l == nil {
+		return parse(string(text), label, nil)
+	}
 	if l.Prefix, l.Unicode = string(whole[:len(whole)-len(data)]), markedEncoding(data); l.Unicode != "" {
 		l.Prefix += byteOrderMark
 	} else if !bytes.Equal(data, text) {
@@ -112,11 +131,14 @@ func decode(whole []byte, fallback string, l *layout) (Message, error) {
 }
 
 // Encode returns the bytes to send, in the character set that MSH-18 declares, or else in fallback.
-// An empty fallback means UTF-8. A character that the set lacks is an error. Line ends become CR,
-// unless the message is from [DecodeFrame].
+// An empty fallback means that of the layout, or UTF-8. A character that the set lacks is an error.
+// Line ends become CR, unless the message is from [DecodeFrame].
 func (m Message) Encode(fallback string) ([]byte, error) {
 	l := m.layoutForCharset()
 	label := charsetLabel(m.headerText(18), fallback)
+	if label == "" && l.Unicode == "" && includesASCII(l.Charset) {
+		label = l.Charset
+	}
 	if !l.Framed {
 		l.standardizeLineEnds(true)
 	}
@@ -136,7 +158,7 @@ func (m Message) Bytes() ([]byte, error) {
 
 // layoutForCharset returns the layout, without its encoding if MSH-18 has been changed.
 func (m Message) layoutForCharset() layout {
-	l := unpackLayout(m.layout)
+	l, _ := unpackLayout(m.layout)
 	if l.Declared != m.headerText(18) || strings.Trim(l.Prefix, blank+byteOrderMark) != "" {
 		return layout{Framed: l.Framed, Segments: l.Segments}
 	}

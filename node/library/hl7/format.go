@@ -15,7 +15,7 @@ import (
 // Format returns the message as text, with a CR after each segment. It escapes every string, so
 // a value cannot add components, fields or segments. MSH-1 and MSH-2 default to |^~\&.
 func (m Message) Format() (string, error) {
-	l := unpackLayout(m.layout)
+	l, _ := unpackLayout(m.layout)
 	l.standardizeLineEnds(false)
 	return m.formatAs(l, receivedLabel(m.headerText(18), ""))
 }
@@ -36,7 +36,7 @@ func (m Message) formatAs(l layout, label string) (string, error) {
 
 func sameContent(text, standard, label string) bool {
 	normalize := func(text string) string {
-		m, _ := parse(text, label, nil) // an invalid text yields ""
+		m, _ := (&parser{charset: label, lenient: true}).parse(text, nil) // an invalid text yields ""
 		text, _ = m.format(layout{}, "")
 		return text
 	}

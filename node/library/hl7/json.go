@@ -69,6 +69,9 @@ func (m *Message) UnmarshalJSON(data []byte) error {
 	}
 	object, _ := value.(map[string]any)
 	m.layout, _ = object["layout"].(string)
+	if _, ok := unpackLayout(m.layout); !ok && object["layout"] != nil && object["layout"] != "" {
+		return fault.New(codeValue, "the member layout is damaged; pass it unchanged, or omit it for the standard form")
+	}
 	delete(object, "layout")
 	key, value := onlyMember(value)
 	list, ok := value.([]any)

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// LayoutPrefix starts the member "layout" of a message in JSON.
-const LayoutPrefix = "er7_"
+// layoutPrefix starts the member "layout" of a message in JSON.
+const layoutPrefix = "er7_"
 
 // layout records how a message was written, where its segments do not determine that. It has no
 // copy of the values, so a field that a service deletes or the message log redacts is gone.
@@ -53,15 +53,16 @@ func (l layout) pack(m Message, d delimiters) string {
 	}
 	l.Declared = m.headerText(18)
 	text, _ := json.Marshal(l) //nolint:errcheck // it has only strings and numbers
-	return LayoutPrefix + base64.RawURLEncoding.EncodeToString(text)
+	return layoutPrefix + base64.RawURLEncoding.EncodeToString(text)
 }
 
-// unpackLayout ignores an unreadable layout, because the segments alone determine the content.
-func unpackLayout(packed string) (l layout) {
-	if text, err := base64.RawURLEncoding.DecodeString(strings.TrimPrefix(packed, LayoutPrefix)); err != nil || json.Unmarshal(text, &l) != nil {
-		return layout{}
+// unpackLayout reports false for an empty or unreadable layout.
+func unpackLayout(packed string) (l layout, ok bool) {
+	text, err := base64.RawURLEncoding.DecodeString(strings.TrimPrefix(packed, layoutPrefix))
+	if err != nil || len(text) == 0 || json.Unmarshal(text, &l) != nil {
+		return layout{}, false
 	}
-	return l
+	return l, true
 }
 
 func (d delimiters) checksum(s Segment) uint16 {

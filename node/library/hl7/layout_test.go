@@ -26,6 +26,9 @@ func TestOnlyTheChangedFieldChanges(t *testing.T) {
 		`MSH|^~\&#|HIS` + "\r" + `NTE|abc#|\P\` + "\r":                  "",
 		"MSH*:+?!*HIS*\nNTE*?X41??*\n":                                  "",
 		"\ufeff" + declaring("8859/1", "NTE|ü"):                         "",
+		declaring("", `NTE|a\XE4\`+"\nb|"+unusual):                      "",
+		declaring("ASCII", `NTE|\XE4\\F\|`):                             "",
+		declaring("BIG-5", `NTE|\XE4\^\X41\`):                           "",
 		declaring("ASCII", "NTE|Müller"):                                "",
 		declaring("ASCII", `NTE|\XFC\`):                                 "latin1",
 		declaring("", "NTE|\x80\\X80\\"):                                "windows-1252",
@@ -41,6 +44,27 @@ func TestOnlyTheChangedFieldChanges(t *testing.T) {
 			}
 			must(0, m.Set("MSH-3", "RELAY"))
 		}
+	}
+}
+
+func TestLayoutIsOptional(t *testing.T) {
+	t.Parallel()
+	const text = header + "\rNTE|\\X41\\\nb||\r"
+	for _, m := range []hl7.Message{must(hl7.Parse(text)), must(hl7.Decode([]byte(text), "latin1"))} {
+		if got := string(must(m.MarshalJSON())); strings.Contains(got, "layout") || must(m.Format()) != header+"\rNTE|A\\.br\\b\r" {
+			t.Errorf("got %s and %q, want the standard form", got, must(m.Format()))
+		}
+	}
+}
+
+func TestLayoutIsNotIgnored(t *testing.T) {
+	t.Parallel()
+	if new(hl7.Message).UnmarshalJSON([]byte(`{"segments":[{"MSH":{}}],"layout":"er7_Ww"}`)) == nil {
+		t.Error("a damaged layout is accepted")
+	}
+	const data = header + "\rNTE|\xfc\r"
+	if got := string(must(received(data, "latin1").Encode(""))); got != data {
+		t.Errorf("got %q, want %q", got, data)
 	}
 }
 
@@ -73,7 +97,7 @@ func TestConversions(t *testing.T) {
 	t.Parallel()
 	const file = "\ufeff" + header + "|\r\nNTE|ü|"
 	for _, data := range [][]byte{[]byte(file), must(charset.Encode("utf-16le", []byte(file)))} {
-		m := must(hl7.Decode(data, ""))
+		m := must(hl7.DecodeExact(data, ""))
 		if got := string(must(m.Encode("latin1"))); got != header+"|\rNTE|\xfc|\r" || !slices.Equal(must(m.Bytes()), data) {
 			t.Errorf("a text file is sent as %q and stored as %q", got, must(m.Bytes()))
 		}
@@ -87,13 +111,13 @@ func TestConversions(t *testing.T) {
 
 func TestLayoutHasNoContent(t *testing.T) {
 	t.Parallel()
-	_, packed, _ := strings.Cut(string(must(received(header+"\rPID|Smith\\X4A6F686E\\", "").MarshalJSON())), hl7.LayoutPrefix)
+	_, packed, _ := strings.Cut(string(must(received(header+"\rPID|Smith\\X4A6F686E\\", "").MarshalJSON())), "er7_")
 	if l := string(must(base64.RawURLEncoding.DecodeString(strings.TrimSuffix(packed, `"}`)))); l == "" || strings.Contains(l, "Smith") || strings.Contains(l, "4A6F") {
 		t.Errorf("the layout is %q", l)
 	}
-	for _, l := range []string{`{"s":[{"n":"MSH","e":"\rPID|1\r"}]}`, `{"p":"PID|1\r"}`, `{"v":{"A":["Qg=="]}}`, `[`} {
+	for _, l := range []string{`{"s":[{"n":"MSH","e":"\rPID|1\r"}]}`, `{"p":"PID|1\r"}`, `{"v":{"A":["Qg=="]}}`} {
 		var m hl7.Message
-		must(0, m.UnmarshalJSON([]byte(`{"segments":[{"MSH":{"3":"A"}}],"layout":"`+hl7.LayoutPrefix+base64.RawURLEncoding.EncodeToString([]byte(l))+`"}`)))
+		must(0, m.UnmarshalJSON([]byte(`{"segments":[{"MSH":{"3":"A"}}],"layout":"`+"er7_"+base64.RawURLEncoding.EncodeToString([]byte(l))+`"}`)))
 		if got := string(must(m.Bytes())); got != "MSH|^~\\&|A\r" {
 			t.Errorf("%s changes the content: %q", l, got)
 		}
@@ -106,7 +130,7 @@ func FuzzForward(f *testing.F) {
 	f.Fuzz(func(t *testing.T, rest string) {
 		for _, declared := range []string{"", "ASCII", "8859/1", "BIG-5"} {
 			data := header + "||||||" + declared + "|" + rest
-			if _, err := hl7.Decode([]byte(data), ""); err != nil {
+			if _, err := hl7.DecodeExact([]byte(data), ""); err != nil {
 				continue
 			}
 			if got, err := received(data, "").Encode(""); string(got) != data {

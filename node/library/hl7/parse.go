@@ -14,19 +14,26 @@ const blank = " \t\r\n"
 
 // Parse parses a message that is already text. Segments end with CR or CRLF, or with LF if the
 // header does or a standard or Z segment follows.
-func Parse(text string) (Message, error) {
+func Parse(text string) (Message, error) { return parseText(text, nil) }
+
+// ParseExact is [Parse], but records the message's layout. A text with a hexadecimal escape
+// sequence that cannot be decoded becomes an [Escaped].
+func ParseExact(text string) (Message, error) { return parseText(text, &layout{}) }
+
+func parseText(text string, l *layout) (Message, error) {
 	if !utf8.ValidString(text) {
 		return Message{}, fault.New(codeCharset, "the text is not valid UTF-8; pass it as bytes, so that MSH-18 applies")
 	}
 	text = strings.TrimLeft(strings.TrimPrefix(text, "\ufeff"), blank)
 	header, _, _ := strings.Cut(text, "\r")
-	return parse(text, receivedLabel(declaredCharset([]byte(header)), ""), &layout{})
+	return parse(text, receivedLabel(declaredCharset([]byte(header)), ""), l)
 }
 
 type parser struct {
 	delimiters
 	header  string // "MSH" and the delimiters
 	charset string // of hexadecimal escape sequences
+	lenient bool   // one that cannot be decoded is no error
 	values  int
 	err     error
 
@@ -37,6 +44,10 @@ type parser struct {
 
 // parse completes l, unless that is nil, and stores it in the message.
 func parse(whole, charset string, l *layout) (Message, error) {
+	return (&parser{charset: charset, lenient: l != nil}).parse(whole, l)
+}
+
+func (p *parser) parse(whole string, l *layout) (Message, error) {
 	text := strings.TrimLeft(whole, blank)
 	if strings.HasPrefix(text, "FHS") || strings.HasPrefix(text, "BHS") {
 		return Message{}, fault.New(codeSyntax, "this is an HL7 batch; send one message at a time, or use a file channel with file.batch")
@@ -52,7 +63,7 @@ func parse(whole, charset string, l *layout) (Message, error) {
 	if err != nil {
 		return Message{}, err
 	}
-	p := &parser{delimiters: d, header: text[:4+len(encoding)], charset: charset}
+	p.delimiters, p.header = d, text[:4+len(encoding)]
 	m := p.message(text, original, l)
 	if p.err != nil {
 		return Message{}, p.err
@@ -60,8 +71,8 @@ func parse(whole, charset string, l *layout) (Message, error) {
 	if l != nil {
 		l.Prefix += whole[:len(whole)-len(text)]
 		declared := charsetLabel(m.headerText(18), "")
-		if fits := declared == charset || declared == ascii && !p.extended && isASCII(text); !fits || l.Unicode != "" {
-			l.Charset = cmp.Or(charset, "utf-8")
+		if fits := declared == p.charset || declared == ascii && !p.extended && isASCII(text); !fits || l.Unicode != "" {
+			l.Charset = cmp.Or(p.charset, "utf-8")
 		}
 		m.layout = l.pack(m, d)
 	}
@@ -161,7 +172,9 @@ func (p *parser) text(text string) any {
 		return Null
 	}
 	plain, formatted, err := p.unescape(text, p.charset)
-	if err != nil && p.err == nil {
+	if err != nil && p.lenient {
+		formatted = true
+	} else if err != nil && p.err == nil {
 		p.err = err
 	}
 	if p.written != nil && p.err == nil {

@@ -133,7 +133,7 @@ func (d delimiters) respell(value any, spelling, label string) (string, bool) {
 		}
 		text = text[n:]
 	}
-	p := parser{delimiters: d, charset: label}
+	p := parser{delimiters: d, charset: label, lenient: true}
 	read := p.value(string(out))
 	switch read.(type) {
 	case string, Escaped:

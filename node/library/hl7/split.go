@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"cmp"
 	"io"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -39,14 +40,22 @@ type Part struct {
 }
 
 // Decode parses the message. An error does not affect the other parts.
-func (p Part) Decode() (Message, error) {
+func (p Part) Decode() (Message, error) { return p.decode(nil) }
+
+// DecodeExact is [Part.Decode], but records the message's layout like [ParseExact].
+func (p Part) DecodeExact() (Message, error) { return p.decode(&layout{}) }
+
+func (p Part) decode(l *layout) (Message, error) {
 	switch {
 	case p.defect != nil:
 		return Message{}, p.defect
 	case p.unicode && utf8.Valid(p.Data) && !isASCII(string(p.Data)):
-		return parse(string(p.Data), receivedLabel(declaredCharset(p.Data), ""), &layout{Unicode: "utf-8"})
+		if l != nil {
+			l.Unicode = "utf-8"
+		}
+		return parse(string(p.Data), receivedLabel(declaredCharset(p.Data), ""), l)
 	}
-	return Decode(p.Data, p.fallback)
+	return decode(p.Data, p.fallback, l)
 }
 
 // NewSplitter starts to read a file. fallback is that of [Decode], and limit is the size of the
@@ -59,7 +68,7 @@ func NewSplitter(r io.Reader, fallback string, limit int) (*Splitter, error) {
 	}
 	s := &Splitter{fallback: fallback, unicode: markedEncoding(head) != "", limit: limit, fewest: map[string]int{}}
 	whole := "" // a character set without ASCII applies to the whole file
-	if sample, _ := charset.Encode(fallback, []byte("MSH")); string(sample) != "MSH" {
+	if !includesASCII(fallback) {
 		whole, s.fallback, s.unicode = fallback, "", true
 	}
 	if r = buffered; s.unicode {
@@ -131,7 +140,7 @@ func (s *Splitter) readPart() Part {
 		l := s.advance()
 		short, closed := s.isShort(l, field), framed && strings.Contains(l.gap, endBlock)
 		if last = s.err != nil || closed || s.startsPart(first, l, field[0]); last {
-			p.defect = cmp.Or(p.defect, s.checkEnd(l, framed && !closed, short || len(p.Data) == 0))
+			p.defect = cmp.Or(p.defect, s.checkEnd(l, framed && !closed, short || len(p.Data) == 0 && versionOf(l.text, field) == ""))
 			l.gap = leadingLineEnd(l.gap)
 		}
 		if len(p.Data)+len(l.text)+len(l.gap) > s.limit {
@@ -151,6 +160,9 @@ func (s *Splitter) startsPart(first, previous line, field byte) bool {
 	text := s.ahead.text
 	const damagedName = 8 // bytes before the delimiters of a header whose name is damaged
 	if strings.Contains(text[:min(len(text), damagedName+len(standardDelimiters))], standardDelimiters[1:]) {
+		return true
+	}
+	if isHeaderEnd(text, first, previous, field) || isHeaderStart(s.ahead, first, previous) {
 		return true
 	}
 	isHeader := strings.HasPrefix(text, "MSH")
@@ -173,6 +185,16 @@ func (s *Splitter) isShort(l line, field string) bool {
 		return false
 	}
 	n := strings.Count(l.text, field)
+	short := s.hasFewest(name, n)
+	if name == "OBX" && n >= 5 { // a text has no unit or range, so only results of one type are comparable
+		if valueType := strings.SplitN(l.text, field, 4)[2]; slices.Contains([]string{"TX", "FT", "ST", "CE", "CWE", "ED", "RP"}, valueType) {
+			return s.hasFewest(name+valueType, n)
+		}
+	}
+	return short
+}
+
+func (s *Splitter) hasFewest(name string, n int) bool {
 	fewest, seen := s.fewest[name]
 	if !seen || n < fewest {
 		s.fewest[strings.Clone(name)] = n

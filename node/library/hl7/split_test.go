@@ -56,8 +56,9 @@ func TestSplit(t *testing.T) {
 			a + result(strings.Repeat("x", 300)) + c, a + result("x\x1cy") + c, open(a) + "\n" + b[2:] + c + "BTS|3",
 			"\x0b" + a + "\x1c\x0b" + b + "\x0b" + c + "\x1c", "\x0b" + a + "\x1cOBX|6.9\r\x0b" + c + "\x1c",
 			strings.ReplaceAll(a+"X"+b[1:]+c, "|", "*"), a + strings.Replace(b[1:], "&", "&#", 1) + c,
+			a + "M" + c, a + "MS" + c, a + "ZIS" + b[12:] + c,
 		},
-		"a !2@4":                       {a + b[:len(b)-4], a + header, a + "\x0b" + b},
+		"a !2@4":                       {a + b[:len(b)-4], a + header[:30], a + "MS", a + "\x0b" + b},
 		"!1@1 c":                       {"OBX|6.9\r" + c},
 		"x\nMSH is high\nBTS c":        {result("x\nMSH is high\nBTS") + c},
 		"":                             {"", "\r\n\x1a", fhs + bhs + "BTS|0\rFTS|1"},
@@ -78,6 +79,27 @@ func TestSplit(t *testing.T) {
 	for end := len("FHS"); end < len(batch)-len("|2\r"); end++ {
 		if must(hl7.NewSplitter(strings.NewReader(batch[:end]), "", 300)).Verify() == nil {
 			t.Errorf("%q is accepted", batch[:end])
+		}
+	}
+}
+
+func TestSplitAtHeaderWithoutStart(t *testing.T) {
+	t.Parallel()
+	for lost := 1; lost <= len(header)-len("P|2.5"); lost++ {
+		for _, zeros := range []int{0, lost} {
+			file := result("a") + strings.Repeat("\x00", zeros) + result("b")[lost:] + result("c")
+			if got := split(strings.NewReader(file)); got != "a !2@4 c" {
+				t.Errorf("%q: got %s", file, got)
+			}
+		}
+	}
+}
+
+func TestSplitAcceptsCompleteMessages(t *testing.T) {
+	t.Parallel()
+	for _, last := range []string{header, header + "\rOBX|1|TX|N||ok", header + "\rZSH|" + header[9:]} {
+		if got := split(strings.NewReader(header + "\rOBX|1|NM|K||5|mmol|3-5|H\r" + last)); !strings.HasSuffix(got, fmt.Sprintf(" %q", last)) {
+			t.Errorf("%q: got %s", last, got)
 		}
 	}
 }

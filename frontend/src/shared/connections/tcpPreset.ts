@@ -1,9 +1,11 @@
 import { getAt, setAt } from '../../api/pointer'
 import type { Kind } from '../../api/types'
 
-/** Adds the safe settings to a new connection whose type has just become TCP, if the cluster's release has them. */
+/** Adds the safe settings to a new definition that has just become TCP or HL7, if all members support them. */
 export function withTcpPreset(kind: Kind, before: unknown, spec: unknown): unknown {
+  const supported = (...at: string[]) => getAt(kind.schema, at.flatMap((name) => ['properties', name])) !== undefined && getAt(kind.schema, ['x-unsupported', at.join('.')]) !== true
+  const isHl7 = getAt(spec, ['body']) === 'hl7'
+  if (isHl7 !== (getAt(before, ['body']) === 'hl7') && supported('hl7_exact')) return setAt(spec, ['hl7_exact'], isHl7 || undefined) ?? {}
   const chosen = getAt(spec, ['type']) === 'tcp' && getAt(before, ['type']) !== 'tcp' && getAt(spec, ['tcp']) === undefined
-  const supported = getAt(kind.schema, ['properties', 'tcp', 'properties', 'final_ae']) !== undefined
-  return chosen && supported ? setAt(spec, ['tcp'], { connection_per_message: true, final_ae: true }) : spec
+  return chosen && supported('tcp', 'final_ae') ? setAt(spec, ['tcp'], { connection_per_message: true, final_ae: true }) : spec
 }

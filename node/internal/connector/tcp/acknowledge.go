@@ -124,9 +124,9 @@ func (r *hl7Responder) prepare(result []byte) *service.Error {
 	var err error
 	switch text, isText := ordered.Text(result); {
 	case isText && strings.HasPrefix(text, "MSH"):
-		reply, err = hl7.Parse(strings.TrimRight(text, "\r\n") + "\r")
+		reply, err = hl7.ParseExact(strings.TrimRight(text, "\r\n") + "\r")
 	case bytes.HasPrefix(result, []byte("MSH")): // a response with its own media type
-		reply, err = hl7.Parse(strings.TrimRight(string(result), "\r\n") + "\r")
+		reply, err = hl7.ParseExact(strings.TrimRight(string(result), "\r\n") + "\r")
 	case gjson.GetBytes(result, "segments").IsArray():
 		err = reply.UnmarshalJSON(result)
 	default:

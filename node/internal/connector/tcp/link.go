@@ -31,6 +31,7 @@ type link struct {
 	framing framing
 	pool    *pool.Pool[*slot]
 	open    atomic.Int64 // connections of the pool
+	replies replyTimes
 }
 
 // Open implements [connector.Connector].

@@ -2,6 +2,7 @@ package tcp
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/json"
@@ -101,7 +102,7 @@ type hl7Args struct {
 // Read implements [connector.Reader].
 func (a *hl7Args) Read(operation string) (err error) {
 	if text, isText := ordered.Text(a.Message); isText {
-		a.message, err = hl7.Parse(text)
+		a.message, err = hl7.ParseExact(text)
 	} else if a.Message == nil {
 		err = errors.New("message is required")
 	} else {
@@ -123,7 +124,11 @@ type acknowledgement struct {
 }
 
 func sendHL7(ctx context.Context, l *link, _ *service.Call, a *hl7Args) (out acknowledgement, err error) {
-	frame, err := l.framing.wrapHL7(a.message, l.Charset)
+	wrap := l.framing.wrapExactHL7
+	if bytes.HasPrefix(a.Message, []byte(`"`)) { // earlier releases escaped reserved bytes in a text
+		wrap = l.framing.wrapHL7
+	}
+	frame, err := wrap(a.message, l.Charset)
 	wanted := ackRequestOf(a.message, l.AckMode)
 	if err == nil && wanted.level(true) == "" && wanted.level(false) != "" {
 		err = errors.New("MSH-15 and MSH-16 request an acknowledgement only after an error, so success cannot be confirmed; use AL or NE, or set tcp.ack_mode=original")
@@ -137,7 +142,7 @@ func sendHL7(ctx context.Context, l *link, _ *service.Call, a *hl7Args) (out ack
 	err = l.exchange(ctx, frame, func(c *outbound) (bool, error) {
 		m, err := l.awaitAck(c, a.message)
 		if err == nil && l.ApplicationAck && expectsApplicationAck(a.message, m) {
-			m, err = l.awaitApplicationAck(ctx, c, a.message)
+			m, err = l.awaitApplicationAck(ctx, c, a.message, m)
 		}
 		if err != nil {
 			return false, err
@@ -155,35 +160,48 @@ func sendHL7(ctx context.Context, l *link, _ *service.Call, a *hl7Args) (out ack
 // wrapHL7 returns the frame of a message. If that was written with bytes that the framing reserves,
 // it uses the standard form, which escapes them.
 func (f framing) wrapHL7(m hl7.Message, fallback string) ([]byte, error) {
-	data, err := m.Encode(fallback)
-	if err != nil {
-		return nil, err
-	}
-	if frame, err := f.wrap(data); err == nil {
+	if frame, err := f.wrapExactHL7(m, fallback); err == nil {
 		return frame, nil
 	}
-	if data, err = (hl7.Message{Segments: m.Segments}).Encode(fallback); err != nil {
+	return f.wrapExactHL7(hl7.Message{Segments: m.Segments}, fallback)
+}
+
+func (f framing) wrapExactHL7(m hl7.Message, fallback string) ([]byte, error) {
+	data, err := m.Encode(fallback)
+	if err != nil {
 		return nil, err
 	}
 	return f.wrap(data)
 }
 
+const defaultErrorWait = 2 * time.Second
+
 func expectsApplicationAck(sent, reply hl7.Message) bool {
-	return textAt(reply, "MSA-1") == "CA" && slices.Contains([]string{"AL", "SU"}, textAt(sent, "MSH-16"))
+	return textAt(reply, "MSA-1") == "CA" && slices.Contains([]string{"AL", "SU", "ER"}, textAt(sent, "MSH-16"))
 }
 
 // awaitApplicationAck returns the reply that follows CA, and confirms it if it requests that. The
 // server has stored the message, so a failure has a status that is not retried.
-func (l *link) awaitApplicationAck(ctx context.Context, c *outbound, sent hl7.Message) (hl7.Message, error) {
-	defer time.AfterFunc(timeLeft(ctx, l.spec.Timeout.Std()), c.close).Stop()
+func (l *link) awaitApplicationAck(ctx context.Context, c *outbound, sent, accepted hl7.Message) (hl7.Message, error) {
+	wait, onlyErrors := l.spec.Timeout.Std(), textAt(sent, "MSH-16") == "ER"
+	if onlyErrors {
+		wait = cmp.Or(l.ErrorWait.Std(), defaultErrorWait)
+	}
+	defer time.AfterFunc(timeLeft(ctx, wait), c.close).Stop()
 	m, err := l.awaitAck(c, sent)
 	for err == nil && textAt(m, "MSA-1") == "CA" {
 		m, err = l.awaitAck(c, sent)
 	}
+	_, invalid := errors.AsType[*replyError](err)
+	if err != nil && !invalid && onlyErrors {
+		return accepted, nil
+	}
 	if err != nil {
 		seen := connector.Rejected(l.host.Name(), errors.New("the server accepted the message with CA, but sent no valid application acknowledgement in time; "+
 			"check the message there, and unset tcp.application_ack if the server replies on another connection"))
-		seen.Err.Status, seen.Err.Cause = http.StatusFailedDependency, err
+		if seen.Err.Status = http.StatusFailedDependency; invalid {
+			seen.Err.Cause = err
+		}
 		return m, seen
 	}
 	if ackRequestOf(m, "").level(true) == "C" {

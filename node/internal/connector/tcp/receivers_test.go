@@ -29,6 +29,8 @@ func TestAcknowledgementSettings(t *testing.T) {
 		"CA, then AE":      {settings: both, reply: ack("CA", "1") + ack("AE", "1"), want: "422 "},
 		"CA, then AA":      {settings: both, reply: ack("CA", "1") + ack("AE", "0") + ack("AA", "1"), want: `"code":"AA"`},
 		"only CA":          {settings: both, reply: ack("CA", "1"), want: "424 "},
+		"ER, then AE":      {settings: both + `,"error_wait":"25s"`, application: "ER", reply: ack("CA", "1") + ack("AE", "1"), want: "422 "},
+		"ER, then closed":  {settings: both, application: "ER", reply: ack("CA", "1"), want: `"code":"CA"`},
 		"not requested":    {settings: both, application: "NE", reply: ack("CA", "1"), want: `"code":"CA"`},
 	} {
 		address, _ := serveMLLP(t, func(c net.Conn, _ string) {
@@ -37,12 +39,20 @@ func TestAcknowledgementSettings(t *testing.T) {
 		})
 		got, err := connect(t, address, `,"tcp":{`+tc.settings+"}").Do(t.Context(), "tcp.hl7", hl7Args("1", "AL", cmp.Or(tc.application, "AL")))
 		if err != nil {
-			got = fmt.Sprint(err.Status, " ", err.Message)
+			got = fmt.Sprint(err.Status, " ", err.Message, err.Cause)
 		}
-		if !strings.Contains(got, tc.want) {
+		if !strings.Contains(got, tc.want) || strings.Contains(got, "tcp.framing") {
 			t.Errorf("%s: got %s, want %s", name, got, tc.want)
 		}
 	}
+}
+
+func TestSilenceAfterCAIsSuccessWithER(t *testing.T) {
+	t.Parallel()
+	address, _ := serveMLLP(t, func(c net.Conn, id string) { _, _ = io.WriteString(c, ack("CA", id)) })
+	b := connect(t, address, `,"tcp":{"application_ack":true,"error_wait":"10ms"}`)
+	b.Must("tcp.hl7", hl7Args("1", "AL", "ER"))
+	b.Must("tcp.hl7", hl7Args("2", "AL", "ER"))
 }
 
 func TestApplicationAckIsConfirmed(t *testing.T) {

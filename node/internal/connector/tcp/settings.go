@@ -109,7 +109,9 @@ type connectionSettings struct {
 
 	ConnectionPerMessage bool `json:"connection_per_message,omitempty" title:"One connection per message" help:"Close the connection after each message. Without it, a receiver that closes connections itself can miss messages." class:"portable"`
 	FinalAE              bool `json:"final_ae,omitempty" title:"Treat AE as final" help:"An HL7 message that the receiver rejects with AE is not retried, and a waiting sender gets AE with the receiver's text." class:"portable"`
-	ApplicationAck       bool `json:"application_ack,omitempty" title:"Wait for application acknowledgement" help:"After CA, wait for AA, AE or AR if MSH-16 is AL or SU. Set it if the receiver sends both on the same connection." class:"portable"`
+	ApplicationAck       bool `json:"application_ack,omitempty" title:"Wait for application acknowledgement" help:"After CA, wait for AA, AE or AR if MSH-16 is AL, SU or ER. Set it if the receiver sends both on the same connection." class:"portable"`
+
+	ErrorWait odb.Duration `json:"error_wait,omitempty" title:"Wait for an error" help:"With application_ack, if MSH-16 is ER: a message has succeeded if no error arrives for this long after CA. 0s means 2s." advanced:"true" class:"portable"`
 }
 
 func validateConnection(spec *odb.OutgoingSpec) (f odb.Faults) {
@@ -119,6 +121,9 @@ func validateConnection(spec *odb.OutgoingSpec) (f odb.Faults) {
 	}
 	if s.MaxReply == 0 || s.MaxReply > 16<<20 {
 		f.Add("/tcp/max_reply", "must be greater than 0 and at most 16MiB")
+	}
+	if s.ErrorWait > 0 && (!s.ApplicationAck || s.ErrorWait >= spec.Timeout) {
+		f.Add("/tcp/error_wait", "requires tcp.application_ack=true, and must be shorter than timeout")
 	}
 	validateCharset(&f, s.Charset)
 	return f

@@ -71,6 +71,10 @@ func timeLeft(ctx context.Context, wait time.Duration) time.Duration {
 // exchange sends a frame and calls read, unless that is nil, for the reply. The connection is closed
 // unless read reports it as clean, so that a late reply never reaches a later call.
 func (l *link) exchange(ctx context.Context, frame []byte, read func(c *outbound) (clean bool, err error)) error {
+	start, limit := time.Now(), l.spec.Timeout.Std()
+	if deadline, ok := ctx.Deadline(); ok {
+		limit = min(limit, deadline.Sub(start))
+	}
 	return l.pool.Do(ctx, func(s *slot) (bool, error) {
 		c, err := l.connectionFor(ctx, s, read == nil)
 		if err != nil {
@@ -78,11 +82,15 @@ func (l *link) exchange(ctx context.Context, frame []byte, read func(c *outbound
 		}
 		if read == nil {
 			c.discard()
+		} else if err := l.replies.admit(start, time.Now(), limit); err != nil {
+			return false, connector.Unavailable(l.host.Name(), false, err).Err
 		}
+		sent := time.Now()
 		_, err = c.socket.Write(frame)
 		clean := err == nil
 		if clean && read != nil {
 			clean, err = read(c)
+			l.replies.record(sent, time.Now())
 		}
 		switch {
 		case err != nil:

@@ -10,7 +10,10 @@ import (
 // ReadHL7 reads each HL7 v2 message as an [hl7.Message].
 func ReadHL7(r io.Reader, o Options) (Reader, error) {
 	s, err := hl7.NewSplitter(r, o.Charset, o.limit())
-	return hl7Messages{s}, err
+	if o.ExactHL7 {
+		return hl7Messages{s, hl7.Part.DecodeExact}, err
+	}
+	return hl7Messages{s, hl7.Part.Decode}, err
 }
 
 // VerifyHL7 checks the trailers of a batch file. A wrong count can mean that a header is missing,
@@ -23,7 +26,10 @@ func VerifyHL7(r io.Reader, o Options) error {
 	return s.Verify()
 }
 
-type hl7Messages struct{ splitter *hl7.Splitter }
+type hl7Messages struct {
+	splitter *hl7.Splitter
+	decode   func(hl7.Part) (hl7.Message, error)
+}
 
 // Next implements [Reader].
 func (h hl7Messages) Next() (Record, error) {
@@ -31,8 +37,8 @@ func (h hl7Messages) Next() (Record, error) {
 	if err != nil {
 		return Record{}, err
 	}
-	r := Record{Line: part.Line, Raw: string(part.Data)}
-	if r.Value, err = part.Decode(); err != nil {
+	r := Record{Line: part.Line, Message: part.Number, Raw: string(part.Data)}
+	if r.Value, err = h.decode(part); err != nil {
 		r.Value, r.Err = nil, fmt.Errorf("message %d: %w", part.Number, err)
 	}
 	return r, nil

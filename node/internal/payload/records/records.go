@@ -30,6 +30,8 @@ type Record struct {
 	Value any
 	Err   error // why the record cannot be read; the records after it can
 
+	Message int // the number of an HL7 message in its document, from 1
+
 	Delimiter rune // of a CSV table
 }
 
@@ -47,6 +49,8 @@ type Table interface {
 
 // Options describe a document.
 type Options struct {
+	ExactHL7 bool // HL7 messages have their layout
+
 	Formats   []Format           // all that are known
 	Format    string             // the name of one; empty means that file names decide
 	Charset   string             // applies unless the document declares its own

@@ -24,8 +24,6 @@ const (
 
 	// DurableMessages is support for storing queues, dead letters and cursors in the ODB.
 	DurableMessages = "durable messages"
-	// HL7Layout is support for parsed HL7 messages that record how they were written.
-	HL7Layout = "the layout of HL7 messages"
 	// MovedMessages is support for moving stored messages from one queue to another.
 	MovedMessages = "moving stored messages"
 	// Origins is support for recording what a promotion sent, in the transaction of its revision.
@@ -45,7 +43,7 @@ const (
 )
 
 // capabilities lists the features that cannot be derived from the fields of definitions.
-var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, modbusBitsAndStrings, hl7Batches, HL7Layout, DurableMessages, MovedMessages, Origins, TimeSteps, Outcomes, supportRole, secondFactor, scheduledMute, zatoServices}
+var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, modbusBitsAndStrings, hl7Batches, DurableMessages, MovedMessages, Origins, TimeSteps, Outcomes, supportRole, secondFactor, scheduledMute, zatoServices}
 
 // baselineText lists, one per line, the features of the releases that predate [Announce]. It never
 // changes.

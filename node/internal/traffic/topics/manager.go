@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/peering/peer"
-	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -38,8 +37,6 @@ type Config struct {
 	Peers  *peer.Nodes // nil if there are no other nodes
 	// Now is the cluster's clock, for times that are stored or reported; nil means time.Now.
 	Now func() time.Time
-	// Features can be nil if all members run this release.
-	Features func() feature.Gate
 
 	// Configuration supplies the latest revision, and Await blocks until the manager has applied it.
 	// The manager uses them to catch up before it moves a backlog or rejects a message because its
@@ -66,8 +63,6 @@ const odbTimeout = 10 * time.Second
 
 // Manager publishes and delivers the messages of one node. It is safe for concurrent use.
 type Manager struct {
-	layouts layoutGate
-
 	cfg        Config
 	log        *slog.Logger
 	routes     atomic.Pointer[routingTable]

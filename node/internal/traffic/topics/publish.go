@@ -224,10 +224,7 @@ func (m *Manager) store(ctx context.Context, target *publishTarget, h *header, b
 		h.ID = odb.NewID()
 	}
 	h.Published = m.cfg.Now().UTC().Truncate(time.Millisecond)
-	body, err := m.layouts.admit(ctx, m.requireLayouts, body)
-	if err != nil {
-		return api.Published{}, err
-	}
+	var err error
 	if p.Body, err = encode(h, body); err != nil {
 		return api.Published{}, service.AsError(err)
 	}

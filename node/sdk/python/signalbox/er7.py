@@ -41,9 +41,9 @@ class hl7:
     """HL7 v2 messages, as dicts such as {"segments": [{"PID": {"5": ["Doe", "John"]}}]}."""
 
     @staticmethod
-    def parse(data: str | builtins.bytes, charset: str | None = None) -> dict[str, Any]:
-        """Bytes are decoded as MSH-18 declares, or else in `charset` or UTF-8."""
-        return dict(run("hl7.parse", {**content(data), **given(charset=charset)}))
+    def parse(data: str | builtins.bytes, charset: str | None = None, *, exact: bool = False) -> dict[str, Any]:
+        """Bytes are decoded as MSH-18 declares, or else in `charset` or UTF-8. `exact` adds "layout"."""
+        return dict(run("hl7.parse", {**content(data), **given(charset=charset, exact=exact or None)}))
 
     @staticmethod
     def get(message: Mapping[str, Any] | str, path: str) -> str:
@@ -65,7 +65,7 @@ class hl7:
 
     @staticmethod
     def bytes(message: Mapping[str, Any] | str) -> builtins.bytes:
-        """Returns the bytes from which the message was parsed, with the changes made since."""
+        """Returns the bytes from which the message was parsed with `exact`, with the changes made since."""
         return from_base64(run("hl7.bytes", {"message": message}))
 
     @staticmethod

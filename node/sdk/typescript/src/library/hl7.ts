@@ -1,6 +1,5 @@
 import { host } from "../host";
 import { type Data, dataArgs } from "./data";
-import { findSegment } from "./hl7find";
 
 /** Plain text, or text as it is written in a message: with formatting such as `\H\`, or the HL7 null `""`. */
 export type Hl7Text = string | number | null | undefined | { escaped: string };
@@ -20,8 +19,14 @@ export type Hl7Segment = { [name: string]: Hl7Fields | undefined };
 /** An HL7 v2 message. */
 export interface Hl7Message {
   segments: Hl7Segment[];
-  /** Opaque: how the message was written. Without it, the message is sent in the standard form. */
+  /** Opaque: how the message was written, from `hl7_exact` or `exact`. Without it, the message is sent in the standard form. */
   layout?: string;
+}
+
+/** Returns an occurrence of a segment, from 1. It caches nothing, because a service can change any segment between calls. */
+function findSegment(segments: Hl7Segment[], name: string, occurrence: number): Hl7Segment | undefined {
+  for (let i = 0, left = occurrence, n = segments.length; i < n; i++) if (segments[i]?.[name] && !--left) return segments[i];
+  return undefined;
 }
 
 /** Reduces a message to its header and the segment of a path, because each call encodes its arguments. */
@@ -46,8 +51,8 @@ function forReading(text: Hl7Message | string, path: string): Hl7Message | strin
 
 /** HL7 v2 messages. */
 export const hl7 = {
-  /** Parses a message. Bytes are decoded as MSH-18 declares, or else in `charset` or UTF-8. */
-  parse: (data: Data, options: { charset?: string } = {}): Hl7Message =>
+  /** Parses a message. Bytes are decoded as MSH-18 declares, or else in `charset` or UTF-8. `exact` adds `layout`. */
+  parse: (data: Data, options: { charset?: string; exact?: boolean } = {}): Hl7Message =>
     host<Hl7Message>("hl7.parse", { ...dataArgs(data), ...options }),
 
   /** Returns the text at a path such as `PID-5.1`, `PID-3[2].1` or `OBX[2]-5`; `""` if there is none. */
@@ -63,7 +68,7 @@ export const hl7 = {
     return message;
   },
 
-  /** Returns the bytes from which the message was parsed, with the changes made since. */
+  /** Returns the bytes from which the message was parsed with `exact`, with the changes made since. */
   bytes: (message: Hl7Message | string): { base64: string } => ({ base64: host<string>("hl7.bytes", { message }) }),
 
   /** Returns the message as text, with every string escaped and a CR after each segment. */
