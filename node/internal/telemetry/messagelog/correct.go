@@ -7,11 +7,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"mime"
 	"net/http"
-	"regexp"
 	"slices"
-	"strings"
 	"unicode/utf8"
 
 	"signalbox.internal/node/api"
@@ -105,28 +102,32 @@ func (l *Log) deadLetterCorrection(d deadletter.Letter, message *connector.Deliv
 func (l *Log) completeCorrection(c *trace.Correction, r *record, req actionRequest, out *api.Resent) (*trace.Correction, error) {
 	rule := l.rules.Load().forChannel(r.summary.Channel)
 	spec, hasChannel := l.cfg.Sender.channel(r)
+	text := c.Original
+	if hasChannel && c.Body && len(text) <= api.MaxCorrection {
+		text = editableText(c, spec)
+	}
 	switch {
 	case rule.keep == keepNone || rule.content == keepNone:
 		return nil, errors.New("it cannot be corrected: with messages.keep=none or messages.content=none, the original could not be retained")
 	case len(c.Original) > api.MaxCorrection:
 		return nil, fmt.Errorf("it cannot be corrected: its input is %d bytes; the limit is %d", len(c.Original), api.MaxCorrection)
-	case !utf8.Valid(c.Original) || bytes.IndexByte(c.Original, 0) >= 0:
+	case !utf8.Valid(text) || bytes.IndexByte(c.Original, 0) >= 0:
 		return nil, errors.New("it cannot be corrected: its input is not UTF-8 text")
-	case l.cfg.Secrets.In(c.Original):
+	case l.cfg.Secrets.In(c.Original) || l.cfg.Secrets.In(text):
 		return nil, errors.New("it cannot be corrected: its input contains a secret; it can be resent unchanged")
 	case !hasChannel && (c.Body || r.summary.DeadLetterKey != ""):
 		return nil, errors.New("it cannot be corrected: its channel was deleted or renamed")
 	case c.Body && spec.Body == payload.None:
 		return nil, errors.New("it cannot be corrected: its channel passes no body to the service")
 	case req.Correction.Preview:
-		out.Editable = apiContent(append([]byte{}, c.Original...), c.Type, true)
+		out.Editable = apiContent(append([]byte{}, text...), c.Type, true)
 		return nil, nil
 	}
 	c.By, c.Edited = req.By, append([]byte{}, req.Correction.Input...)
 	if !c.Body {
 		return c, checkEditedJSON(c.Edited)
 	}
-	return c, checkEditedBody(c, spec)
+	return c, encodeEditedBody(c, spec)
 }
 
 // checkEditedJSON rejects invalid JSON with the line and column of the error. Columns count characters, from 1.
@@ -140,28 +141,6 @@ func checkEditedJSON(text []byte) error {
 	before := padded[:max(syntax.Offset-1, 0)]
 	line, column := 1+bytes.Count(before, []byte("\n")), 1+utf8.RuneCount(before[bytes.LastIndexByte(before, '\n')+1:])
 	return fmt.Errorf("the corrected input is not valid JSON: line %d, column %d: %w", line, column, syntax)
-}
-
-var xmlEncoding = regexp.MustCompile(`^<\?xml[^>]*encoding=["']([^"']+)`)
-
-// checkEditedBody rejects a body that the channel would not accept, or would decode with another character set.
-func checkEditedBody(c *trace.Correction, spec *odb.ChannelSpec) error {
-	if spec.MaxBody > 0 && int64(len(c.Edited)) > int64(spec.MaxBody) {
-		return fmt.Errorf("the corrected input is %d bytes; the channel's max_body is %d", len(c.Edited), int64(spec.MaxBody))
-	}
-	_, params, _ := mime.ParseMediaType(c.Type) // an invalid type names no character set
-	charsets := []string{params["charset"], spec.File.Charset, spec.CSV.Charset}
-	if declared := xmlEncoding.FindSubmatch(c.Edited); declared != nil {
-		charsets = append(charsets, string(declared[1]))
-	}
-	other := slices.IndexFunc(charsets, func(name string) bool { return !slices.Contains([]string{"", "utf-8", "utf8"}, strings.ToLower(name)) })
-	if other >= 0 && utf8.RuneCount(c.Edited) != len(c.Edited) {
-		return fmt.Errorf("the message is read as %.40s, so the corrected input must contain only ASCII characters", charsets[other])
-	}
-	if len(c.Edited) > 0 && payload.MediaOf(c.Type, spec.Body).Kind == payload.JSON {
-		return checkEditedJSON(bytes.TrimPrefix(c.Edited, []byte("\ufeff")))
-	}
-	return nil
 }
 
 // storedCorrection is the stored form of a [trace.Correction]. The texts are redacted and encrypted like an

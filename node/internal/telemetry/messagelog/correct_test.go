@@ -21,7 +21,7 @@ func TestInvalidCorrectionNamesLineAndColumn(t *testing.T) {
 		"no body":         {"application/json", "", "<nil>"},
 		"other format":    {"text/csv", "a;b", "<nil>"},
 	} {
-		err := checkEditedBody(&trace.Correction{Type: tc.mediaType, Edited: []byte(tc.text)}, &odb.ChannelSpec{Body: payload.Auto})
+		err := encodeEditedBody(&trace.Correction{Type: tc.mediaType, Edited: []byte(tc.text)}, &odb.ChannelSpec{Body: payload.Auto})
 		if !strings.Contains(fmt.Sprint(err), tc.want) {
 			t.Errorf("%s: got %v, want %s", name, err, tc.want)
 		}
