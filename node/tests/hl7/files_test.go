@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -18,13 +19,18 @@ func TestBatchFiles(t *testing.T) {
 	dir := testkit.DataDir(t)
 	n, l := startRelay(t, nodetest.Options{Dir: dir})
 	n.Apply("kind: outgoing\nname: inbox\nspec: {type: folder, folder: {root: inbox}}")
-	n.Apply("kind: channel\nname: files\nspec: {transport: file, connection: inbox, body: hl7, service: ts.relay, file: {batch: 1, settle: 0s, every: 20ms}}")
-	fails := func(name, content, want string) (failed client.Message) {
+	const channel = "kind: channel\nname: files\nspec: {transport: file, connection: inbox, body: hl7, hl7_exact: true, service: ts.relay, file: {batch: 1, settle: 0s, every: 20ms"
+	n.Apply(channel + "}}")
+	drop := func(name, content string) {
 		t.Helper()
 		inbox, staged := filepath.Join(dir, "files", "inbox"), filepath.Join(dir, name)
 		if err := errors.Join(os.MkdirAll(inbox, 0o700), os.WriteFile(staged, []byte(content), 0o600), os.Rename(staged, filepath.Join(inbox, name))); err != nil {
 			t.Fatal(err)
 		}
+	}
+	fails := func(name, content, want string) (failed client.Message) {
+		t.Helper()
+		drop(name, content)
 		testkit.Eventually(t, want, func() bool {
 			page, _ := n.API.Messages(t.Context(), client.MessageQuery{Unresolved: true})
 			for _, failed = range page.Items {
@@ -52,4 +58,29 @@ func TestBatchFiles(t *testing.T) {
 	fails("miscounted.hl7", batch+"BTS|21\rFTS|1\r", "the number of messages in the batch is 20")
 	fails("damaged.hl7", messages[0]+messages[1][1:]+messages[2], "message 2: ")
 	l.expect(t, messages[0])
+
+	reports := func(name string, want int) {
+		t.Helper()
+		testkit.Eventually(t, "the rejects of "+name, func() bool {
+			found := testkit.Glob(t, dir, "files/inbox/rejected/"+name+"*.csv")
+			report, _ := os.ReadFile(strings.Join(found, ""))
+			return strings.Count(string(report), "unknown patient") == want
+		})
+	}
+	l.rejects.Store(new("|M1")) // the second message, and those from the eleventh
+	failed = fails("resent.hl7", strings.Join(messages[:3], ""), "message 2 (from line ")
+	n.Apply(channel + ", bad_records: reject}}")
+	drop("last.hl7", strings.Join(messages[:11], ""))
+	reports("last", 2)
+	l.expect(t, slices.Concat(messages[:2], messages[:11])...)
+	resend(t, n, failed, "done")
+	reports("resent", 1)
+	l.expect(t, messages[1:3]...)
+	n.Apply(channel + ", bad_records: reject, parallel: 4}}")
+	drop("parallel.hl7", strings.Join(messages[:10], ""))
+	reports("parallel", 1)
+	testkit.Eventually(t, "only the damaged files are unresolved", func() bool {
+		page, _ := n.API.Messages(t.Context(), client.MessageQuery{Unresolved: true})
+		return len(page.Items) == 3
+	})
 }

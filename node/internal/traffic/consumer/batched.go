@@ -44,6 +44,7 @@ type readyBatch struct {
 
 	unrecorded []payload.Reject // not in the journal yet, because earlier batches have no checkpoint
 	early      *earlyAttempt    // nil unless its first attempt started before it became current
+	late       int64            // earlier messages that were rejected after that attempt had started, so info omits them
 }
 
 // prepareCall implements [callSequence]. It reopens the file if the service's input schema has changed.
@@ -259,19 +260,36 @@ func (b *batchCalls) addLocation(callErr *service.Error) *service.Error {
 	located := *callErr
 	switch s := b.current; {
 	case b.loadErr == nil && s.Valid > 0:
-		located.Message = fmt.Sprintf("batch %d (%s): %s", s.info.Index, strings.TrimPrefix(fmt.Sprintf("%s, lines %d to %d", s.Entry, s.First, s.Last), ", "), callErr.Message)
+		located.Message = s.location() + ": " + callErr.Message
+		if s.FirstMessage > 0 && isRejection(callErr) && !b.skipsRejections() {
+			located.Message += "; to continue after such messages, set file.batch=1 and file.bad_records=reject, and resend the file"
+		}
 		if callErr.Code == service.CodeTooLarge {
 			located.Message += "; reduce file.batch"
 		}
+	case b.completed.Records-b.completed.Rejected == 1:
+		located.Message += " (1 earlier record has been processed)"
 	case b.completed.Batches > 0:
 		located.Message += fmt.Sprintf(" (%d earlier records have been processed)", b.completed.Records-b.completed.Rejected)
 	}
 	return &located
 }
 
+func (s *readyBatch) location() string {
+	entry := strings.TrimPrefix(s.Entry+", ", ", ")
+	switch s.FirstMessage {
+	case 0:
+		return fmt.Sprintf("batch %d (%slines %d to %d)", s.info.Index, entry, s.First, s.Last)
+	case s.LastMessage:
+		return fmt.Sprintf("message %d (%sfrom line %d)", s.FirstMessage, entry, s.First)
+	}
+	return fmt.Sprintf("messages %d to %d (%sfrom line %d)", s.FirstMessage, s.LastMessage, entry, s.First)
+}
+
 // advance saves a checkpoint for the batch that succeeded, and reports whether another batch follows.
 func (b *batchCalls) advance() bool {
 	s := b.current
+	s.info.Rejected += s.late
 	b.m.records.WithLabelValues(b.channel.Name, "processed").Add(float64(s.Valid))
 	b.m.records.WithLabelValues(b.channel.Name, "rejected").Add(float64(s.info.Rejected - b.completed.Rejected))
 	b.current, b.completed.Position, b.completed.Batches, b.completed.Rejected, b.completed.Finished = nil, s.End, s.info.Index+1, s.info.Rejected, s.info.Last

@@ -190,6 +190,9 @@ func (p *processor) try(ctx, callCtx context.Context) connector.Verdict {
 	if verdict == connector.Returned {
 		p.endTrace(p.lastTrace, p.redelivered, true)
 	}
+	if verdict == 0 && p.skipRejected(ctx) {
+		verdict = connector.Done
+	}
 	if verdict == connector.Done {
 		p.hasNextCall = p.sequence.advance()
 		p.endTrace(p.lastTrace, p.redelivered, false)

@@ -60,7 +60,7 @@ func (b *batchCalls) readAhead() *readyBatch {
 	if previous.info.Last || !bytes.Equal(info.Input, b.schema) || b.current.failedEarly() || slices.ContainsFunc(b.ahead, (*readyBatch).failedEarly) {
 		return nil
 	}
-	s := newReadyBatch(previous.info.Index+1, previous.info.Rejected, previous.End)
+	s := newReadyBatch(previous.info.Index+1, previous.info.Rejected+previous.late, previous.End)
 	b.ahead = append(b.ahead, s)
 	if complete, _ := b.fill(s, true); !complete || s.info.Last { // an error recurs when s becomes current
 		return nil

@@ -233,6 +233,9 @@ func (ref *sourceRef) resend(ctx context.Context, sequence callSequence, c *serv
 		if interrupted {
 			return nil, errInterrupted
 		}
+		if err != nil && skipRejected(ctx, sequence, service.AsError(err)) {
+			err = nil
+		}
 		if err != nil || !sequence.advance() {
 			return reply, err
 		}
