@@ -72,11 +72,12 @@ func (a *API) setWeight(c *call) (any, error) {
 }
 
 func (a *API) removeNode(c *call) (any, error) {
+	lost := a.recordBuffers(c.Context(), c.param("name"))
 	if err := a.cfg.Cluster.Remove(c.Context(), c.param("name")); err != nil {
 		return nil, err
 	}
 	c.about("node", c.param("name"))
-	a.audit(c, "node removed")
+	a.audit(c, "node removed", lost...)
 	return nil, nil
 }
 

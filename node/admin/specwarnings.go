@@ -19,7 +19,7 @@ func (a *API) specWarnings(kind, name string, spec json.RawMessage, after config
 	spec = odb.PlainSpec(kind, spec)
 	switch kind {
 	case "channel":
-		return slices.Concat(channelWarnings(name, spec), socketWarnings(name, spec, after), connectionWarnings(name, spec, after), modbusWarnings(name, spec, after), wsdlWarnings(kind, name, spec))
+		return slices.Concat(channelWarnings(name, spec), socketWarnings(name, spec, after), connectionWarnings(name, spec, after), modbusWarnings(name, spec, after), bufferWarnings(name, spec), wsdlWarnings(kind, name, spec))
 	case "outgoing":
 		return wsdlWarnings(kind, name, spec)
 	case odb.KindVariable:
@@ -50,6 +50,21 @@ func ignoredWarnings(kind, name string, spec json.RawMessage) (all []string) {
 		all = append(all, fmt.Sprintf("%s %s: %s", kind, name, f.Message))
 	}
 	return all
+}
+
+// bufferWarnings reports a device's channel whose readings wait only in memory.
+func bufferWarnings(name string, spec json.RawMessage) []string {
+	var channel struct {
+		Transport string
+		Readings  struct{ Buffer string }
+	}
+	if json.Unmarshal(spec, &channel) != nil || cmp.Or(channel.Readings.Buffer, "memory") != "memory" {
+		return nil
+	}
+	if p, _ := protocol.Find(channel.Transport); !p.Readings {
+		return nil
+	}
+	return []string{"channel " + name + ": its readings wait in memory, so a crash or a long outage loses them; set readings.buffer=disk"}
 }
 
 func channelWarnings(name string, spec json.RawMessage) []string {

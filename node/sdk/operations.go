@@ -623,7 +623,8 @@ type ModbusReadArgs struct {
 	Address *int `json:"address"`
 	// Number of values; 1 by default. They must fit in 125 registers or 2,000 bits.
 	Count int `json:"count,omitempty"`
-	// Type of the values in registers; uint16 by default.
+	// Type of the values in registers; uint16 by default. For a string, count is the number of
+	// registers.
 	Type string `json:"type,omitempty"`
 	// Byte order; by default, that of the connection.
 	Order string `json:"order,omitempty"`
@@ -637,6 +638,8 @@ type ModbusReadResult struct {
 	Values []float64 `json:"values"`
 	// When the response arrived.
 	Time time.Time `json:"time"`
+	// With the type string, the text unless it is empty; values then has its registers.
+	Text string `json:"text,omitempty"`
 }
 
 // ModbusWriteArgs is used in the arguments of modbus operations.

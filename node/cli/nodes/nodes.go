@@ -131,6 +131,7 @@ A node cannot remove itself, so send the command to another node with --url or
 				return err
 			}
 			a.Note("Removing %s discards its stored messages, including unresolved failures other than dead letters.", screen.Clean(n.Name))
+			a.noteReadings(ctx, c, n.Name)
 			if !yes {
 				a.Note("%s is %s, %s, with %s in flight.", screen.Clean(n.Name), n.State, n.Rotation, screen.Plural(n.InFlight, "request"))
 				a.Note("Removal is permanent: the other nodes will stop communicating with it, and it will shut down.")
@@ -167,4 +168,20 @@ func findNode(ctx context.Context, c *client.Client, name string) (client.Node, 
 		}
 	}
 	return client.Node{}, command.Failf(command.ExitNotFound, "node %s not found", name).Trying("signalbox nodes")
+}
+
+// noteReadings lists the backlogs of readings that the removal of a node would lose.
+func (a *app) noteReadings(ctx context.Context, c *client.Client, node string) {
+	all, err := c.Consumers(ctx)
+	if err != nil {
+		return // the cluster still reports the loss
+	}
+	for _, channel := range all.Channels {
+		isDevice := channel.Transport == "modbus" || channel.Transport == "opcua"
+		for _, s := range channel.Nodes {
+			if isDevice && s.Node == node && s.Backlog != nil && s.Backlog.Messages > 0 {
+				a.Note("It also discards the undelivered readings of channel %s (%d). Only this node can deliver them, while it is online.", screen.Clean(s.Channel), s.Backlog.Messages)
+			}
+		}
+	}
 }

@@ -20,10 +20,11 @@ import (
 
 // bufferedSite is a counting device, and a receiver behind an uplink that starts down.
 type bufferedSite struct {
-	t      *testing.T
-	admin  *nodetest.Node
-	uplink *sourcetest.Proxy
-	reads  *atomic.Int64
+	t             *testing.T
+	admin         *nodetest.Node
+	uplink        *sourcetest.Proxy
+	reads         *atomic.Int64
+	gatewayErrors atomic.Int64 // how many more posts get the status 502, 503 or 504
 
 	mu       sync.Mutex
 	received []forwardedReading
@@ -39,7 +40,11 @@ func newBufferedSite(t *testing.T, admin *client.Client) *bufferedSite {
 	t.Helper()
 	testkit.NoRerun(t)
 	s := &bufferedSite{t: t, admin: &nodetest.Node{API: admin, T: t}}
-	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost && s.gatewayErrors.Load() > 0 {
+			w.WriteHeader(http.StatusBadGateway + int(s.gatewayErrors.Add(-1)%3))
+			return
+		}
 		var message forwardedReading
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -56,6 +61,11 @@ func newBufferedSite(t *testing.T, admin *client.Client) *bufferedSite {
 	s.admin.Deploy("site", siteServices)
 	s.admin.Apply(modbusConnection(port, ", ping_every: 0s") + fmt.Sprintf(siteDefinitions, s.uplink.Port))
 	return s
+}
+
+// disableBreaker shortens a test, which would otherwise wait for the uplink's circuit breaker.
+func (s *bufferedSite) disableBreaker() {
+	s.admin.Apply(fmt.Sprintf(`{kind: outgoing, name: uplink, spec: {url: "http://127.0.0.1:%d", type: http, allow: [127.0.0.1], breaker: {failures: 0}}}`, s.uplink.Port))
 }
 
 func (s *bufferedSite) poll(every, settings string) {
@@ -136,8 +146,7 @@ func TestDiskBufferOutlivesItsChannel(t *testing.T) {
 	ctx, dir := t.Context(), testkit.DataDir(t)
 	n, _ := startNodeIn(t, dir)
 	s := newBufferedSite(t, n.API)
-	// An open circuit breaker would only prolong the test.
-	n.Apply(fmt.Sprintf(`{kind: outgoing, name: uplink, spec: {url: "http://127.0.0.1:%d", type: http, allow: [127.0.0.1], breaker: {failures: 0}}}`, s.uplink.Port))
+	s.disableBreaker()
 	s.poll("50ms", "service: site.send")
 	s.awaitPolls(10)
 	const disk = "service: site.send, max_wait: 1ms, attempts: 1, readings: {buffer: disk, batch: 200ms}"

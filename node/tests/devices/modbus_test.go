@@ -37,6 +37,10 @@ func TestModbusWithPymodbus(t *testing.T) {
 	call("write", `{"table":"holding","address":2,"values":[-2],"type":"int16"}`)
 	call("write", `{"table":"holding","address":3,"values":[9],"multiple":true}`)
 	call("read", `{"table":"holding","address":0,"count":4}`, `"values":[26214,16810,65534,9]`)
+	call("read", `{"table":"holding","address":2,"count":2,"type":"bit1"}`, `"values":[1,0]`)
+	call("write", `{"table":"holding","address":20,"values":[16706,17152]}`)
+	call("read", `{"table":"holding","address":20,"count":2,"type":"string"}`, `"text":"ABC"`)
+	call("write", `{"table":"holding","address":20,"values":[1],"type":"bit1"}`, "failed")
 
 	const registers = `every: 10ms, registers: {t: "holding:0:float32:cdab", n: "holding:2:int16", on: "coil:1[2]"`
 	n.Apply(modbusChannel(registers+"}, changes_only: true", "service: record"))

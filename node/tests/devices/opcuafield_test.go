@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
@@ -113,7 +112,9 @@ func TestOPCUAChanges(t *testing.T) {
 	server.Kill()
 	server.Start()
 	awaitProblem(t, n, "replace ns=2 with nsu=urn:plant")
-	(&bufferedSite{t: t, admin: n}).awaitFinding(api.ConditionReadingsLost, "the subscription was interrupted")
+	r.await(t, `"quality":"good"`, `"value":1.5}`) // the same variable, at its new index
+	site := &bufferedSite{t: t, admin: n}
+	site.awaitFinding(api.ConditionReadingsLost, "the subscription was interrupted")
 
 	// There are more variables than the server accepts in one request, and they fill the buffer.
 	var nodes strings.Builder
@@ -125,9 +126,13 @@ func TestOPCUAChanges(t *testing.T) {
 	r.failing.Store(true)
 	write("Counting", true)
 	awaitProblem(t, n, "full")
-	write("Counting", false)
 	write("Running", true)
-	<-time.After(time.Second) // the change should arrive while the buffer is full
+	gaps := map[string]bool{}
+	testkit.Eventually(t, "later changes are dropped too", func() bool {
+		gaps[site.awaitFinding(api.ConditionReadingsLost, "the buffer was full").Detail] = true
+		return len(gaps) > 2 // the first result can predate the write
+	})
+	write("Counting", false)
 	r.failing.Store(false)
 	r.await(t, `"name":"running"`, `"overflow":true`, `"value":true`)
 }

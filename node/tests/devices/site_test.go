@@ -27,7 +27,7 @@ var hasPolled = regexp.MustCompile(`signalbox_consumer_settled_total{channel="po
 
 const siteServices = `import { service } from "@signalbox/sdk";
 export const accept = service({ name: "site.accept", handle(ctx, r: any) { ctx.publish("readings", r.values, { key: "plc" }); } });
-export const send = service({ name: "site.send", handle(ctx, r) { ctx.conn.http("uplink").post("/", { json: r }); } });`
+export const send = service({ name: "site.send", handle(ctx, r) { if (!ctx.conn.http("uplink").post("/", { json: r }).ok) throw new Error("rejected"); } });`
 
 const siteDefinitions = `
 ---

@@ -95,6 +95,7 @@ export const alerts = {
   'alerts.when.node_drained': 'Ein Knoten ist geleert oder in Wartung',
   'alerts.when.odb': 'Die Datenbank ist nicht verfügbar, veraltet oder droht das Quorum zu verlieren',
   'alerts.when.paused': 'Der Cluster ist nach einer Wiederherstellung oder Datenrettung pausiert',
+  'alerts.when.readings_degraded': 'Ein Kanal hat ein Problem mit seinem Gerät oder Puffer',
   'alerts.when.readings_lost': 'Ein Kanal verliert Messwerte eines Geräts',
   'alerts.when.redis': 'Redis ist nicht verfügbar',
   'alerts.when.rejected_requests': 'Ein Kanal weist mindestens {n} % der Anfragen ab',

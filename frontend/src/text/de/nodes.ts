@@ -168,7 +168,7 @@ export const nodes = {
   'node.problems': 'Probleme',
   'node.ready': 'nimmt Anfragen an',
   'node.removed': 'entfernt',
-  'node.removes': 'Er wird für immer ausgeschlossen: kein anderer Knoten spricht mehr mit ihm, und er hält an. Sein Nachrichtenprotokoll wird samt offenen Fehlern verworfen. Um den Rechner wieder zu nutzen, braucht er einen neuen Ordner und muss beitreten.',
+  'node.removes': 'Er wird für immer ausgeschlossen: kein anderer Knoten spricht mehr mit ihm, und er hält an. Sein Nachrichtenprotokoll wird samt offenen Fehlern verworfen. Noch nicht zugestellte Messwerte gehen verloren. Um den Rechner wieder zu nutzen, braucht er einen neuen Ordner und muss beitreten.',
   'node.restarts': { one: 'Er wird zuerst geleert ({n} Anfrage läuft), startet neu, holt auf und kommt zurück: keine Anfrage scheitert.', other: 'Er wird zuerst geleert ({n} Anfragen laufen), startet neu, holt auf und kommt zurück: keine Anfrage scheitert.' },
   'node.roles': 'Rollen',
   'node.rotation': 'Rotation',

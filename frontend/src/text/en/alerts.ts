@@ -94,6 +94,7 @@ export const alerts = {
   'alerts.when.node_drained': 'A node is drained or in maintenance',
   'alerts.when.odb': 'The database is unavailable, behind, or close to losing quorum',
   'alerts.when.paused': 'The cluster is paused after a restore or salvage',
+  'alerts.when.readings_degraded': 'A channel has a problem with its device or buffer',
   'alerts.when.readings_lost': 'A channel loses readings of a device',
   'alerts.when.redis': 'Redis is unavailable',
   'alerts.when.rejected_requests': 'A channel rejects at least {n}% of requests',

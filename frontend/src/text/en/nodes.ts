@@ -167,7 +167,7 @@ export const nodes = {
   'node.problems': 'Problems',
   'node.ready': 'accepting requests',
   'node.removed': 'removed',
-  'node.removes': 'The node is permanently evicted: the other nodes reject it and it shuts down. Its message log is discarded, including unresolved failures. To reuse the host, join it again with a new data directory.',
+  'node.removes': 'The node is permanently evicted: the other nodes reject it and it shuts down. Its message log is discarded, including unresolved failures. Device readings that it has not delivered are lost. To reuse the host, join it again with a new data directory.',
   'node.restarts': { one: 'The node drains ({n} request in flight), restarts, catches up and returns to rotation without failing any requests.', other: 'The node drains ({n} requests in flight), restarts, catches up and returns to rotation without failing any requests.' },
   'node.roles': 'Roles',
   'node.rotation': 'Rotation',

@@ -214,7 +214,7 @@ func (h *link) fail(status int, code, message string, details map[string]any) *s
 
 // answeredDown notes an answer that says that the far side cannot serve.
 func (h *link) answeredDown(status int) error {
-	return &connector.Seen{Down: true, Answered: true, Err: h.fail(status, service.CodeOutgoing, fmt.Sprintf("the server responded with status %d", status), nil)}
+	return &connector.Seen{Down: true, Answered: true, Err: h.fail(status, service.CodeOutgoing, fmt.Sprintf("the server responded with status %d", status), map[string]any{"status": status})}
 }
 
 // Ping sends the definition's health request; any answer below 500 is a sign of life.

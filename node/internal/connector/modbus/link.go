@@ -101,6 +101,20 @@ func (l *link) Ping(ctx context.Context) error {
 	return err
 }
 
+// PingUnit implements [connector.UnitPinger]. A repeated check follows the unit's backoff, as a poll does.
+func (l *link) PingUnit(ctx context.Context, unit int, repeated bool) (time.Time, error) {
+	b, _, err := l.route()
+	if err != nil {
+		return time.Time{}, err
+	}
+	t := newRead(unit, l.ping)
+	t.poll = repeated
+	if _, err = l.read(ctx, t); unitResponded(err) {
+		err = nil
+	}
+	return b.units.lastResponse(t.request.unit), err
+}
+
 // SkipsHealthChecks is true for an RTU converter that any node can use, except on a node that polls
 // it. Concurrent requests from other nodes would collide on the line.
 func (l *link) SkipsHealthChecks() bool {

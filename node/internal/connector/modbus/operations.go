@@ -23,7 +23,7 @@ type readArgs struct {
 	Table   string     `json:"table" required:"true" enum:"holding,input,coil,discrete" help:"The table to read from."`
 	Address *int       `json:"address" required:"true" help:"The first address, counted from 0."`
 	Count   valueCount `json:"count" help:"Number of values; 1 by default. They must fit in 125 registers or 2,000 bits."`
-	Type    string     `json:"type" enum:"uint16,int16,uint32,int32,uint64,int64,float32,float64" help:"Type of the values in registers; uint16 by default."`
+	Type    string     `json:"type" enum:"uint16,int16,uint32,int32,uint64,int64,float32,float64,string,bit0,bit1,bit2,bit3,bit4,bit5,bit6,bit7,bit8,bit9,bit10,bit11,bit12,bit13,bit14,bit15" help:"Type of the values in registers; uint16 by default. For a string, count is the number of registers."`
 	Order   string     `json:"order" enum:"abcd,cdab,badc,dcba" help:"Byte order; by default, that of the connection."`
 	Unit    unitID     `json:"unit" help:"Unit ID from 1 to 255; by default, that of the connection."`
 
@@ -34,7 +34,7 @@ type readArgs struct {
 func (a *readArgs) Read(operation string) error {
 	err := checkAddress(a.Address)
 	if err == nil {
-		a.register, err = newRegister(a.Table, *a.Address, cmp.Or(int(a.Count), 1), a.Type, a.Order)
+		a.register, err = newReadRegister(a.Table, *a.Address, cmp.Or(int(a.Count), 1), a.Type, a.Order)
 	}
 	if err != nil {
 		return connector.WrongArgs(operation, a.Connection, err)
@@ -81,6 +81,7 @@ func (c *valueCount) UnmarshalJSON(text []byte) error {
 type readResult struct {
 	Values []float64 `json:"values" help:"The values in the order of their addresses. A bit is 0 or 1."`
 	Time   time.Time `json:"time" help:"When the response arrived."`
+	Text   string    `json:"text,omitempty" help:"With the type string, the text unless it is empty; values then has its registers."`
 }
 
 func read(ctx context.Context, l *link, _ *service.Call, a *readArgs) (readResult, error) {
@@ -93,7 +94,11 @@ func read(ctx context.Context, l *link, _ *service.Call, a *readArgs) (readResul
 	if err != nil {
 		return readResult{}, connector.Rejected(l.host.Name(), err)
 	}
-	return readResult{values, time.Now().UTC()}, nil
+	result := readResult{Values: values, Time: time.Now().UTC()}
+	if r.text {
+		result.Text = decodeText(data, cmp.Or(r.order, l.Order))
+	}
+	return result, nil
 }
 
 type writeArgs struct {

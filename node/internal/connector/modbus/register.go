@@ -112,12 +112,22 @@ func parseRegister(text string) (register, error) {
 		return register{}, errors.New("a string needs its number of registers, such as holding:20:string[8] for 16 characters")
 	case mask != 0 && m[5] != "":
 		return register{}, errors.New("a bit has no count; give each bit its own name")
-	case kind == "string" || mask != 0:
+	}
+	r, err := newReadRegister(m[1], address, count, kind, m[4])
+	r.list = m[5] != ""
+	return r, cmp.Or(errAddress, errCount, err)
+}
+
+// newReadRegister is like newRegister, but also accepts the types that cannot be written: bits and strings.
+func newReadRegister(tableName string, address, count int, kind, order string) (register, error) {
+	text, mask := kind == "string", bitMask(kind)
+	switch {
+	case text || mask != 0:
 		kind = "uint16"
 	case kind != "" && valueTypes[kind].words == 0:
 		return register{}, fmt.Errorf("the type must be uint16, int16, uint32, int32, uint64, int64, float32, float64, bit0 to bit15 or string, got %.20q", kind)
 	}
-	r, err := newRegister(m[1], address, count, kind, m[4])
-	r.list, r.text, r.mask = m[5] != "", m[3] == "string", mask
-	return r, cmp.Or(errAddress, errCount, err)
+	r, err := newRegister(tableName, address, count, kind, order)
+	r.text, r.mask = text, mask
+	return r, err
 }

@@ -120,10 +120,11 @@ func (l *link) limit(ctx context.Context, t *transaction) (context.Context, cont
 // expired is the error of a transaction that ran out of time through no fault of its unit.
 func (l *link) expired(caller context.Context, t *transaction) error {
 	if caller.Err() != nil {
-		return connector.Stopped(caller, l.host.Name())
+		return connector.SuspectUnit(connector.Stopped(caller, l.host.Name()), int(t.request.unit))
 	}
-	return connector.Unavailable(l.host.Name(), t.sent, fmt.Errorf(
-		"the timeout of %s expired because the connection was busy; lower modbus.response_timeout, or poll less often", l.timeout)).Err
+	busy := connector.Unavailable(l.host.Name(), t.sent, fmt.Errorf(
+		"the timeout of %s expired because the connection was busy; lower modbus.response_timeout, or poll less often", l.timeout))
+	return connector.SuspectUnit(busy.Err, int(t.request.unit))
 }
 
 // explain converts the error of a sender. A silent unit makes the connection down only if no other one responds.
@@ -140,6 +141,9 @@ func (l *link) explain(b *bus, t *transaction, err error) error {
 	seen.Down = silent && time.Since(at) >= l.responseTimeout+pingGrace
 	if e, rejected := errors.AsType[exception](err); rejected {
 		seen.Err.Details = map[string]any{"connection": l.host.Name(), "sent": true, "exception": int(e)}
+	}
+	if _, invalid := errors.AsType[malformed](err); unitFailed(err) && !invalid {
+		seen.Err = connector.SuspectUnit(seen.Err, int(t.request.unit))
 	}
 	return seen
 }

@@ -116,3 +116,12 @@ func (us *units) responder(l *link, except int) (unit int, at time.Time) {
 	}
 	return unit, at
 }
+
+func (us *units) lastResponse(id byte) (at time.Time) {
+	us.mu.Lock()
+	defer us.mu.Unlock()
+	if u := us.byID[id]; u != nil {
+		at = u.responded
+	}
+	return at
+}

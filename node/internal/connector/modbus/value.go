@@ -58,6 +58,8 @@ func (r register) decode(data []byte, first int, order string) ([]float64, error
 		reorder(value, order)
 		n := r.kind.number(binary.BigEndian.Uint64(padded[:]))
 		switch {
+		case r.mask != 0:
+			n = float64(min(uint16(n)&r.mask, 1))
 		case math.IsNaN(n) || math.IsInf(n, 0):
 			return nil, fmt.Errorf("%s:%d contains %v; the device has no value, or the type or byte order is wrong", r.table.name, first+at, n)
 		case !r.kind.float && math.Abs(n) > maxExact:
@@ -77,8 +79,6 @@ func (r register) value(data []byte, first int, order string) (any, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case r.mask != 0:
-		return float64(min(uint16(values[0])&r.mask, 1)), nil
 	case r.list:
 		return values, nil
 	}

@@ -83,21 +83,6 @@ func (s *subscriber) endGap() {
 	}
 }
 
-// checkNamespaces detects a namespace index that has changed its meaning since the channel started.
-func (s *subscriber) checkNamespaces(namespaces []string) {
-	s.renumbered = ""
-	for i := range s.variables {
-		v := &s.variables[i]
-		index := int(v.id.Namespace())
-		if index == 0 || index >= len(namespaces) {
-			continue
-		}
-		if v.firstURI = cmp.Or(v.firstURI, namespaces[index]); v.firstURI != namespaces[index] && s.renumbered == "" {
-			s.renumbered = fmt.Sprintf("%s may be a different variable now, because the server has renumbered its namespaces; replace ns=%d with nsu=%.200s", v.name, index, v.firstURI)
-		}
-	}
-}
-
 // reportProblem reports a renumbered namespace, or else the first variable with bad quality.
 func (s *subscriber) reportProblem() {
 	problem := ""

@@ -34,7 +34,7 @@ func (*link) SingleConsumer(*odb.ChannelSpec) bool { return true }
 // Receive implements [connector.Receiver].
 func (l *link) Receive(ctx context.Context, channel connector.Subscription) (connector.Source, error) {
 	settings := connector.SettingsOf[channelSettings](channel.S.Settings)
-	s := &subscriber{link: l, every: settings.Every.Std(), now: channel.ClusterTime, values: channel.S.Readings.Values}
+	s := &subscriber{link: l, every: settings.Every.Std(), now: channel.ClusterTime, values: channel.S.Readings.Values, cursor: channel.Cursor}
 	for _, name := range slices.Sorted(maps.Keys(settings.Nodes)) {
 		n, err := parseNode(settings.Nodes[name])
 		if err != nil {
@@ -56,9 +56,10 @@ type subscriber struct {
 
 	period     time.Duration // between keep-alives, as the server last revised it
 	sequence   sequence
-	heard      time.Time // until when all changes have been received
-	gapStart   time.Time // zero unless the subscription is interrupted
-	renumbered string    // the problem that checkNamespaces found
+	heard      time.Time        // until when all changes have been received
+	gapStart   time.Time        // zero unless the subscription is interrupted
+	renumbered string           // the problem that pinNamespaces found
+	cursor     connector.Cursor // can be nil
 }
 
 type variable struct {
@@ -67,7 +68,6 @@ type variable struct {
 	monitored bool
 	last      reading   // that was delivered
 	received  time.Time // of the last reading, delivered or not
-	firstURI  string    // of the namespace that its index first named
 }
 
 func (s *subscriber) run(ctx context.Context, q *readings.Queue) {
@@ -111,7 +111,8 @@ func (s *subscriber) subscribe(ctx context.Context) error {
 	if err = ignoreFault(session.readNamespaces()); err != nil {
 		return err
 	}
-	s.checkNamespaces(session.namespaces)
+	s.pinNamespaces(ctx, session.namespaces)
+	_ = socket.SetDeadline(time.Now().Add(timeout))
 	count := uint32(max(1, keepAlive/s.every))
 	created, err := expect[*ua.CreateSubscriptionResponse](session.call(&ua.CreateSubscriptionRequest{
 		RequestedPublishingInterval: s.interval(), RequestedMaxKeepAliveCount: count, RequestedLifetimeCount: max(3*count, uint32(time.Minute/s.every)),

@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// reportGaps is how long a gap is reported, and how long the buffer of a deleted channel remains.
-	reportGaps = 24 * time.Hour
+	// ReportGaps is how long a gap is reported, and how long the buffer of a deleted channel remains.
+	ReportGaps = 24 * time.Hour
 	maxGaps    = 20
 	// minInterruption is the longest orderly restart or handover that is not a gap.
 	minInterruption = 5 * time.Second
@@ -63,6 +63,8 @@ type history struct {
 	Stored  time.Time `json:"stored,omitzero"`  // the oldest reading in the file
 	Deleted time.Time `json:"deleted,omitzero"`
 	Gaps    []Gap     `json:"gaps,omitempty"` // shared with the published status, so never modified in place
+
+	Notes map[string]string `json:"notes,omitempty"` // see [Queue.Notes]; never modified in place
 }
 
 // Periodic is implemented by a channel's protocol settings if its device is read at an interval.

@@ -5,6 +5,7 @@ package readings
 import (
 	"context"
 	"log/slog"
+	"maps"
 	"sync"
 	"time"
 
@@ -60,6 +61,21 @@ func (q *Queue) AddChange(name string, body []byte) { q.buffer.add("variable/"+n
 func (q *Queue) Gap(from, to time.Time, cause string) {
 	defer q.buffer.lock()()
 	q.buffer.addGap(Gap{From: from, To: to, Cause: cause}, false)
+}
+
+// Notes returns a copy of what a producer of this channel last passed to SetNotes on this node.
+func (q *Queue) Notes() map[string]string {
+	defer q.buffer.lock()()
+	notes := map[string]string{}
+	maps.Copy(notes, q.buffer.history.Notes)
+	return notes
+}
+
+// SetNotes stores facts about the device, unencrypted. They survive a restart and need no ODB.
+func (q *Queue) SetNotes(notes map[string]string) {
+	defer signal(q.buffer.store.changed)
+	defer q.buffer.lock()()
+	q.buffer.history.Notes = maps.Clone(notes)
 }
 
 // Report sets the problem that the channel shows. An empty text clears it.

@@ -234,11 +234,11 @@ func (s *Store) maintain(suspended bool) {
 // expire removes old gaps, and the buffer of a deleted channel. The caller holds the buffer's lock.
 func (s *Store) expire(b *Buffer) {
 	h, now := &b.history, s.now()
-	h.Gaps = slices.DeleteFunc(slices.Clone(h.Gaps), func(g Gap) bool { return now.Sub(g.Reported).Abs() > reportGaps })
+	h.Gaps = slices.DeleteFunc(slices.Clone(h.Gaps), func(g Gap) bool { return now.Sub(g.Reported).Abs() > ReportGaps })
 	s.mu.Lock()
 	channel, exists := s.channels[b.id]
 	known := s.channels != nil
-	expired := !h.Deleted.IsZero() && now.Sub(h.Deleted) > reportGaps
+	expired := !h.Deleted.IsZero() && now.Sub(h.Deleted) > ReportGaps
 	if known && !exists && expired {
 		delete(s.buffers, b.id)
 	}

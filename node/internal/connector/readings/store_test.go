@@ -20,7 +20,7 @@ func TestGapSurvivesRestartsAndExpires(t *testing.T) {
 	r.shutDown()
 	r.boot()
 	r.wantGap(causeCrash, r.times[2], r.clock)
-	r.clock = r.clock.Add(reportGaps + time.Second)
+	r.clock = r.clock.Add(ReportGaps + time.Second)
 	if r.store.maintain(false); len(r.status().Gaps) > 0 {
 		t.Errorf("got %v after a day", r.status().Gaps)
 	}
@@ -45,7 +45,7 @@ func TestDeletedChannelReportsItsBacklog(t *testing.T) {
 	r.store.Apply(nil)
 	r.store.maintain(false)
 	r.wantGap(causeDeleted, r.times[0], r.clock)
-	r.clock = r.clock.Add(reportGaps + time.Second)
+	r.clock = r.clock.Add(ReportGaps + time.Second)
 	r.store.maintain(false)
 	if files := testkit.Glob(t, r.store.dir, "c1*"); len(files)+len(r.store.Statuses()) > 0 {
 		t.Errorf("got %v and %v after a day", files, r.store.Statuses())

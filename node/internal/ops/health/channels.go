@@ -53,12 +53,16 @@ func byChannel(nodes []nodeReport) map[string][]consumer.Observation {
 }
 
 func (e *evaluation) observeChannels() {
+	for _, b := range e.ledger.removed {
+		e.observeLostReadings(b.Channel, e.channels[b.Channel])
+	}
 	for name, all := range e.channels {
 		e.observeLostReadings(name, all)
 		spec, ok := odb.Find[*odb.ChannelSpec](e.snap, "channel", name)
 		if !ok {
 			continue
 		}
+		e.observeDegradedReadings(name, spec.Connection, all)
 		o, down := e.channelDown(name, all)
 		if down {
 			blocked := slices.ContainsFunc(all, consumer.Observation.BlockedByODB)

@@ -45,6 +45,7 @@ type ledgerFacts struct {
 
 	signIns  signInFacts
 	outcomes outcomeFacts
+	removed  []removedBuffer
 }
 
 // failedRun is the last of a job's consecutive failures.
@@ -80,6 +81,7 @@ func (l *ledger) read(ctx context.Context, cfg *Config, snap *odb.Snapshot, rule
 	l.readBackupSchedules(ctx, cfg, snap, readable)
 	l.signIns = readSignIns(ctx, cfg, readable)
 	l.outcomes = readOutcomes(ctx, cfg, readable)
+	l.readRemovedBuffers(ctx, cfg, snap, readable)
 	overdue := !l.backupDue.IsZero() && rules.reports(backupAge(cfg.Cluster, l.backupDue, l.backedUp, cfg.Now()))
 	if !l.backupKnown || overdue || time.Since(l.backupAt) > backupEvery {
 		l.backupKnown = readable && l.readBackup(ctx, cfg) == nil

@@ -35,7 +35,7 @@ type Config struct {
 	Dir     string // the data directory
 	Demo    bool   // the node runs the demo, which needs no backup
 
-	Credentials odb.Cursors // holds the security events of accounts
+	Credentials odb.Cursors // holds the security events of accounts, and the backlogs of removed nodes
 	Outcomes    *outcomes.Ledger
 
 	Snapshot   func() *odb.Snapshot

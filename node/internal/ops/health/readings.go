@@ -19,6 +19,12 @@ func (e *evaluation) observeLostReadings(name string, all []consumer.Observation
 			periods, o.Since = append(periods, fmt.Sprintf("%s, on node %s", gap, c.Node)), instant.Earliest(o.Since, gap.From)
 		}
 	}
+	for _, b := range e.ledger.removed {
+		isMember := slices.ContainsFunc(e.nodes, func(n nodeReport) bool { return n.ID == b.NodeID }) // the removal has failed
+		if b.Channel == name && !isMember && !b.expired(e.now) {
+			periods, o.Since = append(periods, b.Text), instant.Earliest(o.Since, b.At)
+		}
+	}
 	if len(periods) == 0 {
 		return
 	}
@@ -27,4 +33,20 @@ func (e *evaluation) observeLostReadings(name string, all []consumer.Observation
 	o.Message = fmt.Sprintf("Channel %s has %s in its readings.", name, plural(int64(len(periods)), "gap"))
 	o.Value, o.Detail = float64(len(periods)), strings.Join(periods, "; ")
 	e.add(o)
+}
+
+// observeDegradedReadings reports the problems of a channel's device and buffer. Only an outage of the
+// device's own connection explains them, not one of the receiver.
+func (e *evaluation) observeDegradedReadings(name, connection string, all []consumer.Observation) {
+	var reasons []string
+	for _, c := range all {
+		for _, reason := range c.Degraded {
+			reasons = appendNew(reasons, reason)
+		}
+	}
+	if len(reasons) > 0 {
+		o := observe(api.ConditionReadingsDegraded, "channel", name, fmt.Sprintf("Channel %s has a problem with its readings.", name))
+		o.Detail, o.explained = strings.Join(reasons, "; "), slices.Contains(e.connectionsDown, connection)
+		e.add(o)
+	}
 }

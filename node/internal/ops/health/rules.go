@@ -33,6 +33,7 @@ func builtIn() []api.AlertRule {
 		{Condition: api.ConditionUnresolved, Severity: warning, ForSeconds: 300, Threshold: 1, Unit: "messages"},
 		{Condition: api.ConditionUnknownOutcome, Severity: warning},
 		{Condition: api.ConditionReadingsLost, Severity: warning},
+		{Condition: api.ConditionReadingsDegraded, Severity: warning, ForSeconds: 60},
 		{Condition: api.ConditionBacklog, Severity: warning, ForSeconds: 300, Threshold: 1000, Unit: "messages"},
 		{Condition: api.ConditionChannelSilent, Severity: warning},
 		{Condition: api.ConditionDisk, Severity: warning, ForSeconds: 60, Threshold: 90, Unit: "percent"},

@@ -39,6 +39,8 @@ type Connections interface {
 	Input(transport string) connector.InputFunc
 	// Check pings a connection, unless its logins are delayed.
 	Check(ctx context.Context, name string) (outgoing.Health, error)
+	// CheckUnit pings one device of a connection; see [connector.UnitPinger].
+	CheckUnit(ctx context.Context, name string, unit int, repeated bool) (outgoing.Health, error)
 	// Limits returns the manager of the connections' rate limits and holds.
 	Limits() *throttle.Manager
 }

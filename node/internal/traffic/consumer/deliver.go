@@ -99,7 +99,7 @@ type processor struct {
 	markedWaiting bool    // markWaiting has recorded it in the channel's status
 	outage        *outage // the outage that it waits for, if any
 	falseAlarms   int     // how often other calls succeeded while it waited for a connection
-	breakerWaits  int     // how often it has waited for a circuit breaker
+	breakerWaits  int     // how often it has waited for a circuit breaker or a gateway
 
 	repeatedAttempt int // the attempt at the current call that retryUnsent has repeated
 	throttled       throttleState

@@ -2,20 +2,21 @@ package consumer
 
 import (
 	"context"
+	"time"
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/odb/backoff"
 )
 
 // inspect polls a source for stuck messages until ctx is canceled.
-func (cr *channelRunner) inspect(ctx context.Context, source connector.Inspector) {
+func (cr *channelRunner) inspect(ctx context.Context, source connector.Inspector, every time.Duration) {
 	defer cr.stuck.Store(nil)
 	for {
 		stuck, err := callWithTimeout(ctx, cr.log, cr.timeouts.receive, func(ctx context.Context) ([]connector.Stuck, error) { return source.Inspect(ctx), nil })
 		if err == nil {
 			cr.stuck.Store(&stuck)
 		}
-		if !backoff.Sleep(ctx, deadListInterval) {
+		if !backoff.Sleep(ctx, every) {
 			return
 		}
 	}

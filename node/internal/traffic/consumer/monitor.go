@@ -27,7 +27,7 @@ func (s *session) monitor(ctx context.Context) {
 		s.helpers.Go(func() { s.pollDeadMessages(ctx, keeper) })
 	}
 	if inspector, ok := s.source.(connector.Inspector); ok {
-		s.helpers.Go(func() { s.inspect(ctx, inspector) })
+		s.helpers.Go(func() { s.inspect(ctx, inspector, deadListInterval) })
 	}
 }
 

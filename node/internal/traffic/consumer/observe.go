@@ -21,7 +21,8 @@ type Observation struct {
 	DeadError   string    `json:"dead_error,omitempty"`  // of the newest one
 	NeedsODB    *bool     `json:"needs_odb,omitempty"`   // absent from older nodes; see BlockedByODB
 
-	Gaps []readings.Gap `json:"gaps,omitempty"`
+	Gaps     []readings.Gap `json:"gaps,omitempty"`
+	Degraded []string       `json:"degraded,omitempty"` // problems of the device or buffer that do not stop delivery
 }
 
 // BlockedByODB reports whether an outage of the ODB explains why the channel does not consume.

@@ -26,7 +26,11 @@ const (
 
 // outageKey identifies what is unavailable: an outgoing connection or, if connection is empty, the
 // topics that channel publishes to.
-type outageKey struct{ connection, channel string }
+type outageKey struct {
+	connection, channel string
+	unit                int
+	isUnit              bool // only that unit of the connection is suspected
+}
 
 // outage represents a suspected failure of an outgoing connection, or of publishing to topics. Messages wait
 // for it to end, and one goroutine checks for recovery on behalf of all of them.
@@ -52,7 +56,9 @@ type outageRegistry struct {
 // reason returns the status text for the outage. It uses the error of the last failed ping or, if no ping has
 // failed, the error that the service call recorded in suspect.
 func (o *outage) reason(suspect service.Outage) string {
-	if cause := o.cause.Load(); cause != nil {
+	if cause := o.cause.Load(); cause != nil && o.key.isUnit {
+		return fmt.Sprintf("unit %d of the outgoing connection %s is down (%s)", o.key.unit, o.key.connection, *cause)
+	} else if cause != nil {
 		return fmt.Sprintf("the outgoing connection %s is down (%s)", o.key.connection, *cause)
 	}
 	return suspect.Err.Message
@@ -121,6 +127,9 @@ func (m *Manager) watchConnection(ctx context.Context, o *outage) {
 	retry := backoff.Policy{First: minRetryWait, Max: maxOutageCheckInterval}
 	for wait := retry.First; ; wait = retry.Next(wait) {
 		health, err := callWithTimeout(ctx, m.log, pingTimeout, func(ctx context.Context) (outgoing.Health, error) {
+			if o.key.isUnit {
+				return m.cfg.Connections.CheckUnit(ctx, o.key.connection, o.key.unit, closed(o.confirmed))
+			}
 			return m.cfg.Connections.Check(ctx, o.key.connection)
 		})
 		if !isUnreachable(err) || ctx.Err() != nil {

@@ -51,7 +51,7 @@ func (cr *channelRunner) poll(ctx context.Context, source connector.Source, rele
 	defer cr.close(ctx, source, release)
 	cr.markUp()
 	if inspector, ok := source.(connector.Inspector); ok {
-		cr.inspect(ctx, inspector)
+		cr.inspect(ctx, inspector, time.Second) // it reads only memory
 	}
 	<-ctx.Done()
 }
@@ -73,11 +73,16 @@ func (cr *channelRunner) applyPollerStatus(status *api.ChannelStatus) {
 	if p := cr.poller.status(); status.State == api.ChannelUp && p.State != api.ChannelUp {
 		status.State, status.Reason, status.Since = p.State, p.Reason, p.Since
 	}
-	buffer, now := cr.m.buffers.Status(cr.channel.ID), cr.m.cfg.Now()
-	status.Backlog = &api.ChannelBacklog{Messages: buffer.Waiting, Measured: now.UTC()}
+	status.Backlog = cr.m.backlogOf(cr.m.buffers.Status(cr.channel.ID))
+}
+
+func (m *Manager) backlogOf(buffer readings.Status) *api.ChannelBacklog {
+	now := m.cfg.Now()
+	backlog := &api.ChannelBacklog{Messages: buffer.Waiting, Measured: now.UTC()}
 	if buffer.Waiting > 0 {
-		status.Backlog.OldestSeconds = max(now.Sub(buffer.Oldest), 0).Seconds()
+		backlog.OldestSeconds = max(now.Sub(buffer.Oldest), 0).Seconds()
 	}
+	return backlog
 }
 
 // pollerProblems describes what the device and the buffer report.
@@ -93,7 +98,7 @@ func (cr *channelRunner) observePoller(o *Observation) {
 		return
 	}
 	cr.applyPollerStatus(&o.ChannelStatus)
-	o.Stuck = cr.pollerProblems()
+	o.Degraded = cr.pollerProblems()
 	cr.poller.mu.Lock()
 	defer cr.poller.mu.Unlock()
 	if o.Failure == "" && cr.poller.downReason != "" {
@@ -110,6 +115,7 @@ func (m *Manager) withBuffers(all []Observation) []Observation {
 		}
 		o := Observation{ChannelStatus: api.ChannelStatus{Channel: b.Name, Node: m.cfg.Node, State: api.ChannelUp}, Gaps: b.Gaps, NeedsODB: new(false)}
 		if b.Waiting > 0 {
+			o.Backlog = m.backlogOf(b)
 			o.Stuck = []string{fmt.Sprintf("%d readings wait on node %s until the channel is enabled", b.Waiting, m.cfg.Node)}
 		}
 		all = append(all, o)

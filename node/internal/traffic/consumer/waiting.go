@@ -4,9 +4,11 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"slices"
 	"time"
 
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb/backoff"
 )
@@ -60,12 +62,12 @@ func (p *processor) waitForOutage(ctx context.Context) bool {
 	if !p.mayWaitForOutage() {
 		return false
 	}
-	if p.falseAlarms >= 2 { // the connection fails its pings, but works for other messages
+	if p.falseAlarms >= 2 && !slices.ContainsFunc(p.outages, p.waitsForGateway) { // the connection fails its pings, but works for other messages
 		p.falseAlarms--
 		return false
 	}
 	for _, suspect := range p.outages {
-		if p.confirmOutage(ctx, suspect.Connection) {
+		if p.confirmOutage(ctx, suspect) {
 			o := p.outage
 			p.reportWaiting(o.reason(suspect), suspect)
 			if p.sleep(ctx, p.remainingWait(), o.ended, o.retryOne) && closed(o.ended) && o.falseAlarm {
@@ -73,7 +75,8 @@ func (p *processor) waitForOutage(ctx context.Context) bool {
 			}
 			return true
 		}
-		if suspect.Err.Code == service.CodeOutDown && !p.interrupted(ctx) { // nothing was sent, so the message is not the cause
+		unsent := suspect.Err.Code == service.CodeOutDown // so the message is not the cause
+		if (unsent || p.waitsForGateway(suspect)) && !p.interrupted(ctx) {
 			p.reportWaiting(suspect.Err.Message, suspect)
 			p.breakerWaits++
 			pause := backoff.Policy{First: minRetryWait, Max: maxRetryWait}.Delay(p.breakerWaits - 1)
@@ -85,6 +88,14 @@ func (p *processor) waitForOutage(ctx context.Context) bool {
 		}
 	}
 	return p.retryUnsent(ctx)
+}
+
+// waitsForGateway reports whether a reading in a disk buffer got the status 502, 503 or 504. It waits even if
+// the ping succeeds, because a proxy can respond to that itself, and the whole backlog would become dead letters.
+func (p *processor) waitsForGateway(o service.Outage) bool {
+	details, _ := o.Err.Details.(map[string]any)
+	status, _ := details["status"].(int)
+	return p.delivery.WaitsForever && status >= http.StatusBadGateway && status <= http.StatusGatewayTimeout
 }
 
 // retryUnsent reports whether to repeat an attempt whose request was never sent, although the ping has succeeded:
@@ -120,11 +131,12 @@ func (p *processor) reportWaiting(cause string, outage service.Outage) {
 	p.markWaiting(fmt.Sprintf("%s; they use no attempts until they are %s old (max_wait)", cause, p.channel.S.MaxWait), isTopic)
 }
 
-// confirmOutage reports whether the named connection is down, and if so sets p.outage. An empty name refers
-// to the topics that the channel publishes to.
-func (p *processor) confirmOutage(ctx context.Context, connection string) bool {
-	key := outageKey{connection: connection}
-	if connection == "" {
+// confirmOutage reports whether the suspected connection or unit is down, and if so sets p.outage. An empty
+// name refers to the topics that the channel publishes to.
+func (p *processor) confirmOutage(ctx context.Context, suspect service.Outage) bool {
+	key := outageKey{connection: suspect.Connection}
+	key.unit, key.isUnit = connector.SuspectedUnit(suspect.Err)
+	if key.connection == "" {
 		key.channel = p.channel.Name // channels publish to different topics
 	}
 	if o := p.outage; o != nil && o.key == key && !closed(o.ended) {

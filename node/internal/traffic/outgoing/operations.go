@@ -110,7 +110,8 @@ func (m *Manager) run(ctx context.Context, op *operation, call *service.Call, ra
 func recordOutage(call *service.Call, name string, err error) {
 	e := service.AsError(err)
 	seen, _ := errors.AsType[*connector.Seen](err)
-	if seen != nil && seen.Down || e.Code == service.CodeOutDown || e.Code == service.CodeTimeout {
+	_, unitSilent := connector.SuspectedUnit(e)
+	if down := seen != nil && seen.Down; down || unitSilent || e.Code == service.CodeOutDown || e.Code == service.CodeTimeout {
 		call.NoteOutage(service.Outage{Connection: name, Err: e})
 	}
 }

@@ -186,6 +186,8 @@ class ModbusReadResult:
     """The values in the order of their addresses. A bit is 0 or 1."""
     time: datetime.datetime = dataclasses.field(metadata={"json": "time"})
     """When the response arrived."""
+    text: str | None = dataclasses.field(default=None, metadata={"json": "text"})
+    """With the type string, the text unless it is empty; values then has its registers."""
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -572,13 +574,13 @@ class MailConnection(Connection):
 class ModbusConnection(Connection):
     """An outgoing modbus connection."""
 
-    def read(self, table: typing.Literal["holding", "input", "coil", "discrete"], address: int, *, count: int | None = None, type: typing.Literal["uint16", "int16", "uint32", "int32", "uint64", "int64", "float32", "float64"] | None = None, order: typing.Literal["abcd", "cdab", "badc", "dcba"] | None = None, unit: int | None = None) -> ModbusReadResult:
+    def read(self, table: typing.Literal["holding", "input", "coil", "discrete"], address: int, *, count: int | None = None, type: typing.Literal["uint16", "int16", "uint32", "int32", "uint64", "int64", "float32", "float64", "string", "bit0", "bit1", "bit2", "bit3", "bit4", "bit5", "bit6", "bit7", "bit8", "bit9", "bit10", "bit11", "bit12", "bit13", "bit14", "bit15"] | None = None, order: typing.Literal["abcd", "cdab", "badc", "dcba"] | None = None, unit: int | None = None) -> ModbusReadResult:
         """Reads consecutive registers or bits in one request.
 
         table: The table to read from.
         address: The first address, counted from 0.
         count: Number of values; 1 by default. They must fit in 125 registers or 2,000 bits.
-        type: Type of the values in registers; uint16 by default.
+        type: Type of the values in registers; uint16 by default. For a string, count is the number of registers.
         order: Byte order; by default, that of the connection.
         unit: Unit ID from 1 to 255; by default, that of the connection.
         """

@@ -642,8 +642,8 @@ export interface ModbusReadArgs {
   readonly address: number;
   /** Number of values; 1 by default. They must fit in 125 registers or 2,000 bits. */
   readonly count?: number;
-  /** Type of the values in registers; uint16 by default. */
-  readonly type?: "uint16" | "int16" | "uint32" | "int32" | "uint64" | "int64" | "float32" | "float64";
+  /** Type of the values in registers; uint16 by default. For a string, count is the number of registers. */
+  readonly type?: "uint16" | "int16" | "uint32" | "int32" | "uint64" | "int64" | "float32" | "float64" | "string" | "bit0" | "bit1" | "bit2" | "bit3" | "bit4" | "bit5" | "bit6" | "bit7" | "bit8" | "bit9" | "bit10" | "bit11" | "bit12" | "bit13" | "bit14" | "bit15";
   /** Byte order; by default, that of the connection. */
   readonly order?: "abcd" | "cdab" | "badc" | "dcba";
   /** Unit ID from 1 to 255; by default, that of the connection. */
@@ -655,6 +655,8 @@ export interface ModbusReadResult {
   readonly values: readonly number[];
   /** When the response arrived. */
   readonly time: string;
+  /** With the type string, the text unless it is empty; values then has its registers. */
+  readonly text?: string;
 }
 
 export interface ModbusWriteArgs {

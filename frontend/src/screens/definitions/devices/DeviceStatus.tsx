@@ -51,7 +51,7 @@ export const DeviceChannel = ({ cluster, definition }: Props) => <Panel title={t
 function Channels({ cluster, channels, of }: { cluster: Cluster; channels: readonly Definition[]; of?: Definition }) {
   const consumers = useQuery({ queryKey: ['c', cluster.id, 'consumers'], queryFn: ({ signal }) => admin<Consumers>(cluster.id, 'consumers', { signal }), refetchInterval: 2_000 })
   const findingsOf = useObjectFindings(cluster, 'channel')
-  // During an outage of the uplink, only the problems show which device is silent too.
+  // Problems include what the finding of a connection covers.
   const problems = useProblems(cluster.id).data?.filter((one) => one.kind === 'channel') ?? []
   if (channels.length === 0) return <p className="quiet">{t('devices.channels.none')}</p>
   const units = textAt(of?.spec, 'type') === 'modbus'
