@@ -111,6 +111,7 @@ reused. To reuse the host, join it again with a new data directory.
 
 Removal discards the node's message log, including its unresolved failures;
 dead letters remain. List them first with "signalbox messages --unresolved".
+Device readings that the node has not delivered are lost, and reported as a gap.
 
 Other nodes take over the files that the node was processing, if they watch the
 same folder. Files in a folder on the node's own disk stay in work/NODE/CHANNEL.
@@ -180,7 +181,8 @@ func (a *app) noteReadings(ctx context.Context, c *client.Client, node string) {
 		isDevice := channel.Transport == "modbus" || channel.Transport == "opcua"
 		for _, s := range channel.Nodes {
 			if isDevice && s.Node == node && s.Backlog != nil && s.Backlog.Messages > 0 {
-				a.Note("It also discards the undelivered readings of channel %s (%d). Only this node can deliver them, while it is online.", screen.Clean(s.Channel), s.Backlog.Messages)
+				a.Note("%s has %s of channel %s. It delivers only while it is online, and removing it loses its backlog.",
+					screen.Clean(node), screen.Plural(s.Backlog.Messages, "undelivered reading"), screen.Clean(s.Channel))
 			}
 		}
 	}

@@ -82,6 +82,9 @@ func newRotation(a *app, u rotationUse) *cobra.Command {
 					return err
 				}
 			}
+			if wait && u.to != odb.Online {
+				a.noteReadings(ctx, c, n.Name)
+			}
 			return a.Show(n, func(o *screen.Screen) {
 				o.Line("%s is %s, %s, with %s in flight", screen.Clean(n.Name), n.Rotation, screen.Pick(n.Ready, "accepting requests", "not accepting requests"), screen.Plural(n.InFlight, "request"))
 			})

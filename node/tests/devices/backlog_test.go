@@ -69,6 +69,7 @@ func TestBacklogWaitsForADrainAndAPause(t *testing.T) {
 	s.must(nil, err)
 	s.must(n.API.SetRotation(ctx, settings.Name, odb.Draining))
 	s.awaitBacklog(settings.Name, "not accepting work")
+	s.awaitFinding(api.ConditionReadingsDegraded, "until it is online")
 	s.must(n.API.SetRotation(ctx, settings.Name, odb.Online))
 	s.awaitPolls(3)
 

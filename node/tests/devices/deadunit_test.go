@@ -33,7 +33,7 @@ func connectGateway(t *testing.T, n *nodetest.Node, r *recorder) (repaired *atom
 			c.Write([]byte{request[0], request[1], 0, 0, 0, 5, request[6], request[7], 2, 0, 0})
 		}
 	}))
-	n.Apply(strings.Replace(modbusConnection(port, ""), "writable: true", "response_timeout: 200ms", 1))
+	n.Apply(strings.Replace(modbusConnection(port, ""), "writable: true", "writable: true, response_timeout: 200ms", 1))
 	n.Apply("{kind: channel, name: live, spec: {transport: modbus, connection: plc, service: record, modbus: {unit: 2, registers: {n: 'input:0'}}}}")
 	r.await(t, `"quality":"good"`)
 	return repaired, reads
@@ -69,6 +69,7 @@ export const read = service({ name: "meter.read", handle(ctx, { address }: any) 
 	n.Apply("{kind: channel, name: read, spec: {method: POST, path: /read, async: true, attempts: 1, service: meter.read}}")
 	n.Do("POST", "/read", `{"address":7}`, "Content-Type", "application/json")
 	awaitProblem(t, n, "unit 1 of the outgoing connection plc is down")
+	serveOperations(t, n, "modbus")("write", `{"table":"holding","address":1,"values":[1]}`, `"failed":502`) // not 424: it was not sent
 	repaired.Store(true)
 	testkit.Eventually(t, "the message reaches the unit", func() bool { return reads.Load() > 0 })
 	n.Do("POST", "/read", `{"address":9}`, "Content-Type", "application/json")

@@ -112,7 +112,7 @@ func (l *link) PingUnit(ctx context.Context, unit int, repeated bool) (time.Time
 	if _, err = l.read(ctx, t); unitResponded(err) {
 		err = nil
 	}
-	return b.units.lastResponse(t.request.unit), err
+	return b.units.health(t.request.unit).responded, err
 }
 
 // SkipsHealthChecks is true for an RTU converter that any node can use, except on a node that polls

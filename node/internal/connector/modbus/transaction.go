@@ -73,6 +73,11 @@ func (l *link) exchange(caller context.Context, t *transaction) ([]byte, error) 
 	if err != nil {
 		return nil, err
 	}
+	if t.write != nil && b.units.health(t.request.unit).failures > 1 {
+		if err := l.checkBeforeWrite(caller, t); err != nil {
+			return nil, err
+		}
+	}
 	probe, err := b.units.admit(t)
 	if err != nil {
 		return nil, connector.Unavailable(l.host.Name(), false, err)
@@ -107,6 +112,20 @@ func (l *link) exchange(caller context.Context, t *transaction) ([]byte, error) 
 		return nil, l.explain(b, t, err)
 	}
 	return data, nil
+}
+
+// checkBeforeWrite reads from a unit that fails repeatedly, because a write to a silent one has an unknown outcome.
+func (l *link) checkBeforeWrite(ctx context.Context, t *transaction) error {
+	_, err := l.read(ctx, newRead(int(t.request.unit), t.span))
+	if _, invalid := errors.AsType[malformed](err); invalid || unitResponded(err) {
+		return nil
+	}
+	if seen, ok := errors.AsType[*connector.Seen](err); ok {
+		if details, ok := seen.Err.Details.(map[string]any); ok {
+			details["sent"] = false
+		}
+	}
+	return err
 }
 
 // limit applies the connection's timeout, which includes the wait for a turn.

@@ -117,11 +117,11 @@ func (us *units) responder(l *link, except int) (unit int, at time.Time) {
 	return unit, at
 }
 
-func (us *units) lastResponse(id byte) (at time.Time) {
+func (us *units) health(id byte) (h unitHealth) {
 	us.mu.Lock()
 	defer us.mu.Unlock()
 	if u := us.byID[id]; u != nil {
-		at = u.responded
+		h = *u
 	}
-	return at
+	return h
 }

@@ -90,7 +90,11 @@ func (b *Buffer) lock() (unlock func()) {
 			s.Oldest = cmp.Or(b.file.oldest, s.Oldest)
 		}
 		if b.dropping || time.Since(b.droppedAt) < reportFull {
-			s.Problems = append(s.Problems, "readings were dropped because the channel's buffer was full; restore their delivery, or use readings.buffer=disk with a larger readings.max_size")
+			remedy := "set readings.buffer=disk"
+			if usesDisk(b.spec) {
+				remedy = "raise readings.max_size"
+			}
+			s.Problems = append(s.Problems, "readings were dropped because the channel's buffer was full; restore their delivery, or "+remedy)
 		}
 		if b.diskErr != nil {
 			s.Problems = append(s.Problems, fmt.Sprintf("readings wait in memory, because the disk buffer is unavailable: %v", b.diskErr))

@@ -99,6 +99,9 @@ func (cr *channelRunner) observePoller(o *Observation) {
 	}
 	cr.applyPollerStatus(&o.ChannelStatus)
 	o.Degraded = cr.pollerProblems()
+	if n := o.Backlog.Messages; n > 0 && !cr.m.cfg.AcceptsWork() {
+		o.Degraded = append(o.Degraded, fmt.Sprintf("%d readings wait on node %s until it is online; removing the node loses them", n, o.Node))
+	}
 	cr.poller.mu.Lock()
 	defer cr.poller.mu.Unlock()
 	if o.Failure == "" && cr.poller.downReason != "" {
