@@ -134,9 +134,9 @@ func TestBacklogOfAnotherNode(t *testing.T) {
 
 	s.uplink.Stop()
 	s.must(nil, b.Stop())
+	fill("a")
 	testkit.Succeeds(t, func() error { return first.API.RemoveNode(t.Context(), "b") })
 	s.awaitFinding(api.ConditionReadingsLost, "node b was removed while it was unreachable")
-	fill("a")
 	testkit.Succeeds(t, func() error { return first.API.RemoveNode(t.Context(), "a") })
 	t.Log(s.awaitFinding(api.ConditionReadingsLost, "node a was removed with").Detail)
 }

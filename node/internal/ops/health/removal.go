@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/readings"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/traffic/consumer"
@@ -75,7 +74,7 @@ func (m *Monitor) buffersOf(ctx context.Context, snap *odb.Snapshot, v member.Vi
 				From: backlog.Measured.Add(-time.Duration(backlog.OldestSeconds * float64(time.Second))), To: now,
 				Cause: fmt.Sprintf("node %s was removed with %s in its buffer", v.Name, plural(backlog.Messages, "reading")),
 			}.String()
-		case err != nil && c.S.Readings.Buffer == "disk" && mayPoll(snap, c.S, v.Name):
+		case err != nil && c.S.Readings.Buffer == "disk": // whichever node polls it now
 			b.Text = fmt.Sprintf("%s: node %s was removed while it was unreachable, so any readings in its buffer are lost", now.UTC().Format(time.RFC3339), v.Name)
 		default:
 			continue
@@ -83,13 +82,6 @@ func (m *Monitor) buffersOf(ctx context.Context, snap *odb.Snapshot, v member.Vi
 		all = append(all, b)
 	}
 	return all
-}
-
-func mayPoll(snap *odb.Snapshot, channel *odb.ChannelSpec, node string) bool {
-	if conn, ok := odb.Find[*odb.OutgoingSpec](snap, "outgoing", channel.Connection); ok && connector.NodeOf(conn) != "" {
-		return connector.NodeOf(conn) == node
-	}
-	return slices.Contains([]string{"", "all", "one", node}, channel.Nodes)
 }
 
 func (m *Monitor) storeRemovedBuffers(ctx context.Context, leases odb.Leases, nodeID string, buffers []removedBuffer) error {
