@@ -26,4 +26,28 @@ export default async function signout(kit) {
     await at('/accounts')
     assert.equal((await api('accounts/leaver', { method: 'DELETE' })).status, 204)
   })
+  await step('what a deleted account created can be revoked with it, or later', async () => {
+    /** @type {(name: string, later: boolean) => Promise<void>} */
+    const remove = async (name, later) => {
+      await api('accounts', { method: 'POST', body: { name, role: 'admin' } })
+      const own = (await api('access-tokens', { method: 'POST', body: { account: name, no_expiry: true } })).body.token
+      const derived = run(run(own, 'access', 'create', '--account', 'admin').token, 'access', 'create', '--account', 'admin').token
+      await at('/accounts')
+      await page.reload()
+      await button(`Delete ${name}`).click()
+      await page.getByLabel('Also revoke the tokens').setChecked(!later)
+      await page.getByRole('dialog').getByRole('button', { name: 'Delete', exact: true }).click()
+      await page.getByRole('dialog').waitFor({ state: 'hidden' })
+      if (later) {
+        await page.getByRole('link', { name: `Access of ${name}` }).click()
+        await button('Sign out everywhere').click()
+        await page.getByLabel('Also revoke the tokens').check()
+        await page.getByRole('dialog').getByRole('button', { name: 'Sign out everywhere' }).click()
+        await page.getByRole('region', { name: 'Tokens created for other accounts' }).getByText('None').waitFor()
+      }
+      assert.throws(() => run(derived, 'kinds'), /revoked/)
+    }
+    await remove('contractor', false)
+    await remove('intern', true)
+  })
 }

@@ -31,7 +31,7 @@ func (a *API) showAccountAccess(c *call) (any, error) {
 	return orError(a.describeAccess(c.Context(), odb.CleanName(c.param("name"))))
 }
 
-// describeAccess returns NotFound only if the account does not exist and has left nothing behind. If the
+// describeAccess returns NotFound only if nothing shows that the account has ever existed. If the
 // details are unreadable, it returns the held credentials and the error.
 func (a *API) describeAccess(ctx context.Context, name string) (api.AccountAccess, error) {
 	out := api.AccountAccess{Held: []api.Token{}, Created: []api.Token{}}
@@ -53,9 +53,21 @@ func (a *API) describeAccess(ctx context.Context, name string) (api.AccountAcces
 		out.Accounts, err = a.provisionedBy(ctx, name)
 	}
 	if err == nil && len(out.Held)+len(out.Created)+len(out.Accounts) == 0 {
-		_, err = a.cfg.Store.Account(ctx, name)
+		err = a.checkEverExisted(ctx, name)
 	}
 	return out, err
+}
+
+func (a *API) checkEverExisted(ctx context.Context, name string) error {
+	_, err := a.cfg.Store.Account(ctx, name)
+	if odb.KindOf(err) != odb.NotFound {
+		return err
+	}
+	deletions, auditErr := a.cfg.Store.ListAudit(ctx, odb.AuditQuery{Action: "deleteAccount", Subject: "account/" + name, Outcome: odb.AuditDone, Limit: 1})
+	if len(deletions) > 0 {
+		return nil
+	}
+	return cmp.Or(auditErr, err)
 }
 
 func (a *API) signOutAccount(c *call) (any, error) {

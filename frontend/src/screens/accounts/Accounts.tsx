@@ -1,5 +1,5 @@
 // Who may use the cluster.
-import { Button, PasswordInput, Select, Switch, TextInput } from '@mantine/core'
+import { Button, Checkbox, PasswordInput, Select, Switch, TextInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useMemo, useState } from 'react'
 import { faultAt } from '../../api/http'
@@ -19,7 +19,9 @@ import { Ago } from '../../shared/ui/time'
 import { TypedName, useTypedName } from '../../shared/ui/TypedName'
 import { t } from '../../text'
 import { AccountAccess } from './AccountAccess'
+import { DeletedAccounts } from './DeletedAccounts'
 import { FactorDialog } from './FactorDialog'
+import { useAccountAccess } from './queries'
 import { NewToken, Tokens } from './Tokens'
 
 const id = (row: Account) => row.name
@@ -60,6 +62,7 @@ function List({ cluster }: { cluster: Cluster }) {
         {(rows) => (
           <>
             {rows.some(locked) && <div className="box warn" role="status">{t('accounts.locked', { names: rows.filter(locked).map((row) => row.name).join(', ') })}</div>}
+            <DeletedAccounts cluster={cluster.id} accounts={rows} />
             <DataTable name="accounts" label={t('place.accounts')} rows={rows} columns={columns} id={id} text={text} empty={<Blank title={t('accounts.empty')} />} />
           </>
         )}
@@ -146,8 +149,15 @@ function words(account: Account | undefined, { name, role, disabled, password }:
 
 function Remove({ cluster, account, onClose }: { cluster: Cluster; account: Account; onClose: () => void }) {
   const queries = useQueryClient()
+  const created = useAccountAccess(cluster.id, account.name).data?.created.length ?? 0
+  const [revoke, setRevoke] = useState(false)
+  const path = 'accounts/' + encodeURIComponent(account.name)
   const act = useMutation({
-    mutationFn: () => admin(cluster.id, 'accounts/' + encodeURIComponent(account.name), { method: 'DELETE', headers: confirmed(cluster) }),
+    mutationFn: async () => {
+      // Disabling fails for the last administrator, before anything is revoked.
+      if (revoke) await admin(cluster.id, path + '/sign-out', { method: 'POST', body: { created: true, disable: true }, headers: confirmed(cluster) })
+      await admin(cluster.id, path, { method: 'DELETE', headers: confirmed(cluster) })
+    },
     onSuccess: () => {
       notify(t('definition.deleted', { name: account.name }))
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
@@ -157,7 +167,8 @@ function Remove({ cluster, account, onClose }: { cluster: Cluster; account: Acco
   return (
     <Confirm cluster={cluster} title={t('account.deleteOne', { name: account.name })} action={t('action.delete')} busy={act.isPending} onConfirm={() => act.mutate()} onClose={onClose}>
       <p>{t('account.delete.help')}</p>
-      <p>{t('account.delete.created')} <a href={href(['c', cluster.id, 'accounts'], { account: account.name })}>{t('credentials.of', { name: account.name })}</a></p>
+      <p>{created > 0 && t('account.delete.created', { n: created })} <a href={href(['c', cluster.id, 'accounts'], { account: account.name })}>{t('credentials.of', { name: account.name })}</a></p>
+      {created > 0 && account.name !== cluster.signed_in_as && <Checkbox mb="sm" label={t('credentials.revokeCreated')} description={t('credentials.revokeCreated.help')} checked={revoke} onChange={(event) => setRevoke(event.currentTarget.checked)} />}
       <CopyCommand cluster={cluster} words={['accounts', 'delete', account.name]} />
       {act.isError && <Failed error={act.error} />}
     </Confirm>

@@ -8,6 +8,7 @@ import { admin, useAccounts, useMe } from '../../api/queries'
 import { confirmed, may, roles } from '../../api/role'
 import type { Cluster, NewToken, Role, Token } from '../../api/types'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
+import { href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -19,7 +20,7 @@ import { t } from '../../text'
 import { useTokens } from './queries'
 
 const id = (row: Token) => row.id
-const text = (row: Token) => [row.account, row.role, row.note, row.id, row.created_by].join(' ')
+const text = (row: Token) => [row.account, row.role, row.note, row.id, row.created_by, ...(row.derived_from ?? [])].join(' ')
 const hour = 3600
 const lives = { '1h': hour, '8h': 8 * hour, '24h': 24 * hour, '720h': 30 * 24 * hour, '2160h': 90 * 24 * hour, '8760h': 365 * 24 * hour } as const
 type Life = keyof typeof lives | 'never'
@@ -30,7 +31,7 @@ export function Tokens({ cluster }: { cluster: Cluster }) {
   const [revoking, setRevoking] = useState<Token>()
   const writes = may(cluster, 'admin')
   const own = me.data?.token
-  const columns = useMemo(() => columnsOfTokens(writes ? setRevoking : undefined, own), [writes, own])
+  const columns = useMemo(() => columnsOfTokens(cluster.id, writes ? setRevoking : undefined, own), [cluster.id, writes, own])
   return (
     <>
       <Shown of={tokens}>
@@ -43,13 +44,23 @@ export function Tokens({ cluster }: { cluster: Cluster }) {
 
 const over = (token: Token) => token.expires !== undefined && Date.parse(token.expires) <= Date.now()
 
-function columnsOfTokens(revoke: ((token: Token) => void) | undefined, own: string | undefined): ShownColumn<Token>[] {
+function Creators({ cluster, token }: { cluster: string; token: Token }) {
+  const to = (account: string): string => href(['c', cluster, 'accounts'], { account })
+  return (
+    <>
+      {token.created_by && <a href={to(token.created_by)}>{token.created_by}</a>}
+      {token.derived_from?.map((name) => <span key={name}>, <a href={to(name)}>{t('credentials.derived', { names: name })}</a></span>)}
+    </>
+  )
+}
+
+function columnsOfTokens(cluster: string, revoke: ((token: Token) => void) | undefined, own: string | undefined): ShownColumn<Token>[] {
   const columns: ShownColumn<Token>[] = [
     { id: 'account', title: t('column.account'), standard: true, width: 140, value: (row) => row.account },
     { id: 'role', title: t('account.role'), standard: true, width: 110, value: (row) => row.role, options: [...roles] },
     { id: 'note', title: t('tokens.note'), standard: true, value: (row) => row.note, show: (row) => <>{row.note} {row.id === own && <span className="tag">{t('tokens.own')}</span>}</> },
     { id: 'expires', title: t('tokens.ends'), standard: true, width: 180, value: (row) => row.expires ?? '9999', show: (row) => (row.expires ? <span style={over(row) ? { color: 'var(--sb-down)' } : {}}>{over(row) ? t('tokens.over') : <At at={row.expires} />}</span> : t('access.never')) },
-    { id: 'creator', title: t('tokens.creator'), standard: true, width: 110, value: (row) => row.created_by },
+    { id: 'creator', title: t('tokens.creator'), standard: true, width: 210, value: (row) => row.created_by, show: (row) => <Creators cluster={cluster} token={row} /> },
     { id: 'used', title: t('tokens.lastUse'), standard: true, width: 110, value: (row) => row.last_used, show: (row) => row.last_used && <Ago at={row.last_used} /> },
     { id: 'address', title: t('tokens.address'), width: 140, value: (row) => row.last_address },
     { id: 'created', title: t('account.created'), width: 110, value: (row) => row.created, show: (row) => <Ago at={row.created} /> },

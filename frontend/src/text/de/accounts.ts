@@ -4,7 +4,7 @@ import type { Text } from '../text'
 export const accounts = {
   'account.active': 'aktiv',
   'account.created': 'Angelegt',
-  'account.delete.created': 'Token, die das Konto für andere Konten erstellt hat, bleiben gültig:',
+  'account.delete.created': 'Gültige Token, die es für andere Konten erstellt hat: {n}.',
   'account.delete.help': 'Die Token und Beitrittstoken des Kontos werden sofort widerrufen. Der letzte Administrator kann nicht gelöscht werden.',
   'account.deleteOne': '{name} löschen',
   'account.disabled': 'gesperrt',
@@ -20,6 +20,7 @@ export const accounts = {
   'account.saved': 'Konto {name} ist gespeichert.',
   'account.tokensOnly': 'nur Token',
   'account.unlock': 'Entsperren',
+  'accounts.deleted': 'Das gelöschte Konto {name} hat Zugänge hinterlassen. Gültige Token: {tokens}; Konten: {accounts}.',
   'accounts.empty': 'Noch keine Konten',
   'accounts.help': 'Personen und Programme, die diesen Cluster verwalten dürfen.',
   'accounts.locked': 'Gesperrt nach zu vielen falschen Passwörtern, von selbst höchstens 15 Minuten lang: {names}',

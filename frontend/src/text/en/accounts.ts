@@ -3,7 +3,7 @@ import type { Text } from '../text'
 export const accounts = {
   'account.active': 'active',
   'account.created': 'Created',
-  'account.delete.created': 'Tokens that the account created for other accounts remain valid:',
+  'account.delete.created': 'Valid tokens that it created for other accounts: {n}.',
   'account.delete.help': 'The account\'s tokens and join tokens are revoked immediately. The last administrator cannot be deleted.',
   'account.deleteOne': 'Delete {name}',
   'account.disabled': 'disabled',
@@ -19,6 +19,7 @@ export const accounts = {
   'account.saved': 'Account {name} saved.',
   'account.tokensOnly': 'tokens only',
   'account.unlock': 'Unlock',
+  'accounts.deleted': 'The deleted account {name} has left access behind. Valid tokens: {tokens}; accounts: {accounts}.',
   'accounts.empty': 'No accounts yet',
   'accounts.help': 'Users and API clients that can administer this cluster.',
   'accounts.locked': 'Locked for up to 15 minutes after too many failed sign-in attempts: {names}',
