@@ -68,6 +68,12 @@ func (a *Access) Same(b *Access) bool {
 	return slices.EqualFunc(a.accounts, b.accounts, sameAccount) && slices.EqualFunc(a.tokens, b.tokens, sameToken)
 }
 
+// includes reports whether a has all accounts and tokens of b, unchanged.
+func (a *Access) includes(b *Access) bool {
+	return !slices.ContainsFunc(b.accounts, func(x odb.Account) bool { return !sameAccount(x, a.byName[x.Name]) }) &&
+		!slices.ContainsFunc(b.tokens, func(x odb.Token) bool { return !sameToken(x, a.byHash[x.Hash]) })
+}
+
 func sameAccount(x, y odb.Account) bool {
 	equal := x.Created.Equal(y.Created)
 	x.Created = y.Created

@@ -21,15 +21,18 @@ const (
 	accessTimeout = 2 * time.Second
 )
 
+// AccessSource lists accounts and tokens.
+type AccessSource interface {
+	ListAccounts(ctx context.Context) ([]odb.Account, error)
+	ListTokens(ctx context.Context) ([]odb.Token, error)
+}
+
 // CacheConfig says what to keep and where.
 type CacheConfig struct {
 	Node     string // its name
-	Accounts interface {
-		ListAccounts(ctx context.Context) ([]odb.Account, error)
-		ListTokens(ctx context.Context) ([]odb.Token, error)
-	}
-	File *File
-	Code interface {
+	Accounts AccessSource
+	File     *File
+	Code     interface {
 		// Keep keeps the archives of the hashes on disk.
 		Keep(ctx context.Context, hashes map[string]bool) error
 		// PutBack gives the ODB the code that it lacks and the node has, and returns what nobody has.
@@ -41,13 +44,14 @@ type CacheConfig struct {
 
 // Cache keeps what the node needs while its ODB is away: in memory who may
 // administer it, on disk that, the configuration in force and the code. It works
-// beside the changes: none of them waits for a write.
+// beside the changes: only a revocation waits for a write.
 type Cache struct {
 	cfg  CacheConfig
 	log  *slog.Logger
 	wake chan struct{}
 
 	reading sync.Mutex // one reading of accounts and tokens at a time
+	writing sync.Mutex // one write of the file at a time
 
 	mu     sync.Mutex
 	snap   *odb.Snapshot // to be kept; nil before the first
@@ -103,26 +107,47 @@ func (c *Cache) AccessChanged(ctx context.Context) {
 }
 
 // ReadAccess reads accounts and tokens; what cannot be read now stays as it was.
-func (c *Cache) ReadAccess(ctx context.Context) {
+func (c *Cache) ReadAccess(ctx context.Context) { c.ReadAccessFrom(ctx, c.cfg.Accounts) }
+
+// ReadAccessFrom is [Cache.ReadAccess] with another source. A revocation is on disk when it returns.
+func (c *Cache) ReadAccessFrom(ctx context.Context, source AccessSource) {
 	c.reading.Lock()
 	defer c.reading.Unlock()
 	read := time.Now()
-	accounts, err := c.cfg.Accounts.ListAccounts(ctx)
+	accounts, err := source.ListAccounts(ctx)
 	if err != nil {
 		return // the link tells of it
 	}
-	tokens, err := c.cfg.Accounts.ListTokens(ctx)
+	tokens, err := source.ListTokens(ctx)
 	if err != nil {
 		return
 	}
 	next := NewAccess(accounts, tokens, read)
 	c.mu.Lock()
-	defer c.mu.Unlock()
+	previous := c.access
 	if !next.Same(c.access) {
 		c.dirty = true
 		c.hint()
 	}
 	c.access = next
+	c.mu.Unlock()
+	if previous != nil && !next.includes(previous) {
+		c.saveAccess(ctx, next)
+	}
+}
+
+// saveAccess replaces the accounts and tokens in the file. An unreadable file grants no access.
+func (c *Cache) saveAccess(ctx context.Context, access *Access) {
+	c.writing.Lock()
+	defer c.writing.Unlock()
+	state, err := c.cfg.File.Read()
+	if err != nil {
+		return
+	}
+	state.Access = access
+	if err := c.cfg.File.Write(state); err != nil {
+		c.log.WarnContext(ctx, "cannot save a revocation in the last good configuration", "error", err)
+	}
 }
 
 // Run keeps things until ctx ends, then once more when something is left.
@@ -161,7 +186,9 @@ func (c *Cache) keep(ctx context.Context) {
 	}
 	start := time.Now()
 	codeErr := errors.Join(c.PutBack(ctx, snap), c.cfg.Code.Keep(ctx, packagesOf(snap)))
-	fileErr := c.cfg.File.Write(State{Revision: snap.Revision(), Definitions: slices.Collect(snap.All()), Pause: snap.Pause(), Access: access, Saved: start})
+	c.writing.Lock()
+	fileErr := c.cfg.File.Write(State{Revision: snap.Revision(), Definitions: slices.Collect(snap.All()), Pause: snap.Pause(), Access: c.Access(), Saved: start})
+	c.writing.Unlock()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if fileErr == nil {
