@@ -30,7 +30,7 @@ func (n *Node) openAdmin(context.Context) error {
 		KeyValues: n.state, Dictionaries: n.state, Topics: n.topics, Channels: n.channelView(), Tester: n.cluster.Tester(n.outgoing),
 		Metrics:    promhttp.HandlerFor(n.metrics, promhttp.HandlerOpts{}),
 		Upgrades:   upgrade.API{Process: n.opts.Upgrade, ODB: n.store.Where, Health: n.store.Health, Messages: n.running},
-		LastAccess: n.lastAccess, Credentials: n.durable, AccessPeers: n.accessSync, Away: n.odbAway, AcceptODB: n.acceptODB, ClusterUpgrades: n.upgrades,
+		LastAccess: n.lastAccess, Credentials: n.durable, AccessPeers: n.accessSync, Away: n.odbAway, AcceptODB: n.rejoin.Accept, ClusterUpgrades: n.upgrades,
 		LocalTokenHash: n.localHash, Registerer: n.metrics, Log: n.log, LogPlace: n.opts.LogPlace, Events: n.events, Now: n.clock.Now,
 		Pause: resume.Manager{
 			Store: pause.Store{Cursors: n.durable, Leases: n.store}, Reconciler: n.rec, Connections: n.outgoing, Floating: n.cfg.FloatingAddress != "", Now: n.clock.Now,

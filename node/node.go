@@ -30,6 +30,8 @@ import (
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/ops/keysync"
+	"signalbox.internal/node/internal/ops/recovery"
+	"signalbox.internal/node/internal/ops/rejoin"
 	"signalbox.internal/node/internal/ops/rolling"
 	"signalbox.internal/node/internal/ops/tunnel"
 	"signalbox.internal/node/internal/peering/accesssync"
@@ -198,6 +200,7 @@ type Node struct {
 
 	audit                      *audit.Writer
 	admin                      *admin.API
+	rejoin                     *rejoin.Manager
 	accessSync                 *accesssync.Sync
 	console                    *console.Console
 	events                     *admin.Events
@@ -229,7 +232,7 @@ func Open(ctx context.Context, opts Options) (*Node, error) {
 	n.log = slog.New(n.book.Handler(cmp.Or(opts.Log, slog.Default()).With("node", opts.Config.Name).Handler()))
 	n.onClose(n.book.Close)
 	for _, open := range []func(context.Context) error{
-		n.openFolder, n.openTrust, n.openStore, n.openListeners, n.openPeers, n.openRedis, n.openServices, n.openFigures, n.openSchedule, n.openMessages, n.openEdges, n.openGossip, n.openGroup, n.openCluster, n.openAdmin,
+		n.openFolder, n.openTrust, n.openStore, n.openListeners, n.openPeers, n.openRedis, n.openServices, n.openFigures, n.openSchedule, n.openMessages, n.openEdges, n.openGossip, n.openGroup, n.openRejoin, n.openCluster, n.openAdmin,
 	} {
 		if err := open(ctx); err != nil {
 			return nil, errors.Join(err, n.Close())
@@ -253,6 +256,9 @@ func (n *Node) Close() error {
 
 func (n *Node) openFolder(context.Context) error {
 	if !config.Exists(n.cfg.Dir) {
+		if err := recovery.NoRestore(n.cfg.Dir); err != nil {
+			return err
+		}
 		return fmt.Errorf("open node in %s: the directory contains no node; create one with: signalbox init --dir %s", n.cfg.Dir, shellword.Quote(n.cfg.Dir))
 	}
 	var err error

@@ -68,7 +68,7 @@ func (n *Node) parts() []any {
 		// The ODB, what is kept of it, and the cluster.
 		health.Clock{Clock: n.clock, Node: n.cfg.Name},
 		n.store, n.odbTime, n.rec, n.cache, n.folder,
-		n.roster, n.group, n.certs, n.gossipSync, n.secretSync, n.replacement, n.rolling, n.upgrades,
+		n.roster, n.group, n.rejoin, n.certs, n.gossipSync, n.secretSync, n.replacement, n.rolling, n.upgrades,
 		n.mesh, n.redis, n.floating, n.figures,
 		// What follows the configuration: what is referred to before what refers to it.
 		n.secrets, n.security, n.tokens, n.letters, n.certificates, n.state, n.outcomes, n.services, n.outgoing, n.topics, n.channels, n.intake, n.limits, n.schedule, n.messages, n.traces, n.backups, n.tunnels,

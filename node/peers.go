@@ -37,7 +37,7 @@ func (n *Node) openPeers(context.Context) error {
 	n.peers = peer.NewNodes(peer.NewClient(n.trust), func() []member.View { return n.roster.Views() })
 	n.place.Nodes, n.store.Seek = n.peers, n.place.Locate
 	n.onClose(func() error { n.peers.Close(); return nil })
-	n.accessSync = &accesssync.Sync{Nodes: n.peers, Reload: n.cache.AccessChanged, Dir: n.cfg.Dir, Log: n.log.With("component", "admin")}
+	n.accessSync = &accesssync.Sync{Nodes: n.peers, Dir: n.cfg.Dir, Log: n.log.With("component", "admin")}
 	n.logs = &logstore.Reader{Store: n.book, Nodes: n.peers}
 	n.diagnosis = &diagnostics.Nodes{Nodes: n.peers, Local: &diagnostics.Process{
 		Disk: n.folder.Disk, Version: n.opts.Version, Started: n.started, Settings: n.cfg.Origins(),
@@ -127,6 +127,7 @@ func (n *Node) peerRoutes() http.Handler {
 	n.logs.Handle(mux)
 	n.flow.Handle(mux)
 	n.accessSync.Handle(mux)
+	n.rejoin.Handle(mux)
 	n.diagnosis.Handle(mux)
 	n.state.Handle(mux)
 	n.topics.Handle(mux)

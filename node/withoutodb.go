@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"signalbox.internal/node/internal/ops/rejoin"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/security"
@@ -18,7 +19,6 @@ import (
 	"signalbox.internal/node/internal/storage/link"
 	"signalbox.internal/node/internal/storage/placement"
 	"signalbox.internal/odb"
-	"signalbox.internal/scheduler"
 )
 
 // firstOpen is how long the ODB may take to open at the start of a node that can
@@ -173,18 +173,13 @@ func (n *Node) notice() string {
 		n.rec.Snapshot().Revision(), n.lastGood.Saved.Local().Format(time.DateTime))
 }
 
-// acceptODB takes the ODB as it is though it is behind the node, and returns the
-// revision that is in force then and the accounts that the ODB does not have.
-func (n *Node) acceptODB(ctx context.Context) (int64, []string, error) {
-	before := n.cache.Access()
-	if err := n.store.Accept(ctx, scheduler.LeaseName); err != nil {
-		return 0, nil, err
+func (n *Node) openRejoin(context.Context) error {
+	n.rejoin = &rejoin.Manager{
+		Node: n.cfg.Name, Store: n.store, Durable: n.durable, Ring: n.keyring, Cache: n.cache, Letters: n.letters, Reconciler: n.rec,
+		Nodes: n.peers, Replica: n.group.Replica, Announce: n.accessSync.Changed, Log: n.log.With("component", "odb group"),
 	}
-	if err := n.rec.AwaitHealthy(ctx); err != nil {
-		return 0, nil, odb.Errorf(odb.Unavailable, "accept ODB", "", "the ODB was accepted, but its configuration is not active yet: %w", err)
-	}
-	lost := n.cache.RecordLostAccounts(ctx, n.store, before)
-	return n.rec.Snapshot().Revision(), lost, nil
+	n.accessSync.Reload = n.rejoin.ReloadAccess
+	return nil
 }
 
 // newDurable returns the store of queues, dead letters and cursors. The parts that its callbacks

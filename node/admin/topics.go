@@ -51,6 +51,9 @@ func (a *API) topicRoutes() []route {
 func (a *API) listSubscriptions(c *call) (any, error) {
 	all, err := a.cfg.Topics.Subscriptions(c.Context())
 	a.nameDeleted(c.Context(), all)
+	for i, s := range all {
+		all[i].Paused = s.State == api.SubscriptionActive && s.Service != "" && a.cfg.Snapshot().CheckResumed("channel", s.Channel) != nil
+	}
 	return api.List[api.Subscription]{Items: all}, err
 }
 

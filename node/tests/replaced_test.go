@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/internal/ops/witness"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -86,6 +87,9 @@ func TestReplacedHostsFormNoSecondCluster(t *testing.T) {
 	for _, n := range lost {
 		_, err = nodetest.TryStart(t, nodetest.Options{Dir: n.Dir})
 		wantRemoved("start without peers", err)
+		if _, err = raftgroup.ForceRecoveryStopped(t.Context(), n.Dir, "replicated", true, nil); err == nil || !strings.Contains(err.Error(), "was removed") {
+			t.Errorf("rescue of a removed host: %v", err)
+		}
 	}
 	_, err = witness.Open(t.Context(), witnessDir, witness.Program{}, nil)
 	wantRemoved("witness without peers", err)

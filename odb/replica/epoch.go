@@ -111,16 +111,16 @@ func (inst *instance) isNew() (bool, error) {
 	return len(all) == 0, err
 }
 
-// supersededStateFile is the name of the file that preserves a replica's ODB from before the
-// replica was reset for a later [epoch].
-const supersededStateFile = "given-up.sqlite"
-
 // resetForNewEpoch empties a replica that a later [epoch] has superseded, and otherwise does nothing. The
 // caller must not have opened any file except the log store. If the reset is interrupted, the next connection
 // from a peer of the later epoch triggers it again.
-func (s *Store) resetForNewEpoch(ls *logStore) error {
+func (s *Store) resetForNewEpoch(ctx context.Context, ls *logStore) error {
 	if s.nextEpoch == (epoch{}) {
-		return nil
+		return s.retainSuperseded(ls)
+	}
+	ended, err := ls.Get([]byte(epochKey))
+	if err := errors.Join(err, s.applyWholeLog(ctx, ls)); err != nil {
+		return err
 	}
 	name, err := ls.Get([]byte(stateFileKey))
 	if err == nil {
@@ -129,29 +129,19 @@ func (s *Store) resetForNewEpoch(ls *logStore) error {
 	if err != nil {
 		return err
 	}
-	old := filepath.Join(s.cfg.Folder, stateFile(name))
+	rename := stateFile(name) + " " + supersededName(decodeEpoch(ended), time.Now())
 	s.starts = s.starts.reset(0) // the history that peers know does not apply to the new copy
 	if err := ls.write("reset the log", func() error {
 		if err := errors.Join(ls.run(`DELETE FROM entry`, nil), ls.run(`DELETE FROM value WHERE name NOT LIKE 'member %'`, nil)); err != nil {
 			return err
 		}
 		next := fmt.Sprintf("state-%d.sqlite", time.Now().UnixNano())
-		return errors.Join(ls.put(stateFileKey, []byte(next)), ls.put(epochKey, s.nextEpoch.bytes()), ls.put(startCountKey, encode(s.starts)), ls.loadBounds())
+		return errors.Join(ls.put(retainKey, []byte(rename)), ls.put(stateFileKey, []byte(next)), ls.put(epochKey, s.nextEpoch.bytes()), ls.put(startCountKey, encode(s.starts)), ls.loadBounds())
 	}); err != nil {
 		return err
 	}
 	s.nextEpoch = epoch{}
-	savedPath := filepath.Join(s.cfg.Folder, supersededStateFile)
-	for _, part := range []string{"-wal", ""} {
-		err := hostfs.Remove(savedPath + part)
-		if err == nil || errors.Is(err, os.ErrNotExist) {
-			err = hostfs.Rename(old+part, savedPath+part)
-		}
-		if err != nil && !errors.Is(err, os.ErrNotExist) {
-			return err
-		}
-	}
-	return nil
+	return s.retainSuperseded(ls)
 }
 
 // finishRecovery turns the replica into a single-member group if a forced recovery ([Store.Alone]) is pending.

@@ -66,11 +66,42 @@ func TestLostMembersRejoinAfterRecovery(t *testing.T) {
 	must(t, all[2].SetMark(t.Context(), "m", "together"))
 	requireSameRows(t, all)
 
-	before, err := sqldb.OpenReplica(t.Context(), filepath.Join(all[1].cfg.Folder, supersededStateFile), time.Now, testLog(t))
+	before, err := sqldb.OpenReplica(t.Context(), all[1].Superseded()[0], time.Now, testLog(t))
 	must(t, err)
 	defer before.Close()
 	if m, err := before.Mark(t.Context(), "m"); err != nil || m.Value != "old" {
 		t.Errorf("what it had is %+v, %v", m, err)
+	}
+}
+
+// A crash can leave acknowledged writes only in the log, which the reset for a later epoch deletes.
+func TestSupersededStateHasTheWholeLog(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	ctx, cfg := t.Context(), Config{ID: "a", Folder: t.TempDir(), Log: testLog(t)}
+	state := filepath.Join(cfg.Folder, stateFile(nil))
+	write := func(value string) *Store {
+		s, err := Found(ctx, cfg)
+		must(t, err)
+		must(t, s.SetMark(ctx, "m", value))
+		must(t, s.Close())
+		return s
+	}
+	write("early")
+	early, err := os.ReadFile(state)
+	must(t, err)
+	s := write("late")
+	must(t, os.WriteFile(state, early, 0o600))
+	ls, err := openLogStore(filepath.Join(cfg.Folder, logFile), newStopper(func() {}))
+	must(t, err)
+	s.nextEpoch = epoch{}.next()
+	must(t, s.resetForNewEpoch(ctx, ls))
+	must(t, ls.close())
+	retained, err := sqldb.OpenReplica(ctx, s.Superseded()[0], time.Now, cfg.Log)
+	must(t, err)
+	defer retained.Close()
+	if m, err := retained.Mark(ctx, "m"); err != nil || m.Value != "late" {
+		t.Errorf("got %+v, %v, want the last write", m, err)
 	}
 }
 

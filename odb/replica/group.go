@@ -191,7 +191,7 @@ func (s *Store) addressOf(x raft.Server) string {
 // are committed. It returns the folder with a backup of the replica's files, except packages.
 //
 // The other members, including lost ones, can be added again. Each then saves its own state in the file
-// given-up.sqlite and receives this replica's state. Until then, two lost members that return together can form
+// given-up-*.sqlite and receives this replica's state. Until then, two lost members that return together can form
 // a separate group, whose changes will be lost.
 func (s *Store) Alone(ctx context.Context, address string) (backupDir string, err error) {
 	const op = "continue as the only member"

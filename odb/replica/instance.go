@@ -105,7 +105,7 @@ func (s *Store) openInstance(ctx context.Context) (inst *instance, err error) {
 	if err = s.recoverSpace(ctx); err != nil {
 		return inst, err
 	}
-	snapshot, err := s.openLog(inst)
+	snapshot, err := s.openLog(ctx, inst)
 	if err == nil {
 		err = s.openState(ctx, inst, snapshot)
 	}
@@ -127,7 +127,7 @@ func (s *Store) openInstance(ctx context.Context) (inst *instance, err error) {
 
 // openLog opens and checks the log and the snapshot store. It returns the newest snapshot's
 // metadata, or the zero value if there is no snapshot.
-func (s *Store) openLog(inst *instance) (newest raft.SnapshotMeta, err error) {
+func (s *Store) openLog(ctx context.Context, inst *instance) (newest raft.SnapshotMeta, err error) {
 	if err = checkLogExists(s.cfg.Folder); err != nil {
 		return newest, err
 	}
@@ -135,7 +135,7 @@ func (s *Store) openLog(inst *instance) (newest raft.SnapshotMeta, err error) {
 		return newest, err
 	}
 	inst.logStore.writeHook, inst.peers.logStore = s.cfg.writeHook, inst.logStore
-	if err = errors.Join(s.incrementStartCount(inst.logStore), s.resetForNewEpoch(inst.logStore)); err != nil {
+	if err = errors.Join(s.incrementStartCount(inst.logStore), s.resetForNewEpoch(ctx, inst.logStore)); err != nil {
 		return newest, err
 	}
 	fileStore, err := raft.NewFileSnapshotStoreWithLogger(s.cfg.Folder, 1, inst.config.Logger)

@@ -3994,6 +3994,8 @@ export interface Subscription {
   former_channel?: string;
   /** the revision that deleted it */
   deleted_in?: number;
+  /** the cluster's pause holds the channel, so messages accumulate */
+  paused?: boolean
 }
 
 /** Publish is a message for a topic. */

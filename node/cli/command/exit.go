@@ -134,6 +134,8 @@ func problemAdvice(p *client.Problem) string {
 		return "use a token with a sufficient role (signalbox access create --role ROLE)"
 	case p.Code == client.CodeConflict && len(p.Current) > 0:
 		return "review the current version and retry; nothing was changed"
+	case p.RetryAfter > 0 && strings.Contains(p.Detail, "odb rescue"):
+		return fmt.Sprintf("again in %s", p.RetryAfter)
 	case p.Code == client.CodeUnavailable && p.RetryAfter > 0 && (strings.Contains(p.Detail, "ODB") || strings.Contains(p.Detail, "quorum")):
 		return fmt.Sprintf("again in %s; if a replicated ODB has lost its quorum permanently, see signalbox odb rescue --help", p.RetryAfter)
 	case p.RetryAfter > 0:

@@ -49,15 +49,16 @@ func subscriptionTable(o *screen.Screen, all []client.Subscription) {
 		o.Line("no subscriptions; create a channel with transport=topic or async=true")
 		return
 	}
-	styles := map[string]screen.Style{api.SubscriptionActive: screen.Green, api.SubscriptionDisabled: screen.Yellow, api.SubscriptionOrphaned: screen.Red}
+	styles := map[string]screen.Style{"paused": screen.Yellow, api.SubscriptionActive: screen.Green, api.SubscriptionDisabled: screen.Yellow, api.SubscriptionOrphaned: screen.Red}
 	var rows [][]screen.Cell
 	for _, s := range all {
+		state := screen.Pick(s.Paused, "paused", s.State)
 		oldest := "-"
 		if s.Depth > 0 {
 			oldest = odb.Duration(time.Duration(s.Oldest) * time.Second).String()
 		}
 		rows = append(rows, screen.Row(
-			screen.OrDash(s.Topic), cmp.Or(s.Channel, s.ID), screen.Styled(styles[s.State], s.State), s.Depth, s.Delayed, oldest,
+			screen.OrDash(s.Topic), cmp.Or(s.Channel, s.ID), screen.Styled(styles[state], state), s.Depth, s.Delayed, oldest,
 			strconv.FormatFloat(s.InRate, 'f', 1, 64), strconv.FormatFloat(s.OutRate, 'f', 1, 64), s.DeadLetters,
 		))
 	}

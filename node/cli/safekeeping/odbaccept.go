@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 )
@@ -24,7 +25,8 @@ reports the database as behind.
 
 If you restore the correct database, the node recovers automatically. Otherwise,
 use this command to accept the database as it is: its configuration and accounts
-replace the node's.
+replace those of all running nodes. The command also acknowledges the findings
+of nodes that rejoined a rescued cluster with changes of their own.
 
 To keep the node's configuration, run "signalbox export" before and "signalbox
 apply" afterwards; nodes restore the service code that they hold. Accounts
@@ -44,6 +46,10 @@ creates a new first administrator.`,
 				if err := a.Confirm(fmt.Sprintf("discard this node's revision %d and use the database's configuration", s.Revision)); err != nil {
 					return err
 				}
+			} else if !yes && noteODBFindings(a, s.Health) {
+				if err := a.Confirm("accept the database as it is on all nodes"); err != nil {
+					return err
+				}
 			}
 			out, err := c.AcceptODB(ctx)
 			if err != nil {
@@ -60,4 +66,18 @@ creates a new first administrator.`,
 	}
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
 	return cmd
+}
+
+// noteODBFindings prints the findings about the ODB and reports whether there are any.
+func noteODBFindings(a *app, health *api.ClusterHealth) (found bool) {
+	if health == nil {
+		return false
+	}
+	for _, f := range health.Findings {
+		if f.Condition == api.ConditionODB {
+			a.Note("%s", screen.Clean(f.Message+" "+f.Detail))
+			found = true
+		}
+	}
+	return found
 }

@@ -5,7 +5,7 @@ import { useState } from 'react'
 import { admin } from '../../api/queries'
 import { confirmed, may, sees } from '../../api/role'
 import { useStatus } from '../../api/status'
-import type { AcceptedODB, CheckReport, Cluster, Part } from '../../api/types'
+import type { AcceptedODB, CheckReport, Cluster, Status } from '../../api/types'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { notify } from '../../shared/ui/notice'
@@ -27,7 +27,7 @@ export default function Odb({ cluster }: { cluster: Cluster }) {
       <Shown of={status}>
         {(now) => (
           <>
-            {now.odb.state === 'behind' && <Behind cluster={cluster} odb={now.odb} />}
+            <Behind cluster={cluster} status={now} />
             {now.odb.state === 'down' && <div className="box bad" role="alert"><strong>{t('odb.away')}</strong> {now.odb.error}</div>}
             {now.odb.state === 'read-only' && <div className="box bad" role="alert">{now.odb.error}</div>}
             <dl className="facts">
@@ -97,7 +97,7 @@ function Findings({ of }: { of: CheckReport }) {
 
 const rank = (level: string) => levels.indexOf(level as (typeof levels)[number])
 
-function Behind({ cluster, odb }: { cluster: Cluster; odb: Part }) {
+function Behind({ cluster, status }: { cluster: Cluster; status: Status }) {
   const queries = useQueryClient()
   const [asked, setAsked] = useState(false)
   const act = useMutation({
@@ -108,10 +108,14 @@ function Behind({ cluster, odb }: { cluster: Cluster; odb: Part }) {
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
     },
   })
+  const findings = (status.health?.findings ?? []).filter((one) => one.condition === 'odb' && one.detail?.includes('odb accept'))
+  const behind = status.odb.state === 'behind' || findings.some((one) => one.kind !== 'node')
+  if (!behind && findings.length === 0) return null
   return (
     <div className="box bad" role="alert">
-      <strong>{t('odb.behind')}</strong> {odb.error}
-      <p>{t('odb.behind.help')}</p>
+      <strong>{t(behind ? 'odb.behind' : 'odb.merged')}</strong> {findings.length === 0 && status.odb.error}
+      {findings.map((one) => <p key={`${one.rule}/${one.kind}/${one.name}`}>{one.name}: {one.detail}</p>)}
+      <p>{t(behind ? 'odb.behind.help' : 'odb.merged.help')}</p>
       {may(cluster, 'admin') && <div className="row"><Button color="red" onClick={() => setAsked(true)}>{t('odb.accept')}</Button><CopyCommand cluster={cluster} words={['odb', 'accept']} /></div>}
       {asked && (
         <Confirm cluster={cluster} title={t('odb.accept')} action={t('odb.accept')} busy={act.isPending} onConfirm={() => act.mutate()} onClose={() => setAsked(false)}>

@@ -37,6 +37,7 @@ export function SubscriptionTable({ cluster, list }: { cluster: Cluster; list: r
               <td>{one.topic || <span className="quiet">{t('queues.async')}</span>}</td>
               <td>
                 {one.channel && <a href={href(['c', cluster.id, 'd', ...definitionOf(one.channel)])}>{one.channel}</a>}{' '}
+                {one.paused && <span className="small warn-text">{t('queues.held')}</span>}
                 {one.state !== 'active' && <span className="small warn-text">{t(one.state === 'disabled' ? 'queues.disabled' : 'queues.orphaned')}</span>}
               </td>
               <td className="right">{number(one.depth)}</td>

@@ -28,7 +28,7 @@ export function JoinFields({ clusters, forwarded, ...props }: FieldsProps & { cl
   const choices = [...clusters.map((one) => ({ value: one.id, label: one.name })), { value: byToken, label: t('setup.byToken') }]
   return (
     <>
-      {clusters.length > 0 && <Select disabled={forwarded} label={t('column.cluster')} allowDeselect={false} data={choices} value={plan.cluster || byToken} onChange={(value) => change({ cluster: value === byToken ? '' : value ?? '' })} />}
+      {clusters.length > 0 && <Select readOnly={forwarded} label={t('column.cluster')} allowDeselect={false} data={choices} value={plan.cluster || byToken} onChange={(value) => change({ cluster: value === byToken ? '' : value ?? '' })} />}
       {cluster?.status?.status.odb.kind === 'sqlite' && <div className="box warn" style={{ margin: 0 }}>{t('join.sqlite')} <code>signalbox odb copy --to DSN</code></div>}
       {!cluster && <PasswordInput label={t('setup.token')} description={t('setup.token.help')} autoComplete="off" value={plan.token} onChange={(event) => change({ token: event.currentTarget.value })} />}
       {plan.action === 'replace' && (cluster

@@ -57,6 +57,7 @@ export const audit = {
   'audit.actions.listAudit': 'Audit-Log lesen',
   'audit.actions.lockAccount': 'Konto gesperrt',
   'audit.actions.merge': 'Projekt zusammenführen',
+  'audit.actions.mergeReplica': 'Abgelöstes Replikat zusammenführen',
   'audit.actions.messageContent': 'Nachricht lesen',
   'audit.actions.muteAlerts': 'Alarme stummschalten',
   'audit.actions.newClaimCode': 'Einmalcode erstellen',

@@ -49,6 +49,6 @@ export const backup = {
   'restore.run': 'Die alten Knoten endgültig stoppen, dann starten.',
   'restore.title': 'Wiederherstellen',
   'restore.token': 'Für jeden weiteren Host ein Beitritts-Token erzeugen. Die alten Knoten sind keine Mitglieder mehr.',
-  'restore.warn': 'Die alten Knoten und der wiederhergestellte dürfen nicht zugleich als derselbe Cluster laufen: jeder nähme Änderungen an, von denen der andere nichts weiß.',
+  'restore.warn': 'Den wiederhergestellten Knoten nicht fortsetzen, solange die alten laufen: beide würden Nachrichten zustellen und Jobs ausführen. Eine pausierte Testkopie darf daneben laufen.',
   'restore.wizard': 'Auf einem wartenden Host wiederherstellen',
 } satisfies Record<keyof typeof en, Text>

@@ -3,7 +3,7 @@ import type { Text } from '../text'
 
 export const odb = {
   'odb.accept': 'So übernehmen',
-  'odb.accept.help': 'Der Knoten gibt seine letzte gute Konfiguration auf für das, was in der Datenbank steht. Was dort fehlt, ist verloren.',
+  'odb.accept.help': 'Alle laufenden Knoten verwenden den Inhalt der Datenbank statt ihrer letzten gültigen Konfiguration. Was in der Datenbank fehlt, geht verloren. Dead Letters und aufbewahrte Replikate bleiben erhalten.',
   'odb.accepted': 'Revision {revision} ist in Kraft; es war {was}.',
   'odb.away': 'Die Datenbank antwortet nicht. Die Knoten arbeiten mit ihrer letzten guten Konfiguration weiter; Änderungen werden abgelehnt.',
   'odb.behind': 'Die Datenbank ist älter als das, was die Knoten schon bedient haben.',
@@ -34,6 +34,8 @@ export const odb = {
   'odb.level.fault': 'Fehler',
   'odb.level.ok': 'gut',
   'odb.level.warning': 'Warnung',
+  'odb.merged': 'Knoten sind mit Änderungen zurückgekehrt, die dem geretteten Cluster fehlten.',
+  'odb.merged.help': 'Die Dead Letters erneut senden oder verwerfen und benötigte verworfene Aktionen wiederholen; das Audit-Log nennt sie. Danach die Datenbank übernehmen, um diesen Befund zu schließen.',
   'odb.old': 'Alte Datenbank',
   'odb.old.help': 'nimmt keine Änderungen mehr an',
   'odb.phase.copy': 'Kopieren: {rows} Zeilen, {table}',
@@ -71,7 +73,7 @@ export const odb = {
   'rescue.replace.help': 'Ist ein Knoten dauerhaft verloren, Signalbox auf einem neuen Host installieren und den Knoten damit ersetzen.',
   'rescue.risk.changes': 'Konfigurationsänderungen und Deployments, die nur die verlorenen Hosts gespeichert haben, werden verworfen.',
   'rescue.risk.messages': 'Wartende Nachrichten in diesem Replikat bleiben erhalten. Nachrichten, die nur die verlorenen Hosts gespeichert haben, werden verworfen; deren letzte Zustellungen und Jobläufe können sich wiederholen.',
-  'rescue.risk.return': 'Kehrt ein verlorener Host allein zurück, verwirft er seine eigenen Änderungen und tritt wieder bei, sofern er nicht ersetzt oder entfernt wurde.',
+  'rescue.risk.return': 'Ein verlorener Host tritt bei seiner Rückkehr wieder bei, sofern er nicht ersetzt oder entfernt wurde. Seine Widerrufe werden übernommen, nicht zugestellte Nachrichten werden zu Dead Letters, andere Änderungen werden verworfen.',
   'rescue.risk.revocations': 'Widerrufe, die nur die verlorenen Hosts gespeichert haben, entfallen: Entfernte Konten oder Knoten, widerrufene Tokens oder alte Passwörter können wieder gültig sein.',
   'rescue.risk.split': 'Die verlorenen Hosts haben ein eigenes Quorum. Laufen sie noch oder kehren sie gemeinsam zurück, können sie einen zweiten Cluster bilden, der dieselben Nachrichten erneut zustellt. Sie müssen ausgeschaltet bleiben.',
   'rescue.risk.state': 'Die Nachrichtenprotokolle der verlorenen Hosts fehlen. Mit dem eingebetteten Redis kann der gemeinsame Zustand bis zum Ersetzen oder Entfernen dieser Knoten ausfallen und die letzten Schreibvorgänge verlieren.',

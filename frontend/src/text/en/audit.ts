@@ -56,6 +56,7 @@ export const audit = {
   'audit.actions.listAudit': 'Read audit log',
   'audit.actions.lockAccount': 'Account locked',
   'audit.actions.merge': 'Merge project',
+  'audit.actions.mergeReplica': 'Merge superseded replica',
   'audit.actions.messageContent': 'Read message',
   'audit.actions.muteAlerts': 'Mute alerts',
   'audit.actions.newClaimCode': 'Create claim code',

@@ -48,6 +48,6 @@ export const backup = {
   'restore.run': 'Shut down the old nodes permanently, then start the new one.',
   'restore.title': 'Restore',
   'restore.token': 'Create a join token for each other host. The old nodes are no longer members.',
-  'restore.warn': 'Never run the old nodes and the restored node at the same time. Each side would accept changes that the other never sees.',
+  'restore.warn': 'Do not resume the restored node while the old nodes run: both would deliver messages and run jobs. A paused test copy can run beside them.',
   'restore.wizard': 'Restore onto a waiting host',
 } satisfies Record<string, Text>

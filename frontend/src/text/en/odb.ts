@@ -2,7 +2,7 @@ import type { Text } from '../text'
 
 export const odb = {
   'odb.accept': 'Accept this database',
-  'odb.accept.help': 'The node replaces its last known good configuration with the database contents. Anything missing from the database is lost.',
+  'odb.accept.help': 'All running nodes use the database contents instead of their last known good configuration. Anything missing from the database is lost. Dead letters and retained replicas remain.',
   'odb.accepted': 'Revision {revision} is now active (previously {was}).',
   'odb.away': 'The database is unavailable. Nodes continue to serve their last known good configuration, and changes are rejected.',
   'odb.behind': 'The database is older than the configuration the nodes have served.',
@@ -33,6 +33,8 @@ export const odb = {
   'odb.level.fault': 'error',
   'odb.level.ok': 'ok',
   'odb.level.warning': 'warning',
+  'odb.merged': 'Nodes have rejoined with changes that the rescued cluster lacked.',
+  'odb.merged.help': 'Resend or discard the dead letters, and repeat the discarded actions that you need; the audit log lists them. Then accept the database to close this finding.',
   'odb.old': 'Old database',
   'odb.old.help': 'no longer accepts changes',
   'odb.phase.copy': 'Copying: {rows} rows, {table}',
@@ -70,7 +72,7 @@ export const odb = {
   'rescue.replace.help': 'If a node is permanently lost, install Signalbox on a new host and replace the node with it.',
   'rescue.risk.changes': 'Configuration changes and deployments that only the lost hosts stored are discarded.',
   'rescue.risk.messages': 'Queued messages in this replica are retained. Messages that only the lost hosts stored are discarded, and their last deliveries and job runs may be repeated.',
-  'rescue.risk.return': 'A lost host that returns alone discards its own changes and rejoins, unless it has been replaced or removed.',
+  'rescue.risk.return': 'A lost host that returns rejoins, unless it has been replaced or removed. Its revocations are applied, its undelivered messages become dead letters, and its other changes are discarded.',
   'rescue.risk.revocations': 'Revocations that only the lost hosts stored are undone: a removed account or node, a revoked token or an old password may work again.',
   'rescue.risk.split': 'The lost hosts have a quorum of their own. If they are still running or return together, they can form a second cluster that delivers the same messages again. Keep them switched off.',
   'rescue.risk.state': 'The lost hosts’ message logs are unavailable. With the embedded Redis, shared state may be unavailable until those nodes are replaced or removed, and may lose its latest writes.',

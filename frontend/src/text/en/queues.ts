@@ -12,6 +12,7 @@ export const queues = {
   'queues.dead': 'Dead letters',
   'queues.delayed': 'Delayed',
   'queues.disabled': 'disabled',
+  'queues.held': 'paused',
   'queues.help': 'Channels that consume messages from topics, brokers, tables, mailboxes and folders.',
   'queues.key': 'Key',
   'queues.key.help': 'Optional. Messages with the same key are processed in order.',

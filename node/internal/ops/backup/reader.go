@@ -145,7 +145,7 @@ func (r *Reader) frame() (byte, []byte, error) {
 	}
 	content := r.buf[:size]
 	if _, err := io.ReadFull(r.in, content); err != nil {
-		return 0, nil, fmt.Errorf("%w in a frame", noEOF(err))
+		return 0, nil, fmt.Errorf("read a frame: %w", noEOF(err))
 	}
 	return head[0], content, nil
 }

@@ -113,6 +113,9 @@ func (e *evaluation) observeProblems() {
 			o.Message, o.Value = fmt.Sprintf("Node %s cannot write to its data directory.", p.Name), 100
 		case api.ConditionODB:
 			o.Message = "Publishers are rejected because the ODB's disk is nearly full."
+			if p.Kind == kindNode {
+				o.Message = fmt.Sprintf("Node %s had accepted changes that the rescued cluster lacked.", p.Name)
+			}
 		case api.ConditionBacklog:
 			o.Message, o.Value = fmt.Sprintf("The backlog of channel %s needs attention.", p.Name), float64(e.waiting[p.Name])
 		case api.ConditionChannelDown:

@@ -83,7 +83,7 @@ func (e *evaluation) observeRedis() {
 		return
 	}
 	o := observe(api.ConditionRedis, kindCluster, e.cluster, fmt.Sprintf("Redis is unavailable%s.", e.onNodes(nodes)))
-	o.Since, o.Detail, o.transient = part.Since, part.Error, e.mayBeFailover(part, nodes)
+	o.Since, o.Detail, o.transient = part.Since, strings.TrimLeft(strings.TrimPrefix(part.Error, "Redis is unavailable"), ": "), e.mayBeFailover(part, nodes)
 	if part.Kind == "embedded" { // it needs a lease, and its time can be that of the node's start
 		o.explained, o.Since = e.odbDown, time.Time{}
 	}

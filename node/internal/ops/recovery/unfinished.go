@@ -42,7 +42,7 @@ func NoRestore(dir string) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	return odb.Errorf(odb.Conflict, "create node in", dir,
+	return odb.Errorf(odb.Conflict, "use directory", dir,
 		"the directory contains an interrupted restore; run the restore again, or remove the directory (and the restored tables, if it used a database server)")
 }
 

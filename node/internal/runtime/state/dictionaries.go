@@ -21,7 +21,8 @@ type dictionary struct {
 	name    string
 	id      string
 	version int64
-	ignore  bool // capital and small letters are the same
+	updated int64 // versions repeat after a rescue or restore
+	ignore  bool  // capital and small letters are the same
 	systems []string
 	rows    [][]string
 
@@ -36,7 +37,7 @@ func newDictionary(def odb.Definition, spec *odb.DictionarySpec) (*dictionary, e
 		return nil, err
 	}
 	return &dictionary{
-		name: def.Name, id: def.ID, version: def.Version, ignore: spec.IgnoreCase, systems: systems, rows: rows,
+		name: def.Name, id: def.ID, version: def.Version, updated: def.Updated.UnixMicro(), ignore: spec.IgnoreCase, systems: systems, rows: rows,
 		index: make([]sync.Once, len(systems)), lines: make([]map[string][]int32, len(systems)),
 	}, nil
 }
@@ -95,7 +96,7 @@ type dictionaries struct {
 func (s *dictionaries) apply(snap *odb.Snapshot) {
 	before, now := s.defined(), map[string]*dictionary{}
 	for _, def := range odb.Each[*odb.DictionarySpec](snap) {
-		if old := before[def.Name]; old != nil && old.id == def.ID && old.version == def.Version {
+		if old := before[def.Name]; old != nil && old.id == def.ID && old.version == def.Version && old.updated == def.Updated.UnixMicro() {
 			now[def.Name] = old
 			continue
 		}

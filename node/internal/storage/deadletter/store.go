@@ -83,6 +83,22 @@ func (s *Store) Put(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d 
 	return s.writeMainRow(ctx, l, parts[0])
 }
 
+// Import copies a dead letter from another ODB, given its main row.
+func (s *Store) Import(ctx context.Context, from odb.DeadLetters, row odb.DeadLetter) error {
+	l := s.decodeRow(row)
+	for i := range l.Parts {
+		part, err := from.DeadLetter(ctx, partID(l.Key, i))
+		if err == nil {
+			err = s.putRow(ctx, part)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	l.Pauses = 0
+	return s.writeMainRow(ctx, l, row.Body)
+}
+
 // partID returns the row ID of an additional part of a large message.
 func partID(key string, index int) string { return key + "p" + strconv.Itoa(index) }
 

@@ -65,3 +65,8 @@ func (s *Store) fetchKey(ctx context.Context, id string) {
 		s.lastFailedFetch = time.Now()
 	}
 }
+
+// Plaintext decrypts a value from [odb.Payloads].
+func (s *Store) Plaintext(ctx context.Context, p odb.Payload) ([]byte, error) {
+	return s.decrypt(ctx, p.Ref, p.Data)
+}

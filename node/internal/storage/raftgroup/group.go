@@ -53,6 +53,8 @@ type Group struct {
 	rescuing  sync.RWMutex // locked during a rescue, which drops the witnesses and adds them again
 	endpoints sync.Map     // by node ID: the control address in its latest handshake
 
+	removedNames sync.Map // by node ID; unlike the roster, it includes removed nodes
+
 	mu      sync.RWMutex
 	current *openReplica   // nil unless a replica is in use
 	retired []*openReplica // see retireIfMoved

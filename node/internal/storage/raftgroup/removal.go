@@ -27,8 +27,10 @@ const (
 )
 
 // RecordedRemoval returns [member.ErrRemoved] if an earlier run learned of this member's removal.
-func (g *Group) RecordedRemoval() error {
-	if id, err := hostfs.ReadFile(filepath.Join(g.cfg.Dir, removedFile)); err == nil && string(id) == g.cfg.ID {
+func (g *Group) RecordedRemoval() error { return recordedRemoval(g.cfg.Dir, g.cfg.ID) }
+
+func recordedRemoval(dir, self string) error {
+	if id, err := hostfs.ReadFile(filepath.Join(dir, removedFile)); err == nil && string(id) == self {
 		return member.ErrRemoved
 	}
 	return nil

@@ -56,6 +56,9 @@ func (g *Group) sendNotices(ctx context.Context, o *openReplica) {
 	if g.cfg.Clock != nil {
 		now = g.cfg.Clock()
 	}
+	for _, m := range all {
+		g.removedNames.Store(m.ID, m.Name)
+	}
 	var sending sync.WaitGroup
 	for _, m := range noticeRecipients(all, now) {
 		sending.Go(func() { g.sendNotice(ctx, m, h) })
@@ -117,22 +120,26 @@ func (g *Group) receiveNotice(conn *tls.Conn) {
 
 // sighting is a contact with a removed node.
 type sighting struct {
-	host string
-	at   time.Time
+	name, host string
+	at         time.Time
 }
 
 func (g *Group) noteRunning(id string, address net.Addr) {
 	host, _, _ := net.SplitHostPort(address.String())
-	if _, seen := g.sightings.Swap(id, sighting{host, time.Now()}); !seen {
+	name := id
+	if known, ok := g.removedNames.Load(id); ok {
+		name = fmt.Sprint(known)
+	}
+	if _, seen := g.sightings.Swap(id, sighting{name, host, time.Now()}); !seen {
 		g.log.Warn("a removed node is running", "id", id, "host", host)
 	}
 }
 
 // Problems reports the removed nodes of a rescued cluster that were running a moment ago.
 func (g *Group) Problems() (all []odb.Problem) {
-	for id, value := range g.sightings.Range {
-		if s, ok := value.(sighting); ok && time.Since(s.at) < 10*g.noticeInterval() {
-			reason := fmt.Sprintf("the removed node %s is running on %s and may repeat deliveries and jobs; stop it and empty its data directory", id, s.host)
+	for _, value := range g.sightings.Range {
+		if s, ok := value.(sighting); ok && time.Since(s.at) < 3*g.noticeInterval() {
+			reason := fmt.Sprintf("the removed node %s is running on %s and may repeat deliveries and jobs; stop it and empty its data directory", s.name, s.host)
 			all = append(all, odb.Problem{Kind: "host", Name: s.host, Reason: reason})
 		}
 	}

@@ -19,6 +19,8 @@ import (
 // opForceRecovery is the operation name in errors from [Group.ForceRecovery].
 const opForceRecovery = "rescue ODB"
 
+var errRemovedHost = odb.Errorf(odb.Conflict, opForceRecovery, "", "this node was removed from the cluster and cannot start again; rescue a current member, or restore a backup")
+
 // NewerReplicaError reports that a rescue must run on another node.
 type NewerReplicaError struct {
 	Nodes []string // names of the nodes with the newest replica; never empty
@@ -63,6 +65,9 @@ func ForceRecoveryStopped(ctx context.Context, dir, dsn string, dryRun bool, log
 	if err != nil {
 		return result, err
 	}
+	if recordedRemoval(dir, identity.ID()) != nil {
+		return result, errRemovedHost
+	}
 	s, err := replica.OpenStopped(ctx, replica.Config{ID: identity.ID(), Folder: ReplicaDir(dir, parsed.Group), Log: log})
 	if err != nil {
 		return result, err
@@ -72,6 +77,9 @@ func ForceRecoveryStopped(ctx context.Context, dir, dsn string, dryRun bool, log
 	all, err := s.Known(ctx)
 	for _, m := range all {
 		names[m.ID] = m.Name
+		if m.ID == identity.ID() && !m.Removed.IsZero() {
+			return result, errRemovedHost
+		}
 	}
 	if err != nil {
 		return result, err
@@ -119,9 +127,13 @@ func forceRecoveryFrom(ctx context.Context, s *replica.Store, selfID string, nod
 	if dryRun {
 		return result, nil
 	}
+	marks, _ := s.ForkMarks(ctx) //nolint:errcheck // without them, a returning host only yields more dead letters
 	var err error
 	if result.Saved, err = s.Alone(ctx, selfID); err != nil {
 		return result, err
+	}
+	for name, value := range marks {
+		err = errors.Join(err, s.SetMark(ctx, name, value))
 	}
 	for _, m := range status.Members { // syncMembers adds the nodes again
 		if _, ok := replica.WitnessAt(m.Address); ok {

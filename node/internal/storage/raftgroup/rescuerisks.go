@@ -13,7 +13,7 @@ func rescueRisks(members []replica.Condition, selfID string) []api.RescueRisk {
 		{Code: "messages", Detail: "Queued messages in this replica are retained. Messages that only the lost hosts stored are discarded, and their last deliveries and job runs may be repeated."},
 		{Code: "revocations", Detail: "Revocations that only the lost hosts stored are undone: a removed account or node, a revoked token or an old password may work again."},
 		{Code: "state", Detail: "The lost hosts' message logs are unavailable. With the embedded Redis, shared state may be unavailable until those nodes are replaced or removed, and may lose its latest writes."},
-		{Code: "return", Detail: "A lost host that returns alone discards its own changes and rejoins, unless it has been replaced or removed."},
+		{Code: "return", Detail: "A lost host that returns rejoins, unless it has been replaced or removed. Its revocations are applied, its undelivered messages become dead letters, and its other changes are discarded."},
 	}
 	voters, lost := 0, 0
 	for _, m := range members {

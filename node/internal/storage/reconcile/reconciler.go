@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"signalbox.internal/odb"
@@ -70,6 +71,7 @@ type Reconciler struct {
 	prepared  bool
 	pauseRead bool
 	read      bool          // the configuration in force was read from the ODB whole
+	reset     atomic.Bool   // see Reset
 	kick      chan struct{} // a hint: look now
 
 	mu       sync.Mutex
@@ -159,7 +161,17 @@ func (r *Reconciler) Health() (since time.Time, err error) {
 	return since, nil
 }
 
+// Reset makes the ODB's configuration replace the active one, even if its revision is the same or lower.
+func (r *Reconciler) Reset() {
+	r.reset.Store(true)
+	r.Hint()
+}
+
 func (r *Reconciler) advance(ctx context.Context) error {
+	if r.reset.Swap(false) {
+		r.read = false
+		r.cfg.ODB.Know(0)
+	}
 	rev, err := r.cfg.ODB.Look(ctx)
 	if err == nil && !r.prepared && r.cfg.Prepare != nil {
 		err = r.cfg.Prepare(ctx)

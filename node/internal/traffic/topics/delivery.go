@@ -49,9 +49,28 @@ func (t *leaseTerm) newDelivery(m odb.Queued) *connector.Delivery {
 			return nil
 		},
 	}
+	return fillDelivery(d, t.channel, m)
+}
+
+// StoredDelivery decodes a message of a channel's queue. The result cannot be settled.
+func StoredDelivery(channel odb.Named[*odb.ChannelSpec], m odb.Queued) *connector.Delivery {
+	return fillDelivery(&connector.Delivery{Type: "application/json", Time: m.At}, channel, m)
+}
+
+// Republication returns the publication that appends a stored message to a queue.
+func Republication(queue string, stored []byte) odb.Publication {
+	p := odb.Publication{Topic: asyncChannelTopicPrefix + queue, Queues: []odb.QueueLimit{{Queue: queue}}, Body: stored}
+	if h, _, err := decode(stored); err == nil && h.Topic != "" {
+		p.Topic = h.Topic
+	}
+	return p
+}
+
+func fillDelivery(d *connector.Delivery, channel odb.Named[*odb.ChannelSpec], m odb.Queued) *connector.Delivery {
+	seq, size := m.Seq, int64(len(m.Body))
 	h, body, err := decode(m.Body)
 	if err != nil {
-		d.ID, d.Body = fmt.Sprintf("%s-%d", t.channel.ID, seq), m.Body[:min(size, odb.MaxTopicMessage)]
+		d.ID, d.Body = fmt.Sprintf("%s-%d", channel.ID, seq), m.Body[:min(size, odb.MaxTopicMessage)]
 		d.Fault = service.Errorf(http.StatusBadRequest, "invalid_body", "%v", err)
 		return d
 	}
@@ -64,10 +83,10 @@ func (t *leaseTerm) newDelivery(m odb.Queued) *connector.Delivery {
 		return d
 	}
 	d.Meta = map[string]any{"topic": map[string]any{"name": h.Topic, "key": h.Key, "published": h.Published.Format(time.RFC3339Nano)}}
-	if t.channel.S.Topic.PushTo != "" || h.Zato != nil && h.Zato.DataClass != "" {
+	if channel.S.Topic.PushTo != "" || h.Zato != nil && h.Zato.DataClass != "" {
 		d.Meta[PushMeta] = messageOf(h, seq, nil)
 	}
-	if limit := t.channel.S.MaxBody; int64(len(body)) > int64(limit) {
+	if limit := channel.S.MaxBody; int64(len(body)) > int64(limit) {
 		d.Fault = service.Errorf(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "the message has %d bytes, which exceeds the channel's max_body of %s; raise it and resend the message", len(body), limit)
 	}
 	return d

@@ -1,0 +1,112 @@
+package rejoin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/internal/storage/credential"
+	"signalbox.internal/odb"
+)
+
+var errLastAdministrator = errors.New("not applied, because no other administrator would remain")
+
+// mergeAccess repeats the revocations of a superseded ODB, and copies its actions to the audit log. It returns
+// how many of them changed access.
+func (m *Manager) mergeAccess(ctx context.Context, old odb.Store, f fork) (changes int, err error) {
+	if len(f.lost) == 0 {
+		return 0, nil
+	}
+	err = credential.Exclusive(ctx, m.Store, func(ctx context.Context, _ odb.Lease) error { return revokeTokens(ctx, old, m.Store, f) })
+	var urgent, others []step
+	for _, e := range f.lost {
+		s := step{e.Hash, func(ctx context.Context, lease odb.Lease) error { return m.mergeAction(ctx, lease, old, f, e) }}
+		if changesAccess(e) {
+			urgent = append(urgent, s)
+		} else {
+			others = append(others, s)
+		}
+	}
+	return len(urgent), errors.Join(err, m.runOnce(ctx, slices.Concat(urgent, others)))
+}
+
+func (m *Manager) mergeAction(ctx context.Context, lease odb.Lease, old odb.Accounts, f fork, e odb.AuditEntry) (err error) {
+	result := "discarded"
+	if changesAccess(e) {
+		result = "revocations carried over"
+	}
+	if name, ok := strings.CutPrefix(e.Subject, "account/"); ok && changesAccess(e) {
+		if err = restrictAccount(ctx, old, m.Store, f, e); errors.Is(err, errLastAdministrator) {
+			result, err = err.Error(), nil
+		}
+		if err == nil && says(e, "account signed out") { // ends the sessions that have no token
+			err = credential.In(m.Durable).Events.Update(ctx, lease, name, func(events *credential.Events) {
+				if events.Account = name; e.At.After(events.SignedOut) {
+					events.SignedOut = e.At
+				}
+			})
+		}
+	}
+	if err != nil {
+		return err
+	}
+	_, err = m.Store.AppendAudit(ctx, []odb.AuditEntry{{
+		Node: m.Node, Actor: "node " + m.Node, Source: "node", Action: "mergeReplica", Subject: e.Subject, Outcome: odb.AuditDone, CID: e.CID,
+		Detail: fmt.Sprintf("%s: %s by %s at %s", result, e.Action, e.Actor, e.At.UTC().Format(time.RFC3339)),
+	}})
+	return err
+}
+
+func revokeTokens(ctx context.Context, old, current odb.Store, f fork) error {
+	oldTokens, err1 := old.ListTokens(ctx)
+	oldJoins, err2 := old.ListJoinTokens(ctx)
+	tokens, err3 := current.ListTokens(ctx)
+	joins, err4 := current.ListJoinTokens(ctx)
+	err := errors.Join(err1, err2, err3, err4)
+	if err != nil {
+		return err
+	}
+	for _, t := range tokens {
+		if !slices.ContainsFunc(oldTokens, func(o odb.Token) bool { return o.ID == t.ID }) && f.revoked(t.ID, t.Account, t.Created) {
+			err = errors.Join(err, current.DeleteToken(ctx, t.ID))
+		}
+	}
+	for _, t := range joins {
+		if !slices.ContainsFunc(oldJoins, func(o odb.JoinToken) bool { return o.ID == t.ID }) && f.revoked(t.ID, t.By, t.Created) {
+			err = errors.Join(err, current.DeleteJoinToken(ctx, t.ID))
+		}
+	}
+	return err
+}
+
+// restrictAccount gives the account that e changed the lesser of its two states. A deleted account is disabled,
+// which can be undone. A replaced password or second factor applies unless the current ODB has replaced it too.
+func restrictAccount(ctx context.Context, old, current odb.Accounts, f fork, e odb.AuditEntry) error {
+	all, err := current.ListAccounts(ctx)
+	i := slices.IndexFunc(all, func(a odb.Account) bool { return "account/"+a.Name == e.Subject })
+	if err != nil || i < 0 {
+		return err
+	}
+	account := &all[i]
+	was, err := old.Account(ctx, account.Name)
+	if err != nil && odb.KindOf(err) != odb.NotFound {
+		return err
+	}
+	isAdmin := func(a odb.Account) bool { return a.Role == odb.Admin && !a.Disabled }
+	hadAdmin := slices.ContainsFunc(all, isAdmin)
+	account.Disabled = account.Disabled || was.Disabled || says(e, "account deleted")
+	if err == nil && account.Role.Includes(was.Role) {
+		account.Role = was.Role
+	}
+	replaced := slices.ContainsFunc(f.kept, func(k odb.AuditEntry) bool { return k.Subject == e.Subject && changesSecret(k) })
+	if changesSecret(e) && !replaced && was.Created.Equal(account.Created) {
+		account.Password = was.Password
+	}
+	if hadAdmin && !slices.ContainsFunc(all, isAdmin) {
+		return errLastAdministrator
+	}
+	return current.UpdateAccount(ctx, *account)
+}
