@@ -100,7 +100,10 @@ func TestCreatorAndLastUse(t *testing.T) {
 		t.Errorf("the remaining tokens are %q", got)
 	}
 	must2(root.SignOutAccount(ctx, "ann", api.SignOutAccount{Created: true}))(t)
-	problemOf(t, second(root.AccountAccess(ctx, "ann")), http.StatusNotFound)
+	if left, err := root.AccountAccess(ctx, "ann"); err != nil || len(left.Held)+len(left.Created) > 0 {
+		t.Errorf("got %+v, %v, want the deleted account without credentials", left, err)
+	}
+	problemOf(t, second(root.AccountAccess(ctx, "nobody")), http.StatusNotFound)
 	problemOf(t, second(root.SignOutAccount(ctx, " ", api.SignOutAccount{Created: true})), http.StatusNotFound)
 	problemOf(t, second(root.SignOutAccount(ctx, "admin", api.SignOutAccount{Disable: true})), http.StatusConflict)
 	must(t, r.api.Upkeep(ctx))

@@ -18,6 +18,7 @@ import (
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/ops/keysync"
+	"signalbox.internal/node/internal/ops/rejoin"
 	"signalbox.internal/node/internal/ops/rolling"
 	"signalbox.internal/node/internal/ops/tunnel"
 	"signalbox.internal/node/internal/peering/member"
@@ -69,7 +70,7 @@ var (
 		(*outcomes.Ledger)(nil), (*secrets.Manager)(nil),
 		(*keysync.Gossip)(nil), (*keysync.Replacement)(nil), (*keysync.Secrets)(nil), (*kv.Store)(nil),
 		(*lastgood.Cache)(nil), (*link.Link)(nil), (*odbtime.Follower)(nil), (*logstore.Store)(nil), (*member.Roster)(nil), (*mesh.Mesh)(nil),
-		(*messagelog.Log)(nil), (*otlp.Exporter)(nil), (*outgoing.Manager)(nil), (*quickjs.Engine)(nil), (*raftgroup.Group)(nil),
+		(*messagelog.Log)(nil), (*otlp.Exporter)(nil), (*outgoing.Manager)(nil), (*quickjs.Engine)(nil), (*raftgroup.Group)(nil), (*rejoin.Manager)(nil),
 		(*reconcile.Reconciler)(nil),
 		resources.HeapTuner{},
 		(*rolling.Restarts)(nil), (*rolling.Upgrades)(nil), (*security.Manager)(nil), (*state.State)(nil),
@@ -86,7 +87,7 @@ var (
 		(*certificates.Manager)(nil), (*consumer.Manager)(nil), (*datadir.Folder)(nil), (*deadletter.Store)(nil), (*floating.Floating)(nil),
 		(*jobs.Schedule)(nil), (*kv.Store)(nil), (*mesh.Mesh)(nil), (*messagelog.Log)(nil), (*otlp.Exporter)(nil),
 		(*odbtime.Follower)(nil), (*outgoing.Manager)(nil), (*reconcile.Reconciler)(nil), (*security.Manager)(nil), (*topics.Manager)(nil),
-		(*raftgroup.Group)(nil),
+		(*raftgroup.Group)(nil), (*rejoin.Manager)(nil),
 	}
 	_ interface {
 		reconcile.Manager

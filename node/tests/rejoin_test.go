@@ -29,7 +29,17 @@ func TestSeparatedNodesAreMerged(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	nodes := trio(t, map[string]string{"network": "bench", "odb": "replicated"})
+	ports := func() map[string]string { // fixed, so that the nodes find each other without the ODB
+		return map[string]string{"control": testkit.Address(t), "gossip": testkit.Address(t)}
+	}
+	settings := ports()
+	settings["network"], settings["odb"] = "bench", "replicated"
+	first := nodetest.Start(t, nodetest.Options{Settings: settings})
+	first.Deploy("hello", helloV1)
+	first.Apply(helloChannel)
+	join := first.JoinToken(client.CreateJoinToken{Uses: 2}).Token
+	nodes := []*nodetest.Node{first, nodetest.Join(t, "second", join, ports()), nodetest.Join(t, "third", join, ports())}
+	awaitMembers(t, nodes...)
 	start := func(i int) { nodes[i] = nodetest.Start(t, nodetest.Options{Dir: nodes[i].Dir}) }
 	publish := func(i int, name string) {
 		for _, delay := range []string{"", "1h"} {
@@ -65,7 +75,8 @@ func TestSeparatedNodesAreMerged(t *testing.T) {
 	for _, n := range nodes {
 		whole(t, n)
 	}
-	nodes[0].Apply("kind: channel\nname: orders\nspec: {transport: topic, topic: {name: orders}, service: hello.say, enabled: false}")
+	const orders = "kind: channel\nname: orders\nspec: {transport: topic, topic: {name: orders}, service: hello.say, enabled: %t}"
+	nodes[0].Apply(fmt.Sprintf(orders, false))
 	check(nodes[0].API.CreateAccount(ctx, client.CreateAccount{Name: "bob", Role: odb.Admin}))
 	publish(0, "common")
 	revoked := newToken()
@@ -84,6 +95,7 @@ func TestSeparatedNodesAreMerged(t *testing.T) {
 	publish(1, "separated")
 	check(nil, nodes[1].API.DeleteToken(ctx, revoked))
 	check(nodes[1].API.SignOutAccount(ctx, "bob", api.SignOutAccount{Disable: true}))
+	nodes[1].Apply(strings.ReplaceAll(helloChannel, "/hello", "/ahead"))
 	nodes[1].Apply(strings.ReplaceAll(helloChannel, "/hello", "/separated"))
 	serveAll(t, nodes[1:], "/separated")
 	check(nil, errors.Join(nodes[1].Stop(), nodes[2].Stop()))
@@ -99,6 +111,7 @@ func TestSeparatedNodesAreMerged(t *testing.T) {
 	if hasToken(0, revoked) || !hasToken(0, valid) || !accounts[1].Disabled {
 		t.Errorf("revoked token exists: %v; valid token exists: %v; accounts: %+v", hasToken(0, revoked), hasToken(0, valid), accounts)
 	}
+	nodes[0].Apply(fmt.Sprintf(orders, true))
 	check(nodes[0].API.Resend(ctx, client.Resend{Query: &client.MessageQuery{Unresolved: true}}))
 	await(1, 0)
 	start(2)
