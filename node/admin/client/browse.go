@@ -24,8 +24,8 @@ type BrowseItem = api.BrowseItem
 // ServerCertificate is an alias for [api.ServerCertificate].
 type ServerCertificate = api.ServerCertificate
 
-// ClientCertificate is an alias for [api.ClientCertificate].
-type ClientCertificate = api.ClientCertificate
+// GeneratedCertificate is an alias for [api.ClientCertificate].
+type GeneratedCertificate = api.ClientCertificate
 
 // Browse lists the children of a node of an OPC UA server. A server that fails is a result, not an error.
 func (c *Client) Browse(ctx context.Context, connection string, in BrowseRequest) (BrowseResult, error) {
@@ -35,8 +35,8 @@ func (c *Client) Browse(ctx context.Context, connection string, in BrowseRequest
 }
 
 // GenerateClientCertificate returns a certificate and key for an OPC UA connection without saving them.
-func (c *Client) GenerateClientCertificate(ctx context.Context, connection string) (ClientCertificate, error) {
-	var result ClientCertificate
+func (c *Client) GenerateClientCertificate(ctx context.Context, connection string) (GeneratedCertificate, error) {
+	var result GeneratedCertificate
 	err := c.post(ctx, path("connections", connection, "certificate"), nil, &result)
 	return result, err
 }

@@ -41,7 +41,7 @@ func TestModbusRTUWithPymodbus(t *testing.T) {
 		}
 		return result
 	}
-	node, adapter := n.Info.Name, testservers.SerialAdapter(t, device, server)
+	node, adapter := n.Name, testservers.SerialAdapter(t, device, server)
 	n.Apply("kind: outgoing\nname: plc\nspec: " + serialSpec(node, device))
 	operate(0x1113) // XON and XOFF
 	n.Apply(modbusChannel(`every: 50ms, registers: {t: "holding:0", on: "holding:0:bit8", model: "holding:1:string[2]"}`,

@@ -26,26 +26,32 @@ type registerRequest struct {
 
 // ReadRegisters returns what a channel on the node q.Node would read.
 func (v View) ReadRegisters(ctx context.Context, connection string, q api.RegisterQuery) (api.RegisterValues, error) {
-	return onNode(ctx, v.Nodes, q.Node, registersPath, registerRequest{connection, q}, v.ownRegisters)
+	return onNode(ctx, nodeRoute{v.Nodes, q.Node, registersPath}, registerRequest{connection, q}, v.ownRegisters)
 }
 
 // SerialPorts lists the serial ports of a node's host.
 func (v View) SerialPorts(ctx context.Context, node string) ([]string, error) {
-	return onNode(ctx, v.Nodes, node, serialPortsPath, struct{}{}, ownSerialPorts)
+	return onNode(ctx, nodeRoute{v.Nodes, node, serialPortsPath}, struct{}{}, ownSerialPorts)
 }
 
 func ownSerialPorts(context.Context, struct{}) ([]string, error) { return modbus.SerialPorts() }
 
-// onNode calls own if name is this node, and otherwise the peer route that serves own.
-func onNode[In, Out any](ctx context.Context, nodes *peer.Nodes, name, path string, in In, own func(context.Context, In) (Out, error)) (out Out, err error) {
-	node, found := nodes.View(name)
+// nodeRoute is a peer route on a named node.
+type nodeRoute struct {
+	nodes      *peer.Nodes
+	name, path string
+}
+
+// onNode calls own if the route is on this node, and otherwise the route, which serves own.
+func onNode[In, Out any](ctx context.Context, to nodeRoute, in In, own func(context.Context, In) (Out, error)) (out Out, err error) {
+	node, found := to.nodes.View(to.name)
 	switch {
 	case !found:
 		return out, errors.New("the cluster has no such node; list them with signalbox nodes")
 	case node.Local:
 		return own(ctx, in)
 	}
-	err = nodes.Ask(ctx, node, path, in, &out)
+	err = to.nodes.Ask(ctx, node, to.path, in, &out)
 	if refusal, ok := errors.AsType[*peer.Refusal](err); ok {
 		if refusal.Status == http.StatusNotFound {
 			return out, errors.New("it runs an earlier release; upgrade it")

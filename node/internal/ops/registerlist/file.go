@@ -78,7 +78,7 @@ func (p *parser) readSheet(file *bytes.Reader) ([]row, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer sheet.Close()
+	defer sheet.Close() //nolint:errcheck // it was only read
 	return collect(func() (row, error) {
 		line, cells, err := sheet.Next()
 		return row{line: line, cells: cells}, err
