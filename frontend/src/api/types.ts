@@ -3995,7 +3995,7 @@ export interface Subscription {
   /** the revision that deleted it */
   deleted_in?: number;
   /** the cluster's pause holds the channel, so messages accumulate */
-  paused?: boolean
+  paused?: boolean;
 }
 
 /** Publish is a message for a topic. */
@@ -4291,6 +4291,9 @@ export interface AuditEntry {
   /** of this entry and the hash before it; see AuditHash */
   hash: string;
 }
+
+/** GeneratedCertificate is an alias for [api.ClientCertificate]. */
+export type GeneratedCertificate = ClientCertificate;
 
 /** Definition is one configured object in the ODB. */
 export interface Definition {
