@@ -547,6 +547,8 @@
     - code: undefined_variable
       meaning: 'In the `errors` of an invalid definition: the field is bound to a [variable](../guides/variables.md) that does not exist. Create the variable first.'
 
+    - code: odb
+      meaning: A node has rejoined a [rescued cluster](../operations/recovery.md) with messages or changes that need a review.
 - title: Merge plans
   intro: The plan of a [merge or revert](../guides/projects.md) lists these codes in `risks` and `errors`. An error prevents applying it.
   codes:
