@@ -21,9 +21,14 @@ type line struct {
 	bus  *bus
 
 	// These belong to the request whose turn it is.
-	current    *attempt
-	unanswered []unanswered // oldest first
-	avoidPing  [256]bool    // by unit: synchronize without the ping register
+	current     *attempt
+	response    []byte // the latest frame that matched its attempt
+	outstanding outstanding
+	unanswered  [256][]request  // by unit, oldest first: those that no later response has followed
+	behind      [256]bool       // by unit: it may have a queue, which only a silent line rules out
+	overflowed  [256]bool       // by unit: unanswered is incomplete
+	probes      [256]probeStyle // by unit
+	requested   map[shape]bool  // the shapes of all requests except probes
 
 	mu    sync.Mutex
 	port  *port
@@ -37,7 +42,7 @@ func (ls *lines) get(name string) *line {
 		ls.byName = map[string]*line{}
 	}
 	if ls.byName[name] == nil {
-		ls.byName[name] = &line{name: name, bus: newBus(1)}
+		ls.byName[name] = &line{name: name, bus: newBus(1), outstanding: outstanding{}, requested: map[shape]bool{}}
 	}
 	return ls.byName[name]
 }

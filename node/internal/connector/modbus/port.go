@@ -13,6 +13,9 @@ import (
 // maxSocketIdle is when an unused socket is closed, because many converters accept only one.
 const maxSocketIdle = time.Minute
 
+// maxHistory bounds the memory for a port that receives continuously.
+const maxHistory = 64 << 10
+
 // port is an open serial port or socket. It reads continuously and closes itself after an error:
 // an unplugged adapter that is still open comes back under another name.
 type port struct {
@@ -22,6 +25,7 @@ type port struct {
 	done        chan struct{} // closed after err is set
 	err         error
 	echo        echoState
+	history     []byte // what next has returned, until it is counted
 }
 
 func newPort(stream io.ReadWriteCloser) *port {
@@ -52,19 +56,26 @@ func (p *port) receive() {
 // next returns the next bytes, or none if the port is silent for so long.
 func (p *port) next(ctx context.Context, wait time.Duration) ([]byte, error) {
 	if len(p.chunks) > 0 {
-		return <-p.chunks, nil
+		return p.record(<-p.chunks), nil
 	}
 	select {
 	case chunk, open := <-p.chunks:
 		if !open {
 			return nil, lostError{p.err}
 		}
-		return chunk, nil
+		return p.record(chunk), nil
 	case <-time.After(wait):
 		return nil, nil
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
+}
+
+func (p *port) record(chunk []byte) []byte {
+	if len(p.history) < maxHistory {
+		p.history = append(p.history, chunk...)
+	}
+	return chunk
 }
 
 // discard drops what arrives until the port has been silent for gap.

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// minLateLimit is the least time for which a late response is expected.
-	minLateLimit = 30 * time.Second
+	// maxUnanswered bounds the requests of a unit whose order is known, and so the reads that its recovery needs.
+	maxUnanswered = 64
 	// minFrameGap is the silence between frames on a fast line.
 	minFrameGap = 2 * time.Millisecond
 	maxReceived = 2048 // bytes that are searched for one response
@@ -26,12 +26,6 @@ const (
 	echoAbsent
 	echoPresent
 )
-
-// unanswered is a request whose response may still arrive.
-type unanswered struct {
-	request
-	expires time.Time
-}
 
 // attempt is the request on the line.
 type attempt struct {
@@ -47,7 +41,7 @@ func (ln *line) send(ctx context.Context, l *link, t *transaction) ([]byte, erro
 	if err != nil {
 		return nil, err
 	}
-	t.reused = reused
+	t.reused, ln.requested[t.request.shape()] = reused, true
 	if ln.current != nil { // its caller has left, but its unit may be about to transmit
 		if _, err := ln.await(ctx, p); err != nil && ctx.Err() != nil {
 			return nil, err
@@ -55,9 +49,10 @@ func (ln *line) send(ctx context.Context, l *link, t *transaction) ([]byte, erro
 		p.echo = echoUnknown // its echo may have gone to an earlier port
 		backoff.Sleep(ctx, l.Pause.Std())
 	}
+	defer ln.outstanding.count(p)
 	var data []byte
 	if err = ln.synchronize(ctx, l, p, t); err == nil {
-		data, err = ln.roundTrip(ctx, l, p, t)
+		data, err = ln.confirmedRoundTrip(ctx, l, p, t)
 	}
 	if _, silent := errors.AsType[silence](err); silent && !l.UsesLocalDevice() {
 		p.close() // the socket may be half open
@@ -66,25 +61,33 @@ func (ln *line) send(ctx context.Context, l *link, t *transaction) ([]byte, erro
 }
 
 // synchronize sends reads until neither a late response nor an echo can pass as the response to t.
-// A unit responds in order, so a response shows that none will follow for its earlier requests.
+// That suffices for a unit that responds in order; confirmedRoundTrip covers the others.
 func (ln *line) synchronize(ctx context.Context, l *link, p *port, t *transaction) error {
 	unit := t.request.unit
-	ln.unanswered = slices.DeleteFunc(ln.unanswered, func(u unanswered) bool { return time.Now().After(u.expires) })
-	for range len(ln.unanswered) + 3 {
-		if !ln.ambiguous(p, t) {
+	for range len(ln.unanswered[unit]) + 3 {
+		if !ln.mayHaveQueue(p, t) && !ln.ambiguous(p, t) {
 			return nil
 		}
-		s := l.ping
-		if ln.avoidPing[unit] {
-			s = t.span
-		}
-		if _, err := ln.roundTrip(ctx, l, p, distinctRead(t.request, s)); !responded(err) {
-			ln.avoidPing[unit] = !ln.avoidPing[unit] // some devices ignore addresses that they lack
+		if _, err := ln.probe(ctx, l, p, t); err != nil {
 			return err
+		}
+		if ln.mayHaveQueue(p, t) {
+			if err := p.discard(ctx, min(l.responseTimeout, l.timeout/3), l.timeout); err != nil {
+				return err
+			}
+			ln.overflowed[unit], ln.behind[unit] = false, false
 		}
 		backoff.Sleep(ctx, l.Pause.Std())
 	}
 	return malformed("noise precedes every response, so an echo cannot be recognized; check the wiring")
+}
+
+// mayHaveQueue reports whether the line must fall silent before t. The order of responses cannot
+// show that a queue is empty, because a reordered one can pass as its end.
+func (ln *line) mayHaveQueue(p *port, t *transaction) bool {
+	ln.outstanding.count(p)
+	unit, b := t.request.unit, ln.outstanding[t.request.shape()]
+	return ln.overflowed[unit] || ln.behind[unit] && b.missing > 0 && b.sharedWith(t.request)
 }
 
 func (ln *line) ambiguous(p *port, t *transaction) bool {
@@ -92,10 +95,9 @@ func (ln *line) ambiguous(p *port, t *transaction) bool {
 	if p.echo == echoUnknown && r.resemblesResponse() {
 		return true
 	}
-	return slices.ContainsFunc(ln.unanswered, func(u unanswered) bool {
+	return slices.ContainsFunc(ln.unanswered[r.unit], func(u request) bool {
 		// An exception has only the function code, and would make an executed write seem rejected.
-		similar := bytes.Equal(u.prefix, r.prefix) || t.write != nil && u.pdu[0] == r.pdu[0]
-		return u.unit == r.unit && similar
+		return bytes.Equal(u.prefix, r.prefix) || t.write != nil && u.pdu[0] == r.pdu[0]
 	})
 }
 
@@ -120,7 +122,11 @@ func (ln *line) roundTrip(ctx context.Context, l *link, p *port, t *transaction)
 		return nil, err
 	}
 	ln.current = &attempt{request: r, timeout: l.responseTimeout, deadline: time.Now().Add(limit)}
-	ln.unanswered = append(ln.unanswered, unanswered{r, ln.current.deadline.Add(max(l.timeout, minLateLimit))})
+	ln.outstanding.sent(r)
+	if len(ln.unanswered[r.unit]) == maxUnanswered {
+		ln.unanswered[r.unit], ln.overflowed[r.unit] = ln.unanswered[r.unit][1:], true
+	}
+	ln.unanswered[r.unit] = append(ln.unanswered[r.unit], r)
 	if err := p.write(frame, limit); err != nil {
 		ln.current = nil
 		return nil, err
@@ -135,18 +141,21 @@ func (ln *line) await(ctx context.Context, p *port) ([]byte, error) {
 		chunk, err := p.next(ctx, time.Until(a.deadline))
 		if err != nil {
 			if ctx.Err() == nil {
-				ln.current = nil
+				ln.current, ln.behind[a.unit] = nil, true
 			}
 			return nil, err
 		}
 		a.received = append(a.received, chunk...)
 		if frame, echo := a.match(p.echo); frame != nil {
-			ln.current, p.echo = nil, echo
+			ln.current, ln.response, p.echo = nil, frame, echo
+			if frame[1] > lastReadFunction {
+				ln.outstanding.arrivedWithoutData(a.shape())
+			}
 			ln.settle(frame)
 			return a.rtuData(frame)
 		}
 		if len(chunk) == 0 || len(a.received) > maxReceived {
-			ln.current, p.echo = nil, echoUnknown
+			ln.current, ln.behind[a.unit], p.echo = nil, true, echoUnknown
 			return nil, a.failure()
 		}
 	}
@@ -178,7 +187,6 @@ func (a *attempt) failure() error {
 
 // settle forgets the oldest request to which frame can be the response, and that unit's earlier ones.
 func (ln *line) settle(frame []byte) {
-	end := 1 + slices.IndexFunc(ln.unanswered, func(u unanswered) bool { return u.rtuSizeAt(frame) > 0 })
-	others := slices.DeleteFunc(ln.unanswered[:end], func(u unanswered) bool { return u.unit == frame[0] })
-	ln.unanswered = append(others, ln.unanswered[end:]...)
+	all := ln.unanswered[frame[0]]
+	ln.unanswered[frame[0]] = all[1+slices.IndexFunc(all, func(u request) bool { return u.rtuSizeAt(frame) > 0 }):]
 }
