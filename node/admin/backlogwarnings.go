@@ -15,6 +15,7 @@ import (
 type stoppedConsumer struct {
 	kind, name, queue string
 	topic             string // of a client's subscription
+	buffered          bool   // its messages are readings on the nodes
 }
 
 // stoppedBy returns the queues that a change of a definition to another spec orphans.
@@ -22,8 +23,11 @@ func stoppedBy(before odb.Definition, after json.RawMessage) (stopped []stoppedC
 	had, has := queuesOf(before.Kind, before.ID, before.Spec), queuesOf(before.Kind, before.ID, after)
 	for _, topic := range slices.Sorted(maps.Keys(had)) {
 		if has[topic] == "" {
-			stopped = append(stopped, stoppedConsumer{before.Kind, before.Name, had[topic], topic})
+			stopped = append(stopped, stoppedConsumer{before.Kind, before.Name, had[topic], topic, false})
 		}
+	}
+	if before.Kind == "channel" && hasBuffer(before.Spec) && !hasBuffer(after) {
+		stopped = append(stopped, stoppedConsumer{kind: before.Kind, name: before.Name, queue: before.ID, buffered: true})
 	}
 	return stopped
 }
@@ -75,7 +79,7 @@ func (a *API) orphanWarnings(ctx context.Context, stopped []stoppedConsumer, ver
 		return []string{unknownOrphans(verb)}
 	}
 	for _, s := range stopped {
-		if n := waiting[s.queue]; n > 0 || s.topic != "" {
+		if n := waiting[s.queue]; n != 0 || s.topic != "" {
 			warnings = append(warnings, s.warning(verb, n))
 		}
 	}
@@ -96,6 +100,7 @@ func (a *API) waitingIn(ctx context.Context, stopped []stoppedConsumer) (map[str
 	for _, s := range all {
 		waiting[s.ID] = s.Depth + s.Delayed
 	}
+	a.countReadings(ctx, stopped, waiting)
 	return waiting, err
 }
 
@@ -110,6 +115,8 @@ func (s stoppedConsumer) warning(verb string, waiting int64) string {
 	switch {
 	case s.topic != "":
 		return fmt.Sprintf("pubsub %s: this change ends its subscription to %s, which has %s; the client receives no further messages of that topic", s.name, s.topic, waitingText(waiting))
+	case s.buffered && waiting != 0:
+		return "channel " + s.name + ": this change " + verb + " " + lostReadingsText(waiting)
 	case waiting == 0:
 		return "channel " + s.name + " stops consuming messages; none are waiting"
 	}
@@ -123,6 +130,8 @@ func (s stoppedConsumer) proposal(waiting int64) string {
 	switch {
 	case s.topic != "":
 		return text + "; that would end its subscription to " + s.topic + ", which has " + waitingText(waiting)
+	case s.buffered && waiting != 0:
+		return text + "; that would orphan " + lostReadingsText(waiting)
 	case waiting > 0:
 		return text + "; that would orphan " + waitingText(waiting)
 	}

@@ -67,6 +67,9 @@ func consumersTable(o *screen.Screen, channels []client.ChannelSummary, perNode 
 
 func consumerRow(s client.ChannelStatus) []screen.Cell {
 	backlog, oldest := "-", "-"
+	if s.Transport == "modbus" || s.Transport == "opcua" {
+		backlog = "unknown"
+	}
 	if b := s.Backlog; b != nil {
 		backlog = fmt.Sprint(b.Messages)
 		if b.OldestSeconds > 0 {

@@ -1,7 +1,10 @@
 package devices_test
 
 import (
+	"bytes"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +13,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/odb"
@@ -94,7 +98,10 @@ func TestRecreatedChannelStartsWithoutTheBacklog(t *testing.T) {
 	n, s := startBacklog(t)
 	d, err := n.API.Definition(t.Context(), "channel", "poll")
 	s.must(nil, err)
-	s.must(n.API.DeleteDefinition(t.Context(), d, ""))
+	deleted, err := n.API.DeleteDefinition(t.Context(), d, "")
+	if err != nil || !strings.Contains(fmt.Sprint(deleted.Warnings), "waiting messages in its buffer") {
+		t.Fatalf("got the warnings %q, %v", deleted.Warnings, err)
+	}
 	s.poll("50ms", onDisk)
 	s.awaitPolls(6)
 	s.uplink.Start()
@@ -132,13 +139,33 @@ func TestBacklogOfAnotherNode(t *testing.T) {
 		return int64(len(got)) >= last-1
 	})
 
-	s.uplink.Stop()
 	s.must(nil, b.Stop())
+	testkit.Eventually(t, "the backlog is unknown", func() bool {
+		all, err := first.API.Consumers(t.Context())
+		return err == nil && slices.ContainsFunc(all.Channels, func(c api.ChannelSummary) bool { return c.Channel == "poll" && c.Backlog == nil })
+	})
+	s.uplink.Stop()
 	fill("a")
 	testkit.Succeeds(t, func() error { return first.API.RemoveNode(t.Context(), "b") })
 	s.awaitFinding(api.ConditionReadingsLost, "node b was removed while it was unreachable")
 	testkit.Succeeds(t, func() error { return first.API.RemoveNode(t.Context(), "a") })
 	t.Log(s.awaitFinding(api.ConditionReadingsLost, "node a was removed with").Detail)
+}
+
+func TestRestoreReportsTheLostBacklog(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	const phrase = "a passphrase for this backup"
+	n, s := startBacklog(t)
+	var content bytes.Buffer
+	s.must(n.API.Backup(t.Context(), phrase, &content))
+	s.must(nil, n.Stop())
+	file, dir := filepath.Join(t.TempDir(), "site.sbx"), filepath.Join(t.TempDir(), "node")
+	s.must(nil, os.WriteFile(file, content.Bytes(), 0o600))
+	ports := map[string]string{"traffic": "127.0.0.1:0", "control": "127.0.0.1:0"}
+	s.must(recovery.Restore(t.Context(), recovery.RestoreConfig{File: file, Passphrase: phrase, Dir: dir, Values: ports}))
+	s.admin, _ = startNodeIn(t, dir)
+	s.awaitFinding(api.ConditionReadingsLost, "restored from a backup")
 }
 
 func TestMemoryBufferWarning(t *testing.T) {

@@ -5,13 +5,21 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector/readings"
 	"signalbox.internal/node/internal/traffic/consumer"
 )
 
 // Consumers returns the condition of the channels that consume messages, on all responding nodes.
 func (c *Cluster) Consumers(ctx context.Context) api.Consumers {
 	got, coverage := gather(ctx, c.cfg.Nodes, "/consumers", c.ownConsumers)
-	return api.Consumers{Channels: consumer.Summarize(slices.Concat(got...)), Coverage: coverage}
+	channels := consumer.Summarize(slices.Concat(got...))
+	for i, sum := range channels {
+		empty := sum.Backlog != nil && sum.Backlog.Messages == 0
+		if empty && len(coverage.Missing) > 0 && readings.Buffered(sum.Transport) {
+			channels[i].Backlog = nil // unknown, because each node has its own buffer
+		}
+	}
+	return api.Consumers{Channels: channels, Coverage: coverage}
 }
 
 func (c *Cluster) ownConsumers(context.Context) []api.ChannelStatus {

@@ -53,7 +53,7 @@ func byChannel(nodes []nodeReport) map[string][]consumer.Observation {
 }
 
 func (e *evaluation) observeChannels() {
-	for _, b := range e.ledger.removed {
+	for _, b := range e.absent {
 		e.observeLostReadings(b.Channel, e.channels[b.Channel])
 	}
 	for name, all := range e.channels {

@@ -38,6 +38,7 @@ type evaluation struct {
 	counted    api.Coverage // of unresolved
 
 	channels        map[string][]consumer.Observation // by name
+	absent          []removedBuffer                   // see absentGaps
 	waiting         map[string]int64                  // the backlogs, by channel
 	odbDown         bool                              // a finding says that the ODB cannot be used
 	connectionsDown []string                          // the names of those with a finding
@@ -79,12 +80,12 @@ func (m *Monitor) evaluate(ctx context.Context) *result {
 	e.now, e.before = m.cfg.Now(), newestMemory(previous, e.nodes)
 	e.run()
 	health, remembered := e.conclude()
-	return &result{health: health, memory: remembered, revision: snap.Revision(), at: time.Now()}
+	return &result{health: health, memory: remembered, reports: m.peers.reports, revision: snap.Revision(), at: time.Now()}
 }
 
 // run observes causes before their effects, so that an effect can be omitted.
 func (e *evaluation) run() {
-	e.channels, e.waiting = byChannel(e.nodes), e.backlogs()
+	e.channels, e.waiting, e.absent = byChannel(e.nodes), e.backlogs(), e.absentGaps()
 	e.limitShutdowns()
 	e.observeNodes()
 	e.observeODB()

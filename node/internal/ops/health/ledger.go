@@ -22,6 +22,7 @@ const (
 type Store interface {
 	odb.Marks
 	autobackup.StateReader
+	ListMembers(ctx context.Context) ([]odb.Member, error)
 	JobStates(ctx context.Context) ([]odb.JobState, error)
 	ListRuns(ctx context.Context, q odb.RunQuery) ([]odb.Run, error)
 	Progress(ctx context.Context) (odb.Progress, error)

@@ -84,6 +84,7 @@ type Monitor struct {
 type result struct {
 	health   api.ClusterHealth
 	memory   memory
+	reports  map[string]datedReport // the latest of each node, by ID
 	revision int64
 	at       time.Time
 }

@@ -19,9 +19,8 @@ func (e *evaluation) observeLostReadings(name string, all []consumer.Observation
 			periods, o.Since = append(periods, fmt.Sprintf("%s, on node %s", gap, c.Node)), instant.Earliest(o.Since, gap.From)
 		}
 	}
-	for _, b := range e.ledger.removed {
-		isMember := slices.ContainsFunc(e.nodes, func(n nodeReport) bool { return n.ID == b.NodeID }) // the removal has failed
-		if b.Channel == name && !isMember && !b.expired(e.now) {
+	for _, b := range e.absent {
+		if b.Channel == name {
 			periods, o.Since = append(periods, b.Text), instant.Earliest(o.Since, b.At)
 		}
 	}

@@ -19,7 +19,8 @@ const (
 	removalTimeout     = 5 * time.Second
 )
 
-// removedBuffer is a backlog of readings that has left the cluster with its node.
+// removedBuffer is a backlog of readings that has left the cluster with its node, or a gap that
+// the node had reported. One without a channel only shows that the removal was recorded.
 type removedBuffer struct {
 	NodeID  string    `json:"node_id"`
 	Channel string    `json:"channel"`
@@ -50,6 +51,7 @@ func (m *Monitor) RecordBuffers(ctx context.Context, leases odb.Leases, node str
 	for _, b := range buffers {
 		lost = append(lost, "channel "+b.Channel+": "+b.Text)
 	}
+	buffers = append(buffers, removedBuffer{NodeID: v.ID, At: m.cfg.Now()})
 	if err := m.storeRemovedBuffers(ctx, leases, v.ID, buffers); err != nil {
 		return lost, fmt.Errorf("store the node's backlog of readings: %w", err)
 	}
@@ -61,7 +63,11 @@ func (m *Monitor) buffersOf(ctx context.Context, snap *odb.Snapshot, v member.Vi
 	defer cancel()
 	var r report
 	err := m.cfg.Nodes.Ask(ctx, v, reportPath, reportRequest{}, &r)
-	now := m.cfg.Now()
+	now, known := m.cfg.Now(), r
+	if err != nil {
+		known = m.lastReport(v.ID)
+	}
+	all = gapsOf(v, known)
 	for _, c := range bufferedChannels(snap) {
 		b := removedBuffer{NodeID: v.ID, Channel: c.Name, At: now}
 		i := slices.IndexFunc(r.Channels, func(o consumer.Observation) bool {
@@ -82,6 +88,58 @@ func (m *Monitor) buffersOf(ctx context.Context, snap *odb.Snapshot, v member.Vi
 		all = append(all, b)
 	}
 	return all
+}
+
+func (m *Monitor) lastReport(nodeID string) report {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.last == nil {
+		return report{}
+	}
+	return m.last.reports[nodeID].report
+}
+
+func gapsOf(v member.View, r report) (all []removedBuffer) {
+	for _, c := range r.Channels {
+		for _, gap := range c.Gaps {
+			all = append(all, removedBuffer{NodeID: v.ID, Channel: c.Channel, At: gap.Reported, Text: fmt.Sprintf("%s, on node %s", gap, v.Name)})
+		}
+	}
+	return all
+}
+
+// unrecordedBuffers returns the possible losses of the members that have left without RecordBuffers,
+// as in a restore, a rescue or the replacement of a host.
+func unrecordedBuffers(snap *odb.Snapshot, members []odb.Member, recorded []removedBuffer) (all []removedBuffer) {
+	for _, m := range members {
+		if m.Removed.IsZero() || slices.ContainsFunc(recorded, func(b removedBuffer) bool { return b.NodeID == m.ID }) {
+			continue
+		}
+		cause := "node " + m.Name + " was replaced or removed, so any readings in its buffer are lost"
+		if slices.ContainsFunc(members, func(n odb.Member) bool { return n.By == "restore" && n.Joined.Sub(m.Removed).Abs() < time.Minute }) {
+			cause = "the cluster was restored from a backup, so any readings in the buffer of node " + m.Name + " are lost"
+		}
+		for _, c := range bufferedChannels(snap) {
+			createdLater := c.Version == 1 && c.Updated.After(m.Removed)
+			if c.S.Readings.Buffer == "disk" && !createdLater {
+				all = append(all, removedBuffer{NodeID: m.ID, Channel: c.Name, At: m.Removed, Text: m.Removed.UTC().Format(time.RFC3339) + ": " + cause})
+			}
+		}
+	}
+	return all
+}
+
+// absentGaps returns the gaps of the nodes that are removed or do not respond.
+func (e *evaluation) absentGaps() []removedBuffer {
+	all := slices.DeleteFunc(slices.Clone(e.ledger.removed), func(b removedBuffer) bool {
+		return slices.ContainsFunc(e.nodes, func(n nodeReport) bool { return n.ID == b.NodeID }) // the removal has failed
+	})
+	for _, n := range e.nodes {
+		if !n.reported && n.previous != nil {
+			all = append(all, gapsOf(n.View, *n.previous)...)
+		}
+	}
+	return slices.DeleteFunc(all, func(b removedBuffer) bool { return b.Channel == "" || b.expired(e.now) })
 }
 
 func (m *Monitor) storeRemovedBuffers(ctx context.Context, leases odb.Leases, nodeID string, buffers []removedBuffer) error {
@@ -121,8 +179,9 @@ func (l *ledger) readRemovedBuffers(ctx context.Context, cfg *Config, snap *odb.
 	if len(bufferedChannels(snap)) == 0 {
 		l.removed = nil
 	} else if readable {
-		if all, err := loadRemovedBuffers(ctx, cfg.Credentials); err == nil {
-			l.removed = all
+		members, errMembers := cfg.Store.ListMembers(ctx) // first, because a removal follows its record
+		if all, err := loadRemovedBuffers(ctx, cfg.Credentials); err == nil && errMembers == nil {
+			l.removed = slices.Concat(all, unrecordedBuffers(snap, members, all))
 		}
 	}
 }
