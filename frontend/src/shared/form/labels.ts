@@ -64,5 +64,7 @@ export function selectedHelp(field: Field, spec: unknown, at: Path, chooser?: Fi
   const value = String(getAt(spec, [...at.slice(0, -1), choice.name]) ?? choice.default)
   const { before, values, after } = splitHelp(help, choice.options)
   const own = values.get(value)
-  return [before, own && `${labelOf(choice, value)}: ${own}.`, after].filter(Boolean).join(' ')
+  const label = labelOf(choice, value)
+  const repeatsLabel = label.toLowerCase().includes(`(${own ?? ''})`)
+  return [before, own && !repeatsLabel && `${label}: ${own}.`, after].filter(Boolean).join(' ')
 }

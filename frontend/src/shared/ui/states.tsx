@@ -7,6 +7,7 @@ import { problemOf } from '../../api/http'
 import type { Problem } from '../../api/types'
 import { t } from '../../text'
 import { Cid } from './Cid'
+import { StaleNotice } from './StaleNotice'
 
 /** Shown only after a moment, so that a fast answer does not flicker. */
 export function Loading() {
@@ -77,7 +78,7 @@ export function Shown<T>({ of, isNew = false, children }: { of: UseQueryResult<T
   }
   return (
     <>
-      {of.isError && <div className="box warn small" role="status">{t('state.old', { why: problemOf(of.error).detail ?? '' })}</div>}
+      {of.isError && <StaleNotice why={problemOf(of.error).detail ?? ''} />}
       {children(of.data)}
     </>
   )

@@ -18,6 +18,7 @@ export const devices = {
   'devices.buffer.disk': 'Datenträger',
   'devices.buffer.memory': 'Arbeitsspeicher (Verlust bei Absturz)',
   'devices.buffer.oldest': '{n}, älteste {age}',
+  'devices.buffer.unknown': 'Unbekannt',
   'devices.buffer.waiting': 'Wartende Nachrichten',
   'devices.certificate.generate': 'Zertifikat erzeugen',
   'devices.certificate.needs': 'Benennen Sie zuerst die Verbindung.',

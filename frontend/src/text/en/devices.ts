@@ -17,6 +17,7 @@ export const devices = {
   'devices.buffer.disk': 'Disk',
   'devices.buffer.memory': 'Memory (lost in a crash)',
   'devices.buffer.oldest': '{n}, oldest {age}',
+  'devices.buffer.unknown': 'Unknown',
   'devices.buffer.waiting': 'Waiting messages',
   'devices.certificate.generate': 'Generate certificate',
   'devices.certificate.needs': 'Name the connection first.',

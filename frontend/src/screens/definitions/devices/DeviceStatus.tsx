@@ -59,6 +59,7 @@ function Channels({ cluster, channels, of }: { cluster: Cluster; channels: reado
     const spec = plainSpec(channel)
     const findings = findingsOf(channel.name, spec)
     const causes = findings.map(causeOf)
+    const gaps = findings.filter((one) => one.condition === 'readings_lost').map(causeOf)
     const reasons = distinct([...causes, ...problems.filter((one) => one.name === channel.name).map((one) => one.reason), status?.reason ?? ''])
     const health = reasons.length > 0 ? <HealthMark state={findings[0]?.severity ?? 'warning'} /> : <ObjectHealth findings={findings} />
     return (
@@ -72,7 +73,7 @@ function Channels({ cluster, channels, of }: { cluster: Cluster; channels: reado
           <td>{waiting(status)}</td>
           <td className="whole">{status?.last_message ? <Ago at={status.last_message} /> : '–'}</td>
         </tr>
-        {reasons.filter((reason) => of || !causes.includes(reason)).map((reason) => <tr key={reason} className="device-reason"><td colSpan={7} className="small warn-text">{reason}</td></tr>)}
+        {reasons.filter((reason) => of || !causes.includes(reason)).map((reason) => <tr key={reason} className="device-reason"><td colSpan={7} className="small warn-text">{gaps.includes(reason) && `${t('health.label.readings_lost')}: `}{reason}</td></tr>)}
       </tbody>
     )
   }
@@ -97,7 +98,8 @@ function Channels({ cluster, channels, of }: { cluster: Cluster; channels: reado
 const distinct = (texts: string[]) => [...new Set(texts)].filter((text) => text !== '' && !texts.some((other) => other !== text && other.includes(text)))
 
 function waiting(status: ChannelSummary | undefined): string {
-  if (!status?.backlog) return '–'
+  if (!status) return '–'
+  if (!status.backlog) return t('devices.buffer.unknown')
   const { messages, oldest_seconds: age } = status.backlog
   return messages > 0 && age ? t('devices.buffer.oldest', { n: messages, age: span(age) }) : number(messages)
 }
