@@ -207,6 +207,21 @@ class Kit(unittest.TestCase):
         ]:
             self.assertEqual(got, want)
 
+        @dataclass
+        class Message:
+            segments: list[object]
+            layout: str | None = None
+
+        @dataclass
+        class Header:
+            MSH: dict[str, str]
+
+        typed = Message(**lib.hl7.parse("MSH|^~\\&\rPID|a||\r", exact=True))
+        self.assertIs(lib.hl7.set(typed, "PID-1", "b"), typed)
+        self.assertEqual(lib.hl7.bytes(typed), b"MSH|^~\\&\rPID|b||\r")
+        with self.assertRaisesRegex(TypeError, "in place"):
+            lib.hl7.set(Message([Header({})]), "MSH-3", "b")
+
     @unittest.skip("for the report")
     def test_skipped(self): ...
 
