@@ -6,7 +6,7 @@ export const maxCorrection = 256 * 1024
 
 /** A text area has only line feeds. Compact JSON is indented as text, which retains its numbers and key order. */
 export function toEditor({ type, text = '' }: Content): string {
-  if (type !== 'application/json' || /[\r\n]/.test(text)) return text.replace(/\r\n?/g, '\n')
+  if (type !== 'application/json' || /[\r\n]/.test(text)) return withLineFeeds(text)
   try {
     JSON.parse(text)
   } catch {
@@ -29,4 +29,22 @@ function indent(json: string): string {
 }
 
 /** Restores the original's line endings. */
-export const fromEditor = (draft: string, { text = '' }: Content): string => draft.replaceAll('\n', /\r\n?|\n/.exec(text)?.[0] ?? '\n')
+export function fromEditor(draft: string, { text = '' }: Content): string {
+  const { usual, cr, lf } = lineEndsOf(text)
+  return draft.replaceAll('\n', usual).replaceAll(cr, '\r').replaceAll(lf, '\n')
+}
+
+/** Returns the first line ending, and symbols for the characters of other ones that the text does not contain. */
+function lineEndsOf(text: string): { usual: string; cr: string; lf: string } {
+  const unused = (symbol: string) => {
+    let mark = symbol
+    for (let n = 1; text.includes(mark); n++) mark = `⟦${symbol === '␍' ? 'CR' : 'LF'}${n}⟧`
+    return mark
+  }
+  return { usual: /\r\n?|\n/.exec(text)?.[0] ?? '\n', cr: unused('␍'), lf: unused('␊') }
+}
+
+function withLineFeeds(text: string): string {
+  const { usual, cr, lf } = lineEndsOf(text)
+  return text.split(usual).map((line) => line.replaceAll('\r', cr).replaceAll('\n', lf)).join('\n')
+}

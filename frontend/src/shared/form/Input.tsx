@@ -112,7 +112,7 @@ function Choice(props: InputProps) {
   )
   return (
     <Select
-      renderOption={renderOption} maxDropdownHeight={320}
+      renderOption={renderOption} maxDropdownHeight={320} allowDeselect={false}
       {...common(props, faults.has(pointerOf(at)))} data={options.map((one) => ({ value: one, label: labelOf(field, one) }))} value={value === undefined ? null : String(value)} readOnly={readOnly}
       placeholder={field.default === undefined ? '' : labelOf(field, String(field.default))} clearable={!readOnly && value !== undefined} style={{ maxWidth: 420 }} className="grow"
       onChange={(next) => change(at, next ?? undefined)}
