@@ -19,7 +19,8 @@ func (a *API) specWarnings(kind, name string, spec json.RawMessage, after config
 	spec = odb.PlainSpec(kind, spec)
 	switch kind {
 	case "channel":
-		return slices.Concat(channelWarnings(name, spec), socketWarnings(name, spec, after), connectionWarnings(name, spec, after), modbusWarnings(name, spec, after), bufferWarnings(name, spec), wsdlWarnings(kind, name, spec))
+		return slices.Concat(channelWarnings(name, spec), socketWarnings(name, spec, after), connectionWarnings(name, spec, after), modbusWarnings(name, spec, after), bufferWarnings(name, spec),
+			a.layoutWarnings(name, spec), wsdlWarnings(kind, name, spec))
 	case "outgoing":
 		return wsdlWarnings(kind, name, spec)
 	case odb.KindVariable:

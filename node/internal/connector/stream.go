@@ -27,6 +27,10 @@ type Stream struct {
 	// Rejects publishes a report of rejected records atomically and returns its path in the
 	// connection. A second call replaces the report.
 	Rejects func(ctx context.Context, report io.Reader) (path string, err error)
+
+	// FailPart stores a numbered part of the content as a dead message of its own. describe returns
+	// the [Failure] of that message as JSON. A second call does not replace the part.
+	FailPart func(ctx context.Context, number int, content []byte, describe func(*Delivery) []byte) error
 }
 
 // EmptyFile returns the error of a file without content that the channel does not accept.

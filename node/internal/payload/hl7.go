@@ -5,10 +5,12 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"net/http"
 
 	"github.com/tidwall/gjson"
 
 	"signalbox.internal/node/library/hl7"
+	"signalbox.internal/node/service"
 )
 
 // readHL7 prefers the character set in MSH-18 to that of the media type.
@@ -48,15 +50,23 @@ func readHL7(r *Rules, body []byte, m Media) (any, error) {
 	return message, err
 }
 
-// checkLayoutDeclared rejects an input type that would drop or reject the layout of some messages.
-func (r *Rules) checkLayoutDeclared(schema json.RawMessage) error {
-	if !r.records.ExactHL7 {
-		return nil
-	}
+// OmitsLayout reports whether an input type would drop or reject the layout of some HL7 messages.
+func OmitsLayout(schema json.RawMessage) bool {
 	for _, properties := range gjson.GetManyBytes(schema, "properties", "items.properties") {
 		if properties.Get("segments").Exists() && !properties.Get("layout").Exists() {
-			return errors.New("hl7_exact requires an optional string layout in the service's input type; add it, or unset hl7_exact")
+			return true
 		}
+	}
+	return false
+}
+
+// LayoutRemedy explains what to do about an input type for which [OmitsLayout] is true.
+const LayoutRemedy = "hl7_exact requires an optional string layout in the service's input type; add it, or unset hl7_exact"
+
+// checkLayoutDeclared returns a server error, so that the sender repeats its valid message.
+func (r *Rules) checkLayoutDeclared(schema json.RawMessage) error {
+	if r.records.ExactHL7 && OmitsLayout(schema) {
+		return service.Errorf(http.StatusInternalServerError, "layout_undeclared", LayoutRemedy)
 	}
 	return nil
 }

@@ -22,6 +22,13 @@ type Reject struct {
 	Field  string `json:"field,omitempty"` // the first invalid one
 	Error  string `json:"error"`
 	Record string `json:"record,omitempty"` // as written; truncated if it is very long
+
+	Message *RejectedMessage `json:"message,omitempty"` // nil unless it is an HL7 message
+}
+
+// RejectedMessage retains a rejected HL7 message for a resend.
+type RejectedMessage struct {
+	File []byte `json:"file"` // a file with only this message; nil if it exceeds max_body
 }
 
 // String returns the location and the error.
@@ -38,6 +45,9 @@ func (r Reject) String() string {
 
 func rejectOf(entry string, r records.Record, violations []service.Violation) Reject {
 	reject := Reject{File: clip(entry), Line: r.Line, Record: clip(r.Raw)}
+	if r.Part != nil {
+		reject.Record, reject.Message = clip(r.Part.Text()), &RejectedMessage{File: r.Part.File()}
+	}
 	var all []string
 	for i, v := range violations[:min(len(violations), maxPerRecord)] {
 		_, field := v.Element()
@@ -51,5 +61,5 @@ func rejectOf(entry string, r records.Record, violations []service.Violation) Re
 }
 
 func clip(text string) string {
-	return strings.Clone(strings.ToValidUTF8(textlimit.Bytes(text, maxRejectText), "\uFFFD"))
+	return strings.Clone(textlimit.Bytes(strings.ToValidUTF8(text, "\uFFFD"), maxRejectText))
 }

@@ -50,3 +50,17 @@ func isHeaderStart(l, first, previous line) bool {
 	precedesMSA := slices.Contains([]string{"MSH", "SFT", "UAC", "ARV"}, previous.text[:min(len(previous.text), 3)])
 	return !precedesMSA && (l.text == "MS" || !typesWithM.MatchString(first.text))
 }
+
+var modeAndVersion = regexp.MustCompile(`[[:punct:]][PTD][[:punct:]]2\.\d`)
+
+// separatorBeforeVersion returns the field separator of a line that may be a damaged header with
+// its own delimiters; otherwise field.
+func separatorBeforeVersion(text string, field byte) byte {
+	if len(text) > 3 && text[3] == field && isSegmentName(text[:3]) {
+		return field
+	}
+	if found := modeAndVersion.FindString(text[:min(len(text), maxHeaderStart)]); found != "" {
+		return found[0]
+	}
+	return field
+}

@@ -35,6 +35,7 @@ type Part struct {
 	Data         []byte
 
 	defect   error
+	tooLarge bool // Data is incomplete
 	fallback string
 	unicode  bool
 }
@@ -44,6 +45,35 @@ func (p Part) Decode() (Message, error) { return p.decode(nil) }
 
 // DecodeExact is [Part.Decode], but records the message's layout like [ParseExact].
 func (p Part) DecodeExact() (Message, error) { return p.decode(&layout{}) }
+
+// Text returns Data as UTF-8. What is invalid in its character set is read as Latin-1.
+func (p Part) Text() string {
+	if p.unicode {
+		return string(p.Data)
+	}
+	text, err := charset.UTF8(CharsetOf(p.Data, p.fallback), p.Data)
+	if err != nil {
+		text, _ = charset.UTF8("iso-8859-1", p.Data) // it has every byte
+	}
+	return string(text)
+}
+
+// File returns a file with only this part, or nil if the part exceeded the limit. Data is preceded
+// by a byte order mark if its encoding overrides MSH-18. If it may be truncated, it is preceded by
+// the start of an MLLP frame, so that it is rejected again.
+func (p Part) File() []byte {
+	if p.tooLarge {
+		return nil
+	}
+	var prefix []byte
+	if p.unicode {
+		prefix = []byte(byteOrderMark)
+	}
+	if p.defect != nil && !bytes.Contains(p.Data, []byte(endBlock)) {
+		prefix = append(prefix, startBlock...)
+	}
+	return append(prefix, p.Data...)
+}
 
 func (p Part) decode(l *layout) (Message, error) {
 	switch {
@@ -144,6 +174,7 @@ func (s *Splitter) readPart() Part {
 			l.gap = leadingLineEnd(l.gap)
 		}
 		if len(p.Data)+len(l.text)+len(l.gap) > s.limit {
+			p.tooLarge = true
 			p.defect = fault.New(codeLimit, "it is larger than %d bytes; raise max_body", s.limit)
 		} else if p.defect == nil || last {
 			p.Data = append(append(p.Data, l.text...), l.gap...)
@@ -163,6 +194,9 @@ func (s *Splitter) startsPart(first, previous line, field byte) bool {
 		return true
 	}
 	if isHeaderEnd(text, first, previous, field) || isHeaderStart(s.ahead, first, previous) {
+		return true
+	}
+	if other := separatorBeforeVersion(text, field); other != field && isHeaderEnd(text, first, previous, other) {
 		return true
 	}
 	isHeader := strings.HasPrefix(text, "MSH")

@@ -56,6 +56,7 @@ func TestSplit(t *testing.T) {
 			a + result(strings.Repeat("x", 300)) + c, a + result("x\x1cy") + c, open(a) + "\n" + b[2:] + c + "BTS|3",
 			"\x0b" + a + "\x1c\x0b" + b + "\x0b" + c + "\x1c", "\x0b" + a + "\x1cOBX|6.9\r\x0b" + c + "\x1c",
 			strings.ReplaceAll(a+"X"+b[1:]+c, "|", "*"), a + strings.Replace(b[1:], "&", "&#", 1) + c,
+			strings.ReplaceAll(a, "|", "*") + b[10:] + c + "BTS|3", a + strings.ReplaceAll(b[10:], "|", "*") + c,
 			a + "M" + c, a + "MS" + c, a + "ZIS" + b[12:] + c,
 		},
 		"a !2@4":                       {a + b[:len(b)-4], a + header[:30], a + "MS", a + "\x0b" + b},
@@ -115,4 +116,19 @@ func FuzzSplit(f *testing.F) {
 			t.Fatalf("%q: got %s and %s", file, got, again)
 		}
 	})
+}
+
+func TestPartAsFile(t *testing.T) {
+	t.Parallel()
+	for file, want := range map[string]string{
+		declaring("8859/1", "PID|\xfc\rOBX|1|F"):         "ü",
+		"\ufeff" + declaring("8859/1", "PID|ü\rOBX|1|F"): "ü",
+		header + "\rPID|ü" + result("c"):                 "!1@1",
+		result("ü") + "NTE|" + strings.Repeat("x", 300):  "",
+	} {
+		p := must(must(hl7.NewSplitter(strings.NewReader(file), "", 300)).Next())
+		if got := split(strings.NewReader(string(p.File()))); got != want || !strings.Contains(p.Text(), "ü") {
+			t.Errorf("%q: got %s and %q, want %s", file, got, p.Text(), want)
+		}
+	}
 }

@@ -79,8 +79,57 @@ func TestBatchFiles(t *testing.T) {
 	n.Apply(channel + ", bad_records: reject, parallel: 4}}")
 	drop("parallel.hl7", strings.Join(messages[:10], ""))
 	reports("parallel", 1)
-	testkit.Eventually(t, "only the damaged files are unresolved", func() bool {
-		page, _ := n.API.Messages(t.Context(), client.MessageQuery{Unresolved: true})
-		return len(page.Items) == 3
-	})
+	unresolved(t, n, 3+4) // the damaged files and the rejected messages
+	l.mu.Lock()
+	l.received = nil
+	l.mu.Unlock()
+
+	n.Apply(channel + ", bad_records: reject}}")
+	large := strings.Trim(admit("M1", "M\xfcller|"+strings.Repeat("x", 300<<10), "||||||8859/1"), "\x0b\x1c\r") + "\r"
+	failed = fails("large.hl7", large+messages[1], "large.hl7, line 1: ")
+	l.expect(t, large, messages[1])
+	unresolved(t, n, 9)
+	awaitProblem(t, n, "large.hl7")
+	for pattern, want := range map[string]string{"rejected/large*.csv": "Müller", "failed/large*.1.hl7": large} {
+		if got, err := os.ReadFile(strings.Join(testkit.Glob(t, dir, "files/inbox/"+pattern), "")); !strings.Contains(string(got), want) {
+			t.Errorf("%s: got %.300q, %v", pattern, got, err)
+		}
+	}
+	if out, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{failed.ID}, Key: "first"}); err != nil || out.Items[0].Outcome != "refused" {
+		t.Fatalf("got %+v, %v", out, err)
+	}
+	l.rejects.Store(nil)
+	resend(t, n, failed, "done")
+	l.expect(t, large, large)
+	unresolved(t, n, 8)
+	fails("huge.hl7", messages[0]+"NTE|"+strings.Repeat("x", 1<<20)+"\r"+messages[2], "raise max_body, and resend")
+
+	l.rejects.Store(new("|M8|"))
+	n.Apply(strings.Replace(channel, "batch: 1", "batch: 5", 1) + "}}")
+	if failed = fails("five.hl7", strings.Join(messages, ""), "starts at message 6 and repeats"); strings.Count(failed.Error, "unknown patient") != 1 {
+		t.Errorf("the cause is repeated: %s", failed.Error)
+	}
+}
+
+func TestUndeclaredLayout(t *testing.T) {
+	t.Parallel()
+	n, _ := startRelay(t, nodetest.Options{})
+	address := testkit.Address(t)
+	channel := client.Document{Name: "in.yaml", Text: channelYAML("in", address, "", "body: hl7, hl7_exact: true, service: ts.strict")}
+	if out, err := n.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{channel}}); err != nil || !strings.Contains(strings.Join(out.Warnings, ""), "hl7_exact") {
+		t.Errorf("the warnings are %q, %v", out.Warnings, err)
+	}
+	p := dial(t, address)
+	p.send(admit("1", "Doe||"))
+	p.expect("MSA|AR|1|")
+
+	n.Apply("kind: channel\nname: results\nspec: {transport: topic, topic: {name: results}, service: ts.strict}")
+	p = dial(t, listen(t, n, "publish", "", "body: hl7, hl7_exact: true, service: ts.publish"))
+	p.send(admit("2", "Doe||"))
+	p.expect("MSA|AA|2")
+	if got := unresolved(t, n, 2)["invalid_input"][0].Error; !strings.Contains(got, "hl7_exact") {
+		t.Errorf("the subscriber reports %s", got)
+	}
+	p.send(strings.Replace(admit("3", "Doe"), `\&`, "&", 1))
+	p.expect("MSA|AE|3|")
 }

@@ -100,7 +100,7 @@ func (p *poller) read(ctx context.Context, f *claim) (d *connector.Delivery, err
 	size := f.size()
 	d = &connector.Delivery{
 		ID: f.id, Type: payload.TypeOfFile(f.Name, p.spec.Body), Fault: f.fault,
-		Meta: map[string]any{"file": map[string]any{"name": f.Name, "path": f.Path, "size": size, "modified": f.Modified}},
+		Meta: metaOf(f.Info, size),
 	}
 	if d.Fault == nil && size == 0 && p.spec.File.Empty == "fail" {
 		d.Fault = connector.EmptyFile()
@@ -125,6 +125,10 @@ func (p *poller) read(ctx context.Context, f *claim) (d *connector.Delivery, err
 		d.Fault, err = noPermission(), nil
 	}
 	return d, err
+}
+
+func metaOf(f Info, size int64) map[string]any {
+	return map[string]any{"file": map[string]any{"name": f.Name, "path": f.Path, "size": size, "modified": f.Modified}}
 }
 
 // streams reports whether files are passed in batches or as blobs.

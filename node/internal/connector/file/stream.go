@@ -111,6 +111,25 @@ func (p *picker) addProgress(d *connector.Delivery) {
 		_, err := writeStream(ctx, p.system, name, report, true)
 		return name, err
 	}
+	d.Stream.FailPart = func(ctx context.Context, number int, content []byte, describe func(*connector.Delivery) []byte) error {
+		return p.failPart(ctx, p.derivedName(fmt.Sprintf("%s/%x", id, sha256.Sum256(content)), fmt.Sprintf(".%d.hl7", number)), content, describe)
+	}
+}
+
+// failPart creates a file in the failed folder, unless it exists, and writes its error record.
+func (p *picker) failPart(ctx context.Context, name string, content []byte, describe func(*connector.Delivery) []byte) error {
+	f, err := p.system.Stat(ctx, failedPath(name))
+	if errors.Is(err, fs.ErrNotExist) {
+		if _, err = writeWhole(ctx, p.system, failedPath(name), content, true); err == nil {
+			f, err = p.system.Stat(ctx, failedPath(name))
+		}
+	}
+	if err != nil {
+		return err
+	}
+	reason := describe(&connector.Delivery{ID: messageID(f), Meta: metaOf(f, f.Size)})
+	_, err = writeWhole(ctx, p.system, failedPath(reasonName(name)), reason, true)
+	return err
 }
 
 // dropJournal removes the journal of a message that will not be continued.

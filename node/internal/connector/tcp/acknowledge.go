@@ -85,6 +85,9 @@ func newHL7Responder(s *source, data []byte) *hl7Responder {
 	var err error
 	if r.header, err = hl7.Decode(line, s.Charset); err != nil {
 		if r.header, err = hl7.DecodeLatin1(line); err != nil {
+			r.header, err = hl7.DecodeLatin1(withStandardEncoding(line))
+		}
+		if err != nil {
 			r.header = hl7.Message{Segments: []hl7.Segment{{Name: "MSH", Fields: hl7.Fields{11: "P", 12: "2.5"}}}}
 		}
 		r.encoding = latin1
@@ -92,6 +95,15 @@ func newHL7Responder(s *source, data []byte) *hl7Responder {
 	}
 	r.request = ackRequestOf(r.header, s.AckMode)
 	return r
+}
+
+// withStandardEncoding replaces MSH-2, so that the other fields can be read if it is invalid.
+func withStandardEncoding(header []byte) []byte {
+	if len(header) < len("MSH|") {
+		return header
+	}
+	_, rest, _ := bytes.Cut(header[4:], header[3:4])
+	return bytes.Join([][]byte{header[:3], []byte(`^~\&`), rest}, header[3:4])
 }
 
 // messageID returns an ID that is the same if the sender repeats the message, or "" without

@@ -83,7 +83,9 @@ func (l *link) exchange(ctx context.Context, frame []byte, read func(c *outbound
 		if read == nil {
 			c.discard()
 		} else if err := l.replies.admit(start, time.Now(), limit); err != nil {
-			return false, connector.Unavailable(l.host.Name(), false, err).Err
+			busy := connector.Unavailable(l.host.Name(), false, err).Err
+			busy.Details = map[string]any{"connection": l.host.Name(), "sent": false, "busy": true}
+			return false, busy
 		}
 		sent := time.Now()
 		_, err = c.socket.Write(frame)

@@ -37,7 +37,7 @@ func (h hl7Messages) Next() (Record, error) {
 	if err != nil {
 		return Record{}, err
 	}
-	r := Record{Line: part.Line, Message: part.Number, Raw: string(part.Data)}
+	r := Record{Line: part.Line, Message: part.Number, Raw: string(part.Data), Part: &part}
 	if r.Value, err = h.decode(part); err != nil {
 		r.Value, r.Err = nil, fmt.Errorf("message %d: %w", part.Number, err)
 	}

@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"signalbox.internal/node/library"
+	"signalbox.internal/node/library/hl7"
 	"signalbox.internal/odb"
 )
 
@@ -24,6 +25,8 @@ var ErrTooLarge = errors.New("too large")
 
 // Record is one row, line, JSON value or XML element.
 type Record struct {
+	Part *hl7.Part // nil unless it is an HL7 message
+
 	Line int    // where it starts, from 1; the row number in a sheet
 	Raw  string // its text in the file
 	// Value is a *library.Object, []any, []string, string, hl7.Message or json.RawMessage; nil if Err is set.

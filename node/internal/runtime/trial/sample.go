@@ -127,7 +127,7 @@ func (s sampleReader) read(ctx context.Context) SampleResult {
 	if err == nil {
 		_, next := batches.Next(s.schema, s.validator)
 		for _, reject := range first.Rejects {
-			out.Rejects = append(out.Rejects, api.RejectedRecord(reject))
+			out.Rejects = append(out.Rejects, api.RejectedRecord{File: reject.File, Line: reject.Line, Field: reject.Field, Error: reject.Error, Record: reject.Record})
 		}
 		out.More = next != io.EOF //nolint:errorlint // as above
 	}

@@ -84,7 +84,10 @@ func (b *batchCalls) prepare(ctx context.Context, serviceName string, schema []b
 		}
 		b.unsaved = false
 	}
-	if b.current != nil || b.completed.Finished {
+	if b.completed.Finished {
+		return b.storeRejectedMessages(ctx)
+	}
+	if b.current != nil {
 		return nil
 	}
 	return b.loadNextBatch(ctx)
@@ -103,7 +106,7 @@ func (b *batchCalls) open(ctx context.Context, serviceName string, schema []byte
 		return journalError(err)
 	}
 	switch {
-	case saved.Finished && b.delivery.Stream.Interrupted:
+	case saved.Finished && (b.delivery.Stream.Interrupted || saved.Unstored):
 		b.completed = saved
 		return nil
 	case saved.Finished: // the file was completed, and has been submitted again
@@ -179,6 +182,7 @@ func (b *batchCalls) fill(s *readyBatch, ahead bool) (complete bool, _ error) {
 		if err == nil && len(batch.Rejects) > 0 && b.channel.S.File.BadRecords != "reject" {
 			err = badRecordsError(batch.Rejects)
 		}
+		err = cmp.Or(err, checkStorable(batch.Rejects))
 		s.info.Last = err == io.EOF //nolint:errorlint // a wrapped one means a truncated file
 		if s.info.Last || s.Valid > 0 && (err != nil || batch.Valid > 0) {
 			return true, nil // an error recurs when the next batch is due
@@ -206,6 +210,7 @@ func (b *batchCalls) recordRejects(rejects []payload.Reject) error {
 		b.firstReject = new(rejects[0])
 	}
 	for i := range rejects {
+		b.completed.Unstored = b.completed.Unstored || rejects[i].Message != nil
 		rejects[i].File = cmp.Or(rejects[i].File, b.delivery.Stream.Name)
 	}
 	return journalError(b.journal.appendRejects(rejects))
@@ -222,7 +227,7 @@ func (b *batchCalls) finishFile(ctx context.Context, batch *readyBatch) (err err
 		return connector.EmptyFile()
 	case batch.info.Rejected == 0:
 		return nil
-	case batch.info.Rejected == batch.End.Records && b.firstReject != nil:
+	case batch.info.Rejected == batch.End.Records && b.firstReject != nil && b.completed.Batches == 0:
 		return service.Errorf(http.StatusBadRequest, service.CodeInvalid,
 			"no record is valid (%d rejected); check the channel's settings; the first is at %s", batch.info.Rejected, b.firstReject)
 	}
@@ -262,7 +267,7 @@ func (b *batchCalls) addLocation(callErr *service.Error) *service.Error {
 	case b.loadErr == nil && s.Valid > 0:
 		located.Message = s.location() + ": " + callErr.Message
 		if s.FirstMessage > 0 && isRejection(callErr) && !b.skipsRejections() {
-			located.Message += "; to continue after such messages, set file.batch=1 and file.bad_records=reject, and resend the file"
+			located.Message, located.Cause = located.Fault().Message+s.rejectionAdvice(), nil
 		}
 		if callErr.Code == service.CodeTooLarge {
 			located.Message += "; reduce file.batch"
@@ -286,7 +291,7 @@ func (s *readyBatch) location() string {
 	return fmt.Sprintf("messages %d to %d (%sfrom line %d)", s.FirstMessage, s.LastMessage, entry, s.First)
 }
 
-// advance saves a checkpoint for the batch that succeeded, and reports whether another batch follows.
+// advance saves a checkpoint for the batch that succeeded, and reports whether work remains.
 func (b *batchCalls) advance() bool {
 	s := b.current
 	s.info.Rejected += s.late
@@ -298,7 +303,7 @@ func (b *batchCalls) advance() bool {
 	if s.info.Last && s.info.Rejected > 0 {
 		b.log.Warn("file processed with rejected records", "message", b.delivery.ID, "records", s.End.Records, "rejected", s.info.Rejected, "rejects", s.info.Rejects)
 	}
-	return !s.info.Last
+	return !s.info.Last || b.completed.Unstored
 }
 
 func (b *batchCalls) storable() *connector.Delivery { return b.delivery }

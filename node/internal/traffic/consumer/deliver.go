@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/traffic/throttle"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -42,6 +43,9 @@ func (s *session) deliver(w *worker, h *heldMessage) (connector.Verdict, error) 
 	verdict := p.failIfUnconfirmed(callCtx, p.completeAll(s.ctx, callCtx))
 	if verdict == retryLater {
 		return verdict, nil
+	}
+	if s.storesDead && s.channel.S.File.BadRecords == "reject" && s.channel.S.Body == payload.HL7 {
+		defer s.requestDeadListRefresh()
 	}
 	if verdict != connector.Dead {
 		return s.settleOrRescue(w, h, verdict, p.response)
@@ -103,6 +107,7 @@ type processor struct {
 
 	repeatedAttempt int // the attempt at the current call that retryUnsent has repeated
 	throttled       throttleState
+	sends           sendHistory
 }
 
 // completeAll makes the service calls of a message in order, and returns the message's verdict. It stops at
@@ -113,7 +118,7 @@ func (p *processor) completeAll(ctx, callCtx context.Context) connector.Verdict 
 	for verdict == connector.Done && p.hasNextCall {
 		p.message.Attempt, p.repeatedAttempt, p.backoff = 1, 0, p.channel.S.Backoff.Std()
 		p.delivery.retry.Store(nil)
-		p.throttled = throttleState{}
+		p.throttled, p.sends = throttleState{}, sendHistory{}
 		verdict = p.callWithRetries(ctx, callCtx)
 	}
 	return verdict
@@ -149,19 +154,20 @@ func (p *processor) callWithRetries(ctx, callCtx context.Context) connector.Verd
 			return connector.Returned
 		}
 		p.clearWaiting()
-		if class == permanent || class == retryable && p.message.Attempt >= spec.Attempts {
+		counts := class == retryable && !p.sends.excuses(p.callErr)
+		if class == permanent || counts && p.message.Attempt >= spec.Attempts {
 			return connector.Dead
 		}
 		p.endTrace(p.lastTrace, p.redelivered, true)
 		p.log.Warn("message failed; will retry", "message", p.delivery.ID, "cid", p.cid, "attempt", p.message.Attempt, "error", p.callErr)
-		if class == retryable {
+		if counts {
 			p.countAttempt(ctx)
-		} else {
+		} else if class != retryable {
 			p.markWaiting(p.unavailableReason(), isODBError(p.callErr))
 			p.backoff = min(p.backoff, maxRetryWait) // an operator is about to fix it
 		}
 		p.delay, p.backoff = cmp.Or(p.requestedDelay(), p.backoff), backoff.Policy{Max: maxBackoff}.Next(p.backoff)
-		if class == retryable && p.releasesWorker() {
+		if counts && p.releasesWorker() {
 			p.redelivered, p.lastTrace = true, nil
 			return retryLater
 		}
@@ -310,8 +316,9 @@ func (p *processor) attempt(ctx context.Context, ticket *throttle.Ticket) {
 		return
 	}
 	p.outages, p.serviceRan = suspectedOutages(c.TakeOutages(), p.callErr), c.Begun()
-	located := p.sequence.addLocation(p.callErr.Explained())
-	if exchange != nil && c.Message.Batch != nil {
+	explained := p.callErr.Explained()
+	located := p.sequence.addLocation(p.sends.explain(explainLayout(explained, c.Input), p.message.Attempt))
+	if exchange != nil && (c.Message.Batch != nil || located != explained) {
 		exchange.Fault.Message = located.Fault().Message
 	}
 	if p.callErr = located; located.Unconfirmed() {
@@ -371,30 +378,4 @@ func errorFromReplyStatus(c *service.Call) *service.Error {
 		c.Exchange.Fault = callErr.Fault()
 	}
 	return callErr
-}
-
-// failureClass says how to handle a message after its service call has failed: retry, wait or give up.
-type failureClass int
-
-const (
-	retryable   failureClass = iota // the service failed: another attempt may help
-	unavailable                     // the service cannot be called now: the message is not at fault
-	permanent                       // the service rejects the message, and would do so again
-)
-
-// classify returns the class of a service call's error; deployed is whether the channel's own service existed
-// at the time of the call.
-func classify(e *service.Error, deployed bool) failureClass {
-	if e.Code == service.CodeNotFound && deployed {
-		return retryable // a nested call: the name may come from this message, so waiting could block the channel forever
-	}
-	switch e.Code {
-	case service.CodeBusy, service.CodeDisabled, service.CodeNotFound:
-		return unavailable
-	}
-	switch status := e.HTTPStatus(); {
-	case status == http.StatusRequestTimeout, status == http.StatusTooEarly, status == http.StatusTooManyRequests, status >= 500:
-		return retryable
-	}
-	return permanent
 }

@@ -27,6 +27,7 @@ type checkpoint struct {
 	Batches  int   `json:"batches"`
 	Rejected int64 `json:"rejected"`
 	Finished bool  `json:"finished,omitempty"`
+	Unstored bool  `json:"unstored,omitempty"` // the journal has rejected HL7 messages that are not dead messages yet
 
 	Settings uint32 `json:"settings"`           // checksum of the channel settings that affect parsing
 	Restarts int    `json:"restarts,omitempty"` // how many times processing restarted at the first record
@@ -51,8 +52,8 @@ type journal struct {
 func (j *journal) forEachLine(yield func(line journalLine, end int64) error) error {
 	r := bufio.NewReaderSize(io.NewSectionReader(j.file, 0, math.MaxInt64), 256<<10)
 	for end := int64(0); ; {
-		text, err := r.ReadSlice('\n')
-		if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, bufio.ErrBufferFull) {
+		text, err := r.ReadBytes('\n')
+		if err != nil && !errors.Is(err, io.EOF) {
 			return err
 		}
 		var line journalLine

@@ -99,7 +99,7 @@ func (p *processor) startEarly(ctx, callCtx context.Context, b *batchCalls, s *r
 func (p *processor) adopt(early *earlyAttempt) connector.Verdict {
 	<-early.done
 	w := early.processor
-	early.adopted, p.throttled = true, w.throttled
+	early.adopted, p.throttled, p.sends = true, w.throttled, w.sends
 	p.lastTrace, p.response, p.callErr, p.outages, p.serviceRan = w.lastTrace, nil, w.callErr, w.outages, w.serviceRan
 	if p.lastTrace != nil && p.redelivered {
 		// The message log takes a message's state from the attempt that started last, so this one must not

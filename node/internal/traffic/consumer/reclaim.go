@@ -208,7 +208,10 @@ var (
 // resend makes the remaining service calls of a message, without retries, and stops at the first failure.
 func (ref *sourceRef) resend(ctx context.Context, sequence callSequence, c *service.Call, run func(context.Context, error) ([]byte, error)) (reply []byte, err error) {
 	for first := true; ; first = false {
-		size, _ := sequence.prepareCall(ctx, c.Service) // a message that failed is never finished
+		size, more := sequence.prepareCall(ctx, c.Service)
+		if !more {
+			return reply, nil
+		}
 		release, err := ref.runner.m.reserveMemory(ctx, size)
 		if err != nil && first {
 			return nil, errResendNotStarted

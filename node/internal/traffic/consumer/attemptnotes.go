@@ -1,0 +1,71 @@
+package consumer
+
+import (
+	"bytes"
+	"encoding/json"
+	"net/http"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"signalbox.internal/node/internal/payload"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb/textlimit"
+)
+
+// maxBusyRetries bounds the uncounted attempts, because a service can occupy the connections itself.
+const maxBusyRetries = 10
+
+// sendHistory is what the failed attempts at the current call reveal about its delivery.
+type sendHistory struct {
+	started     bool
+	maybeSent   string // the failure of the last attempt that may have reached the remote system
+	busyRetries int
+}
+
+// detailOf returns a member of an error's details, which are JSON if they come from a runtime.
+func detailOf(e *service.Error, name string) gjson.Result {
+	details, err := json.Marshal(e.Details)
+	if err != nil {
+		return gjson.Result{}
+	}
+	return gjson.GetBytes(details, name)
+}
+
+// explain records a failure. If it says that nothing was sent, it adds that an earlier attempt may have.
+func (h *sendHistory) explain(e *service.Error, attempt int) *service.Error {
+	const maxEarlier = 200
+	if !h.started && attempt > 1 {
+		h.maybeSent = "before a restart or takeover"
+	}
+	h.started = true
+	sent := detailOf(e, "sent").Type
+	if sent == gjson.True || sent != gjson.False && e.HTTPStatus() == http.StatusGatewayTimeout {
+		h.maybeSent = textlimit.Bytes(e.Message, maxEarlier)
+	}
+	if sent != gjson.False || h.maybeSent == "" {
+		return e
+	}
+	noted := *e
+	noted.Message = "an earlier attempt may have delivered the message (" + h.maybeSent + "); last attempt: " + e.Message
+	return &noted
+}
+
+// excuses reports whether an attempt does not count, because it only waited for a busy connection.
+func (h *sendHistory) excuses(e *service.Error) bool {
+	if e.Code != service.CodeOutgoing || !detailOf(e, "busy").Bool() {
+		return false
+	}
+	h.busyRetries++
+	return h.busyRetries <= maxBusyRetries
+}
+
+// explainLayout adds the remedy if a subscriber or nested service rejects the layout of an HL7 message.
+func explainLayout(e *service.Error, input []byte) *service.Error {
+	if e.Code != service.CodeInvalid || !strings.Contains(e.Message, `"layout"`) || !bytes.Contains(input, []byte(`"er7_`)) {
+		return e
+	}
+	noted := *e
+	noted.Message += "; " + payload.LayoutRemedy
+	return &noted
+}
