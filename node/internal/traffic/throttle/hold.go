@@ -21,14 +21,17 @@ const (
 )
 
 // holdScript extends a hold to ARGV[1] milliseconds, or ends it if that is negative. It returns the remaining time.
-const holdScript = `local wanted, left = tonumber(ARGV[1]), math.max(redis.call("PTTL", KEYS[1]), 0)
+// A missing key is restored to ARGV[2] milliseconds; an ended hold is a key that does not expire.
+const holdScript = `local wanted, left = tonumber(ARGV[1]), redis.call("PTTL", KEYS[1])
 if wanted < 0 then
-  redis.call("DEL", KEYS[1])
+  redis.call("SET", KEYS[1], "0")
   return 0
 end
+if left == -2 and tonumber(ARGV[2]) > 1000 then wanted = math.max(wanted, tonumber(ARGV[2])) end
+left = math.max(left, 0)
 if wanted <= left then return left end
 redis.call("SET", KEYS[1], "1")
-redis.call("PEXPIRE", KEYS[1], ARGV[1])
+redis.call("PEXPIRE", KEYS[1], string.format("%.0f", wanted))
 return wanted`
 
 // hold is the pause that a remote system has asked for, and the ramp-up after it.
@@ -70,7 +73,7 @@ func (h *hold) exchange(ctx context.Context) {
 	if wanted == 0 && time.Since(h.syncedAt) < syncEvery {
 		return
 	}
-	left, ok := h.m.eval(ctx, holdScript, h.key, wanted)
+	left, ok := h.m.eval(ctx, holdScript, h.key, wanted, h.remaining().Milliseconds())
 	h.syncedAt = time.Now()
 	h.mu.Lock()
 	defer h.mu.Unlock()

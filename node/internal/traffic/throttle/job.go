@@ -2,6 +2,7 @@ package throttle
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"signalbox.internal/node/service"
@@ -16,20 +17,39 @@ func (m *Manager) RunJob(ctx context.Context, c *service.Call, invoke func(conte
 	}
 	message := Message{Expires: time.Now().AddDate(1, 0, 0), Held: func(string) func() { return func() {} }}
 	t := &Ticket{m: m, message: message, usage: m.usageOf(m.active.Load(), consumer{service: c.Service})}
-	for _, name := range t.usage.connections() {
-		if p := (&pacer{limiter: m.limiter(name)}); c.Job.Attempt > 1 && p.limiter != nil && !p.waitForHold(ctx) {
+	for name, l := range m.active.Load().limiters {
+		if p := (&pacer{limiter: l}); c.Job.Attempt > 1 && t.jobUses(ctx, c.Job, name) && !p.waitForHold(ctx) {
 			return false, p.throttledError()
 		}
 	}
 	err = invoke(t.Bind(ctx, c))
-	return t.Close(ctx).Final, err
+	o := t.Close(ctx)
+	if held := m.HeldFor(o.Connection); held > 0 { // the retry can run on another node
+		m.eval(ctx, holdScript, jobKey(c.Job, o.Connection), (held + time.Hour).Milliseconds(), 0)
+	}
+	return o.Final, err
 }
 
-// Run reads the holds of other nodes until ctx ends, so that a node without traffic reports them too.
+func jobKey(job *service.Job, connection string) string {
+	return "throttle:job:" + job.Name + ":" + connection
+}
+
+// jobUses reports whether a job is known to use a connection, or was recently rejected by its hold.
+func (t *Ticket) jobUses(ctx context.Context, job *service.Job, name string) bool {
+	if known := slices.Contains(t.usage.connections(), name); known || t.usage.complete {
+		return known
+	}
+	left, _ := t.m.eval(ctx, holdScript, jobKey(job, name), 0, 0)
+	return left > 0
+}
+
+// Run exchanges holds and reserved slots with Redis until ctx ends, so that a node without traffic knows them too.
 func (m *Manager) Run(ctx context.Context) {
 	for m.cfg.Redis != nil && backoff.Sleep(ctx, 2*pollEvery) {
 		for _, l := range m.active.Load().limiters {
-			l.hold.sync(ctx)
+			if l.hold.sync(ctx); l.rate != nil {
+				l.rate.take(ctx, opSync, 0)
+			}
 		}
 	}
 }

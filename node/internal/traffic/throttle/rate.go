@@ -21,20 +21,26 @@ const (
 	opSend   = "send"   // reserves the next slot for a request
 	opAdmit  = "admit"  // admits a message, unless requests or earlier admissions are ahead of it
 	opRefund = "refund" // undoes the admission of a message that sent nothing
+	opSync   = "sync"   // returns how far the reserved slots reach
 )
 
 // rateScript is the shared form of [rate.takeLocal], in microseconds. It uses only the clock of Redis.
+// ARGV[5] restores the reservations that the node knows, if Redis has lost or missed them.
 const rateScript = `local op, interval, slack, patience = ARGV[1], tonumber(ARGV[2]), tonumber(ARGV[3]), tonumber(ARGV[4])
 local clock = redis.call("TIME")
 local now = tonumber(clock[1]) * 1000000 + tonumber(clock[2])
 local at, send, admit = string.match(redis.call("GET", KEYS[1]) or "0 0 0", "(%d+) (%d+) (%d+)")
 local passed = math.max(now - tonumber(at), 0)
 send, admit = math.max(tonumber(send) - passed, 0), math.max(tonumber(admit) - passed, 0)
+if at == "0" or tonumber(ARGV[5]) > send + 1000000 then send = tonumber(ARGV[5]) end
 local wait = 0
 if op == "send" then
   wait, send = math.max(send - slack, 0), send + interval
 elseif op == "admit" then
   wait, admit = math.max(send - slack, admit - slack, 0), admit + interval
+elseif op == "sync" then
+  if send == 0 then return 0 end
+  wait, patience = send, send
 else
   admit = math.max(admit - interval, 0)
 end
@@ -53,6 +59,7 @@ type rate struct {
 
 	mu                  sync.Mutex
 	nextSend, nextAdmit time.Time // used while Redis is unavailable
+	reserved            time.Time // how far the slots of the cluster reach at least
 }
 
 func newRate(m *Manager, id string, limit odb.OutgoingRateLimit) *rate {
@@ -66,17 +73,34 @@ func newRate(m *Manager, id string, limit odb.OutgoingRateLimit) *rate {
 // take returns the time until an operation's turn. If that exceeds patience, nothing is reserved.
 func (r *rate) take(ctx context.Context, op string, patience time.Duration) time.Duration {
 	interval, slack := r.share(op, 1)
-	micros, ok := r.m.eval(ctx, rateScript, r.key, op, interval.Microseconds(), slack.Microseconds(), patience.Microseconds())
+	start := time.Now()
+	micros, ok := r.m.eval(ctx, rateScript, r.key, op, interval.Microseconds(), slack.Microseconds(), patience.Microseconds(), r.known().Microseconds())
 	if !ok {
 		return r.takeLocal(op, patience)
 	}
 	wait := time.Duration(micros) * time.Microsecond
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	if op == opSend && wait <= patience { // a failure of Redis must not grant a new burst
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		r.nextSend = time.Now().Add(wait + interval + slack)
+		r.nextSend, r.reserved = time.Now().Add(wait+interval+slack), later(r.reserved, start.Add(wait)).Add(interval)
+	} else if op == opSync {
+		r.reserved = later(r.reserved, start.Add(wait))
+		r.nextSend = later(r.nextSend, r.reserved)
 	}
 	return wait
+}
+
+func (r *rate) known() time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return max(time.Until(r.reserved), 0)
+}
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
 }
 
 // share returns the interval for one of so many nodes, and how far an operation may run ahead of it.
@@ -101,11 +125,14 @@ func (r *rate) takeLocal(op string, patience time.Duration) (wait time.Duration)
 		wait, send = max(send-slack, 0), send+interval
 	case opAdmit:
 		wait, admit = max(send-slack, admit-slack, 0), admit+interval
-	default:
+	case opRefund:
 		admit -= interval
 	}
 	if wait <= patience {
 		r.nextSend, r.nextAdmit = now.Add(send), now.Add(admit)
+		if op == opSend {
+			r.reserved = later(r.reserved, now.Add(wait)).Add(r.interval)
+		}
 	}
 	return wait
 }

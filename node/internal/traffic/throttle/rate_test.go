@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/storage/kv"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
@@ -101,4 +102,41 @@ func TestIdleNodeReportsAHold(t *testing.T) {
 	h.sync(t.Context())
 	go idle.Run(t.Context())
 	testkit.Eventually(t, "the hold is known", func() bool { return idle.HeldFor("crm") > 0 })
+}
+
+func TestLimitsOutlastRedis(t *testing.T) {
+	m, ctx := oneOfThree(startRedis(t)), t.Context()
+	limit := odb.OutgoingRateLimit{Requests: 1, Per: odb.Duration(time.Hour), Burst: 1}
+	sender, idle, h := newRate(m, "crm", limit), newRate(m, "crm", limit), &hold{m: m, key: "h", enabled: true}
+	sender.take(ctx, opSend, 0)
+	idle.take(ctx, opSync, 0)
+	h.extend(time.Hour)
+	h.sync(ctx)
+	for i, r := range []*rate{sender, idle} {
+		for _, redis := range []Redis{nil, startRedis(t)} {
+			m.cfg.Redis, h.syncedAt = redis, time.Time{}
+			if wait, held := r.take(ctx, opSend, 0), h.sync(ctx); wait == 0 || held == 0 {
+				t.Errorf("node %d, Redis available %t: waits %s, held for %s", i, redis != nil, wait, held)
+			}
+		}
+	}
+}
+
+func TestJobRetryOnAnotherNodeWaits(t *testing.T) {
+	redis, started := startRedis(t), 0
+	ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+	defer cancel()
+	for i := range 2 {
+		m, c := oneOfThree(redis), &service.Call{Job: &service.Job{Name: "j", Attempt: i + 1}}
+		l := &limiter{name: "crm", hold: hold{m: m, key: "h", enabled: true}}
+		m.active.Store(&table{limiters: map[string]*limiter{"crm": l}, usages: map[consumer]*usage{}})
+		_, err := m.RunJob(ctx, c, func(ctx context.Context) error {
+			started++
+			ticket, _ := m.tickets.Load(c)
+			return (&pacer{limiter: l, ticket: ticket.(*Ticket)}).Throttled(ctx, maxHold, true)
+		})
+		if err == nil || started != 1 {
+			t.Errorf("attempt %d: started %d times: %v", i+1, started, err)
+		}
+	}
 }
