@@ -6,7 +6,7 @@ import re
 import sys
 import time
 from contextlib import ExitStack
-from types import ModuleType, SimpleNamespace
+from types import BuiltinFunctionType, ModuleType, SimpleNamespace
 from typing import Any
 
 from .. import codec, host
@@ -57,13 +57,32 @@ def _substitutes() -> dict[int, object]:
     date = _Substitute("date", (dt.date,), {"today": lambda: current().date()})
     methods = {"now": current, "today": current, "utcnow": lambda: current(dt.timezone.utc).replace(tzinfo=None)}
     datetime = _Substitute("datetime", (dt.datetime,), methods)
+    functions = {
+        "time": now,
+        "time_ns": lambda: round(now() * 1e6) * 1000,
+        "gmtime": lambda at=None: time.gmtime(now() if at is None else at),
+        "localtime": lambda at=None: time.localtime(now() if at is None else at),
+        "strftime": lambda layout, at=None: time.strftime(layout, at or time.localtime(now())),
+    }
     return {
         id(dt.date): date,
         id(dt.datetime): datetime,
         id(dt): SimpleNamespace(**{**vars(dt), "date": date, "datetime": datetime}),
-        id(time.time): now,
-        id(time): SimpleNamespace(**{**vars(time), "time": now}),
+        id(time): SimpleNamespace(**{**vars(time), **functions}),
+        **{id(getattr(time, name)): function for name, function in functions.items()},
     }
+
+
+def _replace_factories(cls: type, substitutes: dict[int, object], undo: ExitStack) -> None:
+    """Replaces default factories such as datetime.now, which a dataclass stores in its fields and its __init__."""
+    places = [(field, "default_factory") for field in vars(cls).get("__dataclass_fields__", {}).values()]
+    if places:
+        places += [(cell, "cell_contents") for cell in getattr(vars(cls).get("__init__"), "__closure__", None) or ()]
+    for place, name in places:
+        factory = getattr(place, name)
+        if isinstance(factory, BuiltinFunctionType) and id(factory.__self__) in substitutes:
+            setattr(place, name, getattr(substitutes[id(factory.__self__)], factory.__name__))
+            undo.callback(setattr, place, name, factory)
 
 
 def _is_user_module(name: str, module: object) -> bool:
@@ -100,6 +119,8 @@ class FakeClock:
                 if id(value) in substitutes:
                     setattr(module, name, substitutes[id(value)])
                     self._undo.callback(setattr, module, name, value)
+                elif isinstance(value, type):
+                    _replace_factories(value, substitutes, self._undo)
         _active.append(self)
         _update_library()
         return self

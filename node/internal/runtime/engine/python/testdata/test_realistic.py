@@ -2,6 +2,7 @@
 
 import time
 import unittest
+from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta, timezone
 
 from signalbox import ServiceError, convert, library as lib, service
@@ -9,6 +10,11 @@ from signalbox.testing import FakeClock, FakeContext, Sqlite, call
 
 INSERT = "INSERT INTO t VALUES (:a)"
 SHARED = Sqlite("CREATE TABLE t (a INTEGER PRIMARY KEY)")
+
+
+@dataclass
+class Stamped:
+    at: datetime = field(default_factory=datetime.now)
 
 
 class Realistic(unittest.TestCase):
@@ -42,6 +48,7 @@ class Realistic(unittest.TestCase):
             self.assertEqual((ctx.kv.get("k"), ctx.once("k", lambda: 2)), (None, 2))
             self.assertEqual({datetime.now(timezone.utc), lib.date.now(), convert("2001-01-04T09:00:00Z", datetime)}, {later})
             self.assertEqual((time.time(), date.today().year), (later.timestamp(), 2001))
+            self.assertEqual((Stamped().at.year, time.strftime("%Y"), time.gmtime().tm_year), (2001, "2001", 2001))
             self.assertIsInstance(later, datetime)
             self.assertIs(type(datetime.fromisoformat("2001-01-04")), type(later))
         self.assertGreater(min(lib.date.now(), datetime.now(timezone.utc)), later)
