@@ -98,6 +98,8 @@ outconn_plain_http: [{name: Form, host: %[1]q, url_path: /f, data_format: null},
 
 	s.want("POST", "/calls", "", 200, `/f application/x-www-form-urlencoded a=b+c|/f application/json []|/f text/plain |/items/ application/json {"a": "b c", "n": null}`)
 	s.want("POST", "/calls", `{"a":`, 400, "JSON")
+	s.Apply("{kind: channel, name: auto, spec: {method: POST, path: /auto, service: api.echo}}")
+	s.want("POST", "/auto", `{"a":`, 400, "not valid JSON", "Content-Type", "application/json")
 	const items = "<tags><item>a</item><item>b</item></tags><attrs><item><key>k</key><value>v</value></item></attrs>"
 	s.want("POST", "/echo", "<request>"+items+"</request>", 200, items, "Content-Type", "text/xml")
 	s.want("POST", "/soap", `<s:Envelope xmlns:s="http://schemas.xmlsoap.org/soap/envelope/"><s:Body><r>`+items+"</r></s:Body></s:Envelope>", 200, items, "Content-Type", "text/xml")

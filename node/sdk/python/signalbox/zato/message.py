@@ -183,6 +183,12 @@ class Request:
                 raise BadRequest(self.cid, "the body is not valid JSON")
         return body
 
+    def _require_json(self, body: str | bytes) -> None:
+        try:
+            json.loads(body)
+        except (ValueError, RecursionError):
+            raise BadRequest(self.cid, "the body is not valid JSON") from None
+
     def _fields(self) -> Mapping[str, Any]:
         payload = self._value if isinstance(self.payload, Received) else self.payload
         if is_element(payload):
@@ -190,8 +196,12 @@ class Request:
                 payload = children[-1]
             return {child.tag.rpartition("}")[2]: child for child in payload.findall("*")}
         if isinstance(payload, str | bytes):
-            with suppress(ValueError, RecursionError):
+            try:
                 payload = json.loads(payload)
+            except (ValueError, RecursionError):
+                declared = self._scope.http and "json" in self._scope.http["headers"].get("content-type", "")
+                if declared and self._body and (self._scope.profile, self.data_format) == ("3.0", "json"):
+                    self._require_json(self._body)
         return fields(payload) or self._form or {}
 
     def _read(self, declaration: Declaration) -> None:
