@@ -75,12 +75,17 @@ func TestResumedWrites(t *testing.T) {
 		happened bool
 		received int64
 	}
-	moved := []step{{true, 19}, {true, 19}, {true, 19}, {false, 193}}
+	moved := []step{{true, 19}, {true, 19}, {true, 193}}
+	const loop = `for (let i = Number(ctx.kv.get("i") ?? 0); i < v.length; i++) `
 	for name, c := range map[string]struct {
 		before, after string
 		steps         []step
 	}{
-		"initialization":   {`if (!ctx.kv.get("i")) { w(1); ctx.kv.set("i", 1) } w(9, 3)`, "", []step{{true, 193}}},
+		"initialization":   {`if (!ctx.kv.get("i")) { w(1); ctx.kv.set("i", 1) } w(9, 3)`, "", []step{{true, 19}, {true, 193}}},
+		"checkpoint":       {`const v = [5, 9, 5, 6];` + loop + `{ w(v[i]); ctx.kv.set("i", i + 1) }`, "", []step{{true, 59}, {true, 59}, {false, 5956}}},
+		"early checkpoint": {`const v = [9, 9];` + loop + `{ ctx.kv.set("i", i + 1); w(v[i]) }`, "", []step{{false, 99}, {true, 99}}},
+		"never reached":    {`if (!ctx.kv.get("i")) { ctx.kv.set("i", 1); w(9) }`, "", []step{{false, 9}, {true, 9}}},
+		"finally":          {`w(1); try { w(9, 7) } finally { w(2) }`, "", []step{{false, 192}, {false, 19219}, {false, 192197}, {false, 1921972}}},
 		"inserted, caught": {plain, `try { w(7, 1, 9, 3) } catch {}`, []step{{true, 19}, {false, 1973}}},
 		"once, settled":    {`w(5);` + once + `; w(5)`, "", []step{{true, 51935}}},
 		"once, released":   {once, "", []step{{false, 1993}}},
@@ -130,6 +135,16 @@ func TestOnceWithOtherEffectsNeedsItsOwnDecision(t *testing.T) {
 		t.Error("omitted a write without force")
 	}
 	r.decide(1, false, 193)
+}
+
+func TestConcurrentOncesRepeatNoWrite(t *testing.T) {
+	t.Parallel()
+	r := startReplay(t, `return Promise.all([ctx.once("a", async () => { await 0; w(1, 9, 3) }), ctx.once("b", async () => { await 0 })])`)
+	r.decide(2, true, 19)
+	r.decide(1, false, 19)
+	r.decide(1, true, 19)
+	r.decide(1, true, 193)
+	unresolved(t, r.Node, 0)
 }
 
 func TestBulkResendSkipsAnUnrecordedWrite(t *testing.T) {

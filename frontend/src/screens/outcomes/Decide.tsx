@@ -10,7 +10,7 @@ import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { Failed } from '../../shared/ui/states'
 import { t, time } from '../../text'
-import { businessKeys, decisionLabel, operation, warningText } from './labels'
+import { businessKeys, decisionLabel, operation, recordWarning, warningText } from './labels'
 import { useDecide, type Verb } from './queries'
 
 const httpResult = '{"status":200,"headers":{},"json":…}'
@@ -41,7 +41,7 @@ export function Decide({ cluster, record, verb, onClose }: { cluster: Cluster; r
       aside={<CopyCommand cluster={cluster} words={['once', verb, key, '--version', version, ...(needsResult ? ['--result', text] : []), force && '--force', !resend && '--no-resend']} />}
     >
       <Operation record={record} />
-      {record.warning && <p className="warn-text">{record.warning}</p>}
+      {record.warning && <p className="warn-text">{recordWarning(record.warning)}</p>}
       <p>{t(completed ? `outcomes.${verb}.force` : `outcomes.${verb}.help`)}</p>
       {needsResult && (
         <Textarea

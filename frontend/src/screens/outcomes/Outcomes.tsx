@@ -9,7 +9,7 @@ import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t, time } from '../../text'
 import { Decide } from './Decide'
-import { businessKeys, decisionLabel, operation } from './labels'
+import { businessKeys, decisionLabel, operation, recordWarning } from './labels'
 import { useRecords, type Verb } from './queries'
 
 const columns = ['operation', 'service', 'connection', 'keys', 'started', 'outcome'] as const
@@ -51,11 +51,11 @@ function Row({ cluster, record, onDecide }: { cluster: Cluster; record: OnceReco
   const verbs: Verb[] = state === 'running' ? [] : ['settle', 'release']
   return (
     <tr>
-      <td><code>{operation(record)}</code>{record.warning && <div className="warn-text">{record.warning}</div>}</td>
+      <td><code>{operation(record)}</code>{record.warning && <div className="warn-text">{recordWarning(record.warning)}</div>}</td>
       <td><Box w="max-content" maw={200}>{record.service ?? '–'}</Box></td>
       <td><Box w="max-content" maw={160}>{record.connection ?? '–'}</Box></td>
       <td>{businessKeys(record)}</td>
-      <td>{time(record.at)}{record.cid && <div className="small"><div className="quiet">{t('error.cid')}</div><Cid cid={record.cid} /></div>}</td>
+      <td><Box miw="11ch">{time(record.at)}</Box>{record.cid && <div className="small"><div className="quiet">{t('error.cid')}</div><Cid cid={record.cid} /></div>}</td>
       <td>
         <Stack gap="xs" w="max-content">
           {t(`outcomes.${state}`)}

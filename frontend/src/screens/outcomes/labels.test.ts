@@ -8,3 +8,8 @@ test('a warning has the local time and no CLI flag', () => {
   expect(text).toContain(time(at))
   expect(text).not.toContain('--version')
 })
+
+test('a warning about a held write names the buttons', () => {
+  const text = warningText('k needs a decision: the resumed call stopped before its write 2, which may repeat an earlier one. Recorded and not yet matched: plc 0 = [5]. Settle it if')
+  expect(text).toMatch(/write 2.*plc 0 = \[5\].*It happened/)
+})

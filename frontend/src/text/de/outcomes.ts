@@ -34,5 +34,12 @@ export const outcomes = {
   'outcomes.settle.help': 'Der nächste Versuch überspringt den Vorgang und fährt fort.',
   'outcomes.unknown.again': 'Der Ausgang ist erneut ungeklärt. Prüfen Sie den Versuch ({at}) im Zielsystem und entscheiden Sie dann über den neuen Eintrag.',
   'outcomes.unknown.other': 'Ein weiterer Vorgang ist jetzt ungeklärt. Prüfen Sie den Versuch ({at}) im Zielsystem und entscheiden Sie dann über den neuen Eintrag.',
+  'outcomes.warning.held': 'Der fortgesetzte Aufruf wurde vor seinem Schreibzugriff {position} angehalten, der einen früheren wiederholen könnte. Aufgezeichnet und noch nicht zugeordnet: {writes}. „Ausgeführt“ überspringt ihn; „Nicht ausgeführt“ sendet ihn jetzt, nach diesen.',
+  'outcomes.warning.omitted': 'Der fortgesetzte Aufruf ist beendet, hat aber möglicherweise ausgelassen: {writes}. Wählen Sie „Ausgeführt“, wenn dem Gerät nichts fehlt; „Nicht ausgeführt“ startet den Dienst erneut.',
+  'outcomes.warning.order': 'Der Dienst hat danach weiter geschrieben, zuerst {writes}. „Nicht ausgeführt“ sendet diesen Schreibzugriff außerhalb der Reihenfolge.',
+  'outcomes.warning.partial': 'Die Funktion wurde nach einem Schreibzugriff unterbrochen. „Nicht ausgeführt“ wiederholt sie ohne die aufgezeichneten Schreibzugriffe; „Ausgeführt“ lässt die restlichen aus.',
+  'outcomes.warning.shared': 'Die Funktion lief gleichzeitig mit einer anderen; nur ihre eigene Nachricht überspringt die aufgezeichneten Schreibzugriffe. „Ausgeführt“ lässt die restlichen aus.',
+  'outcomes.warning.unrecorded': 'Etwaige Schreibzugriffe der Funktion wurden nicht aufgezeichnet. „Nicht ausgeführt“ wiederholt alle; „Ausgeführt“ lässt die restlichen aus.',
+  'outcomes.warning.varies': 'Der Wert ändert sich bei jedem Versuch, daher gilt die Entscheidung für jeden Wert.',
   'place.outcomes': 'Klärfälle',
 } satisfies Record<keyof typeof en, Text>

@@ -33,5 +33,12 @@ export const outcomes = {
   'outcomes.settle.help': 'The next attempt will skip the operation and continue.',
   'outcomes.unknown.again': 'The outcome is unknown again. Check the remote system for the attempt at {at}, then decide the new entry.',
   'outcomes.unknown.other': 'The outcome of another operation is now unknown. Check the remote system for the attempt at {at}, then decide the new entry.',
+  'outcomes.warning.held': 'The resumed call stopped before its write {position}, which may repeat an earlier one. Recorded and not yet matched: {writes}. “It happened” skips this write; “It did not happen” sends it now, after those.',
+  'outcomes.warning.omitted': 'The resumed call ended, but may have omitted: {writes}. Choose “It happened” if the device needs no more writes; “It did not happen” runs the service again.',
+  'outcomes.warning.order': 'The service continued after this write, starting with {writes}. “It did not happen” sends it out of order.',
+  'outcomes.warning.partial': 'The function was interrupted after a device write. “It did not happen” runs it again without its recorded writes; “It happened” omits the remaining ones.',
+  'outcomes.warning.shared': 'The function ran together with another, so only its own message skips its recorded device writes. “It happened” omits the remaining ones.',
+  'outcomes.warning.unrecorded': 'Any device writes of the function were not recorded. “It did not happen” repeats all of them; “It happened” omits the remaining ones.',
+  'outcomes.warning.varies': 'Its value changes with each attempt, so the decision applies to any value.',
   'place.outcomes': 'Outcomes',
 } satisfies Record<string, Text>

@@ -23,6 +23,14 @@ type journal struct {
 	writes     []*write
 	others     []*write // the executed writes of the same message in other journals
 	blocked    error    // why this attempt may send nothing more
+
+	run     int      // the number of this attempt
+	state   string   // a digest of what it has observed
+	reached []*write // its writes, including those that were not sent
+	shared  bool     // the message's journal may have some of its writes
+
+	changedFirst bool // it has changed state before its first write
+	progressed   bool // it has changed state or sent a write since
 }
 
 // closedJournal marks the writes of a completed ctx.once, which no attempt repeats.
@@ -105,7 +113,7 @@ func (t *Tracker) adopt(j *journal, o odb.Once, total int) {
 		j.writes = append(j.writes, w)
 	case !t.repeats, o.State != odb.OnceDone, d.Held != "", d.Journal == closedJournal, !slices.Equal(d.Batch, t.batch()):
 	case slices.ContainsFunc(d.Messages, func(m messageRef) bool { return m.Identity == t.message.Identity }):
-		j.others = append(j.others, w)
+		j.others = append(slices.DeleteFunc(j.others, func(e *write) bool { return e.Key == w.Key }), w)
 	}
 }
 
@@ -116,16 +124,13 @@ func (t *Tracker) batch() []string {
 	return nil
 }
 
-// bypassed returns a write of another journal that this attempt should have reached, or nil. There is one
+// bypassed returns the writes of other journals that this attempt should have reached. There are some
 // if writes have moved into or out of ctx.once, or its key has changed.
-func (t *Tracker) bypassed(j *journal) *write {
+func (t *Tracker) bypassed(j *journal) []*write {
 	all := t.allWrites()
-	for _, other := range j.others {
-		if !slices.ContainsFunc(all, func(w *write) bool { return w.Key == other.Key && (w.omitted || !w.unmatched()) }) {
-			return other
-		}
-	}
-	return nil
+	return slices.DeleteFunc(slices.Clone(j.others), func(other *write) bool {
+		return other.State == "" || slices.ContainsFunc(all, func(w *write) bool { return w.Key == other.Key && (w.details.Omitted || !w.unmatched()) })
+	})
 }
 
 func (t *Tracker) allWrites() []*write {
@@ -133,15 +138,6 @@ func (t *Tracker) allWrites() []*write {
 	for _, j := range t.onces {
 		all = append(all, j.writes...)
 	}
-	return all
-}
-
-// pending returns the executed writes of earlier attempts that this one has not reached, in order.
-func (j *journal) pending() []*write {
-	all := j.filter(func(w *write) bool { return w.unmatched() && !w.omitted && w.details.Held == "" })
-	slices.SortFunc(all, func(a, b *write) int {
-		return cmp.Or(cmp.Compare(cmp.Or(a.details.Position, math.MaxInt), cmp.Or(b.details.Position, math.MaxInt)), a.details.At.Compare(b.details.At))
-	})
 	return all
 }
 
@@ -153,39 +149,6 @@ func (d *details) sameAddress(now *details) bool {
 }
 
 func (d *details) sameWrite(now *details) bool { return d.sameAddress(now) && d.Value == now.Value }
-
-// match returns the executed write that now repeats, or else the one that it conflicts with. Both are nil
-// for a new write. Unchanged code may omit writes, such as an initialization, if only one record fits.
-func (j *journal) match(now *details) (same, conflict *write) {
-	equal := func(w *write) bool { return w.details.sameWrite(now) }
-	pending := j.pending()
-	i := slices.IndexFunc(pending, equal)
-	if i == 0 || i > 0 && pending[i].details.Code == now.Code && !slices.ContainsFunc(pending[i+1:], equal) {
-		for _, w := range pending[:i] {
-			w.omitted = true
-		}
-		return pending[i], nil
-	}
-	reordered := j.filter(func(w *write) bool { return w.omitted && equal(w) })
-	if all := slices.Concat(pending, reordered); len(all) > 0 {
-		return nil, all[0]
-	}
-	return nil, nil
-}
-
-// decision returns an operator's decision about now, if any. varies reports one about another value.
-func (j *journal) decision(now *details) (decided *write, varies bool) {
-	for _, w := range j.filter((*write).unmatched) {
-		switch d := &w.details; {
-		case d.Held == "", d.Position != now.Position, !d.sameAddress(now):
-		case d.Value == now.Value, d.AnyValue && d.Code == now.Code:
-			return w, false
-		default:
-			varies = varies || d.Code == now.Code
-		}
-	}
-	return nil, varies
-}
 
 // deviceID identifies a connection across renames, for as long as it leads to the same device.
 func (l *Ledger) deviceID(connection string) string {
@@ -211,5 +174,7 @@ func (l *Ledger) isDevice(connection string) bool {
 		return false
 	}
 	s, ok := odb.Find[*odb.OutgoingSpec](snap, "outgoing", connection)
-	return ok && (s.Type == "modbus" || s.Type == "opcua")
+	return ok && isDeviceType(s)
 }
+
+func isDeviceType(s *odb.OutgoingSpec) bool { return s.Type == "modbus" || s.Type == "opcua" }

@@ -37,9 +37,9 @@ func TestReplaySkipsOnlyTheSameWrite(t *testing.T) {
 	type step struct{ decision, writes, sent string }
 	for name, steps := range map[string][]step{
 		"same":             {{"settle", "1 9 1", "1"}},
-		"omitted":          {{"settle", "9 3", "3"}},
+		"omitted":          {{"settle", "9 3", ""}, {"settle", "9 3", "3"}},
 		"inserted":         {{"settle", "7 1 9 3", ""}, {"release", "7 1 9 3", "73"}},
-		"reordered":        {{"settle", "9 1 3", ""}, {"settle", "9 1 3", "3"}},
+		"reordered":        {{"settle", "9 1 3", ""}, {"settle", "9 1 3", ""}, {"settle", "9 1 3", "3"}},
 		"other connection": {{"settle", "1@b 9@b 3@b", ""}, {"settle", "1@b 9@b 3@b", ""}, {"settle", "1@b 9@b 3@b", "3"}},
 		"varying value":    {{"settle", "4 9 3", ""}, {"settle", "5 9 3", ""}, {"settle", "6 9 3", "3"}},
 		"legacy same":      {{"settle", "1 9 3", "3"}},
@@ -88,5 +88,16 @@ func TestUnlistedMessagesContinue(t *testing.T) {
 	d := Decision{ledger: newLedger(openODB(t), t.TempDir()), key: "k"}
 	if resent, err := d.Continue(t.Context(), log, ""); len(resent) != 1 || err != nil {
 		t.Errorf("resent %d messages, want 1: %v", len(resent), err)
+	}
+}
+
+func TestSettlingUnrecordedWritesRequiresForce(t *testing.T) {
+	l := newLedger(openODB(t), t.TempDir())
+	l.hasDevices.Store(true)
+	l.put(t.Context(), odb.OnceChange{To: odb.Once{Key: "k", Holder: "n old", State: odb.OnceLost}}, true)
+	for _, force := range []bool{false, true} {
+		if _, err := l.Settle(t.Context(), api.OnceDecision{Key: "k", Result: []byte("1"), Force: force}); (err == nil) != force {
+			t.Errorf("force %t: %v", force, err)
+		}
 	}
 }

@@ -35,12 +35,13 @@ type Config struct {
 
 // Ledger stores the outcomes of a cluster's operations. It is safe for concurrent use.
 type Ledger struct {
-	cfg       Config
-	outbox    outbox
-	snapshot  atomic.Pointer[odb.Snapshot]
-	admitted  atomic.Bool
-	bypassODB atomic.Bool // a request has failed, so calls do not wait for the ODB until Run reaches it
-	active    sync.Map    // the keys and origins of the device writes of running calls
+	cfg        Config
+	outbox     outbox
+	snapshot   atomic.Pointer[odb.Snapshot]
+	hasDevices atomic.Bool
+	admitted   atomic.Bool
+	bypassODB  atomic.Bool // a request has failed, so calls do not wait for the ODB until Run reaches it
+	active     sync.Map    // the keys and origins of the device writes of running calls
 }
 
 // New returns a ledger.
@@ -52,6 +53,11 @@ func New(cfg Config) *Ledger {
 // Apply follows the configuration.
 func (l *Ledger) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	l.snapshot.Store(snap)
+	found := false
+	for _, d := range odb.Each[*odb.OutgoingSpec](snap) {
+		found = found || isDeviceType(d.S)
+	}
+	l.hasDevices.Store(found)
 	return nil
 }
 

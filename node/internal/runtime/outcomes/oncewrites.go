@@ -17,14 +17,14 @@ const partialWarning = "its function was interrupted after a device write. Relea
 func (t *Tracker) BeginOnce(key string, again bool) {
 	t.update(func() {
 		j := onceJournal(key)
-		j.unrecorded = again
+		j.unrecorded, j.state = again, t.journal.state
 		t.running, t.onces = append(t.running, j), append(t.onces, j)
 	})
 }
 
 // EndOnce ends what BeginOnce has started. It returns an error if a write was held back, in which case the
 // function has not completed.
-func (t *Tracker) EndOnce(key string, otherEffects bool) (err error) {
+func (t *Tracker) EndOnce(ctx context.Context, key string, succeeded, otherEffects bool) (err error) {
 	t.update(func() {
 		i := slices.IndexFunc(t.running, func(j *journal) bool { return j.once == key })
 		if i < 0 {
@@ -32,8 +32,14 @@ func (t *Tracker) EndOnce(key string, otherEffects bool) (err error) {
 		}
 		j := t.running[i]
 		t.running, err = slices.Delete(t.running, i, i+1), j.blocked
-		p := progress{Partial: slices.ContainsFunc(j.writes, func(w *write) bool { return w.State != "" })}
-		if unknown := j.filter((*write).unknown); len(unknown) == 1 && !otherEffects {
+		if j.shared {
+			err = t.blocked
+		}
+		if succeeded && t.blocked == nil && !j.unrecorded {
+			err = t.checkComplete(ctx, j)
+		}
+		p := progress{Shared: j.shared, Partial: slices.ContainsFunc(j.writes, func(w *write) bool { return w.State != "" })}
+		if unknown := j.filter((*write).unknown); len(unknown) == 1 && !otherEffects && !j.shared {
 			p.Write = unknown[0].Key
 		}
 		t.progress[key] = p
@@ -60,6 +66,7 @@ func (t *Tracker) Completed(ctx context.Context, key string) {
 // progress says how far an interrupted function of ctx.once has got.
 type progress struct {
 	Partial bool `json:"partial,omitempty"` // it has recorded device writes
+	Shared  bool `json:"shared,omitempty"`  // see [journal.shared]
 	// Write is the key of its one unknown write, if it had no effects except device writes. That record
 	// is listed and decided instead.
 	Write string `json:"write,omitempty"`
@@ -106,7 +113,10 @@ func (l *Ledger) writesOf(ctx context.Context, op, key string) (deletions []odb.
 func (l *Ledger) abandonWrites(ctx context.Context, in api.OnceDecision, o odb.Once) ([]odb.OnceChange, error) {
 	deletions, err := l.writesOf(ctx, "settle", o.Key)
 	d, to := detailsOf(o), o
-	if err != nil || in.Force || len(deletions) == 0 && !d.Partial {
+	if warning := l.describe(o).Warning; err == nil && !in.Force && warning != "" {
+		return nil, odb.Errorf(odb.Conflict, "settle", o.Key, "%s, and requires --force", warning)
+	}
+	if err != nil || in.Force || len(deletions) == 0 {
 		return deletions, err
 	}
 	d.Partial = true // a crashed node has not stored that
@@ -123,12 +133,18 @@ func (l *Ledger) decideWrite(ctx context.Context, op string, in api.OnceDecision
 	out := Decision{Record: l.describe(o), ledger: l, key: o.Key, waiting: d.Messages}
 	d.At, d.Send = l.cfg.Now(), !happened
 	to.Left, to.Answer = forever, d.encode()
-	if len(d.Messages) == 0 && d.Once == "" || !happened && d.Held == "" {
+	unordered := d.Run == 0 && d.Held == "" // an earlier release has stored it
+	if unused := len(d.Messages) == 0 && d.Once == ""; unused || d.Send && (d.AtEnd || unordered) {
 		to.State = ""
 	}
 	changes, err := l.resumeOnce(ctx, &out, d.Once)
 	if err != nil {
 		return Decision{}, err
+	}
+	if d.Send && d.Held == "" && to.State != "" { // under its own key, an earlier release would skip the write
+		released := to
+		released.Key, to.State = writePrefix+digest(to.Holder), ""
+		changes = append(changes, odb.OnceChange{To: released})
 	}
 	return out, l.commit(ctx, op, in, o, append(changes, odb.OnceChange{From: &o, To: to}))
 }

@@ -91,8 +91,19 @@ type details struct {
 	Code     string   `json:"code,omitempty"`      // a digest of the service's version
 	Text     string   `json:"text,omitempty"`      // the value as operators see it
 	Held     string   `json:"held,omitempty"`      // why it was not sent
-	AnyValue bool     `json:"any_value,omitempty"` // with Held: the decision does not depend on the value
-	Send     bool     `json:"send,omitempty"`      // with Held: an operator has released it
+	AnyValue bool     `json:"any_value,omitempty"` // the decision does not depend on the value
+	Send     bool     `json:"send,omitempty"`      // an operator has released it
+
+	Run          int    `json:"run,omitempty"`           // the last attempt that reached it
+	State        string `json:"state,omitempty"`         // a digest of what that attempt had observed
+	Repeated     bool   `json:"repeated,omitempty"`      // an equal write preceded it in its attempt
+	AfterUnknown bool   `json:"after_unknown,omitempty"` // a write with an unknown outcome preceded it
+	Later        string `json:"later,omitempty"`         // a warning about the writes that followed it
+	Confirmed    bool   `json:"confirmed,omitempty"`     // an operator has decided it for a resumed call
+	Omitted      bool   `json:"omitted,omitempty"`       // an operator has decided a later write without it
+	AtEnd        bool   `json:"at_end,omitempty"`        // with Held: the call ended without it
+	Stable       bool   `json:"stable,omitempty"`        // with Held: its attempt made no progress, so the next has the same positions
+	Doubtful     bool   `json:"doubtful,omitempty"`      // a decision about another write may have been applied to it
 }
 
 func detailsOf(o odb.Once) (d details) {
@@ -150,12 +161,15 @@ func (l *Ledger) describe(o odb.Once) api.OnceRecord {
 	d, by := detailsOf(o), append(strings.SplitN(o.Holder, " ", 4), "", "", "")
 	r := api.OnceRecord{
 		Key: o.Key, Kind: "once", State: string(o.State), Node: by[0], Version: by[1], Service: by[2], CID: by[3],
-		At: cmp.Or(d.At, o.Begun), Connection: d.Connection, Target: d.Target, Keys: d.Keys, Value: d.Text, Warning: d.Held,
+		At: cmp.Or(d.At, o.Begun), Connection: d.Connection, Target: d.Target, Keys: d.Keys, Value: d.Text, Warning: cmp.Or(d.Held, d.Later),
 	}
-	if d.Partial {
+	switch {
+	case d.Shared:
+		r.Warning = "it ran together with another ctx.once, so only its own message skips its recorded device writes. Settling omits the remaining ones"
+	case d.Partial:
 		r.Warning = partialWarning
-	} else if !isWrite(o.Key) && l.isDevice(d.Connection) {
-		r.Warning = "its device writes were not recorded. Releasing repeats all of them; settling omits the remaining ones"
+	case !isWrite(o.Key) && (l.isDevice(d.Connection) || r.Service == "" && l.hasDevices.Load()):
+		r.Warning = "any device writes of its function were not recorded. Releasing repeats all of them; settling omits the remaining ones"
 	}
 	if isWrite(o.Key) {
 		r.Kind = "write"

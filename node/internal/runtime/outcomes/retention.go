@@ -91,7 +91,7 @@ func (l *Ledger) CheckResend(ctx context.Context, m api.Message, bulk bool) (war
 	return l.expiryWarning(ctx, m), nil
 }
 
-const unrecordedWarning = "it failed after an unconfirmed device write that has no record, so a resend sends all its writes again"
+const unrecordedWarning = "it failed after an unconfirmed device write that has no record, so a resend sends its writes again, but none of those inside a completed or settled ctx.once"
 
 // failedOnWrite reports whether a message, of any release, failed after an unconfirmed device write.
 func failedOnWrite(m api.Message) bool {
@@ -102,7 +102,7 @@ func (l *Ledger) hasWrites(ctx context.Context, m api.Message) bool {
 	all, _ := l.knownWrites(ctx, math.MaxInt)
 	cids := correlationIDs(m)
 	for _, o := range all {
-		if slices.ContainsFunc(detailsOf(o).Messages, func(r messageRef) bool { return slices.Contains(cids, r.CID) && r.matches(m) }) {
+		if d := detailsOf(o); (!d.Send || d.Held != "") && slices.ContainsFunc(d.Messages, func(r messageRef) bool { return slices.Contains(cids, r.CID) && r.matches(m) }) {
 			return true
 		}
 	}

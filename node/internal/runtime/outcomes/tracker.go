@@ -52,6 +52,7 @@ func (l *Ledger) Track(root *service.Call) service.Tracker {
 		m.Identity, t.repeats = digest(root.Service, cmp.Or(root.RepeatID, root.CID)), root.RepeatID != ""
 	}
 	t.message = m
+	root.CheckAtReturn(func() error { return t.checkReturn(context.Background()) })
 	return t
 }
 

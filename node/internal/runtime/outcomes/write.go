@@ -1,7 +1,6 @@
 package outcomes
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -22,7 +21,7 @@ type write struct {
 	details details
 	earlier bool // it is that of an earlier attempt
 	matched bool // this attempt has reached it
-	omitted bool // this attempt has continued without it
+	lost    bool // this attempt has received no response to it
 }
 
 func (w *write) unknown() bool { return w.State == odb.OnceBegun || w.State == odb.OnceLost }
@@ -37,11 +36,19 @@ func (w *write) change(state odb.OnceState, otherHolders ...string) odb.OnceChan
 	return odb.OnceChange{To: w.Once, Holders: append(otherHolders, w.Holder)}
 }
 
-// currentJournal returns the journal of the innermost ctx.once, or else that of the message.
+// currentJournal returns the journal of the running ctx.once, or else that of the message. If several are
+// running, a write can belong to any of them, so it must outlast each.
 func (t *Tracker) currentJournal(ctx context.Context) *journal {
-	if n := len(t.running); n > 0 {
-		return t.running[n-1]
+	if n := len(t.running); n == 1 || n > 1 && !slices.ContainsFunc(t.running, func(j *journal) bool { return !j.unrecorded }) {
+		return t.running[0]
 	}
+	for _, j := range t.running {
+		j.shared = true
+	}
+	return t.messageJournal(ctx)
+}
+
+func (t *Tracker) messageJournal(ctx context.Context) *journal {
 	if t.origin == "" {
 		t.identify(ctx)
 		t.journal.origin, t.journal.batch = t.origin, t.batch()
@@ -57,7 +64,7 @@ func (t *Tracker) newWrite(j *journal, to service.DeviceWrite) *write {
 		details: details{
 			At: l.cfg.Now(), Connection: to.Connection, Target: textlimit.Bytes(to.Target, maxSource), Value: digest(string(to.Value)),
 			Keys: t.businessKeys(), Messages: []messageRef{t.message}, Text: textlimit.Bytes(l.cfg.Secrets.Mask(to.Text), maxSource),
-			Journal: j.id(), Once: j.once, Batch: t.batch(), Position: j.position,
+			Journal: j.id(), Once: j.once, Batch: t.batch(), Position: j.position, State: j.state,
 			Device: l.deviceID(to.Connection), Address: digest(to.Target), Code: digest(t.root.Version()),
 		},
 	}
@@ -98,6 +105,8 @@ func (t *Tracker) RecordWrite(ctx context.Context, to service.DeviceWrite) (func
 	if taken { // by another message with the same ID, so no resend may find this record
 		w.Key, w.details.Messages = writePrefix+digest(w.Holder), nil
 	}
+	t.noteOrder(ctx, w)
+	j.progressed = true
 	j.writes = append(j.writes, w)
 	if !t.ledger.put(ctx, w.change(odb.OnceBegun), true) { // another node has just started it
 		w.earlier = true
@@ -133,53 +142,24 @@ func (t *Tracker) findEarlier(ctx context.Context, j *journal, w *write) (taken 
 	}
 }
 
-// replay compares w with the earlier attempts, and reports whether it must be sent.
-func (t *Tracker) replay(ctx context.Context, j *journal, w *write) (send bool, err error) {
-	now := &w.details
-	decided, varies := j.decision(now)
-	if decided != nil && decided.details.Send {
-		t.ledger.put(ctx, decided.change(""), false)
-		return true, nil
-	}
-	if decided != nil {
-		if p := j.pending(); len(p) > 0 && p[0].details.Target == now.Target {
-			p[0].omitted = true // the operator has accepted it for this write
+// noteOrder warns on the unknown writes of this attempt that w follows them, as in a finally block.
+func (t *Tracker) noteOrder(ctx context.Context, w *write) {
+	for _, e := range t.allWrites() {
+		if w.details.AfterUnknown = w.details.AfterUnknown || e.lost; e.lost && e.details.Later == "" {
+			e.details.Later = "the service continued after this write, starting with " + listWrites([]*write{w}) + ". Releasing sends it out of order"
+			t.ledger.put(ctx, e.change(odb.OnceBegun), false)
 		}
-		t.skip(ctx, decided, now)
-		return false, nil
-	}
-	same, conflict := j.match(now)
-	if same != nil {
-		t.skip(ctx, same, now)
-		return false, nil
-	}
-	if conflict = cmp.Or(conflict, t.bypassed(j)); conflict != nil {
-		return false, t.holdBack(ctx, j, w, &conflict.details, varies)
-	}
-	return true, nil
-}
-
-func (t *Tracker) skip(ctx context.Context, w *write, now *details) {
-	w.matched = true
-	if d := &w.details; d.Position != now.Position || !slices.Contains(d.Messages, t.message) { // a redelivery can have new IDs
-		d.Position = now.Position
-		d.addMessage(t.message)
-		t.ledger.put(ctx, w.change(odb.OnceDone), false)
 	}
 }
 
-// holdBack lists a write that diverges from the earlier attempts, for an operator to decide.
-func (t *Tracker) holdBack(ctx context.Context, j *journal, w *write, earlier *details, varies bool) error {
-	d := &w.details
-	d.Held = fmt.Sprintf("this write was not sent, because it diverges from an earlier attempt, which wrote %s to %s on %s. Settling skips it; releasing sends it",
-		cmp.Or(earlier.Text, "a value"), earlier.Target, earlier.Connection)
-	if d.AnyValue = varies; varies {
-		d.Held += ". Its value changes with each attempt, so the decision applies to any value"
-	}
-	w.Key = writePrefix + digest(w.Holder)
-	j.writes = append(j.writes, w)
-	t.ledger.put(ctx, w.change(odb.OnceLost), true)
-	return t.block(j, w, "the writes diverge from those of an earlier attempt, so no more were sent; see "+w.Key+" in signalbox once list --lost")
+// checkReturn returns why a call must fail although its service has succeeded.
+func (t *Tracker) checkReturn(ctx context.Context) (err error) {
+	t.update(func() {
+		if err = t.blocked; err == nil && (t.resent || t.origin != "") {
+			err = t.checkComplete(ctx, t.messageJournal(ctx))
+		}
+	})
+	return err
 }
 
 // awaitDecision adds the message to the unknown writes of earlier attempts.
@@ -206,10 +186,7 @@ func (t *Tracker) block(j *journal, w *write, why string) error {
 	err := service.Errorf(http.StatusFailedDependency, service.CodeOutgoing, "%s", why)
 	err.Details = map[string]any{"connection": w.details.Connection, "sent": true}
 	t.blocked, j.blocked = err, err
-	t.root.CheckAtReturn(func() (blocked error) {
-		t.update(func() { blocked = t.blocked })
-		return blocked
-	})
+	t.root.BeginWrite(w.details.Connection) // never resolved, so the call is not retried
 	return err
 }
 
@@ -220,6 +197,7 @@ func (t *Tracker) finishWrite(ctx context.Context, w *write, o service.WriteOutc
 	case service.WriteNotExecuted:
 		t.ledger.put(ctx, w.change(""), false)
 	case service.WriteUnknown: // endWrites stores it, when the call's result is known
+		w.lost = true
 	}
 }
 
@@ -228,6 +206,7 @@ func (t *Tracker) finishWrite(ctx context.Context, w *write, o service.WriteOutc
 func (t *Tracker) endWrites(ctx context.Context, failed bool) {
 	l := t.ledger
 	writes := t.allWrites()
+	t.markStable(ctx)
 	waits := failed && (len(t.lost) > 0 || slices.ContainsFunc(writes, func(w *write) bool { return w.unknown() || w.earlier }))
 	for _, w := range writes {
 		switch {

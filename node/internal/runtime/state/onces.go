@@ -131,11 +131,11 @@ func (s *onces) hold(ctx context.Context, c *service.Call, o odb.Once, keep time
 }
 
 // take ends the renewal of work and returns it; nil when it has ended before.
-func (s *onces) take(id int64) *work {
+func (s *onces) take(ctx context.Context, id int64, succeeded bool) *work {
 	w := s.begun.take(id)
 	if w != nil {
 		w.end()
-		w.blocked = w.tracker.EndOnce(w.Key, w.hadOtherEffect())
+		w.blocked = w.tracker.EndOnce(ctx, w.Key, succeeded, w.hadOtherEffect())
 	}
 	return w
 }
@@ -154,7 +154,7 @@ func (s *onces) finish(ctx context.Context, in onceEnd) error {
 	if err != nil {
 		return err
 	}
-	w := s.take(in.ID)
+	w := s.take(ctx, in.ID, !in.Failed && !in.Unknown)
 	if w == nil {
 		return fault(http.StatusInternalServerError, service.CodeArguments, "this call has no running operation with id %d", in.ID)
 	}
@@ -207,7 +207,7 @@ const finishWithin = 5 * time.Second
 
 // leave has work count as lost at once, unless what came of it is known.
 func (s *onces) leave(ctx context.Context, id int64) {
-	if w := s.take(id); w != nil {
+	if w := s.take(ctx, id, false); w != nil {
 		s.markLost(ctx, w)
 	}
 }

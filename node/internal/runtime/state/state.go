@@ -5,11 +5,13 @@ import (
 	"context"
 	"log/slog"
 	"maps"
+	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -102,6 +104,10 @@ func op[In, Out any](name string, f func(ctx context.Context, c *service.Call, i
 		if err := service.DecodeArgs(name, args, &in); err != nil {
 			return nil, err
 		}
-		return f(ctx, c, in)
+		out, err := f(ctx, c, in)
+		if strings.HasPrefix(name, "kv.") || strings.HasPrefix(name, "cache.") {
+			outcomes.Of(c).Observe(name, args, out)
+		}
+		return out, err
 	}
 }

@@ -304,7 +304,7 @@ func (m *Manager) acquire(name string, types []string) (*connection, error) {
 func notThere(name, why string) *service.Error {
 	return &service.Error{
 		Code: service.CodeNoOut, Status: http.StatusInternalServerError, Message: why, Details: map[string]any{"connection": name},
-		Cause: odb.Errorf(odb.NotFound, "find outgoing connection", name, "no connection has this name and type"),
+		Cause: odb.Errorf(odb.NotFound, "", "", "check its name and type"),
 	}
 }
 
