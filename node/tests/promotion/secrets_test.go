@@ -112,8 +112,8 @@ func TestSecretNeedsAGrant(t *testing.T) {
 	if got := partner.String(); got != "/Jefe {\"t\":\"Jefe\"}\n" {
 		t.Errorf("the partner received %q", got)
 	}
-	if refs := ok(n.API.References(ctx, "secret", "k"))(t); len(refs) != 8 {
-		t.Errorf("references: %+v, want four in each service", refs)
+	if refs := ok(n.API.References(ctx, "secret", "k"))(t); len(refs) != 6 {
+		t.Errorf("references: %+v, want three lines in each service", refs)
 	}
 
 	// The service moves to another package. Its earlier code does not inherit that package's grant.
