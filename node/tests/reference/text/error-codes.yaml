@@ -170,8 +170,8 @@
       status: [400]
       meaning: The blob passed to `blobs.gunzip` is not valid gzip, or is truncated.
     - code: invalid_input
-      status: [400]
-      meaning: The input does not match the service's input schema.
+      status: [400, 422]
+      meaning: The input does not match the service's input schema. The status 422 marks a rejected message of an HL7 file.
     - code: invalid_output
       status: [500]
       meaning: The result does not match the service's output schema or cannot be encoded as JSON.
