@@ -98,7 +98,7 @@ func (a *API) signOutAccount(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	a.audit(c, "account signed out", "subject", name, "revoked", len(out.Revoked), "remaining", len(out.Remaining), "disabled", in.Disable)
+	a.audit(c, "account signed out", "subject", name, "revoked", len(out.Revoked), "remaining", len(out.Remaining), "disabled", in.Disable, "created", in.Created)
 	return out, nil
 }
 

@@ -3,6 +3,7 @@ package tests_test
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -37,6 +38,9 @@ func TestSeparatedNodesAreMerged(t *testing.T) {
 	first := nodetest.Start(t, nodetest.Options{Settings: settings})
 	first.Deploy("hello", helloV1)
 	first.Apply(helloChannel)
+	first.Deploy("pay", `import { service } from "@signalbox/sdk";
+export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ctx.once(input.key, () => ctx.cid) }) });`)
+	first.Apply("kind: channel\nname: pay\nspec: {method: POST, path: /pay, service: pay}")
 	join := first.JoinToken(client.CreateJoinToken{Uses: 2}).Token
 	nodes := []*nodetest.Node{first, nodetest.Join(t, "second", join, ports()), nodetest.Join(t, "third", join, ports())}
 	awaitMembers(t, nodes...)
@@ -45,6 +49,14 @@ func TestSeparatedNodesAreMerged(t *testing.T) {
 		for _, delay := range []string{"", "1h"} {
 			check(nodes[i].API.Publish(ctx, "orders", client.Publish{Body: fmt.Appendf(nil, `{"name":%q}`, name), Delay: delay}))
 		}
+	}
+	isDuplicate := func(i int, topic, id string) bool {
+		out, err := nodes[i].API.Publish(ctx, topic, client.Publish{ID: id, Body: []byte(`{"name":"x"}`)})
+		check(nil, err)
+		return out.Duplicate
+	}
+	pay := func(i int, key string) string {
+		return nodes[i].Do("POST", "/pay", fmt.Sprintf(`{"key":%q}`, key), "Content-Type", "application/json").Body
 	}
 	newToken := func() string {
 		token, err := nodes[0].API.CreateToken(ctx, client.CreateToken{Account: "admin", NoExpiry: true})
@@ -61,12 +73,14 @@ func TestSeparatedNodesAreMerged(t *testing.T) {
 		nodetest.Eventually(t, func() error {
 			var found int64
 			for _, f := range status(t, nodes[0]).Health.Findings {
-				if f.Severity == "critical" && strings.Contains(f.Detail, "dead letters: 2;") {
+				if f.Severity == "critical" && strings.Contains(f.Detail, "Access changes: 2. Dead letters: 2.") &&
+					strings.Contains(f.Detail, "Merged once keys: 1. Once keys run twice: 1. Queued messages: 1. Skipped duplicates: 1.") {
 					found++
 				}
 			}
+			wrongLetters := func(s api.Subscription) bool { return s.DeadLetters != letters }
 			all, err := nodes[0].API.Subscriptions(ctx)
-			if err == nil && (found != findings || all[0].DeadLetters != letters) {
+			if err == nil && (found != findings || all[len(all)-1].Delayed != 2 || slices.ContainsFunc(all, wrongLetters)) {
 				err = fmt.Errorf("got %d findings and %+v, want %d and %d dead letters", found, all, findings, letters)
 			}
 			return err
@@ -87,14 +101,27 @@ func TestSeparatedNodesAreMerged(t *testing.T) {
 	})
 	odbState(t, nodes[0], "up")
 	valid := newToken()
+	bob, err := nodes[0].API.CreateToken(ctx, client.CreateToken{Account: "bob", NoExpiry: true})
+	check(nil, err)
+	asBob := nodetest.NewClient(t, nodes[0].Control, nodes[0].CA, bob.Secret)
+	derived, err := asBob.CreateToken(ctx, client.CreateToken{Account: "admin", NoExpiry: true})
+	check(nil, err)
+	isDuplicate(0, "orders", "both")
+	pay(0, "both")
 	check(nil, nodes[0].Stop())
 
 	start(1)
 	start(2)
 	odbState(t, nodes[1], "up")
 	publish(1, "separated")
+	fresh := strings.ReplaceAll(orders, "orders", "fresh")
+	nodes[1].Apply(fmt.Sprintf(fresh, false))
+	isDuplicate(1, "fresh", "separated")
+	isDuplicate(1, "orders", "both")
+	pay(1, "both")
+	receipt := pay(1, "separated")
 	check(nil, nodes[1].API.DeleteToken(ctx, revoked))
-	check(nodes[1].API.SignOutAccount(ctx, "bob", api.SignOutAccount{Disable: true}))
+	check(nodes[1].API.SignOutAccount(ctx, "bob", api.SignOutAccount{Disable: true, Created: true}))
 	nodes[1].Apply(strings.ReplaceAll(helloChannel, "/hello", "/ahead"))
 	nodes[1].Apply(strings.ReplaceAll(helloChannel, "/hello", "/separated"))
 	serveAll(t, nodes[1:], "/separated")
@@ -105,17 +132,32 @@ func TestSeparatedNodesAreMerged(t *testing.T) {
 
 	start(0)
 	start(1)
-	await(1, 2)
+	await(1, 1)
 	accounts, err := nodes[0].API.Accounts(ctx)
 	check(nil, err)
 	if hasToken(0, revoked) || !hasToken(0, valid) || !accounts[1].Disabled {
 		t.Errorf("revoked token exists: %v; valid token exists: %v; accounts: %+v", hasToken(0, revoked), hasToken(0, valid), accounts)
 	}
+	if hasToken(0, derived.ID) {
+		t.Error("the token that bob created on the rescued node still exists")
+	}
+	if got := pay(0, "separated"); got != receipt {
+		t.Errorf("once returned %s, want %s", got, receipt)
+	}
+	nodes[0].Apply(fmt.Sprintf(fresh, true))
+	await(1, 1) // the new channel adopts its dead letter
+	if !isDuplicate(0, "fresh", "separated") {
+		t.Error("an ID of the separated nodes was accepted again")
+	}
 	nodes[0].Apply(fmt.Sprintf(orders, true))
 	check(nodes[0].API.Resend(ctx, client.Resend{Query: &client.MessageQuery{Unresolved: true}}))
 	await(1, 0)
 	start(2)
-	await(2, 0)
+	testkit.Eventually(t, "the second merge", func() bool {
+		reports, err := fs.Glob(os.DirFS(nodes[2].Dir), "replica/*.report")
+		return err == nil && len(reports) > 0
+	})
+	await(1, 0)
 	serveAll(t, nodes, "/hello")
 
 	// A node that is behind follows revocations, and another node accepts the ODB for it.
@@ -125,7 +167,7 @@ func TestSeparatedNodesAreMerged(t *testing.T) {
 	testkit.Eventually(t, "the token", func() bool { return hasToken(2, valid) })
 	check(nil, nodes[0].API.DeleteToken(ctx, valid))
 	testkit.Eventually(t, "its revocation", func() bool { return !hasToken(2, valid) })
-	await(2, 0)
+	await(1, 0)
 	check(nodes[0].API.AcceptODB(ctx))
 	odbState(t, nodes[2], "up")
 	await(0, 0)

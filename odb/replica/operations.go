@@ -197,6 +197,7 @@ func idempotencyCommands() map[string]commandFunc {
 		"drop once":  commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a once) error { return db.DropOnce(ctx, a.Once) }),
 
 		changeOncesCommand: commandWithoutResult(applyOnceChanges),
+		importIDsCommand:   commandWithoutResult(applyImportIDs),
 	}
 }
 

@@ -70,6 +70,9 @@ type ForkPoint struct {
 	LastSeq    int64     `json:"seq"`       // see [odb.QueueState]
 	Published  int64     `json:"published"` // numbers the delayed messages
 	LastLetter time.Time `json:"letter"`    // of the newest dead letter
+	Backlog    int64     `json:"backlog"`   // undelivered messages, including delayed ones
+
+	At time.Time `json:"at,omitzero"` // only for the channel "": the time of the last common operation
 }
 
 func forkMark(epochID, channel string) string {
@@ -88,12 +91,13 @@ func (s *Store) ForkMarks(ctx context.Context) (map[string]string, error) {
 	defer inst.fsm.dbMu.RUnlock()
 	queues, queueErr := inst.fsm.db.QueueStates(ctx)
 	letters, err := inst.fsm.db.CountDeadLetters(ctx)
-	points := map[string]ForkPoint{}
+	at, timeErr := inst.fsm.db.LastReplayed(ctx)
+	points := map[string]ForkPoint{"": {At: at}}
 	for channel := range letters {
 		points[channel] = ForkPoint{}
 	}
 	for _, q := range queues {
-		points[q.Queue] = ForkPoint{LastSeq: q.LastSeq, Published: q.Published}
+		points[q.Queue] = ForkPoint{LastSeq: q.LastSeq, Published: q.Published, Backlog: q.Messages + q.Delayed}
 	}
 	marks := map[string]string{}
 	for channel, p := range points {
@@ -105,7 +109,7 @@ func (s *Store) ForkMarks(ctx context.Context) (map[string]string, error) {
 		err = errors.Join(err, listErr, encodeErr)
 		marks[forkMark(fmt.Sprintf("%x", decodeEpoch(inst.epochHeader()).Mark), channel)] = string(value)
 	}
-	return marks, errors.Join(queueErr, err)
+	return marks, errors.Join(queueErr, timeErr, err)
 }
 
 // ReadForkPoint returns where a channel of the superseded database at path forked from the current one. If that

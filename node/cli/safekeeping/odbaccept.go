@@ -56,7 +56,11 @@ creates a new first administrator.`,
 				return fmt.Errorf("accept database: %w", err)
 			}
 			return a.Show(out, func(o *screen.Screen) {
-				o.Line("accepted: revision %d is active (previously %d)", out.Revision, out.Was)
+				if out.Revision == out.Was {
+					o.Line("accepted: revision %d is active", out.Revision)
+				} else {
+					o.Line("accepted: revision %d is active (previously %d)", out.Revision, out.Was)
+				}
 				if len(out.LostAccounts) > 0 {
 					o.Line("These accounts do not exist in the database: %s.", screen.Clean(strings.Join(out.LostAccounts, ", ")))
 					o.Line("Run \"signalbox claim\" on a node's host to create an administrator, who can recreate the others.")

@@ -6,6 +6,7 @@ import { admin } from '../../api/queries'
 import { confirmed, may, sees } from '../../api/role'
 import { useStatus } from '../../api/status'
 import type { AcceptedODB, CheckReport, Cluster, Status } from '../../api/types'
+import { href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { notify } from '../../shared/ui/notice'
@@ -15,6 +16,7 @@ import { For } from '../../shared/ui/time'
 import { number, t } from '../../text'
 import { CopyODB } from './CopyODB'
 import { Members } from './Members'
+import { mergeCounts } from './mergeCounts'
 import { checkODB } from './queries'
 
 export default function Odb({ cluster }: { cluster: Cluster }) {
@@ -100,30 +102,45 @@ const rank = (level: string) => levels.indexOf(level as (typeof levels)[number])
 function Behind({ cluster, status }: { cluster: Cluster; status: Status }) {
   const queries = useQueryClient()
   const [asked, setAsked] = useState(false)
+  const findings = (status.health?.findings ?? []).filter((one) => one.condition === 'odb' && one.detail?.includes('odb accept'))
+  const behind = status.odb.state === 'behind' || findings.some((one) => one.kind !== 'node')
   const act = useMutation({
     mutationFn: () => admin<AcceptedODB>(cluster.id, 'odb/accept', { method: 'POST', headers: confirmed(cluster) }),
     onSuccess: (done) => {
-      notify(t('odb.accepted', { revision: done.revision, was: done.was }))
+      notify(behind ? t('odb.accepted', { revision: done.revision, was: done.was }) : t('odb.merged.closed'))
       setAsked(false)
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
     },
   })
-  const findings = (status.health?.findings ?? []).filter((one) => one.condition === 'odb' && one.detail?.includes('odb accept'))
-  const behind = status.odb.state === 'behind' || findings.some((one) => one.kind !== 'node')
   if (!behind && findings.length === 0) return null
+  const action = t(behind ? 'odb.accept' : 'odb.merged.close')
   return (
     <div className="box bad" role="alert">
       <strong>{t(behind ? 'odb.behind' : 'odb.merged')}</strong> {findings.length === 0 && status.odb.error}
-      {findings.map((one) => <p key={`${one.rule}/${one.kind}/${one.name}`}>{one.name}: {one.detail}</p>)}
+      {behind
+        ? findings.map((one) => <p key={`${one.rule}/${one.kind}/${one.name}`}>{one.name}: {one.detail}</p>)
+        : <Merged cluster={cluster} details={[...new Set(findings.map((one) => one.detail))].join(' ')} />}
       <p>{t(behind ? 'odb.behind.help' : 'odb.merged.help')}</p>
-      {may(cluster, 'admin') && <div className="row"><Button color="red" onClick={() => setAsked(true)}>{t('odb.accept')}</Button><CopyCommand cluster={cluster} words={['odb', 'accept']} /></div>}
+      {may(cluster, 'admin') && <div className="row"><Button color="red" onClick={() => setAsked(true)}>{action}</Button><CopyCommand cluster={cluster} words={['odb', 'accept']} /></div>}
       {asked && (
-        <Confirm cluster={cluster} title={t('odb.accept')} action={t('odb.accept')} busy={act.isPending} onConfirm={() => act.mutate()} onClose={() => setAsked(false)}>
-          <p>{t('odb.accept.help')}</p>
+        <Confirm cluster={cluster} title={action} action={action} busy={act.isPending} onConfirm={() => act.mutate()} onClose={() => setAsked(false)}>
+          <p>{t(behind ? 'odb.accept.help' : 'odb.merged.confirm')}</p>
           {act.isError && <Failed error={act.error} />}
         </Confirm>
       )}
     </div>
+  )
+}
+
+function Merged({ cluster, details }: { cluster: Cluster; details: string }) {
+  return (
+    <>
+      <ul>{mergeCounts(details).map(([key, n]) => <li key={key}>{t(key)}: {number(n)}</li>)}</ul>
+      <div className="row">
+        {sees(cluster, 'support') && <a href={href(['c', cluster.id, 'messages'], { unresolved: 'true' })}>{t('odb.merged.deadLetters')}</a>}
+        {sees(cluster, 'admin') && <a href={href(['c', cluster.id, 'audit'], { action: 'mergeReplica' })}>{t('place.audit')}</a>}
+      </div>
+    </>
   )
 }
 

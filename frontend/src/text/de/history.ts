@@ -4,7 +4,7 @@ import type { Text } from '../text'
 export const history = {
   'compare.empty': 'die leere Konfiguration',
   'compare.from': 'Von Revision',
-  'compare.help': 'Was von einer Revision zur anderen führt. Versiegelte Geheimnisse stehen als Punkte da.',
+  'compare.help': 'Was von einer Revision zur anderen führt. Verschlüsselte Geheimnisse stehen als Punkte da.',
   'compare.newest': 'neueste',
   'compare.same': 'Die beiden unterscheiden sich nicht',
   'compare.swap': 'Tauschen',

@@ -98,7 +98,7 @@ export const nodes = {
   'keep.stopped.newer-program': 'angehalten: er braucht das neuere Programm der anderen',
   'keep.third': 'Ein dritter Knoten oder ein Zeuge behebt das.',
   'keep.three': 'Drei Knoten beheben das.',
-  'keep.title': 'Die Knoten, die sie bewahren',
+  'keep.title': 'Knoten mit Replikat',
   'keep.votes': 'stimmt ab',
   'keep.witness': 'Ein Zeuge stimmt mit ab.',
   'link.column.loss': 'Verlust',

@@ -14,23 +14,23 @@ import (
 
 var errLastAdministrator = errors.New("not applied, because no other administrator would remain")
 
-// mergeAccess repeats the revocations of a superseded ODB, and copies its actions to the audit log. It returns
-// how many of them changed access.
-func (m *Manager) mergeAccess(ctx context.Context, old odb.Store, f fork) (changes int, err error) {
+// mergeAccess repeats the revocations of a superseded ODB, and copies its actions to the audit log.
+func (m *merger) mergeAccess(ctx context.Context, old odb.Store, f fork) error {
 	if len(f.lost) == 0 {
-		return 0, nil
+		return nil
 	}
-	err = credential.Exclusive(ctx, m.Store, func(ctx context.Context, _ odb.Lease) error { return revokeTokens(ctx, old, m.Store, f) })
-	var urgent, others []step
+	err := credential.Exclusive(ctx, m.Store, func(ctx context.Context, _ odb.Lease) error { return revokeTokens(ctx, old, m.Store, f) })
+	steps := map[category][]step{}
 	for _, e := range f.lost {
-		s := step{e.Hash, func(ctx context.Context, lease odb.Lease) error { return m.mergeAction(ctx, lease, old, f, e) }}
+		c := discardedActions
 		if changesAccess(e) {
-			urgent = append(urgent, s)
-		} else {
-			others = append(others, s)
+			c = accessChanges
 		}
+		steps[c] = append(steps[c], step{e.Hash, func(ctx context.Context, lease odb.Lease) (counts, error) {
+			return counts{c: 1}, m.mergeAction(ctx, lease, old, f, e)
+		}})
 	}
-	return len(urgent), errors.Join(err, m.runOnce(ctx, slices.Concat(urgent, others)))
+	return errors.Join(err, m.runOnce(ctx, slices.Concat(steps[accessChanges], steps[discardedActions])))
 }
 
 func (m *Manager) mergeAction(ctx context.Context, lease odb.Lease, old odb.Accounts, f fork, e odb.AuditEntry) (err error) {
@@ -41,6 +41,9 @@ func (m *Manager) mergeAction(ctx context.Context, lease odb.Lease, old odb.Acco
 	if name, ok := strings.CutPrefix(e.Subject, "account/"); ok && changesAccess(e) {
 		if err = restrictAccount(ctx, old, m.Store, f, e); errors.Is(err, errLastAdministrator) {
 			result, err = err.Error(), nil
+		}
+		if err == nil && says(e, "account signed out") && says(e, ", created true") {
+			err = m.revokeCreated(ctx, name)
 		}
 		if err == nil && says(e, "account signed out") { // ends the sessions that have no token
 			err = credential.In(m.Durable).Events.Update(ctx, lease, name, func(events *credential.Events) {
@@ -53,10 +56,23 @@ func (m *Manager) mergeAction(ctx context.Context, lease odb.Lease, old odb.Acco
 	if err != nil {
 		return err
 	}
-	_, err = m.Store.AppendAudit(ctx, []odb.AuditEntry{{
-		Node: m.Node, Actor: "node " + m.Node, Source: "node", Action: "mergeReplica", Subject: e.Subject, Outcome: odb.AuditDone, CID: e.CID,
-		Detail: fmt.Sprintf("%s: %s by %s at %s", result, e.Action, e.Actor, e.At.UTC().Format(time.RFC3339)),
-	}})
+	return m.audit(ctx, e.Subject, e.CID, fmt.Sprintf("%s: %s by %s at %s", result, e.Action, e.Actor, e.At.UTC().Format(time.RFC3339)))
+}
+
+// revokeCreated revokes the tokens and join tokens that an account has created, directly or with a derived token.
+// That includes those from after its sign-out, which this side did not know of.
+func (m *Manager) revokeCreated(ctx context.Context, account string) error {
+	all, err := credential.In(m.Durable).Details.All(ctx)
+	for _, d := range all {
+		if d.Creator != account && !slices.Contains(d.Ancestors, account) {
+			continue
+		}
+		for _, failure := range []error{m.Store.DeleteToken(ctx, d.ID), m.Store.DeleteJoinToken(ctx, d.ID)} {
+			if odb.KindOf(failure) != odb.NotFound {
+				err = errors.Join(err, failure)
+			}
+		}
+	}
 	return err
 }
 

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -16,15 +15,14 @@ import (
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/storage/durable"
+	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/storage/lastgood"
 	"signalbox.internal/node/internal/storage/link"
 	"signalbox.internal/node/internal/storage/reconcile"
 	"signalbox.internal/odb"
-	"signalbox.internal/odb/atomicfile"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/replica"
-	"signalbox.internal/odb/sqldb"
 )
 
 const (
@@ -43,6 +41,7 @@ type Manager struct {
 	Cache      *lastgood.Cache
 	Letters    *deadletter.Store
 	Reconciler *reconcile.Reconciler
+	Features   func() feature.Gate
 	Nodes      *peer.Nodes
 	Replica    func() *replica.Store // may return nil
 	Announce   func(context.Context) // has the other nodes reload accounts and tokens
@@ -95,7 +94,7 @@ func (m *Manager) readReports() {
 	for _, path := range m.superseded() {
 		report, err := hostfs.ReadFile(path + reportSuffix)
 		if failure, failed := m.failures.Load(path); err != nil && failed {
-			report = fmt.Appendf(nil, "the revocations and messages in %s are not fully merged; retrying after: %v", path, failure)
+			report = fmt.Appendf(nil, "%s is not fully merged; retrying after: %v", path, failure)
 		}
 		if len(report) > 0 {
 			all = append(all, odb.Problem{Code: api.ConditionODB, Reason: string(report)})
@@ -110,35 +109,4 @@ func (m *Manager) Problems() []odb.Problem {
 		return *all
 	}
 	return nil
-}
-
-// merge is idempotent, also across nodes that gave up the same data.
-func (m *Manager) merge(ctx context.Context, path string) error {
-	old, err := sqldb.OpenReplica(ctx, path, time.Now, m.Log)
-	if err != nil {
-		return err
-	}
-	defer old.Close() //nolint:errcheck,contextcheck // it is only read
-	f, err := findFork(ctx, old, m.Store)
-	if err != nil {
-		return err
-	}
-	revocations, accessErr := m.mergeAccess(ctx, old, f)
-	m.Announce(ctx)
-	messages, err := m.mergeMessages(ctx, old.DB, path)
-	if err := errors.Join(accessErr, err); err != nil {
-		return err
-	}
-	summary := fmt.Sprintf("undelivered messages, now dead letters: %d; access changes checked for revocations: %d; other actions discarded: %d; retained in %s",
-		messages, revocations, len(f.lost)-revocations, path)
-	entry := odb.AuditEntry{Node: m.Node, Actor: "node " + m.Node, Source: "node", Action: "mergeReplica", Subject: "node/" + m.Node, Outcome: odb.AuditDone, Detail: summary}
-	if _, err := m.Store.AppendAudit(ctx, []odb.AuditEntry{entry}); err != nil {
-		return err
-	}
-	m.Log.WarnContext(ctx, "merged the superseded ODB replica", "summary", summary)
-	var report string
-	if messages+len(f.lost) > 0 {
-		report = strings.Replace(summary, "; retained", "; review the dead letters and the audit log, then run signalbox odb accept; retained", 1)
-	}
-	return atomicfile.Write(path+reportSuffix, []byte(report))
 }

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
+	"strings"
 	"time"
 
 	"signalbox.internal/node/api"
@@ -14,39 +16,40 @@ import (
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
-	"signalbox.internal/odb/sqldb"
 )
 
 // messageMerge copies the messages of one superseded ODB.
 type messageMerge struct {
-	*Manager
-	path     string
-	old      *durable.Store
-	channels map[string]odb.Named[*odb.ChannelSpec] // by ID
-	points   map[string]replica.ForkPoint           // by channel ID
-	start    time.Time
-	count    int
+	*merger
+	source  *durable.Store
+	current map[string]odb.Named[*odb.ChannelSpec] // by ID
+	points  map[string]replica.ForkPoint           // by channel ID
+	common  map[string]int64                       // undelivered messages from before the fork, by channel ID
+	count   int
+
+	oldQueues, queues []odb.QueueState
 }
 
-// mergeMessages stores the messages that the current ODB never had as dead letters, and returns their number. They
-// are not queued, because their sender may have repeated them, and later messages have overtaken them.
-func (m *Manager) mergeMessages(ctx context.Context, old *sqldb.DB, path string) (int, error) {
-	snap, err := old.Load(ctx)
-	if snap == nil {
-		return 0, err
+// mergeMessages stores the messages that the current ODB never had. Those that are due become dead letters, because
+// their sender may have repeated them, and later messages have overtaken them.
+func (m *merger) mergeMessages(ctx context.Context) error {
+	oldQueues, oldErr := m.old.QueueStates(ctx)
+	queues, err := m.Durable.QueueStates(ctx)
+	if err := errors.Join(oldErr, err); err != nil {
+		return err
 	}
 	g := &messageMerge{
-		Manager: m, path: path, old: durable.New(durable.Config{ODB: durable.FixedODB{Store: old}, Ring: m.Ring}), start: time.Now(),
-		channels: map[string]odb.Named[*odb.ChannelSpec]{}, points: map[string]replica.ForkPoint{},
-	}
-	for _, c := range odb.Each[*odb.ChannelSpec](snap) {
-		g.channels[c.ID] = c
+		merger: m, source: durable.New(durable.Config{ODB: durable.FixedODB{Store: m.old.DB}, Ring: m.Ring}), oldQueues: oldQueues, queues: queues,
+		current: channelsByID(m.Reconciler.Snapshot()), points: map[string]replica.ForkPoint{}, common: map[string]int64{},
 	}
 	var failure error // one unreadable message or full channel must not hold back the others
 	for after := (odb.PayloadRef{}); after.Kind <= odb.PayloadDeadLetterSummary; {
-		page, err := old.ReadPayloads(ctx, after)
-		if err != nil || len(page) == 0 {
-			return g.count, errors.Join(failure, err)
+		page, err := m.old.ReadPayloads(ctx, after)
+		if err != nil {
+			return errors.Join(failure, err)
+		}
+		if len(page) == 0 {
+			break
 		}
 		var steps []step
 		for _, p := range page {
@@ -62,7 +65,25 @@ func (m *Manager) mergeMessages(ctx context.Context, old *sqldb.DB, path string)
 			failure = err
 		}
 	}
-	return g.count, failure
+	if failure != nil {
+		return failure
+	}
+	return g.reportBacklogs(ctx)
+}
+
+// reportBacklogs reports the messages that both sides had, and that the superseded one has processed.
+func (g *messageMerge) reportBacklogs(ctx context.Context) error {
+	var steps []step
+	for _, q := range g.oldQueues {
+		point, err := g.forkPoint(ctx, q.Queue)
+		if err != nil {
+			return err
+		}
+		if n := point.Backlog - g.common[q.Queue]; n > 0 {
+			steps = append(steps, g.notice(repeatedMessages, n, g.channelSubject(q.Queue), fmt.Sprintf("messages that the separated nodes processed, and that this cluster also had: %d", n)))
+		}
+	}
+	return g.runOnce(ctx, steps)
 }
 
 func (g *messageMerge) forkPoint(ctx context.Context, channel string) (p replica.ForkPoint, err error) {
@@ -88,45 +109,91 @@ func (g *messageMerge) plan(ctx context.Context, p odb.Payload) (step, error) {
 }
 
 func (g *messageMerge) planQueued(ctx context.Context, p odb.Payload) (step, error) {
-	point, err := g.forkPoint(ctx, p.Ref.Name)
-	last, reason := point.LastSeq, "accepted by nodes that were separated from the rescued cluster, and not delivered there"
+	queue := p.Ref.Name
+	point, err := g.forkPoint(ctx, queue)
+	last := point.LastSeq
 	if p.Ref.Kind == odb.PayloadDelayed {
-		last, reason = point.Published, reason+"; it was delayed until "+time.UnixMicro(p.Ref.Due).UTC().Format(time.RFC3339)
+		last = point.Published
 	}
 	if err != nil || p.Ref.Seq <= last {
+		g.common[queue]++
 		return step{}, err
 	}
-	stored, err := g.old.Plaintext(ctx, p)
+	stored, err := g.source.Plaintext(ctx, p)
 	if err != nil {
 		return step{}, err
 	}
-	channel, exists := g.channels[p.Ref.Name]
-	if !exists { // a pull subscription has no service to resend to, and an orphaned queue can be moved
-		return step{p.Ref.Name + string(stored), func(ctx context.Context, _ odb.Lease) error {
-			_, err := g.Durable.Enqueue(ctx, []odb.Publication{topics.Republication(p.Ref.Name, stored)})
-			return err
-		}}, nil
+	at := g.start.Add(time.Duration(g.count) * time.Microsecond)
+	return step{queue + string(stored), func(ctx context.Context, _ odb.Lease) (counts, error) { return g.copyQueued(ctx, p.Ref, stored, at) }}, nil
+}
+
+func (g *messageMerge) copyQueued(ctx context.Context, ref odb.PayloadRef, stored []byte, at time.Time) (counts, error) {
+	again := topics.Republication(ref.Name, stored)
+	if skip, err := g.isDuplicate(ctx, ref.Name, again.Topic, again.ID); err != nil || skip {
+		return counts{duplicates: 1}, err
 	}
-	d := topics.StoredDelivery(channel, odb.Queued{Seq: p.Ref.Seq, At: g.start, Body: stored})
+	again.Delay = max(0, time.Until(time.UnixMicro(ref.Due)))
+	channel, exists := g.channels[ref.Name]
+	if !exists || again.Delay > 0 { // a pull subscription has no service to resend to, and an orphaned queue can be moved
+		_, err := g.Durable.Enqueue(ctx, []odb.Publication{again})
+		return counts{queuedMessages: 1}, err
+	}
+	d := topics.StoredDelivery(channel, odb.Queued{Seq: ref.Seq, At: g.start, Body: stored})
 	failure := connector.Failure{
-		At: g.start.Add(time.Duration(g.count) * time.Microsecond), Node: g.Node, Service: channel.S.Service, CID: odb.NewID(),
-		Status: http.StatusServiceUnavailable, Code: api.CodeUnavailable, Error: reason,
+		At: at, Node: g.Node, Service: channel.S.Service, CID: odb.NewID(), Status: http.StatusServiceUnavailable, Code: api.CodeUnavailable,
+		Error: "accepted by nodes that were separated from the rescued cluster, and not delivered there",
 	}
-	return step{channel.ID + string(stored), func(ctx context.Context, _ odb.Lease) error {
-		return g.Letters.Put(ctx, channel, d, failure)
-	}}, nil
+	if channel.ID = g.letterChannel(ref.Name); channel.ID != ref.Name {
+		failure.Error += "; reading or resending it requires a channel named " + channel.Name
+	}
+	return counts{deadLetters: 1}, g.Letters.Put(ctx, channel, d, failure)
+}
+
+// letterChannel returns the channel ID under which the current ODB stores the dead letters of a channel.
+func (g *messageMerge) letterChannel(id string) string {
+	if old, known := g.channels[id]; known && g.current[id].ID == "" {
+		return deadletter.PendingChannelID(old.Name)
+	}
+	return id
+}
+
+// isDuplicate reports whether the same subscription of the current ODB has accepted the ID too. The topic is empty
+// if the message does not name one.
+func (g *messageMerge) isDuplicate(ctx context.Context, queue, topic, id string) (bool, error) {
+	i := slices.IndexFunc(g.queues, func(q odb.QueueState) bool { return q.Queue == queue })
+	if i < 0 || g.letterChannel(queue) != queue {
+		return false, nil
+	}
+	if subscribed := g.queues[i].Topic; topic == "" || strings.EqualFold(topic, subscribed) {
+		topic = subscribed
+	}
+	return g.acceptedTwice(ctx, topic, id)
 }
 
 func (g *messageMerge) planLetter(ctx context.Context, key string) (step, error) {
 	if len(key) != deadletter.KeyLength { // a further part of a large message
 		return step{}, nil
 	}
-	row, err := g.old.DeadLetter(ctx, key)
+	row, err := g.source.DeadLetter(ctx, key)
 	if err != nil {
 		return step{}, err
 	}
 	if point, err := g.forkPoint(ctx, row.Channel); err != nil || !row.At.After(point.LastLetter) {
 		return step{}, err
 	}
-	return step{fmt.Sprint(key, row.At.UnixMicro()), func(ctx context.Context, _ odb.Lease) error { return g.Letters.Import(ctx, g.old, row) }}, nil
+	return step{fmt.Sprint(key, row.At.UnixMicro()), func(ctx context.Context, _ odb.Lease) (counts, error) { return g.copyLetter(ctx, row) }}, nil
+}
+
+func (g *messageMerge) copyLetter(ctx context.Context, row odb.DeadLetter) (counts, error) {
+	_, d, err := deadletter.New(deadletter.Config{Letters: g.source}).Get(ctx, row.ID)
+	if err != nil {
+		return nil, err
+	}
+	meta, _ := d.Meta["topic"].(map[string]any)
+	topic, _ := meta["name"].(string)
+	if skip, err := g.isDuplicate(ctx, row.Channel, topic, d.ID); err != nil || skip {
+		return counts{duplicates: 1}, err
+	}
+	row.Channel = g.letterChannel(row.Channel)
+	return counts{deadLetters: 1}, g.Letters.Import(ctx, g.source, row)
 }

@@ -21,16 +21,17 @@ const countInterval = 3 * time.Second
 
 // Apply caches the channel names and IDs of a new configuration. It reports no problems.
 func (s *Store) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
-	names := &channelNames{byID: map[string]string{}, byName: map[string]string{}}
+	names := &channelNames{byID: map[string]string{}, byName: map[string]string{}, byPendingID: map[string]string{}}
 	for _, d := range odb.Each[*odb.ChannelSpec](snap) {
 		names.byID[d.ID], names.byName[d.Name] = d.Name, d.ID
+		names.byPendingID[PendingChannelID(d.Name)] = d.ID
 	}
 	s.names.Store(names)
 	return nil
 }
 
-// channelNames maps channel IDs to names, and names to IDs.
-type channelNames struct{ byID, byName map[string]string }
+// channelNames maps channel IDs to names, and names and each [PendingChannelID] to IDs.
+type channelNames struct{ byID, byName, byPendingID map[string]string }
 
 // channelName returns the name of the channel with the given ID, or "" if it was deleted.
 func (s *Store) channelName(id string) string { return s.names.Load().byID[id] }
@@ -44,6 +45,7 @@ func (s *Store) Run(ctx context.Context) error {
 	defer tick.Stop()
 	for {
 		s.refreshCounts(ctx)
+		s.adopt(ctx)
 		select {
 		case <-ctx.Done():
 			return nil

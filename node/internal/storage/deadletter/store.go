@@ -115,8 +115,10 @@ func (s *Store) writeMainRow(ctx context.Context, l Letter, firstPart []byte) er
 	if err != nil {
 		return fmt.Errorf("encode the dead letter: %w", err)
 	}
-	defer s.requestRecount()
-	return s.putRow(ctx, odb.DeadLetter{ID: l.Key, Channel: l.ChannelID, At: l.At, Summary: summary, Body: firstPart})
+	if err = s.putRow(ctx, odb.DeadLetter{ID: l.Key, Channel: l.ChannelID, At: l.At, Summary: summary, Body: firstPart}); err == nil {
+		s.requestRecount()
+	}
+	return err
 }
 
 // putRow stores one row, subject to [MaxLetters] and [MaxBytes].
@@ -135,8 +137,8 @@ func (s *Store) decodeRow(row odb.DeadLetter) Letter {
 	if err := json.Unmarshal(row.Summary, &l); err != nil {
 		l = Letter{Status: 500, Error: "the dead letter cannot be decrypted or decoded"}
 	}
-	l.Key, l.ChannelID, l.At = row.ID, row.Channel, row.At
-	name := s.channelName(row.Channel)
+	l.Key, l.ChannelID, l.At = row.ID, cmp.Or(s.names.Load().byPendingID[row.Channel], row.Channel), row.At
+	name := s.channelName(l.ChannelID)
 	l.Channel, l.Orphaned = cmp.Or(name, l.Channel), name == ""
 	return l
 }

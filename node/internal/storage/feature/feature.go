@@ -32,6 +32,8 @@ const (
 	TimeSteps = "a correction of the ODB's time"
 	// Outcomes is support for describing, retaining and settling the records of idempotent operations.
 	Outcomes = "the settling of outcomes"
+	// MergedIDs is support for importing the deduplication IDs of a superseded replica.
+	MergedIDs = "the import of deduplication IDs"
 	// supportRole is support for accounts and tokens with the role [odb.Support].
 	supportRole = "the role support"
 	// secondFactor is support for accounts with a second factor.
@@ -43,7 +45,7 @@ const (
 )
 
 // capabilities lists the features that cannot be derived from the fields of definitions.
-var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, modbusBitsAndStrings, hl7Batches, DurableMessages, MovedMessages, Origins, TimeSteps, Outcomes, supportRole, secondFactor, scheduledMute, zatoServices}
+var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, modbusBitsAndStrings, hl7Batches, DurableMessages, MovedMessages, Origins, TimeSteps, Outcomes, MergedIDs, supportRole, secondFactor, scheduledMute, zatoServices}
 
 // baselineText lists, one per line, the features of the releases that predate [Announce]. It never
 // changes.

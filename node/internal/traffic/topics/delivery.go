@@ -1,6 +1,7 @@
 package topics
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -57,11 +58,11 @@ func StoredDelivery(channel odb.Named[*odb.ChannelSpec], m odb.Queued) *connecto
 	return fillDelivery(&connector.Delivery{Type: "application/json", Time: m.At}, channel, m)
 }
 
-// Republication returns the publication that appends a stored message to a queue.
+// Republication returns the publication that appends a stored message to a queue, without deduplication.
 func Republication(queue string, stored []byte) odb.Publication {
 	p := odb.Publication{Topic: asyncChannelTopicPrefix + queue, Queues: []odb.QueueLimit{{Queue: queue}}, Body: stored}
-	if h, _, err := decode(stored); err == nil && h.Topic != "" {
-		p.Topic = h.Topic
+	if h, _, err := decode(stored); err == nil {
+		p.Topic, p.ID = cmp.Or(h.Topic, p.Topic), h.ID
 	}
 	return p
 }

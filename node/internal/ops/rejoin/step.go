@@ -2,6 +2,8 @@ package rejoin
 
 import (
 	"context"
+	"encoding/json"
+	"path/filepath"
 	"time"
 
 	"signalbox.internal/node/internal/platform/security"
@@ -11,7 +13,7 @@ import (
 )
 
 const (
-	// mergedCursor holds the hashes of the completed steps' keys.
+	// mergedCursor holds each [completion], by the hash of its step's key.
 	mergedCursor = "rejoin/merged"
 	// A batch holds the lock of the credentials, so it is short, and a pause lets other requests obtain it.
 	batchTime  = time.Second
@@ -21,12 +23,18 @@ const (
 // step is an idempotent part of a merge. Its key is the same on every node.
 type step struct {
 	key string
-	run func(context.Context, odb.Lease) error
+	run func(context.Context, odb.Lease) (counts, error)
+}
+
+// completion is the stored result of a step. Only the merge that ran it counts it, even after a restart.
+type completion struct {
+	Merge  string `json:"merge"`
+	Counts counts `json:"counts"`
 }
 
 // runOnce skips the steps that any node has completed. A host that returns later would otherwise restore a dead
 // letter that was resent, or disable an account that was enabled again.
-func (m *Manager) runOnce(ctx context.Context, steps []step) error {
+func (m *merger) runOnce(ctx context.Context, steps []step) error {
 	for len(steps) > 0 && backoff.Sleep(ctx, batchPause) {
 		err := credential.Exclusive(ctx, m.Store, func(ctx context.Context, lease odb.Lease) error {
 			for start := time.Now(); len(steps) > 0 && time.Since(start) < batchTime; steps = steps[1:] {
@@ -43,14 +51,25 @@ func (m *Manager) runOnce(ctx context.Context, steps []step) error {
 	return ctx.Err()
 }
 
-func (m *Manager) runStep(ctx context.Context, lease odb.Lease, s step) error {
+func (m *merger) runStep(ctx context.Context, lease odb.Lease, s step) error {
 	key := security.HashToken(s.key)
 	found, err := m.Durable.ReadCursor(ctx, mergedCursor, key[:len(key)-1], 1)
-	if err != nil || len(found) > 0 && found[0].Key == key {
+	if err != nil {
 		return err
 	}
-	if err := s.run(ctx, lease); err != nil {
-		return err
+	var done completion
+	self := m.Node + " " + filepath.Base(m.path)
+	if len(found) > 0 && found[0].Key == key {
+		err = json.Unmarshal(found[0].Value, &done)
+	} else if done.Counts, err = s.run(ctx, lease); err == nil {
+		done.Merge = self
+		value, _ := json.Marshal(done) //nolint:errcheck // all fields can be encoded
+		err = m.Durable.WriteCursor(ctx, mergedCursor, lease, []odb.CursorEntry{{Key: key, Value: value}})
 	}
-	return m.Durable.WriteCursor(ctx, mergedCursor, lease, []odb.CursorEntry{{Key: key, Value: []byte{1}}})
+	if done.Merge == self {
+		for c, n := range done.Counts {
+			m.total[c] += n
+		}
+	}
+	return err
 }

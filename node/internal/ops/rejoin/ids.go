@@ -1,0 +1,74 @@
+package rejoin
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"signalbox.internal/node/internal/storage/feature"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/sqldb"
+)
+
+// idStore gives access to hashed deduplication IDs.
+type idStore interface {
+	FindMessageIDs(ctx context.Context, hashes []string) (map[string]int64, error)
+	ImportMessageIDs(ctx context.Context, ids []sqldb.MessageID) error
+}
+
+func (m *merger) withIDs(call func(idStore) error) error {
+	return m.Store.Durable("merge deduplication IDs", func(d odb.Durable) error {
+		s, ok := d.(idStore)
+		if !ok {
+			return errors.New("this ODB cannot import deduplication IDs")
+		}
+		return call(s)
+	})
+}
+
+func (m *merger) findIDs(ctx context.Context, hashes ...string) (found map[string]int64, err error) {
+	err = m.withIDs(func(s idStore) error {
+		found, err = s.FindMessageIDs(ctx, hashes)
+		return err
+	})
+	return found, err
+}
+
+// mergeIDs imports the deduplication IDs that the current ODB lacks, with their exact expiry.
+func (m *merger) mergeIDs(ctx context.Context) error {
+	for after := ""; ; {
+		page, err := m.old.ListMessageIDs(ctx, after, m.start)
+		if err != nil || len(page) == 0 {
+			return err
+		}
+		hashes := make([]string, len(page))
+		for i, id := range page {
+			hashes[i], after = id.Hash, id.Hash
+		}
+		found, err := m.findIDs(ctx, hashes...)
+		if err != nil {
+			return err
+		}
+		if page = slices.DeleteFunc(page, func(id sqldb.MessageID) bool { return found[id.Hash] != 0 }); len(page) == 0 {
+			continue
+		}
+		if err := m.Features().Require(ctx, feature.MergedIDs, "the merge"); err != nil {
+			return err
+		}
+		if err := m.withIDs(func(s idStore) error { return s.ImportMessageIDs(ctx, page) }); err != nil {
+			return err
+		}
+	}
+}
+
+// acceptedTwice reports whether each ODB has accepted a message with this ID. An equal expiry shows that the
+// current one has only imported the ID.
+func (m *merger) acceptedTwice(ctx context.Context, topic, id string) (bool, error) {
+	hash := sqldb.HashMessageID(topic, id)
+	old, err := m.old.FindMessageIDs(ctx, []string{hash})
+	if err != nil || len(old) == 0 {
+		return false, err
+	}
+	current, err := m.findIDs(ctx, hash)
+	return len(current) > 0 && current[hash] != old[hash], err
+}

@@ -1,0 +1,68 @@
+package rejoin
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"signalbox.internal/odb"
+)
+
+const runPage = 1000
+
+// notice returns a step that only reports something.
+func (m *merger) notice(c category, n int64, subject, detail string) step {
+	return step{fmt.Sprint(c, subject, m.forkedAt.UnixMicro()), func(ctx context.Context, _ odb.Lease) (counts, error) {
+		return counts{c: n}, m.audit(ctx, subject, "", detail)
+	}}
+}
+
+// channelSubject returns the audit subject of a channel or pull subscription.
+func (m *merger) channelSubject(id string) string {
+	if c, known := m.channels[id]; known {
+		return "channel/" + c.Name
+	}
+	return "subscription/" + id
+}
+
+// reportCursors reports the positions and OAuth grants that changed after the fork.
+func (m *merger) reportCursors(ctx context.Context) error {
+	names, err := m.old.CursorsWrittenAfter(ctx, m.forkedAt)
+	if err != nil {
+		return err
+	}
+	var steps []step
+	for _, name := range names {
+		switch kind, id, _ := strings.Cut(name, "/"); kind {
+		case "channel":
+			steps = append(steps, m.notice(positions, 1, m.channelSubject(id), "discarded the position of the separated nodes; the channel may process their files or rows again"))
+		case "oauth":
+			steps = append(steps, m.notice(grants, 1, name, "discarded the OAuth token of the separated nodes; if the provider rotates refresh tokens, set a new one"))
+		}
+	}
+	return m.runOnce(ctx, steps)
+}
+
+// reportRuns reports the jobs that ran after the fork.
+func (m *merger) reportRuns(ctx context.Context) error {
+	byJob := map[string]int64{}
+	for q := (odb.RunQuery{Own: new(bool), Limit: runPage}); ; {
+		page, err := m.old.ListRuns(ctx, q)
+		if err != nil {
+			return err
+		}
+		for _, r := range page {
+			if q.Before = r.ID; r.Started.After(m.forkedAt) {
+				byJob[r.Name]++
+			}
+		}
+		if len(page) < runPage {
+			break
+		}
+	}
+	steps := make([]step, 0, len(byJob))
+	for job, n := range byJob {
+		steps = append(steps, m.notice(repeatedRuns, n, "job/"+job, fmt.Sprintf("runs on the separated nodes, which this cluster may repeat: %d", n)))
+	}
+	return m.runOnce(ctx, steps)
+}
