@@ -29,6 +29,9 @@ const headSize = 4 << 10
 // errTooLarge is the defect of a frame above the limit.
 var errTooLarge = errors.New("the frame is too large")
 
+// errUnframed is the defect of data outside an MLLP frame.
+var errUnframed = errors.New("the data does not start with the MLLP start byte 0B; check that both sides use the same framing and TLS setting")
+
 // framing is a way to delimit messages in a stream.
 type framing struct {
 	kind        string
@@ -207,7 +210,7 @@ func (r *frameReader) readBlock(f *frame) error {
 	if first, err := r.in.Peek(1); err == nil && first[0] == startBlock {
 		_, _ = r.in.Discard(1)
 	} else {
-		f.fail("the data does not start with the MLLP start byte 0B; check that both sides use the same framing and TLS setting")
+		f.defect = errUnframed
 	}
 	for {
 		chunk, err := r.buffered()

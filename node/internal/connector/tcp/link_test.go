@@ -174,3 +174,13 @@ func TestPingNamesTheStep(t *testing.T) {
 		testkit.Eventually(t, want, func() bool { return strings.Contains(b.Must("outgoing.ping", `{"connection":"peer"}`), want) })
 	}
 }
+
+func TestUnframedAcknowledgement(t *testing.T) {
+	t.Parallel()
+	address, _ := serveMLLP(t, func(c net.Conn, id string) { _, _ = io.WriteString(c, strings.Trim(ack("AA", id), "\x0b\x1c\r")) })
+	b := connect(t, address, `,"timeout":"300ms"`)
+	testkit.Eventually(t, "the timeout names the framing", func() bool { // on a loaded host, the reply can be late
+		_, err := b.Do(t.Context(), "tcp.hl7", hl7Args("1", "", ""))
+		return err != nil && strings.Contains(err.Message, "MLLP start byte")
+	})
+}

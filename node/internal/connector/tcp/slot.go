@@ -95,6 +95,8 @@ func (l *link) exchange(ctx context.Context, frame []byte, read func(c *outbound
 			l.replies.record(sent, time.Now())
 		}
 		switch {
+		case errors.Is(err, errUnframed) && !isReplyError(err) && ctx.Err() == nil: // the pool would report only a timeout
+			return false, connector.Unavailable(l.host.Name(), true, fmt.Errorf("cannot read the reply: %w", errUnframed))
 		case err != nil:
 			return false, l.explain(c, err)
 		case l.ConnectionPerMessage:
@@ -108,11 +110,16 @@ func (l *link) exchange(ctx context.Context, frame []byte, read func(c *outbound
 	})
 }
 
+func isReplyError(err error) bool {
+	_, ok := errors.AsType[*replyError](err)
+	return ok
+}
+
 func (l *link) explain(c *outbound, err error) error {
 	if _, ready := errors.AsType[*service.Error](err); ready {
 		return err
 	}
-	if _, responded := errors.AsType[*replyError](err); responded {
+	if isReplyError(err) {
 		return connector.Rejected(l.host.Name(), err)
 	}
 	if c.used {
