@@ -13,7 +13,7 @@ it.each([['application/json', '{"a": 1,'], ['text/csv', 'a;b\r\n1;2\r\n'], ['tex
   expect(fromEditor(shown, content(type, text))).toBe(text)
 })
 
-it.each(['MSH|x\rNTE|a\nb\r', 'x;y\r\n"a\nb\rc"\r\n', 'x\na\r\n', 'x␊␍\ra\nb\r\n'])('retains the mixed line endings of %j', (text) => {
+it.each(['MSH|x\rNTE|a\nb\r', 'x;y\r\n"a\nb\rc"\r\n', 'x\na\r\n', 'x<LF><CR>\ra\nb\r\n'])('retains the mixed line endings of %j', (text) => {
   const shown = toEditor(content('text/plain', text))
   expect(shown).not.toContain('\r')
   expect(fromEditor(shown.replace('x', 'z'), content('text/plain', text))).toBe(text.replace('x', 'z'))

@@ -34,14 +34,14 @@ export function fromEditor(draft: string, { text = '' }: Content): string {
   return draft.replaceAll('\n', usual).replaceAll(cr, '\r').replaceAll(lf, '\n')
 }
 
-/** Returns the first line ending, and symbols for the characters of other ones that the text does not contain. */
+/** Returns the first line ending, and ASCII markers for the characters of other ones that the text does not contain. */
 function lineEndsOf(text: string): { usual: string; cr: string; lf: string } {
-  const unused = (symbol: string) => {
-    let mark = symbol
-    for (let n = 1; text.includes(mark); n++) mark = `⟦${symbol === '␍' ? 'CR' : 'LF'}${n}⟧`
+  const unused = (name: string) => {
+    let mark = `<${name}>`
+    for (let n = 1; text.includes(mark); n++) mark = `<${name}${n}>`
     return mark
   }
-  return { usual: /\r\n?|\n/.exec(text)?.[0] ?? '\n', cr: unused('␍'), lf: unused('␊') }
+  return { usual: /\r\n?|\n/.exec(text)?.[0] ?? '\n', cr: unused('CR'), lf: unused('LF') }
 }
 
 function withLineFeeds(text: string): string {
