@@ -313,10 +313,11 @@ func (l *Log) resendLocked(ctx context.Context, t *actionTarget, req actionReque
 	}
 	r, err := l.prepareResend(ctx, t, trace.NewCID())
 	r.warnings = append(r.warnings, repeats...)
-	r.correction, out.Warning = correction, strings.Join(r.warnings, "; ")
 	if err != nil {
+		out.Warning = t.skipReason()
 		return err
 	}
+	r.correction, out.Warning = correction, strings.Join(r.warnings, "; ")
 	if req.DryRun {
 		out.Outcome = outcomeWaiting
 		return nil
