@@ -28,9 +28,20 @@ type Stream struct {
 	// connection. A second call replaces the report.
 	Rejects func(ctx context.Context, report io.Reader) (path string, err error)
 
-	// FailPart stores a numbered part of the content as a dead message of its own. describe returns
+	// FailPart stores a part of the content as a dead message of its own. describe returns
 	// the [Failure] of that message as JSON. A second call does not replace the part.
-	FailPart func(ctx context.Context, number int, content []byte, describe func(*Delivery) []byte) error
+	FailPart func(ctx context.Context, part Part, describe func(*Delivery) []byte) error
+
+	// IsPart reports that FailPart has created this message.
+	IsPart bool
+}
+
+// Part is one message of a [Stream].
+type Part struct {
+	Document string // the name of the file, or of its entry in an archive
+	Number   int    // in the document, from 1
+	Content  []byte
+	Stored   bool // by an earlier call; if it has been removed since, it is neither recreated nor described
 }
 
 // EmptyFile returns the error of a file without content that the channel does not accept.

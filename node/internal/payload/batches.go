@@ -37,6 +37,8 @@ type Batch struct {
 // Batches reads a file in batches. Their boundaries depend only on the file and the channel, not
 // on which records are valid, so a repeated batch has the same records.
 type Batches struct {
+	Partial bool // the file was extracted from another, so file.min_records does not apply
+
 	rules     *Rules
 	file      *records.File
 	size      int
@@ -154,7 +156,7 @@ func (b *Batches) Next(schema json.RawMessage, validator *service.Validator) (Ba
 
 // checkCount rejects a completely read file that has fewer records than the channel requires.
 func (b *Batches) checkCount() error {
-	if b.position.Records >= b.rules.minRecords {
+	if b.Partial || b.position.Records >= b.rules.minRecords {
 		return nil
 	}
 	return fmt.Errorf("file.min_records is %d, but the file has %d; check the system that sends it", b.rules.minRecords, b.position.Records)

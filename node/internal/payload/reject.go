@@ -29,6 +29,9 @@ type Reject struct {
 // RejectedMessage retains a rejected HL7 message for a resend.
 type RejectedMessage struct {
 	File []byte `json:"file"` // a file with only this message; nil if it exceeds max_body
+
+	Number   int    `json:"number"`             // in its document, from 1
+	Outgoing string `json:"outgoing,omitempty"` // the connection that rejected it
 }
 
 // String returns the location and the error.
@@ -46,7 +49,7 @@ func (r Reject) String() string {
 func rejectOf(entry string, r records.Record, violations []service.Violation) Reject {
 	reject := Reject{File: clip(entry), Line: r.Line, Record: clip(r.Raw)}
 	if r.Part != nil {
-		reject.Record, reject.Message = clip(r.Part.Text()), &RejectedMessage{File: r.Part.File()}
+		reject.Record, reject.Message = clip(r.Part.Text()), &RejectedMessage{File: r.Part.File(), Number: r.Part.Number}
 	}
 	var all []string
 	for i, v := range violations[:min(len(violations), maxPerRecord)] {

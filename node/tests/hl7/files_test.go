@@ -104,6 +104,20 @@ func TestBatchFiles(t *testing.T) {
 	unresolved(t, n, 8)
 	fails("huge.hl7", messages[0]+"NTE|"+strings.Repeat("x", 1<<20)+"\r"+messages[2], "raise max_body, and resend")
 
+	// Skipped messages do not depend on the rest of their file.
+	l.rejects.Store(new("|M2|"))
+	n.Apply(channel + ", bad_records: reject, min_records: 3}}")
+	failed = fails("late.hl7", strings.Join(messages[:4], "")+"BTS|9\r", ": message 3: ")
+	l.expect(t, messages[:4]...)
+	page, err := n.API.Messages(t.Context(), client.MessageQuery{Unresolved: true, CID: failed.CID, Service: "ts.relay", Outgoing: "lab"})
+	if err != nil || len(page.Items) != 1 || !strings.Contains(failed.Source, ".3.hl7/") {
+		t.Errorf("the filters find %+v for %s: %v", page.Items, failed.Source, err)
+	}
+	l.rejects.Store(nil)
+	resend(t, n, failed, "done")
+	l.expect(t, messages[2])
+	fails("leading.hl7", "\x0b"+messages[0]+"\x0bBTS|9\r", "remove the leading byte 0B")
+
 	l.rejects.Store(new("|M8|"))
 	n.Apply(strings.Replace(channel, "batch: 1", "batch: 5", 1) + "}}")
 	if failed = fails("five.hl7", strings.Join(messages, ""), "starts at message 6 and repeats"); strings.Count(failed.Error, "unknown patient") != 1 {

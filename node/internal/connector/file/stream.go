@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"path"
+	"regexp"
 
 	"signalbox.internal/node/internal/connector"
 )
@@ -45,7 +46,7 @@ var errReplaced = errors.New("the file was changed while it was being processed"
 
 func (p *poller) stream(c *claim) *connector.Stream {
 	// In place, only an interruption leaves a finished journal for the same ID.
-	s := &connector.Stream{Name: c.Name, Size: c.size(), Interrupted: c.interrupted || c.inPlace}
+	s := &connector.Stream{Name: c.Name, Size: c.size(), Interrupted: c.interrupted || c.inPlace, IsPart: partSuffix.MatchString(c.Name)}
 	var late *localCopy // made after an attempt has shown that the listed size is wrong
 	s.Open = func(ctx context.Context) (connector.Content, error) {
 		c := *c
@@ -111,23 +112,33 @@ func (p *picker) addProgress(d *connector.Delivery) {
 		_, err := writeStream(ctx, p.system, name, report, true)
 		return name, err
 	}
-	d.Stream.FailPart = func(ctx context.Context, number int, content []byte, describe func(*connector.Delivery) []byte) error {
-		return p.failPart(ctx, p.derivedName(fmt.Sprintf("%s/%x", id, sha256.Sum256(content)), fmt.Sprintf(".%d.hl7", number)), content, describe)
+	d.Stream.FailPart = func(ctx context.Context, part connector.Part, describe func(*connector.Delivery) []byte) error {
+		key := fmt.Sprintf("%s/%s/%x", id, part.Document, sha256.Sum256(part.Content))
+		return p.failPart(ctx, p.derivedName(key, fmt.Sprintf(".%d.hl7", part.Number)), part, describe)
 	}
 }
 
+// partSuffix matches the names that FailPart generates.
+var partSuffix = regexp.MustCompile(`\.[0-9a-f]{12}\.\d+\.hl7$`)
+
 // failPart creates a file in the failed folder, unless it exists, and writes its error record.
-func (p *picker) failPart(ctx context.Context, name string, content []byte, describe func(*connector.Delivery) []byte) error {
+func (p *picker) failPart(ctx context.Context, name string, part connector.Part, describe func(*connector.Delivery) []byte) error {
+	var earlier record // has the ID that the file had before any edit
 	f, err := p.system.Stat(ctx, failedPath(name))
-	if errors.Is(err, fs.ErrNotExist) {
-		if _, err = writeWhole(ctx, p.system, failedPath(name), content, true); err == nil {
+	if err == nil {
+		earlier, _ = p.readRecord(ctx, name) // a crash can leave a file without one
+	} else if errors.Is(err, fs.ErrNotExist) {
+		if part.Stored {
+			return nil
+		}
+		if _, err = writeWhole(ctx, p.system, failedPath(name), part.Content, true); err == nil {
 			f, err = p.system.Stat(ctx, failedPath(name))
 		}
 	}
 	if err != nil {
 		return err
 	}
-	reason := describe(&connector.Delivery{ID: messageID(f), Meta: metaOf(f, f.Size)})
+	reason := describe(&connector.Delivery{ID: cmp.Or(earlier.Message, messageID(f)), Meta: metaOf(f, f.Size)})
 	_, err = writeWhole(ctx, p.system, failedPath(reasonName(name)), reason, true)
 	return err
 }

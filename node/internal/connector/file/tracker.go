@@ -173,7 +173,7 @@ func (t *tracker) deliver(ctx context.Context, f Info, resend bool) (d *connecto
 			return newSegmented(ctx, ledgerSegments{t.ledger, id}), nil
 		}
 		d.Stream.Rejects = func(context.Context, io.Reader) (string, error) { return "", fs.ErrPermission }
-		d.Stream.FailPart = func(context.Context, int, []byte, func(*connector.Delivery) []byte) error { return fs.ErrPermission }
+		d.Stream.FailPart = func(context.Context, connector.Part, func(*connector.Delivery) []byte) error { return fs.ErrPermission }
 	}
 	return d, nil
 }

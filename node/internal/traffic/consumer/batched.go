@@ -84,11 +84,11 @@ func (b *batchCalls) prepare(ctx context.Context, serviceName string, schema []b
 		}
 		b.unsaved = false
 	}
-	if b.completed.Finished {
-		return b.storeRejectedMessages(ctx)
-	}
 	if b.current != nil {
 		return nil
+	}
+	if err := b.storeRejectedMessages(ctx); err != nil || b.completed.Finished {
+		return err
 	}
 	return b.loadNextBatch(ctx)
 }
@@ -105,16 +105,19 @@ func (b *batchCalls) open(ctx context.Context, serviceName string, schema []byte
 	if err != nil {
 		return journalError(err)
 	}
+	b.completed = saved
+	if err := b.recoverRejectedMessages(ctx); err != nil {
+		return err
+	}
 	switch {
 	case saved.Finished && (b.delivery.Stream.Interrupted || saved.Unstored):
-		b.completed = saved
 		return nil
 	case saved.Finished: // the file was completed, and has been submitted again
 		saved = checkpoint{}
 	}
-	if saved.Batches > 0 {
+	if saved.Records > 0 {
 		b.progress.start(b.delivery, saved, b.m.cfg.Now())
-		if b.completed, b.unsaved, err = saved, false, errFileChanged; saved.Settings == b.settingsChecksum() {
+		if b.unsaved, err = false, errFileChanged; saved.Settings == b.settingsChecksum() {
 			b.reader, err = b.startPrefetcher(ctx, serviceName, schema, saved.Position)
 		}
 		if !errors.Is(err, errFileChanged) {
@@ -155,7 +158,7 @@ func (b *batchCalls) loadNextBatch(ctx context.Context) error {
 		return err
 	}
 	if s.early == nil {
-		if _, err := b.fill(s, false); err != nil {
+		if _, err := b.fill(ctx, s, false); err != nil {
 			return err
 		}
 	}
@@ -176,7 +179,7 @@ func newReadyBatch(index int, rejected int64, at payload.Position) *readyBatch {
 //
 // With ahead, fill leaves the journal unchanged. It stops before a batch without a valid record, because their
 // number is unbounded, and reports that s is incomplete. Calling it again continues there.
-func (b *batchCalls) fill(s *readyBatch, ahead bool) (complete bool, _ error) {
+func (b *batchCalls) fill(ctx context.Context, s *readyBatch, ahead bool) (complete bool, _ error) {
 	for {
 		batch, err := b.reader.peek()
 		if err == nil && len(batch.Rejects) > 0 && b.channel.S.File.BadRecords != "reject" {
@@ -186,6 +189,9 @@ func (b *batchCalls) fill(s *readyBatch, ahead bool) (complete bool, _ error) {
 		s.info.Last = err == io.EOF //nolint:errorlint // a wrapped one means a truncated file
 		if s.info.Last || s.Valid > 0 && (err != nil || batch.Valid > 0) {
 			return true, nil // an error recurs when the next batch is due
+		}
+		if !ahead && (err != nil || batch.Valid > 0) {
+			err = cmp.Or(b.storeLeadingRejects(ctx, s), err)
 		}
 		if err != nil || ahead && batch.Valid == 0 {
 			return false, err
@@ -227,7 +233,10 @@ func (b *batchCalls) finishFile(ctx context.Context, batch *readyBatch) (err err
 		return connector.EmptyFile()
 	case batch.info.Rejected == 0:
 		return nil
-	case batch.info.Rejected == batch.End.Records && b.firstReject != nil && b.completed.Batches == 0:
+	case batch.info.Rejected == batch.End.Records && b.firstReject != nil && b.completed.Records == 0:
+		if b.delivery.Stream.IsPart {
+			return rejectionError(b.firstReject)
+		}
 		return service.Errorf(http.StatusBadRequest, service.CodeInvalid,
 			"no record is valid (%d rejected); check the channel's settings; the first is at %s", batch.info.Rejected, b.firstReject)
 	}

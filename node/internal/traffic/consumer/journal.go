@@ -27,7 +27,8 @@ type checkpoint struct {
 	Batches  int   `json:"batches"`
 	Rejected int64 `json:"rejected"`
 	Finished bool  `json:"finished,omitempty"`
-	Unstored bool  `json:"unstored,omitempty"` // the journal has rejected HL7 messages that are not dead messages yet
+	Unstored bool  `json:"unstored,omitempty"`  // the journal has rejected HL7 messages that are not dead messages yet
+	StoredTo int64 `json:"stored_to,omitempty"` // the offset in the journal before which it has none
 
 	Settings uint32 `json:"settings"`           // checksum of the channel settings that affect parsing
 	Restarts int    `json:"restarts,omitempty"` // how many times processing restarted at the first record
@@ -47,11 +48,11 @@ type journal struct {
 	syncedAt time.Time
 }
 
-// forEachLine calls yield for each line of the journal, with the offset of the line's end. It stops at an
+// forEachLine calls yield for each line from an offset, with the offset of the line's end. It stops at an
 // incomplete or damaged line, such as a power failure leaves.
-func (j *journal) forEachLine(yield func(line journalLine, end int64) error) error {
-	r := bufio.NewReaderSize(io.NewSectionReader(j.file, 0, math.MaxInt64), 256<<10)
-	for end := int64(0); ; {
+func (j *journal) forEachLine(from int64, yield func(line journalLine, end int64) error) error {
+	r := bufio.NewReaderSize(io.NewSectionReader(j.file, from, math.MaxInt64-from), 256<<10)
+	for end := from; ; {
 		text, err := r.ReadBytes('\n')
 		if err != nil && !errors.Is(err, io.EOF) {
 			return err
@@ -70,7 +71,7 @@ func (j *journal) forEachLine(yield func(line journalLine, end int64) error) err
 // recover returns the last checkpoint and truncates the journal after it.
 func (j *journal) recover() (last checkpoint, err error) {
 	j.end = 0
-	err = j.forEachLine(func(line journalLine, end int64) error {
+	err = j.forEachLine(0, func(line journalLine, end int64) error {
 		if line.Checkpoint != nil {
 			last, j.end = *line.Checkpoint, end
 		}
@@ -136,7 +137,7 @@ func (j *journal) writeRejectsCSV(w io.Writer) error {
 		return err
 	}
 	table := csv.NewWriter(w)
-	err := j.forEachLine(func(line journalLine, _ int64) error {
+	err := j.forEachLine(0, func(line journalLine, _ int64) error {
 		r := line.Reject
 		if r == nil {
 			return nil

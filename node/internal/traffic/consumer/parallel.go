@@ -36,7 +36,7 @@ func (p *processor) startAhead(ctx, callCtx context.Context) *earlyAttempt {
 		return nil
 	}
 	for 1+len(b.ahead) < p.channel.S.File.Parallel && !p.interrupted(ctx) {
-		s := b.readAhead()
+		s := b.readAhead(ctx)
 		if s == nil {
 			break
 		}
@@ -49,7 +49,7 @@ func (p *processor) startAhead(ctx, callCtx context.Context) *earlyAttempt {
 }
 
 // readAhead appends the next batch to b.ahead, and returns it if it may start before it becomes current.
-func (b *batchCalls) readAhead() *readyBatch {
+func (b *batchCalls) readAhead(ctx context.Context) *readyBatch {
 	previous := b.current
 	if len(b.ahead) > 0 {
 		if previous = b.ahead[len(b.ahead)-1]; previous.early == nil {
@@ -62,7 +62,7 @@ func (b *batchCalls) readAhead() *readyBatch {
 	}
 	s := newReadyBatch(previous.info.Index+1, previous.info.Rejected+previous.late, previous.End)
 	b.ahead = append(b.ahead, s)
-	if complete, _ := b.fill(s, true); !complete || s.info.Last { // an error recurs when s becomes current
+	if complete, _ := b.fill(ctx, s, true); !complete || s.info.Last { // an error recurs when s becomes current
 		return nil
 	}
 	return s

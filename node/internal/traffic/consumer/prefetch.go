@@ -56,6 +56,7 @@ func (b *batchCalls) startPrefetcher(ctx context.Context, serviceName string, sc
 			return err
 		}
 		batches = b.rules.Batches(p.file, rules.Batch)
+		batches.Partial = stream.IsPart
 		same, err := batches.Skip(from)
 		if _, failed := errors.AsType[*records.ReadError](err); !same && !failed && !errors.Is(err, records.ErrTooLarge) {
 			return errFileChanged

@@ -88,7 +88,7 @@ func (m *Manager) tryAcquireSource(channel, id string) (ref *sourceRef, err erro
 	m.mu.Unlock()
 	switch {
 	case cr == nil:
-		return nil, fmt.Errorf("channel %s is disabled or deleted; enable it and try again", channel)
+		return nil, fmt.Errorf("channel %s is disabled or deleted; enable it, or recreate it with this name, and try again", channel)
 	case !m.cfg.AcceptsWork():
 		return nil, fmt.Errorf("channel %s is paused because %s is not accepting work; try again when the node is online", channel, m.cfg.Node)
 	}

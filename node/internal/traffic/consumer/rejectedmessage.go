@@ -1,9 +1,11 @@
 package consumer
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	"signalbox.internal/node/internal/connector"
@@ -34,7 +36,9 @@ func skipRejected(ctx context.Context, sequence callSequence, callErr *service.E
 		return false
 	}
 	const maxReason = 1000
-	s.Only.Error, s.Valid = textlimit.Bytes(callErr.Message, maxReason), 0
+	reason := textlimit.Bytes(strings.TrimPrefix(callErr.Message, s.location()+": "), maxReason)
+	s.Only.Error, s.Valid = fmt.Sprintf("message %d: %s", s.FirstMessage, reason), 0
+	s.Only.Message.Outgoing = detailOf(callErr, "connection").Str
 	s.info.Rejected++
 	for _, next := range b.ahead {
 		if next.early == nil {
@@ -85,19 +89,49 @@ func checkStorable(rejects []payload.Reject) error {
 	return nil
 }
 
-// storeRejectedMessages turns the rejected HL7 messages of a finished file into dead messages. It runs after
-// the last checkpoint, so that no message can be resent both alone and with its file.
+// storeLeadingRejects saves a checkpoint for the rejected HL7 messages before the first valid record of s, and
+// stores them, because s may fail.
+func (b *batchCalls) storeLeadingRejects(ctx context.Context, s *readyBatch) error {
+	if !b.completed.Unstored {
+		return nil
+	}
+	b.m.records.WithLabelValues(b.channel.Name, "rejected").Add(float64(s.info.Rejected - b.completed.Rejected))
+	b.completed.Position, b.completed.Rejected = s.End, s.info.Rejected
+	if err := b.journal.save(b.completed); err != nil {
+		return journalError(err)
+	}
+	return b.storeRejectedMessages(ctx)
+}
+
+// storeRejectedMessages turns the journal's new rejected HL7 messages into dead messages. A checkpoint must
+// cover them, so that the file does not repeat them when it continues.
 func (b *batchCalls) storeRejectedMessages(ctx context.Context) error {
 	if !b.completed.Unstored {
 		return nil
 	}
-	number := 0
-	err := b.journal.forEachLine(func(line journalLine, _ int64) error {
+	return b.storeRejectedFrom(ctx, b.completed.StoredTo)
+}
+
+// recoverRejectedMessages is storeRejectedMessages for a reopened journal. After an interruption, it also reports
+// the stored messages that are still dead, because a crash loses the newest entries of the message log.
+func (b *batchCalls) recoverRejectedMessages(ctx context.Context) error {
+	if b.delivery.Stream.Interrupted && b.completed.StoredTo > 0 {
+		return b.storeRejectedFrom(ctx, 0)
+	}
+	return b.storeRejectedMessages(ctx)
+}
+
+func (b *batchCalls) storeRejectedFrom(ctx context.Context, offset int64) error {
+	err := b.journal.forEachLine(offset, func(line journalLine, end int64) error {
 		if line.Reject == nil || line.Reject.Message == nil {
 			return nil
 		}
-		number++
-		return b.storeRejectedMessage(ctx, number, line.Reject)
+		stored := end <= b.completed.StoredTo
+		if err := b.storeRejectedMessage(ctx, line.Reject, stored); err != nil || stored {
+			return err
+		}
+		b.completed.StoredTo = end
+		return b.journal.save(b.completed)
 	})
 	if err != nil {
 		return service.Errorf(http.StatusInternalServerError, "file_failed", "cannot store the rejected messages: %v; check the free space and permissions of the failed folder", err)
@@ -107,19 +141,32 @@ func (b *batchCalls) storeRejectedMessages(ctx context.Context) error {
 	return nil
 }
 
-func (b *batchCalls) storeRejectedMessage(ctx context.Context, number int, r *payload.Reject) error {
-	callErr := service.Errorf(http.StatusUnprocessableEntity, service.CodeInvalid, "%s", r)
+// rejectionError returns the error of a rejected message that has a file of its own.
+func rejectionError(r *payload.Reject) *service.Error {
+	advice := ""
+	if r.Message != nil && bytes.HasPrefix(bytes.TrimPrefix(r.Message.File, []byte("\uFEFF")), []byte{0x0b}) {
+		advice = "; complete the message in the failed folder, and remove the leading byte 0B with which Signalbox has marked it"
+	}
+	return service.Errorf(http.StatusUnprocessableEntity, service.CodeInvalid, "%s%s", r, advice)
+}
+
+func (b *batchCalls) storeRejectedMessage(ctx context.Context, r *payload.Reject, stored bool) error {
+	callErr := rejectionError(r)
 	c := &service.Call{CID: trace.NewCID(), Service: b.channel.S.Service, Channel: b.channel.S.Transport}
-	err := b.delivery.Stream.FailPart(ctx, number, r.Message.File, func(d *connector.Delivery) []byte {
+	part := connector.Part{Document: r.File, Number: r.Message.Number, Content: r.Message.File, Stored: stored}
+	err := b.delivery.Stream.FailPart(ctx, part, func(d *connector.Delivery) []byte {
 		c.Message = &service.Message{ID: d.ID, Source: b.channel.Name, Time: b.m.cfg.Now(), Meta: d.Meta, Attempt: 1, Batch: &service.Batch{Last: true}}
 		return b.reportDead(b.newFailure(d, c.CID, callErr, 1), callErr)
 	})
-	if err != nil {
+	if err != nil || c.Message == nil {
 		return err
 	}
 	if e := b.m.cfg.Tracer.Begin(c.CID, time.Now()); e != nil {
 		e.Transport, e.Channel, e.Source, e.Attempt, e.In = c.Channel, b.channel.Name, c.Message.ID, 1, int64(len(r.Message.File))
-		e.Call, e.Fault, e.Status = c, callErr.Fault(), callErr.HTTPStatus()
+		e.Call, e.Service, e.Fault, e.Status = c, c.Service, callErr.Fault(), callErr.HTTPStatus()
+		if r.Message.Outgoing != "" {
+			e.End(e.Begin(trace.Root, trace.Outgoing, r.Message.Outgoing), e.Fault)
+		}
 		b.endTrace(e, false, false)
 	}
 	return nil
