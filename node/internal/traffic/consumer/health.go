@@ -250,7 +250,11 @@ func (cr *channelRunner) problemReasons() (all []string) {
 	}
 	if n := len(cr.dead); n > 0 {
 		newest := cr.dead[0] // viewers see problems, so its error is omitted
-		all = append(all, fmt.Sprintf("%d failed; the latest is %s, with status %d; %s; for the error, run signalbox trace %s", n, newest.ID, newest.Status, cr.remedy, newest.CID))
+		bound := ""
+		if n >= maxDeadListed {
+			bound = "at least "
+		}
+		all = append(all, fmt.Sprintf("%s%d failed; the latest is %s, with status %d; %s; for the error, run signalbox trace %s", bound, n, newest.ID, newest.Status, cr.remedy, newest.CID))
 	}
 	return all
 }
