@@ -190,7 +190,7 @@ func (a *API) newCheckpoint(c *call, s *project.Scope) (first checkpoint, encode
 
 // deadLetterProblem matches the problem of a channel that has dead letters; nodes exchange only its
 // text. They may be old, and new ones count as failed calls.
-var deadLetterProblem = regexp.MustCompile(`^(?:at least )?\d+ failed; `)
+var deadLetterProblem = regexp.MustCompile(`^\d+ failed; `)
 
 // inactiveChange names a changed definition that a node cannot activate; empty if there is none.
 func (a *API) inactiveChange(c *call, s *project.Scope) string {

@@ -252,9 +252,9 @@ func (cr *channelRunner) problemReasons() (all []string) {
 		newest := cr.dead[0] // viewers see problems, so its error is omitted
 		bound := ""
 		if n >= maxDeadListed {
-			bound = "at least "
+			bound = "there may be more; " // other nodes match the text before it
 		}
-		all = append(all, fmt.Sprintf("%s%d failed; the latest is %s, with status %d; %s; for the error, run signalbox trace %s", bound, n, newest.ID, newest.Status, cr.remedy, newest.CID))
+		all = append(all, fmt.Sprintf("%d failed; %sthe latest is %s, with status %d; %s; for the error, run signalbox trace %s", n, bound, newest.ID, newest.Status, cr.remedy, newest.CID))
 	}
 	return all
 }
