@@ -7,9 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/peering/member"
-	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -63,40 +64,31 @@ func (m *Monitor) buffersOf(ctx context.Context, snap *odb.Snapshot, v member.Vi
 	defer cancel()
 	var r report
 	err := m.cfg.Nodes.Ask(ctx, v, reportPath, reportRequest{}, &r)
-	now, known := m.cfg.Now(), r
+	now := m.cfg.Now()
 	if err != nil {
-		known = m.lastReport(v.ID)
-	}
-	all = gapsOf(v, known)
-	for _, c := range bufferedChannels(snap) {
-		b := removedBuffer{NodeID: v.ID, Channel: c.Name, At: now}
-		i := slices.IndexFunc(r.Channels, func(o consumer.Observation) bool {
-			return o.Channel == c.Name && o.Backlog != nil && o.Backlog.Messages > 0
-		})
-		switch {
-		case i >= 0:
-			backlog := r.Channels[i].Backlog
-			b.Text = readings.Gap{
-				From: backlog.Measured.Add(-time.Duration(backlog.OldestSeconds * float64(time.Second))), To: now,
-				Cause: fmt.Sprintf("node %s was removed with %s in its buffer", v.Name, plural(backlog.Messages, "reading")),
-			}.String()
-		case err != nil && c.S.Readings.Buffer == "disk": // whichever node polls it now
-			b.Text = fmt.Sprintf("%s: node %s was removed while it was unreachable, so any readings in its buffer are lost", now.UTC().Format(time.RFC3339), v.Name)
-		default:
-			continue
+		last := m.lastReport(v.ID)
+		v.Removed = now
+		if v.State != cluster.Up && !v.Heard.IsZero() {
+			v.Seen = now.Add(-time.Since(v.Heard))
 		}
-		all = append(all, b)
+		cause := "node " + v.Name + " was removed while it was unreachable, so any readings in its buffer are lost"
+		return append(gapsOf(v, last.report), possibleLosses(snap, v.Member, last, cause)...)
+	}
+	all = gapsOf(v, r)
+	for _, c := range bufferedChannels(snap) {
+		if count, oldest := r.backlogOf(c.Name); count > 0 {
+			gap := readings.Gap{From: oldest, To: now, Cause: fmt.Sprintf("node %s was removed with %s in its buffer", v.Name, plural(count, "reading"))}
+			all = append(all, removedBuffer{NodeID: v.ID, Channel: c.Name, At: now, Text: gap.String()})
+		}
 	}
 	return all
 }
 
-func (m *Monitor) lastReport(nodeID string) report {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.last == nil {
-		return report{}
+func (m *Monitor) lastReport(nodeID string) datedReport {
+	if last := m.latest(); last != nil {
+		return last.reports[nodeID]
 	}
-	return m.last.reports[nodeID].report
+	return datedReport{}
 }
 
 func gapsOf(v member.View, r report) (all []removedBuffer) {
@@ -110,7 +102,7 @@ func gapsOf(v member.View, r report) (all []removedBuffer) {
 
 // unrecordedBuffers returns the possible losses of the members that have left without RecordBuffers,
 // as in a restore, a rescue or the replacement of a host.
-func unrecordedBuffers(snap *odb.Snapshot, members []odb.Member, recorded []removedBuffer) (all []removedBuffer) {
+func unrecordedBuffers(snap *odb.Snapshot, members []odb.Member, recorded []removedBuffer, restored odb.Mark) (all []removedBuffer) {
 	for _, m := range members {
 		if m.Removed.IsZero() || slices.ContainsFunc(recorded, func(b removedBuffer) bool { return b.NodeID == m.ID }) {
 			continue
@@ -119,12 +111,10 @@ func unrecordedBuffers(snap *odb.Snapshot, members []odb.Member, recorded []remo
 		if slices.ContainsFunc(members, func(n odb.Member) bool { return n.By == "restore" && n.Joined.Sub(m.Removed).Abs() < time.Minute }) {
 			cause = "the cluster was restored from a backup, so any readings in the buffer of node " + m.Name + " are lost"
 		}
-		for _, c := range bufferedChannels(snap) {
-			createdLater := c.Version == 1 && c.Updated.After(m.Removed)
-			if c.S.Readings.Buffer == "disk" && !createdLater {
-				all = append(all, removedBuffer{NodeID: m.ID, Channel: c.Name, At: m.Removed, Text: m.Removed.UTC().Format(time.RFC3339) + ": " + cause})
-			}
+		if backup, err := time.Parse(time.RFC3339, restored.Value); err == nil && restored.At.Sub(m.Removed).Abs() < time.Minute {
+			m.Seen = backup // a replicated ODB stores Seen only once a day
 		}
+		all = append(all, possibleLosses(snap, m, datedReport{}, cause)...)
 	}
 	return all
 }
@@ -181,7 +171,8 @@ func (l *ledger) readRemovedBuffers(ctx context.Context, cfg *Config, snap *odb.
 	} else if readable {
 		members, errMembers := cfg.Store.ListMembers(ctx) // first, because a removal follows its record
 		if all, err := loadRemovedBuffers(ctx, cfg.Credentials); err == nil && errMembers == nil {
-			l.removed = slices.Concat(all, unrecordedBuffers(snap, members, all))
+			restored, _ := cfg.Store.Mark(ctx, recovery.MarkRestored) //nolint:errcheck // without it, a gap starts earlier
+			l.removed = slices.Concat(all, unrecordedBuffers(snap, members, all, restored))
 		}
 	}
 }

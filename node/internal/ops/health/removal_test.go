@@ -6,8 +6,11 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/modbus"
 	"signalbox.internal/node/internal/connector/readings"
 	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/odb"
 )
 
 func TestGapsOutliveTheirNode(t *testing.T) {
@@ -20,6 +23,44 @@ func TestGapsOutliveTheirNode(t *testing.T) {
 		e.ledger.removed = append(gapsOf(down.View, last), removedBuffer{At: now})
 		if got := e.absentGaps(); len(got) != 1 || !strings.Contains(got[0].Text, "recent") {
 			t.Errorf("%s: got %v, want only the recent gap", name, got)
+		}
+	}
+}
+
+func TestPossibleLosses(t *testing.T) {
+	if err := connector.Declare([]connector.Connector{modbus.Connector{}}); err != nil {
+		t.Fatal(err)
+	}
+	at := func(minute int) time.Time { return time.Date(2026, 1, 1, 0, minute, 0, 0, time.UTC) }
+	node := odb.Member{Name: "a", Joined: at(1), Seen: at(30), Removed: at(40)}
+	backlog := api.ChannelStatus{Channel: "poll", Backlog: &api.ChannelBacklog{Messages: 3, OldestSeconds: 300, Measured: at(20)}}
+	empty, waiting := datedReport{at: at(20)}, datedReport{report{Channels: []consumer.Observation{{ChannelStatus: backlog}}}, at(20)}
+	for name, tc := range map[string]struct {
+		nodes         string
+		version       int64
+		last          datedReport
+		updated, from int // from is 0 for no gap
+	}{
+		"no report":               {"all", 1, datedReport{}, 5, 30},
+		"empty when last asked":   {"a", 1, empty, 5, 20},
+		"moved with a backlog":    {"b", 2, waiting, 18, 15},
+		"moved after the crash":   {"b", 2, empty, 35, 20},
+		"moved without a backlog": {"b", 2, empty, 18, 0},
+		"always on another node":  {"b", 1, datedReport{}, 5, 0},
+		"created later":           {"all", 1, datedReport{}, 45, 0},
+	} {
+		spec := `{"transport":"modbus","connection":"plc","service":"record","modbus":{"registers":{"n":"input:0"}},"nodes":"` + tc.nodes + `"}`
+		snap, err := odb.NewSnapshot(1, []odb.Definition{{Kind: "channel", Name: "poll", Version: tc.version, Updated: at(tc.updated), Spec: []byte(spec)}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, want := possibleLosses(snap, node, tc.last, "lost"), readings.Gap{From: at(tc.from), To: at(40), Cause: "lost"}
+		if len(got) != min(tc.from, 1) || len(got) == 1 && !strings.HasPrefix(got[0].Text, want.String()) {
+			t.Errorf("%s: got %v, want the start at minute %d", name, got, tc.from)
+		}
+		restored := unrecordedBuffers(snap, []odb.Member{node}, nil, odb.Mark{Value: at(33).Format(time.RFC3339), At: at(40)})
+		if tc.from > 0 && (len(restored) != 1 || !strings.HasPrefix(restored[0].Text, "2026-01-01T00:33:00Z to ")) {
+			t.Errorf("%s: got %v after a restore, want the start at the backup", name, restored)
 		}
 	}
 }
