@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -56,4 +57,37 @@ func TestRescuedClusterStopsRemovedHosts(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+// The leader is removed last, when it is the only voter or about to become it.
+func TestConsecutiveRemovalsRetainTheQuorum(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	for _, state := range []string{"running", "stopped", "absent"} {
+		t.Run("third node "+state, func(t *testing.T) {
+			t.Parallel()
+			ctx, leader := t.Context(), nodetest.Start(t, nodetest.Options{Settings: map[string]string{"network": "bench", "odb": "replicated"}})
+			token := leader.JoinToken(client.CreateJoinToken{Uses: 2}).Token
+			survivor := nodetest.Join(t, "survivor", token)
+			if state != "absent" {
+				third := nodetest.Join(t, "third", token)
+				testkit.Eventually(t, "three voters", func() bool {
+					g, err := survivor.API.ODBGroup(ctx)
+					return err == nil && g.Spare == 1
+				})
+				if state == "stopped" {
+					stop(t, third)
+					if err := survivor.API.RemoveNode(ctx, leader.Name); err == nil || !strings.Contains(err.Error(), "quorum") {
+						t.Fatalf("got %v, want a rejection", err)
+					}
+				}
+				testkit.Succeeds(t, func() error { return survivor.API.RemoveNode(ctx, third.Name) })
+			}
+			testkit.Succeeds(t, func() error { return survivor.API.RemoveNode(ctx, leader.Name) })
+			if err := leader.Ended(testkit.Patience); !errors.Is(err, node.ErrRemoved) {
+				t.Fatalf("the leader exited with %v", err)
+			}
+			survivor.JoinToken(client.CreateJoinToken{}) // a write
+		})
+	}
 }

@@ -76,6 +76,11 @@ func (c *Cluster) Remove(ctx context.Context, name string) error {
 	if v.Local {
 		return odb.Errorf(odb.Conflict, op, v.Name, "a node cannot remove itself; send the request to another node")
 	}
+	c.removing.Lock()
+	defer c.removing.Unlock()
+	if err := c.cfg.ODB.PrepareRemoval(ctx, v.ID); err != nil {
+		return err
+	}
 	if err := c.cfg.Store.RemoveMember(ctx, v.ID); err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"crypto/x509"
 	"log/slog"
 	"net/http"
+	"sync"
 	"time"
 
 	"signalbox.internal/cluster"
@@ -94,6 +95,8 @@ type Cluster struct {
 	figures asked
 	silent  silences
 	usage   usage
+
+	removing sync.Mutex // a removal must see the result of the previous one
 }
 
 // New returns the cluster that a node belongs to.

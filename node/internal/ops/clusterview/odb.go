@@ -21,6 +21,8 @@ type ODB struct {
 	Group func(ctx context.Context) *api.ODBGroup
 	// Rescue has it go on with what this node has, or says what would come of it.
 	Rescue func(ctx context.Context, dry bool) (api.RescuedODB, error)
+	// PrepareRemoval returns nil once the ODB can continue without a node.
+	PrepareRemoval func(ctx context.Context, id string) error
 	// Warnings say what an administrator has to see to, though all is in force.
 	Warnings   func(ctx context.Context) []string
 	LastBackup func(ctx context.Context) (*api.LastBackup, error) // nil: there was none
