@@ -86,6 +86,8 @@ async function registers({ page, short, step, look, api, at, button, field, row,
     const [chooser] = await Promise.all([page.waitForEvent('filechooser'), button('Import CSV or xlsx').click()])
     await chooser.setFiles({ name: 'meter.csv', mimeType: 'text/csv', buffer: Buffer.from(list, 'latin1') })
     await page.getByLabel('Address numbering').selectOption('modicon')
+    await page.getByLabel('Scale: meaning of empty cells').selectOption('none')
+    await page.getByLabel('Unit: meaning of empty cells').selectOption('none')
     await row(/^7 4000x the address/).waitFor()
     await look('devices-import')
     await button('Import 3 registers').click()

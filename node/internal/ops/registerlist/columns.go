@@ -38,7 +38,7 @@ var fields = []field{
 	newField("length", "(length|size|länge|count|anzahl|quantity|numberof)?(registers|words)|length|size|länge|count|anzahl(register)?"),
 	newField("bit", "bit(no|nr|number|position)?"),
 	newField("order", "(byte|word|wort)(order|reihenfolge)|endian(ness)?", "order"),
-	newField("scale", "(scale|scaling|skalierungs?)(fa[ck]tor)?|fa[ck]tor|multiplier|multiplikator|gain|divisor|divider|teiler|resolution|auflösung"),
+	newField("scale", "(scale|scaling|skalierungs?)(fa[ck]tor)?|fa[ck]tor|multiplier|multiplikator|gain|divisions?fa[ck]tor|divisor|divider|teiler|resolution|auflösung"),
 	newField("offset", "(value)?offset|versatz"),
 	newField("unit", "(eng|engineering)?units?|uom|einheit"),
 	newField("deadband", "deadband|totband"),

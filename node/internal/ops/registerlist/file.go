@@ -64,7 +64,7 @@ func (p *parser) readSheet(file *bytes.Reader) ([]row, error) {
 	if err != nil {
 		return nil, err
 	}
-	o := xlsx.Options{MaxBytes: maxUnpacked, MaxRowBytes: maxRowBytes}
+	o := xlsx.Options{MaxBytes: maxUnpacked, MaxRowBytes: maxRowBytes, Merges: true}
 	if len(sheets) > 1 {
 		var names []string
 		for _, s := range sheets {
@@ -79,10 +79,12 @@ func (p *parser) readSheet(file *bytes.Reader) ([]row, error) {
 		return nil, err
 	}
 	defer sheet.Close() //nolint:errcheck // it was only read
-	return collect(func() (row, error) {
+	rows, err := collect(func() (row, error) {
 		line, cells, err := sheet.Next()
 		return row{line: line, cells: cells}, err
 	})
+	fillMerged(rows, sheet.Merges())
+	return rows, err
 }
 
 func isSeparator(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }

@@ -85,7 +85,7 @@ func (p *parser) checkOptions() error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.given)) {
 		kind, rest, _ := strings.Cut(name, ".")
-		isColumn := kind == "column" && slices.ContainsFunc(fields, func(f field) bool { return f.name == rest })
+		isColumn := (kind == "column" || kind == "empty") && slices.ContainsFunc(fields, func(f field) bool { return f.name == rest })
 		if !isColumn && !slices.Contains([]string{"sheet", "numbering", "radix", "table", "type", "order", "scale", "decimal"}, kind) {
 			return fmt.Errorf("unknown option %.40q; omit the options to see which ones the file needs", name)
 		}
@@ -94,6 +94,7 @@ func (p *parser) checkOptions() error {
 }
 
 func (p *parser) convert(rows []row) []api.RegisterRow {
+	p.fillEmpty(rows)
 	p.survey(rows)
 	var out []api.RegisterRow
 	named := map[string]int{}

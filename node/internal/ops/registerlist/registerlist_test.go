@@ -15,6 +15,12 @@ const plain = "numbering=zero table=input type=int16 "
 
 var workbook = string(xlsxtest.Workbook([][]string{{"Notes"}}, [][]string{{"Name", "Address", "Deadband"}, {"t", "7", "<c><v>1.125</v></c>"}}))
 
+func merged(ref string) string {
+	return string(xlsxtest.Workbook([][]string{{"Name", "Address", "Scale"}, {"a", "1", "0.1"}, {"b", "2"}, {"c", "3", "-", `<mergeCell ref="` + ref + `"/>`}}))
+}
+
+const sparse = "Name,Address,Type,Order,Scale,Offset,Unit\na,1,u32,cdab,0.1,-4,V\nb,3,,,,,"
+
 // Each case has a file, options, and the open options (?NAME), rows or error that result.
 var lists = map[string][3]string{
 	"numbering is always asked": {"Name,Address\nt,40001", "", "?numbering"},
@@ -40,6 +46,12 @@ var lists = map[string][3]string{
 	"invalid rows":              {"Name,Address,Scale\nt,1,\nt,2,\nu,65536,\nv,,\nw,1-2,\nx,1,NaN", plain, "{t |3: row 2 has|4: all addresses|5: the row has no address|6: the address|7: the scale must"},
 	"sheet is asked":            {workbook, plain, "?sheet"},
 	"number cell":               {workbook, plain + "sheet=2", "{t input:7:int16 0 0  1.125}"},
+	"merged cell":               {merged("C2:C3"), plain, "{a |{b input:2:int16 0.1 |{c input:3:int16 0 "},
+	"merged elsewhere":          {merged("XFD2:XFD9"), plain, "?empty.scale"},
+	"invalid merge":             {merged("2:C"), plain, "the workbook is damaged"},
+	"empty cells are asked":     {sparse, "numbering=zero table=input", "?empty.order|?empty.scale|?empty.offset|?empty.unit|?type"},
+	"empty cells":               {sparse, plain + "type=uint32 empty.order=above empty.scale=above empty.offset=none empty.unit=above", "{a |{b input:3:uint32:cdab 0.1 0 V"},
+	"division factor":           {"Title,Register,Division factor\nt,1,10", plain + "column.name=Title scale=divide", "{t input:1:int16 0.1 "},
 	"no header":                 {"t,1\nu,2", plain, "expected a header"},
 	"empty":                     {"", plain, "expected a header"},
 	"misspelled value":          {"Name,Address\nt,1", "numbering=1", "the option numbering must be"},

@@ -17,6 +17,7 @@ import (
 type Options struct {
 	Sheet   string // empty selects the first visible sheet
 	TempDir string // holds a large string table; empty selects the system's directory
+	Merges  bool   // also read the merged ranges
 
 	MaxBytes    int64 // uncompressed size of the workbook, and total text of the sheet
 	MaxCells    int64 // cells of the sheet, including empty cells to the left of a value
@@ -32,6 +33,7 @@ type Reader struct {
 
 	row, column int // one-based position of the last cell
 	cells       []Cell
+	merges      []Merge
 	buffer      []byte
 	rowBytes    int
 	totalBytes  int64
@@ -73,7 +75,7 @@ func (r *Reader) Next() (row int, cells []Cell, err error) {
 		case err != nil:
 			r.err = err
 		case !ok:
-			r.err = cmp.Or(r.part.verify(), io.EOF)
+			r.err = cmp.Or(r.readMerges(), r.part.verify(), io.EOF)
 		case element.Name.Local == "row":
 			if r.err = r.readRow(element); r.err == nil && len(r.cells) > 0 {
 				return r.row, r.cells, nil

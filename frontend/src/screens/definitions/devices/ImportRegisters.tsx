@@ -75,6 +75,7 @@ function titleOf({ name, example = '' }: RegisterOption): string {
   const [kind = '', rest] = name.split('.')
   if (name === 'column.offset') return t('devices.import.offset')
   if (kind === 'column') return t('devices.import.column', { field: optionalText(`devices.column.${rest}`) ?? name })
+  if (kind === 'empty') return t('devices.import.emptyCells', { field: optionalText(`devices.column.${rest}`) ?? name, name: example })
   if (rest !== undefined) return t('devices.import.word', { field: optionalText(`devices.column.${kind}`) ?? kind, word: example })
   return (optionalText(`devices.option.${name}`) ?? name) + (example && ` (${t('form.example', { value: example })})`)
 }

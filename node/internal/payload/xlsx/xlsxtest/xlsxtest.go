@@ -12,7 +12,8 @@ import (
 )
 
 // Workbook returns a workbook whose sheets are named 1, 2 and so on. A cell is text, unless it
-// starts with "<c" and is then the cell's XML. Style 1 is a date with a time.
+// starts with "<c" and is then the cell's XML. Style 1 is a date with a time. A mergeCell
+// element adds a merged range instead of a cell.
 func Workbook(sheets ...[][]string) []byte {
 	var file bytes.Buffer
 	z := zip.NewWriter(&file)
@@ -23,10 +24,14 @@ func Workbook(sheets ...[][]string) []byte {
 	var table, list, relationships strings.Builder
 	indexes := map[string]int{}
 	for i, rows := range sheets {
-		var sheet strings.Builder
+		var sheet, merges strings.Builder
 		for _, row := range rows {
 			sheet.WriteString("<row>")
 			for _, cell := range row {
+				if strings.HasPrefix(cell, "<mergeCell") {
+					merges.WriteString(cell)
+					continue
+				}
 				if strings.HasPrefix(cell, "<c") {
 					sheet.WriteString(cell)
 					continue
@@ -39,7 +44,7 @@ func Workbook(sheets ...[][]string) []byte {
 			}
 			sheet.WriteString("</row>")
 		}
-		add(fmt.Sprintf("%d.xml", i), "<worksheet><sheetData>"+sheet.String()+"</sheetData></worksheet>")
+		add(fmt.Sprintf("%d.xml", i), "<worksheet><sheetData>"+sheet.String()+"</sheetData>"+merges.String()+"</worksheet>")
 		fmt.Fprintf(&list, `<sheet name="%d" id="%d"/>`, i+1, i)
 		fmt.Fprintf(&relationships, `<Relationship Id="%d" Type="worksheet" Target="%[1]d.xml"/>`, i)
 	}
