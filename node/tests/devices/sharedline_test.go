@@ -46,5 +46,5 @@ func TestPollsWithSilentUnits(t *testing.T) {
 			t.Error("want at least 90 %")
 		}
 	}
-	awaitProblem(t, n, "unit 3 is down since")
+	awaitProblem(t, n, "unit 3 has been down since")
 }

@@ -44,6 +44,9 @@ func TestSilentUnitsDoNotStarveOthers(t *testing.T) {
 			}
 			silentUpTo(0)
 			elapse(4 * time.Second)
+			if framing == "rtu" {
+				elapse(3 * time.Second) // the three units on probation each need a silent line
+			}
 			for _, source := range sources[1:] {
 				s.want(source, "[]")
 			}
@@ -66,8 +69,10 @@ func TestReleasedTimeoutStillApplies(t *testing.T) {
 		live, silent := s.poll(l, 2, ""), s.poll(l, 9, "")
 		elapse(40 * time.Second)
 		s.want(live, "polls are late")
-		s.want(silent, "unit 9 is down since")
+		s.want(silent, "unit 9 has been down since")
 		elapse(80 * time.Second)
+		s.want(s.store.Status("unit2").Gaps, "00:00:30Z: polls were delayed")
+		s.want(s.store.Status("unit9").Gaps, "[]")
 		if got := s.count(func(q query) bool { return q.unit == 2 }); got < 85 {
 			t.Errorf("the live unit got %d of 120 polls, want all after the first timeout", got)
 		}
@@ -82,7 +87,7 @@ func TestWritesGoAheadOfPolls(t *testing.T) {
 			for unit := range 10 {
 				s.poll(l, unit+1, "")
 			}
-			elapse(100 * time.Millisecond)
+			elapse(20*time.Minute + 100*time.Millisecond) // past the probation
 			start := time.Now()
 			s.want([]any{s.write(l, 5), time.Since(start) < time.Second}, "200 true")
 		})

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"sync"
+	"time"
 
 	"signalbox.internal/node/internal/connector"
 )
@@ -28,6 +29,8 @@ type line struct {
 	behind      [256]bool       // by unit: it may have a queue, which only a silent line rules out
 	overflowed  [256]bool       // by unit: unanswered is incomplete
 	probes      [256]probeStyle // by unit
+	probation   [256]probation  // by unit
+	closedAt    time.Time       // set if the previous request closed the socket after a timeout
 	requested   map[shape]bool  // the shapes of all requests except probes
 
 	mu    sync.Mutex

@@ -28,6 +28,7 @@ type link struct {
 	ping                     span
 	timeout, responseTimeout time.Duration
 	pollers                  atomic.Int64
+	started                  [256]atomic.Bool // by unit: a channel has started since its last request
 
 	bus   *bus // with Modbus TCP
 	conns *pool.Pool[*conn]

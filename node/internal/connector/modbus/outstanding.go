@@ -50,19 +50,23 @@ func (o outstanding) arrivedWithoutData(s shape) {
 	o.arrived(s)
 }
 
-// count counts the responses to reads that the port has received since the last call.
-func (o outstanding) count(p *port) {
+// count counts the responses to reads that the port has received since the last call. It returns
+// the units of those that were not requested.
+func (o outstanding) count(p *port) (unexpected []byte) {
 	const echoSize = 8 // a frame of this size can be a request
 	for b := p.history; len(b) > rtuExceptionSize; {
 		size := rtuExceptionSize + int(b[2])
 		if b[1] > lastReadFunction || size == echoSize || size > len(b) || crc(b[:size]) != 0 {
 			size = 1
+		} else if s := (shape{b[0], b[1], b[2]}); o[s].missing > 0 {
+			o.arrived(s)
 		} else {
-			o.arrived(shape{b[0], b[1], b[2]})
+			unexpected = append(unexpected, s.unit)
 		}
 		b = b[size:]
 	}
 	p.history = p.history[:0]
+	return unexpected
 }
 
 // confirmedRoundTrip is roundTrip for a result that is used. If a missing response could pass as that
@@ -71,9 +75,11 @@ func (ln *line) confirmedRoundTrip(ctx context.Context, l *link, p *port, t *tra
 	r := t.request
 	data, err := ln.roundTrip(ctx, l, p, t)
 	b := ln.outstanding[r.shape()]
-	doubtful := err == nil && !t.ping && b.shared && b.missing > 1 // its own is not counted yet
+	state := &ln.probation[r.unit]
+	others := b.shared && b.missing > 1 // its own is not counted yet
+	doubtful := err == nil && !t.ping && (others || state.active())
 	if t.write != nil {
-		doubtful = err != nil && responded(err) && b.missing > 0 // only a confirmation has the address
+		doubtful = err != nil && responded(err) && (b.missing > 0 || state.active()) // only a confirmation has the address
 	}
 	if !doubtful {
 		return data, err
@@ -90,8 +96,12 @@ func (ln *line) confirmedRoundTrip(ctx context.Context, l *link, p *port, t *tra
 	}
 	rest = bytes.ReplaceAll(rest, candidate, nil)
 	rival := bytes.Contains(rest, slices.Concat([]byte{r.unit}, r.prefix)) || bytes.Contains(rest, []byte{r.unit, r.pdu[0] | exceptionFlag})
+	if state.active() && (rival || bytes.Contains(rest, []byte{r.unit, r.pdu[0]}) || bytes.Contains(rest, ln.response[:2])) {
+		rival, ln.behind[r.unit] = true, true // the candidate may be part of a queue
+	}
 	if rival || len(p.history) >= maxHistory {
 		return nil, malformed("it cannot be distinguished from a late response to another request; raise modbus.response_timeout")
 	}
+	state.reads = min(state.reads+1, probationReads)
 	return data, err
 }

@@ -42,6 +42,7 @@ func (s *simulator) readMany(l *link, n int) (good int) {
 func TestUnitDropsStallsAndReorders(t *testing.T) {
 	testkit.NoRerun(t)
 	random := testkit.Rand(t)
+	restarts := random.Perm(100)
 	simulate(t, "random", "rtu", func(t *testing.T, s *simulator) {
 		var held []query
 		var calm time.Time
@@ -63,8 +64,17 @@ func TestUnitDropsStallsAndReorders(t *testing.T) {
 			}
 			s.respond(q)
 		})
-		if good := s.readMany(s.open(""), 2000); good < 200 {
+		l := s.open("")
+		if good := s.readMany(l, 2000); good < 200 {
 			t.Errorf("only %d of 2000 reads succeeded", good)
+		}
+		good := 0
+		for _, n := range restarts {
+			l = s.restart(l)
+			good += s.readMany(l, 1+n%40)
+		}
+		if good < 100 {
+			t.Errorf("only %d reads succeeded between restarts", good)
 		}
 	})
 }
@@ -94,9 +104,60 @@ func TestConfirmationEndsWhenNoResponseIsMissing(t *testing.T) {
 			s.respond(q)
 		})
 		l, all := s.open(""), func(query) bool { return true }
+		s.readMany(l, probationReads)
 		s.read(l, "holding:99")
 		s.readMany(l, 3)
 		before := s.count(all)
 		s.want([]int{s.readMany(l, 9), s.count(all) - before}, "[9 9]")
 	})
+}
+
+// restart returns the link of a new process.
+func (s *simulator) restart(l *link) *link {
+	l.Close()
+	s.connector = New()
+	return s.open("")
+}
+
+func TestRestartDuringAStall(t *testing.T) {
+	testkit.NoRerun(t)
+	for n := range 30 {
+		simulate(t, fmt.Sprint("case", n), "rtu", func(_ *testing.T, s *simulator) {
+			s.queued(func(q query) {
+				if elapse(time.Duration(n/15) * 400 * time.Millisecond); q.address == 99 {
+					elapse(14 * time.Second)
+				}
+				s.respond(q)
+			})
+			l := s.open("")
+			s.readMany(l, probationReads)
+			s.read(l, "holding:99")
+			s.readMany(l, n%15)
+			l = s.restart(l)
+			s.readMany(l, 30)
+			s.want(s.readMany(l, 9), "9")
+		})
+	}
+}
+
+func TestReorderedResponseToAnotherNode(t *testing.T) {
+	testkit.NoRerun(t)
+	for name, reopen := range map[string]func(*simulator, *link) *link{
+		"restart":  (*simulator).restart,
+		"edit":     func(s *simulator, l *link) *link { l.Close(); return s.open("") },
+		"takeover": func(s *simulator, l *link) *link { s.poll(l, 1, ""); return l },
+	} {
+		simulate(t, name, "rtu", func(_ *testing.T, s *simulator) {
+			l := s.open("")
+			s.readMany(l, probationReads)
+			s.queued(func(q query) {
+				if q.address == 6 {
+					s.respond(query{unit: 1, function: 3, address: 99, count: 1})
+					elapse(50 * time.Millisecond)
+				}
+				s.respond(q)
+			})
+			s.want(s.readMany(reopen(s, l), 9), "8")
+		})
+	}
 }

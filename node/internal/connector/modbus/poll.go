@@ -27,6 +27,7 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 		return nil, fmt.Errorf("%s %s", faults[0].Pointer, faults[0].Message)
 	}
 	p := &poller{channelSettings: s, link: l, blocks: blocks, rules: readings.Values(channel.S.Readings.Values), now: channel.ClusterTime}
+	l.started[byte(cmp.Or(s.Unit, l.Unit))].Store(true)
 	l.pollers.Add(1) // until run returns
 	return readings.Start(ctx, channel, l.host.Log(), p.run), nil
 }
@@ -55,8 +56,13 @@ func (p *poller) run(ctx context.Context, q *readings.Queue) {
 	defer ticker.Stop()
 	rate := pollRate{every: p.Every.Std(), start: time.Now()}
 	var delivered map[string]any
+	due := time.Now()
 	for {
 		r := p.poll(ctx)
+		if r.Quality != "bad" || ctx.Err() != nil { // a bad reading explains its own delay
+			q.Delayed(time.Since(due))
+		}
+		due = time.Now().Add(p.Every.Std())
 		if ctx.Err() != nil && r.Errors != nil { // the failure is not the device's
 			return
 		}

@@ -42,6 +42,7 @@ func (ln *line) send(ctx context.Context, l *link, t *transaction) ([]byte, erro
 		return nil, err
 	}
 	t.reused, ln.requested[t.request.shape()] = reused, true
+	ln.startProbation(l, t)
 	if ln.current != nil { // its caller has left, but its unit may be about to transmit
 		if _, err := ln.await(ctx, p); err != nil && ctx.Err() != nil {
 			return nil, err
@@ -49,13 +50,14 @@ func (ln *line) send(ctx context.Context, l *link, t *transaction) ([]byte, erro
 		p.echo = echoUnknown // its echo may have gone to an earlier port
 		backoff.Sleep(ctx, l.Pause.Std())
 	}
-	defer ln.outstanding.count(p)
+	defer ln.count(p)
 	var data []byte
 	if err = ln.synchronize(ctx, l, p, t); err == nil {
 		data, err = ln.confirmedRoundTrip(ctx, l, p, t)
 	}
 	if _, silent := errors.AsType[silence](err); silent && !l.UsesLocalDevice() {
 		p.close() // the socket may be half open
+		ln.closedAt = time.Now()
 	}
 	return data, err
 }
@@ -68,14 +70,14 @@ func (ln *line) synchronize(ctx context.Context, l *link, p *port, t *transactio
 		if !ln.mayHaveQueue(p, t) && !ln.ambiguous(p, t) {
 			return nil
 		}
+		start := time.Now()
 		if _, err := ln.probe(ctx, l, p, t); err != nil {
 			return err
 		}
 		if ln.mayHaveQueue(p, t) {
-			if err := p.discard(ctx, min(l.responseTimeout, l.timeout/3), l.timeout); err != nil {
+			if err := ln.drain(ctx, l, p, unit, time.Since(start)); err != nil {
 				return err
 			}
-			ln.overflowed[unit], ln.behind[unit] = false, false
 		}
 		backoff.Sleep(ctx, l.Pause.Std())
 	}
@@ -85,8 +87,11 @@ func (ln *line) synchronize(ctx context.Context, l *link, p *port, t *transactio
 // mayHaveQueue reports whether the line must fall silent before t. The order of responses cannot
 // show that a queue is empty, because a reordered one can pass as its end.
 func (ln *line) mayHaveQueue(p *port, t *transaction) bool {
-	ln.outstanding.count(p)
+	ln.count(p)
 	unit, b := t.request.unit, ln.outstanding[t.request.shape()]
+	if state := ln.probation[unit]; state.active() && !t.ping && (!state.drained || ln.behind[unit]) {
+		return true
+	}
 	return ln.overflowed[unit] || ln.behind[unit] && b.missing > 0 && b.sharedWith(t.request)
 }
 

@@ -22,6 +22,7 @@ func TestBadFrameFailsOneRead(t *testing.T) {
 	} {
 		simulate(t, want, "rtu", func(_ *testing.T, s *simulator) {
 			l := s.open("")
+			s.readMany(l, probationReads)
 			s.on(func(q query) { s.send(damage(q, s.response(q))) })
 			s.want(s.read(l, "holding:7"), want)
 			s.on(s.respond)

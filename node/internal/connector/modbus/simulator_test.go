@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/readings"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -26,6 +27,7 @@ type simulator struct {
 	t         *testing.T
 	framing   string
 	connector Connector
+	store     *readings.Store
 
 	mu      sync.Mutex
 	script  func(q query)
@@ -45,7 +47,7 @@ func simulate(t *testing.T, name, framing string, test func(*testing.T, *simulat
 	t.Run(name, func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s := &simulator{t: t, framing: framing, connector: New()}
-			s.script = s.respond
+			s.script, s.store = s.respond, readings.NewStore("", time.Now, s.Log())
 			t.Cleanup(func() { elapse(time.Hour) })
 			test(t, s)
 		})
@@ -175,7 +177,9 @@ func (s *simulator) poll(l *link, unit int, more string) connector.Source {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	source, err := l.Receive(s.t.Context(), connector.Subscription{Named: odb.Named[*odb.ChannelSpec]{S: spec.(*odb.ChannelSpec)}})
+	channel := odb.Named[*odb.ChannelSpec]{S: spec.(*odb.ChannelSpec)}
+	channel.ID = fmt.Sprint("unit", unit)
+	source, err := l.Receive(s.t.Context(), connector.Subscription{Named: channel, Buffer: s.store.Buffer(channel)})
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -52,7 +52,7 @@ func (us *units) admit(t *transaction) (probe bool, err error) {
 	}
 	working, _ := us.count()
 	if working > 0 && u.requested.Before(u.retryAt) {
-		return false, fmt.Errorf("unit %d is down since %s and is polled less often: %w", id, u.since.UTC().Format(time.RFC3339), u.cause)
+		return false, fmt.Errorf("unit %d has been down since %s and is polled less often: %w", id, u.since.UTC().Format(time.RFC3339), u.cause)
 	}
 	return working > 0, nil
 }

@@ -27,6 +27,7 @@ const (
 	causeDamage    = "the buffer file was damaged or missing"
 	causeUnsaved   = "the node stopped with readings in memory"
 	causeDeleted   = "the channel was deleted before their delivery"
+	causeDelayed   = "polls were delayed, for example by a silent unit on the same connection"
 	causeSeveral   = "several gaps, which the node's log lists"
 )
 
@@ -129,13 +130,29 @@ func (b *Buffer) markPolled(cause string) {
 	b.history.Polled, b.history.Alive, b.history.Cause = now, now, cause
 }
 
+// tolerance is the longest time without polling that is not a gap.
+func (b *Buffer) tolerance() time.Duration {
+	if p, ok := b.spec.Settings.(Periodic); ok {
+		return max(minInterruption, p.PollInterval())
+	}
+	return minInterruption
+}
+
+// Delayed reports how long ago the poll that has just ended was due. A long delay is a gap.
+func (q *Queue) Delayed(delay time.Duration) {
+	if delay <= minInterruption {
+		return
+	}
+	b := q.buffer
+	defer b.lock()()
+	if now := b.store.now(); delay > b.tolerance() {
+		b.addGap(Gap{From: now.Add(-delay), To: now, Cause: causeDelayed}, false)
+	}
+}
+
 // endInterruption records the time without polling as a gap, unless it was orderly and short.
 func (b *Buffer) endInterruption(end time.Time) {
-	tolerance := minInterruption
-	if p, ok := b.spec.Settings.(Periodic); ok {
-		tolerance = max(tolerance, p.PollInterval())
-	}
-	if h := b.history; !h.Polled.IsZero() && (h.Cause == causeCrash || end.Sub(h.Polled).Abs() > tolerance) {
+	if h := b.history; !h.Polled.IsZero() && (h.Cause == causeCrash || end.Sub(h.Polled).Abs() > b.tolerance()) {
 		b.addGap(Gap{From: h.Polled, To: end, Cause: h.Cause}, false)
 	}
 }

@@ -1,0 +1,59 @@
+package modbus
+
+import (
+	"context"
+	"time"
+)
+
+// probationReads is how many consecutive confirmed reads show that a unit holds back no response.
+const probationReads = 64
+
+// probation is what a line knows about a unit's responses to an earlier process or another node.
+// The zero value assumes that any number of them, of any shape, are outstanding.
+type probation struct {
+	drained bool // the line has been silent after a response of the unit
+	reads   int  // confirmed since then
+}
+
+func (p probation) active() bool { return p.reads < probationReads }
+
+// startProbation applies to all units of a newly opened port, unless the line has just closed it
+// after a timeout, and to the unit of a channel that may have run on another node.
+func (ln *line) startProbation(l *link, t *transaction) {
+	if !t.reused && time.Since(ln.closedAt) > maxSocketIdle {
+		clear(ln.probation[:])
+	}
+	ln.closedAt = time.Time{}
+	if unit := t.request.unit; l.started[unit].Swap(false) {
+		ln.probation[unit] = probation{}
+	}
+}
+
+// count counts the received responses. One that was not requested restarts its unit's probation.
+func (ln *line) count(p *port) {
+	for _, unit := range ln.outstanding.count(p) {
+		ln.probation[unit], ln.behind[unit] = probation{}, true
+	}
+}
+
+// drain waits for silence after a probe with the given round-trip time. The wait is shorter while
+// nothing suggests a queue, because every unit of a new line needs one.
+func (ln *line) drain(ctx context.Context, l *link, p *port, unit byte, roundTrip time.Duration) error {
+	gap := min(l.responseTimeout, l.timeout/3)
+	if !ln.behind[unit] && !ln.overflowed[unit] {
+		chunk, err := p.next(ctx, min(gap, gap/10+2*roundTrip))
+		if len(chunk) == 0 {
+			ln.probation[unit].drained = err == nil
+			return err
+		}
+		ln.behind[unit] = true
+	}
+	if err := p.discard(ctx, gap, l.timeout); err != nil {
+		return err
+	}
+	if ln.count(p); ln.probation[unit].active() {
+		ln.probation[unit] = probation{drained: true}
+	}
+	ln.overflowed[unit], ln.behind[unit] = false, false
+	return nil
+}
