@@ -21,6 +21,10 @@ func TestLiveValuesComeFromTheNodeOfTheLine(t *testing.T) {
 			if _, err := io.ReadFull(c, request); err != nil {
 				return
 			}
+			if request[5] != 2 {
+				c.Write([]byte{2, 0x83, 2, 0x30, 0xF1}) // illegal address
+				continue
+			}
 			c.Write([]byte{2, 3, 4, 0, 0, 0, 217, 0x08, 0xA9}) // unit 2, with the CRC
 		}
 	}))

@@ -27,6 +27,9 @@ func (ln *line) startProbation(l *link, t *transaction) {
 	if unit := t.request.unit; l.started[unit].Swap(false) {
 		ln.probation[unit] = probation{}
 	}
+	if s := t.request.shape(); !ln.requested[s] && ln.outstanding[s].last != nil {
+		ln.probation[s.unit].drained = false // probes have had this shape, and a response may be on its way
+	}
 }
 
 // count counts the received responses. One that was not requested restarts its unit's probation.

@@ -41,8 +41,9 @@ func (ln *line) send(ctx context.Context, l *link, t *transaction) ([]byte, erro
 	if err != nil {
 		return nil, err
 	}
-	t.reused, ln.requested[t.request.shape()] = reused, true
+	t.reused = reused
 	ln.startProbation(l, t)
+	ln.requested[t.request.shape()] = true
 	if ln.current != nil { // its caller has left, but its unit may be about to transmit
 		if _, err := ln.await(ctx, p); err != nil && ctx.Err() != nil {
 			return nil, err
