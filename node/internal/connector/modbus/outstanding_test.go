@@ -54,7 +54,7 @@ func TestUnitDropsStallsAndReorders(t *testing.T) {
 				held = append(held, q)
 				return
 			case fate == 8 && time.Now().After(calm):
-				elapse([]time.Duration{2, 36, 200}[random.IntN(3)] * time.Second)
+				elapse(time.Duration([]int{2, 36, 200}[random.IntN(3)]) * time.Second)
 				calm = time.Now().Add(time.Minute)
 			case fate < 20 && len(held) > 0:
 				i := random.IntN(len(held))

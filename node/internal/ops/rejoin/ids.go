@@ -7,7 +7,7 @@ import (
 
 	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/odb"
-	"signalbox.internal/odb/sqldb"
+	"signalbox.internal/odb/sqldb" //nolint:depguard // a superseded replica is always a SQLite file
 )
 
 // idStore gives access to hashed deduplication IDs.

@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/atomicfile"
 	"signalbox.internal/odb/replica"
-	"signalbox.internal/odb/sqldb"
+	"signalbox.internal/odb/sqldb" //nolint:depguard // a superseded replica is always a SQLite file
 )
 
 // merger is one attempt to merge a superseded ODB.
