@@ -79,7 +79,11 @@ func (a *API) orphanWarnings(ctx context.Context, stopped []stoppedConsumer, ver
 		return []string{unknownOrphans(verb)}
 	}
 	for _, s := range stopped {
-		if n := waiting[s.queue]; n != 0 || s.topic != "" {
+		n := waiting[s.queue]
+		if n == 0 && s.buffered && verb == "orphaned" { // a node that has applied the change no longer reports its buffer
+			n = unknownCount
+		}
+		if n != 0 || s.topic != "" {
 			warnings = append(warnings, s.warning(verb, n))
 		}
 	}

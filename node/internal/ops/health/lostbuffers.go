@@ -20,17 +20,22 @@ func (r report) backlogOf(channel string) (count int64, oldest time.Time) {
 }
 
 // possibleLosses returns a gap for each channel of which a removed node that could not be asked may have held
-// readings. last is zero if no report of the node is known.
-func possibleLosses(snap *odb.Snapshot, m odb.Member, last datedReport, cause string) (all []removedBuffer) {
+// readings. last is zero if no report of the node is known. known has the cause and, after a restore, the start.
+func possibleLosses(snap *odb.Snapshot, m odb.Member, last datedReport, known readings.Gap) (all []removedBuffer) {
 	for _, c := range bufferedChannels(snap) {
 		count, oldest := last.backlogOf(c.Name)
-		gap := readings.Gap{From: oldest, To: m.Removed, Cause: cause}
+		gap := readings.Gap{From: oldest, To: m.Removed, Cause: known.Cause}
 		switch {
 		case count > 0:
 		case !mayHavePolled(snap, c, m, instant.Latest(m.Joined, last.at)):
 			continue
-		case last.at.IsZero():
-			gap.From, gap.Cause = instant.Latest(m.Joined, m.Seen), cause+", including older ones"
+		case !known.From.IsZero():
+			gap.From = known.From
+		case last.at.IsZero(): // the backlog can be of any age
+			gap.From, gap.Cause = m.Joined, known.Cause+"; the gap starts at an unknown time in this period, after the last reading that was delivered"
+			if c.Version == 1 {
+				gap.From = instant.Latest(m.Joined, c.Updated)
+			}
 		default:
 			gap.From = last.at
 		}

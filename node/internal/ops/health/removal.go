@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/connector/readings"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/peering/member"
@@ -68,11 +67,8 @@ func (m *Monitor) buffersOf(ctx context.Context, snap *odb.Snapshot, v member.Vi
 	if err != nil {
 		last := m.lastReport(v.ID)
 		v.Removed = now
-		if v.State != cluster.Up && !v.Heard.IsZero() {
-			v.Seen = now.Add(-time.Since(v.Heard))
-		}
 		cause := "node " + v.Name + " was removed while it was unreachable, so any readings in its buffer are lost"
-		return append(gapsOf(v, last.report), possibleLosses(snap, v.Member, last, cause)...)
+		return append(gapsOf(v, last.report), possibleLosses(snap, v.Member, last, readings.Gap{Cause: cause})...)
 	}
 	all = gapsOf(v, r)
 	for _, c := range bufferedChannels(snap) {
@@ -111,10 +107,11 @@ func unrecordedBuffers(snap *odb.Snapshot, members []odb.Member, recorded []remo
 		if slices.ContainsFunc(members, func(n odb.Member) bool { return n.By == "restore" && n.Joined.Sub(m.Removed).Abs() < time.Minute }) {
 			cause = "the cluster was restored from a backup, so any readings in the buffer of node " + m.Name + " are lost"
 		}
+		var from time.Time
 		if backup, err := time.Parse(time.RFC3339, restored.Value); err == nil && restored.At.Sub(m.Removed).Abs() < time.Minute {
-			m.Seen = backup // a replicated ODB stores Seen only once a day
+			from, cause = backup, cause+", including older ones"
 		}
-		all = append(all, possibleLosses(snap, m, datedReport{}, cause)...)
+		all = append(all, possibleLosses(snap, m, datedReport{}, readings.Gap{From: from, Cause: cause})...)
 	}
 	return all
 }

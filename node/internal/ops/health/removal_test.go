@@ -41,7 +41,8 @@ func TestPossibleLosses(t *testing.T) {
 		last          datedReport
 		updated, from int // from is 0 for no gap
 	}{
-		"no report":               {"all", 1, datedReport{}, 5, 30},
+		"no report":               {"all", 1, datedReport{}, 5, 5},
+		"moved, and no report":    {"b", 2, datedReport{}, 35, 1},
 		"empty when last asked":   {"a", 1, empty, 5, 20},
 		"moved with a backlog":    {"b", 2, waiting, 18, 15},
 		"moved after the crash":   {"b", 2, empty, 35, 20},
@@ -54,7 +55,7 @@ func TestPossibleLosses(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, want := possibleLosses(snap, node, tc.last, "lost"), readings.Gap{From: at(tc.from), To: at(40), Cause: "lost"}
+		got, want := possibleLosses(snap, node, tc.last, readings.Gap{Cause: "lost"}), readings.Gap{From: at(tc.from), To: at(40), Cause: "lost"}
 		if len(got) != min(tc.from, 1) || len(got) == 1 && !strings.HasPrefix(got[0].Text, want.String()) {
 			t.Errorf("%s: got %v, want the start at minute %d", name, got, tc.from)
 		}

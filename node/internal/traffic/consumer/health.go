@@ -291,7 +291,7 @@ func Summarize(statuses []api.ChannelStatus) []api.ChannelSummary {
 // as the consumer. It changes the reason to say that the named node is not responding or has not started.
 func setReasonIfAllStandby(sum *api.ChannelSummary) {
 	if node, ok := strings.CutSuffix(sum.Reason, standbyReasonSuffix); ok && sum.State == api.ChannelStandby {
-		sum.Reason = node + " should consume this channel, but is not responding or has not started to"
+		sum.Reason = node + " should consume this channel, but is not responding or has not started it"
 	}
 }
 
