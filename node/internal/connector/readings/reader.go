@@ -138,9 +138,20 @@ func (r *Reader) enter(next phase) {
 	r.phase = max(r.phase, next)
 }
 
+// Pause ends delivery and leaves the readings in the buffer, unless the channel is stopping.
+func (r *Reader) Pause() {
+	defer r.buffer.lock()()
+	select {
+	case <-r.stopping:
+	default:
+		r.enter(retaining)
+	}
+}
+
 // Drain implements [connector.Drainer]. Readings that are neither processed nor stored as dead
 // letters stay in the buffer.
 func (r *Reader) Drain(ctx context.Context, successor *odb.ChannelSpec) {
+	r.Pause()
 	limit, next := r.drainPlan(successor)
 	timer := time.NewTimer(limit)
 	defer timer.Stop()
@@ -163,11 +174,6 @@ func (r *Reader) Drain(ctx context.Context, successor *odb.ChannelSpec) {
 func (r *Reader) drainPlan(successor *odb.ChannelSpec) (time.Duration, phase) {
 	b := r.buffer
 	defer b.lock()()
-	select {
-	case <-r.stopping:
-	default:
-		r.enter(retaining)
-	}
 	if usesDisk(b.spec) || usesDisk(successor) || b.waiting() > int64(len(b.memory)) {
 		return diskDrain, retaining
 	}

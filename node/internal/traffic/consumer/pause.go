@@ -74,7 +74,10 @@ func (cr *channelRunner) awaitUnpaused(ctx context.Context) (_ context.Context, 
 	cr.awaitResume(ctx, reason)
 	ctx, cancel := context.WithCancelCause(ctx)
 	r := &cr.deadStreak
-	pause := func() { cancel(errors.New(reason)) }
+	pause := func() {
+		cancel(errors.New(reason))
+		cr.pauseReader()
+	}
 	r.mu.Lock()
 	r.pause = pause
 	r.mu.Unlock()

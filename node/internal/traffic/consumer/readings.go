@@ -46,6 +46,16 @@ func (cr *channelRunner) pollAndDeliver(ctx, callCtx context.Context) {
 	}
 }
 
+// pauseReader stops delivery from the buffer at once. The session drains in the background, which
+// would let the next reading become a dead letter too.
+func (cr *channelRunner) pauseReader() {
+	if s := cr.session.Load(); s != nil {
+		if reader, ok := s.source.(*readings.Reader); ok {
+			reader.Pause()
+		}
+	}
+}
+
 // poll keeps a source open, and so its producer running, until ctx is canceled.
 func (cr *channelRunner) poll(ctx context.Context, source connector.Source, release func()) {
 	defer cr.close(ctx, source, release)
