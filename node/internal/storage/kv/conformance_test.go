@@ -28,7 +28,7 @@ func operationsOf(s *kv.Store) operations { return state.New(state.Config{Redis:
 
 // outcome runs an operation and returns its result as JSON, or the code of its error.
 func (o operations) outcome(ctx context.Context, name, args string) string {
-	result, err := o[name](ctx, nil, json.RawMessage(args))
+	result, err := o[name](ctx, &service.Call{}, json.RawMessage(args))
 	if err != nil {
 		return service.AsError(err).Code
 	}
