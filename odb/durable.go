@@ -46,14 +46,16 @@ const (
 	PayloadDeadLetterSummary
 	PayloadDeadLetterBody
 	PayloadCursor
+	PayloadWorkflowRun
+	PayloadWorkflowEvent
 )
 
 // PayloadRef locates an opaque value.
 type PayloadRef struct {
 	Kind     PayloadKind
-	Name     string // of the queue or cursor, or the ID of the dead letter
+	Name     string // of the queue or cursor, the ID of the dead letter, or the key of the run
 	Key      string // of a cursor entry
-	Due, Seq int64  // of a message
+	Due, Seq int64  // of a message; Seq is also the position of an event
 }
 
 // Payload is an opaque value and its location.

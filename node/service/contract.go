@@ -28,6 +28,14 @@ type Spec struct {
 	// Options marks a service that handles the HTTP method OPTIONS. Channels without CORS settings
 	// pass such requests to it instead of responding themselves.
 	Options bool
+
+	// Workflow is set if calling the service starts a run of a workflow.
+	Workflow *WorkflowSpec `json:",omitempty"`
+}
+
+// WorkflowSpec holds the settings that a workflow declares.
+type WorkflowSpec struct {
+	Concurrency int // how many of its runs execute at a time on one node; 0 means the default
 }
 
 // Service is named code that answers a request. Handle may be called by any

@@ -15,6 +15,7 @@ type effects struct {
 	running atomic.Int64
 	seen    atomic.Int64
 	writes  atomic.Int64 // those of seen that wrote to a device
+	unknown atomic.Int64 // those of seen that the other system did not confirm
 
 	connection atomic.Pointer[string] // of the last such operation
 }
@@ -38,6 +39,25 @@ func (c *Call) WatchOtherEffects() (happened func() bool) {
 	e := c.effects.Load()
 	before := e.seen.Load() - e.writes.Load()
 	return func() bool { return e.running.Load() > 0 || e.seen.Load()-e.writes.Load() != before }
+}
+
+// HasUnknownEffect reports whether an operation that [Call.WatchEffects] counted is still running or
+// was not confirmed by the other system.
+func (c *Call) HasUnknownEffect() bool {
+	e := c.effects.Load()
+	return e != nil && (e.running.Load() > 0 || e.unknown.Load() > 0)
+}
+
+// NoteUnknownEffect is like [Call.NoteEffect], for an operation that the other system did not confirm.
+func (c *Call) NoteUnknownEffect() {
+	c.NoteEffect()
+	c.countUnknown()
+}
+
+func (c *Call) countUnknown() {
+	for e := c.effects.Load(); e != nil; e = e.outer {
+		e.unknown.Add(1)
+	}
 }
 
 // NoteEffect records that the call may have changed another system. An operation uses it

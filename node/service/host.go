@@ -48,6 +48,17 @@ func NewHost(groups ...map[string]Operation) (*Host, error) {
 	return h, nil
 }
 
+// Restricted returns a host whose operations fail with the error that deny returns for their name, if any.
+func (h *Host) Restricted(deny func(name string) error) *Host {
+	out := &Host{ops: maps.Clone(h.ops), library: h.library}
+	for name := range h.ops {
+		if err := deny(name); err != nil {
+			out.ops[name] = func(context.Context, *Call, json.RawMessage) (any, error) { return nil, err }
+		}
+	}
+	return out
+}
+
 // Names returns the names of all operations, sorted.
 func (h *Host) Names() []string { return slices.Sorted(maps.Keys(h.ops)) }
 
@@ -67,7 +78,13 @@ func (h *Host) run(ctx context.Context, c *Call, name string, args []byte) (resu
 	}
 	if c.effects.Load() != nil && !h.library[name] {
 		end := c.beginEffect(name, args)
-		defer func() { end(MayHaveEffect(name, args, result, err)) }()
+		defer func() {
+			effect := MayHaveEffect(name, args, result, err)
+			if effect && !confirmed(name, result, err) {
+				c.countUnknown()
+			}
+			end(effect)
+		}()
 	}
 	defer func() {
 		if p := recover(); p != nil {

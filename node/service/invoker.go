@@ -127,7 +127,7 @@ func (i *Invoker) nested(ctx context.Context, parent *Call, name string, input [
 	out, err := i.run(ctx, c)
 	if err != nil {
 		if c.effects.Load() != nil && OutcomeUnknown(err) {
-			c.NoteEffect()
+			c.NoteUnknownEffect()
 		}
 		parent.NoteUse(UseService, name, err)
 		return nil, err

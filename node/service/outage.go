@@ -36,7 +36,7 @@ func (c *Call) NoteOutage(o Outage) {
 // noteTopicOutage records the error of an operation if a topic is full or its storage unavailable.
 func (c *Call) noteTopicOutage(e *Error) {
 	switch e.Code {
-	case "topic.full", "topic.unavailable", "topic.outcome_unknown":
+	case "topic.full", "topic.unavailable", "topic.outcome_unknown", "workflow.unavailable":
 		c.NoteOutage(Outage{Err: e})
 	}
 }

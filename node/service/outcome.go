@@ -74,6 +74,16 @@ func MayHaveEffect(op string, args, result []byte, err error) bool {
 	return true
 }
 
+// confirmed reports whether an operation that may have had an effect got a definite response. An HTTP
+// server error is none, because it can follow the effect or come from a gateway.
+func confirmed(op string, result []byte, err error) bool {
+	if err != nil || !strings.HasPrefix(op, "http.") {
+		return err == nil
+	}
+	var response struct{ Status int }
+	return json.Unmarshal(result, &response) == nil && response.Status < http.StatusInternalServerError
+}
+
 // withinCluster reports whether an operation itself changes no other system. Nested calls
 // report their own operations.
 func withinCluster(op string) bool {

@@ -38,7 +38,7 @@ const requestOp = "http.request"
 
 func send(ctx context.Context, l *link, c *service.Call, a *arguments) (json.RawMessage, error) {
 	r := a.read
-	r.CID, r.NoteEffect = c.CID, c.NoteEffect
+	r.CID, r.NoteEffect = c.CID, c.NoteUnknownEffect
 	r.InOnce = (r.Method == http.MethodPut || r.Method == http.MethodDelete) && inOnce(c)
 	if a.As == asBlob {
 		r.Spool = c.Blobs

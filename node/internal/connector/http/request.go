@@ -51,7 +51,7 @@ type request struct {
 	KeepMethod  bool   // a redirect that would change the method is the response
 	Described   bool   // its span already has a target
 	CID         string // sent on as X-Correlation-ID
-	NoteEffect  func() // see [service.Call.NoteEffect]; may be nil
+	NoteEffect  func() // see [service.Call.NoteUnknownEffect]; may be nil
 }
 
 // plan is a request that has been checked and can be sent many times.

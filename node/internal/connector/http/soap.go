@@ -122,7 +122,7 @@ func callSOAP(ctx context.Context, l *link, c *service.Call, a *soapCall) (soapR
 	}
 	r := request{
 		Method: http.MethodPost, Header: map[string]string{}, Body: p.Bytes, ContentType: p.ContentType, Idempotent: a.Idempotent, Described: true, KeepMethod: true,
-		Timeout: time.Duration(a.TimeoutMS) * time.Millisecond, CID: c.CID, NoteEffect: c.NoteEffect,
+		Timeout: time.Duration(a.TimeoutMS) * time.Millisecond, CID: c.CID, NoteEffect: c.NoteUnknownEffect,
 	}
 	if l.soap.Version == soap.V11 {
 		r.Header["Soapaction"] = `"` + action + `"`

@@ -34,6 +34,8 @@ const (
 	Outcomes = "the settling of outcomes"
 	// MergedIDs is support for importing the deduplication IDs of a superseded replica.
 	MergedIDs = "the import of deduplication IDs"
+	// Workflows is support for storing and executing the runs of workflows.
+	Workflows = "workflows"
 	// supportRole is support for accounts and tokens with the role [odb.Support].
 	supportRole = "the role support"
 	// secondFactor is support for accounts with a second factor.
@@ -47,7 +49,7 @@ const (
 )
 
 // capabilities lists the features that cannot be derived from the fields of definitions.
-var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, modbusBitsAndStrings, hl7Batches, DurableMessages, MovedMessages, Origins, TimeSteps, Outcomes, MergedIDs, supportRole, secondFactor, scheduledMute, integrations, zatoServices}
+var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, modbusBitsAndStrings, hl7Batches, DurableMessages, MovedMessages, Origins, TimeSteps, Outcomes, MergedIDs, Workflows, supportRole, secondFactor, scheduledMute, integrations, zatoServices}
 
 // baselineText lists, one per line, the features of the releases that predate [Announce]. It never
 // changes.
