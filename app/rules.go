@@ -102,5 +102,11 @@ func rules() []rule {
 		{"POST", "/revert", destructive, true},
 		{"POST", "/verify", reads, false},
 		{"POST", "/verify/accept", changesIt, false},
+		{"POST", "/workflow-runs/signal", changesIt, true},
+		{"POST", "/workflow-runs/retry", changesIt, true},
+		{"POST", "/workflow-runs/settle", changesIt, true},
+		{"POST", "/workflow-runs/cancel", destructive, true},
+		{"POST", "/workflow-runs/resume", destructive, true},
+		{"POST", "/workflow-runs/migrate", changesIt, true},
 	}
 }

@@ -96,6 +96,7 @@ type Config struct {
 	Scheduler    Scheduler
 	Messages     Messages
 	Outcomes     *ledger.Ledger    // may be nil
+	Workflows    Workflows         // may be nil
 	Ledger       *runledger.Ledger // of integrations; may be nil
 	Trials       Trials
 	Invoker      Invoker

@@ -75,7 +75,7 @@ func (a *API) table() []route {
 		a.inventoryRoutes(), a.starterRoutes(), a.odbRoutes(), a.storageRoutes(), a.joinRoutes(), a.nodeRoutes(), a.balancerRoutes(), a.consumerRoutes(), a.channelFileRoutes(), a.connectionTestRoutes(), a.restartRoutes(), a.replacementRoutes(), a.upgradeRoutes(), a.certificateRoutes(),
 		a.hostRoutes(), a.scheduleRoutes(), a.jobRoutes(), a.runRoutes(), a.keyValueRoutes(), a.dictionaryRoutes(), a.messageRoutes(), a.topicRoutes(), a.alertRoutes(), a.flowRoutes(),
 		a.backupScheduleRoutes(), a.registerRoutes(), a.pauseRoutes(), a.identityRoutes(), a.browseRoutes(),
-		a.mapperRoutes(), a.onceRoutes(), a.mergeRoutes(),
+		a.mapperRoutes(), a.onceRoutes(), a.mergeRoutes(), a.workflowRoutes(),
 	)
 	for i := range all {
 		rt := &all[i]

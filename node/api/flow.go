@@ -37,6 +37,7 @@ type FlowNode struct {
 	Undefined bool   `json:"undefined,omitempty" jsonschema:"the connection or service is used but does not exist, or the topic has no subscription"`
 	Disabled  bool   `json:"disabled,omitempty"`
 	BuiltIn   bool   `json:"built_in,omitempty" jsonschema:"the service is part of Signalbox"`
+	Workflow  bool   `json:"workflow,omitempty" jsonschema:"the service is a workflow, and its edges lead to its steps"`
 	Dynamic   bool   `json:"dynamic,omitempty" jsonschema:"the service computes names at run time or its code cannot be analyzed, so some edges appear only after a call"`
 	FlowTraffic
 }

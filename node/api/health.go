@@ -43,6 +43,10 @@ const (
 	ConditionReadingsDegraded    = "readings_degraded"    // kind channel
 	ConditionUnknownOutcome      = "unknown_outcome"      // kind service or cluster: the number of operations to settle
 	ConditionInputChanged        = "input_changed"        // kind service: an integration's input lacks expected fields
+
+	ConditionWorkflowParked  = "workflow_parked"  // kind service: the number of runs that need an operator's decision
+	ConditionWorkflowPaused  = "workflow_paused"  // kind service: the number of runs that a restore has paused
+	ConditionWorkflowOverdue = "workflow_overdue" // kind service: the number of runs that should have continued
 )
 
 // ClusterHealth is the health model that the console, status, metrics and alerts share.

@@ -44,6 +44,9 @@ type Message struct {
 
 	Records string `json:"records,omitempty" jsonschema:"if the entry stands for records of an integration: written, skipped, rejected or unprocessed"`
 
+	Workflow string `json:"workflow,omitempty" jsonschema:"with run, the workflow run that this entry belongs to; such an entry cannot be resent"`
+	Run      string `json:"run,omitempty"`
+
 	// The life cycle belongs to the message; the fields above describe one of its attempts.
 	Identity   string           `json:"identity,omitempty" jsonschema:"shared by all attempts of one message"`
 	State      string           `json:"state,omitempty" jsonschema:"done, refused, retrying, failed (awaiting a resend or discard) or resolved"`

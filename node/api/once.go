@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// OnceRecord is the record of a ctx.once operation, or of a device write whose outcome is unknown.
+// OnceRecord is the record of a ctx.once operation, or of a device write or workflow step whose outcome is unknown.
 type OnceRecord struct {
 	Key        string        `json:"key"`
-	Kind       string        `json:"kind" jsonschema:"once or write"`
+	Kind       string        `json:"kind" jsonschema:"once, write or step"`
 	State      string        `json:"state" jsonschema:"running, done or lost (the outcome is unknown)"`
 	Version    string        `json:"version" jsonschema:"changes with each attempt and decision"`
 	At         time.Time     `json:"at" jsonschema:"when the operation started"`
@@ -21,6 +21,10 @@ type OnceRecord struct {
 	Value      string        `json:"value,omitempty" jsonschema:"the value of a device write; may be truncated"`
 	Keys       []BusinessKey `json:"keys,omitempty"`
 	Warning    string        `json:"warning,omitempty"`
+
+	Workflow string `json:"workflow,omitempty" jsonschema:"with run and step, identifies a record of the kind step"`
+	Run      string `json:"run,omitempty"`
+	Step     string `json:"step,omitempty"`
 }
 
 // OnceQuery selects records, in the order of their keys.
@@ -35,7 +39,7 @@ type OnceQuery struct {
 type OnceDecision struct {
 	Key      string          `json:"key"`
 	Version  string          `json:"version,omitempty" jsonschema:"the listed version; any other causes a conflict"`
-	Result   json.RawMessage `json:"result,omitempty" jsonschema:"what ctx.once returns from now on; required to settle its key"`
+	Result   json.RawMessage `json:"result,omitempty" jsonschema:"what ctx.once or the workflow step returns; required to settle either"`
 	Force    bool            `json:"force,omitempty" jsonschema:"release a completed operation, so that it runs again, or settle it with another result"`
 	NoResend bool            `json:"no_resend,omitempty" jsonschema:"do not resend the messages that failed on this key"`
 }

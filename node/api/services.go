@@ -23,6 +23,7 @@ type Service struct {
 	Output         json.RawMessage `json:"output,omitempty" jsonschema:"JSON Schema; absent if the output is unspecified"`
 	InFlight       int64           `json:"in_flight"`
 	Figures        *Figures        `json:"figures,omitempty"`
+	Workflow       bool            `json:"workflow,omitempty" jsonschema:"calling the service starts a run of a workflow"`
 }
 
 // Version is one version of the package that a service is in.

@@ -76,6 +76,7 @@ type WorkflowRunDetail struct {
 	Recorded  *WorkflowEvent  `json:"recorded,omitempty" jsonschema:"with not_deterministic: what the history has"`
 	Requested *WorkflowEvent  `json:"requested,omitempty" jsonschema:"with not_deterministic: what the function requested instead"`
 	Withheld  string          `json:"withheld,omitempty" jsonschema:"why inputs and results are absent"`
+	Redacted  bool            `json:"redacted,omitempty" jsonschema:"some values were replaced by a placeholder"`
 }
 
 // WorkflowEvent is one entry of a run's timeline.
@@ -122,6 +123,9 @@ type WorkflowRunRef struct {
 	ID       string `json:"id"`
 	Version  int64  `json:"version,omitempty" jsonschema:"the listed version; the action is skipped if the run has changed since"`
 }
+
+// MaxWorkflowAction is the maximum number of runs in a [WorkflowAction].
+const MaxWorkflowAction = 200
 
 // WorkflowAction is an operator's action on up to 200 runs.
 type WorkflowAction struct {

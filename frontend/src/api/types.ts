@@ -1715,6 +1715,8 @@ export interface FlowNode extends FlowTraffic {
   disabled?: boolean;
   /** the service is part of Signalbox */
   built_in?: boolean;
+  /** the service is a workflow, and its edges lead to its steps */
+  workflow?: boolean;
   /** the service computes names at run time or its code cannot be analyzed, so some edges appear only after a call */
   dynamic?: boolean;
 }
@@ -2650,6 +2652,9 @@ export interface Message {
   batch?: boolean;
   /** if the entry stands for records of an integration: written, skipped, rejected or unprocessed */
   records?: string;
+  /** with run, the workflow run that this entry belongs to; such an entry cannot be resent */
+  workflow?: string;
+  run?: string;
   /** shared by all attempts of one message */
   identity?: string;
   /** done, refused, retrying, failed (awaiting a resend or discard) or resolved */
@@ -3144,10 +3149,10 @@ export interface RescueRisk {
   detail: string;
 }
 
-/** OnceRecord is the record of a ctx.once operation, or of a device write whose outcome is unknown. */
+/** OnceRecord is the record of a ctx.once operation, or of a device write or workflow step whose outcome is unknown. */
 export interface OnceRecord {
   key: string;
-  /** once or write */
+  /** once, write or step */
   kind: string;
   /** running, done or lost (the outcome is unknown) */
   state: string;
@@ -3169,6 +3174,10 @@ export interface OnceRecord {
   value?: string;
   keys?: BusinessKey[];
   warning?: string;
+  /** with run and step, identifies a record of the kind step */
+  workflow?: string;
+  run?: string;
+  step?: string;
 }
 
 /** OnceQuery selects records, in the order of their keys. */
@@ -3184,7 +3193,7 @@ export interface OnceDecision {
   key: string;
   /** the listed version; any other causes a conflict */
   version?: string;
-  /** what ctx.once returns from now on; required to settle its key */
+  /** what ctx.once or the workflow step returns; required to settle either */
   result?: unknown;
   /** release a completed operation, so that it runs again, or settle it with another result */
   force?: boolean;
@@ -3769,6 +3778,8 @@ export interface Service {
   output?: unknown;
   in_flight: number;
   figures?: Figures;
+  /** calling the service starts a run of a workflow */
+  workflow?: boolean;
 }
 
 /** Version is one version of the package that a service is in. */
@@ -4212,6 +4223,176 @@ export interface WitnessAnswer {
   nodes: Member[];
   /** the upgrade_keys setting of the responding node */
   upgrade_keys?: string;
+}
+
+/** Workflow summarizes a workflow that is deployed or has runs. */
+export interface Workflow {
+  name: string;
+  doc?: string;
+  /** the deployed version; absent if the workflow was removed */
+  hash?: string;
+  counts: WorkflowCount[];
+  overdue: number;
+  /** open runs on another version than the deployed one */
+  older: number;
+}
+
+/** WorkflowCount is the number of runs in one state at one step. */
+export interface WorkflowCount {
+  state: string;
+  step?: string;
+  runs: number;
+}
+
+/** WorkflowRun describes a run without its content. */
+export interface WorkflowRun {
+  workflow: string;
+  id: string;
+  /** running, waiting, parked, paused, done, failed or cancelled */
+  state: string;
+  /** the current step, the awaited signals, or sleep */
+  step?: string;
+  /** why it is parked: unknown_outcome, step_failed, undo_failed, not_deterministic, code_failed or too_large */
+  reason?: string;
+  /** what is wrong and what to try */
+  problem?: string;
+  warning?: string;
+  /** the version of the workflow's code */
+  hash: string;
+  /** increases with each change of the run */
+  version: number;
+  started: string;
+  updated: string;
+  /** when its sleep, wait or retry delay ends */
+  due?: string;
+  overdue?: boolean;
+  /** it has failed or was canceled, and its steps are being undone */
+  undoing?: boolean;
+  /** the signals that it waits for */
+  awaits?: string[];
+  /** the steps or the undo that have no outcome yet; a list omits their inputs */
+  pending?: WorkflowEvent[];
+  /** of the message that started it */
+  cid?: string;
+  /** the channel or job that started it */
+  channel?: string;
+  keys?: BusinessKey[];
+  /** those that its state allows: signal, retry, settle, cancel, resume, migrate */
+  actions: string[];
+}
+
+/** WorkflowRunDetail is a run with its content and history. */
+export interface WorkflowRunDetail extends WorkflowRun {
+  input?: unknown;
+  result?: unknown;
+  /** why it failed or was canceled */
+  error?: WorkflowError;
+  events: WorkflowEvent[];
+  /** with not_deterministic: what the history has */
+  recorded?: WorkflowEvent;
+  /** with not_deterministic: what the function requested instead */
+  requested?: WorkflowEvent;
+  /** why inputs and results are absent */
+  withheld?: string;
+  /** some values were replaced by a placeholder */
+  redacted?: boolean;
+}
+
+/** WorkflowEvent is one entry of a run's timeline. */
+export interface WorkflowEvent {
+  /** start, restart, step, undo, sleep, wait, now, uuid, signal, fail, cancel, retry, resume, migrate or done */
+  kind: string;
+  /** when it was recorded */
+  at?: string;
+  /** when a step, undo, sleep or wait started */
+  began?: string;
+  /** of the step or signal; for a wait, the signals; for migrate, the new version */
+  name?: string;
+  service?: string;
+  /** only while pending: ready, running, retrying, unknown, failed or too_large */
+  status?: string;
+  /** for a signal, its data */
+  input?: unknown;
+  result?: unknown;
+  /** the rejection; while pending, the last attempt's error */
+  error?: WorkflowError;
+  /** the signal that ended a wait; absent after a timeout */
+  signal?: string;
+  attempts?: number;
+  /** a step's ctx.message.id, or a signal's ID */
+  key?: string;
+  /** of the last attempt in the message log */
+  cid?: string;
+  node?: string;
+  /** the account that sent the signal or made the decision */
+  by?: string;
+}
+
+/** WorkflowError is why a step or a run failed. */
+export interface WorkflowError {
+  code: string;
+  message: string;
+  status?: number;
+  details?: unknown;
+}
+
+/** WorkflowQuery selects runs, the newest first. */
+export interface WorkflowQuery {
+  workflow?: string;
+  /** a state, open (not finished) or overdue */
+  state?: string;
+  step?: string;
+  reason?: string;
+  /** a part of the run's ID */
+  q?: string;
+  after?: string;
+  limit?: number;
+}
+
+/** WorkflowRunRef names a run. */
+export interface WorkflowRunRef {
+  workflow: string;
+  id: string;
+  /** the listed version; the action is skipped if the run has changed since */
+  version?: number;
+}
+
+/** WorkflowAction is an operator's action on up to 200 runs. */
+export interface WorkflowAction {
+  runs: WorkflowRunRef[];
+  /** report what would happen, and change nothing */
+  dry_run?: boolean;
+  /** signal: its name */
+  signal?: string;
+  /** signal: a repeated ID is ignored */
+  signal_id?: string;
+  /** signal: its data */
+  data?: unknown;
+  /** retry and settle: the step; required if several need a decision */
+  step?: string;
+  /** settle: the step happened, with this result */
+  result?: unknown;
+  /** settle: the step did not happen, and is rejected with this reason */
+  fail?: string;
+  /** cancel: why */
+  reason?: string;
+  /** resume: park before each next step, because it may have happened since the backup */
+  confirm?: boolean;
+}
+
+/** WorkflowOutcome is the result of an action on one run. */
+export interface WorkflowOutcome {
+  workflow: string;
+  id: string;
+  /** the run was changed, or would be without dry_run */
+  changed: boolean;
+  state?: string;
+  /** the step that was retried or settled */
+  step?: string;
+  /** absent on success; otherwise not_found, conflict, invalid or unavailable */
+  code?: string;
+  /** why it failed or changed nothing, or what remains to do */
+  detail?: string;
 }
 
 /** DescribeWSDLRequest gives a WSDL either as files or as the soap settings of a connection. */
@@ -5926,7 +6107,7 @@ export interface Retention {
   audit_days: number;
   /** number of recent versions to retain per package, even if unused */
   package_versions: number;
-  /** days to retain finished job runs */
+  /** days to retain finished runs of jobs and workflows */
   run_days: number;
 }
 

@@ -1,0 +1,111 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// Workflows reads and changes the runs of workflows. Its results are not redacted.
+type Workflows interface {
+	Workflows(ctx context.Context) ([]api.Workflow, error)
+	List(ctx context.Context, q api.WorkflowQuery) (api.List[api.WorkflowRun], error)
+	Show(ctx context.Context, workflow, id string) (api.WorkflowRunDetail, error)
+	Act(ctx context.Context, action, account string, in api.WorkflowAction) ([]api.WorkflowOutcome, error)
+	// Needed maps each service to the workflows whose open runs need it.
+	Needed(ctx context.Context) (map[string][]string, error)
+}
+
+func (a *API) workflowRoutes() []route {
+	get := http.MethodGet
+	action := func(name string, role odb.Role, e effect, summary string) route {
+		return route{
+			method: http.MethodPost, path: "/workflow-runs/" + name, effect: e, dryRun: true, role: role, id: name + "WorkflowRuns", timeout: resendTime,
+			body: api.WorkflowAction{}, answer: api.List[api.WorkflowOutcome]{}, handle: a.actOnRuns(name), summary: summary + " Returns one outcome per run.",
+		}
+	}
+	return []route{
+		{
+			method: get, path: "/workflows", role: odb.Viewer, id: "listWorkflows", answer: api.List[api.Workflow]{}, handle: a.listWorkflows,
+			summary: "List the workflows that are deployed or have runs, with the number of runs by state and step.",
+		},
+		{
+			method: get, path: "/workflow-runs", role: odb.Support, id: "listWorkflowRuns", answer: api.List[api.WorkflowRun]{}, handle: a.listWorkflowRuns,
+			summary: "List workflow runs, newest first, without inputs and results. Paginated.",
+			query: []param{
+				{"workflow", "string", "filter by workflow", false},
+				{"state", "string", "a state, open (not finished) or overdue", false},
+				{"step", "string", "filter by current step", false},
+				{"reason", "string", "only runs that are parked for this reason", false},
+				{"q", "string", "case-insensitive substring of the run's ID", false},
+				{"limit", "integer", "maximum number of results; default 100, at most 1000", false},
+				{"after", "string", "next from the previous page", false},
+			},
+		},
+		{
+			method: get, path: "/workflow-run", role: odb.Support, id: "showWorkflowRun", answer: api.WorkflowRunDetail{}, handle: a.showWorkflowRun,
+			summary: "Get a workflow run with its history. Inputs and results are redacted like message content, and require the role that can read it.",
+			query:   []param{{"workflow", "string", "name of the workflow", true}, {"id", "string", "ID of the run", true}},
+		},
+		action(api.RunSignal, odb.Operator, mutating, "Send a signal to workflow runs in the name of the caller's account."),
+		action(api.RunRetry, odb.Operator, mutating, "Retry the step or the function of parked workflow runs."),
+		action(api.RunSettle, odb.Operator, mutating, "Record the result of a parked step, or that it failed, without running it."),
+		action(api.RunCancel, odb.Operator, destructive, "Cancel workflow runs and undo their completed steps."),
+		action(api.RunResume, odb.Operator, destructive, "Resume workflow runs that a restore has paused."),
+		action(api.RunMigrate, odb.Developer, mutating, "Move open workflow runs to the deployed version if their history matches it."),
+	}
+}
+
+func (a *API) listWorkflows(c *call) (any, error) {
+	out := api.List[api.Workflow]{Items: []api.Workflow{}}
+	if a.cfg.Workflows == nil {
+		return out, nil
+	}
+	items, err := a.cfg.Workflows.Workflows(c.Context())
+	out.Items = append(out.Items, items...)
+	return out, err
+}
+
+func (a *API) listWorkflowRuns(c *call) (any, error) {
+	limit, err := c.limit()
+	if err != nil || a.cfg.Workflows == nil {
+		return api.List[api.WorkflowRun]{Items: []api.WorkflowRun{}}, err
+	}
+	v := c.URL.Query()
+	out, err := a.cfg.Workflows.List(c.Context(), api.WorkflowQuery{
+		Workflow: v.Get("workflow"), State: v.Get("state"), Step: v.Get("step"), Reason: v.Get("reason"), Q: v.Get("q"), After: v.Get("after"), Limit: cmp.Or(limit, 100),
+	})
+	return out, err
+}
+
+func errNoWorkflows() error {
+	return refuse(http.StatusNotFound, api.CodeNotFound, "this node has no workflows")
+}
+
+func (a *API) showWorkflowRun(c *call) (any, error) {
+	if a.cfg.Workflows == nil {
+		return nil, errNoWorkflows()
+	}
+	v := c.URL.Query()
+	if err := a.mayReadContent(c); err != nil {
+		return nil, err
+	}
+	return a.cfg.Workflows.Show(c.Context(), v.Get("workflow"), v.Get("id"))
+}
+
+func (a *API) actOnRuns(action string) handler {
+	return func(c *call) (any, error) {
+		in, err := decode[api.WorkflowAction](c)
+		if err != nil {
+			return nil, err
+		}
+		if a.cfg.Workflows == nil {
+			return nil, errNoWorkflows()
+		}
+		out, err := a.cfg.Workflows.Act(c.Context(), action, c.who.account, in)
+		return api.List[api.WorkflowOutcome]{Items: out}, err
+	}
+}
