@@ -79,7 +79,7 @@ func (g *messageMerge) reportBacklogs(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if n := point.Backlog - g.common[q.Queue]; n > 0 {
+		if n := point.Backlog - g.common[q.Queue]; n > 0 && !topics.IsInternal(q.Queue) {
 			steps = append(steps, g.notice(repeatedMessages, n, g.channelSubject(q.Queue), fmt.Sprintf("messages that the separated nodes processed, and that this cluster also had: %d", n)))
 		}
 	}
@@ -110,6 +110,9 @@ func (g *messageMerge) plan(ctx context.Context, p odb.Payload) (step, error) {
 
 func (g *messageMerge) planQueued(ctx context.Context, p odb.Payload) (step, error) {
 	queue := p.Ref.Name
+	if topics.IsInternal(queue) { // its messages refer to state that is not merged
+		return step{}, nil
+	}
 	point, err := g.forkPoint(ctx, queue)
 	last := point.LastSeq
 	if p.Ref.Kind == odb.PayloadDelayed {

@@ -94,7 +94,7 @@ func (m *Manager) Purge(ctx context.Context, subscriptionID string) (purged int6
 }
 
 // discardReadAhead makes all nodes drop the messages that they have prefetched from a purged queue. If any
-// node is unreachable, discardReadAhead also revokes the queue's lease, which its holder notices within a
+// node is unreachable, discardReadAhead also revokes the queue's leases, which their holders notice within a
 // second.
 func (m *Manager) discardReadAhead(ctx context.Context, queue string) {
 	defer signal(m.repoll)
@@ -110,12 +110,22 @@ func (m *Manager) discardReadAhead(ctx context.Context, queue string) {
 	}
 	ctx, cancel = context.WithTimeout(ctx, odbTimeout)
 	defer cancel()
-	l, err := m.cfg.Leases.ReadLease(ctx, leaseName(queue))
-	if err == nil && l.Left > 0 {
-		err = m.cfg.Leases.ReleaseLease(ctx, l)
-	}
-	if err != nil {
+	if err := m.revokeLeases(ctx, queue); err != nil {
 		m.log.WarnContext(ctx, "cannot interrupt the consumer of a purged subscription; it may still deliver messages that it has read", "subscription", queue, "error", err)
+	}
+}
+
+// revokeLeases releases the leases of all partitions of a queue. It stops at the first one that was never
+// acquired, because no later partition can have started; see [partition.checkCount].
+func (m *Manager) revokeLeases(ctx context.Context, queue string) error {
+	for i := 0; ; i++ {
+		l, err := m.cfg.Leases.ReadLease(ctx, leaseName(queue, i))
+		if err == nil && l.Left > 0 {
+			err = m.cfg.Leases.ReleaseLease(ctx, l)
+		}
+		if err != nil || l.Term == 0 {
+			return err
+		}
 	}
 }
 
@@ -139,18 +149,32 @@ func (m *Manager) Problems() []odb.Problem {
 		add(cmp.Or(s.Channel, s.ID), api.ConditionBacklog, backlogProblem(s))
 	}
 	m.mu.Unlock()
-	for _, s := range m.currentSources() {
-		s.mu.Lock()
-		for activity, o := range s.outages {
-			if err := o.errAfter(m.cfg.OutageGrace); err != nil {
-				add(s.channel.Name, api.ConditionChannelDown, fmt.Sprintf("cannot %s: %v", activity, err))
-			}
+	for id, s := range m.currentSources() {
+		if IsInternal(id) {
+			continue
 		}
-		s.mu.Unlock()
+		for operation, err := range s.failures() {
+			add(s.channel.Name, api.ConditionChannelDown, fmt.Sprintf("cannot %s: %v", operation, err))
+		}
 	}
 	slices.SortFunc(all, func(a, b odb.Problem) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Reason, b.Reason))
 	})
+	return all
+}
+
+// failures returns one error for each ODB operation that has been failing for [Config.OutageGrace].
+func (s *source) failures() map[string]error {
+	all := map[string]error{}
+	for _, p := range s.partitions {
+		p.mu.Lock()
+		for operation, o := range p.outages {
+			if err := o.errAfter(s.m.cfg.OutageGrace); err != nil {
+				all[operation] = err
+			}
+		}
+		p.mu.Unlock()
+	}
 	return all
 }
 

@@ -25,7 +25,7 @@ const (
 	deferredAcks     = 10
 	ackQuietTime     = 2 * time.Second
 	maxDeferredBytes = 64 << 10 // size of a message
-	// minDeferringCapacity is how many such messages a queue must hold, so that the deferred ones use at most
+	// minDeferringCapacity is how many such messages a queue must hold per partition, so that the deferred ones use at most
 	// 1% of its capacity.
 	minDeferringCapacity = 100 * deferredAcks
 )
@@ -115,8 +115,9 @@ func (t *leaseTerm) settle(seq, size int64, v connector.Verdict) {
 // holds t.mu.
 func (t *leaseTerm) mayDeferAck(size int64) bool {
 	limits := t.channel.S.Topic
-	isSmallQueue := limits.MaxMessages > 0 && limits.MaxMessages < minDeferringCapacity ||
-		limits.MaxBytes > 0 && int64(limits.MaxBytes) < size*minDeferringCapacity
+	capacity := minDeferringCapacity * len(t.partitions)
+	isSmallQueue := limits.MaxMessages > 0 && limits.MaxMessages < capacity ||
+		limits.MaxBytes > 0 && int64(limits.MaxBytes) < size*int64(capacity)
 	return t.settlements > deferredAcks && size <= maxDeferredBytes && !isSmallQueue
 }
 
@@ -127,7 +128,7 @@ func (t *leaseTerm) queueAck(seq int64, attempts int, deferrable bool) {
 	if t.lost {
 		return
 	}
-	t.acks = append(t.acks, odb.Settlement{Queue: t.channel.ID, Seq: seq, Attempts: attempts})
+	t.acks = append(t.acks, odb.Settlement{Queue: t.queue, Seq: seq, Attempts: attempts})
 	if deferrable && len(t.acks) < deferredAcks {
 		t.quiet.Reset(ackQuietTime)
 	} else {

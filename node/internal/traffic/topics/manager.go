@@ -5,6 +5,7 @@ import (
 	"context"
 	"log/slog"
 	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -75,8 +76,9 @@ type Manager struct {
 	lowDisk    atomic.Pointer[diskShortage]
 
 	mu         sync.Mutex
-	sources    map[string]*source // by queue; the latest, which may be closing
+	sources    map[string]*source // by ID of the channel or internal queue; the latest, which may be closing
 	queues     map[string]*queueStats
+	internal   []*Internal
 	pollOutage outage // of the poll
 }
 
@@ -177,10 +179,19 @@ func (m *Manager) currentSources() map[string]*source {
 	return maps.Clone(m.sources)
 }
 
-func (m *Manager) source(queue string) *source {
+// partitionsOf returns the partitions that read a queue on this node.
+func (m *Manager) partitionsOf(queue string) []*partition {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.sources[queue]
+	if s := m.sources[queue]; s != nil {
+		return s.partitions
+	}
+	for _, q := range m.internal {
+		if s, i := m.sources[q.id], slices.Index(q.queues, queue); s != nil && i >= 0 {
+			return s.partitions[i : i+1]
+		}
+	}
+	return nil
 }
 
 // outage tracks a series of consecutive failures of one ODB operation.

@@ -16,13 +16,14 @@ import (
 )
 
 const (
-	wakePath  = "/topics/wake"
-	resetPath = "/topics/reset"
+	wakePath     = "/topics/wake"
+	consumesPath = "/topics/consumes"
+	resetPath    = "/topics/reset"
 	// minHintInterval is the minimum time between two wake-up hints to a node.
 	minHintInterval = 5 * time.Millisecond
 )
 
-// Handle registers the HTTP routes through which other nodes wake a consumer or discard its prefetched
+// Handle registers the HTTP routes through which other nodes find a consumer, wake it or discard its prefetched
 // messages.
 func (m *Manager) Handle(mux *http.ServeMux) {
 	mux.Handle("POST "+wakePath, peer.Take(func(_ context.Context, queues []string) (struct{}, error) {
@@ -31,6 +32,9 @@ func (m *Manager) Handle(mux *http.ServeMux) {
 		}
 		return struct{}{}, nil
 	}))
+	mux.Handle("POST "+consumesPath, peer.Take(func(_ context.Context, sourceID string) (bool, error) {
+		return m.consumes(sourceID), nil
+	}))
 	mux.Handle("POST "+resetPath, peer.Take(func(_ context.Context, queue string) (struct{}, error) {
 		m.discardLocalReadAhead(queue)
 		return struct{}{}, nil
@@ -38,10 +42,10 @@ func (m *Manager) Handle(mux *http.ServeMux) {
 }
 
 // discardLocalReadAhead drops the messages that this node has prefetched from a queue, by ending the current
-// lease term.
+// lease terms.
 func (m *Manager) discardLocalReadAhead(queue string) {
-	if s := m.source(queue); s != nil {
-		if t := s.term.Load(); t != nil {
+	for _, p := range m.partitionsOf(queue) {
+		if t := p.term.Load(); t != nil {
 			t.revoke()
 		}
 	}

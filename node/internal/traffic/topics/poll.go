@@ -65,16 +65,19 @@ func (m *Manager) poll(ctx context.Context) time.Duration {
 	started, routes, next := time.Now(), m.routes.Load(), m.cfg.Poll
 	list, err := m.cfg.Store.QueueStates(ctx)
 	states := m.recordPoll(list, err, routes, started)
+	internalActive := m.recordInternal(list, err, states)
 	if err == nil {
 		defer m.recheckSpace(ctx)
-		for queue, s := range m.currentSources() {
-			s.observe(states[queue], started)
-			if due := states[queue].NextDue; states[queue].Delayed > 0 && due > 0 {
-				next = min(next, max(due, minPollInterval))
+		for _, s := range m.currentSources() {
+			for _, p := range s.partitions {
+				state := states[p.queue]
+				if p.observe(state, started); state.Delayed > 0 && state.NextDue > 0 {
+					next = min(next, max(state.NextDue, minPollInterval))
+				}
 			}
 		}
 	}
-	if routes.queueCount == 0 {
+	if routes.queueCount == 0 && !internalActive {
 		return orphanPollInterval
 	}
 	return next
@@ -104,7 +107,7 @@ func (m *Manager) recordPoll(list []odb.QueueState, err error, routes *routingTa
 }
 
 // statesOf indexes list by queue. It adds an empty state for each subscription that list lacks, and omits
-// empty queues without a subscription.
+// internal queues and empty queues without a subscription.
 func (r *routingTable) statesOf(list []odb.QueueState) map[string]odb.QueueState {
 	states := make(map[string]odb.QueueState, r.queueCount)
 	for id, c := range r.channels {
@@ -116,7 +119,7 @@ func (r *routingTable) statesOf(list []odb.QueueState) map[string]odb.QueueState
 		states[id] = odb.QueueState{Queue: id}
 	}
 	for _, s := range list {
-		if _, subscribed := states[s.Queue]; subscribed || s.Messages+s.Delayed > 0 {
+		if _, subscribed := states[s.Queue]; subscribed || s.Messages+s.Delayed > 0 && !IsInternal(s.Queue) {
 			states[s.Queue] = s
 		}
 	}

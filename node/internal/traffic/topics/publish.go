@@ -245,37 +245,3 @@ func (m *Manager) store(ctx context.Context, target *publishTarget, h *header, b
 	m.metrics.countAccepted(h.Topic, outcome.Duplicate)
 	return api.Published{ID: h.ID, Duplicate: outcome.Duplicate}, nil
 }
-
-// wakeConsumers wakes the consumers of a committed batch.
-func (m *Manager) wakeConsumers(batch []odb.Publication) {
-	queues := map[string]bool{}
-	for _, p := range batch {
-		if p.Delay > 0 {
-			if p.Delay < m.cfg.Poll {
-				signal(m.repoll)
-			}
-			continue
-		}
-		for _, q := range p.Queues {
-			queues[q.Queue] = true
-		}
-	}
-	pulled := m.routes.Load().clients.queues
-	for queue := range queues {
-		if pulled[queue] != nil || m.wake(queue) {
-			delete(queues, queue)
-		}
-	}
-	m.hints.send(queues)
-}
-
-// wake notifies this node's source that its queue has new messages, and reports whether this node currently
-// consumes the queue.
-func (m *Manager) wake(queue string) bool {
-	s := m.source(queue)
-	if s == nil {
-		return false
-	}
-	s.wake(hintedLeaseDelay)
-	return s.term.Load() != nil
-}

@@ -2,7 +2,7 @@ package topics
 
 import (
 	"context"
-	"strings"
+	"slices"
 	"time"
 )
 
@@ -11,16 +11,14 @@ import (
 const electionGrace = 2 * time.Second
 
 // Standby implements [connector.Elector] using the last observed state of the lease. An idle subscription is
-// never on standby: it has no lease, so any node can consume its next message.
+// never on standby: it has no lease, so any node can consume its next message. Neither is a node that holds any partition.
 func (s *source) Standby() (holder string, since time.Time, standby bool) {
-	s.mu.Lock()
-	keeper := s.elector
-	s.mu.Unlock()
-	if keeper == nil || s.term.Load() != nil {
+	keeper := s.partitions[0].currentElector()
+	if keeper == nil || slices.ContainsFunc(s.partitions, func(p *partition) bool { return p.term.Load() != nil }) {
 		return "", time.Time{}, false
 	}
 	seen := keeper.Seen()
-	holder = seen.Holder[:max(0, strings.LastIndexByte(seen.Holder, ' '))]
+	holder, _ = parseHolder(seen.Holder)
 	if seen.Left > 0 {
 		return holder, seen.Since, holder != s.m.cfg.Node
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // Limits on the messages that have been read from the ODB but not settled. nodeReadAheadBytes is divided
-// among the subscriptions that a node consumes; the other limits apply to each subscription.
+// among the partitions that a node consumes; the other limits apply to each partition.
 const (
 	readAheadMessages  = 1000
 	minReadAheadBytes  = 256 << 10
@@ -29,10 +29,11 @@ const (
 	releaseBatchSize = 200
 )
 
-// leaseTerm consumes a queue for as long as this node holds the queue's lease. It starts at the head of the
+// leaseTerm consumes a partition for as long as this node holds its lease. It starts at the head of the
 // queue, so messages that an earlier term left unacknowledged precede all later messages.
 type leaseTerm struct {
-	*source
+	*partition
+	started   time.Time
 	held      *lease.Held
 	revoked   context.Context // ends when no further attempt may start
 	revoke    context.CancelFunc
@@ -52,8 +53,8 @@ type leaseTerm struct {
 	settlements int // how many messages the term has finished
 }
 
-func newLeaseTerm(s *source, held *lease.Held) *leaseTerm {
-	t := &leaseTerm{source: s, held: held, settled: make(chan struct{}, 1), ackQueued: make(chan struct{}, 1)}
+func newLeaseTerm(p *partition, held *lease.Held) *leaseTerm {
+	t := &leaseTerm{partition: p, started: time.Now(), held: held, settled: make(chan struct{}, 1), ackQueued: make(chan struct{}, 1)}
 	t.quiet = time.NewTimer(ackQuietTime)
 	t.revoked, t.revoke = context.WithCancel(context.Background())
 	return t
@@ -66,6 +67,7 @@ func (t *leaseTerm) run(ctx context.Context) (idle bool) {
 	defer t.m.leasesHeld.Add(-1)
 	t.term.Store(t)
 	defer t.term.Store(nil)
+	defer t.pages.clear()
 	defer context.AfterFunc(ctx, t.revoke)()
 	ackCtx, finish := context.WithCancel(context.WithoutCancel(ctx))
 	var writer sync.WaitGroup
@@ -111,7 +113,8 @@ func (t *leaseTerm) consume(ctx context.Context) (idle bool) {
 		case <-t.settled:
 			timer.Reset(t.m.cfg.Idle)
 		case <-timer.C:
-			if t.empty() {
+			// A new term of a shared queue would have to skip the other partitions' backlog again.
+			if t.empty() && (t.pages == nil || !t.backlogged.Load()) {
 				return true
 			}
 			timer.Reset(t.m.cfg.Idle)
@@ -120,7 +123,7 @@ func (t *leaseTerm) consume(ctx context.Context) (idle bool) {
 	return false
 }
 
-// readAheadBytes returns this subscription's share of the node's memory for prefetched messages.
+// readAheadBytes returns this partition's share of the node's memory for prefetched messages.
 func (t *leaseTerm) readAheadBytes() int64 {
 	return min(max(nodeReadAheadBytes/t.m.leasesHeld.Load(), minReadAheadBytes), maxReadAheadBytes)
 }
@@ -130,9 +133,9 @@ func (t *leaseTerm) readAheadBytes() int64 {
 func (t *leaseTerm) nextQuery() odb.QueueQuery {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	window := t.Prefetch()
+	window := t.window()
 	limit := min(window-len(t.ready)-t.inFlight, 2*window-len(t.ready)-t.inFlight-len(t.acks), batchRows)
-	return odb.QueueQuery{Queue: t.channel.ID, After: t.lastSeq, Limit: limit, MaxBytes: t.readAheadBytes() - t.bytes}
+	return odb.QueueQuery{Queue: t.queue, After: t.lastSeq, Limit: limit, MaxBytes: t.readAheadBytes() - t.bytes}
 }
 
 // read fetches messages from the ODB and appends them to t.ready. It reports whether it found any, and
@@ -141,11 +144,11 @@ func (t *leaseTerm) read(ctx context.Context, q odb.QueueQuery) (found, more boo
 	readCtx, cancel := context.WithTimeout(ctx, odbTimeout)
 	defer cancel()
 	started := time.Now()
-	messages, err := t.m.cfg.Store.ReadQueue(readCtx, q)
+	messages, last, err := t.readOwn(readCtx, q)
 	if t.recordResult("read messages", err, started); err != nil {
 		return false, backoff.Sleep(ctx, retryPause)
 	}
-	if len(messages) == 0 {
+	if last == q.After {
 		return false, false
 	}
 	deliveries := make([]*connector.Delivery, len(messages))
@@ -156,10 +159,10 @@ func (t *leaseTerm) read(ctx context.Context, q odb.QueueQuery) (found, more boo
 	}
 	t.mu.Lock()
 	t.ready, t.bytes = append(t.ready, deliveries...), t.bytes+size
-	t.lastSeq, t.readAt = messages[len(messages)-1].Seq, time.Now()
+	t.lastSeq, t.readAt = last, time.Now()
 	t.mu.Unlock()
 	signal(t.arrived)
-	return true, len(messages) == q.Limit || size+odb.MaxQueuedBody > q.MaxBytes // MaxBytes may have cut it short
+	return true, t.pages != nil || len(messages) == q.Limit || size+odb.MaxQueuedBody > q.MaxBytes // MaxBytes may have cut it short
 }
 
 // releaseDelayed moves one batch of due messages into the queue, and reports whether there were any.
@@ -167,10 +170,11 @@ func (t *leaseTerm) releaseDelayed(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, odbTimeout)
 	defer cancel()
 	started := time.Now()
-	n, err := t.m.cfg.Store.ReleaseDelayed(ctx, t.channel.ID, releaseBatchSize)
+	n, err := t.m.cfg.Store.ReleaseDelayed(ctx, t.queue, releaseBatchSize)
 	t.recordResult("release delayed messages", err, started)
 	if n > 0 { // the poll shows whether more are due, or when
 		signal(t.m.repoll)
+		t.m.wakeQueues(map[string]bool{t.queue: true})
 	}
 	return n > 0
 }
