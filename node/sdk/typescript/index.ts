@@ -7,6 +7,9 @@ import "./src/console";
 
 export { service } from "./src/service";
 export type { Definition, InputOf, OutputOf, Service } from "./src/service";
+export { workflow } from "./src/workflow/declare";
+export { StepError } from "./src/workflow/replay";
+export type * from "./src/workflow/types";
 export { t } from "./src/schema";
 export type {
   AnySchema, ArrayOptions, DecimalOptions, DefaultSchema, Described, Given, JsonSchema, NumberOptions, ObjectOptions,

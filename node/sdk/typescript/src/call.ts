@@ -12,6 +12,7 @@ import type { SecretRef } from "./secret";
 import { cache, type Cache, dictionary, type Dictionary, type KeyValues, keyValues, lock, type Lock, type OnceOptions, type Span, type VariableValue } from "./state";
 import { storable } from "./stored";
 import type { Published, PublishOptions } from "./topics";
+import { checkOptions } from "./workflow/requests";
 import { xml } from "./library/xml";
 
 const nameOf = (target: Service | string): string => (typeof target === "string" ? target : target.name);
@@ -59,6 +60,11 @@ export class CallContext implements Ctx {
     this.channel = channel;
     this.#host = host;
     this.#conn = conn;
+  }
+
+  /** Returns the host of a context, for operations that are not part of `Ctx`. */
+  static hostOf(ctx: Ctx): Host {
+    return (ctx as CallContext).#host;
   }
 
   get conn(): Connections {
@@ -127,6 +133,12 @@ export class CallContext implements Ctx {
 
   publish(topic: string, body: unknown, options?: PublishOptions): Published {
     return this.#host("topic.publish", { ...options, topic, body: body ?? null }, () => { storable(body, "the message"); }) as Published;
+  }
+
+  signal(workflow: Service | string, id: string | number | bigint, name: string, data?: unknown, options: { id?: string } = {}): { duplicate: boolean } {
+    checkOptions("ctx.signal", options, ["id"]);
+    const args = { workflow: nameOf(workflow), run: typeof id === "number" || typeof id === "bigint" ? String(id) : id, name, data, id: options.id };
+    return this.#host("workflow.signal", args, () => { storable(data, "the signal"); }) as { duplicate: boolean };
   }
 
   track(name: string, value: string | number | bigint | null | undefined): void {

@@ -12,6 +12,7 @@ import type { ImapInfo } from "./mail";
 import type { Metadata } from "./metadata";
 import type { MqttInfo } from "./mqtt";
 import type { Published, PublishOptions, TopicInfo } from "./topics";
+import type { WorkflowInfo } from "./workflow/types";
 
 /** Who called: the security definition that matched and the name it gave. */
 export interface User {
@@ -85,6 +86,8 @@ export interface MessageInfo extends Metadata {
   readonly imap?: ImapInfo;
   /** On a channel with the transport websocket. */
   readonly websocket?: { readonly binary: boolean };
+  /** In a step of a workflow. */
+  readonly workflow?: WorkflowInfo;
 }
 
 /** The row that a message was read from. Binary values are hexadecimal. */
@@ -262,6 +265,12 @@ export interface Ctx extends Parallel {
    * "topic.outcome_unknown" it may have been; publish again with the same id.
    */
   publish(topic: string, body: unknown, options?: PublishOptions): Published;
+
+  /**
+   * Stores a signal for the run with this ID, until a `w.wait` consumes it. A repeated `options.id` is ignored. Throws
+   * "workflow.not_found", which can be retried, if the run has not started, and "workflow.finished" if it has ended.
+   */
+  signal(workflow: Service | string, id: string | number | bigint, name: string, data?: unknown, options?: { id?: string }): { duplicate: boolean };
 
   /**
    * Adds a business key, such as an order number, by which users can find the current message. Messages that are published

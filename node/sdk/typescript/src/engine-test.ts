@@ -4,11 +4,13 @@ import { perform, settled } from "./engine";
 import { useHost } from "./host";
 import { installClock, resetClock } from "./test/clock";
 import { listed, runOne } from "./test/runner";
+import { installGuards } from "./workflow/guards";
 
-export { host, sdk, seal, unhandled } from "./engine";
+export { enterReplay, host, sdk, seal, unhandled } from "./engine";
 export { kit, settled };
 
 installClock();
+installGuards();
 
 /** The declared tests, as JSON. */
 export function tests(): string {

@@ -14,7 +14,9 @@ import { harden, sealBuiltIns } from "./seal";
 import { declarations, isService, placeOf, type Service } from "./service";
 import { type Ask, askOf, pendingTransactions, resetTransactions, unsettledTransaction } from "./sql";
 import { readsStored, resultText, withResponses } from "./stored";
+import { workflows } from "./workflow/declare";
 
+export { enterReplay } from "./workflow/replay";
 export { host, sdk };
 
 const services = new Map<string, Service>();
@@ -54,8 +56,9 @@ export function collect(modules: { [file: string]: { [name: string]: unknown } }
 export function describe(): string {
   return JSON.stringify({
     mistakes,
-    services: [...services.values()].map(({ name, def }) => ({
-      name, doc: def.doc, timeout: def.timeout, input: def.input?.json, output: def.output?.json, stack: placeOf(services.get(name)!),
+    services: [...services.values()].map((s) => ({
+      name: s.name, doc: s.def.doc, timeout: s.def.timeout, input: s.def.input?.json, output: s.def.output?.json, stack: placeOf(s),
+      workflow: workflows.has(s) ? { concurrency: workflows.get(s)!.concurrency } : undefined,
     })),
   });
 }

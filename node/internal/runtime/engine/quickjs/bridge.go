@@ -107,7 +107,7 @@ func (m *machine) query(one bool, connection, sql, params string) quickjs.Value 
 
 // answer runs an operation and reports which kinds of numbers its result contains.
 func (m *machine) answer(op string, args []byte) ([]byte, ordered.Findings, error) {
-	result, err := m.settle(op, m.digits.arguments(op, args))
+	result, err := m.dispatch(op, m.digits.arguments(op, args))
 	if err != nil {
 		return nil, ordered.Findings{}, err
 	}

@@ -42,6 +42,14 @@ func (d *digits) inspect(op string, result []byte) ordered.Findings {
 			}
 			d.inspect(kind, []byte(value.Raw))
 		}
+	case op == "workflow.history":
+		for _, entry := range gjson.GetBytes(result, "history").Array() {
+			value := entry.Get("4")
+			if entry.Get("0").Str == "wait" {
+				value = value.Get("data")
+			}
+			d.inspect("", []byte(value.Raw))
+		}
 	default:
 		d.keep(op, result)
 	}

@@ -80,6 +80,8 @@ type declaration struct {
 	Input   json.RawMessage `json:"input"`
 	Output  json.RawMessage `json:"output"`
 	Stack   string          `json:"stack"`
+
+	Workflow *service.WorkflowSpec `json:"workflow"`
 }
 
 // declarations is what a package says of itself.
@@ -192,7 +194,7 @@ func (m *module) declare(d declarations) ([]service.Service, error) {
 	}
 	var services []service.Service
 	for _, s := range d.Services {
-		spec := service.Spec{Name: s.Name, Doc: s.Doc, Input: s.Input, Output: s.Output, Floats: true}
+		spec := service.Spec{Name: s.Name, Doc: s.Doc, Input: s.Input, Output: s.Output, Floats: true, Workflow: s.Workflow}
 		for _, text := range engine.CompleteSpec(&spec, s.Timeout) {
 			fault(s.Stack, text)
 		}

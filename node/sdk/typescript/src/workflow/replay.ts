@@ -1,0 +1,147 @@
+/** Runs a workflow's function against its history, up to the first request without a recorded outcome. */
+import { ServiceError } from "../error";
+import { nodeHost } from "../host";
+import type { Service } from "../service";
+import { parseStored } from "../stored";
+import { guard } from "./guards";
+import { duration, encode, nonEmpty, stepRequest, waitRequest } from "./requests";
+import type { ParallelStep, Workflow } from "./types";
+
+interface Rejection {
+  code: string;
+  message: string;
+  status?: number;
+  details?: unknown;
+}
+
+type Entry = readonly [kind: string, name: string, service: string, input: string | null, value: any, error: Rejection | null];
+
+/** The result of the host operation workflow.history. */
+export interface Recorded {
+  id: string;
+  history: readonly Entry[] | null;
+}
+
+/** A step's service rejected its input. Unless the function catches this error, the run is undone and fails. */
+export class StepError extends ServiceError {
+  /** The name of the step. */
+  readonly step: string;
+
+  constructor(step: string, { code, message, status, details }: Rejection) {
+    super(code || "workflow.rejected", message, status || undefined, details ?? undefined);
+    this.step = step;
+  }
+
+  /** Whether a caught value is a StepError and, if codes are given, has one of them. */
+  static override is(error: unknown, ...codes: string[]): error is StepError {
+    return error instanceof StepError && ServiceError.is(error, ...codes);
+  }
+}
+
+/** Unwinds the function. It is not an Error, which would capture a stack. */
+const suspension = Object.freeze({ name: "Suspension", message: "the workflow is suspended; catch only StepError" });
+
+/** After this many caught suspensions, the engine interrupts the function. */
+const maxCaught = 100;
+
+function sortKeys(_key: string, value: any): unknown {
+  if (typeof value !== "object" || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value;
+  return Object.fromEntries(Object.keys(value).toSorted().map((key) => [key, value[key]]));
+}
+
+function sameJson(recorded: string, requested: string): boolean {
+  const value = parseStored(recorded);
+  return JSON.stringify(value) === requested || JSON.stringify(value, sortKeys) === JSON.stringify(parseStored(requested), sortKeys);
+}
+
+function resultOf(entry: Entry): any {
+  if (entry[5]) throw new StepError(entry[1], entry[5]);
+  return entry[4];
+}
+
+let interruptible: (() => void) | undefined;
+
+/** Runs the function of the current replay. The engine calls this, so that it can interrupt only that function. */
+export const enterReplay = (): void => interruptible?.();
+
+/** Returns the function's next request with the number of entries that it matched, or throws the function's bug. */
+export function replay(run: (w: Workflow) => unknown, recorded: Recorded): object {
+  const history = recorded.history ?? [];
+  let used = 0;
+  let caught = 0;
+  // The first request or mistake is final, whatever the function does with the exception.
+  let end: { request: object } | { bug: unknown } | undefined;
+
+  const finish = (request: () => object): void => {
+    try {
+      const outcome = end ?? { request: request() };
+      end ??= outcome;
+    } catch (bug) {
+      end ??= { bug };
+    }
+  };
+  const suspend = (request: () => object): never => {
+    finish(request);
+    if (++caught > maxCaught) nodeHost("call.interrupt", null);
+    // oxlint-disable-next-line typescript/only-throw-error -- see suspension
+    throw suspension;
+  };
+  const misuse = (message: string): never => suspend(() => { throw new TypeError(message); });
+  const match = (kind: string, name = ""): Entry | undefined => {
+    const entry = history[used];
+    return end === undefined && entry?.[0] === kind && entry[1] === name ? history[used++] : undefined;
+  };
+  const matchStep = (name: string, service: Service | string, input: unknown): Entry | undefined => {
+    const entry = history[used];
+    if (end !== undefined || entry?.[0] !== "step" || entry[1] !== name) return undefined;
+    if (entry[2] !== service && entry[2] !== (service as Service | undefined)?.name) return undefined;
+    const text = JSON.stringify(input) ?? "null";
+    return entry[3] === text || sameJson(entry[3] ?? "null", text) ? history[used++] : undefined;
+  };
+  const suspendStep = (...step: Parameters<typeof stepRequest>): never => suspend(() => ({ steps: [stepRequest(...step)] }));
+  const value = (kind: string) => (): string => (match(kind) ?? suspend(() => ({ value: kind })))[4] as string;
+
+  const w: Workflow = {
+    id: recorded.id,
+    step: (name, service, input, options) => resultOf(matchStep(name, service, input) ?? suspendStep(name, service, input, options)),
+    parallel(steps: readonly ParallelStep[]): any {
+      const valid: boolean = Array.isArray(steps) && steps.every((step) => typeof step === "object" && step !== null);
+      if (!valid) misuse("w.parallel: expected a list of { name, service, input }");
+      return steps.map((step, i) => matchStep(step.name, step.service, step.input) ?? suspend(() => ({
+        steps: steps.slice(i).map(({ name, service, input, ...options }) => stepRequest(name, service, input, options)),
+      }))).map(resultOf);
+    },
+    sleep(span) {
+      if (!match("sleep")) suspend(() => ({ sleep: duration(span, "the argument of w.sleep") }));
+    },
+    wait: (names: string | readonly string[], options?: object) =>
+      (match("wait", String(names)) ?? suspend(() => ({ wait: waitRequest([names].flat(), options) })))[4],
+    now: value("now"),
+    uuid: value("uuid"),
+    fail: (message) => suspend(() => ({ fail: { code: "workflow.failed", message: nonEmpty(message, "the message of w.fail") } })),
+    restart: (input) => suspend(() => ({ restart: encode(input, "the input of w.restart") })),
+  };
+
+  interruptible = () => {
+    try {
+      const result = run(w);
+      if (result instanceof Promise) {
+        result.catch(() => undefined);
+        end = { bug: new TypeError("the workflow returned a promise; remove async and await, because the methods of w return their results directly") };
+      }
+      finish(() => ({ result: encode(result, "the workflow's result") }));
+    } catch (e) {
+      end ??= e instanceof StepError ? { request: { fail: { code: e.code, message: e.message, status: e.status, details: e.details } } } : { bug: e };
+    }
+  };
+  guard(misuse);
+  try {
+    nodeHost("call.replay", null);
+  } finally {
+    guard(undefined);
+    interruptible = undefined;
+  }
+  if (end === undefined) throw new Error("the workflow's function was interrupted");
+  if ("bug" in end) throw end.bug;
+  return { used, ...end.request };
+}
