@@ -40,7 +40,7 @@ var concurrent = []string{
 	"audit/many at once", "dead letters/concurrent limit", "joins/tokens", "leases/contenders and zombies", "leases/first take by many",
 	"many/optimistic updates", "many/revisions without holes", "many/snapshots do not move", "marks/first set by many",
 	"onces/begun by many", "queues/concurrent publishers", "references/loops at once", "runs/asked for by many",
-	"runs/leaders at once", "sign-ins/claims at once", "sign-ins/guesses at once",
+	"runs/leaders at once", "sign-ins/claims at once", "sign-ins/guesses at once", "workflows/concurrent writers",
 }
 
 // Run holds a store to everything that [odb.Store] promises.

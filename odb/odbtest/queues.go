@@ -33,6 +33,12 @@ func durableTests() map[string]func(*testing.T, *world) {
 		"cursors/life and fence":        cursorLife,
 		"cursors/journal":               journaledChanges,
 		"payloads/scan and replace":     payloadScan,
+		"workflows/life of a run":       withWorkflows(workflowLife),
+		"workflows/pruning":             withWorkflows(workflowPruning),
+		"workflows/invalid changes":     withWorkflows(invalidWorkflowChanges),
+		"workflows/queries":             withWorkflows(workflowQueries),
+		"workflows/payloads":            withWorkflows(workflowPayloads),
+		"workflows/concurrent writers":  withWorkflows(concurrentWorkflows),
 	} {
 		all[name] = func(t *testing.T, w *world) {
 			t.Helper()

@@ -111,7 +111,7 @@ func allCommands() map[string]commandFunc {
 			return text{id}, err
 		}),
 	}
-	for _, more := range []map[string]commandFunc{accountCommands(), memberCommands(), runCommands(), idempotencyCommands(), messageCommands()} {
+	for _, more := range []map[string]commandFunc{accountCommands(), memberCommands(), runCommands(), idempotencyCommands(), messageCommands(), workflowCommands()} {
 		maps.Copy(all, more)
 	}
 	return all

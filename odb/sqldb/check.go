@@ -150,7 +150,7 @@ func (c *checker) schema(ctx context.Context) bool {
 	case applied < c.Knows:
 		c.Add("schema", odb.FindingWarning, fmt.Sprintf("is %d; this binary requires %d", applied, c.Knows), "start the node, or run \"signalbox odb migrate\"")
 	case !c.hasAdditions(ctx):
-		c.Add("schema", odb.FindingWarning, fmt.Sprintf("is %d, without the tables for durable messages", applied), "start the node, or run \"signalbox odb migrate\"")
+		c.Add("schema", odb.FindingWarning, fmt.Sprintf("is %d, without the tables for durable messages or workflows", applied), "start the node, or run \"signalbox odb migrate\"")
 	default:
 		c.Knows = applied
 		c.Add("schema", odb.FindingOK, fmt.Sprintf("is %d, up to date", applied), "")
@@ -161,7 +161,7 @@ func (c *checker) schema(ctx context.Context) bool {
 
 func (c *checker) hasAdditions(ctx context.Context) bool {
 	done, err := additionsDone(ctx, c.db.read.db, c.db.dialect)
-	return err == nil && done >= len(durableSteps())
+	return err == nil && done >= len(additiveSteps())
 }
 
 // times measures latency and clock; the median of a few, as one may be unlucky.

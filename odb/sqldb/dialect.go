@@ -33,6 +33,7 @@ type dialect struct {
 	ddlInTx      bool                  // whether DDL can be rolled back
 	opens        bool                  // whether a transaction's first statement can come with its beginning, see DB.opening
 	batches      bool                  // whether many statements can be sent in one round trip, see batch
+	replan       any                   // a first argument that keeps the server from caching the plan of a query; nil: it caches none
 	unfit        string                // query for why tables must not be made now; empty text: nothing. Empty: nothing ever is
 	version      string                // query for the database's own version
 	damage       *damage               // nil unless the database is a file

@@ -124,7 +124,9 @@ type digest struct {
 	total [sha256.Size / 8]uint64
 }
 
-func newDigest(tab table) digest { return digest{adds: tab.since == durableSchema} }
+func newDigest(tab table) digest {
+	return digest{adds: tab.since == durableSchema || tab.since == workflowSchema}
+}
 
 // add takes a row. Its canonical form has what is not null, by name, so that a
 // column that a newer schema adds changes nothing.

@@ -79,11 +79,14 @@ func (db *DB) lookDurable(ctx context.Context, op, key string, work func(*durabl
 }
 
 // adding must precede the insertion of any row, see [durableSchema].
-func (t *durableTx) adding() error {
-	if t.schema >= durableSchema {
+func (t *durableTx) adding() error { return t.require(durableSchema) }
+
+// require raises the schema to a version, if it is lower.
+func (t *durableTx) require(version int) error {
+	if t.schema >= version {
 		return nil
 	}
-	return t.activate()
+	return t.activate(version)
 }
 
 // queue defers a statement until the transaction flushes.

@@ -87,7 +87,7 @@ func TestOlderReleaseSharesODB(t *testing.T) {
 	older := &migrator{db: writePool(t, path), dialect: sqliteDialect(), steps: steps(), log: testConfig("").Log}
 	mustDo(t, older.run(ctx))
 	cfg := testConfig("sqlite:" + path)
-	if _, open, err := Plan(ctx, cfg); err != nil || len(open) != len(durableSteps()) {
+	if _, open, err := Plan(ctx, cfg); err != nil || len(open) != len(additiveSteps()) {
 		t.Errorf("the plan is %q, %v", open, err)
 	}
 	cfg.AsItIs = true

@@ -39,7 +39,7 @@ func multiRow(insert string, columns int) sqlText {
 
 // withDurable completes the catalogue with the statements of [odb.Durable].
 func withDurable(all [statements]sqlText) [statements]sqlText {
-	for _, part := range []map[statement]sqlText{queueTexts(), deadLetterTexts(), cursorTexts(), payloadTexts()} {
+	for _, part := range []map[statement]sqlText{queueTexts(), deadLetterTexts(), cursorTexts(), payloadTexts(), workflowTexts()} {
 		for s, text := range part {
 			all[s] = text
 		}
@@ -54,7 +54,7 @@ func queueTexts() map[statement]sqlText {
 	return map[statement]sqlText{
 		lowestVersion: {all: `SELECT MIN(version) FROM odb_schema`},
 		insertVersion: {all: `INSERT INTO odb_schema (version, name, at_us) VALUES (?, 'durable messages', {NOW})`},
-		deleteVersion: {all: `DELETE FROM odb_schema WHERE version = ?`},
+		deleteVersion: {all: `DELETE FROM odb_schema WHERE version >= ?`},
 		beginDurable:  {all: beginDurableText, by: map[string]string{"postgres": beginDurableText + postgresDurableSettings}},
 
 		lockQueues:   lockQueuesText(1),

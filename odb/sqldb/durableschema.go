@@ -3,6 +3,7 @@ package sqldb
 import (
 	"context"
 	"fmt"
+	"slices"
 )
 
 // durableSchema is the schema of a database that has stored a message, a dead letter or a cursor.
@@ -74,7 +75,10 @@ func durableSteps() []step {
 	}
 }
 
-// additionsDone returns how many of [durableSteps] a database with a journal has.
+// additiveSteps are all steps that are journaled under negative versions, in order.
+func additiveSteps() []step { return slices.Concat(durableSteps(), workflowSteps()) }
+
+// additionsDone returns how many of [additiveSteps] a database with a journal has.
 func additionsDone(ctx context.Context, s session, d *dialect) (int, error) {
 	var lowest int
 	if err := s.QueryRowContext(ctx, d.statement(lowestVersion)).Scan(&lowest); err != nil {
@@ -112,12 +116,12 @@ func (t *tx) tables() ([]table, error) {
 	return all, nil
 }
 
-// activate raises the schema to [durableSchema].
-func (t *tx) activate() error {
+// activate raises the schema to [durableSchema] or a later version. It ignores earlier ones.
+func (t *tx) activate(version int) error {
 	var schema int
-	if err := t.one(schemaVersion, nil, &schema); err != nil || schema >= durableSchema {
-		return err
+	err := t.one(schemaVersion, nil, &schema)
+	for next := max(schema+1, durableSchema); err == nil && next <= version; next++ {
+		_, err = t.run(insertVersion, int64(next))
 	}
-	_, err := t.run(insertVersion, int64(durableSchema))
 	return err
 }

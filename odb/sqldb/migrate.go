@@ -74,7 +74,7 @@ func (m *migrator) run(ctx context.Context) error {
 // newest returns the highest schema that the migrator accepts.
 func (m *migrator) newest() int {
 	if len(m.additions) > 0 {
-		return max(len(m.steps), durableSchema)
+		return max(len(m.steps), workflowSchema)
 	}
 	return len(m.steps)
 }
@@ -261,7 +261,7 @@ func Plan(ctx context.Context, cfg Config) (schema int, open []string, err error
 	if schema > 0 {
 		added, err = additionsDone(ctx, p.read, d)
 	}
-	for _, s := range durableSteps()[min(added, len(durableSteps())):] {
+	for _, s := range additiveSteps()[min(added, len(additiveSteps())):] {
 		open = append(open, s.name)
 	}
 	return schema, open, d.typed(ctx, op, dsn.Where(), err)

@@ -83,7 +83,7 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 		return nil, d.typed(ctx, "open ODB", dsn.Where(), d.unwritable(dsn.Where(), err))
 	}
 	db := &DB{patience: usualPatience, freezeFor: usualFreeze, dialect: d, where: p.where, polls: p.poll, sessions: p.sessions, log: cmp.Or(cfg.Log, slog.Default()).With("component", "odb")}
-	m := migrator{db: p.write, dialect: d, steps: steps(), additions: durableSteps(), log: db.log, asItIs: cfg.AsItIs}
+	m := migrator{db: p.write, dialect: d, steps: steps(), additions: additiveSteps(), log: db.log, asItIs: cfg.AsItIs}
 	if err := m.run(ctx); err != nil {
 		return nil, errors.Join(d.typed(ctx, "migrate ODB", p.where, d.unwritable(p.where, err)), p.close())
 	}

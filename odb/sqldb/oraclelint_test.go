@@ -25,7 +25,7 @@ func oracleTexts() map[string]string {
 			texts[fmt.Sprint("statement ", s)] = text
 		}
 	}
-	for i, s := range slices.Concat(steps(), durableSteps()) {
+	for i, s := range slices.Concat(steps(), additiveSteps()) {
 		texts[fmt.Sprintf("step %d (%s)", i+1, s.name)] = d.expand(s.text)
 	}
 	for i, text := range wholeTexts() {
@@ -37,10 +37,10 @@ func oracleTexts() map[string]string {
 // The lint allows what we use and know to be Oracle's, and refuses everything else.
 var (
 	oracleWords = wordSet(`SELECT DISTINCT FROM JOIN LEFT ON WHERE AND OR NOT IN IS NULL GROUP BY ORDER DESC CASE WHEN THEN ELSE END
-		AS UNION ALL EXISTS BETWEEN LIKE FETCH FIRST ROWS ONLY FOR UPDATE WAIT INSERT INTO VALUES SET DELETE DUAL
+		AS UNION ALL EXISTS BETWEEN LIKE ESCAPE FETCH FIRST ROWS ONLY FOR UPDATE WAIT INSERT INTO VALUES SET DELETE DUAL
 		DAY HOUR MINUTE SECOND TIMESTAMP SYSTIMESTAMP
 		CREATE TABLE INDEX ALTER ADD CONSTRAINT PRIMARY KEY UNIQUE FOREIGN REFERENCES CHECK CHAR LOCK SHARE EXCLUSIVE MODE ROW`)
-	oracleFunctions  = wordSet(`MAX MIN COUNT SUM COALESCE CAST EXTRACT TRUNC LENGTH`)
+	oracleFunctions  = wordSet(`MAX MIN COUNT SUM COALESCE CAST EXTRACT TRUNC LENGTH LOWER`)
 	oracleAggregates = wordSet(`MAX MIN COUNT SUM`)
 	oracleTypes      = wordSet(`NUMBER VARCHAR2 CLOB BLOB`)
 
@@ -75,7 +75,7 @@ func newOracleLint() *oracleLint {
 	for _, name := range regexp.MustCompile(`\b(odb_\w+)`).FindAllString(journalTable, -1) {
 		l.names[name] = true
 	}
-	for _, s := range slices.Concat(steps(), durableSteps()) {
+	for _, s := range slices.Concat(steps(), additiveSteps()) {
 		for _, name := range regexp.MustCompile(`\bodb_\w+`).FindAllString(s.text, -1) {
 			l.names[name] = true
 		}

@@ -18,7 +18,7 @@ const (
 // ReadPayloads implements [odb.Payloads].
 func (db *DB) ReadPayloads(ctx context.Context, after odb.PayloadRef) (page []odb.Payload, err error) {
 	err = db.lookDurable(ctx, "read stored messages", "", func(t *durableTx) error {
-		for from := after; err == nil && len(page) == 0 && from.Kind <= odb.PayloadCursor; from = (odb.PayloadRef{Kind: from.Kind + 1}) {
+		for from := after; err == nil && len(page) == 0 && from.Kind <= odb.PayloadWorkflowEvent; from = (odb.PayloadRef{Kind: from.Kind + 1}) {
 			switch from.Kind {
 			case odb.PayloadDelayed, odb.PayloadQueued:
 				page, err = t.messagePayloads(from)
@@ -26,6 +26,9 @@ func (db *DB) ReadPayloads(ctx context.Context, after odb.PayloadRef) (page []od
 				page, err = t.deadLetterPayloads(from)
 			case odb.PayloadCursor:
 				page, err = t.cursorPayloads(from)
+			case odb.PayloadWorkflowRun, odb.PayloadWorkflowEvent:
+				page, err = t.workflowPayloads(from)
+				return err
 			}
 		}
 		return err
@@ -129,22 +132,52 @@ func (t *durableTx) cursorPayloads(after odb.PayloadRef) (page []odb.Payload, er
 	return page, err
 }
 
+// workflowPayloads returns bodies and events in one pass, run by run.
+func (t *durableTx) workflowPayloads(after odb.PayloadRef) (page []odb.Payload, err error) {
+	size, key := budget{left: payloadBytes}, orNone(after.Name)
+	err = t.each(workflowEventsAfter, []any{key, key, after.Seq, int64(payloadRows)}, func(rows *sql.Rows) error {
+		var name string
+		var position, bytes int64
+		err := rows.Scan(&name, &position, &bytes)
+		if size.admits(bytes) {
+			page = append(page, odb.Payload{Ref: workflowRef(name, position)})
+		}
+		return err
+	})
+	for i := 0; err == nil && i < len(page); i++ {
+		err = t.one(readWorkflowEvent, []any{page[i].Ref.Name, page[i].Ref.Seq}, &page[i].Data)
+	}
+	return page, err
+}
+
+func workflowRef(key string, position int64) odb.PayloadRef {
+	if position == bodyPosition {
+		return odb.PayloadRef{Kind: odb.PayloadWorkflowRun, Name: key, Seq: position}
+	}
+	return odb.PayloadRef{Kind: odb.PayloadWorkflowEvent, Name: key, Seq: position}
+}
+
 // ReplacePayloads implements [odb.Payloads].
 func (db *DB) ReplacePayloads(ctx context.Context, replacements []odb.PayloadReplacement) error {
 	const op = "re-encrypt stored messages"
 	var faults odb.Faults
-	var queues []string
+	var queues, runs []string
 	bytes := 0
 	for _, r := range replacements {
 		bytes += checkSize(&faults, "/data", r.Data, odb.MaxQueuedBody)
 		if r.Ref.Kind <= odb.PayloadQueued {
 			queues = append(queues, r.Ref.Name)
+		} else if r.Ref.Kind >= odb.PayloadWorkflowRun {
+			runs = append(runs, r.Ref.Name)
 		}
 	}
 	if checkBatch(&faults, len(replacements), bytes); len(faults) > 0 || len(replacements) == 0 {
 		return faults.Err(op, "")
 	}
 	return db.changeDurable(ctx, op, "", func(t *durableTx) error {
+		if _, err := t.lockWorkflowRuns(runs); err != nil {
+			return err
+		}
 		_, err := t.lockQueues(queues)
 		for i := 0; err == nil && i < len(replacements); i++ {
 			err = t.replacePayload(replacements[i])
@@ -153,7 +186,7 @@ func (db *DB) ReplacePayloads(ctx context.Context, replacements []odb.PayloadRep
 	})
 }
 
-// replacePayload compares only dead letters and cursors; a message's content never changes.
+// replacePayload does not compare a message, whose content never changes.
 func (t *durableTx) replacePayload(r odb.PayloadReplacement) (err error) {
 	ref, data, size := r.Ref, t.bytes(r.Data), int64(len(r.Data))
 	var old []byte
@@ -175,6 +208,9 @@ func (t *durableTx) replacePayload(r odb.PayloadReplacement) (err error) {
 	case odb.PayloadCursor:
 		s, args = replaceCursorEntry, append(args, ref.Key)
 		found, err = t.has(lockCursorEntry, []any{ref.Name, ref.Key}, &old)
+	case odb.PayloadWorkflowRun, odb.PayloadWorkflowEvent:
+		s, args = updateWorkflowEvent, []any{size, data, ref.Name, ref.Seq}
+		found, err = t.has(readWorkflowEvent, args[2:], &old)
 	}
 	if found && len(old) == len(r.Data) && sha256.Sum256(old) == r.Old {
 		t.queue(s, args...)

@@ -38,6 +38,7 @@ func postgresDialect() *dialect {
 		read:         &sql.TxOptions{Isolation: sql.LevelRepeatableRead, ReadOnly: true},
 		ddlInTx:      true,
 		opens:        true,
+		replan:       pgx.QueryExecModeCacheDescribe,
 		batches:      true,
 		version:      "SHOW server_version",
 		journalThere: "SELECT CASE WHEN to_regclass('odb_schema') IS NULL THEN 0 ELSE 1 END",

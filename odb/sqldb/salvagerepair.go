@@ -62,7 +62,7 @@ func (s *salvager) repairVersion(ctx context.Context) error {
 	switch {
 	case err != nil:
 		return err
-	case newest > MaxSchemaVersion() || -oldest > len(durableSteps()):
+	case newest > MaxSchemaVersion() || -oldest > len(additiveSteps()):
 		return errors.New("the ODB was written by a newer version of Signalbox; salvage it with that version")
 	case moved:
 		return errors.New("the ODB has moved from this database to another one; set odb in node.toml to its new location")

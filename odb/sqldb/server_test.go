@@ -169,7 +169,7 @@ func migratorAt(t *testing.T, text string) (m *migrator, end func() error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &migrator{db: p.write, dialect: d, steps: steps(), additions: durableSteps(), log: slog.New(slog.DiscardHandler)}, p.close
+	return &migrator{db: p.write, dialect: d, steps: steps(), additions: additiveSteps(), log: slog.New(slog.DiscardHandler)}, p.close
 }
 
 func serverMigratesAfterCrash(t *testing.T, s *testServer) {

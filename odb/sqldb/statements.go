@@ -289,5 +289,31 @@ const (
 	lockCursorEntry
 	replaceCursorEntry
 
+	lockWorkflowRuns
+	lockWorkflowRuns4
+	lockWorkflowRuns64
+	insertWorkflowRun
+	insertWorkflowRun16
+	updateWorkflowRun
+	deleteWorkflowRun
+	pauseWorkflowRuns
+	readWorkflowRun
+	listWorkflowRuns
+	countWorkflowRuns
+	countFoundWorkflows
+	countOverdueWorkflows
+	expiredWorkflowRuns
+	workflowPackages
+	workflowCost
+	insertWorkflowEvent
+	insertWorkflowEvent16
+	updateWorkflowEvent
+	deleteWorkflowEvents
+	readWorkflowEvent
+	workflowEventsAfter
+	workflowBodies
+	workflowBodies4
+	workflowBodies64
+
 	statements // their number
 )

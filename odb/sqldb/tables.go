@@ -56,9 +56,11 @@ var parsedTables = sync.OnceValue(parseTables)
 // parseTables reads the tables from the migrations, so that none is forgotten.
 func parseTables() []table {
 	var all []table
-	for n, s := range slices.Concat(steps(), durableSteps()) {
+	for n, s := range slices.Concat(steps(), additiveSteps()) {
 		since := n + 1
-		if since > SchemaVersion() {
+		if since > SchemaVersion()+len(durableSteps()) {
+			since = workflowSchema
+		} else if since > SchemaVersion() {
 			since = durableSchema
 		}
 		if m := createdTable.FindStringSubmatch(s.text); m != nil {

@@ -129,6 +129,36 @@ func (db *DB) glance(ctx context.Context, s statement, args []any, dest ...any) 
 	return err
 }
 
+// query passes the result of one statement to read, in one round trip and without a transaction. read
+// may run more than once. It must not be used in an [Operation].
+func (db *DB) query(ctx context.Context, s statement, args []any, read func(*sql.Rows) error) error {
+	if err := db.usable(ctx); err != nil {
+		return err
+	}
+	ctx, end := db.sessions.bound(ctx)
+	defer end()
+	err := db.fresh(ctx, db.read.db, func() (err error) {
+		var rows *sql.Rows
+		if db.dialect.replan != nil { // a plan that was cached for a small table would scan it when it is large
+			rows, err = db.read.db.QueryContext(ctx, db.read.texts[s], append([]any{db.dialect.replan}, args...)...)
+		} else {
+			rows, err = db.read.stmts[s].QueryContext(ctx, args...)
+		}
+		if err != nil {
+			return err
+		}
+		defer rows.Close()
+		if err := read(rows); err != nil {
+			return err
+		}
+		return rows.Err()
+	})
+	if err != nil && errors.Is(context.Cause(ctx), errSilent) {
+		return errSilent
+	}
+	return err
+}
+
 // poll reads the revision, on a session that no other call can take.
 func (db *DB) poll(ctx context.Context, dest ...any) error {
 	if db.polls == nil {

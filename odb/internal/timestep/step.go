@@ -92,9 +92,12 @@ func (s Step) Apply(ctx context.Context, tx *sql.Tx) error {
 	// Deadlines that have just passed are included, because From is only the last known use of the old time.
 	first, end := from-min(2*Tolerance, s.By().Abs()/2).Microseconds(), from+s.Window.Microseconds()
 	const counted = `COALESCE((SELECT value FROM json_each(?2) WHERE key = queue), 0)`
-	exec(`UPDATE odb_delayed SET due_us = due_us + ?1 WHERE seq > `+counted, by, string(published))
-	exec(`UPDATE odb_delayed SET due_us = due_us + ?5 + IIF(due_us BETWEEN ?3 AND ?4, ?1, 0) WHERE (?5 <> 0 OR due_us BETWEEN ?3 AND ?4) AND seq <= `+counted,
-		s.Older.Microseconds(), string(published), first, end, s.Jump.Microseconds())
+	for _, table := range [][2]string{{"odb_delayed", ""}, {"odb_workflow_run", " AND state IN ('running', 'waiting', 'parked', 'paused') AND due_us <> 0"}} {
+		update, scheduled := `UPDATE `+table[0]+` SET due_us = due_us + `, table[1]
+		exec(update+`?1 WHERE seq > `+counted+scheduled, by, string(published))
+		exec(update+`?5 + IIF(due_us BETWEEN ?3 AND ?4, ?1, 0) WHERE (?5 <> 0 OR due_us BETWEEN ?3 AND ?4) AND seq <= `+counted+scheduled,
+			s.Older.Microseconds(), string(published), first, end, s.Jump.Microseconds())
+	}
 	written, held := to, to-by/2
 	if s.Older >= 0 { // moving all rows cannot make one expire early
 		first, end, written, held = 0, math.MaxInt64, 0, 0

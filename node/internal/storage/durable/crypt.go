@@ -2,6 +2,7 @@ package durable
 
 import (
 	"context"
+	"strconv"
 	"time"
 
 	"signalbox.internal/node/internal/platform/security"
@@ -23,6 +24,10 @@ func additionalData(ref odb.PayloadRef) (ad []byte, limit int) {
 		return []byte("dead letter\x00" + ref.Name), odb.MaxQueuedBody
 	case odb.PayloadCursor:
 		return []byte("cursor\x00" + ref.Name + "\x00" + ref.Key), odb.MaxCursorValue
+	case odb.PayloadWorkflowRun:
+		return []byte("workflow run\x00" + ref.Name), odb.MaxWorkflowBody
+	case odb.PayloadWorkflowEvent:
+		return []byte("workflow event\x00" + ref.Name + "\x00" + strconv.FormatInt(ref.Seq, 10)), odb.MaxWorkflowBody
 	case odb.PayloadDelayed, odb.PayloadQueued:
 	}
 	return []byte("queued message"), odb.MaxQueuedBody

@@ -34,6 +34,8 @@ type Config struct {
 	AdmitMove func(ctx context.Context) error
 	// AdmitJournal does the same for [Store.ApplyJournaled]. It may be nil.
 	AdmitJournal func(ctx context.Context) error
+	// AdmitWorkflows does the same for [Store.ChangeWorkflowRuns]. It may be nil.
+	AdmitWorkflows func(ctx context.Context) error
 	// FetchKey asks other nodes for an encryption key that Ring lacks. It may be nil.
 	FetchKey func(ctx context.Context, id string)
 	// Metadata gives access to the ODB's metadata entries. They store the key history, from which a node
@@ -41,11 +43,13 @@ type Config struct {
 	Metadata odb.Marks
 }
 
-// Store implements [odb.Queues], [odb.DeadLetters] and [odb.Cursors]. Callers pass and receive
+// Store implements [odb.Queues], [odb.DeadLetters], [odb.Cursors] and [odb.Workflows]. Callers pass and receive
 // plaintext; the contents are encrypted in the ODB. It is safe for concurrent use.
 type Store struct {
 	cfg      Config
 	admitted atomic.Bool // [Config.Admit] has succeeded
+
+	workflowsAdmitted atomic.Bool // [Config.AdmitWorkflows] has succeeded
 
 	fetchMu         sync.Mutex
 	lastFailedFetch time.Time
