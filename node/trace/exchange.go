@@ -70,6 +70,7 @@ type Details struct {
 	Source    string // name of the job that called; of a message from a connection its id there
 	Attempt   int    // from 1, of what is tried again: each attempt is an exchange; else 0
 	Channel   string // name of the definition; empty: no channel brought it
+	StartedBy string // of a workflow's entry: the channel or job that started the run, whose message rules apply
 	Security  string // name of the definition that let the caller in
 	User      string // that the caller is, by that definition
 	Client    string // address

@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -60,7 +61,7 @@ func (e *Exchange) Track(keys ...Key) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for _, key := range keys {
-		if !e.ended && (e.policy == nil || !e.policy.Redacts(e.Channel, key.Name)) {
+		if !e.ended && (e.policy == nil || !e.policy.Redacts(cmp.Or(e.StartedBy, e.Channel), key.Name)) {
 			e.keys.Add(key)
 		}
 	}

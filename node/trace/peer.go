@@ -1,6 +1,9 @@
 package trace
 
-import "context"
+import (
+	"cmp"
+	"context"
+)
 
 // Peer describes the remote system of an outgoing connection. It contains no credentials, and
 // does not change once a span refers to it.
@@ -41,7 +44,9 @@ func SetResult(ctx context.Context, result string) {
 
 // Redacts reports whether the message of ctx must be recorded without the values of fields with this name.
 func Redacts(ctx context.Context, name string) (redacts bool) {
-	updateSpan(ctx, func(e *Exchange, _ *Span) { redacts = e.policy != nil && e.policy.Redacts(e.Channel, name) })
+	updateSpan(ctx, func(e *Exchange, _ *Span) {
+		redacts = e.policy != nil && e.policy.Redacts(cmp.Or(e.StartedBy, e.Channel), name)
+	})
 	return redacts
 }
 
