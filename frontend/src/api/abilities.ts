@@ -12,6 +12,7 @@ export const abilities = [
   { id: 'messages', role: 'support' },
   { id: 'state', role: 'operator' },
   { id: 'resend', role: 'operator' },
+  { id: 'workflows', role: 'operator' },
   { id: 'alerts', role: 'operator' },
   { id: 'invoke', role: 'operator' },
   { id: 'ping', role: 'operator' },

@@ -2,7 +2,10 @@
 import type { Finding } from '../api/types'
 import { entryOf } from './sections'
 
-const byCondition = new Map([['unresolved', 'messages'], ['unknown_outcome', 'outcomes'], ['backlog', 'queues'], ['odb', 'odb'], ['backup_age', 'backup'], ['paused', '']])
+const byCondition = new Map([
+  ['unresolved', 'messages'], ['unknown_outcome', 'outcomes'], ['backlog', 'queues'], ['odb', 'odb'], ['backup_age', 'backup'], ['paused', ''],
+  ['workflow_parked', 'workflows'], ['workflow_paused', 'workflows'], ['workflow_overdue', 'workflows'],
+])
 
 /** Candidate entries, the most specific first. Whatever is not a definition belongs to the nodes. */
 function candidates({ condition, kind }: Finding): (string | undefined)[] {
@@ -22,6 +25,6 @@ export function findingsByEntry(findings: readonly Finding[], visible: ReadonlyS
   return found
 }
 
-/** The number on a badge. Each unknown outcome needs its own decision, although a service has one finding for all. */
+/** The number on a badge. Each unknown outcome and parked run needs its own decision, although a service has one finding for all. */
 export const problemCount = (findings: readonly Finding[]): number =>
-  findings.reduce((sum, { condition, value }) => sum + (condition === 'unknown_outcome' ? value ?? 1 : 1), 0)
+  findings.reduce((sum, { condition, value }) => sum + (condition === 'unknown_outcome' || condition === 'workflow_parked' ? value ?? 1 : 1), 0)

@@ -53,6 +53,7 @@ export const clusterTopics = {
   statistics: 'operations/statistics',
   timeline: 'operations/alerts#when-an-incident-ends',
   upgrade: 'operations/upgrade',
+  workflows: 'guides/workflows',
 }
 
 export type Area = keyof typeof appTopics

@@ -32,6 +32,7 @@ export const places: Place[] = [
   { id: 'messages', title: 'place.messages', key: 'm', role: 'support', screen: lazy(() => import('../screens/messages/Messages')) },
   { id: 'queues', title: 'place.queues', key: 'q', role: 'viewer', screen: lazy(() => import('../screens/queues/Queues')) },
   { id: 'outcomes', title: 'place.outcomes', key: '8', role: 'support', screen: lazy(() => import('../screens/outcomes/Outcomes')) },
+  { id: 'workflows', title: 'place.workflows', key: '7', role: 'support', screen: lazy(() => import('../screens/workflows/Workflows')) },
   { id: 'statistics', title: 'place.statistics', key: 't', role: 'viewer', screen: lazy(() => import('../screens/statistics/Statistics')) },
   { id: 'logs', title: 'place.logs', key: 'i', role: 'support', screen: lazy(() => import('../screens/logs/Logs')) },
   { id: 'services', title: 'place.services', key: 's', role: 'viewer', screen: lazy(() => import('../screens/services/Services')) },

@@ -27,7 +27,7 @@ export interface Section {
 const layout: { title: Key; icon: LucideIcon; ids: string[]; gap?: true }[] = [
   { title: 'place.overview', icon: LayoutDashboard, ids: [''] },
   { title: 'place.alerts', icon: Bell, ids: ['alerts', 'timeline', 'alert-rules', 'notifiers'] },
-  { title: 'place.integrations', icon: Workflow, ids: ['integrations', 'flow'] },
+  { title: 'place.integrations', icon: Workflow, ids: ['integrations', 'workflows', 'flow'] },
   { title: 'place.messages', icon: Inbox, ids: ['messages', 'queues', 'outcomes'] },
   { title: 'place.services', icon: Code, ids: ['services'], gap: true },
   { title: 'kinds.many.channel', icon: LogIn, ids: ['d/channel'] },

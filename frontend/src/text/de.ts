@@ -54,6 +54,7 @@ import { statistics } from './de/statistics'
 import { upgrade } from './de/upgrade'
 import { variables } from './de/variables'
 import { window } from './de/window'
+import { workflows } from './de/workflows'
 
 // German. The types demand every key of English and no other.
 export const de = {
@@ -113,4 +114,5 @@ export const de = {
   ...upgrade,
   ...variables,
   ...window,
+  ...workflows,
 }

@@ -54,6 +54,7 @@ import { statistics } from './en/statistics'
 import { upgrade } from './en/upgrade'
 import { variables } from './en/variables'
 import { window } from './en/window'
+import { workflows } from './en/workflows'
 
 // English, the reference, a file a screen. Keys in order; {names} are filled in,
 // {n} also chooses the plural.
@@ -114,4 +115,5 @@ export const en = {
   ...upgrade,
   ...variables,
   ...window,
+  ...workflows,
 }

@@ -6,7 +6,7 @@ import { may, sees } from '../../api/role'
 import type { Cluster } from '../../api/types'
 import { FindingList } from '../../shared/health/FindingList'
 import { HealthMark, ObjectHealth } from '../../shared/health/HealthMark'
-import { failedAt, type MessageFilter, messagesAt, sourceAt } from '../../shared/router/behind'
+import { failedAt, type MessageFilter, messagesAt, runsAt, sourceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
 import { Ago } from '../../shared/ui/time'
 import { number, optionalText, t } from '../../text'
@@ -54,6 +54,7 @@ function ElementDetails({ cluster, subject: element, minutes, onChoose }: Props<
       <Traffic cluster={cluster} of={element} filter={messagesOf(element)} minutes={minutes} />
       <div className="flow-links">
         {creatable && <Button component="a" href={href(['c', cluster.id, 'new', kind === 'topic' ? 'channel' : kind], { preset: JSON.stringify(preset) })}>{t(kind === 'topic' ? 'flow.subscribe' : 'flow.create')}</Button>}
+        {element.workflow && sees(cluster, 'support') && <Button component="a" href={runsAt(cluster.id, { workflow: name })}>{t('workflows.showRuns')}</Button>}
         {!element.undefined && <Button component="a" variant="default" href={pageOf(cluster.id, element)}>{t('flow.open')}</Button>}
         <Messages cluster={cluster} filter={messagesOf(element)} />
         <Button component="a" variant="default" href={href(['c', cluster.id, 'flow'], { focus: `${kind}/${name}` })} onClick={() => onChoose('')}>{t('flow.focus')}</Button>

@@ -1,5 +1,5 @@
 // Icons, texts and links of elements and edges.
-import { ArrowLeftRight, Box, Braces, Clock, Database, Folder, Globe, Inbox, type LucideIcon, Mail, Network, Plug, Radio, Users } from 'lucide-react'
+import { ArrowLeftRight, Box, Braces, Clock, Database, Folder, Globe, Inbox, ListChecks, type LucideIcon, Mail, Network, Plug, Radio, Users } from 'lucide-react'
 import type { FlowTraffic } from '../../api/types'
 import { objectAt } from '../../shared/health/action'
 import type { MessageFilter } from '../../shared/router/behind'
@@ -13,9 +13,9 @@ const typeIcons: Readonly<Record<string, LucideIcon>> = {
 }
 const kindIcons: Readonly<Record<string, LucideIcon>> = { service: Braces, job: Clock, topic: Radio }
 
-export const iconOf = ({ kind, type = '' }: Element): LucideIcon => kindIcons[kind] ?? typeIcons[type] ?? Plug
+export const iconOf = ({ kind, type = '', workflow }: Element): LucideIcon => (workflow ? ListChecks : kindIcons[kind] ?? typeIcons[type] ?? Plug)
 
-export const kindText = ({ kind }: Element): string => optionalText(`flow.kind.${kind}`) ?? kind
+export const kindText = ({ kind, workflow }: Element): string => (workflow ? t('workflows.workflow') : optionalText(`flow.kind.${kind}`) ?? kind)
 
 /** Why an element cannot work, apart from findings; empty if nothing is known. */
 export function stateText(element: Element): string {
@@ -36,7 +36,7 @@ export const trafficText = (edge: Edge): string =>
 
 export const pageOf = (cluster: string, { kind, name }: Element): string => (kind === 'topic' ? href(['c', cluster, 'queues']) : objectAt(cluster, kind, name))
 
-const isNested = (service: Element) => service.incoming.some((edge) => edge.source.kind === 'service')
+const isNested = (service: Element) => service.incoming.some((edge) => edge.source.kind === 'service' && !edge.source.workflow)
 
 /** Selects the messages that passed through an element. The message log records a publication like a call of a connection. */
 export function messagesOf(element: Element): MessageFilter {
@@ -52,6 +52,7 @@ export function messagesOn({ source, target }: Edge): MessageFilter {
   if (target.kind === 'channel') return messagesOf(target)
   if (source.kind !== 'service') return messagesOf(source)
   if (target.kind !== 'service') return { ...messagesOf(source), outgoing: target.name }
+  if (source.workflow) return { service: target.name, transport: 'workflow' } // each step is a message of its own
   // Messages can be filtered by their first service and one other.
   return { invoked: target.name, service: isNested(source) ? undefined : source.name }
 }

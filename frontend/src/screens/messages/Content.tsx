@@ -5,11 +5,12 @@ import { useState } from 'react'
 import { readJSON, writeJSON } from '../../api/json'
 import { sees } from '../../api/role'
 import type { Cluster, Message, MessageContent, Role, Content as Text } from '../../api/types'
+import { useReadRole } from '../../shared/messages/queries'
 import { copyText } from '../../shared/ui/copy'
 import { Shown } from '../../shared/ui/states'
 import { number, t } from '../../text'
 import { Hl7Fields } from './Hl7Fields'
-import { useContent, useReadRole } from './queries'
+import { useContent } from './queries'
 
 export function Content({ cluster, message }: { cluster: Cluster; message: Message }) {
   const [asked, setAsked] = useState(false)

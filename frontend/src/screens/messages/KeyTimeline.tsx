@@ -3,7 +3,7 @@ import { Button } from '@mantine/core'
 import type { Cluster, Message, Span, Timeline } from '../../api/types'
 import { LifeCycleMark } from '../../shared/messages/LifeCycle'
 import { errorText, OutcomeMark, titleOf } from '../../shared/messages/words'
-import { messagesAt, traceAt } from '../../shared/router/behind'
+import { messagesAt, runAt, traceAt } from '../../shared/router/behind'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Missing } from '../../shared/ui/Missing'
 import { Blank, Shown } from '../../shared/ui/states'
@@ -63,6 +63,7 @@ function Step({ cluster, message, calls }: { cluster: Cluster; message: Message;
         <a href={traceAt(cluster.id, message.cid, { message: message.id })}><strong>{titleOf(message)}</strong></a>
         <div className="quiet small">{facts.filter(Boolean).join(' · ')}</div>
         <div className="small"><Keys cluster={cluster} message={message} /></div>
+        {message.workflow && message.run && <div className="small"><a href={runAt(cluster.id, message.workflow, message.run)}>{t('workflows.open')}</a></div>}
         {error && <div className={'small ' + (message.resolved ? 'quiet' : 'bad-text')}>{errorText(error)}</div>}
         {calls.length > 0 && (
           <ul className="key-calls small">

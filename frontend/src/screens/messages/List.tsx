@@ -74,7 +74,7 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
             {(hasNextPage || (sends && rows.length > 0)) && (
               <div className="row wrap below">
                 {hasNextPage && <Button variant="default" loading={isFetchingNextPage} onClick={older}>{t('messages.older')}</Button>}
-                {sends && <Button variant="subtle" color="gray" onClick={all}>{t('messages.sendAll')}</Button>}
+                {sends && (hasNextPage || rows.some((row) => !row.run)) && <Button variant="subtle" color="gray" onClick={all}>{t('messages.sendAll')}</Button>}
               </div>
             )}
           </div>
@@ -93,10 +93,11 @@ function Empty({ cluster, filtered, more }: { cluster: Cluster; filtered: boolea
 }
 
 function Selected({ picked, start }: { picked: Message[]; start: (action: Action) => void }) {
-  const unresolved = picked.filter(needsAction).map((one) => one.id)
+  const resendable = picked.filter((one) => !one.run)
+  const unresolved = resendable.filter(needsAction).map((one) => one.id)
   return (
     <>
-      <Button variant="light" onClick={() => start({ ids: picked.map((one) => one.id) })}>{t('messages.send')}</Button>
+      {resendable.length > 0 && <Button variant="light" onClick={() => start({ ids: resendable.map((one) => one.id) })}>{t('messages.send')}</Button>}
       {unresolved.length > 0 && <Button variant="default" onClick={() => start({ discard: unresolved })}>{t('messages.discard')}</Button>}
     </>
   )

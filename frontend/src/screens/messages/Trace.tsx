@@ -8,7 +8,7 @@ import { may, sees } from '../../api/role'
 import type { Cluster, Message, Trace } from '../../api/types'
 import { failedSourceAt, fixAt } from '../../shared/messages/fix'
 import { useTrace } from '../../shared/messages/queries'
-import { logsAt, traceAt } from '../../shared/router/behind'
+import { logsAt, runAt, traceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -34,6 +34,7 @@ export function TraceScreen({ cluster, cid, chosen }: { cluster: Cluster; cid: s
   const [correcting, setCorrecting] = useState<string>()
   const messages = trace.data?.messages ?? []
   const message = messages.find((one) => one.id === chosen) ?? messages.findLast((one) => one.dead_letter && chosen?.endsWith(one.dead_letter)) ?? messages.findLast((one) => one.outcome === 'failed' && !one.batch) ?? messages[0]
+  const resendable = message && !message.run && may(cluster, 'operator')
   return (
     <div className="page">
       <div className="head">
@@ -45,9 +46,10 @@ export function TraceScreen({ cluster, cid, chosen }: { cluster: Cluster; cid: s
         <div className="actions">
           <CopyCommand cluster={cluster} words={['trace', cid]} />
           <Button variant="default" component="a" href={logsAt(cluster.id, { cid })}>{t('trace.logs')}</Button>
-          {message && may(cluster, 'operator') && needsAction(message) && <Button variant="default" onClick={() => setDiscarding(message.id)}>{t('messages.discard')}</Button>}
-          {message && may(cluster, 'operator') && isCorrectable(message) && <Button variant="default" onClick={() => setCorrecting(message.id)}>{t('correct.open')}</Button>}
-          {message && may(cluster, 'operator') && <Button variant={message.resolved ? 'default' : 'filled'} onClick={() => setSending(message.id)}>{t('messages.send')}</Button>}
+          {message?.workflow && message.run && <Button component="a" href={runAt(cluster.id, message.workflow, message.run)}>{t('workflows.open')}</Button>}
+          {resendable && needsAction(message) && <Button variant="default" onClick={() => setDiscarding(message.id)}>{t('messages.discard')}</Button>}
+          {resendable && isCorrectable(message) && <Button variant="default" onClick={() => setCorrecting(message.id)}>{t('correct.open')}</Button>}
+          {resendable && <Button variant={message.resolved ? 'default' : 'filled'} onClick={() => setSending(message.id)}>{t('messages.send')}</Button>}
         </div>
       </div>
       <Shown of={trace} isNew>{(data) => <Known cluster={cluster} trace={data} message={message} />}</Shown>

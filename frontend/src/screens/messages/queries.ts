@@ -1,7 +1,7 @@
 // What is read of messages, and how they are sent again.
 import { type InfiniteData, keepPreviousData, useInfiniteQuery, useQuery, useQueryClient } from '@tanstack/react-query'
 import { admin } from '../../api/queries'
-import type { Cluster, Definition, List, MessageContent, Messages, Timeline } from '../../api/types'
+import type { Cluster, MessageContent, Messages, Timeline } from '../../api/types'
 import type { MessageFilter } from '../../shared/router/behind'
 import { isOpen, searchOf, wantedOf } from '../../shared/messages/filter'
 
@@ -40,10 +40,3 @@ export const useContent = (cluster: Cluster, id: string, wanted: boolean) =>
     queryKey: ['message', cluster.id, id], enabled: wanted, staleTime: Infinity, gcTime: 0, retry: false,
     queryFn: ({ signal }) => admin<MessageContent>(cluster.id, `messages/${enc(id)}/content`, { signal }),
   })
-
-/** The least role that may read the content of messages. */
-export function useReadRole(cluster: Cluster): string {
-  const monitoring = useQuery({ queryKey: ['c', cluster.id, 'definitions', 'monitoring'], queryFn: async ({ signal }) => (await admin<List<Definition>>(cluster.id, 'definitions/monitoring', { signal })).items ?? [] })
-  const spec = monitoring.data?.[0]?.spec as { messages?: { read_role?: string } } | undefined
-  return spec?.messages?.read_role ?? 'operator'
-}

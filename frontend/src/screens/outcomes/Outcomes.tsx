@@ -4,6 +4,7 @@ import { CircleCheck } from 'lucide-react'
 import { useState } from 'react'
 import { may } from '../../api/role'
 import type { Cluster, OnceRecord } from '../../api/types'
+import { runAt } from '../../shared/router/behind'
 import { Cid } from '../../shared/ui/Cid'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Blank, Shown } from '../../shared/ui/states'
@@ -48,10 +49,15 @@ export default function Outcomes({ cluster }: { cluster: Cluster }) {
 
 function Row({ cluster, record, onDecide }: { cluster: Cluster; record: OnceRecord; onDecide: (verb: Verb) => void }) {
   const state = record.state === 'lost' || record.state === 'done' ? record.state : 'running'
-  const verbs: Verb[] = state === 'running' ? [] : ['settle', 'release']
+  // A step is decided on the page of its run, which shows its input and what follows from each choice.
+  const run = record.workflow && record.run && runAt(cluster.id, record.workflow, record.run)
+  const verbs: Verb[] = state === 'running' || run ? [] : ['settle', 'release']
   return (
     <tr>
-      <td><code>{operation(record)}</code>{record.warning && <div className="warn-text">{recordWarning(record.warning)}</div>}</td>
+      <td>
+        {run ? <>{t('workflows.event.step', { name: record.step ?? '' })}<div className="quiet small">{record.workflow} · {record.run}</div></> : <code>{operation(record)}</code>}
+        {record.warning && <div className="warn-text">{recordWarning(record.warning)}</div>}
+      </td>
       <td><Box w="max-content" maw={200}>{record.service ?? '–'}</Box></td>
       <td><Box w="max-content" maw={160}>{record.connection ?? '–'}</Box></td>
       <td>{businessKeys(record)}</td>
@@ -59,6 +65,7 @@ function Row({ cluster, record, onDecide }: { cluster: Cluster; record: OnceReco
       <td>
         <Stack gap="xs" w="max-content">
           {t(`outcomes.${state}`)}
+          {run && <Button variant="default" component="a" href={run}>{t('workflows.open')}</Button>}
           {may(cluster, 'operator') && verbs.map((verb) => <Button key={verb} variant="default" onClick={() => onDecide(verb)}>{decisionLabel(record, verb)}</Button>)}
         </Stack>
       </td>

@@ -85,13 +85,15 @@ function Preview({ check }: { check: Check }) {
   const { checked } = check
   if (!checked.ok) return <div className="box bad" role="alert">{t('check.bad', { n: checked.messages.length })}</div>
   if (checked.changes.length === 0) return <p>{t('deploy.nothing')}</p>
+  // A warning without a position concerns the cluster, such as open workflow runs, and is never omitted.
+  const warnings = [...checked.warnings.filter((one) => !one.file), ...checked.warnings.filter((one) => one.file).slice(0, 5)]
   return (
     <>
       <p>{t('deploy.what', { hash: (checked.hash ?? '').slice(0, 12) })}</p>
       <ul className="marks">
         {checked.changes.map((one) => <li key={one.service} data-op={one.op}><span className="tag">{t(`op.${one.op as 'create'}`)}</span> {one.service}</li>)}
       </ul>
-      {checked.warnings.length > 0 && <div className="box warn small">{checked.warnings.slice(0, 5).map((one, i) => <div key={i}>{one.file && <code>{one.file}:{one.line}</code>} {one.text}</div>)}</div>}
+      {warnings.length > 0 && <div className="box warn small">{warnings.map((one, i) => <div key={i}>{one.file && <code>{one.file}:{one.line}</code>} {one.text}</div>)}</div>}
     </>
   )
 }

@@ -8,6 +8,7 @@ import { Activity } from '../../shared/activity/Activity'
 import { useTrace } from '../../shared/messages/queries'
 import { mappingFile } from '../../shared/packages/files'
 import { useSource } from '../../shared/packages/queries'
+import { runsAt } from '../../shared/router/behind'
 import { href, replace, type Route, useRoute } from '../../shared/router/router'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -43,7 +44,7 @@ function One({ cluster, service }: { cluster: Cluster; service: Service }) {
       <div className="head">
         <div className="grow">
           <div className="small"><a href={href(['c', cluster.id, 'services'])}>{t('place.services')}</a></div>
-          <h1>{service.name}</h1>
+          <div className="row"><h1>{service.name}</h1>{service.workflow && <span className="badge" data-tone="accent">{t('workflows.workflow')}</span>}</div>
           {service.doc && <div className="quiet">{service.doc}</div>}
           <div className="quiet small">{service.engine} · {service.package} {service.hash && <code title={service.hash}>{service.hash.slice(0, 12)}</code>}</div>
         </div>
@@ -75,6 +76,7 @@ function Actions({ cluster, service, position }: { cluster: Cluster; service: Se
   const guide = (source: string) => href(['c', cluster.id, 'guide'], { service: service.name, source })
   return (
     <div className="actions">
+      {service.workflow && sees(cluster, 'support') && <Button variant="default" component="a" href={runsAt(cluster.id, { workflow: service.name })}>{t('workflows.showRuns')}</Button>}
       {develops && <Button variant="default" component="a" href={guide('http')} leftSection={<Globe size={14} aria-hidden />}>{t('service.expose')}</Button>}
       {develops && <Button variant="default" component="a" href={guide('schedule')} leftSection={<CalendarClock size={14} aria-hidden />}>{t('service.schedule')}</Button>}
       <Button variant="default" component="a" href={href(['c', cluster.id, 'd', 'service', service.name])}>{t('service.definition')}</Button>

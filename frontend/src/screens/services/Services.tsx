@@ -86,7 +86,7 @@ function columnsOfServices(cluster: Cluster, packages: string[], complete: boole
     id: key, title, standard, align: 'right', width: 76, value, show: (row) => { const n = value(row); return n === undefined ? '' : number(n, digits) },
   })
   return [
-    { id: 'name', title: t('column.name'), standard: true, value: (row) => row.name, least: 170 },
+    { id: 'name', title: t('column.name'), standard: true, value: (row) => row.name, least: 170, show: (row) => <>{row.name}{row.workflow && <> <span className="badge">{t('workflows.workflow')}</span></>}</> },
     { id: 'state', title: t('service.health'), standard: true, width: 136, value: (row) => stateOf(row, complete), show: (row) => <Health row={row} /> },
     figure('rate', t('figure.rate'), (row) => row.live?.recent.per_second, 1),
     figure('refused', t('figure.refused'), (row) => row.live?.recent.refused, 0, false),

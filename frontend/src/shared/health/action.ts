@@ -2,7 +2,7 @@
 import { sees } from '../../api/role'
 import type { Cluster } from '../../api/types'
 import { t } from '../../text'
-import { failedAt, messagesAt } from '../router/behind'
+import { failedAt, messagesAt, runsAt } from '../router/behind'
 import { href } from '../router/router'
 import type { Subject } from './describe'
 
@@ -25,13 +25,14 @@ export function objectAt(cluster: string, kind: string, name: string): string {
 const hasUnresolved = (cluster: Cluster, service: string): boolean =>
   cluster.status?.status.health?.findings.some((one) => one.condition === 'unresolved' && one.kind === 'service' && one.name === service) ?? false
 
-/** The action of a finding about failed messages. */
+/** The action of a finding about failed messages or stopped runs. */
 function failuresAction(cluster: Cluster, { condition, kind, name }: Subject): Action | undefined {
   const filter = kind === 'cluster' ? {} : { [kind]: name }
   const fixable = kind === 'service' && (condition === 'unresolved' || (condition === 'error_rate' && hasUnresolved(cluster, name)))
   if (fixable) return { label: t('health.action.fix'), to: href(['c', cluster.id, 'messages'], { view: 'groups', service: name }) }
   if (condition === 'unresolved') return { label: t('health.action.failures'), to: messagesAt(cluster.id, { unresolved: 'true', ...filter }) }
   if (condition === 'unknown_outcome') return { label: t('health.action.outcomes'), to: href(['c', cluster.id, 'outcomes']) }
+  if (condition.startsWith('workflow_')) return { label: t('workflows.showRuns'), to: runsAt(cluster.id, { workflow: name, state: condition.replace('workflow_', '') }) }
   if (condition === 'input_changed') return { label: t('health.action.integrations'), to: href(['c', cluster.id, 'integrations']) }
   if (condition === 'rejected_requests') return { label: t('health.action.rejected'), to: messagesAt(cluster.id, { outcome: 'refused', ...filter }) }
   if (condition === 'error_rate') return { label: t('health.action.failures'), to: failedAt(cluster.id, filter) }

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { admin, queryOf } from '../../api/queries'
-import type { Cluster, Discard, DiscardedMessages, FailureGroupQuery, FailureGroups, Resend, ResentMessages, Trace } from '../../api/types'
+import type { Cluster, Definition, Discard, DiscardedMessages, FailureGroupQuery, FailureGroups, List, Resend, ResentMessages, Trace } from '../../api/types'
 import { href } from '../router/router'
 
 /** Everything that is known about a correlation ID. An empty trace is polled more often, because the call may still be running. */
@@ -21,3 +21,10 @@ export const groupsAt = (cluster: string, service?: string): string => href(['c'
 export const resend = (cluster: Cluster, body: Resend, signal?: AbortSignal) => admin<ResentMessages>(cluster.id, 'messages/resend', { method: 'POST', body, ...(signal && { signal }) })
 
 export const discard = (cluster: Cluster, body: Discard) => admin<DiscardedMessages>(cluster.id, 'messages/discard', { method: 'POST', body })
+
+/** The least role that may read the content of messages. */
+export function useReadRole(cluster: Cluster): string {
+  const monitoring = useQuery({ queryKey: ['c', cluster.id, 'definitions', 'monitoring'], queryFn: async ({ signal }) => (await admin<List<Definition>>(cluster.id, 'definitions/monitoring', { signal })).items ?? [] })
+  const spec = monitoring.data?.[0]?.spec as { messages?: { read_role?: string } } | undefined
+  return spec?.messages?.read_role ?? 'operator'
+}

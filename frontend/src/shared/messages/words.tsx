@@ -28,10 +28,11 @@ const kinds: Readonly<Record<string, Key>> = {
 
 export const kindText = (kind: string): string => (kinds[kind] ? t(kinds[kind]) : kind)
 
-/** Names a message by its request, file or job, or else by its channel or service. */
+/** Names a message by its request, file, job or workflow run, or else by its channel or service. */
 export function titleOf(of: Pick<Message, 'method' | 'path' | 'channel' | 'service' | 'transport' | 'source'>): string {
   if (of.path) return [of.method, of.path].filter(Boolean).join(' ')
   if (of.transport === 'scheduler' && of.source) return t('messages.job', { name: of.source })
+  if (of.transport === 'workflow' && of.source) return of.source
   const file = of.transport === 'file' && of.source?.split('/')[0]
   return file ? `${file} (${of.channel})` : (of.channel ?? of.service ?? of.transport)
 }

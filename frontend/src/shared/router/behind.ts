@@ -18,6 +18,13 @@ export const traceAt = (cluster: string, cid: string, more: { message?: string }
 /** The timeline of a business key, given as VALUE or NAME=VALUE. */
 export const keyAt = (cluster: string, key: string): string => href(['c', cluster, 'messages'], { view: 'timeline', key })
 
+export type RunFilter = Partial<Record<'workflow' | 'state' | 'step' | 'reason' | 'q', string | undefined>>
+
+export const runsAt = (cluster: string, filter: RunFilter = {}): string => href(['c', cluster, 'workflows'], filter)
+
+/** The timeline of a workflow's run. */
+export const runAt = (cluster: string, workflow: string, id: string): string => href(['c', cluster, 'workflows', workflow, id])
+
 export const logsAt = (cluster: string, filter: Record<string, string | undefined> = {}): string => href(['c', cluster, 'logs'], filter)
 
 /** The source of a service at a place such as orders.ts:12, in the version that ran. */

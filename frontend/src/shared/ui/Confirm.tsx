@@ -10,6 +10,8 @@ interface Props {
   cluster?: Cluster
   title: string
   action: string
+  /** Replaces "Cancel" where that could be mistaken for the action. */
+  dismiss?: string
   busy?: boolean
   /** False while something is missing that the act needs. */
   ready?: boolean
@@ -23,7 +25,7 @@ interface Props {
   onClose: () => void
 }
 
-export function Confirm({ cluster, title, action, busy = false, ready: able = true, calm = false, size = 'lg', aside, children, onConfirm, onClose }: Props) {
+export function Confirm({ cluster, title, action, dismiss = t('action.cancel'), busy = false, ready: able = true, calm = false, size = 'lg', aside, children, onConfirm, onClose }: Props) {
   const name = useTypedName(cluster)
   const ready = able && !busy && name.right
   return (
@@ -38,7 +40,7 @@ export function Confirm({ cluster, title, action, busy = false, ready: able = tr
         <TypedName of={name} mt="md" data-autofocus />
         <div className="row end" style={{ marginTop: 'var(--sb-4)' }}>
           <span className="grow">{aside}</span>
-          <Button variant="default" onClick={onClose}>{t('action.cancel')}</Button>
+          <Button variant="default" onClick={onClose}>{dismiss}</Button>
           <Button {...(!calm && { color: 'red' })} type="submit" disabled={!ready} loading={busy}>{action}</Button>
         </div>
       </form>

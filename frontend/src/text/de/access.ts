@@ -46,5 +46,6 @@ export const access = {
   'can.rollback': 'Die Konfiguration zurücknehmen',
   'can.rotation': 'Knoten leeren und neu starten',
   'can.state': 'Gemeinsamen Zustand ansehen',
+  'can.workflows': 'Workflow-Läufe freigeben, wiederholen, klären und stornieren',
   'place.access': 'Ihr Zugang',
 } satisfies Record<keyof typeof en, Text>

@@ -96,4 +96,5 @@ export const frame = {
   'synonyms.place.services': 'Services Code Pakete bereitstellen',
   'synonyms.place.state': 'Schlüssel Werte Zähler Sperren',
   'synonyms.place.statistics': 'Metriken Diagramme Latenz Monitoring',
+  'synonyms.place.workflows': 'Läufe Freigaben freigeben angehalten Prozesse',
 } satisfies Record<keyof typeof en, Text>

@@ -14,7 +14,7 @@ export const outcomes = {
   'outcomes.done': 'Abgeschlossen',
   'outcomes.empty': 'Keine ungeklärten Vorgänge',
   'outcomes.first': 'Erste Seite',
-  'outcomes.help': 'Vorgänge und Schreibzugriffe auf Geräte, die möglicherweise ausgeführt wurden. Prüfen Sie zuerst das Zielsystem.',
+  'outcomes.help': 'Vorgänge, Workflow-Schritte und Schreibzugriffe auf Geräte, die möglicherweise ausgeführt wurden. Prüfen Sie zuerst das Zielsystem.',
   'outcomes.lost': 'Ungeklärt',
   'outcomes.next': 'Nächste Seite',
   'outcomes.none': 'Keine Einträge',

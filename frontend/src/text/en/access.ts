@@ -45,5 +45,6 @@ export const access = {
   'can.rollback': 'Roll back the configuration',
   'can.rotation': 'Drain and restart nodes',
   'can.state': 'View shared state',
+  'can.workflows': 'Signal, retry, settle and cancel workflow runs',
   'place.access': 'Your access',
 } satisfies Record<string, Text>

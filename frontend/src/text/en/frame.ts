@@ -95,4 +95,5 @@ export const frame = {
   'synonyms.place.services': 'code packages deploy editor',
   'synonyms.place.state': 'key value counters locks',
   'synonyms.place.statistics': 'metrics charts latency monitoring',
+  'synonyms.place.workflows': 'runs approvals approve parked processes',
 } satisfies Record<string, Text>

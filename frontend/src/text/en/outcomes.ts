@@ -13,7 +13,7 @@ export const outcomes = {
   'outcomes.done': 'Completed',
   'outcomes.empty': 'No unknown outcomes',
   'outcomes.first': 'First page',
-  'outcomes.help': 'Operations and device writes that may have happened. Check the remote system before you decide.',
+  'outcomes.help': 'Operations, workflow steps and device writes that may have happened. Check the remote system before you decide.',
   'outcomes.lost': 'Unknown',
   'outcomes.next': 'Next page',
   'outcomes.none': 'No records',

@@ -21,7 +21,7 @@ export function completeName(names: Names, { text, offset }: Pick<Cursor, 'text'
     const types = connectionTypes.get(method) ?? [method]
     return list(connection, names.connections.filter((one) => types.includes(one.type)).map((one) => ({ label: one.name, type: 'constant', detail: one.type })))
   }
-  const service = /(?:\.invoke\w*\(|\bservice:)\s*["'`]([^"'`\n]*)$/.exec(before)?.[1]
+  const service = /(?:\.invoke\w*\(|\.signal\(|\.step(?:<[^()]*>)?\([^,()]+,|\b(?:service|undo):)\s*["'`]([^"'`\n]*)$/.exec(before)?.[1]
   if (service !== undefined) return list(service, names.services.map((one) => ({ label: one.name, type: 'function', ...(one.doc && { info: one.doc }) })))
   const variable = /\.variable(?:<[^()]*>)?\(\s*["'`]([^"'`\n]*)$/.exec(before)?.[1]
   if (variable !== undefined) return list(variable, (names.variables ?? []).map((one) => ({ label: one.name, type: 'constant', detail: one.value })))

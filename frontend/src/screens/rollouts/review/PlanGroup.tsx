@@ -85,7 +85,7 @@ function risksOf(entry: Planned): string[] {
     ...(deleted.length > 0 ? [t('review.deletes', { names: listed(deleted) })] : []),
     ...risks.map((one) => textOf(one, entry)), ...warnings,
     // With errors, the code is checked against an incomplete configuration.
-    ...(errors.length > 0 ? [] : packages).flatMap((one) => one.warnings?.map(({ file, line, text }) => `${one.package}/${file}:${line}: ${text}`) ?? []),
+    ...(errors.length > 0 ? [] : packages).flatMap((one) => one.warnings?.map(({ file, line, text }) => (file ? `${one.package}/${file}:${line}: ${text}` : text)) ?? []),
   ]
 }
 

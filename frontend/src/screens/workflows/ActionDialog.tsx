@@ -1,0 +1,96 @@
+// An action on one or many runs: its form, then its progress and outcomes.
+import { Radio, Stack } from '@mantine/core'
+import { useMemo, useState } from 'react'
+import { problemOf } from '../../api/http'
+import type { Cluster, WorkflowRun } from '../../api/types'
+import { newKey } from '../../shared/messages/sendAll'
+import type { RunFilter } from '../../shared/router/behind'
+import { Confirm } from '../../shared/ui/Confirm'
+import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { Dialog } from '../../shared/ui/Dialog'
+import { notify } from '../../shared/ui/notice'
+import { Failed, Shown } from '../../shared/ui/states'
+import { optionalText, t } from '../../text'
+import { ActionFields } from './ActionFields'
+import { commandsOf, type Draft, type Group, groupsOf, isDecision, isDestructive, mayHaveHappened, requestOf, type Verb } from './actions'
+import { type Batch, useBatch } from './batch'
+import { stepLabel } from './labels'
+import { useAllRuns } from './queries'
+import { Results } from './Results'
+
+/** What a button opens the dialog with. `runs` are as the operator saw them, and are not refreshed. */
+export interface Intent {
+  preset: Draft
+  runs: readonly WorkflowRun[]
+}
+
+export function ActionDialog({ cluster, preset, runs, onClose }: Intent & { cluster: Cluster; onClose: () => void }) {
+  const { verb } = preset
+  const [draft, setDraft] = useState<Draft>(() => ({ ...preset, signalID: newKey() }))
+  const eligible = useMemo(() => runs.filter((run) => run.actions.includes(verb)), [runs, verb])
+  const groups = useMemo(() => (isDecision(verb) ? groupsOf(eligible) : []), [eligible, verb])
+  const [group, setGroup] = useState(groups.length === 1 ? groups[0] : undefined)
+  const batch = useBatch(cluster, verb, ({ request, outcomes: [first] }) => {
+    if (request.dry_run || runs.length > 1 || !first?.changed) return
+    notify(t(`workflows.done.${verb}`, { n: 1 }))
+    onClose()
+  })
+  if (batch.progress && showsResults(batch)) return <Results cluster={cluster} verb={verb} batch={batch} progress={batch.progress} onClose={onClose} />
+  const targets = isDecision(verb) ? group?.runs ?? [] : eligible
+  const complete = requestOf(draft, targets, group?.step)
+  const request = complete && verb === 'migrate' ? { ...complete, dry_run: true } : complete
+  const risky = verb === 'cancel' || (verb === 'retry' && mayHaveHappened(group?.step))
+  return (
+    <Confirm
+      {...(isDestructive(verb) && { cluster })} title={t(`workflows.action.${verb}`)} action={t(`workflows.submit.${verb}`, { n: targets.length })} dismiss={t('action.close')}
+      calm={!risky} ready={request !== undefined} busy={batch.running} onConfirm={() => request && batch.send({ request, outcomes: [] })} onClose={onClose}
+      aside={request && <CopyCommand cluster={cluster} words={() => commandsOf(verb, request)} />}
+    >
+      <Stack gap="sm" className="run-form">
+        {groups.length > 1 && <GroupChoice groups={groups} chosen={group} onChange={(next) => { setGroup(next); setDraft(preset) }} />}
+        {targets.length > 0 && <Targets runs={targets} group={group} />}
+        {eligible.length === 0 && <p>{t('workflows.noneEligible')}</p>}
+        {targets.length > 0 && targets.length < runs.length && <p className="quiet">{t('workflows.skipped', { n: runs.length - targets.length })}</p>}
+        {targets.length > 0 && <ActionFields draft={draft} runs={targets} step={group?.step} set={(change) => setDraft({ ...draft, ...change })} />}
+        {batch.error && <Failed error={batch.error} />}
+      </Stack>
+    </Confirm>
+  )
+}
+
+/** A rejected request returns to the form. One that may have arrived can only be repeated unchanged. */
+function showsResults({ progress, error }: Batch): boolean {
+  const status = error ? problemOf(error).status : 0
+  return !(status >= 400 && status < 500 && progress?.outcomes.length === 0)
+}
+
+/** Lists all runs that the filter selects, and then asks about them. */
+export function FilterActionDialog({ cluster, verb, filter, onClose }: { cluster: Cluster; verb: Verb; filter: RunFilter; onClose: () => void }) {
+  const runs = useAllRuns(cluster.id, filter)
+  if (runs.data) return <ActionDialog cluster={cluster} preset={{ verb }} runs={runs.data} onClose={onClose} />
+  return <Dialog title={t(`workflows.action.${verb}`)} size="lg" onClose={onClose}><Shown of={runs}>{() => null}</Shown></Dialog>
+}
+
+function GroupChoice({ groups, chosen, onChange }: { groups: Group[]; chosen: Group | undefined; onChange: (group: Group | undefined) => void }) {
+  const describe = ({ workflow, step, runs }: Group) => [workflow, optionalText(`workflows.status.${step?.status}`), t('workflows.count', { n: runs.length })].filter(Boolean).join(' · ')
+  return (
+    <Radio.Group label={t('workflows.chooseStep')} value={chosen?.id ?? null} onChange={(id) => onChange(groups.find((one) => one.id === id))}>
+      {groups.map((one) => <Radio key={one.id} mt="xs" value={one.id} label={one.step ? stepLabel(one.step) : t('workflows.noStep')} description={describe(one)} />)}
+    </Radio.Group>
+  )
+}
+
+const namedRuns = 8
+
+function Targets({ runs, group }: { runs: readonly WorkflowRun[]; group: Group | undefined }) {
+  const step = group?.step
+  return (
+    <dl className="facts">
+      <dt>{t('workflows.workflow')}</dt><dd>{[...new Set(runs.map((run) => run.workflow))].join(', ')}</dd>
+      <dt>{runs.length === 1 ? t('workflows.run') : t('workflows.count', { n: runs.length })}</dt>
+      <dd><strong>{runs.slice(0, namedRuns).map((run) => run.id).join(', ')}</strong>{runs.length > namedRuns && ', …'}</dd>
+      {step && <><dt>{t('workflows.step')}</dt><dd>{step.kind === 'undo' ? stepLabel(step) : step.name} <span className="quiet">{step.service}</span></dd></>}
+      {step?.key && runs.length === 1 && <><dt>{t('workflows.key')}</dt><dd><code>{step.key}</code></dd></>}
+    </dl>
+  )
+}

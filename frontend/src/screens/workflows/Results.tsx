@@ -1,0 +1,56 @@
+// The progress of an action and its outcome for each run. A dry run ends with the button that applies it.
+import { Button, Progress as Bar } from '@mantine/core'
+import type { Cluster, WorkflowOutcome } from '../../api/types'
+import { runAt } from '../../shared/router/behind'
+import { Dialog } from '../../shared/ui/Dialog'
+import { most, Rest } from '../../shared/ui/Rest'
+import { Failed } from '../../shared/ui/states'
+import { t } from '../../text'
+import type { Verb } from './actions'
+import type { Batch, Progress } from './batch'
+
+export function Results({ cluster, verb, batch, progress, onClose }: { cluster: Cluster; verb: Verb; batch: Batch; progress: Progress; onClose: () => void }) {
+  const { request, outcomes } = progress
+  const { running, error } = batch
+  const planned = request.dry_run === true
+  const changed = outcomes.filter((one) => one.changed)
+  const unchanged = outcomes.filter((one) => !one.changed)
+  const remaining = request.runs.length - outcomes.length
+  const processed = t('workflows.progress', { done: outcomes.length, n: request.runs.length })
+  const apply = () => batch.send({ request: { ...request, dry_run: false, runs: changed.map(({ workflow, id }) => ({ workflow, id })) }, outcomes: [] })
+  return (
+    <Dialog title={t(`workflows.action.${verb}`)} size="lg" closeOnClickOutside={false} onClose={onClose}>
+      {running && <Bar value={100 * outcomes.length / request.runs.length} aria-label={processed} mb="sm" />}
+      <p role="status">
+        <strong>{remaining > 0 ? processed : t(planned ? 'workflows.migrate.plan' : `workflows.done.${verb}`, { n: changed.length })}</strong>
+        {' '}{planned ? t('workflows.migrate.dryRun') : unchanged.length > 0 && t('workflows.unchanged', { n: unchanged.length })}
+      </p>
+      {error && <><Failed error={error} /><p>{t('workflows.repeatable')}</p></>}
+      {outcomes.length > 0 && <Outcomes cluster={cluster} outcomes={[...unchanged, ...changed]} planned={planned} />}
+      <div className="row end">
+        {running ? <Button variant="default" onClick={batch.stop}>{t('resend.stop')}</Button> : <Button variant="default" onClick={onClose}>{t('action.close')}</Button>}
+        {!running && remaining > 0 && <Button onClick={() => batch.send(progress)}>{t(error ? 'action.retry' : 'workflows.continue')}</Button>}
+        {planned && remaining === 0 && changed.length > 0 && <Button disabled={running} onClick={apply}>{t('workflows.migrate.apply', { n: changed.length })}</Button>}
+      </div>
+    </Dialog>
+  )
+}
+
+function Outcomes({ cluster, outcomes, planned }: { cluster: Cluster; outcomes: WorkflowOutcome[]; planned: boolean }) {
+  const [yes, no] = planned ? [t('workflows.outcome.movable'), t('workflows.outcome.stays')] : [t('workflows.outcome.changed'), t('workflows.outcome.unchanged')]
+  return (
+    <div className="run-outcomes" tabIndex={0} role="group" aria-label={t('workflows.runs')}>
+      <table className="plain">
+        <tbody>
+          {outcomes.slice(0, most).map(({ workflow, id, changed, code, detail }) => (
+            <tr key={`${workflow}/${id}`}>
+              <td><a href={runAt(cluster.id, workflow, id)} title={workflow}>{id}</a></td>
+              <td><span className="badge" data-tone={changed ? 'ok' : code && 'critical'}>{changed ? yes : no}</span> {detail}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      <Rest all={outcomes.length} />
+    </div>
+  )
+}

@@ -1,0 +1,85 @@
+// One run: where it stands, what an operator can do about it, and its timeline.
+import { Button } from '@mantine/core'
+import { type ReactNode, useState } from 'react'
+import { problemOf } from '../../api/http'
+import { sees } from '../../api/role'
+import type { Cluster, Role, WorkflowRunDetail } from '../../api/types'
+import { useReadRole } from '../../shared/messages/queries'
+import { keyAt, messagesAt, runsAt, traceAt } from '../../shared/router/behind'
+import { href } from '../../shared/router/router'
+import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { Blank, Failed, Shown } from '../../shared/ui/states'
+import { At } from '../../shared/ui/time'
+import { t } from '../../text'
+import { ActionDialog, type Intent } from './ActionDialog'
+import { offered } from './actions'
+import { RunState } from './labels'
+import { useRun, useRunContent } from './queries'
+import { Status } from './Status'
+import { Timeline } from './Timeline'
+
+export function RunPage({ cluster, workflow, id }: { cluster: Cluster; workflow: string; id: string }) {
+  const query = useRun(cluster.id, workflow, id)
+  const [intent, setIntent] = useState<Intent>()
+  const missing = query.isError && problemOf(query.error).status === 404
+  const run = missing ? undefined : query.data
+  return (
+    <div className="page">
+      <div className="head">
+        <div className="grow">
+          <div className="small row"><a href={runsAt(cluster.id)}>{t('place.workflows')}</a><span className="quiet" aria-hidden>/</span><a href={runsAt(cluster.id, { workflow })}>{workflow}</a></div>
+          <div className="row"><h1>{id}</h1>{run && <RunState run={run} />}</div>
+        </div>
+        {run && (
+          <div className="actions">
+            <CopyCommand cluster={cluster} words={['workflow', 'show', workflow, id]} />
+            <Button variant="default" component="a" href={messagesAt(cluster.id, { key: `run=${id}` })}>{t('place.messages')}</Button>
+            {offered(cluster, [run]).filter((verb) => ['signal', 'migrate', 'cancel'].includes(verb)).map((verb) => (
+              <Button key={verb} variant="default" onClick={() => setIntent({ preset: { verb }, runs: [run] })}>{t(`workflows.action.${verb}`)}</Button>
+            ))}
+          </div>
+        )}
+      </div>
+      {missing
+        ? <Blank title={t('workflows.gone')}><p className="quiet">{t('workflows.gone.help')}</p></Blank>
+        : <Shown of={query}>{(data) => <Body cluster={cluster} run={data} onAct={setIntent} />}</Shown>}
+      {intent && <ActionDialog cluster={cluster} {...intent} onClose={() => setIntent(undefined)} />}
+    </div>
+  )
+}
+
+function Body({ cluster, run, onAct }: { cluster: Cluster; run: WorkflowRunDetail; onAct: (intent: Intent) => void }) {
+  const [asked, setAsked] = useState(false)
+  const role = useReadRole(cluster) as Role
+  const content = useRunContent(cluster.id, run, asked)
+  // The actions and being overdue can change without a new version.
+  const current = content.data?.version === run.version ? { ...content.data, actions: run.actions, overdue: run.overdue ?? false } : run
+  const readable = sees(cluster, role)
+  const note = content.data ? content.data.withheld ?? (content.data.redacted && t('workflows.redacted')) : t('trace.content.audit')
+  return (
+    <>
+      <Status cluster={cluster} run={current} onAct={onAct} />
+      <Facts cluster={cluster} run={run} />
+      <div className="toolbar run-heading">
+        <h2>{t('workflows.timeline')}</h2>
+        <span className="push quiet small">{readable ? note : t('workflows.withheld', { role })}</span>
+        {readable && !asked && <Button variant="default" onClick={() => setAsked(true)}>{t('workflows.showContent')}</Button>}
+      </div>
+      {content.error && <Failed error={content.error} retry={() => void content.refetch()} />}
+      <Timeline cluster={cluster} run={content.data ?? run} />
+    </>
+  )
+}
+
+function Facts({ cluster, run }: { cluster: Cluster; run: WorkflowRunDetail }) {
+  const fact = (name: string, value: ReactNode) => <><dt>{name}</dt><dd className="row wrap">{value}</dd></>
+  const keys = run.keys?.filter(({ name }) => name !== 'run').map(({ name, value }) => `${name}=${value}`) ?? []
+  const source = href(['c', cluster.id, 'services', run.workflow], { tab: 'source', hash: run.hash })
+  return (
+    <dl className="facts">
+      {fact(t('outcomes.column.started'), <><At at={run.started} /><span className="quiet">{run.channel}</span>{run.cid && <a href={traceAt(cluster.id, run.cid)}>{t('workflows.message')}</a>}</>)}
+      {keys.length > 0 && fact(t('businessKeys.title'), keys.map((key) => <a key={key} href={keyAt(cluster.id, key)}>{key}</a>))}
+      {fact(t('service.hash'), <><a className="mono" href={source}>{run.hash.slice(0, 12)}</a>{run.actions.includes('migrate') && <span className="quiet">{t('workflows.otherVersion')}</span>}</>)}
+    </dl>
+  )
+}

@@ -1,0 +1,107 @@
+// What a run waits for or why it has stopped, with the buttons that continue it.
+import { Button } from '@mantine/core'
+import type { Cluster, WorkflowEvent, WorkflowRunDetail } from '../../api/types'
+import { errorText } from '../../shared/messages/words'
+import { traceAt } from '../../shared/router/behind'
+import { href } from '../../shared/router/router'
+import { copyText } from '../../shared/ui/copy'
+import { At, In } from '../../shared/ui/time'
+import { optionalText, t } from '../../text'
+import type { Intent } from './ActionDialog'
+import { type Draft, mayHaveHappened, needsDecision, offered } from './actions'
+import { isOpen } from './filter'
+import { reasonLabel, spaced, stateLabel, stepLabel } from './labels'
+import { Value } from './Timeline'
+
+interface Props {
+  cluster: Cluster
+  run: WorkflowRunDetail
+  onAct: (intent: Intent) => void
+}
+
+export function Status(props: Props) {
+  const { state, overdue, warning, error } = props.run
+  return (
+    <div className="run-status">
+      {overdue && <div className="box warn" role="status"><strong>{stateLabel('overdue')}</strong><p>{t('workflows.overdue.help')}</p></div>}
+      {warning && <div className="box warn" role="status">{warning}</div>}
+      {error && <div className="box"><strong>{isOpen(state) ? t('workflows.undoing') : stateLabel(state)}</strong><p>{errorText(error.message)}</p></div>}
+      {state === 'waiting' && <Waiting {...props} />}
+      {state === 'parked' && <Parked {...props} />}
+      {state === 'paused' && (
+        <div className="box warn">
+          <strong>{stateLabel(state)}</strong>
+          <p>{t('workflows.resume.help')}</p>
+          <Act {...props} preset={{ verb: 'resume' }} primary />
+        </div>
+      )}
+    </div>
+  )
+}
+
+/** Renders nothing unless the role and the run allow the action. */
+function Act({ cluster, run, onAct, preset, label, primary = false }: Props & { preset: Draft; label?: string; primary?: boolean }) {
+  if (!offered(cluster, [run]).includes(preset.verb)) return null
+  return <Button variant={primary ? 'filled' : 'default'} onClick={() => onAct({ preset, runs: [run] })}>{label ?? t(`workflows.action.${preset.verb}`)}</Button>
+}
+
+function Waiting(props: Props) {
+  const { awaits, due, pending } = props.run
+  return (
+    <div className="box">
+      <strong>{awaits ? t('workflows.awaits', { names: awaits.join(', ') }) : t(pending?.length ? 'workflows.status.retrying' : 'workflows.sleeping')}</strong>
+      <p>{due ? <>{t(awaits ? 'workflows.timeout' : 'workflows.continues')} <In at={due} /> · <At at={due} /></> : t('workflows.noTimeout')}</p>
+      <div className="row wrap">
+        {awaits?.map((signal) => <Act key={signal} {...props} preset={{ verb: 'signal', signal }} label={t('workflows.signal.send', { name: signal })} primary />)}
+        <Act {...props} preset={{ verb: 'retry' }} />
+      </div>
+    </div>
+  )
+}
+
+function Parked(props: Props) {
+  const { reason = '', problem, pending = [], recorded, requested } = props.run
+  const steps = pending.filter(needsDecision)
+  const advice = optionalText(`workflows.advice.${reason}`)
+  // A step's error and the comparison below already contain the server's explanation.
+  const explained = advice !== undefined && (recorded !== undefined || steps.some((step) => step.error))
+  return (
+    <div className="box bad">
+      <strong>{reasonLabel(reason)}</strong>
+      <p>{advice}</p>
+      {!explained && problem && <p className="run-problem">{problem}</p>}
+      {recorded && <div className="run-values run-decision"><Request title={t('workflows.recorded')} of={recorded} /><Request title={t('workflows.requested')} of={requested} /></div>}
+      {steps.map((step) => <Decision key={step.key} {...props} run={{ ...props.run, pending: [step] }} step={step} />)}
+      {steps.length === 0 && <div className="row wrap"><Act {...props} preset={{ verb: 'retry' }} /></div>}
+    </div>
+  )
+}
+
+function Request({ title, of }: { title: string; of: WorkflowEvent | undefined }) {
+  return (
+    <div>
+      <div className="quiet small">{title}</div>
+      {of && <><strong>{optionalText(`workflows.request.${of.kind}`) ?? of.kind} {spaced(of.name)}</strong> {of.service}<Value label={t('trace.input')} value={of.input} /></>}
+    </div>
+  )
+}
+
+function Decision({ step, ...props }: Props & { step: WorkflowEvent }) {
+  const { service = '', key = '', cid, error } = step
+  const { id } = props.cluster
+  const unknown = mayHaveHappened(step)
+  return (
+    <div className="run-decision" role="group" aria-label={stepLabel(step)}>
+      <div className="row wrap"><strong>{stepLabel(step)}</strong><a href={href(['c', id, 'services', service])}>{service}</a>{cid && <a className="push" href={traceAt(id, cid)}>{t('workflows.message')}</a>}</div>
+      <dl className="facts">
+        {error && <><dt>{t('messages.error')}</dt><dd>{errorText(error.message)}</dd></>}
+        <dt>{t('workflows.key')}</dt><dd><code>{key}</code> <button type="button" className="link" onClick={() => void copyText(key)}>{t('action.copy')}</button></dd>
+      </dl>
+      <div className="row wrap">
+        {!unknown && <Act {...props} preset={{ verb: 'retry' }} primary />}
+        <Act {...props} preset={{ verb: 'settle' }} primary={unknown} />
+        {unknown && <Act {...props} preset={{ verb: 'retry' }} />}
+      </div>
+    </div>
+  )
+}
