@@ -101,6 +101,7 @@ func NewCounter() *Counter {
 func (c *Counter) Take(e *trace.Exchange) {
 	at := e.At.Add(e.Took)
 	switch {
+	case e.Transport == "workflow": // the runner reports steps as uses
 	case e.Channel != "":
 		if e.Attempt > 0 && !e.Retrying {
 			c.add(key{Link: delivery, From: e.Channel}, 0, at)

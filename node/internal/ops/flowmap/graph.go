@@ -138,7 +138,7 @@ func (g *graph) addJobs() {
 func (g *graph) addCode(s service.Info, uses []service.Use, known bool) {
 	from := ref{kindService, s.Name}
 	n := g.nodes[from]
-	n.Dynamic = !known && !n.BuiltIn
+	n.Dynamic, n.Workflow = !known && !n.BuiltIn, s.Workflow != nil
 	for _, u := range outgoing.Resolve(g.snap, s.Spec, uses) {
 		link := linkOf(u.Kind)
 		to := ref{targetKinds[link], u.Name}

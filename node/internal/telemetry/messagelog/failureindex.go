@@ -70,6 +70,9 @@ const (
 // observed twice and in any order.
 func (idx *failureIndex) observe(r *record, localTag string) {
 	s := &r.summary
+	if s.Transport == transportWorkflow {
+		return
+	}
 	shared := s.messageKey()
 	needsNoResend := s.Resent != "" || isSendersToRetry(s.Transport, s.Service, s.Status)
 	if !r.important || r.forwarded || shared == "" && needsNoResend {

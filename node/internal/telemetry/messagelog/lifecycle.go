@@ -160,6 +160,8 @@ func (h *history) setLifecycle(m *api.Message) {
 		m.State = api.MessageDone
 	case resolution != nil:
 		m.State, m.Resolved, m.Resolution = api.MessageResolved, true, resolution
+	case m.Transport == transportWorkflow:
+		m.State = "" // its run has the state
 	case subject.Retrying:
 		m.State = api.MessageRetrying
 	case subject.Outcome == outcomes[outcomeRefused] && repliesToSender(m.Transport) && subject.DeadLetterKey == "",

@@ -200,6 +200,7 @@ func (r *record) toAPI(node, tag string) api.Message {
 		CorrectedBy: s.Correction.By, Records: s.Records,
 	}
 	m.Identity = cmp.Or(r.identity(), m.ID)
+	m.Workflow, m.Run = s.workflowRun()
 	if s.Run != "" && r.outcome == outcomeDone {
 		m.Identity = s.Records + ":" + s.Run
 	}

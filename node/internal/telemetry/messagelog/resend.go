@@ -79,6 +79,9 @@ func (l *Log) resendAll(ctx context.Context, in api.Resend, account string) (api
 			return out, err
 		}
 		out.Next, out.Coverage = found.Next, found.Coverage
+		if in.Query.Transport != transportWorkflow { // otherwise, each is skipped with the reason
+			found.Items = slices.DeleteFunc(found.Items, func(m api.Message) bool { return m.Transport == transportWorkflow })
+		}
 		requests = l.resendRequests(ctx, found.Items)
 	}
 	for i, req := range requests {

@@ -37,6 +37,8 @@ type rules struct {
 	channels  map[string]*rule
 	removed   map[string]removedRule // of renamed and deleted channels, by their last name
 	fallback  *rule                  // for messages without a channel definition
+	orphaned  *rule                  // for runs whose channel was deleted: no content, and the redacted fields of all channels
+	jobs      map[string]bool        // by name
 	retention retention
 	files     []odb.Named[*odb.ChannelSpec] // the file channels
 }
@@ -69,8 +71,13 @@ func rulesOf(snap *odb.Snapshot) *rules {
 		fallback:  &rule{keep: m.Messages.Keep, content: m.Messages.Content, maxContent: int64(m.Messages.MaxContent), redact: lowerAll(m.Messages.Redact)},
 		retention: retention{maxBytes: int64(m.Messages.Size), maxAge: time.Duration(m.Messages.Days) * 24 * time.Hour},
 	}
+	r.orphaned, r.jobs = &rule{keep: m.Messages.Keep, content: keepNone, redact: slices.Clone(r.fallback.redact)}, map[string]bool{}
+	for _, job := range odb.Each[*odb.JobSpec](snap) {
+		r.jobs[job.Name] = true
+	}
 	for _, ch := range odb.Each[*odb.ChannelSpec](snap) {
 		r.channels[ch.Name] = r.ruleOf(ch.S)
+		r.orphaned.redact = append(r.orphaned.redact, lowerAll(ch.S.Messages.Redact)...)
 		if ch.S.Transport == transportFile {
 			r.files = append(r.files, ch)
 		}

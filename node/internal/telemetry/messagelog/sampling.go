@@ -37,7 +37,7 @@ func (l *Log) Sample(e *trace.Exchange, inherited trace.Sampling) trace.Sampling
 	if r == nil {
 		return inherited
 	}
-	rule := r.forRunning(e.Channel)
+	rule := r.forExchange(e)
 	if rule.keep != keepSome && rule.keep != keepAll {
 		return inherited
 	}

@@ -13,7 +13,7 @@ func (l *Log) Take(e *trace.Exchange) {
 	if r == nil {
 		return
 	}
-	rule := r.forRunning(e.Channel)
+	rule := r.forExchange(e)
 	if rule.keep == keepNone {
 		return
 	}

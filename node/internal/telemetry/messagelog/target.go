@@ -28,6 +28,9 @@ func (l *Log) loadTarget(ctx context.Context, id string) (*actionTarget, error) 
 	if r == nil {
 		return nil, notStored(id, "")
 	}
+	if r.summary.Transport == transportWorkflow {
+		return nil, errOwnedByRun(&r.summary)
+	}
 	if r.forwarded {
 		return nil, errors.New("it was processed by another node, which stores it")
 	}
