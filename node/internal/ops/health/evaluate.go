@@ -102,6 +102,7 @@ func (e *evaluation) run() {
 	e.observeJobs()
 	e.observeUnresolved()
 	e.observeOutcomes()
+	e.observeWorkflows()
 	e.observeInputs()
 	e.observeCertificates()
 	e.observeBackup()

@@ -44,10 +44,11 @@ type ledgerFacts struct {
 	schedules        []api.BackupSchedule
 	schedulesUnknown bool
 
-	signIns  signInFacts
-	outcomes outcomeFacts
-	inputs   inputFacts
-	removed  []removedBuffer
+	signIns   signInFacts
+	outcomes  outcomeFacts
+	inputs    inputFacts
+	workflows workflowFacts
+	removed   []removedBuffer
 }
 
 // failedRun is the last of a job's consecutive failures.
@@ -84,6 +85,7 @@ func (l *ledger) read(ctx context.Context, cfg *Config, snap *odb.Snapshot, rule
 	l.signIns = readSignIns(ctx, cfg, readable)
 	l.outcomes = readOutcomes(ctx, cfg, readable)
 	l.inputs.read(ctx, cfg, readable)
+	l.workflows = readWorkflows(ctx, cfg, readable)
 	l.readRemovedBuffers(ctx, cfg, snap, readable)
 	overdue := !l.backupDue.IsZero() && rules.reports(backupAge(cfg.Cluster, l.backupDue, l.backedUp, cfg.Now()))
 	if !l.backupKnown || overdue || time.Since(l.backupAt) > backupEvery {

@@ -38,6 +38,7 @@ type Config struct {
 	Credentials odb.Cursors // holds the security events of accounts, and the backlogs of removed nodes
 	Outcomes    *outcomes.Ledger
 	Inputs      Inputs
+	Workflows   Workflows
 
 	Snapshot   func() *odb.Snapshot
 	Nodes      *peer.Nodes

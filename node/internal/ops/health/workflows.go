@@ -1,0 +1,72 @@
+package health
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/shellword"
+)
+
+// Workflows counts the runs that need an operator.
+type Workflows interface {
+	// Attention returns the runs that are parked or paused, and those that are overdue.
+	Attention(ctx context.Context) (stopped, overdue []odb.WorkflowCount, err error)
+}
+
+type workflowFacts struct {
+	stopped, overdue []odb.WorkflowCount
+	unreadable       bool
+}
+
+func readWorkflows(ctx context.Context, cfg *Config, readable bool) workflowFacts {
+	if !readable || cfg.Workflows == nil {
+		return workflowFacts{unreadable: !readable}
+	}
+	stopped, overdue, err := cfg.Workflows.Attention(ctx)
+	return workflowFacts{stopped, overdue, err != nil}
+}
+
+// observeWorkflows reports one finding per workflow and condition.
+func (e *evaluation) observeWorkflows() {
+	facts := e.ledger.workflows
+	if facts.unreadable {
+		e.skip(odbUnreadable, api.ConditionWorkflowParked, api.ConditionWorkflowPaused, api.ConditionWorkflowOverdue)
+		return
+	}
+	byState := map[odb.WorkflowState][]odb.WorkflowCount{}
+	for _, c := range facts.stopped {
+		byState[c.State] = append(byState[c.State], c)
+	}
+	e.observeRuns(api.ConditionWorkflowParked, "parked", "retry, settle or cancel them", byState[odb.WorkflowParked])
+	e.observeRuns(api.ConditionWorkflowPaused, "paused", "check what has happened since the backup, then resume them", byState[odb.WorkflowPaused])
+	e.observeRuns(api.ConditionWorkflowOverdue, "overdue", "check the nodes and the workflow's concurrency", facts.overdue)
+}
+
+func (e *evaluation) observeRuns(condition, state, advice string, counts []odb.WorkflowCount) {
+	byReason := map[string]map[string]int64{} // by workflow
+	for _, c := range counts {
+		if byReason[c.Workflow] == nil {
+			byReason[c.Workflow] = map[string]int64{}
+		}
+		byReason[c.Workflow][c.Reason] += c.Runs
+	}
+	for name, reasons := range byReason {
+		var total int64
+		var parts []string
+		for _, reason := range slices.Sorted(maps.Keys(reasons)) {
+			if total += reasons[reason]; reason != "" {
+				parts = append(parts, fmt.Sprintf("%s: %d", reason, reasons[reason]))
+			}
+		}
+		parts = append(parts, advice, fmt.Sprintf("signalbox workflows %s --state %s lists them", shellword.Quote(name), state))
+		o := observe(condition, "service", name, fmt.Sprintf("Workflow %s has %s.", name, plural(total, state+" run")))
+		o.Value, o.Detail = float64(total), strings.Join(parts, "; ")
+		o.explained = condition != api.ConditionWorkflowParked && (e.snap.Pause().Active() || e.odbDown)
+		e.add(o)
+	}
+}
