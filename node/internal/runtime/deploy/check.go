@@ -80,12 +80,13 @@ func (d *Deployer) check(ctx context.Context, snap *odb.Snapshot, src Source, ou
 			out.Errors = append(out.Errors, engine.Message{File: s.File, Line: s.Line, Column: s.Column, Text: err.Error()})
 		}
 	}
-	if len(out.Errors) > 0 {
+	if out.Errors = append(out.Errors, d.admitChecked(ctx, out.Services)...); len(out.Errors) > 0 {
 		return nil
 	}
 	out.Changes, _, err = planServices(snap, []odb.Package{pkg})
 	if err == nil {
 		out.Errors = usedElsewhere(snap, out.Changes)
+		out.Warnings = append(out.Warnings, d.removalWarnings(ctx, out.Changes)...)
 	}
 	return err
 }

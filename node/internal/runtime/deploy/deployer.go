@@ -32,6 +32,10 @@ type Config struct {
 	Admit func(ctx context.Context, changes []odb.Change) error
 	// AdmitIntegrations does the same for code that imports the integration module. It may be nil.
 	AdmitIntegrations func(ctx context.Context) error
+	// AdmitWorkflows does the same for a package with a workflow. It may be nil.
+	AdmitWorkflows func(ctx context.Context) error
+	// Needed may be nil.
+	Needed Needed
 	// Compiled are the modules linked into the node's binary.
 	Compiled []service.Module
 	Registry *service.Registry
@@ -51,6 +55,8 @@ type Deployer struct {
 	log     *slog.Logger
 
 	admitIntegrations func(ctx context.Context) error
+	admitWorkflows    func(ctx context.Context) error
+	needed            Needed
 }
 
 // New returns the deployer of a node and the manager that makes the node's
@@ -65,7 +71,10 @@ func New(cfg Config) (*Deployer, *Manager, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	return &Deployer{store: cfg.Store, code: cfg.Cache, modules: mods, changed: cfg.Changed, admit: cfg.Admit, admitIntegrations: cfg.AdmitIntegrations, peers: cfg.Peers, log: log}, m, nil
+	return &Deployer{
+		store: cfg.Store, code: cfg.Cache, modules: mods, changed: cfg.Changed, peers: cfg.Peers, log: log,
+		admit: cfg.Admit, admitIntegrations: cfg.AdmitIntegrations, admitWorkflows: cfg.AdmitWorkflows, needed: cfg.Needed,
+	}, m, nil
 }
 
 // PackageResult says what a deployment did with one package.
@@ -76,6 +85,8 @@ type PackageResult struct {
 	Changed  bool     `json:"changed"` // false: the same code was in force already
 
 	Warnings []engine.Message `json:"warnings,omitempty"` // dubious places of code that works
+
+	changes []odb.Change // of its services; nil with [Request.Commit]
 }
 
 // Result is the outcome of a deployment. Revision is the one in force after it.
@@ -143,7 +154,7 @@ func (d *Deployer) Deploy(ctx context.Context, req Request) (Result, error) {
 	}
 	res, err := d.activate(ctx, req, pkgs)
 	for i := range res.Packages { // in the order of pkgs
-		res.Packages[i].Warnings = ready[i].warnings
+		res.Packages[i].Warnings = slices.Concat(ready[i].warnings, d.removalWarnings(ctx, res.Packages[i].changes))
 	}
 	return res, err
 }
@@ -184,7 +195,7 @@ func (d *Deployer) prepare(ctx context.Context, src Source, by string) (prepared
 	if m, ok := mod.Module().(interface{ Warnings() []engine.Message }); ok {
 		p.warnings = append(src.ignoredPython(), m.Warnings()...)
 	}
-	return p, nil
+	return p, d.admitModule(ctx, mod.Module())
 }
 
 // activate makes the packages' services the ones in force.
@@ -278,7 +289,7 @@ func planServices(snap *odb.Snapshot, pkgs []odb.Package) ([]odb.Change, Result,
 				changes = append(changes, odb.Change{Op: odb.Delete, Kind: "service", Name: s.Name, Base: s.Version})
 			}
 		}
-		res.Packages = append(res.Packages, PackageResult{Package: pkg.Name, Hash: pkg.Hash, Services: pkg.Services, Changed: len(changes) > before})
+		res.Packages = append(res.Packages, PackageResult{Package: pkg.Name, Hash: pkg.Hash, Services: pkg.Services, Changed: len(changes) > before, changes: changes[before:]})
 	}
 	return changes, res, faults.Err("deploy", "")
 }

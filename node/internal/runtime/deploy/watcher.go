@@ -183,6 +183,9 @@ func successText(res Result) string {
 	var b strings.Builder
 	for _, p := range res.Packages {
 		fmt.Fprintf(&b, "package %s\nversion %s\nrevision %d\nservices %s\n", p.Package, p.Hash, res.Revision, strings.Join(p.Services, ", "))
+		for _, w := range p.Warnings {
+			fmt.Fprintln(&b, "warning", w)
+		}
 	}
 	return b.String()
 }

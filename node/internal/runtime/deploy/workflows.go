@@ -1,0 +1,75 @@
+package deploy
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+)
+
+// Needed maps each service to the workflows whose open runs need it.
+type Needed func(ctx context.Context) (map[string][]string, error)
+
+// Warnings names the services that changes remove although open runs need them. It reads the runs only
+// if a service is removed. A nil function reports nothing.
+func (needed Needed) Warnings(ctx context.Context, changes []odb.Change) (warnings []string) {
+	var removed []string
+	created := map[string]bool{} // a service can move to another package
+	for _, c := range changes {
+		switch {
+		case c.Kind != "service":
+		case c.Op == odb.Delete:
+			removed = append(removed, c.Name)
+		case c.Op == odb.Create:
+			created[c.Name] = true
+		}
+	}
+	removed = slices.DeleteFunc(removed, func(name string) bool { return created[name] })
+	if len(removed) == 0 || needed == nil {
+		return nil
+	}
+	workflows, err := needed(ctx)
+	if err != nil {
+		return []string{"cannot determine whether open workflow runs need the removed services; check with signalbox workflows --state open"}
+	}
+	for _, name := range removed {
+		if users := workflows[name]; len(users) > 0 {
+			warnings = append(warnings, fmt.Sprintf("this change removes the service %s, which open runs of %s need; keep it deployed until they have finished, or migrate them to a version that does not use it",
+				name, strings.Join(users, ", ")))
+		}
+	}
+	return warnings
+}
+
+// removalWarnings returns the warnings about the services that a package no longer has.
+func (d *Deployer) removalWarnings(ctx context.Context, changes []odb.Change) (warnings []engine.Message) {
+	for _, text := range d.needed.Warnings(ctx, changes) {
+		warnings = append(warnings, engine.Message{Text: text})
+	}
+	return warnings
+}
+
+// admitModule rejects a module with a workflow unless every member supports workflows.
+func (d *Deployer) admitModule(ctx context.Context, m service.Module) error {
+	if d.admitWorkflows == nil || !slices.ContainsFunc(m.Services(), func(s service.Service) bool { return s.Spec().Workflow != nil }) {
+		return nil
+	}
+	return d.admitWorkflows(ctx)
+}
+
+// admitChecked is admitModule for a check, which also works without the ODB.
+func (d *Deployer) admitChecked(ctx context.Context, services []engine.CheckedService) []engine.Message {
+	i := slices.IndexFunc(services, func(s engine.CheckedService) bool { return s.Workflow != nil })
+	if i < 0 || d.admitWorkflows == nil {
+		return nil
+	}
+	err := d.admitWorkflows(ctx)
+	if err == nil || odb.KindOf(err) == odb.Unavailable {
+		return nil
+	}
+	return []engine.Message{{File: services[i].File, Line: services[i].Line, Column: services[i].Column, Text: err.Error()}}
+}
