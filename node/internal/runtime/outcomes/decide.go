@@ -172,8 +172,11 @@ func (l *Ledger) decided(o odb.Once) odb.Once {
 func (d Decision) Continue(ctx context.Context, log Messages, account string) ([]api.Resent, error) {
 	ids, err := d.unlisted(ctx, log)
 	problems := []error{d.note, err}
-	for _, ref := range d.waiting {
-		if !ref.Resend {
+	for i, ref := range d.waiting {
+		if ref.Run != "" && !slices.ContainsFunc(d.waiting[:i], func(m messageRef) bool { return m.Run == ref.Run }) {
+			problems = append(problems, ref.retryAdvice())
+		}
+		if !ref.Resend || ref.Run != "" {
 			continue
 		}
 		err := eachUnresolved(ctx, log, ref.CID, func(m api.Message) {

@@ -132,7 +132,7 @@ func TestResultIsRetainedUntilResolved(t *testing.T) {
 	tracker.End(ctx, true)
 	for i, page := range []api.Messages{{}, {Items: []api.Message{{CID: c.CID}}}, {Coverage: api.Coverage{Missing: []string{"b"}}}, {}} {
 		l.cfg.Now = func() time.Time { return time.Now().AddDate(i, 0, 0) }
-		if err := l.Prune(ctx, fixedLog{page: page}); err != nil {
+		if err := l.Prune(ctx, fixedLog{page: page}, nil); err != nil {
 			t.Fatal(err)
 		}
 		if _, found, err := l.Track(delivery()).(*Tracker).Retained(ctx, "k"); err != nil || found != (i < 3) {

@@ -57,6 +57,7 @@ type messageRef struct {
 	Service  string `json:"service"`
 	Source   string `json:"source,omitempty"`
 	Resend   bool   `json:"resend,omitempty"` // false if its sender retries it
+	Run      string `json:"run,omitempty"`    // WORKFLOW/ID, if it is a step
 }
 
 func (r messageRef) matches(m api.Message) bool {

@@ -18,9 +18,9 @@ import (
 // retainingSince is the mark with the time from which failed messages retain their results.
 const retainingSince = "once_retained_since"
 
-// Prune deletes the results and confirmed writes that no unresolved message needs. It spares those of the
+// Prune deletes the results and confirmed writes that no unresolved message or open run needs. It spares those of the
 // last week, whose messages may still be queued, and deletes nothing while a node does not respond.
-func (l *Ledger) Prune(ctx context.Context, log Messages) error {
+func (l *Ledger) Prune(ctx context.Context, log Messages, runs Runs) error {
 	if l.admit(ctx) != nil {
 		return nil //nolint:nilerr // nothing is retained in the ODB before the upgrade has finished
 	}
@@ -36,7 +36,7 @@ func (l *Ledger) Prune(ctx context.Context, log Messages) error {
 		if o.State != odb.OnceDone || d.At.IsZero() || l.cfg.Now().Sub(d.At) < DefaultKeep {
 			return true
 		}
-		if l.awaitsOnce(ctx, d.Once) {
+		if l.awaitsOnce(ctx, d.Once) || slices.ContainsFunc(d.Messages, func(m messageRef) bool { return m.inOpenRun(ctx, runs) }) {
 			return true
 		}
 		if unresolved == nil {

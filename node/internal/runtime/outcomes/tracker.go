@@ -37,7 +37,7 @@ type Tracker struct {
 
 // Track implements [service.Outcomes].
 func (l *Ledger) Track(root *service.Call) service.Tracker {
-	m := messageRef{CID: root.CID, Service: root.Service, Resend: root.Channel != "alert"}
+	m := messageRef{CID: root.CID, Service: root.Service, Resend: root.Channel != "alert", Run: runOf(root)}
 	t := &Tracker{ledger: l, root: root, repeats: true, resent: m.Resend && root.RepeatID != "", results: map[string][]byte{}, lost: map[string]details{}, progress: map[string]progress{}}
 	if t.resent {
 		m.CID = root.RepeatID

@@ -1,0 +1,107 @@
+package outcomes
+
+import (
+	"cmp"
+	"context"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// stepPrefix starts the key of a workflow step with an unknown outcome. Its run is the only record.
+const stepPrefix = ReservedPrefix + "step/"
+
+// IsStep reports whether a key is that of a workflow step.
+func IsStep(key string) bool { return strings.HasPrefix(key, stepPrefix) }
+
+// unknownSteps describes the steps of a parked run that may have happened. Their versions identify the
+// attempt, so a signal or a decision about a parallel step does not change them.
+func unknownSteps(run api.WorkflowRun) (records []api.OnceRecord) {
+	for _, p := range run.Pending {
+		if p.Status != "unknown" || run.State != string(odb.WorkflowParked) {
+			continue
+		}
+		r := api.OnceRecord{
+			Key:  stepPrefix + url.PathEscape(run.Workflow) + "/" + url.PathEscape(run.ID) + "/" + url.PathEscape(p.Name),
+			Kind: "step", State: "lost", Version: digest(p.Kind, p.Key, p.CID, strconv.Itoa(p.Attempts), strconv.FormatInt(p.Began.UnixMicro(), 10)),
+			At: cmp.Or(p.Began, run.Updated), Node: p.Node, Service: p.Service, CID: p.CID, Keys: run.Keys, Workflow: run.Workflow, Run: run.ID, Step: p.Name,
+		}
+		if p.Kind == "undo" {
+			r.Warning = "this is the undo of the step"
+		}
+		records = append(records, r)
+	}
+	return records
+}
+
+// ListWithSteps is [Ledger.List], followed by the workflow steps with an unknown outcome if q.Lost is set.
+// It does not redact what runs returns.
+func (l *Ledger) ListWithSteps(ctx context.Context, q api.OnceQuery, runs Runs) (out api.List[api.OnceRecord], err error) {
+	out.Items = []api.OnceRecord{}
+	if !IsStep(q.After) {
+		out, err = l.List(ctx, q)
+		q.After = ""
+	}
+	if err != nil || out.Next != "" || !q.Lost {
+		return out, err
+	}
+	var steps []api.OnceRecord
+	for parked := (api.WorkflowQuery{State: string(odb.WorkflowParked), Reason: api.ParkedUnknown, Limit: 1000}); ; {
+		page, err := runs.List(ctx, parked)
+		if err != nil {
+			return out, err
+		}
+		for _, run := range page.Items {
+			steps = append(steps, unknownSteps(run)...)
+		}
+		if parked.After = page.Next; page.Next == "" {
+			break
+		}
+	}
+	steps = slices.DeleteFunc(steps, func(r api.OnceRecord) bool { return r.Key <= q.After || q.Service != "" && r.Service != q.Service })
+	slices.SortFunc(steps, func(a, b api.OnceRecord) int { return strings.Compare(a.Key, b.Key) })
+	if out.Items = append(out.Items, steps...); len(out.Items) > q.Limit {
+		out.Items, out.Next = out.Items[:q.Limit], out.Items[q.Limit-1].Key
+	}
+	return out, nil
+}
+
+// StepAction translates a decision about a step into the request for [api.RunSettle] or [api.RunRetry].
+// The error is Conflict unless the attempt that the operator has examined still needs a decision.
+func StepAction(ctx context.Context, runs Runs, action string, in api.OnceDecision) (api.WorkflowAction, error) {
+	fail := func(kind odb.ErrorKind, why string) (api.WorkflowAction, error) {
+		return api.WorkflowAction{}, odb.Errorf(kind, "decide", in.Key, "%s", why)
+	}
+	parts := strings.Split(strings.TrimPrefix(in.Key, stepPrefix), "/")
+	for i := range parts {
+		parts[i], _ = url.PathUnescape(parts[i]) //nolint:errcheck // an invalid part becomes empty
+	}
+	switch {
+	case len(parts) != 3 || slices.Contains(parts, ""):
+		return fail(odb.NotFound, "there is no such key; see signalbox once list --lost")
+	case in.NoResend:
+		return fail(odb.Invalid, "a decision about a workflow step always continues its run; omit --no-resend")
+	case action == api.RunSettle && len(in.Result) == 0:
+		return fail(odb.Invalid, "a result is required: the JSON that the step would have returned, or null")
+	case action == api.RunRetry && len(in.Result) > 0:
+		return fail(odb.Invalid, "a step that did not happen has no result; settle the key to store one")
+	}
+	run, err := runs.Show(ctx, parts[0], parts[1])
+	if err != nil {
+		return api.WorkflowAction{}, err
+	}
+	steps := unknownSteps(run.WorkflowRun)
+	i := slices.IndexFunc(steps, func(r api.OnceRecord) bool { return r.Step == parts[2] })
+	retried := slices.ContainsFunc(run.Events, func(e api.WorkflowEvent) bool { return e.Kind == api.RunRetry && e.Name == parts[2] })
+	switch {
+	case i < 0:
+		return fail(odb.Conflict, "the step does not wait for a decision; another operator may have settled or released it")
+	case in.Version != steps[i].Version && (in.Version != "" || retried):
+		return fail(odb.Conflict, "it has run again since it was listed or released; "+checkAdvice(steps[i]))
+	}
+	return api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: run.Workflow, ID: run.ID, Version: run.Version}}, Step: parts[2], Result: in.Result}, nil
+}

@@ -1,0 +1,42 @@
+package outcomes
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/shellword"
+)
+
+// Runs reads the runs of workflows.
+type Runs interface {
+	List(ctx context.Context, q api.WorkflowQuery) (api.List[api.WorkflowRun], error)
+	Show(ctx context.Context, workflow, id string) (api.WorkflowRunDetail, error)
+}
+
+// runOf returns WORKFLOW/ID if root is a step, and otherwise "".
+func runOf(root *service.Call) string {
+	if root.Channel != "workflow" || root.Exchange == nil {
+		return ""
+	}
+	return root.Exchange.Source
+}
+
+// inOpenRun reports whether r is a step that its run may repeat.
+func (r messageRef) inOpenRun(ctx context.Context, runs Runs) bool {
+	workflow, id, isStep := strings.Cut(r.Run, "/")
+	if !isStep || runs == nil {
+		return isStep
+	}
+	run, err := runs.Show(ctx, workflow, id)
+	return odb.KindOf(err) != odb.NotFound && !odb.WorkflowState(run.State).Finished()
+}
+
+// retryAdvice says how to continue a step after a decision about one of its operations.
+func (r messageRef) retryAdvice() error {
+	workflow, id, _ := strings.Cut(r.Run, "/")
+	return fmt.Errorf("a workflow step failed on it; if the run is parked, continue it with signalbox workflow retry %s %s", shellword.Quote(workflow), shellword.Quote(id))
+}
