@@ -57,20 +57,22 @@ func plannedStops(snap *odb.Snapshot, planned []odb.PlannedChange) (stopped []st
 	return stopped
 }
 
-// plannedOrphans returns the warnings about the messages that planned changes would orphan.
+// plannedOrphans returns the warnings about the messages and workflow runs that planned changes would orphan.
 func (a *API) plannedOrphans(ctx context.Context, snap *odb.Snapshot, planned []odb.PlannedChange) []string {
-	return a.orphanWarnings(ctx, plannedStops(snap, planned), "would orphan")
+	return append(a.orphanWarnings(ctx, plannedStops(snap, planned), "would orphan"), a.openRunWarnings(ctx, odb.Changes(planned))...)
 }
 
-// committedOrphans returns the warnings about the messages that a revision has orphaned.
+// committedOrphans returns the warnings about the messages and workflow runs that a revision has orphaned.
 func (a *API) committedOrphans(ctx context.Context, rev odb.Revision) []string {
 	var stopped []stoppedConsumer
+	var changes []odb.Change
 	for _, e := range rev.Changes {
+		changes = append(changes, odb.Change{Op: e.Op, Kind: e.Kind, Name: e.Name})
 		if e.Op != odb.Create {
 			stopped = append(stopped, stoppedBy(odb.Definition{ID: e.ID, Kind: e.Kind, Name: e.Name, Spec: e.Before}, e.After)...)
 		}
 	}
-	return a.orphanWarnings(ctx, stopped, "orphaned")
+	return append(a.orphanWarnings(ctx, stopped, "orphaned"), a.openRunWarnings(ctx, changes)...)
 }
 
 func (a *API) orphanWarnings(ctx context.Context, stopped []stoppedConsumer, verb string) (warnings []string) {

@@ -84,6 +84,9 @@ type Config struct {
 	// AdmitIntegrations does the same for generated integrations. It may be nil.
 	AdmitIntegrations func(ctx context.Context) error
 
+	// RedactRun applies the message log's rules to a run. It is required with Workflows.
+	RedactRun func(run *api.WorkflowRunDetail, content bool)
+
 	Sealer       Sealer
 	Origins      OriginStore
 	Keys         Keys

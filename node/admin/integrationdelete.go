@@ -106,7 +106,7 @@ func (a *API) planDeletion(ctx context.Context, snap *odb.Snapshot, in *inventor
 	for _, d := range spared {
 		out.Spared = append(out.Spared, d.Key())
 	}
-	out.Warnings = a.orphanWarnings(ctx, stopped, "would orphan")
+	out.Warnings = append(a.orphanWarnings(ctx, stopped, "would orphan"), a.openRunWarnings(ctx, changes)...)
 	if len(callers) > 0 {
 		out.Warnings = append(out.Warnings, "these services call it and would fail: "+shorten(callers))
 	}

@@ -50,6 +50,7 @@ func (a *API) review(c *call, snap *odb.Snapshot, journal project.Journal, resul
 		}
 	}
 	out.Warnings = append(out.Warnings, a.reactivatedFailures(c, snap, resolved.Planned, reverts)...)
+	out.Warnings = append(out.Warnings, a.openRunWarnings(c.Context(), changes)...)
 	return out, resolved, nil
 }
 

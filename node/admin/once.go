@@ -12,13 +12,16 @@ import (
 	"signalbox.internal/odb/textlimit"
 )
 
+// maxStepKey exceeds the length of any workflow step's key.
+const maxStepKey = 4096
+
 func (a *API) onceRoutes() []route {
 	return []route{
 		{
 			method: http.MethodGet, path: "/once", role: odb.Support, id: "listOnce", answer: api.List[api.OnceRecord]{}, handle: a.listOnce,
 			summary: "List the records of ctx.once by key, without their results. Paginated.",
 			query: []param{
-				{"lost", "boolean", "only unknown outcomes, including those of device writes", false},
+				{"lost", "boolean", "only unknown outcomes, including those of device writes and, listed last, of workflow steps", false},
 				{"service", "string", "filter by service", false},
 				{"limit", "integer", "maximum number of results; default 100, at most 1000", false},
 				{"after", "string", "next from the previous page", false},
@@ -26,12 +29,12 @@ func (a *API) onceRoutes() []route {
 		},
 		{
 			method: http.MethodPost, path: "/once/settle", effect: mutating, role: odb.Operator, id: "settleOnce", timeout: resendTime, body: api.OnceDecision{}, answer: api.OnceDecided{},
-			handle:  a.decideOnce("recorded that it happened", (*ledger.Ledger).Settle),
+			handle:  a.decideOnce("recorded that it happened", api.RunSettle, (*ledger.Ledger).Settle),
 			summary: "Record that an operation with an unknown outcome happened, and resend its messages. Returns 409 if it was already decided.",
 		},
 		{
 			method: http.MethodPost, path: "/once/release", effect: mutating, role: odb.Operator, id: "releaseOnce", timeout: resendTime, body: api.OnceDecision{}, answer: api.OnceDecided{},
-			handle:  a.decideOnce("recorded that it did not happen", (*ledger.Ledger).Release),
+			handle:  a.decideOnce("recorded that it did not happen", api.RunRetry, (*ledger.Ledger).Release),
 			summary: "Record that an operation did not happen, and resend its messages, which run it again. Returns 409 if it was already decided.",
 		},
 	}
@@ -47,15 +50,19 @@ func (a *API) listOnce(c *call) (any, error) {
 		return api.List[api.OnceRecord]{Items: []api.OnceRecord{}}, err
 	}
 	v := c.URL.Query()
-	return a.cfg.Outcomes.List(c.Context(), api.OnceQuery{Lost: lost, Service: v.Get("service"), After: v.Get("after"), Limit: cmp.Or(limit, 100)})
+	return a.cfg.Outcomes.ListWithSteps(c.Context(), api.OnceQuery{Lost: lost, Service: v.Get("service"), After: v.Get("after"), Limit: cmp.Or(limit, 100)}, redactedRuns{a})
 }
 
 // decideOnce returns the handler of a decision. Its audit entry omits the result, which is message content.
-func (a *API) decideOnce(what string, decide func(*ledger.Ledger, context.Context, api.OnceDecision) (ledger.Decision, error)) handler {
+func (a *API) decideOnce(what, stepAction string, decide func(*ledger.Ledger, context.Context, api.OnceDecision) (ledger.Decision, error)) handler {
 	return func(c *call) (any, error) {
 		in, err := decode[api.OnceDecision](c)
 		if err != nil {
 			return nil, err
+		}
+		if ledger.IsStep(in.Key) {
+			in.Key = textlimit.Runes(in.Key, maxStepKey)
+			return a.decideStep(c, stepAction, in)
 		}
 		in.Key = textlimit.Runes(in.Key, 2*odb.MaxOnceKey) // for errors; it is still too long to exist
 		shown := a.mask(in.Key)

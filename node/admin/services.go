@@ -75,7 +75,7 @@ func serviceOf(info service.Info, figures map[string]api.Figures) api.Service {
 		Name: info.Name, Doc: info.Doc, Package: info.Package, Hash: info.Hash, Engine: info.Engine,
 		Enabled: !info.Settings.Disabled, Running: true, TimeoutMS: timeout.Milliseconds(),
 		MaxInFlight: info.Settings.MaxInFlight, ValidateOutput: info.Settings.ValidateOutput,
-		Input: info.Input, Output: info.Output, InFlight: info.InFlight,
+		Input: info.Input, Output: info.Output, InFlight: info.InFlight, Workflow: info.Workflow != nil,
 	}
 	if f, ok := figures[info.Name]; ok {
 		s.Figures = &f

@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/odb"
 )
 
@@ -48,7 +49,11 @@ func (a *API) workflowRoutes() []route {
 		{
 			method: get, path: "/workflow-run", role: odb.Support, id: "showWorkflowRun", answer: api.WorkflowRunDetail{}, handle: a.showWorkflowRun,
 			summary: "Get a workflow run with its history. Inputs and results are redacted like message content, and require the role that can read it.",
-			query:   []param{{"workflow", "string", "name of the workflow", true}, {"id", "string", "ID of the run", true}},
+			query: []param{
+				{"workflow", "string", "name of the workflow", true},
+				{"id", "string", "ID of the run", true},
+				{"content", "boolean", "false omits inputs and results, whose reading is audited", false},
+			},
 		},
 		action(api.RunSignal, odb.Operator, mutating, "Send a signal to workflow runs in the name of the caller's account."),
 		action(api.RunRetry, odb.Operator, mutating, "Retry the step or the function of parked workflow runs."),
@@ -71,41 +76,78 @@ func (a *API) listWorkflows(c *call) (any, error) {
 
 func (a *API) listWorkflowRuns(c *call) (any, error) {
 	limit, err := c.limit()
-	if err != nil || a.cfg.Workflows == nil {
-		return api.List[api.WorkflowRun]{Items: []api.WorkflowRun{}}, err
+	if err != nil {
+		return nil, err
 	}
 	v := c.URL.Query()
-	out, err := a.cfg.Workflows.List(c.Context(), api.WorkflowQuery{
+	return redactedRuns{a}.List(c.Context(), api.WorkflowQuery{
 		Workflow: v.Get("workflow"), State: v.Get("state"), Step: v.Get("step"), Reason: v.Get("reason"), Q: v.Get("q"), After: v.Get("after"), Limit: cmp.Or(limit, 100),
 	})
-	return out, err
+}
+
+func (a *API) showWorkflowRun(c *call) (any, error) {
+	v := c.URL.Query()
+	content, err := c.queryBool("content")
+	if err != nil {
+		return nil, err
+	}
+	if v.Get("workflow") == "" || v.Get("id") == "" {
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "the query parameters workflow and id are required")
+	}
+	denied := a.mayReadContent(c)
+	content = (content || !v.Has("content")) && denied == nil
+	run, err := a.readRun(c.Context(), v.Get("workflow"), v.Get("id"), content)
+	if err != nil {
+		return nil, err
+	}
+	if denied != nil {
+		run.Withheld = problemOf(denied).Detail
+	}
+	c.about("workflow", a.runName(run.Workflow, run.ID))
+	c.notes.looked = content && run.Withheld == ""
+	return run, nil
+}
+
+func (a *API) readRun(ctx context.Context, workflow, id string, content bool) (api.WorkflowRunDetail, error) {
+	if a.cfg.Workflows == nil {
+		return api.WorkflowRunDetail{}, errNoWorkflows()
+	}
+	run, err := a.cfg.Workflows.Show(ctx, workflow, id)
+	a.cfg.RedactRun(&run, content)
+	return run, err
 }
 
 func errNoWorkflows() error {
 	return refuse(http.StatusNotFound, api.CodeNotFound, "this node has no workflows")
 }
 
-func (a *API) showWorkflowRun(c *call) (any, error) {
-	if a.cfg.Workflows == nil {
-		return nil, errNoWorkflows()
-	}
-	v := c.URL.Query()
-	if err := a.mayReadContent(c); err != nil {
-		return nil, err
-	}
-	return a.cfg.Workflows.Show(c.Context(), v.Get("workflow"), v.Get("id"))
+// runName identifies a run in the audit log.
+func (a *API) runName(workflow, id string) string { return a.mask(workflow + "/" + id) }
+
+// redactedRuns reads runs without their content.
+type redactedRuns struct{ a *API }
+
+func (r redactedRuns) Show(ctx context.Context, workflow, id string) (api.WorkflowRunDetail, error) {
+	return r.a.readRun(ctx, workflow, id, false)
 }
 
-func (a *API) actOnRuns(action string) handler {
-	return func(c *call) (any, error) {
-		in, err := decode[api.WorkflowAction](c)
-		if err != nil {
-			return nil, err
-		}
-		if a.cfg.Workflows == nil {
-			return nil, errNoWorkflows()
-		}
-		out, err := a.cfg.Workflows.Act(c.Context(), action, c.who.account, in)
-		return api.List[api.WorkflowOutcome]{Items: out}, err
+func (r redactedRuns) List(ctx context.Context, q api.WorkflowQuery) (api.List[api.WorkflowRun], error) {
+	if r.a.cfg.Workflows == nil {
+		return api.List[api.WorkflowRun]{Items: []api.WorkflowRun{}}, nil
 	}
+	page, err := r.a.cfg.Workflows.List(ctx, q)
+	for i := range page.Items {
+		run := api.WorkflowRunDetail{WorkflowRun: page.Items[i]}
+		r.a.cfg.RedactRun(&run, false)
+		page.Items[i] = run.WorkflowRun
+	}
+	return page, err
+}
+
+// openRunWarnings names the services that changes remove although open runs need them.
+func (a *API) openRunWarnings(ctx context.Context, changes []odb.Change) []string {
+	if a.cfg.Workflows == nil {
+		return nil
+	}
+	return deploy.Needed(a.cfg.Workflows.Needed).Warnings(ctx, changes)
 }
