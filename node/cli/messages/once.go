@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/internal/runtime/outcomes"
 )
 
 func newOnce(a *app) *cobra.Command {
@@ -45,7 +46,7 @@ Check the remote system, then settle or release its key.`,
 			return a.Show(page.Items, func(o *screen.Screen) { showOnces(o, page.Items) })
 		}),
 	}
-	cmd.Flags().BoolVar(&q.Lost, "lost", false, "only unknown outcomes, including those of device writes")
+	cmd.Flags().BoolVar(&q.Lost, "lost", false, "only unknown outcomes, including those of device writes and workflow steps")
 	cmd.Flags().StringVar(&q.Service, "service", "", "only the records of this service")
 	cmd.Flags().StringVar(&q.After, "after", "", "start after this key")
 	cmd.Flags().IntVar(&q.Limit, "limit", 1000, "maximum number of records, up to 1000")
@@ -75,7 +76,8 @@ func newOnceSettle(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "settle KEY", Short: "Record that an operation happened, and continue its messages",
 		Long: `The result must be what the function of ctx.once would have returned.
-Messages that failed on the key are resent and receive that result.`,
+Messages that failed on the key are resent and receive that result. For a
+workflow step, give the step's result; its run continues.`,
 		Example: `  signalbox once settle pay/A1 --result '{"charge":"ch_17"}'`,
 		Args:    command.Args(1, 1, "KEY"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
@@ -89,7 +91,7 @@ Messages that failed on the key are resent and receive that result.`,
 			return a.decided("settled", out)
 		}),
 	}
-	cmd.Flags().StringVar(&result, "result", "", "the JSON that ctx.once returns from now on; not for a device write")
+	cmd.Flags().StringVar(&result, "result", "", "the JSON that ctx.once or the workflow step returns; not for a device write")
 	cmd.Flags().BoolVar(&in.Force, "force", false, "replace a stored result without running the operation again, or omit its remaining device writes")
 	decisionFlags(cmd, &in)
 	return cmd
@@ -100,7 +102,8 @@ func newOnceRelease(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "release KEY", Short: "Record that an operation did not happen, and run it again",
 		Long: `Check first that the remote system has no trace of the latest attempt.
-Messages that failed on the key are resent and repeat the operation.`,
+Messages that failed on the key are resent and repeat the operation. A workflow
+step is retried.`,
 		Example: "  signalbox once release pay/A1",
 		Args:    command.Args(1, 1, "KEY"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
@@ -124,6 +127,10 @@ func decisionFlags(cmd *cobra.Command, in *client.OnceDecision) {
 
 func (a *app) decided(verb string, out client.OnceDecided) error {
 	err := a.Show(out, func(o *screen.Screen) {
+		if outcomes.IsStep(out.Key) {
+			o.Line("%s %s", verb, screen.Clean(out.Key))
+			return
+		}
 		o.Line("%s %s; resent %s", verb, screen.Clean(out.Key), screen.Plural(len(out.Resent), "message"))
 		for _, r := range out.Resent {
 			o.Line("%s", screen.Clean(strings.TrimSpace(r.ID+": "+r.Outcome+" "+r.Error)))
