@@ -82,7 +82,7 @@ func (a *API) freeStorage(c *call) (any, error) {
 	return done, nil
 }
 
-// pruneMessages removes expired deduplication IDs. It returns how many items of each kind were
+// pruneMessages removes expired deduplication IDs and workflow runs. It returns how many items of each kind were
 // removable before.
 func (a *API) pruneMessages(ctx context.Context, keep odb.Retention, running int64) (map[string]int64, error) {
 	expired := map[string]int64{}

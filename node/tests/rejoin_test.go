@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
@@ -16,6 +17,7 @@ import (
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/sqldb"
 )
 
 // Two nodes keep working while the rescued third is off, and then return one after the other.
@@ -74,7 +76,7 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 			var found int64
 			for _, f := range status(t, nodes[0]).Health.Findings {
 				if f.Severity == "critical" && strings.Contains(f.Detail, "Access changes: 2. Dead letters: 2.") &&
-					strings.Contains(f.Detail, "Merged once keys: 1. Once keys run twice: 1. Queued messages: 1. Skipped duplicates: 1.") {
+					strings.Contains(f.Detail, "Merged once keys: 1. Once keys run twice: 1. Queued messages: 1. Skipped duplicates: 1. Workflow runs with discarded progress: 1.") {
 					found++
 				}
 			}
@@ -126,6 +128,8 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 	nodes[1].Apply(strings.ReplaceAll(helloChannel, "/hello", "/separated"))
 	serveAll(t, nodes[1:], "/separated")
 	check(nil, errors.Join(nodes[1].Stop(), nodes[2].Stop()))
+	addWorkflowRun(t, nodes[1].Dir)
+	addWorkflowRun(t, nodes[2].Dir)
 	lastGood := filepath.Join(nodes[2].Dir, datadir.LastGood)
 	newer, err := os.ReadFile(lastGood)
 	check(nil, err)
@@ -171,4 +175,22 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 	check(nodes[0].API.AcceptODB(ctx))
 	odbState(t, nodes[2], "up")
 	await(0, 0)
+}
+
+// addWorkflowRun stores a waiting run in the replica of a stopped node.
+func addWorkflowRun(t *testing.T, dir string) {
+	t.Helper()
+	files, _ := filepath.Glob(filepath.Join(dir, "replica", "state*.sqlite"))
+	if len(files) != 1 {
+		t.Fatalf("got the state files %q, want one", files)
+	}
+	db, err := sqldb.OpenReplica(t.Context(), files[0], time.Now, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	run := odb.WorkflowRun{Key: strings.Repeat("a", 32), ID: "1", Version: 1, WorkflowStatus: odb.WorkflowStatus{Workflow: "order", State: odb.WorkflowWaiting}}
+	_, err = db.ChangeWorkflowRuns(t.Context(), []odb.WorkflowChange{{Run: run}})
+	if err := errors.Join(err, db.Close()); err != nil {
+		t.Fatal(err)
+	}
 }

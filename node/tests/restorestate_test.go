@@ -112,3 +112,37 @@ func TestRestoreReleasesLeases(t *testing.T) {
 		t.Errorf("got the term %d after %d, want a higher one", lease.Term, old.Term)
 	}
 }
+
+// Restored runs are paused even if the cluster is not.
+func TestRestorePausesWorkflowRuns(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	open := func(dsn string) *sqldb.DB {
+		db, err := sqldb.Open(t.Context(), sqldb.Config{DSN: dsn})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = db.Close() })
+		return db
+	}
+	source := "sqlite:" + filepath.Join(t.TempDir(), "odb.sqlite")
+	run := odb.WorkflowRun{
+		Key: "0123456789abcdef0123456789abcdef", ID: "1", Version: 1, WorkflowStatus: odb.WorkflowStatus{Workflow: "order", State: odb.WorkflowWaiting},
+	}
+	if _, err := open(source).ChangeWorkflowRuns(t.Context(), []odb.WorkflowChange{{Run: run}}); err != nil {
+		t.Fatal(err)
+	}
+	file, _ := backUp(t, nodetest.Start(t, nodetest.Options{Settings: map[string]string{"cluster": "acme", "odb": source}}))
+	target := "sqlite:" + filepath.Join(t.TempDir(), "odb.sqlite")
+	for _, dsn := range []string{target, "replicated"} {
+		done, err := recovery.Restore(t.Context(), recovery.RestoreConfig{
+			File: file, Passphrase: phrase, Dir: filepath.Join(testkit.DataDir(t), "node"), Values: map[string]string{"odb": dsn},
+		})
+		if err != nil || done.PausedRuns != 1 || done.Paused {
+			t.Fatalf("%s: got %+v, %v; want only the run to be paused", dsn, done, err)
+		}
+	}
+	if h, err := open(target).ReadWorkflowRun(t.Context(), run.Key); err != nil || h.Run.State != odb.WorkflowPaused {
+		t.Errorf("got %+v, %v; want a paused run", h.Run, err)
+	}
+}

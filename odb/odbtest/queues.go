@@ -36,6 +36,8 @@ func durableTests() map[string]func(*testing.T, *world) {
 		"workflows/life of a run":       withWorkflows(workflowLife),
 		"workflows/pruning":             withWorkflows(workflowPruning),
 		"workflows/invalid changes":     withWorkflows(invalidWorkflowChanges),
+		"workflows/packages":            withWorkflows(workflowPackages),
+		"workflows/pause":               withWorkflows(workflowPause),
 		"workflows/queries":             withWorkflows(workflowQueries),
 		"workflows/payloads":            withWorkflows(workflowPayloads),
 		"workflows/concurrent writers":  withWorkflows(concurrentWorkflows),

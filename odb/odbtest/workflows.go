@@ -2,6 +2,7 @@ package odbtest
 
 import (
 	"bytes"
+	"context"
 	"crypto/sha256"
 	"fmt"
 	"slices"
@@ -115,6 +116,41 @@ func workflowPruning(t *testing.T, w *workflows) {
 	w.selects(odb.WorkflowQuery{}, 1)
 	w.changeRuns(runChange(2, 1, odb.WorkflowRunning, "again"))
 	w.runIs(2, "v1:again")
+}
+
+func workflowPackages(t *testing.T, w *workflows) {
+	for _, v := range []string{"open", "finished", "newest"} {
+		w.putPackage("p", v, "")
+	}
+	open, finished := runChange(1, 1, odb.WorkflowPaused), runChange(2, 1, odb.WorkflowDone)
+	open.Run.Hash, finished.Run.Hash = hashOf("open"), hashOf("finished")
+	w.changeRuns(open, finished)
+	keep := odb.Retention{PackageVersions: 1, RunDays: 1}
+	done, err := w.Free(w.ctx(), keep, 0)
+	w.ok(err)
+	if _, err := w.Package(w.ctx(), open.Run.Hash); err != nil || done.Stored[0].Spare != 1 {
+		t.Errorf("freed %+v, %v; want only the package of the finished run", done.Stored[0], err)
+	}
+	usage, err := w.Storage(w.ctx(), keep, 0)
+	if w.ok(err); !slices.ContainsFunc(usage.Messages, func(s odb.Stored) bool { return s.What == "workflow runs" && s.Kept == 2 }) {
+		t.Errorf("got %+v, want 2 workflow runs", usage.Messages)
+	}
+}
+
+func workflowPause(t *testing.T, w *workflows) {
+	store, ok := w.Store.(interface {
+		PauseWorkflowRuns(ctx context.Context) (int64, error)
+	})
+	if !ok {
+		return
+	}
+	w.changeRuns(runChange(1, 1, odb.WorkflowRunning, "a"), runChange(2, 1, odb.WorkflowParked), runChange(3, 1, odb.WorkflowDone))
+	if n, err := store.PauseWorkflowRuns(w.ctx()); err != nil || n != 2 {
+		t.Errorf("paused %d runs, %v; want 2", n, err)
+	}
+	w.changeRuns(runChange(1, 2, odb.WorkflowRunning), runChange(2, 3, odb.WorkflowRunning)) // the second follows a lost change
+	w.selects(odb.WorkflowQuery{States: []odb.WorkflowState{odb.WorkflowPaused}}, 2, 1)
+	w.runIs(1, "v1:a")
 }
 
 func invalidWorkflowChanges(t *testing.T, w *workflows) {

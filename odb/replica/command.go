@@ -21,7 +21,7 @@ var messageCommandSet = messageCommands()
 // formatOf returns the format version that introduced the named command.
 func formatOf(name string) int {
 	switch {
-	case name == changeWorkflowsCommand, name == pruneWorkflowsCommand:
+	case name == changeWorkflowsCommand, name == pruneWorkflowsCommand, name == pauseWorkflowsCommand:
 		return 7
 	case name == importIDsCommand:
 		return 6

@@ -180,7 +180,7 @@ func (r recoveryFSM) Snapshot() (raft.FSMSnapshot, error) {
 	if r.lastIndex > r.applied {
 		r.ApplyBatch([]*raft.Log{{Index: r.lastIndex, Type: raft.LogConfiguration}})
 	}
-	if err := r.advanceFencingTokens(context.Background()); err != nil {
+	if err := errors.Join(r.advanceFencingTokens(context.Background()), r.pauseWorkflowRuns(context.Background())); err != nil {
 		return nil, err
 	}
 	return r.fsm.Snapshot()

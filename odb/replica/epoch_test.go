@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -25,6 +26,7 @@ func TestLostMembersRejoinAfterRecovery(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	all := newGroup(t)
+	startRun(t, all[0], "common", time.Hour)
 	must(t, all[0].SetMark(t.Context(), "m", "common"))
 	for _, b := range all {
 		testkit.Eventually(t, b.cfg.ID+" to have it", reads(b, "common"))
@@ -44,6 +46,10 @@ func TestLostMembersRejoinAfterRecovery(t *testing.T) {
 	if m, err := all[0].Mark(t.Context(), "m"); err != nil || m.Value != "common" { // before anything is written
 		t.Fatalf("alone it reads %+v, %v", m, err)
 	}
+	paused, err := all[0].ListWorkflowRuns(t.Context(), odb.WorkflowQuery{States: []odb.WorkflowState{odb.WorkflowPaused}})
+	if err != nil || len(paused) != 1 {
+		t.Fatalf("got %+v, %v; want a paused run", paused, err)
+	}
 	must(t, all[0].SetMark(t.Context(), "m", "alone"))
 	if _, err := os.Stat(filepath.Join(saved, "log.sqlite")); err != nil {
 		t.Errorf("no copy was kept: %v", err)
@@ -51,6 +57,7 @@ func TestLostMembersRejoinAfterRecovery(t *testing.T) {
 
 	all[1].open(t)
 	all[2].open(t)
+	startRun(t, all[1], "old", time.Hour)
 	must(t, all[1].SetMark(t.Context(), "m", "old"))
 	testkit.Eventually(t, "the old group to have it", reads(all[1], "old"))
 	if m, err := all[0].Mark(t.Context(), "m"); err != nil || m.Value != "alone" {
@@ -69,6 +76,9 @@ func TestLostMembersRejoinAfterRecovery(t *testing.T) {
 	before, err := sqldb.OpenReplica(t.Context(), all[1].Superseded()[0], time.Now, testLog(t))
 	must(t, err)
 	defer before.Close()
+	if runs, n, err := before.WorkflowRunsChangedAfter(t.Context(), paused[0].Updated, 10); err != nil || n != 1 || runs[0].ID != "old" {
+		t.Errorf("got %+v, %v; want the run of the old group", runs, err)
+	}
 	if m, err := before.Mark(t.Context(), "m"); err != nil || m.Value != "old" {
 		t.Errorf("what it had is %+v, %v", m, err)
 	}

@@ -20,9 +20,11 @@ type steppedODB struct {
 	t      *testing.T
 	offset atomic.Int64
 	noRTC  bool
+	runs   bool // all members support workflows
 	store  interface {
 		odb.Store
 		odb.Durable
+		odb.Workflows
 	}
 	follow  func() (time.Duration, error)
 	restart func()
@@ -38,7 +40,7 @@ func (o *steppedODB) use(b *testNode) {
 
 func onSteppedODBs(t *testing.T, test func(*steppedODB)) {
 	t.Run("sqlite", func(t *testing.T) {
-		o, dsn := &steppedODB{t: t}, "sqlite:"+filepath.Join(tempFolder(t), "odb.sqlite")
+		o, dsn := &steppedODB{t: t, runs: true}, "sqlite:"+filepath.Join(tempFolder(t), "odb.sqlite")
 		o.restart = func() {
 			db, err := sqldb.Open(t.Context(), sqldb.Config{DSN: dsn, Clock: o.now, Log: testLog(t)})
 			must(t, err)
@@ -49,7 +51,7 @@ func onSteppedODBs(t *testing.T, test func(*steppedODB)) {
 		test(o)
 	})
 	t.Run("replicated", func(t *testing.T) {
-		o := &steppedODB{t: t}
+		o := &steppedODB{t: t, runs: true}
 		b := newTestNode(t, "only", steady, func(c *Config) { c.Clock = o.now })
 		must(t, b.Begin(t.Context(), b.address))
 		o.restart = func() {
@@ -78,10 +80,13 @@ func (o *steppedODB) publish(name string, lasts time.Duration) (duplicate bool) 
 	return out[0].Duplicate
 }
 
-// write stores a delayed message with an ID, a once result and a lease, as a node with a scheduler would.
+// write stores a delayed message with an ID, a workflow run, a once result and a lease, as a node with a scheduler would.
 func (o *steppedODB) write(name string, lasts time.Duration) {
 	ctx := o.t.Context()
 	o.publish(name, lasts)
+	if o.runs {
+		startRun(o.t, o.store, name, lasts)
+	}
 	once, err := o.store.BeginOnce(ctx, name, "first", time.Hour, false)
 	must(o.t, err)
 	must(o.t, o.store.EndOnce(ctx, once, lasts))
@@ -90,10 +95,29 @@ func (o *steppedODB) write(name string, lasts time.Duration) {
 	must(o.t, o.store.WriteRuns(ctx, l, odb.RunSet{Progress: &odb.Progress{Until: o.now()}}))
 }
 
+// startRun stores a run that waits for a delayed message.
+func startRun(t *testing.T, s odb.Workflows, id string, delay time.Duration) {
+	status := odb.WorkflowStatus{Workflow: "order", State: odb.WorkflowWaiting}
+	_, err := s.ChangeWorkflowRuns(t.Context(), []odb.WorkflowChange{{
+		Run:   odb.WorkflowRun{Key: sqldb.HashMessageID("", id), ID: id, Version: 1, WorkflowStatus: status},
+		DueIn: &delay, Wake: &odb.Publication{Delay: delay, Queues: []odb.QueueLimit{{Queue: "wake"}}},
+	}})
+	must(t, err)
+}
+
+// due returns when a delayed message is due, and checks that the run of the same name agrees.
 func (o *steppedODB) due(name string) time.Duration {
 	states, err := o.store.QueueStates(o.t.Context())
 	must(o.t, err)
-	return states[slices.IndexFunc(states, func(s odb.QueueState) bool { return s.Queue == name })].NextDue
+	due := states[slices.IndexFunc(states, func(s odb.QueueState) bool { return s.Queue == name })].NextDue
+	if !o.runs {
+		return due
+	}
+	h, err := o.store.ReadWorkflowRun(o.t.Context(), sqldb.HashMessageID("", name))
+	if must(o.t, err); (h.Run.Due.Sub(h.Now) - due).Abs() > 10*time.Minute {
+		o.t.Errorf("%s: the run is due in %s, want %s", name, h.Run.Due.Sub(h.Now), due)
+	}
+	return due
 }
 
 func (o *steppedODB) wantLeft(name string, want time.Duration) {

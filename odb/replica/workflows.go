@@ -2,6 +2,7 @@ package replica
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -15,6 +16,7 @@ var _ odb.Workflows = (*Store)(nil)
 const (
 	changeWorkflowsCommand = "change workflow runs"
 	pruneWorkflowsCommand  = "prune workflow runs"
+	pauseWorkflowsCommand  = "pause workflow runs"
 )
 
 // workflowAge holds the argument of [Store.PruneWorkflowRuns].
@@ -26,6 +28,10 @@ func workflowCommands() map[string]commandFunc {
 		changeWorkflowsCommand: commandWithResult(func(ctx context.Context, db *sqldb.DB, a list[odb.WorkflowChange]) (list[bool], error) {
 			applied, err := db.ChangeWorkflowRuns(ctx, a.All)
 			return list[bool]{applied}, err
+		}),
+		pauseWorkflowsCommand: commandWithResult(func(ctx context.Context, db *sqldb.DB, _ text) (affected, error) {
+			n, err := db.PauseWorkflowRuns(ctx)
+			return affected{int(n)}, err
 		}),
 		pruneWorkflowsCommand: commandWithResult(func(ctx context.Context, db *sqldb.DB, a workflowAge) (affected, error) {
 			n, err := db.PruneWorkflowRuns(ctx, a.Age)
@@ -75,4 +81,37 @@ func (s *Store) PruneWorkflowRuns(ctx context.Context, age time.Duration) (int, 
 	}
 	out, err := submitMessageCommand[affected](ctx, s, pruneWorkflowsCommand, "", workflowAge{age})
 	return out.N, err
+}
+
+// PauseWorkflowRuns is [sqldb.DB.PauseWorkflowRuns]. Without unfinished runs it logs no command, so it works
+// with older members.
+func (s *Store) PauseWorkflowRuns(ctx context.Context) (int64, error) {
+	n, err := linearizableRead(ctx, s, pauseWorkflowsCommand, "", func(db *sqldb.DB) (int64, error) { return db.UnfinishedWorkflowRuns(ctx) })
+	if err != nil || n == 0 {
+		return 0, err
+	}
+	out, err := submitMessageCommand[affected](ctx, s, pauseWorkflowsCommand, "", text{})
+	return int64(out.N), err
+}
+
+// UnfinishedWorkflowRuns counts the unfinished runs in this replica. It needs no quorum, and can be outdated.
+func (s *Store) UnfinishedWorkflowRuns(ctx context.Context) (int64, error) {
+	inst, err := s.acquire()
+	if err != nil {
+		return 0, err
+	}
+	defer inst.release()
+	inst.fsm.dbMu.RLock()
+	defer inst.fsm.dbMu.RUnlock()
+	return inst.fsm.db.UnfinishedWorkflowRuns(ctx)
+}
+
+// pauseWorkflowRuns is part of a forced recovery, and bypasses the log like [fsm.advanceFencingTokens]. No run
+// can therefore continue before it is paused.
+func (f *fsm) pauseWorkflowRuns(ctx context.Context) error {
+	_, err := f.db.PauseWorkflowRuns(ctx)
+	if _, moved := errors.AsType[*odb.Moved](err); moved { // the runs continue in another database
+		return nil
+	}
+	return err
 }

@@ -28,7 +28,7 @@ func publish(ctx context.Context, db *DB, queue string, n, size int) error {
 	return err
 }
 
-// fillDurable gives content to each table of [odb.Durable], with empty and large values.
+// fillDurable gives content to each table of [odb.Durable] and [odb.Workflows], with empty and large values.
 func fillDurable(t testing.TB, db *DB) {
 	t.Helper()
 	ctx := t.Context()
@@ -43,6 +43,9 @@ func fillDurable(t testing.TB, db *DB) {
 	mustDo(t, err)
 	mustDo(t, db.WriteCursor(ctx, "c", fence, []odb.CursorEntry{{Key: "k", Value: []byte("42")}}))
 	mustDo(t, db.ReleaseLease(ctx, fence))
+	runs := newRuns(0, rowsAtOnce+1, odb.WorkflowDone)
+	runs[0].Run.Step, runs[0].Events = "", [][]byte{nil}
+	changeRunsIn(t, db, runs)
 }
 
 func TestDurableRestore(t *testing.T) {
@@ -105,7 +108,7 @@ func TestOlderReleaseSharesODB(t *testing.T) {
 	if err := older.run(ctx); odb.KindOf(err) != odb.Conflict || !strings.Contains(err.Error(), "schema 36") {
 		t.Errorf("the older release opens a database with messages: %v", err)
 	}
-	if info, err := openDSN(t, cfg.DSN).Info(ctx); err != nil || info.Schema != MaxSchemaVersion() {
+	if info, err := openDSN(t, cfg.DSN).Info(ctx); err != nil || info.Schema != durableSchema {
 		t.Errorf("%+v, %v", info, err)
 	}
 }

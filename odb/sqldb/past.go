@@ -179,10 +179,13 @@ func (t *tx) neededCode(start int64) (map[string]bool, error) {
 	return needed, err
 }
 
-// sparePackages finds the packages that the state at no revision needs that stays.
+// sparePackages finds the packages that no retained revision and no unfinished workflow run needs.
 func (t *tx) sparePackages(s *spare, keep odb.Retention) (odb.Stored, error) {
 	out := odb.Stored{What: "packages"}
 	needed, err := t.neededCode(s.toChanges)
+	if err == nil {
+		err = t.addWorkflowPackages(needed)
+	}
 	if err != nil {
 		return out, err
 	}
@@ -228,7 +231,11 @@ func (db *DB) Storage(ctx context.Context, keep odb.Retention, running int64) (o
 			return err
 		}
 		return t.durable(func(t *durableTx) (err error) {
-			out.Messages, err = t.messageUsage()
+			if out.Messages, err = t.messageUsage(); err != nil || t.schema < workflowSchema {
+				return err
+			}
+			runs, err := t.workflowUsage(keep)
+			out.Messages = append(out.Messages, runs)
 			return err
 		})
 	})

@@ -150,10 +150,11 @@ func (l *loader) table(tab table) (TableSum, error) {
 		return TableSum{}, err
 	}
 	defer func() { _ = stmt.Close() }() // it ends with the transaction
-	sums, messages := newDigest(tab), messageLoader{t: durableTx{tx: l.tx}}
+	sums := newDigest(tab)
 	store := func(values []any) error { return l.store(stmt, tab, values) }
-	if tab.name == "odb_message" {
-		store = messages.add
+	batches, ok := newBatchLoader(l.tx, tab)
+	if ok {
+		store = batches.add
 	}
 	for {
 		values, there, err := l.in.row(tab)
@@ -171,7 +172,7 @@ func (l *loader) table(tab table) (TableSum, error) {
 			l.progress(Progress{Table: tab.name, Rows: l.rows})
 		}
 	}
-	if err := messages.flush(); err != nil {
+	if err := batches.flush(); err != nil {
 		return TableSum{}, err
 	}
 	if l.progress != nil {

@@ -127,6 +127,9 @@ func primaryRows(t *testing.T, db *DB) map[string]map[string]bool {
 			if tab.name == "odb_definition" && row[1] == "identity" { // it can be disabled
 				row = row[:3]
 			}
+			if tab.name == "odb_workflow_event" && row[1] == "-1" && row[2] == "0" { // replaces a lost body
+				continue
+			}
 			all[tab.name][strings.Join(row, "|")] = true
 		}
 	}
@@ -147,6 +150,7 @@ func checkedSalvage(t *testing.T, path string, before map[string]map[string]bool
 	}
 	db := openDSN(t, "sqlite:"+path)
 	causes := map[string]string{"odb_token": "odb_account", "odb_ref": "odb_definition", "odb_claim": "odb_definition", "odb_change": "odb_change_set odb_log_start"}
+	causes["odb_workflow_event"] = "odb_workflow_run"
 	for name, rows := range primaryRows(t, db) {
 		missing := maps.Clone(before[name])
 		for row := range rows {

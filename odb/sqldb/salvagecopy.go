@@ -110,6 +110,10 @@ func (t salvagedTable) payloads(values []any) []odb.Payload {
 		return []odb.Payload{payload(odb.PayloadDeadLetterSummary, "summary"), payload(odb.PayloadDeadLetterBody, "body")}
 	case t.name == "odb_cursor":
 		return []odb.Payload{payload(odb.PayloadCursor, "body")}
+	case t.name == "odb_workflow_event":
+		p := payload(odb.PayloadWorkflowEvent, "body")
+		position, _ := value("seq").(int64)
+		return []odb.Payload{{Ref: workflowRef(p.Ref.Name, position), Data: p.Data}}
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package sqldb
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -23,12 +24,20 @@ func finishSalvage(ctx context.Context, db *DB, report *odb.SalvageReport, cfg S
 			report.Notes = append(report.Notes, note)
 		}
 	}
-	err := restrictAccess(ctx, db, report)
+	err := errors.Join(restrictAccess(ctx, db, report), pauseSalvagedRuns(ctx, db, report))
 	if err == nil && (report.RecentLost || lostRows(report, "odb_lease")) {
 		err = db.AdvanceFences(ctx, time.Hour.Milliseconds()*fencesPerMillisecond, time.Now().UnixMilli()*fencesPerMillisecond)
 	}
 	if err == nil && cfg.Finish != nil {
 		err = cfg.Finish(ctx, db, report)
+	}
+	return err
+}
+
+func pauseSalvagedRuns(ctx context.Context, db *DB, report *odb.SalvageReport) error {
+	n, err := db.PauseWorkflowRuns(ctx)
+	if n > 0 {
+		report.Notes = append(report.Notes, PausedRunsNote(n))
 	}
 	return err
 }
@@ -46,6 +55,9 @@ var lossNotes = map[string]string{
 	"odb_once":       "Records of ctx.once were lost, so their operations can run again.",
 	"odb_cursor":     "Positions or other stored state were lost. Channels can read data again, and OAuth grants may need renewal.",
 	"odb_message_id": "Deduplication IDs were lost, so a repeated publication can be accepted.",
+
+	"odb_workflow_run":   "Workflow runs were lost. Their steps are neither completed nor undone, and their IDs can start new runs.",
+	"odb_workflow_event": "Parts of workflow histories were lost, so those runs cannot continue.",
 }
 
 // mayHaveLost reports whether a row with a matching key can be among the lost rows of a table.

@@ -41,7 +41,9 @@ func (s *salvager) each(ctx context.Context, query string, scan func(*sql.Rows) 
 
 // repair restores the invariants between tables that lost rows have broken.
 func (s *salvager) repair(ctx context.Context) error {
-	for _, step := range []func(context.Context) error{s.repairVersion, s.repairHistory, s.repairLinks, s.repairAudit, s.repairLeases, s.countLosses, s.repairCounters} {
+	for _, step := range []func(context.Context) error{
+		s.repairVersion, s.repairHistory, s.repairLinks, s.repairAudit, s.repairLeases, s.countLosses, s.repairCounters, s.repairWorkflows,
+	} {
 		if err := step(ctx); err != nil {
 			return err
 		}

@@ -297,6 +297,7 @@ const (
 	updateWorkflowRun
 	deleteWorkflowRun
 	pauseWorkflowRuns
+	unfinishedWorkflowRuns
 	readWorkflowRun
 	listWorkflowRuns
 	countWorkflowRuns

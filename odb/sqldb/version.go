@@ -4,5 +4,5 @@ package sqldb
 func SchemaVersion() int { return len(steps()) }
 
 // MaxSchemaVersion returns the newest schema that this binary supports. A database reaches it
-// when it stores its first message, dead letter or cursor.
+// when it stores its first workflow run.
 func MaxSchemaVersion() int { return max(SchemaVersion(), workflowSchema) }

@@ -11,9 +11,9 @@ const (
 	workflowExpired    = `state IN ('done', 'failed', 'cancelled') AND due_us = 0 AND updated_us < ?` //nolint:misspell // see odb.WorkflowCancelled
 	workflowEventKey   = ` WHERE run_key = ? AND seq = ?`
 
-	insertWorkflowRuns = `INSERT INTO odb_workflow_run (state, step, reason, hash, version, event_count, updated_us, due_us, queue, seq,
-		run_key, id, workflow, started_us) `
-	insertWorkflowEvents = `INSERT INTO odb_workflow_event (bytes, body, run_key, seq) `
+	insertWorkflowRuns = `INSERT INTO odb_workflow_run (run_key, id, workflow, state, step, reason, hash, version, event_count,
+		started_us, updated_us, due_us, queue, seq) `
+	insertWorkflowEvents = `INSERT INTO odb_workflow_event (run_key, seq, bytes, body) `
 )
 
 // workflowScan is a query on runs that should use the given index. All indexes start with the state,
@@ -45,7 +45,9 @@ func workflowTexts() map[statement]sqlText {
 		updateWorkflowRun: {all: `UPDATE odb_workflow_run SET state = ?, step = ?, reason = ?, hash = ?, version = ?, event_count = ?,
 			updated_us = ?, due_us = ?, queue = ?, seq = ? WHERE run_key = ?`},
 		deleteWorkflowRun: {all: `DELETE FROM odb_workflow_run WHERE run_key = ?`},
-		pauseWorkflowRuns: {all: `UPDATE odb_workflow_run SET state = 'paused', version = version + 1 WHERE ` + workflowUnfinished},
+		pauseWorkflowRuns: {all: `UPDATE odb_workflow_run SET state = 'paused', version = version + ? WHERE ` + workflowUnfinished},
+
+		unfinishedWorkflowRuns: {all: `SELECT COUNT(*) FROM odb_workflow_run WHERE ` + workflowUnfinished},
 
 		readWorkflowRun: {all: `SELECT ` + workflowColumns + `, r.event_count, {NOW}, e.seq, e.body
 			FROM odb_workflow_run r LEFT JOIN odb_workflow_event e ON e.run_key = r.run_key WHERE r.run_key = ?`},

@@ -105,15 +105,13 @@ type keyedRow struct {
 
 func (w *workflowWriter) add(c odb.WorkflowChange, old workflowRow) {
 	r, timer := c.Run, w.schedule(c, old)
-	row := []any{
-		string(r.State), nullable(r.Step), nullable(r.Reason), nullable(r.Hash), r.Version, int64(c.FirstEvent + len(c.Events)),
-		w.now, timer.due, nullable(timer.queue.String), timer.seq, r.Key,
-	}
+	status := []any{string(r.State), nullable(r.Step), nullable(r.Reason), nullable(r.Hash), r.Version, int64(c.FirstEvent + len(c.Events))}
+	times := []any{w.now, timer.due, nullable(timer.queue.String), timer.seq}
 	if old.version == 0 {
-		w.created = append(w.created, keyedRow{r.Key, append(row, r.ID, r.Workflow, w.now)})
+		w.created = append(w.created, keyedRow{r.Key, slices.Concat([]any{r.Key, r.ID, r.Workflow}, status, []any{w.now}, times)})
 		w.addEvent(r.Key, bodyPosition, r.Body)
 	} else {
-		w.addOther(updateWorkflowRun, row...)
+		w.addOther(updateWorkflowRun, slices.Concat(status, times, []any{r.Key})...)
 		w.addOther(updateWorkflowEvent, int64(len(r.Body)), w.bytes(r.Body), r.Key, bodyPosition)
 	}
 	if int64(c.FirstEvent) < old.events {
@@ -144,7 +142,7 @@ func (w *workflowWriter) schedule(c odb.WorkflowChange, old workflowRow) workflo
 }
 
 func (w *workflowWriter) addEvent(key string, position int64, body []byte) {
-	if row := []any{int64(len(body)), w.bytes(body), key, position}; len(body) < largeBody {
+	if row := []any{key, position, int64(len(body)), w.bytes(body)}; len(body) < largeBody {
 		w.events = append(w.events, row)
 	} else {
 		w.addOther(insertWorkflowEvent, row...)

@@ -7,6 +7,9 @@ import (
 	"signalbox.internal/odb"
 )
 
+// maxWorkflowEvents bounds the memory for reading a run, even if its stored count is corrupt.
+const maxWorkflowEvents = 1 << 16
+
 // workflowStates lists the states of a run.
 func workflowStates() []odb.WorkflowState {
 	return []odb.WorkflowState{
@@ -29,8 +32,8 @@ func CheckWorkflowChanges(changes []odb.WorkflowChange) error {
 			faults.Add("/key", "is listed twice")
 		}
 		seen[c.Run.Key] = true
-		if c.FirstEvent < 0 {
-			faults.Add("/events", "the first position must not be negative")
+		if c.FirstEvent < 0 || c.FirstEvent > maxWorkflowEvents-len(c.Events) {
+			faults.Add("/events", "the positions must be between 0 and %d", maxWorkflowEvents-1)
 		}
 		bytes += checkSize(&faults, "/body", c.Run.Body, odb.MaxWorkflowBody)
 		for _, event := range c.Events {

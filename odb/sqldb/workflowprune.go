@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"signalbox.internal/odb"
 )
 
 // expiredWorkflowRuns returns the versions, by key, of one batch of runs that finished more than age ago.
@@ -70,4 +72,26 @@ func (db *DB) pruneWorkflowRuns(ctx context.Context, age time.Duration, limit in
 		return t.flushRemovals(replayOf(ctx) != nil || db.cannotErase(maxStepBytes))
 	})
 	return n, err
+}
+
+// addWorkflowPackages adds the hashes of the packages that unfinished runs execute.
+func (t *tx) addWorkflowPackages(needed map[string]bool) error {
+	return t.each(workflowPackages, nil, func(rows *sql.Rows) error {
+		var state, hash string
+		err := rows.Scan(&state, &hash)
+		needed[hash] = true
+		return err
+	})
+}
+
+// workflowUsage returns the usage of runs and their events.
+func (t *durableTx) workflowUsage(keep odb.Retention) (odb.Stored, error) {
+	const runRowBytes = 500 // with its index entries
+	out, before := odb.Stored{What: "workflow runs"}, int64(0)
+	if keep.RunDays > 0 {
+		before = t.now - int64(keep.RunDays)*(24*time.Hour).Microseconds()
+	}
+	err := t.one(workflowCost, []any{before}, &out.Kept, &out.Spare, &out.Bytes)
+	out.Bytes += out.Kept * runRowBytes
+	return out, err
 }

@@ -47,6 +47,7 @@ func scanWorkflowHistory(rows *sql.Rows) (h odb.WorkflowHistory, err error) {
 	for err == nil && rows.Next() {
 		if h.Run.Key == "" {
 			h.Run, err = scanWorkflowRun(rows, &events, &now, &position, &body)
+			events = min(max(events, 0), maxWorkflowEvents)
 			h.Events, h.Now = make([][]byte, events), instant(now)
 		} else {
 			err = rows.Scan(later...)

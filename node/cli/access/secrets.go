@@ -119,7 +119,7 @@ type rotated struct {
 func (r rotated) tell(o *screen.Screen) {
 	o.Line("%d of %s encrypted with key %s", r.Done, screen.Plural(r.Total, "definition"), r.Key)
 	if r.Messages > 0 {
-		o.Line("%s of messages, dead letters and cursors re-encrypted", screen.Plural(r.Messages, "stored value"))
+		o.Line("%s of messages, workflow runs, dead letters and cursors re-encrypted", screen.Plural(r.Messages, "stored value"))
 	}
 	for _, f := range r.Failed {
 		o.Line("%s %s/%s: %s", o.Paint(screen.Red, "failed"), screen.Clean(f.Kind), screen.Clean(f.Name), screen.CleanLine(f.Reason))
@@ -144,7 +144,7 @@ func (a *app) rotate(ctx context.Context, c *client.Client) (client.Rotation, er
 			a.Note("Encrypting with key %s …", r.Key)
 		}
 		if r.Messages > 0 {
-			a.Note("%s of messages, dead letters and cursors", screen.Plural(r.Messages, "stored value"))
+			a.Note("%s of messages, workflow runs, dead letters and cursors", screen.Plural(r.Messages, "stored value"))
 		} else {
 			a.Note("%d of %s", r.Done, screen.Plural(r.Total, "definition"))
 		}

@@ -28,6 +28,9 @@ use this command to accept the database as it is: its configuration and accounts
 replace those of all running nodes. The command also acknowledges the findings
 of nodes that rejoined a rescued cluster with changes of their own.
 
+Accepting an older database pauses its unfinished workflow runs. Check whether
+their next steps have already run, then use "signalbox workflow resume".
+
 To keep the node's configuration, run "signalbox export" before and "signalbox
 apply" afterwards; nodes restore the service code that they hold. Accounts
 cannot be recovered. The command lists the lost accounts, and "signalbox claim"

@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/storage/placement"
+	"signalbox.internal/node/internal/storage/raftgroup"
 )
 
 func newODBRescue(a *app) *cobra.Command {
@@ -62,6 +63,7 @@ has newer changes. A copy of the replica is saved next to the original.`,
 				o.Line("The database now continues from the replica on %s.", done.Node)
 				o.Line("A copy of the previous state is saved in %s.", done.Saved)
 				o.Line("Check the accounts and tokens, and repeat any recent revocation.")
+				showPausedRuns(o, done)
 				if len(done.Lost) > 0 {
 					o.Line("Replace each lost node: signalbox setup LINK %s --replace %s", screen.Pick(done.Cluster == "", "--join TOKEN", "--forward"), screen.Quote(done.Lost[0]))
 					o.Line("Or remove the nodes that are permanently lost: signalbox nodes remove %s", screen.Quote(done.Lost[0]))
@@ -72,6 +74,14 @@ has newer changes. A copy of the replica is saved next to the original.`,
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "show what would be lost without changing anything")
 	return cmd
+}
+
+func showPausedRuns(o *screen.Screen, done client.RescuedODB) {
+	for _, risk := range done.Risks {
+		if risk.Code == raftgroup.RiskWorkflows {
+			o.Line("%s", screen.Clean(risk.Detail))
+		}
+	}
 }
 
 // confirmRescue asks for the cluster's name. A stopped node or an earlier release reports none.

@@ -34,6 +34,7 @@ type restored struct {
 	KeyValues       bool   `json:"key_values"`                 // ctx.kv was restored
 	FloatingAddress string `json:"floating_address,omitempty"` // of the old cluster; not set on this node
 	Paused          bool   `json:"paused"`
+	PausedRuns      int64  `json:"paused_workflow_runs,omitempty"`
 }
 
 const restoreLong = `Creates a node from a backup: a data directory with the cluster's certificate
@@ -110,6 +111,7 @@ func (a *app) showRestored(done recovery.Restored, startTunnels bool) error {
 		Dir: done.Config.Dir, Node: done.Config.Name, Cluster: done.Config.Cluster, Revision: done.Backup.Revision,
 		MadeAt: done.Backup.MadeAt, Config: filepath.Join(done.Config.Dir, config.FileName), CA: done.CA, CASHA256: done.Backup.CA,
 		Missing: client.NewMissing(done.Missing), KeyValues: done.KeyValues, FloatingAddress: done.FloatingAddress, Paused: done.Paused,
+		PausedRuns: done.PausedRuns,
 	}
 	if dsn, err := odb.ParseDSN(done.Config.ODB); err == nil {
 		r.ODB = dsn.Where()
@@ -137,6 +139,10 @@ func (a *app) showRestored(done recovery.Restored, startTunnels bool) error {
 			o.Line("")
 		}
 		r.showConsequences(o)
+		if r.PausedRuns > 0 {
+			o.Line("%s", done.PausedRunsNote())
+			o.Line("")
+		}
 		if r.Paused {
 			o.Line("The cluster starts paused, %s its tunnels. Review it with: signalbox resume", screen.Pick(startTunnels, "except for", "including"))
 			o.Line("Stop the old nodes before you resume anything that they also use.")

@@ -17,17 +17,18 @@ func newStorage(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "storage", Short: "Show database storage usage and manage retention",
 		Long: `Shows the data in the database (package versions, the change log, the audit log,
-job runs, undelivered messages, dead letters and deduplication IDs), its
-approximate size, and how much of it can be removed. Requires the admin role.
+job and workflow runs, undelivered messages, dead letters and deduplication
+IDs), its approximate size, and how much of it can be removed. Requires the
+admin role.
 
 Set the retention policy with "signalbox storage keep". By default, both logs
-are retained for two years and job runs for 90 days. Nodes remove expired data
-every hour; "signalbox storage free" removes it immediately.
+are retained for two years and finished runs for 90 days. Nodes remove expired
+data every hour; "signalbox storage free" removes it immediately.
 
 The following are always retained: the latest 100 revisions, the latest 1,000
-audit log entries, and every package needed by a definition, a node, or a
-revision that you can roll back to. "signalbox audit verify" can still verify
-the remaining entries.`,
+audit log entries, and every package needed by a definition, a node, an
+unfinished workflow run, or a revision that you can roll back to.
+"signalbox audit verify" can still verify the remaining entries.`,
 		Example: `  signalbox storage
   signalbox storage keep --history-revisions 1000
   signalbox storage free --dry-run
@@ -54,6 +55,7 @@ func storageTable(o *screen.Screen, s odb.Storage, spare string) {
 		"messages":          "until delivered or purged; see signalbox topics",
 		"dead letters":      "until resent or discarded",
 		"deduplication IDs": "for the subscription's topic.deduplicate",
+		"workflow runs":     "until finished, then " + limit(s.Retention.RunDays, "days"),
 	}
 	var rows [][]screen.Cell
 	for _, x := range slices.Concat(s.Stored, s.Messages) {
@@ -102,7 +104,7 @@ doubt.`,
 	f.IntVar(&set.HistoryRevisions, "history-revisions", 0, "maximum number of revisions in the change log, at least 100")
 	f.IntVar(&set.AuditDays, "audit-days", 0, "days to retain the audit log, at least 30")
 	f.IntVar(&set.PackageVersions, "package-versions", 0, "number of recent versions of each package to retain even if unused")
-	f.IntVar(&set.RunDays, "run-days", 0, "days to retain job runs")
+	f.IntVar(&set.RunDays, "run-days", 0, "days to retain finished runs of jobs and workflows")
 	cmd.RunE = a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
 		s, err := c.Storage(ctx)
 		if err != nil {

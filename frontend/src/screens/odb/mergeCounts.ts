@@ -5,6 +5,7 @@ const labels: [string, Key][] = [
   ['Dead letters', 'odb.merged.deadLetters'],
   ['Messages that may repeat', 'odb.merged.repeatedMessages'],
   ['Job runs that may repeat', 'odb.merged.repeatedRuns'],
+  ['Workflow runs with discarded progress', 'odb.merged.workflowRuns'],
   ['Discarded actions', 'odb.merged.actions'],
   ['Discarded positions', 'odb.merged.positions'],
   ['Discarded OAuth tokens', 'odb.merged.grants'],

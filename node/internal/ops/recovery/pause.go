@@ -15,11 +15,15 @@ const PauseReason = "it was restored from the backup of "
 type stoppedStore interface {
 	Store
 	odb.Durable
+	PauseWorkflowRuns(ctx context.Context) (int64, error)
 }
 
-// pause pauses the restored cluster if required. It is not part of fill, which the repetition of
+// pause pauses the workflow runs and, if required, the cluster. It is not part of fill, which the repetition of
 // an interrupted restore can skip.
-func (r *restorer) pause(ctx context.Context, store stoppedStore) error {
+func (r *restorer) pause(ctx context.Context, store stoppedStore) (err error) {
+	if r.pausedRuns, err = store.PauseWorkflowRuns(ctx); err != nil {
+		return err
+	}
 	stopped := pause.Stopped{Dir: r.settings.Dir, Cluster: r.settings.Cluster, ODB: store}
 	if r.paused = r.cfg.Paused || r.carried.Paused; r.paused {
 		return stopped.Pause(ctx, PauseReason+r.sum.MadeAt.UTC().Format("2006-01-02 15:04 UTC"), r.cfg.StartTunnels)

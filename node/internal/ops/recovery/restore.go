@@ -53,7 +53,11 @@ type Restored struct {
 	// FloatingAddress is the floating_address of the backup's node. It is not set on this one.
 	FloatingAddress string
 	Paused          bool
+	PausedRuns      int64 // of workflows; they are paused even if the cluster is not
 }
+
+// PausedRunsNote tells the user what to do about the paused workflow runs.
+func (r Restored) PausedRunsNote() string { return sqldb.PausedRunsNote(r.PausedRuns) }
 
 // Restore makes a node of a backup: folder, settings, certificate authority, key
 // ring and ODB, into an empty database of any kind. The file is read to its end and
@@ -70,6 +74,7 @@ func Restore(ctx context.Context, cfg RestoreConfig) (Restored, error) {
 	return Restored{
 		Backup: r.sum, Config: r.settings, CA: filepath.Join(r.settings.Dir, datadir.CACert), TrafficTLS: r.carried.TrafficTLS,
 		Missing: r.missing, KeyValues: slices.Contains(r.sum.Names, partKV), FloatingAddress: r.carried.FloatingAddress, Paused: r.paused,
+		PausedRuns: r.pausedRuns,
 	}, nil
 }
 
@@ -87,6 +92,8 @@ type restorer struct {
 	begun    unfinished
 	made     leftovers
 	paused   bool
+
+	pausedRuns int64
 }
 
 // check reads the whole backup and the settings and makes nothing.

@@ -6,7 +6,8 @@
 //   - Only restrictions are merged: account, token, join_pass.
 //   - Reported as discarded actions, from audit: definition, ref, claim, revision, change, change_set, package,
 //     member, join_request, job_state, and what operators change in meta and cursor.
-//   - Reported, because two histories cannot be combined: run, and the positions and OAuth grants in cursor.
+//   - Reported, because two histories cannot be combined: run, workflow_run with workflow_event, and the
+//     positions and OAuth grants in cursor.
 //   - Ignored, because they expire or describe only that database: lease, lockout, audit_head, log_start, schema,
 //     and the rest of meta and cursor.
 package rejoin

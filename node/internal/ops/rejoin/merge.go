@@ -64,7 +64,7 @@ func (m *merger) mergeTables(ctx context.Context) error {
 		return errors.Join(err, loadErr)
 	}
 	m.channels = channelsByID(snap)
-	return errors.Join(err, m.mergeMessages(ctx), m.reportCursors(ctx), m.reportRuns(ctx))
+	return errors.Join(err, m.mergeMessages(ctx), m.reportCursors(ctx), m.reportRuns(ctx), m.reportWorkflows(ctx))
 }
 
 func channelsByID(snap *odb.Snapshot) map[string]odb.Named[*odb.ChannelSpec] {

@@ -103,7 +103,7 @@ func (g *messageMerge) plan(ctx context.Context, p odb.Payload) (step, error) {
 		return g.planQueued(ctx, p)
 	case odb.PayloadDeadLetterSummary:
 		return g.planLetter(ctx, p.Ref.Name)
-	case odb.PayloadDeadLetterBody, odb.PayloadCursor:
+	case odb.PayloadDeadLetterBody, odb.PayloadCursor, odb.PayloadWorkflowRun, odb.PayloadWorkflowEvent:
 	}
 	return step{}, nil
 }

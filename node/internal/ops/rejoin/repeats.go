@@ -66,3 +66,25 @@ func (m *merger) reportRuns(ctx context.Context) error {
 	}
 	return m.runOnce(ctx, steps)
 }
+
+// reportWorkflows reports the workflow runs that started or changed after the fork, and names the first runPage.
+func (m *merger) reportWorkflows(ctx context.Context) error {
+	runs, total, err := m.old.WorkflowRunsChangedAfter(ctx, m.forkedAt, runPage)
+	if err != nil {
+		return err
+	}
+	steps := make([]step, 0, len(runs)+1)
+	for _, r := range runs {
+		state := string(r.State)
+		if r.Step != "" {
+			state += " at " + r.Step
+		}
+		steps = append(steps, m.notice(workflowRuns, 1, "workflow/"+r.Workflow+"/"+r.ID,
+			"discarded its progress on the separated nodes ("+state+"); check its effects before you resume it or start it again"))
+	}
+	if more := total - int64(len(runs)); more > 0 {
+		steps = append(steps, m.notice(workflowRuns, more, "workflows",
+			fmt.Sprintf("discarded the progress of %d more runs; see the table odb_workflow_run in %s", more, m.path)))
+	}
+	return m.runOnce(ctx, steps)
+}

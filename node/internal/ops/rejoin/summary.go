@@ -20,6 +20,7 @@ const (
 	repeatedKeys     category = "Once keys run twice"
 	repeatedMessages category = "Messages that may repeat"
 	repeatedRuns     category = "Job runs that may repeat"
+	workflowRuns     category = "Workflow runs with discarded progress"
 	positions        category = "Discarded positions"
 	grants           category = "Discarded OAuth tokens"
 )

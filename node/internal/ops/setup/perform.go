@@ -101,6 +101,9 @@ func (s *Server) restore(ctx context.Context, in client.Setup, values map[string
 	if done.Paused {
 		warnings = append(warnings, "The cluster is paused until an administrator resumes it, in the console or with signalbox resume.")
 	}
+	if done.PausedRuns > 0 {
+		warnings = append(warnings, done.PausedRunsNote())
+	}
 	if len(done.Missing) > 0 {
 		warnings = append(warnings, "The backup is missing code, so these services will not run until they are redeployed: "+odb.LostCode(done.Missing)+".")
 	}

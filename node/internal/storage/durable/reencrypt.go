@@ -107,9 +107,9 @@ func (s *Store) Check(ctx context.Context, report *odb.CheckReport) {
 	case err != nil:
 		report.Add(check, odb.FindingWarning, "cannot be checked: "+err.Error(), "")
 	case unreadable > 0:
-		report.Add(check, odb.FindingFault, fmt.Sprintf("%d of %d stored values of messages, dead letters and cursors cannot be decrypted", unreadable, total),
+		report.Add(check, odb.FindingFault, fmt.Sprintf("%d of %d stored values of messages, workflow runs, dead letters and cursors cannot be decrypted", unreadable, total),
 			`start a node that has their key, or restore the key ring from a backup; if the ODB file is damaged, run "signalbox odb salvage"`)
 	case total > 0:
-		report.Add(check, odb.FindingOK, fmt.Sprintf("all %d stored values of messages, dead letters and cursors can be decrypted", total), "")
+		report.Add(check, odb.FindingOK, fmt.Sprintf("all %d stored values of messages, workflow runs, dead letters and cursors can be decrypted", total), "")
 	}
 }

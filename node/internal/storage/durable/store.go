@@ -1,6 +1,7 @@
 package durable
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"sync/atomic"
@@ -39,7 +40,7 @@ type Config struct {
 	// FetchKey asks other nodes for an encryption key that Ring lacks. It may be nil.
 	FetchKey func(ctx context.Context, id string)
 	// Metadata gives access to the ODB's metadata entries. They store the key history, from which a node
-	// learns that it missed a key rotation. It may be nil.
+	// learns that it missed a key rotation, and the retention periods. It may be nil.
 	Metadata odb.Marks
 }
 
@@ -247,10 +248,16 @@ func (s *Store) DeleteCursor(ctx context.Context, name string) error {
 	return s.exec(ctx, "delete cursor", func(d odb.Durable) error { return d.DeleteCursor(ctx, name) })
 }
 
-// Prune calls [odb.Durable.PruneDurable] until few expired records remain, and returns the number
-// removed. It skips [Config.Admit], because there is nothing to remove before the first write that
-// Admit allowed.
-func (s *Store) Prune(ctx context.Context) (total int, err error) {
+// Prune removes expired message data and workflow runs, and returns the number of records. It skips
+// [Config.Admit], because there is nothing to remove before the first write that Admit allowed.
+func (s *Store) Prune(ctx context.Context) (int, error) {
+	records, err := s.pruneMessageData(ctx)
+	runs, runsErr := s.pruneWorkflows(ctx)
+	return records + runs, cmp.Or(err, runsErr)
+}
+
+// pruneMessageData calls [odb.Durable.PruneDurable] until few expired records remain.
+func (s *Store) pruneMessageData(ctx context.Context) (total int, err error) {
 	const fewLeft = 100 // IDs expire continuously, so a busy topic never reaches 0
 	for {
 		n, err := callODB(s, "remove expired message data", func(d odb.Durable) (int, error) { return d.PruneDurable(ctx) })

@@ -119,3 +119,20 @@ func (s *Store) CountWorkflowRuns(ctx context.Context, q odb.WorkflowQuery) ([]o
 func (s *Store) PruneWorkflowRuns(ctx context.Context, age time.Duration) (int, error) {
 	return callWorkflows(s, "remove expired workflow runs", func(w odb.Workflows) (int, error) { return w.PruneWorkflowRuns(ctx, age) })
 }
+
+// pruneWorkflows deletes the runs that finished more than run_days before the call.
+func (s *Store) pruneWorkflows(ctx context.Context) (total int, err error) {
+	if s.cfg.Metadata == nil {
+		return 0, nil
+	}
+	keep, err := odb.ReadRetention(ctx, s.cfg.Metadata)
+	if err != nil || keep.RunDays == 0 {
+		return 0, err
+	}
+	for started := time.Now(); ; {
+		n, err := s.PruneWorkflowRuns(ctx, time.Duration(keep.RunDays)*24*time.Hour+time.Since(started))
+		if total += n; err != nil || n == 0 {
+			return total, err
+		}
+	}
+}

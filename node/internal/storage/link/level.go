@@ -32,7 +32,8 @@ func (l *Link) Level(revision int64) error {
 
 // Accept takes the database as it is the next time that it is asked. It is a
 // Conflict while the database is not behind. What the holder of the lease schedule ran
-// since the database was at that revision is given up, not run again.
+// since the database was at that revision is given up, not run again, and unfinished
+// workflow runs are paused.
 func (l *Link) Accept(ctx context.Context, schedule string) error {
 	const op = "accept ODB"
 	_, why := l.Health()
@@ -41,7 +42,9 @@ func (l *Link) Accept(ctx context.Context, schedule string) error {
 		return odb.Errorf(odb.Conflict, op, "", "it is not behind this node; there is nothing to accept")
 	}
 	if b.Missing == "" {
-		_, err := ask(l, op, looking, func(s odb.Store) (struct{}, error) { return struct{}{}, s.GiveUpRuns(ctx, schedule) })
+		_, err := ask(l, op, looking, func(s odb.Store) (struct{}, error) {
+			return struct{}{}, errors.Join(s.GiveUpRuns(ctx, schedule), l.pauseWorkflowRuns(ctx, s))
+		})
 		if err != nil {
 			return err
 		}
@@ -51,6 +54,20 @@ func (l *Link) Accept(ctx context.Context, schedule string) error {
 	l.known = 0
 	l.hint()
 	return nil
+}
+
+func (l *Link) pauseWorkflowRuns(ctx context.Context, s odb.Store) error {
+	store, ok := s.(interface {
+		PauseWorkflowRuns(ctx context.Context) (int64, error)
+	})
+	if !ok {
+		return nil
+	}
+	n, err := store.PauseWorkflowRuns(ctx)
+	if err == nil && n > 0 {
+		l.log.WarnContext(ctx, "paused the workflow runs of an older ODB; check them, then use signalbox workflow resume", "runs", n)
+	}
+	return err
 }
 
 func behind(b *odb.Behind) error {

@@ -260,3 +260,20 @@ func (l *logLines) String() string {
 	defer l.mu.Unlock()
 	return l.b.String()
 }
+
+func TestAcceptPausesWorkflowRuns(t *testing.T) {
+	t.Parallel()
+	ctx, l := t.Context(), linkTo(t, filepath.Join(t.TempDir(), "odb.sqlite"))
+	var db odb.Workflows
+	_ = l.Use("test", func(s odb.Store) { db = s.(odb.Workflows) })
+	run := odb.WorkflowRun{Key: strings.Repeat("a", 32), ID: "1", Version: 1, WorkflowStatus: odb.WorkflowStatus{Workflow: "order", State: odb.WorkflowRunning}}
+	_, err := db.ChangeWorkflowRuns(ctx, []odb.WorkflowChange{{Run: run}})
+	l.Know(5)
+	l.report(ctx, l.Level(0))
+	if err := errors.Join(err, l.Accept(ctx, "scheduler")); err != nil {
+		t.Fatal(err)
+	}
+	if h, err := db.ReadWorkflowRun(ctx, run.Key); err != nil || h.Run.State != odb.WorkflowPaused {
+		t.Errorf("got %+v, %v; want a paused run", h.Run, err)
+	}
+}

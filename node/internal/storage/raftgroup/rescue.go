@@ -123,7 +123,8 @@ func forceRecoveryFrom(ctx context.Context, s *replica.Store, selfID string, nod
 	if behind && len(newer) > 0 {
 		return result, odb.Errorf(odb.Conflict, opForceRecovery, result.Node, "%w", &NewerReplicaError{newer})
 	}
-	result.Risks = rescueRisks(status.Members, selfID)
+	risks := rescueRisks(status.Members, selfID)
+	result.Risks = withPausedRuns(ctx, s, risks)
 	if dryRun {
 		return result, nil
 	}
@@ -132,6 +133,7 @@ func forceRecoveryFrom(ctx context.Context, s *replica.Store, selfID string, nod
 	if result.Saved, err = s.Alone(ctx, selfID); err != nil {
 		return result, err
 	}
+	result.Risks = withPausedRuns(ctx, s, risks) // the recovery has applied the rest of the log
 	for name, value := range marks {
 		err = errors.Join(err, s.SetMark(ctx, name, value))
 	}

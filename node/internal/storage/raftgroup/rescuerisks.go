@@ -1,8 +1,11 @@
 package raftgroup
 
 import (
+	"context"
+
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb/replica"
+	"signalbox.internal/odb/sqldb" //nolint:depguard // only for the text that all recoveries share
 )
 
 // rescueRisks lists the possible consequences of continuing without the members that do not respond.
@@ -26,6 +29,17 @@ func rescueRisks(members []replica.Condition, selfID string) []api.RescueRisk {
 	}
 	if lost > voters/2 {
 		risks = append(risks, api.RescueRisk{Code: "split", Detail: "The lost hosts have a quorum of their own. If they are still running or return together, they can form a second cluster that delivers the same messages again. Keep them switched off."})
+	}
+	return risks
+}
+
+// RiskWorkflows is the code of the risk that says how many workflow runs a rescue pauses.
+const RiskWorkflows = "workflows"
+
+// withPausedRuns adds that risk if the replica has unfinished runs.
+func withPausedRuns(ctx context.Context, s *replica.Store, risks []api.RescueRisk) []api.RescueRisk {
+	if n, err := s.UnfinishedWorkflowRuns(ctx); err == nil && n > 0 {
+		return append(risks, api.RescueRisk{Code: RiskWorkflows, Detail: sqldb.PausedRunsNote(n)})
 	}
 	return risks
 }

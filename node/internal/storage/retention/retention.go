@@ -14,7 +14,7 @@ import (
 type Config struct {
 	Store          odb.Store
 	OldestRevision func(ctx context.Context) int64 // returns the oldest revision that any node is running
-	// Prune removes expired deduplication IDs and the cursors of deleted channels. It may be nil.
+	// Prune removes expired deduplication IDs and workflow runs, and the cursors of deleted channels. It may be nil.
 	Prune func(ctx context.Context) (int, error)
 	// PruneOutcomes removes the results that resolved messages retained. It may be nil.
 	PruneOutcomes func(ctx context.Context) error
@@ -26,7 +26,7 @@ type Config struct {
 // Job returns a built-in job that runs every hour and deletes the records that are past their retention period.
 func Job(cfg Config) scheduler.Own {
 	return scheduler.Own{
-		Name: "retention", Does: "Deletes data that is past its retention period: old log entries, old job runs and unused code.",
+		Name: "retention", Does: "Deletes data that is past its retention period: old log entries, old job and workflow runs, and unused code.",
 		Rule: timetable.Rule{Interval: "1h"}, Do: cfg.run,
 	}
 }
