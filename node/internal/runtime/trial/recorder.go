@@ -35,6 +35,7 @@ type recorder struct {
 }
 
 // guard returns the operations of all groups, recorded and, unless the trial is live, blocked.
+// Operations on workflows are always blocked.
 func (r *recorder) guard(groups []map[string]service.Operation) map[string]service.Operation {
 	all := map[string]service.Operation{}
 	for _, group := range groups {
@@ -54,17 +55,23 @@ func (r *recorder) guard(groups []map[string]service.Operation) map[string]servi
 			}
 		}
 	}
+	for _, name := range []string{"workflow.start", "workflow.signal"} { // a run would outlive the trial and its undeployed code
+		all[name] = func(_ context.Context, _ *service.Call, args json.RawMessage) (any, error) {
+			r.record(name, args, api.TrialBlocked)
+			return nil, service.Errorf(http.StatusInternalServerError, service.CodeOperation, "a trial cannot start or signal a workflow; run the package's tests, or deploy it")
+		}
+	}
 	return all
 }
 
 func (r *recorder) record(operation string, args json.RawMessage, outcome string) {
-	var on struct{ Connection, Topic, Cache, Dictionary string }
+	var on struct{ Connection, Topic, Cache, Dictionary, Workflow string }
 	_ = json.Unmarshal(args, &on) // without a name, the operation is listed alone
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.blocked = r.blocked || outcome == api.TrialBlocked
 	if len(r.operations) < maxEntries {
-		r.operations = append(r.operations, api.TrialOperation{Operation: operation, Target: textlimit.Bytes(cmp.Or(on.Connection, on.Topic, on.Cache, on.Dictionary), maxText), Outcome: outcome})
+		r.operations = append(r.operations, api.TrialOperation{Operation: operation, Target: textlimit.Bytes(cmp.Or(on.Connection, on.Topic, on.Cache, on.Dictionary, on.Workflow), maxText), Outcome: outcome})
 	}
 }
 
