@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/internal/connector/sql"
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/platform/pgp"
+	"signalbox.internal/node/internal/runtime/engine/workflowsim"
 	"signalbox.internal/node/internal/runtime/secrets"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/service"
@@ -62,12 +63,19 @@ type TestHost struct {
 	Deadline  time.Time
 	Lines     []string // logged so far
 
-	onBlobs map[string]service.Operation
+	onBlobs   map[string]service.Operation
+	workflow  *workflowsim.Run
+	replaying bool // the function of workflow is running
 }
 
 // Run runs one operation.
 func (h *TestHost) Run(ctx context.Context, op string, args []byte) ([]byte, error) {
+	if err := h.checkReplay(op); err != nil {
+		return nil, err
+	}
 	switch op {
+	case "test.workflow":
+		return h.simulate(args)
 	case "log":
 		return h.log(args)
 	case "remaining":
@@ -75,7 +83,7 @@ func (h *TestHost) Run(ctx context.Context, op string, args []byte) ([]byte, err
 	case "test.check":
 		return h.check(ctx, args)
 	case "test.effect":
-		return judgeEffect(args)
+		return h.judgeEffect(args)
 	case "test.track":
 		key, err := service.ReadKey(args)
 		if err != nil {
@@ -97,6 +105,11 @@ func (h *TestHost) Run(ctx context.Context, op string, args []byte) ([]byte, err
 	case "integration.commit", "integration.checkTable":
 		return []byte("null"), nil
 	}
+	return h.compute(ctx, op, args)
+}
+
+// compute runs an operation on blobs, or one of the library.
+func (h *TestHost) compute(ctx context.Context, op string, args []byte) ([]byte, error) {
 	if h.onBlobs == nil {
 		h.onBlobs = service.BlobOperations()
 		maps.Copy(h.onBlobs, fileops.Operations(""))
@@ -170,7 +183,7 @@ func (h *TestHost) log(args []byte) ([]byte, error) {
 }
 
 // judgeEffect applies [service.MayHaveEffect] to a faked operation.
-func judgeEffect(args []byte) ([]byte, error) {
+func (h *TestHost) judgeEffect(args []byte) ([]byte, error) {
 	var a struct {
 		Op           string
 		Args, Result json.RawMessage
@@ -183,7 +196,11 @@ func judgeEffect(args []byte) ([]byte, error) {
 	if a.Error != nil {
 		failure = a.Error
 	}
-	return json.Marshal(service.MayHaveEffect(a.Op, a.Args, a.Result, failure))
+	effect := service.MayHaveEffect(a.Op, a.Args, a.Result, failure)
+	if effect && h.workflow != nil {
+		h.workflow.NoteEffect(a.Op, a.Result, failure)
+	}
+	return json.Marshal(effect)
 }
 
 // checkSQL applies the node's checks to the arguments of a faked SQL operation.

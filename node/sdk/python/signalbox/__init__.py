@@ -17,7 +17,26 @@ from .context import Context
 from .declaration import Service, service
 from .errors import ServiceError
 from .parallel import Settled
+from .replay import Signal, Step, StepError, Workflow
 from .scalars import LocalDateTime
 from .schema import Field, convert
+from .workflows import WorkflowStart, workflow
 
-__all__ = ["Blob", "BlobWriter", "Context", "Field", "LocalDateTime", "Service", "ServiceError", "Settled", "convert", "service"]
+__all__ = [
+    "Blob",
+    "BlobWriter",
+    "Context",
+    "Field",
+    "LocalDateTime",
+    "Service",
+    "ServiceError",
+    "Settled",
+    "Signal",
+    "Step",
+    "StepError",
+    "Workflow",
+    "WorkflowStart",
+    "convert",
+    "service",
+    "workflow",
+]

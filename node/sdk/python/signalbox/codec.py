@@ -58,7 +58,8 @@ def _plain(value: Any) -> Any:
     if isinstance(value, Mapping):
         return dict(value)
     if isinstance(value, set | frozenset):
-        return list(value)
+        # The order of a set differs between processes, but a replayed step must have the same input.
+        return sorted(value, key=lambda item: (0, item) if isinstance(item, int | float) else (1, repr(item)))
     if type(value).__module__ == "uuid":
         return str(value)
     if foreign.is_model(type(value)):

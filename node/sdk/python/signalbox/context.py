@@ -5,18 +5,20 @@ from datetime import timedelta
 from functools import cached_property, partial
 from typing import Any, Literal, ParamSpec, TypeVar, overload
 
-from . import blob, foreign, parallel, state
+from . import blob, parallel, state
 from .codec import Duration, duration, given
-from .declaration import Service
+from .declaration import Service, name_of, typed_result
 from .host import Host
 from .http import HttpConnection
 from .info import Job, Message, Request, User
 from .operations import Generated
 from .parallel import Settled
+from .replay import encode
 from .schema import convert
 from .secret import SecretRef
 from .sql import SqlConnection
 from .topics import Published
+from .workflows import Signaled
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -157,6 +159,15 @@ class Context:
             self.host("topic.publish", {"topic": topic, "body": body, **given(id=id, key=key, delay=duration(delay))}), Published
         )
 
+    def signal(self, workflow: str | Service[..., Any], run: str | int, name: str, data: Any = None, *, id: str | None = None) -> Signaled:
+        """Stores a signal for the run with the ID `run`, until a `w.wait` consumes it. A repeated `id` is ignored.
+
+        Raises "workflow.not_found", which can be retried, if the run has not started, and "workflow.finished" if it has ended.
+        """
+        encode(data, "the signal")
+        arguments = given(workflow=name_of(workflow), run=str(run) if isinstance(run, int) else run, name=name, data=data, id=id)
+        return convert(self.host("workflow.signal", arguments), Signaled)
+
     def remaining(self) -> timedelta | None:
         """Returns the time until the deadline."""
         milliseconds = self.host("remaining", {})
@@ -171,7 +182,7 @@ class Context:
         values = [*args, *kwargs.values()]
         if len(values) > 1:
             raise TypeError("invoke accepts one input; combine the values in a dict or dataclass")
-        return _typed(target, self.host("invoke", {"service": _name(target), "input": values[0] if values else None}))
+        return typed_result(target, self.host("invoke", {"service": name_of(target), "input": values[0] if values else None}))
 
     def parallel(self, calls: Iterable["tuple[str | Service[..., Any], Any] | Callable[[Context], Any]"]) -> list[Settled]:
         """Makes up to 64 calls concurrently. A failed call does not stop the others.
@@ -199,16 +210,3 @@ class Context:
         """Sets the HTTP response. A `body` is sent instead of the service's result; `filename` offers it as a download."""
         data = {} if body is None else blob.content(body)
         self.host("respond", given(status=status, headers=headers, content_type=content_type, filename=filename, inline=inline, **data))
-
-
-def _name(target: str | Service[..., Any]) -> str:
-    return target if isinstance(target, str) else target.name
-
-
-def _typed(target: str | Service[..., Any], result: Any) -> Any:
-    if isinstance(target, str):
-        return result
-    value = target.output[1](result)
-    if field := foreign.masked_field(value, result):
-        raise TypeError(f"{target.name} has run, but the secret {field} is masked in its result; declare it as str, or omit it")
-    return value

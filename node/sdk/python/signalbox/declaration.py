@@ -6,7 +6,7 @@ from collections.abc import Callable
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Concatenate, Generic, ParamSpec, TypeVar
 
-from . import hints, unfinished
+from . import foreign, hints, unfinished
 from .codec import Duration, duration
 from .errors import ServiceError
 from .result import has_decimals, with_decimals
@@ -25,6 +25,9 @@ declared: list["Service[..., Any]"] = []
 
 class Service(Generic[P, R]):
     """A declared service. Pass it to `ctx.invoke`; calling it directly runs only its function."""
+
+    workflow: dict[str, Any] | None = None
+    """The settings of a workflow; None for other services."""
 
     def __init__(self, name: str, function: Callable[Concatenate["Context", P], R], timeout: Duration | None) -> None:
         self.name = name
@@ -58,16 +61,18 @@ class Service(Generic[P, R]):
     def _decimal_output(self) -> Schema | None:
         return self.output[0] if has_decimals(self.output[0]) else None
 
+    def _arguments(self, value: Any) -> list[Any]:
+        if self._parameter is None or (value is None and self._optional):
+            return []
+        try:
+            return [self.input[1](value)]
+        except Mismatch as error:
+            raise ServiceError("invalid_input", f"the input of {self.name} does not match the schema", 400, error.details) from None
+
     def handle(self, ctx: "Context", value: Any) -> Any:
         """Converts parsed JSON to the input type, runs the function and converts the numbers that it declares as Decimal."""
         function: Callable[..., Any] = self.function
-        if self._parameter is None or (value is None and self._optional):
-            arguments = []
-        else:
-            try:
-                arguments = [self.input[1](value)]
-            except Mismatch as error:
-                raise ServiceError("invalid_input", f"the input of {self.name} does not match the schema", 400, error.details) from None
+        arguments = self._arguments(value)
         token = unfinished.transactions.set(set())
         try:
             result = function(ctx, *arguments)
@@ -82,17 +87,21 @@ class Service(Generic[P, R]):
         return result if schema is None else with_decimals(result, schema, schema.get("$defs", {}))
 
 
+def check_name(decorator: str, name: str) -> None:
+    if not isinstance(name, str):
+        raise TypeError(f'@{decorator} needs a name, as in @{decorator}("orders.create")')
+    if not re.fullmatch(r"[^\W_][\w .\-:()@+]{0,149}", name) or name != name.strip():
+        raise TypeError(
+            f"the {decorator} name {name!r} is invalid: use up to 150 letters, digits, spaces and ._-:()@+, starting with a letter or digit"
+        )
+
+
 def service(name: str, *, timeout: Duration | None = None) -> Callable[[Callable[Concatenate["Context", P], R]], Service[P, R]]:
     """Declares a function as a service. Its type hints define the schemas, and its docstring the description.
 
     `name` is unique in the cluster. Without `timeout`, the node's default applies.
     """
-    if not isinstance(name, str):
-        raise TypeError('@service needs a name, as in @service("orders.create")')
-    if not re.fullmatch(r"[^\W_][\w .\-:()@+]{0,149}", name) or name != name.strip():
-        raise TypeError(
-            f"the service name {name!r} is invalid: use up to 150 letters, digits, spaces and ._-:()@+, starting with a letter or digit"
-        )
+    check_name("service", name)
     if not isinstance(duration(timeout), str | None):
         raise TypeError(f'service {name}: timeout must be a timedelta or a string such as "2s"')
 
@@ -102,3 +111,16 @@ def service(name: str, *, timeout: Duration | None = None) -> Callable[[Callable
         return result
 
     return declare
+
+
+def name_of(target: str | Service[..., Any]) -> str:
+    return target if isinstance(target, str) else target.name
+
+
+def typed_result(target: str | Service[..., Any], result: Any) -> Any:
+    if isinstance(target, str):
+        return result
+    value = target.output[1](result)
+    if field := foreign.masked_field(value, result):
+        raise TypeError(f"{target.name} has run, but the secret {field} is masked in its result; declare it as str, or omit it")
+    return value

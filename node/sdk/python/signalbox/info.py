@@ -126,6 +126,17 @@ class WebSocket:
 
 
 @dataclass
+class WorkflowStep:
+    """The step behind a call."""
+
+    name: str
+    """The name of the workflow."""
+    id: str
+    """The ID of the run."""
+    step: str
+
+
+@dataclass
 class Message(Metadata):
     """The message of a call. It can be delivered more than once, always with the same `id`."""
 
@@ -145,6 +156,7 @@ class Message(Metadata):
     sql: SqlRow | None = None
     websocket: WebSocket | None = None
     pgp: Pgp | None = None
+    workflow: WorkflowStep | None = None
 
 
 @dataclass

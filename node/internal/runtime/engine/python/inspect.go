@@ -29,6 +29,7 @@ type declaration struct {
 	Line               int
 	Unparsed, Options  bool
 	Uses               []service.Use
+	Workflow           *service.WorkflowSpec
 }
 
 // Load implements [engine.Engine]. It imports the package in a temporary worker.
@@ -185,7 +186,7 @@ func (m *module) declare(found inspection) error {
 	messages := found.Errors
 	m.plan, m.warnings, m.byName = found.Plan, found.Warnings, map[string]*deployed{}
 	for _, d := range found.Services {
-		spec := service.Spec{Name: d.Name, Doc: d.Doc, Input: d.Input, Output: d.Output, Unparsed: d.Unparsed, Options: d.Options}
+		spec := service.Spec{Name: d.Name, Doc: d.Doc, Input: d.Input, Output: d.Output, Unparsed: d.Unparsed, Options: d.Options, Workflow: d.Workflow}
 		errs := engine.CompleteSpec(&spec, d.Timeout)
 		if err := odb.CheckName(d.Name); err != nil {
 			errs = append(errs, fmt.Sprintf("service %s: %v", d.Name, err))

@@ -13,7 +13,7 @@ import (
 
 func TestKit(t *testing.T) {
 	t.Parallel()
-	src := testdata(t, "calls.py", "state.py", "test_kit.py", "conversions.py", "test_plain.py", "test_realistic.py")
+	src := testdata(t, "calls.py", "state.py", "test_kit.py", "conversions.py", "test_plain.py", "test_realistic.py", "test_workflows.py")
 	src.Files["tests/broken_test.py"] = []byte("\nimport no_such_module  # imports\n")
 	src.Files["conftest.py"] = []byte("import signalbox, not_installed\n")
 	report, err := newRig(t, python.Config{}).Test(t.Context(), src, engine.TestOptions{Timeout: testkit.Patience})

@@ -31,6 +31,7 @@ type uses struct {
 type unit struct {
 	from, to int // tokens
 	service  string
+	workflow bool
 	calls    []foundUse
 }
 
@@ -133,7 +134,9 @@ func (u *uses) declares(i int) {
 	u.byName[name] = i
 	// var X = service({ … name: "x" … })
 	made, _ := u.name(at + 3)
-	if !u.is(at+2, "=") || strings.TrimRight(made, "0123456789") != "service" || !u.is(at+4, "(") || !u.is(at+5, "{") {
+	made = strings.TrimRight(made, "0123456789")
+	u.units[i].workflow = made == "workflow"
+	if !u.is(at+2, "=") || !slices.Contains([]string{"service", "workflow"}, made) || !u.is(at+4, "(") || !u.is(at+5, "{") {
 		return
 	}
 	if service, ok := u.key(at+5, "name"); ok {
@@ -197,7 +200,7 @@ func (u *uses) calls(one unit) []foundUse {
 			continue
 		}
 		switch word, _ := u.name(i + 1); {
-		case word == "invoke":
+		case word == "invoke", u.is(i-1, "ctx") && word == "signal":
 			add(service.UseService, i+3, i+1, ",", ")")
 		case u.is(i-1, "conn") && slices.Contains(connections, word):
 			add(word, i+3, i+1, ")")
@@ -254,6 +257,9 @@ func (u *uses) reached(start int) []foundUse {
 	for queue := []int{start}; len(queue) > 0; queue = queue[1:] {
 		one := u.units[queue[0]]
 		out = append(out, one.calls...)
+		if u.units[start].workflow {
+			out = append(out, u.stepServices(one)...)
+		}
 		for i := one.from; i < one.to; i++ {
 			name, ok := u.name(i)
 			if !ok || u.is(i-1, ".") && !u.is(i-2, ".") {

@@ -131,3 +131,25 @@ func BenchmarkWorkflowReplay(b *testing.B) {
 		})
 	}
 }
+
+func TestWorkflowUses(t *testing.T) {
+	t.Parallel()
+	checked, err := newEngine(t, quickjs.Config{}).Check(t.Context(), source(`import { service, workflow } from "@signalbox/sdk";
+		const ship = (w, o) => w.step(`+"`ship ${o.no}`"+`, "a", {service: "express"}, {undo: s});
+		export const f = workflow({name: "f", run(w, o) {
+			ship(w, o);
+			w.step([1, 2].join(), "b" + o.kind);
+			const more = o.lines.map((input) => ({name: "c", service: "c", input}));
+			w.parallel([{name: "d", service: "d", input: o, undo: "e"}, ...more]);
+		}});
+		export const s = service({name: "s", handle: (ctx, o) => ctx.signal(f, o.step(1, "x"), "ok", {undo: "y"})});`))
+	got := map[string][]string{}
+	for _, s := range checked.Services {
+		for _, use := range s.Uses {
+			got[s.Name] = append(got[s.Name], use.Name)
+		}
+	}
+	if want := "map[f:[a s  c d e] s:[f]]"; err != nil || fmt.Sprint(got) != want {
+		t.Errorf("got %v, %v, want %s", got, err, want)
+	}
+}

@@ -1,4 +1,4 @@
-"""The adapter for functions decorated with @service."""
+"""The adapter for functions decorated with @service or @workflow."""
 
 import ast
 import inspect
@@ -33,7 +33,20 @@ def _declares(node: ast.AST) -> bool:
         return any(alias.name == "signalbox" for alias in node.names)
     if isinstance(node, ast.ImportFrom):
         return node.module == "signalbox"
-    return any(isinstance(d, ast.Call) and _last_name(d.func) == "service" for d in getattr(node, "decorator_list", ()))
+    return any(isinstance(d, ast.Call) and _last_name(d.func) in ("service", "workflow") for d in getattr(node, "decorator_list", ()))
+
+
+def _step_services(function: ast.FunctionDef) -> Iterable[ast.expr]:
+    """Yields the service and undo arguments of the steps in a workflow or its helper function."""
+    parameters = function.args.posonlyargs + function.args.args
+    runs = {"w", *(p.arg for p in parameters if p.annotation and _last_name(p.annotation) == "Workflow")}
+    if any(isinstance(d, ast.Call) and _last_name(d.func) == "workflow" for d in function.decorator_list):
+        runs.update(p.arg for p in parameters[:1])
+    for call in (node for node in ast.walk(function) if isinstance(node, ast.Call)):
+        is_step = isinstance(call.func, ast.Attribute) and call.func.attr == "step" and _last_name(call.func.value) in runs
+        if is_step or _last_name(call.func) == "Step":
+            yield from call.args[1:2]
+            yield from (keyword.value for keyword in call.keywords if keyword.arg in ("service", "undo"))
 
 
 def _declaration(service: Service[..., Any]) -> Declaration:
@@ -52,7 +65,9 @@ def _declaration(service: Service[..., Any]) -> Declaration:
         return data
 
     def spec() -> dict[str, Any]:
-        return codec.given(doc=service.doc, timeout=service.timeout, input=service.input[0], output=service.output[0])
+        return codec.given(
+            doc=service.doc, timeout=service.timeout, input=service.input[0], output=service.output[0], workflow=service.workflow
+        )
 
     code = inspect.unwrap(service.function).__code__
     return Declaration(service.name, handle, faults.relative(code.co_filename) or "", code.co_firstlineno, spec)
@@ -69,13 +84,15 @@ class Native(Adapter):
         return [_declaration(service) for service in declared]
 
     def uses(self, node: ast.AST) -> Iterable[tuple[str, ast.expr]]:
+        if isinstance(node, ast.FunctionDef) and any(service.workflow is not None for service in declared):
+            yield from (("service", name) for name in _step_services(node))
         if not (isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute) and node.args):
             return
         method, owner, first = node.func.attr, _last_name(node.func.value), node.args[0]
         if owner == "conn" and hasattr(Connections, method):
             yield method, first
-        elif owner in ("ctx", "context") and method in ("invoke", "publish", "cache", "dictionary", "variable"):
-            yield {"invoke": "service", "publish": "topic"}.get(method, method), first
+        elif owner in ("ctx", "context") and method in ("invoke", "signal", "publish", "cache", "dictionary", "variable"):
+            yield {"invoke": "service", "signal": "service", "publish": "topic"}.get(method, method), first
         elif owner in ("ctx", "context") and method in ("secret", "secret_ref"):
             yield "secret", first
         elif owner in ("ctx", "context") and method == "parallel":

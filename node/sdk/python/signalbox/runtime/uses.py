@@ -70,7 +70,7 @@ class Uses:
     def _scan(self, unit: _Unit) -> tuple[list[dict[str, Any]], list[_Unit]]:
         if unit not in self._scanned:
             nodes = list(ast.walk(unit.node))
-            found = [use for node in nodes for adapter in self._adapters for use in adapter.uses(node)]
+            found = dict.fromkeys(use for node in nodes for adapter in self._adapters for use in adapter.uses(node))
             targets = {id(name) for _, name in found}  # an invoked service has its own uses
             self._scanned[unit] = (
                 [

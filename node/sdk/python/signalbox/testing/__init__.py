@@ -7,5 +7,6 @@ assert call(accept, order, ctx).total == Decimal("39.80")
 from .clock import FakeClock
 from .context import FakeContext, call
 from .sqlite import Sqlite
+from .workflows import run_workflow
 
-__all__ = ["FakeClock", "FakeContext", "Sqlite", "call"]
+__all__ = ["FakeClock", "FakeContext", "Sqlite", "call", "run_workflow"]

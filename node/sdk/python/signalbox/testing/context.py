@@ -5,16 +5,18 @@ from contextlib import contextmanager, nullcontext
 from contextvars import copy_context
 from functools import partial
 from keyword import iskeyword
-from typing import Any, TypeVar, get_type_hints
+from typing import Any, TypeVar, cast, get_type_hints
 
 from .. import codec, host
 from ..context import Context
-from ..declaration import Service
+from ..declaration import Service, declared
 from ..errors import ServiceError
+from ..info import Message
 from ..isolation import fork
 from ..result import encode
 from ..scalars import Mismatch
-from ..schema import reader
+from ..schema import convert, reader
+from ..workflows import WorkflowService, WorkflowStart
 from . import standalone
 from .sql import SqlFake, SqlFakes
 from .sqlite import Sqlite
@@ -78,11 +80,15 @@ class FakeContext(Context):
         self.logs: list[dict[str, Any]] = []
         self.published: list[dict[str, Any]] = []
         """The topic, body and options of every published message, without duplicates."""
+        self.started: list[dict[str, Any]] = []
+        """The workflow, id and input of every started run. The runs do not execute; see `run_workflow`."""
+        self.signals: list[dict[str, Any]] = []
+        """The workflow, run, name, data and id of every sent signal, without duplicates."""
         self.keys: dict[str, list[str]] = {}
         """The values of each tracked business key, as text and without duplicates."""
         self.reply: dict[str, Any] | None = None
         """The arguments of `respond`."""
-        self._services, self._conn = invoke, conn or {}
+        self._services, self._conn = {**{s.name: s for s in declared if s.workflow is not None}, **(invoke or {})}, conn or {}
         self._secrets = dict(secrets or {})
         self._state = State(_copy(kv or {}), dictionaries or {}, _copy(variables or {}))
         self._fakes: dict[str, Fake] = {
@@ -102,6 +108,7 @@ class FakeContext(Context):
             "secret.hmac": partial(self._with_key, "hmac"),
             "secret.verify": partial(self._with_key, "hmac.verify"),
             "topic.publish": self._publish,
+            "workflow.signal": self._signal,
             **{name: partial(self._on_database, name, fake) for name, fake in SqlFakes(self._sql).operations().items()},
             **self._state.operations(),
             **(host or {}),
@@ -136,6 +143,35 @@ class FakeContext(Context):
             return {"id": id, "duplicate": True}
         self.published.append(message)
         return {"id": id or f"message-{len(self.published)}", "duplicate": False}
+
+    def _signal(self, signal: dict[str, Any]) -> dict[str, Any]:
+        duplicate = bool(signal.get("id")) and any(
+            all(s.get(k) == signal[k] for k in ("workflow", "run", "name", "id")) for s in self.signals
+        )
+        if not duplicate:
+            self.signals.append(signal)
+        return {"duplicate": duplicate}
+
+    def _start(self, workflow: WorkflowService[...], input: Any) -> WorkflowStart:
+        id = workflow.run_id(input) or f"{self.cid}-{len(self.started) + 1}"
+        self._count("workflow.start", {})
+        for run in self.started:
+            if (run["workflow"], run["id"]) == (workflow.name, id):
+                return WorkflowStart(workflow.name, id, "running", input_differs=run["input"] != input)
+        self.started.append({"workflow": workflow.name, "id": id, "input": input})
+        return WorkflowStart(workflow.name, id, "running", started=True)
+
+    def _call_step(self, step: dict[str, Any]) -> dict[str, Any]:
+        """Returns the outcome of a workflow's step. An error other than a ServiceError fails the test."""
+        channel, message, effects = self.channel, self.message, self._state.effects
+        self.channel, self.message = "workflow", convert({**step["message"], "meta": step["message"]}, Message)
+        try:
+            return {"result": self.invoke(step["service"], step["input"])}
+        except ServiceError as e:
+            error = codec.given(code=e.code, message=e.message, status=e.status, details=e.details)
+            return {"error": error, "effect": self._state.effects > effects}
+        finally:
+            self.channel, self.message = channel, message
 
     def _track(self, arguments: dict[str, Any]) -> None:
         for key in self._node("test.track", arguments):
@@ -214,8 +250,9 @@ class FakeContext(Context):
         return result
 
     def _count(self, operation: str, arguments: Any, **outcome: Any) -> None:
-        """Asks the node whether an operation inside ctx.once may have changed another system."""
-        if self._state.running and self._node("test.effect", {"op": operation, "args": arguments, **outcome}):
+        """Asks the node whether an operation inside ctx.once or a step may have changed another system."""
+        watched = self._state.running or self.channel == "workflow"
+        if watched and self._node("test.effect", {"op": operation, "args": arguments, **outcome}):
             self._state.effects += 1
 
 
@@ -234,9 +271,16 @@ def call(service: Service[..., R], input: Any = None, ctx: Context | None = None
     return fork(copy_context()).run(_call, service, input, ctx or FakeContext())
 
 
+def checked_input(service: Service[..., Any], input: Any) -> Any:
+    """Validates an input as a node does, and returns its parsed JSON with the defaults."""
+    return _node()("test.check", {"service": service.name, "schema": service.input[0], "value": input, "side": "input"})
+
+
 def _call(service: Service[..., R], input: Any, ctx: Context) -> R:
     node = _node()
-    checked = node("test.check", {"service": service.name, "schema": service.input[0], "value": input, "side": "input"})
+    checked = checked_input(service, input)
+    if isinstance(service, WorkflowService) and isinstance(ctx, FakeContext):
+        return cast(R, ctx._start(service, checked))
     caller, ctx.service = ctx.service, service.name
     token = host.current.set(ctx.host)  # fakes also apply to the library and to logging
     try:

@@ -9,9 +9,11 @@ import { renamed } from "../operated";
 import { type Operated, operations as operatedNames } from "../operations";
 import { nextRejection, throwUnhandled } from "../rejections";
 import { pendingTransactions, unsettledTransaction } from "../sql";
-import { isService, type Service } from "../service";
-import { readsStored, resultText, withResponses } from "../stored";
+import { declarations, isService, type Service } from "../service";
+import { readsStored, resultText, storable, withResponses } from "../stored";
+import { runId, workflows } from "../workflow/declare";
 import { parallelFake } from "./parallel";
+import { recordStart, type SentSignal, signalFake, type StartedRun } from "./runs";
 import { insertSecrets, type SecretFakes, secretOps } from "./secrets";
 import { type SqlFake, sqlFakes } from "./sql";
 import type { TestDatabase } from "./sqlite";
@@ -83,6 +85,10 @@ export interface FakeCtx extends Ctx {
   readonly logs: readonly LogLine[];
   /** Every message that the handler published, without duplicates. */
   readonly published: readonly Publication[];
+  /** Every run of a workflow that the handler started. The runs do not execute; see `runWorkflow`. */
+  readonly started: readonly StartedRun[];
+  /** Every signal that the handler sent, without duplicates. */
+  readonly signals: readonly SentSignal[];
   /** The values of each business key that the handler tracked, as text and without duplicates. */
   readonly keys: { readonly [name: string]: readonly string[] };
   /** What the handler gave to `respond`; null when nothing. */
@@ -106,10 +112,12 @@ const firstMessage: MessageInfo = { id: "test-0001", source: "test", attempt: 1,
 
 const firstRun: JobInfo = { name: "test", run: "test-0001", planned: "2026-01-01T00:00:00Z", origin: "schedule", attempt: 1 };
 
-/** What a handler passed to `respond`, `publish` and `track`. */
+/** What a handler passed to `respond`, `publish`, `signal` and `track`, and its effects. */
 interface Said {
   keys: Map<string, Set<string>>;
   published: Publication[];
+  signals: SentSignal[];
+  effects: Effects;
   reply: Reply | null;
   bodyMissing?: boolean | undefined;
 }
@@ -123,15 +131,26 @@ function inForm(answer: HttpAnswer, as: HttpRequest["as"]): HttpAnswer {
   return { ...head, [as]: as === "blob" ? body : blobs[as](body) };
 }
 
-class FakeContext extends CallContext implements FakeCtx {
+/** One attempt of a workflow's step. */
+export interface StepCall {
+  service: string;
+  input: unknown;
+  message: MessageInfo;
+}
+
+/** The implementation of `FakeCtx`. */
+export class FakeContext extends CallContext implements FakeCtx {
   readonly calls: HostCall[];
   readonly logs: LogLine[];
+  readonly started: StartedRun[];
+  readonly signals: SentSignal[];
   readonly #said: Said;
+  readonly #services: Fakes["invoke"];
 
   constructor(fakes: Fakes) {
     const calls: HostCall[] = [];
     const logs: LogLine[] = [];
-    const said: Said = { reply: null, published: [], keys: new Map() };
+    const said: Said = { reply: null, published: [], signals: [], keys: new Map(), effects: { seen: 0, watched: false } };
     const run = operations(fakes, logs, said, () => this);
     super(fakes.cid ?? "test-0001", fakes.service ?? "test", fakes.channel ?? "test", (op, given, check) => {
       check?.();
@@ -141,7 +160,27 @@ class FakeContext extends CallContext implements FakeCtx {
     });
     this.calls = calls;
     this.logs = logs;
+    this.started = [];
+    this.signals = said.signals;
+    this.#services = fakes.invoke;
     this.#said = said;
+  }
+
+  /** Returns the outcome of a step. An error other than a ServiceError fails the test. */
+  callStep({ service, input, message }: StepCall): object {
+    const target = this.#services?.[service];
+    const host = CallContext.hostOf(this);
+    const ctx = new CallContext(this.cid, service, "workflow", (op, args, check) => (op === "call.message" ? message : host(op, args, check)));
+    const { effects } = this.#said;
+    const before = effects.seen;
+    effects.watched = true;
+    try {
+      const result: unknown = isService(target) && !workflows.has(target) ? call(target, input, ctx) : this.invoke(service, input);
+      return { result: storable(result, `the result of ${service}`) };
+    } catch (e) {
+      if (!(e instanceof ServiceError)) throw e;
+      return { error: { code: e.code, message: e.message, status: e.status, details: e.details }, effect: effects.seen > before };
+    }
   }
 
   get reply(): Reply | null {
@@ -196,11 +235,12 @@ function watch(effects: Effects, op: string, args: unknown, run: () => unknown):
 
 /** How a fake context answers each operation. */
 function operations(fakes: Fakes, logs: LogLine[], said: Said, self: () => Ctx): Host {
-  const effects: Effects = { seen: 0, watched: false };
+  const { effects } = said;
   let depth = 0;
   const invoke = (name: string, input: unknown): unknown => {
-    const target = fakes.invoke?.[name];
+    const target = fakes.invoke?.[name] ?? declarations().find((s) => s.name === name && workflows.has(s));
     if (target === undefined) missing(`the service ${name}`, `invoke: { "${name}": … }`);
+    if (isService(target) && workflows.has(target)) return watch(effects, "workflow.start", {}, () => call(target, input, self()));
     depth++;
     try {
       return watch(effects, "invoke", {}, () => parseExact(resultText(settle(isService(target) ? target.def.handle(self(), input) : target(input)))));
@@ -233,6 +273,7 @@ function operations(fakes: Fakes, logs: LogLine[], said: Said, self: () => Ctx):
       return copy({ status: 200, headers: {}, ...inForm(answer, (rest as HttpRequest).as) });
     },
     "topic.publish": publishFake(said.published),
+    "workflow.signal": signalFake(said.signals),
     ...sqlFakes(fakes, effects, () => depth),
     ...operatedFakes(fakes),
     ...stateOps(fakes, effects),
@@ -262,6 +303,10 @@ export function fakeCtx(fakes: Fakes = {}): FakeCtx {
   return new FakeContext(fakes);
 }
 
+/** Validates an input as the node does, and returns it with its defaults. */
+export const checkedInput = ({ name, def }: Service, input: unknown): unknown =>
+  nodeHost("test.check", { service: name, schema: def.input?.json ?? null, value: input ?? null, side: "input" });
+
 /**
  * Calls a service as the node does: checks the input against its schema, fills
  * in defaults, runs the handler, checks the answer. It waits for async handlers, and
@@ -269,7 +314,12 @@ export function fakeCtx(fakes: Fakes = {}): FakeCtx {
  */
 export function call<I, O, G>(service: Service<I, O, G>, input: NoInfer<G>, ctx: Ctx = fakeCtx({ service: service.name })): O {
   const { name, def } = service;
-  const checked = nodeHost("test.check", { service: name, schema: def.input?.json ?? null, value: input ?? null, side: "input" });
+  const checked = checkedInput(service, input);
+  const workflow = workflows.get(service);
+  if (workflow !== undefined && ctx instanceof FakeContext) {
+    const id = runId(workflow, storable(checked, "the workflow's input")) ?? `${ctx.cid}-${ctx.started.length + 1}`;
+    return recordStart(ctx.started, { workflow: name, id, input: checked }) as O;
+  }
   const from = nextRejection();
   const transactions = pendingTransactions();
   const answer: unknown = settle(def.handle(ctx, checked as I));

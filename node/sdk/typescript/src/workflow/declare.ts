@@ -1,7 +1,6 @@
 import { CallContext } from "../call";
 import type { AnySchema, Given, Schema, Static } from "../schema";
 import { type Definition, service, type Service } from "../service";
-import { storable } from "../stored";
 import { installGuards } from "./guards";
 import { type Recorded, replay } from "./replay";
 import { checkOptions } from "./requests";
@@ -56,7 +55,7 @@ export function workflow<I extends AnySchema = Schema<any>>(definition: Workflow
     handle(ctx, input) {
       const host = CallContext.hostOf(ctx);
       if (ctx.channel === "workflow.replay") return replay((w) => def.run(w, input), host("workflow.history", {}) as Recorded);
-      return host("workflow.start", { id: runId(def, storable(input, "the workflow's input")) });
+      return host("workflow.start", { id: runId(def, input) });
     },
   } as Definition<AnySchema, AnySchema>);
   workflows.set(declared, def);

@@ -7,7 +7,8 @@ import { guard } from "./guards";
 import { duration, encode, nonEmpty, stepRequest, waitRequest } from "./requests";
 import type { ParallelStep, Workflow } from "./types";
 
-interface Rejection {
+/** An error as a run stores it. */
+export interface Rejection {
   code: string;
   message: string;
   status?: number;

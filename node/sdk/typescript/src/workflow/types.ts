@@ -11,7 +11,7 @@ export interface WorkflowDefinition<I extends AnySchema> {
   doc?: string;
   /** The schema that the input must match before a run starts. */
   input?: I;
-  /** Returns the run's ID. A repeated ID starts no second run. Defaults to the ID of the starting message. */
+  /** Returns the run's ID. A repeated ID starts no second run. By default, it is derived from the starting message. */
   id?: (input: Static<I>) => string | number | bigint;
   /** How many runs execute at a time on each node. Defaults to 64. */
   concurrency?: number;
@@ -26,6 +26,8 @@ export interface WorkflowStart {
   state: string;
   /** False if a run with this ID already existed. */
   started: boolean;
+  /** True if that run has a different input. */
+  input_differs?: boolean;
 }
 
 /** How a step is retried and undone. */
@@ -51,8 +53,8 @@ export interface ParallelStep extends StepOptions {
 export interface Signal<T = any> {
   readonly name: string;
   readonly data: T;
-  /** The sender. */
-  readonly by: string;
+  /** The account that sent it, or null if a service did. */
+  readonly by: string | null;
 }
 
 /** The step behind a call. */

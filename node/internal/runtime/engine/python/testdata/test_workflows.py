@@ -1,0 +1,96 @@
+import random
+import unittest
+from datetime import datetime, timedelta, timezone
+
+from signalbox import ServiceError, Step, StepError, service, workflow
+from signalbox.testing import FakeClock, FakeContext, call, run_workflow
+
+
+def fail(status):
+    raise ServiceError("no", "failed", status)
+
+
+@service("step.info")
+def info(ctx):
+    return [ctx.message.workflow.step, datetime.now(timezone.utc).day]
+
+
+@service("step.post")
+def post(ctx, response):
+    ctx.conn.http("bank").post("/", json=response)
+    fail(402)
+
+
+def run(body, **scenario):
+    steps = {"echo": lambda value: value, "fail": fail, info.name: info, post.name: post}
+    ctx = FakeContext(invoke=steps, conn={"http": {"bank": lambda request: {"status": request["json"]}}})
+    return run_workflow(workflow("f")(body), 0, ctx, **scenario)
+
+
+class Workflows(unittest.TestCase):
+    def test_time_and_signals(self):
+        def body(w):
+            return [w.wait("s", timeout=timedelta(days=1)), w.wait("s").data, w.sleep("1d"), w.now().day, w.step("a", info), len(w.uuid())]
+
+        with FakeClock("2027-01-01T00:00:00Z"):
+            done = run(body, signals=[{"name": "s", "after": timedelta(days=2), "data": 10**20 + 1}])
+        assert (done.result, done.elapsed) == ([None, 10**20 + 1, None, 4, ["a", 4], 36], timedelta(days=3))
+
+    def test_undo(self):
+        failed = run(lambda w: w.parallel([Step("a", "fail", 422), Step("b", "echo", set("edcba"), undo="echo")]))
+        assert (failed.state, failed.error.code, failed.steps[2].input["result"]) == ("failed", "no", list("abcde"))
+        assert run(lambda w: w.wait("s"), cancel_after="1h").state == "cancelled"
+        assert run(lambda w, n: w.parallel([]) if n else w.restart(1)).result == []
+
+    def test_effects(self):
+        assert run(lambda w: w.step("a", post, 200)).state == "failed"
+        assert run(lambda w: w.step("a", post, 500)).reason == "unknown_outcome"
+
+    def test_caught_suspension(self):
+        def attempt(w):
+            try:
+                return w.step("a", "fail", 422)
+            except StepError as error:
+                return error.step
+            except BaseException:
+                return None
+
+        def body(w):
+            while True:
+                try:
+                    if result := attempt(w):
+                        return result
+                except BaseException:
+                    pass
+
+        assert run(body).result == "a"
+
+    def test_bugs(self):
+        async def asynchronous(w):
+            pass
+
+        def caught(w):
+            try:
+                w.step("a", "echo", atempts=1)
+            except BaseException:
+                w.fail("no")
+
+        for message, body in {
+            "not deterministic": lambda w: w.step("a", "echo", random.random()),
+            "cannot be async": asynchronous,
+            "atempts": caught,
+            "contains a blob": lambda w: {"$blob": "sbxblob_1"},
+            "must be a timedelta": lambda w: w.sleep(5),
+        }.items():
+            with self.assertRaisesRegex(Exception, message):
+                run(body)
+
+    def test_start_and_signal(self):
+        order = workflow("order", id=lambda no: no)(lambda w, no: None)
+        accept = service("accept")(lambda c, no: [c.invoke(order, no).started, c.signal(order, no, "ok", id="x").duplicate])
+        ctx = FakeContext()
+        assert [call(accept, 7, ctx), call(accept, 7, ctx)] == [[True, False], [False, True]]
+        assert ctx.started == [{"workflow": "order", "id": "7", "input": 7}]
+        assert ctx.signals == [{"workflow": "order", "run": "7", "name": "ok", "id": "x"}]
+        with self.assertRaisesRegex(TypeError, "id returned None"):
+            call(order)

@@ -1,0 +1,85 @@
+import { nodeHost } from "../host";
+import type { Service } from "../service";
+import type { Span } from "../state";
+import { storable } from "../stored";
+import { runId, workflows } from "../workflow/declare";
+import { type Recorded, type Rejection, replay } from "../workflow/replay";
+import { checkOptions } from "../workflow/requests";
+import type { WorkflowStart } from "../workflow/types";
+import { fakeClock } from "./clock";
+import { checkedInput, type FakeContext, fakeCtx, type FakeCtx, type StepCall } from "./fake";
+
+/** What happens to a run from outside. All durations count from its start. */
+export interface Scenario {
+  /** Without `after`, a signal arrives at the start. Without `by`, it comes from a service. */
+  signals?: readonly { name: string; after?: Span; data?: unknown; by?: string | null; id?: string }[];
+  /** When an operator cancels the run. */
+  cancelAfter?: Span;
+  /** When the test stops waiting, for a run that does not end. */
+  until?: Span;
+}
+
+/** A step or an undo, with the outcome and time of its last attempt. */
+export interface TestStep {
+  readonly name: string;
+  readonly service: string;
+  readonly undo: boolean;
+  readonly input: any;
+  readonly result: any;
+  readonly error?: Rejection;
+  readonly attempts: number;
+  readonly at: string;
+}
+
+/** A run that has finished or cannot continue. */
+export interface TestRun {
+  readonly id: string;
+  readonly state: "done" | "failed" | "cancelled" | "parked" | "waiting";
+  /** Why it is parked. */
+  readonly reason?: "unknown_outcome" | "step_failed" | "undo_failed" | "too_large";
+  readonly result: any;
+  /** Why it failed, or the error of the step that parked it. */
+  readonly error?: Rejection;
+  /** The signals that it still waits for. */
+  readonly awaits: readonly string[];
+  /** Its steps and undos, in order. */
+  readonly steps: readonly TestStep[];
+  /** The virtual time that has passed. */
+  readonly elapsedMs: number;
+}
+
+/** See Task in the Go package workflowsim. */
+interface Task {
+  now: string;
+  replay?: Recorded & { input: unknown };
+  call?: StepCall;
+  report?: TestRun;
+}
+
+/**
+ * Runs a workflow in virtual time, and replays its function as a node does. Steps call the `invoke` fakes of `ctx`. It throws
+ * if the function has a bug or is not deterministic. The test's clock is left at the time when the run stopped.
+ */
+export function runWorkflow<I, G>(workflow: Service<I, WorkflowStart, G>, input: NoInfer<G>, ctx: FakeCtx = fakeCtx(), scenario: Scenario = {}): TestRun {
+  const def = workflows.get(workflow);
+  if (def === undefined) throw new TypeError("runWorkflow: expected the result of workflow({…}); test a service with call");
+  if (!("callStep" in ctx)) throw new TypeError("runWorkflow: the third argument must be the result of fakeCtx({…})");
+  checkOptions("runWorkflow", scenario, ["signals", "cancelAfter", "until"]);
+  const checked = checkedInput(workflow, storable(input, "the workflow's input"));
+  const id = runId(def, checked) ?? ctx.cid;
+  try {
+    for (let args: object = { start: { ...scenario, workflow: def.name, id, input: checked, start: new Date().toISOString() } }; ;) {
+      const { now, replay: recorded, call, report } = nodeHost("test.workflow", args) as Task;
+      if (recorded !== undefined) {
+        const current = checkedInput(workflow, recorded.input); // w.restart can replace it
+        args = { request: replay((w) => def.run(w, current), recorded) };
+        continue;
+      }
+      fakeClock(now);
+      if (report !== undefined) return report;
+      args = { outcome: (ctx as FakeContext).callStep(call!) };
+    }
+  } finally {
+    nodeHost("test.workflow", {});
+  }
+}
