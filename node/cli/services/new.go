@@ -20,6 +20,9 @@ to its node_modules so that editors can find the types; they are not deployed.
 With --python, the service and its test are in Python, and the SDK is written
 to .signalbox.
 
+With --workflow, the sample is a durable workflow that waits for an approval,
+with its steps and tests.
+
 With --types, writes only the SDK sources into an existing package. Use this
 after cloning a package, upgrading Signalbox or running "npm install", which
 removes them.
@@ -29,7 +32,7 @@ its test, and a main package that builds signalbox with that service included.
 It requires a clone of the Signalbox repository, given with --source.`
 
 func newNew(a *app) *cobra.Command {
-	var types, inGo, inPython bool
+	var types, inGo, inPython, workflow bool
 	var source string
 	cmd := &cobra.Command{
 		Use: "new FOLDER", Short: "Create a service package, or a custom node with Go services",
@@ -38,6 +41,7 @@ func newNew(a *app) *cobra.Command {
   signalbox test orders && signalbox deploy orders
   signalbox invoke orders.hello -d '{"name": "Ala"}'
   signalbox new --python orders
+  signalbox new --workflow orders
   signalbox new --types orders
   signalbox new --go orders --source ~/signalbox`,
 		Args: command.Args(1, 1, "FOLDER"),
@@ -53,11 +57,7 @@ func newNew(a *app) *cobra.Command {
 			if _, err := skeleton.NameOf(dir); err != nil {
 				return command.Usagef("create package %s: %w", dir, err)
 			}
-			create := skeleton.Package
-			if inPython {
-				create = skeleton.PythonPackage
-			}
-			files, err := create(dir)
+			files, err := newPackage(dir, inPython, workflow)
 			if err != nil {
 				return err
 			}
@@ -66,13 +66,24 @@ func newNew(a *app) *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&types, "types", false, "write only the SDK types into an existing package")
 	cmd.Flags().BoolVar(&inPython, "python", false, "create a package of Python services")
+	cmd.Flags().BoolVar(&workflow, "workflow", false, "create a package with a sample workflow")
 	cmd.Flags().BoolVar(&inGo, "go", false, "create a custom node with Go services")
 	cmd.Flags().StringVar(&source, "source", "", "with --go, the path to a clone of the Signalbox repository")
-	cmd.MarkFlagsMutuallyExclusive("types", "go")
+	cmd.MarkFlagsMutuallyExclusive("types", "go", "workflow")
 	cmd.MarkFlagsMutuallyExclusive("types", "source")
 	cmd.MarkFlagsMutuallyExclusive("python", "go")
 	_ = cmd.MarkFlagDirname("source") // fails only for a flag that is not there
 	return cmd
+}
+
+func newPackage(dir string, inPython, workflow bool) ([]string, error) {
+	switch {
+	case workflow:
+		return skeleton.WorkflowPackage(dir, inPython)
+	case inPython:
+		return skeleton.PythonPackage(dir)
+	}
+	return skeleton.Package(dir)
 }
 
 // writeTypes ends the making of a package, whose files are already there.

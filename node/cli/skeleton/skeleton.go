@@ -23,7 +23,7 @@ import (
 
 // Their names end in .tmpl, so that no tool takes them for code of this repository.
 //
-//go:embed package node python
+//go:embed package node python workflow
 var templates embed.FS
 
 // NameOf returns the name that what is made in dir gets; an error says that the folder's
