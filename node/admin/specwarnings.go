@@ -20,7 +20,7 @@ func (a *API) specWarnings(kind, name string, spec json.RawMessage, after config
 	switch kind {
 	case "channel":
 		return slices.Concat(channelWarnings(name, spec), socketWarnings(name, spec, after), connectionWarnings(name, spec, after), modbusWarnings(name, spec, after), bufferWarnings(name, spec),
-			a.layoutWarnings(name, spec), wsdlWarnings(kind, name, spec))
+			placementWarnings(name, spec), a.layoutWarnings(name, spec), wsdlWarnings(kind, name, spec))
 	case "outgoing":
 		return wsdlWarnings(kind, name, spec)
 	case odb.KindVariable:
@@ -66,6 +66,26 @@ func bufferWarnings(name string, spec json.RawMessage) []string {
 		return nil
 	}
 	return []string{"channel " + name + ": its readings wait in memory, so a crash or a long outage loses them; set readings.buffer=disk"}
+}
+
+// placementWarnings reports settings of nodes and topic.partitions that do not have their apparent effect.
+func placementWarnings(name string, spec json.RawMessage) []string {
+	var channel struct {
+		Transport, Nodes string
+		Topic            struct{ Partitions int }
+	}
+	if json.Unmarshal(spec, &channel) != nil {
+		return nil
+	}
+	switch partitioned := channel.Topic.Partitions > 1; {
+	case strings.ContainsAny(channel.Nodes, ", "):
+		return []string{fmt.Sprintf("channel %s: nodes does not accept a list, so no node will consume with %q; use all, one or a node's name, and topic.partitions to spread a subscription", name, channel.Nodes)}
+	case partitioned && cmp.Or(channel.Nodes, "all") != "all":
+		return []string{"channel " + name + ": topic.partitions has no effect with nodes=" + channel.Nodes + "; set nodes=all"}
+	case partitioned && channel.Transport == "tcp":
+		return []string{"channel " + name + ": its messages have no key, so partitions process them out of order; set topic.partitions=1 if their order matters"}
+	}
+	return nil
 }
 
 func channelWarnings(name string, spec json.RawMessage) []string {

@@ -26,8 +26,9 @@ import (
 // rig is a manager on a SQLite ODB.
 type rig struct {
 	*topics.Manager
-	t  *testing.T
-	db *database
+	t    *testing.T
+	db   *database
+	name string // of the node
 }
 
 // database is an ODB that a test can replace or make unreadable.
@@ -107,7 +108,7 @@ func newRig(t *testing.T, db *database, cfg topics.Config, channels ...odb.Named
 	if cfg.Await == nil {
 		cfg.Await = func(context.Context, int64) error { return nil }
 	}
-	r := &rig{topics.New(cfg), t, db}
+	r := &rig{topics.New(cfg), t, db, cfg.Node}
 	r.apply(channels...)
 	var running sync.WaitGroup
 	running.Go(func() { _ = r.Run(t.Context()) })

@@ -40,7 +40,15 @@ func (m *Manager) Receive(ctx context.Context, channel connector.Subscription) (
 		return nil, err
 	}
 	defer signal(m.repoll)
-	return m.open(ctx, channel.Named, slices.Repeat([]string{channel.ID}, max(channel.S.Topic.Partitions, 1))), nil
+	return m.open(ctx, channel.Named, slices.Repeat([]string{channel.ID}, partitionCount(channel.S))), nil
+}
+
+// partitionCount returns a channel's number of partitions, which is 1 if it is restricted to one node.
+func partitionCount(c *odb.ChannelSpec) int {
+	if c.Nodes != "" && c.Nodes != "all" {
+		return 1
+	}
+	return max(c.Topic.Partitions, 1)
 }
 
 // open starts a source with one partition per element of queues, which are all equal or all different.

@@ -28,7 +28,7 @@ func (m *Manager) wakeConsumers(batch []odb.Publication) {
 // isPartitioned reports whether a queue's messages are assigned to specific nodes.
 func (m *Manager) isPartitioned(queue string) bool {
 	c, ok := m.routes.Load().channels[queue]
-	return IsInternal(queue) || ok && c.S.Topic.Partitions > 1
+	return IsInternal(queue) || ok && partitionCount(c.S) > 1
 }
 
 // wakeQueues wakes the consumers of queues on all nodes. It modifies queues.
