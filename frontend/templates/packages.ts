@@ -5,6 +5,9 @@ import type { Files } from '../src/shared/packages/files'
 
 /** Yields each package with the name of its folder. */
 export function* packages(): Generator<[string, Files]> {
-  for (const language of ['typescript', 'python'] as const) yield [`${language}/new`, template('orders', language)]
+  for (const language of ['typescript', 'python'] as const) {
+    yield [`${language}/new`, template('orders', language)]
+    yield [`${language}/workflow`, template('orders', language, 'workflow')]
+  }
   yield* Object.entries(starters)
 }

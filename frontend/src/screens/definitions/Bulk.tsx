@@ -5,7 +5,7 @@ import { type ReactNode, useEffect, useMemo, useRef, useState } from 'react'
 import { getAt, isObject, setAt } from '../../api/pointer'
 import { admin, definitionPath } from '../../api/queries'
 import { confirmed } from '../../api/role'
-import type { Cluster, Definition, Kind } from '../../api/types'
+import type { Applied, Cluster, Definition, Kind } from '../../api/types'
 import { show } from '../../shared/changes/Diff'
 import { FormParts } from '../../shared/form/context'
 import { Value } from '../../shared/form/Fields'
@@ -13,6 +13,7 @@ import { applies, type Field, prune } from '../../shared/form/model'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
+import { notify } from '../../shared/ui/notice'
 import { variablesOf } from '../../shared/values/binding'
 import { same } from '../../shared/values/diff'
 import { t } from '../../text'
@@ -146,5 +147,6 @@ function Results({ progress, all, onStop, onClose }: { progress: Progress; all: 
 export async function remove(cluster: Cluster, row: Definition, reason: string): Promise<void> {
   const headers: Record<string, string> = { 'If-Match': `"${row.version}"`, ...confirmed(cluster) }
   if (reason) headers['X-Change-Reason'] = encodeURIComponent(reason)
-  await admin(cluster.id, definitionPath(row.kind, row.name), { method: 'DELETE', headers })
+  const { warnings = [] } = await admin<Applied>(cluster.id, definitionPath(row.kind, row.name), { method: 'DELETE', headers })
+  for (const warning of warnings) notify(warning, true)
 }

@@ -10,7 +10,7 @@ import type { Cluster, GeneratedClient, Service } from '../../api/types'
 import { forgetDraft, justMade, readDraft, wasJustMade, writeDraft } from '../../shared/packages/drafts'
 import { type Draft, type Files, inForce, isPython, nameIn, withDraft } from '../../shared/packages/files'
 import { fetchSource, useSource } from '../../shared/packages/queries'
-import { chosenFiles, greeting, TemplatePicker } from '../../shared/packages/TemplatePicker'
+import { chosenFiles, greeting, type TemplateChoice, TemplatePicker } from '../../shared/packages/TemplatePicker'
 import { Viewer } from '../../shared/packages/Viewer'
 import { go, href, type Route } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -31,7 +31,7 @@ export default function PackageScreen({ cluster, route }: { cluster: Cluster; ro
     <div className="page full">
       <Shown of={services}>
         {(list) => name === undefined
-          ? <NewPackage cluster={cluster} services={list} />
+          ? <NewPackage cluster={cluster} services={list} initial={route.query.template === 'workflow' ? { ...greeting, kind: 'workflow' } : greeting} />
           : <Opening key={`${name} ${route.query.hash ?? ''} ${route.query.cause ?? ''}`} cluster={cluster} name={name} services={list} query={route.query} />}
       </Shown>
     </div>
@@ -80,12 +80,12 @@ function Opening({ cluster, name, services, query }: { cluster: Cluster; name: s
 const languages = [{ value: 'typescript', label: 'TypeScript' }, { value: 'python', label: 'Python' }]
 
 /** A new package: from a template, or from files of this machine. */
-function NewPackage({ cluster, services }: { cluster: Cluster; services: Service[] }) {
+function NewPackage({ cluster, services, initial }: { cluster: Cluster; services: Service[]; initial: TemplateChoice }) {
   const queries = useQueryClient()
   const [name, setName] = useState('')
   const [fault, setFault] = useState('')
   const [language, setLanguage] = useState<PackageLanguage>('typescript')
-  const [choice, setChoice] = useState(greeting)
+  const [choice, setChoice] = useState(initial)
   const denied = language === 'python' && !may(cluster, 'admin')
   const begin = (wanted: string, files: Files) => {
     const now = inForce(services, wanted)
@@ -113,7 +113,7 @@ function NewPackage({ cluster, services }: { cluster: Cluster; services: Service
     }
   }
   const fromTemplate = (chosen: string) =>
-    chosenFiles(cluster.id, choice, chosen, language).then((files) => begin(chosen, files ?? template(chosen, language)), (error: unknown) => setFault(problemOf(error).detail ?? ''))
+    chosenFiles(cluster.id, choice, chosen, language).then((files) => begin(chosen, files ?? template(chosen, language, choice.kind)), (error: unknown) => setFault(problemOf(error).detail ?? ''))
   useDropped('package', (opened) => void take(opened))
   const pick = (folder: boolean) => pickFiles({ folder, multiple: true, title: t('package.pick') }, take)
   if (!may(cluster, 'developer')) return <Blank title={t('error.title.forbidden')}><p>{t('role.needs', { role: 'developer' })}</p></Blank>
@@ -134,7 +134,7 @@ function NewPackage({ cluster, services }: { cluster: Cluster; services: Service
       </div>
       <FromDocument cluster={cluster} services={services} name={name.trim()} />
       {fault && <div className="box bad" role="alert">{fault}</div>}
-      <div><CopyCommand words={['new', ...(language === 'python' ? ['--python'] : []), name.trim() || 'orders']} /></div>
+      <div><CopyCommand words={['new', choice.kind === 'workflow' && '--workflow', ...(language === 'python' ? ['--python'] : []), name.trim() || 'orders']} /></div>
     </div>
   )
 }

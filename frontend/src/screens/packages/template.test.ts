@@ -14,3 +14,8 @@ it('has a Python template', () => {
   expect([isPython(files), firstFile(files, undefined)]).toEqual([true, 'hello.py'])
   expect(isPython({ ...files, ...template('orders') })).toBe(false)
 })
+
+it('has a workflow in both languages', () => {
+  expect(Object.keys(template('orders', 'typescript', 'workflow')).sort()).toEqual(['signalbox.yaml', 'src/fulfil.test.ts', 'src/fulfil.ts'])
+  expect(Object.keys(template('orders', 'python', 'workflow')).sort()).toEqual(['fulfil.py', 'signalbox.yaml', 'test_fulfil.py'])
+})

@@ -28,10 +28,10 @@ export function ActionDialog({ cluster, preset, runs, onClose }: Intent & { clus
   const { verb } = preset
   const [draft, setDraft] = useState<Draft>(() => ({ ...preset, signalID: newKey() }))
   const eligible = useMemo(() => runs.filter((run) => run.actions.includes(verb)), [runs, verb])
-  const groups = useMemo(() => (isDecision(verb) ? groupsOf(eligible) : []), [eligible, verb])
+  const groups = useMemo(() => (isDecision(verb) ? groupsOf(verb, eligible) : []), [eligible, verb])
   const [group, setGroup] = useState(groups.length === 1 ? groups[0] : undefined)
   const batch = useBatch(cluster, verb, ({ request, outcomes: [first] }) => {
-    if (request.dry_run || runs.length > 1 || !first?.changed) return
+    if (request.dry_run || runs.length > 1 || !first?.changed || first.detail) return
     notify(t(`workflows.done.${verb}`, { n: 1 }))
     onClose()
   })

@@ -60,7 +60,7 @@ function Settle({ draft, runs, step, set }: Props) {
     <>
       <Radio.Group label={t('workflows.settle.question')} value={String(happened)} onChange={(value) => set({ happened: value === 'true' })}>
         <Radio mt="xs" value="true" label={t('outcomes.settle')} description={t('workflows.settle.happened')} />
-        {step?.kind !== 'undo' && <Radio mt="xs" value="false" label={t('workflows.settle.no')} description={t('workflows.settle.failed')} />}
+        {step?.kind !== 'undo' && step?.status !== 'too_large' && <Radio mt="xs" value="false" label={t('workflows.settle.no')} description={t('workflows.settle.failed')} />}
       </Radio.Group>
       {happened && <Json draft={draft} set={set} label={t('outcomes.result')} description={t('workflows.settle.result')} />}
       {happened && runs.length > 1 && <div className="box warn">{t('workflows.settle.same', { n: runs.length })}</div>}

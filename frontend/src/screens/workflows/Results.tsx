@@ -7,7 +7,7 @@ import { most, Rest } from '../../shared/ui/Rest'
 import { Failed } from '../../shared/ui/states'
 import { t } from '../../text'
 import type { Verb } from './actions'
-import type { Batch, Progress } from './batch'
+import { type Batch, type Progress, withoutUnavailable } from './batch'
 
 export function Results({ cluster, verb, batch, progress, onClose }: { cluster: Cluster; verb: Verb; batch: Batch; progress: Progress; onClose: () => void }) {
   const { request, outcomes } = progress
@@ -16,6 +16,7 @@ export function Results({ cluster, verb, batch, progress, onClose }: { cluster: 
   const changed = outcomes.filter((one) => one.changed)
   const unchanged = outcomes.filter((one) => !one.changed)
   const remaining = request.runs.length - outcomes.length
+  const failed = error !== null || unchanged.some((one) => one.code === 'unavailable')
   const processed = t('workflows.progress', { done: outcomes.length, n: request.runs.length })
   const apply = () => batch.send({ request: { ...request, dry_run: false, runs: changed.map(({ workflow, id }) => ({ workflow, id })) }, outcomes: [] })
   return (
@@ -29,7 +30,7 @@ export function Results({ cluster, verb, batch, progress, onClose }: { cluster: 
       {outcomes.length > 0 && <Outcomes cluster={cluster} outcomes={[...unchanged, ...changed]} planned={planned} />}
       <div className="row end">
         {running ? <Button variant="default" onClick={batch.stop}>{t('resend.stop')}</Button> : <Button variant="default" onClick={onClose}>{t('action.close')}</Button>}
-        {!running && remaining > 0 && <Button onClick={() => batch.send(progress)}>{t(error ? 'action.retry' : 'workflows.continue')}</Button>}
+        {!running && (remaining > 0 || failed) && <Button onClick={() => batch.send(withoutUnavailable(progress))}>{t(failed ? 'action.retry' : 'workflows.continue')}</Button>}
         {planned && remaining === 0 && changed.length > 0 && <Button disabled={running} onClick={apply}>{t('workflows.migrate.apply', { n: changed.length })}</Button>}
       </div>
     </Dialog>

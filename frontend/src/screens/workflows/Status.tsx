@@ -8,7 +8,7 @@ import { copyText } from '../../shared/ui/copy'
 import { At, In } from '../../shared/ui/time'
 import { optionalText, t } from '../../text'
 import type { Intent } from './ActionDialog'
-import { type Draft, mayHaveHappened, needsDecision, offered } from './actions'
+import { type Draft, isRetryable, mayHaveHappened, needsDecision, offered } from './actions'
 import { isOpen } from './filter'
 import { reasonLabel, spaced, stateLabel, stepLabel } from './labels'
 import { Value } from './Timeline'
@@ -23,7 +23,7 @@ export function Status(props: Props) {
   const { state, overdue, warning, error } = props.run
   return (
     <div className="run-status">
-      {overdue && <div className="box warn" role="status"><strong>{stateLabel('overdue')}</strong><p>{t('workflows.overdue.help')}</p></div>}
+      {overdue && <div className="box warn" role="status"><strong>{stateLabel('overdue')}</strong><p>{t('workflows.overdue.help')}</p><Act {...props} preset={{ verb: 'retry' }} /></div>}
       {warning && <div className="box warn" role="status">{warning}</div>}
       {error && <div className="box"><strong>{isOpen(state) ? t('workflows.undoing') : stateLabel(state)}</strong><p>{errorText(error.message)}</p></div>}
       {state === 'waiting' && <Waiting {...props} />}
@@ -46,14 +46,14 @@ function Act({ cluster, run, onAct, preset, label, primary = false }: Props & { 
 }
 
 function Waiting(props: Props) {
-  const { awaits, due, pending } = props.run
+  const { awaits, due, pending, overdue } = props.run
   return (
     <div className="box">
       <strong>{awaits ? t('workflows.awaits', { names: awaits.join(', ') }) : t(pending?.length ? 'workflows.status.retrying' : 'workflows.sleeping')}</strong>
       <p>{due ? <>{t(awaits ? 'workflows.timeout' : 'workflows.continues')} <In at={due} /> · <At at={due} /></> : t('workflows.noTimeout')}</p>
       <div className="row wrap">
         {awaits?.map((signal) => <Act key={signal} {...props} preset={{ verb: 'signal', signal }} label={t('workflows.signal.send', { name: signal })} primary />)}
-        <Act {...props} preset={{ verb: 'retry' }} />
+        {!overdue && <Act {...props} preset={{ verb: 'retry' }} />}
       </div>
     </div>
   )
@@ -98,7 +98,7 @@ function Decision({ step, ...props }: Props & { step: WorkflowEvent }) {
         <dt>{t('workflows.key')}</dt><dd><code>{key}</code> <button type="button" className="link" onClick={() => void copyText(key)}>{t('action.copy')}</button></dd>
       </dl>
       <div className="row wrap">
-        {!unknown && <Act {...props} preset={{ verb: 'retry' }} primary />}
+        {!unknown && isRetryable(step) && <Act {...props} preset={{ verb: 'retry' }} primary />}
         <Act {...props} preset={{ verb: 'settle' }} primary={unknown} />
         {unknown && <Act {...props} preset={{ verb: 'retry' }} />}
       </div>

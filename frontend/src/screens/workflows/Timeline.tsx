@@ -48,7 +48,7 @@ const Entry = memo(function Entry({ cluster, event }: { cluster: string; event: 
       <div>
         <div className="row wrap">
           <strong>{titleOf(event)}</strong>
-          {by && <span>{t(isCall(event) ? 'workflows.settledBy' : 'messages.by', { name: by })}</span>}
+          {by && event.kind !== 'wait' && <span>{t(isCall(event) ? 'workflows.settledBy' : 'messages.by', { name: by })}</span>}
           {status && <span className="badge" data-tone={tone}>{optionalText(`workflows.status.${status}`) ?? status}</span>}
           <span className="quiet small">{facts.join(' · ')}</span>
           {cid && <a className="small push" href={traceAt(cluster, cid)}>{t('workflows.message')}</a>}

@@ -2,12 +2,12 @@ import { afterEach, expect, it, vi } from 'vitest'
 import { writeJSON } from '../../api/json'
 import type { Cluster, WorkflowAction, WorkflowEvent, WorkflowRun } from '../../api/types'
 import { type Draft, groupsOf, offered, requestOf, verbs } from './actions'
-import { type Progress, sendChunks } from './batch'
+import { type Progress, sendChunks, withoutUnavailable } from './batch'
 
 afterEach(() => { vi.unstubAllGlobals() })
 
 const cluster = { id: 'c', name: 'Test', signed_in_as: 'ann', role: 'operator' } as Cluster
-const charge: WorkflowEvent = { kind: 'step', name: 'charge', status: 'unknown' }
+const charge: WorkflowEvent = { kind: 'step', name: 'charge', key: 'k1', status: 'unknown' }
 const run = (id: string, ...pending: WorkflowEvent[]) => ({ workflow: 'w', id, version: 7, pending, actions: [...verbs] }) as WorkflowRun
 
 it('offers only what the role and the run allow', () => {
@@ -17,7 +17,7 @@ it('offers only what the role and the run allow', () => {
 })
 
 it('decides separately about each step, its undo and its unknown outcomes', () => {
-  const groups = groupsOf([
+  const groups = groupsOf('retry', [
     run('a', charge, { ...charge, name: 'ship' }), run('b', charge, { ...charge, name: 'ship', status: 'running' }),
     run('c', { ...charge, kind: 'undo' }), run('d', { ...charge, status: 'failed' }), { ...run('e', charge), workflow: 'other' }, run('f'),
   ])
@@ -33,7 +33,11 @@ it.each<Draft>([
 
 it.each(['null', 'false', '7205759403792793601'])('settles the version that was shown with the result %s', (json) => {
   expect(writeJSON(requestOf({ verb: 'settle', happened: true, json, reason: 'typed earlier' }, [run('a')], charge)))
-    .toBe(`{"result":${json},"step":"charge","runs":[{"workflow":"w","id":"a","version":7}]}`)
+    .toBe(`{"result":${json},"step":"k1","runs":[{"workflow":"w","id":"a","version":7}]}`)
+})
+
+it('names the step of several runs, because their keys differ', () => {
+  expect(requestOf({ verb: 'retry', acknowledged: true }, [run('a'), run('b')], charge)?.step).toBe('charge')
 })
 
 it('resumes with confirmation by default', () => {
@@ -53,4 +57,10 @@ it('repeats only the chunk whose response was lost, with the same signal ID', as
   await send()
   expect(sent).toEqual(['0 once', '50 once', '50 once', '100 once'])
   expect(progress.outcomes.map(({ id }) => id)).toEqual(runs.map(({ id }) => id))
+})
+
+it('repeats the runs that were unavailable, but not those with a conflict', () => {
+  const outcomes = [{ ...run('a'), changed: false, code: 'unavailable' }, { ...run('b'), changed: false, code: 'conflict' }]
+  const next = withoutUnavailable({ request: { runs: [run('a'), run('b'), run('c')] }, outcomes })
+  expect(next.request.runs.slice(next.outcomes.length).map(({ id }) => id)).toEqual(['a', 'c'])
 })

@@ -17,8 +17,10 @@ export const isDestructive = (verb: Verb): boolean => verb === 'cancel' || verb 
 
 export const needsDecision = ({ status = '' }: WorkflowEvent): boolean => ['unknown', 'failed', 'too_large'].includes(status)
 
+export const isRetryable = ({ status = '' }: WorkflowEvent): boolean => ['unknown', 'failed', 'retrying'].includes(status)
+
 /** Whether a retry can repeat an effect. */
-export const mayHaveHappened = (step: WorkflowEvent | undefined): boolean => step?.status === 'unknown' || step?.status === 'too_large'
+export const mayHaveHappened = (step: WorkflowEvent | undefined): boolean => step?.status === 'unknown'
 
 /** Runs to which one decision applies. Without a step, a retry only replays the workflow's code. */
 export interface Group {
@@ -28,11 +30,11 @@ export interface Group {
   runs: WorkflowRun[]
 }
 
-/** Groups parked runs, so that one result never reaches different steps, or a step and its undo. */
-export function groupsOf(runs: readonly WorkflowRun[]): Group[] {
+/** Groups runs by step, so that one result never reaches different steps, or a step and its undo. */
+export function groupsOf(verb: Verb, runs: readonly WorkflowRun[]): Group[] {
   const groups = new Map<string, Group>()
   for (const run of runs) {
-    const steps = run.pending?.filter(needsDecision) ?? []
+    const steps = run.pending?.filter(verb === 'retry' ? isRetryable : needsDecision) ?? []
     for (const step of steps.length > 0 ? steps : [undefined]) {
       const id = JSON.stringify([run.workflow, step?.kind, step?.name, step?.status])
       const group = groups.get(id) ?? { id, workflow: run.workflow, step, runs: [] }
@@ -92,14 +94,16 @@ export const isDecision = (verb: Verb): boolean => verb === 'retry' || verb === 
 export function requestOf(draft: Draft, runs: readonly WorkflowRun[], step?: WorkflowEvent): WorkflowAction | undefined {
   const options = optionsOf(draft, step)
   if (!options || runs.length === 0) return undefined
-  return { ...options, ...(step?.name && { step: step.name }), runs: runs.map(({ workflow, id, version }) => ({ workflow, id, ...(isDecision(draft.verb) && { version }) })) }
+  // Parallel steps can share a name, but a key belongs to one run.
+  const selector = runs.length === 1 ? step?.key : step?.name
+  return { ...options, ...(selector && { step: selector }), runs: runs.map(({ workflow, id, version }) => ({ workflow, id, ...(isDecision(draft.verb) && { version }) })) }
 }
 
 /** One command per run. */
 export function commandsOf(verb: Verb, request: WorkflowAction): Words[] {
   const values = {
-    '-d': writeJSON(request.data), '--id': request.signal_id, '--step': request.step, '--result': writeJSON(request.result), '--fail': request.fail, '--reason': request.reason,
+    '-d': writeJSON(request.data), '--id': request.signal_id, '--step': request.step, '--result': writeJSON(request.result), '--fail': request.fail, '--message': request.reason,
   }
   const flags = [...Object.entries(values).filter(([, value]) => value).flat(), request.confirm && '--confirm', request.dry_run && '--dry-run']
-  return request.runs.map(({ workflow, id }) => ['workflow', verb, workflow, id, request.signal, ...flags])
+  return request.runs.map(({ workflow, id, version }) => ['workflow', verb, workflow, id, request.signal, ...flags, ...(version ? ['--version', String(version)] : [])])
 }

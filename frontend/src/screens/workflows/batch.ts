@@ -25,6 +25,13 @@ export async function* sendChunks(cluster: Cluster, verb: Verb, { request, outco
   }
 }
 
+/** Drops the outcomes of runs that were unavailable, so that `sendChunks` repeats only those. */
+export function withoutUnavailable({ request, outcomes }: Progress): Progress {
+  const isFinal = (_: unknown, i: number) => i < outcomes.length && outcomes[i]?.code !== 'unavailable'
+  const runs = [...request.runs.filter(isFinal), ...request.runs.filter((run, i) => !isFinal(run, i))]
+  return { request: { ...request, runs }, outcomes: outcomes.filter(isFinal) }
+}
+
 export interface Batch {
   progress: Progress | undefined
   running: boolean

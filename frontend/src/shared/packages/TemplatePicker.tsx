@@ -6,7 +6,7 @@ import { t } from '../../text'
 import type { Files } from './files'
 import { fetchStarter } from './starter'
 
-const kinds = ['greeting', 'sql', 'http', 'file'] as const
+const kinds = ['greeting', 'sql', 'http', 'file', 'workflow'] as const
 
 export interface TemplateChoice {
   kind: (typeof kinds)[number]
@@ -26,9 +26,9 @@ export const connectionsFor = (kind: string, all: readonly Definition[]): Defini
 
 export const driverOf = (connection: Definition | undefined): string | undefined => connection && (field(connection, 'driver') ?? 'postgres')
 
-/** The files of the chosen template, or undefined for the greeting. */
+/** The files of the chosen template, or undefined for one that is bundled with the app. */
 export async function chosenFiles(cluster: string, { kind, connection, driver = '' }: TemplateChoice, name: string, language: string): Promise<Files | undefined> {
-  return kind === 'greeting' ? undefined : await fetchStarter(cluster, { name, language, target: kind, connection: connection.trim() || name, driver })
+  return !types[kind] ? undefined : await fetchStarter(cluster, { name, language, target: kind, connection: connection.trim() || name, driver })
 }
 
 /** Chooses what a new package starts from, and the connection that it uses. */
@@ -42,7 +42,7 @@ export function TemplatePicker({ cluster, value, onChange }: { cluster: string; 
         className="grow" label={t('template.label')} allowDeselect={false} value={value.kind} data={kinds.map((kind) => ({ value: kind, label: t(`template.kind.${kind}`) }))}
         onChange={(kind) => choose(kinds.find((one) => one === kind) ?? 'greeting')}
       />
-      {value.kind !== 'greeting' && (
+      {types[value.kind] && (
         <Autocomplete
           className="grow" label={t('guide.connection')} maxLength={150} limit={50} data={connectionsFor(value.kind, all).map((one) => one.name)}
           value={value.connection} onChange={(name) => choose(value.kind, name)}

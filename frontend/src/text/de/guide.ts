@@ -81,5 +81,6 @@ export const guide = {
   'template.kind.greeting': 'Begrüßung, mit Tests',
   'template.kind.http': 'An eine HTTP-API weiterleiten',
   'template.kind.sql': 'In eine SQL-Tabelle einfügen',
+  'template.kind.workflow': 'Workflow mit Freigabe und Rücknahme',
   'template.label': 'Vorlage',
 } satisfies Record<keyof typeof en, Text>

@@ -80,5 +80,6 @@ export const guide = {
   'template.kind.greeting': 'Greeting, with tests',
   'template.kind.http': 'Forward to an HTTP API',
   'template.kind.sql': 'Insert into a SQL table',
+  'template.kind.workflow': 'Workflow with an approval and undo',
   'template.label': 'Template',
 } satisfies Record<string, Text>
