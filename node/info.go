@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/url"
 	"os"
-	"slices"
 	"time"
 
 	"signalbox.internal/frontend"
@@ -35,7 +34,7 @@ type Info struct {
 func (n *Node) Info() Info {
 	control := n.reach.ControlURL()
 	link := url.URL{Scheme: "signalbox", Host: "connect", RawQuery: url.Values{
-		"url": n.controls(control), "ca": {"sha256:" + n.authority.Fingerprint()}, "cluster": {n.cfg.Cluster},
+		"url": n.roster.ControlURLs(control, MostLinkAddresses), "ca": {"sha256:" + n.authority.Fingerprint()}, "cluster": {n.cfg.Cluster},
 	}.Encode()}
 	partner := ""
 	if n.demo != nil {
@@ -54,18 +53,6 @@ func (n *Node) Info() Info {
 // MostLinkAddresses is how many addresses a link for the desktop app names at most; the
 // app takes no more of a cluster.
 const MostLinkAddresses = 16
-
-// controls are the control addresses of the cluster as far as this node knows them: its
-// own first, then those of the other members by name.
-func (n *Node) controls(own string) []string {
-	all := []string{own}
-	for _, v := range n.roster.Views() {
-		if address := "https://" + v.Control; !v.Local && v.Control != "" && len(all) < MostLinkAddresses && !slices.Contains(all, address) {
-			all = append(all, address)
-		}
-	}
-	return all
-}
 
 // ODBSchema returns the version of the ODB's schema that this program makes and speaks.
 func ODBSchema() int { return sqldb.SchemaVersion() }

@@ -29,7 +29,7 @@ func (n *Node) openMessages(context.Context) error {
 func (n *Node) trials() *trial.Runner {
 	return trial.New(trial.Config{
 		Messages: n.messages, Services: n.services, Timeout: n.cfg.ServiceTimeout, Spool: n.spool, Local: fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)),
-		External: []map[string]service.Operation{n.topics.Operations(), n.outgoing.Operations(), n.state.Operations(), n.security.Operations()},
+		External: []map[string]service.Operation{n.topics.Operations(), n.workflows.Operations(), n.outgoing.Operations(), n.state.Operations(), n.security.Operations()},
 	})
 }
 

@@ -51,6 +51,7 @@ import (
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/secrets"
 	"signalbox.internal/node/internal/runtime/state"
+	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/internal/storage/kv"
@@ -149,26 +150,27 @@ type Node struct {
 	outcomes  *outcomes.Ledger
 	ledger    *ledger.Ledger
 
-	security *security.Manager
-	secrets  *secrets.Manager
-	outgoing *outgoing.Manager
-	intake   *consumer.Manager
-	topics   *topics.Manager
-	registry *service.Registry
-	tracer   *trace.Tracer
-	traces   *otlp.Exporter
-	invoker  *service.Invoker
-	engine   *quickjs.Engine
-	python   *python.Engine
-	deployer *deploy.Deployer
-	services *deploy.Manager
-	channels *channel.Manager
-	balancer *lb.Balancer
-	front    *front.Server // of the traffic port
-	access   *accesslog.Log
-	rec      *reconcile.Reconciler
-	limits   *limits.Manager
-	troubled []troubled // the parts that count for the node's health
+	security  *security.Manager
+	secrets   *secrets.Manager
+	outgoing  *outgoing.Manager
+	workflows *workflow.Runner
+	intake    *consumer.Manager
+	topics    *topics.Manager
+	registry  *service.Registry
+	tracer    *trace.Tracer
+	traces    *otlp.Exporter
+	invoker   *service.Invoker
+	engine    *quickjs.Engine
+	python    *python.Engine
+	deployer  *deploy.Deployer
+	services  *deploy.Manager
+	channels  *channel.Manager
+	balancer  *lb.Balancer
+	front     *front.Server // of the traffic port
+	access    *accesslog.Log
+	rec       *reconcile.Reconciler
+	limits    *limits.Manager
+	troubled  []troubled // the parts that count for the node's health
 
 	roster       *member.Roster
 	gossipKeys   *cluster.GossipKeys

@@ -32,6 +32,7 @@ import (
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/secrets"
 	"signalbox.internal/node/internal/runtime/state"
+	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/storage/pause"
@@ -73,7 +74,7 @@ func (n *Node) parts() []any {
 		n.roster, n.group, n.rejoin, n.certs, n.gossipSync, n.secretSync, n.replacement, n.rolling, n.upgrades,
 		n.mesh, n.redis, n.floating, n.figures,
 		// What follows the configuration: masking, the rules for messages, then what is referred to before what refers to it.
-		n.secrets, n.messages, n.traces, n.security, n.tokens, n.letters, n.certificates, n.state, n.outcomes, n.ledger, n.services, n.outgoing, n.topics, n.channels, n.intake, n.limits, n.schedule, n.backups, n.tunnels,
+		n.secrets, n.messages, n.traces, n.security, n.tokens, n.letters, n.certificates, n.state, n.outcomes, n.ledger, n.services, n.outgoing, n.topics, n.channels, n.intake, n.workflows, n.limits, n.schedule, n.backups, n.tunnels,
 		// What runs, counts and remembers.
 		n.engine, n.python, n.audit, n.health, n.alerts, n.access, n.book, n.recorder, n.edges, stats.Refusals(n.refused),
 		stats.Spool{Source: n.spool},
@@ -157,8 +158,13 @@ func (n *Node) openServices(context.Context) (err error) {
 		Node: n.cfg.Name, Cursors: n.durable, Leases: n.store, Letters: n.letters, Messages: func() *messagelog.Log { return n.messages }, Now: n.clock.Now, Log: n.log,
 		Snapshot: func() *odb.Snapshot { return n.rec.Snapshot() }, ODBDown: func() bool { _, err := n.rec.Health(); return err != nil },
 	})
+	n.workflows = workflow.New(workflow.Config{
+		Node: n.cfg.Name, Store: n.durable, Queue: n.topics.Internal(workflow.QueueName, workflow.Partitions), Services: n.registry, AcceptsWork: n.takesWork, Tracer: n.tracer, Uses: n.edges, Now: n.clock.Now, Log: n.log,
+		Invoke: func(ctx context.Context, c *service.Call) ([]byte, error) { return n.invoker.Invoke(ctx, c) },
+		Code:   func(ctx context.Context, hash string) (*service.Registry, error) { return n.services.Pinned(ctx, hash) },
+	})
 	granted := secrets.Lookup(n.secrets.Lookup)
-	host, err := service.NewHost(n.ledger.Operations(), n.topics.Operations(), zatoapi.Operations(n.topics), granted.Operations(), granted.Inserting(n.outgoing.Operations()), n.outgoing.GuardState(n.state.Operations()), n.security.Operations(), fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)))
+	host, err := service.NewHost(n.ledger.Operations(), n.workflows.Operations(), n.topics.Operations(), zatoapi.Operations(n.topics), granted.Operations(), granted.Inserting(n.outgoing.Operations()), n.outgoing.GuardState(n.state.Operations()), n.security.Operations(), fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)))
 	if err != nil {
 		return err
 	}

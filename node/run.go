@@ -128,6 +128,7 @@ func (n *Node) makeRoom(endWork func() error, control *http.Server) error {
 	n.admin.Drain(calls)
 	n.alerts.Leave(calls)
 	n.intake.Leave(calls)
+	n.workflows.Leave(calls)
 	n.channels.CloseSockets(calls)
 	n.schedule.Leave(context.Background(), time.Second)
 	n.floating.Leave(context.Background())
@@ -192,6 +193,7 @@ func (n *Node) drain() {
 	var runs, calls sync.WaitGroup
 	calls.Go(func() { n.admin.Drain(ctx) })
 	calls.Go(func() { n.intake.Leave(ctx) })
+	calls.Go(func() { n.workflows.Leave(ctx) })
 	calls.Go(func() { n.alerts.Leave(ctx) })
 	calls.Go(func() { n.channels.CloseSockets(ctx) })
 	runs.Go(func() { n.schedule.Leave(ctx, n.cfg.DrainTimeout) })
@@ -251,7 +253,9 @@ func (n *Node) begun() bool {
 }
 
 // running counts what services work on for no client.
-func (n *Node) running() int64 { return n.intake.Running() + n.schedule.InHand() }
+func (n *Node) running() int64 {
+	return n.intake.Running() + n.workflows.Running() + n.schedule.InHand()
+}
 
 // isReady reports whether the node serves, or has others serve, and is given to.
 func (n *Node) isReady() bool {

@@ -159,3 +159,14 @@ func (r *Roster) noteProbe(id string, err error) {
 	p.state, p.err = state, err
 	r.probes[id] = p
 }
+
+// ControlURLs returns at most limit control addresses: own, then those of the other members by name.
+func (r *Roster) ControlURLs(own string, limit int) []string {
+	all := []string{own}
+	for _, v := range r.Views() {
+		if address := "https://" + v.Control; !v.Local && v.Control != "" && len(all) < limit && !slices.Contains(all, address) {
+			all = append(all, address)
+		}
+	}
+	return all
+}

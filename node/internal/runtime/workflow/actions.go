@@ -1,0 +1,249 @@
+package workflow
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// MaxActionRuns is how many runs one action can name.
+const MaxActionRuns = 200
+
+// action is an operator's request.
+type action struct {
+	api.WorkflowAction
+	name, account string
+}
+
+// Act applies one of the actions of package api to each run, in the name of an account. It returns an
+// error only if the request is invalid.
+func (m *Runner) Act(ctx context.Context, name, account string, request api.WorkflowAction) ([]api.WorkflowOutcome, error) {
+	a := action{request, name, account}
+	a.SignalID = cmp.Or(a.SignalID, odb.NewID())
+	if err := a.validate(); err != nil {
+		return nil, odb.Errorf(odb.Invalid, name+" runs", "", "%w", err)
+	}
+	outcomes := make([]api.WorkflowOutcome, len(a.Runs))
+	var g errgroup.Group
+	g.SetLimit(16) // concurrent changes share transactions
+	for i, ref := range a.Runs {
+		g.Go(func() error {
+			outcomes[i] = m.actOn(ctx, a, ref)
+			return nil
+		})
+	}
+	return outcomes, g.Wait()
+}
+
+func (a action) validate() error {
+	switch {
+	case len(a.Runs) == 0 || len(a.Runs) > MaxActionRuns:
+		return fmt.Errorf("a request must name 1 to %d runs", MaxActionRuns)
+	case a.name == api.RunSignal:
+		return checkSignal(a.signal())
+	case a.name == api.RunSettle && (len(a.Result) > 0) == (a.Fail != ""):
+		return errors.New("give either the result, if the step happened, or the reason to fail it, if it did not")
+	case !slices.Contains([]string{api.RunRetry, api.RunSettle, api.RunCancel, api.RunResume, api.RunMigrate}, a.name):
+		return errors.New("there is no such action")
+	}
+	return checkValue("the result", a.Result)
+}
+
+func (a action) signal() api.WorkflowEvent {
+	return api.WorkflowEvent{Kind: kindSignal, Name: a.Signal, Input: a.Data, Key: a.SignalID, By: a.account}
+}
+
+func (m *Runner) actOn(ctx context.Context, a action, ref api.WorkflowRunRef) (out api.WorkflowOutcome) {
+	r, err := m.update(ctx, ref.Workflow, ref.ID, func(r *run) error {
+		out = api.WorkflowOutcome{}
+		if ref.Version != 0 && ref.Version != r.Version {
+			return errors.New("the run has changed since it was listed; look at it again")
+		}
+		err := m.apply(ctx, r, a, &out)
+		out.Changed, r.dirty = r.dirty, r.dirty && !a.DryRun
+		return err
+	})
+	if out.Workflow, out.ID = ref.Workflow, ref.ID; r != nil {
+		out.State = string(r.savedState)
+	}
+	if err == nil {
+		return out
+	}
+	out.Changed, out.Code, out.Detail = false, "conflict", err.Error()
+	if _, full := errors.AsType[capacityError](err); full || errors.Is(err, errUnconfirmed) || odb.KindOf(err) == odb.Unavailable {
+		out.Code = "unavailable"
+	} else if odb.KindOf(err) == odb.NotFound {
+		out.Code = "not_found"
+	}
+	return out
+}
+
+// actions returns what the run's state allows. deployed is the hash of the workflow's current version.
+func (r *run) actions(deployed string) []string {
+	all := []string{}
+	allow := func(name string, allowed bool) {
+		if allowed && !r.State.Finished() && (!r.Damaged || name == api.RunCancel) {
+			all = append(all, name)
+		}
+	}
+	paused, forward := r.State == odb.WorkflowPaused, r.Ending == ""
+	allow(api.RunSignal, forward)
+	allow(api.RunRetry, !paused && (r.Parked != nil || r.overdue() || len(r.with(stepUnknown, stepFailed, stepRetrying)) > 0))
+	allow(api.RunSettle, !paused && len(r.blocked()) > 0)
+	allow(api.RunCancel, forward || r.Damaged)
+	allow(api.RunResume, paused)
+	allow(api.RunMigrate, forward && deployed != "" && deployed != r.Hash)
+	return all
+}
+
+func (m *Runner) apply(ctx context.Context, r *run, a action, out *api.WorkflowOutcome) (err error) {
+	deployed := m.deployed(r.Workflow)
+	switch allowed := r.actions(deployed); {
+	case a.name == api.RunSignal:
+		out.Detail, err = m.sendSignal(ctx, r, a)
+	case a.name == api.RunMigrate && deployed == r.Hash:
+		out.Detail = "the run already uses the deployed version"
+	case !slices.Contains(allowed, a.name):
+		err = fmt.Errorf("%s does not apply to this run, whose state is %s; possible actions: %s", a.name, r.State, cmp.Or(strings.Join(allowed, ", "), "none"))
+	case a.name == api.RunRetry:
+		out.Step, err = r.retry(a)
+	case a.name == api.RunSettle:
+		out.Step, err = r.settle(a)
+	case a.name == api.RunCancel:
+		out.Detail = r.cancel(a)
+	case a.name == api.RunResume:
+		r.resume(a.account, a.Confirm)
+	default:
+		err = m.migrate(ctx, r, deployed, a.account)
+	}
+	return err
+}
+
+func (m *Runner) sendSignal(ctx context.Context, r *run, a action) (detail string, err error) {
+	if err := m.admit(ctx, len(a.Data)); err != nil {
+		return "", err
+	}
+	awaited := slices.Contains(r.awaits(), a.Signal)
+	switch duplicate, err := r.signal(a.signal()); {
+	case err != nil:
+		return "", err
+	case duplicate:
+		return "the run has already received this signal", nil
+	case r.events[len(r.events)-1].Kind != kindSignal:
+		return "", nil
+	case awaited:
+		return "the wait had already timed out; the signal is stored for a later wait", nil
+	}
+	return "the run is not waiting for this signal; it is stored for a later wait", nil
+}
+
+// choose returns the one candidate that has the given name or key, if any is given.
+func choose(candidates []*step, name string) (*step, error) {
+	var names []string
+	for _, s := range candidates {
+		names = append(names, fmt.Sprintf("%s (key %s)", s.Name, s.Key))
+	}
+	candidates = slices.DeleteFunc(candidates, func(s *step) bool { return name != "" && s.Name != name && s.Key != name })
+	if len(candidates) != 1 {
+		return nil, fmt.Errorf("select one step by its name or key; the action applies to: %s", cmp.Or(strings.Join(names, ", "), "none"))
+	}
+	return candidates[0], nil
+}
+
+func (r *run) retry(a action) (name string, err error) {
+	steps := r.with(stepUnknown, stepFailed, stepRetrying)
+	if a.Step != "" || len(r.with(stepUnknown)) > 0 { // each unknown outcome needs its own decision
+		s, err := choose(steps, a.Step)
+		if err != nil {
+			return "", err
+		}
+		steps = []*step{s}
+	}
+	e := api.WorkflowEvent{Kind: api.RunRetry, By: a.account}
+	for _, s := range steps {
+		if s.Status == stepUnknown { // the operator states that it did not happen, so no later step did
+			s.Doubt, r.Confirm = false, r.Confirm && len(r.with(stepUnknown)) > 1
+		}
+		s.Status, s.Failures, s.Outages = stepReady, 0, 0
+		e.Name, e.Service, e.CID = s.Name, s.Service, s.CID
+		r.disarm()
+	}
+	r.Parked = nil
+	r.rearm()
+	r.note(e)
+	return e.Name, nil
+}
+
+// rearm replaces the wake-up of the timer, which may be missing.
+func (r *run) rearm() {
+	if r.Timer != "" {
+		r.arm(max(r.Due.Sub(r.now()), 0))
+	}
+}
+
+func (r *run) settle(a action) (name string, err error) {
+	s, err := choose(r.blocked(), a.Step)
+	switch {
+	case err != nil:
+		return "", err
+	case a.Fail == "":
+		s.Result, s.Error = a.Result, nil
+	case s.Kind == kindUndo:
+		return "", errors.New("an undo cannot be failed; retry it, or undo the step manually and settle it with a result")
+	case s.Status == stepTooLarge:
+		return "", errors.New("the step has happened; settle it with a smaller result, or cancel the run")
+	default:
+		s.Error = bounded(api.WorkflowError{Code: "workflow.step_failed", Message: a.Fail, Status: http.StatusUnprocessableEntity})
+	}
+	s.By = a.account
+	r.disarm()
+	r.complete(s)
+	return s.Name, nil
+}
+
+func (r *run) cancel(a action) (detail string) {
+	e := api.WorkflowEvent{Kind: api.RunCancel, By: a.account, Error: bounded(api.WorkflowError{Code: "workflow.canceled", Message: cmp.Or(a.Reason, "canceled by "+a.account)})}
+	if r.Damaged {
+		r.note(e)
+		r.State, r.Ending, r.Error, r.Parked = odb.WorkflowCancelled, odb.WorkflowCancelled, e.Error, nil
+		return "nothing was undone, because the history is damaged"
+	}
+	if r.State == odb.WorkflowPaused { // it may have been undone since the backup
+		r.resume(a.account, true)
+	}
+	if r.end(odb.WorkflowCancelled, e); len(r.with(stepUnknown)) > 0 {
+		return "the undo continues when the unknown outcome is settled"
+	}
+	return ""
+}
+
+func (r *run) resume(account string, confirm bool) {
+	r.State, r.Confirm = odb.WorkflowRunning, r.Confirm || confirm
+	r.note(api.WorkflowEvent{Kind: api.RunResume, By: account})
+	r.interrupt(r.with(stepRunning), "and had no outcome in the restored state")
+	r.requireConfirmation()
+	r.rearm()
+}
+
+func (m *Runner) migrate(ctx context.Context, r *run, hash, account string) error {
+	r.withdrawSteps()
+	obstacle, err := m.checkVersion(ctx, r, hash)
+	if err != nil {
+		return odb.Errorf(odb.Unavailable, "migrate run", r.ID, "%w", err)
+	}
+	if obstacle != nil {
+		return fmt.Errorf("the run cannot move: %s", obstacle.Problem)
+	}
+	r.Hash, r.Parked = hash, nil
+	r.note(api.WorkflowEvent{Kind: api.RunMigrate, Name: hash, By: account})
+	return nil
+}

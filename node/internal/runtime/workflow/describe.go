@@ -1,0 +1,112 @@
+package workflow
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// warnAtUsage is the share of the history's capacity, in percent, from which a run has a warning.
+const warnAtUsage = 80
+
+// deployed returns the hash of a workflow's current version, or "".
+func (m *Runner) deployed(workflow string) string {
+	if info, _ := m.cfg.Services.Get(workflow); info.Workflow != nil {
+		return info.Hash
+	}
+	return ""
+}
+
+// Show returns a run with its content.
+func (m *Runner) Show(ctx context.Context, workflow, id string) (api.WorkflowRunDetail, error) {
+	r, err := m.load(ctx, digest(workflow, id))
+	if odb.KindOf(err) == odb.NotFound {
+		err = notFound(workflow, id)
+	}
+	if err != nil {
+		return api.WorkflowRunDetail{}, err
+	}
+	out := api.WorkflowRunDetail{WorkflowRun: m.describe(r), Error: r.Error, Events: []api.WorkflowEvent{}}
+	for i, s := range r.Steps {
+		out.Pending[i].Input = s.Input
+	}
+	for _, e := range r.events {
+		switch e.Kind {
+		case "": // damaged
+			continue
+		case kindStart, kindRestart:
+			out.Input = e.Input
+		case kindDone:
+			out.Result = e.Result
+		}
+		out.Events = append(out.Events, e.WorkflowEvent)
+	}
+	if r.Parked != nil {
+		out.Recorded, out.Requested = r.Parked.Recorded, r.Parked.Requested
+	}
+	return out, nil
+}
+
+// describe needs only the run's head.
+func (m *Runner) describe(r *run) api.WorkflowRun {
+	open := !r.State.Finished()
+	out := api.WorkflowRun{
+		Workflow: r.Workflow, ID: r.ID, State: string(r.State), Step: r.Step, Reason: r.Reason, Problem: r.problem(), Hash: r.Hash, Version: r.Version,
+		Started: r.Started, Updated: r.Updated, Overdue: r.overdue(), Undoing: open && r.Ending != "", Awaits: r.awaits(),
+		CID: r.CID, Channel: cmp.Or(r.Channel, r.Job), Keys: r.Keys, Actions: r.actions(m.deployed(r.Workflow)),
+	}
+	if r.Timer != "" {
+		out.Due = r.Due
+	}
+	if open && r.Parked == nil && r.usage() >= warnAtUsage {
+		out.Warning = fmt.Sprintf("the history uses %d%% of its limit, at which the run is parked", r.usage())
+	}
+	for _, s := range r.Steps {
+		e := s.WorkflowEvent
+		e.Input = nil
+		out.Pending = append(out.Pending, e)
+	}
+	return out
+}
+
+func (r *run) overdue() bool {
+	active := r.State == odb.WorkflowRunning || r.State == odb.WorkflowWaiting
+	return active && !r.Due.IsZero() && r.now().Sub(r.Due) > overdueAfter
+}
+
+// problem says why the run does not advance, and what to try.
+func (r *run) problem() string {
+	switch steps := append(r.blocked(), r.with(stepRetrying)...); {
+	case r.State.Finished():
+		return ""
+	case r.Damaged:
+		return "part of the run's stored history is unreadable. Check the remote systems, then cancel the run, which undoes nothing"
+	case r.State == odb.WorkflowPaused:
+		return "the run was restored, and later steps may have happened. Check the remote systems, then resume it"
+	case r.Parked != nil && r.Bytes > maxHistory:
+		return r.Parked.Problem + ". The run can only be canceled"
+	case r.Parked != nil:
+		return r.Parked.Problem + ". Deploy a correction and migrate the run, or cancel it"
+	case r.overdue():
+		return "the run should have continued. Check that a node accepts work, and the workflow's concurrency"
+	case len(steps) > 0:
+		return steps[0].problem()
+	}
+	return ""
+}
+
+func (s *step) problem() string {
+	text := "%s failed: %s. Correct the cause and retry it, or settle it"
+	switch s.Status {
+	case stepUnknown:
+		text = "%s may have happened: %s. Check the remote system; settle it if it happened, and retry it if not"
+	case stepTooLarge:
+		text = "%s has happened, but %s. Settle it with another result, or cancel the run"
+	case stepRetrying:
+		text = "%s failed and will be retried: %s"
+	}
+	return fmt.Sprintf(text, title(s.WorkflowEvent), cmp.Or(s.Error, &api.WorkflowError{}).Message)
+}

@@ -1,0 +1,141 @@
+package workflow
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/textlimit"
+)
+
+// requests returns the function's requests in its order: those that it may see, and the latest group if
+// part of that is pending.
+func (r *run) requests() (answered, open []*event) {
+	all := slices.DeleteFunc(slices.Clone(r.events), func(e *event) bool { return e.Index == 0 })
+	complete := len(all)
+	for _, s := range r.Steps {
+		all = append(all, &s.event)
+	}
+	if r.Wait != nil {
+		all = append(all, r.Wait)
+	}
+	slices.SortFunc(all, func(a, b *event) int { return cmp.Compare(a.Index, b.Index) })
+	if complete == len(all) {
+		return all, nil
+	}
+	return all[:r.Group-1], all[r.Group-1:]
+}
+
+// replayEntry returns an answered request as the SDKs read it.
+func (r *run) replayEntry(e *event) []byte {
+	if e.entry == nil {
+		var value any = orNull(e.Result)
+		if e.Ref > 0 {
+			signal := map[string]any{"name": e.Signal, "data": orNull(r.events[e.Ref].Input), "by": nil}
+			if value = signal; e.By != "" {
+				signal["by"] = e.By
+			}
+		}
+		e.entry = encode([]any{e.Kind, e.Name, e.Service, string(e.Input), value, e.Error})
+	}
+	return e.entry
+}
+
+// replay runs one version of the function against the run's history. An error is temporary; a
+// permanent failure is returned as a reason to park.
+func (m *Runner) replay(ctx context.Context, r *run, hash string) (request, *parking, error) {
+	var q request
+	if err := r.checkCapacity(0, 0); err != nil {
+		return q, parkingFor(err), nil
+	}
+	answered, _ := r.requests()
+	entries := make([][]byte, len(answered))
+	for i, e := range answered {
+		entries[i] = r.replayEntry(e)
+	}
+	history := fmt.Appendf(nil, `{"id":%s,"history":[%s]}`, encode(r.ID), bytes.Join(entries, []byte(",")))
+	out, err := m.code.call(ctx, r, hash, history)
+	if err == nil {
+		err = json.Unmarshal(out, &q)
+	}
+	switch {
+	case err != nil && (ctx.Err() != nil || odb.KindOf(err) == odb.Unavailable):
+		return q, nil, err
+	case err != nil:
+		return q, parkingFor(err), nil
+	case q.Used < len(answered):
+		return q, mismatch(answered[max(q.Used, 0)], q.describe()[0]), nil
+	}
+	return q, nil, nil
+}
+
+func parkingFor(err error) *parking {
+	p := &parking{Reason: api.ParkedCodeFailed, Problem: textlimit.Bytes(err.Error(), maxText)}
+	if _, ok := errors.AsType[sizeError](err); ok {
+		p.Reason = api.ParkedTooLarge
+	}
+	return p
+}
+
+func mismatch(recorded *event, requested api.WorkflowEvent) *parking {
+	was, now := title(recorded.WorkflowEvent), title(requested)
+	if was == now {
+		now = "it with another input"
+	}
+	if checkValue("", requested.Input) != nil || checkValue("", requested.Result) != nil {
+		requested.Input, requested.Result = nil, nil
+	}
+	requested.Name, requested.Service = textlimit.Bytes(requested.Name, maxText), textlimit.Bytes(requested.Service, maxText)
+	return &parking{
+		Reason: api.ParkedNotDeterministic, Recorded: &recorded.WorkflowEvent, Requested: &requested,
+		Problem: fmt.Sprintf("request %d was %s, but the function now requests %s", recorded.Index, was, now),
+	}
+}
+
+// checkVersion returns why the run cannot continue on another version, or nil.
+func (m *Runner) checkVersion(ctx context.Context, r *run, hash string) (*parking, error) {
+	q, obstacle, err := m.replay(ctx, r, hash)
+	_, open := r.requests()
+	if obstacle != nil || err != nil || len(open) == 0 {
+		return obstacle, err
+	}
+	requested := q.describe()
+	for i, e := range open[:min(len(open), len(requested))] {
+		if now := requested[i]; now.Kind != e.Kind || now.Name != e.Name || now.Service != e.Service || !equalJSON(now.Input, e.Input) {
+			return mismatch(e, now), nil
+		}
+	}
+	if len(open) != len(requested) {
+		return parkingFor(fmt.Errorf("%d steps have started together, but the function now requests %d", len(open), len(requested))), nil
+	}
+	return nil, nil
+}
+
+// withdrawSteps removes the latest request if none of its steps can have had an effect, so that corrected
+// code can request others.
+func (r *run) withdrawSteps() {
+	harmless := slices.DeleteFunc(r.with(stepReady, stepRetrying, stepFailed), func(s *step) bool { return s.Doubt })
+	if _, open := r.requests(); len(open) > 0 && len(open) == len(harmless) && r.State != odb.WorkflowPaused {
+		r.Steps, r.Requests = nil, r.Group-1
+		r.disarm()
+	}
+}
+
+func equalJSON(a, b []byte) bool {
+	parse := func(text []byte) (value any) {
+		d := json.NewDecoder(bytes.NewReader(text))
+		d.UseNumber()
+		if d.Decode(&value) != nil {
+			return text
+		}
+		return value
+	}
+	return bytes.Equal(a, b) || reflect.DeepEqual(parse(a), parse(b))
+}

@@ -1,0 +1,74 @@
+package workflow
+
+import (
+	"errors"
+	"slices"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// maxOldSignals is how many IDs of consumed signals survive a restart.
+const maxOldSignals = 200
+
+var errFinished = errors.New("the run has finished or is being undone")
+
+func checkSignal(e api.WorkflowEvent) error {
+	return errors.Join(checkSignalName(e.Name), checkName("the ID of a signal", e.Key), checkValue("the signal's data", e.Input))
+}
+
+// signal stores a signal, unless one with its name and ID is known.
+func (r *run) signal(e api.WorkflowEvent) (duplicate bool, err error) {
+	same := func(old *event) bool { return old.Kind == kindSignal && old.Name == e.Name && old.Key == e.Key }
+	if slices.ContainsFunc(r.events, same) || slices.Contains(r.OldSignals, digest(e.Name, e.Key)) {
+		return true, nil
+	}
+	if r.State.Finished() || r.Ending != "" {
+		return false, errFinished
+	}
+	if err := r.checkCapacity(1, len(e.Input)); err != nil {
+		return false, err
+	}
+	// A paused run does not time out, so that signals that a restore has lost can be sent again.
+	r.resolveWait(r.State != odb.WorkflowPaused && r.expired(""))
+	r.note(e)
+	r.resolveWait(false)
+	return false, nil
+}
+
+// resolveWait ends the pending sleep or wait, if a stored signal matches or its timer has expired.
+func (r *run) resolveWait(expired bool) {
+	if r.Wait == nil {
+		return
+	}
+	names, consumed := r.awaits(), r.referenced()
+	for i, e := range r.events {
+		if e.Kind == kindSignal && !consumed[i] && slices.Contains(names, e.Name) {
+			r.Wait.Ref, r.Wait.Signal, r.Wait.By = i, e.Name, e.By
+			break
+		}
+	}
+	if r.Wait.Ref > 0 || expired {
+		r.add(*r.Wait)
+		r.Wait = nil
+		r.disarm()
+	}
+}
+
+// restart replaces the history with a new input and the signals that no wait has consumed.
+func (r *run) restart(input []byte) {
+	old, consumed := r.events, r.referenced()
+	r.events, r.Undos = nil, nil
+	r.saved, r.Requests, r.Signals, r.Bytes = 0, 0, 0, 0
+	r.Restarts++
+	r.note(api.WorkflowEvent{Kind: kindRestart, Input: input})
+	for i, e := range old {
+		if e.Kind == kindSignal && consumed[i] {
+			r.OldSignals = append(r.OldSignals, digest(e.Name, e.Key))
+		} else if e.Kind == kindSignal {
+			r.add(*e)
+			r.events[len(r.events)-1].At = e.At
+		}
+	}
+	r.OldSignals = r.OldSignals[max(len(r.OldSignals)-maxOldSignals, 0):]
+}

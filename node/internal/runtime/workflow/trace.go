@@ -1,0 +1,55 @@
+package workflow
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
+)
+
+// Transport identifies steps and changes of a run's state in calls and in the message log.
+const Transport = "workflow"
+
+// runKey is the name of the business key that holds a run's ID.
+const runKey = "run"
+
+// RunOf returns the run that the source of a message with this [Transport] names.
+func RunOf(source string) (workflow, id string, ok bool) { return strings.Cut(source, "/") }
+
+// beginExchange can return nil. The entry belongs to the channel that started the run, so that the channel's
+// redaction applies.
+func (m *Runner) beginExchange(r *run, cid string) *trace.Exchange {
+	e := m.cfg.Tracer.Begin(cid, time.Now())
+	if e == nil {
+		return nil
+	}
+	e.Transport, e.Source, e.Channel = Transport, r.Workflow+"/"+r.ID, r.Channel
+	e.Track(trace.Key{Name: runKey, Value: r.ID})
+	for _, k := range r.Keys {
+		e.Track(trace.Key(k))
+	}
+	return e
+}
+
+// report adds a run that has just started, been parked or finished to the message log.
+func (m *Runner) report(ctx context.Context, r *run) {
+	parked := r.State == odb.WorkflowParked
+	if notable := r.Version == 1 || parked || r.State.Finished(); !notable || r.State == r.savedState {
+		return
+	}
+	var fault trace.Fault
+	if parked {
+		m.log.WarnContext(ctx, "run parked", "workflow", r.Workflow, "run", r.ID, "step", r.Step, "reason", r.Reason)
+		fault = trace.Fault{Status: http.StatusFailedDependency, Code: "workflow." + r.Reason, Message: "the run is parked"}
+	} else if r.Ending != "" {
+		fault = trace.Fault{Status: http.StatusConflict, Code: "workflow." + string(r.State), Message: "the run has ended as " + string(r.State)}
+	}
+	if e := m.beginExchange(r, trace.NewCID()); e != nil {
+		e.Service, e.Version, e.Fault, e.Status = r.Workflow, r.Hash, fault, max(fault.Status, http.StatusOK)
+		e.Output = encode(map[string]any{"id": r.ID, "state": r.State})
+		m.cfg.Tracer.End(e)
+	}
+}

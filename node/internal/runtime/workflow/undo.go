@@ -1,0 +1,46 @@
+package workflow
+
+import (
+	"fmt"
+	"slices"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// end starts to undo the run, which then has the given state. e records the cause.
+func (r *run) end(state odb.WorkflowState, e api.WorkflowEvent) {
+	r.note(e)
+	r.Ending, r.Error, r.Wait, r.Parked = state, e.Error, nil, nil
+	r.disarm()
+	r.unwind()
+}
+
+// unwind schedules the next undo or finishes the run, once every step that may have happened has an
+// outcome. It needs no replay, so it also works if the function does not.
+func (r *run) unwind() {
+	for _, s := range r.with(stepTooLarge) {
+		r.succeed(s, nil)
+	}
+	for _, s := range r.with(stepReady, stepRetrying, stepFailed) {
+		if s.Kind == kindStep && !s.Doubt {
+			s.Error = &api.WorkflowError{Code: "workflow.skipped", Message: "the run was canceled before the step had an effect"}
+			r.complete(s)
+		}
+	}
+	if len(r.Steps) > 0 {
+		return
+	}
+	r.disarm()
+	undone := r.referenced()
+	for i, e := range slices.Backward(r.events) {
+		if e.Kind == kindStep && e.Undo != "" && e.Error == nil && !undone[i] {
+			input := fmt.Appendf(nil, `{"input":%s,"result":%s}`, orNull(e.Input), orNull(e.Result))
+			r.schedule(event{Ref: i, policy: e.policy, WorkflowEvent: api.WorkflowEvent{
+				Kind: kindUndo, Name: e.Name, Service: e.Undo, Input: input, Key: e.Key + "-undo",
+			}})
+			return
+		}
+	}
+	r.State = r.Ending
+}
