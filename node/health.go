@@ -65,7 +65,7 @@ func (n *Node) Alive(ctx context.Context) error {
 func (n *Node) newMonitor() *health.Monitor {
 	return health.New(health.Config{
 		Cluster: n.cfg.Cluster, Node: n.cfg.Name, Dir: n.cfg.Dir, Demo: n.opts.Demo, Now: n.clock.Now, Nodes: n.peers, Store: n.store, Parts: n.parts, Redis: n.redis.Status,
-		Recorder: n.recorder, Services: n.registry, Outgoings: n.outgoing, Consumers: n.intake, Topics: n.topics, Messages: n.messages, Outcomes: n.outcomes, Inputs: n.ledger, Traffic: n.certificates, Control: n.certs.Get, Authority: n.authority.Certificate,
+		Recorder: n.recorder, Services: n.registry, Outgoings: n.outgoing, Consumers: n.intake, Topics: n.topics, Messages: n.messages, Outcomes: n.outcomes, Inputs: n.ledger, Workflows: n.workflows, Traffic: n.certificates, Control: n.certs.Get, Authority: n.authority.Certificate,
 		Snapshot: func() *odb.Snapshot { return n.rec.Snapshot() }, ODB: func() api.Part { return n.cluster.ODBState() }, Group: func(ctx context.Context) *api.ODBGroup { return n.group.View(ctx) },
 		LastBackup: func(ctx context.Context) (*api.LastBackup, error) { return recovery.LastBackup(ctx, n.store) }, Credentials: n.durable,
 	})

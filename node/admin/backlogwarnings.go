@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -67,7 +68,7 @@ func (a *API) committedOrphans(ctx context.Context, rev odb.Revision) []string {
 	var stopped []stoppedConsumer
 	var changes []odb.Change
 	for _, e := range rev.Changes {
-		changes = append(changes, odb.Change{Op: e.Op, Kind: e.Kind, Name: e.Name})
+		changes = append(changes, odb.Change{Op: e.Op, Kind: e.Kind, Name: cmp.Or(e.OldName, e.Name)})
 		if e.Op != odb.Create {
 			stopped = append(stopped, stoppedBy(odb.Definition{ID: e.ID, Kind: e.Kind, Name: e.Name, Spec: e.Before}, e.After)...)
 		}

@@ -42,7 +42,7 @@ func (a *API) workflowRoutes() []route {
 				{"step", "string", "filter by current step", false},
 				{"reason", "string", "only runs that are parked for this reason", false},
 				{"q", "string", "case-insensitive substring of the run's ID", false},
-				{"limit", "integer", "maximum number of results; default 100, at most 1000", false},
+				{"limit", "integer", "maximum number of results; default 100, at most 500", false},
 				{"after", "string", "next from the previous page", false},
 			},
 		},

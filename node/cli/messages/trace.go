@@ -83,6 +83,8 @@ func show(o *screen.Screen, t client.Trace) {
 // showNextStep says how a message was resolved, or how to resolve it.
 func showNextStep(o *screen.Screen, m client.Message) {
 	switch r := m.Resolution; {
+	case m.Workflow != "":
+		o.Line("workflow run: signalbox workflow show %s", screen.Clean(screen.Quote(m.Workflow)+" "+screen.Quote(m.Run)))
 	case r != nil:
 		text := state(m) + screen.Pick(r.By == "", "", " by "+r.By) + screen.Pick(r.At.IsZero(), "", " at "+screen.LocalTime(r.At))
 		o.Line("%s", screen.Clean(text+screen.Pick(r.CID == "" || r.CID == m.CID, "", "; signalbox trace "+r.CID)))

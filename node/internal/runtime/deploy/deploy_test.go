@@ -23,6 +23,8 @@ type world struct {
 	manager  *deploy.Manager
 	invoker  *service.Invoker
 	problems []odb.Problem
+
+	noWorkflows error // the response of the version gate
 }
 
 func newWorld(t testing.TB, compiled ...service.Module) *world {
@@ -44,7 +46,8 @@ func newWorld(t testing.TB, compiled ...service.Module) *world {
 	w.invoker = service.NewInvoker(service.Config{Registry: reg, Host: host})
 	w.deployer, w.manager, err = deploy.New(deploy.Config{
 		Store: store, Engines: deploy.Engines{"typescript": engine}, Registry: reg, Compiled: compiled,
-		Changed: func(context.Context, int64) error { w.reconcile(); return nil },
+		Changed:        func(context.Context, int64) error { w.reconcile(); return nil },
+		AdmitWorkflows: func(context.Context) error { return w.noWorkflows },
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -22,7 +22,7 @@ func (needed Needed) Warnings(ctx context.Context, changes []odb.Change) (warnin
 	for _, c := range changes {
 		switch {
 		case c.Kind != "service":
-		case c.Op == odb.Delete:
+		case c.Op == odb.Delete, c.Op == odb.Rename:
 			removed = append(removed, c.Name)
 		case c.Op == odb.Create:
 			created[c.Name] = true

@@ -26,7 +26,7 @@ func unknownSteps(run api.WorkflowRun) (records []api.OnceRecord) {
 			continue
 		}
 		r := api.OnceRecord{
-			Key:  stepPrefix + url.PathEscape(run.Workflow) + "/" + url.PathEscape(run.ID) + "/" + url.PathEscape(p.Name),
+			Key:  stepPrefix + url.PathEscape(run.Workflow) + "/" + url.PathEscape(run.ID) + "/" + url.PathEscape(p.Key), // step names can repeat
 			Kind: "step", State: "lost", Version: digest(p.Kind, p.Key, p.CID, strconv.Itoa(p.Attempts), strconv.FormatInt(p.Began.UnixMicro(), 10)),
 			At: cmp.Or(p.Began, run.Updated), Node: p.Node, Service: p.Service, CID: p.CID, Keys: run.Keys, Workflow: run.Workflow, Run: run.ID, Step: p.Name,
 		}
@@ -95,8 +95,8 @@ func StepAction(ctx context.Context, runs Runs, action string, in api.OnceDecisi
 		return api.WorkflowAction{}, err
 	}
 	steps := unknownSteps(run.WorkflowRun)
-	i := slices.IndexFunc(steps, func(r api.OnceRecord) bool { return r.Step == parts[2] })
-	retried := slices.ContainsFunc(run.Events, func(e api.WorkflowEvent) bool { return e.Kind == api.RunRetry && e.Name == parts[2] })
+	i := slices.IndexFunc(steps, func(r api.OnceRecord) bool { return r.Key == in.Key })
+	retried := slices.ContainsFunc(run.Events, func(e api.WorkflowEvent) bool { return i >= 0 && e.Kind == api.RunRetry && e.Name == steps[i].Step })
 	switch {
 	case i < 0:
 		return fail(odb.Conflict, "the step does not wait for a decision; another operator may have settled or released it")

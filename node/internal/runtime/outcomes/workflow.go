@@ -19,10 +19,11 @@ type Runs interface {
 
 // runOf returns WORKFLOW/ID if root is a step, and otherwise "".
 func runOf(root *service.Call) string {
-	if root.Channel != "workflow" || root.Exchange == nil {
+	if root.Channel != "workflow" || root.Message == nil {
 		return ""
 	}
-	return root.Exchange.Source
+	run, _ := root.Message.Meta["workflow"].(map[string]any)
+	return fmt.Sprintf("%s/%s", run["name"], run["id"])
 }
 
 // inOpenRun reports whether r is a step that its run may repeat.
