@@ -34,6 +34,7 @@ import (
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/secrets"
 	"signalbox.internal/node/internal/runtime/state"
+	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/internal/storage/lastgood"
@@ -75,14 +76,14 @@ var (
 		(*reconcile.Reconciler)(nil),
 		resources.HeapTuner{},
 		(*rolling.Restarts)(nil), (*rolling.Upgrades)(nil), (*security.Manager)(nil), (*state.State)(nil),
-		(*stats.Recorder)(nil), (*topics.Manager)(nil),
+		(*stats.Recorder)(nil), (*topics.Manager)(nil), (*workflow.Runner)(nil),
 	}
 	_ = []reconcile.Manager{
 		(*outcomes.Ledger)(nil), (*ledger.Ledger)(nil),
 		(*accesslog.Log)(nil), (*certificates.Manager)(nil), (*channel.Manager)(nil), (*consumer.Manager)(nil), (*deadletter.Store)(nil),
 		(*deploy.Manager)(nil), (*jobs.Schedule)(nil), (*kv.Store)(nil), (*limits.Manager)(nil), (*logstore.Store)(nil),
 		(*messagelog.Log)(nil), (*oauth.Manager)(nil), (*otlp.Exporter)(nil), (*outgoing.Manager)(nil), (*security.Manager)(nil),
-		(*state.State)(nil), (*topics.Manager)(nil),
+		(*state.State)(nil), (*topics.Manager)(nil), (*workflow.Runner)(nil),
 	}
 	_ = []interface{ Problems() []odb.Problem }{
 		(*certificates.Manager)(nil), (*consumer.Manager)(nil), (*datadir.Folder)(nil), (*deadletter.Store)(nil), (*floating.Floating)(nil),

@@ -15,9 +15,6 @@ import (
 	"signalbox.internal/odb"
 )
 
-// MaxActionRuns is how many runs one action can name.
-const MaxActionRuns = 200
-
 // action is an operator's request.
 type action struct {
 	api.WorkflowAction
@@ -46,8 +43,8 @@ func (m *Runner) Act(ctx context.Context, name, account string, request api.Work
 
 func (a action) validate() error {
 	switch {
-	case len(a.Runs) == 0 || len(a.Runs) > MaxActionRuns:
-		return fmt.Errorf("a request must name 1 to %d runs", MaxActionRuns)
+	case len(a.Runs) == 0 || len(a.Runs) > api.MaxWorkflowAction:
+		return fmt.Errorf("a request must name 1 to %d runs", api.MaxWorkflowAction)
 	case a.name == api.RunSignal:
 		return checkSignal(a.signal())
 	case a.name == api.RunSettle && (len(a.Result) > 0) == (a.Fail != ""):

@@ -56,7 +56,7 @@ func (m *Runner) describe(r *run) api.WorkflowRun {
 	out := api.WorkflowRun{
 		Workflow: r.Workflow, ID: r.ID, State: string(r.State), Step: r.Step, Reason: r.Reason, Problem: r.problem(), Hash: r.Hash, Version: r.Version,
 		Started: r.Started, Updated: r.Updated, Overdue: r.overdue(), Undoing: open && r.Ending != "", Awaits: r.awaits(),
-		CID: r.CID, Channel: cmp.Or(r.Channel, r.Job), Keys: r.Keys, Actions: r.actions(m.deployed(r.Workflow)),
+		CID: r.CID, Channel: m.currentName(r.Origin), Keys: r.Keys, Actions: r.actions(m.deployed(r.Workflow)),
 	}
 	if r.Timer != "" {
 		out.Due = r.Due

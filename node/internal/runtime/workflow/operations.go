@@ -83,12 +83,7 @@ func (m *Runner) start(ctx context.Context, c *service.Call, id string) (started
 func (m *Runner) newRun(c *service.Call, id string) *run {
 	r := &run{odbTime: m.cfg.Now(), readAt: time.Now(), head: head{CID: c.CID, InputDigest: digest(string(c.Input))}}
 	r.Key, r.ID, r.Workflow, r.Hash = digest(c.Service, id), id, c.Service, c.Version()
-	if c.Exchange != nil {
-		r.Channel = c.Exchange.Channel
-	}
-	if job := c.Root().Job; job != nil {
-		r.Job = job.Name
-	}
+	r.Origin = m.originOf(c)
 	for _, k := range c.Keys() {
 		if k.Name != runKey {
 			r.Keys = append(r.Keys, api.BusinessKey(k))

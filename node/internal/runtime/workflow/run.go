@@ -76,8 +76,7 @@ type parking struct {
 type head struct {
 	Format      int               `json:"format"`
 	CID         string            `json:"cid,omitempty"`
-	Channel     string            `json:"channel,omitempty"`
-	Job         string            `json:"job,omitempty"`
+	Origin      origin            `json:"origin,omitzero"`
 	Keys        []api.BusinessKey `json:"keys,omitempty"`
 	InputDigest string            `json:"input_digest,omitempty"`
 	Restarts    int               `json:"restarts,omitempty"`

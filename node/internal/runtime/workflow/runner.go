@@ -71,6 +71,7 @@ type Runner struct {
 	writer    *writer
 	executing keyLocks
 	updating  keyLocks
+	snapshot  atomic.Pointer[odb.Snapshot]
 	running   atomic.Int64
 
 	leaving, aborted context.Context // end when no step may start, and when running steps are canceled
@@ -99,10 +100,11 @@ func (m *Runner) Run(ctx context.Context) error {
 	var consumer sync.WaitGroup
 	consumer.Go(func() {
 		defer close(m.left)
-		for backoff.Sleep(m.leaving, 100*time.Millisecond) { //nolint:contextcheck // it ends with ctx
+		for m.leaving.Err() == nil {
 			if m.cfg.AcceptsWork() {
 				m.consume(ctx)
 			}
+			backoff.SleepOr(ctx, 250*time.Millisecond, m.leaving.Done())
 		}
 	})
 	for backoff.Sleep(ctx, time.Minute) {

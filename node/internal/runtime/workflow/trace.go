@@ -3,7 +3,6 @@ package workflow
 import (
 	"context"
 	"net/http"
-	"strings"
 	"time"
 
 	"signalbox.internal/node/trace"
@@ -16,17 +15,13 @@ const Transport = "workflow"
 // runKey is the name of the business key that holds a run's ID.
 const runKey = "run"
 
-// RunOf returns the run that the source of a message with this [Transport] names.
-func RunOf(source string) (workflow, id string, ok bool) { return strings.Cut(source, "/") }
-
-// beginExchange can return nil. The entry belongs to the channel that started the run, so that the channel's
-// redaction applies.
+// beginExchange starts a run's entry in the message log. It can return nil.
 func (m *Runner) beginExchange(r *run, cid string) *trace.Exchange {
 	e := m.cfg.Tracer.Begin(cid, time.Now())
 	if e == nil {
 		return nil
 	}
-	e.Transport, e.Source, e.Channel = Transport, r.Workflow+"/"+r.ID, r.Channel
+	e.Transport, e.Source, e.StartedBy = Transport, r.Workflow+"/"+r.ID, m.currentName(r.Origin)
 	e.Track(trace.Key{Name: runKey, Value: r.ID})
 	for _, k := range r.Keys {
 		e.Track(trace.Key(k))

@@ -1,0 +1,65 @@
+package workflow
+
+import (
+	"testing"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+func newTestRun() *run {
+	r := &run{odbTime: time.Now(), readAt: time.Now()}
+	r.note(api.WorkflowEvent{Kind: kindStart})
+	return r
+}
+
+func TestSignalAgainstTimeout(t *testing.T) {
+	for name, c := range map[string]struct {
+		after time.Duration
+		state odb.WorkflowState
+		wins  bool
+	}{
+		"before the deadline": {59 * time.Minute, odb.WorkflowWaiting, true},
+		"at the deadline":     {time.Hour, odb.WorkflowWaiting, false},
+		"while paused":        {2 * time.Hour, odb.WorkflowPaused, true},
+	} {
+		r := newTestRun()
+		wait := func() { r.acceptWait(api.WorkflowEvent{Kind: kindWait, Name: "ok"}, []string{"ok"}, new("1h")) }
+		wait()
+		r.State, r.odbTime = c.state, r.odbTime.Add(c.after)
+		r.signal(api.WorkflowEvent{Kind: kindSignal, Name: "ok", Key: "1"})
+		wait()
+		r.resolveWait(true)
+		if waits, _ := r.requests(); (waits[0].Signal != "") != c.wins || (waits[1].Signal != "") == c.wins {
+			t.Errorf("%s: the waits got %q and %q; the first should get the signal: %t", name, waits[0].Signal, waits[1].Signal, c.wins)
+		}
+	}
+}
+
+func TestConfirmedResumeAsksUntilAStepDidNotHappen(t *testing.T) {
+	r := newTestRun()
+	r.resume("operator", true)
+	next := func(want string) {
+		t.Helper()
+		if err := r.accept(request{Steps: []stepRequest{{Name: "a", Service: "a", Lost: "again"}}}); err != nil || r.Steps[0].Status != want {
+			t.Fatalf("got %+v, %v; want the status %s", r.Steps, err, want)
+		}
+	}
+	next(stepUnknown)
+	r.settle(action{WorkflowAction: api.WorkflowAction{Result: []byte("1")}})
+	next(stepUnknown)
+	r.retry(action{})
+	r.applyOutcome(r.Steps[0], outcome{})
+	next(stepReady)
+}
+
+func TestLateResultEndsAnUnknownOutcome(t *testing.T) {
+	r := newTestRun()
+	r.accept(request{Steps: []stepRequest{{Name: "a", Service: "a"}}})
+	r.Steps[0].Status, r.Steps[0].CID = stepRunning, "attempt"
+	r.interrupt(r.Steps, "which failed")
+	if r.runnable() || r.record(outcome{cid: "other"}) || !r.record(outcome{cid: "attempt"}) || !r.runnable() {
+		t.Errorf("got the steps %+v, want only the attempt's own result to continue the run", r.Steps)
+	}
+}

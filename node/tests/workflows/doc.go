@@ -1,0 +1,2 @@
+// Package workflows tests durable workflows on complete nodes.
+package workflows
