@@ -43,13 +43,15 @@ func (m *Runner) call(ctx context.Context, c *service.Call) outcome {
 	if m.cfg.Uses != nil {
 		m.cfg.Uses.ServiceUsed(c.Message.Source, service.UseService, c.Service, fault.Status)
 	}
+	o := outcome{cid: c.CID, result: orNull(result), keys: slices.Clone(c.Keys())}
 	if e == nil {
-		return outcome{cid: c.CID, result: orNull(result)}
+		return o
 	}
 	// Only TypeScript cannot reach another system unobserved, so only there is an interruption harmless.
 	harmless := info.Engine == engine.TypeScript && (e.Code == service.CodeTimeout || e.Code == service.CodeCanceled)
 	uncertain := c.HasUnknownEffect() || service.OutcomeUnknown(e) && !harmless
-	o := outcome{cid: c.CID, class: classify(e, happened(), uncertain), err: bounded(api.WorkflowError{Code: e.Code, Message: fault.Message, Status: fault.Status, Details: encode(e.Details)})}
+	o.class = classify(e, happened(), uncertain)
+	o.err = bounded(api.WorkflowError{Code: e.Code, Message: fault.Message, Status: fault.Status, Details: encode(e.Details)})
 	var details struct {
 		RetryAfter float64 `json:"retry_after_ms"`
 	}

@@ -19,8 +19,6 @@ import (
 const (
 	// maxBacklog is the number of due wake-ups at which new runs are rejected.
 	maxBacklog = 1_000_000
-	// maxKeys is how many business keys a run inherits. A message with more is a batch of unrelated records.
-	maxKeys = 20
 	// rowBytes estimates the disk space of a run or signal without its content.
 	rowBytes = 1024
 )
@@ -84,14 +82,7 @@ func (m *Runner) newRun(c *service.Call, id string) *run {
 	r := &run{odbTime: m.cfg.Now(), readAt: time.Now(), head: head{CID: c.CID, InputDigest: digest(string(c.Input))}}
 	r.Key, r.ID, r.Workflow, r.Hash = digest(c.Service, id), id, c.Service, c.Version()
 	r.Origin = m.originOf(c)
-	for _, k := range c.Keys() {
-		if k.Name != runKey {
-			r.Keys = append(r.Keys, api.BusinessKey(k))
-		}
-	}
-	if len(r.Keys) > maxKeys {
-		r.Keys = nil
-	}
+	r.addKeys(c.Keys())
 	r.note(api.WorkflowEvent{Kind: kindStart, Input: c.Input, CID: c.CID})
 	return r
 }

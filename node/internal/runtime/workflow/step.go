@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/trace"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -38,6 +39,7 @@ type outcome struct {
 	class      outcomeClass
 	result     json.RawMessage
 	err        *api.WorkflowError
+	keys       []trace.Key
 	retryAfter time.Duration
 }
 
@@ -55,6 +57,7 @@ func (r *run) record(o outcome) bool {
 
 func (r *run) applyOutcome(s *step, o outcome) {
 	r.disarm()
+	r.addKeys(o.keys)
 	s.Error = o.err
 	switch {
 	case o.class == succeeded:

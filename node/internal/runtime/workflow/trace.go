@@ -3,8 +3,10 @@ package workflow
 import (
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 )
@@ -14,6 +16,23 @@ const Transport = "workflow"
 
 // runKey is the name of the business key that holds a run's ID.
 const runKey = "run"
+
+// maxKeys is how many business keys a run has. A message with more is a batch of unrelated records.
+const maxKeys = 20
+
+// addKeys adds the business keys of the starting message or of a step, unless they are too many.
+func (r *run) addKeys(keys []trace.Key) {
+	all := slices.Clone(r.Keys)
+	for _, k := range keys {
+		if k.Name != runKey && !slices.Contains(all, api.BusinessKey(k)) {
+			all = append(all, api.BusinessKey(k))
+		}
+		if len(all) > maxKeys {
+			return
+		}
+	}
+	r.Keys = all
+}
 
 // beginExchange starts a run's entry in the message log. It can return nil.
 func (m *Runner) beginExchange(r *run, cid string) *trace.Exchange {
