@@ -45,6 +45,8 @@ const suspension = Object.freeze({ name: "Suspension", message: "the workflow is
 /** After this many caught suspensions, the engine interrupts the function. */
 const maxCaught = 100;
 
+const { stringify } = JSON;
+
 function sortKeys(_key: string, value: any): unknown {
   if (typeof value !== "object" || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value;
   return Object.fromEntries(Object.keys(value).toSorted().map((key) => [key, value[key]]));
@@ -96,7 +98,7 @@ export function replay(run: (w: Workflow) => unknown, recorded: Recorded): objec
     const entry = history[used];
     if (end !== undefined || entry?.[0] !== "step" || entry[1] !== name) return undefined;
     if (entry[2] !== service && entry[2] !== (service as Service | undefined)?.name) return undefined;
-    const text = JSON.stringify(input) ?? "null";
+    const text = input === undefined ? "null" : stringify(input) ?? "null";
     return entry[3] === text || sameJson(entry[3] ?? "null", text) ? history[used++] : undefined;
   };
   const suspendStep = (...step: Parameters<typeof stepRequest>): never => suspend(() => ({ steps: [stepRequest(...step)] }));
@@ -104,7 +106,10 @@ export function replay(run: (w: Workflow) => unknown, recorded: Recorded): objec
 
   const w: Workflow = {
     id: recorded.id,
-    step: (name, service, input, options) => resultOf(matchStep(name, service, input) ?? suspendStep(name, service, input, options)),
+    step(name, service, input, options) {
+      const entry = matchStep(name, service, input) ?? suspendStep(name, service, input, options);
+      return entry[5] === null ? entry[4] : resultOf(entry); // saves a call for each replayed step
+    },
     parallel(steps: readonly ParallelStep[]): any {
       const valid: boolean = Array.isArray(steps) && steps.every((step) => typeof step === "object" && step !== null);
       if (!valid) misuse("w.parallel: expected a list of { name, service, input }");
