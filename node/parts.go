@@ -293,7 +293,7 @@ func (n *Node) openDemo(ctx context.Context) (err error) {
 	n.demo, err = demo.Open(ctx, demo.Config{
 		Node: n.cfg.Name, AnyPort: strings.HasSuffix(n.cfg.Traffic, ":0"), Snapshot: func() *odb.Snapshot { return n.rec.Snapshot() },
 		Deploy: n.deployDemo, Seal: n.sealer.Seal, Apply: n.store.Apply, Changed: n.changed, Audit: func(e odb.AuditEntry) { n.audit.Add(e) },
-		Traffic: func() string { return n.reach.TrafficURL() }, Runs: n.store.ListRuns,
+		Traffic: func() string { return n.reach.TrafficURL() }, Runs: n.store.ListRuns, Invoke: n.invoker.Invoke,
 	})
 	if err == nil {
 		n.onClose(ignoreClosed(n.demo.Close))

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -64,6 +65,23 @@ func TestDemoTour(t *testing.T) {
 		checkFaults(t, file, n.Do(http.MethodPost, "/demo/orders", sample(t, file), "Content-Type", contentType), 3)
 	}
 	checkFaults(t, "bad rates", n.Do(http.MethodPost, "/demo/rates", sample(t, "ecb-rates-bad.xml"), "Content-Type", asXML), 2)
+	approveDemoPurchase(t, n)
+}
+
+func approveDemoPurchase(t *testing.T, n *nodetest.Node) {
+	t.Helper()
+	ref := api.WorkflowRunRef{Workflow: "demo.purchases.approve", ID: "PR-1001"}
+	reaches := func(state string) {
+		testkit.Eventually(t, "the demo's run is "+state, func() bool {
+			run, err := n.API.WorkflowRun(t.Context(), ref.Workflow, ref.ID)
+			return err == nil && run.State == state
+		})
+	}
+	reaches("waiting")
+	if _, err := n.API.ActOnWorkflowRuns(t.Context(), api.RunSignal, api.WorkflowAction{Runs: []api.WorkflowRunRef{ref}, Signal: "approved"}); err != nil {
+		t.Fatal(err)
+	}
+	reaches("done")
 }
 
 // checkFaults wants a problem document that lists so many faults.

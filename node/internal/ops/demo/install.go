@@ -11,6 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 )
 
@@ -22,6 +24,8 @@ const (
 
 	generatorName = "demo.generator" // the traffic generator's connection, which shares that address
 	trafficJob    = "demo.traffic"
+
+	workflowPackage = "demo-purchases"
 )
 
 // Config is what the demo needs of the node that shows it.
@@ -36,6 +40,7 @@ type Config struct {
 	Audit    func(odb.AuditEntry)
 	Traffic  func() string // URL of the node's traffic port
 	Runs     func(context.Context, odb.RunQuery) ([]odb.Run, error)
+	Invoke   func(context.Context, *service.Call) ([]byte, error)
 }
 
 // Demo is the demo on a node: the partner's stand-in and what is deployed.
@@ -199,5 +204,25 @@ func (d *Demo) installPackages(ctx context.Context, actor odb.Actor) error {
 	if len(pkgs) == 0 {
 		return nil
 	}
-	return d.cfg.Deploy(ctx, actor, "install the demo", pkgs)
+	const reason = "install the demo"
+	err = d.cfg.Deploy(ctx, actor, reason, pkgs)
+	others := slices.DeleteFunc(slices.Clone(pkgs), func(p Package) bool { return p.Name == workflowPackage })
+	switch {
+	case len(others) == len(pkgs):
+		return err
+	case err == nil:
+		d.startRun(ctx)
+	case len(others) > 0:
+		return d.cfg.Deploy(ctx, actor, reason, others)
+	}
+	return nil // during a rolling upgrade, the cluster rejects the workflow; a later start installs it
+}
+
+// startRun starts a run that waits for an approval.
+func (d *Demo) startRun(ctx context.Context) {
+	call := &service.Call{
+		CID: trace.NewCID(), Service: "demo.purchases.approve", Channel: "admin",
+		Input: []byte(`{"no":"PR-1001","item":"Label printer","amount":"480.00"}`),
+	}
+	_, _ = d.cfg.Invoke(ctx, call) //nolint:errcheck // the message log has the failure, which must not stop the node
 }
