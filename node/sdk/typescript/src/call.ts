@@ -64,7 +64,8 @@ export class CallContext implements Ctx {
 
   /** Returns the host of a context, for operations that are not part of `Ctx`. */
   static hostOf(ctx: Ctx): Host {
-    return (ctx as CallContext).#host;
+    if (!(ctx instanceof CallContext)) throw new TypeError("expected the context of a call; in a test, use fakeCtx");
+    return ctx.#host;
   }
 
   get conn(): Connections {

@@ -62,49 +62,50 @@ function resultOf(entry: Entry): any {
   return entry[4];
 }
 
-let interruptible: (() => void) | undefined;
+/** The progress of one replay. */
+interface State {
+  used: number;
+  caught: number;
+  /** The first request or mistake is final, whatever the function does with the exception. */
+  end: { request: object } | { bug: unknown } | undefined;
+}
 
-/** Runs the function of the current replay. The engine calls this, so that it can interrupt only that function. */
-export const enterReplay = (): void => interruptible?.();
+function finish(state: State, request: () => object): void {
+  try {
+    const outcome = state.end ?? { request: request() };
+    state.end ??= outcome;
+  } catch (bug) {
+    state.end ??= { bug };
+  }
+}
 
-/** Returns the function's next request with the number of entries that it matched, or throws the function's bug. */
-export function replay(run: (w: Workflow) => unknown, recorded: Recorded): object {
+function unwind(state: State, request: () => object): never {
+  finish(state, request);
+  if (++state.caught > maxCaught) nodeHost("call.interrupt", null);
+  // oxlint-disable-next-line typescript/only-throw-error -- see suspension
+  throw suspension;
+}
+
+const misuse = (state: State, message: string): never => unwind(state, () => { throw new TypeError(message); });
+
+function newWorkflow(state: State, recorded: Recorded): Workflow {
   const history = recorded.history ?? [];
-  let used = 0;
-  let caught = 0;
-  // The first request or mistake is final, whatever the function does with the exception.
-  let end: { request: object } | { bug: unknown } | undefined;
-
-  const finish = (request: () => object): void => {
-    try {
-      const outcome = end ?? { request: request() };
-      end ??= outcome;
-    } catch (bug) {
-      end ??= { bug };
-    }
-  };
-  const suspend = (request: () => object): never => {
-    finish(request);
-    if (++caught > maxCaught) nodeHost("call.interrupt", null);
-    // oxlint-disable-next-line typescript/only-throw-error -- see suspension
-    throw suspension;
-  };
-  const misuse = (message: string): never => suspend(() => { throw new TypeError(message); });
+  const suspend = (request: () => object): never => unwind(state, request);
   const match = (kind: string, name = ""): Entry | undefined => {
-    const entry = history[used];
-    return end === undefined && entry?.[0] === kind && entry[1] === name ? history[used++] : undefined;
+    const entry = history[state.used];
+    return state.end === undefined && entry?.[0] === kind && entry[1] === name ? history[state.used++] : undefined;
   };
   const matchStep = (name: string, service: Service | string, input: unknown): Entry | undefined => {
-    const entry = history[used];
-    if (end !== undefined || entry?.[0] !== "step" || entry[1] !== name) return undefined;
+    const entry = history[state.used];
+    if (state.end !== undefined || entry?.[0] !== "step" || entry[1] !== name) return undefined;
     if (entry[2] !== service && entry[2] !== (service as Service | undefined)?.name) return undefined;
     const text = input === undefined ? "null" : stringify(input) ?? "null";
-    return entry[3] === text || sameJson(entry[3] ?? "null", text) ? history[used++] : undefined;
+    return entry[3] === text || sameJson(entry[3] ?? "null", text) ? history[state.used++] : undefined;
   };
   const suspendStep = (...step: Parameters<typeof stepRequest>): never => suspend(() => ({ steps: [stepRequest(...step)] }));
   const value = (kind: string) => (): string => (match(kind) ?? suspend(() => ({ value: kind })))[4] as string;
 
-  const w: Workflow = {
+  return {
     id: recorded.id,
     step(name, service, input, options) {
       const entry = matchStep(name, service, input) ?? suspendStep(name, service, input, options);
@@ -112,7 +113,7 @@ export function replay(run: (w: Workflow) => unknown, recorded: Recorded): objec
     },
     parallel(steps: readonly ParallelStep[]): any {
       const valid: boolean = Array.isArray(steps) && steps.every((step) => typeof step === "object" && step !== null);
-      if (!valid) misuse("w.parallel: expected a list of { name, service, input }");
+      if (!valid) misuse(state, "w.parallel: expected a list of { name, service, input }");
       return steps.map((step, i) => matchStep(step.name, step.service, step.input) ?? suspend(() => ({
         steps: steps.slice(i).map(({ name, service, input, ...options }) => stepRequest(name, service, input, options)),
       }))).map(resultOf);
@@ -127,27 +128,36 @@ export function replay(run: (w: Workflow) => unknown, recorded: Recorded): objec
     fail: (message) => suspend(() => ({ fail: { code: "workflow.failed", message: nonEmpty(message, "the message of w.fail") } })),
     restart: (input) => suspend(() => ({ restart: encode(input, "the input of w.restart") })),
   };
+}
 
+let interruptible: (() => void) | undefined;
+
+/** Runs the function of the current replay. The engine calls this, so that it can interrupt only that function. */
+export const enterReplay = (): void => interruptible?.();
+
+/** Returns the function's next request with the number of entries that it matched, or throws the function's bug. */
+export function replay(run: (w: Workflow) => unknown, recorded: Recorded): object {
+  const state: State = { used: 0, caught: 0, end: undefined };
   interruptible = () => {
     try {
-      const result = run(w);
+      const result = run(newWorkflow(state, recorded));
       if (result instanceof Promise) {
         result.catch(() => undefined);
-        end = { bug: new TypeError("the workflow returned a promise; remove async and await, because the methods of w return their results directly") };
+        state.end = { bug: new TypeError("the workflow returned a promise; remove async and await, because the methods of w return their results directly") };
       }
-      finish(() => ({ result: encode(result, "the workflow's result") }));
+      finish(state, () => ({ result: encode(result, "the workflow's result") }));
     } catch (e) {
-      end ??= e instanceof StepError ? { request: { fail: { code: e.code, message: e.message, status: e.status, details: e.details } } } : { bug: e };
+      state.end ??= e instanceof StepError ? { request: { fail: { code: e.code, message: e.message, status: e.status, details: e.details } } } : { bug: e };
     }
   };
-  guard(misuse);
+  guard((message) => misuse(state, message));
   try {
     nodeHost("call.replay", null);
   } finally {
     guard(undefined);
     interruptible = undefined;
   }
-  if (end === undefined) throw new Error("the workflow's function was interrupted");
-  if ("bug" in end) throw end.bug;
-  return { used, ...end.request };
+  if (state.end === undefined) throw new Error("the workflow's function was interrupted");
+  if ("bug" in state.end) throw state.end.bug;
+  return { used: state.used, ...state.end.request };
 }
