@@ -333,4 +333,12 @@ func recoveryCalls(t *testing.T, c *client.Client) {
 	problemOf(t, err, http.StatusNotFound)
 	_, err = c.ReleaseOnce(ctx, client.OnceDecision{Key: "none"})
 	problemOf(t, err, http.StatusNotFound)
+	must2(c.Workflows(ctx))(t)
+	must2(c.WorkflowRuns(ctx, api.WorkflowQuery{Workflow: "w", State: "parked", Step: "s", Reason: "r", Q: "q", After: "a", Limit: 1}))(t)
+	_, err = c.WorkflowRun(ctx, "w", "none")
+	problemOf(t, err, http.StatusNotFound)
+	for _, action := range []string{api.RunSignal, api.RunRetry, api.RunSettle, api.RunCancel, api.RunResume, api.RunMigrate} {
+		_, err = c.ActOnWorkflowRuns(ctx, action, api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: "w", ID: "none"}}})
+		problemOf(t, err, http.StatusNotFound)
+	}
 }

@@ -1,0 +1,212 @@
+package workflows
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/nodetest"
+	"signalbox.internal/odb"
+)
+
+// as returns the client of a new account that is named after its role.
+func (r *rig) as(role odb.Role) *client.Client {
+	r.T.Helper()
+	r.text(r.API.CreateAccount(r.T.Context(), api.CreateAccount{Name: string(role), Role: role}))
+	token, err := r.API.CreateToken(r.T.Context(), api.CreateToken{Account: string(role), NoExpiry: true})
+	r.text(nil, err)
+	return nodetest.NewClient(r.T, r.Control, r.CA, token.Secret)
+}
+
+// text returns a successful response as JSON.
+func (r *rig) text(v any, err error) string {
+	r.T.Helper()
+	if err != nil {
+		r.T.Fatal(err)
+	}
+	text, _ := json.Marshal(v)
+	return string(text)
+}
+
+func wantNoText(t *testing.T, got string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if strings.Contains(got, part) {
+			t.Errorf("got %s, want it without %q", got, part)
+		}
+	}
+}
+
+func TestAdminContentAndAudit(t *testing.T) {
+	t.Parallel()
+	r, ctx := newRig(t, order), t.Context()
+	const channel = "kind: channel\nname: %s\nspec: {method: POST, path: /start, service: flow, track: {order: 'no'}, messages: {redact: [iban], keep: all, content: %s}}"
+	r.Apply(fmt.Sprintf(channel, "start", "all") + "\n---\nkind: secret\nname: key\nspec: {value: s3cr3t-key, packages: [shop]}")
+	operator, support := r.as(odb.Operator), r.as(odb.Support)
+	approval := api.WorkflowAction{Signal: "approved", Data: []byte(`{"iban":"DE-89","note":"checked twice"}`)}
+	for _, id := range []string{"a/1", "b"} {
+		r.post("/start", `{"no":"`+id+`","iban":"DE-89","item":"red lamp","auth":"s3cr3t-key"}`, http.StatusOK)
+		r.await(id, "waiting")
+		approval.Runs = append(approval.Runs, api.WorkflowRunRef{Workflow: "flow", ID: id})
+	}
+	approval.Runs = append(approval.Runs, api.WorkflowRunRef{Workflow: "flow", ID: "absent"})
+	def, err := r.API.Definition(ctx, "channel", "start")
+	r.text(nil, err)
+	r.text(r.API.RenameDefinition(ctx, def, api.RenameDefinition{Name: "orders"}))
+	r.on("charge", disconnect, disconnect)
+	r.text(operator.ActOnWorkflowRuns(ctx, api.RunSignal, approval))
+	step := r.await("a/1", "parked").Pending[0]
+
+	shown := r.text(operator.WorkflowRun(ctx, "flow", "a/1"))
+	wantText(t, shown, "red lamp", "checked twice", `"by":"operator"`, `"redacted":true`)
+	wantNoText(t, shown, "DE-89", "s3cr3t")
+	hidden := r.text(support.WorkflowRun(ctx, "flow", "a/1")) + r.text(operator.WorkflowRuns(ctx, api.WorkflowQuery{}))
+	wantText(t, hidden, "requires the role operator", "may have happened")
+	wantNoText(t, hidden, `"input"`, `"result"`, `"details"`)
+
+	messages, err := r.API.Messages(ctx, api.MessageQuery{CID: step.CID})
+	wantText(t, r.text(messages, err), `"workflow":"flow","run":"a/1"`)
+	stored := r.text(r.API.MessageContent(ctx, messages.Items[0].ID))
+	wantText(t, stored, "red lamp")
+	wantNoText(t, stored, "DE-89", "s3cr3t")
+	wantText(t, r.text(r.API.Timeline(ctx, "order=a/1")), `"service":"shop.reserve"`, `"service":"shop.charge"`)
+
+	log := r.text(r.API.Audit(ctx, api.AuditQuery{Actor: "operator", Action: "signalWorkflowRuns"}))
+	wantText(t, log, `"workflow/flow/a/1"`, `"workflow/flow/b"`, "signal approved")
+	wantNoText(t, log, "absent", "checked twice")
+	reads := r.text(r.API.Audit(ctx, api.AuditQuery{Action: "showWorkflowRun", Subject: "workflow/flow/a/1"}))
+	wantText(t, reads, `"operator"`)
+	wantNoText(t, reads, `"support"`)
+
+	for _, result := range []string{`{"a":["\u2026"]}`, `"Bearer •••"`} {
+		_, err := operator.ActOnWorkflowRuns(ctx, api.RunSettle, api.WorkflowAction{Runs: approval.Runs, Result: []byte(result)})
+		wantText(t, fmt.Sprint(err), "placeholder")
+	}
+	r.Apply(fmt.Sprintf(channel, "orders", "none"))
+	wantNoText(t, r.text(operator.WorkflowRun(ctx, "flow", "b")), "red lamp")
+}
+
+func TestAdminCannotResendAStep(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	r, ctx := newRig(t, `return w.step("pay", "pay", o);`), t.Context()
+	r.Deploy("pay", `import { service } from "@signalbox/sdk";
+export const pay = service({ name: "pay", handle: (ctx) => ctx.once("pay/a", () => ctx.conn.http("partner").post("/charge", {}).status) });`)
+	r.on("charge", disconnect)
+	r.start("a")
+	cid, input := r.await("a", "parked").Pending[0].CID, "{}"
+	for _, in := range []api.Resend{{IDs: []string{cid}}, {IDs: []string{cid}, Input: &input}, {Query: &api.MessageQuery{Transport: "workflow"}}} {
+		wantText(t, r.text(r.API.Resend(ctx, in)), `"skipped"`, "signalbox workflow retry flow a")
+	}
+	wantText(t, r.text(r.API.Resend(ctx, api.Resend{Query: &api.MessageQuery{}})), `"items":[]`)
+	wantText(t, r.text(r.API.Messages(ctx, api.MessageQuery{Unresolved: true})), `"items":[]`)
+	testkit.Succeeds(t, func() error {
+		s, err := r.API.Status(ctx)
+		health := r.text(s.Health, err)
+		if !strings.Contains(health, "Workflow flow has 1 parked run.") || !strings.Contains(health, "1 unknown outcome") {
+			return fmt.Errorf("health is %s", health)
+		}
+		wantNoText(t, health, "unresolved")
+		return nil
+	})
+	flow, err := r.API.Flow(ctx)
+	wantText(t, r.text(flow, err), `"workflow":true`, `"from":"service/flow","to":"service/pay"`)
+	for _, n := range flow.Nodes {
+		if n.Count > 1 {
+			t.Errorf("%s %s has %d calls, want at most 1", n.Kind, n.Name, n.Count)
+		}
+	}
+
+	lost := r.lost(2)
+	wantText(t, r.text(r.API.SettleOnce(ctx, api.OnceDecision{Key: lost[0].Key, Result: []byte("17")})), `"resent":[]`, "signalbox workflow retry flow a")
+	r.text(r.API.ReleaseOnce(ctx, api.OnceDecision{Key: lost[1].Key}))
+	wantText(t, string(r.await("a", "done").Result), "17")
+	r.wantCalls("charge")
+}
+
+// lost waits for a number of unknown outcomes, which it reads one per page.
+func (r *rig) lost(want int) (all []api.OnceRecord) {
+	r.T.Helper()
+	testkit.Succeeds(r.T, func() error {
+		all = nil
+		for q := (api.OnceQuery{Lost: true, Limit: 1}); len(all) <= want; {
+			page, err := r.API.OnceRecords(r.T.Context(), q)
+			r.text(nil, err)
+			if all, q.After = append(all, page.Items...), page.Next; q.After == "" {
+				break
+			}
+		}
+		if len(all) != want {
+			return fmt.Errorf("got %+v, want %d unknown outcomes", all, want)
+		}
+		return nil
+	})
+	return all
+}
+
+func TestAdminDecidesEachAttemptOnce(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	r, ctx := newRig(t, `return w.parallel([1, 2].map((input) => ({ name: "charge", service: "shop.charge", input })));`), t.Context()
+	r.on("charge", disconnect, disconnect, disconnect)
+	r.start("a/1 %")
+	lost := r.lost(2)
+	wantText(t, r.text(lost[0], nil), `"kind":"step"`, `"run":"a/1 %","step":"charge"`)
+	r.text(r.API.SettleOnce(ctx, api.OnceDecision{Key: lost[0].Key, Version: lost[0].Version, Result: []byte("null")}))
+	r.text(r.API.ReleaseOnce(ctx, api.OnceDecision{Key: lost[1].Key, Version: lost[1].Version}))
+	again := r.lost(1)[0]
+	for want, in := range map[string]api.OnceDecision{
+		"does not wait": {Key: lost[0].Key}, "has run again": {Key: again.Key}, again.Version: {Key: again.Key, Version: lost[1].Version},
+		"no such key": {Key: "signalbox/step/%/x/y"}, "always continues": {Key: again.Key, Version: again.Version, NoResend: true},
+	} {
+		_, err := r.API.ReleaseOnce(ctx, in)
+		wantText(t, fmt.Sprint(err), want)
+	}
+	r.text(r.API.SettleOnce(ctx, api.OnceDecision{Key: again.Key, Version: again.Version, Result: []byte("17")}))
+	wantText(t, string(r.await("a/1 %", "done").Result), "null", "17")
+	r.wantCalls("charge charge charge")
+}
+
+func TestAdminWarnsOfRemovedSteps(t *testing.T) {
+	t.Parallel()
+	r, ctx := newRig(t, `w.wait("approved"); w.step("pack", "pack", o);`), t.Context()
+	code := func(name string) []api.Package {
+		source := `import { service } from "@signalbox/sdk"; export const s = service({ name: "` + name + `", handle: () => 1 });`
+		return []api.Package{api.NewPackage("store", map[string][]byte{"main.ts": []byte(source)})}
+	}
+	with, without := code("pack"), code("other")
+	r.start("a")
+	r.text(r.API.Deploy(ctx, api.DeployRequest{Packages: without}))
+	added, err := r.API.Deploy(ctx, api.DeployRequest{Packages: with})
+	wantNoText(t, r.text(added, err), "open runs")
+	warned := func(v any, err error) {
+		t.Helper()
+		if got := r.text(v, err); strings.Count(got, "removes the service pack, which open runs of flow need") != 1 {
+			t.Errorf("got %s, want one warning", got)
+		}
+		r.text(r.API.Deploy(ctx, api.DeployRequest{Packages: with}))
+	}
+	warned(r.API.Check(ctx, api.CheckRequest{Packages: without}))
+	warned(r.API.Plan(ctx, api.PlanRequest{Documents: []api.Document{}, Packages: without}))
+	for _, dryRun := range []bool{true, false} {
+		warned(r.API.Revert(ctx, api.RevertRequest{Revision: added.Revision, DryRun: dryRun}))
+		warned(r.API.Rollback(ctx, api.RollbackRequest{Revision: added.Revision - 1, DryRun: dryRun}))
+	}
+	warned(r.API.Deploy(ctx, api.DeployRequest{Packages: without}))
+	warned(r.API.Apply(ctx, api.ApplyRequest{Documents: []api.Document{}, Packages: without}))
+	promotion := api.MergeRequest{Packages: without, Answers: api.MergeAnswers{Take: []string{"all"}}}
+	warned(r.API.PlanMerge(ctx, promotion))
+	warned(r.API.Merge(ctx, promotion))
+	def, err := r.API.Definition(ctx, "service", "pack")
+	r.text(nil, err)
+	warned(r.API.DeleteDefinition(ctx, def, ""))
+
+	r.approve("a")
+	r.await("a", "done")
+	wantNoText(t, r.text(r.API.Deploy(ctx, api.DeployRequest{Packages: without})), "open runs")
+}
