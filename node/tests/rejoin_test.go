@@ -83,7 +83,7 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 			wrongLetters := func(s api.Subscription) bool { return s.DeadLetters != letters }
 			all, err := nodes[0].API.Subscriptions(ctx)
 			if err == nil && (found != findings || all[len(all)-1].Delayed != 2 || slices.ContainsFunc(all, wrongLetters)) {
-				err = fmt.Errorf("got %d findings and %+v, want %d and %d dead letters", found, all, findings, letters)
+				err = fmt.Errorf("got %d findings and %+v, want %d and %d dead letters; all findings: %+v", found, all, findings, letters, status(t, nodes[0]).Health.Findings)
 			}
 			return err
 		})
@@ -127,6 +127,10 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 	nodes[1].Apply(strings.ReplaceAll(helloChannel, "/hello", "/ahead"))
 	nodes[1].Apply(strings.ReplaceAll(helloChannel, "/hello", "/separated"))
 	serveAll(t, nodes[1:], "/separated")
+	testkit.Eventually(t, "the audit entries leave the spool", func() bool { // the merge finds revocations by them
+		found, err := nodes[2].API.Audit(ctx, client.AuditQuery{Action: "signOutAccount"})
+		return err == nil && len(found.Items) > 0
+	})
 	check(nil, errors.Join(nodes[1].Stop(), nodes[2].Stop()))
 	addWorkflowRun(t, nodes[1].Dir)
 	addWorkflowRun(t, nodes[2].Dir)
@@ -180,11 +184,11 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 // addWorkflowRun stores a waiting run in the replica of a stopped node.
 func addWorkflowRun(t *testing.T, dir string) {
 	t.Helper()
-	files, _ := filepath.Glob(filepath.Join(dir, "replica", "state*.sqlite"))
+	files, _ := fs.Glob(os.DirFS(dir), "replica/state*.sqlite")
 	if len(files) != 1 {
 		t.Fatalf("got the state files %q, want one", files)
 	}
-	db, err := sqldb.OpenReplica(t.Context(), files[0], time.Now, nil)
+	db, err := sqldb.OpenReplica(t.Context(), filepath.Join(dir, files[0]), time.Now, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
