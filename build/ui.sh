@@ -88,6 +88,7 @@ pictures)
 	mkdir -p ../build/dev
 	echo "==> node e2e/pictures.mjs (into docs/images)"
 	(cd .. && go build -o build/dev/pictures-node ./node/cmd/signalbox && go build -o build/dev/e2e-console ./app/console)
+	node e2e/builderpicture.mjs ../build/dev/pictures-node ../build/dev/e2e-console ../docs/images
 	node e2e/pictures.mjs ../build/dev/pictures-node ../build/dev/e2e-console ../docs/images
 	;;
 *)
