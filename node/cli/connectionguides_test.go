@@ -42,7 +42,7 @@ func TestRedisGuide(t *testing.T) {
 func TestLDAPGuide(t *testing.T) {
 	t.Parallel()
 	s := testservers.Slapd(t, "", "")
-	followConnectionGuide(t, "ldap.md", "port: 389", fmt.Sprint("port: ", s.Port), "$LDAP_PASSWORD", s.Password)
+	followConnectionGuide(t, "ldap.md", "port=389", fmt.Sprint("port=", s.Port), "$LDAP_PASSWORD", s.Password)
 }
 
 func TestHL7Guide(t *testing.T) {
@@ -57,7 +57,7 @@ func TestHL7Guide(t *testing.T) {
 
 func TestModbusGuide(t *testing.T) {
 	t.Parallel()
-	followConnectionGuide(t, "modbus.md", "port: 5020", fmt.Sprint("port: ", testservers.Modbus(t).Port))
+	followConnectionGuide(t, "modbus.md", "port=5020", fmt.Sprint("port=", testservers.Modbus(t).Port))
 }
 
 func TestOPCUAGuide(t *testing.T) {
