@@ -1,4 +1,4 @@
-"""One test for each row of the table of profiles in docs/guides/zato.md."""
+"""One test for each row of the table of profiles in docs/reference/zato.md."""
 
 from kit import PROFILES, assigning, failure, received, request, sent, service
 

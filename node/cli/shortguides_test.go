@@ -1,0 +1,9 @@
+package cli_test
+
+import "testing"
+
+func TestTablesGuide(t *testing.T) { runGuideThen(t, "tables.md", "") }
+
+func TestSpreadsheetsGuide(t *testing.T) { runGuideThen(t, "spreadsheets.md", "") }
+
+func TestZatoPubSubGuide(t *testing.T) { runGuideThen(t, "zato-pubsub.md", "") }
