@@ -62,6 +62,9 @@ func (m *Runner) replay(ctx context.Context, r *run, hash string) (request, *par
 	}
 	history := fmt.Appendf(nil, `{"id":%s,"history":[%s]}`, encode(r.ID), bytes.Join(entries, []byte(",")))
 	out, err := m.code.call(ctx, r, hash, history)
+	if err != nil && ctx.Err() == nil { // a killed worker or a suspended host must not park the run
+		out, err = m.code.call(ctx, r, hash, history)
+	}
 	if err == nil {
 		err = json.Unmarshal(out, &q)
 	}
