@@ -33,6 +33,7 @@ var routeSections = []section{
 	{"Configuration history", "history diff state rollback merge drift revert verify"},
 	{"Services", "services deploy invocations"},
 	{"Jobs", "jobs runs schedule"},
+	{"Workflows", "workflows workflow-run workflow-runs"},
 	{"Shared state", "kv dictionaries once"},
 	{"Messages and traces", "messages trace"},
 	{"Consumers and topics", "consumers subscriptions topics"},

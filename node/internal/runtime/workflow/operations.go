@@ -21,6 +21,9 @@ const (
 	maxBacklog = 1_000_000
 	// rowBytes estimates the disk space of a run or signal without its content.
 	rowBytes = 1024
+
+	codeNotFound = "workflow.not_found"
+	codeFinished = "workflow.finished"
 )
 
 // Operations returns the host operations that start and signal runs.
@@ -164,8 +167,7 @@ func (m *Runner) defaultID(c *service.Call, content ...string) string {
 
 // operationError converts an error for a service. The text omits the ODB's errors, which can name hosts.
 func operationError(what string, err error) *service.Error {
-	const unavailable = "workflow.unavailable"
-	e := service.Errorf(http.StatusServiceUnavailable, unavailable, "%s: %v", what, err)
+	e := service.Errorf(http.StatusServiceUnavailable, "workflow.unavailable", "%s: %v", what, err)
 	e.Details = map[string]any{"sent": false}
 	_, tooLarge := errors.AsType[sizeError](err)
 	_, full := errors.AsType[capacityError](err)
@@ -178,9 +180,9 @@ func operationError(what string, err error) *service.Error {
 	case full:
 		e.Message += "; try again later"
 	case odb.KindOf(err) == odb.NotFound:
-		e.Code = "workflow.not_found"
+		e.Code = codeNotFound
 	case errors.Is(err, errFinished):
-		e.Code, e.Status = "workflow.finished", http.StatusConflict
+		e.Code, e.Status = codeFinished, http.StatusConflict
 	case tooLarge:
 		e.Code, e.Status = service.CodeTooLarge, http.StatusRequestEntityTooLarge
 	default:

@@ -57,9 +57,9 @@ func (m *Runner) report(ctx context.Context, r *run) {
 	var fault trace.Fault
 	if parked {
 		m.log.WarnContext(ctx, "run parked", "workflow", r.Workflow, "run", r.ID, "step", r.Step, "reason", r.Reason)
-		fault = trace.Fault{Status: http.StatusFailedDependency, Code: "workflow." + r.Reason, Message: "the run is parked"}
+		fault = trace.Fault{Status: http.StatusFailedDependency, Code: "workflow.parked", Message: "the run is parked: " + r.Reason}
 	} else if r.Ending != "" {
-		fault = trace.Fault{Status: http.StatusConflict, Code: "workflow." + string(r.State), Message: "the run has ended as " + string(r.State)}
+		fault = trace.Fault{Status: http.StatusConflict, Code: "workflow.failed", Message: "the run has ended as " + string(r.State)}
 	}
 	if e := m.beginExchange(r, trace.NewCID()); e != nil {
 		e.Service, e.Version, e.Fault, e.Status = r.Workflow, r.Hash, fault, max(fault.Status, http.StatusOK)

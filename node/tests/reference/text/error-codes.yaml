@@ -664,6 +664,37 @@
       meaning: A lost host that returns alone discards its changes and rejoins.
     - code: split
       meaning: Lost hosts that return together can form a second cluster.
+    - code: workflows
+      meaning: Unfinished workflow runs are paused.
+- title: Workflows
+  intro: Services get the first three codes when they start or signal a [workflow](workflows.md). The others appear in runs and in the message log.
+  codes:
+    - code: workflow.unavailable
+      status: [503]
+      meaning: The ODB is unavailable or nearly full, too many runs wait for a node, or a member has an older release. Repeat the call with the same ID.
+    - code: workflow.not_found
+      status: [503]
+      meaning: The run has not started yet, or retention has deleted it.
+    - code: workflow.finished
+      status: [409]
+      meaning: The run has finished or is being undone, so it accepts no signal.
+    - code: workflow.canceled
+      meaning: An operator canceled the run.
+    - code: workflow.failed
+      status: [409]
+      meaning: The function called `w.fail`. In the message log, the run has failed or was canceled.
+    - code: workflow.interrupted
+      meaning: The step's node failed before it stored the outcome.
+    - code: workflow.parked
+      status: [424]
+      meaning: The run waits for an operator.
+    - code: workflow.restored
+      meaning: The step may have happened after the backup was created.
+    - code: workflow.skipped
+      meaning: The run was canceled before the step had an effect.
+    - code: workflow.step_failed
+      status: [422]
+      meaning: An operator rejected the step with `workflow settle --fail`.
 - title: Samples of integrations
   intro: The [builder](../guides/mapper.md) reports these codes when it analyzes a sample.
   codes:
