@@ -54,13 +54,14 @@ function Steps({ cluster, timeline: { key, messages, calls, more, coverage, scop
 
 function Step({ cluster, message, calls }: { cluster: Cluster; message: Message; calls: Span[] }) {
   const { at, attempt = 1, error } = message
+  const isStep = message.run !== undefined && message.service !== message.workflow
   const facts = [message.resent && t('trace.resend'), message.corrected_by && `${t('correct.by')} ${message.corrected_by}`,
     attempt > 1 && t('trace.attempt', { n: attempt }), message.transport, message.service, message.node, took(message.took_ms)]
   return (
     <li>
       <time className="small" dateTime={at} title={at}>{timeAs(at, { month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' })}</time>
       <div>
-        <a href={traceAt(cluster.id, message.cid, { message: message.id })}><strong>{titleOf(message)}</strong></a>
+        <a href={traceAt(cluster.id, message.cid, { message: message.id })}><strong>{isStep ? t('workflows.event.step', { name: message.service ?? '' }) : titleOf(message)}</strong></a>
         <div className="quiet small">{facts.filter(Boolean).join(' · ')}</div>
         <div className="small"><Keys cluster={cluster} message={message} /></div>
         {message.workflow && message.run && <div className="small"><a href={runAt(cluster.id, message.workflow, message.run)}>{t('workflows.open')}</a></div>}

@@ -35,7 +35,8 @@ export function ActionDialog({ cluster, preset, runs, onClose }: Intent & { clus
     notify(t(`workflows.done.${verb}`, { n: 1 }))
     onClose()
   })
-  if (batch.progress && showsResults(batch)) return <Results cluster={cluster} verb={verb} batch={batch} progress={batch.progress} onClose={onClose} />
+  const brief = batch.running && runs.length === 1 && verb !== 'migrate' // the button's spinner is enough
+  if (batch.progress && !brief && showsResults(batch)) return <Results cluster={cluster} verb={verb} batch={batch} progress={batch.progress} onClose={onClose} />
   const targets = isDecision(verb) ? group?.runs ?? [] : eligible
   const complete = requestOf(draft, targets, group?.step)
   const request = complete && verb === 'migrate' ? { ...complete, dry_run: true } : complete

@@ -21,7 +21,7 @@ export function ActionFields(props: Props) {
 function Json({ draft: { json = '' }, set, label, description }: Pick<Props, 'draft' | 'set'> & { label: string; description: string }) {
   return (
     <Textarea
-      label={label} description={description} rows={3} spellCheck={false} classNames={{ input: 'mono' }}
+      label={label} description={description} minRows={3} spellCheck={false} classNames={{ input: 'mono' }}
       value={json} onChange={(event) => set({ json: event.currentTarget.value })} error={isInvalid(json) && t('outcomes.result.invalid')}
     />
   )

@@ -27,7 +27,7 @@ export function Results({ cluster, verb, batch, progress, onClose }: { cluster: 
         {' '}{planned ? t('workflows.migrate.dryRun') : unchanged.length > 0 && t('workflows.unchanged', { n: unchanged.length })}
       </p>
       {error && <><Failed error={error} /><p>{t('workflows.repeatable')}</p></>}
-      {outcomes.length > 0 && <Outcomes cluster={cluster} outcomes={[...unchanged, ...changed]} planned={planned} />}
+      {outcomes.length > 0 && <Outcomes cluster={cluster} outcomes={[...unchanged, ...changed.filter((one) => one.detail), ...changed.filter((one) => !one.detail)]} planned={planned} />}
       <div className="row end">
         {running ? <Button variant="default" onClick={batch.stop}>{t('resend.stop')}</Button> : <Button variant="default" onClick={onClose}>{t('action.close')}</Button>}
         {!running && (remaining > 0 || failed) && <Button onClick={() => batch.send(withoutUnavailable(progress))}>{t(failed ? 'action.retry' : 'workflows.continue')}</Button>}

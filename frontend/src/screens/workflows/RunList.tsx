@@ -11,7 +11,7 @@ import { Blank, Shown } from '../../shared/ui/states'
 import { Ago, In } from '../../shared/ui/time'
 import { t } from '../../text'
 import { ActionDialog, FilterActionDialog } from './ActionDialog'
-import { offered, permitted, type Verb } from './actions'
+import { offered, permitted, retryingStep, type Verb } from './actions'
 import { isOpen } from './filter'
 import { reasonLabel, RunState, spaced, stateLabel } from './labels'
 import { useRuns } from './queries'
@@ -20,15 +20,19 @@ const rowID = (run: WorkflowRun) => `${run.workflow}/${run.id}`
 
 export function RunList({ cluster, filter }: { cluster: Cluster; filter: RunFilter }) {
   const [cursors, setCursors] = useState<string[]>([])
-  const [action, setAction] = useState<{ verb: Verb; runs?: WorkflowRun[] }>()
+  const [action, setAction] = useState<{ verb: Verb; runs?: WorkflowRun[]; clear?: () => void }>()
   const list = useRuns(cluster.id, filter, cursors.at(-1) ?? '')
   const columns = useMemo(() => columnsOf(), [])
   const { items = [], next = '' } = list.data ?? {}
   const paged = next !== '' || cursors.length > 0
   // Other pages can have runs in other states.
   const verbs = paged && (!filter.state || items.some((run) => isOpen(run.state))) ? permitted(cluster) : offered(cluster, items)
-  const selected = (runs: WorkflowRun[]) => <ActionMenu label={t('workflows.actOnSelected')} variant="light" verbs={offered(cluster, runs)} onChoose={(verb) => setAction({ verb, runs })} />
-  const close = () => setAction(undefined)
+  const selected = (runs: WorkflowRun[], clear: () => void) =>
+    <ActionMenu label={t('workflows.actOnSelected')} variant="light" verbs={offered(cluster, runs)} onChoose={(verb) => setAction({ verb, runs, clear })} />
+  const close = () => {
+    action?.clear?.()
+    setAction(undefined)
+  }
   return (
     <>
       <Shown of={list}>
@@ -86,7 +90,8 @@ function NoRuns({ cluster, filter: { workflow, ...rest } }: { cluster: Cluster; 
 function Note({ run }: { run: WorkflowRun }) {
   if (run.reason) return <span className="bad-text" title={run.problem}>{reasonLabel(run.reason)}</span>
   if (run.overdue) return <span className="warn-text">{stateLabel('overdue')}</span>
-  if (run.undoing && isOpen(run.state)) return t('workflows.undoing')
+  if (run.due && retryingStep(run)) return <span className="warn-text" title={run.problem}>{t('workflows.nextAttempt')} <In at={run.due} /></span>
+  if (run.undoing) return t('workflows.undoing')
   return run.due && run.state === 'waiting' && <span className="quiet">{t(run.awaits ? 'workflows.timeout' : 'workflows.continues')} <In at={run.due} /></span>
 }
 
@@ -94,11 +99,11 @@ function columnsOf(): ShownColumn<WorkflowRun>[] {
   const text = (id: string, title: string, least: number, value: (run: WorkflowRun) => string, standard = true): ShownColumn<WorkflowRun> =>
     ({ id, title, least, standard, value, show: (run) => <span title={value(run)}>{value(run)}</span> })
   return [
-    text('id', t('workflows.run'), 120, (run) => run.id),
-    text('workflow', t('workflows.workflow'), 110, (run) => run.workflow),
+    text('id', t('workflows.run'), 112, (run) => run.id),
+    text('workflow', t('workflows.workflow'), 104, (run) => run.workflow),
     { id: 'state', title: t('workflows.state'), standard: true, width: 116, value: (run) => stateLabel(run.state), show: (run) => <RunState run={run} /> },
     text('step', t('workflows.currentStep'), 135, (run) => spaced(run.step)),
-    { id: 'note', title: t('workflows.note'), standard: true, least: 160, value: (run) => run.reason ?? run.due, show: (run) => <Note run={run} /> },
+    { id: 'note', title: t('workflows.note'), standard: true, least: 180, value: (run) => run.reason ?? run.due, show: (run) => <Note run={run} /> },
     { id: 'started', title: t('outcomes.column.started'), standard: true, width: 88, value: (run) => run.started, show: (run) => <Ago at={run.started} /> },
     { id: 'updated', title: t('workflows.updated'), width: 88, value: (run) => run.updated, show: (run) => <Ago at={run.updated} /> },
     text('keys', t('businessKeys.title'), 140, (run) => run.keys?.map(({ name, value }) => `${name}=${value}`).join(', ') ?? '', false),

@@ -8,7 +8,7 @@ import { copyText } from '../../shared/ui/copy'
 import { At, In } from '../../shared/ui/time'
 import { optionalText, t } from '../../text'
 import type { Intent } from './ActionDialog'
-import { type Draft, isRetryable, mayHaveHappened, needsDecision, offered } from './actions'
+import { type Draft, isRetryable, mayHaveHappened, needsDecision, offered, retryingStep } from './actions'
 import { isOpen } from './filter'
 import { reasonLabel, spaced, stateLabel, stepLabel } from './labels'
 import { Value } from './Timeline'
@@ -27,6 +27,7 @@ export function Status(props: Props) {
       {warning && <div className="box warn" role="status">{warning}</div>}
       {error && <div className="box"><strong>{isOpen(state) ? t('workflows.undoing') : stateLabel(state)}</strong><p>{errorText(error.message)}</p></div>}
       {state === 'waiting' && <Waiting {...props} />}
+      {!overdue && <Retrying {...props} />}
       {state === 'parked' && <Parked {...props} />}
       {state === 'paused' && (
         <div className="box warn">
@@ -46,15 +47,28 @@ function Act({ cluster, run, onAct, preset, label, primary = false }: Props & { 
 }
 
 function Waiting(props: Props) {
-  const { awaits, due, pending, overdue } = props.run
+  const { awaits, due } = props.run
   return (
     <div className="box">
-      <strong>{awaits ? t('workflows.awaits', { names: awaits.join(', ') }) : t(pending?.length ? 'workflows.status.retrying' : 'workflows.sleeping')}</strong>
+      <strong>{awaits ? t('workflows.awaits', { names: awaits.join(', ') }) : t('workflows.sleeping')}</strong>
       <p>{due ? <>{t(awaits ? 'workflows.timeout' : 'workflows.continues')} <In at={due} /> · <At at={due} /></> : t('workflows.noTimeout')}</p>
       <div className="row wrap">
         {awaits?.map((signal) => <Act key={signal} {...props} preset={{ verb: 'signal', signal }} label={t('workflows.signal.send', { name: signal })} primary />)}
-        {!overdue && <Act {...props} preset={{ verb: 'retry' }} />}
       </div>
+    </div>
+  )
+}
+
+function Retrying(props: Props) {
+  const { due } = props.run
+  const step = retryingStep(props.run)
+  if (!step) return null
+  return (
+    <div className="box warn">
+      <strong>{t('workflows.retrying', { step: stepLabel(step) })}</strong>
+      <p>{errorText(step.error?.message)}</p>
+      {due && <p>{t('workflows.nextAttempt')} <In at={due} /> · <At at={due} /></p>}
+      <Act {...props} preset={{ verb: 'retry' }} />
     </div>
   )
 }
@@ -63,8 +77,8 @@ function Parked(props: Props) {
   const { reason = '', problem, pending = [], recorded, requested } = props.run
   const steps = pending.filter(needsDecision)
   const advice = optionalText(`workflows.advice.${reason}`)
-  // A step's error and the comparison below already contain the server's explanation.
-  const explained = advice !== undefined && (recorded !== undefined || steps.some((step) => step.error))
+  // A step's error already contains the server's explanation.
+  const explained = advice !== undefined && steps.some((step) => step.error)
   return (
     <div className="box bad">
       <strong>{reasonLabel(reason)}</strong>

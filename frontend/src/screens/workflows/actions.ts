@@ -19,6 +19,9 @@ export const needsDecision = ({ status = '' }: WorkflowEvent): boolean => ['unkn
 
 export const isRetryable = ({ status = '' }: WorkflowEvent): boolean => ['unknown', 'failed', 'retrying'].includes(status)
 
+/** The step that waits for its next automatic attempt. */
+export const retryingStep = (run: WorkflowRun): WorkflowEvent | undefined => (run.state === 'running' ? run.pending?.find(({ status }) => status === 'retrying') : undefined)
+
 /** Whether a retry can repeat an effect. */
 export const mayHaveHappened = (step: WorkflowEvent | undefined): boolean => step?.status === 'unknown'
 

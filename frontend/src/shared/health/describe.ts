@@ -1,6 +1,6 @@
 // Translates findings and alerts. The server's messages are English.
 import type { Finding } from '../../api/types'
-import { t } from '../../text'
+import { optionalText, t } from '../../text'
 
 export type Subject = Pick<Finding, 'condition' | 'kind' | 'name' | 'message' | 'value' | 'detail' | 'planned'>
 
@@ -30,8 +30,13 @@ export function titleOf({ condition, kind, name, message, planned, value = 0 }: 
 /** The conditions whose title omits facts that the server's message has. */
 const summarized: readonly string[] = ['odb', 'redis', 'job_late', 'channel_silent', 'backup_age', 'backup_failed', 'latency', 'certificate']
 
+/** Translates the counts in "code_failed: 1; ADVICE". The finding's button replaces the advice, which is for the CLI. */
+const parkedReasons = (detail: string): string =>
+  [...detail.matchAll(/(\w+): (\d+)/g)].map(([, reason, runs]) => `${optionalText(`workflows.reason.${reason}`) ?? reason}: ${runs}`).join(' · ') || detail
+
 /** The cause, as the server reports it, without a leading name that the title already has. */
 export function causeOf({ condition, name, message, detail = '' }: Subject): string {
+  if (condition === 'workflow_parked') return parkedReasons(detail)
   const cause = isCondition(condition) && detail.startsWith(`${name}: `) ? detail.slice(name.length + 2) : detail
   return [summarized.includes(condition) ? message : '', cause].filter(Boolean).join(' · ')
 }
