@@ -4,9 +4,9 @@ import { perform, settled } from "./engine";
 import { useHost } from "./host";
 import { installClock, resetClock } from "./test/clock";
 import { listed, runOne } from "./test/runner";
-import { installGuards } from "./workflow/guards";
+import { guard, installGuards } from "./workflow/guards";
 
-export { enterReplay, host, sdk, seal, unhandled } from "./engine";
+export { host, sdk, seal, unhandled } from "./engine";
 export { kit, settled };
 
 installClock();
@@ -21,5 +21,6 @@ export function tests(): string {
 export function run(index: number): string {
   useHost(undefined);
   resetClock();
+  guard(undefined);
   return perform(() => runOne(index));
 }

@@ -16,7 +16,6 @@ import { type Ask, askOf, pendingTransactions, resetTransactions, unsettledTrans
 import { readsStored, resultText, withResponses } from "./stored";
 import { workflows } from "./workflow/declare";
 
-export { enterReplay } from "./workflow/replay";
 export { host, sdk };
 
 const services = new Map<string, Service>();

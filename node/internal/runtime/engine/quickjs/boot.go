@@ -88,9 +88,14 @@ var errNeverSettled = errors.New("the promise never settles: it awaits something
 // perform calls the script's entry and waits for an async outcome: host calls
 // block, so running the promise jobs settles all there is to settle. A rejection that
 // has no handler by then fails a call that did not fail otherwise.
-func (m *machine) perform(args ...any) (string, error) {
-	defer m.rejections.reset()
-	answer, err := callText(m.run, args...)
+func (m *machine) perform(args ...any) (answer string, err error) {
+	defer func() {
+		m.rejections.reset()
+		if m.aborted != nil {
+			err, m.aborted = m.aborted, nil
+		}
+	}()
+	answer, err = callText(m.run, args...)
 	if err != nil {
 		return "", err
 	}

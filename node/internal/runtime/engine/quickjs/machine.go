@@ -61,6 +61,7 @@ type machine struct {
 	rejections *rejections
 	codec      *directjson.Codec
 	result     []byte // of the running call, if holdResult took it; touched by jobs only
+	aborted    error  // why the running call interrupted itself; touched by jobs only
 }
 
 // start makes a machine; closed is called when its goroutine has ended, with the

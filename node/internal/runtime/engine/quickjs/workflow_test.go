@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/service"
 )
@@ -60,7 +61,7 @@ func TestWorkflowReplay(t *testing.T) {
 		"restart":          {`w.restart(w.wait(["x", "y"]) ?? w.id)`, `["wait","x,y","","",null,null]`, `{"used":1,"restart":"\"r1\""}`},
 		"values":           {`new Date(w.now()); w.uuid()`, `["now","","","","2027-01-01T00:00:00Z",null]`, `{"used":1,"value":"uuid"}`},
 		"catch all":        {`try { w.step("a", "s") } catch { w.fail("no") }`, "", first},
-		"catch in a loop":  {`for (;;) try { w.step("a", "s") } catch {}`, "", first},
+		"catch in a loop":  {`for (;;) try { w.step("a", "s") } catch {}`, "", "keeps catching"},
 		"caught mistake":   {`try { w.step("a", "s", 1, {atempts: 1}) } catch { w.fail("no") }`, "", `unknown option "atempts"`},
 		"bug":              {`input.a.b`, "", "TypeError"},
 		"blob":             {`w.step("a", "s", [{$blob: "sbxblob_1"}])`, "", "is a blob"},
@@ -151,5 +152,16 @@ func TestWorkflowUses(t *testing.T) {
 	}
 	if want := "map[f:[a s  c d e] s:[f]]"; err != nil || fmt.Sprint(got) != want {
 		t.Errorf("got %v, %v, want %s", got, err, want)
+	}
+}
+
+func TestWorkflowLoopFailsOnlyItsTest(t *testing.T) {
+	t.Parallel()
+	report, err := newEngine(t, quickjs.Config{}).Test(t.Context(), source("f.ts", `import { workflow } from "@signalbox/sdk"; export const g = workflow({name: "g", run() {}});`, "f.test.ts", `import { workflow } from "@signalbox/sdk";
+		import { runWorkflow, test } from "@signalbox/sdk/test";
+		test("loops", () => runWorkflow(workflow({name: "f", run(w) { for (;;) try { w.now() } catch {} }})));
+		test("next", () => { Date.now() });`), quickjs.TestOptions{Timeout: testkit.Patience})
+	if got, _ := json.Marshal(report); err != nil || report.Passed != 1 || !strings.Contains(string(got), "keeps catching") {
+		t.Errorf("got %s, %v, want one failure that names the loop", got, err)
 	}
 }

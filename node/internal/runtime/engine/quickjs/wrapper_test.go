@@ -26,6 +26,8 @@ var ofEngine = []string{"call.http", "call.job", "call.message", "call.settings"
 
 var ofLedger = []string{"integration.begin", "integration.marked", "integration.commit", "integration.checkTable"}
 
+var ofWorkflows = []string{"workflow.start", "workflow.signal", "workflow.history"}
+
 // forToolkits are the operations that only serve the SQL toolkits of other languages, and Zato's kvdb.
 var forToolkits = []string{"sql.run", "sql.dialect", "kv.addField", "kv.removeItems", "kv.ttl"}
 
@@ -36,7 +38,7 @@ func TestWrappers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	offered := slices.Concat(host.Names(), outgoingOperations(), ofEngine, ofLedger, slices.Collect(maps.Keys(fileops.Operations(""))),
+	offered := slices.Concat(host.Names(), outgoingOperations(), ofEngine, ofLedger, ofWorkflows, slices.Collect(maps.Keys(fileops.Operations(""))),
 		slices.Collect(maps.Keys(pgp.FakeOperations())), slices.Collect(maps.Keys(secrets.Lookup(nil).Operations())),
 		slices.Collect(maps.Keys(state.New(state.Config{}).Operations())), slices.Collect(maps.Keys(new(topics.Manager).Operations())))
 	used := usedOperations(t)

@@ -42,8 +42,8 @@ export class StepError extends ServiceError {
 /** Unwinds the function. It is not an Error, which would capture a stack. */
 const suspension = Object.freeze({ name: "Suspension", message: "the workflow is suspended; catch only StepError" });
 
-/** After this many caught suspensions, the engine interrupts the function. */
-const maxCaught = 100;
+/** After this many caught suspensions, the engine fails the call. A loop that fits into a history stays below it. */
+const maxCaught = 5000;
 
 const { stringify } = JSON;
 
@@ -130,34 +130,23 @@ function newWorkflow(state: State, recorded: Recorded): Workflow {
   };
 }
 
-let interruptible: (() => void) | undefined;
-
-/** Runs the function of the current replay. The engine calls this, so that it can interrupt only that function. */
-export const enterReplay = (): void => interruptible?.();
-
 /** Returns the function's next request with the number of entries that it matched, or throws the function's bug. */
 export function replay(run: (w: Workflow) => unknown, recorded: Recorded): object {
   const state: State = { used: 0, caught: 0, end: undefined };
-  interruptible = () => {
-    try {
-      const result = run(newWorkflow(state, recorded));
-      if (result instanceof Promise) {
-        result.catch(() => undefined);
-        state.end = { bug: new TypeError("the workflow returned a promise; remove async and await, because the methods of w return their results directly") };
-      }
-      finish(state, () => ({ result: encode(result, "the workflow's result") }));
-    } catch (e) {
-      state.end ??= e instanceof StepError ? { request: { fail: { code: e.code, message: e.message, status: e.status, details: e.details } } } : { bug: e };
-    }
-  };
   guard((message) => misuse(state, message));
   try {
-    nodeHost("call.replay", null);
+    const result = run(newWorkflow(state, recorded));
+    if (result instanceof Promise) {
+      result.catch(() => undefined);
+      state.end = { bug: new TypeError("the workflow returned a promise; remove async and await, because the methods of w return their results directly") };
+    }
+    finish(state, () => ({ result: encode(result, "the workflow's result") }));
+  } catch (e) {
+    state.end ??= e instanceof StepError ? { request: { fail: { code: e.code, message: e.message, status: e.status, details: e.details } } } : { bug: e };
   } finally {
     guard(undefined);
-    interruptible = undefined;
   }
-  if (state.end === undefined) throw new Error("the workflow's function was interrupted");
-  if ("bug" in state.end) throw state.end.bug;
-  return { used: state.used, ...state.end.request };
+  const end = state.end!;
+  if ("bug" in end) throw end.bug;
+  return { used: state.used, ...end.request };
 }
