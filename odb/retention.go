@@ -93,7 +93,7 @@ type LogStart struct {
 
 // Stored is one thing that an ODB keeps and what can go of it.
 type Stored struct {
-	What       string `json:"what" jsonschema:"packages, history, audit, runs or once; messages, dead letters or deduplication IDs"`
+	What       string `json:"what" jsonschema:"packages, history, audit, runs or once; messages, dead letters, deduplication IDs or workflow runs"`
 	Kept       int64  `json:"kept" jsonschema:"number of stored items"`
 	Bytes      int64  `json:"bytes" jsonschema:"approximate size in bytes"`
 	Spare      int64  `json:"spare" jsonschema:"how many are unused and past their retention"`
@@ -104,7 +104,7 @@ type Stored struct {
 type Storage struct {
 	Retention Retention `json:"retention"`
 	Stored    []Stored  `json:"stored"`
-	Messages  []Stored  `json:"messages,omitempty" jsonschema:"undelivered messages, dead letters and deduplication IDs, to which the retention policy does not apply"`
+	Messages  []Stored  `json:"messages,omitempty" jsonschema:"undelivered messages, dead letters and deduplication IDs, to which the retention policy does not apply, and workflow runs"`
 	FileBytes int64     `json:"file_bytes,omitempty" jsonschema:"size of the SQLite file"`
 	FreeBytes int64     `json:"free_bytes,omitempty" jsonschema:"unused space in the SQLite file"`
 }

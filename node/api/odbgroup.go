@@ -50,6 +50,6 @@ type RescuedODB struct {
 
 // RescueRisk is a possible consequence of a rescue.
 type RescueRisk struct {
-	Code   string `json:"code" jsonschema:"changes, messages, revocations, state, return or split"`
+	Code   string `json:"code" jsonschema:"changes, messages, revocations, state, return, split or workflows"`
 	Detail string `json:"detail"`
 }

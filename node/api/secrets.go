@@ -37,7 +37,7 @@ type Rotation struct {
 	Total    int             `json:"total" jsonschema:"number of definitions with encrypted secrets"`
 	Done     int             `json:"done" jsonschema:"number of those definitions encrypted with the new key"`
 	Failed   []UnsealProblem `json:"failed" jsonschema:"definitions that could not be re-encrypted and are unchanged"`
-	Messages int             `json:"messages,omitempty" jsonschema:"number of stored values of messages, dead letters and cursors re-encrypted so far"`
+	Messages int             `json:"messages,omitempty" jsonschema:"number of stored values of messages, dead letters, cursors and workflow runs re-encrypted so far"`
 	Finished bool            `json:"finished"`
 	Revision int64           `json:"revision" jsonschema:"the last revision that the rotation created or observed"`
 }

@@ -3144,7 +3144,7 @@ export interface RescuedODB {
 
 /** RescueRisk is a possible consequence of a rescue. */
 export interface RescueRisk {
-  /** changes, messages, revocations, state, return or split */
+  /** changes, messages, revocations, state, return, split or workflows */
   code: string;
   detail: string;
 }
@@ -3721,7 +3721,7 @@ export interface Rotation {
   done: number;
   /** definitions that could not be re-encrypted and are unchanged */
   failed: UnsealProblem[];
-  /** number of stored values of messages, dead letters and cursors re-encrypted so far */
+  /** number of stored values of messages, dead letters, cursors and workflow runs re-encrypted so far */
   messages?: number;
   finished: boolean;
   /** the last revision that the rotation created or observed */
@@ -3943,7 +3943,7 @@ export interface RetentionChange {
   audit_days: number;
   /** number of recent versions to retain per package, even if unused */
   package_versions: number;
-  /** days to retain finished job runs; omit to leave unchanged */
+  /** days to retain finished runs of jobs and workflows; omit to leave unchanged */
   run_days?: number;
 }
 
@@ -4553,7 +4553,7 @@ export interface Answer {
 export interface Storage {
   retention: Retention;
   stored: Stored[];
-  /** undelivered messages, dead letters and deduplication IDs, to which the retention policy does not apply */
+  /** undelivered messages, dead letters and deduplication IDs, to which the retention policy does not apply, and workflow runs */
   messages?: Stored[];
   /** size of the SQLite file */
   file_bytes?: number;
@@ -6113,7 +6113,7 @@ export interface Retention {
 
 /** Stored is one thing that an ODB keeps and what can go of it. */
 export interface Stored {
-  /** packages, history, audit, runs or once; messages, dead letters or deduplication IDs */
+  /** packages, history, audit, runs or once; messages, dead letters, deduplication IDs or workflow runs */
   what: string;
   /** number of stored items */
   kept: number;
