@@ -5,6 +5,7 @@ package drill_test
 import (
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -60,6 +61,30 @@ func TestCheckEffects(t *testing.T) {
 			f := findings{}
 			f.checkEffects("write", mayLose.excuse([]operation{tc.op}), map[int64]int{1: tc.effects})
 			wantFindings(t, f, tc.want...)
+		})
+	}
+}
+
+func TestCheckOrder(t *testing.T) {
+	for actions, want := range map[string][]string{
+		"reserve charge invoice pack ship":                         nil,
+		"reserve charge pack invoice unpack credit refund release": nil,
+		"reserve charge charge pack invoice ship":                  {"order not completed once", "step booked twice"},
+		"reserve pack invoice ship":                                {"order not completed once"},
+		"reserve charge refund":                                    {"order not fully undone"},
+		"reserve charge release refund":                            {"undo out of order"},
+		"reserve refund release":                                   {"undo without its step"},
+	} {
+		t.Run(actions, func(t *testing.T) {
+			var all []booking
+			undoes := map[string]string{}
+			for action := range strings.FieldsSeq(actions) {
+				undoes[undoOf[action]] = action
+				all = append(all, booking{Action: action, Key: action, Undoes: undoes[action]})
+			}
+			f := findings{}
+			f.checkOrder(strings.HasSuffix(actions, "ship"), all)
+			wantFindings(t, f, want...)
 		})
 	}
 }

@@ -65,7 +65,7 @@ func newCluster(t *testing.T, network *nodetest.Net, binary, odb string) *cluste
 	token, err := os.ReadFile(filepath.Join(c.fleet.Boxes[0].Dir, "keys", "admin.token"))
 	must(t, err)
 	for _, b := range c.fleet.Boxes {
-		n := &node{Box: b, traffic: b.Traffic, admin: nodetest.NewClient(t, b.Control, b.CA, string(token))}
+		n := &node{Box: b, address: network.Address(b.Index), traffic: b.Traffic, admin: nodetest.NewClient(t, b.Control, b.CA, string(token))}
 		c.nodes = append(c.nodes, n)
 		c.processes[n.Name] = append(c.processes[n.Name], n.Process)
 	}

@@ -86,19 +86,23 @@ func odbFactory(t *testing.T, network *nodetest.Net, kind string) func() string 
 	switch kind {
 	case "sqlite":
 		return func() string { return "sqlite:" + filepath.Join(t.TempDir(), "odb.sqlite") }
-	case "postgres":
-		server := testservers.Postgres(t)
+	case "postgres", "mariadb":
+		start, driver, scheme := testservers.Postgres, "pgx", "postgres"
+		if kind == "mariadb" {
+			start, driver, scheme = testservers.MariaDB, "mysql", "mysql"
+		}
+		server := start(t)
 		host := fmt.Sprintf("%s:%d", network.ODB(), network.Forward(server.Address()))
 		databases := 0
 		return func() string {
-			db, err := sql.Open("pgx", server.DSN())
+			db, err := sql.Open(driver, server.DSN())
 			must(t, err)
 			defer db.Close()
 			databases++
-			name := fmt.Sprintf("odb%d", databases)
+			name := fmt.Sprintf("signalbox%d", databases)
 			_, err = db.ExecContext(t.Context(), "CREATE DATABASE "+name)
 			must(t, err)
-			return (&url.URL{Scheme: "postgres", User: url.UserPassword(server.User, server.Password), Host: host, Path: name}).String()
+			return (&url.URL{Scheme: scheme, User: url.UserPassword(server.User, server.Password), Host: host, Path: name}).String()
 		}
 	}
 	return func() string { return kind }

@@ -20,6 +20,7 @@ import (
 // the rest of Box belongs to the test's goroutine.
 type node struct {
 	*nodetest.Box
+	address string         // IP
 	traffic string         // URL
 	admin   *client.Client // its token stays valid across restarts and a restore
 }

@@ -17,12 +17,14 @@ type topicsWorkload struct {
 	partner partner
 }
 
-func (w *topicsWorkload) setup(c *cluster) fixture {
-	w.partner.listen(c, "/topics", 20*time.Millisecond)
-	return fixture{every: 200 * time.Millisecond, routes: []string{"topics.publish"}, definitions: `kind: channel
+const topicsChannel = `kind: channel
 name: topics.deliver
 spec: {transport: topic, topic: {name: drill}, service: topics.deliver, max_in_flight: 4, attempts: 1000, backoff: 100ms}
-`, code: `
+`
+
+func (w *topicsWorkload) setup(c *cluster) fixture {
+	w.partner.listen(c, "/topics", 20*time.Millisecond)
+	return fixture{every: 200 * time.Millisecond, routes: []string{"topics.publish"}, definitions: topicsChannel, code: `
 export const publish = service({ name: "topics.publish", handle: (ctx, { id, key }) => void ctx.publish("drill", { id, key }, { key }) });
 export const deliver = service({ name: "topics.deliver", handle: (ctx, { id, key }) =>
   void ctx.conn.http("partner").post("/topics", { json: { id, key, token: ctx.message.id, attempt: ctx.message.attempt } }) });`}
