@@ -1,0 +1,2 @@
+// Package workflowbench measures the performance targets of workflows on node processes.
+package workflowbench
