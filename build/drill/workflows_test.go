@@ -190,7 +190,7 @@ func TestWorkflowsWaitForEveryMember(t *testing.T) {
 	_, deployErr := c.nodes[0].admin.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{orderWorkflow(1)}})
 	for feature, err := range map[string]error{"partitions": applyErr, "workflow": deployErr} {
 		t.Logf("%s: %v", feature, err)
-		for _, want := range []string{feature, last.Name, "upgrade"} {
+		for _, want := range []string{feature, last.Name, "finish upgrading"} {
 			if !strings.Contains(strings.ToLower(fmt.Sprint(err)), want) {
 				t.Errorf("got %v, want an error that mentions %q", err, want)
 			}
