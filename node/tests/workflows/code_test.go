@@ -40,7 +40,7 @@ func TestBadCodeParksWithoutUndo(t *testing.T) {
 	for id, c := range map[string]struct{ body, reason, problem string }{
 		"type error": {`return o.a.b`, api.ParkedCodeFailed, "main.ts:2"},
 		"clock":      {`return Date.now()`, api.ParkedCodeFailed, "w.now()"},
-		"duration":   {`w.sleep("400d")`, api.ParkedCodeFailed, "366d"},
+		"duration":   {`w.sleep("400d")`, api.ParkedCodeFailed, "366 days"},
 		"bad input":  {`w.step("a", "strict", {})`, api.ParkedStepFailed, "the input of strict"},
 		"no service": {`w.step("a", "missing", o, { attempts: 1 })`, api.ParkedStepFailed, "not found"},
 		"result":     {`return "x".repeat(300000)`, api.ParkedTooLarge, "the limit is 262144"},

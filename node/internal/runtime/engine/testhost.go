@@ -13,8 +13,8 @@ import (
 	"signalbox.internal/node/internal/connector/sql"
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/platform/pgp"
-	"signalbox.internal/node/internal/runtime/engine/workflowsim"
 	"signalbox.internal/node/internal/runtime/secrets"
+	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -64,7 +64,7 @@ type TestHost struct {
 	Lines     []string // logged so far
 
 	onBlobs   map[string]service.Operation
-	workflow  *workflowsim.Run
+	workflow  *workflow.Simulation
 	replaying bool // the function of workflow is running
 }
 

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strings"
 
-	"signalbox.internal/node/internal/runtime/engine/workflowsim"
+	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/service"
 )
 
@@ -13,16 +13,16 @@ import (
 // task. Without arguments, it discards the run.
 func (h *TestHost) simulate(args []byte) ([]byte, error) {
 	var a struct {
-		Start   *workflowsim.Scenario
-		Request *workflowsim.Request
-		Outcome *workflowsim.Outcome
+		Start   *workflow.Scenario
+		Request *json.RawMessage
+		Outcome *workflow.CallOutcome
 	}
 	err := service.DecodeArgs("test.workflow", args, &a)
 	switch {
 	case err != nil:
 		return nil, err
 	case a.Start != nil:
-		h.workflow, err = workflowsim.New(*a.Start)
+		h.workflow, err = workflow.Simulate(*a.Start)
 	case a.Request != nil && h.workflow != nil:
 		err = h.workflow.Replayed(*a.Request)
 	case a.Outcome != nil && h.workflow != nil:
@@ -31,7 +31,7 @@ func (h *TestHost) simulate(args []byte) ([]byte, error) {
 		h.workflow, h.replaying = nil, false
 		return []byte("null"), nil
 	}
-	var task workflowsim.Task
+	var task workflow.Task
 	if err == nil {
 		task, err = h.workflow.Next()
 	}

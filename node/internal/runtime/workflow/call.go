@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb/textlimit"
 )
@@ -18,12 +17,16 @@ const (
 	maxRetryAfter = time.Hour
 )
 
-// newCall returns the root call for an attempt. It shares nothing with r that changes.
-func (m *Runner) newCall(r *run, s *step) *service.Call {
-	c := &service.Call{CID: s.CID, Service: s.Service, Channel: Transport, Input: s.Input, Message: &service.Message{
+func (r *run) message(s *step) *service.Message {
+	return &service.Message{
 		ID: s.Key, Source: r.Workflow, Attempt: s.Attempts, Time: s.Began,
 		Meta: map[string]any{"workflow": map[string]any{"name": r.Workflow, "id": r.ID, "step": s.Name}},
-	}}
+	}
+}
+
+// newCall returns the root call for an attempt. It shares nothing with r that changes.
+func (m *Runner) newCall(r *run, s *step) *service.Call {
+	c := &service.Call{CID: s.CID, Service: s.Service, Channel: Transport, Input: s.Input, Message: r.message(s)}
 	if c.Exchange = m.beginExchange(r, s.CID); c.Exchange != nil {
 		c.Exchange.Attempt, c.Exchange.In = s.Attempts, int64(len(s.Input))
 	}
@@ -48,7 +51,7 @@ func (m *Runner) call(ctx context.Context, c *service.Call) outcome {
 		return o
 	}
 	// Only TypeScript cannot reach another system unobserved, so only there is an interruption harmless.
-	harmless := info.Engine == engine.TypeScript && (e.Code == service.CodeTimeout || e.Code == service.CodeCanceled)
+	harmless := info.Engine == "typescript" && (e.Code == service.CodeTimeout || e.Code == service.CodeCanceled)
 	uncertain := c.HasUnknownEffect() || service.OutcomeUnknown(e) && !harmless
 	o.class = classify(e, happened(), uncertain)
 	o.err = bounded(api.WorkflowError{Code: e.Code, Message: fault.Message, Status: fault.Status, Details: encode(e.Details)})
@@ -83,7 +86,7 @@ func classify(e *service.Error, effect, uncertain bool) outcomeClass {
 		return unknown
 	case is(service.CodeInvalid, service.CodeTooLarge):
 		return permanent
-	case status == http.StatusTooManyRequests, is(service.CodeBusy, service.CodeDisabled, "outgoing_throttled", "once.running"):
+	case status == http.StatusTooManyRequests, is(service.CodeBusy, service.CodeDisabled, service.CodeOutDown, "outgoing_throttled", "once.running"):
 		return outage
 	}
 	return retryable

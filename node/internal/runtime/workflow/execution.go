@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -157,9 +156,7 @@ func (x *execution) planSteps(r *run) {
 	}
 	r.scheduleRetries(r.expired(x.timer))
 	for _, s := range r.with(stepReady) {
-		r.disarm()
-		s.Status, s.CID, s.Node = stepRunning, trace.NewCID(), x.cfg.Node
-		s.Attempts++
+		r.begin(s, x.cfg.Node)
 		x.attempts[s.CID] = false
 	}
 	r.callLimit = 0

@@ -85,7 +85,7 @@ func parseDuration(what, text string) (time.Duration, error) {
 		return 0, fmt.Errorf("%s is invalid: %w", what, err)
 	}
 	if d > maxDuration {
-		return 0, fmt.Errorf("%s is %s, but the limit is 366d", what, text)
+		return 0, fmt.Errorf("%s is %s, but the limit is 366 days", what, text)
 	}
 	return d, nil
 }

@@ -48,6 +48,14 @@ func (r *run) replayEntry(e *event) []byte {
 	return e.entry
 }
 
+func (r *run) history(answered []*event) json.RawMessage {
+	entries := make([][]byte, len(answered))
+	for i, e := range answered {
+		entries[i] = r.replayEntry(e)
+	}
+	return slices.Concat([]byte("["), bytes.Join(entries, []byte(",")), []byte("]"))
+}
+
 // replay runs one version of the function against the run's history. An error is temporary; a
 // permanent failure is returned as a reason to park.
 func (m *Runner) replay(ctx context.Context, r *run, hash string) (request, *parking, error) {
@@ -56,11 +64,7 @@ func (m *Runner) replay(ctx context.Context, r *run, hash string) (request, *par
 		return q, parkingFor(err), nil
 	}
 	answered, _ := r.requests()
-	entries := make([][]byte, len(answered))
-	for i, e := range answered {
-		entries[i] = r.replayEntry(e)
-	}
-	history := fmt.Appendf(nil, `{"id":%s,"history":[%s]}`, encode(r.ID), bytes.Join(entries, []byte(",")))
+	history := fmt.Appendf(nil, `{"id":%s,"history":%s}`, encode(r.ID), []byte(r.history(answered)))
 	out, err := m.code.call(ctx, r, hash, history)
 	if err != nil && ctx.Err() == nil { // a killed worker or a suspended host must not park the run
 		out, err = m.code.call(ctx, r, hash, history)

@@ -116,7 +116,12 @@ type run struct {
 }
 
 // now returns the time by the ODB's clock.
-func (r *run) now() time.Time { return r.odbTime.Add(time.Since(r.readAt)).UTC() }
+func (r *run) now() time.Time {
+	if r.readAt.IsZero() { // simulated
+		return r.odbTime.UTC()
+	}
+	return r.odbTime.Add(time.Since(r.readAt)).UTC()
+}
 
 func (r *run) input() json.RawMessage { return r.events[0].Input }
 

@@ -43,6 +43,13 @@ type outcome struct {
 	retryAfter time.Duration
 }
 
+// begin records the intent to attempt a step on a node.
+func (r *run) begin(s *step, node string) {
+	r.disarm()
+	s.Status, s.CID, s.Node = stepRunning, trace.NewCID(), node
+	s.Attempts++
+}
+
 // record applies an outcome, even if the attempt is already considered interrupted. It returns false
 // if the step no longer awaits it.
 func (r *run) record(o outcome) bool {

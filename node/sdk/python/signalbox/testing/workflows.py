@@ -1,4 +1,4 @@
-"""Runs a workflow in virtual time. The Go package workflowsim applies the runner's rules."""
+"""Runs a workflow in virtual time. The Go package workflow applies the runner's rules."""
 
 from collections.abc import Iterable, Mapping
 from contextvars import copy_context

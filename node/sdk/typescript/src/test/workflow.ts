@@ -48,7 +48,7 @@ export interface TestRun {
   readonly elapsedMs: number;
 }
 
-/** See Task in the Go package workflowsim. */
+/** See Task in the Go package workflow. */
 interface Task {
   now: string;
   replay?: Recorded & { input: unknown };
