@@ -160,8 +160,9 @@ func (n *Node) openServices(context.Context) (err error) {
 	})
 	n.workflows = workflow.New(workflow.Config{
 		Node: n.cfg.Name, Store: n.durable, Queue: n.topics.Internal(workflow.QueueName, workflow.Partitions), Services: n.registry, AcceptsWork: n.takesWork, Tracer: n.tracer, Uses: n.edges, Now: n.clock.Now, Log: n.log,
-		Invoke: func(ctx context.Context, c *service.Call) ([]byte, error) { return n.invoker.Invoke(ctx, c) },
-		Code:   func(ctx context.Context, hash string) (*service.Registry, error) { return n.services.Pinned(ctx, hash) },
+		ContentRule: func(startedBy string) api.ContentRule { return n.messages.ContentRule(startedBy) },
+		Invoke:      func(ctx context.Context, c *service.Call) ([]byte, error) { return n.invoker.Invoke(ctx, c) },
+		Code:        func(ctx context.Context, hash string) (*service.Registry, error) { return n.services.Pinned(ctx, hash) },
 	})
 	granted := secrets.Lookup(n.secrets.Lookup)
 	host, err := service.NewHost(n.ledger.Operations(), n.workflows.Operations(), n.topics.Operations(), zatoapi.Operations(n.topics), granted.Operations(), granted.Inserting(n.outgoing.Operations()), n.outgoing.GuardState(n.state.Operations()), n.security.Operations(), fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)))

@@ -64,6 +64,14 @@ type WorkflowRun struct {
 	Channel  string          `json:"channel,omitempty" jsonschema:"the channel or job that started it"`
 	Keys     []BusinessKey   `json:"keys,omitempty"`
 	Actions  []string        `json:"actions" jsonschema:"those that its state allows: signal, retry, settle, cancel, resume, migrate"`
+
+	Rule ContentRule `json:"-"` // at its start; only within a node
+}
+
+// ContentRule says which content of a run must not be shown.
+type ContentRule struct {
+	Redact []string `json:"redact,omitempty"`
+	Hidden bool     `json:"hidden,omitempty"`
 }
 
 // WorkflowRunDetail is a run with its content and history.
@@ -96,6 +104,15 @@ type WorkflowEvent struct {
 	CID      string          `json:"cid,omitempty" jsonschema:"of the last attempt in the message log"`
 	Node     string          `json:"node,omitempty"`
 	By       string          `json:"by,omitempty" jsonschema:"the account that sent the signal or made the decision"`
+}
+
+// Label returns the name by which filters and actions select a pending step. That of an undo differs from
+// its step's, because the opposite decision can apply.
+func (e WorkflowEvent) Label() string {
+	if e.Kind == "undo" {
+		return "undo " + e.Name
+	}
+	return e.Name
 }
 
 // WorkflowError is why a step or a run failed.

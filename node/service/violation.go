@@ -88,6 +88,14 @@ func (r *Registry) Validator(service string) *Validator {
 	return nil
 }
 
+// OutputValidator is like [Registry.Validator], for the output of a service.
+func (r *Registry) OutputValidator(service string) *Validator {
+	if e, ok := r.cur.Load().services[service]; ok {
+		return (*Validator)(e.out)
+	}
+	return nil
+}
+
 // Validate calls report for every violation in a JSON text, in the order of array elements. The
 // invalid elements of an array do not slow down the valid ones.
 func (v *Validator) Validate(text []byte, report func(Violation)) {

@@ -35,6 +35,7 @@ run does not wait for yet is stored until it does.`,
 	r.cmd.Args = command.Args(2, 3, "NAME ID SIGNAL")
 	r.cmd.Flags().StringVarP(&r.data, "data", "d", "", "the signal's data: JSON, @FILE, or - for stdin")
 	r.cmd.Flags().StringVar(&r.in.SignalID, "id", "", "idempotency key: a run ignores a second signal with this ID")
+	r.versionFlag()
 	return r.cmd
 }
 
@@ -79,12 +80,12 @@ func newRunCancel(a *app) *cobra.Command {
 func newRunResume(a *app) *cobra.Command {
 	r := newRunAction(a, "paused", &cobra.Command{
 		Use: "resume [NAME] [ID]", Short: "Resume runs that a restore has paused",
-		Long: `A run continues from its state in the backup, and repeats any step that has
-happened since, unless you use --confirm.`,
-		Example: "  signalbox workflow resume --all --confirm",
+		Long: `A run continues from its state in the backup, and parks before each step until
+you retry one. With --confirm=false, it repeats any step that has happened since.`,
+		Example: "  signalbox workflow resume --all",
 	})
 	r.cmd.Args = command.Args(0, 2, "NAME ID")
-	r.cmd.Flags().BoolVar(&r.in.Confirm, "confirm", false, "park before each next step, so that you can settle or retry it")
+	r.cmd.Flags().BoolVar(&r.in.Confirm, "confirm", true, "park before each next step, so that you can settle or retry it")
 	return r.cmd
 }
 
@@ -175,10 +176,14 @@ func (r *runAction) selectRuns(ctx context.Context, c *client.Client, given []st
 		return nil, command.Usagef("the workflow's name is empty")
 	}
 	runs, _, err := listRuns(ctx, c, q)
+	differs := func(run api.WorkflowRun) bool { return run.Step != runs[0].Step }
+	if decides := r.cmd.Name() == api.RunSettle || r.decidesStep() && q.Reason == api.ParkedUnknown; decides && r.in.Step == "" && slices.ContainsFunc(runs, differs) {
+		return nil, command.Usagef("these runs are parked at different steps; select one with --step")
+	}
 	unknown := 0
 	for _, run := range runs {
 		switch {
-		case r.in.Step != "" && !slices.ContainsFunc(run.Pending, func(e api.WorkflowEvent) bool { return e.Name == r.in.Step }):
+		case r.in.Step != "" && !slices.ContainsFunc(run.Pending, func(e api.WorkflowEvent) bool { return e.Label() == r.in.Step }):
 		case r.cmd.Name() == api.RunRetry && run.Reason == api.ParkedUnknown && q.Reason == "":
 			unknown++
 		case r.decidesStep():

@@ -210,3 +210,27 @@ func TestAdminWarnsOfRemovedSteps(t *testing.T) {
 	r.await("a", "done")
 	wantNoText(t, r.text(r.API.Deploy(ctx, api.DeployRequest{Packages: without})), "open runs")
 }
+
+func TestRedactionAtTheStartStays(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, `return o`)
+	for _, rule := range []string{"redact: [iban]", "content: none", ""} {
+		r.Apply("kind: channel\nname: start\nspec: {method: POST, path: /start, service: flow, messages: {" + rule + "}}")
+		r.post("/start", `{"no":"with `+rule+`","iban":"DE-89"}`, http.StatusOK)
+	}
+	wantText(t, r.text(r.await("with ", "done"), nil), "DE-89")
+	wantNoText(t, r.text(r.await("with redact: [iban]", "done"), nil)+r.text(r.await("with content: none", "done"), nil), "DE-89")
+}
+
+func TestComputedStepsNeedTheirPackage(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, "")
+	const code = `import { service, workflow } from "@signalbox/sdk";
+const step = (name: string) => service({ name, handle() {} });
+export const pack = step(%q);
+export const flow = workflow({ name: "flow", id: (o) => o.no, run(w) { w.wait("go"); w.step("pack", pack) } });`
+	r.Deploy("flows", fmt.Sprintf(code, "pack"))
+	r.start("1")
+	renamed := api.NewPackage("flows", map[string][]byte{"main.ts": fmt.Appendf(nil, code, "box")})
+	wantText(t, r.text(r.API.Check(t.Context(), api.CheckRequest{Packages: []api.Package{renamed}})), "removes the service pack")
+}

@@ -77,3 +77,15 @@ func TestOversizedRunsCanBeCanceled(t *testing.T) {
 		r.wantCalls("reserve release")
 	}
 }
+
+func TestMigrationAdoptsUndoServices(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, order)
+	r.start("1")
+	r.await("1", "waiting")
+	r.deployFlow(strings.Replace(order, "shop.release", "shop.refund", 1))
+	r.act(api.RunMigrate, "1", api.WorkflowAction{})
+	r.act(api.RunCancel, "1", api.WorkflowAction{})
+	r.await("1", canceled)
+	r.wantCalls("reserve refund")
+}

@@ -42,7 +42,7 @@ type partner struct {
 type request struct{ name, key, body string }
 
 func (p *partner) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if r.Method != http.MethodPost {
+	if r.Method != http.MethodPost && r.Method != http.MethodPut {
 		return
 	}
 	body, _ := io.ReadAll(r.Body)

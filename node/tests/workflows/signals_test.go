@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 )
 
@@ -47,4 +48,15 @@ export const rows = service({ name: "rows", handle: (ctx) => [1, 1, 2].map((n) =
 	if err != nil || len(first.Items) != 2 || len(second.Items) != 1 || second.Next != "" {
 		t.Errorf("got the pages %+v and %+v, %v; want two runs and one", first, second, err)
 	}
+
+	for _, topic := range []string{"a", "b"} {
+		r.Apply(fmt.Sprintf("kind: channel\nname: %s\nspec: {transport: topic, service: row, topic: {name: %[1]s}}", topic))
+	}
+	r.Deploy("publish", `import { service } from "@signalbox/sdk";
+export default service({ name: "publish", handle: (ctx) => ["a", "b"].map((topic) => ctx.publish(topic, 1, { id: "shared" })) });`)
+	r.API.Invoke(t.Context(), "publish", nil, "")
+	testkit.Eventually(t, "equal messages of two channels start two runs", func() bool {
+		found, _ := r.API.WorkflowRuns(t.Context(), api.WorkflowQuery{Q: "shared"})
+		return len(found.Items) == 2
+	})
 }

@@ -28,7 +28,8 @@ func TestOrder(t *testing.T) {
 	r.on("refund", status(402))
 	r.start("2")
 	r.approve("2")
-	r.await("2", api.ParkedUndoFailed)
+	wantText(t, r.await("2", api.ParkedUndoFailed).Step, "undo charge")
+	wantText(t, r.try(api.RunSettle, "2", api.WorkflowAction{Step: "charge", Result: []byte("1")}).Code, "conflict")
 	r.wantCalls("reserve charge ship refund")
 	r.act(api.RunRetry, "2", api.WorkflowAction{})
 	wantText(t, r.await("2", "failed").Error.Message, "ship returned 402")
@@ -57,7 +58,7 @@ func TestUnknownOutcomeParks(t *testing.T) {
 		"retried":            {status(500), false, api.RunRetry, api.WorkflowAction{}, "done", "charge ship"},
 		"failed":             {disconnect, false, api.RunSettle, api.WorkflowAction{Fail: "no"}, "failed", "release"},
 		"canceled, happened": {disconnect, true, api.RunSettle, api.WorkflowAction{Result: []byte("null")}, canceled, "refund release"},
-		"canceled, retried":  {disconnect, true, api.RunRetry, api.WorkflowAction{}, canceled, "release"},
+		"canceled, failed":   {disconnect, true, api.RunSettle, api.WorkflowAction{Fail: "no"}, canceled, "release"},
 	} {
 		r.on("charge", c.fault)
 		r.start(id)
@@ -65,13 +66,23 @@ func TestUnknownOutcomeParks(t *testing.T) {
 		r.await(id, api.ParkedUnknown)
 		if c.cancel {
 			r.act(api.RunCancel, id, api.WorkflowAction{})
-			r.await(id, api.ParkedUnknown)
+			wantText(t, r.try(api.RunRetry, id, api.WorkflowAction{}).Detail, "possible actions: settle")
 		}
 		r.wantCalls("reserve charge")
 		r.act(c.action, id, c.with)
 		r.await(id, c.state)
 		r.wantCalls(c.calls)
 	}
+
+	r.on("charge", disconnect)
+	r.on("ship", disconnect)
+	r.start("twice")
+	r.approve("twice")
+	for _, want := range []string{"", "--version"} {
+		r.await("twice", api.ParkedUnknown)
+		wantText(t, r.try(api.RunRetry, "twice", api.WorkflowAction{}).Detail, want)
+	}
+	r.wantCalls("reserve charge charge ship")
 
 	r.on("reserve", disconnect)
 	r.start("again")
@@ -153,4 +164,25 @@ func TestRestartOfTheNodeParksNothing(t *testing.T) {
 	r.Node = nodetest.Start(t, nodetest.Options{Dir: r.Dir})
 	r.await("1", "done")
 	r.wantCalls("ship")
+}
+
+func TestPartnersConditionIsNoRejection(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, `return w.step("pay", "pay", o, { attempts: 1 })`)
+	r.Deploy("pay", `import { service, ServiceError, t } from "@signalbox/sdk";
+export default service({ name: "pay", output: t.object({ did: t.string() }), handle(ctx) {
+  const r = ctx.conn.http("partner").put("/charge", { json: 1 });
+  if (!r.ok) throw new ServiceError("declined", "declined", r.status === 403 ? 403 : 422);
+  return r.json;
+} });`)
+	for want, c := range map[string]struct {
+		fault http.HandlerFunc
+		calls string
+	}{"done": {status(401), "charge charge"}, api.ParkedStepFailed: {status(403), "charge"}, api.ParkedUnknown: {disconnect, "charge"}} {
+		r.on("charge", c.fault)
+		r.start(want)
+		r.await(want, want)
+		r.wantCalls(c.calls)
+	}
+	wantText(t, r.try(api.RunSettle, api.ParkedUnknown, api.WorkflowAction{Result: []byte(`{"done":"x"}`)}).Detail, "output schema")
 }

@@ -64,3 +64,12 @@ it('repeats the runs that were unavailable, but not those with a conflict', () =
   const next = withoutUnavailable({ request: { runs: [run('a'), run('b'), run('c')] }, outcomes })
   expect(next.request.runs.slice(next.outcomes.length).map(({ id }) => id)).toEqual(['a', 'c'])
 })
+
+it('approves only the wait that was shown', () => {
+  const runs = requestOf({ verb: 'signal', signal: 'ok' }, [{ ...run('a'), awaits: ['ok'] }, run('b')])?.runs
+  expect(runs?.map(({ version }) => version !== undefined)).toEqual([true, false])
+})
+
+it('selects an undo by its own label', () => {
+  expect(requestOf({ verb: 'retry', acknowledged: true }, [run('a'), run('b')], { ...charge, kind: 'undo' })?.step).toBe('undo charge')
+})

@@ -98,8 +98,11 @@ export function requestOf(draft: Draft, runs: readonly WorkflowRun[], step?: Wor
   const options = optionsOf(draft, step)
   if (!options || runs.length === 0) return undefined
   // Parallel steps can share a name, but a key belongs to one run.
-  const selector = runs.length === 1 ? step?.key : step?.name
-  return { ...options, ...(selector && { step: selector }), runs: runs.map(({ workflow, id, version }) => ({ workflow, id, ...(isDecision(draft.verb) && { version }) })) }
+  const label = step?.kind === 'undo' ? `undo ${step.name}` : step?.name
+  const selector = runs.length === 1 ? step?.key : label
+  // An approval applies only to the wait that the user saw.
+  const isConditional = (awaits: readonly string[] = []): boolean => isDecision(draft.verb) || awaits.includes(options.signal ?? '')
+  return { ...options, ...(selector && { step: selector }), runs: runs.map(({ workflow, id, version, awaits }) => ({ workflow, id, ...(isConditional(awaits) && { version }) })) }
 }
 
 /** One command per run. */
@@ -107,6 +110,6 @@ export function commandsOf(verb: Verb, request: WorkflowAction): Words[] {
   const values = {
     '-d': writeJSON(request.data), '--id': request.signal_id, '--step': request.step, '--result': writeJSON(request.result), '--fail': request.fail, '--message': request.reason,
   }
-  const flags = [...Object.entries(values).filter(([, value]) => value).flat(), request.confirm && '--confirm', request.dry_run && '--dry-run']
+  const flags = [...Object.entries(values).filter(([, value]) => value).flat(), request.confirm === false && '--confirm=false', request.dry_run && '--dry-run']
   return request.runs.map(({ workflow, id, version }) => ['workflow', verb, workflow, id, request.signal, ...flags, ...(version ? ['--version', String(version)] : [])])
 }

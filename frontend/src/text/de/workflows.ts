@@ -107,7 +107,7 @@ export const workflows = {
   'workflows.resume.confirm': 'Vor dem nächsten Schritt anhalten, damit ich prüfen kann, ob er schon ausgeführt wurde',
   'workflows.resume.help': 'Aus einer Sicherung wiederhergestellte Läufe sind pausiert, weil seit der Sicherung weitere Schritte ausgeführt worden sein können.',
   'workflows.resume.repeats': 'Schritte, die seit der Sicherung ausgeführt wurden, werden ein zweites Mal ausgeführt.',
-  'workflows.retry.acknowledge': 'Ich habe geprüft, dass er nicht ausgeführt wurde oder eine Wiederholung unschädlich ist',
+  'workflows.retry.acknowledge': 'Ich habe geprüft, dass er nicht ausgeführt wurde',
   'workflows.retry.replay': 'Der Lauf fährt dort fort, wo er angehalten hat. Abgeschlossene Schritte werden nicht wiederholt.',
   'workflows.retry.step': 'Der Schritt läuft erneut, mit derselben Eingabe und dem aktuellen Code des Dienstes.',
   'workflows.retry.unknown': 'Dieser Schritt wurde möglicherweise schon ausgeführt. Eine Wiederholung kann ihn doppelt ausführen und etwa einen Kunden erneut belasten. Prüfen Sie zuerst das Zielsystem.',

@@ -106,7 +106,7 @@ export const workflows = {
   'workflows.resume.confirm': 'Park before the next step, so that I can check whether it has happened',
   'workflows.resume.help': 'Runs that were restored from a backup are paused, because further steps may have happened since the backup.',
   'workflows.resume.repeats': 'Steps that have happened since the backup will happen a second time.',
-  'workflows.retry.acknowledge': 'I have checked that it did not happen, or that repeating it is harmless',
+  'workflows.retry.acknowledge': 'I have checked that it did not happen',
   'workflows.retry.replay': 'The run continues from where it stopped. Completed steps are not repeated.',
   'workflows.retry.step': 'The step runs again with the same input and the service\'s current code.',
   'workflows.retry.unknown': 'This step may already have happened. A retry can do it twice, for example charge a customer again. Check the remote system first.',

@@ -58,8 +58,11 @@ func send(ctx context.Context, l *link, c *service.Call, a *arguments) (json.Raw
 	return answer.encode(a.As), err
 }
 
-// inOnce reports whether c is running an operation of ctx.once.
+// inOnce reports whether c is running an operation of ctx.once or a step of a workflow.
 func inOnce(c *service.Call) bool {
+	if root := c.Root(); root != nil && root.Channel == "workflow" {
+		return true
+	}
 	tracker, ok := c.Tracker().(interface{ InOnce() bool })
 	return ok && tracker.InOnce()
 }

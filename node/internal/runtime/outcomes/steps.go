@@ -28,7 +28,7 @@ func unknownSteps(run api.WorkflowRun) (records []api.OnceRecord) {
 		r := api.OnceRecord{
 			Key:  stepPrefix + url.PathEscape(run.Workflow) + "/" + url.PathEscape(run.ID) + "/" + url.PathEscape(p.Key), // step names can repeat
 			Kind: "step", State: "lost", Version: digest(p.Kind, p.Key, p.CID, strconv.Itoa(p.Attempts), strconv.FormatInt(p.Began.UnixMicro(), 10)),
-			At: cmp.Or(p.Began, run.Updated), Node: p.Node, Service: p.Service, CID: p.CID, Keys: run.Keys, Workflow: run.Workflow, Run: run.ID, Step: p.Name,
+			At: cmp.Or(p.Began, run.Updated), Node: p.Node, Service: p.Service, CID: p.CID, Keys: run.Keys, Workflow: run.Workflow, Run: run.ID, Step: p.Label(),
 		}
 		if p.Kind == "undo" {
 			r.Warning = "this is the undo of the step"

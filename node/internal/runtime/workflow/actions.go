@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -62,8 +61,11 @@ func (a action) signal() api.WorkflowEvent {
 func (m *Runner) actOn(ctx context.Context, a action, ref api.WorkflowRunRef) (out api.WorkflowOutcome) {
 	r, err := m.update(ctx, ref.Workflow, ref.ID, func(r *run) error {
 		out = api.WorkflowOutcome{}
-		if ref.Version != 0 && ref.Version != r.Version {
+		if duplicate := a.name == api.RunSignal && r.hasSignal(a.signal()); ref.Version != 0 && ref.Version != r.Version && !duplicate {
 			return errors.New("the run has changed since it was listed; look at it again")
+		}
+		if ref.Version == 0 && r.mayBeRepeated(a) {
+			return fmt.Errorf("an operator has already decided about this run, and it has parked again; check its current step, then repeat this with the run's version (--version %d)", r.Version)
 		}
 		err := m.apply(ctx, r, a, &out)
 		out.Changed, r.dirty = r.dirty, r.dirty && !a.DryRun
@@ -94,7 +96,7 @@ func (r *run) actions(deployed string) []string {
 	}
 	paused, forward := r.State == odb.WorkflowPaused, r.Ending == ""
 	allow(api.RunSignal, forward)
-	allow(api.RunRetry, !paused && (r.Parked != nil || r.overdue() || len(r.with(stepUnknown, stepFailed, stepRetrying)) > 0))
+	allow(api.RunRetry, !paused && (r.Parked != nil || r.overdue() || len(r.retryable()) > 0))
 	allow(api.RunSettle, !paused && len(r.blocked()) > 0)
 	allow(api.RunCancel, forward || r.Damaged)
 	allow(api.RunResume, paused)
@@ -114,7 +116,9 @@ func (m *Runner) apply(ctx context.Context, r *run, a action, out *api.WorkflowO
 	case a.name == api.RunRetry:
 		out.Step, err = r.retry(a)
 	case a.name == api.RunSettle:
-		out.Step, err = r.settle(a)
+		if err = m.checkResult(r, a); err == nil {
+			out.Step, err = r.settle(a)
+		}
 	case a.name == api.RunCancel:
 		out.Detail = r.cancel(a)
 	case a.name == api.RunResume:
@@ -143,70 +147,6 @@ func (m *Runner) sendSignal(ctx context.Context, r *run, a action) (detail strin
 	return "the run is not waiting for this signal; it is stored for a later wait", nil
 }
 
-// choose returns the one candidate that has the given name or key, if any is given.
-func choose(candidates []*step, name string) (*step, error) {
-	var names []string
-	for _, s := range candidates {
-		names = append(names, fmt.Sprintf("%s (key %s)", s.Name, s.Key))
-	}
-	candidates = slices.DeleteFunc(candidates, func(s *step) bool { return name != "" && s.Name != name && s.Key != name })
-	if len(candidates) != 1 {
-		return nil, fmt.Errorf("select one step by its name or key; the action applies to: %s", cmp.Or(strings.Join(names, ", "), "none"))
-	}
-	return candidates[0], nil
-}
-
-func (r *run) retry(a action) (name string, err error) {
-	steps := r.with(stepUnknown, stepFailed, stepRetrying)
-	if a.Step != "" || len(r.with(stepUnknown)) > 0 { // each unknown outcome needs its own decision
-		s, err := choose(steps, a.Step)
-		if err != nil {
-			return "", err
-		}
-		steps = []*step{s}
-	}
-	e := api.WorkflowEvent{Kind: api.RunRetry, By: a.account}
-	for _, s := range steps {
-		if s.Status == stepUnknown { // the operator states that it did not happen, so no later step did
-			s.Doubt, r.Confirm = false, r.Confirm && len(r.with(stepUnknown)) > 1
-		}
-		s.Status, s.Failures, s.Outages = stepReady, 0, 0
-		e.Name, e.Service, e.CID = s.Name, s.Service, s.CID
-		r.disarm()
-	}
-	r.Parked = nil
-	r.rearm()
-	r.note(e)
-	return e.Name, nil
-}
-
-// rearm replaces the wake-up of the timer, which may be missing.
-func (r *run) rearm() {
-	if r.Timer != "" {
-		r.arm(max(r.Due.Sub(r.now()), 0))
-	}
-}
-
-func (r *run) settle(a action) (name string, err error) {
-	s, err := choose(r.blocked(), a.Step)
-	switch {
-	case err != nil:
-		return "", err
-	case a.Fail == "":
-		s.Result, s.Error = a.Result, nil
-	case s.Kind == kindUndo:
-		return "", errors.New("an undo cannot be failed; retry it, or undo the step manually and settle it with a result")
-	case s.Status == stepTooLarge:
-		return "", errors.New("the step has happened; settle it with a smaller result, or cancel the run")
-	default:
-		s.Error = bounded(api.WorkflowError{Code: "workflow.step_failed", Message: a.Fail, Status: http.StatusUnprocessableEntity})
-	}
-	s.By = a.account
-	r.disarm()
-	r.complete(s)
-	return s.Name, nil
-}
-
 func (r *run) cancel(a action) (detail string) {
 	e := api.WorkflowEvent{Kind: api.RunCancel, By: a.account, Error: bounded(api.WorkflowError{Code: "workflow.canceled", Message: cmp.Or(a.Reason, "canceled by "+a.account)})}
 	if r.Damaged {
@@ -217,7 +157,10 @@ func (r *run) cancel(a action) (detail string) {
 	if r.State == odb.WorkflowPaused { // it may have been undone since the backup
 		r.resume(a.account, true)
 	}
-	if r.end(odb.WorkflowCancelled, e); len(r.with(stepUnknown)) > 0 {
+	if r.end(odb.WorkflowCancelled, e); r.Confirm {
+		return "only the steps in the restored history are undone, each after your confirmation; undo any later ones manually"
+	}
+	if len(r.with(stepUnknown)) > 0 {
 		return "the undo continues when the unknown outcome is settled"
 	}
 	return ""
@@ -229,18 +172,4 @@ func (r *run) resume(account string, confirm bool) {
 	r.interrupt(r.with(stepRunning), "and had no outcome in the restored state")
 	r.requireConfirmation()
 	r.rearm()
-}
-
-func (m *Runner) migrate(ctx context.Context, r *run, hash, account string) error {
-	r.withdrawSteps()
-	obstacle, err := m.checkVersion(ctx, r, hash)
-	if err != nil {
-		return odb.Errorf(odb.Unavailable, "migrate run", r.ID, "%w", err)
-	}
-	if obstacle != nil {
-		return fmt.Errorf("the run cannot move: %s", obstacle.Problem)
-	}
-	r.Hash, r.Parked = hash, nil
-	r.note(api.WorkflowEvent{Kind: api.RunMigrate, Name: hash, By: account})
-	return nil
 }

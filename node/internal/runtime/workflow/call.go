@@ -53,7 +53,7 @@ func (m *Runner) call(ctx context.Context, c *service.Call) outcome {
 	// Only TypeScript cannot reach another system unobserved, so only there is an interruption harmless.
 	harmless := info.Engine == "typescript" && (e.Code == service.CodeTimeout || e.Code == service.CodeCanceled)
 	uncertain := c.HasUnknownEffect() || service.OutcomeUnknown(e) && !harmless
-	o.class = classify(e, happened(), uncertain)
+	o.class = classify(withPartnerStatus(c, e), happened(), uncertain)
 	o.err = bounded(api.WorkflowError{Code: e.Code, Message: fault.Message, Status: fault.Status, Details: encode(e.Details)})
 	var details struct {
 		RetryAfter float64 `json:"retry_after_ms"`
@@ -69,12 +69,31 @@ func (m *Runner) call(ctx context.Context, c *service.Call) outcome {
 	return o
 }
 
+// withPartnerStatus marks an error as temporary if the call's last HTTP response was throttling or a
+// rejected login, whatever the service made of it. A 403 counts only if the service passed it on.
+func withPartnerStatus(c *service.Call, e *service.Error) *service.Error {
+	spans, _ := c.Exchange.Spans()
+	for _, span := range slices.Backward(spans) {
+		if span.Method == "" {
+			continue
+		}
+		marked := *e
+		if span.Result == "401" || span.Result == "429" {
+			marked.Status = http.StatusTooManyRequests
+		} else if span.Result == "403" && e.Status == http.StatusForbidden {
+			marked.Status = http.StatusBadGateway
+		}
+		return &marked
+	}
+	return e
+}
+
 // classify interprets the error of a step. effect says whether it may have changed another system, and
 // uncertain whether such an operation was not confirmed.
 func classify(e *service.Error, effect, uncertain bool) outcomeClass {
 	status := e.HTTPStatus()
 	is := func(codes ...string) bool { return slices.Contains(codes, e.Code) }
-	temporary := status >= http.StatusInternalServerError || slices.Contains([]int{http.StatusRequestTimeout, http.StatusTooEarly, http.StatusTooManyRequests}, status)
+	temporary := status >= http.StatusInternalServerError || slices.Contains([]int{http.StatusUnauthorized, http.StatusRequestTimeout, http.StatusTooEarly, http.StatusTooManyRequests}, status)
 	// These errors come from the node. They show a bug or a deployment, which must not undo a run.
 	internal := is(service.CodeNotFound, service.CodeInvalid, service.CodeTooLarge, service.CodeCanceled)
 	switch {
@@ -86,7 +105,7 @@ func classify(e *service.Error, effect, uncertain bool) outcomeClass {
 		return unknown
 	case is(service.CodeInvalid, service.CodeTooLarge):
 		return permanent
-	case status == http.StatusTooManyRequests, is(service.CodeBusy, service.CodeDisabled, service.CodeOutDown, "outgoing_throttled", "once.running"):
+	case status == http.StatusUnauthorized, status == http.StatusTooManyRequests, is(service.CodeBusy, service.CodeDisabled, service.CodeOutDown, "outgoing_throttled", "once.running"):
 		return outage
 	}
 	return retryable

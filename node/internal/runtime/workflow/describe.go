@@ -56,7 +56,7 @@ func (m *Runner) describe(r *run) api.WorkflowRun {
 	out := api.WorkflowRun{
 		Workflow: r.Workflow, ID: r.ID, State: string(r.State), Step: r.Step, Reason: r.Reason, Problem: r.problem(), Hash: r.Hash, Version: r.Version,
 		Started: r.Started, Updated: r.Updated, Overdue: r.overdue(), Undoing: open && r.Ending != "", Awaits: r.awaits(),
-		CID: r.CID, Channel: m.currentName(r.Origin), Keys: r.Keys, Actions: r.actions(m.deployed(r.Workflow)),
+		CID: r.CID, Channel: m.currentName(r.Origin), Rule: r.Rule, Keys: r.Keys, Actions: r.actions(m.deployed(r.Workflow)),
 	}
 	if r.Timer != "" {
 		out.Due = r.Due
@@ -92,6 +92,8 @@ func (r *run) problem() string {
 		return r.Parked.Problem + ". Deploy a correction and migrate the run, or cancel it"
 	case r.overdue():
 		return "the run should have continued. Check that a node accepts work, and the workflow's concurrency"
+	case len(r.with(stepUnknown)) > 0 && len(r.retryable()) == 0:
+		return title(steps[0].WorkflowEvent) + " may have happened, and the undo waits for that. Check the remote system; settle it with its result if it happened, and as failed if not"
 	case len(steps) > 0:
 		return steps[0].problem()
 	}

@@ -106,7 +106,7 @@ func (m *Runner) Attention(ctx context.Context) (stopped, overdue []odb.Workflow
 }
 
 // Needed returns, by service, the workflows whose open runs may call it. It knows the names in their
-// code, and the computed names that the newest runs at each step have used.
+// code and those that the newest runs at each step have used. A computed name stands for its whole package.
 func (m *Runner) Needed(ctx context.Context) (map[string][]string, error) {
 	counts, err := m.cfg.Store.CountWorkflowRuns(ctx, odb.WorkflowQuery{States: openStates()})
 	if err != nil {
@@ -133,6 +133,11 @@ func (m *Runner) servicesOf(ctx context.Context, s odb.WorkflowStatus) (names []
 		for _, use := range uses {
 			if use.Kind == service.UseService {
 				names = append(names, use.Name)
+			}
+		}
+		if slices.Contains(names, "") { // a computed name
+			for _, info := range registry.List() {
+				names = append(names, info.Name)
 			}
 		}
 	}

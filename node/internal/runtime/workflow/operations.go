@@ -85,6 +85,9 @@ func (m *Runner) newRun(c *service.Call, id string) *run {
 	r := &run{odbTime: m.cfg.Now(), readAt: time.Now(), head: head{CID: c.CID, InputDigest: digest(string(c.Input))}}
 	r.Key, r.ID, r.Workflow, r.Hash = digest(c.Service, id), id, c.Service, c.Version()
 	r.Origin = m.originOf(c)
+	if m.cfg.ContentRule != nil {
+		r.Rule = m.cfg.ContentRule(r.Origin.Name)
+	}
 	r.addKeys(c.Keys())
 	r.note(api.WorkflowEvent{Kind: kindStart, Input: c.Input, CID: c.CID})
 	return r
@@ -140,6 +143,7 @@ func (m *Runner) defaultID(c *service.Call, content ...string) string {
 	root := c.Root()
 	origin := cmp.Or(root.RepeatID, root.CID)
 	if root.Message != nil {
+		content = append(content, m.originOf(c).ID) // a message's ID is unique only within its channel
 		if origin = root.Message.ID; root.Message.Batch != nil {
 			content = append(content, strconv.Itoa(root.Message.Batch.Index))
 		}

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 
 	"signalbox.internal/node/api"
@@ -59,11 +58,15 @@ func (r *run) history(answered []*event) json.RawMessage {
 // replay runs one version of the function against the run's history. An error is temporary; a
 // permanent failure is returned as a reason to park.
 func (m *Runner) replay(ctx context.Context, r *run, hash string) (request, *parking, error) {
+	answered, _ := r.requests()
+	return m.replayAfter(ctx, r, hash, answered)
+}
+
+func (m *Runner) replayAfter(ctx context.Context, r *run, hash string, answered []*event) (request, *parking, error) {
 	var q request
 	if err := r.checkCapacity(0, 0); err != nil {
 		return q, parkingFor(err), nil
 	}
-	answered, _ := r.requests()
 	history := fmt.Appendf(nil, `{"id":%s,"history":%s}`, encode(r.ID), []byte(r.history(answered)))
 	out, err := m.code.call(ctx, r, hash, history)
 	if err != nil && ctx.Err() == nil { // a killed worker or a suspended host must not park the run
@@ -104,45 +107,4 @@ func mismatch(recorded *event, requested api.WorkflowEvent) *parking {
 		Reason: api.ParkedNotDeterministic, Recorded: &recorded.WorkflowEvent, Requested: &requested,
 		Problem: fmt.Sprintf("request %d was %s, but the function now requests %s", recorded.Index, was, now),
 	}
-}
-
-// checkVersion returns why the run cannot continue on another version, or nil.
-func (m *Runner) checkVersion(ctx context.Context, r *run, hash string) (*parking, error) {
-	q, obstacle, err := m.replay(ctx, r, hash)
-	_, open := r.requests()
-	if obstacle != nil || err != nil || len(open) == 0 {
-		return obstacle, err
-	}
-	requested := q.describe()
-	for i, e := range open[:min(len(open), len(requested))] {
-		if now := requested[i]; now.Kind != e.Kind || now.Name != e.Name || now.Service != e.Service || !equalJSON(now.Input, e.Input) {
-			return mismatch(e, now), nil
-		}
-	}
-	if len(open) != len(requested) {
-		return parkingFor(fmt.Errorf("%d steps have started together, but the function now requests %d", len(open), len(requested))), nil
-	}
-	return nil, nil
-}
-
-// withdrawSteps removes the latest request if none of its steps can have had an effect, so that corrected
-// code can request others.
-func (r *run) withdrawSteps() {
-	harmless := slices.DeleteFunc(r.with(stepReady, stepRetrying, stepFailed), func(s *step) bool { return s.Doubt })
-	if _, open := r.requests(); len(open) > 0 && len(open) == len(harmless) && r.State != odb.WorkflowPaused {
-		r.Steps, r.Requests = nil, r.Group-1
-		r.disarm()
-	}
-}
-
-func equalJSON(a, b []byte) bool {
-	parse := func(text []byte) (value any) {
-		d := json.NewDecoder(bytes.NewReader(text))
-		d.UseNumber()
-		if d.Decode(&value) != nil {
-			return text
-		}
-		return value
-	}
-	return bytes.Equal(a, b) || reflect.DeepEqual(parse(a), parse(b))
 }

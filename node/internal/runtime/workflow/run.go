@@ -77,6 +77,7 @@ type head struct {
 	Format      int               `json:"format"`
 	CID         string            `json:"cid,omitempty"`
 	Origin      origin            `json:"origin,omitzero"`
+	Rule        api.ContentRule   `json:"rule,omitzero"`
 	Keys        []api.BusinessKey `json:"keys,omitempty"`
 	InputDigest string            `json:"input_digest,omitempty"`
 	Restarts    int               `json:"restarts,omitempty"`
@@ -196,12 +197,13 @@ func (r *run) summarize() {
 	case r.Parked != nil:
 		state, r.Reason = odb.WorkflowParked, r.Parked.Reason
 	case len(blocked) > 0:
-		state, r.Step, r.Reason = odb.WorkflowParked, blocked[0].Name, blocked[0].reason()
+		state, r.Step, r.Reason = odb.WorkflowParked, blocked[0].Label(), blocked[0].reason()
 	case len(r.Steps) > 0:
-		r.Step = r.Steps[0].Name
+		r.Step = r.Steps[0].Label()
 	case r.Wait != nil:
-		state, r.Step = odb.WorkflowWaiting, textlimit.Prefix(cmp.Or(r.Wait.Name, kindSleep), odb.MaxWorkflowName)
+		state, r.Step = odb.WorkflowWaiting, cmp.Or(r.Wait.Name, kindSleep)
 	}
+	r.Step = textlimit.Prefix(r.Step, odb.MaxWorkflowName)
 	if r.State != odb.WorkflowPaused {
 		r.State = state
 	}

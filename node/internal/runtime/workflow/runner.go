@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -46,7 +47,7 @@ type Queue interface {
 	Backlog() (messages int64, used bool)
 }
 
-// Config configures a [Runner]. Only Tracer and Uses are optional.
+// Config configures a [Runner]. Only ContentRule, Tracer and Uses are optional.
 type Config struct {
 	Node     string
 	Store    Store
@@ -55,7 +56,9 @@ type Config struct {
 	// Invoke runs a step as a root call.
 	Invoke func(ctx context.Context, c *service.Call) ([]byte, error)
 	// Code loads a version of a package. A temporary error is Unavailable.
-	Code        func(ctx context.Context, hash string) (*service.Registry, error)
+	Code func(ctx context.Context, hash string) (*service.Registry, error)
+	// ContentRule returns the current rule of a channel or job.
+	ContentRule func(startedBy string) api.ContentRule
 	AcceptsWork func() bool
 	Now         func() time.Time // the cluster's clock
 	Tracer      *trace.Tracer

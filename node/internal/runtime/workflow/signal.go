@@ -17,10 +17,14 @@ func checkSignal(e api.WorkflowEvent) error {
 	return errors.Join(checkSignalName(e.Name), checkName("the ID of a signal", e.Key), checkValue("the signal's data", e.Input))
 }
 
+func (r *run) hasSignal(e api.WorkflowEvent) bool {
+	same := func(old *event) bool { return old.Kind == kindSignal && old.Name == e.Name && old.Key == e.Key }
+	return slices.ContainsFunc(r.events, same) || slices.Contains(r.OldSignals, digest(e.Name, e.Key))
+}
+
 // signal stores a signal, unless one with its name and ID is known.
 func (r *run) signal(e api.WorkflowEvent) (duplicate bool, err error) {
-	same := func(old *event) bool { return old.Kind == kindSignal && old.Name == e.Name && old.Key == e.Key }
-	if slices.ContainsFunc(r.events, same) || slices.Contains(r.OldSignals, digest(e.Name, e.Key)) {
+	if r.hasSignal(e) {
 		return true, nil
 	}
 	if r.State.Finished() || r.Ending != "" {

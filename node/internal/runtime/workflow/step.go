@@ -46,7 +46,7 @@ type outcome struct {
 // begin records the intent to attempt a step on a node.
 func (r *run) begin(s *step, node string) {
 	r.disarm()
-	s.Status, s.CID, s.Node = stepRunning, trace.NewCID(), node
+	s.Status, s.CID, s.Node, s.Began = stepRunning, trace.NewCID(), node, r.now()
 	s.Attempts++
 }
 
@@ -134,9 +134,7 @@ func (r *run) interrupt(steps []*step, why string) {
 func (r *run) schedule(e event) {
 	e.Began, e.Status = r.now(), stepReady
 	r.Steps, r.dirty = append(r.Steps, &step{event: e}), true
-	if e.Undo != "" && !slices.Contains(r.Undos, e.Undo) {
-		r.Undos = append(r.Undos, e.Undo)
-	}
+	r.needUndo(e.Undo)
 	r.requireConfirmation()
 }
 

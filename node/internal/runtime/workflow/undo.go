@@ -8,6 +8,12 @@ import (
 	"signalbox.internal/odb"
 )
 
+func (r *run) needUndo(service string) {
+	if service != "" && !slices.Contains(r.Undos, service) {
+		r.Undos = append(r.Undos, service)
+	}
+}
+
 // end starts to undo the run, which then has the given state. e records the cause.
 func (r *run) end(state odb.WorkflowState, e api.WorkflowEvent) {
 	r.note(e)

@@ -48,7 +48,18 @@ func (r *rules) forRun(startedBy string) *rule {
 	return found
 }
 
-// RedactRun applies the message rules to a run in place, and masks secrets. It removes inputs, results
+// ContentRule returns the rule for a run that a channel or job starts now. The run retains it, because it
+// stores what the message log would have omitted.
+func (l *Log) ContentRule(startedBy string) api.ContentRule {
+	r := l.rules.Load()
+	if r == nil {
+		return api.ContentRule{Hidden: true}
+	}
+	rule := r.forRun(startedBy)
+	return api.ContentRule{Redact: rule.redact, Hidden: rule.content == keepNone}
+}
+
+// RedactRun applies its original and the current rules to a run in place, and masks secrets. It removes inputs, results
 // and error details unless content is set and the rules allow them.
 func (l *Log) RedactRun(d *api.WorkflowRunDetail, content bool) {
 	v := runRedactor{secrets: l.cfg.Secrets}
@@ -56,10 +67,11 @@ func (l *Log) RedactRun(d *api.WorkflowRunDetail, content bool) {
 		d.Withheld = "this node has not loaded its configuration yet"
 	} else {
 		rule := r.forRun(d.Channel)
-		v.fields, v.signalFields = rule.redact, slices.Concat(rule.redact, r.orphaned.redact)
+		v.fields = slices.Concat(rule.redact, d.Rule.Redact)
+		v.signalFields = slices.Concat(v.fields, r.orphaned.redact)
 		if rule == r.orphaned {
 			d.Withheld = "the channel or job that started it was deleted, so the rules for showing its content are unknown; restore " + d.Channel + " to read it"
-		} else if rule.content == keepNone {
+		} else if rule.content == keepNone || d.Rule.Hidden {
 			d.Withheld = "the setting messages.content=none hides it"
 		}
 	}
