@@ -16,7 +16,7 @@ export const workflows = {
   'workflows.advice.step_failed': 'Der Schritt hat alle Versuche verbraucht. Beheben Sie die Ursache und wiederholen Sie ihn. Haben Sie ihn manuell erledigt oder möchten Sie ihn aufgeben, wählen Sie „Klären“.',
   'workflows.advice.too_large': 'Ein Wert oder der Verlauf überschreitet die Größengrenze. Ist es das Ergebnis eines Schritts, klären Sie ihn mit einem kleineren. Stornieren Sie sonst den Lauf.',
   'workflows.advice.undo_failed': 'Ein abgeschlossener Schritt ließ sich nicht rückgängig machen. Beheben Sie die Ursache und wiederholen Sie, oder erledigen Sie es manuell im Zielsystem und wählen Sie „Klären“.',
-  'workflows.advice.unknown_outcome': 'Der Schritt wurde möglicherweise ausgeführt und wird daher nicht automatisch wiederholt. Prüfen Sie das Zielsystem. Wurde er ausgeführt, klären Sie ihn mit seinem Ergebnis. Wenn nicht, wiederholen Sie ihn oder klären Sie ihn als fehlgeschlagen.',
+  'workflows.advice.unknown_outcome': 'Der Schritt wurde möglicherweise ausgeführt und wird daher nicht automatisch wiederholt. Prüfen Sie das Zielsystem. Wurde er ausgeführt, klären Sie ihn mit seinem Ergebnis. Wenn nicht, wiederholen Sie ihn oder klären Sie ihn als fehlgeschlagen, sofern das angeboten wird.',
   'workflows.all': 'Alle',
   'workflows.anyReason': 'Alle Gründe',
   'workflows.attempts': '{n} Versuche',

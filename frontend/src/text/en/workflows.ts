@@ -15,7 +15,7 @@ export const workflows = {
   'workflows.advice.step_failed': 'The step has used all its attempts. Fix the cause and retry. If you did the work manually or want to give up on the step, settle it.',
   'workflows.advice.too_large': 'A value or the history exceeds its size limit. If it is a step\'s result, settle the step with a smaller one. Otherwise cancel the run.',
   'workflows.advice.undo_failed': 'A completed step could not be undone. Fix the cause and retry, or undo it manually in the remote system and settle it.',
-  'workflows.advice.unknown_outcome': 'The step may have happened, so it is not repeated automatically. Check the remote system. If it happened, settle it with its result. If not, retry it, or settle it as failed.',
+  'workflows.advice.unknown_outcome': 'The step may have happened, so it is not repeated automatically. Check the remote system. If it happened, settle it with its result. If not, retry it, or settle it as failed where that is offered.',
   'workflows.all': 'All',
   'workflows.anyReason': 'Any reason',
   'workflows.attempts': '{n} attempts',

@@ -148,7 +148,7 @@ func (m *Runner) sendSignal(ctx context.Context, r *run, a action) (detail strin
 }
 
 func (r *run) cancel(a action) (detail string) {
-	e := api.WorkflowEvent{Kind: api.RunCancel, By: a.account, Error: bounded(api.WorkflowError{Code: "workflow.canceled", Message: cmp.Or(a.Reason, "canceled by "+a.account)})}
+	e := api.WorkflowEvent{Kind: api.RunCancel, By: a.account, Error: bounded(api.WorkflowError{Code: "workflow.canceled", Message: cmp.Or(a.Reason, "no reason was given")})}
 	if r.Damaged {
 		r.note(e)
 		r.State, r.Ending, r.Error, r.Parked = odb.WorkflowCancelled, odb.WorkflowCancelled, e.Error, nil

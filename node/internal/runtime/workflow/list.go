@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	defaultPage = 50
+	defaultPage = 100
 	maxPage     = 500
 )
 
