@@ -6,7 +6,6 @@ import (
 	"os"
 	"slices"
 	"testing"
-	"time"
 )
 
 // Tier is a group of tests with its own make target, requirements and time budget.
@@ -60,19 +59,6 @@ func Missing(tb testing.TB, format string, args ...any) {
 		tb.Fatalf("missing prerequisite: %s", reason)
 	}
 	tb.Skipf("%s%s", MissingMarker, reason)
-}
-
-// Within checks a speed target. Only the bench tier enforces it, because the result
-// depends on the machine and its load.
-func Within(tb testing.TB, what string, took, limit time.Duration) {
-	tb.Helper()
-	switch {
-	case !In(Bench):
-	case took > limit:
-		tb.Errorf("%s took %s, want at most %s", what, took, limit)
-	default:
-		tb.Logf("%s took %s (limit %s)", what, took, limit)
-	}
 }
 
 // NoRerun marks a test that checks for lost or duplicated data. One failure of such a

@@ -52,7 +52,7 @@ func plan(tier testkit.Tier, seed string) ([]suite, error) {
 	case testkit.Chaos:
 		return chaos([]string{shuffle, "-timeout=45m"})
 	case testkit.Bench:
-		suites, err := marked([]string{"-parallel=1", "-timeout=60m"}, "testkit.Within", "testkit.Bench")
+		suites, err := marked([]string{"-parallel=1", "-timeout=60m"}, "testkit.Within", "testkit.Report", "testkit.Bench")
 		figures := suite{name: "build/bench", command: []string{"go", "run", "./build/bench"}, plain: true}
 		return append(suites, vitest(), browser("clusters", "charts", "flow", "home", "reviewbench", "full"), figures), err
 	default:
