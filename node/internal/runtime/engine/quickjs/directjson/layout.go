@@ -147,3 +147,47 @@ func (c *Codec) fill(object value, shape uintptr, values []value) bool {
 	o.Fshape = shape
 	return true
 }
+
+// counted reports whether a value has a reference count.
+func counted(v value) bool { return v.Ftag < 0 }
+
+// objectOf returns the object of v if it has the given class; otherwise nil.
+func objectOf(v value, class uint16) *lib.TJSObject {
+	if v.Ftag != lib.EJS_TAG_OBJECT || at[lib.TJSObject](address(v)).Fclass_id != class {
+		return nil
+	}
+	return at[lib.TJSObject](address(v))
+}
+
+// latin1 returns the content of v if it is a contiguous string of one-byte characters; otherwise nil.
+func latin1(v value) []byte {
+	if v.Ftag != lib.EJS_TAG_STRING {
+		return nil
+	}
+	narrow, _ := characters(address(v))
+	return narrow
+}
+
+// native is the variant of an object's union for built-in functions.
+type native struct {
+	_    uintptr // the realm
+	code uintptr // the word of a Go func value
+}
+
+func nativeOf(o *lib.TJSObject) *native { return (*native)(unsafe.Pointer(&o.Fu)) }
+
+// prototype returns the prototype of a built-in class, without a new reference.
+func (c *Codec) prototype(class uint64) value {
+	return *at[value](at[lib.TJSContext](c.ctx).Fclass_proto + uintptr(class*valueSize))
+}
+
+// ownSlot returns the address of an own property's value or getter; 0 if there is no property of that kind.
+func ownSlot(object value, atom lib.TJSAtom, kind uint32) uintptr {
+	o := at[lib.TJSObject](address(object))
+	for i, p := range properties(o.Fshape) {
+		if p.Fatom == atom && p.F__ccgo0>>flagBits&lib.MJS_PROP_TMASK == kind {
+			return o.Fprop + uintptr(uint64(i)*valueSize)
+		}
+	}
+	return 0
+}

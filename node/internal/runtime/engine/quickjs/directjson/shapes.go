@@ -125,3 +125,44 @@ func (c *Codec) freeAll(values []value) {
 		c.free(v)
 	}
 }
+
+// retainShapes caches the shape of every prefix of an object's keys. An object literal adds its
+// properties one by one, and shares shapes only if each step finds one alive; otherwise the engine
+// builds a private shape for every object. Half of the cache is reserved for parsing.
+func (c *Codec) retainShapes(v value) {
+	o := objectOf(v, lib.EJS_CLASS_OBJECT)
+	if o == nil || *references(o.Fshape) > 1 {
+		return
+	}
+	k := &c.shapes.root
+	c.addTemplate(k)
+	for _, p := range properties(o.Fshape) {
+		if c.shapes.entries >= maxEntries/2 {
+			return
+		}
+		if k = c.keyAfter(k, p.Fatom); k == nil {
+			return
+		}
+		c.addTemplate(k)
+	}
+}
+
+// keyAfter finds or adds the key that extends a sequence by atom; nil unless that is a short, plain name.
+func (c *Codec) keyAfter(parent *key, atom lib.TJSAtom) *key {
+	if atom == 0 || atom&integerAtom != 0 {
+		return nil
+	}
+	s, isString := c.atomString(atom)
+	name, _ := characters(s)
+	if !isString || len(name) == 0 || len(name) > maxKeyLength || plainEnd(name, 0) < len(name) {
+		return nil
+	}
+	text := `"` + string(name) + `"`
+	k := c.shapes.keys[edge{parent, text}]
+	if k == nil {
+		if k = c.shapes.add(parent, []byte(text), atom); k != nil {
+			lib.XJS_DupAtom(c.tls, c.ctx, atom)
+		}
+	}
+	return k
+}

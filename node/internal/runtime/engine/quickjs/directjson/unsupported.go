@@ -10,6 +10,9 @@ type Codec struct{}
 // New returns a codec that declines every conversion.
 func New(*quickjs.VM) *Codec { return &Codec{} }
 
+// Accelerate does nothing.
+func (*Codec) Accelerate() {}
+
 // Close does nothing.
 func (*Codec) Close() {}
 
