@@ -79,7 +79,15 @@ func (r *csvReader) record() error {
 	}
 }
 
-func (r *csvReader) sees(s string) bool { return strings.HasPrefix(r.text[r.at:], s) }
+func (r *csvReader) sees(s string) bool { return startsWith(r.text[r.at:], s) }
+
+// startsWith is [strings.HasPrefix] without a call for a prefix of one byte. An empty prefix never matches.
+func startsWith(text, prefix string) bool {
+	if text == "" || prefix == "" || text[0] != prefix[0] {
+		return false
+	}
+	return len(prefix) == 1 || strings.HasPrefix(text, prefix)
+}
 
 // newline steps over the end of a line.
 func (r *csvReader) newline() {
@@ -94,9 +102,12 @@ func (r *csvReader) newline() {
 
 // plain is the number of bytes before the separator or the end of the line.
 func (r *csvReader) plain(comma string) int {
-	rest := r.text[r.at:]
+	rest, first := r.text[r.at:], byte('\n')
+	if comma != "" {
+		first = comma[0]
+	}
 	for i := range len(rest) {
-		if endsField(rest[i:], comma) {
+		if c := rest[i]; (c == first || c <= '\r') && endsField(rest[i:], comma) {
 			return i
 		}
 	}
@@ -106,7 +117,7 @@ func (r *csvReader) plain(comma string) int {
 // endsField says whether rest, which is not empty, begins with a separator or a line's end.
 func endsField(rest, comma string) bool {
 	c := rest[0]
-	return c == '\n' || c == '\r' || comma != "" && c == comma[0] && strings.HasPrefix(rest, comma)
+	return c == '\n' || c == '\r' || startsWith(rest, comma)
 }
 
 // field reads one field; afterwards a separator or the end of the line comes.
@@ -170,10 +181,10 @@ func (r *csvReader) inQuotes() (string, error) {
 // lines reads some bytes that may hold line breaks; CR LF becomes LF.
 func (r *csvReader) lines(size int) string {
 	text := r.text[r.at : r.at+size]
-	if last := strings.LastIndexAny(text, "\r\n"); last >= 0 {
+	if strings.IndexByte(text, '\n') >= 0 || strings.IndexByte(text, '\r') >= 0 {
 		pairs := strings.Count(text, "\r\n")
 		r.line += strings.Count(text, "\n") + strings.Count(text, "\r") - pairs
-		r.from = r.at + last + 1
+		r.from = r.at + strings.LastIndexAny(text, "\r\n") + 1
 		if pairs > 0 {
 			text = strings.ReplaceAll(text, "\r\n", "\n")
 		}

@@ -45,10 +45,11 @@ type Batches struct {
 	document  records.Document // the zero value between documents
 	ahead     *records.Record  // read, but too large for the previous batch
 	position  Position
-	opened    Position // where the document starts
+	opened    int64 // records before the document
 	schema    json.RawMessage
 	validator *service.Validator
-	scratch   []byte
+	unsummed  []byte // text of the counted records that position.Sum does not cover yet
+	previous  int    // records in the previous batch
 }
 
 // Batches returns a reader of batches of at most size records and max_body bytes.
@@ -65,7 +66,7 @@ func (b *Batches) read() (records.Record, error) {
 	r, err := b.document.Next()
 	if err == io.EOF { //nolint:errorlint // a wrapped one means a truncated file
 		table, hasHeader := b.document.Reader.(records.Table)
-		if b.document.Reader = nil; hasHeader && b.position == b.opened {
+		if b.document.Reader = nil; hasHeader && b.position.Records == b.opened {
 			err = cmp.Or(b.located(checkHeader(table.Columns(), b.rules.Shape(b.schema), b.validator)), err)
 		}
 		return r, err
@@ -78,7 +79,7 @@ func (b *Batches) open() (err error) {
 	if b.document.Reader != nil {
 		return nil
 	}
-	b.opened = b.position
+	b.opened = b.position.Records
 	if b.document, err = b.file.Next(); err == io.EOF { //nolint:errorlint // see read
 		return err
 	}
@@ -92,9 +93,20 @@ func (b *Batches) located(err error) error {
 	return fmt.Errorf("%s: %w", b.document.Entry, err)
 }
 
+// sumEvery is how many bytes are collected for the checksum, which is slow on short texts.
+const sumEvery = 4 << 10
+
 func (b *Batches) count(r records.Record) {
-	b.scratch = append(append(b.scratch[:0], r.Raw...), '\n')
-	b.position = Position{b.position.Records + 1, crc32.Update(b.position.Sum, crc32.IEEETable, b.scratch)}
+	b.position.Records++
+	if b.unsummed = append(append(b.unsummed, r.Raw...), '\n'); len(b.unsummed) >= sumEvery {
+		b.sum()
+	}
+}
+
+// sum updates the checksum, and returns the position after the counted records.
+func (b *Batches) sum() Position {
+	b.position.Sum, b.unsummed = crc32.Update(b.position.Sum, crc32.IEEETable, b.unsummed), b.unsummed[:0]
+	return b.position
 }
 
 // Skip reads up to a position, and reports whether the file has the same records before it.
@@ -110,7 +122,7 @@ func (b *Batches) Skip(to Position) (bool, error) {
 			return false, err
 		}
 	}
-	return b.position == to, nil
+	return b.sum() == to, nil
 }
 
 func ignoreEOF(err error) error {
@@ -126,7 +138,7 @@ func (b *Batches) Next(schema json.RawMessage, validator *service.Validator) (Ba
 	if err := b.rules.checkLayoutDeclared(schema); err != nil {
 		return Batch{}, err
 	}
-	var list []records.Record
+	list := make([]records.Record, 0, b.previous)
 	var document records.Document // b.document loses its reader after the last record
 	size := 0
 	b.schema, b.validator = schema, validator
@@ -143,14 +155,14 @@ func (b *Batches) Next(schema json.RawMessage, validator *service.Validator) (Ba
 			continue
 		}
 		if len(list) > 0 && int64(size+len(r.Raw)) > b.rules.maxBody {
-			b.ahead = &r
+			b.ahead = new(r) // a copy, so that r stays on the stack
 			break
 		}
 		b.count(r)
 		list, size = append(list, r), size+len(r.Raw)
 	}
 	batch, err := b.rules.batchOf(document, list, schema, validator)
-	batch.Size, batch.End = size, b.position
+	batch.Size, batch.End, b.previous = size, b.sum(), len(list)
 	return batch, b.located(err)
 }
 
