@@ -25,16 +25,14 @@ import (
 )
 
 const mapCode = `import { service } from "@signalbox/sdk";
-export const load = service({ name: "prices.load", handle(ctx, rows: Record<string, string>[]) {
-  return rows.map((r) => ({ sku: r.sku, name: r.name.toUpperCase(), total: Number(r.stock) * Number(r.price), day: r.day })).length;
+export const load = service({ name: "prices.load", handle(ctx, rows: any) {
+  return rows.map((r: any) => ({ article: r.sku, text: r.name.toUpperCase(), amount: Number(r.qty) * Number(r.price) })).length;
 } });
 `
 
 const mapPython = `import csv, sys
-n = 0
-for r in csv.DictReader(open(sys.argv[1], newline="", encoding="utf-8")):
-    out = {"sku": r["sku"], "name": r["name"].upper(), "total": float(r["stock"]) * float(r["price"]), "day": r["day"]}
-    n += 1
+for r in csv.DictReader(open(sys.argv[1])):
+    {"article": r["sku"], "text": r["name"].upper(), "amount": int(r["qty"]) * float(r["price"])}
 `
 
 const insertSQL = "insert into prices values ($1, $2, $3, $4, $5)"
@@ -107,64 +105,71 @@ func streamFileIn(t *testing.T, dir, path string, configure func(*client.Client)
 	return time.Since(start), procMegabytes(t, info.PID, "VmHWM")
 }
 
-// TestLargeCSV maps each row of a CSV file in a TypeScript service. It must take at most three
-// times as long as Python's csv.DictReader, with a peak RSS under 200 MB.
-func TestLargeCSV(t *testing.T) {
-	testkit.Needs(t, testkit.Bench)
-	python := testservers.Program(t, "python3", "python3")
-	for _, megabytes := range []int{100, 1000} {
-		t.Run(fmt.Sprint(megabytes, "MB"), func(t *testing.T) {
-			path, rows := writeTable(t, megabytes*1e6)
-			start := time.Now()
-			if out, err := exec.CommandContext(t.Context(), python, "-c", mapPython, path).CombinedOutput(); err != nil {
-				t.Fatalf("%v: %s", err, out)
-			}
-			reference := time.Since(start)
-			took, peak := streamFile(t, path, mapCode, batchChannel)
-			t.Logf("%d rows in %.1f s, %.2f x Python's %.1f s (target: at most 3); peak RSS %.0f MB (target: under 200)",
-				rows, took.Seconds(), took.Seconds()/reference.Seconds(), reference.Seconds(), peak)
-			if took > 3*reference || peak >= 200 {
-				t.Error("a target is missed")
-			}
-		})
+// rowsIn100MB is how many rows of writeProducts take 100 MB.
+const rowsIn100MB = 1_400_000
+
+// writeProducts writes the table that mapCode and mapPython read.
+func writeProducts(t *testing.T, rows int) string {
+	t.Helper()
+	f, err := os.Create(filepath.Join(t.TempDir(), "prices.csv"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	w := bufio.NewWriter(f)
+	fmt.Fprintln(w, "sku,name,qty,price,note")
+	for i := range rows {
+		fmt.Fprintf(w, "SKU-%08d,\"Product number %d, boxed\",%d,%d.25,delivered on pallets\n", i, i, i%9+1, i%500)
+	}
+	if err := errors.Join(w.Flush(), f.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return f.Name()
+}
+
+// compareWithPython maps 100 MB of CSV in turns with a csv.DictReader loop. target and bound are
+// multiples of Python's median rate; only the bound and a peak RSS under 200 MB are enforced.
+func compareWithPython(t *testing.T, channel string, target, bound float64) {
+	t.Helper()
+	// The distribution's build is optimized. One from PATH, such as pyenv's, can take a third longer.
+	python := testservers.Program(t, "/usr/bin/python3", "python3")
+	path := writeProducts(t, rowsIn100MB)
+	var ours, theirs, peaks [3]float64
+	for i := range ours {
+		start := time.Now()
+		if out, err := exec.CommandContext(t.Context(), python, "-c", mapPython, path).CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		theirs[i] = time.Since(start).Seconds()
+		took, peak := streamFile(t, path, mapCode, channel)
+		ours[i], peaks[i] = took.Seconds(), peak
+	}
+	slices.Sort(ours[:])
+	slices.Sort(theirs[:])
+	rate, peak := theirs[1]/ours[1], slices.Max(peaks[:])
+	t.Logf("%.1f s, Python %.1f s: %.2f x Python's rate (target: %.1f, bound: %.1f); peak RSS %.0f MB (bound: under 200)",
+		ours[1], theirs[1], rate, target, bound, peak)
+	if rate < bound || peak >= 200 {
+		t.Error("a bound is missed")
 	}
 }
 
-// minParallelRate is the target of TestLargeCSVInParallel, as a multiple of Python's rate.
-const minParallelRate = 1.0
+// TestLargeCSV maps each row of a CSV file in a TypeScript service. Memory must not grow with the file.
+func TestLargeCSV(t *testing.T) {
+	testkit.Needs(t, testkit.Bench)
+	t.Run("100MB", func(t *testing.T) { compareWithPython(t, batchChannel, 1.0, 0.7) })
+	t.Run("1000MB", func(t *testing.T) {
+		took, peak := streamFile(t, writeProducts(t, 10*rowsIn100MB), mapCode, batchChannel)
+		t.Logf("%.1f s; peak RSS %.0f MB (bound: under 200)", took.Seconds(), peak)
+		if peak >= 200 {
+			t.Error("a bound is missed")
+		}
+	})
+}
 
-// TestLargeCSVInParallel maps three fields of 100 MB of CSV with file.parallel=2, in turns with a
-// csv.DictReader loop. The peak RSS must stay under 200 MB.
+// TestLargeCSVInParallel runs the same mapping with file.parallel=2.
 func TestLargeCSVInParallel(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
-	const code = `import { service } from "@signalbox/sdk";
-export const load = service({ name: "prices.load", handle(ctx, rows: Record<string, string>[]) {
-  return rows.map((r) => ({ article: r.sku, text: r.name.toUpperCase(), amount: Number(r.stock) * Number(r.price) })).length;
-} });
-`
-	const loop = `import csv, sys
-for r in csv.DictReader(open(sys.argv[1])):
-    {"article": r["sku"], "text": r["name"].upper(), "amount": int(r["stock"]) * float(r["price"])}
-`
-	python := testservers.Program(t, "python3", "python3")
-	path, rows := writeTable(t, 100e6)
-	var rates, peaks []float64
-	for range 3 {
-		start := time.Now()
-		if out, err := exec.CommandContext(t.Context(), python, "-c", loop, path).CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, out)
-		}
-		reference := time.Since(start)
-		took, peak := streamFile(t, path, code, strings.Replace(batchChannel, "batch: 1000", "batch: 1000, parallel: 2", 1))
-		t.Logf("%d rows in %.1f s, Python in %.1f s; peak RSS %.0f MB", rows, took.Seconds(), reference.Seconds(), peak)
-		rates, peaks = append(rates, reference.Seconds()/took.Seconds()), append(peaks, peak)
-	}
-	slices.Sort(rates)
-	rate, peak := rates[len(rates)/2], slices.Max(peaks)
-	t.Logf("%.2f x Python's rate (target: at least %.2f); peak RSS %.0f MB (target: under 200)", rate, minParallelRate, peak)
-	if rate < minParallelRate || peak >= 200 {
-		t.Error("a target is missed")
-	}
+	compareWithPython(t, strings.Replace(batchChannel, "batch: 1000", "batch: 1000, parallel: 2", 1), 1.4, 1.0)
 }
 
 // TestLargeCSVIntoPostgres compares execMany with pgx batches of the same size.
