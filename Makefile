@@ -54,7 +54,7 @@ export CGO_ENABLED := 0
 # Linking takes a fifth of the tests' CPU time, and the go command does not cache it.
 test test-integration chaos e2e: export GOFLAGS := $(shell go env GOFLAGS 2>/dev/null) "-toolexec='$(CURDIR)/build/link-cache.sh'"
 
-.PHONY: help run desktop ui e2e screenshots lint test test-integration test-binary test-servers test-package chaos check bench fmt docs audit icons dist distcheck clean go
+.PHONY: help run desktop ui e2e screenshots lint test test-integration test-binary test-servers test-package chaos check bench bench-go fmt docs audit icons dist distcheck clean go
 
 help: ## List these targets
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-17s %s\n", $$1, $$2 }'
@@ -125,7 +125,12 @@ check: lint ## Run the pre-commit checks: make lint, the desktop app for Windows
 	@build/desktop.sh windows
 	@$(MAKE) test
 
-bench: test-binary test-servers $(BENCHSTAT) ## Run the bench tier: Go benchmarks against the previous run, then all performance targets
+bench: test-binary test-servers ## Run the bench tier and print a table of results and targets (select suites with ONLY=regexp)
+	@build/setup.sh wrk haproxy nginx gunicorn python3-gevent python3-psycopg2 python3-requests postgresql mariadb-server e2fsprogs
+	@$(WITH_DESKTOP) $(TIER) bench '$(value ONLY)'
+
+# The suite "Go benchmarks" of the bench tier.
+bench-go: go $(BENCHSTAT)
 	@mkdir -p build/dev
 	@echo "==> go test -bench . ./... (into build/dev/bench.txt)"
 	@SIGNALBOX_TEST_TIER=bench go test -run '^$$' -bench . -benchmem -count 6 -benchtime 200ms ./... | tee build/dev/bench.tmp
@@ -135,8 +140,6 @@ bench: test-binary test-servers $(BENCHSTAT) ## Run the bench tier: Go benchmark
 		echo "==> benchstat: previous run compared with this run"; \
 		$(BENCHSTAT) build/dev/bench-before.txt build/dev/bench.txt; \
 	fi
-	@build/setup.sh wrk haproxy nginx gunicorn python3-gevent python3-psycopg2 python3-requests postgresql mariadb-server e2fsprogs
-	@$(WITH_DESKTOP) $(TIER) bench
 
 fmt: go $(GOLANGCI) ## Format all Go code (gofumpt, grouped imports) and the Python SDK
 	@$(GOLANGCI) fmt

@@ -54,7 +54,8 @@ func plan(tier testkit.Tier, seed string) ([]suite, error) {
 	case testkit.Bench:
 		suites, err := marked([]string{"-parallel=1", "-timeout=60m"}, "testkit.Within", "testkit.Report", "testkit.Bench")
 		figures := suite{name: "build/bench", command: []string{"go", "run", "./build/bench"}, plain: true}
-		return append(suites, vitest(), browser("clusters", "charts", "flow", "home", "reviewbench", "full"), figures), err
+		micro := suite{name: "Go benchmarks", command: []string{"make", "--no-print-directory", "bench-go"}, plain: true}
+		return append(suites, micro, vitest(), browser("clusters", "charts", "flow", "home", "reviewbench", "full"), figures), err
 	default:
 		return nil, errUsage
 	}

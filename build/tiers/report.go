@@ -17,6 +17,7 @@ type report struct {
 	elsewhere     int                 // skipped because they belong to another tier
 	skipped       map[string][]string // names by reason
 	failed, flaky []entry
+	rows          []row
 }
 
 func (r *report) fail(name, note, output string) {

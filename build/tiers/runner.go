@@ -52,6 +52,9 @@ func (r *runner) run(ctx context.Context, tier string, suites []suite) bool {
 		}
 	}
 	r.report.print(r.out, tier, time.Since(began))
+	if tier == string(testkit.Bench) {
+		r.report.printTable(r.out)
+	}
 	return len(r.report.failed) == 0
 }
 
@@ -79,6 +82,7 @@ func (r *runner) evaluate(ctx context.Context, s suite, all results, err error) 
 	var failed results
 	explained := false
 	for _, one := range all {
+		r.report.collect(one)
 		if r.verbose && one.test != "" && one.status == "pass" && len(one.output) > 1 { // more than the verdict
 			fmt.Fprint(r.out, strings.Join(one.output, ""))
 		}
@@ -157,10 +161,14 @@ func (r *runner) execute(ctx context.Context, s suite, command []string) (result
 		return nil, err
 	}
 	started := time.Now()
-	all := readEvents(stdout, r.out)
+	var text strings.Builder
+	all := readEvents(stdout, io.MultiWriter(&text, r.out))
 	err = cmd.Wait()
 	if cmd.ProcessState != nil {
 		printTiming(r.out, s.name, time.Since(started), cmd.ProcessState, all)
+	}
+	if s.plain { // its text may contain measurements
+		all = append(all, &result{pkg: s.name, status: "pass", output: []string{text.String()}})
 	}
 	return all, err
 }

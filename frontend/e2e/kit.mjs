@@ -81,8 +81,11 @@ export async function makeKit({ node, console: bin, ui, shots, short = false, th
       }
     },
     within(what, ms, limit) {
-      say(`     ${what}: ${ms.toFixed(1)} ms (limit ${limit.toFixed(0)} ms)\n`)
-      if (process.env.SIGNALBOX_TEST_TIER === 'bench') assert.ok(ms < limit, `${what} took ${ms} ms, want less than ${limit}`)
+      const bound = `< ${limit.toFixed(0)} ms`
+      if (process.env.SIGNALBOX_TEST_TIER === 'bench') { // the row format is that of build/testkit/measurement.go
+        say(`MEASURED: ${what} | ${ms.toFixed(1)} ms | - | ${bound} | ${bound} | ${ms < limit ? 'met' : 'FAILED'}\n`)
+        assert.ok(ms < limit, `${what} took ${ms} ms, want less than ${limit}`)
+      } else say(`     ${what}: ${ms.toFixed(1)} ms (limit ${limit.toFixed(0)} ms)\n`)
     },
   }
   return kit

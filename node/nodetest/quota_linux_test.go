@@ -131,12 +131,9 @@ func TestShareSpreadsWork(t *testing.T) {
 		median[name] = all[len(all)/2]
 		t.Logf("%-15s %.0f requests/s (%.0f)", name, median[name], all)
 	}
-	if median["usual"] < 1.8*median["alone"] {
-		t.Error("the work does not spread")
-	}
-	for name, other := range median {
-		if median["usual"] < 0.85*other { // rounds of one rule differ by as much
-			t.Errorf("%s does more than what is usual", name)
-		}
+	usual := testkit.Measured("default balancing on three nodes", median["usual"], "/s")
+	testkit.Report(t, usual.Against("one node", median["alone"]).AtLeast(1.8))
+	for _, name := range []string{"round_robin", "least_requests"} {
+		testkit.Report(t, usual.Against(name, median[name]).AtLeast(0.85)) // rounds of one rule differ by as much
 	}
 }

@@ -115,10 +115,7 @@ func TestPartitionsScaleSubscription(t *testing.T) {
 		rates[partitions] = append(rates[partitions], float64(n)/time.Since(start).Seconds())
 	}
 	one, three := slices.Sorted(slices.Values(rates[1]))[1], slices.Sorted(slices.Values(rates[3]))[1]
-	t.Logf("one node: %.1f messages/s; three nodes: %.1f, or %.2f times as many; rounds: %.1f and %.1f", one, three, three/one, rates[1], rates[3])
-	if three < 2.5*one {
-		t.Error("want at least 2.5 times the rate of one node")
-	}
+	testkit.Report(t, testkit.Measured("a subscription on three nodes", three, "/s").Against("one node", one).AtLeast(2.5))
 }
 
 // The count changes while the killed node's leases are still valid.

@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -55,9 +54,7 @@ func TestPaceOfWaitingCalls(t *testing.T) {
 				})
 			}
 			wg.Wait()
-			took := time.Since(began)
-			t.Logf("200 concurrent calls that each wait 1 s: %.2f s", took.Seconds())
-			testkit.Within(t, "200 waiting calls", took, 1750*time.Millisecond) // the target of 1.5 s is missed
+			testkit.Report(t, testkit.Took("200 concurrent calls that each wait 1 s", time.Since(began)).AtMost(1.75).Target(1.5))
 		})
 	}
 }
@@ -121,15 +118,8 @@ func TestPaceOfOrderMapping(t *testing.T) {
 	if got, want := nodetest.Do(t, "POST", current.Traffic+"/order", order), nodetest.Do(t, "POST", old.Traffic+"/order", order); got.Body != want.Body {
 		t.Fatalf("got %s, want %s", got.Body, want.Body)
 	}
-	var ratios []float64
-	for range 5 {
-		before, now := postRate(t, old.Traffic, "/order", order, 2*time.Second), postRate(t, current.Traffic, "/order", order, 2*time.Second)
-		t.Logf("%.0f requests/s, ed36227 %.0f", now, before)
-		ratios = append(ratios, now/before)
-	}
-	slices.Sort(ratios)
-	t.Logf("mapping an order with 20 lines: %.2f times the rate of ed36227", ratios[2])
-	if ratios[2] < 1.3 {
-		t.Errorf("the ratio is %.2f, want at least 1.3", ratios[2])
-	}
+	before, now := testkit.Medians(5,
+		func() float64 { return postRate(t, old.Traffic, "/order", order, 2*time.Second) },
+		func() float64 { return postRate(t, current.Traffic, "/order", order, 2*time.Second) })
+	testkit.Report(t, testkit.Measured("mapping an order with 20 lines", now, "/s").Against("ed36227", before).AtLeast(1.3))
 }

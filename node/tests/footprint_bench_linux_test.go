@@ -20,9 +20,5 @@ func TestBinarySize(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	size := float64(stat.Size()) / 1e6
-	t.Logf("the stripped binary has %.1f MB (target: under 120)", size)
-	if size >= 120 {
-		t.Error("the target is missed")
-	}
+	testkit.Report(t, testkit.Measured("stripped binary", float64(stat.Size())/1e6, "MB").Under(120))
 }

@@ -86,10 +86,8 @@ func TestGrowthOfDefinitions(t *testing.T) {
 	for what, cost := range map[string][2]time.Duration{
 		"apply": {few.apply, many.apply}, "restart": {few.restart, many.restart}, "check": {few.check, many.check},
 	} {
-		t.Logf("%s: %s, then %s", what, cost[0], cost[1])
-		if cost[1] > 25*max(cost[0], 50*time.Millisecond) { // wanted: 12; short times are inexact
-			t.Errorf("%s with ten times the definitions takes %s of the processors, %s before", what, cost[1], cost[0])
-		}
+		baseline := max(cost[0], 50*time.Millisecond) // short times are inexact
+		testkit.Report(t, testkit.Took(what+" with 3,000 definitions, CPU time", cost[1]).Against("300 (50 ms or more)", baseline.Seconds()).AtMost(25).Target(12))
 	}
 }
 

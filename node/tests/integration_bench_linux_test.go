@@ -137,20 +137,18 @@ func TestBuilderLoadsPostgres(t *testing.T) {
 		if err := db.QueryRow(t.Context(), "select count(stock) from prices").Scan(&count); err != nil || count != rows {
 			t.Fatalf("got %d of %d rows: %v", count, rows, err)
 		}
-		rate := reference.Seconds() / took.Seconds()
-		t.Logf("%s: %d rows in %.1f s, handwritten %.1f s: %.0f %% (target: %.0f %%); peak RSS %.0f MB", c.name, rows, took.Seconds(), reference.Seconds(), 100*rate, 100*c.target, peak)
-		if rate < c.target && !testing.Short() {
-			t.Error("the target is missed")
+		t.Logf("%s: %d rows in %.1f s; peak RSS %.0f MB", c.name, rows, took.Seconds(), peak)
+		if !testing.Short() {
+			rate := testkit.Measured(c.name, float64(rows)/took.Seconds(), "rows/s")
+			testkit.Report(t, rate.Against("handwritten", float64(rows)/reference.Seconds()).AtLeast(c.target))
 		}
 	}
 }
 
 func checkBuilderMemory(t *testing.T, took time.Duration, peak float64) {
 	t.Helper()
-	t.Logf("%.1f s; peak RSS %.0f MB (target: under 250)", took.Seconds(), peak)
-	if peak >= 250 {
-		t.Error("the target is missed")
-	}
+	testkit.Report(t, testkit.Took("duration", took))
+	testkit.Report(t, testkit.Measured("peak RSS", peak, "MB").Under(250))
 }
 
 func TestBuilderGroupsAMillionRows(t *testing.T) {
@@ -189,8 +187,7 @@ func TestBuilderPreview(t *testing.T) {
 		}
 		times = append(times, time.Since(start).Round(time.Millisecond))
 	}
-	t.Logf("previews of 100 records: %v (target: a median under 0.5 s)", times)
-	if slices.Sort(times); times[len(times)/2] >= 500*time.Millisecond && !testing.Short() {
-		t.Error("the target is missed")
+	if slices.Sort(times); !testing.Short() {
+		testkit.Report(t, testkit.Took("preview of 100 records", times[len(times)/2]).Under(0.5))
 	}
 }

@@ -27,7 +27,5 @@ func TestPaceWithBusinessKeys(t *testing.T) {
 	}
 	slices.Sort(ratios)
 	cost := 100 * (1 - ratios[len(ratios)/2])
-	if t.Logf("two keys cost %.1f %% of the throughput", cost); cost > 15 {
-		t.Error("want at most 15 %")
-	}
+	testkit.Report(t, testkit.Measured("throughput lost to two business keys", cost, "%").AtMost(15))
 }

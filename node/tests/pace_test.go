@@ -32,7 +32,7 @@ func TestPaceOfJoining(t *testing.T) {
 	}
 	slices.Sort(took)
 	t.Logf("from nothing to the first answer: %s, %s, %s", took[0], took[1], took[2])
-	testkit.Within(t, "the fastest join", took[0], 5*time.Second) // the target on an idle machine is 2 s
+	testkit.Report(t, testkit.Took("the fastest join", took[0]).AtMost(5).Target(2))
 }
 
 // spread measures how long changes take to be in force on all nodes, from the
@@ -123,10 +123,8 @@ func TestPaceOfChanges(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			took := spread(t, paceCluster(t, 5, tc.deaf), tc.changes)
 			p50, p99 := took[len(took)/2], took[len(took)*99/100]
-			t.Logf("on all five nodes after p50 %s, p99 %s (wanted %s)", p50, p99, tc.wanted)
-			if p50 > tc.p50 || p99 > tc.p99 {
-				t.Errorf("p50 is %s, p99 %s", p50, p99)
-			}
+			testkit.Within(t, "a change reaches five nodes, p50", p50, tc.p50)
+			testkit.Report(t, testkit.Took("a change reaches five nodes, p99", p99).AtMost(tc.p99.Seconds()).Target(tc.wanted.Seconds()))
 			if tc.deaf && p50 < 50*time.Millisecond {
 				t.Errorf("p50 is %s: hints were not lost", p50)
 			}

@@ -36,11 +36,8 @@ func TestDecryptLargeFile(t *testing.T) {
 				t.Fatal(err)
 			}
 			took, growth := decryptOnNode(t, message, g.Private("us"))
-			share := 100 * reference.Seconds() / took.Seconds()
-			t.Logf("%.1f s, %.0f %% of the speed of GnuPG's %.1f s (target: at least 70); RSS grew by %.0f MB (target: under 50)", took.Seconds(), share, reference.Seconds(), growth)
-			if share < 70 || growth >= 50 {
-				t.Error("a target is missed")
-			}
+			testkit.Report(t, testkit.Measured("decrypting 1 GB", 1000/took.Seconds(), "MB/s").Against("GnuPG", 1000/reference.Seconds()).AtLeast(0.7))
+			testkit.Report(t, testkit.Measured("RSS growth", growth, "MB").Under(50))
 		})
 	}
 }

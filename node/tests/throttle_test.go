@@ -166,8 +166,9 @@ func TestPaceOfARateLimitedBacklog(t *testing.T) {
 	}
 	accepted, rejected := partner.counts()
 	rate, distinct := (messages-1)/times[messages-1].Sub(times[0]).Seconds(), len(slices.Compact(slices.Sorted(slices.Values(partner.accepted))))
-	t.Logf("%.1f of %d requests/s; %d accepted, %d distinct, %d rejected", rate, limit, accepted, distinct, rejected)
-	if rate < 0.9*limit || rejected >= messages/100 || distinct != messages {
-		t.Error("want every message, at 90 % of the limit or more, with under 1 % rejected")
+	testkit.Report(t, testkit.Measured("deliveries to a throttling partner", rate, "/s").Against("its limit", limit).AtLeast(0.9))
+	testkit.Report(t, testkit.Measured("rejected requests", 100*float64(rejected)/messages, "%").Under(1))
+	if distinct != messages {
+		t.Errorf("got %d distinct messages among %d, want %d", distinct, accepted, messages)
 	}
 }

@@ -79,8 +79,6 @@ func TestUploadMemory(t *testing.T) {
 	if file, err := os.Stat(filepath.Join(dir, "files", "out", "upload.bin")); resp.StatusCode != 200 || err != nil || file.Size() != size {
 		t.Fatalf("got status %d and the file %v, %v", resp.StatusCode, file, err)
 	}
-	t.Logf("1 GB upload stored as a file in %.1f s: RSS %.0f MB before, peak %.0f MB, growth %.1f MB (target: under 50)", took.Seconds(), before, peak, peak-before)
-	if peak-before >= 50 {
-		t.Error("RSS grew by 50 MB or more")
-	}
+	testkit.Report(t, testkit.Took("storing a 1 GB upload", took))
+	testkit.Report(t, testkit.Measured("RSS growth", peak-before, "MB").Under(50))
 }

@@ -87,9 +87,9 @@ func TestWearOfReadings(t *testing.T) {
 			for i, b := range fleet.Boxes {
 				perReading := float64(b.BytesWritten()-before[i]) / measured
 				perDay := perReading * (24 * time.Hour).Seconds()
-				t.Logf("%s writes %.1f kB per reading, %.2f GB per day", b.Name, perReading/1e3, perDay/1e9)
-				if perDay == 0 || perDay >= variant.maxGBPerDay*1e9 {
-					t.Errorf("%s: want less than %.2f GB per day", b.Name, variant.maxGBPerDay)
+				testkit.Report(t, testkit.Measured("disk writes of "+b.Name, perDay/1e9, "GB/day").Under(variant.maxGBPerDay).Target(1))
+				if perDay == 0 {
+					t.Errorf("%s: no writes were counted", b.Name)
 				}
 			}
 		}

@@ -179,10 +179,7 @@ func TestClusterUpgrade(t *testing.T) {
 	grown := map[string]int{"node-1": uploaded(), "node-2": fetched()}
 	wait()
 	for name, growth := range grown {
-		t.Logf("%s grew by %d kB", name, growth)
-		if growth > 30_000 && testkit.In(testkit.Bench) { // on a slow machine, unrelated garbage adds up
-			t.Errorf("%s grew by more than 30 MB", name)
-		}
+		testkit.Report(t, testkit.Measured("memory growth of "+name, float64(growth), "kB").AtMost(30_000))
 		if !c.runsStoredBinary(name) {
 			t.Errorf("%s does not run the stored binary", name)
 		}

@@ -62,11 +62,9 @@ func TestMessageWear(t *testing.T) {
 		before := written(t)
 		took := b.flow(t, messages)
 		each := (written(t) - before) / messages
-		t.Logf("backlog %d: %d messages/s, %d bytes written per message", backlog, time.Second/took, each)
-		testkit.Within(t, "a message", took, time.Second/1700)
-		if each >= 8000 {
-			t.Errorf("backlog %d: a message writes %d bytes; want under 8,000", backlog, each)
-		}
+		work := fmt.Sprint("backlog of ", backlog)
+		testkit.Report(t, testkit.Measured(work+": messages", 1/took.Seconds(), "/s").AtLeast(1700))
+		testkit.Report(t, testkit.Measured(work+": written per message", float64(each), "B").Under(8000))
 	}
 }
 
@@ -97,13 +95,10 @@ func TestBacklog(t *testing.T) {
 	}
 	took, wrote, rss := measure(small)
 	tookLarge, wroteLarge, rssLarge := measure(10 * small)
-	testkit.Within(t, "a message behind the large backlog", tookLarge, took*5/4) // 80 % of the rate
-	if wroteLarge > wrote*6/5 {
-		t.Errorf("the bytes written grew from %d to %d", wrote, wroteLarge)
-	}
-	if rssLarge > rss*6/5 {
-		t.Errorf("RSS grew from %d to %d kB", rss, rssLarge)
-	}
+	const baseline = "small backlog"
+	testkit.Report(t, testkit.Measured("large backlog: messages", 1/tookLarge.Seconds(), "/s").Against(baseline, 1/took.Seconds()).AtLeast(0.8))
+	testkit.Report(t, testkit.Measured("large backlog: written", float64(wroteLarge)/1e6, "MB").Against(baseline, float64(wrote)/1e6).AtMost(1.2))
+	testkit.Report(t, testkit.Measured("large backlog: RSS", float64(rssLarge), "kB").Against(baseline, float64(rss)).AtMost(1.2))
 }
 
 // residentKB returns the resident memory of this process after a garbage collection.

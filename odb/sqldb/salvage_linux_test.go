@@ -46,11 +46,10 @@ func TestSalvageSpeed(t *testing.T) {
 	}
 	var kilobytes int
 	_, peak, _ := strings.Cut(string(contentOf(t, "/proc/self/status")), "VmHWM:")
-	if _, err := fmt.Sscan(peak, &kilobytes); err != nil || kilobytes<<10 > 200e6 {
-		t.Errorf("the peak memory is %d KiB, %v; want under 200 MB", kilobytes, err)
-	}
-	t.Logf("%d MB: copy %v, salvage %v, peak memory %d MiB", *salvageMB, copied, took, kilobytes>>10)
-	testkit.Within(t, "salvage", took, 3*copied)
+	_, err = fmt.Sscan(peak, &kilobytes)
+	mustDo(t, err)
+	testkit.Report(t, testkit.Took(fmt.Sprintf("salvaging %d MB", *salvageMB), took).Against("copy", copied.Seconds()).AtMost(3))
+	testkit.Report(t, testkit.Measured("peak RSS", float64(kilobytes<<10)/1e6, "MB").AtMost(200))
 }
 
 func TestSalvageOnFullDisk(t *testing.T) {

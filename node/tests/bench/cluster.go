@@ -17,6 +17,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/config"
@@ -54,11 +55,12 @@ func (b *bench) cluster(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	b.add("a fresh box joins and serves", median(joins) < 2, "under 2 s", "%.2f s", median(joins))
-	b.add(fmt.Sprintf("a change is on all %d nodes, by hint, p99", clusterNodes), percentile(hinted, 99) < 300*time.Millisecond, "under 300 ms",
-		"%.0f ms (p50 %.0f ms)", ms(percentile(hinted, 99)), ms(percentile(hinted, 50)))
-	b.add("the same with all hints lost, p99", percentile(polled, 99) < 2*time.Second, "under 2 s",
-		"%.0f ms (p50 %.0f ms)", ms(percentile(polled, 99)), ms(percentile(polled, 50)))
+	b.report(testkit.Measured("a new node joins and serves", median(joins), "s").Under(2))
+	change := fmt.Sprintf("a change reaches %d nodes", clusterNodes)
+	b.report(testkit.Took(change+" by hint, p50", percentile(hinted, 50)))
+	b.report(testkit.Took(change+" by hint, p99", percentile(hinted, 99)).Under(0.3))
+	b.report(testkit.Took(change+" without hints, p50", percentile(polled, 50)))
+	b.report(testkit.Took(change+" without hints, p99", percentile(polled, 99)).Under(2))
 	return nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/ops/demo"
 )
 
@@ -83,7 +84,7 @@ func (b *bench) convert(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	b.add("Two queries on SQLite and exact decimals against gunicorn and gevent", ratio >= 0.8, "at least 80 %", "%.0f %% (%.0f/s against %.0f/s)", 100*ratio, we, they)
+	b.report(testkit.Measured("two SQLite queries and exact decimals", we, "/s").Against("gunicorn", they).Ratio(ratio).AtLeast(0.8).Target(1.1))
 	return nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 )
 
@@ -62,7 +63,7 @@ func (b *bench) deploy(ctx context.Context) error {
 		return err
 	}
 	took := time.Since(began)
-	b.add(fmt.Sprintf("deploy %d packages in one apply", count), took < 10*time.Second, "under 10 s", "%.2f s", took.Seconds())
+	b.report(testkit.Took(fmt.Sprintf("deploy %d packages in one apply", count), took).Under(10))
 	var again []float64
 	for i := range 11 {
 		began := time.Now()
@@ -71,7 +72,6 @@ func (b *bench) deploy(ctx context.Context) error {
 		}
 		again = append(again, float64(time.Since(began).Microseconds())/1000)
 	}
-	ms := median(again)
-	b.add(fmt.Sprintf("re-deploy one among %d, whole round trip", count), ms < 50, "under 50 ms", "%.0f ms", ms)
+	b.report(testkit.Measured(fmt.Sprintf("redeploy one of %d packages", count), median(again), "ms").Under(50))
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/internal/storage/kv/embedded"
 	"signalbox.internal/node/internal/telemetry/history"
@@ -64,8 +65,8 @@ func (b *bench) ranges(ctx context.Context) error {
 			whole = append(whole, took)
 		}
 	}
-	b.add("figures of a year, 500 services", median(whole) < 200, "< 200 ms", "%.0f ms", median(whole))
-	b.add("figures of any time in it", median(part) < 200, "< 200 ms", "%.0f ms", median(part))
-	b.add("what they take in Redis", true, told, "%d MiB", data.Size().Bytes>>20)
+	b.report(testkit.Measured("statistics of a year, 500 services", median(whole), "ms").Under(200))
+	b.report(testkit.Measured("statistics of a random range in it", median(part), "ms").Under(200))
+	b.report(testkit.Measured("their size in Redis", float64(data.Size().Bytes>>20), "MiB"))
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
 )
 
@@ -53,11 +54,12 @@ func (b *bench) crowd(ctx context.Context, size int, window time.Duration) error
 		return err
 	}
 	name := fmt.Sprintf("idle gossip of %d members, sent by each", size)
+	traffic := testkit.Measured(name, bytes/1000, "kB/s")
 	if size == 10 {
-		b.add(name, bytes < 3000, "under 3 kB/s", "%.2f kB/s, %.2f ms CPU/s", bytes/1000, used)
-	} else {
-		b.add(name, true, told, "%.2f kB/s, %.2f ms CPU/s", bytes/1000, used)
+		traffic = traffic.Under(3)
 	}
+	b.report(traffic)
+	b.report(testkit.Measured(name+": CPU time", used, "ms/s"))
 	if size != 50 && !b.short {
 		return nil
 	}
@@ -69,7 +71,7 @@ func (b *bench) crowd(ctx context.Context, size int, window time.Duration) error
 		}
 		slowest = max(slowest, took)
 	}
-	b.add(fmt.Sprintf("a hint, to the last of %d members, worst of 10", size), slowest < time.Second, "under 1 s", "%d ms", slowest.Milliseconds())
+	b.report(testkit.Took(fmt.Sprintf("a hint reaches %d members, worst of 10", size), slowest).Under(1))
 	return nil
 }
 

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // vegeta is the generator that asks at a fixed rate, however long the answers take.
@@ -124,7 +126,7 @@ func (b *bench) hopLocal(ctx context.Context, p *hopPeers) error {
 		return err
 	}
 	x, y := median(local.requests), median(bare.requests)
-	b.add("balancer, in process, against bare net/http", x >= 0.95*y, "at least 95 %", "%.0f %% (%.0f/s against %.0f/s)", 100*x/y, x, y)
+	b.report(testkit.Measured("balancer, in process", x, "/s").Against("net/http", y).AtLeast(0.95))
 	return nil
 }
 
@@ -141,9 +143,9 @@ func (b *bench) hopPlain(ctx context.Context, p *hopPeers, l hopLoad) error {
 	if l.connections > few.connections {
 		least = 1
 	}
-	b.beside("hop, "+l.String(), least, &ours, &haproxy)
+	b.reportHop("hop, "+l.String(), "HAProxy", least, &ours, &haproxy)
 	if p.nginx != nil {
-		b.beside("the same against nginx", 0, &ours, &nginx)
+		b.reportHop("hop, "+l.String(), "nginx", 0, &ours, &nginx)
 	}
 	return nil
 }
@@ -153,20 +155,18 @@ func (b *bench) hopTLS(ctx context.Context, p *hopPeers) error {
 	if err := b.rounds(ctx, few, &ours, &haproxy); err != nil {
 		return err
 	}
-	b.beside("hop, TLS on both sides, "+few.String(), 1, &ours, &haproxy)
+	b.reportHop("hop, TLS on both sides, "+few.String(), "HAProxy", 1, &ours, &haproxy)
 	return nil
 }
 
-// beside adds the figures of two contenders. Without a least ratio they are only told.
-func (b *bench) beside(name string, least float64, ours, other *contender) {
-	x, y := median(ours.requests), median(other.requests)
-	u, v := median(ours.micros), median(other.micros)
-	want := told
+// reportHop compares two contenders. If least is 0, the ratio of their rates has no bound.
+func (b *bench) reportHop(name, baseline string, least float64, ours, other *contender) {
+	rate := testkit.Measured(name, median(ours.requests), "/s").Against(baseline, median(other.requests))
 	if least > 0 {
-		want = fmt.Sprintf("at least %.0f %%", 100*least)
+		rate = rate.AtLeast(least)
 	}
-	b.add(name+": requests", x >= least*y, want, "%.0f %% (%.0f/s against %.0f/s)", 100*x/y, x, y)
-	b.add(name+": CPU time each", true, told, "%.0f µs against %.0f µs", u, v)
+	b.report(rate)
+	b.report(testkit.Measured(name+": CPU time", median(ours.micros), "µs").Against(baseline, median(other.micros)))
 }
 
 // hopRate measures how long the slowest answers take while there is time enough for all.
@@ -188,7 +188,9 @@ func (b *bench) hopRate(ctx context.Context, p *hopPeers) error {
 		}
 	}
 	ours, haproxy, nginx := median(took[0]), median(took[1]), median(took[2])
-	b.add("hop, 5,000 requests a second, p99", true, told, "%.2f ms (HAProxy %.2f ms, nginx %.2f ms)", ours, haproxy, nginx)
+	latency := testkit.Measured("hop, 5,000 requests a second, p99", ours, "ms")
+	b.report(latency.Against("HAProxy", haproxy))
+	b.report(latency.Against("nginx", nginx))
 	return nil
 }
 

@@ -16,27 +16,19 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
-
-// figure is one measured result and what it should be.
-type figure struct {
-	name, value, want string
-	ok                bool
-}
-
-// told is what is wanted of a figure that nothing is promised of.
-const told = "told"
 
 // bench holds what the measurements share.
 type bench struct {
-	dir     string // scratch folder
-	binary  string // the signalbox binary
-	self    string // this binary, for the peers
-	short   bool
-	figures []figure
-	ports   []func() // releases the reserved ports; the references also keep their locks open
+	dir      string // scratch folder
+	binary   string // the signalbox binary
+	self     string // this binary, for the peers
+	short    bool
+	failures int      // violated bounds and groups that did not finish
+	ports    []func() // releases the reserved ports; the references also keep their locks open
 }
 
 // Main runs the command build/bench with the arguments of the process.
@@ -93,7 +85,7 @@ func run(ctx context.Context, short bool, only string) error {
 	}
 	built := false
 	for _, g := range groups {
-		if !slices.Contains(strings.Split(only, ","), g.name) {
+		if ctx.Err() != nil || !slices.Contains(strings.Split(only, ","), g.name) {
 			continue
 		}
 		if g.binary && !built {
@@ -104,11 +96,16 @@ func run(ctx context.Context, short bool, only string) error {
 		}
 		began := time.Now()
 		if err := g.f(ctx); err != nil {
-			return fmt.Errorf("measure %s: %w", g.name, err)
+			fmt.Fprintf(os.Stderr, "measure %s: %v\n", g.name, err)
+			b.failures++
+			continue
 		}
 		fmt.Fprintf(os.Stderr, "measured %s in %.0f s\n", g.name, time.Since(began).Seconds())
 	}
-	return b.print()
+	if b.failures > 0 {
+		return fmt.Errorf("%d bounds or groups failed", b.failures)
+	}
+	return ctx.Err()
 }
 
 func (b *bench) releasePorts() {
@@ -127,30 +124,10 @@ func (b *bench) build(ctx context.Context) error {
 	return nil
 }
 
-func (b *bench) add(name string, ok bool, want, format string, args ...any) {
-	b.figures = append(b.figures, figure{name: name, value: fmt.Sprintf(format, args...), want: want, ok: ok})
-}
-
-func (b *bench) print() error {
-	w := tabwriter.NewWriter(os.Stdout, 0, 4, 2, ' ', 0)
-	_, _ = fmt.Fprintln(w, "FIGURE\tMEASURED\tWANTED\t")
-	missed := 0
-	for _, f := range b.figures {
-		mark := "reached"
-		switch {
-		case f.want == told:
-			mark = ""
-		case !f.ok:
-			mark = "MISSED"
-			missed++
-		}
-		_, _ = fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", f.name, f.value, f.want, mark)
+// report is testkit.Report outside a test. A short run enforces no bound.
+func (b *bench) report(m testkit.Measurement) {
+	_, _ = fmt.Fprintln(os.Stdout, m)
+	if m.Verdict() == testkit.Failed && !b.short {
+		b.failures++
 	}
-	if err := w.Flush(); err != nil {
-		return err
-	}
-	if missed > 0 && !b.short {
-		return fmt.Errorf("%d of %d figures are missed", missed, len(b.figures))
-	}
-	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 )
 
@@ -95,7 +96,7 @@ func (b *bench) compareMappings(ctx context.Context, ours string) error {
 	for _, one := range []struct {
 		format, order string
 		least         float64
-	}{{"json", asJSON, 1.37}, {"xml", asXML, 1.5}} { // JSON misses its target of 1.7, so its bound detects regressions
+	}{{"json", asJSON, 1.37}, {"xml", asXML, 1.5}} { // these bounds detect regressions
 		path, mediaType := "/"+one.format, "application/"+one.format
 		if err := sameResponses(ctx, http.MethodPost, mediaType, one.order, [2]string{ours + path, theirs + path}); err != nil {
 			return err
@@ -109,8 +110,8 @@ func (b *bench) compareMappings(ctx context.Context, ours string) error {
 		if err != nil {
 			return err
 		}
-		b.add(strings.ToUpper(one.format)+" order with 20 lines against gunicorn and gevent", ratio >= one.least, fmt.Sprintf("at least %.0f %%", 100*one.least),
-			"%.0f %% (%.0f/s against %.0f/s)", 100*ratio, we, they)
+		m := testkit.Measured(strings.ToUpper(one.format)+" order with 20 lines", we, "/s")
+		b.report(m.Against("gunicorn", they).Ratio(ratio).AtLeast(one.least).Target(2))
 	}
 	return nil
 }

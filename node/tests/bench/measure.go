@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 func median(xs []float64) float64 {
@@ -42,9 +44,9 @@ func (b *bench) start(ctx context.Context) error {
 			memory = append(memory, mb)
 		}
 	}
-	b.add("up --demo, fresh folder, to the first 200", median(fresh) < 2, "under 2 s", "%.2f s", median(fresh))
-	b.add("up --demo, old folder, to the first 200", median(old) < 1, "under 1 s", "%.2f s", median(old))
-	b.add("anonymous memory of the idle node", median(memory) < 35, "under 35 MB", "%.0f MB", median(memory))
+	b.report(testkit.Measured("up --demo to the first response, first start", median(fresh), "s").Under(2))
+	b.report(testkit.Measured("up --demo to the first response, restart", median(old), "s").Under(1))
+	b.report(testkit.Measured("anonymous memory of the idle node", median(memory), "MB").Under(35))
 	return nil
 }
 
@@ -102,7 +104,7 @@ func (b *bench) requests(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	b.add("Go service, API key, validated, against bare net/http", ratio >= 0.6, "at least 60 %", "%.0f %% (%.0f/s against %.0f/s)", 100*ratio, ours, plain)
+	b.report(testkit.Measured("Go service, API key, validated", ours, "/s").Against("net/http", plain).Ratio(ratio).AtLeast(0.6))
 	return nil
 }
 
@@ -138,7 +140,7 @@ func (b *bench) typescript(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	b.add("TypeScript order service against gunicorn and gevent", ratio >= 1, "at least 100 %", "%.0f %% (%.0f/s against %.0f/s)", 100*ratio, ours, theirs)
+	b.report(testkit.Measured("TypeScript order service", ours, "/s").Against("gunicorn", theirs).Ratio(ratio).AtLeast(1))
 	return nil
 }
 

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+
+	"signalbox.internal/build/testkit"
 )
 
 // noted is what one service makes in a node that notes all, and in one that notes nothing.
@@ -36,7 +38,8 @@ func (b *bench) noting(ctx context.Context) error {
 	}
 	for _, c := range all {
 		kept := medianRatio(c.on.requests, c.off.requests)
-		b.add(c.name+", all noted, against nothing noted: requests", kept >= c.least, fmt.Sprintf("at least %.0f %%", 100*c.least), "%.1f %% (%.0f/s against %.0f/s)", 100*kept, median(c.on.requests), median(c.off.requests))
+		m := testkit.Measured(c.name+" with default recording", median(c.on.requests), "/s")
+		b.report(m.Against("no recording", median(c.off.requests)).Ratio(kept).AtLeast(c.least).Target(0.9))
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
@@ -125,19 +126,18 @@ func (b *bench) changes(ctx context.Context, d *database) error {
 		{"create one", median(create), 2.5},
 		{"create one that refers and claims, five rows", median(whole), 0},
 	} {
-		want := told
+		m := testkit.Measured(d.title+": "+x.what+", p50", x.p50, "µs").Against("bare transaction", least)
 		if x.most > 0 {
-			want = fmt.Sprintf("at most %.1f times", x.most)
+			m = m.AtMost(x.most)
 		}
-		b.add(fmt.Sprintf("%s: %s, p50, against a bare transaction", d.title, x.what), x.most == 0 || x.p50 <= x.most*least,
-			want, "%.2f times (%.0f µs against %.0f µs)", x.p50/least, x.p50, least)
+		b.report(m)
 	}
 	began := time.Now()
 	if _, err := d.store.Apply(ctx, definitions("many", count/2)); err != nil {
 		return err
 	}
 	took := time.Since(began)
-	b.add(fmt.Sprintf("%s: %d definitions in one change set", d.title, count), took < 3*time.Second, "under 3 s", "%.2f s", took.Seconds())
+	b.report(testkit.Took(fmt.Sprintf("%s: %d definitions in one change set", d.title, count), took).Under(3))
 	return nil
 }
 
@@ -186,8 +186,7 @@ func (b *bench) snapshot(ctx context.Context, d *database) error {
 		}
 		times = append(times, float64(time.Since(began).Microseconds())/1000)
 	}
-	ms := median(times)
-	b.add(fmt.Sprintf("%s: load %d definitions", d.title, snap.Len()), ms < 100, "under 100 ms", "%.0f ms", ms)
+	b.report(testkit.Measured(fmt.Sprintf("%s: load %d definitions", d.title, snap.Len()), median(times), "ms").Under(100))
 	return nil
 }
 
@@ -211,7 +210,7 @@ func (b *bench) poll(ctx context.Context, d *database) error {
 	}
 	share := func(t time.Duration, polls int) float64 { return 100 * nodes * t.Seconds() / float64(polls) }
 	s, c := share(server, polls), share(client, polls)
-	b.add(d.title+": polls of 100 nodes, once a second each", s+c < 1, "under 1 % of a core", "%.2f %% (server %.2f %%, nodes %.2f %%)", s+c, s, c)
+	b.report(testkit.Measured(d.title+": CPU for 100 polls/s, server and nodes", s+c, "%").Under(1))
 
 	polls = 1000
 	asleep, wake, err := d.cost(func() error { return paced(ctx, polls, time.Second/nodes, func() error { return nil }) })
@@ -224,8 +223,10 @@ func (b *bench) poll(ctx context.Context, d *database) error {
 	if err != nil {
 		return err
 	}
-	b.add(d.title+": the same, each from idle", true, told, "server %.2f %%, nodes %.2f %% (without a poll %.2f %% and %.2f %%)",
-		share(server, polls), share(client, polls), share(asleep, polls), share(wake, polls))
+	b.report(testkit.Measured(d.title+": the same from idle, server", share(server, polls), "%"))
+	b.report(testkit.Measured(d.title+": the same from idle, nodes", share(client, polls), "%"))
+	b.report(testkit.Measured(d.title+": the same without polls, server", share(asleep, polls), "%"))
+	b.report(testkit.Measured(d.title+": the same without polls, nodes", share(wake, polls), "%"))
 	return nil
 }
 

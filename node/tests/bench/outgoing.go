@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 )
@@ -172,7 +173,7 @@ func (b *bench) askOthers(ctx context.Context, server *testservers.Server, partn
 		if err != nil {
 			return err
 		}
-		b.add(one.name+" against gunicorn and gevent", ratio >= 1, "at least 100 %", "%.0f %% (%.0f/s against %.0f/s)", 100*ratio, we, they)
+		b.report(testkit.Measured(one.name, we, "/s").Against("gunicorn", they).Ratio(ratio).AtLeast(1))
 	}
 	return nil
 }

@@ -1,9 +1,7 @@
 package bench
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"path/filepath"
@@ -12,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 )
@@ -112,8 +111,11 @@ func (b *bench) idleWorker(ctx context.Context, api *client.Client) error {
 		return err
 	}
 	mb, err := megabytes(pid, "VmRSS")
-	b.add("memory of an idle Python worker (RSS)", mb < 20, "under 20 MB", "%.1f MB", mb)
-	return err
+	if err != nil {
+		return err
+	}
+	b.report(testkit.Measured("RSS of an idle Python worker", mb, "MB").Under(20))
+	return nil
 }
 
 func (b *bench) againstGunicorn(ctx context.Context, ours, dsn string) error {
@@ -133,9 +135,12 @@ func (b *bench) againstGunicorn(ctx context.Context, ours, dsn string) error {
 		return err
 	}
 	defer gunicorn.stop()
-	for _, one := range []struct{ name, path, want string }{
-		{"Python echo of 1 kB", "/echo", "at least 100 %"},
-		{"Python echo with one query on PostgreSQL", "/query", told},
+	for _, one := range []struct {
+		name, path string
+		least      float64
+	}{
+		{"Python echo of 1 kB", "/echo", 1},
+		{"Python echo with one query on PostgreSQL", "/query", 0},
 	} {
 		if err := sameAnswers(ctx, http.MethodPost, ours+one.path, theirs+one.path); err != nil {
 			return err
@@ -144,7 +149,11 @@ func (b *bench) againstGunicorn(ctx context.Context, ours, dsn string) error {
 		if err != nil {
 			return err
 		}
-		b.add(one.name+" against gunicorn and gevent", ratio >= 1, one.want, "%.0f %% (%.0f/s against %.0f/s)", 100*ratio, we, they)
+		m := testkit.Measured(one.name, we, "/s").Against("gunicorn", they).Ratio(ratio)
+		if one.least > 0 {
+			m = m.AtLeast(one.least)
+		}
+		b.report(m)
 	}
 	return nil
 }
@@ -162,11 +171,12 @@ func (b *bench) redeployPython(ctx context.Context, api *client.Client, url stri
 		}
 		select {
 		case err := <-loaded:
-			b.add("failed requests while Python is redeployed", err == nil, "none", "%v in %d deployments", cmp.Or(err, errNone), version)
+			if err != nil {
+				return fmt.Errorf("requests during %d deployments: %w", version, err)
+			}
+			b.report(testkit.Measured(fmt.Sprintf("failed requests during %d Python deployments", version), 0, "").AtMost(0))
 			return nil
 		case <-time.After(time.Second):
 		}
 	}
 }
-
-var errNone = errors.New("none")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -60,10 +61,12 @@ func (b *bench) runs(ctx context.Context, d *database) error {
 	if err != nil {
 		return err
 	}
-	b.add(d.title+": a run claimed, then ended, p50", true, told, "%.1f ms, then %.1f ms", first, second)
+	b.report(testkit.Measured(d.title+": claim a run, p50", first, "ms"))
+	b.report(testkit.Measured(d.title+": finish a run, p50", second, "ms"))
 	if first, second, err = measure(5, many); err != nil {
 		return err
 	}
-	b.add(fmt.Sprintf("%s: %d runs claimed in one write, then ended, p50", d.title, many), first < 200 && second < 200, "under 200 ms each", "%.0f ms, then %.0f ms", first, second)
+	b.report(testkit.Measured(fmt.Sprintf("%s: claim %d runs in one write, p50", d.title, many), first, "ms").Under(200))
+	b.report(testkit.Measured(fmt.Sprintf("%s: finish %d runs in one write, p50", d.title, many), second, "ms").Under(200))
 	return nil
 }

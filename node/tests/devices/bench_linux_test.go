@@ -42,11 +42,8 @@ export const check = service({ name: "meter.check", handle(_ctx, reading: any) {
 	<-time.After(window) // the measurement
 	used, took := cpuTime(t)-cpu, time.Since(start)
 	rate, share := (processed(t, n)-before)/took.Seconds(), 100*used.Seconds()/took.Seconds()
-	if result := fmt.Sprintf("%.0f messages/s use %.1f %% of a core", rate, share); rate < 0.9*channels || share >= 10 {
-		t.Errorf("%s, want 100 messages/s with less than 10 %%", result)
-	} else {
-		t.Log(result)
-	}
+	testkit.Report(t, testkit.Measured("polls of 100 Modbus blocks", rate, "/s").AtLeast(0.9*channels))
+	testkit.Report(t, testkit.Measured("their share of a core", share, "%").Under(10))
 }
 
 // processed returns how many messages all channels have processed successfully.

@@ -41,8 +41,9 @@ func TestWearOfBufferedReadings(t *testing.T) {
 	<-time.After(window) // the measurement
 	for i, b := range boxes {
 		perDay := float64(b.BytesWritten()-before[i]) * float64(24*time.Hour/window) / 1e9
-		if t.Logf("%s writes %.2f GB per day", b.Name, perDay); perDay >= 0.7 || i == 0 && perDay == 0 {
-			t.Errorf("%s: want less than 0.7 GB per day", b.Name)
+		testkit.Report(t, testkit.Measured("disk writes of "+b.Name, perDay, "GB/day").Under(0.7))
+		if i == 0 && perDay == 0 {
+			t.Errorf("%s: no writes were counted", b.Name)
 		}
 	}
 	s.awaitAll(0)
@@ -99,9 +100,11 @@ func TestDrainingAWeekOfReadings(t *testing.T) {
 	s.must(nil, err)
 	_, peak, _ := strings.Cut(string(text), "VmHWM:")
 	s.must(fmt.Sscan(peak, &info.peakKB))
-	t.Logf("%d readings in %s, with at most %d MB", len(got), time.Since(start).Round(time.Second), info.peakKB*1024/1e6)
-	if len(got) < week || info.peakKB*1024 >= 200e6 {
-		t.Fatalf("want %d readings within %s and 200 MB", week, limit)
+	t.Logf("%d readings in %s", len(got), time.Since(start).Round(time.Second))
+	testkit.Report(t, testkit.Measured("readings forwarded within "+limit.String(), float64(len(got)), "").AtLeast(week))
+	testkit.Report(t, testkit.Measured("peak RSS", float64(info.peakKB)*1024/1e6, "MB").Under(200))
+	if len(got) < week {
+		t.FailNow()
 	}
 	for i, r := range got[:week] {
 		if r.Values.N != int64(i+1) {

@@ -42,9 +42,7 @@ func TestPollsWithSilentUnits(t *testing.T) {
 	for _, minute := range []string{"first", "second"} {
 		<-time.After(seconds * time.Second) // the measurement
 		share := 100 * float64(polls.Swap(0)) / ((units - silent) * seconds)
-		if t.Logf("the live units got %.1f %% of their polls in the %s minute", share, minute); share < 90 {
-			t.Error("want at least 90 %")
-		}
+		testkit.Report(t, testkit.Measured("polls of the live units in the "+minute+" minute", share, "%").AtLeast(90))
 	}
 	awaitProblem(t, n, "unit 3 has been down since")
 }

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"encoding/hex"
 	"encoding/json"
-	"fmt"
 	"io"
 	"net"
 	"os"
@@ -105,16 +104,6 @@ export const receive = service({ name: "adt.receive", handle: (ctx, message: any
 } });`)
 	address := listen(t, n, "adt", "", "body: hl7, service: adt.receive")
 	mllpRate(t, address) // warms up the engine
-	var ratios []float64
-	for range 5 {
-		own, theirs := mllpRate(t, address), mllpRate(t, python)
-		t.Logf("%.0f messages/s through a TypeScript service, %.0f by python-hl7", own, theirs)
-		ratios = append(ratios, own/theirs)
-	}
-	slices.Sort(ratios)
-	if result := fmt.Sprintf("the median is %.1f times python-hl7's rate", ratios[2]); ratios[2] < 2 {
-		t.Errorf("%s, want at least 2", result)
-	} else {
-		t.Log(result)
-	}
+	own, theirs := testkit.Medians(5, func() float64 { return mllpRate(t, address) }, func() float64 { return mllpRate(t, python) })
+	testkit.Report(t, testkit.Measured("MLLP through a TypeScript service", own, "/s").Against("python-hl7", theirs).AtLeast(2))
 }

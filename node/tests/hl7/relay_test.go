@@ -6,7 +6,6 @@ import (
 	"io"
 	"math/rand/v2"
 	"net"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -309,14 +308,7 @@ func TestPaceOfGet(t *testing.T) {
 			}
 			return time.Since(start).Seconds() / float64(rounds)
 		}
-		ratios := make([]float64, 15)
-		for i := range ratios {
-			ratios[i] = perMessage(400) / perMessage(40)
-		}
-		slices.Sort(ratios)
-		median := ratios[len(ratios)/2]
-		if t.Logf("%s: 400 results take %.1f times as long as 40", name, median); median > limit {
-			t.Errorf("want at most %v", limit)
-		}
+		many, few := testkit.Medians(15, func() float64 { return perMessage(400) }, func() float64 { return perMessage(40) })
+		testkit.Report(t, testkit.Measured(name+" of 400 results", many, "s").Against("40 results", few).AtMost(limit).Target(12))
 	}
 }

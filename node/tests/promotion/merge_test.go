@@ -358,6 +358,6 @@ func TestMergePlanCost(t *testing.T) {
 	}
 	plainPlan, small := measure(5000)
 	_, large := measure(50_000)
-	testkit.Within(t, "a merge plan of 5,000 definitions", small, 2*plainPlan)
-	testkit.Within(t, "a merge plan of 50,000 definitions", large, 12*small)
+	testkit.Report(t, testkit.Took("a merge plan of 5,000 definitions", small).Against("plain plan", plainPlan.Seconds()).AtMost(2))
+	testkit.Report(t, testkit.Took("a merge plan of 50,000 definitions", large).Against("5,000", small.Seconds()).AtMost(12))
 }

@@ -73,8 +73,7 @@ func TestThroughput(t *testing.T) {
 		channel = append(channel, <-took)
 	}
 	best, ours := slices.Min(bare), slices.Min(channel)
-	t.Logf("bare consumer %.0f/s, Go service %.0f/s (%.0f%%)", count/best.Seconds(), count/ours.Seconds(), 100*best.Seconds()/ours.Seconds())
-	testkit.Within(t, "Kafka through a Go service, at 60% of a bare consumer's rate", ours, best*100/60)
+	testkit.Report(t, testkit.Measured("Kafka through a Go service", count/ours.Seconds(), "/s").Against("bare consumer", count/best.Seconds()).AtLeast(0.6))
 }
 
 func BenchmarkPublish(b *testing.B) {

@@ -35,6 +35,5 @@ func TestReadingAllSheetsIsLinear(t *testing.T) {
 		return best
 	}
 	few, many := measure(12), measure(120)
-	t.Logf("CPU time: %s for 12 sheets, %s for 120, ratio %.1f", few, many, float64(many)/float64(few))
-	testkit.Within(t, "reading 120 sheets", many, 15*few)
+	testkit.Report(t, testkit.Took("CPU time to read 120 sheets", many).Against("12 sheets", few.Seconds()).AtMost(15))
 }

@@ -146,8 +146,5 @@ func TestSignatureCost(t *testing.T) {
 		costs = append(costs, 100*(1-rate("/signed")/rate("/public")))
 	}
 	slices.Sort(costs)
-	t.Logf("verification costs %.1f%% of the throughput (median of %.1f)", costs[3], costs)
-	if costs[3] >= 10 {
-		t.Error("want less than 10%")
-	}
+	testkit.Report(t, testkit.Measured("throughput lost to signature verification", costs[3], "%").Under(10))
 }

@@ -85,6 +85,7 @@ func callAll(t *testing.T, n *nodetest.Node, name string, each int) {
 // publishToDone returns the time per message until all are acknowledged in the ODB.
 func (l *load) publishToDone(t *testing.T, n *nodetest.Node) time.Duration {
 	t.Helper()
+	l.done.Store(0)
 	n.Apply(fmt.Sprintf("kind: channel\nname: load\nspec: {transport: topic, topic: {name: load}, service: load.consume, max_in_flight: %d, nodes: %q}\n", consumers, n.Name))
 	start, total := time.Now(), int64(publishers**perPublisher)
 	callAll(t, n, "load.publish", *perPublisher)
@@ -100,12 +101,12 @@ func (l *load) publishToDone(t *testing.T, n *nodetest.Node) time.Duration {
 func TestRateOnPostgres(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
 	server, l := testservers.Postgres(t), &load{}
-	plain := skipLocked(t, server.DSN())
-	t.Logf("SKIP LOCKED queue: %d messages/s", time.Second/plain)
 	o := l.options(t)
 	dsn := url.URL{Scheme: "postgres", User: url.UserPassword(server.User, server.Password), Host: server.Address(), Path: server.Database, RawQuery: "sslmode=disable"}
 	o.Settings = map[string]string{"odb": dsn.String()}
-	testkit.Within(t, "time per message, compared with a SKIP LOCKED queue", l.publishToDone(t, nodetest.Start(t, o)), plain)
+	n := nodetest.Start(t, o)
+	plain, topic := testkit.Medians(3, func() time.Duration { return skipLocked(t, server.DSN()) }, func() time.Duration { return l.publishToDone(t, n) })
+	testkit.Report(t, testkit.Measured("topic on PostgreSQL", 1/topic.Seconds(), "/s").Against("SKIP LOCKED queue", 1/plain.Seconds()).AtLeast(1))
 }
 
 // skipLocked returns the time per message of a queue with one transaction for each insert and delete.
@@ -117,7 +118,7 @@ func skipLocked(t *testing.T, dsn string) time.Duration {
 	}
 	defer db.Close()
 	db.SetMaxIdleConns(publishers + consumers)
-	if _, err := db.ExecContext(t.Context(), "create table plain (id bigserial primary key, body bytea)"); err != nil {
+	if _, err := db.ExecContext(t.Context(), "drop table if exists plain; create table plain (id bigserial primary key, body bytea)"); err != nil {
 		t.Fatal(err)
 	}
 	all, ctx := errgroup.WithContext(t.Context())
@@ -160,16 +161,12 @@ func TestRateReplicated(t *testing.T) {
 	start, each := time.Now(), max(*perPublisher/10, 1)
 	callAll(t, nodes[0], "load.once", each)
 	once := time.Since(start) / time.Duration(publishers*each)
-	t.Logf("ctx.once: %d calls/s", time.Second/once)
 
 	before := writtenBytes(t)
-	const minRatio = 3.2 // the target of 5 is missed, so this bound detects regressions
-	testkit.Within(t, "time per message, compared with ctx.once", l.publishToDone(t, nodes[0]), time.Duration(float64(once)/minRatio))
+	topic := l.publishToDone(t, nodes[0])
+	testkit.Report(t, testkit.Measured("topic on three replicas", 1/topic.Seconds(), "/s").Against("ctx.once", 1/once.Seconds()).AtLeast(3.2).Target(5))
 	written := (writtenBytes(t) - before) / (len(nodes) * publishers * *perPublisher)
-	t.Logf("%d bytes written per message and node, including the network and the message log", written)
-	if written > 8000 {
-		t.Errorf("a message writes %d bytes per node, want at most 8000", written)
-	}
+	testkit.Report(t, testkit.Measured("written per message and node", float64(written), "B").AtMost(8000)) // includes the network and the message log
 
 	latencies := make([]time.Duration, 21)
 	for i := range latencies {

@@ -74,7 +74,8 @@ func compareThroughput(t *testing.T, s *site, settings spec, put string, referen
 	s.check(errors.Join(err, source.Sync()))
 	local, uploaded := filepath.Join(dir, "copy"), filepath.Join(s.root, s.folder, "copy")
 
-	compare := func(direction, command, target string, transfer func() error) {
+	referenceRate := func(command, target string) float64 {
+		s.check(os.RemoveAll(target))
 		client, start := reference(command), time.Now()
 		if out, err := client.CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v\n%s", client.Path, err, out)
@@ -84,29 +85,34 @@ func compareThroughput(t *testing.T, s *site, settings spec, put string, referen
 			s.check(err)
 			s.check(errors.Join(f.Sync(), f.Close()))
 		}
-		theirs := time.Since(start)
+		return float64(size) / 1e6 / time.Since(start).Seconds()
+	}
+	var growth float64 // the maximum of a direction's rounds, in MB
+	ownRate := func(target string, transfer func() error) float64 {
 		s.check(os.Remove(target))
-
 		s.Put(nil) // closes the connection
 		s.connect(s.port, settings)
 		debug.FreeOSMemory()
 		s.check(os.WriteFile("/proc/self/clear_refs", []byte("5"), 0)) // resets VmHWM
 		before := s.memory("VmRSS")
-		start = time.Now()
+		start := time.Now()
 		s.check(transfer())
-		ours, growth := time.Since(start), s.memory("VmHWM")-before
+		took := time.Since(start)
+		growth = max(growth, float64(s.memory("VmHWM")-before)/1e6)
 		if info, err := os.Stat(target); err != nil || info.Size() != size {
-			t.Fatalf("the %s is incomplete: %v", direction, err)
+			t.Fatalf("%s is incomplete: %v", target, err)
 		}
-		t.Logf("%s: %.0f MB/s, %s %.0f MB/s; RSS grew by %d MB", direction, float64(size)/1e6/ours.Seconds(), filepath.Base(client.Path), float64(size)/1e6/theirs.Seconds(), growth/1e6)
-		limit := theirs * 100 / 70
+		return float64(size) / 1e6 / took.Seconds()
+	}
+	compare := func(direction, command, target string, transfer func() error) {
+		growth = 0
+		theirs, ours := testkit.Medians(3, func() float64 { return referenceRate(command, target) }, func() float64 { return ownRate(target, transfer) })
+		bound := 0.7
 		if s.folder == "smb-signed" { // the library signs with a slow AES-CMAC, and smbclient with AES-GMAC
-			limit = theirs * 100 / 45
+			bound = 0.45
 		}
-		testkit.Within(t, direction, ours, limit)
-		if growth >= 50e6 {
-			t.Errorf("the %s grew the RSS by %d MB, want less than 50", direction, growth/1e6)
-		}
+		testkit.Report(t, testkit.Measured(direction, ours, "MB/s").Against(filepath.Base(reference(command).Path), theirs).AtLeast(bound).Target(0.7))
+		testkit.Report(t, testkit.Measured(direction+": RSS growth", growth, "MB").Under(50))
 	}
 	compare("upload", put+" "+source.Name()+" copy", uploaded, func() error {
 		return s.system.Create(t.Context(), "copy", io.NewSectionReader(source, 0, size))
