@@ -29,13 +29,20 @@ func TestDecryptLargeFile(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			message, output := filepath.Join(t.TempDir(), "prices.csv.pgp"), filepath.Join(t.TempDir(), "prices.csv")
 			g.Run("", "-se", "-r", "=us", "-z", level, "-o", message, table)
-			start := time.Now()
-			g.Run("", "-o", output, "--decrypt", message)
-			reference := time.Since(start)
-			if err := os.Remove(output); err != nil {
-				t.Fatal(err)
-			}
-			took, growth := decryptOnNode(t, message, g.Private("us"))
+			var growth float64
+			reference, took := testkit.Medians(3, func() time.Duration {
+				start := time.Now()
+				g.Run("", "-o", output, "--decrypt", message)
+				took := time.Since(start)
+				if err := os.Remove(output); err != nil {
+					t.Fatal(err)
+				}
+				return took
+			}, func() time.Duration {
+				took, grown := decryptOnNode(t, message, g.Private("us"))
+				growth = max(growth, grown)
+				return took
+			})
 			testkit.Report(t, testkit.Measured("decrypting 1 GB", 1000/took.Seconds(), "MB/s").Against("GnuPG", 1000/reference.Seconds()).AtLeast(0.7))
 			testkit.Report(t, testkit.Measured("RSS growth", growth, "MB").Under(50))
 		})

@@ -99,8 +99,7 @@ func TestWorkflowQuerySpeed(t *testing.T) {
 		_, err = db.CountWorkflowRuns(ctx, q)
 		mustDo(t, err)
 		counted := time.Since(start) - listed
-		if t.Logf("%s: listed in %s, counted in %s", name, listed, counted); max(listed, counted) > 300*time.Millisecond {
-			t.Errorf("%s: the target for 100,000 runs is 0.3 s", name)
-		}
+		testkit.Within(t, "list 100,000 runs: "+name, listed, 300*time.Millisecond)
+		testkit.Within(t, "count 100,000 runs: "+name, counted, 300*time.Millisecond)
 	}
 }

@@ -97,7 +97,8 @@ func run(ctx context.Context, short bool, only string) error {
 		began := time.Now()
 		if err := g.f(ctx); err != nil {
 			fmt.Fprintf(os.Stderr, "measure %s: %v\n", g.name, err)
-			b.failures++
+			_, _ = fmt.Fprintln(os.Stdout, testkit.Measured("errors in group "+g.name, 1, "").AtMost(0))
+			b.failures++ // also in a short run
 			continue
 		}
 		fmt.Fprintf(os.Stderr, "measured %s in %.0f s\n", g.name, time.Since(began).Seconds())
