@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -133,24 +132,20 @@ func compareWithPython(t *testing.T, channel string, target, bound float64) {
 	// The distribution's build is optimized. One from PATH, such as pyenv's, can take a third longer.
 	python := testservers.Program(t, "/usr/bin/python3", "python3")
 	path := writeProducts(t, rowsIn100MB)
-	var ours, theirs, peaks [3]float64
-	for i := range ours {
+	var peak float64
+	theirs, ours := testkit.Medians(3, func() float64 {
 		start := time.Now()
 		if out, err := exec.CommandContext(t.Context(), python, "-c", mapPython, path).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
-		theirs[i] = time.Since(start).Seconds()
-		took, peak := streamFile(t, path, mapCode, channel)
-		ours[i], peaks[i] = took.Seconds(), peak
-	}
-	slices.Sort(ours[:])
-	slices.Sort(theirs[:])
-	rate, peak := theirs[1]/ours[1], slices.Max(peaks[:])
-	t.Logf("%.1f s, Python %.1f s: %.2f x Python's rate (target: %.1f, bound: %.1f); peak RSS %.0f MB (bound: under 200)",
-		ours[1], theirs[1], rate, target, bound, peak)
-	if rate < bound || peak >= 200 {
-		t.Error("a bound is missed")
-	}
+		return rowsIn100MB / time.Since(start).Seconds()
+	}, func() float64 {
+		took, rss := streamFile(t, path, mapCode, channel)
+		peak = max(peak, rss)
+		return rowsIn100MB / took.Seconds()
+	})
+	testkit.Report(t, testkit.Measured("mapping 100 MB of CSV", ours, "rows/s").Against("Python", theirs).AtLeast(bound).Target(target))
+	testkit.Report(t, testkit.Measured("peak RSS", peak, "MB").Under(200))
 }
 
 // TestLargeCSV maps each row of a CSV file in a TypeScript service. Memory must not grow with the file.
@@ -159,10 +154,8 @@ func TestLargeCSV(t *testing.T) {
 	t.Run("100MB", func(t *testing.T) { compareWithPython(t, batchChannel, 1.0, 0.7) })
 	t.Run("1000MB", func(t *testing.T) {
 		took, peak := streamFile(t, writeProducts(t, 10*rowsIn100MB), mapCode, batchChannel)
-		t.Logf("%.1f s; peak RSS %.0f MB (bound: under 200)", took.Seconds(), peak)
-		if peak >= 200 {
-			t.Error("a bound is missed")
-		}
+		testkit.Report(t, testkit.Took("mapping 1 GB of CSV", took))
+		testkit.Report(t, testkit.Measured("peak RSS", peak, "MB").Under(200))
 	})
 }
 
@@ -188,7 +181,8 @@ func TestLargeCSVIntoPostgres(t *testing.T) {
 	if err := db.QueryRow(t.Context(), "select count(*) from prices").Scan(&count); err != nil || count != rows {
 		t.Fatalf("got %d of %d rows: %v", count, rows, err)
 	}
-	t.Logf("%d rows in %.1f s, %.2f x the %.1f s of bare pgx; peak RSS %.0f MB", rows, took.Seconds(), took.Seconds()/bare.Seconds(), bare.Seconds(), peak)
+	testkit.Report(t, testkit.Took("loading 100 MB of CSV", took).Against("bare pgx", bare.Seconds()))
+	testkit.Report(t, testkit.Measured("peak RSS", peak, "MB"))
 }
 
 func insertBare(t *testing.T, db *pgx.Conn, path string) {

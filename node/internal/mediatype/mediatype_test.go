@@ -70,7 +70,7 @@ func TestLongHeaders(t *testing.T) {
 		if kind, _ := mediatype.Parse("a/b;" + strings.Repeat(unit, 100_000)); kind != "a/b" {
 			t.Errorf("%q: the type is %q", unit, kind)
 		}
-		testkit.Within(t, unit, time.Since(began), time.Second)
+		testkit.Within(t, "a header that repeats "+unit, time.Since(began), time.Second)
 	}
 }
 

@@ -51,15 +51,7 @@ func TestThroughputAgainstDBOS(t *testing.T) {
 	if want := len(theirs) * round.runs * round.steps; steps != want {
 		t.Fatalf("DBOS has stored %d steps, want %d", steps, want)
 	}
-	a, b := median(ours[1:]), median(theirs[1:])
-	report(t, a >= 2*b, "%.0f runs/s against %.0f of DBOS: %.2f times (target: 2)", a, b, a/b)
-}
-
-func report(t *testing.T, met bool, format string, args ...any) {
-	t.Helper()
-	if t.Logf(format, args...); !met {
-		t.Error("the target is missed")
-	}
+	testkit.Report(t, testkit.Measured("three-step runs", median(ours[1:]), "/s").Against("DBOS", median(theirs[1:])).AtLeast(2))
 }
 
 // Replay is quadratic, but must stay small compared with the writes. The times are those that the runs record.
@@ -78,8 +70,7 @@ func TestLongHistory(t *testing.T) {
 				short, long = append(short, timeRun(t, n, 50)), append(long, timeRun(t, n, 500))
 			}
 			wantRuns(t, n, "done", len(short)+len(long))
-			ratio := median(long).Seconds() / median(short).Seconds()
-			report(t, ratio <= 20, "500 steps take %s and 50 take %s: %.1f times (target: at most 20)", median(long), median(short), ratio)
+			testkit.Report(t, testkit.Took("500 steps", median(long)).Against("50 steps", median(short).Seconds()).AtMost(20))
 		})
 	}
 }
@@ -103,8 +94,8 @@ func TestWaitingRuns(t *testing.T) {
 	}
 	t.Logf("started %d runs in %s", added, time.Since(began).Round(time.Second))
 	for i, after := range idleUsage(t, nodes) {
-		report(t, after.rss-before[i].rss < 30, "%s: RSS from %.0f to %.0f MB (target: under 30 more)", nodes[i].Name, before[i].rss, after.rss)
-		report(t, after.cpu-before[i].cpu < 2, "%s: CPU from %.1f to %.1f %% of a core (target: under 2 more)", nodes[i].Name, before[i].cpu, after.cpu)
+		testkit.Report(t, testkit.Measured(nodes[i].Name+": RSS growth", after.rss-before[i].rss, "MB").Under(30))
+		testkit.Report(t, testkit.Measured(nodes[i].Name+": additional share of a core", after.cpu-before[i].cpu, "%").Under(2))
 	}
 	profile(t, nodes[0])()
 	list := func(q api.WorkflowQuery) func() {
