@@ -80,8 +80,8 @@ func newRunCancel(a *app) *cobra.Command {
 func newRunResume(a *app) *cobra.Command {
 	r := newRunAction(a, "paused", &cobra.Command{
 		Use: "resume [NAME] [ID]", Short: "Resume runs that a restore has paused",
-		Long: `A run continues from its state in the backup, and parks before each step until
-you retry one. With --confirm=false, it repeats any step that has happened since.`,
+		Long: `A run continues from its state in the backup, and parks before each step and
+undo that may have happened since. With --confirm=false, it repeats them.`,
 		Example: "  signalbox workflow resume --all",
 	})
 	r.cmd.Args = command.Args(0, 2, "NAME ID")
@@ -186,9 +186,7 @@ func (r *runAction) selectRuns(ctx context.Context, c *client.Client, given []st
 		case r.in.Step != "" && !slices.ContainsFunc(run.Pending, func(e api.WorkflowEvent) bool { return e.Label() == r.in.Step }):
 		case r.cmd.Name() == api.RunRetry && run.Reason == api.ParkedUnknown && q.Reason == "":
 			unknown++
-		case r.decidesStep():
-			refs = append(refs, api.WorkflowRunRef{Workflow: run.Workflow, ID: run.ID, Version: run.Version})
-		default:
+		default: // without a version, which the user has not seen, the node rejects a repeated decision
 			refs = append(refs, api.WorkflowRunRef{Workflow: run.Workflow, ID: run.ID})
 		}
 	}

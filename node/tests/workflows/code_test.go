@@ -81,11 +81,21 @@ func TestOversizedRunsCanBeCanceled(t *testing.T) {
 func TestMigrationAdoptsUndoServices(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, order)
-	r.start("1")
-	r.await("1", "waiting")
-	r.deployFlow(strings.Replace(order, "shop.release", "shop.refund", 1))
-	r.act(api.RunMigrate, "1", api.WorkflowAction{})
-	r.act(api.RunCancel, "1", api.WorkflowAction{})
-	r.await("1", canceled)
-	r.wantCalls("reserve refund")
+	for _, id := range []string{"waiting", "undoing"} {
+		r.start(id)
+		r.await(id, "waiting")
+	}
+	r.on("release", status(402))
+	r.act(api.RunCancel, "undoing", api.WorkflowAction{})
+	r.await("undoing", api.ParkedUndoFailed)
+	for _, undo := range []string{`"shop.refund"`, "undefined"} {
+		r.deployFlow(strings.Replace(order, `"shop.release"`, undo, 1))
+		r.act(api.RunMigrate, "waiting", api.WorkflowAction{})
+		r.act(api.RunMigrate, "undoing", api.WorkflowAction{})
+	}
+	for id, action := range map[string]string{"waiting": api.RunCancel, "undoing": api.RunRetry} {
+		r.act(action, id, api.WorkflowAction{})
+		r.await(id, canceled)
+	}
+	r.wantCalls("reserve reserve release refund refund")
 }

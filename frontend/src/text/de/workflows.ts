@@ -120,7 +120,7 @@ export const workflows = {
   'workflows.settle.happened': 'Der Lauf fährt mit dem Ergebnis fort, das Sie eingeben.',
   'workflows.settle.no': 'Nicht ausgeführt: Schritt fehlschlagen lassen',
   'workflows.settle.question': 'Was zeigt das Zielsystem?',
-  'workflows.settle.result': 'Was der Schritt zurückgegeben hätte; ein abgeschlossener Lauf zeigt ein Beispiel. Geben Sie null ein, wenn weder spätere Schritte noch die Rücknahme es verwenden.',
+  'workflows.settle.result': 'Was der Schritt zurückgegeben hätte; ein abgeschlossener Lauf zeigt ein Beispiel. Geben Sie null ein, wenn der Dienst kein Ausgabeschema hat und nichts das Ergebnis verwendet.',
   'workflows.settle.same': 'Alle {n} Läufe erhalten dasselbe Ergebnis. Enthält es für jeden Lauf eine eigene Nummer, etwa eine Zahlungs-ID, klären Sie sie einzeln.',
   'workflows.settledBy': 'geklärt von {name}',
   'workflows.showContent': 'Eingaben und Ergebnisse anzeigen',

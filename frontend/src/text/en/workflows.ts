@@ -119,7 +119,7 @@ export const workflows = {
   'workflows.settle.happened': 'The run continues with the result that you enter.',
   'workflows.settle.no': 'It did not happen: fail the step',
   'workflows.settle.question': 'What does the remote system show?',
-  'workflows.settle.result': 'What the step would have returned; a completed run shows an example. Enter null if neither later steps nor the undo use it.',
+  'workflows.settle.result': 'What the step would have returned; a completed run shows an example. Enter null if the service has no output schema and nothing uses the result.',
   'workflows.settle.same': 'All {n} runs receive the same result. If it contains a number of its own for each run, such as a payment ID, settle them one by one.',
   'workflows.settledBy': 'settled by {name}',
   'workflows.showContent': 'Show inputs and results',

@@ -100,7 +100,7 @@ func (r *run) actions(deployed string) []string {
 	allow(api.RunSettle, !paused && len(r.blocked()) > 0)
 	allow(api.RunCancel, forward || r.Damaged)
 	allow(api.RunResume, paused)
-	allow(api.RunMigrate, forward && deployed != "" && deployed != r.Hash)
+	allow(api.RunMigrate, (forward || r.Reason == api.ParkedUndoFailed) && deployed != "" && deployed != r.Hash)
 	return all
 }
 
@@ -112,7 +112,11 @@ func (m *Runner) apply(ctx context.Context, r *run, a action, out *api.WorkflowO
 	case a.name == api.RunMigrate && deployed == r.Hash:
 		out.Detail = "the run already uses the deployed version"
 	case !slices.Contains(allowed, a.name):
-		err = fmt.Errorf("%s does not apply to this run, whose state is %s; possible actions: %s", a.name, r.State, cmp.Or(strings.Join(allowed, ", "), "none"))
+		state := string(r.State)
+		if r.Ending != "" && !r.State.Finished() {
+			state += " during its undo"
+		}
+		err = fmt.Errorf("%s does not apply to this run, whose state is %s; possible actions: %s", a.name, state, cmp.Or(strings.Join(allowed, ", "), "none"))
 	case a.name == api.RunRetry:
 		out.Step, err = r.retry(a)
 	case a.name == api.RunSettle:
@@ -130,11 +134,8 @@ func (m *Runner) apply(ctx context.Context, r *run, a action, out *api.WorkflowO
 }
 
 func (m *Runner) sendSignal(ctx context.Context, r *run, a action) (detail string, err error) {
-	if err := m.admit(ctx, len(a.Data)); err != nil {
-		return "", err
-	}
 	awaited := slices.Contains(r.awaits(), a.Signal)
-	switch duplicate, err := r.signal(a.signal()); {
+	switch duplicate, err := m.addSignal(ctx, r, a.signal()); {
 	case err != nil:
 		return "", err
 	case duplicate:
@@ -167,7 +168,7 @@ func (r *run) cancel(a action) (detail string) {
 }
 
 func (r *run) resume(account string, confirm bool) {
-	r.State, r.Confirm = odb.WorkflowRunning, r.Confirm || confirm
+	r.State, r.Confirm, r.Restored = odb.WorkflowRunning, r.Confirm || confirm, r.Restored || confirm
 	r.note(api.WorkflowEvent{Kind: api.RunResume, By: account})
 	r.interrupt(r.with(stepRunning), "and had no outcome in the restored state")
 	r.requireConfirmation()

@@ -27,6 +27,9 @@ func (r *run) message(s *step) *service.Message {
 // newCall returns the root call for an attempt. It shares nothing with r that changes.
 func (m *Runner) newCall(r *run, s *step) *service.Call {
 	c := &service.Call{CID: s.CID, Service: s.Service, Channel: Transport, Input: s.Input, Message: r.message(s)}
+	if r.Confirm {
+		m.confirmed.Store(c, true)
+	}
 	if c.Exchange = m.beginExchange(r, s.CID); c.Exchange != nil {
 		c.Exchange.Attempt, c.Exchange.In = s.Attempts, int64(len(s.Input))
 	}
@@ -35,6 +38,7 @@ func (m *Runner) newCall(r *run, s *step) *service.Call {
 
 func (m *Runner) call(ctx context.Context, c *service.Call) outcome {
 	defer m.cfg.Tracer.End(c.Exchange)
+	defer m.confirmed.Delete(c)
 	info, _ := m.cfg.Services.Get(c.Service)
 	happened := c.WatchEffects()
 	result, err := m.cfg.Invoke(ctx, c)
@@ -46,7 +50,7 @@ func (m *Runner) call(ctx context.Context, c *service.Call) outcome {
 	if m.cfg.Uses != nil {
 		m.cfg.Uses.ServiceUsed(c.Message.Source, service.UseService, c.Service, fault.Status)
 	}
-	o := outcome{cid: c.CID, result: orNull(result), keys: slices.Clone(c.Keys())}
+	o := outcome{cid: c.CID, result: orNull(result), remote: c.AffectedConnection() != "", keys: slices.Clone(c.Keys())}
 	if e == nil {
 		return o
 	}

@@ -18,17 +18,19 @@ func (r *run) mayBeRepeated(a action) bool {
 	if err != nil || a.name != api.RunRetry && a.name != api.RunSettle {
 		return false
 	}
-	return slices.ContainsFunc(r.events, func(e *event) bool {
+	return r.OldDecisions && s.Status == stepUnknown || slices.ContainsFunc(r.events, func(e *event) bool {
 		if a.Step != "" && e.Key != s.Key && e.Label() != a.Step {
 			return false
 		}
-		settled := e.By != "" && (e.Kind == kindStep || e.Kind == kindUndo)
 		if s.Status == stepUnknown {
-			return settled || e.Kind == api.RunRetry
+			return e.settled() || e.Kind == api.RunRetry
 		}
-		return settled && a.name == api.RunSettle
+		return e.settled() && a.name == api.RunSettle
 	})
 }
+
+// settled reports whether an operator supplied the outcome.
+func (e *event) settled() bool { return e.By != "" && (e.Kind == kindStep || e.Kind == kindUndo) }
 
 // choose returns the one candidate that has the given name or key, if any is given.
 func choose(candidates []*step, name string) (*step, error) {
@@ -61,8 +63,8 @@ func (r *run) retry(a action) (name string, err error) {
 	}
 	e := api.WorkflowEvent{Kind: api.RunRetry, By: a.account}
 	for _, s := range steps {
-		if s.Status == stepUnknown { // the operator states that it did not happen, so no later step did
-			s.Doubt, r.Confirm = false, r.Confirm && len(r.with(stepUnknown)) > 1
+		if s.Status == stepUnknown { // the operator states that it did not happen
+			s.Doubt = false
 		}
 		s.Status, s.Failures, s.Outages = stepReady, 0, 0
 		e.Name, e.Service, e.CID, e.Key = s.Label(), s.Service, s.CID, s.Key

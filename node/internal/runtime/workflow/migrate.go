@@ -12,9 +12,12 @@ import (
 	"signalbox.internal/odb"
 )
 
-func (m *Runner) migrate(ctx context.Context, r *run, hash, account string) error {
-	r.withdrawSteps()
-	obstacle, err := m.checkVersion(ctx, r, hash)
+func (m *Runner) migrate(ctx context.Context, r *run, hash, account string) (err error) {
+	var obstacle *parking
+	if r.Ending == "" { // otherwise the function never runs again
+		r.withdrawSteps()
+		obstacle, err = m.checkVersion(ctx, r, hash)
+	}
 	if obstacle == nil && err == nil {
 		obstacle, err = m.adoptUndos(ctx, r, hash)
 	}
@@ -29,8 +32,8 @@ func (m *Runner) migrate(ctx context.Context, r *run, hash, account string) erro
 	return nil
 }
 
-// adoptUndos replaces the undo service of each step with the one that another version declares. The
-// SDKs report the options only of the next request, so each step needs a replay.
+// adoptUndos replaces the undo service of each step with the one that another version declares, if any.
+// The SDKs report the options only of the next request, so each step needs a replay.
 func (m *Runner) adoptUndos(ctx context.Context, r *run, hash string) (*parking, error) {
 	all := slices.Concat(r.requests())
 	r.Undos = nil
@@ -42,10 +45,18 @@ func (m *Runner) adoptUndos(ctx context.Context, r *run, hash string) (*parking,
 		if obstacle != nil || err != nil {
 			return obstacle, err
 		}
-		if len(q.Steps) > 0 && q.Steps[0].Undo != e.Undo {
-			e.Undo, r.saved = q.Steps[0].Undo, 0 // rewrites the history
+		if now := q.describe()[0]; now.Kind != kindStep || now.Name != e.Name {
+			return mismatch(e, now), nil
+		}
+		if undo := q.Steps[0].Undo; undo != "" && undo != e.Undo {
+			e.Undo, r.saved = undo, 0 // rewrites the history
 		}
 		r.needUndo(e.Undo)
+	}
+	for _, s := range r.Steps {
+		if s.Kind == kindUndo {
+			s.Service = r.events[s.Ref].Undo
+		}
 	}
 	return nil, nil
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 	"time"
 
@@ -85,9 +86,9 @@ func (m *Runner) newRun(c *service.Call, id string) *run {
 	r := &run{odbTime: m.cfg.Now(), readAt: time.Now(), head: head{CID: c.CID, InputDigest: digest(string(c.Input))}}
 	r.Key, r.ID, r.Workflow, r.Hash = digest(c.Service, id), id, c.Service, c.Version()
 	r.Origin = m.originOf(c)
-	if m.cfg.ContentRule != nil {
-		r.Rule = m.cfg.ContentRule(r.Origin.Name)
-	}
+	m.addRule(r, r.Origin)
+	_, r.Confirm = m.confirmed.Load(c.Root()) // the restore may have removed this run
+	r.Restored = r.Confirm
 	r.addKeys(c.Keys())
 	r.note(api.WorkflowEvent{Kind: kindStart, Input: c.Input, CID: c.CID})
 	return r
@@ -109,6 +110,16 @@ func (m *Runner) admit(ctx context.Context, bytes int) error {
 	return nil
 }
 
+// addSignal lets only an awaited signal use the disk's reserve, because its wait would otherwise time out.
+func (m *Runner) addSignal(ctx context.Context, r *run, e api.WorkflowEvent) (duplicate bool, err error) {
+	if !slices.Contains(r.awaits(), e.Name) && !r.hasSignal(e) {
+		if err := m.admit(ctx, len(e.Input)); err != nil {
+			return false, err
+		}
+	}
+	return r.signal(e)
+}
+
 func (m *Runner) opSignal(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
 	var a struct {
 		Workflow, Run, Name string
@@ -122,10 +133,13 @@ func (m *Runner) opSignal(ctx context.Context, c *service.Call, args json.RawMes
 		a.ID = new(m.defaultID(c, a.Workflow, a.Run, a.Name, string(a.Data)))
 	}
 	e := api.WorkflowEvent{Kind: kindSignal, Name: a.Name, Input: a.Data, Key: *a.ID, Service: c.Service, CID: c.CID}
-	duplicate, err := false, cmp.Or(checkName("the run's ID", a.Run), checkSignal(e), m.admit(ctx, len(a.Data)))
+	duplicate, err := false, cmp.Or(checkName("the run's ID", a.Run), checkSignal(e))
 	if err == nil {
 		_, err = m.update(ctx, a.Workflow, a.Run, func(r *run) (err error) {
-			duplicate, err = r.signal(e)
+			if len(a.Data) > 0 && string(a.Data) != "null" {
+				m.addRule(r, m.originOf(c))
+			}
+			duplicate, err = m.addSignal(ctx, r, e)
 			return err
 		})
 	}

@@ -3,6 +3,7 @@ package workflow
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -54,4 +55,13 @@ func (m *Runner) currentName(o origin) string {
 		}
 	}
 	return o.Name
+}
+
+// addRule permanently hides in a run what an origin of its content hides now.
+func (m *Runner) addRule(r *run, o origin) {
+	if m.cfg.ContentRule != nil {
+		rule := m.cfg.ContentRule(o.Name)
+		r.Rule.Redact = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Rule.Redact, rule.Redact))))
+		r.Rule.Hidden = r.Rule.Hidden || rule.Hidden
+	}
 }

@@ -20,7 +20,9 @@ func (r *run) requests() (answered, open []*event) {
 	all := slices.DeleteFunc(slices.Clone(r.events), func(e *event) bool { return e.Index == 0 })
 	complete := len(all)
 	for _, s := range r.Steps {
-		all = append(all, &s.event)
+		if s.Kind == kindStep {
+			all = append(all, &s.event)
+		}
 	}
 	if r.Wait != nil {
 		all = append(all, r.Wait)

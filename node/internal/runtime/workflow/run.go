@@ -74,14 +74,15 @@ type parking struct {
 
 // head is the part of a run that changes. Its JSON is the stored body.
 type head struct {
-	Format      int               `json:"format"`
-	CID         string            `json:"cid,omitempty"`
-	Origin      origin            `json:"origin,omitzero"`
-	Rule        api.ContentRule   `json:"rule,omitzero"`
-	Keys        []api.BusinessKey `json:"keys,omitempty"`
-	InputDigest string            `json:"input_digest,omitempty"`
-	Restarts    int               `json:"restarts,omitempty"`
-	OldSignals  []string          `json:"old_signals,omitempty"` // digests of the IDs that a restart removed
+	Format       int               `json:"format"`
+	CID          string            `json:"cid,omitempty"`
+	Origin       origin            `json:"origin,omitzero"`
+	Rule         api.ContentRule   `json:"rule,omitzero"`
+	Keys         []api.BusinessKey `json:"keys,omitempty"`
+	InputDigest  string            `json:"input_digest,omitempty"`
+	Restarts     int               `json:"restarts,omitempty"`
+	OldDecisions bool              `json:"old_decisions,omitempty"` // a restart removed an operator's decision
+	OldSignals   []string          `json:"old_signals,omitempty"`   // digests of the IDs that a restart removed
 
 	Events   int      `json:"events"`
 	Requests int      `json:"requests,omitempty"` // the highest Index
@@ -94,11 +95,12 @@ type head struct {
 	Group int     `json:"group,omitempty"` // the first Index of the latest request
 	Timer string  `json:"timer,omitempty"` // identifies the wake-up that is not obsolete
 
-	Ending  odb.WorkflowState  `json:"ending,omitempty"` // the state that follows the undo
-	Error   *api.WorkflowError `json:"error,omitempty"`
-	Parked  *parking           `json:"parked,omitempty"`
-	Confirm bool               `json:"confirm,omitempty"` // each next step may have happened since a backup
-	Damaged bool               `json:"damaged,omitempty"`
+	Ending   odb.WorkflowState  `json:"ending,omitempty"` // the state that follows the undo
+	Error    *api.WorkflowError `json:"error,omitempty"`
+	Parked   *parking           `json:"parked,omitempty"`
+	Confirm  bool               `json:"confirm,omitempty"`  // each next step may have happened since a backup
+	Restored bool               `json:"restored,omitempty"` // so may each undo, even after Confirm has ended
+	Damaged  bool               `json:"damaged,omitempty"`
 }
 
 // run is a stored run with the changes that are not saved yet. Its methods perform no I/O.

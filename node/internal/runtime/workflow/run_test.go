@@ -42,16 +42,33 @@ func TestConfirmedResumeAsksUntilAStepDidNotHappen(t *testing.T) {
 	r.resume("operator", true)
 	next := func(want string) {
 		t.Helper()
-		if err := r.accept(request{Steps: []stepRequest{{Name: "a", Service: "a", Lost: "again"}}}); err != nil || r.Steps[0].Status != want {
+		if err := r.accept(request{Steps: []stepRequest{{Name: "a", Service: "a", Undo: "b"}}}); err != nil || r.Steps[0].Status != want {
 			t.Fatalf("got %+v, %v; want the status %s", r.Steps, err, want)
 		}
 	}
 	next(stepUnknown)
 	r.settle(action{WorkflowAction: api.WorkflowAction{Result: []byte("1")}})
-	next(stepUnknown)
-	r.retry(action{})
-	r.applyOutcome(r.Steps[0], outcome{})
+	for _, o := range []outcome{{}, {class: rejected, err: &api.WorkflowError{}}, {remote: true}} {
+		next(stepUnknown)
+		r.retry(action{})
+		r.applyOutcome(r.Steps[0], o)
+	}
 	next(stepReady)
+	if r.cancel(action{}); r.Steps[0].Kind != kindUndo || r.Steps[0].Status != stepUnknown {
+		t.Errorf("got %+v, want an undo that needs a confirmation", r.Steps[0])
+	}
+}
+
+func TestRepeatedDecisionAfterARestart(t *testing.T) {
+	r, settle := newTestRun(), action{api.WorkflowAction{Result: []byte("1")}, api.RunSettle, "operator"}
+	for _, want := range []bool{false, true} {
+		r.accept(request{Steps: []stepRequest{{Name: "a", Service: "a"}}})
+		if r.interrupt(r.Steps, ""); r.mayBeRepeated(settle) != want {
+			t.Errorf("got %t after %d restarts, want %t", !want, r.Restarts, want)
+		}
+		r.settle(settle)
+		r.restart(nil)
+	}
 }
 
 func TestLateResultEndsAnUnknownOutcome(t *testing.T) {

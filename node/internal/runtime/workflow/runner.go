@@ -75,6 +75,7 @@ type Runner struct {
 	executing keyLocks
 	updating  keyLocks
 	snapshot  atomic.Pointer[odb.Snapshot]
+	confirmed sync.Map // the *service.Call of each step that needed a confirmation
 	running   atomic.Int64
 
 	leaving, aborted context.Context // end when no step may start, and when running steps are canceled

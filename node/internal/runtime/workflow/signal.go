@@ -67,6 +67,7 @@ func (r *run) restart(input []byte) {
 	r.Restarts++
 	r.note(api.WorkflowEvent{Kind: kindRestart, Input: input})
 	for i, e := range old {
+		r.OldDecisions = r.OldDecisions || e.settled() || e.Kind == api.RunRetry
 		if e.Kind == kindSignal && consumed[i] {
 			r.OldSignals = append(r.OldSignals, digest(e.Name, e.Key))
 		} else if e.Kind == kindSignal {
