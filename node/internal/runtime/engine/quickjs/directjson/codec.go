@@ -45,9 +45,6 @@ type Codec struct {
 	values []value  // members of the objects that are being parsed
 	units  []uint16 // scratch space for a string
 	text   []byte   // scratch space for Stringify
-
-	wrappers       []any   // of built-in functions; the collector does not see the engine's pointers to them
-	defaultSpecies uintptr // the result of speciesGetter before any script ran
 }
 
 // wrapped has the layout of [quickjs.Value].

@@ -1,5 +1,4 @@
 // Package directjson converts between JSON and the values of a QuickJS virtual machine in Go,
 // without JSON.parse and JSON.stringify. It handles plain data only and declines everything
-// else without side effects, so the caller can fall back to those functions. It also gives
-// a few built-in functions a fast path for such data.
+// else without side effects, so the caller can fall back to those functions.
 package directjson

@@ -10,9 +10,6 @@ type Codec struct{}
 // New returns a codec that declines every conversion.
 func New(*quickjs.VM) *Codec { return &Codec{} }
 
-// Accelerate does nothing.
-func (*Codec) Accelerate() {}
-
 // Close does nothing.
 func (*Codec) Close() {}
 
