@@ -54,7 +54,7 @@ func checkValue(what string, value []byte) error {
 	switch {
 	case len(value) > maxValue:
 		return sizeError(fmt.Sprintf("%s has %d bytes, but the limit is %d; store large data elsewhere and pass a reference to it", what, len(value), maxValue))
-	case len(value) > 0 && !(json.Valid(value) && json.Valid(fmt.Appendf(nil, "[[[[%s]]]]", value))): // it is stored inside other JSON
+	case len(value) > 0 && (!json.Valid(value) || !json.Valid(fmt.Appendf(nil, "[[[[%s]]]]", value))): // it is stored inside other JSON
 		return fmt.Errorf("%s is not valid JSON, or is nested too deeply", what)
 	case service.HasBlob(value):
 		return fmt.Errorf("%s contains a blob, which exists only during its call; write it to a file and pass the path", what)

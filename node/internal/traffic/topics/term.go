@@ -174,7 +174,7 @@ func (t *leaseTerm) releaseDelayed(ctx context.Context) bool {
 	t.recordResult("release delayed messages", err, started)
 	if n > 0 { // the poll shows whether more are due, or when
 		signal(t.m.repoll)
-		t.m.wakeQueues(map[string]bool{t.queue: true})
+		t.m.wakeQueues(map[string]bool{t.queue: true}) //nolint:contextcheck // hints outlive the term
 	}
 	return n > 0
 }
