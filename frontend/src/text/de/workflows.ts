@@ -104,7 +104,7 @@ export const workflows = {
   'workflows.request.wait': 'Warten auf',
   'workflows.requested': 'Vom Code angefordert',
   'workflows.result': 'Ergebnis',
-  'workflows.resume.confirm': 'Vor dem nächsten Schritt anhalten, damit ich prüfen kann, ob er schon ausgeführt wurde',
+  'workflows.resume.confirm': 'Vor jedem Schritt anhalten, damit ich prüfen kann, ob er schon ausgeführt wurde',
   'workflows.resume.help': 'Aus einer Sicherung wiederhergestellte Läufe sind pausiert, weil seit der Sicherung weitere Schritte ausgeführt worden sein können.',
   'workflows.resume.repeats': 'Schritte, die seit der Sicherung ausgeführt wurden, werden ein zweites Mal ausgeführt.',
   'workflows.retry.acknowledge': 'Ich habe geprüft, dass er nicht ausgeführt wurde',

@@ -103,7 +103,7 @@ export const workflows = {
   'workflows.request.wait': 'Wait for',
   'workflows.requested': 'Requested by the code',
   'workflows.result': 'Result',
-  'workflows.resume.confirm': 'Park before the next step, so that I can check whether it has happened',
+  'workflows.resume.confirm': 'Park before each step, so that I can check whether it has happened',
   'workflows.resume.help': 'Runs that were restored from a backup are paused, because further steps may have happened since the backup.',
   'workflows.resume.repeats': 'Steps that have happened since the backup will happen a second time.',
   'workflows.retry.acknowledge': 'I have checked that it did not happen',

@@ -99,8 +99,9 @@ func (r *run) actions(deployed string) []string {
 	allow(api.RunRetry, !paused && (r.Parked != nil || r.overdue() || len(r.retryable()) > 0))
 	allow(api.RunSettle, !paused && len(r.blocked()) > 0)
 	allow(api.RunCancel, forward || r.Damaged)
-	allow(api.RunResume, paused)
-	allow(api.RunMigrate, (forward || r.Reason == api.ParkedUndoFailed) && deployed != "" && deployed != r.Hash)
+	allow(api.RunResume, paused || r.Confirm)
+	undoBlocked := len(r.blocked()) > 0 && r.Steps[0].Kind == kindUndo
+	allow(api.RunMigrate, (forward || undoBlocked) && deployed != "" && deployed != r.Hash)
 	return all
 }
 
@@ -167,10 +168,18 @@ func (r *run) cancel(a action) (detail string) {
 	return ""
 }
 
+// resume continues a paused run, or changes whether its next steps need a confirmation.
 func (r *run) resume(account string, confirm bool) {
-	r.State, r.Confirm, r.Restored = odb.WorkflowRunning, r.Confirm || confirm, r.Restored || confirm
 	r.note(api.WorkflowEvent{Kind: api.RunResume, By: account})
+	if r.Confirm = confirm; r.State != odb.WorkflowPaused {
+		return
+	}
+	r.State = odb.WorkflowRunning
 	r.interrupt(r.with(stepRunning), "and had no outcome in the restored state")
 	r.requireConfirmation()
-	r.rearm()
+	if confirm && r.Timer != "" && len(r.awaits()) > 0 { // the restore may have removed a timely signal
+		r.arm(r.Wait.Delay)
+	} else {
+		r.rearm()
+	}
 }

@@ -50,7 +50,7 @@ func (m *Runner) call(ctx context.Context, c *service.Call) outcome {
 	if m.cfg.Uses != nil {
 		m.cfg.Uses.ServiceUsed(c.Message.Source, service.UseService, c.Service, fault.Status)
 	}
-	o := outcome{cid: c.CID, result: orNull(result), remote: c.AffectedConnection() != "", keys: slices.Clone(c.Keys())}
+	o := outcome{cid: c.CID, result: orNull(result), keys: slices.Clone(c.Keys())}
 	if e == nil {
 		return o
 	}

@@ -88,7 +88,6 @@ func (m *Runner) newRun(c *service.Call, id string) *run {
 	r.Origin = m.originOf(c)
 	m.addRule(r, r.Origin)
 	_, r.Confirm = m.confirmed.Load(c.Root()) // the restore may have removed this run
-	r.Restored = r.Confirm
 	r.addKeys(c.Keys())
 	r.note(api.WorkflowEvent{Kind: kindStart, Input: c.Input, CID: c.CID})
 	return r

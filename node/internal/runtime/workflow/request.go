@@ -141,8 +141,8 @@ func (r *run) acceptWait(e api.WorkflowEvent, names []string, timeout *string) (
 			return err
 		}
 	}
+	var d time.Duration
 	if timeout != nil {
-		var d time.Duration
 		if d, err = parseDuration("the duration of w."+e.Kind, *timeout); err != nil {
 			return err
 		}
@@ -150,6 +150,7 @@ func (r *run) acceptWait(e api.WorkflowEvent, names []string, timeout *string) (
 	}
 	e.Began = r.now()
 	r.Wait, r.dirty = new(r.numbered(e)), true
+	r.Wait.Delay = d
 	return nil
 }
 

@@ -52,7 +52,7 @@ type policy struct {
 	Undo        string        `json:"undo,omitempty"`
 	Again       bool          `json:"again,omitempty"`
 	MaxAttempts int           `json:"max_attempts,omitempty"`
-	Delay       time.Duration `json:"delay,omitempty"`
+	Delay       time.Duration `json:"delay,omitempty"` // for a sleep or wait, its duration
 }
 
 // step is a step or an undo that has no outcome yet.
@@ -95,12 +95,11 @@ type head struct {
 	Group int     `json:"group,omitempty"` // the first Index of the latest request
 	Timer string  `json:"timer,omitempty"` // identifies the wake-up that is not obsolete
 
-	Ending   odb.WorkflowState  `json:"ending,omitempty"` // the state that follows the undo
-	Error    *api.WorkflowError `json:"error,omitempty"`
-	Parked   *parking           `json:"parked,omitempty"`
-	Confirm  bool               `json:"confirm,omitempty"`  // each next step may have happened since a backup
-	Restored bool               `json:"restored,omitempty"` // so may each undo, even after Confirm has ended
-	Damaged  bool               `json:"damaged,omitempty"`
+	Ending  odb.WorkflowState  `json:"ending,omitempty"` // the state that follows the undo
+	Error   *api.WorkflowError `json:"error,omitempty"`
+	Parked  *parking           `json:"parked,omitempty"`
+	Confirm bool               `json:"confirm,omitempty"` // each next step may have happened since a backup
+	Damaged bool               `json:"damaged,omitempty"`
 }
 
 // run is a stored run with the changes that are not saved yet. Its methods perform no I/O.

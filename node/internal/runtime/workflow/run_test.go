@@ -37,26 +37,31 @@ func TestSignalAgainstTimeout(t *testing.T) {
 	}
 }
 
-func TestConfirmedResumeAsksUntilAStepDidNotHappen(t *testing.T) {
+func TestRestoredRunAsksUntilAnOperatorEndsThat(t *testing.T) {
 	r := newTestRun()
-	r.resume("operator", true)
-	next := func(want string) {
+	r.acceptWait(api.WorkflowEvent{Kind: kindWait, Name: "ok"}, []string{"ok"}, new("1h"))
+	r.State, r.odbTime = odb.WorkflowPaused, r.odbTime.Add(2*time.Hour)
+	if r.resume("operator", true); *r.armed != time.Hour {
+		t.Errorf("the wait times out in %s, want a full hour", *r.armed)
+	}
+	r.resolveWait(true)
+	run := func(kind, want string) {
 		t.Helper()
-		if err := r.accept(request{Steps: []stepRequest{{Name: "a", Service: "a", Undo: "b"}}}); err != nil || r.Steps[0].Status != want {
-			t.Fatalf("got %+v, %v; want the status %s", r.Steps, err, want)
+		if s := r.Steps[0]; s.Kind != kind || s.Status != want {
+			t.Fatalf("got %+v, want a %s with the status %s", s, kind, want)
 		}
-	}
-	next(stepUnknown)
-	r.settle(action{WorkflowAction: api.WorkflowAction{Result: []byte("1")}})
-	for _, o := range []outcome{{}, {class: rejected, err: &api.WorkflowError{}}, {remote: true}} {
-		next(stepUnknown)
 		r.retry(action{})
-		r.applyOutcome(r.Steps[0], o)
+		r.applyOutcome(r.Steps[0], outcome{})
 	}
-	next(stepReady)
-	if r.cancel(action{}); r.Steps[0].Kind != kindUndo || r.Steps[0].Status != stepUnknown {
-		t.Errorf("got %+v, want an undo that needs a confirmation", r.Steps[0])
+	for range 2 {
+		r.accept(request{Steps: []stepRequest{{Name: "a", Service: "a", Undo: "b", Lost: "again"}}})
+		run(kindStep, stepUnknown)
 	}
+	r.cancel(action{})
+	run(kindUndo, stepUnknown)
+	r.resume("operator", false)
+	r.unwind()
+	run(kindUndo, stepReady)
 }
 
 func TestRepeatedDecisionAfterARestart(t *testing.T) {

@@ -39,7 +39,6 @@ type outcome struct {
 	class      outcomeClass
 	result     json.RawMessage
 	err        *api.WorkflowError
-	remote     bool // it had an effect on a connection
 	keys       []trace.Key
 	retryAfter time.Duration
 }
@@ -69,9 +68,6 @@ func (r *run) applyOutcome(s *step, o outcome) {
 	s.Error = o.err
 	switch {
 	case o.class == succeeded:
-		if o.remote && !s.Again { // the operator found that it had not happened, so no later step has
-			r.Confirm = false
-		}
 		r.succeed(s, o.result)
 	case o.class == notRun:
 		s.Status = stepReady
@@ -142,13 +138,16 @@ func (r *run) schedule(e event) {
 	r.requireConfirmation()
 }
 
+const restoredAdvice = "the run was restored from an earlier state. If earlier steps have since been undone, cancel the run. " +
+	"If this one was rejected or given up, settle it as failed. If it only starts or signals a run, retry it"
+
 // requireConfirmation marks the pending steps as unknown if they may have happened since a backup.
 func (r *run) requireConfirmation() {
-	if !r.Confirm && (!r.Restored || r.Ending == "") {
+	if !r.Confirm {
 		return
 	}
 	for _, s := range r.with(stepReady, stepRetrying, stepFailed) {
-		r.applyOutcome(s, outcome{class: unrepeatable, err: &api.WorkflowError{Code: "workflow.restored", Message: "the run was restored from an earlier state (a step that the remote system has since rejected must be settled as failed)"}})
+		r.applyOutcome(s, outcome{class: unrepeatable, err: &api.WorkflowError{Code: "workflow.restored", Message: restoredAdvice}})
 	}
 }
 
