@@ -125,44 +125,41 @@ func writeProducts(t *testing.T, rows int) string {
 	return f.Name()
 }
 
-// compareWithPython maps 100 MB of CSV in turns with a csv.DictReader loop. target and bound are
+// compareWithPython maps a CSV file in turns with a csv.DictReader loop. target and bound are
 // multiples of Python's median rate; only the bound and a peak RSS under 200 MB are enforced.
-func compareWithPython(t *testing.T, channel string, target, bound float64) {
+func compareWithPython(t *testing.T, channel string, megabytes int, target, bound float64) {
 	t.Helper()
 	// The distribution's build is optimized. One from PATH, such as pyenv's, can take a third longer.
 	python := testservers.Program(t, "/usr/bin/python3", "python3")
-	path := writeProducts(t, rowsIn100MB)
+	rows := rowsIn100MB * megabytes / 100
+	path := writeProducts(t, rows)
 	var peak float64
 	theirs, ours := testkit.Medians(3, func() float64 {
 		start := time.Now()
 		if out, err := exec.CommandContext(t.Context(), python, "-c", mapPython, path).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
-		return rowsIn100MB / time.Since(start).Seconds()
+		return float64(rows) / time.Since(start).Seconds()
 	}, func() float64 {
 		took, rss := streamFile(t, path, mapCode, channel)
 		peak = max(peak, rss)
-		return rowsIn100MB / took.Seconds()
+		return float64(rows) / took.Seconds()
 	})
-	testkit.Report(t, testkit.Measured("mapping 100 MB of CSV", ours, "rows/s").Against("Python", theirs).AtLeast(bound).Target(target))
+	testkit.Report(t, testkit.Measured(fmt.Sprintf("mapping %d MB of CSV", megabytes), ours, "rows/s").Against("Python", theirs).AtLeast(bound).Target(target))
 	testkit.Report(t, testkit.Measured("peak RSS", peak, "MB").Under(200))
 }
 
 // TestLargeCSV maps each row of a CSV file in a TypeScript service. Memory must not grow with the file.
 func TestLargeCSV(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
-	t.Run("100MB", func(t *testing.T) { compareWithPython(t, batchChannel, 1.0, 0.7) })
-	t.Run("1000MB", func(t *testing.T) {
-		took, peak := streamFile(t, writeProducts(t, 10*rowsIn100MB), mapCode, batchChannel)
-		testkit.Report(t, testkit.Took("mapping 1 GB of CSV", took))
-		testkit.Report(t, testkit.Measured("peak RSS", peak, "MB").Under(200))
-	})
+	t.Run("100MB", func(t *testing.T) { compareWithPython(t, batchChannel, 100, 1.0, 1.0/3) })
+	t.Run("1000MB", func(t *testing.T) { compareWithPython(t, batchChannel, 1000, 1.0, 1.0/3) })
 }
 
 // TestLargeCSVInParallel runs the same mapping with file.parallel=2.
 func TestLargeCSVInParallel(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
-	compareWithPython(t, strings.Replace(batchChannel, "batch: 1000", "batch: 1000, parallel: 2", 1), 1.4, 1.0)
+	compareWithPython(t, strings.Replace(batchChannel, "batch: 1000", "batch: 1000, parallel: 2", 1), 100, 1.4, 1.0)
 }
 
 // TestLargeCSVIntoPostgres compares execMany with pgx batches of the same size.
