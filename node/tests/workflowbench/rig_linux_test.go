@@ -110,7 +110,7 @@ func (l load) send(t *testing.T, url string) {
 func (l load) execute(t *testing.T, n *nodetest.Box, workflow string) {
 	t.Helper()
 	l.send(t, n.Traffic+"/"+workflow)
-	for deadline := time.Now().Add(testkit.Patience); time.Now().Before(deadline); <-time.After(50 * time.Millisecond) {
+	for deadline := time.Now().Add(testkit.Patience); time.Now().Before(deadline); <-time.After(50 * time.Millisecond) { // frequent polls would distort the measurement
 		page, err := n.API.WorkflowRuns(t.Context(), api.WorkflowQuery{State: "running", Limit: 1})
 		if check(t, err); len(page.Items) == 0 {
 			return

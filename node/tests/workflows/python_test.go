@@ -11,9 +11,7 @@ import (
 func TestPythonWorkflowWithTypeScriptSteps(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	r := newRig(t, "")
-	r.text(nil, r.Stop())
-	r.Node = nodetest.Start(t, nodetest.Options{Dir: r.Dir, Settings: map[string]string{"python": testkit.Python(t)}})
+	r := newRigWith(t, nodetest.Options{Settings: map[string]string{"python": testkit.Python(t)}}, "")
 	deploy := func(last string) {
 		code := `from signalbox import workflow
 

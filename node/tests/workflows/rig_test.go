@@ -86,7 +86,12 @@ type rig struct {
 // newRig deploys a workflow whose function has the given body and the parameters w and o. A run's ID is o.no.
 func newRig(t *testing.T, body string) *rig {
 	t.Helper()
-	r := &rig{nodetest.Start(t, nodetest.Options{}), &partner{next: map[string][]http.HandlerFunc{}}}
+	return newRigWith(t, nodetest.Options{}, body)
+}
+
+func newRigWith(t *testing.T, o nodetest.Options, body string) *rig {
+	t.Helper()
+	r := &rig{nodetest.Start(t, o), &partner{next: map[string][]http.HandlerFunc{}}}
 	server := httptest.NewServer(r.partner)
 	t.Cleanup(server.Close)
 	r.Apply(fmt.Sprintf("kind: outgoing\nname: partner\nspec: {allow: [127.0.0.0/8], url: %q}", server.URL))
