@@ -4281,6 +4281,12 @@ export interface WorkflowRun {
   actions: string[];
 }
 
+/** ContentRule says which content of a run must not be shown. */
+export interface ContentRule {
+  redact?: string[];
+  hidden?: boolean;
+}
+
 /** WorkflowRunDetail is a run with its content and history. */
 export interface WorkflowRunDetail extends WorkflowRun {
   input?: unknown;
