@@ -78,8 +78,10 @@ func TestCheckOrder(t *testing.T) {
 		t.Run(actions, func(t *testing.T) {
 			var all []booking
 			undoes := map[string]string{}
+			for action, undo := range undoOf {
+				undoes[undo] = action
+			}
 			for action := range strings.FieldsSeq(actions) {
-				undoes[undoOf[action]] = action
 				all = append(all, booking{Action: action, Key: action, Undoes: undoes[action]})
 			}
 			f := findings{}
