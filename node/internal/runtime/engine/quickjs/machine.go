@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"runtime/debug"
+	"strings"
 	"sync"
 	"time"
 
@@ -31,6 +32,12 @@ type crash struct {
 
 // Error returns the panic's value.
 func (c *crash) Error() string { return fmt.Sprintf("panic: %v", c.value) }
+
+// bindLackedMemory recognizes a defect of QuickJS: if Function.prototype.bind cannot allocate its data, it
+// frees the new function, whose finalizer dereferences the missing data.
+func (c *crash) bindLackedMemory() bool {
+	return strings.Contains(c.stack, "js_bound_function_finalizer") && strings.Contains(c.stack, "js_function_bind")
+}
 
 // limits bound one machine.
 type limits struct {

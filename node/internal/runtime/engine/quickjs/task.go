@@ -181,6 +181,9 @@ func (t *task) failed(err error) *service.Error {
 	if !ok {
 		e := internal(err)
 		if c, ok := errors.AsType[*crash](err); ok {
+			if c.bindLackedMemory() {
+				return t.outOfMemory("")
+			}
 			e.Stack = c.stack
 		}
 		return e
