@@ -7,3 +7,5 @@ func TestTablesGuide(t *testing.T) { runGuideThen(t, "tables.md", "") }
 func TestSpreadsheetsGuide(t *testing.T) { runGuideThen(t, "spreadsheets.md", "") }
 
 func TestZatoPubSubGuide(t *testing.T) { runGuideThen(t, "zato-pubsub.md", "") }
+
+func TestSecretsGuide(t *testing.T) { runGuideThen(t, "secrets.md", "") }
