@@ -174,14 +174,17 @@ func TestOutgoingSpansAreRedacted(t *testing.T) {
 // has the hop, the request and the delivery, or nothing.
 func wantWholeTraces(t *testing.T, nodes []*nodetest.Node) {
 	t.Helper()
-	nodes[0].Apply("- {kind: channel, name: plain, spec: {method: POST, path: /plain, service: accept}}")
+	// Probes have their own channel, so that they do not use up the samples of the second in which the burst arrives.
+	nodes[0].Apply(`
+- {kind: channel, name: plain, spec: {method: POST, path: /plain, service: accept}}
+- {kind: channel, name: probe, spec: {method: POST, path: /probe, service: accept}}`)
 	testkit.Succeeds(t, func() error {
 		_, err := nodes[1].API.SetRotation(t.Context(), nodes[1].Name, odb.Maintenance)
 		return err
 	})
 	entry := nodes[1]
 	testkit.Eventually(t, "the node forwards requests", func() bool {
-		found, _ := entry.API.Trace(t.Context(), entry.Do("POST", "/plain", `{"number":0}`).Header.Get("X-Correlation-Id"))
+		found, _ := entry.API.Trace(t.Context(), entry.Do("POST", "/probe", `{"number":0}`).Header.Get("X-Correlation-Id"))
 		return len(found.Messages) > 0 && found.Messages[0].Outcome == "done" && found.Messages[0].Node != entry.Name
 	})
 	const orders = 60
