@@ -70,7 +70,7 @@ func (r *Rules) inputTyped(f *Format, body []byte, m Media, schema json.RawMessa
 	if err := found.checkSample(schema); err != nil {
 		return nil, err
 	}
-	input, err := r.Encode(value)
+	input, err := r.encode(make([]byte, 0, min(len(body), maxPreallocated)), value)
 	if err != nil {
 		return nil, err
 	}
@@ -159,8 +159,13 @@ func (r *Rules) readXML(body []byte, m Media) (value any, err error) {
 
 // Encode writes a value as an input. Some bodies are short because they name
 // something long once, so the size of the JSON is bounded on its own.
-func (r *Rules) Encode(value any) ([]byte, error) {
-	input, err := ordered.Append(nil, value, r.maxInput())
+func (r *Rules) Encode(value any) ([]byte, error) { return r.encode(nil, value) }
+
+// maxPreallocated bounds the buffer that is reserved for an input on the guess that it is as long as its body.
+const maxPreallocated = 64 << 10
+
+func (r *Rules) encode(buffer []byte, value any) ([]byte, error) {
+	input, err := ordered.Append(buffer, value, r.maxInput())
 	if e, ok := errors.AsType[*library.Error](err); ok && e.Code == "library.limit" {
 		return nil, r.inputTooLarge()
 	}

@@ -76,12 +76,10 @@ func (e *encoder) object(o *Object, depth int) error {
 		return nil
 	}
 	e.out = append(e.out, '{')
-	first := true
-	for k, v := range o.All() {
-		if err := e.member(k, v, first, depth); err != nil {
+	for i, k := range o.keys {
+		if err := e.member(k, o.vals[i], i == 0, depth); err != nil {
 			return err
 		}
-		first = false
 	}
 	e.out = append(e.out, '}')
 	return e.check()
@@ -156,6 +154,14 @@ func (e *encoder) text(s string) error {
 	return e.check()
 }
 
+// unescaped marks the ASCII characters that a JSON string contains as they are.
+var unescaped = func() (plain [256]bool) {
+	for b := ' '; b < utf8.RuneSelf; b++ {
+		plain[b] = b != '"' && b != '\\'
+	}
+	return plain
+}()
+
 // AppendText writes s as a JSON string with the fewest escapes that JSON allows, as
 // RFC 8785 wants them; a byte that is no UTF-8 becomes U+FFFD.
 func AppendText(dst []byte, s string) []byte {
@@ -163,7 +169,7 @@ func AppendText(dst []byte, s string) []byte {
 	from := 0
 	for i := 0; i < len(s); {
 		b := s[i]
-		if b >= ' ' && b != '"' && b != '\\' && b < utf8.RuneSelf {
+		if unescaped[b] {
 			i++
 			continue
 		}

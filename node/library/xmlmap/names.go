@@ -9,6 +9,15 @@ type qname struct {
 	local  string
 	space  string // the namespace, "" for none
 	decl   bool   // a namespace declaration, no attribute in XPath's eyes
+	marked string // see attributeKey
+}
+
+// attributeKey returns the key of an attribute with this name in a mapped object.
+func (q *qname) attributeKey() string {
+	if q.marked == "" {
+		q.marked = "@" + q.key
+	}
+	return q.marked
 }
 
 type rawName struct {
@@ -25,6 +34,28 @@ type namer struct {
 	names   map[rawName]*qname
 	room    int // bytes that new names may still take
 	byteMax int
+	recent  [32]recentName
+}
+
+// recentName is a resolved element name. It is valid while the scope has that version.
+type recentName struct {
+	prefix  string
+	name    *qname
+	version int
+}
+
+// element resolves an element's name as [namer.name] does. A repeated name needs no map lookups.
+func (n *namer) element(prefix, local string) (*qname, error) {
+	if local == "" {
+		return n.name(prefix, local, false)
+	}
+	r := &n.recent[(len(local)+3*int(local[0])+5*int(local[len(local)-1]))%len(n.recent)]
+	if r.name != nil && r.version == n.scope.version && r.name.local == local && r.prefix == prefix {
+		return r.name, nil
+	}
+	name, err := n.name(prefix, local, false)
+	*r = recentName{prefix, name, n.scope.version}
+	return name, err
 }
 
 func newNamer(o ParseOptions, limit int) *namer {

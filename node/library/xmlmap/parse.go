@@ -15,7 +15,9 @@ func Parse(doc []byte, o ParseOptions) (*ordered.Object, error) {
 	if err := o.check(); err != nil {
 		return nil, err
 	}
-	tree, err := read(doc, o)
+	memory := treeMemories.Get().(*treeMemory) //nolint:errcheck // the pool holds nothing else
+	defer memory.release()
+	tree, err := readInto(memory, doc, o)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +77,7 @@ func (m *mapper) value(n *node) any {
 	}
 	obj := &ordered.Object{}
 	for _, a := range n.attrs {
-		obj.Set("@"+a.name.key, m.string(a.val))
+		obj.Set(a.name.attributeKey(), m.string(a.val))
 	}
 	switch {
 	case elements > 0 && m.preserve:

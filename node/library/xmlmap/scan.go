@@ -118,16 +118,23 @@ func cutName(s string) (name xml.Name, rest string) {
 
 // asciiName returns the length of the ASCII name without a colon at the start of s.
 func asciiName(s string) int {
+	if s == "" || s[0] <= '9' { // digits, hyphens and periods cannot start a name
+		return 0
+	}
 	for i := range len(s) {
-		c := s[i]
-		letter := 'a' <= c|0x20 && c|0x20 <= 'z' || c == '_'
-		inner := '0' <= c && c <= '9' || c == '-' || c == '.'
-		if !letter && (i == 0 || !inner) {
+		if !nameBytes[s[i]] {
 			return i
 		}
 	}
 	return len(s)
 }
+
+var nameBytes = func() (valid [256]bool) {
+	for c := range valid {
+		valid[c] = 'a' <= c|0x20 && c|0x20 <= 'z' || '0' <= c && c <= '9' || c == '_' || c == '-' || c == '.'
+	}
+	return valid
+}()
 
 // isPlain reports whether s has only valid characters, and no markup, reference or "]]>".
 func isPlain(s string) bool {

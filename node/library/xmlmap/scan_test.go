@@ -119,3 +119,24 @@ func BenchmarkOrderToJSON(b *testing.B) {
 		}
 	}
 }
+
+// Names are cached and the tree's memory is reused, within a document and from one to the next.
+func TestParseRetainsNothing(t *testing.T) {
+	t.Parallel()
+	const doc = `<r xmlns:p="urn:a" xmlns:q="urn:b"><p:x/><q:x/><s xmlns:p="urn:b"><p:x/></s><p:x/></r>`
+	const want = `{"r":{"a:x":["",""],"b:x":"","s":{"b:x":""}}}`
+	o := ParseOptions{Namespaces: map[string]string{"a": "urn:a", "b": "urn:b"}}
+	for _, size := range []int{0, 3, pooledNodes/2 - 1, pooledNodes / 2, 3 * pooledNodes} {
+		before := must(Parse([]byte(doc), o))
+		other := "<o>" + strings.Repeat(`<e a="1">text</e>`, size)
+		must(Parse([]byte(other+"</o>"), o))
+		if _, err := Parse([]byte(other), o); err == nil {
+			t.Error("a truncated document was accepted")
+		}
+		for _, result := range []*ordered.Object{before, must(Parse([]byte(doc), o))} {
+			if got := string(must(result.MarshalJSON())); got != want {
+				t.Errorf("with %d other elements: got %s, want %s", size, got, want)
+			}
+		}
+	}
+}

@@ -6,6 +6,8 @@ import "signalbox.internal/node/library/fault"
 type scope struct {
 	uris  map[string][]string // prefix to its declarations, the innermost last
 	stack []string            // prefixes in the order of their declarations
+
+	version int // changes with every declaration that starts or ends
 }
 
 func newScope() *scope {
@@ -26,6 +28,7 @@ func (s *scope) declare(prefix, uri string) error {
 	}
 	s.uris[prefix] = append(s.uris[prefix], uri)
 	s.stack = append(s.stack, prefix)
+	s.version++
 	return nil
 }
 
@@ -35,6 +38,7 @@ func (s *scope) mark() int { return len(s.stack) }
 func (s *scope) drop(mark int) {
 	for _, prefix := range s.stack[mark:] {
 		s.uris[prefix] = s.uris[prefix][:len(s.uris[prefix])-1]
+		s.version++
 	}
 	s.stack = s.stack[:mark]
 }

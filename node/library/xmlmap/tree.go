@@ -47,29 +47,14 @@ type reader struct {
 	first bool   // nothing was read yet
 	token []byte // the document from the start of the current token
 
-	nodeSlab slab[node]
-	kidSlab  slab[*node]
-}
-
-// slab allocates many small slices from few large ones.
-type slab[T any] struct {
-	free []T
-	size int
-}
-
-// take returns a zeroed slice whose length and capacity are n.
-func (s *slab[T]) take(n int) []T {
-	if len(s.free) < n {
-		s.size = min(2*s.size+4, 64)
-		s.free = make([]T, max(n, s.size))
-	}
-	taken := s.free[:n:n]
-	s.free = s.free[n:]
-	return taken
+	memory *treeMemory
 }
 
 // read parses a document into a tree.
-func read(doc []byte, o ParseOptions) (*node, error) {
+func read(doc []byte, o ParseOptions) (*node, error) { return readInto(&treeMemory{}, doc, o) }
+
+// readInto is [read] for a tree that is valid only until its memory is released.
+func readInto(memory *treeMemory, doc []byte, o ParseOptions) (*node, error) {
 	limit := cmp.Or(o.MaxBytes, MaxBytes)
 	if len(doc) > limit {
 		return nil, tooLarge(limit)
@@ -84,7 +69,8 @@ func read(doc []byte, o ParseOptions) (*node, error) {
 		return nil, tooLarge(limit)
 	}
 	doc = bytes.TrimPrefix(doc, []byte("\uFEFF"))
-	if r := newReader(o); r.scan(doc) == nil {
+	r := newReader(o)
+	if r.memory = memory; r.scan(doc) == nil {
 		return r.doc, nil
 	}
 	return newReader(o).decode(doc) // reports the error with its position
@@ -92,7 +78,7 @@ func read(doc []byte, o ParseOptions) (*node, error) {
 
 func newReader(o ParseOptions) *reader {
 	r := &reader{names: newNamer(o, cmp.Or(o.MaxBytes, MaxBytes)), limit: cmp.Or(o.MaxNodes, MaxNodes), doc: &node{}, first: true}
-	r.nodes, r.cur = r.limit, r.doc
+	r.nodes, r.cur, r.memory = r.limit, r.doc, &treeMemory{}
 	return r
 }
 
@@ -191,14 +177,16 @@ func (r *reader) open(tok xml.StartElement) error {
 			}
 		}
 	}
-	name, err := r.names.name(tok.Name.Space, tok.Name.Local, false)
+	name, err := r.names.element(tok.Name.Space, tok.Name.Local)
 	if err != nil {
 		return err
 	}
 	if err := r.add(name, ""); err != nil {
 		return err
 	}
-	r.cur = r.cur.kids[len(r.cur.kids)-1]
+	if r.cur = r.cur.kids[len(r.cur.kids)-1]; len(tok.Attr) == 0 {
+		return nil
+	}
 	return r.attributes(tok.Attr)
 }
 
@@ -336,10 +324,10 @@ func (r *reader) add(name *qname, text string) error {
 	if r.nodes--; r.nodes < 0 {
 		return r.tooMany()
 	}
-	n := &r.nodeSlab.take(1)[0]
+	n := &r.memory.nodes.take(1)[0]
 	n.name, n.text, n.parent, n.at = name, text, r.cur, len(r.cur.kids)
-	if r.cur.kids == nil {
-		r.cur.kids = r.kidSlab.take(2)[:0]
+	if kids := r.cur.kids; len(kids) == cap(kids) && len(kids) < maxSlab/4 {
+		r.cur.kids = append(r.memory.kids.take(2*len(kids) + 2)[:0], kids...)
 	}
 	r.cur.kids = append(r.cur.kids, n)
 	return nil
