@@ -39,6 +39,10 @@ function bodyMissing(reply: Reply): boolean {
   return status < 300 && status !== 204 && !type.includes("json");
 }
 
+type Fetched = { -readonly [K in "log" | "kv" | "user" | "http" | "message" | "job"]?: Ctx[K] };
+
+const noneFetched = (): Fetched => Object.create(null) as Fetched;
+
 /** A call of a service: every effect goes through its host. */
 export class CallContext implements Ctx {
   readonly cid: string;
@@ -46,12 +50,8 @@ export class CallContext implements Ctx {
   readonly channel: string;
   #host: Host;
   #conn: Connections | undefined;
-  #log: Log | undefined;
-  #kv: KeyValues | undefined;
-  #user: User | null | undefined;
-  #http: HttpInfo | null | undefined;
-  #message: MessageInfo | null | undefined;
-  #job: JobInfo | null | undefined;
+  /** What has been fetched on demand. It is one field, because every call pays for each field. */
+  #fetched: Fetched | undefined;
 
   /** Without `conn` the call has connections of its own. */
   constructor(cid: string, service: string, channel: string, host: Host, conn?: Connections) {
@@ -73,27 +73,31 @@ export class CallContext implements Ctx {
   }
 
   get log(): Log {
-    return (this.#log ??= lines(this.#host));
+    return ((this.#fetched ??= noneFetched()).log ??= lines(this.#host));
   }
 
   get user(): User | null {
-    if (this.#user === undefined) this.#user = this.#host("call.user", {}) as User | null;
-    return this.#user;
+    const fetched = (this.#fetched ??= noneFetched());
+    if (fetched.user === undefined) fetched.user = this.#host("call.user", {}) as User | null;
+    return fetched.user;
   }
 
   get http(): HttpInfo | null {
-    if (this.#http === undefined) this.#http = this.#host("call.http", {}) as HttpInfo | null;
-    return this.#http;
+    const fetched = (this.#fetched ??= noneFetched());
+    if (fetched.http === undefined) fetched.http = this.#host("call.http", {}) as HttpInfo | null;
+    return fetched.http;
   }
 
   get message(): MessageInfo | null {
-    if (this.#message === undefined) this.#message = this.#host("call.message", {}) as MessageInfo | null;
-    return this.#message;
+    const fetched = (this.#fetched ??= noneFetched());
+    if (fetched.message === undefined) fetched.message = this.#host("call.message", {}) as MessageInfo | null;
+    return fetched.message;
   }
 
   get job(): JobInfo | null {
-    if (this.#job === undefined) this.#job = this.#host("call.job", {}) as JobInfo | null;
-    return this.#job;
+    const fetched = (this.#fetched ??= noneFetched());
+    if (fetched.job === undefined) fetched.job = this.#host("call.job", {}) as JobInfo | null;
+    return fetched.job;
   }
 
   get settings(): Settings {
@@ -101,7 +105,7 @@ export class CallContext implements Ctx {
   }
 
   get kv(): KeyValues {
-    return (this.#kv ??= keyValues(this.#host));
+    return ((this.#fetched ??= noneFetched()).kv ??= keyValues(this.#host));
   }
 
   cache(name: string): Cache {

@@ -51,6 +51,13 @@ export function collect(modules: { [file: string]: { [name: string]: unknown } }
   }
 }
 
+const retained: object[] = [];
+
+/** Keeps objects alive, so that others can share their shapes. */
+export function retain(objects: object[]): void {
+  retained.push(objects);
+}
+
 /** Everything that the package declares, as JSON. */
 export function describe(): string {
   return JSON.stringify({

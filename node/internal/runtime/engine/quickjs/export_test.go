@@ -35,3 +35,6 @@ func (e *Engine) Queued() (n int) {
 	}
 	return n
 }
+
+// ShapeRetainer returns the statement that is appended to a bundle.
+func ShapeRetainer(code string) string { return shapeRetainer(code) }

@@ -54,7 +54,7 @@ func (e *Engine) build(ctx context.Context, src Source) (*module, error) {
 		warnings: built.warnings, uses: usesOf(built.own, settings),
 	}
 	m.warnings = append(m.warnings, missingOf(built.own, m.mapper)...)
-	code, declared, err := e.describe(ctx, m, built.code)
+	code, declared, err := e.describe(ctx, m, built.code+shapeRetainer(built.own))
 	if err != nil {
 		return nil, err
 	}

@@ -97,3 +97,20 @@ export const loop = service({ name: "loop", handle(ctx) { for (const v = doubled
 		t.Errorf("loop = %.50s, %v with %+v; want a timeout", out, err, n.engine.Stats())
 	}
 }
+
+func TestShapesOfResultsAreRetained(t *testing.T) {
+	t.Parallel()
+	for code, want := range map[string]string{
+		"rows.map((r) => ({ a: f(1, 2), 'b\"': `${x},`, c }))":        `{"a":0},{"a":0,"b\"":0},{"a":0,"b\"":0,"c":0}`,
+		"; return { a: { x: 1, y: ',' }, ...r, b }; l.push({ a, d })": `{"a":0},{"a":0,"d":0}`,
+		"; return { __proto__, __proto__ }; return { [k]: 1 }":        "",
+		"service({ name: 1 }); return {}; return {":                   "",
+	} {
+		if got := quickjs.ShapeRetainer(code); !strings.HasSuffix(got, "(["+want+"]);") {
+			t.Errorf("%s: got %s, want %s", code, got, want)
+		}
+	}
+	if n := strings.Count(quickjs.ShapeRetainer("; return {"+strings.Repeat("a,", 100_000)), "{"); n != 48 {
+		t.Errorf("a huge literal retains %d objects, want 48", n)
+	}
+}
