@@ -91,7 +91,7 @@ type WorkflowRunDetail struct {
 type WorkflowEvent struct {
 	Kind     string          `json:"kind" jsonschema:"start, restart, step, undo, sleep, wait, now, uuid, signal, fail, cancel, retry, resume, migrate or done"`
 	At       time.Time       `json:"at,omitzero" jsonschema:"when it was recorded"`
-	Began    time.Time       `json:"began,omitzero" jsonschema:"when a step, undo, sleep or wait started"`
+	Began    time.Time       `json:"began,omitzero" jsonschema:"when a sleep, a wait, or the last attempt of a step or undo started"`
 	Name     string          `json:"name,omitempty" jsonschema:"of the step or signal; for a wait, the signals; for migrate, the new version"`
 	Service  string          `json:"service,omitempty"`
 	Status   string          `json:"status,omitempty" jsonschema:"only while pending: ready, running, retrying, unknown, failed or too_large"`

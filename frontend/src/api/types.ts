@@ -4310,7 +4310,7 @@ export interface WorkflowEvent {
   kind: string;
   /** when it was recorded */
   at?: string;
-  /** when a step, undo, sleep or wait started */
+  /** when a sleep, a wait, or the last attempt of a step or undo started */
   began?: string;
   /** of the step or signal; for a wait, the signals; for migrate, the new version */
   name?: string;
