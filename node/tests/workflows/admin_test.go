@@ -222,6 +222,21 @@ func TestRedactionAtTheStartStays(t *testing.T) {
 	wantNoText(t, r.text(r.await("with redact: [iban]", "done"), nil)+r.text(r.await("with content: none", "done"), nil), "DE-89")
 }
 
+func TestSignalDataFollowsTheRuleOfItsChannel(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, `return w.wait("paid").data`)
+	shown := func(id, rule string) string {
+		r.Apply("kind: channel\nname: signal\nspec: {method: POST, path: /signal, service: shop.signal, messages: {" + rule + "}}")
+		r.start(id)
+		r.post("/signal", `{"run":"`+id+`","name":"paid","data":{"iban":"DE-89","item":"red lamp"}}`, http.StatusOK)
+		return r.text(r.await(id, "done"), nil)
+	}
+	wantText(t, shown("redacted", "redact: [iban]"), "red lamp")
+	wantNoText(t, shown("hidden", "content: none"), "DE-89", "red lamp")
+	wantText(t, shown("plain", ""), "DE-89")
+	wantNoText(t, r.text(r.await("redacted", "done"), nil), "DE-89")
+}
+
 func TestComputedStepsNeedTheirPackage(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, "")
