@@ -19,9 +19,6 @@ import (
 
 // openAdmin builds the admin API over the parts.
 func (n *Node) openAdmin(context.Context) error {
-	if err := n.openAudit(); err != nil {
-		return err
-	}
 	api, err := admin.New(admin.Config{ //nolint:contextcheck // a call carries its request's context
 		Node: n.cfg.Name, Store: n.store, Admit: n.store.Admit, Snapshot: n.rec.Snapshot, Changed: n.changed, Problems: n.rec.Problems, Health: n.health, Alerts: n.alerts,
 		Sealer: n.sealer, Keys: n.secretSync, Encrypted: n.durable, Origins: n.durable, Workflows: n.workflows, RedactRun: n.messages.RedactRun, Cluster: n.cluster, Consumers: n.cluster.Consumers, RotateGossipKeys: n.gossipSync.Rotate, Joins: n.admission, Restarts: n.rolling, Replacement: n.replacement, Authorities: n.authority.Trusted, Scheduler: n.schedule, Messages: n.messages, Outcomes: n.outcomes, Ledger: n.ledger, Invoker: n.invoker, Services: n.registry,

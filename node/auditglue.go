@@ -2,6 +2,7 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"path/filepath"
 
 	"signalbox.internal/node/admin"
@@ -12,10 +13,10 @@ import (
 	"signalbox.internal/odb"
 )
 
-func (n *Node) openAudit() error {
+func (n *Node) openAudit(context.Context) error {
 	var err error
 	n.audit, err = audit.Open(audit.Config{
-		Node: n.cfg.Name, Store: n.store, Spool: filepath.Join(n.cfg.Dir, datadir.AuditSpool), Registerer: n.metrics, Now: n.clock.Now, Log: n.log,
+		Node: n.cfg.Name, Store: n.store, Epoch: n.group.EpochID, Spool: filepath.Join(n.cfg.Dir, datadir.AuditSpool), Registerer: n.metrics, Now: n.clock.Now, Log: n.log,
 	})
 	if err != nil {
 		return err

@@ -175,7 +175,7 @@ func (n *Node) notice() string {
 
 func (n *Node) openRejoin(context.Context) error {
 	n.rejoin = &rejoin.Manager{
-		Node: n.cfg.Name, Store: n.store, Durable: n.durable, Ring: n.keyring, Cache: n.cache, Letters: n.letters, Reconciler: n.rec,
+		Node: n.cfg.Name, Store: n.store, Durable: n.durable, Ring: n.keyring, Cache: n.cache, Letters: n.letters, Reconciler: n.rec, Audit: n.audit,
 		Features: n.features, Nodes: n.peers, Replica: n.group.Replica, Announce: n.accessSync.Changed, Log: n.log.With("component", "odb group"),
 	}
 	n.accessSync.Reload = n.rejoin.ReloadAccess

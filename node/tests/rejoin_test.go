@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/telemetry/audit"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
@@ -75,7 +76,7 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 		nodetest.Eventually(t, func() error {
 			var found int64
 			for _, f := range status(t, nodes[0]).Health.Findings {
-				if f.Severity == "critical" && strings.Contains(f.Detail, "Access changes: 2. Dead letters: 2.") &&
+				if f.Severity == "critical" && strings.Contains(f.Detail, "Access changes: 3. Dead letters: 2.") &&
 					strings.Contains(f.Detail, "Merged once keys: 1. Once keys run twice: 1. Queued messages: 1. Skipped duplicates: 1. Workflow runs with discarded progress: 1.") {
 					found++
 				}
@@ -94,6 +95,7 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 	const orders = "kind: channel\nname: orders\nspec: {transport: topic, topic: {name: orders}, service: hello.say, enabled: %t}"
 	nodes[0].Apply(fmt.Sprintf(orders, false))
 	check(nodes[0].API.CreateAccount(ctx, client.CreateAccount{Name: "bob", Role: odb.Admin}))
+	check(nodes[0].API.CreateAccount(ctx, client.CreateAccount{Name: "carol", Role: odb.Admin}))
 	publish(0, "common")
 	revoked := newToken()
 	check(nil, errors.Join(nodes[1].Stop(), nodes[2].Stop()))
@@ -113,6 +115,11 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 	check(nil, nodes[0].Stop())
 
 	start(1)
+	testkit.Eventually(t, "a spooled audit entry with the first epoch", func() bool {
+		_ = nodes[1].API.DeleteToken(ctx, valid) // fails without a quorum
+		spool, err := os.ReadFile(filepath.Join(nodes[1].Dir, datadir.AuditSpool))
+		return err == nil && strings.Contains(string(spool), `"epoch":"0"`)
+	})
 	start(2)
 	odbState(t, nodes[1], "up")
 	publish(1, "separated")
@@ -127,11 +134,8 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 	nodes[1].Apply(strings.ReplaceAll(helloChannel, "/hello", "/ahead"))
 	nodes[1].Apply(strings.ReplaceAll(helloChannel, "/hello", "/separated"))
 	serveAll(t, nodes[1:], "/separated")
-	testkit.Eventually(t, "the audit entries leave the spool", func() bool { // the merge finds revocations by them
-		found, err := nodes[2].API.Audit(ctx, client.AuditQuery{Action: "signOutAccount"})
-		return err == nil && len(found.Items) > 0
-	})
 	check(nil, errors.Join(nodes[1].Stop(), nodes[2].Stop()))
+	disableWithSpooledEntry(t, nodes[1], "carol")
 	addWorkflowRun(t, nodes[1].Dir)
 	addWorkflowRun(t, nodes[2].Dir)
 	lastGood := filepath.Join(nodes[2].Dir, datadir.LastGood)
@@ -143,7 +147,7 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 	await(1, 1)
 	accounts, err := nodes[0].API.Accounts(ctx)
 	check(nil, err)
-	if hasToken(0, revoked) || !hasToken(0, valid) || !accounts[1].Disabled {
+	if hasToken(0, revoked) || !hasToken(0, valid) || !accounts[1].Disabled || !accounts[2].Disabled {
 		t.Errorf("revoked token exists: %v; valid token exists: %v; accounts: %+v", hasToken(0, revoked), hasToken(0, valid), accounts)
 	}
 	if hasToken(0, derived.ID) {
@@ -181,8 +185,8 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 	await(0, 0)
 }
 
-// addWorkflowRun stores a waiting run in the replica of a stopped node.
-func addWorkflowRun(t *testing.T, dir string) {
+// openReplica opens the replica of a stopped node.
+func openReplica(t *testing.T, dir string) *sqldb.Replica {
 	t.Helper()
 	files, _ := fs.Glob(os.DirFS(dir), "replica/state*.sqlite")
 	if len(files) != 1 {
@@ -192,8 +196,31 @@ func addWorkflowRun(t *testing.T, dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return db
+}
+
+// disableWithSpooledEntry leaves a stopped node as if it had disabled an account just before it lost the quorum.
+func disableWithSpooledEntry(t *testing.T, n *nodetest.Node, name string) {
+	t.Helper()
+	db := openReplica(t, n.Dir)
+	account, readErr := db.Account(t.Context(), name)
+	w, err := audit.Open(audit.Config{Node: n.Name, Store: db, Spool: filepath.Join(n.Dir, datadir.AuditSpool), Epoch: func() string { return "0" }})
+	if err := errors.Join(readErr, err); err != nil {
+		t.Fatal(err)
+	}
+	account.Disabled = true
+	w.Add(odb.AuditEntry{Action: "updateAccount", Subject: "account/" + name, Outcome: odb.AuditDone, Detail: "200: account changed"})
+	if err := errors.Join(db.UpdateAccount(t.Context(), account), w.Close(), db.Close()); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// addWorkflowRun stores a waiting run in the replica of a stopped node.
+func addWorkflowRun(t *testing.T, dir string) {
+	t.Helper()
+	db := openReplica(t, dir)
 	run := odb.WorkflowRun{Key: strings.Repeat("a", 32), ID: "1", Version: 1, WorkflowStatus: odb.WorkflowStatus{Workflow: "order", State: odb.WorkflowWaiting}}
-	_, err = db.ChangeWorkflowRuns(t.Context(), []odb.WorkflowChange{{Run: run}})
+	_, err := db.ChangeWorkflowRuns(t.Context(), []odb.WorkflowChange{{Run: run}})
 	if err := errors.Join(err, db.Close()); err != nil {
 		t.Fatal(err)
 	}

@@ -31,6 +31,11 @@ func (s *Store) Superseded() []string {
 	return all
 }
 
+// EpochOf returns the hexadecimal ID of the last epoch of the superseded database at path.
+func EpochOf(path string) string {
+	return strings.TrimSuffix(path[strings.LastIndex(path, "-")+1:], ".sqlite")
+}
+
 // applyWholeLog completes a superseded state. After a crash, acknowledged writes may be only in the log.
 func (s *Store) applyWholeLog(ctx context.Context, ls *logStore) error {
 	index, err := ls.LastIndex()
@@ -115,7 +120,7 @@ func (s *Store) ForkMarks(ctx context.Context) (map[string]string, error) {
 // ReadForkPoint returns where a channel of the superseded database at path forked from the current one. If that
 // was not recorded, it returns the zero value, which precedes all messages.
 func ReadForkPoint(ctx context.Context, current odb.Marks, path, channel string) (p ForkPoint, err error) {
-	m, err := current.Mark(ctx, forkMark(strings.TrimSuffix(path[strings.LastIndex(path, "-")+1:], ".sqlite"), channel))
+	m, err := current.Mark(ctx, forkMark(EpochOf(path), channel))
 	if odb.KindOf(err) == odb.NotFound {
 		return p, nil
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/internal/telemetry/audit"
 	"signalbox.internal/odb"
 )
 
@@ -18,7 +19,8 @@ type fork struct {
 	kept []odb.AuditEntry // successful access changes and token creations that only the current ODB has
 }
 
-func findFork(ctx context.Context, old, current odb.Audits) (f fork, err error) {
+// findFork compares the current ODB with the one that node used during epoch.
+func findFork(ctx context.Context, old, current odb.Audits, node, epoch string) (f fork, err error) {
 	var common int64
 	for before := int64(0); common == 0; {
 		page, err := old.ListAudit(ctx, odb.AuditQuery{Before: before, Limit: auditPage})
@@ -49,11 +51,34 @@ func findFork(ctx context.Context, old, current odb.Audits) (f fork, err error) 
 			return f, err
 		}
 		for _, e := range page {
-			if common = e.Seq; e.Outcome == odb.AuditDone && (changesAccess(e) || says(e, "token created")) {
-				f.kept = append(f.kept, e)
+			if common = e.Seq; e.Outcome == odb.AuditDone {
+				f.addCurrent(e, node, epoch)
 			}
 		}
 	}
+}
+
+// addCurrent classifies an entry of the current audit log. If it was spooled during the superseded epoch, its
+// action changed that ODB instead. Only its own node merges it: a survivor of the rescue has lost nothing.
+func (f *fork) addCurrent(e odb.AuditEntry, node, epoch string) {
+	e, spooledIn := audit.Original(e)
+	if spooledIn != epoch {
+		if changesAccess(e) || says(e, "token created") {
+			f.kept = append(f.kept, e)
+		}
+		return
+	}
+	// Other spooled actions, such as sign-ins during an outage, may not have used the ODB at all.
+	if e.Node == node && (changesAccess(e) || e.Revision > 0) && !f.hasLost(e) {
+		f.lost = append(f.lost, e)
+	}
+}
+
+// hasLost reports whether an action is already listed. An entry is stored twice if its first write was not confirmed.
+func (f *fork) hasLost(e odb.AuditEntry) bool {
+	return slices.ContainsFunc(f.lost, func(l odb.AuditEntry) bool {
+		return l.CID == e.CID && l.Subject == e.Subject && l.Revision == e.Revision && strings.HasSuffix(l.Detail, e.Detail)
+	})
 }
 
 // says reports whether an entry's detail has one of the phrases, which package admin writes.
@@ -70,7 +95,7 @@ func changesAccess(e odb.AuditEntry) bool {
 }
 
 // revoked reports whether a token that the superseded ODB lacks was revoked there, rather than unknown.
-func (f fork) revoked(id, account string, created time.Time) bool {
+func (f *fork) revoked(id, account string, created time.Time) bool {
 	if slices.ContainsFunc(f.lost, func(e odb.AuditEntry) bool {
 		return says(e, id) || e.Subject == "account/"+account && says(e, "account signed out") && created.Before(e.At)
 	}) {

@@ -19,6 +19,7 @@ import (
 	"signalbox.internal/node/internal/storage/lastgood"
 	"signalbox.internal/node/internal/storage/link"
 	"signalbox.internal/node/internal/storage/reconcile"
+	"signalbox.internal/node/internal/telemetry/audit"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/hostfs"
@@ -39,6 +40,7 @@ type Manager struct {
 	Durable    *durable.Store
 	Ring       *security.Keyring
 	Cache      *lastgood.Cache
+	Audit      *audit.Writer
 	Letters    *deadletter.Store
 	Reconciler *reconcile.Reconciler
 	Features   func() feature.Gate

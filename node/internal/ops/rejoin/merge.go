@@ -48,7 +48,8 @@ func (m *Manager) merge(ctx context.Context, path string) error {
 
 // mergeTables starts with the most urgent parts, and continues if one fails.
 func (m *merger) mergeTables(ctx context.Context) error {
-	f, forkErr := findFork(ctx, m.old, m.Store)
+	flushErr := m.Audit.Flush(ctx) // the spool may hold the last actions on the superseded ODB
+	f, forkErr := findFork(ctx, m.old, m.Store, m.Node, replica.EpochOf(m.path))
 	point, err := replica.ReadForkPoint(ctx, m.Store, m.path, "")
 	if err := errors.Join(forkErr, err); err != nil {
 		return err
@@ -58,7 +59,7 @@ func (m *merger) mergeTables(ctx context.Context) error {
 	}
 	err = m.mergeAccess(ctx, m.old, f)
 	m.Announce(ctx)
-	err = errors.Join(err, m.mergeIDs(ctx), m.mergeOnces(ctx))
+	err = errors.Join(flushErr, err, m.mergeIDs(ctx), m.mergeOnces(ctx))
 	snap, loadErr := m.old.Load(ctx)
 	if snap == nil {
 		return errors.Join(err, loadErr)

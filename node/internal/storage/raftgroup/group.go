@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 	"path/filepath"
+	"strconv"
 	"sync"
 	"time"
 
@@ -147,6 +148,16 @@ func (g *Group) Replica() *replica.Store {
 		return o.Store
 	}
 	return nil
+}
+
+// EpochID returns the current epoch in the form of [replica.EpochOf], or "" without a running replica.
+func (g *Group) EpochID() string {
+	if r := g.Replica(); r != nil {
+		if _, id, err := r.Epoch(); err == nil {
+			return strconv.FormatUint(id, 16)
+		}
+	}
+	return ""
 }
 
 // Leave prepares for shutdown: it transfers leadership and stops accepting connections. This

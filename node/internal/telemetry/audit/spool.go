@@ -37,6 +37,7 @@ type spool struct {
 type spooledEntry struct {
 	At    time.Time      `json:"at"`
 	Entry odb.AuditEntry `json:"entry"`
+	Epoch string         `json:"epoch,omitempty"` // see Config.Epoch
 }
 
 // page is what next found.

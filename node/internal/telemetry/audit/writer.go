@@ -32,6 +32,9 @@ type Config struct {
 	// its owner may read it.
 	Spool     string
 	SpoolSize int64 // it grows to at most so many bytes; 0 means 16 MiB
+	// Epoch identifies the current history of a replicated ODB; optional. A spooled entry
+	// records it, because a rescue may supersede that history before the entry is written.
+	Epoch func() string
 
 	Retry      time.Duration         // how often a waiting spool is tried; 0 means 1 s
 	Registerer prometheus.Registerer // takes the counters; nil counts nothing
@@ -47,6 +50,7 @@ type Writer struct {
 	flood   *flood
 	entries *prometheus.CounterVec
 	wake    chan struct{}
+	flushMu sync.Mutex // serializes Flush
 
 	mu    sync.Mutex
 	queue []item
@@ -134,6 +138,9 @@ func (w *Writer) enqueue(e odb.AuditEntry, kept chan struct{}) bool {
 		return false
 	}
 	it := item{spooledEntry{At: w.cfg.Now().UTC(), Entry: e}, kept}
+	if w.cfg.Epoch != nil {
+		it.Epoch = w.cfg.Epoch()
+	}
 	w.mu.Lock()
 	if w.ended {
 		w.mu.Unlock()
@@ -285,7 +292,7 @@ func (w *Writer) drain(ctx context.Context) error {
 	tick := time.NewTicker(w.cfg.Retry)
 	defer tick.Stop()
 	for {
-		if err := w.drainAll(ctx); err != nil {
+		if err := w.Flush(ctx); err != nil {
 			w.cfg.Log.DebugContext(ctx, "cannot flush audit spool yet", "error", err)
 		}
 		select {
@@ -296,7 +303,10 @@ func (w *Writer) drain(ctx context.Context) error {
 	}
 }
 
-func (w *Writer) drainAll(ctx context.Context) error {
+// Flush moves all spooled entries to the audit log.
+func (w *Writer) Flush(ctx context.Context) error {
+	w.flushMu.Lock()
+	defer w.flushMu.Unlock()
 	count := 0
 	for ctx.Err() == nil && w.spool.waiting() {
 		p, err := w.spool.next(maxBatch)
@@ -320,15 +330,14 @@ func (w *Writer) drainAll(ctx context.Context) error {
 	if count > 0 {
 		w.cfg.Log.InfoContext(ctx, "audit spool flushed to the audit log", "entries", count)
 	}
-	return nil
+	return ctx.Err()
 }
 
 // lateEntries returns the entries of a page with the times at which they were made.
 func (w *Writer) lateEntries(p page) []odb.AuditEntry {
 	var out []odb.AuditEntry
 	for _, l := range p.lines {
-		l.Entry.Detail = "at " + l.At.Format(time.RFC3339Nano) + ", written late; " + l.Entry.Detail
-		out = append(out, l.Entry)
+		out = append(out, l.late())
 	}
 	if n := p.lost + int64(p.bad); n > 0 {
 		out = append(out, odb.AuditEntry{
