@@ -43,9 +43,11 @@ func (b *bench) cluster(ctx context.Context) error {
 	hinted, err := spread(ctx, ready.traffics(), []readyLine{ready}, changes)
 	var joins []float64
 	for i := 0; i < rounds && err == nil; i++ {
-		var took time.Duration
-		took, err = b.joinOnce(ctx, dir, fmt.Sprintf("fresh%d", i))
-		joins = append(joins, took.Seconds())
+		var n member
+		if n, err = b.join(ctx, dir, fmt.Sprintf("fresh%d", i)); err == nil {
+			joins = append(joins, n.joinedIn.Seconds())
+			n.stop()
+		}
 	}
 	up.stop()
 	if err != nil {
@@ -139,27 +141,36 @@ func serves(ctx context.Context, url string) error {
 	return errors.New("the change is not in force after 30 s at " + url)
 }
 
-// joinOnce makes a node of an empty folder by the commands that a person would
-// type, and measures them up to readiness.
-func (b *bench) joinOnce(ctx context.Context, cluster, name string) (time.Duration, error) {
+// member is a running node of a cluster.
+type member struct {
+	*process
+	readyLine
+	dir      string
+	joinedIn time.Duration // from the join command to readiness
+}
+
+// loopbackPorts are the flags of a member on this host.
+var loopbackPorts = []string{"--traffic", "127.0.0.1:0", "--control", "127.0.0.1:0", "--gossip", "127.0.0.1:0", "--advertise", "127.0.0.1"}
+
+// join starts a new member of the cluster in a data directory, with the commands that an operator would use.
+func (b *bench) join(ctx context.Context, cluster, name string) (member, error) {
 	token, err := exec.CommandContext(ctx, b.binary, "token", "create", "--dir", cluster).Output() //nolint:gosec // our own binary
 	if err != nil {
-		return 0, fmt.Errorf("make a join token: %w", err)
+		return member{}, fmt.Errorf("make a join token: %w", err)
 	}
 	dir := filepath.Join(b.dir, name)
-	ports := []string{"--traffic", "127.0.0.1:0", "--control", "127.0.0.1:0", "--gossip", "127.0.0.1:0", "--advertise", "127.0.0.1"}
-	args := append([]string{"join", strings.TrimSpace(string(token)), "--dir", dir, "--node", name}, ports...)
+	args := append([]string{"join", strings.TrimSpace(string(token)), "--dir", dir, "--node", name}, loopbackPorts...)
 	began := time.Now()
 	if out, err := exec.CommandContext(ctx, b.binary, args...).CombinedOutput(); err != nil { //nolint:gosec // our own binary
-		return 0, fmt.Errorf("join: %w\n%s", err, out)
+		return member{}, fmt.Errorf("join: %w\n%s", err, out)
 	}
-	p, _, err := startNode(ctx, b.binary, "run", "--dir", dir, "--log-level", "error", "-o", "json")
-	if err != nil {
-		return 0, err
-	}
-	took := time.Since(began)
-	p.stop()
-	return took, nil
+	p, ready, err := b.startMember(ctx, "run", "--dir", dir)
+	return member{p, ready, dir, time.Since(began)}, err
+}
+
+// startMember starts a node that does not announce itself to the network.
+func (b *bench) startMember(ctx context.Context, args ...string) (*process, readyLine, error) {
+	return startNode(ctx, "env", slices.Concat([]string{"SIGNALBOX_ANNOUNCE=false", b.binary}, args, []string{"--log-level", "error", "-o", "json"})...)
 }
 
 // deafSpread runs the nodes of a box so that they heed no hints.

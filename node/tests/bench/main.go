@@ -41,7 +41,7 @@ func Main() {
 		return
 	}
 	short := flag.Bool("short", false, "measure for a second each, to see that it works")
-	only := flag.String("only", "start,requests,typescript,mapping,python,noting,convert,outgoing,deploy,odb,cluster,gossip,hop,figures", "measure only these groups of figures")
+	only := flag.String("only", "start,requests,typescript,mapping,python,noting,convert,outgoing,deploy,odb,cluster,scale,gossip,hop,figures", "measure only these groups of figures")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
@@ -79,6 +79,7 @@ func run(ctx context.Context, short bool, only string) error {
 		{"deploy", b.deploy, false},
 		{"odb", b.odb, false},
 		{"cluster", b.cluster, true},
+		{"scale", b.scale, true},
 		{"gossip", b.gossip, false},
 		{"hop", b.hop, false},
 		{"figures", b.ranges, false},
@@ -115,8 +116,12 @@ func (b *bench) releasePorts() {
 	}
 }
 
-// build makes the signalbox binary.
+// build builds the signalbox binary, unless make bench has done so.
 func (b *bench) build(ctx context.Context) error {
+	if built := os.Getenv("SIGNALBOX_TEST_BINARY"); built != "" {
+		b.binary = built
+		return nil
+	}
 	build := exec.CommandContext(ctx, "go", "build", "-o", b.binary, "./node/cmd/signalbox")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := build.CombinedOutput(); err != nil {
