@@ -52,7 +52,7 @@ WITH_TOOLS   := $(WITH_DESKTOP) PATH="$(dir $(H2SPEC)):$$PATH" SIGNALBOX_TEST_PA
 export CGO_ENABLED := 0
 
 # Linking takes a fifth of the tests' CPU time, and the go command does not cache it.
-test test-integration chaos e2e: export GOFLAGS := $(shell go env GOFLAGS 2>/dev/null) "-toolexec='$(CURDIR)/build/link-cache.sh'"
+test test-integration chaos bench e2e: export GOFLAGS := $(shell go env GOFLAGS 2>/dev/null) "-toolexec='$(CURDIR)/build/link-cache.sh'"
 
 .PHONY: help run desktop ui e2e screenshots lint test test-integration test-binary test-servers test-package chaos check bench bench-go fmt docs audit icons dist distcheck clean go
 
@@ -129,11 +129,12 @@ bench: test-binary test-servers ## Run the bench tier and print a table of resul
 	@build/setup.sh wrk haproxy nginx gunicorn python3-gevent python3-psycopg2 python3-requests postgresql mariadb-server e2fsprogs
 	@$(WITH_DESKTOP) $(TIER) bench '$(value ONLY)'
 
-# The suite "Go benchmarks" of the bench tier.
+# The suite "Go benchmarks" of the bench tier. benchstat needs COUNT=6 for confidence intervals.
 bench-go: go $(BENCHSTAT)
 	@mkdir -p build/dev
-	@echo "==> go test -bench . ./... (into build/dev/bench.txt)"
-	@SIGNALBOX_TEST_TIER=bench go test -run '^$$' -bench . -benchmem -count 6 -benchtime 200ms ./... | tee build/dev/bench.tmp
+	@echo "==> go test -bench . (into build/dev/bench.txt)"
+	@SIGNALBOX_TEST_TIER=bench go test -vet=off -ldflags='-s -w' -run '^$$' -bench . -benchmem -count $(or $(COUNT),1) -benchtime 200ms \
+		$$(go list -find -f '{{.Dir}}' ./... | while read -r dir; do ! grep -qs '^func Benchmark' "$$dir"/*_test.go || echo ".$${dir#"$$PWD"}"; done) | tee build/dev/bench.tmp
 	@if [ -f build/dev/bench.txt ]; then mv build/dev/bench.txt build/dev/bench-before.txt; fi
 	@mv build/dev/bench.tmp build/dev/bench.txt
 	@if [ -f build/dev/bench-before.txt ]; then \

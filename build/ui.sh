@@ -51,7 +51,9 @@ test)
 	echo "==> vitest run (frontend)"
 	reporter=dot
 	[ "${2:-}" != --json ] || reporter=./reporter.ts
-	node_modules/.bin/vitest run --reporter=$reporter
+	files= # all, but in the bench tier only those with a time limit
+	[ "${SIGNALBOX_TEST_TIER:-}" != bench ] || files=$(grep -rl 'import .*within.*/testkit' src)
+	node_modules/.bin/vitest run --reporter=$reporter $files
 	;;
 templates) node templates/render.mjs ;;
 lint)

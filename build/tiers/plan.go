@@ -52,10 +52,7 @@ func plan(tier testkit.Tier, seed string) ([]suite, error) {
 	case testkit.Chaos:
 		return chaos([]string{shuffle, "-timeout=45m"})
 	case testkit.Bench:
-		suites, err := marked([]string{"-parallel=1", "-timeout=60m"}, "testkit.Within", "testkit.Report", "testkit.Bench")
-		figures := suite{name: "build/bench", command: []string{"go", "run", "./build/bench"}, plain: true}
-		micro := suite{name: "Go benchmarks", command: []string{"make", "--no-print-directory", "bench-go"}, plain: true}
-		return append(suites, micro, vitest(), browser("clusters", "charts", "flow", "home", "reviewbench", "full"), figures), err
+		return bench(os.DirFS("."))
 	default:
 		return nil, errUsage
 	}
@@ -127,16 +124,6 @@ func raceSuite(name string, flags, packages []string) suite {
 	s := goSuite(name+" (race detector)", slices.Concat(race, flags), packages...)
 	s.env = []string{"CGO_ENABLED=1", "GORACE=atexit_sleep_ms=0"} // by default it waits a second per process
 	return s
-}
-
-// marked returns one suite per package, with the tests that use one of these names.
-func marked(flags []string, names ...string) ([]suite, error) {
-	packages, err := findTests(os.DirFS("."), names...)
-	var suites []suite
-	for _, p := range packages {
-		suites = append(suites, goSuite(p.dir, append(slices.Clone(flags), only(p.tests...)), "./"+p.dir))
-	}
-	return suites, err
 }
 
 func vitest() suite {

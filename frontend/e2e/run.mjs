@@ -86,7 +86,8 @@ async function lane({ theme, clustered, standalone }) {
 }
 
 const began = performance.now()
-const passed = (await Promise.all(lanes.map(lane))).every(Boolean)
+// One lane would distort the measurements of the other.
+const passed = (bench ? [await lane(lanes[0]), await lane(lanes[1])] : await Promise.all(lanes.map(lane))).every(Boolean)
 if (!passed) report('output', undefined, { Output: 'FAIL\n' })
 report(passed ? 'pass' : 'fail', undefined, { Elapsed: seconds(began) })
 // A step that failed may have left a timer or a socket behind.

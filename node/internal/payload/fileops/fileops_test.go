@@ -48,7 +48,7 @@ func TestLargeCSVIsStreamed(t *testing.T) {
 	testkit.Sequential(t)
 	const memoryCap = 8 << 20
 	rows := 12_000
-	if testkit.In(testkit.Chaos, testkit.Bench) {
+	if testkit.In(testkit.Chaos) {
 		rows = 200_000
 	}
 	csv := strings.NewReader("line;error\n" + strings.Repeat("1;"+strings.Repeat("invalid price ", 60)+"\n", rows))

@@ -146,7 +146,7 @@ func priceList(rows int, each func(row int)) Table {
 func TestMemoryDoesNotGrowWithRows(t *testing.T) {
 	const memoryCap = 1 << 20
 	rows := 20_000
-	if testkit.In(testkit.Chaos, testkit.Bench) {
+	if testkit.In(testkit.Chaos) {
 		rows = 1_000_000
 	}
 	var early int64
