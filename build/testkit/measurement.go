@@ -156,7 +156,8 @@ func Medians[T cmp.Ordered](rounds int, a, b func() T) (ofA, ofB T) {
 	for i := range rounds {
 		as[i], bs[i] = a(), b()
 	}
-	slices.Sort(as)
-	slices.Sort(bs)
-	return as[rounds/2], bs[rounds/2]
+	return Median(as), Median(bs)
 }
+
+// Median returns the middle value, for rounds that do not fit [Medians].
+func Median[T cmp.Ordered](all []T) T { return slices.Sorted(slices.Values(all))[len(all)/2] }

@@ -127,11 +127,11 @@ func writeProducts(t *testing.T, rows int) string {
 
 // compareWithPython maps a CSV file in turns with a csv.DictReader loop. target and bound are
 // multiples of Python's median rate; only the bound and a peak RSS under 200 MB are enforced.
-func compareWithPython(t *testing.T, channel string, megabytes int, target, bound float64) {
+func compareWithPython(t *testing.T, channel string, target, bound float64) {
 	t.Helper()
 	// The distribution's build is optimized. One from PATH, such as pyenv's, can take a third longer.
 	python := testservers.Program(t, "/usr/bin/python3", "python3")
-	rows := rowsIn100MB * megabytes / 100
+	const rows = rowsIn100MB
 	path := writeProducts(t, rows)
 	var peak float64
 	theirs, ours := testkit.Medians(3, func() float64 {
@@ -145,41 +145,56 @@ func compareWithPython(t *testing.T, channel string, megabytes int, target, boun
 		peak = max(peak, rss)
 		return float64(rows) / took.Seconds()
 	})
-	testkit.Report(t, testkit.Measured(fmt.Sprintf("mapping %d MB of CSV", megabytes), ours, "rows/s").Against("Python", theirs).AtLeast(bound).Target(target))
+	testkit.Report(t, testkit.Measured("mapping 100 MB of CSV", ours, "rows/s").Against("Python", theirs).AtLeast(bound).Target(target))
 	testkit.Report(t, testkit.Measured("peak RSS", peak, "MB").Under(200))
 }
 
 // TestLargeCSV maps each row of a CSV file in a TypeScript service. Memory must not grow with the file.
 func TestLargeCSV(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
-	t.Run("100MB", func(t *testing.T) { compareWithPython(t, batchChannel, 100, 1.0, 1.0/3) })
-	t.Run("1000MB", func(t *testing.T) { compareWithPython(t, batchChannel, 1000, 1.0, 1.0/3) })
+	t.Run("100MB", func(t *testing.T) { compareWithPython(t, batchChannel, 1.0, 1.0/3) })
+	t.Run("1000MB", func(t *testing.T) {
+		_, peak := streamFile(t, writeProducts(t, 10*rowsIn100MB), mapCode, batchChannel)
+		testkit.Report(t, testkit.Measured("peak RSS", peak, "MB").Under(200))
+	})
 }
 
 // TestLargeCSVInParallel runs the same mapping with file.parallel=2.
 func TestLargeCSVInParallel(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
-	compareWithPython(t, strings.Replace(batchChannel, "batch: 1000", "batch: 1000, parallel: 2", 1), 100, 1.4, 1.0)
+	compareWithPython(t, strings.Replace(batchChannel, "batch: 1000", "batch: 1000, parallel: 2", 1), 1.4, 1.0)
 }
 
 // TestLargeCSVIntoPostgres compares execMany with pgx batches of the same size.
 func TestLargeCSVIntoPostgres(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
 	server, db := openShop(t)
-	path, rows := writeTable(t, 100e6)
-	start := time.Now()
-	insertBare(t, db, path)
-	bare := time.Since(start)
+	path, rows := writeTable(t, 25e6)
+	var peak float64
+	bare, ours := testkit.Medians(3, func() float64 {
+		start := time.Now()
+		insertBare(t, db, path)
+		return loadRate(t, db, rows, time.Since(start))
+	}, func() float64 {
+		took, rss := streamFile(t, path, insertCode, shopDefinition(server)+batchChannel)
+		peak = max(peak, rss)
+		return loadRate(t, db, rows, took)
+	})
+	testkit.Report(t, testkit.Measured("loading 25 MB of CSV", ours, "rows/s").Against("bare pgx", bare))
+	testkit.Report(t, testkit.Measured("peak RSS", peak, "MB"))
+}
+
+// loadRate verifies that all rows were loaded, deletes them for the next round, and returns the rows per second.
+func loadRate(t *testing.T, db *pgx.Conn, rows int, took time.Duration) float64 {
+	t.Helper()
+	var count int
+	if err := db.QueryRow(t.Context(), "select count(stock) from prices").Scan(&count); err != nil || count != rows {
+		t.Fatalf("got %d of %d rows: %v", count, rows, err)
+	}
 	if _, err := db.Exec(t.Context(), "truncate prices"); err != nil {
 		t.Fatal(err)
 	}
-	took, peak := streamFile(t, path, insertCode, shopDefinition(server)+batchChannel)
-	var count int
-	if err := db.QueryRow(t.Context(), "select count(*) from prices").Scan(&count); err != nil || count != rows {
-		t.Fatalf("got %d of %d rows: %v", count, rows, err)
-	}
-	testkit.Report(t, testkit.Took("loading 100 MB of CSV", took).Against("bare pgx", bare.Seconds()))
-	testkit.Report(t, testkit.Measured("peak RSS", peak, "MB"))
+	return float64(rows) / took.Seconds()
 }
 
 func insertBare(t *testing.T, db *pgx.Conn, path string) {

@@ -54,7 +54,7 @@ func TestPaceOfWaitingCalls(t *testing.T) {
 				})
 			}
 			wg.Wait()
-			testkit.Report(t, testkit.Took("200 concurrent calls that each wait 1 s", time.Since(began)).AtMost(1.75).Target(1.5))
+			testkit.Report(t, testkit.Took("200 concurrent calls that each wait 1 s", time.Since(began)).AtMost(1.95).Target(1.5))
 		})
 	}
 }

@@ -4,6 +4,7 @@ package tests_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -75,6 +76,9 @@ func grow(tb testing.TB, n int) grown {
 		node = nodetest.Start(tb, nodetest.Options{Dir: node.Dir})
 		return nil
 	})
+	if err := node.Stop(); err != nil { // its CPU time would count in the next round
+		tb.Fatal(err)
+	}
 	return g
 }
 
@@ -82,12 +86,17 @@ func grow(tb testing.TB, n int) grown {
 // would show at this size already.
 func TestGrowthOfDefinitions(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
-	few, many := grow(t, 300), grow(t, 3000)
-	for what, cost := range map[string][2]time.Duration{
-		"apply": {few.apply, many.apply}, "restart": {few.restart, many.restart}, "check": {few.check, many.check},
-	} {
-		baseline := max(cost[0], 50*time.Millisecond) // short times are inexact
-		testkit.Report(t, testkit.Took(what+" with 3,000 definitions, CPU time", cost[1]).Against("300 (50 ms or more)", baseline.Seconds()).AtMost(25).Target(12))
+	costs := map[int]map[string][]time.Duration{300: {}, 3000: {}}
+	for _, n := range slices.Repeat([]int{300, 3000}, 3) {
+		g := grow(t, n)
+		for what, cost := range map[string]time.Duration{"apply": g.apply, "check": g.check, "restart": g.restart} {
+			costs[n][what] = append(costs[n][what], cost)
+		}
+	}
+	for _, what := range []string{"apply", "check", "restart"} {
+		cost := testkit.Median(costs[3000][what])
+		baseline := max(testkit.Median(costs[300][what]), 50*time.Millisecond) // short times are inexact
+		testkit.Report(t, testkit.Took(what+" with 3,000 definitions, CPU time", cost).Against("300 (50 ms or more)", baseline.Seconds()).AtMost(25).Target(12))
 	}
 }
 

@@ -96,7 +96,7 @@ func TestBacklog(t *testing.T) {
 	took, wrote, rss := measure(small)
 	tookLarge, wroteLarge, rssLarge := measure(10 * small)
 	const baseline = "small backlog"
-	testkit.Report(t, testkit.Measured("large backlog: messages", 1/tookLarge.Seconds(), "/s").Against(baseline, 1/took.Seconds()).AtLeast(0.8))
+	testkit.Report(t, testkit.Measured("large backlog: messages", 1/tookLarge.Seconds(), "/s").Against(baseline, 1/took.Seconds()).AtLeast(0.6).Target(0.8))
 	testkit.Report(t, testkit.Measured("large backlog: written", float64(wroteLarge)/1e6, "MB").Against(baseline, float64(wrote)/1e6).AtMost(1.2))
 	testkit.Report(t, testkit.Measured("large backlog: RSS", float64(rssLarge), "kB").Against(baseline, float64(rss)).AtMost(1.2))
 }

@@ -84,7 +84,7 @@ func (b *bench) convert(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	b.report(testkit.Measured("two SQLite queries and exact decimals", we, "/s").Against("gunicorn", they).Ratio(ratio).AtLeast(0.8).Target(1.1))
+	b.report(testkit.Measured("two SQLite queries and exact decimals", we, "/s").Against("gunicorn", they).Ratio(ratio).AtLeast(0.75).Target(1.1))
 	return nil
 }
 

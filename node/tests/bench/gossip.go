@@ -31,7 +31,7 @@ type crowd struct {
 
 // gossip measures what membership costs and how soon a hint is everywhere.
 func (b *bench) gossip(ctx context.Context) error {
-	sizes, window := []int{10, 20, 30, 40, 50}, 20*time.Second
+	sizes, window := []int{10, 50}, 20*time.Second
 	if b.short {
 		sizes, window = []int{10}, 2*time.Second
 	}

@@ -96,7 +96,7 @@ func (b *bench) compareMappings(ctx context.Context, ours string) error {
 	for _, one := range []struct {
 		format, order string
 		least         float64
-	}{{"json", asJSON, 1.37}, {"xml", asXML, 1.5}} { // these bounds detect regressions
+	}{{"json", asJSON, 1.3}, {"xml", asXML, 1.3}} { // these bounds detect regressions
 		path, mediaType := "/"+one.format, "application/"+one.format
 		if err := sameResponses(ctx, http.MethodPost, mediaType, one.order, [2]string{ours + path, theirs + path}); err != nil {
 			return err

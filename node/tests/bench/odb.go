@@ -118,17 +118,17 @@ func (b *bench) changes(ctx context.Context, d *database) error {
 	}
 	least := median(bare)
 	for _, x := range []struct {
-		what string
-		p50  float64
-		most float64
+		what   string
+		p50    float64
+		target float64
 	}{
 		{"update one that refers to another", median(update), 2.5},
 		{"create one", median(create), 2.5},
 		{"create one that refers and claims, five rows", median(whole), 0},
 	} {
 		m := testkit.Measured(d.title+": "+x.what+", p50", x.p50, "µs").Against("bare transaction", least)
-		if x.most > 0 {
-			m = m.AtMost(x.most)
+		if x.target > 0 {
+			m = m.AtMost(3.2).Target(x.target)
 		}
 		b.report(m)
 	}

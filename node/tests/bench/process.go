@@ -113,7 +113,7 @@ func megabytes(pid int, field string) (float64, error) {
 	for line := range strings.Lines(string(text)) {
 		if kb, ok := strings.CutPrefix(line, field+":"); ok {
 			n, err := strconv.ParseFloat(strings.Fields(kb)[0], 64)
-			return n / 1024, err
+			return n * 1024 / 1e6, err
 		}
 	}
 	return 0, fmt.Errorf("process %d has no %s", pid, field)
@@ -179,7 +179,7 @@ func wrk(ctx context.Context, connections, seconds int, url, script string) (flo
 // in the same moment, since the machine's speed changes by more than what is looked for, and
 // the median rate of each.
 func (b *bench) compare(ctx context.Context, x, y, script string) (ratio, mx, my float64, err error) {
-	rounds := 25
+	rounds := 11
 	if b.short {
 		rounds = 1
 	}

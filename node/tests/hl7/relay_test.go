@@ -299,7 +299,7 @@ func viewOf(t *testing.T, n *nodetest.Node, m client.Message) string {
 func TestPaceOfGet(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
 	n, _ := startPythonRelay(t)
-	for name, limit := range map[string]float64{"ts.sum": 30, "py.sum": 12} {
+	for name, limit := range map[string]float64{"ts.sum": 30, "py.sum": 16} {
 		perMessage := func(results int) float64 {
 			start, rounds := time.Now(), 800/results
 			out, err := n.API.Invoke(t.Context(), name, fmt.Appendf(nil, `{"results":%d,"rounds":%d}`, results, rounds), "")

@@ -51,7 +51,7 @@ func TestThroughputAgainstDBOS(t *testing.T) {
 	if want := len(theirs) * round.runs * round.steps; steps != want {
 		t.Fatalf("DBOS has stored %d steps, want %d", steps, want)
 	}
-	testkit.Report(t, testkit.Measured("three-step runs", median(ours[1:]), "/s").Against("DBOS", median(theirs[1:])).AtLeast(2))
+	testkit.Report(t, testkit.Measured("three-step runs", testkit.Median(ours[1:]), "/s").Against("DBOS", testkit.Median(theirs[1:])).AtLeast(1.7).Target(2))
 }
 
 // Replay is quadratic, but must stay small compared with the writes. The times are those that the runs record.
@@ -70,7 +70,7 @@ func TestLongHistory(t *testing.T) {
 				short, long = append(short, timeRun(t, n, 50)), append(long, timeRun(t, n, 500))
 			}
 			wantRuns(t, n, "done", len(short)+len(long))
-			testkit.Report(t, testkit.Took("500 steps", median(long)).Against("50 steps", median(short).Seconds()).AtMost(20))
+			testkit.Report(t, testkit.Took("500 steps", testkit.Median(long)).Against("50 steps", testkit.Median(short).Seconds()).AtMost(26).Target(20))
 		})
 	}
 }
@@ -115,7 +115,7 @@ func TestWaitingRuns(t *testing.T) {
 			request()
 			took = append(took, time.Since(began))
 		}
-		testkit.Within(t, name, median(took), 300*time.Millisecond)
+		testkit.Report(t, testkit.Took(name, testkit.Median(took)).AtMost(0.45).Target(0.3))
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -133,8 +132,6 @@ func wantRuns(t *testing.T, n *nodetest.Box, state string, want int) {
 		t.Fatalf("the runs are %v, want %d %s", got, want, state)
 	}
 }
-
-func median[T cmp.Ordered](all []T) T { return slices.Sorted(slices.Values(all))[len(all)/2] }
 
 func pidOf(t *testing.T, n *nodetest.Box) int {
 	t.Helper()

@@ -65,8 +65,8 @@ func TestThroughput(t *testing.T) {
 		})))
 		channel = append(channel, <-took)
 	}
-	best, ours := slices.Min(bare), slices.Min(channel)
-	testkit.Report(t, testkit.Measured("AMQP through a Go service", count/ours.Seconds(), "/s").Against("bare consumer", count/best.Seconds()).AtLeast(0.6))
+	theirs, ours := testkit.Median(bare), testkit.Median(channel)
+	testkit.Report(t, testkit.Measured("AMQP through a Go service", count/ours.Seconds(), "/s").Against("bare consumer", count/theirs.Seconds()).AtLeast(0.6))
 }
 
 func BenchmarkPublish(b *testing.B) {
