@@ -164,6 +164,8 @@ type Failure struct {
 	Type     string         `json:"type,omitempty"`
 	Meta     map[string]any `json:"meta,omitempty"`
 
+	ChannelID string `json:"channel_id,omitempty"` // survives a rename; absent in the records of earlier releases
+
 	// From the trace of the last attempt, for dead letters.
 	Version  string      `json:"-"`
 	Place    string      `json:"-"`

@@ -35,10 +35,15 @@ func (p *picker) readRecord(ctx context.Context, name string) (record, error) {
 		return record{}, err
 	}
 	r := record{name: name, text: text}
-	if json.Unmarshal(text, &r.Failure) != nil || r.Channel != p.channel {
+	if json.Unmarshal(text, &r.Failure) != nil || !p.owns(r.Failure) {
 		return record{}, fs.ErrNotExist
 	}
 	return r, nil
+}
+
+// owns matches a renamed channel by its ID, and a recreated one by its name.
+func (p *picker) owns(f connector.Failure) bool {
+	return f.Channel == p.channel || f.ChannelID != "" && f.ChannelID == p.channelID
 }
 
 // failedBefore reports whether the record for c.failedAs describes an earlier delivery of

@@ -24,7 +24,7 @@ func Receive(ctx context.Context, s System, node string, channel connector.Subsc
 		return nil, fmt.Errorf("file.pattern: %w", err)
 	}
 	p := &poller{
-		system: s, channel: channel.Name, spec: channel.S, pattern: pattern, marker: parseMarker(channel.S.File.DoneFile, Tracked(channel.S)),
+		system: s, channel: channel.Name, channelID: channel.ID, spec: channel.S, pattern: pattern, marker: parseMarker(channel.S.File.DoneFile, Tracked(channel.S)),
 		held: map[string]bool{}, skipped: map[string]error{}, unsettled: map[string]unsettled{},
 		downloads: downloadsOf(s), copies: map[string]*localCopy{}, problems: map[string]connector.Stuck{}, now: channel.ClusterTime, dir: channel.Dir,
 	}
@@ -51,11 +51,12 @@ func SingleConsumer(channel *odb.ChannelSpec) bool {
 // poller finds the files of a channel that are complete. It is the common part of [picker] and
 // [tracker].
 type poller struct {
-	system  System
-	channel string
-	spec    *odb.ChannelSpec
-	pattern glob.Pattern
-	marker  marker
+	system    System
+	channel   string
+	channelID string
+	spec      *odb.ChannelSpec
+	pattern   glob.Pattern
+	marker    marker
 
 	downloads *Downloads // nil for a local folder
 	staging   staging

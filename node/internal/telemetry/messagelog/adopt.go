@@ -78,16 +78,23 @@ func (l *Log) Adopt(ctx context.Context, channel odb.Named[*odb.ChannelSpec], fa
 	}
 	for _, r := range candidates {
 		h := histories[r.identity()]
-		if h != nil && !slices.ContainsFunc(h.Attempts, func(a attempt) bool { return a.Matches && a.CID == r.cid }) {
+		if h != nil && !slices.ContainsFunc(h.Attempts, func(a attempt) bool { return a.Matches && a.CID == r.cid }) && !l.listedUnderFormerName(ctx, r) {
 			l.add(r)
 		}
 	}
 }
 
+// listedUnderFormerName reports whether a failure is unresolved under the identity that it had before its
+// channel was renamed.
+func (l *Log) listedUnderFormerName(ctx context.Context, r *record) bool {
+	page, _ := l.List(ctx, api.MessageQuery{CID: r.cid, Unresolved: true}, false) // if in doubt, it is listed twice
+	return slices.ContainsFunc(page.Items, func(m api.Message) bool { return m.Source == r.summary.Source && m.Identity != r.identity() })
+}
+
 // recordOfFailure converts a source's error record, which other systems may have edited, to a failed attempt.
 func recordOfFailure(channel odb.Named[*odb.ChannelSpec], f connector.Failure) *record {
 	r := &record{at: f.At, cid: truncate(f.CID), outcome: outcomeFailed, important: true, summary: summary{
-		Transport: channel.S.Transport, Channel: channel.Name, Service: channel.S.Service, Source: truncate(f.Message), Attempt: f.Attempts,
+		Transport: channel.S.Transport, Channel: channel.Name, ChannelID: channel.ID, Service: channel.S.Service, Source: truncate(f.Message), Attempt: f.Attempts,
 		Status: f.Status, Code: truncate(f.Code), Error: truncate(f.Error),
 	}}
 	if f.Status >= http.StatusBadRequest && f.Status < http.StatusInternalServerError {

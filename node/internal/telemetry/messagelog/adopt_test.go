@@ -33,6 +33,8 @@ func TestAdoptAddsOnlyMissingFailures(t *testing.T) {
 	check("recent", 0, 1, 1)
 	check("missing", adoptInterval, 2, 2)
 	check("again", adoptInterval, 2, 2)
+	channel.Name = "renamed"
+	check("renamed", adoptInterval, 2, 2)
 	check("expired", 8*24*time.Hour, 2, 4)
 	check("again", adoptInterval, 2, 4)
 }

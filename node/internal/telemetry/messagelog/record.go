@@ -82,6 +82,7 @@ type summary struct {
 	Spans        []storedSpan `json:"sp,omitempty"`
 
 	Identity      string `json:"id,omitempty"` // of a resend or a job's attempt; see messageKey
+	ChannelID     string `json:"ci,omitempty"` // of a file's channel, to follow a rename
 	Retrying      bool   `json:"rt,omitempty"` // its source will deliver it again
 	DeadLetterKey string `json:"dl,omitempty"`
 	Context       string `json:"cx,omitempty"` // the encrypted callContext

@@ -51,6 +51,7 @@ type rule struct {
 	redact                []string         // in lower case
 	declared              []declaredKey    // the setting track
 	charset               string           // of bodies that declare none
+	fileChannelID         string           // empty for other transports
 	successes, rejections rateLimiter
 }
 
@@ -79,7 +80,7 @@ func rulesOf(snap *odb.Snapshot) *rules {
 		r.channels[ch.Name] = r.ruleOf(ch.S)
 		r.orphaned.redact = append(r.orphaned.redact, lowerAll(ch.S.Messages.Redact)...)
 		if ch.S.Transport == transportFile {
-			r.files = append(r.files, ch)
+			r.files, r.channels[ch.Name].fileChannelID = append(r.files, ch), ch.ID
 		}
 	}
 	return r
@@ -146,6 +147,19 @@ func (r *rules) forChannel(channel string) *rule {
 		return channelRule
 	}
 	return r.fallback
+}
+
+// fileChannel returns the current name of the file channel with an ID, or "". r can be nil.
+func (r *rules) fileChannel(id string) string {
+	if r == nil || id == "" {
+		return ""
+	}
+	for _, ch := range r.files {
+		if ch.ID == id {
+			return ch.Name
+		}
+	}
+	return ""
 }
 
 // isExemptFromSampling reports whether a message is stored regardless of the sampling limits. That applies to

@@ -33,6 +33,7 @@ func (l *Log) Take(e *trace.Exchange) {
 	}
 	rec := l.toClusterTime(recordOf(e, outcome, slow))
 	rec.important, rec.unsampled, rec.batch = important, !sampled, isBatch
+	rec.summary.ChannelID = rule.fileChannelID
 	rec.keys, rec.summary.DroppedKeys = keys, droppedKeys
 	rec.redact, rec.correction = rule.redact, e.Correction
 	rec.redactTargets(e.Input)

@@ -42,6 +42,9 @@ func (l *Log) loadTarget(ctx context.Context, id string) (*actionTarget, error) 
 	}
 	rows := []api.Message{l.messageOf(r, "")} // also decrypts the keys, which a resend retains
 	h := l.setLifecycles(ctx, rows, listQuery{}, &api.Coverage{})[rows[0].Identity]
+	if name := l.rules.Load().fileChannel(r.summary.ChannelID); name != "" && name != r.summary.Channel {
+		r.summary.Identity, r.summary.Channel = rows[0].Identity, name
+	}
 	t := &actionTarget{record: r, input: input, message: rows[0], actOnID: id}
 	if t.message.State != api.MessageDone {
 		t.actOnID = h.Attempts[h.targetIndex()].ID

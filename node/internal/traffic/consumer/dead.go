@@ -27,7 +27,7 @@ const (
 // newFailure builds the record that describes why a message failed permanently.
 func (cr *channelRunner) newFailure(d *connector.Delivery, cid string, callErr *service.Error, attempts int) connector.Failure {
 	failure := connector.Failure{
-		ID: d.ID, Message: d.ID, CID: cid, At: cr.m.cfg.Now().UTC(), Node: cr.m.cfg.Node, Channel: cr.channel.Name, Service: cr.channel.S.Service,
+		ID: d.ID, Message: d.ID, CID: cid, At: cr.m.cfg.Now().UTC(), Node: cr.m.cfg.Node, Channel: cr.channel.Name, ChannelID: cr.channel.ID, Service: cr.channel.S.Service,
 		Attempts: attempts, Status: callErr.HTTPStatus(), Code: callErr.Code, Error: callErr.Explained().Message, Details: callErr.Details, Type: d.Type, Meta: d.Meta,
 	}
 	if _, err := json.Marshal(failure.Details); err != nil { // the service chose them
