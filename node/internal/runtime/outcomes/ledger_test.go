@@ -119,6 +119,11 @@ func TestListsRequestsButNoSignIn(t *testing.T) {
 type fixedLog struct {
 	Messages
 	page api.Messages
+	file string // CHANNEL/MESSAGE
+}
+
+func (f fixedLog) FailedFiles(context.Context) func(string, string) bool {
+	return func(channel, message string) bool { return channel+"/"+message == f.file }
 }
 
 func (f fixedLog) List(context.Context, api.MessageQuery, bool) (api.Messages, error) {
@@ -141,6 +146,23 @@ func TestResultIsRetainedUntilResolved(t *testing.T) {
 	}
 	if before, after := l.expiryWarning(ctx, api.Message{At: time.Now().Add(-time.Hour)}), l.expiryWarning(ctx, api.Message{At: time.Now()}); before == "" || after != "" {
 		t.Errorf("warnings for messages from before and after the upgrade: %q, %q", before, after)
+	}
+}
+
+func TestUnlistedFailedFileRetainsItsResult(t *testing.T) {
+	l, c, ctx := newLedger(openODB(t), t.TempDir()), delivery(), t.Context()
+	c.Channel = "file"
+	tracker := l.Track(c).(*Tracker)
+	tracker.Used("k", []byte("1"))
+	tracker.End(ctx, true)
+	l.cfg.Now = func() time.Time { return time.Now().AddDate(0, 1, 0) }
+	for _, file := range []string{"in/m", "in/other"} {
+		if err := l.Prune(ctx, fixedLog{file: file}, nil); err != nil {
+			t.Fatal(err)
+		}
+		if _, found, err := l.Track(delivery()).(*Tracker).Retained(ctx, "k"); err != nil || found != (file == "in/m") {
+			t.Errorf("with the failed file %s: retained %t, %v", file, found, err)
+		}
 	}
 }
 

@@ -18,9 +18,15 @@ import (
 // retainingSince is the mark with the time from which failed messages retain their results.
 const retainingSince = "once_retained_since"
 
+// Failures also finds the failed files that the message log does not list.
+type Failures interface {
+	Messages
+	FailedFiles(ctx context.Context) func(channelID, messageID string) bool
+}
+
 // Prune deletes the results and confirmed writes that no unresolved message or open run needs. It spares those of the
 // last week, whose messages may still be queued, and deletes nothing while a node does not respond.
-func (l *Ledger) Prune(ctx context.Context, log Messages, runs Runs) error {
+func (l *Ledger) Prune(ctx context.Context, log Failures, runs Runs) error {
 	if l.admit(ctx) != nil {
 		return nil //nolint:nilerr // nothing is retained in the ODB before the upgrade has finished
 	}
@@ -31,6 +37,8 @@ func (l *Ledger) Prune(ctx context.Context, log Messages, runs Runs) error {
 	}
 	var unresolved map[string]bool // by correlation ID
 	var failure error
+	isFailedFile := log.FailedFiles(ctx)
+	isNeeded := func(m messageRef) bool { return unresolved[m.CID] || m.File != "" && isFailedFile(m.Channel, m.File) }
 	err := l.scan(ctx, ReservedPrefix, "", func(o odb.Once) bool {
 		d := detailsOf(o)
 		if o.State != odb.OnceDone || d.At.IsZero() || l.cfg.Now().Sub(d.At) < DefaultKeep {
@@ -42,7 +50,7 @@ func (l *Ledger) Prune(ctx context.Context, log Messages, runs Runs) error {
 		if unresolved == nil {
 			unresolved, failure = unresolvedCIDs(ctx, log)
 		}
-		if failure == nil && !slices.ContainsFunc(d.Messages, func(m messageRef) bool { return unresolved[m.CID] }) {
+		if failure == nil && !slices.ContainsFunc(d.Messages, isNeeded) {
 			failure = l.change(ctx, deletion(o))
 		}
 		return failure == nil
