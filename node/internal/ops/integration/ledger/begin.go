@@ -152,7 +152,9 @@ func (l *Ledger) newAttempt(ctx context.Context, c *service.Call, name string) *
 		sum := sha256.Sum256(input)
 		a.key, a.direct = digest(name, cmp.Or(root.RepeatID, c.CID), string(sum[:])), true
 	}
-	a.File = a.file
+	if a.File = a.file; a.file != "" {
+		a.FileChannel, a.FileMessage = a.channelID, c.Message.ID
+	}
 	if a.ID = a.key[:runIDLength]; a.direct || a.control.Repeat {
 		a.ID = newRunID()
 	}

@@ -148,6 +148,17 @@ func resent(c *service.Call) *service.Call {
 	return c
 }
 
+func TestProgressOfAFailedFileIsRetained(t *testing.T) {
+	r := newRig(t)
+	r.must(r.attempt(r.file("a.csv/1", 1), nil, nil, commitArgs{Marks: ids(0, 3)}).err)
+	r.restart()
+	r.now = r.now.Add(2 * keepUnfinished)
+	r.must(r.ledger.pruneCursor(t.Context(), progressCursor("stock"), func(h *header) bool { return h.FileMessage == "a.csv/1" }))
+	if got := r.attempt(resent(r.file("a.csv/1", 1)), nil, ids(0, 5)); got.marked != 3 {
+		t.Errorf("got %+v; want 3 delivered records", got)
+	}
+}
+
 func TestMarksArePackedAndPruned(t *testing.T) {
 	r := newRig(t)
 	commits := []commitArgs{{Marks: ids(300, 70_000)}}
@@ -160,7 +171,7 @@ func TestMarksArePackedAndPruned(t *testing.T) {
 	prune := func(after time.Duration, unresolved bool, want int) {
 		t.Helper()
 		r.now = r.now.Add(after)
-		r.must(r.ledger.pruneCursor(t.Context(), progressCursor("stock"), func(string) bool { return unresolved }))
+		r.must(r.ledger.pruneCursor(t.Context(), progressCursor("stock"), func(*header) bool { return unresolved }))
 		if got := r.entries(); got != want {
 			t.Fatalf("got %d entries; want %d", got, want)
 		}

@@ -72,6 +72,10 @@ type header struct {
 	Chunks    int         `json:"chunks,omitempty"`    // entries with further marks
 	Allocated int         `json:"allocated,omitempty"` // chunks, including those of an earlier run of the message
 
+	// Of a file: the IDs of its channel and message.
+	FileChannel string `json:"file_channel,omitempty"`
+	FileMessage string `json:"file_message,omitempty"`
+
 	Targets json.RawMessage `json:"targets,omitempty"` // to which the marks refer; only the SDK reads them
 }
 

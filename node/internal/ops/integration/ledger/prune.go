@@ -17,13 +17,13 @@ const (
 
 	keepMessage    = time.Hour           // the progress of a completed message
 	keepBulk       = 7 * 24 * time.Hour  // see [header.Bulk]
-	keepUnfinished = 30 * 24 * time.Hour // and for as long as its service has unresolved messages
+	keepUnfinished = 30 * 24 * time.Hour // and for as long as its service has unresolved messages or its file is failed
 )
 
-func (h *header) hasExpired(now time.Time, hasUnresolved func(service string) bool) bool {
+func (h *header) hasExpired(now time.Time, hasUnresolved func(*header) bool) bool {
 	switch age := now.Sub(h.Updated); {
 	case !h.Done:
-		return age > keepUnfinished && !hasUnresolved(h.Service)
+		return age > keepUnfinished && !hasUnresolved(h)
 	case h.Bulk:
 		return age > keepBulk
 	default:
@@ -42,8 +42,10 @@ func (l *Ledger) prune(ctx context.Context) error {
 		return err
 	}
 	unresolved, coverage := l.cfg.Messages().Unresolved(ctx)
-	hasUnresolved := func(service string) bool {
-		return len(coverage.Missing) > 0 || slices.ContainsFunc(unresolved, func(c messagelog.Count) bool { return c.Service == service || c.Service == "" })
+	isFailedFile := l.cfg.Messages().FailedFiles(ctx)
+	hasUnresolved := func(h *header) bool {
+		return len(coverage.Missing) > 0 || slices.ContainsFunc(unresolved, func(c messagelog.Count) bool { return c.Service == h.Service || c.Service == "" }) ||
+			isFailedFile(h.FileChannel, h.FileMessage)
 	}
 	for _, name := range names {
 		err = errors.Join(err, l.pruneCursor(ctx, name, hasUnresolved))
@@ -51,7 +53,7 @@ func (l *Ledger) prune(ctx context.Context) error {
 	return err
 }
 
-func (l *Ledger) pruneCursor(ctx context.Context, cursor string, hasUnresolved func(service string) bool) error {
+func (l *Ledger) pruneCursor(ctx context.Context, cursor string, hasUnresolved func(*header) bool) error {
 	return l.deleteProgress(ctx, cursor, func(h *header) bool { return h.hasExpired(l.cfg.Now(), hasUnresolved) })
 }
 
