@@ -30,7 +30,7 @@ type FleetConfig struct {
 	Dir      string            // parent of the data directories; empty: a temporary one
 	Net      *Net              // nil: all on loopback
 	ODB      string            // DSN; empty: a file that all share
-	Fixed    bool              // with Net: the boxes have the usual ports, else free ones at each start
+	Fixed    bool              // ports survive a restart: the usual ones with Net, otherwise reserved ones
 	Disk     string            // size of the disk that each box has for itself, such as "64m"; empty: none
 	Metered  bool              // with Disk: the disks are ext4 on loop devices, for [Box.BytesWritten]
 	Settings map[string]string // of node.toml, by key
@@ -172,7 +172,9 @@ func (f *Fleet) values(b *Box) map[string]string {
 		"name": b.Name, "traffic": any0, "control": any0, "gossip": any0, "announce": "false", "network": "bench",
 		"drain_timeout": "2s", "log_level": "debug",
 	}
-	if f.cfg.Fixed {
+	if f.cfg.Fixed && f.cfg.Net == nil {
+		v["traffic"], v["control"], v["gossip"] = testkit.Address(f.T), testkit.Address(f.T), testkit.Address(f.T)
+	} else if f.cfg.Fixed {
 		v["traffic"], v["control"], v["gossip"] = f.Host(b)+":11223", f.Host(b)+":8183", f.Host(b)+":7946"
 	}
 	maps.Copy(v, f.cfg.Settings)
