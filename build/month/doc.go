@@ -1,0 +1,6 @@
+// Package month runs a customer's month on a test cluster and two sites, from an earlier release
+// through promotions, incidents and key rotation to a restore. Only the records of the partner
+// systems decide whether data was lost, repeated or altered.
+//
+// The package contains only tests. They require Linux; see docs/testing.md.
+package month

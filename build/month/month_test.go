@@ -1,0 +1,141 @@
+//go:build linux
+
+package month_test
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/nodetest"
+)
+
+// oldRelease has projects and devices, but no merges, integrations or workflows.
+const oldRelease = "3e6959c"
+
+// month is a customer's installation.
+type month struct {
+	t       *testing.T
+	test    *site
+	sites   []*site
+	sources string // the developer's copy of testdata
+	project string // the test cluster's export
+
+	// Repairs of incidents, by the event that they wait for.
+	afterUpgrade, afterExpiry, afterRotation, afterRestore []func()
+}
+
+func TestMonth(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Chaos)
+	var builder nodetest.Builder
+	t.Cleanup(builder.Remove)
+	old, current := testkit.BinaryOf(t, oldRelease), builder.Binary(t)
+	m := &month{t: t, sources: t.TempDir(), project: t.TempDir()}
+	must(t, os.CopyFS(m.sources, os.DirFS("testdata")))
+	m.test = newSite(t, "test", old, "", 1)
+	m.sites = []*site{newSite(t, "north", old, "replicated", 3), newSite(t, "south", old, "", 1)}
+
+	m.phase("the old release", m.install)
+	m.phase("upgrade", func() { m.upgrade(current) })
+	m.phase("repairs", m.afterUpgrade...)
+	m.phase("an integration and a workflow", m.addFeatures)
+	m.phase("hotfix", m.hotfix)
+	m.phase("changed input", m.changeInput)
+	m.phase("throttling", m.onSites(throttle))
+	m.phase("incidents", m.onSites(func(s *site) {
+		m.afterExpiry = append(m.afterExpiry, s.incidents())
+		m.afterRotation = append(m.afterRotation, s.incidents())
+		m.afterRestore = append(m.afterRestore, s.incidents())
+	}))
+	m.phase("renames", m.promoteRenames)
+	m.phase("expiry", m.onSites(passMonth))
+	m.phase("repairs", m.afterExpiry...)
+	m.phase("key rotation", m.onSites((*site).rotateKeys))
+	m.phase("repairs", m.afterRotation...)
+	m.phase("restore", m.onSites((*site).loseAndRestore))
+	m.phase("repairs", m.afterRestore...)
+	m.phase("a conflict with the hotfix", m.promoteConflict)
+	for _, s := range append(m.sites, m.test) {
+		s.awaitIdle()
+		s.stop()
+		s.verify()
+		t.Logf("the partners of %s hold the %d expected entries", s.name, len(s.expected))
+	}
+}
+
+func (m *month) phase(name string, steps ...func()) {
+	m.t.Logf("%s %s", time.Now().Format(time.TimeOnly), name)
+	for _, step := range steps {
+		step()
+	}
+}
+
+func (m *month) onSites(step func(*site)) func() {
+	return func() {
+		for _, s := range m.sites {
+			step(s)
+		}
+	}
+}
+
+// install promotes the first project, and leaves dead letters and a backlog on each site.
+func (m *month) install() {
+	m.test.run("deploy", m.source("billing.ts"))
+	m.test.run("deploy", m.source("plant.ts"))
+	m.test.run("apply", "-f", m.source("definitions.yaml"))
+	m.test.run("export", "--project", m.project)
+	for _, s := range m.sites {
+		s.run("apply", "--project", m.project)
+		s.awaitCluster()
+		s.basicTraffic()
+		// That release's dead letters retain no ctx.once results, so this one cannot wait for a month.
+		m.afterUpgrade = append(m.afterUpgrade, s.rejectedBooking())
+		m.afterExpiry = append(m.afterExpiry, s.unknownPayment("--force")) // it did not record device writes either
+		s.verify()
+		s.erp.stop(m.t)
+		for range 20 {
+			s.expect(s.pay(s.number())...)
+		}
+	}
+}
+
+// upgrade ends the ERP's outage after a site's first node, so that both releases deliver the backlog.
+func (m *month) upgrade(binary string) {
+	for _, s := range append(m.sites, m.test) {
+		s.binary = binary
+		s.fleet.Upgrade(binary)
+	}
+	m.test.upgrade(m.test.fleet.Boxes[0])
+	for _, s := range m.sites {
+		s.underLoad(func() {
+			s.upgrade(s.fleet.Boxes[0])
+			s.erp.start(m.t)
+			for _, b := range s.fleet.Boxes[1:] {
+				s.upgrade(b)
+			}
+		})
+		s.basicTraffic()
+		s.verify()
+	}
+}
+
+// throttle rejects more requests than the payments and the file have attempts.
+func throttle(s *site) {
+	s.erp.throttled.Store(20)
+	s.workday()
+}
+
+// passMonth lets the retention periods expire, and with them an order's time for approval.
+func passMonth(s *site) {
+	no := s.number()
+	s.order(no, "14d")
+	s.awaitRun(no, "waiting")
+	s.verify()
+	s.expect("release " + no + " R" + no)
+	s.run("set", "channel", "bank", "enabled=false") // its failed files must outlast their entries in the message log
+	s.expire()
+	s.run("set", "channel", "bank", "enabled=true")
+	s.workday()
+}

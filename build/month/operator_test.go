@@ -1,0 +1,95 @@
+//go:build linux
+
+package month_test
+
+import (
+	"os"
+	"slices"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+)
+
+// These methods use Signalbox's lists only to find what an operator acts on.
+
+const workflow = "sales.fulfil"
+
+func (s *site) approve(no string) { s.run("workflow", "signal", workflow, no, "approved") }
+
+func (s *site) awaitRun(no string, states ...string) (run api.WorkflowRunDetail) {
+	s.t.Helper()
+	s.await("order "+no+" to be "+states[0], func() (_ bool, _ any, err error) {
+		run, err = s.api().WorkflowRun(s.t.Context(), workflow, no)
+		return slices.Contains(states, run.State), run, err
+	})
+	return run
+}
+
+// unresolved returns the ID of the only unresolved message that matches.
+func (s *site) unresolved(q client.MessageQuery) (id string) {
+	s.t.Helper()
+	q.Unresolved = true
+	s.await("the unresolved message "+q.Key+q.CID+q.Channel, func() (bool, any, error) {
+		page, err := s.api().Messages(s.t.Context(), q)
+		for _, m := range page.Items {
+			id = m.ID
+		}
+		return len(page.Items) == 1, page, err
+	})
+	return id
+}
+
+// deadLetter finds a dead letter or rejected record by its business key.
+func (s *site) deadLetter(no string) string {
+	s.t.Helper()
+	return s.unresolved(client.MessageQuery{Key: no})
+}
+
+func (s *site) resend(id string) {
+	s.t.Helper()
+	s.run("messages", "resend", id, "--yes")
+}
+
+// unconfirmedWrite returns the key of a dose's unknown outcome.
+func (s *site) unconfirmedWrite(no string) (key string) {
+	s.t.Helper()
+	s.await("the unconfirmed write of "+no, func() (bool, any, error) {
+		page, err := s.api().OnceRecords(s.t.Context(), client.OnceQuery{Lost: true})
+		for _, r := range page.Items {
+			if r.Kind == "write" && slices.ContainsFunc(r.Keys, func(k api.BusinessKey) bool { return k.Value == no }) {
+				key = r.Key
+			}
+		}
+		return key != "", page, err
+	})
+	return key
+}
+
+// failedFile waits until a file is in the folder "failed", and returns its path.
+func (s *site) failedFile(name string) string {
+	s.t.Helper()
+	path := s.inbox("failed/" + name)
+	s.await("a failed file", func() (bool, any, error) {
+		_, err := os.Stat(path)
+		return true, nil, err
+	})
+	return path
+}
+
+// awaitIdle waits until all queued messages are acknowledged.
+func (s *site) awaitIdle() {
+	s.t.Helper()
+	s.await("empty queues", func() (bool, any, error) {
+		all, err := s.api().Subscriptions(s.t.Context())
+		return !slices.ContainsFunc(all, func(q client.Subscription) bool { return q.Depth > 0 }), all, err
+	})
+}
+
+// awaitWaiting waits until so many messages of a channel wait for a connection.
+func (s *site) awaitWaiting(channel string, want int) {
+	s.t.Helper()
+	s.await("waiting messages", func() (bool, any, error) {
+		all, err := s.api().Consumers(s.t.Context())
+		return slices.ContainsFunc(all.Channels, func(c api.ChannelSummary) bool { return c.Channel == channel && c.Waiting == want }), all, err
+	})
+}
