@@ -19,7 +19,8 @@ func shapeRetainer(code string) string {
 	tokens := tokensOf(code)
 	for i := 2; i < len(tokens) && len(objects) < maxShapes; i++ {
 		before, last := tokens[i-2].text, tokens[i-1].text
-		if tokens[i].text != "{" || last != "return" && (last != "(" || before != ">" && before != "push") {
+		isResult := last == "return" || last == "(" && (before == ">" || before == "push")
+		if !isResult || tokens[i].text != "{" {
 			continue
 		}
 		keys := literalKeys(tokens[i:min(len(tokens), i+maxLiteralTokens)])
