@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -150,18 +151,27 @@ func TestResultIsRetainedUntilResolved(t *testing.T) {
 }
 
 func TestUnlistedFailedFileRetainsItsResult(t *testing.T) {
-	l, c, ctx := newLedger(openODB(t), t.TempDir()), delivery(), t.Context()
-	c.Channel = "file"
-	tracker := l.Track(c).(*Tracker)
-	tracker.Used("k", []byte("1"))
-	tracker.End(ctx, true)
-	l.cfg.Now = func() time.Time { return time.Now().AddDate(0, 1, 0) }
-	for _, file := range []string{"in/m", "in/other"} {
-		if err := l.Prune(ctx, fixedLog{file: file}, nil); err != nil {
-			t.Fatal(err)
-		}
-		if _, found, err := l.Track(delivery()).(*Tracker).Retained(ctx, "k"); err != nil || found != (file == "in/m") {
-			t.Errorf("with the failed file %s: retained %t, %v", file, found, err)
+	snap, err := odb.NewSnapshot(1, []odb.Definition{
+		{ID: "c1", Kind: "channel", Name: "in", Version: 1, Spec: []byte(`{"transport":"file","connection":"inbox","service":"s"}`)},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, id := range []string{"m", strings.Repeat("m", 2*maxSource)} {
+		l, c, ctx := newLedger(openODB(t), t.TempDir()), delivery(), t.Context()
+		l.snapshot.Store(snap)
+		c.Channel, c.Message.ID = "file", id
+		tracker := l.Track(c).(*Tracker)
+		tracker.Used("k", []byte("1"))
+		tracker.End(ctx, true)
+		l.cfg.Now = func() time.Time { return time.Now().AddDate(0, 1, 0) }
+		for _, file := range []string{id, "other"} {
+			if err := l.Prune(ctx, fixedLog{file: "c1/" + file}, nil); err != nil {
+				t.Fatal(err)
+			}
+			if _, found, err := l.Track(c).(*Tracker).Retained(ctx, "k"); err != nil || found != (file == id) {
+				t.Errorf("with the failed file %.9s: retained %t, %v", file, found, err)
+			}
 		}
 	}
 }

@@ -58,10 +58,7 @@ type messageRef struct {
 	Source   string `json:"source,omitempty"`
 	Resend   bool   `json:"resend,omitempty"` // false if its sender retries it
 	Run      string `json:"run,omitempty"`    // WORKFLOW/ID, if it is a step
-
-	// Of a file: the IDs of its channel and of the message, which is not truncated.
-	Channel string `json:"channel,omitempty"`
-	File    string `json:"file,omitempty"`
+	File     string `json:"file,omitempty"`   // a file's whole message ID, if Source is truncated
 }
 
 func (r messageRef) matches(m api.Message) bool {

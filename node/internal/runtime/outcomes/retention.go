@@ -1,6 +1,7 @@
 package outcomes
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,6 +25,24 @@ type Failures interface {
 	FailedFiles(ctx context.Context) func(channelID, messageID string) bool
 }
 
+// failedFiles returns a function that reports whether a message may be a failed file. The message's identity
+// reveals its channel.
+func (l *Ledger) failedFiles(ctx context.Context, log Failures) func(messageRef) bool {
+	var channels []string
+	if snap := l.snapshot.Load(); snap != nil {
+		for _, ch := range odb.Each[*odb.ChannelSpec](snap) {
+			if ch.S.Transport == "file" {
+				channels = append(channels, ch.ID)
+			}
+		}
+	}
+	isFailed := log.FailedFiles(ctx)
+	return func(m messageRef) bool {
+		id := cmp.Or(m.File, m.Source)
+		return slices.ContainsFunc(channels, func(channel string) bool { return digest(channel, id) == m.Identity && isFailed(channel, id) })
+	}
+}
+
 // Prune deletes the results and confirmed writes that no unresolved message or open run needs. It spares those of the
 // last week, whose messages may still be queued, and deletes nothing while a node does not respond.
 func (l *Ledger) Prune(ctx context.Context, log Failures, runs Runs) error {
@@ -37,8 +56,8 @@ func (l *Ledger) Prune(ctx context.Context, log Failures, runs Runs) error {
 	}
 	var unresolved map[string]bool // by correlation ID
 	var failure error
-	isFailedFile := log.FailedFiles(ctx)
-	isNeeded := func(m messageRef) bool { return unresolved[m.CID] || m.File != "" && isFailedFile(m.Channel, m.File) }
+	isFailedFile := l.failedFiles(ctx, log)
+	isNeeded := func(m messageRef) bool { return unresolved[m.CID] || isFailedFile(m) }
 	err := l.scan(ctx, ReservedPrefix, "", func(o odb.Once) bool {
 		d := detailsOf(o)
 		if o.State != odb.OnceDone || d.At.IsZero() || l.cfg.Now().Sub(d.At) < DefaultKeep {

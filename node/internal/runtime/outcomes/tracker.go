@@ -46,8 +46,8 @@ func (l *Ledger) Track(root *service.Call) service.Tracker {
 	case root.Message != nil:
 		m.Identity, m.Source = digest(l.channelID(root.Message.Source), root.Message.ID), textlimit.Prefix(root.Message.ID, maxSource)
 		t.repeats = !isFirstDelivery(root.Message) || root.Message.Attempt > 1 || t.resent
-		if root.Channel == "file" {
-			m.Channel, m.File = l.channelID(root.Message.Source), root.Message.ID
+		if root.Channel == "file" && m.Source != root.Message.ID {
+			m.File = root.Message.ID
 		}
 	case root.Job != nil:
 		m.Identity = digest(root.Job.Run)
