@@ -153,8 +153,39 @@ func (d *upgradeDriver) advance(ctx context.Context) error {
 			d.stop(m.Name + " joined the cluster during the upgrade")
 		}
 	}
-	d.instruct()
+	if !d.awaitsNodes(ctx) {
+		d.instruct()
+	}
 	return nil
+}
+
+// awaitsNodes reports whether the next switch must wait for a node that does not respond, because restarting
+// another one could lose the quorum. After the timeout, it stops the upgrade.
+func (d *upgradeDriver) awaitsNodes(ctx context.Context) bool {
+	next := slices.IndexFunc(d.Members, func(s api.UpgradeStep) bool { return s.State == api.MemberPrepared || s.State == api.MemberTested })
+	if next < 0 || d.Error != "" || d.Committed || slices.ContainsFunc(d.Members, isBusy) {
+		return false
+	}
+	silent := silentNodes(d.cfg.Topology(ctx))
+	last := slices.MaxFunc(d.Members, func(a, b api.UpgradeStep) int { return a.Since.Compare(b.Since) })
+	if silent != "" && d.timedOut(last.Since) {
+		d.stop(silent)
+		return false
+	}
+	d.Members[next].Waiting = silent
+	return silent != ""
+}
+
+// silentNodes describes the nodes that do not respond; "" if all do.
+func silentNodes(t api.Topology) string {
+	return describeMatching(t.Nodes, func(n api.Node) bool { return !answers(n) }, "does not respond")
+}
+
+func (d *upgradeDriver) timeout() time.Duration { return time.Duration(d.TimeoutSeconds) * time.Second }
+
+// timedOut ignores the time before the driver could read the reports.
+func (d *upgradeDriver) timedOut(since time.Time) bool {
+	return min(time.Since(since), time.Since(d.watching)) > d.timeout()
 }
 
 func setState(s *api.UpgradeStep, state string) {
@@ -170,7 +201,6 @@ func (d *upgradeDriver) observe(s *api.UpgradeStep, r report) {
 	if r.Received > s.Received { // a slow transfer does not time out while it progresses
 		s.Received, s.Since = r.Received, time.Now().UTC()
 	}
-	timeout := time.Duration(d.TimeoutSeconds) * time.Second
 	switch {
 	case r.Error != "" && s.Error == "" && s.State != api.MemberReverting:
 		d.fail(s, r.Error)
@@ -183,8 +213,8 @@ func (d *upgradeDriver) observe(s *api.UpgradeStep, r report) {
 			d.prepared(s, r)
 		}
 		setState(s, stateAfter(r.Done))
-	case min(time.Since(s.Since), time.Since(d.watching)) > timeout:
-		d.fail(s, fmt.Sprintf("timed out after %s while %s: %s", timeout, s.State, cmp.Or(s.Waiting, "it does not respond")))
+	case d.timedOut(s.Since):
+		d.fail(s, fmt.Sprintf("timed out after %s while %s: %s", d.timeout(), s.State, cmp.Or(s.Waiting, "it does not respond")))
 	default:
 		s.Waiting = r.Waiting
 	}

@@ -221,7 +221,7 @@ func (u *Upgrades) plan(ctx context.Context, next *upgradeState, hashes []string
 		return err
 	}
 	var obstacles []string
-	if silent := describeMatching(u.cfg.Topology(ctx).Nodes, func(n api.Node) bool { return !answers(n) }, "does not respond"); silent != "" {
+	if silent := silentNodes(u.cfg.Topology(ctx)); silent != "" {
 		obstacles = append(obstacles, silent)
 	}
 	for _, m := range members {

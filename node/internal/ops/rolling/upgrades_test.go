@@ -153,6 +153,21 @@ func TestMemberThatDiesAfterItsSwitch(t *testing.T) {
 	})
 }
 
+func TestNoSwitchWhileANodeIsDown(t *testing.T) {
+	testkit.Sequential(t)
+	simulate(t, func(t *testing.T, c *simCluster) {
+		c.begin("2.0.0")
+		c.awaitStep("b", api.MemberSwitched)
+		c.member("b").kill()
+		c.awaitStep("c", api.MemberSwitched)
+		<-time.After(stepTimeout / 2) // simulated time
+		expectText(t, c.member("a").running()[0], oldVersion)
+		expectText(t, c.await(func(api.ClusterUpgrade) bool { return true }).Members[3].Waiting, "b does not respond")
+		c.member("b").start()
+		c.expectEnd(api.ClusterUpgradeDone, "", "2.0.0")
+	})
+}
+
 func TestMemberThatMissesTheCommit(t *testing.T) {
 	testkit.Sequential(t)
 	simulate(t, func(t *testing.T, c *simCluster) {
