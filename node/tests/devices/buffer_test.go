@@ -25,6 +25,8 @@ type bufferedSite struct {
 	uplink        *sourcetest.Proxy
 	reads         *atomic.Int64
 	gatewayErrors atomic.Int64 // how many more posts get the status 502, 503 or 504
+	hold          sync.RWMutex // while it is locked, posts hang
+	posts         atomic.Int64
 
 	mu       sync.Mutex
 	received []forwardedReading
@@ -44,6 +46,11 @@ func newBufferedSite(t *testing.T, admin *client.Client) *bufferedSite {
 		if r.Method == http.MethodPost && s.gatewayErrors.Load() > 0 {
 			w.WriteHeader(http.StatusBadGateway + int(s.gatewayErrors.Add(-1)%3))
 			return
+		}
+		if r.Method == http.MethodPost {
+			s.posts.Add(1)
+			s.hold.RLock()
+			defer s.hold.RUnlock()
 		}
 		var message forwardedReading
 		s.mu.Lock()
@@ -137,6 +144,28 @@ func replicatedFleet(t *testing.T, cfg nodetest.FleetConfig) []*nodetest.Box {
 		return err == nil && group.Spare > 0
 	})
 	return boxes
+}
+
+func TestPollingContinuesWhileAReplacedCallHangs(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	n, _ := startNodeIn(t, testkit.DataDir(t))
+	s := newBufferedSite(t, n.API)
+	s.hold.Lock()
+	release := sync.OnceFunc(s.hold.Unlock)
+	defer release()
+	s.uplink.Start()
+	s.admin.Apply(fmt.Sprintf(`{kind: outgoing, name: uplink, spec: {url: "http://127.0.0.1:%d", type: http, allow: [127.0.0.1], timeout: 10m}}`, s.uplink.Port))
+	for _, every := range []string{"50ms", "60ms", "70ms"} {
+		s.poll(every, "service: site.send, timeout: 10m, readings: {buffer: disk}")
+		testkit.Eventually(t, "a post hangs", func() bool { return s.posts.Load() > 0 })
+		s.awaitPolls(10)
+	}
+	if posts := s.posts.Load(); posts != 1 {
+		t.Errorf("the receiver got %d posts before it responded to the first", posts)
+	}
+	release()
+	s.awaitAll(2)
 }
 
 // The backlog survives new settings, new keys, a restart and a new name, and outlasts max_wait.

@@ -28,6 +28,7 @@ type Reader struct {
 	buffer   *Buffer
 	stopping <-chan struct{}
 	revoked  chan struct{} // closed when it leaves the phase delivering
+	retained chan struct{} // closed when it enters the phase retaining
 
 	// Guarded by the buffer's lock.
 	phase   phase
@@ -48,7 +49,7 @@ const (
 func (b *Buffer) Reader(stopping <-chan struct{}) *Reader {
 	defer b.lock()()
 	return &Reader{
-		buffer: b, stopping: stopping, revoked: make(chan struct{}), held: map[*connector.Delivery][]*record{},
+		buffer: b, stopping: stopping, revoked: make(chan struct{}), retained: make(chan struct{}), held: map[*connector.Delivery][]*record{},
 		repeats: min(b.waiting(), int64(max(b.spec.MaxInFlight, 1))),
 	}
 }
@@ -139,8 +140,14 @@ func (r *Reader) enter(next phase) {
 	if r.phase == delivering {
 		close(r.revoked)
 	}
+	if next == retaining && r.phase != retaining {
+		close(r.retained)
+	}
 	r.phase = max(r.phase, next)
 }
+
+// Retaining returns a channel that is closed once the reader takes no more readings, at the latest by Close.
+func (r *Reader) Retaining() <-chan struct{} { return r.retained }
 
 // Pause ends delivery and leaves the readings in the buffer, unless the channel is stopping.
 func (r *Reader) Pause() {

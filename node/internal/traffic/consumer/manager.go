@@ -216,10 +216,10 @@ func (m *Manager) start(ctx, callCtx context.Context, running *sync.WaitGroup) i
 		if cr.started {
 			continue
 		}
-		var before []<-chan struct{}
+		var before []predecessor
 		for _, old := range m.started {
 			if old.channel.Name == cr.channel.Name || old.channel.ID == cr.channel.ID {
-				before = append(before, old.done)
+				before = append(before, predecessor{done: old.done, bufferReleased: old.bufferReleased})
 			}
 		}
 		cr.started, m.started = true, append(m.started, cr)

@@ -19,11 +19,14 @@ import (
 func (cr *channelRunner) configurePoller() {
 	if readings.Buffered(cr.channel.S.Transport) {
 		cr.poller = newChannelRunner(cr.m, cr.channel, cr.version, cr.timeouts, cr.rules)
+		cr.bufferReleased = make(chan struct{})
+		cr.releaseBuffer = sync.OnceFunc(func() { close(cr.bufferReleased) })
 	}
 }
 
-// pollAndDeliver runs both sides of the channel's buffer until ctx is canceled.
-func (cr *channelRunner) pollAndDeliver(ctx, callCtx context.Context) {
+// pollAndDeliver runs both sides of the channel's buffer until ctx is canceled. Only delivery waits for the
+// predecessors' calls, so that a call that hangs during a change of the channel causes no gap.
+func (cr *channelRunner) pollAndDeliver(ctx, callCtx context.Context, predecessors []predecessor) {
 	buffer := cr.m.buffers.Buffer(cr.channel)
 	cr.poller.fills = buffer
 	var polling sync.WaitGroup
@@ -41,10 +44,25 @@ func (cr *channelRunner) pollAndDeliver(ctx, callCtx context.Context) {
 		<-ctx.Done()
 		return
 	}
+	for _, p := range predecessors {
+		select {
+		case <-p.done:
+		case <-ctx.Done():
+			return
+		}
+	}
 	for ok := true; ok; ok = backoff.Sleep(ctx, minRetryWait) {
 		unpaused, unwatch := cr.awaitUnpaused(ctx)
 		if unpaused.Err() == nil {
-			cr.serve(unpaused, callCtx, buffer.Reader(ctx.Done()), func() {})
+			reader := buffer.Reader(ctx.Done())
+			cancelRelease := context.AfterFunc(cr.stopped, func() { //nolint:contextcheck // only a replaced runner has a successor
+				<-ctx.Done()
+				<-reader.Retaining()
+				polling.Wait()
+				cr.releaseBuffer()
+			})
+			cr.serve(unpaused, callCtx, reader, func() {})
+			cancelRelease()
 		}
 		unwatch()
 	}

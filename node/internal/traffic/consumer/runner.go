@@ -44,6 +44,9 @@ type channelRunner struct {
 	stop     context.CancelFunc
 	done     chan struct{} // closed when all its messages are settled
 
+	bufferReleased chan struct{} // closed when it is stopped and only waits for running calls; nil without a poller
+	releaseBuffer  func()
+
 	poller *channelRunner   // fills the buffer that this runner consumes; usually nil
 	fills  *readings.Buffer // set only on a poller
 
@@ -119,13 +122,22 @@ func (nopObserver) ChannelEnd(string, int, time.Duration, int64, int64) {}
 
 func (cr *channelRunner) isFile() bool { return cr.channel.S.Transport == "file" }
 
-// run waits until the done channels of its predecessors, the earlier runners of the channel, are closed,
+// predecessor has the channels of an earlier runner of the same channel.
+type predecessor struct{ done, bufferReleased <-chan struct{} }
+
+// run waits until its predecessors are done or, if it polls, have released the buffer,
 // and then consumes messages until ctx is canceled or the runner is stopped. It returns when its
 // messages are settled. callCtx is the context for service calls.
-func (cr *channelRunner) run(ctx, callCtx context.Context, predecessors []<-chan struct{}) {
+func (cr *channelRunner) run(ctx, callCtx context.Context, predecessors []predecessor) {
 	defer close(cr.done)
-	for _, ended := range predecessors {
-		<-ended
+	for _, p := range predecessors {
+		if cr.poller == nil {
+			p.bufferReleased = nil
+		}
+		select {
+		case <-p.done:
+		case <-p.bufferReleased:
+		}
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -144,7 +156,7 @@ func (cr *channelRunner) run(ctx, callCtx context.Context, predecessors []<-chan
 	}
 	consume := cr.consumeInRole
 	if cr.poller != nil {
-		consume = cr.pollAndDeliver
+		consume = func(ctx, callCtx context.Context) { cr.pollAndDeliver(ctx, callCtx, predecessors) }
 	} else if cr.pausedBy != nil || cr.standByIfPinnedElsewhere() {
 		<-ctx.Done()
 	}
