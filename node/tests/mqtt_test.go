@@ -184,7 +184,7 @@ func startReadingsFleet(t *testing.T, config nodetest.FleetConfig, brokerPort, a
 		return config.ODB != "replicated" || err == nil && group.Spare > 0
 	})
 	file := func(name string) string { return page(t, "docs/guides/mqtt.md", "cat > "+name+" <<'END'\n", "END\n") }
-	code := client.NewPackage("readings", map[string][]byte{"main.ts": []byte(file("readings.ts"))})
+	code := client.NewPackage("readings", map[string][]byte{"main.ts": []byte(file("uplink.ts"))})
 	if _, err := first.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{code}}); err != nil {
 		t.Fatal(err)
 	}

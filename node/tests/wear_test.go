@@ -54,7 +54,7 @@ func TestWearOfReadings(t *testing.T) {
 			c := connectMQTT(t, broker)
 			defer c.Disconnect(0)
 			first := nodetest.Node{API: fleet.Boxes[0].API, T: t}
-			first.Apply(`{kind: channel, name: forward, spec: {transport: topic, service: readings.forward, max_in_flight: 16,
+			first.Apply(`{kind: channel, name: forward, spec: {transport: topic, service: uplink.forward, max_in_flight: 16,
   topic: {name: readings, deduplicate: ` + variant.deduplicate + `}}}`)
 			keep := func(value string) {
 				first.Apply("{kind: monitoring, name: main, spec: {messages: {keep: " + value + "}}}")
