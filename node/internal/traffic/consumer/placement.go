@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
@@ -119,8 +120,10 @@ func (cr *channelRunner) consumeElected(ctx, callCtx context.Context, r role, ot
 		}
 	}()
 	var elector *lease.Keeper
+	began := time.Now()
 	elector = lease.New(lease.Config{
 		Store: cr.m.cfg.Leases, Name: cr.leaseName(), Holder: cr.m.cfg.Node, TTL: cr.m.cfg.LeaseTTL, Succeeds: true, Log: cr.m.cfg.Log.With("channel", cr.channel.Name),
+		Wants: func(time.Duration) bool { return !cr.yieldsTo(holderOf(elector.Seen().Lease), began) },
 		Work: func(leased context.Context, held *lease.Held) {
 			cr.setElection(nil)
 			defer cr.setElection(elector)

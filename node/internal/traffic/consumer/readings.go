@@ -88,6 +88,15 @@ func (cr *channelRunner) poll(ctx context.Context, source connector.Source, rele
 	<-ctx.Done()
 }
 
+// resumeWindow is how long the node that last polled has precedence after a channel has changed.
+const resumeWindow = 3 * time.Second
+
+// yieldsTo reports whether a poller leaves a free lease to its last holder. That node may have a backlog on disk,
+// which this node's readings would overtake.
+func (cr *channelRunner) yieldsTo(holder string, electionBegan time.Time) bool {
+	return cr.fills != nil && cr.channel.S.Readings.Buffer == "disk" && holder != "" && holder != cr.m.cfg.Node && time.Since(electionBegan) < resumeWindow
+}
+
 // watchHolder records until when another node has polled, so that a takeover can report its gap.
 func (cr *channelRunner) watchHolder(ctx context.Context, elector *lease.Keeper) {
 	for cr.fills != nil && backoff.Sleep(ctx, 2*pollEvery) {
