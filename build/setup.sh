@@ -67,6 +67,7 @@ works() {
 	wine64) [ -x /usr/lib/wine/wine64 ] ;;
 	gcc-mingw-w64-x86-64-win32) command -v x86_64-w64-mingw32-gcc >/dev/null ;;
 	nsis) command -v makensis >/dev/null ;;
+	e2fsprogs) command -v mkfs.ext4 >/dev/null ;;
 	debootstrap) [ -x /usr/sbin/debootstrap ] ;;
 	systemd-container) command -v systemd-nspawn >/dev/null ;;
 	librsvg2-bin) command -v rsvg-convert >/dev/null ;;
