@@ -162,7 +162,7 @@ func TestLargeCSV(t *testing.T) {
 // TestLargeCSVInParallel runs the same mapping with file.parallel=2.
 func TestLargeCSVInParallel(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
-	compareWithPython(t, strings.Replace(batchChannel, "batch: 1000", "batch: 1000, parallel: 2", 1), 1.4, 1.0)
+	compareWithPython(t, strings.Replace(batchChannel, "batch: 1000", "batch: 1000, parallel: 2", 1), 1.4, 0.7)
 }
 
 // TestLargeCSVIntoPostgres compares execMany with pgx batches of the same size.
