@@ -24,7 +24,7 @@ type runner struct {
 	env      []string
 	rerun    bool // a failed test that allows it runs once more, alone
 	require  bool // a suite that cannot run here is a failure
-	verbose  bool // the output of passing tests is printed too
+	verbose  bool // the output of all tests is printed after each suite
 	parallel int  // how many suites run at a time; 0 means 1
 	report   report
 }
@@ -69,6 +69,7 @@ func (r *runner) runAll(ctx context.Context, suites []suite) []*outcome {
 				fmt.Fprintf(r.out, "==> %s\n", s.name)
 				all, err := r.execute(ctx, s, s.command)
 				outcomes[i] = &outcome{all, err}
+				r.printLogs(all)
 			}
 			return nil
 		})
@@ -77,15 +78,21 @@ func (r *runner) runAll(ctx context.Context, suites []suite) []*outcome {
 	return outcomes
 }
 
+// printLogs shows a long tier's measurements and failures without waiting for its report.
+func (r *runner) printLogs(all results) {
+	for _, one := range all {
+		if r.verbose && one.test != "" && one.status != "skip" && len(one.output) > 1 { // more than the verdict
+			fmt.Fprint(r.out, strings.Join(one.output, ""))
+		}
+	}
+}
+
 // evaluate adds a suite's results to the report, and reruns failed tests where that is allowed.
 func (r *runner) evaluate(ctx context.Context, s suite, all results, err error) {
 	var failed results
 	explained := false
 	for _, one := range all {
 		r.report.collect(one)
-		if r.verbose && one.test != "" && one.status == "pass" && len(one.output) > 1 { // more than the verdict
-			fmt.Fprint(r.out, strings.Join(one.output, ""))
-		}
 		switch {
 		case one.test == "":
 			if all.aborted(one) {
