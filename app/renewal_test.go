@@ -130,3 +130,27 @@ func (r *ring) snapshot() (values []string) {
 	}
 	return values
 }
+
+// A claim's token is replaced at once. A request that used it after its revocation would end the new sign-in.
+func TestTokenIsReplacedBeforeItIsRevoked(t *testing.T) {
+	t.Parallel()
+	n := nodetest.Start(t, nodetest.Options{})
+	code, err := n.API.NewClaimCode(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := start(t, "", nil)
+	id := r.add(n.Link, nil).ID
+	path := "/api/clusters/" + id
+	var afterRevocation reply
+	t.Cleanup(r.app.Intercept(id, func(request *http.Request, next http.RoundTripper) (*http.Response, error) {
+		response, err := next.RoundTrip(request)
+		if request.Method == http.MethodDelete {
+			afterRevocation = r.do("GET", path+"/v1/me", nil)
+		}
+		return response, err
+	}))
+	ok[api.Cluster](r, r.do("POST", path+"/claim", client.Claim{Code: code.Code, Name: "grace", Password: password}))
+	ok[client.Me](r, afterRevocation)
+	ok[client.Me](r, r.do("GET", path+"/v1/me", nil))
+}

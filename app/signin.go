@@ -178,9 +178,6 @@ func (c *conn) signedIn(ctx context.Context, cred credential, me client.Me) erro
 		c.revoke(ctx, cred)
 		return err
 	}
-	if old.Token != cred.Token {
-		c.revoke(ctx, old)
-	}
 	c.mu.Lock()
 	c.cred, c.gone, c.toldSoon, c.toldEnd, c.renewTried = &cred, "", false, false, time.Time{}
 	c.mem.Account, c.mem.Role, c.mem.Expires = me.Account, string(me.Role), me.Expires
@@ -189,6 +186,9 @@ func (c *conn) signedIn(ctx context.Context, cred credential, me client.Me) erro
 	c.mu.Unlock()
 	c.tell(api.ChangeSignIn)
 	c.poke()
+	if old.Token != cred.Token { // last, because a rejection of the current token deletes the stored credential
+		c.revoke(ctx, old)
+	}
 	return nil
 }
 
