@@ -134,6 +134,6 @@ func TestShareSpreadsWork(t *testing.T) {
 	usual := testkit.Measured("default balancing on three nodes", median["usual"], "/s")
 	testkit.Report(t, usual.Against("one node", median["alone"]).AtLeast(1.8))
 	for _, name := range []string{"round_robin", "least_requests"} {
-		testkit.Report(t, usual.Against(name, median[name]).AtLeast(0.7).Target(0.85)) // rounds of one rule differ by as much
+		testkit.Report(t, usual.Against(name, median[name]).AtLeast(0.85)) // rounds of one rule differ by as much
 	}
 }

@@ -65,8 +65,8 @@ func (b *bench) ranges(ctx context.Context) error {
 			whole = append(whole, took)
 		}
 	}
-	b.report(testkit.Measured("statistics of a year, 500 services", median(whole), "ms").Under(300).Target(200))
-	b.report(testkit.Measured("statistics of a random range in it", median(part), "ms").Under(300).Target(200))
+	b.report(testkit.Measured("statistics of a year, 500 services", median(whole), "ms").Under(200))
+	b.report(testkit.Measured("statistics of a random range in it", median(part), "ms").Under(200))
 	b.report(testkit.Measured("their size in Redis", float64(data.Size().Bytes>>20), "MiB"))
 	return nil
 }

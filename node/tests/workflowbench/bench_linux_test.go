@@ -51,7 +51,7 @@ func TestThroughputAgainstDBOS(t *testing.T) {
 	if want := len(theirs) * round.runs * round.steps; steps != want {
 		t.Fatalf("DBOS has stored %d steps, want %d", steps, want)
 	}
-	testkit.Report(t, testkit.Measured("three-step runs", testkit.Median(ours[1:]), "/s").Against("DBOS", testkit.Median(theirs[1:])).AtLeast(1.7).Target(2))
+	testkit.Report(t, testkit.Measured("three-step runs", testkit.Median(ours[1:]), "/s").Against("DBOS", testkit.Median(theirs[1:])).AtLeast(2))
 }
 
 // Replay is quadratic, but must stay small compared with the writes. The times are those that the runs record.
@@ -115,7 +115,7 @@ func TestWaitingRuns(t *testing.T) {
 			request()
 			took = append(took, time.Since(began))
 		}
-		testkit.Report(t, testkit.Took(name, testkit.Median(took)).AtMost(0.45).Target(0.3))
+		testkit.Report(t, testkit.Took(name, testkit.Median(took)).AtMost(0.3))
 	}
 }
 

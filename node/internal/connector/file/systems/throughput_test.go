@@ -109,7 +109,7 @@ func compareThroughput(t *testing.T, s *site, settings spec, put string, referen
 		theirs, ours := testkit.Medians(3, func() float64 { return referenceRate(command, target) }, func() float64 { return ownRate(target, transfer) })
 		bound := 0.55
 		if s.folder == "smb-signed" { // the library signs with a slow AES-CMAC, and smbclient with AES-GMAC
-			bound = 0.35
+			bound = 0.45
 		}
 		testkit.Report(t, testkit.Measured(direction, ours, "MB/s").Against(filepath.Base(reference(command).Path), theirs).AtLeast(bound).Target(0.7))
 		testkit.Report(t, testkit.Measured(direction+": RSS growth", growth, "MB").Under(50))
