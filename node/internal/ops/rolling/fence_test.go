@@ -35,7 +35,8 @@ func TestFormerCoordinatorCannotOverwrite(t *testing.T) {
 		},
 		upgradeRecord: func(s Store, l *heldLease) error {
 			members := func(context.Context) ([]api.UpgradeMember, error) { return []api.UpgradeMember{{ID: "a"}}, nil }
-			return (&upgradeDriver{cfg: UpgradesConfig{Node: "former", Store: upgradeStore{Store: s}}, members: members}).poll(ctx, l)
+			cfg := UpgradesConfig{Node: "former", Store: upgradeStore{Store: s}, Topology: func(context.Context) api.Topology { return api.Topology{} }}
+			return (&upgradeDriver{cfg: cfg, members: members}).poll(ctx, l)
 		},
 	} {
 		for write := 1; write <= 2; write++ {
