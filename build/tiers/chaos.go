@@ -15,24 +15,33 @@ import (
 // Each suite can be run on its own.
 func chaos(flags []string) ([]suite, error) {
 	found, err := findTests(os.DirFS("."), "testkit.Chaos", "testkit.Seed", "testkit.Rand")
-	var suites []suite
+	var suites, last []suite
 	for _, p := range found {
 		if !slices.Contains(longest, p.dir) {
 			suites = append(suites, goSuite(p.dir, append(slices.Clone(flags), only(p.tests...)), "./"+p.dir))
 			continue
 		}
 		for _, test := range p.tests {
-			suites = append(suites, goSuite(p.dir+" "+test, append(slices.Clone(flags), only(test)), "./"+p.dir))
+			s := goSuite(p.dir+" "+test, append(slices.Clone(flags), only(test)), "./"+p.dir)
+			if s.exclusive = slices.Contains(needIdleMachine, test); s.exclusive {
+				s.env = append(s.env, "TMPDIR="+os.TempDir()) // no linker competes for the disk
+				last = append(last, s)
+			} else {
+				suites = append(suites, s)
+			}
 		}
 	}
 	components, _, raceErr := racePackages(os.DirFS("."))
 	python, pythonErr := pythonSuites(flags)
 	wine, wineErr := wineSuites(flags)
-	return slices.Concat(suites, mysqlSuites(flags), rabbitSuites(flags), python, wine, fullRaceSuites(flags, components)), errors.Join(err, raceErr, pythonErr, wineErr)
+	return slices.Concat(suites, mysqlSuites(flags), rabbitSuites(flags), python, fullRaceSuites(flags, components), wine, last), errors.Join(err, raceErr, pythonErr, wineErr)
 }
 
 // longest are the packages with one suite per test, because all of them could exceed the timeout.
 var longest = []string{"build/drill", "node/nodetest"}
+
+// needIdleMachine are the tests that send requests at a high fixed rate or allow little time for a reply.
+var needIdleMachine = []string{"TestNodesGoUnderLoad", "TestOlderClusterIsUpgraded"}
 
 // fullRaceSuites repeats, under the race detector, what the integration tier runs without it.
 func fullRaceSuites(flags, components []string) (suites []suite) {

@@ -12,6 +12,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"os/signal"
+	"runtime"
 	"strconv"
 	"syscall"
 
@@ -51,8 +52,11 @@ func run(args []string) (passed bool, err error) {
 		// These tiers log their measurements.
 		verbose: tier == testkit.Chaos || tier == testkit.Bench,
 	}
-	if !r.verbose {
-		r.parallel = 2 // one suite computes while another waits
+	if tier != testkit.Bench {
+		r.parallel = 2             // one suite computes while another waits
+		if tier == testkit.Chaos { // most of its suites wait for timeouts and leases
+			r.parallel, r.spare = 3*runtime.GOMAXPROCS(0), hasSpareCPU
+		}
 		if dir := memoryTempDir(); dir != "" {
 			defer func() { _ = os.RemoveAll(dir) }()
 			r.env = append(r.env, "TMPDIR="+dir)

@@ -27,6 +27,8 @@ type suite struct {
 	plain   bool                            // it prints text, and its exit status is one test
 	browser bool                            // all its tests use a browser, which allows a rerun
 	alone   func(pkg, test string) []string // the command that reruns one test
+
+	exclusive bool // no other suite may run at the same time
 }
 
 // race instruments everything except third-party code that only computes and is up to 30

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -27,6 +28,8 @@ type runner struct {
 	verbose  bool // the output of all tests is printed after each suite
 	parallel int  // how many suites run at a time; 0 means 1
 	report   report
+	// spare, if set, must report true before a suite starts beside others. It blocks while it measures.
+	spare func(context.Context) bool
 }
 
 // outcome is how a suite's command ended.
@@ -62,17 +65,35 @@ func (r *runner) run(ctx context.Context, tier string, suites []suite) bool {
 func (r *runner) runAll(ctx context.Context, suites []suite) []*outcome {
 	outcomes := make([]*outcome, len(suites))
 	var running errgroup.Group
-	running.SetLimit(max(r.parallel, 1))
+	var active atomic.Int32
+	limit := max(r.parallel, 1)
+	running.SetLimit(limit)
 	for i, s := range suites {
-		running.Go(func() error {
-			if s.missing == "" && ctx.Err() == nil {
+		if s.missing != "" {
+			continue
+		}
+		run := func() error {
+			defer active.Add(-1)
+			if ctx.Err() == nil {
 				fmt.Fprintf(r.out, "==> %s\n", s.name)
 				all, err := r.execute(ctx, s, s.command)
 				outcomes[i] = &outcome{all, err}
 				r.printLogs(all)
 			}
 			return nil
-		})
+		}
+		for r.spare != nil && active.Load() > 0 && ctx.Err() == nil {
+			if r.spare(ctx) && int(active.Load()) < limit {
+				break
+			}
+		}
+		active.Add(1)
+		if s.exclusive {
+			_ = running.Wait()
+			_ = run()
+		} else {
+			running.Go(run)
+		}
 	}
 	_ = running.Wait() // errors are in the outcomes
 	return outcomes
