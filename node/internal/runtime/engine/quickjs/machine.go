@@ -85,6 +85,7 @@ func start(l limits, closed func(error)) (*machine, error) {
 		return nil, err
 	}
 	m.vm, m.codec = vm, directjson.New(vm)
+	m.codec.Accelerate()
 	if err := m.registerDirect(); err != nil {
 		closed(vm.Close())
 		return nil, fmt.Errorf("register host function: %w", err)

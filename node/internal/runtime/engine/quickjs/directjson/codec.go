@@ -37,15 +37,21 @@ var supported = sync.OnceValue(func() bool {
 
 // Codec converts the values of one VM. Only the goroutine that runs the VM may use it.
 type Codec struct {
+	heap
 	vm     *quickjs.VM // nil: every conversion is declined
-	tls    *libc.TLS
-	ctx    uintptr
-	rt     uintptr
 	shapes shapes
 	values []value  // members of the objects that are being parsed
 	units  []uint16 // scratch space for a string
 	text   []byte   // scratch space for Stringify
 }
+
+// heap allocates and frees the values of one VM.
+type heap struct {
+	tls     *libc.TLS
+	ctx, rt uintptr
+}
+
+func heapOf(tls *libc.TLS, ctx uintptr) heap { return heap{tls, ctx, at[lib.TJSContext](ctx).Frt} }
 
 // wrapped has the layout of [quickjs.Value].
 type wrapped struct {
@@ -60,10 +66,7 @@ func New(vm *quickjs.VM) *Codec {
 	}
 	fields := reflect.ValueOf(vm).Elem()
 	runtime := fields.FieldByName("runtime").Elem()
-	return &Codec{
-		vm: vm, tls: (*libc.TLS)(runtime.FieldByName("tls").UnsafePointer()),
-		ctx: uintptr(fields.FieldByName("cContext").Uint()), rt: uintptr(runtime.FieldByName("cRuntime").Uint()),
-	}
+	return &Codec{vm: vm, heap: heapOf((*libc.TLS)(runtime.FieldByName("tls").UnsafePointer()), uintptr(fields.FieldByName("cContext").Uint()))}
 }
 
 // Close frees the values that the codec caches in the VM.
@@ -75,7 +78,7 @@ func (c *Codec) wrap(v value) quickjs.Value {
 
 func unwrap(v quickjs.Value) value { return (*wrapped)(unsafe.Pointer(&v)).v }
 
-func (c *Codec) free(v value) { lib.XFreeValue(c.tls, c.ctx, v) }
+func (h heap) free(v value) { lib.XFreeValue(h.tls, h.ctx, v) }
 
 // dropException discards the out-of-memory error that a failed engine function has thrown.
-func (c *Codec) dropException() { c.free(lib.XJS_GetException(c.tls, c.ctx)) }
+func (h heap) dropException() { h.free(lib.XJS_GetException(h.tls, h.ctx)) }

@@ -24,6 +24,8 @@ const (
 	integerAtom  = 1 << 31 // an atom with this bit is an array index
 	flagBits     = 26      // shift of the flags in a shape property's first word
 	fastArrayBit = 0x10    // of an object's first flag byte
+
+	nativeOffset = unsafe.Offsetof(lib.TJSObject{}.Fu) + unsafe.Sizeof(uintptr(0)) // of a native function's code, after its realm
 )
 
 func at[T any](address uintptr) *T { return (*T)(unsafe.Add(nil, address)) }
@@ -58,6 +60,18 @@ type elements struct {
 
 func elementsOf(o *lib.TJSObject) *elements { return (*elements)(unsafe.Pointer(&o.Fu)) }
 
+// denseElements returns the elements of an array that stores them consecutively; nil for other values.
+func denseElements(v value) []value {
+	if v.Ftag != lib.EJS_TAG_OBJECT {
+		return nil
+	}
+	o := at[lib.TJSObject](address(v))
+	if o.Fclass_id != lib.EJS_CLASS_ARRAY || o.F__ccgo16&fastArrayBit == 0 {
+		return nil
+	}
+	return unsafe.Slice(at[value](elementsOf(o).values), elementsOf(o).count)
+}
+
 // properties lists the keys and flags of a shape, in insertion order. A deleted one has atom 0.
 func properties(shape uintptr) []lib.TJSShapeProperty {
 	s := at[lib.TJSShape](shape)
@@ -74,8 +88,17 @@ func characters(s uintptr) (narrow []byte, wide []uint16) {
 	return nil, unsafe.Slice(at[uint16](s+stringHeader), word&^wideBit)
 }
 
+// latin1 returns the content of a flat string with one byte per character; nil for other values.
+func latin1(v value) []byte {
+	if v.Ftag != lib.EJS_TAG_STRING {
+		return nil
+	}
+	narrow, _ := characters(address(v))
+	return narrow
+}
+
 // allocString allocates a string of n characters for the caller to fill; 0 if memory is exhausted.
-func (c *Codec) allocString(n int, wide bool) uintptr {
+func (h heap) allocString(n int, wide bool) uintptr {
 	if n > maxString {
 		return 0
 	}
@@ -83,7 +106,7 @@ func (c *Codec) allocString(n int, wide bool) uintptr {
 	if wide {
 		size, word = 2*uintptr(n), word|wideBit
 	}
-	s := lib.Xjs_malloc_rt(c.tls, c.rt, uint64(stringHeader+size))
+	s := lib.Xjs_malloc_rt(h.tls, h.rt, uint64(stringHeader+size))
 	if s == 0 {
 		return 0
 	}
@@ -107,18 +130,23 @@ func (c *Codec) available() uint64 {
 	return state.Fmalloc_limit - min(state.Fmalloc_size, state.Fmalloc_limit)
 }
 
+// reserve raises the capacity of a new array; false if memory is exhausted.
+func (h heap) reserve(array value, capacity uint32) bool {
+	e := elementsOf(at[lib.TJSObject](address(array)))
+	grown := lib.Xjs_realloc_rt(h.tls, h.rt, e.values, uint64(capacity)*valueSize)
+	if grown != 0 {
+		e.values, e.capacity = grown, capacity
+	}
+	return grown != 0
+}
+
 // push appends v to a new array and takes ownership of it, also on failure.
-func (c *Codec) push(array, v value) bool {
+func (h heap) push(array, v value) bool {
 	o := at[lib.TJSObject](address(array))
 	e := elementsOf(o)
-	if e.count == e.capacity {
-		capacity := e.capacity + e.capacity/2 + 1
-		grown := lib.Xjs_realloc_rt(c.tls, c.rt, e.values, uint64(capacity)*valueSize)
-		if grown == 0 {
-			c.free(v)
-			return false
-		}
-		e.values, e.capacity = grown, capacity
+	if e.count == e.capacity && !h.reserve(array, e.capacity+e.capacity/2+1) {
+		h.free(v)
+		return false
 	}
 	*at[value](e.values + uintptr(uint64(e.count)*valueSize)) = v
 	e.count++

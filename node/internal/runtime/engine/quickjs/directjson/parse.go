@@ -10,14 +10,20 @@ import (
 // Parse returns an array whose only element is what JSON.parse makes of data; the caller owns
 // it. Parse declines invalid JSON, invalid UTF-8, nesting deeper than 200 levels and values
 // that exceed the VM's memory limit.
-func (c *Codec) Parse(data []byte) (list quickjs.Value, ok bool) {
+func (c *Codec) Parse(data []byte) (list quickjs.Value, ok bool) { return c.parse(data, false) }
+
+// ParseExact is [Codec.Parse] that also declines numbers whose digits a script could change: those with
+// an exponent, a fraction that ends in zero, or more than 15 characters.
+func (c *Codec) ParseExact(data []byte) (list quickjs.Value, ok bool) { return c.parse(data, true) }
+
+func (c *Codec) parse(data []byte, exact bool) (list quickjs.Value, ok bool) {
 	if c.vm == nil {
 		return quickjs.UndefinedValue, false
 	}
 	if c.shapes.entries >= maxEntries {
 		c.forgetShapes()
 	}
-	p := parser{Codec: c, data: data}
+	p := parser{Codec: c, data: data, exact: exact}
 	array := lib.XJS_NewArray(c.tls, c.ctx)
 	if !failed(array) {
 		v, parsed := p.value(0)
@@ -37,8 +43,9 @@ func (c *Codec) Parse(data []byte) (list quickjs.Value, ok bool) {
 // parser reads one text. A method that fails has freed everything that it allocated.
 type parser struct {
 	*Codec
-	data []byte
-	at   int
+	data  []byte
+	at    int
+	exact bool // see ParseExact
 }
 
 func isSpace(b byte) bool { return b == ' ' || b == '\n' || b == '\r' || b == '\t' }

@@ -3,7 +3,9 @@
 package directjson
 
 import (
+	"encoding/binary"
 	"math"
+	"math/bits"
 	"strconv"
 	"strings"
 	"unicode/utf16"
@@ -17,6 +19,14 @@ func plain[C byte | uint16](c C) bool { return c-' ' < utf8.RuneSelf-' ' && c !=
 
 // plainEnd returns the index of the first byte at or after from that is not plain.
 func plainEnd(data []byte, from int) int {
+	const ones, highs = 0x0101010101010101, 0x8080808080808080
+	for ; from+8 <= len(data); from += 8 {
+		// A subtraction sets the high bit of a control character, quote or backslash, and borrows only from later bytes.
+		word := binary.LittleEndian.Uint64(data[from:])
+		if found := (word | (word - ' '*ones) | ((word ^ '"'*ones) - ones) | ((word ^ '\\'*ones) - ones)) & highs; found != 0 {
+			return from + bits.TrailingZeros64(found)/8
+		}
+	}
 	for from < len(data) && plain(data[from]) {
 		from++
 	}
@@ -116,6 +126,9 @@ func (p *parser) number() (value, bool) {
 	if exponent {
 		_ = p.acceptText("+") || p.acceptText("-")
 		p.digits(0)
+	}
+	if p.exact && (exponent || p.at-start > exactDigits || fraction > 0 && p.data[p.at-1] == '0') {
+		return value{}, false
 	}
 	if exponent || whole+fraction > exactDigits {
 		f, err := strconv.ParseFloat(string(p.data[start:p.at]), 64)

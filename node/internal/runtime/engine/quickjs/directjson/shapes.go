@@ -116,8 +116,8 @@ func (c *Codec) defineAll(object value, k *key, values []value) bool {
 }
 
 // define takes ownership of v, also on failure.
-func (c *Codec) define(object value, atom lib.TJSAtom, v value) bool {
-	return lib.XJS_DefinePropertyValue(c.tls, c.ctx, object, atom, v, lib.MJS_PROP_C_W_E) > 0
+func (h heap) define(object value, atom lib.TJSAtom, v value) bool {
+	return lib.XJS_DefinePropertyValue(h.tls, h.ctx, object, atom, v, lib.MJS_PROP_C_W_E) > 0
 }
 
 func (c *Codec) freeAll(values []value) {

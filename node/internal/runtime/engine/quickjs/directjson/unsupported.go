@@ -18,3 +18,9 @@ func (*Codec) Parse([]byte) (list quickjs.Value, ok bool) { return quickjs.Undef
 
 // Stringify declines.
 func (*Codec) Stringify(quickjs.Value) (text []byte, ok bool) { return nil, false }
+
+// ParseExact declines.
+func (*Codec) ParseExact([]byte) (quickjs.Value, bool) { return quickjs.UndefinedValue, false }
+
+// Accelerate does nothing.
+func (*Codec) Accelerate() {}
