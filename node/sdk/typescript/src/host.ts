@@ -12,8 +12,8 @@ interface Bridge {
   __signalbox_direct?: (op: string, args: unknown) => Answer | undefined;
   /** Hands the result of the running call to the node. Returns false if it is not plain data. */
   __signalbox_result?: (result: unknown) => boolean;
-  /** Runs sql.one, or sql.query and gives its rows only, with the JSON of the parameters or "". */
-  __signalbox_query?: (one: boolean, connection: string, sql: string, params: string) => Answer;
+  /** Runs sql.one, or sql.query and gives its rows only, with the parameters as a value or else as JSON. Returns undefined, without running it, if the value is not plain data. */
+  __signalbox_query?: (one: boolean, connection: string, sql: string, params: object | undefined, json: string) => Answer | undefined;
   /** Calculates with two decimal numbers; "" means that the operation must be run in the usual way, which also tells what is wrong. */
   __signalbox_calculate?: (op: string, a: string, b: string, scale: number) => string;
 }
@@ -83,7 +83,7 @@ let current: Host = nodeHost;
 
 /** Runs sql.one in the node and gives its row or null, or sql.query and gives its rows. */
 export const nodeQuery = (one: boolean, connection: string, sql: string, params: object | undefined): unknown =>
-  open(ask!(one, connection, sql, params === undefined ? "" : JSON.stringify(params) ?? ""));
+  open(ask!(one, connection, sql, params, "") ?? ask!(one, connection, sql, undefined, JSON.stringify(params) ?? "")!);
 
 /** Calculates in the node; undefined while another host is behind the library. */
 export let calculate = reckon;

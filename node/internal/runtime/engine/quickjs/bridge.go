@@ -61,6 +61,21 @@ func (m *machine) holdResult(result quickjs.Value) bool {
 	return ok
 }
 
+// input is toScript for the input of a call. Most inputs need no separate pass for their depth and numbers.
+func (m *machine) input(data []byte) (quickjs.Value, error) {
+	if list, ok := m.codec.ParseExact(data); ok {
+		return list, nil
+	}
+	found, err := ordered.Inspect(data, 0)
+	if err != nil {
+		return quickjs.UndefinedValue, err
+	}
+	if found.Styled {
+		m.digits.keep("", data)
+	}
+	return m.toScript(data, found), nil
+}
+
 // toScript converts JSON to a value that the receiver owns: an array with the parsed value as its
 // only element, or else text for the script to parse.
 func (m *machine) toScript(data []byte, found ordered.Findings) quickjs.Value {
@@ -81,13 +96,20 @@ func (m *machine) text(s string) quickjs.Value {
 	return value
 }
 
-// query runs sql.one, or sql.query, of whose result the rows are enough; the JSON of its
-// parameters is empty when it has none.
-func (m *machine) query(one bool, connection, sql, params string) quickjs.Value {
+// query runs sql.one, or sql.query, of whose result the rows are enough. Its parameters, if any,
+// are a value or JSON. If the codec declines the value, it runs nothing and returns undefined.
+func (m *machine) query(one bool, connection, sql string, value quickjs.Value, text string) quickjs.Value {
+	params := []byte(text)
+	if !value.IsUndefined() {
+		var ok bool
+		if params, ok = m.codec.Stringify(value); !ok {
+			return quickjs.UndefinedValue
+		}
+	}
 	args := make([]byte, 0, len(connection)+len(sql)+len(params)+50)
 	args = ordered.AppendText(append(args, `{"connection":`...), connection)
 	args = ordered.AppendText(append(args, `,"sql":`...), sql)
-	if params != "" {
+	if len(params) > 0 {
 		args = append(append(args, `,"params":`...), params...)
 	}
 	args = append(args, '}')

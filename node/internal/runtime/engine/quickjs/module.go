@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/node/service"
 )
 
@@ -74,14 +73,10 @@ func (s *deployed) Spec() service.Spec { return s.spec }
 
 // Handle implements [service.Service].
 func (s *deployed) Handle(ctx context.Context, c *service.Call) ([]byte, error) {
-	numbers, err := ordered.Inspect(c.Input, 0)
-	if err != nil {
-		return nil, service.Errorf(http.StatusBadRequest, service.CodeInvalid, "invalid input for %s: %v", s.spec.Name, err)
-	}
 	if most := s.MaxInput(); int64(len(c.Input)) > most {
 		return nil, service.Errorf(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "the input of %s is %d bytes; the limit for a %d MiB virtual machine is %d", s.spec.Name, len(c.Input), s.module.engine.cfg.MemoryPerVM>>20, most)
 	}
-	t := &task{module: s.module, ctx: ctx, call: c, name: s.spec.Name, numbers: numbers}
+	t := &task{module: s.module, ctx: ctx, call: c, name: s.spec.Name}
 	leave, err := s.admit(ctx, t)
 	if err != nil {
 		return nil, err

@@ -14,7 +14,6 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/library"
-	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/node/service"
 )
 
@@ -24,11 +23,11 @@ type task struct {
 	ctx       context.Context //nolint:containedctx // a task is the call
 	call      *service.Call
 	name      string
-	numbers   ordered.Findings // of the input
-	digits    digits           // once the script has answered
-	result    []byte           // stands for an answer of heldMark
-	causes    []error          // of the errors that host operations gave to the script
-	spoilt    bool             // the machine must not be used again
+	invalid   *service.Error // why the input was not passed to the script
+	digits    digits         // once the script has answered
+	result    []byte         // stands for an answer of heldMark
+	causes    []error        // of the errors that host operations gave to the script
+	spoilt    bool           // the machine must not be used again
 	stride    stride
 	ticket    *ticket
 	machine   *machine    // set by run
@@ -51,13 +50,14 @@ func (t *task) run(m *machine) (string, error) {
 		m.fresh = false
 		t.module.booted.Store(m.size())
 	}
-	t.machine, m.settle = m, t.host
 	m.digits = digits{}
-	if t.numbers.Styled {
-		m.digits.keep("", t.call.Input)
+	input, err := m.input(t.call.Input)
+	if err != nil {
+		t.invalid = service.Errorf(http.StatusBadRequest, service.CodeInvalid, "invalid input for %s: %v", t.name, err)
+		return "", nil
 	}
-	input := m.toScript(t.call.Input, t.numbers)
 	defer input.Free()
+	t.machine, m.settle = m, t.host
 	answer, err := m.perform(t.name, t.call.CID, t.call.Channel, input)
 	t.digits, m.digits = m.digits, digits{}
 	t.result, m.result = m.result, nil
@@ -157,6 +157,9 @@ func (t *task) outcome(answer string, err error) ([]byte, *service.Error) {
 		e := t.ended()
 		e.Stack = t.module.mapper.stack(interruptedAt(answer, err))
 		return nil, e
+	}
+	if t.invalid != nil {
+		return nil, t.invalid
 	}
 	if err != nil {
 		t.spoilt = true
