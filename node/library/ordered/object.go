@@ -31,6 +31,9 @@ func Of(pairs ...any) *Object {
 	return o
 }
 
+// WithStorage returns an empty object that stores its members in these slices until they are full.
+func WithStorage(keys []string, vals []any) Object { return Object{keys: keys[:0], vals: vals[:0]} }
+
 // Len is the number of keys.
 func (o *Object) Len() int { return len(o.keys) }
 

@@ -29,6 +29,18 @@ func Parse(doc []byte, o ParseOptions) (*ordered.Object, error) {
 type mapper struct {
 	preserve, trim bool
 	arrays         map[string][]path // by the last name of the path
+
+	objects slab[ordered.Object]
+	keys    slab[string]
+	vals    slab[any]
+}
+
+// object returns an empty object for about n members. A large n is usually one repeated element.
+func (m *mapper) object(n int) *ordered.Object {
+	n = min(n, 8)
+	obj := &m.objects.take(1)[0]
+	*obj = ordered.WithStorage(m.keys.take(n), m.vals.take(n))
+	return obj
 }
 
 // path is a pattern of Arrays.
@@ -75,7 +87,7 @@ func (m *mapper) value(n *node) any {
 	if elements == 0 && len(n.attrs) == 0 {
 		return m.string(n.content())
 	}
-	obj := &ordered.Object{}
+	obj := m.object(len(n.attrs) + max(elements, 1))
 	for _, a := range n.attrs {
 		obj.Set(a.name.attributeKey(), m.string(a.val))
 	}
