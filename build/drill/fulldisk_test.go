@@ -236,8 +236,15 @@ func (d *diskDrill) fillWhileStopped() {
 func (d *diskDrill) upgradeWhenFull() {
 	d.fill()
 	for _, b := range d.fleet.Boxes {
+		// One member of a group can still be writable, and then deletes its write-ahead logs when it stops.
+		// That release has no reserve, so nothing can open its files if another program takes this space.
+		if len(d.fleet.Boxes) > 1 {
+			b.FillDisk()
+		}
 		_ = b.Stop() // it may report the full disk
-		b.FillDisk()
+		if len(d.fleet.Boxes) == 1 {
+			b.FillDisk()
+		}
 	}
 	d.logDisks()
 	d.fleet.Upgrade(builder.Binary(d.t))
