@@ -1,6 +1,7 @@
 package app
 
 import (
+	"context"
 	"crypto/tls"
 	"net/http"
 
@@ -32,4 +33,10 @@ func (a *App) Intercept(id string, through func(*http.Request, http.RoundTripper
 	c.way.base = &http.Transport{TLSNextProto: map[string]func(string, *tls.Conn) http.RoundTripper{}}
 	c.way.base.RegisterProtocol("https", interceptor(func(r *http.Request) (*http.Response, error) { return through(r, next) }))
 	return next.close
+}
+
+// Reject reports that a cluster has rejected a token.
+func (a *App) Reject(ctx context.Context, id, token string) {
+	c, _ := a.conn(id)
+	c.refused(ctx, token, "")
 }

@@ -154,3 +154,35 @@ func TestTokenIsReplacedBeforeItIsRevoked(t *testing.T) {
 	ok[client.Me](r, afterRevocation)
 	ok[client.Me](r, r.do("GET", path+"/v1/me", nil))
 }
+
+// observedRing calls a function once, before it stores the next credential.
+type observedRing struct {
+	*ring
+	beforeSet atomic.Pointer[func()]
+}
+
+func (r *observedRing) Set(name, secret string) error {
+	if f := r.beforeSet.Swap(nil); f != nil {
+		(*f)()
+	}
+	return r.ring.Set(name, secret)
+}
+
+func TestRejectionOfTheOldTokenKeepsANewSignIn(t *testing.T) {
+	t.Parallel()
+	n := nodetest.Start(t, nodetest.Options{})
+	addAda(t, n)
+	keys := &observedRing{ring: newRing()}
+	r := start(t, "", keys)
+	id := r.add(n.Link, nil).ID
+	path := "/api/clusters/" + id
+	ok[api.Cluster](r, r.do("POST", path+"/sign-in", api.SignIn{Token: n.Token}))
+	var stale sync.WaitGroup
+	keys.beforeSet.Store(new(func() {
+		stale.Go(func() { r.app.Reject(t.Context(), id, n.Token) })
+		<-time.After(100 * time.Millisecond) // a slow key ring is the subject
+	}))
+	ok[api.Cluster](r, r.do("POST", path+"/sign-in", api.SignIn{Account: "ada", Password: password}))
+	stale.Wait()
+	ok[client.Me](r, r.do("GET", path+"/v1/me", nil))
+}

@@ -284,6 +284,14 @@ func (c *conn) refused(ctx context.Context, token, detail string) {
 		c.renewIfDue(ctx, token)
 		return
 	}
+	c.signing.Lock() // a sign-in may be storing the token's successor
+	defer c.signing.Unlock()
+	c.mu.Lock()
+	current = c.cred != nil && c.cred.Token == token
+	c.mu.Unlock()
+	if !current {
+		return
+	}
 	if detail == "" {
 		detail = "the cluster no longer accepts the credential"
 	}
