@@ -221,8 +221,21 @@ func (b *Buffer) formerName(r *record) string {
 	if r.channel == "" || r.channel == b.history.Name {
 		return ""
 	}
-	name, _ := json.Marshal(r.channel) // a string cannot fail
-	return `"channel":` + string(name) + ","
+	return channelField(r.channel) + ","
+}
+
+func channelField(name string) string {
+	quoted, _ := json.Marshal(name) // a string cannot fail
+	return `"channel":` + string(quoted)
+}
+
+// WithFormerName adds the name under which a message's readings were read, unless it has one.
+func WithFormerName(body []byte, name string) []byte {
+	var fields struct{ Channel *string }
+	if json.Unmarshal(body, &fields) != nil || fields.Channel != nil {
+		return body
+	}
+	return withField(bytes.TrimSpace(body), channelField(name))
 }
 
 // take returns the readings of the oldest message that is complete and not yet delivered.

@@ -32,7 +32,7 @@ type Letter struct {
 	At        time.Time `json:"-"` // of the last delivery; a resend does not change it
 	Orphaned  bool      `json:"-"` // its channel has been deleted
 
-	Channel   string   `json:"channel"` // the channel's name when the message failed
+	Channel   string   `json:"channel"` // the channel's current name, or else its last known one
 	Transport string   `json:"transport"`
 	Source    string   `json:"source"` // the message ID, possibly truncated
 	Service   string   `json:"service"`
@@ -49,6 +49,9 @@ type Letter struct {
 	Size      int64    `json:"size"`               // of the body, in bytes
 	HasBody   bool     `json:"has_body"`           // false for an oversized message whose source withheld it
 	Parts     int      `json:"parts,omitempty"`    // additional rows that hold the rest of a large message
+
+	// FormerChannel is the channel's name when the message failed, if it has been renamed since.
+	FormerChannel string `json:"former_channel,omitempty"`
 
 	// Keys are the business keys of the last attempt, as many as fit into the summary.
 	Keys []trace.Key `json:"keys,omitempty"`

@@ -154,6 +154,9 @@ func (s *Store) decodeRow(row odb.DeadLetter) Letter {
 		return l
 	}
 	name := s.channelName(l.ChannelID)
+	if name != "" && name != l.Channel {
+		l.FormerChannel = cmp.Or(l.FormerChannel, l.Channel)
+	}
 	l.Channel, l.Orphaned = cmp.Or(name, l.Channel), name == ""
 	return l
 }

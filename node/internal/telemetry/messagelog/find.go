@@ -32,7 +32,7 @@ type listQuery struct {
 
 	OmitLetters bool `json:"omit_letters,omitempty"` // omit dead letters, and the attempts that led to them
 
-	omitRejectedCalls bool // omit rejected messages whose caller received the error
+	omitRetriedBySender bool // see isRetriedBySender
 }
 
 // nodePage is one node's response to a [listQuery].

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector/readings"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
@@ -226,6 +227,12 @@ func (q *listQuery) matchesMessage(m api.Message) bool {
 		(q.Invoked == "" || m.Service == q.Invoked || slices.ContainsFunc(m.Phases, ran))
 }
 
+// isRetriedBySender reports whether m was rejected to its caller, or was left in a device's buffer. The buffer
+// can deliver it under another identity, after a rename or in another batch.
+func isRetriedBySender(m api.Message) bool {
+	return m.Outcome == outcomes[outcomeRefused] && m.State == api.MessageRefused || m.State == api.MessageRetrying && readings.Buffered(m.Transport)
+}
+
 // messages returns a page with one row per message. It reads pages of attempts until the page is
 // full or [maxScanTime] has passed.
 func (l *Log) messages(ctx context.Context, q listQuery) (api.Messages, error) {
@@ -253,7 +260,7 @@ func (l *Log) messages(ctx context.Context, q listQuery) (api.Messages, error) {
 			if !isListedAttempt(m, all[m.Identity], out.Coverage) || q.Unresolved && m.State != api.MessageFailed {
 				continue
 			}
-			if !q.matchesMessage(m) || q.omitRejectedCalls && m.Outcome == outcomes[outcomeRefused] && m.State == api.MessageRefused {
+			if !q.matchesMessage(m) || q.omitRetriedBySender && isRetriedBySender(m) {
 				continue
 			}
 			if len(out.Items) == want {

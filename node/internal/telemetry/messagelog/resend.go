@@ -178,7 +178,7 @@ func (l *Log) selectMessages(ctx context.Context, q api.MessageQuery) (api.Messa
 	}
 	after, end, _ := strings.Cut(q.After, "~")
 	q.After = after
-	all := listQuery{MessageQuery: q, Content: true, omitRejectedCalls: byDefault}
+	all := listQuery{MessageQuery: q, Content: true, omitRetriedBySender: byDefault}
 	if us, err := strconv.ParseInt(end, 36, 64); err == nil {
 		q.To = time.UnixMicro(us)
 	} else if q.To.IsZero() {

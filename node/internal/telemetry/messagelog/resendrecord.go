@@ -9,6 +9,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/readings"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -48,6 +49,11 @@ func (l *Log) LetterContent(ctx context.Context, key string) (api.MessageContent
 func (l *Log) redeliver(ctx context.Context, claim *deadletter.Claim, d *connector.Delivery) (Deliver, time.Duration, error) {
 	s := l.cfg.Sender
 	if claim.Record == nil {
+		if claim.FormerChannel != "" && readings.Buffered(claim.Transport) { // the name identifies the device
+			renamed := *d
+			renamed.Body = readings.WithFormerName(d.Body, claim.FormerChannel)
+			d = &renamed
+		}
 		return s.Sources().Redeliver(ctx, claim.ChannelID, d)
 	}
 	name := claim.Service
