@@ -55,6 +55,11 @@ func TestHL7Guide(t *testing.T) {
 	followConnectionGuide(t, "hl7.md", "2575", port, "mllp_send", listening+"mllp_send", "signalbox messages", listed+"signalbox messages")
 }
 
+func TestReadingsGuide(t *testing.T) {
+	t.Parallel()
+	followConnectionGuide(t, "readings.md", "port: 5020", fmt.Sprint("port: ", testservers.Modbus(t).Port), "grep °C;", "grep °C || ((SECONDS > 60));")
+}
+
 func TestModbusGuide(t *testing.T) {
 	t.Parallel()
 	followConnectionGuide(t, "modbus.md", "port=5020", fmt.Sprint("port=", testservers.Modbus(t).Port))
