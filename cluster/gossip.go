@@ -58,6 +58,7 @@ type Gossip struct {
 	addr      string // host:port that others reach it by
 	transport *transport
 	list      *memberlist.Memberlist
+	created   atomic.Bool // list is set; memberlist delivers messages before that
 	hints     memberlist.TransmitLimitedQueue
 	started   time.Time
 	wake      chan struct{} // events wait
@@ -120,6 +121,7 @@ func NewGossip(cfg GossipConfig) (*Gossip, error) {
 	if g.list, err = memberlist.Create(conf); err != nil {
 		return nil, errors.Join(fmt.Errorf("start gossip: %w", err), g.transport.Shutdown())
 	}
+	g.created.Store(true)
 	return g, nil
 }
 

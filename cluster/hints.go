@@ -68,6 +68,9 @@ func (g *Gossip) peers() []memberlist.Node {
 }
 
 func (g *Gossip) send(to *memberlist.Node, msg []byte) {
+	if !g.created.Load() {
+		return
+	}
 	if err := g.list.SendBestEffort(to, msg); err != nil {
 		g.log.Debug("cannot send gossip message", "to", nodeAddress(to), "error", err)
 	}
