@@ -62,7 +62,7 @@ func (t *tx) durable(work func(*durableTx) error) error {
 // changeDurable is [DB.change] within the limit on sessions. It flushes deferred writes.
 func (db *DB) changeDurable(ctx context.Context, op, key string, work func(*durableTx) error) error {
 	return db.writeSlots.run(ctx, op, key, func() error {
-		return db.change(ctx, op, key, func(t *tx) error {
+		return db.change(withBriefLocks(ctx), op, key, func(t *tx) error {
 			if err := t.durable(work); err != nil {
 				return err
 			}

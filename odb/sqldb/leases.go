@@ -25,7 +25,7 @@ func (db *DB) TakeLease(ctx context.Context, name, holder string, ttl time.Durat
 	if err := checkLease(op, l, ttl); err != nil {
 		return odb.Lease{}, err
 	}
-	err := db.change(ctx, op, name, func(t *tx) error {
+	err := db.change(withBriefLocks(ctx), op, name, func(t *tx) error {
 		if err := t.hold(holdLease, name); err != nil {
 			return err
 		}
@@ -99,7 +99,7 @@ func (db *DB) RenewLease(ctx context.Context, l odb.Lease, ttl time.Duration) (o
 		return odb.Lease{}, err
 	}
 	var now odb.Lease
-	err := db.change(ctx, op, l.Name, func(t *tx) error {
+	err := db.change(withBriefLocks(ctx), op, l.Name, func(t *tx) error {
 		if err := t.hold(holdLease, l.Name); err != nil {
 			return err
 		}
@@ -132,7 +132,7 @@ func (db *DB) ReadLease(ctx context.Context, name string) (odb.Lease, error) {
 
 // ReleaseLease gives a lease up at once; releasing a lost one does nothing.
 func (db *DB) ReleaseLease(ctx context.Context, l odb.Lease) error {
-	return db.change(ctx, "release lease", l.Name, func(t *tx) error {
+	return db.change(withBriefLocks(ctx), "release lease", l.Name, func(t *tx) error {
 		release := releaseLease
 		if strings.HasPrefix(l.Name, odb.LockPrefix) {
 			release = releaseLock

@@ -56,6 +56,17 @@ func (c mysqlConns) connect(ctx context.Context) (sqldriver.Conn, error) {
 // part for a comment. idle_write_transaction_timeout would miss an UPDATE that only locks a row.
 const freeHanging = "; SET @signalbox = 1 /*M!100301 , SESSION idle_transaction_timeout = 60 */ /*!80000 , SESSION wait_timeout = 60 */"
 
+// freeHangingSoon replaces freeHanging during a transaction whose context is from [withBriefLocks].
+const freeHangingSoon = "; SET @signalbox = 1 /*M!100301 , SESSION idle_transaction_timeout = 10 */ /*!80000 , SESSION wait_timeout = 10 */"
+
+type briefLocksKey struct{}
+
+// withBriefLocks marks a writing transaction whose locks other nodes need in order to take over. It affects
+// MariaDB and MySQL; for PostgreSQL, the catalogue sets the timeout.
+func withBriefLocks(ctx context.Context) context.Context {
+	return context.WithValue(ctx, briefLocksKey{}, true)
+}
+
 // mysqlIdle is how long a session that writes is kept without use: less than freeHanging allows.
 const mysqlIdle = 45 * time.Second
 
@@ -114,21 +125,30 @@ func (c mysqlConn) IsValid() bool { return !c.of.over() && c.mysqlDriverConn.IsV
 
 // BeginTx implements driver.ConnBeginTx.
 func (c mysqlConn) BeginTx(ctx context.Context, opts sqldriver.TxOptions) (sqldriver.Tx, error) {
-	first := openingOf(ctx)
+	var first, last string // statements, each after a semicolon
+	if ctx.Value(briefLocksKey{}) != nil {
+		first, last = freeHangingSoon, freeHanging
+	}
+	if opening := openingOf(ctx); opening != "" {
+		first += "; " + opening
+	}
 	if first == "" || opts != (sqldriver.TxOptions{}) {
 		return c.mysqlDriverConn.BeginTx(ctx, opts)
 	}
-	if _, err := c.ExecContext(ctx, "START TRANSACTION; "+first, nil); err != nil {
-		if _, back := c.ExecContext(context.WithoutCancel(ctx), "ROLLBACK", nil); back != nil { // it may have begun
+	if _, err := c.ExecContext(ctx, "START TRANSACTION"+first, nil); err != nil {
+		if _, back := c.ExecContext(context.WithoutCancel(ctx), "ROLLBACK"+last, nil); back != nil { // it may have begun
 			_ = c.Close() // the error counts
 		}
 		return nil, err
 	}
-	return mysqlTx{c}, nil
+	return mysqlTx{c, last}, nil
 }
 
 // mysqlTx is a transaction of a mysqlConn.
-type mysqlTx struct{ c mysqlConn }
+type mysqlTx struct {
+	c    mysqlConn
+	last string // restores the settings of the session
+}
 
 // Commit implements driver.Tx.
 func (t mysqlTx) Commit() error { return t.end("COMMIT") }
@@ -137,6 +157,6 @@ func (t mysqlTx) Commit() error { return t.end("COMMIT") }
 func (t mysqlTx) Rollback() error { return t.end("ROLLBACK") }
 
 func (t mysqlTx) end(text string) error {
-	_, err := t.c.ExecContext(context.Background(), text, nil)
+	_, err := t.c.ExecContext(context.Background(), text+t.last, nil)
 	return err
 }

@@ -102,12 +102,18 @@ func serverFreesLocks(t *testing.T, s *testServer) {
 	}
 	var got string
 	db := s.store(t)
+	db.write.db.SetMaxOpenConns(1) // both queries must use one session
+	err := db.changeDurable(t.Context(), "test", "", func(d *durableTx) error { return d.sql.QueryRowContext(d.ctx, asked[0]).Scan(&got) })
+	if err != nil || got != "10" && got != "10s" {
+		t.Errorf("it frees the locks of queues after %s, %v; want 10 s", got, err)
+	}
 	if err := db.write.db.QueryRowContext(t.Context(), asked[0]).Scan(&got); err != nil || got != asked[1] {
 		t.Errorf("it does so after %s, %v; want %s", got, err, asked[1])
 	}
 	if !testkit.In(testkit.Chaos) {
 		return
 	}
+	db.write.db.SetMaxOpenConns(2)
 	soon := map[string]string{
 		"postgres": `SET idle_in_transaction_session_timeout = 1000`,
 		"mariadb":  `SET SESSION idle_transaction_timeout = 1`,
