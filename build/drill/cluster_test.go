@@ -32,6 +32,8 @@ type cluster struct {
 	nodes  []*node
 	files  string // a directory that all nodes may use
 
+	replicated bool // the kind of its ODB
+
 	// external is the systems that the nodes call. No fault affects it.
 	external    *http.ServeMux
 	externalURL string
@@ -55,7 +57,7 @@ type cluster struct {
 // newCluster starts three nodes that the binary itself has initialised and joined.
 func newCluster(t *testing.T, network *nodetest.Net, binary, odb string) *cluster {
 	t.Helper()
-	c := &cluster{t: t, binary: binary, net: network, files: t.TempDir(), processes: map[string][]*nodetest.Process{}}
+	c := &cluster{t: t, binary: binary, net: network, files: t.TempDir(), replicated: odb == "replicated", processes: map[string][]*nodetest.Process{}}
 	c.serveExternal()
 	t.Cleanup(c.checkLogs)
 	c.fleet = nodetest.NewFleet(t, nodetest.FleetConfig{

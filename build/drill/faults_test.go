@@ -93,8 +93,12 @@ func (r round) awaitFailover() {
 	lingered := time.After(r.linger)
 	survive := func() error { return r.progress(since, r.others(r.target)...) }
 	if testkit.In(testkit.Chaos) {
-		if err := poll(testkit.Patience, survive); err != nil {
-			r.t.Errorf("no failover from %s within %s:\n%v", r.target.Name, testkit.Patience, err)
+		limit := testkit.Patience
+		if !r.replicated {
+			limit += failoverLimit // a database server frees the target's lock on the configuration only after a minute
+		}
+		if err := poll(limit, survive); err != nil {
+			r.t.Errorf("no failover from %s within %s:\n%v", r.target.Name, limit, err)
 		}
 	} else if err := poll(failoverLimit, survive); err != nil {
 		r.logf("  no failover within %s:\n%v", failoverLimit, err)

@@ -31,7 +31,7 @@ func TestWorkflows(t *testing.T) {
 			d := orderDrill{newCluster(t, network, builder.Binary(t), odbFactory(t, network, kind)()), &ordersWorkload{}}
 			d.deploy(orderWorkflow(1))
 			resume := d.run(map[string]workload{"orders": d.orders, "config": &configWorkload{}})
-			d.injectFaults(kind == "replicated")
+			d.injectFaults()
 			parked, repeated := d.quiesce()
 			if parked == 0 || repeated == 0 {
 				t.Error("the faults must both park and repeat steps")
@@ -71,7 +71,7 @@ func (d orderDrill) submit(orders int) {
 	clients.Wait()
 }
 
-func (d orderDrill) injectFaults(replicated bool) {
+func (d orderDrill) injectFaults() {
 	rng, shop := testkit.Rand(d.t), d.orders.shop
 	shop.locked(func() { shop.lossy = true })
 	defer shop.locked(func() { shop.lossy = false })
@@ -100,7 +100,7 @@ func (d orderDrill) injectFaults(replicated bool) {
 		{"kill -9 of all nodes", false, 0, func(r round) { r.kill(r.nodes...); r.start(r.nodes...) }},
 	} {
 		r := round{cluster: d.cluster, target: d.nodes[rng.IntN(len(d.nodes))], rng: rng, linger: f.linger}
-		if f.leader && replicated {
+		if f.leader && d.replicated {
 			r.target = d.leader()
 		}
 		d.during(f.name, r.target, func() { f.inject(r) })
