@@ -89,7 +89,7 @@ func order(s *scenario) {
 func bulk(s *scenario) {
 	count := cmp.Or(s.Bulk, 150)
 	if s.Full {
-		count = 10_000
+		count = cmp.Or(s.FullBulk, 10_000)
 	}
 	s.open(Spec{"max_in_flight": 16})
 	var messages []int

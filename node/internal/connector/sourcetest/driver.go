@@ -30,6 +30,8 @@ type Driver struct {
 	Partners bool
 	// Bulk is the number of messages in the bulk scenario without Full; 0 means 150.
 	Bulk int
+	// FullBulk is that number with Full; 0 means 10,000.
+	FullBulk int
 	// Server is the server of all queues; nil if there is none.
 	Server Server
 	// Settings are added to each node's node.toml.

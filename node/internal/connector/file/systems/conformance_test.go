@@ -28,6 +28,9 @@ func TestConformance(t *testing.T) {
 			if kind == "folder" {
 				d.Settings, after = map[string]string{"file_roots": s.root}, "keep"
 			}
+			if kind == "smb" || kind == "ftps" { // 10,000 files take four to eight minutes
+				d.FullBulk = 2500
+			}
 			d.Single = kind == "folder" || kind == "s3" || kind == "smb"
 			d.ClaimsUntilRemoved = !d.Single
 			d.NewQueue = func(t *testing.T, env sourcetest.Env) sourcetest.Queue { return s.queue(t, env, after) }
