@@ -67,7 +67,7 @@ func TestModbusGuide(t *testing.T) {
 
 func TestOPCUAGuide(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
-	t.Parallel()
+	// Not parallel: beside the build of TestServicesInGo, the server can take over a minute to start.
 	server, fingerprint := testservers.OPCUA(t)
 	followConnectionGuide(t, "opcua.md", "port=4840", fmt.Sprint("port=", server.Port), "$FINGERPRINT", fingerprint)
 }

@@ -107,12 +107,8 @@ func TestNodeIsDrainedDuringUpgrade(t *testing.T) {
 }
 
 func TestTestedNodeRestartsAfterMigration(t *testing.T) {
-	overlay, later := filepath.Join(filepath.Dir(next.program(t)), "overlay.json"), filepath.Join(t.TempDir(), "later")
+	later := next.program(t)
 	t.Parallel()
-	flags := "-s -w -X signalbox.internal/odb/sqldb.placeholder=yes"
-	if out, err := testkit.Go(t, "build", "-overlay", overlay, "-ldflags", flags, "-o", later, "signalbox.internal/node/cmd/signalbox").CombinedOutput(); err != nil {
-		t.Fatalf("build a later release: %v\n%s", err, out)
-	}
 	c := startSigned(t, "")
 	wait := c.upgradeInBackground(c.signed(later))
 	c.awaitState(api.MemberTested)

@@ -14,7 +14,11 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/odb/sqldb"
 )
+
+// laterSchema is the schema of a [laterProgram]. The versions below it are reached by using features.
+var laterSchema = sqldb.MaxSchemaVersion() + 1
 
 // laterProgram builds, once, a program that has one more step to make in the ODB. That
 // fails while there is a definition in-the-way.
@@ -44,13 +48,12 @@ func (l *laterProgram) build(t *testing.T) {
 	if err != nil || strings.Count(string(text), begins) != 1 {
 		t.Fatalf("%s has no %q: %v", schema, begins, err)
 	}
-	changed := strings.Replace(string(text), begins, begins+`	if placeholder != "" {
-		return append(stepsBefore(), step{"placeholder", "SELECT 1"}, step{"later", "SELECT 1"})
+	changed := strings.Replace(string(text), begins, begins+`	all := stepsBefore()
+	for len(all) < `+strconv.Itoa(laterSchema-1)+` {
+		all = append(all, step{"placeholder", "SELECT 1"})
 	}
-	return append(stepsBefore(), step{"later", "INSERT INTO odb_revision (id, rev) SELECT 1, 0 FROM odb_definition WHERE name = 'in-the-way'"})
+	return append(all, step{"later", "INSERT INTO odb_revision (id, rev) SELECT 1, 0 FROM odb_definition WHERE name = 'in-the-way'"})
 }
-
-var placeholder string // if the linker sets it, the schema exceeds what the previous binary accepts
 
 func stepsBefore() []step {
 `, 1)
@@ -109,7 +112,7 @@ func TestMigrationWaits(t *testing.T) {
 		said <- text
 	}()
 	testkit.Eventually(t, "the new program is ready without its ODB", func() bool {
-		return strings.Contains(b.log(), "must not be migrated to "+strconv.Itoa(before+1)+" yet")
+		return strings.Contains(b.log(), "must not be migrated to "+strconv.Itoa(laterSchema)+" yet")
 	})
 	if now := b.schema(); now != before {
 		t.Errorf("the ODB is at schema %d before the new program was accepted, and was at %d", now, before)
@@ -130,7 +133,7 @@ func TestMigrationWaits(t *testing.T) {
 		t.Errorf("process %d runs the node, not %d, with schema %d (%v)", b.PID, old, b.schema(), err)
 	}
 	b.Apply("kind: balancer\nname: balancer\nspec: {local_first: false}\n") // the ODB takes changes of the old one
-	b.migrates(later, before+1)
+	b.migrates(later, laterSchema)
 	end()
 }
 
@@ -144,7 +147,7 @@ func (b *box) migrates(later string, schema int) {
 	if err != nil || !strings.Contains(string(out), `"schema": `+strconv.Itoa(schema)) {
 		b.T.Errorf("the ODB is not at schema %d: %s (%v)", schema, out, err)
 	}
-	if code, said := b.upgrade(builder.Binary(b.T)); code == 0 || !strings.Contains(said, "is too old: it supports ODB schemas up to version "+strconv.Itoa(schema-1)) {
+	if code, said := b.upgrade(builder.Binary(b.T)); code == 0 || !strings.Contains(said, "is too old: it supports ODB schemas up to version "+strconv.Itoa(sqldb.SchemaVersion())) {
 		b.T.Errorf("back to the old program: exit code %d: %s", code, said)
 	}
 }
@@ -161,7 +164,7 @@ func TestMigrationFails(t *testing.T) {
 	if code != 1 || !strings.Contains(said, "cannot migrate the database") || !strings.Contains(said, "(later)") {
 		t.Errorf("exit code %d: %s", code, said)
 	}
-	if err := b.look(); err != nil || b.PID == old || b.schema() != before {
+	if err := b.look(); err != nil || b.PID == old || b.schema() >= laterSchema {
 		t.Errorf("process %d runs the node after %d, with schema %d after %d (%v)", b.PID, old, b.schema(), before, err)
 	}
 	end()

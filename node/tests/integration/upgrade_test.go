@@ -21,8 +21,20 @@ func TestIntegrationsWaitForEveryMember(t *testing.T) {
 	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: testkit.BinaryOf(t, beforeBuilder), Older: true, Nodes: 3, ODB: "replicated"})
 	f.Upgrade(builder.Binary(t))
 	s, ctx, first, last := &site{t: t}, t.Context(), f.Boxes[0], f.Boxes[2]
-	for _, b := range f.Boxes[:2] {
+	stop := func(b *nodetest.Box) {
+		testkit.Eventually(t, "the ODB tolerates the loss of a node", func() bool {
+			group, err := first.API.ODBGroup(ctx)
+			return err == nil && group.Spare > 0
+		})
 		s.must(b.Stop())
+	}
+	t.Cleanup(func() {
+		if t.Failed() {
+			f.TellLogs()
+		}
+	})
+	for _, b := range f.Boxes[:2] {
+		stop(b)
 		b.Start()
 	}
 	promotion := s.promotion()
@@ -40,7 +52,7 @@ func TestIntegrationsWaitForEveryMember(t *testing.T) {
 		s.refused(err, reason)
 	}
 	allRejected()
-	s.must(last.Stop())
+	stop(last)
 	allRejected()
 	last.Start()
 	testkit.Succeeds(t, func() error { _, err := first.API.Merge(ctx, promotion); return err })
