@@ -48,8 +48,8 @@ type Batches struct {
 	opened    int64 // records before the document
 	schema    json.RawMessage
 	validator *service.Validator
-	unsummed  []byte // text of the counted records that position.Sum does not cover yet
-	previous  int    // records in the previous batch
+	unsummed  []byte           // text of the counted records that position.Sum does not cover yet
+	list      []records.Record // reused for each batch
 }
 
 // Batches returns a reader of batches of at most size records and max_body bytes.
@@ -138,7 +138,7 @@ func (b *Batches) Next(schema json.RawMessage, validator *service.Validator) (Ba
 	if err := b.rules.checkLayoutDeclared(schema); err != nil {
 		return Batch{}, err
 	}
-	list := make([]records.Record, 0, b.previous)
+	list := b.list[:0]
 	var document records.Document // b.document loses its reader after the last record
 	size := 0
 	b.schema, b.validator = schema, validator
@@ -162,7 +162,8 @@ func (b *Batches) Next(schema json.RawMessage, validator *service.Validator) (Ba
 		list, size = append(list, r), size+len(r.Raw)
 	}
 	batch, err := b.rules.batchOf(document, list, schema, validator)
-	batch.Size, batch.End, b.previous = size, b.sum(), len(list)
+	batch.Size, batch.End, b.list = size, b.sum(), list
+	clear(list)
 	return batch, b.located(err)
 }
 

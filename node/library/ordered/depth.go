@@ -20,6 +20,9 @@ func CheckDepth(data []byte, limit int) error {
 	if limit <= 0 {
 		limit = MaxDepth
 	}
+	if bytes.Count(data, []byte("["))+bytes.Count(data, []byte("{")) <= limit { // far cheaper than the scan
+		return nil
+	}
 	depth := 0
 	for i := 0; i < len(data); i++ {
 		switch data[i] {

@@ -77,7 +77,14 @@ func (e *encoder) object(o *Object, depth int) error {
 	}
 	e.out = append(e.out, '{')
 	for i, k := range o.keys {
-		if err := e.member(k, o.vals[i], i == 0, depth); err != nil {
+		var err error
+		if o.labels == nil {
+			err = e.member(k, o.vals[i], i == 0, depth)
+		} else {
+			e.out = append(e.out, (*o.labels)[i]...)
+			err = e.value(o.vals[i], depth+1)
+		}
+		if err != nil {
 			return err
 		}
 	}

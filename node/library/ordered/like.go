@@ -13,14 +13,20 @@ func Like(keys []string) func(vals []any) *Object {
 	for _, key := range keys {
 		like.Set(key, nil)
 	}
+	labels := make([]string, len(like.keys))
+	for i, key := range like.keys {
+		if labels[i] = string(AppendText(nil, key)) + ":"; i > 0 {
+			labels[i] = "," + labels[i]
+		}
+	}
 	return func(vals []any) *Object {
-		return &Object{keys: like.keys[:len(vals):len(vals)], vals: vals, index: like.index, shared: true}
+		return &Object{keys: like.keys[:len(vals):len(vals)], vals: vals, index: like.index, labels: &labels}
 	}
 }
 
 // own gives the object keys that it shares with no other.
 func (o *Object) own() {
-	if o.shared {
-		o.keys, o.index, o.shared = slices.Clone(o.keys), maps.Clone(o.index), false
+	if o.labels != nil {
+		o.keys, o.index, o.labels = slices.Clone(o.keys), maps.Clone(o.index), nil
 	}
 }

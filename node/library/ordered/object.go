@@ -18,7 +18,8 @@ type Object struct {
 	vals  []any
 	index map[string]int // nil while the object is small
 
-	shared bool // keys and index belong to other objects too
+	// labels is nil unless keys and index belong to other objects too. It has the JSON that precedes each value.
+	labels *[]string
 }
 
 // Of makes an object of alternating keys and values. It panics when a key is not
