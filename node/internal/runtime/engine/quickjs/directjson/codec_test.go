@@ -360,3 +360,15 @@ func FuzzSameAsEngine(f *testing.F) {
 		}
 	})
 }
+
+func TestAmountsHaveTheShortestText(t *testing.T) {
+	r := testkit.Rand(t)
+	for range 50_000 {
+		amount := float64(1+r.Int64N(1<<r.IntN(52))) / 100
+		for _, f := range []float64{amount, -amount, math.Nextafter(amount, 0)} {
+			if got, want := string(appendFloat(nil, f)), strconv.FormatFloat(f, 'f', -1, 64); got != want {
+				t.Fatalf("got %s, want %s", got, want)
+			}
+		}
+	}
+}

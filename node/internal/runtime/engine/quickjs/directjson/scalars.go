@@ -127,7 +127,8 @@ func (p *parser) number() (value, bool) {
 		_ = p.acceptText("+") || p.acceptText("-")
 		p.digits(0)
 	}
-	if p.exact && (exponent || p.at-start > exactDigits || fraction > 0 && p.data[p.at-1] == '0') {
+	padded := fraction > 0 && p.data[p.at-1] == '0'
+	if p.exact && (exponent || padded || p.at-start > exactDigits) {
 		return value{}, false
 	}
 	if exponent || whole+fraction > exactDigits {
@@ -162,12 +163,29 @@ func appendFloat(out []byte, f float64) []byte {
 	switch size := math.Abs(f); {
 	case size == 0:
 		return append(out, '0')
+	case size < 1e12 && math.Round(size*100)/100 == size: // with so few digits, no shorter text has this value
+		return appendCents(out, f < 0, uint64(math.Round(size*100)))
 	case size >= 1e-6 && size < 1e21:
 		return strconv.AppendFloat(out, f, 'f', -1, 64)
 	}
 	out = strconv.AppendFloat(out, f, 'e', -1, 64)
 	if n := len(out); out[n-4] == 'e' && out[n-2] == '0' { // e-07 is written e-7
 		out = append(out[:n-2], out[n-1])
+	}
+	return out
+}
+
+// appendCents writes a number of hundredths without trailing zeros.
+func appendCents(out []byte, negative bool, cents uint64) []byte {
+	if negative {
+		out = append(out, '-')
+	}
+	out = strconv.AppendUint(out, cents/100, 10)
+	if cents%100 != 0 {
+		out = append(out, '.', byte('0'+cents/10%10))
+	}
+	if cents%10 != 0 {
+		out = append(out, byte('0'+cents%10))
 	}
 	return out
 }
