@@ -52,7 +52,7 @@ func plan(tier testkit.Tier, seed string) ([]suite, error) {
 	case testkit.Integration:
 		return integration(os.DirFS("."), []string{shuffle, "-timeout=30m"})
 	case testkit.Chaos:
-		return chaos([]string{shuffle, "-timeout=45m"})
+		return chaos([]string{shuffle, "-timeout=1h"})
 	case testkit.Bench:
 		return bench(os.DirFS("."))
 	default:

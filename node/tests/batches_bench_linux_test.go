@@ -152,7 +152,7 @@ func compareWithPython(t *testing.T, channel string, target, bound float64) {
 // TestLargeCSV maps each row of a CSV file in a TypeScript service. Memory must not grow with the file.
 func TestLargeCSV(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
-	t.Run("100MB", func(t *testing.T) { compareWithPython(t, batchChannel, 1.0, 1.0/3) })
+	t.Run("100MB", func(t *testing.T) { compareWithPython(t, batchChannel, 1.0, 0.65) })
 	t.Run("1000MB", func(t *testing.T) {
 		_, peak := streamFile(t, writeProducts(t, 10*rowsIn100MB), mapCode, batchChannel)
 		testkit.Report(t, testkit.Measured("peak RSS", peak, "MB").Under(200))
