@@ -73,7 +73,7 @@ func toNumber(tls *libc.TLS, ctx uintptr, newTarget value, argc int32, argv uint
 }
 
 // changeCase is toUpperCase and toLowerCase, with a fast path for ASCII.
-func changeCase(tls *libc.TLS, ctx uintptr, this value, argc int32, argv uintptr, toLower int32) value {
+func changeCase(tls *libc.TLS, ctx uintptr, this value, argc int32, argv uintptr, toLower int32) value { //nolint:revive // the engine defines the signature
 	first := byte('a')
 	if toLower != 0 {
 		first = 'A'
@@ -110,7 +110,7 @@ func (h heap) flipLetters(text []byte, first byte) (value, bool) {
 }
 
 // mapArray is Array.prototype.map, with a fast path for ordinary arrays without holes.
-func mapArray(tls *libc.TLS, ctx uintptr, this value, argc int32, argv uintptr, variant int32) value {
+func mapArray(tls *libc.TLS, ctx uintptr, this value, argc int32, argv uintptr, variant int32) value { //nolint:revive // the engine defines the signature
 	h := heapOf(tls, ctx)
 	length := len(denseElements(this))
 	if argc != 1 || length == 0 || lib.XJS_IsFunction(tls, ctx, *at[value](argv)) == 0 || !h.isOrdinaryArray(this, length) {
