@@ -18,7 +18,7 @@ func TestIntegrationsWaitForEveryMember(t *testing.T) {
 	t.Parallel()
 	var builder nodetest.Builder
 	t.Cleanup(builder.Remove)
-	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: testkit.BinaryOf(t, beforeBuilder), Older: true, Nodes: 3, ODB: "replicated"})
+	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: testkit.BinaryOf(t, beforeBuilder), Older: true, Nodes: 3, ODB: "replicated", Fixed: true})
 	f.Upgrade(builder.Binary(t))
 	s, ctx, first, last := &site{t: t}, t.Context(), f.Boxes[0], f.Boxes[2]
 	stop := func(b *nodetest.Box) {
