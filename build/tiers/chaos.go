@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -31,10 +32,10 @@ func chaos(flags []string) ([]suite, error) {
 			}
 		}
 	}
-	components, _, raceErr := racePackages(os.DirFS("."))
+	raced, raceErr := fullRaceSuites(os.DirFS("."), flags)
 	python, pythonErr := pythonSuites(flags)
 	wine, wineErr := wineSuites(flags)
-	return slices.Concat(suites, mysqlSuites(flags), rabbitSuites(flags), python, fullRaceSuites(flags, components), wine, last), errors.Join(err, raceErr, pythonErr, wineErr)
+	return slices.Concat(suites, mysqlSuites(flags), rabbitSuites(flags), python, raced, wine, last), errors.Join(err, raceErr, pythonErr, wineErr)
 }
 
 // longest are the packages with one suite per test, because all of them could exceed the timeout.
@@ -44,17 +45,21 @@ var longest = []string{"build/drill", "node/nodetest"}
 var needIdleMachine = []string{"TestNodesGoUnderLoad", "TestOlderClusterIsUpgraded"}
 
 // fullRaceSuites repeats, under the race detector, what the integration tier runs without it.
-func fullRaceSuites(flags, components []string) (suites []suite) {
-	suites = append(suites, raceSuite("components", append(slices.Clone(flags), packagesAtOnce(0)), components))
-	flags = append(slices.Clone(flags), "-p=1")
+func fullRaceSuites(root fs.FS, flags []string) (suites []suite, err error) {
+	components, sources, err := racePackages(root)
+	sequential, findErr := findTests(root, "testkit.Sequential")
 	for _, dir := range endToEnd {
-		suites = append(suites, raceSuite(strings.TrimPrefix(dir, "./"), flags, []string{dir}))
+		suites = append(suites, raceSuite(strings.TrimPrefix(dir, "./"), append(slices.Clone(flags), "-p=1"), []string{dir}))
 	}
-	suites = append(suites, raceSuite("sources", append(flags, "-run=Conformance"), []string{"./node/internal/connector/..."}))
+	_, skipped := selections(sequential).split(components)
+	for _, p := range skipped {
+		suites = append(suites, raceSuite(p.dir, append(slices.Clone(flags), only(p.tests...)), []string{"./" + p.dir}))
+	}
+	suites = append(suites, raceSuite("sources", append(slices.Clone(flags), "-p=2", "-run=Conformance"), sources))
 	for i := range suites {
 		suites[i].env = append(suites[i].env, testkit.TierVariable+"="+string(testkit.Integration))
 	}
-	return suites
+	return suites, errors.Join(err, findErr)
 }
 
 // mysqlSuites runs the database tests on each installed MySQL version but the newest, which the

@@ -76,3 +76,17 @@ func TestSuitesRunSideBySide(t *testing.T) {
 		t.Errorf("the suites did not meet: %+v", r.report)
 	}
 }
+
+func TestChaosRacesOnlyWhatIntegrationSkips(t *testing.T) {
+	t.Parallel()
+	suites, err := fullRaceSuites(tree(map[string]string{
+		"component/a.go":      "var done chan int",
+		"component/a_test.go": "package p; func TestSmall() {}; func TestLarge() { testkit.Sequential(t) }",
+	}), nil)
+	if err == nil {
+		suites, err = matching(suites, "^component")
+	}
+	if err != nil || len(suites) != 1 || !slices.Contains(suites[0].command, only("TestLarge")) {
+		t.Errorf("got %v, %v; want one suite with only TestLarge", suites, err)
+	}
+}
