@@ -15,6 +15,8 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/platform/sshpin"
+	"signalbox.internal/odb/keypair"
+	"signalbox.internal/odb/textfile"
 )
 
 var errPassword = errors.New("the server rejected the credentials")
@@ -158,7 +160,7 @@ func (l *link) signer() (ssh.Signer, error) {
 	if err != nil {
 		return nil, err
 	}
-	key := []byte(strings.TrimSpace(strings.TrimPrefix(text, "\uFEFF")))
+	key := textfile.PEM([]byte(keypair.Repair(strings.TrimSpace(text))))
 	signer, err := ssh.ParsePrivateKey(key)
 	block, _ := pem.Decode(key)
 	pkcs8 := block != nil && block.Type == "ENCRYPTED PRIVATE KEY"

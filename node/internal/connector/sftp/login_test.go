@@ -92,6 +92,9 @@ func TestHostKeysAndPrivateKeys(t *testing.T) {
 		want                      []string
 	}{
 		{key: "\uFEFF" + strings.ReplaceAll(s.Key, "\n", "\r\n")},
+		{key: strings.ReplaceAll(s.Key, "\n", "")},
+		{key: strings.ReplaceAll(s.Key, "\n", "\n    ")},
+		{strings.ReplaceAll(string(pem.EncodeToMemory(encrypted)), "\n", " "), passphrase, password, nil},
 		{string(pem.EncodeToMemory(encrypted)), passphrase, password, nil},
 		{string(pem.EncodeToMemory(encrypted)), passphrase, "wrong", []string{"does not decrypt"}},
 		{key: string(pem.EncodeToMemory(encrypted)), want: []string{"set sftp.passphrase"}},

@@ -19,6 +19,8 @@ import (
 
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/keypair"
+	"signalbox.internal/odb/textfile"
 )
 
 const (
@@ -75,7 +77,7 @@ type settings struct {
 
 // ParseKey reads a tunnel's private key. Its errors do not contain the key.
 func ParseKey(text string) (ssh.Signer, error) {
-	signer, err := ssh.ParsePrivateKey([]byte(strings.TrimSpace(strings.TrimPrefix(text, "\uFEFF"))))
+	signer, err := ssh.ParsePrivateKey(textfile.PEM([]byte(keypair.Repair(strings.TrimSpace(text)))))
 	if err != nil {
 		return nil, errors.New(`private_key is not a private key in OpenSSH or PEM format, or has a passphrase; generate one with ssh-keygen -t ed25519 -N ""`)
 	}
