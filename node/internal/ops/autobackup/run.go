@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"path"
+	"slices"
 	"time"
 
 	"signalbox.internal/node/api"
@@ -105,7 +106,12 @@ func (r *run) backUp(ctx context.Context) error {
 	if err := r.enter(ctx, api.BackupWriting, ""); err != nil {
 		return err
 	}
-	name, err := r.freeName(ctx)
+	files, err := r.to.list(ctx)
+	if err != nil {
+		return err
+	}
+	unshared := r.checkShared(files)
+	name, err := r.freeName(ctx, files)
 	if err != nil {
 		return err
 	}
@@ -123,7 +129,20 @@ func (r *run) backUp(ctx context.Context) error {
 	if r.Last.Warning == "" && (r.Test.Error == "" || r.Test.Skipped) { // otherwise older files may be better than this one
 		r.applyRetention(ctx)
 	}
+	if unshared != nil && r.Last.Warning == "" { // after retention, or each node's disk would fill up
+		r.Last.Warning = describe(unshared)
+	}
 	return nil
+}
+
+// checkShared returns an error if the files lack the previous backup and another node wrote it.
+func (r *run) checkShared(files []ownFile) error {
+	if r.Last == nil || r.Last.Node == r.m.cfg.Node || r.DefinitionVersion != r.Version ||
+		slices.ContainsFunc(files, func(f ownFile) bool { return f.Name == r.Last.File }) {
+		return nil
+	}
+	return fmt.Errorf("node %s cannot find the previous backup, which node %s wrote; unless it was moved, make sure that connection %s uses storage that all nodes share",
+		r.m.cfg.Node, r.Last.Node, r.to.connection)
 }
 
 // writeVerified uploads a backup, reads it back and makes it the schedule's last one.

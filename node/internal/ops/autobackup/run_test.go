@@ -134,6 +134,29 @@ func TestOlderFilesRemainAfterAProblem(t *testing.T) {
 	}
 }
 
+func TestWarnsIfNodesDoNotShareTheDestination(t *testing.T) {
+	inCluster(t, manual+`"keep":2`, func(r *rig) {
+		a, b := r.testNode, r.addNode("b")
+		runOn := func(n *testNode, warning string) string {
+			r.testNode = n
+			last := r.run().Last
+			if (last.Warning == "") != (warning == "") || !strings.Contains(last.Warning, warning) {
+				r.t.Errorf("the warning is %q, want %q", last.Warning, warning)
+			}
+			return last.File
+		}
+		hide := func(name string) { r.check(r.vault.Remove(r.t.Context(), name)) }
+		first := runOn(a, "")
+		hide(runOn(b, ""))
+		hide(runOn(b, "")) // the node's own file was moved
+		r.vault.put(strings.Replace(first, "-2000", "-1999", 1), []byte("expired"))
+		last := runOn(a, "node a cannot find the previous backup, which node b wrote")
+		r.wantFiles(first, last)
+		r.define(manual + `"path":"other"`)
+		runOn(b, "")
+	})
+}
+
 func TestFailedTestRestoreSuspendsRetention(t *testing.T) {
 	inCluster(t, manual+`"keep":1`, func(r *rig) {
 		r.archiver.testError.Store(new(errors.New(strings.Repeat("\"bad\x01\n", 2000))))
