@@ -54,7 +54,7 @@ export CGO_ENABLED := 0
 # Linking takes a fifth of the tests' CPU time, and the go command does not cache it.
 test test-integration chaos bench e2e: export GOFLAGS := $(shell go env GOFLAGS 2>/dev/null) "-toolexec='$(CURDIR)/build/link-cache.sh'"
 
-.PHONY: help run desktop ui e2e screenshots lint test test-integration test-binary test-servers test-package chaos check bench bench-go fmt docs audit icons dist distcheck clean go
+.PHONY: help run desktop ui e2e screenshots lint test test-integration test-binary test-servers test-modules test-package chaos check bench bench-go fmt docs audit icons dist distcheck clean go
 
 help: ## List these targets
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-17s %s\n", $$1, $$2 }'
@@ -95,11 +95,11 @@ lint: go $(GOLANGCI) ## Check formatting, lint rules for Go on every platform, T
 test: test-binary ## Run the unit tier: all packages on SQLite and embedded Redis, and the UI's unit tests (no root, 7 minutes)
 	@$(TIER) unit
 
-test-integration: test-binary test-servers test-package ## Run the integration tier: race detector, real servers, namespaces, Chromium, the desktop window (20 to 25 minutes)
+test-integration: test-binary test-servers test-modules test-package ## Run the integration tier: race detector, real servers, namespaces, Chromium, the desktop window (20 to 25 minutes)
 	@go test -c -vet=off -ldflags='-s -w' -o "$(TEST_DIR)/source-node" ./node/internal/connector/sourcetest
 	@SIGNALBOX_TEST_SOURCE_NODE="$(TEST_DIR)/source-node" $(WITH_TOOLS) $(TIER) integration '$(value ONLY)'
 
-chaos: test-binary test-servers test-package ## Run the chaos tier: long fault runs with a random seed (select suites with ONLY=regexp)
+chaos: test-binary test-servers test-modules test-package ## Run the chaos tier: long fault runs with a random seed (select suites with ONLY=regexp)
 	@build/setup.sh --optional $(CHAOS_SERVERS) $(foreach v,$(MYSQL_OLDER),mysql-server=$(v)) rabbitmq-server=$(RABBITMQ_VERSION) \
 		$(foreach v,$(PYTHON_VERSIONS),python=$(v),$(PYTHON_LIBRARIES)) windows-python=$(WINDOWS_PYTHON)
 	@if build/setup.sh --check nodejs npm; then build/plsql.sh; fi
@@ -114,6 +114,10 @@ test-servers: go $(H2SPEC)
 	@rm -f "$(TEST_DIR)/signalbox-desktop"
 	@if build/setup.sh --check nodejs npm >/dev/null; then build/ui.sh deps; fi
 	@if build/setup.sh --check $(DESKTOP) >/dev/null; then build/desktop.sh build "$(TEST_DIR)/signalbox-desktop"; fi
+
+# TestServicesInGo builds offline in a workspace, which needs more modules than the node does.
+test-modules: test-binary
+	@export GOWORK="$(TEST_DIR)/modules.work"; rm -f "$$GOWORK"; go work init "$(CURDIR)"; go list -deps ./node/... >/dev/null
 
 test-package: test-binary test-servers $(NFPM)
 	@rm -f "$(TEST_DIR)/signalbox.deb"
