@@ -211,22 +211,34 @@ func (t *csvTable) rows() ([]any, error) {
 
 // row converts the current record.
 func (t *csvTable) row(object func([]any) *Object) (any, error) {
+	fields, err := t.checkedFields()
+	if err != nil {
+		return nil, err
+	}
+	if t.names == nil {
+		return slices.Clone(fields), nil
+	}
+	vals := make([]any, len(fields))
+	for i, field := range fields {
+		vals[i] = field
+	}
+	return object(vals), nil
+}
+
+// checkedFields returns the fields of the current record: one per column, if the columns have names.
+func (t *csvTable) checkedFields() ([]string, error) {
 	if t.trim {
 		for i, f := range t.fields {
 			t.fields[i] = strings.TrimSpace(f)
 		}
 	}
 	if t.names == nil {
-		return slices.Clone(t.fields), nil
+		return t.fields, nil
 	}
 	if err := t.fits(); err != nil {
 		return nil, err
 	}
-	vals := make([]any, len(t.names))
-	for i := range vals {
-		vals[i] = t.fields[i]
-	}
-	return object(vals), nil
+	return t.fields[:len(t.names)], nil
 }
 
 // fits says whether the record has a field for each name, and nothing beyond.

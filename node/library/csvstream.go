@@ -219,3 +219,12 @@ func (s *CSVStream) Next() (CSVRow, error) {
 	}
 	return row, err
 }
+
+// NextFields is [CSVStream.Next] that returns the row's fields instead of setting its Value. The next
+// call overwrites the slice.
+func (s *CSVStream) NextFields() (row CSVRow, fields []string, err error) {
+	if row, err = s.record(); err == nil && row.Err == nil {
+		fields, row.Err = s.table.checkedFields()
+	}
+	return row, fields, err
+}

@@ -54,6 +54,7 @@ type Batches struct {
 
 // Batches returns a reader of batches of at most size records and max_body bytes.
 func (r *Rules) Batches(f *records.File, size int) *Batches {
+	f.UseTextRows()
 	return &Batches{rules: r, file: f, size: size}
 }
 
@@ -237,6 +238,9 @@ func (r *Rules) convert(format *Format, record records.Record, schema json.RawMe
 	case format.Typed:
 		return hl7Input(record.Value), nil
 	}
+	if row, ok := record.Value.(*records.TextRow); ok && len(schema) > 0 {
+		record.Value = row.Object()
+	}
 	value, violations := r.Record(record.Value, schema, record.Delimiter)
 	if format.Complete != nil {
 		format.Complete(r.Shape(schema).Item(), value)
@@ -253,11 +257,16 @@ func (r *Rules) encodeBatch(values []any) ([]byte, error) {
 		if i == 1 {
 			out = slices.Grow(out, min(limit, len(out)*len(values)*5/4))
 		}
-		var err error
-		if raw, ok := value.(json.RawMessage); ok {
-			out = append(out, raw...)
-		} else if out, err = ordered.Append(out, value, limit); err != nil {
-			return nil, err
+		switch v := value.(type) {
+		case json.RawMessage:
+			out = append(out, v...)
+		case *records.TextRow:
+			out = v.AppendJSON(out)
+		default:
+			var err error
+			if out, err = ordered.Append(out, v, limit); err != nil {
+				return nil, err
+			}
 		}
 		if len(out) > limit {
 			return nil, fmt.Errorf("%w; reduce file.batch", ErrTooLarge)

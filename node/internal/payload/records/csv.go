@@ -13,6 +13,9 @@ type table struct{ stream *library.CSVStream }
 func ReadCSV(r io.Reader, o Options) (Reader, error) {
 	o.CSV.Charset = cmp.Or(o.CSV.Charset, o.Charset)
 	stream, err := library.NewCSVStream(r, o.CSV, o.limit())
+	if err == nil && o.textRows && len(stream.Columns()) > 0 {
+		return newTextTable(table{stream}), nil
+	}
 	return table{stream}, err
 }
 
@@ -22,5 +25,9 @@ func (t table) Columns() []string { return t.stream.Columns() }
 // Next implements [Reader].
 func (t table) Next() (Record, error) {
 	row, err := t.stream.Next()
-	return checked(Record{Line: row.Line, Raw: row.Text, Value: row.Value, Err: row.Err, Delimiter: t.stream.Delimiter()}), err
+	return t.record(row), err
+}
+
+func (t table) record(row library.CSVRow) Record {
+	return checked(Record{Line: row.Line, Raw: row.Text, Value: row.Value, Err: row.Err, Delimiter: t.stream.Delimiter()})
 }

@@ -90,6 +90,9 @@ func Open(ctx context.Context, s Source, o Options) (*File, error) {
 	return f, nil
 }
 
+// UseTextRows makes the CSV documents that are opened afterwards yield a [*TextRow] instead of each object.
+func (f *File) UseTextRows() { f.options.textRows = true }
+
 func (f *File) buffered() io.Reader {
 	return bufio.NewReaderSize(io.NewSectionReader(f.content, 0, f.source.Content.Size()), 64<<10)
 }

@@ -29,7 +29,7 @@ type Record struct {
 
 	Line int    // where it starts, from 1; the row number in a sheet
 	Raw  string // its text in the file
-	// Value is a *library.Object, []any, []string, string, hl7.Message or json.RawMessage; nil if Err is set.
+	// Value is a *library.Object, *TextRow, []any, []string, string, hl7.Message or json.RawMessage; nil if Err is set.
 	Value any
 	Err   error // why the record cannot be read; the records after it can
 
@@ -71,6 +71,8 @@ type Options struct {
 	DecimalComma bool   // number cells are written with a comma, like the channel's texts
 	RejectErrors bool   // a row with an error cell such as #N/A is a bad record
 	TempDir      string // for the string table of a large workbook
+
+	textRows bool // see [File.UseTextRows]
 }
 
 func (o Options) limit() int { return min(cmp.Or(o.MaxRecord, MaxRecord), MaxRecord) }
