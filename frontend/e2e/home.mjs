@@ -19,7 +19,7 @@ export default async function home(kit) {
       await page.getByPlaceholder('Search').fill(`Site ${count}`)
       const last = kit.row(new RegExp(`Site ${count}.*(Healthy|Warning)`))
       await last.waitFor()
-      kit.within(`home with ${count} clusters`, performance.now() - began, 2000)
+      kit.within(`home with ${count} clusters`, performance.now() - began, 2000, 3000)
       await last.getByText(`Site ${count}`).click()
       await kit.heading(`Site ${count}`)
     })

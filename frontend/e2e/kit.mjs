@@ -8,8 +8,8 @@
 //   app(path, init)   calls the desktop's own API below /api
 //   heading(text), button(text), field(pointer), row(text)
 //   until(holds, what) polls until holds returns a truthy value, and returns it
-//   within(what, ms, limit)
-//                     a speed target, which only `make bench` enforces
+//   within(what, ms, target, limit = target)
+//                     a speed target; only `make bench` enforces its limit
 //   say(text)         adds to the output of the area
 //   area              the name of what runs
 //   id                the cluster that at and api mean: three nodes (or one, see run.mjs) with the demo, claimed by admin
@@ -80,10 +80,10 @@ export async function makeKit({ node, console: bin, ui, shots, short = false, th
         kit.id = before
       }
     },
-    within(what, ms, limit) {
-      const bound = `< ${limit.toFixed(0)} ms`
+    within(what, ms, target, limit = target) {
+      const verdict = ms < target ? 'met' : 'MISSED'
       if (process.env.SIGNALBOX_TEST_TIER === 'bench') { // the row format is that of build/testkit/measurement.go
-        say(`MEASURED: ${what} | ${ms.toFixed(1)} ms | - | ${bound} | ${bound} | ${ms < limit ? 'met' : 'FAILED'}\n`)
+        say(`MEASURED: ${what} | ${ms.toFixed(1)} ms | - | < ${target.toFixed(0)} ms | < ${limit.toFixed(0)} ms | ${ms < limit ? verdict : 'FAILED'}\n`)
         assert.ok(ms < limit, `${what} took ${ms} ms, want less than ${limit}`)
       } else say(`     ${what}: ${ms.toFixed(1)} ms (limit ${limit.toFixed(0)} ms)\n`)
     },

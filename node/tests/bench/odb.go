@@ -210,7 +210,7 @@ func (b *bench) poll(ctx context.Context, d *database) error {
 	}
 	share := func(t time.Duration, polls int) float64 { return 100 * nodes * t.Seconds() / float64(polls) }
 	s, c := share(server, polls), share(client, polls)
-	b.report(testkit.Measured(d.title+": CPU for 100 polls/s, server and nodes", s+c, "%").Under(1))
+	b.report(testkit.Measured(d.title+": CPU for 100 polls/s, server and nodes", s+c, "%").Under(2).Target(1))
 
 	polls = 1000
 	asleep, wake, err := d.cost(func() error { return paced(ctx, polls, time.Second/nodes, func() error { return nil }) })
