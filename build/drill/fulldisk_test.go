@@ -32,6 +32,7 @@ const unguardedRelease = "e3e864dd"
 func TestFullDisk(t *testing.T) {
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Chaos)
+	older := binaryOf(t, unguardedRelease)
 	scenarios := map[string]func(*diskDrill){
 		"backlog":          (*diskDrill).stopAtReserve,
 		"other-program":    (*diskDrill).fillWhileRunning,
@@ -51,7 +52,7 @@ func TestFullDisk(t *testing.T) {
 				}
 				binary := builder.Binary(t)
 				if strings.HasPrefix(name, "released") {
-					binary = testkit.BinaryOf(t, unguardedRelease)
+					binary = older
 				}
 				d := newDiskDrill(t, binary, nodes, kind != "sqlite")
 				scenario(d)

@@ -48,6 +48,17 @@ func isolated(t *testing.T) bool {
 	return ownnet.Inside(t)
 }
 
+// binaryOf builds an earlier commit once for a test and its subtests. Call it before isolated,
+// because the build may need to download modules.
+func binaryOf(t *testing.T, commit string) string {
+	t.Helper()
+	variable := "SIGNALBOX_TEST_BINARY_" + commit
+	if os.Getenv(variable) == "" {
+		t.Setenv(variable, testkit.BinaryOf(t, commit))
+	}
+	return os.Getenv(variable)
+}
+
 func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {

@@ -17,6 +17,7 @@ const asyncRedisRelease = "ed36227"
 func TestReleasedClusterIsUpgraded(t *testing.T) {
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Chaos)
+	older := binaryOf(t, asyncRedisRelease)
 	for name, tc := range map[string]struct{ inPlace, holderFirst bool }{
 		"restart-holder-first": {false, true},
 		"restart-holder-last":  {false, false},
@@ -28,7 +29,7 @@ func TestReleasedClusterIsUpgraded(t *testing.T) {
 				return
 			}
 			rng := testkit.Rand(t)
-			c := newCluster(t, nodetest.NewNet(t, 3), testkit.BinaryOf(t, asyncRedisRelease), "replicated")
+			c := newCluster(t, nodetest.NewNet(t, 3), older, "replicated")
 			workloads := allWorkloads()
 			delete(workloads, "once")    // that release repeats work whose error was wrapped
 			delete(workloads, "batches") // and has no file.batch

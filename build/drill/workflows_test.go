@@ -173,10 +173,11 @@ const beforeWorkflows = "7b9c8d4e"
 // Workflows and partitions are rejected until the last member has been upgraded.
 func TestWorkflowsWaitForEveryMember(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
+	older := binaryOf(t, beforeWorkflows)
 	if !isolated(t) {
 		return
 	}
-	c := newCluster(t, nodetest.NewNet(t, 3), testkit.BinaryOf(t, beforeWorkflows), "replicated")
+	c := newCluster(t, nodetest.NewNet(t, 3), older, "replicated")
 	c.run(map[string]workload{"topics": &topicsWorkload{}})
 	c.binary = builder.Binary(t)
 	c.fleet.Upgrade(c.binary)
