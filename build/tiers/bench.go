@@ -28,7 +28,7 @@ func bench(root fs.FS) ([]suite, error) {
 		return goSuite(name, []string{"-parallel=1", "-timeout=60m", packagesAtOnce(len(packages) - 1), only(tests...)}, packages...)
 	}
 	found, err := findTests(root, "testkit.Within", "testkit.Report", "testkit.Bench")
-	suites := []suite{{name: "build/bench", command: []string{"go", "run", "./build/bench"}, plain: true}}
+	suites := []suite{groups()}
 	for _, p := range found {
 		for _, test := range slices.Concat(longWindows[p.dir], notBenchmarks[p.dir]) {
 			i := slices.Index(p.tests, test)
@@ -51,4 +51,13 @@ func bench(root fs.FS) ([]suite, error) {
 		browser("clusters", "charts", "flow", "local", "home", "reviewbench", "full"),
 		suite{name: "Go benchmarks", command: []string{"make", "--no-print-directory", "bench-go"}, plain: true},
 	), err
+}
+
+// groups runs build/bench, which prints each of its groups as a test.
+func groups() suite {
+	base := []string{"go", "tool", "test2json", "-t", "-p", "build/bench", "go", "run", "./build/bench"}
+	return suite{
+		name: "build/bench", command: base,
+		alone: func(_, group string) []string { return append(slices.Clone(base), "-only", group) },
+	}
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// entry is a failed or flaky test.
+// entry is a failed, flaky or noisy test.
 type entry struct{ name, note, output string }
 
 // report is the outcome of a tier. Subtests count only when they are skipped.
@@ -17,6 +17,7 @@ type report struct {
 	elsewhere     int                 // skipped because they belong to another tier
 	skipped       map[string][]string // names by reason
 	failed, flaky []entry
+	noisy         []entry // benchmarks that passed when they were repeated
 	rows          []row
 }
 
@@ -36,6 +37,9 @@ func (r *report) print(out io.Writer, tier string, took time.Duration) {
 	for _, e := range r.flaky {
 		fmt.Fprintf(out, "\n=== FLAKY %s, output of the first run:\n%s", e.name, e.output)
 	}
+	for _, e := range r.noisy {
+		fmt.Fprintf(out, "\n=== NOISY %s, output of the first run:\n%s", e.name, e.output)
+	}
 	for _, e := range r.failed {
 		if e.output != "" {
 			fmt.Fprintf(out, "\n=== FAILED %s:\n%s", e.name, e.output)
@@ -53,11 +57,14 @@ func (r *report) print(out io.Writer, tier string, took time.Duration) {
 	for _, e := range r.flaky {
 		fmt.Fprintf(out, "FLAKY   %s (passed on the rerun; this is a defect of the test or the product)\n", e.name)
 	}
+	for _, e := range r.noisy {
+		fmt.Fprintf(out, "NOISY   %s (%s)\n", e.name, e.note)
+	}
 	for _, e := range r.failed {
 		if e.note != "" {
 			e.note = " (" + e.note + ")"
 		}
 		fmt.Fprintf(out, "FAILED  %s%s\n", e.name, e.note)
 	}
-	fmt.Fprintf(out, "%s: %d passed, %d failed, %d skipped\n", tier, r.passed+len(r.flaky), len(r.failed), skipped)
+	fmt.Fprintf(out, "%s: %d passed, %d failed, %d skipped\n", tier, r.passed+len(r.flaky)+len(r.noisy), len(r.failed), skipped)
 }

@@ -132,7 +132,11 @@ func (r *runner) evaluate(ctx context.Context, s suite, all results, err error) 
 		}
 	}
 	for _, one := range failed {
-		r.settle(ctx, s, all, one, len(failed))
+		if s.alone != nil && r.report.violatedBound(one.name()) {
+			r.remeasure(ctx, s, all, one)
+		} else {
+			r.settle(ctx, s, all, one, len(failed))
+		}
 	}
 	switch {
 	case err != nil && !explained:
@@ -162,17 +166,24 @@ func (r *runner) settle(ctx context.Context, s suite, all results, test *result,
 		r.report.fail(test.name(), "not rerun: "+veto, first)
 		return
 	}
+	if _, passed := r.repeat(ctx, s, test, first); passed {
+		r.report.flaky = append(r.report.flaky, entry{name: test.name(), output: first})
+	}
+}
+
+// repeat runs a failed test alone. If it fails again, it is reported with the output of both runs.
+func (r *runner) repeat(ctx context.Context, s suite, test *result, first string) (again results, passed bool) {
 	fmt.Fprintf(r.out, "==> rerun %s\n", test.name())
 	again, err := r.execute(ctx, s, s.alone(test.pkg, test.test))
 	i := slices.IndexFunc(again, func(one *result) bool { return one.test == test.test })
 	if err == nil && i >= 0 && again[i].status == "pass" {
-		r.report.flaky = append(r.report.flaky, entry{name: test.name(), output: first})
-		return
+		return again, true
 	}
 	if i >= 0 {
 		first += "Output of the rerun:\n" + again.failureOutput(again[i])
 	}
 	r.report.fail(test.name(), "the rerun did not pass either", first)
+	return again, false
 }
 
 // execute runs a command of a suite and returns its results and how it exited.
@@ -189,14 +200,10 @@ func (r *runner) execute(ctx context.Context, s suite, command []string) (result
 		return nil, err
 	}
 	started := time.Now()
-	var text strings.Builder
-	all := readEvents(stdout, io.MultiWriter(&text, r.out))
+	all := readEvents(stdout, r.out)
 	err = cmd.Wait()
 	if cmd.ProcessState != nil {
 		printTiming(r.out, s.name, time.Since(started), cmd.ProcessState, all)
-	}
-	if s.plain { // its text may contain measurements
-		all = append(all, &result{pkg: s.name, status: "pass", output: []string{text.String()}})
 	}
 	return all, err
 }

@@ -21,6 +21,13 @@ type row struct {
 
 func (r row) verdict() string { return r.cells[len(r.cells)-1] }
 
+// belongsTo reports whether a test or one of its subtests logged the row.
+func (r row) belongsTo(test string) bool { return strings.HasPrefix(r.test+"/", test+"/") }
+
+func (r *report) violatedBound(test string) bool {
+	return slices.ContainsFunc(r.rows, func(one row) bool { return one.verdict() == testkit.Failed && one.belongsTo(test) })
+}
+
 // collect adds the measurements that a test logged, whether or not it passed.
 func (r *report) collect(test *result) {
 	for line := range strings.Lines(strings.Join(test.output, "")) {
@@ -40,10 +47,7 @@ func (r *report) tableRows() []row {
 		}
 	}
 	for _, e := range r.failed {
-		explains := func(one row) bool {
-			return one.verdict() == testkit.Failed && strings.HasPrefix(one.test+"/", e.name+"/")
-		}
-		if !slices.ContainsFunc(r.rows, explains) {
+		if !r.violatedBound(e.name) {
 			rows = append(rows, row{e.name, [6]string{"error, see above", "-", "-", "-", "-", testkit.Failed}})
 		}
 	}

@@ -23,7 +23,7 @@ func TestBenchTable(t *testing.T) {
 	passed := (&runner{out: &out}).run(t.Context(), "bench", []suite{
 		missed,
 		goTest("TestSize", "fail", testkit.Measured("a | b", 50, "MB").Under(50)),
-		{name: "groups", plain: true, command: []string{"echo", testkit.Measured("start", 0.25, "s").AtMost(1).String()}},
+		goTest("TestStart", "pass", testkit.Measured("start", 0.25, "s").AtMost(1)),
 		{name: "crash", command: []string{"false"}},
 		{name: "browser", missing: "no Chromium"},
 	})
@@ -33,7 +33,7 @@ p TestRate
   orders              1.5 × (1500/s)  peer: 1000/s  >= 2 ×   >= 1.2 ×  MISSED
 p TestSize
   a / b               50 MB           -             < 50 MB  < 50 MB   FAILED
-groups
+p TestStart
   start               250 ms          -             <= 1 s   <= 1 s    met
 browser
   skipped, see above  -               -             -        -         not run

@@ -95,19 +95,31 @@ func run(ctx context.Context, short bool, only string) error {
 			}
 			built = true
 		}
-		began := time.Now()
-		if err := g.f(ctx); err != nil {
-			fmt.Fprintf(os.Stderr, "measure %s: %v\n", g.name, err)
-			_, _ = fmt.Fprintln(os.Stdout, testkit.Measured("errors in group "+g.name, 1, "").AtMost(0))
-			b.failures++ // also in a short run
-			continue
-		}
-		fmt.Fprintf(os.Stderr, "measured %s in %.0f s\n", g.name, time.Since(began).Seconds())
+		b.runGroup(ctx, g.name, g.f)
 	}
+	_, _ = fmt.Fprintln(os.Stdout, b.verdictSince(0))
 	if b.failures > 0 {
 		return fmt.Errorf("%d bounds or groups failed", b.failures)
 	}
 	return ctx.Err()
+}
+
+// runGroup prints a group in the format of go test -v, so that the bench tier can repeat it like a test.
+func (b *bench) runGroup(ctx context.Context, name string, measure func(context.Context) error) {
+	_, _ = fmt.Fprintf(os.Stdout, "=== RUN   %s\n", name)
+	began, before := time.Now(), b.failures
+	if err := measure(ctx); err != nil {
+		_, _ = fmt.Fprintf(os.Stdout, "measure %s: %v\n%s\n", name, err, testkit.NoRerunMarker)
+		b.failures++ // also in a short run
+	}
+	_, _ = fmt.Fprintf(os.Stdout, "--- %s: %s (%.2fs)\n", b.verdictSince(before), name, time.Since(began).Seconds())
+}
+
+func (b *bench) verdictSince(failures int) string {
+	if b.failures > failures {
+		return "FAIL"
+	}
+	return "PASS"
 }
 
 func (b *bench) releasePorts() {
