@@ -239,7 +239,7 @@ func (a *tally) end() {
 	a.g.Wait()
 	for _, b := range a.d.Boxes {
 		there := map[string]int{}
-		q := client.HistoryQuery{Kind: "cache", Limit: 1000}
+		q := client.HistoryQuery{Kind: "cache", Limit: 20} // short runs also read several pages
 		for {
 			page, err := b.API.History(t.Context(), q)
 			if err != nil {
@@ -252,7 +252,7 @@ func (a *tally) end() {
 				}
 				q.Before = r.Revision
 			}
-			if len(page.Items) < q.Limit {
+			if page.Next == "" {
 				break
 			}
 		}
