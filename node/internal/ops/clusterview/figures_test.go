@@ -69,18 +69,20 @@ func TestFiguresOfAllNodes(t *testing.T) {
 		t.Errorf("the nodes counted %d and %d of 12 calls", a, b)
 	}
 	second.Stop()
+	var slowest time.Duration
 	nodetest.Eventually(t, func() error {
 		begun := time.Now()
 		s, err := first.API.Status(t.Context())
 		if err != nil {
 			return err
 		}
-		testkit.Within(t, "the status without the second node", time.Since(begun), 2*time.Second)
+		slowest = max(slowest, time.Since(begun))
 		if !sameCoverage(s.Requests.Coverage, api.Coverage{Nodes: 1, Of: 2, Missing: []string{"second"}}) || s.Requests.Recent.Count != figuresOf(own[0].Channels, "hi").Count {
 			return fmt.Errorf("without the second node: %+v", s.Requests)
 		}
 		return nil
 	})
+	testkit.Within(t, "the slowest status without the second node", slowest, 2*time.Second)
 }
 
 // A far side that is down shows in the status with its name, since when, for whom and
