@@ -188,10 +188,11 @@ func wantWholeTraces(t *testing.T, nodes []*nodetest.Node) {
 		return len(found.Messages) > 0 && found.Messages[0].Outcome == "done" && found.Messages[0].Node != entry.Name
 	})
 	const orders = 60
+	cid := func(i int) string { return fmt.Sprintf("order-%02d", i) } // a node replaces a shorter ID
 	var wg sync.WaitGroup
 	for i := range orders {
 		wg.Go(func() {
-			entry.Do("POST", "/plain", `{"number":1}`, "X-Correlation-Id", fmt.Sprint("order-", i), "Signalbox-Hop-Sampling", "1")
+			entry.Do("POST", "/plain", `{"number":1}`, "X-Correlation-Id", cid(i), "Signalbox-Hop-Sampling", "1")
 		})
 	}
 	wg.Wait()
@@ -202,10 +203,10 @@ func wantWholeTraces(t *testing.T, nodes []*nodetest.Node) {
 	stored := 0
 	for i := range orders {
 		testkit.Succeeds(t, func() error { // deliveries run concurrently, so one can finish after the last order's
-			found, err := nodes[0].API.Trace(t.Context(), fmt.Sprint("order-", i))
+			found, err := nodes[0].API.Trace(t.Context(), cid(i))
 			hop := slices.ContainsFunc(found.Spans, func(s client.Span) bool { return s.Kind == "hop" })
 			if whole := len(found.Messages) == 2 && hop; err != nil || !whole && len(found.Spans) > 0 {
-				return fmt.Errorf("order-%d has the messages %+v, and a hop: %v: %w", i, found.Messages, hop, err)
+				return fmt.Errorf("%s has the messages %+v, and a hop: %v: %w", cid(i), found.Messages, hop, err)
 			}
 			stored += len(found.Messages) / 2
 			return nil
