@@ -237,6 +237,9 @@ func (l *streamLayer) connect(ctx context.Context, address string) (net.Conn, er
 	if !l.track(conn) {
 		return nil, errors.Join(net.ErrClosed, conn.Close())
 	}
+	if l.protocol == connRequests {
+		discardOnClose(conn)
+	}
 	c := &trackedConn{conn, l}
 	until, bounded := ctx.Deadline()
 	if !bounded {
@@ -252,4 +255,15 @@ func (l *streamLayer) connect(ctx context.Context, address string) (net.Conn, er
 	}
 	_ = conn.SetDeadline(time.Time{}) // see above
 	return c, nil
+}
+
+// discardOnClose makes Close drop the data that the peer has not acknowledged. The kernel would otherwise
+// retransmit a canceled request for minutes, and it could replace a newer write once the link recovers.
+func discardOnClose(conn net.Conn) {
+	if secure, ok := conn.(interface{ NetConn() net.Conn }); ok { // such as TLS
+		conn = secure.NetConn()
+	}
+	if tcp, ok := conn.(*net.TCPConn); ok {
+		_ = tcp.SetLinger(0) // a broken connection fails on write
+	}
 }
