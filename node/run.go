@@ -20,6 +20,7 @@ import (
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/platform/abandoned"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/storage/link"
 	"signalbox.internal/node/internal/storage/raftgroup"
@@ -227,7 +228,7 @@ func (n *Node) controlServer() *http.Server {
 	conf := &tls.Config{MinVersion: tls.VersionTLS13, NextProtos: []string{"h2", "http/1.1"}}
 	conf.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return n.certs.Get(), nil }
 	return &http.Server{
-		Handler: raftgroup.WhenConfigured(n.configured, n.console), TLSConfig: conf, ReadHeaderTimeout: n.cfg.ReadHeaderTimeout, MaxHeaderBytes: int(n.cfg.MaxHeader),
+		Handler: abandoned.Guard(raftgroup.WhenConfigured(n.configured, n.console)), TLSConfig: conf, ReadHeaderTimeout: n.cfg.ReadHeaderTimeout, MaxHeaderBytes: int(n.cfg.MaxHeader),
 		IdleTimeout: 2 * time.Minute, ErrorLog: slog.NewLogLogger(n.log.With("component", "http").Handler(), slog.LevelDebug),
 	}
 }
