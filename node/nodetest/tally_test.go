@@ -108,11 +108,14 @@ func (a *tally) fault(format string, args ...any) {
 	a.faults = append(a.faults, time.Now().Format("15:04:05.000 ")+fmt.Sprintf(format, args...))
 }
 
+// reasonFormat names a change by its writer and number.
+const reasonFormat = "change %d/%d"
+
 // write makes changes of two definitions each, one after the other.
 func (a *tally) write(ctx context.Context, i int) {
 	c, _ := a.client(i)
 	for n := int64(1); pause(ctx, changeInterval()); n++ {
-		reason := fmt.Sprintf("change %d/%d", i, n)
+		reason := fmt.Sprintf(reasonFormat, i, n)
 		text := ""
 		for _, half := range []string{"left", "right"} {
 			text += fmt.Sprintf("---\nkind: cache\nname: %s-%d\nspec: {items: %d}\n", half, i, n)
@@ -239,6 +242,7 @@ func (a *tally) end() {
 	a.g.Wait()
 	for _, b := range a.d.Boxes {
 		there := map[string]int{}
+		next := map[int]int64{} // the following change of each writer
 		q := client.HistoryQuery{Kind: "cache", Limit: 20} // short runs also read several pages
 		for {
 			page, err := b.API.History(t.Context(), q)
@@ -250,7 +254,14 @@ func (a *tally) end() {
 				if len(r.Changes) != 2 {
 					t.Errorf("%s: %s is half done", b.Name, r.Reason)
 				}
-				q.Before = r.Revision
+				var writer int
+				var n int64
+				if _, err := fmt.Sscanf(r.Reason, reasonFormat, &writer, &n); err != nil {
+					t.Errorf("%s: revision %d has the reason %q: %v", b.Name, r.Revision, r.Reason, err)
+				} else if next[writer] != 0 && next[writer] < n {
+					t.Errorf("%s: %s (revision %d, at %v) was overwritten by the older change %d", b.Name, r.Reason, r.Revision, r.At, next[writer])
+				}
+				next[writer], q.Before = n, r.Revision
 			}
 			if page.Next == "" {
 				break
