@@ -43,6 +43,7 @@ const (
 	ConditionReadingsDegraded    = "readings_degraded"    // kind channel
 	ConditionUnknownOutcome      = "unknown_outcome"      // kind service or cluster: the number of operations to settle
 	ConditionInputChanged        = "input_changed"        // kind service: an integration's input lacks expected fields
+	ConditionUpgradeFailed       = "upgrade_failed"       // kind cluster: the last upgrade failed or was rolled back
 
 	ConditionWorkflowParked  = "workflow_parked"  // kind service: the number of runs that need an operator's decision
 	ConditionWorkflowPaused  = "workflow_paused"  // kind service: the number of runs that a restore has paused

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -48,6 +49,17 @@ func (c signedCluster) awaitMembers(count int, version string) {
 		}
 		return err == nil && len(members) == count
 	})
+}
+
+// alertsOfUpgrade reports whether the alert upgrade-failed is open.
+func (c signedCluster) alertsOfUpgrade() bool {
+	c.t.Helper()
+	var alerts api.Alerts
+	testkit.Succeeds(c.t, func() (err error) {
+		alerts, err = c.API.Alerts(c.t.Context())
+		return err
+	})
+	return slices.ContainsFunc(alerts.Items, func(a api.Alert) bool { return a.Condition == api.ConditionUpgradeFailed })
 }
 
 // signed returns a signed link to a binary.
@@ -201,12 +213,14 @@ func TestClusterUpgradeFaults(t *testing.T) {
 	if c.runsStoredBinary("node-1") || c.runsStoredBinary("node-2") {
 		t.Fatal("a node has not rolled back")
 	}
+	testkit.Eventually(t, "the rollback fires an alert", c.alertsOfUpgrade)
 
 	release := c.build("signalbox.internal/node/cmd/signalbox", "-X main.version=9.0.0")
 	wait := c.upgradeInBackground(release)
 	_ = syscall.Kill(c.node(c.awaitSwitching().Driver).PID, syscall.SIGKILL)
 	wait()
 	c.awaitMembers(3, "9.0.0")
+	testkit.Eventually(t, "the alert of the rollback resolves", func() bool { return !c.alertsOfUpgrade() })
 
 	killed := c.node("node-2").PID
 	_ = syscall.Kill(killed, syscall.SIGKILL)

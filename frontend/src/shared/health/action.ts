@@ -47,6 +47,7 @@ export function actionOf(cluster: Cluster, subject: Subject): Action {
   if (failures) return failures
   if (condition.startsWith('backup_') && sees(cluster, 'admin')) return { label: t('health.action.backup'), to: page('backup') }
   if (condition === 'paused') return { label: t('resume.title'), to: page('resume') }
+  if (condition === 'upgrade_failed') return { label: t('health.action.upgrade'), to: page('upgrade') }
   if (condition === 'backlog') return { label: t('health.action.queues'), to: page('queues') }
   if (condition === 'odb' || condition === 'backup_age') return { label: t('health.action.database'), to: page('odb') }
   if (condition === 'certificate' && !definitionKinds.includes(kind)) return { label: t('health.action.certificates'), to: page('keys') }

@@ -9,7 +9,7 @@ export const conditions = [
   'connection_down', 'connection_missing', 'node_down', 'node_drained', 'error_rate', 'unresolved', 'job_failed', 'job_late', 'backlog',
   'channel_silent', 'channel_down', 'certificate', 'disk', 'backup_age', 'backup_failed', 'odb', 'redis', 'inactive',
   'credentials_rejected', 'latency', 'rejected_requests', 'sign_in_reused', 'unknown_outcome', 'paused', 'readings_lost', 'readings_degraded', 'input_changed',
-  'workflow_parked', 'workflow_paused', 'workflow_overdue',
+  'workflow_parked', 'workflow_paused', 'workflow_overdue', 'upgrade_failed',
 ] as const
 
 /** With those that api/findings derives for an earlier release. */
@@ -28,7 +28,7 @@ export function titleOf({ condition, kind, name, message, planned, value = 0 }: 
 }
 
 /** The conditions whose title omits facts that the server's message has. */
-const summarized: readonly string[] = ['odb', 'redis', 'job_late', 'channel_silent', 'backup_age', 'backup_failed', 'latency', 'certificate']
+const summarized: readonly string[] = ['odb', 'redis', 'job_late', 'channel_silent', 'backup_age', 'backup_failed', 'latency', 'certificate', 'upgrade_failed']
 
 /** Translates the counts in "code_failed: 1; ADVICE". The finding's button replaces the advice, which is for the CLI. */
 const parkedReasons = (detail: string): string =>

@@ -107,6 +107,7 @@ func (e *evaluation) run() {
 	e.observeCertificates()
 	e.observeBackup()
 	e.observeBackupSchedules()
+	e.observeUpgrade()
 	e.observePause()
 	e.attributeOutages()
 }

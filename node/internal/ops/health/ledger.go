@@ -48,6 +48,7 @@ type ledgerFacts struct {
 	outcomes  outcomeFacts
 	inputs    inputFacts
 	workflows workflowFacts
+	upgrade   upgradeFacts
 	removed   []removedBuffer
 }
 
@@ -86,6 +87,7 @@ func (l *ledger) read(ctx context.Context, cfg *Config, snap *odb.Snapshot, rule
 	l.outcomes = readOutcomes(ctx, cfg, readable)
 	l.inputs.read(ctx, cfg, readable)
 	l.workflows = readWorkflows(ctx, cfg, readable)
+	l.upgrade = readUpgrade(ctx, cfg, readable)
 	l.readRemovedBuffers(ctx, cfg, snap, readable)
 	overdue := !l.backupDue.IsZero() && rules.reports(backupAge(cfg.Cluster, l.backupDue, l.backedUp, cfg.Now()))
 	if !l.backupKnown || overdue || time.Since(l.backupAt) > backupEvery {

@@ -43,6 +43,7 @@ func builtIn() []api.AlertRule {
 		{Condition: api.ConditionDisk, Severity: warning, ForSeconds: 60, Threshold: 90, Unit: "percent"},
 		{Condition: api.ConditionCertificate, Severity: warning, Threshold: 14, Unit: "days"},
 		{Condition: api.ConditionBackupFailed, Severity: warning},
+		{Condition: api.ConditionUpgradeFailed, Severity: warning},
 		{Condition: api.ConditionBackupAge, Severity: warning, Threshold: 7, Unit: "days"},
 		{Condition: api.ConditionNodeDrained, Severity: warning, NoAlert: true},
 	}

@@ -23,6 +23,20 @@ func Current(ctx context.Context, marks odb.Marks) (p Procedure, ok bool) {
 	return Procedure{Upgrade: true, Timeout: time.Duration(u.TimeoutSeconds) * time.Second}, err == nil && !u.Over()
 }
 
+// reportFailureFor is how long [RecentFailure] returns an upgrade.
+const reportFailureFor = 24 * time.Hour
+
+// RecentFailure returns the last upgrade if it has failed in the last 24 hours, or was rolled back without
+// a user's request; otherwise nil. Its errors omit the binary's output, so every role may read them.
+func RecentFailure(ctx context.Context, marks odb.Marks) (*api.ClusterUpgrade, error) {
+	u, _, err := loadUpgrade(ctx, marks)
+	failed := u.State == api.ClusterUpgradeFailed || u.State == api.ClusterUpgradeRolledBack && u.AbortedBy == ""
+	if err != nil || !failed || u.Ended == nil || time.Since(*u.Ended).Abs() >= reportFailureFor {
+		return nil, err
+	}
+	return &u.ClusterUpgrade, nil
+}
+
 // Drained returns the names of the nodes that a rolling restart is draining, or has put back into rotation
 // within lag.
 func Drained(ctx context.Context, marks odb.Marks, lag time.Duration) (names []string, err error) {

@@ -44,3 +44,31 @@ func TestDrainedByTheRestart(t *testing.T) {
 		t.Errorf("got %q, %v", got, err)
 	}
 }
+
+func TestRecentFailure(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	for name, c := range map[string]struct {
+		upgrade  api.ClusterUpgrade
+		reported bool
+	}{
+		"rolled back":          {api.ClusterUpgrade{State: api.ClusterUpgradeRolledBack, Ended: &now}, true},
+		"failed after abort":   {api.ClusterUpgrade{State: api.ClusterUpgradeFailed, Ended: &now, AbortedBy: "ada"}, true},
+		"rolled back by abort": {api.ClusterUpgrade{State: api.ClusterUpgradeRolledBack, Ended: &now, AbortedBy: "ada"}, false},
+		"failed yesterday":     {api.ClusterUpgrade{State: api.ClusterUpgradeFailed, Ended: new(now.Add(-25 * time.Hour))}, false},
+		"rejected":             {api.ClusterUpgrade{State: api.ClusterUpgradeRejected, Ended: &now}, false},
+		"rolling back":         {api.ClusterUpgrade{State: api.ClusterUpgradeRollingBack}, false},
+		"done":                 {api.ClusterUpgrade{State: api.ClusterUpgradeDone, Ended: &now}, false},
+	} {
+		marks := &markMap{values: map[string]string{}}
+		c.upgrade.Error = "a: it crashed"
+		state := upgradeState{ClusterUpgrade: c.upgrade, Outputs: []failureOutput{{Member: "a", Error: "it crashed", Output: ": a log line"}}}
+		if err := upgradeRecord.save(t.Context(), marks, state); err != nil {
+			t.Fatal(err)
+		}
+		got, err := RecentFailure(t.Context(), marks)
+		if err != nil || (got != nil) != c.reported || got != nil && got.Error != c.upgrade.Error {
+			t.Errorf("%s: got %+v, %v; want reported = %v, without the output", name, got, err, c.reported)
+		}
+	}
+}
