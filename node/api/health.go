@@ -82,6 +82,8 @@ type Finding struct {
 	ForSeconds float64   `json:"for_seconds,omitempty" jsonschema:"how long the condition must hold before an alert fires"`
 	NoAlert    bool      `json:"no_alert,omitempty" jsonschema:"the finding is shown but never fires an alert"`
 
+	Latest time.Time `json:"latest,omitzero" jsonschema:"of a finding that lists events, such as gaps: when the latest one started"`
+
 	Affected *Affected `json:"affected,omitempty" jsonschema:"of a connection: the channels and jobs that depend on it"`
 	CausedBy string    `json:"caused_by,omitempty" jsonschema:"the connection whose incident covers this finding, which therefore has no_alert"`
 	Planned  string    `json:"planned,omitempty" jsonschema:"restart or upgrade, if one that is on schedule explains this finding, which is therefore a warning with no_alert"`

@@ -1795,6 +1795,8 @@ export interface Finding {
   for_seconds?: number;
   /** the finding is shown but never fires an alert */
   no_alert?: boolean;
+  /** of a finding that lists events, such as gaps: when the latest one started */
+  latest?: string;
   /** of a connection: the channels and jobs that depend on it */
   affected?: Affected;
   /** the connection whose incident covers this finding, which therefore has no_alert */

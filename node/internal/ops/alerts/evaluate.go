@@ -47,6 +47,7 @@ func (e *evaluator) observe(s *state, h api.ClusterHealth, now time.Time) (resol
 			earlier[in.key]++
 		}
 	}
+	recurring := newRecurrences(s, h.Findings)
 	open, seen, absent := map[key]bool{}, map[string]time.Time{}, map[string]time.Time{}
 	for id, in := range s.Incidents {
 		if !in.open() {
@@ -54,6 +55,9 @@ func (e *evaluator) observe(s *state, h api.ClusterHealth, now time.Time) (resol
 		}
 		seen[id] = e.seen[id]
 		switch {
+		case recurring.superseded(in, now):
+			resolved = append(resolved, in)
+			continue
 		case holds[in.key]:
 			seen[id] = now
 		case h.Omitted > 0 || health.WhyUnchecked(h.Gaps, in.Condition, in.Object) != "" || e.settling(in, now):
@@ -68,7 +72,7 @@ func (e *evaluator) observe(s *state, h api.ClusterHealth, now time.Time) (resol
 	}
 	e.seen, e.absent = seen, absent
 	for _, f := range h.Findings {
-		if k := keyOf(f); !f.NoAlert && !open[k] && len(open) < maxOpen && max(0, now.Sub(f.Since).Seconds()) >= f.ForSeconds {
+		if k := keyOf(f); !f.NoAlert && (!open[k] || recurring.due(f, now)) && len(open) < maxOpen && max(0, now.Sub(f.Since).Seconds()) >= f.ForSeconds {
 			open[k], firing = true, append(firing, f)
 		}
 	}

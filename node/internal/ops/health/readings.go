@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/instant"
@@ -14,14 +15,17 @@ import (
 func (e *evaluation) observeLostReadings(name string, all []consumer.Observation) {
 	o := observe(api.ConditionReadingsLost, "channel", name, "")
 	var periods []string
+	add := func(period string, from time.Time) {
+		periods, o.Since, o.Latest = append(periods, period), instant.Earliest(o.Since, from), instant.Latest(o.Latest, from)
+	}
 	for _, c := range all {
 		for _, gap := range c.Gaps {
-			periods, o.Since = append(periods, fmt.Sprintf("%s, on node %s", gap, c.Node)), instant.Earliest(o.Since, gap.From)
+			add(fmt.Sprintf("%s, on node %s", gap, c.Node), gap.From)
 		}
 	}
 	for _, b := range e.absent {
 		if b.Channel == name {
-			periods, o.Since = append(periods, b.Text), instant.Earliest(o.Since, b.At)
+			add(b.Text, b.At)
 		}
 	}
 	if len(periods) == 0 {

@@ -65,3 +65,14 @@ func TestPossibleLosses(t *testing.T) {
 		}
 	}
 }
+
+func TestLostReadingsNameTheLatestGap(t *testing.T) {
+	t.Parallel()
+	first := time.Now().Add(-3 * time.Hour)
+	second := first.Add(2 * time.Hour)
+	e := newEvaluation("site", new(odb.Snapshot))
+	e.observeLostReadings("poll", []consumer.Observation{{Gaps: []readings.Gap{{From: second}, {From: first}}}})
+	if f := e.findings; len(f) != 1 || !f[0].Since.Equal(first) || !f[0].Latest.Equal(second) {
+		t.Errorf("got %+v, want one finding since %v, with the latest gap at %v", f, first, second)
+	}
+}
