@@ -242,7 +242,8 @@ func (a *tally) end() {
 	a.g.Wait()
 	for _, b := range a.d.Boxes {
 		there := map[string]int{}
-		next := map[int]int64{} // the following change of each writer
+		// The following change of each writer.
+		next := map[int]int64{}
 		q := client.HistoryQuery{Kind: "cache", Limit: 20} // short runs also read several pages
 		for {
 			page, err := b.API.History(t.Context(), q)
