@@ -82,7 +82,7 @@ func Rules(snap *odb.Snapshot) []api.AlertRule {
 // CheckRulePattern returns an error that lists the rules if a pattern, with or without a leading !,
 // matches none of them. added names further rules that are about to be defined.
 func CheckRulePattern(pattern string, snap *odb.Snapshot, added ...string) error {
-	const listed = 30
+	const listed = 50
 	var names []string
 	for _, r := range Rules(snap) {
 		names = append(names, r.Name)
