@@ -72,7 +72,9 @@ func (e *evaluator) observe(s *state, h api.ClusterHealth, now time.Time) (resol
 	}
 	e.seen, e.absent = seen, absent
 	for _, f := range h.Findings {
-		if k := keyOf(f); !f.NoAlert && (!open[k] || recurring.due(f, now)) && len(open) < maxOpen && max(0, now.Sub(f.Since).Seconds()) >= f.ForSeconds {
+		k := keyOf(f)
+		unreported := !open[k] || recurring.due(f, now)
+		if !f.NoAlert && unreported && len(open) < maxOpen && max(0, now.Sub(f.Since).Seconds()) >= f.ForSeconds {
 			open[k], firing = true, append(firing, f)
 		}
 	}
