@@ -220,7 +220,10 @@ func TestClusterUpgradeFaults(t *testing.T) {
 	_ = syscall.Kill(c.node(c.awaitSwitching().Driver).PID, syscall.SIGKILL)
 	wait()
 	c.awaitMembers(3, "9.0.0")
-	testkit.Eventually(t, "the alert of the rollback resolves", func() bool { return !c.alertsOfUpgrade() })
+	testkit.Eventually(t, "the finding of the rollback ends", func() bool { // after restarts, its alert stays open for a minute
+		status, err := c.API.Status(t.Context())
+		return err == nil && !slices.ContainsFunc(status.Health.Findings, func(f api.Finding) bool { return f.Condition == api.ConditionUpgradeFailed })
+	})
 
 	killed := c.node("node-2").PID
 	_ = syscall.Kill(killed, syscall.SIGKILL)
