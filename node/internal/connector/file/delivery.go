@@ -32,7 +32,7 @@ type claim struct {
 	fault    *service.Error // why it has no content
 	onlyCopy bool           // the server may no longer have it
 	restored bool           // it was uploaded again
-	receipt  bool           // see [receiptSuffix]
+	receipt  bool           // it can have a receipt; see [receiptSuffix]
 	staged   staged         // where it is downloaded to
 }
 

@@ -36,9 +36,11 @@ func (p *picker) supportsReceipts(ctx context.Context) bool {
 	return r.receipts
 }
 
-// createReceipt reports whether the file now has a receipt.
-func (p *picker) createReceipt(ctx context.Context, file string) bool {
-	return p.supportsReceipts(ctx) && p.system.MakeFolder(ctx, file+receiptSuffix) == nil
+// createReceipt reports whether the file is known to have a receipt. It can also have one after a
+// failure, because the server's response can be lost.
+func (p *picker) createReceipt(ctx context.Context, c *claim) bool {
+	c.receipt = p.supportsReceipts(ctx)
+	return c.receipt && p.system.MakeFolder(ctx, c.Path+receiptSuffix) == nil
 }
 
 // removeReceipt returns only a failure of the connection, because the receipt need not exist.

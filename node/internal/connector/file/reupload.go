@@ -153,8 +153,8 @@ func (p *picker) stagedName(c claim) string {
 // stage records where the content of a download belongs, before the download starts.
 func (p *picker) stage(ctx context.Context, c *claim, removed bool) error {
 	name := p.stagedName(*c)
-	c.receipt = p.createReceipt(ctx, c.Path)
-	err := p.saveStaged(name, stagedClaim{Path: c.Path, Version: c.Version, Held: c.held, Origin: p.downloads.Origin, Removed: removed, Receipt: c.receipt})
+	receipt := p.createReceipt(ctx, c)
+	err := p.saveStaged(name, stagedClaim{Path: c.Path, Version: c.Version, Held: c.held, Origin: p.downloads.Origin, Removed: removed, Receipt: receipt})
 	if err == nil {
 		c.staged.Copy = name
 	}
@@ -185,11 +185,15 @@ func (p *picker) unstage(ctx context.Context, name string) error {
 	return p.deleteCopy(name)
 }
 
-// unstagePath deletes the staged downloads of a file that is about to leave the work folder.
+// unstagePath deletes the staged downloads of a file that is about to leave the work folder,
+// and its receipt, even if none of them has recorded one.
 func (p *picker) unstagePath(ctx context.Context, file string) (err error) {
+	if err := p.removeReceipt(ctx, file); err != nil {
+		return err
+	}
 	for name, s := range p.reuploads.all() {
 		if s.Path == file && s.Origin == p.downloads.Origin && !s.Expired {
-			err = errors.Join(err, p.unstage(ctx, name))
+			err = errors.Join(err, p.deleteCopy(name))
 		}
 	}
 	return err
@@ -345,10 +349,13 @@ func (p *picker) settleCopy(ctx context.Context, c *claim, v connector.Verdict) 
 		}
 	}
 	// First, so that a processed file is not uploaded after an outage of the server.
-	if err := p.deleteCopy(c.staged.Copy); err != nil || !c.receipt {
+	if err := p.deleteCopy(c.staged.Copy); err != nil {
 		return err
 	}
-	return p.removeReceipt(ctx, c.Path)
+	if c.receipt || c.interrupted { // an earlier attempt can have left one
+		return p.removeReceipt(ctx, c.Path)
+	}
+	return nil
 }
 
 // restore uploads the only copy of a file, unless that has been done.

@@ -77,3 +77,43 @@ func TestAdoptedFileIsNotUploaded(t *testing.T) {
 		s.wantNoCopies(node.Dir)
 	}, "sftp", "ftp")
 }
+
+// A receipt that outlives its file makes other nodes report a file as lost that was processed.
+func TestLostResponseLeavesNoReceipt(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	const deleting = `,"after":"delete"`
+	for _, event := range []string{"success", "failure", "stop", "restart"} {
+		t.Run(event, func(t *testing.T) {
+			t.Parallel()
+			eachPartner(t, quirks{}, func(t *testing.T, s *site, p *partner) {
+				node := connector.Subscription{Dir: t.TempDir()}
+				c := s.channel(deleting, node)
+				s.put("a", "content")
+				if event == "restart" { // the receipt exists, and the next source cannot test the server
+					c.next("a")
+					c = s.channel(deleting, node)
+					p.disconnectAfter("mkdir", 0)
+				} else {
+					p.disconnectAfter("mkdir", 1) // the first folder tests the server
+				}
+				d := c.next("a")
+				if !p.hasDisconnected() {
+					t.Fatal("the server did not disconnect")
+				}
+				switch event {
+				case "stop":
+					s.check(c.source.Close())
+					s.wantFiles("a")
+				case "failure":
+					c.settle(d, connector.Dead)
+				default:
+					c.settle(d, connector.Done)
+				}
+				if got := s.channelOn("b", deleting, connector.Subscription{}).problems(); got != "" {
+					t.Errorf("another node reports %q", got)
+				}
+			}, "sftp", "ftp")
+		})
+	}
+}

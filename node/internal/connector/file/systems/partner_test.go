@@ -190,6 +190,7 @@ func (h sftpHandler) Filecmd(r *library.Request) error {
 		defer h.done("rename")
 		return os.Rename(h.path(r.Filepath), h.path(r.Target))
 	case "Mkdir":
+		defer h.done("mkdir")
 		return h.mkdir(r.Filepath)
 	}
 	defer h.done("delete")
@@ -246,7 +247,7 @@ func (p *partner) serveFTP(t *testing.T) *server {
 			reply, err := s.execute(verb, argument)
 			if err != nil {
 				reply = "550 failed"
-			} else if kind := map[string]string{"RETR": "download", "STOR": "upload", "RNTO": "rename", "DELE": "delete"}[verb]; kind != "" && p.disconnects(kind) {
+			} else if kind := map[string]string{"RETR": "download", "STOR": "upload", "RNTO": "rename", "DELE": "delete", "MKD": "mkdir"}[verb]; kind != "" && p.disconnects(kind) {
 				if kind == "download" {
 					fmt.Fprint(conn, reply+"\r\n")
 				}
