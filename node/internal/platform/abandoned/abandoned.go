@@ -36,15 +36,20 @@ type body struct {
 	io.ReadCloser
 	ctx     context.Context
 	arrived time.Time
+	ended   bool // a read has returned io.EOF, so later ones do not wait
 }
 
 func (b *body) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
-	if errors.Is(err, io.EOF) && time.Since(b.arrived) >= delayedAfter {
+	if b.ended || !errors.Is(err, io.EOF) {
+		return n, err
+	}
+	if time.Since(b.arrived) >= delayedAfter {
 		backoff.Sleep(b.ctx, detectWithin)
 		if err := b.ctx.Err(); err != nil {
 			return 0, err
 		}
 	}
+	b.ended = true
 	return n, err
 }

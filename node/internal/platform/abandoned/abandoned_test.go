@@ -43,6 +43,7 @@ func TestGuard(t *testing.T) {
 					}
 					start := time.Now()
 					text, err = io.ReadAll(r.Body)
+					_, _ = io.Copy(io.Discard, r.Body) // does not wait again
 					took = time.Since(start)
 				})).ServeHTTP(httptest.NewRecorder(), r)
 				if !errors.Is(err, c.want) || took != c.took || err == nil && string(text) != "change" {
