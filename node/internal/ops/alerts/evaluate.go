@@ -49,6 +49,7 @@ func (e *evaluator) observe(s *state, h api.ClusterHealth, now time.Time) (resol
 	}
 	recurring := newRecurrences(s, h.Findings)
 	open, seen, absent := map[key]bool{}, map[string]time.Time{}, map[string]time.Time{}
+	count := 0 // of open incidents; a recurring finding can have several
 	for id, in := range s.Incidents {
 		if !in.open() {
 			continue
@@ -69,13 +70,15 @@ func (e *evaluator) observe(s *state, h api.ClusterHealth, now time.Time) (resol
 			}
 		}
 		open[in.key] = true
+		count++
 	}
 	e.seen, e.absent = seen, absent
 	for _, f := range h.Findings {
 		k := keyOf(f)
-		unreported := !open[k] || recurring.due(f, now)
-		if !f.NoAlert && unreported && len(open) < maxOpen && max(0, now.Sub(f.Since).Seconds()) >= f.ForSeconds {
+		unreported := !open[k] || count < maxRepeating && recurring.due(f, now)
+		if !f.NoAlert && unreported && count < maxOpen && max(0, now.Sub(f.Since).Seconds()) >= f.ForSeconds {
 			open[k], firing = true, append(firing, f)
+			count++
 		}
 	}
 	return resolved, firing

@@ -13,6 +13,9 @@ const (
 	supersedeAfter = 24 * time.Hour // until an incident resolves although later events remain
 )
 
+// maxRepeating is the number of open incidents from which no finding gets another, so that new findings have room.
+const maxRepeating = maxOpen / 2
+
 // recurrences holds when the newest open incident of each finding with [api.Finding.Latest] fired.
 type recurrences map[key]time.Time
 

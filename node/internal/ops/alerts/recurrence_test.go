@@ -1,6 +1,7 @@
 package alerts
 
 import (
+	"strconv"
 	"testing"
 	"time"
 
@@ -55,5 +56,34 @@ func TestRecurringEventsResolveOlderIncidents(t *testing.T) {
 	}
 	if open := len(s.list(nil, false, now).Items); fired != 20 || open != 4 {
 		t.Errorf("%d incidents fired and %d are open, want one for each of 20 events, and the last day's 4", fired, open)
+	}
+}
+
+func TestRecurringEventsLeaveRoomForOtherAlerts(t *testing.T) {
+	t.Parallel()
+	s, e, now := newState(), evaluator{interval: second}, time.Now()
+	var findings []api.Finding
+	evaluate := func(objects int) (fired int) {
+		for len(findings) < objects {
+			findings = append(findings, down(strconv.Itoa(len(findings))))
+		}
+		now = now.Add(time.Hour)
+		for i := range findings {
+			findings[i].Since, findings[i].Latest = now.Add(-time.Hour), now.Add(-minute)
+		}
+		_, firing := e.observe(s, api.ClusterHealth{Findings: findings}, now)
+		for _, f := range firing {
+			s.fire(f, now)
+		}
+		return len(firing)
+	}
+	for range 20 {
+		evaluate(100)
+	}
+	if fired := evaluate(101); fired != 1 {
+		t.Errorf("%d incidents fired, want only that of the new finding", fired)
+	}
+	if evaluate(2 * maxOpen); len(s.Incidents) != maxOpen {
+		t.Errorf("%d incidents are open, want %d", len(s.Incidents), maxOpen)
 	}
 }
