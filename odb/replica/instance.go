@@ -40,6 +40,7 @@ type instance struct {
 	sizes            fileSizes
 	peers            peerHistory
 	rpcs             chan raft.RPC // incoming RPCs for raft
+	answered         chan raft.RPC // a heartbeat that has its response, and that raft has not seen
 	starts           openings      // the start counter, sent in handshakes
 	noVoteUntil      atomic.Uint64 // no voting before this log index is committed; 0 if it may vote
 	warnedTerm       atomic.Uint64 // the last term in which a witness logged a failed leadership transfer

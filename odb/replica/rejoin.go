@@ -224,47 +224,14 @@ type observingTransport struct {
 
 // newObservingTransport wraps the instance's transport and starts forwarding incoming RPCs to raft.
 func (inst *instance) newObservingTransport() *observingTransport {
-	inst.rpcs = make(chan raft.RPC)
+	inst.rpcs, inst.answered = make(chan raft.RPC), make(chan raft.RPC, 1)
 	go inst.filterRPCs() // exits when the instance stops
 	return &observingTransport{inst.transport, inst}
 }
 
-var errRejoining = errors.New("the replica is rejoining and cannot vote yet")
-
-// filterRPCs forwards incoming RPCs to raft, but rejects election RPCs while voting is suspended.
-func (inst *instance) filterRPCs() {
-	from := inst.transport.Consumer()
-	for {
-		select {
-		case <-inst.stopper.done:
-			return
-		case q := <-from:
-			switch c := q.Command.(type) {
-			case *raft.AppendEntriesRequest:
-				inst.leaderContact.record(c.Term)
-			case *raft.RequestVoteRequest, *raft.RequestPreVoteRequest, *raft.TimeoutNowRequest:
-				if inst.noVoteUntil.Load() != 0 {
-					q.Respond(nil, errRejoining)
-					continue
-				}
-			}
-			select {
-			case inst.rpcs <- q:
-			case <-inst.stopper.done:
-			}
-		}
-	}
-}
-
-// SetHeartbeatHandler implements [raft.Transport]. It records contact with the leader for heartbeats, which do
-// not pass through [observingTransport.Consumer].
-func (t *observingTransport) SetHeartbeatHandler(handle func(raft.RPC)) {
-	t.NetworkTransport.SetHeartbeatHandler(func(q raft.RPC) {
-		if c, ok := q.Command.(*raft.AppendEntriesRequest); ok {
-			t.inst.leaderContact.record(c.Term)
-		}
-		handle(q)
-	})
+// SetHeartbeatHandler implements [raft.Transport]. Raft's own handler is not used; see [instance.receiveHeartbeat].
+func (t *observingTransport) SetHeartbeatHandler(func(raft.RPC)) {
+	t.NetworkTransport.SetHeartbeatHandler(t.inst.receiveHeartbeat)
 }
 
 // Consumer implements [raft.Transport].
