@@ -54,6 +54,7 @@ func newFileServer(t testing.TB, program, debian, greeting string) *FileServer {
 // Stop ends the server and its sessions.
 func (s *FileServer) Stop() {
 	s.t.Helper()
+	s.stopForking()
 	s.signalSessions(syscall.SIGKILL)
 	s.Kill()
 }

@@ -27,3 +27,14 @@ func (s *Server) signal(sig os.Signal) {
 		s.t.Fatal(err)
 	}
 }
+
+// stopForking suspends a server that is about to be killed, if it is running. Otherwise it can
+// replace a killed child, which survives and holds a socket that the next start needs.
+func (s *Server) stopForking() {
+	s.mu.Lock()
+	if s.process != nil {
+		_ = s.process.Process.Signal(syscall.SIGSTOP) // it may have exited
+	}
+	s.mu.Unlock()
+	s.signalSessions(syscall.SIGSTOP)
+}

@@ -24,7 +24,7 @@ func TestConformance(t *testing.T) {
 			t.Parallel()
 			server := testservers.Dovecot(t, nil, "mail_location = sdbox:~/mail") // Maildir rescans the folder after each change
 			sourcetest.Run(t, sourcetest.Driver{
-				Full: testkit.In(testkit.Chaos), Partners: true, Bulk: 100, Server: restartable{server}, Order: sourcetest.FIFO, Single: true,
+				Full: testkit.In(testkit.Chaos), Partners: true, Bulk: 100, Server: server, Order: sourcetest.FIFO, Single: true,
 				Body: func(input []byte) ([]byte, error) {
 					var m mail.Message
 					err := json.Unmarshal(input, &m)
@@ -40,15 +40,6 @@ func TestConformance(t *testing.T) {
 			})
 		})
 	}
-}
-
-// restartable freezes Dovecot before stopping it. Otherwise its master process can replace a killed
-// child, which survives and holds a socket that the next start needs.
-type restartable struct{ *testservers.IMAPServer }
-
-func (s restartable) Stop() {
-	s.Freeze()
-	s.IMAPServer.Stop()
 }
 
 func queue(box mailtest.Mailbox, port int, timeout, after string) sourcetest.Queue {
