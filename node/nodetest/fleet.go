@@ -45,6 +45,8 @@ type Fleet struct {
 	cfg   FleetConfig
 	Code  atomic.Int64 // the last version of package hello that was deployed or tried
 	paths int
+
+	lastKill atomic.Pointer[time.Time] // when [Box.Kill] was last called
 }
 
 // Box is a node of a fleet, running or not.
@@ -266,7 +268,11 @@ func (b *Box) down() {
 }
 
 // Kill ends the box at once.
-func (b *Box) Kill() { b.down(); b.Process.Kill() }
+func (b *Box) Kill() {
+	b.down()
+	b.fleet.lastKill.Store(new(time.Now()))
+	b.Process.Kill()
+}
 
 // Stop ends the box properly.
 func (b *Box) Stop() error { b.down(); return b.Process.Stop() }

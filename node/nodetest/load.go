@@ -2,6 +2,8 @@ package nodetest
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -12,8 +14,8 @@ import (
 	"signalbox.internal/build/testkit"
 )
 
-// Load keeps requests running on every box of a fleet and notes wrong answers. A
-// box that is down answers none; one that ends may answer 503.
+// Load sends requests to every running node of a fleet and records wrong responses. A node that
+// exits may respond with 503, and one that forwards to a node that is killed with node_failed.
 type Load struct {
 	stop  context.CancelFunc
 	g     sync.WaitGroup
@@ -53,13 +55,16 @@ func (l *Load) call(ctx context.Context, b *Box) {
 		if age%2 == 0 {
 			continue
 		}
+		sent := time.Now()
 		err := l.ask(ctx, c, b)
 		if ctx.Err() != nil {
 			return
 		}
-		if err == nil {
+		switch {
+		case err == nil:
 			l.count.Add(1)
-		} else if b.age.Load() == age || !isTransport(err) && !strings.HasPrefix(err.Error(), "503 ") {
+		case forwardedToKilledNode(err, sent, b.fleet.lastKill.Load()):
+		case b.age.Load() == age || !isTransport(err) && !strings.HasPrefix(err.Error(), "503 "):
 			l.mu.Lock()
 			l.wrong = append(l.wrong, fmt.Sprintf("%s %s: %v", time.Now().Format("15:04:05.000"), b.Name, err))
 			l.mu.Unlock()
@@ -67,8 +72,21 @@ func (l *Load) call(ctx context.Context, b *Box) {
 	}
 }
 
+// killNoticedWithin is how long a balancer may still forward to a killed node; its health checks take 0.94 s.
+const killNoticedWithin = 2 * time.Second
+
+// forwardedToKilledNode reports whether err is the balancer's response to a POST whose target failed,
+// and a node was killed during the request or just before it.
+func forwardedToKilledNode(err error, sent time.Time, lastKill *time.Time) bool {
+	response, ok := errors.AsType[*answerError](err)
+	return ok && response.code == "node_failed" && lastKill != nil && sent.Sub(*lastKill) < killNoticedWithin
+}
+
 // answerError is an answer that is not the right one.
-type answerError struct{ text string }
+type answerError struct {
+	text string
+	code string // of the problem document, if the body is one
+}
 
 func (e *answerError) Error() string { return e.text }
 
@@ -99,7 +117,9 @@ func (l *Load) ask(ctx context.Context, c *http.Client, b *Box) error {
 	}
 	var v int64
 	if _, err := fmt.Sscanf(text.String(), `{"text":"Hello, Ada from %d"}`, &v); err != nil || res.StatusCode != http.StatusOK || v < 1 || v > b.fleet.Code.Load() {
-		return &answerError{fmt.Sprintf("%d %s", res.StatusCode, text.String())}
+		var problem struct{ Code string }
+		_ = json.Unmarshal([]byte(text.String()), &problem) // any other body has no code
+		return &answerError{fmt.Sprintf("%d %s", res.StatusCode, text.String()), problem.Code}
 	}
 	return nil
 }
