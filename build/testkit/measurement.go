@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -88,6 +89,11 @@ func (m Measurement) Verdict() string {
 	}
 }
 
+// FailsTest reports whether the bound is violated and the test must enforce it; see [LogBoundsVariable].
+func (m Measurement) FailsTest() bool {
+	return m.Verdict() == Failed && os.Getenv(LogBoundsVariable) != "1"
+}
+
 func (m Measurement) satisfies(limit float64) bool {
 	switch m.operator {
 	case ">=":
@@ -136,7 +142,7 @@ func Report(tb testing.TB, m Measurement) {
 	tb.Helper()
 	switch {
 	case !In(Bench):
-	case m.Verdict() == Failed:
+	case m.FailsTest():
 		tb.Errorf("%s", m)
 	default:
 		tb.Logf("%s", m)

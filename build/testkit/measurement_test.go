@@ -32,3 +32,10 @@ func TestMediansInterleave(t *testing.T) {
 		t.Errorf("got %d and %d, want 2 and 20", a, b)
 	}
 }
+
+func TestViolationIsOnlyLoggedForTheRunner(t *testing.T) {
+	t.Setenv(testkit.LogBoundsVariable, "1")
+	if m := testkit.Measured("work", 10, "MB").Under(10); m.Verdict() != testkit.Failed || m.FailsTest() {
+		t.Errorf("%s: FailsTest is %t", m, m.FailsTest())
+	}
+}

@@ -23,6 +23,8 @@ const (
 const (
 	TierVariable    = "SIGNALBOX_TEST_TIER"
 	RequireVariable = "SIGNALBOX_TEST_REQUIRE" // 1: a missing prerequisite fails the test
+	// LogBoundsVariable is 1 if build/tiers fails violated bounds itself, so that it can distinguish them from errors.
+	LogBoundsVariable = "SIGNALBOX_TEST_LOG_BOUNDS"
 )
 
 // Markers in test output that build/tiers recognises.

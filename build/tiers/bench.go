@@ -25,7 +25,9 @@ var notBenchmarks = map[string][]string{
 // bench returns the suites of the bench tier. The Go benchmarks come last, because they have no targets.
 func bench(root fs.FS) ([]suite, error) {
 	measuring := func(name string, tests []string, packages ...string) suite {
-		return goSuite(name, []string{"-parallel=1", "-timeout=60m", packagesAtOnce(len(packages) - 1), only(tests...)}, packages...)
+		s := goSuite(name, []string{"-parallel=1", "-timeout=60m", packagesAtOnce(len(packages) - 1), only(tests...)}, packages...)
+		s.logsBounds = true
+		return s
 	}
 	found, err := findTests(root, "testkit.Within", "testkit.Report", "testkit.Bench")
 	suites := []suite{groups()}
@@ -57,7 +59,7 @@ func bench(root fs.FS) ([]suite, error) {
 func groups() suite {
 	base := []string{"go", "tool", "test2json", "-t", "-p", "build/bench", "go", "run", "./build/bench"}
 	return suite{
-		name: "build/bench", command: base,
+		name: "build/bench", command: base, logsBounds: true,
 		alone: func(_, group string) []string { return append(slices.Clone(base), "-only", group) },
 	}
 }

@@ -24,6 +24,7 @@ type result struct {
 	status    string // pass, fail or skip; empty while it runs
 	output    []string
 	seconds   float64
+	hadError  bool // it violated a bound, and also failed for another reason
 }
 
 func (r *result) name() string {

@@ -28,7 +28,8 @@ type suite struct {
 	browser bool                            // all its tests use a browser, which allows a rerun
 	alone   func(pkg, test string) []string // the command that reruns one test
 
-	exclusive bool // no other suite may run at the same time
+	exclusive  bool // no other suite may run at the same time
+	logsBounds bool // its tests only log a violated bound; see testkit.LogBoundsVariable
 }
 
 // race instruments everything except third-party code that only computes and is up to 30

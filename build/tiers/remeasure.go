@@ -9,6 +9,19 @@ import (
 // remeasurements is how many more runs must meet a violated bound, so that the median of all runs meets it.
 const remeasurements = 2
 
+// failViolations fails each test that logged a violated bound, itself or in a subtest.
+func (all results) failViolations() {
+	var logged report
+	for _, one := range all {
+		logged.collect(one)
+	}
+	for _, one := range all {
+		if one.test != "" && logged.violatedBound(one.name()) {
+			one.hadError, one.status = one.failed(), "fail"
+		}
+	}
+}
+
 // remeasure repeats a benchmark that violated a bound. If every repetition passes, the last one
 // replaces its rows in the table and the benchmark is listed as noisy. Otherwise it fails.
 func (r *runner) remeasure(ctx context.Context, s suite, all results, test *result) {

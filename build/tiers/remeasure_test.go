@@ -8,12 +8,12 @@ import (
 	"signalbox.internal/build/testkit"
 )
 
-// scripted returns a suite whose one test logs the next text in each run. It passes if the text ends in a met target.
+// scripted returns a suite whose one test logs the next text in each run. It fails if the text ends in an error.
 func scripted(runs ...string) suite {
 	next := func(string, string) []string {
-		text, status := runs[0], "fail"
-		if runs = runs[1:]; strings.HasSuffix(text, testkit.Met) {
-			status = "pass"
+		text, status := runs[0], "pass"
+		if runs = runs[1:]; strings.HasSuffix(text, "wrong result") {
+			status = "fail"
 		}
 		command := []string{"printf", `%s\n`}
 		for _, e := range []event{
@@ -26,7 +26,7 @@ func scripted(runs ...string) suite {
 		}
 		return command
 	}
-	return suite{name: "p", command: next("", ""), alone: next}
+	return suite{name: "p", command: next("", ""), alone: next, logsBounds: true}
 }
 
 func TestMedianOfThreeRunsDecidesAViolatedBound(t *testing.T) {
@@ -44,6 +44,7 @@ func TestMedianOfThreeRunsDecidesAViolatedBound(t *testing.T) {
 		"slow second run": {[]string{took(110), took(120), took(70)}, false, 1, "0 met, 0 missed within their bounds, 1 failed"},
 		"slow third run":  {[]string{took(110), took(60), took(120)}, false, 2, "120 ms"},
 		"an error":        {[]string{"wrong result", took(60), took(60)}, false, 0, "error, see above"},
+		"error and slow":  {[]string{took(110) + "\nwrong result", took(60), took(60)}, false, 0, "not repeated: it also reported an error"},
 		"a data check":    {[]string{took(110) + "\n" + testkit.NoRerunMarker, took(60), took(60)}, false, 0, "not repeated"},
 	} {
 		var out strings.Builder

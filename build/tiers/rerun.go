@@ -27,6 +27,8 @@ func (all results) rerunVeto(test *result) string {
 	switch {
 	case strings.Contains(output, "panic: "), strings.Contains(output, "fatal error: "):
 		return "panic"
+	case test.hadError:
+		return "it also reported an error"
 	case aborted:
 		return "the test binary did not finish"
 	}

@@ -190,6 +190,9 @@ func (r *runner) repeat(ctx context.Context, s suite, test *result, first string
 func (r *runner) execute(ctx context.Context, s suite, command []string) (results, error) {
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Env = slices.Concat(os.Environ(), r.env, s.env)
+	if s.logsBounds {
+		cmd.Env = append(cmd.Env, testkit.LogBoundsVariable+"=1")
+	}
 	cmd.Stderr = os.Stderr
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // lets it stop its servers
 	stdout, err := cmd.StdoutPipe()
@@ -202,6 +205,9 @@ func (r *runner) execute(ctx context.Context, s suite, command []string) (result
 	started := time.Now()
 	all := readEvents(stdout, r.out)
 	err = cmd.Wait()
+	if s.logsBounds {
+		all.failViolations()
+	}
 	if cmd.ProcessState != nil {
 		printTiming(r.out, s.name, time.Since(started), cmd.ProcessState, all)
 	}

@@ -109,7 +109,7 @@ func (b *bench) runGroup(ctx context.Context, name string, measure func(context.
 	_, _ = fmt.Fprintf(os.Stdout, "=== RUN   %s\n", name)
 	began, before := time.Now(), b.failures
 	if err := measure(ctx); err != nil {
-		_, _ = fmt.Fprintf(os.Stdout, "measure %s: %v\n%s\n", name, err, testkit.NoRerunMarker)
+		_, _ = fmt.Fprintf(os.Stdout, "measure %s: %v\n", name, err)
 		b.failures++ // also in a short run
 	}
 	_, _ = fmt.Fprintf(os.Stdout, "--- %s: %s (%.2fs)\n", b.verdictSince(before), name, time.Since(began).Seconds())
@@ -145,7 +145,7 @@ func (b *bench) build(ctx context.Context) error {
 // report is testkit.Report outside a test. A short run enforces no bound.
 func (b *bench) report(m testkit.Measurement) {
 	_, _ = fmt.Fprintln(os.Stdout, m)
-	if m.Verdict() == testkit.Failed && !b.short {
+	if m.FailsTest() && !b.short {
 		b.failures++
 	}
 }
