@@ -15,6 +15,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -59,7 +60,7 @@ type stateLoad struct {
 	interval time.Duration // between requests
 	stop     func()
 	// restarting means that nodes close their ports. Like a load balancer, the client then uses
-	// the next node if it cannot connect.
+	// the next node if the port is closed.
 	restarting atomic.Bool
 
 	mu       sync.Mutex
@@ -110,8 +111,9 @@ func startStateLoad(perSecond int, nodes ...*box) *stateLoad {
 
 func (l *stateLoad) send(c *http.Client, id int) {
 	path, began := []string{"/count", "/publish", "/async"}[id%3], time.Now()
-	err := post(c, l.nodes[id/3%len(l.nodes)]+path, id)
-	if dial, ok := errors.AsType[*net.OpError](err); ok && dial.Op == "dial" && l.restarting.Load() {
+	node := l.nodes[id/3%len(l.nodes)]
+	err := post(c, node+path, id)
+	if l.restarting.Load() && portClosed(node, err) {
 		err = post(c, l.nodes[(id/3+1)%len(l.nodes)]+path, id)
 	}
 	l.mu.Lock()
@@ -125,6 +127,36 @@ func (l *stateLoad) send(c *http.Client, id int) {
 	default:
 		l.messages = append(l.messages, strconv.Itoa(id))
 	}
+}
+
+// portClosed reports whether a request failed because the node's port was closed or just closing.
+// The kernel resets a connection that it established between the last accept and the close.
+// If the node had processed that request, the retry would make checkTotals fail.
+func portClosed(node string, err error) bool {
+	if errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) {
+		var probe net.Conn
+		if probe, err = net.DialTimeout("tcp", strings.TrimPrefix(node, "http://"), time.Second); err == nil {
+			probe.Close()
+		}
+	}
+	dial, ok := errors.AsType[*net.OpError](err)
+	return ok && dial.Op == "dial"
+}
+
+func TestResetIsRetriedOnlyIfThePortIsClosed(t *testing.T) {
+	ln, err := new(net.ListenConfig).Listen(t.Context(), "tcp", testkit.Address(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	node := "http://" + ln.Addr().String()
+	if portClosed(node, syscall.ECONNRESET) {
+		t.Error("a reset from an open port is retried")
+	}
+	ln.Close()
+	if portClosed(node, io.EOF) {
+		t.Error("a connection that the node accepted and closed is retried")
+	}
+	testkit.Eventually(t, "a reset from the closed port is retried", func() bool { return portClosed(node, syscall.ECONNRESET) })
 }
 
 func post(c *http.Client, url string, id int) error {
