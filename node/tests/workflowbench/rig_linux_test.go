@@ -68,6 +68,7 @@ func startCluster(t *testing.T, nodes int, odb string) []*nodetest.Box {
 		_, err := admin.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "bench.yaml", Text: text}}})
 		check(t, err)
 	}
+	fleet.Level("the definitions") // a node under load forwards requests to the others
 	return fleet.Boxes
 }
 
