@@ -269,9 +269,11 @@ async function dead(kit) {
         assert.equal(saved.status, 200, JSON.stringify(saved.body))
         made.push(saved.body.id)
       }
-      const took = await reloaded('hole 16')
+      // The grid renders only the rows near the viewport, which may exclude the last ones.
+      const took = await reloaded('hole 9')
+      assert.equal(await page.getByRole('grid').getAttribute('aria-rowcount'), '21', 'the header and twenty clusters')
       kit.within('home with 17 unresponsive clusters', took, Math.max(2000, 4 * few))
-      await page.getByRole('row', { name: /hole 16.*down/ }).waitFor()
+      await page.getByRole('button', { name: '19 down', exact: true }).waitFor()
       await look('home-dead')
       await page.getByRole('button', { name: /^\d+ down$/ }).click()
       await page.getByRole('row', { name: /Test bench/ }).waitFor({ state: 'detached' })
