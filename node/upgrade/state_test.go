@@ -131,7 +131,7 @@ func (l *stateLoad) send(c *http.Client, id int) {
 
 // portClosed reports whether a request failed because the node's port was closed or just closing.
 // The kernel resets a connection that it established between the last accept and the close.
-// If the node had processed that request, the retry would make checkTotals fail.
+// checkTotals detects a repeated increment, but not a repeated message.
 func portClosed(node string, err error) bool {
 	if errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) {
 		var probe net.Conn
