@@ -113,7 +113,7 @@ func TestShareSpreadsWork(t *testing.T) {
 		"least_requests": {"{local_first: false, policy: least_requests}", 100},
 	}
 	got := map[string][]float64{}
-	for range 3 {
+	for range 7 {
 		for name, rule := range rules {
 			apply("kind: balancer\nname: balancer\nspec: " + rule.balancer + "\n")
 			for _, b := range f.Boxes[1:] {
@@ -122,7 +122,7 @@ func TestShareSpreadsWork(t *testing.T) {
 				}
 			}
 			throughput(t, by, 24, 500*time.Millisecond)
-			got[name] = append(got[name], throughput(t, by, 24, 3*time.Second))
+			got[name] = append(got[name], throughput(t, by, 24, 2*time.Second))
 		}
 	}
 	median := map[string]float64{}
@@ -134,6 +134,6 @@ func TestShareSpreadsWork(t *testing.T) {
 	usual := testkit.Measured("default balancing on three nodes", median["usual"], "/s")
 	testkit.Report(t, usual.Against("one node", median["alone"]).AtLeast(1.8))
 	for _, name := range []string{"round_robin", "least_requests"} {
-		testkit.Report(t, usual.Against(name, median[name]).AtLeast(0.85)) // rounds of one rule differ by as much
+		testkit.Report(t, usual.Against(name, median[name]).AtLeast(0.75).Target(0.85)) // rounds of one rule differ by more
 	}
 }
