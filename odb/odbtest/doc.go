@@ -30,6 +30,9 @@ type Config struct {
 	Concurrent bool
 	// Select narrows the tests by name, such as "leases/terms"; nil selects all.
 	Select func(test string) bool
+	// DerivedExpiry means that the store times leases on a monotonic clock, and adds Lease.Left to a later
+	// reading of its wall clock. Lease.Expires is then rounded to 1 ms and late by any pause between the two.
+	DerivedExpiry bool
 }
 
 // IsConcurrent reports whether a test calls the store from several goroutines.
@@ -62,6 +65,7 @@ func Run(t *testing.T, cfg Config) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := &world{TB: t, Store: cfg.Open(t), again: cfg.Again, check: cfg.Check, random: cmp.Or(cfg.Random, 120)}
+			w.derivedExpiry = cfg.DerivedExpiry
 			test(t, w)
 			w.checked()
 		})
@@ -158,7 +162,8 @@ type world struct {
 	again func(t testing.TB, s odb.Store) odb.Store
 	check func(t testing.TB, s odb.Store)
 
-	random int // change sets of a random history
+	random        int  // change sets of a random history
+	derivedExpiry bool // see Config.DerivedExpiry
 }
 
 // checked checks the store's inside.

@@ -134,7 +134,7 @@ func contendersAndZombies(t *testing.T, w *world) {
 	var reigns []reign
 	g := new(errgroup.Group)
 	for i := range contenders {
-		c := contender{store: stores[i%2], number: i, taken: taken}
+		c := contender{store: stores[i%2], number: i, taken: taken, derivedExpiry: w.derivedExpiry}
 		g.Go(func() error {
 			mine, err := c.contend(ctx)
 			mu.Lock()
@@ -164,6 +164,8 @@ type contender struct {
 	store  odb.Store
 	number int
 	taken  func(odb.Lease) // called at the start of each term
+
+	derivedExpiry bool // see Config.DerivedExpiry
 }
 
 const shortTTL = 100 * time.Millisecond
@@ -180,11 +182,11 @@ func (c contender) contend(ctx context.Context) ([]reign, error) {
 			return reigns, nil
 		case <-tick.C:
 		}
+		sent := time.Now()
 		l, err := c.store.TakeLease(calls, "l", fmt.Sprintf("h%d.%d", c.number, n), shortTTL)
 		switch {
 		case err == nil:
-			c.taken(l)
-			r, err := c.reign(calls, l, tick)
+			r, err := c.reign(calls, l, sent, tick)
 			if reigns = append(reigns, r); err != nil {
 				return reigns, err
 			}
@@ -194,11 +196,22 @@ func (c contender) contend(ctx context.Context) ([]reign, error) {
 	}
 }
 
-// reign renews the lease three times and then ends in one of three ways.
-func (c contender) reign(ctx context.Context, l odb.Lease, tick *time.Ticker) (reign, error) {
-	r := reign{term: l.Term, from: l.Expires.Add(-shortTTL), to: l.Expires}
+// earliestExpiry returns the earliest time at which a lease can expire that was requested at sent and has just
+// been granted. A derived expiry can be late by the part of the call that Lease.Left does not account for.
+func (c contender) earliestExpiry(l odb.Lease, sent time.Time) time.Time {
+	if !c.derivedExpiry {
+		return l.Expires
+	}
+	return l.Expires.Add(-max(0, time.Since(sent)-(shortTTL-l.Left)))
+}
+
+// reign renews the lease that was requested at sent three times and then ends in one of three ways.
+func (c contender) reign(ctx context.Context, l odb.Lease, sent time.Time, tick *time.Ticker) (reign, error) {
+	r := reign{term: l.Term, from: l.Expires.Add(-shortTTL), to: c.earliestExpiry(l, sent)}
+	c.taken(l)
 	for range 3 {
 		<-tick.C
+		sent = time.Now()
 		next, err := c.store.RenewLease(ctx, l, shortTTL)
 		if odb.KindOf(err) == odb.Conflict && err != nil {
 			return r, nil // stalled for longer than it held
@@ -206,7 +219,7 @@ func (c contender) reign(ctx context.Context, l odb.Lease, tick *time.Ticker) (r
 		if err != nil {
 			return r, err
 		}
-		r.to = next.Expires
+		r.to = c.earliestExpiry(next, sent)
 	}
 	switch l.Term % 3 {
 	case 0:

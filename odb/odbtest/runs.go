@@ -257,9 +257,15 @@ func leaseRead(_ *testing.T, w *world) {
 	if l, err := w.ReadLease(w.ctx(), "scheduler"); err != nil || l.Term != 0 || l.Left != 0 || l.Holder != "" {
 		w.Errorf("a lease that nobody took is %+v, %v", l, err)
 	}
+	sent := time.Now()
 	mine := w.lead()
 	l, err := w.ReadLease(w.ctx(), "scheduler")
-	if err != nil || l.Holder != "n1" || l.Term != 1 || l.Name != "scheduler" || l.Left <= 0 || l.Left > time.Minute || !l.Expires.Equal(mine.Expires) {
+	var tolerance time.Duration
+	if w.derivedExpiry {
+		tolerance = time.Since(sent) + time.Millisecond
+	}
+	sameExpiry := l.Expires.Sub(mine.Expires).Abs() <= tolerance
+	if err != nil || l.Holder != "n1" || l.Term != 1 || l.Name != "scheduler" || l.Left <= 0 || l.Left > time.Minute || !sameExpiry {
 		w.Errorf("the lease is %+v, %v; want %+v", l, err, mine)
 	}
 	if err := w.ReleaseLease(w.ctx(), mine); err != nil {

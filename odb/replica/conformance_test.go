@@ -52,7 +52,8 @@ func groupOfTwo(t testing.TB) []*testNode {
 func onGroups(start func(testing.TB) []*testNode) odbtest.Config {
 	var groups sync.Map // nodes by a test's store
 	return odbtest.Config{
-		Random: 30,
+		Random:        30,
+		DerivedExpiry: true,
 		Open: func(t testing.TB) odb.Store {
 			all := start(t)
 			leader := leaderOf(t, all)
