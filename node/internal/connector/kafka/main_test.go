@@ -7,6 +7,7 @@ import (
 	"net"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -34,7 +35,8 @@ func TestMain(m *testing.M) { sourcetest.Main(m) }
 type cluster struct {
 	*kfake.Cluster
 	t      testing.TB
-	direct string // if set, the address that bypasses the proxy
+	direct string        // if set, the address that bypasses the proxy
+	conns  *atomic.Int64 // open connections, if there is a proxy
 }
 
 func newCluster(t testing.TB, partitions int32, options ...kfake.Opt) *cluster {
@@ -45,22 +47,49 @@ func newCluster(t testing.TB, partitions int32, options ...kfake.Opt) *cluster {
 	return c
 }
 
-// advertising is a listener whose broker advertises another port.
+// advertising is a listener whose broker advertises another port. It counts open connections.
 type advertising struct {
 	net.Listener
-	port int
+	port  int
+	conns *atomic.Int64
 }
 
 func (a advertising) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: a.port} }
+
+func (a advertising) Accept() (net.Conn, error) {
+	conn, err := a.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	a.conns.Add(1)
+	return &countedConn{conn, sync.OnceFunc(func() { a.conns.Add(-1) })}, nil
+}
+
+type countedConn struct {
+	net.Conn
+	closed func()
+}
+
+func (c *countedConn) Close() error {
+	c.closed()
+	return c.Conn.Close()
+}
 
 // newProxiedCluster starts a broker that advertises a proxy's port.
 func newProxiedCluster(t testing.TB, partitions int32, proxy func(target string) (port int)) *cluster {
 	t.Helper()
 	l := must(new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0"))(t)
-	listener := advertising{l, proxy(l.Addr().String())}
+	listener := advertising{l, proxy(l.Addr().String()), new(atomic.Int64)}
 	c := newCluster(t, partitions, kfake.ListenFn(func(string, string) (net.Listener, error) { return listener, nil }))
-	c.direct = l.Addr().String()
+	c.direct, c.conns = l.Addr().String(), listener.conns
 	return c
+}
+
+// drain waits until the broker has handled every request that passed its proxy, which must be stopped.
+func (c *cluster) drain() {
+	c.t.Helper()
+	testkit.Eventually(c.t, "the broker has read all requests", func() bool { return c.conns.Load() == 0 })
+	check(c.t, c.client().Ping(c.t.Context())) // the broker handles requests in the order of reading
 }
 
 // client is another application on the cluster.

@@ -106,7 +106,7 @@ func TestTimeoutLeavesNoRecordBuffered(t *testing.T) {
 			c := newProxiedCluster(t, 1, func(target string) int { proxy = sourcetest.NewProxy(t, target); return proxy.Port })
 			b := c.open(spec{"timeout": "2s"}, nil)
 			b.Must("kafka.publish", record(`"text":"before"`))
-			restore := proxy.Start
+			restore := func() {}
 			switch outage {
 			case "stopped":
 				proxy.Stop()
@@ -129,7 +129,11 @@ func TestTimeoutLeavesNoRecordBuffered(t *testing.T) {
 					t.Errorf("the second record should not be sent: %v", err.Details)
 				}
 			}
+			// The broker may store a retry that was sent just before the timeout, so it recovers only after that.
+			proxy.Stop()
+			c.drain()
 			restore()
+			proxy.Start()
 			testkit.Eventually(t, "publishing resumes", func() bool {
 				_, err := b.Do(t.Context(), "kafka.publish", record(`"text":"after"`))
 				return err == nil
