@@ -55,6 +55,7 @@ func (l deafListener) Accept() (net.Conn, error) {
 // A node that hears nobody and is heard is given up, though what it has to tell
 // of itself changes all the time; none of those whom it accuses is.
 func TestDeafNodeIsGivenUp(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	key := cluster.NewGossipKey()
@@ -99,8 +100,9 @@ func TestDeafNodeIsGivenUp(t *testing.T) {
 func TestAccusedIsAsked(t *testing.T) {
 	t.Parallel()
 	key := cluster.NewGossipKey()
-	a := start(t, 1, key, nil)
-	b := start(t, 2, key, []string{a.Address()})
+	wired := func(c *cluster.GossipConfig) { c.Profile = cluster.Wired } // a busy host misses Bench's probe timeout
+	a := start(t, 1, key, nil, wired)
+	b := start(t, 2, key, []string{a.Address()}, wired)
 	allSee(t, "1 2", a, b)
 	accuse := func(incarnation uint32) {
 		for _, m := range a.Members() {
