@@ -21,6 +21,14 @@ func TestConformance(t *testing.T) {
 			t.Helper()
 			c := newProxiedCluster(t, 4, env.Proxy)
 			producer := c.client()
+			t.Cleanup(func() {
+				if t.Failed() {
+					t.Logf("group: %+v", c.GroupInfo(env.Name))
+					for _, p := range c.PartitionInfos(topic) {
+						t.Logf("partition %d ends at %d", p.Partition, p.HighWatermark)
+					}
+				}
+			})
 			return sourcetest.Queue{
 				Connection: c.connection(spec{"timeout": "5s", "ping_every": "1s"}, nil),
 				Channel: spec{"transport": "kafka", "kafka": spec{
