@@ -139,6 +139,8 @@ func newGroup(t testing.TB, options ...func(*Config)) []*testNode {
 	}
 	must(t, all[0].inst.campaign()) // skips the election timeout
 	leaderOf(t, all)
+	// If another member has won, raft leaves the first one a candidate until its election times out.
+	testkit.Eventually(t, "the election to end", func() bool { return all[0].inst.raft.State() != raft.Candidate })
 	return all
 }
 

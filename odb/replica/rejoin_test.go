@@ -107,14 +107,16 @@ func TestRestoreFromImageOfRunningNode(t *testing.T) {
 			b := all[i]
 			must(t, b.SetMark(t.Context(), "m", "1"))
 			image := b.image(t)
-			must(t, b.SetMark(t.Context(), "m", "2"))
-			testkit.Eventually(t, "a heartbeat", func() bool {
+			imaged, err := b.inst.logStore.LastIndex()
+			must(t, err)
+			must(t, b.SetMark(t.Context(), "m", "2")) // the two others can commit it before b has it
+			testkit.Eventually(t, "the leader to know of an entry that the image lacks", func() bool {
 				leader := all[leaderOf(t, all)]
 				inst := leader.inst
 				inst.peers.mu.Lock()
 				defer inst.peers.mu.Unlock()
 				last, err := b.inst.logStore.LastIndex()
-				return leader == b || err == nil && inst.peers.get(b.cfg.ID).Last == last
+				return err == nil && last > imaged && (leader == b || inst.peers.get(b.cfg.ID).Last == last)
 			})
 			count := b.starts.Count
 			b.restore(t, image)
