@@ -213,6 +213,7 @@ func TestUnavailablePartitionIsReported(t *testing.T) {
 }
 
 func TestDecompressionIsBounded(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	c := newCluster(t, 2)
