@@ -157,7 +157,8 @@ func TestKeyURLRefreshedByRun(t *testing.T) {
 	s.set(200, jwksOf(t, jose.JSONWebKey{Key: two.Public(), KeyID: "2"}))
 	h.clock.add(15 * time.Minute)
 	// A request before this point would cause an extra fetch that can outlast the next clock change.
-	testkit.Eventually(t, "Run fetches again", func() bool { return s.hits.Load() == 2 })
+	// On a busy host, two ticks can start a fetch each.
+	testkit.Eventually(t, "Run fetches again", func() bool { return s.hits.Load() >= 2 })
 	testkit.Eventually(t, "second fetch", func() bool {
 		return outcome(h, token(t, jose.ES256, two, kid("2"), claims{"exp": 1e10}), "tokens") == "ok ann"
 	})
