@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"io"
 	"net"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -168,7 +169,7 @@ func TestRejectedBeforeSending(t *testing.T) {
 		b.Refused("modbus.write", `{"connection":"plc",`+args+"}", service.CodeArguments, want)
 	}
 	for _, option := range []string{"unit", "count"} {
-		for _, value := range []string{"0", "null", "-1", "1.5", `"2"`} {
+		for _, value := range []string{"0", "-1", "1.5", `"2"`} {
 			b.Refused("modbus.read", `{"connection":"plc","table":"holding","address":7,"`+option+`":`+value+"}", service.CodeArguments, option+" must be")
 		}
 	}
@@ -206,5 +207,21 @@ func TestOnlyItsNodeUsesALine(t *testing.T) {
 	b.Refused("modbus.write", writeOne, service.CodeOutDown, "belongs to node edge")
 	if h := b.HealthOf("plc"); !h.Enabled || h.State != "unknown" {
 		t.Errorf("got %+v, want an enabled connection that is not down", h)
+	}
+}
+
+func TestReadTreatsNullAsOmitted(t *testing.T) {
+	t.Parallel()
+	requests := make(chan []byte, 1)
+	b, _ := device(t, `"allow":["127.0.0.1"],"modbus":{"unit":9}`, func(_ int64, c net.Conn, request []byte) bool {
+		requests <- slices.Clone(request)
+		c.Write([]byte{request[0], request[1], 0, 0, 0, 5, request[6], request[7], 2, 0, 1})
+		return true
+	})
+	for options, unit := range map[string]byte{`"unit":null`: 9, `"unit":3,"count":null,"type":null,"order":null`: 3} {
+		b.Must("modbus.read", `{"connection":"plc","table":"holding","address":7,`+options+"}")
+		if got, want := (<-requests)[6:], []byte{unit, 3, 0, 7, 0, 1}; !slices.Equal(got, want) {
+			t.Errorf("%s: the device got % x, want % x", options, got, want)
+		}
 	}
 }

@@ -25,7 +25,7 @@ type readArgs struct {
 	Count   valueCount `json:"count" help:"Number of values; 1 by default. They must fit in 125 registers or 2,000 bits."`
 	Type    string     `json:"type" enum:"uint16,int16,uint32,int32,uint64,int64,float32,float64,string,bit0,bit1,bit2,bit3,bit4,bit5,bit6,bit7,bit8,bit9,bit10,bit11,bit12,bit13,bit14,bit15" help:"Type of the values in registers; uint16 by default. For a string, count is the number of registers."`
 	Order   string     `json:"order" enum:"abcd,cdab,badc,dcba" help:"Byte order; by default, that of the connection."`
-	Unit    unitID     `json:"unit" help:"Unit ID from 1 to 255; by default, that of the connection."`
+	Unit    readUnitID `json:"unit" help:"Unit ID from 1 to 255; by default, that of the connection."`
 
 	register register
 }
@@ -52,7 +52,7 @@ func checkAddress(address *int) error {
 	return nil
 }
 
-// unitID is 0 only if it was omitted: an explicit 0 or null must not select another device.
+// unitID is 0 only if it was omitted: an explicit 0 or null must not write to another device.
 type unitID int
 
 // UnmarshalJSON implements [json.Unmarshaler].
@@ -65,11 +65,25 @@ func (u *unitID) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// valueCount is 0 only if it was omitted.
+// readUnitID is a [unitID] for which null means omitted.
+type readUnitID unitID
+
+// UnmarshalJSON implements [json.Unmarshaler].
+func (u *readUnitID) UnmarshalJSON(text []byte) error {
+	if string(text) == "null" {
+		return nil
+	}
+	return (*unitID)(u).UnmarshalJSON(text)
+}
+
+// valueCount is 0 only if it was omitted or null.
 type valueCount int
 
 // UnmarshalJSON implements [json.Unmarshaler].
 func (c *valueCount) UnmarshalJSON(text []byte) error {
+	if string(text) == "null" {
+		return nil
+	}
 	n, err := strconv.Atoi(string(text))
 	if err != nil || n < 1 {
 		return fmt.Errorf("count must be a positive integer, got %.20s", text)
