@@ -119,6 +119,10 @@ type Call struct {
 	// saves the caller a context of its own.
 	Deadline time.Time
 
+	// External marks a topic's message that an API client has published. Unlike with a service's message,
+	// no field is omitted from it for an input type of an earlier release.
+	External bool
+
 	// Exchange notes what the call does. Who leaves it nil has one begun for a root call.
 	Exchange *trace.Exchange
 

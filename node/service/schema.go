@@ -88,25 +88,33 @@ func (s *schema) checkFully(text []byte) ([]byte, violations) {
 
 // validate decodes and completes text, which is located at path, and reports each violation.
 func (s *schema) validate(text []byte, path []string, report func(Violation)) (value any, changed bool) {
+	value, changed, ok := s.complete(text, path, report)
+	if ok {
+		s.parts.validate(value, path, report)
+	}
+	return value, changed
+}
+
+// complete decodes text, converts its numbers and fills in defaults. If that fails, it reports why.
+func (s *schema) complete(text []byte, path []string, report func(Violation)) (value any, changed, ok bool) {
 	value, err := ordered.DecodeMaps(text)
 	if err != nil {
 		report(Violation{Path: path, Message: err.Error()})
-		return nil, false
+		return nil, false, false
 	}
 	found, _ := ordered.Inspect(text, len(text)+1) //nolint:errcheck // nothing is nested deeper than it is long
 	if found.Long && !plausibleNumbers(value, path, report) {
-		return nil, false
+		return nil, false, false
 	}
 	value, changed, unheld := s.shape.Digits(value, s.floats, found.Long)
 	for _, f := range unheld {
 		report(Violation{Path: slices.Concat(path, pathOf(f.Pointer)), Message: f.Message})
 	}
 	if len(unheld) > 0 {
-		return nil, false
+		return nil, false, false
 	}
 	changed = s.defaults.fill(value) || changed
-	s.parts.validate(value, path, report)
-	return value, changed
+	return value, changed, true
 }
 
 // rewrite makes the changes of check in the text: fields keep their order, which XML and

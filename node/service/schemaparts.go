@@ -47,19 +47,24 @@ func hasApplicators(s *jsonschema.Schema) bool {
 }
 
 func (p *part) validate(value any, path []string, report func(Violation)) {
-	reportErrors(p.own, value, path, report)
+	p.walk(value, path, func(own *jsonschema.Schema, inner any, at []string) { reportErrors(own, inner, at, report) })
+}
+
+// walk calls visit for each part of value, with the schema that applies to it.
+func (p *part) walk(value any, path []string, visit func(own *jsonschema.Schema, inner any, at []string)) {
+	visit(p.own, value, path)
 	switch v := value.(type) {
 	case []any:
 		if p.items == nil {
 			return
 		}
 		for i, item := range v {
-			p.items.validate(item, append(slices.Clip(path), strconv.Itoa(i)), report)
+			p.items.walk(item, append(slices.Clip(path), strconv.Itoa(i)), visit)
 		}
 	case map[string]any:
 		for _, name := range p.names {
 			if field, ok := v[name]; ok {
-				p.props[name].validate(field, append(slices.Clip(path), name), report)
+				p.props[name].walk(field, append(slices.Clip(path), name), visit)
 			}
 		}
 	}

@@ -21,6 +21,8 @@ type Origin struct {
 	Keys []trace.Key `json:"keys,omitempty"`
 	// Sampling is the message log's decision for the publisher, which the message follows.
 	Sampling trace.Sampling `json:"sampling,omitempty"`
+	// External is [service.Call.External]. It is absent in the messages of earlier releases.
+	External bool `json:"external,omitempty"`
 }
 
 // Decoded reports whether the delivery's body is already the service's input. o can be nil.
@@ -32,7 +34,7 @@ func (o *Origin) Restore(c *service.Call) {
 	if o == nil {
 		return
 	}
-	c.HTTP, c.User = o.HTTP, o.User
+	c.HTTP, c.User, c.External = o.HTTP, o.User, o.External
 	c.Exchange.Follow(o.Trace)
 	c.Exchange.Track(o.Keys...)
 	c.Exchange.InheritSampling(o.Sampling)

@@ -41,8 +41,8 @@ type poller struct {
 	now    func() time.Time
 }
 
-// reading is the input of the channel's service.
-type reading struct {
+// Reading is the input of the channel's service.
+type Reading struct {
 	Time    time.Time         `json:"time"`
 	Quality string            `json:"quality"`
 	Values  map[string]any    `json:"values"`
@@ -88,7 +88,7 @@ func (p *poller) run(ctx context.Context, q *readings.Queue) {
 const stopGrace = time.Second
 
 // pollWithGrace continues for up to grace after ctx ends, so that an edit does not drop the reading.
-func (p *poller) pollWithGrace(ctx context.Context, grace time.Duration) reading {
+func (p *poller) pollWithGrace(ctx context.Context, grace time.Duration) Reading {
 	extended, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(grace, cancel) })()
@@ -108,8 +108,8 @@ func (p *poller) wanted(delivered, values map[string]any) bool {
 	return false
 }
 
-func (p *poller) poll(ctx context.Context) reading {
-	r := reading{Values: make(map[string]any, len(p.Registers)), Units: p.rules.Units()}
+func (p *poller) poll(ctx context.Context) Reading {
+	r := Reading{Values: make(map[string]any, len(p.Registers)), Units: p.rules.Units()}
 	scan{link: p.link, unit: cmp.Or(p.Unit, p.link.Unit), poll: true}.run(ctx, p.blocks, func(one namedRegister, data []byte, first int, err error) {
 		var value any
 		if err == nil {
@@ -165,7 +165,7 @@ func (r *pollRate) count(failed bool) {
 }
 
 // fail records why a register has no value, unless err is nil.
-func (r *reading) fail(name string, err error) {
+func (r *Reading) fail(name string, err error) {
 	if err == nil {
 		return
 	}
@@ -183,7 +183,7 @@ func errorText(err error) string {
 }
 
 // problem describes the registers without a value; it is empty if there are none.
-func (r *reading) problem() string {
+func (r *Reading) problem() string {
 	if len(r.Errors) == 0 {
 		return ""
 	}

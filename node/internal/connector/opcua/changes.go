@@ -12,8 +12,8 @@ import (
 	"signalbox.internal/node/internal/platform/instant"
 )
 
-// change is the input of the channel's service.
-type change struct {
+// Change is the input of the channel's service.
+type Change struct {
 	Name string `json:"name"`
 	reading
 	Unit     string    `json:"unit,omitempty"`
@@ -28,7 +28,7 @@ const maxClockOffset = 5 * time.Minute
 // explains a status that is not the server's.
 func (s *subscriber) deliver(handle int, value *ua.DataValue, cause string) {
 	v, now := &s.variables[handle], s.now()
-	c := change{Name: v.name, reading: newReading(v.node, value, now), Unit: s.values[v.name].Unit, Overflow: value.Status&overflowBits == overflowBits}
+	c := Change{Name: v.name, reading: newReading(v.node, value, now), Unit: s.values[v.name].Unit, Overflow: value.Status&overflowBits == overflowBits}
 	c.Error = cmp.Or(c.Error, cause)
 	s.scale(&c)
 	s.checkClock(v, &c, now)
@@ -53,7 +53,7 @@ func (s *subscriber) deliver(handle int, value *ua.DataValue, cause string) {
 }
 
 // checkClock marks an implausible timestamp. That of a first value or a new status can be of any age.
-func (s *subscriber) checkClock(v *variable, c *change, now time.Time) {
+func (s *subscriber) checkClock(v *variable, c *Change, now time.Time) {
 	offset, limit := c.Time.Sub(now), maxClockOffset+s.every
 	v.clockOffset = 0
 	if offset > limit || offset < -limit && c.Status == v.last.Status {
@@ -63,7 +63,7 @@ func (s *subscriber) checkClock(v *variable, c *change, now time.Time) {
 	}
 }
 
-func (s *subscriber) scale(c *change) {
+func (s *subscriber) scale(c *Change) {
 	if rules, ok := s.values[c.Name]; !ok || rules.Scale == 1 && rules.Offset == 0 {
 		return
 	}
@@ -73,7 +73,7 @@ func (s *subscriber) scale(c *change) {
 	}
 }
 
-func (s *subscriber) repeats(last reading, c change) bool {
+func (s *subscriber) repeats(last reading, c Change) bool {
 	if c.Status != last.Status {
 		return false
 	}

@@ -208,7 +208,7 @@ func TestPartialAndScaledValues(t *testing.T) {
 		`"12" good`:                                       "12",
 		"null bad 1e+308 is out of range":                 1e308,
 	} {
-		c := change{Name: "v", reading: newReading(node{}, &ua.DataValue{Value: ua.MustVariant(raw)}, time.Now())}
+		c := Change{Name: "v", reading: newReading(node{}, &ua.DataValue{Value: ua.MustVariant(raw)}, time.Now())}
 		s.scale(&c)
 		value, _ := json.Marshal(c.Value)
 		if got := fmt.Sprintln(string(value), c.Quality, c.Error); !strings.HasPrefix(got, want) {

@@ -48,7 +48,7 @@ func (m *Manager) Redeliver(_ context.Context, channelID string, d *connector.De
 		c.Deadline, _ = ctx.Deadline()
 		c.Message = &service.Message{ID: d.ID, Source: cr.channel.Name, Attempt: 1, Time: m.cfg.Now(), Meta: d.Meta}
 		if d.Origin != nil {
-			c.HTTP, c.User = d.Origin.HTTP, d.Origin.User
+			c.HTTP, c.User, c.External = d.Origin.HTTP, d.Origin.User, d.Origin.External
 		}
 		defer closeBlobs(c)
 		var invalid error

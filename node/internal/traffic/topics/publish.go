@@ -68,7 +68,7 @@ func traceOriginOf(c *service.Call, span int) connector.Origin {
 // Publish stores a message for every subscription of a topic, and returns once it is durable.
 // The error is a [*service.Error].
 func (m *Manager) Publish(ctx context.Context, cid, topic string, request api.Publish) (api.Published, error) {
-	return m.publish(ctx, topic, request, connector.Origin{CID: cid}, nil)
+	return m.publish(ctx, topic, request, connector.Origin{CID: cid, External: true}, nil)
 }
 
 func (m *Manager) publish(ctx context.Context, topic string, request api.Publish, origin connector.Origin, zato *Properties) (api.Published, error) {

@@ -80,7 +80,7 @@ func (m *Manager) PublishFor(ctx context.Context, c *service.Call, client *Clien
 	p.External, p.client = true, client
 	span := c.BeginOperation(topic, opPublish)
 	origin := traceOriginOf(c, span) //nolint:contextcheck // Lead only writes headers
-	origin.Keys = inheritedKeys(c.Keys(), body)
+	origin.Keys, origin.External = inheritedKeys(c.Keys(), body), true
 	out, err := m.publish(ctx, topic, api.Publish{Body: body}, origin, &p)
 	c.Exchange.End(span, service.AsError(err).Fault())
 	if err == nil { // clients choose the names, so only those with a subscription may appear in the flow map
