@@ -85,6 +85,7 @@ func (s *Store) yieldTo(ctx context.Context, inst *instance, successor raft.Serv
 	if _, err := s.firstInSync(ctx, inst, []raft.Server{successor}); err != nil {
 		return err
 	}
+	s.log.DebugContext(ctx, "asking a member to take over ODB Raft leadership", "member", successor.ID)
 	failed := make(chan error, 1)
 	go func() { // ends with the transport's timeout or with the instance
 		if err := inst.transport.TimeoutNow(successor.ID, successor.Address, inst.electionRequest(), new(raft.TimeoutNowResponse)); err != nil {

@@ -6,9 +6,12 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-var errRejoining = errors.New("the replica is rejoining and cannot vote yet")
+var (
+	errRejoining   = errors.New("the replica is rejoining and cannot vote yet")
+	errNotFollower = errors.New("the replica is not a follower and cannot take over")
+)
 
-// filterRPCs forwards incoming RPCs to raft, but rejects election RPCs while voting is suspended.
+// filterRPCs forwards incoming RPCs to raft, except those that raft must not act on.
 func (inst *instance) filterRPCs() {
 	from := inst.transport.Consumer()
 	for {
@@ -24,14 +27,47 @@ func (inst *instance) filterRPCs() {
 				// Later entries in this member's log may differ from the leader's, and raft would commit them.
 				c.LeaderCommitIndex = min(c.LeaderCommitIndex, c.PrevLogEntry+uint64(len(c.Entries)))
 			case *raft.RequestVoteRequest, *raft.RequestPreVoteRequest, *raft.TimeoutNowRequest:
-				if inst.noVoteUntil.Load() != 0 {
-					q.Respond(nil, errRejoining)
+				if err := inst.checkElectionRPC(c); err != nil {
+					q.Respond(nil, err)
 					continue
 				}
+				inst.forgetLeaderIfCandidate()
 			}
 			inst.passToRaft(q)
 		}
 	}
+}
+
+// checkElectionRPC returns why a request to vote or to start an election is rejected, or nil. Raft starts
+// no election for a member that is a candidate already, and a leader would step down.
+func (inst *instance) checkElectionRPC(command any) error {
+	if inst.noVoteUntil.Load() != 0 {
+		return errRejoining
+	}
+	_, isTransfer := command.(*raft.TimeoutNowRequest)
+	r := inst.peers.raft.Load()
+	if isTransfer && (r == nil || r.State() != raft.Follower) {
+		return errNotFollower
+	}
+	return nil
+}
+
+// forgetLeaderIfCandidate lets a candidate vote. After a leadership transfer, raft can record a leader
+// without ending the candidacy. It then never forgets that leader, and denies its vote to all others.
+//
+// A heartbeat without a sender clears the leader. If the role changes meanwhile, it costs at most an
+// election.
+func (inst *instance) forgetLeaderIfCandidate() {
+	r := inst.peers.raft.Load()
+	if r == nil {
+		return
+	}
+	term := r.CurrentTerm()
+	if _, leader := r.LeaderWithID(); leader == "" || r.State() != raft.Candidate {
+		return
+	}
+	heartbeat := &raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: inst.config.ProtocolVersion}, Term: term}
+	inst.passToRaft(raft.RPC{Command: heartbeat, RespChan: make(chan raft.RPCResponse, 1)})
 }
 
 // passToRaft waits until raft's main loop has taken an RPC, or the instance stops.
