@@ -121,7 +121,7 @@ type handled struct{}
 func (a *API) fail(c *call, err error) int {
 	p := problemOf(err)
 	explainOutage(c, err, p)
-	a.suggestRescue(err, p)
+	a.addQuorumAdvice(err, p)
 	if p.Detail == internalDetail && c.who.role == odb.Admin && a.cfg.LogPlace != "" {
 		p = refuse(p.Status, p.Code, "%s; the log of %s is %s", internalDetail, a.cfg.Node, a.cfg.LogPlace)
 	}

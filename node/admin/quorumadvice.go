@@ -7,14 +7,14 @@ import (
 	"signalbox.internal/odb"
 )
 
-// suggestRescue names the rescue in the problem of a request that a replicated ODB could not serve.
-func (a *API) suggestRescue(err error, p *api.Problem) {
+// addQuorumAdvice adds the next step to the problem of a request that a replicated ODB could not serve.
+func (a *API) addQuorumAdvice(err error, p *api.Problem) {
 	_, behind := errors.AsType[*odb.Behind](err)
 	if behind || odb.KindOf(err) != odb.Unavailable || p.RetryAfter == 0 || closedODB(err) != nil {
 		return
 	}
-	// Cluster.ODBGroup would delay the response, because it waits for the lost nodes.
+	// Only Cluster.ODBGroup knows whether a rescue is needed, but it would wait for the lost nodes.
 	if c, ok := a.cfg.Cluster.(interface{ ODBState() api.Part }); ok && c.ODBState().Kind == odb.Replicated {
-		p.Detail += ". If the quorum is permanently lost, rescue the cluster on the app's Database page or with signalbox odb rescue"
+		p.Detail += ". If this persists, see the app's Database page or signalbox odb group"
 	}
 }

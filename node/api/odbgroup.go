@@ -12,6 +12,8 @@ type ODBGroup struct {
 	Since    time.Time   `json:"since" jsonschema:"when the current leader was elected, or since when there has been none"`
 	Term     int64       `json:"term" jsonschema:"increases with each election"`
 	Members  []ODBMember `json:"members"`
+
+	AwaitingLeader bool `json:"awaiting_leader,omitempty" jsonschema:"there is no leader although a majority of the voters responds, so no rescue is needed"`
 }
 
 // ODBMember is one box that keeps the ODB.

@@ -58,8 +58,8 @@ func TestReplacedHostsFormNoSecondCluster(t *testing.T) {
 	check(witness.Join(t.Context(), witness.Config{Dir: witnessDir, Name: "laptop", Listen: testkit.Address(t), Token: token}))
 	check(lost[0].Stop(), lost[1].Stop())
 	nodetest.Eventually(t, func() error {
-		if _, err := survivor.API.CreateJoinToken(t.Context(), client.CreateJoinToken{}); err == nil || !strings.Contains(err.Error(), "odb rescue") {
-			return errors.Join(errors.New("a change without a quorum does not suggest the rescue"), err)
+		if _, err := survivor.API.CreateJoinToken(t.Context(), client.CreateJoinToken{}); err == nil || !strings.Contains(err.Error(), "odb group") {
+			return errors.Join(errors.New("a change without a quorum does not refer to odb group"), err)
 		}
 		return nil
 	})

@@ -41,7 +41,7 @@ func (e *damagedError) Error() string {
 		return what + ", and no other node has a replica; " + soleReplicaAdvice
 	}
 	return what + "; it fetches a new copy as soon as the other nodes have a quorum without it. " +
-		`If they cannot form one, run "signalbox odb rescue" on one of them; if there are none, ` + soleReplicaAdvice
+		`If they cannot form one, run "signalbox odb group" on one of them for advice; if there are none, ` + soleReplicaAdvice
 }
 
 const soleReplicaAdvice = `stop the node and run "signalbox odb salvage", or restore a backup into an empty data directory`

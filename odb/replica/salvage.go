@@ -23,7 +23,7 @@ import (
 
 // ErrNotSoleMember rejects a [Salvage] of a replica whose group has other members.
 var ErrNotSoleMember = errors.New("other members have replicas of this ODB; start this node to fetch a new copy, " +
-	`or run "signalbox odb rescue" on another node if they have no quorum; if they are permanently lost, add --last-survivor`)
+	`or run "signalbox odb group" on another node for advice if they have no quorum; if they are permanently lost, add --last-survivor`)
 
 // Salvage is [sqldb.Salvage] for the closed replica of a group's only member. The new replica has the
 // readable rows of the state, with the rest of the log applied to them.

@@ -3091,6 +3091,8 @@ export interface ODBGroup {
   /** increases with each election */
   term: number;
   members: ODBMember[];
+  /** there is no leader although a majority of the voters responds, so no rescue is needed */
+  awaiting_leader?: boolean;
 }
 
 /** ODBMember is one box that keeps the ODB. */

@@ -33,9 +33,10 @@ export function Health({ cluster }: { cluster: Cluster }) {
 function Majority({ cluster, status }: { cluster: Cluster; status: Status }) {
   const group = status.odb_group
   if (!group || !fewer(group)) return null
+  const blocked = group.awaiting_leader ? t('shell.noLeader') : t('shell.noMajority')
   return (
     <a className="state partners" data-state={keepers(group)} href={href(['c', cluster.id, 'odb'])} title={keepText(group, status.revision)}>
-      <span className="cut">{group.majority ? t('shell.noSpare') : t('shell.noMajority')}</span>
+      <span className="cut">{group.majority ? t('shell.noSpare') : blocked}</span>
     </a>
   )
 }

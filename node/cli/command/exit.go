@@ -134,10 +134,10 @@ func problemAdvice(p *client.Problem) string {
 		return "use a token with a sufficient role (signalbox access create --role ROLE)"
 	case p.Code == client.CodeConflict && len(p.Current) > 0:
 		return "review the current version and retry; nothing was changed"
-	case p.RetryAfter > 0 && strings.Contains(p.Detail, "odb rescue"):
+	case p.RetryAfter > 0 && strings.Contains(p.Detail, "odb group"):
 		return fmt.Sprintf("again in %s", p.RetryAfter)
 	case p.Code == client.CodeUnavailable && p.RetryAfter > 0 && (strings.Contains(p.Detail, "ODB") || strings.Contains(p.Detail, "quorum")):
-		return fmt.Sprintf("again in %s; if a replicated ODB has lost its quorum permanently, see signalbox odb rescue --help", p.RetryAfter)
+		return fmt.Sprintf("again in %s; if a replicated ODB remains unavailable, see signalbox odb group", p.RetryAfter)
 	case p.RetryAfter > 0:
 		return fmt.Sprintf("again in %s", p.RetryAfter)
 	case p.Code == client.CodeInternal && p.CID != "":

@@ -28,6 +28,8 @@ func ODBPromise(g client.ODBGroup, revision int64) string {
 	switch {
 	case len(g.Members) == 1 && g.Members[0].Stopped != "": // it may not know the others
 		return fmt.Sprintf("this node's replica has stopped; traffic continues with revision %d", revision)
+	case g.AwaitingLeader:
+		return fmt.Sprintf("no leader: changes are blocked; traffic continues with revision %d", revision)
 	case !g.Majority:
 		return fmt.Sprintf("no quorum: changes are blocked; traffic continues with revision %d", revision)
 	case g.Spare == 1:

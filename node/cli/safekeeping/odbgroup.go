@@ -40,7 +40,11 @@ unreachable for 10 minutes is replaced by another node.`,
 
 func groupTable(o *screen.Screen, g client.ODBGroup, revision int64) {
 	o.Line("%s", o.Paint(command.ODBStyle(g), command.ODBPromise(g, revision)))
-	if !g.Majority && len(g.Members) > 1 {
+	switch {
+	case g.AwaitingLeader:
+		o.Line("A majority of the voters responds, and normally elects a leader within seconds.")
+		o.Line("If not, resolve the errors below, check the network between the voters, and restart them one at a time.")
+	case !g.Majority && len(g.Members) > 1:
 		o.Line("Start the other nodes. If a majority is permanently lost, recover with: signalbox odb rescue")
 	}
 	o.Line("")

@@ -26,7 +26,8 @@ export function Members({ cluster, status, group }: { cluster: Cluster; status: 
       {rescued && group.majority && <Rescued cluster={cluster} done={rescued} onDismiss={() => setRescued(undefined)} />}
       <div className={`box ${tone}`} role={group.majority ? 'status' : 'alert'}>
         {keepText(group, status.revision)}
-        {!group.majority && (
+        {group.awaiting_leader && <p>{t('keep.noLeader.help')}</p>}
+        {!group.majority && !group.awaiting_leader && (
           <>
             <p>{t('keep.rescue')} <a href={href(['c', cluster.id, 'manual', 'operations', 'recovery'])}>{t('rescue.manual')}</a></p>
             {may(cluster, 'admin') && <Button color="red" onClick={() => setAsking(true)}>{t('rescue.title')}</Button>}

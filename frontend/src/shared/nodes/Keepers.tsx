@@ -6,6 +6,7 @@ import { href } from '../router/router'
 
 /** What the nodes promise, in a sentence or two. */
 export function keepText(group: ODBGroup, revision: number): string {
+  if (group.awaiting_leader) return t('keep.noLeader', { revision: number(revision) })
   if (!group.majority) return t('keep.lost', { revision: number(revision) })
   const nodes = group.members.filter((one) => !one.witness).length
   // After a rescue, the lost hosts are listed as non-voters but have no replica of the new group.

@@ -20,6 +20,10 @@ test('what so many nodes can and cannot promise', () => {
   expect(keepText(group(3, 1, false), 7)).toBe('No quorum: configuration changes are blocked. Traffic is still served with revision 7.')
 })
 
+test('a majority without a leader has not lost its quorum', () => {
+  expect(keepText({ ...group(3, 2, false), awaiting_leader: true }, 7)).toBe('No leader: configuration changes are blocked. Traffic is still served with revision 7.')
+})
+
 test('the replicas are up only while one more may fail', () => {
   expect([group(3, 3), group(3, 2), group(2, 2), group(3, 1, false)].map(keepers)).toEqual(['up', 'unknown', 'unknown', 'down'])
 })

@@ -58,6 +58,7 @@ export const frame = {
   'shell.look': 'Darstellung',
   'shell.menu': 'Menü',
   'shell.nav': 'Cluster-Navigation',
+  'shell.noLeader': 'Kein Leader',
   'shell.noMajority': 'Kein Quorum',
   'shell.noSpare': 'Keine Ausfallreserve',
   'shell.problems.critical': { one: '{n} Problem', other: '{n} Probleme' },

@@ -87,6 +87,8 @@ export const nodes = {
   'keep.lost': 'Keine Mehrheit antwortet: Änderungen warten. Der Verkehr läuft mit Revision {revision} weiter.',
   'keep.missing': '{names} fehlt.',
   'keep.needed': { one: 'Fällt {names} aus, kann nichts geändert werden, bis er zurück ist.', other: 'Fällt einer von {names} aus, kann nichts geändert werden, bis er zurück ist.' },
+  'keep.noLeader': 'Kein Leader: Änderungen warten. Der Verkehr läuft mit Revision {revision} weiter.',
+  'keep.noLeader.help': 'Die Mehrheit der stimmberechtigten Mitglieder antwortet und wählt normalerweise in wenigen Sekunden einen Leader. Andernfalls die Fehler unten beheben, das Netzwerk zwischen den Mitgliedern prüfen und sie einzeln neu starten.',
   'keep.now': 'jetzt',
   'keep.part': 'Rolle',
   'keep.part.witness': 'Zeuge',

@@ -57,6 +57,7 @@ export const frame = {
   'shell.look': 'Theme',
   'shell.menu': 'Menu',
   'shell.nav': 'Cluster navigation',
+  'shell.noLeader': 'No leader',
   'shell.noMajority': 'No quorum',
   'shell.noSpare': 'No fault tolerance',
   'shell.problems.critical': { one: '{n} problem', other: '{n} problems' },

@@ -86,6 +86,8 @@ export const nodes = {
   'keep.lost': 'No quorum: configuration changes are blocked. Traffic is still served with revision {revision}.',
   'keep.missing': 'Unavailable: {names}.',
   'keep.needed': { one: 'If {names} fails, changes are blocked until it recovers.', other: 'If any of {names} fails, changes are blocked until it recovers.' },
+  'keep.noLeader': 'No leader: configuration changes are blocked. Traffic is still served with revision {revision}.',
+  'keep.noLeader.help': 'A majority of the voters responds, and normally elects a leader within seconds. If not, resolve the errors below, check the network between the voters, and restart them one at a time.',
   'keep.now': 'now',
   'keep.part': 'Role',
   'keep.part.witness': 'witness',

@@ -32,6 +32,8 @@ func (e *evaluation) observeODB() {
 	case part == nil:
 		e.observeReplicas()
 		return
+	case e.group != nil && e.group.AwaitingLeader:
+		o.Message, o.Detail, o.Since = "The ODB has no leader.", quorumAdvice(e.group), part.Since
 	case e.group != nil && !e.group.Majority:
 		o.Message, o.Detail, o.Since = "The ODB has no quorum.", quorumAdvice(e.group), part.Since
 	default:
@@ -48,6 +50,9 @@ func quorumAdvice(group *api.ODBGroup) string {
 	var advice []string
 	if i := slices.IndexFunc(group.Members, func(m api.ODBMember) bool { return m.Stopped != "" }); i >= 0 {
 		advice = append(advice, fmt.Sprintf("the replica on %s has stopped: %s", group.Members[i].Name, group.Members[i].Error))
+	}
+	if group.AwaitingLeader {
+		advice = append(advice, "a majority of the voters responds")
 	}
 	if len(advice) == 0 || slices.ContainsFunc(group.Members, func(m api.ODBMember) bool { return !m.Answers }) {
 		advice = append(advice, "start the missing replicas")

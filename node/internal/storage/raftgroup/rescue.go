@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"path/filepath"
 	"slices"
@@ -33,8 +34,8 @@ func (e *NewerReplicaError) Error() string {
 
 // ForceRecovery implements "odb rescue". It recovers the ODB from this node's replica after the quorum
 // is permanently lost, by making the replica the only member of the group ([replica.Store.Alone]). A dry
-// run only reports the outcome. It returns a Conflict if there is a quorum, or if a reachable node has
-// newer changes.
+// run only reports the outcome. It returns a Conflict if a majority of the voters responds, or if a
+// reachable node has newer changes.
 func (g *Group) ForceRecovery(ctx context.Context, dryRun bool) (api.RescuedODB, error) {
 	o := g.currentReplica()
 	if o == nil {
@@ -87,17 +88,27 @@ func ForceRecoveryStopped(ctx context.Context, dir, dsn string, dryRun bool, log
 	return forceRecoveryFrom(ctx, s, identity.ID(), func(id string) string { return cmp.Or(names[id], id) }, dryRun)
 }
 
+// checkQuorumLost returns why the member selfID must not force a recovery of its group, or nil.
+func checkQuorumLost(status replica.Standing, selfID string) error {
+	isOtherVoter := func(m replica.Condition) bool { return m.Voter && m.ID != selfID }
+	switch {
+	case len(status.Members) == 1 && status.Members[0].Stopped != replica.StopNone:
+		return fmt.Errorf("this node has no usable replica: %s", status.Members[0].Error)
+	case status.Majority || !slices.ContainsFunc(status.Members, isOtherVoter): // a single voter is about to elect itself
+		return errors.New("the ODB has a quorum, so no rescue is needed")
+	case majorityResponds(status.Members):
+		return errors.New("a majority of the voters responds, so no rescue is needed; see signalbox odb group")
+	}
+	return nil
+}
+
 // forceRecoveryFrom implements [Group.ForceRecovery] and [ForceRecoveryStopped] on the replica s, whose
 // member ID is selfID. nodeName maps a member ID to a display name.
 func forceRecoveryFrom(ctx context.Context, s *replica.Store, selfID string, nodeName func(id string) string, dryRun bool) (api.RescuedODB, error) {
 	status := s.Standing(ctx)
 	result := api.RescuedODB{Node: nodeName(selfID), Lost: []string{}, Follow: []string{}}
-	isOtherVoter := func(m replica.Condition) bool { return m.Voter && m.ID != selfID }
-	if len(status.Members) == 1 && status.Members[0].Stopped != replica.StopNone {
-		return result, odb.Errorf(odb.Conflict, opForceRecovery, result.Node, "this node has no usable replica: %s", status.Members[0].Error)
-	}
-	if status.Majority || !slices.ContainsFunc(status.Members, isOtherVoter) { // a single voter is about to elect itself
-		return result, odb.Errorf(odb.Conflict, opForceRecovery, result.Node, "the ODB has a quorum, so no rescue is needed")
+	if err := checkQuorumLost(status, selfID); err != nil {
+		return result, odb.Errorf(odb.Conflict, opForceRecovery, result.Node, "%w", err)
 	}
 	displayName := func(m replica.Condition) string {
 		if w, ok := replica.WitnessAt(m.Address); ok {

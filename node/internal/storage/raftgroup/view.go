@@ -61,6 +61,7 @@ func (g *Group) openFailureView() *api.ODBGroup {
 // toAPI converts the status of the Raft group and its members to the API type.
 func (g *Group) toAPI(s replica.Standing) api.ODBGroup {
 	v := api.ODBGroup{Majority: s.Majority, Spare: s.Spare, Needed: []string{}, Since: s.Since, Term: int64(s.Term), Members: []api.ODBMember{}}
+	v.AwaitingLeader = !s.Majority && majorityResponds(s.Members)
 	if s.Leader != "" {
 		v.Leader = g.nodeName(s.Leader)
 	}
@@ -87,6 +88,23 @@ func (g *Group) toAPI(s replica.Standing) api.ODBGroup {
 	slices.Sort(v.Needed)
 	slices.SortFunc(v.Members, func(a, b api.ODBMember) int { return cmp.Compare(a.Name, b.Name) })
 	return v
+}
+
+// majorityResponds reports whether the voters that respond can form a quorum without a rescue. One with a
+// full disk or an outdated binary counts, because that can be corrected on its host. One with another fault,
+// such as damaged files, does not: it may need a quorum to recover.
+func majorityResponds(members []replica.Condition) bool {
+	voters, responding := 0, 0
+	for _, m := range members {
+		if !m.Voter {
+			continue
+		}
+		voters++
+		if m.Answers && m.Stopped != replica.StopFault {
+			responding++
+		}
+	}
+	return responding > voters/2
 }
 
 // lastSeen corrects the replica's last contact with an unreachable node by what gossip saw. A new

@@ -1,0 +1,21 @@
+package health
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/peering/peer"
+)
+
+func TestMajorityWithoutLeaderHasNotLostQuorum(t *testing.T) {
+	t.Parallel()
+	members := []api.ODBMember{{Name: "a", Answers: true}, {Name: "b", Answers: true}, {Name: "c"}}
+	h := history{t: t, now: time.Now(), group: &api.ODBGroup{AwaitingLeader: true, Members: members}}
+	down := &api.Part{State: "down", Since: h.now.Add(-time.Hour)}
+	got := h.expect(0, []peer.Reply[report]{reply("a", report{ODB: down}, nil)}, "odb prod").Findings[0]
+	if got.Message != "The ODB has no leader." || !strings.Contains(got.Detail, "a majority of the voters responds") {
+		t.Errorf("the finding is %+v", got)
+	}
+}
