@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net"
 	"net/http"
 	"os"
@@ -50,6 +51,19 @@ func releases(t *testing.T) []string {
 	return found
 }
 
+// releasesWith returns the releases that have a file or folder. There must be at least one.
+func releasesWith(t *testing.T, path string) []string {
+	t.Helper()
+	found := slices.DeleteFunc(releases(t), func(release string) bool {
+		_, err := os.Stat(filepath.Join(release, filepath.FromSlash(path)))
+		return err != nil
+	})
+	if len(found) == 0 {
+		t.Fatalf("no release has %s", path)
+	}
+	return found
+}
+
 func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
@@ -64,6 +78,19 @@ func readFile(t *testing.T, path ...string) []byte {
 		t.Fatal(err)
 	}
 	return text
+}
+
+// readTree returns the files below a folder by their relative paths.
+func readTree(t *testing.T, path ...string) map[string][]byte {
+	t.Helper()
+	files, root := map[string][]byte{}, os.DirFS(filepath.Join(path...))
+	must(t, fs.WalkDir(root, ".", func(name string, d fs.DirEntry, err error) error {
+		if err == nil && !d.IsDir() {
+			files[name], err = fs.ReadFile(root, name)
+		}
+		return err
+	}))
+	return files
 }
 
 // history returns the revisions of a release, the newest first.
@@ -222,6 +249,18 @@ func startAtReleaseDate(t *testing.T, release string, o nodetest.Options) *nodet
 	n := start(t, release, o)
 	n.API = adminClient(t, n, n.Token, now)
 	return n
+}
+
+// startRestored restores a released backup, and starts its node at [releaseDate].
+func startRestored(t *testing.T, release, backup string) *nodetest.Node {
+	t.Helper()
+	dir := filepath.Join(testkit.DataDir(t), "node")
+	must(t, releasekit.Restore(t.Context(), releasekit.RestoreConfig{
+		File: filepath.Join(release, backup), Passphrase: passphrase, Dir: dir,
+		Values: map[string]string{"name": "again", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0"},
+	}))
+	backdateRestore(t, dir, releaseDate(t, release))
+	return startAtReleaseDate(t, release, nodetest.Options{Dir: dir})
 }
 
 // startToday starts a node on the released SQLite data directory with the system clock.

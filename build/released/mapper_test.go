@@ -28,10 +28,7 @@ type mapperSample struct {
 func TestMapperPackages(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
-	for _, release := range releases(t) {
-		if !hasPackage(release, "vault") {
-			continue
-		}
+	for _, release := range releasesWith(t, "mapper") {
 		n := nodetest.Start(t, nodetest.Options{})
 		n.Deploy("table", `import { service } from "@signalbox/sdk";
 			export const rows = service({ name: "rows", handle: (ctx) => ctx.conn.sql("to-sql.db").query("SELECT * FROM to_sql ORDER BY sku") });`)

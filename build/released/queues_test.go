@@ -42,9 +42,7 @@ func checkQueues(t *testing.T, n *nodetest.Node) {
 	awaitKey(t, n, "queue:keep.waiting", "[1,2,3,4]")
 	disable()
 
-	if _, err := n.API.SetKeyValue(t.Context(), "keep:fixed", client.SetKeyValue{Value: json.RawMessage("true")}); err != nil {
-		t.Fatal(err)
-	}
+	markFixed(t, n)
 	dead, err := n.API.Messages(t.Context(), client.MessageQuery{Channel: "keep.dead", Unresolved: true})
 	if err != nil || len(dead.Items) != 1 {
 		t.Fatalf("the dead letters are %+v, %v, want one", dead.Items, err)

@@ -23,10 +23,7 @@ import (
 // TestRenewableSignIn has today's app renew a released sign-in at today's node, without the password.
 func TestRenewableSignIn(t *testing.T) {
 	t.Parallel()
-	for _, release := range releases(t) {
-		if !hasPackage(release, "vault") {
-			continue
-		}
+	for _, release := range releasesWith(t, "rollout.tar.gz") {
 		root := testkit.DataDir(t)
 		must(t, extract(filepath.Join(release, "rollout.tar.gz"), root))
 		dir := filepath.Join(root, "sites", "Staging")

@@ -7,12 +7,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"net/http"
 	"net/url"
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -21,7 +21,6 @@ import (
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
-	"signalbox.internal/node/tests/releasekit"
 	"signalbox.internal/odb"
 )
 
@@ -64,6 +63,10 @@ func TestDataDirectories(t *testing.T) {
 					checkTCP(t, n)
 					checkModbus(t, n)
 				}
+				if hasPackage(release, "flow") {
+					checkFlow(t, n, release)
+					checkReadings(t, n)
+				}
 				checkIntegrity(t, n)
 				t.Run("scheduler and metrics", func(t *testing.T) {
 					if kind == "replicated" {
@@ -75,6 +78,9 @@ func TestDataDirectories(t *testing.T) {
 					}
 					if hasPackage(release, "vault") {
 						checkNewBackup(t, n)
+					}
+					if hasPackage(release, "flow") {
+						checkMetric(t, n, lines(t, release, "metrics-on-use.txt")...)
 					}
 					checkMetrics(t, n, release)
 				})
@@ -92,16 +98,7 @@ func TestBackup(t *testing.T) {
 		t.Run(release, func(t *testing.T) {
 			testkit.NoRerun(t)
 			t.Parallel()
-			dir := filepath.Join(testkit.DataDir(t), "node")
-			err := releasekit.Restore(t.Context(), releasekit.RestoreConfig{
-				File: filepath.Join(release, "cluster.sbx"), Passphrase: passphrase, Dir: dir,
-				Values: map[string]string{"name": "again", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0"},
-			})
-			if err != nil {
-				t.Fatal(err)
-			}
-			backdateRestore(t, dir, releaseDate(t, release))
-			n := startAtReleaseDate(t, release, nodetest.Options{Dir: dir})
+			n := startRestored(t, release, "cluster.sbx")
 			checkDefinitions(t, n, release)
 			checkHistory(t, n, release)
 			checkServices(t, n)
@@ -119,6 +116,11 @@ func TestBackup(t *testing.T) {
 			if hasPackage(release, "vault") {
 				checkVault(t, n, release)
 			}
+			if hasPackage(release, "flow") {
+				redeploy(t, n, release, "flow")
+				resumeRuns(t, n)
+				checkFlow(t, n, release)
+			}
 			checkIntegrity(t, n)
 		})
 	}
@@ -134,6 +136,9 @@ func TestToday(t *testing.T) {
 			t.Parallel()
 			n := startResolved(t, release)
 			checkPermanentData(t, n, release)
+			if hasPackage(release, "flow") {
+				checkMergeCommand(t, n, release)
+			}
 			if hasPackage(release, "vault") {
 				checkProject(t, n, release)
 			}
@@ -167,6 +172,10 @@ func TestCopy(t *testing.T) {
 				awaitODB(t, n, scheme)
 				checkPermanentData(t, n, release)
 			}
+			if hasPackage(release, "flow") {
+				checkWorkflows(t, n)
+				checkTopics(t, n)
+			}
 			if err := n.Stop(); err != nil {
 				t.Errorf("stop the node: %v", err)
 			}
@@ -174,13 +183,16 @@ func TestCopy(t *testing.T) {
 	}
 }
 
-// startResolved is [startToday], and resolves the release's dead letter, which is a problem.
+// startResolved is [startToday], and resolves the release's dead letters, which are problems.
 func startResolved(t *testing.T, release string) *nodetest.Node {
 	t.Helper()
 	n := startToday(t, release)
 	if hasPackage(release, "queue") {
 		awaitRedis(t, n)
 		checkQueues(t, n)
+	}
+	if hasPackage(release, "flow") {
+		checkOutcomes(t, n)
 	}
 	return n
 }
@@ -203,6 +215,15 @@ func awaitODB(t *testing.T, n *nodetest.Node, kind string) {
 		}
 		return err
 	})
+}
+
+// checkSettings reads the setting that the release has stored in node.toml and in its backup.
+func checkSettings(t *testing.T, n *nodetest.Node) {
+	t.Helper()
+	out, code := signalbox(t, "config", "print", "--dir", n.Dir)
+	if code != 0 || !regexp.MustCompile(`service_timeout\W+45s`).MatchString(out) {
+		t.Errorf("config print exited with %d, want a service_timeout of 45s: %s", code, out)
+	}
 }
 
 // checkDefinitions compares today's export with the released one.
@@ -242,7 +263,7 @@ func definitions(t *testing.T, export []byte) map[string]object {
 func checkHistory(t *testing.T, n *nodetest.Node, release string) {
 	t.Helper()
 	want := history(t, release)
-	got, err := n.API.History(t.Context(), client.HistoryQuery{Before: want[0].Revision + 1})
+	got, err := n.API.History(t.Context(), client.HistoryQuery{Before: want[0].Revision + 1, Limit: len(want)})
 	if err != nil || !reflect.DeepEqual(got.Items, want) {
 		t.Errorf("the history is\n%+v, %v\nwant\n%+v", got.Items, err, want)
 	}
@@ -390,32 +411,27 @@ func checkResend(t *testing.T, n *nodetest.Node) {
 	if err != nil || content.Input == nil || int64(len(content.Input.Text)) != failed.BytesIn {
 		t.Errorf("its input is %+v, %v, want %d bytes", content.Input, err, failed.BytesIn)
 	}
-	if _, err := n.API.SetKeyValue(t.Context(), "keep:fixed", client.SetKeyValue{Value: json.RawMessage("true")}); err != nil {
-		t.Fatal(err)
-	}
+	markFixed(t, n)
 	resent, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{failed.ID}})
 	if err != nil || len(resent.Items) != 1 || resent.Items[0].Outcome != "done" {
 		t.Errorf("resend returned %+v, %v", resent.Items, err)
 	}
 }
 
-// checkRedeploy deploys the released TypeScript sources with today's compiler and SDK.
+// redeploy deploys the released sources of a TypeScript package with today's compiler and SDK.
+func redeploy(t *testing.T, n *nodetest.Node, release, name string) {
+	t.Helper()
+	files := readTree(t, release, "testdata", name)
+	files["src/new-version.ts"] = []byte("export {};\n") // changes the package's hash
+	if _, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{client.NewPackage(name, files)}}); err != nil {
+		t.Fatalf("deploy the released sources of %s: %v", name, err)
+	}
+}
+
+// checkRedeploy calls the package keep after it was deployed again.
 func checkRedeploy(t *testing.T, n *nodetest.Node, release string) {
 	t.Helper()
-	files := map[string][]byte{"src/new-version.ts": []byte("export {};\n")} // changes the package's hash
-	sources := os.DirFS(filepath.Join(release, "testdata", "keep"))
-	err := fs.WalkDir(sources, ".", func(name string, d fs.DirEntry, err error) error {
-		if err == nil && !d.IsDir() {
-			files[name], err = fs.ReadFile(sources, name)
-		}
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{client.NewPackage("keep", files)}}); err != nil {
-		t.Fatalf("deploy the released sources: %v", err)
-	}
+	redeploy(t, n, release, "keep")
 	checkServices(t, n)
 	checkState(t, n, backedUpLimit(release))
 }
