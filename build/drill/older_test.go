@@ -12,12 +12,26 @@ import (
 // asyncRedisRelease is the last release whose Redis followers neither persist nor acknowledge writes.
 const asyncRedisRelease = "ed36227"
 
-// A cluster of that release is upgraded node by node under traffic. It keeps its data, also
-// through a shutdown and a power cut afterwards.
+// latestRelease is the newest folder in build/released.
+const latestRelease = "e047736"
+
+// The release asyncRedisRelease repeats work of ctx.once whose error was wrapped, and has no file.batch or topics.
 func TestReleasedClusterIsUpgraded(t *testing.T) {
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Chaos)
-	older := binaryOf(t, asyncRedisRelease)
+	upgradeUnderTraffic(t, asyncRedisRelease, "once", "batches", "topics")
+}
+
+func TestLatestReleaseIsUpgraded(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Chaos)
+	upgradeUnderTraffic(t, latestRelease)
+}
+
+// upgradeUnderTraffic upgrades a cluster of a release node by node, with all workloads except the
+// unsupported ones. It must retain its data, also through a shutdown and a power cut afterwards.
+func upgradeUnderTraffic(t *testing.T, release string, unsupported ...string) {
+	older := binaryOf(t, release)
 	for name, tc := range map[string]struct{ inPlace, holderFirst bool }{
 		"restart-holder-first": {false, true},
 		"restart-holder-last":  {false, false},
@@ -31,9 +45,9 @@ func TestReleasedClusterIsUpgraded(t *testing.T) {
 			rng := testkit.Rand(t)
 			c := newCluster(t, nodetest.NewNet(t, 3), older, "replicated")
 			workloads := allWorkloads()
-			delete(workloads, "once")    // that release repeats work whose error was wrapped
-			delete(workloads, "batches") // and has no file.batch
-			delete(workloads, "topics")  // or topics
+			for _, name := range unsupported {
+				delete(workloads, name)
+			}
 			resume := c.run(workloads)
 			c.binary = builder.Binary(t)
 			c.fleet.Upgrade(c.binary)

@@ -167,6 +167,29 @@ func (d orderDrill) quiesce() (parked, repeated int) {
 	return parked, repeated
 }
 
+// Runs that the latest release has started continue while its cluster is upgraded node by node.
+func TestReleasedWorkflowsAreUpgraded(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Chaos)
+	older := binaryOf(t, latestRelease)
+	if !isolated(t) {
+		return
+	}
+	c := newCluster(t, nodetest.NewNet(t, 3), older, "replicated")
+	d := orderDrill{c, &ordersWorkload{}}
+	d.deploy(orderWorkflow(1))
+	d.run(map[string]workload{"orders": d.orders})
+	c.binary = builder.Binary(t)
+	c.fleet.Upgrade(c.binary)
+	for _, n := range c.nodes {
+		d.during("upgrade", n, func() { c.upgrade(n) })
+	}
+	if parked, repeated := d.quiesce(); parked+repeated > 0 {
+		t.Errorf("the upgrade parked %d runs and repeated %d steps", parked, repeated)
+	}
+	d.verify()
+}
+
 // beforeWorkflows is the last commit without workflows and partitions.
 const beforeWorkflows = "7b9c8d4e"
 
