@@ -29,6 +29,7 @@ type notes struct {
 	revision int64  // that the call made
 	detail   string
 	looked   bool // into what the audit log has each look at
+	searched bool // the call searches message content
 	dryRun   bool // the call is a preview and changes nothing
 }
 
@@ -71,7 +72,7 @@ func (a *API) record(c *call, err error) {
 	refusals := []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusTooManyRequests}
 	turnedAway := p != nil && p.Service == "" && slices.Contains(refusals, status)
 	write := c.route.method != http.MethodGet && c.route.id != "invoke" && !c.route.quiet
-	firstLook := (c.route.audited || c.notes.looked) && p == nil && a.auditReaders.first(c, a.cfg.Now())
+	firstLook := (c.route.audited || c.notes.looked || c.notes.searched) && p == nil && a.auditReaders.first(c, a.cfg.Now())
 	if !turnedAway && !write && !firstLook {
 		return
 	}
@@ -111,6 +112,9 @@ func (a *API) entry(c *call, status int, p *api.Problem) odb.AuditEntry {
 	}
 	if why != "" {
 		e.Detail += ": " + why
+	}
+	if c.notes.searched { // without the text, which can be personal data
+		e.Detail += "; content searched"
 	}
 	return e
 }

@@ -7,6 +7,7 @@ import (
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -49,10 +50,10 @@ func (messages) Trace(_ context.Context, cid string) (client.Trace, error) {
 	return client.Trace{CID: cid, Messages: []client.Message{}, Spans: []client.Span{}}, nil
 }
 
-func (messages) Resend(_ context.Context, in client.Resend, by string) (client.ResentMessages, error) {
+func (messages) Resend(_ context.Context, in client.Resend, by messagelog.Caller) (client.ResentMessages, error) {
 	out := client.ResentMessages{Items: []client.Resent{}}
 	for _, id := range in.IDs {
-		r := client.Resent{ID: id, Outcome: "skipped", Error: by + " cannot send it"}
+		r := client.Resent{ID: id, Outcome: "skipped", Error: by.Account + " cannot send it"}
 		if strings.HasPrefix(id, "m") && !in.DryRun {
 			r = client.Resent{ID: id, CID: "new-" + id, Outcome: "done"}
 		}
@@ -61,7 +62,7 @@ func (messages) Resend(_ context.Context, in client.Resend, by string) (client.R
 	return out, nil
 }
 
-func (messages) Discard(_ context.Context, in client.Discard, _ string) (client.DiscardedMessages, error) {
+func (messages) Discard(_ context.Context, in client.Discard, _ messagelog.Caller) (client.DiscardedMessages, error) {
 	out := client.DiscardedMessages{Items: []client.Discarded{}}
 	for _, id := range in.IDs {
 		d := client.Discarded{ID: id, Outcome: "skipped", Error: "no node has it"}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/odb"
 )
 
@@ -22,9 +23,9 @@ type Messages interface {
 	// Trace tells what the nodes noted under a correlation id; without requests and runs.
 	Trace(ctx context.Context, cid string) (api.Trace, error)
 	// Resend sends messages again on behalf of an account.
-	Resend(ctx context.Context, in api.Resend, by string) (api.ResentMessages, error)
+	Resend(ctx context.Context, in api.Resend, by messagelog.Caller) (api.ResentMessages, error)
 	// Discard resolves failed messages on behalf of an account without processing them.
-	Discard(ctx context.Context, in api.Discard, by string) (api.DiscardedMessages, error)
+	Discard(ctx context.Context, in api.Discard, by messagelog.Caller) (api.DiscardedMessages, error)
 }
 
 // resendTime is how long a request may take that sends messages again.
@@ -120,9 +121,15 @@ func (a *API) listMessages(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	content := a.mayReadContent(c) == nil
-	c.notes.looked = content && q.Search != ""
-	return a.cfg.Messages.List(c.Context(), q, content)
+	return a.cfg.Messages.List(c.Context(), q, a.messageCaller(c, &q).Content)
+}
+
+// messageCaller returns the caller with its access to content. If q, which may be nil, then searches
+// content, it notes that for the audit log.
+func (a *API) messageCaller(c *call, q *api.MessageQuery) messagelog.Caller {
+	by := messagelog.Caller{Account: c.who.account, Content: a.mayReadContent(c) == nil}
+	c.notes.searched = by.Content && q != nil && q.Search != ""
+	return by
 }
 
 func (a *API) listFailureGroups(c *call) (any, error) {
@@ -181,7 +188,7 @@ func (a *API) resendMessages(c *call) (any, error) {
 	if in.Edit || in.Input != nil {
 		return a.correctMessage(c, in)
 	}
-	out, err := a.cfg.Messages.Resend(c.Context(), in, c.who.account)
+	out, err := a.cfg.Messages.Resend(c.Context(), in, a.messageCaller(c, in.Query))
 	if err != nil {
 		return nil, err
 	}
@@ -208,7 +215,7 @@ func (a *API) correctMessage(c *call, in api.Resend) (any, error) {
 	if err := a.mayReadContent(c); err != nil {
 		return nil, err
 	}
-	out, err := a.cfg.Messages.Resend(c.Context(), in, c.who.account)
+	out, err := a.cfg.Messages.Resend(c.Context(), in, a.messageCaller(c, nil))
 	for _, r := range out.Items {
 		c.about("message", r.ID)
 		switch {
@@ -259,7 +266,7 @@ func (a *API) discardMessages(c *call) (any, error) {
 			return nil, err
 		}
 	}
-	out, err := a.cfg.Messages.Discard(c.Context(), in, c.who.account)
+	out, err := a.cfg.Messages.Discard(c.Context(), in, a.messageCaller(c, in.Query))
 	if err != nil {
 		return nil, err
 	}

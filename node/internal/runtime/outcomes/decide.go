@@ -12,13 +12,14 @@ import (
 	"unicode/utf8"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/odb"
 )
 
 // Messages is the cluster's message log.
 type Messages interface {
 	List(ctx context.Context, q api.MessageQuery, content bool) (api.Messages, error)
-	Resend(ctx context.Context, in api.Resend, by string) (api.ResentMessages, error)
+	Resend(ctx context.Context, in api.Resend, by messagelog.Caller) (api.ResentMessages, error)
 }
 
 // Decision is a stored decision whose messages can continue.
@@ -200,7 +201,7 @@ func (d Decision) Continue(ctx context.Context, log Messages, account string) ([
 		problems = append(problems, fmt.Errorf("not resent, because they may be other deliveries of the same message: %s; discard them, or resend them to write again", strings.Join(ids[:last], ", ")))
 		ids = ids[last:]
 	}
-	out, err := log.Resend(ctx, api.Resend{IDs: ids, Key: odb.NewID(), SkipResolved: true}, account)
+	out, err := log.Resend(ctx, api.Resend{IDs: ids, Key: odb.NewID(), SkipResolved: true}, messagelog.Caller{Account: account})
 	for i := range out.Items {
 		if r := &out.Items[i]; strings.Contains(r.Warning, unrecordedWarning) { // the operator has just checked the device
 			r.Warning, r.MayRepeat = strings.Trim(strings.Replace(r.Warning, unrecordedWarning, "", 1), "; "), false

@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -113,7 +114,7 @@ func TestCaughtUnknownWriteIsNotRepeated(t *testing.T) {
 	}
 }
 
-func (fixedLog) Resend(_ context.Context, in api.Resend, _ string) (api.ResentMessages, error) {
+func (fixedLog) Resend(_ context.Context, in api.Resend, _ messagelog.Caller) (api.ResentMessages, error) {
 	return api.ResentMessages{Items: make([]api.Resent, len(in.IDs))}, nil
 }
 

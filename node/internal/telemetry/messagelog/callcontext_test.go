@@ -50,7 +50,7 @@ func TestResendRestoresRequest(t *testing.T) {
 	first.Header.Set("Cookie", "session=1")
 	first.Header.Set("X-Auth-Token", "1")
 	r.record(t, "a", fail, withRequest(first))
-	got, err := r.Resend(t.Context(), api.Resend{IDs: []string{"a"}}, "ann")
+	got, err := r.Resend(t.Context(), api.Resend{IDs: []string{"a"}}, Caller{Account: "ann"})
 	if err != nil || got.Items[0].Outcome != "done" || got.Items[0].Warning != "" {
 		t.Fatalf("resend: %+v, %v", got, err)
 	}
@@ -120,7 +120,7 @@ func TestRequestWithoutContext(t *testing.T) {
 	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{}`, `{"path":"/h/{id}/{rest...}","service":"orders"}`))
 	r.record(t, "fits", fail, func(e *trace.Exchange) { e.Path = "/h/7/a/b" })
 	r.record(t, "moved", fail, func(e *trace.Exchange) { e.Path = "/old/7" })
-	got, err := r.Resend(t.Context(), api.Resend{IDs: []string{"fits", "moved"}}, "ann")
+	got, err := r.Resend(t.Context(), api.Resend{IDs: []string{"fits", "moved"}}, Caller{Account: "ann"})
 	if err != nil || !strings.Contains(got.Items[0].Warning, "without its query and headers") || got.Items[1].Outcome != outcomeSkipped {
 		t.Fatalf("resend: %+v, %v", got, err)
 	}

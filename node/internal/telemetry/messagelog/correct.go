@@ -31,9 +31,11 @@ type correctionRequest struct {
 }
 
 // correct handles a resend request that has Edit or Input set.
-func (l *Log) correct(ctx context.Context, in api.Resend, account string) (api.ResentMessages, error) {
+func (l *Log) correct(ctx context.Context, in api.Resend, by Caller) (api.ResentMessages, error) {
 	const op = "correct message"
 	switch {
+	case !by.Content:
+		return api.ResentMessages{}, odb.Errorf(odb.Denied, op, "", "a correction requires access to message content, which your role does not have")
 	case len(in.IDs) != 1:
 		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "exactly one id is required")
 	case in.Edit && (!in.DryRun || in.Input != nil):
@@ -48,7 +50,7 @@ func (l *Log) correct(ctx context.Context, in api.Resend, account string) (api.R
 	if len(requests) > 1 {
 		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, in.IDs[0], "this correlation ID has %d failed messages; pass the ID of one", len(requests))
 	}
-	req := actionRequest{ID: requests[0].ID, Key: in.Key, Version: in.Version, DryRun: in.DryRun, By: account, Correction: &correctionRequest{Preview: in.Edit}}
+	req := actionRequest{ID: requests[0].ID, Key: in.Key, Version: in.Version, DryRun: in.DryRun, By: by.Account, Correction: &correctionRequest{Preview: in.Edit}}
 	if in.Input != nil {
 		req.Correction.Input = []byte(*in.Input)
 	}

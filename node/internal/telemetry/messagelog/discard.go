@@ -10,9 +10,9 @@ import (
 	"signalbox.internal/odb"
 )
 
-// Discard resolves failed messages without processing them, on behalf of account. If the source of a
+// Discard resolves failed messages without processing them, on behalf of a caller. If the source of a
 // message retains it as failed, Discard removes it there too.
-func (l *Log) Discard(ctx context.Context, in api.Discard, account string) (api.DiscardedMessages, error) {
+func (l *Log) Discard(ctx context.Context, in api.Discard, by Caller) (api.DiscardedMessages, error) {
 	out := api.DiscardedMessages{Items: []api.Discarded{}, Coverage: l.nodeCoverage()}
 	switch {
 	case in.Query != nil && len(in.IDs) > 0:
@@ -20,7 +20,7 @@ func (l *Log) Discard(ctx context.Context, in api.Discard, account string) (api.
 	case in.Query != nil:
 		q := *in.Query
 		q.Unresolved = true
-		found, err := l.selectMessages(ctx, q)
+		found, err := l.selectMessages(ctx, q, by)
 		if err != nil {
 			return out, err
 		}
@@ -42,7 +42,7 @@ func (l *Log) Discard(ctx context.Context, in api.Discard, account string) (api.
 			return out, err
 		}
 		for _, req := range requests {
-			req.By = account
+			req.By = by.Account
 			out.Items = append(out.Items, l.discard(ctx, req))
 		}
 	}

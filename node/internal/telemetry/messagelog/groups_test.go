@@ -104,11 +104,11 @@ func TestGroupsSelectTheirMessages(t *testing.T) {
 	nodes[0].Mux = http.NewServeMux()
 	restarted := newRig(t, nodes[0], dir, snap)
 	restarted.expectGroups(t, "2 now rejected", `2 no stock of "*"`)
-	if got, err := restarted.Discard(t.Context(), api.Discard{Query: &api.MessageQuery{Cause: found[1].Cause}}, "ann"); err != nil || len(got.Items) != 2 {
+	if got, err := restarted.Discard(t.Context(), api.Discard{Query: &api.MessageQuery{Cause: found[1].Cause}}, Caller{Account: "ann"}); err != nil || len(got.Items) != 2 {
 		t.Fatalf("discard: %+v, %v", got, err)
 	}
 	rejected := restarted.expectGroups(t, "2 now rejected")[0]
-	if got, err := restarted.Discard(t.Context(), api.Discard{IDs: []string{rejected.Sample.ID}}, "ann"); err != nil || len(got.Items) != 1 {
+	if got, err := restarted.Discard(t.Context(), api.Discard{IDs: []string{rejected.Sample.ID}}, Caller{Account: "ann"}); err != nil || len(got.Items) != 1 {
 		t.Fatalf("discard: %+v, %v", got, err)
 	}
 	restarted.expectGroups(t, "1 now rejected")

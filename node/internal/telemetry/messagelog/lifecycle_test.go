@@ -86,7 +86,7 @@ func TestResendResolves(t *testing.T) {
 	two.expect(t, onlyUnresolved, "b failed failed 1", "a failed failed 2")
 
 	one.fails = nil
-	first, err := two.Resend(t.Context(), api.Resend{IDs: a, Key: "2"}, "ann")
+	first, err := two.Resend(t.Context(), api.Resend{IDs: a, Key: "2"}, Caller{Account: "ann"})
 	if err != nil || first.Items[0].Outcome != "done" || first.Items[0].Resolved {
 		t.Fatalf("resend: %+v, %v", first, err)
 	}
@@ -104,7 +104,7 @@ func TestResendResolves(t *testing.T) {
 			t.Errorf("%+v: %q after %d calls, want a skip", in, got, one.callCount())
 		}
 	}
-	repeat, err := two.Resend(t.Context(), api.Resend{IDs: a, Key: "5"}, "ann")
+	repeat, err := two.Resend(t.Context(), api.Resend{IDs: a, Key: "5"}, Caller{Account: "ann"})
 	if err != nil || !repeat.Items[0].Resolved || !strings.Contains(repeat.Items[0].Warning, "already resolved: resent") || one.callCount() != 3 {
 		t.Errorf("a repeat by id returned %+v, %v, want a call and a warning", repeat, err)
 	}
@@ -191,7 +191,7 @@ func TestJobAttempts(t *testing.T) {
 
 func (r *rig) discarded(t *testing.T, ids ...string) (out []string) {
 	t.Helper()
-	got, err := r.Discard(t.Context(), api.Discard{IDs: ids}, "ann")
+	got, err := r.Discard(t.Context(), api.Discard{IDs: ids}, Caller{Account: "ann"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -218,7 +218,7 @@ func TestDiscard(t *testing.T) {
 			t.Fatalf("discard: %q, want %q at %d", got, want, i)
 		}
 	}
-	if _, err := two.Discard(t.Context(), api.Discard{}, "ann"); odb.KindOf(err) != odb.Invalid {
+	if _, err := two.Discard(t.Context(), api.Discard{}, Caller{Account: "ann"}); odb.KindOf(err) != odb.Invalid {
 		t.Errorf("discard without ids: %v", err)
 	}
 	if got := two.resend(t, api.Resend{Query: &api.MessageQuery{CID: "a"}}); len(got) != 0 || one.callCount() != 0 {
@@ -247,7 +247,9 @@ func TestConcurrentResends(t *testing.T) {
 	r.cfg.Sender.Invoker = b
 	r.record(t, "a", fail)
 	var first sync.WaitGroup
-	first.Go(func() { _, _ = r.Resend(t.Context(), api.Resend{IDs: []string{"a"}, Key: "ann"}, "ann") })
+	first.Go(func() {
+		_, _ = r.Resend(t.Context(), api.Resend{IDs: []string{"a"}, Key: "ann"}, Caller{Account: "ann"})
+	})
 	<-b.entered
 	got := append(r.resend(t, api.Resend{Query: &onlyUnresolved, Key: "bob"}), r.discarded(t, "a")...)
 	close(b.release)

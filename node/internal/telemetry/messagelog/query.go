@@ -58,12 +58,10 @@ func queryAllNodes[In, Out any](ctx context.Context, l *Log, path string, reques
 // List returns one page of messages, the newest first. searchContent permits searching their inputs and
 // outputs.
 func (l *Log) List(ctx context.Context, q api.MessageQuery, searchContent bool) (api.Messages, error) {
-	if !searchContent {
-		if field, _, ok := cutField(q.Search); ok {
-			return api.Messages{}, odb.Errorf(odb.Denied, "search messages", "", "searching by %s requires access to message content, which your role does not have", field)
-		}
+	query, err := newListQuery(q, searchContent)
+	if err != nil {
+		return api.Messages{}, err
 	}
-	query := listQuery{MessageQuery: q, Content: searchContent}
 	out, err := l.messages(ctx, query)
 	if err != nil {
 		return out, err

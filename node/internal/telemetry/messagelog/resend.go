@@ -36,9 +36,9 @@ const maxBulkDuration = 45 * time.Second
 // maxBulkMessages is how many messages one request may name.
 const maxBulkMessages = 1000
 
-// Resend resends messages sequentially on behalf of the named account. Messages that a query selects are
+// Resend resends messages sequentially on behalf of a caller. Messages that a query selects are
 // resent oldest first.
-func (l *Log) Resend(ctx context.Context, in api.Resend, account string) (api.ResentMessages, error) {
+func (l *Log) Resend(ctx context.Context, in api.Resend, by Caller) (api.ResentMessages, error) {
 	const op = "resend messages"
 	in.Version = cmp.Or(in.Version, versionCurrent)
 	switch {
@@ -52,13 +52,13 @@ func (l *Log) Resend(ctx context.Context, in api.Resend, account string) (api.Re
 		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "the key is %d bytes; the limit is 100", len(in.Key))
 	}
 	if in.Edit || in.Input != nil {
-		return l.correct(ctx, in, account)
+		return l.correct(ctx, in, by)
 	}
-	return l.resendAll(ctx, in, account)
+	return l.resendAll(ctx, in, by)
 }
 
 // resendAll handles a valid request to resend messages unchanged.
-func (l *Log) resendAll(ctx context.Context, in api.Resend, account string) (api.ResentMessages, error) {
+func (l *Log) resendAll(ctx context.Context, in api.Resend, by Caller) (api.ResentMessages, error) {
 	out := api.ResentMessages{Items: []api.Resent{}}
 	until := time.Now().Add(maxBulkDuration)
 	requests := make([]actionRequest, 0, len(in.IDs))
@@ -74,7 +74,7 @@ func (l *Log) resendAll(ctx context.Context, in api.Resend, account string) (api
 		requests = append(requests, named...)
 	}
 	if in.Query != nil {
-		found, err := l.selectMessages(ctx, *in.Query)
+		found, err := l.selectMessages(ctx, *in.Query, by)
 		if err != nil {
 			return out, err
 		}
@@ -91,7 +91,7 @@ func (l *Log) resendAll(ctx context.Context, in api.Resend, account string) (api
 			}
 			break
 		}
-		req.Key, req.Version, req.DryRun, req.By = in.Key, in.Version, in.DryRun, account
+		req.Key, req.Version, req.DryRun, req.By = in.Key, in.Version, in.DryRun, by.Account
 		req.Bulk = in.Query != nil
 		req.SkipResolved = req.SkipResolved || in.SkipResolved
 		if result := l.routeResend(ctx, req); !result.AlreadyResolved || result.Resolved && in.Query == nil {
@@ -113,7 +113,7 @@ func (l *Log) requestsFor(ctx context.Context, id string) ([]actionRequest, erro
 	if id == "" { // an empty filter would select every message
 		return []actionRequest{{}}, nil
 	}
-	found, err := l.selectMessages(ctx, api.MessageQuery{CID: id, Outcome: []string{outcomes[outcomeFailed], outcomes[outcomeRefused]}})
+	found, err := l.selectMessages(ctx, api.MessageQuery{CID: id, Outcome: []string{outcomes[outcomeFailed], outcomes[outcomeRefused]}}, Caller{})
 	if err != nil {
 		return nil, err
 	}
@@ -171,14 +171,18 @@ func (l *Log) nodeCoverage() api.Coverage {
 
 // selectMessages returns a page of the messages that a bulk action applies to. It excludes those that
 // arrive after the first page; otherwise, messages that fail again would be resent endlessly.
-func (l *Log) selectMessages(ctx context.Context, q api.MessageQuery) (api.Messages, error) {
+func (l *Log) selectMessages(ctx context.Context, q api.MessageQuery, by Caller) (api.Messages, error) {
 	byDefault := len(q.Outcome) == 0 && !q.Unresolved
 	if byDefault {
 		q.Outcome = []string{outcomes[outcomeFailed], outcomes[outcomeRefused]}
 	}
 	after, end, _ := strings.Cut(q.After, "~")
 	q.After = after
-	all := listQuery{MessageQuery: q, Content: true, omitRetriedBySender: byDefault}
+	all, err := newListQuery(q, by.Content)
+	if err != nil {
+		return api.Messages{}, err
+	}
+	all.omitRetriedBySender = byDefault
 	if us, err := strconv.ParseInt(end, 36, 64); err == nil {
 		q.To = time.UnixMicro(us)
 	} else if q.To.IsZero() {

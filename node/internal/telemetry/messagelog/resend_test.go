@@ -18,7 +18,7 @@ import (
 // resend resends messages and returns their outcomes and explanations.
 func (r *rig) resend(t *testing.T, in api.Resend) []string {
 	t.Helper()
-	got, err := r.Resend(t.Context(), in, "ann")
+	got, err := r.Resend(t.Context(), in, Caller{Account: "ann"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,7 +48,9 @@ func TestResendIsIdempotent(t *testing.T) {
 	ids := idsOf(one.list(t, api.MessageQuery{}))
 	var wg sync.WaitGroup
 	for i := range 8 {
-		wg.Go(func() { _, _ = []*rig{one, two}[i%2].Resend(t.Context(), api.Resend{IDs: ids, Key: "click"}, "ann") })
+		wg.Go(func() {
+			_, _ = []*rig{one, two}[i%2].Resend(t.Context(), api.Resend{IDs: ids, Key: "click"}, Caller{Account: "ann"})
+		})
 	}
 	wg.Wait()
 	if n := one.callCount(); n != 1 || two.callCount() != 0 {
@@ -112,7 +114,7 @@ func TestResendFilter(t *testing.T) {
 	r.fails = service.Errorf(500, "internal", "still broken")
 	var was []string
 	for range 10 {
-		got, err := r.Resend(t.Context(), api.Resend{Query: q, Key: "k"}, "ann")
+		got, err := r.Resend(t.Context(), api.Resend{Query: q, Key: "k"}, Caller{Account: "ann"})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -167,7 +169,7 @@ func TestSkippedResendReportsTheReason(t *testing.T) {
 		"nothing": {}, "both": {IDs: []string{"a"}, Query: &api.MessageQuery{}}, "version": {IDs: []string{"a"}, Version: "old"},
 		"many": {IDs: make([]string, 1001)}, "long key": {IDs: []string{"a"}, Key: strings.Repeat("k", 101)},
 	} {
-		if _, err := r.Resend(t.Context(), in, "ann"); odb.KindOf(err) != odb.Invalid {
+		if _, err := r.Resend(t.Context(), in, Caller{Account: "ann"}); odb.KindOf(err) != odb.Invalid {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -230,7 +232,7 @@ func TestFilterSelectsRefusedMessagesWithoutCaller(t *testing.T) {
 		r.clock.add(time.Millisecond)
 	}
 	r.waitFlushed(t)
-	got, err := r.Resend(t.Context(), api.Resend{Query: &api.MessageQuery{Limit: 1}}, "ada")
+	got, err := r.Resend(t.Context(), api.Resend{Query: &api.MessageQuery{Limit: 1}}, Caller{Account: "ada"})
 	if err != nil || len(got.Items) != 1 || got.Items[0].Was != "file" || r.callCount() != 1 {
 		t.Errorf("got %+v (%v) after %d calls, want only the file", got.Items, err, r.callCount())
 	}
