@@ -126,7 +126,7 @@ func (a *API) testNotifier(c *call) (any, error) {
 }
 
 // mailNotifierWarnings reports a mail notifier that cannot send with its connection.
-func mailNotifierWarnings(name string, spec json.RawMessage, after configuration) []string {
+func mailNotifierWarnings(name string, spec json.RawMessage, after configuration) []api.FieldWarning {
 	var notifier struct{ Connection, From string }
 	var outgoing struct {
 		Type string
@@ -137,9 +137,9 @@ func mailNotifierWarnings(name string, spec json.RawMessage, after configuration
 	}
 	switch {
 	case outgoing.Type != "smtp":
-		return []string{fmt.Sprintf("notifier %s: the connection %s has type %s, so no mail can be sent; use a connection of type smtp", name, notifier.Connection, cmp.Or(outgoing.Type, "http"))}
+		return warnAt("/connection", fmt.Sprintf("notifier %s: the connection %s has type %s, so no mail can be sent; use a connection of type smtp", name, notifier.Connection, cmp.Or(outgoing.Type, "http")))
 	case notifier.From == "" && outgoing.SMTP.From == "":
-		return []string{fmt.Sprintf("notifier %s has no sender, so no mail can be sent; set its from field, or smtp.from of the connection %s", name, notifier.Connection)}
+		return warnAt("/from", fmt.Sprintf("notifier %s has no sender, so no mail can be sent; set its from field, or smtp.from of the connection %s", name, notifier.Connection))
 	}
 	return nil
 }

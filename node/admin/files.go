@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strconv"
@@ -24,6 +25,9 @@ func (a *API) plan(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	if len(in.Delete) > 0 {
+		return a.planDefinitionDeletion(c, snap, in)
+	}
 	if in.Packages != nil {
 		return a.planProject(c, snap, in)
 	}
@@ -31,11 +35,35 @@ func (a *API) plan(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	return a.planOf(c, snap, planned, warnings)
+}
+
+// planDefinitionDeletion returns the changes and warnings of deleting definitions.
+func (a *API) planDefinitionDeletion(c *call, snap *odb.Snapshot, in api.PlanRequest) (any, error) {
+	if len(in.Documents)+len(in.Packages) > 0 {
+		return nil, odb.Faults{{Pointer: "/delete", Message: "cannot be combined with documents or packages"}}.Err("plan", "")
+	}
+	wanted, err := wantedOf(snap, in.Delete)
+	if err != nil {
+		return nil, err
+	}
+	var planned []odb.PlannedChange
+	for d := range snap.All() {
+		if wanted[d.ID] {
+			change := odb.Change{Op: odb.Delete, Kind: d.Kind, Name: d.Name, Base: d.Version}
+			planned = append(planned, odb.PlannedChange{Change: change, Diff: odb.Diff(d.Spec, nil)})
+		}
+	}
+	return a.planOf(c, snap, planned, a.planWarnings(snap, nil, planned, nil))
+}
+
+// planOf completes a plan without packages.
+func (a *API) planOf(c *call, snap *odb.Snapshot, planned []odb.PlannedChange, warnings []api.FieldWarning) (any, error) {
 	if err := a.checkSupport(c, odb.Changes(planned)); err != nil {
 		return nil, err
 	}
-	warnings = append(warnings, a.plannedOrphans(c.Context(), snap, planned)...)
-	return api.Plan{Revision: snap.Revision(), Changes: changesOf(planned), Warnings: warnings}, nil
+	texts := append(warningTexts(warnings), a.plannedOrphans(c.Context(), snap, planned)...)
+	return api.Plan{Revision: snap.Revision(), Changes: changesOf(planned), Warnings: texts, FieldWarnings: warnings}, nil
 }
 
 // checkSupport returns an error if a member of the cluster does not support the changes, or if
@@ -76,7 +104,7 @@ func (a *API) applyFiles(c *call) (any, error) {
 	}
 	if len(planned) == 0 {
 		out := a.unchanged(snap)
-		out.Warnings = warnings
+		out.Warnings = warningTexts(warnings)
 		return out, nil
 	}
 	return a.apply(c, reason, odb.Changes(planned))
@@ -135,29 +163,26 @@ func (a *API) parseFiles(c *call, files []api.Document, packages int) (byFile []
 }
 
 // planFiles plans files without packages.
-func (a *API) planFiles(c *call, snap *odb.Snapshot, files []api.Document, prune bool) ([]odb.PlannedChange, []string, error) {
+func (a *API) planFiles(c *call, snap *odb.Snapshot, files []api.Document, prune bool) ([]odb.PlannedChange, []api.FieldWarning, error) {
 	parsed, err := a.parseFiles(c, files, 0)
 	if err != nil {
 		return nil, nil, err
 	}
-	return a.planDocuments(c, snap, slices.Concat(parsed...), prune, nil)
-}
-
-// planDocuments plans parsed files. For packages, see [project.Plan].
-func (a *API) planDocuments(c *call, snap *odb.Snapshot, docs []odb.Document, prune bool, packages []odb.Package) (planned []odb.PlannedChange, warnings []string, err error) {
-	planned, err = project.Plan(odb.PlanInput{Current: snap, Documents: docs, Prune: prune, Seal: a.sealFor(c)}, packages)
-	if err == nil {
-		err = checkWSDLs(planned)
-	}
+	docs := slices.Concat(parsed...)
+	planned, err := a.planDocuments(c, snap, docs, prune, nil)
 	if err != nil {
 		return nil, nil, err
 	}
-	after := configurationOf(snap, docs...)
-	for _, doc := range docs {
-		warnings = append(warnings, a.specWarnings(doc.Kind, doc.Name, doc.Spec, after)...)
-		warnings = append(warnings, ignoredWarnings(doc.Kind, doc.Name, doc.Spec)...)
+	return planned, a.planWarnings(snap, docs, planned, nil), nil
+}
+
+// planDocuments plans parsed files. For packages, see [project.Plan].
+func (a *API) planDocuments(c *call, snap *odb.Snapshot, docs []odb.Document, prune bool, packages []odb.Package) ([]odb.PlannedChange, error) {
+	planned, err := project.Plan(odb.PlanInput{Current: snap, Documents: docs, Prune: prune, Seal: a.sealFor(c)}, packages)
+	if err != nil {
+		return nil, err
 	}
-	return planned, warnings, nil
+	return planned, cmp.Or(checkWSDLs(planned), a.checkKeyPairs(snap, odb.Changes(planned)))
 }
 
 func changesOf(planned []odb.PlannedChange) []api.Change {

@@ -199,25 +199,24 @@ func (a *API) rollBackTo(c *call, now, target *odb.Snapshot, in api.RollbackRequ
 		return api.Applied{}, err
 	}
 	notes := slices.Concat(retained, noticeTexts(a.secrets(c).Restored(now, planned)), a.reactivatedFailures(c, now, planned, false))
+	p := promotion{snap: now, changes: odb.Changes(planned)}
+	if len(planned) > 0 {
+		notes = append(notes, a.withOrigins(c, &p, lastAttempt, func(j project.Journal) merge.Origins { return j.At(target.Revision()) })...)
+	}
 	switch {
 	case in.DryRun:
 		if err := cmp.Or(odb.CheckGrowth(now, odb.Changes(planned)), a.checkSupport(c, odb.Changes(planned))); err != nil {
 			return api.Applied{}, err
 		}
-		warnings := slices.Concat(a.lostSecrets(target, planned), notes, a.plannedOrphans(c.Context(), now, planned))
-		for _, p := range planned {
-			warnings = append(warnings, a.specWarnings(p.Kind, p.Name, p.Spec, configurationOf(target))...)
-		}
+		warnings := slices.Concat(a.lostSecrets(target, planned), notes, a.plannedOrphans(c.Context(), now, planned), a.changeWarnings(planned, target))
 		return api.Applied{Revision: now.Revision(), Changes: changesOf(planned), DryRun: true, Running: a.runs(now.Revision()), Warnings: warnings}, nil
 	case len(planned) == 0:
 		out := a.unchanged(now)
 		out.Warnings = notes
 		return out, nil
 	}
-	p := promotion{snap: now, changes: odb.Changes(planned)}
-	unrecorded := a.withOrigins(c, &p, lastAttempt, func(j project.Journal) merge.Origins { return j.At(target.Revision()) })
 	out, err := a.promote(c, in.Reason, p)
-	out.Warnings = slices.Concat(out.Warnings, notes, unrecorded)
+	out.Warnings = slices.Concat(out.Warnings, notes)
 	return out, err
 }
 

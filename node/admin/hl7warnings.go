@@ -8,12 +8,18 @@ import (
 	"signalbox.internal/node/internal/payload"
 )
 
-// layoutWarnings reports a channel with hl7_exact whose deployed service cannot accept its messages.
-func (a *API) layoutWarnings(name string, spec json.RawMessage) []string {
+// layoutWarnings reports a channel with hl7_exact whose service cannot accept its messages.
+func (a *API) layoutWarnings(name string, spec json.RawMessage, after configuration) []string {
 	if !gjson.GetBytes(spec, "hl7_exact").Bool() {
 		return nil
 	}
-	if info, _ := a.cfg.Services.Get(gjson.GetBytes(spec, "service").String()); payload.OmitsLayout(info.Input) {
+	service := gjson.GetBytes(spec, "service").String()
+	input, planned := after.code.inputOf(service)
+	if !planned {
+		info, _ := a.cfg.Services.Get(service)
+		input = info.Input
+	}
+	if payload.OmitsLayout(input) {
 		return []string{"channel " + name + ": " + payload.LayoutRemedy}
 	}
 	return nil

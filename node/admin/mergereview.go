@@ -43,8 +43,9 @@ func (a *API) review(c *call, snap *odb.Snapshot, journal project.Journal, resul
 		Revision: snap.Revision(), Digest: result.Digest(), Items: append([]api.MergeItem{}, result.Items...), Conflicts: result.Conflicts(),
 		Errors: result.Errors, Risks: result.Risks, Warnings: result.Warnings, Changes: changesOf(resolved.Planned), MissingVariables: resolved.MissingVariables,
 	}
+	isError := func(warning string) bool { return slices.Contains(noticeTexts(result.Errors), warning) } // such as a new key mismatch
+	out.Warnings = append(out.Warnings, slices.DeleteFunc(a.changeWarnings(resolved.Planned, resolved.After), isError)...)
 	for _, p := range resolved.Planned {
-		out.Warnings = append(out.Warnings, a.specWarnings(p.Kind, cmp.Or(p.NewName, p.Name), p.Spec, configurationOf(resolved.After))...)
 		if p.Op == odb.Rename || p.Op == odb.Delete {
 			out.Warnings = append(out.Warnings, a.staleCodeWarnings(snap, resolved.After, p.Change)...)
 		}

@@ -65,7 +65,11 @@ func (a *API) planProject(c *call, snap *odb.Snapshot, in api.PlanRequest) (any,
 		return nil, err
 	}
 	planned, warnings := plan.planned, slices.Concat(plan.warnings, plan.harms)
-	out := api.Plan{Revision: snap.Revision(), Changes: changesOf(planned), Warnings: append(warnings, a.plannedOrphans(c.Context(), snap, planned)...)}
+	warnings = append(warnings, a.plannedOrphans(c.Context(), snap, planned)...)
+	if in.Source != nil {
+		warnings = append(warnings, a.withOrigins(c, &promotion{snap: snap, source: in.Source}, false, func(project.Journal) merge.Origins { return nil })...)
+	}
+	out := api.Plan{Revision: snap.Revision(), Changes: changesOf(planned), Warnings: warnings, FieldWarnings: plan.fields}
 	after, waiting := promote.After(snap, planned), a.sampleBacklogs(c.Context(), code.changedNames()...)
 	var differ promote.Differ
 	for _, p := range code {
@@ -91,6 +95,7 @@ type projectPlan struct {
 	warnings []string // about the specs
 	harms    []string // warnings about what the cluster loses
 	input    merge.Input
+	fields   []api.FieldWarning // warnings with their fields
 }
 
 // planWithCode plans documents with compiled packages, and makes every check of the commit that
@@ -100,9 +105,12 @@ func (a *API) planWithCode(c *call, snap *odb.Snapshot, in api.PlanRequest, code
 	if err != nil {
 		return p, err
 	}
-	if p.planned, p.warnings, err = a.planDocuments(c, snap, slices.Concat(parsed...), in.Prune, code.packages()); err != nil {
+	docs := slices.Concat(parsed...)
+	if p.planned, err = a.planDocuments(c, snap, docs, in.Prune, code.packages()); err != nil {
 		return p, err
 	}
+	p.fields = a.planWarnings(snap, docs, p.planned, code)
+	p.warnings = warningTexts(p.fields)
 	changes := odb.Changes(p.planned)
 	if err := a.mayCommit(c, changes); err != nil {
 		return p, err
@@ -115,7 +123,6 @@ func (a *API) planWithCode(c *call, snap *odb.Snapshot, in api.PlanRequest, code
 	if in.Source != nil || in.FromFolder {
 		p.harms = a.replacementWarnings(c, p.input, p.planned)
 	}
-	p.harms = append(p.harms, noticeTexts(a.secrets(c).Mismatches(p.planned))...)
 	return p, a.checkSupport(c, changes)
 }
 

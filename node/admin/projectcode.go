@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
@@ -21,6 +22,7 @@ type projectPackage struct {
 	current  string // the active version, if any
 	changed  bool
 	warnings []engine.Message
+	compiled []engine.CheckedService // empty unless this node has checked it
 }
 
 // projectCode is the packages of a plan, in the order of the request.
@@ -40,6 +42,18 @@ func (code projectCode) named(name string) *projectPackage {
 		return code[i]
 	}
 	return nil
+}
+
+// inputOf returns the input schema of a compiled service.
+func (code projectCode) inputOf(service string) (schema json.RawMessage, found bool) {
+	for _, p := range code {
+		for _, s := range p.compiled {
+			if s.Name == service {
+				return s.Input, true
+			}
+		}
+	}
+	return nil, false
 }
 
 func (code projectCode) changedSources() (sources []deploy.Source) {
@@ -172,6 +186,7 @@ func (a *API) compile(c *call, code projectCode) (map[string]deploy.Checked, err
 		}
 		p := code.named(result.Package)
 		p.Services, p.warnings, byName[p.Name] = nil, result.Warnings, result
+		p.compiled = result.Services
 		for _, s := range result.Services {
 			p.Services = append(p.Services, s.Name)
 		}

@@ -80,7 +80,7 @@ func (a *API) save(c *call, t target, spec json.RawMessage) (any, error) {
 	if err != nil {
 		return nil, specFaults(err)
 	}
-	ignored := ignoredWarnings(t.kind, t.name, spec)
+	ignored := warningTexts(ignoredWarnings(t.kind, t.name, spec))
 	if exists && bytes.Equal(def.Spec, after) {
 		warnings := slices.Concat(ignored, a.specWarnings(def.Kind, def.Name, def.Spec, configurationOf(snap)))
 		c.w.Header().Set("ETag", etag(def.Version))
@@ -92,6 +92,9 @@ func (a *API) save(c *call, t target, spec json.RawMessage) (any, error) {
 	change := odb.Change{Op: odb.Create, Kind: t.kind, Name: t.name, Spec: after}
 	if exists {
 		change.Op, change.Base = odb.Update, def.Version
+	}
+	if err := a.checkKeyPairs(snap, []odb.Change{change}); err != nil {
+		return nil, specFaults(err)
 	}
 	return a.written(c, t.reason, change, ignored...)
 }
@@ -226,11 +229,12 @@ func (a *API) applyJournaled(c *call, reason string, changes []odb.Change, write
 		return api.Applied{}, err
 	}
 	out := api.Applied{Revision: rev.Revision, Running: a.force(c, rev.Revision)}
+	var warnings []api.FieldWarning
 	for _, e := range rev.Changes {
 		out.Changes = append(out.Changes, changeOf(e))
-		out.Warnings = append(out.Warnings, a.specWarnings(e.Kind, e.Name, e.After, configurationOf(a.cfg.Snapshot()))...)
+		warnings = append(warnings, a.fieldWarnings(e.Kind, e.Name, e.After, configurationOf(a.cfg.Snapshot()))...)
 	}
-	out.Warnings = append(out.Warnings, a.committedOrphans(c.Context(), rev)...)
+	out.Warnings = append(warningTexts(warnings), a.committedOrphans(c.Context(), rev)...)
 	out.Problems = a.problemsOf(changedBy(rev)...)
 	return out, nil
 }

@@ -26,7 +26,7 @@ func signatureWarnings(name string, spec json.RawMessage, after configuration) (
 		return nil
 	}
 	for _, d := range after.snap.Referrers("security", name) {
-		if after.given[d.Kind][d.Name] == nil && slices.Contains(socketSecurity(d.Plain()), name) {
+		if _, changed := after.given[d.Kind][d.Name]; !changed && slices.Contains(socketSecurity(d.Plain()), name) {
 			all = append(all, fmt.Sprintf(signedSocketWarning, d.Name, name))
 		}
 	}

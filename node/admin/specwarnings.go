@@ -8,47 +8,88 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/library/charset"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/protocol"
 	"signalbox.internal/odb/timetable"
 )
 
-// specWarnings returns the warnings about a definition that is valid but probably a mistake.
+// specWarnings returns the texts of [API.fieldWarnings].
 func (a *API) specWarnings(kind, name string, spec json.RawMessage, after configuration) []string {
+	return warningTexts(a.fieldWarnings(kind, name, spec, after))
+}
+
+// fieldWarnings returns the warnings about a definition that is valid but probably a mistake. The spec is
+// in its stored form, and nil for a deletion.
+func (a *API) fieldWarnings(kind, name string, spec json.RawMessage, after configuration) []api.FieldWarning {
 	spec = odb.PlainSpec(kind, spec)
+	all := slices.Concat(a.kindWarnings(kind, name, spec, after), a.keyPairWarnings(kind, name, spec))
+	for i := range all {
+		all[i].Kind, all[i].Name = kind, name
+	}
+	return all
+}
+
+// kindWarnings returns the warnings that are specific to a kind.
+func (a *API) kindWarnings(kind, name string, spec json.RawMessage, after configuration) []api.FieldWarning {
 	switch kind {
 	case "channel":
-		return slices.Concat(channelWarnings(name, spec), socketWarnings(name, spec, after), connectionWarnings(name, spec, after), modbusWarnings(name, spec, after), bufferWarnings(name, spec),
-			placementWarnings(name, spec), a.layoutWarnings(name, spec), wsdlWarnings(kind, name, spec))
+		return slices.Concat(
+			warnAt("/file/charset", channelWarnings(name, spec)...),
+			warnAt("/security", socketWarnings(name, spec, after)...),
+			warnAt("/connection", connectionWarnings(name, spec, after)...),
+			warnAt("/connection", modbusWarnings(name, spec, after)...),
+			warnAt("/readings/buffer", bufferWarnings(name, spec)...),
+			placementWarnings(name, spec),
+			warnAt("/hl7_exact", a.layoutWarnings(name, spec, after)...),
+			warnAt("/soap/wsdl", wsdlWarnings(kind, name, spec)...),
+		)
 	case "outgoing":
-		return wsdlWarnings(kind, name, spec)
+		return warnAt("/soap/wsdl", wsdlWarnings(kind, name, spec)...)
 	case odb.KindVariable:
-		return variableWarnings(name, spec)
+		return warnAt("/value", variableWarnings(name, spec)...)
 	case "security":
-		return signatureWarnings(name, spec, after)
+		return warnAt("/type", signatureWarnings(name, spec, after)...)
 	case "backup":
-		return backupWarnings(name, spec, after)
+		return warnAt("/connection", backupWarnings(name, spec, after)...)
 	case "identity":
-		return slices.Concat(identityWarnings(name, spec, after), unenforcedClaimWarnings(name, spec))
+		return slices.Concat(warnAt("/connection", identityWarnings(name, spec, after)...), unenforcedClaimWarnings(name, spec))
 	case "notifier":
-		return slices.Concat(mailNotifierWarnings(name, spec, after), ruleFilterWarnings(name, spec, after))
-	}
-	var fields struct{ Cron, Interval, At, Zone, Gap, Fold string }
-	if kind != "job" || json.Unmarshal(spec, &fields) != nil {
-		return nil
-	}
-	job := odb.JobSpec{Cron: fields.Cron, Interval: fields.Interval, At: fields.At, Zone: fields.Zone, Gap: fields.Gap, Fold: fields.Fold}
-	if warning := cmp.Or(job.Warning(), pastWarning(&job, a.cfg.Now())); warning != "" {
-		return []string{"job " + name + ": " + warning}
+		return slices.Concat(mailNotifierWarnings(name, spec, after), warnAt("/rules", ruleFilterWarnings(name, spec, after)...))
+	case "balancer":
+		return warnAt("/https_only", plainHTTPWarnings(after)...)
+	case "certificate":
+		return warnAt("/enabled", plainHTTPWarnings(after)...)
+	case "job":
+		return timingWarnings(name, spec, a.cfg.Now())
 	}
 	return nil
 }
 
+// timingWarnings reports a job whose schedule is ambiguous or in the past.
+func timingWarnings(name string, spec json.RawMessage, now time.Time) []api.FieldWarning {
+	var fields struct{ Cron, Interval, At, Zone, Gap, Fold string }
+	if json.Unmarshal(spec, &fields) != nil {
+		return nil
+	}
+	job := odb.JobSpec{Cron: fields.Cron, Interval: fields.Interval, At: fields.At, Zone: fields.Zone, Gap: fields.Gap, Fold: fields.Fold}
+	warning := cmp.Or(job.Warning(), pastWarning(&job, now))
+	switch {
+	case warning == "":
+		return nil
+	case job.Cron != "":
+		return warnAt("/cron", "job "+name+": "+warning)
+	case job.Interval != "":
+		return warnAt("/interval", "job "+name+": "+warning)
+	}
+	return warnAt("/at", "job "+name+": "+warning)
+}
+
 // ignoredWarnings needs the spec as it was sent, because the stored one lacks these fields.
-func ignoredWarnings(kind, name string, spec json.RawMessage) (all []string) {
+func ignoredWarnings(kind, name string, spec json.RawMessage) (all []api.FieldWarning) {
 	for _, f := range odb.IgnoredFields(kind, spec) {
-		all = append(all, fmt.Sprintf("%s %s: %s", kind, name, f.Message))
+		all = append(all, api.FieldWarning{Kind: kind, Name: name, Pointer: f.Pointer, Message: fmt.Sprintf("%s %s: %s", kind, name, f.Message)})
 	}
 	return all
 }
@@ -69,7 +110,7 @@ func bufferWarnings(name string, spec json.RawMessage) []string {
 }
 
 // placementWarnings reports settings of nodes and topic.partitions that do not have their apparent effect.
-func placementWarnings(name string, spec json.RawMessage) []string {
+func placementWarnings(name string, spec json.RawMessage) []api.FieldWarning {
 	var channel struct {
 		Transport, Nodes string
 		Topic            struct{ Partitions int }
@@ -79,11 +120,11 @@ func placementWarnings(name string, spec json.RawMessage) []string {
 	}
 	switch partitioned := channel.Topic.Partitions > 1; {
 	case strings.ContainsAny(channel.Nodes, ", "):
-		return []string{fmt.Sprintf("channel %s: nodes does not accept a list, so no node will consume with %q; use all, one or a node's name, and topic.partitions to spread a subscription", name, channel.Nodes)}
+		return warnAt("/nodes", fmt.Sprintf("channel %s: nodes does not accept a list, so no node will consume with %q; use all, one or a node's name, and topic.partitions to spread a subscription", name, channel.Nodes))
 	case partitioned && cmp.Or(channel.Nodes, "all") != "all":
-		return []string{"channel " + name + ": topic.partitions has no effect with nodes=" + channel.Nodes + "; set nodes=all"}
+		return warnAt("/nodes", "channel "+name+": topic.partitions has no effect with nodes="+channel.Nodes+"; set nodes=all")
 	case partitioned && channel.Transport == "tcp":
-		return []string{"channel " + name + ": its messages have no key, so partitions process them out of order; set topic.partitions=1 if their order matters"}
+		return warnAt("/topic/partitions", "channel "+name+": its messages have no key, so partitions process them out of order; set topic.partitions=1 if their order matters")
 	}
 	return nil
 }
@@ -99,21 +140,41 @@ func channelWarnings(name string, spec json.RawMessage) []string {
 	return nil
 }
 
-// configuration is a snapshot with the documents that are about to be applied to it.
+// configuration is a snapshot with the changes that are about to be applied to it.
 type configuration struct {
 	snap  *odb.Snapshot                         // may be nil
-	given map[string]map[string]json.RawMessage // the documents' specs by kind and name
+	given map[string]map[string]json.RawMessage // the changed specs by kind and name; nil for a deletion
+	code  projectCode                           // the packages that are deployed with the changes
 }
 
-func configurationOf(snap *odb.Snapshot, docs ...odb.Document) configuration {
-	c := configuration{snap, map[string]map[string]json.RawMessage{}}
-	for _, doc := range docs {
-		if c.given[doc.Kind] == nil {
-			c.given[doc.Kind] = map[string]json.RawMessage{}
+// configurationOf does not support renames.
+func configurationOf(snap *odb.Snapshot, planned ...odb.PlannedChange) configuration {
+	c := configuration{snap: snap, given: map[string]map[string]json.RawMessage{}}
+	for _, p := range planned {
+		if c.given[p.Kind] == nil {
+			c.given[p.Kind] = map[string]json.RawMessage{}
 		}
-		c.given[doc.Kind][doc.Name] = doc.Spec
+		c.given[p.Kind][p.Name] = odb.PlainSpec(p.Kind, p.Spec)
 	}
 	return c
+}
+
+// specs returns the specs of all definitions of a kind.
+func (c configuration) specs(kind string) (all []json.RawMessage) {
+	for _, spec := range c.given[kind] {
+		if spec != nil {
+			all = append(all, spec)
+		}
+	}
+	if c.snap == nil {
+		return all
+	}
+	for _, def := range c.snap.List(kind) {
+		if _, changed := c.given[kind][def.Name]; !changed {
+			all = append(all, def.Plain())
+		}
+	}
+	return all
 }
 
 // connection returns the spec of an outgoing connection, or nil.
@@ -204,7 +265,7 @@ func identityWarnings(name string, spec json.RawMessage, after configuration) []
 }
 
 // unenforcedClaimWarnings reports what an identity provider's definition relies on without checking it.
-func unenforcedClaimWarnings(name string, spec json.RawMessage) (all []string) {
+func unenforcedClaimWarnings(name string, spec json.RawMessage) (all []api.FieldWarning) {
 	var p struct {
 		Params      map[string]string
 		Required    map[string]string `json:"required_claims"`
@@ -215,13 +276,13 @@ func unenforcedClaimWarnings(name string, spec json.RawMessage) (all []string) {
 		return nil
 	}
 	if p.Params["acr_values"] != "" && p.Required["acr"] == "" {
-		all = append(all, "identity "+name+": params.acr_values is only a request; set required_claims.acr to enforce it")
+		all = append(all, warnAt("/required_claims", "identity "+name+": params.acr_values is only a request; set required_claims.acr to enforce it")...)
 	}
 	if p.Params["max_age"] != "" && p.MaxAge == nil {
-		all = append(all, "identity "+name+": params.max_age is only a request; set max_age to enforce it")
+		all = append(all, warnAt("/max_age", "identity "+name+": params.max_age is only a request; set max_age to enforce it")...)
 	}
 	if p.GroupsClaim == "email" && p.Required["email_verified"] == "" {
-		all = append(all, "identity "+name+`: an address grants its role even if the provider does not say that it is verified; set required_claims.email_verified to "true"`)
+		all = append(all, warnAt("/required_claims", "identity "+name+`: an address grants its role even if the provider does not say that it is verified; set required_claims.email_verified to "true"`)...)
 	}
 	return all
 }

@@ -22,6 +22,8 @@ type PlanRequest struct {
 
 	Source *ProjectSource `json:"source,omitempty" jsonschema:"with packages, the project's identity; applying it records the origins for later merges"`
 	Local  []string       `json:"local,omitempty" jsonschema:"with source, names of the documents that are not part of the project"`
+
+	Delete []string `json:"delete,omitempty" jsonschema:"instead of documents and packages: definitions, as KIND/NAME, whose deletion is planned. References to them are not checked"`
 }
 
 // ApplyRequest is a plan that is to be carried out.
@@ -55,6 +57,16 @@ type Plan struct {
 	Warnings []string `json:"warnings,omitempty" jsonschema:"settings that are valid but ambiguous"`
 
 	Packages []PlannedPackage `json:"packages,omitempty" jsonschema:"the packages of the request"`
+
+	FieldWarnings []FieldWarning `json:"field_warnings,omitempty" jsonschema:"those of the warnings that concern a field of a definition"`
+}
+
+// FieldWarning is a warning about a field of a definition.
+type FieldWarning struct {
+	Kind    string `json:"kind"`
+	Name    string `json:"name"`
+	Pointer string `json:"pointer" jsonschema:"JSON pointer to the field in the spec"`
+	Message string `json:"message" jsonschema:"the same text as in warnings"`
 }
 
 // Applied says what changed.

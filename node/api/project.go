@@ -10,6 +10,9 @@ const SecretPlaceholder = "sealed:existing"
 // that has no secret.
 const FaultSecretMissing = "secret_missing"
 
+// FaultKeyMismatch is the code of a validation error for a certificate with the wrong private key.
+const FaultKeyMismatch = "key_mismatch"
+
 // PlannedPackage is what applying a plan would do with a package.
 type PlannedPackage struct {
 	Package  string         `json:"package"`

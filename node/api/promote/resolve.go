@@ -56,7 +56,10 @@ func Resolve(current *odb.Snapshot, changes []odb.Change, secrets Secrets) Resol
 	}
 	out.After, out.MissingVariables = After(current, out.Planned), slices.Sorted(maps.Keys(missing))
 	if len(out.Errors) == 0 && len(out.Planned) > 0 {
-		out.Errors = append(noticesOf("", cmp.Or(CheckLinks(current, out.After), checkLoops(out.After))), secrets.Mismatches(out.Planned)...)
+		out.Errors = noticesOf("", cmp.Or(CheckLinks(current, out.After), checkLoops(out.After)))
+		for _, m := range secrets.NewMismatches(current, odb.Changes(out.Planned)) {
+			out.Errors = append(out.Errors, m.Notice())
+		}
 	}
 	return out
 }

@@ -133,9 +133,10 @@ func TestCertificateStaysWithItsKey(t *testing.T) {
 		t.Errorf("got %+v, want no changes", got.Changes)
 	}
 	const mismatch = "outgoing/bank/tls.cert: the certificate does not match"
-	wantWarning(t, ok(n.API.Plan(ctx, api.PlanRequest{Documents: in.Documents, Packages: []api.Package{}}))(t).Warnings, mismatch)
+	_, err := n.API.Plan(ctx, api.PlanRequest{Documents: in.Documents, Packages: []api.Package{}})
+	wantProblem(t, err, http.StatusUnprocessableEntity, mismatch)
 	in.Answers.Take = []string{"outgoing/bank/tls.cert"}
-	_, err := n.API.Merge(ctx, in)
+	_, err = n.API.Merge(ctx, in)
 	wantProblem(t, err, http.StatusUnprocessableEntity, mismatch)
 
 	in.Answers.Values = map[string]json.RawMessage{"outgoing/bank/tls.key": ok(json.Marshal(key))(t)}

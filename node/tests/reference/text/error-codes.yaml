@@ -545,6 +545,8 @@
       meaning: 'In the problems of a node: code uses a connection that does not exist or has a different type.'
     - code: inapplicable
       meaning: 'In the `errors` of an invalid definition: the field does not apply, given the other fields. Remove it.'
+    - code: key_mismatch
+      meaning: 'In the `errors` of an invalid definition: the certificate does not match the private key. Set both together.'
     - code: secret_missing
       meaning: 'In the `errors` of an invalid definition: the field has the placeholder `sealed:existing`, but the cluster has no secret there. Set the secret first.'
     - code: undefined_variable

@@ -1,0 +1,44 @@
+package admin
+
+import (
+	"encoding/json"
+	"slices"
+
+	"github.com/tidwall/gjson"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/promote"
+	"signalbox.internal/odb"
+)
+
+// checkKeyPairs rejects changes that pair a certificate with the wrong key. It is not part of [odb.Decode],
+// which cannot decrypt keys and must accept what earlier releases have stored.
+func (a *API) checkKeyPairs(snap *odb.Snapshot, changes []odb.Change) error {
+	var faults odb.Faults
+	for _, m := range (promote.Secrets{Open: a.cfg.Sealer.Open}).NewMismatches(snap, changes) {
+		fault := odb.Fault{Code: api.FaultKeyMismatch, Message: m.Notice().Message}
+		if slices.ContainsFunc(changes, func(c odb.Change) bool { return c.Kind == m.Kind && c.Name == m.Name }) {
+			fault.Pointer = m.Key // otherwise, the request changes only a variable
+		}
+		faults = append(faults, fault)
+	}
+	return faults.Err("check key pairs", "")
+}
+
+// keyPairWarnings reports the mismatches that [API.checkKeyPairs] accepts, and those that a rollback restores.
+func (a *API) keyPairWarnings(kind, name string, spec json.RawMessage) (all []api.FieldWarning) {
+	for _, m := range (promote.Secrets{Open: a.cfg.Sealer.Open}).Mismatches(kind, name, spec) {
+		all = append(all, warnAt(m.Key, m.Notice().Message)...)
+	}
+	return all
+}
+
+// plainHTTPWarnings reports that https_only is set without a certificate.
+func plainHTTPWarnings(after configuration) []string {
+	httpsOnly := func(spec json.RawMessage) bool { return gjson.GetBytes(spec, "https_only").Bool() }
+	enabled := func(spec json.RawMessage) bool { return gjson.GetBytes(spec, "enabled").Type != gjson.False }
+	if !slices.ContainsFunc(after.specs("balancer"), httpsOnly) || slices.ContainsFunc(after.specs("certificate"), enabled) {
+		return nil
+	}
+	return []string{"https_only has no effect without an enabled certificate, so nodes without certificate files of their own accept plain HTTP; add a certificate"}
+}

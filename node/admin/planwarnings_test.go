@@ -1,0 +1,61 @@
+package admin_test
+
+import (
+	"encoding/json"
+	"net/http"
+	"slices"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/odb"
+)
+
+func TestPlanHasTheWarningsOfTheSave(t *testing.T) {
+	t.Parallel()
+	c, ctx := newRig(t).as(t, odb.Admin), t.Context()
+	create(t, c, "outgoing", "mail", `{"type":"smtp","host":"127.0.0.1"}`)
+	create(t, c, "variable", "recipient", `{"value":"ops@example.com"}`)
+	create(t, c, "variable", "past", `{"value":"2001-01-01 00:00"}`)
+	for name, d := range map[string]struct{ kind, spec, pointer string }{
+		"prefix":         {"variable", `{"value":"secret:abc"}`, "/value"},
+		"no-sender":      {"notifier", `{"type":"mail","connection":"mail","to":[{"var":"recipient"}]}`, "/from"},
+		"bound-time":     {"job", `{"service":"demo.echo","at":{"var":"past"}}`, "/at"},
+		"no-certificate": {"balancer", `{"https_only":true}`, "/https_only"},
+	} {
+		plan := must2(c.Plan(ctx, client.PlanRequest{Documents: documentOf(d.kind, name, d.spec)}))(t)
+		saved := must2(c.CreateDefinition(ctx, d.kind, client.CreateDefinition{Name: name, Spec: json.RawMessage(d.spec)}))(t)
+		if len(saved.Warnings) != 1 || !slices.Equal(plan.Warnings, saved.Warnings) {
+			t.Errorf("%s: the plan has %q and the save %q, want the same warning", name, plan.Warnings, saved.Warnings)
+		}
+		if got := plan.FieldWarnings; len(got) != 1 || got[0].Kind != d.kind || got[0].Name != name || got[0].Pointer != d.pointer {
+			t.Errorf("%s: got %+v, want a warning at %s", name, got, d.pointer)
+		}
+	}
+
+	// A variable's new value also causes warnings in the definitions that use it.
+	docs := documentOf("variable", "past", `{"value":"2002-01-01 00:00"}`)
+	plan := must2(c.Plan(ctx, client.PlanRequest{Documents: docs}))(t)
+	if applied := must2(c.Apply(ctx, client.ApplyRequest{Documents: docs}))(t); len(applied.Warnings) != 1 || !slices.Equal(plan.Warnings, applied.Warnings) {
+		t.Errorf("the plan has %q and the apply %q, want the same warning", plan.Warnings, applied.Warnings)
+	}
+}
+
+func TestPlanOfDeletion(t *testing.T) {
+	t.Parallel()
+	c, ctx := newRig(t).as(t, odb.Admin), t.Context()
+	shop := testkit.Issue(t, nil, testkit.Wanted{Hosts: []string{"shop.example"}})
+	create(t, c, "certificate", "shop", `{"certificate":`+jsonText(shop.Cert+shop.PKCS)+`}`)
+	create(t, c, "balancer", "main", `{"https_only":true}`)
+
+	plan := must2(c.Plan(ctx, client.PlanRequest{Delete: []string{"certificate/shop"}}))(t)
+	_, err := c.Plan(ctx, client.PlanRequest{Delete: []string{"certificate/other"}})
+	problemOf(t, err, http.StatusNotFound)
+	_, err = c.Plan(ctx, client.PlanRequest{Delete: []string{"certificate/shop"}, Documents: documentOf("variable", "a", `{"value":1}`)})
+	problemOf(t, err, http.StatusUnprocessableEntity)
+
+	deleted := must2(c.DeleteDefinition(ctx, must2(c.Definition(ctx, "certificate", "shop"))(t), ""))(t)
+	if len(plan.Changes) != 1 || len(deleted.Warnings) != 1 || !slices.Equal(plan.Warnings, deleted.Warnings) {
+		t.Errorf("the plan is %+v, want one change and the warning in %q", plan, deleted.Warnings)
+	}
+}

@@ -1,0 +1,124 @@
+package promote
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/x509"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/merge"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/keypair"
+)
+
+// Mismatch is a certificate whose definition has a private key that does not belong to it.
+type Mismatch struct {
+	Kind, Name string
+	Cert, Key  string // pointers to the two fields
+
+	ref             string // of a key outside the ODB
+	public, private string
+}
+
+// Notice describes the mismatch.
+func (m Mismatch) Notice() api.MergeNotice {
+	item := m.Kind + "/" + m.Name + "/" + merge.FieldName(m.Cert)
+	message := fmt.Sprintf("%s: the certificate does not match the private key in the field %s; set both together", item, merge.FieldName(m.Key))
+	if m.ref != "" {
+		message = fmt.Sprintf("%s: the certificate does not match the private key that this node reads from %s, and is unusable until that key is replaced", item, m.ref)
+	}
+	return api.MergeNotice{Code: api.FaultKeyMismatch, Item: item, Message: message}
+}
+
+// Mismatches checks every certificate and key pair of a spec in its stored form. It skips keys that cannot be read.
+func (s Secrets) Mismatches(kind, name string, stored json.RawMessage) (all []Mismatch) {
+	if !bytes.Contains(stored, []byte(`"ref"`)) { // it has no secret
+		return nil
+	}
+	spec, err := odb.Decode(kind, odb.PlainSpec(kind, stored))
+	if err != nil {
+		return nil
+	}
+	values := odb.ValuesOf(spec)
+	eachKeyPair(odb.Fields(spec), "", func(cert, key string) {
+		m, secret := Mismatch{Kind: kind, Name: name, Cert: cert, Key: key}, values[key].Secret
+		if json.Unmarshal([]byte(values[cert].JSON), &m.public) != nil {
+			return
+		}
+		if secret.IsOutside() {
+			m.ref = secret.Ref()
+		}
+		m.private, err = s.Open(kind, name, key, secret)
+		if err == nil && isMismatch(kind, m.public, m.private) {
+			all = append(all, m)
+		}
+	})
+	return all
+}
+
+// NewMismatches returns the mismatches that changes introduce, also through variables. It omits those that
+// are already stored, and keys in files or environment variables, which can differ between nodes and
+// can be replaced afterward.
+func (s Secrets) NewMismatches(current *odb.Snapshot, changes []odb.Change) (all []Mismatch) {
+	for _, c := range slices.Concat(changes, variableUsers(current, changes)) {
+		for _, m := range s.Mismatches(c.Kind, cmp.Or(c.NewName, c.Name), c.Spec) {
+			if m.ref == "" && (c.Op == odb.Create || !s.isStored(current, c.Name, m)) {
+				all = append(all, m)
+			}
+		}
+	}
+	return all
+}
+
+// isStored compares plaintext, because renames and key rotations change the ciphertext.
+func (s Secrets) isStored(current *odb.Snapshot, name string, m Mismatch) bool {
+	before, _ := current.Get(m.Kind, name)
+	m.Name = name
+	return slices.Contains(s.Mismatches(m.Kind, name, before.Spec), m)
+}
+
+// variableUsers returns the updates that the ODB adds to changes of variables.
+func variableUsers(current *odb.Snapshot, changes []odb.Change) []odb.Change {
+	var variables []odb.Document
+	changed := map[string]bool{}
+	for _, c := range changes {
+		changed[c.Key()] = true
+		if c.Kind == odb.KindVariable && c.Op != odb.Delete && c.Spec != nil {
+			variables = append(variables, odb.Document{Kind: c.Kind, Name: c.Name, Spec: c.Spec})
+		}
+	}
+	if len(variables) == 0 {
+		return nil
+	}
+	planned, _ := odb.NewPlan(odb.PlanInput{Current: current, Documents: variables}) //nolint:errcheck // the ODB rejects an invalid value
+	return slices.DeleteFunc(odb.Changes(planned), func(c odb.Change) bool { return changed[c.Key()] })
+}
+
+func eachKeyPair(fields []odb.Field, at string, visit func(cert, key string)) {
+	for i := range fields {
+		if f := &fields[i]; f.Type == odb.TypeObject {
+			eachKeyPair(f.Fields, at+"/"+f.Name, visit)
+		} else if f.Type == odb.TypeSecret && f.With != "" {
+			visit(at+"/"+f.With, at+"/"+f.Name)
+		}
+	}
+}
+
+// isMismatch is false if neither text can be parsed; the node reports that when it activates the definition.
+func isMismatch(kind, public, private string) bool {
+	certs, _ := keypair.Read([]byte(public)) //nolint:errcheck // unreadable text has no certificates
+	keys, _ := keypair.Read([]byte(private)) //nolint:errcheck // unreadable text has no keys
+	if len(certs.Certificates)+len(keys.Keys) == 0 {
+		return false
+	}
+	// A client certificate can be stored with its key, with only the chain in the certificate's field.
+	hasLeaf := slices.ContainsFunc(certs.Certificates, func(c *x509.Certificate) bool { return !c.IsCA })
+	if hasLeaf || kind == "certificate" {
+		keys.Certificates = nil
+	}
+	_, err := certs.And(keys).Pair()
+	return err != nil
+}
