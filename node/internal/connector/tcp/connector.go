@@ -19,7 +19,7 @@ import (
 type Config struct {
 	// Listen opens a port, or takes it over from the previous process.
 	Listen func(ctx context.Context, address string) (net.Listener, error)
-	// TLS returns the current settings of the traffic port; nil if it has no certificate.
+	// TLS returns the current settings of the traffic port. They are nil or lack GetCertificate if it has no certificate.
 	TLS        func() (config *tls.Config, required bool)
 	Registerer prometheus.Registerer // can be nil
 	Log        *slog.Logger

@@ -104,7 +104,7 @@ func (s *source) tlsConfig() (*tls.Config, error) {
 		return nil, nil
 	}
 	shared, _ := s.serverTLS()
-	if shared == nil {
+	if shared == nil || shared.GetCertificate == nil {
 		return nil, errNoCertificate
 	}
 	config := &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: shared.GetCertificate, SessionTicketsDisabled: true}

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/x509"
 	"fmt"
@@ -20,7 +21,10 @@ import (
 type Certificates interface {
 	InUse() []certificates.Served
 	Configured() []api.ConfiguredCertificate
+	FileProblem() string
 }
+
+const kindCertificate = "certificate"
 
 // certificate is one that a node presents or trusts.
 type certificate struct {
@@ -30,21 +34,25 @@ type certificate struct {
 	Hint  string    `json:"hint"`
 	From  time.Time `json:"from"`
 	Until time.Time `json:"until"`
+
+	Served bool `json:"served,omitempty"` // the traffic port presents it
 }
 
 // ownCertificates returns the certificates that a rule reports.
 func (m *Monitor) ownCertificates(rules ruleSet) (expiring []certificate) {
 	now := m.cfg.Now()
+	served := m.cfg.Traffic.InUse()
 	add := func(kind, name string, leaf *x509.Certificate, title, hint string) {
 		c := certificate{Kind: kind, Name: name, Title: title, Hint: hint, From: leaf.NotBefore, Until: leaf.NotAfter}
+		c.Served = slices.ContainsFunc(served, func(s certificates.Served) bool { return s.Leaf == leaf })
 		if rules.reports(c.observe(now)) {
 			expiring = append(expiring, c)
 		}
 	}
-	for _, s := range m.cfg.Traffic.InUse() {
+	for _, s := range served {
 		title := "The certificate for " + keypair.Title(s.Leaf)
 		if name, defined := strings.CutPrefix(s.From, "certificate/"); defined {
-			add("certificate", name, s.Leaf, title+" ("+name+")", "renew it and update the definition")
+			add(kindCertificate, name, s.Leaf, title+" ("+name+")", "renew it and update the definition")
 		} else {
 			add(kindNode, m.cfg.Node, s.Leaf, title+" on node "+m.cfg.Node, "renew it in "+s.From)
 		}
@@ -106,6 +114,33 @@ func (e *evaluation) observeCertificates() {
 		if len(messages) > 1 {
 			o.Detail += ". " + strings.Join(messages[1:], " ")
 		}
+		isServedExpired := func(c certificate) bool { return c.Served && !e.now.Before(c.Until) }
+		o.critical = slices.ContainsFunc(all, isServedExpired) && certificates.HTTPSOnly(e.snap)
 		e.add(o)
 	}
+	e.skipUnusableCertificates()
+}
+
+// skipUnusableCertificates leaves the expiry of inactive definitions with certificates unchecked. Otherwise,
+// saving a successor that cannot be used would resolve the alert about its predecessor.
+func (e *evaluation) skipUnusableCertificates() {
+	skipped := map[string]bool{}
+	for _, n := range e.nodes {
+		for _, p := range n.Problems {
+			def, _ := e.snap.Get(p.Kind, p.Name)
+			hasCertificate := p.Kind == kindCertificate || bytes.Contains(def.Spec, []byte("BEGIN CERTIFICATE"))
+			object := p.Kind + "/" + p.Name
+			if p.Condition == api.ConditionInactive && hasCertificate && !skipped[object] && !e.holds(api.ConditionCertificate, p.Kind, p.Name) {
+				skipped[object] = true
+				e.skipObject(object, object+" is not active", api.ConditionCertificate)
+			}
+		}
+	}
+}
+
+// endangersHTTPS reports whether a problem makes a certificate of the traffic port unusable while clients
+// cannot use plain HTTP. That includes a node that serves the previous certificate until it restarts.
+func (e *evaluation) endangersHTTPS(p problem) bool {
+	inFiles := func(n nodeReport) bool { return n.UnusableFiles && p.Kind == kindNode && p.Name == n.Name }
+	return (p.Kind == kindCertificate || slices.ContainsFunc(e.nodes, inFiles)) && certificates.HTTPSOnly(e.snap)
 }

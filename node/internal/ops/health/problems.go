@@ -122,9 +122,12 @@ func (e *evaluation) observeProblems() {
 			o.Message, o.transient = fmt.Sprintf("Channel %s cannot use its queue.", p.Name), true
 		default:
 			o.Message = fmt.Sprintf("The definition %s/%s is not fully active%s.", p.Kind, p.Name, e.onNodes(m.nodes))
+			o.critical = e.endangersHTTPS(p)
 			switch p.Kind {
 			case kindNode:
 				o.Message = fmt.Sprintf("Node %s has a problem.", p.Name)
+			case kindCertificate:
+				o.Message = fmt.Sprintf("The certificate %s is unusable%s.", p.Name, e.onNodes(m.nodes))
 			case kindCluster:
 				o.Message = "A removed host is running."
 			}

@@ -37,6 +37,8 @@ type report struct {
 	Rejected map[string]string   `json:"rejected,omitempty"` // why the credentials seem to be rejected, by connection
 	Affected map[string][]string `json:"affected,omitempty"` // by failing connection: KIND/NAME of what failed after using it
 	Requests map[string]requests `json:"requests,omitempty"` // by HTTP channel; those that a rule reports
+
+	UnusableFiles bool `json:"unusable_certificate_files,omitempty"` // one of the problems concerns the traffic port's files
 }
 
 // ownReport reads only memory and the statistics of one file system.
@@ -68,6 +70,7 @@ func (m *Monitor) ownReport(_ context.Context, q reportRequest) (report, error) 
 		r.Connections = append(r.Connections, c)
 	}
 	r.Damaged = m.odbDamaged()
+	r.UnusableFiles = m.cfg.Traffic.FileProblem() != ""
 	for _, c := range m.cfg.Consumers.Observe() {
 		if !isIdle(c) {
 			r.Channels = append(r.Channels, c)

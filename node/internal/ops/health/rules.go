@@ -121,6 +121,7 @@ type observation struct {
 
 	always    bool // it holds regardless of the threshold
 	minor     bool // it is at most a warning
+	critical  bool // it is critical, whatever the rule's severity
 	explained bool // another finding is its cause
 	transient bool // a node's restart can cause it briefly
 	// crossed returns when the value reached a threshold. It replaces Since for values that follow the clock.
@@ -145,6 +146,9 @@ func (o observation) under(r api.AlertRule) api.Finding {
 	f.Rule, f.Severity, f.ForSeconds, f.NoAlert = r.Name, r.Severity, r.ForSeconds, f.NoAlert || r.NoAlert
 	if o.minor {
 		f.Severity = api.HealthWarning
+	}
+	if o.critical {
+		f.Severity = api.HealthCritical
 	}
 	if o.crossed != nil {
 		f.Since = o.crossed(r.Threshold)

@@ -35,7 +35,8 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	defer m.mu.Unlock()
 	var next []*defined
 	var problems []odb.Problem
-	for _, d := range odb.Each[*odb.CertificateSpec](snap) {
+	readable := odb.Each[*odb.CertificateSpec](snap)
+	for _, d := range readable {
 		if !d.S.Enabled {
 			continue
 		}
@@ -51,9 +52,15 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 		next = append(next, one)
 	}
 	m.defined, m.clients = next, clientAuthorities(snap)
-	m.only = slices.ContainsFunc(odb.Each[*odb.BalancerSpec](snap), func(b odb.Named[*odb.BalancerSpec]) bool { return b.S.HTTPSOnly })
+	hasUnreadable := len(snap.List("certificate")) > len(readable)
+	m.only = HTTPSOnly(snap) && (len(next) > 0 || hasUnreadable)
 	m.build()
 	return problems
+}
+
+// HTTPSOnly reports whether the balancer definition sets https_only.
+func HTTPSOnly(snap *odb.Snapshot) bool {
+	return slices.ContainsFunc(odb.Each[*odb.BalancerSpec](snap), func(b odb.Named[*odb.BalancerSpec]) bool { return b.S.HTTPSOnly })
 }
 
 func (d *defined) problem() odb.Problem {

@@ -90,3 +90,47 @@ func TestDefinitions(t *testing.T) {
 		t.Error("there are certificates at the end")
 	}
 }
+
+// A node that starts with an unusable certificate has no previous one.
+func TestHTTPSOnlyFailsClosed(t *testing.T) {
+	t.Parallel()
+	one, other := testkit.Issue(t, nil, testkit.Wanted{Hosts: []string{"a.example"}}), testkit.Issue(t, nil, testkit.Wanted{Subject: "other"})
+	withKeyFile := func(path string) map[string]any {
+		return map[string]any{"certificate": one.Cert, "key": map[string]string{"ref": "file:" + path}}
+	}
+	dir := t.TempDir()
+	for name, c := range map[string]struct {
+		spec      map[string]any
+		httpsOnly bool
+		closed    bool
+	}{
+		"wrong key":          {withKeyFile(write(t, filepath.Join(dir, "other.key"), other.PKCS)), true, true},
+		"missing key":        {withKeyFile(filepath.Join(dir, "missing.key")), true, true},
+		"unreadable spec":    {map[string]any{"of_a_later_release": true}, true, true},
+		"disabled":           {map[string]any{"certificate": one.Cert, "key": one.PKCS, "enabled": false}, true, false},
+		"without https_only": {withKeyFile(filepath.Join(dir, "missing.key")), false, false},
+	} {
+		m := open(t, Config{Secrets: opener{}})
+		snap, _ := odb.NewSnapshot(1, []odb.Definition{
+			definition(t, "certificate", "a", c.spec), definition(t, "balancer", "main", map[string]any{"https_only": c.httpsOnly}),
+		})
+		m.Apply(t.Context(), snap)
+		if conf, required := m.Secure(); (conf != nil && required) != c.closed {
+			t.Errorf("%s: TLS is offered: %t, required: %t; want both: %t", name, conf != nil, required, c.closed)
+		}
+	}
+}
+
+func TestEmptiedFolderFailsClosed(t *testing.T) {
+	t.Parallel()
+	one, dir := testkit.Issue(t, nil, testkit.Wanted{Hosts: []string{"a.example"}}), t.TempDir()
+	write(t, filepath.Join(dir, "live", "a.pem"), one.Cert+one.PKCS)
+	m := open(t, Config{Folder: dir})
+	if err := os.RemoveAll(filepath.Join(dir, "live")); err != nil {
+		t.Fatal(err)
+	}
+	m.look()
+	if conf, required := m.Secure(); conf == nil || !required || len(m.Problems()) != 1 {
+		t.Errorf("TLS is offered: %t, required: %t, with the problems %v; want both, and one problem", conf != nil, required, m.Problems())
+	}
+}

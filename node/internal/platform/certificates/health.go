@@ -17,10 +17,6 @@ const soon = 30 * 24 * time.Hour
 // Problems tells of files that are not in force, and of certificates that have ended.
 func (m *Manager) Problems() []odb.Problem {
 	m.mu.Lock()
-	faults := []string{m.fault}
-	for _, p := range m.places {
-		faults = append(faults, p.fault)
-	}
 	var all []odb.Problem
 	for _, d := range m.defined {
 		if d.fault != d.told && d.fault != "" {
@@ -28,13 +24,30 @@ func (m *Manager) Problems() []odb.Problem {
 		}
 	}
 	m.mu.Unlock()
-	if text := joined(faults); text != "" {
-		all = append(all, odb.Problem{Reason: "traffic port certificates: " + text + "; the previous certificates remain active"})
+	if text := m.FileProblem(); text != "" {
+		all = append(all, odb.Problem{Reason: "traffic port certificates: " + text})
 	}
 	for _, text := range m.ending(func(left time.Duration) bool { return left <= 0 }) {
 		all = append(all, odb.Problem{Reason: text, Code: api.ConditionCertificate})
 	}
 	return all
+}
+
+// FileProblem returns why certificate files in the node's settings are unusable, or an empty string.
+func (m *Manager) FileProblem() string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	faults := []string{m.fault}
+	for _, p := range m.places {
+		faults = append(faults, p.fault)
+	}
+	if m.HasFiles() && len(m.Served()) == 0 {
+		return joined(append(faults, m.cfg.Folder+" has no certificate left, so every connection fails"))
+	}
+	if text := joined(faults); text != "" {
+		return text + "; the previous certificates remain active"
+	}
+	return ""
 }
 
 // Warnings tells of certificates that end soon.

@@ -42,7 +42,7 @@ type Manager struct {
 	fault   string // the folder cannot be read because of that
 	defined []*defined
 	clients []*x509.Certificate // that may sign the certificates of clients
-	only    bool                // plain HTTP is refused
+	only    bool                // https_only is set, and a certificate is defined
 	tickets [][32]byte
 	inForce atomic.Pointer[table]
 
@@ -86,7 +86,8 @@ func (m *Manager) HasFiles() bool { return m.cfg.Cert != "" || m.cfg.Folder != "
 func (m *Manager) Served() []Served { return m.inForce.Load().all }
 
 // Secure says how a connection speaks TLS that begins now (nil: it does not), and whether
-// it must: else its client may as well speak plain HTTP.
+// it must: else its client may as well speak plain HTTP. If TLS is required but no certificate
+// is usable, conf has no GetCertificate, and every handshake fails.
 func (m *Manager) Secure() (conf *tls.Config, must bool) {
 	t := m.inForce.Load()
 	return t.conf, t.only || m.HasFiles()
@@ -190,8 +191,11 @@ func (m *Manager) build() {
 	}
 	t := newTable(all)
 	m.tickets, t.only = m.ticketKeys(), m.only
-	if len(all) > 0 {
+	switch {
+	case len(all) > 0:
 		t.conf = m.config(t)
+	case m.only || m.HasFiles(): // without a configuration, the port would accept plain HTTP
+		t.conf = &tls.Config{MinVersion: tls.VersionTLS12}
 	}
 	m.inForce.Store(t)
 }

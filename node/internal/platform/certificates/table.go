@@ -28,7 +28,7 @@ type table struct {
 	all    []Served
 	byHost map[string][]*Served // "*.example.com" stands for itself
 	usual  []*Served            // what clients get for a host that is not there
-	conf   *tls.Config          // nil: there is no certificate
+	conf   *tls.Config          // nil: the port serves only plain HTTP
 	only   bool                 // plain HTTP is refused
 }
 
