@@ -15,6 +15,9 @@ func (s *Store) Check(ctx context.Context) odb.CheckReport {
 	for _, dir := range s.quarantineFolders() {
 		report.Add("damaged files", odb.FindingWarning, "the replica was damaged and has been replaced; its old files are in "+dir, "check the disk, then delete that folder")
 	}
+	for _, dir := range s.outvotedFolders() {
+		report.Add("replaced files", odb.FindingWarning, "a repair has replaced the replica; its old files are in "+dir, "delete that folder when you no longer need its data")
+	}
 	inst, err := s.acquire()
 	if err != nil {
 		report.Add("replica", odb.FindingFault, err.Error(), "fix the reported problem; the replica retries every few seconds")

@@ -62,7 +62,13 @@ func onGroups(start func(testing.TB) []*testNode) odbtest.Config {
 			return all[1].Store
 		},
 		Again: func(_ testing.TB, s odb.Store) odb.Store { return groupOf(&groups, s)[0].Store },
-		Check: func(t testing.TB, s odb.Store) { requireSameRows(t, groupOf(&groups, s)) },
+		Check: func(t testing.TB, s odb.Store) {
+			all := groupOf(&groups, s)
+			requireSameRows(t, all)
+			if v := all[0].compareAll(t); len(v.Differences) > 0 {
+				t.Errorf("the comparison raises a false alarm: %+v", v)
+			}
+		},
 	}
 }
 

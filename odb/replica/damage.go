@@ -208,14 +208,7 @@ const maxQuarantined = 3
 // quarantine moves the damaged files that match patterns, in the order of the patterns, into a new
 // folder. It deletes the oldest such folders beyond maxQuarantined.
 func (s *Store) quarantine(ctx context.Context, cause error, patterns ...string) error {
-	files, err := globIn(s.cfg.Folder, patterns...)
-	if err != nil {
-		return err
-	}
-	to, err := os.MkdirTemp(s.cfg.Folder, damagedPrefix+s.cfg.Clock().UTC().Format("20060102-150405.000-"))
-	for i := 0; i < len(files) && err == nil; i++ {
-		err = hostfs.Rename(files[i], filepath.Join(to, filepath.Base(files[i])))
-	}
+	to, err := s.moveAside(damagedPrefix, patterns...)
 	if err != nil {
 		return fmt.Errorf("move the damaged files aside: %w", err)
 	}
@@ -225,6 +218,20 @@ func (s *Store) quarantine(ctx context.Context, cause error, patterns ...string)
 		_ = hostfs.RemoveAll(dir) // it only takes space
 	}
 	return nil
+}
+
+// moveAside moves the files that match patterns, in the order of the patterns, into a new folder whose name
+// starts with prefix and the time.
+func (s *Store) moveAside(prefix string, patterns ...string) (folder string, err error) {
+	files, err := globIn(s.cfg.Folder, patterns...)
+	if err != nil {
+		return "", err
+	}
+	folder, err = os.MkdirTemp(s.cfg.Folder, prefix+s.cfg.Clock().UTC().Format("20060102-150405.000-"))
+	for i := 0; i < len(files) && err == nil; i++ {
+		err = hostfs.Rename(files[i], filepath.Join(folder, filepath.Base(files[i])))
+	}
+	return folder, err
 }
 
 // quarantineFolders returns the folders with damaged files, oldest first.

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/replica/comparison"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -193,7 +194,11 @@ func (s *Store) CountDeadLetters(ctx context.Context) (map[string]int64, error) 
 // ReadCursor reads the named cursor, a set of key-value entries that records how far a message source has been
 // read. It returns up to limit entries whose key is greater than after.
 func (s *Store) ReadCursor(ctx context.Context, name, after string, limit int) ([]odb.CursorEntry, error) {
-	return linearizableRead(ctx, s, "read cursor", name, func(db *sqldb.DB) ([]odb.CursorEntry, error) { return db.ReadCursor(ctx, name, after, limit) })
+	if comparison.IsForCredentials(ctx) {
+		c, err := s.readCredentials(ctx, credentialQuery{Op: readCursor, Key: name, After: after, Limit: limit})
+		return c.Entries, err
+	}
+	return linearizableRead(ctx, s, readCursor, name, func(db *sqldb.DB) ([]odb.CursorEntry, error) { return db.ReadCursor(ctx, name, after, limit) })
 }
 
 // WriteCursor atomically stores key-value entries of the named cursor, provided that the lease passed as fence

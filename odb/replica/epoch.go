@@ -162,8 +162,9 @@ func (inst *instance) finishRecovery() error {
 		if err == nil {
 			err = inst.logStore.put(epochKey, next.bytes())
 			inst.epoch = next
+			inst.fsm.verdict.Store(new(storedVerdict)) // this replica now defines the data, even if it was outvoted
 		}
-		return errors.Join(err, inst.logStore.run(`DELETE FROM value WHERE name IN (?, ?)`, nil, recoveryKey, noVoteUntilKey))
+		return errors.Join(err, inst.logStore.run(`DELETE FROM value WHERE name IN (?, ?, ?)`, nil, recoveryKey, noVoteUntilKey, verdictKey))
 	}))
 }
 
@@ -200,7 +201,7 @@ func backUpFiles(from, to string) error {
 		switch {
 		case err != nil || name == ".":
 			return err
-		case d.IsDir() && (name == "packages" || strings.HasPrefix(name, damagedPrefix)):
+		case d.IsDir() && (name == "packages" || strings.HasPrefix(name, damagedPrefix) || strings.HasPrefix(name, outvotedPrefix)):
 			return filepath.SkipDir
 		case d.IsDir():
 			return os.Mkdir(filepath.Join(to, name), 0o700)

@@ -40,6 +40,9 @@ type fsm struct {
 	db   *sqldb.Replica
 
 	copyUsers atomic.Int32 // transfers that create or read a copy of the state
+
+	scanner scanner
+	verdict *atomic.Pointer[storedVerdict] // the Store's; nil if the replica does not run
 }
 
 // stateFileKey is the log store's key for the name of the current state file.
@@ -89,6 +92,7 @@ func (f *fsm) removeOtherStateFiles(current string) error {
 }
 
 func (f *fsm) close() error {
+	f.scanner.stop()
 	f.dbMu.Lock()
 	defer f.dbMu.Unlock()
 	return f.db.Close()
@@ -113,8 +117,8 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	return results
 }
 
-// replay applies entries in one transaction; applyMu is held. An error stops the replica, because
-// the entries are committed and cannot be skipped.
+// replay applies entries; applyMu is held. An error stops the replica, because the entries are
+// committed and cannot be skipped.
 func (f *fsm) replay(logs []*raft.Log) (outcomes [][]byte, err error) {
 	if err := f.stopper.stopped(); err != nil {
 		return nil, err
@@ -127,6 +131,21 @@ func (f *fsm) replay(logs []*raft.Log) (outcomes [][]byte, err error) {
 			f.stopper.stop(err)
 		}
 	}()
+	outcomes = make([][]byte, 0, len(logs))
+	for len(outcomes) < len(logs) {
+		more, err := f.replayTransaction(logs[len(outcomes):])
+		if err != nil {
+			return nil, err
+		}
+		outcomes = append(outcomes, more...)
+	}
+	return outcomes, nil
+}
+
+// replayTransaction applies entries in one transaction, and returns an outcome for each that it has applied.
+// It stops after an entry of a comparison, because a marker needs the state at exactly its position.
+func (f *fsm) replayTransaction(logs []*raft.Log) (outcomes [][]byte, err error) {
+	var comparisonEntry *raft.Log
 	var operations []sqldb.Operation
 	var entryOf []int // index in logs of each operation
 	for i, l := range logs {
@@ -141,6 +160,10 @@ func (f *fsm) replay(logs []*raft.Log) (outcomes [][]byte, err error) {
 			continue
 		}
 		operations, entryOf = append(operations, o), append(entryOf, i)
+		if isComparisonEntry(o.ID) {
+			comparisonEntry, logs = l, logs[:i+1]
+			break
+		}
 	}
 	outcomes = make([][]byte, len(logs))
 	if len(operations) > 0 {
@@ -150,6 +173,11 @@ func (f *fsm) replay(logs []*raft.Log) (outcomes [][]byte, err error) {
 		}
 		for i, o := range results {
 			outcomes[entryOf[i]] = o
+		}
+	}
+	if comparisonEntry != nil {
+		if err := f.applyComparisonEntry(comparisonEntry); err != nil {
+			return nil, err
 		}
 	}
 	f.applied = max(f.applied, logs[len(logs)-1].Index)
@@ -249,6 +277,7 @@ func (f *fsm) installState(r io.Reader) error {
 	if err = errors.Join(err, f.stopper.stopped()); err != nil {
 		return errors.Join(err, db.Close())
 	}
+	f.scanner.stop()
 	f.dbMu.Lock()
 	old := f.db
 	f.db, f.applied = db, reached
@@ -273,6 +302,9 @@ func (f *fsm) flush(ctx context.Context) error {
 
 // shrink returns the free space of the state's file to the file system.
 func (f *fsm) shrink(ctx context.Context) error {
+	if f.scanner.running() { // the checkpoint would block writes while it waits for the scan
+		return nil
+	}
 	f.dbMu.RLock()
 	defer f.dbMu.RUnlock()
 	return f.db.GiveBack(ctx)

@@ -11,12 +11,13 @@ import (
 
 var errNoSuccessor = errors.New("no eligible member is reachable and in sync")
 
-// transferLeadership makes one of the candidates the leader. It promotes a non-voter only if no candidate
-// votes. Writes continue until a successor is found.
+// transferLeadership makes one of the candidates the leader, but never an outvoted one. It promotes a non-voter
+// only if no candidate votes. Writes continue until a successor is found.
 //
 // It replaces raft's LeadershipTransfer, which rejects writes while it waits for a dead member. If that call
 // is repeated and leadership is then lost, raft rejects them in every later term too.
 func (s *Store) transferLeadership(ctx context.Context, inst *instance, candidates []raft.Server) error {
+	candidates = inst.withoutOutvoted(candidates)
 	var nodes, witnesses []raft.Server
 	anyVoter := slices.ContainsFunc(candidates, isVoter)
 	for _, x := range candidates {

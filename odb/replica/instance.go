@@ -47,6 +47,8 @@ type instance struct {
 	proposals        sync.RWMutex  // read-locked by each pending command, locked by a leadership transfer
 	inUse            sync.RWMutex  // read-locked from acquire to release
 
+	snapshotMu sync.Mutex // held while a snapshot is taken with other settings
+
 	epochMu sync.Mutex
 	epoch   epoch
 }
@@ -158,9 +160,9 @@ func (s *Store) openLog(ctx context.Context, inst *instance) (newest raft.Snapsh
 	}
 	inst.snapshots = &snapshotStore{FileSnapshotStore: fileStore, fsm: &fsm{
 		folder: s.cfg.Folder, logStore: inst.logStore, stopper: inst.stopper, clock: s.clock.now, commands: s.commands, maxFormat: s.cfg.format,
-		noMigrate: s.cfg.AsItIs, maxCopySize: s.cfg.maxCopySize, log: s.log,
+		noMigrate: s.cfg.AsItIs, maxCopySize: s.cfg.maxCopySize, log: s.log, verdict: &s.lastVerdict,
 	}}
-	return newest, nil
+	return newest, inst.snapshots.fsm.loadVerdict()
 }
 
 // addressProvider gives raft a member's current address.

@@ -102,18 +102,27 @@ func (inst *instance) compactLog(ctx context.Context, maxGrowth int64) error {
 	if inst.sizes.logSize = min(inst.sizes.logSize, used); err != nil || used < min(inst.sizes.logSize, retained)+maxGrowth {
 		return err
 	}
-	config := inst.raft.ReloadableConfig()
-	usual := config
-	if config.TrailingLogs, err = inst.logStore.countNewestWithin(retained); err != nil {
-		return err
-	}
-	if err = inst.raft.ReloadConfig(config); err == nil {
-		err = errors.Join(inst.raft.Snapshot().Error(), inst.raft.ReloadConfig(usual))
+	entries, err := inst.logStore.countNewestWithin(retained)
+	if err == nil {
+		err = inst.snapshotRetaining(entries)
 	}
 	if err == nil {
 		inst.sizes.logSize, err = inst.logStore.usedBytes()
 	}
 	return err
+}
+
+// snapshotRetaining takes a snapshot and truncates the log to its newest entries.
+func (inst *instance) snapshotRetaining(entries uint64) error {
+	inst.snapshotMu.Lock()
+	defer inst.snapshotMu.Unlock()
+	config := inst.raft.ReloadableConfig()
+	usual := config
+	config.TrailingLogs = entries
+	if err := inst.raft.ReloadConfig(config); err != nil {
+		return err
+	}
+	return errors.Join(inst.raft.Snapshot().Error(), inst.raft.ReloadConfig(usual))
 }
 
 // shrinkUnlessDraining shrinks the state file unless a message backlog is still draining, because

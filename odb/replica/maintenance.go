@@ -94,6 +94,9 @@ func (s *Store) maintain(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
+		case result := <-s.replacements:
+			savedIn, err := s.replaceOutvoted(ctx)
+			result <- replacementResult{SavedIn: savedIn, Fault: encodeError(err)}
 		case <-tick.C:
 		}
 		inst, err := s.acquire()

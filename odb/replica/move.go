@@ -28,6 +28,11 @@ func (s *Store) Move(ctx context.Context, step sqldb.MoveStep, m sqldb.Move) (st
 	if step == sqldb.MoveLook {
 		return linearizableRead(ctx, s, op, "", func(db *sqldb.DB) (string, error) { return db.Move(ctx, step, m) })
 	}
+	if step == sqldb.MoveFreeze {
+		if err := s.rejectIfOutvoted(op); err != nil {
+			return "", err
+		}
+	}
 	id, err := submit[text](ctx, s, op, "", moving{step, m})
 	return id.Text, err
 }
@@ -104,7 +109,10 @@ func (s *Store) withStateCopy(ctx context.Context, opName string, do func(db *sq
 
 // saveStateCopy writes the current state to a file and fetches any missing archives.
 func (s *Store) saveStateCopy(ctx context.Context, path string) error {
-	if _, err := linearizableRead(ctx, s, "read ODB", "", func(*sqldb.DB) (done, error) { return done{}, nil }); err != nil {
+	if err := s.awaitWrites(ctx, "read ODB"); err != nil {
+		return err
+	}
+	if err := s.rejectIfOutvoted("read ODB"); err != nil {
 		return err
 	}
 	inst, err := s.acquire()

@@ -28,6 +28,9 @@ func (s *Store) startPeerServer() {
 	routes.HandleFunc("GET /obeyed/{term}", s.handleLeaderContact)
 	routes.HandleFunc("GET /space", s.handleSpace)
 	routes.HandleFunc("GET /account", s.handleStatus)
+	routes.HandleFunc("POST /checksums", exchangeHandler(s.serveChecksums))
+	routes.HandleFunc("POST /credentials", exchangeHandler(s.serveCredentials))
+	routes.HandleFunc("POST /replace", exchangeHandler(s.serveReplacement))
 	routes.HandleFunc("GET /packages/{hash}", s.handleGetArchive)
 	routes.HandleFunc("POST /packages/{hash}", s.handlePullArchive)
 	s.server = &http.Server{Handler: routes, ReadHeaderTimeout: handshakeTimeout, IdleTimeout: 2 * time.Minute}

@@ -35,33 +35,39 @@ func (s *Store) MissingPackages(ctx context.Context, hashes []string) ([]string,
 
 // Account returns an account by name.
 func (s *Store) Account(ctx context.Context, name string) (odb.Account, error) {
-	return linearizableRead(ctx, s, "read account", name, func(db *sqldb.DB) (odb.Account, error) { return db.Account(ctx, name) })
+	c, err := s.readCredentials(ctx, credentialQuery{Op: readAccount, Key: name})
+	return c.Account, err
 }
 
 // ListAccounts returns all accounts, sorted by name.
 func (s *Store) ListAccounts(ctx context.Context) ([]odb.Account, error) {
-	return linearizableRead(ctx, s, "list accounts", "", func(db *sqldb.DB) ([]odb.Account, error) { return db.ListAccounts(ctx) })
+	c, err := s.readCredentials(ctx, credentialQuery{Op: listAccounts})
+	return c.Accounts, err
 }
 
 // TokenByHash returns the token with the given hash, even if it has expired.
 func (s *Store) TokenByHash(ctx context.Context, hash string) (odb.Token, error) {
-	return linearizableRead(ctx, s, "read token", "", func(db *sqldb.DB) (odb.Token, error) { return db.TokenByHash(ctx, hash) })
+	c, err := s.readCredentials(ctx, credentialQuery{Op: readToken, Key: hash})
+	return c.Token, err
 }
 
 // ListTokens returns all tokens, newest first.
 func (s *Store) ListTokens(ctx context.Context) ([]odb.Token, error) {
-	return linearizableRead(ctx, s, "list tokens", "", func(db *sqldb.DB) ([]odb.Token, error) { return db.ListTokens(ctx) })
+	c, err := s.readCredentials(ctx, credentialQuery{Op: listTokens})
+	return c.Tokens, err
 }
 
 // Lockout returns an account's failed sign-ins and whether they have locked the account.
 func (s *Store) Lockout(ctx context.Context, account string) (odb.Lockout, error) {
-	return linearizableRead(ctx, s, "read lockout", account, func(db *sqldb.DB) (odb.Lockout, error) { return db.Lockout(ctx, account) })
+	c, err := s.readCredentials(ctx, credentialQuery{Op: readLockout, Key: account})
+	return c.Lockout, err
 }
 
 // ListLockouts returns the lockout state of each account with failed sign-ins, sorted by account
 // name.
 func (s *Store) ListLockouts(ctx context.Context) ([]odb.Lockout, error) {
-	return linearizableRead(ctx, s, "list lockouts", "", func(db *sqldb.DB) ([]odb.Lockout, error) { return db.ListLockouts(ctx) })
+	c, err := s.readCredentials(ctx, credentialQuery{Op: listLockouts})
+	return c.Lockouts, err
 }
 
 // ListAudit returns the audit log entries that match q, newest first.

@@ -142,6 +142,10 @@ func handlerFor(name string) leaderHandler {
 		return (*Store).serveMembershipChange
 	case "lay down vote":
 		return (*Store).serveDemotion
+	case compareRequest:
+		return (*Store).serveComparison
+	case prepareRepairRequest:
+		return (*Store).servePrepareRepair
 	}
 	return (*Store).serveCommand
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"signalbox.internal/odb/backoff"
+	"signalbox.internal/odb/replica/comparison"
 )
 
 // deferredSnapshots is the snapshot store that raft uses. Its Open defers reading the snapshot and
@@ -66,6 +67,9 @@ func (t *observingTransport) InstallSnapshot(id raft.ServerID, target raft.Serve
 	if beat.Term > req.Term {
 		resp.Term = beat.Term // raft steps down
 		return nil
+	}
+	if inst.isOutvoted(inst.config.LocalID) {
+		return comparison.ErrOutvoted
 	}
 	if !inst.snapshotBackoffs.mayRetry(id) {
 		return errBackingOff

@@ -19,6 +19,7 @@ import (
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/internal/replace"
 	"signalbox.internal/odb/internal/timestep"
+	"signalbox.internal/odb/replica/comparison"
 	"signalbox.internal/odb/sqldb"
 	"signalbox.internal/odb/transfer"
 )
@@ -87,6 +88,10 @@ type Store struct {
 	messageSlots  chan struct{} // semaphore of size maxMessageCommands
 	diskAdmission diskAdmission
 
+	lastVerdict    atomic.Pointer[storedVerdict] // nil until the log has been opened
+	comparisonSlot chan struct{}                 // semaphore of size 1
+	replacements   chan chan replacementResult   // asks maintain to replace this replica
+
 	stop func() // cancels work
 	work sync.WaitGroup
 
@@ -141,6 +146,7 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	s := &Store{
 		cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "replica"), commands: allCommands(),
 		clock: &clock{local: timestep.Clock{Source: cfg.Clock}}, mux: newConnMux(cfg.Listener, cfg.Dial), messageSlots: make(chan struct{}, maxMessageCommands),
+		comparisonSlot: make(chan struct{}, 1), replacements: make(chan chan replacementResult),
 	}
 	s.packages = archiveDir{folder: cfg.Folder}
 	s.transfers.incoming = transfer.NewFolder(s.packages.dir(), odb.MaxArchive)
@@ -153,6 +159,7 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	if err := s.start(ctx); err != nil {
 		return nil, errors.Join(odb.Errorf(odb.Unavailable, op, cfg.Folder, "%w", err), s.mux.close())
 	}
+	comparison.Provide(ctx, comparer{s})
 	return s, nil
 }
 
@@ -321,6 +328,12 @@ func linearizableRead[R any](ctx context.Context, s *Store, opName, key string, 
 		return result, odb.Errorf(odb.Unavailable, opName, key, "%w", notApplied)
 	}
 	return result, err
+}
+
+// awaitWrites returns once the local replica has applied every write committed before the call.
+func (s *Store) awaitWrites(ctx context.Context, opName string) error {
+	_, err := linearizableRead(ctx, s, opName, "", func(*sqldb.DB) (done, error) { return done{}, nil })
+	return err
 }
 
 // Info returns general information about the ODB, such as its kind and location. It needs a quorum.

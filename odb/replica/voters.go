@@ -124,6 +124,9 @@ func (s *Store) reconcileVoters(ctx context.Context, inst *instance) error {
 	if inst.raft.State() != raft.Leader {
 		return nil
 	}
+	if yields, err := s.transferFromOutvoted(ctx, inst); yields {
+		return err
+	}
 	if yields, err := s.transferFromWitness(ctx, inst); yields {
 		return err
 	}

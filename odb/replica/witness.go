@@ -72,7 +72,7 @@ func (s *Store) transferFromWitness(ctx context.Context, inst *instance) (bool, 
 	if !inst.isWitness() {
 		return false, nil
 	}
-	nodes := slices.DeleteFunc(s.otherServers(inst), func(x raft.Server) bool {
+	nodes := slices.DeleteFunc(inst.withoutOutvoted(s.otherServers(inst)), func(x raft.Server) bool {
 		return inst.heartbeats.rank(x, "", s.cfg.Pace) >= rankWitness
 	})
 	if len(nodes) == 0 {

@@ -10,6 +10,8 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+
+	"signalbox.internal/odb/internal/scan"
 )
 
 // TableSum is what a table holds: equal sums are equal contents, whatever the
@@ -24,6 +26,9 @@ type TableSum struct {
 // table, in the order of [DumpSummary]. The sums of a database and of what was
 // restored from its dump are equal.
 func (db *DB) Checksums(ctx context.Context) ([]TableSum, error) {
+	if hooks, ok := scan.From(ctx); ok {
+		return db.scanChecksums(ctx, hooks)
+	}
 	var sums []TableSum
 	err := db.look(ctx, "checksum ODB", db.where, func(t *tx) error {
 		var err error
