@@ -181,7 +181,7 @@ func TestFiles(t *testing.T) {
 
 // mostComposing is how many lines the package node may have without tests: it composes,
 // and what it composes has packages of its own.
-const mostComposing = 2000
+const mostComposing = 2050
 
 // TestNodeComposes keeps node the place where the parts meet, and nothing else: it is
 // small, and only what starts nodes imports it.

@@ -44,6 +44,7 @@ func rules() []rule {
 		{"POST", "/integrations/*/delete", destructive, true},
 		{"POST", "/services/starter", reads, false},
 		{"POST", "/odb/rescue", destructive, true},
+		{"POST", "/odb/repair", destructive, false},
 		{"POST", "/odb/copy", destructive, false},
 		{"PUT", "/odb/storage", destructive, false},
 		{"POST", "/odb/storage/free", destructive, false},

@@ -22,7 +22,7 @@ func (n *Node) openAdmin(context.Context) error {
 	api, err := admin.New(admin.Config{ //nolint:contextcheck // a call carries its request's context
 		Node: n.cfg.Name, Store: n.store, Admit: n.store.Admit, Snapshot: n.rec.Snapshot, Changed: n.changed, Problems: n.rec.Problems, Health: n.health, Alerts: n.alerts,
 		Sealer: n.sealer, Keys: n.secretSync, Encrypted: n.durable, Origins: n.durable, Workflows: n.workflows, RedactRun: n.messages.RedactRun, Cluster: n.cluster, Consumers: n.cluster.Consumers, RotateGossipKeys: n.gossipSync.Rotate, Joins: n.admission, Restarts: n.rolling, Replacement: n.replacement, Authorities: n.authority.Trusted, Scheduler: n.schedule, Messages: n.messages, Outcomes: n.outcomes, Ledger: n.ledger, Invoker: n.invoker, Services: n.registry,
-		Deployer: n.deployer, Outgoings: n.cluster, Audit: n.audit, ODB: n.place, Stats: n.cluster.Stats, Figures: n.cluster.Figures,
+		Deployer: n.deployer, Outgoings: n.cluster, Audit: n.audit, ODB: n.place, Replicas: n.group, Stats: n.cluster.Stats, Figures: n.cluster.Figures,
 		Trials: n.trials(), Masker: n.book.Secrets(), CheckUse: n.outgoing.CheckUse, Logs: n.logs, Flow: n.flow.Flow, Diagnosis: n.diagnosis, NodeSettings: n.diagnosis.Settings, AdmitIntegrations: func(ctx context.Context) error { return n.features().AdmitIntegrations(ctx) },
 		KeyValues: n.state, Dictionaries: n.state, Topics: n.topics, Channels: n.channelView(), Tester: n.cluster.Tester(n.outgoing),
 		Metrics:    promhttp.HandlerFor(n.metrics, promhttp.HandlerOpts{}),
@@ -48,14 +48,14 @@ func (n *Node) openAdmin(context.Context) error {
 // archiver returns what creates and checks backups of this node.
 func (n *Node) archiver() recovery.Running {
 	putBack := func(ctx context.Context) error { return n.cache.PutBack(ctx, n.rec.Snapshot()) }
-	return recovery.Running{Settings: n.cfg, Store: n.store, Redis: n.redis, PutBack: putBack, Paused: func() bool { return n.rec.Snapshot().Pause().Active() }, Version: n.opts.Version, Log: n.log}
+	return recovery.Running{Settings: n.cfg, Store: n.store, Redis: n.redis, PutBack: putBack, CheckSource: n.checkNotOutvoted, Paused: func() bool { return n.rec.Snapshot().Pause().Active() }, Version: n.opts.Version, Log: n.log}
 }
 
 // newBackups builds the manager of scheduled backups.
 func (n *Node) newBackups() *autobackup.Manager {
 	return autobackup.New(autobackup.Config{
 		Node: n.cfg.Name, Cluster: n.authority.Cluster(), Store: n.store, Archiver: n.archiver(), Files: n.outgoing.Files, Secrets: n.sealer,
-		Active: func() bool { return n.begun() && !n.stopping.Load() }, Audit: n.acted, Now: n.clock.Now, Log: n.log,
+		Active: func() bool { return n.begun() && !n.stopping.Load() }, CheckSource: n.checkNotOutvoted, Audit: n.acted, Now: n.clock.Now, Log: n.log,
 	})
 }
 

@@ -26,6 +26,7 @@ func (n *Node) keepsODB() bool {
 func (n *Node) openGroup(ctx context.Context) error {
 	n.group = raftgroup.New(raftgroup.Config{
 		ID: n.identity.ID(), Dir: n.cfg.Dir, Profile: cmp.Or(n.opts.Profile, cluster.Profile(n.cfg.Network)), Trust: n.trust, Nodes: n.peers, Control: n.reach.ControlForOthers, IsMember: n.roster.Known, Unlisted: n.roster.Unlisted, Clock: n.clock.Now, ClockUnchecked: n.clock.Unchecked, NoMigrate: n.keepsSchema, InUse: n.keepsODB, Log: n.log,
+		MayCompare: func(ctx context.Context) error { return n.features().AdmitComparison(ctx) }, OnOutvoted: n.cache.AccessChanged,
 	})
 	n.odbTime = &odbtime.Follower{Store: n.store, Features: n.features, Reliable: n.clock.Reliable, Log: n.log}
 	if err := n.group.RecordedRemoval(); err != nil || !n.keepsODB() {
@@ -42,6 +43,9 @@ func (n *Node) openReplica(ctx context.Context, name string) (odb.Store, error) 
 	}
 	return s, err
 }
+
+// checkNotOutvoted returns an error if this node's replica must not supply a backup.
+func (n *Node) checkNotOutvoted() error { return n.group.CheckNotOutvoted() }
 
 // meeting starts what replicas of the ODB need to reach each other, before there is a
 // configuration: after a power cut all boxes start at once. It returns the workers that

@@ -68,5 +68,6 @@ func (n *Node) newMonitor() *health.Monitor {
 		Recorder: n.recorder, Services: n.registry, Outgoings: n.outgoing, Consumers: n.intake, Topics: n.topics, Messages: n.messages, Outcomes: n.outcomes, Inputs: n.ledger, Workflows: n.workflows, Traffic: n.certificates, Control: n.certs.Get, Authority: n.authority.Certificate,
 		Snapshot: func() *odb.Snapshot { return n.rec.Snapshot() }, ODB: func() api.Part { return n.cluster.ODBState() }, Group: func(ctx context.Context) *api.ODBGroup { return n.group.View(ctx) },
 		LastBackup: func(ctx context.Context) (*api.LastBackup, error) { return recovery.LastBackup(ctx, n.store) }, Credentials: n.durable,
+		Comparison: func() *api.ODBComparison { return n.group.Comparison() },
 	})
 }

@@ -112,6 +112,7 @@ type Config struct {
 	Diagnosis    Diagnosis
 	NodeSettings func(ctx context.Context, node string) ([]api.NodeSetting, error)
 	ODB          ODBTools
+	Replicas     Replicas
 	KeyValues    KeyValues
 	Topics       Topics
 	Alerts       Alerts
@@ -328,6 +329,7 @@ func (cfg *Config) check() error {
 	need("AdmitSecondFactor", cfg.AdmitSecondFactor != nil)
 	need("Keys", cfg.Keys != nil)
 	need("Cluster", cfg.Cluster != nil)
+	need("Replicas", cfg.Replicas != nil)
 	need("Topics", cfg.Topics != nil)
 	need("Alerts", cfg.Alerts != nil)
 	need("Joins", cfg.Joins != nil)

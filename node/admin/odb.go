@@ -21,7 +21,7 @@ type ODBTools interface {
 
 func (a *API) odbRoutes() []route {
 	return []route{
-		{method: http.MethodGet, path: "/odb/check", role: odb.Admin, id: "checkODB", timeout: 5 * time.Minute, summary: "Check the ODB's location, settings, change log and references. Findings are returned in the response.", answer: odb.CheckReport{}, handle: a.checkODB},
+		{method: http.MethodGet, path: "/odb/check", role: odb.Admin, id: "checkODB", timeout: time.Hour, summary: "Check the ODB's location, settings, change log and references, and compare the replicas of a replicated ODB. Findings are returned in the response.", answer: odb.CheckReport{}, handle: a.checkODB},
 		{method: http.MethodGet, path: "/odb/group", role: odb.Viewer, id: "showODBGroup", summary: "Get the members of the replicated ODB: voters, leader, lag, reachability and how many more failures are tolerated. Any node responds, even without quorum. Returns 404 if the ODB is a file or a database server.", answer: api.ODBGroup{}, handle: a.showODBGroup},
 		{
 			method: http.MethodGet, path: "/odb/rescue", role: odb.Admin, id: "planRescue", answer: api.RescuedODB{}, handle: a.planRescue,
@@ -30,6 +30,10 @@ func (a *API) odbRoutes() []route {
 		{
 			method: http.MethodPost, path: "/odb/rescue", effect: destructive, dryRun: true, role: odb.Admin, id: "rescueODB", timeout: time.Minute, body: api.RescueODB{}, answer: api.RescuedODB{}, handle: a.rescueODB,
 			summary: "Recover from permanent loss of quorum using the replica on the responding node or, if no node is named, the newest reachable one. Surviving nodes, and lost nodes that return, adopt this replica; data held only by the lost nodes is gone. Returns a conflict if there is a quorum.",
+		},
+		{
+			method: http.MethodPost, path: "/odb/repair", effect: destructive, role: odb.Admin, id: "repairODB", timeout: time.Hour, body: api.RepairODB{}, answer: api.RepairedODB{}, handle: a.repairODB,
+			summary: "Replace a replica that differs from a majority of equal replicas with their copy, and retain its files. Returns a conflict if the replica is not outvoted, or if the other voters would have no quorum meanwhile.",
 		},
 		{
 			method: http.MethodPost, path: "/odb/copy", effect: destructive, role: odb.Admin, id: "copyODB", timeout: time.Hour, body: api.CopyODB{}, media: "application/x-ndjson", handle: a.copyODB,
@@ -42,6 +46,9 @@ func (a *API) checkODB(c *call) (any, error) {
 	report, err := a.cfg.ODB.CheckODB(c.Context())
 	if err == nil && a.cfg.Encrypted != nil && report.Worst() != odb.FindingFault {
 		a.cfg.Encrypted.Check(c.Context(), &report)
+	}
+	if err == nil {
+		a.cfg.Replicas.CheckReplicas(c.Context(), &report)
 	}
 	return report, err
 }

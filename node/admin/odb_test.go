@@ -22,6 +22,12 @@ func (b *box) CheckODB(ctx context.Context) (odb.CheckReport, error) {
 	return sqldb.Check(ctx, sqldb.Config{DSN: "sqlite:" + info.Where})
 }
 
+func (*box) CheckReplicas(context.Context, *odb.CheckReport) {}
+
+func (*box) RepairReplica(_ context.Context, name string) (client.RepairedODB, error) {
+	return client.RepairedODB{Node: name, Tables: []string{"odb_token"}, Saved: "replica/outvoted-1"}, nil
+}
+
 // ODBGroup is one of two boxes, or none when the test says so.
 func (b *box) ODBGroup(context.Context) *client.ODBGroup {
 	if b.noGroup.Load() {

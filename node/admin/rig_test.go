@@ -99,7 +99,7 @@ func newRigWith(t testing.TB, change func(*admin.Config, *box)) *rig {
 	r.events = admin.NewEvents(r.clock.now)
 	cfg := admin.Config{
 		Node: "node-1", Store: r.store, Snapshot: r.running.Load, Changed: r.changed, Problems: r.problemList,
-		Sealer: r.sealer, Keys: r.ring, Cluster: r.box, Joins: r.box, Restarts: r.box, Replacement: replacement{}, Upgrades: &upgrades{}, Scheduler: &scheduler{}, Messages: messages{}, Trials: trials{}, Invoker: r.invoker, Services: r.registry, Deployer: r.box, Outgoings: r.box, ODB: r.box,
+		Sealer: r.sealer, Keys: r.ring, Cluster: r.box, Joins: r.box, Restarts: r.box, Replacement: replacement{}, Upgrades: &upgrades{}, Scheduler: &scheduler{}, Messages: messages{}, Trials: trials{}, Invoker: r.invoker, Services: r.registry, Deployer: r.box, Outgoings: r.box, ODB: r.box, Replicas: r.box,
 		ClusterUpgrades: clusterUpgrades{}, Origins: durable.New(durable.Config{ODB: durable.FixedODB{Store: r.store.(odb.Durable)}, Ring: r.ring}),
 		Ring: r.ring, ClusterName: "test", AdmitSecondFactor: func(context.Context) error { return nil },
 		Stats: r.figures, Figures: r.figuresRange, Metrics: promhttp.HandlerFor(reg, promhttp.HandlerOpts{}), LocalTokenHash: hash, RotateGossipKeys: r.rotateGossipKeys,

@@ -114,6 +114,10 @@ func TestClientCoversTheAPI(t *testing.T) {
 	must2(c.InspectBackup(ctx, goodPassphrase, strings.NewReader("any")))(t)
 	must2(c.CheckODB(ctx))(t)
 	must2(c.ODBGroup(ctx))(t)
+	for _, invalid := range []client.RepairODB{{}, {Node: "node-1", Cluster: "other"}} {
+		_, err = c.RepairODB(ctx, invalid)
+		problemOf(t, err, http.StatusUnprocessableEntity)
+	}
 	must2(c.PlanRescue(ctx))(t)
 	for _, unconfirmed := range []client.RescueODB{{}, {Cluster: "other"}, {Node: "node-1", Cluster: "other"}} {
 		_, err = c.RescueODB(ctx, unconfirmed)

@@ -14,6 +14,8 @@ type ODBGroup struct {
 	Members  []ODBMember `json:"members"`
 
 	AwaitingLeader bool `json:"awaiting_leader,omitempty" jsonschema:"there is no leader although a majority of the voters responds, so no rescue is needed"`
+
+	Comparison *ODBComparison `json:"comparison,omitempty" jsonschema:"absent until the replicas have been compared"`
 }
 
 // ODBMember is one box that keeps the ODB.
@@ -52,6 +54,6 @@ type RescuedODB struct {
 
 // RescueRisk is a possible consequence of a rescue.
 type RescueRisk struct {
-	Code   string `json:"code" jsonschema:"changes, messages, revocations, state, return, split or workflows"`
+	Code   string `json:"code" jsonschema:"changes, messages, revocations, state, return, split, outvoted or workflows"`
 	Detail string `json:"detail"`
 }

@@ -3076,6 +3076,44 @@ export interface TableSum {
   sha256: string;
 }
 
+/** ODBComparison is what the comparisons of a replicated ODB's replicas have shown. */
+export interface ODBComparison {
+  /** when the replicas were last compared */
+  at: string;
+  /** empty if no replica is known to differ */
+  differences: ODBDifference[];
+  /** names of the members that did not take part in the last comparison */
+  missing?: string[];
+}
+
+/** ODBDifference is a replica whose rows differ from those of others. */
+export interface ODBDifference {
+  /** name of the node or witness */
+  node: string;
+  /** the tables that differ */
+  tables: string[];
+  /** it differs from a majority of equal replicas and can be repaired; otherwise it is unknown which replica is correct */
+  outvoted: boolean;
+}
+
+/** RepairODB asks to replace an outvoted replica with the majority's copy. */
+export interface RepairODB {
+  /** name or ID of the node or witness */
+  node: string;
+  /** the cluster's name, as confirmation */
+  cluster: string;
+}
+
+/** RepairedODB describes a repair after which the replica equals the majority's. */
+export interface RepairedODB {
+  /** name of the node or witness */
+  node: string;
+  /** the tables that differed */
+  tables: string[];
+  /** directory on that host with the replica's previous files */
+  saved: string;
+}
+
 /** ODBGroup is how the boxes are that keep the ODB themselves, as the node that answers can tell: also without a majority. */
 export interface ODBGroup {
   /** a quorum of voters is responding, so changes can be made */
@@ -3093,6 +3131,8 @@ export interface ODBGroup {
   members: ODBMember[];
   /** there is no leader although a majority of the voters responds, so no rescue is needed */
   awaiting_leader?: boolean;
+  /** absent until the replicas have been compared */
+  comparison?: ODBComparison;
 }
 
 /** ODBMember is one box that keeps the ODB. */
@@ -3148,7 +3188,7 @@ export interface RescuedODB {
 
 /** RescueRisk is a possible consequence of a rescue. */
 export interface RescueRisk {
-  /** changes, messages, revocations, state, return, split or workflows */
+  /** changes, messages, revocations, state, return, split, outvoted or workflows */
   code: string;
   detail: string;
 }

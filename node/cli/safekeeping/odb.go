@@ -24,7 +24,7 @@ func newODB(a *app) *cobra.Command {
 (--dir).`,
 		Example: `  signalbox odb check
   signalbox odb copy --to postgres://signalbox:PASSWORD@db1/signalbox`,
-	}, newODBCheck(a), newODBMigrate(a), newODBCopy(a), newODBReopen(a), newODBAccept(a), newODBGroup(a), newODBRescue(a), newODBSalvage(a))
+	}, newODBCheck(a), newODBMigrate(a), newODBCopy(a), newODBReopen(a), newODBAccept(a), newODBGroup(a), newODBRepair(a), newODBRescue(a), newODBSalvage(a))
 }
 
 // odbFlag adds --odb, for a database without a node.
@@ -69,6 +69,9 @@ version, settings and tables, the integrity of the change log and audit log, and
 the consistency of references, claims and packages. Each finding has the level
 ok, warning or fault, and a suggested action. The exit code is 1 if any finding
 is a fault.
+
+On a running cluster with a replicated ODB, it also compares all replicas and
+names each one that differs, with its tables. Writes continue meanwhile.
 
 With --odb, you can check any database, even before a node uses it.`,
 		Example: `  signalbox odb check

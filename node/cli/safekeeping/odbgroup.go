@@ -3,6 +3,7 @@ package safekeeping
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -54,6 +55,23 @@ func groupTable(o *screen.Screen, g client.ODBGroup, revision int64) {
 		rows = append(rows, screen.Row(m.Name, part, memberState(g, m), heardText(m)))
 	}
 	o.Table([]string{"NODE", "ROLE", "STATE", "LAST SEEN"}, rows)
+	if g.Comparison != nil {
+		o.Line("")
+		o.Line("The replicas were last compared at %s.", screen.LocalTime(g.Comparison.At))
+	}
+}
+
+// differenceText names the tables in which a member's replica differs, or returns "".
+func differenceText(g client.ODBGroup, m client.ODBMember) string {
+	if g.Comparison == nil {
+		return ""
+	}
+	for _, d := range g.Comparison.Differences {
+		if d.Node == m.Name {
+			return "differs from " + screen.Pick(d.Outvoted, "the majority", "others") + " in " + strings.Join(d.Tables, ", ")
+		}
+	}
+	return ""
 }
 
 func memberState(g client.ODBGroup, m client.ODBMember) screen.Cell {
@@ -62,6 +80,8 @@ func memberState(g client.ODBGroup, m client.ODBMember) screen.Cell {
 		return screen.Styled(screen.Red, "not responding")
 	case m.Stopped != "":
 		return screen.Styled(screen.Red, "stopped: "+m.Error)
+	case differenceText(g, m) != "":
+		return screen.Styled(screen.Red, differenceText(g, m))
 	case m.Leader:
 		return screen.Text("leader since " + screen.LocalTime(g.Since))
 	case m.Behind > 0:

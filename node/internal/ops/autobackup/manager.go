@@ -65,9 +65,12 @@ type Config struct {
 		Open(kind, name, pointer string, secret odb.Secret) (string, error)
 	}
 	Active func() bool // false while the node starts or stops
-	Audit  func(action, outcome, subject, detail string)
-	Now    func() time.Time
-	Log    *slog.Logger
+	// CheckSource returns an error if this node's copy of the ODB must not be backed up. Other nodes then
+	// perform the runs that are due.
+	CheckSource func() error
+	Audit       func(action, outcome, subject, detail string)
+	Now         func() time.Time
+	Log         *slog.Logger
 }
 
 // Manager runs backup schedules. Every node has one, and a lease lets one of them work at a time.
@@ -170,7 +173,7 @@ func (m *Manager) runDue(ctx context.Context) time.Duration {
 	if first.After(now) {
 		return first.Sub(now)
 	}
-	if m.cfg.Active() && m.underLease(ctx, request{id: id, started: func(error) {}}) {
+	if m.cfg.Active() && m.cfg.CheckSource() == nil && m.underLease(ctx, request{id: id, started: func(error) {}}) {
 		return 0
 	}
 	return retryStart
@@ -228,7 +231,7 @@ func (m *Manager) handle(ctx context.Context, held *lease.Held, r request) bool 
 	if err == nil && s.paused {
 		err = errPaused(s.Name)
 	} else if err == nil {
-		err = m.checkResumed(s)
+		err = cmp.Or(m.checkResumed(s), m.cfg.CheckSource())
 	}
 	if err != nil {
 		r.started(err)

@@ -313,7 +313,7 @@ func (r *rig) define(fields string) {
 func (r *rig) addNode(name string) *testNode {
 	n := &testNode{}
 	n.Manager = New(Config{
-		Node: name, Cluster: strings.Repeat("c1", 32), Store: r.store, Archiver: r.archiver, Secrets: secrets{},
+		Node: name, Cluster: strings.Repeat("c1", 32), Store: r.store, Archiver: r.archiver, CheckSource: func() error { return nil }, Secrets: secrets{},
 		Files:  func(string) (file.System, func(), error) { return r.vault, func() {}, nil },
 		Active: func() bool { return !n.stopping.Load() }, Audit: func(_, _, _, _ string) {}, Now: time.Now, Log: slog.New(slog.DiscardHandler),
 	})

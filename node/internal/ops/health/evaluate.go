@@ -34,6 +34,7 @@ type evaluation struct {
 	drained    []string           // by a rolling restart
 	ledger     ledgerFacts
 	group      *api.ODBGroup
+	comparison *api.ODBComparison
 	unresolved []messagelog.Count
 	counted    api.Coverage // of unresolved
 
@@ -76,6 +77,7 @@ func (m *Monitor) evaluate(ctx context.Context) *result {
 	e.nodes = m.collect(ctx, previous)
 	e.drained = m.drainedForRestart(ctx, e.nodes)
 	asked.Wait()
+	e.comparison = m.cfg.Comparison()
 	e.absences = m.absences.all()
 	e.now, e.before = m.cfg.Now(), newestMemory(previous, e.nodes)
 	e.run()
@@ -90,6 +92,7 @@ func (e *evaluation) run() {
 	e.observeNodes()
 	e.observeODB()
 	e.observeDamage()
+	e.observeDifferences()
 	e.observeRedis()
 	e.observeProblems()
 	e.observeConnections()

@@ -45,6 +45,7 @@ type Config struct {
 	Store      Store
 	ODB        func() api.Part                     // as this node sees it, without I/O
 	Group      func(context.Context) *api.ODBGroup // nil unless the nodes replicate the ODB
+	Comparison func() *api.ODBComparison           // of the ODB's replicas, without I/O; nil if there was none
 	Redis      func() *api.Part
 	Now        func() time.Time // the node's clock
 	Parts      func() []any     // of the node; those with a Problems method are read

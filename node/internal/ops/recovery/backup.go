@@ -227,13 +227,18 @@ type Running struct {
 	Redis    *kv.Store
 	// PutBack gives the ODB the code that it lacks and a node has.
 	PutBack func(ctx context.Context) error
-	Paused  func() bool // whether the cluster is paused; may be nil
-	Version string      // of this program
-	Log     *slog.Logger
+	// CheckSource returns an error if this node's copy of the ODB must not be backed up.
+	CheckSource func() error
+	Paused      func() bool // whether the cluster is paused; may be nil
+	Version     string      // of this program
+	Log         *slog.Logger
 }
 
 // Backup implements admin.Backups.
 func (n Running) Backup(ctx context.Context, passphrase, by string, w io.Writer) (api.Backup, error) {
+	if err := n.CheckSource(); err != nil { // before the response starts
+		return api.Backup{}, err
+	}
 	sum, err := n.prepare(ctx, passphrase, by).write(ctx, w)
 	if err != nil {
 		return api.Backup{}, err

@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/replica/comparison"
 )
 
 const pageSize = 500
@@ -21,7 +22,7 @@ type Table[T any] struct {
 // Get returns the record of a key, or the zero value if there is none.
 func (t Table[T]) Get(ctx context.Context, key string) (record T, err error) {
 	hash := security.HashToken(key)
-	entries, err := t.cursors.ReadCursor(ctx, t.name, hash[:len(hash)-1], 1)
+	entries, err := t.cursors.ReadCursor(comparison.ForCredentials(ctx), t.name, hash[:len(hash)-1], 1)
 	if err != nil || len(entries) == 0 || entries[0].Key != hash {
 		return record, err
 	}
@@ -65,7 +66,7 @@ func (t Table[T]) deleteIf(ctx context.Context, lease odb.Lease, obsolete func(T
 
 func (t Table[T]) scan(ctx context.Context, visit func(hash string, record T)) error {
 	for after := ""; ; {
-		entries, err := t.cursors.ReadCursor(ctx, t.name, after, pageSize)
+		entries, err := t.cursors.ReadCursor(comparison.ForCredentials(ctx), t.name, after, pageSize)
 		if err != nil {
 			return err
 		}

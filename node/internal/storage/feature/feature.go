@@ -36,6 +36,8 @@ const (
 	MergedIDs = "the import of deduplication IDs"
 	// Workflows is support for storing and executing the runs of workflows.
 	Workflows = "workflows"
+	// ReplicaComparison is support for comparing and repairing the replicas of a replicated ODB.
+	ReplicaComparison = "the comparison of replicas"
 	// supportRole is support for accounts and tokens with the role [odb.Support].
 	supportRole = "the role support"
 	// secondFactor is support for accounts with a second factor.
@@ -49,7 +51,7 @@ const (
 )
 
 // capabilities lists the features that cannot be derived from the fields of definitions.
-var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, modbusBitsAndStrings, hl7Batches, DurableMessages, MovedMessages, Origins, TimeSteps, Outcomes, MergedIDs, Workflows, supportRole, secondFactor, scheduledMute, integrations, zatoServices}
+var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, modbusBitsAndStrings, hl7Batches, DurableMessages, MovedMessages, Origins, TimeSteps, Outcomes, MergedIDs, Workflows, ReplicaComparison, supportRole, secondFactor, scheduledMute, integrations, zatoServices}
 
 // baselineText lists, one per line, the features of the releases that predate [Announce]. It never
 // changes.

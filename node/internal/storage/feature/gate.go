@@ -78,6 +78,11 @@ func (g Gate) AdmitIntegrations(ctx context.Context) error {
 	return g.Require(ctx, integrations, "the request")
 }
 
+// AdmitComparison is like [Gate.Admit], for comparing the replicas of a replicated ODB.
+func (g Gate) AdmitComparison(ctx context.Context) error {
+	return g.Require(ctx, ReplicaComparison, "the request")
+}
+
 // check returns an error if another member lacks one of the used features, or if a member's
 // features are not known yet.
 func (g Gate) check(ctx context.Context, used usage) error {

@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
+	"signalbox.internal/odb/replica/comparison"
 )
 
 // Config identifies the node's replica and configures how it reaches the other replicas.
@@ -37,6 +38,12 @@ type Config struct {
 	NoMigrate func() bool
 	InUse     func() bool  // reports whether the cluster's ODB is a replicated one; nil: always
 	Log       *slog.Logger // nil means slog.Default()
+
+	// MayCompare returns nil if every member supports the comparison of replicas. It is nil on a witness,
+	// which only takes part in comparisons.
+	MayCompare func(ctx context.Context) error
+	// OnOutvoted is called when this node's replica turns out to differ from the majority's. It is nil on a witness.
+	OnOutvoted func(ctx context.Context)
 
 	Witness  bool                    // this member is a witness
 	Unlisted func() []member.Contact // reachable nodes that Nodes lacks; may be nil
@@ -66,10 +73,11 @@ type Group struct {
 // openReplica is an open replica and the queue of its inbound connections.
 type openReplica struct {
 	*replica.Store
-	group   *Group
-	name    string // of the group
-	queue   *peer.Queue
-	closeAt time.Time // see retireIfMoved
+	comparer comparison.Replica
+	group    *Group
+	name     string // of the group
+	queue    *peer.Queue
+	closeAt  time.Time // see retireIfMoved
 }
 
 // New returns a Group with no open replica.
@@ -111,6 +119,8 @@ func electionTimeout(p cluster.Profile) time.Duration {
 // which happens once the node is in the cluster's member list.
 func (g *Group) Open(ctx context.Context, name string) (odb.Store, error) {
 	q := peer.NewQueue(nodeAddr(g.cfg.ID))
+	var comparer comparison.Replica
+	ctx = comparison.WithReceiver(ctx, func(r comparison.Replica) { comparer = r })
 	s, err := replica.Open(ctx, replica.Config{
 		ID: g.cfg.ID, Folder: ReplicaDir(g.cfg.Dir, name), Listener: q,
 		Dial:     func(ctx context.Context, address string) (net.Conn, error) { return g.dial(ctx, name, address) },
@@ -123,7 +133,7 @@ func (g *Group) Open(ctx context.Context, name string) (odb.Store, error) {
 	if g.openErr = err; err != nil {
 		return nil, errors.Join(err, q.Close())
 	}
-	o := &openReplica{Store: s, group: g, name: name, queue: q}
+	o := &openReplica{Store: s, comparer: comparer, group: g, name: name, queue: q}
 	g.current = o
 	return o, nil
 }

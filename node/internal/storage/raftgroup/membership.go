@@ -18,13 +18,18 @@ const syncInterval = time.Second
 // the member list and stop.
 const removalGrace = 10 * time.Second
 
-// Run synchronizes Raft membership with the cluster's member list while this node's replica is the
-// leader, and closes retired replicas. It returns when ctx is done, or with the error of [Group.CheckRemoval].
+// Run synchronizes Raft membership with the cluster's member list and compares the replicas while this
+// node's replica is the leader, and closes retired replicas. It returns when ctx is done, or with
+// the error of [Group.CheckRemoval].
 func (g *Group) Run(ctx context.Context) error {
 	work, ctx := errgroup.WithContext(ctx)
 	work.Go(func() error { return g.watchRemoval(ctx) })
 	work.Go(func() error { return g.notifyRemoved(ctx) })
 	work.Go(func() error { return g.maintain(ctx) })
+	if !g.cfg.Witness {
+		work.Go(func() error { g.compareWhenDue(ctx); return nil })
+		work.Go(func() error { g.watchOutvoted(ctx); return nil })
+	}
 	return work.Wait()
 }
 

@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
+	"signalbox.internal/odb/replica/comparison"
 )
 
 // opForceRecovery is the operation name in errors from [Group.ForceRecovery].
@@ -45,7 +46,9 @@ func (g *Group) ForceRecovery(ctx context.Context, dryRun bool) (api.RescuedODB,
 		g.rescuing.Lock()
 		defer g.rescuing.Unlock()
 	}
+	outvoted := outvotedRisk(o.comparer.Verdict(), g.cfg.ID) // a rescue discards the verdict
 	result, err := forceRecoveryFrom(ctx, o.Store, g.cfg.ID, g.nodeName, dryRun)
+	result.Risks = append(outvoted, result.Risks...)
 	g.view.mu.Lock()
 	defer g.view.mu.Unlock()
 	g.view.replica = nil // the cached view shows the old membership
@@ -69,6 +72,8 @@ func ForceRecoveryStopped(ctx context.Context, dir, dsn string, dryRun bool, log
 	if recordedRemoval(dir, identity.ID()) != nil {
 		return result, errRemovedHost
 	}
+	var comparer comparison.Replica
+	ctx = comparison.WithReceiver(ctx, func(r comparison.Replica) { comparer = r })
 	s, err := replica.OpenStopped(ctx, replica.Config{ID: identity.ID(), Folder: ReplicaDir(dir, parsed.Group), Log: log})
 	if err != nil {
 		return result, err
@@ -85,7 +90,10 @@ func ForceRecoveryStopped(ctx context.Context, dir, dsn string, dryRun bool, log
 	if err != nil {
 		return result, err
 	}
-	return forceRecoveryFrom(ctx, s, identity.ID(), func(id string) string { return cmp.Or(names[id], id) }, dryRun)
+	outvoted := outvotedRisk(comparer.Verdict(), identity.ID())
+	result, err = forceRecoveryFrom(ctx, s, identity.ID(), func(id string) string { return cmp.Or(names[id], id) }, dryRun)
+	result.Risks = append(outvoted, result.Risks...)
+	return result, err
 }
 
 // checkQuorumLost returns why the member selfID must not force a recovery of its group, or nil.

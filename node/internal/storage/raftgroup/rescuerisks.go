@@ -5,6 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb/replica"
+	"signalbox.internal/odb/replica/comparison"
 	"signalbox.internal/odb/sqldb" //nolint:depguard // only for the text that all recoveries share
 )
 
@@ -31,6 +32,14 @@ func rescueRisks(members []replica.Condition, selfID string) []api.RescueRisk {
 		risks = append(risks, api.RescueRisk{Code: "split", Detail: "The lost hosts have a quorum of their own. If they are still running or return together, they can form a second cluster that delivers the same messages again. Keep them switched off."})
 	}
 	return risks
+}
+
+// outvotedRisk returns the risk of continuing from a replica that differed from the majority, if this one did.
+func outvotedRisk(v comparison.Verdict, selfID string) []api.RescueRisk {
+	if !v.Outvoted(selfID) {
+		return nil
+	}
+	return []api.RescueRisk{{Code: "outvoted", Detail: "This replica differed from the majority in the last comparison. Its data becomes that of the cluster, so changes that it missed, including revocations, are undone."}}
 }
 
 // RiskWorkflows is the code of the risk that says how many workflow runs a rescue pauses.

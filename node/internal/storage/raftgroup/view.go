@@ -41,6 +41,7 @@ func (g *Group) View(ctx context.Context) *api.ODBGroup {
 		g.view.replica, g.view.fetchedAt, g.view.group = o, time.Now(), group
 	}
 	group := g.view.group
+	group.Comparison = g.Comparison()
 	return &group
 }
 

@@ -664,6 +664,8 @@
       meaning: Message logs and shared state of the lost hosts are unavailable.
     - code: return
       meaning: A lost host that returns alone discards its changes and rejoins.
+    - code: outvoted
+      meaning: The replica differed from the majority in the last comparison.
     - code: split
       meaning: Lost hosts that return together can form a second cluster.
     - code: workflows
