@@ -60,6 +60,7 @@ function MemberState({ group, one }: { group: ODBGroup; one: ODBMember }) {
     const why = reasons.find((reason) => reason === one.stopped) ?? 'fault'
     return <><span className="state" data-state="down">{t(`keep.stopped.${why}`)}</span> <div className="small">{one.error}</div></>
   }
+  if (group.comparison?.differences.some(({ node }) => node === one.name)) return <span className="state" data-state="down">{t('odb.differs.state')}</span>
   if (one.leader) return <><span className="state" data-state="up">{t('keep.leads')}</span> <span className="quiet small"><For at={group.since} /></span></>
   if (one.behind > 0) return <span className="state" data-state="unknown">{t('keep.behind', { n: number(one.behind) })}</span>
   return <span className="state" data-state="up">{t('keep.level')}</span>

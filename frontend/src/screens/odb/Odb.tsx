@@ -14,6 +14,7 @@ import { StateMark } from '../../shared/ui/State'
 import { Failed, Shown } from '../../shared/ui/states'
 import { For } from '../../shared/ui/time'
 import { number, t } from '../../text'
+import { Comparison } from './Comparison'
 import { CopyODB } from './CopyODB'
 import { Members } from './Members'
 import { mergeCounts } from './mergeCounts'
@@ -21,7 +22,7 @@ import { checkODB } from './queries'
 
 export default function Odb({ cluster }: { cluster: Cluster }) {
   const status = useStatus(cluster.id)
-  const check = useMutation({ mutationFn: () => checkODB(cluster.id) })
+  const check = useMutation({ mutationFn: () => checkODB(cluster.id), onSuccess: () => void status.refetch() })
   const looks = sees(cluster, 'admin')
   return (
     <div className="page">
@@ -40,6 +41,7 @@ export default function Odb({ cluster }: { cluster: Cluster }) {
               {check.data && <Facts of={check.data} />}
             </dl>
             {now.odb_group && <Members cluster={cluster} status={now} group={now.odb_group} />}
+            {now.odb_group && <Comparison cluster={cluster} status={now} comparison={now.odb_group.comparison} />}
           </>
         )}
       </Shown>
