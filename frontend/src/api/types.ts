@@ -5239,6 +5239,8 @@ export interface IntegrationModel {
   source: IntegrationSource;
   steps?: IntegrationStep[];
   targets: IntegrationTarget[];
+  /** of the targets: listed, or empty to group tables and to write files of the whole run last */
+  order?: string;
   on_invalid?: string;
   /** business keys: name to path */
   keys?: Record<string, string>;

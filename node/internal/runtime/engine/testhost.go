@@ -96,6 +96,8 @@ func (h *TestHost) Run(ctx context.Context, op string, args []byte) ([]byte, err
 		return insertSecrets(args)
 	case "test.sql":
 		return checkSQL(args)
+	case "sql.dialect": // an integration asks for it; fakes behave like SQLite
+		return []byte(`{"dialect":"sqlite"}`), nil
 	case "test.sqlite":
 		return h.sqlite(ctx, args)
 	case "test.clock":

@@ -75,7 +75,7 @@ function Plan({ plan: { changes, files, warnings } }: { plan: IntegrationSaved }
     if (!problem) return line
     const [, index, field] = /^targets\.(\d+)(?:\.fields\.(\d+))?/.exec(problem.at) ?? []
     const target = model.targets[Number(index)]
-    if (problem.at === 'on_invalid') return problemText(problem)
+    if (['on_invalid', 'order', 'source.query.sql'].includes(problem.at)) return problemText(problem)
     return `${[target?.name ?? problem.at, target?.fields?.[Number(field)]?.to].filter(Boolean).join(', ')}: ${problemText(problem)}`
   }
   const definitions = changes.filter((one) => one.kind !== 'service')

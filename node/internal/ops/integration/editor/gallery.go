@@ -17,7 +17,7 @@ type part func(m *model.Model)
 // Gallery returns the starting points of an integration with a name, in a time zone.
 func Gallery(name, zone string) wire.Gallery {
 	start := func(id string, parts ...part) wire.Starter {
-		m := model.Model{Version: model.Version, Name: name, Source: model.Source{Zone: zone}, Targets: []model.Target{}}
+		m := model.Model{Version: model.Version, Name: name, Source: model.Source{Zone: zone}, Targets: []model.Target{}, Order: model.OrderListed}
 		for _, add := range parts {
 			add(&m)
 		}

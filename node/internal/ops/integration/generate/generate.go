@@ -139,6 +139,7 @@ func (g *generator) integrationCode() string {
 		o.set("steps", array(mapped(steps, func(step deferred) string { return step() })))
 	}
 	o.set("targets", array(targets))
+	o.option("order", g.order())
 	o.option("onInvalid", g.choice("on_invalid", g.m.OnInvalid, "reject, fail"))
 	o.option("onEmpty", g.choice("source.on_empty", g.m.Source.OnEmpty, "skip, write, fail"))
 	if len(g.uses) > 0 {

@@ -49,6 +49,9 @@ var messages = map[string]string{
 	"absent_in_rows": `rows are replaced, so a record without "{path}" erases the stored value of {name}; set a default or required to prevent that`,
 	"group_first":    `"{path}" is the value of each group's first record only; to write all values, set each to $rows[] and map its fields`,
 	"report_partial": "a report is sent without its invalid records, and its recipient cannot tell; set on_invalid to fail",
+	"order_differs":  "the targets are written in the order {names}, which differs from the list; set order to listed",
+	"mark_early":     "it writes the query's table before {name} has the record, so it also marks records that are rejected there, and locks its rows until the run ends; list it last",
+	"query_writes":   "what the statement writes is committed after delivery, so its rows (in SQLite, the database) stay locked until then, and rejected records are marked too unless on_invalid is fail; a procedure must not commit; prefer a SELECT, and mark the rows with the last target",
 	"channel_public": "anyone who can reach the node can send data; add a security definition",
 }
 

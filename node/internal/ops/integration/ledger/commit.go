@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"signalbox.internal/node/internal/ops/integration/wire"
 	"signalbox.internal/node/service"
@@ -110,14 +111,14 @@ func (l *Ledger) commit(ctx context.Context, c *service.Call, args json.RawMessa
 	return nil, l.checkpoint(ctx, a, len(in.Rejected) > 0)
 }
 
-// intentScope has the marks that precede the write of a file. They are not progress: an encrypted
-// file has a new one in each attempt, which would then be repeated forever.
+// intentScope starts the scopes of the marks that precede the write of a file. They are not progress: an
+// encrypted file has a new one in each attempt, which would then be repeated forever.
 const intentScope = "$files"
 
 // pass counts marks that an attempt has recognized or added. New marks alone are not progress, because a source
 // can return other values in each attempt.
 func (a *attempt) pass(scope string, n int) {
-	if scope != intentScope {
+	if !strings.HasPrefix(scope, intentScope) {
 		a.passed += n
 	}
 }

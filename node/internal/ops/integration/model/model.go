@@ -6,6 +6,9 @@ const (
 	Version = 1
 )
 
+// OrderListed is the [Model.Order] with which a record reaches a target only after the earlier ones have it.
+const OrderListed = "listed"
+
 // Model describes one integration. Its package, and its channel or job, have its name.
 type Model struct {
 	Version int      `json:"version"`
@@ -14,6 +17,7 @@ type Model struct {
 	Source  Source   `json:"source"`
 	Steps   []Step   `json:"steps,omitempty"`
 	Targets []Target `json:"targets"`
+	Order   string   `json:"order,omitempty"` // of the targets: listed, or empty to group tables and to write files of the whole run last
 
 	// OnInvalid is reject (the default), which lists an invalid record and continues, or fail.
 	OnInvalid string            `json:"on_invalid,omitempty"`

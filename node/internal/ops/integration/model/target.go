@@ -22,7 +22,7 @@ type Target struct {
 	Fields    []Field `json:"fields,omitempty"`
 }
 
-// SQL writes rows. All targets with the same connection share a transaction.
+// SQL writes rows. Adjacent targets with the same connection share a transaction; see also [Model.Order].
 type SQL struct {
 	Driver string `json:"driver"`
 	Schema string `json:"schema,omitempty"`

@@ -4,6 +4,7 @@ import { textOf } from "./convertpaths";
 import { Invalid } from "./errors";
 import type { Item } from "./item";
 import type { Commit, Keys, Rejection } from "./ledger";
+import { phasesOf } from "./order";
 import { type Progress, rejectedScope } from "./progress";
 import type { ResendState } from "./resend";
 import type { Counts, Data, Integration, Meta } from "./types";
@@ -49,12 +50,13 @@ export class Account {
   private readonly collecting: number[];
   private collected = { count: 0, keys: [] as Blob[] };
 
-  constructor({ keys = {}, targets }: Integration, progress: Progress, metaOf: (item: Item) => Meta, receiptsOf: Account["receiptsOf"]) {
+  constructor(integration: Integration, progress: Progress, metaOf: (item: Item) => Meta, receiptsOf: Account["receiptsOf"]) {
+    const { keys = {}, targets } = integration;
     this.progress = progress;
     this.metaOf = metaOf;
     this.receiptsOf = receiptsOf;
     this.readers = Object.entries(keys);
-    this.collecting = targets.flatMap(({ writer }, i) => (writer.kind === "run" ? [i] : []));
+    this.collecting = phasesOf(integration, targets).at(-1)!.files.map((target) => targets.indexOf(target));
   }
 
   get hasKeys(): boolean {
@@ -66,8 +68,11 @@ export class Account {
     this.counts.read += count;
   }
 
-  /** Records the outcomes of finished items. It throws Invalid if a rejected one could not be resent alone. */
-  settle(all: Item[]): void {
+  /**
+   * Records the outcomes of finished items. `deferred` valid ones of their batch wait for a later target. It throws
+   * Invalid if a rejected one could not be resent alone.
+   */
+  settle(all: Item[], deferred: number): void {
     const items = this.collecting.length === 0 ? all : this.withoutCollected(all);
     const rejected: Rejection[] = [];
     const { hasKeys } = this;
@@ -89,7 +94,7 @@ export class Account {
     this.addKeys(this.keys.skipped, keyed.skipped);
     this.count("written", written);
     this.count("skipped", skipped);
-    this.anyValid ||= written + skipped + this.collected.count > 0 || this.progress.any;
+    this.anyValid ||= written + skipped + deferred + this.collected.count > 0 || this.progress.any;
     if (rejected.length > 0) this.hold(rejected);
     if (this.anyValid) this.list();
     else if (this.counts.rejected > maxHeld) this.requireValid();

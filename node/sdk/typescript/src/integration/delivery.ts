@@ -1,11 +1,16 @@
 // Delivers mapped records to the targets, and skips what earlier attempts have delivered.
-import { hash, type SqlExecutor } from "@signalbox/sdk";
+import { hash } from "@signalbox/sdk";
+import { EarlyMarks } from "./earlymarks";
 import { Invalid } from "./errors";
 import { type Item, problemOf } from "./item";
+import { isListed, mayMark, type Phase, phasesOf, targetsOf } from "./order";
 import { dueFor, identifyResults, type Outlet, reopenDisplaced, resultIDsOf } from "./outlet";
 import { type Progress, resultScope } from "./progress";
-import { digestOf, receiptsOf, reconcile, type Resend, type ResendState } from "./resend";
-import type { RequestWriter, RunInfo, RunWriter, TableWriter, Target } from "./types";
+import { receiptsOf, reconcile, type Resend, type ResendState } from "./resend";
+import { type FileContext, restoreUnmarkedPart, type RunFile, SingleFile, TrackedFile } from "./runfile";
+import { Spool } from "./spool";
+import { atomically, inQueryTransaction } from "./transaction";
+import type { Integration, RequestWriter, RunInfo, TableWriter } from "./types";
 
 export interface DeliveryOptions {
   /** Distinguishes the idempotency keys of this run from all others. */
@@ -15,6 +20,12 @@ export interface DeliveryOptions {
   resend: Resend | undefined;
 }
 
+/** Valid items that wait for the next phase, and what `restore` has found for each target of the later phases. */
+interface Deferred {
+  items: Item[];
+  outlets: { index: number; resultIDs: string[] | undefined; offsets: number[]; received: string[] }[];
+}
+
 export class Delivery {
   /** Whether repeating a delivery of this attempt would duplicate data. */
   once = false;
@@ -22,83 +33,150 @@ export class Delivery {
   private readonly run: RunInfo;
   private readonly progress: Progress;
   private readonly options: DeliveryOptions;
-  /** In the order of delivery. The tables of one connection are one stage. */
-  private readonly stages: Outlet[][] = [];
-  /** They come last, so that they contain no record that another target rejects. */
-  private readonly collected: Outlet[] = [];
-  /** The stages that the current batch has passed. */
+  /** In the order of the list. */
+  private readonly outlets: Outlet[];
+  private readonly phases: Phase<Outlet>[];
+  private readonly files = new Map<Outlet, RunFile>();
+  /** The targets whose marks tell what they have of each record. */
+  private readonly tracked: Outlet[];
+  /** The tables that can mark the query's rows. */
+  private readonly marking: Outlet[];
+  private readonly earlyMarks: EarlyMarks | undefined;
+  /** The batches that wait for each phase. */
+  private readonly deferred: Spool<Deferred>[];
+  private phase = 0;
+  /** The stages of the phase that the current batch has passed. */
   private passed = 0;
   private stopped = false;
 
-  constructor(run: RunInfo, targets: readonly Target[], progress: Progress, options: DeliveryOptions) {
+  constructor(run: RunInfo, integration: Integration, progress: Progress, options: DeliveryOptions) {
+    const { resend } = options;
     this.run = run;
     this.progress = progress;
     this.options = options;
-    const connectionOf = ({ writer }: Target): unknown => (writer.kind === "table" ? writer.connection : {});
-    const identities = progress.identify(targets, options.resend?.state.targets);
-    for (const [index, target] of targets.entries()) {
+    const identities = progress.identify(integration.targets, resend?.state.targets);
+    this.outlets = integration.targets.map((target, index): Outlet => {
       const keyOf = target.writer.kind === "table" ? target.writer.keyOf : undefined;
-      const outlet: Outlet = { ...target, index, keyOf, identity: identities[index]!, digests: ["", ""], offsets: [], received: new Set(), unclaimed: 0 };
-      const shared = target.writer.kind === "run" ? this.collected : this.stages.find(([first]) => connectionOf(first!) === connectionOf(target));
-      if (shared) shared.push(outlet);
-      else this.stages.push([outlet]);
+      return { ...target, index, keyOf, identity: identities[index]!, offsets: [], received: new Set(), unclaimed: 0 };
+    });
+    this.phases = phasesOf(integration, this.outlets);
+    this.deferred = this.phases.map(() => new Spool());
+    const ordered = this.phases.flatMap(targetsOf);
+    const context: FileContext = { run, progress, keyOf: (id) => this.keyOf(id) };
+    for (const outlet of this.phases.flatMap(({ files }) => files)) {
+      const isLast = outlet === ordered.at(-1);
+      const isAwaited = run.transaction !== undefined || (isListed(integration) && !isLast);
+      this.files.set(outlet, isAwaited ? new TrackedFile(context, outlet, resend?.input) : new SingleFile(context, outlet, isLast));
     }
+    this.tracked = ordered.filter((outlet) => !(this.files.get(outlet) instanceof SingleFile));
+    this.marking = resend ? [] : this.outlets.filter((outlet) => mayMark(integration, outlet));
+    if (this.marking.length === 0) return;
+    this.earlyMarks = new EarlyMarks(context, integration, this.outlets);
+    for (const table of this.marking) table.prepared = true; // before the query
+    // A run that began with other IDs retains them.
+    if (!run.transaction) this.identifyPerRow(this.tracked.filter(({ identity }) => !progress.knows(identity)));
   }
 
-  /** Looks up what earlier attempts have done with a batch. Call it before `deliver`. */
+  /** Looks up what earlier attempts have done with a batch. Call it before the first `deliver`. */
   restore(items: Item[]): void {
     const { records, ctx } = this.run;
     const { resend } = this.options;
-    const outlets = this.stages.flat();
-    this.progress.restore(items, [...outlets, ...this.collected].map(({ identity }) => identity));
-    for (const outlet of outlets) {
+    this.progress.restore(items, this.outlets.map(({ identity }) => identity));
+    this.earlyMarks?.observe(items);
+    if (this.hasRolledBackRejections()) for (const item of items) if (!item.problem) delete item.listed;
+    for (const outlet of this.tracked) {
       // Writing a key again is harmless. A job's input is never corrected, so an equal row of another record is new.
       if (!resend && outlet.writer.kind === "table" && (outlet.keyOf || ctx.job)) continue;
-      identifyResults(outlet, items, records, this.progress);
-      if (!resend) reopenDisplaced(outlet, items, records, this.progress);
+      const perRow = outlet.identity.state?.perRow === true;
+      restoreUnmarkedPart(outlet, this.outlets, items);
+      identifyResults(outlet, items, records, this.progress, perRow ? (item) => this.rowOf(item) : undefined);
+      if (!resend && !perRow) reopenDisplaced(outlet, items, records, this.progress);
     }
     if (!resend && this.progress.any) this.rejectRerouted(items);
-    if (resend && !items.some((item) => item.problem)) reconcile(outlets, items, resend, records);
+    if (resend && !items.some((item) => item.problem)) reconcile(this.tracked, items, resend, records);
   }
 
   receiptsOf(item: Item): Omit<ResendState, "meta"> {
-    return this.options.strict ? {} : receiptsOf(item, this.stages.flat(), this.run.records);
+    return this.options.strict ? {} : receiptsOf(item, this.tracked, this.run.records);
   }
 
   /**
-   * Sets the problem of each item that a target rejects. Returns how many items, from the first, are finished: all,
-   * unless a rejection has ended the run.
+   * Passes a batch through the current phase, and sets the problem of each item that a target rejects. Returns how many
+   * items, from the first, have passed: all, unless a rejection has ended the run.
    */
   deliver(items: Item[]): number {
-    for (this.passed = 0; this.passed < this.stages.length; this.passed++) {
-      const stage = this.stages[this.passed]!;
+    const { stages, files } = this.phases[this.phase]!;
+    for (this.passed = 0; this.passed < stages.length; this.passed++) {
+      const stage = stages[this.passed]!;
       const isTable = stage[0]!.writer.kind === "table";
       if (isTable) this.writeTables(items, stage);
       else for (const item of items) if (!this.stopped) this.sendRecord(item, stage[0]!);
       if (!this.stopped) continue;
-      const isLast = this.passed === this.stages.length - 1 && this.collected.length === 0;
+      const isLast = this.passed === stages.length - 1 && files.length === 0;
       return isLast && !isTable ? items.findIndex((item) => item.problem) : 0;
     }
-    for (const outlet of this.collected) this.collect(items, outlet);
+    for (const outlet of files) this.files.get(outlet)!.add(items);
     return items.length;
   }
 
-  /** Delivers the files and mails of the whole run. */
-  finish(evenEmpty: boolean): void {
-    for (const outlet of this.collected) {
-      // A job's query may return other rows in each attempt, but a message changes only when it is corrected.
-      const ids = this.run.records.identify(resultScope(outlet.identity), this.run.ctx.job ? [""] : outlet.digests, true);
-      if ((!outlet.collector && !evenEmpty) || this.progress.marked(resultScope(outlet.identity), ids).length > 0) continue;
-      this.progress.flush();
-      (outlet.collector ?? (outlet.writer as RunWriter).start(this.run)).finish(this.keyOf(ids[0]!));
-      this.progress.mark(outlet.identity, [], ids);
-      this.once = true;
+  /** Retains the items that have passed the current phase for the next one, and returns those that are finished. */
+  defer(items: Item[]): Item[] {
+    const spool = this.deferred[this.phase + 1];
+    if (!spool) return items;
+    const waits = (item: Item): boolean => item.results !== undefined && !item.problem && !item.listed;
+    const later = this.phases.slice(this.phase + 1).flatMap(targetsOf);
+    const outlets = later.map(({ index, resultIDs, offsets, received }) => ({ index, resultIDs, offsets: [...offsets], received: [...received] }));
+    if (items.some(waits)) spool.add({ items: items.filter(waits), outlets });
+    return items.filter((item) => !waits(item));
+  }
+
+  /** Delivers the files and mails of the whole run. After each that a target waits for, it yields the batches to `deliver` there. */
+  * finish(evenEmpty: boolean): Iterable<Item[]> {
+    for (const [phase, { files }] of this.phases.entries()) {
+      this.phase = phase;
+      for (const { items, outlets } of this.deferred[phase]!.drain()) {
+        for (const { index, resultIDs, offsets, received } of outlets) Object.assign(this.outlets[index]!, { resultIDs, offsets, received: new Set(received) });
+        yield items;
+      }
+      for (const outlet of files) if (this.files.get(outlet)!.finish(evenEmpty)) this.once = true;
     }
+  }
+
+  /** Yields the batches that a failure has left waiting. */
+  * abandoned(): Iterable<Item[]> {
+    for (const spool of this.deferred) for (const { items } of spool.drain()) yield items;
+  }
+
+  /** Call it before the query's commit. If its response is lost, the next attempt can read other rows with equal results. */
+  prepareCommit(): void {
+    this.identifyPerRow(this.tracked);
+    this.progress.saveTargets();
+  }
+
+  /** Throws Invalid if an earlier release has marked rows of this run without delivering them. */
+  requireComplete(): void {
+    this.earlyMarks?.requireNone();
+  }
+
+  private identifyPerRow(outlets: Outlet[]): void {
+    for (const { identity, writer } of outlets) if (writer.kind !== "table") identity.state = { ...identity.state, perRow: true };
+  }
+
+  /** Identifies a row by the key that marks it, so that its other columns may change. */
+  private rowOf({ id, results }: Item): unknown {
+    const table = this.marking.findLast(({ keyOf, index }) => keyOf && results![index]!.length > 0);
+    return table ? table.keyOf!(results![table.index]![0]) : id;
+  }
+
+  /** Reports whether a rejection can name a table whose rows were rolled back with the query. Its record must be written again. */
+  private hasRolledBackRejections(): boolean {
+    const lastStage = this.phases.at(-1)!.stages.at(-1);
+    return this.run.transaction !== undefined && this.marking.some((table) => !lastStage?.includes(table));
   }
 
   /** Rejects the records that an earlier attempt has delivered along another route than they would take now. */
   private rejectRerouted(items: Item[]): void {
-    const routes = [...this.stages.flat(), ...this.collected].filter(({ conditional, otherwise }) => conditional === true || otherwise === true);
+    const routes = this.outlets.filter(({ conditional, otherwise }) => conditional === true || otherwise === true);
     if (routes.length < 2) return;
     for (const item of items) {
       if (item.problem || item.listed || !item.delivered || !item.results) continue;
@@ -115,19 +193,11 @@ export class Delivery {
   }
 
   private reject(item: Item, outlet: Outlet, error: unknown): void {
-    const received = this.stages.slice(0, this.passed).flat().filter(({ index }) => item.results![index]!.length > 0);
+    const earlier = [...this.phases.slice(0, this.phase).flatMap(targetsOf), ...this.phases[this.phase]!.stages.slice(0, this.passed).flat()];
+    const received = earlier.filter(({ index }) => item.results![index]!.length > 0);
     item.problem = problemOf(error, `targets.${outlet.name}`, item.line);
     item.delivered = [...new Set([...(item.delivered ?? []), ...received.map(({ name }) => name)])];
     this.stopped = this.options.strict;
-  }
-
-  private collect(items: Item[], outlet: Outlet): void {
-    const { ids, results } = dueFor(outlet, items);
-    if (ids.length === 0) return;
-    (outlet.collector ??= (outlet.writer as RunWriter).start(this.run)).add(results);
-    const ofRecords = hash("sha256", outlet.digests[0] + ids.join(""));
-    // Nothing can fail after the last delivery, so no correction follows it.
-    outlet.digests = [ofRecords, outlet === this.collected.at(-1) ? ofRecords : digestOf(this.run.records, [outlet.digests[1], results])];
   }
 
   private sendRecord(item: Item, outlet: Outlet): void {
@@ -190,7 +260,7 @@ export class Delivery {
     const rollback = commit ? undefined : new Error("rollback");
     let current = parts[0]!;
     try {
-      this.run.ctx.conn.sql(current.writer.connection).transaction((tx: SqlExecutor) => {
+      atomically(this.run, current.writer.connection, (tx) => {
         for (current of parts) current.writer.write(tx, current.results);
         if (rollback) throw rollback;
       });
@@ -200,10 +270,15 @@ export class Delivery {
       if (reason === undefined) throw error;
       return { outlet: current.outlet, error: new Invalid(reason) };
     }
-    for (const { outlet, ids, resultIDs } of parts) this.progress.mark(outlet.identity, ids, resultIDs, this.options.resend?.input);
+    // A rollback of the query undoes these rows, and its commit ends the run.
+    if (inQueryTransaction(this.run, current.writer.connection)) return undefined;
+    for (const { outlet, ids, resultIDs } of parts) {
+      if (this.earlyMarks) outlet.identity.state = { ...outlet.identity.state, ordered: true };
+      this.progress.mark(outlet.identity, ids, resultIDs, this.options.resend?.input);
+    }
     this.once ||= parts.some(({ outlet }) => outlet.keyOf === undefined);
     // The mark of a message's only delivery is stored when the run ends.
-    if (items.length > 1 || this.stages.length + this.collected.length > 1) this.progress.flush();
+    if (items.length > 1 || stage.length < this.outlets.length) this.progress.flush();
     return undefined;
   }
 }

@@ -3,7 +3,8 @@ import { shown } from "./confidential";
 import { Invalid } from "./errors";
 import { withSuffix } from "./filenames";
 import { ledger } from "./node";
-import { consume, type Output, outputWriter } from "./output";
+import { consume, type Output, outputWriter, runFileName } from "./output";
+import { intentScope } from "./progress";
 import { detailsOf } from "./refusal";
 import type { RunInfo, Writer } from "./types";
 
@@ -12,7 +13,7 @@ export interface FileOptions extends Output {
   connection: string;
 }
 
-const scope = "$files";
+const scope = intentScope;
 
 const markOf = (...parts: string[]): string =>
   base64.encode({ base64: hex.toBase64(hash("sha256", JSON.stringify(parts)).slice(0, 16)) }, { alphabet: "url", padding: false });
@@ -20,6 +21,8 @@ const markOf = (...parts: string[]): string =>
 const mark = (...ids: string[]): void => { ledger.commit({ marks: [{ scope, ids }] }); };
 
 const digest = (blob: Blob): string => blobs.hash("sha256", blob);
+
+const renamed = (path: string, key: string): string => withSuffix(path, key.slice(0, 10));
 
 const nameInUse = (path: string): Invalid => new Invalid(`another record of this run has the file name ${shown(path)}; make the name unique, or group the records`);
 
@@ -49,8 +52,19 @@ class Destination {
     }
     if (this.#varies) mark(markOf(key, digest(file)));
     if (this.#create(file.name, file, key)) return;
-    if (ifExists !== "fail" && this.#create(withSuffix(file.name, key.slice(0, 10)), file, key)) return;
+    if (ifExists !== "fail" && this.#create(renamed(file.name, key), file, key)) return;
     throw new Invalid(`${connection}: another file named ${shown(file.name)} already exists; move it, make the name unique, or set if_exists to replace or rename`);
+  }
+
+  /** Reports whether an earlier attempt has written the file with this key. One that replaces its file can repeat that instead. */
+  arrived(path: string, key: string): boolean {
+    const isOwn = (name: string): boolean => this.#files.stat({ path: name })?.folder === false && this.#isMarked(key, this.#digestOf(name));
+    try {
+      return this.#varies && (isOwn(path) || (this.#options.ifExists === "rename" && isOwn(renamed(path, key))));
+    } catch (error) {
+      if (detailsOf(error).reason === "not_allowed") return false; // the server permits only uploads
+      throw error;
+    }
   }
 
   /** Reserves a name for one result of the run, also across attempts. Many servers ignore case. */
@@ -81,8 +95,16 @@ class Destination {
   #has(path: string, file: Blob, key: string): boolean {
     const { folder = false, size = file.size } = this.#files.stat({ path }) ?? {};
     if (folder || (!this.#varies && size !== file.size)) return false;
-    const existing = consume(this.#files.read({ path, as: "blob" }).blob!, digest);
-    return existing === digest(file) || ledger.marked({ scope, ids: [markOf(key, existing)] }).length > 0;
+    const existing = this.#digestOf(path);
+    return existing === digest(file) || this.#isMarked(key, existing);
+  }
+
+  #digestOf(path: string): string {
+    return consume(this.#files.read({ path, as: "blob" }).blob!, digest);
+  }
+
+  #isMarked(key: string, content: string): boolean {
+    return ledger.marked({ scope, ids: [markOf(key, content)] }).length > 0;
   }
 }
 
@@ -106,5 +128,7 @@ export function toFile(options: FileOptions): Writer {
     const destination = new Destination(run, options);
     return (file, key) => { destination.write(file, key); };
   });
-  return options.name !== undefined || options.ifExists === "rename" ? writer : { ...writer, checkPreview: distinctNames(options) };
+  const { name } = options;
+  if (writer.kind === "run") return { ...writer, arrived: (run, key) => new Destination(run, options).arrived(runFileName(name!, run), key) };
+  return options.ifExists === "rename" ? writer : { ...writer, checkPreview: distinctNames(options) };
 }

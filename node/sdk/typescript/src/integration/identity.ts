@@ -12,6 +12,19 @@ export interface Identity extends Destination {
   /** The digest of the last input from which a resend delivered to it, and the number of results that resends added. */
   input?: string;
   added?: number;
+  state?: RunState | undefined;
+}
+
+/** What applies to a target in one run. The resend of a rejected record does not inherit it. */
+export interface RunState {
+  /** The keys of the delivered parts of a file, and the part whose delivery has started. */
+  parts?: string[];
+  pending?: { key: string; results: number };
+  /** The IDs of its results depend on their row, because a delivered row can be missing from the next attempt. */
+  perRow?: boolean;
+  /** The table was written in the listed order. An earlier release may have written it before the `overtaken` targets. */
+  ordered?: boolean;
+  overtaken?: string[];
 }
 
 type Trait = keyof Destination | "name";

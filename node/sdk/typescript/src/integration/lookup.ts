@@ -5,6 +5,7 @@ import { describeValues, detailsOf, rejecting, unsendable } from "./refusal";
 import { bodyOf, type GetOptions, recordsOf, refusalText, splitParams } from "./responses";
 import { quoteName, quoteTable, type TableName } from "./statements";
 import { compute } from "./steps";
+import { executorOf, recoverably } from "./transaction";
 import type { Data, Meta, RunInfo, Step } from "./types";
 
 type LookupTable = TableName & { columns?: readonly string[] };
@@ -40,21 +41,21 @@ const anyEmpty = (params: Data): boolean => Object.values(params).some((value) =
 
 const invalidValue = (error: ServiceError): boolean => detailsOf(error).sqlstate?.startsWith("22") === true;
 
-const byQuery = (ctx: Ctx, connection: string, sql: string): Find => (params) => rejecting(invalidValue, () => {
+const byQuery = (run: RunInfo, connection: string, sql: string): Find => (params) => rejecting(invalidValue, () => recoverably(run, connection, (db) => {
   const rows: Data[] = [];
-  for (const batch of select(ctx.conn.sql(connection), sql, params, 2)) if (rows.push(...batch) > 1) break;
+  for (const batch of select(db, sql, params, 2)) if (rows.push(...batch) > 1) break;
   return rows;
-});
+}));
 
 const columnsOf = ({ driver, columns = [] }: LookupTable): string => columns.map((name) => quoteName(name, driver)).join(", ") || "*";
 
-function inTable(ctx: Ctx, table: LookupTable): Find {
+function inTable(run: RunInfo, table: LookupTable): Find {
   const { connection, driver } = table;
   const head = `SELECT ${columnsOf(table)} FROM ${quoteTable(table)}`;
   let find: Find | undefined;
   return (params) => {
     if (anyEmpty(params)) return [];
-    find ??= byQuery(ctx, connection, `${head} WHERE ${Object.keys(params).map((name, i) => `${quoteName(name, driver)} = :c${i}`).join(" AND ")} LIMIT 2`);
+    find ??= byQuery(run, connection, `${head} WHERE ${Object.keys(params).map((name, i) => `${quoteName(name, driver)} = :c${i}`).join(" AND ")} LIMIT 2`);
     // MySQL would compare a text column with a number numerically, so that 7 matches 007 and 7a.
     const values = Object.values(params).map((value, i) => [`c${i}`, driver === "mysql" && typeof value === "number" ? String(value) : value]);
     return find(Object.fromEntries(values));
@@ -70,14 +71,14 @@ const byRequest = (ctx: Ctx, request: GetOptions): Find => (params) => {
   return recordsOf(request, bodyOf(connection, response)).slice(0, 2);
 };
 
-function finder(ctx: Ctx, { table, query, request }: LookupOptions): Find {
-  if (table !== undefined) return inTable(ctx, table);
-  return query === undefined ? byRequest(ctx, request!) : byQuery(ctx, query.connection, query.sql);
+function finder(run: RunInfo, { table, query, request }: LookupOptions): Find {
+  if (table !== undefined) return inTable(run, table);
+  return query === undefined ? byRequest(run.ctx, request!) : byQuery(run, query.connection, query.sql);
 }
 
 /** Yields the rows of a small table by their value in a column, if the database regards that value as unique. */
-function* uniqueRows(ctx: Ctx, table: LookupTable, column: string): Iterable<[string, Data]> {
-  const db = ctx.conn.sql(table.connection);
+function* uniqueRows(run: RunInfo, table: LookupTable, column: string): Iterable<[string, Data]> {
+  const db = executorOf(run, table.connection);
   const [from, name] = [quoteTable(table), quoteName(column, table.driver)];
   if (db.one(`SELECT 1 AS found FROM ${from} LIMIT 1 OFFSET ${maxPreloaded}`) !== null) return;
   const unique = `SELECT ${name} FROM ${from} GROUP BY ${name} HAVING count(*) = 1`;
@@ -91,7 +92,7 @@ const budgets = new WeakMap<RunInfo, { caches: Map<unknown, Data[]>[]; size: num
 
 /** Caches matches and misses. When the run's caches are full, they start over. */
 function cachedFinder(run: RunInfo, options: LookupOptions): Find {
-  const find = finder(run.ctx, options);
+  const find = finder(run, options);
   const fields = run.preview ? undefined : options.fields;
   const cache = new Map<unknown, Data[]>();
   const budget = budgets.get(run) ?? { caches: [], size: 0 };
@@ -113,7 +114,7 @@ function cachedFinder(run: RunInfo, options: LookupOptions): Find {
     }
     const rows = store(key, find(params));
     if (options.table === undefined || names!.length > 1 || rows.length !== 1 || ++matches !== preloadAfter) return rows;
-    for (const [other, row] of uniqueRows(run.ctx, options.table, names![0]!)) {
+    for (const [other, row] of uniqueRows(run, options.table, names![0]!)) {
       if (budget.size > cacheSize * 0.75) break;
       if (!cache.has(other)) store(other, [row]);
     }

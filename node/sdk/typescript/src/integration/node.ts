@@ -17,6 +17,9 @@ export const ledger: Ledger = {
 /** Returns why a table would change the values for the assumed types of its columns, or "". */
 export const checkTable = (args: object): string => (host("integration.checkTable", args) as string | null) ?? "";
 
+/** Returns postgres, mysql, sqlite, oracle or sqlserver, without connecting. */
+export const dialectOf = (connection: string): string => (host("sql.dialect", { connection }) as { dialect: string }).dialect;
+
 /** Consecutive members of one group. A large group does not fit into memory. */
 export interface GroupPart {
   members: unknown[];

@@ -3,7 +3,7 @@ import type { Identity } from "./identity";
 import type { Item } from "./item";
 import type { Records } from "./node";
 import { type Progress, resultScope } from "./progress";
-import type { Data, RequestWriter, RunWriter, Target } from "./types";
+import type { Data, RequestWriter, Target } from "./types";
 
 export interface Outlet extends Target {
   index: number;
@@ -12,11 +12,8 @@ export interface Outlet extends Target {
   keyOf: ((result: Data) => unknown) | undefined;
   prepared?: boolean;
   send?: ReturnType<RequestWriter["start"]>;
-  collector?: ReturnType<RunWriter["start"]>;
-  /** Of the records in the collector, and of their results. */
-  digests: [string, string];
   /** The IDs of the batch's results, if they are marked, and the first one of each item, by its position. */
-  resultIDs?: string[];
+  resultIDs?: string[] | undefined;
   offsets: number[];
   /** Those that it has received. */
   received: Set<string>;
@@ -59,8 +56,11 @@ export function resultIDsOf({ index, resultIDs = [], offsets }: Outlet, item: It
   return resultIDs.slice(first, first + (item.results?.[index]?.length ?? 0));
 }
 
-/** Identifies the results of a batch, or their keys, and looks up which of them earlier attempts have delivered. */
-export function identifyResults(outlet: Outlet, items: Item[], records: Records, progress: Progress): void {
+/**
+ * Identifies the results of a batch, or their keys, and looks up which of them earlier attempts have delivered. With
+ * `rowOf`, equal results of different rows have different IDs.
+ */
+export function identifyResults(outlet: Outlet, items: Item[], records: Records, progress: Progress, rowOf?: (item: Item) => unknown): void {
   const { index, offsets, keyOf } = outlet;
   const results: Data[] = [];
   // Finished items count too, so that the second of two equal results has the same ID in each attempt.
@@ -69,18 +69,18 @@ export function identifyResults(outlet: Outlet, items: Item[], records: Records,
     const own = item.results?.[index];
     item.position = i;
     offsets[i] = count;
-    if (own) for (let j = 0; j < own.length; j++) results[count++] = own[j];
+    if (own) for (let j = 0; j < own.length; j++) results[count++] = rowOf ? [rowOf(item), own[j]] : own[j];
   }
   const scope = resultScope(outlet.identity);
   const ids = (outlet.resultIDs = records.identify(scope, keyOf ? results.map(keyOf) : results));
-  outlet.received = new Set(progress.marked(scope, ids).map((i) => ids[i]!));
+  outlet.received = new Set(progress.received(outlet.identity, scope, ids).map((i) => ids[i]!));
 }
 
 /** A new record takes the mark of an equal result of a later, delivered record. That one is then due in its place. */
 export function reopenDisplaced(outlet: Outlet, items: Item[], records: Records, progress: Progress): void {
   if (outlet.received.size + outlet.unclaimed === 0) return;
   const scope = resultScope(outlet.identity);
-  const hasEqual = (result: Data): boolean => progress.marked(scope, records.identify(scope, [result], true)).length > 0;
+  const hasEqual = (result: Data): boolean => progress.received(outlet.identity, scope, records.identify(scope, [result], true)).length > 0;
   for (const item of items) {
     const isDelivered = item.delivered?.includes(outlet.name);
     if (!item.results || item.listed || (isDelivered && outlet.unclaimed === 0)) continue;

@@ -144,13 +144,19 @@ function protect(output: Output, blob: Blob, name: string, send: (file: Blob) =>
   else consume(pgp.sign(plain, { key: sign, mode: "inline", armor }), sendNamed);
 }
 
+/** Returns the name of a file of the whole run. A resend and a further part have their own. */
+export function runFileName(nameOf: NonNullable<Output["name"]>, { meta, ctx, resend, part = 1 }: RunInfo): string {
+  const base = failing(() => checkName(nameOf(meta, ctx)));
+  const name = resend === undefined ? base : withSuffix(base, resend);
+  return part === 1 ? name : withSuffix(name, String(part));
+}
+
 const perRun = (output: Output, nameOf: NonNullable<Output["name"]>, start: (run: RunInfo) => Deliver): Writer => ({
   kind: "run",
   check: (row) => { checkRow(output, row); },
   show: (row) => showContent(output, row),
   start(run) {
-    const base = failing(() => checkName(nameOf(run.meta, run.ctx)));
-    const name = run.resend === undefined ? base : withSuffix(base, run.resend);
+    const name = runFileName(nameOf, run);
     const deliver = failing(() => start(run));
     const content = collect(output, false);
     return {

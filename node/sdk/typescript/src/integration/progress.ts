@@ -9,6 +9,10 @@ export const rejectedScope = "rejected";
 export const recordScope = ({ id }: Identity): string => `records/${id}`;
 export const resultScope = ({ id }: Identity): string => `results/${id}`;
 
+/** The ledger does not count marks as progress if their scope starts with this, because they precede a delivery. */
+export const intentScope = "$files";
+export const partScope = (key: string, scope: string): string => `${intentScope}/${key}/${scope}`;
+
 export class Progress {
   /** Whether a target has received anything, in any attempt. */
   any = false;
@@ -24,9 +28,14 @@ export class Progress {
 
   /** Returns the identity of each target. `inherited` are those of the run that rejected the input. */
   identify(targets: readonly Target[], inherited: Identity[] = []): Identity[] {
-    this.targets = identifyTargets(targets, this.begun.targets ?? inherited);
+    this.targets = identifyTargets(targets, this.begun.targets ?? inherited.map((identity) => ({ ...identity, state: undefined })));
     this.targetsChanged = true;
     return this.targets.slice(0, targets.length);
+  }
+
+  /** Reports whether an earlier attempt had this target. */
+  knows({ id }: Identity): boolean {
+    return this.begun.targets?.some((target) => target.id === id) ?? false;
   }
 
   /** Returns the indexes of the IDs that earlier attempts have marked. */
@@ -36,21 +45,41 @@ export class Progress {
     return found;
   }
 
+  /** Like `marked`, for the records or results of a target. */
+  received({ state }: Identity, scope: string, ids: string[]): number[] {
+    return state?.parts ? state.parts.flatMap((key) => this.marked(partScope(key, scope), ids)) : this.marked(scope, ids);
+  }
+
   /** Sets `delivered` and `listed`. */
   restore(items: Item[], targets: readonly Identity[]): void {
     if (!this.begun.resumed) return;
     const ids = items.map((item) => item.id);
     for (const i of this.marked(rejectedScope, ids)) items[i]!.listed = true;
-    for (const target of targets) for (const i of this.marked(recordScope(target), ids)) (items[i]!.delivered ??= []).push(target.name);
+    for (const target of targets) for (const i of this.received(target, recordScope(target), ids)) (items[i]!.delivered ??= []).push(target.name);
   }
 
   /** Adds a delivery to the next commit. `input` is the digest of a resent record. */
   mark(target: Identity, records: string[], results: string[], input?: string): void {
-    this.targetsChanged ||= !target.used || input !== undefined;
-    this.any = target.used = true;
-    if (input !== undefined) Object.assign(target, { input, added: (target.added ?? 0) + results.length });
+    this.use(target, results.length, input);
     if (records.length > 0) this.marks.push({ scope: recordScope(target), ids: records });
     if (results.length > 0) this.marks.push({ scope: resultScope(target), ids: results });
+  }
+
+  /** Like `mark`, for the pending part of a file. `id` states that the target has a file. */
+  markPart(target: Identity, id: string, input?: string): void {
+    const state = target.state!;
+    const { key, results } = state.pending!;
+    delete state.pending;
+    state.parts!.push(key);
+    this.targetsChanged = true;
+    this.use(target, results, input);
+    this.marks.push({ scope: resultScope(target), ids: [id] });
+  }
+
+  /** Stores the identities now. The ledger writes them only together with a list of marks. */
+  saveTargets(): void {
+    this.targetsChanged = true;
+    this.commit({ marks: [{ scope: intentScope, ids: [] }] });
   }
 
   /** Stores the new marks. Call it before each delivery, so that a crash repeats at most one. */
@@ -62,5 +91,11 @@ export class Progress {
     ledger.commit({ ...rest, ...(this.targetsChanged && { targets: this.targets }), marks: [...this.marks, ...(rest.marks ?? [])] });
     this.marks = [];
     this.targetsChanged = false;
+  }
+
+  private use(target: Identity, results: number, input: string | undefined): void {
+    this.targetsChanged ||= !target.used || input !== undefined;
+    this.any = target.used = true;
+    if (input !== undefined) Object.assign(target, { input, added: (target.added ?? 0) + results });
   }
 }

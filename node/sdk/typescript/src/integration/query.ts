@@ -1,5 +1,6 @@
 import type { Ctx, SqlExecutor } from "@signalbox/sdk";
 import { prefetch } from "./prefetch";
+import { executorOf } from "./transaction";
 import type { Data, Meta, Source } from "./types";
 
 /** The settings of a query source. */
@@ -17,5 +18,8 @@ export function select(db: SqlExecutor, sql: string, values: Data, size?: number
 }
 
 /** Reads the rows of a SQL query. */
-export const query = ({ connection, sql, params }: QueryOptions): Source => (run) =>
-  prefetch(run, select(run.ctx.conn.sql(connection), sql, params?.(run.meta, run.ctx)));
+export function query({ connection, sql, params }: QueryOptions): Source {
+  const source: Source = (run) => prefetch(run, select(executorOf(run, connection), sql, params?.(run.meta, run.ctx)));
+  source.query = { connection, sql };
+  return source;
+}

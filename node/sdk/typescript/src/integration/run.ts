@@ -11,6 +11,7 @@ import { ledger, Records } from "./node";
 import { Pipeline } from "./pipeline";
 import { previewOf } from "./preview";
 import { Progress } from "./progress";
+import { deliverQuery } from "./querycommit";
 import { digestOf, type Resend, resendConflict, type ResendState } from "./resend";
 import type { Batch, Counts, Data, Integration, RunInfo } from "./types";
 
@@ -75,12 +76,23 @@ class Attempt {
   }
 
   private process(input: unknown): void {
-    const { account, info, integration } = this;
+    const { info, integration } = this;
+    if (this.resend) {
+      const { record, resend } = parseResent(info, input, this.resend.state as ResendState);
+      this.processRecords(info, () => [resentBatch(record, info.meta.line)], resend);
+    } else if (integration.source.query) {
+      deliverQuery(info, integration, (inside, batches) => { this.processRecords(inside, () => batches); });
+    } else {
+      this.processRecords(info, () => integration.source(info, input));
+    }
+    this.delivery.requireComplete();
+  }
+
+  private processRecords(info: RunInfo, read: () => Iterable<Batch>, resend?: Resend): void {
+    const { account, integration } = this;
     const pipeline = (this.pipeline = new Pipeline(info, integration));
-    const { record, resend } = this.resend ? parseResent(info, input, this.resend.state as ResendState) : {};
-    this.delivery = new Delivery(info, integration.targets, this.progress, { scope: this.scope, strict: this.strict, resend });
-    const source = resend ? [resentBatch(record, info.meta.line)] : integration.source(info, input);
-    this.batches = source[Symbol.iterator]();
+    this.delivery = new Delivery(info, integration, this.progress, { scope: this.scope, strict: this.strict, resend });
+    this.batches = read()[Symbol.iterator]();
     for (let next = this.batches.next(); !next.done; next = this.batches.next()) {
       const { changed = this.resend && integration.source.check?.(next.value.records), ...batch } = next.value;
       this.open = pipeline.itemsOf(this.resend && changed ? { ...batch, changed } : batch);
@@ -93,8 +105,9 @@ class Attempt {
     if (!resend) for (const items of pipeline.groups()) this.deliver(items);
     account.requireValid();
     if (pipeline.read === 0 && integration.onEmpty === "fail") throw new Invalid("the input has no records; check the system that sends it");
-    this.delivery.finish(integration.onEmpty === "write" && !this.resend);
+    for (const items of this.delivery.finish(integration.onEmpty === "write" && !this.resend)) this.pass(items);
     account.settleCollected("written");
+    if (info.transaction) this.delivery.prepareCommit();
   }
 
   private checkResent(items: Item[], state: ResendState): Item[] {
@@ -108,9 +121,16 @@ class Attempt {
   private deliver(items: Item[]): void {
     this.open = items;
     this.delivery.restore(items);
-    const finished = this.strict && invalidOf(items).length > 0 ? 0 : this.delivery.deliver(items);
-    this.open = items.splice(finished);
-    this.account.settle(items);
+    this.pass(items);
+  }
+
+  /** Delivers a batch to the targets that do not wait for an undelivered file. */
+  private pass(items: Item[]): void {
+    this.open = items;
+    const passed = this.strict && invalidOf(items).length > 0 ? 0 : this.delivery.deliver(items);
+    this.open = items.splice(passed);
+    const finished = this.delivery.defer(items);
+    this.account.settle(finished, items.length - finished.length);
     const invalid = invalidOf(this.open);
     if (invalid[0]) throw new Invalid(describe(this.account.rejectionOf(invalid[0])) + (invalid.length > 1 ? ` (and ${invalid.length - 1} more)` : ""));
     if (this.pipeline.read > 1) this.account.commit();
@@ -124,6 +144,7 @@ class Attempt {
       if (!isFinal) for (const item of this.open) delete item.problem; // the retry decides
       account.abandon(this.open);
       account.settleCollected("unprocessed");
+      this.abandonDeferred();
       if (isFinal) this.abandonUnread();
       const records = isFinal ? account.unlisted : [];
       const missing = error instanceof ShapeChanged ? error.fields : [...new Set(records.flatMap((one) => one.missing ?? []))];
@@ -131,6 +152,19 @@ class Attempt {
     } catch (failure) {
       // A final error must not hide that progress was lost, because only a retry can store it.
       if (isFinal) throw failure;
+    }
+  }
+
+  /** Records the business keys of the records that wait for a later target. */
+  private abandonDeferred(): void {
+    if (!this.account.hasKeys || this.batches === undefined) return;
+    try {
+      for (const items of this.delivery.abandoned()) {
+        this.account.abandon(items);
+        this.account.commit();
+      }
+    } catch {
+      // The first error is the one to report.
     }
   }
 

@@ -115,6 +115,7 @@ export function toTable(options: TableOptions): Writer {
   const writer: Writer = {
     kind: "table",
     connection,
+    table: options.table,
     write: replaces ? replacingWriter(options) : rowWriter(options),
     rejection: (error) => rejection(driver, error),
   };

@@ -38,6 +38,10 @@ export interface RunInfo {
   readonly allowEmpty?: boolean;
   /** A short ID, if a rejected record is resent. Its output must not replace a file of the whole run. */
   readonly resend?: string;
+  /** The number of a file of the whole run. It is above 1 for records that the files of earlier attempts lack. */
+  readonly part?: number;
+  /** The open transaction of the job's query. Other statements on its connection must use it. */
+  readonly transaction?: { readonly connection: string; readonly dialect: string; readonly tx: SqlExecutor };
 }
 
 /** Up to 1,000 records. */
@@ -59,6 +63,8 @@ export interface Source {
   (run: RunInfo, input: unknown): Iterable<Batch>;
   /** Checks the columns of corrected records. */
   check?: (records: Data[]) => ShapeChanged | undefined;
+  /** Set if it runs a SQL statement. It then reads all rows before it returns, except in a preview. */
+  query?: { connection: string; sql: string };
 }
 
 /** Returns a changed copy of a record, or undefined to skip it. It throws Invalid to reject it. */
@@ -88,6 +94,7 @@ export interface GroupStep {
 export interface TableWriter {
   kind: "table";
   connection: string;
+  table?: string;
   /** Returns the key by which a result overwrites an earlier one. Without it, each result adds a row. */
   keyOf?: (result: Data) => unknown;
   /** Runs once per run, outside a transaction. */
@@ -107,6 +114,8 @@ export interface RequestWriter {
 export interface RunWriter {
   kind: "run";
   start: (run: RunInfo) => { add: (results: Data[]) => void; finish: (key: string) => void };
+  /** Reports whether the partner has what an interrupted `finish` sent with this key. */
+  arrived?: (run: RunInfo, key: string) => boolean;
 }
 
 /** Delivers the results of a target. */
@@ -154,6 +163,12 @@ export interface Integration {
   keyPaths?: { [name: string]: string };
   steps?: readonly (Step | GroupStep)[];
   targets: readonly Target[];
+  /**
+   * With `listed`, a record reaches a target only after the earlier ones have it. That also applies to a query with a
+   * table target on its connection. Otherwise the tables of a connection are written together, and files of the whole
+   * run last.
+   */
+  order?: "listed";
   /** Names the connections, topics and dictionaries for the flow map and for promotion, which read the code. It is not called. */
   uses?: (ctx: Ctx) => unknown;
   onInvalid?: "reject" | "fail";

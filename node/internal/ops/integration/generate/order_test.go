@@ -1,0 +1,39 @@
+package generate
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestWarnsOfOrder(t *testing.T) {
+	parts := strings.NewReplacer(
+		"FILE", "{name: file, file: {format: csv}}", "API", "{name: api, http: {}}",
+		"LOG", "{name: log, connection: db, sql: {table: log}}", "MARK", "{name: mark, connection: db, sql: {table: orders}}",
+		"QUERY", "source: {query: {connection: db, sql: SELECT * FROM Orders}}")
+	for text, want := range map[string]string{
+		"targets: [FILE, MARK]":                "order_differs mark, file",
+		"targets: [LOG, API, MARK]":            "order_differs log, mark, api",
+		"targets: [LOG, MARK, API, FILE]":      "",
+		"targets: [FILE, MARK], order: listed": "",
+		"targets: [FILE], order: random":       "choice",
+		"QUERY, targets: [FILE, API]":          "order_differs api, file",
+		"QUERY, targets: [FILE, MARK]":         "",
+		"QUERY, targets: [LOG, API, MARK]":     "",
+		"QUERY, targets: [MARK, LOG, API]":     "mark_early api",
+
+		"source: {query: {sql: 'WITH d AS (DELETE FROM t RETURNING id) SELECT * FROM d'}}": "query_writes",
+		"source: {query: {sql: 'CALL next_orders()'}}":                                     "query_writes",
+		`source: {query: {sql: "SELECT 'insert', last_update FROM t FOR UPDATE"}}`:         "",
+	} {
+		var got []string
+		for _, p := range Validate(mustParse(t, "{"+parts.Replace(text)+"}")) {
+			if p.At == "order" || slices.Contains([]string{"mark_early", "query_writes"}, p.Code) {
+				got = append(got, strings.TrimSpace(p.Code+" "+p.Args["names"]+p.Args["name"]))
+			}
+		}
+		if strings.Join(got, "; ") != want {
+			t.Errorf("%s: got %q, want %q", text, got, want)
+		}
+	}
+}

@@ -1,0 +1,38 @@
+// While the transaction of a job's query is open, every statement on its connection is part of it.
+import type { SqlExecutor } from "@signalbox/sdk";
+import type { RunInfo } from "./types";
+
+export const inQueryTransaction = (run: RunInfo, connection: string): boolean => run.transaction?.connection === connection;
+
+export const executorOf = (run: RunInfo, connection: string): SqlExecutor =>
+  inQueryTransaction(run, connection) ? run.transaction!.tx : run.ctx.conn.sql(connection);
+
+function withSavepoint<T>(tx: SqlExecutor, work: (tx: SqlExecutor) => T): T {
+  tx.exec("SAVEPOINT signalbox");
+  let result: T;
+  try {
+    result = work(tx);
+  } catch (error) {
+    try {
+      tx.exec("ROLLBACK TO SAVEPOINT signalbox");
+      tx.exec("RELEASE SAVEPOINT signalbox");
+    } catch {
+      // The transaction has ended, so its next statement and its commit fail.
+    }
+    throw error;
+  }
+  tx.exec("RELEASE SAVEPOINT signalbox");
+  return result;
+}
+
+/** Runs work whose changes are undone if it throws. */
+export const atomically = (run: RunInfo, connection: string, work: (tx: SqlExecutor) => void): void => {
+  if (inQueryTransaction(run, connection)) withSavepoint(run.transaction!.tx, work);
+  else run.ctx.conn.sql(connection).transaction(work);
+};
+
+/** Runs a query whose error does not end the run. In PostgreSQL, that error would abort the transaction. */
+export function recoverably<T>(run: RunInfo, connection: string, read: (db: SqlExecutor) => T): T {
+  const db = executorOf(run, connection);
+  return inQueryTransaction(run, connection) && run.transaction!.dialect === "postgres" ? withSavepoint(db, read) : read(db);
+}
