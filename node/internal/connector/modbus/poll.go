@@ -121,7 +121,9 @@ func (p *poller) poll(ctx context.Context) Reading {
 		r.Values[one.name] = value
 		r.fail(one.name, err)
 	})
-	switch r.Time = p.now().UTC(); len(r.Errors) {
+	// No database stores nanoseconds, and polls are at least 10 ms apart.
+	r.Time = p.now().UTC().Truncate(time.Millisecond)
+	switch len(r.Errors) {
 	case 0:
 		r.Quality = "good"
 	case len(r.Values):
