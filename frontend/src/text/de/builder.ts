@@ -251,6 +251,8 @@ export const builder = {
   'builder.save.withoutSample': 'Vom Beispiel werden nur Feldnamen und Typen gespeichert.',
   'builder.saved': '{name} wurde gespeichert.',
   'builder.scale': 'Maximale Nachkommastellen',
+  'builder.secondPlaces': 'Nachkommastellen der Sekunde',
+  'builder.secondPlaces.help': 'Weitere Stellen werden entfernt. Ohne diese Einstellung wird eine zu genaue Zeit abgelehnt.',
   'builder.service': 'Name des Dienstes',
   'builder.settings': 'Einstellungen',
   'builder.shape': 'Diese Eingabe hat andere Felder',

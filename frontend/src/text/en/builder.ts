@@ -250,6 +250,8 @@ export const builder = {
   'builder.save.withoutSample': 'Of the sample, only field names and types are stored.',
   'builder.saved': '{name} was saved.',
   'builder.scale': 'Maximum decimal places',
+  'builder.secondPlaces': 'Decimal places of a second',
+  'builder.secondPlaces.help': 'Further places are removed. Without this setting, a time that is too precise is rejected.',
   'builder.service': 'Service name',
   'builder.settings': 'Settings',
   'builder.shape': 'This input has different fields',

@@ -96,6 +96,7 @@ function FieldOptions({ at, target, field }: { at: Path; target: IntegrationTarg
         <Choice at={[...at, 'type']} label="builder.typeOf" group="type" values={valueTypes} onChange={retype} />
         {value && <ValueOptions at={[...at, 'value']} type={type} />}
         {type === 'decimal' && <Count at={[...at, 'round']} label="builder.places" />}
+        {(type === 'time' || type === 'datetime') && <Count at={[...at, 'round']} label="builder.secondPlaces" help="builder.secondPlaces.help" />}
         {type === 'decimal' && <Count at={[...at, 'scale']} label="builder.scale" />}
         {type === 'text' && <Count at={[...at, 'max_length']} label="builder.maxLength" />}
         {(field.quoted || (target.file ?? target.mail?.attachment)?.format === 'csv') && <Notation at={[...at, 'write']} label="builder.write" type={type} placeholder={t('builder.write.standard')} />}

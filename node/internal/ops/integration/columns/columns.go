@@ -90,5 +90,17 @@ func Check(driver string, f model.Field, sourceType string) []model.Problem {
 	return []model.Problem{warning}
 }
 
+// KeyPlaces is the number of decimal places of a second that keeps the readings of a device apart.
+const KeyPlaces = 3
+
+// SecondPlaces returns the decimal places of a second that a field's column stores, or nil if it has no such limit.
+func SecondPlaces(driver string, f model.Field) *int {
+	s := storageFor(driver, f)
+	if s.fieldType != "time" && s.fieldType != "datetime" {
+		return nil
+	}
+	return s.scale
+}
+
 // StoresLocalTime reports whether a field's column stores a date and time without a UTC offset.
 func StoresLocalTime(driver string, f model.Field) bool { return storageFor(driver, f).local }

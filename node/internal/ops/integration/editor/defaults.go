@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/internal/ops/integration/columns"
 	"signalbox.internal/node/internal/ops/integration/model"
 )
 
@@ -27,6 +28,31 @@ func retainOptional(t *model.Target, source []model.SourceField) {
 	for i, f := range t.Fields {
 		if isMapped(f) && !f.Required && !slices.Contains(t.SQL.Key, columnName(f)) {
 			t.Fields[i].Retain = slices.ContainsFunc(source, func(s model.SourceField) bool { return s.Optional && s.Path == f.Value.From })
+		}
+	}
+}
+
+// isOtherTimeColumn reports whether a field that was a time now has another type, to which its rounding does not apply.
+func isOtherTimeColumn(f, old model.Field) bool {
+	wasTime := old.Type == "time" || old.Type == "datetime"
+	return wasTime && (f.Type != old.Type || old.Declared != "" && f.Declared != old.Declared)
+}
+
+// roundTimes lets each new column accept times that are more precise than it is. A key is rounded only
+// if that retains milliseconds, because it would otherwise merge rows.
+func roundTimes(t *model.Target, previous []model.Field) {
+	if t.SQL == nil {
+		return
+	}
+	for i, f := range t.Fields {
+		known := indexOf(previous, f.To)
+		isNew := known < 0 || !isMapped(previous[known]) || isOtherTimeColumn(f, previous[known])
+		if !isNew || f.Round != nil || isMapped(f) && f.Value.From == "$meta.time" {
+			continue
+		}
+		places := columns.SecondPlaces(t.SQL.Driver, f)
+		if places != nil && (*places >= columns.KeyPlaces || !slices.Contains(t.SQL.Key, columnName(f))) {
+			t.Fields[i].Round = places
 		}
 	}
 }

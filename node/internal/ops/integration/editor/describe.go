@@ -68,6 +68,7 @@ func (d *describer) target(ctx context.Context, t *model.Target) error {
 		i := indexOf(t.Fields, f.To)
 		return i < 0 || t.Fields[i].Declared != f.Declared
 	})
+	previous := t.Fields
 	d.mergeFields(t, fields, source, isNew || d.in.Match)
 	propose.FollowRows(t, source, d.groupBy())
 	if t.SQL != nil && (newTable || d.in.Match) {
@@ -76,6 +77,7 @@ func (d *describer) target(ctx context.Context, t *model.Target) error {
 	if isNew {
 		retainOptional(t, source)
 	}
+	roundTimes(t, previous)
 	return nil
 }
 
@@ -206,6 +208,9 @@ func withChoices(f, old model.Field, t *model.Target) model.Field {
 	sameOrigin := f.Declared == old.Declared && f.Guessed == old.Guessed && f.Quoted == old.Quoted
 	if sameOrigin && !contract || t.SQL != nil && t.SQL.Create {
 		f.Type, f.Guessed, f.MaxLength, f.Scale = old.Type, old.Guessed, cmp.Or(old.MaxLength, f.MaxLength), cmp.Or(old.Scale, f.Scale)
+	}
+	if isOtherTimeColumn(f, old) {
+		f.Round = nil
 	}
 	f.Exact = old.Exact && cmp.Or(f.Type, "text") == "text"
 	return f

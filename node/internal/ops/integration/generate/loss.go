@@ -48,6 +48,13 @@ func (g *generator) warnOfTrimmedKey(f field, value operand) {
 	}
 }
 
+// warnOfRoundedKey reports a key that merges the rows of different times.
+func (g *generator) warnOfRoundedKey(f field) {
+	if among(f.Type, "time, datetime") && f.Round != nil && *f.Round < columns.KeyPlaces {
+		g.warn(f.at, "key_rounded", "name", f.To)
+	}
+}
+
 // warnOfRepeatedHour reports a column that stores two instants as the same local time.
 func (g *generator) warnOfRepeatedHour(t *target, f field, value operand) {
 	source := g.m.Source

@@ -44,6 +44,7 @@ var messages = map[string]string{
 	"insert_repeats": "a plain insert can store rows twice if a node or the database connection fails during a run; use upsert with a key",
 	"insert_per_run": "every run adds all records that it reads, including those of earlier runs; use upsert with a key",
 	"key_trimmed":    "values of the key {name} that differ only in surrounding spaces update the same row; set exact to distinguish them",
+	"key_rounded":    "times of the key {name} that differ only in the removed decimal places of a second update the same row; use a more precise column",
 	"time_repeats":   "the column {name} stores no UTC offset, so an hour is ambiguous when the clocks in {zone} go back; to distinguish such times, set the target's zone to UTC",
 	"absent_clears":  `a record without "{path}" erases the stored value of {name}; set retain to prevent that`,
 	"absent_in_rows": `rows are replaced, so a record without "{path}" erases the stored value of {name}; set a default or required to prevent that`,

@@ -178,6 +178,7 @@ func (g *generator) fieldValue(s scope, t *target, f field) string {
 			context.Key = slices.Contains(t.SQL.Key, f.path[0].Name)
 			g.warnOfRepeatedHour(t, f, o)
 			if context.Key {
+				g.warnOfRoundedKey(f)
 				g.warnOfTrimmedKey(f, o)
 			}
 			for _, p := range columns.Check(context.Driver, f.Field, o.typ) {
@@ -206,7 +207,7 @@ func (g *generator) checkField(t *target, f field) {
 	if f.Round != nil {
 		g.upTo(f.at+".round", *f.Round, 100)
 	}
-	g.onlyWith(f.at+".round", f.Round != nil && !isNumber(f.Type), "type: decimal")
+	g.onlyWith(f.at+".round", f.Round != nil && !isNumber(f.Type) && !among(f.Type, "time, datetime"), "type: decimal, time, datetime")
 	g.onlyWith(f.at+".write", f.Write != "" && !isParsed(f.Type), "type: decimal, date, datetime")
 	g.onlyWith(f.at+".exact", f.Exact && cmp.Or(f.Type, "text") != "text", "type: text")
 	g.onlyWith(f.at+".retain", f.Retain && t.flat && t.SQL == nil, "sql")

@@ -117,7 +117,7 @@ function timestampConverter(label: string, options: DateOptions, expected: strin
 function clockText({ clock, fraction }: Timestamp, options: DateOptions): string {
   if (!fraction) return clock;
   const digits = withoutZeros(fraction.slice(0, options.truncate));
-  if (digits.length > (options.scale ?? 9)) throw new Unconvertible(`has more than ${options.scale} decimal places of a second; round it`);
+  if (digits.length > (options.scale ?? 9)) throw new Unconvertible(`has more than ${options.scale} decimal places of a second; set the field's option round to ${options.scale}`);
   return digits ? `${clock}.${digits}` : clock;
 }
 
