@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/node/internal/ops/demo"
 	"signalbox.internal/node/internal/ops/flowmap"
 	"signalbox.internal/node/internal/ops/health"
+	"signalbox.internal/node/internal/ops/integration/inventory"
 	"signalbox.internal/node/internal/ops/integration/ledger"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/ops/tunnel"
@@ -165,7 +166,8 @@ func (n *Node) openServices(context.Context) (err error) {
 		Code:        func(ctx context.Context, hash string) (*service.Registry, error) { return n.services.Pinned(ctx, hash) },
 	})
 	granted := secrets.Lookup(n.secrets.Lookup)
-	host, err := service.NewHost(n.ledger.Operations(), n.workflows.Operations(), n.topics.Operations(), zatoapi.Operations(n.topics), granted.Operations(), granted.Inserting(n.outgoing.Operations()), n.outgoing.GuardState(n.state.Operations()), n.security.Operations(), fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)))
+	notations := inventory.Operations(func() inventory.Sources { return n.deployer })
+	host, err := service.NewHost(n.ledger.Operations(), notations, n.workflows.Operations(), n.topics.Operations(), zatoapi.Operations(n.topics), granted.Operations(), granted.Inserting(n.outgoing.Operations()), n.outgoing.GuardState(n.state.Operations()), n.security.Operations(), fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)))
 	if err != nil {
 		return err
 	}

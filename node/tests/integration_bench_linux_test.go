@@ -141,6 +141,26 @@ func TestBuilderLoadsPostgres(t *testing.T) {
 	}
 }
 
+// TestBuilderChecksNotation measures the worst case: a column of integers never shows its notation, so the check reads
+// the whole file. A source without a decimal mark has no check.
+func TestBuilderChecksNotation(t *testing.T) {
+	rows := 500_000 / builderScale(t)
+	server, db := openShop(t)
+	path := writeUnsorted(t, rows)
+	seconds := func(source string) float64 {
+		took, _, _ := runBuilt(t, path, source+builderTable, shopDefinition(server))
+		return float64(rows) / loadRate(t, db, rows, took)
+	}
+	var checked, unchecked []float64
+	for range 3 {
+		checked = append(checked, seconds(builderCSV))
+		unchecked = append(unchecked, seconds(strings.Replace(builderCSV, "  decimal: point\n", "", 1)))
+	}
+	if !testing.Short() {
+		testkit.Report(t, testkit.Measured("load with the check", testkit.Median(checked), "s").Against("without", testkit.Median(unchecked)).Under(1.25).Target(1.1))
+	}
+}
+
 func checkBuilderMemory(t *testing.T, took time.Duration, peak float64) {
 	t.Helper()
 	testkit.Report(t, testkit.Took("duration", took))

@@ -102,25 +102,34 @@ func (d *document) Next() (records.Record, error) {
 	return records.Record{Line: 1, Raw: string(value), Value: value}, nil
 }
 
-// open starts reading a blob, and closes the previous one.
-func (s *session) open(ctx context.Context, a openArgs) (any, error) {
+// sourceOf returns how some content is read with the settings of a source.
+func (s *session) sourceOf(content *io.SectionReader, a openArgs) (source records.Source, options records.Options, err error) {
 	if a.SkipLast < 0 || a.SkipLast > maxSkipLast {
-		return nil, invalid("source.skip_last must be between 0 and %d", maxSkipLast)
+		return source, options, invalid("source.skip_last must be between 0 and %d", maxSkipLast)
 	}
-	options, err := a.options(s.tempDir)
-	if err != nil {
-		return nil, readError(err)
+	if options, err = a.options(s.tempDir); err != nil {
+		return source, options, readError(err)
 	}
-	source := records.Source{Name: a.Blob.Name, MaxSize: maxUnpacked, Stage: s.stage}
-	if source.Content, err = s.blobs.Open(a.Blob); err != nil {
-		return nil, err
-	}
+	source = records.Source{Name: a.Blob.Name, Content: content, MaxSize: maxUnpacked, Stage: s.stage}
 	if a.Entries != "" {
 		pattern, err := glob.Compile(a.Entries)
 		if err != nil {
-			return nil, invalid("source.entries: %v", err)
+			return source, options, invalid("source.entries: %v", err)
 		}
 		source.Entries = pattern.MatchPath
+	}
+	return source, options, nil
+}
+
+// open starts reading a blob, and closes the previous one.
+func (s *session) open(ctx context.Context, a openArgs) (any, error) {
+	content, err := s.blobs.Open(a.Blob)
+	if err != nil {
+		return nil, err
+	}
+	source, options, err := s.sourceOf(content, a)
+	if err != nil {
+		return nil, err
 	}
 	s.reader.close()
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx)) // reading outlasts this operation

@@ -17,6 +17,7 @@ import (
 type session struct {
 	mu      sync.Mutex
 	blobs   *service.Blobs
+	input   []byte // of the call
 	tempDir string
 	forget  func()
 
@@ -43,7 +44,7 @@ func Operations(tempDir string) map[string]service.Operation {
 	sessions := &sync.Map{}
 	return map[string]service.Operation{
 		"records.start": func(_ context.Context, c *service.Call, _ json.RawMessage) (any, error) {
-			s := &session{blobs: c.Blobs, tempDir: tempDir, ids: newIdentifier(c.Blobs), others: newIdentifier(c.Blobs)}
+			s := &session{blobs: c.Blobs, input: c.Input, tempDir: tempDir, ids: newIdentifier(c.Blobs), others: newIdentifier(c.Blobs)}
 			handle, err := c.Blobs.Attach(nil, 0, "", "", s) // closes s when the call ends
 			if err != nil {
 				return nil, err
@@ -61,11 +62,12 @@ func Operations(tempDir string) map[string]service.Operation {
 		"records.checkInput": func(_ context.Context, c *service.Call, _ json.RawMessage) (any, error) {
 			return nil, readError(checkKeys(gjson.ParseBytes(c.Input), 0))
 		},
-		"records.open":      operation(sessions, (*session).open),
-		"records.next":      operation(sessions, (*session).next),
-		"records.matches":   operation(sessions, (*session).matches),
-		"records.collect":   operation(sessions, (*session).collect),
-		"records.collected": operation(sessions, (*session).collected),
+		"records.open":          operation(sessions, (*session).open),
+		"records.checkNotation": operation(sessions, (*session).checkNotation),
+		"records.next":          operation(sessions, (*session).next),
+		"records.matches":       operation(sessions, (*session).matches),
+		"records.collect":       operation(sessions, (*session).collect),
+		"records.collected":     operation(sessions, (*session).collected),
 	}
 }
 

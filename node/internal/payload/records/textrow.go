@@ -26,6 +26,14 @@ func (r *TextRow) Object() *library.Object {
 	return r.table.object(values)
 }
 
+// Field returns the text of a column, or "" if the table has none of that name.
+func (r *TextRow) Field(column string) string {
+	if i, ok := r.table.indexes[column]; ok && i < len(r.fields) {
+		return r.fields[i]
+	}
+	return ""
+}
+
 // AppendJSON appends the JSON of [TextRow.Object].
 func (r *TextRow) AppendJSON(out []byte) []byte {
 	for i, field := range r.fields {
@@ -38,15 +46,17 @@ func (r *TextRow) AppendJSON(out []byte) []byte {
 type textTable struct {
 	table
 	object   func([]any) *library.Object
-	prefixes []string  // the JSON that precedes each field
-	rows     []TextRow // the unused rest of the current block
-	fields   []string  // for those rows
-	size     int       // of the text in the current block
+	indexes  map[string]int // of the columns, by name
+	prefixes []string       // the JSON that precedes each field
+	rows     []TextRow      // the unused rest of the current block
+	fields   []string       // for those rows
+	size     int            // of the text in the current block
 }
 
 func newTextTable(from table) *textTable {
-	t, separator := &textTable{table: from, object: ordered.Like(from.Columns())}, "{"
-	for _, name := range from.Columns() {
+	t, separator := &textTable{table: from, object: ordered.Like(from.Columns()), indexes: map[string]int{}}, "{"
+	for i, name := range from.Columns() {
+		t.indexes[name] = i
 		t.prefixes, separator = append(t.prefixes, separator+string(ordered.AppendText(nil, name))+":"), ","
 	}
 	return t

@@ -247,6 +247,7 @@ func mergeSourceFields(stored, found []model.SourceField, removed []string) []mo
 			found = append(found, old)
 		case i >= 0:
 			found[i].Type, found[i].Optional = cmp.Or(old.Type, found[i].Type), old.Optional
+			found[i].Read = old.Read
 		}
 	}
 	return found
@@ -258,6 +259,17 @@ func questions(source model.Source, found propose.Sample) (open []model.Problem)
 	}
 	if found.AmbiguousDate && source.DateFormat == "" {
 		open = append(open, model.Problem{At: "source.date_format", Code: "ambiguous_date", Message: "the sample's dates do not show whether the day or the month is first; enter a format such as dd/MM/yyyy"})
+	}
+	for i, f := range source.Fields {
+		at, args := fmt.Sprintf("source.fields.%d.read", i), map[string]string{"path": f.Path}
+		switch {
+		case f.Read == "" && slices.Contains(found.Undecided, f.Path):
+			message := fmt.Sprintf("the sample's columns have different notations, and %s does not show its own; choose it", f.Path)
+			open = append(open, model.Problem{At: at, Code: "ambiguous_column", Message: message, Args: args})
+		case f.Read != "" && slices.Contains(found.Deviating, f.Path):
+			message := fmt.Sprintf("%s has another notation than the sample's other columns, and is read with its own; check that this is no typing error", f.Path)
+			open = append(open, model.Problem{At: at, Code: "column_notation", Message: message, Args: args, Warning: true})
+		}
 	}
 	if found.Truncated {
 		open = append(open, model.Problem{At: "source.fields", Code: "fields_truncated", Message: "the sample has more fields than can be listed; remove those that you do not need from it", Warning: true})

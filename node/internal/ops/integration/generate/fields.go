@@ -51,6 +51,7 @@ func (g *generator) declareSource() {
 			if isNumber(o.typ) && g.m.Source.Decimal == "comma" && (g.m.Source.Query != nil || g.m.Source.QueryRows) {
 				o.notation = plain // a database returns its decimals as text with a point
 			}
+			o.read = g.fieldNotation(at+".read", o.typ, f.Read)
 			g.declare(p, origin{operand: o, optional: f.Optional})
 		}
 		g.sampled = g.sampled || !f.Optional

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/ops/integration/model"
+	filenotation "signalbox.internal/node/internal/payload/notation"
 	"signalbox.internal/odb"
 )
 
@@ -87,12 +88,13 @@ type generator struct {
 	grouped bool
 	sampled bool // source.fields lists more than the optional fields
 
-	columns  []string // that a table must have
-	demand   demand
-	usesRows bool
-	external bool // the mapping needs a connection or a dictionary
-	uses     []string
-	tests    []string
+	columns   []string              // that a table must have
+	notations []filenotation.Column // of the conversions so far
+	demand    demand
+	usesRows  bool
+	external  bool // the mapping needs a connection or a dictionary
+	uses      []string
+	tests     []string
 }
 
 func newGenerator(m model.Model) *generator {
@@ -146,10 +148,6 @@ func (g *generator) integrationCode() string {
 		o.set("uses", arrow("ctx", array(g.uses)))
 	}
 	return g.source("export const integration: " + g.importType("Integration") + " = " + o.String() + ";\n")
-}
-
-func notationOf(s model.Source) string {
-	return strings.Join(slices.DeleteFunc([]string{s.Decimal, s.DateFormat, s.Zone}, func(part string) bool { return part == "" }), ", ")
 }
 
 // dependOn adds a call that never runs. Promotion and the flow map find dependencies by such calls.

@@ -104,6 +104,9 @@ func (g *generator) readAll(s scope, at, text string) (operand, model.Path) {
 	g.demand.values = append(g.demand.values, g.withinRow(p))
 	value, isHL7 := o.operand, g.m.Source.Format == "hl7" && !o.added
 	value.label = strings.Join(namesOf(g.withinRow(p)), ".")
+	if !o.added {
+		value.fields = []model.Path{g.withinRow(p)}
+	}
 	from, rest := g.locate(s, p)
 	if lists := listsOf(rest); len(lists) > 0 {
 		function := "valuesAt"

@@ -161,6 +161,9 @@ func (g *generator) message() deferred {
 	}
 	return func() string {
 		o.option("expect", g.columns)
+		if columns := g.notationsCode(); columns != "" {
+			return g.call("message", o.String(), columns)
+		}
 		return g.call("message", o.String())
 	}
 }

@@ -113,6 +113,7 @@ func (g *generator) lookup(s scope, stepAt string, step model.Step, each model.P
 	for i, f := range l.Fields {
 		here := index(at+".fields", i)
 		field := operand{typ: cmp.Or(g.choice(here+".type", f.Type, types), "text"), notation: plain}
+		field.read = g.fieldNotation(here+".read", field.typ, f.Read)
 		g.declare(slices.Concat(p, g.path(here+".path", g.require(here+".path", f.Path))), origin{operand: field, added: true, optional: row.optional || f.Optional})
 	}
 	return func() string {

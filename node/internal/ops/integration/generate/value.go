@@ -31,6 +31,8 @@ type operand struct {
 	read     string // as in [model.Value]
 	constant string
 	computed bool // it is, or contains, a number that the integration writes with a decimal point
+
+	fields []model.Path // the source's fields whose unchanged text it can be
 }
 
 var empty = operand{code: "undefined"}
@@ -173,6 +175,9 @@ func (g *generator) alternatives(at string, options []operand, want string) (res
 		if converts {
 			o.code, result.typ, result.notation = g.convert(at, o, typ), typ, plain
 		}
+		if !converts {
+			result.fields = append(result.fields, o.fields...)
+		}
 		result.computed = result.computed || o.computed || converts && isNumber(typ)
 		g.checkConstant(at, want, o.constant)
 		codes = append(codes, o.code)
@@ -231,6 +236,7 @@ func (g *generator) converter(at string, o operand, f model.Field, c columns.Con
 	}
 	f.Value, c.Source, c.Plain = &v, g.m.Source, o.notation&fromSource == 0
 	conversion := columns.Convert(f, c)
+	g.noteNotation(o.fields, conversion)
 	var options object
 	for _, option := range conversion.Options {
 		options.set(option.Name, literal(option.Value))

@@ -64,6 +64,7 @@ type SourceField struct {
 	Path     string `json:"path"`
 	Type     string `json:"type,omitempty"`     // as in [Field]
 	Optional bool   `json:"optional,omitempty"` // a record may lack it
+	Read     string `json:"read,omitempty"`     // as in [Value], for each use of the field
 }
 
 // Query is a SQL query with named parameters.

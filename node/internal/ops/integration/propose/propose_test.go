@@ -64,12 +64,12 @@ func TestFormatAndCharset(t *testing.T) {
 
 func TestFields(t *testing.T) {
 	for _, c := range []struct{ format, records, want string }{
-		{"csv", `{"zip":"53111","version":"1.5","a":"4922812345","b":"007","paid":"81"},{"$unparsed":"x"}`, "[{zip text false} {version text false} {a text false} {b text false} {paid decimal false}]"},
-		{"json", `{"orderId":1,"a.b":true,"c":null,"d":"2027-03-01"},{"orderId":2,"c":{"e":"10:00"},"d":"2027-03-01T10:00:00Z"}`, `[{orderId integer false} {a\.b boolean true} {c.e time false} {d datetime false}]`},
-		{"xml", `{"l":{"p":"1"}},{"l":[{"p":{"@c":"EUR","#text":"2"}}]}`, "[{l[].p decimal false} {l[].p.@c text true}]"},
+		{"csv", `{"zip":"53111","version":"1.5","a":"4922812345","b":"007","paid":"81"},{"$unparsed":"x"}`, "[{zip text false } {version text false } {a text false } {b text false } {paid decimal false }]"},
+		{"json", `{"orderId":1,"a.b":true,"c":null,"d":"2027-03-01"},{"orderId":2,"c":{"e":"10:00"},"d":"2027-03-01T10:00:00Z"}`, `[{orderId integer false } {a\.b boolean true } {c.e time false } {d datetime false }]`},
+		{"xml", `{"l":{"p":"1"}},{"l":[{"p":{"@c":"EUR","#text":"2"}}]}`, "[{l[].p decimal false } {l[].p.@c text true }]"},
 		{
 			"hl7", `{"segments":[{"MSH":{"1":"|","7":"202703011000","10":"202703011000"}},{"PID":{"3":{"repeat":[["1","","H"],"2"]},"7":"19800102"}},{"PID":{"1":"2"}}]}`,
-			`[{MSH-7 datetime false} {MSH-10 text false} {PID[].PID-3\.1 text false} {PID[].PID-3\.3 text false} {PID[].PID-7 date false} {PID[].PID-1 text false}]`,
+			`[{MSH-7 datetime false } {MSH-10 text false } {PID[].PID-3\.1 text false } {PID[].PID-3\.3 text false } {PID[].PID-7 date false } {PID[].PID-1 text false }]`,
 		},
 	} {
 		expect(t, c.format, analyze(t, c.format, c.records).Fields, c.want)
@@ -82,11 +82,30 @@ func TestNotation(t *testing.T) {
 		`{"a":"1.249,50","version":"1.5","d":"01.03.2027 00:30"}`: "[comma false dd.MM.yyyy false]",
 		`{"a":"1.250","d":"01/03/2027"}`:                          "[ true  true]",
 		`{"a":"1,250","b":"0.250","d":"1/13/27"}`:                 "[point false MM/dd/yy false]",
-		`{"a":"1.000.000","d":"13/01/2027","e":"01/13/2027"}`:     "[comma false  true]",
+		`{"a":"1.000.000","d":"13/01/2027","e":"01/13/2027"}`:     "[comma false  false]",
+		`{"d":"13/01/2027"},{"d":"01/13/2027"}`:                   "[ false  true]",
 		`{"a":1.250,"d":"2027/03/01"}`:                            "[ false yyyy/MM/dd false]",
 	} {
 		s := analyze(t, "json", records)
 		expect(t, records, []any{s.Decimal, s.AmbiguousDecimal, s.DateFormat, s.AmbiguousDate}, want)
+	}
+}
+
+func TestNotationOfEachColumn(t *testing.T) {
+	for records, want := range map[string]string{
+		`{"lat":"52.52","fee":"12,50","tax":"1,00"},{"lat":"13.405","fee":"3","tax":"2"}`: "[comma  [point  ] []]",
+		`{"lat":"52.52","fee":"12,50","lon":"13.405","tax":"1,00"}`:                       "[comma  [point   ] [lon]]",
+		`{"lat":"52.52","fee":"12,50"}`:                                                   "[  [point comma] []]",
+		`{"fee":"12,50","sum":"1.000"},{"fee":"1.5","sum":"7"},{"fee":"2,5","sum":"8"}`:   "[comma  [ ] []]",
+		`{"from":"13/01/2027","to":"01/13/2027"}`:                                         "[  [dd/MM/yyyy MM/dd/yyyy] []]",
+		`{"from":"13.01.2027","to":"14/01/2027"}`:                                         "[ dd.MM.yyyy [ dd/MM/yyyy] []]",
+	} {
+		s := analyze(t, "csv", records)
+		var reads []string
+		for _, f := range s.Fields {
+			reads = append(reads, f.Read)
+		}
+		expect(t, records, []any{s.Decimal, s.DateFormat, reads, s.Undecided}, want)
 	}
 }
 
@@ -158,11 +177,11 @@ func TestRewrite(t *testing.T) {
 
 func TestNumbersInStrings(t *testing.T) {
 	const record = `{"a":"101","b":"12.50","c":1.5}`
-	expect(t, "json", analyze(t, "json", record).Fields, "[{a text false} {b text false} {c decimal false}]")
+	expect(t, "json", analyze(t, "json", record).Fields, "[{a text false } {b text false } {c decimal false }]")
 	rows, err := propose.Analyze([]json.RawMessage{[]byte(record)}, model.Source{Query: &model.Query{}})
-	expect(t, "query", []any{rows.Fields, err}, "[[{a text false} {b decimal false} {c decimal false}] <nil>]")
+	expect(t, "query", []any{rows.Fields, err}, "[[{a text false } {b decimal false } {c decimal false }] <nil>]")
 	cells := analyze(t, "xlsx", `{"sku":101,"price":1.25},{"sku":102,"price":1.125}`)
-	expect(t, "xlsx", []any{cells.Fields, cells.Decimal, cells.AmbiguousDecimal}, "[[{sku text false} {price decimal false}]  false]")
+	expect(t, "xlsx", []any{cells.Fields, cells.Decimal, cells.AmbiguousDecimal}, "[[{sku text false } {price decimal false }]  false]")
 }
 
 func TestSelectRecords(t *testing.T) {

@@ -1,7 +1,6 @@
 package propose
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -22,7 +21,10 @@ type Sample struct {
 	Decimal, DateFormat string
 	// The sample has values such as 1.250 or 01/02/2027, and neither it nor the source settles their meaning.
 	AmbiguousDecimal, AmbiguousDate bool
-	Truncated                       bool // it has more fields than are listed
+	// If the columns have different notations, Deviating lists the fields that got their own, and Undecided those that
+	// have only such values.
+	Deviating, Undecided []string
+	Truncated            bool // it has more fields than are listed
 }
 
 // Analyze finds the fields of records. An XML element or HL7 segment stays a list if source.Fields marks it as one.
@@ -50,24 +52,25 @@ func Analyze(records []json.RawMessage, source model.Source) (Sample, error) {
 		w.visit(parsed, nil, false)
 	}
 	sample := Sample{Examples: map[string][]string{}, Truncated: w.truncated}
-	typed := map[string][]string{}
-	for _, l := range w.leaves {
+	var numbers, dates []column
+	for i, l := range w.leaves {
 		field := model.SourceField{Path: l.path.String(), Type: l.typeIn(source.Format), Optional: l.optional}
-		typed[field.Type] = append(typed[field.Type], l.texts()...) // a target may convert text too
+		switch field.Type { // a target may convert text too
+		case "decimal":
+			numbers = append(numbers, column{field: i, texts: l.texts()})
+		case "date", "datetime":
+			dates = append(dates, column{field: i, texts: l.texts()})
+		}
 		if field.Type == "decimal" && l.isQuoted(source) {
 			field.Type, sample.NumericText = "text", append(sample.NumericText, field.Path)
 		}
 		sample.Fields, sample.Examples[field.Path] = append(sample.Fields, field), l.examples()
 	}
 	sample.Lists = listsIn(sample.Fields)
-	sample.Decimal = decimalMark(typed["decimal"])
-	sample.AmbiguousDecimal = cmp.Or(sample.Decimal, source.Decimal) == "" && slices.ContainsFunc(typed["decimal"], ambiguousNumber.MatchString)
-	dates := slices.Concat(typed["date"], typed["datetime"])
-	sample.DateFormat = dateFormat(dates)
-	sample.AmbiguousDate = cmp.Or(sample.DateFormat, source.DateFormat) == "" && slices.ContainsFunc(dates, localDate.MatchString)
-	if source.Query != nil { // a database returns plain notation
-		sample.Decimal, sample.AmbiguousDecimal = "", false
+	if source.Query == nil { // a database returns plain notation
+		sample.Decimal, sample.AmbiguousDecimal = sample.findNotation(numbers, source.Decimal, decimalMark, ambiguousNumber)
 	}
+	sample.DateFormat, sample.AmbiguousDate = sample.findNotation(dates, source.DateFormat, dateFormat, localDate)
 	return sample, nil
 }
 

@@ -3,6 +3,7 @@ import { type Blob, blobs, type Mail } from "@signalbox/sdk";
 import { shown } from "./confidential";
 import { requireOneSpelling } from "./convertpaths";
 import { Invalid, ShapeChanged } from "./errors";
+import { type ColumnNotation, type NotationCheck, notationCheck } from "./notation";
 import type { Batch, Data, RunInfo, Source } from "./types";
 
 /** How a message is split into records. The settings are those of `source` in integration.yaml. */
@@ -69,15 +70,21 @@ function checkColumns(columns: readonly string[] | undefined, expected: readonly
   return new ShapeChanged(missing, `the input has no column ${list(missing)}; its columns are ${shown(list(columns))}; correct the input, or edit the integration`);
 }
 
+/** Returns the arguments with which the node reads a blob. */
+function inputOf(blob: Blob, options: MessageOptions): { blob: Blob } & MessageOptions {
+  const { expect: _, attachments: __, format = "json", ...settings } = options;
+  const charset = settings.charset ?? /;\s*charset="?([\w-]+)/i.exec(blob.type)?.[1];
+  return { ...settings, blob, format, ...(charset !== undefined && { charset }) };
+}
+
 function* read(run: RunInfo, blob: Blob, options: MessageOptions): Iterable<Batch> {
-  const { expect = [], attachments: _, format = "json", ...settings } = options;
+  const { expect = [], format = "json" } = options;
   const named = blob.name === "" ? {} : { file: blob.name };
   if (format === "bytes") {
     yield { records: [{ content: blob, size: blob.size }], ...named };
     return;
   }
-  const charset = settings.charset ?? /;\s*charset="?([\w-]+)/i.exec(blob.type)?.[1];
-  run.records.open({ ...settings, blob, format, charset });
+  run.records.open(inputOf(blob, options));
   let count = 0;
   for (let batch = run.records.next(); batch !== null; batch = run.records.next()) {
     count += batch.records.length;
@@ -101,31 +108,41 @@ function* atLeast(minimum: number, batches: Iterable<Batch>): Iterable<Batch> {
   yield* held;
 }
 
-function* readAttachments(run: RunInfo, mail: Mail, pattern: string, options: MessageOptions): Iterable<Batch> {
+/** Checks the notation of all files before it returns the first record. */
+function* readFiles(run: RunInfo, files: Blob[], options: MessageOptions, checkNotation: NotationCheck): Iterable<Batch> {
+  if (options.format !== "bytes") for (const blob of files) checkNotation(run, inputOf(blob, options), blob.name);
+  for (const blob of files) yield* read(run, blob, options);
+}
+
+function selectAttachments(run: RunInfo, mail: Mail, pattern: string): Blob[] {
   const selected = mail.attachments.filter(({ name }) => run.records.matches(pattern, name));
   const damaged = selected.find((one) => one.damaged)?.name ?? mail.defects?.find((one) => one.damaged)?.message;
   if (damaged !== undefined) throw new Invalid(`the mail is damaged (${shown(damaged)}); ask its sender for a new one`);
-  if (selected.length === 0) yield { records: [], skipped: 1 };
-  for (const { blob, name } of selected) yield* read(run, { ...blob, name }, options);
+  return selected.map(({ blob, name }) => ({ ...blob, name }));
 }
 
-/** Reads the input: a blob, text, or what the channel has parsed. */
-export function message({ base64 = false, minRecords = 0, ...options }: MessageOptions = {}): Source {
+/** Reads the input: a blob, text, or what the channel has parsed. It fails if the input contradicts `notations`. */
+export function message({ base64 = false, minRecords = 0, ...options }: MessageOptions = {}, notations?: readonly ColumnNotation[]): Source {
   const { format = "json", attachments, expect = [] } = options;
+  const checkNotation = notationCheck(notations);
   const check = (records: Data[]): ShapeChanged | undefined =>
     expect.length === 0 ? undefined : records.map((record) => checkColumns(Object.keys(record ?? {}), expect)).find(Boolean);
   function* source(run: RunInfo, input: Data): Iterable<Batch> {
     if (blobs.is(input)) {
-      yield* minRecords > 0 && !run.preview ? atLeast(minRecords, read(run, input, options)) : read(run, input, options);
+      const batches = readFiles(run, [input], options, checkNotation);
+      yield* minRecords > 0 && !run.preview ? atLeast(minRecords, batches) : batches;
     } else if (attachments && Array.isArray(input?.attachments)) {
-      yield* readAttachments(run, input, attachments, options);
+      const files = selectAttachments(run, input, attachments);
+      if (files.length === 0) yield { records: [], skipped: 1 };
+      yield* readFiles(run, files, options, checkNotation);
     } else if (typeof input === "string" && (base64 || format === "bytes" || format === "xlsx")) {
-      yield* read(run, blobs.from({ base64: input }), options);
+      yield* readFiles(run, [blobs.from({ base64: input })], options, checkNotation);
     } else if (typeof input === "string" && format !== "json" && format !== "text") {
-      yield* read(run, blobs.from(input), { ...options, charset: "utf-8" });
+      yield* readFiles(run, [blobs.from(input)], { ...options, charset: "utf-8" }, checkNotation);
     } else {
       if (!run.preview) run.records.checkInput();
       const all = select(run, input, options);
+      if (all.length > 1) checkNotation(run, { format: "json", records: options.records }, "");
       for (let i = 0; i < all.length; i += batchSize) {
         const records = asObjects(all.slice(i, i + batchSize), format);
         yield { records, changed: check(records) };

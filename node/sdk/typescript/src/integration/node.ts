@@ -1,5 +1,6 @@
 // The node's operations for integrations.
 import type { Begun, Ledger } from "./ledger";
+import type { ColumnNotation, Mismatch } from "./notation";
 import type { Batch } from "./types";
 
 interface Engine {
@@ -19,6 +20,9 @@ export const checkTable = (args: object): string => (host("integration.checkTabl
 
 /** Returns postgres, mysql, sqlite, oracle or sqlserver, without connecting. */
 export const dialectOf = (connection: string): string => (host("sql.dialect", { connection }) as { dialect: string }).dialect;
+
+/** Returns the columns that the running package's integration.yaml reads as numbers or dates. */
+export const declaredNotations = (): ColumnNotation[] => (host("integration.notations", {}) as ColumnNotation[] | null) ?? [];
 
 /** Consecutive members of one group. A large group does not fit into memory. */
 export interface GroupPart {
@@ -43,6 +47,11 @@ export class Records {
   /** Fails if parsing the call's JSON input has dropped a value, because its key is repeated. */
   checkInput(): void {
     host("records.checkInput", {});
+  }
+
+  /** Reads ahead in a blob, or else in the call's input, until each column has shown its notation. */
+  checkNotation(input: object, columns: readonly ColumnNotation[]): Mismatch | null {
+    return host("records.checkNotation", { session: this.#session, args: { input, columns } }) as Mismatch | null;
   }
 
   matches(pattern: string, name: string): boolean {

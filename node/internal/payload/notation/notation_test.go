@@ -1,0 +1,149 @@
+package notation_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"strings"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/payload/notation"
+)
+
+func TestEvidence(t *testing.T) {
+	t.Parallel()
+	for read, byEvidence := range map[string]map[notation.Evidence][]string{
+		"comma": {
+			notation.None:       {"", "7", "1 000", "zwölf", "1.2.3", "5.", "01.03.2027"},
+			notation.Ambiguous:  {"3.125", "3,125", "-13.405"},
+			notation.Configured: {"12,50", "1.249,00", "1.000.000", "0,125", "1 249,5", "12,5-", "4,00638E+12"},
+			notation.Other:      {"12.50", "1,249.00", "1,000,000", "0.125", "1234.567"},
+		},
+		"point": {notation.Configured: {"12.50"}, notation.Other: {"12,50"}, notation.Ambiguous: {"1,250"}},
+		"dd/MM/yyyy": {
+			notation.None:       {"", "03/03/2027", "2027-03-04", "15/15/2027", "soon"},
+			notation.Ambiguous:  {"03/04/2027", "3/4/2027 10:00"},
+			notation.Configured: {"15/03/2027", "15/3/2027 10:00"},
+			notation.Other:      {"03/15/2027", "15.03.2027", "03.03.2027", "03/04/27"},
+		},
+		"MM/dd/yy HH:mm": {notation.Configured: {"03/15/27 10:00"}, notation.Other: {"15/03/27 10:00"}},
+		"ddMMyyyy":       {notation.Configured: {"15032027"}, notation.Other: {"03152027"}, notation.Ambiguous: {"03042027"}},
+	} {
+		for want, values := range byEvidence {
+			for _, value := range values {
+				if got := notation.ClassifierOf(read)(value); got != want {
+					t.Errorf("%s, %q: got the evidence %d; want %d", read, value, got, want)
+				}
+			}
+		}
+	}
+	for _, read := range []string{"", "unknown", "auto", "unix", "hl7", "yyyy/MM/dd", "dd-MMM-yyyy", "MMM d, yyyy"} {
+		if notation.ClassifierOf(read) != nil {
+			t.Errorf("%q is checked, although it cannot be mistaken", read)
+		}
+	}
+}
+
+// row has the columns 0, 1 and so on. A cell that starts with # is a number without a notation.
+type row []string
+
+func (r row) Visit(path []string, visit func(any)) {
+	i, _ := strconv.Atoi(path[0])
+	for cell := range strings.SplitSeq(r[i], "+") {
+		if number, ok := strings.CutPrefix(cell, "#"); ok {
+			visit(json.Number(number))
+		} else {
+			visit(cell)
+		}
+	}
+}
+
+// conflicts returns the conflicting columns of a table whose rows are separated by spaces, and how many it needed.
+func conflicts(reads []string, table string) (names string, read int) {
+	var columns []notation.Column
+	for i, one := range reads {
+		columns = append(columns, notation.Column{Path: []string{strconv.Itoa(i)}, Read: one})
+	}
+	check := notation.NewCheck(columns)
+	for line := range strings.FieldsSeq(table) {
+		if check.Done() {
+			break
+		}
+		read++
+		check.Add(notation.Position{Record: read, Line: 1}, row(strings.Split(line, ";")))
+	}
+	for _, conflict := range check.Conflicts() {
+		names += conflict.Path[0]
+	}
+	return names, read
+}
+
+func TestConflicts(t *testing.T) {
+	t.Parallel()
+	number, numbers, invoice := []string{"comma"}, []string{"comma", "comma", "comma"}, []string{"dd/MM/yyyy", "comma"}
+	for name, c := range map[string]struct {
+		reads       []string
+		table, want string
+		read        int
+	}{
+		"two values":                 {number, "3.125 12.50 7 0.5", "0", 4},
+		"one typing error":           {number, "3.125 12.50 7", "", 3},
+		"confirmed late":             {number, "12.50 0.5 7 1,5 2.5", "", 4},
+		"two values of one record":   {number, "3.125 12.50+0.5", "", 2},
+		"number cells":               {number, "12.50 0.5 #1.5 7", "", 3},
+		"integer cells":              {number, "#3125 12.50 0.5", "0", 3},
+		"one of several columns":     {numbers, "1,5;52.52;1 2,5;9.5;2", "1", 2},
+		"short file":                 {invoice, "03/04/2027;7 03/15/2027;8 03/03/2027;3.125 03/03/2027;12.50", "01", 4},
+		"one mistyped record":        {invoice, "03/04/2027;3.125 03/15/2027;12.50", "", 2},
+		"nothing would be misread":   {invoice, "03/15/2027;8 03/03/2027;12.50", "", 2},
+		"errors beside confirmation": {numbers, "1,5;1.000;1 2;1.5;2 3;4;2.5", "", 3},
+		"every column confirmed":     {invoice, "15/03/2027;1 01/02/2027;2,5 03/15/2027;1.5 03/16/2027;2.5", "", 2},
+	} {
+		if got, read := conflicts(c.reads, c.table); got != c.want || read != c.read {
+			t.Errorf("%s: got the columns %q after %d rows; want %q after %d", name, got, read, c.want, c.read)
+		}
+	}
+}
+
+// A file in the configured notation passes with any one typing error. In the other one, it fails once two values show that.
+func TestGeneratedFiles(t *testing.T) {
+	t.Parallel()
+	random := testkit.Rand(t)
+	for range 500 {
+		var own, other []string
+		shown := 0
+		for range 1 + random.IntN(6) {
+			day, month := 1+random.IntN(28), 1+random.IntN(12)
+			own = append(own, fmt.Sprintf("%02d/%02d/2027", day, month))
+			other = append(other, fmt.Sprintf("%02d/%02d/2027", month, day))
+			if day > 12 {
+				shown++
+			}
+		}
+		own[random.IntN(len(own))] = "03/15/2027"
+		if got, _ := conflicts([]string{"dd/MM/yyyy"}, strings.Join(own, " ")); got != "" {
+			t.Fatalf("%v fails because of one typing error", own)
+		}
+		if got, _ := conflicts([]string{"dd/MM/yyyy"}, strings.Join(other, " ")); (got != "") != (shown >= 2) {
+			t.Fatalf("%v: got the columns %q with %d days above 12", other, got, shown)
+		}
+	}
+}
+
+// FuzzClassifier checks that the two notations of a pair draw opposite conclusions.
+func FuzzClassifier(f *testing.F) {
+	for _, seed := range []string{"3.125", "1.249,00", "−1'000.5e3", "03/15/2027", "15/03/2027 10:00"} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, value string) {
+		for read, opposite := range map[string]string{"comma": "point", "dd/MM/yyyy": "MM/dd/yyyy"} {
+			if notation.ClassifierOf(read)(value) == notation.Configured && notation.ClassifierOf(opposite)(value) != notation.Other {
+				t.Errorf("%q confirms %s, but does not contradict %s", value, read, opposite)
+			}
+		}
+		if classify := notation.ClassifierOf(value); classify != nil {
+			classify("03/04/2027")
+		}
+	})
+}

@@ -1,0 +1,104 @@
+package recordops
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+
+	"signalbox.internal/node/internal/payload/notation"
+	"signalbox.internal/node/internal/payload/records"
+)
+
+type notationArgs struct {
+	// Input is read as by records.open. Without a blob, it is the call's JSON input.
+	Input   openArgs          `json:"input"`
+	Columns []notation.Column `json:"columns"`
+}
+
+// mismatch is a file with columns in another notation.
+type mismatch struct {
+	File      string              `json:"file,omitempty"` // of an archive
+	Conflicts []notation.Conflict `json:"conflicts"`
+}
+
+// checkNotation returns the first file of an input that has another notation, or null. It reads each file only until
+// all columns have shown the configured one.
+func (s *session) checkNotation(ctx context.Context, a notationArgs) (any, error) {
+	content := io.NewSectionReader(bytes.NewReader(s.input), 0, int64(len(s.input)))
+	if a.Input.Blob.ID != "" {
+		var err error
+		if content, err = s.blobs.Open(a.Input.Blob); err != nil {
+			return nil, err
+		}
+	}
+	source, options, err := s.sourceOf(content, a.Input)
+	if err != nil {
+		return nil, err
+	}
+	found, err := findMismatch(ctx, source, options, a)
+	if found != nil {
+		return found, nil
+	}
+	if ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+	if _, unavailable := errors.AsType[*records.ReadError](err); unavailable {
+		return nil, readError(err)
+	}
+	// The run reports invalid content when it reaches it.
+	return json.RawMessage("null"), nil
+}
+
+func findMismatch(ctx context.Context, source records.Source, options records.Options, a notationArgs) (*mismatch, error) {
+	file, err := records.Open(ctx, source, options)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	for {
+		d, err := file.Next()
+		if err != nil {
+			return nil, err
+		}
+		check := notation.NewCheck(a.Columns)
+		err = examine(ctx, d, check, a.Input.SkipLast)
+		if _, unavailable := errors.AsType[*records.ReadError](err); unavailable || ctx.Err() != nil {
+			return nil, err
+		}
+		// The records before damaged content would be written, so their evidence counts.
+		if conflicts := check.Conflicts(); conflicts != nil {
+			return &mismatch{File: d.Entry, Conflicts: conflicts}, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+}
+
+// examine passes the records of a document to a check, except for the lines below its table.
+func examine(ctx context.Context, d records.Document, check *notation.Check, skipLast int) error {
+	var held []records.Record
+	var current recordValues
+	for number := 1; !check.Done(); number++ {
+		record, err := d.Next()
+		if err == io.EOF { //nolint:errorlint // a wrapped one means a truncated file
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		if number%batchRecords == 0 && ctx.Err() != nil {
+			return ctx.Err()
+		}
+		held = append(held, record)
+		if len(held) <= skipLast {
+			continue
+		}
+		current.set(d.Format, held[0].Value)
+		check.Add(notation.Position{Record: number, Line: held[0].Line}, &current)
+		held = held[:copy(held, held[1:])]
+	}
+	return nil
+}
