@@ -40,6 +40,7 @@ const (
 	ConditionRejectedRequests    = "rejected_requests"    // kind channel; the value is a percentage
 	ConditionSignInReused        = "sign_in_reused"       // kind account: a renewal secret was used twice
 	ConditionReadingsLost        = "readings_lost"        // kind channel
+	ConditionMessagesLost        = "messages_lost"        // kind channel
 	ConditionReadingsDegraded    = "readings_degraded"    // kind channel
 	ConditionUnknownOutcome      = "unknown_outcome"      // kind service or cluster: the number of operations to settle
 	ConditionInputChanged        = "input_changed"        // kind service: an integration's input lacks expected fields

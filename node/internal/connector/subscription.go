@@ -16,6 +16,10 @@ type Subscription struct {
 	// Cursor is the channel's durable position. It is nil unless the link requires a single
 	// consumer; see [Singleton].
 	Cursor Cursor
+	// Shared is the same cursor for sources that consume on several nodes. It can be nil.
+	Shared SharedCursor
+	// OnGap receives the reports of [Subscription.ReportGap]. It can be nil.
+	OnGap func(reason string)
 	// Left reports whether a node was removed from this cluster. It can be nil.
 	Left func(node string) bool
 	// Now is the cluster's clock. It can be nil; see [Subscription.ClusterTime].
@@ -35,6 +39,14 @@ func (s Subscription) ClusterTime() time.Time {
 	return s.Now()
 }
 
+// ReportGap reports that the channel may have missed messages, for example because the remote system
+// has forgotten its position. reason says what happened and what to try. It does not block.
+func (s Subscription) ReportGap(reason string) {
+	if s.OnGap != nil {
+		s.OnGap(reason)
+	}
+}
+
 // Singleton is a [Receiver] whose remote system cannot share some channels among consumers.
 type Singleton interface {
 	// SingleConsumer reports whether only one node at a time may consume the channel. It does
@@ -50,6 +62,19 @@ type Cursor interface {
 	// Save stores entries, all or none, and deletes those with an empty value. It fails once
 	// another node has taken over the channel.
 	Save(ctx context.Context, entries map[string][]byte) error
+}
+
+// SharedCursor gives every node access to single entries of a channel's [Cursor]. Its methods are
+// safe for concurrent use.
+type SharedCursor interface {
+	// Get returns an entry, or nil if there is none.
+	Get(ctx context.Context, key string) ([]byte, error)
+	// Update replaces an entry with the result of change, which gets the current value. It calls
+	// change again if another node may have written meanwhile. An unchanged value is not written.
+	Update(ctx context.Context, key string, change func(stored []byte) ([]byte, error)) error
+	// Upgraded reports whether an earlier release may have run the channel. A missing entry then
+	// does not prove a first start.
+	Upgraded(ctx context.Context) (bool, error)
 }
 
 // Prober is a [Source] that can verify that it still receives messages. The runner calls Probe

@@ -8,7 +8,7 @@ export type Subject = Pick<Finding, 'condition' | 'kind' | 'name' | 'message' | 
 export const conditions = [
   'connection_down', 'connection_missing', 'node_down', 'node_drained', 'error_rate', 'unresolved', 'job_failed', 'job_late', 'backlog',
   'channel_silent', 'channel_down', 'certificate', 'disk', 'backup_age', 'backup_failed', 'odb', 'redis', 'inactive',
-  'credentials_rejected', 'latency', 'rejected_requests', 'sign_in_reused', 'unknown_outcome', 'paused', 'readings_lost', 'readings_degraded', 'input_changed',
+  'credentials_rejected', 'latency', 'rejected_requests', 'sign_in_reused', 'unknown_outcome', 'paused', 'messages_lost', 'readings_lost', 'readings_degraded', 'input_changed',
   'workflow_parked', 'workflow_paused', 'workflow_overdue', 'upgrade_failed',
 ] as const
 

@@ -98,6 +98,7 @@ export const alerts = {
   'alerts.when.paused': 'Der Cluster ist nach einer Wiederherstellung oder Datenrettung pausiert',
   'alerts.when.readings_degraded': 'Ein Kanal hat ein Problem mit seinem Gerät oder Puffer',
   'alerts.when.readings_lost': 'Ein Kanal verliert Messwerte eines Geräts',
+  'alerts.when.messages_lost': 'Einem Kanal fehlen möglicherweise Nachrichten seiner Quelle',
   'alerts.when.redis': 'Redis ist nicht verfügbar',
   'alerts.when.rejected_requests': 'Ein Kanal weist mindestens {n} % der Anfragen ab',
   'alerts.when.sign_in_reused': 'Ein Erneuerungsgeheimnis wird zweimal verwendet',

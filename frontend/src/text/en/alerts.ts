@@ -97,6 +97,7 @@ export const alerts = {
   'alerts.when.paused': 'The cluster is paused after a restore or salvage',
   'alerts.when.readings_degraded': 'A channel has a problem with its device or buffer',
   'alerts.when.readings_lost': 'A channel loses readings of a device',
+  'alerts.when.messages_lost': 'A channel may have missed messages of its source',
   'alerts.when.redis': 'Redis is unavailable',
   'alerts.when.rejected_requests': 'A channel rejects at least {n}% of requests',
   'alerts.when.sign_in_reused': 'A renewal secret is used twice',

@@ -75,6 +75,7 @@ func (e *evaluation) observeChannels() {
 		if !ok {
 			continue
 		}
+		e.observeLostMessages(name, all)
 		e.observeDegradedReadings(name, spec.Connection, all)
 		if d, _ := e.snap.Get("channel", name); e.snap.ChannelControls()[d.ID].Paused {
 			continue

@@ -87,7 +87,7 @@ func rejectsCalls(c outgoing.Health) bool { return c.State == outgoing.Down || c
 
 func isIdle(c consumer.Observation) bool {
 	hasBacklog := c.Backlog != nil && c.Backlog.Messages > 0
-	return c.State == api.ChannelUp && c.InFlight+c.Waiting+c.Dead+len(c.Stuck)+len(c.Gaps)+len(c.Degraded) == 0 && c.SilentSince.IsZero() && !hasBacklog
+	return c.State == api.ChannelUp && c.InFlight+c.Waiting+c.Dead+len(c.Stuck)+len(c.Gaps)+len(c.SourceGaps)+len(c.Degraded) == 0 && c.SilentSince.IsZero() && !hasBacklog
 }
 
 // conditions returns those to which the report may have contributed a finding, except the
@@ -109,6 +109,7 @@ func (r report) conditions() []string {
 	for _, c := range r.Channels {
 		add(c.Failure != "", api.ConditionChannelDown)
 		add(len(c.Gaps) > 0, api.ConditionReadingsLost)
+		add(len(c.SourceGaps) > 0, api.ConditionMessagesLost)
 		add(len(c.Degraded) > 0, api.ConditionReadingsDegraded)
 		add(c.Backlog != nil, api.ConditionBacklog)
 		add(!c.SilentSince.IsZero(), api.ConditionChannelSilent)

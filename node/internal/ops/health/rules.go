@@ -36,6 +36,7 @@ func builtIn() []api.AlertRule {
 		{Condition: api.ConditionWorkflowOverdue, Severity: warning, ForSeconds: 60},
 		{Condition: api.ConditionWorkflowPaused, Severity: warning, ForSeconds: 300},
 		{Condition: api.ConditionInputChanged, Severity: warning},
+		{Condition: api.ConditionMessagesLost, Severity: warning},
 		{Condition: api.ConditionReadingsLost, Severity: warning},
 		{Condition: api.ConditionReadingsDegraded, Severity: warning, ForSeconds: 60},
 		{Condition: api.ConditionBacklog, Severity: warning, ForSeconds: 300, Threshold: 1000, Unit: "messages"},

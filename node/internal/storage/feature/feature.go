@@ -26,6 +26,8 @@ const (
 	DurableMessages = "durable messages"
 	// MovedMessages is support for moving stored messages from one queue to another.
 	MovedMessages = "moving stored messages"
+	// StoredPositions is support for remembering in the ODB what a broker can forget about a channel.
+	StoredPositions = "stored broker positions"
 	// Origins is support for recording what a promotion sent, in the transaction of its revision.
 	Origins = "the record of promotions"
 	// TimeSteps is support for stepping the time of a replicated ODB together with its deadlines.
@@ -51,7 +53,7 @@ const (
 )
 
 // capabilities lists the features that cannot be derived from the fields of definitions.
-var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, modbusBitsAndStrings, hl7Batches, DurableMessages, MovedMessages, Origins, TimeSteps, Outcomes, MergedIDs, Workflows, ReplicaComparison, supportRole, secondFactor, scheduledMute, integrations, zatoServices}
+var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, modbusBitsAndStrings, hl7Batches, DurableMessages, MovedMessages, StoredPositions, Origins, TimeSteps, Outcomes, MergedIDs, Workflows, ReplicaComparison, supportRole, secondFactor, scheduledMute, integrations, zatoServices}
 
 // baselineText lists, one per line, the features of the releases that predate [Announce]. It never
 // changes.

@@ -95,6 +95,8 @@ type Config struct {
 	// Cursors stores the positions of sources and, for expect_every, the time of the last message.
 	// It requires Leases.
 	Cursors odb.Cursors
+	// PredatesPositions implements [connector.SharedCursor.Upgraded]; nil means that no channel does.
+	PredatesPositions func(ctx context.Context, channel odb.Definition) (bool, error)
 	// Members returns the names of all nodes; ok is false while they are unknown. It can be nil.
 	Members func() (names []string, ok bool)
 	// NodeRemoved reports whether a node was removed from the cluster. It can be nil.

@@ -215,7 +215,7 @@ func (m *Manager) Problems() []odb.Problem {
 	var all []odb.Problem
 	members, known := m.members()
 	for _, cr := range runners {
-		reasons := slices.Concat(cr.problemReasons(), cr.stuckReasons(), cr.pgpReasons())
+		reasons := slices.Concat(cr.problemReasons(), cr.stuckReasons(), cr.gapReasons(), cr.pgpReasons())
 		if cr.poller != nil {
 			reasons = slices.Concat(reasons, cr.poller.problemReasons(), cr.pollerProblems())
 		}

@@ -113,6 +113,7 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 		}
 		rules.TempDir = m.cfg.TempDir
 		next[d.Name] = newChannelRunner(m, d, version, timeoutsOf(d.S, from.S), rules)
+		next[d.Name].inheritGaps(m.started)
 		next[d.Name].configureListener()
 		next[d.Name].configurePoller()
 		next[d.Name].holdForPause(checkResumed(snap, d))

@@ -21,6 +21,8 @@ type Observation struct {
 	DeadError   string    `json:"dead_error,omitempty"`  // of the newest one
 	NeedsODB    *bool     `json:"needs_odb,omitempty"`   // absent from older nodes; see BlockedByODB
 
+	SourceGaps []Gap `json:"source_gaps,omitempty"` // the same on each node that has loaded them
+
 	Gaps     []readings.Gap `json:"gaps,omitempty"`
 	Degraded []string       `json:"degraded,omitempty"` // problems of the device or buffer that do not stop delivery
 }
@@ -55,7 +57,7 @@ func (m *Manager) Observe() []Observation {
 	runners := m.activeRunners()
 	all := make([]Observation, len(runners))
 	for i, cr := range runners {
-		o := Observation{ChannelStatus: cr.status(), Stuck: cr.stuckReasons()}
+		o := Observation{ChannelStatus: cr.status(), Stuck: cr.stuckReasons(), SourceGaps: cr.gaps.recent(m.cfg.Now())}
 		cr.applyStandbyFromSource(&o.ChannelStatus)
 		if cr.overdueReason() != "" {
 			o.SilentSince = cr.arrivals.silentSince.get()

@@ -57,6 +57,7 @@ type channelRunner struct {
 
 	fileListing chan struct{} // admits one listing of files at a time
 
+	gaps       *gapLog // shared by all versions of the channel
 	progress   progressTracker
 	arrivals   arrivalTracker
 	deadStreak deadLetterStreak
@@ -87,7 +88,7 @@ func newChannelRunner(m *Manager, d odb.Named[*odb.ChannelSpec], version [sha256
 		m: m, channel: d, version: version, timeouts: timeouts, rules: rules, log: m.log.With("channel", d.Name), counters: m.metrics.countersFor(d.Name),
 		stopped: stopped, stop: stop, done: make(chan struct{}), deadListStale: make(chan struct{}, 1), measureNow: make(chan struct{}, 1),
 		arrivals: arrivalTracker{needsSync: make(chan struct{}, 1)}, fileListing: make(chan struct{}, 1), input: m.cfg.Connections.Input(d.S.Transport),
-		waiting: map[*processor]waitCause{}, state: api.ChannelDown, reason: reasonConnecting, since: m.cfg.Now(),
+		gaps: newGapLog(), waiting: map[*processor]waitCause{}, state: api.ChannelDown, reason: reasonConnecting, since: m.cfg.Now(),
 	}
 }
 
@@ -154,6 +155,7 @@ func (cr *channelRunner) run(ctx, callCtx context.Context, predecessors []predec
 	if cr.channel.S.ExpectEvery > 0 {
 		checks.Go(func() { cr.watchArrivals(ctx) })
 	}
+	defer cr.trackGaps(ctx)()
 	consume := cr.consumeInRole
 	if cr.poller != nil {
 		consume = func(ctx, callCtx context.Context) { cr.pollAndDeliver(ctx, callCtx, predecessors) }
