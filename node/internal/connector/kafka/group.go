@@ -25,10 +25,10 @@ func balancer(name string) kgo.GroupBalancer {
 	return kgo.CooperativeStickyBalancer()
 }
 
-// adjustStart positions the assigned partitions that have no committed offset. One that was added
-// after the source started is read from its oldest record.
+// adjustStart positions the assigned partitions: at the group's offset, else at the stored one, and
+// always within the log.
 func (s *source) adjustStart(ctx context.Context, fetched map[string]map[int32]kgo.Offset) (map[string]map[int32]kgo.Offset, error) {
-	oldest := s.oldestOffsets(ctx, fetched)
+	oldest, ends := s.logBounds(ctx, fetched)
 	if err := ctx.Err(); err != nil { // the assignment has ended
 		return nil, err
 	}
@@ -36,15 +36,18 @@ func (s *source) adjustStart(ctx context.Context, fetched map[string]map[int32]k
 	defer s.mu.Unlock()
 	for topic, partitions := range fetched {
 		for number, offset := range partitions {
-			id := partitionID{topic, number}
-			p := s.partition(id)
+			p := s.partition(partitionID{topic, number})
+			p.end = s.starts[p.id]
 			if committed := offset.EpochOffset().Offset; committed >= 0 {
 				p.end, p.committed = committed, committed
-			} else if start, ok := s.starts[id]; ok {
-				partitions[number] = kgo.NewOffset().At(start)
-				p.end = start
 			}
-			s.skipTo(p, oldest[id])
+			s.moveIntoLog(p, oldest, ends)
+			switch {
+			case p.end == oldestRecord:
+				partitions[number] = kgo.NewOffset().AtStart()
+			case p.end != p.committed:
+				partitions[number] = kgo.NewOffset().At(p.end)
+			}
 		}
 	}
 	return fetched, nil
@@ -171,7 +174,7 @@ func (s *source) commitWith(ctx context.Context, cl *kgo.Client, partitions []*p
 	changed, request := map[*partition]int64{}, map[string]map[int32]kgo.EpochOffset{}
 	s.mu.Lock()
 	for _, p := range partitions {
-		if position := p.position(); position != p.committed && s.assigned[p.id] == p {
+		if position := p.position(); position >= 0 && position != p.committed && s.assigned[p.id] == p {
 			if request[p.id.topic] == nil {
 				request[p.id.topic] = map[int32]kgo.EpochOffset{}
 			}

@@ -9,7 +9,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/odb"
 )
@@ -45,7 +44,7 @@ func TestSchemaRegistryPrefix(t *testing.T) {
 		snapshot := connectortest.Snapshot(t, connectortest.Specs{"channel/" + body: text(spec{
 			"transport": "kafka", "connection": "broker", "service": "any", "body": body, "kafka": spec{"topics": []string{topic}, "from": "oldest"},
 		})})
-		s, release, err := b.Receive(t.Context(), connector.Subscription{Named: odb.Each[*odb.ChannelSpec](snapshot)[0]})
+		s, release, err := b.Receive(t.Context(), new(connectortest.ChannelState).Subscription(odb.Each[*odb.ChannelSpec](snapshot)[0]))
 		check(t, err)
 		t.Cleanup(func() { _ = s.Close(); release() })
 		for _, want := range []string{first, "<nil> " + avro, "<nil> \x00", `<nil>     "a"`} {

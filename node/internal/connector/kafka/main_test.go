@@ -181,12 +181,18 @@ func (c closedOnce) Close() error { return c.close() }
 // receive starts a source with some of kafka's settings replaced.
 func receive(t testing.TB, b *connectortest.Box, settings spec) (source, error) {
 	t.Helper()
+	return receiveAs(t, b, group, new(connectortest.ChannelState), settings)
+}
+
+// receiveAs is receive for a channel with a name and a state in the ODB.
+func receiveAs(t testing.TB, b *connectortest.Box, name string, state *connectortest.ChannelState, settings spec) (source, error) {
+	t.Helper()
 	k := spec{"topics": []string{topic}, "from": "oldest", "commit_every": "10ms", "session_timeout": "3s"}
 	maps.Copy(k, settings)
 	snapshot := connectortest.Snapshot(t, connectortest.Specs{
-		"channel/" + group: text(spec{"transport": "kafka", "connection": "broker", "service": "any", "kafka": k}),
+		"channel/" + name: text(spec{"transport": "kafka", "connection": "broker", "service": "any", "kafka": k}),
 	})
-	s, release, err := b.Receive(t.Context(), connector.Subscription{Named: odb.Each[*odb.ChannelSpec](snapshot)[0]})
+	s, release, err := b.Receive(t.Context(), state.Subscription(odb.Each[*odb.ChannelSpec](snapshot)[0]))
 	if err != nil {
 		return nil, err
 	}

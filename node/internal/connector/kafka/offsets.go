@@ -24,11 +24,27 @@ func (p partitionID) String() string {
 // offsets holds one offset for each partition.
 type offsets map[partitionID]int64
 
-// The timestamps that ask for the ends of a partition.
+// boundary is an end of a partition.
+type boundary int
+
 const (
-	logEnd   = -1
-	logStart = -2
+	logStart      boundary = iota
+	logEnd                 // excludes open transactions
+	highWatermark          // includes them
 )
+
+// request returns the timestamp and the isolation level that ask for a boundary.
+func (b boundary) request() (timestamp int64, isolation int8) {
+	const latest, earliest, readUncommitted, readCommitted = -1, -2, 0, 1
+	switch b {
+	case logStart:
+		return earliest, readCommitted
+	case logEnd:
+		return latest, readCommitted
+	default:
+		return latest, readUncommitted
+	}
+}
 
 func missingTopic(topic string) error {
 	return fmt.Errorf("the topic %s does not exist; create it or check its name", topic)
@@ -36,42 +52,50 @@ func missingTopic(topic string) error {
 
 // partitions returns the partition numbers by topic. Every topic must exist and be accessible.
 func (c *client) partitions(ctx context.Context, topics []string) (map[string][]int32, error) {
+	all, _, err := c.describe(ctx, topics)
+	return all, err
+}
+
+// describe is like partitions, and also returns the identity of each topic.
+func (c *client) describe(ctx context.Context, topics []string) (map[string][]int32, map[string]topicIdentity, error) {
 	request := kmsg.NewPtrMetadataRequest()
 	for _, topic := range topics {
 		request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: &topic})
 	}
 	var response *kmsg.MetadataResponse
 	if err := c.await(ctx, func() (err error) { response, err = request.RequestWith(ctx, c); return err }); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	all := map[string][]int32{}
+	all, identities := map[string][]int32{}, map[string]topicIdentity{}
 	for _, t := range response.Topics {
 		if t.Topic == nil {
 			continue
 		}
 		if t.ErrorCode == kerr.UnknownTopicOrPartition.Code {
-			return nil, missingTopic(*t.Topic)
+			return nil, nil, missingTopic(*t.Topic)
 		}
 		if err := kerr.ErrorForCode(t.ErrorCode); err != nil {
-			return nil, fmt.Errorf("look up topic %s: %w", *t.Topic, c.explain(err))
+			return nil, nil, fmt.Errorf("look up topic %s: %w", *t.Topic, c.explain(err))
 		}
 		for _, p := range t.Partitions {
 			all[*t.Topic] = append(all[*t.Topic], p.Partition)
 		}
+		identities[*t.Topic] = identityOf(response.ClusterID, t.TopicID)
 	}
-	return all, nil
+	return all, identities, nil
 }
 
-// list asks the leaders for logStart or logEnd, which excludes open transactions. It returns the
-// offsets that it got, and an error if any is missing.
-func (c *client) list(ctx context.Context, partitions map[string][]int32, which int64) (offsets, error) {
+// list asks the leaders for a boundary. It returns the offsets that it got, and an error if any is
+// missing.
+func (c *client) list(ctx context.Context, partitions map[string][]int32, which boundary) (offsets, error) {
 	request := kmsg.NewPtrListOffsetsRequest()
-	request.IsolationLevel = 1 // read committed
+	timestamp, isolation := which.request()
+	request.IsolationLevel = isolation
 	for topic, numbers := range partitions {
 		t := kmsg.ListOffsetsRequestTopic{Topic: topic}
 		for _, number := range numbers {
 			p := kmsg.NewListOffsetsRequestTopicPartition()
-			p.Partition, p.Timestamp = number, which
+			p.Partition, p.Timestamp = number, timestamp
 			t.Partitions = append(t.Partitions, p)
 		}
 		request.Topics = append(request.Topics, t)
@@ -132,49 +156,24 @@ func (c *client) committed(ctx context.Context, group string, partitions map[str
 	return stored, nil
 }
 
-// startPositions verifies access to the topics and the group. With fromEnd, it returns the current
-// end of each partition that has no committed offset, and tries to commit it, so that a restart
-// before the first record skips nothing.
-func (c *client) startPositions(ctx context.Context, group string, topics []string, fromEnd bool) (offsets, error) {
-	if err := c.reach(ctx); err != nil {
-		return nil, err
-	}
-	partitions, err := c.partitions(ctx, topics)
-	if err != nil {
-		return nil, err
-	}
-	stored, err := c.committed(ctx, group, partitions)
-	if err != nil || !fromEnd {
-		return nil, err
-	}
-	uncommitted := map[string][]int32{}
-	for topic, numbers := range partitions {
-		for _, number := range numbers {
-			if _, ok := stored[partitionID{topic, number}]; !ok {
-				uncommitted[topic] = append(uncommitted[topic], number)
-			}
-		}
-	}
-	if len(uncommitted) == 0 {
-		return nil, nil
-	}
-	ends, err := c.list(ctx, uncommitted, logEnd)
-	if err != nil {
-		return nil, err
+// seed commits offsets before the source joins its group. A group with members rejects that; the
+// member that gets a partition then commits it.
+func (c *client) seed(ctx context.Context, group string, starts offsets) error {
+	if len(starts) == 0 {
+		return nil
 	}
 	request := kmsg.NewPtrOffsetCommitRequest()
 	request.Group = group
-	for topic, numbers := range uncommitted {
-		t := kmsg.OffsetCommitRequestTopic{Topic: topic}
-		for _, number := range numbers {
-			p := kmsg.NewOffsetCommitRequestTopicPartition()
-			p.Partition, p.Offset = number, ends[partitionID{topic, number}]
-			t.Partitions = append(t.Partitions, p)
-		}
-		request.Topics = append(request.Topics, t)
+	byTopic := map[string][]kmsg.OffsetCommitRequestTopicPartition{}
+	for id, offset := range starts {
+		p := kmsg.NewOffsetCommitRequestTopicPartition()
+		p.Partition, p.Offset = id.number, offset
+		byTopic[id.topic] = append(byTopic[id.topic], p)
 	}
-	// A group with members rejects this commit. The member that gets the partition then commits it.
-	return ends, c.await(ctx, func() error { _, err := request.RequestWith(ctx, c); return err })
+	for topic, partitions := range byTopic {
+		request.Topics = append(request.Topics, kmsg.OffsetCommitRequestTopic{Topic: topic, Partitions: partitions})
+	}
+	return c.await(ctx, func() error { _, err := request.RequestWith(ctx, c); return err })
 }
 
 // Backlog implements [connector.Measurer]. It is the group's lag, so it includes the offsets of
@@ -193,6 +192,8 @@ func (s *source) Backlog(ctx context.Context) (backlog connector.Backlog, err er
 		return backlog, err
 	}
 	ends, err := s.client.list(ctx, partitions, logEnd)
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	for id, end := range ends {
 		position, ok := stored[id]
 		if !ok {

@@ -5,27 +5,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
+	"sync"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 )
-
-// reportSkips is how long deleted records remain a problem of the channel.
-const reportSkips = time.Hour
-
-// skipped counts the offsets that were deleted before the group read them.
-type skipped struct {
-	count    int64
-	at       time.Time   // of the latest gap
-	id       partitionID // of the latest gap
-	from, to int64
-}
-
-// String implements [fmt.Stringer].
-func (k skipped) String() string {
-	return fmt.Sprintf("Kafka deleted up to %d records before the channel read them, most recently offsets %d to %d in %s; "+
-		"raise the topic's retention, and republish the records if you need them", k.count, k.from, k.to, k.id)
-}
 
 // skipTo moves a partition's position up to its oldest remaining offset, and reports the gap. The
 // library skips it silently. The caller holds the mutex.
@@ -33,15 +16,29 @@ func (s *source) skipTo(p *partition, oldest int64) {
 	if p.end < 0 || oldest <= p.end {
 		return
 	}
-	s.skipped = skipped{count: s.skipped.count + oldest - p.end, at: time.Now(), id: p.id, from: p.end, to: oldest - 1}
-	s.link.host.Log().Warn("Kafka deleted records before they were consumed",
-		"group", s.group, "topic", p.id.topic, "partition", p.id.number, "from", p.end, "to", oldest-1)
+	s.reportGap(fmt.Sprintf("Kafka deleted offsets %d to %d in %s before the channel read them; "+
+		"raise the topic's retention, and republish the records if you need them", p.end, oldest-1, p.id))
 	p.end = oldest
 }
 
-// oldestOffsets returns the start of each partition whose leader responds promptly. For the others,
-// the first fetched record reveals a gap.
-func (s *source) oldestOffsets(ctx context.Context, assigned map[string]map[int32]kgo.Offset) offsets {
+// moveIntoLog moves the start of an assignment to the oldest record if it is outside the known
+// bounds of its log. The caller holds the mutex.
+func (s *source) moveIntoLog(p *partition, oldest, ends offsets) {
+	if end, known := ends[p.id]; known && p.end > end {
+		s.reportGap(fmt.Sprintf("%s ends before the channel's offset %d, because it was recreated or has lost records; "+
+			"the channel reads it from its oldest record", p.id, p.end))
+		p.end = oldestRecord
+	}
+	first, known := oldest[p.id]
+	if known && p.end == oldestRecord {
+		p.end = first
+	}
+	s.skipTo(p, first)
+}
+
+// logBounds returns the start and the end of each partition whose leader responds promptly. For the
+// others, the first fetch reveals a gap.
+func (s *source) logBounds(ctx context.Context, assigned map[string]map[int32]kgo.Offset) (oldest, ends offsets) {
 	partitions := map[string][]int32{}
 	for topic, numbers := range assigned {
 		partitions[topic] = slices.Collect(maps.Keys(numbers))
@@ -51,6 +48,9 @@ func (s *source) oldestOffsets(ctx context.Context, assigned map[string]map[int3
 	s.mu.Unlock()
 	ctx, cancel := context.WithTimeout(ctx, 2*slowBroker)
 	defer cancel()
-	oldest, _ := c.list(ctx, partitions, logStart) //nolint:errcheck // Probe reports unavailable partitions
-	return oldest
+	var listing sync.WaitGroup
+	listing.Go(func() { oldest, _ = c.list(ctx, partitions, logStart) })    //nolint:errcheck // Probe reports unavailable partitions
+	listing.Go(func() { ends, _ = c.list(ctx, partitions, highWatermark) }) //nolint:errcheck // as above
+	listing.Wait()
+	return oldest, ends
 }

@@ -2,7 +2,6 @@ package kafka_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -10,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/connector/connectortest"
 )
 
 func (c *cluster) deleteBefore(offset int64) {
@@ -26,7 +26,7 @@ func TestDeletedRecordsAreReported(t *testing.T) {
 		oldest  int64
 		want    string
 	}{
-		"while disabled":  {false, 8, "up to 5 records before the channel read them, most recently offsets 3 to 7 in partition 0 of topic orders"},
+		"while disabled":  {false, 8, "deleted offsets 3 to 7 in partition 0 of topic orders"},
 		"all of them":     {false, 10, "offsets 3 to 9"},
 		"while consuming": {true, 8, "offsets 3 to 7"},
 		"processed ones":  {false, 3, ""},
@@ -34,9 +34,9 @@ func TestDeletedRecordsAreReported(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := newCluster(t, 1)
-			b := c.open(nil, nil)
+			b, state := c.open(nil, nil), new(connectortest.ChannelState)
 			c.produce(0, "0", "1", "2")
-			s := must(receive(t, b, nil))(t)
+			s := must(receiveAs(t, b, group, state, nil))(t)
 			done(t, next(t, s, "0"), next(t, s, "1"), next(t, s, "2"))
 			c.awaitOffset(3)
 			if !tc.running {
@@ -50,16 +50,13 @@ func TestDeletedRecordsAreReported(t *testing.T) {
 			c.deleteBefore(tc.oldest)
 			outage.Remove()
 			if !tc.running {
-				s = must(receive(t, b, nil))(t)
+				s = must(receiveAs(t, b, group, state, nil))(t)
 			}
 			if tc.oldest < 10 {
 				next(t, s, fmt.Sprint(tc.oldest))
 			}
 			c.awaitOffset(tc.oldest)
-			got, logged := fmt.Sprint(s.Inspect(t.Context())), strings.Count(b.Log.String(), "deleted records before they were consumed")
-			if !strings.Contains(got, tc.want) || (got == "[]") != (tc.want == "") || logged != min(len(tc.want), 1) {
-				t.Errorf("the problems are %s with %d warnings, want %q", got, logged, tc.want)
-			}
+			state.WantGap(t, tc.want)
 		})
 	}
 }

@@ -31,7 +31,8 @@ type source struct {
 	client       *client
 	spec         *odb.ChannelSpec
 	group        string
-	starts       offsets // where partitions without a committed offset start; others at their oldest record
+	positions    *positionStore
+	reportGap    func(reason string)
 	decompressor *budgetedDecompressor
 	heartbeats   heartbeats
 
@@ -46,16 +47,20 @@ type source struct {
 	turn        int
 	interrupt   context.CancelFunc // ends the current poll
 	unreachable error              // about some partitions, from the last probe
-	skipped     skipped
+	starts      offsets            // for partitions without a committed offset; others start at 0
+	unstored    time.Time          // since when the ODB has not accepted the positions; usually zero
 }
 
 // Receive implements [connector.Receiver]. It does not wait for the group's rebalance.
 func (l *link) Receive(ctx context.Context, channel connector.Subscription) (connector.Source, error) {
 	ctx, cancel := l.bound(ctx)
 	defer cancel()
+	if channel.Shared == nil {
+		return nil, errors.New("this node cannot store the position of a Kafka channel")
+	}
 	k := &channel.S.Kafka
 	s := &source{
-		link: l, spec: channel.S, group: cmp.Or(k.Group, channel.Name),
+		link: l, spec: channel.S, group: cmp.Or(k.Group, channel.Name), reportGap: channel.ReportGap,
 		assigned: map[partitionID]*partition{}, committing: make(chan struct{}, 1),
 	}
 	s.heartbeats.source = s
@@ -63,7 +68,8 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 	if err != nil {
 		return nil, err
 	}
-	if s.starts, err = c.startPositions(ctx, s.group, k.Topics, k.From == "newest"); err != nil {
+	s.positions = &positionStore{client: c, channel: channel, group: s.group}
+	if s.starts, err = s.positions.open(ctx); err != nil {
 		return nil, err
 	}
 	if s.decompressor, err = newDecompressor(s.batchLimit()); err != nil {
@@ -87,6 +93,7 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 		return nil, err
 	}
 	s.committer.Go(s.commitPeriodically)
+	s.committer.Go(s.storePeriodically)
 	return s, nil
 }
 
@@ -166,7 +173,7 @@ func (s *source) fetchFailed(id partitionID, err error) {
 	switch {
 	case group, isAny(err, errBudgetSpent, context.Canceled, context.DeadlineExceeded):
 	case truncated:
-		s.link.host.Log().Warn("the brokers lost records; consuming resumes at an earlier offset", "group", s.group, "error", err)
+		s.reportGap(fmt.Sprintf("the brokers lost records in %s, so the channel resumes at an earlier offset; republish them if you need them", id))
 	case large != nil:
 		s.partition(id).stuck = fmt.Sprintf("%s has stopped at offset %d, where a batch decompresses to more than %d bytes; "+
 			"raise max_body to half of the batch's size, or move the group to offset %d", id, large.Offset, s.batchLimit(), large.NextOffset)
@@ -230,8 +237,9 @@ func (s *source) Inspect(context.Context) (stuck []connector.Stuck) {
 	if s.unreachable != nil {
 		stuck = append(stuck, connector.Stuck{Reason: "some partitions are unavailable: " + s.unreachable.Error()})
 	}
-	if time.Since(s.skipped.at) < reportSkips {
-		stuck = append(stuck, connector.Stuck{Reason: s.skipped.String()})
+	if !s.unstored.IsZero() && time.Since(s.unstored) > reportUnstored {
+		stuck = append(stuck, connector.Stuck{NeedsODB: true, Reason: "the position cannot be stored in the ODB, " +
+			"so only the group has it; the node's log has the error"})
 	}
 	for _, p := range s.rotation {
 		if p.stuck != "" {
@@ -242,7 +250,7 @@ func (s *source) Inspect(context.Context) (stuck []connector.Stuck) {
 }
 
 // Close implements [connector.Source]. It commits and leaves the group, so that other members take
-// over at once.
+// over at once, and stores the group's offsets.
 func (s *source) Close() error {
 	s.end(errors.New("the source is closed"))
 	s.committer.Wait()
@@ -258,5 +266,8 @@ func (s *source) Close() error {
 	s.client.AllowRebalance()
 	_ = s.client.LeaveGroupContext(ctx) //nolint:errcheck // otherwise the session expires
 	s.client.close()
+	storing, cancelStoring := context.WithTimeout(context.Background(), closeTimeout)
+	defer cancelStoring()
+	_ = s.storePositions(storing) // an older position only repeats records
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/service"
 )
 
@@ -82,7 +83,8 @@ func TestGaps(t *testing.T) {
 		check(t, transactional.ProduceSync(t.Context(), kgo.KeyStringRecord(value, value)).FirstErr())
 		check(t, transactional.EndTransaction(t.Context(), value == "committed"))
 	}
-	s := must(receive(t, c.open(nil, nil), nil))(t)
+	state := new(connectortest.ChannelState)
+	s := must(receiveAs(t, c.open(nil, nil), group, state, nil))(t)
 	a, b := next(t, s, "a1"), next(t, s, "b2")
 	if a.Key == b.Key {
 		t.Errorf("different keys share the ordering key %q", a.Key)
@@ -90,9 +92,7 @@ func TestGaps(t *testing.T) {
 	done(t, a, b, next(t, s, "c1"), next(t, s, "committed"))
 	pollInBackground(t, s)
 	c.awaitOffset(10)
-	if problems := s.Inspect(t.Context()); len(problems) > 0 {
-		t.Errorf("the gaps are reported as %v", problems)
-	}
+	state.WantGap(t, "")
 	wantBacklog(t, s, 0)
 }
 
