@@ -31,6 +31,7 @@ func TestConformance(t *testing.T) {
 					"port": env.Proxy(r.Address()), "timeout": env.Timeout("5s"), "ping_every": "1s", "amqp": spec{"heartbeat": env.Timeout("3s")},
 				}),
 				Channel: spec{"transport": "amqp", "amqp": spec{"queue": env.Name, "declare": true, "order_by": "header", "order_header": "key"}},
+				Forget:  func(context.Context) error { return deleteQueue(r, env.Name) },
 				Publish: func(ctx context.Context, messages []sourcetest.Message) error {
 					return publishTo(ctx, r, env.Name, messages)
 				},
@@ -57,6 +58,7 @@ func TestStreamConformance(t *testing.T) {
 				Channel: spec{"transport": "amqp", "amqp": spec{
 					"queue": env.Name, "declare": true, "queue_type": "stream", "order_by": "header", "order_header": "key",
 				}},
+				Forget: func(context.Context) error { return deleteQueue(r, env.Name) },
 				Publish: func(ctx context.Context, messages []sourcetest.Message) error {
 					return publishTo(ctx, r, env.Name, messages)
 				},
@@ -83,4 +85,17 @@ func publishTo(ctx context.Context, r *testservers.Rabbit, queue string, message
 		all = append(all, amqp091.Publishing{MessageId: m.ID, Headers: amqp091.Table{"key": m.Key}, Body: m.Body, DeliveryMode: amqp091.Persistent})
 	}
 	return (&peer{Channel: ch, queue: queue}).sendAll(ctx, all...)
+}
+
+func deleteQueue(r *testservers.Rabbit, queue string) error {
+	conn, err := amqp091.Dial(fmt.Sprintf("amqp://%s:%s@%s/", r.User, r.Password, r.Address()))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close() }()
+	ch, err := conn.Channel()
+	if err == nil {
+		_, err = ch.QueueDelete(queue, false, false, false)
+	}
+	return err
 }

@@ -192,15 +192,17 @@ func define(b *connectortest.Box, s spec) {
 // receive starts a source. channel has the channel's fields besides transport, connection and service.
 func receive(t testing.TB, b *connectortest.Box, channel spec) (connector.Source, error) {
 	t.Helper()
-	return receiveFrom(t, b, channel, nil)
+	return receiveFrom(t, b, channel, nil, new(connectortest.ChannelState))
 }
 
-func receiveFrom(t testing.TB, b *connectortest.Box, channel spec, cursor connector.Cursor) (connector.Source, error) {
+func receiveFrom(t testing.TB, b *connectortest.Box, channel spec, cursor connector.Cursor, state *connectortest.ChannelState) (connector.Source, error) {
 	t.Helper()
 	fields := spec{"transport": "amqp", "connection": "broker", "service": "any"}
 	maps.Copy(fields, channel)
 	snapshot := connectortest.Snapshot(t, connectortest.Specs{"channel/in": text(fields)})
-	source, release, err := b.Receive(t.Context(), connector.Subscription{Named: odb.Each[*odb.ChannelSpec](snapshot)[0], Cursor: cursor})
+	subscription := state.Subscription(odb.Each[*odb.ChannelSpec](snapshot)[0])
+	subscription.Cursor = cursor
+	source, release, err := b.Receive(t.Context(), subscription)
 	if err == nil {
 		t.Cleanup(func() { _ = source.Close(); release() })
 	}

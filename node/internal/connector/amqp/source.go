@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"time"
 
 	amqp091 "github.com/rabbitmq/amqp091-go"
 
@@ -20,6 +21,10 @@ type source struct {
 	link    *link
 	spec    *odb.ChannelSpec
 	history *history
+
+	reportGap func(reason string)
+	topology  topology  // guarded by inspecting once the source runs
+	rebound   time.Time // guarded by inspecting
 
 	ch         *amqp091.Channel
 	deliveries <-chan amqp091.Delivery
@@ -49,13 +54,14 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 			return nil, err
 		}
 	}
+	known := l.loadTopology(ctx, channel)
 	maxBody := int64(channel.S.MaxBody)
 	conn, err := l.connect(ctx, "channel "+channel.Name, bodyLimits{max: broker.StoreLimit(maxBody), large: broker.ReadLimit(maxBody)})
 	if err != nil {
 		return nil, err
 	}
 	s := &source{
-		session: conn, link: l, spec: channel.S, history: l.historyOf(channel.S.AMQP.Queue),
+		session: conn, link: l, spec: channel.S, history: l.historyOf(channel.S.AMQP.Queue), reportGap: channel.ReportGap, topology: known,
 		revoked: make(chan struct{}), inspecting: newTurn(), stream: position, resume: l.resumePointOf(channel.ID, channel.S.AMQP.Queue),
 	}
 	if err := s.await(ctx, func() error { return s.start(channel.Name) }); err != nil {
@@ -65,6 +71,7 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 		}
 		return nil, err
 	}
+	s.storeTopology(ctx, channel.Shared)
 	if s.stream != nil {
 		saving, stop := context.WithCancel(context.WithoutCancel(ctx))
 		s.stream.stopSaving = stop
@@ -116,53 +123,6 @@ func (s *source) end(cause error) {
 	})
 }
 
-// declare creates what the channel asks for and is missing. Existing objects keep their settings.
-func (s *source) declare() error {
-	a := &s.spec.AMQP
-	if a.Declare {
-		err := s.ensure(func(ch *amqp091.Channel) error {
-			_, err := ch.QueueDeclarePassive(a.Queue, true, false, false, false, nil)
-			return err
-		}, func(ch *amqp091.Channel) error {
-			_, err := ch.QueueDeclare(a.Queue, true, false, false, false, queueArguments(a.Arguments, a.QueueType))
-			return err
-		})
-		if err != nil {
-			return fmt.Errorf("declare queue %q: %w", a.Queue, err)
-		}
-	}
-	if a.Exchange == "" {
-		return nil
-	}
-	if a.ExchangeType != "existing" {
-		err := s.ensure(func(ch *amqp091.Channel) error {
-			return ch.ExchangeDeclarePassive(a.Exchange, a.ExchangeType, true, false, false, false, nil)
-		}, func(ch *amqp091.Channel) error {
-			return ch.ExchangeDeclare(a.Exchange, a.ExchangeType, true, false, false, false, nil)
-		})
-		if err != nil {
-			return fmt.Errorf("declare exchange %q: %w", a.Exchange, err)
-		}
-	}
-	keys := a.RoutingKeys
-	if len(keys) == 0 {
-		keys = []string{a.Queue}
-	}
-	for _, key := range keys {
-		if err := s.onControl(func(ch *amqp091.Channel) error { return ch.QueueBind(a.Queue, key, a.Exchange, false, nil) }); err != nil {
-			return fmt.Errorf("bind queue %q to exchange %q: %w", a.Queue, a.Exchange, err)
-		}
-	}
-	return nil
-}
-
-func (s *source) ensure(check, create func(*amqp091.Channel) error) error {
-	if err := s.onControl(check); !hasCode(err, amqp091.NotFound) {
-		return err
-	}
-	return s.onControl(create)
-}
-
 func (s *source) onControl(do func(*amqp091.Channel) error) (err error) {
 	if s.control == nil || s.control.IsClosed() {
 		if s.control, err = s.conn.Channel(); err != nil {
@@ -199,10 +159,12 @@ func (s *source) Next(ctx context.Context) (*connector.Delivery, error) {
 	}
 }
 
-// Probe implements [connector.Prober].
+// Probe implements [connector.Prober]. It also restores the queue's bindings.
 func (s *source) Probe(ctx context.Context) error {
-	_, err := s.measure(ctx)
-	return err
+	if _, err := s.measure(ctx); err != nil {
+		return err
+	}
+	return s.rebind(ctx)
 }
 
 // Backlog implements [connector.Measurer]. The broker does not count unacknowledged messages.

@@ -21,7 +21,6 @@ const (
 	cursorKey    = "amqp_stream"
 	saveEvery    = time.Second
 	saveTimeout  = 3 * time.Second
-	reportSkips  = time.Hour // how long deleted messages remain a problem of the channel
 )
 
 // checkpoint is the last message of a stream before which all are processed.
@@ -46,7 +45,6 @@ type stream struct {
 	unsaved  bool
 	resuming bool            // the checkpoint's message is expected next
 	running  []streamMessage // by offset, from the first that is not processed
-	skipped  string          // describes messages that were deleted unread
 }
 
 type streamMessage struct {
@@ -89,9 +87,9 @@ func (s *source) track(m *amqp091.Delivery, f fingerprint) (fresh bool, err erro
 	case !ok:
 		return false, fmt.Errorf("queue %q is not a stream; change amqp.queue_type", s.spec.AMQP.Queue)
 	}
-	fresh, skipped, err := s.stream.arrive(offset, f)
-	if skipped != "" {
-		s.link.host.Log().Warn("the stream's retention deleted unread messages", "queue", s.spec.AMQP.Queue, "from", s.stream.start+1, "to", offset-1)
+	fresh, gap, err := s.stream.arrive(offset, f)
+	if gap != "" {
+		s.reportGap(gap)
 	}
 	if fresh || err != nil {
 		return fresh, err
@@ -102,7 +100,7 @@ func (s *source) track(m *amqp091.Delivery, f fingerprint) (fresh bool, err erro
 	return false, s.explain(s.ch.Ack(m.DeliveryTag, false))
 }
 
-func (st *stream) arrive(offset int64, f fingerprint) (fresh bool, skipped string, err error) {
+func (st *stream) arrive(offset int64, f fingerprint) (fresh bool, gap string, err error) {
 	st.mu.Lock()
 	defer st.mu.Unlock()
 	first := st.resuming
@@ -113,13 +111,22 @@ func (st *stream) arrive(offset int64, f fingerprint) (fresh bool, skipped strin
 		return false, "", nil
 	case offset <= st.start:
 		st.last, st.unsaved = checkpoint{Queue: st.last.Queue}, true
-		return false, "", fmt.Errorf("stream %q was replaced, because it has another message at the stored offset; restarting from its oldest message", st.last.Queue)
+		gap = fmt.Sprintf("stream %q was recreated, so the messages that the channel had not read are lost; republish them if you need them", st.last.Queue)
+		return false, gap, fmt.Errorf("stream %q was replaced, because it has another message at the stored offset; restarting from its oldest message", st.last.Queue)
 	case offset > st.start+1:
-		skipped = fmt.Sprintf("offsets %d to %d of stream %q were deleted before the channel read them; raise the stream's retention", st.start+1, offset-1, st.last.Queue)
-		st.skipped = skipped
+		gap = fmt.Sprintf("offsets %d to %d of stream %q were deleted before the channel read them; raise the stream's retention", st.start+1, offset-1, st.last.Queue)
 	}
 	st.running = append(st.running, streamMessage{offset, f, offset})
-	return true, skipped, nil
+	return true, gap, nil
+}
+
+// restart discards the checkpoint of a stream that has been deleted.
+func (st *stream) restart() {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	if st.resuming {
+		st.last, st.start, st.resuming, st.unsaved = checkpoint{Queue: st.last.Queue}, 0, false, true
+	}
 }
 
 // finish records a processed message. Only unprocessed ones are retained, so memory does not grow
@@ -188,11 +195,8 @@ func (s *source) streamProblem(ctx context.Context) string {
 	}
 	st.mu.Lock()
 	defer st.mu.Unlock()
-	switch age := time.Since(st.opened); {
-	case st.resuming && age > s.link.spec.Timeout.Std():
+	if st.resuming && time.Since(st.opened) > s.link.spec.Timeout.Std() {
 		return fmt.Sprintf("stream %q has no message at or after the stored offset %d; if the stream was recreated, delete and recreate the channel", queue, st.start)
-	case age < reportSkips:
-		return st.skipped
 	}
 	return ""
 }

@@ -3,6 +3,7 @@ package amqp_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"sync"
 	"testing"
@@ -11,6 +12,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/connectortest"
 )
 
 type cursor struct {
@@ -37,6 +39,7 @@ func (c *cursor) Save(_ context.Context, entries map[string][]byte) error {
 // streamPeer publishes to a stream, and opens one channel's sources on it.
 type streamPeer struct {
 	*peer
+	state      connectortest.ChannelState
 	cursor     cursor
 	connection spec
 	start      int
@@ -59,7 +62,7 @@ func (p *streamPeer) publish(bodies ...string) {
 func (p *streamPeer) open() connector.Source {
 	p.t.Helper()
 	settings := spec{"queue": p.queue, "queue_type": "stream", "start_offset": p.start}
-	return must(receiveFrom(p.t, open(p.t, p.connection), spec{"max_in_flight": 10, "amqp": settings}, &p.cursor))(p.t)
+	return must(receiveFrom(p.t, open(p.t, p.connection), spec{"max_in_flight": 10, "amqp": settings}, &p.cursor, &p.state))(p.t)
 }
 
 func (p *streamPeer) next(s connector.Source, want string) *connector.Delivery {
@@ -136,6 +139,7 @@ func TestRecreatedStream(t *testing.T) {
 	p.publish("b")
 	_, err := s.Next(t.Context())
 	wantError(t, err, "was replaced")
+	p.state.WantGap(t, "was recreated")
 	check(t, s.Close())
 	p.consume("a", "b")
 }
@@ -151,7 +155,7 @@ func TestStreamRetentionIsReported(t *testing.T) {
 		defer s.Close()
 		p.publish("next") // retention can have emptied the stream
 		next(t, s)
-		return strings.Contains(problems(t, s), "offsets 1 to ")
+		return strings.Contains(fmt.Sprint(p.state.Gaps()), "offsets 1 to ")
 	})
 }
 
@@ -186,7 +190,7 @@ func TestWrongQueueTypeIsReported(t *testing.T) {
 			t.Errorf("%s: the problems are %s", kind, got)
 		}
 		check(t, s.(connector.Prober).Probe(t.Context()))
-		if _, err := receiveFrom(t, open(t, nil), spec{"amqp": spec{"queue": p.queue, "queue_type": "stream"}}, &p.cursor); (err == nil) != want {
+		if _, err := receiveFrom(t, open(t, nil), spec{"amqp": spec{"queue": p.queue, "queue_type": "stream"}}, &p.cursor, &p.state); (err == nil) != want {
 			t.Errorf("%s: consuming it as a stream gives the error %v", kind, err)
 		}
 	}

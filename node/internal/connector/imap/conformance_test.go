@@ -5,12 +5,18 @@ import (
 	"encoding/json"
 	"testing"
 
+	goimap "github.com/emersion/go-imap/v2"
+	"github.com/emersion/go-imap/v2/imapclient"
+
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/internal/connector/mail"
 	"signalbox.internal/node/internal/connector/mail/mailtest"
 	"signalbox.internal/node/internal/connector/sourcetest"
 )
+
+// queueFolder is not the inbox, which cannot be recreated.
+const queueFolder = "Orders"
 
 func TestMain(m *testing.M) { sourcetest.Main(m) }
 
@@ -33,8 +39,13 @@ func TestConformance(t *testing.T) {
 				NewQueue: func(t *testing.T, env sourcetest.Env) sourcetest.Queue {
 					t.Helper()
 					r := newRelay(t, server.Address())
-					q := queue(mailtest.Mailbox{Server: server, User: env.Name}, env.Proxy(r.address), env.Timeout("3s"), after)
+					box := mailtest.Mailbox{Server: server, User: env.Name}
+					if err := box.Do(func(c *imapclient.Client) error { return c.Create(queueFolder, nil).Wait() }); err != nil {
+						t.Fatal(err)
+					}
+					q := queue(box, env.Proxy(r.address), env.Timeout("3s"), after)
 					q.StateSize, q.Throttle, q.RejectLogins = r.stateSize, r.throttle, r.rejectLogins
+					q.Forget = func(context.Context) error { return renumber(box) }
 					return q
 				},
 			})
@@ -45,7 +56,7 @@ func TestConformance(t *testing.T) {
 func queue(box mailtest.Mailbox, port int, timeout, after string) sourcetest.Queue {
 	q := sourcetest.Queue{
 		Connection: connection(box, spec{"port": port, "password": box.Server.Password, "timeout": timeout, "ping_every": "1s"}),
-		Channel:    spec{"transport": "imap", "body": "auto", "imap": spec{"after": after, "every": "500ms"}},
+		Channel:    spec{"transport": "imap", "body": "auto", "imap": spec{"folder": queueFolder, "after": after, "every": "500ms"}},
 		Publish: func(_ context.Context, messages []sourcetest.Message) error {
 			var all [][]byte
 			for _, m := range messages {
@@ -55,11 +66,28 @@ func queue(box mailtest.Mailbox, port int, timeout, after string) sourcetest.Que
 				}
 				all = append(all, append([]byte("Content-Type: "+kind+"\r\n\r\n"), m.Body...))
 			}
-			return box.Append("INBOX", all...)
+			return box.Append(queueFolder, all...)
 		},
 	}
 	if after != "keep" {
-		q.Remaining = func(context.Context) (int, error) { return box.Count("INBOX") }
+		q.Remaining = func(context.Context) (int, error) { return box.Count(queueFolder) }
 	}
 	return q
+}
+
+// renumber moves the mail to a new folder with the same name, as a migration of the server does.
+func renumber(box mailtest.Mailbox) error {
+	return box.Do(func(c *imapclient.Client) error {
+		if err := c.Rename(queueFolder, "Former", nil).Wait(); err != nil {
+			return err
+		}
+		if err := c.Create(queueFolder, nil).Wait(); err != nil {
+			return err
+		}
+		if _, err := c.Select("Former", nil).Wait(); err != nil {
+			return err
+		}
+		_, err := c.Move(goimap.UIDSet{{Start: 1}}, queueFolder).Wait()
+		return err
+	})
 }

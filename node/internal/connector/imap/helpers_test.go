@@ -39,6 +39,7 @@ type fixture struct {
 	*connectortest.Box
 	t       *testing.T
 	mailbox mailtest.Mailbox
+	state   connectortest.ChannelState
 
 	mu     sync.Mutex
 	cursor map[string][]byte
@@ -127,7 +128,7 @@ func (f *fixture) tryOpen(settings spec) (*source, error) {
 	decoded, err := odb.Decode("channel", f.encode(spec{"transport": "imap", "connection": "mailbox", "service": "s", "imap": all}))
 	f.must(err)
 	channel := odb.Named[*odb.ChannelSpec]{Definition: odb.Definition{ID: "id1", Name: "orders"}, S: decoded.(*odb.ChannelSpec)}
-	s, release, err := f.Receive(f.t.Context(), connector.Subscription{Named: channel, Exclusive: true, Cursor: f, Now: f.now})
+	s, release, err := f.Receive(f.t.Context(), connector.Subscription{Named: channel, Exclusive: true, Cursor: f, Now: f.now, OnGap: f.state.AddGap})
 	if err != nil {
 		return nil, err
 	}

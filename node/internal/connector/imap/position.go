@@ -38,7 +38,8 @@ func (s *source) resume(ctx context.Context, folder *imap.SelectData) error {
 	case known && p.Validity == folder.UIDValidity:
 		return nil
 	case known:
-		s.link.host.Log().Warn("the server has renumbered the folder, so processed mail is delivered again", "channel", s.channel.Name)
+		s.channel.ReportGap(fmt.Sprintf("the server has renumbered or recreated folder %s, so processed mail is delivered again, "+
+			"and mail that the folder no longer has is missing; check the folder", s.rules.Folder))
 		p.Last, p.Renumbered = 0, true
 	case s.rules.Start == "new":
 		*p = position{Started: s.channel.ClusterTime().UTC()}

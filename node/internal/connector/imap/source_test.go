@@ -119,9 +119,10 @@ func renumbered(t *testing.T, server *testservers.IMAPServer) {
 		return c.Create("Orders", nil).Wait()
 	}))
 	f.add("Orders", "b")
-	if b := f.open(settings).next("b"); b.ID == a.ID || !strings.Contains(f.Log.String(), "renumbered") {
-		t.Errorf("the IDs are %s and %s, and the log is %s", a.ID, b.ID, f.Log)
+	if b := f.open(settings).next("b"); b.ID == a.ID {
+		t.Errorf("both mails have the ID %s", a.ID)
 	}
+	f.state.WantGap(t, "renumbered or recreated folder Orders")
 }
 
 // After a renumbering, start=new separates old mail from new by the cluster's time at the start.

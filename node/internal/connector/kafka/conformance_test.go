@@ -32,7 +32,7 @@ func TestConformance(t *testing.T) {
 			return sourcetest.Queue{
 				Connection: c.connection(spec{"timeout": "5s", "ping_every": "1s"}, nil),
 				Channel: spec{"transport": "kafka", "kafka": spec{
-					"topics": []string{topic}, "from": "oldest", "commit_every": "50ms", "session_timeout": "4s",
+					"topics": []string{topic}, "commit_every": "50ms", "session_timeout": "4s",
 				}},
 				Publish: func(ctx context.Context, messages []sourcetest.Message) error {
 					var records []*kgo.Record
@@ -41,7 +41,8 @@ func TestConformance(t *testing.T) {
 					}
 					return producer.ProduceSync(ctx, records...).FirstErr()
 				},
-				Ready: func(nodes int) error { return c.balanced(env.Name, nodes) },
+				Forget: func(context.Context) error { return c.deleteGroup(env.Name) },
+				Ready:  func(nodes int) error { return c.balanced(env.Name, nodes) },
 				Remaining: func(context.Context) (lag int, _ error) {
 					for _, p := range c.PartitionInfos(topic) {
 						lag += int(p.HighWatermark - max(c.offset(env.Name, p.Partition), 0))

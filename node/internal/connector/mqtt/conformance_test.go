@@ -4,6 +4,8 @@ import (
 	"context"
 	"testing"
 
+	paho "github.com/eclipse/paho.mqtt.golang"
+
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/internal/connector/sourcetest"
@@ -22,7 +24,8 @@ func TestConformance(t *testing.T) {
 					Connection: connection(env.Proxy(broker.Address()), version, spec{
 						"timeout": env.Timeout("3s"), "mqtt": spec{"version": version, "keep_alive": env.Timeout("2s")},
 					}),
-					Channel: spec{"transport": "mqtt", "mqtt": spec{"topics": env.Name + "/#"}},
+					Channel: spec{"transport": "mqtt", "mqtt": spec{"topics": env.Name + "/#", "client_id": env.Name}},
+					Forget:  func(context.Context) error { return discardSession(broker, env.Name) },
 					Publish: func(ctx context.Context, messages []sourcetest.Message) error {
 						return publishAll(ctx, broker, env.Name+"/", messages)
 					},
@@ -30,4 +33,13 @@ func TestConformance(t *testing.T) {
 			},
 		})
 	})
+}
+
+// discardSession ends a client's persistent session by logging in with a clean one.
+func discardSession(broker *testservers.Server, clientID string) error {
+	c := paho.NewClient(paho.NewClientOptions().AddBroker("tcp://" + broker.Address()).SetClientID(clientID).SetProtocolVersion(4).SetAutoReconnect(false))
+	login := c.Connect()
+	login.Wait()
+	c.Disconnect(1000)
+	return login.Error()
 }

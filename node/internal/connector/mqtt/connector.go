@@ -65,8 +65,8 @@ type link struct {
 	publisher *session
 	calls     sync.WaitGroup // publications and updates of cursors, which can outlive their callers
 
-	cursors sync.Map // *localCursor by channel ID, for shared subscriptions
-	logins  sync.Map // IDs of the channels whose last login is incomplete, which the ODB may not have recorded
+	newSessions sync.Map // IDs of the channels with a new session that has not been compared with their record
+	logins      sync.Map // IDs of the channels whose last login is incomplete, which the ODB may not have recorded
 }
 
 // Ping implements [connector.Link].

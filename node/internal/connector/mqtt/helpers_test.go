@@ -57,6 +57,7 @@ type fixture struct {
 	t       *testing.T
 	metrics *prometheus.Registry
 	cursor  cursor
+	state   connectortest.ChannelState
 }
 
 func newFixture(t *testing.T, port, version int, extra spec) *fixture {
@@ -128,7 +129,9 @@ func (f *fixture) tryOpenWith(c connector.Cursor, settings spec) (*source, error
 		f.t.Fatal(err)
 	}
 	channel := odb.Named[*odb.ChannelSpec]{Definition: odb.Definition{ID: "id1", Name: "sensors"}, S: decoded.(*odb.ChannelSpec)}
-	s, release, err := f.Receive(f.t.Context(), connector.Subscription{Named: channel, Exclusive: true, Cursor: c})
+	subscription := f.state.Subscription(channel)
+	subscription.Exclusive, subscription.Cursor = true, c
+	s, release, err := f.Receive(f.t.Context(), subscription)
 	if err != nil {
 		return nil, err
 	}

@@ -26,6 +26,9 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 		return nil, fmt.Errorf("the connection uses the client ID %q for publishing and health checks, which would discard the channel's session; "+
 			"change the channel's mqtt.client_id or the connection's mqtt.client_id_suffix", clientID)
 	}
+	if channel.Shared == nil {
+		return nil, errors.New("this node cannot store the subscriptions of an MQTT channel")
+	}
 	known, err := loadSubscriptions(ctx, l.cursor(channel), clientID, min(maxCursorWait, l.spec.Timeout.Std()/4))
 	if err != nil {
 		return nil, err
@@ -48,8 +51,11 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 	if err != nil {
 		return nil, err
 	}
-	if !s.session.resumed && known.established() {
-		s.log.Warn("the broker no longer has the channel's session; messages published in the meantime are lost", "client_id", clientID)
+	if !s.session.resumed {
+		l.newSessions.Store(channel.ID, nil)
+	}
+	if !known.detached || known.established() {
+		l.reportLostSession(channel, known)
 	}
 	if err := known.update(ctx, s.session, filters, rules, !v5 && sure && !interrupted && s.session.resumed); err != nil {
 		s.session.close(ctx)
@@ -59,13 +65,23 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 	s.downgrades = known.downgrades()
 	if known.detached {
 		s.log.Warn("subscribed without the ODB; removed filters are unsubscribed when it is available")
+		report := func(stored *subscriptions) { l.reportLostSession(channel, stored) }
 		l.calls.Go(func() { //nolint:contextcheck // it ends with the connection
-			if err := known.reattach(w.alive, s.session, filters); err != nil {
+			if err := known.reattach(w.alive, s.session, filters, report); err != nil {
 				w.fail(err)
 			}
 		})
 	}
 	return s, nil
+}
+
+// reportLostSession reports a gap if the broker has started a new session, although the record shows
+// an earlier one.
+func (l *link) reportLostSession(channel connector.Subscription, record *subscriptions) {
+	if _, isNew := l.newSessions.LoadAndDelete(channel.ID); isNew && record.established() {
+		channel.ReportGap(fmt.Sprintf("the broker no longer had the session of client %s, so messages that were queued or published while "+
+			"the channel was disconnected are lost; check the broker's persistence and mqtt.session", record.ClientID))
+	}
 }
 
 // identity returns the client ID of a channel on this node, and the filters that it requests.
@@ -85,6 +101,5 @@ func (l *link) cursor(channel connector.Subscription) connector.Cursor {
 	if channel.Cursor != nil && l.SingleConsumer(channel.S) {
 		return channel.Cursor
 	}
-	local, _ := l.cursors.LoadOrStore(channel.ID, &localCursor{})
-	return local.(*localCursor) //nolint:errcheck // the map holds nothing else
+	return newNodeCursor(channel.Shared, l.host.Node())
 }

@@ -63,9 +63,7 @@ func TestEqualReadingsHaveDifferentIDs(t *testing.T) {
 		if len(seen) != 8 {
 			t.Errorf("8 messages have %d IDs", len(seen))
 		}
-		if !strings.Contains(f.Log.String(), "no longer has the channel's session") {
-			t.Error("the lost session was not logged")
-		}
+		f.state.WantGap(t, "no longer had the session")
 	})
 }
 
@@ -114,6 +112,20 @@ func TestRemovedFiltersAreUnsubscribed(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestLostSharedSessionIsReportedAfterARestart(t *testing.T) {
+	t.Parallel()
+	broker := testservers.Mosquitto(t, nil)
+	f, settings := newFixture(t, broker.Port, 5, nil), spec{"topics": "plant/#", "shared_group": "g"}
+	f.open(settings).close()
+	f.open(settings).close()
+	f.state.WantGap(t, "")
+	broker.Kill()
+	broker.Start()
+	f.Box = newFixture(t, broker.Port, 5, nil).Box
+	f.open(settings)
+	f.state.WantGap(t, "no longer had the session")
 }
 
 func TestSharedSubscription(t *testing.T) {

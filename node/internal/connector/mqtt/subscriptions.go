@@ -2,13 +2,13 @@ package mqtt
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"signalbox.internal/node/internal/connector"
@@ -150,8 +150,8 @@ func (s *subscriptions) prune(ctx context.Context, c client, filters []string) e
 }
 
 // reattach waits until the ODB is available, unsubscribes from the removed filters that only its
-// record lists, and stores this one.
-func (s *subscriptions) reattach(ctx context.Context, c client, filters []string) error {
+// record lists, and stores this one. It passes the ODB's record to loaded first.
+func (s *subscriptions) reattach(ctx context.Context, c client, filters []string, loaded func(*subscriptions)) error {
 	tick := time.NewTicker(s.wait)
 	defer tick.Stop()
 	for s.detached {
@@ -163,6 +163,9 @@ func (s *subscriptions) reattach(ctx context.Context, c client, filters []string
 		stored, err := loadSubscriptions(ctx, s.cursor, s.ClientID, s.wait)
 		if err != nil {
 			return err
+		}
+		if !stored.detached {
+			loaded(stored)
 		}
 		maps.Copy(stored.Filters, s.Filters)
 		*s = *stored
@@ -186,22 +189,26 @@ func (s *subscriptions) downgrades() []connector.Stuck {
 	return all
 }
 
-// localCursor holds the record of a shared subscription, which has one session per node and
-// no cursor in the ODB.
-type localCursor struct {
-	entries atomic.Pointer[map[string][]byte]
+// nodeCursor holds the record of a shared subscription, which has one session per node.
+type nodeCursor struct {
+	shared connector.SharedCursor
+	key    string
 }
 
-func (c *localCursor) Load(context.Context) (map[string][]byte, error) {
-	if entries := c.entries.Load(); entries != nil {
-		return *entries, nil
-	}
-	return map[string][]byte{}, nil
+func newNodeCursor(shared connector.SharedCursor, node string) nodeCursor {
+	sum := sha256.Sum256([]byte(node))
+	return nodeCursor{shared, fmt.Sprintf("%s_%x", cursorKey, sum[:8])}
 }
 
-func (c *localCursor) Save(_ context.Context, entries map[string][]byte) error {
-	c.entries.Store(&entries)
-	return nil
+// Load implements [connector.Cursor].
+func (c nodeCursor) Load(ctx context.Context) (map[string][]byte, error) {
+	record, err := c.shared.Get(ctx, c.key)
+	return map[string][]byte{cursorKey: record}, err
+}
+
+// Save implements [connector.Cursor].
+func (c nodeCursor) Save(ctx context.Context, entries map[string][]byte) error {
+	return c.shared.Update(ctx, c.key, func([]byte) ([]byte, error) { return entries[cursorKey], nil })
 }
 
 // matches reports whether a topic matches a filter.

@@ -59,6 +59,24 @@ func TestSubscribesWithoutTheODB(t *testing.T) {
 	})
 }
 
+func TestLostSessionIsReportedAfterAnOutageOfTheODB(t *testing.T) {
+	t.Parallel()
+	broker := testservers.Mosquitto(t, nil)
+	f := newFixture(t, broker.Port, 5, spec{"timeout": "8s"})
+	settings := spec{"topics": "plant/#", "client_id": "sensors"}
+	f.open(settings).close()
+	if err := discardSession(broker, "sensors"); err != nil {
+		t.Fatal(err)
+	}
+	c := &failingCursor{Cursor: &f.cursor}
+	c.kind.Store(new(odb.Unavailable))
+	if _, err := f.tryOpenWith(c, settings); err != nil {
+		t.Fatal(err)
+	}
+	c.kind.Store(nil)
+	testkit.Eventually(t, "the gap is reported", func() bool { return len(f.state.Gaps()) > 0 })
+}
+
 // A named node continues without a quorum after its broker restarts, and after it restarts itself.
 func TestNamedNodeWithoutQuorum(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)

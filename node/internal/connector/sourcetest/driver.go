@@ -39,6 +39,10 @@ type Driver struct {
 	// Body extracts the published body from the service's input. Nil means that they are equal.
 	Body func(input []byte) ([]byte, error)
 
+	// NothingToForget says why the partner has no position or subscription of the channel that could
+	// vanish. Without it, every queue needs Forget.
+	NothingToForget string
+
 	Order Order
 	// Single means that only one node consumes at a time.
 	Single bool
@@ -118,6 +122,10 @@ type Queue struct {
 	Remaining func(ctx context.Context) (int, error)
 	// Ready, if set, returns nil once so many nodes have subscribed. Faults start only then.
 	Ready func(nodes int) error
+
+	// Forget makes the partner discard the position, session or subscription of the disabled channel.
+	// It is repeated until it succeeds. See Driver.NothingToForget.
+	Forget func(ctx context.Context) error
 
 	// RejectLogins makes the server reject the connection's credentials, or accept them again. If
 	// it is nil, the suite changes the connection's username and password instead.

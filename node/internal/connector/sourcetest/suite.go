@@ -21,7 +21,7 @@ import (
 const patience = 2 * testkit.Patience
 
 // steadyScenarios never interrupt a connection or kill a node.
-var steadyScenarios = []string{"failures", "retry", "order", "outage", "sharing", "bulk", "handover", "sizes", "drain"}
+var steadyScenarios = []string{"failures", "retry", "order", "outage", "sharing", "bulk", "handover", "sizes", "drain", "forget"}
 
 // Run runs the suite in the integration tier. Its subtests are named CLUSTER/SCENARIO.
 func Run(t *testing.T, d Driver) {
@@ -56,6 +56,7 @@ func Run(t *testing.T, d Driver) {
 			c := s.start(t, 2)
 			scenarios := map[string]func(*scenario){
 				"retry": retry, "failures": failures, "order": order, "outage": outage, "cut": cut, "sharing": sharing, "bulk": bulk,
+				"forget": forget,
 			}
 			if d.Keeper {
 				scenarios["handover"] = handover

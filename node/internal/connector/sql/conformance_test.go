@@ -32,7 +32,8 @@ func TestConformance(t *testing.T) {
 func (d *sourceDB) conformanceDriver(mode string) sourcetest.Driver {
 	driver := sourcetest.Driver{
 		Full: testkit.In(testkit.Chaos), Order: sourcetest.ByKeyAcrossNodes, Single: mode == "position",
-		NewQueue: func(t *testing.T, env sourcetest.Env) sourcetest.Queue { return d.newQueue(t, env, mode) },
+		NothingToForget: "a row without a claim is delivered, and the position is in the ODB",
+		NewQueue:        func(t *testing.T, env sourcetest.Env) sourcetest.Queue { return d.newQueue(t, env, mode) },
 	}
 	if d.server != nil {
 		driver.Server = d.server

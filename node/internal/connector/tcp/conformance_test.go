@@ -22,6 +22,7 @@ func TestConformance(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
 	sourcetest.Run(t, sourcetest.Driver{
 		Full: true, Order: sourcetest.FIFO, Single: true, OversizedWithoutBody: true,
+		NothingToForget: "the sender connects to the channel, and repeats what was not acknowledged",
 		NewQueue: func(t *testing.T, _ sourcetest.Env) sourcetest.Queue {
 			t.Helper()
 			address := testkit.Address(t)

@@ -22,6 +22,7 @@ import (
 func TestConformance(t *testing.T) {
 	sourcetest.Run(t, sourcetest.Driver{
 		Full: testkit.In(testkit.Chaos), Order: sourcetest.FIFO, Single: true, AtMostOnce: true,
+		NothingToForget: "the server retains nothing between connections, and each one subscribes again",
 		NewQueue: func(t *testing.T, env sourcetest.Env) sourcetest.Queue {
 			var subscribers sync.Map
 			address := serve(t, func(ctx context.Context, c *ws.Conn, r *http.Request) {

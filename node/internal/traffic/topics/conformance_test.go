@@ -16,7 +16,8 @@ func TestConformance(t *testing.T) {
 	t.Setenv(sourcetest.ProgramVariable, "") // the one driver whose nodes run under the race detector
 	sourcetest.Run(t, sourcetest.Driver{
 		Full: testkit.In(testkit.Chaos), Order: sourcetest.ByKeyAcrossNodes, Single: true,
-		NoMalformed: true, // only valid JSON can be published
+		NoMalformed:     true, // only valid JSON can be published
+		NothingToForget: "the subscription and its messages are in the ODB",
 		NewQueue: func(_ *testing.T, env sourcetest.Env) sourcetest.Queue {
 			return sourcetest.Queue{
 				Channel: sourcetest.Spec{"transport": "topic", "topic": sourcetest.Spec{"name": env.Name}},

@@ -32,6 +32,7 @@ func TestConformance(t *testing.T) {
 				d.FullBulk = 2500
 			}
 			d.Single = kind == "folder" || kind == "s3" || kind == "smb"
+			d.NothingToForget = "the files themselves are the backlog, and the list of processed ones is in the ODB"
 			d.ClaimsUntilRemoved = !d.Single
 			d.NewQueue = func(t *testing.T, env sourcetest.Env) sourcetest.Queue { return s.queue(t, env, after) }
 			sourcetest.Run(t, d)
