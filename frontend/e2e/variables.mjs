@@ -24,12 +24,30 @@ export default async function variables(kit) {
       await page.locator('.notices .close').evaluateAll((all) => { for (const one of all) one.click() })
     },
   }
-  for (const part of [ownForm, bind, changeValue, errors, otherScreens, unbind]) await part(tools)
+  for (const part of [ownForm, warnings, bind, changeValue, errors, otherScreens, unbind]) await part(tools)
   await kit.at('')
   for (const path of ['channel/v.in', 'outgoing/v.erp', 'variable/v_erp_url', 'variable/v_limit', 'variable/v_network', 'variable/v_open']) {
     const { version } = (await api(`definitions/${path}`)).body
     assert.equal((await api(`definitions/${path}`, { method: 'DELETE', headers: { 'If-Match': `"${version}"` } })).status, 200, path)
   }
+}
+
+async function warnings({ step, at, page, field, button, dialog, box, api, look }) {
+  await step('the review shows a warning before Save, and the form shows it at its field', async () => {
+    const warning = /does not encrypt a variable/
+    await at('/new/variable')
+    await page.locator('#name').fill('v_token')
+    await field('/value').fill('secret:abc')
+    await button('Review and save').click()
+    await dialog.getByRole('listitem').filter({ hasText: warning }).getByText('Value:', { exact: true }).waitFor()
+    assert.equal(await dialog.getByText('Validation passed').count(), 0)
+    assert.equal((await api('definitions/variable/v_token')).status, 404)
+    await look('review-warning')
+    await button('Back to the form').click()
+    await box('/value').getByText(warning).waitFor()
+    await look('field-warning')
+    await button('Cancel').click()
+  })
 }
 
 async function ownForm({ page, step, at, heading, field, button, save, spec, create, row, look }) {

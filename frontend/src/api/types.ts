@@ -729,6 +729,8 @@ export interface PlanRequest {
   source?: ProjectSource;
   /** with source, names of the documents that are not part of the project */
   local?: string[];
+  /** instead of documents and packages: definitions, as KIND/NAME, whose deletion is planned. References to them are not checked */
+  delete?: string[];
 }
 
 /** ApplyRequest is a plan that is to be carried out. */
@@ -772,6 +774,18 @@ export interface Plan {
   warnings?: string[];
   /** the packages of the request */
   packages?: PlannedPackage[];
+  /** those of the warnings that concern a field of a definition */
+  field_warnings?: FieldWarning[];
+}
+
+/** FieldWarning is a warning about a field of a definition. */
+export interface FieldWarning {
+  kind: string;
+  name: string;
+  /** JSON pointer to the field in the spec */
+  pointer: string;
+  /** the same text as in warnings */
+  message: string;
 }
 
 /** Applied says what changed. */

@@ -7,6 +7,8 @@ import { admin, definitionPath } from '../../api/queries'
 import { confirmed } from '../../api/role'
 import type { Applied, Cluster, Definition, Kind } from '../../api/types'
 import { show } from '../../shared/changes/Diff'
+import { useDeleteWarnings, useSaveWarnings } from '../../shared/changes/useWarnings'
+import { Warnings } from '../../shared/changes/Warnings'
 import { FormParts } from '../../shared/form/context'
 import { Value } from '../../shared/form/Fields'
 import { applies, type Field, prune } from '../../shared/form/model'
@@ -61,15 +63,17 @@ type Start = (rows: Definition[], act: (row: Definition) => Promise<Done | undef
 
 function Deleting({ cluster, rows, start, onClose }: Props & { start: Start }) {
   const [reason, setReason] = useState('')
+  const gate = useDeleteWarnings(cluster.id, rows)
   const run = async (row: Definition): Promise<Done> => {
     await remove(cluster, row, reason)
     return { op: 'delete', kind: row.kind, name: row.name, before: row.spec }
   }
   const command = <CopyCommand cluster={cluster} words={() => rows.map((row) => ['delete', row.kind, row.name, ...(reason ? ['--reason', reason] : [])])} />
   return (
-    <Confirm cluster={cluster} title={t('delete.title', { n: rows.length })} action={t('action.delete')} aside={command} onConfirm={() => start(rows, run)} onClose={onClose}>
+    <Confirm cluster={cluster} title={t('delete.title', { n: rows.length })} action={t('action.delete')} busy={gate.checking} aside={command} onConfirm={() => gate.confirm(() => start(rows, run))} onClose={onClose}>
       <p>{t('delete.warn')}</p>
       <StopsOf cluster={cluster} definitions={rows} />
+      <Warnings of={gate.warnings} />
       <TextInput label={t('save.reason')} value={reason} onChange={(event) => setReason(event.currentTarget.value)} />
     </Confirm>
   )
@@ -87,14 +91,16 @@ function Setting({ cluster, kind, fields, rows, start, given, onClose }: Props &
   const differ = rows.filter((row) => fits(row) && !same(changed(row), row.spec))
   const bound = differ.filter((row) => variablesOf({ spec: getAt(row.spec, [name]), resolved: row.resolved && (getAt(row.resolved, [name]) ?? null) }).length > 0)
   const stops = given.field?.type === 'boolean' && value === false
+  const gate = useSaveWarnings(cluster.id, differ.map((row) => ({ ...row, spec: changed(row) })), given.field ? 'open' : 'confirm')
   const run = async (row: Definition): Promise<Done | undefined> => {
     const written = await save(cluster, { kind: kind.name, name: row.name, spec: changed(row), version: row.version, reason })
+    for (const warning of written.warnings ?? []) if (!gate.warnings.includes(warning)) notify(warning, true) // one invalid row fails the whole plan
     return written.changed ? { op: 'update', kind: kind.name, name: row.name, version: written.version, before: row.spec } : undefined
   }
   const command = differ.length > 0 && <CopyCommand cluster={cluster} words={() => differ.map((row) => changeWords(fields, row, changed(row), reason))} />
   const title = given.field ? t(stops ? 'bulk.offTitle' : 'bulk.onTitle', { n: rows.length }) : t('bulk.setTitle', { n: rows.length })
   return (
-    <Confirm {...(stops && { cluster })} title={title} action={t('action.save')} calm={!stops} busy={differ.length === 0} aside={command} onConfirm={() => start(differ, run)} onClose={onClose}>
+    <Confirm {...(stops && { cluster })} title={title} action={t('action.save')} calm={!stops} busy={differ.length === 0 || gate.checking} aside={command} onConfirm={() => gate.confirm(() => start(differ, run))} onClose={onClose}>
       {!given.field && (
         <FormParts value={{ spec: { [name]: value }, stored: {}, faults: new Map(), readOnly: false, names, change: (path, next) => setValue(getAt(setAt({ [name]: value }, path, next), [name])) }}>
           <div className="form" style={{ paddingBottom: 'var(--sb-2)' }}>
@@ -111,6 +117,7 @@ function Setting({ cluster, kind, fields, rows, start, given, onClose }: Props &
       )}
       <p role="status">{t('bulk.differ', { n: differ.length, all: rows.length })}</p>
       {bound.length > 0 && <div className="box warn">{t('variables.bulk', { n: bound.length })}</div>}
+      <Warnings of={gate.warnings} />
       {stops && <StopsOf cluster={cluster} definitions={differ} />}
       {!stops && differ.length > 0 && (
         <div style={{ maxHeight: 200, overflow: 'auto', marginBottom: 'var(--sb-2)' }} tabIndex={0} role="region" aria-label={t('diff.place')}>

@@ -7,6 +7,8 @@ import { getAt } from '../../api/pointer'
 import { admin, definitionPath, useDefinition, useReferences } from '../../api/queries'
 import { may, sees, writerOf } from '../../api/role'
 import type { Cluster, Definition, Kind, Ping, Written } from '../../api/types'
+import { useDeleteWarnings, useSaveWarnings } from '../../shared/changes/useWarnings'
+import { Warnings } from '../../shared/changes/Warnings'
 import { recommended } from '../../shared/connections/recommended'
 import { type Field, fieldsOfKind } from '../../shared/form/model'
 import { TestNotifier } from '../../shared/health/TestNotifier'
@@ -168,11 +170,13 @@ function Delete({ cluster, definition, onClose }: { cluster: Cluster; definition
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
     },
   })
+  const gate = useDeleteWarnings(cluster.id, [definition])
   const command = <CopyCommand cluster={cluster} words={['delete', definition.kind, definition.name, ...(reason ? ['--reason', reason] : [])]} />
   return (
-    <Confirm cluster={cluster} title={t('definition.delete', { name: definition.name })} action={t('action.delete')} busy={act.isPending} aside={command} onConfirm={() => act.mutate()} onClose={onClose}>
+    <Confirm cluster={cluster} title={t('definition.delete', { name: definition.name })} action={t('action.delete')} busy={act.isPending || gate.checking} aside={command} onConfirm={() => gate.confirm(act.mutate)} onClose={onClose}>
       <p>{t('delete.warn')}</p>
       <StopsOf cluster={cluster} definitions={[definition]} />
+      <Warnings of={gate.warnings} />
       {act.isError && <Failed error={act.error} />}
       <TextInput label={t('save.reason')} value={reason} onChange={(event) => setReason(event.currentTarget.value)} />
     </Confirm>
@@ -193,11 +197,13 @@ function Rename({ cluster, definition, onClose }: { cluster: Cluster; definition
       onClose()
     },
   })
+  const gate = useSaveWarnings(cluster.id, [definition], 'open') // a new name causes no further warnings
   const command = <CopyCommand cluster={cluster} words={['rename', definition.kind, definition.name, name]} />
   return (
-    <Confirm title={t('definition.renameTitle', { name: definition.name })} action={t('definition.rename')} calm busy={act.isPending || name.trim() === '' || name === definition.name} aside={command} onConfirm={() => act.mutate()} onClose={onClose}>
+    <Confirm title={t('definition.renameTitle', { name: definition.name })} action={t('definition.rename')} calm busy={act.isPending || gate.checking || name.trim() === '' || name === definition.name} aside={command} onConfirm={() => gate.confirm(act.mutate)} onClose={onClose}>
       <p>{t('definition.renameHelp')}</p>
       <CodeUses cluster={cluster} references={references.data} />
+      <Warnings of={gate.warnings} />
       {act.isError && <Failed error={act.error} />}
       <TextInput label={t('column.name')} value={name} data-autofocus onChange={(event) => setName(event.currentTarget.value)} />
     </Confirm>

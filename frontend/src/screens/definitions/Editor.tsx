@@ -4,6 +4,7 @@ import { Search } from 'lucide-react'
 import { type Dispatch, lazy, type ReactNode, type SetStateAction, Suspense, useState } from 'react'
 import { setAt } from '../../api/pointer'
 import { may, writerOf } from '../../api/role'
+import { Warnings } from '../../shared/changes/Warnings'
 import { withTcpPreset } from '../../shared/connections/tcpPreset'
 import { type Fault, place, shownPointers } from '../../shared/form/check'
 import { type FormContext, FormParts } from '../../shared/form/context'
@@ -40,14 +41,16 @@ export function Editor({ view = 'form', errand, ...subject }: Props) {
   const { cluster, kind, fields, stored } = subject
   const editing = useEdit(subject)
   const { edit, setEdit, spec, dirty, behind } = editing
-  const { box, faults, step, setStep, showFaults, write, review, discard, theirs, merge } = useSaving(subject, editing, errand)
+  const { box, faults, warnings, step, setStep, showFaults, leaveReview, write, review, discard, theirs, merge } = useSaving(subject, editing, errand)
   const test = useConnectionTest({ cluster, fields, name: edit.name.trim(), spec, onFaults: showFaults })
   const writes = may(cluster, writerOf(kind.name))
   const close = () => setStep(undefined)
   useActions(writes && dirty ? [{ title: t('save.review'), run: review }, { title: t('action.discard'), run: discard }] : [])
   const [typing, setTyping] = useState<Fault[]>([]) // what is wrong while one types
   const all = [...typing, ...faults.filter((fault) => fault.pointer !== nameFault && !typing.some((one) => one.pointer === fault.pointer))]
-  const placed = place(all, new Set(shownPointers(fields, spec)))
+  const pointers = new Set(shownPointers(fields, spec))
+  const placed = place(all, pointers)
+  const warned = place(warnings, pointers)
   return (
     <div ref={box} data-saves onKeyDown={(event) => {
       if (!writes || !dirty || event.defaultPrevented || !(event.ctrlKey || event.metaKey) || event.key !== 's') return
@@ -57,8 +60,9 @@ export function Editor({ view = 'form', errand, ...subject }: Props) {
       {edit.restored && <div className="box warn small row"><span className="grow">{t('draft.restored')} <Ago at={edit.restored} />. {t('draft.noSecrets')}</span><Button variant="default" onClick={discard}>{t('action.discard')}</Button></div>}
       {stored && behind && dirty && <div className="box warn row" role="status"><span className="grow">{t('conflict.meanwhile')} <ChangedBy cluster={cluster} definition={stored} />.</span><Button variant="default" onClick={() => setStep('conflict')}>{t('conflict.look')}</Button></div>}
       {placed.rest.length > 0 && <div className="box bad" role="alert">{placed.rest.map((fault) => <div key={fault.pointer + fault.message}><code>{fault.pointer}</code> {fault.message}</div>)}</div>}
+      <Warnings of={warned.rest.map((one) => one.message)} />
       {edit.broken && view === 'form' && <div className="box warn small" role="status">{t('yaml.broken')}</div>}
-      <Draft {...subject} view={view} edit={edit} setEdit={setEdit} spec={spec} faults={faults} at={placed.at} writes={writes} onFaults={setTyping} onSave={() => { if (writes && dirty) review() }}>
+      <Draft {...subject} view={view} edit={edit} setEdit={setEdit} spec={spec} faults={faults} at={placed.at} warnings={warnings} warningsAt={warned.at} writes={writes} onFaults={setTyping} onSave={() => { if (writes && dirty) review() }}>
         {writes && (
           <div className="foot wrap">
             {kind.pings && <TestResult test={test} />}
@@ -72,7 +76,7 @@ export function Editor({ view = 'form', errand, ...subject }: Props) {
       {step === 'review' && (
         <Review
           cluster={cluster} fields={fields} before={stored ? edit.base : {}} title={t('save.title', { name: edit.name })} busy={write.isPending} failure={write.error} stored={stored}
-          wanted={{ kind: kind.name, name: edit.name.trim(), spec, version: edit.version, reason: '' }} onSave={(reason) => write.mutate(reason)} onFaults={showFaults} onClose={close}
+          wanted={{ kind: kind.name, name: edit.name.trim(), spec, version: edit.version, reason: '' }} onSave={(reason) => write.mutate(reason)} onFaults={showFaults} onClose={leaveReview}
         />
       )}
       {step === 'conflict' && theirs && <Conflict cluster={cluster} base={edit.base} mine={spec} theirs={theirs} onClose={close} onMerged={(merged) => merge(theirs, merged)} />}
@@ -89,19 +93,21 @@ interface DraftProps extends Subject {
   faults: readonly Fault[]
   /** Those of the fields that are shown. */
   at: FormContext['faults']
+  warnings: readonly Fault[]
+  warningsAt: FormContext['faults']
   writes: boolean
   onFaults: (faults: Fault[]) => void
   onSave: () => void
   children: ReactNode
 }
 
-function Draft({ cluster, kind, fields, stored, view, edit, setEdit, spec, faults, at, writes, onFaults, onSave, children }: DraftProps) {
+function Draft({ cluster, kind, fields, stored, view, edit, setEdit, spec, faults, at, warnings, warningsAt, writes, onFaults, onSave, children }: DraftProps) {
   const names = useNames(cluster)
   const { Beside, offers } = (view === 'form' && aids[kind.name]) || {}
   const [search, setSearch] = useState('')
   const searchable = view === 'form' && fields.some((field) => field.advanced)
   const parts: FormContext = {
-    search: searchable ? search.trim().toLowerCase() : '', spec, stored: edit.base, faults: at, readOnly: !writes, names, offers,
+    search: searchable ? search.trim().toLowerCase() : '', spec, stored: edit.base, faults: at, warnings: warningsAt, readOnly: !writes, names, offers,
     variables: { cluster: cluster.id, owner: edit.name.trim() },
     link: (other, name) => href(['c', cluster.id, 'd', other, name]),
     ...(writes && { make: (other: string, pointer: string) => href(['c', cluster.id, 'new', other], { for: kind.name, name: stored?.name ?? '', at: pointer }) }),
@@ -134,7 +140,7 @@ function Draft({ cluster, kind, fields, stored, view, edit, setEdit, spec, fault
             <div>
               <Suspense fallback={<Loading />}>
                 <Yaml
-                  kind={kind.name} name={edit.name} stored={stored !== undefined} spec={spec} fields={fields} readOnly={!writes} faults={faults.filter((fault) => fault.pointer !== nameFault)} names={names} text={edit.text}
+                  kind={kind.name} name={edit.name} stored={stored !== undefined} spec={spec} fields={fields} readOnly={!writes} faults={faults.filter((fault) => fault.pointer !== nameFault)} warnings={warnings} names={names} text={edit.text}
                   onChange={(text, read) => setEdit(({ broken: _, ...now }) => ({ ...now, text, ...(read.spec ? { spec: read.spec } : { broken: true }), ...(!stored && read.name !== undefined && { name: read.name }) }))}
                   onSave={onSave}
                 />

@@ -6,6 +6,7 @@ import { problemOf } from '../../api/http'
 import { getAt, pointerOf } from '../../api/pointer'
 import type { Cluster, Definition, Plan } from '../../api/types'
 import { DiffTable } from '../../shared/changes/Diff'
+import { Warnings } from '../../shared/changes/Warnings'
 import type { Fault } from '../../shared/form/check'
 import type { Field } from '../../shared/form/model'
 import { secretPaths } from '../../shared/form/secrets'
@@ -14,7 +15,7 @@ import { Dialog } from '../../shared/ui/Dialog'
 import { Failed } from '../../shared/ui/states'
 import { diff } from '../../shared/values/diff'
 import { t } from '../../text'
-import { dryRun, specFaults, type Wanted } from './save'
+import { dryRun, fieldWarnings, specFaults, type Wanted } from './save'
 import { StopsOf } from './Stops'
 import { setWords } from './words'
 
@@ -32,7 +33,8 @@ interface Props {
   stored?: Definition | undefined
   onSave: (reason: string) => void
   onFaults: (faults: Fault[]) => void
-  onClose: () => void
+  /** Gets the plan's warnings, so that the form can show them at their fields. */
+  onClose: (warnings: Fault[]) => void
 }
 
 export function Review(props: Props) {
@@ -48,8 +50,11 @@ export function Review(props: Props) {
   const disables = changes.some((change) => change.pointer === '/enabled' && change.after === false)
   const reconnects = stored?.kind === 'tunnel' && getAt(before, ['enabled']) !== false && !disables
   const faults = refused ? specFaults(refused, true) : []
+  const warnings = plan.data?.warnings ?? []
+  const atFields = fieldWarnings(plan.data, wanted)
+  const close = () => onClose(atFields)
   return (
-    <Dialog onClose={onClose} title={title} size="xl">
+    <Dialog onClose={close} title={title} size="xl">
       <form
         onSubmit={(event) => {
           event.preventDefault()
@@ -60,8 +65,9 @@ export function Review(props: Props) {
         {users.length > 0 && <UserChanges users={users} />}
         <div style={{ marginTop: 'var(--sb-3)' }} role="status">
           {plan.isPending && <span className="quiet">{t('save.checking')}</span>}
-          {plan.isSuccess && <span style={{ color: 'var(--sb-up)' }}>{t('save.checked')}</span>}
+          {plan.isSuccess && warnings.length === 0 && <span style={{ color: 'var(--sb-up)' }}>{t('save.checked')}</span>}
         </div>
+        <Warnings of={warnings} title={t('save.warnings', { n: warnings.length })} fieldOf={(text) => titleAt(fields, atFields.find((one) => one.message === text)?.pointer)} />
         {refused && faults.length === 0 && <Failed error={plan.error} retry={() => void plan.refetch()} />}
         {faults.length > 0 && (
           <div className="box bad" role="alert">
@@ -76,12 +82,19 @@ export function Review(props: Props) {
         <TextInput mt="sm" label={t('save.reason')} description={t('save.reason.help')} placeholder={because} value={reason} data-autofocus onChange={(event) => setReason(event.currentTarget.value)} />
         <div className="row end" style={{ marginTop: 'var(--sb-4)' }}>
           <span className="grow"><CopyCommand cluster={cluster} words={setWords(wanted.kind, wanted.name, wanted.spec, changes, secrets, reason || because)} /></span>
-          <Button variant="default" onClick={onClose}>{t('save.back')}</Button>
+          <Button variant="default" onClick={close}>{t('save.back')}</Button>
           <Button type="submit" loading={busy} disabled={plan.isPending || refused !== undefined || (changes.length === 0 && wanted.version > 0)}>{t('action.save')}</Button>
         </div>
       </form>
     </Dialog>
   )
+}
+
+/** The title of the innermost field on the way to a pointer. */
+function titleAt(fields: readonly Field[], pointer = ''): string | undefined {
+  const [, name, ...rest] = pointer.split('/')
+  const field = fields.find((one) => one.name === name)
+  return field && (titleAt(field.fields ?? [], ['', ...rest].join('/')) ?? field.title)
 }
 
 const maxUsers = 20

@@ -20,6 +20,7 @@ interface Props {
   fields: Field[]
   readOnly: boolean
   faults: readonly Fault[]
+  warnings: readonly Fault[]
   names: (kind: string) => string[] | undefined
   /** The text as it was left, with its comments. */
   text: string | undefined
@@ -27,7 +28,7 @@ interface Props {
   onSave: () => void
 }
 
-export default function Yaml({ kind, name, stored, spec, fields, readOnly, faults, names, text, onChange, onSave }: Props) {
+export default function Yaml({ kind, name, stored, spec, fields, readOnly, faults, warnings, names, text, onChange, onSave }: Props) {
   const wants = useMemo(() => ({ kind, name: stored ? name : undefined, fields }), [kind, name, stored, fields])
   const [shown, setShown] = useState(() => begin(text, kind, name, spec, wants))
   const told = useRef(spec)
@@ -38,7 +39,7 @@ export default function Yaml({ kind, name, stored, spec, fields, readOnly, fault
     setShown((now) => patchYAML(now, spec, { kind, name }))
   }, [spec, kind, name])
   const read = useMemo(() => readYAML(shown, wants), [shown, wants])
-  const diagnostics = useMemo(() => [...read.diagnostics, ...faultsInYAML(shown, faults)], [read, shown, faults])
+  const diagnostics = useMemo(() => [...read.diagnostics, ...faultsInYAML(shown, faults), ...faultsInYAML(shown, warnings, 'warning')], [read, shown, faults, warnings])
   const change = (next: string) => {
     setShown(next)
     const now = readYAML(next, wants)

@@ -107,14 +107,14 @@ function rangeOf(doc: Document, pointer: string): [number, number] {
 }
 
 /** Faults that the server found, at their places in the text. */
-export function faultsInYAML(text: string, faults: readonly Fault[]): Diagnostic[] {
+export function faultsInYAML(text: string, faults: readonly Fault[], severity: Diagnostic['severity'] = 'error'): Diagnostic[] {
   const lines = new LineCounter()
   const doc = parseDocument(text, { lineCounter: lines })
   return faults.map((fault) => {
     const [start, end] = rangeOf(doc, '/spec' + fault.pointer)
     const a = lines.linePos(start)
     const b = lines.linePos(Math.max(end, start + 1))
-    return { line: a.line, column: a.col, endLine: b.line, endColumn: b.col, message: fault.message, severity: 'error' }
+    return { line: a.line, column: a.col, endLine: b.line, endColumn: b.col, message: fault.message, severity }
   })
 }
 

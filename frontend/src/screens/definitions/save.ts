@@ -37,6 +37,11 @@ export function specFaults(problem: Problem, fromPlan: boolean): Fault[] {
   })
 }
 
+/** The warnings of a plan that concern the fields of one definition. */
+export function fieldWarnings(plan: Plan | undefined, { kind, name }: Pick<Wanted, 'kind' | 'name'>): Fault[] {
+  return (plan?.field_warnings ?? []).filter((one) => one.kind === kind && one.name === name).map(({ pointer, message }) => ({ pointer, message }))
+}
+
 /** Place of a fault of the name, which is no field of the spec. */
 export const nameFault = '#name'
 

@@ -12,6 +12,7 @@ import { useWrite } from './useWrite'
 /** The way of an edit to what is stored: its faults, the review, the write, a conflict; or it is given up. */
 export function useSaving({ cluster, kind, fields, stored }: Subject, { edit, setEdit, spec, behind }: Editing, errand: Errand | undefined) {
   const [faults, setFaults] = useState<Fault[]>([])
+  const [warnings, setWarnings] = useState<Fault[]>([])
   const [step, setStep] = useState<'review' | 'conflict'>()
   const box = useRef<HTMLDivElement>(null)
   const close = () => setStep(undefined)
@@ -19,6 +20,11 @@ export function useSaving({ cluster, kind, fields, stored }: Subject, { edit, se
     setFaults(found)
     close()
     setTimeout(() => box.current?.querySelector('.fault, .box.bad')?.scrollIntoView({ block: 'center' }))
+  }
+  const leaveReview = (found: Fault[]) => {
+    setWarnings(found)
+    close()
+    setTimeout(() => box.current?.querySelector('.field-warning')?.scrollIntoView({ block: 'center' }))
   }
   const write = useWrite({
     cluster, kind, stored, errand, edit, spec,
@@ -42,12 +48,14 @@ export function useSaving({ cluster, kind, fields, stored }: Subject, { edit, se
     else if (!edit.broken) {
       write.reset()
       setFaults([])
+      setWarnings([])
       setStep('review')
     }
   }
   const discard = () => {
     forgetDraft(cluster.id, kind.name, stored?.name ?? '')
     setFaults([])
+    setWarnings([])
     if (stored) setEdit(asStored(stored))
     else go(errand?.back ?? href(['c', cluster.id, 'd', kind.name]))
   }
@@ -57,7 +65,7 @@ export function useSaving({ cluster, kind, fields, stored }: Subject, { edit, se
     close()
   }
   const theirs = conflictOf(write.error) ?? (behind ? stored : undefined)
-  return { box, faults, step, setStep, showFaults, write, review, discard, theirs, merge }
+  return { box, faults, warnings, step, setStep, showFaults, leaveReview, write, review, discard, theirs, merge }
 }
 
 /** What is kept of an edit when another one begins: its text. */

@@ -3,6 +3,8 @@ import { Button } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { type SubmitEvent, useState } from 'react'
 import type { Cluster } from '../../api/types'
+import { useSaveWarnings } from '../../shared/changes/useWarnings'
+import { Warnings } from '../../shared/changes/Warnings'
 import { newKey } from '../../shared/connections/apiKey'
 import { ownZone } from '../../shared/jobs/zones'
 import { Blank, Shown } from '../../shared/ui/states'
@@ -72,6 +74,7 @@ function Setup({ id, cluster, existing, initial, onCreated }: SetupProps) {
       return outcome
     },
   })
+  const gate = useSaveWarnings(cluster.id, stepsOf(plan), 'confirm')
   const errors = validate(choices, plan, existing)
   const set = (change: Partial<Choices>) => {
     unfinished.set(id, { ...choices, ...change })
@@ -85,7 +88,7 @@ function Setup({ id, cluster, existing, initial, onCreated }: SetupProps) {
     setSubmitted(true)
     const element = event.currentTarget
     if (Object.keys(errors).length > 0) requestAnimationFrame(() => element.querySelector<HTMLElement>('[aria-invalid="true"]')?.focus())
-    else if (!creation.isPending) creation.mutate()
+    else if (!creation.isPending) gate.confirm(creation.mutate)
   }
   return (
     <div className="guide">
@@ -97,7 +100,8 @@ function Setup({ id, cluster, existing, initial, onCreated }: SetupProps) {
         <div>
           {creation.isPending && <Progress cluster={cluster} steps={stepsOf(plan)} done={done} />}
           {creation.data?.ok === false && <Failure cluster={cluster} outcome={creation.data} />}
-          <Button type="submit" loading={creation.isPending}>{t(plan.trigger.kind === 'job' ? 'guide.create.job' : 'guide.create.channel')}</Button>
+          <Warnings of={gate.warnings} />
+          <Button type="submit" loading={creation.isPending || gate.checking}>{t(plan.trigger.kind === 'job' ? 'guide.create.job' : 'guide.create.channel')}</Button>
         </div>
       </form>
       <Preview plan={plan} />

@@ -8,6 +8,8 @@ import type { BuildMessage, Cluster, Deployed, DeployedVersion } from '../../api
 import type { Files, InForce } from '../../shared/packages/files'
 import { FilesDiff } from '../../shared/packages/FilesDiff'
 import { useSource } from '../../shared/packages/queries'
+import { Warnings } from '../../shared/changes/Warnings'
+import { warningTexts } from '../../shared/packages/queries'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { Failed, Loading, Shown } from '../../shared/ui/states'
@@ -85,15 +87,13 @@ function Preview({ check }: { check: Check }) {
   const { checked } = check
   if (!checked.ok) return <div className="box bad" role="alert">{t('check.bad', { n: checked.messages.length })}</div>
   if (checked.changes.length === 0) return <p>{t('deploy.nothing')}</p>
-  // A warning without a position concerns the cluster, such as open workflow runs, and is never omitted.
-  const warnings = [...checked.warnings.filter((one) => !one.file), ...checked.warnings.filter((one) => one.file).slice(0, 5)]
   return (
     <>
       <p>{t('deploy.what', { hash: (checked.hash ?? '').slice(0, 12) })}</p>
       <ul className="marks">
         {checked.changes.map((one) => <li key={one.service} data-op={one.op}><span className="tag">{t(`op.${one.op as 'create'}`)}</span> {one.service}</li>)}
       </ul>
-      {warnings.length > 0 && <div className="box warn small">{warnings.map((one, i) => <div key={i}>{one.file && <code>{one.file}:{one.line}</code>} {one.text}</div>)}</div>}
+      <Warnings of={warningTexts(checked.warnings)} />
     </>
   )
 }

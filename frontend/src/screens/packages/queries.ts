@@ -4,6 +4,7 @@ import { admin } from '../../api/queries'
 import { confirmed } from '../../api/role'
 import type { CheckedPackage, Cluster, Deployed, DeployRequest, List, Node, Revision, TestReport, Trial, TrialRequest } from '../../api/types'
 import type { Files } from '../../shared/packages/files'
+import { checkPackage } from '../../shared/packages/queries'
 import { useSettled } from '../../shared/ui/useSettled'
 
 const enc = encodeURIComponent
@@ -14,9 +15,6 @@ export const useLastChange = (cluster: string, service: string | undefined, want
     queryKey: ['c', cluster, 'last-change', service], enabled: wanted && service !== undefined,
     queryFn: async ({ signal }) => (await admin<List<Revision>>(cluster, `definitions/service/${enc(service as string)}/history?limit=1`, { signal })).items?.[0] ?? null,
   })
-
-const checkPackage = async (cluster: string, name: string, files: Files, signal?: AbortSignal): Promise<CheckedPackage | undefined> =>
-  (await admin<List<CheckedPackage>>(cluster, 'services/check', { method: 'POST', body: { packages: [{ name, files }] }, ...(signal && { signal }) })).items?.[0]
 
 export interface Check {
   /** The last answer, perhaps of an older text. */

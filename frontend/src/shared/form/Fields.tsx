@@ -143,9 +143,14 @@ export function Value({ field, at, id }: { field: Field; at: Path; id: string })
 }
 
 export function Faults({ at }: { at: Path }) {
-  const messages = useForm().faults.get(pointerOf(at)) ?? []
-  if (messages.length === 0) return null
-  return <div className="fault" role="alert" id={`f${pointerOf(at)}-fault`}>{messages.map((message) => <div key={message}>{message}</div>)}</div>
+  const { faults, warnings } = useForm()
+  const messages = faults.get(pointerOf(at)) ?? []
+  return (
+    <>
+      {messages.length > 0 && <div className="fault" role="alert" id={`f${pointerOf(at)}-fault`}>{messages.map((message) => <div key={message}>{message}</div>)}</div>}
+      {warnings?.get(pointerOf(at))?.map((message) => <div key={message} className="field-warning warn-text small" role="status">{message}</div>)}
+    </>
+  )
 }
 
 function brief(value: unknown): string {

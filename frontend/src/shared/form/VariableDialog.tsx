@@ -6,6 +6,7 @@ import { getAt, type Path, setAt } from '../../api/pointer'
 import { admin } from '../../api/queries'
 import type { Written } from '../../api/types'
 import { t } from '../../text'
+import { useSaveWarnings } from '../changes/useWarnings'
 import { Dialog } from '../ui/Dialog'
 import { Failed, Shown } from '../ui/states'
 import { isBinding, valueText } from '../values/binding'
@@ -93,17 +94,18 @@ function Create({ all, ...props }: Props & { all: ReadonlyMap<string, unknown> }
       onChoose(written.name)
     },
   })
+  const gate = useSaveWarnings(cluster, [{ kind: 'variable', name: name.trim(), spec }], 'confirm')
   const taken = all.has(name.trim()) && !create.isPending && !create.isSuccess
   const submit = (event: SyntheticEvent) => {
     event.preventDefault()
     setSubmitted(true)
-    if (!taken && !create.isPending && name.trim() !== '' && check([field], spec, t).length === 0) create.mutate()
+    if (!taken && !create.isPending && name.trim() !== '' && check([field], spec, t).length === 0) gate.confirm(create.mutate)
   }
   const faults = new Map(found.map((one) => [one.pointer, [one.message]]))
   return (
     <form className="variable-choice" onSubmit={submit}>
       <TextInput label={t('column.name')} value={name} data-autofocus error={taken ? t('variables.taken') : submitted && name.trim() === '' && t('check.required')} onChange={(event) => setName(event.currentTarget.value)} />
-      <FormParts value={{ spec, stored: spec, faults, readOnly: false, names: () => undefined, change: (path, next) => setSpec((now: unknown) => setAt(now, path, next)) }}>
+      <FormParts value={{ spec, stored: spec, faults, warnings: new Map([['/value', gate.warnings]]), readOnly: false, names: () => undefined, change: (path, next) => setSpec((now: unknown) => setAt(now, path, next)) }}>
         <div className="field">
           <label className="label" htmlFor="f/value">{t('variables.value')}</label>
           <Value field={field} at={['value']} id="f/value" />
@@ -115,7 +117,7 @@ function Create({ all, ...props }: Props & { all: ReadonlyMap<string, unknown> }
       {create.isError && <Failed error={create.error} />}
       <div className="row end">
         <Button variant="default" onClick={onClose}>{t('action.cancel')}</Button>
-        <Button type="submit" loading={create.isPending}>{t('variables.create')}</Button>
+        <Button type="submit" loading={create.isPending || gate.checking}>{t('variables.create')}</Button>
       </div>
     </form>
   )

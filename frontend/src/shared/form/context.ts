@@ -6,6 +6,8 @@ export interface FormContext {
   spec: unknown
   stored: unknown
   faults: ReadonlyMap<string, string[]>
+  /** The warnings of the last review, by pointer. */
+  warnings?: ReadonlyMap<string, string[]>
   readOnly: boolean
   /** Lower-case text that limits the form to the matching fields. */
   search?: string

@@ -22,13 +22,14 @@ export interface Placed {
   unusedWith?: Record<'title' | 'value', string>
 }
 
-type Form = Pick<FormContext, 'spec' | 'stored' | 'faults'>
+type Form = Pick<FormContext, 'spec' | 'stored' | 'faults' | 'warnings'>
 
 const isEmpty = (value: unknown): boolean => value === undefined || (isObject(value) && Object.values(value).every(isEmpty))
 
-export function hasFault({ faults }: Pick<Form, 'faults'>, at: Path): boolean {
+/** Whether a field, or one inside it, has an error or a warning. */
+export function hasFault({ faults, warnings }: Pick<Form, 'faults' | 'warnings'>, at: Path): boolean {
   const pointer = pointerOf(at)
-  return [...faults.keys()].some((one) => one === pointer || one.startsWith(pointer + '/'))
+  return [...faults.keys(), ...warnings?.keys() ?? []].some((one) => one === pointer || one.startsWith(pointer + '/'))
 }
 
 export function isCustomized(spec: unknown, { field, at, inner }: Placed): boolean {

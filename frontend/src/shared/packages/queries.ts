@@ -2,7 +2,8 @@
 import { useQuery } from '@tanstack/react-query'
 import { problemOf } from '../../api/http'
 import { admin } from '../../api/queries'
-import type { Source } from '../../api/types'
+import type { BuildMessage, CheckedPackage, List, Source } from '../../api/types'
+import type { Files } from './files'
 
 const enc = encodeURIComponent
 const one = (service: string) => `services/${enc(service)}`
@@ -25,3 +26,11 @@ export const useSource = (cluster: string, services: readonly string[] | undefin
     queryKey: ['source', cluster, hash], staleTime: Infinity, gcTime: 5 * 60_000, enabled: services !== undefined && services.length > 0 && !!hash, retry: false,
     queryFn: ({ signal }) => fetchSource(cluster, services ?? [], hash as string, signal),
   })
+
+/** What deploying the files would do. */
+export const checkPackage = async (cluster: string, name: string, files: Files, signal?: AbortSignal): Promise<CheckedPackage | undefined> =>
+  (await admin<List<CheckedPackage>>(cluster, 'services/check', { method: 'POST', body: { packages: [{ name, files }] }, ...(signal && { signal }) })).items?.[0]
+
+/** The warnings of a check as text. Those without a position concern the cluster, such as open workflow runs, and come first. */
+export const warningTexts = (warnings: readonly BuildMessage[]): string[] =>
+  warnings.toSorted((a, b) => Number(!!a.file) - Number(!!b.file)).map(({ file, line, text }) => (file ? `${file}:${line} ${text}` : text))
