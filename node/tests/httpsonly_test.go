@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/odb"
 )
 
 // servesOver reports whether the traffic port responds to a ping with a scheme.
@@ -105,5 +106,26 @@ func TestHTTPSOnlyOnTheLastGoodConfiguration(t *testing.T) {
 	odbState(t, n, "behind")
 	if servesOver(n, "http") {
 		t.Error("the node serves plain HTTP")
+	}
+}
+
+// A draining node forwards what it accepts to the others.
+func TestPlainHTTPIsNotForwardedToANodeWithACertificate(t *testing.T) {
+	t.Parallel()
+	shop := testkit.Issue(t, nil, testkit.Wanted{Hosts: []string{"127.0.0.1"}})
+	n := nodetest.Start(t, nodetest.Options{
+		Settings:  map[string]string{"network": "bench", "odb": "replicated"},
+		LookupEnv: func(name string) (string, bool) { return shop.PKCS, name == "SHOP_KEY" },
+	})
+	n.Apply(fmt.Sprintf(`
+- {kind: certificate, name: shop, spec: {certificate: %q, key: {ref: "env:SHOP_KEY"}}}
+- {kind: balancer, name: main, spec: {https_only: true}}`, shop.Cert))
+	keyless := nodetest.Join(t, "keyless", n.JoinToken(client.CreateJoinToken{}).Token)
+	awaitMembers(t, n, keyless)
+	if _, err := keyless.API.SetRotation(t.Context(), "keyless", odb.Draining); err != nil {
+		t.Fatal(err)
+	}
+	if plain, secure := servesOver(keyless, "http"), servesOver(n, "https"); plain || !secure {
+		t.Errorf("HTTP works on the node without the key: %t, HTTPS on the other: %t; want false and true", plain, secure)
 	}
 }
