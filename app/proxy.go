@@ -55,7 +55,7 @@ func (c *conn) pass(w http.ResponseWriter, r *http.Request, path string) error {
 	switch {
 	case path == "/events":
 		limit = pollTime
-	case streams(path):
+	case streams(path), path == "/odb/check", path == "/odb/repair": // the last two read every replica
 		limit = longTime
 	case path == "/upgrade/cluster/binaries":
 		limit, size = longTime, client.MaxBinary+1 // the node reports the limit

@@ -30,6 +30,19 @@ func TestOneNodeRunsEachBackup(t *testing.T) {
 	})
 }
 
+func TestOutvotedNodeLeavesBackupsToOthers(t *testing.T) {
+	inCluster(t, `"cron":"0 3 * * *"`, func(r *rig) {
+		r.outvoted.Store(true)
+		if s := r.after(day); s.Last != nil || s.Failures > 0 {
+			r.t.Fatalf("without another node: %+v", s)
+		}
+		r.addNode("b")
+		if s := r.after(time.Hour); s.Last == nil || s.Last.Node != "b" {
+			r.t.Errorf("with another node: %+v", s)
+		}
+	})
+}
+
 func TestMissedRunsAreCaughtUpOnce(t *testing.T) {
 	inCluster(t, `"cron":"@hourly"`, func(r *rig) {
 		r.stopping.Store(true)

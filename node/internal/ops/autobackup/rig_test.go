@@ -276,6 +276,7 @@ type rig struct {
 type testNode struct {
 	*Manager
 	stopping atomic.Bool
+	outvoted atomic.Bool
 }
 
 // inCluster runs a test on one node. fields are added to the schedule's spec.
@@ -310,10 +311,17 @@ func (r *rig) define(fields string) {
 	}
 }
 
+func (n *testNode) checkSource() error {
+	if n.outvoted.Load() {
+		return errors.New("outvoted")
+	}
+	return nil
+}
+
 func (r *rig) addNode(name string) *testNode {
 	n := &testNode{}
 	n.Manager = New(Config{
-		Node: name, Cluster: strings.Repeat("c1", 32), Store: r.store, Archiver: r.archiver, CheckSource: func() error { return nil }, Secrets: secrets{},
+		Node: name, Cluster: strings.Repeat("c1", 32), Store: r.store, Archiver: r.archiver, CheckSource: n.checkSource, Secrets: secrets{},
 		Files:  func(string) (file.System, func(), error) { return r.vault, func() {}, nil },
 		Active: func() bool { return !n.stopping.Load() }, Audit: func(_, _, _, _ string) {}, Now: time.Now, Log: slog.New(slog.DiscardHandler),
 	})
