@@ -169,9 +169,13 @@ func TestReplicaThatMissedARevocation(t *testing.T) {
 	if err != nil || me.OutageNode != "b" {
 		t.Fatalf("sign-in without a quorum: %+v, %v", me, err)
 	}
-	plan, err := b.API.PlanRescue(ctx)
-	if err != nil || !slices.ContainsFunc(plan.Risks, func(r client.RescueRisk) bool { return r.Code == "outvoted" }) {
-		t.Errorf("the plan of a rescue does not mention the difference: %+v, %v", plan, err)
+	var plan client.RescuedODB
+	testkit.Succeeds(t, func() (err error) { // b must first notice that its leader is gone
+		plan, err = b.API.PlanRescue(ctx)
+		return err
+	})
+	if !slices.ContainsFunc(plan.Risks, func(r client.RescueRisk) bool { return r.Code == "outvoted" }) {
+		t.Errorf("the plan of a rescue does not mention the difference: %+v", plan)
 	}
 	a, c = restart(a), restart(c)
 	awaitODB(a, b, c)
