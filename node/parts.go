@@ -199,7 +199,7 @@ func (n *Node) openEngines() (err error) {
 	n.onClose(func() error { n.python.Close(); return nil })
 	n.deployer, n.services, err = deploy.New(deploy.Config{
 		Store: n.store, Cache: n.code, Compiled: append(n.compiled(), zatoapi.Services(n.topics, n.security)), Registry: n.registry, Log: n.log,
-		Admit: func(ctx context.Context, changes []odb.Change) error { return n.store.Admit(ctx, changes) }, AdmitIntegrations: func(ctx context.Context) error { return n.features().AdmitIntegrations(ctx) },
+		Admit: func(ctx context.Context, changes []odb.Change) error { return n.store.Admit(ctx, changes) }, AdmitIntegrations: func(ctx context.Context, listed bool) error { return n.features().AdmitIntegrations(ctx, listed) },
 		Changed: n.changed, Peers: n.distribution, Engines: deploy.Engines{engine.TypeScript: n.engine, engine.Python: n.python}, Needed: n.workflows.Needed, AdmitWorkflows: func(ctx context.Context) error { return n.features().Require(ctx, feature.Workflows, "the package") },
 	})
 	if err == nil {

@@ -81,8 +81,8 @@ type Config struct {
 	AdmitSecondFactor func(ctx context.Context) error
 	// AdmitScheduledMute does the same for mutes that start later. It may be nil.
 	AdmitScheduledMute func(ctx context.Context) error
-	// AdmitIntegrations does the same for generated integrations. It may be nil.
-	AdmitIntegrations func(ctx context.Context) error
+	// AdmitIntegrations does the same for generated integrations and, with listed, for their listed order. It may be nil.
+	AdmitIntegrations func(ctx context.Context, listed bool) error
 
 	// RedactRun applies the message log's rules to a run. It is required with Workflows.
 	RedactRun func(run *api.WorkflowRunDetail, content bool)

@@ -60,7 +60,7 @@ func (a *API) controlChannels(ctx context.Context, channels []odb.Named[*odb.Cha
 		return nil
 	}
 	if a.cfg.AdmitIntegrations != nil {
-		if err := a.cfg.AdmitIntegrations(ctx); err != nil {
+		if err := a.cfg.AdmitIntegrations(ctx, false); err != nil {
 			return err
 		}
 	}

@@ -55,7 +55,7 @@ func (s *integrationSave) prepare() error {
 		return err
 	}
 	if a.cfg.AdmitIntegrations != nil {
-		if err := a.cfg.AdmitIntegrations(c.Context()); err != nil {
+		if err := a.cfg.AdmitIntegrations(c.Context(), s.in.Model.Order != ""); err != nil {
 			return err
 		}
 	}

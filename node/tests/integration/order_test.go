@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -19,6 +21,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/connector/mail"
 	"signalbox.internal/node/internal/connector/mail/mailtest"
+	"signalbox.internal/node/internal/ops/integration/generate"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -116,8 +119,11 @@ func TestOrder(t *testing.T) {
 			"sftp": exportToSFTP, "mail": exportByMail, "tables": markAfterAPI, "rejected": markOnlyAccepted, "claim": commitAfterDelivery,
 			"routines": callPostgresRoutines, "lookup": lookUpInsideQuery, "select": commitPlainQuery,
 		},
-		"mysql":  {"tables": markAfterAPI, "claim": commitAfterDelivery, "routines": callMySQLRoutines, "select": commitPlainQuery},
-		"sqlite": {"claim": commitAfterDelivery, "parts": exportNewRowsInPart, "first": markFirst, "strict": rollBackInvalid, "file": archiveThenStore, "grouped": retainGroupedOrder},
+		"mysql": {"tables": markAfterAPI, "claim": commitAfterDelivery, "routines": callMySQLRoutines, "select": commitPlainQuery},
+		"sqlite": {
+			"claim": commitAfterDelivery, "parts": exportNewRowsInPart, "reply": recognizeWrittenFile, "first": markFirst,
+			"strict": rollBackInvalid, "file": archiveThenStore, "grouped": retainGroupedOrder,
+		},
 	} {
 		t.Run(driver, func(t *testing.T) {
 			t.Parallel()
@@ -299,6 +305,20 @@ func exportNewRowsInPart(s *site, db database) {
 	s.hasMarked(db, "0", "1", "2")
 }
 
+// The attempt fails although its file exists afterwards, as when the server's reply is lost.
+func recognizeWrittenFile(s *site, db database) {
+	s.deployExport(db, 2, unmarked, "", toFile, toMark)
+	path := filepath.Join(s.out, s.name+".csv")
+	s.must(os.MkdirAll(s.out, 0o700))
+	s.must(os.WriteFile(path, []byte("other"), 0o600))
+	s.failJob("already exists")
+	s.must(os.WriteFile(path, []byte("id\n1\n2\n"), 0o600))
+	s.exec(db, "INSERT INTO orders (id) VALUES (0)")
+	s.resend(s.failedRun(), "")
+	s.equal("second file", s.read(s.out, s.name+"-2.csv"), "id\n0\n")
+	s.hasMarked(db, "0", "1", "2")
+}
+
 func markFirst(s *site, db database) {
 	api := s.useOrderAPI(map[string]int{"2": http.StatusServiceUnavailable})
 	s.deployExport(db, 2, unmarked, "order: listed", toMark, toAPI)
@@ -384,4 +404,41 @@ func TestOrderAfterUpgrade(t *testing.T) {
 	s.await("failed")
 	s.failJob("503")
 	s.hasMarked(db, "0", "1", "2", "4", "6")
+}
+
+// An older member would ignore the order, so only integrations without it can be deployed during the upgrade.
+func TestListedOrderWaitsForEveryMember(t *testing.T) {
+	testkit.Needs(t, testkit.Chaos)
+	t.Parallel()
+	var builder nodetest.Builder
+	t.Cleanup(builder.Remove)
+	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: testkit.BinaryOf(t, groupedRelease), Older: true, Nodes: 3, ODB: "replicated", Fixed: true})
+	f.Upgrade(builder.Binary(t))
+	s, first := &site{t: t}, f.Boxes[0]
+	upgrade := func(b *nodetest.Box) {
+		testkit.Eventually(t, "the ODB tolerates the loss of a node", func() bool {
+			group, err := first.API.ODBGroup(t.Context())
+			return err == nil && group.Spare > 0
+		})
+		s.must(b.Stop())
+		b.Start()
+	}
+	deploy := func(order string) error {
+		m, err := generate.Parse([]byte("{version: 1, name: relay, source: {channel: {}}, targets: {name: t, unchanged: true, publish: {broker: topic, topic: t}}}"))
+		s.must(err)
+		m.Order = order
+		files := map[string][]byte{}
+		for path, text := range generate.Generate(m).Files {
+			files[path] = []byte(text)
+		}
+		_, err = first.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{client.NewPackage(m.Name, files)}})
+		return err
+	}
+	upgrade(first)
+	testkit.Succeeds(t, func() error { return deploy("") })
+	s.refused(deploy("listed"), "uses order: listed, which is not supported by node ")
+	for _, b := range f.Boxes[1:] {
+		upgrade(b)
+	}
+	testkit.Succeeds(t, func() error { return deploy("listed") })
 }

@@ -30,8 +30,8 @@ type Config struct {
 	Changed func(ctx context.Context, revision int64) error
 	// Admit rejects changes that another member's release does not support. It may be nil.
 	Admit func(ctx context.Context, changes []odb.Change) error
-	// AdmitIntegrations does the same for code that imports the integration module. It may be nil.
-	AdmitIntegrations func(ctx context.Context) error
+	// AdmitIntegrations does the same for code that imports the integration module; see [AdmitImports]. It may be nil.
+	AdmitIntegrations func(ctx context.Context, listed bool) error
 	// AdmitWorkflows does the same for a package with a workflow. It may be nil.
 	AdmitWorkflows func(ctx context.Context) error
 	// Needed may be nil.
@@ -54,7 +54,7 @@ type Deployer struct {
 	peers   Peers
 	log     *slog.Logger
 
-	admitIntegrations func(ctx context.Context) error
+	admitIntegrations func(ctx context.Context, listed bool) error
 	admitWorkflows    func(ctx context.Context) error
 	needed            Needed
 }

@@ -41,19 +41,35 @@ func (d *Deployer) admitEngines(ctx context.Context, pkgs []odb.Package) error {
 	return nil
 }
 
-var importsIntegration = regexp.MustCompile(`\b(from|import|require)[\s(]*["']@signalbox/sdk/integration["']`)
+var (
+	importsIntegration = regexp.MustCompile(`\b(from|import|require)[\s(]*["']@signalbox/sdk/integration["']`)
+	setsListedOrder    = regexp.MustCompile(`\border:\s*["']listed["']`)
+)
 
 // AdmitImports calls admit, unless that is nil, if a package imports the integration module, which older nodes lack.
-func AdmitImports(ctx context.Context, sources []Source, admit func(context.Context) error) error {
+// listed is true if such a package sets the listed order of its targets.
+func AdmitImports(ctx context.Context, sources []Source, admit func(ctx context.Context, listed bool) error) error {
+	var imports, listed bool
 	for _, s := range sources {
-		for name, content := range s.Files {
-			isCode := slices.Contains([]string{".ts", ".mts", ".js", ".mjs"}, path.Ext(name))
-			if admit != nil && isCode && importsIntegration.Match(content) {
-				return admit(ctx)
-			}
+		if s.codeMatches(importsIntegration) {
+			imports = true
+			listed = listed || s.codeMatches(setsListedOrder)
 		}
 	}
-	return nil
+	if admit == nil || !imports {
+		return nil
+	}
+	return admit(ctx, listed)
+}
+
+// codeMatches reports whether a TypeScript or JavaScript file of the package matches a pattern.
+func (s Source) codeMatches(pattern *regexp.Regexp) bool {
+	for name, content := range s.Files {
+		if slices.Contains([]string{".ts", ".mts", ".js", ".mjs"}, path.Ext(name)) && pattern.Match(content) {
+			return true
+		}
+	}
+	return false
 }
 
 var declaresPython = regexp.MustCompile(`(?m)^(from|import) (signalbox|zato)\b`)

@@ -50,10 +50,12 @@ const (
 	scheduledMute = "a scheduled mute"
 	// integrations is support for code that imports @signalbox/sdk/integration.
 	integrations = "the integration builder"
+	// listedOrder is support for integrations that write their targets in the order of the list.
+	listedOrder = "order: listed"
 )
 
 // capabilities lists the features that cannot be derived from the fields of definitions.
-var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, modbusBitsAndStrings, hl7Batches, DurableMessages, MovedMessages, StoredPositions, Origins, TimeSteps, Outcomes, MergedIDs, Workflows, ReplicaComparison, supportRole, secondFactor, scheduledMute, integrations, zatoServices}
+var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, modbusBitsAndStrings, hl7Batches, DurableMessages, MovedMessages, StoredPositions, Origins, TimeSteps, Outcomes, MergedIDs, Workflows, ReplicaComparison, supportRole, secondFactor, scheduledMute, integrations, listedOrder, zatoServices}
 
 // baselineText lists, one per line, the features of the releases that predate [Announce]. It never
 // changes.

@@ -73,8 +73,12 @@ func (g Gate) AdmitScheduledMute(ctx context.Context) error {
 	return g.Require(ctx, scheduledMute, "the request")
 }
 
-// AdmitIntegrations is like [Gate.Admit], for deploying or pausing an integration.
-func (g Gate) AdmitIntegrations(ctx context.Context) error {
+// AdmitIntegrations is like [Gate.Admit], for deploying or pausing an integration. listed means that its code sets
+// the listed order, which an older node would ignore.
+func (g Gate) AdmitIntegrations(ctx context.Context, listed bool) error {
+	if listed {
+		return g.Require(ctx, listedOrder, "the integration")
+	}
 	return g.Require(ctx, integrations, "the request")
 }
 
