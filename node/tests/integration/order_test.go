@@ -366,7 +366,7 @@ func retainGroupedOrder(s *site, db database) {
 // groupedRelease is the last release that ignored the order of the targets.
 const groupedRelease = "e047736"
 
-// The released node deploys the integrations and fails in their runs. The upgraded one resumes them.
+// The released node deploys the integrations and is interrupted in their runs. The upgraded one resumes them.
 func TestOrderAfterUpgrade(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
 	testkit.NoRerun(t)
@@ -379,31 +379,45 @@ func TestOrderAfterUpgrade(t *testing.T) {
 		return p, siteOf(t, &nodetest.Node{T: t, API: p.API, Info: node.Info{Dir: dir, Control: p.Control, CA: p.CA, Token: p.Token}})
 	}
 	process, s := up(testkit.BinaryOf(t, groupedRelease))
-	db, api := s.useDatabase("sqlite"), s.useOrderAPI(map[string]int{"2": http.StatusServiceUnavailable, "5": http.StatusServiceUnavailable})
-	s.exec(db, "CREATE TABLE orders (id integer PRIMARY KEY, item text, done integer DEFAULT 0)", "INSERT INTO orders (id) VALUES (1), (2), (4), (5)")
-	for name, parts := range map[string][]string{"intact": {"id < 4", toAPI, toMark}, "early": {"id >= 4", toLog, toAPI, toMark}} {
-		targets := strings.ReplaceAll(strings.Join(parts[1:], ", "), "DRIVER", db.driver)
-		s.deploy("export", "name: export", "name: "+name, "done = 0", "done = 0 AND "+parts[0], "targets: []", "targets: ["+targets+"]")
-		s.failJob("503")
+	db, api := s.useDatabase("sqlite"), s.useOrderAPI(map[string]int{"2": http.StatusServiceUnavailable})
+	s.exec(db, "CREATE TABLE orders (id integer PRIMARY KEY, item text, done integer DEFAULT 0)", "INSERT INTO orders (id) VALUES (1), (2), (5)")
+	deploy := func(name, rows, retries string, targets ...string) {
+		list := strings.ReplaceAll(strings.Join(targets, ", "), "DRIVER", db.driver)
+		s.deploy("export", "name: export", "name: "+name, "retries: 0", retries, "done = 0", "done = 0 AND "+rows, "targets: []", "targets: ["+list+"]")
 	}
-	s.hasMarked(db, "4", "5")
-	s.must(process.Stop())
+	deploy("intact", "id < 5", "retries: 0", toAPI, toMark)
+	s.failJob("503")
+
+	var killed, down atomic.Bool
+	kill := sync.OnceFunc(func() { process.Kill(); killed.Store(true) })
+	s.serve("late", "retries: 0", func(w http.ResponseWriter, _ *http.Request) {
+		kill()
+		if down.Load() {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+	})
+	deploy("early", "id >= 5", "retries: 1, backoff: 1s", toLog, strings.Replace(toAPI, "connection: api", "connection: late", 1), toMark)
+	s.runJob()
+	testkit.Eventually(t, "the node is killed", killed.Load)
+	s.hasMarked(db, "5")
+	s.exec(db, "INSERT INTO orders (id) VALUES (0), (6)")
 
 	_, s = up(builder.Binary(t))
-	s.exec(db, "INSERT INTO orders (id) VALUES (0), (6)")
-	api.accept("2")
-	s.name = "intact"
-	s.resend(s.failedRun(), "")
 	s.name = "early"
-	if got := fmt.Sprint(s.tryResend(s.failedRun(), client.Resend{})); !strings.Contains(got, "wrote rows of this run to mark before it delivered them to api") {
-		t.Errorf("the resend returned %s; want it to report the marked rows", got)
-	}
-	s.equal("accepted", api, "0 1 2 4 6")
+	s.failed("wrote rows of this run to mark before it delivered them to api")
+	s.name = "intact"
+	api.accept("2")
+	s.resend(s.failedRun(), "")
+	s.equal("accepted", api, "0 1 2")
+	s.hasMarked(db, "0", "1", "2", "5", "6")
 
-	s.exec(db, "UPDATE orders SET done = 0 WHERE id = 5")
-	s.await("failed")
-	s.failJob("503")
-	s.hasMarked(db, "0", "1", "2", "4", "6")
+	// The package that the released node deployed now has the listed order.
+	down.Store(true)
+	s.exec(db, "INSERT INTO orders (id) VALUES (7)")
+	s.name = "early"
+	s.runJob()
+	s.failed("503")
+	s.hasMarked(db, "0", "1", "2", "5", "6")
 }
 
 // An older member would ignore the order, so only integrations without it can be deployed during the upgrade.
