@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb/textlimit"
 )
@@ -41,6 +42,7 @@ func (m *Runner) call(ctx context.Context, c *service.Call) outcome {
 	defer m.confirmed.Delete(c)
 	info, _ := m.cfg.Services.Get(c.Service)
 	happened := c.WatchEffects()
+	ctx, sockets := outcomes.WatchSockets(ctx)
 	result, err := m.cfg.Invoke(ctx, c)
 	e := service.AsError(err)
 	if e == nil && c.Reply.Status >= http.StatusBadRequest {
@@ -57,7 +59,9 @@ func (m *Runner) call(ctx context.Context, c *service.Call) outcome {
 	// Only TypeScript cannot reach another system unobserved, so only there is an interruption harmless.
 	harmless := info.Engine == "typescript" && (e.Code == service.CodeTimeout || e.Code == service.CodeCanceled)
 	uncertain := c.HasUnknownEffect() || service.OutcomeUnknown(e) && !harmless
-	o.class = classify(withPartnerStatus(c, e), happened(), uncertain)
+	// The Python engine judges its own errors. These can also follow a Python service that has succeeded.
+	bug := e.Code == service.CodeInternal || e.Code == service.CodeOutput
+	o.class = classify(withPartnerStatus(c, e), happened() || bug && sockets.Used(), uncertain)
 	o.err = bounded(api.WorkflowError{Code: e.Code, Message: fault.Message, Status: fault.Status, Details: encode(e.Details)})
 	var details struct {
 		RetryAfter float64 `json:"retry_after_ms"`

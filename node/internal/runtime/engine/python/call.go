@@ -101,6 +101,7 @@ func (s *deployed) run(ctx context.Context, c *service.Call, t *thread) ([]byte,
 		}
 		return s.module.operate(ctx, c, t, op, args)
 	})
+	noteSockets(ctx, c, t.flags, err)
 	switch {
 	case err != nil && ctx.Err() != nil:
 		return nil, t.interrupted(ctx)

@@ -19,8 +19,8 @@ const (
 	kindCommand   = 'X' // to the worker; like a call, but of inspect, load or test
 	kindOperation = 'O' // from the worker; head: name, body: arguments
 	kindLog       = 'L' // from the worker; body: arguments of the log operation. It has no reply
-	kindResult    = 'R' // ends a call or an operation; body: JSON
-	kindError     = 'E' // ends a call or an operation; body: a fault
+	kindResult    = 'R' // ends a call or an operation; head: a call's flags, body: JSON
+	kindError     = 'E' // ends a call or an operation; head: a call's flags, body: a fault
 	kindThread    = 'T' // on the control link: start a thread
 	kindStack     = 'S' // on the control link; head: ID of a thread; the reply's body is its stack
 

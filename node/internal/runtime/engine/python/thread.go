@@ -26,7 +26,8 @@ type thread struct {
 	// unfinished counts the calls that the thread has started and not ended. After a nested
 	// call has timed out, it exceeds the number of calls that the node is still waiting for.
 	unfinished int
-	waiting    bool // the innermost of these calls is waiting for the reply to an operation
+	waiting    bool   // the innermost of these calls is waiting for the reply to an operation
+	flags      string // how the last call has ended; see sockets.go
 }
 
 // host runs an operation for the Python code on thread t. Several threads may call it at once.
@@ -55,9 +56,11 @@ func (t *thread) exchange(ctx context.Context, request frame, run host) ([]byte,
 		switch f.kind {
 		case kindResult:
 			t.unfinished--
+			t.flags = f.head
 			return f.body, nil
 		case kindError:
 			t.unfinished--
+			t.flags = f.head
 			return nil, call.causes.raised(f.body)
 		case kindLog:
 			_, _ = run(ctx, t, "log", f.body) // the sender does not wait for a result
@@ -75,6 +78,7 @@ func (t *thread) exchange(ctx context.Context, request frame, run host) ([]byte,
 			err = fmt.Errorf("received a frame of the unknown kind %q", f.kind)
 		}
 	}
+	t.flags = flagSocket + flagUncaught // the worker has not said what the call did
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}

@@ -8,8 +8,8 @@ from typing import Any
 from .. import codec, host
 from ..errors import ServiceError, from_node
 from ..isolation import fork
-from . import faults, output, side
-from .link import CALL, COMMAND, ERROR, LOG, OPERATION, RESULT, Link
+from . import faults, output, side, sockets
+from .link import CALL, COMMAND, ERROR, LOG, OPERATION, RESULT, SOCKET, UNCAUGHT, Link
 
 Handler = Callable[["Call", bytes], bytes]
 """Maps the JSON of an input to the JSON of a result."""
@@ -20,6 +20,9 @@ commands: dict[str, Handler] = {}
 MAX_MESSAGE = 64 << 20
 MAX_CONCURRENT = 64
 """The operations that the other threads of one call can have in progress, as in ctx.parallel."""
+
+_STEP_CHANNELS = ("workflow", "invoke")
+"""The channels of the calls that can be part of a workflow's step."""
 
 _imported = contextvars.Context()
 
@@ -137,20 +140,27 @@ def run(link: Link, kind: int, head: bytes, body: bytes, handoff: Any = None) ->
     """Runs one call or command and sends its outcome."""
     call = Call(link, head, handoff)
     token = host.current.set(call.host)
+    before = sockets.mark() if call.channel in _STEP_CHANNELS else None
+    flags = b""
     try:
         outcome, data = RESULT, (commands if kind == COMMAND else services)[call.service](call, body)
         if len(data) > MAX_MESSAGE:
             raise ServiceError("too_large", f"the result of {call.service} is {len(data)} bytes; the limit is {MAX_MESSAGE}")
     except BaseException as error:  # sys.exit fails only this call
         outcome, data = ERROR, faults.encode(error)
+        if not faults.is_deliberate(error):
+            flags += UNCAUGHT
+    if before is not None and sockets.used_since(before):
+        flags += SOCKET
     output.finish()
     host.current.reset(token)
     call._ended = True
-    link.send(outcome, b"", data)
+    link.send(outcome, flags, data)
 
 
 def serve(link: Link) -> None:
     """Runs calls until the node closes the link."""
+    sockets.adopt_thread()
     try:
         while True:
             kind, head, body = link.receive()

@@ -35,6 +35,14 @@ def origin(error: BaseException) -> list[Place]:
     return places(traceback.walk_tb(error.__traceback__))[::-1]
 
 
+def is_deliberate(error: BaseException) -> bool:
+    """Reports whether an exception is a ServiceError that the service has raised itself, and not one of the SDK or the node."""
+    if not isinstance(error, ServiceError):
+        return False
+    *_, (innermost, _line) = traceback.walk_tb(error.__traceback__)
+    return not innermost.f_globals.get("__name__", "").startswith("signalbox.")
+
+
 def stack(frames: list[Place]) -> str:
     return "\n".join(f"    at {function} ({file}:{line})" for file, line, function in frames[:_MAX_FRAMES])
 

@@ -7,6 +7,9 @@ from typing import Any
 # Kinds of frames. frame.go describes their contents.
 HELLO, CALL, COMMAND, OPERATION, LOG, RESULT, ERROR, THREAD, STACK = b"HCXOLRETS"
 
+# Flags in the head of a frame that ends a call. sockets.go describes them.
+SOCKET, UNCAUGHT = b"s", b"u"
+
 _HEADER = struct.Struct("<BII")
 _CHUNK = 1 << 14
 
@@ -15,12 +18,14 @@ class Link:
     """One socket. Its methods raise OSError or EOFError once the node has closed it."""
 
     def __init__(self, boot: dict[str, Any], identity: int | str) -> None:
+        # The base class of socket.socket, so that the module sockets does not observe it.
         if boot["network"] == "unix":
-            self._socket = socket.socket(socket.AF_UNIX)
+            self._socket = socket.SocketType(socket.AF_UNIX)
             self._socket.connect("\0" + boot["address"][1:])
         else:
             host, port = boot["address"].split(":")
-            self._socket = socket.create_connection((host, int(port)))
+            self._socket = socket.SocketType(socket.AF_INET)
+            self._socket.connect((host, int(port)))
             self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self._socket.settimeout(None)  # a service may have set a default
         self._rest = b""

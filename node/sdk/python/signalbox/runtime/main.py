@@ -8,7 +8,7 @@ from contextlib import suppress
 from typing import Any
 
 from .. import codec, host
-from . import call, children, faults, output, side, threads
+from . import call, children, faults, output, side, sockets, threads
 from .confine import confine
 from .link import STACK, THREAD, Link
 from .package import Package
@@ -48,6 +48,7 @@ def main() -> None:
     side.boot.update(boot)
     output.install()
     threads.install()
+    sockets.install()
     children.install()
 
     def inspect(_: call.Call, body: bytes) -> bytes:

@@ -1,0 +1,35 @@
+package python
+
+import (
+	"context"
+	"net/http"
+	"strings"
+
+	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/service"
+)
+
+// The flags in the head of a frame that ends a call.
+const (
+	flagSocket   = "s" // the call may have used a socket
+	flagUncaught = "u" // its error is not one that the service's code has raised deliberately
+)
+
+// noteSockets counts the sockets of a workflow step as an effect if the call has ended with an uncaught
+// exception. The step is then not repeated automatically.
+func noteSockets(ctx context.Context, c *service.Call, flags string, err error) {
+	watch := outcomes.SocketWatchOf(ctx)
+	if watch == nil {
+		return
+	}
+	if strings.Contains(flags, flagSocket) {
+		watch.Note()
+	}
+	switch {
+	case !watch.Used(), !strings.Contains(flags, flagUncaught):
+	case service.AsError(err).HTTPStatus() < http.StatusInternalServerError: // it passes on a rejection
+		c.NoteEffect()
+	default:
+		c.NoteUnknownEffect()
+	}
+}

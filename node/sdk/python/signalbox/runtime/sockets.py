@@ -1,0 +1,130 @@
+"""Detects whether a call may have reached another system without the node. See sockets.go."""
+
+import functools
+import socket
+import sys
+import threading
+import weakref
+from collections.abc import Callable
+from typing import Any
+
+if sys.platform != "win32":
+    import resource
+
+_NATIVE_CLIENTS = (
+    "MySQLdb._mysql",
+    "OpenSSL.SSL",
+    "_ldap",
+    "_mysql_connector",
+    "asyncio.windows_events",
+    "confluent_kafka",
+    "curl_cffi",
+    "cx_Oracle",
+    "grpc",
+    "hdbcli",
+    "ibm_db",
+    "mariadb",
+    "oracledb",
+    "psycopg",
+    "psycopg2",
+    "pycurl",
+    "pymqi",
+    "pymssql",
+    "pyodbc",
+    "pyrfc",
+    "uvloop",
+    "zmq",
+)
+"""Modules that use sockets in native code, where this module cannot observe them."""
+
+_SENDING = ("send", "sendall", "sendto", "sendmsg", "sendfile", "write")
+
+
+class _Uses:
+    """`last` is another object after each use of a socket."""
+
+    last = object()
+
+
+class _Thread(threading.local):
+    """Other threads can work for any call, such as the sender of a shared client, so their uses count for all calls."""
+
+    uses = _Uses()
+
+
+_shared = _Thread.uses
+_thread = _Thread()
+_pairs: "weakref.WeakSet[socket.socket]" = weakref.WeakSet()
+"""The sockets that lead back to this process, such as the one that wakes an event loop."""
+
+Mark = tuple[object, object, int]
+
+
+def adopt_thread() -> None:
+    """Makes the uses on this thread count only for the calls that it runs."""
+    _thread.uses = _Uses()
+
+
+def mark() -> Mark:
+    """Returns the state that `used_since` compares."""
+    return _thread.uses.last, _shared.last, _children()
+
+
+def used_since(before: Mark) -> bool:
+    """Reports whether the call on this thread may have used a socket."""
+    return mark() != before or not sys.modules.keys().isdisjoint(_NATIVE_CLIENTS)
+
+
+def _children() -> int:
+    """Returns a number that grows whenever a child process has ended. Its sockets cannot be observed."""
+    if sys.platform == "win32":
+        return 0
+    return resource.getrusage(resource.RUSAGE_CHILDREN).ru_minflt
+
+
+def _observe_sending(method: Callable[..., Any]) -> Callable[..., Any]:
+    @functools.wraps(method)
+    def send(self: socket.socket, /, *args: Any, **kwargs: Any) -> Any:
+        if self not in _pairs:
+            _thread.uses.last = object()
+        return method(self, *args, **kwargs)
+
+    return send
+
+
+def _observe_class(cls: type[socket.socket]) -> None:
+    """Observes the methods that a subclass overrides. ssl.SSLSocket does not call those of its base."""
+    for name in _SENDING:
+        if name in vars(cls):
+            setattr(cls, name, _observe_sending(vars(cls)[name]))
+
+
+def _init_subclass(cls: type[socket.socket], **options: Any) -> None:
+    super(socket.socket, cls).__init_subclass__(**options)
+    _observe_class(cls)
+
+
+def _connect(self: socket.socket, address: Any, /) -> None:
+    socket.SocketType.connect(self, address)
+    _thread.uses.last = object()  # a connection that fails has sent nothing
+
+
+_socketpair = socket.socketpair
+
+
+def _pair(*args: Any, **kwargs: Any) -> tuple[socket.socket, socket.socket]:
+    ends = _socketpair(*args, **kwargs)
+    _pairs.update(ends)
+    return ends
+
+
+def install() -> None:
+    """Observes all sockets. Audit events would miss the data that is sent on an open connection."""
+    for name in _SENDING:
+        if hasattr(socket.socket, name):
+            setattr(socket.socket, name, _observe_sending(getattr(socket.socket, name)))
+    for cls in socket.socket.__subclasses__():
+        _observe_class(cls)
+    socket.socket.__init_subclass__ = classmethod(_init_subclass)  # type: ignore[method-assign, assignment]
+    socket.socket.connect = _connect  # type: ignore[method-assign, assignment]
+    socket.socketpair = _pair
