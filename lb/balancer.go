@@ -158,7 +158,7 @@ func (b *Balancer) serve(w http.ResponseWriter, r *http.Request) {
 	limits := b.limits()
 	dropHopByHop(r.Header)
 	dropHopHeaders(r.Header)
-	cid := correlate(r.Header)
+	cid := identify(r.Header)
 	w.Header()[cidHeader] = cid
 	why, detail := checkTarget(r)
 	if why == refusedPath && b.rewrite != nil && b.rewrite(r) {

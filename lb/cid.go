@@ -1,6 +1,7 @@
 package lb
 
 import (
+	"context"
 	"encoding/hex"
 	"math/rand/v2"
 	"net/http"
@@ -14,6 +15,40 @@ const (
 	minCID = 8
 	maxCID = 64
 )
+
+// identify is [correlate] for a request that enters the cluster. A client can send one correlation ID with
+// several requests, so a request that brings one also gets a generated ID.
+func identify(h http.Header) []string {
+	delete(h, hopIDHeader)
+	delete(h, hopRetryHeader)
+	if v := h[cidHeader]; len(v) == 1 && wellFormed(v[0]) {
+		h[hopIDHeader] = []string{newCID()}
+	}
+	return correlate(h)
+}
+
+// arrivalContext is the context of a request that has a generated ID besides its correlation ID, or is a retry.
+type arrivalContext struct {
+	context.Context
+	id      string
+	retried bool
+}
+
+// Arrival returns the generated ID, which is empty if that is the correlation ID, and whether another node may
+// have processed the request. The local handler finds it by a type assertion.
+func (c *arrivalContext) Arrival() (id string, retried bool) { return c.id, c.retried }
+
+// withArrival moves the headers of [identify] and of a retry into the context of a request.
+func withArrival(r *http.Request) *http.Request {
+	ids, retried := r.Header[hopIDHeader], r.Header[hopRetryHeader] != nil
+	if len(ids) == 0 && !retried {
+		return r
+	}
+	ctx := &arrivalContext{Context: r.Context(), id: r.Header.Get(hopIDHeader), retried: retried}
+	delete(r.Header, hopIDHeader)
+	delete(r.Header, hopRetryHeader)
+	return r.WithContext(ctx)
+}
 
 // correlate keeps a well-formed correlation id of a request or gives it a new one,
 // and returns the header's values.

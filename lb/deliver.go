@@ -71,7 +71,7 @@ func (b *Balancer) serveLocal(w http.ResponseWriter, r *http.Request, stage *han
 		rec.notifyTraceHook(b)
 	}
 	defer b.finishLocal(start)
-	b.local.handler.ServeHTTP(w, r)
+	b.local.handler.ServeHTTP(w, withArrival(r))
 	return admitted
 }
 

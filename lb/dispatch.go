@@ -60,6 +60,8 @@ func (b *Balancer) tryBackends(d *dispatch) {
 		case result == maybeProcessed && !b.allowRetry(d):
 			b.turnAway(d.w, d.r, d.failure, "")
 			return
+		case result == maybeProcessed:
+			d.r.Header[hopRetryHeader] = []string{"1"}
 		}
 	}
 	b.serveLastResort(d)

@@ -25,6 +25,12 @@ const (
 	hopLoadHeader    = "Signalbox-Hop-Load"    // in a response: the number of other requests in flight on the node
 )
 
+// Headers that the first node adds for whichever node serves the request; see [withArrival].
+const (
+	hopIDHeader    = "Signalbox-Hop-Id"    // a generated ID, if the correlation ID is the client's
+	hopRetryHeader = "Signalbox-Hop-Retry" // another node may have processed the request
+)
+
 // healthCheckPath is the URL path at which a node responds to health checks from other nodes.
 const healthCheckPath = "/signalbox/hop"
 

@@ -187,9 +187,12 @@ func (n *Node) openRejoin(context.Context) error {
 func (n *Node) newDurable() *durable.Store {
 	return durable.New(durable.Config{
 		ODB: n.store, Ring: n.keyring, Metadata: n.store, FetchKey: func(ctx context.Context, id string) { n.secretSync.Fetch(ctx, id) },
-		Admit:          func(ctx context.Context) error { return n.features().Require(ctx, feature.DurableMessages, "it") },
-		AdmitMove:      func(ctx context.Context) error { return n.features().Require(ctx, feature.MovedMessages, "the move") },
-		AdmitJournal:   func(ctx context.Context) error { return n.features().Require(ctx, feature.Origins, "the request") },
+		Admit:        func(ctx context.Context) error { return n.features().Require(ctx, feature.DurableMessages, "it") },
+		AdmitMove:    func(ctx context.Context) error { return n.features().Require(ctx, feature.MovedMessages, "the move") },
+		AdmitJournal: func(ctx context.Context) error { return n.features().Require(ctx, feature.Origins, "the request") },
+		BeforePruningRuns: func(ctx context.Context, age time.Duration) error {
+			return n.workflows.RetainIDs(ctx, age, n.outcomes, n.messages)
+		},
 		AdmitWorkflows: func(ctx context.Context) error { return n.features().Require(ctx, feature.Workflows, "it") },
 	})
 }

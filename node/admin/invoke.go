@@ -29,7 +29,8 @@ func (a *API) invoke(c *call) (any, error) {
 	}
 	run := &service.Call{
 		CID: c.cid(), Service: name, Channel: "admin", Input: input,
-		User: &service.User{Security: "admin", Name: c.who.account},
+		User:     &service.User{Security: "admin", Name: c.who.account},
+		Identity: service.Identity{ID: odb.NewID()}, // the caller can choose the correlation ID
 	}
 	if later {
 		return a.invokeLater(c, run)

@@ -46,6 +46,7 @@ type Message struct {
 
 	Workflow string `json:"workflow,omitempty" jsonschema:"with run, the workflow run that this entry belongs to; such an entry cannot be resent"`
 	Run      string `json:"run,omitempty"`
+	Request  string `json:"request,omitempty" jsonschema:"of a synchronous request that can be resent: its ID, which is the same whenever the request is repeated"`
 
 	// The life cycle belongs to the message; the fields above describe one of its attempts.
 	Identity   string           `json:"identity,omitempty" jsonschema:"shared by all attempts of one message"`

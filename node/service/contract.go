@@ -114,6 +114,9 @@ type Call struct {
 	// the original's correlation ID.
 	RepeatID string
 
+	// Identity is set only on a root call; see [Call.RequestID].
+	Identity Identity
+
 	// Deadline is when a root call must have ended at the latest; zero leaves it to
 	// the service's own timeout, or the node's usual one, which a Job does not have. It
 	// saves the caller a context of its own.

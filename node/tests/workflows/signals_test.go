@@ -41,9 +41,9 @@ export const row = workflow({ name: "row", run: (w, n) => n });
 export const rows = service({ name: "rows", handle: (ctx) => [1, 1, 2].map((n) => ctx.invoke("row", n).started) });`)
 	r.Apply("kind: channel\nname: rows\nspec: {path: /rows, service: rows}")
 	for _, want := range []string{"[true,true,true]", "[false,false,false]"} {
-		wantText(t, r.Do("GET", "/rows", "", "X-Correlation-Id", "one-message").Body, want)
+		wantText(t, r.Do("GET", "/rows", "", "Idempotency-Key", "one-message").Body, want)
 	}
-	first, err := r.API.WorkflowRuns(t.Context(), api.WorkflowQuery{Q: "one-message", Limit: 2})
+	first, err := r.API.WorkflowRuns(t.Context(), api.WorkflowQuery{Limit: 2})
 	second, _ := r.API.WorkflowRuns(t.Context(), api.WorkflowQuery{After: first.Next})
 	if err != nil || len(first.Items) != 2 || len(second.Items) != 1 || second.Next != "" {
 		t.Errorf("got the pages %+v and %+v, %v; want two runs and one", first, second, err)

@@ -73,6 +73,7 @@ func (t Transports) call(ctx context.Context, to notifier, n Notification) error
 		return err
 	}
 	call := &service.Call{CID: odb.NewID(), Service: to.S.Service, Channel: "alert", Input: input, RepeatID: to.ID + " " + n.Incident + " " + n.Status}
+	call.Identity.ID = call.RepeatID // a resend has another RepeatID
 	if _, err := t.Invoker.Invoke(ctx, call); err != nil {
 		return fmt.Errorf("call service %s: %s", to.S.Service, service.AsError(err).Message)
 	}

@@ -102,6 +102,14 @@ func (l *Ledger) get(ctx context.Context, key string) (odb.Once, error) {
 	return found[0], nil
 }
 
+// read is like [Ledger.get], but prefers a change that the ODB does not have yet.
+func (l *Ledger) read(ctx context.Context, key string) (odb.Once, error) {
+	if o, local := l.outbox.get(key); local {
+		return o, nil
+	}
+	return l.get(ctx, key)
+}
+
 // briefly runs a request for a call that must continue without the ODB, even if the call was canceled.
 func (l *Ledger) briefly(ctx context.Context, request func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), odbWait)

@@ -56,12 +56,16 @@ type messageRef struct {
 	CID      string `json:"cid"`
 	Service  string `json:"service"`
 	Source   string `json:"source,omitempty"`
-	Resend   bool   `json:"resend,omitempty"` // false if its sender retries it
-	Run      string `json:"run,omitempty"`    // WORKFLOW/ID, if it is a step
-	File     string `json:"file,omitempty"`   // a file's whole message ID, if Source is truncated
+	Resend   bool   `json:"resend,omitempty"`  // false if its sender retries it
+	Run      string `json:"run,omitempty"`     // WORKFLOW/ID, if it is a step
+	File     string `json:"file,omitempty"`    // a file's whole message ID, if Source is truncated
+	Request  string `json:"request,omitempty"` // distinguishes requests that share a correlation ID
 }
 
 func (r messageRef) matches(m api.Message) bool {
+	if r.Request != "" && m.Request != "" && r.Request != m.Request {
+		return false
+	}
 	return m.Service == r.Service && strings.HasPrefix(m.Source, r.Source) && (len(r.Source) == 0 || len(r.Source) > maxSource-4 || m.Source == r.Source)
 }
 

@@ -33,18 +33,24 @@ type Tracker struct {
 	blocked  error               // why no more writes are sent
 	origin   string              // the identity in the keys of writes; set at the first one
 	content  string              // a digest of the message, if it has no ID
+
+	usedIDs     idSet    // of the runs and signals of this call
+	idsRecord   odb.Once // in which earlier attempts have stored theirs
+	idsMu       sync.Mutex
+	retainedIDs idSet // nil until they are read; guarded by idsMu
 }
 
 // Track implements [service.Outcomes].
 func (l *Ledger) Track(root *service.Call) service.Tracker {
 	m := messageRef{CID: root.CID, Service: root.Service, Resend: root.Channel != "alert", Run: runOf(root)}
-	t := &Tracker{ledger: l, root: root, repeats: true, resent: m.Resend && root.RepeatID != "", results: map[string][]byte{}, lost: map[string]details{}, progress: map[string]progress{}}
+	t := &Tracker{ledger: l, root: root, repeats: true, resent: m.Resend && root.RepeatID != "", results: map[string][]byte{}, lost: map[string]details{}, progress: map[string]progress{}, usedIDs: idSet{}}
 	if t.resent {
 		m.CID = root.RepeatID
 	}
 	switch {
 	case root.Message != nil:
-		m.Identity, m.Source = digest(l.channelID(root.Message.Source), root.Message.ID), textlimit.Prefix(root.Message.ID, maxSource)
+		channel := cmp.Or(root.Identity.Channel, l.channelID(root.Message.Source))
+		m.Identity, m.Source = digest(channel, root.Message.ID), textlimit.Prefix(root.Message.ID, maxSource)
 		t.repeats = !isFirstDelivery(root.Message) || root.Message.Attempt > 1 || t.resent
 		if root.Channel == "file" && m.Source != root.Message.ID {
 			m.File = root.Message.ID
@@ -52,7 +58,8 @@ func (l *Ledger) Track(root *service.Call) service.Tracker {
 	case root.Job != nil:
 		m.Identity = digest(root.Job.Run)
 	default:
-		m.Identity, t.repeats = digest(root.Service, cmp.Or(root.RepeatID, root.CID)), root.RepeatID != ""
+		m.Identity, m.Request = digest(cmp.Or(root.Identity.Channel, root.Service), root.RequestID()), root.Identity.ID
+		t.repeats = root.RepeatID != "" || root.Identity.Repeatable
 	}
 	t.message = m
 	root.CheckAtReturn(func() error { return t.checkReturn(context.Background()) })
@@ -92,11 +99,7 @@ func (t *Tracker) Retained(ctx context.Context, key string) (result []byte, foun
 	if t == nil || !t.repeats {
 		return nil, false, nil
 	}
-	key = retainedKey(key, t.message.Identity)
-	o, local := t.ledger.outbox.get(key)
-	if !local {
-		o, err = t.ledger.get(ctx, key)
-	}
+	o, err := t.ledger.read(ctx, retainedKey(key, t.message.Identity))
 	if o.State != odb.OnceDone {
 		return nil, false, err
 	}
@@ -117,6 +120,7 @@ func (t *Tracker) End(ctx context.Context, failed bool) {
 	t.update(func() { t.ended = true })
 	l := t.ledger
 	t.endWrites(ctx, failed)
+	t.endIDs(ctx, failed)
 	for key, d := range t.lost {
 		if err := l.briefly(ctx, func(ctx context.Context) error { return t.describeLost(ctx, key, d, failed) }); err != nil {
 			l.cfg.Log.WarnContext(ctx, "cannot store the details of an unknown outcome", "key", key, "cid", t.root.CID, "error", err)

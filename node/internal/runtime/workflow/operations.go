@@ -8,10 +8,10 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strconv"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
@@ -46,12 +46,18 @@ func (m *Runner) opStart(ctx context.Context, c *service.Call, args json.RawMess
 		return nil, err
 	}
 	if a.ID == nil {
-		a.ID = new(m.defaultID(c, c.Service, string(c.Input)))
+		id, former := m.defaultID(c, c.Service, string(c.Input))
+		id, err := m.runID(ctx, c, id, former)
+		if err != nil {
+			return nil, operationError("cannot start "+c.Service, err)
+		}
+		a.ID = &id
 	}
 	out, err := m.start(ctx, c, *a.ID)
 	if err != nil {
 		return nil, operationError("cannot start "+c.Service, err)
 	}
+	outcomes.Of(c).UseID(digest(out.Workflow, out.ID))
 	c.Exchange.Track(trace.Key{Name: runKey, Value: out.ID})
 	return out, nil
 }
@@ -68,11 +74,21 @@ func (m *Runner) start(ctx context.Context, c *service.Call, id string) (started
 		return out, err
 	}
 	r := m.newRun(c, id)
-	if err := m.save(ctx, r, true); !errors.Is(err, errConflict) {
-		out.Started = true
-		return out, err
+	retained, err := outcomes.Of(c).RetainsID(ctx, r.Key)
+	if err != nil {
+		return out, odb.Errorf(odb.Unavailable, "read run", id, "%w", err)
+	}
+	if !retained {
+		if err := m.save(ctx, r, true); !errors.Is(err, errConflict) {
+			out.Started = true
+			return out, err
+		}
 	}
 	old, err := m.load(ctx, r.Key)
+	if retained && odb.KindOf(err) == odb.NotFound {
+		out.State = stateDeleted
+		return out, nil
+	}
 	if err != nil {
 		return out, odb.Errorf(odb.Unavailable, "read run", id, "%w", err)
 	}
@@ -128,20 +144,14 @@ func (m *Runner) opSignal(ctx context.Context, c *service.Call, args json.RawMes
 	if err := service.DecodeArgs("workflow.signal", args, &a); err != nil {
 		return nil, err
 	}
+	e := api.WorkflowEvent{Kind: kindSignal, Name: a.Name, Input: a.Data, Service: c.Service, CID: c.CID}
+	var former string
 	if a.ID == nil {
-		a.ID = new(m.defaultID(c, a.Workflow, a.Run, a.Name, string(a.Data)))
+		e.Key, former = m.defaultID(c, a.Workflow, a.Run, a.Name, string(a.Data))
+	} else {
+		e.Key = *a.ID
 	}
-	e := api.WorkflowEvent{Kind: kindSignal, Name: a.Name, Input: a.Data, Key: *a.ID, Service: c.Service, CID: c.CID}
-	duplicate, err := false, cmp.Or(checkName("the run's ID", a.Run), checkSignal(e))
-	if err == nil {
-		_, err = m.update(ctx, a.Workflow, a.Run, func(r *run) (err error) {
-			if len(a.Data) > 0 && string(a.Data) != "null" {
-				m.addRule(r, m.originOf(c))
-			}
-			duplicate, err = m.addSignal(ctx, r, e)
-			return err
-		})
-	}
+	duplicate, err := m.signalFrom(ctx, c, api.WorkflowRunRef{Workflow: a.Workflow, ID: a.Run}, e, former)
 	if err != nil {
 		return nil, operationError("cannot send the signal", err)
 	}
@@ -150,36 +160,30 @@ func (m *Runner) opSignal(ctx context.Context, c *service.Call, args json.RawMes
 	return map[string]bool{"duplicate": duplicate}, nil
 }
 
-// defaultID returns an ID that is the same when a message is redelivered or resent, but differs between
-// the runs or signals of one message, even if they have equal content.
-func (m *Runner) defaultID(c *service.Call, content ...string) string {
-	root := c.Root()
-	origin := cmp.Or(root.RepeatID, root.CID)
-	if root.Message != nil {
-		content = append(content, m.originOf(c).ID) // a message's ID is unique only within its channel
-		if origin = root.Message.ID; root.Message.Batch != nil {
-			content = append(content, strconv.Itoa(root.Message.Batch.Index))
-		}
-	} else if root.Job != nil {
-		origin = root.Job.Run
+// signalFrom stores a call's signal unless it is a duplicate. former is that of [Runner.defaultID].
+func (m *Runner) signalFrom(ctx context.Context, c *service.Call, to api.WorkflowRunRef, e api.WorkflowEvent, former string) (duplicate bool, err error) {
+	if err := cmp.Or(checkName("the run's ID", to.ID), checkSignal(e)); err != nil {
+		return false, err
 	}
-	sum := digest(append(content, origin)...)
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.ordinals[root] == nil {
-		m.ordinals[root] = map[string]int{}
-		root.AtEnd(func() {
-			m.mu.Lock()
-			defer m.mu.Unlock()
-			delete(m.ordinals, root)
+	tracker, retainedID := outcomes.Of(c), retainedSignalID(digest(to.Workflow, to.ID), e)
+	if duplicate, err = tracker.RetainsID(ctx, retainedID); err != nil {
+		return false, odb.Errorf(odb.Unavailable, "read run", to.ID, "%w", err)
+	}
+	if !duplicate {
+		_, err = m.update(ctx, to.Workflow, to.ID, func(r *run) (err error) {
+			if len(e.Input) > 0 && string(e.Input) != "null" {
+				m.addRule(r, m.originOf(c))
+			}
+			signal := e
+			signal.Key = r.signalID(e, former)
+			duplicate, err = m.addSignal(ctx, r, signal)
+			return err
 		})
 	}
-	m.ordinals[root][sum]++
-	sum = digest(sum, strconv.Itoa(m.ordinals[root][sum]))
-	if id := origin + "-" + sum[:16]; checkName("", id) == nil {
-		return id
+	if err == nil {
+		tracker.UseID(retainedID)
 	}
-	return sum
+	return duplicate, err
 }
 
 // operationError converts an error for a service. The text omits the ODB's errors, which can name hosts.

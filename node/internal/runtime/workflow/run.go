@@ -83,6 +83,7 @@ type head struct {
 	Restarts     int               `json:"restarts,omitempty"`
 	OldDecisions bool              `json:"old_decisions,omitempty"` // a restart removed an operator's decision
 	OldSignals   []string          `json:"old_signals,omitempty"`   // digests of the IDs that a restart removed
+	Adopted      map[string]string `json:"adopted,omitempty"`       // default IDs by their former IDs; see [run.adopt]
 
 	Events   int      `json:"events"`
 	Requests int      `json:"requests,omitempty"` // the highest Index

@@ -84,7 +84,7 @@ type Runner struct {
 
 	mu       sync.Mutex
 	slots    map[string]chan struct{}         // by workflow
-	ordinals map[*service.Call]map[string]int // see defaultID
+	ordinals map[*service.Call]map[string]int // see deriveID
 }
 
 // New returns a runner that executes nothing before [Runner.Run].

@@ -37,6 +37,9 @@ type Config struct {
 	AdmitJournal func(ctx context.Context) error
 	// AdmitWorkflows does the same for [Store.ChangeWorkflowRuns]. It may be nil.
 	AdmitWorkflows func(ctx context.Context) error
+	// BeforePruningRuns precedes the deletion of the runs that finished more than age ago. Its error prevents
+	// that. It may be nil.
+	BeforePruningRuns func(ctx context.Context, age time.Duration) error
 	// FetchKey asks other nodes for an encryption key that Ring lacks. It may be nil.
 	FetchKey func(ctx context.Context, id string)
 	// Metadata gives access to the ODB's metadata entries. They store the key history, from which a node

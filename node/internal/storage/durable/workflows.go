@@ -129,8 +129,14 @@ func (s *Store) pruneWorkflows(ctx context.Context) (total int, err error) {
 	if err != nil || keep.RunDays == 0 {
 		return 0, err
 	}
-	for started := time.Now(); ; {
-		n, err := s.PruneWorkflowRuns(ctx, time.Duration(keep.RunDays)*24*time.Hour+time.Since(started))
+	age, started := time.Duration(keep.RunDays)*24*time.Hour, time.Now()
+	if s.cfg.BeforePruningRuns != nil {
+		if err := s.cfg.BeforePruningRuns(ctx, age); err != nil {
+			return 0, err
+		}
+	}
+	for {
+		n, err := s.PruneWorkflowRuns(ctx, age+time.Since(started))
 		if total += n; err != nil || n == 0 {
 			return total, err
 		}

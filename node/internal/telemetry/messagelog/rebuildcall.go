@@ -26,7 +26,7 @@ const correlationIDHeader = "X-Correlation-Id"
 // the correlation ID cid.
 func rebuildCall(r *record, callCtx callContext, cid string) *service.Call {
 	s := &r.summary
-	c := &service.Call{CID: cid, Service: s.Service, Channel: s.Transport, HTTP: callCtx.HTTP}
+	c := &service.Call{CID: cid, Service: s.Service, Channel: s.Transport, HTTP: callCtx.HTTP, Identity: s.Request}
 	if s.Security != "" || s.User != "" {
 		c.User = &service.User{Security: s.Security, Name: s.User, Claims: callCtx.Claims}
 	}
@@ -39,8 +39,13 @@ func rebuildCall(r *record, callCtx callContext, cid string) *service.Call {
 		c.HTTP = &service.HTTPInfo{Method: s.Method, Path: s.Path, Header: http.Header{}, Remote: s.Client}
 	case s.Transport == transportScheduler:
 		c.Job = cmp.Or(callCtx.Job, &service.Job{Name: s.Source, Run: odb.NewID(), Planned: r.at, Origin: string(odb.ByHand), Attempt: 1})
-	case s.Channel != "":
+	}
+	// The queued request of an asynchronous channel is a message too.
+	if s.Channel != "" && c.Job == nil && (c.HTTP == nil || s.Source != "") {
 		c.Message = &service.Message{ID: s.Source, Source: s.Channel, Attempt: 1, Time: cmp.Or(callCtx.Time, r.at), Meta: callCtx.Meta}
+	}
+	if c.Message == nil && c.Job == nil {
+		c.Identity.ID = cmp.Or(c.Identity.ID, s.Resent, r.cid) // see [service.Call.RequestID]
 	}
 	return c
 }

@@ -93,6 +93,8 @@ type summary struct {
 	Records     string `json:"rc,omitempty"` // see [api.Message.Records]
 	Run         string `json:"rn,omitempty"` // that has read those records
 
+	Request service.Identity `json:"rq,omitzero"` // for a resend; see [record.captureIdentity]
+
 	Correction storedCorrection `json:"co,omitzero"`
 }
 
@@ -198,7 +200,7 @@ func (r *record) toAPI(node, tag string) api.Message {
 		Source: s.Source, Attempt: s.Attempt, Outcome: outcomes[r.outcome], Status: s.Status, TookMS: millis(s.Took), Slow: r.slow, Code: s.Code, Error: s.Error, Place: s.Location,
 		User: s.User, Client: s.Client, Method: s.Method, Path: s.Path, BytesIn: s.In, BytesOut: s.Out, Phases: phases(s.Spans),
 		Input: s.HasIn, Output: s.HasOut, Resent: s.Resent, DeadLetter: s.DeadLetterKey, DroppedKeys: s.DroppedKeys, Batch: r.batch,
-		CorrectedBy: s.Correction.By, Records: s.Records,
+		CorrectedBy: s.Correction.By, Records: s.Records, Request: s.Request.ID,
 	}
 	m.Identity = cmp.Or(r.identity(), m.ID)
 	m.Workflow, m.Run = s.workflowRun()

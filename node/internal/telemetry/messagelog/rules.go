@@ -51,7 +51,8 @@ type rule struct {
 	redact                []string         // in lower case
 	declared              []declaredKey    // the setting track
 	charset               string           // of bodies that declare none
-	fileChannelID         string           // empty for other transports
+	channelID             string
+	fileChannelID         string // empty for other transports
 	successes, rejections rateLimiter
 }
 
@@ -78,6 +79,7 @@ func rulesOf(snap *odb.Snapshot) *rules {
 	}
 	for _, ch := range odb.Each[*odb.ChannelSpec](snap) {
 		r.channels[ch.Name] = r.ruleOf(ch.S)
+		r.channels[ch.Name].channelID = ch.ID
 		r.orphaned.redact = append(r.orphaned.redact, lowerAll(ch.S.Messages.Redact)...)
 		if ch.S.Transport == transportFile {
 			r.files, r.channels[ch.Name].fileChannelID = append(r.files, ch), ch.ID

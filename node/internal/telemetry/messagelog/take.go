@@ -57,9 +57,21 @@ func (r *record) captureContent(e *trace.Exchange, rule *rule) {
 		if r.input != nil {
 			r.captureContext(call, rule.maxContent)
 		}
+		if r.input != nil || r.outcome != outcomeDone {
+			r.captureIdentity(call, rule)
+		}
 	}
 	if output && int64(len(e.Output)) <= rule.maxContent {
 		r.output = append([]byte{}, e.Output...)
+	}
+}
+
+// captureIdentity stores the identity of a call. That of a message gets the ID of its channel, so that a
+// resend finds the message's runs and records after a rename.
+func (r *record) captureIdentity(c *service.Call, rule *rule) {
+	r.summary.Request = c.Identity
+	if c.Message != nil && c.Identity.Channel == "" && r.summary.Channel != "" {
+		r.summary.Request.Channel = rule.channelID
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
-	"strings"
 	"time"
 
 	"signalbox.internal/node/api"
@@ -15,9 +14,8 @@ import (
 
 // Backlog durably stores the service calls of asynchronous channels for later processing.
 type Backlog interface {
-	// Defer queues the call, and returns once it is durable. Its error is a [*service.Error].
-	Defer(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, idempotencyKey string) (api.Published, error)
-	// DeferDelivery is like Defer, but ignores a call whose id the channel accepted within window.
+	// DeferDelivery queues the call, and returns once it is durable. It ignores a call whose id, unless that is
+	// empty, the channel accepted within window. Its error is a [*service.Error].
 	DeferDelivery(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, id string, window time.Duration) (api.Published, error)
 	// HasDelivery reports whether DeferDelivery would ignore id.
 	HasDelivery(ctx context.Context, channelID, id string) (bool, error)
@@ -52,7 +50,8 @@ func (x *exchange) enqueue(ctx context.Context) {
 	if x.delivery.Key != "" && !x.checkUnclaimed(ctx) {
 		return
 	}
-	stored, err := x.store(ctx)
+	id, window := x.messageID()
+	stored, err := x.m.backlog.DeferDelivery(ctx, x.e.definition, &x.call, id, window)
 	if err != nil {
 		p := x.serviceProblem(ctx, err)
 		x.traceError(p, service.AsError(err).Fault().Message)
@@ -65,14 +64,6 @@ func (x *exchange) enqueue(ctx context.Context) {
 	}
 	x.call.Reply.Status = http.StatusAccepted
 	x.answer(ctx, out)
-}
-
-func (x *exchange) store(ctx context.Context) (api.Published, error) {
-	if d := x.delivery; d.Key != "" {
-		return x.m.backlog.DeferDelivery(ctx, x.e.definition, &x.call, d.Key, d.Window)
-	}
-	key := strings.Trim(x.r.Header.Get("Idempotency-Key"), `"`) // clients send it with or without quotes
-	return x.m.backlog.Defer(ctx, x.e.definition, &x.call, key)
 }
 
 // validate checks the call's input against the service's schema, as the invoker will when it

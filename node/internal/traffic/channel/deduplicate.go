@@ -33,6 +33,7 @@ type Deliveries interface {
 // invoke calls the service of a synchronous channel. If ok is false, it has already responded: the
 // call failed, or the request repeats a signed delivery.
 func (x *exchange) invoke(ctx context.Context) (out []byte, ok bool) {
+	x.identify()
 	var claim odb.Once
 	if x.delivery.Key != "" {
 		if claim, ok = x.claimDelivery(ctx); !ok {

@@ -48,6 +48,7 @@ type exchange struct {
 
 	raw      *rawBody // nil unless the body was read to verify a signature
 	delivery webhook.Delivery
+	arrival  arrival
 }
 
 // ServeHTTP finds the channel of a request and lets it answer.
@@ -71,7 +72,7 @@ func (m *Manager) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	now := m.now()
-	x := &exchange{m: m, e: e, w: w, r: r, start: now, admitted: now}
+	x := &exchange{m: m, e: e, w: w, r: r, start: now, admitted: now, arrival: arrivalOf(r)}
 	x.call.Blobs = service.NewBlobs(m.spool)
 	x.noted = m.beginTrace(&x.trace, e.name, w, r, now)
 	e.noteCall(now)

@@ -59,6 +59,8 @@ type Config struct {
 	// Takes reports whether the node accepts work. While it does not, WebSocket connections are
 	// closed. nil means that it always does.
 	Takes func() bool
+	// Mixed reports whether a member identifies requests by their correlation IDs. nil means that none does.
+	Mixed func() bool
 	// BodyMemory is how many bytes all requests with a body may take together, what is
 	// made of their bodies included; 0 means that there is no bound.
 	BodyMemory int64
@@ -89,6 +91,7 @@ type Manager struct {
 
 	deliveries Deliveries
 	node       string
+	mixed      func() bool
 }
 
 // routes are the channels in force: never changed, replaced whole.
@@ -112,11 +115,14 @@ func New(cfg Config) (*Manager, error) {
 	m := &Manager{
 		invoker: cfg.Invoker, services: cfg.Services, security: cfg.Security, observer: cfg.Observer, tracer: cfg.Tracer,
 		log:   cmp.Or(cfg.Log, slog.Default()).With("component", "channel"),
-		takes: cfg.Takes, sockets: newSocketSet(), deliveries: cfg.Deliveries, node: cfg.Node,
+		takes: cfg.Takes, sockets: newSocketSet(), deliveries: cfg.Deliveries, node: cfg.Node, mixed: cfg.Mixed,
 		backlog: cfg.Backlog, spool: cfg.Spool, now: cfg.Now, refused: map[string]*atomic.Int64{}, bodies: newBodyMemory(cfg.BodyMemory),
 	}
 	if m.now == nil {
 		m.now = time.Now
+	}
+	if m.mixed == nil {
+		m.mixed = func() bool { return false }
 	}
 	for _, code := range codes() {
 		m.refused[code] = new(atomic.Int64)

@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
 )
 
 // beginTrace starts tracing request r of a channel, using e as storage for the trace. It returns nil if the
@@ -66,6 +67,9 @@ func (x *exchange) endTrace(now time.Time) {
 // traceBody adds a request body that could not be decoded to the trace, so that an operator can resend the
 // request from the message log.
 func (x *exchange) traceBody(body []byte) {
+	if x.e.spec.Upgrade != odb.UpgradeWebSocket { // a WebSocket message has a generated correlation ID, and only the handshake's headers
+		x.identify()
+	}
 	if x.noted != nil {
 		x.noted.Input, x.noted.InputType = body, cmp.Or(x.r.Header.Get("Content-Type"), "application/octet-stream")
 	}

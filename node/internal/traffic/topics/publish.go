@@ -3,10 +3,7 @@ package topics
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -162,19 +159,8 @@ func (m *Manager) awaitLatestConfig(ctx context.Context) error {
 	return m.cfg.Await(ctx, revision)
 }
 
-// Defer queues the request of an asynchronous HTTP channel for later processing, and returns its message ID.
-// The idempotency key can be empty; it is scoped to the channel, the caller, the method and the path.
-func (m *Manager) Defer(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, idempotencyKey string) (api.Published, error) {
-	var id string
-	if idempotencyKey != "" {
-		user := cmp.Or(c.User, &service.User{})
-		sum := sha256.Sum256(fmt.Appendf(nil, "%q", []string{channel.ID, user.Security, user.Name, c.HTTP.Method, c.HTTP.Path, idempotencyKey}))
-		id = hex.EncodeToString(sum[:16])
-	}
-	return m.DeferDelivery(ctx, channel, c, id, channel.S.Topic.Deduplicate.Std())
-}
-
-// DeferDelivery is like [Manager.Defer], but ignores a call whose id the channel accepted within window.
+// DeferDelivery queues the request of an asynchronous HTTP channel for later processing, and returns its message
+// ID. It ignores a call whose id, unless that is empty, the channel accepted within window.
 func (m *Manager) DeferDelivery(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, id string, window time.Duration) (api.Published, error) {
 	span := c.Exchange.BeginOperation(trace.Root, channel.Name, opPublish)
 	h := &header{Origin: traceOriginOf(c, span)} //nolint:contextcheck // Lead only writes headers

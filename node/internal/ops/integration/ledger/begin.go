@@ -3,7 +3,6 @@ package ledger
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"net/http"
 	"time"
@@ -29,6 +28,7 @@ type attempt struct {
 	origin    messagelog.Origin
 	channelID string
 	file      string
+	formerKey string            // see [Ledger.findFormerHeader]
 	direct    bool              // no source or scheduler will repeat the call
 	claim     *deadletter.Claim // of the rejected record that is its input, if any
 
@@ -148,9 +148,9 @@ func (l *Ledger) newAttempt(ctx context.Context, c *service.Call, name string) *
 		file, _ := m.Meta["file"].(map[string]any)
 		a.file, _ = file["name"].(string)
 		a.key, a.Time, a.Bulk = digest(name, a.channelID, m.ID), m.Time, a.file != ""
-	default: // a caller can choose its correlation ID, and use it for several requests
-		sum := sha256.Sum256(input)
-		a.key, a.direct = digest(name, cmp.Or(root.RepeatID, c.CID), string(sum[:])), true
+	default:
+		a.direct = true
+		l.setDirectKey(a, input)
 	}
 	if a.File = a.file; a.file != "" {
 		a.FileChannel, a.FileMessage = a.channelID, c.Message.ID
@@ -181,6 +181,9 @@ func (l *Ledger) resume(ctx context.Context, a *attempt) (err error) {
 	var h header
 	if err == nil {
 		h, err = l.findHeader(ctx, a)
+	}
+	if err == nil && !a.stored && a.formerKey != "" {
+		h, err = l.findFormerHeader(ctx, a)
 	}
 	switch {
 	case err != nil && a.mayHaveProgress(unsaved):

@@ -38,6 +38,7 @@ type Config struct {
 	Messages func() *messagelog.Log
 	Snapshot func() *odb.Snapshot
 	ODBDown  func() bool // without I/O
+	Mixed    func() bool // whether a member derives the keys of runs from correlation IDs; can be nil
 	Now      func() time.Time
 	Log      *slog.Logger
 }
