@@ -2671,6 +2671,8 @@ export interface Message {
   /** with run, the workflow run that this entry belongs to; such an entry cannot be resent */
   workflow?: string;
   run?: string;
+  /** of a synchronous request that can be resent: its ID, which is the same whenever the request is repeated */
+  request?: string;
   /** shared by all attempts of one message */
   identity?: string;
   /** done, refused, retrying, failed (awaiting a resend or discard) or resolved */
@@ -5313,6 +5315,8 @@ export interface IntegrationSourceField {
   type?: string;
   /** a record may lack it */
   optional?: boolean;
+  /** as in [Value], for each use of the field */
+  read?: string;
 }
 
 /** Query is a SQL query with named parameters. */
@@ -5453,7 +5457,7 @@ export interface IntegrationTarget {
   fields?: IntegrationField[];
 }
 
-/** SQL writes rows. All targets with the same connection share a transaction. */
+/** SQL writes rows. Adjacent targets with the same connection share a transaction; see also [Model.Order]. */
 export interface IntegrationSQL {
   driver: string;
   schema?: string;

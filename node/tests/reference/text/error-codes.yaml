@@ -702,9 +702,13 @@
 - title: Samples of integrations
   intro: The [builder](../guides/mapper.md) reports these codes when it analyzes a sample.
   codes:
+    - code: ambiguous_column
+      meaning: The columns have different notations, and this one does not show its own. Set its `read` in `source.fields`.
     - code: ambiguous_date
       meaning: The dates do not show whether the day or the month is first. Set `source.date_format`.
     - code: ambiguous_decimal
       meaning: The numbers do not show the decimal mark. Set `source.decimal`.
+    - code: column_notation
+      meaning: A warning that a column is read with another notation than the others. Check that its values are no typing errors.
     - code: fields_truncated
       meaning: The sample has more fields than can be listed.
