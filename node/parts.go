@@ -222,7 +222,8 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 		Node: n.cfg.Name, Invoker: n.invoker, Services: n.registry, Connections: n.outgoing, Topics: n.topics, Backlog: n.topics, Observer: n.recorder, Tracer: n.tracer, Log: n.log,
 		TempDir: filepath.Join(n.cfg.Dir, datadir.Spool), DeadLetters: n.letters, Leases: n.store, Cursors: n.durable, Now: n.clock.Now, PGP: n.security, DataDir: n.cfg.Dir,
 		Members: func() ([]string, bool) { return n.roster.Names() }, NodeRemoved: func(name string) bool { return n.roster.Left(name) }, AdoptFailures: n.messages.Adopt,
-		AcceptsWork: n.takesWork, Drain: n.cfg.DrainTimeout, BodyMemory: n.opts.Memory.Bodies / 2, NodeUp: func(name string) bool { return n.roster.IsUp(name) },
+		PredatesPositions: feature.Predates(n.store, feature.StoredPositions),
+		AcceptsWork:       n.takesWork, Drain: n.cfg.DrainTimeout, BodyMemory: n.opts.Memory.Bodies / 2, NodeUp: func(name string) bool { return n.roster.IsUp(name) },
 	})
 	if err != nil {
 		return err
