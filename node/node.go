@@ -54,6 +54,7 @@ import (
 	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/storage/durable"
+	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/internal/storage/lastgood"
 	"signalbox.internal/node/internal/storage/link"
@@ -154,23 +155,25 @@ type Node struct {
 	secrets   *secrets.Manager
 	outgoing  *outgoing.Manager
 	workflows *workflow.Runner
-	intake    *consumer.Manager
-	topics    *topics.Manager
-	registry  *service.Registry
-	tracer    *trace.Tracer
-	traces    *otlp.Exporter
-	invoker   *service.Invoker
-	engine    *quickjs.Engine
-	python    *python.Engine
-	deployer  *deploy.Deployer
-	services  *deploy.Manager
-	channels  *channel.Manager
-	balancer  *lb.Balancer
-	front     *front.Server // of the traffic port
-	access    *accesslog.Log
-	rec       *reconcile.Reconciler
-	limits    *limits.Manager
-	troubled  []troubled // the parts that count for the node's health
+
+	identities *feature.Watch // whether all members identify requests in the same way
+	intake     *consumer.Manager
+	topics     *topics.Manager
+	registry   *service.Registry
+	tracer     *trace.Tracer
+	traces     *otlp.Exporter
+	invoker    *service.Invoker
+	engine     *quickjs.Engine
+	python     *python.Engine
+	deployer   *deploy.Deployer
+	services   *deploy.Manager
+	channels   *channel.Manager
+	balancer   *lb.Balancer
+	front      *front.Server // of the traffic port
+	access     *accesslog.Log
+	rec        *reconcile.Reconciler
+	limits     *limits.Manager
+	troubled   []troubled // the parts that count for the node's health
 
 	roster       *member.Roster
 	gossipKeys   *cluster.GossipKeys

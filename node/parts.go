@@ -73,7 +73,7 @@ func (n *Node) parts() []any {
 		health.Clock{Clock: n.clock, Node: n.cfg.Name},
 		n.store, n.odbTime, n.rec, n.cache, n.folder,
 		n.roster, n.group, n.rejoin, n.certs, n.gossipSync, n.secretSync, n.replacement, n.rolling, n.upgrades,
-		n.mesh, n.redis, n.floating, n.figures,
+		n.mesh, n.redis, n.floating, n.figures, n.identities,
 		// What follows the configuration: masking, the rules for messages, then what is referred to before what refers to it.
 		n.secrets, n.messages, n.traces, n.security, n.tokens, n.letters, n.certificates, n.state, n.outcomes, n.ledger, n.services, n.outgoing, n.topics, n.channels, n.intake, n.workflows, n.limits, n.schedule, n.backups, n.tunnels,
 		// What runs, counts and remembers.
@@ -155,9 +155,10 @@ func (n *Node) openServices(context.Context) (err error) {
 	})
 	n.onClose(n.topics.Close)
 	n.secrets = secrets.New(secrets.Config{Open: n.sealer.Open, Masked: n.book.Secrets(), Cursors: n.durable, Leases: n.store, Log: n.log})
+	n.identities = &feature.Watch{Gate: n.features, Capability: feature.RequestIDs}
 	n.ledger = ledger.New(ledger.Config{
 		Node: n.cfg.Name, Cursors: n.durable, Leases: n.store, Letters: n.letters, Messages: func() *messagelog.Log { return n.messages }, Now: n.clock.Now, Log: n.log,
-		Snapshot: func() *odb.Snapshot { return n.rec.Snapshot() }, ODBDown: func() bool { _, err := n.rec.Health(); return err != nil },
+		Snapshot: func() *odb.Snapshot { return n.rec.Snapshot() }, ODBDown: func() bool { _, err := n.rec.Health(); return err != nil }, Mixed: n.identities.Lacking,
 	})
 	n.workflows = workflow.New(workflow.Config{
 		Node: n.cfg.Name, Store: n.durable, Queue: n.topics.Internal(workflow.QueueName, workflow.Partitions), Services: n.registry, AcceptsWork: n.takesWork, Tracer: n.tracer, Uses: n.edges, Now: n.clock.Now, Log: n.log,
@@ -213,7 +214,7 @@ func (n *Node) openEngines() (err error) {
 func (n *Node) openEdges(ctx context.Context) (err error) {
 	n.channels, err = channel.New(channel.Config{
 		Invoker: n.invoker, Services: n.registry, Security: n.security, Observer: n.observer(), Tracer: n.tracer, Log: n.log,
-		BodyMemory: n.opts.Memory.Bodies, Spool: n.spool, Backlog: n.topics, Takes: n.takesWork, Deliveries: n.store, Node: n.cfg.Name,
+		BodyMemory: n.opts.Memory.Bodies, Spool: n.spool, Backlog: n.topics, Takes: n.takesWork, Deliveries: n.store, Node: n.cfg.Name, Mixed: n.identities.Lacking,
 	})
 	if err != nil {
 		return err

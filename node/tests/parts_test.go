@@ -36,6 +36,7 @@ import (
 	"signalbox.internal/node/internal/runtime/state"
 	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/internal/storage/lastgood"
 	"signalbox.internal/node/internal/storage/link"
@@ -106,6 +107,10 @@ var (
 		Run(context.Context) error
 		Problems() []odb.Problem
 	} = health.Clock{}
+	_ interface {
+		reconcile.Manager
+		Run(context.Context) error
+	} = (*feature.Watch)(nil)
 	_ = []trace.Sink{
 		(*flowmap.Counter)(nil), (*health.Monitor)(nil), (*messagelog.Log)(nil), (*otlp.Exporter)(nil),
 	}

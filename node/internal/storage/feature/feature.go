@@ -40,6 +40,8 @@ const (
 	Workflows = "workflows"
 	// ReplicaComparison is support for comparing and repairing the replicas of a replicated ODB.
 	ReplicaComparison = "the comparison of replicas"
+	// RequestIDs is support for identifying a request by something other than its correlation ID.
+	RequestIDs = "the identity of requests"
 	// supportRole is support for accounts and tokens with the role [odb.Support].
 	supportRole = "the role support"
 	// secondFactor is support for accounts with a second factor.
@@ -55,7 +57,7 @@ const (
 )
 
 // capabilities lists the features that cannot be derived from the fields of definitions.
-var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, modbusBitsAndStrings, hl7Batches, DurableMessages, MovedMessages, StoredPositions, Origins, TimeSteps, Outcomes, MergedIDs, Workflows, ReplicaComparison, supportRole, secondFactor, scheduledMute, integrations, listedOrder, zatoServices}
+var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, modbusBitsAndStrings, hl7Batches, DurableMessages, MovedMessages, StoredPositions, Origins, TimeSteps, Outcomes, MergedIDs, Workflows, RequestIDs, ReplicaComparison, supportRole, secondFactor, scheduledMute, integrations, listedOrder, zatoServices}
 
 // baselineText lists, one per line, the features of the releases that predate [Announce]. It never
 // changes.
