@@ -10,10 +10,11 @@ const oldestRecord = -1
 
 // checkpoint is the copy of a group's offsets in the channel's cursor.
 type checkpoint struct {
-	Group string `json:"group"`
+	groupPosition
 	// DefaultGroup is set if Group is the channel's name, and so changes with it.
-	DefaultGroup bool                     `json:"default_group,omitempty"`
-	Topics       map[string]topicPosition `json:"topics"`
+	DefaultGroup bool `json:"default_group,omitempty"`
+	// Former has the positions at which the channel left other groups, the latest last.
+	Former []groupPosition `json:"former,omitempty"`
 }
 
 // topicPosition is a group's progress in one topic.

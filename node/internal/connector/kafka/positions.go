@@ -55,7 +55,7 @@ func (ps *positionStore) open(ctx context.Context) (offsets, error) {
 	case !complete:
 		return nil, fmt.Errorf("find the start of the partitions in which group %s has no offset: %w", ps.group, err)
 	}
-	committed := checkpoint{Topics: map[string]topicPosition{}}
+	committed := checkpoint{groupPosition: groupPosition{Topics: map[string]topicPosition{}}}
 	for _, t := range topics {
 		committed.Topics[t.name] = t.position(nil, oldestRecord)
 	}
@@ -67,6 +67,10 @@ func (ps *positionStore) start(ctx context.Context) (plan *startPlan, err error)
 	err = ps.update(ctx, func(stored *checkpoint, topics []topicState) (*checkpoint, error) {
 		next, err := ps.planStart(ctx, stored, topics)
 		if err != nil {
+			return nil, err
+		}
+		// Once the checkpoint has this group, other nodes would mistake stale offsets for a reset.
+		if err := ps.client.seed(ctx, ps.group, next.advances); err != nil {
 			return nil, err
 		}
 		plan = next

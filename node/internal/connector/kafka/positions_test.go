@@ -1,6 +1,7 @@
 package kafka_test
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"maps"
@@ -75,7 +76,7 @@ func (c *channel) start() source {
 }
 
 // expect checks that the source delivers exactly these records before a new one in each partition,
-// and closes it.
+// and closes it. A record that an earlier call has added counts as "end".
 func (c *channel) expect(s source, want ...string) {
 	c.t.Helper()
 	partitions := len(c.PartitionInfos(topic))
@@ -91,17 +92,19 @@ func (c *channel) expect(s source, want ...string) {
 		}
 		return true
 	})
+	end := "end-" + rand.Text()
 	for p := range partitions {
-		c.produce(int32(p), "end")
+		c.produce(int32(p), end)
 	}
 	var got []string
 	for ended := 0; ended < partitions; {
 		d := must(tryNext(c.t, s))(c.t)
 		done(c.t, d)
-		if string(d.Body) == "end" {
+		if string(d.Body) == end {
 			ended++
 		} else {
-			got = append(got, string(d.Body))
+			name, _, _ := strings.Cut(string(d.Body), "-")
+			got = append(got, name)
 		}
 	}
 	check(c.t, s.Close())
@@ -126,6 +129,11 @@ func TestLaterStarts(t *testing.T) {
 	rename := func(c *channel) { c.name = "renamed" }
 	set := func(s spec) func(*channel) { return func(c *channel) { maps.Copy(c.settings, s) } }
 	reset := func(name string, offset int64) func(*channel) { return func(c *channel) { c.setOffset(name, offset) } }
+	renameBack := func(c *channel) { c.name = group }
+	consume := func(want ...string) func(*channel) { // and leave the record c waiting
+		return func(c *channel) { c.expect(c.start(), want...); c.produce(0, "c") }
+	}
+	moved, other, pin := consume("a", "b"), set(spec{"group": "other"}), set(spec{"group": group})
 	outage := func(c *channel) { c.state.Unavailable.Store(true) }
 	type steps = []func(*channel)
 
@@ -152,6 +160,14 @@ func TestLaterStarts(t *testing.T) {
 		"renamed":                         {steps: steps{rename}, want: "a b"},
 		"renamed, group retained":         {steps: steps{rename, set(spec{"group": group}), expire}, want: "a b"},
 		"renamed to a group in use":       {steps: steps{rename, reset("renamed", 3)}, want: "b", gap: "already had later offsets"},
+		"renamed back":                    {steps: steps{rename, moved, renameBack}, want: "c"},
+		"renamed back, expired":           {steps: steps{rename, moved, renameBack, expire}, want: "c"},
+		"renamed back, late commit":       {steps: steps{rename, moved, renameBack, reset(group, 3)}, want: "c"},
+		"renamed back, reset":             {steps: steps{rename, moved, renameBack, reset(group, 1)}, want: "a b c end first"},
+		"renamed, former group":           {steps: steps{rename, moved, pin}, want: "c"},
+		"renamed, former group, expired":  {steps: steps{rename, moved, pin, expire}, want: "c"},
+		"former group":                    {steps: steps{other, consume(), pin}, want: "a b c end"},
+		"former group, expired":           {steps: steps{other, consume(), pin, expire}, want: "a b c end"},
 		"recreated channel":               {steps: steps{recreateChannel}, want: "a b"},
 		"recreated channel, expired":      {steps: steps{recreateChannel, expire}},
 		"upgraded":                        {steps: steps{upgrade}, want: "a b"},

@@ -9,6 +9,7 @@ import (
 type startPlan struct {
 	checkpoint
 	seeds    offsets  // those that differ from the group's
+	advances offsets  // those that replace stale offsets of a former group
 	restored []string // the topics whose offsets the group has lost
 	gaps     []string
 }
@@ -20,19 +21,22 @@ func (p *startPlan) addGap(format string, args ...any) {
 // planStart decides where each partition starts. stored is nil if the cursor has no checkpoint.
 func (ps *positionStore) planStart(ctx context.Context, stored *checkpoint, topics []topicState) (*startPlan, error) {
 	defaultGroup := ps.channel.S.Kafka.Group == ""
-	plan := &startPlan{checkpoint: checkpoint{Group: ps.group, DefaultGroup: defaultGroup, Topics: map[string]topicPosition{}}, seeds: offsets{}}
-	var before checkpoint
-	var upgraded bool
+	plan := &startPlan{seeds: offsets{}, advances: offsets{}}
+	var before, left groupPosition
+	var upgraded, returned bool
 	var err error
-	switch {
-	case stored == nil:
+	if stored == nil {
 		upgraded, err = ps.channel.Shared.Upgraded(ctx)
-	case stored.Group == ps.group, stored.DefaultGroup && defaultGroup:
-		before = *stored
+	} else {
+		before = stored.origin(ps.group, defaultGroup)
+		left, returned = stored.find(ps.group)
+		plan.Former = stored.otherGroups(ps.group)
 	}
 	if err != nil {
 		return nil, err
 	}
+	plan.groupPosition = groupPosition{Group: ps.group, Lineage: before.Lineage, Topics: map[string]topicPosition{}}
+	plan.DefaultGroup = defaultGroup
 	for _, t := range topics {
 		position, known := before.Topics[t.name]
 		switch {
@@ -40,10 +44,12 @@ func (ps *positionStore) planStart(ctx context.Context, stored *checkpoint, topi
 			position, err = ps.firstStart(ctx, plan, t, upgraded)
 		case t.replaces(position):
 			position = plan.restart(t, position)
-		case before.Group != ps.group:
-			position = plan.moveGroup(t, position)
-		default:
+		case before.Group == ps.group:
 			position = plan.resume(t, position)
+		case returned:
+			position = plan.returnToGroup(t, left.Topics[t.name], position)
+		default:
+			position = plan.moveGroup(t, position)
 		}
 		if err != nil {
 			return nil, err
@@ -110,6 +116,17 @@ func (p *startPlan) moveGroup(t topicState, stored topicPosition) topicPosition 
 		}
 	}
 	return t.continues(stored)
+}
+
+// returnToGroup continues in a former group of a renamed channel. left is its last position there.
+func (p *startPlan) returnToGroup(t topicState, left, stored topicPosition) topicPosition {
+	position := p.moveGroup(t.withoutStale(left, stored), stored)
+	for number, committed := range t.committed {
+		if offset := position.Offsets[number]; offset != committed {
+			p.advances[partitionID{t.name, number}] = offset
+		}
+	}
+	return position
 }
 
 // restart reads a topic that has replaced the stored one. In the same cluster, the group's offsets
