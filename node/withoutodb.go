@@ -186,7 +186,7 @@ func (n *Node) openRejoin(context.Context) error {
 // use are built later, before anything is served.
 func (n *Node) newDurable() *durable.Store {
 	return durable.New(durable.Config{
-		ODB: n.store, Ring: n.keyring, Metadata: n.store, FetchKey: func(ctx context.Context, id string) { n.secretSync.Fetch(ctx, id) },
+		ODB: n.store, Ring: n.keyring, Metadata: n.store, Leases: n.store, FetchKey: func(ctx context.Context, id string) { n.secretSync.Fetch(ctx, id) },
 		Admit:        func(ctx context.Context) error { return n.features().Require(ctx, feature.DurableMessages, "it") },
 		AdmitMove:    func(ctx context.Context) error { return n.features().Require(ctx, feature.MovedMessages, "the move") },
 		AdmitJournal: func(ctx context.Context) error { return n.features().Require(ctx, feature.Origins, "the request") },

@@ -45,6 +45,10 @@ type Config struct {
 	// Metadata gives access to the ODB's metadata entries. They store the key history, from which a node
 	// learns that it missed a key rotation, and the retention periods. It may be nil.
 	Metadata odb.Marks
+	// Leases fences the writes of [Store.Prune], which requires it.
+	Leases odb.Leases
+	// Now is the clock. It defaults to [time.Now].
+	Now func() time.Time
 }
 
 // Store implements [odb.Queues], [odb.DeadLetters], [odb.Cursors] and [odb.Workflows]. Callers pass and receive
@@ -74,7 +78,12 @@ var (
 )
 
 // New returns a store. It does not access the ODB.
-func New(cfg Config) *Store { return &Store{cfg: cfg, corrupt: map[string][]int64{}} }
+func New(cfg Config) *Store {
+	if cfg.Now == nil {
+		cfg.Now = time.Now
+	}
+	return &Store{cfg: cfg, corrupt: map[string][]int64{}}
+}
 
 // callODB runs do on the current database. op names the operation in errors.
 func callODB[R any](s *Store, op string, do func(odb.Durable) (R, error)) (result R, err error) {
@@ -262,6 +271,9 @@ func (s *Store) Prune(ctx context.Context) (int, error) {
 // pruneMessageData calls [odb.Durable.PruneDurable] until few expired records remain.
 func (s *Store) pruneMessageData(ctx context.Context) (total int, err error) {
 	const fewLeft = 100 // IDs expire continuously, so a busy topic never reaches 0
+	if err := s.renewPartitions(ctx, s.cfg.Now()); err != nil {
+		return 0, err
+	}
 	for {
 		n, err := callODB(s, "remove expired message data", func(d odb.Durable) (int, error) { return d.PruneDurable(ctx) })
 		if total += n; err != nil || n < fewLeft {
