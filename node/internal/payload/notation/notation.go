@@ -53,8 +53,8 @@ func evidenceOf(configured, other bool) Evidence {
 
 func numbers(configured, other byte) Classifier {
 	return func(value string) Evidence {
-		mark := strings.LastIndexAny(value, ".,")
-		if mark < 0 || mark == len(value)-1 {
+		value = strings.TrimFunc(value, func(r rune) bool { return r < '0' || r > '9' }) // a sign, currency or unit
+		if !strings.ContainsAny(value, ".,") {
 			return None
 		}
 		_, isConfigured := shape.Notation{Decimal: configured}.Number(value)

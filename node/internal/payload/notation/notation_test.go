@@ -18,7 +18,7 @@ func TestEvidence(t *testing.T) {
 			notation.None:       {"", "7", "1 000", "zwölf", "1.2.3", "5.", "01.03.2027"},
 			notation.Ambiguous:  {"3.125", "3,125", "-13.405"},
 			notation.Configured: {"12,50", "1.249,00", "1.000.000", "0,125", "1 249,5", "12,5-", "4,00638E+12"},
-			notation.Other:      {"12.50", "1,249.00", "1,000,000", "0.125", "1234.567"},
+			notation.Other:      {"12.50", "1,249.00", "1,000,000", "0.125", "1234.567", "$12.50", "12.50 EUR"},
 		},
 		"point": {notation.Configured: {"12.50"}, notation.Other: {"12,50"}, notation.Ambiguous: {"1,250"}},
 		"dd/MM/yyyy": {

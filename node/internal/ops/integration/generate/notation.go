@@ -28,6 +28,15 @@ func (r *report) fieldNotation(at, typ, read string) string {
 	return read
 }
 
+// retainsNotation reports whether a function leaves the digits and marks of its first argument as they are, as when
+// it removes a currency.
+func retainsNotation(v model.Value) bool {
+	changes := func(arg model.Value) bool {
+		return !isBlank(arg) && arg.Constant == "" || strings.ContainsAny(arg.Constant, "0123456789.,/-")
+	}
+	return among(v.Op, "upper, lower, replace") && !slices.ContainsFunc(v.Args[1:], changes)
+}
+
 // noteNotation records the notation with which a conversion reads some fields.
 func (g *generator) noteNotation(fields []model.Path, conversion columns.Conversion) {
 	if !among(conversion.Factory, "toInteger, toDecimal, toDate, toDateTime") {

@@ -39,6 +39,9 @@ func (g *generator) template(s scope, at, text string, isFileName bool) operand 
 		if pattern == "" {
 			o = g.textPart(s, at, o)
 			o.code = g.call("text", o.code)
+			if len(parts) == 1 && o.read == "" {
+				result.fields = o.fields
+			}
 			result.notation, result.computed = result.notation|o.notation, result.computed || o.computed
 		} else {
 			g.checkNotation(at, "datetime", pattern)

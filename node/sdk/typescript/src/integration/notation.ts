@@ -43,6 +43,6 @@ export function notationCheck(listed: readonly ColumnNotation[] | undefined): No
     if (mismatch === null) return;
     const subject = (mismatch.file ?? name) || "the input";
     const details = mismatch.conflicts.slice(0, maxCited).map(describe).join("; ");
-    throw new Invalid(`${subject} has another notation, so nothing was written: ${details}; save it with the expected notation, or edit the integration`);
+    throw new Invalid(`${subject} has another notation, so this attempt wrote nothing: ${details}; save it with the expected notation, or edit the integration`);
   };
 }
