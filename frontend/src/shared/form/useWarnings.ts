@@ -2,8 +2,8 @@
 import { useQuery } from '@tanstack/react-query'
 import { useEffect, useRef, useState } from 'react'
 import { writeJSON } from '../../api/json'
+import { plan } from '../../api/plan'
 import type { PlanRequest } from '../../api/types'
-import { plan } from './queries'
 
 export interface WarningGate {
   warnings: string[]
