@@ -118,11 +118,16 @@ func TestOrder(t *testing.T) {
 		"postgres": {
 			"sftp": exportToSFTP, "mail": exportByMail, "tables": markAfterAPI, "rejected": markOnlyAccepted, "claim": commitAfterDelivery,
 			"routines": callPostgresRoutines, "lookup": lookUpInsideQuery, "select": commitPlainQuery,
+			"indirect": markIndirectly, "copy": copyBeforeAPI, "claiming-lookup": markInLookup, "committing-lookup": commitInLookup,
 		},
-		"mysql": {"tables": markAfterAPI, "claim": commitAfterDelivery, "routines": callMySQLRoutines, "select": commitPlainQuery},
+		"mysql": {
+			"tables": markAfterAPI, "claim": commitAfterDelivery, "routines": callMySQLRoutines, "select": commitPlainQuery,
+			"indirect": markIndirectly, "copy": copyBeforeAPI, "claiming-lookup": markInLookup,
+		},
 		"sqlite": {
 			"claim": commitAfterDelivery, "parts": exportNewRowsInPart, "reply": recognizeWrittenFile, "first": markFirst,
 			"strict": rollBackInvalid, "file": archiveThenStore, "grouped": retainGroupedOrder,
+			"indirect": markIndirectly, "copy": copyBeforeAPI, "claiming-lookup": markInLookup,
 		},
 	} {
 		t.Run(driver, func(t *testing.T) {
@@ -330,6 +335,114 @@ func markFirst(s *site, db database) {
 	s.hasMarked(db, "1", "2")
 }
 
+// survivesOutage checks that the deployed job delivers its two orders although the API is down at first.
+func (s *site) survivesOutage(db database, definitions, cleanup []string) {
+	s.t.Helper()
+	api := s.useOrderAPI(map[string]int{"1": http.StatusServiceUnavailable})
+	s.exec(db, definitions...)
+	defer s.exec(db, cleanup...)
+	s.failJob("503")
+	api.accept("1")
+	s.resend(s.failedRun(), "")
+	s.equal("accepted", api, "1 2")
+}
+
+// The query does not name the table that hides its rows.
+func markIndirectly(s *site, db database) {
+	const createLog, fromView = "CREATE TABLE log (id bigint)", "SELECT id FROM due ORDER BY id"
+	s.sub("view", func(s *site) {
+		s.deployExport(db, 2, fromView, "", toMark, toAPI)
+		s.survivesOutage(db, []string{"CREATE VIEW inner_due AS " + unmarked, "CREATE VIEW due AS SELECT * FROM inner_due"},
+			[]string{"DROP VIEW due", "DROP VIEW inner_due"})
+		s.hasMarked(db, "1", "2")
+	})
+	s.sub("sent", func(s *site) {
+		s.deployExport(db, 2, fromView, "", toLog, toAPI)
+		s.survivesOutage(db, []string{createLog, "CREATE VIEW due AS SELECT id FROM orders WHERE id NOT IN (SELECT id FROM log)"}, []string{"DROP VIEW due"})
+		s.hasRows(db, "SELECT id FROM log ORDER BY id", "1", "2")
+	})
+	s.sub("trigger", func(s *site) {
+		const trigger, mark = "CREATE TRIGGER logged AFTER INSERT ON log FOR EACH ROW ", "UPDATE orders SET done = 1 WHERE id = NEW.id;"
+		definitions := []string{createLog, trigger + "BEGIN " + mark + " END"}
+		if db.driver == "postgres" {
+			definitions = []string{
+				createLog, "CREATE FUNCTION logged() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN " + mark + " RETURN NEW; END'", trigger + "EXECUTE FUNCTION logged()",
+			}
+		}
+		s.deployExport(db, 2, unmarked, "", toLog, toAPI)
+		s.survivesOutage(db, definitions, nil)
+		s.hasMarked(db, "1", "2")
+	})
+	if db.driver != "postgres" {
+		return
+	}
+	s.sub("function", func(s *site) {
+		s.deployExport(db, 2, "SELECT * FROM next_due()", "", toMark, toAPI)
+		s.survivesOutage(db, []string{"CREATE FUNCTION next_due() RETURNS TABLE (id integer, item varchar) STABLE LANGUAGE sql AS '" + unmarked + "'"}, nil)
+	})
+	s.sub("inherited", func(s *site) {
+		s.deployExport(db, 2, "SELECT id FROM child WHERE done = 0 ORDER BY id", "", toMark, toAPI)
+		s.survivesOutage(db, []string{"CREATE TABLE child () INHERITS (orders)", "INSERT INTO child SELECT * FROM orders", "DELETE FROM ONLY orders"},
+			[]string{"DROP TABLE child"})
+	})
+}
+
+// A table that the query cannot read is committed before the API is called, also if the query reads a view.
+func copyBeforeAPI(s *site, db database) {
+	var copied atomic.Int32
+	s.serve("api", "", func(_ http.ResponseWriter, r *http.Request) {
+		var n int32
+		if db.client.QueryRowContext(r.Context(), "SELECT count(*) FROM log").Scan(&n) == nil {
+			copied.Store(n)
+		}
+	})
+	query := "SELECT id FROM due"
+	if db.driver == "mysql" {
+		query = unmarked
+	}
+	lookup := lookupOf("SELECT item FROM orders WHERE id = :id")
+	s.deployExport(db, 2, query, lookup, strings.Replace(toLog, "mode: insert", "mode: upsert, key: id", 1), toAPI)
+	s.exec(db, "CREATE VIEW due AS "+unmarked)
+	defer s.exec(db, "DROP VIEW due")
+	s.runJob()
+	s.done(2, 0, 0)
+	s.equal("rows that the API saw", copied.Load(), 2)
+}
+
+func lookupOf(sql string) string {
+	return "steps: [{name: m, lookup: {query: {connection: db, sql: '" + sql + "', params: {id: id}}}}]"
+}
+
+func markInLookup(s *site, db database) {
+	s.sub("statement", func(s *site) {
+		s.deployExport(db, 2, unmarked, lookupOf("DELETE FROM orders WHERE id = :id RETURNING id"), toAPI)
+		s.survivesOutage(db, nil, nil)
+		s.hasRows(db, "SELECT count(*) FROM orders", "0")
+	})
+	function := map[string]string{
+		"postgres": "CREATE FUNCTION mark_one(n integer) RETURNS integer LANGUAGE sql AS 'UPDATE orders SET done = 1 WHERE id = n RETURNING id'",
+		"mysql":    "CREATE FUNCTION mark_one(n integer) RETURNS integer BEGIN UPDATE orders SET done = 1 WHERE id = n; RETURN n; END",
+	}[db.driver]
+	if function == "" {
+		return
+	}
+	s.sub("function", func(s *site) {
+		s.deployExport(db, 2, unmarked, lookupOf("SELECT mark_one(:id) AS id"), toAPI)
+		s.survivesOutage(db, []string{function}, nil)
+		s.hasMarked(db, "1", "2")
+	})
+}
+
+// A procedure that commits cannot join the query's transaction, but still runs.
+func commitInLookup(s *site, db database) {
+	s.useOrderAPI(nil)
+	s.deployExport(db, 2, unmarked, lookupOf("CALL commit_one(:id)"), toAPI)
+	s.exec(db, "CREATE PROCEDURE commit_one(INOUT n integer) LANGUAGE plpgsql AS 'BEGIN UPDATE orders SET done = 1 WHERE id = n; COMMIT; END'")
+	s.runJob()
+	s.done(2, 0, 0)
+	s.hasMarked(db, "1", "2")
+}
+
 func rollBackInvalid(s *site, db database) {
 	api := s.useOrderAPI(map[string]int{"2": http.StatusUnprocessableEntity})
 	s.deployExport(db, 3, claiming, "on_invalid: fail", toAPI)
@@ -396,7 +509,7 @@ func TestOrderAfterUpgrade(t *testing.T) {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
 	})
-	deploy("early", "id >= 5", "retries: 1, backoff: 1s", toLog, strings.Replace(toAPI, "connection: api", "connection: late", 1), toMark)
+	deploy("early", "id >= 5", "retries: 1000, backoff: 1s", toLog, strings.Replace(toAPI, "connection: api", "connection: late", 1), toMark)
 	s.runJob()
 	testkit.Eventually(t, "the node is killed", killed.Load)
 	s.hasMarked(db, "5")
@@ -405,6 +518,8 @@ func TestOrderAfterUpgrade(t *testing.T) {
 	_, s = up(builder.Binary(t))
 	s.name = "early"
 	s.failed("wrote rows of this run to mark before it delivered them to api")
+	_, err := s.API.Discard(t.Context(), client.Discard{IDs: []string{s.failedRun()}}) // no retry is pending
+	s.must(err)
 	s.name = "intact"
 	api.accept("2")
 	s.resend(s.failedRun(), "")

@@ -18,8 +18,8 @@ type Run struct {
 	Repeat      bool        // an operator resends a message that has already succeeded
 	Stopping    func() bool // asks the service to stop at its next checkpoint; can be nil
 
-	began, stopped, progressed, everProgressed, gone atomic.Bool
-	freeAttempts                                     int
+	began, stopped, progressed, everProgressed, gone, final atomic.Bool
+	freeAttempts                                            int
 }
 
 type contextKey struct{ root *service.Call }
@@ -55,6 +55,12 @@ func (r *Run) NoteGone() { r.gone.Store(true) }
 
 // Gone reports whether [Run.NoteGone] was called.
 func (r *Run) Gone() bool { return r != nil && r.gone.Load() }
+
+// NoteFinal records a failure that no retry can correct.
+func (r *Run) NoteFinal() { r.final.Store(true) }
+
+// Final reports whether [Run.NoteFinal] was called.
+func (r *Run) Final() bool { return r != nil && r.final.Load() }
 
 // Resumes reports whether another attempt would continue where the last one ended.
 func (r *Run) Resumes() bool { return r != nil && r.began.Load() }

@@ -97,7 +97,7 @@ func (h *TestHost) Run(ctx context.Context, op string, args []byte) ([]byte, err
 	case "test.sql":
 		return checkSQL(args)
 	case "sql.dialect": // an integration asks for it; fakes behave like SQLite
-		return []byte(`{"dialect":"sqlite"}`), nil
+		return []byte(`{"dialect":"sqlite","fake":true}`), nil
 	case "test.sqlite":
 		return h.sqlite(ctx, args)
 	case "test.clock":

@@ -84,7 +84,7 @@ func callFor(invoker Invoker, limits Limits, stopping func() bool) func(context.
 		}
 		fault := service.AsError(err)
 		out.State, out.Reason, out.Refused = odb.RunFailed, reasonOf(fault), fault.Code == service.CodeBusy && !c.Begun()
-		out.Final = final || fault.Unconfirmed()
+		out.Final = final || run.Final() || fault.Unconfirmed()
 		if run.Stopped() && !fault.Unconfirmed() { // the leader reassigns the run without using a retry
 			out.Refused, out.Final = true, false
 		}

@@ -8,7 +8,8 @@ import (
 	"signalbox.internal/node/internal/ops/integration/model"
 )
 
-// The SDK decides the order in order.ts, and what a query writes in querycommit.ts. This file only warns of it.
+// The SDK decides the order in order.ts, and what is committed after delivery in querycommit.ts.
+// This file only warns of it.
 
 var (
 	ignoredSQL = regexp.MustCompile(`(?is)--[^\n]*|/\*.*?\*/|'[^']*'|"[^"]*"|` + "`[^`]*`" + `|\bfor\s+(no\s+key\s+)?update\b`)
@@ -23,15 +24,36 @@ func (g *generator) order() string {
 			g.warn("order", "order_differs", "names", strings.Join(actual, ", "))
 		}
 	}
-	if query != nil && writingSQL.MatchString(ignoredSQL.ReplaceAllString(query.SQL, " ")) {
+	if query != nil && writes(query) {
 		g.warn("source.query.sql", "query_writes")
 	}
-	if i := slices.IndexFunc(targets, g.writesQueriedTable); i >= 0 {
+	g.warnOfWritingLookups()
+	if i := slices.IndexFunc(targets, g.seemsToMark); i >= 0 {
 		if j := slices.IndexFunc(targets[i:], func(t model.Target) bool { return !g.mayMark(t) }); j >= 0 {
 			g.warn(index("targets", i), "mark_early", "name", targets[i+j].Name)
 		}
 	}
 	return order
+}
+
+func writes(query *model.Query) bool {
+	return writingSQL.MatchString(ignoredSQL.ReplaceAllString(query.SQL, " "))
+}
+
+// warnOfWritingLookups tells the lookups that join the transaction of the job's query from those that commit at once.
+func (g *generator) warnOfWritingLookups() {
+	source := g.m.Source.Query
+	for i, step := range g.m.Steps {
+		if step.Lookup == nil || step.Lookup.Query == nil || !writes(step.Lookup.Query) {
+			continue
+		}
+		at := index("steps", i) + ".lookup.query.sql"
+		if source != nil && step.Lookup.Query.Connection == source.Connection {
+			g.warn(at, "query_writes")
+		} else {
+			g.warn(at, "lookup_writes")
+		}
+	}
 }
 
 // mayMark reports whether a target is a table on the connection of the job's query.
@@ -40,12 +62,13 @@ func (g *generator) mayMark(t model.Target) bool {
 	return query != nil && t.SQL != nil && t.Connection == query.Connection
 }
 
-func (g *generator) writesQueriedTable(t model.Target) bool {
+// seemsToMark reports whether such a table is updated or named by the query. Only a run can consult the catalog.
+func (g *generator) seemsToMark(t model.Target) bool {
 	if !g.mayMark(t) || t.SQL.Table == "" {
 		return false
 	}
 	named, err := regexp.MatchString(`(?i)(^|\W)`+regexp.QuoteMeta(t.SQL.Table)+`(\W|$)`, g.m.Source.Query.SQL)
-	return err == nil && named
+	return t.SQL.Mode == "update" || err == nil && named
 }
 
 // groupedOrder moves each table to the first one of its connection, and the files of the whole run to the end.

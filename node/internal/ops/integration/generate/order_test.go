@@ -10,6 +10,8 @@ func TestWarnsOfOrder(t *testing.T) {
 	parts := strings.NewReplacer(
 		"FILE", "{name: file, file: {format: csv}}", "API", "{name: api, http: {}}",
 		"LOG", "{name: log, connection: db, sql: {table: log}}", "MARK", "{name: mark, connection: db, sql: {table: orders}}",
+		"UPDATING", "{name: mark, connection: db, sql: {table: base, mode: update}}",
+		"CLAIM", "{name: m, lookup: {query: {connection: db, sql: 'DELETE FROM t RETURNING id'}}}",
 		"QUERY", "source: {query: {connection: db, sql: SELECT * FROM Orders}}")
 	for text, want := range map[string]string{
 		"targets: [FILE, MARK]":                "order_differs mark, file",
@@ -21,6 +23,13 @@ func TestWarnsOfOrder(t *testing.T) {
 		"QUERY, targets: [FILE, MARK]":         "",
 		"QUERY, targets: [LOG, API, MARK]":     "",
 		"QUERY, targets: [MARK, LOG, API]":     "mark_early api",
+		"QUERY, targets: [UPDATING, API]":      "mark_early api",
+		"QUERY, targets: [API, UPDATING]":      "",
+
+		"QUERY, steps: [CLAIM]":                                                       "query_writes",
+		"source: {channel: {}}, steps: [CLAIM]":                                       "lookup_writes",
+		"source: {query: {connection: other, sql: SELECT 1}}, steps: [CLAIM]":         "lookup_writes",
+		"QUERY, steps: [{name: m, lookup: {query: {connection: db, sql: SELECT 1}}}]": "",
 
 		"source: {query: {sql: 'WITH d AS (DELETE FROM t RETURNING id) SELECT * FROM d'}}": "query_writes",
 		"source: {query: {sql: 'CALL next_orders()'}}":                                     "query_writes",
@@ -28,7 +37,7 @@ func TestWarnsOfOrder(t *testing.T) {
 	} {
 		var got []string
 		for _, p := range Validate(mustParse(t, "{"+parts.Replace(text)+"}")) {
-			if p.At == "order" || slices.Contains([]string{"mark_early", "query_writes"}, p.Code) {
+			if p.At == "order" || slices.Contains([]string{"mark_early", "query_writes", "lookup_writes"}, p.Code) {
 				got = append(got, strings.TrimSpace(p.Code+" "+p.Args["names"]+p.Args["name"]))
 			}
 		}

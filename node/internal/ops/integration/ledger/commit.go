@@ -36,6 +36,7 @@ type (
 		Missing []string    `json:"missing"`
 		Records []rejection `json:"records"`
 		Once    bool        `json:"once"`
+		Final   bool        `json:"final"`
 	}
 )
 
@@ -217,6 +218,9 @@ func (l *Ledger) fail(ctx context.Context, a *attempt, e *ending) {
 	if a.control.Stopped() {
 		l.publish(a, wire.RunInterrupted, "")
 		return
+	}
+	if e.Final {
+		a.control.NoteFinal()
 	}
 	if len(e.Missing) > 0 && a.claim == nil {
 		l.noteChange(a, e.Missing, a.ID, l.sampleOf(a, e.Records))

@@ -21,7 +21,7 @@ import (
 
 // The requests and the file's rows omit the ID, so different rows have equal results.
 const exports = `import { service } from "@signalbox/sdk";
-import { Invalid, query, run } from "@signalbox/sdk/integration";
+import { Invalid, lookup, query, run } from "@signalbox/sdk/integration";
 const partner = (ctx, request) => ctx.conn.file("partner").stat({ path: JSON.stringify(request) });
 const item = (row) => [row.item];
 const api = { name: "api", map: item, writer: { kind: "request", start: ({ ctx }) => (result, key) => {
@@ -35,7 +35,7 @@ const file = { name: "file", map: item, writer: { kind: "run", arrived: ({ ctx }
 const table = (name) => ({ name, map: (row) => [{ id: row.id }], writer: {
   kind: "table", connection: "db", table: name, keyOf: (row) => row.id, rejection: () => undefined, write: (tx, rows) => tx.execMany(name, rows),
 } });
-const declare = (name, sql, targets) => service({ name, handle: (ctx, input) => run(ctx, input, { name, source: query({ connection: "db", sql }), targets }) });
+const declare = (name, sql, targets, steps) => service({ name, handle: (ctx, input) => run(ctx, input, { name, source: query({ connection: "db", sql }), targets, steps }) });
 const [read, claim] = ["SELECT * FROM orders", "UPDATE orders SET done = true RETURNING *"];
 export const a = declare("file-mark", read, [file, table("orders")]);
 export const b = declare("log-api-mark", read, [table("log"), api, table("orders")]);
@@ -43,7 +43,11 @@ export const c = declare("api-file-mark", read, [api, file, table("orders")]);
 export const d = declare("file-api-mark", read, [file, api, table("orders")]);
 export const e = declare("mark-file", read, [table("orders"), file]);
 export const f = declare("claim-file", claim, [file]);
-export const g = declare("claim-log-api", claim, [table("log"), api]);`
+export const g = declare("claim-log-api", claim, [table("log"), api]);
+export const h = declare("mark-api-view", "SELECT * FROM due", [table("orders"), api]);
+const claimOne = lookup("$m", { query: { connection: "db", sql: "UPDATE orders SET done = true WHERE id = :id RETURNING id" }, params: ({ id }) => ({ id }) });
+export const i = declare("claim-api-lookup", read, [api], [claimOne]);
+export const j = declare("claim-file-lookup", read, [file], [claimOne]);`
 
 // shop is a database whose query returns the unmarked orders, and partners that honor idempotency keys.
 type shop struct {
@@ -57,7 +61,7 @@ type shop struct {
 func newShop(t *testing.T) *shop {
 	t.Helper()
 	s, ops := &shop{world: &world{}}, recordops.Operations(t.TempDir())
-	const names = "integration.begin integration.marked integration.commit file.stat sql.dialect sql.begin sql.open sql.fetch sql.exec sql.execMany sql.commit sql.rollback"
+	const names = "integration.begin integration.marked integration.commit file.stat sql.dialect sql.begin sql.query sql.open sql.fetch sql.exec sql.execMany sql.commit sql.rollback"
 	for name := range strings.FieldsSeq(names) {
 		ops[name] = func(_ context.Context, _ *service.Call, raw json.RawMessage) (any, error) {
 			if s.crashIn--; s.crashIn == 0 || s.crashed {
@@ -78,7 +82,16 @@ func (s *shop) operate(name string, args gjson.Result) any {
 		return map[string]any{"dialect": "sqlite"}
 	case "sql.begin":
 		s.changes = map[string]map[int64]bool{"orders": {}, "log": {}}
+	case "sql.query": // the catalog
+		views := []any{}
+		if strings.Contains(args.Get("sql").Str, "'view'") {
+			views = append(views, map[string]any{"name": "due", "reaches": "SELECT * FROM orders"})
+		}
+		return map[string]any{"rows": views}
 	case "sql.open":
+		if id := args.Get("params.id"); id.Exists() {
+			return s.claim(id.Int(), args.Get("transaction").Exists())
+		}
 		s.open(strings.HasPrefix(args.Get("sql").Str, "UPDATE"))
 		return s.fetch()
 	case "sql.fetch":
@@ -109,6 +122,16 @@ func (s *shop) open(marks bool) {
 			}
 		}
 	}
+}
+
+// claim marks one order, as a lookup does.
+func (s *shop) claim(id int64, inTransaction bool) any {
+	if inTransaction {
+		s.changes["orders"][id] = true
+	} else {
+		s.tables["orders"][id] = true
+	}
+	return map[string]any{"cursor": nil, "rows": []any{map[string]any{"id": id}}}
 }
 
 // fetch returns small batches, so that a run has several.
@@ -178,7 +201,10 @@ func TestIntegrationMarksOnlyDeliveredRows(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
 	s := newShop(t)
-	for _, name := range []string{"file-mark", "log-api-mark", "api-file-mark", "file-api-mark", "mark-file", "claim-file", "claim-log-api"} {
+	for _, name := range []string{
+		"file-mark", "log-api-mark", "api-file-mark", "file-api-mark", "mark-file", "claim-file", "claim-log-api",
+		"mark-api-view", "claim-api-lookup", "claim-file-lookup",
+	} {
 		parts := strings.Split(name, "-")
 		targets := slices.DeleteFunc(slices.Clone(parts), func(part string) bool { return part != "api" && part != "file" })
 		for seed := range uint64(12) {
@@ -194,7 +220,7 @@ func TestIntegrationMarksOnlyDeliveredRows(t *testing.T) {
 				s.expect(what+": "+target, s.received[target], want)
 			}
 			marked := len(s.items)
-			if rejects && parts[0] != "claim" {
+			if rejects && parts[0] != "claim" && parts[0] != "mark" {
 				marked = len(valid)
 			}
 			if len(s.tables["orders"]) != marked || rejects != (len(s.rejected) == 1) || slices.Contains(parts, "log") && len(s.tables["log"]) != len(s.items) {

@@ -153,7 +153,7 @@ export class Delivery {
     this.progress.saveTargets();
   }
 
-  /** Throws Invalid if an earlier release has marked rows of this run without delivering them. */
+  /** Throws Unrecoverable if an earlier release has marked rows of this run without delivering them. */
   requireComplete(): void {
     this.earlyMarks?.requireNone();
   }

@@ -1,7 +1,8 @@
 // Detects a run in which an earlier release has marked the query's rows before it delivered them.
-import { Invalid } from "./errors";
+import { affectsQuery } from "./dependencies";
+import { Unrecoverable } from "./errors";
 import type { Item } from "./item";
-import { groupedPhase, mayMark, targetsOf, writesQueriedTable } from "./order";
+import { groupedPhase, mayMark, targetsOf } from "./order";
 import type { Outlet } from "./outlet";
 import { type FileContext, hasJobFile } from "./runfile";
 import type { Integration } from "./types";
@@ -12,10 +13,10 @@ export class EarlyMarks {
   constructor(context: FileContext, integration: Integration, outlets: Outlet[]) {
     const order = targetsOf(groupedPhase(outlets));
     const mayLackRows = (outlet: Outlet): boolean => !mayMark(integration, outlet) && !(outlet.writer.kind === "run" && hasJobFile(context, outlet));
-    this.tables = outlets.filter((outlet) => writesQueriedTable(integration, outlet));
+    this.tables = outlets.filter((outlet) => mayMark(integration, outlet));
     for (const table of this.tables) {
       const { identity } = table;
-      if (!identity.used || identity.state?.ordered) continue;
+      if (!identity.used || identity.state?.ordered || !affectsQuery(context.run, integration, table)) continue;
       const overtaken = order.slice(order.indexOf(table)).filter(mayLackRows).map(({ name }) => name);
       identity.state = { ...identity.state, ordered: true, overtaken };
     }
@@ -28,11 +29,11 @@ export class EarlyMarks {
     }
   }
 
-  /** Throws Invalid if rows were marked that no attempt can read again. */
+  /** Throws Unrecoverable if rows were marked that no attempt can read again. */
   requireNone(): void {
     const table = this.tables.find(({ identity }) => identity.state?.overtaken?.length);
     if (!table) return;
-    throw new Invalid(`an earlier release wrote rows of this run to ${table.name} before it delivered them to ${table.identity.state!.overtaken!.join(", ")}, `
-      + "and the query no longer returns them; all other rows were delivered; check which rows did not arrive, reset their mark, and discard this run");
+    throw new Unrecoverable(`an earlier release wrote rows of this run to ${table.name} before it delivered them to ${table.identity.state!.overtaken!.join(", ")}, `
+      + "and the query no longer returns them; all other rows were delivered; check which rows did not arrive, reset their mark, and discard this run's unresolved message");
   }
 }

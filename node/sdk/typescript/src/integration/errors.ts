@@ -1,6 +1,9 @@
 /** Rejects one record. Any other error fails the attempt, and the channel or job retries it. */
 export class Invalid extends Error {}
 
+/** Fails a job's run without a retry. */
+export class Unrecoverable extends Invalid {}
+
 /** Rejects a record that lacks expected fields. */
 export class ShapeChanged extends Invalid {
   readonly fields: readonly string[];

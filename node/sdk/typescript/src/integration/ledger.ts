@@ -61,9 +61,9 @@ export interface Commit {
   keys?: { written?: Keys; skipped?: Keys; unprocessed?: Keys };
   /**
    * Ends the attempt. `records` are the invalid ones that caused a failure; they are not resent alone. `once` means
-   * that repeating its deliveries would duplicate data.
+   * that repeating its deliveries would duplicate data. `final` forbids a retry of a job's run.
    */
-  end?: { error?: string; missing?: readonly string[]; records?: Rejection[]; once?: boolean };
+  end?: { error?: string; missing?: readonly string[]; records?: Rejection[]; once?: boolean; final?: boolean };
 }
 
 /** The operations integration.NAME. */

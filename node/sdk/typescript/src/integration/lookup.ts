@@ -129,6 +129,7 @@ function cachedFinder(run: RunInfo, options: LookupOptions): Find {
 
 /** Adds the matching row as `field`. With `each` and `onMissing: "skip"`, one element without a match skips the record. */
 export const lookup = (field: string, options: LookupOptions): Step => ({
+  query: options.query,
   start(run) {
     const { params, each, onMissing = "reject", onSeveral = "reject" } = options;
     const find = cachedFinder(run, options);

@@ -21,6 +21,9 @@ export const checkTable = (args: object): string => (host("integration.checkTabl
 /** Returns postgres, mysql, sqlite, oracle or sqlserver, without connecting. */
 export const dialectOf = (connection: string): string => (host("sql.dialect", { connection }) as { dialect: string }).dialect;
 
+/** Reports whether a package's test stands in for the database, which then has no catalog. */
+export const isFakeDatabase = (connection: string): boolean => (host("sql.dialect", { connection }) as { fake?: boolean }).fake === true;
+
 /** Returns the columns that the running package's integration.yaml reads as numbers or dates. */
 export const declaredNotations = (): ColumnNotation[] => (host("integration.notations", {}) as ColumnNotation[] | null) ?? [];
 

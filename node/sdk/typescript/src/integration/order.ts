@@ -18,19 +18,6 @@ const shareTransaction = (a: Target, b: Target): boolean => connectionOf(a) !== 
 /** Reports whether a target is a table on the connection of the job's query, so that it can mark the query's rows. */
 export const mayMark = ({ source }: Parts, target: Target): boolean => source.query !== undefined && connectionOf(target) === source.query.connection;
 
-/** Like mayMark, for a table that the query names. */
-export function writesQueriedTable(parts: Parts, target: Target): boolean {
-  if (!mayMark(parts, target) || target.writer.kind !== "table" || target.writer.table === undefined) return false;
-  const name = target.writer.table.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
-  return new RegExp(`(^|\\W)${name}(\\W|$)`, "i").test(parts.source.query!.sql);
-}
-
-/** Reports whether the list of targets has a table that can mark the query's rows before another system has them. */
-export function marksEarly(parts: Parts): boolean {
-  const first = parts.targets.findIndex((target) => writesQueriedTable(parts, target));
-  return first >= 0 && parts.targets.slice(first).some((target) => !mayMark(parts, target));
-}
-
 export const isListed = (parts: Parts): boolean => parts.order === "listed" || parts.targets.some((target) => mayMark(parts, target));
 
 /** Retains the order of the list. A target after a file of the whole run starts a new phase. */

@@ -1,15 +1,11 @@
 // Commits what a job's query writes only after its rows were delivered.
 import { ServiceError, type SqlExecutor } from "@signalbox/sdk";
+import { lookupWrites, marksEarly } from "./dependencies";
 import { dialectOf } from "./node";
-import { marksEarly, mayMark } from "./order";
+import { mayMark } from "./order";
 import { detailsOf } from "./refusal";
+import { changesRows, isQuery } from "./sqltext";
 import type { Batch, Integration, RunInfo } from "./types";
-
-/** Comments, literals and quoted names. */
-const ignored = /--[^\n]*|\/\*[^]*?\*\/|'[^']*'|"[^"]*"|`[^`]*`/g;
-const queryStart = /^[\s(]*(select|with|values|table)\b/i;
-const locksRows = /\bfor\s+(no\s+key\s+)?update\b/gi;
-const changesRows = /\b(insert|update|delete|merge|into|exec|execute)\b/i;
 
 /**
  * The result of these statements changes when the transaction writes, also in a function or procedure. In the other
@@ -48,19 +44,18 @@ class QueryRun {
   private readonly connection: string;
   private readonly dialect: string;
   private readonly isQuery: boolean;
-  /** The statement itself writes, or a target marks its rows before the others have them. */
+  /** The statement or a lookup writes, or a target marks its rows before the others have them. */
   private readonly writes: boolean;
 
   constructor(run: RunInfo, integration: Integration, deliver: Deliver) {
     const { connection, sql } = integration.source.query!;
-    const code = sql.replace(ignored, " ").replace(locksRows, " ");
     this.run = run;
     this.integration = integration;
     this.deliver = deliver;
     this.connection = connection;
     this.dialect = dialectOf(connection);
-    this.isQuery = queryStart.test(code);
-    this.writes = changesRows.test(code) || marksEarly(integration);
+    this.isQuery = isQuery(sql);
+    this.writes = changesRows(sql) || marksEarly(run, integration) || lookupWrites(run, integration);
   }
 
   execute(): void {

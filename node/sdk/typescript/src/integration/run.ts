@@ -3,7 +3,7 @@ import { type Ctx, ServiceError } from "@signalbox/sdk";
 import { Account, describe } from "./account";
 import { conceal, setConfidential } from "./confidential";
 import { Delivery } from "./delivery";
-import { Invalid, ShapeChanged } from "./errors";
+import { Invalid, ShapeChanged, Unrecoverable } from "./errors";
 import type { Item } from "./item";
 import type { Begun, Commit } from "./ledger";
 import { metaOf, shortID } from "./meta";
@@ -148,7 +148,8 @@ class Attempt {
       if (isFinal) this.abandonUnread();
       const records = isFinal ? account.unlisted : [];
       const missing = error instanceof ShapeChanged ? error.fields : [...new Set(records.flatMap((one) => one.missing ?? []))];
-      account.commit({ ...(isFinal && this.rejectAgain(input)), end: { error: message, records, ...(missing.length > 0 && { missing }) } });
+      const end = { error: message, records, ...(missing.length > 0 && { missing }), ...(error instanceof Unrecoverable && { final: true }) };
+      account.commit({ ...(isFinal && this.rejectAgain(input)), end });
     } catch (failure) {
       // A final error must not hide that progress was lost, because only a retry can store it.
       if (isFinal) throw failure;

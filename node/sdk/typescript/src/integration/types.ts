@@ -72,6 +72,8 @@ export type Transform = (record: Data, meta: Meta) => Data;
 
 /** A step. `start` is called once per run, and holds its state, such as a cache. */
 export interface Step {
+  /** The statement that it runs. If that writes on the connection of a job's query, it is committed after delivery. */
+  query?: { connection: string; sql: string } | undefined;
   start(run: RunInfo): Transform;
 }
 
