@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -279,4 +280,35 @@ export const publish = service({ name: "whole.publish", handle(ctx, r) { ctx.pub
 		return int64(len(seen)) >= last-1
 	})
 	t.Log(s.awaitFinding(api.ConditionReadingsLost, "lease").Detail)
+}
+
+// No node has a quorum while the holder is frozen, so the next leader extends the lease as if it had been renewed.
+func TestFrozenHolderCausesAGap(t *testing.T) {
+	testkit.Needs(t, testkit.Chaos)
+	t.Parallel()
+	boxes := replicatedFleet(t, nodetest.FleetConfig{})
+	s := newBufferedSite(t, boxes[0].API)
+	s.admin.Deploy("idle", `import { service } from "@signalbox/sdk";
+export const drop = service({ name: "idle.drop", handle() {} });`)
+	s.poll("100ms", "service: idle.drop")
+	s.awaitPolls(20)
+	holder := slices.IndexFunc(boxes, func(b *nodetest.Box) bool {
+		metrics, err := b.API.Metrics(t.Context())
+		return err == nil && hasPolled.Match(metrics)
+	})
+	if holder < 0 {
+		t.Fatal("no node has polled")
+	}
+	frozen := []*nodetest.Box{boxes[holder], boxes[(holder+1)%len(boxes)]}
+	for _, b := range frozen {
+		b.Freeze()
+	}
+	frozenAt := time.Now()
+	<-time.After(11 * time.Second) // the outage outlasts the lease
+	for _, b := range frozen {
+		b.Thaw()
+	}
+	if gap := s.awaitFinding(api.ConditionReadingsLost, "suspended"); gap.Since.After(frozenAt) {
+		t.Errorf("got %+v, want a gap from %s", gap, frozenAt)
+	}
 }

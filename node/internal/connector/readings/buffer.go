@@ -50,6 +50,7 @@ type Buffer struct {
 	spec      *odb.ChannelSpec
 	history   history
 	producers int
+	awake     time.Time // when the process last ran with a producer, by the monotonic clock
 	added     int
 
 	memory      []*record

@@ -172,12 +172,14 @@ func (b *Buffer) startPolling() {
 	defer b.lock()()
 	if b.producers++; b.producers == 1 {
 		b.endInterruption(b.store.now())
+		b.awake = time.Now()
 		b.markPolled(causeCrash) // unless stopPolling replaces it
 		signal(b.store.changed)
 	}
 }
 
 func (b *Buffer) stopPolling() {
+	b.checkSuspension() // a process that resumes can lose its lease before the next periodic check
 	defer b.lock()()
 	if b.producers--; b.producers == 0 {
 		b.endOngoing()
@@ -224,8 +226,15 @@ func (b *Buffer) endInterruption(end time.Time) {
 // LeaseLost records that the producer has stopped although no other node may be able to take over.
 func (b *Buffer) LeaseLost() {
 	defer b.lock()()
-	if b.history.Cause == causeStopped {
-		b.history.Cause = causeLease
+	h := &b.history
+	if h.Cause != causeStopped && h.Cause != causeTakeover { // the latter if the producer never started
+		return
+	}
+	h.Cause = causeLease
+	for _, g := range h.Gaps {
+		if g.Cause == causeSuspended && h.Polled.Sub(g.To).Abs() < minInterruption {
+			h.Polled = g.From // the interruption lasts from there until the takeover
+		}
 	}
 }
 

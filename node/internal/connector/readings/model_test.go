@@ -86,7 +86,7 @@ func TestRandomHistories(t *testing.T) {
 			m.start()
 		case n < 98:
 			m.diskFull = n == 97
-			m.store.maintain(false)
+			m.store.maintain()
 			m.store.save()
 		case n < 99:
 			m.crash()

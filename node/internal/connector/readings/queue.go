@@ -37,6 +37,7 @@ func Start(ctx context.Context, channel connector.Subscription, log *slog.Logger
 	go func() {
 		defer close(done)
 		defer b.stopPolling()
+		defer b.watchSuspension()()
 		produce(ctx, q)
 	}()
 	return q

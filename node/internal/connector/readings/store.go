@@ -187,7 +187,6 @@ func (s *Store) Run(ctx context.Context) {
 	tick := time.NewTicker(syncEvery)
 	defer tick.Stop()
 	for savedAt := time.Now(); ctx.Err() == nil; {
-		idleSince := time.Now()
 		backoff.Sleep(ctx, 100*time.Millisecond) // combines the changes of several channels
 		select {
 		case <-tick.C:
@@ -195,7 +194,7 @@ func (s *Store) Run(ctx context.Context) {
 			savedAt = time.Time{}
 		case <-ctx.Done():
 		}
-		s.maintain(time.Since(idleSince) > 2*syncEvery)
+		s.maintain()
 		if time.Since(savedAt) >= saveEvery || s.counting() {
 			savedAt = time.Now()
 			s.save()
@@ -210,16 +209,12 @@ func (s *Store) counting() bool {
 	})
 }
 
-// maintain syncs the files and removes what has expired. suspended means that the process has not run for a while.
-func (s *Store) maintain(suspended bool) {
+// maintain syncs the files and removes what has expired.
+func (s *Store) maintain() {
 	for _, b := range s.all() {
 		unlock := b.lock()
 		b.retryDisk()
 		if b.producers > 0 {
-			if suspended {
-				b.history.Cause = causeSuspended
-				b.endInterruption(s.now())
-			}
 			b.markPolled(causeCrash)
 		}
 		b.extendOngoing()

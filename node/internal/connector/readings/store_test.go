@@ -24,7 +24,7 @@ func TestGapSurvivesRestartsAndExpires(t *testing.T) {
 	r.boot()
 	r.wantGap(causeCrash, r.times[2], r.clock)
 	r.clock = r.clock.Add(ReportGaps + time.Second)
-	if r.store.maintain(false); len(r.status().Gaps) > 0 {
+	if r.store.maintain(); len(r.status().Gaps) > 0 {
 		t.Errorf("got %v after a day", r.status().Gaps)
 	}
 }
@@ -97,10 +97,10 @@ func TestDeletedChannelReportsItsBacklog(t *testing.T) {
 	r.read(3)
 	r.Close()
 	r.store.Apply(nil)
-	r.store.maintain(false)
+	r.store.maintain()
 	r.wantGap(causeDeleted, r.times[0], r.clock)
 	r.clock = r.clock.Add(ReportGaps + time.Second)
-	r.store.maintain(false)
+	r.store.maintain()
 	if files := testkit.Glob(t, r.store.dir, "c1*"); len(files)+len(r.store.Statuses()) > 0 {
 		t.Errorf("got %v and %v after a day", files, r.store.Statuses())
 	}
@@ -112,11 +112,11 @@ func TestRestoredChannelRetainsItsGaps(t *testing.T) {
 	r.Gap(r.clock, r.clock, causeDelayed)
 	r.Close()
 	r.store.Apply(nil)
-	if r.store.maintain(false); len(r.status().Gaps) > 0 {
+	if r.store.maintain(); len(r.status().Gaps) > 0 {
 		t.Errorf("got the gaps %v for a deleted channel", r.status().Gaps)
 	}
 	r.store.channels["c1"] = odb.Named[*odb.ChannelSpec]{S: r.buffer.spec}
-	r.store.maintain(false)
+	r.store.maintain()
 	r.wantGap(causeDelayed, r.clock, r.clock)
 }
 
@@ -129,7 +129,7 @@ func TestReserveIsNotUsed(t *testing.T) {
 		t.Errorf("got %d rows and %+v", r.buffer.file.rows, r.status())
 	}
 	r.diskFull = false
-	if r.store.maintain(false); r.buffer.file.rows != 3 || len(r.status().Problems) != 0 {
+	if r.store.maintain(); r.buffer.file.rows != 3 || len(r.status().Problems) != 0 {
 		t.Errorf("got %d rows and %+v", r.buffer.file.rows, r.status())
 	}
 }
@@ -140,7 +140,7 @@ func TestDeliveredBacklogFreesItsSpace(t *testing.T) {
 	r.Add(make([]byte, 5<<20))
 	r.read(1)
 	r.settle(r.pop(), connector.Done)
-	r.store.maintain(false)
+	r.store.maintain()
 	info, err := os.Stat(r.buffer.path())
 	if r.must(err); info.Size() > 1<<20 || len(r.deliver()) != 1 || len(r.status().Problems) > 0 {
 		t.Errorf("got %d bytes and %+v", info.Size(), r.status())

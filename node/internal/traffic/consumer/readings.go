@@ -99,9 +99,13 @@ func (cr *channelRunner) yieldsTo(holder string, electionBegan time.Time) bool {
 
 // watchHolder records until when another node has polled, so that a takeover can report its gap.
 func (cr *channelRunner) watchHolder(ctx context.Context, elector *lease.Keeper) {
+	var renewals renewalTracker
 	for cr.fills != nil && backoff.Sleep(ctx, 2*pollEvery) {
-		if seen := elector.Seen(); seen.Left > 0 && holderOf(seen.Lease) != cr.m.cfg.Node {
-			cr.fills.Standby(cr.m.cfg.Now().Add(min(seen.Left-cr.m.cfg.LeaseTTL, 0)))
+		switch seen := elector.Seen(); {
+		case holderOf(seen.Lease) == cr.m.cfg.Node:
+			renewals = renewalTracker{}
+		case seen.Left > 0:
+			cr.fills.Standby(renewals.observe(seen.Lease, cr.m.cfg.LeaseTTL, cr.m.cfg.Now()))
 		}
 	}
 }
