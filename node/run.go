@@ -90,8 +90,10 @@ func (n *Node) run(ctx context.Context) error {
 	n.stopping.Store(true)
 	n.console.Close()
 	over := time.Now().Add(n.cfg.DrainTimeout)
-	n.drain()                                                                                                 //nolint:contextcheck // what ends must not end with its context
-	err := errors.Join(n.shutdownPeers(time.Until(over)), ports.Shutdown(time.Until(over), n.front, control)) //nolint:contextcheck // as above
+	n.drain()                                                                                        //nolint:contextcheck // what ends must not end with its context
+	err := errors.Join(n.shutdownPeers(time.Until(over)), ports.Shutdown(time.Until(over), n.front)) //nolint:contextcheck // as above
+	n.leaveGroup()                                                                                   //nolint:contextcheck // as above
+	err = errors.Join(err, ports.Shutdown(time.Until(over), control))                                //nolint:contextcheck // as above
 	n.acted("nodeStop", odb.AuditDone, "", "")
 	stop()
 	return errors.Join(why, g.Wait(), err, datadir.RemoveInfo(n.cfg.Dir))
@@ -206,9 +208,14 @@ func (n *Node) drain() {
 	calls.Wait()
 	n.redis.Leave(ctx) // after the requests, which use it
 	runs.Wait()
-	last, end := context.WithTimeout(context.Background(), n.cfg.DrainTimeout) // runs may have used up the other
-	defer end()
-	n.group.Leave(last) // at the end: the other parts write to the ODB as they leave, which only its group can
+}
+
+// leaveGroup stops serving the other replicas. It must follow every wait for requests: one that was forwarded
+// to a frozen node lasts for seconds, and the quorum may depend on this replica meanwhile.
+func (n *Node) leaveGroup() {
+	ctx, cancel := context.WithTimeout(context.Background(), n.cfg.DrainTimeout)
+	defer cancel()
+	n.group.Leave(ctx)
 }
 
 // trafficServer is what clients talk to.

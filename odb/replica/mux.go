@@ -228,9 +228,24 @@ func (l *streamLayer) Dial(address raft.ServerAddress, timeout time.Duration) (n
 	return &scaledDeadlineConn{Conn: conn}, nil
 }
 
+// dialUntilClosed dials a member, and gives up when the layer closes. Raft's shutdown waits for its dials, and a
+// frozen member accepts connections without ever completing them.
+func (l *streamLayer) dialUntilClosed(ctx context.Context, address string) (net.Conn, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() { // exits with ctx
+		select {
+		case <-l.closed:
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
+	return l.mux.dial(ctx, address)
+}
+
 // connect dials a member, sends the preamble and runs the handshake.
 func (l *streamLayer) connect(ctx context.Context, address string) (net.Conn, error) {
-	conn, err := l.mux.dial(ctx, address)
+	conn, err := l.dialUntilClosed(ctx, address)
 	if err != nil {
 		return nil, err
 	}
