@@ -77,7 +77,7 @@ func (n *Node) openCluster(context.Context) error {
 		Condition: n.condition, Consumers: n.intake.Status, Nodes: n.peers, Roster: n.roster, GossipKeys: n.gossipKeys,
 		Authority: n.authority.Certificate, Control: n.certs.Get, Traffic: n.certificates.Served, Configured: n.certificates.Configured, Store: n.store,
 		ODB: clusterview.ODB{
-			Health: n.rec.Health, Where: n.store.Where, NoRoom: n.store.NoRoom, Group: n.group.View, Rescue: n.group.ForceRecovery, PrepareRemoval: n.group.PrepareRemoval,
+			Health: n.rec.Health, Where: n.store.Where, NoRoom: n.store.NoRoom, Group: n.group.View, ConfirmedGroup: n.group.ConfirmedView, Rescue: n.group.ForceRecovery, PrepareRemoval: n.group.PrepareRemoval,
 			Warnings: func(ctx context.Context) []string {
 				return slices.Concat(n.certificates.Warnings(), n.cache.Warnings(ctx, n.store), n.replacement.Warnings(ctx))
 			},

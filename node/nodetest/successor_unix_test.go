@@ -23,7 +23,8 @@ import (
 var leaderStops = flag.Int("leader-stops", 30, "rounds of TestPlannedStopsWithStalledSuccessor")
 
 // The leader is stopped under writes, and its successor is frozen from the moment of the transfer until the
-// leader has exited. The two remaining nodes must elect a leader.
+// leader has exited. The two remaining nodes must elect a leader. The pause in writes is measured from the
+// SIGTERM, so it includes the time that the leader needs to exit.
 func TestPlannedStopsWithStalledSuccessor(t *testing.T) {
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Chaos)
@@ -35,12 +36,15 @@ func TestPlannedStopsWithStalledSuccessor(t *testing.T) {
 		w.awaitWrites(t, f.Boxes, testkit.Patience)
 		leader, byID := awaitVoters(t, f)
 		followers := slices.DeleteFunc(slices.Clone(f.Boxes), func(b *nodetest.Box) bool { return b == leader })
+		signaled := time.Now()
 		successor := stopAndFreezeSuccessor(t, leader, byID)
+		exited := time.Since(signaled)
 		if successor != nil {
-			successor.Thaw()
+			delay := thawAndRequireMajority(t, successor, followers)
+			signaled = signaled.Add(delay) // the test has caused that part of the pause
 		}
-		took := w.awaitWrites(t, followers, resumeWithin)
-		t.Logf("round %d: writes resumed %v after %s had stopped", round, took, leader.Name)
+		w.awaitWrites(t, followers, resumeWithin-time.Since(signaled))
+		t.Logf("round %d: %s exited %v after SIGTERM, and writes had resumed after %v", round, leader.Name, exited, time.Since(signaled))
 		if successor != nil && strings.Contains(leader.Stderr(), "no other node has taken over") {
 			failedTransfers++
 		}
@@ -51,6 +55,26 @@ func TestPlannedStopsWithStalledSuccessor(t *testing.T) {
 		t.Error("every successor took over before it was frozen")
 	}
 	w.requireDelivery(t)
+}
+
+// thawAndRequireMajority resumes a frozen follower just after the other one has found it unresponsive. That
+// one must not repeat its finding, for which "odb group" suggests a rescue. It returns by how much it has
+// prolonged the freeze.
+func thawAndRequireMajority(t *testing.T, frozen *nodetest.Box, followers []*nodetest.Box) (delay time.Duration) {
+	t.Helper()
+	other := followers[1-slices.Index(followers, frozen)]
+	start := time.Now()
+	_, err := other.API.ODBGroup(t.Context())
+	frozen.Thaw()
+	delay = time.Since(start)
+	if err != nil {
+		t.Fatal(err)
+	}
+	group, err := other.API.ODBGroup(t.Context())
+	if err != nil || !group.Majority && !group.AwaitingLeader {
+		t.Errorf("%s reports the loss of a majority after %s has resumed: %+v, %v", other.Name, frozen.Name, group, err)
+	}
+	return delay
 }
 
 // awaitVoters waits until all three nodes vote. It returns the leader, and all nodes by their IDs.
@@ -155,8 +179,8 @@ func (w *queueWriters) write(ctx context.Context, node int, url string) {
 	}
 }
 
-// awaitWrites waits until each of the nodes has accepted a new message, and returns how long that took.
-func (w *queueWriters) awaitWrites(t *testing.T, nodes []*nodetest.Box, limit time.Duration) time.Duration {
+// awaitWrites waits until each of the nodes has accepted a new message.
+func (w *queueWriters) awaitWrites(t *testing.T, nodes []*nodetest.Box, limit time.Duration) {
 	t.Helper()
 	start := time.Now()
 	for _, b := range nodes {
@@ -169,7 +193,6 @@ func (w *queueWriters) awaitWrites(t *testing.T, nodes []*nodetest.Box, limit ti
 			t.Fatalf("%s has accepted no message for %v; its group is %+v, %v", b.Name, limit, group, err)
 		}
 	}
-	return time.Since(start).Round(10 * time.Millisecond)
 }
 
 // requireDelivery stops the writers, and waits until the partner has every accepted message.

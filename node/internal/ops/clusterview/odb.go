@@ -19,6 +19,8 @@ type ODB struct {
 	NoRoom func() (since time.Time, why *odb.Unwritable)
 	// Group tells how the nodes are that keep the ODB; nil when it is a file or a server.
 	Group func(ctx context.Context) *api.ODBGroup
+	// ConfirmedGroup is Group, but takes longer to confirm the loss of a majority.
+	ConfirmedGroup func(ctx context.Context) *api.ODBGroup
 	// Rescue has it go on with what this node has, or says what would come of it.
 	Rescue func(ctx context.Context, dry bool) (api.RescuedODB, error)
 	// PrepareRemoval returns nil once the ODB can continue without a node.
@@ -29,7 +31,7 @@ type ODB struct {
 }
 
 // ODBGroup tells how the nodes are that keep the ODB; nil when it is a file or a server.
-func (c *Cluster) ODBGroup(ctx context.Context) *api.ODBGroup { return c.cfg.ODB.Group(ctx) }
+func (c *Cluster) ODBGroup(ctx context.Context) *api.ODBGroup { return c.cfg.ODB.ConfirmedGroup(ctx) }
 
 // RescueODB has the ODB go on with what this node has; node is its name or id, so that no
 // other one does it by mistake. An empty node selects the newest reachable replica.

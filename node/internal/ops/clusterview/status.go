@@ -26,7 +26,7 @@ func (c *Cluster) Status(ctx context.Context) api.Status {
 		nodes, problems, level := count(hellos, s.Revision)
 		s.Nodes, s.Problems, s.Level = nodes, s.Problems+problems, s.Level && level
 	})
-	asked.Go(func() { s.ODBGroup = c.ODBGroup(ctx) })
+	asked.Go(func() { s.ODBGroup = c.cfg.ODB.Group(ctx) })
 	asked.Go(func() { s.LastTick = c.cfg.LastTick(ctx) })
 	asked.Go(func() { s.ConnectionsDown = down(c.allConnections(ctx)) })
 	asked.Go(func() { s.ChannelsIdle = c.idleChannels(ctx) })

@@ -19,6 +19,7 @@ const viewTTL = 2 * time.Second
 // viewCache holds the last result of [Group.View].
 type viewCache struct {
 	mu        sync.Mutex // held while the other members are queried
+	startedAt time.Time
 	fetchedAt time.Time
 	replica   *openReplica
 	group     api.ODBGroup
@@ -26,19 +27,34 @@ type viewCache struct {
 
 // View returns the status of the group's members, or nil if the ODB is not replicated. It returns
 // within a few seconds, even without a quorum, and the result may be a few seconds old.
-func (g *Group) View(ctx context.Context) *api.ODBGroup {
+func (g *Group) View(ctx context.Context) *api.ODBGroup { return g.viewSince(ctx, time.Time{}) }
+
+// ConfirmedView is like [Group.View], but queries the members again before it reports that a majority
+// does not respond, because operators are then advised to force a recovery.
+func (g *Group) ConfirmedView(ctx context.Context) *api.ODBGroup {
+	group := g.View(ctx)
+	if group == nil || group.Majority || group.AwaitingLeader {
+		return group
+	}
+	return g.viewSince(ctx, time.Now())
+}
+
+// viewSince is View with a query that has not started before since.
+func (g *Group) viewSince(ctx context.Context, since time.Time) *api.ODBGroup {
 	o := g.currentReplica()
 	if o == nil {
 		return g.openFailureView()
 	}
 	g.view.mu.Lock()
 	defer g.view.mu.Unlock()
-	if g.view.replica != o || time.Since(g.view.fetchedAt) > viewTTL {
+	if g.view.replica != o || time.Since(g.view.fetchedAt) > viewTTL || !g.view.startedAt.After(since) {
+		startedAt := time.Now()
 		group := g.toAPI(o.Standing(ctx))
 		if ctx.Err() != nil { // an incomplete view is not cached
 			return &group
 		}
-		g.view.replica, g.view.fetchedAt, g.view.group = o, time.Now(), group
+		g.view.replica, g.view.group = o, group
+		g.view.startedAt, g.view.fetchedAt = startedAt, time.Now()
 	}
 	group := g.view.group
 	group.Comparison = g.Comparison()
