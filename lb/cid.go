@@ -47,7 +47,7 @@ func withArrival(r *http.Request) *http.Request {
 	ctx := &arrivalContext{Context: r.Context(), id: r.Header.Get(hopIDHeader), retried: retried}
 	delete(r.Header, hopIDHeader)
 	delete(r.Header, hopRetryHeader)
-	return r.WithContext(ctx)
+	return r.WithContext(ctx) //nolint:contextcheck // it embeds the request's context
 }
 
 // correlate keeps a well-formed correlation id of a request or gives it a new one,

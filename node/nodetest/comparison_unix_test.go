@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ncruces/go-sqlite3"
+	"github.com/ncruces/go-sqlite3" //nolint:depguard // the test alters the file of a stopped replica
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"

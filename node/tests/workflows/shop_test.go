@@ -90,7 +90,7 @@ func shopOn(t *testing.T, n *nodetest.Node, dsn string) *shop {
 // nodeOf gives access to a node that runs as a process.
 func nodeOf(t *testing.T, b *nodetest.Box) *nodetest.Node {
 	n := &nodetest.Node{T: t, API: b.API}
-	n.Info.Traffic = b.Traffic
+	n.Traffic = b.Traffic
 	return n
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -177,9 +178,7 @@ func (s *source) storePositions(ctx context.Context) error {
 	positions, topics, err := s.positions.store(ctx)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for id, offset := range positions {
-		s.starts[id] = offset
-	}
+	maps.Copy(s.starts, positions)
 	for _, t := range topics {
 		for _, number := range t.partitions {
 			_, committed := t.committed[number]
