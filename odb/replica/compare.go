@@ -29,6 +29,8 @@ const (
 type comparisonArgs struct {
 	Text   string // the account; always empty
 	Result comparison.Result
+	// Started is a log position that was committed before any member was asked for its checksums.
+	Started uint64
 }
 
 // Limits for a member that takes part in a comparison, in ticks ([Config.Pace], 1 s by default).
@@ -85,7 +87,7 @@ func (s *Store) serveComparison(ctx context.Context, inst *instance, r request) 
 		return outcome{}, err
 	}
 	result.At, result.Label = s.clock.now(), label.Text
-	_, err = s.propose(ctx, inst, resultPrefix+id, comparisonCommand, encode(comparisonArgs{Result: result}))
+	_, err = s.propose(ctx, inst, resultPrefix+id, comparisonCommand, encode(comparisonArgs{Result: result, Started: afterMarker.Position}))
 	return outcome{}, err
 }
 

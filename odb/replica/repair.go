@@ -101,8 +101,12 @@ func countVoting(members []Member) (voters int) {
 }
 
 // serveReplacement has [Store.maintain], which owns restarts, replace this replica. Once that has started,
-// it finishes even if ctx ends.
+// it finishes even if ctx ends. A concurrent request gets a Conflict.
 func (s *Store) serveReplacement(ctx context.Context, _ done) (replacementResult, error) {
+	if !s.replacing.CompareAndSwap(false, true) {
+		return replacementResult{Fault: encodeError(s.duplicateRepairError())}, nil
+	}
+	defer s.replacing.Store(false)
 	result := make(chan replacementResult, 1)
 	accept, cancel := context.WithTimeout(ctx, promotionTicks*s.cfg.Pace)
 	defer cancel()
@@ -112,6 +116,11 @@ func (s *Store) serveReplacement(ctx context.Context, _ done) (replacementResult
 	case <-accept.Done():
 		return replacementResult{}, fmt.Errorf("the replica is busy or closed: %w", accept.Err())
 	}
+}
+
+// duplicateRepairError rejects a repair that overlaps with another one of this replica.
+func (s *Store) duplicateRepairError() error {
+	return odb.Errorf(odb.Conflict, opRepair, s.cfg.ID, `a repair of it is already running or has just finished; run "signalbox odb check" to see the result`)
 }
 
 // replaceOutvoted moves this replica's files aside and rejoins the group, as a damaged replica does. The files
@@ -139,6 +148,7 @@ func (s *Store) replaceOutvoted(ctx context.Context) (savedIn string, err error)
 	if err != nil {
 		return "", odb.Errorf(odb.Unavailable, opRepair, s.cfg.ID, "move its files aside: %w", err)
 	}
+	s.replacedAt = demotedAt.Position
 	s.log.WarnContext(ctx, "replacing the outvoted replica of the ODB with the majority's copy", "previous_files", savedIn)
 	rollback := &rollbackError{peerAddress: leader.Text}
 	if err := s.rejoin(ctx, rollback, demotedAt); err != nil {
@@ -161,6 +171,9 @@ func (s *Store) checkReplacement(ctx context.Context) error {
 		return odb.Errorf(odb.Unavailable, opRepair, s.cfg.ID, "%w", err)
 	}
 	defer inst.release()
+	if s.replacedAt > 0 && inst.fsm.verdict.Load().Started <= s.replacedAt { // the verdict is about the previous files
+		return s.duplicateRepairError()
+	}
 	if !inst.isOutvoted(inst.config.LocalID) {
 		return odb.Errorf(odb.Conflict, opRepair, s.cfg.ID, "no comparison has shown that it differs from a majority")
 	}

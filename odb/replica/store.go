@@ -91,6 +91,8 @@ type Store struct {
 	lastVerdict    atomic.Pointer[storedVerdict] // nil until the log has been opened
 	comparisonSlot chan struct{}                 // semaphore of size 1
 	replacements   chan chan replacementResult   // asks maintain to replace this replica
+	replacing      atomic.Bool                   // a request to replace this replica is being served
+	replacedAt     uint64                        // log position of the last replacement, or 0; only maintain uses it
 
 	stop func() // cancels work
 	work sync.WaitGroup

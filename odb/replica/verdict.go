@@ -19,6 +19,7 @@ const verdictKey = "verdict"
 // storedVerdict is the verdict after the result at a log position.
 type storedVerdict struct {
 	Position uint64
+	Started  uint64 // of the latest comparison; see [comparisonArgs]
 	Verdict  comparison.Verdict
 }
 
@@ -65,7 +66,7 @@ func (f *fsm) applyComparisonEntry(l *raft.Log) error {
 		return err
 	}
 	f.scanner.stop() // it is too late for its checksums
-	next := &storedVerdict{Position: l.Index, Verdict: previous.Verdict.Next(args.Result)}
+	next := &storedVerdict{Position: l.Index, Started: args.Started, Verdict: previous.Verdict.Next(args.Result)}
 	_ = f.logStore.Set([]byte(verdictKey), encode(next)) // a failure stops the replica
 	f.verdict.Store(next)
 	for _, d := range next.Verdict.Differences {

@@ -56,7 +56,7 @@ func (g *Group) outvotedTables(ctx context.Context, o *openReplica, id, name str
 	d, differs := v.Difference(id)
 	switch {
 	case slices.Contains(v.Missing, id):
-		return nil, odb.Errorf(odb.Conflict, opRepair, name, "it did not take part in the comparison; start it, and try again when it is in sync")
+		return nil, odb.Errorf(odb.Conflict, opRepair, name, "it did not take part in the comparison; start it unless a repair of it is already running, and try again when it is in sync")
 	case !differs:
 		return nil, odb.Errorf(odb.Conflict, opRepair, name, "the comparison found no difference in it; nothing was changed")
 	case !d.Outvoted:
