@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -179,6 +180,90 @@ func TestOutvotedLeaderSendsNoSnapshot(t *testing.T) {
 	if !errors.Is(err, comparison.ErrOutvoted) {
 		t.Errorf("got %v, want %v", err, comparison.ErrOutvoted)
 	}
+}
+
+// An outvoted leader cannot commit while its only follower needs a snapshot. It must still report that the
+// follower responds, or operators are advised to rescue the ODB.
+func TestStatusOfLeaderThatCannotCommit(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	all := newGroup(t)
+	a, b, c := all[0], all[1], all[2]
+	outvote(t, all, b)
+	must(t, a.Close())
+	for i := range 5 {
+		testkit.Succeeds(t, func() error { return b.SetMark(t.Context(), "m", fmt.Sprint(i)) })
+	}
+	must(t, b.awaitWrites(t.Context(), "test"))
+	b.snapshotAndCompact(t)
+	must(t, c.Close())
+	testkit.Eventually(t, "the end of the term", func() bool { return b.inst.raft.State() != raft.Leader })
+	a.open(t)
+	testkit.Eventually(t, "the leader to report its follower", func() bool {
+		g := b.Standing(t.Context())
+		follower := conditionOf(g, a.cfg.ID)
+		return g.Leader == b.cfg.ID && follower.Answers && follower.Behind > 0 && !conditionOf(g, c.cfg.ID).Answers
+	})
+	c.open(t)
+	testkit.Succeeds(t, func() error { return a.SetMark(t.Context(), "m", "resumed") })
+}
+
+func TestOverlappingRepairs(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	ctx, all := t.Context(), newGroup(t)
+	b := all[1]
+	outvote(t, all, b)
+	repair := func(through *testNode) error {
+		_, err := comparer{through.Store}.Repair(ctx, b.cfg.ID)
+		return err
+	}
+	wantDuplicate := func(what string, err error) {
+		t.Helper()
+		if odb.KindOf(err) != odb.Conflict || !strings.Contains(err.Error(), "already running or has just finished") {
+			t.Errorf("%s: got %v", what, err)
+		}
+	}
+	must(t, b.awaitWrites(ctx, "test"))
+	beforeRepair := b.lastVerdict.Load().Started
+
+	b.reopenMu.Lock() // the first repair cannot finish
+	resume := sync.OnceFunc(b.reopenMu.Unlock)
+	defer resume()
+	var first sync.WaitGroup
+	first.Go(func() {
+		for backoff.Sleep(ctx, b.cfg.Pace/10) {
+			if repair(all[0]) == nil { // it fails while a member is not in sync
+				return
+			}
+		}
+	})
+	testkit.Eventually(t, "the first repair to stop the replica", func() bool { return b.Writable(ctx) != nil })
+	wantDuplicate("during a repair", repair(all[2]))
+	resume()
+	first.Wait()
+	wantDuplicate("after a repair", repair(all[2]))
+
+	// A comparison that started before the repair logs its result only now.
+	late := comparisonArgs{Started: beforeRepair, Result: comparison.Result{Checksums: map[string]comparison.Checksums{
+		all[0].cfg.ID: {"odb_token": "equal"}, b.cfg.ID: {"odb_token": "other"}, all[2].cfg.ID: {"odb_token": "equal"},
+	}}}
+	testkit.Succeeds(t, func() error {
+		leader := all[leaderOf(t, all)]
+		_, err := leader.propose(ctx, leader.inst, resultPrefix+odb.NewID(), comparisonCommand, encode(late))
+		return err
+	})
+	wantDuplicate("after a late result", repair(all[2]))
+	if folders := b.outvotedFolders(); len(folders) != 1 {
+		t.Errorf("the replaced files are in %v, want one folder", folders)
+	}
+
+	// A new difference can be repaired. The others change, so that b does not restart.
+	all[0].alter(t, revokedToken)
+	all[2].alter(t, revokedToken)
+	b.compareAll(t)
+	testkit.Succeeds(t, func() error { return repair(all[2]) })
+	requireSameRows(t, all)
 }
 
 // A rescue makes its replica the reference, so that the other members can receive a copy of it.

@@ -180,12 +180,11 @@ func (s *Store) fetchStatus(ctx context.Context, address string) (a account, err
 func (s *Store) Standing(ctx context.Context) Standing {
 	ctx, cancel := context.WithTimeout(ctx, 2*s.cfg.Pace)
 	defer cancel()
-	self := s.localStatus(ctx)
-	reports := map[string]account{self.ID: self}
+	reports := map[string]account{}
 	var mu sync.Mutex
 	var work sync.WaitGroup
-	for _, m := range self.Group {
-		if m.ID == self.ID {
+	for _, m := range s.lastKnownMembers() {
+		if m.ID == s.cfg.ID {
 			continue
 		}
 		work.Go(func() {
@@ -198,7 +197,9 @@ func (s *Store) Standing(ctx context.Context) Standing {
 			reports[m.ID] = a
 		})
 	}
+	self := s.localStatus(ctx) // concurrently, because a leader that cannot commit uses the whole timeout
 	work.Wait()
+	reports[self.ID] = self
 	return s.mergeStatus(self, reports)
 }
 

@@ -3,6 +3,7 @@ package safekeeping
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -47,6 +48,9 @@ func groupTable(o *screen.Screen, g client.ODBGroup, revision int64) {
 		o.Line("If not, resolve the errors below, check the network between the voters, and restart them one at a time.")
 	case !g.Majority && len(g.Members) > 1:
 		o.Line("Start the other nodes. If a majority is permanently lost, recover with: signalbox odb rescue")
+	case awaitsCopy(g):
+		o.Line("A voter is behind, and the leader %s sends it no copy because its own replica differs from the majority.", g.Leader)
+		o.Line("Changes are blocked while that voter needs a copy. Start a member of the majority that is not responding.")
 	}
 	o.Line("")
 	var rows [][]screen.Cell
@@ -59,6 +63,19 @@ func groupTable(o *screen.Screen, g client.ODBGroup, revision int64) {
 		o.Line("")
 		o.Line("The replicas were last compared at %s.", screen.LocalTime(g.Comparison.At))
 	}
+}
+
+// awaitsCopy reports whether the leader is outvoted and the quorum depends on a voter that is behind.
+func awaitsCopy(g client.ODBGroup) bool {
+	if g.Comparison == nil {
+		return false
+	}
+	for _, d := range g.Comparison.Differences {
+		if d.Outvoted && d.Node == g.Leader {
+			return slices.ContainsFunc(g.Members, func(m client.ODBMember) bool { return m.Behind > 0 && slices.Contains(g.Needed, m.Name) })
+		}
+	}
+	return false
 }
 
 // differenceText names the tables in which a member's replica differs, or returns "".

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/screen"
 )
 
@@ -16,6 +17,32 @@ func TestRescueIsSuggestedOnlyWithoutMajority(t *testing.T) {
 		groupTable(screen.New(&out, false, 0), group, 7)
 		if !strings.HasPrefix(out.String(), want) || strings.Contains(out.String(), "rescue") == awaitingLeader {
 			t.Errorf("with %s, the output is\n%s", want, &out)
+		}
+	}
+}
+
+func TestGroupTableExplainsWithheldCopy(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		outvoted string
+		behind   int64
+		needed   []string
+		want     bool
+	}{
+		"the quorum needs the copy": {"b", 9, []string{"a", "b"}, true},
+		"the voter is in sync":      {"b", 0, []string{"a", "b"}, false},
+		"the voter is not needed":   {"b", 9, nil, false},
+		"a follower is outvoted":    {"a", 9, []string{"a", "b"}, false},
+	} {
+		group := client.ODBGroup{
+			Majority: true, Leader: "b", Needed: c.needed,
+			Members:    []client.ODBMember{{Name: "a", Answers: true, Behind: c.behind}, {Name: "b", Answers: true, Leader: true}, {Name: "c"}},
+			Comparison: &api.ODBComparison{Differences: []api.ODBDifference{{Node: c.outvoted, Outvoted: true}}},
+		}
+		var out strings.Builder
+		groupTable(screen.New(&out, false, 0), group, 7)
+		if strings.Contains(out.String(), "Start a member of the majority") != c.want || strings.Contains(out.String(), "rescue") {
+			t.Errorf("%s: the output is\n%s", name, &out)
 		}
 	}
 }
