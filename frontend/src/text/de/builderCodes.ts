@@ -229,6 +229,7 @@ export const builderCodes = {
   'builder.problem.limit': 'Dies überschreitet die Grenze von {limit}.',
   'builder.problem.list_required': 'Wählen Sie ein Feld in einer Liste, etwa lines[].amount.',
   'builder.problem.lookup_writes': 'Was dieser Schritt schreibt, wird vor der Zustellung des Datensatzes festgeschrieben und bleibt bestehen, wenn sie scheitert. Verwenden Sie ein SELECT, und schreiben Sie mit dem letzten Ziel.',
+  'builder.problem.mark_committed': 'Dieses Ziel wird festgeschrieben, bevor {name} den Datensatz hat. Wenn es ändert, was die Abfrage liest, gehen bei einer gescheiterten Zustellung Zeilen verloren. Verschieben Sie es ans Ende, oder verwenden Sie die Verbindung der Abfrage.',
   'builder.problem.mark_early': 'Dieses Ziel wird geschrieben, bevor {name} den Datensatz hat. Wenn es ändert, was die Abfrage liest, markiert es auch dort abgelehnte Datensätze und sperrt seine Zeilen bis zum Ende des Laufs. Verschieben Sie es ans Ende.',
   'builder.problem.name': 'Beginnen Sie mit einem Buchstaben und verwenden Sie höchstens 60 Buchstaben, Ziffern, Unter- und Bindestriche.',
   'builder.problem.notation_mixed': 'Hier wird die Schreibweise der Quelle mit einem berechneten oder konstanten Wert gemischt. Legen Sie die Typen in der Quelle unter „Felder und Typen“ fest.',

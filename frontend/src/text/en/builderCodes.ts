@@ -228,6 +228,7 @@ export const builderCodes = {
   'builder.problem.limit': 'This exceeds the limit of {limit}.',
   'builder.problem.list_required': 'Choose a field inside a list, such as lines[].amount.',
   'builder.problem.lookup_writes': 'What the lookup writes is committed before the record is delivered, and stays if the delivery fails. Use a SELECT, and write with the last target.',
+  'builder.problem.mark_committed': 'This target is committed before {name} has the record. If it changes what the query reads, a failed delivery loses rows. Move it to the end, or use the connection of the query.',
   'builder.problem.mark_early': 'This target is written before {name} has the record. If it changes what the query reads, it also marks records that are rejected there, and locks its rows until the run ends. Move it to the end.',
   'builder.problem.name': 'Start with a letter, and use at most 60 letters, digits, underscores and hyphens.',
   'builder.problem.notation_mixed': 'This mixes the source\'s notation with a computed or constant value. Set the types under the source\'s “Fields and types”.',

@@ -33,7 +33,22 @@ func (g *generator) order() string {
 			g.warn(index("targets", i), "mark_early", "name", targets[i+j].Name)
 		}
 	}
+	g.warnOfMarkElsewhere()
 	return order
+}
+
+// warnOfMarkElsewhere reports an update that precedes a delivery, and cannot join the transaction of the job's query.
+// Its connection may lead to the same database.
+func (g *generator) warnOfMarkElsewhere() {
+	for i, t := range g.m.Targets {
+		if g.m.Source.Query == nil || t.SQL == nil || t.SQL.Mode != "update" || g.mayMark(t) {
+			continue
+		}
+		isElsewhere := func(later model.Target) bool { return later.SQL == nil || later.Connection != t.Connection }
+		if j := slices.IndexFunc(g.m.Targets[i:], isElsewhere); j >= 0 {
+			g.warn(index("targets", i), "mark_committed", "name", g.m.Targets[i+j].Name)
+		}
+	}
 }
 
 func writes(query *model.Query) bool {

@@ -11,6 +11,7 @@ func TestWarnsOfOrder(t *testing.T) {
 		"FILE", "{name: file, file: {format: csv}}", "API", "{name: api, http: {}}",
 		"LOG", "{name: log, connection: db, sql: {table: log}}", "MARK", "{name: mark, connection: db, sql: {table: orders}}",
 		"UPDATING", "{name: mark, connection: db, sql: {table: base, mode: update}}",
+		"SECOND", "{name: mark, connection: db2, sql: {table: orders, mode: update}}",
 		"CLAIM", "{name: m, lookup: {query: {connection: db, sql: 'DELETE FROM t RETURNING id'}}}",
 		"QUERY", "source: {query: {connection: db, sql: SELECT * FROM Orders}}")
 	for text, want := range map[string]string{
@@ -26,6 +27,9 @@ func TestWarnsOfOrder(t *testing.T) {
 		"QUERY, targets: [UPDATING, API]":      "mark_early api",
 		"QUERY, targets: [API, UPDATING]":      "",
 
+		"QUERY, targets: [SECOND, API]": "mark_committed api",
+		"QUERY, targets: [API, SECOND]": "",
+
 		"QUERY, steps: [CLAIM]":                                                       "query_writes",
 		"source: {channel: {}}, steps: [CLAIM]":                                       "lookup_writes",
 		"source: {query: {connection: other, sql: SELECT 1}}, steps: [CLAIM]":         "lookup_writes",
@@ -37,7 +41,7 @@ func TestWarnsOfOrder(t *testing.T) {
 	} {
 		var got []string
 		for _, p := range Validate(mustParse(t, "{"+parts.Replace(text)+"}")) {
-			if p.At == "order" || slices.Contains([]string{"mark_early", "query_writes", "lookup_writes"}, p.Code) {
+			if p.At == "order" || slices.Contains([]string{"mark_early", "mark_committed", "query_writes", "lookup_writes"}, p.Code) {
 				got = append(got, strings.TrimSpace(p.Code+" "+p.Args["names"]+p.Args["name"]))
 			}
 		}
