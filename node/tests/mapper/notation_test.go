@@ -95,6 +95,18 @@ func TestFileInAnotherNotation(t *testing.T) {
 		b.expect(t, m, header+"A;1.10;2;0.5\nB;2.5;3;1.5\nSum;;5.0;\nMean;;2.5;\n", "", "A|1.10|2|0.5\nB|2.5|3|1.5")
 	})
 
+	t.Run("edited text", func(t *testing.T) {
+		m := b.invoices(t, "edited")
+		replace := func(field, old, replacement string) *model.Value {
+			return &model.Value{Op: "replace", Args: []model.Value{{From: field}, {Constant: old}, {Constant: replacement}}}
+		}
+		m.Targets[0].Fields[1].Value = replace("due", "-", "/")
+		m.Targets[0].Fields[2].Value = replace("amount", ".", ",")
+		b.save(t, m, "")
+		b.expect(t, m, "no;due;amount\nA;03-04-2027;1\nB;03-15-2027;2\nC;03-16-2027;3\n", `"due" should have the format`, "")
+		b.expect(t, m, "no;due;amount\nA;15-03-2027;0.5\nB;03-04-2027;1.5\n", "", "A|2027-03-15|0.500\nB|2027-04-03|1.500")
+	})
+
 	for format, files := range map[string][2]string{
 		"xml": {
 			`<all><row><no>A</no><amount unit="kg">1,5</amount></row><row><no>B</no><amount unit="kg">2</amount></row></all>`,

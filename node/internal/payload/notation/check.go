@@ -10,6 +10,27 @@ import (
 type Column struct {
 	Path []string `json:"path"` // the names that lead to it; a list stands for each of its elements
 	Read string   `json:"read"` // see [ClassifierOf]
+
+	Edits []Edit `json:"edits,omitempty"` // applied in turn before a text is read
+}
+
+// Edit replaces each occurrence of Old, unless that is empty, and then adds Before and After.
+type Edit struct {
+	Old    string `json:"old,omitempty"`
+	New    string `json:"new,omitempty"`
+	Before string `json:"before,omitempty"`
+	After  string `json:"after,omitempty"`
+}
+
+// edited returns a text as it is read.
+func (c Column) edited(text string) string {
+	for _, edit := range c.Edits {
+		if edit.Old != "" {
+			text = strings.ReplaceAll(text, edit.Old, edit.New)
+		}
+		text = strings.TrimSpace(edit.Before + text + edit.After)
+	}
+	return text
 }
 
 // Position locates a record. Several records of a document can be on one line.
@@ -94,7 +115,7 @@ func (s *columnState) add(at Position, value any) {
 }
 
 func (s *columnState) addText(at Position, text string) {
-	switch s.classify(text) {
+	switch s.classify(s.edited(text)) {
 	case Configured:
 		s.confirmed = true
 	case Ambiguous:

@@ -28,17 +28,60 @@ func (r *report) fieldNotation(at, typ, read string) string {
 	return read
 }
 
-// retainsNotation reports whether a function leaves the digits and marks of its first argument as they are, as when
-// it removes a currency.
-func retainsNotation(v model.Value) bool {
-	changes := func(arg model.Value) bool {
-		return !isBlank(arg) && arg.Constant == "" || strings.ContainsAny(arg.Constant, "0123456789.,/-")
+// fieldText is the text of a source's field after some edits.
+type fieldText struct {
+	path  model.Path
+	edits []filenotation.Edit
+}
+
+func withEdit(fields []fieldText, edit filenotation.Edit) []fieldText {
+	if edit == (filenotation.Edit{}) {
+		return fields
 	}
-	return among(v.Op, "upper, lower, replace") && !slices.ContainsFunc(v.Args[1:], changes)
+	return mapped(fields, func(f fieldText) fieldText {
+		return fieldText{path: f.path, edits: append(slices.Clip(f.edits), edit)}
+	})
+}
+
+// afterFunction returns what a function makes of its first argument, or nil if the check cannot follow that.
+func afterFunction(fields []fieldText, v model.Value) []fieldText {
+	varies := func(arg model.Value) bool { return !isBlank(arg) && arg.Constant == "" || arg.Dictionary != nil }
+	switch {
+	case among(v.Op, "upper, lower"):
+		return fields
+	case v.Op != "replace" || slices.ContainsFunc(v.Args[1:], varies):
+		return nil
+	}
+	edit := filenotation.Edit{Old: v.Args[1].Constant}
+	if len(v.Args) > 2 {
+		edit.New = v.Args[2].Constant
+	}
+	return withEdit(fields, edit)
+}
+
+// insideTemplate returns what a template makes of its only path, or nil if it has several. parts are its matches of
+// [templatePart].
+func insideTemplate(fields []fieldText, parts [][]string) []fieldText {
+	var edit filenotation.Edit
+	paths := 0
+	for _, part := range parts {
+		switch {
+		case part[2] != "":
+			paths++
+		case paths == 0:
+			edit.Before += braceUnescaper.Replace(part[1])
+		default:
+			edit.After += braceUnescaper.Replace(part[1])
+		}
+	}
+	if paths != 1 {
+		return nil
+	}
+	return withEdit(fields, edit)
 }
 
 // noteNotation records the notation with which a conversion reads some fields.
-func (g *generator) noteNotation(fields []model.Path, conversion columns.Conversion) {
+func (g *generator) noteNotation(fields []fieldText, conversion columns.Conversion) {
 	if !among(conversion.Factory, "toInteger, toDecimal, toDate, toDateTime") {
 		return
 	}
@@ -49,8 +92,10 @@ func (g *generator) noteNotation(fields []model.Path, conversion columns.Convers
 		}
 	}
 	for _, field := range fields {
-		use := filenotation.Column{Path: namesOf(field), Read: read}
-		isKnown := func(other filenotation.Column) bool { return other.Read == read && slices.Equal(other.Path, use.Path) }
+		use := filenotation.Column{Path: namesOf(field.path), Read: read, Edits: field.edits}
+		isKnown := func(other filenotation.Column) bool {
+			return other.Read == read && slices.Equal(other.Path, use.Path) && slices.Equal(other.Edits, use.Edits)
+		}
 		if !slices.ContainsFunc(g.notations, isKnown) {
 			g.notations = append(g.notations, use)
 		}
@@ -84,8 +129,20 @@ func (g *generator) notationsCode() string {
 		var o object
 		o.set("path", literal(column.Path))
 		o.set("read", quote(column.Read))
+		if len(column.Edits) > 0 {
+			o.set("edits", array(mapped(column.Edits, editCode)))
+		}
 		return o.String()
 	}))
+}
+
+func editCode(edit filenotation.Edit) string {
+	var o object
+	o.option("old", edit.Old)
+	o.option("new", edit.New)
+	o.option("before", edit.Before)
+	o.option("after", edit.After)
+	return o.String()
 }
 
 // notationOf describes how a source is read. A resend compares it with that of the rejected record.

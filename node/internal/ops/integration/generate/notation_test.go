@@ -9,20 +9,22 @@ func TestNotations(t *testing.T) {
 	const start = `source: {channel: {transport: file, connection: in}, format: csv, decimal: comma, date_format: dd/MM/yyyy}
 steps: [{name: copy, compute: a}]
 targets: {name: t, connection: api, http: {method: POST}, fields: [`
-	const number = "[{[a] comma}]"
+	const number = "[{[a] comma []}]"
 	for fields, want := range map[string]string{
 		"{to: json.x, value: a}":                                                                            "[]",
 		"{to: json.x, value: a, type: integer}":                                                             number,
-		"{to: json.x, value: a, type: date}":                                                                "[{[a] dd/MM/yyyy}]",
-		"{to: json.x, value: {from: a, read: point}, type: decimal}":                                        "[{[a] point}]",
+		"{to: json.x, value: a, type: date}":                                                                "[{[a] dd/MM/yyyy []}]",
+		"{to: json.x, value: {from: a, read: point}, type: decimal}":                                        "[{[a] point []}]",
 		"{to: json.x, value: $copy, type: decimal}":                                                         number,
 		"{to: json.x, value: {op: abs, args: a}, type: decimal}":                                            number,
-		"{to: json.x, value: {op: first, args: [a, b]}, type: decimal}":                                     "[{[a] comma} {[b] comma}]",
+		"{to: json.x, value: {op: first, args: [a, b]}, type: decimal}":                                     "[{[a] comma []} {[b] comma []}]",
 		`{to: json.x, value: {template: "{a}", read: comma}, type: decimal}`:                                number,
 		`{to: json.x, value: {template: "{a},{b}"}, type: decimal}`:                                         "[]",
-		"{to: json.x, value: {op: replace, args: [a, {constant: EUR}]}, type: decimal}":                     number,
-		`{to: json.x, value: {op: replace, args: [a, {constant: "."}, {constant: ","}]}, type: decimal}`:    "[]",
+		"{to: json.x, value: {op: replace, args: [a, {constant: EUR}]}, type: decimal}":                     "[{[a] comma [{EUR   }]}]",
+		`{to: json.x, value: {op: replace, args: [a, {constant: "."}, {constant: ","}]}, type: decimal}`:    "[{[a] comma [{. ,  }]}]",
 		"{to: json.x, value: a, type: decimal}, {to: json.y, value: {from: a, read: point}, type: decimal}": "[]",
+		`{to: json.x, value: {template: "{a}/2027"}, type: date}`:                                           "[{[a] dd/MM/yyyy [{   /2027}]}]",
+		"{to: json.x, value: {op: replace, args: [a, b]}, type: decimal}":                                   "[]",
 	} {
 		m := mustParse(t, "name: a\n"+start+fields+"]}")
 		if got := fmt.Sprint(Notations(m)); got != want || !Valid(Validate(m)) {

@@ -83,8 +83,8 @@ func (g *generator) operation(s scope, at string, v model.Value, want string) op
 			if typ == "text" {
 				o = g.textPart(s, here, o)
 			}
-			if i == 0 && retainsNotation(v) && o.read == "" {
-				result.fields = o.fields
+			if i == 0 && o.read == "" {
+				result.fields = afterFunction(o.fields, v)
 			}
 			args = append(args, g.convert(here, o, typ))
 			if result.label = cmp.Or(result.label, o.label); typ == "text" && o.constant == "" {

@@ -105,7 +105,7 @@ func (g *generator) readAll(s scope, at, text string) (operand, model.Path) {
 	value, isHL7 := o.operand, g.m.Source.Format == "hl7" && !o.added
 	value.label = strings.Join(namesOf(g.withinRow(p)), ".")
 	if !o.added {
-		value.fields = []model.Path{g.withinRow(p)}
+		value.fields = []fieldText{{path: g.withinRow(p)}}
 	}
 	from, rest := g.locate(s, p)
 	if lists := listsOf(rest); len(lists) > 0 {

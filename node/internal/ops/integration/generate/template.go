@@ -39,8 +39,8 @@ func (g *generator) template(s scope, at, text string, isFileName bool) operand 
 		if pattern == "" {
 			o = g.textPart(s, at, o)
 			o.code = g.call("text", o.code)
-			if len(parts) == 1 && o.read == "" {
-				result.fields = o.fields
+			if o.read == "" {
+				result.fields = insideTemplate(o.fields, parts)
 			}
 			result.notation, result.computed = result.notation|o.notation, result.computed || o.computed
 		} else {

@@ -32,7 +32,7 @@ type operand struct {
 	constant string
 	computed bool // it is, or contains, a number that the integration writes with a decimal point
 
-	fields []model.Path // the source's fields whose digits and marks it can have
+	fields []fieldText // the source's fields that it can be
 }
 
 var empty = operand{code: "undefined"}

@@ -10,6 +10,8 @@ export interface ColumnNotation {
   path: readonly string[];
   /** point, comma or a date pattern. */
   read: string;
+  /** How its text is changed before it is read. */
+  edits?: readonly { old?: string; new?: string; before?: string; after?: string }[];
 }
 
 interface Conflict extends ColumnNotation {
