@@ -160,12 +160,7 @@ func (n *Node) openServices(context.Context) (err error) {
 		Node: n.cfg.Name, Cursors: n.durable, Leases: n.store, Letters: n.letters, Messages: func() *messagelog.Log { return n.messages }, Now: n.clock.Now, Log: n.log,
 		Snapshot: func() *odb.Snapshot { return n.rec.Snapshot() }, ODBDown: func() bool { _, err := n.rec.Health(); return err != nil }, Mixed: n.identities.Lacking,
 	})
-	n.workflows = workflow.New(workflow.Config{
-		Node: n.cfg.Name, Store: n.durable, Queue: n.topics.Internal(workflow.QueueName, workflow.Partitions), Services: n.registry, AcceptsWork: n.takesWork, Tracer: n.tracer, Uses: n.edges, Now: n.clock.Now, Log: n.log,
-		ContentRule: func(startedBy string) api.ContentRule { return n.messages.ContentRule(startedBy) },
-		Invoke:      func(ctx context.Context, c *service.Call) ([]byte, error) { return n.invoker.Invoke(ctx, c) },
-		Code:        func(ctx context.Context, hash string) (*service.Registry, error) { return n.services.Pinned(ctx, hash) },
-	})
+	n.workflows = n.newWorkflows()
 	granted := secrets.Lookup(n.secrets.Lookup)
 	notations := inventory.Operations(func() inventory.Sources { return n.deployer })
 	host, err := service.NewHost(n.ledger.Operations(), notations, n.workflows.Operations(), n.topics.Operations(), zatoapi.Operations(n.topics), granted.Operations(), granted.Inserting(n.outgoing.Operations()), n.outgoing.GuardState(n.state.Operations()), n.security.Operations(), fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)))
@@ -182,6 +177,16 @@ func (n *Node) openServices(context.Context) (err error) {
 		Registry: n.registry, Host: host, Observer: n.observer(), Uses: n.edges, Outcomes: n.outcomes, Masker: n.book.Secrets(), Tracer: n.tracer, Log: n.log, Timeout: n.cfg.ServiceTimeout, Spool: n.spool,
 	})
 	return n.openEngines() //nolint:contextcheck // the engines end with their Close
+}
+
+// newWorkflows returns the runner of workflows. The parts that its callbacks use are built later.
+func (n *Node) newWorkflows() *workflow.Runner {
+	return workflow.New(workflow.Config{
+		Node: n.cfg.Name, Store: n.durable, Queue: n.topics.Internal(workflow.QueueName, workflow.Partitions), Services: n.registry, AcceptsWork: n.takesWork, Tracer: n.tracer, Uses: n.edges, Now: n.clock.Now, Log: n.log,
+		ContentRule: func(startedBy string) api.ContentRule { return n.messages.ContentRule(startedBy) },
+		Invoke:      func(ctx context.Context, c *service.Call) ([]byte, error) { return n.invoker.Invoke(ctx, c) },
+		Code:        func(ctx context.Context, hash string) (*service.Registry, error) { return n.services.Pinned(ctx, hash) },
+	})
 }
 
 // openEngines builds what runs deployed packages.
