@@ -115,6 +115,9 @@ func (s *columnState) add(at Position, value any) {
 }
 
 func (s *columnState) addText(at Position, text string) {
+	if !strings.ContainsAny(text, "0123456789") { // an edit can turn a placeholder into a value that the file lacks
+		return
+	}
 	switch s.classify(s.edited(text)) {
 	case Configured:
 		s.confirmed = true

@@ -106,6 +106,17 @@ func TestConflicts(t *testing.T) {
 	}
 }
 
+func TestReplacedPlaceholderProvesNothing(t *testing.T) {
+	t.Parallel()
+	check := notation.NewCheck([]notation.Column{{Path: []string{"0"}, Read: "comma", Edits: []notation.Edit{{Old: "n/a", New: "0,00"}}}})
+	for i, cell := range []string{"n/a", "12.50", "13.50", "3.125"} {
+		check.Add(notation.Position{Record: i}, row{cell})
+	}
+	if got := check.Conflicts(); len(got) != 1 {
+		t.Errorf("got the conflicts %v; want the column", got)
+	}
+}
+
 // A file in the configured notation passes with any one typing error. In the other one, it fails once two values show that.
 func TestGeneratedFiles(t *testing.T) {
 	t.Parallel()
