@@ -89,6 +89,7 @@ func (r *roundTrip) deploy(t *testing.T) {
 	for fields := range slices.Chunk(table.Fields[1:], columnsPerTarget) {
 		for i := range fields {
 			fields[i].Value = &model.Value{From: r.format.path(i + 3)}
+			fields[i].Round = nil // the editor proposes to round times, which changes them on purpose
 		}
 		target, number := table, strconv.Itoa(len(m.Targets))
 		target.Name, target.Fields = "part"+number, append(fields, table.Fields[0])
