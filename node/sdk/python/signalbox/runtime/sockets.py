@@ -99,7 +99,7 @@ def _observe_class(cls: type[socket.socket]) -> None:
             setattr(cls, name, _observe_sending(vars(cls)[name]))
 
 
-def _init_subclass(cls: type[socket.socket], **options: Any) -> None:
+def _init_subclass(cls: type[socket.socket], /, **options: Any) -> None:
     super(socket.socket, cls).__init_subclass__(**options)
     _observe_class(cls)
 
