@@ -30,6 +30,7 @@ var layers = []layer{
 	{"telemetry", []string{"node/internal/telemetry/..."}},
 	{"runtime", []string{"node/internal/runtime/..."}},
 	{"traffic", []string{"node/internal/traffic/..."}},
+	{"builder", []string{"node/internal/importer/...", "node/internal/integration/..."}},
 	{"operations", []string{"node/internal/ops/..."}},
 	{"entry points", []string{"node", "node/admin/...", "node/cli/...", "node/cmd/...", "node/upgrade"}},
 }

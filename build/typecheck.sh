@@ -9,7 +9,7 @@ tools=.tools/typescript-$version
 tsc=$tools/node_modules/.bin/tsc
 
 build/ui.sh templates
-go test ./node/internal/ops/integration/generate -run TestGeneratedCode -render "$PWD/build/dev/templates/integrations"
+go test ./node/internal/integration/generate -run TestGeneratedCode -render "$PWD/build/dev/templates/integrations"
 projects=$(find . \( -name node_modules -o -name dist -o -name testdata -o -path './.*' \) -prune -o -name tsconfig.json -print | sort)
 [ -n "$projects" ] || exit 0
 

@@ -60,7 +60,7 @@ lint)
 	node templates/render.mjs
 	echo "==> oxlint --type-aware (all TypeScript; .oxlintrc.json has the rules)"
 	PATH=$PWD/node_modules/.bin:$PATH
-	cd .. && oxlint --type-aware --quiet --deny-warnings frontend node/sdk/typescript node/internal/ops/demo node/internal/ops/importer build
+	cd .. && oxlint --type-aware --quiet --deny-warnings frontend node/sdk/typescript node/internal/ops/demo node/internal/importer build
 	# oxlint skips folders that Git ignores, so the files are named. A mapping has a line per field.
 	oxlint --type-aware --quiet --deny-warnings --allow max-lines-per-function build/dev/templates/typescript/*/src/*.ts
 	;;

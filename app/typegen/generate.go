@@ -18,8 +18,8 @@ var packages = []struct {
 	{[]string{"node/api", "node/admin/client"}, ""},
 	{[]string{"frontend/api"}, "App"},
 	{[]string{"app"}, "App"},
-	{[]string{"node/internal/ops/integration/model"}, integrationPrefix},
-	{[]string{"node/internal/ops/integration/wire"}, integrationPrefix},
+	{[]string{"node/internal/integration/model"}, integrationPrefix},
+	{[]string{"node/internal/integration/wire"}, integrationPrefix},
 	{[]string{"odb"}, "Odb"},
 }
 

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 
-const shop = readFileSync(join(import.meta.dirname, '../../node/internal/ops/importer/openapi/testdata/shop.yaml'), 'utf8')
+const shop = readFileSync(join(import.meta.dirname, '../../node/internal/importer/openapi/testdata/shop.yaml'), 'utf8')
 
 const code = (field) => `import { service } from "@signalbox/sdk";
 import * as shop from "./shop-client";

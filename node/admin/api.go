@@ -11,7 +11,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/ops/integration/inventory"
+	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/node/internal/storage/credential"
 	"signalbox.internal/odb"

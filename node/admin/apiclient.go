@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/ops/importer/openapi"
+	"signalbox.internal/node/internal/importer/openapi"
 	"signalbox.internal/odb"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/node/api"
-	runledger "signalbox.internal/node/internal/ops/integration/ledger"
+	runledger "signalbox.internal/node/internal/integration/ledger"
 	"signalbox.internal/node/internal/platform/identity"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/deploy"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/ops/integration/inventory"
+	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"

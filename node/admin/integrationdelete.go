@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/ops/integration/inventory"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/inventory"
+	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

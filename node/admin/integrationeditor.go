@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/ops/integration/editor"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/editor"
+	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/admin"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/odb"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/promote"
-	"signalbox.internal/node/internal/ops/integration/editor"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/editor"
+	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/odb"
 )

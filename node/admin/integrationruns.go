@@ -3,9 +3,9 @@ package admin
 import (
 	"net/http"
 
+	"signalbox.internal/node/internal/integration/ledger"
+	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/internal/ops/health"
-	"signalbox.internal/node/internal/ops/integration/ledger"
-	"signalbox.internal/node/internal/ops/integration/wire"
 	"signalbox.internal/odb"
 )
 

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/ops/integration/inventory"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/inventory"
+	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/odb"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/wire"
 )
 
 func inventoryCalls(t *testing.T, c *client.Client) {

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/ops/integration/editor"
+	"signalbox.internal/node/internal/integration/editor"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/runtime/sqlcatalog"

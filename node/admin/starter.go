@@ -3,7 +3,7 @@ package admin
 import (
 	"net/http"
 
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/internal/ops/starter"
 	"signalbox.internal/odb"
 )

@@ -4,7 +4,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/ops/importer/soapclient"
+	"signalbox.internal/node/internal/importer/soapclient"
 	"signalbox.internal/odb"
 )
 

@@ -39,7 +39,7 @@ func TestGeneratedClientCallsItsAPI(t *testing.T) {
 	defer shop.Close()
 	n := nodetest.Start(t, nodetest.Options{})
 	n.Apply("kind: outgoing\nname: shop\nspec: {url: " + shop.URL + "/v1, allow: [127.0.0.1]}")
-	document, err := os.ReadFile("../internal/ops/importer/openapi/testdata/shop.yaml")
+	document, err := os.ReadFile("../internal/importer/openapi/testdata/shop.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

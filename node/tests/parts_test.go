@@ -11,12 +11,12 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/admin"
+	"signalbox.internal/node/internal/integration/ledger"
 	"signalbox.internal/node/internal/ops/alerts"
 	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/demo"
 	"signalbox.internal/node/internal/ops/flowmap"
 	"signalbox.internal/node/internal/ops/health"
-	"signalbox.internal/node/internal/ops/integration/ledger"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/ops/keysync"
 	"signalbox.internal/node/internal/ops/rejoin"

@@ -10,8 +10,8 @@ import (
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/internal/ops/integration/model"
-	"signalbox.internal/node/internal/ops/integration/regenerate"
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/integration/regenerate"
 )
 
 const generateLong = `Reads integration.yaml in a package folder, and writes the service, its test

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/cli/command"
-	"signalbox.internal/node/internal/ops/importer"
-	"signalbox.internal/node/internal/ops/importer/zato"
+	"signalbox.internal/node/internal/importer"
+	"signalbox.internal/node/internal/importer/zato"
 	"signalbox.internal/odb"
 )
 

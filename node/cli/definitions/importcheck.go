@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/internal/ops/importer"
-	"signalbox.internal/node/internal/ops/importer/zato"
+	"signalbox.internal/node/internal/importer"
+	"signalbox.internal/node/internal/importer/zato"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/odb"
 )

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/cli/command"
-	"signalbox.internal/node/internal/ops/importer"
-	"signalbox.internal/node/internal/ops/importer/crontab"
+	"signalbox.internal/node/internal/importer"
+	"signalbox.internal/node/internal/importer/crontab"
 	"signalbox.internal/odb"
 )
 

@@ -17,7 +17,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/cli/skeleton"
-	"signalbox.internal/node/internal/ops/importer/openapi"
+	"signalbox.internal/node/internal/importer/openapi"
 	"signalbox.internal/odb"
 )
 

@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/internal/ops/importer"
+	"signalbox.internal/node/internal/importer"
 	"signalbox.internal/odb"
 )
 

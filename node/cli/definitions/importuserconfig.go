@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/cli/command"
-	"signalbox.internal/node/internal/ops/importer"
+	"signalbox.internal/node/internal/importer"
 	"signalbox.internal/odb"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/internal/ops/importer/soapclient"
+	"signalbox.internal/node/internal/importer/soapclient"
 	"signalbox.internal/odb"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/nodetest"
 )
 

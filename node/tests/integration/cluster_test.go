@@ -12,8 +12,8 @@ import (
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/ops/integration/generate"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/generate"
+	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/internal/platform/pgp/pgptest"
 	"signalbox.internal/node/nodetest"
 )

@@ -21,7 +21,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/connector/mail"
 	"signalbox.internal/node/internal/connector/mail/mailtest"
-	"signalbox.internal/node/internal/ops/integration/generate"
+	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/nodetest"
 )
 

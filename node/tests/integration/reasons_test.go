@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/internal/ops/integration/generate"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/generate"
+	"signalbox.internal/node/internal/integration/wire"
 )
 
 // hides checks everything that describes the last run and the unresolved messages.

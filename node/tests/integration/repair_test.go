@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
 )

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/wire"
 )
 
 // partner is an API that refuses a quantity of 0, and repeats its response to a known Idempotency-Key.

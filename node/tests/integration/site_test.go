@@ -16,8 +16,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/internal/ops/integration/generate"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/generate"
+	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/nodetest"
 )
 

@@ -3,7 +3,7 @@ package mapper_test
 import (
 	"testing"
 
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/wire"
 )
 
 func TestEditorHL7Lists(t *testing.T) {

@@ -11,9 +11,9 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/ops/integration/generate"
-	"signalbox.internal/node/internal/ops/integration/model"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/generate"
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/internal/payload/xlsx/xlsxtest"
 	"signalbox.internal/node/nodetest"
 )

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"signalbox.internal/node/internal/ops/integration/model"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/integration/wire"
 )
 
 // checkReport fetches a query into a workbook. The values of its text and decimal columns look alike.

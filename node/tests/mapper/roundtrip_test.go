@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/internal/ops/integration/model"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/integration/wire"
 )
 
 // A record has its ID, the number of its target, and a value for one of that target's columns, so that a rejection

@@ -8,7 +8,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/wire"
 )
 
 func TestEditorRepairsChangedInput(t *testing.T) {

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/internal/ops/integration/model"
-	"signalbox.internal/node/internal/ops/integration/propose"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/integration/propose"
+	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/internal/payload/xlsx/xlsxtest"
 )
 

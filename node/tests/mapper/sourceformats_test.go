@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/internal/ops/integration/model"
+	"signalbox.internal/node/internal/integration/model"
 )
 
 // cell is a value in plain notation, with the kind of its column.

@@ -6,8 +6,8 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/internal/ops/integration/model"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/integration/wire"
 )
 
 func TestPreciseTimesAreStored(t *testing.T) {

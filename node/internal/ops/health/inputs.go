@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/wire"
 )
 
 // Inputs reports the integrations whose input lacks expected fields.

@@ -10,7 +10,7 @@ import (
 	"text/template"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/odb"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/ops/integration/wire"
+	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/odb"
 )
 

@@ -1,0 +1,143 @@
+package editor
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/integration/generate"
+	"signalbox.internal/node/internal/integration/legacy"
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/odb"
+)
+
+// Change is what saving a model writes.
+type Change struct {
+	Files     map[string][]byte // the whole package
+	Service   string
+	Documents []api.Document
+	Edited    []string // manually edited files that it replaces
+	Warnings  []string
+
+	name, base string
+	trigger    wire.NewDefinition
+	created    []wire.NewDefinition
+}
+
+// Change returns the package and the definitions of a valid model.
+func (s Stored) Change(in wire.SaveRequest, warnings []model.Problem) (Change, error) {
+	c := Change{Edited: s.edited(), name: s.Name, base: in.Base, created: usedDefinitions(in.Model, in.Definitions)}
+	var faults odb.Faults
+	for _, def := range c.created {
+		if def.Kind != "outgoing" && def.Kind != "security" {
+			faults.Add("/definitions", "%s has the kind %.50q; expected outgoing or security", def.Name, def.Kind)
+		}
+		recommend(def, in.Model.Source.Channel)
+	}
+	generated := generate.Generate(in.Model)
+	for _, p := range slices.Concat(generated.Problems, warnings) {
+		if p.Warning {
+			c.Warnings = append(c.Warnings, p.At+": "+p.Message)
+		} else {
+			faults.Add("/model/"+strings.ReplaceAll(p.At, ".", "/"), "%s", p.Message)
+		}
+	}
+	if err := faults.Err("save integration", s.Name); err != nil {
+		return c, err
+	}
+	c.Service, c.Files = generated.Service, s.filesWith(generated.Files)
+	own := generated.Definitions[0]
+	c.trigger = wire.NewDefinition{Kind: own.Kind, Name: own.Name, Spec: own.Spec}
+	if own.Kind == s.Trigger.Kind {
+		c.trigger.Name = s.Trigger.Name
+		retainPayload(c.trigger.Spec, s.Trigger)
+	}
+	for _, def := range append([]wire.NewDefinition{c.trigger}, c.created...) {
+		c.Documents = append(c.Documents, api.Document{Name: def.Name, Text: string(toJSON(def))})
+	}
+	return c, nil
+}
+
+// filesWith returns the generated files and those that a user has added.
+func (s Stored) filesWith(generated map[string]string) map[string][]byte {
+	files := map[string][]byte{}
+	maps.Copy(files, s.Files)
+	if s.isLegacy() {
+		maps.DeleteFunc(files, func(path string, _ []byte) bool { return slices.Contains(legacy.Files, path) })
+	}
+	for path, text := range generated {
+		files[path] = []byte(text)
+	}
+	return files
+}
+
+// retainPayload restores the exact numbers and the key order of a job's payload that was not edited.
+func retainPayload(spec object, current odb.Definition) {
+	var exact struct{ Payload json.RawMessage }
+	var decoded any
+	readable := json.Unmarshal(current.Spec, &exact) == nil && json.Unmarshal(exact.Payload, &decoded) == nil
+	if readable && bytes.Equal(toJSON(decoded), toJSON(spec["payload"])) {
+		spec["payload"] = exact.Payload
+	}
+}
+
+// usedDefinitions returns the definitions that a model names, directly or through one of them.
+func usedDefinitions(m model.Model, all []wire.NewDefinition) []wire.NewDefinition {
+	used, rest := []wire.NewDefinition{}, slices.Clone(all)
+	text := toJSON([]any{m.Source, m.Steps, m.Targets})
+	for {
+		i := slices.IndexFunc(rest, func(def wire.NewDefinition) bool { return bytes.Contains(text, toJSON(def.Name)) })
+		if i < 0 {
+			return used
+		}
+		used, text = append(used, rest[i]), append(text, toJSON(rest[i].Spec)...)
+		rest = slices.Delete(rest, i, i+1)
+	}
+}
+
+// recommend adds the settings that are better than the defaults for a new connection.
+func recommend(def wire.NewDefinition, channel object) {
+	set := func(spec object, name string, value any) {
+		if spec != nil && spec[name] == nil {
+			spec[name] = value
+		}
+	}
+	switch kind := def.Spec["type"]; {
+	case def.Kind != "outgoing":
+	case kind == nil || kind == "http":
+		set(def.Spec, "wait_throttled", true)
+	case kind == "folder" && channel["connection"] == def.Name: // the defaults suit remote servers
+		file, _ := channel["file"].(object)
+		set(file, "settle", "2s")
+		set(file, "every", "1s")
+	}
+}
+
+// Check returns a conflict if the change would overwrite anything but the version that was opened. Otherwise, it
+// returns the deletion of a channel that a job replaces, or the reverse.
+func (c Change) Check(snap *odb.Snapshot) ([]odb.PlannedChange, error) {
+	stored := Find(snap, c.name)
+	if err := stored.CheckBase(c.base); err != nil {
+		return nil, err
+	}
+	old := stored.Trigger
+	for _, def := range append([]wire.NewDefinition{c.trigger}, c.created...) {
+		if existing, ok := snap.Get(def.Kind, odb.CleanName(def.Name)); ok && existing.ID != old.ID {
+			return nil, conflict(c.name, "%s already exists; choose another name", existing.Key())
+		}
+	}
+	if old.Kind == "" || old.Kind == c.trigger.Kind && old.Name == c.trigger.Name {
+		return nil, nil
+	}
+	return []odb.PlannedChange{{Change: odb.Change{Op: odb.Delete, Kind: old.Kind, Name: old.Name, Base: old.Version}}}, nil
+}
+
+// LeavesSource reports whether a channel stops reading from its connection.
+func (c Change) LeavesSource(old odb.Definition) bool {
+	var spec struct{ Connection string }
+	return json.Unmarshal(old.Plain(), &spec) == nil && spec.Connection != "" && c.trigger.Spec["connection"] != spec.Connection
+}

@@ -1,0 +1,217 @@
+package editor
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/internal/integration/generate"
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/integration/propose"
+	"signalbox.internal/node/internal/integration/wire"
+)
+
+// describer holds the state of one [Editor.Describe].
+type describer struct {
+	Editor
+	in  wire.DescribeRequest
+	out wire.Description
+}
+
+// Describe sets the fields of a target or a lookup.
+func (e Editor) Describe(ctx context.Context, in wire.DescribeRequest) (wire.Description, error) {
+	d := &describer{Editor: e, in: in, out: wire.Description{Model: in.Model}}
+	within := func(i *int, n int) bool { return i != nil && *i >= 0 && *i < n }
+	switch m := &d.out.Model; {
+	case in.Step == nil && within(in.Target, len(m.Targets)):
+		d.out.Error = reason(d.target(ctx, &m.Targets[*in.Target]))
+	case in.Target == nil && within(in.Step, len(m.Steps)) && m.Steps[*in.Step].Lookup != nil:
+		d.out.Error = reason(d.lookup(ctx, *in.Step))
+	default:
+		return d.out, invalid("either target must be the index of a target, or step that of a lookup")
+	}
+	return d.out, nil
+}
+
+func isMapped(f model.Field) bool { return f.Value != nil }
+
+func indexOf(fields []model.Field, to string) int {
+	return slices.IndexFunc(fields, func(f model.Field) bool { return f.To == to })
+}
+
+// available returns the fields before a step, or before the targets.
+func (d *describer) available(step int) []model.SourceField {
+	return generate.Stages(d.out.Model)[step].Fields
+}
+
+func (d *describer) target(ctx context.Context, t *model.Target) error {
+	if t.Unchanged {
+		return nil
+	}
+	fields, open, err := d.declaredFields(ctx, t)
+	if err != nil || len(fields) == 0 && !open {
+		return err
+	}
+	// A target is new if none of its mappings apply.
+	isNew := !slices.ContainsFunc(t.Fields, func(f model.Field) bool { return isMapped(f) && (open || indexOf(fields, f.To) >= 0) })
+	if isNew {
+		if err := d.proposeUnit(t, fields); err != nil {
+			return err
+		}
+	}
+	source := d.available(len(d.out.Model.Steps))
+	if open {
+		fields = append(fields, d.derivedFields(t, source, isNew)...)
+	}
+	newTable := isNew || len(fields) != len(t.Fields) || slices.ContainsFunc(fields, func(f model.Field) bool {
+		i := indexOf(t.Fields, f.To)
+		return i < 0 || t.Fields[i].Declared != f.Declared
+	})
+	previous := t.Fields
+	d.mergeFields(t, fields, source, isNew || d.in.Match)
+	propose.FollowRows(t, source, d.groupBy())
+	if t.SQL != nil && (newTable || d.in.Match) {
+		proposeKey(t, d.out.Keys)
+	}
+	if isNew {
+		retainOptional(t, source)
+	}
+	roundTimes(t, previous)
+	return nil
+}
+
+// declaredFields returns the fields that a target prescribes. It is open if it also accepts any others.
+func (d *describer) declaredFields(ctx context.Context, t *model.Target) (fields []model.Field, open bool, err error) {
+	example := strings.TrimSpace(t.Example)
+	switch {
+	case t.SQL != nil:
+		return d.tableFields(ctx, t)
+	case t.HTTP != nil && (d.in.Document != "" || t.HTTP.Operation != ""):
+		fields, err = d.operationFields(t)
+		return fields, false, err
+	case t.HTTP != nil:
+		fields, err = propose.Request(t.HTTP.Path, example)
+		return fields, example == "" && t.HTTP.Method != "DELETE" && t.HTTP.Method != "GET", err
+	case t.SOAP != nil:
+		if fields, err = d.soapFields(t); example == "" {
+			return fields, false, err
+		}
+	case example == "":
+		return nil, t.Mail == nil || t.Mail.Attachment != nil, nil
+	}
+	fields, delimiter, err := propose.Example(example)
+	if output := outputOf(t); output != nil && output.Format == "csv" {
+		output.Delimiter = cmp.Or(output.Delimiter, delimiter)
+	}
+	return fields, false, err
+}
+
+func outputOf(t *model.Target) *model.Output {
+	if t.Mail != nil {
+		return t.Mail.Attachment
+	}
+	return t.File
+}
+
+// proposeUnit decides what produces one result. A target with a list receives the whole document, unless other parts
+// of the model already depend on its records.
+func (d *describer) proposeUnit(t *model.Target, fields []model.Field) error {
+	m := &d.out.Model
+	hasList := slices.ContainsFunc(fields, func(f model.Field) bool { return strings.Contains(f.To, "[].") })
+	alone := len(m.Targets) == 1 && len(m.Steps) == 0 && m.Sample == ""
+	if hasList && alone && m.Source.Records != "" && widestList(m.Source.Fields) == "" {
+		if err := propose.Rebase(m, ""); err != nil {
+			return err
+		}
+	}
+	source := d.available(len(m.Steps))
+	if output := outputOf(t); output != nil && output.Per == "record" && isFlat(t) && slices.ContainsFunc(m.Steps, onlyGroups) {
+		t.Each = cmp.Or(t.Each, "$rows[]")
+	}
+	replaces := func(t model.Target) bool { return t.SQL != nil && t.SQL.Mode == "replace" }
+	if len(fields) > 0 || isFlat(t) && !slices.ContainsFunc(m.Targets, replaces) {
+		t.Each = cmp.Or(t.Each, propose.Each(source, fields))
+	}
+	if replaces(*t) {
+		t.Each = cmp.Or(t.Each, widestList(source))
+	}
+	return nil
+}
+
+func onlyGroups(s model.Step) bool { return s.Group != nil && len(s.Group.Totals) == 0 }
+
+func isFlat(t *model.Target) bool {
+	output := outputOf(t)
+	return t.SQL != nil || output != nil && (output.Format == "csv" || output.Format == "xlsx")
+}
+
+// derivedFields returns the fields of a target that accepts any. A new one gets those of the source. Another one retains
+// its own, and on request also gets those of the source that it does not use.
+func (d *describer) derivedFields(t *model.Target, source []model.SourceField, isNew bool) (fields []model.Field) {
+	if isFlat(t) {
+		propose.Flatten(t)
+	} else if t.Each == "" {
+		source = propose.WithoutFirstRow(source, d.groupBy())
+	}
+	if !isNew {
+		fields = slices.DeleteFunc(slices.Clone(t.Fields), func(f model.Field) bool { return t.HTTP != nil && strings.HasPrefix(f.To, "params.") })
+	}
+	if !isNew && !d.in.Match {
+		return fields
+	}
+	output, prefix := outputOf(t), ""
+	if t.HTTP != nil {
+		prefix = "json."
+	} else if output != nil && output.Format == "xml" {
+		prefix = "record."
+	}
+	derived := propose.FromSource(source, t.Each, !isFlat(t))
+	retainNotation(d.out.Model.Source, output, derived, isNew)
+	retainText(d.out.Model.Source, t, derived)
+	for _, f := range derived {
+		f.To = prefix + f.To
+		used := slices.ContainsFunc(fields, func(old model.Field) bool { return old.To == f.To || isMapped(old) && old.Value.From == f.Value.From })
+		if !used {
+			fields = append(fields, f)
+		}
+	}
+	return fields
+}
+
+// mergeFields replaces the fields of a target, and retains the user's choices. New fields are matched by name, and with
+// rematch also those that were not mapped.
+func (d *describer) mergeFields(t *model.Target, fields []model.Field, source []model.SourceField, rematch bool) {
+	matched := propose.Match(fields, source, t.Each)
+	for i := range fields {
+		known := indexOf(t.Fields, fields[i].To)
+		switch {
+		case known >= 0 && (isMapped(t.Fields[known]) || !rematch):
+			fields[i] = withChoices(fields[i], t.Fields[known], t)
+		default:
+			fields[i] = matched[i]
+		}
+	}
+	for _, old := range t.Fields {
+		if isMapped(old) && indexOf(fields, old.To) < 0 {
+			d.out.Warnings = append(d.out.Warnings, "the target has no field "+old.To+", so its mapping was removed")
+		}
+	}
+	t.Fields = fields
+}
+
+// withChoices returns a field as the target now declares it, with the settings of its earlier version.
+func withChoices(f, old model.Field, t *model.Target) model.Field {
+	f.Value, f.Retain, f.Round, f.Write = old.Value, old.Retain, old.Round, old.Write
+	f.Required = f.Required || old.Required && !old.Needed
+	contract := t.Example == "" && (t.SOAP != nil || t.HTTP != nil && t.HTTP.Operation != "")
+	sameOrigin := f.Declared == old.Declared && f.Guessed == old.Guessed && f.Quoted == old.Quoted
+	if sameOrigin && !contract || t.SQL != nil && t.SQL.Create {
+		f.Type, f.Guessed, f.MaxLength, f.Scale = old.Type, old.Guessed, cmp.Or(old.MaxLength, f.MaxLength), cmp.Or(old.Scale, f.Scale)
+	}
+	if isOtherTimeColumn(f, old) {
+		f.Round = nil
+	}
+	f.Exact = old.Exact && cmp.Or(f.Type, "text") == "text"
+	return f
+}

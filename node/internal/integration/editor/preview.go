@@ -1,0 +1,99 @@
+package editor
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/internal/integration/generate"
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/runtime/trial"
+	"signalbox.internal/node/service"
+)
+
+// previewName replaces the name of a model in a preview, because that may not be valid yet.
+const previewName = "integration-preview"
+
+// Preview validates a model, generates its code, and runs that with the sample, if there is one.
+func (e Editor) Preview(ctx context.Context, in wire.PreviewRequest) wire.Preview {
+	warnings := e.CheckTables(ctx, &in.Model)
+	generated := generate.Generate(in.Model)
+	out := wire.Preview{Problems: append([]model.Problem{}, slices.Concat(generated.Problems, warnings)...), Stages: generate.Stages(in.Model), Files: generated.Files}
+	sample := sampleOf(in.Model, in.Sample)
+	if isEmpty(sample) {
+		return out
+	}
+	data, err := e.run(ctx, in.Model, sample)
+	if out.Data, out.Error = data, reason(err); err != nil {
+		return out
+	}
+	if in.Model.Source.Format == "hl7" {
+		flattenHL7(data)
+	}
+	for list, stages := range map[string][]wire.PreviewStage{"steps": data.Steps, "targets": data.Targets} {
+		for i := range stages {
+			stages[i].Incomplete = errorAt(out.Problems, fmt.Sprintf("%s.%d", list, i)) != nil
+		}
+	}
+	return out
+}
+
+// errorAt returns the first validation error in a part of a model, such as steps.0.
+func errorAt(problems []model.Problem, at string) error {
+	if i := slices.IndexFunc(problems, func(p model.Problem) bool { return !p.Warning && strings.HasPrefix(p.At+".", at+".") }); i >= 0 {
+		return errors.New(problems[i].At + ": " + problems[i].Message)
+	}
+	return nil
+}
+
+// run passes a sample to the code of a model.
+func (e Editor) run(ctx context.Context, m model.Model, s wire.Sample) (*wire.PreviewData, error) {
+	s = withExampleReadings(&m.Source, s)
+	if err := checkSample(m.Source, s); err != nil {
+		return nil, err
+	}
+	m.Name, m.Service, m.Sample = previewName, "", ""
+	if len(s.Content) > 0 {
+		m.Source = readingContent(m.Source)
+	}
+	generated := generate.Generate(m)
+	if err := errors.Join(errorAt(generated.Problems, "source.query"), errorAt(generated.Problems, "source.request")); err != nil && s.Fetch {
+		return nil, err
+	}
+	code := deploy.Source{Name: m.Name, Files: map[string][]byte{}}
+	for path, text := range generated.Files {
+		code.Files[path] = []byte(text)
+	}
+	result, err := e.Trials.PreviewIntegration(ctx, trial.IntegrationPreview{
+		Package: code, Service: generated.Service, Records: json.RawMessage(s.Records), Meta: metaOf(m, s), OnRead: e.OnRead, ColumnTypes: e.columnTypes,
+		Input: func(blobs *service.Blobs) ([]byte, error) { return e.input(m, s, blobs) },
+	})
+	if err != nil {
+		return nil, err
+	}
+	if result.Error != "" {
+		return nil, errors.New(result.Error)
+	}
+	var data wire.PreviewData
+	if err := json.Unmarshal([]byte(result.Output), &data); err != nil {
+		return nil, fmt.Errorf("read the result of the preview: %w", err)
+	}
+	return &data, nil
+}
+
+// readingContent returns a source that reads pasted rows or a pasted response, instead of a query or request.
+func readingContent(source model.Source) model.Source {
+	if source.Request != nil {
+		source.Records = source.Request.Records
+	}
+	if source.Query != nil || source.Request != nil {
+		source.QueryRows = source.Query != nil
+		source.Query, source.Request, source.Format = nil, nil, "json"
+	}
+	return source
+}

@@ -1,0 +1,117 @@
+package generate
+
+import (
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/internal/integration/columns"
+	"signalbox.internal/node/internal/integration/model"
+)
+
+// The comparisons.
+const (
+	equalities = "equal, not_equal, one_of"
+	orderings  = "less, at_most, greater, at_least"
+	textTests  = "contains, not_contains, starts_with, ends_with"
+	emptyTests = "empty, not_empty"
+)
+
+// condition returns code that needs no parentheses as the operand of an operator.
+func (g *generator) condition(s scope, at string, c model.Condition) string {
+	s.depth++
+	if !g.limit(at, s.depth, maxNesting) || !g.oneOf(at, "field, all, any, expression", c.Field != "", len(c.All) > 0, len(c.Any) > 0, c.Expression != "") {
+		return "true"
+	}
+	parts, name, operator := c.All, ".all", " && "
+	switch {
+	case c.Field != "":
+		return g.comparison(s, at, c)
+	case c.Expression != "":
+		return "Boolean(" + g.expression(s, at+".expression", c.Expression) + ")"
+	case len(c.Any) > 0:
+		parts, name, operator = c.Any, ".any", " || "
+	}
+	if !g.limit(at+name, len(parts), maxArguments) {
+		return "true"
+	}
+	codes := make([]string, len(parts))
+	for i, part := range parts {
+		codes[i] = g.condition(s, index(at+name, i), part)
+	}
+	return "(" + strings.Join(codes, operator) + ")"
+}
+
+func (g *generator) comparison(s scope, at string, c model.Condition) string {
+	if g.requireChoice(at+".is", c.Is, equalities+", "+orderings+", "+textTests+", "+emptyTests) == "" {
+		return "true"
+	}
+	s.tolerant = s.tolerant || among(c.Is, emptyTests)
+	left := g.read(s, at+".field", c.Field)
+	var right []operand
+	switch {
+	case among(c.Is, emptyTests):
+	case c.Is == "one_of":
+		g.require(at+".values", strings.Join(c.Values, ""))
+		right = mapped(c.Values, constant)
+	case c.Other != "":
+		g.oneOf(at, "value, other", c.Value != "", true)
+		right = []operand{g.read(s, at+".other", c.Other)}
+	case c.Value == "":
+		g.fail(at+".value", "required")
+	default:
+		right = []operand{constant(c.Value)}
+	}
+	typ := g.comparedType(at, c, left, right)
+	before := g.errors
+	args := mapped(right, func(o operand) string { return g.convert(at+".value", o, typ) })
+	switch {
+	case g.errors > before:
+		return "true"
+	case c.Is == "one_of":
+		args = []string{g.hoist("accepted", c.Field, array(args))}
+	case c.Other == "" && len(args) == 1 && args[0] != right[0].code:
+		args[0] = g.hoist("bound", c.Field, args[0])
+	}
+	compare := g.hoist("is", c.Is+" "+typ, g.call("comparison", quote(c.Is), quote(typ)))
+	return compare + "(" + strings.Join(slices.Insert(args, 0, g.convert(at+".field", left, typ)), ", ") + ")"
+}
+
+func (g *generator) comparedType(at string, c model.Condition, left operand, right []operand) string {
+	explicit := g.choice(at+".type", c.Type, strings.TrimSuffix(types, ", json"))
+	switch {
+	case len(right) == 0 || among(c.Is, textTests):
+		return "text"
+	case explicit != "":
+		return explicit
+	}
+	typ := widened(left.typ)
+	if among(c.Is, equalities) {
+		misfit := func(o operand) bool { return c.Other == "" && !columns.ValidConstant(typ, o.constant) }
+		if !isParsed(typ) || slices.ContainsFunc(right, misfit) {
+			return "text"
+		}
+		return typ
+	}
+	// As text, 10 would be less than 9.
+	for _, candidate := range []string{typ, widened(right[0].typ), constantType(c.Value)} {
+		if isParsed(candidate) {
+			return candidate
+		}
+	}
+	g.require(at+".type", typ)
+	return "text"
+}
+
+func conditionPaths(c model.Condition) []string {
+	paths := []string{c.Field, c.Other}
+	for _, part := range slices.Concat(c.All, c.Any) {
+		paths = append(paths, conditionPaths(part)...)
+	}
+	return paths
+}
+
+// usesItem reports whether a condition can differ between the elements of a list.
+func usesItem(c model.Condition) bool {
+	return strings.Contains(c.Expression, "item") || deepestList([]string{c.Field, c.Other}) != nil ||
+		slices.ContainsFunc(slices.Concat(c.All, c.Any), usesItem)
+}

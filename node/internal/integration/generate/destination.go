@@ -1,0 +1,51 @@
+package generate
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/internal/integration/model"
+)
+
+// targetDestination is what identifies a target after it is renamed.
+type targetDestination struct{ kind, connection, address string }
+
+func destinationOf(t model.Target) targetDestination {
+	at := func(kind string, address ...string) targetDestination {
+		return targetDestination{kind, t.Connection, strings.TrimSpace(strings.Join(address, " "))}
+	}
+	switch {
+	case t.SQL != nil:
+		return at("sql", t.SQL.Schema, t.SQL.Table)
+	case t.HTTP != nil:
+		return at("http", strings.ToUpper(t.HTTP.Method), t.HTTP.Path)
+	case t.SOAP != nil:
+		return at("soap", t.SOAP.Operation)
+	case t.File != nil:
+		return at("file", t.File.Name)
+	case t.Mail != nil:
+		return at("mail", t.Mail.To...)
+	case t.Publish != nil:
+		return at(t.Publish.Broker, t.Publish.Exchange, t.Publish.Topic)
+	}
+	return targetDestination{}
+}
+
+// destination returns the code of a target's Destination.
+func (g *generator) destination(t model.Target) string {
+	d := destinationOf(t)
+	var o object
+	o.set("kind", quote(d.kind))
+	o.option("connection", d.connection)
+	o.set("address", quote(d.address))
+	if slices.ContainsFunc(g.m.Targets, func(other model.Target) bool { return other.Name != t.Name && destinationOf(other) == d }) {
+		t.Name = ""
+		settings, _ := json.Marshal(t) // the model was decoded from JSON
+		sum := sha256.Sum256(settings)
+		o.set("mapping", quote(hex.EncodeToString(sum[:4])))
+	}
+	return o.String()
+}

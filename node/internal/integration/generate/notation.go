@@ -1,0 +1,157 @@
+package generate
+
+import (
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/internal/integration/columns"
+	"signalbox.internal/node/internal/integration/model"
+	filenotation "signalbox.internal/node/internal/payload/notation"
+)
+
+// Notations returns the columns that an integration checks in each file before it writes anything.
+func Notations(m model.Model) []filenotation.Column {
+	g := newGenerator(m)
+	g.integrationCode()
+	return g.checkedColumns()
+}
+
+// fieldNotation returns the decimal mark or date pattern of a declared field, or "" if it is invalid. A field of
+// text can have either, because its targets convert it.
+func (r *report) fieldNotation(at, typ, read string) string {
+	if !isParsed(typ) {
+		typ = readType(operand{read: read})
+	}
+	if !r.checkNotation(at, typ, read) {
+		return ""
+	}
+	return read
+}
+
+// fieldText is the text of a source's field after some edits.
+type fieldText struct {
+	path  model.Path
+	edits []filenotation.Edit
+}
+
+func withEdit(fields []fieldText, edit filenotation.Edit) []fieldText {
+	if edit == (filenotation.Edit{}) {
+		return fields
+	}
+	return mapped(fields, func(f fieldText) fieldText {
+		return fieldText{path: f.path, edits: append(slices.Clip(f.edits), edit)}
+	})
+}
+
+// afterFunction returns what a function makes of its first argument, or nil if the check cannot follow that.
+func afterFunction(fields []fieldText, v model.Value) []fieldText {
+	varies := func(arg model.Value) bool { return !isBlank(arg) && arg.Constant == "" || arg.Dictionary != nil }
+	switch {
+	case among(v.Op, "upper, lower"):
+		return fields
+	case v.Op != "replace" || slices.ContainsFunc(v.Args[1:], varies):
+		return nil
+	}
+	edit := filenotation.Edit{Old: v.Args[1].Constant}
+	if len(v.Args) > 2 {
+		edit.New = v.Args[2].Constant
+	}
+	return withEdit(fields, edit)
+}
+
+// insideTemplate returns what a template makes of its only path, or nil if it has several. parts are its matches of
+// [templatePart].
+func insideTemplate(fields []fieldText, parts [][]string) []fieldText {
+	var edit filenotation.Edit
+	paths := 0
+	for _, part := range parts {
+		switch {
+		case part[2] != "":
+			paths++
+		case paths == 0:
+			edit.Before += braceUnescaper.Replace(part[1])
+		default:
+			edit.After += braceUnescaper.Replace(part[1])
+		}
+	}
+	if paths != 1 {
+		return nil
+	}
+	return withEdit(fields, edit)
+}
+
+// noteNotation records the notation with which a conversion reads some fields.
+func (g *generator) noteNotation(fields []fieldText, conversion columns.Conversion) {
+	if !among(conversion.Factory, "toInteger, toDecimal, toDate, toDateTime") {
+		return
+	}
+	var read string
+	for _, option := range conversion.Options {
+		if option.Name == "decimal" || option.Name == "read" {
+			read, _ = option.Value.(string)
+		}
+	}
+	for _, field := range fields {
+		use := filenotation.Column{Path: namesOf(field.path), Read: read, Edits: field.edits}
+		isKnown := func(other filenotation.Column) bool {
+			return other.Read == read && slices.Equal(other.Path, use.Path) && slices.Equal(other.Edits, use.Edits)
+		}
+		if !slices.ContainsFunc(g.notations, isKnown) {
+			g.notations = append(g.notations, use)
+		}
+	}
+}
+
+// checkedColumns omits a field that is read in several notations, because its records then differ on purpose.
+func (g *generator) checkedColumns() []filenotation.Column {
+	var checked []filenotation.Column
+	if g.m.Source.Format == "hl7" { // the standard fixes its notation
+		return nil
+	}
+	for _, use := range g.notations {
+		differs := func(other filenotation.Column) bool {
+			return other.Read != use.Read && slices.Equal(other.Path, use.Path)
+		}
+		if filenotation.ClassifierOf(use.Read) != nil && !slices.ContainsFunc(g.notations, differs) {
+			checked = append(checked, use)
+		}
+	}
+	return checked
+}
+
+// notationsCode returns the list of the checked columns, or "" if there are none.
+func (g *generator) notationsCode() string {
+	checked := g.checkedColumns()
+	if len(checked) == 0 {
+		return ""
+	}
+	return array(mapped(checked, func(column filenotation.Column) string {
+		var o object
+		o.set("path", literal(column.Path))
+		o.set("read", quote(column.Read))
+		if len(column.Edits) > 0 {
+			o.set("edits", array(mapped(column.Edits, editCode)))
+		}
+		return o.String()
+	}))
+}
+
+func editCode(edit filenotation.Edit) string {
+	var o object
+	o.option("old", edit.Old)
+	o.option("new", edit.New)
+	o.option("before", edit.Before)
+	o.option("after", edit.After)
+	return o.String()
+}
+
+// notationOf describes how a source is read. A resend compares it with that of the rejected record.
+func notationOf(s model.Source) string {
+	parts := []string{s.Decimal, s.DateFormat, s.Zone}
+	for _, f := range s.Fields {
+		if f.Read != "" {
+			parts = append(parts, f.Path+": "+f.Read)
+		}
+	}
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ", ")
+}

@@ -1,0 +1,147 @@
+package generate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"signalbox.internal/node/internal/integration/columns"
+	"signalbox.internal/node/internal/integration/model"
+)
+
+const maxArguments = 100
+
+// Ops lists the functions of a [model.Value] by name.
+func Ops() []model.Op {
+	ops := []model.Op{{Name: "if", MinArgs: 1, MaxArgs: 2}}
+	for name, f := range columns.Functions {
+		op := model.Op{Name: name, MinArgs: f.Min, MaxArgs: len(f.Args), Type: f.Result}
+		if f.Variadic {
+			op.MaxArgs = 0
+		}
+		if selects(name) {
+			op.Type = ""
+		}
+		ops = append(ops, op)
+	}
+	slices.SortFunc(ops, func(a, b model.Op) int { return cmp.Compare(a.Name, b.Name) })
+	return ops
+}
+
+// selects reports whether a function returns one of its arguments.
+func selects(op string) bool { return op == "if" || op == "first" }
+
+func (g *generator) checkArity(at string, v model.Value) bool {
+	ops := Ops()
+	names := mapped(ops, func(op model.Op) string { return op.Name })
+	if g.choice(at+".op", v.Op, strings.Join(names, ", ")) == "" {
+		return false
+	}
+	op := ops[slices.Index(names, v.Op)]
+	most := cmp.Or(op.MaxArgs, maxArguments)
+	if len(v.Args) >= op.MinArgs && len(v.Args) <= most {
+		return true
+	}
+	count := strconv.Itoa(most)
+	if op.MinArgs < most {
+		count = fmt.Sprintf("%d–%d", op.MinArgs, most)
+	}
+	g.fail(at+".args", "arguments", "op", v.Op, "count", count)
+	return false
+}
+
+func (g *generator) operation(s scope, at string, v model.Value, want string) operand {
+	if !g.checkArity(at, v) {
+		return empty
+	}
+	if selects(v.Op) {
+		return g.selection(s, at, v, want)
+	}
+	f := columns.Functions[v.Op]
+	result := operand{typ: f.Result}
+	if f.Result != "text" {
+		s.mark = ""
+	}
+	var args []string
+	if f.Zone {
+		args = append(args, g.zone())
+	}
+	for i, arg := range v.Args {
+		here, typ := index(at+".args", i), f.Args[min(i, len(f.Args)-1)]
+		if !isParsed(typ) {
+			typ = "text"
+		}
+		switch {
+		case f.List:
+			args = append(args, g.listArgument(s, here, arg, typ))
+		case isBlank(arg) && typ == "text":
+			args = append(args, `""`)
+		default:
+			o := g.value(s, here, arg, typ)
+			if typ == "text" {
+				o = g.textPart(s, here, o)
+			}
+			if i == 0 && o.read == "" {
+				result.fields = afterFunction(o.fields, v)
+			}
+			args = append(args, g.convert(here, o, typ))
+			if result.label = cmp.Or(result.label, o.label); typ == "text" && o.constant == "" {
+				result.notation, result.computed = result.notation|o.notation, result.computed || o.computed
+			}
+		}
+	}
+	if v.Op == "format_date" {
+		g.checkNotation(at+".args.1", "datetime", v.Args[1].Constant)
+	}
+	if isParsed(f.Result) {
+		result.notation, result.computed = plain, f.Result == "decimal"
+	} else if v.Op == "replace" && v.Args[1].Constant == "." {
+		result.computed = false
+	}
+	result.code = g.call("fn."+f.Name, args...)
+	return result
+}
+
+func (g *generator) zone() string { return quote(cmp.Or(g.m.Source.Zone, "UTC")) }
+
+func (g *generator) listArgument(s scope, at string, v model.Value, typ string) string {
+	// The total covers the whole innermost list, even while one of its elements is mapped.
+	innermost := deepestList([]string{v.From})
+	if innermost == nil || v.Dictionary != nil {
+		g.fail(at, "list_required")
+		return "[]"
+	}
+	s.variables = slices.DeleteFunc(slices.Clone(s.variables), func(v variable) bool { return hasPrefix(v.path, innermost) })
+	s.opaque, s.tolerant = true, s.tolerant || v.Default != ""
+	o, _ := g.readAll(s, at, v.From)
+	if o = g.withRead(at, o, v.Read); !isParsed(typ) {
+		return o.code
+	}
+	return o.code + ".map((value) => " + g.converter(at, o, model.Field{Type: typ, Value: &v}, columns.Context{}) + "(value))"
+}
+
+func (g *generator) selection(s scope, at string, v model.Value, want string) operand {
+	s.tolerant = s.tolerant || v.Op == "first"
+	options := slices.Repeat([]operand{empty}, max(2, len(v.Args)))
+	for i, arg := range v.Args {
+		if arg.Constant == "" && v.Dictionary == nil {
+			arg.Read = cmp.Or(arg.Read, v.Read)
+		}
+		if !isBlank(arg) {
+			options[i] = g.value(s, index(at+".args", i), arg, want)
+		}
+	}
+	result, codes := g.alternatives(at, options, want)
+	switch {
+	case v.Op == "first":
+		result.code = g.call("fn.first", codes...)
+	case v.If == nil:
+		g.fail(at+".if", "required")
+		return empty
+	default:
+		result.code = "(" + g.condition(s, at+".if", *v.If) + " ? " + codes[0] + " : " + codes[1] + ")"
+	}
+	return result
+}

@@ -1,0 +1,165 @@
+package generate
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/odb/textlimit"
+)
+
+// messages has the text of each problem's code. Package columns adds its own warnings.
+var messages = map[string]string{
+	"required":          "is required",
+	"invalid":           "{reason}",
+	"choice":            `is "{value}", but must be one of {choices}`,
+	"one_of":            "requires exactly one of {choices}",
+	"inapplicable":      "applies only with {with}; remove it",
+	"duplicate":         `"{name}" is used twice; rename or remove one`,
+	"limit":             "exceeds the limit of {limit}",
+	"range":             "must be between {min} and {max}",
+	"name":              "must start with a letter, and have at most 60 letters, digits, underscores and hyphens",
+	"secret":            "looks like a credential, which anyone who can read the code would see; store it in the connection instead",
+	"setting_generated": "follows from the other settings of the source; remove it",
+	"format_transport":  "this source cannot receive {format}; choose one of {choices}",
+	"field_unavailable": `"{path}" is not available here; check its spelling, and that an earlier step adds it`,
+	"field_per_run":     `"{path}" differs between records, but this value is needed once per run; use a field such as $meta.time`,
+	"field_repeated":    `"{path}" has one value for each element of {list}; produce one result for each of them, or map it into a list`,
+	"list_required":     "requires a field inside a list, such as lines[].amount",
+	"field_conflict":    `"{path}" conflicts with another field of the target; rename or remove one`,
+	"field_unmapped":    `"{name}" requires a value; map a field or a constant to it`,
+	"nothing_mapped":    "map at least one field",
+	"request_field":     `"{path}" must be json.PATH, params.NAME, query.NAME or headers.NAME`,
+	"constant":          `"{value}" is not a valid {type}; write values as 1249.50, 2027-03-01, 2027-03-01T10:00:00Z or true`,
+	"arguments":         "{op} requires {count} arguments",
+	"template":          "has an empty or unmatched brace; write a field as {PATH}, and a literal brace twice",
+	"expression":        "is not a TypeScript expression: {reason}",
+	"notation_mixed":    "combines text in the source's notation with a computed or constant value; set the types of its fields in source.fields",
+	"bytes":             "content that is not parsed can only pass unchanged from a source with the format bytes to a file or attachment with that format, or to an HTTP API",
+	"otherwise":         "requires an earlier target with a condition",
+
+	// Warnings.
+	"field_unknown":  `"{path}" is not among the known fields; check its spelling`,
+	"insert_repeats": "a plain insert can store rows twice if a node or the database connection fails during a run; use upsert with a key",
+	"insert_per_run": "every run adds all records that it reads, including those of earlier runs; use upsert with a key",
+	"key_trimmed":    "values of the key {name} that differ only in surrounding spaces update the same row; set exact to distinguish them",
+	"key_rounded":    "times of the key {name} that differ only in the removed decimal places of a second update the same row; use a more precise column",
+	"time_repeats":   "the column {name} stores no UTC offset, so an hour is ambiguous when the clocks in {zone} go back; to distinguish such times, set the target's zone to UTC",
+	"absent_clears":  `a record without "{path}" erases the stored value of {name}; set retain to prevent that`,
+	"absent_in_rows": `rows are replaced, so a record without "{path}" erases the stored value of {name}; set a default or required to prevent that`,
+	"group_first":    `"{path}" is the value of each group's first record only; to write all values, set each to $rows[] and map its fields`,
+	"report_partial": "a report is sent without its invalid records, and its recipient cannot tell; set on_invalid to fail",
+	"order_differs":  "the targets are written in the order {names}, which differs from the list; set order to listed",
+	"mark_committed": "it is committed before {name} has the record; if it changes what the query reads, a failed delivery loses rows; list it last, or use the query's connection",
+	"mark_early":     "it is written before {name} has the record; if it changes what the query reads, it also marks records that are rejected there, and locks its rows until the run ends; list it last",
+	"query_writes":   "what the statement writes is committed after delivery, so its rows (in SQLite, the database) stay locked until then, and rejected records are marked too unless on_invalid is fail; a procedure must not commit; prefer a SELECT, and mark the rows with the last target",
+	"lookup_writes":  "what the lookup writes is committed before the record is delivered, and stays if the delivery fails; use a SELECT, and write with the last target",
+	"channel_public": "anyone who can reach the node can send data; add a security definition",
+}
+
+const maxProblems = 200
+
+// Valid reports whether all problems are warnings.
+func Valid(problems []model.Problem) bool {
+	return !slices.ContainsFunc(problems, func(p model.Problem) bool { return !p.Warning })
+}
+
+// report collects problems. Comparing errors before and after a part shows whether it is valid.
+type report struct {
+	problems []model.Problem
+	errors   int
+}
+
+// fail adds an error. args are pairs of a name and a value.
+func (r *report) fail(at, code string, args ...string) { r.add(newProblem(at, code, args)) }
+
+func (r *report) warn(at, code string, args ...string) {
+	p := newProblem(at, code, args)
+	p.Warning = true
+	r.add(p)
+}
+
+func (r *report) add(p model.Problem) {
+	count := len(r.problems)
+	if !p.Warning {
+		count = r.errors // warnings must not displace errors
+		r.errors++
+	}
+	if count < maxProblems && !slices.ContainsFunc(r.problems, func(q model.Problem) bool { return q.At == p.At && q.Message == p.Message }) {
+		r.problems = append(r.problems, p)
+	}
+}
+
+func newProblem(at, code string, args []string) model.Problem {
+	p := model.Problem{At: at, Code: code, Args: map[string]string{}}
+	var pairs []string
+	for pair := range slices.Chunk(args, 2) {
+		p.Args[pair[0]] = textlimit.Prefix(pair[1], 400)
+		pairs = append(pairs, "{"+pair[0]+"}", p.Args[pair[0]])
+	}
+	p.Message = strings.NewReplacer(pairs...).Replace(messages[code])
+	return p
+}
+
+func (r *report) check(at string, err error) bool {
+	if err != nil {
+		r.fail(at, "invalid", "reason", err.Error())
+	}
+	return err == nil
+}
+
+func (r *report) require(at, value string) string {
+	if strings.TrimSpace(value) == "" {
+		r.fail(at, "required")
+	}
+	return value
+}
+
+// choice returns value if it is one of the comma-separated choices, and otherwise the empty default.
+func (r *report) choice(at, value, choices string) string {
+	if value != "" && !among(value, choices) {
+		r.fail(at, "choice", "value", value, "choices", choices)
+		return ""
+	}
+	return value
+}
+
+func (r *report) requireChoice(at, value, choices string) string {
+	return r.choice(at, r.require(at, value), choices)
+}
+
+func (r *report) oneOf(at, choices string, set ...bool) bool {
+	first := slices.Index(set, true)
+	ok := first >= 0 && !slices.Contains(set[first+1:], true)
+	if !ok {
+		r.fail(at, "one_of", "choices", choices)
+	}
+	return ok
+}
+
+// onlyWith rejects a setting that would have no effect.
+func (r *report) onlyWith(at string, misplaced bool, with string) {
+	if misplaced {
+		r.fail(at, "inapplicable", "with", with)
+	}
+}
+
+func (r *report) limit(at string, n, limit int) bool {
+	if n > limit {
+		r.fail(at, "limit", "limit", strconv.Itoa(limit))
+	}
+	return n <= limit
+}
+
+func (r *report) upTo(at string, n, limit int) int {
+	if n < 0 || n > limit {
+		r.fail(at, "range", "min", "0", "max", strconv.Itoa(limit))
+		return 0
+	}
+	return n
+}
+
+func among(value, choices string) bool { return slices.Contains(strings.Split(choices, ", "), value) }
+
+func index(at string, i int) string { return at + "." + strconv.Itoa(i) }

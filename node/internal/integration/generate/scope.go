@@ -1,0 +1,257 @@
+package generate
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"signalbox.internal/node/internal/integration/model"
+)
+
+// scope is a position in a generated function.
+type scope struct {
+	*usage
+	variables []variable // outermost first; none in a function that runs once per run
+	depth     int
+	tolerant  bool   // a field that is not declared may be absent
+	mark      string // the decimal mark with which the text that is built here is read as a number
+}
+
+// variable holds the record, or the current element of one of its lists.
+type variable struct {
+	path model.Path
+	name string
+}
+
+// usage is what a generated function reads.
+type usage struct {
+	paths     []model.Path
+	expected  []model.Path // those whose presence is yet to be checked
+	opaque    bool         // it has values that paths does not cover
+	meta, ctx bool
+}
+
+func runScope() scope { return scope{usage: &usage{}} }
+
+func recordScope() scope { return scope{usage: &usage{}, variables: []variable{{name: "record"}}} }
+
+func (s scope) enter(list model.Path) scope {
+	name := "item"
+	if len(s.variables) > 1 {
+		name += strconv.Itoa(len(s.variables))
+	}
+	s.variables = append(slices.Clip(s.variables), variable{list, name})
+	return s
+}
+
+func (s scope) item() string { return s.variables[len(s.variables)-1].name }
+
+// locate returns the innermost variable that contains a path, and the path within it.
+func (s scope) locate(p model.Path) (string, model.Path) {
+	for _, v := range slices.Backward(s.variables) {
+		if hasPrefix(p, v.path) {
+			return v.name, p[len(v.path):]
+		}
+	}
+	return "undefined", nil
+}
+
+// arrow returns the function, without the trailing parameters that it does not use.
+func (s scope) arrow(statements []string, result string) string {
+	names := []string{"record", "meta", "ctx", "item"}
+	switch {
+	case len(s.variables) > 1:
+	case s.ctx:
+		names = names[:3]
+	case s.meta:
+		names = names[:2]
+	default:
+		names = names[:1]
+	}
+	if len(s.variables) == 0 {
+		names = names[1:]
+	}
+	if len(statements) == 0 {
+		return arrow(strings.Join(names, ", "), result)
+	}
+	return "(" + strings.Join(names, ", ") + ") => " + block(append(statements, "return "+result+";")...)
+}
+
+// read returns the single value at a path.
+func (g *generator) read(s scope, at, text string) operand {
+	value, list := g.readAll(g.withParentSegment(s, text), at, text)
+	if list != nil {
+		g.fail(at, "field_repeated", "path", text, "list", list.String())
+	}
+	return value
+}
+
+// readAll returns the value at a path. If the path passes through a list that is not in scope,
+// it returns an array of all values, and that list.
+func (g *generator) readAll(s scope, at, text string) (operand, model.Path) {
+	p := g.fieldPath(at, text)
+	switch {
+	case p == nil:
+		return empty, nil
+	case len(s.variables) == 0 && (p[0].Name != "$meta" || text == "$meta.line"):
+		g.fail(at, "field_per_run", "path", text)
+		return empty, nil
+	case p[0].Name == "$meta":
+		return g.readMeta(s, at, p), nil
+	}
+	o := g.resolve(at, p)
+	g.use(s, p, o)
+	g.demand.values = append(g.demand.values, g.withinRow(p))
+	value, isHL7 := o.operand, g.m.Source.Format == "hl7" && !o.added
+	value.label = strings.Join(namesOf(g.withinRow(p)), ".")
+	if !o.added {
+		value.fields = []fieldText{{path: g.withinRow(p)}}
+	}
+	from, rest := g.locate(s, p)
+	if lists := listsOf(rest); len(lists) > 0 {
+		function := "valuesAt"
+		if g.m.Source.Format == "hl7" {
+			function = "hl7Values"
+		}
+		value.code = g.call(function, from, g.hoistPath(rest))
+		return value, p[:len(p)-len(rest)+len(lists[0])]
+	}
+	switch {
+	case isHL7 && len(rest) > 0:
+		value.label = rest[0].Name
+		value.code = g.call("hl7Field", from, quote(value.label))
+	case len(rest) == 1 && (o.added || g.isTable() && !o.optional):
+		value.code = from + member(rest[0].Name)
+	default:
+		value.code = g.access(from, rest)
+	}
+	return value, nil
+}
+
+func (g *generator) hoistPath(p model.Path) string {
+	return g.hoist("path", p.String(), literal(p)+" as const")
+}
+
+func (g *generator) access(from string, p model.Path) string {
+	if len(p) == 0 {
+		return from
+	}
+	return g.call("at", append([]string{from}, mapped(p, segmentLiteral)...)...)
+}
+
+func (g *generator) readMeta(s scope, at string, p model.Path) operand {
+	s.meta = true
+	value := operand{code: empty.code, label: p.String(), typ: "text", notation: plain}
+	fields := metaFields(g.m.Source)
+	i := slices.IndexFunc(fields, func(f model.SourceField) bool { return f.Path == value.label })
+	isParameter := len(p) == 3 && among(p[1].Name, "params, query") && transportOf(g.m.Source) == "http"
+	switch {
+	case i >= 0 && len(p) == 2:
+		value.code, value.typ = "meta"+member(p[1].Name), fields[i].Type
+	case isParameter:
+		value.code = g.access("meta", p[1:])
+	default:
+		g.fail(at, "field_unavailable", "path", value.label)
+	}
+	return value
+}
+
+// use notes that a function reads a field, and arranges the check of its presence.
+func (g *generator) use(s scope, p model.Path, o origin) {
+	s.paths = appendPath(s.paths, p)
+	switch {
+	case g.m.Source.Format == "hl7" && !o.added && len(p) > 1, g.segmentList(p) != "": // the checks cannot read groups or lists of segments
+		s.opaque = true
+	case o.optional:
+	case g.isTable() && !o.added:
+		if name := p[len(p)-1].Name; !slices.Contains(g.columns, name) {
+			g.columns = append(g.columns, name)
+		}
+	case !s.tolerant || o.typ != "":
+		s.expected = appendPath(s.expected, p)
+	}
+}
+
+// shapeCheck returns the statement, if any, that checks for the fields read since the last one.
+func (g *generator) shapeCheck(s scope, hint string) []string {
+	paths := s.expected
+	if s.expected = nil; len(paths) == 0 {
+		return nil
+	}
+	return []string{g.fieldsCheck(hint+" fields", paths)}
+}
+
+func (g *generator) fieldsCheck(hint string, paths []model.Path) string {
+	check := g.newCheck("expectFields", paths)
+	if g.m.Source.Format == "xml" && g.sampled {
+		check = g.call("expectFields", literal(paths), quote("xml"), literal(g.sampleAttributes()))
+	}
+	return g.hoist("check", hint, check) + "(record);"
+}
+
+// sampleAttributes returns the names of the attributes among the source's fields.
+func (g *generator) sampleAttributes() []string {
+	names := []string{}
+	for _, f := range g.m.Source.Fields {
+		if p, err := model.ParsePath(f.Path); err == nil && len(p) > 0 && strings.HasPrefix(p[len(p)-1].Name, "@") {
+			names = append(names, p[len(p)-1].Name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func (g *generator) newCheck(factory string, paths []model.Path) string {
+	args := []string{literal(paths)}
+	if g.m.Source.Format == "hl7" {
+		args = append(args, quote("hl7"))
+	}
+	return g.call(factory, args...)
+}
+
+// loop describes an array with one element for each element of a list in the record.
+type loop struct {
+	list     model.Path
+	required bool               // the list must not be empty
+	filter   func(scope) string // optional
+}
+
+// repeat returns the array. It has a single element if the list is already in scope.
+func (g *generator) repeat(s scope, l loop, element func(scope) string) string {
+	from, rest := g.locate(s, l.list)
+	lists := listsOf(rest)
+	if len(lists) == 0 {
+		return "[" + element(s) + "]"
+	}
+	list := l.list[:len(l.list)-len(rest)+len(lists[0])]
+	inner := s.enter(list)
+	var code string
+	if name := rest.HL7List(); name != "" && g.m.Source.Format == "hl7" {
+		code = g.call("hl7Segments", from, quote(name))
+	} else {
+		code = g.access(from, rest[:len(lists[0])-1])
+	}
+	if l.required {
+		code = g.call("nonEmpty", code, quote(list.String()))
+	} else {
+		code = g.call("list", code)
+	}
+	parameter := inner.item() + ": " + g.importType("Data")
+	if len(lists) > 1 {
+		return code + ".flatMap(" + arrow(parameter, g.repeat(inner, l, element)) + ")"
+	}
+	if l.filter != nil {
+		code += ".filter(" + arrow(parameter, l.filter(inner)) + ")"
+	}
+	return code + ".map(" + arrow(parameter, element(inner)) + ")"
+}
+
+// deepestList returns the most deeply nested list among paths, which need not be valid.
+func deepestList(paths []string) (deepest model.Path) {
+	for _, text := range paths {
+		if lists := listsOf(new(report).path("", text)); len(lists) > len(listsOf(deepest)) {
+			deepest = lists[len(lists)-1]
+		}
+	}
+	return deepest
+}

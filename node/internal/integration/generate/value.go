@@ -1,0 +1,311 @@
+package generate
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/internal/integration/columns"
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/engine/quickjs/syntax"
+	"signalbox.internal/node/library/dates"
+	"signalbox.internal/odb/textfile"
+)
+
+// notation says how the numbers and dates in a value are written. Zero fits either way.
+type notation int
+
+const (
+	plain notation = 1 << iota
+	fromSource
+	mixed = plain | fromSource
+)
+
+// operand is the code of a value, with what is known about it.
+type operand struct {
+	code     string
+	label    string // names it in a rejection
+	typ      string // empty if it is unknown
+	notation notation
+	read     string // as in [model.Value]
+	constant string
+	computed bool // it is, or contains, a number that the integration writes with a decimal point
+
+	fields []fieldText // the source's fields that it can be
+}
+
+var empty = operand{code: "undefined"}
+
+func isNumber(typ string) bool { return typ == "integer" || typ == "decimal" }
+
+func isDate(typ string) bool { return typ == "date" || typ == "datetime" }
+
+// isParsed reports whether the text of a value must be parsed to get this type.
+func isParsed(typ string) bool { return isNumber(typ) || isDate(typ) || among(typ, "time, boolean") }
+
+func isBlank(v model.Value) bool { return v.From+v.Constant+v.Template+v.Op+v.Expression == "" }
+
+func constant(text string) operand {
+	o := operand{code: quote(text), constant: text}
+	if !columns.ValidConstant("integer", text) && constantType(text) != "" {
+		o.notation = plain
+	}
+	return o
+}
+
+// constantType returns the ordered type that text has, if any.
+func constantType(text string) string {
+	for _, typ := range []string{"decimal", "date", "datetime", "time"} {
+		if text != "" && columns.ValidConstant(typ, text) {
+			return typ
+		}
+	}
+	return ""
+}
+
+func (r *report) checkConstant(at, typ, text string) {
+	if text != "" && !columns.ValidConstant(cmp.Or(typ, "text"), text) {
+		r.fail(at, "constant", "value", text, "type", typ)
+	}
+}
+
+// value returns a value with its default. want is the type to which it will be converted, if known.
+func (g *generator) value(s scope, at string, v model.Value, want string) operand {
+	o := g.withoutDefault(s, at, v, want)
+	if v.Default == "" {
+		return o
+	}
+	result, codes := g.alternatives(at, []operand{o, constant(v.Default)}, want)
+	result.code = g.call("fn.first", codes...)
+	return result
+}
+
+func (g *generator) withoutDefault(s scope, at string, v model.Value, want string) operand {
+	s.depth++
+	s.tolerant = s.tolerant || v.Default != ""
+	if !g.limit(at, s.depth, maxNesting) ||
+		!g.oneOf(at, "from, constant, template, op, expression", v.From != "", v.Constant != "", v.Template != "", v.Op != "", v.Expression != "") {
+		return empty
+	}
+	g.onlyWith(at+".args", len(v.Args) > 0 && v.Op == "", "op")
+	g.onlyWith(at+".if", v.If != nil && v.Op != "if", "op: if")
+	if v.Dictionary != nil {
+		want, s.mark = "text", ""
+	} else if among(v.Read, "point, comma") {
+		s.mark = v.Read
+	} else if isNumber(want) {
+		s.mark = sourceMark
+	}
+	var o operand
+	switch {
+	case v.From != "":
+		o = g.read(s, at, v.From)
+	case v.Template != "":
+		o = g.template(s, at+".template", v.Template, false)
+	case v.Op != "":
+		o = g.operation(s, at, v, want)
+	case v.Expression != "":
+		o = operand{code: g.expression(s, at+".expression", v.Expression), notation: plain}
+	default:
+		o = constant(v.Constant)
+	}
+	if d := v.Dictionary; d != nil {
+		s.ctx, g.external = true, true
+		g.dependOn("ctx.dictionary", d.Name)
+		at += ".dictionary"
+		create := g.call("dictionary", quote(g.require(at+".name", d.Name)), quote(g.require(at+".from", d.From)), quote(g.require(at+".to", d.To)))
+		o = operand{code: g.hoist("translate", d.Name, create) + "(ctx, " + o.code + ")", label: o.label, notation: plain}
+	}
+	if v.Dictionary != nil || !selects(v.Op) {
+		o = g.withRead(at, o, v.Read)
+	}
+	return o
+}
+
+// withRead applies [model.Value.Read]. A decimal comma does not apply to a computed number, whose point would be
+// read as a thousands separator.
+func (g *generator) withRead(at string, o operand, read string) operand {
+	switch {
+	case read != "comma" || !o.computed:
+		o.read = cmp.Or(read, o.read)
+	case o.notation != plain:
+		g.fail(at, "notation_mixed")
+	}
+	return o
+}
+
+// sourceMark is the [scope.mark] of text that has the notation of its parts.
+const sourceMark = "source"
+
+// textPart returns an operand that becomes part of a text. If that is read as a number, the operand gets its decimal
+// mark, because the point of 1.125 would otherwise be read as a thousands separator.
+func (g *generator) textPart(s scope, at string, o operand) operand {
+	if s.mark == "" || o.constant != "" {
+		return o
+	}
+	hasComma := s.mark == "comma" || s.mark == sourceMark && g.m.Source.Decimal == "comma"
+	isPlain := s.mark == "comma" && o.notation == plain && isNumber(o.typ)
+	if among(o.read, "point, comma") {
+		o.code, o.notation, o.computed, isPlain = g.convert(at, o, "decimal"), fromSource, true, true
+	}
+	switch {
+	case hasComma && isPlain:
+		o.code, o.computed = g.call("withComma", o.code, "true"), false
+	case hasComma && (s.mark == "comma" || o.notation&fromSource != 0):
+		o.code = g.call("withComma", o.code)
+	}
+	return o
+}
+
+// alternatives describes a value that is one of several, and returns their code in one notation.
+func (g *generator) alternatives(at string, options []operand, want string) (result operand, codes []string) {
+	for _, o := range options {
+		result.label, result.notation = cmp.Or(result.label, o.label), result.notation|o.notation
+		if o.read != "" {
+			result.notation, o.typ = mixed, readType(o)
+		}
+		if !isParsed(result.typ) || among(o.typ, "decimal, datetime") {
+			result.typ = cmp.Or(o.typ, result.typ)
+		}
+	}
+	typ := cmp.Or(want, widened(result.typ))
+	converts := result.notation == mixed && isParsed(typ)
+	for _, o := range options {
+		if converts {
+			o.code, result.typ, result.notation = g.convert(at, o, typ), typ, plain
+		}
+		if !converts {
+			result.fields = append(result.fields, o.fields...)
+		}
+		result.computed = result.computed || o.computed || converts && isNumber(typ)
+		g.checkConstant(at, want, o.constant)
+		codes = append(codes, o.code)
+	}
+	return result, codes
+}
+
+// readType returns the type of an operand that has its own notation.
+func readType(o operand) string {
+	switch {
+	case among(o.read, "point, comma"):
+		return "decimal"
+	case strings.ContainsAny(o.read, "Hh") || strings.HasPrefix(o.read, "unix"):
+		return "datetime"
+	}
+	return "date"
+}
+
+// widened allows for a fraction in a field whose sample had none.
+func widened(typ string) string {
+	if typ == "integer" {
+		return "decimal"
+	}
+	return typ
+}
+
+// convert returns the code of an operand in the plain notation of a type.
+func (g *generator) convert(at string, o operand, typ string) string {
+	if !isParsed(typ) || o.code == empty.code {
+		return o.code
+	}
+	if o.constant != "" && o.read == "" && isNumber(typ) {
+		g.checkConstant(at, typ, o.constant)
+		return o.code
+	}
+	return g.converter(at, o, model.Field{Type: typ}, columns.Context{}) + "(" + o.code + ")"
+}
+
+// converter declares the function that converts an operand for a field, and returns its name.
+func (g *generator) converter(at string, o operand, f model.Field, c columns.Context) string {
+	before, v := g.errors, model.Value{Read: o.read}
+	if f.Value != nil {
+		v.From, v.Default = strings.TrimPrefix(f.Value.From, rowsPrefix), f.Value.Default
+	}
+	g.checkConstant(at+".default", f.Type, v.Default)
+	g.checkNotation(at+".read", f.Type, o.read)
+	if o.read == "" {
+		g.checkConstant(at, f.Type, o.constant)
+		differs := isNumber(f.Type) && g.m.Source.Decimal == "comma" || isDate(f.Type) && g.m.Source.DateFormat != ""
+		if o.notation == mixed && differs {
+			g.fail(at, "notation_mixed")
+		}
+	}
+	if g.errors > before {
+		return "String"
+	}
+	f.Value, c.Source, c.Plain = &v, g.m.Source, o.notation&fromSource == 0
+	conversion := columns.Convert(f, c)
+	g.noteNotation(o.fields, conversion)
+	var options object
+	for _, option := range conversion.Options {
+		options.set(option.Name, literal(option.Value))
+	}
+	label := cmp.Or(o.label, "value")
+	args := []string{quote(label)}
+	if len(options) > 0 {
+		args = append(args, options.String())
+	}
+	return g.hoist("as", label, g.call(conversion.Factory, args...))
+}
+
+// checkNotation checks a decimal mark or a date pattern.
+func (r *report) checkNotation(at, typ, text string) bool {
+	switch {
+	case text == "" || among(text, "auto, hl7, unix, unix_ms") && isDate(typ):
+	case isNumber(typ):
+		return r.choice(at, text, "point, comma") != ""
+	case isDate(typ):
+		_, err := dates.Format(time.Unix(0, 0).UTC(), text)
+		return r.check(at, err)
+	}
+	return true
+}
+
+// expressionTemplate rejects the record for the errors that its values can cause. A retry would repeat them.
+const expressionTemplate = `(%s): %s => {
+  try {
+    return (
+      %s
+    );
+  } catch (error) {
+    const causedByRecord = [TypeError, RangeError, SyntaxError, URIError].some((type) => error instanceof type);
+    throw causedByRecord ? new Invalid(%s + error) : error;
+  }
+}`
+
+// expression returns a call of the user's code. That is a top-level function, because indenting
+// it would change a template literal with several lines.
+func (g *generator) expression(s scope, at, code string) string {
+	code = strings.TrimSuffix(strings.TrimSpace(textfile.Lines(code)), ";")
+	g.demand.expression = true
+	if !g.limit(at, len(code), maxExpression) {
+		return empty.code
+	}
+	if err := syntax.CheckExpression(code); err != nil {
+		g.fail(at, "expression", "reason", err.Error())
+		return empty.code
+	}
+	s.meta, s.opaque = true, true
+	g.usesRows = g.usesRows || strings.Contains(code, "$rows")
+	parameters, args := "meta: Data", "meta"
+	if len(s.variables) > 0 {
+		parameters, args = "record: Data, item: Data, meta: Data", "record, "+s.item()+", meta"
+	}
+	g.imports["Invalid"] = true
+	return g.hoist("evaluate", "expression", fmt.Sprintf(expressionTemplate, parameters, g.importType("Data"), code, quote(at+": "))) + "(" + args + ")"
+}
+
+// valuePaths lists the fields of which a value needs a single occurrence.
+func valuePaths(v model.Value) []string {
+	paths := append(templatePaths(v.Template), v.From)
+	if v.If != nil {
+		paths = append(paths, conditionPaths(*v.If)...)
+	}
+	if !columns.Functions[v.Op].List {
+		for _, arg := range v.Args {
+			paths = append(paths, valuePaths(arg)...)
+		}
+	}
+	return paths
+}

@@ -1,0 +1,126 @@
+// Package inventory finds the integrations in a configuration, with the definitions that belong
+// to each. It changes nothing.
+package inventory
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"signalbox.internal/node/internal/integration/generate"
+	"signalbox.internal/node/internal/integration/legacy"
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/odb"
+)
+
+// Integration is a deployed package with a model, and every channel and job that calls it.
+type Integration struct {
+	Package
+	Name     string
+	Services []odb.Named[*odb.ServiceSpec]
+	Channels []odb.Named[*odb.ChannelSpec]
+	Jobs     []odb.Named[*odb.JobSpec]
+}
+
+// Package describes one version of an integration's files.
+type Package struct {
+	Model    model.Model
+	Invalid  error // why the model cannot be read
+	Outdated bool  // the mapper generated it
+	Edited   bool  // generated code was changed manually
+}
+
+// Sources reads packages; *deploy.Deployer implements it.
+type Sources interface {
+	Source(ctx context.Context, hash string) (deploy.Source, error)
+}
+
+// Cache reads each deployed package once. Its zero value is ready, and it is safe for concurrent use.
+type Cache struct {
+	byHash sync.Map // of *Package, which is nil without a model
+}
+
+// List returns the integrations by name. With an error, it returns those that it could read.
+func (c *Cache) List(ctx context.Context, snap *odb.Snapshot, sources Sources) (all []*Integration, failure error) {
+	byName, byService, deployed := map[string]*Integration{}, map[string]*Integration{}, map[any]bool{}
+	for _, s := range odb.Each[*odb.ServiceSpec](snap) {
+		if s.S.Engine != "typescript" {
+			continue
+		}
+		deployed[s.S.Hash] = true
+		p, err := c.read(ctx, s.S.Hash, sources)
+		if err != nil {
+			failure = fmt.Errorf("read package %s: %w", s.S.Package, err)
+		}
+		if p == nil {
+			continue
+		}
+		if byName[s.S.Package] == nil {
+			byName[s.S.Package] = &Integration{Package: *p, Name: s.S.Package}
+		}
+		in := byName[s.S.Package]
+		in.Services, byService[s.Name] = append(in.Services, s), in
+	}
+	for hash := range c.byHash.Range {
+		if !deployed[hash] {
+			c.byHash.Delete(hash)
+		}
+	}
+	addTriggers(snap, byService)
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		all = append(all, byName[name])
+	}
+	return all, failure
+}
+
+func addTriggers(snap *odb.Snapshot, byService map[string]*Integration) {
+	for _, d := range odb.Each[*odb.ChannelSpec](snap) {
+		if in := byService[d.S.Service]; in != nil {
+			in.Channels = append(in.Channels, d)
+		}
+	}
+	for _, d := range odb.Each[*odb.JobSpec](snap) {
+		if in := byService[d.S.Service]; in != nil {
+			in.Jobs = append(in.Jobs, d)
+		}
+	}
+}
+
+func (c *Cache) read(ctx context.Context, hash string, sources Sources) (*Package, error) {
+	cached, _ := c.byHash.Load(hash)
+	if p, ok := cached.(*Package); ok {
+		return p, nil
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	source, err := sources.Source(ctx, hash)
+	if err != nil {
+		return nil, err
+	}
+	p := packageOf(source.Files)
+	c.byHash.Store(hash, p)
+	return p, nil
+}
+
+func packageOf(files map[string][]byte) *Package {
+	var p Package
+	switch {
+	case files[model.File] != nil:
+		texts := map[string]string{}
+		for name, content := range files {
+			texts[name] = string(content)
+		}
+		p.Model, p.Invalid = generate.Parse(files[model.File])
+		p.Edited = len(generate.Edited(texts)) > 0
+	case files[legacy.File] != nil:
+		p.Model, p.Invalid = legacy.Convert(files[legacy.File], nil)
+		p.Outdated, p.Edited = true, legacy.Edited(files)
+	default:
+		return nil
+	}
+	return &p
+}

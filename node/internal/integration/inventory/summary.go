@@ -1,0 +1,121 @@
+package inventory
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/odb"
+)
+
+// Status is the run-time state of channels and jobs.
+type Status struct {
+	Controls  map[string]odb.ChannelControl // by ID
+	Consumers map[string]api.ChannelStatus  // by name
+	Jobs      map[string]api.Job            // by name
+	Problems  []odb.Problem
+}
+
+// states are in order of precedence. An integration is paused only if nothing calls it.
+var states = []string{wire.StateDisabled, wire.StatePaused, wire.StateActive, wire.StateBlocked}
+
+func raise(s *wire.Summary, state, reason string) {
+	if slices.Index(states, state) > slices.Index(states, s.State) {
+		s.State, s.Reason = state, reason
+	}
+}
+
+// Summary describes the integration, without its runs.
+func (in *Integration) Summary(status Status) wire.Summary {
+	s := wire.Summary{
+		Name: in.Name, Service: in.Services[0].Name, State: wire.StateDisabled, Outdated: in.Outdated, Edited: in.Edited,
+		Sources: []wire.Endpoint{}, Targets: []wire.Endpoint{}, Runnable: len(in.Jobs)+len(in.Polled()) > 0,
+	}
+	if in.Invalid != nil {
+		s.ModelError = in.Invalid.Error()
+	}
+	for _, t := range in.Model.Targets {
+		s.Targets = append(s.Targets, targetOf(t))
+	}
+	for _, d := range in.Channels {
+		addChannel(&s, d, status.Controls[d.ID], status.Consumers[d.Name])
+	}
+	for _, d := range in.Jobs {
+		in.addJob(&s, d, status.Jobs[d.Name])
+	}
+	if s.State != wire.StateActive {
+		return s
+	}
+	for _, p := range status.Problems {
+		key := p.Kind + "/" + p.Name
+		if key == in.Services[0].Key() || slices.ContainsFunc(s.Sources, func(e wire.Endpoint) bool { return e.Definition == key }) {
+			raise(&s, wire.StateBlocked, p.Reason)
+		}
+	}
+	if !in.Services[0].S.Enabled {
+		raise(&s, wire.StateBlocked, "service "+s.Service+" is disabled")
+	}
+	return s
+}
+
+func addChannel(s *wire.Summary, d odb.Named[*odb.ChannelSpec], control odb.ChannelControl, live api.ChannelStatus) {
+	details := map[string]string{odb.TransportHTTP: d.S.Method + " " + d.S.Path, "file": d.S.File.Pattern, odb.TransportTopic: d.S.Topic.Name}
+	s.Sources = append(s.Sources, wire.Endpoint{Type: d.S.Transport, Connection: d.S.Connection, Detail: details[d.S.Transport], Definition: d.Key()})
+	starting := live.Reason == "connecting"
+	switch {
+	case control.Paused:
+		s.Paused, s.PausedBy, s.PausedSince = true, control.By, control.Since
+		raise(s, wire.StatePaused, "")
+	case !d.S.Enabled:
+	case live.State == api.ChannelDown && !starting || live.State == api.ChannelPaused:
+		raise(s, wire.StateBlocked, live.Reason)
+	default:
+		raise(s, wire.StateActive, "")
+	}
+}
+
+func (in *Integration) addJob(s *wire.Summary, d odb.Named[*odb.JobSpec], job api.Job) {
+	source := wire.Endpoint{Type: "schedule", Detail: job.When, Definition: d.Key()}
+	if q := in.Model.Source.Query; q != nil {
+		source.Connection = q.Connection
+	} else if r := in.Model.Source.Request; r != nil {
+		source.Connection = r.Connection
+	}
+	s.Sources = append(s.Sources, source)
+	if s.Next.IsZero() || !job.Next.IsZero() && job.Next.Before(s.Next) {
+		s.Next = job.Next
+	}
+	switch {
+	case job.Pause != nil && !job.Pause.All:
+		s.Paused, s.PausedBy, s.PausedSince = true, job.Pause.By, job.Pause.Since
+		raise(s, wire.StatePaused, job.Pause.Why)
+	case !d.S.Enabled:
+	case job.State == "paused":
+		raise(s, wire.StateBlocked, "all jobs or the cluster are paused")
+	default:
+		raise(s, wire.StateActive, "")
+	}
+}
+
+func targetOf(t model.Target) wire.Endpoint {
+	e := wire.Endpoint{Connection: t.Connection}
+	switch {
+	case t.SQL != nil:
+		e.Type, e.Detail = "sql", t.SQL.Table
+	case t.HTTP != nil:
+		e.Type, e.Detail = "http", t.HTTP.Method+" "+cmp.Or(t.HTTP.Path, "/")
+	case t.SOAP != nil:
+		e.Type, e.Detail = "soap", t.SOAP.Operation
+	case t.File != nil:
+		e.Type, e.Detail = "file", t.File.Name
+	case t.Mail != nil:
+		e.Type = "mail"
+	case t.Publish != nil:
+		e.Type, e.Detail = t.Publish.Broker, t.Publish.Topic
+	}
+	e.Detail, _, _ = strings.Cut(e.Detail, "?") // viewers may not read code, and a query can hold a key
+	return e
+}

@@ -1,0 +1,279 @@
+package ledger
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/backoff"
+)
+
+const (
+	activityCursor = "integration/activity"
+	maxRuns        = 50
+	heartbeatEvery = 10 * time.Second   // how often a run without progress is reported
+	silentFor      = 3 * heartbeatEvery // after that, its node has stopped
+)
+
+// sum returns a + factor × b.
+func sum(a, b wire.Counts, factor int64) wire.Counts {
+	return wire.Counts{Read: a.Read + factor*b.Read, Written: a.Written + factor*b.Written, Skipped: a.Skipped + factor*b.Skipped, Rejected: a.Rejected + factor*b.Rejected}
+}
+
+// balanced counts a resent record as read once more if it no longer counts as rejected.
+func balanced(c wire.Counts) wire.Counts {
+	excess := min(c.Rejected, 0)
+	return sum(c, wire.Counts{Read: excess, Rejected: excess}, -1)
+}
+
+// activity is the stored summary of an integration's runs.
+type activity struct {
+	Name    string      `json:"name"`
+	Total   wire.Counts `json:"total"`
+	Runs    []listedRun `json:"runs"` // the most recently updated first
+	Changed *change     `json:"changed,omitempty"`
+
+	Unlisted time.Time `json:"unlisted,omitzero"` // the last update of a run that Runs no longer has
+	Deleted  deletion  `json:"deleted,omitzero"`  // of an earlier integration with this name
+}
+
+type listedRun struct {
+	wire.Run
+	Resent wire.Counts `json:"resent,omitzero"` // the effect of its resent records
+}
+
+func (r listedRun) counts() wire.Counts { return balanced(sum(r.Counts, r.Resent, 1)) }
+
+// update is a new state of a run or, if it has no state, the resend of one of its records.
+type update struct {
+	listedRun
+	counted wire.Counts // what earlier updates have reported
+	version string      // of the service
+}
+
+// updates is what this node has yet to add to an activity.
+type updates struct {
+	list      []update
+	dropped   wire.Counts // the effect of those that no longer fit into list
+	droppedAt time.Time   // the latest of them
+	changed   *change
+	sample    *sample
+}
+
+func (p *updates) add(u update) {
+	if i := slices.IndexFunc(p.list, func(o update) bool { return o.ID == u.ID }); i >= 0 {
+		earlier := p.list[i]
+		if u.State == "" {
+			u.Run, u.version = earlier.Run, earlier.version
+		}
+		if u.Resent = sum(u.Resent, earlier.Resent, 1); earlier.State != "" {
+			u.counted = earlier.counted
+		}
+		p.list = slices.Delete(p.list, i, i+1)
+	}
+	if p.list = append(p.list, u); len(p.list) > 2*maxRuns {
+		oldest := p.list[0]
+		p.droppedAt = instant.Latest(p.droppedAt, oldest.Updated)
+		p.dropped, p.list = sum(sum(p.dropped, oldest.Resent, 1), sum(oldest.Counts, oldest.counted, -1), 1), p.list[1:]
+	}
+}
+
+func (s *activity) applyAll(p *updates) {
+	if !p.droppedAt.IsZero() { // the entries of dropped updates are outdated
+		s.trim(0)
+		s.Unlisted = instant.Latest(s.Unlisted, p.droppedAt)
+	}
+	if s.Total = sum(s.Total, p.dropped, 1); p.changed != nil {
+		s.Changed = p.changed
+	}
+	for _, u := range p.list {
+		s.apply(u)
+	}
+}
+
+// apply adds an update. While a run is listed, the total follows its entry, so a lost update is corrected by
+// the next one.
+func (s *activity) apply(u update) {
+	var before listedRun
+	i := slices.IndexFunc(s.Runs, func(r listedRun) bool { return r.ID == u.ID })
+	switch {
+	case i >= 0:
+		before, s.Runs = s.Runs[i], slices.Delete(slices.Clone(s.Runs), i, i+1)
+	case u.State == "":
+		s.Total = sum(s.Total, u.Resent, 1)
+		return
+	case !u.Started.After(s.Unlisted): // it may have been listed
+		before.Counts = u.counted
+	}
+	after := listedRun{Run: u.Run, Resent: sum(before.Resent, u.Resent, 1)}
+	if u.State == "" || u.Updated.Before(before.Updated) && u.Node != before.Node {
+		after.Run = before.Run
+	}
+	s.Total = sum(s.Total, sum(after.counts(), before.counts(), -1), 1)
+	s.Runs = append(s.Runs, after)
+	slices.SortStableFunc(s.Runs, func(a, b listedRun) int { return b.Updated.Compare(a.Updated) })
+	s.trim(maxRuns)
+	if s.Changed.isResolvedBy(u) {
+		s.Changed = nil
+	}
+}
+
+func (s *activity) trim(n int) {
+	if len(s.Runs) > n {
+		s.Runs, s.Unlisted = s.Runs[:n], instant.Latest(s.Unlisted, s.Runs[n].Updated)
+	}
+}
+
+// updatesOf returns an integration's pending updates. The caller holds l.mu.
+func (l *Ledger) updatesOf(g generation) *updates {
+	if l.pending[g] == nil {
+		l.pending[g] = &updates{}
+	}
+	return l.pending[g]
+}
+
+// publish queues the state of an attempt. The resend of a record is not listed as a run.
+func (l *Ledger) publish(a *attempt, state, failure string) {
+	if a.claim != nil {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	counted := a.published.Counts
+	a.published = wire.Run{
+		ID: a.ID, State: state, CID: a.origin.CID, Node: l.cfg.Node, File: a.file, Started: a.Started.UTC(), Updated: l.cfg.Now().UTC(),
+		Counts: a.Counts, Error: failure, Invalid: a.invalid, Missing: a.missing,
+	}
+	l.updatesOf(a.generation).add(update{listedRun: listedRun{Run: a.published}, counted: counted, version: a.origin.Version})
+	if a.Bulk && state != wire.RunRunning {
+		l.flushSoon()
+	}
+}
+
+// countResent moves a record whose resend has succeeded from rejected to written or skipped.
+func (l *Ledger) countResent(a *attempt) {
+	if a.claim == nil {
+		return
+	}
+	record := a.claim.Record
+	resolved := max(record.Count-a.Counts.Rejected, 0)
+	written := min(a.Counts.Written, resolved)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.updatesOf(generation{record.Integration, a.revision}).add(update{listedRun: listedRun{
+		Run: wire.Run{ID: record.Run}, Resent: wire.Counts{Written: written, Skipped: resolved - written, Rejected: -resolved},
+	}})
+	l.flushSoon()
+}
+
+func (l *Ledger) flushSoon() {
+	select {
+	case l.wake <- struct{}{}:
+	default:
+	}
+}
+
+// heartbeat reports the runs that are waiting, and returns the generations that have updates, oldest first.
+func (l *Ledger) heartbeat() []generation {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	now := l.cfg.Now().UTC()
+	for _, a := range l.running {
+		if r := &a.published; r.State == wire.RunRunning && now.Sub(r.Updated) > heartbeatEvery {
+			r.Updated = now
+			l.updatesOf(a.generation).add(update{listedRun: listedRun{Run: *r}, counted: r.Counts})
+		}
+	}
+	return slices.SortedFunc(maps.Keys(l.pending), func(a, b generation) int { return cmp.Compare(a.revision, b.revision) })
+}
+
+// flush stores this node's updates.
+func (l *Ledger) flush(ctx context.Context) error {
+	select {
+	case l.flushing <- struct{}{}:
+		defer func() { <-l.flushing }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	generations := l.heartbeat()
+	if len(generations) == 0 || l.cfg.ODBDown() {
+		return nil
+	}
+	return l.withActivityLock(ctx, func(lock odb.Lease) (failure error) {
+		failed := map[string]bool{} // their later updates must wait
+		for _, g := range generations {
+			if failed[g.integration] {
+				continue
+			}
+			l.mu.Lock()
+			taken := l.pending[g]
+			delete(l.pending, g)
+			l.mu.Unlock()
+			if taken == nil {
+				continue
+			}
+			if err := l.merge(ctx, lock, g, taken); err != nil {
+				l.restore(g, taken)
+				failure, failed[g.integration] = err, true
+			}
+		}
+		return failure
+	})
+}
+
+// restore puts updates that could not be stored before those that have arrived since.
+func (l *Ledger) restore(g generation, taken *updates) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	newer := l.updatesOf(g)
+	for _, u := range newer.list {
+		taken.add(u)
+	}
+	taken.droppedAt = instant.Latest(taken.droppedAt, newer.droppedAt)
+	if taken.dropped = sum(taken.dropped, newer.dropped, 1); newer.changed != nil {
+		taken.changed, taken.sample = newer.changed, newer.sample
+	}
+	l.pending[g] = taken
+}
+
+func (l *Ledger) merge(ctx context.Context, lock odb.Lease, g generation, p *updates) error {
+	s, id := activity{Name: g.integration}, digest(g.integration)
+	if _, err := l.read(ctx, activityCursor, id, &s); err != nil {
+		return err
+	}
+	if s.Deleted.covers(g, l.cfg.Now()) {
+		return l.forgetLate(ctx, g, p, s.Runs)
+	}
+	before := s.Changed
+	s.applyAll(p)
+	if s.Changed != before {
+		entry := odb.CursorEntry{Key: entryKey(id)}
+		if s.Changed != nil && p.sample != nil {
+			entry = entryOf(id, p.sample)
+		}
+		if err := l.cfg.Cursors.WriteCursor(ctx, sampleCursor, lock, []odb.CursorEntry{entry}); err != nil {
+			return err
+		}
+	}
+	return l.cfg.Cursors.WriteCursor(ctx, activityCursor, lock, []odb.CursorEntry{entryOf(id, s)})
+}
+
+func (l *Ledger) withActivityLock(ctx context.Context, f func(odb.Lease) error) error {
+	const ttl, retryEvery = 5 * time.Second, 50 * time.Millisecond
+	for {
+		lock, err := l.cfg.Leases.TakeLease(ctx, odb.LockPrefix+activityCursor, odb.NewID(), ttl)
+		if err == nil {
+			err = f(lock)
+			_ = l.cfg.Leases.ReleaseLease(ctx, lock) // otherwise it expires
+			return err
+		}
+		if odb.KindOf(err) != odb.Conflict || !backoff.Sleep(ctx, retryEvery) {
+			return err
+		}
+	}
+}

@@ -1,0 +1,259 @@
+package ledger
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"net/http"
+	"time"
+
+	"signalbox.internal/node/internal/integration/tablecheck"
+	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/internal/platform/confidential"
+	"signalbox.internal/node/internal/platform/resumable"
+	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+)
+
+const runIDLength = 16
+
+// attempt is one call of an integration's service. The lock of its progress guards it.
+type attempt struct {
+	*progress
+	call      *service.Call
+	control   *resumable.Run
+	origin    messagelog.Origin
+	channelID string
+	file      string
+	formerKey string            // see [Ledger.findFormerHeader]
+	direct    bool              // no source or scheduler will repeat the call
+	claim     *deadletter.Claim // of the rejected record that is its input, if any
+
+	earlier map[string][]uint64 // the sorted marks of earlier attempts, by scope
+	met     map[uint64]bool     // the rejections that its input contains
+	missing []string
+	invalid []string // see [wire.Run.Invalid]
+	passed  int      // see [attempt.pass]
+	indexed bool     // it has reported business keys
+	ended   bool
+
+	redactedKeys []string
+
+	published wire.Run // guarded by Ledger.mu
+}
+
+type begun struct {
+	Run     string    `json:"run"`
+	Time    time.Time `json:"time"`
+	Resumed bool      `json:"resumed"`
+	Resend  *resend   `json:"resend,omitempty"`
+
+	Targets      json.RawMessage `json:"targets,omitempty"`
+	Confidential bool            `json:"confidential,omitempty"`
+}
+
+// Operations returns the operations that the TypeScript module @signalbox/sdk/integration calls.
+func (l *Ledger) Operations() map[string]service.Operation {
+	return map[string]service.Operation{
+		"integration.begin": l.begin, "integration.marked": l.marked, "integration.commit": l.commit, "integration.checkTable": tablecheck.Operation(),
+	}
+}
+
+func invalidArgs(format string, args ...any) error {
+	return service.Errorf(http.StatusInternalServerError, service.CodeArguments, format, args...)
+}
+
+// unavailable returns an error with which a message waits without using an attempt.
+func unavailable(err error) error {
+	return service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "cannot read or store the integration's progress and rejected records: %v", err)
+}
+
+func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
+	var in struct {
+		Name     string            `json:"name"`
+		KeyPaths map[string]string `json:"keyPaths"`
+	}
+	if err := service.DecodeArgs("integration.begin", args, &in); err != nil {
+		return nil, err
+	}
+	if _, err := l.attemptOf(c); err == nil || in.Name == "" {
+		return nil, invalidArgs("integration.begin: a call can run one integration, which needs a name")
+	}
+	a := l.newAttempt(ctx, c, in.Name)
+	if !a.direct {
+		if err := l.awaitTurn(ctx, c, a.key); err != nil {
+			return nil, err
+		}
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if err := l.resume(ctx, a); err != nil {
+		return nil, unavailable(err)
+	}
+	a.CID = a.origin.CID
+	out := begun{Run: a.ID, Time: a.Time.UTC().Truncate(time.Millisecond), Resumed: a.hasMarks(), Targets: a.Targets}
+	if a.claim != nil {
+		var err error
+		if out.Resend, err = resendOf(ctx, a.claim); err != nil {
+			return nil, unavailable(err)
+		}
+	}
+	if a.file != "" && !a.stored {
+		_ = l.save(ctx, a.progress) // retains the run's time across a crash; the next commit reports an error
+	}
+	if out.Confidential = l.cfg.Messages().HidesContent(a.origin.Channel); out.Confidential {
+		confidential.Mark(c)
+		a.redactedKeys = l.redactedKeys(a.origin.Channel, in.KeyPaths)
+	}
+	a.control.NoteBegin()
+	a.origin.Run, a.published.Counts = a.ID, a.Counts
+	l.publish(a, wire.RunRunning, "")
+	l.mu.Lock()
+	l.running[c] = a
+	l.mu.Unlock()
+	c.AtEnd(outcomes.Protect(ctx, c))
+	c.AtEnd(func() { l.release(a, ctx.Err()) })
+	return out, nil
+}
+
+// newAttempt identifies the message or job run of a call, and describes its first attempt.
+func (l *Ledger) newAttempt(ctx context.Context, c *service.Call, name string) *attempt {
+	now, root := l.cfg.Now(), c.Root()
+	a := &attempt{
+		progress: &progress{generation: generation{name, l.revisionOf(c.Service)}, header: header{Service: c.Service, CID: c.CID, Time: now, Started: now}, newMarks: marks{}},
+		call:     c, control: cmp.Or(resumable.Of(ctx, c), &resumable.Run{}), claim: messagelog.ResentRecord(ctx, c), met: map[uint64]bool{},
+		origin: messagelog.Origin{CID: c.CID, Transport: root.Channel, Service: c.Service, Version: c.Version()},
+	}
+	input := c.Input
+	if e := root.Exchange; e != nil {
+		if a.origin.Channel = e.Channel; e.Correction != nil && !c.Nested() {
+			input = e.Correction.Original
+		}
+	}
+	if m := root.Message; m != nil {
+		a.origin.Channel, a.origin.Source = m.Source, m.ID
+	}
+	if d, ok := l.cfg.Snapshot().Get("channel", a.origin.Channel); ok {
+		a.channelID = d.ID
+	}
+	switch m := c.Message; {
+	case a.claim != nil:
+		a.key, a.Time, a.Bulk, a.origin.Source = digest(name, a.claim.Key), m.Time, true, a.claim.Source
+	case c.Job != nil && !c.Nested():
+		a.key, a.Time, a.Bulk, a.origin.Source = digest(name, c.Job.Run), c.Job.Planned, true, c.Job.Name
+	case m != nil && m.Batch == nil && !c.Nested():
+		file, _ := m.Meta["file"].(map[string]any)
+		a.file, _ = file["name"].(string)
+		a.key, a.Time, a.Bulk = digest(name, a.channelID, m.ID), m.Time, a.file != ""
+	default:
+		a.direct = true
+		l.setDirectKey(a, input)
+	}
+	if a.File = a.file; a.file != "" {
+		a.FileChannel, a.FileMessage = a.channelID, c.Message.ID
+	}
+	if a.ID = a.key[:runIDLength]; a.direct || a.control.Repeat {
+		a.ID = newRunID()
+	}
+	return a
+}
+
+// hasStableID reports whether a redelivery of the attempt's message would have the same key.
+func (a *attempt) hasStableID() bool {
+	return !a.direct && a.origin.Transport != "mqtt" && a.origin.Transport != "websocket"
+}
+
+func newRunID() string { return digest(odb.NewID())[:runIDLength] }
+
+// resume continues the run of earlier attempts, if there is one.
+func (l *Ledger) resume(ctx context.Context, a *attempt) (err error) {
+	l.mu.Lock()
+	unsaved := l.unsaved[a.key]
+	l.mu.Unlock()
+	if l.cfg.ODBDown() {
+		err = errODBDown
+	} else if unsaved != nil {
+		err = l.saveEnded(ctx, unsaved)
+	}
+	var h header
+	if err == nil {
+		h, err = l.findHeader(ctx, a)
+	}
+	if err == nil && !a.stored && a.formerKey != "" {
+		h, err = l.findFormerHeader(ctx, a)
+	}
+	switch {
+	case err != nil && a.mayHaveProgress(unsaved):
+		return err
+	case err != nil:
+		a.unread = true
+	case !a.stored:
+	case h.Done && a.isNewSubmission():
+		a.ID, a.Allocated, a.Updated = newRunID(), h.Allocated, h.Updated
+		return l.save(ctx, a.progress) // after a crash, the completed run must not be resumed
+	default:
+		a.header = h
+		a.earlier, err = l.loadMarks(ctx, a.progress)
+		return err
+	}
+	return nil
+}
+
+// mayHaveProgress reports whether there is a sign of an earlier attempt that has delivered something.
+func (a *attempt) mayHaveProgress(unsaved *progress) bool {
+	if unsaved != nil {
+		unsaved.mu.Lock()
+		defer unsaved.mu.Unlock()
+		return unsaved.hasUnsavedWork() || unsaved.hasMarks()
+	}
+	return a.control.Redelivered || a.control.HasProgress() || a.call.RepeatID != "" || a.call.Job != nil
+}
+
+// isNewSubmission reports whether a completed message was submitted again, rather than redelivered because its
+// acknowledgement was lost. Only folders and outbox tables can tell the two apart.
+func (a *attempt) isNewSubmission() bool {
+	switch {
+	case a.call.RepeatID != "":
+		return a.control.Repeat
+	case a.direct:
+		return true
+	case a.call.Message == nil, a.control.Redelivered, a.control.Resumes():
+		return false
+	}
+	row, isRow := a.call.Message.Meta["sql"].(map[string]any)
+	return a.file != "" || isRow && row["position"] == nil
+}
+
+func (l *Ledger) attemptOf(c *service.Call) (*attempt, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if a := l.running[c]; a != nil {
+		return a, nil
+	}
+	return nil, invalidArgs("integration.begin must be called first")
+}
+
+// release ends an attempt when its call returns. cause is the error of the call's context.
+func (l *Ledger) release(a *attempt, cause error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	switch {
+	case a.ended:
+	case a.control.Stopped(), service.AsError(cause).Fault().Code == service.CodeCanceled:
+		l.publish(a, wire.RunInterrupted, "")
+	default:
+		l.publish(a, wire.RunFailed, "the call ended before the run; signalbox trace "+a.origin.CID+" shows why")
+	}
+	a.dirty = a.dirty || !a.ended
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.running, a.call)
+	if a.dirty && (len(l.unsaved) < maxUnsaved || !a.Done && a.hasUnsavedWork()) {
+		l.unsaved[a.key] = a.progress
+	} else {
+		delete(l.unsaved, a.key)
+	}
+}

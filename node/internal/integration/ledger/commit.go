@@ -1,0 +1,245 @@
+package ledger
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb/textlimit"
+)
+
+// The types of the arguments are documented in the SDK's ledger.ts.
+type (
+	markList struct {
+		Scope string   `json:"scope"`
+		IDs   []string `json:"ids"`
+	}
+	commitArgs struct {
+		Marks    []markList   `json:"marks"`
+		Rejected []rejection  `json:"rejected"`
+		Retained []string     `json:"retained"`
+		Counts   *wire.Counts `json:"counts"`
+		Keys     outcomeKeys  `json:"keys"`
+		End      *ending      `json:"end"`
+
+		Targets json.RawMessage `json:"targets"`
+	}
+	ending struct {
+		Error   *string     `json:"error"`
+		Missing []string    `json:"missing"`
+		Records []rejection `json:"records"`
+		Once    bool        `json:"once"`
+		Final   bool        `json:"final"`
+	}
+)
+
+func (m markList) decode() ([]byte, error) {
+	ids := make([]byte, 0, len(m.IDs)*markSize)
+	for i, id := range m.IDs {
+		var err error
+		if ids, err = base64.RawURLEncoding.AppendDecode(ids, []byte(id)); err != nil || len(ids) != (i+1)*markSize {
+			return nil, invalidArgs("the mark %.40q is not %d bytes in unpadded base64url", id, markSize)
+		}
+	}
+	return ids, nil
+}
+
+func (a *attempt) wasMarked(scope string, id []byte) bool {
+	_, found := slices.BinarySearch(a.earlier[scope], binary.BigEndian.Uint64(id))
+	return found
+}
+
+func (l *Ledger) marked(_ context.Context, c *service.Call, args json.RawMessage) (any, error) {
+	var in markList
+	if err := service.DecodeArgs("integration.marked", args, &in); err != nil {
+		return nil, err
+	}
+	a, err := l.attemptOf(c)
+	if err != nil {
+		return nil, err
+	}
+	ids, err := in.decode()
+	found := []int{}
+	for i := range len(ids) / markSize {
+		if a.wasMarked(in.Scope, ids[i*markSize:]) {
+			found = append(found, i)
+		}
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.pass(in.Scope, len(found))
+	return found, err
+}
+
+func (l *Ledger) commit(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
+	var in commitArgs
+	if err := service.DecodeArgs("integration.commit", args, &in); err != nil {
+		return nil, err
+	}
+	a, err := l.attemptOf(c)
+	if err != nil {
+		return nil, err
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.ended {
+		return nil, nil
+	}
+	ctx = context.WithoutCancel(ctx) // the targets already have what it describes
+	l.removeRedactedKeys(a, in)
+	if err := l.reject(ctx, a, in); err != nil {
+		return nil, err
+	}
+	if err := a.addMarks(in.Marks); err != nil {
+		return nil, err
+	}
+	if in.Targets != nil {
+		// A delivery can change them without a new mark.
+		a.Targets, a.dirty = in.Targets, a.dirty || len(in.Marks) > 0
+	}
+	l.count(a, in)
+	l.indexKeys(a, in)
+	if in.End != nil {
+		return nil, l.end(ctx, a, in.End)
+	}
+	return nil, l.checkpoint(ctx, a, len(in.Rejected) > 0)
+}
+
+// intentScope starts the scopes of the marks that precede the write of a file. They are not progress: an
+// encrypted file has a new one in each attempt, which would then be repeated forever.
+const intentScope = "$files"
+
+// pass counts marks that an attempt has recognized or added. New marks alone are not progress, because a source
+// can return other values in each attempt.
+func (a *attempt) pass(scope string, n int) {
+	if !strings.HasPrefix(scope, intentScope) {
+		a.passed += n
+	}
+}
+
+func (a *attempt) addMarks(lists []markList) error {
+	for _, list := range lists {
+		ids, err := list.decode()
+		if err != nil {
+			return err
+		}
+		for id := range slices.Chunk(ids, markSize) {
+			if !a.wasMarked(list.Scope, id) {
+				a.newMarks[list.Scope] = append(a.newMarks[list.Scope], id...)
+				a.pass(list.Scope, 1)
+			}
+		}
+	}
+	if a.hasUnsavedWork() {
+		a.dirty = true
+	}
+	if a.hasUnsavedWork() && a.passed > a.Reached {
+		a.Reached = a.passed
+		a.control.NoteProgress()
+	}
+	return nil
+}
+
+// count adopts the attempt's counts once it has caught up with earlier attempts, or has succeeded.
+func (l *Ledger) count(a *attempt, in commitArgs) {
+	if in.Counts == nil {
+		return
+	}
+	next, succeeded := *in.Counts, in.End != nil && in.End.Error == nil
+	next.Read = next.Written + next.Skipped + next.Rejected // omits records that have no outcome yet
+	if next.Read < a.Counts.Read && !succeeded {
+		return
+	}
+	added := sum(next, a.Counts, -1)
+	if a.Counts = next; a.claim == nil {
+		l.WithLabelValues(a.integration, "written").Add(float64(max(added.Written, 0)))
+		l.WithLabelValues(a.integration, "skipped").Add(float64(max(added.Skipped, 0)))
+		l.WithLabelValues(a.integration, "rejected").Add(float64(max(added.Rejected, 0)))
+	}
+}
+
+// checkpoint stores the progress, and returns an error if the run must not continue.
+func (l *Ledger) checkpoint(ctx context.Context, a *attempt, hasRejected bool) error {
+	l.publish(a, wire.RunRunning, "")
+	if a.dirty {
+		if err := l.save(ctx, a.progress); err != nil {
+			return unavailable(err)
+		}
+	}
+	if hasRejected && a.Rejected > MaxRejected {
+		return errTooManyRejected()
+	}
+	if a.control.Gone() {
+		return service.Errorf(http.StatusServiceUnavailable, service.CodeCanceled, "the run has stopped, because its service was deleted or renamed")
+	}
+	if a.control.NoteCheckpoint() {
+		return service.Errorf(http.StatusServiceUnavailable, service.CodeCanceled, "the channel or node has stopped; the run will continue from this checkpoint")
+	}
+	return nil
+}
+
+func (l *Ledger) end(ctx context.Context, a *attempt, e *ending) error {
+	if e.Error != nil {
+		l.fail(ctx, a, e)
+		return nil
+	}
+	if len(a.newLetters) > 0 {
+		if err := l.save(ctx, a.progress); err != nil {
+			return unavailable(err)
+		}
+	}
+	if !a.Done {
+		l.annotateAbsent(ctx, a)
+		l.countResent(a)
+	}
+	// Marks now matter only if the acknowledgement is lost. A run without stored marks has made at most one
+	// delivery, which needs no write if repeating it is harmless or cannot be recognized.
+	a.Done, a.ended = true, true
+	if a.dirty = a.stored || a.Bulk || e.Once && a.hasStableID(); a.dirty {
+		_ = l.save(ctx, a.progress) // retried in the background
+	}
+	l.publish(a, wire.RunDone, "")
+	return nil
+}
+
+func (l *Ledger) fail(ctx context.Context, a *attempt, e *ending) {
+	isInvalid := len(e.Missing)+len(e.Records) > 0
+	a.ended, a.dirty = true, a.dirty || a.stored || !a.direct || !isInvalid
+	if a.hasUnsavedWork() || a.Bulk {
+		_ = l.save(ctx, a.progress) // retried in the background, and before the next attempt
+	}
+	if a.control.Stopped() {
+		l.publish(a, wire.RunInterrupted, "")
+		return
+	}
+	if e.Final {
+		a.control.NoteFinal()
+	}
+	if len(e.Missing) > 0 && a.claim == nil {
+		l.noteChange(a, e.Missing, a.ID, l.sampleOf(a, e.Records))
+	}
+	a.invalid = l.citeInvalid(a, e.Records)
+	l.publish(a, wire.RunFailed, l.visibleError(e))
+}
+
+func (l *Ledger) visibleError(e *ending) string {
+	return textlimit.Bytes(l.cfg.Messages().MaskSecrets(*e.Error), maxReason)
+}
+
+// citeInvalid returns [wire.Run.Invalid]. The run's error already describes a single record.
+func (l *Ledger) citeInvalid(a *attempt, records []rejection) (cited []string) {
+	const maxCited, maxBytes = 10, 250
+	for _, r := range records[:min(len(records), maxCited)] {
+		if len(records) > 1 && l.cfg.Messages().MayShow(a.origin.Channel, []byte(r.Reason)) {
+			cited = append(cited, textlimit.Bytes(fmt.Sprintf("line %d: %s", r.Line, r.Reason), maxBytes))
+		}
+	}
+	return cited
+}

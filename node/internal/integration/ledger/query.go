@@ -1,0 +1,146 @@
+package ledger
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
+)
+
+// activities reads all activities. It omits a change whose rejected record has been resolved.
+func (l *Ledger) activities(ctx context.Context) (all []activity, _ error) {
+	for after := ""; ; {
+		page, err := l.readPage(ctx, activityCursor, after, pageSize)
+		if err != nil {
+			return nil, err
+		}
+		for _, e := range page {
+			var s activity
+			if err := json.Unmarshal(e.Value, &s); err != nil {
+				return nil, err
+			}
+			if s.Changed != nil && l.isResolvedRecord(ctx, s.Changed.Input) {
+				s.Changed = nil
+			}
+			all, after = append(all, s), e.Key
+		}
+		if len(page) < pageSize {
+			return all, nil
+		}
+	}
+}
+
+func (l *Ledger) isResolvedRecord(ctx context.Context, id string) bool {
+	_, key, ok := messagelog.ParseLetterID(id)
+	if !ok {
+		return false
+	}
+	_, _, err := l.cfg.Letters.Get(ctx, key)
+	return odb.KindOf(err) == odb.NotFound
+}
+
+// Activities returns the activity of each integration that has run, by name. Runs on other nodes appear within
+// a few seconds.
+func (l *Ledger) Activities(ctx context.Context) (map[string]wire.Activity, error) {
+	flushCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout)
+	defer cancel()
+	_ = l.flush(flushCtx) // retried in the background
+	all, err := l.activities(ctx)
+	if err != nil {
+		return nil, err
+	}
+	out, unresolved := map[string]wire.Activity{}, l.cfg.Letters.CurrentCounts(ctx)
+	for _, s := range all {
+		a := wire.Activity{Total: balanced(s.Total), Unresolved: unresolved[deadletter.RecordOwner(s.Name)], Runs: []wire.Run{}}
+		for _, r := range s.Runs {
+			if r.Counts = r.counts(); r.State == wire.RunRunning && l.cfg.Now().Sub(r.Updated) > silentFor {
+				r.State = wire.RunInterrupted
+			}
+			a.Runs = append(a.Runs, r.Run)
+		}
+		if s.Changed != nil {
+			a.Changed = &s.Changed.ChangedInput
+		}
+		out[s.Name] = a
+	}
+	return out, nil
+}
+
+// RejectedQuery selects the rejected records of an integration. The other fields are optional.
+type RejectedQuery struct {
+	Integration, Run string
+	Search           string // a business key as VALUE or NAME=VALUE, or part of the file name or reason
+	After            string
+	Limit            int
+}
+
+func (q RejectedQuery) matches(d deadletter.Letter) bool {
+	isKey := func(k trace.Key) bool { return k.Value == q.Search || k.Name+"="+k.Value == q.Search }
+	return (q.Run == "" || d.Record.Run == q.Run) &&
+		(slices.ContainsFunc(d.Keys, isKey) || strings.Contains(strings.ToLower(d.Record.File+"\n"+d.Record.Reason), strings.ToLower(q.Search)))
+}
+
+// Rejected returns a page of rejected records.
+func (l *Ledger) Rejected(ctx context.Context, q RejectedQuery) (wire.RejectedRecords, error) {
+	const maxScanTime = 10 * time.Second
+	out, letters := wire.RejectedRecords{Items: []wire.RejectedRecord{}}, deadletter.Query{Integration: q.Integration}
+	if q.After != "" {
+		var ok bool
+		if letters.AfterAt, letters.AfterKey, ok = messagelog.ParseLetterID(q.After); !ok {
+			return out, odb.Errorf(odb.Invalid, "list rejected records", q.Integration, "after must be the value of next in an earlier response")
+		}
+	}
+	start, last := time.Now(), ""
+	err := l.cfg.Letters.Each(ctx, letters, func(d deadletter.Letter) bool {
+		d.Record = cmp.Or(d.Record, &deadletter.Record{Reason: d.Error}) // it is unreadable
+		matches := q.matches(d)
+		if matches && len(out.Items) == cmp.Or(q.Limit, pageSize) || last != "" && time.Since(start) > maxScanTime {
+			out.Next = last
+			return false
+		}
+		if last = messagelog.LetterID(d); matches {
+			out.Items = append(out.Items, recordOf(d))
+		}
+		return true
+	})
+	return out, err
+}
+
+func recordOf(d deadletter.Letter) wire.RejectedRecord {
+	r := d.Record
+	out := wire.RejectedRecord{
+		ID: messagelog.LetterID(d), Run: r.Run, At: d.At.UTC(), File: r.File, Line: r.Line, Count: r.Count, Stage: r.Stage, Reason: r.Reason,
+		Missing: r.Missing, Delivered: r.Delivered, Keys: keys{},
+	}
+	for _, k := range d.Keys {
+		out.Keys[k.Name] = append(out.Keys[k.Name], k.Value)
+	}
+	return out
+}
+
+// Unresolved counts the unresolved messages of each service, including its rejected records. It omits the dead
+// letters of deleted channels, which a service of the same name cannot resend.
+func (l *Ledger) Unresolved(ctx context.Context) map[string]int64 {
+	counts, _ := l.cfg.Messages().Unresolved(ctx)
+	byService := map[string]int64{}
+	for _, c := range counts {
+		byService[c.Service] += int64(c.Messages)
+	}
+	for id, n := range l.cfg.Letters.Counts() {
+		if deadletter.IsRecordOwner(id) || slices.ContainsFunc(l.cfg.Snapshot().List("channel"), func(d odb.Definition) bool { return d.ID == id }) {
+			continue
+		}
+		if oldest, _, err := l.cfg.Letters.Oldest(ctx, id); err == nil && oldest.Orphaned {
+			byService[oldest.Service] -= n
+		}
+	}
+	return byService
+}

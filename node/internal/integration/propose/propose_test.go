@@ -1,0 +1,196 @@
+package propose_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/integration/propose"
+)
+
+func expect(t *testing.T, what string, got any, want string) {
+	t.Helper()
+	if text := fmt.Sprint(got); text != want {
+		t.Errorf("%s:\n got %s\nwant %s", what, text, want)
+	}
+}
+
+func analyze(t *testing.T, format, records string) propose.Sample {
+	t.Helper()
+	var list []json.RawMessage
+	if err := json.Unmarshal([]byte("["+records+"]"), &list); err != nil {
+		t.Fatal(err)
+	}
+	sample, err := propose.Analyze(list, model.Source{Format: format})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return sample
+}
+
+func example(t *testing.T, text string) []model.Field {
+	t.Helper()
+	fields, _, err := propose.Example(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return fields
+}
+
+// summary lists each field with its source, or else its type.
+func summary(fields []model.Field) string {
+	var parts []string
+	for _, f := range fields {
+		if f.Value != nil {
+			parts = append(parts, f.To+"="+f.Value.From)
+		} else {
+			parts = append(parts, f.To+":"+f.Type)
+		}
+	}
+	return strings.Join(parts, " ")
+}
+
+func TestFormatAndCharset(t *testing.T) {
+	for data, want := range map[string]string{
+		"": "csv ", "a;b\nK\xf6ln;1": "csv windows-1252", "a\nK\xc3": "csv ", "\ufeff {\n}": "json ", "81.5": "json ", "{}\r\n{}": "jsonl ", "a=1&b=": "form ",
+		"\xff\xfe<\x00a\x00": "xml ", "\x0bMSH|^~\\&|": "hl7 ", "MSH;x": "csv ", "%PDF-1.7": "bytes ", "PK\x03\x04\xff": "xlsx ",
+	} {
+		expect(t, data, propose.Format("", []byte(data))+" "+propose.Charset([]byte(data)), want)
+	}
+	expect(t, "extension", propose.Format("A.CSV", []byte("[id];x")), "csv")
+}
+
+func TestFields(t *testing.T) {
+	for _, c := range []struct{ format, records, want string }{
+		{"csv", `{"zip":"53111","version":"1.5","a":"4922812345","b":"007","paid":"81"},{"$unparsed":"x"}`, "[{zip text false } {version text false } {a text false } {b text false } {paid decimal false }]"},
+		{"json", `{"orderId":1,"a.b":true,"c":null,"d":"2027-03-01"},{"orderId":2,"c":{"e":"10:00"},"d":"2027-03-01T10:00:00Z"}`, `[{orderId integer false } {a\.b boolean true } {c.e time false } {d datetime false }]`},
+		{"xml", `{"l":{"p":"1"}},{"l":[{"p":{"@c":"EUR","#text":"2"}}]}`, "[{l[].p decimal false } {l[].p.@c text true }]"},
+		{
+			"hl7", `{"segments":[{"MSH":{"1":"|","7":"202703011000","10":"202703011000"}},{"PID":{"3":{"repeat":[["1","","H"],"2"]},"7":"19800102"}},{"PID":{"1":"2"}}]}`,
+			`[{MSH-7 datetime false } {MSH-10 text false } {PID[].PID-3\.1 text false } {PID[].PID-3\.3 text false } {PID[].PID-7 date false } {PID[].PID-1 text false }]`,
+		},
+	} {
+		expect(t, c.format, analyze(t, c.format, c.records).Fields, c.want)
+	}
+	expect(t, "depth", analyze(t, "json", strings.Repeat("[", 100)+strings.Repeat("]", 100)).Truncated, "true")
+}
+
+func TestNotation(t *testing.T) {
+	for records, want := range map[string]string{
+		`{"a":"1.249,50","version":"1.5","d":"01.03.2027 00:30"}`: "[comma false dd.MM.yyyy false]",
+		`{"a":"1.250","d":"01/03/2027"}`:                          "[ true  true]",
+		`{"a":"1,250","b":"0.250","d":"1/13/27"}`:                 "[point false MM/dd/yy false]",
+		`{"a":"1.000.000","d":"13/01/2027","e":"01/13/2027"}`:     "[comma false  false]",
+		`{"d":"13/01/2027"},{"d":"01/13/2027"}`:                   "[ false  true]",
+		`{"a":1.250,"d":"2027/03/01"}`:                            "[ false yyyy/MM/dd false]",
+	} {
+		s := analyze(t, "json", records)
+		expect(t, records, []any{s.Decimal, s.AmbiguousDecimal, s.DateFormat, s.AmbiguousDate}, want)
+	}
+}
+
+func TestNotationOfEachColumn(t *testing.T) {
+	for records, want := range map[string]string{
+		`{"lat":"52.52","fee":"12,50","tax":"1,00"},{"lat":"13.405","fee":"3","tax":"2"}`: "[comma  [point  ] []]",
+		`{"lat":"52.52","fee":"12,50","lon":"13.405","tax":"1,00"}`:                       "[comma  [point   ] [lon]]",
+		`{"lat":"52.52","fee":"12,50"}`:                                                   "[  [point comma] []]",
+		`{"fee":"12,50","sum":"1.000"},{"fee":"1.5","sum":"7"},{"fee":"2,5","sum":"8"}`:   "[comma  [ ] []]",
+		`{"from":"13/01/2027","to":"01/13/2027"}`:                                         "[  [dd/MM/yyyy MM/dd/yyyy] []]",
+		`{"from":"13.01.2027","to":"14/01/2027"}`:                                         "[ dd.MM.yyyy [ dd/MM/yyyy] []]",
+	} {
+		s := analyze(t, "csv", records)
+		var reads []string
+		for _, f := range s.Fields {
+			reads = append(reads, f.Read)
+		}
+		expect(t, records, []any{s.Decimal, s.DateFormat, reads, s.Undecided}, want)
+	}
+}
+
+func TestUnitOfWork(t *testing.T) {
+	const invoice, withLines = `{"invoice":{"@no":"R1","line":[{"sku":"A"}]}}`, `{"no":"","lines":[{"sku":""}]}`
+	for _, c := range []struct{ document, target, records, each string }{
+		{invoice, withLines, "", ""},
+		{invoice, "no", "", ""},
+		{invoice, "no;sku", "", "invoice.line[]"},
+		{invoice, "", "", "invoice.line[]"},
+		{`{"invoice":{"line":[{"sku":"A"}]}}`, withLines, "", ""},
+		{`{"next":"x","items":[{"no":"R1","line":[{"sku":"A"}]}]}`, withLines, "items[]", "items[]"},
+	} {
+		source, target := analyze(t, "xml", c.document).Fields, example(t, c.target)
+		expect(t, c.document+c.target, propose.Records(source, target)+"|"+propose.Each(source, target), c.records+"|"+c.each)
+	}
+}
+
+func TestExamples(t *testing.T) {
+	for text, want := range map[string]string{
+		"\"a;b\", c,c\r\n1;2":                                "a;b:text c:text",
+		`{"n":1,"s":"1","d":"2027-03-01","l":[{"b":true}]}`:  "n:decimal s:text d:date l[].b:boolean",
+		`<o xmlns="x" no="1"><l/><l/><p c="EUR">1</p></o>  `: "o.@no:text o.l[]:text o.p.@c:text o.p.#text:text",
+	} {
+		expect(t, text, summary(example(t, text)), want)
+	}
+	for _, text := range []string{`{"a":`, "{}x", "<a><b></a>", "<a>", strings.Repeat("<a>", 20), "a,b"} {
+		if _, err := propose.Request("", text); err == nil {
+			t.Errorf("%s: got no error", text)
+		}
+	}
+	fields, _ := propose.Request("/{id}/{id}", `[{"a":""}]`)
+	expect(t, "request", summary(fields), "params.id:text json[].a:text")
+}
+
+func TestMatch(t *testing.T) {
+	source := analyze(t, "json", `{"Café No":1,"id":1,"buyer":{"name":"a"},"seller":{"name":"b"},"l":[{"id":2}],"$meta":{"topic":"t"}}`).Fields
+	fields := propose.Match(example(t, `{"cafe_no":"","buyer_name":"","name":"","id":"","x":[{"id":""}],"topic":""}`), source, "")
+	expect(t, "match", summary(fields), "cafe_no=Café No buyer_name=buyer.name name:text id=id x[].id=l[].id topic=$meta.topic")
+	expect(t, "key", propose.Key(fields, [][]string{{"id", "name"}, {"cafe_no"}}), "[cafe_no]")
+	expect(t, "table", summary(propose.FromSource(source[1:], "l[]", false)), "id=id name=buyer.name seller_name=seller.name l_id=l[].id")
+	expect(t, "document", summary(propose.FromSource(source[3:], "", true)), "seller.name=seller.name l[].id=l[].id")
+}
+
+func TestCompare(t *testing.T) {
+	stored := analyze(t, "json", `{"email":"a","address":{"city":"b"},"o":{"id":1},"l":[{"x":1}],"n":{"x":1}}`).Fields
+	sample := analyze(t, "json", `{"eMail":"a","address":"b","o":[{"id":1}],"l":[],"n":null}`).Fields
+	expect(t, "difference", propose.Compare(stored, sample), "{[email address.city] [eMail address] [o] map[email:eMail]}")
+}
+
+func TestRewrite(t *testing.T) {
+	m := model.Model{
+		Source: model.Source{Fields: analyze(t, "xml", `{"orders":{"order":{"id":"1","line":{"sku":"A"}}}}`).Fields},
+		Keys:   map[string]string{"id": "orders.order.id"},
+		Steps:  []model.Step{{Filter: &model.Condition{Any: []model.Condition{{Field: "orders.order.id"}}}}},
+	}
+	m.Targets = []model.Target{{File: &model.Output{Name: "{{x}}{orders.order.id}{$meta.time|yyyy}"}, Fields: propose.FromSource(m.Source.Fields, "", false)}}
+	state := func(err error) []any {
+		target := m.Targets[0]
+		return []any{err == nil, m.Source.Records, m.Keys["id"], m.Steps[0].Filter.Any[0].Field, target.File.Name, target.Each, summary(target.Fields)}
+	}
+	const common = "orders.order[] id id {{x}}{id}{$meta.time|yyyy}"
+	expect(t, "records", state(propose.Repeat(&m, "orders.order")), "[true "+common+"  id=id sku=line.sku]")
+	expect(t, "inner list", state(propose.Repeat(&m, "line")), "[true "+common+" line[] id=id sku=line[].sku]")
+	expect(t, "rename", state(propose.Rename(&m, "line[].sku", "item[].sku")), "[true "+common+" item[] id=id sku=item[].sku]")
+	expect(t, "field outside", state(propose.Rebase(&m, "orders.order[].item[]")), "[false "+common+" item[] id=id sku=item[].sku]")
+	expect(t, "unknown element", propose.Repeat(&m, "x") != nil, "true")
+}
+
+func TestNumbersInStrings(t *testing.T) {
+	const record = `{"a":"101","b":"12.50","c":1.5}`
+	expect(t, "json", analyze(t, "json", record).Fields, "[{a text false } {b text false } {c decimal false }]")
+	rows, err := propose.Analyze([]json.RawMessage{[]byte(record)}, model.Source{Query: &model.Query{}})
+	expect(t, "query", []any{rows.Fields, err}, "[[{a text false } {b decimal false } {c decimal false }] <nil>]")
+	cells := analyze(t, "xlsx", `{"sku":101,"price":1.25},{"sku":102,"price":1.125}`)
+	expect(t, "xlsx", []any{cells.Fields, cells.Decimal, cells.AmbiguousDecimal}, "[[{sku text false } {price decimal false }]  false]")
+}
+
+func TestSelectRecords(t *testing.T) {
+	m := model.Model{Source: model.Source{Fields: analyze(t, "json", `{"id":"B1","people":[{"id":1}]}`).Fields}}
+	m.Targets = []model.Target{{Each: "people[]", Fields: []model.Field{{To: "id", Value: &model.Value{From: "people[].id"}}}}}
+	for _, c := range [][2]string{{"people", "people[]||id=id"}, {"persons[]", "persons[]||id=id"}, {"", "|persons[]|id=persons[].id"}} {
+		err := propose.SelectRecords(&m, c[0])
+		expect(t, c[0], []any{m.Source.Records + "|" + m.Targets[0].Each + "|" + summary(m.Targets[0].Fields), err}, "["+c[1]+" <nil>]")
+	}
+	m.Keys = map[string]string{"batch": "id"}
+	expect(t, "field outside", propose.SelectRecords(&m, "persons[]") != nil, "true")
+}

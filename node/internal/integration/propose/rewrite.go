@@ -1,0 +1,275 @@
+package propose
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/internal/integration/model"
+)
+
+// Rename replaces the path of a field, and the paths below it, everywhere in a model other than in TypeScript expressions.
+func Rename(m *model.Model, from, to string) error {
+	old, errOld := model.ParsePath(from)
+	now, errNow := model.ParsePath(to)
+	if len(old) == 0 || len(now) == 0 {
+		return errors.Join(fmt.Errorf("cannot rename %q to %q; both must be paths of fields", from, to), errOld, errNow)
+	}
+	replacePrefix(m, old, now)
+	// A list is renamed with the last of its expected fields.
+	oldLists, newLists := listsIn([]model.SourceField{{Path: from}}), listsIn([]model.SourceField{{Path: to}})
+	for i, list := range slices.Backward(oldLists) {
+		expected := func(f model.SourceField) bool { return !f.Optional && hasPrefix(pathOf(f.Path), pathOf(list)) }
+		if len(oldLists) != len(newLists) || slices.ContainsFunc(m.Source.Fields, expected) {
+			continue
+		}
+		replacePrefix(m, pathOf(list), pathOf(newLists[i]))
+		// An earlier call may have moved this field with its list.
+		if moved := slices.Concat(pathOf(newLists[i]), old[len(pathOf(list)):]); !hasElement(m.Source.Fields, moved) {
+			replacePrefix(m, moved, now)
+		}
+	}
+	return nil
+}
+
+func replacePrefix(m *model.Model, old, now model.Path) {
+	r := rewriter(func(path model.Path) model.Path {
+		if hasPrefix(path, old) {
+			return slices.Concat(now, path[len(old):])
+		}
+		return path
+	})
+	r.uses(m)
+	r.fields(&m.Source)
+}
+
+// Repeat marks an element as a list. It becomes the list of records if nothing is outside it. Otherwise, a target
+// that maps its values to single fields gets one result for each element.
+func Repeat(m *model.Model, path string) error {
+	if m.Source.Format == "hl7" {
+		return repeatSegment(m, strings.TrimSuffix(path, "[]"))
+	}
+	element, err := model.ParsePath(strings.TrimSuffix(path, "[]"))
+	if err != nil {
+		return err
+	}
+	list := append(slices.Clip(element), model.Segment{List: true})
+	if slices.Contains(listsIn(m.Source.Fields), list.String()) {
+		return nil
+	}
+	if len(element) == 0 || !slices.ContainsFunc(m.Source.Fields, func(f model.SourceField) bool { return hasPrefix(pathOf(f.Path), element) }) {
+		return fmt.Errorf("the source has no element %q; use the start of a field's path", path)
+	}
+	replacePrefix(m, element, list)
+	var targetFields []model.Field
+	for _, t := range m.Targets {
+		targetFields = append(targetFields, t.Fields...)
+	}
+	if m.Source.Records != "" || Records(m.Source.Fields, targetFields) != list.String() || Rebase(m, list.String()) != nil {
+		repeatTargets(m, list)
+	}
+	return nil
+}
+
+func repeatTargets(m *model.Model, list model.Path) {
+	for i, t := range m.Targets {
+		inspect := rewriter(func(path model.Path) model.Path {
+			if hasPrefix(path, list) && hasPrefix(list, pathOf(t.Each)) {
+				m.Targets[i].Each = list.String()
+			}
+			return path
+		})
+		for _, f := range t.Fields {
+			if listDepth(pathOf(f.To)) == 0 {
+				inspect.value(f.Value)
+			}
+		}
+	}
+}
+
+// SelectRecords is [Rebase] for a list that contains the known fields, or is among them. Any other list replaces the
+// current one, and the paths stay as they are.
+func SelectRecords(m *model.Model, records string) error {
+	if m.Source.Records != "" {
+		m.Source.Records = strings.TrimSuffix(m.Source.Records, "[]") + "[]"
+	}
+	old, name := pathOf(m.Source.Records), strings.TrimSuffix(records, "[]")
+	if name == "" {
+		return Rebase(m, "")
+	}
+	for _, list := range []string{name + "[]", name} {
+		contains := func(f model.SourceField) bool { return hasPrefix(slices.Concat(old, pathOf(f.Path)), pathOf(list)) }
+		if slices.ContainsFunc(m.Source.Fields, contains) {
+			return Rebase(m, list)
+		}
+	}
+	m.Source.Records = records
+	return nil
+}
+
+// Rebase sets the list of records, and makes all paths relative to it. It fails without a change if the model uses a
+// field outside that list.
+func Rebase(m *model.Model, records string) error {
+	old := pathOf(m.Source.Records)
+	now, err := model.ParsePath(records)
+	if err != nil {
+		return err
+	}
+	isAdded := func(path model.Path) bool { return len(path) > 0 && strings.HasPrefix(path[0].Name, "$") }
+	isOutside := func(path model.Path) bool { return !isAdded(path) && !hasPrefix(slices.Concat(old, path), now) }
+	rewriter(func(path model.Path) model.Path {
+		if isOutside(path) {
+			err = fmt.Errorf("the field %s is outside the list %s; remove its uses, or set the list on the target instead", path, records)
+		}
+		return path
+	}).uses(m)
+	if err != nil {
+		return err
+	}
+	m.Source.Records, m.Source.Fields = records, slices.DeleteFunc(m.Source.Fields, func(f model.SourceField) bool { return isOutside(pathOf(f.Path)) })
+	r := rewriter(func(path model.Path) model.Path {
+		if isAdded(path) {
+			return path
+		}
+		return slices.Concat(old, path)[len(now):]
+	})
+	r.uses(m)
+	r.fields(&m.Source)
+	if !slices.Equal(old, now) {
+		m.Sample = "" // its records have the old shape
+	}
+	if len(old) > len(now) && hasPrefix(old, now) {
+		repeatTargets(m, old[len(now):])
+	}
+	return nil
+}
+
+// rewriter changes paths into the source's records.
+type rewriter func(model.Path) model.Path
+
+var (
+	groupRows   = model.Path{{Name: "$rows"}, {List: true}}
+	placeholder = regexp.MustCompile(`\{\{|\{(?:\\.|[^\\|{}])+`)
+)
+
+func (r rewriter) path(text string) string {
+	path, start := pathOf(text), 0
+	if hasPrefix(path, groupRows) {
+		start = len(groupRows)
+	}
+	if len(path) == start || isMetadata(text) {
+		return text
+	}
+	return slices.Concat(path[:start], r(path[start:])).String()
+}
+
+func (r rewriter) template(text string) string {
+	return placeholder.ReplaceAllStringFunc(text, func(match string) string {
+		if match == "{{" {
+			return match
+		}
+		return "{" + r.path(match[1:])
+	})
+}
+
+func replaceAll(texts []string, replace func(string) string) {
+	for i, text := range texts {
+		texts[i] = replace(text)
+	}
+}
+
+func (r rewriter) fields(s *model.Source) {
+	var fields []model.SourceField
+	seen := map[string]bool{"": true}
+	for _, f := range s.Fields {
+		if f.Path = r.path(f.Path); !seen[f.Path] {
+			fields, seen[f.Path] = append(fields, f), true
+		}
+	}
+	s.Fields = fields
+}
+
+func (r rewriter) value(v *model.Value) {
+	if v == nil {
+		return
+	}
+	v.From, v.Template = r.path(v.From), r.template(v.Template)
+	r.condition(v.If)
+	for i := range v.Args {
+		r.value(&v.Args[i])
+	}
+}
+
+func (r rewriter) values(named map[string]model.Value) {
+	for name, v := range named {
+		r.value(&v)
+		named[name] = v
+	}
+}
+
+func (r rewriter) condition(c *model.Condition) {
+	if c == nil {
+		return
+	}
+	c.Field, c.Other = r.path(c.Field), r.path(c.Other)
+	for _, parts := range [][]model.Condition{c.All, c.Any} {
+		for i := range parts {
+			r.condition(&parts[i])
+		}
+	}
+}
+
+func (r rewriter) uses(m *model.Model) {
+	for name, path := range m.Keys {
+		m.Keys[name] = r.path(path)
+	}
+	for i := range m.Steps {
+		r.step(&m.Steps[i])
+	}
+	for i := range m.Targets {
+		r.target(&m.Targets[i])
+	}
+}
+
+func (r rewriter) step(s *model.Step) {
+	s.Each = r.path(s.Each)
+	r.condition(s.Filter)
+	r.value(s.Compute)
+	if s.Group != nil {
+		replaceAll(s.Group.By, r.path)
+		for i, total := range s.Group.Totals {
+			s.Group.Totals[i].From = r.path(total.From)
+		}
+	}
+	switch l := s.Lookup; {
+	case l == nil:
+	case l.Table != nil:
+		r.values(l.Table.Match)
+	case l.Query != nil:
+		r.values(l.Query.Params)
+	case l.Request != nil:
+		r.values(l.Request.Params)
+	}
+}
+
+func (r rewriter) target(t *model.Target) {
+	t.Each = r.path(t.Each)
+	r.condition(t.When)
+	for _, f := range t.Fields {
+		r.value(f.Value)
+	}
+	file := t.File
+	if mail := t.Mail; mail != nil {
+		replaceAll(mail.To, r.template)
+		replaceAll(mail.Cc, r.template)
+		mail.Subject, mail.Text, file = r.template(mail.Subject), r.template(mail.Text), mail.Attachment
+	}
+	if file != nil {
+		file.Name = r.template(file.Name)
+	}
+	if p := t.Publish; p != nil {
+		p.Topic, p.Key = r.template(p.Topic), r.template(p.Key)
+	}
+}
