@@ -19,8 +19,9 @@ type layer struct {
 var layers = []layer{
 	{"libraries", []string{"cluster/...", "lb/...", "odb/...", "scheduler/..."}},
 	{"contracts", []string{
-		"node/admin/client", "node/api/...", "node/config", "node/internal/mediatype", "node/library/...", "node/ports",
-		"node/resources", "node/sdk/...", "node/service", "node/systemd", "node/trace",
+		"node/admin/client", "node/api/...", "node/config", "node/internal/integration/model", "node/internal/mediatype",
+		"node/library/...", "node/ports", "node/resources", "node/sdk/...", "node/service", "node/systemd", "node/trace",
+		"node/wire/...",
 	}},
 	{"user interface", []string{".", "app/...", "frontend/..."}},
 	{"platform", []string{"node/internal/platform/..."}},

@@ -19,7 +19,7 @@ var packages = []struct {
 	{[]string{"frontend/api"}, "App"},
 	{[]string{"app"}, "App"},
 	{[]string{"node/internal/integration/model"}, integrationPrefix},
-	{[]string{"node/internal/integration/wire"}, integrationPrefix},
+	{[]string{"node/wire/integrations"}, integrationPrefix},
 	{[]string{"odb"}, "Odb"},
 }
 

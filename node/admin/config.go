@@ -12,11 +12,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/node/api"
-	runledger "signalbox.internal/node/internal/integration/ledger"
 	"signalbox.internal/node/internal/platform/identity"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
+	runledger "signalbox.internal/node/internal/runtime/ledger"
 	ledger "signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"

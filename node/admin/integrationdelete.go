@@ -9,13 +9,13 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/integration/inventory"
-	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
 func (a *API) deleteIntegration(c *call) (any, error) {
-	request, err := decode[wire.DeleteRequest](c)
+	request, err := decode[integrations.DeleteRequest](c)
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func (a *API) deleteIntegration(c *call) (any, error) {
 }
 
 // checkUnfinished adds the unfinished runs to a deletion, and returns the error with which they prevent it.
-func (a *API) checkUnfinished(ctx context.Context, name string, out *wire.Deletion) (err error) {
+func (a *API) checkUnfinished(ctx context.Context, name string, out *integrations.Deletion) (err error) {
 	if a.cfg.Ledger == nil {
 		return nil
 	}
@@ -78,7 +78,7 @@ func (a *API) checkUnfinished(ctx context.Context, name string, out *wire.Deleti
 	return nil
 }
 
-func describeUnfinished(runs []wire.UnfinishedRun) string {
+func describeUnfinished(runs []integrations.UnfinishedRun) string {
 	var texts []string
 	for _, r := range runs {
 		texts = append(texts, r.String())
@@ -86,7 +86,7 @@ func describeUnfinished(runs []wire.UnfinishedRun) string {
 	return shorten(texts)
 }
 
-func (a *API) planDeletion(ctx context.Context, snap *odb.Snapshot, in *inventory.Integration) (out wire.Deletion, changes []odb.Change, err error) {
+func (a *API) planDeletion(ctx context.Context, snap *odb.Snapshot, in *inventory.Integration) (out integrations.Deletion, changes []odb.Change, err error) {
 	all, err := a.integrations.List(ctx, snap, a.cfg.Deployer)
 	if err != nil {
 		return out, nil, err

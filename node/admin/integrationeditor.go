@@ -8,8 +8,8 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/integration/editor"
-	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
@@ -18,32 +18,32 @@ func (a *API) integrationEditorRoutes() []route {
 	get, post := http.MethodGet, http.MethodPost
 	return []route{
 		{
-			method: get, path: "/integration-editor/gallery", role: odb.Developer, id: "integrationGallery", answer: wire.Gallery{}, handle: integrationGallery,
+			method: get, path: "/integration-editor/gallery", role: odb.Developer, id: "integrationGallery", answer: integrations.Gallery{}, handle: integrationGallery,
 			summary: "List starting models for common integrations.",
 			query:   []param{{"name", "string", "name of the new integration", false}, {"zone", "string", "its time zone; default: UTC", false}},
 		},
 		{
 			method: post, path: "/integration-editor/analyze", effect: readOnly, role: odb.Developer, id: "analyzeSample", limit: inputBody, timeout: 2 * time.Minute, quiet: true,
-			body: wire.AnalyzeRequest{}, answer: wire.Analysis{}, handle: a.analyzeSample,
+			body: integrations.AnalyzeRequest{}, answer: integrations.Analysis{}, handle: a.analyzeSample,
 			summary: "Propose the source settings and fields of an integration from a sample." + reads,
 		},
 		{
 			method: post, path: "/integration-editor/describe", effect: readOnly, role: odb.Developer, id: "describeTarget", limit: largeBody, timeout: 2 * time.Minute, quiet: true,
-			body: wire.DescribeRequest{}, answer: wire.Description{}, handle: a.describeTarget,
+			body: integrations.DescribeRequest{}, answer: integrations.Description{}, handle: a.describeTarget,
 			summary: "Get the fields of an integration's target or lookup, matched with those of the source." + reads,
 		},
 		{
 			method: post, path: "/integration-editor/preview", effect: readOnly, role: odb.Developer, id: "previewIntegration", limit: inputBody, timeout: 2 * time.Minute, quiet: true,
-			body: wire.PreviewRequest{}, answer: wire.Preview{}, handle: a.previewIntegration,
+			body: integrations.PreviewRequest{}, answer: integrations.Preview{}, handle: a.previewIntegration,
 			summary: "Validate an integration, generate its code and run that with a sample." + reads,
 		},
 		{
 			method: post, path: "/integration-editor/save", effect: destructive, dryRun: true, role: odb.Developer, id: "saveIntegration", limit: inputBody, timeout: 5 * time.Minute,
-			body: wire.SaveRequest{}, answer: wire.Saved{}, handle: a.saveIntegration,
+			body: integrations.SaveRequest{}, answer: integrations.Saved{}, handle: a.saveIntegration,
 			summary: "Save an integration's package, its channel or job, and its new connections as one revision. A dry run reports the difference.",
 		},
 		{
-			method: get, path: "/integrations/{name}/model", role: odb.Developer, id: "openIntegration", answer: wire.Opened{}, handle: a.openIntegration,
+			method: get, path: "/integrations/{name}/model", role: odb.Developer, id: "openIntegration", answer: integrations.Opened{}, handle: a.openIntegration,
 			summary: "Get an integration's model, with the current settings of its channel or job.",
 		},
 	}
@@ -59,7 +59,7 @@ func integrationGallery(c *call) (any, error) {
 }
 
 func (a *API) analyzeSample(c *call) (any, error) {
-	in, err := decode[wire.AnalyzeRequest](c)
+	in, err := decode[integrations.AnalyzeRequest](c)
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +67,7 @@ func (a *API) analyzeSample(c *call) (any, error) {
 }
 
 func (a *API) describeTarget(c *call) (any, error) {
-	in, err := decode[wire.DescribeRequest](c)
+	in, err := decode[integrations.DescribeRequest](c)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +75,7 @@ func (a *API) describeTarget(c *call) (any, error) {
 }
 
 func (a *API) previewIntegration(c *call) (any, error) {
-	in, err := decode[wire.PreviewRequest](c)
+	in, err := decode[integrations.PreviewRequest](c)
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +84,7 @@ func (a *API) previewIntegration(c *call) (any, error) {
 
 // withEditor loads the sample, which may be nil, and calls run. The audit log records the messages and connections that
 // are read.
-func (a *API) withEditor(c *call, name string, sample *wire.Sample, run func(editor.Editor) (any, error)) (any, error) {
+func (a *API) withEditor(c *call, name string, sample *integrations.Sample, run func(editor.Editor) (any, error)) (any, error) {
 	snap, err := a.readable(c)
 	if err != nil {
 		return nil, err
@@ -111,7 +111,7 @@ func (a *API) withEditor(c *call, name string, sample *wire.Sample, run func(edi
 }
 
 // loadSample sets the content of a sample to the stored input of its message. Only an integration's ledger stores files.
-func (a *API) loadSample(c *call, integration string, s *wire.Sample) error {
+func (a *API) loadSample(c *call, integration string, s *integrations.Sample) error {
 	if err := a.mayReadContent(c); err != nil {
 		return err
 	}

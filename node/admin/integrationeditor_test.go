@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/admin"
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
@@ -27,6 +27,6 @@ func TestSampleRequiresTheRoleForContent(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	create(t, r.as(t, odb.Admin), "monitoring", "main", `{"messages":{"read_role":"admin"}}`)
-	in := wire.PreviewRequest{Sample: &wire.Sample{Message: "any"}}
+	in := integrations.PreviewRequest{Sample: &integrations.Sample{Message: "any"}}
 	problemOf(t, r.as(t, odb.Developer).EditIntegration(t.Context(), "preview", in, new(any)), http.StatusForbidden)
 }

@@ -9,8 +9,8 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/integration/editor"
-	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
@@ -18,15 +18,15 @@ import (
 type integrationSave struct {
 	a      *API
 	c      *call
-	in     wire.SaveRequest
+	in     integrations.SaveRequest
 	stored editor.Stored
 	change editor.Change
 	code   projectCode
-	out    wire.Saved
+	out    integrations.Saved
 }
 
 func (a *API) saveIntegration(c *call) (any, error) {
-	in, err := decode[wire.SaveRequest](c)
+	in, err := decode[integrations.SaveRequest](c)
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +65,7 @@ func (s *integrationSave) prepare() error {
 	if _, err := a.compile(c, s.code); err != nil {
 		return err
 	}
-	s.out = wire.Saved{
+	s.out = integrations.Saved{
 		Base: s.in.Base, Service: s.change.Service, Edited: s.change.Edited, Inactive: []string{},
 		Files: append([]api.FileChange{}, new(promote.Differ).Files(stored.Files, s.change.Files)...),
 	}

@@ -3,22 +3,22 @@ package admin
 import (
 	"net/http"
 
-	"signalbox.internal/node/internal/integration/ledger"
-	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/internal/ops/health"
+	"signalbox.internal/node/internal/runtime/ledger"
+	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
 func (a *API) integrationRunsRoute() route {
 	return route{
-		method: http.MethodGet, path: "/integrations/{name}/runs", role: odb.Viewer, id: "listIntegrationRuns", answer: wire.Activity{}, handle: a.listIntegrationRuns,
+		method: http.MethodGet, path: "/integrations/{name}/runs", role: odb.Viewer, id: "listIntegrationRuns", answer: integrations.Activity{}, handle: a.listIntegrationRuns,
 		summary: "Get the latest runs of an integration on all nodes, and its total counts.",
 	}
 }
 
 func (a *API) rejectedRecordsRoute() route {
 	return route{
-		method: http.MethodGet, path: "/integrations/{name}/rejected", role: odb.Support, id: "listRejectedRecords", answer: wire.RejectedRecords{}, handle: a.listRejectedRecords,
+		method: http.MethodGet, path: "/integrations/{name}/rejected", role: odb.Support, id: "listRejectedRecords", answer: integrations.RejectedRecords{}, handle: a.listRejectedRecords,
 		summary: "List the rejected records of an integration, newest first. Each is an unresolved message.",
 		query: []param{
 			{"run", "string", "only the records of this run", false},
@@ -31,11 +31,11 @@ func (a *API) rejectedRecordsRoute() route {
 
 func (a *API) listIntegrationRuns(c *call) (any, error) {
 	if a.cfg.Ledger == nil {
-		return wire.Activity{Runs: []wire.Run{}}, nil
+		return integrations.Activity{Runs: []integrations.Run{}}, nil
 	}
 	all, err := a.cfg.Ledger.Activities(c.Context())
 	activity := all[c.param("name")]
-	activity.Runs = append([]wire.Run{}, activity.Runs...)
+	activity.Runs = append([]integrations.Run{}, activity.Runs...)
 	for i, r := range activity.Runs {
 		if r.Error != "" && !c.seesServiceErrors() {
 			activity.Runs[i].Error, activity.Runs[i].Invalid = health.Withheld, nil
@@ -47,7 +47,7 @@ func (a *API) listIntegrationRuns(c *call) (any, error) {
 func (a *API) listRejectedRecords(c *call) (any, error) {
 	limit, err := c.limit()
 	if err != nil || a.cfg.Ledger == nil {
-		return wire.RejectedRecords{Items: []wire.RejectedRecord{}}, err
+		return integrations.RejectedRecords{Items: []integrations.RejectedRecord{}}, err
 	}
 	v := c.URL.Query()
 	return a.cfg.Ledger.Rejected(c.Context(), ledger.RejectedQuery{Integration: c.param("name"), Run: v.Get("run"), Search: v.Get("q"), After: v.Get("after"), Limit: limit})

@@ -8,20 +8,20 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/integration/inventory"
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
 func (a *API) inventoryRoutes() []route {
 	get, post, one := http.MethodGet, http.MethodPost, "/integrations/{name}"
 	return []route{
-		{method: get, path: "/integrations", role: odb.Viewer, id: "listIntegrations", answer: api.List[wire.Summary]{}, handle: a.listIntegrations, summary: "List the integrations with their state, last run and counts."},
-		{method: get, path: one, role: odb.Viewer, id: "showIntegration", answer: wire.Summary{}, handle: a.showIntegration, summary: "Get an integration's state, last run and counts."},
+		{method: get, path: "/integrations", role: odb.Viewer, id: "listIntegrations", answer: api.List[integrations.Summary]{}, handle: a.listIntegrations, summary: "List the integrations with their state, last run and counts."},
+		{method: get, path: one, role: odb.Viewer, id: "showIntegration", answer: integrations.Summary{}, handle: a.showIntegration, summary: "Get an integration's state, last run and counts."},
 		{method: post, path: one + "/pause", effect: destructive, role: odb.Operator, id: "pauseIntegration", handle: a.setIntegrationPaused(true), summary: "Pause an integration's channels and jobs."},
 		{method: post, path: one + "/resume", effect: mutating, role: odb.Operator, id: "resumeIntegration", handle: a.setIntegrationPaused(false), summary: "Resume an integration's channels and jobs."},
 		{method: post, path: one + "/run", effect: mutating, role: odb.Operator, id: "runIntegration", handle: a.runIntegration, summary: "Start an integration's job, or poll its source now. Does not wait for the result."},
 		{
-			method: post, path: one + "/delete", effect: destructive, dryRun: true, role: odb.Developer, id: "deleteIntegration", body: wire.DeleteRequest{}, answer: wire.Deletion{}, handle: a.deleteIntegration,
+			method: post, path: one + "/delete", effect: destructive, dryRun: true, role: odb.Developer, id: "deleteIntegration", body: integrations.DeleteRequest{}, answer: integrations.Deletion{}, handle: a.deleteIntegration,
 			summary: "Delete an integration with its channels, jobs and own connections in one revision. A dry run reports what would be lost.",
 		},
 	}
@@ -37,7 +37,7 @@ func (a *API) listIntegrations(c *call) (any, error) {
 		return nil, err
 	}
 	items, err := a.summarizeIntegrations(c, all...)
-	return api.List[wire.Summary]{Items: items}, err
+	return api.List[integrations.Summary]{Items: items}, err
 }
 
 func (a *API) showIntegration(c *call) (any, error) {
@@ -70,8 +70,8 @@ func (a *API) deployedIntegration(c *call) (*inventory.Integration, *odb.Snapsho
 	return nil, nil, err
 }
 
-func (a *API) summarizeIntegrations(c *call, all ...*inventory.Integration) ([]wire.Summary, error) {
-	items := []wire.Summary{}
+func (a *API) summarizeIntegrations(c *call, all ...*inventory.Integration) ([]integrations.Summary, error) {
+	items := []integrations.Summary{}
 	if len(all) == 0 {
 		return items, nil
 	}
@@ -97,9 +97,9 @@ func (a *API) summarizeIntegrations(c *call, all ...*inventory.Integration) ([]w
 	return items, err
 }
 
-func (a *API) activities(ctx context.Context) (map[string]wire.Activity, error) {
+func (a *API) activities(ctx context.Context) (map[string]integrations.Activity, error) {
 	if a.cfg.Ledger == nil {
-		return map[string]wire.Activity{}, nil
+		return map[string]integrations.Activity{}, nil
 	}
 	return a.cfg.Ledger.Activities(ctx)
 }

@@ -95,7 +95,7 @@ func nameOf(t reflect.Type) string {
 	if t == reflect.TypeFor[api.Problem]() {
 		return "ProblemDocument"
 	}
-	if strings.Contains(t.PkgPath(), "/integration/") { // as in the TypeScript types
+	if strings.Contains(t.PkgPath(), "/integration") { // as in the TypeScript types
 		return "Integration" + t.Name()
 	}
 	name, element, generic := strings.Cut(t.Name(), "[")

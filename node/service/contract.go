@@ -146,6 +146,8 @@ type Call struct {
 	ends   []func()
 	checks []func() error
 
+	confidential atomic.Bool
+
 	inherited []trace.Key // business keys of the call that detached this one
 
 	bodyMissing bool // the service named a body for its reply, but the value was undefined

@@ -83,3 +83,10 @@ type maskedError struct {
 
 func (e *maskedError) Error() string { return e.text }
 func (e *maskedError) Unwrap() error { return e.cause }
+
+// MarkConfidential prevents the errors and spans of the call's outgoing operations from quoting
+// its data. Nested calls are not affected.
+func (c *Call) MarkConfidential() { c.confidential.Store(true) }
+
+// Confidential reports whether [Call.MarkConfidential] was called.
+func (c *Call) Confidential() bool { return c.confidential.Load() }

@@ -13,8 +13,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/integrations"
 )
 
 const (
@@ -105,7 +105,7 @@ func runBuilt(t *testing.T, path, text, definitions string) (took time.Duration,
 	took, peak = streamFileIn(t, dir, path, func(api *client.Client) {
 		_, err := api.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "connections.yaml", Text: definitions}}})
 		if err == nil {
-			err = api.EditIntegration(t.Context(), "save", wire.SaveRequest{Model: builderModel(t, text)}, new(wire.Saved))
+			err = api.EditIntegration(t.Context(), "save", integrations.SaveRequest{Model: builderModel(t, text)}, new(integrations.Saved))
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -192,11 +192,11 @@ func TestBuilderPreview(t *testing.T) {
 	builderScale(t)
 	p := nodetest.Up(t, builder.Binary(t), t.TempDir())
 	defer p.Kill()
-	in := wire.PreviewRequest{Model: builderModel(t, builderCSV+builderTable), Sample: &wire.Sample{Content: unsortedRows(100)}}
+	in := integrations.PreviewRequest{Model: builderModel(t, builderCSV+builderTable), Sample: &integrations.Sample{Content: unsortedRows(100)}}
 	var times []time.Duration
 	for i := range 7 {
 		in.Model.Targets[0].Fields[0].MaxLength = 20 + i
-		var out wire.Preview
+		var out integrations.Preview
 		start := time.Now()
 		if err := p.API.EditIntegration(t.Context(), "preview", in, &out); err != nil || out.Data == nil || out.Data.Counts.Written != 100 {
 			t.Fatalf("got %+v, %q, %v; want 100 records", out.Data, out.Error, err)

@@ -11,7 +11,6 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/admin"
-	"signalbox.internal/node/internal/integration/ledger"
 	"signalbox.internal/node/internal/ops/alerts"
 	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/demo"
@@ -31,6 +30,7 @@ import (
 	"signalbox.internal/node/internal/runtime/engine/python"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/internal/runtime/jobs"
+	"signalbox.internal/node/internal/runtime/ledger"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/secrets"
 	"signalbox.internal/node/internal/runtime/state"

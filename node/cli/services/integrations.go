@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 )
 
 func newIntegrations(a *app) *cobra.Command {
@@ -24,7 +24,7 @@ channels and jobs that call it. The counts are totals of all its runs.`,
 		Example: "  signalbox integrations\n  signalbox integrations pause stock",
 		Args:    command.Args(0, 0, ""), Annotations: map[string]string{command.NeedsNoChild: "yes"},
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			var all api.List[wire.Summary]
+			var all api.List[integrations.Summary]
 			err := c.Integrations(ctx, &all)
 			if err != nil {
 				return err
@@ -47,7 +47,7 @@ func (a *app) integrationNames(cmd *cobra.Command, given []string, _ string) ([]
 		return nil, command.NoFiles
 	}
 	return a.Ask(cmd, func(ctx context.Context, c *client.Client) (names []string, err error) {
-		var all api.List[wire.Summary]
+		var all api.List[integrations.Summary]
 		err = c.Integrations(ctx, &all)
 		for _, s := range all.Items {
 			names = append(names, s.Name)
@@ -56,7 +56,7 @@ func (a *app) integrationNames(cmd *cobra.Command, given []string, _ string) ([]
 	}), command.NoFiles
 }
 
-func showIntegrations(o *screen.Screen, all []wire.Summary) {
+func showIntegrations(o *screen.Screen, all []integrations.Summary) {
 	if len(all) == 0 {
 		o.Line("no integrations; create one in the console, or with signalbox generate")
 		return
@@ -85,14 +85,14 @@ func showIntegrations(o *screen.Screen, all []wire.Summary) {
 	}
 }
 
-func countCells(c wire.Counts) (cells []screen.Cell) {
+func countCells(c integrations.Counts) (cells []screen.Cell) {
 	for _, n := range []int64{c.Read, c.Written, c.Skipped, c.Rejected} {
 		cells = append(cells, screen.Text(strconv.FormatInt(n, 10)))
 	}
 	return cells
 }
 
-func endpointsText(all []wire.Endpoint) string {
+func endpointsText(all []integrations.Endpoint) string {
 	var texts []string
 	for _, e := range all {
 		texts = append(texts, e.Type+" "+cmp.Or(e.Connection, e.Detail))
@@ -106,18 +106,18 @@ func newIntegrationRuns(a *app) *cobra.Command {
 		Long: "A run processes one message, file or job run. Each record that it reads is\nwritten, skipped or rejected.",
 		Args: command.Args(1, 1, "NAME"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			var s wire.Summary
+			var s integrations.Summary
 			err := c.Integration(ctx, given[0], &s)
 			if err != nil {
 				return err
 			}
-			var activity wire.Activity
+			var activity integrations.Activity
 			err = c.IntegrationRuns(ctx, s.Name, &activity)
 			if err != nil {
 				return err
 			}
 			return a.Show(map[string]any{"integration": s, "runs": command.NotNil(activity.Runs)}, func(o *screen.Screen) {
-				showIntegrations(o, []wire.Summary{s})
+				showIntegrations(o, []integrations.Summary{s})
 				var rows [][]screen.Cell
 				for _, r := range activity.Runs {
 					row := append(screen.Row(screen.LocalTime(r.Started), r.State, screen.OrDash(r.File)), countCells(r.Counts)...)
@@ -155,7 +155,7 @@ func (a *app) integrationAction(verb, short, done string, act func(*client.Clien
 }
 
 func newIntegrationDelete(a *app) *cobra.Command {
-	var in wire.DeleteRequest
+	var in integrations.DeleteRequest
 	var yes bool
 	cmd := &cobra.Command{
 		Use: "delete NAME", Short: "Delete an integration with its channels, jobs and own connections",
@@ -168,8 +168,8 @@ new integration would deliver their records again.`,
 		Args:    command.Args(1, 1, "NAME"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			if !yes && !in.DryRun {
-				var plan wire.Deletion
-				err := c.DeleteIntegration(ctx, given[0], wire.DeleteRequest{DryRun: true}, &plan)
+				var plan integrations.Deletion
+				err := c.DeleteIntegration(ctx, given[0], integrations.DeleteRequest{DryRun: true}, &plan)
 				if err != nil {
 					return err
 				}
@@ -182,7 +182,7 @@ new integration would deliver their records again.`,
 				}
 				in.Expect = plan.Deleted
 			}
-			var out wire.Deletion
+			var out integrations.Deletion
 			err := c.DeleteIntegration(ctx, given[0], in, &out)
 			if err != nil {
 				return err
@@ -197,7 +197,7 @@ new integration would deliver their records again.`,
 	return cmd
 }
 
-func showDeletion(o *screen.Screen, d wire.Deletion) {
+func showDeletion(o *screen.Screen, d integrations.Deletion) {
 	verb := screen.Pick(d.Revision == 0, "would delete", "deleted")
 	for _, key := range d.Deleted {
 		o.Line("%s %s", verb, screen.Clean(key))

@@ -13,7 +13,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 )
 
 // Each released package delivers its sample, is opened and saved, and then delivers the same again.
@@ -37,7 +37,7 @@ func TestRegeneratedPackagesDeliverTheSame(t *testing.T) {
 			s.equal("delivered by the released package", strings.Contains(before, "Ö2"), true)
 			s.equal("listed as outdated", s.warnedOf(), true)
 
-			s.saveAgain(func(*wire.SaveRequest) {})
+			s.saveAgain(func(*integrations.SaveRequest) {})
 			requests = s.recordPartner()
 			s.equal("the regenerated result", s.deliverSample(mediaType, input, 2)+requests.String(), before)
 			s.equal("still listed as outdated", s.warnedOf(), false)
@@ -112,11 +112,11 @@ func (s *site) warnedOf() bool {
 	return strings.Contains(fmt.Sprint(status.Warnings), s.name)
 }
 
-func (s *site) saveAgain(edit func(*wire.SaveRequest)) {
+func (s *site) saveAgain(edit func(*integrations.SaveRequest)) {
 	s.t.Helper()
-	var opened wire.Opened
+	var opened integrations.Opened
 	s.must(s.API.OpenIntegration(s.t.Context(), s.name, &opened))
-	save := wire.SaveRequest{Model: opened.Model, Base: opened.Base}
+	save := integrations.SaveRequest{Model: opened.Model, Base: opened.Base}
 	edit(&save)
 	s.must(s.API.EditIntegration(s.t.Context(), "save", save, nil))
 }

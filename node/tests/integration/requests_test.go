@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 )
 
 // partner is an API that refuses a quantity of 0, and repeats its response to a known Idempotency-Key.
@@ -100,7 +100,7 @@ func resumeReorderedGroups(s *site) {
 	})
 	s.deploy("statements")
 	s.runJob()
-	s.await(wire.RunDone)
+	s.await(integrations.RunDone)
 	s.received(api, 2, `{"invoices":["1","2"]}`, `{"invoices":["3"]}`)
 }
 
@@ -152,7 +152,7 @@ func routeByCountry(s *site) {
 		id := s.deadLetter()
 		france.failWith.Store(0)
 		s.resend(id, "")
-		s.equal("counts", s.await(wire.RunDone).Counts, wire.Counts{Read: 2, Written: 2})
+		s.equal("counts", s.await(integrations.RunDone).Counts, integrations.Counts{Read: 2, Written: 2})
 		s.received(germany, 1, `/v1/orders {"id":5,"country":"DE"}`)
 		s.equal("different keys", len(slices.Compact(s.received(france, 4, `/v1/orders {"id":6,"country":"FR"}`))), 1)
 	}

@@ -17,8 +17,8 @@ import (
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/integration/generate"
-	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/integrations"
 )
 
 // site is a node with the folder "out". Its methods concern the integration that was deployed last.
@@ -28,8 +28,8 @@ type site struct {
 	admin   *http.Client
 	in, out string
 	name    string
-	last    wire.Run        // the run that await returned last
-	awaited map[string]bool // attempts that await has returned
+	last    integrations.Run // the run that await returned last
+	awaited map[string]bool  // attempts that await has returned
 }
 
 func newSite(t *testing.T) *site {
@@ -182,10 +182,10 @@ func (s *site) get(path string, into any) {
 }
 
 // await waits for a run to reach one of the given states anew.
-func (s *site) await(states ...string) wire.Run {
+func (s *site) await(states ...string) integrations.Run {
 	s.t.Helper()
 	testkit.Succeeds(s.t, func() error {
-		var activity wire.Activity
+		var activity integrations.Activity
 		s.get("/runs", &activity)
 		for _, run := range slices.Backward(activity.Runs) {
 			if id := run.ID + run.State; slices.Contains(states, run.State) && !s.awaited[id] {
@@ -202,8 +202,8 @@ func (s *site) await(states ...string) wire.Run {
 // done checks the counts of the next run.
 func (s *site) done(written, skipped, rejected int64) {
 	s.t.Helper()
-	want := wire.Counts{Read: written + skipped + rejected, Written: written, Skipped: skipped, Rejected: rejected}
-	if run := s.await(wire.RunDone, wire.RunFailed); run.State != wire.RunDone || run.Counts != want {
+	want := integrations.Counts{Read: written + skipped + rejected, Written: written, Skipped: skipped, Rejected: rejected}
+	if run := s.await(integrations.RunDone, integrations.RunFailed); run.State != integrations.RunDone || run.Counts != want {
 		s.t.Fatalf("got the run %+v, which rejected %+v; want %+v", run, s.rejections(), want)
 	}
 }
@@ -211,14 +211,14 @@ func (s *site) done(written, skipped, rejected int64) {
 // failed checks the error of the next run.
 func (s *site) failed(reason string) {
 	s.t.Helper()
-	if run := s.await(wire.RunDone, wire.RunFailed); run.State != wire.RunFailed || !strings.Contains(run.Error, reason) {
+	if run := s.await(integrations.RunDone, integrations.RunFailed); run.State != integrations.RunFailed || !strings.Contains(run.Error, reason) {
 		s.t.Fatalf("got the run %+v; want the error %q", run, reason)
 	}
 }
 
-func (s *site) rejections() []wire.RejectedRecord {
+func (s *site) rejections() []integrations.RejectedRecord {
 	s.t.Helper()
-	var page wire.RejectedRecords
+	var page integrations.RejectedRecords
 	s.get("/rejected?run="+s.last.ID, &page)
 	return page.Items
 }
@@ -227,7 +227,7 @@ func (s *site) rejections() []wire.RejectedRecord {
 func (s *site) rejected(line int, reason string) string {
 	s.t.Helper()
 	records := s.rejections()
-	i := slices.IndexFunc(records, func(r wire.RejectedRecord) bool { return r.Line == line && strings.Contains(r.Reason, reason) })
+	i := slices.IndexFunc(records, func(r integrations.RejectedRecord) bool { return r.Line == line && strings.Contains(r.Reason, reason) })
 	if i < 0 {
 		s.t.Fatalf("got the rejected records %+v; want line %d with %q", records, line, reason)
 	}

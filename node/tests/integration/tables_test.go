@@ -13,8 +13,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/internal/payload/xlsx/xlsxtest"
+	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb/sqliteuri"
 )
 
@@ -285,7 +285,7 @@ func distinguishKeys(s *site, db database) {
 	s.exec(db, "ALTER TABLE events MODIFY at datetime(0) NOT NULL")
 	s.drop("2.json", `[{"code":"b","at":"2027-10-31T00:30:00.4Z","n":5,"note":null}]`)
 	s.failed("instead of datetime(6)")
-	s.saveAgain(func(*wire.SaveRequest) {})
+	s.saveAgain(func(*integrations.SaveRequest) {})
 	s.drop("3.json", `[{"code":"b","at":"2027-10-31T00:30:00.4Z","n":5,"note":null},{"code":"c","at":"2027-03-01T00:00:00Z","n":6,"note":null}]`)
 	s.done(1, 0, 1)
 	s.hasRows(db, query, "1, x ", "4,", "6,NULL")

@@ -13,8 +13,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/integrations"
 )
 
 const berlin = "Europe/Berlin"
@@ -88,37 +88,37 @@ func (b *builder) newModel(t *testing.T, name string, source model.Source) model
 
 func (b *builder) describe(t *testing.T, m model.Model) model.Model {
 	t.Helper()
-	var out wire.Description
-	b.call(t, "integration-editor/describe", wire.DescribeRequest{Model: m, Target: new(0)}, &out)
+	var out integrations.Description
+	b.call(t, "integration-editor/describe", integrations.DescribeRequest{Model: m, Target: new(0)}, &out)
 	return out.Model
 }
 
-func (b *builder) preview(t *testing.T, m model.Model, content string) wire.Preview {
+func (b *builder) preview(t *testing.T, m model.Model, content string) integrations.Preview {
 	t.Helper()
-	var out wire.Preview
-	b.call(t, "integration-editor/preview", wire.PreviewRequest{Model: m, Sample: &wire.Sample{Content: []byte(content)}}, &out)
+	var out integrations.Preview
+	b.call(t, "integration-editor/preview", integrations.PreviewRequest{Model: m, Sample: &integrations.Sample{Content: []byte(content)}}, &out)
 	return out
 }
 
 func (b *builder) save(t *testing.T, m model.Model, base string) string {
 	t.Helper()
-	var out wire.Saved
-	b.call(t, "integration-editor/save", wire.SaveRequest{Model: m, Base: base}, &out)
+	var out integrations.Saved
+	b.call(t, "integration-editor/save", integrations.SaveRequest{Model: m, Base: base}, &out)
 	return out.Base
 }
 
 // deliver returns the finished run of a new file.
-func (b *builder) deliver(t *testing.T, m model.Model, content string) (run wire.Run) {
+func (b *builder) deliver(t *testing.T, m model.Model, content string) (run integrations.Run) {
 	t.Helper()
 	folder := filepath.Join(b.Dir, "files", m.Name)
 	must(t, os.MkdirAll(folder, 0o700))
 	must(t, os.WriteFile(filepath.Join(folder, ".new"), []byte(content), 0o600))
 	must(t, os.Rename(filepath.Join(folder, ".new"), filepath.Join(folder, fmt.Sprintf("%d.%s", len(b.seen), m.Source.Format))))
 	testkit.Succeeds(t, func() error {
-		var activity wire.Activity
+		var activity integrations.Activity
 		b.call(t, "integrations/"+m.Name+"/runs", nil, &activity)
 		for _, run = range activity.Runs {
-			if !b.seen[run.ID] && (run.State == wire.RunDone || run.Error != "") {
+			if !b.seen[run.ID] && (run.State == integrations.RunDone || run.Error != "") {
 				b.seen[run.ID] = true
 				return nil
 			}

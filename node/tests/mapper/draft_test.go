@@ -11,16 +11,16 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/integrations"
 )
 
 // draft does what the editor's page does.
 type draft struct {
-	wire.SaveRequest
+	integrations.SaveRequest
 	t      *testing.T
 	n      *nodetest.Node
-	sample wire.Sample
+	sample integrations.Sample
 }
 
 // editorNode starts a node with the SQLite connection shop, and a service that runs statements.
@@ -57,14 +57,14 @@ func jsonOf(t *testing.T, value any) string {
 // newDraft starts from an item or a source of the gallery, and has its ID as its name.
 func newDraft(t *testing.T, n *nodetest.Node, id string) *draft {
 	t.Helper()
-	var gallery wire.Gallery
+	var gallery integrations.Gallery
 	must(t, n.API.IntegrationGallery(t.Context(), id, "Europe/Berlin", &gallery))
 	all := slices.Concat(gallery.Items, gallery.Sources)
-	start := all[slices.IndexFunc(all, func(s wire.Starter) bool { return s.ID == id })]
+	start := all[slices.IndexFunc(all, func(s integrations.Starter) bool { return s.ID == id })]
 	if file, ok := start.Model.Source.Channel["file"].(map[string]any); ok {
 		file["settle"], file["every"] = "0s", "50ms"
 	}
-	return &draft{t: t, n: n, SaveRequest: wire.SaveRequest{Model: start.Model, Definitions: start.Definitions}}
+	return &draft{t: t, n: n, SaveRequest: integrations.SaveRequest{Model: start.Model, Definitions: start.Definitions}}
 }
 
 // set merges JSON into the model.
@@ -88,19 +88,19 @@ func (d *draft) has(value any, wants ...string) {
 	}
 }
 
-func (d *draft) upload(name, content string) wire.Analysis {
+func (d *draft) upload(name, content string) integrations.Analysis {
 	d.t.Helper()
-	return d.analyze(wire.Sample{Name: name, Content: []byte(content)}, nil)
+	return d.analyze(integrations.Sample{Name: name, Content: []byte(content)}, nil)
 }
 
-func (d *draft) analyze(sample wire.Sample, rename map[string]string) (out wire.Analysis) {
+func (d *draft) analyze(sample integrations.Sample, rename map[string]string) (out integrations.Analysis) {
 	d.t.Helper()
-	d.post("analyze", wire.AnalyzeRequest{Model: d.Model, Sample: sample, Detect: true, Rename: rename}, &out)
+	d.post("analyze", integrations.AnalyzeRequest{Model: d.Model, Sample: sample, Detect: true, Rename: rename}, &out)
 	d.Model, d.sample = out.Model, sample
 	return out
 }
 
-func (d *draft) describe(in wire.DescribeRequest) (out wire.Description) {
+func (d *draft) describe(in integrations.DescribeRequest) (out integrations.Description) {
 	d.t.Helper()
 	in.Model, in.Definitions, in.Sample = d.Model, d.Definitions, &d.sample
 	d.post("describe", in, &out)
@@ -109,26 +109,26 @@ func (d *draft) describe(in wire.DescribeRequest) (out wire.Description) {
 }
 
 // preview describes all targets first. It omits the code, in which any expected text could occur.
-func (d *draft) preview() (out wire.Preview) {
+func (d *draft) preview() (out integrations.Preview) {
 	d.t.Helper()
 	for i := range d.Model.Targets {
-		if got := d.describe(wire.DescribeRequest{Target: &i}); got.Error != "" {
+		if got := d.describe(integrations.DescribeRequest{Target: &i}); got.Error != "" {
 			d.t.Errorf("target %d: %s", i, got.Error)
 		}
 	}
-	d.post("preview", wire.PreviewRequest{Model: d.Model, Sample: &d.sample}, &out)
+	d.post("preview", integrations.PreviewRequest{Model: d.Model, Sample: &d.sample}, &out)
 	out.Files, out.Stages = nil, nil
 	return out
 }
 
-func (d *draft) save() (out wire.Saved) {
+func (d *draft) save() (out integrations.Saved) {
 	d.t.Helper()
 	d.post("save", d.SaveRequest, &out)
-	d.SaveRequest = wire.SaveRequest{Model: d.Model, Base: out.Base}
+	d.SaveRequest = integrations.SaveRequest{Model: d.Model, Base: out.Base}
 	return out
 }
 
-func (d *draft) dryRun() (out wire.Saved) {
+func (d *draft) dryRun() (out integrations.Saved) {
 	d.t.Helper()
 	in := d.SaveRequest
 	in.DryRun = true
@@ -143,10 +143,10 @@ func (d *draft) saveFails(status int, want string) {
 	}
 }
 
-func (d *draft) open() (out wire.Opened) {
+func (d *draft) open() (out integrations.Opened) {
 	d.t.Helper()
 	must(d.t, d.n.API.OpenIntegration(d.t.Context(), d.Model.Name, &out))
-	d.SaveRequest, d.sample = wire.SaveRequest{Model: out.Model, Base: out.Base}, wire.Sample{}
+	d.SaveRequest, d.sample = integrations.SaveRequest{Model: out.Model, Base: out.Base}, integrations.Sample{}
 	return out
 }
 

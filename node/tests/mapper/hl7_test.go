@@ -3,7 +3,7 @@ package mapper_test
 import (
 	"testing"
 
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 )
 
 func TestEditorHL7Lists(t *testing.T) {
@@ -17,10 +17,10 @@ func TestEditorHL7Lists(t *testing.T) {
 	d := newDraft(t, n, "hl7-to-table")
 	d.upload("", admission)
 	d.has(d.preview().Data.Targets, `"count":1`)
-	d.sample = wire.Sample{Content: []byte(admission + "ZAB|y\n")}
+	d.sample = integrations.Sample{Content: []byte(admission + "ZAB|y\n")}
 	d.has(d.preview(), "ZAB: expected one segment, but found 2")
 	twice := d.sample
-	d.has(d.analyze(wire.Sample{}, map[string]string{"ZAB": "ZAB[]"}), `"each":"ZAB[]"`)
+	d.has(d.analyze(integrations.Sample{}, map[string]string{"ZAB": "ZAB[]"}), `"each":"ZAB[]"`)
 	d.sample = twice
 	d.has(d.preview().Data.Targets, `"count":2`, `"y"`)
 
@@ -36,7 +36,7 @@ func TestEditorHL7Lists(t *testing.T) {
 	d.set(`{"targets":[{"name":"t","publish":{"broker":"topic","topic":"t"},"fields":[
 		{"to":"orders[].id","value":{"from":"OBR[].OBR-1"}},{"to":"orders[].values[]","value":{"from":"OBX[].OBX-1"}},
 		{"to":"all[].order","value":{"from":"OBR[].OBR-1"}},{"to":"all[].value","value":{"from":"OBX[].OBX-1"}}]}]}`)
-	var got wire.Preview
-	d.post("preview", wire.PreviewRequest{Model: d.Model, Sample: &d.sample}, &got)
+	var got integrations.Preview
+	d.post("preview", integrations.PreviewRequest{Model: d.Model, Sample: &d.sample}, &got)
 	d.has(got.Data, `[{"id":"R1","values":["a","b"]},{"id":"R2","values":["c"]}]`, `{"order":"R1","value":"b"}`)
 }

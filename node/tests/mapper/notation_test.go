@@ -13,9 +13,9 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/internal/payload/xlsx/xlsxtest"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/integrations"
 )
 
 const (
@@ -60,7 +60,7 @@ func TestFileInAnotherNotation(t *testing.T) {
 		b.expect(t, m, zipOf(t, "no;due;amount\nZ;15/03/2027;1,5\n", englishInvoices), "2.csv has another notation", germanRows)
 		b.expect(t, m, "no;due;amount\nR7;03/04/2027;1.000\nR8;03/04/2027;12.50\n", "", germanRows+"\nR7|2027-04-03|1000.000")
 
-		_, text := admin(t, b.Node, "integration-editor/preview", wire.PreviewRequest{Model: m, Sample: &wire.Sample{Content: []byte(englishInvoices)}})
+		_, text := admin(t, b.Node, "integration-editor/preview", integrations.PreviewRequest{Model: m, Sample: &integrations.Sample{Content: []byte(englishInvoices)}})
 		if !strings.Contains(text, "has another notation") {
 			t.Errorf("the preview does not fail like a run: %.500s", text)
 		}
@@ -144,8 +144,8 @@ func TestFileInAnotherNotation(t *testing.T) {
 		m.Targets[0].SQL.Create = true
 		analyze := func(want string) {
 			t.Helper()
-			var out wire.Analysis
-			b.call(t, "integration-editor/analyze", wire.AnalyzeRequest{Model: m, Sample: wire.Sample{Content: []byte(sample)}, Detect: true}, &out)
+			var out integrations.Analysis
+			b.call(t, "integration-editor/analyze", integrations.AnalyzeRequest{Model: m, Sample: integrations.Sample{Content: []byte(sample)}, Detect: true}, &out)
 			var got []string
 			for _, question := range out.Questions {
 				got = append(got, question.At+" "+question.Code)

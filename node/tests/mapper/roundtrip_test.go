@@ -13,7 +13,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 )
 
 // A record has its ID, the number of its target, and a value for one of that target's columns, so that a rejection
@@ -114,7 +114,7 @@ func (r *roundTrip) check(t *testing.T, probes []probe) {
 	content := r.format.write(rows)
 	shown, run := r.shown(t, content), r.deliver(t, r.model, content)
 	stored := r.takeRows(t)
-	if want := (wire.Counts{Read: int64(len(probes)), Written: int64(len(stored)), Rejected: int64(len(probes) - len(stored))}); run.Counts != want || run.Error != "" {
+	if want := (integrations.Counts{Read: int64(len(probes)), Written: int64(len(stored)), Rejected: int64(len(probes) - len(stored))}); run.Counts != want || run.Error != "" {
 		t.Fatalf("got the run %+v; want %+v", run, want)
 	}
 	for i, p := range probes {

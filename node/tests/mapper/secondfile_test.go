@@ -7,8 +7,8 @@ import (
 
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/propose"
-	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/internal/payload/xlsx/xlsxtest"
+	"signalbox.internal/node/wire/integrations"
 )
 
 // proposed returns a model with the settings that the editor proposes for a sample.
@@ -16,8 +16,8 @@ func (b *builder) proposed(t *testing.T, name, sample string, change func(*model
 	t.Helper()
 	m := b.newModel(t, name, model.Source{})
 	change(&m.Targets[0])
-	var out wire.Analysis
-	b.call(t, "integration-editor/analyze", wire.AnalyzeRequest{Model: m, Sample: wire.Sample{Content: []byte(sample)}, Detect: true}, &out)
+	var out integrations.Analysis
+	b.call(t, "integration-editor/analyze", integrations.AnalyzeRequest{Model: m, Sample: integrations.Sample{Content: []byte(sample)}, Detect: true}, &out)
 	return b.describe(t, out.Model)
 }
 

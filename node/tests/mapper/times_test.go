@@ -7,7 +7,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 )
 
 func TestPreciseTimesAreStored(t *testing.T) {
@@ -55,8 +55,8 @@ func TestModbusReadingsAreStored(t *testing.T) {
 		m.Source.Channel = map[string]any{
 			"transport": "modbus", "connection": "plc", "modbus": map[string]any{"every": "100ms", "registers": map[string]any{"level": "input:7"}},
 		}
-		var analysis wire.Analysis
-		b.call(t, "integration-editor/analyze", wire.AnalyzeRequest{Model: m, Sample: wire.Sample{Fetch: true}, Detect: true}, &analysis)
+		var analysis integrations.Analysis
+		b.call(t, "integration-editor/analyze", integrations.AnalyzeRequest{Model: m, Sample: integrations.Sample{Fetch: true}, Detect: true}, &analysis)
 		m = b.describe(t, analysis.Model)
 		for i := range m.Targets[0].Fields {
 			if !rounds { // as an earlier release proposed it
@@ -65,7 +65,7 @@ func TestModbusReadingsAreStored(t *testing.T) {
 		}
 		b.save(t, m, "")
 		testkit.Succeeds(t, func() error {
-			var activity wire.Activity
+			var activity integrations.Activity
 			b.call(t, "integrations/"+name+"/runs", nil, &activity)
 			if b.sql(t, "SELECT to_regclass('"+name+"')") == "" || b.sql(t, "SELECT count(DISTINCT time) > 2 FROM "+name+" WHERE level = 7") != "t" {
 				return fmt.Errorf("%s has fewer than three readings: %+v", name, activity)

@@ -16,14 +16,14 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/propose"
-	"signalbox.internal/node/internal/integration/wire"
 	payloadrecords "signalbox.internal/node/internal/payload/records"
 	"signalbox.internal/node/internal/payload/xlsx"
+	"signalbox.internal/node/wire/integrations"
 )
 
 // Analyze proposes the source's settings and fields for a sample, and compares the fields with the model's.
-func (e Editor) Analyze(ctx context.Context, in wire.AnalyzeRequest) (wire.Analysis, error) {
-	out := wire.Analysis{Model: in.Model, Questions: []model.Problem{}, Lists: []string{}, Added: []string{}, Removed: []string{}}
+func (e Editor) Analyze(ctx context.Context, in integrations.AnalyzeRequest) (integrations.Analysis, error) {
+	out := integrations.Analysis{Model: in.Model, Questions: []model.Problem{}, Lists: []string{}, Added: []string{}, Removed: []string{}}
 	for _, from := range slices.Sorted(maps.Keys(in.Rename)) {
 		if err := rename(&out.Model, from, in.Rename[from]); err != nil {
 			return out, invalid("rename: %v", err)
@@ -50,7 +50,7 @@ func rename(m *model.Model, from, to string) error {
 	return propose.Rename(m, from, to)
 }
 
-func (e Editor) analyze(ctx context.Context, in wire.AnalyzeRequest, out *wire.Analysis) error {
+func (e Editor) analyze(ctx context.Context, in integrations.AnalyzeRequest, out *integrations.Analysis) error {
 	source, s := &out.Model.Source, withExampleReadings(&out.Model.Source, in.Sample)
 	if err := checkSample(*source, s); err != nil {
 		return err
@@ -98,7 +98,7 @@ func (e Editor) analyze(ctx context.Context, in wire.AnalyzeRequest, out *wire.A
 }
 
 // addUnrepaired adds to a comparison the fields that an earlier sample removed, but that are still in use.
-func addUnrepaired(out *wire.Analysis) {
+func addUnrepaired(out *integrations.Analysis) {
 	var unknown []model.SourceField
 	for _, p := range generate.Validate(out.Model) {
 		path := strings.TrimPrefix(p.Args["path"], rowsPrefix)
@@ -124,7 +124,7 @@ var (
 )
 
 // detectFormat sets what the name and the bytes of a sample suggest. It retains formats that cannot be recognized.
-func detectFormat(source *model.Source, s wire.Sample) {
+func detectFormat(source *model.Source, s integrations.Sample) {
 	wholeMail := source.Channel["transport"] == "imap" && (isMail(s) || source.Attachments == "")
 	repair := s.Message != "" && len(source.Fields) > 0 // the input may be an error page
 	if len(s.Content) == 0 || source.Channel == nil || wholeMail || repair {
@@ -173,7 +173,7 @@ func hasDocuments(source model.Source) bool {
 }
 
 // findLists returns the lists of the whole document, and optionally chooses the one with the records.
-func (e Editor) findLists(ctx context.Context, m *model.Model, s wire.Sample, choose bool) []string {
+func (e Editor) findLists(ctx context.Context, m *model.Model, s integrations.Sample, choose bool) []string {
 	whole := clone(*m).Source
 	whole.Records, whole.Fields = "", nil
 	if whole.Request != nil {
@@ -209,7 +209,7 @@ func widestList(fields []model.SourceField) (widest string) {
 	return widest
 }
 
-func (e Editor) fieldsOf(ctx context.Context, source model.Source, s wire.Sample) (records []json.RawMessage, found propose.Sample, err error) {
+func (e Editor) fieldsOf(ctx context.Context, source model.Source, s integrations.Sample) (records []json.RawMessage, found propose.Sample, err error) {
 	if records, err = e.read(ctx, source, s); err == nil {
 		found, err = propose.Analyze(records, source)
 	}
@@ -220,7 +220,7 @@ func (e Editor) fieldsOf(ctx context.Context, source model.Source, s wire.Sample
 }
 
 // read returns the first records of a sample, whatever their fields are. There is at least one.
-func (e Editor) read(ctx context.Context, source model.Source, s wire.Sample) ([]json.RawMessage, error) {
+func (e Editor) read(ctx context.Context, source model.Source, s integrations.Sample) ([]json.RawMessage, error) {
 	source.Fields, source.OnEmpty = nil, ""
 	if source.Request != nil { // the fields are needed before the paging is set
 		source.Request = new(*source.Request)

@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/legacy"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
@@ -24,12 +24,12 @@ type Change struct {
 	Warnings  []string
 
 	name, base string
-	trigger    wire.NewDefinition
-	created    []wire.NewDefinition
+	trigger    integrations.NewDefinition
+	created    []integrations.NewDefinition
 }
 
 // Change returns the package and the definitions of a valid model.
-func (s Stored) Change(in wire.SaveRequest, warnings []model.Problem) (Change, error) {
+func (s Stored) Change(in integrations.SaveRequest, warnings []model.Problem) (Change, error) {
 	c := Change{Edited: s.edited(), name: s.Name, base: in.Base, created: usedDefinitions(in.Model, in.Definitions)}
 	var faults odb.Faults
 	for _, def := range c.created {
@@ -51,12 +51,12 @@ func (s Stored) Change(in wire.SaveRequest, warnings []model.Problem) (Change, e
 	}
 	c.Service, c.Files = generated.Service, s.filesWith(generated.Files)
 	own := generated.Definitions[0]
-	c.trigger = wire.NewDefinition{Kind: own.Kind, Name: own.Name, Spec: own.Spec}
+	c.trigger = integrations.NewDefinition{Kind: own.Kind, Name: own.Name, Spec: own.Spec}
 	if own.Kind == s.Trigger.Kind {
 		c.trigger.Name = s.Trigger.Name
 		retainPayload(c.trigger.Spec, s.Trigger)
 	}
-	for _, def := range append([]wire.NewDefinition{c.trigger}, c.created...) {
+	for _, def := range append([]integrations.NewDefinition{c.trigger}, c.created...) {
 		c.Documents = append(c.Documents, api.Document{Name: def.Name, Text: string(toJSON(def))})
 	}
 	return c, nil
@@ -86,11 +86,11 @@ func retainPayload(spec object, current odb.Definition) {
 }
 
 // usedDefinitions returns the definitions that a model names, directly or through one of them.
-func usedDefinitions(m model.Model, all []wire.NewDefinition) []wire.NewDefinition {
-	used, rest := []wire.NewDefinition{}, slices.Clone(all)
+func usedDefinitions(m model.Model, all []integrations.NewDefinition) []integrations.NewDefinition {
+	used, rest := []integrations.NewDefinition{}, slices.Clone(all)
 	text := toJSON([]any{m.Source, m.Steps, m.Targets})
 	for {
-		i := slices.IndexFunc(rest, func(def wire.NewDefinition) bool { return bytes.Contains(text, toJSON(def.Name)) })
+		i := slices.IndexFunc(rest, func(def integrations.NewDefinition) bool { return bytes.Contains(text, toJSON(def.Name)) })
 		if i < 0 {
 			return used
 		}
@@ -100,7 +100,7 @@ func usedDefinitions(m model.Model, all []wire.NewDefinition) []wire.NewDefiniti
 }
 
 // recommend adds the settings that are better than the defaults for a new connection.
-func recommend(def wire.NewDefinition, channel object) {
+func recommend(def integrations.NewDefinition, channel object) {
 	set := func(spec object, name string, value any) {
 		if spec != nil && spec[name] == nil {
 			spec[name] = value
@@ -125,7 +125,7 @@ func (c Change) Check(snap *odb.Snapshot) ([]odb.PlannedChange, error) {
 		return nil, err
 	}
 	old := stored.Trigger
-	for _, def := range append([]wire.NewDefinition{c.trigger}, c.created...) {
+	for _, def := range append([]integrations.NewDefinition{c.trigger}, c.created...) {
 		if existing, ok := snap.Get(def.Kind, odb.CleanName(def.Name)); ok && existing.ID != old.ID {
 			return nil, conflict(c.name, "%s already exists; choose another name", existing.Key())
 		}

@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/propose"
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 )
 
 func parseModel(t *testing.T, text string) model.Model {
@@ -40,7 +40,7 @@ func TestGroupedTargets(t *testing.T) {
 		{"sql: {driver: sqlite, create: true, mode: replace, key: [a]}", "$rows[] a=a:text b=$rows[].b:date"},
 	} {
 		m := parseModel(t, "{source: {format: csv, fields: [a, {path: b, type: date}]}, steps: [{group: {by: [a]}}], targets: [{"+c[0]+"}]}")
-		out, err := Editor{}.Describe(t.Context(), wire.DescribeRequest{Target: new(0), Model: m})
+		out, err := Editor{}.Describe(t.Context(), integrations.DescribeRequest{Target: new(0), Model: m})
 		if got := mappingOf(out.Model.Targets[0]); err != nil || got != c[1] {
 			t.Errorf("%s: got %q, %v %s", c[0], got, err, out.Error)
 		}
@@ -49,7 +49,7 @@ func TestGroupedTargets(t *testing.T) {
 
 func TestOptionalFieldIsRetained(t *testing.T) {
 	m := parseModel(t, "{source: {fields: [a, b, {path: c, optional: true}]}, targets: [{sql: {driver: sqlite, create: true, mode: upsert, key: [a]}}]}")
-	out, err := Editor{}.Describe(t.Context(), wire.DescribeRequest{Target: new(0), Model: m})
+	out, err := Editor{}.Describe(t.Context(), integrations.DescribeRequest{Target: new(0), Model: m})
 	if err != nil || slices.IndexFunc(out.Model.Targets[0].Fields, func(f model.Field) bool { return f.Retain }) != 2 {
 		t.Errorf("got %+v, %v", out, err)
 	}
@@ -67,7 +67,7 @@ func TestRepairRenamedListWithOneElement(t *testing.T) {
 	if err := rename(&m, "i.line[].qty", difference.Renamed["i.line[].qty"]); err != nil {
 		t.Fatal(err)
 	}
-	reopened := wire.Analysis{Model: m, Renamed: map[string]string{}}
+	reopened := integrations.Analysis{Model: m, Renamed: map[string]string{}}
 	if addUnrepaired(&reopened); !slices.Equal(reopened.Removed, []string{"i.pos[].sku"}) || !slices.Contains(reopened.Added, "i.pos[].code") {
 		t.Errorf("after a partial repair: removed %v, added %v", reopened.Removed, reopened.Added)
 	}

@@ -9,19 +9,19 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/propose"
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 )
 
 // describer holds the state of one [Editor.Describe].
 type describer struct {
 	Editor
-	in  wire.DescribeRequest
-	out wire.Description
+	in  integrations.DescribeRequest
+	out integrations.Description
 }
 
 // Describe sets the fields of a target or a lookup.
-func (e Editor) Describe(ctx context.Context, in wire.DescribeRequest) (wire.Description, error) {
-	d := &describer{Editor: e, in: in, out: wire.Description{Model: in.Model}}
+func (e Editor) Describe(ctx context.Context, in integrations.DescribeRequest) (integrations.Description, error) {
+	d := &describer{Editor: e, in: in, out: integrations.Description{Model: in.Model}}
 	within := func(i *int, n int) bool { return i != nil && *i >= 0 && *i < n }
 	switch m := &d.out.Model; {
 	case in.Step == nil && within(in.Target, len(m.Targets)):

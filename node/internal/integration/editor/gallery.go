@@ -6,7 +6,7 @@ import (
 
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 )
 
 type object = map[string]any
@@ -15,18 +15,18 @@ type object = map[string]any
 type part func(m *model.Model)
 
 // Gallery returns the starting points of an integration with a name, in a time zone.
-func Gallery(name, zone string) wire.Gallery {
-	start := func(id string, parts ...part) wire.Starter {
+func Gallery(name, zone string) integrations.Gallery {
+	start := func(id string, parts ...part) integrations.Starter {
 		m := model.Model{Version: model.Version, Name: name, Source: model.Source{Zone: zone}, Targets: []model.Target{}, Order: model.OrderListed}
 		for _, add := range parts {
 			add(&m)
 		}
-		return wire.Starter{ID: id, Model: m, Definitions: usedDefinitions(m, startingDefinitions(name))}
+		return integrations.Starter{ID: id, Model: m, Definitions: usedDefinitions(m, startingDefinitions(name))}
 	}
 	csv := fromFiles("csv", "*.csv")
-	return wire.Gallery{
+	return integrations.Gallery{
 		Ops: generate.Ops(),
-		Items: []wire.Starter{
+		Items: []integrations.Starter{
 			start("blank", csv),
 			start("file-to-table", csv, toTable),
 			start("webhook-to-api", fromWebhook, toAPI),
@@ -43,19 +43,19 @@ func Gallery(name, zone string) wire.Gallery {
 			start("readings-to-table", fromBroker("mqtt"), withDeviceAndTime, toTable),
 			start("group", csv, step(model.Step{Group: &model.Group{By: []string{}}}), toFile(model.Output{Name: "{$meta.stem}-{$meta.line}.json", Format: "json", Per: "record"})),
 		},
-		Sources: []wire.Starter{
+		Sources: []integrations.Starter{
 			start("file", csv), start("http", fromWebhook), start("query", fromQuery), start("request", fromRequest), start("schedule", fromSchedule),
 			start("topic", fromTopic), start("amqp", fromBroker("amqp")), start("kafka", fromBroker("kafka")), start("mqtt", fromBroker("mqtt")),
 			start("mail", fromMail), start("hl7", fromHL7),
 		},
-		Targets: []wire.Starter{
+		Targets: []integrations.Starter{
 			start("sql", toTable), start("http", toAPI), start("soap", toSOAP), start("file", toCSV), start("mail", toMail), start("publish", toTopic),
 		},
 	}
 }
 
-func startingDefinitions(name string) []wire.NewDefinition {
-	return []wire.NewDefinition{
+func startingDefinitions(name string) []integrations.NewDefinition {
+	return []integrations.NewDefinition{
 		{Kind: "security", Name: name + ".key", Spec: object{"type": "apikey", "username": name}},
 		{Kind: "outgoing", Name: name + ".inbox", Spec: object{"type": "folder", "folder": object{"root": name + "-in"}}},
 		{Kind: "outgoing", Name: name + ".outbox", Spec: object{"type": "folder", "folder": object{"root": name + "-out"}}},

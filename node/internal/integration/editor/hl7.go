@@ -7,12 +7,12 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 )
 
 // flattenHL7 shows the messages of a preview with the names of their fields, such as PID-3.1.
-func flattenHL7(data *wire.PreviewData) {
-	for _, stage := range append([]wire.PreviewStage{data.Source}, data.Steps...) {
+func flattenHL7(data *integrations.PreviewData) {
+	for _, stage := range append([]integrations.PreviewStage{data.Source}, data.Steps...) {
 		for i, record := range stage.Records {
 			stage.Records[i] = flatMessage(record)
 		}

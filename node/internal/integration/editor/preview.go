@@ -10,20 +10,20 @@ import (
 
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/trial"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/integrations"
 )
 
 // previewName replaces the name of a model in a preview, because that may not be valid yet.
 const previewName = "integration-preview"
 
 // Preview validates a model, generates its code, and runs that with the sample, if there is one.
-func (e Editor) Preview(ctx context.Context, in wire.PreviewRequest) wire.Preview {
+func (e Editor) Preview(ctx context.Context, in integrations.PreviewRequest) integrations.Preview {
 	warnings := e.CheckTables(ctx, &in.Model)
 	generated := generate.Generate(in.Model)
-	out := wire.Preview{Problems: append([]model.Problem{}, slices.Concat(generated.Problems, warnings)...), Stages: generate.Stages(in.Model), Files: generated.Files}
+	out := integrations.Preview{Problems: append([]model.Problem{}, slices.Concat(generated.Problems, warnings)...), Stages: generate.Stages(in.Model), Files: generated.Files}
 	sample := sampleOf(in.Model, in.Sample)
 	if isEmpty(sample) {
 		return out
@@ -35,7 +35,7 @@ func (e Editor) Preview(ctx context.Context, in wire.PreviewRequest) wire.Previe
 	if in.Model.Source.Format == "hl7" {
 		flattenHL7(data)
 	}
-	for list, stages := range map[string][]wire.PreviewStage{"steps": data.Steps, "targets": data.Targets} {
+	for list, stages := range map[string][]integrations.PreviewStage{"steps": data.Steps, "targets": data.Targets} {
 		for i := range stages {
 			stages[i].Incomplete = errorAt(out.Problems, fmt.Sprintf("%s.%d", list, i)) != nil
 		}
@@ -52,7 +52,7 @@ func errorAt(problems []model.Problem, at string) error {
 }
 
 // run passes a sample to the code of a model.
-func (e Editor) run(ctx context.Context, m model.Model, s wire.Sample) (*wire.PreviewData, error) {
+func (e Editor) run(ctx context.Context, m model.Model, s integrations.Sample) (*integrations.PreviewData, error) {
 	s = withExampleReadings(&m.Source, s)
 	if err := checkSample(m.Source, s); err != nil {
 		return nil, err
@@ -79,7 +79,7 @@ func (e Editor) run(ctx context.Context, m model.Model, s wire.Sample) (*wire.Pr
 	if result.Error != "" {
 		return nil, errors.New(result.Error)
 	}
-	var data wire.PreviewData
+	var data integrations.PreviewData
 	if err := json.Unmarshal([]byte(result.Output), &data); err != nil {
 		return nil, fmt.Errorf("read the result of the preview: %w", err)
 	}

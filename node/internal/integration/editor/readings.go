@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 )
 
 func readsDevice(source model.Source) bool {
@@ -15,7 +15,7 @@ func readsDevice(source model.Source) bool {
 
 // withExampleReadings replaces the fetch of a device's readings with examples, because a preview does not access devices.
 // It also sets the list of records.
-func withExampleReadings(source *model.Source, s wire.Sample) wire.Sample {
+func withExampleReadings(source *model.Source, s integrations.Sample) integrations.Sample {
 	if !s.Fetch || !readsDevice(*source) {
 		return s
 	}
@@ -39,7 +39,7 @@ func withExampleReadings(source *model.Source, s wire.Sample) wire.Sample {
 	if rules, _ := source.Channel["readings"].(object); rules["batch"] != nil && rules["batch"] != "0s" {
 		source.Records = "readings[]"
 	}
-	return wire.Sample{Records: string(toJSON(records)), Meta: s.Meta}
+	return integrations.Sample{Records: string(toJSON(records)), Meta: s.Meta}
 }
 
 // exampleNumber has a fraction, because a scale can give any register one.

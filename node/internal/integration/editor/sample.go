@@ -16,24 +16,24 @@ import (
 	"signalbox.internal/node/internal/connector/mail"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/runtime/trial"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
-func isEmpty(s wire.Sample) bool { return len(s.Content) == 0 && s.Records == "" && !s.Fetch }
+func isEmpty(s integrations.Sample) bool { return len(s.Content) == 0 && s.Records == "" && !s.Fetch }
 
-func isMail(s wire.Sample) bool { return strings.EqualFold(path.Ext(s.Name), ".eml") }
+func isMail(s integrations.Sample) bool { return strings.EqualFold(path.Ext(s.Name), ".eml") }
 
 // isParsed reports whether a stored message is the JSON to which its channel converted its body.
-func isParsed(source model.Source, s wire.Sample) bool {
+func isParsed(source model.Source, s integrations.Sample) bool {
 	return s.Message != "" && len(source.Fields) > 0 && json.Valid(s.Content) && s.Name == ""
 }
 
 // sampleOf returns the given sample, or else the one that the model stores.
-func sampleOf(m model.Model, given *wire.Sample) (s wire.Sample) {
+func sampleOf(m model.Model, given *integrations.Sample) (s integrations.Sample) {
 	if given != nil {
 		s = *given
 	}
@@ -43,7 +43,7 @@ func sampleOf(m model.Model, given *wire.Sample) (s wire.Sample) {
 	return s
 }
 
-func checkSample(source model.Source, s wire.Sample) error {
+func checkSample(source model.Source, s integrations.Sample) error {
 	switch {
 	case len(s.Content) > trial.MaxSample:
 		return errors.New("the sample is larger than 2 MiB; use a smaller one, or the start of a CSV file")
@@ -58,7 +58,7 @@ func checkSample(source model.Source, s wire.Sample) error {
 var pathParameter = regexp.MustCompile(`\{(\w+)`)
 
 // metaOf returns the metadata of a sample, with examples for what only a real message has.
-func metaOf(m model.Model, s wire.Sample) object {
+func metaOf(m model.Model, s integrations.Sample) object {
 	meta := object{}
 	switch m.Source.Channel["transport"] {
 	case "file":
@@ -81,12 +81,12 @@ func metaOf(m model.Model, s wire.Sample) object {
 	return meta
 }
 
-func fileName(m model.Model, s wire.Sample) string {
+func fileName(m model.Model, s integrations.Sample) string {
 	return path.Base(cmp.Or(s.Name, "sample."+m.Source.Format))
 }
 
 // input returns what the model's channel or job passes to the service for a sample.
-func (e Editor) input(m model.Model, s wire.Sample, blobs *service.Blobs) ([]byte, error) {
+func (e Editor) input(m model.Model, s integrations.Sample, blobs *service.Blobs) ([]byte, error) {
 	if len(s.Content) == 0 {
 		return toJSON(m.Source.Job["payload"]), nil
 	}

@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/legacy"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
@@ -86,9 +86,9 @@ func (s Stored) edited() []string {
 }
 
 // Open returns the model with the current settings of its channel or job.
-func (s Stored) Open() (out wire.Opened, err error) {
+func (s Stored) Open() (out integrations.Opened, err error) {
 	const action = "open integration"
-	out = wire.Opened{Base: s.Base(), Edited: s.edited(), Legacy: s.isLegacy()}
+	out = integrations.Opened{Base: s.Base(), Edited: s.edited(), Legacy: s.isLegacy()}
 	current := odb.BoundSpec(s.Trigger.Spec)
 	switch {
 	case out.Legacy && s.Trigger.Kind == "channel":

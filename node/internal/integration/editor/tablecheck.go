@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/internal/integration/columns"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/columns"
 	"signalbox.internal/node/internal/runtime/sqlcatalog"
 	"signalbox.internal/odb"
 )

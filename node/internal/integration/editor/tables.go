@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/internal/integration/columns"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/propose"
+	"signalbox.internal/node/internal/runtime/columns"
 	"signalbox.internal/node/internal/runtime/sqlcatalog"
 	"signalbox.internal/odb"
 )

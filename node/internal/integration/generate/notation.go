@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/internal/integration/columns"
 	"signalbox.internal/node/internal/integration/model"
 	filenotation "signalbox.internal/node/internal/payload/notation"
+	"signalbox.internal/node/internal/runtime/columns"
 )
 
 // Notations returns the columns that an integration checks in each file before it writes anything.

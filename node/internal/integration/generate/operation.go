@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/internal/integration/columns"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/columns"
 )
 
 const maxArguments = 100

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/internal/integration/columns"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/columns"
 )
 
 func perRecord(out *model.Output) bool { return out.Per == "record" || out.Format == "bytes" }

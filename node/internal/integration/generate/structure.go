@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/internal/integration/columns"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/columns"
 )
 
 // field is a field of a target whose path is valid.

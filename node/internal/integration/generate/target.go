@@ -3,8 +3,8 @@ package generate
 import (
 	"slices"
 
-	"signalbox.internal/node/internal/integration/columns"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/columns"
 )
 
 const unfinishedWriter = `{ kind: "request", start: () => { throw new Error("the target's settings are invalid"); } }`

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/internal/integration/columns"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/columns"
 	"signalbox.internal/node/internal/runtime/engine/quickjs/syntax"
 	"signalbox.internal/node/library/dates"
 	"signalbox.internal/odb/textfile"

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/internal/integration/columns"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/columns"
 )
 
 const drivers = "postgres, mysql, sqlite"

@@ -7,7 +7,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
@@ -20,19 +20,19 @@ type Status struct {
 }
 
 // states are in order of precedence. An integration is paused only if nothing calls it.
-var states = []string{wire.StateDisabled, wire.StatePaused, wire.StateActive, wire.StateBlocked}
+var states = []string{integrations.StateDisabled, integrations.StatePaused, integrations.StateActive, integrations.StateBlocked}
 
-func raise(s *wire.Summary, state, reason string) {
+func raise(s *integrations.Summary, state, reason string) {
 	if slices.Index(states, state) > slices.Index(states, s.State) {
 		s.State, s.Reason = state, reason
 	}
 }
 
 // Summary describes the integration, without its runs.
-func (in *Integration) Summary(status Status) wire.Summary {
-	s := wire.Summary{
-		Name: in.Name, Service: in.Services[0].Name, State: wire.StateDisabled, Outdated: in.Outdated, Edited: in.Edited,
-		Sources: []wire.Endpoint{}, Targets: []wire.Endpoint{}, Runnable: len(in.Jobs)+len(in.Polled()) > 0,
+func (in *Integration) Summary(status Status) integrations.Summary {
+	s := integrations.Summary{
+		Name: in.Name, Service: in.Services[0].Name, State: integrations.StateDisabled, Outdated: in.Outdated, Edited: in.Edited,
+		Sources: []integrations.Endpoint{}, Targets: []integrations.Endpoint{}, Runnable: len(in.Jobs)+len(in.Polled()) > 0,
 	}
 	if in.Invalid != nil {
 		s.ModelError = in.Invalid.Error()
@@ -46,39 +46,39 @@ func (in *Integration) Summary(status Status) wire.Summary {
 	for _, d := range in.Jobs {
 		in.addJob(&s, d, status.Jobs[d.Name])
 	}
-	if s.State != wire.StateActive {
+	if s.State != integrations.StateActive {
 		return s
 	}
 	for _, p := range status.Problems {
 		key := p.Kind + "/" + p.Name
-		if key == in.Services[0].Key() || slices.ContainsFunc(s.Sources, func(e wire.Endpoint) bool { return e.Definition == key }) {
-			raise(&s, wire.StateBlocked, p.Reason)
+		if key == in.Services[0].Key() || slices.ContainsFunc(s.Sources, func(e integrations.Endpoint) bool { return e.Definition == key }) {
+			raise(&s, integrations.StateBlocked, p.Reason)
 		}
 	}
 	if !in.Services[0].S.Enabled {
-		raise(&s, wire.StateBlocked, "service "+s.Service+" is disabled")
+		raise(&s, integrations.StateBlocked, "service "+s.Service+" is disabled")
 	}
 	return s
 }
 
-func addChannel(s *wire.Summary, d odb.Named[*odb.ChannelSpec], control odb.ChannelControl, live api.ChannelStatus) {
+func addChannel(s *integrations.Summary, d odb.Named[*odb.ChannelSpec], control odb.ChannelControl, live api.ChannelStatus) {
 	details := map[string]string{odb.TransportHTTP: d.S.Method + " " + d.S.Path, "file": d.S.File.Pattern, odb.TransportTopic: d.S.Topic.Name}
-	s.Sources = append(s.Sources, wire.Endpoint{Type: d.S.Transport, Connection: d.S.Connection, Detail: details[d.S.Transport], Definition: d.Key()})
+	s.Sources = append(s.Sources, integrations.Endpoint{Type: d.S.Transport, Connection: d.S.Connection, Detail: details[d.S.Transport], Definition: d.Key()})
 	starting := live.Reason == "connecting"
 	switch {
 	case control.Paused:
 		s.Paused, s.PausedBy, s.PausedSince = true, control.By, control.Since
-		raise(s, wire.StatePaused, "")
+		raise(s, integrations.StatePaused, "")
 	case !d.S.Enabled:
 	case live.State == api.ChannelDown && !starting || live.State == api.ChannelPaused:
-		raise(s, wire.StateBlocked, live.Reason)
+		raise(s, integrations.StateBlocked, live.Reason)
 	default:
-		raise(s, wire.StateActive, "")
+		raise(s, integrations.StateActive, "")
 	}
 }
 
-func (in *Integration) addJob(s *wire.Summary, d odb.Named[*odb.JobSpec], job api.Job) {
-	source := wire.Endpoint{Type: "schedule", Detail: job.When, Definition: d.Key()}
+func (in *Integration) addJob(s *integrations.Summary, d odb.Named[*odb.JobSpec], job api.Job) {
+	source := integrations.Endpoint{Type: "schedule", Detail: job.When, Definition: d.Key()}
 	if q := in.Model.Source.Query; q != nil {
 		source.Connection = q.Connection
 	} else if r := in.Model.Source.Request; r != nil {
@@ -91,17 +91,17 @@ func (in *Integration) addJob(s *wire.Summary, d odb.Named[*odb.JobSpec], job ap
 	switch {
 	case job.Pause != nil && !job.Pause.All:
 		s.Paused, s.PausedBy, s.PausedSince = true, job.Pause.By, job.Pause.Since
-		raise(s, wire.StatePaused, job.Pause.Why)
+		raise(s, integrations.StatePaused, job.Pause.Why)
 	case !d.S.Enabled:
 	case job.State == "paused":
-		raise(s, wire.StateBlocked, "all jobs or the cluster are paused")
+		raise(s, integrations.StateBlocked, "all jobs or the cluster are paused")
 	default:
-		raise(s, wire.StateActive, "")
+		raise(s, integrations.StateActive, "")
 	}
 }
 
-func targetOf(t model.Target) wire.Endpoint {
-	e := wire.Endpoint{Connection: t.Connection}
+func targetOf(t model.Target) integrations.Endpoint {
+	e := integrations.Endpoint{Connection: t.Connection}
 	switch {
 	case t.SQL != nil:
 		e.Type, e.Detail = "sql", t.SQL.Table

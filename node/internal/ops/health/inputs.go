@@ -6,17 +6,17 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 )
 
 // Inputs reports the integrations whose input lacks expected fields.
 type Inputs interface {
 	// Changes returns them by service.
-	Changes(ctx context.Context) (map[string]wire.ChangedInput, error)
+	Changes(ctx context.Context) (map[string]integrations.ChangedInput, error)
 }
 
 type inputFacts struct {
-	byService  map[string]wire.ChangedInput
+	byService  map[string]integrations.ChangedInput
 	unreadable bool
 }
 

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/platform/confidential"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -84,7 +83,7 @@ func (m *Manager) run(ctx context.Context, op *operation, call *service.Call, ra
 		trace.SetTarget(ctx, d.Describe(c.link))
 	}
 	result, err := op.Run(m.limits.Pace(ctx, name, call), c.link, call, args)
-	if confidential.Is(call) {
+	if call.Confidential() {
 		trace.SetTarget(ctx, "")
 		err = conceal(err, name, op.name)
 	}

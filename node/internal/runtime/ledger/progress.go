@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
@@ -56,21 +56,21 @@ func (m marks) cut(limit int) marks {
 type header struct {
 	Alias string `json:"alias,omitempty"` // the key of the header that applies instead
 
-	ID        string      `json:"id"`
-	Service   string      `json:"service"`
-	CID       string      `json:"cid,omitempty"` // of the last attempt
-	File      string      `json:"file,omitempty"`
-	Time      time.Time   `json:"time"`
-	Started   time.Time   `json:"started"`
-	Updated   time.Time   `json:"updated"`
-	Bulk      bool        `json:"bulk,omitempty"` // of a file, job or rejected record
-	Done      bool        `json:"done,omitempty"`
-	Counts    wire.Counts `json:"counts"`
-	Rejected  int         `json:"rejected,omitempty"`  // stored rejections
-	Reached   int         `json:"reached,omitempty"`   // the most marks that one attempt has passed
-	Tail      marks       `json:"tail,omitempty"`      // the marks that are in no chunk yet
-	Chunks    int         `json:"chunks,omitempty"`    // entries with further marks
-	Allocated int         `json:"allocated,omitempty"` // chunks, including those of an earlier run of the message
+	ID        string              `json:"id"`
+	Service   string              `json:"service"`
+	CID       string              `json:"cid,omitempty"` // of the last attempt
+	File      string              `json:"file,omitempty"`
+	Time      time.Time           `json:"time"`
+	Started   time.Time           `json:"started"`
+	Updated   time.Time           `json:"updated"`
+	Bulk      bool                `json:"bulk,omitempty"` // of a file, job or rejected record
+	Done      bool                `json:"done,omitempty"`
+	Counts    integrations.Counts `json:"counts"`
+	Rejected  int                 `json:"rejected,omitempty"`  // stored rejections
+	Reached   int                 `json:"reached,omitempty"`   // the most marks that one attempt has passed
+	Tail      marks               `json:"tail,omitempty"`      // the marks that are in no chunk yet
+	Chunks    int                 `json:"chunks,omitempty"`    // entries with further marks
+	Allocated int                 `json:"allocated,omitempty"` // chunks, including those of an earlier run of the message
 
 	// Of a file: the IDs of its channel and message.
 	FileChannel string `json:"file_channel,omitempty"`

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/integration/wire"
+	"signalbox.internal/node/wire/integrations"
 )
 
 const maxUnfinished = 20
@@ -17,7 +17,7 @@ var errEnough = errors.New("the list is full")
 // Unfinished returns up to 20 runs whose deliveries would be repeated without their progress: those that are
 // running, and those that have delivered something and can still be retried or resent. After an error, the list
 // is incomplete.
-func (l *Ledger) Unfinished(ctx context.Context, integration string) (runs []wire.UnfinishedRun, _ error) {
+func (l *Ledger) Unfinished(ctx context.Context, integration string) (runs []integrations.UnfinishedRun, _ error) {
 	activities, err := l.Activities(ctx)
 	if err != nil {
 		return nil, err
@@ -27,8 +27,8 @@ func (l *Ledger) Unfinished(ctx context.Context, integration string) (runs []wir
 	states, listed := map[string]string{}, map[string]bool{}
 	for _, r := range activities[integration].Runs {
 		// A crash can precede the first checkpoint of a file.
-		if states[r.ID] = r.State; r.State == wire.RunRunning || r.State == wire.RunInterrupted && r.File != "" {
-			runs, listed[r.ID] = append(runs, wire.UnfinishedRun{State: r.State, File: r.File, CID: r.CID, Written: r.Counts.Written}), true
+		if states[r.ID] = r.State; r.State == integrations.RunRunning || r.State == integrations.RunInterrupted && r.File != "" {
+			runs, listed[r.ID] = append(runs, integrations.UnfinishedRun{State: r.State, File: r.File, CID: r.CID, Written: r.Counts.Written}), true
 		}
 	}
 	err = l.eachHeaderPage(ctx, progressCursor(integration), func(page map[string]*header) error {
@@ -37,11 +37,11 @@ func (l *Ledger) Unfinished(ctx context.Context, integration string) (runs []wir
 				return errEnough
 			}
 			hasDelivered := h.Reached > 0 || h.Counts.Written > 0
-			if h.Done || !hasDelivered || listed[h.ID] || states[h.ID] == wire.RunDone {
+			if h.Done || !hasDelivered || listed[h.ID] || states[h.ID] == integrations.RunDone {
 				continue
 			}
-			if state := cmp.Or(states[h.ID], wire.RunFailed); l.mayRepeat(ctx, h, state) {
-				runs = append(runs, wire.UnfinishedRun{State: state, File: h.File, CID: h.CID, Written: h.Counts.Written})
+			if state := cmp.Or(states[h.ID], integrations.RunFailed); l.mayRepeat(ctx, h, state) {
+				runs = append(runs, integrations.UnfinishedRun{State: state, File: h.File, CID: h.CID, Written: h.Counts.Written})
 			}
 		}
 		return ctx.Err()
@@ -49,7 +49,7 @@ func (l *Ledger) Unfinished(ctx context.Context, integration string) (runs []wir
 	if errors.Is(err, errEnough) {
 		err = nil
 	}
-	slices.SortFunc(runs, func(a, b wire.UnfinishedRun) int {
+	slices.SortFunc(runs, func(a, b integrations.UnfinishedRun) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.CID, b.CID))
 	})
 	return runs[:min(len(runs), maxUnfinished)], err
@@ -69,5 +69,5 @@ func (l *Ledger) mayRepeat(ctx context.Context, h *header, state string) bool {
 			})
 		}
 	}
-	return h.File != "" || state == wire.RunInterrupted
+	return h.File != "" || state == integrations.RunInterrupted
 }

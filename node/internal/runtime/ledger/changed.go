@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
@@ -45,14 +45,14 @@ type sample struct {
 
 // change is the last input that lacked expected fields.
 type change struct {
-	wire.ChangedInput
+	integrations.ChangedInput
 	Service string `json:"service"`
 	Version string `json:"version"`
 }
 
 // isResolvedBy reports whether a run shows that the input and the integration match again. c can be nil.
 func (c *change) isResolvedBy(u update) bool {
-	if c == nil || u.State != wire.RunDone || len(u.Missing) > 0 || u.Updated.Before(c.At) {
+	if c == nil || u.State != integrations.RunDone || len(u.Missing) > 0 || u.Updated.Before(c.At) {
 		return false
 	}
 	return u.ID == c.Input || u.version != c.Version || u.Updated.Sub(c.At) > minChangeAge
@@ -64,7 +64,7 @@ func (l *Ledger) noteChange(a *attempt, missing []string, inputID string, s *sam
 	defer l.mu.Unlock()
 	p := l.updatesOf(a.generation)
 	p.sample, p.changed = s, &change{
-		ChangedInput: wire.ChangedInput{Missing: a.missing, File: a.file, At: l.cfg.Now().UTC(), Input: inputID}, Service: a.Service, Version: a.origin.Version,
+		ChangedInput: integrations.ChangedInput{Missing: a.missing, File: a.file, At: l.cfg.Now().UTC(), Input: inputID}, Service: a.Service, Version: a.origin.Version,
 	}
 }
 
@@ -118,7 +118,7 @@ func inputOf(c *service.Call) Input {
 	return in
 }
 
-// Input returns a rejected record by its message ID, or the input of [wire.Activity.Changed] by the ID or
+// Input returns a rejected record by its message ID, or the input of [integrations.Activity.Changed] by the ID or
 // correlation ID of its run. The error is NotFound for any other ID.
 func (l *Ledger) Input(ctx context.Context, integration, id string) (Input, error) {
 	const op = "read input"
@@ -161,9 +161,9 @@ func (l *Ledger) recordInput(ctx context.Context, integration, key string) (Inpu
 }
 
 // Changes returns the unresolved changes of input, by service.
-func (l *Ledger) Changes(ctx context.Context) (map[string]wire.ChangedInput, error) {
+func (l *Ledger) Changes(ctx context.Context) (map[string]integrations.ChangedInput, error) {
 	all, err := l.activities(ctx)
-	changes := map[string]wire.ChangedInput{}
+	changes := map[string]integrations.ChangedInput{}
 	for _, s := range all {
 		if s.Changed != nil {
 			changes[s.Changed.Service] = s.Changed.ChangedInput

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/internal/integration/columns"
+	"signalbox.internal/node/internal/runtime/columns"
 	"signalbox.internal/node/internal/runtime/sqlcatalog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -22,12 +22,12 @@ type (
 		IDs   []string `json:"ids"`
 	}
 	commitArgs struct {
-		Marks    []markList   `json:"marks"`
-		Rejected []rejection  `json:"rejected"`
-		Retained []string     `json:"retained"`
-		Counts   *wire.Counts `json:"counts"`
-		Keys     outcomeKeys  `json:"keys"`
-		End      *ending      `json:"end"`
+		Marks    []markList           `json:"marks"`
+		Rejected []rejection          `json:"rejected"`
+		Retained []string             `json:"retained"`
+		Counts   *integrations.Counts `json:"counts"`
+		Keys     outcomeKeys          `json:"keys"`
+		End      *ending              `json:"end"`
 
 		Targets json.RawMessage `json:"targets"`
 	}
@@ -167,7 +167,7 @@ func (l *Ledger) count(a *attempt, in commitArgs) {
 
 // checkpoint stores the progress, and returns an error if the run must not continue.
 func (l *Ledger) checkpoint(ctx context.Context, a *attempt, hasRejected bool) error {
-	l.publish(a, wire.RunRunning, "")
+	l.publish(a, integrations.RunRunning, "")
 	if a.dirty {
 		if err := l.save(ctx, a.progress); err != nil {
 			return unavailable(err)
@@ -205,7 +205,7 @@ func (l *Ledger) end(ctx context.Context, a *attempt, e *ending) error {
 	if a.dirty = a.stored || a.Bulk || e.Once && a.hasStableID(); a.dirty {
 		_ = l.save(ctx, a.progress) // retried in the background
 	}
-	l.publish(a, wire.RunDone, "")
+	l.publish(a, integrations.RunDone, "")
 	return nil
 }
 
@@ -216,7 +216,7 @@ func (l *Ledger) fail(ctx context.Context, a *attempt, e *ending) {
 		_ = l.save(ctx, a.progress) // retried in the background, and before the next attempt
 	}
 	if a.control.Stopped() {
-		l.publish(a, wire.RunInterrupted, "")
+		l.publish(a, integrations.RunInterrupted, "")
 		return
 	}
 	if e.Final {
@@ -226,14 +226,14 @@ func (l *Ledger) fail(ctx context.Context, a *attempt, e *ending) {
 		l.noteChange(a, e.Missing, a.ID, l.sampleOf(a, e.Records))
 	}
 	a.invalid = l.citeInvalid(a, e.Records)
-	l.publish(a, wire.RunFailed, l.visibleError(e))
+	l.publish(a, integrations.RunFailed, l.visibleError(e))
 }
 
 func (l *Ledger) visibleError(e *ending) string {
 	return textlimit.Bytes(l.cfg.Messages().MaskSecrets(*e.Error), maxReason)
 }
 
-// citeInvalid returns [wire.Run.Invalid]. The run's error already describes a single record.
+// citeInvalid returns [integrations.Run.Invalid]. The run's error already describes a single record.
 func (l *Ledger) citeInvalid(a *attempt, records []rejection) (cited []string) {
 	const maxCited, maxBytes = 10, 250
 	for _, r := range records[:min(len(records), maxCited)] {

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"signalbox.internal/node/internal/integration/columns"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/columns"
 )
 
 // The round trip in node/tests/mapper covers the fields that have their column's type.

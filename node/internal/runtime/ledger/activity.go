@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -21,46 +21,46 @@ const (
 )
 
 // sum returns a + factor × b.
-func sum(a, b wire.Counts, factor int64) wire.Counts {
-	return wire.Counts{Read: a.Read + factor*b.Read, Written: a.Written + factor*b.Written, Skipped: a.Skipped + factor*b.Skipped, Rejected: a.Rejected + factor*b.Rejected}
+func sum(a, b integrations.Counts, factor int64) integrations.Counts {
+	return integrations.Counts{Read: a.Read + factor*b.Read, Written: a.Written + factor*b.Written, Skipped: a.Skipped + factor*b.Skipped, Rejected: a.Rejected + factor*b.Rejected}
 }
 
 // balanced counts a resent record as read once more if it no longer counts as rejected.
-func balanced(c wire.Counts) wire.Counts {
+func balanced(c integrations.Counts) integrations.Counts {
 	excess := min(c.Rejected, 0)
-	return sum(c, wire.Counts{Read: excess, Rejected: excess}, -1)
+	return sum(c, integrations.Counts{Read: excess, Rejected: excess}, -1)
 }
 
 // activity is the stored summary of an integration's runs.
 type activity struct {
-	Name    string      `json:"name"`
-	Total   wire.Counts `json:"total"`
-	Runs    []listedRun `json:"runs"` // the most recently updated first
-	Changed *change     `json:"changed,omitempty"`
+	Name    string              `json:"name"`
+	Total   integrations.Counts `json:"total"`
+	Runs    []listedRun         `json:"runs"` // the most recently updated first
+	Changed *change             `json:"changed,omitempty"`
 
 	Unlisted time.Time `json:"unlisted,omitzero"` // the last update of a run that Runs no longer has
 	Deleted  deletion  `json:"deleted,omitzero"`  // of an earlier integration with this name
 }
 
 type listedRun struct {
-	wire.Run
-	Resent wire.Counts `json:"resent,omitzero"` // the effect of its resent records
+	integrations.Run
+	Resent integrations.Counts `json:"resent,omitzero"` // the effect of its resent records
 }
 
-func (r listedRun) counts() wire.Counts { return balanced(sum(r.Counts, r.Resent, 1)) }
+func (r listedRun) counts() integrations.Counts { return balanced(sum(r.Counts, r.Resent, 1)) }
 
 // update is a new state of a run or, if it has no state, the resend of one of its records.
 type update struct {
 	listedRun
-	counted wire.Counts // what earlier updates have reported
-	version string      // of the service
+	counted integrations.Counts // what earlier updates have reported
+	version string              // of the service
 }
 
 // updates is what this node has yet to add to an activity.
 type updates struct {
 	list      []update
-	dropped   wire.Counts // the effect of those that no longer fit into list
-	droppedAt time.Time   // the latest of them
+	dropped   integrations.Counts // the effect of those that no longer fit into list
+	droppedAt time.Time           // the latest of them
 	changed   *change
 	sample    *sample
 }
@@ -145,12 +145,12 @@ func (l *Ledger) publish(a *attempt, state, failure string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	counted := a.published.Counts
-	a.published = wire.Run{
+	a.published = integrations.Run{
 		ID: a.ID, State: state, CID: a.origin.CID, Node: l.cfg.Node, File: a.file, Started: a.Started.UTC(), Updated: l.cfg.Now().UTC(),
 		Counts: a.Counts, Error: failure, Invalid: a.invalid, Missing: a.missing,
 	}
 	l.updatesOf(a.generation).add(update{listedRun: listedRun{Run: a.published}, counted: counted, version: a.origin.Version})
-	if a.Bulk && state != wire.RunRunning {
+	if a.Bulk && state != integrations.RunRunning {
 		l.flushSoon()
 	}
 }
@@ -166,7 +166,7 @@ func (l *Ledger) countResent(a *attempt) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.updatesOf(generation{record.Integration, a.revision}).add(update{listedRun: listedRun{
-		Run: wire.Run{ID: record.Run}, Resent: wire.Counts{Written: written, Skipped: resolved - written, Rejected: -resolved},
+		Run: integrations.Run{ID: record.Run}, Resent: integrations.Counts{Written: written, Skipped: resolved - written, Rejected: -resolved},
 	}})
 	l.flushSoon()
 }
@@ -184,7 +184,7 @@ func (l *Ledger) heartbeat() []generation {
 	defer l.mu.Unlock()
 	now := l.cfg.Now().UTC()
 	for _, a := range l.running {
-		if r := &a.published; r.State == wire.RunRunning && now.Sub(r.Updated) > heartbeatEvery {
+		if r := &a.published; r.State == integrations.RunRunning && now.Sub(r.Updated) > heartbeatEvery {
 			r.Updated = now
 			l.updatesOf(a.generation).add(update{listedRun: listedRun{Run: *r}, counted: r.Counts})
 		}

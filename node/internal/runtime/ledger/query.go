@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/internal/integration/wire"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
@@ -49,7 +49,7 @@ func (l *Ledger) isResolvedRecord(ctx context.Context, id string) bool {
 
 // Activities returns the activity of each integration that has run, by name. Runs on other nodes appear within
 // a few seconds.
-func (l *Ledger) Activities(ctx context.Context) (map[string]wire.Activity, error) {
+func (l *Ledger) Activities(ctx context.Context) (map[string]integrations.Activity, error) {
 	flushCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout)
 	defer cancel()
 	_ = l.flush(flushCtx) // retried in the background
@@ -57,12 +57,12 @@ func (l *Ledger) Activities(ctx context.Context) (map[string]wire.Activity, erro
 	if err != nil {
 		return nil, err
 	}
-	out, unresolved := map[string]wire.Activity{}, l.cfg.Letters.CurrentCounts(ctx)
+	out, unresolved := map[string]integrations.Activity{}, l.cfg.Letters.CurrentCounts(ctx)
 	for _, s := range all {
-		a := wire.Activity{Total: balanced(s.Total), Unresolved: unresolved[deadletter.RecordOwner(s.Name)], Runs: []wire.Run{}}
+		a := integrations.Activity{Total: balanced(s.Total), Unresolved: unresolved[deadletter.RecordOwner(s.Name)], Runs: []integrations.Run{}}
 		for _, r := range s.Runs {
-			if r.Counts = r.counts(); r.State == wire.RunRunning && l.cfg.Now().Sub(r.Updated) > silentFor {
-				r.State = wire.RunInterrupted
+			if r.Counts = r.counts(); r.State == integrations.RunRunning && l.cfg.Now().Sub(r.Updated) > silentFor {
+				r.State = integrations.RunInterrupted
 			}
 			a.Runs = append(a.Runs, r.Run)
 		}
@@ -89,9 +89,9 @@ func (q RejectedQuery) matches(d deadletter.Letter) bool {
 }
 
 // Rejected returns a page of rejected records.
-func (l *Ledger) Rejected(ctx context.Context, q RejectedQuery) (wire.RejectedRecords, error) {
+func (l *Ledger) Rejected(ctx context.Context, q RejectedQuery) (integrations.RejectedRecords, error) {
 	const maxScanTime = 10 * time.Second
-	out, letters := wire.RejectedRecords{Items: []wire.RejectedRecord{}}, deadletter.Query{Integration: q.Integration}
+	out, letters := integrations.RejectedRecords{Items: []integrations.RejectedRecord{}}, deadletter.Query{Integration: q.Integration}
 	if q.After != "" {
 		var ok bool
 		if letters.AfterAt, letters.AfterKey, ok = messagelog.ParseLetterID(q.After); !ok {
@@ -114,9 +114,9 @@ func (l *Ledger) Rejected(ctx context.Context, q RejectedQuery) (wire.RejectedRe
 	return out, err
 }
 
-func recordOf(d deadletter.Letter) wire.RejectedRecord {
+func recordOf(d deadletter.Letter) integrations.RejectedRecord {
 	r := d.Record
-	out := wire.RejectedRecord{
+	out := integrations.RejectedRecord{
 		ID: messagelog.LetterID(d), Run: r.Run, At: d.At.UTC(), File: r.File, Line: r.Line, Count: r.Count, Stage: r.Stage, Reason: r.Reason,
 		Missing: r.Missing, Delivered: r.Delivered, Keys: keys{},
 	}

@@ -7,14 +7,13 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/internal/integration/tablecheck"
-	"signalbox.internal/node/internal/integration/wire"
-	"signalbox.internal/node/internal/platform/confidential"
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/internal/runtime/tablecheck"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
@@ -35,14 +34,14 @@ type attempt struct {
 	earlier map[string][]uint64 // the sorted marks of earlier attempts, by scope
 	met     map[uint64]bool     // the rejections that its input contains
 	missing []string
-	invalid []string // see [wire.Run.Invalid]
+	invalid []string // see [integrations.Run.Invalid]
 	passed  int      // see [attempt.pass]
 	indexed bool     // it has reported business keys
 	ended   bool
 
 	redactedKeys []string
 
-	published wire.Run // guarded by Ledger.mu
+	published integrations.Run // guarded by Ledger.mu
 }
 
 type begun struct {
@@ -105,12 +104,12 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 		_ = l.save(ctx, a.progress) // retains the run's time across a crash; the next commit reports an error
 	}
 	if out.Confidential = l.cfg.Messages().HidesContent(a.origin.Channel); out.Confidential {
-		confidential.Mark(c)
+		c.MarkConfidential()
 		a.redactedKeys = l.redactedKeys(a.origin.Channel, in.KeyPaths)
 	}
 	a.control.NoteBegin()
 	a.origin.Run, a.published.Counts = a.ID, a.Counts
-	l.publish(a, wire.RunRunning, "")
+	l.publish(a, integrations.RunRunning, "")
 	l.mu.Lock()
 	l.running[c] = a
 	l.mu.Unlock()
@@ -243,9 +242,9 @@ func (l *Ledger) release(a *attempt, cause error) {
 	switch {
 	case a.ended:
 	case a.control.Stopped(), service.AsError(cause).Fault().Code == service.CodeCanceled:
-		l.publish(a, wire.RunInterrupted, "")
+		l.publish(a, integrations.RunInterrupted, "")
 	default:
-		l.publish(a, wire.RunFailed, "the call ended before the run; signalbox trace "+a.origin.CID+" shows why")
+		l.publish(a, integrations.RunFailed, "the call ended before the run; signalbox trace "+a.origin.CID+" shows why")
 	}
 	a.dirty = a.dirty || !a.ended
 	l.mu.Lock()
