@@ -149,6 +149,7 @@ func parse(name, src string) (file, error) {
 // rules look at one file each and answer with the faults they find in it.
 var rules = map[string]func(file) []string{
 	"imports follow the layers":  layering,
+	"node/api has few importers": noAPIImport,
 	"files are short":            size,
 	"no cgo":                     noCgo,
 	"no init function":           noInit,
@@ -521,6 +522,11 @@ func TestRulesCatch(t *testing.T) {
 		path, src string
 		faults    int
 	}{
+		"node/api has few importers": {
+			"connector": {"node/internal/connector/a/a.go", `package a; import "signalbox.internal/node/api"`, bad},
+			"its base":  {"node/internal/connector/a/a.go", `package a; import "signalbox.internal/node/api/base"`, ok},
+			"traffic":   {"node/internal/traffic/a/a.go", `package a; import "signalbox.internal/node/api"`, ok},
+		},
 		"imports follow the layers": {
 			"lower layer":           {"node/internal/traffic/a/a.go", `package a; import "signalbox.internal/node/internal/storage/kv"`, ok},
 			"same layer":            {"node/internal/traffic/a/a.go", `package a; import "signalbox.internal/node/internal/traffic/b"`, ok},

@@ -61,6 +61,22 @@ func layering(f file) []string {
 	return violations
 }
 
+// withoutAPI are the packages that a change to node/api must not recompile directly.
+var withoutAPI = []string{
+	"node/internal/connector/...", "node/internal/payload/...", "node/internal/platform/...",
+	"node/internal/runtime/engine/...", "node/library/...", "node/sdk/...", "node/service",
+}
+
+func noAPIImport(f file) []string {
+	if !f.isGo() || f.isTest() || isTestSupport(f.pkg()) || !f.imports(module+"/node/api") {
+		return nil
+	}
+	if !slices.ContainsFunc(withoutAPI, func(pattern string) bool { return covers(pattern, f.pkg()) }) {
+		return nil
+	}
+	return []string{f.path + ": most of the project depends on this package, so it cannot import node/api: move the type to node/api/base and leave an alias"}
+}
+
 // layerOf returns the index of a package's layer, or -1.
 func layerOf(dir string) int {
 	if isTestSupport(dir) {

@@ -10,12 +10,12 @@ import (
 )
 
 // packages are read in this order; the first that has a name keeps it as it is.
-// node/api and the client that aliases its types count as one package, named client.
+// node/api/base, node/api and the client, which alias each other's types, count as one package, named client.
 var packages = []struct {
 	dirs   []string
 	prefix string
 }{
-	{[]string{"node/api", "node/admin/client"}, ""},
+	{[]string{"node/api/base", "node/api", "node/admin/client"}, ""},
 	{[]string{"frontend/api"}, "App"},
 	{[]string{"app"}, "App"},
 	{[]string{"node/internal/integration/model"}, integrationPrefix},

@@ -79,6 +79,7 @@ type Thing struct {
 // Config is not JSON.
 type Config struct{ A int }
 `)
+	write("node/api/base/a.go", "package base\n")
 	write("node/admin/client/a.go", "package client\n\ntype Thing = api.Thing\n\nconst CodeGone = api.CodeGone\n")
 	write("app/a.go", "package app\n\n// Thing is another one. */\ntype Thing struct {\n\tA int `json:\"a\"`\n}\n")
 	write("frontend/api/a.go", "package api\n\n// Page is of both.\ntype Page struct {\n\tA int `json:\"a\"`\n}\n")

@@ -28,10 +28,10 @@ func (g *generator) typeOf(r ref, e ast.Expr) string {
 			return t
 		}
 	case *ast.SelectorExpr:
-		if pkg, ok := e.X.(*ast.Ident); ok && pkg.Name == "api" && r.src.name == "client" { // read as one source
+		if pkg, ok := e.X.(*ast.Ident); ok && (pkg.Name == "api" || pkg.Name == "base") && r.src.name == "client" { // read as one source
 			return g.typeOf(r, e.Sel)
 		}
-		if pkg, ok := e.X.(*ast.Ident); ok && pkg.Name == "api" && r.src.name == "wire" { // node/api, not frontend/api
+		if pkg, ok := e.X.(*ast.Ident); ok && pkg.Name == "api" && r.src.name == "integrations" { // node/api, not frontend/api
 			return g.typeOf(ref{g.sources[0], r.name}, e.Sel)
 		}
 		if t, ok := g.selected(e); ok {

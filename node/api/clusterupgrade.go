@@ -1,12 +1,16 @@
 package api
 
-import "time"
+import (
+	"time"
+
+	"signalbox.internal/node/api/base"
+)
 
 // SignatureHeader carries the content of a binary's .minisig file, in base64.
 const SignatureHeader = "X-Signature"
 
 // MaxBinary is the size limit of an uploaded binary, in bytes.
-const MaxBinary = 512 << 20
+const MaxBinary = base.MaxBinary
 
 // The states of a cluster upgrade.
 const (
@@ -89,13 +93,7 @@ type UpgradeMember struct {
 }
 
 // UpgradeBinary is an uploaded binary whose signature is valid.
-type UpgradeBinary struct {
-	SHA256    string `json:"sha256"`
-	Platform  string `json:"platform" jsonschema:"such as linux/amd64"`
-	Size      int64  `json:"size" jsonschema:"in bytes"`
-	Signature string `json:"signature" jsonschema:"content of its .minisig file"`
-	Version   string `json:"version,omitempty" jsonschema:"absent if the responding node has another platform"`
-}
+type UpgradeBinary = base.UpgradeBinary
 
 // BeginClusterUpgrade is the request to start a cluster upgrade.
 type BeginClusterUpgrade struct {

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"signalbox.internal/node/api/base"
 )
 
 // The values of [ClusterHealth.State]. The last two are also the severities of findings and alerts.
@@ -15,25 +17,25 @@ const (
 
 // The values of [Finding.Condition].
 const (
-	ConditionConnectionDown    = "connection_down"    // kind outgoing
-	ConditionConnectionMissing = "connection_missing" // kind service: its code uses an undefined connection
-	ConditionNodeDown          = "node_down"          // kind node
-	ConditionNodeDrained       = "node_drained"       // kind node: drained or in maintenance
-	ConditionErrorRate         = "error_rate"         // kind service or channel; the value is a percentage
-	ConditionUnresolved        = "unresolved"         // kind service, or channel if none was called; the value is a number of messages
-	ConditionJobFailed         = "job_failed"         // kind job; the value is the number of consecutive failures
-	ConditionJobLate           = "job_late"           // kind job; the value is in seconds
-	ConditionBacklog           = "backlog"            // kind channel; the value is a number of messages
-	ConditionChannelSilent     = "channel_silent"     // kind channel
-	ConditionChannelDown       = "channel_down"       // kind channel: no node consumes its messages
-	ConditionCertificate       = "certificate"        // kind certificate, node or cluster; the value is the days left
-	ConditionDisk              = "disk"               // kind node; the value is the percentage used
-	ConditionBackupAge         = "backup_age"         // kind cluster; the value is in days
-	ConditionBackupFailed      = "backup_failed"      // kind backup: a run, its retention or a test restore failed, or the schedule is paused
-	ConditionODB               = "odb"                // kind cluster: unavailable, behind, read-only, or a replica has stopped
-	ConditionRedis             = "redis"              // kind cluster
-	ConditionInactive          = "inactive"           // any kind: a node could not activate the definition
-	ConditionPaused            = "paused"             // kind cluster: a restore or salvage has paused it
+	ConditionConnectionDown    = "connection_down"         // kind outgoing
+	ConditionConnectionMissing = "connection_missing"      // kind service: its code uses an undefined connection
+	ConditionNodeDown          = "node_down"               // kind node
+	ConditionNodeDrained       = "node_drained"            // kind node: drained or in maintenance
+	ConditionErrorRate         = "error_rate"              // kind service or channel; the value is a percentage
+	ConditionUnresolved        = "unresolved"              // kind service, or channel if none was called; the value is a number of messages
+	ConditionJobFailed         = "job_failed"              // kind job; the value is the number of consecutive failures
+	ConditionJobLate           = "job_late"                // kind job; the value is in seconds
+	ConditionBacklog           = "backlog"                 // kind channel; the value is a number of messages
+	ConditionChannelSilent     = "channel_silent"          // kind channel
+	ConditionChannelDown       = "channel_down"            // kind channel: no node consumes its messages
+	ConditionCertificate       = base.ConditionCertificate // kind certificate, node or cluster; the value is the days left
+	ConditionDisk              = "disk"                    // kind node; the value is the percentage used
+	ConditionBackupAge         = "backup_age"              // kind cluster; the value is in days
+	ConditionBackupFailed      = "backup_failed"           // kind backup: a run, its retention or a test restore failed, or the schedule is paused
+	ConditionODB               = "odb"                     // kind cluster: unavailable, behind, read-only, or a replica has stopped
+	ConditionRedis             = "redis"                   // kind cluster
+	ConditionInactive          = "inactive"                // any kind: a node could not activate the definition
+	ConditionPaused            = "paused"                  // kind cluster: a restore or salvage has paused it
 
 	ConditionCredentialsRejected = "credentials_rejected" //nolint:gosec // kind outgoing: an HTTP server responds with 401 or 403
 	ConditionLatency             = "latency"              // kind channel; the value is the 95th percentile in seconds

@@ -1,5 +1,7 @@
 package api
 
+import "signalbox.internal/node/api/base"
+
 // SecondFactor is the status of an account's second factor.
 type SecondFactor struct {
 	Available     bool `json:"available" jsonschema:"the account signs in with a local password, so it can have a second factor"`
@@ -9,13 +11,7 @@ type SecondFactor struct {
 }
 
 // Enrollment is a proposed second factor. It takes effect when its ticket is returned with a valid code.
-type Enrollment struct {
-	Ticket        string   `json:"ticket" jsonschema:"identifies the enrollment; valid for 15 minutes on any node"`
-	Key           string   `json:"key" jsonschema:"Base32 TOTP key (SHA-1, 6 digits, 30 seconds); it cannot be shown again"`
-	URI           string   `json:"uri" jsonschema:"otpauth URI with the key"`
-	QR            []string `json:"qr" jsonschema:"QR code of the URI without a margin, one string per row; 1 is a dark module and 0 a light one"`
-	RecoveryCodes []string `json:"recovery_codes" jsonschema:"each can replace a code once; they cannot be shown again"`
-}
+type Enrollment = base.Enrollment
 
 // EnableSecondFactor completes an enrollment of the caller's account.
 type EnableSecondFactor struct {

@@ -1,11 +1,15 @@
 package api
 
-import "strings"
+import (
+	"strings"
+
+	"signalbox.internal/node/api/base"
+)
 
 // Texts that clients recognize. Stored records and older nodes have no code that could replace
 // them, so they must not change.
 const (
-	TextServiceFailed = "the service failed"             // the message of an uncaught error; operators also see its cause
+	TextServiceFailed = base.TextServiceFailed           // the message of an uncaught error; operators also see its cause
 	TextJobsFailed    = "jobs: the last run failed for " // starts a warning of the status
 	TextCommandFailed = "error:"                         // starts the line with which a failed command reports why
 	TextConfigChanged = "configuration changed"          // starts the detail of a revision's audit entry

@@ -6,7 +6,7 @@ import (
 	"runtime/debug"
 	"sync"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/service"
 )
 
@@ -75,7 +75,7 @@ func (c *Ctx) Parallel(calls ...ParallelCall) error {
 			defer func() {
 				if p := recover(); p != nil {
 					panics <- &Error{
-						Code: service.CodeInternal, Status: http.StatusInternalServerError, Message: api.TextServiceFailed,
+						Code: service.CodeInternal, Status: http.StatusInternalServerError, Message: base.TextServiceFailed,
 						Stack: string(debug.Stack()), Cause: fmt.Errorf("panic: %v", p),
 					}
 				}

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 )
 
 // Error is the only error that travels out of a service; every other becomes
@@ -79,7 +79,7 @@ func AsError(err error) *Error {
 	case errors.Is(err, context.Canceled):
 		return &Error{Code: CodeCanceled, Status: 499, Message: "the caller canceled the call", Cause: err}
 	}
-	return &Error{Code: CodeInternal, Status: http.StatusInternalServerError, Message: api.TextServiceFailed, Cause: err}
+	return &Error{Code: CodeInternal, Status: http.StatusInternalServerError, Message: base.TextServiceFailed, Cause: err}
 }
 
 // HTTPStatus returns the status to answer with.

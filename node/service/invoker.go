@@ -10,7 +10,7 @@ import (
 	"runtime/debug"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/trace"
 )
 
@@ -225,7 +225,7 @@ func handle(ctx context.Context, c *Call, e *entry) (out []byte, err *Error) {
 	defer func() {
 		if p := recover(); p != nil {
 			out, err = nil, &Error{
-				Code: CodeInternal, Status: http.StatusInternalServerError, Message: api.TextServiceFailed,
+				Code: CodeInternal, Status: http.StatusInternalServerError, Message: base.TextServiceFailed,
 				Stack: string(debug.Stack()), Cause: fmt.Errorf("panic: %v", p),
 			}
 		}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 )
 
@@ -17,7 +17,7 @@ var _, _ connector.FileLister = (*picker)(nil), (*tracker)(nil)
 const maxForeign = 1000
 
 // ListFiles implements [connector.FileLister].
-func (p *picker) ListFiles(ctx context.Context, q connector.FileQuery) (out api.ChannelFiles, err error) {
+func (p *picker) ListFiles(ctx context.Context, q connector.FileQuery) (out base.ChannelFiles, err error) {
 	held := p.holding()
 	listing, err := p.files(ctx, ".")
 	if err != nil {
@@ -29,7 +29,7 @@ func (p *picker) ListFiles(ctx context.Context, q connector.FileQuery) (out api.
 		if err != nil {
 			return out, err
 		}
-		out.Processing = p.describe(q, claimed, func(Info) string { return api.FileProcessing })
+		out.Processing = p.describe(q, claimed, func(Info) string { return base.FileProcessing })
 	}
 	out.Failed, err = p.listFailed(ctx, q)
 	return out, err
@@ -37,7 +37,7 @@ func (p *picker) ListFiles(ctx context.Context, q connector.FileQuery) (out api.
 
 // listFailed reads only the records that it returns. If channels share the folder, the total can
 // therefore include files of the others.
-func (p *picker) listFailed(ctx context.Context, q connector.FileQuery) (out api.FileList, err error) {
+func (p *picker) listFailed(ctx context.Context, q connector.FileQuery) (out base.FileList, err error) {
 	listing, err := p.files(ctx, failedFolder)
 	if err != nil {
 		return out, err
@@ -61,9 +61,9 @@ func (p *picker) listFailed(ctx context.Context, q connector.FileQuery) (out api
 }
 
 // ListFiles implements [connector.FileLister].
-func (t *tracker) ListFiles(ctx context.Context, q connector.FileQuery) (api.ChannelFiles, error) {
+func (t *tracker) ListFiles(ctx context.Context, q connector.FileQuery) (base.ChannelFiles, error) {
 	held := t.holding()
-	var failed []api.ChannelFile
+	var failed []base.ChannelFile
 	listing, err := t.withRetained(ctx)
 	out := t.pending(listing, q, func(f Info) bool { return held[f.Name] }, func(f Info) bool {
 		o, known := t.ledger.outcome(messageID(f))
@@ -72,14 +72,14 @@ func (t *tracker) ListFiles(ctx context.Context, q connector.FileQuery) (api.Cha
 		}
 		return known && !held[f.Name]
 	})
-	slices.SortStableFunc(failed, func(x, y api.ChannelFile) int { return y.Failed.Compare(x.Failed) })
-	out.Failed = api.FileList{Items: failed[:min(len(failed), q.Limit)], Total: len(failed)}
+	slices.SortStableFunc(failed, func(x, y base.ChannelFile) int { return y.Failed.Compare(x.Failed) })
+	out.Failed = base.FileList{Items: failed[:min(len(failed), q.Limit)], Total: len(failed)}
 	return out, err
 }
 
 // pending lists the waiting and the running files of the channel's folder. It omits the finished
 // ones; finished may be nil.
-func (p *poller) pending(listing []Info, q connector.FileQuery, running, finished func(Info) bool) (out api.ChannelFiles) {
+func (p *poller) pending(listing []Info, q connector.FileQuery, running, finished func(Info) bool) (out base.ChannelFiles) {
 	files := p.matching(listing)
 	markers := p.marker.find(listing, files)
 	var waiting, processing []Info
@@ -92,18 +92,18 @@ func (p *poller) pending(listing []Info, q connector.FileQuery, running, finishe
 			waiting = append(waiting, f)
 		}
 	}
-	out.Processing = p.describe(q, processing, func(Info) string { return api.FileProcessing })
+	out.Processing = p.describe(q, processing, func(Info) string { return base.FileProcessing })
 	out.Waiting = p.describe(q, waiting, func(f Info) string {
 		if markers.ready(f) {
-			return api.FileWaiting
+			return base.FileWaiting
 		}
-		return api.FileNeedsMarker
+		return base.FileNeedsMarker
 	})
 	return out
 }
 
 // describe lists files, oldest first, with the errors that block them.
-func (p *poller) describe(q connector.FileQuery, files []Info, state func(Info) string) api.FileList {
+func (p *poller) describe(q connector.FileQuery, files []Info, state func(Info) string) base.FileList {
 	files = selected(q, files)
 	slices.SortFunc(files, byModified)
 	p.mu.Lock()
@@ -112,9 +112,9 @@ func (p *poller) describe(q connector.FileQuery, files []Info, state func(Info) 
 		blocked[name] = u.err
 	}
 	p.mu.Unlock()
-	out := api.FileList{Total: len(files)}
+	out := base.FileList{Total: len(files)}
 	for _, f := range files[:min(len(files), q.Limit)] {
-		one := api.ChannelFile{Name: f.Name, State: state(f), Size: f.Size, Modified: f.Modified}
+		one := base.ChannelFile{Name: f.Name, State: state(f), Size: f.Size, Modified: f.Modified}
 		if err := blocked[f.Name]; err != nil {
 			one.Error = err.Error()
 		}
@@ -129,10 +129,10 @@ func selected(q connector.FileQuery, files []Info) []Info {
 	return slices.DeleteFunc(files, func(f Info) bool { return search != "" && !strings.Contains(strings.ToLower(f.Name), search) })
 }
 
-func failedFile(f Info, why connector.Failure) api.ChannelFile {
+func failedFile(f Info, why connector.Failure) base.ChannelFile {
 	const maxError = 1000 // bytes; the message has the full text
-	return api.ChannelFile{
-		Name: f.Name, State: api.FileFailed, Size: f.Size, Modified: f.Modified,
+	return base.ChannelFile{
+		Name: f.Name, State: base.FileFailed, Size: f.Size, Modified: f.Modified,
 		Node: why.Node, Error: strings.ToValidUTF8(why.Error[:min(len(why.Error), maxError)], ""), Failed: why.At, Attempts: why.Attempts, CID: why.CID,
 	}
 }

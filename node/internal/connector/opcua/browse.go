@@ -10,7 +10,7 @@ import (
 	"github.com/gopcua/opcua/id"
 	"github.com/gopcua/opcua/ua"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/odb/textlimit"
 )
@@ -27,7 +27,7 @@ const (
 var _ connector.Browser = (*link)(nil)
 
 // Browse implements [connector.Browser].
-func (l *link) Browse(ctx context.Context, q api.BrowseRequest) (page api.BrowseResult, err error) {
+func (l *link) Browse(ctx context.Context, q base.BrowseRequest) (page base.BrowseResult, err error) {
 	parent, err := parseNode(cmp.Or(q.Parent, objectsFolder))
 	if err != nil {
 		return page, fmt.Errorf("the parent %w", err)
@@ -47,9 +47,9 @@ func (l *link) Browse(ctx context.Context, q api.BrowseRequest) (page api.Browse
 
 // listing collects one page of a node's children.
 type listing struct {
-	query      api.BrowseRequest // with Search in lowercase
+	query      base.BrowseRequest // with Search in lowercase
 	namespaces []string
-	page       api.BrowseResult
+	page       base.BrowseResult
 	ids        []*ua.NodeID // of page.Items
 	seen       map[string]bool
 	matches    int
@@ -57,9 +57,9 @@ type listing struct {
 
 // browse starts at the first child for each page, because a continuation point belongs to one
 // session and servers have few of them.
-func (s *session) browse(parent node, q api.BrowseRequest) (api.BrowseResult, error) {
+func (s *session) browse(parent node, q base.BrowseRequest) (base.BrowseResult, error) {
 	if err := s.readNamespaces(); err != nil {
-		return api.BrowseResult{}, err
+		return base.BrowseResult{}, err
 	}
 	q.Search = strings.ToLower(q.Search)
 	list := listing{query: q, namespaces: s.namespaces, seen: map[string]bool{}}
@@ -104,9 +104,9 @@ func (l *listing) add(r *ua.ReferenceDescription) {
 		return
 	}
 	l.seen[text] = true
-	item := api.BrowseItem{ID: text, Name: textlimit.Bytes(cmp.Or(r.DisplayName.Text, r.BrowseName.Name, text), maxName), Class: api.BrowseObject}
+	item := base.BrowseItem{ID: text, Name: textlimit.Bytes(cmp.Or(r.DisplayName.Text, r.BrowseName.Name, text), maxName), Class: base.BrowseObject}
 	if r.NodeClass == ua.NodeClassVariable {
-		item.Class = api.BrowseVariable
+		item.Class = base.BrowseVariable
 	} else if r.NodeClass != ua.NodeClassObject {
 		return
 	}

@@ -14,13 +14,13 @@ import (
 
 	"github.com/gopcua/opcua/uapolicy"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
 
 // untrustedError describes a server's certificate that does not have the configured fingerprint.
-type untrustedError struct{ api.ServerCertificate }
+type untrustedError struct{ base.ServerCertificate }
 
 func (e *untrustedError) Error() string {
 	return fmt.Sprintf("the server's certificate is not trusted; verify it at the server, and set opcua.fingerprint=%s (its SHA-1 thumbprint is %s)", e.SHA256, e.SHA1)
@@ -31,7 +31,7 @@ func checkFingerprint(cert *x509.Certificate, want string) error {
 	if got == want {
 		return nil
 	}
-	return &untrustedError{api.ServerCertificate{
+	return &untrustedError{base.ServerCertificate{
 		Subject: textlimit.Bytes(cert.Subject.String(), maxName), SHA256: got, SHA1: hex.EncodeToString(uapolicy.Thumbprint(cert.Raw)),
 		Until: cert.NotAfter, Changed: want != "",
 	}}

@@ -9,7 +9,7 @@ import (
 	"github.com/gopcua/opcua/id"
 	"github.com/gopcua/opcua/ua"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -17,11 +17,11 @@ import (
 const maxPreview = 1024
 
 // describe adds the type, access level and value to the variables among items, which have these IDs.
-func (s *session) describe(items []api.BrowseItem, ids []*ua.NodeID) error {
-	var variables []*api.BrowseItem
+func (s *session) describe(items []base.BrowseItem, ids []*ua.NodeID) error {
+	var variables []*base.BrowseItem
 	var reads []*ua.ReadValueID
 	for i, n := range ids {
-		if items[i].Class == api.BrowseVariable {
+		if items[i].Class == base.BrowseVariable {
 			variables = append(variables, &items[i])
 			reads = append(reads, valueOf(n), attributeOf(n, ua.AttributeIDDataType), attributeOf(n, ua.AttributeIDValueRank), attributeOf(n, ua.AttributeIDUserAccessLevel))
 		}
@@ -50,7 +50,7 @@ func (s *session) describe(items []api.BrowseItem, ids []*ua.NodeID) error {
 	return nil
 }
 
-func setPreview(item *api.BrowseItem, value *ua.DataValue) {
+func setPreview(item *base.BrowseItem, value *ua.DataValue) {
 	r := newReading(node{}, value, time.Time{})
 	item.Quality, item.Status, item.Note = r.Quality, r.Status, r.Error
 	switch text, err := json.Marshal(r.Value); {

@@ -14,7 +14,7 @@ import (
 
 	"github.com/gopcua/opcua/ua"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector/readings"
 )
 
@@ -119,15 +119,15 @@ func TestBrowsingAServerThatPagesForever(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		size, step int // of the server's pages
-		query      api.BrowseRequest
+		query      base.BrowseRequest
 		want       string
 	}{
-		"first page":  {2, 2, api.BrowseRequest{Limit: 3}, "[N0 N1 N2] 3 "},
-		"second page": {2, 2, api.BrowseRequest{Limit: 3, Offset: 3}, "[N3 N4 N5] 6 "},
-		"search":      {2, 2, api.BrowseRequest{Limit: 2, Offset: 1, Search: "n1"}, "[N10 N11] 3 "},
-		"same page":   {2, 0, api.BrowseRequest{Limit: 3}, "[N0 N1] 0 the list may be incomplete"},
-		"empty pages": {0, 0, api.BrowseRequest{Limit: 3}, "[] 0 the list may be incomplete"},
-		"no end":      {1000, 1000, api.BrowseRequest{Limit: 3, Search: "N99999"}, "[N99999] 0 the list is incomplete"},
+		"first page":  {2, 2, base.BrowseRequest{Limit: 3}, "[N0 N1 N2] 3 "},
+		"second page": {2, 2, base.BrowseRequest{Limit: 3, Offset: 3}, "[N3 N4 N5] 6 "},
+		"search":      {2, 2, base.BrowseRequest{Limit: 2, Offset: 1, Search: "n1"}, "[N10 N11] 3 "},
+		"same page":   {2, 0, base.BrowseRequest{Limit: 3}, "[N0 N1] 0 the list may be incomplete"},
+		"empty pages": {0, 0, base.BrowseRequest{Limit: 3}, "[] 0 the list may be incomplete"},
+		"no end":      {1000, 1000, base.BrowseRequest{Limit: 3, Search: "N99999"}, "[N99999] 0 the list is incomplete"},
 	} {
 		at, released := 0, false
 		s := fakeSession(func(request any) any {
@@ -172,7 +172,7 @@ func TestBrowsedIDs(t *testing.T) {
 func FuzzBrowse(f *testing.F) {
 	f.Add(chunkOf(&ua.BrowseResponse{ResponseHeader: responseHeader(0), Results: []*ua.BrowseResult{{References: children(0, 3)}}}))
 	f.Fuzz(func(t *testing.T, response []byte) {
-		s, list := fakeSession(nil), listing{query: api.BrowseRequest{Limit: 2}, seen: map[string]bool{}}
+		s, list := fakeSession(nil), listing{query: base.BrowseRequest{Limit: 2}, seen: map[string]bool{}}
 		s.channel.socket = script{Reader: bytes.NewReader(response)}
 		if err := list.fill(s, ua.NewTwoByteNodeID(85)); len(list.page.Items) > 2 {
 			t.Errorf("got %v and %v, want at most two items", list.page, err)

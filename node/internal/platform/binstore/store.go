@@ -15,7 +15,7 @@ import (
 
 	"aead.dev/minisign"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/diskspace"
 	"signalbox.internal/odb"
@@ -81,30 +81,30 @@ func isHash(text string) bool {
 // Receive streams a binary to disk, and stores it if its signature is valid. size is negative if it
 // is unknown. The new binary replaces unused ones for the same platform. Errors about the binary are
 // Invalid; too little disk space and a concurrent call are a Conflict.
-func (s *Store) Receive(binary io.Reader, size int64, signature string) (api.UpgradeBinary, error) {
+func (s *Store) Receive(binary io.Reader, size int64, signature string) (base.UpgradeBinary, error) {
 	key, err := s.keyFor(signature)
 	if err != nil {
-		return api.UpgradeBinary{}, invalid(err)
+		return base.UpgradeBinary{}, invalid(err)
 	}
 	if !s.receiving.TryLock() {
-		return api.UpgradeBinary{}, odb.Errorf(odb.Conflict, "store binary", "", "another binary is being received; try again when it is complete")
+		return base.UpgradeBinary{}, odb.Errorf(odb.Conflict, "store binary", "", "another binary is being received; try again when it is complete")
 	}
 	defer s.receiving.Unlock()
 	incoming := filepath.Join(s.dir, incomingDir)
 	if err := errors.Join(hostfs.RemoveAll(incoming), atomicfile.MkdirAll(incoming)); err != nil {
-		return api.UpgradeBinary{}, unwritable(err)
+		return base.UpgradeBinary{}, unwritable(err)
 	}
 	defer hostfs.RemoveAll(incoming) //nolint:errcheck // the next call removes it
 	hash := sha256.New()
 	signed := minisign.NewReader(io.TeeReader(binary, hash))
 	if err := s.write(filepath.Join(incoming, executableName()), signed, size); err != nil {
-		return api.UpgradeBinary{}, err
+		return base.UpgradeBinary{}, err
 	}
 	if !signed.Verify(key, []byte(signature)) {
-		return api.UpgradeBinary{}, invalid(errAltered)
+		return base.UpgradeBinary{}, invalid(errAltered)
 	}
 	if err := atomicfile.Write(filepath.Join(incoming, signatureFile), []byte(signature)); err != nil {
-		return api.UpgradeBinary{}, unwritable(err)
+		return base.UpgradeBinary{}, unwritable(err)
 	}
 	return s.add(hex.EncodeToString(hash.Sum(nil)))
 }
@@ -126,8 +126,8 @@ func (s *Store) write(path string, binary io.Reader, size int64) error {
 			return err
 		}
 		n, err := io.CopyBuffer(struct{ io.Writer }{file}, io.LimitReader(binary, chunkSize), buffer) // File.ReadFrom would ignore the buffer
-		if written += n; written > api.MaxBinary {
-			return invalid(fmt.Errorf("the binary exceeds %s", odb.Size(api.MaxBinary)))
+		if written += n; written > base.MaxBinary {
+			return invalid(fmt.Errorf("the binary exceeds %s", odb.Size(base.MaxBinary)))
 		}
 		if _, local := errors.AsType[*os.PathError](err); local {
 			return unwritable(err)
@@ -158,7 +158,7 @@ func (s *Store) checkSpace(more int64) error {
 }
 
 // add moves the verified incoming binary to its place.
-func (s *Store) add(hash string) (api.UpgradeBinary, error) {
+func (s *Store) add(hash string) (base.UpgradeBinary, error) {
 	incoming, place := filepath.Join(s.dir, incomingDir), filepath.Join(s.dir, hash)
 	added, err := describe(incoming, hash)
 	if err != nil {
@@ -172,22 +172,22 @@ func (s *Store) add(hash string) (api.UpgradeBinary, error) {
 	if err != nil {
 		return added, unwritable(err)
 	}
-	s.Prune(func(b api.UpgradeBinary) bool { return b.Platform == added.Platform && b.SHA256 != hash })
+	s.Prune(func(b base.UpgradeBinary) bool { return b.Platform == added.Platform && b.SHA256 != hash })
 	return added, nil
 }
 
 // Describe returns a stored binary's description without verifying it, or NotFound.
-func (s *Store) Describe(hash string) (api.UpgradeBinary, error) {
+func (s *Store) Describe(hash string) (base.UpgradeBinary, error) {
 	if isHash(hash) {
 		if b, err := describe(filepath.Join(s.dir, hash), hash); err == nil {
 			return b, nil
 		}
 	}
-	return api.UpgradeBinary{}, odb.Errorf(odb.NotFound, "find binary", "", "this node has no binary with the SHA-256 %.64q; upload it again", hash)
+	return base.UpgradeBinary{}, odb.Errorf(odb.NotFound, "find binary", "", "this node has no binary with the SHA-256 %.64q; upload it again", hash)
 }
 
-func describe(dir, hash string) (api.UpgradeBinary, error) {
-	b := api.UpgradeBinary{SHA256: hash}
+func describe(dir, hash string) (base.UpgradeBinary, error) {
+	b := base.UpgradeBinary{SHA256: hash}
 	signature, err := hostfs.ReadFile(filepath.Join(dir, signatureFile))
 	if err != nil {
 		return b, err
@@ -232,7 +232,7 @@ func (s *Store) Verify(hash string) error {
 }
 
 // Prune deletes the matching binaries, except those that the [State] refers to. It is best effort.
-func (s *Store) Prune(matches func(api.UpgradeBinary) bool) {
+func (s *Store) Prune(matches func(base.UpgradeBinary) bool) {
 	state, stateErr := s.State()
 	entries, err := os.ReadDir(s.dir)
 	if err != nil || stateErr != nil {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/keypair"
 )
@@ -28,7 +28,7 @@ func (m *Manager) Problems() []odb.Problem {
 		all = append(all, odb.Problem{Reason: "traffic port certificates: " + text})
 	}
 	for _, text := range m.ending(func(left time.Duration) bool { return left <= 0 }) {
-		all = append(all, odb.Problem{Reason: text, Code: api.ConditionCertificate})
+		all = append(all, odb.Problem{Reason: text, Code: base.ConditionCertificate})
 	}
 	return all
 }

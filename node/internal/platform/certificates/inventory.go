@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/textfile"
@@ -24,12 +24,12 @@ type inventory struct {
 	mu    sync.Mutex // guards snap and scans
 	snap  *odb.Snapshot
 	scans map[string]*scan // by KIND/NAME
-	found atomic.Pointer[[]api.ConfiguredCertificate]
+	found atomic.Pointer[[]base.ConfiguredCertificate]
 }
 
 // Configured returns the certificates and PGP keys of all definitions and of this node's settings,
 // except those of [Manager.Served]. It performs no I/O. The result is shared and must not be modified.
-func (m *Manager) Configured() []api.ConfiguredCertificate {
+func (m *Manager) Configured() []base.ConfiguredCertificate {
 	if found := m.inventory.found.Load(); found != nil {
 		return *found
 	}
@@ -59,7 +59,7 @@ func (m *Manager) updateInventory(snap *odb.Snapshot) {
 }
 
 // scanChains returns the intermediate certificates of the traffic port.
-func (m *Manager) scanChains() (found []api.ConfiguredCertificate) {
+func (m *Manager) scanChains() (found []base.ConfiguredCertificate) {
 	for _, served := range m.InUse() {
 		s, field := scan{kind: "node", name: m.cfg.Node}, served.From
 		if name, defined := strings.CutPrefix(served.From, "certificate/"); defined {
@@ -76,7 +76,7 @@ func (m *Manager) scanChains() (found []api.ConfiguredCertificate) {
 }
 
 // scanODB returns the certificates in the files that the ODB's connection string names.
-func (m *Manager) scanODB() []api.ConfiguredCertificate {
+func (m *Manager) scanODB() []base.ConfiguredCertificate {
 	if m.cfg.ODB == nil {
 		return nil
 	}
@@ -92,7 +92,7 @@ func (m *Manager) scanODB() []api.ConfiguredCertificate {
 }
 
 // ByExpiry sorts the first to expire first. It returns 0 only for the same certificate in the same field.
-func ByExpiry(a, b api.ConfiguredCertificate) int {
+func ByExpiry(a, b base.ConfiguredCertificate) int {
 	never := time.Date(10000, 1, 1, 0, 0, 0, 0, time.UTC)
 	return cmp.Or(
 		cmp.Or(a.Until, never).Compare(cmp.Or(b.Until, never)),

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 )
 
@@ -22,7 +22,7 @@ func (fileSecrets) Open(_, _, _ string, s odb.Secret) (string, error) {
 	return string(text), err
 }
 
-func expectFound(found []api.ConfiguredCertificate, want ...string) error {
+func expectFound(found []base.ConfiguredCertificate, want ...string) error {
 	var got []string
 	for _, c := range found {
 		got = append(got, strings.TrimSpace(c.Name+" "+c.Field+" "+c.Subject+" "+c.Unused))

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/pgp"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/keypair"
@@ -24,7 +24,7 @@ const armorStart = "-----BEGIN "
 type scan struct {
 	kind, name string
 	spec       json.RawMessage
-	found      []api.ConfiguredCertificate
+	found      []base.ConfiguredCertificate
 	volatile   bool // a secret can change without a revision
 }
 
@@ -77,7 +77,7 @@ func (s *scan) addText(field, text string) {
 	if strings.Contains(text, armorStart+"PGP ") {
 		keys, _ := pgp.Inspect(text)
 		for _, k := range keys {
-			c := api.ConfiguredCertificate{Type: "pgp", Subject: k.User, Serial: k.ID, Fingerprint: k.Fingerprint, From: k.Created, Until: k.Expires}
+			c := base.ConfiguredCertificate{Type: "pgp", Subject: k.User, Serial: k.ID, Fingerprint: k.Fingerprint, From: k.Created, Until: k.Expires}
 			if k.Revoked {
 				c.Unused = "revoked"
 			}
@@ -95,15 +95,15 @@ func (s *scan) addText(field, text string) {
 }
 
 func (s *scan) addCertificate(field string, cert *x509.Certificate) {
-	s.add(field, api.ConfiguredCertificate{
+	s.add(field, base.ConfiguredCertificate{
 		Type: "x509", Subject: cert.Subject.String(), Issuer: cert.Issuer.String(), Serial: cert.SerialNumber.Text(16),
 		Fingerprint: cluster.Fingerprint(cert), From: cert.NotBefore.UTC(), Until: cert.NotAfter.UTC(),
 	})
 }
 
-func (s *scan) add(field string, c api.ConfiguredCertificate) {
+func (s *scan) add(field string, c base.ConfiguredCertificate) {
 	c.Kind, c.Name, c.Field = s.kind, s.name, field
-	if !slices.ContainsFunc(s.found, func(other api.ConfiguredCertificate) bool {
+	if !slices.ContainsFunc(s.found, func(other base.ConfiguredCertificate) bool {
 		return other.Field == field && other.Fingerprint == c.Fingerprint
 	}) {
 		s.found = append(s.found, c)
@@ -112,14 +112,14 @@ func (s *scan) add(field string, c api.ConfiguredCertificate) {
 
 func (s *scan) markSuperseded() {
 	for i, c := range s.found {
-		if c.Unused == "" && slices.ContainsFunc(s.found, func(next api.ConfiguredCertificate) bool { return supersedes(next, c) }) {
+		if c.Unused == "" && slices.ContainsFunc(s.found, func(next base.ConfiguredCertificate) bool { return supersedes(next, c) }) {
 			s.found[i].Unused = "superseded"
 		}
 	}
 }
 
 // supersedes reports whether next outlasts old, and has its subject and field or is its renewed PGP key.
-func supersedes(next, old api.ConfiguredCertificate) bool {
+func supersedes(next, old base.ConfiguredCertificate) bool {
 	related := next.Fingerprint == old.Fingerprint || next.Field == old.Field && next.Subject == old.Subject && old.Subject != ""
 	return related && next.Unused == "" && !old.Until.IsZero() && (next.Until.IsZero() || next.Until.After(old.Until))
 }

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -62,7 +62,7 @@ func ExplainNoRole(p Provider, user User) string {
 }
 
 // describe lists the claims by name.
-func (c claims) describe(source string) (all []api.IdentityClaim) {
+func (c claims) describe(source string) (all []base.IdentityClaim) {
 	for _, name := range slices.Sorted(maps.Keys(c)) {
 		if name == "_claim_sources" { // can contain access tokens
 			continue
@@ -72,7 +72,7 @@ func (c claims) describe(source string) (all []api.IdentityClaim) {
 			encoded, _ := json.Marshal(c[name]) // it was decoded from JSON
 			value = string(encoded)
 		}
-		all = append(all, api.IdentityClaim{Source: source, Name: name, Value: value})
+		all = append(all, base.IdentityClaim{Source: source, Name: name, Value: value})
 	}
 	return all
 }

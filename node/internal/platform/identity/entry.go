@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 )
 
 // ErrLockedOut postpones a renewal. It does not end the sign-in, because anyone can cause a lockout.
@@ -111,7 +111,7 @@ func (e entry) primaryGroupFilter() string {
 	return "(objectSid=" + escaped.String() + ")"
 }
 
-func (e entry) describe() []api.IdentityClaim {
+func (e entry) describe() []base.IdentityClaim {
 	all := claims{"dn": e.DN}
 	for name := range strings.FieldsSeq(userAttributes) {
 		if value := e.value(name); value != "" {

@@ -18,7 +18,7 @@ import (
 
 	"golang.org/x/oauth2"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 )
 
 // FlowLifetime is how long a user has to sign in at the provider.
@@ -49,12 +49,12 @@ const (
 )
 
 // Start starts the code flow with PKCE, or the device flow, with a provider of type oidc.
-func (ps *Providers) Start(ctx context.Context, p Provider, in api.StartOIDC) (api.OIDCFlow, error) {
+func (ps *Providers) Start(ctx context.Context, p Provider, in base.StartOIDC) (base.OIDCFlow, error) {
 	return ps.start(ctx, p, in, signInFlow, rand.Text())
 }
 
 // StartTest starts a flow that only [Providers.OpenTestFlow] opens.
-func (ps *Providers) StartTest(ctx context.Context, p Provider, in api.StartOIDC) (api.OIDCFlow, error) {
+func (ps *Providers) StartTest(ctx context.Context, p Provider, in base.StartOIDC) (base.OIDCFlow, error) {
 	return ps.start(ctx, p, in, testFlow, rand.Text()+"."+hex.EncodeToString([]byte(p.Name)))
 }
 
@@ -68,7 +68,7 @@ func TestedProvider(state string) string {
 	return string(name)
 }
 
-func (ps *Providers) start(ctx context.Context, p Provider, in api.StartOIDC, purpose, state string) (out api.OIDCFlow, err error) {
+func (ps *Providers) start(ctx context.Context, p Provider, in base.StartOIDC, purpose, state string) (out base.OIDCFlow, err error) {
 	if !in.Device {
 		if err := checkRedirect(p, in.RedirectURI); err != nil {
 			return out, err
@@ -102,7 +102,7 @@ func (ps *Providers) start(ctx context.Context, p Provider, in api.StartOIDC, pu
 
 // checkRedirect accepts a loopback address with any port, and the provider's console addresses.
 func checkRedirect(p Provider, uri string) error {
-	origin, isCallback := strings.CutSuffix(uri, api.OIDCCallback)
+	origin, isCallback := strings.CutSuffix(uri, base.OIDCCallback)
 	host, isPlain := strings.CutPrefix(origin, "http://")
 	if port, ok := strings.CutPrefix(host, "localhost:"); ok && p.LoopbackHost == "localhost" {
 		host = "127.0.0.1:" + port
@@ -153,10 +153,10 @@ func (c *oidcClient) scope(renewable bool) string {
 	return strings.Join(slices.Compact(scopes), " ")
 }
 
-func (c *oidcClient) startCode(flow *Flow, request url.Values) (api.OIDCFlow, error) {
+func (c *oidcClient) startCode(flow *Flow, request url.Values) (base.OIDCFlow, error) {
 	address, err := secureURL(c.provider.Endpoint().AuthURL)
 	if err != nil {
-		return api.OIDCFlow{}, fmt.Errorf("its authorization endpoint %w", err)
+		return base.OIDCFlow{}, fmt.Errorf("its authorization endpoint %w", err)
 	}
 	flow.Nonce, flow.Verifier = rand.Text(), oauth2.GenerateVerifier()
 	query := address.Query()
@@ -170,24 +170,24 @@ func (c *oidcClient) startCode(flow *Flow, request url.Values) (api.OIDCFlow, er
 		query.Set(name, value)
 	}
 	address.RawQuery = query.Encode()
-	return api.OIDCFlow{URL: address.String(), State: flow.State}, nil
+	return base.OIDCFlow{URL: address.String(), State: flow.State}, nil
 }
 
-func (c *oidcClient) startDevice(ctx context.Context, flow *Flow, request url.Values) (api.OIDCFlow, error) {
+func (c *oidcClient) startDevice(ctx context.Context, flow *Flow, request url.Values) (base.OIDCFlow, error) {
 	endpoint := c.provider.Endpoint().DeviceAuthURL
 	if endpoint == "" {
-		return api.OIDCFlow{}, errors.New("it does not offer the device flow; sign in with a browser instead")
+		return base.OIDCFlow{}, errors.New("it does not offer the device flow; sign in with a browser instead")
 	}
 	response, err := c.authorizeDevice(ctx, endpoint, flow, request)
 	if err != nil {
-		return api.OIDCFlow{}, err
+		return base.OIDCFlow{}, err
 	}
 	address, err := secureURL(response.VerificationURI)
 	if err != nil || response.DeviceCode == "" {
-		return api.OIDCFlow{}, errors.New("its device authorization has no device code or no https address")
+		return base.OIDCFlow{}, errors.New("its device authorization has no device code or no https address")
 	}
 	flow.DeviceCode = response.DeviceCode
-	return api.OIDCFlow{URL: address.String(), UserCode: response.UserCode, IntervalSeconds: int(cmp.Or(response.Interval, 5))}, nil
+	return base.OIDCFlow{URL: address.String(), UserCode: response.UserCode, IntervalSeconds: int(cmp.Or(response.Interval, 5))}, nil
 }
 
 // authorizeDevice tries the variants of the request until one is not invalid, because discovery does not say which one

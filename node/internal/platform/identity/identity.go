@@ -10,7 +10,7 @@ import (
 	"fmt"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -72,8 +72,8 @@ type User struct {
 	Grant string
 
 	// What the provider sent, for administrators.
-	Groups []api.IdentityGroup
-	Claims []api.IdentityClaim
+	Groups []base.IdentityGroup
+	Claims []base.IdentityClaim
 
 	hasGroupsClaim bool
 }
@@ -158,7 +158,7 @@ func (ps *Providers) acquire(ctx context.Context) (release func(), err error) {
 
 // addGroup records a group with the highest of the roles whose key matches it, and raises the user's role to that.
 func (u *User) addGroup(name string, roles map[string]string, matches func(name, key string) bool) {
-	group := api.IdentityGroup{Name: name}
+	group := base.IdentityGroup{Name: name}
 	for key, role := range roles {
 		if odb.Role(role).Level() > group.Role.Level() && matches(name, key) {
 			group.Role = odb.Role(role)

@@ -13,7 +13,7 @@ import (
 
 	"github.com/boombuler/barcode/qr"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -33,21 +33,21 @@ func ticketData(account odb.Account, expires string) []byte {
 
 // Offer generates a key and recovery codes. Nothing is stored: the ticket carries them in encrypted form,
 // so any node can complete the enrollment.
-func (m *Manager) Offer(account odb.Account) (api.Enrollment, error) {
+func (m *Manager) Offer(account odb.Account) (base.Enrollment, error) {
 	s, codes := newSecrets()
 	expires := m.cfg.Now().Add(ticketLife).UTC().Format(time.RFC3339)
 	encrypted, err := m.cfg.Ring.Encrypt(s[:], ticketData(account, expires))
 	if err != nil {
-		return api.Enrollment{}, fmt.Errorf("start enrollment of %s: %w", account.Name, err)
+		return base.Enrollment{}, fmt.Errorf("start enrollment of %s: %w", account.Name, err)
 	}
 	key := base32.StdEncoding.EncodeToString(s.key())
 	issuer := label("Signalbox " + m.cfg.Cluster)
 	uri := "otpauth://totp/" + issuer + ":" + label(account.Name) + "?secret=" + key + "&issuer=" + issuer
 	rows, err := qrRows(uri)
 	if err != nil {
-		return api.Enrollment{}, fmt.Errorf("start enrollment of %s: %w", account.Name, err)
+		return base.Enrollment{}, fmt.Errorf("start enrollment of %s: %w", account.Name, err)
 	}
-	return api.Enrollment{Ticket: expires + "." + base64.RawURLEncoding.EncodeToString(encrypted), Key: key, URI: uri, QR: rows, RecoveryCodes: codes}, nil
+	return base.Enrollment{Ticket: expires + "." + base64.RawURLEncoding.EncodeToString(encrypted), Key: key, URI: uri, QR: rows, RecoveryCodes: codes}, nil
 }
 
 // label escapes a name for an otpauth URI, in which a colon separates issuer and account.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/service"
 )
@@ -68,7 +68,7 @@ func (c *causes) raised(body []byte) *service.Error {
 	if err := json.Unmarshal(body, &f); err != nil {
 		f = fault{Message: "cannot decode the exception: " + err.Error()}
 	}
-	e := &service.Error{Code: service.CodeInternal, Status: http.StatusInternalServerError, Message: api.TextServiceFailed, Stack: f.Stack}
+	e := &service.Error{Code: service.CodeInternal, Status: http.StatusInternalServerError, Message: base.TextServiceFailed, Stack: f.Stack}
 	chain := append([]string{f.Message}, f.Causes...)
 	switch f.Kind {
 	case "memory":

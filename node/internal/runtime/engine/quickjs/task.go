@@ -11,7 +11,7 @@ import (
 
 	"modernc.org/quickjs"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/service"
@@ -204,7 +204,7 @@ func (t *task) failed(err error) *service.Error {
 }
 
 func internal(cause error) *service.Error {
-	return &service.Error{Code: service.CodeInternal, Status: http.StatusInternalServerError, Message: api.TextServiceFailed, Cause: cause}
+	return &service.Error{Code: service.CodeInternal, Status: http.StatusInternalServerError, Message: base.TextServiceFailed, Cause: cause}
 }
 
 func overflow(stack string) *service.Error {
