@@ -1,5 +1,5 @@
 # golangci-lint v2: a short list, each group with its reason. What needs a view of the whole
-# module (layers, package docs, file sizes) is in arch_test.go.
+# module (layers, package docs, file sizes) is in build/rules.
 version: "2"
 
 linters:
@@ -41,7 +41,7 @@ linters:
     misspell:
       ignore-rules: [mosquitto]
     depguard:
-      # The coarse arrows, so that an editor shows them at once. The layer rule is in layers_test.go.
+      # The coarse arrows, so that an editor shows them at once. The layer rule is in build/rules/layers_test.go.
       rules:
         leaves:
           list-mode: lax

@@ -76,7 +76,7 @@ func racePackages(root fs.FS) (components, sources []string, err error) {
 	packages, err := readTraits(root)
 	for _, dir := range slices.Sorted(maps.Keys(packages)) {
 		switch p := packages[dir]; {
-		case !p.tested || isEndToEnd(dir) || dir == ".": // the root has only rules for source files
+		case !p.tested || isEndToEnd(dir) || dir == "build/rules": // it only reads source files
 		case p.source:
 			sources = append(sources, "./"+dir)
 		case p.concurrent || p.synchronized && p.concurrentTest:

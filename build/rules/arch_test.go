@@ -1,4 +1,4 @@
-// Package main_test keeps the rules of the repository that no compiler and no
+// Package rules_test keeps the rules of the repository that no compiler and no
 // linter sees, because they concern the module as a whole: who may import whom, what
 // the node's binary may contain, and what every file and package must have.
 //
@@ -6,7 +6,7 @@
 // TestRulesCatch can show each rule a file that breaks it. A fault says what to do
 // instead. The files are parsed, not asked of the go command, so that code for every
 // platform is seen, and so that go test's cache notices when one of them changes.
-package main_test
+package rules_test
 
 import (
 	"fmt"
@@ -31,7 +31,7 @@ const (
 	module   = "signalbox.internal"
 	mainPkg  = "node/cmd/signalbox" // the binary that runs on a node
 	maxLines = 400
-	thisFile = "arch_test.go"
+	thisFile = "build/rules/arch_test.go"
 )
 
 // mayPanic lists the packages whose code may call panic, each with its reason.
