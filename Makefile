@@ -87,6 +87,7 @@ lint: go $(GOLANGCI) ## Check formatting, lint rules for Go on every platform, T
 	@echo "==> golangci-lint fmt --diff (fix with: make fmt)"
 	@$(GOLANGCI) fmt --diff
 	@build/golint.sh $(GOLANGCI)
+	@go test ./build/rules
 	@build/ui.sh lint
 	@build/typecheck.sh
 	@build/pycheck.sh

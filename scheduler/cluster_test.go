@@ -321,7 +321,8 @@ func (c *cluster) ledger() []odb.Run {
 		if err != nil {
 			c.Fatal(err)
 		}
-		if all = append(all, page...); len(page) < q.Limit {
+		all = append(all, page...)
+		if len(page) < q.Limit {
 			slices.SortStableFunc(all, func(a, b odb.Run) int { return cmp.Or(a.Planned.Compare(b.Planned), cmp.Compare(a.Name, b.Name)) })
 			return all
 		}

@@ -50,7 +50,8 @@ func recentFirings(first, until time.Time, limit int, next nextFiringFunc) misse
 // number of firings in that interval.
 func lastFirings(from, until time.Time, limit int, next nextFiringFunc) (last []time.Time, total int) {
 	for at, ok := next(from); ok && !at.After(until); at, ok = next(at) {
-		if total++; len(last) >= 2*limit {
+		total++
+		if len(last) >= 2*limit {
 			last = append(last[:0], last[len(last)-limit+1:]...)
 		}
 		last = append(last, at)

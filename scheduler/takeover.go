@@ -109,7 +109,8 @@ func (l *leader) readStates() error {
 			continue
 		}
 		exhausted := j.repeatLimitReached()
-		if j.state = s; j.repeatLimitReached() != exhausted {
+		j.state = s
+		if j.repeatLimitReached() != exhausted {
 			j.planNextFiring(l.processedUntil)
 			l.reschedule(j)
 		}

@@ -162,7 +162,8 @@ func (d *diskDrill) logDisks() {
 func (d *diskDrill) command(args ...string) (output string) {
 	await(d.t, "signalbox "+strings.Join(args, " "), func() error {
 		out, err := exec.CommandContext(d.t.Context(), builder.Binary(d.t), append(args, "--dir", d.fleet.Boxes[0].Dir)...).CombinedOutput()
-		if output = string(out); err != nil {
+		output = string(out)
+		if err != nil {
 			return fmt.Errorf("%w: %s", err, out)
 		}
 		return nil

@@ -81,7 +81,8 @@ func changeOf(r client.Revision) (id int64, name string) {
 func readHistory(ctx context.Context, n *node) (all []client.Revision, err error) {
 	for q := (client.HistoryQuery{Limit: 1000}); ; q.Before = all[len(all)-1].Revision {
 		page, err := n.admin.History(ctx, q)
-		if all = append(all, page.Items...); err != nil || page.Next == "" {
+		all = append(all, page.Items...)
+		if err != nil || page.Next == "" {
 			return all, err
 		}
 	}

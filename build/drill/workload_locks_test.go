@@ -40,7 +40,8 @@ func (w *locksWorkload) step(ctx context.Context, n *node) {
 			Held  bool
 		}
 		err := n.call(ctx, "locks.take", map[string]any{"id": op.id, "key": op.key}, &result)
-		if op.value = result.Fence; result.Held {
+		op.value = result.Fence
+		if result.Held {
 			w.held.Store(op.id, true)
 		}
 		return err

@@ -170,7 +170,8 @@ func (w *ordersWorkload) finish(t *testing.T, c *cluster) {
 	await(t, "all runs to finish", func() error {
 		open, err := listRuns(t.Context(), c.nodes[0], "open")
 		for order, run := range open {
-			if err = fmt.Errorf("%d are open, such as %+v", len(open), run); run.State == "parked" {
+			err = fmt.Errorf("%d are open, such as %+v", len(open), run)
+			if run.State == "parked" {
 				decisions[w.settle(t, c.nodes[order%3], order, run)]++
 			}
 		}

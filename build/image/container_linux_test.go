@@ -26,7 +26,8 @@ func (c *container) awaitPing() {
 			return err
 		}
 		defer res.Body.Close()
-		if body, _ := io.ReadAll(res.Body); res.StatusCode != http.StatusOK {
+		body, _ := io.ReadAll(res.Body)
+		if res.StatusCode != http.StatusOK {
 			return fmt.Errorf("%s: %s", res.Status, body)
 		}
 		return nil

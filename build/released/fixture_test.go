@@ -328,7 +328,8 @@ func servePartners(t *testing.T, dir string) {
 		}
 		var l net.Listener
 		testkit.Succeeds(t, func() (err error) {
-			if l, err = net.Listen("tcp", address); address == defaultPartner {
+			l, err = net.Listen("tcp", address)
+			if address == defaultPartner {
 				return nil // if it is taken, the partner of make run responds there
 			}
 			return err

@@ -89,7 +89,8 @@ func matching(suites []suite, pattern string) ([]suite, error) {
 	var names []string
 	var selected []suite
 	for _, s := range suites {
-		if names = append(names, s.name); wanted.MatchString(s.name) {
+		names = append(names, s.name)
+		if wanted.MatchString(s.name) {
 			selected = append(selected, s)
 		}
 	}

@@ -12,7 +12,8 @@ import (
 func scripted(runs ...string) suite {
 	next := func(string, string) []string {
 		text, status := runs[0], "pass"
-		if runs = runs[1:]; strings.HasSuffix(text, "wrong result") {
+		runs = runs[1:]
+		if strings.HasSuffix(text, "wrong result") {
 			status = "fail"
 		}
 		command := []string{"printf", `%s\n`}

@@ -142,7 +142,8 @@ func (c *conn) updateWatcher(ctxObserved, bodyRead bool) {
 // armWatchTimer starts the timer that triggers disconnect detection. The caller holds mu.
 func (c *conn) armWatchTimer() {
 	w := &c.watcher
-	if w.armed = true; w.timer == nil {
+	w.armed = true
+	if w.timer == nil {
 		w.timer = time.AfterFunc(disconnectWatchDelay, c.backgroundRead)
 		return
 	}

@@ -93,7 +93,8 @@ func readPlainBody(text string, lengths, codings []string) (body, rest string, o
 		if !whole || line != "" && !fieldLine.MatchString(line) {
 			return "", "", false
 		}
-		if text = after; line == "" {
+		text = after
+		if line == "" {
 			return body, text, true
 		}
 	}

@@ -139,7 +139,8 @@ func (c *conn) send(p []byte) {
 	for len(p) > 0 && o.err == nil {
 		piece := p[:min(len(p), maxWriteSize)]
 		now, idle := o.headTime, c.srv.responseIdleTimeout()
-		if o.headTime = noTime; now.IsZero() {
+		o.headTime = noTime
+		if now.IsZero() {
 			now = time.Now()
 		}
 		c.armWriteDeadline(now.Add(idle/2), idle/2)

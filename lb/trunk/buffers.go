@@ -44,7 +44,8 @@ func (q *recvQueue) read(p []byte) (total int) {
 		n := copy(p[total:], q.blocks[0][q.offset:min(blockSize, q.offset+q.size)])
 		total += n
 		q.offset += n
-		if q.size -= n; q.offset == blockSize {
+		q.size -= n
+		if q.offset == blockSize {
 			blockPool.Put(q.blocks[0])
 			q.blocks[0] = nil
 			q.blocks, q.offset = q.blocks[1:], 0

@@ -33,7 +33,8 @@ func (l *Line) setAbort(abort func()) error {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.abort = abort; l.cause != nil && abort != nil {
+	l.abort = abort
+	if l.cause != nil && abort != nil {
 		abort()
 	}
 	return l.cause

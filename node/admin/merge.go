@@ -129,7 +129,8 @@ func (r *mergeRun) plan(snap *odb.Snapshot) (*odb.Snapshot, error) {
 	if err := cmp.Or(err, checkPlanned(snap, r.in.Revision)); err != nil {
 		return nil, err
 	}
-	if r.input.Target = snap; !r.in.Untracked {
+	r.input.Target = snap
+	if !r.in.Untracked {
 		r.input.Origins = journal.At(snap.Revision())
 	} else if r.input.Renamed, err = project.History(r.a.cfg.Store.History).Renamed(r.c.Context(), snap.Revision()); err != nil {
 		return nil, err

@@ -80,7 +80,8 @@ func (a *API) decideOnce(what, stepAction string, decide func(*ledger.Ledger, co
 		out := api.OnceDecided{Key: shown, Resent: []api.Resent{}}
 		if !in.NoResend {
 			resent, err := d.Continue(c.Context(), a.cfg.Messages, c.who.account)
-			if out.Resent = append(out.Resent, resent...); err != nil {
+			out.Resent = append(out.Resent, resent...)
+			if err != nil {
 				out.Warning = a.mask(err.Error())
 			}
 		}

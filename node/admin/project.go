@@ -224,7 +224,8 @@ func (p *projectApply) commitOn(now *odb.Snapshot, lastAttempt bool) (err error)
 			return merge.Replaced(p.input, next.changes)
 		})
 	}
-	if p.out, err = p.a.promote(p.c, p.reason, next); len(p.planned) == 0 {
+	p.out, err = p.a.promote(p.c, p.reason, next)
+	if len(p.planned) == 0 {
 		p.out.Warnings = p.warnings
 	}
 	p.out.Warnings = slices.Concat(p.out.Warnings, p.harms, unrecorded)

@@ -147,7 +147,8 @@ func (a *API) scanAudit(ctx context.Context, q odb.AuditQuery, visit func(odb.Au
 	for {
 		entries, err := a.cfg.Store.ListAudit(ctx, q)
 		for _, e := range entries {
-			if q.Before = e.Seq; !visit(e) {
+			q.Before = e.Seq
+			if !visit(e) {
 				return nil
 			}
 		}

@@ -28,7 +28,8 @@ type EncryptedMessages interface {
 func (a *API) finishRotation(ctx context.Context, r api.Rotation) (api.Rotation, error) {
 	if a.cfg.Encrypted != nil {
 		progress, err := a.cfg.Encrypted.Reencrypt(ctx, reencryptFor)
-		if r.Messages = progress.Values; err != nil || !progress.Finished {
+		r.Messages = progress.Values
+		if err != nil || !progress.Finished {
 			return r, err
 		}
 		if progress.Unreadable > 0 {

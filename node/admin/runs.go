@@ -106,7 +106,8 @@ func (a *API) listRuns(c *call) (any, error) {
 			return nil, err
 		}
 		def, ok := snap.Get("job", name)
-		if q.Job = def.ID; !ok {
+		q.Job = def.ID
+		if !ok {
 			q.Job, known = name, false // one of the product's own, or the id of one that was deleted
 		}
 	}

@@ -113,7 +113,8 @@ func (s backlogSample) warning(validator *service.Validator) string {
 		}
 		valid := true
 		validator.Validate(input, func(v service.Violation) {
-			if valid = false; example == nil {
+			valid = false
+			if example == nil {
 				example.Add(v.Pointer(), "%s", v.Message)
 			}
 		})

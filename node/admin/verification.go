@@ -107,7 +107,8 @@ func (a *API) verificationScope(c *call, number, started int64) (*project.Scope,
 	if s.Snapshot, err = a.reader.newest(c.Context()); err != nil {
 		return nil, err
 	}
-	if s.Started, s.Needs = s.Snapshot.Revision(), a.needs(s.Snapshot); started != 0 {
+	s.Started, s.Needs = s.Snapshot.Revision(), a.needs(s.Snapshot)
+	if started != 0 {
 		s.Started = min(s.Started, started)
 	}
 	return s, s.Load(c.Context(), history, journal, earlier)
@@ -165,7 +166,8 @@ func (a *API) newCheckpoint(c *call, s *project.Scope) (first checkpoint, encode
 	first = checkpoint{Revision: s.Revision.Revision, Newest: s.Started, From: a.cfg.Now().Add(-project.BaselinePeriod), Started: map[string]time.Time{}}
 	for start := time.Now(); ; first.Behind = nil {
 		for _, n := range a.cfg.Cluster.Nodes(c.Context()) {
-			if first.Started[n.Name] = n.Started; !n.Started.IsZero() && n.Revision < s.Started {
+			first.Started[n.Name] = n.Started
+			if !n.Started.IsZero() && n.Revision < s.Started {
 				first.Behind = append(first.Behind, n.Name)
 			}
 		}

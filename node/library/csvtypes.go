@@ -98,7 +98,8 @@ func (c columnTypes) convert(t *CSVTable) error {
 		} else {
 			fields := make([]any, len(row.([]string)))
 			for j, field := range row.([]string) {
-				if fields[j] = field; j < len(c.columns) {
+				fields[j] = field
+				if j < len(c.columns) {
 					fields[j] = read(c.columns[j], field)
 				}
 			}

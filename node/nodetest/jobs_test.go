@@ -243,7 +243,8 @@ func (p *plant) rest() {
 	}()
 	reach(p.t, "all is written down", func() bool {
 		last, open, err := p.newest()
-		if unsettled = open; err != nil || len(last) < jobsOfPlant || len(open) > 0 {
+		unsettled = open
+		if err != nil || len(last) < jobsOfPlant || len(open) > 0 {
 			return false
 		}
 		newest := slices.MaxFunc(last, func(a, b odb.Run) int { return a.Planned.Compare(b.Planned) }).Planned

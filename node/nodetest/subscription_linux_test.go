@@ -61,7 +61,8 @@ func newSubscriber(t *testing.T, perKey int) *subscriber {
 		}
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		if s.done[n] = true; n >= subscriberKeys && !s.done[n-subscriberKeys] {
+		s.done[n] = true
+		if n >= subscriberKeys && !s.done[n-subscriberKeys] {
 			t.Errorf("message %d overtook its predecessor", n)
 		}
 	}))

@@ -25,7 +25,8 @@ func passInput(t *testing.T, schema string, c *service.Call, relayed string) str
 	relay := svc("relay", func(ctx context.Context, c *service.Call) ([]byte, error) {
 		return c.Invoke(ctx, "echo", []byte(relayed))
 	})
-	if c.Service = "echo"; relayed != "" {
+	c.Service = "echo"
+	if relayed != "" {
 		c.Service = "relay"
 	}
 	out, err := invoker(t, setup{}, echo, relay).Invoke(t.Context(), c)

@@ -171,7 +171,8 @@ func (j *joined) ReadAt(p []byte, offset int64) (n int, err error) {
 		rest := j.ends[i] - at
 		want := int(min(int64(len(p)-n), rest))
 		read, err := j.sections[i].ReadAt(p[n:n+want], j.sections[i].Size()-rest)
-		if n += read; read < want {
+		n += read
+		if read < want {
 			return n, err
 		}
 	}

@@ -34,7 +34,8 @@ func goPlace(stack string) string {
 			continue
 		}
 		at, _, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if at = fileLine(at); own {
+		at = fileLine(at)
+		if own {
 			return at
 		}
 		if first == "" && !strings.Contains(at, "runtime/") {

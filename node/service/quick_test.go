@@ -132,10 +132,12 @@ func TestQuickAgreesWithValidator(t *testing.T) {
 		whole := unsplit(t, raw, s)
 		for range 30 {
 			text := value()
-			if at := g.IntN(len(text)); g.IntN(8) == 0 {
+			at := g.IntN(len(text))
+			if g.IntN(8) == 0 {
 				text = text[:at] + g.pick("", ",", "}", "]", `"`, "\x00", "0") + text[at+g.IntN(2):]
 			}
-			if total++; agree(t, raw, s, text) {
+			total++
+			if agree(t, raw, s, text) {
 				confirmed++
 			}
 			_, inParts := s.checkFully([]byte(text))

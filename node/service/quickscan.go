@@ -83,7 +83,8 @@ func (s *scanner) matchesAny(alternatives []*quick, depth int) bool {
 	from := s.at
 	for _, q := range alternatives {
 		ok := s.value(q, depth+1)
-		if s.at = from; ok {
+		s.at = from
+		if ok {
 			return true
 		}
 	}
@@ -180,7 +181,8 @@ func (s *scanner) number(q *quick) bool {
 	if end < 0 || end-from > maxQuickNumber || !allowed {
 		return false
 	}
-	if s.at = end; math.IsInf(q.above, -1) && math.IsInf(q.below, 1) {
+	s.at = end
+	if math.IsInf(q.above, -1) && math.IsInf(q.below, 1) {
 		return true
 	}
 	f, err := strconv.ParseFloat(string(s.text[from:end]), 64)

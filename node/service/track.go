@@ -21,8 +21,9 @@ func ReadKey(args json.RawMessage) (trace.Key, error) {
 	isObject := ordered.Members(args, func(member string, value json.RawMessage) { // faster than DecodeArgs
 		if name, isText := ordered.Text(value); member == "name" && isText {
 			a.Name = name
-		} else if a.Value = value; member != "value" {
-			plain = false
+		} else {
+			a.Value = value
+			plain = plain && member == "value"
 		}
 	})
 	if !isObject || !plain {

@@ -336,7 +336,8 @@ func TestAlertDeliveryFailure(t *testing.T) {
 	shown := fmt.Sprint(test, alert) + log.String()
 	for _, path := range []string{"/api/v1/alert-events", "/api/v1/definitions/notifier/hook", "/api/v1/audit", "/metrics"} {
 		status, _, body := control(t, n, n.Token, http.MethodGet, path, "")
-		if shown += body; status != http.StatusOK {
+		shown += body
+		if status != http.StatusOK {
 			t.Errorf("GET %s = %d %s", path, status, body)
 		}
 	}

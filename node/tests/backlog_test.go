@@ -52,7 +52,8 @@ func TestBacklogSurvivesMaintenance(t *testing.T) {
 	var mu sync.Mutex
 	var got, want []string
 	sink := serveHTTP(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		if body, _ := io.ReadAll(r.Body); r.Method == http.MethodPost {
+		body, _ := io.ReadAll(r.Body)
+		if r.Method == http.MethodPost {
 			mu.Lock()
 			defer mu.Unlock()
 			got = append(got, strings.TrimSpace(string(body)))

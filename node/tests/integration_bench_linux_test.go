@@ -135,7 +135,8 @@ func TestBuilderLoadsPostgres(t *testing.T) {
 		handwritten = append(handwritten, loadRate(t, db, rows, took))
 		lookup = append(lookup, built(builderCSV+builderLookup+strings.Replace(builderTable, "from: stock", "from: $item.id", 1)))
 	}
-	if baseline := testkit.Median(handwritten); !testing.Short() {
+	baseline := testkit.Median(handwritten)
+	if !testing.Short() {
 		testkit.Report(t, testkit.Measured("mapping", testkit.Median(mapping), "rows/s").Against("handwritten", baseline).AtLeast(0.3).Target(0.8))
 		testkit.Report(t, testkit.Measured("with a lookup", testkit.Median(lookup), "rows/s").Against("handwritten", baseline).AtLeast(0.2).Target(0.6))
 	}

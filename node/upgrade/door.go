@@ -40,7 +40,8 @@ func (d *Door) Accept() (net.Conn, error) {
 // Close implements net.Listener.
 func (d *Door) Close() error {
 	d.once.Do(func() { close(d.closed) })
-	if err := d.Listener.Close(); !d.last.Load() { // else it is closed already
+	err := d.Listener.Close()
+	if !d.last.Load() { // else it is closed already
 		return err
 	}
 	return nil

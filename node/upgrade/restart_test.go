@@ -32,7 +32,8 @@ func (b *box) beginUpload(path, body string) (finish func() error) {
 			return err
 		}
 		defer res.Body.Close()
-		if text, _ := io.ReadAll(res.Body); res.StatusCode != status {
+		text, _ := io.ReadAll(res.Body)
+		if res.StatusCode != status {
 			return fmt.Errorf("status %d, want %d: %s", res.StatusCode, status, text)
 		}
 		return nil

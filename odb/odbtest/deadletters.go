@@ -40,7 +40,8 @@ func deadLetterLife(t *testing.T, d *durable) {
 	want := letter("a", "one", 4, "\x00\xff")
 	d.ok(d.PutDeadLetter(d.ctx(), want, limit)) // replaces, although the channel is full
 	got, err := d.DeadLetter(d.ctx(), "a")
-	if got.At = got.At.UTC(); err != nil || !reflect.DeepEqual(got, want) {
+	got.At = got.At.UTC()
+	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v (%v), want %+v", got, err, want)
 	}
 	d.ok(d.PutDeadLetter(d.ctx(), letter("b", "two", 2, ""), limit))
@@ -75,7 +76,8 @@ func deadLetterPages(t *testing.T, d *durable) {
 				break
 			}
 			for _, l := range page {
-				if got, q.BeforeAt, q.BeforeID = got+l.ID, l.At, l.ID; l.Body != nil || string(l.Summary) != "why "+l.ID {
+				got, q.BeforeAt, q.BeforeID = got+l.ID, l.At, l.ID
+				if l.Body != nil || string(l.Summary) != "why "+l.ID {
 					t.Errorf("listed %+v", l)
 				}
 			}

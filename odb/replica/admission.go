@@ -129,7 +129,8 @@ func smallestUsableSpace(members []raft.Server, reports []*memberSpace) groupSpa
 		r := reports[i]
 		full := r != nil && r.Available+(1+diskCopiesPerSnapshot)*r.Backlog < 0
 		if x.Suffrage == raft.Voter {
-			if voters++; full {
+			voters++
+			if full {
 				fullVoters++
 			}
 		}

@@ -47,7 +47,8 @@ func (h *leaseRecord) toLease(c *clock, name string) odb.Lease {
 		return odb.Lease{Name: name}
 	}
 	l := h.Lease
-	if l.Expires = time.UnixMicro(0).UTC(); h.expires.IsZero() {
+	l.Expires = time.UnixMicro(0).UTC()
+	if h.expires.IsZero() {
 		return l
 	}
 	left := h.expires.Sub(c.monotonic())

@@ -132,7 +132,8 @@ func (inst *instance) shrinkUnlessDraining(ctx context.Context) error {
 	const draining = 1 << 20 // bytes since the last call
 	before := inst.sizes.stateSize
 	size, err := inst.fsm.size(ctx)
-	if inst.sizes.stateSize = size; err != nil || before-size > draining && !lowdisk.Of(inst.fsm.folder).Low() {
+	inst.sizes.stateSize = size
+	if err != nil || before-size > draining && !lowdisk.Of(inst.fsm.folder).Low() {
 		return err
 	}
 	return inst.fsm.shrink(ctx)

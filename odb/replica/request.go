@@ -75,7 +75,8 @@ func submit[R any](ctx context.Context, s *Store, name, key string, args any) (R
 		return err
 	})
 	if notApplied, ok := err.(*odb.Away); ok { //nolint:errorlint // withRetry returns it unwrapped
-		if err = notApplied.Err; !maybeApplied {
+		err = notApplied.Err
+		if !maybeApplied {
 			err = notApplied
 		}
 		return result, odb.Errorf(odb.Unavailable, name, key, "%w", err)

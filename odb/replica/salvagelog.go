@@ -47,7 +47,8 @@ func openDamagedLog(path string) (*damagedLog, error) {
 		l.values[name] = bytes.Clone(value)
 		return nil
 	})
-	if l.loss, err = l.entries(0, l.survey); file.BrokenWAL() {
+	l.loss, err = l.entries(0, l.survey)
+	if file.BrokenWAL() {
 		l.loss = unknownEnd
 	}
 	return l, err

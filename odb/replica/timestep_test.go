@@ -225,7 +225,8 @@ func TestTimeStepWaitsForOlderMembers(t *testing.T) {
 	t.Parallel()
 	o := &steppedODB{t: t}
 	all := newGroup(t, steady, func(c *Config) {
-		if c.Clock = o.now; c.ID == "box2" {
+		c.Clock = o.now
+		if c.ID == "box2" {
 			c.format = 4
 		}
 	})

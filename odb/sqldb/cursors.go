@@ -20,7 +20,8 @@ func CheckCursor(name string, entries []odb.CursorEntry) error {
 		if !cursorKey().MatchString(e.Key) {
 			faults.Add("/key", "%.80q is invalid; must be 1 to 64 lowercase letters, digits and underscores", e.Key)
 		}
-		if bytes += checkSize(&faults, "/value", e.Value, odb.MaxCursorValue); len(faults) > 0 {
+		bytes += checkSize(&faults, "/value", e.Value, odb.MaxCursorValue)
+		if len(faults) > 0 {
 			break
 		}
 	}

@@ -131,7 +131,8 @@ func deadLetterQuery(q odb.DeadLetterQuery) (statement, []any) {
 		}
 		all, ofChannel, args = allDeadLetters, deadLettersOf, []any{since, at, at, id}
 	}
-	if args = append(args, pageSize(q.Limit, maxStepRows)); q.Channel == "" {
+	args = append(args, pageSize(q.Limit, maxStepRows))
+	if q.Channel == "" {
 		return all, args
 	}
 	return ofChannel, append([]any{q.Channel}, args...)

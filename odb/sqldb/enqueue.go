@@ -70,7 +70,8 @@ func CheckPublications(publications []odb.Publication) error {
 			}
 			seen[q.Queue] = true
 		}
-		if bytes += checkSize(&faults, "/body", p.Body, odb.MaxQueuedBody); len(faults) > 0 {
+		bytes += checkSize(&faults, "/body", p.Body, odb.MaxQueuedBody)
+		if len(faults) > 0 {
 			break
 		}
 	}
@@ -139,7 +140,8 @@ func (e *enqueuer) add(p odb.Publication, id string) odb.Enqueued {
 		}
 		q.messages++
 		q.last++
-		if row := []any{limit.Queue, q.last, e.now, int64(0), size, body}; size < largeBody {
+		row := []any{limit.Queue, q.last, e.now, int64(0), size, body}
+		if size < largeBody {
 			e.small = append(e.small, row)
 		} else {
 			e.large = append(e.large, row)

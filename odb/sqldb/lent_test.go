@@ -37,7 +37,8 @@ func (s *testServer) store(t testing.TB) *DB {
 		for _, db := range l.dbs[:l.used] {
 			s.lent.Delete(db)
 		}
-		if l.used = 0; !s.only() && !t.Failed() {
+		l.used = 0
+		if !s.only() && !t.Failed() {
 			empty(t, db)
 			s.spare <- l
 		}

@@ -50,7 +50,8 @@ func TestReadAfterDDL(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				db, began, attempts := likeOracle(t), time.Now(), 0
 				err := db.look(t.Context(), "read", "", func(t *tx) error {
-					if attempts++; time.Since(began) < tc.lasts {
+					attempts++
+					if time.Since(began) < tc.lasts {
 						return tc.fail(t)
 					}
 					return nil

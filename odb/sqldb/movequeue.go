@@ -25,7 +25,8 @@ func (db *DB) MoveQueue(ctx context.Context, from, to string, limit int) (n int,
 	}
 	err = db.changeDurable(ctx, op, from, func(t *durableTx) error {
 		queues, err := t.lockQueues([]string{from, to})
-		if n = 0; err != nil || queues[from].messages+queues[from].delayed == 0 {
+		n = 0
+		if err != nil || queues[from].messages+queues[from].delayed == 0 {
 			return err
 		}
 		m := mover{durableTx: t, from: from, to: to, source: queues[from], target: queues[to]}

@@ -139,7 +139,8 @@ func (db *DB) settle(ctx context.Context, settlements []odb.Settlement) error {
 		if !validName(s.Queue, maxQueueName) {
 			continue
 		}
-		if names = append(names, s.Queue); s.Attempts <= 0 {
+		names = append(names, s.Queue)
+		if s.Attempts <= 0 {
 			done[s.Queue] = append(done[s.Queue], s.Seq)
 		}
 	}
@@ -210,7 +211,8 @@ func (db *DB) changeQueue(ctx context.Context, op, name string, limit int, work 
 	}
 	err = db.changeDurable(ctx, op, name, func(t *durableTx) error {
 		queues, err := t.lockQueues([]string{name})
-		if n = 0; err == nil && queues[name].exists {
+		n = 0
+		if err == nil && queues[name].exists {
 			n, err = work(t, queues[name])
 		}
 		return err
@@ -341,7 +343,8 @@ func (t *durableTx) queueStatesBy(query statement) (states []odb.QueueState, err
 		var topic sql.NullString
 		var oldest sql.NullInt64
 		err := rows.Scan(&s.Queue, &topic, &s.LastSeq, &s.Messages, &s.Delayed, &s.Bytes, &s.Published, &oldest)
-		if s.Topic = topic.String; oldest.Valid {
+		s.Topic = topic.String
+		if oldest.Valid {
 			s.Oldest = time.Duration(max(0, t.now-oldest.Int64)) * time.Microsecond
 		}
 		states = append(states, s)

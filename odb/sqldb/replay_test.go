@@ -101,7 +101,8 @@ func TestReplay(t *testing.T) {
 		again := max(0, done-rnd.IntN(3)) // a log is read again from before its end
 		out := replayed(t, many, log[again:next])
 		together = append(together, out[done-again:]...)
-		if done = next; rnd.IntN(5) == 0 {
+		done = next
+		if rnd.IntN(5) == 0 {
 			if err := many.Close(); err != nil {
 				t.Fatal(err)
 			}

@@ -44,7 +44,8 @@ func (r *Replica) Integrity(ctx context.Context, thorough bool) (fault string, e
 	if thorough {
 		check = `PRAGMA integrity_check(1)`
 	}
-	if err = r.read.db.QueryRowContext(ctx, check).Scan(&fault); fault == "ok" {
+	err = r.read.db.QueryRowContext(ctx, check).Scan(&fault)
+	if fault == "ok" {
 		fault = ""
 	}
 	return fault, r.dialect.typed(ctx, "check replica", r.where, err)

@@ -214,10 +214,12 @@ func (s *salvager) copyTable(ctx context.Context, t salvagedTable) error {
 		result.Copied++
 		return nil
 	})
-	if s.report.Rows += result.Copied; err != nil || !loss.Any {
+	s.report.Rows += result.Copied
+	if err != nil || !loss.Any {
 		return err
 	}
-	if err = s.listLost(ctx, &result); !result.Exact { // invalid rows can also come from another table's page
+	err = s.listLost(ctx, &result)
+	if !result.Exact { // invalid rows can also come from another table's page
 		result.Lost = max(result.Lost, loss.Rows)
 	}
 	if result.Lost > 0 || !result.Exact {
@@ -246,7 +248,8 @@ func (s *salvager) listLost(ctx context.Context, result *odb.TableLoss) error {
 			return err
 		}
 		key := fmt.Sprint(entry.Values[0])
-		if result.Lost++; len(keys) < maxLostKeys {
+		result.Lost++
+		if len(keys) < maxLostKeys {
 			keys[key] = true
 		}
 		switch id, isPosition := strings.CutPrefix(key, "channel/"); {

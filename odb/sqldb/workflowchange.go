@@ -142,7 +142,8 @@ func (w *workflowWriter) schedule(c odb.WorkflowChange, old workflowRow) workflo
 }
 
 func (w *workflowWriter) addEvent(key string, position int64, body []byte) {
-	if row := []any{key, position, int64(len(body)), w.bytes(body)}; len(body) < largeBody {
+	row := []any{key, position, int64(len(body)), w.bytes(body)}
+	if len(body) < largeBody {
 		w.events = append(w.events, row)
 	} else {
 		w.addOther(insertWorkflowEvent, row...)

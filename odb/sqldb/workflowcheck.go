@@ -40,7 +40,8 @@ func CheckWorkflowChanges(changes []odb.WorkflowChange) error {
 			bytes += checkSize(&faults, "/events", event, odb.MaxWorkflowBody)
 		}
 		if c.Wake != nil {
-			if wakes = append(wakes, *c.Wake); c.Wake.ID != "" || slices.ContainsFunc(c.Wake.Queues, limited) {
+			wakes = append(wakes, *c.Wake)
+			if c.Wake.ID != "" || slices.ContainsFunc(c.Wake.Queues, limited) {
 				faults.Add("/wake", "must have no ID and no limits")
 			}
 			bytes += checkSize(&faults, "/wake", c.Wake.Body, odb.MaxQueuedBody)

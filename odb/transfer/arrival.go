@@ -59,7 +59,8 @@ func (a *arrival) learn(ctx context.Context, open Source) error {
 	}
 	var p pieces
 	err = json.NewDecoder(io.LimitReader(body, 1<<20)).Decode(&p)
-	if cerr := body.Close(); err != nil {
+	cerr := body.Close()
+	if err != nil {
 		if _, other := errors.AsType[*json.SyntaxError](err); !other {
 			return errors.Join(fmt.Errorf("read file manifest: %w", err), cerr)
 		}

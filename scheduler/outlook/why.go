@@ -235,7 +235,8 @@ func pauseText(s odb.JobState) string {
 	if s.Job == odb.AllJobs {
 		text = "all jobs are paused"
 	}
-	if text += byUserText(s.By); s.Why != "" {
+	text += byUserText(s.By)
+	if s.Why != "" {
 		text += " (" + s.Why + ")"
 	}
 	return text

@@ -64,7 +64,8 @@ func (n *Node) settingsFile() string { return filepath.Join(n.cfg.Dir, "local.js
 func (n *Node) Status() Status {
 	var s Status
 	err := private.Load(n.settingsFile(), &s.Settings)
-	if s.Exists = !errors.Is(err, fs.ErrNotExist); err != nil {
+	s.Exists = !errors.Is(err, fs.ErrNotExist)
+	if err != nil {
 		s.Settings = Settings{} // the next start rewrites the file and retains the node's data
 	}
 	if p := n.current(); p != nil {

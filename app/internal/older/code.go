@@ -99,7 +99,8 @@ func (p *plan) compile(ctx context.Context, copied []odb.Package) error {
 		pkg, planned := &copied[i], &p.code[c.Package].planned
 		pkg.Hash, pkg.Engine = c.Hash, "typescript"
 		for _, s := range c.Services {
-			if pkg.Services = append(pkg.Services, s.Name); strings.HasSuffix(s.File, ".py") {
+			pkg.Services = append(pkg.Services, s.Name)
+			if strings.HasSuffix(s.File, ".py") {
 				pkg.Engine = "python"
 			}
 		}

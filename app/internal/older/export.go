@@ -101,7 +101,8 @@ func (t Transport) narrow(ctx context.Context, snap *odb.Snapshot, whole api.Pro
 				if err != nil && statusOf(err) != http.StatusNotFound {
 					return p, err
 				}
-				if inCode[service] = keysOf(calls.Calls); !calls.Known || running[service] != pkg.Hash {
+				inCode[service] = keysOf(calls.Calls)
+				if !calls.Known || running[service] != pkg.Hash {
 					whole.Warnings = append(whole.Warnings, "cannot determine what the code of service "+service+" uses; select those definitions too")
 				}
 			}

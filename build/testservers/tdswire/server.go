@@ -111,7 +111,8 @@ func (s *Server) serve(socket net.Conn) {
 		if r.Silent {
 			continue
 		}
-		if open = r.Open; !r.Cut {
+		open = r.Open
+		if !r.Cut {
 			r.done(0, 0)
 		}
 		if writeMessage(conn, packetReply, r.tokens) != nil || r.Cut {

@@ -101,7 +101,8 @@ func (m *merger) addDuplicateRisks() {
 	var starting []*pair
 	paired := make(map[*object]*pair, len(m.pairs))
 	for _, p := range m.pairs {
-		if paired[p.target] = p; p.name == "" || p.target != nil && maps.Equal(p.values, p.target.values) {
+		paired[p.target] = p
+		if p.name == "" || p.target != nil && maps.Equal(p.values, p.target.values) {
 			continue
 		}
 		if now := work(p.kind, p.values); now != "" && (p.target == nil || now != work(p.kind, p.target.values)) {

@@ -97,7 +97,8 @@ func (m *merger) matchOrigins() {
 		for _, name := range p.source.identity.FormerNames {
 			byFormerKey[p.kind+"/"+name] = p
 		}
-		if byKey[p.key()] = p; p.source.identity.ID != "" {
+		byKey[p.key()] = p
+		if p.source.identity.ID != "" {
 			byID[p.kind+"/"+p.source.identity.ID] = p
 		}
 	}

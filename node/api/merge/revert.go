@@ -32,7 +32,8 @@ func Revert(before, after, now Version, answers api.MergeAnswers, matches TopicM
 		}
 	}
 	for _, o := range promoted.all {
-		if key := (Key{ID: o.id}); !same(o, old.byID[o.id]) {
+		key := Key{ID: o.id}
+		if !same(o, old.byID[o.id]) {
 			m.in.Origins[key] = Origin{Key: key, Kind: o.kind, Name: o.name, SourceID: o.id, Fields: m.layouts.of(o.kind).fingerprints(o.values, true)}
 		}
 	}
@@ -81,7 +82,8 @@ func undoOrigins(before, after, now Origins) Origins {
 		switch {
 		case old.Equal(promoted):
 		case current.Equal(promoted), key.ID == sourceItem && current.Applied.Revision == promoted.Applied.Revision:
-			if out[key] = old; old.ID == "" {
+			out[key] = old
+			if old.ID == "" {
 				delete(out, key)
 			}
 		case old.ID != "" && promoted.ID != "" && current.ID != "":
@@ -102,7 +104,8 @@ func undoFields(before, after, now Origin) Origin {
 		}
 	}
 	now.Edited = now.Edited || before.Edited
-	if now.Fields = fields; now.Name == after.Name {
+	now.Fields = fields
+	if now.Name == after.Name {
 		now.Name = before.Name
 	}
 	return now

@@ -13,7 +13,8 @@ import (
 // groups prints the unresolved messages grouped by cause.
 func (a *app) groups(ctx context.Context, c *client.Client, q client.MessageQuery) error {
 	wanted := client.FailureGroupQuery{Service: q.Service, Cause: q.Cause}
-	if q.Service, q.Cause, q.Unresolved = "", "", false; selects(q) || q.After != "" {
+	q.Service, q.Cause, q.Unresolved = "", "", false
+	if selects(q) || q.After != "" {
 		return command.Usagef("--groups can only be combined with the filters --service and --cause")
 	}
 	found, err := c.FailureGroups(ctx, wanted)

@@ -129,7 +129,8 @@ func (r *runAction) decidesStep() bool {
 }
 
 func (r *runAction) run(ctx context.Context, c *client.Client, given []string) (err error) {
-	if last := len(given) - 1; r.cmd.Name() == api.RunSignal {
+	last := len(given) - 1
+	if r.cmd.Name() == api.RunSignal {
 		r.in.Signal, given = given[last], given[:last]
 	}
 	if r.in.Result = []byte(r.result); r.result != "" && !json.Valid(r.in.Result) {
@@ -220,7 +221,8 @@ func (r *runAction) send(ctx context.Context, c *client.Client, refs []api.Workf
 		if err != nil && len(all) > 0 {
 			err = fmt.Errorf("stopped after %d of %d runs: %w", len(all), len(refs), err)
 		}
-		if all = append(all, out...); err != nil {
+		all = append(all, out...)
+		if err != nil {
 			return all, err
 		}
 	}

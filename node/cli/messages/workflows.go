@@ -30,7 +30,8 @@ func newWorkflows(a *app) *cobra.Command {
   signalbox workflows --summary`,
 		Args: command.Args(0, 1, "NAME"), ValidArgsFunction: a.CompleteService,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			if q.Workflow = strings.Join(given, ""); q.Limit < 0 {
+			q.Workflow = strings.Join(given, "")
+			if q.Limit < 0 {
 				return command.Usagef("--limit must not be negative")
 			}
 			if summary {
@@ -67,7 +68,8 @@ func runFilterFlags(cmd *cobra.Command, q *api.WorkflowQuery) {
 // listRuns reads pages until it has q.Limit runs, or all if that is 0.
 func listRuns(ctx context.Context, c *client.Client, q api.WorkflowQuery) (runs []api.WorkflowRun, more bool, err error) {
 	for limit := q.Limit; ; {
-		if q.Limit = 1000; limit > 0 {
+		q.Limit = 1000
+		if limit > 0 {
 			q.Limit = min(q.Limit, limit-len(runs))
 		}
 		page, err := c.WorkflowRuns(ctx, q)

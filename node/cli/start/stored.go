@@ -92,7 +92,8 @@ func (l launcher) run(ctx context.Context, here func(context.Context) error) err
 		if ctx.Err() != nil || !failed && (!restart || l.inPlace) {
 			return err
 		}
-		if failures++; restart {
+		failures++
+		if restart {
 			failures = 0
 		}
 		next := l.selectBinary()

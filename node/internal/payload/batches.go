@@ -67,7 +67,8 @@ func (b *Batches) read() (records.Record, error) {
 	r, err := b.document.Next()
 	if err == io.EOF { //nolint:errorlint // a wrapped one means a truncated file
 		table, hasHeader := b.document.Reader.(records.Table)
-		if b.document.Reader = nil; hasHeader && b.position.Records == b.opened {
+		b.document.Reader = nil
+		if hasHeader && b.position.Records == b.opened {
 			err = cmp.Or(b.located(checkHeader(table.Columns(), b.rules.Shape(b.schema), b.validator)), err)
 		}
 		return r, err
@@ -202,7 +203,8 @@ func (r *Rules) batchOf(d records.Document, list []records.Record, schema json.R
 			bad[from[i]] = append(bad[from[i]], v)
 		}
 	})
-	if batch.Valid = len(list) - len(bad); len(bad) == 0 {
+	batch.Valid = len(list) - len(bad)
+	if len(bad) == 0 {
 		return batch, nil
 	}
 	hint := ""

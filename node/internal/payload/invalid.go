@@ -36,7 +36,8 @@ const maxMismatches = 20 * service.MaxViolations
 
 func (p *problems) mismatch(m shape.Mismatch) {
 	p.notation = p.notation || m.Option != shape.NoOption || m.Misread
-	if p.total++; len(p.order) == maxMismatches {
+	p.total++
+	if len(p.order) == maxMismatches {
 		if m.Misread {
 			p.misread++
 		}

@@ -94,7 +94,8 @@ func (d utf16Decoder) Transform(dst, src []byte, atEOF bool) (written, read int,
 				r, size = pair, 4
 			}
 		}
-		if read += size; utf8.ValidRune(r) {
+		read += size
+		if utf8.ValidRune(r) {
 			written += utf8.EncodeRune(dst[written:], r)
 		} else {
 			dst[written] = undecodable

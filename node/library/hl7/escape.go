@@ -39,7 +39,8 @@ func (d delimiters) unescape(text, label string) (plain string, formatted bool, 
 		}
 		// The prefix keeps the bytes from being read as a byte order mark.
 		decoded, invalid := charset.UTF8(label, append([]byte{' '}, pending...))
-		if pending = nil; invalid != nil {
+		pending = nil
+		if invalid != nil {
 			err = fault.New(codeCharset, "a hexadecimal escape sequence is not valid in the message's character set; check MSH-18, or forward it unread with hl7_exact")
 			return
 		}

@@ -129,7 +129,8 @@ func (w *writer) appendList(out []byte, items []any, depth int) (_ []byte, err e
 		return nil, errors.New("is nested deeper than subcomponents")
 	}
 	for i, item := range items {
-		if w.at[depth] = i; i > 0 {
+		w.at[depth] = i
+		if i > 0 {
 			out = append(out, w.separator(depth))
 		}
 		if list, ok := item.([]any); ok {

@@ -28,7 +28,8 @@ func (m Message) MarshalJSON() (out []byte, err error) {
 		}
 		out = append(out, "}}"...)
 	}
-	if out = append(out, ']'); m.layout != "" {
+	out = append(out, ']')
+	if m.layout != "" {
 		out = ordered.AppendText(append(out, `,"layout":`...), m.layout)
 	}
 	return append(out, '}'), nil

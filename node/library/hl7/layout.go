@@ -38,7 +38,8 @@ func (s segmentLayout) isUnusual() bool { return s.Width > 0 || s.End != nil || 
 // pack returns the layout of a message as an opaque string; "" if the standard form is exact.
 func (l layout) pack(m Message, d delimiters) string {
 	if !slices.ContainsFunc(l.Segments, segmentLayout.isUnusual) {
-		if l.Segments = nil; l.Prefix+l.Charset == "" && l.Variants == nil {
+		l.Segments = nil
+		if l.Prefix+l.Charset == "" && l.Variants == nil {
 			return ""
 		}
 	}
@@ -90,7 +91,8 @@ func (l layout) match(segments []Segment, d delimiters) []segmentLayout {
 	} {
 		free := map[key][]int{}
 		for i, s := range l.Segments {
-			if k := reduce(key{s.Name, int(s.Sum), i}); !used[i] {
+			k := reduce(key{s.Name, int(s.Sum), i})
+			if !used[i] {
 				free[k] = append(free[k], i)
 			}
 		}

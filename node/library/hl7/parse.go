@@ -86,7 +86,8 @@ func (p *parser) message(text, original string, l *layout) (m Message) {
 		next := len(text) - len(strings.TrimLeft(rest, blank))
 		if l != nil {
 			l.Segments = append(l.Segments, segmentLayout{Name: line[:min(len(line), 3)]})
-			if p.written = &l.Segments[len(m.Segments)]; original[len(line):next] != "\r" {
+			p.written = &l.Segments[len(m.Segments)]
+			if original[len(line):next] != "\r" {
 				p.written.End = new(original[len(line):next])
 			}
 		}

@@ -101,7 +101,8 @@ func NewSplitter(r io.Reader, fallback string, limit int) (*Splitter, error) {
 	if !includesASCII(fallback) {
 		whole, s.fallback, s.unicode = fallback, "", true
 	}
-	if r = buffered; s.unicode {
+	r = buffered
+	if s.unicode {
 		if r, err = charset.NewReader(whole, buffered); err != nil {
 			return nil, err
 		}

@@ -141,7 +141,8 @@ func FuzzNotation(f *testing.F) {
 	f.Add("3/4/26 1:05 PM +01", "M/d/yy", false)
 	f.Fuzz(func(t *testing.T, text, pattern string, comma bool) {
 		n := Notation{}
-		if n.Dates, _ = ParseDateFormat(pattern); comma {
+		n.Dates, _ = ParseDateFormat(pattern)
+		if comma {
 			n.Decimal = ','
 		}
 		for kind := range types {

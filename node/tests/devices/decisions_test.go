@@ -99,7 +99,8 @@ func TestOnceRecordsShowNoSecret(t *testing.T) {
 	shown := []any{records, conflict}
 	for _, key := range []string{records[1].Key, "pay/hush-a"} {
 		out, err := n.API.SettleOnce(ctx, client.OnceDecision{Key: key, Result: []byte(`"hush-a"`)})
-		if shown = append(shown, out); err != nil {
+		shown = append(shown, out)
+		if err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -129,7 +129,8 @@ func TestChannelDoesNotRepeatAWrite(t *testing.T) {
 	n.Deploy("valve", `import { service } from "@signalbox/sdk";
 export const open = service({ name: "valve.open", handle(ctx) { ctx.conn.modbus("plc").write({ table: "holding", address: 0, values: [1] }); } });`)
 	n.Apply(modbusChannel(`every: 1h, registers: {n: "input:0"}`, "service: valve.open, backoff: 1ms"))
-	if got := unresolved(t, n, 1); writes.Load() != 1 {
+	got := unresolved(t, n, 1)
+	if writes.Load() != 1 {
 		t.Errorf("the device got %d writes, want 1; the dead letter is %+v", writes.Load(), got)
 	}
 }

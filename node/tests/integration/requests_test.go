@@ -91,7 +91,8 @@ func resumeReorderedGroups(s *site) {
 	s.exec(db, "CREATE TABLE due (customer text, invoice text, place integer)", "INSERT INTO due VALUES ('a', '1', 1), ('a', '2', 2), ('b', '3', 3)")
 	var requests atomic.Int32
 	s.serve("api", "retries: 0", func(w http.ResponseWriter, r *http.Request) {
-		if body, _ := io.ReadAll(r.Body); requests.Add(1) != 2 {
+		body, _ := io.ReadAll(r.Body)
+		if requests.Add(1) != 2 {
 			api.receive(r.Header.Get("Idempotency-Key"), string(body))
 			return
 		}

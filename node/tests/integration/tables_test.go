@@ -79,7 +79,8 @@ func (s *site) hasRows(db database, query string, want ...string) {
 		}
 		s.must(rows.Scan(targets...))
 		for i, value := range values {
-			if texts[i] = value.String; !value.Valid {
+			texts[i] = value.String
+			if !value.Valid {
 				texts[i] = "NULL"
 			}
 		}

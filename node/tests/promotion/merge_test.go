@@ -249,7 +249,8 @@ func TestVerificationCountsCalls(t *testing.T) {
 			"main.ts": []byte(`import { service, t } from "@signalbox/sdk"; export const s = service({ name: "shop", ` + c.options + " });"),
 		})}
 		ask := api.VerifyRequest{Revision: ok(n.API.Merge(ctx, in))(t).Revision}
-		if ask.Checkpoint = ok(n.API.Verify(ctx, ask))(t).Checkpoint; i == 0 {
+		ask.Checkpoint = ok(n.API.Verify(ctx, ask))(t).Checkpoint
+		if i == 0 {
 			first = ask
 		}
 		for range c.calls {

@@ -171,7 +171,8 @@ func TestLoginCommandWithOIDC(t *testing.T) {
 	var page string
 	browse := func(user string) func(string) {
 		return func(line string) {
-			if words := strings.Fields(line); strings.HasPrefix(line, "Open "+provider.Issuer) {
+			words := strings.Fields(line)
+			if strings.HasPrefix(line, "Open "+provider.Issuer) {
 				provider.Browser(user).SignIn(words[1], words[len(words)-1])
 			} else if strings.HasPrefix(line, provider.Issuer) {
 				page = provider.Browser(user).Complete(line)

@@ -165,7 +165,8 @@ func (h *host) awaitFile(file, text string) {
 // request sends a GET to the traffic port, or a POST if there is a content type.
 func (h *host) request(want, path, contentType, body string) error {
 	r, _ := http.NewRequestWithContext(h.Context(), http.MethodGet, "http://"+h.traffic+path, strings.NewReader(body))
-	if r.Close = true; contentType != "" {
+	r.Close = true
+	if contentType != "" {
 		r.Method = http.MethodPost
 		r.Header.Set("Content-Type", contentType)
 	}

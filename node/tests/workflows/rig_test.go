@@ -167,7 +167,8 @@ func (r *rig) wantCalls(want string) []request {
 	for _, q := range all {
 		names = append(names, q.name)
 	}
-	if r.requests = nil; strings.Join(names, " ") != want {
+	r.requests = nil
+	if strings.Join(names, " ") != want {
 		r.T.Fatalf("the partner received %q, want %q", names, want)
 	}
 	return all

@@ -123,7 +123,8 @@ func TestParallelSteps(t *testing.T) {
 		testkit.Eventually(t, "the second step is stored first", func() bool { return len(r.await(id, "running").Events) == 2 })
 		close(charged)
 		run := r.await(id, id)
-		if calls := r.received(); id == "failed" {
+		calls := r.received()
+		if id == "failed" {
 			wantText(t, calls[len(calls)-1].name, "release")
 		} else {
 			wantText(t, string(run.Result), "[1,2]")

@@ -33,9 +33,10 @@ func Checkpoint(path string) error {
 	if err != nil {
 		return nil
 	}
-	defer db.Close()                        //nolint:errcheck // every write is synced
-	_ = hostfs.Remove(path + "-shm")        // SQLite rebuilds this index
-	if _ = detach(db); !interrupted(path) { // as above
+	defer db.Close()                 //nolint:errcheck // every write is synced
+	_ = hostfs.Remove(path + "-shm") // SQLite rebuilds this index
+	_ = detach(db)
+	if !interrupted(path) { // as above
 		return nil
 	}
 	return merge(db)

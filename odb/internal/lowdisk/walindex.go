@@ -33,7 +33,8 @@ func IndexWAL(f *os.File) WALIndex {
 			index.Broken = commits || err != nil
 			continue
 		}
-		if pending = append(pending, number(frame)); !commits {
+		pending = append(pending, number(frame))
+		if !commits {
 			continue
 		}
 		for i, page := range pending {

@@ -153,7 +153,8 @@ func (r *reader) number(size int64) (n int64) {
 func (r *reader) varint() (n int64) {
 	for range 8 {
 		b := r.number(1)
-		if n = n<<7 | b&0x7f; b < 0x80 {
+		n = n<<7 | b&0x7f
+		if b < 0x80 {
 			return n
 		}
 	}

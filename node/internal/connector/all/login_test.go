@@ -172,7 +172,8 @@ func TestRejectedLoginsAreDelayed(t *testing.T) {
 			}
 			_, err := b.Check(t.Context(), "c")
 			want("the first check", 1, err)
-			if _, err = b.Check(t.Context(), "c"); c.busy {
+			_, err = b.Check(t.Context(), "c")
+			if c.busy {
 				want("the second check", 2, err)
 				return
 			}

@@ -97,7 +97,8 @@ func (s *source) deliveryOf(m *amqp091.Delivery, f fingerprint) *connector.Deliv
 		d.Fault = service.Errorf(http.StatusBadRequest, "invalid_body",
 			"the message's headers cannot be read: they exceed 128KiB, %d levels of nesting or %d entries, or have an unknown type", libraryDepth, libraryElements)
 	}
-	if fault := s.limit.hold(h.count); d.Fault == nil {
+	fault := s.limit.hold(h.count)
+	if d.Fault == nil {
 		d.Fault = fault
 	}
 	h.large = s.socket.frames.isLarge(int64(len(m.Body)))

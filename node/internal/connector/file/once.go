@@ -69,7 +69,8 @@ func (t *tracker) load(ctx context.Context, c *tracked) (bool, error) {
 		return false, err
 	case r.Gone || state == fileGone || replaced:
 		c.markGone()
-		if c.fault = t.lostFile(r.staged); !isRetained {
+		c.fault = t.lostFile(r.staged)
+		if !isRetained {
 			err = t.ledger.retain(ctx, c.claim, true)
 		}
 		return true, err

@@ -48,7 +48,8 @@ func TestSettledDuringALook(t *testing.T) {
 			return
 		}
 		err := first.Settle(t.Context(), connector.Done, nil)
-		if first = nil; errors.Join(err, os.WriteFile(filepath.Join(dir, "2.txt"), nil, 0o600)) != nil {
+		first = nil
+		if errors.Join(err, os.WriteFile(filepath.Join(dir, "2.txt"), nil, 0o600)) != nil {
 			t.Errorf("the first file cannot be settled, or the second written: %v", err)
 		}
 	}}

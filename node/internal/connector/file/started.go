@@ -56,7 +56,8 @@ func (l *ledger) endDownload(id string) map[string][]byte {
 		}
 	}
 	if removes := l.removes.Load(); removes != l.savedRemoves {
-		if entries[removesKey] = nil; removes {
+		entries[removesKey] = nil
+		if removes {
 			entries[removesKey] = []byte("true")
 		}
 	}

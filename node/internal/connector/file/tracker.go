@@ -67,7 +67,8 @@ func (t *tracker) look(ctx context.Context) error {
 	t.staging.sweep(t.ledger.needsCopy)
 	queued := map[string]bool{}
 	for _, r := range slices.Concat(t.ledger.retainedFiles(), t.ledger.startedDownloads()) {
-		if queued[r.id()] = true; r.waiting() {
+		queued[r.id()] = true
+		if r.waiting() {
 			t.queue = append(t.queue, candidate{Info: r.info(), claimed: true})
 		}
 	}
@@ -161,7 +162,8 @@ func (t *tracker) deliver(ctx context.Context, f Info, resend bool) (d *connecto
 					return err
 				}
 			}
-			if recorded = true; v == connector.Done && t.spec.File.InPlace {
+			recorded = true
+			if v == connector.Done && t.spec.File.InPlace {
 				return remove(ctx)
 			}
 			return nil

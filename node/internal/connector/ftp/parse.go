@@ -89,7 +89,8 @@ func number(text string) int64 {
 // case-insensitive, and every fact optional.
 func parseFacts(line string) (e entry, ok bool) {
 	facts, name, _ := strings.Cut(line, " ")
-	if e.name = name; name == "" || !strings.Contains(facts, ";") {
+	e.name = name
+	if name == "" || !strings.Contains(facts, ";") {
 		return e, false
 	}
 	for fact := range strings.SplitSeq(strings.ToLower(facts), ";") {

@@ -150,7 +150,8 @@ func (l *link) attempt(ctx context.Context, s *session, op func(*session) error)
 			s.close(err)
 			return s, connector.AtStep(s.step, s.cause(err))
 		}
-		if err = s.run(ctx, op); !s.needsFallback() || s.stalled.Load() || ctx.Err() != nil {
+		err = s.run(ctx, op)
+		if !s.needsFallback() || s.stalled.Load() || ctx.Err() != nil {
 			return s, err
 		}
 	}

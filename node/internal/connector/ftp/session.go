@@ -210,7 +210,8 @@ func (s *session) greet() error {
 		s.tls = config.Clone()
 		s.tls.ClientSessionCache = tls.NewLRUClientSessionCache(1) // servers require data connections to resume this login's session
 		s.tls.VerifyConnection = func(tls.ConnectionState) error { s.secured = true; return nil }
-		if options = append(options, ftp.DialWithTLS(s.tls)); spec.TLS.Mode == odb.TLSStart {
+		options = append(options, ftp.DialWithTLS(s.tls))
+		if spec.TLS.Mode == odb.TLSStart {
 			options = append(options, ftp.DialWithExplicitTLS(s.tls))
 		}
 	}

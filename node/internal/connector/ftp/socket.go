@@ -72,7 +72,8 @@ func (c *socket) Read(p []byte) (int, error) {
 // Write implements [net.Conn].
 func (c *socket) Write(p []byte) (int, error) {
 	n, err := c.Conn.Write(p)
-	if c.reply = 0; err == nil {
+	c.reply = 0
+	if err == nil {
 		c.touch()
 	} else if c.control {
 		c.failed = true
@@ -95,7 +96,8 @@ func (s *session) dialData(announced string) (net.Conn, error) {
 	if s.life.Err() == nil {
 		s.link.noEPSV.Store(s.noEPSV && err == nil)
 	}
-	if s.data = conn; err != nil {
+	s.data = conn
+	if err != nil {
 		s.retryPASV = !s.noEPSV && !strings.Contains(host, ":") // PASV has no IPv6 addresses
 		return nil, connector.AtStep(connector.StepTCP, fmt.Errorf("open a data connection: %w; check that firewalls allow the server's passive ports", errors.Unwrap(err)))
 	}

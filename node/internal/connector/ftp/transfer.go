@@ -87,7 +87,8 @@ func (s *session) fetch(d *download, p []byte, offset int64) (int, error) {
 // receive reads from the transfer in progress, and completes it if it ends before p is full.
 func (s *session) receive(p []byte) (int, error) {
 	n, err := io.ReadFull(s.response, p)
-	if s.offset += int64(n); err == nil {
+	s.offset += int64(n)
+	if err == nil {
 		return n, nil
 	}
 	if errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.EOF) {
@@ -96,7 +97,8 @@ func (s *session) receive(p []byte) (int, error) {
 			s.download, s.response, s.started = nil, nil, true
 			return n, nil
 		}
-		if err = errLost; code(reply) != 0 {
+		err = errLost
+		if code(reply) != 0 {
 			err = fmt.Errorf("the server aborted the download: %w", reply)
 		}
 	}

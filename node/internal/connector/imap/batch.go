@@ -72,7 +72,8 @@ func (s *source) storeBatch(ctx context.Context) bool {
 		defer cancel()
 		err = s.channel.Cursor.Save(ctx, map[string][]byte{batchKey: text})
 	}
-	if b.stored = err != nil || text != nil; err != nil {
+	b.stored = err != nil || text != nil
+	if err != nil {
 		b.suspended = time.Now()
 	}
 	return err == nil

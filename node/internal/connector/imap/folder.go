@@ -103,7 +103,8 @@ func (s *session) fetch(uid imap.UID, limit int64) (m message, err error) {
 			}
 		}
 	}
-	if closeErr := command.Close(); err == nil {
+	closeErr := command.Close()
+	if err == nil {
 		err = closeErr
 	}
 	return m, err

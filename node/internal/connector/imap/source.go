@@ -75,7 +75,8 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (_ c
 		s.criteria.NotFlag = []imap.Flag{imap.Flag(rules.Flag)}
 	}
 	if err == nil {
-		if s.validity = folder.UIDValidity; rules.After == "keep" {
+		s.validity = folder.UIDValidity
+		if rules.After == "keep" {
 			err = s.resume(ctx, folder)
 		} else {
 			err = s.resumeBatch(ctx)

@@ -127,7 +127,8 @@ func (c *client) bearer(ctx context.Context) (oauth.Auth, error) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.token = token; token == c.rejected { // the provider has no other one
+	c.token = token
+	if token == c.rejected { // the provider has no other one
 		c.rejected = ""
 	}
 	c.logins.Add(1)

@@ -183,7 +183,8 @@ func (s *source) commitWith(ctx context.Context, cl *kgo.Client, partitions []*p
 	}
 	s.mu.Unlock()
 	cl.CommitOffsetsSync(ctx, request, func(_ *kgo.Client, _ *kmsg.OffsetCommitRequest, response *kmsg.OffsetCommitResponse, err error) {
-		if failure = err; err != nil {
+		failure = err
+		if err != nil {
 			return
 		}
 		for _, t := range response.Topics {

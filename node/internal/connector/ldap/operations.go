@@ -167,7 +167,8 @@ func runRename(ctx context.Context, l *link, call *service.Call, a *renameArgs) 
 func runDelete(ctx context.Context, l *link, call *service.Call, a *entryArgs) (existed bool, err error) {
 	_, err = l.write(ctx, call, "delete", a.DN, func(c *conn) error {
 		err := c.client.Del(goldap.NewDelRequest(a.DN, nil))
-		if existed = err == nil; goldap.IsErrorWithCode(err, goldap.LDAPResultNoSuchObject) {
+		existed = err == nil
+		if goldap.IsErrorWithCode(err, goldap.LDAPResultNoSuchObject) {
 			return nil
 		}
 		return err

@@ -115,7 +115,8 @@ func (b *binder) expand(template string, see func(c byte) (bool, error), escape 
 		if err != nil {
 			return "", err
 		}
-		if i = end; out.Len() > maxTemplate {
+		i = end
+		if out.Len() > maxTemplate {
 			return "", fmt.Errorf("it is longer than %d KiB", maxTemplate>>10)
 		}
 	}

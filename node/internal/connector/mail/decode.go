@@ -101,7 +101,8 @@ func unflow(text string, deleteSpace bool) string {
 	var out strings.Builder
 	for line := range strings.Lines(text) {
 		if strings.HasSuffix(line, " \n") && line[0] != '>' && line != "-- \n" && line != " \n" {
-			if line = line[:len(line)-1]; deleteSpace {
+			line = line[:len(line)-1]
+			if deleteSpace {
 				line = line[:len(line)-1]
 			}
 		}

@@ -43,7 +43,8 @@ func isCommonField(name string) bool {
 func headerEnd(raw []byte, limit int) (end, afterBlank int) {
 	at, interrupted, continued := 0, false, false
 	for line := range bytes.Lines(raw) {
-		if at += len(line); isBlank(line) {
+		at += len(line)
+		if isBlank(line) {
 			return end, at
 		}
 		name, indented := fieldName(line), line[0] == ' ' || line[0] == '\t'
@@ -53,7 +54,8 @@ func headerEnd(raw []byte, limit int) (end, afterBlank int) {
 		case name == "" && (!indented || end == 0) && (!continued || !bytes.Contains(line, []byte("="))):
 			interrupted = true
 		}
-		if continued = endsParameter(line); !interrupted {
+		continued = endsParameter(line)
+		if !interrupted {
 			end = at
 		}
 		if end > limit {
@@ -85,7 +87,8 @@ func readFields(raw []byte) (header mail.Header, skipped []byte) {
 		} else if flush(); isField {
 			name = textproto.CanonicalMIMEHeaderKey(string(bytes.TrimRight(key, " \t")))
 		}
-		if rest = bytes.Trim(rest, " \t\r\n"); name == "" {
+		rest = bytes.Trim(rest, " \t\r\n")
+		if name == "" {
 			skipped = append(skipped, line...)
 		} else if len(rest) > 0 {
 			value = append(append(value, ' '), rest...)

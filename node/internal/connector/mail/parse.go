@@ -177,7 +177,8 @@ func (p *parser) leaf(e entity, kind string, params map[string]string) error {
 		return p.addText(kind, params, content)
 	}
 	a := Attachment{Name: name, Type: kind, ContentID: unbracket(p.raw(e.header.Get("Content-Id"))), Damaged: damaged}
-	if p.files++; name == "" {
+	p.files++
+	if name == "" {
 		a.Name = fmt.Sprint("attachment-", p.files, extension(kind))
 	}
 	// Some mail programs mark ordinary attachments as inline, but give them no content ID.

@@ -80,7 +80,8 @@ func cutFooter(body []byte) (data, footer []byte) {
 		text := bytes.TrimSpace(line)
 		word := padded && paragraph == at && isWord(text)
 		if !word && isBase64(text) {
-			if at += len(line); len(text) == 0 {
+			at += len(line)
+			if len(text) == 0 {
 				paragraph, sizeBefore = at, size
 			} else {
 				size, padded = size+len(text), text[len(text)-1] == '='
@@ -165,7 +166,8 @@ func decodeQuoted(body []byte) []byte {
 	for line := range bytes.Lines(body) {
 		ending := line[len(bytes.TrimRight(line, "\r\n")):]
 		text, soft := bytes.CutSuffix(bytes.TrimRight(line, " \t\r\n"), []byte("="))
-		if out = mediatype.Unescape(out, text, '='); !soft {
+		out = mediatype.Unescape(out, text, '=')
+		if !soft {
 			out = append(out, ending...)
 		}
 	}

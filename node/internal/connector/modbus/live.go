@@ -59,7 +59,8 @@ func (l *link) ReadLive(ctx context.Context, unit int, registers []string) ([]Li
 func (s span) words(data []byte, first int) []uint16 {
 	words := make([]uint16, s.size)
 	for i := range words {
-		if at := s.address - first + i; s.table.bits {
+		at := s.address - first + i
+		if s.table.bits {
 			words[i] = uint16(data[at/8] >> (at % 8) & 1)
 		} else {
 			words[i] = binary.BigEndian.Uint16(data[2*at:])

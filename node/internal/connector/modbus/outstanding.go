@@ -25,7 +25,8 @@ func (b balance) sharedWith(r request) bool {
 
 func (o outstanding) sent(r request) {
 	b := o[r.shape()]
-	if b.repeats++; !bytes.Equal(b.last, r.pdu) {
+	b.repeats++
+	if !bytes.Equal(b.last, r.pdu) {
 		b.repeats = 0
 	}
 	b.shared = b.sharedWith(r) && (b.repeats < probationReads || b.missing > 0)

@@ -32,7 +32,8 @@ func (s *simulator) readMany(l *link, n int) (good int) {
 		if got[0].Error != "" {
 			continue
 		}
-		if good++; int(got[0].Words[0]) != address {
+		good++
+		if int(got[0].Words[0]) != address {
 			s.t.Fatalf("register %d got the value of %d", address, got[0].Words[0])
 		}
 	}

@@ -60,7 +60,8 @@ func (p *poller) run(ctx context.Context, q *readings.Queue) {
 	var grace time.Duration
 	for ctx.Err() == nil {
 		r := p.pollWithGrace(ctx, grace)
-		if grace = stopGrace; r.Quality == "bad" {
+		grace = stopGrace
+		if r.Quality == "bad" {
 			grace = 0
 		}
 		if r.Quality != "bad" || ctx.Err() != nil { // a bad reading explains its own delay

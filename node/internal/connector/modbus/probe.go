@@ -120,7 +120,8 @@ func (ln *line) findSeparator(ctx context.Context, l *link, p *port, t *transact
 		sep.tried = 0
 		return err
 	}
-	if sep.tried = 0; t.write != nil || ln.count(p) > 1 { // the probes were delayed, not ignored
+	sep.tried = 0
+	if t.write != nil || ln.count(p) > 1 { // the probes were delayed, not ignored
 		return errAmbiguous
 	}
 	*sep, ln.selective[r.unit] = separator{silence: true}, true

@@ -67,7 +67,8 @@ func TestLateResponseIsNeverAnotherValue(t *testing.T) {
 			if cancel(); got[0].Error != "" {
 				continue
 			}
-			if good++; int(got[0].Words[0]) != address {
+			good++
+			if int(got[0].Words[0]) != address {
 				t.Fatalf("register %d got the value of %d", address, got[0].Words[0])
 			}
 		}

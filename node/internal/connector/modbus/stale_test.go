@@ -30,7 +30,8 @@ func (f *faultyLine) on(script func(query)) {
 
 func (f *faultyLine) frame(q query) []byte {
 	frame := f.response(q)
-	if f.serial++; f.changing && q.count > 1 {
+	f.serial++
+	if f.changing && q.count > 1 {
 		binary.BigEndian.PutUint16(frame[5:], f.serial)
 	}
 	return rtuFrame(q.unit, frame[1:len(frame)-2])
@@ -68,7 +69,8 @@ func TestFaultyLineGivesNoWrongValue(t *testing.T) {
 			for n := range 3000 {
 				address := 100 + n%3*1000
 				if got := s.read(l, fmt.Sprintf("holding:%d[2]", address))[0]; got.Error == "" {
-					if good++; int(got.Words[0]) != address {
+					good++
+					if int(got.Words[0]) != address {
 						t.Errorf("read %d: register %d got the value of %d", n, address, got.Words[0])
 					}
 				}

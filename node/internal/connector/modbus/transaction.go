@@ -103,7 +103,8 @@ func (l *link) exchange(caller context.Context, t *transaction) ([]byte, error) 
 		if caller.Err() != nil || start.Sub(queued) > l.timeout/10 { // the unit did not have its full time
 			return nil, l.expired(caller, t)
 		}
-		if err = silence(l.timeout); !t.sent && l.Framing != framingRTU {
+		err = silence(l.timeout)
+		if !t.sent && l.Framing != framingRTU {
 			err = connector.AtStep(connector.StepTCP, fmt.Errorf("cannot connect within %s", l.timeout))
 		}
 	}

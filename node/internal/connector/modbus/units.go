@@ -107,7 +107,8 @@ func (us *units) responder(l *link, except int) (unit int, at time.Time) {
 		if u.via != l || u.failures > 0 || int(id) == except {
 			continue
 		}
-		if ownWorks = ownWorks || int(id) == l.Unit; u.responded.After(at) {
+		ownWorks = ownWorks || int(id) == l.Unit
+		if u.responded.After(at) {
 			unit, at = int(id), u.responded
 		}
 	}

@@ -172,7 +172,8 @@ func (l *link) authenticate(ctx context.Context, w *wire, o options) (*session, 
 		}
 		return nil, connector.AtStep(connector.StepLogin, err)
 	}
-	if err = w.err(); ctx.Err() != nil {
+	err = w.err()
+	if ctx.Err() != nil {
 		err = errSilent
 	}
 	if strings.Contains(err.Error(), "tls: ") { // TLS 1.3 reports a rejected client certificate after the handshake

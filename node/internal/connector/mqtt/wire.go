@@ -174,7 +174,8 @@ func (w *wire) readLength() (length, width int, err error) {
 			return 0, 0, err
 		}
 		length |= int(b&0x7f) << (7 * width)
-		if width++; b&0x80 == 0 {
+		width++
+		if b&0x80 == 0 {
 			return length, width, nil
 		}
 	}

@@ -78,7 +78,8 @@ func (l *listing) fill(s *session, parent *ua.NodeID) error {
 		for _, reference := range result.References {
 			l.add(reference)
 		}
-		if empty++; len(l.seen) > before {
+		empty++
+		if len(l.seen) > before {
 			empty = 0
 		}
 		switch {

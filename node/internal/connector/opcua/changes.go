@@ -47,7 +47,8 @@ func (s *subscriber) deliver(handle int, value *ua.DataValue, cause string) {
 		return
 	}
 	s.queue.AddChange(v.name, body)
-	if v.last = c.reading; s.values[v.name].Deadband == 0 {
+	v.last = c.reading
+	if s.values[v.name].Deadband == 0 {
 		v.last.Value = nil // it can be large
 	}
 }

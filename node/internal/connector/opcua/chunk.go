@@ -31,7 +31,8 @@ func (p protection) seal(header, payload []byte) ([]byte, error) {
 		}
 		block := p.PlaintextBlockSize()
 		padding := (block - (size+sizeBytes+p.SignatureLength())%block) % block
-		if chunk = append(chunk, bytes.Repeat([]byte{byte(padding)}, padding+1)...); sizeBytes == 2 {
+		chunk = append(chunk, bytes.Repeat([]byte{byte(padding)}, padding+1)...)
+		if sizeBytes == 2 {
 			chunk = append(chunk, byte(padding>>8))
 		}
 		size = (len(chunk) - len(header) + p.SignatureLength()) / block * p.BlockSize()
@@ -43,7 +44,8 @@ func (p protection) seal(header, payload []byte) ([]byte, error) {
 		return chunk, nil
 	}
 	signature, err := p.Signature(chunk)
-	if chunk = append(chunk, signature...); err != nil || !p.encrypt {
+	chunk = append(chunk, signature...)
+	if err != nil || !p.encrypt {
 		return chunk, err
 	}
 	encrypted, err := p.Encrypt(chunk[len(header):])

@@ -174,7 +174,8 @@ func FuzzBrowse(f *testing.F) {
 	f.Fuzz(func(t *testing.T, response []byte) {
 		s, list := fakeSession(nil), listing{query: base.BrowseRequest{Limit: 2}, seen: map[string]bool{}}
 		s.channel.socket = script{Reader: bytes.NewReader(response)}
-		if err := list.fill(s, ua.NewTwoByteNodeID(85)); len(list.page.Items) > 2 {
+		err := list.fill(s, ua.NewTwoByteNodeID(85))
+		if len(list.page.Items) > 2 {
 			t.Errorf("got %v and %v, want at most two items", list.page, err)
 		}
 	})

@@ -70,7 +70,8 @@ func (s *subscriber) applyPins(known map[string]string, namespaces []string) map
 		if index == 1 && !slices.Contains(namespaces, first) { // the server's own URI often contains its host name
 			first = cmp.Or(current, first)
 		}
-		if pins[key], v.uri = first, ""; first != current {
+		pins[key], v.uri = first, ""
+		if first != current {
 			v.uri = first
 			s.renumbered = cmp.Or(s.renumbered, fmt.Sprintf(
 				"the server has renumbered its namespaces, so %s is read from its original one; replace ns=%d with nsu=%.200s", v.name, index, first))

@@ -123,7 +123,8 @@ func (s *subscriber) subscribe(ctx context.Context) error {
 	silence, retry := s.period+timeout, backoff.Policy{First: time.Second, Max: retryNodes}
 	var acks []*ua.SubscriptionAcknowledgement
 	for monitorAt, wait := time.Now(), retry.First; err == nil && ctx.Err() == nil; {
-		if _ = socket.SetDeadline(time.Now().Add(silence)); time.Now().Before(monitorAt) {
+		_ = socket.SetDeadline(time.Now().Add(silence))
+		if time.Now().Before(monitorAt) {
 			acks, err = s.publish(session, acks)
 		} else {
 			err = s.monitor(session, created.SubscriptionID)

@@ -65,7 +65,8 @@ func newReading(n node, v *ua.DataValue, arrived time.Time) reading {
 	if r.Value, err = toJSON(v.Value.Value()); err == nil {
 		return r
 	}
-	if r.Error = err.Error(); r.Value == nil {
+	r.Error = err.Error()
+	if r.Value == nil {
 		r.Quality, r.Status = qualityBad, statusName(ua.StatusBadDataEncodingUnsupported)
 	} else if r.Quality == qualityGood {
 		r.Quality, r.Status = qualityUncertain, statusName(ua.StatusUncertainSubNormal)

@@ -104,7 +104,8 @@ func (b *Buffer) lock() (unlock func()) {
 			s.Problems = append(s.Problems, fmt.Sprintf("readings wait in memory, because the disk buffer is unavailable: %v", b.diskErr))
 		}
 		if !h.Deleted.IsZero() { // the history retains earlier gaps for a rollback
-			if s.Gaps = nil; s.Waiting > 0 {
+			s.Gaps = nil
+			if s.Waiting > 0 {
 				s.Gaps = []Gap{{From: s.Oldest, To: h.Deleted, Readings: s.Waiting, Cause: causeDeleted, Reported: h.Deleted}}
 			}
 		}
@@ -260,7 +261,8 @@ func (b *Buffer) take() (records []*record) {
 		more = b.memory[i].taken || collect(b.memory[i])
 	}
 	for _, r := range records {
-		if r.taken = true; r.row != 0 {
+		r.taken = true
+		if r.row != 0 {
 			b.takenRows[r.row], b.cursor = true, r.row
 		}
 	}
@@ -289,7 +291,8 @@ func (b *Buffer) remove(records []*record) {
 	}
 	b.deleteSettled()
 	b.addOverflow(false)
-	if b.dropping = b.dropping && b.full(); b.waiting() == 0 {
+	b.dropping = b.dropping && b.full()
+	if b.waiting() == 0 {
 		b.closeGaps(func(g Gap) bool { return g.Cause == causeFull })
 	}
 }

@@ -124,7 +124,8 @@ func (b *Buffer) flush() {
 	}
 	for _, r := range b.memory {
 		b.lastRow++
-		if r.row = b.lastRow; r.taken {
+		r.row = b.lastRow
+		if r.taken {
 			b.takenRows[r.row] = true
 		}
 	}

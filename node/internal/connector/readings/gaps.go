@@ -88,7 +88,8 @@ func (b *Buffer) addGap(g Gap, continues bool) {
 	for i, old := range slices.Backward(gaps) {
 		overlaps := !g.From.After(old.To) && !g.To.Before(old.From)
 		if old.Cause == g.Cause && (continues || overlaps) {
-			if g.Open = b.producers > 0; !old.Open {
+			g.Open = b.producers > 0
+			if !old.Open {
 				signal(b.store.changed)
 			}
 			gaps[i], b.history.Gaps = old.join(g), gaps
@@ -211,7 +212,8 @@ func (q *Queue) Delayed(delay time.Duration) {
 	}
 	b := q.buffer
 	defer b.lock()()
-	if now := b.store.now(); delay > b.tolerance() {
+	now := b.store.now()
+	if delay > b.tolerance() {
 		b.addGap(Gap{From: now.Add(-delay), To: now, Cause: causeDelayed}, false)
 	}
 }

@@ -102,7 +102,8 @@ func (b *Buffer) message(records []*record) *connector.Delivery {
 	}
 	bodies := make([][]byte, len(records))
 	for i, r := range records {
-		if bodies[i] = r.body; batched || usesDisk(b.spec) {
+		bodies[i] = r.body
+		if batched || usesDisk(b.spec) {
 			bodies[i] = withField(r.body, `"id":"`+r.id+`"`)
 		}
 	}

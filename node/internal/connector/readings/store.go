@@ -250,7 +250,8 @@ func (s *Store) expire(b *Buffer) {
 	switch {
 	case !known:
 	case exists:
-		if h.Name, h.Deleted = channel.Name, (time.Time{}); !channel.S.Enabled {
+		h.Name, h.Deleted = channel.Name, (time.Time{})
+		if !channel.S.Enabled {
 			b.standby(time.Time{})
 		}
 	case expired:

@@ -199,7 +199,8 @@ func (l *link) rejected(what string, failure redigo.Error, outcome string, index
 	seen := connector.Rejected(l.host.Name(), fmt.Errorf("%s failed: %s%s", what, connector.Redactor(nil).Clean(string(failure)), outcome))
 	seen.Down = unavailable(failure)
 	if details, ok := seen.Err.Details.(map[string]any); ok {
-		if details["prefix"] = prefix; index != nil {
+		details["prefix"] = prefix
+		if index != nil {
 			details["index"] = *index
 		}
 	}

@@ -52,7 +52,8 @@ func (c *socket) Write(p []byte) (n int, err error) {
 	}
 	for n < len(p) {
 		written, err := c.Conn.Write(p[n:min(len(p), n+piece)])
-		if n += written; err != nil {
+		n += written
+		if err != nil {
 			c.session.End(remote.ErrLost)
 			return n, err
 		}

@@ -41,7 +41,8 @@ func (s *session) resolve(name string) (t target, err error) {
 	if !remote.Inside(name) {
 		return t, remote.ErrOutside
 	}
-	if t.path = s.root; name == "." {
+	t.path = s.root
+	if name == "." {
 		t.info, err = s.rootInfo()
 		return t, err
 	}
@@ -54,7 +55,8 @@ func (s *session) resolve(name string) (t target, err error) {
 		case t.info != nil && !t.info.IsDir():
 			return t, remote.ErrNotFolder
 		}
-		if t.path = path.Join(t.path, element); errors.Is(t.absent, fs.ErrNotExist) {
+		t.path = path.Join(t.path, element)
+		if errors.Is(t.absent, fs.ErrNotExist) {
 			continue
 		}
 		if t.info, err = s.share.Lstat(t.path); endsSession(err) {

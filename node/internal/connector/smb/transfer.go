@@ -108,7 +108,8 @@ func (d *download) close() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	f := d.file
-	if d.file, d.done = nil, true; f == nil {
+	d.file, d.done = nil, true
+	if f == nil {
 		return nil
 	}
 	return f.Close()

@@ -106,7 +106,8 @@ func (l *link) prepare(c *service.Call, a *sendArgs) (*submission, error) {
 	}
 	m.message = a.compose(from, m.MessageID, contents)
 	meter := &meter{limit: int64(limit)}
-	if err = m.message.write(meter); meter.size > meter.limit {
+	err = m.message.write(meter)
+	if meter.size > meter.limit {
 		return nil, tooLarge(a.Connection, "the connection's smtp.max_message of "+limit.String())
 	}
 	m.size = meter.size

@@ -185,7 +185,8 @@ func (s *scenario) delivered(messages []int) {
 			if len(now) < len(missing) {
 				return nil
 			}
-			if emptyPolls++; !empty {
+			emptyPolls++
+			if !empty {
 				emptyPolls = 0
 			} else if emptyPolls == lossPolls {
 				s.t.Fatalf("messages %v are lost: the source has acknowledged them, but the service has not processed them", now)

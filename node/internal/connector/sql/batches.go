@@ -66,7 +66,8 @@ func runOpen(ctx context.Context, l *link, call *service.Call, a *openArgs) (jso
 func (s *link) newCursor(ctx context.Context, call *service.Call, a *openArgs) (*cursor, error) {
 	c := &cursor{link: s, id: "cursor_" + rand.Text(), size: min(defaultBatch, s.spec.MaxRows), gate: newGate()}
 	c.blobs = cmp.Or(call.Blobs, service.NewBlobs(nil))
-	if c.value = s.dialect.value; a.LocalTimes {
+	c.value = s.dialect.value
+	if a.LocalTimes {
 		c.value = s.localValue
 	}
 	if a.Size != nil {

@@ -78,7 +78,8 @@ func (d *sourceDB) insert(ctx context.Context, table string, messages []sourcete
 	rows := slices.Repeat([]string{"(?, ?)"}, len(messages))
 	var values []any
 	for i, m := range messages {
-		if values = append(values, m.Key, string(m.Body)); d.driver == "postgres" {
+		values = append(values, m.Key, string(m.Body))
+		if d.driver == "postgres" {
 			rows[i] = fmt.Sprintf("($%d, $%d)", 2*i+1, 2*i+2)
 		}
 	}

@@ -80,7 +80,8 @@ func misuse(t *testing.T, db *database) {
 			r.fails(c.SQLTransact("db", nil), "reason", "in_transaction", "")
 			r.fails(c.SQLTransaction("db", sdk.Statement{SQL: "select 1"}), "reason", "in_transaction", "")
 			r.ok(r.nested(c, func(c *sdk.Ctx) error { return r.exec(c, "select id from TBL") }))
-			if err := r.nested(c, func(c *sdk.Ctx) error { return r.exec(c, "delete from TBL") }); db.driver == "sqlite" {
+			err := r.nested(c, func(c *sdk.Ctx) error { return r.exec(c, "delete from TBL") })
+			if db.driver == "sqlite" {
 				r.fails(err, "reason", "locked", "one writer")
 			} else {
 				r.ok(err)

@@ -101,7 +101,8 @@ func (r *jsonReader) skipNested() {
 		case '}', ']':
 			depth--
 		}
-		if r.at++; depth == 0 {
+		r.at++
+		if depth == 0 {
 			return
 		}
 	}

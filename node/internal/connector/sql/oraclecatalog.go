@@ -70,7 +70,8 @@ func argumentAt(words []string, i int) (name []string, argument target) {
 		return nil, target{}
 	}
 	for at := open - 1; at >= 0 && isWord(words[at]); at -= 2 {
-		if name = slices.Insert(name, 0, words[at]); at == 0 || words[at-1] != "." {
+		name = slices.Insert(name, 0, words[at])
+		if at == 0 || words[at-1] != "." {
 			break
 		}
 	}

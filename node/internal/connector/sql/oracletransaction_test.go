@@ -27,7 +27,8 @@ type oracleScript struct {
 }
 
 func (o *oracleScript) record(call string) error {
-	if o.calls = append(o.calls, call); call == o.failOn {
+	o.calls = append(o.calls, call)
+	if call == o.failOn {
 		return o.err
 	}
 	return nil

@@ -114,7 +114,8 @@ func (s *source) Next(ctx context.Context) (*connector.Delivery, error) {
 // poll looks for rows, and waits for one poll interval if there are none.
 func (s *source) poll(ctx context.Context) error {
 	refs, more, err := s.strategy.find(ctx)
-	if s.found = refs; err != nil || len(refs) > 0 || more {
+	s.found = refs
+	if err != nil || len(refs) > 0 || more {
 		return err
 	}
 	// The jitter keeps one node from always polling just before another.

@@ -184,7 +184,8 @@ func (s *reader) idleUntil(fact string, holds func() bool) {
 	defer polling.Wait()
 	defer cancel()
 	polling.Go(func() {
-		if d, err := s.Next(ctx); ctx.Err() == nil {
+		d, err := s.Next(ctx)
+		if ctx.Err() == nil {
 			s.t.Errorf("next = %+v, %v; want nothing", d, err)
 		}
 	})
@@ -215,7 +216,8 @@ func (c *memoryCursor) Save(_ context.Context, entries map[string][]byte) error 
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for key, value := range entries {
-		if c.entries[key] = []byte(string(value)); len(value) == 0 {
+		c.entries[key] = []byte(string(value))
+		if len(value) == 0 {
 			delete(c.entries, key)
 		}
 	}

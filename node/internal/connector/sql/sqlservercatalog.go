@@ -70,7 +70,8 @@ func numberColumns(columns []columnType) []columnType {
 	last, certain := 0, true
 	for i, c := range columns {
 		certain = certain && c.place >= 0
-		if columns[i].place = 0; certain && c.place == 1 {
+		columns[i].place = 0
+		if certain && c.place == 1 {
 			last++
 			columns[i].place = last
 		}

@@ -173,7 +173,8 @@ func (s *sqlServerSocket) DialContext(ctx context.Context, network, address stri
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.conn = conn; s.closed {
+	s.conn = conn
+	if s.closed {
 		return nil, errors.Join(net.ErrClosed, conn.Close())
 	}
 	return conn, nil
@@ -182,7 +183,8 @@ func (s *sqlServerSocket) DialContext(ctx context.Context, network, address stri
 func (s *sqlServerSocket) cut() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed = true; s.conn != nil {
+	s.closed = true
+	if s.conn != nil {
 		_ = s.conn.Close()
 	}
 }

@@ -231,7 +231,8 @@ func (c *sqlServerSession) BeginTx(ctx context.Context, options driver.TxOptions
 		_, err := c.inner.BeginTx(ctx, options)
 		return err
 	})
-	if c.inTx = err == nil; err != nil {
+	c.inTx = err == nil
+	if err != nil {
 		return nil, err
 	}
 	return c, nil

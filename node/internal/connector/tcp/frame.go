@@ -46,7 +46,8 @@ func (f framing) wrap(message []byte) ([]byte, error) {
 		if len(message) == 0 || message[0] == '\r' || bytes.IndexByte(message, '\n') >= 0 {
 			return nil, errors.New("with line framing, a message must not be empty, start with CR or contain LF")
 		}
-		if out = append(out, message...); message[len(message)-1] == '\r' { // the receiver removes one
+		out = append(out, message...)
+		if message[len(message)-1] == '\r' { // the receiver removes one
 			out = append(out, '\r')
 		}
 		return append(out, '\n'), nil

@@ -35,7 +35,8 @@ func (c *inbound) hangUp() {
 		if !errors.Is(err, os.ErrDeadlineExceeded) {
 			break
 		}
-		if light++; n >= lightRound {
+		light++
+		if n >= lightRound {
 			light = 0
 		}
 	}

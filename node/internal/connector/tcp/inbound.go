@@ -140,7 +140,8 @@ func (c *inbound) process(f frame) bool {
 	if d.Irreplaceable = !r.confirmsSuccess(); c.hungUp && !d.Irreplaceable {
 		return false // the sender repeats it
 	}
-	if d.Repeatable, d.CheckReply = d.ID != "", r.prepare; d.ID == "" {
+	d.Repeatable, d.CheckReply = d.ID != "", r.prepare
+	if d.ID == "" {
 		d.ID = odb.NewID()
 	}
 	if errors.Is(f.defect, errTooLarge) { // without a body, so that a resend cannot process a part

@@ -199,7 +199,8 @@ func (l *link) awaitApplicationAck(ctx context.Context, c *outbound, sent, accep
 	if err != nil {
 		seen := connector.Rejected(l.host.Name(), errors.New("the server accepted the message with CA, but sent no valid application acknowledgement in time; "+
 			"check the message there, and unset tcp.application_ack if the server replies on another connection"))
-		if seen.Err.Status = http.StatusFailedDependency; invalid {
+		seen.Err.Status = http.StatusFailedDependency
+		if invalid {
 			seen.Err.Cause = err
 		}
 		return m, seen

@@ -74,7 +74,8 @@ func (l *link) handshake(ctx context.Context) (r *http.Request, hidden connector
 	if r, err = http.NewRequestWithContext(ctx, http.MethodGet, l.spec.URL, http.NoBody); err != nil {
 		return nil, nil, errors.New("the URL is not valid")
 	}
-	if values := r.URL.Query(); len(query) > 0 {
+	values := r.URL.Query()
+	if len(query) > 0 {
 		for name, value := range query {
 			values.Set(name, value)
 		}

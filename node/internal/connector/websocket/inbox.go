@@ -110,7 +110,8 @@ func (l *link) claimInbox(id, name string) *inbox {
 		b = &inbox{channel: name, arrived: make(chan struct{}, 1), room: make(chan struct{}, 1)}
 		l.inboxes[id] = b
 	}
-	if b.users++; b.expiry != nil {
+	b.users++
+	if b.expiry != nil {
 		b.expiry.Stop()
 	}
 	return b

@@ -111,7 +111,8 @@ func request(ctx context.Context, l *link, c *service.Call, a *requestArgs) (r r
 	case m.binary || !utf8.Valid(m.data):
 		r.Base64 = new(base64.StdEncoding.EncodeToString(m.data))
 	default:
-		if r.Text = new(string(m.data)); json.Valid(m.data) {
+		r.Text = new(string(m.data))
+		if json.Valid(m.data) {
 			r.JSON = m.data
 		}
 	}

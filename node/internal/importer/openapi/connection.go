@@ -12,7 +12,8 @@ func (g *generator) serverURL(of node) string {
 	for _, i := range g.keys(servers) {
 		server := servers.get(i)
 		template := server.get("url").text()
-		if g.work += len(template); len(template) > maxKey {
+		g.work += len(template)
+		if len(template) > maxKey {
 			continue
 		}
 		address := placeholderPattern.ReplaceAllStringFunc(template, func(name string) string {

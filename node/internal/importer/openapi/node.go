@@ -60,7 +60,8 @@ func (g *generator) keys(n node) []string {
 		keys = append(keys, strconv.Itoa(i))
 	}
 	for _, key := range keys {
-		if g.work += 32 + len(n.pointer) + len(key); g.exhausted() {
+		g.work += 32 + len(n.pointer) + len(key)
+		if g.exhausted() {
 			return nil
 		}
 	}
@@ -71,7 +72,8 @@ func (g *generator) keys(n node) []string {
 // this document.
 func (g *generator) target(n node) (node, bool) {
 	ref := n.get("$ref").text()
-	if g.work += len(ref); g.exhausted() {
+	g.work += len(ref)
+	if g.exhausted() {
 		return node{}, false
 	}
 	pointer, local := strings.CutPrefix(ref, "#/")

@@ -56,7 +56,8 @@ func (g *generator) operations() []*operation {
 func (g *generator) operation(item node, method, path string) *operation {
 	n := item.get(method)
 	op := &operation{method: strings.ToUpper(method), path: path}
-	if g.work += 500; g.exhausted() || !g.addParameters(op, item, n) {
+	g.work += 500
+	if g.exhausted() || !g.addParameters(op, item, n) {
 		return nil
 	}
 	g.addBody(op, n.get("requestBody"))

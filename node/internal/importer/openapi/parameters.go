@@ -25,7 +25,8 @@ func (g *generator) addParameters(op *operation, item, n node) bool {
 		for _, i := range g.keys(list) {
 			at, ok := g.resolve(list.get(i))
 			in, name := at.get("in").text(), at.get("name").text()
-			if g.work += len(in) + len(name); !ok || g.exhausted() || seen[in+"."+name] || !g.isSent(op, at, in, name) {
+			g.work += len(in) + len(name)
+			if !ok || g.exhausted() || seen[in+"."+name] || !g.isSent(op, at, in, name) {
 				continue
 			}
 			schema, style := g.serialization(at)

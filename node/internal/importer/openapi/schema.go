@@ -225,7 +225,8 @@ func (g *generator) enumOf(n node, declared []string) []string {
 	if n.has("const") {
 		values = []any{n.get("const").value}
 	}
-	if g.work += textSize(values); g.exhausted() {
+	g.work += textSize(values)
+	if g.exhausted() {
 		return nil
 	}
 	onlyText := slices.Equal(declared, []string{"string"}) || slices.Equal(declared, []string{"null", "string"})

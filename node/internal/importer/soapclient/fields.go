@@ -83,7 +83,8 @@ func (w *walk) element(f *wsdl.Field, at position) {
 	for ; t.Item != nil && len(at.path) < maxFieldDepth; t = t.Item.Type { // arrays of SOAP encoding
 		at.path, list = append(at.path, 0), true
 	}
-	if w.steps++; w.full() || slices.Contains(w.enclosing, t) {
+	w.steps++
+	if w.full() || slices.Contains(w.enclosing, t) {
 		return
 	}
 	scalar := t.Any || t.Simple != nil && len(t.Attributes) == 0

@@ -129,7 +129,8 @@ func (c *schemas) object(t *wsdl.Type, dir direction, named bool) schema {
 	properties, required := schema{}, []any{}
 	add := func(key string, value schema, isRequired bool) {
 		c.properties += 1 + len(key)/64
-		if properties[key] = value; isRequired {
+		properties[key] = value
+		if isRequired {
 			required = append(required, key)
 		}
 	}

@@ -189,7 +189,8 @@ func (c *converter) addClient(cl *client, open map[string]bool) {
 	}
 	err := c.add(kindClient, cl.name, spec, place(cl.jobs[0].o.file, cl.jobs[0].o.line))
 	for _, j := range cl.jobs {
-		if j.client = cl.name; err != nil {
+		j.client = cl.name
+		if err != nil {
 			j.leave("correct it in the file and import again", "the resulting definition is invalid: %s", importer.Reasons(err))
 		}
 	}

@@ -63,7 +63,8 @@ func retainNotation(source model.Source, output *model.Output, fields []model.Fi
 		return
 	}
 	if isNew {
-		if output.Delimiter = cmp.Or(output.Delimiter, source.Delimiter); source.Decimal == "comma" {
+		output.Delimiter = cmp.Or(output.Delimiter, source.Delimiter)
+		if source.Decimal == "comma" {
 			output.Delimiter = cmp.Or(output.Delimiter, ";")
 		}
 	}

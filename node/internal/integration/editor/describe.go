@@ -94,7 +94,8 @@ func (d *describer) declaredFields(ctx context.Context, t *model.Target) (fields
 		fields, err = propose.Request(t.HTTP.Path, example)
 		return fields, example == "" && t.HTTP.Method != "DELETE" && t.HTTP.Method != "GET", err
 	case t.SOAP != nil:
-		if fields, err = d.soapFields(t); example == "" {
+		fields, err = d.soapFields(t)
+		if example == "" {
 			return fields, false, err
 		}
 	case example == "":

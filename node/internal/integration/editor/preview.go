@@ -29,7 +29,8 @@ func (e Editor) Preview(ctx context.Context, in integrations.PreviewRequest) int
 		return out
 	}
 	data, err := e.run(ctx, in.Model, sample)
-	if out.Data, out.Error = data, reason(err); err != nil {
+	out.Data, out.Error = data, reason(err)
+	if err != nil {
 		return out
 	}
 	if in.Model.Source.Format == "hl7" {

@@ -44,7 +44,8 @@ func (d *describer) catalog(ctx context.Context, connection string, driver *stri
 	if spec.Type != "sql" {
 		return nil, fmt.Errorf("the connection %s has the type %s; choose a SQL connection", connection, spec.Type)
 	}
-	if *driver = spec.Driver; table.Name == "" {
+	*driver = spec.Driver
+	if table.Name == "" {
 		return nil, nil
 	}
 	if !exists {

@@ -87,7 +87,8 @@ func generatedSettings(m model.Model) (fixed, defaults map[string]any) {
 		return fixed, defaults
 	}
 	body, transport := bodyOf(s), transportOf(s)
-	if fixed["body"] = body; transport == "file" {
+	fixed["body"] = body
+	if transport == "file" {
 		return fixed, defaults // file.max_size limits a blob
 	}
 	addDecodingSettings(fixed, s)
@@ -172,7 +173,8 @@ func OwnSettings(m model.Model, spec map[string]any) map[string]any {
 		}
 		value := spec[f.Name]
 		if value == nil { // a stored spec omits the defaults of its kind
-			if value = f.Default; f.Type == odb.TypeInteger {
+			value = f.Default
+			if f.Type == odb.TypeInteger {
 				value = json.Number(cmp.Or(f.Default, "0"))
 			}
 		}
@@ -241,7 +243,8 @@ func (g *generator) checkSpec(at string, d Definition) {
 
 func setting(spec map[string]any, dotted string) any {
 	name, rest, nested := strings.Cut(dotted, ".")
-	if inner, _ := spec[name].(map[string]any); nested {
+	inner, _ := spec[name].(map[string]any)
+	if nested {
 		return setting(inner, rest)
 	}
 	return spec[name]
@@ -255,14 +258,16 @@ func textSetting(spec map[string]any, dotted string) string {
 // withSetting returns a changed copy of spec. nil removes the setting.
 func withSetting(spec map[string]any, dotted string, value any) map[string]any {
 	name, rest, nested := strings.Cut(dotted, ".")
-	if inner, _ := spec[name].(map[string]any); nested {
+	inner, _ := spec[name].(map[string]any)
+	if nested {
 		if inner = withSetting(inner, rest, value); len(inner) > 0 {
 			value = inner
 		}
 	}
 	changed := map[string]any{}
 	maps.Copy(changed, spec)
-	if changed[name] = value; value == nil {
+	changed[name] = value
+	if value == nil {
 		delete(changed, name)
 	}
 	return changed

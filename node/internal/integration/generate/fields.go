@@ -155,7 +155,8 @@ func (g *generator) resolve(at string, p model.Path) origin {
 	g.demand.named = append(g.demand.named, g.withinRow(p))
 	text := p.String()
 	if g.grouped && p[0] == rowsPath[0] {
-		if g.usesRows = true; hasPrefix(rowsPath, p) {
+		g.usesRows = true
+		if hasPrefix(rowsPath, p) {
 			return origin{added: true, optional: true}
 		}
 	}

@@ -169,7 +169,8 @@ func (g *generator) keys() (o object) {
 		at, before, s := "keys."+name, g.errors, recordScope()
 		g.check(at, odb.CheckKeyName(name))
 		s.tolerant = true
-		if key, _ := g.readAll(s, at, g.m.Keys[name]); g.errors == before {
+		key, _ := g.readAll(s, at, g.m.Keys[name])
+		if g.errors == before {
 			o.set(name, s.arrow(nil, key.code))
 		}
 	}

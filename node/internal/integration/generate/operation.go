@@ -87,7 +87,8 @@ func (g *generator) operation(s scope, at string, v model.Value, want string) op
 				result.fields = afterFunction(o.fields, v)
 			}
 			args = append(args, g.convert(here, o, typ))
-			if result.label = cmp.Or(result.label, o.label); typ == "text" && o.constant == "" {
+			result.label = cmp.Or(result.label, o.label)
+			if typ == "text" && o.constant == "" {
 				result.notation, result.computed = result.notation|o.notation, result.computed || o.computed
 			}
 		}
@@ -116,7 +117,8 @@ func (g *generator) listArgument(s scope, at string, v model.Value, typ string) 
 	s.variables = slices.DeleteFunc(slices.Clone(s.variables), func(v variable) bool { return hasPrefix(v.path, innermost) })
 	s.opaque, s.tolerant = true, s.tolerant || v.Default != ""
 	o, _ := g.readAll(s, at, v.From)
-	if o = g.withRead(at, o, v.Read); !isParsed(typ) {
+	o = g.withRead(at, o, v.Read)
+	if !isParsed(typ) {
 		return o.code
 	}
 	return o.code + ".map((value) => " + g.converter(at, o, model.Field{Type: typ, Value: &v}, columns.Context{}) + "(value))"

@@ -45,8 +45,11 @@ func (g *generator) output(t *target, at string, out *model.Output) (o object) {
 	}
 	if out.Format != "bytes" {
 		g.parseDocument(t)
-	} else if t.Unchanged = true; g.m.Source.Format != "bytes" {
-		g.fail(at+".format", "bytes")
+	} else {
+		t.Unchanged = true
+		if g.m.Source.Format != "bytes" {
+			g.fail(at+".format", "bytes")
+		}
 	}
 	if !perRecord(out) {
 		s := runScope()

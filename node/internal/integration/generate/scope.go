@@ -175,7 +175,8 @@ func (g *generator) use(s scope, p model.Path, o origin) {
 // shapeCheck returns the statement, if any, that checks for the fields read since the last one.
 func (g *generator) shapeCheck(s scope, hint string) []string {
 	paths := s.expected
-	if s.expected = nil; len(paths) == 0 {
+	s.expected = nil
+	if len(paths) == 0 {
 		return nil
 	}
 	return []string{g.fieldsCheck(hint+" fields", paths)}

@@ -69,7 +69,8 @@ func (g *generator) targets() (codes []string) {
 // writer returns the code that delivers a target's results, and notes in t what form they have.
 func (g *generator) writer(t *target) (code string) {
 	before := g.errors
-	if list := g.listPath(t.at+".each", t.Each); g.errors == before {
+	list := g.listPath(t.at+".each", t.Each)
+	if g.errors == before {
 		t.each = loop{list: list, required: !t.AllowEmpty}
 	}
 	t.context = columns.Context{Zone: g.timeZone(t.at+".zone", t.Zone), Output: columns.JSON}
@@ -166,7 +167,8 @@ func (t *target) checksValues() bool {
 // orElse returns the code of a part, or fallback if the part is invalid.
 func (g *generator) orElse(s scope, fallback string, part func() string) string {
 	before, used, expected := g.errors, *s.usage, g.columns
-	if code := part(); g.errors == before {
+	code := part()
+	if g.errors == before {
 		return code
 	}
 	*s.usage, g.columns = used, expected

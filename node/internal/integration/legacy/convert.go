@@ -177,7 +177,8 @@ func (c converter) value(f field) *model.Value {
 	if f.Lookup != nil {
 		v.Dictionary = &model.Dictionary{Name: f.Lookup.Dictionary, From: f.Lookup.From, To: f.Lookup.To}
 	}
-	if v.Default = f.Value; f.Type != "text" && f.Type != "boolean" {
+	v.Default = f.Value
+	if f.Type != "text" && f.Type != "boolean" {
 		v.Read = f.Read
 	}
 	return &v

@@ -73,7 +73,8 @@ func (p *Plan) path(name string) string { return filepath.Join(p.dir, filepath.F
 // modelText returns the content of integration.yaml, which it derives from a mapping if necessary.
 func (p *Plan) modelText() ([]byte, error) {
 	mapping := p.files[legacy.File]
-	if p.Converts = mapping != nil; p.files[model.File] != nil {
+	p.Converts = mapping != nil
+	if p.files[model.File] != nil {
 		return p.files[model.File], nil
 	}
 	if !p.Converts {
@@ -153,7 +154,8 @@ func (p *Plan) change(path string, before, after []byte, edited bool) {
 		return
 	}
 	if before != nil {
-		if p.Before[path] = before; edited {
+		p.Before[path] = before
+		if edited {
 			p.Edited = append(p.Edited, path)
 		}
 	}

@@ -195,7 +195,8 @@ func (m *Manager) deliver(ctx context.Context, n notifier, l *lane, notification
 	result := new(outcome)
 	if in := m.state.Incidents[id]; in != nil {
 		d := in.deliveryTo(n.ID, n.Name)
-		if result = &d.Firing; notification.Status == StatusResolved {
+		result = &d.Firing
+		if notification.Status == StatusResolved {
 			result = &d.Recovery
 		}
 	}

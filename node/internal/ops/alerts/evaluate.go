@@ -36,7 +36,8 @@ func (e *evaluator) disturb(now time.Time) { e.disturbed, e.absent = now, nil }
 func (e *evaluator) observe(s *state, h api.ClusterHealth, now time.Time) (resolved []*incident, firing []api.Finding) {
 	holds := map[key]bool{}
 	for _, f := range h.Findings {
-		if k := keyOf(f); !f.NoAlert {
+		k := keyOf(f)
+		if !f.NoAlert {
 			// A warning does not resolve by becoming critical.
 			holds[k], holds[key{k.Rule, k.Object, api.HealthWarning}] = true, true
 		}

@@ -34,7 +34,8 @@ func (m *Manager) holdLease(ctx context.Context) bool {
 	default:
 		err = odb.Errorf(odb.Conflict, "take lease", leaseName, "%s holds it", l.Holder)
 	}
-	if m.lease, m.renewed = l, now; err != nil {
+	m.lease, m.renewed = l, now
+	if err != nil {
 		m.lease = odb.Lease{}
 		m.log.DebugContext(ctx, "cannot hold the alert lease", "error", err)
 	}

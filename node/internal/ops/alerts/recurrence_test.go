@@ -42,7 +42,8 @@ func TestRecurringEventsResolveOlderIncidents(t *testing.T) {
 	gaps.Since = now
 	fired := 0
 	for hour := range 5 * 24 {
-		if now = now.Add(time.Hour); hour%6 == 0 {
+		now = now.Add(time.Hour)
+		if hour%6 == 0 {
 			gaps.Latest = now.Add(-minute)
 		}
 		resolved, firing := e.observe(s, api.ClusterHealth{Findings: []api.Finding{gaps}}, now)

@@ -199,7 +199,8 @@ type environment struct {
 
 func (e environment) check(context.Context) (h api.ClusterHealth) {
 	e.set(func() {
-		if h = e.health; e.reportsIsolation {
+		h = e.health
+		if e.reportsIsolation {
 			h.Findings = []api.Finding{{Rule: "node-down", Condition: api.ConditionNodeDown, Severity: api.HealthCritical, Kind: "node", Name: "not " + e.id}}
 		}
 		if e.reportsODB && slices.ContainsFunc(e.ids, func(id string) bool { return e.noODB[id] }) {

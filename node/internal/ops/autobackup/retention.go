@@ -12,7 +12,8 @@ import (
 
 // freeName deletes what failed runs have left, and returns the name for a new file.
 func (r *run) freeName(ctx context.Context, files []ownFile) (string, error) {
-	if err := r.removeLeftovers(ctx, files); len(r.Unverified) >= maxUnverified {
+	err := r.removeLeftovers(ctx, files)
+	if len(r.Unverified) >= maxUnverified {
 		return "", fmt.Errorf("failed runs have left %d unverified files; delete them manually: %w", len(r.Unverified), err)
 	}
 	stamp := r.m.cfg.Now().Unix()

@@ -83,7 +83,8 @@ func (v View) ownRegisters(ctx context.Context, in registerRequest) (api.Registe
 	}
 	for _, r := range in.Query.Registers {
 		value := convert(r, live[0])
-		if live = live[1:]; wideNumber.MatchString(r.Register) {
+		live = live[1:]
+		if wideNumber.MatchString(r.Register) {
 			value.Orders = map[string]any{}
 			for i, order := range byteOrders {
 				if other := convert(r, live[i]); other.Error == "" {

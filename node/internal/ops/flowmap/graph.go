@@ -77,7 +77,8 @@ func (g *graph) connect(from, to ref, origin string, traffic api.FlowTraffic) *a
 			g.define(api.FlowNode{Kind: r.kind, Name: r.name, Undefined: true})
 		}
 	}
-	if target := g.nodes[to]; to.kind != kindChannel {
+	target := g.nodes[to]
+	if to.kind != kindChannel {
 		target.FlowTraffic = sum(target.FlowTraffic, traffic)
 	}
 	e := &api.FlowEdge{From: from.String(), To: to.String(), Origin: origin, FlowTraffic: traffic}

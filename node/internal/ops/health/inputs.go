@@ -22,11 +22,13 @@ type inputFacts struct {
 
 // read retains the last facts while the ODB is unavailable.
 func (f *inputFacts) read(ctx context.Context, cfg *Config, readable bool) {
-	if f.unreadable = !readable; !readable || cfg.Inputs == nil {
+	f.unreadable = !readable
+	if !readable || cfg.Inputs == nil {
 		return
 	}
 	changes, err := cfg.Inputs.Changes(ctx)
-	if f.unreadable = err != nil; err == nil {
+	f.unreadable = err != nil
+	if err == nil {
 		f.byService = changes
 	}
 }

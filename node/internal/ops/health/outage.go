@@ -171,7 +171,8 @@ func (e *evaluation) dependents(connection string, waiting map[string]bool, node
 		depends := waiting[object] || e.uses != nil && slices.ContainsFunc(e.uses(serviceName), func(u service.Use) bool {
 			return u.Name == connection && u.Kind != service.UseService && u.Kind != service.UseTopic
 		})
-		if _, name, _ := strings.Cut(object, "/"); depends && len(*list) < maxAffected {
+		_, name, _ := strings.Cut(object, "/")
+		if depends && len(*list) < maxAffected {
 			*list = append(*list, name)
 		} else if depends {
 			a.Omitted++

@@ -49,7 +49,8 @@ func (w *window) advance(now time.Time, total, failed int64) {
 	}
 	last := &w.buckets[len(w.buckets)-1]
 	last.total, last.failed = last.total+total, last.failed+failed
-	if w.streak += total; failed > 0 {
+	w.streak += total
+	if failed > 0 {
 		w.streak = 0
 	}
 	if sum := w.sum(); sum.Failed > 0 && w.streak*sum.Failed >= recoveryFactor*max(sum.Total-w.streak, sum.Failed) {

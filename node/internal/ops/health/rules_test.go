@@ -33,7 +33,8 @@ func TestEveryConditionHasABuiltInRule(t *testing.T) {
 	t.Parallel()
 	var got, withThreshold []string
 	for _, r := range builtIn() {
-		if got = append(got, r.Condition); r.Unit != "" {
+		got = append(got, r.Condition)
+		if r.Unit != "" {
 			withThreshold = append(withThreshold, r.Condition)
 		}
 	}

@@ -17,7 +17,8 @@ const day = 24 * time.Hour
 func (e *evaluation) worstPart(of func(report) *api.Part) (part *api.Part, nodes []string) {
 	for _, n := range e.nodes {
 		if p := of(n.report); p != nil {
-			if nodes = append(nodes, n.Name); part == nil || p.Since.Before(part.Since) {
+			nodes = append(nodes, n.Name)
+			if part == nil || p.Since.Before(part.Since) {
 				part = p
 			}
 		}
@@ -76,7 +77,8 @@ func (e *evaluation) observeReplicas() {
 	if !m.Answers {
 		o.Message = fmt.Sprintf("The ODB witness %s is not responding.", m.Name)
 	}
-	if o.Detail, o.minor = m.Error, true; e.group.Spare == 0 {
+	o.Detail, o.minor = m.Error, true
+	if e.group.Spare == 0 {
 		o.Message += " One more failure would lose quorum."
 	}
 	e.add(o)

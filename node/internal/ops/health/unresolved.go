@@ -67,7 +67,8 @@ func (e *evaluation) countRetained(counts map[[2]string]int) map[[2]string]strin
 		}
 		key, dead, ofChannel := [2]string{"service", spec.Service}, 0, counts[[2]string{"channel", name}]
 		for _, c := range all { // nodes usually share the source
-			if dead = max(dead, c.Dead); ofChannel == 0 {
+			dead = max(dead, c.Dead)
+			if ofChannel == 0 {
 				details[key] = max(details[key], c.DeadError)
 			}
 		}

@@ -59,7 +59,8 @@ func (e *evaluation) observeRuns(condition, state, advice string, counts []odb.W
 		var total int64
 		var parts []string
 		for _, reason := range slices.Sorted(maps.Keys(reasons)) {
-			if total += reasons[reason]; reason != "" {
+			total += reasons[reason]
+			if reason != "" {
 				parts = append(parts, fmt.Sprintf("%s: %d", reason, reasons[reason]))
 			}
 		}

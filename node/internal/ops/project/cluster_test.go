@@ -77,7 +77,8 @@ func (c *cluster) do(steps string) {
 			var fields map[string]json.RawMessage
 			json.Unmarshal(odb.BoundSpec(d.Spec), &fields)
 			json.Unmarshal(ok(odb.ParseDocuments("step", []byte("{kind: k, name: k, spec: "+argument+"}")))(c.t)[0].Spec, &fields)
-			if change.Op, change.Spec = odb.Create, ok(json.Marshal(fields))(c.t); exists {
+			change.Op, change.Spec = odb.Create, ok(json.Marshal(fields))(c.t)
+			if exists {
 				change.Op = odb.Update
 			}
 		} else if argument != "-" {
@@ -94,7 +95,8 @@ func (c *cluster) export(keys ...string) merge.Input {
 	omit := func(kind string) bool { return kind == "variable" || merge.IsProtected(kind) }
 	p := ok(promote.Export(snap, nil, omit))(c.t)
 	ok(0, project.History(c.db.History).Annotate(c.t.Context(), p.Source, omit))(c.t)
-	if p.Source.ID = "test"; len(keys) > 0 {
+	p.Source.ID = "test"
+	if len(keys) > 0 {
 		p = ok(promote.Narrow(p, keys, promote.Needs(snap, func(string) []string { return nil })))(c.t)
 	}
 	in := merge.Input{Source: *p.Source, Packages: []odb.Package{}, Matches: topics.Matches}

@@ -31,7 +31,8 @@ func (h History) each(ctx context.Context, before int64, visit func(odb.Revision
 			return err
 		}
 		for _, r := range revisions {
-			if before = r.Revision; !visit(r) {
+			before = r.Revision
+			if !visit(r) {
 				return nil
 			}
 		}

@@ -168,7 +168,8 @@ func (j Journal) Write(next merge.Origins, revision int64, revises bool, history
 	if len(r.Set)+len(r.Remove) == 0 {
 		return nil
 	}
-	if r.Revision, r.Later = revision, !revises; revises {
+	r.Revision, r.Later = revision, !revises
+	if revises {
 		r.Revision++
 	}
 	w := &odb.JournalWrite{Cursor: journalCursor, Revision: revision}

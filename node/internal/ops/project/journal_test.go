@@ -24,7 +24,8 @@ func TestJournalSplitsAndCompacts(t *testing.T) {
 	for revision := range int64(revisions) {
 		next, key := maps.Clone(history[revision]), merge.Key{Source: "s", ID: fmt.Sprint(revision)}
 		delete(next, merge.Key{Source: "s", ID: fmt.Sprint(revision / 2)})
-		if next[key] = (merge.Origin{Key: key}); revision == revisions-2 {
+		next[key] = (merge.Origin{Key: key})
+		if revision == revisions-2 {
 			next[key] = merge.Origin{Key: key, Name: noise.String()}
 		}
 		set := odb.ChangeSet{Changes: []odb.Change{{Op: odb.Create, Kind: "cache", Name: key.ID, Spec: []byte("{}")}}}

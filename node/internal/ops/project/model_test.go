@@ -45,7 +45,8 @@ func observe(t *testing.T, snap *odb.Snapshot) consumers {
 }
 
 func (all consumers) set(queue string, c consumer) {
-	if all[queue] = c; c[0] == "" {
+	all[queue] = c
+	if c[0] == "" {
 		delete(all, queue)
 	}
 }
@@ -76,7 +77,8 @@ func predict(base, source, target consumer, fields int, take bool) (result consu
 	default:
 		for i := range fields {
 			both := source[i] != base[i] && target[i] != base[i] && source[i] != target[i]
-			if conflict = conflict || both; target[i] == base[i] || both && take {
+			conflict = conflict || both
+			if target[i] == base[i] || both && take {
 				target[i] = source[i]
 			}
 		}
@@ -135,9 +137,12 @@ func (s *site) editPackage(name string) {
 		if exists {
 			c.Op, c.Base = odb.Update, d.Version
 		}
-		if i < version {
+		switch {
+		case i < version:
 			c.Spec = fmt.Appendf(nil, `{"package":%q,"hash":"%d%063x"}`, name, version, name)
-		} else if c.Op = odb.Delete; !exists {
+		case exists:
+			c.Op = odb.Delete
+		default:
 			continue
 		}
 		changes = append(changes, c)
@@ -216,7 +221,8 @@ func (s *site) promote(source *site) bool {
 	before, in, sent := s.snap(), source.export(), observe(s.t, source.snap())
 	base, want := s.base(before.Revision()), observe(s.t, before)
 	queues := queuesOf(base, sent)
-	if one := queuesOf(sent)[s.random.IntN(len(sent))]; s.random.IntN(3) == 0 {
+	one := queuesOf(sent)[s.random.IntN(len(sent))]
+	if s.random.IntN(3) == 0 {
 		queues, in = []string{one}, source.export(sent[one][0])
 	}
 	if adopts(base, sent, want, in.Source) {
@@ -244,7 +250,8 @@ func (s *site) promote(source *site) bool {
 		return false
 	}
 	s.expect("promotion: "+summary(r), before, want)
-	if s.bases[s.snap().Revision()], s.promoted = base, 0; len(r.Changes) > 0 {
+	s.bases[s.snap().Revision()], s.promoted = base, 0
+	if len(r.Changes) > 0 {
 		s.promoted = before.Revision() + 1
 	}
 	in.Answers = api.MergeAnswers{}

@@ -139,7 +139,8 @@ func conclude(out api.CallVerification, details map[string][]string) api.CallVer
 	others := []string{api.ReasonNothingToCount, api.ReasonIncomplete, api.ReasonSilent, api.ReasonNoCalls, api.ReasonEarlierUnverified}
 	for i, reason := range slices.Concat(failures, others) {
 		if len(details[reason]) > 0 {
-			if out.Result, out.Reason, out.Detail = api.NotVerified, reason, strings.Join(details[reason], "; "); i < len(failures) {
+			out.Result, out.Reason, out.Detail = api.NotVerified, reason, strings.Join(details[reason], "; ")
+			if i < len(failures) {
 				out.Result = api.VerificationFailed
 			}
 			break

@@ -34,7 +34,8 @@ func (s *Scope) unverifiedValues(j Journal, v Verifications) map[string][]promot
 			if known, ok := base[o.Key]; ok && !known.Declined {
 				continue
 			}
-			if added[o.Key] = o; promotes && now[o.Key].Adopted {
+			added[o.Key] = o
+			if promotes && now[o.Key].Adopted {
 				item := api.DriftItem{Kind: o.Kind, Name: o.Name, Op: odb.Create, TargetID: o.ID}
 				values[o.ID] = append(values[o.ID], promotedValue{item, base.Latest(o.Source).ID == ""})
 			}
@@ -63,7 +64,8 @@ func (s *Scope) addAdopted(ctx context.Context, h History, j Journal, v Verifica
 	err := h.each(ctx, s.Started+1, func(rev odb.Revision) bool {
 		changes, required := s.extractChanges(rev.Changes, open)
 		included := rev.Revision == s.Revision.Revision || rev.Revision > v.Settled && slices.Contains(promotions, rev.Revision)
-		if rev.Changes = changes; !included {
+		rev.Changes = changes
+		if !included {
 			s.addAdoptedChanges(rev, required)
 		}
 		return len(open) > 0
@@ -106,7 +108,8 @@ func (s *Scope) extractChanges(entries []odb.LogEntry, open map[string][]promote
 				return sets
 			})
 		}
-		if e.Name = cmp.Or(s.defs[own].Name, e.Name); found {
+		e.Name = cmp.Or(s.defs[own].Name, e.Name)
+		if found {
 			changes = append(changes, e)
 		}
 		if needsCalls {
@@ -114,7 +117,8 @@ func (s *Scope) extractChanges(entries []odb.LogEntry, open map[string][]promote
 		}
 	}
 	for id, values := range remaining {
-		if open[id] = values; len(values) == 0 {
+		open[id] = values
+		if len(values) == 0 {
 			delete(open, id)
 		}
 	}

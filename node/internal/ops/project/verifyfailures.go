@@ -73,7 +73,8 @@ func (s *Scope) activatedBy(rev odb.Revision) map[string]int64 {
 func Preview(now *odb.Snapshot, planned []odb.PlannedChange) *odb.Snapshot {
 	ids := map[string]string{}
 	for _, p := range planned {
-		if d, _ := now.Get(p.Kind, p.Name); p.Op != odb.Delete {
+		d, _ := now.Get(p.Kind, p.Name)
+		if p.Op != odb.Delete {
 			ids[p.Kind+"/"+cmp.Or(p.NewName, p.Name)] = cmp.Or(p.ID, d.ID)
 		}
 	}

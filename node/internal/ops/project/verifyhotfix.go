@@ -40,7 +40,8 @@ func (s *Scope) addHotfixes(ctx context.Context, h History, j Journal, v Verific
 		}
 		if d, exists := s.defs[f.ID]; exists && hotfixed[f.Revision] {
 			sub := s.subjects[d.Key()]
-			if sub.hotfixed = true; !s.local {
+			sub.hotfixed = true
+			if !s.local {
 				sub.revision = f.Revision
 			}
 			s.subjects[d.Key()] = sub

@@ -254,7 +254,8 @@ func TestChangedAgain(t *testing.T) {
 	s, _ := prod.scope()
 	for i, step := range []string{"channel/c {enabled: true}", "channel/c {timeout: 2s}", "channel/c -"} {
 		prod.do(step)
-		if s.Snapshot = prod.snap(); (s.ChangedAgain() == "") != (i == 0) {
+		s.Snapshot = prod.snap()
+		if (s.ChangedAgain() == "") != (i == 0) {
 			t.Errorf("%s: got %q", step, s.ChangedAgain())
 		}
 	}

@@ -45,7 +45,8 @@ func Parse(in api.RegisterImport) (api.RegisterList, error) {
 		return out, err
 	}
 	if p.decided() {
-		if converted := p.convert(rows); p.decided() {
+		converted := p.convert(rows)
+		if p.decided() {
 			out.Rows = converted
 		}
 	}

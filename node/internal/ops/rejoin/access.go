@@ -47,7 +47,8 @@ func (m *Manager) mergeAction(ctx context.Context, lease odb.Lease, old odb.Acco
 		}
 		if err == nil && says(e, "account signed out") { // ends the sessions that have no token
 			err = credential.In(m.Durable).Events.Update(ctx, lease, name, func(events *credential.Events) {
-				if events.Account = name; e.At.After(events.SignedOut) {
+				events.Account = name
+				if e.At.After(events.SignedOut) {
 					events.SignedOut = e.At
 				}
 			})

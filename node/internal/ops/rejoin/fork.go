@@ -39,7 +39,8 @@ func findFork(ctx context.Context, old, current odb.Audits, node, epoch string) 
 				common, f.at = e.Seq, e.At
 				break
 			}
-			if before = e.Seq; e.Outcome == odb.AuditDone && (e.Source != "node" || e.Revision > 0) {
+			before = e.Seq
+			if e.Outcome == odb.AuditDone && (e.Source != "node" || e.Revision > 0) {
 				f.lost = append(f.lost, e)
 			}
 		}
@@ -51,7 +52,8 @@ func findFork(ctx context.Context, old, current odb.Audits, node, epoch string) 
 			return f, err
 		}
 		for _, e := range page {
-			if common = e.Seq; e.Outcome == odb.AuditDone {
+			common = e.Seq
+			if e.Outcome == odb.AuditDone {
 				f.addCurrent(e, node, epoch)
 			}
 		}

@@ -54,7 +54,8 @@ func (m *merger) mergeTables(ctx context.Context) error {
 	if err := errors.Join(forkErr, err); err != nil {
 		return err
 	}
-	if m.forkedAt = point.At; point.At.IsZero() {
+	m.forkedAt = point.At
+	if point.At.IsZero() {
 		m.forkedAt = f.at
 	}
 	err = m.mergeAccess(ctx, m.old, f)

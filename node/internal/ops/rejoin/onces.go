@@ -22,7 +22,8 @@ func (m *merger) mergeOnces(ctx context.Context) error {
 		}
 		var steps []step
 		for _, o := range page {
-			if after = o.Key; expired(o) {
+			after = o.Key
+			if expired(o) {
 				continue
 			}
 			if o.State == odb.OnceBegun { // its call can no longer report to that ODB

@@ -52,7 +52,8 @@ func (m *merger) reportRuns(ctx context.Context) error {
 			return err
 		}
 		for _, r := range page {
-			if q.Before = r.ID; r.Started.After(m.forkedAt) {
+			q.Before = r.ID
+			if r.Started.After(m.forkedAt) {
 				byJob[r.Name]++
 			}
 		}

@@ -61,7 +61,8 @@ func (m Manager) resolve(snap *odb.Snapshot, keys []string) (ids []string, err e
 	items := m.items(snap)
 	for _, key := range keys {
 		kind, name, ok := strings.Cut(key, "/")
-		if name = odb.CleanName(name); !ok {
+		name = odb.CleanName(name)
+		if !ok {
 			return nil, odb.Errorf(odb.Invalid, "resume", "", "%.200q is not KIND/NAME, such as channel/orders; nothing was resumed", key)
 		}
 		i := slices.IndexFunc(items, func(d odb.Definition) bool { return d.Kind == kind && d.Name == name })

@@ -79,7 +79,8 @@ func readAll(file []byte, limits Limits) (total int64, err error) {
 			return total, err
 		}
 		n, err := io.Copy(io.Discard, content)
-		if total += n; err != nil {
+		total += n
+		if err != nil {
 			return total, err
 		}
 	}

@@ -151,7 +151,8 @@ func fieldsOf(row any) []string {
 }
 
 func (c csvSource) stream(source *io.SectionReader, o library.CSVOptions) (*library.CSVStream, error) {
-	if o.Charset = c.Charset; c.Text != nil {
+	o.Charset = c.Charset
+	if c.Text != nil {
 		o.Charset = "utf-8"
 	}
 	if c.Delimiter != "" {

@@ -117,7 +117,8 @@ func (s *session) collected(context.Context, struct{}) (any, error) {
 		part.Members = append(part.Members, text)
 		// A sum does not depend on the order of the members, which a query can change between attempts.
 		digest := sha256.Sum256([]byte(gjson.GetBytes(text, "0").Str))
-		if g.sum += binary.BigEndian.Uint64(digest[:]); len(g.members) == 0 || g.members[0].group != m.group {
+		g.sum += binary.BigEndian.Uint64(digest[:])
+		if len(g.members) == 0 || g.members[0].group != m.group {
 			part.ID, g.sum = base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint64(nil, g.sum)), 0
 		}
 	}

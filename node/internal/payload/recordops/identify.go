@@ -47,7 +47,8 @@ func (i *identifier) id(scope, value string) string {
 	sum := sha256.Sum256(i.scratch)
 	content := binary.BigEndian.Uint64(sum[:])
 	occurrence, known := i.seen[content]
-	if i.total++; known || len(i.seen) < maxCounted {
+	i.total++
+	if known || len(i.seen) < maxCounted {
 		i.seen[content]++
 	} else {
 		occurrence = i.total

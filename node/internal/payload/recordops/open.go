@@ -96,7 +96,8 @@ type document struct{ value json.RawMessage }
 // Next implements [records.Reader].
 func (d *document) Next() (records.Record, error) {
 	value := d.value
-	if d.value = nil; value == nil {
+	d.value = nil
+	if value == nil {
 		return records.Record{}, io.EOF
 	}
 	return records.Record{Line: 1, Raw: string(value), Value: value}, nil

@@ -79,7 +79,8 @@ func (r *reader) run(ctx context.Context, source records.Source, options records
 		}
 	}()
 	file, err := records.Open(ctx, source, options)
-	if r.err = err; err != nil {
+	r.err = err
+	if err != nil {
 		return
 	}
 	defer file.Close()
@@ -88,7 +89,8 @@ func (r *reader) run(ctx context.Context, source records.Source, options records
 		if err == io.EOF { //nolint:errorlint // a wrapped one means a truncated file
 			return
 		}
-		if r.err = err; err == nil {
+		r.err = err
+		if err == nil {
 			r.err = r.read(ctx, d)
 		}
 		if r.err != nil && d.Entry != "" {

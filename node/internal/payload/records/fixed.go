@@ -66,7 +66,8 @@ func encodedWidth(label string, head []byte) func(rune) int {
 		width, known := widths[r]
 		if !known {
 			encoded, _ := charset.Encode(label, []byte(string(r))) // it was decoded from this set
-			if width = max(1, len(encoded)-len(mark)); len(widths) < 1<<16 {
+			width = max(1, len(encoded)-len(mark))
+			if len(widths) < 1<<16 {
 				widths[r] = width
 			}
 		}

@@ -141,7 +141,8 @@ func (s *Sheet) header(line int, cells []xlsx.Cell) error {
 		if seen[name] {
 			return fmt.Errorf("the header in row %d has the name %s twice; rename the column or, if the row contains data, set csv.header=absent", line, fault.Quote(name))
 		}
-		if s.names = append(s.names, name); name != "" {
+		s.names = append(s.names, name)
+		if name != "" {
 			keys, seen[name] = append(keys, name), true
 		}
 	}

@@ -93,7 +93,8 @@ func (c *Client) Request(ctx context.Context, call Call) (p Payload, action stri
 		return p, "", err
 	}
 	op = cmp.Or(op, &wsdl.Operation{})
-	if action = cmp.Or(op.Action, c.settings.Action); call.Action != nil {
+	action = cmp.Or(op.Action, c.settings.Action)
+	if call.Action != nil {
 		action = *call.Action
 	}
 	if strings.ContainsAny(action, "\"\\\r\n\x00") {

@@ -129,7 +129,8 @@ func (d *decoder) element(e *xmlmap.Element, declared *wsdl.Element) (any, error
 	}
 	t, text := &wsdl.Type{Any: true}, e.Text
 	if declared != nil {
-		if t = declared.Type; text == "" {
+		t = declared.Type
+		if text == "" {
 			text = declared.Default
 		}
 	}

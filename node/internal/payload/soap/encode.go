@@ -208,7 +208,8 @@ func (w *encoder) attributes(t *wsdl.Type, o *ordered.Object) error {
 
 func (w *encoder) attributeOf(t *wsdl.Type, key string, value any) (name xml.Name, text string, err error) {
 	if "@"+key == mustUnderstandKey {
-		if text = "0"; value == true {
+		text = "0"
+		if value == true {
 			text = "1"
 		}
 		return xml.Name{Space: w.version.namespace(), Local: "mustUnderstand"}, text, nil

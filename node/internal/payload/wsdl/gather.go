@@ -104,7 +104,8 @@ func (u Upload) TakeWSDL() (string, error) {
 	var invalid error
 	for _, name := range u.Names() {
 		d, err := readDocument(name, u[name])
-		if invalid = cmp.Or(invalid, err); err != nil || d.root.Name.Space != wsdlNS {
+		invalid = cmp.Or(invalid, err)
+		if err != nil || d.root.Name.Space != wsdlNS {
 			continue
 		}
 		for _, part := range []string{"service", "binding", ""} {

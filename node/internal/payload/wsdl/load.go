@@ -162,7 +162,8 @@ func (l *loader) operations(s *Service, binding *xmlmap.Element) error {
 	if len(s.Operations) == 0 {
 		return fmt.Errorf("the port %s has no operations", s.Port)
 	}
-	if first := s.Operations[0]; !slices.ContainsFunc(s.Operations, func(op *Operation) bool { return op.Unsupported == "" }) {
+	first := s.Operations[0]
+	if !slices.ContainsFunc(s.Operations, func(op *Operation) bool { return op.Unsupported == "" }) {
 		return fmt.Errorf("no operation of the port %s can be used; %s: %s; select another soap.port, or omit the WSDL and map the XML in the service", s.Port, first.Name, first.Unsupported)
 	}
 	return nil

@@ -73,7 +73,8 @@ type spill struct {
 func (s *spill) append(data []byte) (err error) {
 	s.size += int64(len(data))
 	n := min(len(data), spillMemory-len(s.memory))
-	if s.memory = append(s.memory, data[:n]...); n == len(data) {
+	s.memory = append(s.memory, data[:n]...)
+	if n == len(data) {
 		return nil
 	}
 	if s.file == nil {

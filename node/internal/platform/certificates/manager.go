@@ -123,7 +123,8 @@ func (m *Manager) look() {
 		m.tell(p.name, before, p.fault)
 	}
 	for _, d := range m.defined {
-		if before := d.fault; d.S.Key.IsOutside() {
+		before := d.fault
+		if d.S.Key.IsOutside() {
 			changed = d.look(m.cfg.Secrets) || changed
 			m.tell(d.Key(), before, d.fault)
 		}

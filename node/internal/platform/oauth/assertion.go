@@ -58,7 +58,8 @@ func (s *source) assertion() (string, error) {
 		"iat": from.Unix(), "nbf": from.Unix(), "exp": from.Add(assertionLifetime).Unix(),
 	}
 	for name, value := range a.Claims {
-		if claims[name] = value; value == "" {
+		claims[name] = value
+		if value == "" {
 			delete(claims, name)
 		}
 	}

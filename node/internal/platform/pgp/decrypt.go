@@ -39,7 +39,8 @@ func (r *reader) readEncrypted(ctx context.Context, p packet.EncryptedDataPacket
 		defer ahead.stop()
 		return r.readPackets(ctx, ahead)
 	}()
-	if r.complete = true; err != nil {
+	r.complete = true
+	if err != nil {
 		return err
 	}
 	return plain.Close()

@@ -71,7 +71,8 @@ func write(t testing.TB, content string, o pgp.Output) string {
 
 func read(t testing.TB, message string, p pgp.Policy) (string, *pgp.Signer, error) {
 	var out strings.Builder
-	if p.Now = time.Now(); p.MaxSize == 0 {
+	p.Now = time.Now()
+	if p.MaxSize == 0 {
 		p.MaxSize = 1 << 30
 	}
 	signer, err := pgp.Read(t.Context(), &out, section(message), p)

@@ -38,7 +38,8 @@ func (l *layer) Read(p []byte) (int, error) {
 		return 0, l.failure.set(tooLarge("the PGP message has more than %d bytes of headers, keys, signatures or padding", maxOverhead))
 	}
 	n, err := l.from.Read(p)
-	if l.left -= int64(n); !l.inData {
+	l.left -= int64(n)
+	if !l.inData {
 		l.overhead += int64(n)
 	}
 	return n, err

@@ -222,7 +222,8 @@ func (r *reader) readPacket(ctx context.Context, p packet.Packet) error {
 			return r.addSessionKey(p)
 		}
 	case *packet.SymmetricKeyEncrypted:
-		if r.hasPassword = true; outermost {
+		r.hasPassword = true
+		if outermost {
 			return nil
 		}
 	case packet.EncryptedDataPacket:

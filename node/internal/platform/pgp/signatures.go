@@ -53,7 +53,8 @@ func (v *verifier) announce(a packet.OnePassSignature) error {
 	}
 	d := &digest{announced: a, sum: a.Hash.New()}
 	d.sum.Write(a.Salt)
-	if d.input = d.sum; a.SigType == packet.SigTypeText {
+	d.input = d.sum
+	if a.SigType == packet.SigTypeText {
 		d.input = openpgp.NewCanonicalTextHash(d.sum)
 	}
 	v.digests = append(v.digests, d)

@@ -168,7 +168,8 @@ func mysql(d declaration) storage {
 	switch d.name {
 	case "bit":
 		s := integer(min(d.size(0, 1), 64), true)
-		if s.placeholder = "CAST(? AS UNSIGNED)"; s.max == "1" {
+		s.placeholder = "CAST(? AS UNSIGNED)"
+		if s.max == "1" {
 			s.fieldType = "boolean"
 		}
 		return s
@@ -220,7 +221,8 @@ func sqlite(d declaration) storage {
 	s := floatingPoint(15)
 	switch {
 	case has("int"):
-		if s = integer(64, false); d.name == "tinyint" && d.size(0, 0) == 1 {
+		s = integer(64, false)
+		if d.name == "tinyint" && d.size(0, 0) == 1 {
 			s.fieldType = "boolean"
 		}
 		return s

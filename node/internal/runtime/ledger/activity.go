@@ -71,7 +71,8 @@ func (p *updates) add(u update) {
 		if u.State == "" {
 			u.Run, u.version = earlier.Run, earlier.version
 		}
-		if u.Resent = sum(u.Resent, earlier.Resent, 1); earlier.State != "" {
+		u.Resent = sum(u.Resent, earlier.Resent, 1)
+		if earlier.State != "" {
 			u.counted = earlier.counted
 		}
 		p.list = slices.Delete(p.list, i, i+1)
@@ -88,7 +89,8 @@ func (s *activity) applyAll(p *updates) {
 		s.trim(0)
 		s.Unlisted = instant.Latest(s.Unlisted, p.droppedAt)
 	}
-	if s.Total = sum(s.Total, p.dropped, 1); p.changed != nil {
+	s.Total = sum(s.Total, p.dropped, 1)
+	if p.changed != nil {
 		s.Changed = p.changed
 	}
 	for _, u := range p.list {
@@ -235,7 +237,8 @@ func (l *Ledger) restore(g generation, taken *updates) {
 		taken.add(u)
 	}
 	taken.droppedAt = instant.Latest(taken.droppedAt, newer.droppedAt)
-	if taken.dropped = sum(taken.dropped, newer.dropped, 1); newer.changed != nil {
+	taken.dropped = sum(taken.dropped, newer.dropped, 1)
+	if newer.changed != nil {
 		taken.changed, taken.sample = newer.changed, newer.sample
 	}
 	l.pending[g] = taken

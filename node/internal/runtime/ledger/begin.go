@@ -128,7 +128,8 @@ func (l *Ledger) newAttempt(ctx context.Context, c *service.Call, name string) *
 	}
 	input := c.Input
 	if e := root.Exchange; e != nil {
-		if a.origin.Channel = e.Channel; e.Correction != nil && !c.Nested() {
+		a.origin.Channel = e.Channel
+		if e.Correction != nil && !c.Nested() {
 			input = e.Correction.Original
 		}
 	}
@@ -151,10 +152,12 @@ func (l *Ledger) newAttempt(ctx context.Context, c *service.Call, name string) *
 		a.direct = true
 		l.setDirectKey(a, input)
 	}
-	if a.File = a.file; a.file != "" {
+	a.File = a.file
+	if a.file != "" {
 		a.FileChannel, a.FileMessage = a.channelID, c.Message.ID
 	}
-	if a.ID = a.key[:runIDLength]; a.direct || a.control.Repeat {
+	a.ID = a.key[:runIDLength]
+	if a.direct || a.control.Repeat {
 		a.ID = newRunID()
 	}
 	return a

@@ -82,7 +82,8 @@ func (l *Ledger) sampleOf(a *attempt, invalid []rejection) *sample {
 		}
 		in = Input{Form: FormRecords, Data: jsonArray(records...)}
 	}
-	if in.File = a.file; in.Data == nil || !l.cfg.Messages().MayShow(a.origin.Channel, in.Data) {
+	in.File = a.file
+	if in.Data == nil || !l.cfg.Messages().MayShow(a.origin.Channel, in.Data) {
 		return nil
 	}
 	return &sample{Input: in, Run: a.ID, CID: a.origin.CID, Channel: a.origin.Channel}

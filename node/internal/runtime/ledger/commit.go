@@ -158,7 +158,8 @@ func (l *Ledger) count(a *attempt, in commitArgs) {
 		return
 	}
 	added := sum(next, a.Counts, -1)
-	if a.Counts = next; a.claim == nil {
+	a.Counts = next
+	if a.claim == nil {
 		l.WithLabelValues(a.integration, "written").Add(float64(max(added.Written, 0)))
 		l.WithLabelValues(a.integration, "skipped").Add(float64(max(added.Skipped, 0)))
 		l.WithLabelValues(a.integration, "rejected").Add(float64(max(added.Rejected, 0)))

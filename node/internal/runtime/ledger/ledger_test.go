@@ -308,7 +308,8 @@ func TestTotalIsTheSumOfAllRuns(t *testing.T) {
 		runs, open := map[string]integrations.Run{}, map[string]int64{}
 		for step := range 1000 {
 			id, now := fmt.Sprint(random.IntN(10+10*int(seed))), time.Unix(int64(step), 0)
-			if run, known := runs[id]; open[id] > 0 && random.IntN(3) == 0 {
+			run, known := runs[id]
+			if open[id] > 0 && random.IntN(3) == 0 {
 				moved := integrations.Counts{Written: 1, Rejected: -1}
 				pending.add(update{listedRun: listedRun{Run: integrations.Run{ID: id}, Resent: moved}})
 				want, open[id] = sum(want, moved, 1), open[id]-1

@@ -109,7 +109,8 @@ func (l *Ledger) save(ctx context.Context, p *progress) error {
 		if _, err := l.read(ctx, cursor, headerID(p.key), &earlier); err != nil {
 			return err
 		}
-		if p.unread, p.Allocated = false, earlier.Allocated; earlier.ID == p.ID {
+		p.unread, p.Allocated = false, earlier.Allocated
+		if earlier.ID == p.ID {
 			p.Tail, p.Chunks = earlier.Tail, earlier.Chunks
 		}
 	}

@@ -90,7 +90,8 @@ func (l *Ledger) eachHeaderPage(ctx context.Context, cursor string, visit func(m
 		for _, e := range page {
 			var h header
 			key, isHeader := strings.CutPrefix(strings.TrimSuffix(e.Key, entryKey("")), headerID(""))
-			if after = e.Key; isHeader && json.Unmarshal(e.Value, &h) == nil {
+			after = e.Key
+			if isHeader && json.Unmarshal(e.Value, &h) == nil {
 				headers[key] = &h
 			}
 		}

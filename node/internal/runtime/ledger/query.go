@@ -61,7 +61,8 @@ func (l *Ledger) Activities(ctx context.Context) (map[string]integrations.Activi
 	for _, s := range all {
 		a := integrations.Activity{Total: balanced(s.Total), Unresolved: unresolved[deadletter.RecordOwner(s.Name)], Runs: []integrations.Run{}}
 		for _, r := range s.Runs {
-			if r.Counts = r.counts(); r.State == integrations.RunRunning && l.cfg.Now().Sub(r.Updated) > silentFor {
+			r.Counts = r.counts()
+			if r.State == integrations.RunRunning && l.cfg.Now().Sub(r.Updated) > silentFor {
 				r.State = integrations.RunInterrupted
 			}
 			a.Runs = append(a.Runs, r.Run)
@@ -106,7 +107,8 @@ func (l *Ledger) Rejected(ctx context.Context, q RejectedQuery) (integrations.Re
 			out.Next = last
 			return false
 		}
-		if last = messagelog.LetterID(d); matches {
+		last = messagelog.LetterID(d)
+		if matches {
 			out.Items = append(out.Items, recordOf(d))
 		}
 		return true

@@ -27,7 +27,8 @@ func (l *Ledger) Unfinished(ctx context.Context, integration string) (runs []int
 	states, listed := map[string]string{}, map[string]bool{}
 	for _, r := range activities[integration].Runs {
 		// A crash can precede the first checkpoint of a file.
-		if states[r.ID] = r.State; r.State == integrations.RunRunning || r.State == integrations.RunInterrupted && r.File != "" {
+		states[r.ID] = r.State
+		if r.State == integrations.RunRunning || r.State == integrations.RunInterrupted && r.File != "" {
 			runs, listed[r.ID] = append(runs, integrations.UnfinishedRun{State: r.State, File: r.File, CID: r.CID, Written: r.Counts.Written}), true
 		}
 	}

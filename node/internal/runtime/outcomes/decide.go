@@ -111,7 +111,8 @@ func (l *Ledger) release(ctx context.Context, in api.OnceDecision, o odb.Once, e
 	if o.State != odb.OnceDone || o.Left == 0 {
 		changes = nil // the next attempt skips these writes
 	}
-	if to := l.decided(o); err == nil {
+	to := l.decided(o)
+	if err == nil {
 		if isWrite(o.Key) {
 			to.State = ""
 		}
@@ -188,7 +189,8 @@ func (d Decision) Continue(ctx context.Context, log Messages, account string) ([
 			if other != "" {
 				err = fmt.Errorf("message %s also waits for %s", m.ID, other)
 			}
-			if problems = append(problems, err); err == nil {
+			problems = append(problems, err)
+			if err == nil {
 				ids = append(ids, m.ID)
 			}
 		})

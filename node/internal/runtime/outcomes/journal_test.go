@@ -18,10 +18,12 @@ func writeAll(t *testing.T, l *Ledger, c *service.Call, values string) (sent str
 	for word := range strings.FieldsSeq(values) {
 		value, connection, _ := strings.Cut(word, "@")
 		end, err := tracker.RecordWrite(t.Context(), service.DeviceWrite{Service: c.Service, Connection: connection, Value: []byte(value)})
-		if failed = failed || err != nil; end == nil {
+		failed = failed || err != nil
+		if end == nil {
 			continue
 		}
-		if sent += value; value == "9" {
+		sent += value
+		if value == "9" {
 			failed = true
 			break
 		}

@@ -154,7 +154,8 @@ func (l *Ledger) scan(ctx context.Context, prefix, after string, visit func(odb.
 	for after = max(prefix, after); ; {
 		page, err := l.cfg.Store.ListOnces(ctx, odb.OnceQuery{After: after, Limit: pageSize})
 		for _, o := range page {
-			if after = o.Key; !strings.HasPrefix(o.Key, prefix) || !visit(o) {
+			after = o.Key
+			if !strings.HasPrefix(o.Key, prefix) || !visit(o) {
 				return err
 			}
 		}

@@ -93,7 +93,8 @@ func TestDoneMeansExactlyTheIntendedWrites(t *testing.T) {
 			p.values, want = append(p.values, r.IntN(1+seed%3)), append(want, i)
 		}
 		last := len(want) - 1
-		if c.Message.ID = strconv.Itoa(seed); p.finally {
+		c.Message.ID = strconv.Itoa(seed)
+		if p.finally {
 			p.values[last] = 9
 		}
 		for n, call := 0, c; !p.run(t, l.Track(call).(*Tracker)); n, call = n+1, resendOf(c) {
@@ -106,7 +107,8 @@ func TestDoneMeansExactlyTheIntendedWrites(t *testing.T) {
 			}
 		}
 		got := slices.Clone(p.received)
-		if n := len(got) - 1; p.finally { // each interrupted attempt has rightly sent it too
+		n := len(got) - 1
+		if p.finally { // each interrupted attempt has rightly sent it too
 			got = append(slices.DeleteFunc(got[:n], func(i int) bool { return i == last }), p.received[n])
 		}
 		if !slices.Equal(got, want) {

@@ -55,7 +55,8 @@ func (t *Tracker) Completed(ctx context.Context, key string) {
 				continue
 			}
 			for _, w := range j.writes {
-				if w.details.Once, w.details.Journal = "", closedJournal; w.State == odb.OnceDone {
+				w.details.Once, w.details.Journal = "", closedJournal
+				if w.State == odb.OnceDone {
 					t.ledger.put(ctx, w.change(""), false)
 				}
 			}
@@ -97,7 +98,8 @@ func (l *Ledger) writesOf(ctx context.Context, op, key string) (deletions []odb.
 	unknown := ""
 	err = l.scan(ctx, writePrefix, "", func(o odb.Once) bool {
 		if detailsOf(o).Once == key {
-			if deletions = append(deletions, deletion(o)); o.State != odb.OnceDone {
+			deletions = append(deletions, deletion(o))
+			if o.State != odb.OnceDone {
 				unknown = o.Key
 			}
 		}

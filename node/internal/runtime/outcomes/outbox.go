@@ -93,7 +93,8 @@ func (b *outbox) put(c odb.OnceChange, isNew bool) {
 	defer b.mu.Unlock()
 	key := c.To.Key
 	if p := b.pending[key]; p != nil {
-		if isNew = p.localOnly; len(c.Holders) > 0 { // the ODB may still have an earlier holder
+		isNew = p.localOnly
+		if len(c.Holders) > 0 { // the ODB may still have an earlier holder
 			c.Holders = slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.Holders, p.Holders))))
 		}
 	}

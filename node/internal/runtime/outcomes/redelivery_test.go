@@ -42,7 +42,8 @@ func (d device) run(ctx context.Context, l *Ledger, c *service.Call, crashAt str
 		if end == nil {
 			continue
 		}
-		if d[target]++; target == crashAt {
+		d[target]++
+		if target == crashAt {
 			return
 		}
 		end(service.WriteExecuted)

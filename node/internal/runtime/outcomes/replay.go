@@ -197,7 +197,8 @@ func (t *Tracker) holdBack(ctx context.Context, j *journal, w *write, open []*wr
 	for _, decided := range j.decisions() {
 		e := &decided.details
 		samePlace := e.Held != "" && e.samePlace(d) && e.sameAddress(d)
-		if d.AnyValue = d.AnyValue || samePlace && e.Code == d.Code; samePlace || w.equal(decided) {
+		d.AnyValue = d.AnyValue || samePlace && e.Code == d.Code
+		if samePlace || w.equal(decided) {
 			t.drop(ctx, j, decided) // the new decision replaces it
 		}
 	}

@@ -58,7 +58,8 @@ func (l *Ledger) ListWithSteps(ctx context.Context, q api.OnceQuery, runs Runs) 
 		for _, run := range page.Items {
 			steps = append(steps, unknownSteps(run)...)
 		}
-		if parked.After = page.Next; page.Next == "" {
+		parked.After = page.Next
+		if page.Next == "" {
 			break
 		}
 	}

@@ -128,7 +128,8 @@ func (t *Tracker) End(ctx context.Context, failed bool) {
 		}
 	}
 	for _, o := range t.retained {
-		if d := detailsOf(o); !failed {
+		d := detailsOf(o)
+		if !failed {
 			l.put(ctx, deletion(o), false)
 		} else if !slices.Contains(d.Messages, t.message) { // a redelivery can have a new correlation ID
 			d.addMessage(t.message)

@@ -120,7 +120,8 @@ func (t *Tracker) RecordWrite(ctx context.Context, to service.DeviceWrite) (func
 // message has that key.
 func (t *Tracker) findEarlier(ctx context.Context, j *journal, w *write) (taken bool) {
 	repeats := t.repeats || j.once != ""
-	if m := t.root.Message; repeats && j.position == 1 {
+	m := t.root.Message
+	if repeats && j.position == 1 {
 		t.load(ctx, j, t.resent || m != nil && m.Attempt > 1)
 	}
 	for {
@@ -145,7 +146,8 @@ func (t *Tracker) findEarlier(ctx context.Context, j *journal, w *write) (taken 
 // noteOrder warns on the unknown writes of this attempt that w follows them, as in a finally block.
 func (t *Tracker) noteOrder(ctx context.Context, w *write) {
 	for _, e := range t.allWrites() {
-		if w.details.AfterUnknown = w.details.AfterUnknown || e.lost; e.lost && e.details.Later == "" {
+		w.details.AfterUnknown = w.details.AfterUnknown || e.lost
+		if e.lost && e.details.Later == "" {
 			e.details.Later = "the service continued after this write, starting with " + listWrites([]*write{w}) + ". Releasing sends it out of order"
 			t.ledger.put(ctx, e.change(odb.OnceBegun), false)
 		}
@@ -211,7 +213,8 @@ func (t *Tracker) endWrites(ctx context.Context, failed bool) {
 	for _, w := range writes {
 		switch {
 		case w.State == odb.OnceBegun && !w.earlier:
-			if w.details.Keys = t.businessKeys(); !failed {
+			w.details.Keys = t.businessKeys()
+			if !failed {
 				w.details.Messages = nil
 			}
 			l.cfg.Log.WarnContext(ctx, "device write outcome is unknown", "key", w.Key, "connection", w.details.Connection, "cid", t.root.CID)

@@ -136,7 +136,8 @@ func outputOf(reply service.Reply, body []byte) *api.Content {
 		body, media = reply.Raw, cmp.Or(reply.ContentType, "application/octet-stream")
 	}
 	out := &api.Content{Type: media, Size: int64(len(body))}
-	if start := body[:min(len(body), maxOutput)]; utf8.Valid(body) {
+	start := body[:min(len(body), maxOutput)]
+	if utf8.Valid(body) {
 		out.Text = strings.ToValidUTF8(string(start), "")
 	} else {
 		out.Base64 = start

@@ -71,7 +71,8 @@ func (m *Runner) actOn(ctx context.Context, a action, ref api.WorkflowRunRef) (o
 		out.Changed, r.dirty = r.dirty, r.dirty && !a.DryRun
 		return err
 	})
-	if out.Workflow, out.ID = ref.Workflow, ref.ID; r != nil {
+	out.Workflow, out.ID = ref.Workflow, ref.ID
+	if r != nil {
 		out.State = string(r.savedState)
 	}
 	if err == nil {
@@ -171,7 +172,8 @@ func (r *run) cancel(a action) (detail string) {
 // resume continues a paused run, or changes whether its next steps need a confirmation.
 func (r *run) resume(account string, confirm bool) {
 	r.note(api.WorkflowEvent{Kind: api.RunResume, By: account})
-	if r.Confirm = confirm; r.State != odb.WorkflowPaused {
+	r.Confirm = confirm
+	if r.State != odb.WorkflowPaused {
 		return
 	}
 	r.State = odb.WorkflowRunning

@@ -72,7 +72,8 @@ func (x *execution) stopping() bool {
 // write it repeats the write, never a step.
 func (x *execution) turn(ctx context.Context) (done bool, err error) {
 	r := x.run
-	if x.run = nil; r == nil {
+	x.run = nil
+	if r == nil {
 		if r, err = x.load(ctx, x.delivery.Key); err != nil {
 			return false, err
 		}

@@ -81,7 +81,8 @@ func (m *Runner) Workflows(ctx context.Context) ([]api.Workflow, error) {
 		if n := len(w.Counts); n == 0 || w.Counts[n-1].State != string(c.State) || w.Counts[n-1].Step != c.Step {
 			w.Counts = append(w.Counts, api.WorkflowCount{State: string(c.State), Step: c.Step})
 		}
-		if w.Counts[len(w.Counts)-1].Runs += c.Runs; c.Hash != w.Hash && !c.State.Finished() {
+		w.Counts[len(w.Counts)-1].Runs += c.Runs
+		if c.Hash != w.Hash && !c.State.Finished() {
 			w.Older += c.Runs
 		}
 	}

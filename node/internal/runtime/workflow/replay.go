@@ -40,7 +40,8 @@ func (r *run) replayEntry(e *event) []byte {
 		var value any = orNull(e.Result)
 		if e.Ref > 0 {
 			signal := map[string]any{"name": e.Signal, "data": orNull(r.events[e.Ref].Input), "by": nil}
-			if value = signal; e.By != "" {
+			value = signal
+			if e.By != "" {
 				signal["by"] = e.By
 			}
 		}

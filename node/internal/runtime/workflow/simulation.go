@@ -89,8 +89,10 @@ func (s *Simulation) advanceTime() bool {
 		return false
 	}
 	next := s.timeline[0]
-	if r.odbTime = next.At; next.Kind == api.RunCancel {
-		if s.timeline = s.timeline[1:]; r.Ending == "" {
+	r.odbTime = next.At
+	if next.Kind == api.RunCancel {
+		s.timeline = s.timeline[1:]
+		if r.Ending == "" {
 			r.cancel(action{account: "test"})
 		}
 	}

@@ -83,7 +83,8 @@ func (m *Runner) load(ctx context.Context, key string) (*run, error) {
 	}
 	for _, body := range stored.Events {
 		e := new(event)
-		if r.events = append(r.events, e); json.Unmarshal(body, e) != nil {
+		r.events = append(r.events, e)
+		if json.Unmarshal(body, e) != nil {
 			r.markDamaged()
 		}
 	}
@@ -107,7 +108,8 @@ func (m *Runner) save(ctx context.Context, r *run, wake bool) error {
 	if r.armed != nil {
 		change.DueIn, change.Wake = r.armed, new(m.wakeUp(r, r.Timer, *r.armed))
 	} else if r.runnable() {
-		if change.DueIn = new(r.callLimit); wake {
+		change.DueIn = new(r.callLimit)
+		if wake {
 			change.Wake = new(m.wakeUp(r, "", 0))
 		}
 	}

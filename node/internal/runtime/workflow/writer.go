@@ -36,7 +36,8 @@ type pendingWrite struct {
 func (w *writer) write(ctx context.Context, change odb.WorkflowChange) error {
 	p := &pendingWrite{change, make(chan error, 1)}
 	w.mu.Lock()
-	if w.waiting = append(w.waiting, p); !w.flushing {
+	w.waiting = append(w.waiting, p)
+	if !w.flushing {
 		w.flushing = true
 		w.flusher.Go(w.flush)
 	}

@@ -276,7 +276,8 @@ func (s *Store) pruneMessageData(ctx context.Context) (total int, err error) {
 	}
 	for {
 		n, err := callODB(s, "remove expired message data", func(d odb.Durable) (int, error) { return d.PruneDurable(ctx) })
-		if total += n; err != nil || n < fewLeft {
+		total += n
+		if err != nil || n < fewLeft {
 			return total, err
 		}
 	}

@@ -137,7 +137,8 @@ func (s *Store) pruneWorkflows(ctx context.Context) (total int, err error) {
 	}
 	for {
 		n, err := s.PruneWorkflowRuns(ctx, age+time.Since(started))
-		if total += n; err != nil || n == 0 {
+		total += n
+		if err != nil || n == 0 {
 			return total, err
 		}
 	}

@@ -30,7 +30,8 @@ func TestNodeOnTrialHasThePreviousFeatures(t *testing.T) {
 	if err := gate.Admit(ctx, newFeature); odb.KindOf(err) != odb.Invalid {
 		t.Errorf("on trial: got %v, want a rejection", err)
 	}
-	if gate.OnTrial = false; gate.Admit(ctx, newFeature) != nil {
+	gate.OnTrial = false
+	if gate.Admit(ctx, newFeature) != nil {
 		t.Error("the feature is still rejected after the trial")
 	}
 }

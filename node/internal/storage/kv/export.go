@@ -52,7 +52,8 @@ func exportFrom(ctx context.Context, from backend, now func() time.Time, w io.Wr
 		if page, err = pages.read(ctx, after); err != nil {
 			break
 		}
-		if err = page.write(out); page.next == "" {
+		err = page.write(out)
+		if page.next == "" {
 			break
 		}
 		after = page.next

@@ -103,7 +103,8 @@ func list(t *testing.T, s *kv.Store, prefix, after string) []string {
 			keys, next, err = s.Keys(t.Context(), prefix, after, 100)
 			return err
 		})
-		if all, after = append(all, keys...), next; next == "" {
+		all, after = append(all, keys...), next
+		if next == "" {
 			slices.Sort(all)
 			return slices.Compact(all)
 		}
@@ -149,7 +150,8 @@ func (tr *traffic) note(replies []any, err error) {
 		tr.confirmed.Add(1)
 		return
 	}
-	if tr.errs = append(tr.errs, err); errors.Is(err, kv.ErrUnknown) {
+	tr.errs = append(tr.errs, err)
+	if errors.Is(err, kv.ErrUnknown) {
 		tr.unknown++
 	}
 }

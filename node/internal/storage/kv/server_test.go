@@ -227,7 +227,8 @@ func TestRedisCluster(t *testing.T) {
 		for _, k := range keys {
 			found[k] = true
 		}
-		if after = next; next == "" {
+		after = next
+		if next == "" {
 			break
 		}
 	}

@@ -130,7 +130,8 @@ func (g *Group) Open(ctx context.Context, name string) (odb.Store, error) {
 	})
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.openErr = err; err != nil {
+	g.openErr = err
+	if err != nil {
 		return nil, errors.Join(err, q.Close())
 	}
 	o := &openReplica{Store: s, comparer: comparer, group: g, name: name, queue: q}

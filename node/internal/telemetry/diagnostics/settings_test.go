@@ -54,7 +54,8 @@ func TestSettings(t *testing.T) {
 			{Key: "log_format", Value: "text", Source: "default"},
 		} {
 			got := byKey[want.Key]
-			if got.Help = ""; got != want {
+			got.Help = ""
+			if got != want {
 				t.Errorf("%s: got %+v, want %+v", node, got, want)
 			}
 		}

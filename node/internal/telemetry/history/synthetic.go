@@ -42,7 +42,8 @@ func WriteSynthetic(ctx context.Context, redis Redis, now time.Time, serviceCoun
 		}
 		for at := max(start, r.now-maxAgeByLevel[l]); ; {
 			s := spanAt(l, at, time.UTC)
-			if at = s.to; s.to > r.now {
+			at = s.to
+			if s.to > r.now {
 				break
 			}
 			i := rng.IntN(len(rollups))

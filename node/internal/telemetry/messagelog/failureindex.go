@@ -219,7 +219,8 @@ func (l *Log) loadFailures(ctx context.Context, deadline time.Time) error {
 		if err != nil {
 			return err
 		}
-		if l.failures.loadedTo = at; !more {
+		l.failures.loadedTo = at
+		if !more {
 			l.failures.loadedTo = math.MaxInt64
 		}
 	}

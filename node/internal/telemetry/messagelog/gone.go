@@ -40,7 +40,8 @@ func (l *Log) addGone(ctx context.Context, q api.MessageQuery, c *api.Coverage) 
 		return gone, err
 	}
 	for _, r := range peer.Each(ctx, l.cfg.Nodes, own, ask) {
-		if c.Gone = append(c.Gone, r.Answer...); r.Err != nil && !isUnsupportedRoute(r.Err) {
+		c.Gone = append(c.Gone, r.Answer...)
+		if r.Err != nil && !isUnsupportedRoute(r.Err) {
 			addMissing(c, r.Node.Name)
 		}
 	}
@@ -52,7 +53,8 @@ func (l *Log) localGone(_ context.Context, q api.MessageQuery) ([]api.GoneLog, e
 	byReason := map[string]api.GoneLog{}
 	for _, e := range l.store.goneSegments() {
 		g := api.GoneLog{Node: l.cfg.Node, From: timeOfID(e.First), Until: timeOfID(e.Last), Reason: e.Gone}
-		if other := byReason[g.Reason]; affects(g, l.cfg.ID, q) {
+		other := byReason[g.Reason]
+		if affects(g, l.cfg.ID, q) {
 			g.From, g.Until = instant.Earliest(g.From, other.From), instant.Latest(g.Until, other.Until)
 			byReason[g.Reason] = g
 		}

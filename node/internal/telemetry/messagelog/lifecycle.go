@@ -89,7 +89,8 @@ func isUnsupportedRoute(err error) bool {
 func addMissing(c *api.Coverage, nodes ...string) {
 	for _, name := range nodes {
 		if !slices.Contains(c.Missing, name) {
-			if c.Missing = append(c.Missing, name); name != odbDisplayName {
+			c.Missing = append(c.Missing, name)
+			if name != odbDisplayName {
 				c.Nodes--
 			}
 		}
@@ -269,7 +270,8 @@ func (l *Log) messages(ctx context.Context, q listQuery) (api.Messages, error) {
 			}
 			out.Items = append(out.Items, m)
 		}
-		if q.After = out.Next; out.Next == "" || len(out.Items) == want || time.Since(start) > maxScanTime {
+		q.After = out.Next
+		if out.Next == "" || len(out.Items) == want || time.Since(start) > maxScanTime {
 			return out, nil
 		}
 	}

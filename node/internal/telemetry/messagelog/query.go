@@ -103,7 +103,8 @@ func (l *Log) mergePages(ctx context.Context, q listQuery) (api.Messages, error)
 			l.cfg.Log.DebugContext(ctx, "cannot list dead letters", "error", err)
 			addMissing(&out.Coverage, odbDisplayName)
 		}
-		if out.Items = append(out.Items, rows...); last != nil && (end == nil || order(*last, *end) < 0) {
+		out.Items = append(out.Items, rows...)
+		if last != nil && (end == nil || order(*last, *end) < 0) {
 			end = last
 		}
 	}

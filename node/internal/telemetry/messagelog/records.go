@@ -120,7 +120,8 @@ func (l *Log) addUnsearchedFiles(ctx context.Context, q listQuery, scope *api.Se
 		if q.Channel != "" && !slices.Contains(strings.Split(q.Channel, ","), c.Name) {
 			continue
 		}
-		if channels = append(channels, c.Name); reportsRejects(c.S) {
+		channels = append(channels, c.Name)
+		if reportsRejects(c.S) {
 			scope.Rejecting = append(scope.Rejecting, c.Name)
 		}
 	}

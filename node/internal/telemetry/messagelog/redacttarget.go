@@ -31,7 +31,8 @@ func (r *record) redactTargets(input []byte) {
 	}
 	replacer := strings.NewReplacer(pairs...)
 	for i, s := range r.summary.Spans {
-		if r.summary.Spans[i].Target = replacer.Replace(s.Target); !complete && s.Target != "" {
+		r.summary.Spans[i].Target = replacer.Replace(s.Target)
+		if !complete && s.Target != "" {
 			r.summary.Spans[i].Target = redactedText
 		}
 	}

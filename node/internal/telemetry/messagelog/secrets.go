@@ -18,7 +18,8 @@ func (l *Log) masked(channel string, m api.MessageContent) api.MessageContent {
 		if c == nil {
 			continue
 		}
-		if c.Text = l.cfg.Secrets.Mask(c.Text); c.Base64 != nil {
+		c.Text = l.cfg.Secrets.Mask(c.Text)
+		if c.Base64 != nil {
 			c.Base64 = []byte(l.cfg.Secrets.Mask(string(c.Base64)))
 		}
 		c.HL7 = hl7ViewOf(c, l.rules.Load().forChannel(channel).charset, l.cfg.Secrets.Mask)

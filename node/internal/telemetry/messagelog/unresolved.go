@@ -36,7 +36,8 @@ func (counts countsByService) add(c Count) {
 	}
 	key := [2]string{c.Service, c.Channel}
 	if before, ok := counts[key]; ok {
-		if c.Messages += before.Messages; before.Oldest.Before(c.Oldest) {
+		c.Messages += before.Messages
+		if before.Oldest.Before(c.Oldest) {
 			c.Oldest = before.Oldest
 		}
 		if before.ErrorID > c.ErrorID {

@@ -145,7 +145,8 @@ const refillBits = 32
 func (p *predictor) update(n, code uint64) {
 	p.prev, p.last = p.last, n
 	p.deviation += code - p.deviation/4
-	if p.zeroes++; n > 0 {
+	p.zeroes++
+	if n > 0 {
 		p.zeroes = 0
 	}
 }

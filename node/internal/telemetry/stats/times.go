@@ -169,8 +169,11 @@ func (r *reader) addTimes(t *Times) {
 			code = uint64(quotient)<<k | r.bitBuf>>(quotient+1)&(1<<k-1)
 			r.bitBuf >>= quotient + 1 + k
 			r.bitCount -= quotient + 1 + k
-		} else if code = r.readRice(k); r.err != nil {
-			return
+		} else {
+			code = r.readRice(k)
+			if r.err != nil {
+				return
+			}
 		}
 		if zeroes >= zeroRunThreshold {
 			i += int(min(code, bucketCount))
@@ -187,7 +190,8 @@ func (r *reader) addTimes(t *Times) {
 		into[i] += int64(n)
 		prev, last = last, n
 		deviation += code - deviation/4
-		if zeroes++; n > 0 {
+		zeroes++
+		if n > 0 {
 			zeroes = 0
 		}
 	}

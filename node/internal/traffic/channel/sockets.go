@@ -110,7 +110,8 @@ func (m *Manager) Run(ctx context.Context) error {
 		case <-m.sockets.opened:
 		case <-again:
 		}
-		if again = nil; m.closeStaleSockets() {
+		again = nil
+		if m.closeStaleSockets() {
 			again = time.After(staleCheckEvery)
 		}
 	}

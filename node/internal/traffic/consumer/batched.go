@@ -117,7 +117,8 @@ func (b *batchCalls) open(ctx context.Context, serviceName string, schema []byte
 	}
 	if saved.Records > 0 {
 		b.progress.start(b.delivery, saved, b.m.cfg.Now())
-		if b.unsaved, err = false, errFileChanged; saved.Settings == b.settingsChecksum() {
+		b.unsaved, err = false, errFileChanged
+		if saved.Settings == b.settingsChecksum() {
 			b.reader, err = b.startPrefetcher(ctx, serviceName, schema, saved.Position)
 		}
 		if !errors.Is(err, errFileChanged) {

@@ -137,7 +137,8 @@ func (l *onDemandLease) release(ctx context.Context) {
 	defer cancel()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.released = true; time.Until(l.expiresAt) > 0 && l.lease.Term != 0 {
+	l.released = true
+	if time.Until(l.expiresAt) > 0 && l.lease.Term != 0 {
 		_ = l.m.cfg.Leases.ReleaseLease(ctx, l.lease) // otherwise it expires
 	}
 }

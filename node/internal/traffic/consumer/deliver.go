@@ -298,7 +298,8 @@ func (p *processor) attempt(ctx context.Context, ticket *throttle.Ticket) {
 	c := &service.Call{CID: p.cid, Service: spec.Service, Channel: spec.Transport, Message: new(p.message), Exchange: exchange}
 	defer closeBlobs(c)
 	ctx = ticket.Bind(resumable.With(ctx, c, p.resumable), c)
-	if p.lastTrace = exchange; exchange != nil {
+	p.lastTrace = exchange
+	if exchange != nil {
 		exchange.Transport, exchange.Channel, exchange.Source, exchange.Attempt, exchange.In = c.Channel, p.channel.Name, d.ID, c.Message.Attempt, sizeOf(d)
 		exchange.Call = c
 	}
@@ -329,7 +330,8 @@ func (p *processor) attempt(ctx context.Context, ticket *throttle.Ticket) {
 	if exchange != nil && (c.Message.Batch != nil || located != explained) {
 		exchange.Fault.Message = located.Fault().Message
 	}
-	if p.callErr = located; located.Unconfirmed() {
+	p.callErr = located
+	if located.Unconfirmed() {
 		p.delivery.unconfirmed.CompareAndSwap(nil, located)
 	}
 }

@@ -213,7 +213,8 @@ func TestAttempts(t *testing.T) {
 		dir := t.TempDir()
 		var times []time.Time // of one call after the other
 		i := &importer{do: func(c *service.Call) error {
-			if times = append(times, time.Now()); c.Message.Attempt < 3 {
+			times = append(times, time.Now())
+			if c.Message.Attempt < 3 {
 				return errors.New("the database is away")
 			}
 			return nil

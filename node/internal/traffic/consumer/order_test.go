@@ -197,7 +197,8 @@ func (h *history) handle(_ context.Context, c *service.Call) error {
 	if outcome < 2 {
 		return errors.New("broken")
 	}
-	if h.finished[c.Message.ID] = true; outcome == 2 {
+	h.finished[c.Message.ID] = true
+	if outcome == 2 {
 		return service.Errorf(422, "bad", "rejected")
 	}
 	return nil

@@ -165,11 +165,13 @@ func TestParallelBatchesMatchSequential(t *testing.T) {
 				fails := roll(4) == 0
 				mu.Lock()
 				defer mu.Unlock()
-				if running--; fails && faults > 0 {
+				running--
+				if fails && faults > 0 {
 					faults--
 					return errors.New("the database is unavailable")
 				}
-				if batches[b.Index] = fmt.Sprint(string(c.Input), b.Last, b.Rejected); b.Rejects != "" {
+				batches[b.Index] = fmt.Sprint(string(c.Input), b.Last, b.Rejected)
+				if b.Rejects != "" {
 					text, _ := os.ReadFile(filepath.Join(dir, b.Rejects)) // compared below
 					report = string(text)
 				}

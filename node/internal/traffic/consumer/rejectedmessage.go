@@ -63,7 +63,8 @@ func (p *processor) skipRejected(ctx context.Context) bool {
 	if !skipRejected(ctx, p.sequence, p.callErr) {
 		return false
 	}
-	if p.callErr = nil; p.lastTrace != nil {
+	p.callErr = nil
+	if p.lastTrace != nil {
 		p.lastTrace.Fault, p.lastTrace.Status = trace.Fault{}, http.StatusOK
 	}
 	return true

@@ -39,7 +39,8 @@ func (q *quota) receive() (retryAfter time.Duration, ok bool) {
 		q.accepted++
 		return 0, true
 	}
-	if q.rejected++; q.retryAfter != nil {
+	q.rejected++
+	if q.retryAfter != nil {
 		return *q.retryAfter, false
 	}
 	return time.Until(q.resets), false

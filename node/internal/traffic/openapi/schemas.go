@@ -221,7 +221,8 @@ func requiredOf(schema object) []any {
 // removeFromRequired removes the property name from the schema's required list.
 func removeFromRequired(schema object, name string) {
 	rest := slices.DeleteFunc(slices.Clone(requiredOf(schema)), func(other any) bool { return other == name })
-	if schema["required"] = rest; len(rest) == 0 {
+	schema["required"] = rest
+	if len(rest) == 0 {
 		delete(schema, "required")
 	}
 }

@@ -80,7 +80,8 @@ func (h *hold) exchange(ctx context.Context) {
 	if !ok || changes != h.changes {
 		return
 	}
-	if h.published = changes; left > 0 || h.until.After(h.syncedAt) {
+	h.published = changes
+	if left > 0 || h.until.After(h.syncedAt) {
 		h.until = h.syncedAt.Add(time.Duration(left) * time.Millisecond)
 	}
 }
@@ -124,7 +125,8 @@ func (h *hold) accept(sentAt time.Time, duringHold bool) {
 	if !sentAt.After(h.rejectedAt) {
 		return
 	}
-	if h.strikes = 0; duringHold {
+	h.strikes = 0
+	if duringHold {
 		h.until, h.ended = time.Now(), true
 		h.changes++
 	}

@@ -86,7 +86,8 @@ func (m *Manager) Purge(ctx context.Context, subscriptionID string) (purged int6
 	defer m.discardReadAhead(context.WithoutCancel(ctx), subscriptionID)
 	for total := state.Messages + state.Delayed; purged < total; {
 		n, err := m.cfg.Store.PurgeQueue(ctx, subscriptionID, int(min(purgeBatchSize, total-purged)))
-		if purged += int64(n); err != nil || n == 0 {
+		purged += int64(n)
+		if err != nil || n == 0 {
 			return purged, err
 		}
 	}

@@ -135,7 +135,8 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 		if c.S.Queued() {
 			next.queueCount++
 		}
-		if name := c.S.Topic.Name; c.S.Transport == odb.TransportTopic {
+		name := c.S.Topic.Name
+		if c.S.Transport == odb.TransportTopic {
 			next.topics[name] = cmp.Or(next.topics[name], &publishTarget{name: name}).add(c)
 			lower := strings.ToLower(name)
 			next.folded[lower] = cmp.Or(next.folded[lower], &publishTarget{name: lower}).add(c)

@@ -30,7 +30,8 @@ func (m *Manager) Move(ctx context.Context, subscriptionID, channel string) (mov
 			return moved, err
 		}
 		n, err := m.cfg.Store.MoveQueue(ctx, subscriptionID, to, moveBatchSize)
-		if moved += int64(n); err != nil || n == 0 {
+		moved += int64(n)
+		if err != nil || n == 0 {
 			return moved, err
 		}
 	}

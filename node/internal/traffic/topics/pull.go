@@ -124,7 +124,8 @@ func (m *Manager) pullWindow(ctx context.Context, c *Client, queues []string, p 
 			}
 			break
 		}
-		if out.Messages = append(out.Messages, next.Message); p.Remove {
+		out.Messages = append(out.Messages, next.Message)
+		if p.Remove {
 			remove = append(remove, odb.Settlement{Queue: next.queue, Seq: next.Seq})
 		}
 	}
@@ -172,7 +173,8 @@ func (m *Manager) readWindow(ctx context.Context, queues []string, wanted int) (
 			if err != nil {
 				return nil, nil, err
 			}
-			if bytes += len(s.Body); s.At.After(at) {
+			bytes += len(s.Body)
+			if s.At.After(at) {
 				at = s.At
 			}
 			if message := messageOf(h, s.Seq, body); message.expired(now) {

@@ -47,7 +47,8 @@ func NewReader(ctx context.Context, c Content) *Reader {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	return &Reader{content: c, cancel: cancel, release: sync.OnceFunc(c.Release), last: -2, start: func(b *block) {
 		defer close(b.done)
-		if b.err = fs.ErrClosed; ctx.Err() == nil {
+		b.err = fs.ErrClosed
+		if ctx.Err() == nil {
 			b.err = c.fill(ctx, b)
 		}
 	}}

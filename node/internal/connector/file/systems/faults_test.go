@@ -48,7 +48,8 @@ func testOutage(t *testing.T, s *site) {
 	var f io.ReaderAt
 	testkit.Succeeds(t, func() error {
 		opened, err := s.system.Open(t.Context(), "a")
-		if f = opened; err == nil {
+		f = opened
+		if err == nil {
 			t.Cleanup(func() { _ = opened.Close() })
 		}
 		return err

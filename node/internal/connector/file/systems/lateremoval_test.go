@@ -42,7 +42,8 @@ func TestLateRemovalOfClaims(t *testing.T) {
 					c.settle(d, connector.Dead)
 					s.wantFiles("failed/a", "failed/a.error.json")
 				}
-				if c = s.channel(deleting, node); event == "failure" {
+				c = s.channel(deleting, node)
+				if event == "failure" {
 					var err error
 					d, err = c.source.(connector.Reclaimer).Reclaim(t.Context(), d.ID)
 					s.check(err)

@@ -66,7 +66,8 @@ func (p *partner) disconnects(kind string) bool {
 		return false
 	}
 	if p.skip--; p.skip < 0 {
-		if p.fail = ""; p.collects != "" {
+		p.fail = ""
+		if p.collects != "" {
 			_ = p.remove(p.collects)
 		}
 	}

@@ -214,7 +214,8 @@ func (a *admission) dequeue(l *lane, i int) {
 		return
 	}
 	l.queue[0], l.queue = nil, l.queue[1:]
-	if a.waiting = slices.DeleteFunc(a.waiting, func(other *lane) bool { return other == l }); len(l.queue) > 0 {
+	a.waiting = slices.DeleteFunc(a.waiting, func(other *lane) bool { return other == l })
+	if len(l.queue) > 0 {
 		a.waiting = append(a.waiting, l)
 	}
 }

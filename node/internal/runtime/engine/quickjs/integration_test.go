@@ -167,7 +167,8 @@ func (w *world) deliver(name string, input any) (string, error) {
 func (w *world) deliverDespiteCrashes(random *rand.Rand, forms ...any) (string, error) {
 	for limit := 8; ; limit += 2 {
 		w.crashIn = 1 + random.IntN(limit)
-		if out, err := w.deliver([]string{"load", "swapped"}[random.IntN(2)], forms[random.IntN(len(forms))]); !w.crashed {
+		out, err := w.deliver([]string{"load", "swapped"}[random.IntN(2)], forms[random.IntN(len(forms))])
+		if !w.crashed {
 			return out, err
 		}
 	}
@@ -195,7 +196,8 @@ func TestIntegrationDeliversEachRecordOnce(t *testing.T) {
 			k, v := fmt.Sprint(random.IntN(3)), []string{"ok", "ok", "skip", "map", "table", "api", "too,long"}[random.IntN(6+int(seed%2))]
 			lines = append(lines, k+","+v)
 			reordered += "\n" + v + "," + k
-			if kinds[v]++; v != "skip" {
+			kinds[v]++
+			if v != "skip" {
 				rows, requests = append(rows, k), append(requests, `{"k":"`+k+`","part":1}`, `{"k":"`+k+`","v":"ok","part":2}`)
 			}
 		}

@@ -144,7 +144,8 @@ func TestMemoryIsBounded(t *testing.T) {
 	value, refused := strings.Repeat("x", 1000), 0
 	for i := range 2000 {
 		if got := d.Do("SET", fmt.Sprint("k", i), value, "EX", "10"); got != "OK" {
-			if refused++; !strings.HasPrefix(fmt.Sprint(got), "OOM ") {
+			refused++
+			if !strings.HasPrefix(fmt.Sprint(got), "OOM ") {
 				t.Fatalf("refused by %v", got)
 			}
 		}

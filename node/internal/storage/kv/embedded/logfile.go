@@ -225,7 +225,8 @@ func (l *logFile) recordResult(err error, lastDelay time.Duration) time.Duration
 	if (l.writeErr == nil) != (err == nil) {
 		l.log.Warn("embedded Redis disk write status changed", "file", l.path, "error", err)
 	}
-	if l.writeErr = err; err == nil {
+	l.writeErr = err
+	if err == nil {
 		return 0
 	}
 	delay := backoff.Policy{First: minRetryDelay, Max: maxRetryDelay}.Next(lastDelay)

@@ -110,7 +110,8 @@ func (d *Data) readAcks(conn net.Conn, f *follower) error {
 		}
 		acked := int64(binary.LittleEndian.Uint64(b[8:]))
 		d.updateFollowers(func(all []*follower) []*follower {
-			if f.acked = acked; acked != seqNotPersisted && slices.Contains(all, f) {
+			f.acked = acked
+			if acked != seqNotPersisted && slices.Contains(all, f) {
 				d.acknowledged[f.node] = max(acked, d.acknowledged[f.node])
 			}
 			if b[16] == 1 {

@@ -106,7 +106,8 @@ func stoppedNodes(t testing.TB, maxLag time.Duration, names ...string) (all []*n
 		}
 		n.peers = peer.NewNodes(n.Nodes.Client, func() (views []member.View) {
 			for i, v := range n.Nodes.Views() {
-				if v.Control = links[v.ID]; !all[i].removed.Load() {
+				v.Control = links[v.ID]
+				if !all[i].removed.Load() {
 					views = append(views, v)
 				}
 			}

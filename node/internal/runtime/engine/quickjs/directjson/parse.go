@@ -85,7 +85,8 @@ func (p *parser) value(depth int) (value, bool) {
 		if depth == maxDepth {
 			return value{}, false
 		}
-		if p.at++; b == '{' {
+		p.at++
+		if b == '{' {
 			return p.object(depth + 1)
 		}
 		return p.array(depth + 1)

@@ -58,7 +58,8 @@ func (p *parser) decodedString(start int) (value, bool) {
 		if size == 0 {
 			return value{}, false
 		}
-		if p.at, all = p.at+size, all|r; r > math.MaxUint16 {
+		p.at, all = p.at+size, all|r
+		if r > math.MaxUint16 {
 			units = utf16.AppendRune(units, r)
 		} else {
 			units = append(units, uint16(r))

@@ -36,7 +36,8 @@ func (c *Codec) Stringify(v quickjs.Value) (text []byte, ok bool) {
 	if cap(w.out) > maxScratch {
 		return w.out, ok
 	}
-	if c.text = w.out; !ok {
+	c.text = w.out
+	if !ok {
 		return nil, false
 	}
 	return bytes.Clone(w.out), true
@@ -104,7 +105,8 @@ func (w *writer) characters(s uintptr) (ok bool) {
 		return ok
 	}
 	n := plainEnd(narrow, 0)
-	if w.out = append(w.out, narrow[:n]...); n == len(narrow) {
+	w.out = append(w.out, narrow[:n]...)
+	if n == len(narrow) {
 		return true
 	}
 	w.out, ok = appendCharacters(w.out, narrow[n:], w.limit)
