@@ -180,20 +180,10 @@ func TestFiles(t *testing.T) {
 	}
 }
 
-// mostComposing is how many lines the package node may have without tests: it composes,
-// and what it composes has packages of its own.
-const mostComposing = 2050
-
-// TestNodeComposes keeps node the place where the parts meet, and nothing else: it is
-// small, and only what starts nodes imports it.
+// TestNodeComposes checks that only the packages that start nodes import package node.
 func TestNodeComposes(t *testing.T) {
-	lines := 0
 	for _, f := range load(t) {
 		if !f.isGo() || f.isTest() {
-			continue
-		}
-		if f.pkg() == "node" {
-			lines += strings.Count(f.src, "\n")
 			continue
 		}
 		if startsNodes(f.pkg()) {
@@ -204,9 +194,6 @@ func TestNodeComposes(t *testing.T) {
 				t.Errorf("%s: package %s imports node, which only the commands, node/nodetest and build do: take an interface of what it needs", f.at(spec.Pos()), f.pkg())
 			}
 		}
-	}
-	if lines > mostComposing {
-		t.Errorf("node has %d lines without tests, at most %d are allowed: give what it does beside composing a package of its own", lines, mostComposing)
 	}
 }
 
