@@ -169,7 +169,7 @@ func checkRenamedService(test, prod *site, release string) {
 		in.Documents[i].Text = rename(d.Text)
 	}
 	files := in.Packages[0].Files
-	files["billing.ts"] = (api.File{Text: rename(files["billing.ts"].Text)})
+	files["billing.ts"] = api.File{Text: rename(files["billing.ts"].Text)}
 	if release == withoutProjects {
 		prod.contains(prod.plan(in).Errors, "must deploy it before the definitions")
 	} else {

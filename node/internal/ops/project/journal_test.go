@@ -24,7 +24,7 @@ func TestJournalSplitsAndCompacts(t *testing.T) {
 	for revision := range int64(revisions) {
 		next, key := maps.Clone(history[revision]), merge.Key{Source: "s", ID: fmt.Sprint(revision)}
 		delete(next, merge.Key{Source: "s", ID: fmt.Sprint(revision / 2)})
-		next[key] = (merge.Origin{Key: key})
+		next[key] = merge.Origin{Key: key}
 		if revision == revisions-2 {
 			next[key] = merge.Origin{Key: key, Name: noise.String()}
 		}

@@ -216,7 +216,7 @@ func (m *simMember) fetch(_ context.Context, hash string, receive func(io.Reader
 
 func (c *simCluster) topology(context.Context) (t api.Topology) {
 	for _, m := range c.members {
-		n := (api.Node{Name: m.name, Started: time.Now()})
+		n := api.Node{Name: m.name, Started: time.Now()}
 		if !m.isWitness() {
 			if locked(c, func() bool { return m.dead }) {
 				n.Started = time.Time{}
