@@ -3,12 +3,14 @@ package node
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"signalbox.internal/frontend"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/console"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/ops/resume"
@@ -19,8 +21,18 @@ import (
 
 // openAdmin builds the admin API over the parts.
 func (n *Node) openAdmin(context.Context) error {
+	env := endpoint.NewEnv(endpoint.EnvConfig{
+		Node:    n.cfg.Name,
+		Store:   n.store,
+		Running: n.rec.Snapshot,
+		Masker:  n.book.Secrets(),
+		Log:     n.log,
+		Now:     n.clock.Now,
+	})
 	api, err := admin.New(admin.Config{ //nolint:contextcheck // a call carries its request's context
-		Node: n.cfg.Name, Store: n.store, Admit: n.store.Admit, Snapshot: n.rec.Snapshot, Changed: n.changed, Problems: n.rec.Problems, Health: n.health, Alerts: n.alerts,
+		Env:    env,
+		Routes: slices.Concat(n.changesRoutes(env), n.accessRoutes(env), n.clusterRoutes(env), n.workRoutes(env)),
+		Node:   n.cfg.Name, Store: n.store, Admit: n.store.Admit, Snapshot: n.rec.Snapshot, Changed: n.changed, Problems: n.rec.Problems, Health: n.health, Alerts: n.alerts,
 		Sealer: n.sealer, Keys: n.secretSync, Encrypted: n.durable, Origins: n.durable, Workflows: n.workflows, RedactRun: n.messages.RedactRun, Cluster: n.cluster, Consumers: n.cluster.Consumers, RotateGossipKeys: n.gossipSync.Rotate, Joins: n.admission, Restarts: n.rolling, Replacement: n.replacement, Authorities: n.authority.Trusted, Scheduler: n.schedule, Messages: n.messages, Outcomes: n.outcomes, Ledger: n.ledger, Invoker: n.invoker, Services: n.registry,
 		Deployer: n.deployer, Outgoings: n.cluster, Audit: n.audit, ODB: n.place, Replicas: n.group, Stats: n.cluster.Stats, Figures: n.cluster.Figures,
 		Trials: n.trials(), Masker: n.book.Secrets(), CheckUse: n.outgoing.CheckUse, Logs: n.logs, Flow: n.flow.Flow, Diagnosis: n.diagnosis, NodeSettings: n.diagnosis.Settings, AdmitIntegrations: func(ctx context.Context, listed bool) error { return n.features().AdmitIntegrations(ctx, listed) },

@@ -5,11 +5,11 @@ import (
 	"context"
 	"path/filepath"
 
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/audit"
+	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/odb"
 )
 
@@ -39,7 +39,7 @@ func (n *Node) restartEnded(r api.RollingRestart) {
 		outcome = odb.AuditFailed
 	}
 	n.acted("rollingRestart", outcome, "restart/"+r.ID, cmp.Or(r.Error, r.State))
-	n.events.Publish(api.Event{Type: admin.EventNode, Text: "rolling restart is " + r.State})
+	n.events.Publish(api.Event{Type: events.Node, Text: "rolling restart is " + r.State})
 }
 
 // keysReplaced tells the audit log, and who watches the node, that the keys of the cluster
@@ -54,7 +54,7 @@ func (n *Node) authorityChanged() {
 	if err := n.writeRunFile(); err != nil { // it has a link with the authority
 		n.log.Warn("cannot write node description", "error", err)
 	}
-	n.events.Publish(api.Event{Type: admin.EventNode, Node: n.cfg.Name, Text: "the cluster's certificate authority was replaced"})
+	n.events.Publish(api.Event{Type: events.Node, Node: n.cfg.Name, Text: "the cluster's certificate authority was replaced"})
 }
 
 // deployedFromFolder tells the audit log what the deploy folder has led to.

@@ -65,6 +65,7 @@ import (
 	"signalbox.internal/node/internal/telemetry/accesslog"
 	"signalbox.internal/node/internal/telemetry/audit"
 	"signalbox.internal/node/internal/telemetry/diagnostics"
+	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/internal/telemetry/history"
 	"signalbox.internal/node/internal/telemetry/logstore"
 	"signalbox.internal/node/internal/telemetry/messagelog"
@@ -210,7 +211,7 @@ type Node struct {
 	rejoin                     *rejoin.Manager
 	accessSync                 *accesssync.Sync
 	console                    *console.Console
-	events                     *admin.Events
+	events                     *events.Feed
 	localHash                  string // of the token that lets this box in
 	claim                      string // one-time code for the first administrator, made before anything is served
 	traffic                    net.Listener

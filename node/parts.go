@@ -11,7 +11,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/lb"
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/integration/inventory"
@@ -39,6 +38,7 @@ import (
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/storage/reconcile"
 	"signalbox.internal/node/internal/telemetry/accesslog"
+	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/internal/telemetry/otlp"
 	"signalbox.internal/node/internal/telemetry/stats"
@@ -256,7 +256,7 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	n.events, n.health = admin.NewEvents(n.clock.Now), n.newMonitor()
+	n.events, n.health = events.New(n.clock.Now), n.newMonitor()
 	n.alerts, n.backups = n.newAlerts(), n.newBackups()
 	n.tunnels = tunnel.New(tunnel.Config{Secrets: n.sealer, Nodes: n.peers, Log: n.log})
 	n.rec, err = reconcile.New(reconcile.Config{
@@ -329,9 +329,9 @@ func (n *Node) changed(ctx context.Context, revision int64) error {
 
 // publish tells those who watch the node that its configuration moved on.
 func (n *Node) publish(revision int64, problems []odb.Problem, problemsChanged bool) {
-	n.events.Publish(api.Event{Type: admin.EventRevision, Revision: revision})
+	n.events.Publish(api.Event{Type: events.Revision, Revision: revision})
 	if problemsChanged {
-		n.events.Publish(api.Event{Type: admin.EventProblems, Revision: revision, Text: fmt.Sprintf("%d definitions could not be applied", len(problems))})
+		n.events.Publish(api.Event{Type: events.Problems, Revision: revision, Text: fmt.Sprintf("%d definitions could not be applied", len(problems))})
 	}
 }
 

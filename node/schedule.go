@@ -4,11 +4,11 @@ import (
 	"context"
 	"time"
 
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/runtime/jobs"
 	"signalbox.internal/node/internal/storage/retention"
+	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler"
 )
@@ -20,7 +20,7 @@ func (n *Node) openSchedule(context.Context) (err error) {
 		Stops: n.stopping.Load, Revision: func() int64 { return n.rec.Snapshot().Revision() }, Payloads: n.opts.Memory.Bodies / 2, Clock: n.clock.Now, Log: n.log,
 		Own: []scheduler.Own{retention.Job(retention.Config{Store: n.store, OldestRevision: n.lowestRunning, Prune: n.durable.Prune, PruneOutcomes: func(ctx context.Context) error { return n.outcomes.Prune(ctx, n.messages, n.workflows) }, Log: n.log, Audit: n.acted}), n.figures.Job()},
 		OnNews: func(node, what string) {
-			n.events.Publish(api.Event{Type: admin.EventNode, Node: node, Text: what})
+			n.events.Publish(api.Event{Type: events.Node, Node: node, Text: what})
 		},
 	})
 	if err == nil {

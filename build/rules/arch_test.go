@@ -519,6 +519,8 @@ func TestRulesCatch(t *testing.T) {
 			"same layer":            {"node/internal/traffic/a/a.go", `package a; import "signalbox.internal/node/internal/traffic/b"`, ok},
 			"higher layer":          {"node/internal/storage/a/a.go", `package a; import "signalbox.internal/node/internal/traffic/b"`, bad},
 			"admin API":             {"node/internal/ops/a/a.go", `package a; import "signalbox.internal/node/admin"`, bad},
+			"handlers":              {"node/internal/storage/a/aadmin/a.go", `package aadmin; import "signalbox.internal/node/internal/ops/b"`, ok},
+			"uses handlers":         {"node/internal/ops/a/a.go", `package a; import "signalbox.internal/node/internal/storage/a/aadmin"`, bad},
 			"admin client":          {"node/internal/ops/a/a.go", `package a; import "signalbox.internal/node/admin/client"`, ok},
 			"public uses internal":  {"node/service/a.go", `package service; import "signalbox.internal/node/internal/payload"`, bad},
 			"desktop uses the node": {"app/a.go", `package app; import "signalbox.internal/node"`, bad},

@@ -15,11 +15,14 @@ type layer struct {
 	patterns []string
 }
 
+// handlerLayer has the packages under node/internal whose name ends in admin, wherever their feature is.
+const handlerLayer = "admin handlers"
+
 // layers lists the layers from lowest to highest. A package belongs to the first one that matches.
 var layers = []layer{
 	{"libraries", []string{"cluster/...", "lb/...", "odb/...", "scheduler/..."}},
 	{"contracts", []string{
-		"node/admin/client", "node/api/...", "node/config", "node/internal/integration/model", "node/internal/mediatype",
+		"node/admin/client", "node/api/...", "node/config", "node/internal/endpoint", "node/internal/integration/model", "node/internal/mediatype",
 		"node/library/...", "node/ports", "node/resources", "node/sdk/...", "node/service", "node/systemd", "node/trace",
 		"node/wire/...",
 	}},
@@ -33,6 +36,7 @@ var layers = []layer{
 	{"traffic", []string{"node/internal/traffic/..."}},
 	{"builder", []string{"node/internal/importer/...", "node/internal/integration/..."}},
 	{"operations", []string{"node/internal/ops/..."}},
+	{handlerLayer, nil},
 	{"entry points", []string{"node", "node/admin/...", "node/cli/...", "node/cmd/...", "node/upgrade"}},
 }
 
@@ -81,6 +85,9 @@ func noAPIImport(f file) []string {
 func layerOf(dir string) int {
 	if isTestSupport(dir) {
 		return -1
+	}
+	if covers("node/internal/...", dir) && strings.HasSuffix(dir, "admin") {
+		return slices.IndexFunc(layers, func(l layer) bool { return l.name == handlerLayer })
 	}
 	return slices.IndexFunc(layers, func(l layer) bool {
 		return slices.ContainsFunc(l.patterns, func(pattern string) bool { return covers(pattern, dir) })

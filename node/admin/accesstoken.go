@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/credential"
 	"signalbox.internal/odb"
@@ -44,7 +45,7 @@ func tokenKind(note string) string {
 	return api.TokenAccess
 }
 
-func (a *API) listTokens(c *call) (any, error) {
+func (a *API) listTokens(c *endpoint.Call) (any, error) {
 	all, err := a.cfg.Store.ListTokens(c.Context())
 	if last := a.lastAccess(c, err); last != nil {
 		all, err = last.ListTokens(), nil
@@ -63,7 +64,7 @@ func (a *API) listTokens(c *call) (any, error) {
 }
 
 // createToken makes a token of an account and shows its secret this once.
-func (a *API) createToken(c *call) (any, error) {
+func (a *API) createToken(c *endpoint.Call) (any, error) {
 	in, err := decode[api.CreateToken](c)
 	if err != nil {
 		return nil, err
@@ -83,16 +84,16 @@ func (a *API) createToken(c *call) (any, error) {
 	}
 	secret, hash := security.NewToken()
 	now := a.cfg.Now().UTC().Truncate(time.Second)
-	t := odb.Token{ID: odb.NewID(), Account: account.Name, Role: in.Role, Note: strings.Map(printable, in.Note), Hash: hash, Created: now}
+	t := odb.Token{ID: odb.NewID(), Account: account.Name, Role: in.Role, Note: strings.Map(endpoint.Printable, in.Note), Hash: hash, Created: now}
 	if !in.NoExpiry {
 		t.Expires = now.Add(time.Duration(in.TTLSeconds) * time.Second)
 	}
 	if err := a.issue(c, t.ID, func(ctx context.Context) error { return a.cfg.Store.CreateToken(ctx, t) }); err != nil {
 		return nil, err
 	}
-	a.audit(c, "token created", "subject", t.Account, "token", t.ID, "role", string(t.Role))
+	c.Audit("token created", "subject", t.Account, "token", t.ID, "role", string(t.Role))
 	created := api.NewToken{Token: tokenOf(t), Secret: secret}
-	created.CreatedBy = c.who.account
+	created.CreatedBy = c.Caller.Account
 	return created, nil
 }
 
@@ -114,15 +115,15 @@ func checkToken(in api.CreateToken, most odb.Role) error {
 	return faults.Err("create token", "")
 }
 
-func (a *API) deleteToken(c *call) (any, error) {
-	return a.revoke(c, c.param("id"))
+func (a *API) deleteToken(c *endpoint.Call) (any, error) {
+	return a.revoke(c, c.Param("id"))
 }
 
-func (a *API) revoke(c *call, id string) (any, error) {
+func (a *API) revoke(c *endpoint.Call, id string) (any, error) {
 	err := credential.Exclusive(c.Context(), a.cfg.Store, func(ctx context.Context, _ odb.Lease) error { return a.cfg.Store.DeleteToken(ctx, id) })
 	if err != nil {
 		return nil, err
 	}
-	a.audit(c, "token revoked", "token", id)
+	c.Audit("token revoked", "token", id)
 	return nil, nil
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/odb"
 )
@@ -25,7 +26,7 @@ func accountOf(a odb.Account, l odb.Lockout) api.Account {
 	return out
 }
 
-func (a *API) listAccounts(c *call) (any, error) {
+func (a *API) listAccounts(c *endpoint.Call) (any, error) {
 	all, err := a.cfg.Store.ListAccounts(c.Context())
 	if last := a.lastAccess(c, err); last != nil {
 		all, err = last.ListAccounts(), nil
@@ -48,7 +49,7 @@ func (a *API) listAccounts(c *call) (any, error) {
 	return api.List[api.Account]{Items: items}, nil
 }
 
-func (a *API) createAccount(c *call) (any, error) {
+func (a *API) createAccount(c *endpoint.Call) (any, error) {
 	in, err := decode[api.CreateAccount](c)
 	if err != nil {
 		return nil, err
@@ -68,7 +69,7 @@ func (a *API) createAccount(c *call) (any, error) {
 	if err := a.cfg.Store.CreateAccount(c.Context(), account); err != nil {
 		return nil, err
 	}
-	a.audit(c, "account created", "subject", account.Name, "role", string(account.Role))
+	c.Audit("account created", "subject", account.Name, "role", string(account.Role))
 	made, err := a.cfg.Store.Account(c.Context(), account.Name)
 	if err != nil {
 		return nil, err
@@ -108,14 +109,14 @@ func (a *API) hash(ctx context.Context, password string) (string, error) {
 	return HashPassword(password)
 }
 
-func (a *API) updateAccount(c *call) (any, error) {
+func (a *API) updateAccount(c *endpoint.Call) (any, error) {
 	in, err := decode[api.UpdateAccount](c)
 	if err != nil {
 		return nil, err
 	}
 	var faults odb.Faults
 	checkRole(in.Role, &faults)
-	if err := faults.Err("update account", c.param("name")); err != nil {
+	if err := faults.Err("update account", c.Param("name")); err != nil {
 		return nil, err
 	}
 	var hash string
@@ -124,7 +125,7 @@ func (a *API) updateAccount(c *call) (any, error) {
 			return nil, err
 		}
 	}
-	name := odb.CleanName(c.param("name"))
+	name := odb.CleanName(c.Param("name"))
 	a.accounts.Lock()
 	defer a.accounts.Unlock()
 	if in.Disabled || in.Role != odb.Admin {
@@ -158,12 +159,12 @@ func (a *API) updateAccount(c *call) (any, error) {
 			return nil, err
 		}
 	}
-	a.audit(c, "account changed", "subject", account.Name, "role", string(account.Role), "disabled", account.Disabled, "password", in.Password != nil)
+	c.Audit("account changed", "subject", account.Name, "role", string(account.Role), "disabled", account.Disabled, "password", in.Password != nil)
 	return a.shown(c.Context(), account)
 }
 
-func (a *API) deleteAccount(c *call) (any, error) {
-	name := odb.CleanName(c.param("name"))
+func (a *API) deleteAccount(c *endpoint.Call) (any, error) {
+	name := odb.CleanName(c.Param("name"))
 	a.accounts.Lock()
 	defer a.accounts.Unlock()
 	if err := a.keepsAdmin(c.Context(), name); err != nil {
@@ -176,7 +177,7 @@ func (a *API) deleteAccount(c *call) (any, error) {
 	if err := a.revokeKinds(c.Context(), name, "", api.TokenJoin); err != nil {
 		return nil, err
 	}
-	a.audit(c, "account deleted", "subject", name)
+	c.Audit("account deleted", "subject", name)
 	return nil, nil
 }
 
@@ -190,7 +191,7 @@ func (a *API) keepsAdmin(ctx context.Context, without string) error {
 	was := slices.ContainsFunc(all, func(x odb.Account) bool { return x.Name == without && isAdmin(x) })
 	others := slices.ContainsFunc(all, func(x odb.Account) bool { return x.Name != without && isAdmin(x) })
 	if was && !others {
-		return refuse(http.StatusConflict, api.CodeConflict, "%s is the last account with the admin role; grant the role to another account first", without)
+		return endpoint.Reject(http.StatusConflict, api.CodeConflict, "%s is the last account with the admin role; grant the role to another account first", without)
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/node/internal/storage/credential"
 	"signalbox.internal/odb"
@@ -27,8 +28,8 @@ func (a *API) accountAccessRoutes() []route {
 	}
 }
 
-func (a *API) showAccountAccess(c *call) (any, error) {
-	return orError(a.describeAccess(c.Context(), odb.CleanName(c.param("name"))))
+func (a *API) showAccountAccess(c *endpoint.Call) (any, error) {
+	return orError(a.describeAccess(c.Context(), odb.CleanName(c.Param("name"))))
 }
 
 // describeAccess returns NotFound only if nothing shows that the account has ever existed. If the
@@ -70,12 +71,12 @@ func (a *API) checkEverExisted(ctx context.Context, name string) error {
 	return cmp.Or(auditErr, err)
 }
 
-func (a *API) signOutAccount(c *call) (any, error) {
+func (a *API) signOutAccount(c *endpoint.Call) (any, error) {
 	in, err := decode[api.SignOutAccount](c)
 	if err != nil {
 		return nil, err
 	}
-	name := odb.CleanName(c.param("name"))
+	name := odb.CleanName(c.Param("name"))
 	if in.Disable {
 		if err := a.disableAccount(c.Context(), name); err != nil && odb.KindOf(err) != odb.NotFound {
 			return nil, err
@@ -98,7 +99,7 @@ func (a *API) signOutAccount(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	a.audit(c, "account signed out", "subject", name, "revoked", len(out.Revoked), "remaining", len(out.Remaining), "disabled", in.Disable, "created", in.Created)
+	c.Audit("account signed out", "subject", name, "revoked", len(out.Revoked), "remaining", len(out.Remaining), "disabled", in.Disable, "created", in.Created)
 	return out, nil
 }
 

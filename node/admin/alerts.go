@@ -2,7 +2,6 @@ package admin
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -11,19 +10,10 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/odb"
 )
-
-// Alerts are the cluster's incidents and their notifications. No method needs the ODB.
-type Alerts interface {
-	List(ctx context.Context) api.Alerts
-	Events(ctx context.Context, incident, after string, limit int) api.AlertEvents
-	Acknowledge(ctx context.Context, id, by string) (api.Alert, error)
-	Mute(ctx context.Context, r api.MuteRequest, by string) (api.AlertMute, error)
-	Unmute(ctx context.Context, id, by string) error
-	Test(ctx context.Context, notifier string) (api.NotifierTest, error)
-}
 
 func (a *API) alertRoutes() []route {
 	get, post := http.MethodGet, http.MethodPost
@@ -60,20 +50,20 @@ func (a *API) alertRoutes() []route {
 	}
 }
 
-func (a *API) listAlerts(c *call) (any, error) {
-	return c.visibleAlerts(a.cfg.Alerts.List(c.Context())), nil
+func (a *API) listAlerts(c *endpoint.Call) (any, error) {
+	return visibleAlerts(c, a.cfg.Alerts.List(c.Context())), nil
 }
 
-func (a *API) acknowledgeAlert(c *call) (any, error) {
-	alert, err := a.cfg.Alerts.Acknowledge(c.Context(), c.param("id"), c.who.account)
+func (a *API) acknowledgeAlert(c *endpoint.Call) (any, error) {
+	alert, err := a.cfg.Alerts.Acknowledge(c.Context(), c.Param("id"), c.Caller.Account)
 	if err != nil {
 		return nil, err
 	}
-	a.audit(c, "alert acknowledged", "incident", alert.ID, "rule", alert.Rule, "object", alert.Object)
+	c.Audit("alert acknowledged", "incident", alert.ID, "rule", alert.Rule, "object", alert.Object)
 	return alert, nil
 }
 
-func (a *API) muteAlerts(c *call) (any, error) {
+func (a *API) muteAlerts(c *endpoint.Call) (any, error) {
 	request, err := decode[api.MuteRequest](c)
 	if err != nil {
 		return nil, err
@@ -84,29 +74,29 @@ func (a *API) muteAlerts(c *call) (any, error) {
 			return nil, err
 		}
 	}
-	mute, err := a.cfg.Alerts.Mute(c.Context(), request, c.who.account)
+	mute, err := a.cfg.Alerts.Mute(c.Context(), request, c.Caller.Account)
 	if err != nil {
 		return nil, err
 	}
-	c.about("alert-mute", mute.ID)
+	c.About("alert-mute", mute.ID)
 	from := ""
 	if !mute.From.IsZero() {
 		from = mute.From.UTC().Format(time.RFC3339)
 	}
-	a.audit(c, "alerts muted", "mute", mute.ID, "rule", mute.Rule, "object", mute.Object, "from", from, "for", request.For, "reason", mute.Reason)
+	c.Audit("alerts muted", "mute", mute.ID, "rule", mute.Rule, "object", mute.Object, "from", from, "for", request.For, "reason", mute.Reason)
 	return mute, nil
 }
 
-func (a *API) unmuteAlerts(c *call) (any, error) {
-	if err := a.cfg.Alerts.Unmute(c.Context(), c.param("id"), c.who.account); err != nil {
+func (a *API) unmuteAlerts(c *endpoint.Call) (any, error) {
+	if err := a.cfg.Alerts.Unmute(c.Context(), c.Param("id"), c.Caller.Account); err != nil {
 		return nil, err
 	}
-	a.audit(c, "mute removed", "mute", c.param("id"))
+	c.Audit("mute removed", "mute", c.Param("id"))
 	return nil, nil
 }
 
-func (a *API) listAlertEvents(c *call) (any, error) {
-	limit, err := c.limit()
+func (a *API) listAlertEvents(c *endpoint.Call) (any, error) {
+	limit, err := pageLimit(c)
 	if err != nil {
 		return nil, err
 	}
@@ -114,14 +104,14 @@ func (a *API) listAlertEvents(c *call) (any, error) {
 	return a.cfg.Alerts.Events(c.Context(), query.Get("incident"), query.Get("after"), limit), nil
 }
 
-func (a *API) testNotifier(c *call) (any, error) {
-	name := odb.CleanName(c.param("name"))
-	c.about("notifier", name)
+func (a *API) testNotifier(c *endpoint.Call) (any, error) {
+	name := odb.CleanName(c.Param("name"))
+	c.About("notifier", name)
 	result, err := a.cfg.Alerts.Test(c.Context(), name)
 	if err != nil {
 		return nil, err
 	}
-	a.audit(c, "notifier tested", "delivered", result.OK)
+	c.Audit("notifier tested", "delivered", result.OK)
 	return result, nil
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/node/internal/storage/credential"
@@ -21,8 +22,8 @@ import (
 type API struct {
 	cfg          Config
 	router       *chi.Mux
-	routes       []route
-	reader       reader
+	routes       []endpoint.Route
+	env          *endpoint.Env
 	guard        *guard
 	sessions     *sessions
 	locks        *lockouts
@@ -31,7 +32,6 @@ type API struct {
 	usage        credential.Usage
 	epochs       providerEpochs
 	claim        claimCode
-	checking     chan struct{} // admits so many checks of packages at a time
 	hashing      chan struct{} // admits so many password hashes at a time
 	accounts     sync.Mutex    // serialises changes of accounts, so that an admin remains
 	rotating     sync.Mutex    // one rotation of keys at a time
@@ -50,8 +50,8 @@ func New(cfg Config) (*API, error) {
 		return nil, err
 	}
 	a := &API{
-		cfg: cfg, reader: reader{store: cfg.Store, running: cfg.Snapshot, log: cfg.Log}, guard: newGuard(cfg.Now),
-		sessions: newSessions(cfg.Now), locks: newLockouts(cfg), claim: claimCode{now: cfg.Now}, hashing: make(chan struct{}, 2), checking: make(chan struct{}, maxChecks), outcomes: newOutcomes(cfg.Now),
+		cfg: cfg, env: cfg.Env, guard: newGuard(cfg.Now),
+		sessions: newSessions(cfg.Now), locks: newLockouts(cfg), claim: claimCode{now: cfg.Now}, hashing: make(chan struct{}, 2), outcomes: newOutcomes(cfg.Now),
 	}
 	a.backing = backupLock(cfg.BackupSchedules)
 	a.factors = secondfactor.New(secondfactor.Config{Store: cfg.Store, Ring: cfg.Ring, FetchKey: cfg.FetchKey, Cluster: cfg.ClusterName, Now: cfg.Now, Used: cfg.AccessPeers})
@@ -60,13 +60,16 @@ func New(cfg Config) (*API, error) {
 	if a.counters, err = newCounters(cfg.Registerer); err != nil {
 		return nil, fmt.Errorf("admin: register counters: %w", err)
 	}
-	a.routes = a.table()
+	a.routes = slices.Concat(a.legacyRoutes(), cfg.Routes)
 	a.openapi = sync.OnceValues(func() ([]byte, error) { return document(a.routes) })
 	a.router = chi.NewRouter()
 	a.router.NotFound(a.notFound)
 	a.router.MethodNotAllowed(a.methodNotAllowed)
 	for _, rt := range a.routes {
-		a.router.MethodFunc(rt.method, rt.path, a.serve(rt))
+		if err := rt.Err(); err != nil {
+			return nil, fmt.Errorf("admin: %w", err)
+		}
+		a.router.MethodFunc(rt.Method, fullPath(rt), a.serve(rt))
 	}
 	return a, nil
 }
@@ -108,11 +111,11 @@ func (a *API) contain(w http.ResponseWriter, r *http.Request) {
 	}
 	a.cfg.Log.ErrorContext(r.Context(), "request panicked", "cid", r.Header.Get("X-Correlation-ID"), "method", r.Method,
 		"panic", fmt.Sprint(p), "stack", string(debug.Stack()))
-	writeProblem(w, r, refuse(http.StatusInternalServerError, api.CodeInternal, internalDetail))
+	writeProblem(w, r, endpoint.Reject(http.StatusInternalServerError, api.CodeInternal, internalDetail))
 }
 
 func (a *API) notFound(w http.ResponseWriter, r *http.Request) {
-	writeProblem(w, r, refuse(http.StatusNotFound, api.CodeNotFound, "unknown admin API path; see %s/openapi.json for the available routes", api.Prefix))
+	writeProblem(w, r, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "unknown admin API path; see %s/openapi.json for the available routes", api.Prefix))
 }
 
 // methodNotAllowed tells which methods the address takes.
@@ -123,14 +126,14 @@ func (a *API) methodNotAllowed(w http.ResponseWriter, r *http.Request) {
 		if path == "" {
 			path = r.URL.Path
 		}
-		if !slices.Contains(allowed, rt.method) && a.router.Match(chi.NewRouteContext(), rt.method, path) {
-			allowed = append(allowed, rt.method)
+		if !slices.Contains(allowed, rt.Method) && a.router.Match(chi.NewRouteContext(), rt.Method, path) {
+			allowed = append(allowed, rt.Method)
 		}
 	}
 	slices.Sort(allowed)
 	list := strings.Join(allowed, ", ")
 	w.Header().Set("Allow", list)
-	writeProblem(w, r, refuse(http.StatusMethodNotAllowed, api.CodeMethod, "method not allowed; this path accepts %s", list))
+	writeProblem(w, r, endpoint.Reject(http.StatusMethodNotAllowed, api.CodeMethod, "method not allowed; this path accepts %s", list))
 }
 
 // validCID reports whether a correlation id from outside may be kept.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/importer/openapi"
 	"signalbox.internal/odb"
 )
@@ -17,12 +18,12 @@ func (a *API) generateClientRoute() route {
 	}
 }
 
-func (a *API) generateClient(c *call) (any, error) {
+func (a *API) generateClient(c *endpoint.Call) (any, error) {
 	in, err := decode[api.GenerateClientRequest](c)
 	if err != nil {
 		return nil, err
 	}
-	done, err := a.checkSlot(c.Context())
+	done, err := a.env.CheckSlot(c.Context())
 	if err != nil {
 		return nil, err
 	}

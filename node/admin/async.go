@@ -11,7 +11,9 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
@@ -59,10 +61,10 @@ func (o *outcomes) begin(cid, name, account string) (*outcome, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.under >= maxUnderWay {
-		return nil, refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "the node has reached its limit of %d concurrent asynchronous calls", o.under)
+		return nil, endpoint.Reject(http.StatusServiceUnavailable, api.CodeUnavailable, "the node has reached its limit of %d concurrent asynchronous calls", o.under)
 	}
 	if _, taken := o.byCID[cid]; taken {
-		return nil, refuse(http.StatusConflict, api.CodeConflict, "a call with correlation ID %s already exists", cid)
+		return nil, endpoint.Reject(http.StatusConflict, api.CodeConflict, "a call with correlation ID %s already exists", cid)
 	}
 	o.forget()
 	one := &outcome{Invocation: api.Invocation{CID: cid, Service: name, State: "running", Started: o.now().UTC()}, account: account}
@@ -88,7 +90,7 @@ func (o *outcomes) forget() {
 }
 
 // finish keeps how a call ended.
-func (o *outcomes) finish(one *outcome, answer raw, status int, err error) {
+func (o *outcomes) finish(one *outcome, answer wire.Raw, status int, err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.under--
@@ -99,28 +101,28 @@ func (o *outcomes) finish(one *outcome, answer raw, status int, err error) {
 		one.Problem.CID, one.Problem.Title, one.Problem.Type = one.CID, http.StatusText(one.Problem.Status), "about:blank"
 		return
 	}
-	one.State, one.Status, one.ContentType = "done", status, answer.contentType
+	one.State, one.Status, one.ContentType = "done", status, answer.ContentType
 	switch {
-	case len(answer.body) > maxOutcome:
+	case len(answer.Body) > maxOutcome:
 		one.Cut = true
-	case answer.contentType == "application/json" && json.Valid(answer.body):
-		one.Answer = bytes.TrimSpace(answer.body)
+	case answer.ContentType == "application/json" && json.Valid(answer.Body):
+		one.Answer = bytes.TrimSpace(answer.Body)
 	default:
-		file := api.NewFile(answer.body)
+		file := api.NewFile(answer.Body)
 		one.Body = &file
 	}
 }
 
 // look returns how a call is, to who started it and to developers.
-func (o *outcomes) look(cid string, who principal) (api.Invocation, bool) {
+func (o *outcomes) look(cid string, who endpoint.Caller) (api.Invocation, bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	one, ok := o.byCID[cid]
-	if !ok || one.account != who.account && who.role.Level() < odb.Developer.Level() {
+	if !ok || one.account != who.Account && who.Role.Level() < odb.Developer.Level() {
 		return api.Invocation{}, false
 	}
 	seen := one.Invocation
-	if p := seen.Problem; p != nil && who.role.Level() < odb.Developer.Level() {
+	if p := seen.Problem; p != nil && who.Role.Level() < odb.Developer.Level() {
 		less := *p
 		less.Cause, less.Stack = "", ""
 		seen.Problem = &less
@@ -129,31 +131,31 @@ func (o *outcomes) look(cid string, who principal) (api.Invocation, bool) {
 }
 
 // showInvocation tells how a call ended that was started without waiting for it.
-func (a *API) showInvocation(c *call) (any, error) {
-	cid := c.param("id")
-	seen, ok := a.outcomes.look(cid, c.who)
+func (a *API) showInvocation(c *endpoint.Call) (any, error) {
+	cid := c.Param("id")
+	seen, ok := a.outcomes.look(cid, c.Caller)
 	if !ok {
-		return nil, refuse(http.StatusNotFound, api.CodeNotFound,
+		return nil, endpoint.Reject(http.StatusNotFound, api.CodeNotFound,
 			"call %.64q not found on this node for your account: results are retained for %v on the node that ran the call; see its log for older calls", cid, outcomeLife)
 	}
 	return seen, nil
 }
 
 // invokeLater starts a call and answers at once.
-func (a *API) invokeLater(c *call, run *service.Call) (any, error) {
+func (a *API) invokeLater(c *endpoint.Call, run *service.Call) (any, error) {
 	if _, ok := a.cfg.Services.Get(run.Service); !ok {
-		return nil, refuse(http.StatusNotFound, service.CodeNotFound, "service %q does not exist", run.Service)
+		return nil, endpoint.Reject(http.StatusNotFound, service.CodeNotFound, "service %q does not exist", run.Service)
 	}
 	who, done, ok := a.outcomes.detach(c)
 	if !ok {
-		return nil, refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "the node is stopping; retry on another node")
+		return nil, endpoint.Reject(http.StatusServiceUnavailable, api.CodeUnavailable, "the node is stopping; retry on another node")
 	}
-	one, err := a.outcomes.begin(run.CID, run.Service, c.who.account)
+	one, err := a.outcomes.begin(run.CID, run.Service, c.Caller.Account)
 	if err != nil {
 		done()
 		return nil, err
 	}
-	c.status = http.StatusAccepted
+	c.Status = http.StatusAccepted
 	go func() {
 		defer done()
 		answer, status, err := a.run(who, run)
@@ -163,18 +165,18 @@ func (a *API) invokeLater(c *call, run *service.Call) (any, error) {
 }
 
 // run calls a service and makes of its answer what the API sends.
-func (a *API) run(c *call, run *service.Call) (raw, int, error) {
+func (a *API) run(c *endpoint.Call, run *service.Call) (wire.Raw, int, error) {
 	out, err := a.cfg.Invoker.Invoke(c.Context(), run)
 	if err != nil {
-		return raw{}, 0, a.serviceProblem(c, run.Service, service.AsError(err))
+		return wire.Raw{}, 0, a.serviceProblem(c, run.Service, service.AsError(err))
 	}
 	if run.Reply.Raw != nil {
-		return raw{cmp.Or(run.Reply.ContentType, "application/octet-stream"), run.Reply.Raw}, run.Reply.Status, nil
+		return wire.Raw{ContentType: cmp.Or(run.Reply.ContentType, "application/octet-stream"), Body: run.Reply.Raw}, run.Reply.Status, nil
 	}
 	if len(out) == 0 {
 		out = []byte("null")
 	}
-	return raw{"application/json", out}, run.Reply.Status, nil
+	return wire.Raw{ContentType: "application/json", Body: out}, run.Reply.Status, nil
 }
 
 // statusHeader tells the status that a channel would answer with.

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
@@ -22,48 +24,10 @@ type Audit interface {
 	Refused(who string, quiet bool, e odb.AuditEntry)
 }
 
-// notes are what a handler tells for the entry of its call.
-type notes struct {
-	tried    string // the account that a caller who was not let in stands for
-	subject  string // when the path does not tell it
-	revision int64  // that the call made
-	detail   string
-	looked   bool // into what the audit log has each look at
-	searched bool // the call searches message content
-	dryRun   bool // the call is a preview and changes nothing
-}
-
-// audit tells the log of the node and the audit log what a handler has done. more
-// are keys and values as for slog and must be fit for both: never a secret.
-// "revision" and "subject" go to the fields of these names.
-func (a *API) audit(c *call, what string, more ...any) {
-	detail := []string{what}
-	for i := 0; i+1 < len(more); i += 2 {
-		switch key := more[i]; {
-		case key == "revision":
-			c.notes.revision, _ = more[i+1].(int64)
-		case key != "subject" && more[i+1] != "":
-			detail = append(detail, fmt.Sprintf("%v %v", key, more[i+1]))
-		case key == "subject" && c.notes.subject == "":
-			c.notes.subject = "account/" + fmt.Sprint(more[i+1])
-		}
-	}
-	c.notes.detail = strings.Join(detail, ", ")
-	args := append([]any{"action", what, "cid", c.cid(), "account", c.who.account, "addr", c.addr()}, more...)
-	a.cfg.Log.InfoContext(c.Context(), "admin action", args...)
-}
-
-// about notes what a call is about when its path does not tell: a kind and names.
-func (c *call) about(kind string, names ...string) {
-	if len(names) > 0 {
-		c.notes.subject = kind + "/" + shorten(names)
-	}
-}
-
 // record makes the call's entry in the audit log, if it is worth one. It comes
 // before the answer is sent, so that nobody knows of a change that the log does not.
-func (a *API) record(c *call, err error) {
-	status := c.status
+func (a *API) record(c *endpoint.Call, err error) {
+	status := c.Status
 	var p *api.Problem
 	if err != nil {
 		p = problemOf(err)
@@ -71,8 +35,8 @@ func (a *API) record(c *call, err error) {
 	}
 	refusals := []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusTooManyRequests}
 	turnedAway := p != nil && p.Service == "" && slices.Contains(refusals, status)
-	write := c.route.method != http.MethodGet && c.route.id != "invoke" && !c.route.quiet
-	firstLook := (c.route.audited || c.notes.looked || c.notes.searched) && p == nil && a.auditReaders.first(c, a.cfg.Now())
+	write := c.Route.Method != http.MethodGet && c.Route.Audit != wire.AuditDenied && !c.Notes.Quiet
+	firstLook := (c.Route.Audit == wire.AuditReads || c.Notes.Looked || c.Notes.Searched) && p == nil && a.auditReaders.first(c, a.cfg.Now())
 	if !turnedAway && !write && !firstLook {
 		return
 	}
@@ -82,23 +46,23 @@ func (a *API) record(c *call, err error) {
 		return
 	}
 	empty := c.Header.Get("Authorization") == "" && c.Header.Get("Cookie") == ""
-	a.cfg.Audit.Refused(addrKey(c.addr()), empty && !write, e) // who presents nothing has tried nothing
+	a.cfg.Audit.Refused(addrKey(c.Addr()), empty && !write, e) // who presents nothing has tried nothing
 }
 
 // entry describes a call for the audit log.
-func (a *API) entry(c *call, status int, p *api.Problem) odb.AuditEntry {
-	actor := c.actor()
+func (a *API) entry(c *endpoint.Call, status int, p *api.Problem) odb.AuditEntry {
+	actor := c.Actor()
 	if actor.Name == "" {
-		actor.Name = c.notes.tried
+		actor.Name = c.Notes.Tried
 	}
 	e := odb.AuditEntry{
-		Actor: actor.Name, Source: actor.Source, Addr: actor.Addr, Action: c.route.id, Subject: c.subject(),
-		Outcome: odb.AuditDone, Revision: c.notes.revision, CID: c.cid(), Detail: strconv.Itoa(status),
+		Actor: actor.Name, Source: actor.Source, Addr: actor.Addr, Action: c.Route.ID, Subject: auditSubject(c),
+		Outcome: odb.AuditDone, Revision: c.Notes.Revision, CID: c.CID(), Detail: strconv.Itoa(status),
 	}
-	if c.notes.dryRun {
+	if c.Notes.DryRun {
 		e.Action += api.TextPreview // so that it cannot be mistaken for the change
 	}
-	why := c.notes.detail
+	why := c.Notes.Detail
 	switch {
 	case status >= http.StatusInternalServerError:
 		e.Outcome = odb.AuditFailed
@@ -113,29 +77,29 @@ func (a *API) entry(c *call, status int, p *api.Problem) odb.AuditEntry {
 	if why != "" {
 		e.Detail += ": " + why
 	}
-	if c.notes.searched { // without the text, which can be personal data
+	if c.Notes.Searched { // without the text, which can be personal data
 		e.Detail += "; content searched"
 	}
 	return e
 }
 
 // recordLock makes the entry of an account that a wrong password has locked.
-func (a *API) recordLock(c *call, name string) {
-	actor := c.actor()
+func (a *API) recordLock(c *endpoint.Call, name string) {
+	actor := c.Actor()
 	a.cfg.Audit.Write(odb.AuditEntry{
 		Source: actor.Source, Addr: actor.Addr, Action: "lockAccount", Subject: "account/" + name, Outcome: odb.AuditDone,
-		Detail: fmt.Sprintf("%d wrong passwords", a.locks.rule.Failures), CID: c.cid(),
+		Detail: fmt.Sprintf("%d wrong passwords", a.locks.rule.Failures), CID: c.CID(),
 	})
 }
 
-// subject is what the call is about: what its handler has noted, else what its
+// auditSubject is what the call is about: what its handler has noted, else what its
 // path tells.
-func (c *call) subject() string {
-	if c.notes.subject != "" {
-		return c.notes.subject
+func auditSubject(c *endpoint.Call) string {
+	if c.Notes.Subject != "" {
+		return c.Notes.Subject
 	}
-	first, _, _ := strings.Cut(strings.TrimPrefix(c.route.path, api.Prefix+"/"), "/")
-	kind, name, id, key := c.param("kind"), c.param("name"), c.param("id"), c.param("key")
+	first, _, _ := strings.Cut(strings.TrimPrefix(c.Route.Path, "/"), "/")
+	kind, name, id, key := c.Param("kind"), c.Param("name"), c.Param("id"), c.Param("key")
 	switch {
 	case kind != "" && name != "":
 		return kind + "/" + odb.CleanName(name)
@@ -164,10 +128,10 @@ type auditReaders struct {
 }
 
 // first reports whether a look is worth an entry.
-func (l *auditReaders) first(c *call, now time.Time) bool {
+func (l *auditReaders) first(c *endpoint.Call, now time.Time) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	who := c.route.id + " " + c.subject() + " " + c.who.account + " " + c.addr()
+	who := c.Route.ID + " " + auditSubject(c) + " " + c.Caller.Account + " " + c.Addr()
 	if at, ok := l.last[who]; ok && now.Sub(at) < readAgain {
 		return false
 	}

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
@@ -38,25 +39,25 @@ func (a *API) auditRoutes() []route {
 }
 
 // listAudit lists entries, newest first.
-func (a *API) listAudit(c *call) (any, error) {
+func (a *API) listAudit(c *endpoint.Call) (any, error) {
 	query := c.URL.Query()
 	q := odb.AuditQuery{Actor: query.Get("actor"), Action: query.Get("action"), Subject: query.Get("subject"), Outcome: query.Get("outcome")}
 	switch q.Outcome {
 	case "", odb.AuditDone, odb.AuditRefused, odb.AuditFailed:
 	default:
-		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter outcome %.50q; expected done, refused or failed", q.Outcome)
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter outcome %.50q; expected done, refused or failed", q.Outcome)
 	}
 	var err error
-	if q.From, err = c.queryTime("from"); err != nil {
+	if q.From, err = c.QueryTime("from"); err != nil {
 		return nil, err
 	}
-	if q.To, err = c.queryTime("to"); err != nil {
+	if q.To, err = c.QueryTime("to"); err != nil {
 		return nil, err
 	}
-	if q.Before, err = c.queryInt("before"); err != nil {
+	if q.Before, err = c.QueryInt("before"); err != nil {
 		return nil, err
 	}
-	limit, err := c.limit()
+	limit, err := pageLimit(c)
 	if err != nil {
 		return nil, err
 	}
@@ -77,19 +78,19 @@ func (a *API) listAudit(c *call) (any, error) {
 	return out, nil
 }
 
-// page reads which page of a chain is wanted.
-func (c *call) page() (after int64, limit int, err error) {
-	if after, err = c.queryInt("after"); err != nil {
+// auditPage reads which page of a chain is wanted.
+func auditPage(c *endpoint.Call) (after int64, limit int, err error) {
+	if after, err = c.QueryInt("after"); err != nil {
 		return 0, 0, err
 	}
-	limit, err = c.limit()
+	limit, err = pageLimit(c)
 	return after, limit, err
 }
 
 // auditChain answers entries, oldest first. The head is read after them: when
 // there are no more entries, it tells whether some are missing at the end.
-func (a *API) auditChain(c *call) (any, error) {
-	after, limit, err := c.page()
+func (a *API) auditChain(c *endpoint.Call) (any, error) {
+	after, limit, err := auditPage(c)
 	if err != nil {
 		return nil, err
 	}
@@ -110,8 +111,8 @@ func (a *API) auditChain(c *call) (any, error) {
 
 // auditRevisions answers revisions, oldest first, and the newest one's number,
 // which is read after them.
-func (a *API) auditRevisions(c *call) (any, error) {
-	after, limit, err := c.page()
+func (a *API) auditRevisions(c *endpoint.Call) (any, error) {
+	after, limit, err := auditPage(c)
 	if err != nil {
 		return nil, err
 	}

@@ -2,7 +2,6 @@ package admin
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -13,21 +12,10 @@ import (
 	"sync"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
-
-// BackupSchedules runs the definitions of the kind backup; *autobackup.Manager implements it.
-type BackupSchedules interface {
-	List(ctx context.Context) ([]api.BackupSchedule, error)
-	// Start returns once the backup has started. Conflict if the schedule is paused or another run is in progress.
-	Start(ctx context.Context, name, by string) (api.BackupSchedule, error)
-	Resume(ctx context.Context, name string) (api.BackupSchedule, error)
-	Files(ctx context.Context, name string) ([]api.BackupFile, error)
-	// Read passes a file of the schedule to use, with its reported size.
-	Read(ctx context.Context, name, file string, use func(content io.Reader, size int64) error) error
-	// Exclusive returns the lock that allows one backup at a time on this node.
-	Exclusive() *sync.Mutex
-}
 
 func backupLock(schedules BackupSchedules) *sync.Mutex {
 	if schedules == nil {
@@ -63,41 +51,41 @@ func (a *API) backupScheduleRoutes() []route {
 }
 
 // withSchedules passes the name of the schedule to a handler.
-func (a *API) withSchedules(handle func(c *call, name string) (any, error)) handler {
-	return func(c *call) (any, error) {
+func (a *API) withSchedules(handle func(c *endpoint.Call, name string) (any, error)) handler {
+	return func(c *endpoint.Call) (any, error) {
 		if a.cfg.BackupSchedules == nil {
-			return nil, refuse(http.StatusNotFound, api.CodeNotFound, "this node does not run backup schedules")
+			return nil, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "this node does not run backup schedules")
 		}
-		name := odb.CleanName(c.param("name"))
+		name := odb.CleanName(c.Param("name"))
 		if name != "" {
-			c.about("backup", name)
+			c.About("backup", name)
 		}
 		return handle(c, name)
 	}
 }
 
-func (a *API) listBackupSchedules(c *call, _ string) (any, error) {
+func (a *API) listBackupSchedules(c *endpoint.Call, _ string) (any, error) {
 	items, err := a.cfg.BackupSchedules.List(c.Context())
 	return orError(api.List[api.BackupSchedule]{Items: items}, err)
 }
 
-func (a *API) runBackup(c *call, name string) (any, error) {
-	return orError(a.cfg.BackupSchedules.Start(c.Context(), name, c.who.account))
+func (a *API) runBackup(c *endpoint.Call, name string) (any, error) {
+	return orError(a.cfg.BackupSchedules.Start(c.Context(), name, c.Caller.Account))
 }
 
-func (a *API) resumeBackup(c *call, name string) (any, error) {
+func (a *API) resumeBackup(c *endpoint.Call, name string) (any, error) {
 	return orError(a.cfg.BackupSchedules.Resume(c.Context(), name))
 }
 
-func (a *API) listBackupFiles(c *call, name string) (any, error) {
+func (a *API) listBackupFiles(c *endpoint.Call, name string) (any, error) {
 	items, err := a.cfg.BackupSchedules.Files(c.Context(), name)
 	return orError(api.List[api.BackupFile]{Items: items}, err)
 }
 
 // downloadBackup withholds the last byte until the file is known to end there, so that a client
 // detects every failure by a short response.
-func (a *API) downloadBackup(c *call, name string) (any, error) {
-	return handled{}, a.cfg.BackupSchedules.Read(c.Context(), name, c.param("file"), func(content io.Reader, size int64) error {
+func (a *API) downloadBackup(c *endpoint.Call, name string) (any, error) {
+	return wire.Raw{}, a.cfg.BackupSchedules.Read(c.Context(), name, c.Param("file"), func(content io.Reader, size int64) error {
 		out := sizedStream{c, size}
 		sent, err := io.Copy(out, io.LimitReader(content, size-1))
 		if err != nil {
@@ -117,16 +105,16 @@ func (a *API) downloadBackup(c *call, name string) (any, error) {
 
 // sizedStream is a [backupStream] that announces its length instead of trailers.
 type sizedStream struct {
-	c    *call
+	c    *endpoint.Call
 	size int64
 }
 
 // Write implements io.Writer.
 func (s sizedStream) Write(b []byte) (int, error) {
-	if !s.c.begun {
-		s.c.begun = true
-		s.c.w.Header().Set("Content-Type", s.c.route.media)
-		s.c.w.Header().Set("Content-Length", strconv.FormatInt(s.size, 10))
+	if !s.c.Streaming {
+		s.c.Streaming = true
+		s.c.Writer.Header().Set("Content-Type", s.c.Route.Media)
+		s.c.Writer.Header().Set("Content-Length", strconv.FormatInt(s.size, 10))
 	}
 	return backupStream{s.c}.Write(b)
 }

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
@@ -16,12 +17,14 @@ func (a *API) balancerRoutes() []route {
 	}
 }
 
-func (a *API) balancer(c *call) (any, error) { return a.cfg.Cluster.Balancer(c.Context()), nil }
+func (a *API) balancer(c *endpoint.Call) (any, error) {
+	return a.cfg.Cluster.Balancer(c.Context()), nil
+}
 
-func (a *API) running(c *call) (any, error) {
+func (a *API) running(c *endpoint.Call) (any, error) {
 	return a.cfg.Cluster.Running(c.Context(), c.URL.Query().Get("cid")), nil
 }
 
-func (a *API) failed(c *call) (any, error) {
+func (a *API) failed(c *endpoint.Call) (any, error) {
 	return a.cfg.Cluster.Failed(c.Context(), c.URL.Query().Get("cid")), nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/opcua"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/protocol"
 	"signalbox.internal/odb/textlimit"
@@ -36,9 +37,9 @@ func (a *API) browseRoutes() []route {
 	}}
 }
 
-func (a *API) browseConnection(c *call) (any, error) {
-	name := odb.CleanName(c.param("name"))
-	c.about("outgoing", name)
+func (a *API) browseConnection(c *endpoint.Call) (any, error) {
+	name := odb.CleanName(c.Param("name"))
+	c.About("outgoing", name)
 	q, err := decode[api.BrowseRequest](c)
 	if err != nil {
 		return nil, err
@@ -53,7 +54,7 @@ func (a *API) browseConnection(c *call) (any, error) {
 	if err := faults.Err("browse", name); err != nil {
 		return nil, err
 	}
-	snap, err := a.reader.newest(c.Context())
+	snap, err := a.env.Newest(c.Context())
 	if err != nil {
 		snap = a.cfg.Snapshot() // a device can be reachable while the ODB is not
 	}
@@ -61,29 +62,29 @@ func (a *API) browseConnection(c *call) (any, error) {
 	browser, able := a.cfg.Outgoings.(connectionBrowser)
 	switch {
 	case !found:
-		return nil, refuse(http.StatusNotFound, api.CodeNotFound, "outgoing %q not found", name)
+		return nil, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "outgoing %q not found", name)
 	case spec.Type != "opcua" || !able:
-		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "only OPC UA connections can be browsed, and %s has the type %s", name, spec.Type)
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "only OPC UA connections can be browsed, and %s has the type %s", name, spec.Type)
 	}
 	page, err := browser.Browse(c.Context(), name, snap.Revision(), q)
 	if odb.KindOf(err) == odb.Unavailable { // the chosen node, not the ODB
-		return nil, refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "%v", err)
+		return nil, endpoint.Reject(http.StatusServiceUnavailable, api.CodeUnavailable, "%v", err)
 	}
 	if err != nil {
 		return nil, err
 	}
-	a.audit(c, "connection browsed", "target", a.cfg.Tester.Target(spec), "parent", textlimit.Bytes(q.Parent, 200), "from_node", page.Node, "ok", page.Error == "")
+	c.Audit("connection browsed", "target", a.cfg.Tester.Target(spec), "parent", textlimit.Bytes(q.Parent, 200), "from_node", page.Node, "ok", page.Error == "")
 	return page, nil
 }
 
-func (a *API) generateClientCertificate(c *call) (any, error) {
-	name := odb.CleanName(c.param("name"))
+func (a *API) generateClientCertificate(c *endpoint.Call) (any, error) {
+	name := odb.CleanName(c.Param("name"))
 	if err := odb.CheckName(name); err != nil {
 		return nil, odb.Faults{{Pointer: "/name", Message: err.Error()}}.Err("generate a certificate for", "outgoing")
 	}
-	c.about("outgoing", name)
+	c.About("outgoing", name)
 	if _, declared := protocol.Find("opcua"); !declared {
-		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "this node does not support OPC UA")
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "this node does not support OPC UA")
 	}
 	certificate, key, err := opcua.GenerateCertificate(name, a.cfg.Now())
 	if err == nil {

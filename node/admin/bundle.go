@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/odb"
 )
@@ -23,14 +24,14 @@ const (
 // bundled is a part of the support bundle: a file, or one of each node.
 type bundled struct {
 	api.SupportPart
-	file  func(*call) ([]byte, error)
+	file  func(*endpoint.Call) ([]byte, error)
 	nodes string // what each node is asked for
 }
 
 // bundle lists the parts of the support bundle.
 func (a *API) bundle() []bundled {
-	asJSON := func(f handler) func(*call) ([]byte, error) {
-		return func(c *call) ([]byte, error) {
+	asJSON := func(f handler) func(*endpoint.Call) ([]byte, error) {
+		return func(c *endpoint.Call) ([]byte, error) {
 			v, err := f(c)
 			if err != nil {
 				return nil, err
@@ -56,7 +57,7 @@ func (a *API) bundle() []bundled {
 }
 
 // zipped makes the parts and packs them. What cannot be made is told in errors.txt.
-func (a *API) zipped(c *call, parts []bundled) ([]byte, error) {
+func (a *API) zipped(c *endpoint.Call, parts []bundled) ([]byte, error) {
 	var out bytes.Buffer
 	z := zip.NewWriter(&out)
 	var faults strings.Builder
@@ -69,7 +70,7 @@ func (a *API) zipped(c *call, parts []bundled) ([]byte, error) {
 		if err != nil {
 			return err
 		}
-		_, err = w.Write([]byte(redact.Text(a.mask(string(text)))))
+		_, err = w.Write([]byte(redact.Text(a.env.Mask(string(text)))))
 		return err
 	}
 	for _, p := range parts {
@@ -99,7 +100,7 @@ func (a *API) zipped(c *call, parts []bundled) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-func (a *API) bundledNodes(c *call) (any, error) {
+func (a *API) bundledNodes(c *endpoint.Call) (any, error) {
 	var out []api.NodeDetail
 	for _, n := range a.cfg.Cluster.Nodes(c.Context()) {
 		d, err := a.cfg.Cluster.Node(c.Context(), n.Name)
@@ -111,11 +112,11 @@ func (a *API) bundledNodes(c *call) (any, error) {
 	return out, nil
 }
 
-func (a *API) bundledDefinitions(*call) ([]byte, error) {
+func (a *API) bundledDefinitions(*endpoint.Call) ([]byte, error) {
 	return odb.FormatDocuments(slices.Collect(a.cfg.Snapshot().All()))
 }
 
-func (a *API) bundledChanges(c *call) (any, error) {
+func (a *API) bundledChanges(c *endpoint.Call) (any, error) {
 	revisions, err := a.cfg.Store.History(c.Context(), odb.HistoryQuery{Limit: bundledChanges})
 	out := make([]api.Revision, len(revisions))
 	for i, r := range revisions {
@@ -124,12 +125,12 @@ func (a *API) bundledChanges(c *call) (any, error) {
 	return out, err
 }
 
-func (a *API) bundledMessages(c *call) (any, error) {
+func (a *API) bundledMessages(c *endpoint.Call) (any, error) {
 	return a.cfg.Messages.List(c.Context(), api.MessageQuery{Outcome: []string{"failed"}, Limit: bundledMessages}, false)
 }
 
 // bundledLogs writes one JSON object a line, the oldest first.
-func (a *API) bundledLogs(c *call) ([]byte, error) {
+func (a *API) bundledLogs(c *endpoint.Call) ([]byte, error) {
 	var pages [][]api.LogLine
 	for n, q := 0, (api.LogQuery{Limit: 5000}); n < bundledLines; {
 		page, err := a.cfg.Logs.Lines(c.Context(), q)

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
@@ -14,7 +15,7 @@ func (a *API) certificateRoutes() []route {
 	}}
 }
 
-func (a *API) listCertificates(c *call) (any, error) {
+func (a *API) listCertificates(c *endpoint.Call) (any, error) {
 	out := a.cfg.Cluster.Certificates(c.Context())
 	if out.Nodes == nil {
 		out.Nodes = []api.NodeCertificate{}

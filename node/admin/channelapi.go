@@ -3,7 +3,9 @@ package admin
 import (
 	"net/http"
 
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/traffic/openapi"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
@@ -19,8 +21,8 @@ func (a *API) channelAPIRoutes() []route {
 	}}
 }
 
-func (a *API) describeChannels(c *call) (any, error) {
-	snap, err := a.readable(c)
+func (a *API) describeChannels(c *endpoint.Call) (any, error) {
+	snap, err := c.Readable()
 	if err != nil {
 		return nil, err
 	}
@@ -33,5 +35,5 @@ func (a *API) describeChannels(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return raw{"application/json", doc}, nil
+	return wire.Raw{ContentType: "application/json", Body: doc}, nil
 }

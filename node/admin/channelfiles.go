@@ -8,14 +8,9 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
-
-// Channels reports on the channels of all nodes; channelview.View implements it.
-type Channels interface {
-	Files(ctx context.Context, q connector.FileQuery) api.ChannelFiles
-	LastMessages(ctx context.Context) api.LastMessages
-}
 
 func (a *API) channelFileRoutes() []route {
 	return []route{
@@ -34,23 +29,23 @@ func (a *API) channelFileRoutes() []route {
 	}
 }
 
-func (a *API) channelFiles(c *call) (any, error) {
-	limit, err := c.limit()
+func (a *API) channelFiles(c *endpoint.Call) (any, error) {
+	limit, err := pageLimit(c)
 	if err != nil {
 		return nil, err
 	}
-	snap, err := a.readable(c)
+	snap, err := c.Readable()
 	if err != nil {
 		return nil, err
 	}
-	name := odb.CleanName(c.param("name"))
+	name := odb.CleanName(c.Param("name"))
 	switch spec, ok := odb.Find[*odb.ChannelSpec](snap, "channel", name); {
 	case !ok:
 		return nil, odb.Errorf(odb.NotFound, "list files", "channel/"+name, "the channel does not exist; signalbox list channel shows all channels")
 	case spec.Transport != "file":
-		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "only file channels have files; the transport of %s is %s", name, spec.Transport)
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "only file channels have files; the transport of %s is %s", name, spec.Transport)
 	case !spec.Enabled:
-		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "channel %s is disabled; enable it to list its files", name)
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "channel %s is disabled; enable it to list its files", name)
 	}
 	files := a.cfg.Channels.Files(c.Context(), connector.FileQuery{Channel: name, Search: c.URL.Query().Get("q"), Limit: limit})
 	a.addCauses(c.Context(), name, files.Failed.Items)
@@ -83,6 +78,6 @@ func (a *API) addCauses(ctx context.Context, channel string, failed []api.Channe
 	}
 }
 
-func (a *API) lastMessages(c *call) (any, error) {
+func (a *API) lastMessages(c *endpoint.Call) (any, error) {
 	return a.cfg.Channels.LastMessages(c.Context()), nil
 }

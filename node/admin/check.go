@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
@@ -21,25 +22,14 @@ import (
 // Code that is only looked at runs on a node that serves: these bounds keep it from
 // taking more than a core for a while.
 const (
-	maxChecks     = 2 // checks and runs of tests at a time; more wait
 	maxTestTime   = time.Minute
 	maxTestEach   = 30 * time.Second
 	maxTests      = 5000
 	maxTestOutput = 1 << 20 // characters of what tests log and throw
 )
 
-// checkSlot waits for the right to run code that is only looked at.
-func (a *API) checkSlot(ctx context.Context) (done func(), err error) {
-	select {
-	case a.checking <- struct{}{}:
-		return func() { <-a.checking }, nil
-	case <-ctx.Done():
-		return nil, refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "too many package checks are in progress on this node; retry later")
-	}
-}
-
 // checkPackages says what the deployment of packages would do.
-func (a *API) checkPackages(c *call) (any, error) {
+func (a *API) checkPackages(c *endpoint.Call) (any, error) {
 	in, err := decode[api.CheckRequest](c)
 	if err != nil {
 		return nil, err
@@ -51,11 +41,11 @@ func (a *API) checkPackages(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	snap, err := a.readable(c)
+	snap, err := c.Readable()
 	if err != nil {
 		return nil, err
 	}
-	done, err := a.checkSlot(c.Context())
+	done, err := a.env.CheckSlot(c.Context())
 	if err != nil {
 		return nil, err
 	}
@@ -107,7 +97,7 @@ func (a *API) connectionWarnings(snap *odb.Snapshot, services []engine.CheckedSe
 }
 
 // testPackage runs a package's tests.
-func (a *API) testPackage(c *call) (any, error) {
+func (a *API) testPackage(c *endpoint.Call) (any, error) {
 	in, err := decode[api.TestRequest](c)
 	if err != nil {
 		return nil, err
@@ -120,10 +110,10 @@ func (a *API) testPackage(c *call) (any, error) {
 		return nil, err
 	}
 	if in.TimeoutMS < 0 || in.TimeoutMS > maxTestEach.Milliseconds() {
-		return nil, refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "timeout_ms %d is out of range; use 1 to %d", in.TimeoutMS, maxTestEach.Milliseconds())
+		return nil, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "timeout_ms %d is out of range; use 1 to %d", in.TimeoutMS, maxTestEach.Milliseconds())
 	}
-	c.about("package", sources[0].Name)
-	done, err := a.checkSlot(c.Context())
+	c.About("package", sources[0].Name)
+	done, err := a.env.CheckSlot(c.Context())
 	if err != nil {
 		return nil, err
 	}
@@ -174,16 +164,16 @@ func truncate(r *api.TestReport) {
 }
 
 // listCalls says what a service calls and what calls it.
-func (a *API) listCalls(c *call) (any, error) {
-	name := odb.CleanName(c.param("name"))
-	snap, err := a.readable(c)
+func (a *API) listCalls(c *endpoint.Call) (any, error) {
+	name := odb.CleanName(c.Param("name"))
+	snap, err := c.Readable()
 	if err != nil {
 		return nil, err
 	}
 	_, defined := snap.Get("service", name)
 	info, runs := a.cfg.Services.Get(name)
 	if !defined && !runs {
-		return nil, missing("service", name)
+		return nil, endpoint.NotFound("service", name)
 	}
 	out := api.Calls{Callers: []api.Caller{}, Used: references(snap, "service", name)}
 	uses, known := a.cfg.Services.Uses(name)

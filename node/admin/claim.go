@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/onetime"
 	"signalbox.internal/odb"
 )
@@ -93,23 +94,23 @@ func (a *API) claimed(ctx context.Context) (bool, error) {
 	return false, err
 }
 
-func (a *API) newClaimCode(c *call) (any, error) {
+func (a *API) newClaimCode(c *endpoint.Call) (any, error) {
 	code, err := a.NewClaimCode(c.Context())
 	if err != nil {
 		return nil, err
 	}
-	a.audit(c, "claim code made")
+	c.Audit("claim code made")
 	return code, nil
 }
 
 // claimCluster makes the first administrator for whoever has the code.
-func (a *API) claimCluster(c *call) (any, error) {
+func (a *API) claimCluster(c *endpoint.Call) (any, error) {
 	in, err := decode[api.Claim](c)
 	if err != nil {
 		return nil, err
 	}
 	if !sameOrigin(c.Request) {
-		return nil, refuse(http.StatusForbidden, api.CodeForbidden, "cross-site claim requests are not allowed")
+		return nil, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "cross-site claim requests are not allowed")
 	}
 	if err := a.checkCode(c, in.Code); err != nil {
 		return nil, err
@@ -132,21 +133,21 @@ func (a *API) claimCluster(c *call) (any, error) {
 	account, err := a.cfg.Store.ClaimAccount(c.Context(), name, hash)
 	if odb.KindOf(err) == odb.Conflict {
 		a.claim.void()
-		return nil, refuse(http.StatusConflict, api.CodeConflict, claimedAlready)
+		return nil, endpoint.Reject(http.StatusConflict, api.CodeConflict, claimedAlready)
 	}
 	if err != nil {
 		return nil, err
 	}
 	a.claim.void()
-	c.who.account, c.who.role = account.Name, account.Role
-	a.audit(c, "cluster claimed", "subject", account.Name, "role", string(account.Role))
+	c.Caller.Account, c.Caller.Role = account.Name, account.Role
+	c.Audit("cluster claimed", "subject", account.Name, "role", string(account.Role))
 	return a.claimedAs(c, account, in.Session)
 }
 
 // checkCode refuses a wrong code. Whoever guesses has to wait, and soon there is
 // nothing left to guess.
-func (a *API) checkCode(c *call, code string) error {
-	key := addrKey(c.addr())
+func (a *API) checkCode(c *endpoint.Call, code string) error {
+	key := addrKey(c.Addr())
 	if wait := a.guard.wait(key); wait > 0 {
 		a.counters.refused("throttled")
 		return tooMany(wait)
@@ -158,21 +159,21 @@ func (a *API) checkCode(c *call, code string) error {
 	a.guard.failed(key)
 	a.counters.refused("claim")
 	if there {
-		return refuse(http.StatusForbidden, api.CodeForbidden, "incorrect code; use the one shown on this node's console. The code is invalidated after %d failed attempts", maxClaimTries)
+		return endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "incorrect code; use the one shown on this node's console. The code is invalidated after %d failed attempts", maxClaimTries)
 	}
 	claimed, err := a.claimed(c.Context())
 	if err != nil {
 		return err
 	}
 	if claimed {
-		return refuse(http.StatusConflict, api.CodeConflict, claimedAlready)
+		return endpoint.Reject(http.StatusConflict, api.CodeConflict, claimedAlready)
 	}
-	return refuse(http.StatusForbidden, api.CodeForbidden, "the node has no valid claim code: a code expires after %s or %d failed attempts. To generate a new one, run signalbox claim --new-code on the node's host", claimLife, maxClaimTries)
+	return endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "the node has no valid claim code: a code expires after %s or %d failed attempts. To generate a new one, run signalbox claim --new-code on the node's host", claimLife, maxClaimTries)
 }
 
 // claimedAs signs the new administrator in. The cluster is claimed by now: that
 // the token cannot be made is no failure of the claim.
-func (a *API) claimedAs(c *call, account odb.Account, browser bool) (any, error) {
+func (a *API) claimedAs(c *endpoint.Call, account odb.Account, browser bool) (any, error) {
 	out := api.Claimed{Account: account.Name, Role: account.Role}
 	if browser {
 		me, err := a.signInBrowser(c, account)
@@ -184,7 +185,7 @@ func (a *API) claimedAs(c *call, account odb.Account, browser bool) (any, error)
 	}
 	secret, t, err := a.mint(c, account)
 	if err != nil {
-		a.cfg.Log.WarnContext(c.Context(), "cluster claimed, but cannot create token", "cid", c.cid(), "error", err.Error())
+		a.cfg.Log.WarnContext(c.Context(), "cluster claimed, but cannot create token", "cid", c.CID(), "error", err.Error())
 		return out, nil
 	}
 	out.Token, out.Expires = secret, &t.Expires

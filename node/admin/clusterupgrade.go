@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
@@ -19,20 +20,6 @@ const (
 	minUpgradeStep     = 10
 	maxUpgradeStep     = 3600
 )
-
-// ClusterUpgrades upgrades all nodes and witnesses to signed binaries.
-type ClusterUpgrades interface {
-	// Members lists the nodes and witnesses.
-	Members(ctx context.Context) ([]api.UpgradeMember, error)
-	// Upload verifies and stores a binary. size is negative if it is unknown.
-	Upload(ctx context.Context, binary io.Reader, size int64, signature string) (api.UpgradeBinary, error)
-	// Begin starts an upgrade to uploaded binaries, which are identified by their SHA-256.
-	Begin(ctx context.Context, binaries []string, timeout time.Duration, by string) (api.ClusterUpgrade, error)
-	// State returns the progress of the latest upgrade.
-	State(ctx context.Context) (api.ClusterUpgrade, error)
-	// Abort starts a rollback. It returns a Conflict if that is not possible.
-	Abort(ctx context.Context, by string) (api.ClusterUpgrade, error)
-}
 
 func (a *API) clusterUpgradeRoutes() []route {
 	get, post := http.MethodGet, http.MethodPost
@@ -59,33 +46,33 @@ type ClusterUpgradeOutput interface {
 	StateWithOutput(ctx context.Context) (api.ClusterUpgrade, error)
 }
 
-func (a *API) getClusterUpgrade(c *call) (any, error) {
-	if u, ok := a.cfg.ClusterUpgrades.(ClusterUpgradeOutput); ok && c.who.role.Includes(odb.Support) {
+func (a *API) getClusterUpgrade(c *endpoint.Call) (any, error) {
+	if u, ok := a.cfg.ClusterUpgrades.(ClusterUpgradeOutput); ok && c.Caller.Role.Includes(odb.Support) {
 		return orError(u.StateWithOutput(c.Context()))
 	}
 	return orError(a.cfg.ClusterUpgrades.State(c.Context()))
 }
 
-func (a *API) listUpgradeMembers(c *call) (any, error) {
+func (a *API) listUpgradeMembers(c *endpoint.Call) (any, error) {
 	members, err := a.cfg.ClusterUpgrades.Members(c.Context())
 	return orError(api.List[api.UpgradeMember]{Items: members}, err)
 }
 
-func (a *API) uploadBinary(c *call) (any, error) {
+func (a *API) uploadBinary(c *endpoint.Call) (any, error) {
 	signature, err := base64.StdEncoding.DecodeString(c.Header.Get(api.SignatureHeader))
 	if err != nil || len(signature) == 0 {
-		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "the header %s is missing or not base64; only signed binaries are accepted", api.SignatureHeader)
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "the header %s is missing or not base64; only signed binaries are accepted", api.SignatureHeader)
 	}
-	if c.ContentLength > c.route.limit {
-		return nil, c.tooLarge()
+	if c.ContentLength > c.Route.MaxBody {
+		return nil, c.TooLarge()
 	}
-	body := &uploadBody{slowBody{c: c, r: http.MaxBytesReader(c.w, c.Body, c.route.limit)}}
+	body := &uploadBody{slowBody{c: c, r: http.MaxBytesReader(c.Writer, c.Body, c.Route.MaxBody)}}
 	binary, err := a.cfg.ClusterUpgrades.Upload(c.Context(), body, c.ContentLength, string(signature))
 	if err != nil {
 		return nil, err
 	}
-	c.about("binary", binary.SHA256)
-	a.audit(c, "binary uploaded", "sha256", binary.SHA256, "platform", binary.Platform)
+	c.About("binary", binary.SHA256)
+	c.Audit("binary uploaded", "sha256", binary.SHA256, "platform", binary.Platform)
 	return binary, nil
 }
 
@@ -96,17 +83,17 @@ type uploadBody struct{ slowBody }
 func (u *uploadBody) Read(b []byte) (int, error) {
 	n, err := u.slowBody.Read(b)
 	if _, large := errors.AsType[*http.MaxBytesError](err); large {
-		return n, u.c.tooLarge()
+		return n, u.c.TooLarge()
 	}
 	if errors.Is(err, io.EOF) { // the deadline must not cancel the checks that follow
-		_ = http.NewResponseController(u.c.w).SetReadDeadline(time.Time{})
+		_ = http.NewResponseController(u.c.Writer).SetReadDeadline(time.Time{})
 	} else if err != nil {
-		err = refuse(http.StatusBadRequest, api.CodeBadRequest, "the request body is truncated or took too long to arrive")
+		err = endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "the request body is truncated or took too long to arrive")
 	}
 	return n, err
 }
 
-func (a *API) beginClusterUpgrade(c *call) (any, error) {
+func (a *API) beginClusterUpgrade(c *endpoint.Call) (any, error) {
 	in, err := decode[api.BeginClusterUpgrade](c)
 	if err != nil {
 		return nil, err
@@ -122,21 +109,21 @@ func (a *API) beginClusterUpgrade(c *call) (any, error) {
 	if err := faults.Err("start upgrade", ""); err != nil {
 		return nil, err
 	}
-	u, err := a.cfg.ClusterUpgrades.Begin(c.Context(), in.Binaries, time.Duration(seconds)*time.Second, c.who.account)
+	u, err := a.cfg.ClusterUpgrades.Begin(c.Context(), in.Binaries, time.Duration(seconds)*time.Second, c.Caller.Account)
 	if err != nil {
 		return nil, err
 	}
-	c.about("upgrade", u.ID)
-	a.audit(c, "cluster upgrade started", "upgrade", u.ID)
+	c.About("upgrade", u.ID)
+	c.Audit("cluster upgrade started", "upgrade", u.ID)
 	return u, nil
 }
 
-func (a *API) abortClusterUpgrade(c *call) (any, error) {
-	u, err := a.cfg.ClusterUpgrades.Abort(c.Context(), c.who.account)
+func (a *API) abortClusterUpgrade(c *endpoint.Call) (any, error) {
+	u, err := a.cfg.ClusterUpgrades.Abort(c.Context(), c.Caller.Account)
 	if err != nil {
 		return nil, err
 	}
-	c.about("upgrade", u.ID)
-	a.audit(c, "cluster upgrade aborted", "upgrade", u.ID)
+	c.About("upgrade", u.ID)
+	c.Audit("cluster upgrade aborted", "upgrade", u.ID)
 	return u, nil
 }

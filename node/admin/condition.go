@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
@@ -17,18 +18,18 @@ type condition struct {
 
 func etag(version int64) string { return `"` + strconv.FormatInt(version, 10) + `"` }
 
-// condition reads If-Match and If-None-Match; one of them is needed, so that
+// conditionOf reads If-Match and If-None-Match; one of them is needed, so that
 // nobody overwrites what he has not seen.
-func (c *call) condition() (condition, error) {
+func conditionOf(c *endpoint.Call) (condition, error) {
 	match, none := c.Header.Values("If-Match"), c.Header.Values("If-None-Match")
 	switch {
 	case len(match)+len(none) == 0:
-		return condition{}, refuse(http.StatusPreconditionRequired, api.CodePrecondition,
+		return condition{}, endpoint.Reject(http.StatusPreconditionRequired, api.CodePrecondition,
 			"a precondition is required: send If-Match with the definition's ETag, or If-None-Match: * with PUT to create it")
 	case len(match)+len(none) > 1:
-		return condition{}, refuse(http.StatusBadRequest, api.CodeBadRequest, "send exactly one If-Match or If-None-Match header")
+		return condition{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "send exactly one If-Match or If-None-Match header")
 	case len(none) == 1 && strings.TrimSpace(none[0]) != "*":
-		return condition{}, refuse(http.StatusBadRequest, api.CodeBadRequest, "If-None-Match accepts only *")
+		return condition{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "If-None-Match accepts only *")
 	case len(none) == 1:
 		return condition{create: true}, nil
 	}
@@ -37,7 +38,7 @@ func (c *call) condition() (condition, error) {
 	inner, closed := strings.CutSuffix(inner, `"`)
 	version, err := strconv.ParseInt(inner, 10, 64)
 	if err != nil || !quoted || !closed || version < 1 {
-		return condition{}, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid If-Match %.40q; expected one quoted version, such as \"3\"", text)
+		return condition{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid If-Match %.40q; expected one quoted version, such as \"3\"", text)
 	}
 	return condition{version: version}, nil
 }
@@ -49,7 +50,7 @@ func (k condition) holds(kind, name string, def odb.Definition, exists bool) err
 	case k.create && exists:
 		return conflict(def, "%s %q already exists", kind, name)
 	case !k.create && !exists:
-		return missing(kind, name)
+		return endpoint.NotFound(kind, name)
 	case exists && def.Version != k.version:
 		return conflict(def, "%s %q is at version %d, but the change is based on version %d: another user changed it; review the current state and retry", kind, name, def.Version, k.version)
 	}
@@ -58,8 +59,8 @@ func (k condition) holds(kind, name string, def odb.Definition, exists bool) err
 
 // conflict makes the problem that carries the current state.
 func conflict(def odb.Definition, format string, args ...any) error {
-	p := refuse(http.StatusConflict, api.CodeConflict, format, args...)
-	if current, err := marshal(def.Public()); err == nil {
+	p := endpoint.Reject(http.StatusConflict, api.CodeConflict, format, args...)
+	if current, err := endpoint.Marshal(def.Public()); err == nil {
 		p.Current = current
 	}
 	return p

@@ -12,12 +12,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/identity"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	runledger "signalbox.internal/node/internal/runtime/ledger"
 	ledger "signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -27,6 +29,9 @@ import (
 type Config struct {
 	Node  string    // name of this node
 	Store odb.Store // the truth about configuration and accounts
+
+	Env    *endpoint.Env    // shared with the handlers
+	Routes []endpoint.Route // of the features
 
 	Masker service.Masker // hides secrets in support bundles; nil hides nothing
 
@@ -140,7 +145,7 @@ type Config struct {
 	Authorities func() []string
 
 	LocalTokenHash string                // security.HashToken of the node's own admin token; empty: there is none
-	Events         *Events               // nil makes one; hand one in to publish what others do
+	Events         *events.Feed          // nil makes one; hand one in to publish what others do
 	Registerer     prometheus.Registerer // takes the API's own counters; nil counts nothing
 	Log            *slog.Logger          // nil means slog.Default()
 	LogPlace       string                // where administrators find the log, such as "in the terminal"; empty: not known
@@ -317,6 +322,7 @@ func (cfg *Config) check() error {
 		}
 	}
 	need("Node", cfg.Node != "")
+	need("Env", cfg.Env != nil)
 	need("Store", cfg.Store != nil)
 	need("Snapshot", cfg.Snapshot != nil)
 	need("Changed", cfg.Changed != nil)
@@ -374,7 +380,7 @@ func (cfg *Config) setDefaults() {
 		cfg.Now = time.Now
 	}
 	if cfg.Events == nil {
-		cfg.Events = NewEvents(cfg.Now)
+		cfg.Events = events.New(cfg.Now)
 	}
 	cfg.SignInLifetime = cmp.Or(cfg.SignInLifetime, defaultSignInLifetime)
 	cfg.Log = cmp.Or(cfg.Log, slog.Default()).With("component", "admin")

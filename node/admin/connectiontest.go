@@ -7,14 +7,9 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
-
-// ConnectionTester tests outgoing connections that need not be saved; *outgoing.Manager implements it.
-type ConnectionTester interface {
-	Test(ctx context.Context, name string, spec *odb.OutgoingSpec) api.ConnectionTest
-	Target(spec *odb.OutgoingSpec) string
-}
 
 // connectionVerifier is a [ConnectionTester] that also verifies saved SQL connections.
 type connectionVerifier interface {
@@ -33,7 +28,7 @@ func (a *API) connectionTestRoutes() []route {
 	}, a.describeWSDLRoute()}
 }
 
-func (a *API) testConnection(c *call) (any, error) {
+func (a *API) testConnection(c *endpoint.Call) (any, error) {
 	const kind = "outgoing"
 	in, err := decode[api.TestConnection](c)
 	if err != nil {
@@ -43,15 +38,15 @@ func (a *API) testConnection(c *call) (any, error) {
 	if err := odb.CheckName(name); err != nil {
 		return nil, odb.Faults{{Pointer: "/name", Message: err.Error()}}.Err("test", kind)
 	}
-	c.about(kind, name)
-	snap, err := a.reader.newest(c.Context())
+	c.About(kind, name)
+	snap, err := a.env.Newest(c.Context())
 	if err != nil {
 		return nil, err
 	}
 	// Sealing applies the rule of a save: a stored secret is valid only in its own definition and field.
 	sealed, err := a.canonical(c, snap, kind, name, in.Spec)
 	if err != nil {
-		return nil, specFaults(err)
+		return nil, endpoint.SpecFaults(err)
 	}
 	decoded, err := odb.Decode(kind, sealed)
 	if err != nil {
@@ -59,14 +54,14 @@ func (a *API) testConnection(c *call) (any, error) {
 	}
 	spec, _ := decoded.(*odb.OutgoingSpec)
 	result := a.cfg.Tester.Test(c.Context(), name, spec)
-	a.audit(c, "connection tested", "type", spec.Type, "target", a.cfg.Tester.Target(spec), "ok", result.OK)
+	c.Audit("connection tested", "type", spec.Type, "target", a.cfg.Tester.Target(spec), "ok", result.OK)
 	return result, nil
 }
 
-func (a *API) verifyConnection(c *call) (any, error) {
-	name := c.param("name")
-	c.about("outgoing", name)
-	snap, err := a.reader.newest(c.Context())
+func (a *API) verifyConnection(c *endpoint.Call) (any, error) {
+	name := c.Param("name")
+	c.About("outgoing", name)
+	snap, err := a.env.Newest(c.Context())
 	if err != nil {
 		return nil, err
 	}
@@ -74,11 +69,11 @@ func (a *API) verifyConnection(c *call) (any, error) {
 	verifier, able := a.cfg.Tester.(connectionVerifier)
 	switch {
 	case !found:
-		return nil, refuse(http.StatusNotFound, api.CodeNotFound, "outgoing %q not found", name)
+		return nil, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "outgoing %q not found", name)
 	case spec.Type != "sql" || !able:
-		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "only SQL connections can be verified, and %s has the type %s; ping it instead", name, spec.Type)
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "only SQL connections can be verified, and %s has the type %s; ping it instead", name, spec.Type)
 	}
 	result := verifier.Verify(c.Context(), name)
-	a.audit(c, "connection verified", "target", a.cfg.Tester.Target(spec), "ok", result.OK)
+	c.Audit("connection verified", "target", a.cfg.Tester.Target(spec), "ok", result.OK)
 	return result, nil
 }

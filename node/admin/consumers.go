@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
@@ -14,7 +15,7 @@ func (a *API) consumerRoutes() []route {
 	}}
 }
 
-func (a *API) consumers(c *call) (any, error) {
+func (a *API) consumers(c *endpoint.Call) (any, error) {
 	if a.cfg.Consumers == nil {
 		return api.Consumers{Channels: []api.ChannelSummary{}, Coverage: api.Coverage{Missing: []string{}}}, nil
 	}

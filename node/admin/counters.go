@@ -5,6 +5,8 @@ import (
 	"strconv"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"signalbox.internal/node/internal/endpoint"
 )
 
 // counters are the API's own figures. Their labels come from the table of routes.
@@ -28,8 +30,8 @@ func newCounters(reg prometheus.Registerer) (*counters, error) {
 	return c, errors.Join(reg.Register(c.requests), reg.Register(c.refusals))
 }
 
-func (c *counters) request(rt route, status int) {
-	c.requests.WithLabelValues(rt.method, rt.path, strconv.Itoa(status/100)+"xx").Inc()
+func (c *counters) request(rt endpoint.Route, status int) {
+	c.requests.WithLabelValues(rt.Method, fullPath(rt), strconv.Itoa(status/100)+"xx").Inc()
 }
 
 func (c *counters) refused(reason string) { c.refusals.WithLabelValues(reason).Inc() }

@@ -10,11 +10,12 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
-func (a *API) listKinds(c *call) (any, error) {
-	snap, err := a.readable(c)
+func (a *API) listKinds(c *endpoint.Call) (any, error) {
+	snap, err := c.Readable()
 	if err != nil {
 		return nil, err
 	}
@@ -29,12 +30,12 @@ func (a *API) listKinds(c *call) (any, error) {
 	return api.List[api.Kind]{Items: items}, nil
 }
 
-func (a *API) showKind(c *call) (any, error) {
-	k, ok := odb.KindNamed(c.param("kind"))
+func (a *API) showKind(c *endpoint.Call) (any, error) {
+	k, ok := odb.KindNamed(c.Param("kind"))
 	if !ok {
-		return nil, odb.UnknownKind(c.param("kind"))
+		return nil, odb.UnknownKind(c.Param("kind"))
 	}
-	snap, err := a.readable(c)
+	snap, err := c.Readable()
 	if err != nil {
 		return nil, err
 	}
@@ -42,7 +43,7 @@ func (a *API) showKind(c *call) (any, error) {
 }
 
 func (a *API) kindOf(ctx context.Context, k odb.Kind, snap *odb.Snapshot) (api.Kind, error) {
-	schema, err := marshal(a.kindSchema(ctx, k))
+	schema, err := endpoint.Marshal(a.kindSchema(ctx, k))
 	return api.Kind{
 		Name: k.Name, Title: k.Title, Help: k.Help, Fields: odb.Fields(k.New()),
 		Schema: schema, Count: len(snap.List(k.Name)), Fixed: k.Fixed, Pings: k.Pings,
@@ -50,12 +51,12 @@ func (a *API) kindOf(ctx context.Context, k odb.Kind, snap *odb.Snapshot) (api.K
 }
 
 // listDefinitions answers one page.
-func (a *API) listDefinitions(c *call) (any, error) {
-	kind := c.param("kind")
+func (a *API) listDefinitions(c *endpoint.Call) (any, error) {
+	kind := c.Param("kind")
 	if _, ok := odb.KindNamed(kind); !ok {
 		return nil, odb.UnknownKind(kind)
 	}
-	limit, err := c.limit()
+	limit, err := pageLimit(c)
 	if err != nil {
 		return nil, err
 	}
@@ -68,7 +69,7 @@ func (a *API) listDefinitions(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	snap, err := a.readable(c)
+	snap, err := c.Readable()
 	if err != nil {
 		return nil, err
 	}
@@ -105,7 +106,7 @@ func sortedBy(name string) (func(a, b odb.Definition) int, error) {
 	}
 	order, ok := orders[field]
 	if !ok {
-		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid sort %.40q; expected name, version or updated, with a - prefix for descending order", name)
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid sort %.40q; expected name, version or updated, with a - prefix for descending order", name)
 	}
 	if down {
 		return func(a, b odb.Definition) int { return order(b, a) }, nil
@@ -137,7 +138,7 @@ func readCursor(text, sort string) (*odb.Definition, error) {
 		err = json.Unmarshal(decoded, &cur)
 	}
 	if err != nil || cur.Sort != sort {
-		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "after must be the next value from a list with the same sort order")
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "after must be the next value from a list with the same sort order")
 	}
 	return &cur.Last, nil
 }
@@ -164,7 +165,7 @@ func inSpec(spec json.RawMessage, text string) bool {
 
 // jsonText is text as it stands inside a JSON string.
 func jsonText(text string) string {
-	b, err := marshal(text)
+	b, err := endpoint.Marshal(text)
 	if err != nil {
 		return text
 	}
@@ -187,22 +188,22 @@ func inValue(value any, text string) bool {
 	return false
 }
 
-func (a *API) showDefinition(c *call) (any, error) {
-	_, def, err := a.find(c)
+func (a *API) showDefinition(c *endpoint.Call) (any, error) {
+	_, def, err := c.Find(c.Param("kind"), c.Param("name"))
 	if err != nil {
 		return nil, err
 	}
-	c.w.Header().Set("ETag", etag(def.Version))
+	c.Writer.Header().Set("ETag", etag(def.Version))
 	return def.Public(), nil
 }
 
 // showReferences lists what refers to a definition, with the places.
-func (a *API) showReferences(c *call) (any, error) {
-	snap, def, err := a.find(c)
+func (a *API) showReferences(c *endpoint.Call) (any, error) {
+	snap, def, err := c.Find(c.Param("kind"), c.Param("name"))
 	if snap == nil {
 		return nil, err
 	}
-	inCode := a.namedInCode(snap, c.param("kind"), odb.CleanName(c.param("name")))
+	inCode := a.namedInCode(snap, c.Param("kind"), odb.CleanName(c.Param("name")))
 	switch {
 	case err == nil:
 		return api.List[api.Reference]{Items: append(references(snap, def.Kind, def.Name), inCode...)}, nil

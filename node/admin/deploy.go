@@ -9,7 +9,9 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/odb"
 )
 
@@ -17,12 +19,12 @@ import (
 const maxPackages = 5000
 
 // deploy deploys packages and answers when this node runs them.
-func (a *API) deploy(c *call) (any, error) {
+func (a *API) deploy(c *endpoint.Call) (any, error) {
 	in, err := decode[api.DeployRequest](c)
 	if err != nil {
 		return nil, err
 	}
-	reason, err := c.reason(in.Reason)
+	reason, err := c.Reason(in.Reason)
 	if err != nil {
 		return nil, err
 	}
@@ -34,12 +36,12 @@ func (a *API) deploy(c *call) (any, error) {
 	for _, s := range sources {
 		names = append(names, s.Name)
 	}
-	c.about("package", names...)
+	c.About("package", names...)
 	if err := a.mayRun(c, sources...); err != nil {
 		return nil, err
 	}
 	waiting := a.sampleBacklogs(c.Context(), names...)
-	result, err := a.cfg.Deployer.Deploy(c.Context(), deploy.Request{Sources: sources, Actor: c.actor(), Reason: reason, Force: in.Force, Base: in.Base})
+	result, err := a.cfg.Deployer.Deploy(c.Context(), deploy.Request{Sources: sources, Actor: c.Actor(), Reason: reason, Force: in.Force, Base: in.Base})
 	if err != nil {
 		return nil, a.deployProblem(c, err)
 	}
@@ -48,26 +50,26 @@ func (a *API) deploy(c *call) (any, error) {
 
 // deployProblem adds the cause to an inner fault: who deploys is a developer, and it
 // may well be his code that does not come up.
-func (a *API) deployProblem(c *call, err error) error {
+func (a *API) deployProblem(c *endpoint.Call, err error) error {
 	if stale, ok := errors.AsType[*deploy.StaleError](err); ok {
 		return a.staleProblem(c, stale)
 	}
 	if stuck, ok := errors.AsType[*deploy.NotPreparedError](err); ok {
-		return refuse(http.StatusConflict, api.CodeConflict, "deploy: %s; nothing was switched. Fix that node, or force the deployment (--force) to take it out of rotation", stuck.Error())
+		return endpoint.Reject(http.StatusConflict, api.CodeConflict, "deploy: %s; nothing was switched. Fix that node, or force the deployment (--force) to take it out of rotation", stuck.Error())
 	}
 	p := problemOf(err)
 	if p.Status >= http.StatusInternalServerError {
 		p.Cause = err.Error()
-		a.cfg.Log.ErrorContext(c.Context(), "deployment failed", "cid", c.cid(), "account", c.who.account, "error", err.Error())
+		a.cfg.Log.ErrorContext(c.Context(), "deployment failed", "cid", c.CID(), "account", c.Caller.Account, "error", err.Error())
 	}
 	return p
 }
 
 // staleProblem is the conflict with another deployment, and says who made that one.
-func (a *API) staleProblem(c *call, stale *deploy.StaleError) error {
-	p := refuse(http.StatusConflict, api.CodeConflict, "deploy: %s; nothing was changed", stale.Error())
+func (a *API) staleProblem(c *endpoint.Call, stale *deploy.StaleError) error {
+	p := endpoint.Reject(http.StatusConflict, api.CodeConflict, "deploy: %s; nothing was changed", stale.Error())
 	now := api.DeployedVersion{Package: stale.Package, Hash: stale.Current}
-	if snap, err := a.readable(c); err == nil {
+	if snap, err := c.Readable(); err == nil {
 		now.Service = serviceOfPackage(snap, stale.Package)
 	}
 	if now.Service != "" {
@@ -76,7 +78,7 @@ func (a *API) staleProblem(c *call, stale *deploy.StaleError) error {
 			now.Revision, now.At, now.By = log[0].Revision, log[0].At, log[0].Actor.Name
 		}
 	}
-	if raw, err := marshal(now); err == nil {
+	if raw, err := endpoint.Marshal(now); err == nil {
 		p.Current = raw
 	}
 	return p
@@ -119,7 +121,7 @@ func sourcesOf(in []api.Package) ([]deploy.Source, error) {
 		}
 		out[i] = deploy.Source{Name: name, Files: make(map[string][]byte, len(p.Files))}
 		for file, content := range p.Files {
-			checkFile(file, content, at+"/files/"+escape(file), &faults)
+			checkFile(file, content, at+"/files/"+endpoint.EscapePointer(file), &faults)
 			out[i].Files[file] = content.Bytes()
 		}
 	}
@@ -136,7 +138,7 @@ func checkFile(name string, content api.File, at string, faults *odb.Faults) {
 }
 
 // deployed makes the answer and says whether this node runs the new code.
-func (a *API) deployed(c *call, result deploy.Result, reason string, waiting backlogSamples) api.Deployed {
+func (a *API) deployed(c *endpoint.Call, result deploy.Result, reason string, waiting backlogSamples) api.Deployed {
 	out := api.Deployed{Revision: result.Revision, Services: []string{}, Nodes: []api.DeployedNode{}}
 	var names []string
 	changed := false
@@ -153,18 +155,10 @@ func (a *API) deployed(c *call, result deploy.Result, reason string, waiting bac
 	a.warnOfBacklogs(result, waiting)
 	out.Packages, out.Nodes = deployedOf(result.Packages), append(out.Nodes, node)
 	if changed {
-		a.audit(c, "packages deployed", "revision", result.Revision, "packages", len(names), "first", names[0], "reason", reason)
-		a.cfg.Events.Publish(api.Event{Type: EventDeploy, Revision: result.Revision, Actor: c.who.account, Text: shorten(names)})
+		c.Audit("packages deployed", "revision", result.Revision, "packages", len(names), "first", names[0], "reason", reason)
+		a.cfg.Events.Publish(api.Event{Type: events.Deploy, Revision: result.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(names)})
 	}
 	return out
-}
-
-// shorten names a few and counts the rest.
-func shorten(names []string) string {
-	if len(names) <= 5 {
-		return strings.Join(names, ", ")
-	}
-	return strings.Join(names[:5], ", ") + fmt.Sprintf(" and %d more", len(names)-5)
 }
 
 // inForce checks that this node runs exactly the code that was deployed.
@@ -189,12 +183,12 @@ func (a *API) inForce(ctx context.Context, result deploy.Result) error {
 }
 
 // rollbackService puts an earlier version of the service's package into force.
-func (a *API) rollbackService(c *call) (any, error) {
+func (a *API) rollbackService(c *endpoint.Call) (any, error) {
 	in, err := decode[api.RollbackService](c)
 	if err != nil {
 		return nil, err
 	}
-	reason, err := c.reason(in.Reason)
+	reason, err := c.Reason(in.Reason)
 	if err != nil {
 		return nil, err
 	}
@@ -215,7 +209,7 @@ func (a *API) rollbackService(c *call) (any, error) {
 		return nil, err
 	}
 	waiting := a.sampleBacklogs(c.Context(), spec.Package)
-	result, err := a.cfg.Deployer.Activate(c.Context(), hash, c.actor(), reason)
+	result, err := a.cfg.Deployer.Activate(c.Context(), hash, c.Actor(), reason)
 	if err != nil {
 		return nil, a.deployProblem(c, err)
 	}
@@ -223,7 +217,7 @@ func (a *API) rollbackService(c *call) (any, error) {
 }
 
 // versionBefore finds in the change log what the service ran before.
-func (a *API) versionBefore(c *call, name, now string) (string, error) {
+func (a *API) versionBefore(c *endpoint.Call, name, now string) (string, error) {
 	log, err := a.cfg.Store.History(c.Context(), odb.HistoryQuery{Kind: "service", Name: name, Limit: 1000})
 	if err != nil {
 		return "", err
@@ -242,5 +236,5 @@ func (a *API) versionBefore(c *call, name, now string) (string, error) {
 			}
 		}
 	}
-	return "", refuse(http.StatusConflict, api.CodeConflict, "service %s has no previous version", name)
+	return "", endpoint.Reject(http.StatusConflict, api.CodeConflict, "service %s has no previous version", name)
 }

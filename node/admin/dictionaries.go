@@ -6,19 +6,10 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
-
-// Dictionaries reads and writes the tables of dictionaries.
-type Dictionaries interface {
-	// ReadTable returns the table of a file as a definition has it, and what is odd about it.
-	ReadTable(in api.ImportDictionary) (table string, notes []string, err error)
-	// WriteTable writes the table of a definition as csv or json. Unless raw is set, CSV
-	// fields that look like formulas are marked as text.
-	WriteTable(spec *odb.DictionarySpec, format string, raw bool) ([]byte, error)
-	// Translate translates as services have it done on this node.
-	Translate(name, from, to, code string) (api.Translated, error)
-}
 
 func (a *API) dictionaryRoutes() []route {
 	one := "/dictionaries/{name}"
@@ -44,15 +35,15 @@ func rawParam() param {
 	return param{"raw", "boolean", "do not put an apostrophe before CSV fields that a spreadsheet would evaluate as formulas", false}
 }
 
-func (a *API) importDictionary(c *call) (any, error) {
-	if c.ContentLength > c.route.limit {
-		return nil, refuse(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "the file is too large: a dictionary's table is limited to %s; use a database for larger mappings", odb.Size(odb.MaxDictionary))
+func (a *API) importDictionary(c *endpoint.Call) (any, error) {
+	if c.ContentLength > c.Route.MaxBody {
+		return nil, endpoint.Reject(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "the file is too large: a dictionary's table is limited to %s; use a database for larger mappings", odb.Size(odb.MaxDictionary))
 	}
 	in, err := decode[api.ImportDictionary](c)
 	if err != nil {
 		return nil, err
 	}
-	reason, err := c.reason(in.Reason)
+	reason, err := c.Reason(in.Reason)
 	if err != nil {
 		return nil, err
 	}
@@ -60,11 +51,11 @@ func (a *API) importDictionary(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	snap, err := a.reader.newest(c.Context())
+	snap, err := a.env.Newest(c.Context())
 	if err != nil {
 		return nil, err
 	}
-	name := odb.CleanName(c.param("name"))
+	name := odb.CleanName(c.Param("name"))
 	now, change, err := changedTable(snap, name, table)
 	if err != nil {
 		return nil, err
@@ -124,30 +115,30 @@ func compareTables(before, after *odb.DictionarySpec) (lines, added, removed int
 	return lines, added, removed
 }
 
-func (a *API) exportDictionary(c *call) (any, error) {
+func (a *API) exportDictionary(c *endpoint.Call) (any, error) {
 	format := c.URL.Query().Get("format")
 	types := map[string]string{"": "text/csv; charset=utf-8", "csv": "text/csv; charset=utf-8", "json": "application/json"}
 	if types[format] == "" {
-		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter format %.20q; expected csv or json", format)
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter format %.20q; expected csv or json", format)
 	}
-	unescaped, err := c.queryBool("raw")
+	unescaped, err := c.QueryBool("raw")
 	if err != nil {
 		return nil, err
 	}
-	snap, err := a.readable(c)
+	snap, err := c.Readable()
 	if err != nil {
 		return nil, err
 	}
-	name := odb.CleanName(c.param("name"))
+	name := odb.CleanName(c.Param("name"))
 	spec, there := odb.Find[*odb.DictionarySpec](snap, "dictionary", name)
 	if !there {
-		return nil, missing("dictionary", name)
+		return nil, endpoint.NotFound("dictionary", name)
 	}
 	text, err := a.cfg.Dictionaries.WriteTable(spec, format, unescaped)
-	return raw{contentType: types[format], body: text}, err
+	return wire.Raw{ContentType: types[format], Body: text}, err
 }
 
-func (a *API) translate(c *call) (any, error) {
+func (a *API) translate(c *endpoint.Call) (any, error) {
 	q := c.URL.Query()
-	return a.cfg.Dictionaries.Translate(odb.CleanName(c.param("name")), q.Get("from"), q.Get("to"), q.Get("code"))
+	return a.cfg.Dictionaries.Translate(odb.CleanName(c.Param("name")), q.Get("from"), q.Get("to"), q.Get("code"))
 }

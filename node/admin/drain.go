@@ -1,6 +1,10 @@
 package admin
 
-import "context"
+import (
+	"context"
+
+	"signalbox.internal/node/internal/endpoint"
+)
 
 // Drain ends the long polls, rejects new asynchronous calls and waits for the service calls in
 // progress. It cancels those that are still running when ctx ends.
@@ -13,14 +17,14 @@ func (a *API) Drain(ctx context.Context) {
 // detach returns the request with a context that ends at the route's timeout or when the node
 // stops, but not when the client disconnects. Drain waits until done is called. The result is
 // false if the node is already stopping.
-func (o *outcomes) detach(c *call) (detached *call, done func(), ok bool) {
+func (o *outcomes) detach(c *endpoint.Call) (detached *endpoint.Call, done func(), ok bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.draining {
 		return nil, nil, false
 	}
 	o.busy.Add(1)
-	ctx, cancel := context.WithTimeout(o.ctx, c.route.timeout)
+	ctx, cancel := context.WithTimeout(o.ctx, c.Route.Timeout)
 	who := *c
 	who.Request = c.WithContext(ctx)
 	return &who, func() { cancel(); o.busy.Done() }, true

@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/odb"
 )
 
@@ -33,13 +33,13 @@ func TestEventsOverHTTP(t *testing.T) {
 	}()
 	made := create(t, r.as(t, odb.Developer), "channel", "c", `{"path":"/c","service":"demo.echo"}`)
 	got := <-waited
-	if len(got.Events) != 1 || got.Events[0].Type != admin.EventRevision || got.Events[0].Revision != made.Revision || got.Events[0].Actor != "developer" {
+	if len(got.Events) != 1 || got.Events[0].Type != events.Revision || got.Events[0].Revision != made.Revision || got.Events[0].Actor != "developer" {
 		t.Errorf("events are %+v", got)
 	}
-	r.events.Publish(client.Event{Type: admin.EventRevision, Revision: made.Revision}) // the reconciler tells it too
+	r.events.Publish(client.Event{Type: events.Revision, Revision: made.Revision}) // the reconciler tells it too
 	must2(r.as(t, odb.Developer).Deploy(ctx, client.DeployRequest{Packages: []client.Package{pack("p", "p.a", "x")}}))(t)
 	next := must2(view.Events(ctx, got.Cursor))(t)
-	if len(next.Events) != 1 || next.Events[0].Type != admin.EventDeploy || next.Events[0].Text != "p" {
+	if len(next.Events) != 1 || next.Events[0].Type != events.Deploy || next.Events[0].Text != "p" {
 		t.Errorf("then %+v", next)
 	}
 	for _, cursor := range []string{"nonsense", "00000000-1", got.Cursor + "9"} {
@@ -52,7 +52,7 @@ func TestEventsOverHTTP(t *testing.T) {
 func TestEventsWait(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		e := admin.NewEvents(nil)
+		e := events.New(nil)
 		cursor := e.After(t.Context(), "").Cursor
 		got := make(chan client.Events, 1)
 		wait := func(limit time.Duration) {
@@ -67,7 +67,7 @@ func TestEventsWait(t *testing.T) {
 		}
 		go wait(time.Minute)
 		synctest.Wait()
-		e.Publish(client.Event{Type: admin.EventProblems})
+		e.Publish(client.Event{Type: events.Problems})
 		if r := <-got; len(r.Events) != 1 || r.Events[0].At.IsZero() {
 			t.Errorf("woken by %+v", r)
 		}
@@ -81,7 +81,7 @@ func TestEventsWait(t *testing.T) {
 		}
 		go wait(time.Minute)
 		<-got // at once
-		e.Publish(client.Event{Type: admin.EventProblems})
+		e.Publish(client.Event{Type: events.Problems})
 		if since := time.Since(start); since != 25*time.Second {
 			t.Errorf("%s went by, want 25s", since)
 		}
@@ -91,10 +91,10 @@ func TestEventsWait(t *testing.T) {
 // Only the newest events are kept; who is too far behind is told so.
 func TestEventsAreBounded(t *testing.T) {
 	t.Parallel()
-	e := admin.NewEvents(nil)
+	e := events.New(nil)
 	first := e.After(t.Context(), "").Cursor
 	for i := range 1500 {
-		e.Publish(client.Event{Type: admin.EventDeploy, Text: fmt.Sprint(i)})
+		e.Publish(client.Event{Type: events.Deploy, Text: fmt.Sprint(i)})
 	}
 	if got := e.After(t.Context(), first); !got.Reset || len(got.Events) != 0 {
 		t.Errorf("too far behind gives %d events, reset %t", len(got.Events), got.Reset)

@@ -9,6 +9,8 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
@@ -24,9 +26,9 @@ type RouteInfo struct {
 func (a *API) Table() []RouteInfo {
 	var out []RouteInfo
 	for _, rt := range a.routes {
-		info := RouteInfo{Method: rt.method, Path: rt.path, ID: rt.id, Role: rt.role, HasBody: rt.body != nil || rt.takes != ""}
-		for _, p := range rt.query {
-			info.Query = append(info.Query, p.name)
+		info := RouteInfo{Method: rt.Method, Path: fullPath(rt), ID: rt.ID, Role: rt.Role, HasBody: len(rt.Params(wire.InBody)) > 0}
+		for _, p := range rt.Params(wire.InQuery) {
+			info.Query = append(info.Query, p.Name)
 		}
 		out = append(out, info)
 	}
@@ -48,9 +50,9 @@ func (a *API) Upkeep(ctx context.Context) error {
 	return errors.Join(a.confirmOutageSignIns(ctx), a.storeUsage(ctx))
 }
 
-// DecodeStrict is decodeStrict.
+// DecodeStrict is endpoint.DecodeStrict.
 func DecodeStrict(text []byte, into any) error {
-	return decodeStrict(text, into, func(s string) (time.Time, error) { return time.Parse(time.RFC3339, s) })
+	return endpoint.DecodeStrict(text, into, func(s string) (time.Time, error) { return time.Parse(time.RFC3339, s) })
 }
 
 // CheckPassword is checkPassword.
@@ -89,7 +91,7 @@ func FillOutcomes(n int, later time.Duration) (kept, refused, after int) {
 		return one
 	}
 	for range n {
-		o.finish(begin(), raw{"application/json", []byte("1")}, 0, nil)
+		o.finish(begin(), wire.Raw{ContentType: "application/json", Body: []byte("1")}, 0, nil)
 	}
 	kept = len(o.byCID)
 	var open []*outcome
@@ -99,9 +101,12 @@ func FillOutcomes(n int, later time.Duration) (kept, refused, after int) {
 		}
 	}
 	for _, one := range open {
-		o.finish(one, raw{"text/plain", []byte("x")}, 0, nil)
+		o.finish(one, wire.Raw{ContentType: "text/plain", Body: []byte("x")}, 0, nil)
 	}
 	clock = clock.Add(later)
-	o.finish(begin(), raw{}, 0, nil)
+	o.finish(begin(), wire.Raw{}, 0, nil)
 	return kept, refused, len(o.byCID)
 }
+
+// Routes returns the routes that the API serves.
+func (a *API) Routes() []endpoint.Route { return a.routes }

@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/identity"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
@@ -62,7 +63,7 @@ func findExternal(all []odb.Account, p identity.Provider, user identity.User) (a
 
 // syncAccount creates or updates the account of a user whom a provider has just authenticated. It returns a
 // [*identity.RejectedError] if the user gets no access; a user who has lost all groups also loses all tokens.
-func (a *API) syncAccount(c *call, p identity.Provider, user identity.User) (odb.Account, error) {
+func (a *API) syncAccount(c *endpoint.Call, p identity.Provider, user identity.User) (odb.Account, error) {
 	a.accounts.Lock()
 	defer a.accounts.Unlock()
 	all, err := a.cfg.Store.ListAccounts(c.Context())
@@ -73,8 +74,8 @@ func (a *API) syncAccount(c *call, p identity.Provider, user identity.User) (odb
 		return odb.Account{}, &identity.RejectedError{Reason: "the identity provider was changed during the sign-in; start it again"}
 	}
 	account, i := findExternal(all, p, user)
-	c.notes.tried = account.Name
-	c.about("account", account.Name)
+	c.Notes.Tried = account.Name
+	c.About("account", account.Name)
 	if account.Disabled {
 		return odb.Account{}, &identity.RejectedError{Reason: "the account " + account.Name + " is disabled on this cluster"}
 	}
@@ -118,9 +119,9 @@ func (a *API) pruneTokens(ctx context.Context, account odb.Account, p identity.P
 
 // checkExternal rejects a token of an external account if the provider is gone, or if the groups, which were checked
 // when the token was issued, are due to be checked again. Such a token can only revoke itself.
-func (a *API) checkExternal(c *call, account odb.Account, t odb.Token) error {
+func (a *API) checkExternal(c *endpoint.Call, account odb.Account, t odb.Token) error {
 	name := providerOf(account)
-	if name == "" || c.route.id == "signOut" {
+	if name == "" || c.Route.ID == "signOut" {
 		return nil
 	}
 	p, ok := identity.Find(a.cfg.Snapshot(), name)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/identity"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
@@ -36,7 +37,7 @@ func (a *API) identityRoutes() []route {
 	}
 }
 
-func (a *API) listIdentityProviders(*call) (any, error) {
+func (a *API) listIdentityProviders(*endpoint.Call) (any, error) {
 	items := []api.IdentityProvider{}
 	if snap := a.cfg.Snapshot(); snap != nil && a.cfg.Identities != nil {
 		for _, def := range odb.Each[*odb.IdentitySpec](snap) {
@@ -49,21 +50,21 @@ func (a *API) listIdentityProviders(*call) (any, error) {
 }
 
 // provider returns the enabled provider of a name and type.
-func (a *API) provider(c *call, name, typ string) (identity.Provider, error) {
+func (a *API) provider(c *endpoint.Call, name, typ string) (identity.Provider, error) {
 	p, ok := identity.Find(a.cfg.Snapshot(), name)
 	if !ok || p.Type != typ || a.cfg.Identities == nil {
-		return p, refuse(http.StatusNotFound, api.CodeNotFound, "the cluster has no enabled identity provider %.150q of type %s", name, typ)
+		return p, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "the cluster has no enabled identity provider %.150q of type %s", name, typ)
 	}
-	c.about(identity.Kind, name)
+	c.About(identity.Kind, name)
 	return p, nil
 }
 
 // admitSignIn rejects requests from other sites, and from addresses and for keys that have failed too often.
-func (a *API) admitSignIn(c *call, keys ...string) error {
+func (a *API) admitSignIn(c *endpoint.Call, keys ...string) error {
 	if !sameOrigin(c.Request) {
-		return refuse(http.StatusForbidden, api.CodeForbidden, "cross-site sign-in requests are not allowed")
+		return endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "cross-site sign-in requests are not allowed")
 	}
-	for _, key := range append(keys, addrKey(c.addr())) {
+	for _, key := range append(keys, addrKey(c.Addr())) {
 		if wait := a.guard.wait(key); wait > 0 {
 			a.counters.refused("throttled")
 			return tooMany(wait)
@@ -74,12 +75,12 @@ func (a *API) admitSignIn(c *call, keys ...string) error {
 
 // signInFailure converts the error of a provider or of [API.syncAccount]. An outage does not count as a failed attempt,
 // so that it cannot delay the sign-in of a local administrator from the same address.
-func (a *API) signInFailure(c *call, p identity.Provider, err error) error {
+func (a *API) signInFailure(c *endpoint.Call, p identity.Provider, err error) error {
 	if rejected, ok := errors.AsType[*identity.RejectedError](err); ok {
-		a.guard.failed(addrKey(c.addr()))
+		a.guard.failed(addrKey(c.Addr()))
 		a.counters.refused("identity")
 		if explained := identity.Explain(err); explained != rejected.Reason { // the reason is logged with the request
-			a.cfg.Log.WarnContext(c.Context(), "identity provider rejected a sign-in", "cid", c.cid(), "identity", p.Name, "error", explained)
+			a.cfg.Log.WarnContext(c.Context(), "identity provider rejected a sign-in", "cid", c.CID(), "identity", p.Name, "error", explained)
 		}
 		return a.unauthorized(c, rejected.Reason)
 	}
@@ -87,25 +88,25 @@ func (a *API) signInFailure(c *call, p identity.Provider, err error) error {
 		return err
 	}
 	if errors.Is(err, identity.ErrLockedOut) {
-		return refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "%v", err)
+		return endpoint.Reject(http.StatusServiceUnavailable, api.CodeUnavailable, "%v", err)
 	}
 	if _, misconfigured := errors.AsType[*identity.ConfigError](err); misconfigured {
-		a.cfg.Log.WarnContext(c.Context(), "identity provider is misconfigured", "cid", c.cid(), "identity", p.Name, "error", identity.Explain(err))
-		return refuse(http.StatusServiceUnavailable, api.CodeUnavailable,
+		a.cfg.Log.WarnContext(c.Context(), "identity provider is misconfigured", "cid", c.CID(), "identity", p.Name, "error", identity.Explain(err))
+		return endpoint.Reject(http.StatusServiceUnavailable, api.CodeUnavailable,
 			"the identity provider %s is misconfigured: %v. A test sign-in or the node's log shows the details. Local accounts still work", p.Name, err)
 	}
-	a.cfg.Log.WarnContext(c.Context(), "identity provider is unavailable", "cid", c.cid(), "identity", p.Name, "error", identity.Explain(err))
+	a.cfg.Log.WarnContext(c.Context(), "identity provider is unavailable", "cid", c.CID(), "identity", p.Name, "error", identity.Explain(err))
 	cause := "the node's log has the cause under this correlation ID"
 	if p.Type == odb.IdentityOIDC { // unlike a directory's, its address is public
 		cause = err.Error()
 	}
-	return refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "the identity provider %s is unavailable: %s. Local accounts still work", p.Name, cause)
+	return endpoint.Reject(http.StatusServiceUnavailable, api.CodeUnavailable, "the identity provider %s is unavailable: %s. Local accounts still work", p.Name, cause)
 }
 
 // startKey counts the unfinished flows of an address, because each one causes a request to the provider.
-func startKey(c *call) string { return "oidc " + addrKey(c.addr()) }
+func startKey(c *endpoint.Call) string { return "oidc " + addrKey(c.Addr()) }
 
-func (a *API) startOIDC(c *call) (any, error) {
+func (a *API) startOIDC(c *endpoint.Call) (any, error) {
 	in, err := decode[api.StartOIDC](c)
 	if err != nil {
 		return nil, err
@@ -127,11 +128,11 @@ func (a *API) startOIDC(c *call) (any, error) {
 	if err != nil {
 		return nil, a.signInFailure(c, p, err)
 	}
-	c.route.quiet = true // the audit log records how it finishes
+	c.Notes.Quiet = true // the audit log records how it finishes
 	return flow, nil
 }
 
-func (a *API) finishOIDC(c *call) (any, error) {
+func (a *API) finishOIDC(c *endpoint.Call) (any, error) {
 	in, err := decode[api.FinishOIDC](c)
 	if err != nil {
 		return nil, err
@@ -141,7 +142,7 @@ func (a *API) finishOIDC(c *call) (any, error) {
 		return nil, err
 	}
 	if a.cfg.Identities == nil {
-		return nil, refuse(http.StatusNotFound, api.CodeNotFound, "the cluster has no identity provider")
+		return nil, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "the cluster has no identity provider")
 	}
 	flow, err := a.cfg.Identities.OpenFlow(in.Flow)
 	if err != nil {
@@ -164,15 +165,15 @@ func (a *API) finishOIDC(c *call) (any, error) {
 }
 
 // devicePending returns the response for a device flow that is still waiting for the user, or nil.
-func devicePending(c *call, err error) error {
+func devicePending(c *endpoint.Call, err error) error {
 	code := api.CodePending
 	if errors.Is(err, identity.ErrSlowDown) {
 		code = api.CodeSlowDown
 	} else if !errors.Is(err, identity.ErrPending) {
 		return nil
 	}
-	c.route.quiet = true // a poll is not an attempt
-	return refuse(http.StatusConflict, code, "%v", err)
+	c.Notes.Quiet = true // a poll is not an attempt
+	return endpoint.Reject(http.StatusConflict, code, "%v", err)
 }
 
 // finishFlow consumes a flow. A device flow is polled, so only its success consumes it.
@@ -211,9 +212,9 @@ func directoryKey(p identity.Provider, username string) string {
 }
 
 // signInDirectory checks a password with a provider of type ldap.
-func (a *API) signInDirectory(c *call, in api.SignIn) (any, error) {
+func (a *API) signInDirectory(c *endpoint.Call, in api.SignIn) (any, error) {
 	if in.Bearer != "" {
-		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "provide either a bearer token or an identity provider, not both")
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "provide either a bearer token or an identity provider, not both")
 	}
 	p, err := a.provider(c, in.Identity, odb.IdentityLDAP)
 	if err != nil {
@@ -238,7 +239,7 @@ func (a *API) signInDirectory(c *call, in api.SignIn) (any, error) {
 
 // signInExternal issues what in asks for: a renewable token, a token or a session. A session is backed by a token too,
 // so that revoking it works on every node.
-func (a *API) signInExternal(c *call, p identity.Provider, user identity.User, in api.SignIn) (any, error) {
+func (a *API) signInExternal(c *endpoint.Call, p identity.Provider, user identity.User, in api.SignIn) (any, error) {
 	account, err := a.syncAccount(c, p, user)
 	if err != nil {
 		return nil, a.signInFailure(c, p, err)
@@ -259,8 +260,8 @@ func (a *API) signInExternal(c *call, p identity.Provider, user identity.User, i
 	if err := a.cfg.Store.CreateToken(c.Context(), t); err != nil {
 		return nil, err
 	}
-	c.who.account, c.who.role = account.Name, account.Role
-	a.audit(c, "token created", "subject", t.Account, "token", t.ID, "role", string(t.Role))
+	c.Caller.Account, c.Caller.Role = account.Name, account.Role
+	c.Audit("token created", "subject", t.Account, "token", t.ID, "role", string(t.Role))
 	me := api.Me{Account: account.Name, Role: account.Role, Token: t.ID, Expires: &expires, Identity: p.Name}
 	if in.Token {
 		me.Bearer = secret
@@ -277,7 +278,7 @@ func withGrant(me api.Me, p identity.Provider, grant string) api.Me {
 
 // renewExternal asks the provider for the user's groups before it replaces the token. While the provider is
 // unavailable, the old token and its secret stay as they are.
-func (a *API) renewExternal(c *call, account odb.Account, in api.RenewSignIn) (any, error) {
+func (a *API) renewExternal(c *endpoint.Call, account odb.Account, in api.RenewSignIn) (any, error) {
 	p, enabled := identity.Find(a.cfg.Snapshot(), providerOf(account))
 	if !enabled || a.cfg.Identities == nil {
 		return nil, odb.Errorf(odb.NotFound, "renew sign-in", account.Name, "its identity provider is disabled or deleted")
@@ -293,7 +294,7 @@ func (a *API) renewExternal(c *call, account odb.Account, in api.RenewSignIn) (a
 	if err != nil {
 		return nil, err
 	}
-	c.notes.tried = account.Name
+	c.Notes.Tried = account.Name
 	user, err := a.recheck(c, p, in.Grant, old.Created)
 	var current odb.Account
 	if err == nil {
@@ -317,7 +318,7 @@ func (a *API) renewExternal(c *call, account odb.Account, in api.RenewSignIn) (a
 	return withGrant(a.renewableResponse(c, "token renewed", current, t, in.Next), p, user.Grant), nil
 }
 
-func (a *API) recheck(c *call, p identity.Provider, grant string, confirmed time.Time) (identity.User, error) {
+func (a *API) recheck(c *endpoint.Call, p identity.Provider, grant string, confirmed time.Time) (identity.User, error) {
 	ctx, cancel := context.WithTimeout(c.Context(), providerTime)
 	defer cancel()
 	user, err := a.cfg.Identities.Recheck(ctx, p, grant, confirmed)

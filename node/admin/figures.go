@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
@@ -39,25 +41,25 @@ func (a *API) figureRoutes() []route {
 }
 
 // figuresTable answers the same as CSV.
-func (a *API) figuresTable(c *call) (any, error) {
-	q, err := c.figuresQuery(a.cfg.Now())
+func (a *API) figuresTable(c *endpoint.Call) (any, error) {
+	q, err := figuresQuery(c, a.cfg.Now())
 	if err != nil {
 		return nil, err
 	}
-	unescaped, err := c.queryBool("raw")
+	unescaped, err := c.QueryBool("raw")
 	if err != nil {
 		return nil, err
 	}
 	out, err := a.cfg.Figures(c.Context(), q)
 	if unescaped {
-		return raw{"text/csv; charset=utf-8", out.RawCSV()}, err
+		return wire.Raw{ContentType: "text/csv; charset=utf-8", Body: out.RawCSV()}, err
 	}
-	return raw{"text/csv; charset=utf-8", out.CSV()}, err
+	return wire.Raw{ContentType: "text/csv; charset=utf-8", Body: out.CSV()}, err
 }
 
 // figures answers what was counted in a length of time.
-func (a *API) figures(c *call) (any, error) {
-	q, err := c.figuresQuery(a.cfg.Now())
+func (a *API) figures(c *endpoint.Call) (any, error) {
+	q, err := figuresQuery(c, a.cfg.Now())
 	if err != nil {
 		return nil, err
 	}
@@ -69,7 +71,7 @@ func (a *API) figures(c *call) (any, error) {
 }
 
 // figuresQuery reads what is asked; all that may be absent is filled in.
-func (c *call) figuresQuery(now time.Time) (q api.FiguresQuery, err error) {
+func figuresQuery(c *endpoint.Call, now time.Time) (q api.FiguresQuery, err error) {
 	q.Name = c.URL.Query().Get("name")
 	for _, choice := range []struct {
 		name string
@@ -82,7 +84,7 @@ func (c *call) figuresQuery(now time.Time) (q api.FiguresQuery, err error) {
 	} {
 		text := c.URL.Query().Get(choice.name)
 		if text != "" && !slices.Contains(choice.of, text) {
-			return q, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter %s %.50q; expected one of %s", choice.name, text, strings.TrimPrefix(strings.Join(choice.of, ", "), ", "))
+			return q, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter %s %.50q; expected one of %s", choice.name, text, strings.TrimPrefix(strings.Join(choice.of, ", "), ", "))
 		}
 		*choice.to = cmp.Or(text, choice.of[0])
 	}
@@ -91,24 +93,24 @@ func (c *call) figuresQuery(now time.Time) (q api.FiguresQuery, err error) {
 		to   *int
 		most int64
 	}{{"points", &q.Points, maxPoints}, {"limit", &q.Limit, math.MaxInt32}} {
-		n, err := c.queryInt(number.name)
+		n, err := c.QueryInt(number.name)
 		if err != nil {
 			return q, err
 		}
 		if n > number.most {
-			return q, refuse(http.StatusBadRequest, api.CodeBadRequest, "%s %d exceeds the maximum of %d", number.name, n, number.most)
+			return q, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "%s %d exceeds the maximum of %d", number.name, n, number.most)
 		}
 		*number.to = int(n)
 	}
-	return q, c.figuresTime(&q, now)
+	return q, figuresTime(c, &q, now)
 }
 
 // figuresTime reads from when to when is asked.
-func (c *call) figuresTime(q *api.FiguresQuery, now time.Time) (err error) {
-	if q.From, err = c.queryTime("from"); err != nil {
+func figuresTime(c *endpoint.Call, q *api.FiguresQuery, now time.Time) (err error) {
+	if q.From, err = c.QueryTime("from"); err != nil {
 		return err
 	}
-	if q.To, err = c.queryTime("to"); err != nil {
+	if q.To, err = c.QueryTime("to"); err != nil {
 		return err
 	}
 	if q.To.IsZero() || q.To.After(now) {
@@ -118,7 +120,7 @@ func (c *call) figuresTime(q *api.FiguresQuery, now time.Time) (err error) {
 		q.From = q.To.Add(-time.Hour)
 	}
 	if !q.From.Before(q.To) {
-		return refuse(http.StatusBadRequest, api.CodeBadRequest, "from (%s) must be before %s", q.From.Format(time.RFC3339), q.To.Format(time.RFC3339))
+		return endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "from (%s) must be before %s", q.From.Format(time.RFC3339), q.To.Format(time.RFC3339))
 	}
 	return nil
 }

@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
@@ -16,12 +18,12 @@ import (
 const maxFiles = 10_000
 
 // plan compares files with the configuration and changes nothing.
-func (a *API) plan(c *call) (any, error) {
+func (a *API) plan(c *endpoint.Call) (any, error) {
 	in, err := decode[api.PlanRequest](c)
 	if err != nil {
 		return nil, err
 	}
-	snap, err := a.reader.newest(c.Context())
+	snap, err := a.env.Newest(c.Context())
 	if err != nil {
 		return nil, err
 	}
@@ -39,7 +41,7 @@ func (a *API) plan(c *call) (any, error) {
 }
 
 // planDefinitionDeletion returns the changes and warnings of deleting definitions.
-func (a *API) planDefinitionDeletion(c *call, snap *odb.Snapshot, in api.PlanRequest) (any, error) {
+func (a *API) planDefinitionDeletion(c *endpoint.Call, snap *odb.Snapshot, in api.PlanRequest) (any, error) {
 	if len(in.Documents)+len(in.Packages) > 0 {
 		return nil, odb.Faults{{Pointer: "/delete", Message: "cannot be combined with documents or packages"}}.Err("plan", "")
 	}
@@ -58,7 +60,7 @@ func (a *API) planDefinitionDeletion(c *call, snap *odb.Snapshot, in api.PlanReq
 }
 
 // planOf completes a plan without packages.
-func (a *API) planOf(c *call, snap *odb.Snapshot, planned []odb.PlannedChange, warnings []api.FieldWarning) (any, error) {
+func (a *API) planOf(c *endpoint.Call, snap *odb.Snapshot, planned []odb.PlannedChange, warnings []api.FieldWarning) (any, error) {
 	if err := a.checkSupport(c, odb.Changes(planned)); err != nil {
 		return nil, err
 	}
@@ -68,7 +70,7 @@ func (a *API) planOf(c *call, snap *odb.Snapshot, planned []odb.PlannedChange, w
 
 // checkSupport returns an error if a member of the cluster does not support the changes, or if
 // they are reserved for another role.
-func (a *API) checkSupport(c *call, changes []odb.Change) error {
+func (a *API) checkSupport(c *endpoint.Call, changes []odb.Change) error {
 	if err := a.mayGrantSecrets(c, changes); err != nil {
 		return err
 	}
@@ -79,16 +81,16 @@ func (a *API) checkSupport(c *call, changes []odb.Change) error {
 }
 
 // applyFiles makes the configuration what the files say: one revision or nothing.
-func (a *API) applyFiles(c *call) (any, error) {
+func (a *API) applyFiles(c *endpoint.Call) (any, error) {
 	in, err := decode[api.ApplyRequest](c)
 	if err != nil {
 		return nil, err
 	}
-	reason, err := c.reason(in.Reason)
+	reason, err := c.Reason(in.Reason)
 	if err != nil {
 		return nil, err
 	}
-	snap, err := a.reader.newest(c.Context())
+	snap, err := a.env.Newest(c.Context())
 	if err != nil {
 		return nil, err
 	}
@@ -115,7 +117,7 @@ func checkPlanned(snap *odb.Snapshot, revision int64) error {
 	if revision == 0 || revision == snap.Revision() {
 		return nil
 	}
-	return refuse(http.StatusConflict, api.CodeConflict,
+	return endpoint.Reject(http.StatusConflict, api.CodeConflict,
 		"the ODB is at revision %d, but the plan was created at revision %d: the configuration has changed; plan again", snap.Revision(), revision)
 }
 
@@ -126,9 +128,9 @@ func (a *API) unchanged(snap *odb.Snapshot) api.Applied {
 
 // parseFiles returns the documents of each file; the faults of all files come together. packages is
 // the number of packages in the same request.
-func (a *API) parseFiles(c *call, files []api.Document, packages int) (byFile [][]odb.Document, err error) {
+func (a *API) parseFiles(c *endpoint.Call, files []api.Document, packages int) (byFile [][]odb.Document, err error) {
 	if len(files) > maxFiles {
-		return nil, refuse(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "got %d files; at most %d are allowed", len(files), maxFiles)
+		return nil, endpoint.Reject(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "got %d files; at most %d are allowed", len(files), maxFiles)
 	}
 	count := 0
 	for _, f := range files {
@@ -163,7 +165,7 @@ func (a *API) parseFiles(c *call, files []api.Document, packages int) (byFile []
 }
 
 // planFiles plans files without packages.
-func (a *API) planFiles(c *call, snap *odb.Snapshot, files []api.Document, prune bool) ([]odb.PlannedChange, []api.FieldWarning, error) {
+func (a *API) planFiles(c *endpoint.Call, snap *odb.Snapshot, files []api.Document, prune bool) ([]odb.PlannedChange, []api.FieldWarning, error) {
 	parsed, err := a.parseFiles(c, files, 0)
 	if err != nil {
 		return nil, nil, err
@@ -177,7 +179,7 @@ func (a *API) planFiles(c *call, snap *odb.Snapshot, files []api.Document, prune
 }
 
 // planDocuments plans parsed files. For packages, see [project.Plan].
-func (a *API) planDocuments(c *call, snap *odb.Snapshot, docs []odb.Document, prune bool, packages []odb.Package) ([]odb.PlannedChange, error) {
+func (a *API) planDocuments(c *endpoint.Call, snap *odb.Snapshot, docs []odb.Document, prune bool, packages []odb.Package) ([]odb.PlannedChange, error) {
 	planned, err := project.Plan(odb.PlanInput{Current: snap, Documents: docs, Prune: prune, Seal: a.sealFor(c)}, packages)
 	if err != nil {
 		return nil, err
@@ -197,14 +199,14 @@ func changesOf(planned []odb.PlannedChange) []api.Change {
 }
 
 // export writes definitions as files do.
-func (a *API) export(c *call) (any, error) {
+func (a *API) export(c *endpoint.Call) (any, error) {
 	kinds := c.URL.Query()["kind"]
 	for _, kind := range kinds {
 		if _, ok := odb.KindNamed(kind); !ok {
 			return nil, odb.UnknownKind(kind)
 		}
 	}
-	snap, err := a.readable(c)
+	snap, err := c.Readable()
 	if err != nil {
 		return nil, err
 	}
@@ -222,8 +224,8 @@ func (a *API) export(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.w.Header().Set("ETag", etag(snap.Revision()))
-	return raw{"application/yaml", text}, nil
+	c.Writer.Header().Set("ETag", etag(snap.Revision()))
+	return wire.Raw{ContentType: "application/yaml", Body: text}, nil
 }
 
 // wantedOf finds the definitions that are asked for as KIND/NAME, by id.
@@ -237,7 +239,7 @@ func wantedOf(snap *odb.Snapshot, keys []string) (map[string]bool, error) {
 		}
 		def, ok := snap.Get(kind, name)
 		if !ok {
-			return nil, missing(kind, name)
+			return nil, endpoint.NotFound(kind, name)
 		}
 		ids[def.ID] = true
 	}

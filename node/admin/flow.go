@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
@@ -14,7 +15,7 @@ func (a *API) flowRoutes() []route {
 	}}
 }
 
-func (a *API) flow(c *call) (any, error) {
+func (a *API) flow(c *endpoint.Call) (any, error) {
 	if a.cfg.Flow == nil {
 		return api.Flow{Nodes: []api.FlowNode{}, Edges: []api.FlowEdge{}, Coverage: api.Coverage{Missing: []string{}}}, nil
 	}

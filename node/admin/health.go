@@ -5,16 +5,9 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
-
-// Health is the cluster's health model.
-type Health interface {
-	// Summary returns the state and the most severe findings. It blocks for a few seconds at most.
-	Summary(ctx context.Context) api.ClusterHealth
-	// Rules returns the effective alert rules.
-	Rules() []api.AlertRule
-}
 
 func (a *API) healthRoutes() []route {
 	return []route{{
@@ -23,7 +16,7 @@ func (a *API) healthRoutes() []route {
 	}}
 }
 
-func (a *API) alertRules(*call) (any, error) {
+func (a *API) alertRules(*endpoint.Call) (any, error) {
 	if a.cfg.Health == nil {
 		return api.AlertRules{Items: []api.AlertRule{}}, nil
 	}

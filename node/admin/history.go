@@ -8,12 +8,13 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/odb"
 )
 
 // history lists revisions, newest first.
-func (a *API) history(c *call) (any, error) {
+func (a *API) history(c *endpoint.Call) (any, error) {
 	query := c.URL.Query()
 	q := odb.HistoryQuery{Kind: query.Get("kind"), Name: query.Get("name")}
 	if q.Kind != "" {
@@ -22,13 +23,13 @@ func (a *API) history(c *call) (any, error) {
 		}
 	}
 	if q.Name != "" && q.Kind == "" {
-		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "name requires kind, because definitions of different kinds can share a name")
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "name requires kind, because definitions of different kinds can share a name")
 	}
-	withDiff, err := c.queryBool("diff")
+	withDiff, err := c.QueryBool("diff")
 	if err != nil {
 		return nil, err
 	}
-	filter, err := c.historyFilter()
+	filter, err := historyFilterOf(c)
 	if err != nil {
 		return nil, err
 	}
@@ -45,8 +46,8 @@ func (a *API) history(c *call) (any, error) {
 
 // definitionHistory lists the revisions that touched one definition, with what
 // they changed in it, under whatever name it had then.
-func (a *API) definitionHistory(c *call) (any, error) {
-	kind, name := c.param("kind"), odb.CleanName(c.param("name"))
+func (a *API) definitionHistory(c *endpoint.Call) (any, error) {
+	kind, name := c.Param("kind"), odb.CleanName(c.Param("name"))
 	if _, ok := odb.KindNamed(kind); !ok {
 		return nil, odb.UnknownKind(kind)
 	}
@@ -55,13 +56,13 @@ func (a *API) definitionHistory(c *call) (any, error) {
 		return nil, err
 	}
 	ids := map[string]bool{}
-	if snap, err := a.readable(c); err == nil {
+	if snap, err := c.Readable(); err == nil {
 		if def, ok := snap.Get(kind, name); ok {
 			ids[def.ID] = true
 		}
 	}
 	if len(revisions) == 0 && len(ids) == 0 && c.URL.Query().Get("before") == "" {
-		return nil, missing(kind, name)
+		return nil, endpoint.NotFound(kind, name)
 	}
 	for _, r := range revisions {
 		for _, e := range r.Changes {
@@ -82,12 +83,12 @@ func (a *API) definitionHistory(c *call) (any, error) {
 const maxRevisions = 999
 
 // revisions reads one page of what f wants (nil: all) and the ?before= of the next.
-func (a *API) revisions(c *call, q odb.HistoryQuery, f *historyFilter) (page []odb.Revision, next string, err error) {
-	limit, err := c.limit()
+func (a *API) revisions(c *endpoint.Call, q odb.HistoryQuery, f *historyFilter) (page []odb.Revision, next string, err error) {
+	limit, err := pageLimit(c)
 	if err != nil {
 		return nil, "", err
 	}
-	if q.Before, err = c.queryInt("before"); err != nil {
+	if q.Before, err = c.QueryInt("before"); err != nil {
 		return nil, "", err
 	}
 	limit = min(limit, maxRevisions)
@@ -122,15 +123,15 @@ func revisionOf(r odb.Revision, withDiff bool, only func(odb.LogEntry) bool) api
 }
 
 // compare tells what differs between two revisions.
-func (a *API) compare(c *call) (any, error) {
-	from, err := c.queryInt("from")
+func (a *API) compare(c *endpoint.Call) (any, error) {
+	from, err := c.QueryInt("from")
 	if err != nil {
 		return nil, err
 	}
 	if c.URL.Query().Get("from") == "" {
-		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "the query parameter from is required: the revision to compare with")
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "the query parameter from is required: the revision to compare with")
 	}
-	before, err := a.reader.at(c.Context(), from)
+	before, err := a.env.At(c.Context(), from)
 	if err != nil {
 		return nil, err
 	}
@@ -142,19 +143,19 @@ func (a *API) compare(c *call) (any, error) {
 }
 
 // stateAt returns the state that a query parameter names; without it the newest.
-func (a *API) stateAt(c *call, name string) (*odb.Snapshot, error) {
-	revision, err := c.queryInt(name)
+func (a *API) stateAt(c *endpoint.Call, name string) (*odb.Snapshot, error) {
+	revision, err := c.QueryInt(name)
 	if err != nil {
 		return nil, err
 	}
 	if c.URL.Query().Get(name) == "" {
-		return a.readable(c)
+		return c.Readable()
 	}
-	return a.reader.at(c.Context(), revision)
+	return a.env.At(c.Context(), revision)
 }
 
 // state lists every definition as of a revision.
-func (a *API) state(c *call) (any, error) {
+func (a *API) state(c *endpoint.Call) (any, error) {
 	snap, err := a.stateAt(c, "revision")
 	if err != nil {
 		return nil, err
@@ -167,19 +168,19 @@ func (a *API) state(c *call) (any, error) {
 }
 
 // rollback restores the state of an earlier revision in a new one.
-func (a *API) rollback(c *call) (any, error) {
+func (a *API) rollback(c *endpoint.Call) (any, error) {
 	in, err := decode[api.RollbackRequest](c)
 	if err != nil {
 		return nil, err
 	}
-	reason, err := c.reason(in.Reason)
+	reason, err := c.Reason(in.Reason)
 	if err != nil {
 		return nil, err
 	}
 	if in.Revision < 1 {
 		return nil, odb.Faults{{Pointer: "/revision", Message: "must be 1 or greater"}}.Err("roll back", "")
 	}
-	target, err := a.reader.at(c.Context(), in.Revision)
+	target, err := a.env.At(c.Context(), in.Revision)
 	if err != nil {
 		return nil, err
 	}
@@ -193,7 +194,7 @@ func (a *API) rollback(c *call) (any, error) {
 }
 
 // rollBackTo restores the definitions and the origins of target.
-func (a *API) rollBackTo(c *call, now, target *odb.Snapshot, in api.RollbackRequest, lastAttempt bool) (api.Applied, error) {
+func (a *API) rollBackTo(c *endpoint.Call, now, target *odb.Snapshot, in api.RollbackRequest, lastAttempt bool) (api.Applied, error) {
 	planned, retained, err := project.History(a.cfg.Store.History).Rollback(c.Context(), now, target)
 	if err != nil {
 		return api.Applied{}, err

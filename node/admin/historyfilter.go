@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
@@ -20,14 +21,14 @@ type historyFilter struct {
 }
 
 // historyFilter reads the filter of a query; nil when it has none.
-func (c *call) historyFilter() (*historyFilter, error) {
+func historyFilterOf(c *endpoint.Call) (*historyFilter, error) {
 	query := c.URL.Query()
 	f := historyFilter{actor: query.Get("actor"), text: strings.ToLower(query.Get("q"))}
 	var err error
-	if f.from, err = c.queryTime("from"); err != nil {
+	if f.from, err = c.QueryTime("from"); err != nil {
 		return nil, err
 	}
-	if f.to, err = c.queryTime("to"); err != nil {
+	if f.to, err = c.QueryTime("to"); err != nil {
 		return nil, err
 	}
 	if f == (historyFilter{}) {
@@ -60,7 +61,7 @@ func (f *historyFilter) wants(r odb.Revision) bool {
 
 // filtered reads pages until limit revisions are found that f wants, there are no
 // more, or enough has been looked through. next is the ?before= of what comes then.
-func (a *API) filtered(c *call, q odb.HistoryQuery, f *historyFilter, limit int) (found []odb.Revision, next string, err error) {
+func (a *API) filtered(c *endpoint.Call, q odb.HistoryQuery, f *historyFilter, limit int) (found []odb.Revision, next string, err error) {
 	q.Limit = historyPage
 	for scanned := 0; ; {
 		page, err := a.cfg.Store.History(c.Context(), q)

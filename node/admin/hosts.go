@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/setup/forward"
 	"signalbox.internal/odb"
 )
@@ -22,27 +23,27 @@ func (a *API) hostRoutes() []route {
 	}
 }
 
-func (a *API) inspectHost(c *call) (any, error) {
+func (a *API) inspectHost(c *endpoint.Call) (any, error) {
 	in, err := decode[api.InspectHost](c)
 	if err != nil {
 		return nil, err
 	}
-	c.about("host", forward.Addresses(in.Link)...)
+	c.About("host", forward.Addresses(in.Link)...)
 	return orError(forward.Inspect(c.Context(), in.Link))
 }
 
-func (a *API) forwardSetup(c *call) (any, error) {
+func (a *API) forwardSetup(c *endpoint.Call) (any, error) {
 	in, err := decode[api.ForwardSetup](c)
 	if err != nil {
 		return nil, err
 	}
 	addresses := forward.Addresses(in.Link)
-	c.about("host", addresses...)
+	c.About("host", addresses...)
 	result, err := forward.Join(c.Context(), in)
 	if err != nil {
 		return nil, err
 	}
-	c.about("node", odb.CleanName(result.Node))
-	a.audit(c, "setup forwarded", "to", addresses, "replace", in.Setup.Replace)
+	c.About("node", odb.CleanName(result.Node))
+	c.Audit("setup forwarded", "to", addresses, "replace", in.Setup.Replace)
 	return result, nil
 }

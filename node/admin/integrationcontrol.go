@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/odb"
@@ -20,33 +21,33 @@ func (a *API) setIntegrationPaused(paused bool) handler {
 	if paused {
 		event = "integration paused"
 	}
-	return func(c *call) (any, error) {
+	return func(c *endpoint.Call) (any, error) {
 		in, _, err := a.deployedIntegration(c)
 		if err != nil {
 			return nil, err
 		}
 		if len(in.Triggers()) == 0 {
-			return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "integration %s has no channel or job; edit it to add a source", in.Name)
+			return nil, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "integration %s has no channel or job; edit it to add a source", in.Name)
 		}
 		if err := a.pauseTriggers(c, in, paused); err != nil {
 			return nil, err
 		}
-		a.audit(c, event, "integration", in.Name)
+		c.Audit(event, "integration", in.Name)
 		return nil, nil
 	}
 }
 
-func (a *API) pauseTriggers(c *call, in *inventory.Integration, paused bool) error {
+func (a *API) pauseTriggers(c *endpoint.Call, in *inventory.Integration, paused bool) error {
 	err := a.controlChannels(c.Context(), in.Channels, func(control *odb.ChannelControl) {
 		if control.Paused != paused {
-			control.Paused, control.Since, control.By = paused, a.cfg.Now().UTC(), c.who.account
+			control.Paused, control.Since, control.By = paused, a.cfg.Now().UTC(), c.Caller.Account
 		}
 	})
 	if err != nil {
 		return err
 	}
 	for _, job := range in.Jobs {
-		if err := a.cfg.Store.PauseJob(c.Context(), odb.JobState{Job: job.ID, Paused: paused, By: c.who.account}); err != nil {
+		if err := a.cfg.Store.PauseJob(c.Context(), odb.JobState{Job: job.ID, Paused: paused, By: c.Caller.Account}); err != nil {
 			return err
 		}
 		a.cfg.Scheduler.Nudge(c.Context())
@@ -85,13 +86,13 @@ func (a *API) controlChannels(ctx context.Context, channels []odb.Named[*odb.Cha
 	return odb.Errorf(odb.Unavailable, "control channel", channels[0].Name, "the request is stored, but this node has not applied it yet; check with signalbox integrations")
 }
 
-func (a *API) runIntegration(c *call) (any, error) {
+func (a *API) runIntegration(c *endpoint.Call) (any, error) {
 	in, _, err := a.deployedIntegration(c)
 	if err != nil {
 		return nil, err
 	}
 	if len(in.Jobs)+len(in.Polled()) == 0 {
-		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "integration %s has no job and no enabled channel that polls; it runs when a message arrives", in.Name)
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "integration %s has no job and no enabled channel that polls; it runs when a message arrives", in.Name)
 	}
 	if err := a.checkNoRetry(c.Context(), in); err != nil {
 		return nil, err
@@ -100,12 +101,12 @@ func (a *API) runIntegration(c *call) (any, error) {
 		return nil, err
 	}
 	for _, job := range in.Jobs {
-		if _, err := a.askRuns(c, job.Name, []odb.Run{{Job: job.ID, Name: job.Name, Origin: odb.ByHand, Service: job.S.Service, By: c.who.account}}); err != nil {
+		if _, err := a.askRuns(c, job.Name, []odb.Run{{Job: job.ID, Name: job.Name, Origin: odb.ByHand, Service: job.S.Service, By: c.Caller.Account}}); err != nil {
 			return nil, err
 		}
 		a.cfg.Scheduler.Nudge(c.Context())
 	}
-	a.audit(c, "integration run", "integration", in.Name)
+	c.Audit("integration run", "integration", in.Name)
 	return nil, nil
 }
 
@@ -117,7 +118,7 @@ func (a *API) checkNoRetry(ctx context.Context, in *inventory.Integration) error
 			return err
 		}
 		if i := slices.IndexFunc(runs, func(r odb.Run) bool { return r.Attempt > 0 }); i >= 0 {
-			return refuse(http.StatusConflict, api.CodeConflict,
+			return endpoint.Reject(http.StatusConflict, api.CodeConflict,
 				"integration %s has a failed run that will be retried automatically; wait for it, or first cancel the run %s of the job %s", in.Name, runs[i].ID, job.Name)
 		}
 	}
@@ -129,21 +130,21 @@ func (a *API) pollNow(ctx context.Context, in *inventory.Integration) error {
 	snap, polled := a.cfg.Snapshot(), in.Polled()
 	for _, d := range polled {
 		if err := snap.CheckResumed(d.Kind, d.Name); err != nil {
-			return refuse(http.StatusConflict, api.CodeConflict, "%v", err)
+			return endpoint.Reject(http.StatusConflict, api.CodeConflict, "%v", err)
 		}
 		if snap.ChannelControls()[d.ID].Paused {
-			return refuse(http.StatusConflict, api.CodeConflict, "integration %s is paused; resume it to poll its source", in.Name)
+			return endpoint.Reject(http.StatusConflict, api.CodeConflict, "integration %s is paused; resume it to poll its source", in.Name)
 		}
 		busy := func(s api.ChannelSummary) bool { return s.Channel == d.Name && s.InFlight+s.Waiting > 0 }
 		if a.cfg.Consumers != nil && slices.ContainsFunc(a.cfg.Consumers(ctx).Channels, busy) {
-			return refuse(http.StatusConflict, api.CodeConflict, "integration %s is already running; try again when it has finished", in.Name)
+			return endpoint.Reject(http.StatusConflict, api.CodeConflict, "integration %s is already running; try again when it has finished", in.Name)
 		}
 	}
 	return a.controlChannels(ctx, polled, func(control *odb.ChannelControl) { control.Polls++ })
 }
 
 // applyRetainingPause applies changes, and pauses the channel or job that they create instead of a paused one.
-func (a *API) applyRetainingPause(c *call, reason string, changes []odb.Change, old odb.Definition) (api.Applied, error) {
+func (a *API) applyRetainingPause(c *endpoint.Call, reason string, changes []odb.Change, old odb.Definition) (api.Applied, error) {
 	i := slices.IndexFunc(changes, func(ch odb.Change) bool { return ch.Op == odb.Create && (ch.Kind == "channel" || ch.Kind == "job") })
 	if i < 0 || old.ID == "" {
 		return a.apply(c, reason, changes)

@@ -8,13 +8,14 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
-func (a *API) deleteIntegration(c *call) (any, error) {
+func (a *API) deleteIntegration(c *endpoint.Call) (any, error) {
 	request, err := decode[integrations.DeleteRequest](c)
 	if err != nil {
 		return nil, err
@@ -23,7 +24,7 @@ func (a *API) deleteIntegration(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	reason, err := c.reason(request.Reason)
+	reason, err := c.Reason(request.Reason)
 	if err != nil {
 		return nil, err
 	}
@@ -39,7 +40,7 @@ func (a *API) deleteIntegration(c *call) (any, error) {
 		return nil, refusal
 	}
 	if request.Expect != nil && !slices.Equal(request.Expect, out.Deleted) {
-		return nil, refuse(http.StatusConflict, api.CodeConflict, "the parts of integration %s have changed; nothing was deleted; review the deletion again", in.Name)
+		return nil, endpoint.Reject(http.StatusConflict, api.CodeConflict, "the parts of integration %s have changed; nothing was deleted; review the deletion again", in.Name)
 	}
 	rev, err := a.commit(c, cmp.Or(reason, "delete integration "+in.Name), changes, nil)
 	if err != nil {
@@ -68,12 +69,12 @@ func (a *API) checkUnfinished(ctx context.Context, name string, out *integration
 	}
 	switch out.Unfinished, err = a.cfg.Ledger.Unfinished(ctx, name); {
 	case len(out.Unfinished) > 0:
-		return refuse(http.StatusConflict, api.CodeConflict,
+		return endpoint.Reject(http.StatusConflict, api.CodeConflict,
 			"integration %s has unfinished runs: %s; a new integration would deliver their records again; nothing was deleted; let them finish, resend or discard failed ones, or use --force",
 			name, describeUnfinished(out.Unfinished))
 	case err != nil:
 		out.Warnings = append(out.Warnings, "cannot check it for unfinished runs: "+err.Error())
-		return refuse(http.StatusConflict, api.CodeConflict, "cannot check integration %s for unfinished runs: %v; nothing was deleted; try again, or use --force", name, err)
+		return endpoint.Reject(http.StatusConflict, api.CodeConflict, "cannot check integration %s for unfinished runs: %v; nothing was deleted; try again, or use --force", name, err)
 	}
 	return nil
 }
@@ -83,7 +84,7 @@ func describeUnfinished(runs []integrations.UnfinishedRun) string {
 	for _, r := range runs {
 		texts = append(texts, r.String())
 	}
-	return shorten(texts)
+	return endpoint.Shorten(texts)
 }
 
 func (a *API) planDeletion(ctx context.Context, snap *odb.Snapshot, in *inventory.Integration) (out integrations.Deletion, changes []odb.Change, err error) {
@@ -108,7 +109,7 @@ func (a *API) planDeletion(ctx context.Context, snap *odb.Snapshot, in *inventor
 	}
 	out.Warnings = append(a.orphanWarnings(ctx, stopped, "would orphan"), a.openRunWarnings(ctx, changes)...)
 	if len(callers) > 0 {
-		out.Warnings = append(out.Warnings, "these services call it and would fail: "+shorten(callers))
+		out.Warnings = append(out.Warnings, "these services call it and would fail: "+endpoint.Shorten(callers))
 	}
 	activities, err := a.activities(ctx)
 	out.Rejected = activities[in.Name].Unresolved

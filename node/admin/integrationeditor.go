@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/editor"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrations"
@@ -49,16 +50,16 @@ func (a *API) integrationEditorRoutes() []route {
 	}
 }
 
-func integrationGallery(c *call) (any, error) {
+func integrationGallery(c *endpoint.Call) (any, error) {
 	q := c.URL.Query()
 	name, zone := cmp.Or(odb.CleanName(q.Get("name")), "integration"), cmp.Or(q.Get("zone"), "UTC")
 	if len(name)+len(zone) > 1000 {
-		return nil, refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "name or zone is too long")
+		return nil, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "name or zone is too long")
 	}
 	return editor.Gallery(name, zone), nil
 }
 
-func (a *API) analyzeSample(c *call) (any, error) {
+func (a *API) analyzeSample(c *endpoint.Call) (any, error) {
 	in, err := decode[integrations.AnalyzeRequest](c)
 	if err != nil {
 		return nil, err
@@ -66,7 +67,7 @@ func (a *API) analyzeSample(c *call) (any, error) {
 	return a.withEditor(c, in.Model.Name, &in.Sample, func(e editor.Editor) (any, error) { return e.Analyze(c.Context(), in) })
 }
 
-func (a *API) describeTarget(c *call) (any, error) {
+func (a *API) describeTarget(c *endpoint.Call) (any, error) {
 	in, err := decode[integrations.DescribeRequest](c)
 	if err != nil {
 		return nil, err
@@ -74,7 +75,7 @@ func (a *API) describeTarget(c *call) (any, error) {
 	return a.withEditor(c, in.Model.Name, in.Sample, func(e editor.Editor) (any, error) { return e.Describe(c.Context(), in) })
 }
 
-func (a *API) previewIntegration(c *call) (any, error) {
+func (a *API) previewIntegration(c *endpoint.Call) (any, error) {
 	in, err := decode[integrations.PreviewRequest](c)
 	if err != nil {
 		return nil, err
@@ -84,12 +85,12 @@ func (a *API) previewIntegration(c *call) (any, error) {
 
 // withEditor loads the sample, which may be nil, and calls run. The audit log records the messages and connections that
 // are read.
-func (a *API) withEditor(c *call, name string, sample *integrations.Sample, run func(editor.Editor) (any, error)) (any, error) {
-	snap, err := a.readable(c)
+func (a *API) withEditor(c *endpoint.Call, name string, sample *integrations.Sample, run func(editor.Editor) (any, error)) (any, error) {
+	snap, err := c.Readable()
 	if err != nil {
 		return nil, err
 	}
-	done, err := a.checkSlot(c.Context())
+	done, err := a.env.CheckSlot(c.Context())
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +99,7 @@ func (a *API) withEditor(c *call, name string, sample *integrations.Sample, run 
 	note := func(subject string) {
 		if !slices.Contains(read, subject) {
 			read = append(read, subject)
-			c.notes.looked, c.notes.subject = true, shorten(read)
+			c.Notes.Looked, c.Notes.Subject = true, endpoint.Shorten(read)
 		}
 	}
 	if sample != nil && sample.Message != "" {
@@ -111,8 +112,8 @@ func (a *API) withEditor(c *call, name string, sample *integrations.Sample, run 
 }
 
 // loadSample sets the content of a sample to the stored input of its message. Only an integration's ledger stores files.
-func (a *API) loadSample(c *call, integration string, s *integrations.Sample) error {
-	if err := a.mayReadContent(c); err != nil {
+func (a *API) loadSample(c *endpoint.Call, integration string, s *integrations.Sample) error {
+	if err := c.MayReadContent(); err != nil {
 		return err
 	}
 	if a.cfg.Ledger != nil {
@@ -131,22 +132,22 @@ func (a *API) loadSample(c *call, integration string, s *integrations.Sample) er
 		return err
 	}
 	if content.Input == nil || service.HasBlob([]byte(content.Input.Text)) {
-		return refuse(http.StatusConflict, api.CodeConflict, "%s; upload or paste the sample instead", cmp.Or(content.Omitted, "the message's content is not stored"))
+		return endpoint.Reject(http.StatusConflict, api.CodeConflict, "%s; upload or paste the sample instead", cmp.Or(content.Omitted, "the message's content is not stored"))
 	}
 	s.Content = append([]byte(content.Input.Text), content.Input.Base64...)
 	return nil
 }
 
-func (a *API) openIntegration(c *call) (any, error) {
-	_, stored, err := a.storedIntegration(c, c.param("name"))
+func (a *API) openIntegration(c *endpoint.Call) (any, error) {
+	_, stored, err := a.storedIntegration(c, c.Param("name"))
 	if err != nil {
 		return nil, err
 	}
 	return stored.Open()
 }
 
-func (a *API) storedIntegration(c *call, name string) (snap *odb.Snapshot, stored editor.Stored, err error) {
-	if snap, err = a.reader.newest(c.Context()); err == nil {
+func (a *API) storedIntegration(c *endpoint.Call, name string) (snap *odb.Snapshot, stored editor.Stored, err error) {
+	if snap, err = a.env.Newest(c.Context()); err == nil {
 		stored = editor.Find(snap, name)
 		stored.Files, err = a.activeFiles(c, stored.Hash)
 	}

@@ -8,8 +8,10 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/editor"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
@@ -17,7 +19,7 @@ import (
 // integrationSave is one request that saves an integration.
 type integrationSave struct {
 	a      *API
-	c      *call
+	c      *endpoint.Call
 	in     integrations.SaveRequest
 	stored editor.Stored
 	change editor.Change
@@ -25,16 +27,16 @@ type integrationSave struct {
 	out    integrations.Saved
 }
 
-func (a *API) saveIntegration(c *call) (any, error) {
+func (a *API) saveIntegration(c *endpoint.Call) (any, error) {
 	in, err := decode[integrations.SaveRequest](c)
 	if err != nil {
 		return nil, err
 	}
-	if in.Reason, err = c.reason(in.Reason); err != nil {
+	if in.Reason, err = c.Reason(in.Reason); err != nil {
 		return nil, err
 	}
 	in.Model.Name = odb.CleanName(in.Model.Name)
-	c.about("package", in.Model.Name)
+	c.About("package", in.Model.Name)
 	s := &integrationSave{a: a, c: c, in: in}
 	if err = s.prepare(); err == nil && !in.DryRun {
 		err = s.deploy()
@@ -98,9 +100,9 @@ func (s *integrationSave) plan(snap *odb.Snapshot) ([]odb.PlannedChange, error) 
 	switch {
 	case s.in.DryRun:
 	case len(out.Edited) > 0 && !s.in.Overwrite:
-		err = refuse(http.StatusConflict, api.CodeConflict, "saving would replace manual changes to %s; review them with dry_run, then set overwrite", strings.Join(out.Edited, ", "))
+		err = endpoint.Reject(http.StatusConflict, api.CodeConflict, "saving would replace manual changes to %s; review them with dry_run, then set overwrite", strings.Join(out.Edited, ", "))
 	case len(out.Backlog) > 0 && !s.in.Abandon:
-		err = refuse(http.StatusConflict, api.CodeConflict, "%s; wait until the messages are processed, or set abandon", strings.Join(out.Backlog, "; "))
+		err = endpoint.Reject(http.StatusConflict, api.CodeConflict, "%s; wait until the messages are processed, or set abandon", strings.Join(out.Backlog, "; "))
 	}
 	return planned, err
 }
@@ -126,11 +128,11 @@ func (s *integrationSave) deploy() error {
 	if !s.code[0].changed {
 		return commit()
 	}
-	request := deploy.Request{Sources: s.code.changedSources(), Actor: c.actor(), Accept: func([]odb.Package) error { return nil }, Commit: commit}
+	request := deploy.Request{Sources: s.code.changedSources(), Actor: c.Actor(), Accept: func([]odb.Package) error { return nil }, Commit: commit}
 	if _, err := a.cfg.Deployer.Deploy(c.Context(), request); err != nil {
 		return a.deployProblem(c, err)
 	}
-	a.cfg.Events.Publish(api.Event{Type: EventDeploy, Revision: s.out.Revision, Actor: c.who.account, Text: s.stored.Name})
+	a.cfg.Events.Publish(api.Event{Type: events.Deploy, Revision: s.out.Revision, Actor: c.Caller.Account, Text: s.stored.Name})
 	return nil
 }
 

@@ -3,6 +3,7 @@ package admin
 import (
 	"net/http"
 
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/internal/runtime/ledger"
 	"signalbox.internal/node/wire/integrations"
@@ -29,26 +30,26 @@ func (a *API) rejectedRecordsRoute() route {
 	}
 }
 
-func (a *API) listIntegrationRuns(c *call) (any, error) {
+func (a *API) listIntegrationRuns(c *endpoint.Call) (any, error) {
 	if a.cfg.Ledger == nil {
 		return integrations.Activity{Runs: []integrations.Run{}}, nil
 	}
 	all, err := a.cfg.Ledger.Activities(c.Context())
-	activity := all[c.param("name")]
+	activity := all[c.Param("name")]
 	activity.Runs = append([]integrations.Run{}, activity.Runs...)
 	for i, r := range activity.Runs {
-		if r.Error != "" && !c.seesServiceErrors() {
+		if r.Error != "" && !c.SeesServiceErrors() {
 			activity.Runs[i].Error, activity.Runs[i].Invalid = health.Withheld, nil
 		}
 	}
 	return activity, err
 }
 
-func (a *API) listRejectedRecords(c *call) (any, error) {
-	limit, err := c.limit()
+func (a *API) listRejectedRecords(c *endpoint.Call) (any, error) {
+	limit, err := pageLimit(c)
 	if err != nil || a.cfg.Ledger == nil {
 		return integrations.RejectedRecords{Items: []integrations.RejectedRecord{}}, err
 	}
 	v := c.URL.Query()
-	return a.cfg.Ledger.Rejected(c.Context(), ledger.RejectedQuery{Integration: c.param("name"), Run: v.Get("run"), Search: v.Get("q"), After: v.Get("after"), Limit: limit})
+	return a.cfg.Ledger.Rejected(c.Context(), ledger.RejectedQuery{Integration: c.Param("name"), Run: v.Get("run"), Search: v.Get("q"), After: v.Get("after"), Limit: limit})
 }

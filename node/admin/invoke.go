@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -14,22 +15,22 @@ import (
 // service's, byte for byte; headers that it sets stay here, because they are
 // meant for the clients of a channel and not for this origin. With async it is
 // started, and the answer says under which id its outcome is.
-func (a *API) invoke(c *call) (any, error) {
-	input, err := c.body()
+func (a *API) invoke(c *endpoint.Call) (any, error) {
+	input, err := c.ReadBody()
 	if err != nil {
 		return nil, err
 	}
 	if len(bytes.TrimSpace(input)) > 0 && !json.Valid(input) {
-		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "the input is not valid JSON")
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "the input is not valid JSON")
 	}
-	name := odb.CleanName(c.param("name"))
-	later, err := c.queryBool("async")
+	name := odb.CleanName(c.Param("name"))
+	later, err := c.QueryBool("async")
 	if err != nil {
 		return nil, err
 	}
 	run := &service.Call{
-		CID: c.cid(), Service: name, Channel: "admin", Input: input,
-		User:     &service.User{Security: "admin", Name: c.who.account},
+		CID: c.CID(), Service: name, Channel: "admin", Input: input,
+		User:     &service.User{Security: "admin", Name: c.Caller.Account},
 		Identity: service.Identity{ID: odb.NewID()}, // the caller can choose the correlation ID
 	}
 	if later {
@@ -43,22 +44,22 @@ func (a *API) invoke(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	statusHeader(c.w.Header(), status)
+	statusHeader(c.Writer.Header(), status)
 	return answer, nil
 }
 
 // serviceProblem tells why a service failed; what lies behind, only to developers.
-func (a *API) serviceProblem(c *call, name string, e *service.Error) error {
-	p := refuse(e.HTTPStatus(), e.Code, "%s", e.Message)
+func (a *API) serviceProblem(c *endpoint.Call, name string, e *service.Error) error {
+	p := endpoint.Reject(e.HTTPStatus(), e.Code, "%s", e.Message)
 	p.Service = name
 	if faults, ok := e.Details.(odb.Faults); ok {
 		p.Errors = faults
 	} else if e.Details != nil {
-		if details, err := marshal(e.Details); err == nil {
+		if details, err := endpoint.Marshal(e.Details); err == nil {
 			p.Details = details
 		}
 	}
-	if c.who.role.Level() >= odb.Developer.Level() {
+	if c.Caller.Role.Level() >= odb.Developer.Level() {
 		p.Stack = e.Stack
 		if e.Cause != nil {
 			p.Cause = e.Cause.Error()

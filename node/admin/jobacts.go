@@ -6,12 +6,13 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
 
 // runJob has a job called now.
-func (a *API) runJob(c *call) (any, error) {
+func (a *API) runJob(c *endpoint.Call) (any, error) {
 	in, err := decode[api.RunJob](c)
 	if err != nil {
 		return nil, err
@@ -20,7 +21,7 @@ func (a *API) runJob(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	run := odb.Run{Job: j.ID, Name: j.Name, Origin: odb.ByHand, Service: j.Spec.Service, By: c.who.account}
+	run := odb.Run{Job: j.ID, Name: j.Name, Origin: odb.ByHand, Service: j.Spec.Service, By: c.Caller.Account}
 	if payload := bytes.TrimSpace(in.Payload); len(payload) > 0 {
 		run.Payload = payload
 	}
@@ -29,20 +30,20 @@ func (a *API) runJob(c *call) (any, error) {
 		return nil, err
 	}
 	if len(planned) == 0 {
-		return nil, refuse(http.StatusConflict, api.CodeConflict, "another run was requested at the same instant; retry")
+		return nil, endpoint.Reject(http.StatusConflict, api.CodeConflict, "another run was requested at the same instant; retry")
 	}
-	a.audit(c, "job run", "job", j.Name, "run", planned[0].ID)
+	c.Audit("job run", "job", j.Name, "run", planned[0].ID)
 	a.cfg.Scheduler.Nudge(c.Context())
 	return runOf(planned[0]), nil
 }
 
 // readPause reads a pause that somebody wants.
-func (a *API) readPause(c *call) (odb.JobState, error) {
+func (a *API) readPause(c *endpoint.Call) (odb.JobState, error) {
 	in, err := decode[api.PauseJobs](c)
 	if err != nil {
 		return odb.JobState{}, err
 	}
-	why, err := c.reason(in.Why)
+	why, err := c.Reason(in.Why)
 	if err != nil {
 		return odb.JobState{}, err
 	}
@@ -50,11 +51,11 @@ func (a *API) readPause(c *call) (odb.JobState, error) {
 	if !in.Until.IsZero() && !in.Until.After(a.cfg.Now()) {
 		faults.Add("/until", "%s is in the past", in.Until.UTC().Format(time.RFC3339))
 	}
-	return odb.JobState{Paused: true, Until: in.Until, By: c.who.account, Why: why}, faults.Err("pause", "")
+	return odb.JobState{Paused: true, Until: in.Until, By: c.Caller.Account, Why: why}, faults.Err("pause", "")
 }
 
 // setPause pauses or resumes a job, or all.
-func (a *API) setPause(c *call, s odb.JobState, what, name string) error {
+func (a *API) setPause(c *endpoint.Call, s odb.JobState, what, name string) error {
 	if err := a.cfg.Store.PauseJob(c.Context(), s); err != nil {
 		return err
 	}
@@ -62,12 +63,12 @@ func (a *API) setPause(c *call, s odb.JobState, what, name string) error {
 	if !s.Until.IsZero() {
 		until = s.Until.UTC().Format(time.RFC3339)
 	}
-	a.audit(c, what, "job", name, "until", until, "why", s.Why)
+	c.Audit(what, "job", name, "until", until, "why", s.Why)
 	a.cfg.Scheduler.Nudge(c.Context())
 	return nil
 }
 
-func (a *API) pauseJob(c *call) (any, error) {
+func (a *API) pauseJob(c *endpoint.Call) (any, error) {
 	s, err := a.readPause(c)
 	if err != nil {
 		return nil, err
@@ -75,11 +76,11 @@ func (a *API) pauseJob(c *call) (any, error) {
 	return a.changeJob(c, s, "job paused")
 }
 
-func (a *API) resumeJob(c *call) (any, error) {
-	return a.changeJob(c, odb.JobState{By: c.who.account}, "job resumed")
+func (a *API) resumeJob(c *endpoint.Call) (any, error) {
+	return a.changeJob(c, odb.JobState{By: c.Caller.Account}, "job resumed")
 }
 
-func (a *API) changeJob(c *call, s odb.JobState, what string) (any, error) {
+func (a *API) changeJob(c *endpoint.Call, s odb.JobState, what string) (any, error) {
 	j, _, err := a.job(c)
 	if err != nil {
 		return nil, err
@@ -95,7 +96,7 @@ func (a *API) changeJob(c *call, s odb.JobState, what string) (any, error) {
 	return a.shownJob(c, j, outlook.StatesOf(states))
 }
 
-func (a *API) pauseSchedule(c *call) (any, error) {
+func (a *API) pauseSchedule(c *endpoint.Call) (any, error) {
 	s, err := a.readPause(c)
 	if err != nil {
 		return nil, err
@@ -107,8 +108,8 @@ func (a *API) pauseSchedule(c *call) (any, error) {
 	return a.schedule(c)
 }
 
-func (a *API) resumeSchedule(c *call) (any, error) {
-	if err := a.setPause(c, odb.JobState{Job: odb.AllJobs, By: c.who.account}, "all jobs resumed", ""); err != nil {
+func (a *API) resumeSchedule(c *endpoint.Call) (any, error) {
+	if err := a.setPause(c, odb.JobState{Job: odb.AllJobs, By: c.Caller.Account}, "all jobs resumed", ""); err != nil {
 		return nil, err
 	}
 	return a.schedule(c)
@@ -118,7 +119,7 @@ func (a *API) resumeSchedule(c *call) (any, error) {
 const firstShown = 100
 
 // backfill has a job called for times that have passed.
-func (a *API) backfill(c *call) (any, error) {
+func (a *API) backfill(c *endpoint.Call) (any, error) {
 	in, err := decode[api.Backfill](c)
 	if err != nil {
 		return nil, err
@@ -152,13 +153,13 @@ func (a *API) backfill(c *call) (any, error) {
 }
 
 // fillBack plans the calls that no backfill has planned before, or only finds them.
-func (a *API) fillBack(c *call, j *outlook.Job, due []outlook.Call, in api.Backfill) ([]outlook.Call, error) {
+func (a *API) fillBack(c *endpoint.Call, j *outlook.Job, due []outlook.Call, in api.Backfill) ([]outlook.Call, error) {
 	if in.DryRun {
 		return a.notFilled(c, j, due, in)
 	}
 	runs := make([]odb.Run, len(due))
 	for i, one := range due {
-		runs[i] = odb.Run{Job: j.ID, Name: j.Name, Planned: one.At, Origin: odb.ByBackfill, Service: j.Spec.Service, By: c.who.account}
+		runs[i] = odb.Run{Job: j.ID, Name: j.Name, Planned: one.At, Origin: odb.ByBackfill, Service: j.Spec.Service, By: c.Caller.Account}
 	}
 	planned, err := a.askRuns(c, j.Name, runs)
 	if err != nil {
@@ -168,13 +169,13 @@ func (a *API) fillBack(c *call, j *outlook.Job, due []outlook.Call, in api.Backf
 	for i, r := range planned {
 		fresh[i] = outlook.Call{Job: j, At: r.Planned}
 	}
-	a.audit(c, "job backfilled", "job", j.Name, "from", in.From.UTC().Format(time.RFC3339), "to", in.To.UTC().Format(time.RFC3339), "calls", len(planned))
+	c.Audit("job backfilled", "job", j.Name, "from", in.From.UTC().Format(time.RFC3339), "to", in.To.UTC().Format(time.RFC3339), "calls", len(planned))
 	a.cfg.Scheduler.Nudge(c.Context())
 	return fresh, nil
 }
 
 // notFilled returns the calls that no backfill has planned.
-func (a *API) notFilled(c *call, j *outlook.Job, due []outlook.Call, in api.Backfill) ([]outlook.Call, error) {
+func (a *API) notFilled(c *endpoint.Call, j *outlook.Job, due []outlook.Call, in api.Backfill) ([]outlook.Call, error) {
 	there := map[int64]bool{}
 	for q := (odb.RunQuery{Job: j.ID, Origin: odb.ByBackfill, From: in.From, To: in.To, Limit: 1000}); ; {
 		page, err := a.cfg.Store.ListRuns(c.Context(), q)

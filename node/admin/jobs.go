@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
@@ -30,8 +31,8 @@ func (o *outlooks) of(snap *odb.Snapshot) *outlook.Outlook {
 }
 
 // jobs returns the jobs as they are configured, and what the ledger knows of them.
-func (a *API) jobs(c *call) (*outlook.Outlook, outlook.States, error) {
-	snap, err := a.readable(c)
+func (a *API) jobs(c *endpoint.Call) (*outlook.Outlook, outlook.States, error) {
+	snap, err := c.Readable()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -40,22 +41,22 @@ func (a *API) jobs(c *call) (*outlook.Outlook, outlook.States, error) {
 }
 
 // job returns the job that the path names.
-func (a *API) job(c *call) (*outlook.Job, outlook.States, error) {
+func (a *API) job(c *endpoint.Call) (*outlook.Job, outlook.States, error) {
 	all, states, err := a.jobs(c)
 	if err != nil {
 		return nil, nil, err
 	}
-	name := odb.CleanName(c.param("name"))
+	name := odb.CleanName(c.Param("name"))
 	j := all.Job(name)
 	if j == nil {
-		return nil, nil, missing("job", name)
+		return nil, nil, endpoint.NotFound("job", name)
 	}
 	return j, states, nil
 }
 
 // listJobs answers one page, by name.
-func (a *API) listJobs(c *call) (any, error) {
-	limit, err := c.limit()
+func (a *API) listJobs(c *endpoint.Call) (any, error) {
+	limit, err := pageLimit(c)
 	if err != nil {
 		return nil, err
 	}
@@ -71,7 +72,7 @@ func (a *API) listJobs(c *call) (any, error) {
 	text, state, after := strings.ToLower(query.Get("q")), query.Get("state"), query.Get("after")
 	known := []string{"", jobWaiting, jobRunning, jobPaused, jobDisabled, jobOver}
 	if !slices.Contains(known, state) {
-		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter state %.50q; expected one of %s", state, strings.Join(known[1:], ", "))
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter state %.50q; expected one of %s", state, strings.Join(known[1:], ", "))
 	}
 	page := api.List[api.Job]{Items: []api.Job{}}
 	for _, j := range all.Jobs() {
@@ -91,7 +92,7 @@ func (a *API) listJobs(c *call) (any, error) {
 	return page, a.lastRuns(c, page.Items)
 }
 
-func (a *API) showJob(c *call) (any, error) {
+func (a *API) showJob(c *endpoint.Call) (any, error) {
 	j, states, err := a.job(c)
 	if err != nil {
 		return nil, err
@@ -99,7 +100,7 @@ func (a *API) showJob(c *call) (any, error) {
 	return a.shownJob(c, j, states)
 }
 
-func (a *API) shownJob(c *call, j *outlook.Job, states outlook.States) (any, error) {
+func (a *API) shownJob(c *endpoint.Call, j *outlook.Job, states outlook.States) (any, error) {
 	open, err := a.openRuns(c.Context(), j.ID)
 	if err != nil {
 		return nil, err
@@ -173,8 +174,8 @@ func calls(list []outlook.Call) api.List[api.Planned] {
 }
 
 // howMany reads how many calls are wanted.
-func (c *call) howMany() (int, error) {
-	n, err := c.queryInt("n")
+func howMany(c *endpoint.Call) (int, error) {
+	n, err := c.QueryInt("n")
 	if err != nil {
 		return 0, err
 	}
@@ -183,7 +184,7 @@ func (c *call) howMany() (int, error) {
 
 func callCount(n int64) (int, error) {
 	if n < 0 || n > 1000 {
-		return 0, refuse(http.StatusBadRequest, api.CodeBadRequest, "n %d is out of range; use 1 to 1000", n)
+		return 0, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "n %d is out of range; use 1 to 1000", n)
 	}
 	if n == 0 {
 		return 10, nil
@@ -191,8 +192,8 @@ func callCount(n int64) (int, error) {
 	return int(n), nil
 }
 
-func (a *API) nextOfJob(c *call) (any, error) {
-	n, err := c.howMany()
+func (a *API) nextOfJob(c *endpoint.Call) (any, error) {
+	n, err := howMany(c)
 	if err != nil {
 		return nil, err
 	}
@@ -204,12 +205,12 @@ func (a *API) nextOfJob(c *call) (any, error) {
 	return calls(j.Next(a.withClusterPause(states), now, now, n)), nil
 }
 
-func (a *API) nextCalls(c *call) (any, error) {
-	n, err := c.howMany()
+func (a *API) nextCalls(c *endpoint.Call) (any, error) {
+	n, err := howMany(c)
 	if err != nil {
 		return nil, err
 	}
-	from, err := c.queryTime("from")
+	from, err := c.QueryTime("from")
 	if err != nil {
 		return nil, err
 	}
@@ -227,7 +228,7 @@ func (a *API) nextCalls(c *call) (any, error) {
 	}
 	j := all.Job(name)
 	if j == nil {
-		return nil, missing("job", name)
+		return nil, endpoint.NotFound("job", name)
 	}
 	return calls(j.Next(a.withClusterPause(states), now, from, n)), nil
 }

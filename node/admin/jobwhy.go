@@ -7,14 +7,15 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
 
 // whyNot tells why a job was or was not called at a time.
-func (a *API) whyNot(c *call) (any, error) {
-	q := outlook.Question{Name: odb.CleanName(c.param("name")), Now: a.cfg.Now()}
-	snap, err := a.readable(c)
+func (a *API) whyNot(c *endpoint.Call) (any, error) {
+	q := outlook.Question{Name: odb.CleanName(c.Param("name")), Now: a.cfg.Now()}
+	snap, err := c.Readable()
 	if err != nil {
 		return nil, err
 	}
@@ -23,7 +24,7 @@ func (a *API) whyNot(c *call) (any, error) {
 		return nil, err
 	}
 	if len(log) == 0 {
-		return nil, missing("job", q.Name)
+		return nil, endpoint.NotFound("job", q.Name)
 	}
 	now := versions(log, id, snap) // with the calendars of now, to know the zone and the last call
 	if q.Span, err = a.askedSpan(c, now, q.Now); err != nil {
@@ -48,7 +49,7 @@ func (a *API) whyNot(c *call) (any, error) {
 
 // jobLog returns what the change log has of a job, oldest first, and the job's id. Of a name
 // that is free it is the job that had it last.
-func (a *API) jobLog(c *call, snap *odb.Snapshot, name string) (log []odb.Revision, id string, err error) {
+func (a *API) jobLog(c *endpoint.Call, snap *odb.Snapshot, name string) (log []odb.Revision, id string, err error) {
 	log, err = a.cfg.Store.History(c.Context(), odb.HistoryQuery{Kind: "job", Name: name, Limit: 1000})
 	if err != nil {
 		return nil, "", err
@@ -95,7 +96,7 @@ func versions(log []odb.Revision, id string, calendars *odb.Snapshot) []outlook.
 
 // askedSpan reads the time that is asked about; without one it is the last time that the job
 // was due.
-func (a *API) askedSpan(c *call, versions []outlook.Version, now time.Time) (outlook.Span, error) {
+func (a *API) askedSpan(c *endpoint.Call, versions []outlook.Version, now time.Time) (outlook.Span, error) {
 	zone := time.UTC
 	var last *outlook.Job
 	for _, v := range versions {
@@ -106,7 +107,7 @@ func (a *API) askedSpan(c *call, versions []outlook.Version, now time.Time) (out
 	if text := c.URL.Query().Get("at"); text != "" {
 		span, err := outlook.ParseSpan(text, zone, now)
 		if err != nil {
-			return span, refuse(http.StatusBadRequest, api.CodeBadRequest, "%s", err)
+			return span, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "%s", err)
 		}
 		return span, nil
 	}
@@ -119,7 +120,7 @@ func (a *API) askedSpan(c *call, versions []outlook.Version, now time.Time) (out
 }
 
 // calendarsAt returns the calendars as they were at a time.
-func (a *API) calendarsAt(c *call, snap *odb.Snapshot, at time.Time) (*odb.Snapshot, error) {
+func (a *API) calendarsAt(c *endpoint.Call, snap *odb.Snapshot, at time.Time) (*odb.Snapshot, error) {
 	changes, err := a.cfg.Store.History(c.Context(), odb.HistoryQuery{Kind: "calendar", Limit: 1000})
 	if err != nil {
 		return nil, err
@@ -151,7 +152,7 @@ func (a *API) calendarsAt(c *call, snap *odb.Snapshot, at time.Time) (*odb.Snaps
 }
 
 // readLedger reads what the ledger knows around the time of a question.
-func (a *API) readLedger(c *call, q *outlook.Question, id string) error {
+func (a *API) readLedger(c *endpoint.Call, q *outlook.Question, id string) error {
 	ctx, store := c.Context(), a.cfg.Store
 	progress, err := store.Progress(ctx)
 	if err != nil {
@@ -180,7 +181,7 @@ func (a *API) readLedger(c *call, q *outlook.Question, id string) error {
 			return err
 		}
 		for _, r := range runs {
-			q.Runs = append(q.Runs, c.visibleRun(r))
+			q.Runs = append(q.Runs, visibleRun(c, r))
 		}
 	}
 	return nil

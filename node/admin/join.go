@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/onetime"
 	"signalbox.internal/odb"
 )
@@ -40,33 +41,25 @@ func (a *API) joinRoutes() []route {
 	}
 }
 
-func (a *API) commitToJoin(c *call) (any, error) {
+func (a *API) commitToJoin(c *endpoint.Call) (any, error) {
 	in, err := decode[api.JoinCommit](c)
 	if err != nil {
 		return nil, err
 	}
-	if wait := a.guard.wait(addrKey(c.addr())); wait > 0 {
+	if wait := a.guard.wait(addrKey(c.Addr())); wait > 0 {
 		a.counters.refused("throttled")
 		return nil, tooMany(wait)
 	}
 	return orError(a.cfg.Joins.Commit(c.Context(), in))
 }
 
-// orError hands on a value only without an error.
-func orError[T any](v T, err error) (any, error) {
-	if err != nil {
-		return nil, err
-	}
-	return v, nil
-}
-
 // join lets a box in. Whoever guesses secrets has to wait.
-func (a *API) join(c *call) (any, error) {
+func (a *API) join(c *endpoint.Call) (any, error) {
 	in, err := decode[api.JoinAsk](c)
 	if err != nil {
 		return nil, err
 	}
-	key := addrKey(c.addr())
+	key := addrKey(c.Addr())
 	if wait := a.guard.wait(key); wait > 0 {
 		a.counters.refused("throttled")
 		return nil, tooMany(wait)
@@ -74,7 +67,7 @@ func (a *API) join(c *call) (any, error) {
 	if err := a.checkJoinToken(c.Context(), in.Token); err != nil {
 		return nil, err
 	}
-	out, err := a.cfg.Joins.Join(c.Context(), in, c.addr())
+	out, err := a.cfg.Joins.Join(c.Context(), in, c.Addr())
 	if err != nil {
 		if odb.KindOf(err) == odb.Denied {
 			a.guard.failed(key)
@@ -82,22 +75,22 @@ func (a *API) join(c *call) (any, error) {
 		}
 		return nil, err
 	}
-	c.who.account = "node " + odb.CleanName(in.Name)
+	c.Caller.Account = "node " + odb.CleanName(in.Name)
 	if out.Bundle != nil {
-		c.about("node", odb.CleanName(in.Name))
+		c.About("node", odb.CleanName(in.Name))
 		a.noteUse(c, in.Token)
-		a.audit(c, "node joined", "token", in.Token)
+		c.Audit("node joined", "token", in.Token)
 	}
 	return out, nil
 }
 
 // joinAsWitness lets a witness in. Whoever guesses secrets has to wait.
-func (a *API) joinAsWitness(c *call) (any, error) {
+func (a *API) joinAsWitness(c *endpoint.Call) (any, error) {
 	in, err := decode[api.WitnessAsk](c)
 	if err != nil {
 		return nil, err
 	}
-	key := addrKey(c.addr())
+	key := addrKey(c.Addr())
 	if wait := a.guard.wait(key); wait > 0 {
 		a.counters.refused("throttled")
 		return nil, tooMany(wait)
@@ -114,22 +107,22 @@ func (a *API) joinAsWitness(c *call) (any, error) {
 		return nil, err
 	}
 	if in.Token != "" {
-		c.who.account = "witness " + odb.CleanName(in.Name)
+		c.Caller.Account = "witness " + odb.CleanName(in.Name)
 		a.noteUse(c, in.Token)
-		a.audit(c, "witness joined", "token", in.Token)
+		c.Audit("witness joined", "token", in.Token)
 	}
 	return out, nil
 }
 
-func (a *API) removeWitness(c *call) (any, error) {
-	if err := a.cfg.Joins.RemoveWitness(c.Context(), c.param("name")); err != nil {
+func (a *API) removeWitness(c *endpoint.Call) (any, error) {
+	if err := a.cfg.Joins.RemoveWitness(c.Context(), c.Param("name")); err != nil {
 		return nil, err
 	}
-	a.audit(c, "witness removed", "witness", c.param("name"))
+	c.Audit("witness removed", "witness", c.Param("name"))
 	return nil, nil
 }
 
-func (a *API) listJoinTokens(c *call) (any, error) {
+func (a *API) listJoinTokens(c *endpoint.Call) (any, error) {
 	all, err := a.cfg.Store.ListJoinTokens(c.Context())
 	if err != nil {
 		return nil, err
@@ -137,7 +130,7 @@ func (a *API) listJoinTokens(c *call) (any, error) {
 	return api.List[odb.JoinToken]{Items: append([]odb.JoinToken{}, all...)}, nil
 }
 
-func (a *API) createJoinToken(c *call) (any, error) {
+func (a *API) createJoinToken(c *endpoint.Call) (any, error) {
 	in, err := decode[api.CreateJoinToken](c)
 	if err != nil {
 		return nil, err
@@ -164,25 +157,25 @@ func (a *API) createJoinToken(c *call) (any, error) {
 		return nil, err
 	}
 	p := odb.JoinToken{
-		ID: id, Hash: hash, Uses: in.Uses, Left: in.Uses, Approve: in.Approve, By: c.who.account, Note: in.Note,
+		ID: id, Hash: hash, Uses: in.Uses, Left: in.Uses, Approve: in.Approve, By: c.Caller.Account, Note: in.Note,
 		Created: a.cfg.Now().UTC(), Expires: a.cfg.Now().Add(life).UTC(),
 	}
 	if err := a.issue(c, id, func(ctx context.Context) error { return a.cfg.Store.CreateJoinToken(ctx, p) }); err != nil {
 		return nil, err
 	}
-	a.audit(c, "join token created", "token", id, "uses", in.Uses, "approve", in.Approve)
+	c.Audit("join token created", "token", id, "uses", in.Uses, "approve", in.Approve)
 	return api.NewJoinToken{JoinToken: p, Token: text}, nil
 }
 
-func (a *API) deleteJoinToken(c *call) (any, error) {
-	if err := a.cfg.Store.DeleteJoinToken(c.Context(), c.param("id")); err != nil {
+func (a *API) deleteJoinToken(c *endpoint.Call) (any, error) {
+	if err := a.cfg.Store.DeleteJoinToken(c.Context(), c.Param("id")); err != nil {
 		return nil, err
 	}
-	a.audit(c, "join token revoked", "token", c.param("id"))
+	c.Audit("join token revoked", "token", c.Param("id"))
 	return nil, nil
 }
 
-func (a *API) listJoinRequests(c *call) (any, error) {
+func (a *API) listJoinRequests(c *endpoint.Call) (any, error) {
 	all, err := a.cfg.Store.ListJoinRequests(c.Context())
 	if err != nil {
 		return nil, err
@@ -194,26 +187,26 @@ func (a *API) listJoinRequests(c *call) (any, error) {
 	return out, nil
 }
 
-func (a *API) decideJoin(c *call) (any, error) {
+func (a *API) decideJoin(c *endpoint.Call) (any, error) {
 	in, err := decode[api.DecideJoin](c)
 	if err != nil {
 		return nil, err
 	}
-	r, err := a.cfg.Store.JoinRequestOf(c.Context(), c.param("id"))
+	r, err := a.cfg.Store.JoinRequestOf(c.Context(), c.Param("id"))
 	if err != nil {
 		return nil, err
 	}
 	if in.Code != "" && onetime.Normalize(in.Code) != onetime.Normalize(r.Code) {
-		return nil, refuse(http.StatusConflict, api.CodeConflict, "the code of the pending node %s is not %s: it is a different node, or the connection is being intercepted", r.Name, in.Code)
+		return nil, endpoint.Reject(http.StatusConflict, api.CodeConflict, "the code of the pending node %s is not %s: it is a different node, or the connection is being intercepted", r.Name, in.Code)
 	}
 	state := odb.JoinRefused
 	if in.Approve {
 		state = odb.JoinApproved
 	}
-	if err := a.cfg.Store.DecideJoin(c.Context(), r.ID, state, c.who.account); err != nil {
+	if err := a.cfg.Store.DecideJoin(c.Context(), r.ID, state, c.Caller.Account); err != nil {
 		return nil, err
 	}
-	c.about("node", r.Name)
-	a.audit(c, "join "+string(state), "node", r.ID)
+	c.About("node", r.Name)
+	c.Audit("join "+string(state), "node", r.ID)
 	return nil, nil
 }

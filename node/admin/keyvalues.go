@@ -1,25 +1,12 @@
 package admin
 
 import (
-	"context"
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
-
-// KeyValues is the key/value store of the cluster. Its errors are [*api.Problem] or
-// [*odb.Error].
-type KeyValues interface {
-	// List returns entries by their keys, without their values.
-	List(ctx context.Context, prefix, after string, limit int) (api.KeyValues, error)
-	// Show returns an entry with its value; NotFound when there is none.
-	Show(ctx context.Context, key string) (api.KeyValue, error)
-	// Put stores a value; Conflict when something else is there than the caller wants.
-	Put(ctx context.Context, key string, in api.SetKeyValue) (api.KeyValue, error)
-	// Remove removes an entry of any type; NotFound when there is none.
-	Remove(ctx context.Context, key string) error
-}
 
 // keyValueRoutes are for operators and up: values may be customers' data.
 func (a *API) keyValueRoutes() []route {
@@ -40,8 +27,8 @@ func (a *API) keyValueRoutes() []route {
 	}
 }
 
-func (a *API) listKeyValues(c *call) (any, error) {
-	limit, err := c.limit()
+func (a *API) listKeyValues(c *endpoint.Call) (any, error) {
+	limit, err := pageLimit(c)
 	if err != nil {
 		return nil, err
 	}
@@ -49,29 +36,29 @@ func (a *API) listKeyValues(c *call) (any, error) {
 	return a.cfg.KeyValues.List(c.Context(), q.Get("prefix"), q.Get("after"), limit)
 }
 
-func (a *API) showKeyValue(c *call) (any, error) {
-	return a.cfg.KeyValues.Show(c.Context(), c.param("key"))
+func (a *API) showKeyValue(c *endpoint.Call) (any, error) {
+	return a.cfg.KeyValues.Show(c.Context(), c.Param("key"))
 }
 
-func (a *API) putKeyValue(c *call) (any, error) {
+func (a *API) putKeyValue(c *endpoint.Call) (any, error) {
 	in, err := decode[api.SetKeyValue](c)
 	if err != nil {
 		return nil, err
 	}
-	key := c.param("key")
+	key := c.Param("key")
 	out, err := a.cfg.KeyValues.Put(c.Context(), key, in)
 	if err != nil {
 		return nil, err
 	}
-	a.audit(c, "value stored", "key", key)
+	c.Audit("value stored", "key", key)
 	return out, nil
 }
 
-func (a *API) deleteKeyValue(c *call) (any, error) {
-	key := c.param("key")
+func (a *API) deleteKeyValue(c *endpoint.Call) (any, error) {
+	key := c.Param("key")
 	if err := a.cfg.KeyValues.Remove(c.Context(), key); err != nil {
 		return nil, err
 	}
-	a.audit(c, "entry deleted", "key", key)
+	c.Audit("entry deleted", "key", key)
 	return nil, nil
 }

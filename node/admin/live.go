@@ -4,19 +4,21 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
 // health tells a load balancer or a probe whether the node serves; nothing else.
-func (a *API) health(c *call) (any, error) {
+func (a *API) health(c *endpoint.Call) (any, error) {
 	ready := a.cfg.Cluster.Ready()
 	if !ready {
-		c.status = http.StatusServiceUnavailable
+		c.Status = http.StatusServiceUnavailable
 	}
 	return api.Health{Ready: ready}, nil
 }
 
-func (a *API) status(c *call) (any, error) {
+func (a *API) status(c *endpoint.Call) (any, error) {
 	health := make(chan *api.ClusterHealth, 1)
 	go func() { health <- a.clusterHealth(c.Context()) }() // both wait for nodes that hang
 	s := a.cfg.Cluster.Status(c.Context())
@@ -25,7 +27,7 @@ func (a *API) status(c *call) (any, error) {
 		s.Pause = a.cfg.Pause.Summary()
 	}
 	if s.Health = <-health; s.Health != nil {
-		s.Health.Findings = c.visibleFindings(s.Health.Findings)
+		s.Health.Findings = visibleFindings(c, s.Health.Findings)
 	}
 	s.Warnings = append(s.Warnings, a.jobWarnings(c.Context())...)
 	s.Warnings = append(s.Warnings, a.integrationWarnings(c.Context())...)
@@ -33,7 +35,7 @@ func (a *API) status(c *call) (any, error) {
 	return s, nil
 }
 
-func (a *API) nodes(c *call) (any, error) {
+func (a *API) nodes(c *endpoint.Call) (any, error) {
 	items := a.cfg.Cluster.Nodes(c.Context())
 	if items == nil {
 		items = []api.Node{}
@@ -41,8 +43,8 @@ func (a *API) nodes(c *call) (any, error) {
 	return api.List[api.Node]{Items: items}, nil
 }
 
-func (a *API) stats(c *call) (any, error) {
-	all, err := c.queryBool("all")
+func (a *API) stats(c *endpoint.Call) (any, error) {
+	all, err := c.QueryBool("all")
 	if err != nil {
 		return nil, err
 	}
@@ -59,8 +61,8 @@ func (a *API) stats(c *call) (any, error) {
 	return s, nil
 }
 
-func (a *API) connections(c *call) (any, error) {
-	all, err := c.queryBool("all")
+func (a *API) connections(c *endpoint.Call) (any, error) {
+	all, err := c.QueryBool("all")
 	if err != nil {
 		return nil, err
 	}
@@ -71,29 +73,34 @@ func (a *API) connections(c *call) (any, error) {
 	return api.List[api.Connection]{Items: items}, nil
 }
 
-func (a *API) problems(c *call) (any, error) {
+func (a *API) problems(c *endpoint.Call) (any, error) {
 	return api.List[api.NodeProblem]{Items: append([]api.NodeProblem{}, a.cfg.Cluster.Problems(c.Context())...)}, nil
 }
 
 // ping asks the far side of an outgoing connection.
-func (a *API) ping(c *call) (any, error) {
-	_, def, err := a.find(c)
+func (a *API) ping(c *endpoint.Call) (any, error) {
+	_, def, err := c.Find(c.Param("kind"), c.Param("name"))
 	if err != nil {
 		return nil, err
 	}
 	if kind, _ := odb.KindNamed(def.Kind); !kind.Pings {
-		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "only outgoing connections can be pinged; %s is a %s", def.Name, def.Kind)
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "only outgoing connections can be pinged; %s is a %s", def.Name, def.Kind)
 	}
 	return a.cfg.Outgoings.Ping(c.Context(), def.Name)
 }
 
 // metrics answers in Prometheus' text format.
-func (a *API) metrics(c *call) (any, error) {
-	a.cfg.Metrics.ServeHTTP(c.w, c.Request)
-	return handled{}, nil
+func (a *API) metrics(c *endpoint.Call) (any, error) {
+	c.Streaming = true
+	a.cfg.Metrics.ServeHTTP(c.Writer, c.Request)
+	return wire.Raw{}, nil
 }
 
-func (a *API) describe(*call) (any, error) {
+func (a *API) describe(*endpoint.Call) (any, error) {
 	doc, err := a.openapi()
-	return raw{"application/json", doc}, err
+	return wire.Raw{ContentType: "application/json", Body: doc}, err
+}
+
+func (a *API) events(c *endpoint.Call) (any, error) {
+	return a.cfg.Events.Poll(c.Context(), c.URL.Query().Get("after"))
 }

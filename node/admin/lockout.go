@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
@@ -103,7 +104,7 @@ func (l *lockouts) forget(ctx context.Context, name string) error {
 // refuseLocked says the same of every name, whether an account has it or not,
 // and of every password, right or wrong.
 func refuseLocked(wait time.Duration) error {
-	p := refuse(http.StatusTooManyRequests, api.CodeTooMany,
+	p := endpoint.Reject(http.StatusTooManyRequests, api.CodeTooMany,
 		"too many failed sign-in attempts: the account is locked for another %s. An administrator can unlock it; tokens still work", wholeMinutes(wait))
 	p.RetryAfter = wait
 	return p
@@ -119,15 +120,15 @@ func (a *API) shown(ctx context.Context, account odb.Account) (api.Account, erro
 }
 
 // unlockAccount lets an account try passwords again.
-func (a *API) unlockAccount(c *call) (any, error) {
-	account, err := a.cfg.Store.Account(c.Context(), odb.CleanName(c.param("name")))
+func (a *API) unlockAccount(c *endpoint.Call) (any, error) {
+	account, err := a.cfg.Store.Account(c.Context(), odb.CleanName(c.Param("name")))
 	if err != nil {
 		return nil, err
 	}
 	if err := a.locks.forget(c.Context(), account.Name); err != nil {
 		return nil, err
 	}
-	a.audit(c, "account unlocked", "subject", account.Name)
+	c.Audit("account unlocked", "subject", account.Name)
 	return accountOf(account, odb.Lockout{}), nil
 }
 

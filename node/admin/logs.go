@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
@@ -31,7 +32,7 @@ func (a *API) logRoutes() []route {
 	}
 }
 
-func (a *API) logs(c *call) (any, error) {
+func (a *API) logs(c *endpoint.Call) (any, error) {
 	query := c.URL.Query()
 	q := api.LogQuery{
 		Node: query.Get("node"), CID: query.Get("cid"), Level: query.Get("level"), Component: query.Get("component"), Search: query.Get("q"),
@@ -40,22 +41,22 @@ func (a *API) logs(c *call) (any, error) {
 	switch q.Level {
 	case "", "debug", "info", "warn", "error":
 	default:
-		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter level %.50q; expected debug, info, warn or error", q.Level)
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter level %.50q; expected debug, info, warn or error", q.Level)
 	}
 	var err error
-	if q.From, err = c.queryTime("from"); err != nil {
+	if q.From, err = c.QueryTime("from"); err != nil {
 		return nil, err
 	}
-	if q.To, err = c.queryTime("to"); err != nil {
+	if q.To, err = c.QueryTime("to"); err != nil {
 		return nil, err
 	}
-	if q.Oldest, err = c.queryBool("oldest"); err != nil {
+	if q.Oldest, err = c.QueryBool("oldest"); err != nil {
 		return nil, err
 	}
-	if q.Wait, err = c.queryBool("wait"); err != nil {
+	if q.Wait, err = c.QueryBool("wait"); err != nil {
 		return nil, err
 	}
-	limit, err := c.queryInt("limit")
+	limit, err := c.QueryInt("limit")
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/editor"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
@@ -43,13 +44,13 @@ func (a *API) mapperRoutes() []route {
 	}
 }
 
-func (a *API) previewSample(c *call) (any, error) {
+func (a *API) previewSample(c *endpoint.Call) (any, error) {
 	in, err := decode[trial.SampleRequest](c)
 	if err != nil {
 		return nil, err
 	}
 	if len(in.Sample) == 0 || len(in.Sample) > trial.MaxSample {
-		return nil, refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "the sample has %d bytes; send between 1 byte and 2 MiB", len(in.Sample))
+		return nil, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "the sample has %d bytes; send between 1 byte and 2 MiB", len(in.Sample))
 	}
 	decoded, err := odb.Decode("channel", in.Channel)
 	if err != nil {
@@ -57,7 +58,7 @@ func (a *API) previewSample(c *call) (any, error) {
 	}
 	channel, _ := decoded.(*odb.ChannelSpec)
 	if !slices.Contains([]string{"csv", "xlsx", "json", "xml"}, channel.Body) {
-		return nil, refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "the channel has body=%s; set it to csv, xlsx, json or xml", channel.Body)
+		return nil, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "the channel has body=%s; set it to csv, xlsx, json or xml", channel.Body)
 	}
 	var src *deploy.Source
 	if in.Package != nil {
@@ -70,19 +71,19 @@ func (a *API) previewSample(c *call) (any, error) {
 		}
 		src = &sources[0]
 	}
-	done, err := a.checkSlot(c.Context())
+	done, err := a.env.CheckSlot(c.Context())
 	if err != nil {
 		return nil, err
 	}
 	defer done()
 	out, err := a.cfg.Trials.Preview(c.Context(), channel, in.Name, in.Sample, src)
 	if build, ok := errors.AsType[*engine.BuildError](err); ok {
-		return nil, refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "%v", build)
+		return nil, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "%v", build)
 	}
 	return out, err
 }
 
-func (a *API) listTables(c *call) (any, error) {
+func (a *API) listTables(c *endpoint.Call) (any, error) {
 	driver, query, err := a.catalog(c)
 	if err != nil {
 		return nil, err
@@ -90,7 +91,7 @@ func (a *API) listTables(c *call) (any, error) {
 	return sqlcatalog.Tables(driver, query)
 }
 
-func (a *API) listColumns(c *call) (any, error) {
+func (a *API) listColumns(c *endpoint.Call) (any, error) {
 	driver, query, err := a.catalog(c)
 	if err != nil {
 		return nil, err
@@ -100,19 +101,19 @@ func (a *API) listColumns(c *call) (any, error) {
 }
 
 // catalog returns the driver of the SQL connection in the path, and a function that queries it.
-func (a *API) catalog(c *call) (driver string, query sqlcatalog.Query, err error) {
-	name := c.param("name")
-	snap, err := a.reader.newest(c.Context())
+func (a *API) catalog(c *endpoint.Call) (driver string, query sqlcatalog.Query, err error) {
+	name := c.Param("name")
+	snap, err := a.env.Newest(c.Context())
 	if err != nil {
 		return "", nil, err
 	}
 	outgoing, ok := odb.Find[*odb.OutgoingSpec](snap, "outgoing", name)
 	if !ok || outgoing.Type != "sql" {
-		return "", nil, refuse(http.StatusNotFound, api.CodeNotFound, "there is no SQL connection %q; list connections with signalbox connections", name)
+		return "", nil, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "there is no SQL connection %q; list connections with signalbox connections", name)
 	}
 	return outgoing.Driver, func(sql string, params map[string]any, rows any) error {
 		if err := a.cfg.Trials.Query(c.Context(), name, sql, params, rows); err != nil {
-			return refuse(http.StatusConflict, api.CodeConflict, "cannot read the database's catalog: %s; test the connection with signalbox ping", service.AsError(err).Message)
+			return endpoint.Reject(http.StatusConflict, api.CodeConflict, "cannot read the database's catalog: %s; test the connection with signalbox ping", service.AsError(err).Message)
 		}
 		return nil
 	}, nil

@@ -12,8 +12,10 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/odb"
 )
@@ -51,7 +53,7 @@ func (a *API) mergeRoutes() []route {
 // mergeRun is one request that plans or applies a merge.
 type mergeRun struct {
 	a       *API
-	c       *call
+	c       *endpoint.Call
 	in      api.MergeRequest
 	request string // identifies a request that has a digest
 	input   merge.Input
@@ -64,7 +66,7 @@ type mergeRun struct {
 }
 
 // newMergeRun reads a request and plans it.
-func (a *API) newMergeRun(c *call) (*mergeRun, error) {
+func (a *API) newMergeRun(c *endpoint.Call) (*mergeRun, error) {
 	in, err := decode[api.MergeRequest](c)
 	if err != nil {
 		return nil, err
@@ -79,14 +81,14 @@ func (a *API) newMergeRun(c *call) (*mergeRun, error) {
 	if err != nil {
 		return nil, err
 	}
-	snap, err := a.reader.newest(c.Context())
+	snap, err := a.env.Newest(c.Context())
 	if err != nil {
 		return nil, err
 	}
 	r := &mergeRun{a: a, c: c, in: in}
 	if in.Digest != "" {
 		sum := sha256.New()
-		if err := json.NewEncoder(sum).Encode([]any{c.actor().Name, in}); err != nil {
+		if err := json.NewEncoder(sum).Encode([]any{c.Actor().Name, in}); err != nil {
 			return nil, err
 		}
 		r.request = hex.EncodeToString(sum.Sum(nil))
@@ -181,7 +183,7 @@ func (r *mergeRun) describeCode(after *odb.Snapshot) error {
 	return nil
 }
 
-func (a *API) planMerge(c *call) (any, error) {
+func (a *API) planMerge(c *endpoint.Call) (any, error) {
 	r, err := a.newMergeRun(c)
 	if err != nil {
 		return nil, err
@@ -209,7 +211,7 @@ func (r *mergeRun) replay() (repeated bool, err error) {
 }
 
 // applyMerge commits a merge after every node has compiled its code.
-func (a *API) applyMerge(c *call) (any, error) {
+func (a *API) applyMerge(c *endpoint.Call) (any, error) {
 	r, err := a.newMergeRun(c)
 	if err != nil {
 		return nil, err
@@ -217,7 +219,7 @@ func (a *API) applyMerge(c *call) (any, error) {
 	if repeated, err := r.replay(); repeated {
 		return r.out, err
 	}
-	reason, err := c.reason(r.in.Reason)
+	reason, err := c.Reason(r.in.Reason)
 	if err := cmp.Or(err, rejectPlan(r.out, r.in.Digest)); err != nil {
 		return nil, err
 	}
@@ -241,11 +243,11 @@ func (a *API) applyMerge(c *call) (any, error) {
 		return r.out, err
 	}
 	_, err = a.cfg.Deployer.Deploy(c.Context(), deploy.Request{
-		Sources: r.copied.changedSources(), Actor: c.actor(), Force: r.in.Force, Accept: func([]odb.Package) error { return nil }, Commit: commit,
+		Sources: r.copied.changedSources(), Actor: c.Actor(), Force: r.in.Force, Accept: func([]odb.Package) error { return nil }, Commit: commit,
 	})
 	if err != nil {
 		return nil, a.deployProblem(c, err)
 	}
-	a.cfg.Events.Publish(api.Event{Type: EventDeploy, Revision: r.out.Revision, Actor: c.who.account, Text: shorten(r.copied.changedNames())})
+	a.cfg.Events.Publish(api.Event{Type: events.Deploy, Revision: r.out.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(r.copied.changedNames())})
 	return r.out, nil
 }

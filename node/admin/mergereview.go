@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/odb"
 )
@@ -20,7 +21,7 @@ const (
 )
 
 // review turns the result of a merge or revert into a plan, with every check that needs no write.
-func (a *API) review(c *call, snap *odb.Snapshot, journal project.Journal, result merge.Result, reverts bool) (out api.Merge, resolved promote.Resolved, err error) {
+func (a *API) review(c *endpoint.Call, snap *odb.Snapshot, journal project.Journal, result merge.Result, reverts bool) (out api.Merge, resolved promote.Resolved, err error) {
 	// This precedes the comparison of secrets, which would confirm a guess.
 	if err := a.mayChangeProtected(c, result.Changes); err != nil {
 		return out, resolved, err
@@ -71,7 +72,7 @@ func (a *API) staleCodeWarnings(before, after *odb.Snapshot, change odb.Change) 
 
 // backlogRisks names the queues that lose their consumer, also through deletions that are only
 // proposed. An empty queue counts too, so that the digest does not change with the traffic.
-func (a *API) backlogRisks(c *call, snap *odb.Snapshot, items []api.MergeItem, planned []odb.PlannedChange) (risks []api.MergeNotice) {
+func (a *API) backlogRisks(c *endpoint.Call, snap *odb.Snapshot, items []api.MergeItem, planned []odb.PlannedChange) (risks []api.MergeNotice) {
 	proposed := map[string]bool{}
 	planned = slices.Clip(planned)
 	for _, item := range items {
@@ -102,11 +103,11 @@ func rejectPlan(plan api.Merge, digest string) error {
 	var p *api.Problem
 	switch {
 	case digest != "" && digest != plan.Digest:
-		p = refuse(http.StatusConflict, api.CodeConflict, "the plan is no longer the one that was reviewed; nothing was changed; review it again")
+		p = endpoint.Reject(http.StatusConflict, api.CodeConflict, "the plan is no longer the one that was reviewed; nothing was changed; review it again")
 	case plan.Conflicts > 0:
-		p = refuse(http.StatusConflict, api.CodeConflict, "the plan has conflicts; nothing was changed; answer each with take or keep")
+		p = endpoint.Reject(http.StatusConflict, api.CodeConflict, "the plan has conflicts; nothing was changed; answer each with take or keep")
 	case len(plan.Errors) > 0:
-		p = refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "the plan has errors; nothing was changed")
+		p = endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "the plan has errors; nothing was changed")
 	default:
 		return nil
 	}
@@ -114,14 +115,14 @@ func rejectPlan(plan api.Merge, digest string) error {
 		p.Errors = append(p.Errors, odb.Fault{Code: e.Code, Message: e.Message})
 	}
 	var err error
-	if p.Details, err = marshal(plan); err != nil {
+	if p.Details, err = endpoint.Marshal(plan); err != nil {
 		return err
 	}
 	return p
 }
 
 // commitPlan commits a promotion and adds the outcome to its plan.
-func (a *API) commitPlan(c *call, reason string, p promotion, plan *api.Merge) error {
+func (a *API) commitPlan(c *endpoint.Call, reason string, p promotion, plan *api.Merge) error {
 	applied, err := a.promote(c, reason, p)
 	if err == nil {
 		renames := map[string][]odb.FieldDiff{} // unlike the history, the plan omits re-encrypted secrets

@@ -1,32 +1,16 @@
 package admin
 
 import (
-	"context"
 	"net/http"
 	"slices"
 	"strings"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/odb"
 )
-
-// Messages are what came through the cluster; every node is asked.
-type Messages interface {
-	// List answers one page, the newest first. Only with content may the search look into it.
-	List(ctx context.Context, q api.MessageQuery, content bool) (api.Messages, error)
-	// Groups returns the unresolved messages grouped by cause.
-	Groups(ctx context.Context, q api.FailureGroupQuery) (api.FailureGroups, error)
-	// Content returns what is kept of the content of a message.
-	Content(ctx context.Context, id string) (api.MessageContent, error)
-	// Trace tells what the nodes noted under a correlation id; without requests and runs.
-	Trace(ctx context.Context, cid string) (api.Trace, error)
-	// Resend sends messages again on behalf of an account.
-	Resend(ctx context.Context, in api.Resend, by messagelog.Caller) (api.ResentMessages, error)
-	// Discard resolves failed messages on behalf of an account without processing them.
-	Discard(ctx context.Context, in api.Discard, by messagelog.Caller) (api.DiscardedMessages, error)
-}
 
 // resendTime is how long a request may take that sends messages again.
 const resendTime = 2 * time.Minute
@@ -85,22 +69,22 @@ func (a *API) messageRoutes() []route {
 }
 
 // messageQuery reads which messages are wanted.
-func (c *call) messageQuery() (q api.MessageQuery, err error) {
+func messageQuery(c *endpoint.Call) (q api.MessageQuery, err error) {
 	v := c.URL.Query()
 	q = api.MessageQuery{
 		CID: v.Get("cid"), Node: v.Get("node"), Channel: v.Get("channel"), Transport: v.Get("transport"), Service: v.Get("service"), Outgoing: v.Get("outgoing"),
 		Outcome: v["outcome"], Search: v.Get("search"), After: v.Get("after"), Invoked: v.Get("invoked"), Job: v.Get("job"), Cause: v.Get("cause"), Key: v.Get("key"),
 	}
-	if q.From, err = c.queryTime("from"); err != nil {
+	if q.From, err = c.QueryTime("from"); err != nil {
 		return q, err
 	}
-	if q.To, err = c.queryTime("to"); err != nil {
+	if q.To, err = c.QueryTime("to"); err != nil {
 		return q, err
 	}
-	if q.Unresolved, err = c.queryBool("unresolved"); err != nil {
+	if q.Unresolved, err = c.QueryBool("unresolved"); err != nil {
 		return q, err
 	}
-	if q.Limit, err = c.limit(); err != nil {
+	if q.Limit, err = pageLimit(c); err != nil {
 		return q, err
 	}
 	return q, checkOutcomes(q.Outcome)
@@ -110,14 +94,14 @@ func checkOutcomes(outcomes []string) error {
 	known := []string{"done", "failed", "refused", "slow"}
 	for _, one := range outcomes {
 		if !slices.Contains(known, one) {
-			return refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid outcome %.50q%s", one, hint(one, known))
+			return endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid outcome %.50q%s", one, endpoint.Hint(one, known))
 		}
 	}
 	return nil
 }
 
-func (a *API) listMessages(c *call) (any, error) {
-	q, err := c.messageQuery()
+func (a *API) listMessages(c *endpoint.Call) (any, error) {
+	q, err := messageQuery(c)
 	if err != nil {
 		return nil, err
 	}
@@ -126,40 +110,28 @@ func (a *API) listMessages(c *call) (any, error) {
 
 // messageCaller returns the caller with its access to content. If q, which may be nil, then searches
 // content, it notes that for the audit log.
-func (a *API) messageCaller(c *call, q *api.MessageQuery) messagelog.Caller {
-	by := messagelog.Caller{Account: c.who.account, Content: a.mayReadContent(c) == nil}
-	c.notes.searched = by.Content && q != nil && q.Search != ""
+func (a *API) messageCaller(c *endpoint.Call, q *api.MessageQuery) messagelog.Caller {
+	by := messagelog.Caller{Account: c.Caller.Account, Content: c.MayReadContent() == nil}
+	c.Notes.Searched = by.Content && q != nil && q.Search != ""
 	return by
 }
 
-func (a *API) listFailureGroups(c *call) (any, error) {
+func (a *API) listFailureGroups(c *endpoint.Call) (any, error) {
 	v := c.URL.Query()
 	return a.cfg.Messages.Groups(c.Context(), api.FailureGroupQuery{Service: v.Get("service"), Cause: v.Get("cause")})
 }
 
-// mayReadContent refuses who may not read the content of messages.
-func (a *API) mayReadContent(c *call) error {
-	need := odb.Admin // nobody knows yet what the definition says
-	if snap := a.cfg.Snapshot(); snap != nil {
-		need = odb.Role(odb.MonitoringOf(snap).Messages.ReadRole)
-	}
-	if !c.who.role.Includes(need) {
-		return refuse(http.StatusForbidden, api.CodeForbidden, "message content requires the role %s; %s has the role %s", need, c.who.account, c.who.role)
-	}
-	return nil
-}
-
-func (a *API) messageContent(c *call) (any, error) {
-	if err := a.mayReadContent(c); err != nil {
+func (a *API) messageContent(c *endpoint.Call) (any, error) {
+	if err := c.MayReadContent(); err != nil {
 		return nil, err
 	}
-	return a.cfg.Messages.Content(c.Context(), c.param("id"))
+	return a.cfg.Messages.Content(c.Context(), c.Param("id"))
 }
 
 // trace brings together what the nodes noted, what only their balancers know, and the runs
 // of jobs.
-func (a *API) trace(c *call) (any, error) {
-	cid := c.param("cid")
+func (a *API) trace(c *endpoint.Call) (any, error) {
+	cid := c.Param("cid")
 	t, err := a.cfg.Messages.Trace(c.Context(), cid)
 	if err != nil {
 		return nil, err
@@ -175,7 +147,7 @@ func (a *API) trace(c *call) (any, error) {
 	return t, nil
 }
 
-func (a *API) resendMessages(c *call) (any, error) {
+func (a *API) resendMessages(c *endpoint.Call) (any, error) {
 	in, err := decode[api.Resend](c)
 	if err != nil {
 		return nil, err
@@ -201,7 +173,7 @@ func (a *API) resendMessages(c *call) (any, error) {
 		}
 	}
 	if in.DryRun {
-		c.about("message", selected...)
+		c.About("message", selected...)
 	} else {
 		a.auditMessages(c, "messages sent again", "sent", sent, selected)
 	}
@@ -210,22 +182,22 @@ func (a *API) resendMessages(c *call) (any, error) {
 
 // correctMessage returns a message's editable input, or resends it with a corrected one. The audit entry has
 // neither content nor the service's error, which may quote it.
-func (a *API) correctMessage(c *call, in api.Resend) (any, error) {
-	c.about("message", in.IDs[:min(len(in.IDs), 1)]...)
-	if err := a.mayReadContent(c); err != nil {
+func (a *API) correctMessage(c *endpoint.Call, in api.Resend) (any, error) {
+	c.About("message", in.IDs[:min(len(in.IDs), 1)]...)
+	if err := c.MayReadContent(); err != nil {
 		return nil, err
 	}
 	out, err := a.cfg.Messages.Resend(c.Context(), in, a.messageCaller(c, nil))
 	for _, r := range out.Items {
-		c.about("message", r.ID)
+		c.About("message", r.ID)
 		switch {
 		case r.Editable != nil:
-			a.audit(c, "message input read for a correction")
+			c.Audit("message input read for a correction")
 		case in.DryRun:
 		case r.CID == "":
-			a.audit(c, "corrected message not resent")
+			c.Audit("corrected message not resent")
 		default:
-			a.audit(c, "message corrected and resent", "bytes", len(*in.Input), "outcome", r.Outcome, "new_cid", r.CID)
+			c.Audit("message corrected and resent", "bytes", len(*in.Input), "outcome", r.Outcome, "new_cid", r.CID)
 		}
 	}
 	return out, err
@@ -236,27 +208,27 @@ const mostAuditedIDs = 20
 
 // auditMessages records an action on messages. Its subject is the affected messages or, if there
 // are none, the selected ones.
-func (a *API) auditMessages(c *call, what, verb string, affected, selected []string) {
+func (a *API) auditMessages(c *endpoint.Call, what, verb string, affected, selected []string) {
 	if len(affected) > 0 {
-		c.about("message", affected...)
+		c.About("message", affected...)
 	} else {
-		c.about("message", selected...)
+		c.About("message", selected...)
 	}
-	a.audit(c, what, verb, len(affected), "of", len(selected), "ids", strings.Join(affected[:min(len(affected), mostAuditedIDs)], " "))
+	c.Audit(what, verb, len(affected), "of", len(selected), "ids", strings.Join(affected[:min(len(affected), mostAuditedIDs)], " "))
 }
 
 // checkSelection validates the query of a discard, whose search looks into message content.
-func (a *API) checkSelection(c *call, q *api.MessageQuery) error {
+func (a *API) checkSelection(c *endpoint.Call, q *api.MessageQuery) error {
 	if q.Limit < 0 || q.Limit > 1000 {
-		return refuse(http.StatusBadRequest, api.CodeBadRequest, "limit %d is out of range; use 1 to 1000", q.Limit)
+		return endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "limit %d is out of range; use 1 to 1000", q.Limit)
 	}
 	if err := checkOutcomes(q.Outcome); err != nil || q.Search == "" {
 		return err
 	}
-	return a.mayReadContent(c)
+	return c.MayReadContent()
 }
 
-func (a *API) discardMessages(c *call) (any, error) {
+func (a *API) discardMessages(c *endpoint.Call) (any, error) {
 	in, err := decode[api.Discard](c)
 	if err != nil {
 		return nil, err

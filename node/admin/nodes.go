@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
@@ -23,13 +24,15 @@ func (a *API) nodeRoutes() []route {
 	}
 }
 
-func (a *API) topology(c *call) (any, error) { return a.cfg.Cluster.Topology(c.Context()), nil }
-
-func (a *API) getNode(c *call) (any, error) {
-	return orError(a.cfg.Cluster.Node(c.Context(), c.param("name")))
+func (a *API) topology(c *endpoint.Call) (any, error) {
+	return a.cfg.Cluster.Topology(c.Context()), nil
 }
 
-func (a *API) setRotation(c *call) (any, error) {
+func (a *API) getNode(c *endpoint.Call) (any, error) {
+	return orError(a.cfg.Cluster.Node(c.Context(), c.Param("name")))
+}
+
+func (a *API) setRotation(c *endpoint.Call) (any, error) {
 	in, err := decode[api.SetRotation](c)
 	if err != nil {
 		return nil, err
@@ -38,19 +41,19 @@ func (a *API) setRotation(c *call) (any, error) {
 	if !in.Rotation.Valid() {
 		faults.Add("/rotation", "invalid rotation %.40q; expected online, draining or maintenance", in.Rotation)
 	}
-	if err := faults.Err("set rotation", c.param("name")); err != nil {
+	if err := faults.Err("set rotation", c.Param("name")); err != nil {
 		return nil, err
 	}
-	n, err := a.cfg.Cluster.Rotate(c.Context(), c.param("name"), in.Rotation)
+	n, err := a.cfg.Cluster.Rotate(c.Context(), c.Param("name"), in.Rotation)
 	if err != nil {
 		return nil, err
 	}
-	c.about("node", n.Name)
-	a.audit(c, "rotation set", "rotation", string(in.Rotation))
+	c.About("node", n.Name)
+	c.Audit("rotation set", "rotation", string(in.Rotation))
 	return n, nil
 }
 
-func (a *API) setWeight(c *call) (any, error) {
+func (a *API) setWeight(c *endpoint.Call) (any, error) {
 	in, err := decode[api.SetWeight](c)
 	if err != nil {
 		return nil, err
@@ -59,47 +62,47 @@ func (a *API) setWeight(c *call) (any, error) {
 	if in.Weight == nil {
 		faults.Add("/weight", "is required and must be 0 to %d; the default weight is %d", odb.MaxWeight, odb.UsualWeight)
 	}
-	if err := faults.Err("set weight", c.param("name")); err != nil {
+	if err := faults.Err("set weight", c.Param("name")); err != nil {
 		return nil, err
 	}
-	n, err := a.cfg.Cluster.Weigh(c.Context(), c.param("name"), *in.Weight)
+	n, err := a.cfg.Cluster.Weigh(c.Context(), c.Param("name"), *in.Weight)
 	if err != nil {
 		return nil, err
 	}
-	c.about("node", n.Name)
-	a.audit(c, "weight set", "weight", *in.Weight)
+	c.About("node", n.Name)
+	c.Audit("weight set", "weight", *in.Weight)
 	return n, nil
 }
 
-func (a *API) removeNode(c *call) (any, error) {
-	lost := a.recordBuffers(c.Context(), c.param("name"))
-	if err := a.cfg.Cluster.Remove(c.Context(), c.param("name")); err != nil {
+func (a *API) removeNode(c *endpoint.Call) (any, error) {
+	lost := a.recordBuffers(c.Context(), c.Param("name"))
+	if err := a.cfg.Cluster.Remove(c.Context(), c.Param("name")); err != nil {
 		return nil, err
 	}
-	c.about("node", c.param("name"))
-	a.audit(c, "node removed", lost...)
+	c.About("node", c.Param("name"))
+	c.Audit("node removed", lost...)
 	return nil, nil
 }
 
-func (a *API) restartNode(c *call) (any, error) {
-	n, err := a.cfg.Cluster.Restart(c.Context(), c.param("name"))
+func (a *API) restartNode(c *endpoint.Call) (any, error) {
+	n, err := a.cfg.Cluster.Restart(c.Context(), c.Param("name"))
 	if err != nil {
 		return nil, err
 	}
-	c.about("node", n.Name)
-	a.audit(c, "node restarts")
+	c.About("node", n.Name)
+	c.Audit("node restarts")
 	return n, nil
 }
 
-func (a *API) listGossipKeys(c *call) (any, error) {
+func (a *API) listGossipKeys(c *endpoint.Call) (any, error) {
 	return api.List[api.KeyedNode]{Items: append([]api.KeyedNode{}, a.cfg.Cluster.GossipKeys(c.Context())...)}, nil
 }
 
-func (a *API) rotateGossipKeys(c *call) (any, error) {
+func (a *API) rotateGossipKeys(c *endpoint.Call) (any, error) {
 	out, err := a.cfg.RotateGossipKeys(c.Context())
 	if err != nil {
 		return nil, err
 	}
-	a.audit(c, "gossip keys rotated", "key", out.Key, "complete", out.Complete)
+	c.Audit("gossip keys rotated", "key", out.Key, "complete", out.Complete)
 	return out, nil
 }

@@ -1,23 +1,15 @@
 package admin
 
 import (
-	"context"
 	"encoding/json"
 	"net/http"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
-
-// ODBTools work on the ODB itself.
-type ODBTools interface {
-	// CheckODB looks the ODB over. What is wrong with it is in the report.
-	CheckODB(ctx context.Context) (odb.CheckReport, error)
-	// CopyODB moves the ODB to the database of a DSN, on behalf of somebody. No
-	// error and no progress shows the DSN's password.
-	CopyODB(ctx context.Context, dsn, by string, progress func(api.CopyStep)) (api.CopiedODB, error)
-}
 
 func (a *API) odbRoutes() []route {
 	return []route{
@@ -42,7 +34,7 @@ func (a *API) odbRoutes() []route {
 	}
 }
 
-func (a *API) checkODB(c *call) (any, error) {
+func (a *API) checkODB(c *endpoint.Call) (any, error) {
 	report, err := a.cfg.ODB.CheckODB(c.Context())
 	if err == nil && a.cfg.Encrypted != nil && report.Worst() != odb.FindingFault {
 		a.cfg.Encrypted.Check(c.Context(), &report)
@@ -53,7 +45,7 @@ func (a *API) checkODB(c *call) (any, error) {
 	return report, err
 }
 
-func (a *API) showODBGroup(c *call) (any, error) {
+func (a *API) showODBGroup(c *endpoint.Call) (any, error) {
 	g := a.cfg.Cluster.ODBGroup(c.Context())
 	if g == nil {
 		return nil, odb.Errorf(odb.NotFound, "show ODB members", "", "this cluster's ODB is a file or a database server; run \"signalbox odb copy --to replicated\" to have the nodes host it")
@@ -61,13 +53,13 @@ func (a *API) showODBGroup(c *call) (any, error) {
 	return *g, nil
 }
 
-func (a *API) planRescue(c *call) (any, error) {
+func (a *API) planRescue(c *endpoint.Call) (any, error) {
 	plan, err := a.cfg.Cluster.RescueODB(c.Context(), "", true)
 	plan.Cluster = a.cfg.ClusterName
 	return orError(plan, err)
 }
 
-func (a *API) rescueODB(c *call) (any, error) {
+func (a *API) rescueODB(c *endpoint.Call) (any, error) {
 	in, err := decode[api.RescueODB](c)
 	if err != nil {
 		return nil, err
@@ -79,30 +71,30 @@ func (a *API) rescueODB(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	done.Cluster, c.notes.dryRun = a.cfg.ClusterName, in.DryRun
-	c.about("node", done.Node)
+	done.Cluster, c.Notes.DryRun = a.cfg.ClusterName, in.DryRun
+	c.About("node", done.Node)
 	if !in.DryRun {
-		a.audit(c, "ODB rescued", "without", done.Lost, "saved", done.Saved)
+		c.Audit("ODB rescued", "without", done.Lost, "saved", done.Saved)
 	}
 	return done, nil
 }
 
 // copyODB answers line by line from the first row on; what fails before is an
 // answer of its own.
-func (a *API) copyODB(c *call) (any, error) {
+func (a *API) copyODB(c *endpoint.Call) (any, error) {
 	body, err := decode[api.CopyODB](c)
 	if err != nil {
 		return nil, err
 	}
-	by := c.who.account
-	lines := json.NewEncoder(c.w)
+	by := c.Caller.Account
+	lines := json.NewEncoder(c.Writer)
 	lines.SetEscapeHTML(false)
-	rc := http.NewResponseController(c.w)
+	rc := http.NewResponseController(c.Writer)
 	say := func(step api.CopyStep) {
-		if !c.begun {
-			c.begun = true
-			c.w.Header().Set("Content-Type", c.route.media)
-			c.w.WriteHeader(http.StatusOK)
+		if !c.Streaming {
+			c.Streaming = true
+			c.Writer.Header().Set("Content-Type", c.Route.Media)
+			c.Writer.WriteHeader(http.StatusOK)
 		}
 		_ = lines.Encode(step) // who has gone away ends the context
 		_ = rc.Flush()
@@ -113,14 +105,14 @@ func (a *API) copyODB(c *call) (any, error) {
 		}
 	})
 	if err != nil {
-		if c.begun {
+		if c.Streaming {
 			p := problemOf(err)
-			p.CID = c.cid()
+			p.CID = c.CID()
 			say(api.CopyStep{Problem: p})
 		}
 		return nil, err
 	}
-	a.audit(c, "ODB copied", "to", done.To, "of_revision", done.Revision, "rows", done.Rows, "frozen_ms", done.FrozenMS)
+	c.Audit("ODB copied", "to", done.To, "of_revision", done.Revision, "rows", done.Rows, "frozen_ms", done.FrozenMS)
 	say(api.CopyStep{Done: &done})
-	return handled{}, nil
+	return wire.Raw{}, nil
 }

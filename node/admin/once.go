@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	ledger "signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
@@ -40,12 +41,12 @@ func (a *API) onceRoutes() []route {
 	}
 }
 
-func (a *API) listOnce(c *call) (any, error) {
-	lost, err := c.queryBool("lost")
+func (a *API) listOnce(c *endpoint.Call) (any, error) {
+	lost, err := c.QueryBool("lost")
 	if err != nil {
 		return nil, err
 	}
-	limit, err := c.limit()
+	limit, err := pageLimit(c)
 	if err != nil || a.cfg.Outcomes == nil {
 		return api.List[api.OnceRecord]{Items: []api.OnceRecord{}}, err
 	}
@@ -55,7 +56,7 @@ func (a *API) listOnce(c *call) (any, error) {
 
 // decideOnce returns the handler of a decision. Its audit entry omits the result, which is message content.
 func (a *API) decideOnce(what, stepAction string, decide func(*ledger.Ledger, context.Context, api.OnceDecision) (ledger.Decision, error)) handler {
-	return func(c *call) (any, error) {
+	return func(c *endpoint.Call) (any, error) {
 		in, err := decode[api.OnceDecision](c)
 		if err != nil {
 			return nil, err
@@ -65,13 +66,13 @@ func (a *API) decideOnce(what, stepAction string, decide func(*ledger.Ledger, co
 			return a.decideStep(c, stepAction, in)
 		}
 		in.Key = textlimit.Runes(in.Key, 2*odb.MaxOnceKey) // for errors; it is still too long to exist
-		shown := a.mask(in.Key)
-		c.about("once", shown)
+		shown := a.env.Mask(in.Key)
+		c.About("once", shown)
 		if a.cfg.Outcomes == nil {
 			return nil, odb.Errorf(odb.NotFound, "decide", shown, "there is no such key")
 		}
 		d, err := decide(a.cfg.Outcomes, c.Context(), in)
-		if e, ok := errors.AsType[*odb.Error](err); ok && a.mask(e.Key) != e.Key {
+		if e, ok := errors.AsType[*odb.Error](err); ok && a.env.Mask(e.Key) != e.Key {
 			return nil, &odb.Error{Op: e.Op, Key: shown, Kind: e.Kind, Err: e.Err}
 		}
 		if err != nil {
@@ -79,13 +80,13 @@ func (a *API) decideOnce(what, stepAction string, decide func(*ledger.Ledger, co
 		}
 		out := api.OnceDecided{Key: shown, Resent: []api.Resent{}}
 		if !in.NoResend {
-			resent, err := d.Continue(c.Context(), a.cfg.Messages, c.who.account)
+			resent, err := d.Continue(c.Context(), a.cfg.Messages, c.Caller.Account)
 			out.Resent = append(out.Resent, resent...)
 			if err != nil {
-				out.Warning = a.mask(err.Error())
+				out.Warning = a.env.Mask(err.Error())
 			}
 		}
-		a.audit(c, what, "was", d.Record.State, "service", d.Record.Service, "connection", d.Record.Connection, "target", d.Record.Target, "original_cid", d.Record.CID, "resent", len(out.Resent))
+		c.Audit(what, "was", d.Record.State, "service", d.Record.Service, "connection", d.Record.Connection, "target", d.Record.Target, "original_cid", d.Record.CID, "resent", len(out.Resent))
 		return out, nil
 	}
 }

@@ -3,13 +3,16 @@ package admin
 import (
 	"fmt"
 	"net/http"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
@@ -19,19 +22,19 @@ type object = map[string]any
 var pathParam = regexp.MustCompile(`\{([a-z]+)\}`)
 
 // document writes the OpenAPI 3.1 description of the routes.
-func document(routes []route) ([]byte, error) {
+func document(routes []endpoint.Route) ([]byte, error) {
 	schemas, err := newSchemas(routes)
 	if err != nil {
 		return nil, err
 	}
 	paths := map[string]object{}
 	for _, rt := range routes {
-		if paths[rt.path] == nil {
-			paths[rt.path] = object{}
+		if paths[fullPath(rt)] == nil {
+			paths[fullPath(rt)] = object{}
 		}
-		paths[rt.path][strings.ToLower(rt.method)] = operation(rt, schemas)
+		paths[fullPath(rt)][strings.ToLower(rt.Method)] = operation(rt, schemas)
 	}
-	return marshal(object{
+	return endpoint.Marshal(object{
 		"openapi": "3.1.0",
 		"info": object{
 			"title": "Signalbox admin API", "version": strings.TrimPrefix(api.Prefix, "/api/"),
@@ -51,99 +54,98 @@ func document(routes []route) ([]byte, error) {
 	})
 }
 
-func operation(rt route, schemas *schemas) object {
+func operation(rt endpoint.Route, schemas *schemas) object {
 	op := object{
-		"operationId": rt.id, "summary": rt.summary, "tags": []string{tag(rt.path)},
+		"operationId": rt.ID, "summary": rt.Summary, "tags": []string{tag(rt.Path)},
 		"parameters": parameters(rt), "responses": responses(rt, schemas),
 	}
-	if rt.role == "" {
+	if rt.Role == "" {
 		op["security"] = []any{}
 	} else {
 		op["security"] = []any{object{"token": []string{}}, object{"session": []string{}}}
-		op["x-role"] = rt.role
-		op["description"] = "Requires the role " + string(rt.role) + "."
+		op["x-role"] = rt.Role
+		op["description"] = "Requires the role " + string(rt.Role) + "."
 	}
-	if rt.body != nil {
-		op["requestBody"] = object{"required": rt.id != "invoke", "content": object{"application/json": object{"schema": schemas.ref(rt.body)}}}
-	}
-	if rt.takes != "" {
-		op["requestBody"] = object{"required": true, "content": object{rt.takes: object{}}}
+	for _, body := range rt.Params(wire.InBody) {
+		content := object{body.Name: object{}}
+		if body.Name != wire.BinaryBody {
+			content = object{"application/json": object{"schema": schemas.ref(body.Type)}}
+		}
+		op["requestBody"] = object{"required": body.Name != wire.AnyJSON, "content": content}
 	}
 	return op
 }
 
 // tag groups routes by their first word.
 func tag(path string) string {
-	word, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(path, api.Prefix), "/"), "/")
+	word, _, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	return strings.TrimSuffix(word, ".json")
 }
 
-func parameters(rt route) []object {
+func parameters(rt endpoint.Route) []object {
 	list := []object{}
-	for _, m := range pathParam.FindAllStringSubmatch(rt.path, -1) {
+	for _, m := range pathParam.FindAllStringSubmatch(rt.Path, -1) {
 		schema := object{"type": "string"}
 		if m[1] == "kind" {
 			schema["enum"] = odb.KindNames()
 		}
 		list = append(list, object{"name": m[1], "in": "path", "required": true, "schema": schema})
 	}
-	add := func(in string, params []param) {
-		for _, p := range params {
-			schema := object{"type": p.kind}
-			if p.kind == "array" {
-				schema["items"] = object{"type": "string"}
-			}
-			list = append(list, object{"name": p.name, "in": in, "required": p.required, "description": p.help, "schema": schema})
+	for _, p := range slices.Concat(rt.Params(wire.InQuery), rt.Params(wire.InHeader)) {
+		schema := object{"type": p.SchemaType()}
+		if p.SchemaType() == "array" {
+			schema["items"] = object{"type": "string"}
 		}
+		list = append(list, object{"name": p.Name, "in": p.Place, "required": p.Required, "description": p.Help, "schema": schema})
 	}
-	add("query", rt.query)
-	add("header", rt.headers)
 	return list
 }
 
-func responses(rt route, schemas *schemas) object {
-	good := object{"description": http.StatusText(rt.status), "headers": object{
+func responses(rt endpoint.Route, schemas *schemas) object {
+	good := object{"description": http.StatusText(rt.Status), "headers": object{
 		"X-Correlation-ID": object{"description": "also recorded in the node's log", "schema": object{"type": "string"}},
 	}}
 	switch {
-	case rt.media != "":
-		good["content"] = object{rt.media: object{"schema": object{}}}
-	case rt.answer != nil:
-		good["content"] = object{"application/json": object{"schema": schemas.ref(rt.answer)}}
+	case rt.Media != "":
+		good["content"] = object{rt.Media: object{"schema": object{}}}
+	case rt.Out != nil:
+		good["content"] = object{"application/json": object{"schema": schemas.ref(rt.Out)}}
 	}
-	out := object{strconv.Itoa(rt.status): good}
+	out := object{strconv.Itoa(rt.Status): good}
 	for _, status := range refusals(rt) {
 		out[strconv.Itoa(status)] = problemResponse(status, schemas)
 	}
-	if rt.id == "putDefinition" {
+	if rt.ID == "putDefinition" {
 		out["201"] = good
 	}
-	if rt.id == "health" {
+	if rt.ID == "health" {
 		out["503"] = object{"description": "not ready", "content": good["content"]}
 	}
-	out["default"] = object{"description": "any other error", "content": object{problem.ContentType: object{"schema": schemas.ref(api.Problem{})}}}
+	out["default"] = object{"description": "any other error", "content": object{problem.ContentType: object{"schema": schemas.ref(reflect.TypeFor[api.Problem]())}}}
 	return out
 }
 
 // refusals are the statuses by which a route refuses, beyond the general ones.
-func refusals(rt route) []int {
+func refusals(rt endpoint.Route) []int {
 	var list []int
-	if rt.role != "" {
+	if rt.Role != "" {
 		list = append(list, http.StatusUnauthorized, http.StatusForbidden, http.StatusTooManyRequests)
 	}
-	if rt.body != nil {
-		list = append(list, http.StatusBadRequest, http.StatusRequestEntityTooLarge, http.StatusUnsupportedMediaType)
-		if rt.id != "invoke" {
+	for _, body := range rt.Params(wire.InBody) {
+		if body.Name != wire.BinaryBody {
+			list = append(list, http.StatusBadRequest, http.StatusRequestEntityTooLarge, http.StatusUnsupportedMediaType)
+		}
+		if body.Name == wire.JSONBody {
 			list = append(list, http.StatusUnprocessableEntity)
 		}
 	}
-	if pathParam.MatchString(rt.path) {
+	if pathParam.MatchString(rt.Path) {
 		list = append(list, http.StatusNotFound)
 	}
-	if rt.method != http.MethodGet && rt.role.Level() >= odb.Developer.Level() && rt.id != "plan" {
+	if rt.Method != http.MethodGet && rt.Role.Level() >= odb.Developer.Level() && rt.ID != "plan" {
 		list = append(list, http.StatusConflict)
 	}
-	if slices.ContainsFunc(rt.headers, func(p param) bool { return p.name == "If-Match" }) {
+	if slices.ContainsFunc(rt.Params(wire.InHeader), func(p wire.Field) bool { return p.Name == "If-Match" }) {
 		list = append(list, http.StatusPreconditionRequired)
 	}
 	return list
@@ -152,6 +154,6 @@ func refusals(rt route) []int {
 func problemResponse(status int, schemas *schemas) object {
 	return object{
 		"description": fmt.Sprintf("%s, as a problem document", problem.StatusText(status)),
-		"content":     object{problem.ContentType: object{"schema": schemas.ref(api.Problem{})}},
+		"content":     object{problem.ContentType: object{"schema": schemas.ref(reflect.TypeFor[api.Problem]())}},
 	}
 }

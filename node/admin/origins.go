@@ -1,24 +1,17 @@
 package admin
 
 import (
-	"context"
 	"errors"
 	"slices"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/odb"
 )
-
-// OriginStore stores the record of promotions; *durable.Store is one.
-type OriginStore interface {
-	project.CursorReader
-	odb.Journals
-	// AdmitJournal returns an error while a member of the cluster does not support the record.
-	AdmitJournal(ctx context.Context) error
-}
 
 // commitAttempts limits how often a promotion is planned again because of concurrent changes.
 const commitAttempts = 10
@@ -34,25 +27,25 @@ type promotion struct {
 }
 
 // promote commits a promotion. Without changes, it stores only the origins.
-func (a *API) promote(c *call, reason string, p promotion) (api.Applied, error) {
+func (a *API) promote(c *endpoint.Call, reason string, p promotion) (api.Applied, error) {
 	write, err := a.journalWrite(c, reason, p)
 	if err == nil && len(p.changes) > 0 {
 		return a.applyJournaled(c, reason, p.changes, write)
 	}
 	if write != nil {
 		if _, err = a.cfg.Origins.ApplyJournaled(c.Context(), odb.ChangeSet{}, *write); err == nil {
-			a.cfg.Events.Publish(api.Event{Type: eventPromotion, Revision: p.snap.Revision(), Actor: c.who.account, Text: "the record of promotions was updated"})
+			a.cfg.Events.Publish(api.Event{Type: events.Promotion, Revision: p.snap.Revision(), Actor: c.Caller.Account, Text: "the record of promotions was updated"})
 		}
 	}
 	return a.unchanged(p.snap), err
 }
 
-func (a *API) journalWrite(c *call, reason string, p promotion) (*odb.JournalWrite, error) {
+func (a *API) journalWrite(c *endpoint.Call, reason string, p promotion) (*odb.JournalWrite, error) {
 	if p.origins == nil {
 		return nil, nil
 	}
 	if p.source != nil {
-		applied := api.Attribution{At: a.cfg.Now().UTC(), Actor: c.actor().Name, Reason: reason}
+		applied := api.Attribution{At: a.cfg.Now().UTC(), Actor: c.Actor().Name, Reason: reason}
 		if len(p.changes) > 0 {
 			applied.Revision = p.snap.Revision() + 1
 		}
@@ -66,7 +59,7 @@ func (a *API) journalWrite(c *call, reason string, p promotion) (*odb.JournalWri
 }
 
 // store writes a change set, with a journal write unless that is nil.
-func (a *API) store(c *call, set odb.ChangeSet, write *odb.JournalWrite) (odb.Revision, error) {
+func (a *API) store(c *endpoint.Call, set odb.ChangeSet, write *odb.JournalWrite) (odb.Revision, error) {
 	if write == nil {
 		return a.cfg.Store.Apply(c.Context(), set)
 	}
@@ -78,10 +71,10 @@ func (a *API) store(c *call, set odb.ChangeSet, write *odb.JournalWrite) (odb.Re
 
 // onNewest runs attempt with the newest configuration. Origins are stored only if no revision
 // intervenes, such as a client's subscription, so it tries again after such a conflict.
-func (a *API) onNewest(c *call, attempt func(snap *odb.Snapshot, last bool) error) (err error) {
+func (a *API) onNewest(c *endpoint.Call, attempt func(snap *odb.Snapshot, last bool) error) (err error) {
 	previous := int64(-1)
 	for n := range commitAttempts {
-		snap, readErr := a.reader.newest(c.Context())
+		snap, readErr := a.env.Newest(c.Context())
 		if readErr != nil {
 			return readErr
 		}
@@ -97,7 +90,7 @@ func (a *API) onNewest(c *call, attempt func(snap *odb.Snapshot, last bool) erro
 
 // withOrigins completes a promotion of a command that also works without origins. If they cannot
 // be stored, it returns a warning instead.
-func (a *API) withOrigins(c *call, p *promotion, lastAttempt bool, next func(project.Journal) merge.Origins) (warnings []string) {
+func (a *API) withOrigins(c *endpoint.Call, p *promotion, lastAttempt bool, next func(project.Journal) merge.Origins) (warnings []string) {
 	var err error
 	if p.journal, err = project.ReadJournal(c.Context(), a.cfg.Origins); err == nil {
 		p.origins = next(p.journal)
@@ -116,7 +109,7 @@ func (a *API) withOrigins(c *call, p *promotion, lastAttempt bool, next func(pro
 	return nil
 }
 
-func (a *API) secrets(c *call) promote.Secrets {
+func (a *API) secrets(c *endpoint.Call) promote.Secrets {
 	return promote.Secrets{Seal: a.sealFor(c), Reseal: a.cfg.Sealer.Reseal, Open: a.cfg.Sealer.Open}
 }
 
@@ -140,8 +133,8 @@ func noticeTexts(notices []api.MergeNotice) (texts []string) {
 }
 
 // drift compares the configuration with its origins.
-func (a *API) drift(c *call) (any, error) {
-	snap, err := a.reader.newest(c.Context())
+func (a *API) drift(c *endpoint.Call) (any, error) {
+	snap, err := a.env.Newest(c.Context())
 	if err != nil {
 		return nil, err
 	}

@@ -168,8 +168,8 @@ func TestConfigIsChecked(t *testing.T) {
 	newRigWith(t, func(cfg *admin.Config, _ *box) {
 		reg := prometheus.NewRegistry()
 		cfg.Registerer = reg
-		must2(admin.New(*cfg))(t)
-		if _, err := admin.New(*cfg); err == nil {
+		must2(newAPI(*cfg))(t)
+		if _, err := newAPI(*cfg); err == nil {
 			t.Error("a second API on one registry has no error")
 		}
 		cfg.Registerer = nil

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/odb"
 )
@@ -12,18 +13,18 @@ import (
 // asked for first, so that a token or a browser left open is not enough, and buys no
 // more work than a sign-in; wrong ones count as those of a sign-in do. Other browsers
 // are signed out; tokens stay.
-func (a *API) changePassword(c *call) (any, error) {
+func (a *API) changePassword(c *endpoint.Call) (any, error) {
 	in, err := decode[api.ChangePassword](c)
 	if err != nil {
 		return nil, err
 	}
-	if c.who.local {
-		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "the node's local token does not belong to an account; to set an account's password, update the account as an administrator")
+	if c.Caller.Local {
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "the node's local token does not belong to an account; to set an account's password, update the account as an administrator")
 	}
-	if c.who.provider != "" {
-		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "change your password at the identity provider %s", c.who.provider)
+	if c.Caller.Provider != "" {
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "change your password at the identity provider %s", c.Caller.Provider)
 	}
-	c.about("account", c.who.account)
+	c.About("account", c.Caller.Account)
 	if in.Password == "" {
 		return nil, odb.Faults{{Pointer: "/password", Message: "is required; only an administrator can remove a password"}}.Err("change", "password")
 	}
@@ -32,7 +33,7 @@ func (a *API) changePassword(c *call) (any, error) {
 		return nil, err
 	}
 	if mustEnroll(account) {
-		return nil, refuse(http.StatusConflict, api.CodeConflict, "an administrator requires a second factor for %s; set it up before you change the password", account.Name)
+		return nil, endpoint.Reject(http.StatusConflict, api.CodeConflict, "an administrator requires a second factor for %s; set it up before you change the password", account.Name)
 	}
 	hash, err := a.hash(c.Context(), in.Password)
 	if err != nil {
@@ -49,9 +50,9 @@ func (a *API) changePassword(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	a.sessions.endOthers(account, c.who.session)
-	a.audit(c, "password changed", "subject", account.Name)
-	return nil, a.revokeKinds(c.Context(), account.Name, c.who.credentialID(), api.TokenSession, api.TokenOutage)
+	a.sessions.endOthers(account, sessionOf(c))
+	c.Audit("password changed", "subject", account.Name)
+	return nil, a.revokeKinds(c.Context(), account.Name, c.Caller.CredentialID(), api.TokenSession, api.TokenOutage)
 }
 
 func wrongCurrent() error {

@@ -1,23 +1,15 @@
 package admin
 
 import (
-	"context"
 	"maps"
 	"net/http"
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
-
-// Pause reviews and resumes a paused cluster; resume.Manager implements it.
-type Pause interface {
-	// Summary returns nil unless the cluster is paused.
-	Summary() *api.ClusterPause
-	Review(ctx context.Context) api.ClusterPause
-	Resume(ctx context.Context, in api.ResumeCluster) error
-}
 
 func (a *API) pauseRoutes() []route {
 	return []route{
@@ -32,14 +24,14 @@ func (a *API) pauseRoutes() []route {
 	}
 }
 
-func (a *API) reviewPause(c *call) (any, error) {
+func (a *API) reviewPause(c *endpoint.Call) (any, error) {
 	if a.cfg.Pause == nil {
 		return api.ClusterPause{}, nil
 	}
 	return a.cfg.Pause.Review(c.Context()), nil
 }
 
-func (a *API) resumeCluster(c *call) (any, error) {
+func (a *API) resumeCluster(c *endpoint.Call) (any, error) {
 	in, err := decode[api.ResumeCluster](c)
 	if err == nil && a.cfg.Pause != nil {
 		err = a.cfg.Pause.Resume(c.Context(), in)
@@ -47,13 +39,13 @@ func (a *API) resumeCluster(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	a.audit(c, "cluster resumed", "all", in.All, "items", strings.Join(in.Items, ", "))
+	c.Audit("cluster resumed", "all", in.All, "items", strings.Join(in.Items, ", "))
 	return a.reviewPause(c)
 }
 
 // requirePauseSupport keeps a release that would ignore the pause from joining a paused cluster.
 func (a *API) requirePauseSupport(join handler) handler {
-	return func(c *call) (any, error) {
+	return func(c *endpoint.Call) (any, error) {
 		if a.cfg.Snapshot().Pause().Active() && c.Header.Get(api.HeaderSupportsPause) == "" {
 			return nil, odb.Errorf(odb.Conflict, "add node", "", "the cluster is paused, which the joining host's release would ignore; install the cluster's release on that host")
 		}
@@ -62,9 +54,9 @@ func (a *API) requirePauseSupport(join handler) handler {
 }
 
 // askRuns plans manual runs of a job, unless the cluster's pause holds it.
-func (a *API) askRuns(c *call, job string, runs []odb.Run) ([]odb.Run, error) {
+func (a *API) askRuns(c *endpoint.Call, job string, runs []odb.Run) ([]odb.Run, error) {
 	if err := a.cfg.Snapshot().CheckResumed("job", job); err != nil {
-		return nil, refuse(http.StatusConflict, api.CodeConflict, "%v", err)
+		return nil, endpoint.Reject(http.StatusConflict, api.CodeConflict, "%v", err)
 	}
 	return a.cfg.Store.AskRuns(c.Context(), runs)
 }

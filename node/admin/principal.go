@@ -7,82 +7,62 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
-// principal is who makes a call.
-type principal struct {
-	account string
-	role    odb.Role
-	token   string    // id of the token; empty for the node's own and for sessions
-	expires time.Time // zero: never
-	issued  time.Time // when the token was created
-	local   bool      // the node's own token
-	session *session  // nil unless a cookie or an outage token was presented
-
-	provider string // the identity provider of an external account
-}
-
-// credentialID returns the ID of the token row that the caller's access depends on, if any.
-func (p principal) credentialID() string {
-	if p.token == "" && p.session != nil {
-		return p.session.row.ID
-	}
-	return p.token
-}
-
 // admit finds out who calls and whether the route takes the role.
-func (a *API) admit(c *call) error {
-	if c.route.role == "" {
+func (a *API) admit(c *endpoint.Call) error {
+	if c.Route.Role == "" {
 		return nil
 	}
 	who, err := a.authenticate(c)
 	if err != nil {
 		return err
 	}
-	c.who = who
-	if c.route.method == http.MethodGet && a.cfg.Away() {
-		a.markStale(c)
+	c.Caller = who
+	if c.Route.Method == http.MethodGet && a.cfg.Away() {
+		c.MarkStale()
 	}
-	if !who.role.Includes(c.route.role) {
+	if !who.Role.Includes(c.Route.Role) {
 		a.counters.refused("role")
-		return refuse(http.StatusForbidden, api.CodeForbidden, "this requires the role %s; %s has the role %s", c.route.role, who.account, who.role)
+		return endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "this requires the role %s; %s has the role %s", c.Route.Role, who.Account, who.Role)
 	}
 	return nil
 }
 
 // authenticate takes a bearer token, else a session's cookie.
-func (a *API) authenticate(c *call) (principal, error) {
+func (a *API) authenticate(c *endpoint.Call) (endpoint.Caller, error) {
 	header := c.Header.Values("Authorization")
 	if len(header) == 0 {
 		if cookie, err := sessionCookie(c.Request); err == nil {
 			return a.bySession(c, cookie.Value)
 		}
 		a.counters.refused("missing")
-		return principal{}, a.unauthorized(c, "authentication required: send the header Authorization: Bearer TOKEN")
+		return endpoint.Caller{}, a.unauthorized(c, "authentication required: send the header Authorization: Bearer TOKEN")
 	}
 	scheme, token, _ := strings.Cut(header[0], " ")
 	token = strings.TrimSpace(token)
 	if len(header) > 1 || !strings.EqualFold(scheme, "Bearer") || token == "" || len(token) > 200 {
-		a.guard.failed(addrKey(c.addr()))
+		a.guard.failed(addrKey(c.Addr()))
 		a.counters.refused("malformed")
-		return principal{}, a.unauthorized(c, "the Authorization header must have the form Bearer TOKEN")
+		return endpoint.Caller{}, a.unauthorized(c, "the Authorization header must have the form Bearer TOKEN")
 	}
 	return a.byBearer(c, token)
 }
 
 // byToken looks the token up. An address that keeps presenting wrong ones has to
 // wait, except with a token that was good before.
-func (a *API) byToken(c *call, hash string) (principal, error) {
+func (a *API) byToken(c *endpoint.Call, hash string) (endpoint.Caller, error) {
 	if a.cfg.LocalTokenHash != "" && subtle.ConstantTimeCompare([]byte(hash), []byte(a.cfg.LocalTokenHash)) == 1 {
-		return principal{account: "local", role: odb.Admin, local: true}, nil
+		return endpoint.Caller{Account: "local", Role: odb.Admin, Local: true}, nil
 	}
-	key := addrKey(c.addr())
+	key := addrKey(c.Addr())
 	// Without the ODB a lookup costs nothing, and an unknown token may just be newer than the cache.
 	exempt := a.cfg.Away() || a.guard.isKnown(hash)
 	if wait := a.guard.wait(key); wait > 0 && !exempt {
 		a.counters.refused("throttled")
-		return principal{}, tooMany(wait)
+		return endpoint.Caller{}, tooMany(wait)
 	}
 	t, err := a.token(c, hash)
 	if odb.KindOf(err) == odb.NotFound {
@@ -92,22 +72,22 @@ func (a *API) byToken(c *call, hash string) (principal, error) {
 			a.guard.failed(key)
 		}
 		a.counters.refused("token")
-		return principal{}, a.unauthorized(c, "the token is not valid; it may have been revoked")
+		return endpoint.Caller{}, a.unauthorized(c, "the token is not valid; it may have been revoked")
 	}
 	if err != nil {
-		return principal{}, err
+		return endpoint.Caller{}, err
 	}
 	if !t.Expires.IsZero() && !a.cfg.Now().Before(t.Expires) {
 		a.counters.refused("expired")
-		c.notes.tried = t.Account
-		return principal{}, a.unauthorized(c, "the token expired at "+t.Expires.UTC().Format(time.RFC3339))
+		c.Notes.Tried = t.Account
+		return endpoint.Caller{}, a.unauthorized(c, "the token expired at "+t.Expires.UTC().Format(time.RFC3339))
 	}
 	account, err := a.usable(c, t.Account)
 	if err == nil {
 		err = a.checkExternal(c, account, t)
 	}
 	if err != nil {
-		return principal{}, err
+		return endpoint.Caller{}, err
 	}
 	role := account.Role
 	if !t.Role.Includes(role) {
@@ -115,12 +95,12 @@ func (a *API) byToken(c *call, hash string) (principal, error) {
 	}
 	a.guard.know(hash)
 	a.noteUse(c, t.ID)
-	return principal{account: t.Account, role: role, token: t.ID, expires: t.Expires, issued: t.Created, provider: providerOf(account)}, nil
+	return endpoint.Caller{Account: t.Account, Role: role, Token: t.ID, Expires: t.Expires, Issued: t.Created, Provider: providerOf(account)}, nil
 }
 
 // usable returns an account that is there and not disabled.
-func (a *API) usable(c *call, name string) (odb.Account, error) {
-	c.notes.tried = name
+func (a *API) usable(c *endpoint.Call, name string) (odb.Account, error) {
+	c.Notes.Tried = name
 	account, err := a.account(c, name)
 	if odb.KindOf(err) == odb.NotFound || err == nil && account.Disabled {
 		a.counters.refused("account")
@@ -129,26 +109,26 @@ func (a *API) usable(c *call, name string) (odb.Account, error) {
 	return account, err
 }
 
-func (a *API) unauthorized(c *call, detail string) error {
-	c.w.Header().Set("WWW-Authenticate", `Bearer realm="signalbox"`)
-	return refuse(http.StatusUnauthorized, api.CodeUnauthorized, "%s", detail)
+func (a *API) unauthorized(c *endpoint.Call, detail string) error {
+	c.Writer.Header().Set("WWW-Authenticate", `Bearer realm="signalbox"`)
+	return endpoint.Reject(http.StatusUnauthorized, api.CodeUnauthorized, "%s", detail)
 }
 
 func tooMany(wait time.Duration) error {
-	p := refuse(http.StatusTooManyRequests, api.CodeTooMany, "too many failed authentication attempts; retry in %s", max(wait, time.Second).Round(time.Second))
+	p := endpoint.Reject(http.StatusTooManyRequests, api.CodeTooMany, "too many failed authentication attempts; retry in %s", max(wait, time.Second).Round(time.Second))
 	p.RetryAfter = wait
 	return p
 }
 
 // me tells the caller who it is.
-func (a *API) me(c *call) (any, error) {
-	m := api.Me{Account: c.who.account, Role: c.who.role, Token: c.who.token, Identity: c.who.provider}
-	if !c.who.expires.IsZero() {
-		m.Expires = &c.who.expires
+func (a *API) me(c *endpoint.Call) (any, error) {
+	m := api.Me{Account: c.Caller.Account, Role: c.Caller.Role, Token: c.Caller.Token, Identity: c.Caller.Provider}
+	if !c.Caller.Expires.IsZero() {
+		m.Expires = &c.Caller.Expires
 	}
-	if c.who.session != nil {
-		m.CSRF = c.who.session.csrf
-		if c.who.session.row.Note == outageNote {
+	if c.Caller.Session != nil {
+		m.CSRF = sessionOf(c).csrf
+		if sessionOf(c).row.Note == outageNote {
 			m.OutageNode = a.cfg.Node
 		}
 	}

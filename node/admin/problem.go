@@ -1,9 +1,7 @@
 package admin
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -11,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/odb"
@@ -19,11 +18,6 @@ import (
 // internalDetail is all that callers learn of what went wrong inside.
 const internalDetail = "internal error; search the node's log for this correlation ID"
 
-// refuse makes a problem.
-func refuse(status int, code, format string, args ...any) *api.Problem {
-	return &api.Problem{Status: status, Code: code, Detail: fmt.Sprintf(format, args...)}
-}
-
 // problemOf makes a problem of any error. What is not meant for callers is
 // replaced by the hint to look under the cid.
 func problemOf(err error) *api.Problem {
@@ -31,7 +25,7 @@ func problemOf(err error) *api.Problem {
 		return p
 	}
 	if builds := deploy.BuildErrors(err); len(builds) > 0 {
-		p := refuse(http.StatusUnprocessableEntity, api.CodeBuild, "the code does not compile; nothing was changed")
+		p := endpoint.Reject(http.StatusUnprocessableEntity, api.CodeBuild, "the code does not compile; nothing was changed")
 		for _, b := range builds {
 			p.Messages = append(p.Messages, messagesOf(b.Package, b.Messages)...)
 		}
@@ -42,23 +36,23 @@ func problemOf(err error) *api.Problem {
 	case ours && e.Kind == odb.Invalid:
 		return invalid(e)
 	case ours && e.Kind == odb.NotFound:
-		return refuse(http.StatusNotFound, api.CodeNotFound, "%s", e.Error())
+		return endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "%s", e.Error())
 	case ours && e.Kind == odb.Conflict:
-		return refuse(http.StatusConflict, api.CodeConflict, "%s", e.Error())
+		return endpoint.Reject(http.StatusConflict, api.CodeConflict, "%s", e.Error())
 	case ours && e.Kind == odb.Denied:
-		return refuse(http.StatusForbidden, api.CodeForbidden, "%s", e.Error())
+		return endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "%s", e.Error())
 	case errors.Is(err, context.DeadlineExceeded):
-		return refuse(http.StatusGatewayTimeout, api.CodeTimeout, "the request timed out; check the current state before retrying a change")
+		return endpoint.Reject(http.StatusGatewayTimeout, api.CodeTimeout, "the request timed out; check the current state before retrying a change")
 	case errors.Is(err, context.Canceled):
-		return refuse(499, api.CodeTimeout, "the client disconnected")
+		return endpoint.Reject(499, api.CodeTimeout, "the client disconnected")
 	case closedODB(err) != nil:
-		p := refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "%s", closedODB(err).Error())
+		p := endpoint.Reject(http.StatusServiceUnavailable, api.CodeUnavailable, "%s", closedODB(err).Error())
 		p.RetryAfter = 5 * time.Second
 		return p
 	case ours && e.Kind == odb.Unavailable:
 		return unavailable(err)
 	}
-	return refuse(http.StatusInternalServerError, api.CodeInternal, internalDetail)
+	return endpoint.Reject(http.StatusInternalServerError, api.CodeInternal, internalDetail)
 }
 
 // closedODB returns why the ODB takes no changes now, when that is the reason.
@@ -75,7 +69,7 @@ func closedODB(err error) error {
 // invalid makes the problem of a faulty input.
 func invalid(e *odb.Error) *api.Problem {
 	if len(e.Faults) == 0 {
-		return refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "%s", e.Error())
+		return endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "%s", e.Error())
 	}
 	what := e.Op
 	if e.Key != "" {
@@ -88,7 +82,7 @@ func invalid(e *odb.Error) *api.Problem {
 	if len(e.Faults) == 1 {
 		count = "1 validation error"
 	}
-	p := refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "%sthe input has %s", what, count)
+	p := endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "%sthe input has %s", what, count)
 	p.Errors = e.Faults
 	return p
 }
@@ -103,15 +97,15 @@ func writeProblem(w http.ResponseWriter, r *http.Request, p *api.Problem) {
 	h.Del("ETag")
 	h.Del("Location")
 	if out.Status >= http.StatusInternalServerError {
-		h.Del(staleHeader) // nothing was read
+		h.Del(endpoint.StaleHeader) // nothing was read
 	}
 	if out.RetryAfter > 0 {
 		h.Set("Retry-After", strconv.FormatInt(int64((out.RetryAfter+time.Second-1)/time.Second), 10))
 	}
-	body, err := marshal(out)
+	body, err := endpoint.Marshal(out)
 	if err != nil { // a service's details are the only part that may not encode
 		out.Details = nil
-		body, _ = marshal(out)
+		body, _ = endpoint.Marshal(out)
 	}
 	write(w, out.Status, problem.ContentType, body)
 }
@@ -125,15 +119,4 @@ func write(w http.ResponseWriter, status int, contentType string, body []byte) {
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	w.WriteHeader(status)
 	_, _ = w.Write(body)
-}
-
-// marshal is json.Marshal without the escaping of < > &.
-func marshal(v any) ([]byte, error) {
-	var b bytes.Buffer
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	if err := e.Encode(v); err != nil {
-		return nil, fmt.Errorf("encode response: %w", err)
-	}
-	return b.Bytes(), nil
 }

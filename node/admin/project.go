@@ -8,16 +8,18 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/odb"
 )
 
 // exportProject returns what can be applied to other clusters.
-func (a *API) exportProject(c *call) (any, error) {
-	snap, err := a.reader.newest(c.Context())
+func (a *API) exportProject(c *endpoint.Call) (any, error) {
+	snap, err := a.env.Newest(c.Context())
 	if err == nil && c.URL.Query().Get("revision") != "" {
 		snap, err = a.stateAt(c, "revision")
 	}
@@ -51,7 +53,7 @@ func (a *API) exportProject(c *call) (any, error) {
 }
 
 // planProject compares documents and packages with the configuration and changes nothing.
-func (a *API) planProject(c *call, snap *odb.Snapshot, in api.PlanRequest) (any, error) {
+func (a *API) planProject(c *endpoint.Call, snap *odb.Snapshot, in api.PlanRequest) (any, error) {
 	code, err := a.readCode(c, snap, in.Packages, in.FromFolder)
 	if err != nil {
 		return nil, err
@@ -100,7 +102,7 @@ type projectPlan struct {
 
 // planWithCode plans documents with compiled packages, and makes every check of the commit that
 // needs no write.
-func (a *API) planWithCode(c *call, snap *odb.Snapshot, in api.PlanRequest, code projectCode) (p projectPlan, err error) {
+func (a *API) planWithCode(c *endpoint.Call, snap *odb.Snapshot, in api.PlanRequest, code projectCode) (p projectPlan, err error) {
 	parsed, err := a.parseFiles(c, in.Documents, len(code))
 	if err != nil {
 		return p, err
@@ -127,7 +129,7 @@ func (a *API) planWithCode(c *call, snap *odb.Snapshot, in api.PlanRequest, code
 }
 
 // replacementWarnings compares a plan with what a merge would do.
-func (a *API) replacementWarnings(c *call, in merge.Input, planned []odb.PlannedChange) []string {
+func (a *API) replacementWarnings(c *endpoint.Call, in merge.Input, planned []odb.PlannedChange) []string {
 	journal, err := project.ReadJournal(c.Context(), a.cfg.Origins)
 	if err != nil {
 		return []string{"cannot determine whether the project overwrites local changes: " + err.Error()}
@@ -146,7 +148,7 @@ func (a *API) replacementWarnings(c *call, in merge.Input, planned []odb.Planned
 // projectApply is one request that applies documents and packages.
 type projectApply struct {
 	a      *API
-	c      *call
+	c      *endpoint.Call
 	in     api.ApplyRequest
 	reason string
 	code   projectCode
@@ -158,7 +160,7 @@ type projectApply struct {
 
 // applyProject commits documents and packages as one revision, after every node has compiled the
 // packages that changed.
-func (a *API) applyProject(c *call, snap *odb.Snapshot, in api.ApplyRequest, reason string) (any, error) {
+func (a *API) applyProject(c *endpoint.Call, snap *odb.Snapshot, in api.ApplyRequest, reason string) (any, error) {
 	code, err := a.readCode(c, snap, in.Packages, in.FromFolder)
 	if err != nil {
 		return nil, err
@@ -169,7 +171,7 @@ func (a *API) applyProject(c *call, snap *odb.Snapshot, in api.ApplyRequest, rea
 	var result deploy.Result
 	if len(changed) > 0 {
 		result, err = a.cfg.Deployer.Deploy(c.Context(), deploy.Request{
-			Sources: code.changedSources(), Actor: c.actor(), Force: in.Force, Accept: p.plan, Commit: p.commit,
+			Sources: code.changedSources(), Actor: c.Actor(), Force: in.Force, Accept: p.plan, Commit: p.commit,
 		})
 	} else if err = p.plan(nil); err == nil {
 		err = p.commit()
@@ -178,7 +180,7 @@ func (a *API) applyProject(c *call, snap *odb.Snapshot, in api.ApplyRequest, rea
 		return nil, a.deployProblem(c, err)
 	}
 	if len(changed) > 0 {
-		a.cfg.Events.Publish(api.Event{Type: EventDeploy, Revision: p.out.Revision, Actor: c.who.account, Text: shorten(changed)})
+		a.cfg.Events.Publish(api.Event{Type: events.Deploy, Revision: p.out.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(changed)})
 	}
 	for _, r := range result.Packages {
 		code.named(r.Package).warnings = r.Warnings
@@ -239,7 +241,7 @@ func (p *projectApply) replan(now *odb.Snapshot) error {
 	before, after := activeVersions(p.snap), activeVersions(now)
 	for _, pkg := range p.code {
 		if !maps.Equal(before[pkg.Name], after[pkg.Name]) {
-			return refuse(http.StatusConflict, api.CodeConflict, "another deployment changed the package %s during this one; nothing was changed; plan again", pkg.Name)
+			return endpoint.Reject(http.StatusConflict, api.CodeConflict, "another deployment changed the package %s during this one; nothing was changed; plan again", pkg.Name)
 		}
 	}
 	previous := p.snap

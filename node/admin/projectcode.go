@@ -9,6 +9,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
@@ -87,7 +88,7 @@ func activeVersions(snap *odb.Snapshot) map[string]map[string]bool {
 
 // readCode validates the packages of a request and finds those that differ from the active code.
 // Only these are compiled, so only these need the role that their engine requires.
-func (a *API) readCode(c *call, snap *odb.Snapshot, packages []api.Package, fromFolder bool) (projectCode, error) {
+func (a *API) readCode(c *endpoint.Call, snap *odb.Snapshot, packages []api.Package, fromFolder bool) (projectCode, error) {
 	code, err := a.identifyCode(c, snap, packages, fromFolder)
 	if err != nil {
 		return nil, err
@@ -96,7 +97,7 @@ func (a *API) readCode(c *call, snap *odb.Snapshot, packages []api.Package, from
 }
 
 // identifyCode is readCode without the check of the role.
-func (a *API) identifyCode(c *call, snap *odb.Snapshot, packages []api.Package, fromFolder bool) (code projectCode, err error) {
+func (a *API) identifyCode(c *endpoint.Call, snap *odb.Snapshot, packages []api.Package, fromFolder bool) (code projectCode, err error) {
 	if len(packages) == 0 {
 		return nil, nil
 	}
@@ -132,7 +133,7 @@ func (a *API) identifyCode(c *call, snap *odb.Snapshot, packages []api.Package, 
 }
 
 // identify sets the name, engine and hash of a package.
-func (a *API) identify(c *call, p *projectPackage, fromFolder bool) (err error) {
+func (a *API) identify(c *endpoint.Call, p *projectPackage, fromFolder bool) (err error) {
 	if fromFolder {
 		active, err := a.activeFiles(c, p.current)
 		if err != nil {
@@ -147,7 +148,7 @@ func (a *API) identify(c *call, p *projectPackage, fromFolder bool) (err error) 
 
 // activeFiles returns the files of a version. There are none if the hash is empty or its code is
 // missing, which applying a project repairs.
-func (a *API) activeFiles(c *call, hash string) (map[string][]byte, error) {
+func (a *API) activeFiles(c *endpoint.Call, hash string) (map[string][]byte, error) {
 	if hash == "" {
 		return nil, nil
 	}
@@ -160,7 +161,7 @@ func (a *API) activeFiles(c *call, hash string) (map[string][]byte, error) {
 
 // compile compiles the changed packages without storing them, sets their services and warnings,
 // and returns the results by name.
-func (a *API) compile(c *call, code projectCode) (map[string]deploy.Checked, error) {
+func (a *API) compile(c *endpoint.Call, code projectCode) (map[string]deploy.Checked, error) {
 	sources := code.changedSources()
 	if len(sources) == 0 {
 		return nil, nil
@@ -168,7 +169,7 @@ func (a *API) compile(c *call, code projectCode) (map[string]deploy.Checked, err
 	if err := deploy.AdmitImports(c.Context(), sources, a.cfg.AdmitIntegrations); err != nil {
 		return nil, err
 	}
-	done, err := a.checkSlot(c.Context())
+	done, err := a.env.CheckSlot(c.Context())
 	if err != nil {
 		return nil, err
 	}

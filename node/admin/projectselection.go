@@ -5,6 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/traffic/outgoing"
@@ -12,7 +13,7 @@ import (
 )
 
 // narrowProject reduces an export to a selection and what it needs, and warns where that may be incomplete.
-func (a *API) narrowProject(c *call, snap *odb.Snapshot, whole api.Project, selected []string) (api.Project, error) {
+func (a *API) narrowProject(c *endpoint.Call, snap *odb.Snapshot, whole api.Project, selected []string) (api.Project, error) {
 	code, err := a.analyzedCode(c, snap)
 	if err != nil {
 		return whole, err
@@ -42,7 +43,7 @@ func (a *API) narrowProject(c *call, snap *odb.Snapshot, whole api.Project, sele
 
 // analyzedCode returns what the services of any revision use, by name. Of the versions that are not
 // running, it compiles only TypeScript, because loading Python runs it without a sandbox.
-func (a *API) analyzedCode(c *call, snap *odb.Snapshot) (map[string]engine.CheckedService, error) {
+func (a *API) analyzedCode(c *endpoint.Call, snap *odb.Snapshot) (map[string]engine.CheckedService, error) {
 	code, inactive := map[string]engine.CheckedService{}, map[string]bool{}
 	for _, d := range odb.Each[*odb.ServiceSpec](snap) {
 		info, _ := a.cfg.Services.Get(d.Name)
@@ -63,7 +64,7 @@ func (a *API) analyzedCode(c *call, snap *odb.Snapshot) (map[string]engine.Check
 			return nil, err
 		}
 	}
-	done, err := a.checkSlot(c.Context())
+	done, err := a.env.CheckSlot(c.Context())
 	if err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/ops/tunnel"
 	"signalbox.internal/node/internal/platform/security"
@@ -13,25 +14,25 @@ import (
 	"signalbox.internal/odb"
 )
 
-func (a *API) denyChange(c *call, what string) error {
+func (a *API) denyChange(c *endpoint.Call, what string) error {
 	a.counters.refused("role")
-	return refuse(http.StatusForbidden, api.CodeForbidden, "changing %s requires the role %s; %s has the role %s", what, odb.Admin, c.who.account, c.who.role)
+	return endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "changing %s requires the role %s; %s has the role %s", what, odb.Admin, c.Caller.Account, c.Caller.Role)
 }
 
 // mayChangeKind checks that the caller may change definitions of a kind.
-func (a *API) mayChangeKind(c *call, kind string) error {
-	if c.who.role != odb.Admin && merge.IsProtected(kind) {
+func (a *API) mayChangeKind(c *endpoint.Call, kind string) error {
+	if c.Caller.Role != odb.Admin && merge.IsProtected(kind) {
 		return a.denyChange(c, "a definition of the kind "+kind)
 	}
 	return nil
 }
 
 // mayChangeProtected checks that the caller may make changes that affect protected definitions.
-func (a *API) mayChangeProtected(c *call, changes []odb.Change) error {
-	if c.who.role == odb.Admin {
+func (a *API) mayChangeProtected(c *endpoint.Call, changes []odb.Change) error {
+	if c.Caller.Role == odb.Admin {
 		return nil
 	}
-	snap, err := a.reader.newest(c.Context())
+	snap, err := a.env.Newest(c.Context())
 	if err != nil {
 		return err
 	}
@@ -49,7 +50,7 @@ func (a *API) mayChangeProtected(c *call, changes []odb.Change) error {
 
 // mayPlan rejects plaintext secrets of protected kinds from other roles, because a plan without
 // changes would confirm a guess. An exported definition, whose secrets are encrypted, passes.
-func (a *API) mayPlan(c *call, docs []odb.Document) error {
+func (a *API) mayPlan(c *endpoint.Call, docs []odb.Document) error {
 	for _, doc := range docs {
 		if !merge.IsProtected(doc.Kind) {
 			continue

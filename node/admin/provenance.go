@@ -8,22 +8,23 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/storage/credential"
 	"signalbox.internal/odb"
 )
 
 // ancestors returns the other accounts that may be acting as the caller: those that created its token, or a token
 // from which that one derives.
-func (a *API) ancestors(ctx context.Context, who principal) ([]string, error) {
-	if who.token == "" {
+func (a *API) ancestors(ctx context.Context, who endpoint.Caller) ([]string, error) {
+	if who.Token == "" {
 		return nil, nil
 	}
-	d, err := a.records.Details.Get(ctx, who.token)
+	d, err := a.records.Details.Get(ctx, who.Token)
 	parent := api.Token{CreatedBy: d.Creator}
 	if err == nil && d.Creator == "" {
-		err = a.findCreators(ctx, map[string]*api.Token{who.token: &parent})
+		err = a.findCreators(ctx, map[string]*api.Token{who.Token: &parent})
 	}
-	return slices.DeleteFunc(withNames(d.Ancestors, parent.CreatedBy), func(name string) bool { return name == "" || name == who.account }), err
+	return slices.DeleteFunc(withNames(d.Ancestors, parent.CreatedBy), func(name string) bool { return name == "" || name == who.Account }), err
 }
 
 func withNames(names []string, more ...string) []string {
@@ -31,12 +32,12 @@ func withNames(names []string, more ...string) []string {
 }
 
 // recordCreator stores all ancestors with a new token, so that they outlast the tokens in between.
-func (a *API) recordCreator(ctx context.Context, lease odb.Lease, who principal, id string) error {
+func (a *API) recordCreator(ctx context.Context, lease odb.Lease, who endpoint.Caller, id string) error {
 	ancestors, err := a.ancestors(ctx, who)
 	if err != nil {
 		return err
 	}
-	err = a.records.Details.Update(ctx, lease, id, func(d *credential.Details) { d.ID, d.Creator, d.Ancestors = id, who.account, ancestors })
+	err = a.records.Details.Update(ctx, lease, id, func(d *credential.Details) { d.ID, d.Creator, d.Ancestors = id, who.Account, ancestors })
 	if len(ancestors) == 0 && isUnsupported(err) { // the audit log names a direct creator
 		a.warnUnrecorded(ctx, err)
 		return nil
@@ -54,13 +55,13 @@ func isUnsupported(err error) bool {
 }
 
 // recordProvisioning notes that the caller has created an account or else set its password.
-func (a *API) recordProvisioning(c *call, account odb.Account, created bool) {
+func (a *API) recordProvisioning(c *endpoint.Call, account odb.Account, created bool) {
 	a.warnUnrecorded(c.Context(), credential.Exclusive(c.Context(), a.cfg.Store, func(ctx context.Context, lease odb.Lease) error {
-		ancestors, err := a.ancestors(ctx, c.who)
+		ancestors, err := a.ancestors(ctx, c.Caller)
 		if err != nil {
 			return err
 		}
-		actors := withNames(ancestors, c.who.account)
+		actors := withNames(ancestors, c.Caller.Account)
 		return a.records.Provisioning.Update(ctx, lease, account.Name, func(p *credential.Provisioning) {
 			if !p.Describes(account) {
 				*p = credential.Provisioning{Account: account.Name, Created: account.Created}

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/odb"
@@ -11,16 +12,16 @@ import (
 
 // Python code can read the node's keys, so only an admin may have a node import it.
 
-func (a *API) denyPython(c *call, pkg string) error {
+func (a *API) denyPython(c *endpoint.Call, pkg string) error {
 	a.counters.refused("role")
-	return refuse(http.StatusForbidden, api.CodeForbidden,
-		"the package %s has Python code, which is not sandboxed and requires the role %s; %s has the role %s", pkg, odb.Admin, c.who.account, c.who.role)
+	return endpoint.Reject(http.StatusForbidden, api.CodeForbidden,
+		"the package %s has Python code, which is not sandboxed and requires the role %s; %s has the role %s", pkg, odb.Admin, c.Caller.Account, c.Caller.Role)
 }
 
 // mayRun checks that the caller may deploy, check or test the packages.
-func (a *API) mayRun(c *call, sources ...deploy.Source) error {
+func (a *API) mayRun(c *endpoint.Call, sources ...deploy.Source) error {
 	for _, s := range sources {
-		if c.who.role != odb.Admin && s.Engine() == engine.Python {
+		if c.Caller.Role != odb.Admin && s.Engine() == engine.Python {
 			return a.denyPython(c, s.Name)
 		}
 	}
@@ -28,8 +29,8 @@ func (a *API) mayRun(c *call, sources ...deploy.Source) error {
 }
 
 // mayActivate checks that the caller may activate a stored version of a package.
-func (a *API) mayActivate(c *call, hash string) error {
-	if c.who.role == odb.Admin {
+func (a *API) mayActivate(c *endpoint.Call, hash string) error {
+	if c.Caller.Role == odb.Admin {
 		return nil
 	}
 	src, err := a.cfg.Deployer.Source(c.Context(), hash)
@@ -41,9 +42,9 @@ func (a *API) mayActivate(c *call, hash string) error {
 
 // mayCommit checks that the caller may point service definitions to the code that changes name.
 // A developer may still change the other settings of a Python service.
-func (a *API) mayCommit(c *call, changes []odb.Change) error {
+func (a *API) mayCommit(c *endpoint.Call, changes []odb.Change) error {
 	for _, change := range changes {
-		if c.who.role == odb.Admin || change.Kind != "service" || change.Spec == nil {
+		if c.Caller.Role == odb.Admin || change.Kind != "service" || change.Spec == nil {
 			continue
 		}
 		spec, err := odb.Decode(change.Kind, change.Spec)
@@ -54,7 +55,7 @@ func (a *API) mayCommit(c *call, changes []odb.Change) error {
 		if !ok || next.Engine != engine.Python {
 			continue
 		}
-		snap, err := a.reader.newest(c.Context())
+		snap, err := a.env.Newest(c.Context())
 		if err != nil {
 			return err
 		}

@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/registerlist"
 	"signalbox.internal/odb"
 )
@@ -35,59 +36,59 @@ func (a *API) registerRoutes() []route {
 	}}
 }
 
-func (a *API) readRegisters(c *call) (any, error) {
+func (a *API) readRegisters(c *endpoint.Call) (any, error) {
 	q, err := decode[api.RegisterQuery](c)
 	if err != nil {
 		return nil, err
 	}
-	snap, err := a.readable(c)
+	snap, err := c.Readable()
 	if err != nil {
 		return nil, err
 	}
-	name := odb.CleanName(c.param("name"))
+	name := odb.CleanName(c.Param("name"))
 	spec, found := odb.Find[*odb.OutgoingSpec](snap, "outgoing", name)
 	devices, able := a.cfg.Channels.(deviceReader)
 	switch {
 	case !found || spec.Type != "modbus" || !able:
-		return nil, refuse(http.StatusNotFound, api.CodeNotFound, "there is no Modbus connection %q; list connections with signalbox connections", name)
+		return nil, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "there is no Modbus connection %q; list connections with signalbox connections", name)
 	case len(q.Registers) == 0 || len(q.Registers) > maxLiveRegisters:
-		return nil, refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "read 1 to %d registers at a time, got %d", maxLiveRegisters, len(q.Registers))
+		return nil, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "read 1 to %d registers at a time, got %d", maxLiveRegisters, len(q.Registers))
 	case q.Unit < 0 || q.Unit > 255:
-		return nil, refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "the unit ID must be from 1 to 255, or 0 for that of the connection, got %d", q.Unit)
+		return nil, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "the unit ID must be from 1 to 255, or 0 for that of the connection, got %d", q.Unit)
 	}
 	q.Node = cmp.Or(connector.NodeOf(spec), q.Node, a.cfg.Node)
 	values, err := devices.ReadRegisters(c.Context(), name, q)
 	if err != nil {
-		return nil, refuse(http.StatusConflict, api.CodeConflict, "cannot read registers on node %s: %v", q.Node, err)
+		return nil, endpoint.Reject(http.StatusConflict, api.CodeConflict, "cannot read registers on node %s: %v", q.Node, err)
 	}
 	return values, nil
 }
 
-func (a *API) parseRegisterList(c *call) (any, error) {
+func (a *API) parseRegisterList(c *endpoint.Call) (any, error) {
 	in, err := decode[api.RegisterImport](c)
 	if err != nil {
 		return nil, err
 	}
-	done, err := a.checkSlot(c.Context())
+	done, err := a.env.CheckSlot(c.Context())
 	if err != nil {
 		return nil, err
 	}
 	defer done()
 	list, err := registerlist.Parse(in)
 	if err != nil {
-		return nil, refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "cannot read the register list: %v", err)
+		return nil, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "cannot read the register list: %v", err)
 	}
 	return list, nil
 }
 
-func (a *API) listSerialPorts(c *call) (any, error) {
+func (a *API) listSerialPorts(c *endpoint.Call) (any, error) {
 	devices, able := a.cfg.Channels.(deviceReader)
 	if !able {
-		return nil, refuse(http.StatusNotFound, api.CodeNotFound, "this node cannot list serial ports")
+		return nil, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "this node cannot list serial ports")
 	}
-	ports, err := devices.SerialPorts(c.Context(), c.param("name"))
+	ports, err := devices.SerialPorts(c.Context(), c.Param("name"))
 	if err != nil {
-		return nil, refuse(http.StatusConflict, api.CodeConflict, "cannot list the serial ports of node %s: %v", c.param("name"), err)
+		return nil, endpoint.Reject(http.StatusConflict, api.CodeConflict, "cannot list the serial ports of node %s: %v", c.Param("name"), err)
 	}
 	return api.List[string]{Items: append([]string{}, ports...)}, nil
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/credential"
 	"signalbox.internal/odb"
@@ -56,14 +57,14 @@ func checkRenewable(in api.SignIn) error {
 }
 
 // byBearer authenticates a request by its token. One that is overdue for renewal can only revoke itself.
-func (a *API) byBearer(c *call, token string) (principal, error) {
+func (a *API) byBearer(c *endpoint.Call, token string) (endpoint.Caller, error) {
 	if strings.HasPrefix(token, outagePrefix) {
 		return a.byOutageToken(c, token)
 	}
 	who, err := a.byToken(c, security.HashToken(token))
-	if err == nil && isRenewable(token) && a.cfg.Now().Sub(who.issued) >= sessionLife && c.route.id != "signOut" {
+	if err == nil && isRenewable(token) && a.cfg.Now().Sub(who.Issued) >= sessionLife && c.Route.ID != "signOut" {
 		a.counters.refused("expired")
-		return principal{}, a.unauthorized(c, "the token is more than 12 hours old; renew it or sign in again")
+		return endpoint.Caller{}, a.unauthorized(c, "the token is more than 12 hours old; renew it or sign in again")
 	}
 	return who, err
 }
@@ -83,7 +84,7 @@ func (a *API) latestExpiry() time.Time {
 }
 
 // signInRenewable starts a renewable sign-in for an account whose password was verified.
-func (a *API) signInRenewable(c *call, account odb.Account, secret string) (any, error) {
+func (a *API) signInRenewable(c *endpoint.Call, account odb.Account, secret string) (any, error) {
 	t, err := a.issueRenewable(c.Context(), account, secret, a.latestExpiry())
 	if err == nil {
 		err = a.confirmCredentials(c, account, t)
@@ -94,15 +95,15 @@ func (a *API) signInRenewable(c *call, account odb.Account, secret string) (any,
 	return a.renewableResponse(c, "token created", account, t, secret), nil
 }
 
-func (a *API) renewableResponse(c *call, action string, account odb.Account, t odb.Token, secret string) api.Me {
-	c.who.account, c.who.role = account.Name, account.Role
+func (a *API) renewableResponse(c *endpoint.Call, action string, account odb.Account, t odb.Token, secret string) api.Me {
+	c.Caller.Account, c.Caller.Role = account.Name, account.Role
 	a.noteUse(c, t.ID)
-	a.audit(c, action, "subject", t.Account, "token", t.ID, "role", string(t.Role))
+	c.Audit(action, "subject", t.Account, "token", t.ID, "role", string(t.Role))
 	return api.Me{Account: account.Name, Role: account.Role, Token: t.ID, Expires: &t.Expires, Bearer: renewableToken(account, secret)}
 }
 
 // renewSignIn replaces a renewable token. Unknown accounts and wrong secrets get the same response.
-func (a *API) renewSignIn(c *call) (any, error) {
+func (a *API) renewSignIn(c *endpoint.Call) (any, error) {
 	in, err := decode[api.RenewSignIn](c)
 	if err != nil {
 		return nil, err
@@ -116,7 +117,7 @@ func (a *API) renewSignIn(c *call) (any, error) {
 	if err := faults.Err("renew sign-in", ""); err != nil {
 		return nil, err
 	}
-	address := addrKey(c.addr())
+	address := addrKey(c.Addr())
 	if wait := a.guard.wait(address); wait > 0 {
 		a.counters.refused("throttled")
 		return nil, tooMany(wait)
@@ -124,7 +125,7 @@ func (a *API) renewSignIn(c *call) (any, error) {
 	var me any
 	account, err := a.cfg.Store.Account(c.Context(), in.Account)
 	if err == nil {
-		c.about("account", account.Name)
+		c.About("account", account.Name)
 		me, err = a.renew(c, account, in)
 	}
 	if kind := odb.KindOf(err); kind == odb.NotFound || kind == odb.Invalid {
@@ -135,7 +136,7 @@ func (a *API) renewSignIn(c *call) (any, error) {
 	return me, err
 }
 
-func (a *API) renew(c *call, account odb.Account, in api.RenewSignIn) (any, error) {
+func (a *API) renew(c *endpoint.Call, account odb.Account, in api.RenewSignIn) (any, error) {
 	if providerOf(account) != "" {
 		return a.renewExternal(c, account, in)
 	}
@@ -147,7 +148,7 @@ func (a *API) renew(c *call, account odb.Account, in api.RenewSignIn) (any, erro
 }
 
 // rotateToken replaces the token of in.Renewal with that of in.Next, under the same ID.
-func (a *API) rotateToken(c *call, account odb.Account, in api.RenewSignIn) (t odb.Token, err error) {
+func (a *API) rotateToken(c *endpoint.Call, account odb.Account, in api.RenewSignIn) (t odb.Token, err error) {
 	if _, err = a.findRenewable(c.Context(), account, in.Renewal); err == nil { // a wrong secret must not cost a lease
 		err = credential.Exclusive(c.Context(), a.cfg.Store, func(ctx context.Context, lease odb.Lease) (err error) {
 			t, err = a.replaceToken(ctx, lease, account, in)
@@ -178,7 +179,7 @@ func (a *API) replaceToken(ctx context.Context, lease odb.Lease, account odb.Acc
 
 // repeatedRenewal handles a secret that is not current. If the token of in.Next exists, the client is repeating a
 // request whose response was lost. Otherwise, a spent secret proves that two clients share the sign-in, which ends.
-func (a *API) repeatedRenewal(c *call, account odb.Account, in api.RenewSignIn) (t odb.Token, err error) {
+func (a *API) repeatedRenewal(c *endpoint.Call, account odb.Account, in api.RenewSignIn) (t odb.Token, err error) {
 	id, err := a.records.Spent.Get(c.Context(), renewableToken(account, in.Renewal))
 	if err != nil {
 		return t, err
@@ -204,7 +205,7 @@ func (a *API) repeatedRenewal(c *call, account odb.Account, in api.RenewSignIn) 
 	if !reused {
 		return a.findRenewable(c.Context(), account, in.Next)
 	}
-	c.notes.tried = account.Name
+	c.Notes.Tried = account.Name
 	a.recordAside(c, "reuseRenewalSecret", account.Name) // rejected requests can be omitted from the audit log
 	a.announceAccess(c)
 	a.counters.refused("token")

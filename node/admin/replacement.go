@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
@@ -21,7 +22,7 @@ func (a *API) replacementRoutes() []route {
 	}
 }
 
-func (a *API) getKeyReplacement(c *call) (any, error) {
+func (a *API) getKeyReplacement(c *endpoint.Call) (any, error) {
 	r, err := a.cfg.Replacement.State(c.Context())
 	if err != nil {
 		return nil, err
@@ -29,22 +30,22 @@ func (a *API) getKeyReplacement(c *call) (any, error) {
 	return a.withExposed(c, r)
 }
 
-func (a *API) replaceKeys(c *call) (any, error) {
+func (a *API) replaceKeys(c *endpoint.Call) (any, error) {
 	in, err := decode[api.ReplaceKeys](c)
 	if err != nil {
 		return nil, err
 	}
-	r, err := a.cfg.Replacement.Begin(c.Context(), in, c.who.account, c.who.credentialID())
+	r, err := a.cfg.Replacement.Begin(c.Context(), in, c.Caller.Account, c.Caller.CredentialID())
 	if err != nil {
 		return nil, err
 	}
-	a.audit(c, "replacement of keys begun", "authority", r.Authority, "without", strings.Join(in.Without, ", "), "tokens_ended", r.Tokens)
+	c.Audit("replacement of keys begun", "authority", r.Authority, "without", strings.Join(in.Without, ", "), "tokens_ended", r.Tokens)
 	return a.withExposed(c, r)
 }
 
 // withExposed adds what whoever has a node's folder knows and new keys do not change.
-func (a *API) withExposed(c *call, r api.KeyReplacement) (any, error) {
-	snap, err := a.readable(c)
+func (a *API) withExposed(c *endpoint.Call, r api.KeyReplacement) (any, error) {
+	snap, err := c.Readable()
 	if err != nil {
 		return nil, err
 	}

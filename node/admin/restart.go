@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
@@ -26,13 +27,15 @@ func (a *API) restartRoutes() []route {
 	}
 }
 
-func (a *API) getRestart(c *call) (any, error) { return orError(a.cfg.Restarts.State(c.Context())) }
+func (a *API) getRestart(c *endpoint.Call) (any, error) {
+	return orError(a.cfg.Restarts.State(c.Context()))
+}
 
-func (a *API) planRestart(c *call) (any, error) {
+func (a *API) planRestart(c *endpoint.Call) (any, error) {
 	return orError(a.cfg.Restarts.Plan(c.Context(), c.URL.Query()["node"]))
 }
 
-func (a *API) beginRestart(c *call) (any, error) {
+func (a *API) beginRestart(c *endpoint.Call) (any, error) {
 	in, err := decode[api.BeginRestart](c)
 	if err != nil {
 		return nil, err
@@ -48,7 +51,7 @@ func (a *API) beginRestart(c *call) (any, error) {
 	if err := faults.Err("start restart", ""); err != nil {
 		return nil, err
 	}
-	r, err := a.cfg.Restarts.Begin(c.Context(), in.Nodes, wait, c.who.account)
+	r, err := a.cfg.Restarts.Begin(c.Context(), in.Nodes, wait, c.Caller.Account)
 	if err != nil {
 		return nil, err
 	}
@@ -56,16 +59,16 @@ func (a *API) beginRestart(c *call) (any, error) {
 	for _, n := range r.Nodes {
 		names = append(names, n.Name)
 	}
-	c.about("node", names...)
-	a.audit(c, "rolling restart begun", "restart", r.ID, "nodes", strings.Join(names, ", "))
+	c.About("node", names...)
+	c.Audit("rolling restart begun", "restart", r.ID, "nodes", strings.Join(names, ", "))
 	return r, nil
 }
 
-func (a *API) abortRestart(c *call) (any, error) {
-	r, err := a.cfg.Restarts.Abort(c.Context(), c.who.account)
+func (a *API) abortRestart(c *endpoint.Call) (any, error) {
+	r, err := a.cfg.Restarts.Abort(c.Context(), c.Caller.Account)
 	if err != nil {
 		return nil, err
 	}
-	a.audit(c, "rolling restart aborted", "restart", r.ID)
+	c.Audit("rolling restart aborted", "restart", r.ID)
 	return r, nil
 }

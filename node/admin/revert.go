@@ -7,29 +7,30 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/odb"
 )
 
 // revert undoes one revision in a new one.
-func (a *API) revert(c *call) (any, error) {
+func (a *API) revert(c *endpoint.Call) (any, error) {
 	in, err := decode[api.RevertRequest](c)
 	if err != nil {
 		return nil, err
 	}
-	reason, err := c.reason(in.Reason)
+	reason, err := c.Reason(in.Reason)
 	if err != nil {
 		return nil, err
 	}
 	if in.Revision < 1 {
 		return nil, odb.Faults{{Pointer: "/revision", Message: "must be 1 or greater"}}.Err("revert", "")
 	}
-	after, err := a.reader.at(c.Context(), in.Revision)
+	after, err := a.env.At(c.Context(), in.Revision)
 	if err != nil {
 		return nil, err
 	}
-	before, err := a.reader.at(c.Context(), in.Revision-1)
+	before, err := a.env.At(c.Context(), in.Revision-1)
 	if err != nil {
 		return nil, err
 	}
@@ -64,7 +65,7 @@ func (a *API) revert(c *call) (any, error) {
 }
 
 // revertedCode returns the source diffs of the packages that have an item.
-func (a *API) revertedCode(c *call, now, before *odb.Snapshot, items []api.MergeItem) (packages []api.PlannedPackage, err error) {
+func (a *API) revertedCode(c *endpoint.Call, now, before *odb.Snapshot, items []api.MergeItem) (packages []api.PlannedPackage, err error) {
 	byName := func(snap *odb.Snapshot) map[string]odb.Package {
 		used := map[string]odb.Package{}
 		for _, p := range odb.UsedPackages(snap) {

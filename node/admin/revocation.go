@@ -7,8 +7,10 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/node/internal/storage/credential"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
@@ -21,9 +23,9 @@ type AccessPeers interface {
 
 // announceAccess follows a request that may have changed accounts or tokens. Otherwise, if the ODB failed now,
 // other nodes would reject a new token and accept a revoked one.
-func (a *API) announceAccess(c *call) {
-	resource, _, _ := strings.Cut(strings.TrimPrefix(c.route.path, api.Prefix+"/"), "/")
-	changes := c.Method != http.MethodGet && !c.route.quiet && slices.Contains([]string{"session", "me", "claim", "accounts", "access-tokens"}, resource)
+func (a *API) announceAccess(c *endpoint.Call) {
+	resource, _, _ := strings.Cut(strings.TrimPrefix(c.Route.Path, "/"), "/")
+	changes := c.Method != http.MethodGet && c.Route.Audit != wire.AuditDenied && !c.Notes.Quiet && slices.Contains([]string{"session", "me", "claim", "accounts", "access-tokens"}, resource)
 	if changes && a.cfg.AccessPeers != nil && !a.cfg.Away() {
 		a.cfg.AccessPeers.Changed(c.Context())
 	}
@@ -31,12 +33,12 @@ func (a *API) announceAccess(c *call) {
 
 // issue runs create unless the caller's own access has ended since the request was admitted. A concurrent
 // sign-out therefore either prevents the new credential or finds it.
-func (a *API) issue(c *call, id string, create func(context.Context) error) error {
+func (a *API) issue(c *endpoint.Call, id string, create func(context.Context) error) error {
 	return credential.Exclusive(c.Context(), a.cfg.Store, func(ctx context.Context, lease odb.Lease) error {
 		if err := a.admit(c); err != nil { //nolint:contextcheck // a call carries its request's context
 			return err
 		}
-		if err := a.recordCreator(ctx, lease, c.who, id); err != nil {
+		if err := a.recordCreator(ctx, lease, c.Caller, id); err != nil {
 			return err
 		}
 		return create(ctx)

@@ -34,6 +34,7 @@ import (
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/internal/telemetry/audit"
+	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/internal/telemetry/stats"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -52,7 +53,7 @@ type rig struct {
 	local  string
 	// endAudit writes what the audit still counts; the API must not be used after it.
 	endAudit func()
-	events   *admin.Events
+	events   *events.Feed
 }
 
 // clock is a time that tests move on.
@@ -96,7 +97,7 @@ func newRigWith(t testing.TB, change func(*admin.Config, *box)) *rig {
 	r.local, hash = security.NewToken()
 	reg := prometheus.NewRegistry()
 	log := slog.New(slog.NewJSONHandler(r.log, &slog.HandlerOptions{Level: slog.LevelDebug}))
-	r.events = admin.NewEvents(r.clock.now)
+	r.events = events.New(r.clock.now)
 	cfg := admin.Config{
 		Node: "node-1", Store: r.store, Snapshot: r.running.Load, Changed: r.changed, Problems: r.problemList,
 		Sealer: r.sealer, Keys: r.ring, Cluster: r.box, Joins: r.box, Restarts: r.box, Replacement: replacement{}, Upgrades: &upgrades{}, Scheduler: &scheduler{}, Messages: messages{}, Trials: trials{}, Invoker: r.invoker, Services: r.registry, Deployer: r.box, Outgoings: r.box, ODB: r.box, Replicas: r.box,
@@ -126,7 +127,7 @@ func newRigWith(t testing.TB, change func(*admin.Config, *box)) *rig {
 	go func() { ended <- writer.Run(ctx) }()
 	r.endAudit = sync.OnceFunc(func() { stop(); must(t, <-ended) })
 	t.Cleanup(r.endAudit)
-	if r.api, err = admin.New(cfg); err != nil {
+	if r.api, err = newAPI(cfg); err != nil {
 		t.Fatal(err)
 	}
 	for _, role := range allRoles {

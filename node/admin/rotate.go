@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
 )
@@ -40,8 +41,8 @@ func (a *API) secretRoutes() []route {
 	}
 }
 
-func (a *API) listSecrets(c *call) (any, error) {
-	snap, err := a.readable(c)
+func (a *API) listSecrets(c *endpoint.Call) (any, error) {
+	snap, err := c.Readable()
 	if err != nil {
 		return nil, err
 	}
@@ -94,14 +95,14 @@ func keysOf(m map[string]int) []string {
 }
 
 // rotateKeys does one part of a rotation.
-func (a *API) rotateKeys(c *call) (any, error) {
+func (a *API) rotateKeys(c *endpoint.Call) (any, error) {
 	in, err := decode[api.RotateKeys](c)
 	if err != nil {
 		return nil, err
 	}
 	a.rotating.Lock()
 	defer a.rotating.Unlock()
-	snap, err := a.reader.newest(c.Context()) // that the ODB is there is known before a key is made
+	snap, err := a.env.Newest(c.Context()) // that the ODB is there is known before a key is made
 	if err != nil {
 		return nil, err
 	}
@@ -124,7 +125,7 @@ func (a *API) rotateKeys(c *call) (any, error) {
 		if problemOf(err).Status != http.StatusConflict || try == rotateTries {
 			return nil, err
 		}
-		if snap, err = a.reader.newest(c.Context()); err != nil {
+		if snap, err = a.env.Newest(c.Context()); err != nil {
 			return nil, err
 		}
 	}
@@ -132,10 +133,10 @@ func (a *API) rotateKeys(c *call) (any, error) {
 
 // rotationKey returns the key that shall seal: of the rotation that was begun, or
 // a fresh one.
-func (a *API) rotationKey(c *call, asked string) (string, error) {
+func (a *API) rotationKey(c *endpoint.Call, asked string) (string, error) {
 	primary := a.cfg.Keys.Primary()
 	if asked != "" && asked != primary {
-		return "", refuse(http.StatusConflict, api.CodeConflict, "that key is no longer the primary: another rotation has started")
+		return "", endpoint.Reject(http.StatusConflict, api.CodeConflict, "that key is no longer the primary: another rotation has started")
 	}
 	mark, err := a.cfg.Store.Mark(c.Context(), rotationMark)
 	if err != nil && odb.KindOf(err) != odb.NotFound {
@@ -148,7 +149,7 @@ func (a *API) rotationKey(c *call, asked string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	a.audit(c, "key made", "key", key)
+	c.Audit("key made", "key", key)
 	if a.cfg.Encrypted != nil {
 		if err := a.cfg.Encrypted.Supersede(c.Context(), key, primary); err != nil {
 			return "", err
@@ -226,21 +227,21 @@ func problemText(err error) string {
 }
 
 // forgetKeys takes the old keys away, or tells what that would make unreadable.
-func (a *API) forgetKeys(c *call) (any, error) {
+func (a *API) forgetKeys(c *endpoint.Call) (any, error) {
 	in, err := decode[api.ForgetKeys](c)
 	if err != nil {
 		return nil, err
 	}
 	a.rotating.Lock()
 	defer a.rotating.Unlock()
-	snap, err := a.reader.newest(c.Context())
+	snap, err := a.env.Newest(c.Context())
 	if err != nil {
 		return nil, err
 	}
 	primary := a.cfg.Keys.Primary()
 	for def := range snap.All() {
 		if _, stale := sealedWith(snap, def, primary); stale {
-			return nil, refuse(http.StatusConflict, api.CodeConflict, "%s is still encrypted with a key other than %s; rotate the keys first (signalbox secrets rotate)", def.Key(), primary)
+			return nil, endpoint.Reject(http.StatusConflict, api.CodeConflict, "%s is still encrypted with a key other than %s; rotate the keys first (signalbox secrets rotate)", def.Key(), primary)
 		}
 	}
 	needed, err := a.neededKeys(c.Context())
@@ -255,7 +256,7 @@ func (a *API) forgetKeys(c *call) (any, error) {
 			out.Keys = append(out.Keys, api.ForgottenKey{ID: id, First: needed[id].first, Last: needed[id].last})
 		}
 	}
-	c.about("key", ids...)
+	c.About("key", ids...)
 	if in.DryRun || len(ids) == 0 {
 		return out, nil
 	}
@@ -269,7 +270,7 @@ func (a *API) forgetKeys(c *call) (any, error) {
 		return nil, err
 	}
 	out.Done = true
-	a.audit(c, "keys forgotten", "keys", ids)
+	c.Audit("keys forgotten", "keys", ids)
 	return out, nil
 }
 

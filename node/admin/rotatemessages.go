@@ -7,22 +7,13 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/storage/durable"
-	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
 
 // reencryptFor is how long one request of a rotation re-encrypts stored messages.
 const reencryptFor = 10 * time.Second
-
-// EncryptedMessages are the queued messages, dead letters and cursors in the ODB; see [durable.Store].
-type EncryptedMessages interface {
-	Reencrypt(ctx context.Context, duration time.Duration) (durable.Reencryption, error)
-	KeyUsage(ctx context.Context) (byKey map[string]int, unreadable int, err error)
-	Supersede(ctx context.Context, current string, old ...string) error
-	PurgeUnreadable(ctx context.Context, queue string) (int64, error)
-	Check(ctx context.Context, report *odb.CheckReport)
-}
 
 // finishRotation continues a rotation whose definitions are done with the stored messages and second factors.
 func (a *API) finishRotation(ctx context.Context, r api.Rotation) (api.Rotation, error) {
@@ -59,7 +50,7 @@ func (a *API) checkMessageKeys(ctx context.Context, primary string, old []string
 	byKey, _, err := a.cfg.Encrypted.KeyUsage(ctx)
 	delete(byKey, primary)
 	if stale := keysOf(byKey); err == nil && len(stale) > 0 {
-		return refuse(http.StatusConflict, api.CodeConflict,
+		return endpoint.Reject(http.StatusConflict, api.CodeConflict,
 			"messages, dead letters or cursors are still encrypted with key %s; rotate the keys first (signalbox secrets rotate)", stale[0])
 	}
 	return err

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
@@ -47,7 +48,7 @@ func (a *API) openRuns(ctx context.Context, id string) ([]odb.Run, error) {
 
 // lastRuns adds to jobs the last run that was begun or left out. Those that ran lately are
 // found together.
-func (a *API) lastRuns(c *call, jobs []api.Job) error {
+func (a *API) lastRuns(c *endpoint.Call, jobs []api.Job) error {
 	ctx, last := c.Context(), map[string]odb.Run{}
 	to := a.cfg.Now().Add(time.Minute) // later rows were written while the clock was ahead
 	if len(jobs) > 1 {
@@ -66,13 +67,13 @@ func (a *API) lastRuns(c *call, jobs []api.Job) error {
 	for i := range jobs {
 		r, ok := last[jobs[i].ID]
 		if ok {
-			jobs[i].Last = lastOf(c.visibleRun(r))
+			jobs[i].Last = lastOf(visibleRun(c, r))
 			continue
 		}
 		g.Go(func() error {
 			of, err := a.cfg.Store.ListRuns(ctx, odb.RunQuery{Job: jobs[i].ID, States: begun(), To: to, Limit: 1})
 			if err == nil && len(of) > 0 {
-				jobs[i].Last = lastOf(c.visibleRun(of[0]))
+				jobs[i].Last = lastOf(visibleRun(c, of[0]))
 			}
 			return err
 		})
@@ -93,15 +94,15 @@ func begun() []odb.RunState {
 }
 
 // listRuns answers one page, newest first.
-func (a *API) listRuns(c *call) (any, error) {
-	q, err := c.runQuery()
+func (a *API) listRuns(c *endpoint.Call) (any, error) {
+	q, err := runQuery(c)
 	if err != nil {
 		return nil, err
 	}
 	name := odb.CleanName(c.URL.Query().Get("job"))
 	known := true
 	if name != "" {
-		snap, err := a.readable(c)
+		snap, err := c.Readable()
 		if err != nil {
 			return nil, err
 		}
@@ -118,7 +119,7 @@ func (a *API) listRuns(c *call) (any, error) {
 	case err != nil:
 		return nil, err
 	case len(runs) == 0 && !known && q.Before == "":
-		return nil, missing("job", name)
+		return nil, endpoint.NotFound("job", name)
 	}
 	out := api.List[api.Run]{Items: []api.Run{}}
 	for i, r := range runs {
@@ -126,14 +127,14 @@ func (a *API) listRuns(c *call) (any, error) {
 			out.Next = runs[limit-1].ID
 			break
 		}
-		out.Items = append(out.Items, runOf(c.visibleRun(r)))
+		out.Items = append(out.Items, runOf(visibleRun(c, r)))
 	}
 	return out, nil
 }
 
 // readRuns omits the future runs that were skipped while the clock was ahead, because they will still run.
 // A query with an end time includes them.
-func (a *API) readRuns(c *call, q odb.RunQuery) (runs []odb.Run, err error) {
+func (a *API) readRuns(c *endpoint.Call, q odb.RunQuery) (runs []odb.Run, err error) {
 	future := a.cfg.Now().Add(time.Minute)
 	for wanted := q.Limit; len(runs) < wanted; q.Limit = 1000 {
 		page, err := a.cfg.Store.ListRuns(c.Context(), q)
@@ -152,49 +153,49 @@ func (a *API) readRuns(c *call, q odb.RunQuery) (runs []odb.Run, err error) {
 }
 
 // runQuery reads which runs are wanted, but for their job.
-func (c *call) runQuery() (odb.RunQuery, error) {
+func runQuery(c *endpoint.Call) (odb.RunQuery, error) {
 	query := c.URL.Query()
 	q := odb.RunQuery{Origin: odb.RunOrigin(query.Get("origin")), Before: query.Get("before")}
 	origins := []odb.RunOrigin{"", odb.BySchedule, odb.ByBackfill, odb.ByHand, odb.ByJob}
 	if !slices.Contains(origins, q.Origin) {
-		return q, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter origin %.50q; expected schedule, backfill, hand or job", q.Origin)
+		return q, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter origin %.50q; expected schedule, backfill, hand or job", q.Origin)
 	}
 	for _, text := range query["state"] {
 		state := odb.RunState(text)
 		if state != odb.RunPlanned && !slices.Contains(begun(), state) {
-			return q, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter state %.50q; expected planned, claimed, started, done, failed, timed_out, unknown or skipped", text)
+			return q, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter state %.50q; expected planned, claimed, started, done, failed, timed_out, unknown or skipped", text)
 		}
 		if !slices.Contains(q.States, state) {
 			q.States = append(q.States, state)
 		}
 	}
 	if query.Has("own") {
-		own, err := c.queryBool("own")
+		own, err := c.QueryBool("own")
 		if err != nil {
 			return q, err
 		}
 		q.Own = &own
 	}
 	var err error
-	if q.From, err = c.queryTime("from"); err != nil {
+	if q.From, err = c.QueryTime("from"); err != nil {
 		return q, err
 	}
-	if q.To, err = c.queryTime("to"); err != nil {
+	if q.To, err = c.QueryTime("to"); err != nil {
 		return q, err
 	}
-	q.Limit, err = c.limit()
+	q.Limit, err = pageLimit(c)
 	return q, err
 }
 
-func (a *API) showRun(c *call) (any, error) {
-	r, err := a.cfg.Store.RunByID(c.Context(), c.param("id"))
-	return orError(runOf(c.visibleRun(r)), err)
+func (a *API) showRun(c *endpoint.Call) (any, error) {
+	r, err := a.cfg.Store.RunByID(c.Context(), c.Param("id"))
+	return orError(runOf(visibleRun(c, r)), err)
 }
 
 // cancelRun ends a run that waits or runs.
-func (a *API) cancelRun(c *call) (any, error) {
+func (a *API) cancelRun(c *endpoint.Call) (any, error) {
 	const op = "cancel run"
-	r, err := a.cfg.Store.RunByID(c.Context(), c.param("id"))
+	r, err := a.cfg.Store.RunByID(c.Context(), c.Param("id"))
 	switch {
 	case err != nil:
 		return nil, err
@@ -203,14 +204,14 @@ func (a *API) cancelRun(c *call) (any, error) {
 	case r.Own:
 		return nil, odb.Errorf(odb.Conflict, op, r.ID, "runs of built-in jobs cannot be cancelled")
 	}
-	known, err := a.cfg.Scheduler.Cancel(c.Context(), r.ID, c.who.account)
+	known, err := a.cfg.Scheduler.Cancel(c.Context(), r.ID, c.Caller.Account)
 	if err != nil {
 		return nil, fmt.Errorf("%s %s: %w", op, r.ID, err)
 	}
 	if !known {
 		return nil, odb.Errorf(odb.Conflict, op, r.ID, "the scheduler leader does not know this run: it has just finished or was just requested, or there is no leader; check its state and retry")
 	}
-	a.audit(c, "run cancelled", "job", r.Name, "run", r.ID)
+	c.Audit("run cancelled", "job", r.Name, "run", r.ID)
 	r, err = a.cfg.Store.RunByID(c.Context(), r.ID)
 	return orError(runOf(r), err)
 }

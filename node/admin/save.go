@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/odb"
 )
 
@@ -19,22 +21,22 @@ import (
 const settle = 15 * time.Second
 
 // createDefinition makes a definition that must not exist.
-func (a *API) createDefinition(c *call) (any, error) {
+func (a *API) createDefinition(c *endpoint.Call) (any, error) {
 	in, err := decode[api.CreateDefinition](c)
 	if err != nil {
 		return nil, err
 	}
-	reason, err := c.reason(in.Reason)
+	reason, err := c.Reason(in.Reason)
 	if err != nil {
 		return nil, err
 	}
-	c.about(c.param("kind"), in.Name)
-	return a.save(c, target{c.param("kind"), odb.CleanName(in.Name), condition{create: true}, reason, "/name"}, in.Spec)
+	c.About(c.Param("kind"), in.Name)
+	return a.save(c, target{c.Param("kind"), odb.CleanName(in.Name), condition{create: true}, reason, "/name"}, in.Spec)
 }
 
 // putDefinition replaces a definition, or creates one with If-None-Match: *.
-func (a *API) putDefinition(c *call) (any, error) {
-	cond, err := c.condition()
+func (a *API) putDefinition(c *endpoint.Call) (any, error) {
+	cond, err := conditionOf(c)
 	if err != nil {
 		return nil, err
 	}
@@ -42,11 +44,11 @@ func (a *API) putDefinition(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	reason, err := c.reason(in.Reason)
+	reason, err := c.Reason(in.Reason)
 	if err != nil {
 		return nil, err
 	}
-	return a.save(c, target{c.param("kind"), odb.CleanName(c.param("name")), cond, reason, ""}, in.Spec)
+	return a.save(c, target{c.Param("kind"), odb.CleanName(c.Param("name")), cond, reason, ""}, in.Spec)
 }
 
 // target is the definition that a write means.
@@ -58,7 +60,7 @@ type target struct {
 }
 
 // save writes one spec: decoded, sealed, compared, applied.
-func (a *API) save(c *call, t target, spec json.RawMessage) (any, error) {
+func (a *API) save(c *endpoint.Call, t target, spec json.RawMessage) (any, error) {
 	if _, ok := odb.KindNamed(t.kind); !ok {
 		return nil, odb.UnknownKind(t.kind)
 	}
@@ -68,7 +70,7 @@ func (a *API) save(c *call, t target, spec json.RawMessage) (any, error) {
 	if err := odb.CheckName(t.name); err != nil {
 		return nil, odb.Faults{{Pointer: t.namePlace, Message: err.Error()}}.Err("save", t.kind)
 	}
-	snap, err := a.reader.newest(c.Context())
+	snap, err := a.env.Newest(c.Context())
 	if err != nil {
 		return nil, err
 	}
@@ -78,29 +80,29 @@ func (a *API) save(c *call, t target, spec json.RawMessage) (any, error) {
 	}
 	after, err := a.canonical(c, snap, t.kind, t.name, spec)
 	if err != nil {
-		return nil, specFaults(err)
+		return nil, endpoint.SpecFaults(err)
 	}
 	ignored := warningTexts(ignoredWarnings(t.kind, t.name, spec))
 	if exists && bytes.Equal(def.Spec, after) {
 		warnings := slices.Concat(ignored, a.specWarnings(def.Kind, def.Name, def.Spec, configurationOf(snap)))
-		c.w.Header().Set("ETag", etag(def.Version))
+		c.Writer.Header().Set("ETag", etag(def.Version))
 		return api.Written{Definition: def.Public(), Running: a.runs(def.Revision), Problems: a.problemsOf(def), Warnings: warnings}, nil
 	}
 	if err := checkWSDL(t.kind, t.name, after); err != nil {
-		return nil, specFaults(err)
+		return nil, endpoint.SpecFaults(err)
 	}
 	change := odb.Change{Op: odb.Create, Kind: t.kind, Name: t.name, Spec: after}
 	if exists {
 		change.Op, change.Base = odb.Update, def.Version
 	}
 	if err := a.checkKeyPairs(snap, []odb.Change{change}); err != nil {
-		return nil, specFaults(err)
+		return nil, endpoint.SpecFaults(err)
 	}
 	return a.written(c, t.reason, change, ignored...)
 }
 
 // canonical decodes a spec, seals its secrets and encodes it as it is stored.
-func (a *API) canonical(c *call, snap *odb.Snapshot, kind, name string, raw json.RawMessage) (json.RawMessage, error) {
+func (a *API) canonical(c *endpoint.Call, snap *odb.Snapshot, kind, name string, raw json.RawMessage) (json.RawMessage, error) {
 	spec, err := odb.Resolve(kind, raw, snap.Variable)
 	if err != nil {
 		return nil, err
@@ -113,8 +115,8 @@ func (a *API) canonical(c *call, snap *odb.Snapshot, kind, name string, raw json
 }
 
 // renameDefinition gives a definition another name; what refers to it follows.
-func (a *API) renameDefinition(c *call) (any, error) {
-	cond, err := c.condition()
+func (a *API) renameDefinition(c *endpoint.Call) (any, error) {
+	cond, err := conditionOf(c)
 	if err != nil {
 		return nil, err
 	}
@@ -122,11 +124,11 @@ func (a *API) renameDefinition(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	reason, err := c.reason(in.Reason)
+	reason, err := c.Reason(in.Reason)
 	if err != nil {
 		return nil, err
 	}
-	kind, name, to := c.param("kind"), odb.CleanName(c.param("name")), odb.CleanName(in.Name)
+	kind, name, to := c.Param("kind"), odb.CleanName(c.Param("name")), odb.CleanName(in.Name)
 	if k, ok := odb.KindNamed(kind); ok && k.Fixed {
 		return nil, odb.Errorf(odb.Invalid, "rename", kind+"/"+name, "the name of a %s is set in its code; rename it there and redeploy", kind)
 	}
@@ -155,14 +157,14 @@ func (a *API) renameDefinition(c *call) (any, error) {
 }
 
 // basis returns the newest state of a definition when it is what cond says.
-func (a *API) basis(c *call, kind, name string, cond condition) (*odb.Snapshot, odb.Definition, error) {
+func (a *API) basis(c *endpoint.Call, kind, name string, cond condition) (*odb.Snapshot, odb.Definition, error) {
 	if _, ok := odb.KindNamed(kind); !ok {
 		return nil, odb.Definition{}, odb.UnknownKind(kind)
 	}
 	if cond.create {
-		return nil, odb.Definition{}, refuse(http.StatusBadRequest, api.CodeBadRequest, "If-None-Match does not apply here; use If-Match")
+		return nil, odb.Definition{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "If-None-Match does not apply here; use If-Match")
 	}
-	snap, err := a.reader.newest(c.Context())
+	snap, err := a.env.Newest(c.Context())
 	if err != nil {
 		return nil, odb.Definition{}, err
 	}
@@ -171,16 +173,16 @@ func (a *API) basis(c *call, kind, name string, cond condition) (*odb.Snapshot, 
 }
 
 // deleteDefinition deletes a definition that nothing refers to.
-func (a *API) deleteDefinition(c *call) (any, error) {
-	cond, err := c.condition()
+func (a *API) deleteDefinition(c *endpoint.Call) (any, error) {
+	cond, err := conditionOf(c)
 	if err != nil {
 		return nil, err
 	}
-	reason, err := c.reason("")
+	reason, err := c.Reason("")
 	if err != nil {
 		return nil, err
 	}
-	kind, name := c.param("kind"), odb.CleanName(c.param("name"))
+	kind, name := c.Param("kind"), odb.CleanName(c.Param("name"))
 	_, def, err := a.basis(c, kind, name, cond)
 	if err != nil {
 		return nil, err
@@ -189,14 +191,14 @@ func (a *API) deleteDefinition(c *call) (any, error) {
 }
 
 // written applies one change and answers with the definition after it.
-func (a *API) written(c *call, reason string, change odb.Change, warnings ...string) (any, error) {
+func (a *API) written(c *endpoint.Call, reason string, change odb.Change, warnings ...string) (any, error) {
 	rev, err := a.commit(c, reason, []odb.Change{change}, nil)
 	name := change.Name
 	switch {
 	case change.Op == odb.Rename:
 		name = change.NewName
 	case err != nil:
-		err = specFaults(err)
+		err = endpoint.SpecFaults(err)
 	}
 	if err != nil {
 		return nil, err
@@ -208,22 +210,22 @@ func (a *API) written(c *call, reason string, change odb.Change, warnings ...str
 	e := rev.Changes[i]
 	def := odb.Definition{ID: e.ID, Kind: e.Kind, Name: e.Name, Version: e.Version, Revision: rev.Revision, Spec: e.After, Updated: rev.At}
 	running := a.force(c, rev.Revision)
-	c.w.Header().Set("ETag", etag(def.Version))
+	c.Writer.Header().Set("ETag", etag(def.Version))
 	if change.Op == odb.Create {
-		c.status = http.StatusCreated
-		c.w.Header().Set("Location", api.Prefix+"/definitions/"+url.PathEscape(def.Kind)+"/"+url.PathEscape(def.Name))
+		c.Status = http.StatusCreated
+		c.Writer.Header().Set("Location", api.Prefix+"/definitions/"+url.PathEscape(def.Kind)+"/"+url.PathEscape(def.Name))
 	}
 	warnings = slices.Concat(warnings, a.specWarnings(def.Kind, def.Name, def.Spec, configurationOf(a.cfg.Snapshot())), a.committedOrphans(c.Context(), rev))
 	return api.Written{Definition: def.Public(), Changed: true, Running: running, Problems: a.problemsOf(changedBy(rev)...), Warnings: warnings}, nil
 }
 
 // apply applies changes and answers with what became of them.
-func (a *API) apply(c *call, reason string, changes []odb.Change) (api.Applied, error) {
+func (a *API) apply(c *endpoint.Call, reason string, changes []odb.Change) (api.Applied, error) {
 	return a.applyJournaled(c, reason, changes, nil)
 }
 
 // applyJournaled is apply with a write to the record of promotions, which may be nil.
-func (a *API) applyJournaled(c *call, reason string, changes []odb.Change, write *odb.JournalWrite) (api.Applied, error) {
+func (a *API) applyJournaled(c *endpoint.Call, reason string, changes []odb.Change, write *odb.JournalWrite) (api.Applied, error) {
 	rev, err := a.commit(c, reason, changes, write)
 	if err != nil {
 		return api.Applied{}, err
@@ -266,7 +268,7 @@ func diff(before, after json.RawMessage) []odb.FieldDiff {
 
 // commit writes a change set. A conflict carries the current state of the first
 // definition that it is about.
-func (a *API) commit(c *call, reason string, changes []odb.Change, write *odb.JournalWrite) (odb.Revision, error) {
+func (a *API) commit(c *endpoint.Call, reason string, changes []odb.Change, write *odb.JournalWrite) (odb.Revision, error) {
 	if err := a.mayCommit(c, changes); err != nil {
 		return odb.Revision{}, err
 	}
@@ -277,7 +279,7 @@ func (a *API) commit(c *call, reason string, changes []odb.Change, write *odb.Jo
 		return odb.Revision{}, err
 	}
 	if slices.ContainsFunc(changes, func(ch odb.Change) bool { return ch.Op == odb.Create }) {
-		snap, err := a.reader.newest(c.Context())
+		snap, err := a.env.Newest(c.Context())
 		if err == nil {
 			err = odb.CheckGrowth(snap, changes)
 		}
@@ -285,10 +287,10 @@ func (a *API) commit(c *call, reason string, changes []odb.Change, write *odb.Jo
 			return odb.Revision{}, err
 		}
 	}
-	rev, err := a.store(c, odb.ChangeSet{Actor: c.actor(), Reason: reason, Changes: changes}, write)
+	rev, err := a.store(c, odb.ChangeSet{Actor: c.Actor(), Reason: reason, Changes: changes}, write)
 	if odb.KindOf(err) == odb.Conflict {
 		p := problemOf(err)
-		if snap, loadErr := a.reader.newest(c.Context()); loadErr == nil {
+		if snap, loadErr := a.env.Newest(c.Context()); loadErr == nil {
 			p.Current = currentOf(snap, changes)
 		}
 		return rev, p
@@ -296,11 +298,11 @@ func (a *API) commit(c *call, reason string, changes []odb.Change, write *odb.Jo
 	if err != nil {
 		return rev, err
 	}
-	if c.subject() == "" {
-		c.notes.subject = rev.Changes[0].Kind + "/" + rev.Changes[0].Name
+	if auditSubject(c) == "" {
+		c.Notes.Subject = rev.Changes[0].Kind + "/" + rev.Changes[0].Name
 	}
-	a.audit(c, api.TextConfigChanged, "revision", rev.Revision, api.TextChangeCount, len(rev.Changes), "first", rev.Changes[0].Kind+"/"+rev.Changes[0].Name, "reason", reason)
-	a.cfg.Events.Publish(api.Event{Type: EventRevision, Revision: rev.Revision, Actor: c.who.account, Text: reason})
+	c.Audit(api.TextConfigChanged, "revision", rev.Revision, api.TextChangeCount, len(rev.Changes), "first", rev.Changes[0].Kind+"/"+rev.Changes[0].Name, "reason", reason)
+	a.cfg.Events.Publish(api.Event{Type: events.Revision, Revision: rev.Revision, Actor: c.Caller.Account, Text: reason})
 	return rev, nil
 }
 
@@ -313,7 +315,7 @@ func currentOf(snap *odb.Snapshot, changes []odb.Change) json.RawMessage {
 		if !ok {
 			continue
 		}
-		text, err := marshal(def.Public())
+		text, err := endpoint.Marshal(def.Public())
 		if err != nil {
 			return nil
 		}
@@ -328,11 +330,11 @@ func currentOf(snap *odb.Snapshot, changes []odb.Change) json.RawMessage {
 }
 
 // force waits until the node runs a revision and reports whether it does.
-func (a *API) force(c *call, revision int64) bool {
+func (a *API) force(c *endpoint.Call, revision int64) bool {
 	ctx, cancel := context.WithTimeout(c.Context(), settle)
 	defer cancel()
 	if err := a.cfg.Changed(ctx, revision); err != nil {
-		a.cfg.Log.WarnContext(c.Context(), "revision stored but not applied", "cid", c.cid(), "revision", revision, "error", err.Error())
+		a.cfg.Log.WarnContext(c.Context(), "revision stored but not applied", "cid", c.CID(), "revision", revision, "error", err.Error())
 		return false
 	}
 	return true

@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/timetable"
 	"signalbox.internal/scheduler/outlook"
@@ -78,7 +79,7 @@ func (a *API) runRoutes() []route {
 }
 
 // schedule tells how the scheduler stands: the leader knows most of it, the ledger the rest.
-func (a *API) schedule(c *call) (any, error) {
+func (a *API) schedule(c *endpoint.Call) (any, error) {
 	s := a.cfg.Scheduler.Schedule(c.Context())
 	if s.Candidates == nil {
 		s.Candidates = []string{}
@@ -110,13 +111,13 @@ func (a *API) schedule(c *call) (any, error) {
 	return s, nil
 }
 
-func (a *API) scheduleLoad(c *call) (any, error) {
-	days, err := c.queryInt("days")
+func (a *API) scheduleLoad(c *endpoint.Call) (any, error) {
+	days, err := c.QueryInt("days")
 	if err != nil {
 		return nil, err
 	}
 	if days > 30 {
-		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "days %d is out of range; use 1 to 30", days)
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "days %d is out of range; use 1 to 30", days)
 	}
 	all, states, err := a.jobs(c)
 	if err != nil {
@@ -137,7 +138,7 @@ func (a *API) scheduleLoad(c *call) (any, error) {
 }
 
 // previewJob tells when a job would be called, or what is wrong with it.
-func (a *API) previewJob(c *call) (any, error) {
+func (a *API) previewJob(c *endpoint.Call) (any, error) {
 	in, err := decode[api.PreviewJob](c)
 	if err != nil {
 		return nil, err
@@ -146,7 +147,7 @@ func (a *API) previewJob(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	snap, err := a.readable(c)
+	snap, err := c.Readable()
 	if err != nil {
 		return nil, err
 	}

@@ -11,6 +11,8 @@ import (
 	"github.com/google/jsonschema-go/jsonschema"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
@@ -25,11 +27,13 @@ type schemas struct {
 // selfReference stands for a type inside its own schema, where reflection would not end.
 type selfReference struct{}
 
-func newSchemas(routes []route) (*schemas, error) {
+func newSchemas(routes []endpoint.Route) (*schemas, error) {
 	s := &schemas{components: object{}, names: map[reflect.Type]string{}, strict: map[reflect.Type]bool{}}
 	for _, rt := range routes {
-		s.collect(reflect.TypeOf(rt.body), true)
-		s.collect(reflect.TypeOf(rt.answer), false)
+		for _, body := range rt.Params(wire.InBody) {
+			s.collect(body.Type, true)
+		}
+		s.collect(rt.Out, false)
 	}
 	s.collect(reflect.TypeFor[api.Problem](), false)
 	for t, name := range s.names {
@@ -55,9 +59,9 @@ func newSchemas(routes []route) (*schemas, error) {
 
 func refTo(name string) string { return "#/components/schemas/" + name }
 
-// ref returns the reference to the schema of a value's type.
-func (s *schemas) ref(value any) object {
-	if name, ok := s.names[reflect.TypeOf(value)]; ok {
+// ref returns the reference to the schema of a type.
+func (s *schemas) ref(t reflect.Type) object {
+	if name, ok := s.names[t]; ok {
 		return object{"$ref": refTo(name)}
 	}
 	return object{}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/odb"
 )
@@ -49,25 +50,25 @@ func secondFactorOf(account odb.Account) api.SecondFactor {
 	return api.SecondFactor{Available: hasLocalPassword(s), Enrolled: s.Enrolled(), Required: s.Required(), RecoveryCodes: s.RecoveryCodes()}
 }
 
-func (a *API) showSecondFactor(c *call) (any, error) {
-	if c.who.local {
+func (a *API) showSecondFactor(c *endpoint.Call) (any, error) {
+	if c.Caller.Local {
 		return api.SecondFactor{}, nil
 	}
-	account, err := a.account(c, c.who.account)
+	account, err := a.account(c, c.Caller.Account)
 	return secondFactorOf(account), err
 }
 
 func errNoPassword(name string) error {
-	return refuse(http.StatusBadRequest, api.CodeNotApplicable, "%s has no local password; a second factor protects only sign-ins with one", name)
+	return endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "%s has no local password; a second factor protects only sign-ins with one", name)
 }
 
 // passwordAccount returns the caller's account if it has a password.
-func (a *API) passwordAccount(c *call) (odb.Account, error) {
-	if c.who.local {
+func (a *API) passwordAccount(c *endpoint.Call) (odb.Account, error) {
+	if c.Caller.Local {
 		return odb.Account{}, errNoPassword("the node's local token")
 	}
-	c.about("account", c.who.account)
-	account, err := a.cfg.Store.Account(c.Context(), c.who.account)
+	c.About("account", c.Caller.Account)
+	account, err := a.cfg.Store.Account(c.Context(), c.Caller.Account)
 	if err == nil && !secondFactorOf(account).Available {
 		err = errNoPassword(account.Name)
 	}
@@ -75,7 +76,7 @@ func (a *API) passwordAccount(c *call) (odb.Account, error) {
 }
 
 // enrollingAccount is [API.passwordAccount], provided that every member supports second factors.
-func (a *API) enrollingAccount(c *call) (odb.Account, error) {
+func (a *API) enrollingAccount(c *endpoint.Call) (odb.Account, error) {
 	account, err := a.passwordAccount(c)
 	if err != nil {
 		return account, err
@@ -83,7 +84,7 @@ func (a *API) enrollingAccount(c *call) (odb.Account, error) {
 	return account, a.cfg.AdmitSecondFactor(c.Context())
 }
 
-func (a *API) startEnrollment(c *call) (any, error) {
+func (a *API) startEnrollment(c *endpoint.Call) (any, error) {
 	account, err := a.enrollingAccount(c)
 	if err != nil {
 		return nil, err
@@ -95,7 +96,7 @@ func errWrongPassword() error {
 	return invalidField("/password", "is not the password of this account")
 }
 
-func (a *API) enableSecondFactor(c *call) (any, error) {
+func (a *API) enableSecondFactor(c *endpoint.Call) (any, error) {
 	in, err := decode[api.EnableSecondFactor](c)
 	if err != nil {
 		return nil, err
@@ -120,11 +121,11 @@ func (a *API) enableSecondFactor(c *call) (any, error) {
 	if account, err = a.changeOwnFactor(c, account, install); err != nil {
 		return nil, err
 	}
-	a.audit(c, "second factor enabled", "subject", account.Name)
+	c.Audit("second factor enabled", "subject", account.Name)
 	return secondFactorOf(account), nil
 }
 
-func (a *API) disableSecondFactor(c *call) (any, error) {
+func (a *API) disableSecondFactor(c *endpoint.Call) (any, error) {
 	in, err := decode[api.DisableSecondFactor](c)
 	if err != nil {
 		return nil, err
@@ -135,9 +136,9 @@ func (a *API) disableSecondFactor(c *call) (any, error) {
 	}
 	switch status := secondFactorOf(account); {
 	case status.Required:
-		return nil, refuse(http.StatusConflict, api.CodeConflict, "an administrator requires a second factor for %s; you can replace it, but not remove it", account.Name)
+		return nil, endpoint.Reject(http.StatusConflict, api.CodeConflict, "an administrator requires a second factor for %s; you can replace it, but not remove it", account.Name)
 	case !status.Enrolled:
-		return nil, refuse(http.StatusConflict, api.CodeConflict, "%s has no second factor", account.Name)
+		return nil, endpoint.Reject(http.StatusConflict, api.CodeConflict, "%s has no second factor", account.Name)
 	}
 	if _, err := a.reverify(c, in.Password, in.Code, errWrongPassword(), "/code"); err != nil {
 		return nil, err
@@ -145,11 +146,11 @@ func (a *API) disableSecondFactor(c *call) (any, error) {
 	if account, err = a.changeOwnFactor(c, account, (*secondfactor.State).Reset); err != nil {
 		return nil, err
 	}
-	a.audit(c, "second factor disabled", "subject", account.Name)
+	c.Audit("second factor disabled", "subject", account.Name)
 	return secondFactorOf(account), nil
 }
 
-func (a *API) requireSecondFactor(c *call) (any, error) {
+func (a *API) requireSecondFactor(c *endpoint.Call) (any, error) {
 	in, err := decode[api.RequireSecondFactor](c)
 	if err != nil {
 		return nil, err
@@ -159,7 +160,7 @@ func (a *API) requireSecondFactor(c *call) (any, error) {
 			return nil, err
 		}
 	}
-	name := odb.CleanName(c.param("name"))
+	name := odb.CleanName(c.Param("name"))
 	account, err := a.changeFactor(c, name, func(s *secondfactor.State) error {
 		if !hasLocalPassword(*s) {
 			return errNoPassword(name)
@@ -170,27 +171,27 @@ func (a *API) requireSecondFactor(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	a.audit(c, "second factor policy changed", "subject", name, "required", in.Required)
+	c.Audit("second factor policy changed", "subject", name, "required", in.Required)
 	return a.shown(c.Context(), account)
 }
 
-func (a *API) resetSecondFactor(c *call) (any, error) {
-	account, err := a.changeFactor(c, odb.CleanName(c.param("name")), func(s *secondfactor.State) error {
+func (a *API) resetSecondFactor(c *endpoint.Call) (any, error) {
+	account, err := a.changeFactor(c, odb.CleanName(c.Param("name")), func(s *secondfactor.State) error {
 		s.Reset()
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	a.audit(c, "second factor reset", "subject", account.Name)
+	c.Audit("second factor reset", "subject", account.Name)
 	return accountOf(account, odb.Lockout{}), a.locks.forget(c.Context(), account.Name)
 }
 
 // changeOwnFactor is [API.changeFactor], provided that the account still has the credentials that were verified.
-func (a *API) changeOwnFactor(c *call, verified odb.Account, change func(*secondfactor.State)) (odb.Account, error) {
+func (a *API) changeOwnFactor(c *endpoint.Call, verified odb.Account, change func(*secondfactor.State)) (odb.Account, error) {
 	return a.changeFactor(c, verified.Name, func(s *secondfactor.State) error {
 		if s.Version() != credentialVersion(verified) {
-			return refuse(http.StatusConflict, api.CodeConflict, "the password or second factor of %s was changed meanwhile; start again", verified.Name)
+			return endpoint.Reject(http.StatusConflict, api.CodeConflict, "the password or second factor of %s was changed meanwhile; start again", verified.Name)
 		}
 		change(s)
 		return nil
@@ -199,7 +200,7 @@ func (a *API) changeOwnFactor(c *call, verified odb.Account, change func(*second
 
 // changeFactor updates an account's second factor. If that changes its credentials, it ends every sign-in of
 // the account except the caller's, which can no longer be renewed.
-func (a *API) changeFactor(c *call, name string, change func(*secondfactor.State) error) (odb.Account, error) {
+func (a *API) changeFactor(c *endpoint.Call, name string, change func(*secondfactor.State) error) (odb.Account, error) {
 	var before string
 	account, err := a.factors.Update(c.Context(), name, func(_ *odb.Account, s *secondfactor.State) error {
 		before = s.Version()
@@ -209,8 +210,8 @@ func (a *API) changeFactor(c *call, name string, change func(*secondfactor.State
 	if err != nil || credentialVersion(account) == before && !mustEnroll(account) {
 		return account, err
 	}
-	a.sessions.endOthers(account, c.who.session)
-	return account, a.revokeKinds(c.Context(), account.Name, c.who.credentialID(), signInKinds()...)
+	a.sessions.endOthers(account, sessionOf(c))
+	return account, a.revokeKinds(c.Context(), account.Name, c.Caller.CredentialID(), signInKinds()...)
 }
 
 // signInKinds returns the kinds of credentials that signing in issues.
@@ -233,7 +234,7 @@ func (a *API) reencryptFactors(ctx context.Context, r *api.Rotation) error {
 func (a *API) checkFactorKeys(ctx context.Context) error {
 	stale, err := a.factors.Stale(ctx)
 	if len(stale) > 0 {
-		return refuse(http.StatusConflict, api.CodeConflict, "the second factor of %s is still encrypted with an old key; rotate the keys first (signalbox secrets rotate)", stale[0].Name)
+		return endpoint.Reject(http.StatusConflict, api.CodeConflict, "the second factor of %s is still encrypted with an old key; rotate the keys first (signalbox secrets rotate)", stale[0].Name)
 	}
 	return err
 }

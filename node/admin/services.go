@@ -6,13 +6,14 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
 // listServices lists what runs and what is defined but does not run.
-func (a *API) listServices(c *call) (any, error) {
-	snap, err := a.readable(c)
+func (a *API) listServices(c *endpoint.Call) (any, error) {
+	snap, err := c.Readable()
 	if err != nil {
 		return nil, err
 	}
@@ -47,21 +48,21 @@ func compareText(a, b string) int {
 }
 
 // showService describes one service.
-func (a *API) showService(c *call) (any, error) {
-	name := odb.CleanName(c.param("name"))
+func (a *API) showService(c *endpoint.Call) (any, error) {
+	name := odb.CleanName(c.Param("name"))
 	problems := a.serviceProblems()
 	if info, ok := a.cfg.Services.Get(name); ok {
 		s := serviceOf(info, a.serviceFigures(c.Context()))
 		s.Problem = problems[name]
 		return s, nil
 	}
-	snap, err := a.readable(c)
+	snap, err := c.Readable()
 	if err != nil {
 		return nil, err
 	}
 	spec, ok := odb.Find[*odb.ServiceSpec](snap, "service", name)
 	if !ok {
-		return nil, missing("service", name)
+		return nil, endpoint.NotFound("service", name)
 	}
 	return idleService(name, spec, problems), nil
 }
@@ -112,21 +113,21 @@ func (a *API) serviceProblems() map[string]string {
 }
 
 // serviceSpec returns the definition of the service that the path names.
-func (a *API) serviceSpec(c *call) (string, *odb.ServiceSpec, error) {
-	name := odb.CleanName(c.param("name"))
-	snap, err := a.readable(c)
+func (a *API) serviceSpec(c *endpoint.Call) (string, *odb.ServiceSpec, error) {
+	name := odb.CleanName(c.Param("name"))
+	snap, err := c.Readable()
 	if err != nil {
 		return name, nil, err
 	}
 	spec, ok := odb.Find[*odb.ServiceSpec](snap, "service", name)
 	if !ok {
-		return name, nil, missing("service", name)
+		return name, nil, endpoint.NotFound("service", name)
 	}
 	return name, spec, nil
 }
 
 // listVersions lists the versions of the service's package that have the service.
-func (a *API) listVersions(c *call) (any, error) {
+func (a *API) listVersions(c *endpoint.Call) (any, error) {
 	name, spec, err := a.serviceSpec(c)
 	if err != nil {
 		return nil, err
@@ -152,7 +153,7 @@ func (a *API) listVersions(c *call) (any, error) {
 }
 
 // showSource returns the files of a version of the service's package.
-func (a *API) showSource(c *call) (any, error) {
+func (a *API) showSource(c *endpoint.Call) (any, error) {
 	name, spec, err := a.serviceSpec(c)
 	if err != nil {
 		return nil, err
@@ -178,16 +179,16 @@ func (a *API) showSource(c *call) (any, error) {
 }
 
 // checkVersion refuses a hash that is not a version of the service.
-func (a *API) checkVersion(c *call, name string, spec *odb.ServiceSpec, hash string) error {
+func (a *API) checkVersion(c *endpoint.Call, name string, spec *odb.ServiceSpec, hash string) error {
 	if spec.Package == "" {
-		return refuse(http.StatusBadRequest, api.CodeNotApplicable, "service %s is compiled into the node and has no other versions", name)
+		return endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "service %s is compiled into the node and has no other versions", name)
 	}
 	pkgs, err := a.cfg.Store.ListPackages(c.Context(), spec.Package)
 	if err != nil {
 		return err
 	}
 	if !slices.ContainsFunc(pkgs, func(p odb.Package) bool { return p.Hash == hash && slices.Contains(p.Services, name) }) {
-		return refuse(http.StatusNotFound, api.CodeNotFound, "service %s has no version %.64q; GET %s/services/%s/versions lists the versions", name, hash, api.Prefix, name)
+		return endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "service %s has no version %.64q; GET %s/services/%s/versions lists the versions", name, hash, api.Prefix, name)
 	}
 	return nil
 }

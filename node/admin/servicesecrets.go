@@ -9,22 +9,23 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
 // sealFor returns [API.seal] for one request, and records which secret values that request supplies.
-func (a *API) sealFor(c *call) func(kind, name string, spec, current odb.Spec) error {
+func (a *API) sealFor(c *endpoint.Call) func(kind, name string, spec, current odb.Spec) error {
 	return func(kind, name string, spec, current odb.Spec) error {
 		secret, ok := spec.(*odb.SecretSpec)
 		plaintext := ok && secret.Value.Clear() != ""
 		if err := a.seal(kind, name, spec, current); err != nil || !plaintext {
 			return err
 		}
-		if c.newSecrets == nil {
-			c.newSecrets = map[odb.Secret]bool{}
+		if c.NewSecrets == nil {
+			c.NewSecrets = map[odb.Secret]bool{}
 		}
-		c.newSecrets[secret.Value] = true
+		c.NewSecrets[secret.Value] = true
 		return nil
 	}
 }
@@ -32,31 +33,31 @@ func (a *API) sealFor(c *call) func(kind, name string, spec, current odb.Spec) e
 // mayGrantSecrets checks that only an admin gives code access to a value that the request did not
 // supply. Ciphertext from the history and references to the nodes' files are such values too;
 // otherwise a developer could add a grant with a new value, and then restore the old one.
-func (a *API) mayGrantSecrets(c *call, changes []odb.Change) error {
+func (a *API) mayGrantSecrets(c *endpoint.Call, changes []odb.Change) error {
 	for _, change := range changes {
-		if c.who.role == odb.Admin || change.Kind != odb.KindSecret || change.Spec == nil {
+		if c.Caller.Role == odb.Admin || change.Kind != odb.KindSecret || change.Spec == nil {
 			continue
 		}
 		spec, err := odb.Decode(change.Kind, change.Spec)
 		if err != nil {
 			return err
 		}
-		snap, err := a.reader.newest(c.Context())
+		snap, err := a.env.Newest(c.Context())
 		if err != nil {
 			return err
 		}
 		next, _ := spec.(*odb.SecretSpec)
 		now, exists := odb.Find[*odb.SecretSpec](snap, change.Kind, change.Name)
 		if !exists || !a.retainsValue(change, now.Value, next.Value) {
-			if c.newSecrets[next.Value] {
+			if c.NewSecrets[next.Value] {
 				continue
 			}
 			now = &odb.SecretSpec{} // no grant applies to this value yet
 		}
 		if added := addedGrant(now, next); added != "" {
 			a.counters.refused("role")
-			return refuse(http.StatusForbidden, api.CodeForbidden,
-				"%s: %s requires the role %s, or a new value in plaintext; %s has the role %s", change.Key(), added, odb.Admin, c.who.account, c.who.role)
+			return endpoint.Reject(http.StatusForbidden, api.CodeForbidden,
+				"%s: %s requires the role %s, or a new value in plaintext; %s has the role %s", change.Key(), added, odb.Admin, c.Caller.Account, c.Caller.Role)
 		}
 	}
 	return nil
@@ -104,11 +105,4 @@ func variableWarnings(name string, spec json.RawMessage) []string {
 		return nil
 	}
 	return []string{"variable " + name + `: the prefix "secret:" does not encrypt a variable, and every role can read it; use a definition of the kind secret`}
-}
-
-func (a *API) mask(text string) string {
-	if a.cfg.Masker == nil {
-		return text
-	}
-	return a.cfg.Masker.Mask(text)
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
@@ -126,18 +127,18 @@ func (s *sessions) endAll(account string) {
 
 // bySession finds out who a browser is. What changes something needs the CSRF
 // token too, and an Origin of our own when the browser tells one.
-func (a *API) bySession(c *call, value string) (principal, error) {
+func (a *API) bySession(c *endpoint.Call, value string) (endpoint.Caller, error) {
 	x, ok := a.sessions.find(value)
 	if !ok {
 		a.counters.refused("session")
-		return principal{}, a.unauthorized(c, "the session has ended; sign in again")
+		return endpoint.Caller{}, a.unauthorized(c, "the session has ended; sign in again")
 	}
-	c.notes.tried = x.account
+	c.Notes.Tried = x.account
 	if c.Method != http.MethodGet && !isOwnPage(c.Request) {
 		token := c.Header.Get("X-CSRF-Token")
 		if subtle.ConstantTimeCompare([]byte(token), []byte(x.csrf)) != 1 || !sameOrigin(c.Request) {
 			a.counters.refused("csrf")
-			return principal{}, refuse(http.StatusForbidden, api.CodeForbidden, "the X-CSRF-Token header does not match the session; GET %s/me returns the token", api.Prefix)
+			return endpoint.Caller{}, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "the X-CSRF-Token header does not match the session; GET %s/me returns the token", api.Prefix)
 		}
 	}
 	if x.token != "" {
@@ -155,7 +156,7 @@ func (s *sessions) stateOf(x *session) (password string, pending bool) {
 
 // byTokensSession finds out who a browser is that signed in with a token. A session
 // whose token is gone goes as well: its cookie must not count as guessing.
-func (a *API) byTokensSession(c *call, x *session) (principal, error) {
+func (a *API) byTokensSession(c *endpoint.Call, x *session) (endpoint.Caller, error) {
 	who, err := a.byToken(c, x.token)
 	if err == nil {
 		err = a.checkSignOut(c, x)
@@ -163,7 +164,7 @@ func (a *API) byTokensSession(c *call, x *session) (principal, error) {
 	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusUnauthorized {
 		a.sessions.end(x)
 	}
-	who.session, who.expires = x, x.expires
+	who.Session, who.Expires = x, x.expires
 	return who, err
 }
 
@@ -189,13 +190,13 @@ func sameOrigin(r *http.Request) bool {
 
 // signIn opens a session for an account and its password. Wrong ones are counted
 // by address, which has to wait longer each time, and by account, which locks.
-func (a *API) signIn(c *call) (any, error) {
+func (a *API) signIn(c *endpoint.Call) (any, error) {
 	in, err := decode[api.SignIn](c)
 	if err != nil {
 		return nil, err
 	}
 	if !sameOrigin(c.Request) {
-		return nil, refuse(http.StatusForbidden, api.CodeForbidden, "cross-site sign-in requests are not allowed")
+		return nil, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "cross-site sign-in requests are not allowed")
 	}
 	if err := checkRenewable(in); err != nil {
 		return nil, err
@@ -214,7 +215,7 @@ func (a *API) signIn(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.notes.tried = account.Name
+	c.Notes.Tried = account.Name
 	var me any
 	switch {
 	case in.Renewal != "":
@@ -232,39 +233,39 @@ func (a *API) signIn(c *call) (any, error) {
 
 // signInBearer opens a session for a token: what a page must not keep, its cookie
 // stands for.
-func (a *API) signInBearer(c *call, in api.SignIn) (any, error) {
+func (a *API) signInBearer(c *endpoint.Call, in api.SignIn) (any, error) {
 	if in.Account != "" || in.Password != "" || in.Token {
-		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "provide either a bearer token or an account and password, not both")
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "provide either a bearer token or an account and password, not both")
 	}
 	bearer := strings.TrimSpace(in.Bearer)
 	if isRenewable(bearer) { // the session would outlive the token's 12 hours
-		return nil, refuse(http.StatusForbidden, api.CodeForbidden, "a renewable token cannot open a browser session; sign in with the password")
+		return nil, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "a renewable token cannot open a browser session; sign in with the password")
 	}
 	if strings.HasPrefix(bearer, outagePrefix) {
-		return nil, refuse(http.StatusForbidden, api.CodeForbidden, "a token that was issued during an ODB outage cannot open a browser session; sign in with the password")
+		return nil, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "a token that was issued during an ODB outage cannot open a browser session; sign in with the password")
 	}
 	hash := security.HashToken(bearer)
 	who, err := a.byToken(c, hash)
 	if err != nil {
 		return nil, err
 	}
-	if who.local { // it is new at each start of the node, and is nobody's account
-		return nil, refuse(http.StatusForbidden, api.CodeForbidden, "the node's local token is only for clients on its host; sign in with an account's token")
+	if who.Local { // it is new at each start of the node, and is nobody's account
+		return nil, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "the node's local token is only for clients on its host; sign in with an account's token")
 	}
-	c.notes.tried = who.account
-	c.about("account", who.account)
-	x := a.openSession(c, session{account: who.account, token: hash, expires: who.expires})
-	return api.Me{Account: who.account, Role: who.role, Token: who.token, Expires: &x.expires, CSRF: x.csrf}, nil
+	c.Notes.Tried = who.Account
+	c.About("account", who.Account)
+	x := a.openSession(c, session{account: who.Account, token: hash, expires: who.Expires})
+	return api.Me{Account: who.Account, Role: who.Role, Token: who.Token, Expires: &x.expires, CSRF: x.csrf}, nil
 }
 
 // openSession opens a session and gives its cookie to the browser.
-func (a *API) openSession(c *call, s session) *session {
+func (a *API) openSession(c *endpoint.Call, s session) *session {
 	value, x := a.sessions.open("", s)
-	http.SetCookie(c.w, &http.Cookie{
+	http.SetCookie(c.Writer, &http.Cookie{
 		Name: cookieName(c.Request), Value: value, Path: "/", Secure: true, HttpOnly: true,
 		SameSite: http.SameSiteStrictMode, MaxAge: int(sessionLife.Seconds()),
 	})
-	a.cfg.Log.InfoContext(c.Context(), "signed in", "cid", c.cid(), "account", x.account, "addr", c.addr())
+	a.cfg.Log.InfoContext(c.Context(), "signed in", "cid", c.CID(), "account", x.account, "addr", c.Addr())
 	return x
 }
 
@@ -274,13 +275,13 @@ const decoyHash = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAA
 // verify returns the account when the password and the code of its second factor, if it
 // has one, are right and it may sign in. The guard is asked while a place for hashing is held,
 // so that not even many tries at the same moment get past it.
-func (a *API) verify(c *call, name, password, code string) (odb.Account, error) {
+func (a *API) verify(c *endpoint.Call, name, password, code string) (odb.Account, error) {
 	done, err := a.hashSlot(c.Context())
 	if err != nil {
 		return odb.Account{}, err
 	}
 	defer done()
-	byAddr := addrKey(c.addr())
+	byAddr := addrKey(c.Addr())
 	if wait := a.guard.wait(byAddr); wait > 0 {
 		a.counters.refused("throttled")
 		return odb.Account{}, tooMany(wait)
@@ -292,7 +293,7 @@ func (a *API) verify(c *call, name, password, code string) (odb.Account, error) 
 	if wait > 0 { // the password is not even looked at: right and wrong are refused alike
 		a.counters.refused("locked")
 		if _, err := a.cfg.Store.Account(c.Context(), name); err == nil {
-			c.about("account", name)
+			c.About("account", name)
 		}
 		return odb.Account{}, refuseLocked(wait)
 	}
@@ -301,7 +302,7 @@ func (a *API) verify(c *call, name, password, code string) (odb.Account, error) 
 		return odb.Account{}, err
 	}
 	if err == nil { // else the name may be a password in the wrong field
-		c.about("account", name)
+		c.About("account", name)
 	}
 	hash := decoyHash
 	if err == nil && account.Password != "" && !account.Disabled {
@@ -309,7 +310,7 @@ func (a *API) verify(c *call, name, password, code string) (odb.Account, error) 
 	}
 	if !checkPassword(hash, password) || hash == decoyHash {
 		a.countFailure(c, name, "password")
-		return odb.Account{}, refuse(http.StatusUnauthorized, api.CodeUnauthorized, "incorrect account name or password")
+		return odb.Account{}, endpoint.Reject(http.StatusUnauthorized, api.CodeUnauthorized, "incorrect account name or password")
 	}
 	if err := a.verifyCode(c, account, code); err != nil {
 		return odb.Account{}, err
@@ -323,18 +324,18 @@ func (a *API) verify(c *call, name, password, code string) (odb.Account, error) 
 }
 
 // signInToken signs in a program that is no browser.
-func (a *API) signInToken(c *call, account odb.Account) (any, error) {
+func (a *API) signInToken(c *endpoint.Call, account odb.Account) (any, error) {
 	secret, t, err := a.mint(c, account)
 	if err != nil {
 		return nil, err
 	}
-	c.who.account, c.who.role = account.Name, account.Role
-	a.audit(c, "token created", "subject", t.Account, "token", t.ID, "role", string(t.Role))
+	c.Caller.Account, c.Caller.Role = account.Name, account.Role
+	c.Audit("token created", "subject", t.Account, "token", t.ID, "role", string(t.Role))
 	return api.Me{Account: account.Name, Role: account.Role, Token: t.ID, Expires: &t.Expires, Bearer: secret}, nil
 }
 
 // mint makes a token of an account that has just signed in, as long as a session.
-func (a *API) mint(c *call, account odb.Account) (string, odb.Token, error) {
+func (a *API) mint(c *endpoint.Call, account odb.Account) (string, odb.Token, error) {
 	secret, hash := security.NewToken()
 	expires := a.cfg.Now().UTC().Truncate(time.Second).Add(sessionLife)
 	t := odb.Token{ID: odb.NewID(), Account: account.Name, Role: account.Role, Note: signInNote, Hash: hash, Expires: expires}
@@ -346,25 +347,25 @@ func (a *API) mint(c *call, account odb.Account) (string, odb.Token, error) {
 
 // signOut ends the session, or revokes the token, that made the call. The token of
 // a session may be in use elsewhere: it is revoked only when asked for.
-func (a *API) signOut(c *call) (any, error) {
-	revoke, err := c.queryBool("revoke")
+func (a *API) signOut(c *endpoint.Call) (any, error) {
+	revoke, err := c.QueryBool("revoke")
 	if err != nil {
 		return nil, err
 	}
-	revoke = revoke || c.who.provider != "" // the token was created for this session
-	if x := c.who.session; x != nil && x.token == "" {
+	revoke = revoke || c.Caller.Provider != "" // the token was created for this session
+	if x := sessionOf(c); x != nil && x.token == "" {
 		_ = a.cfg.Store.DeleteToken(c.Context(), x.row.ID) //nolint:errcheck // the row is useless without the session, and expires
-	} else if c.who.token != "" && (c.who.session == nil || revoke) {
-		if _, err := a.revoke(c, c.who.token); err != nil || c.who.session == nil {
+	} else if c.Caller.Token != "" && (c.Caller.Session == nil || revoke) {
+		if _, err := a.revoke(c, c.Caller.Token); err != nil || c.Caller.Session == nil {
 			return nil, err
 		}
 	}
-	if c.who.session == nil {
-		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "the node's local token has no session to sign out of")
+	if c.Caller.Session == nil {
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "the node's local token has no session to sign out of")
 	}
-	a.sessions.end(c.who.session)
+	a.sessions.end(sessionOf(c))
 	if cookie, err := sessionCookie(c.Request); err == nil {
-		http.SetCookie(c.w, &http.Cookie{Name: cookie.Name, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode, MaxAge: -1})
+		http.SetCookie(c.Writer, &http.Cookie{Name: cookie.Name, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode, MaxAge: -1})
 	}
 	return nil, nil
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/credential"
 	"signalbox.internal/odb"
@@ -36,7 +37,7 @@ func (a *API) storeSessionRow(ctx context.Context, row odb.Token, account odb.Ac
 }
 
 // signInBrowser opens a session for an account whose password was verified.
-func (a *API) signInBrowser(c *call, account odb.Account) (api.Me, error) {
+func (a *API) signInBrowser(c *endpoint.Call, account odb.Account) (api.Me, error) {
 	s := a.newPasswordSession(account, sessionNote, sessionLife)
 	if err := a.storeSessionRow(c.Context(), s.row, account); err != nil {
 		return api.Me{}, err
@@ -49,7 +50,7 @@ func (a *API) signInBrowser(c *call, account odb.Account) (api.Me, error) {
 }
 
 // signInDuringOutage opens a session with a pending row, for a browser or as a bearer token.
-func (a *API) signInDuringOutage(c *call, account odb.Account, bearer bool) api.Me {
+func (a *API) signInDuringOutage(c *endpoint.Call, account odb.Account, bearer bool) api.Me {
 	s := a.newPasswordSession(account, outageNote, outageLife)
 	me := api.Me{Account: account.Name, Role: account.Role, Expires: &s.expires, OutageNode: a.cfg.Node}
 	if bearer {
@@ -58,33 +59,33 @@ func (a *API) signInDuringOutage(c *call, account odb.Account, bearer bool) api.
 	} else {
 		me.CSRF = a.openSession(c, s).csrf
 	}
-	c.who.account, c.who.role = account.Name, account.Role
+	c.Caller.Account, c.Caller.Role = account.Name, account.Role
 	a.noteUse(c, s.row.ID)
-	a.audit(c, "signed in without the ODB", "subject", account.Name, "token", s.row.ID, "role", string(account.Role))
+	c.Audit("signed in without the ODB", "subject", account.Name, "token", s.row.ID, "role", string(account.Role))
 	return me
 }
 
 // byOutageToken does not count an unknown token as a guess, because clients try each node's address.
-func (a *API) byOutageToken(c *call, token string) (principal, error) {
+func (a *API) byOutageToken(c *endpoint.Call, token string) (endpoint.Caller, error) {
 	x, ok := a.sessions.find(token)
 	if !ok {
 		a.counters.refused("token")
-		return principal{}, a.unauthorized(c, "a token that was issued during an ODB outage works only on the node that issued it, for one hour or until that node restarts; sign in again")
+		return endpoint.Caller{}, a.unauthorized(c, "a token that was issued during an ODB outage works only on the node that issued it, for one hour or until that node restarts; sign in again")
 	}
 	who, err := a.byPasswordSession(c, x)
-	who.token = x.row.ID
+	who.Token = x.row.ID
 	return who, err
 }
 
-func (a *API) byPasswordSession(c *call, x *session) (principal, error) {
+func (a *API) byPasswordSession(c *endpoint.Call, x *session) (endpoint.Caller, error) {
 	account, err := a.usable(c, x.account)
 	if err != nil {
-		return principal{}, err
+		return endpoint.Caller{}, err
 	}
 	password, pending := a.sessions.stateOf(x)
 	if credentialVersion(account) != password {
 		a.counters.refused("session")
-		return principal{}, a.unauthorized(c, "the session has ended: the password or second factor was changed; sign in again")
+		return endpoint.Caller{}, a.unauthorized(c, "the session has ended: the password or second factor was changed; sign in again")
 	}
 	if pending {
 		err = a.checkSignOut(c, x)
@@ -92,14 +93,14 @@ func (a *API) byPasswordSession(c *call, x *session) (principal, error) {
 		err = a.sessionRevoked(c)
 	}
 	if err != nil {
-		return principal{}, err
+		return endpoint.Caller{}, err
 	}
 	a.noteUse(c, x.row.ID)
-	return principal{account: x.account, role: account.Role, expires: x.expires, session: x}, nil
+	return endpoint.Caller{Account: x.account, Role: account.Role, Expires: x.expires, Session: x}, nil
 }
 
 // checkSignOut rejects a session without a row of its own if its account was signed out on any node.
-func (a *API) checkSignOut(c *call, x *session) error {
+func (a *API) checkSignOut(c *endpoint.Call, x *session) error {
 	switch ended, err := a.signedOut(c.Context(), x); {
 	case ended:
 		return a.sessionRevoked(c)
@@ -115,7 +116,7 @@ func (a *API) signedOut(ctx context.Context, x *session) (bool, error) {
 	return credential.Predates(x.opened, events.SignedOut, a.cfg.Now()), err
 }
 
-func (a *API) sessionRevoked(c *call) error {
+func (a *API) sessionRevoked(c *endpoint.Call) error {
 	a.counters.refused("session")
 	return a.unauthorized(c, "the session was revoked; sign in again")
 }
@@ -168,9 +169,18 @@ func (s *sessions) confirm(x *session) {
 }
 
 // explainOutage tells a user whose way of signing in needs the ODB which way does not.
-func explainOutage(c *call, err error, p *api.Problem) {
-	signsIn := c.route.id == "signIn" || c.route.id == "startOIDC" || c.route.id == "finishOIDC" || c.route.id == "renewSignIn"
+func explainOutage(c *endpoint.Call, err error, p *api.Problem) {
+	signsIn := c.Route.ID == "signIn" || c.Route.ID == "startOIDC" || c.Route.ID == "finishOIDC" || c.Route.ID == "renewSignIn"
 	if signsIn && odb.KindOf(err) == odb.Unavailable && p.Status == http.StatusServiceUnavailable {
 		p.Detail += ". Single sign-on, renewal, recovery codes and enrollment need the ODB; sign in to a local account with its password and, if it has one, its authenticator app"
 	}
+}
+
+// TokenID implements [endpoint.Session].
+func (x *session) TokenID() string { return x.row.ID }
+
+// sessionOf returns the caller's session, or nil.
+func sessionOf(c *endpoint.Call) *session {
+	x, _ := c.Caller.Session.(*session)
+	return x
 }

@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/odb"
 )
@@ -19,7 +20,7 @@ func credentialVersion(account odb.Account) string {
 
 // confirmCredentials revokes a new sign-in token if the account's credentials have changed since they were
 // verified. A concurrent [API.revokeKinds] may have missed the token.
-func (a *API) confirmCredentials(c *call, verified odb.Account, t odb.Token) error {
+func (a *API) confirmCredentials(c *endpoint.Call, verified odb.Account, t odb.Token) error {
 	ctx := c.Context()
 	a.noteUse(c, t.ID)
 	current, err := a.cfg.Store.Account(ctx, verified.Name)
@@ -29,12 +30,12 @@ func (a *API) confirmCredentials(c *call, verified odb.Account, t odb.Token) err
 	if err := a.cfg.Store.DeleteToken(ctx, t.ID); err != nil && odb.KindOf(err) != odb.NotFound {
 		return err
 	}
-	return refuse(http.StatusUnauthorized, api.CodeUnauthorized, "the account, its password or its second factor was changed during the sign-in; sign in again")
+	return endpoint.Reject(http.StatusUnauthorized, api.CodeUnauthorized, "the account, its password or its second factor was changed during the sign-in; sign in again")
 }
 
 // verifyCode checks the second factor, if there is one, of an account whose password was correct. A missing
 // code is not a failed attempt, because clients learn from this response that they must ask for one.
-func (a *API) verifyCode(c *call, account odb.Account, code string) error {
+func (a *API) verifyCode(c *endpoint.Call, account odb.Account, code string) error {
 	if !secondfactor.Parse(account.Password).Enrolled() {
 		return nil
 	}
@@ -43,12 +44,12 @@ func (a *API) verifyCode(c *call, account odb.Account, code string) error {
 		missing, advice = "a code from the authenticator app is required; recovery codes do not work while the ODB is unavailable", "wait for the next code, or check the device's clock"
 	}
 	if code == "" {
-		return refuse(http.StatusUnauthorized, api.CodeSecondFactor, "%s", missing)
+		return endpoint.Reject(http.StatusUnauthorized, api.CodeSecondFactor, "%s", missing)
 	}
 	recovery, err := a.factors.Verify(c.Context(), account, code)
 	if errors.Is(err, secondfactor.ErrWrongCode) {
 		a.countFailure(c, account.Name, "code")
-		return refuse(http.StatusUnauthorized, api.CodeSecondFactor, "%v; %s", err, advice)
+		return endpoint.Reject(http.StatusUnauthorized, api.CodeSecondFactor, "%v; %s", err, advice)
 	}
 	if err == nil && recovery {
 		a.recordAside(c, "useRecoveryCode", account.Name)
@@ -57,8 +58,8 @@ func (a *API) verifyCode(c *call, account odb.Account, code string) error {
 }
 
 // countFailure counts a wrong password or code against the caller's address and the account.
-func (a *API) countFailure(c *call, name, reason string) {
-	a.guard.failed(addrKey(c.addr()))
+func (a *API) countFailure(c *endpoint.Call, name, reason string) {
+	a.guard.failed(addrKey(c.Addr()))
 	if a.locks.failed(c.Context(), name) {
 		a.recordLock(c, name)
 	}
@@ -66,16 +67,16 @@ func (a *API) countFailure(c *call, name, reason string) {
 }
 
 // recordAside adds an audit entry for something that an account did as part of another call.
-func (a *API) recordAside(c *call, action, account string) {
-	actor := c.actor()
+func (a *API) recordAside(c *endpoint.Call, action, account string) {
+	actor := c.Actor()
 	a.cfg.Audit.Write(odb.AuditEntry{
-		Actor: account, Source: actor.Source, Addr: actor.Addr, Action: action, Subject: "account/" + account, Outcome: odb.AuditDone, CID: c.cid(),
+		Actor: account, Source: actor.Source, Addr: actor.Addr, Action: action, Subject: "account/" + account, Outcome: odb.AuditDone, CID: c.CID(),
 	})
 }
 
 // verifySignIn is [API.verify] for a sign-in. An account that lacks a required second factor is offered
 // one, and signs in by repeating the request with the ticket and the first code.
-func (a *API) verifySignIn(c *call, name string, in api.SignIn) (odb.Account, error) {
+func (a *API) verifySignIn(c *endpoint.Call, name string, in api.SignIn) (odb.Account, error) {
 	account, err := a.verify(c, name, in.Password, in.Code)
 	if err != nil || !mustEnroll(account) {
 		return account, err
@@ -85,7 +86,7 @@ func (a *API) verifySignIn(c *call, name string, in api.SignIn) (odb.Account, er
 	case errors.Is(err, secondfactor.ErrInvalidTicket):
 		return odb.Account{}, a.demandEnrollment(account)
 	case errors.Is(err, secondfactor.ErrWrongCode):
-		return odb.Account{}, refuse(http.StatusUnauthorized, api.CodeSecondFactor, "the code %s", wrongFirstCode)
+		return odb.Account{}, endpoint.Reject(http.StatusUnauthorized, api.CodeSecondFactor, "the code %s", wrongFirstCode)
 	case err != nil:
 		return odb.Account{}, err
 	}
@@ -108,15 +109,15 @@ func (a *API) demandEnrollment(account odb.Account) error {
 	if err != nil {
 		return err
 	}
-	p := refuse(http.StatusUnauthorized, api.CodeEnrollment, "the account must set up a second factor; do so by signing in with a current release of the web console, the desktop app or signalbox login")
+	p := endpoint.Reject(http.StatusUnauthorized, api.CodeEnrollment, "the account must set up a second factor; do so by signing in with a current release of the web console, the desktop app or signalbox login")
 	p.Enrollment = &offer
 	return p
 }
 
 // reverify checks the password and second factor of a caller who is already signed in. It reports wrong
 // ones as validation errors at the given pointers, because clients discard their token after a 401.
-func (a *API) reverify(c *call, password, code string, wrongPassword error, codePointer string) (odb.Account, error) {
-	account, err := a.verify(c, c.who.account, password, code)
+func (a *API) reverify(c *endpoint.Call, password, code string, wrongPassword error, codePointer string) (odb.Account, error) {
+	account, err := a.verify(c, c.Caller.Account, password, code)
 	p, rejected := errors.AsType[*api.Problem](err)
 	switch {
 	case rejected && p.Code == api.CodeSecondFactor:

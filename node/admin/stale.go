@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
@@ -20,31 +21,21 @@ type Access interface {
 	ListTokens() []odb.Token
 }
 
-// staleHeader tells that the ODB is away and which revision was read in its place.
-const staleHeader = "X-Stale-Revision"
-
-// markStale says on the answer that it is not from the ODB.
-func (a *API) markStale(c *call) {
-	if running := a.cfg.Snapshot(); running != nil {
-		c.w.Header().Set(staleHeader, strconv.FormatInt(running.Revision(), 10))
-	}
-}
-
 // lastAccess returns what stands in for the ODB's accounts when err says that it
 // is away; nil when the ODB has spoken, or when there is nothing.
-func (a *API) lastAccess(c *call, err error) Access {
+func (a *API) lastAccess(c *endpoint.Call, err error) Access {
 	if a.cfg.LastAccess == nil || odb.KindOf(err) != odb.Unavailable || c.Context().Err() != nil {
 		return nil
 	}
 	last := a.cfg.LastAccess()
 	if last != nil && c.Method == http.MethodGet {
-		a.markStale(c)
+		c.MarkStale()
 	}
 	return last
 }
 
 // token finds a token by its hash, in the ODB or as it was last read.
-func (a *API) token(c *call, hash string) (odb.Token, error) {
+func (a *API) token(c *endpoint.Call, hash string) (odb.Token, error) {
 	t, err := a.cfg.Store.TokenByHash(c.Context(), hash)
 	if last := a.lastAccess(c, err); last != nil {
 		return last.TokenByHash(hash)
@@ -53,7 +44,7 @@ func (a *API) token(c *call, hash string) (odb.Token, error) {
 }
 
 // account finds an account by name, in the ODB or as it was last read.
-func (a *API) account(c *call, name string) (odb.Account, error) {
+func (a *API) account(c *endpoint.Call, name string) (odb.Account, error) {
 	account, err := a.cfg.Store.Account(c.Context(), name)
 	if last := a.lastAccess(c, err); last != nil {
 		return last.Account(name)
@@ -65,14 +56,14 @@ func (a *API) account(c *call, name string) (odb.Account, error) {
 // Where the ODB is, and what its driver says, is for the log.
 func unavailable(err error) *api.Problem {
 	if full, ok := errors.AsType[*odb.Unwritable](err); ok {
-		return refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "the ODB is not accepting changes: %s; nothing was changed", full.Why)
+		return endpoint.Reject(http.StatusServiceUnavailable, api.CodeUnavailable, "the ODB is not accepting changes: %s; nothing was changed", full.Why)
 	}
 	const goesOn = "; the node continues to serve its last known good configuration"
 	detail := "the ODB is unreachable" + goesOn + ". Check the current state before retrying a change"
 	if away, ok := errors.AsType[*odb.Away](err); ok {
 		detail = "this request requires the ODB, which has been " + awayBecause(away) + "; nothing was changed" + goesOn
 	}
-	p := refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "%s", detail)
+	p := endpoint.Reject(http.StatusServiceUnavailable, api.CodeUnavailable, "%s", detail)
 	p.RetryAfter = 5 * time.Second
 	return p
 }
@@ -95,7 +86,7 @@ func awayBecause(away *odb.Away) string {
 }
 
 // acceptODB takes an ODB that is behind the node as it is.
-func (a *API) acceptODB(c *call) (any, error) {
+func (a *API) acceptODB(c *endpoint.Call) (any, error) {
 	was := a.cfg.Snapshot().Revision()
 	ctx, cancel := context.WithTimeout(c.Context(), settle)
 	defer cancel()
@@ -103,6 +94,6 @@ func (a *API) acceptODB(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	a.audit(c, "ODB accepted", "revision", revision, "was", was, "lost_accounts", lost)
+	c.Audit("ODB accepted", "revision", revision, "was", was, "lost_accounts", lost)
 	return api.AcceptedODB{Revision: revision, Was: was, LostAccounts: lost}, nil
 }

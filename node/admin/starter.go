@@ -3,6 +3,7 @@ package admin
 import (
 	"net/http"
 
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/starter"
 	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
@@ -15,7 +16,7 @@ func (a *API) starterRoutes() []route {
 	}}
 }
 
-func starterCode(c *call) (any, error) {
+func starterCode(c *endpoint.Call) (any, error) {
 	in, err := decode[integrations.CodeRequest](c)
 	if err != nil {
 		return nil, err

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
@@ -33,7 +34,7 @@ func Running(nodes []api.Node, now time.Time) int64 {
 	return least
 }
 
-func (a *API) showStorage(c *call) (any, error) {
+func (a *API) showStorage(c *endpoint.Call) (any, error) {
 	keep, err := odb.ReadRetention(c.Context(), a.cfg.Store)
 	if err != nil {
 		return nil, err
@@ -41,7 +42,7 @@ func (a *API) showStorage(c *call) (any, error) {
 	return a.cfg.Store.Storage(c.Context(), keep, Running(a.cfg.Cluster.Nodes(c.Context()), a.cfg.Now()))
 }
 
-func (a *API) setRetention(c *call) (any, error) {
+func (a *API) setRetention(c *endpoint.Call) (any, error) {
 	in, err := decode[api.RetentionChange](c)
 	if err != nil {
 		return nil, err
@@ -57,11 +58,11 @@ func (a *API) setRetention(c *call) (any, error) {
 	if err := odb.SetRetention(c.Context(), a.cfg.Store, keep); err != nil {
 		return nil, err
 	}
-	a.audit(c, "retention set", "history_days", keep.HistoryDays, "history_revisions", keep.HistoryRevisions, "audit_days", keep.AuditDays, "package_versions", keep.PackageVersions, "run_days", keep.RunDays)
+	c.Audit("retention set", "history_days", keep.HistoryDays, "history_revisions", keep.HistoryRevisions, "audit_days", keep.AuditDays, "package_versions", keep.PackageVersions, "run_days", keep.RunDays)
 	return keep, nil
 }
 
-func (a *API) freeStorage(c *call) (any, error) {
+func (a *API) freeStorage(c *endpoint.Call) (any, error) {
 	keep, err := odb.ReadRetention(c.Context(), a.cfg.Store)
 	if err != nil {
 		return nil, err
@@ -78,7 +79,7 @@ func (a *API) freeStorage(c *call) (any, error) {
 	for i, x := range done.Messages {
 		done.Messages[i].Spare = max(0, expired[x.What]-x.Spare)
 	}
-	a.audit(c, "storage freed", "removed", done.Removed())
+	c.Audit("storage freed", "removed", done.Removed())
 	return done, nil
 }
 

@@ -1,22 +1,15 @@
 package admin
 
 import (
-	"context"
 	"net/http"
 	"slices"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
-
-// Diagnosis tells what the processes of the nodes are like; *diagnosis.Nodes is one.
-type Diagnosis interface {
-	// CollectReports asks all nodes for one thing: system, metrics or goroutines.
-	CollectReports(ctx context.Context, what string) []api.NodeText
-	// Profile makes a profile of a node; that of the processor takes as long as d says.
-	Profile(ctx context.Context, node, kind string, d time.Duration) ([]byte, error)
-}
 
 func (a *API) supportRoutes() []route {
 	return []route{
@@ -41,12 +34,12 @@ func (a *API) supportRoutes() []route {
 	}
 }
 
-func (a *API) nodeSettings(c *call) (any, error) {
-	settings, err := a.cfg.NodeSettings(c.Context(), c.param("name"))
+func (a *API) nodeSettings(c *endpoint.Call) (any, error) {
+	settings, err := a.cfg.NodeSettings(c.Context(), c.Param("name"))
 	return api.List[api.NodeSetting]{Items: settings}, err
 }
 
-func (a *API) supportParts(*call) (any, error) {
+func (a *API) supportParts(*endpoint.Call) (any, error) {
 	out := api.List[api.SupportPart]{}
 	for _, p := range a.bundle() {
 		out.Items = append(out.Items, p.SupportPart)
@@ -55,26 +48,26 @@ func (a *API) supportParts(*call) (any, error) {
 }
 
 // support writes the bundle. Nothing of it is kept on the node.
-func (a *API) support(c *call) (any, error) {
+func (a *API) support(c *endpoint.Call) (any, error) {
 	parts := a.bundle()
 	for _, name := range c.URL.Query()["without"] {
 		i := slices.IndexFunc(parts, func(p bundled) bool { return p.Name == name })
 		if i < 0 {
-			return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "unknown or duplicate support bundle part %.50q; GET %s/support/parts lists the parts", name, api.Prefix)
+			return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "unknown or duplicate support bundle part %.50q; GET %s/support/parts lists the parts", name, api.Prefix)
 		}
 		parts = slices.Delete(parts, i, i+1)
 	}
 	text, err := a.zipped(c, parts)
-	return raw{"application/zip", text}, err
+	return wire.Raw{ContentType: "application/zip", Body: text}, err
 }
 
-func (a *API) profile(c *call) (any, error) {
-	seconds, err := c.queryInt("seconds")
+func (a *API) profile(c *endpoint.Call) (any, error) {
+	seconds, err := c.QueryInt("seconds")
 	if err != nil {
 		return nil, err
 	}
 	if seconds > 60 {
-		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "seconds %d exceeds the maximum of 60", seconds)
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "seconds %d exceeds the maximum of 60", seconds)
 	}
 	if seconds == 0 {
 		seconds = 10
@@ -84,8 +77,8 @@ func (a *API) profile(c *call) (any, error) {
 		kind = "cpu"
 	}
 	if !slices.Contains([]string{"cpu", "heap", "allocs", "goroutine"}, kind) {
-		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter kind %.50q; expected cpu, heap, allocs or goroutine", kind)
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter kind %.50q; expected cpu, heap, allocs or goroutine", kind)
 	}
-	text, err := a.cfg.Diagnosis.Profile(c.Context(), c.param("name"), kind, time.Duration(seconds)*time.Second)
-	return raw{"application/octet-stream", text}, err
+	text, err := a.cfg.Diagnosis.Profile(c.Context(), c.Param("name"), kind, time.Duration(seconds)*time.Second)
+	return wire.Raw{ContentType: "application/octet-stream", Body: text}, err
 }

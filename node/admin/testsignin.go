@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/identity"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
@@ -20,17 +21,17 @@ func (a *API) testSignInRoute() route {
 	}
 }
 
-func (a *API) testSignIn(c *call) (any, error) {
+func (a *API) testSignIn(c *endpoint.Call) (any, error) {
 	in, err := decode[api.TestSignIn](c)
 	if err != nil {
 		return nil, err
 	}
-	name := odb.CleanName(c.param("name"))
+	name := odb.CleanName(c.Param("name"))
 	p, _ := identity.Find(a.cfg.Snapshot(), name)
 	if p.IdentitySpec == nil || a.cfg.Identities == nil {
-		return nil, refuse(http.StatusNotFound, api.CodeNotFound, "the cluster has no identity provider %.150q", name)
+		return nil, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "the cluster has no identity provider %.150q", name)
 	}
-	c.about(identity.Kind, name)
+	c.About(identity.Kind, name)
 	if err := checkTestStep(p, in); err != nil {
 		return nil, err
 	}
@@ -56,7 +57,7 @@ func (a *API) testSignIn(c *call) (any, error) {
 	default:
 		var flow api.OIDCFlow
 		if flow, err = a.cfg.Identities.StartTest(ctx, p, api.StartOIDC{RedirectURI: in.RedirectURI, Device: in.Device, Renewable: true}); err == nil {
-			c.route.quiet = true // the audit log records how it finishes
+			c.Notes.Quiet = true // the audit log records how it finishes
 			return api.SignInReport{Pending: &flow}, nil
 		}
 	}
@@ -66,7 +67,7 @@ func (a *API) testSignIn(c *call) (any, error) {
 	} else if report, err = a.signInReport(c.Context(), p, user); err != nil {
 		return nil, err
 	}
-	a.audit(c, "sign-in tested", "user", report.Account, "ok", report.OK)
+	c.Audit("sign-in tested", "user", report.Account, "ok", report.OK)
 	return report, nil
 }
 
@@ -118,7 +119,7 @@ func (a *API) signInReport(ctx context.Context, p identity.Provider, user identi
 }
 
 // logMissingRole logs the groups and the names of the claims of a user who gets no role.
-func (a *API) logMissingRole(c *call, p identity.Provider, user identity.User) {
+func (a *API) logMissingRole(c *endpoint.Call, p identity.Provider, user identity.User) {
 	if user.Role != "" {
 		return
 	}
@@ -130,7 +131,7 @@ func (a *API) logMissingRole(c *call, p identity.Provider, user identity.User) {
 		groups = append(groups, group.Name)
 	}
 	const limit = 4000 // bytes
-	a.cfg.Log.WarnContext(c.Context(), "user of an identity provider has no role", "cid", c.cid(), "identity", p.Name,
+	a.cfg.Log.WarnContext(c.Context(), "user of an identity provider has no role", "cid", c.CID(), "identity", p.Name,
 		"user", textlimit.Prefix(user.Name, maxExternalName), "reason", identity.ExplainNoRole(p, user),
 		"claims", textlimit.Prefix(strings.Join(claims, " "), limit), "groups", textlimit.Prefix(strings.Join(groups, "; "), limit))
 }

@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
@@ -24,10 +25,10 @@ func (a *API) timelineRoute() route {
 	}
 }
 
-func (a *API) messageTimeline(c *call) (any, error) {
+func (a *API) messageTimeline(c *endpoint.Call) (any, error) {
 	timelines, ok := a.cfg.Messages.(Timelines)
 	if !ok {
-		return nil, refuse(http.StatusNotFound, api.CodeNotFound, "this node's message log cannot be searched by business key")
+		return nil, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "this node's message log cannot be searched by business key")
 	}
 	return timelines.Timeline(c.Context(), c.URL.Query().Get("key"))
 }

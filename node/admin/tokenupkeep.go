@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/storage/credential"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
@@ -40,9 +41,9 @@ func (a *API) confirmOutageSignIns(ctx context.Context) error {
 	return nil
 }
 
-func (a *API) noteUse(c *call, id string) {
+func (a *API) noteUse(c *endpoint.Call, id string) {
 	if id != "" {
-		a.usage.Note(id, credential.Use{At: a.cfg.Now().UTC(), Address: c.addr()})
+		a.usage.Note(id, credential.Use{At: a.cfg.Now().UTC(), Address: c.Addr()})
 	}
 }
 

@@ -6,19 +6,11 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
-
-// Topics are the cluster's durable topics.
-type Topics interface {
-	Subscriptions(ctx context.Context) ([]api.Subscription, error)
-	// Publish returns a [*service.Error] if the message is rejected.
-	Publish(ctx context.Context, cid, topic string, in api.Publish) (api.Published, error)
-	// Purge returns the number of deleted messages, also with an error.
-	Purge(ctx context.Context, id string) (int64, error)
-}
 
 // backlogMover extends [Topics], whose method set is released.
 type backlogMover interface {
@@ -48,7 +40,7 @@ func (a *API) topicRoutes() []route {
 	}
 }
 
-func (a *API) listSubscriptions(c *call) (any, error) {
+func (a *API) listSubscriptions(c *endpoint.Call) (any, error) {
 	all, err := a.cfg.Topics.Subscriptions(c.Context())
 	a.nameDeleted(c.Context(), all)
 	for i, s := range all {
@@ -85,14 +77,14 @@ func (a *API) nameDeleted(ctx context.Context, all []api.Subscription) {
 	}
 }
 
-func (a *API) purgeSubscription(c *call) (any, error) {
-	id := c.param("id")
+func (a *API) purgeSubscription(c *endpoint.Call) (any, error) {
+	id := c.Param("id")
 	for _, channel := range a.cfg.Snapshot().List("channel") {
 		if channel.ID == id {
-			c.about("channel", channel.Name)
+			c.About("channel", channel.Name)
 		}
 	}
-	unreadable, err := c.queryBool("unreadable")
+	unreadable, err := c.QueryBool("unreadable")
 	if err != nil {
 		return nil, err
 	}
@@ -104,52 +96,52 @@ func (a *API) purgeSubscription(c *call) (any, error) {
 		n, err = a.cfg.Encrypted.PurgeUnreadable(c.Context(), id)
 	}
 	if err == nil || n > 0 {
-		a.audit(c, "subscription purged", "subscription", id, "messages", n)
+		c.Audit("subscription purged", "subscription", id, "messages", n)
 	}
 	return api.Purged{Messages: n}, err
 }
 
-func (a *API) moveSubscription(c *call) (any, error) {
+func (a *API) moveSubscription(c *endpoint.Call) (any, error) {
 	in, err := decode[api.MoveBacklog](c)
 	if err != nil {
 		return nil, err
 	}
-	id, channel := c.param("id"), odb.CleanName(in.Channel)
+	id, channel := c.Param("id"), odb.CleanName(in.Channel)
 	if err := odb.CheckName(channel); err != nil {
 		return nil, odb.Faults{{Pointer: "/channel", Message: err.Error()}}.Err("move backlog", id)
 	}
 	mover, ok := a.cfg.Topics.(backlogMover)
 	if !ok {
-		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "this node cannot move backlogs")
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "this node cannot move backlogs")
 	}
-	c.about("channel", channel)
+	c.About("channel", channel)
 	n, err := mover.Move(c.Context(), id, channel)
 	if err == nil || n > 0 {
-		a.audit(c, "backlog moved", "subscription", id, "channel", channel, "messages", n)
+		c.Audit("backlog moved", "subscription", id, "channel", channel, "messages", n)
 	}
 	return api.MovedBacklog{Messages: n}, err
 }
 
-func (a *API) publish(c *call) (any, error) {
+func (a *API) publish(c *endpoint.Call) (any, error) {
 	in, err := decode[api.Publish](c)
 	if err != nil {
 		return nil, err
 	}
-	topic := c.param("name")
-	out, err := a.cfg.Topics.Publish(c.Context(), c.cid(), topic, in)
+	topic := c.Param("name")
+	out, err := a.cfg.Topics.Publish(c.Context(), c.CID(), topic, in)
 	if err != nil {
 		return nil, publishProblem(service.AsError(err))
 	}
-	a.audit(c, "message published", "topic", topic, "id", out.ID, "duplicate", out.Duplicate)
+	c.Audit("message published", "topic", topic, "id", out.ID, "duplicate", out.Duplicate)
 	return out, nil
 }
 
 func publishProblem(e *service.Error) *api.Problem {
 	switch e.Code {
 	case service.CodeArguments:
-		return refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "%s", e.Message)
+		return endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "%s", e.Message)
 	case topics.CodeNoSubscription:
-		return refuse(http.StatusNotFound, e.Code, "%s", e.Message)
+		return endpoint.Reject(http.StatusNotFound, e.Code, "%s", e.Message)
 	}
-	return refuse(e.HTTPStatus(), e.Code, "%s", e.Message)
+	return endpoint.Reject(e.HTTPStatus(), e.Code, "%s", e.Message)
 }

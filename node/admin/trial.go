@@ -1,25 +1,16 @@
 package admin
 
 import (
-	"context"
 	"errors"
 	"net/http"
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
-
-// Trials run undeployed code with the stored input of a message, or with sample input. Run and Call
-// return a [*engine.BuildError] if the package does not compile.
-type Trials interface {
-	Previews
-	Run(ctx context.Context, src deploy.Source, message string, live bool) (api.Trial, error)
-	Call(ctx context.Context, src deploy.Source, c *service.Call, live bool) (api.Trial, error)
-}
 
 func (a *API) trialRoute() route {
 	return route{
@@ -29,7 +20,7 @@ func (a *API) trialRoute() route {
 	}
 }
 
-func (a *API) tryPackage(c *call) (any, error) {
+func (a *API) tryPackage(c *endpoint.Call) (any, error) {
 	in, err := decode[api.TrialRequest](c)
 	if err != nil {
 		return nil, err
@@ -38,14 +29,14 @@ func (a *API) tryPackage(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.about("package", sources[0].Name)
+	c.About("package", sources[0].Name)
 	if err := a.mayRun(c, sources...); err != nil {
 		return nil, err
 	}
 	if err := a.checkTrialInput(c, in); err != nil {
 		return nil, err
 	}
-	done, err := a.checkSlot(c.Context())
+	done, err := a.env.CheckSlot(c.Context())
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +47,7 @@ func (a *API) tryPackage(c *call) (any, error) {
 		out, err = a.cfg.Trials.Run(c.Context(), sources[0], in.Message, in.Live)
 	} else {
 		subject, name = "service", odb.CleanName(in.Service)
-		sample := &service.Call{CID: c.cid(), Service: name, Channel: "admin", Input: in.Input, User: &service.User{Security: "admin", Name: c.who.account}}
+		sample := &service.Call{CID: c.CID(), Service: name, Channel: "admin", Input: in.Input, User: &service.User{Security: "admin", Name: c.Caller.Account}}
 		out, err = a.cfg.Trials.Call(c.Context(), sources[0], sample, in.Live)
 	}
 	if build, ok := errors.AsType[*engine.BuildError](err); ok {
@@ -64,14 +55,16 @@ func (a *API) tryPackage(c *call) (any, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	a.audit(c, "undeployed code tried", subject, name, "live", in.Live, "outcome", out.Outcome)
+	c.Audit("undeployed code tried", subject, name, "live", in.Live, "outcome", out.Outcome)
 	out.Operations, out.Log, out.Messages = append([]api.TrialOperation{}, out.Operations...), append([]string{}, out.Log...), append([]api.BuildMessage{}, out.Messages...)
 	return out, nil
 }
 
 // checkTrialInput requires either a message that the caller may read, or a service and its input.
-func (a *API) checkTrialInput(c *call, in api.TrialRequest) error {
-	invalid := func(text string) error { return refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "%s", text) }
+func (a *API) checkTrialInput(c *endpoint.Call, in api.TrialRequest) error {
+	invalid := func(text string) error {
+		return endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "%s", text)
+	}
 	switch {
 	case in.Message != "" && (in.Service != "" || len(in.Input) > 0):
 		return invalid("message cannot be combined with service or input; remove one of them")
@@ -82,7 +75,7 @@ func (a *API) checkTrialInput(c *call, in api.TrialRequest) error {
 	case in.Service != "":
 		return nil
 	}
-	if err := a.mayReadContent(c); err != nil { // the code can return its input
+	if err := c.MayReadContent(); err != nil { // the code can return its input
 		return err
 	}
 	if in.Message == "" || len(in.Message) > maxMessageID {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
 )
 
@@ -18,20 +19,20 @@ func (a *API) upgradeRoutes() []route {
 	}, a.clusterUpgradeRoutes()...)
 }
 
-func (a *API) getUpgrade(*call) (any, error) { return a.cfg.Upgrades.State(), nil }
+func (a *API) getUpgrade(*endpoint.Call) (any, error) { return a.cfg.Upgrades.State(), nil }
 
-func (a *API) beginUpgrade(c *call) (any, error) {
+func (a *API) beginUpgrade(c *endpoint.Call) (any, error) {
 	in, err := decode[api.BeginUpgrade](c)
 	if err != nil {
 		return nil, err
 	}
-	if !c.who.local {
-		return nil, refuse(http.StatusForbidden, api.CodeForbidden, "a node can be upgraded only from its own host, by the user who runs it: signalbox upgrade FILE")
+	if !c.Caller.Local {
+		return nil, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "a node can be upgraded only from its own host, by the user who runs it: signalbox upgrade FILE")
 	}
 	u, err := a.cfg.Upgrades.Begin(c.Context(), in)
 	if err != nil {
 		return nil, err
 	}
-	a.audit(c, "the node's program is changed", "file", u.File, "from", u.From, "to", u.To)
+	c.Audit("the node's program is changed", "file", u.File, "from", u.From, "to", u.To)
 	return u, nil
 }

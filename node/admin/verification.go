@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
@@ -34,15 +35,15 @@ type checkpoint struct {
 	Behind   []string                    `json:"behind"`  // nodes that ran an earlier revision
 }
 
-func (a *API) loggedRevision(c *call, number int64) (odb.Revision, error) {
+func (a *API) loggedRevision(c *endpoint.Call, number int64) (odb.Revision, error) {
 	rev, err := project.History(a.cfg.Store.History).Revision(c.Context(), number)
 	if err == nil && rev.Revision == 0 {
-		err = missing("revision", strconv.FormatInt(number, 10))
+		err = endpoint.NotFound("revision", strconv.FormatInt(number, 10))
 	}
 	return rev, err
 }
 
-func (a *API) verifyRevision(c *call) (any, error) {
+func (a *API) verifyRevision(c *endpoint.Call) (any, error) {
 	in, err := decode[api.VerifyRequest](c)
 	if err != nil {
 		return nil, err
@@ -86,7 +87,7 @@ func (a *API) verifyRevision(c *call) (any, error) {
 
 // verificationScope returns the scope of a revision, by default of the latest promotion. started
 // is the cluster's revision at the checkpoint, or 0 without one.
-func (a *API) verificationScope(c *call, number, started int64) (*project.Scope, error) {
+func (a *API) verificationScope(c *endpoint.Call, number, started int64) (*project.Scope, error) {
 	journal, err := project.ReadJournal(c.Context(), a.cfg.Origins)
 	if err != nil {
 		return nil, err
@@ -104,7 +105,7 @@ func (a *API) verificationScope(c *call, number, started int64) (*project.Scope,
 	if err != nil {
 		return nil, err
 	}
-	if s.Snapshot, err = a.reader.newest(c.Context()); err != nil {
+	if s.Snapshot, err = a.env.Newest(c.Context()); err != nil {
 		return nil, err
 	}
 	s.Started, s.Needs = s.Snapshot.Revision(), a.needs(s.Snapshot)
@@ -115,9 +116,9 @@ func (a *API) verificationScope(c *call, number, started int64) (*project.Scope,
 }
 
 // updateVerifications changes the record, and tries again if another writer or a revision intervenes.
-func (a *API) updateVerifications(c *call, change func(*project.Verifications)) error {
+func (a *API) updateVerifications(c *endpoint.Call, change func(*project.Verifications)) error {
 	for attempt := 1; ; attempt++ {
-		snap, err := a.reader.newest(c.Context())
+		snap, err := a.env.Newest(c.Context())
 		if err != nil {
 			return err
 		}
@@ -136,18 +137,18 @@ func (a *API) updateVerifications(c *call, change func(*project.Verifications)) 
 	}
 }
 
-func (a *API) acceptRevision(c *call) (any, error) {
+func (a *API) acceptRevision(c *endpoint.Call) (any, error) {
 	in, err := decode[api.AcceptRequest](c)
 	if err != nil {
 		return nil, err
 	}
-	snap, err := a.reader.newest(c.Context())
+	snap, err := a.env.Newest(c.Context())
 	if err != nil {
 		return nil, err
 	}
 	number := cmp.Or(in.Revision, snap.Revision())
 	if number < 0 || number > snap.Revision() {
-		return nil, missing("revision", strconv.FormatInt(number, 10))
+		return nil, endpoint.NotFound("revision", strconv.FormatInt(number, 10))
 	}
 	journal, err := project.ReadJournal(c.Context(), a.cfg.Origins)
 	if err != nil {
@@ -157,12 +158,12 @@ func (a *API) acceptRevision(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.about("revision", strconv.FormatInt(number, 10))
+	c.About("revision", strconv.FormatInt(number, 10))
 	return nil, a.updateVerifications(c, func(v *project.Verifications) { v.Accept(scope, journal, number, a.cfg.Now()) })
 }
 
 // newCheckpoint takes the first reading once no node runs the previous version.
-func (a *API) newCheckpoint(c *call, s *project.Scope) (first checkpoint, encoded string, err error) {
+func (a *API) newCheckpoint(c *endpoint.Call, s *project.Scope) (first checkpoint, encoded string, err error) {
 	first = checkpoint{Revision: s.Revision.Revision, Newest: s.Started, From: a.cfg.Now().Add(-project.BaselinePeriod), Started: map[string]time.Time{}}
 	for start := time.Now(); ; first.Behind = nil {
 		for _, n := range a.cfg.Cluster.Nodes(c.Context()) {
@@ -195,7 +196,7 @@ func (a *API) newCheckpoint(c *call, s *project.Scope) (first checkpoint, encode
 var deadLetterProblem = regexp.MustCompile(`^\d+ failed; `)
 
 // inactiveChange names a changed definition that a node cannot activate; empty if there is none.
-func (a *API) inactiveChange(c *call, s *project.Scope) string {
+func (a *API) inactiveChange(c *endpoint.Call, s *project.Scope) string {
 	for _, p := range a.cfg.Cluster.Problems(c.Context()) {
 		if key := p.Kind + "/" + p.Name; s.Changed(key) && !deadLetterProblem.MatchString(p.Reason) {
 			return key + " on node " + p.Node + ": " + p.Reason
@@ -205,7 +206,7 @@ func (a *API) inactiveChange(c *call, s *project.Scope) string {
 }
 
 // countCalls returns the calls of services and channels on all nodes, and the start of the available statistics.
-func (a *API) countCalls(c *call, keys []string, from, to time.Time) (calls map[string]api.CallOutcomes, start time.Time, err error) {
+func (a *API) countCalls(c *endpoint.Call, keys []string, from, to time.Time) (calls map[string]api.CallOutcomes, start time.Time, err error) {
 	calls = make(map[string]api.CallOutcomes, len(keys))
 	for _, key := range keys {
 		calls[key] = api.CallOutcomes{}
@@ -228,7 +229,7 @@ func (a *API) countCalls(c *call, keys []string, from, to time.Time) (calls map[
 }
 
 // uncounted says why the calls since a checkpoint may be incomplete or include the previous version; empty if not.
-func (a *API) uncounted(c *call, first checkpoint) string {
+func (a *API) uncounted(c *endpoint.Call, first checkpoint) string {
 	if len(first.Behind) > 0 {
 		return "these nodes had not activated the revision: " + strings.Join(first.Behind, ", ")
 	}
@@ -246,7 +247,7 @@ func (a *API) uncounted(c *call, first checkpoint) string {
 }
 
 // failureScope returns a scope that has only the recorded failures, as they apply to a configuration.
-func (a *API) failureScope(c *call, snap *odb.Snapshot) (*project.Scope, error) {
+func (a *API) failureScope(c *endpoint.Call, snap *odb.Snapshot) (*project.Scope, error) {
 	v, err := project.ReadVerifications(c.Context(), a.cfg.Origins)
 	s := &project.Scope{Snapshot: snap}
 	if err != nil || len(v.Failures) == 0 {
@@ -257,7 +258,7 @@ func (a *API) failureScope(c *call, snap *odb.Snapshot) (*project.Scope, error) 
 }
 
 // reactivatedFailures warns of the failed versions that a change restores. An unreadable record does not prevent the change.
-func (a *API) reactivatedFailures(c *call, now *odb.Snapshot, planned []odb.PlannedChange, reverts bool) []string {
+func (a *API) reactivatedFailures(c *endpoint.Call, now *odb.Snapshot, planned []odb.PlannedChange, reverts bool) []string {
 	if len(planned) == 0 {
 		return nil
 	}

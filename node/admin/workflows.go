@@ -6,19 +6,10 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/odb"
 )
-
-// Workflows reads and changes the runs of workflows. Its results are not redacted.
-type Workflows interface {
-	Workflows(ctx context.Context) ([]api.Workflow, error)
-	List(ctx context.Context, q api.WorkflowQuery) (api.List[api.WorkflowRun], error)
-	Show(ctx context.Context, workflow, id string) (api.WorkflowRunDetail, error)
-	Act(ctx context.Context, action, account string, in api.WorkflowAction) ([]api.WorkflowOutcome, error)
-	// Needed maps each service to the workflows whose open runs need it.
-	Needed(ctx context.Context) (map[string][]string, error)
-}
 
 func (a *API) workflowRoutes() []route {
 	get := http.MethodGet
@@ -64,7 +55,7 @@ func (a *API) workflowRoutes() []route {
 	}
 }
 
-func (a *API) listWorkflows(c *call) (any, error) {
+func (a *API) listWorkflows(c *endpoint.Call) (any, error) {
 	out := api.List[api.Workflow]{Items: []api.Workflow{}}
 	if a.cfg.Workflows == nil {
 		return out, nil
@@ -74,8 +65,8 @@ func (a *API) listWorkflows(c *call) (any, error) {
 	return out, err
 }
 
-func (a *API) listWorkflowRuns(c *call) (any, error) {
-	limit, err := c.limit()
+func (a *API) listWorkflowRuns(c *endpoint.Call) (any, error) {
+	limit, err := pageLimit(c)
 	if err != nil {
 		return nil, err
 	}
@@ -85,16 +76,16 @@ func (a *API) listWorkflowRuns(c *call) (any, error) {
 	})
 }
 
-func (a *API) showWorkflowRun(c *call) (any, error) {
+func (a *API) showWorkflowRun(c *endpoint.Call) (any, error) {
 	v := c.URL.Query()
-	content, err := c.queryBool("content")
+	content, err := c.QueryBool("content")
 	if err != nil {
 		return nil, err
 	}
 	if v.Get("workflow") == "" || v.Get("id") == "" {
-		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "the query parameters workflow and id are required")
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "the query parameters workflow and id are required")
 	}
-	denied := a.mayReadContent(c)
+	denied := c.MayReadContent()
 	content = (content || !v.Has("content")) && denied == nil
 	run, err := a.readRun(c.Context(), v.Get("workflow"), v.Get("id"), content)
 	if err != nil {
@@ -103,8 +94,8 @@ func (a *API) showWorkflowRun(c *call) (any, error) {
 	if denied != nil {
 		run.Withheld = problemOf(denied).Detail
 	}
-	c.about("workflow", a.runName(run.Workflow, run.ID))
-	c.notes.looked = content && run.Withheld == ""
+	c.About("workflow", a.runName(run.Workflow, run.ID))
+	c.Notes.Looked = content && run.Withheld == ""
 	return run, nil
 }
 
@@ -118,11 +109,11 @@ func (a *API) readRun(ctx context.Context, workflow, id string, content bool) (a
 }
 
 func errNoWorkflows() error {
-	return refuse(http.StatusNotFound, api.CodeNotFound, "this node has no workflows")
+	return endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "this node has no workflows")
 }
 
 // runName identifies a run in the audit log.
-func (a *API) runName(workflow, id string) string { return a.mask(workflow + "/" + id) }
+func (a *API) runName(workflow, id string) string { return a.env.Mask(workflow + "/" + id) }
 
 // redactedRuns reads runs without their content.
 type redactedRuns struct{ a *API }

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/importer/soapclient"
 	"signalbox.internal/odb"
 )
@@ -16,12 +17,12 @@ func (a *API) describeWSDLRoute() route {
 	}
 }
 
-func (a *API) describeWSDL(c *call) (any, error) {
+func (a *API) describeWSDL(c *endpoint.Call) (any, error) {
 	in, err := decode[api.DescribeWSDLRequest](c)
 	if err != nil {
 		return nil, err
 	}
-	done, err := a.checkSlot(c.Context())
+	done, err := a.env.CheckSlot(c.Context())
 	if err != nil {
 		return nil, err
 	}
@@ -29,13 +30,13 @@ func (a *API) describeWSDL(c *call) (any, error) {
 	return soapclient.Describe(in)
 }
 
-func (a *API) generateSOAPClient(c *call, in api.GenerateClientRequest) (any, error) {
+func (a *API) generateSOAPClient(c *endpoint.Call, in api.GenerateClientRequest) (any, error) {
 	const action = "generate a client for outgoing"
 	name := odb.CleanName(in.Name)
 	if in.Document != "" || in.Operation != "" {
 		return nil, odb.Errorf(odb.Invalid, action, name, "wsdl cannot be combined with document or operation")
 	}
-	snap, err := a.reader.newest(c.Context())
+	snap, err := a.env.Newest(c.Context())
 	if err != nil {
 		return nil, err
 	}

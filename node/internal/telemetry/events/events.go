@@ -1,7 +1,9 @@
-package admin
+// Package events keeps a node's newest events for the admin API's long polls.
+package events
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"strconv"
 	"strings"
@@ -14,12 +16,12 @@ import (
 
 // The types of events.
 const (
-	EventRevision = "revision" // the ODB has a new revision
-	EventDeploy   = "deploy"   // packages were deployed
-	EventProblems = "problems" // the list of problems changed
-	EventNode     = "node"     // something happened to a node
+	Revision = "revision" // the ODB has a new revision
+	Deploy   = "deploy"   // packages were deployed
+	Problems = "problems" // the list of problems changed
+	Node     = "node"     // something happened to a node
 
-	eventPromotion = "promotion" // a promotion without a revision was recorded
+	Promotion = "promotion" // a promotion without a revision was recorded
 )
 
 const (
@@ -28,10 +30,10 @@ const (
 	maxPollers = 500
 )
 
-// Events keeps the newest events and wakes those who wait for the next. It is
+// Feed keeps the newest events and wakes those who wait for the next. It is
 // only a hint to look again: an event may be missing after a restart, and then
 // the cursor says so.
-type Events struct {
+type Feed struct {
 	now    func() time.Time
 	epoch  string // of this run; a cursor of another run is no good
 	mu     sync.Mutex
@@ -43,21 +45,21 @@ type Events struct {
 	poll   int // who waits
 }
 
-// NewEvents returns an empty list of events; nil now means time.Now.
-func NewEvents(now func() time.Time) *Events {
+// New returns an empty list of events; nil now means time.Now.
+func New(now func() time.Time) *Feed {
 	if now == nil {
 		now = time.Now
 	}
 	id := odb.NewID()
-	return &Events{now: now, epoch: id[len(id)-8:], next: 1, wake: make(chan struct{})}
+	return &Feed{now: now, epoch: id[len(id)-8:], next: 1, wake: make(chan struct{})}
 }
 
 // Publish adds an event. A revision that was published already is left out, so
 // that both the API and the reconciler may tell of it.
-func (e *Events) Publish(ev api.Event) {
+func (e *Feed) Publish(ev api.Event) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if ev.Type == EventRevision {
+	if ev.Type == Revision {
 		if ev.Revision <= e.newest {
 			return
 		}
@@ -78,7 +80,7 @@ func (e *Events) Publish(ev api.Event) {
 }
 
 // Close ends all waits, now and later.
-func (e *Events) Close() {
+func (e *Feed) Close() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if !e.closed {
@@ -89,7 +91,7 @@ func (e *Events) Close() {
 
 // After returns what happened after a cursor, and waits for something until ctx
 // ends. An empty cursor gives the present one at once.
-func (e *Events) After(ctx context.Context, cursor string) api.Events {
+func (e *Feed) After(ctx context.Context, cursor string) api.Events {
 	for {
 		got, wake := e.since(cursor)
 		if wake == nil {
@@ -106,14 +108,14 @@ func (e *Events) After(ctx context.Context, cursor string) api.Events {
 	}
 }
 
-func (e *Events) isClosed() bool {
+func (e *Feed) isClosed() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.closed
 }
 
 // since returns what there is; wake is nil when that is an answer already.
-func (e *Events) since(cursor string) (got api.Events, wake chan struct{}) {
+func (e *Feed) since(cursor string) (got api.Events, wake chan struct{}) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	got = api.Events{Events: []api.Event{}, Cursor: e.epoch + "-" + strconv.FormatInt(e.next, 10)}
@@ -135,7 +137,7 @@ func (e *Events) since(cursor string) (got api.Events, wake chan struct{}) {
 }
 
 // enter counts a poller in; false when too many wait.
-func (e *Events) enter() bool {
+func (e *Feed) enter() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.poll >= maxPollers {
@@ -145,21 +147,24 @@ func (e *Events) enter() bool {
 	return true
 }
 
-func (e *Events) leave() {
+func (e *Feed) leave() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.poll--
 }
 
-// events is the long poll of live views.
-func (a *API) events(c *call) (any, error) {
-	if !a.cfg.Events.enter() {
-		p := refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "too many clients are waiting for events (limit %d)", maxPollers)
-		p.RetryAfter = 5 * time.Second
-		return nil, p
+// Poll waits for the events after a cursor, for a limited time. It rejects too many waiting callers.
+func (e *Feed) Poll(ctx context.Context, cursor string) (api.Events, error) {
+	if !e.enter() {
+		return api.Events{}, &api.Problem{
+			Status:     http.StatusServiceUnavailable,
+			Code:       api.CodeUnavailable,
+			Detail:     fmt.Sprintf("too many clients are waiting for events (limit %d)", maxPollers),
+			RetryAfter: 5 * time.Second,
+		}
 	}
-	defer a.cfg.Events.leave()
-	ctx, cancel := context.WithTimeout(c.Context(), pollFor)
+	defer e.leave()
+	ctx, cancel := context.WithTimeout(ctx, pollFor)
 	defer cancel()
-	return a.cfg.Events.After(ctx, c.URL.Query().Get("after")), nil
+	return e.After(ctx, cursor), nil
 }

@@ -1,4 +1,4 @@
-package admin
+package endpoint
 
 import (
 	"bytes"
@@ -16,18 +16,6 @@ import (
 	"signalbox.internal/odb"
 )
 
-// decode reads the body of a call as a T: strictly, with every fault at once.
-func decode[T any](c *call) (T, error) {
-	var in T
-	text, err := c.body()
-	if err != nil {
-		return in, err
-	}
-	err = decodeStrict(text, &in, c.parseTime)
-	c.notes.dryRun = isDryRun(in)
-	return in, err
-}
-
 // isDryRun reports whether a request body sets its DryRun field, so that no handler can forget to
 // mark a preview in the audit log.
 func isDryRun(body any) bool {
@@ -39,9 +27,9 @@ func isDryRun(body any) bool {
 	return field.Kind() == reflect.Bool && field.Bool()
 }
 
-// decodeStrict reads JSON into a struct. What is not JSON is a bad request; an
+// DecodeStrict reads JSON into a struct. What is not JSON is a bad request; an
 // unknown field, a missing one and one of another type are faults with pointers.
-func decodeStrict(text []byte, into any, parseTime func(string) (time.Time, error)) error {
+func DecodeStrict(text []byte, into any, parseTime func(string) (time.Time, error)) error {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
 	var tree any
@@ -49,11 +37,11 @@ func decodeStrict(text []byte, into any, parseTime func(string) (time.Time, erro
 		return notJSON(text, err)
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return refuse(http.StatusBadRequest, api.CodeBadRequest, "the request body has trailing data after the JSON value")
+		return Reject(http.StatusBadRequest, api.CodeBadRequest, "the request body has trailing data after the JSON value")
 	}
 	if resolveTimes(tree, reflect.TypeOf(into), parseTime) {
 		var err error
-		if text, err = marshal(tree); err != nil {
+		if text, err = Marshal(tree); err != nil {
 			return err
 		}
 	}
@@ -70,15 +58,15 @@ func decodeStrict(text []byte, into any, parseTime func(string) (time.Time, erro
 
 func notJSON(text []byte, err error) error {
 	if len(bytes.TrimSpace(text)) == 0 {
-		return refuse(http.StatusBadRequest, api.CodeBadRequest, "the request body is empty; expected JSON")
+		return Reject(http.StatusBadRequest, api.CodeBadRequest, "the request body is empty; expected JSON")
 	}
 	if se, ok := errors.AsType[*json.SyntaxError](err); ok {
 		before := text[:min(int64(len(text)), se.Offset)]
 		line := bytes.Count(before, []byte("\n")) + 1
 		column := len(before) - bytes.LastIndexByte(before, '\n') - 1
-		return refuse(http.StatusBadRequest, api.CodeBadRequest, "the request body is not valid JSON: line %d, column %d: %v", line, column, err)
+		return Reject(http.StatusBadRequest, api.CodeBadRequest, "the request body is not valid JSON: line %d, column %d: %v", line, column, err)
 	}
-	return refuse(http.StatusBadRequest, api.CodeBadRequest, "the request body is not valid JSON: unexpected end of input")
+	return Reject(http.StatusBadRequest, api.CodeBadRequest, "the request body is not valid JSON: unexpected end of input")
 }
 
 // checkType compares decoded JSON with the type that it shall become.
@@ -107,7 +95,7 @@ func checkType(value any, t reflect.Type, at string, faults *odb.Faults) {
 	case t.Kind() == reflect.Map:
 		if obj, ok := expect[map[string]any](value, "an object", at, faults); ok {
 			for _, key := range keys(obj) {
-				checkType(obj[key], t.Elem(), at+"/"+escape(key), faults)
+				checkType(obj[key], t.Elem(), at+"/"+EscapePointer(key), faults)
 			}
 		}
 	case t.Kind() == reflect.Struct:
@@ -138,7 +126,7 @@ func fitStruct(obj map[string]any, t reflect.Type, at string, faults *odb.Faults
 	}
 	for _, key := range keys(obj) {
 		if !slices.Contains(known, key) {
-			faults.Add(at+"/"+escape(key), "unknown field %.50q%s", key, hint(key, known))
+			faults.Add(at+"/"+EscapePointer(key), "unknown field %.50q%s", key, Hint(key, known))
 		}
 	}
 }
@@ -192,12 +180,13 @@ func keys(obj map[string]any) []string {
 	return out
 }
 
-func escape(key string) string {
+// EscapePointer escapes a key for a JSON pointer.
+func EscapePointer(key string) string {
 	return strings.ReplaceAll(strings.ReplaceAll(key, "~", "~0"), "/", "~1")
 }
 
-// specFaults moves the faults of an invalid spec to its place in the body.
-func specFaults(err error) error {
+// SpecFaults moves the faults of an invalid spec to its place in the body.
+func SpecFaults(err error) error {
 	e, ok := errors.AsType[*odb.Error](err)
 	if !ok || e.Kind != odb.Invalid || len(e.Faults) == 0 {
 		return err

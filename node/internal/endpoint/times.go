@@ -1,4 +1,4 @@
-package admin
+package endpoint
 
 import (
 	"cmp"
@@ -11,24 +11,21 @@ import (
 	"signalbox.internal/odb/timetable"
 )
 
-// timeHelp ends the description of a query parameter that is a time.
-const timeHelp = "RFC 3339, a date and time in UTC, or a duration from now such as 7d"
-
-// parseTime parses a time of a request. Without an offset it is in UTC.
-func (c *call) parseTime(text string) (time.Time, error) {
-	t, err := timetable.ParseTime(text, time.UTC, c.now(), cmp.Or(c.route.times, timetable.Past))
+// ParseTime parses a time of a request. Without an offset it is in UTC.
+func (c *Call) ParseTime(text string) (time.Time, error) {
+	t, err := timetable.ParseTime(text, time.UTC, c.Env.Now(), cmp.Or(c.Route.Times, timetable.Past))
 	return t.At, err
 }
 
-// queryTime parses a time of the query; zero when it is absent.
-func (c *call) queryTime(name string) (time.Time, error) {
+// QueryTime parses a time of the query; zero when it is absent.
+func (c *Call) QueryTime(name string) (time.Time, error) {
 	text := c.URL.Query().Get(name)
 	if text == "" {
 		return time.Time{}, nil
 	}
-	t, err := c.parseTime(text)
+	t, err := c.ParseTime(text)
 	if err != nil {
-		return t, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter %s: %v", name, err)
+		return t, Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter %s: %v", name, err)
 	}
 	return t, nil
 }

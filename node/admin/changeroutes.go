@@ -1,0 +1,42 @@
+package admin
+
+import (
+	"net/http"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+func (a *API) changeRoutes() []route {
+	get, post := http.MethodGet, http.MethodPost
+	return []route{
+		{method: post, path: "/plan", effect: readOnly, role: odb.Developer, id: "plan", summary: "Compare definition files, and optionally packages, with the configuration without changing anything. Each validation error names a document and points into its spec.", limit: largeBody, timeout: 2 * time.Minute, body: api.PlanRequest{}, answer: api.Plan{}, handle: a.plan},
+		{method: post, path: "/apply", effect: destructive, role: odb.Developer, id: "apply", summary: "Apply definition files, and optionally packages, atomically as one revision. Every node compiles the packages first. New Python code requires the admin role.", limit: largeBody, timeout: 5 * time.Minute, body: api.ApplyRequest{}, answer: api.Applied{}, handle: a.applyFiles},
+		{method: get, path: "/export", role: odb.Viewer, id: "export", summary: "Export definitions as YAML documents. Identical configurations produce identical output.", query: []param{{"kind", "array", "filter by kind; may be repeated", false}, {"definition", "array", "include a definition as KIND/NAME, in addition to kind; may be repeated", false}}, media: "application/yaml", handle: a.export},
+		{method: get, path: "/project", role: odb.Viewer, id: "exportProject", summary: "Export the definitions and package versions that can be applied to other clusters. Secrets are placeholders; variables and admin-only kinds are omitted.", query: []param{{"definition", "array", "export only this, as KIND/NAME or package/NAME, and what it needs; may be repeated", false}, {"revision", "integer", "defaults to the latest revision", false}}, answer: api.Project{}, handle: a.exportProject},
+		{
+			method: get, path: "/history", role: odb.Viewer, id: "history", summary: "List revisions, newest first.", answer: api.List[api.Revision]{}, handle: a.history,
+			query: pages(
+				param{"kind", "string", "only revisions that changed this kind", false},
+				param{"name", "string", "with kind, only revisions that changed this definition", false},
+				param{"diff", "boolean", "include the changes to each definition", false},
+				param{"actor", "string", "filter by account", false},
+				param{"q", "string", "case-insensitive substring of the actor, the reason or a changed kind/name", false},
+				param{"from", "string", "start of the time range, inclusive (" + timeHelp + ")", false},
+				param{"to", "string", "end of the time range, exclusive (" + timeHelp + ")", false},
+			),
+		},
+		{method: get, path: "/diff", role: odb.Viewer, id: "diff", summary: "Compare two revisions.", query: []param{{"from", "integer", "base revision; 0 is the empty ODB", true}, {"to", "integer", "target revision; defaults to the latest", false}}, answer: api.Diff{}, handle: a.compare},
+		{method: get, path: "/state", role: odb.Viewer, id: "state", summary: "Get all definitions as of a revision.", query: []param{{"revision", "integer", "defaults to the latest revision", false}}, answer: api.State{}, handle: a.state},
+		{method: post, path: "/rollback", effect: destructive, dryRun: true, role: odb.Developer, id: "rollback", summary: "Restore an earlier revision as a new revision. A dry run reports the changes, including deletions.", timeout: 2 * time.Minute, body: api.RollbackRequest{}, answer: api.Applied{}, handle: a.rollback},
+	}
+}
+
+// pages are the query parameters of lists of revisions.
+func pages(more ...param) []param {
+	return append([]param{
+		{"before", "integer", "return revisions before this one; use next from the previous page", false},
+		{"limit", "integer", "maximum number of results; default 100, at most 1000", false},
+	}, more...)
+}

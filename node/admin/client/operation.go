@@ -1,0 +1,96 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"reflect"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/wire"
+)
+
+// Call performs an operation of node/wire. A rejection is a [*Problem]. The operations can change
+// in any release, so programs outside this project use the methods of [Client].
+func Call[In, Out any](ctx context.Context, c *Client, op wire.Op[In, Out], in In) (Out, error) {
+	var out Out
+	req, err := requestFor(op, in)
+	if err != nil {
+		return out, err
+	}
+	switch into := any(&out).(type) {
+	case *wire.None:
+		err = c.call(ctx, req, nil)
+	case *wire.Raw:
+		var header http.Header
+		header, into.Body, err = c.raw(ctx, req)
+		into.ContentType = header.Get("Content-Type")
+	default:
+		err = c.call(ctx, req, into)
+	}
+	return out, err
+}
+
+// items returns the items of a list that has no further pages.
+func items[T any](list List[T], err error) ([]T, error) { return list.Items, err }
+
+// noResult drops the response of an operation.
+func noResult[Out any](_ Out, err error) error { return err }
+
+// requestFor encodes an input. Methods that read headers or a stream use it instead of [Call].
+func requestFor[In, Out any](op wire.Op[In, Out], in In) (request, error) {
+	fields, err := wire.Fields(reflect.TypeFor[In](), op.Path)
+	if err != nil {
+		return request{}, fmt.Errorf("operation %s: %w", op.ID, err)
+	}
+	req := request{method: op.Method, path: Prefix + op.Path, query: url.Values{}, header: http.Header{}}
+	if op.Method == http.MethodPost {
+		req.body = []byte("{}")
+	}
+	for _, f := range fields {
+		value := reflect.ValueOf(in).FieldByIndex(f.Index)
+		switch {
+		case f.Place == wire.InPath:
+			req.path = strings.Replace(req.path, "{"+f.Name+"}", url.PathEscape(value.String()), 1)
+		case f.Place == wire.InBody:
+			err = req.setBody(f.Name, value.Interface())
+		case value.IsZero():
+		case f.Place == wire.InHeader:
+			req.header.Set(f.Name, value.String())
+		default:
+			req.query[f.Name] = queryValues(reflect.Indirect(value).Interface())
+		}
+	}
+	return req, err
+}
+
+func (r *request) setBody(format string, body any) (err error) {
+	switch format {
+	case wire.BinaryBody:
+		r.body = nil
+		r.file, _ = body.(io.Reader)
+	case wire.AnyJSON:
+		r.body, _ = body.(json.RawMessage)
+	default:
+		r.body, err = encode(body)
+	}
+	return err
+}
+
+func queryValues(value any) []string {
+	switch v := value.(type) {
+	case []string:
+		return v
+	case time.Time:
+		if v.IsZero() { // in a location other than UTC, it is not the zero value
+			return nil
+		}
+		return []string{v.UTC().Format(time.RFC3339Nano)}
+	default:
+		return []string{fmt.Sprint(v)}
+	}
+}

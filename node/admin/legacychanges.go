@@ -1,0 +1,14 @@
+package admin
+
+import "slices"
+
+func (a *API) legacyChanges() []route {
+	return slices.Concat[[]route](
+		a.definitionRoutes(),
+		a.changeRoutes(),
+		a.serviceRoutes(),
+		a.secretRoutes(),
+		a.replacementRoutes(),
+		a.mergeRoutes(),
+	)
+}

@@ -1,0 +1,98 @@
+package admin_test
+
+import (
+	"net/http"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"signalbox.internal/node/admin"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/odb"
+)
+
+type echoPage struct {
+	Limit wire.Limit `query:"limit"`
+}
+
+type echoBody struct {
+	Text string `json:"text"`
+}
+
+// echoInput has every kind of field.
+type echoInput struct {
+	Name string `path:"name"`
+	echoPage
+	Owner   string    `query:"owner" required:"true" help:"the owner"`
+	Tags    []string  `query:"tag"`
+	All     bool      `query:"all"`
+	Content *bool     `query:"content"`
+	Count   int       `query:"count"`
+	Base    *int64    `query:"base"`
+	From    time.Time `query:"from" help:"start ({time})"`
+	Match   string    `header:"X-Match"`
+	Body    echoBody  `body:"json"`
+}
+
+var echo = wire.Op[echoInput, echoBody]{ID: "echo", Method: http.MethodPost, Path: "/echo/{name}", Role: odb.Operator, Effect: wire.ReadOnly}
+
+// echoRig serves the operation echo, and reports each input that reaches its handler.
+func echoRig(t *testing.T) (*rig, chan echoInput) {
+	t.Helper()
+	got := make(chan echoInput, 1)
+	handler := func(_ *endpoint.Call, in echoInput) (echoBody, error) {
+		got <- in
+		return in.Body, nil
+	}
+	return newRigWith(t, func(cfg *admin.Config, _ *box) { cfg.Routes = []endpoint.Route{endpoint.Handle(echo, handler)} }), got
+}
+
+func TestOperationCarriesItsInput(t *testing.T) {
+	t.Parallel()
+	r, got := echoRig(t)
+	for name, in := range map[string]echoInput{
+		"minimal": {Name: "a", Owner: "b", echoPage: echoPage{Limit: 100}},
+		"complete": {
+			Name: "a/b {name} 100%", echoPage: echoPage{Limit: 7}, Owner: "x&y=ü", Tags: []string{"a,b", ""}, All: true, Content: new(false),
+			Count: 3, Base: new(int64(0)), From: time.Date(2026, 3, 4, 5, 6, 7, 8, time.UTC), Match: `"3"`, Body: echoBody{Text: "<b>"},
+		},
+	} {
+		out, err := client.Call(t.Context(), r.as(t, odb.Operator), echo, in)
+		must(t, err)
+		received := <-got
+		received.From = received.From.UTC()
+		if !reflect.DeepEqual(received, in) || out != in.Body {
+			t.Errorf("%s: the handler got %+v and the client %+v, want %+v", name, received, out, in)
+		}
+	}
+	_, err := client.Call(t.Context(), r.as(t, odb.Support), echo, echoInput{Name: "a", Owner: "b"})
+	problemOf(t, err, http.StatusForbidden)
+}
+
+func TestOperationRejectsBadInput(t *testing.T) {
+	t.Parallel()
+	r, got := echoRig(t)
+	for query, want := range map[string]string{
+		"":                    "the query parameter owner is required",
+		"owner=a&owner=b":     "duplicate query parameter owner",
+		"owner=a&ownr=b":      `did you mean "owner"`,
+		"owner=a&all=yes":     "expected true or false",
+		"owner=a&count=-1":    "expected a non-negative integer",
+		"owner=a&limit=1001":  "exceeds the maximum of 1000",
+		"owner=a&from=sunset": "invalid query parameter from",
+	} {
+		p := r.call(t, http.MethodPost, "/api/v1/echo/a?"+query, `{"text":""}`).problem(t)
+		if p.Status != http.StatusBadRequest || !strings.Contains(p.Detail, want) {
+			t.Errorf("?%s: got %d %q, want 400 with %q", query, p.Status, p.Detail, want)
+		}
+	}
+	if p := r.call(t, http.MethodPost, "/api/v1/echo/a?owner=a", `{"txt":""}`).problem(t); len(p.Errors) != 2 {
+		t.Errorf("got the errors %v, want a missing and an unknown field", p.Errors)
+	}
+	if len(got) != 0 {
+		t.Errorf("the handler ran with %+v", <-got)
+	}
+}

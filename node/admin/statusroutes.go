@@ -1,0 +1,52 @@
+package admin
+
+import (
+	"net/http"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+func (a *API) statusRoutes() []route {
+	get, post := http.MethodGet, http.MethodPost
+	return []route{
+		{method: get, path: "/health", id: "health", summary: "Check whether this node is serving. Returns 503 if it is not. No authentication required.", answer: api.Health{}, handle: a.health},
+		{method: get, path: "/openapi.json", role: odb.Viewer, id: "openapi", summary: "Get the OpenAPI document for this API.", media: "application/json", handle: a.describe},
+		{method: get, path: "/me", role: odb.Viewer, id: "me", summary: "Get the caller's identity and role.", answer: api.Me{}, handle: a.me},
+		{method: get, path: "/status", role: odb.Viewer, id: "status", summary: "Get a summary of the cluster's status.", answer: api.Status{}, handle: a.status},
+		{method: get, path: "/nodes", role: odb.Viewer, id: "listNodes", summary: "List the cluster's nodes.", answer: api.List[api.Node]{}, handle: a.nodes},
+		{
+			method: get, path: "/stats", role: odb.Viewer, id: "stats", answer: api.Stats{}, handle: a.stats,
+			summary: "Get live service and channel metrics, since startup and for the last minute, for this node or all nodes.",
+			query:   []param{{"all", "boolean", "aggregate the metrics of all nodes; nodes that do not respond within one second are listed as missing", false}},
+		},
+		{
+			method: get, path: "/connections", role: odb.Viewer, id: "listConnections", answer: api.List[api.Connection]{}, handle: a.connections,
+			summary: "Get the health of outgoing connections, for this node or all nodes.",
+			query:   []param{{"all", "boolean", "combine all responding nodes; a connection is down if it is down on any of them", false}},
+		},
+		{method: get, path: "/problems", role: odb.Viewer, id: "listProblems", summary: "List definitions that could not be activated, with the reasons, for all responding nodes.", answer: api.List[api.NodeProblem]{}, handle: a.problems},
+		{
+			method: get, path: "/events", role: odb.Viewer, id: "events", answer: api.Events{}, handle: a.events,
+			summary: "Long-poll for events after a cursor, waiting up to 25 s. Without a cursor, returns the current cursor immediately.",
+			query:   []param{{"after", "string", "cursor from the previous response", false}},
+		},
+		{method: get, path: "/metrics", role: odb.Viewer, id: "metrics", summary: "Get this node's metrics in Prometheus text format.", media: "text/plain", handle: a.metrics},
+		{
+			method: post, path: "/session", id: "signIn", status: http.StatusCreated, timeout: 15 * time.Second, body: api.SignIn{}, answer: api.Me{}, handle: a.signIn,
+			summary: "Sign in with a password or bearer token. Returns a session cookie and a CSRF token to send as X-CSRF-Token with every write, or a bearer token if the token field is set. No prior authentication required.",
+		},
+		a.renewalRoute(),
+		{
+			method: post, path: "/odb/accept", effect: destructive, role: odb.Admin, id: "acceptODB", answer: api.AcceptedODB{}, handle: a.acceptODB,
+			summary: "Accept an ODB that is behind this node, for example after it was restored from an older backup or emptied. The node discards its last known good configuration. Returns a conflict if the ODB is not behind.",
+		},
+		{
+			method: http.MethodDelete, path: "/session", role: odb.Viewer, id: "signOut",
+			summary: "Sign out: end the cookie session, or revoke the request's bearer token.",
+			handle:  a.signOut,
+			query:   []param{{"revoke", "boolean", "for a session opened with a bearer token, also revoke the token", false}},
+		},
+	}
+}

@@ -1,0 +1,31 @@
+package endpoint
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"net/http"
+
+	"signalbox.internal/node/api"
+)
+
+// Reject returns an error that is sent to the caller unchanged.
+func Reject(status int, code, format string, args ...any) *api.Problem {
+	return &api.Problem{Status: status, Code: code, Detail: fmt.Sprintf(format, args...)}
+}
+
+// NotFound rejects a request for an object that does not exist.
+func NotFound(kind, name string) error {
+	return Reject(http.StatusNotFound, api.CodeNotFound, "%s %q not found", kind, name)
+}
+
+// Marshal encodes a response: like json.Marshal, but without escaping <, > and &.
+func Marshal(v any) ([]byte, error) {
+	var b bytes.Buffer
+	e := json.NewEncoder(&b)
+	e.SetEscapeHTML(false)
+	if err := e.Encode(v); err != nil {
+		return nil, fmt.Errorf("encode response: %w", err)
+	}
+	return b.Bytes(), nil
+}
