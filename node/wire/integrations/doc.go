@@ -1,3 +1,3 @@
-// Package integrations declares the requests and responses of the admin API's routes for integrations. They follow the
+// Package integrations declares the admin operations for integrations, with their types. These follow the
 // model, so they are not part of the public Go API.
 package integrations
