@@ -27,15 +27,6 @@ func (a *API) accountRoutes() []route {
 		{method: post, path: "/claim-code", effect: mutating, role: odb.Admin, id: "newClaimCode", summary: "Generate a new one-time claim code on this node, invalidating the previous one.", status: http.StatusCreated, answer: api.ClaimCode{}, handle: a.newClaimCode},
 		{method: get, path: "/access-tokens", role: odb.Admin, id: "listTokens", summary: "List bearer tokens, without their secrets.", answer: api.List[api.Token]{}, handle: a.listTokens},
 		{method: post, path: "/access-tokens", effect: mutating, role: odb.Admin, id: "createToken", summary: "Create a bearer token. The secret is returned only in this response.", status: http.StatusCreated, body: api.CreateToken{}, answer: api.NewToken{}, handle: a.createToken},
-		{
-			method: post, path: "/backup", effect: readOnly, role: odb.Admin, id: "backup", timeout: backupTime, body: api.BackupRequest{}, media: "application/octet-stream", handle: a.backup,
-			summary: "Download a backup of the whole cluster (the ODB with its history, keys and settings), encrypted with the passphrase using age. The X-Backup trailer confirms that it is complete and describes its contents; X-Backup-Error reports a failure.",
-		},
-		{
-			method: post, path: "/backup/inspect", effect: readOnly, role: odb.Admin, id: "inspectBackup", timeout: backupTime, limit: maxBackup, takes: "application/octet-stream", answer: api.InspectedBackup{}, handle: a.inspectBackup,
-			summary: "Verify the backup in the request body and describe its contents. Nothing is stored.",
-			headers: []param{{api.PassphraseHeader, "string", "the passphrase, percent-encoded", true}},
-		},
 		{method: http.MethodDelete, path: "/access-tokens/{id}", role: odb.Admin, id: "deleteToken", summary: "Revoke a bearer token.", handle: a.deleteToken},
 	}
 }

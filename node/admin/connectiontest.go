@@ -77,3 +77,15 @@ func (a *API) verifyConnection(c *endpoint.Call) (any, error) {
 	c.Audit("connection verified", "target", a.cfg.Tester.Target(spec), "ok", result.OK)
 	return result, nil
 }
+
+// ping asks the far side of an outgoing connection.
+func (a *API) ping(c *endpoint.Call) (any, error) {
+	_, def, err := c.Find(c.Param("kind"), c.Param("name"))
+	if err != nil {
+		return nil, err
+	}
+	if kind, _ := odb.KindNamed(def.Kind); !kind.Pings {
+		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "only outgoing connections can be pinged; %s is a %s", def.Name, def.Kind)
+	}
+	return a.cfg.Outgoings.Ping(c.Context(), def.Name)
+}

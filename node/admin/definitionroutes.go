@@ -42,6 +42,5 @@ func (a *API) definitionRoutes() []route {
 		{method: post, path: one + "/rename", effect: mutating, role: odb.Developer, id: "renameDefinition", summary: "Rename a definition. References to it are updated in the same revision.", headers: []param{match}, body: api.RenameDefinition{}, answer: api.Written{}, handle: a.renameDefinition},
 		{method: get, path: one + "/history", role: odb.Viewer, id: "definitionHistory", summary: "List the revisions that changed a definition, newest first, with their changes.", query: pages(), answer: api.List[api.Revision]{}, handle: a.definitionHistory},
 		{method: get, path: one + "/references", role: odb.Viewer, id: "listReferences", summary: "List the references to a definition.", answer: api.List[api.Reference]{}, handle: a.showReferences},
-		{method: post, path: one + "/ping", effect: mutating, readOnlyAt: "/definitions/outgoing/{name}/ping", role: odb.Operator, id: "ping", summary: "Ping the remote system of an outgoing connection.", answer: api.Ping{}, handle: a.ping},
 	}
 }

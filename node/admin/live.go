@@ -6,7 +6,6 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/odb"
 )
 
 // health tells a load balancer or a probe whether the node serves; nothing else.
@@ -75,18 +74,6 @@ func (a *API) connections(c *endpoint.Call) (any, error) {
 
 func (a *API) problems(c *endpoint.Call) (any, error) {
 	return api.List[api.NodeProblem]{Items: append([]api.NodeProblem{}, a.cfg.Cluster.Problems(c.Context())...)}, nil
-}
-
-// ping asks the far side of an outgoing connection.
-func (a *API) ping(c *endpoint.Call) (any, error) {
-	_, def, err := c.Find(c.Param("kind"), c.Param("name"))
-	if err != nil {
-		return nil, err
-	}
-	if kind, _ := odb.KindNamed(def.Kind); !kind.Pings {
-		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "only outgoing connections can be pinged; %s is a %s", def.Name, def.Kind)
-	}
-	return a.cfg.Outgoings.Ping(c.Context(), def.Name)
 }
 
 // metrics answers in Prometheus' text format.

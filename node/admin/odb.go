@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"context"
 	"encoding/json"
 	"net/http"
 	"time"
@@ -115,4 +116,17 @@ func (a *API) copyODB(c *endpoint.Call) (any, error) {
 	c.Audit("ODB copied", "to", done.To, "of_revision", done.Revision, "rows", done.Rows, "frozen_ms", done.FrozenMS)
 	say(api.CopyStep{Done: &done})
 	return wire.Raw{}, nil
+}
+
+// acceptODB takes an ODB that is behind the node as it is.
+func (a *API) acceptODB(c *endpoint.Call) (any, error) {
+	was := a.cfg.Snapshot().Revision()
+	ctx, cancel := context.WithTimeout(c.Context(), settle)
+	defer cancel()
+	revision, lost, err := a.cfg.AcceptODB(ctx)
+	if err != nil {
+		return nil, err
+	}
+	c.Audit("ODB accepted", "revision", revision, "was", was, "lost_accounts", lost)
+	return api.AcceptedODB{Revision: revision, Was: was, LostAccounts: lost}, nil
 }

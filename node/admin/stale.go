@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"context"
 	"errors"
 	"net/http"
 	"strconv"
@@ -83,17 +82,4 @@ func awayBecause(away *odb.Away) string {
 		return "at revision " + strconv.FormatInt(b.At, 10) + since + ", behind revision " + strconv.FormatInt(b.Known, 10) + " of this node"
 	}
 	return "unavailable" + since
-}
-
-// acceptODB takes an ODB that is behind the node as it is.
-func (a *API) acceptODB(c *endpoint.Call) (any, error) {
-	was := a.cfg.Snapshot().Revision()
-	ctx, cancel := context.WithTimeout(c.Context(), settle)
-	defer cancel()
-	revision, lost, err := a.cfg.AcceptODB(ctx)
-	if err != nil {
-		return nil, err
-	}
-	c.Audit("ODB accepted", "revision", revision, "was", was, "lost_accounts", lost)
-	return api.AcceptedODB{Revision: revision, Was: was, LostAccounts: lost}, nil
 }

@@ -2,7 +2,6 @@ package admin
 
 import (
 	"net/http"
-	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
@@ -13,7 +12,6 @@ func (a *API) statusRoutes() []route {
 	return []route{
 		{method: get, path: "/health", id: "health", summary: "Check whether this node is serving. Returns 503 if it is not. No authentication required.", answer: api.Health{}, handle: a.health},
 		{method: get, path: "/openapi.json", role: odb.Viewer, id: "openapi", summary: "Get the OpenAPI document for this API.", media: "application/json", handle: a.describe},
-		{method: get, path: "/me", role: odb.Viewer, id: "me", summary: "Get the caller's identity and role.", answer: api.Me{}, handle: a.me},
 		{method: get, path: "/status", role: odb.Viewer, id: "status", summary: "Get a summary of the cluster's status.", answer: api.Status{}, handle: a.status},
 		{method: get, path: "/nodes", role: odb.Viewer, id: "listNodes", summary: "List the cluster's nodes.", answer: api.List[api.Node]{}, handle: a.nodes},
 		{
@@ -34,19 +32,8 @@ func (a *API) statusRoutes() []route {
 		},
 		{method: get, path: "/metrics", role: odb.Viewer, id: "metrics", summary: "Get this node's metrics in Prometheus text format.", media: "text/plain", handle: a.metrics},
 		{
-			method: post, path: "/session", id: "signIn", status: http.StatusCreated, timeout: 15 * time.Second, body: api.SignIn{}, answer: api.Me{}, handle: a.signIn,
-			summary: "Sign in with a password or bearer token. Returns a session cookie and a CSRF token to send as X-CSRF-Token with every write, or a bearer token if the token field is set. No prior authentication required.",
-		},
-		a.renewalRoute(),
-		{
 			method: post, path: "/odb/accept", effect: destructive, role: odb.Admin, id: "acceptODB", answer: api.AcceptedODB{}, handle: a.acceptODB,
 			summary: "Accept an ODB that is behind this node, for example after it was restored from an older backup or emptied. The node discards its last known good configuration. Returns a conflict if the ODB is not behind.",
-		},
-		{
-			method: http.MethodDelete, path: "/session", role: odb.Viewer, id: "signOut",
-			summary: "Sign out: end the cookie session, or revoke the request's bearer token.",
-			handle:  a.signOut,
-			query:   []param{{"revoke", "boolean", "for a session opened with a bearer token, also revoke the token", false}},
 		},
 	}
 }
