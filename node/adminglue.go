@@ -30,9 +30,10 @@ func (n *Node) openAdmin(context.Context) error {
 		Now:     n.clock.Now,
 	})
 	api, err := admin.New(admin.Config{ //nolint:contextcheck // a call carries its request's context
-		Env:    env,
-		Routes: slices.Concat(n.changesRoutes(env), n.accessRoutes(env), n.clusterRoutes(env), n.workRoutes(env)),
-		Node:   n.cfg.Name, Store: n.store, Admit: n.store.Admit, Snapshot: n.rec.Snapshot, Changed: n.changed, Problems: n.rec.Problems, Health: n.health, Alerts: n.alerts,
+		Env:     env,
+		Changes: n.changeWriter(env),
+		Routes:  slices.Concat(n.changesRoutes(env), n.accessRoutes(env), n.clusterRoutes(env), n.workRoutes(env)),
+		Node:    n.cfg.Name, Store: n.store, Admit: n.store.Admit, Snapshot: n.rec.Snapshot, Changed: n.changed, Problems: n.rec.Problems, Health: n.health, Alerts: n.alerts,
 		Sealer: n.sealer, Keys: n.secretSync, Encrypted: n.durable, Origins: n.durable, Workflows: n.workflows, RedactRun: n.messages.RedactRun, Cluster: n.cluster, Consumers: n.cluster.Consumers, RotateGossipKeys: n.gossipSync.Rotate, Joins: n.admission, Restarts: n.rolling, Replacement: n.replacement, Authorities: n.authority.Trusted, Scheduler: n.schedule, Messages: n.messages, Outcomes: n.outcomes, Ledger: n.ledger, Invoker: n.invoker, Services: n.registry,
 		Deployer: n.deployer, Outgoings: n.cluster, Audit: n.audit, ODB: n.place, Replicas: n.group, Stats: n.cluster.Stats, Figures: n.cluster.Figures,
 		Trials: n.trials(), Masker: n.book.Secrets(), CheckUse: n.outgoing.CheckUse, Logs: n.logs, Flow: n.flow.Flow, Diagnosis: n.diagnosis, NodeSettings: n.diagnosis.Settings, AdmitIntegrations: func(ctx context.Context, listed bool) error { return n.features().AdmitIntegrations(ctx, listed) },

@@ -1,7 +1,46 @@
 package node
 
-import "signalbox.internal/node/internal/endpoint"
+import (
+	"context"
+
+	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/backlog"
+	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/deployment"
+	"signalbox.internal/node/internal/ops/specwarnings"
+)
 
 func (n *Node) changesRoutes(env *endpoint.Env) []endpoint.Route {
 	return nil
+}
+
+// changeWriter returns the path by which handlers change definitions.
+func (n *Node) changeWriter(env *endpoint.Env) *changeset.Writer {
+	return &changeset.Writer{
+		Env:      env,
+		Sealer:   n.sealer,
+		Origins:  n.durable,
+		Events:   n.events,
+		Admit:    n.store.Admit,
+		Changed:  n.changed,
+		Problems: n.rec.Problems,
+		Code: deployment.Planner{
+			Deployer:          n.deployer,
+			Services:          n.registry,
+			CheckUse:          n.outgoing.CheckUse,
+			AdmitIntegrations: func(ctx context.Context, listed bool) error { return n.features().AdmitIntegrations(ctx, listed) },
+		},
+		Backlog: backlog.Checker{
+			Env:       env,
+			Topics:    n.topics,
+			Consumers: n.cluster.Consumers,
+			Needed:    n.workflows.Needed,
+		},
+		Warnings: specwarnings.Checker{
+			Services: n.registry,
+			Secrets:  promote.Secrets{Open: n.sealer.Open},
+			Now:      n.clock.Now,
+		},
+	}
 }

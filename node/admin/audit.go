@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -56,7 +55,7 @@ func (a *API) entry(c *endpoint.Call, status int, p *api.Problem) odb.AuditEntry
 		actor.Name = c.Notes.Tried
 	}
 	e := odb.AuditEntry{
-		Actor: actor.Name, Source: actor.Source, Addr: actor.Addr, Action: c.Route.ID, Subject: auditSubject(c),
+		Actor: actor.Name, Source: actor.Source, Addr: actor.Addr, Action: c.Route.ID, Subject: c.Subject(),
 		Outcome: odb.AuditDone, Revision: c.Notes.Revision, CID: c.CID(), Detail: strconv.Itoa(status),
 	}
 	if c.Notes.DryRun {
@@ -92,29 +91,6 @@ func (a *API) recordLock(c *endpoint.Call, name string) {
 	})
 }
 
-// auditSubject is what the call is about: what its handler has noted, else what its
-// path tells.
-func auditSubject(c *endpoint.Call) string {
-	if c.Notes.Subject != "" {
-		return c.Notes.Subject
-	}
-	first, _, _ := strings.Cut(strings.TrimPrefix(c.Route.Path, "/"), "/")
-	kind, name, id, key := c.Param("kind"), c.Param("name"), c.Param("id"), c.Param("key")
-	switch {
-	case kind != "" && name != "":
-		return kind + "/" + odb.CleanName(name)
-	case kind != "":
-		return kind
-	case name != "":
-		return strings.TrimSuffix(first, "s") + "/" + odb.CleanName(name)
-	case key != "":
-		return first + "/" + key
-	case id != "":
-		return strings.TrimSuffix(first, "s") + "/" + id
-	}
-	return ""
-}
-
 const (
 	readAgain       = time.Minute // so long further looks of a caller at the same thing make no entry
 	maxAuditReaders = 1000
@@ -131,7 +107,7 @@ type auditReaders struct {
 func (l *auditReaders) first(c *endpoint.Call, now time.Time) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	who := c.Route.ID + " " + auditSubject(c) + " " + c.Caller.Account + " " + c.Addr()
+	who := c.Route.ID + " " + c.Subject() + " " + c.Caller.Account + " " + c.Addr()
 	if at, ok := l.last[who]; ok && now.Sub(at) < readAgain {
 		return false
 	}

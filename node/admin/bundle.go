@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/odb"
 )
@@ -120,7 +121,7 @@ func (a *API) bundledChanges(c *endpoint.Call) (any, error) {
 	revisions, err := a.cfg.Store.History(c.Context(), odb.HistoryQuery{Limit: bundledChanges})
 	out := make([]api.Revision, len(revisions))
 	for i, r := range revisions {
-		out[i] = revisionOf(r, false, nil)
+		out[i] = changeset.RevisionOf(r, false, nil)
 	}
 	return out, err
 }

@@ -147,6 +147,8 @@ type server struct{ a *API }
 
 func (server) Problem(err error) *api.Problem { return problemOf(err) }
 
+func (s server) CountDenied(reason string) { s.a.counters.refused(reason) }
+
 func (s server) AuditEntry(c *endpoint.Call) (write func()) {
 	entry := s.a.entry(c, http.StatusOK, nil)
 	return func() { s.a.cfg.Audit.Write(entry) }

@@ -1,10 +1,58 @@
 package admin_test
 
 import (
+	"context"
+
 	"signalbox.internal/node/admin"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/backlog"
+	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/deployment"
+	"signalbox.internal/node/internal/ops/specwarnings"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
 )
 
 func changesRoutes(cfg admin.Config) []endpoint.Route {
 	return nil
 }
+
+// changeWriter returns the write path of a node without connections, queues or workflows.
+func changeWriter(cfg admin.Config) *changeset.Writer {
+	admit := cfg.Admit
+	if admit == nil {
+		admit = func(context.Context, []odb.Change) error { return nil }
+	}
+	return &changeset.Writer{
+		Env:      cfg.Env,
+		Sealer:   cfg.Sealer,
+		Origins:  cfg.Origins,
+		Events:   cfg.Events,
+		Admit:    admit,
+		Changed:  cfg.Changed,
+		Problems: cfg.Problems,
+		Code: deployment.Planner{
+			Deployer:          cfg.Deployer,
+			Services:          cfg.Services,
+			CheckUse:          func(*odb.Snapshot, service.Use) string { return "" },
+			AdmitIntegrations: func(context.Context, bool) error { return nil },
+		},
+		Backlog: backlog.Checker{
+			Env:       cfg.Env,
+			Topics:    noBacklog{},
+			Consumers: func(context.Context) api.Consumers { return api.Consumers{} },
+			Needed:    func(context.Context) (map[string][]string, error) { return nil, nil },
+		},
+		Warnings: specwarnings.Checker{
+			Services: cfg.Services,
+			Secrets:  promote.Secrets{Open: cfg.Sealer.Open},
+			Now:      cfg.Env.Now,
+		},
+	}
+}
+
+type noBacklog struct{ noTopics }
+
+func (noBacklog) WaitingInputs(context.Context, string, int64) ([][]byte, error) { return nil, nil }

@@ -12,9 +12,9 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/traffic/outgoing"
-	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -34,9 +34,9 @@ func (a *API) checkPackages(c *endpoint.Call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	sources, err := sourcesOf(in.Packages)
+	sources, err := deployment.SourcesOf(in.Packages)
 	if err == nil {
-		err = a.mayRun(c, sources...)
+		err = deployment.MayRun(c, sources...)
 	}
 	if err != nil {
 		return nil, err
@@ -52,7 +52,7 @@ func (a *API) checkPackages(c *endpoint.Call) (any, error) {
 	defer done()
 	checked, err := a.cfg.Deployer.Check(c.Context(), snap, sources)
 	if err != nil {
-		return nil, a.deployProblem(c, err)
+		return nil, deployment.Problem(c, err)
 	}
 	var changed []string
 	for _, p := range checked {
@@ -60,40 +60,13 @@ func (a *API) checkPackages(c *endpoint.Call) (any, error) {
 			changed = append(changed, p.Package)
 		}
 	}
-	waiting := a.sampleBacklogs(c.Context(), changed...)
+	waiting := a.cfg.Changes.Backlog.Sample(c.Context(), changed...)
 	items := make([]api.CheckedPackage, len(checked))
 	for i, p := range checked {
-		for _, s := range p.Services {
-			p.Warnings = append(p.Warnings, waiting.warnings(s.Name, s.Input)...)
-		}
-		p.Warnings = append(p.Warnings, a.connectionWarnings(snap, p.Services)...)
+		p.Warnings = append(p.Warnings, a.cfg.Changes.Code.Warnings(snap, p.Services, waiting)...)
 		items[i] = checkedOf(p)
 	}
 	return api.List[api.CheckedPackage]{Items: items}, nil
-}
-
-// maxConnectionWarnings limits the warnings of one package.
-const maxConnectionWarnings = 100
-
-// connectionWarnings reports where code names a connection that is missing or has the wrong type,
-// or a variable that is missing.
-func (a *API) connectionWarnings(snap *odb.Snapshot, services []engine.CheckedService) (warnings []engine.Message) {
-	if a.cfg.CheckUse == nil {
-		return nil
-	}
-	seen := map[service.Use]bool{} // services can share code
-	for _, s := range services {
-		for _, u := range outgoing.Resolve(snap, s.Spec, s.Uses) {
-			if seen[u] || len(warnings) == maxConnectionWarnings {
-				continue
-			}
-			seen[u] = true
-			if text := cmp.Or(missingVariable(snap, u), missingSecret(snap, u), missingPGPKey(snap, u), a.cfg.CheckUse(snap, u)); text != "" {
-				warnings = append(warnings, engine.Message{File: u.File, Line: u.Line, Column: u.Column, Text: text})
-			}
-		}
-	}
-	return warnings
 }
 
 // testPackage runs a package's tests.
@@ -102,9 +75,9 @@ func (a *API) testPackage(c *endpoint.Call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	sources, err := sourcesOf([]api.Package{in.Package})
+	sources, err := deployment.SourcesOf([]api.Package{in.Package})
 	if err == nil {
-		err = a.mayRun(c, sources...)
+		err = deployment.MayRun(c, sources...)
 	}
 	if err != nil {
 		return nil, err
@@ -123,14 +96,14 @@ func (a *API) testPackage(c *endpoint.Call) (any, error) {
 	ran, err := a.cfg.Deployer.Test(ctx, sources[0], in.Filter, time.Duration(in.TimeoutMS)*time.Millisecond)
 	report := testReportOf(ran)
 	if build, ok := errors.AsType[*engine.BuildError](err); ok {
-		report.Messages, err = messagesOf(build.Package, build.Messages), nil
+		report.Messages, err = deployment.MessagesOf(build.Package, build.Messages), nil
 	}
 	report.OK = err == nil && report.Failed == 0 && len(report.Messages) == 0
 	switch {
 	case errors.Is(err, context.DeadlineExceeded) && c.Context().Err() == nil:
 		report.Cut = fmt.Sprintf("the tests exceeded the total time limit of %v; the remaining tests did not run", maxTestTime)
 	case err != nil:
-		return nil, a.deployProblem(c, err)
+		return nil, deployment.Problem(c, err)
 	}
 	truncate(&report)
 	return report, nil

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
@@ -14,7 +15,7 @@ import (
 func deployedOf(packages []deploy.PackageResult) []api.DeployedPackage {
 	out := make([]api.DeployedPackage, len(packages))
 	for i, p := range packages {
-		out[i] = api.DeployedPackage{Package: p.Package, Hash: p.Hash, Services: p.Services, Changed: p.Changed, Warnings: messagesOf(p.Package, p.Warnings)}
+		out[i] = api.DeployedPackage{Package: p.Package, Hash: p.Hash, Services: p.Services, Changed: p.Changed, Warnings: deployment.MessagesOf(p.Package, p.Warnings)}
 	}
 	return out
 }
@@ -23,7 +24,7 @@ func checkedOf(c deploy.Checked) api.CheckedPackage {
 	out := api.CheckedPackage{
 		Package: c.Package, Hash: c.Hash, Current: c.Current, OK: len(c.Errors) == 0,
 		Services: []api.CheckedService{}, Changes: []api.ServiceChange{},
-		Messages: messagesOf(c.Package, c.Errors), Warnings: messagesOf(c.Package, c.Warnings),
+		Messages: deployment.MessagesOf(c.Package, c.Errors), Warnings: deployment.MessagesOf(c.Package, c.Warnings),
 	}
 	for _, s := range c.Services {
 		out.Services = append(out.Services, api.CheckedService{
@@ -41,14 +42,6 @@ func callsOf(uses []service.Use) []api.ServiceCall {
 	out := make([]api.ServiceCall, len(uses))
 	for i, u := range uses {
 		out[i] = api.ServiceCall{Kind: u.Kind, Name: u.Name, File: u.File, Line: u.Line, Column: u.Column}
-	}
-	return out
-}
-
-func messagesOf(pkg string, messages []engine.Message) []api.BuildMessage {
-	out := make([]api.BuildMessage, len(messages))
-	for i, m := range messages {
-		out[i] = api.BuildMessage{Package: pkg, File: m.File, Line: m.Line, Column: m.Column, Text: m.Text, Code: m.Category}
 	}
 	return out
 }

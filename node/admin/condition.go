@@ -16,8 +16,6 @@ type condition struct {
 	create  bool  // If-None-Match: *
 }
 
-func etag(version int64) string { return `"` + strconv.FormatInt(version, 10) + `"` }
-
 // conditionOf reads If-Match and If-None-Match; one of them is needed, so that
 // nobody overwrites what he has not seen.
 func conditionOf(c *endpoint.Call) (condition, error) {

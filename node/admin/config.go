@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/platform/identity"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/deploy"
@@ -32,6 +33,8 @@ type Config struct {
 
 	Env    *endpoint.Env    // shared with the handlers
 	Routes []endpoint.Route // of the features
+
+	Changes *changeset.Writer // for the routes that no feature owns yet
 
 	Masker service.Masker // hides secrets in support bundles; nil hides nothing
 

@@ -44,7 +44,7 @@ func (a *API) testConnection(c *endpoint.Call) (any, error) {
 		return nil, err
 	}
 	// Sealing applies the rule of a save: a stored secret is valid only in its own definition and field.
-	sealed, err := a.canonical(c, snap, kind, name, in.Spec)
+	sealed, err := a.cfg.Changes.Canonical(c, snap, kind, name, in.Spec)
 	if err != nil {
 		return nil, endpoint.SpecFaults(err)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/odb"
 )
 
@@ -193,7 +194,7 @@ func (a *API) showDefinition(c *endpoint.Call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.Writer.Header().Set("ETag", etag(def.Version))
+	c.Writer.Header().Set("ETag", changeset.ETag(def.Version))
 	return def.Public(), nil
 }
 
@@ -203,7 +204,7 @@ func (a *API) showReferences(c *endpoint.Call) (any, error) {
 	if snap == nil {
 		return nil, err
 	}
-	inCode := a.namedInCode(snap, c.Param("kind"), odb.CleanName(c.Param("name")))
+	inCode := a.cfg.Changes.Code.NamedInCode(snap, c.Param("kind"), odb.CleanName(c.Param("name")))
 	switch {
 	case err == nil:
 		return api.List[api.Reference]{Items: append(references(snap, def.Kind, def.Name), inCode...)}, nil

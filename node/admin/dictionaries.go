@@ -66,7 +66,7 @@ func (a *API) importDictionary(c *endpoint.Call) (any, error) {
 	if in.DryRun || now.Table == table {
 		return out, nil
 	}
-	applied, err := a.apply(c, reason, []odb.Change{change})
+	applied, err := a.cfg.Changes.Apply(c, reason, []odb.Change{change})
 	if err == nil {
 		out.Revision = applied.Revision
 	}

@@ -1,21 +1,16 @@
 package admin
 
 import (
-	"cmp"
-	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
-
-// maxFiles is how many files one plan may have.
-const maxFiles = 10_000
 
 // plan compares files with the configuration and changes nothing.
 func (a *API) plan(c *endpoint.Call) (any, error) {
@@ -33,7 +28,7 @@ func (a *API) plan(c *endpoint.Call) (any, error) {
 	if in.Packages != nil {
 		return a.planProject(c, snap, in)
 	}
-	planned, warnings, err := a.planFiles(c, snap, in.Documents, in.Prune)
+	planned, warnings, err := a.cfg.Changes.PlanFiles(c, snap, in.Documents, in.Prune)
 	if err != nil {
 		return nil, err
 	}
@@ -56,28 +51,16 @@ func (a *API) planDefinitionDeletion(c *endpoint.Call, snap *odb.Snapshot, in ap
 			planned = append(planned, odb.PlannedChange{Change: change, Diff: odb.Diff(d.Spec, nil)})
 		}
 	}
-	return a.planOf(c, snap, planned, a.planWarnings(snap, nil, planned, nil))
+	return a.planOf(c, snap, planned, a.cfg.Changes.Warnings.Plan(snap, nil, planned, nil))
 }
 
 // planOf completes a plan without packages.
 func (a *API) planOf(c *endpoint.Call, snap *odb.Snapshot, planned []odb.PlannedChange, warnings []api.FieldWarning) (any, error) {
-	if err := a.checkSupport(c, odb.Changes(planned)); err != nil {
+	if err := a.cfg.Changes.CheckSupport(c, odb.Changes(planned)); err != nil {
 		return nil, err
 	}
-	texts := append(warningTexts(warnings), a.plannedOrphans(c.Context(), snap, planned)...)
-	return api.Plan{Revision: snap.Revision(), Changes: changesOf(planned), Warnings: texts, FieldWarnings: warnings}, nil
-}
-
-// checkSupport returns an error if a member of the cluster does not support the changes, or if
-// they are reserved for another role.
-func (a *API) checkSupport(c *endpoint.Call, changes []odb.Change) error {
-	if err := a.mayGrantSecrets(c, changes); err != nil {
-		return err
-	}
-	if err := a.mayChangeProtected(c, changes); err != nil || a.cfg.Admit == nil {
-		return err
-	}
-	return a.cfg.Admit(c.Context(), changes)
+	texts := append(specwarnings.Texts(warnings), a.cfg.Changes.Backlog.PlannedOrphans(c.Context(), snap, planned)...)
+	return api.Plan{Revision: snap.Revision(), Changes: changeset.ChangesOf(planned), Warnings: texts, FieldWarnings: warnings}, nil
 }
 
 // applyFiles makes the configuration what the files say: one revision or nothing.
@@ -94,108 +77,22 @@ func (a *API) applyFiles(c *endpoint.Call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := checkPlanned(snap, in.Revision); err != nil {
+	if err := changeset.CheckPlanned(snap, in.Revision); err != nil {
 		return nil, err
 	}
 	if in.Packages != nil {
 		return a.applyProject(c, snap, in, reason)
 	}
-	planned, warnings, err := a.planFiles(c, snap, in.Documents, in.Prune)
+	planned, warnings, err := a.cfg.Changes.PlanFiles(c, snap, in.Documents, in.Prune)
 	if err != nil {
 		return nil, err
 	}
 	if len(planned) == 0 {
-		out := a.unchanged(snap)
-		out.Warnings = warningTexts(warnings)
+		out := a.cfg.Changes.Unchanged(snap)
+		out.Warnings = specwarnings.Texts(warnings)
 		return out, nil
 	}
-	return a.apply(c, reason, odb.Changes(planned))
-}
-
-// checkPlanned returns a conflict if the configuration is not at the revision of a plan; 0 is no plan.
-func checkPlanned(snap *odb.Snapshot, revision int64) error {
-	if revision == 0 || revision == snap.Revision() {
-		return nil
-	}
-	return endpoint.Reject(http.StatusConflict, api.CodeConflict,
-		"the ODB is at revision %d, but the plan was created at revision %d: the configuration has changed; plan again", snap.Revision(), revision)
-}
-
-// unchanged is the answer to a write that changes nothing.
-func (a *API) unchanged(snap *odb.Snapshot) api.Applied {
-	return api.Applied{Revision: snap.Revision(), Changes: []api.Change{}, Running: a.runs(snap.Revision())}
-}
-
-// parseFiles returns the documents of each file; the faults of all files come together. packages is
-// the number of packages in the same request.
-func (a *API) parseFiles(c *endpoint.Call, files []api.Document, packages int) (byFile [][]odb.Document, err error) {
-	if len(files) > maxFiles {
-		return nil, endpoint.Reject(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "got %d files; at most %d are allowed", len(files), maxFiles)
-	}
-	count := 0
-	for _, f := range files {
-		count += odb.CountDocuments(f.Text)
-	}
-	if err := odb.CheckCount(count); err != nil {
-		return nil, err
-	}
-	var docs []odb.Document
-	var faults odb.Faults
-	for i, f := range files {
-		name := f.Name
-		if name == "" {
-			name = "file " + strconv.Itoa(i+1)
-		}
-		parsed, err := odb.ParseDocuments(name, []byte(f.Text))
-		if err != nil {
-			faults.Add("/documents/"+strconv.Itoa(i)+"/text", "%v", err)
-		}
-		docs, byFile = append(docs, parsed...), append(byFile, parsed)
-		if err := odb.CheckCount(len(docs)); err != nil {
-			return nil, err
-		}
-	}
-	if len(files) > 0 && len(docs)+packages == 0 && len(faults) == 0 {
-		faults.Add("/documents", "the documents contain no definitions")
-	}
-	if err := faults.Err("plan", ""); err != nil {
-		return nil, err
-	}
-	return byFile, a.mayPlan(c, docs)
-}
-
-// planFiles plans files without packages.
-func (a *API) planFiles(c *endpoint.Call, snap *odb.Snapshot, files []api.Document, prune bool) ([]odb.PlannedChange, []api.FieldWarning, error) {
-	parsed, err := a.parseFiles(c, files, 0)
-	if err != nil {
-		return nil, nil, err
-	}
-	docs := slices.Concat(parsed...)
-	planned, err := a.planDocuments(c, snap, docs, prune, nil)
-	if err != nil {
-		return nil, nil, err
-	}
-	return planned, a.planWarnings(snap, docs, planned, nil), nil
-}
-
-// planDocuments plans parsed files. For packages, see [project.Plan].
-func (a *API) planDocuments(c *endpoint.Call, snap *odb.Snapshot, docs []odb.Document, prune bool, packages []odb.Package) ([]odb.PlannedChange, error) {
-	planned, err := project.Plan(odb.PlanInput{Current: snap, Documents: docs, Prune: prune, Seal: a.sealFor(c)}, packages)
-	if err != nil {
-		return nil, err
-	}
-	return planned, cmp.Or(checkWSDLs(planned), a.checkKeyPairs(snap, odb.Changes(planned)))
-}
-
-func changesOf(planned []odb.PlannedChange) []api.Change {
-	out := make([]api.Change, len(planned))
-	for i, p := range planned {
-		out[i] = api.Change{Op: p.Op, Kind: p.Kind, Name: p.Name, NewName: p.NewName, Diff: p.Diff}
-		if p.Diff == nil {
-			out[i].Diff = []odb.FieldDiff{}
-		}
-	}
-	return out
+	return a.cfg.Changes.Apply(c, reason, odb.Changes(planned))
 }
 
 // export writes definitions as files do.
@@ -224,7 +121,7 @@ func (a *API) export(c *endpoint.Call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.Writer.Header().Set("ETag", etag(snap.Revision()))
+	c.Writer.Header().Set("ETag", changeset.ETag(snap.Revision()))
 	return wire.Raw{ContentType: "application/yaml", Body: text}, nil
 }
 

@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/odb"
 )
@@ -39,7 +40,7 @@ func (a *API) history(c *endpoint.Call) (any, error) {
 	}
 	items := make([]api.Revision, len(revisions))
 	for i, r := range revisions {
-		items[i] = revisionOf(r, withDiff, nil)
+		items[i] = changeset.RevisionOf(r, withDiff, nil)
 	}
 	return api.List[api.Revision]{Items: items, Next: next}, nil
 }
@@ -73,7 +74,7 @@ func (a *API) definitionHistory(c *endpoint.Call) (any, error) {
 	}
 	items := make([]api.Revision, len(revisions))
 	for i, r := range revisions {
-		items[i] = revisionOf(r, true, func(e odb.LogEntry) bool { return ids[e.ID] })
+		items[i] = changeset.RevisionOf(r, true, func(e odb.LogEntry) bool { return ids[e.ID] })
 	}
 	return api.List[api.Revision]{Items: items, Next: next}, nil
 }
@@ -103,25 +104,6 @@ func (a *API) revisions(c *endpoint.Call, q odb.HistoryQuery, f *historyFilter) 
 	return page[:limit], strconv.FormatInt(page[limit-1].Revision, 10), nil
 }
 
-// revisionOf shows a revision; only is nil for all of its changes.
-func revisionOf(r odb.Revision, withDiff bool, only func(odb.LogEntry) bool) api.Revision {
-	out := api.Revision{
-		Revision: r.Revision, At: r.At, Actor: r.Actor.Name, Source: r.Actor.Source, Addr: r.Actor.Addr,
-		Reason: r.Reason, Changes: []api.LoggedChange{},
-	}
-	for _, e := range r.Changes {
-		if only != nil && !only(e) {
-			continue
-		}
-		change := api.LoggedChange{Op: e.Op, Kind: e.Kind, Name: e.Name, OldName: e.OldName, Version: e.Version}
-		if withDiff {
-			change.Diff = diff(e.Before, e.After)
-		}
-		out.Changes = append(out.Changes, change)
-	}
-	return out
-}
-
 // compare tells what differs between two revisions.
 func (a *API) compare(c *endpoint.Call) (any, error) {
 	from, err := c.QueryInt("from")
@@ -139,7 +121,7 @@ func (a *API) compare(c *endpoint.Call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return api.Diff{From: from, To: after.Revision(), Changes: changesOf(odb.PlanTo(before, after))}, nil
+	return api.Diff{From: from, To: after.Revision(), Changes: changeset.ChangesOf(odb.PlanTo(before, after))}, nil
 }
 
 // stateAt returns the state that a query parameter names; without it the newest.
@@ -186,7 +168,7 @@ func (a *API) rollback(c *endpoint.Call) (any, error) {
 	}
 	in.Reason = cmp.Or(reason, "roll back to revision "+strconv.FormatInt(in.Revision, 10))
 	var out api.Applied
-	err = a.onNewest(c, func(now *odb.Snapshot, last bool) (err error) {
+	err = a.cfg.Changes.OnNewest(c, func(now *odb.Snapshot, last bool) (err error) {
 		out, err = a.rollBackTo(c, now, target, in, last)
 		return err
 	})
@@ -199,24 +181,24 @@ func (a *API) rollBackTo(c *endpoint.Call, now, target *odb.Snapshot, in api.Rol
 	if err != nil {
 		return api.Applied{}, err
 	}
-	notes := slices.Concat(retained, noticeTexts(a.secrets(c).Restored(now, planned)), a.reactivatedFailures(c, now, planned, false))
-	p := promotion{snap: now, changes: odb.Changes(planned)}
+	notes := slices.Concat(retained, changeset.NoticeTexts(a.cfg.Changes.Secrets(c).Restored(now, planned)), a.reactivatedFailures(c, now, planned, false))
+	p := changeset.Promotion{Snap: now, Changes: odb.Changes(planned)}
 	if len(planned) > 0 {
-		notes = append(notes, a.withOrigins(c, &p, lastAttempt, func(j project.Journal) merge.Origins { return j.At(target.Revision()) })...)
+		notes = append(notes, a.cfg.Changes.WithOrigins(c, &p, lastAttempt, func(j project.Journal) merge.Origins { return j.At(target.Revision()) })...)
 	}
 	switch {
 	case in.DryRun:
-		if err := cmp.Or(odb.CheckGrowth(now, odb.Changes(planned)), a.checkSupport(c, odb.Changes(planned))); err != nil {
+		if err := cmp.Or(odb.CheckGrowth(now, odb.Changes(planned)), a.cfg.Changes.CheckSupport(c, odb.Changes(planned))); err != nil {
 			return api.Applied{}, err
 		}
-		warnings := slices.Concat(a.lostSecrets(target, planned), notes, a.plannedOrphans(c.Context(), now, planned), a.changeWarnings(planned, target))
-		return api.Applied{Revision: now.Revision(), Changes: changesOf(planned), DryRun: true, Running: a.runs(now.Revision()), Warnings: warnings}, nil
+		warnings := slices.Concat(a.lostSecrets(target, planned), notes, a.cfg.Changes.Backlog.PlannedOrphans(c.Context(), now, planned), a.cfg.Changes.Warnings.Changes(planned, target))
+		return api.Applied{Revision: now.Revision(), Changes: changeset.ChangesOf(planned), DryRun: true, Running: a.cfg.Changes.Runs(now.Revision()), Warnings: warnings}, nil
 	case len(planned) == 0:
-		out := a.unchanged(now)
+		out := a.cfg.Changes.Unchanged(now)
 		out.Warnings = notes
 		return out, nil
 	}
-	out, err := a.promote(c, in.Reason, p)
+	out, err := a.cfg.Changes.Promote(c, in.Reason, p)
 	out.Warnings = slices.Concat(out.Warnings, notes)
 	return out, err
 }

@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/inventory"
+	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
@@ -76,7 +77,7 @@ func (a *API) controlChannels(ctx context.Context, channels []odb.Named[*odb.Cha
 	if err != nil || a.cfg.Reconcile == nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, settle)
+	ctx, cancel := context.WithTimeout(ctx, changeset.ActivationTimeout)
 	defer cancel()
 	for a.cfg.Reconcile(); backoff.Sleep(ctx, 25*time.Millisecond); {
 		if stored, err := store.ReadControls(ctx); err == nil && maps.Equal(stored, a.cfg.Snapshot().ChannelControls()) {
@@ -147,7 +148,7 @@ func (a *API) pollNow(ctx context.Context, in *inventory.Integration) error {
 func (a *API) applyRetainingPause(c *endpoint.Call, reason string, changes []odb.Change, old odb.Definition) (api.Applied, error) {
 	i := slices.IndexFunc(changes, func(ch odb.Change) bool { return ch.Op == odb.Create && (ch.Kind == "channel" || ch.Kind == "job") })
 	if i < 0 || old.ID == "" {
-		return a.apply(c, reason, changes)
+		return a.cfg.Changes.Apply(c, reason, changes)
 	}
 	states, err := a.cfg.Store.JobStates(c.Context())
 	if err != nil {
@@ -166,5 +167,5 @@ func (a *API) applyRetainingPause(c *endpoint.Call, reason string, changes []odb
 			return api.Applied{}, err
 		}
 	}
-	return a.apply(c, reason, changes)
+	return a.cfg.Changes.Apply(c, reason, changes)
 }

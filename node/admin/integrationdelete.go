@@ -42,12 +42,12 @@ func (a *API) deleteIntegration(c *endpoint.Call) (any, error) {
 	if request.Expect != nil && !slices.Equal(request.Expect, out.Deleted) {
 		return nil, endpoint.Reject(http.StatusConflict, api.CodeConflict, "the parts of integration %s have changed; nothing was deleted; review the deletion again", in.Name)
 	}
-	rev, err := a.commit(c, cmp.Or(reason, "delete integration "+in.Name), changes, nil)
+	rev, err := a.cfg.Changes.Commit(c, cmp.Or(reason, "delete integration "+in.Name), changes)
 	if err != nil {
 		return nil, err
 	}
-	a.force(c, rev.Revision)
-	out.Revision, out.Warnings = rev.Revision, a.committedOrphans(c.Context(), rev)
+	a.cfg.Changes.Await(c, rev.Revision)
+	out.Revision, out.Warnings = rev.Revision, a.cfg.Changes.Backlog.CommittedOrphans(c.Context(), rev)
 	if a.cfg.Ledger == nil {
 		return out, nil
 	}
@@ -99,15 +99,15 @@ func (a *API) planDeletion(ctx context.Context, snap *odb.Snapshot, in *inventor
 		}
 	}
 	deleted, spared := in.Parts(snap, used)
-	var stopped []stoppedConsumer
+	var planned []odb.PlannedChange
 	for _, d := range deleted {
-		changes = append(changes, odb.Change{Op: odb.Delete, Kind: d.Kind, Name: d.Name, Base: d.Version})
-		out.Deleted, stopped = append(out.Deleted, d.Key()), append(stopped, stoppedBy(d, nil)...)
+		planned = append(planned, odb.PlannedChange{Change: odb.Change{Op: odb.Delete, Kind: d.Kind, Name: d.Name, Base: d.Version}})
+		out.Deleted = append(out.Deleted, d.Key())
 	}
 	for _, d := range spared {
 		out.Spared = append(out.Spared, d.Key())
 	}
-	out.Warnings = append(a.orphanWarnings(ctx, stopped, "would orphan"), a.openRunWarnings(ctx, changes)...)
+	out.Warnings = a.cfg.Changes.Backlog.PlannedOrphans(ctx, snap, planned)
 	if len(callers) > 0 {
 		out.Warnings = append(out.Warnings, "these services call it and would fail: "+endpoint.Shorten(callers))
 	}
@@ -116,7 +116,7 @@ func (a *API) planDeletion(ctx context.Context, snap *odb.Snapshot, in *inventor
 	if n := a.unresolvedByService(ctx)[in.Services[0].Name] - out.Rejected; n > 0 {
 		out.Warnings = append(out.Warnings, fmt.Sprintf("its failed files and messages (%d) would stay unresolved; resend or discard them first", n))
 	}
-	return out, changes, err
+	return out, odb.Changes(planned), err
 }
 
 // usesOutside returns the names that other packages' code uses, and the services that call the integration.

@@ -149,7 +149,7 @@ func (a *API) openIntegration(c *endpoint.Call) (any, error) {
 func (a *API) storedIntegration(c *endpoint.Call, name string) (snap *odb.Snapshot, stored editor.Stored, err error) {
 	if snap, err = a.env.Newest(c.Context()); err == nil {
 		stored = editor.Find(snap, name)
-		stored.Files, err = a.activeFiles(c, stored.Hash)
+		stored.Files, err = a.cfg.Changes.Code.ActiveFiles(c, stored.Hash)
 	}
 	return snap, stored, err
 }

@@ -10,6 +10,9 @@ import (
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/editor"
+	"signalbox.internal/node/internal/ops/backlog"
+	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/wire/integrations"
@@ -23,7 +26,7 @@ type integrationSave struct {
 	in     integrations.SaveRequest
 	stored editor.Stored
 	change editor.Change
-	code   projectCode
+	code   deployment.Code
 	out    integrations.Saved
 }
 
@@ -61,10 +64,10 @@ func (s *integrationSave) prepare() error {
 			return err
 		}
 	}
-	if s.code, err = a.readCode(c, snap, []api.Package{api.NewPackage(name, s.change.Files)}, false); err != nil {
+	if s.code, err = a.cfg.Changes.Code.Read(c, snap, []api.Package{api.NewPackage(name, s.change.Files)}, false); err != nil {
 		return err
 	}
-	if _, err := a.compile(c, s.code); err != nil {
+	if _, err := a.cfg.Changes.Code.Compile(c, s.code); err != nil {
 		return err
 	}
 	s.out = integrations.Saved{
@@ -81,19 +84,19 @@ func (s *integrationSave) plan(snap *odb.Snapshot) ([]odb.PlannedChange, error) 
 	if err != nil {
 		return nil, err
 	}
-	p, err := s.a.planWithCode(s.c, snap, api.PlanRequest{Documents: s.change.Documents}, s.code)
+	p, err := s.a.cfg.Changes.PlanWithCode(s.c, snap, api.PlanRequest{Documents: s.change.Documents}, s.code)
 	if err != nil {
 		return nil, err
 	}
-	planned := slices.Concat(p.planned, deleted)
+	planned := slices.Concat(p.Planned, deleted)
 	after := promote.After(snap, planned)
 	if err := cmp.Or(promote.CheckLinks(snap, after), editor.CheckConnections(after, s.in.Model)); err != nil {
 		return nil, err
 	}
 	out := &s.out
-	out.Revision, out.Changes = snap.Revision(), changesOf(planned)
-	out.Warnings = append([]string{}, slices.Concat(s.change.Warnings, p.warnings, p.harms)...)
-	out.Backlog = append(s.leftAtSource(), s.a.plannedOrphans(s.c.Context(), snap, planned)...)
+	out.Revision, out.Changes = snap.Revision(), changeset.ChangesOf(planned)
+	out.Warnings = append([]string{}, slices.Concat(s.change.Warnings, p.Warnings, p.Harms)...)
+	out.Backlog = append(s.leftAtSource(), s.a.cfg.Changes.Backlog.PlannedOrphans(s.c.Context(), snap, planned)...)
 	if len(deleted) > 0 && deleted[0].Kind == "channel" {
 		out.Warnings = append(out.Warnings, "the channel "+deleted[0].Name+" is deleted, so its failed messages can no longer be resent; list them with signalbox messages --unresolved")
 	}
@@ -110,12 +113,12 @@ func (s *integrationSave) plan(snap *odb.Snapshot) ([]odb.PlannedChange, error) 
 // leftAtSource describes the messages that stay in a folder or broker from which the channel no longer reads.
 func (s *integrationSave) leftAtSource() []string {
 	old := s.stored.Trigger
-	if s.a.cfg.Consumers == nil || !s.change.LeavesSource(old) || hasBuffer(old.Spec) {
+	if s.a.cfg.Consumers == nil || !s.change.LeavesSource(old) || backlog.HasBuffer(old.Spec) {
 		return []string{}
 	}
 	for _, c := range s.a.cfg.Consumers(s.c.Context()).Channels {
 		if c.Channel == old.Name && c.Backlog != nil && c.Backlog.Messages > 0 {
-			return []string{"channel " + old.Name + ": this change leaves " + waitingText(c.Backlog.Messages) + " at its previous source"}
+			return []string{"channel " + old.Name + ": this change leaves " + backlog.WaitingText(c.Backlog.Messages) + " at its previous source"}
 		}
 	}
 	return []string{}
@@ -124,13 +127,13 @@ func (s *integrationSave) leftAtSource() []string {
 // deploy commits the revision after every node has compiled the package.
 func (s *integrationSave) deploy() error {
 	a, c := s.a, s.c
-	commit := func() error { return a.onNewest(c, s.commit) }
-	if !s.code[0].changed {
+	commit := func() error { return a.cfg.Changes.OnNewest(c, s.commit) }
+	if !s.code[0].Changed {
 		return commit()
 	}
-	request := deploy.Request{Sources: s.code.changedSources(), Actor: c.Actor(), Accept: func([]odb.Package) error { return nil }, Commit: commit}
+	request := deploy.Request{Sources: s.code.ChangedSources(), Actor: c.Actor(), Accept: func([]odb.Package) error { return nil }, Commit: commit}
 	if _, err := a.cfg.Deployer.Deploy(c.Context(), request); err != nil {
-		return a.deployProblem(c, err)
+		return deployment.Problem(c, err)
 	}
 	a.cfg.Events.Publish(api.Event{Type: events.Deploy, Revision: s.out.Revision, Actor: c.Caller.Account, Text: s.stored.Name})
 	return nil

@@ -5,6 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/wire"
 )
 
@@ -30,7 +31,7 @@ func (a *API) status(c *endpoint.Call) (any, error) {
 	}
 	s.Warnings = append(s.Warnings, a.jobWarnings(c.Context())...)
 	s.Warnings = append(s.Warnings, a.integrationWarnings(c.Context())...)
-	s.Warnings = append(s.Warnings, storedWarnings(a.cfg.Snapshot())...)
+	s.Warnings = append(s.Warnings, specwarnings.Stored(a.cfg.Snapshot())...)
 	return s, nil
 }
 

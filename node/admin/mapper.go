@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/editor"
+	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/runtime/sqlcatalog"
@@ -62,11 +63,11 @@ func (a *API) previewSample(c *endpoint.Call) (any, error) {
 	}
 	var src *deploy.Source
 	if in.Package != nil {
-		sources, err := sourcesOf([]api.Package{*in.Package})
+		sources, err := deployment.SourcesOf([]api.Package{*in.Package})
 		if err != nil {
 			return nil, err
 		}
-		if err := a.mayRun(c, sources...); err != nil {
+		if err := deployment.MayRun(c, sources...); err != nil {
 			return nil, err
 		}
 		src = &sources[0]

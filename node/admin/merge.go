@@ -13,6 +13,8 @@ import (
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/events"
@@ -57,11 +59,11 @@ type mergeRun struct {
 	in      api.MergeRequest
 	request string // identifies a request that has a digest
 	input   merge.Input
-	code    projectCode
-	copied  projectCode
+	code    deployment.Code
+	copied  deployment.Code
 	checked map[string]deploy.Checked // the packages that were compiled
 
-	promotion promotion
+	promotion changeset.Promotion
 	out       api.Merge
 }
 
@@ -77,7 +79,7 @@ func (a *API) newMergeRun(c *endpoint.Call) (*mergeRun, error) {
 	if err := a.cfg.Origins.AdmitJournal(c.Context()); err != nil {
 		return nil, err
 	}
-	parsed, err := a.parseFiles(c, in.Documents, len(in.Packages))
+	parsed, err := a.cfg.Changes.ParseFiles(c, in.Documents, len(in.Packages))
 	if err != nil {
 		return nil, err
 	}
@@ -93,14 +95,14 @@ func (a *API) newMergeRun(c *endpoint.Call) (*mergeRun, error) {
 		}
 		r.request = hex.EncodeToString(sum.Sum(nil))
 	}
-	if r.code, err = a.identifyCode(c, snap, in.Packages, in.FromFolder); err != nil {
+	if r.code, err = a.cfg.Changes.Code.Identify(c, snap, in.Packages, in.FromFolder); err != nil {
 		return nil, err
 	}
 	r.input = merge.Input{
-		Source: in.Source, Packages: r.code.packages(), Compile: r.compile, Select: in.Select, Answers: in.Answers, Prune: in.Prune,
+		Source: in.Source, Packages: r.code.Packages(), Compile: r.compile, Select: in.Select, Answers: in.Answers, Prune: in.Prune,
 		Untracked: in.Untracked, FromFolder: in.FromFolder, Matches: topics.Matches,
 	}
-	r.input.Documents, r.input.Local = splitLocal(in.Documents, parsed, in.Local)
+	r.input.Documents, r.input.Local = changeset.SplitLocal(in.Documents, parsed, in.Local)
 	after, err := r.plan(snap)
 	if err != nil {
 		return nil, err
@@ -110,17 +112,17 @@ func (a *API) newMergeRun(c *endpoint.Call) (*mergeRun, error) {
 
 // compile compiles only the packages that are copied, so that retained code needs no role and no engine.
 func (r *mergeRun) compile(copied []odb.Package) (err error) {
-	if r.promotion.snap == nil { // a later plan that copies others has another digest
+	if r.promotion.Snap == nil { // a later plan that copies others has another digest
 		for _, p := range copied {
-			r.copied = append(r.copied, r.code.named(p.Name))
+			r.copied = append(r.copied, r.code.Named(p.Name))
 		}
-		if err := r.a.mayRun(r.c, r.copied.changedSources()...); err != nil {
+		if err := deployment.MayRun(r.c, r.copied.ChangedSources()...); err != nil {
 			return err
 		}
-		r.checked, err = r.a.compile(r.c, r.copied)
+		r.checked, err = r.a.cfg.Changes.Code.Compile(r.c, r.copied)
 	}
 	for i, p := range copied {
-		copied[i].Services = r.code.named(p.Name).Services
+		copied[i].Services = r.code.Named(p.Name).Services
 	}
 	return err
 }
@@ -128,7 +130,7 @@ func (r *mergeRun) compile(copied []odb.Package) (err error) {
 // plan merges into a configuration, and returns the resulting one.
 func (r *mergeRun) plan(snap *odb.Snapshot) (*odb.Snapshot, error) {
 	journal, err := project.ReadJournal(r.c.Context(), r.a.cfg.Origins)
-	if err := cmp.Or(err, checkPlanned(snap, r.in.Revision)); err != nil {
+	if err := cmp.Or(err, changeset.CheckPlanned(snap, r.in.Revision)); err != nil {
 		return nil, err
 	}
 	r.input.Target = snap
@@ -145,37 +147,40 @@ func (r *mergeRun) plan(snap *odb.Snapshot) (*odb.Snapshot, error) {
 		result.Origins = nil
 	}
 	out, resolved, err := r.a.review(r.c, snap, journal, result, false)
-	if r.promotion.snap != nil { // describeCode has completed the first plan
+	if r.promotion.Snap != nil { // describeCode has completed the first plan
 		out.Packages, out.MissingVariables = r.out.Packages, r.out.MissingVariables
 	}
-	r.out, r.promotion = out, promotion{snap, journal, odb.Changes(resolved.Planned), result.Origins, &r.in.Source, r.request}
+	r.out = out
+	r.promotion = changeset.Promotion{
+		Snap: snap, Journal: journal, Changes: odb.Changes(resolved.Planned), Origins: result.Origins, Source: &r.in.Source, Request: r.request,
+	}
 	return resolved.After, err
 }
 
 // describeCode adds the source diffs of the packages that have an item, and the variables that copied code lacks.
 func (r *mergeRun) describeCode(after *odb.Snapshot) error {
 	var differ promote.Differ
-	waiting := r.a.sampleBacklogs(r.c.Context(), r.copied.changedNames()...)
+	waiting := r.a.cfg.Changes.Backlog.Sample(r.c.Context(), r.copied.ChangedNames()...)
 	for _, item := range r.out.Items {
 		if item.Kind != merge.KindPackage || item.Op == odb.Delete {
 			continue
 		}
-		p := r.code.named(item.Name)
+		p := r.code.Named(item.Name)
 		for _, s := range r.checked[p.Name].Services {
 			for _, u := range s.Uses {
-				if missingVariable(after, u) != "" {
+				if deployment.MissingVariable(after, u) != "" {
 					r.out.MissingVariables = append(r.out.MissingVariables, u.Name)
 				}
 			}
 		}
-		active, err := r.a.activeFiles(r.c, p.current)
+		active, err := r.a.cfg.Changes.Code.ActiveFiles(r.c, p.Current)
 		if err != nil {
 			return err
 		}
 		r.out.Packages = append(r.out.Packages, api.PlannedPackage{
-			Package: p.Name, Hash: p.Hash, Current: p.current, Changed: item.Action == api.MergeCopy, Services: append([]string{}, p.Services...),
-			Files:    differ.Files(active, p.source.Files),
-			Warnings: messagesOf(p.Name, slices.Concat(p.warnings, r.a.codeWarnings(after, r.checked[p.Name].Services, waiting))),
+			Package: p.Name, Hash: p.Hash, Current: p.Current, Changed: item.Action == api.MergeCopy, Services: append([]string{}, p.Services...),
+			Files:    differ.Files(active, p.Source.Files),
+			Warnings: deployment.MessagesOf(p.Name, slices.Concat(p.Warnings, r.a.cfg.Changes.Code.Warnings(after, r.checked[p.Name].Services, waiting))),
 		})
 	}
 	slices.Sort(r.out.MissingVariables)
@@ -202,10 +207,10 @@ func (r *mergeRun) replay() (repeated bool, err error) {
 	rev, err := r.a.loggedRevision(r.c, latest.Applied.Revision)
 	r.out = api.Merge{
 		Revision: rev.Revision, Applied: true, Digest: r.in.Digest, Items: []api.MergeItem{},
-		Running: r.a.runs(rev.Revision), Problems: r.a.problemsOf(changedBy(rev)...),
+		Running: r.a.cfg.Changes.Runs(rev.Revision), Problems: r.a.cfg.Changes.ProblemsOf(changeset.ChangedBy(rev)...),
 	}
 	for _, e := range rev.Changes {
-		r.out.Changes = append(r.out.Changes, changeOf(e))
+		r.out.Changes = append(r.out.Changes, changeset.ChangeOf(e))
 	}
 	return true, err
 }
@@ -225,7 +230,7 @@ func (a *API) applyMerge(c *endpoint.Call) (any, error) {
 	}
 	digest := r.out.Digest
 	commit := func() error {
-		return a.onNewest(c, func(snap *odb.Snapshot, _ bool) error {
+		return a.cfg.Changes.OnNewest(c, func(snap *odb.Snapshot, _ bool) error {
 			if _, err := r.plan(snap); err != nil {
 				return err
 			}
@@ -243,11 +248,26 @@ func (a *API) applyMerge(c *endpoint.Call) (any, error) {
 		return r.out, err
 	}
 	_, err = a.cfg.Deployer.Deploy(c.Context(), deploy.Request{
-		Sources: r.copied.changedSources(), Actor: c.Actor(), Force: r.in.Force, Accept: func([]odb.Package) error { return nil }, Commit: commit,
+		Sources: r.copied.ChangedSources(), Actor: c.Actor(), Force: r.in.Force, Accept: func([]odb.Package) error { return nil }, Commit: commit,
 	})
 	if err != nil {
-		return nil, a.deployProblem(c, err)
+		return nil, deployment.Problem(c, err)
 	}
-	a.cfg.Events.Publish(api.Event{Type: events.Deploy, Revision: r.out.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(r.copied.changedNames())})
+	a.cfg.Events.Publish(api.Event{Type: events.Deploy, Revision: r.out.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(r.copied.ChangedNames())})
 	return r.out, nil
+}
+
+// drift compares the configuration with its origins.
+func (a *API) drift(c *endpoint.Call) (any, error) {
+	snap, err := a.env.Newest(c.Context())
+	if err != nil {
+		return nil, err
+	}
+	journal, err := project.ReadJournal(c.Context(), a.cfg.Origins)
+	if err != nil {
+		return nil, err
+	}
+	out := merge.Drift(snap, journal.At(snap.Revision()))
+	project.History(a.cfg.Store.History).AttributeDrift(c.Context(), journal, out.Items)
+	return out, nil
 }

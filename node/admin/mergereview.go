@@ -10,49 +10,46 @@ import (
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/odb"
-)
-
-// The codes of the risks to queues.
-const (
-	codeBacklog      = "backlog"
-	codeSubscription = "subscription"
 )
 
 // review turns the result of a merge or revert into a plan, with every check that needs no write.
 func (a *API) review(c *endpoint.Call, snap *odb.Snapshot, journal project.Journal, result merge.Result, reverts bool) (out api.Merge, resolved promote.Resolved, err error) {
 	// This precedes the comparison of secrets, which would confirm a guess.
-	if err := a.mayChangeProtected(c, result.Changes); err != nil {
+	if err := a.cfg.Changes.MayChangeProtected(c, result.Changes); err != nil {
 		return out, resolved, err
 	}
 	if len(result.Errors) > 0 {
 		result.Changes = nil
 	}
-	resolved = promote.Resolve(snap, result.Changes, a.secrets(c))
+	resolved = promote.Resolve(snap, result.Changes, a.cfg.Changes.Secrets(c))
 	changes := odb.Changes(resolved.Planned)
-	if err := cmp.Or(a.mayCommit(c, changes), a.checkSupport(c, changes), checkWSDLs(resolved.Planned), odb.CheckGrowth(snap, changes)); err != nil {
+	if err := cmp.Or(deployment.MayCommit(c, changes), a.cfg.Changes.CheckSupport(c, changes), specwarnings.CheckWSDLs(resolved.Planned), odb.CheckGrowth(snap, changes)); err != nil {
 		return out, resolved, err
 	}
 	result.Errors = append(result.Errors, resolved.Errors...)
 	if reverts {
-		result.Risks = append(result.Risks, a.secrets(c).Restored(snap, resolved.Planned)...)
+		result.Risks = append(result.Risks, a.cfg.Changes.Secrets(c).Restored(snap, resolved.Planned)...)
 	}
-	result.Risks = append(result.Risks, a.backlogRisks(c, snap, result.Items, resolved.Planned)...)
+	result.Risks = append(result.Risks, a.cfg.Changes.Backlog.Risks(c.Context(), snap, result.Items, resolved.Planned)...)
 	project.History(a.cfg.Store.History).AttributeItems(c.Context(), journal, result.Items)
 	out = api.Merge{
 		Revision: snap.Revision(), Digest: result.Digest(), Items: append([]api.MergeItem{}, result.Items...), Conflicts: result.Conflicts(),
-		Errors: result.Errors, Risks: result.Risks, Warnings: result.Warnings, Changes: changesOf(resolved.Planned), MissingVariables: resolved.MissingVariables,
+		Errors: result.Errors, Risks: result.Risks, Warnings: result.Warnings, Changes: changeset.ChangesOf(resolved.Planned), MissingVariables: resolved.MissingVariables,
 	}
-	isError := func(warning string) bool { return slices.Contains(noticeTexts(result.Errors), warning) } // such as a new key mismatch
-	out.Warnings = append(out.Warnings, slices.DeleteFunc(a.changeWarnings(resolved.Planned, resolved.After), isError)...)
+	isError := func(warning string) bool { return slices.Contains(changeset.NoticeTexts(result.Errors), warning) } // such as a new key mismatch
+	out.Warnings = append(out.Warnings, slices.DeleteFunc(a.cfg.Changes.Warnings.Changes(resolved.Planned, resolved.After), isError)...)
 	for _, p := range resolved.Planned {
 		if p.Op == odb.Rename || p.Op == odb.Delete {
 			out.Warnings = append(out.Warnings, a.staleCodeWarnings(snap, resolved.After, p.Change)...)
 		}
 	}
 	out.Warnings = append(out.Warnings, a.reactivatedFailures(c, snap, resolved.Planned, reverts)...)
-	out.Warnings = append(out.Warnings, a.openRunWarnings(c.Context(), changes)...)
+	out.Warnings = append(out.Warnings, a.cfg.Changes.Backlog.OpenRuns(c.Context(), changes)...)
 	return out, resolved, nil
 }
 
@@ -61,41 +58,13 @@ func (a *API) staleCodeWarnings(before, after *odb.Snapshot, change odb.Change) 
 	if _, exists := after.Get(change.Kind, change.Name); exists {
 		return nil
 	}
-	for _, ref := range a.namedInCode(before, change.Kind, change.Name) {
+	for _, ref := range a.cfg.Changes.Code.NamedInCode(before, change.Kind, change.Name) {
 		old, _ := odb.Find[*odb.ServiceSpec](before, ref.Kind, ref.Name)
 		if now, ok := odb.Find[*odb.ServiceSpec](after, ref.Kind, ref.Name); ok && old != nil && now.Hash == old.Hash {
 			warnings = append(warnings, fmt.Sprintf("the code of service %s (%s) still uses %s, which this change %ss", ref.Name, ref.Code, change.Key(), change.Op))
 		}
 	}
 	return warnings
-}
-
-// backlogRisks names the queues that lose their consumer, also through deletions that are only
-// proposed. An empty queue counts too, so that the digest does not change with the traffic.
-func (a *API) backlogRisks(c *endpoint.Call, snap *odb.Snapshot, items []api.MergeItem, planned []odb.PlannedChange) (risks []api.MergeNotice) {
-	proposed := map[string]bool{}
-	planned = slices.Clip(planned)
-	for _, item := range items {
-		if item.Op == odb.Delete && item.Action != api.MergeCopy && item.Answer == "" {
-			proposed[item.ID] = true
-			planned = append(planned, odb.PlannedChange{Change: odb.Change{Op: odb.Delete, Kind: item.Kind, Name: item.Name}})
-		}
-	}
-	stopped := plannedStops(snap, planned)
-	waiting, err := a.waitingIn(c.Context(), stopped)
-	for _, s := range stopped {
-		n := api.MergeNotice{Code: codeBacklog, Item: s.kind + "/" + s.name, Message: s.warning("would orphan", waiting[s.queue])}
-		if s.topic != "" {
-			n.Code = codeSubscription
-		}
-		if err != nil {
-			n.Message = n.Item + ": " + unknownOrphans("would orphan")
-		} else if proposed[n.Item] {
-			n.Message = s.proposal(waiting[s.queue])
-		}
-		risks = append(risks, n)
-	}
-	return risks
 }
 
 // rejectPlan returns why a plan cannot be applied, with the plan as its details. An empty digest accepts any.
@@ -122,8 +91,8 @@ func rejectPlan(plan api.Merge, digest string) error {
 }
 
 // commitPlan commits a promotion and adds the outcome to its plan.
-func (a *API) commitPlan(c *endpoint.Call, reason string, p promotion, plan *api.Merge) error {
-	applied, err := a.promote(c, reason, p)
+func (a *API) commitPlan(c *endpoint.Call, reason string, p changeset.Promotion, plan *api.Merge) error {
+	applied, err := a.cfg.Changes.Promote(c, reason, p)
 	if err == nil {
 		renames := map[string][]odb.FieldDiff{} // unlike the history, the plan omits re-encrypted secrets
 		for _, change := range plan.Changes {

@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
@@ -121,7 +122,7 @@ func (a *API) copyODB(c *endpoint.Call) (any, error) {
 // acceptODB takes an ODB that is behind the node as it is.
 func (a *API) acceptODB(c *endpoint.Call) (any, error) {
 	was := a.cfg.Snapshot().Revision()
-	ctx, cancel := context.WithTimeout(c.Context(), settle)
+	ctx, cancel := context.WithTimeout(c.Context(), changeset.ActivationTimeout)
 	defer cancel()
 	revision, lost, err := a.cfg.AcceptODB(ctx)
 	if err != nil {

@@ -2,12 +2,8 @@ package admin
 
 import (
 	"context"
-	"encoding/json"
-	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/connector/readings"
 	"signalbox.internal/odb"
 )
 
@@ -31,37 +27,4 @@ func (a *API) recordBuffers(ctx context.Context, node string) (attrs []any) {
 		attrs = append(attrs, "error", err.Error())
 	}
 	return attrs
-}
-
-// unknownCount is the backlog of a channel that is not running, or of which a node does not respond.
-const unknownCount = -1
-
-func hasBuffer(channel json.RawMessage) bool {
-	var spec struct {
-		Transport string `json:"transport"`
-	}
-	return json.Unmarshal(channel, &spec) == nil && readings.Buffered(spec.Transport)
-}
-
-// countReadings adds the backlogs of the stopped channels that have a buffer to waiting.
-func (a *API) countReadings(ctx context.Context, stopped []stoppedConsumer, waiting map[string]int64) {
-	buffered := slices.DeleteFunc(slices.Clone(stopped), func(s stoppedConsumer) bool { return !s.buffered })
-	if len(buffered) == 0 || a.cfg.Consumers == nil {
-		return
-	}
-	all := a.cfg.Consumers(ctx).Channels
-	for _, s := range buffered {
-		waiting[s.queue] = unknownCount
-		if i := slices.IndexFunc(all, func(c api.ChannelSummary) bool { return c.Channel == s.name && c.Backlog != nil }); i >= 0 {
-			waiting[s.queue] = all[i].Backlog.Messages
-		}
-	}
-}
-
-func lostReadingsText(count int64) string {
-	text := "any waiting messages"
-	if count != unknownCount {
-		text = waitingText(count)
-	}
-	return text + " in its buffer; such readings are not delivered, and are reported as a gap"
 }

@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/odb"
@@ -35,7 +36,7 @@ func (a *API) revert(c *endpoint.Call) (any, error) {
 		return nil, err
 	}
 	var out api.Merge
-	err = a.onNewest(c, func(now *odb.Snapshot, _ bool) error {
+	err = a.cfg.Changes.OnNewest(c, func(now *odb.Snapshot, _ bool) error {
 		journal, err := project.ReadJournal(c.Context(), a.cfg.Origins)
 		if err != nil {
 			return err
@@ -58,7 +59,7 @@ func (a *API) revert(c *endpoint.Call) (any, error) {
 		if err := rejectPlan(out, digest); err != nil {
 			return err
 		}
-		p := promotion{snap: now, journal: journal, changes: odb.Changes(resolved.Planned), origins: result.Origins}
+		p := changeset.Promotion{Snap: now, Journal: journal, Changes: odb.Changes(resolved.Planned), Origins: result.Origins}
 		return a.commitPlan(c, cmp.Or(reason, "revert revision "+strconv.FormatInt(in.Revision, 10)), p, &out)
 	})
 	return out, err
@@ -82,8 +83,8 @@ func (a *API) revertedCode(c *endpoint.Call, now, before *odb.Snapshot, items []
 		p := api.PlannedPackage{
 			Package: item.Name, Hash: earlier[item.Name].Hash, Current: active[item.Name].Hash, Changed: item.Action == api.MergeCopy, Services: earlier[item.Name].Services,
 		}
-		from, fromErr := a.activeFiles(c, p.Current)
-		to, toErr := a.activeFiles(c, p.Hash)
+		from, fromErr := a.cfg.Changes.Code.ActiveFiles(c, p.Current)
+		to, toErr := a.cfg.Changes.Code.ActiveFiles(c, p.Hash)
 		if err := cmp.Or(fromErr, toErr); err != nil {
 			return nil, err
 		}

@@ -115,9 +115,9 @@ func (a *API) rotateKeys(c *endpoint.Call) (any, error) {
 		if len(part.changes) == 0 {
 			return a.finishRotation(c.Context(), part.Rotation)
 		}
-		rev, err := a.commit(c, rotateReason, part.changes, nil)
+		rev, err := a.cfg.Changes.Commit(c, rotateReason, part.changes)
 		if err == nil {
-			a.force(c, rev.Revision)
+			a.cfg.Changes.Await(c, rev.Revision)
 			part.Revision, part.Done = rev.Revision, part.Done+len(part.changes)
 			return part.Rotation, nil
 		}

@@ -14,6 +14,7 @@ func newAPI(cfg admin.Config) (*admin.API, error) {
 	if cfg.Events == nil {
 		cfg.Events = events.New(cfg.Now)
 	}
+	cfg.Changes = changeWriter(cfg)
 	cfg.Routes = slices.Concat(cfg.Routes, changesRoutes(cfg), accessRoutes(cfg), clusterRoutes(cfg), workRoutes(cfg))
 	return admin.New(cfg)
 }

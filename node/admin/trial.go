@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -25,12 +26,12 @@ func (a *API) tryPackage(c *endpoint.Call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	sources, err := sourcesOf([]api.Package{in.Package})
+	sources, err := deployment.SourcesOf([]api.Package{in.Package})
 	if err != nil {
 		return nil, err
 	}
 	c.About("package", sources[0].Name)
-	if err := a.mayRun(c, sources...); err != nil {
+	if err := deployment.MayRun(c, sources...); err != nil {
 		return nil, err
 	}
 	if err := a.checkTrialInput(c, in); err != nil {
@@ -51,7 +52,7 @@ func (a *API) tryPackage(c *endpoint.Call) (any, error) {
 		out, err = a.cfg.Trials.Call(c.Context(), sources[0], sample, in.Live)
 	}
 	if build, ok := errors.AsType[*engine.BuildError](err); ok {
-		out.Outcome, out.Messages = api.TrialInvalid, messagesOf(build.Package, build.Messages)
+		out.Outcome, out.Messages = api.TrialInvalid, deployment.MessagesOf(build.Package, build.Messages)
 	} else if err != nil {
 		return nil, err
 	}

@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
@@ -108,7 +109,7 @@ func (a *API) verificationScope(c *endpoint.Call, number, started int64) (*proje
 	if s.Snapshot, err = a.env.Newest(c.Context()); err != nil {
 		return nil, err
 	}
-	s.Started, s.Needs = s.Snapshot.Revision(), a.needs(s.Snapshot)
+	s.Started, s.Needs = s.Snapshot.Revision(), a.cfg.Changes.Code.Needs(s.Snapshot)
 	if started != 0 {
 		s.Started = min(s.Started, started)
 	}
@@ -131,7 +132,7 @@ func (a *API) updateVerifications(c *endpoint.Call, change func(*project.Verific
 		if write == nil {
 			return nil
 		}
-		if _, err = a.cfg.Origins.ApplyJournaled(c.Context(), odb.ChangeSet{}, *write); err == nil || odb.KindOf(err) != odb.Conflict || attempt == commitAttempts {
+		if _, err = a.cfg.Origins.ApplyJournaled(c.Context(), odb.ChangeSet{}, *write); err == nil || odb.KindOf(err) != odb.Conflict || attempt == changeset.CommitAttempts {
 			return err
 		}
 	}
@@ -253,7 +254,7 @@ func (a *API) failureScope(c *endpoint.Call, snap *odb.Snapshot) (*project.Scope
 	if err != nil || len(v.Failures) == 0 {
 		return s, err
 	}
-	s.Needs = a.needs(snap)
+	s.Needs = a.cfg.Changes.Code.Needs(snap)
 	return s, s.Load(c.Context(), a.cfg.Store.History, project.Journal{}, v)
 }
 

@@ -7,7 +7,6 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/odb"
 )
 
@@ -133,12 +132,4 @@ func (r redactedRuns) List(ctx context.Context, q api.WorkflowQuery) (api.List[a
 		page.Items[i] = run.WorkflowRun
 	}
 	return page, err
-}
-
-// openRunWarnings names the services that changes remove although open runs need them.
-func (a *API) openRunWarnings(ctx context.Context, changes []odb.Change) []string {
-	if a.cfg.Workflows == nil {
-		return nil
-	}
-	return deploy.Needed(a.cfg.Workflows.Needed).Warnings(ctx, changes)
 }

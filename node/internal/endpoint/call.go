@@ -30,9 +30,6 @@ type Call struct {
 	Streaming bool
 	// Response, if set, is sent instead of the handler's result.
 	Response *wire.Raw
-
-	// NewSecrets are the encrypted values of the secret definitions that the request had in plaintext.
-	NewSecrets map[odb.Secret]bool
 }
 
 // Server is what node/admin does for handlers.
@@ -42,6 +39,8 @@ type Server interface {
 	// AuditEntry describes the call as it is now, as a success. The result writes that entry in addition
 	// to the call's own, and can run in another goroutine.
 	AuditEntry(c *Call) (write func())
+	// CountDenied counts a request that a handler rejects for access control, in signalbox_admin_refused_total.
+	CountDenied(reason string)
 }
 
 // Caller is the authenticated sender of a request.

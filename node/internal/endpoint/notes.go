@@ -3,6 +3,8 @@ package endpoint
 import (
 	"fmt"
 	"strings"
+
+	"signalbox.internal/odb"
 )
 
 // Notes are what a handler adds to the audit entry of its call.
@@ -49,4 +51,26 @@ func Shorten(names []string) string {
 		return strings.Join(names, ", ")
 	}
 	return strings.Join(names[:5], ", ") + fmt.Sprintf(" and %d more", len(names)-5)
+}
+
+// Subject returns the subject of the call's audit entry: that of its notes, or else the object in its path.
+func (c *Call) Subject() string {
+	if c.Notes.Subject != "" {
+		return c.Notes.Subject
+	}
+	first, _, _ := strings.Cut(strings.TrimPrefix(c.Route.Path, "/"), "/")
+	kind, name, id, key := c.Param("kind"), c.Param("name"), c.Param("id"), c.Param("key")
+	switch {
+	case kind != "" && name != "":
+		return kind + "/" + odb.CleanName(name)
+	case kind != "":
+		return kind
+	case name != "":
+		return strings.TrimSuffix(first, "s") + "/" + odb.CleanName(name)
+	case key != "":
+		return first + "/" + key
+	case id != "":
+		return strings.TrimSuffix(first, "s") + "/" + id
+	}
+	return ""
 }

@@ -1,4 +1,4 @@
-package admin
+package specwarnings
 
 import (
 	"encoding/json"
@@ -9,14 +9,14 @@ import (
 )
 
 // layoutWarnings reports a channel with hl7_exact whose service cannot accept its messages.
-func (a *API) layoutWarnings(name string, spec json.RawMessage, after configuration) []string {
+func (k Checker) layoutWarnings(name string, spec json.RawMessage, after configuration) []string {
 	if !gjson.GetBytes(spec, "hl7_exact").Bool() {
 		return nil
 	}
 	service := gjson.GetBytes(spec, "service").String()
-	input, planned := after.code.inputOf(service)
+	input, planned := after.inputs[service]
 	if !planned {
-		info, _ := a.cfg.Services.Get(service)
+		info, _ := k.Services.Get(service)
 		input = info.Input
 	}
 	if payload.OmitsLayout(input) {

@@ -1,4 +1,4 @@
-package admin
+package specwarnings
 
 import (
 	"encoding/json"
@@ -7,15 +7,14 @@ import (
 	"github.com/tidwall/gjson"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/odb"
 )
 
-// checkKeyPairs rejects changes that pair a certificate with the wrong key. It is not part of [odb.Decode],
+// CheckKeyPairs rejects changes that pair a certificate with the wrong key. It is not part of [odb.Decode],
 // which cannot decrypt keys and must accept what earlier releases have stored.
-func (a *API) checkKeyPairs(snap *odb.Snapshot, changes []odb.Change) error {
+func (k Checker) CheckKeyPairs(snap *odb.Snapshot, changes []odb.Change) error {
 	var faults odb.Faults
-	for _, m := range (promote.Secrets{Open: a.cfg.Sealer.Open}).NewMismatches(snap, changes) {
+	for _, m := range k.Secrets.NewMismatches(snap, changes) {
 		fault := odb.Fault{Code: api.FaultKeyMismatch, Message: m.Notice().Message}
 		if slices.ContainsFunc(changes, func(c odb.Change) bool { return c.Kind == m.Kind && c.Name == m.Name }) {
 			fault.Pointer = m.Key // otherwise, the request changes only a variable
@@ -25,9 +24,9 @@ func (a *API) checkKeyPairs(snap *odb.Snapshot, changes []odb.Change) error {
 	return faults.Err("check key pairs", "")
 }
 
-// keyPairWarnings reports the mismatches that [API.checkKeyPairs] accepts, and those that a rollback restores.
-func (a *API) keyPairWarnings(kind, name string, spec json.RawMessage) (all []api.FieldWarning) {
-	for _, m := range (promote.Secrets{Open: a.cfg.Sealer.Open}).Mismatches(kind, name, spec) {
+// keyPairWarnings reports the mismatches that [Checker.CheckKeyPairs] accepts, and those that a rollback restores.
+func (k Checker) keyPairWarnings(kind, name string, spec json.RawMessage) (all []api.FieldWarning) {
+	for _, m := range k.Secrets.Mismatches(kind, name, spec) {
 		all = append(all, warnAt(m.Key, m.Notice().Message)...)
 	}
 	return all

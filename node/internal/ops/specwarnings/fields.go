@@ -1,4 +1,4 @@
-package admin
+package specwarnings
 
 import (
 	"cmp"
@@ -15,16 +15,11 @@ import (
 	"signalbox.internal/odb/timetable"
 )
 
-// specWarnings returns the texts of [API.fieldWarnings].
-func (a *API) specWarnings(kind, name string, spec json.RawMessage, after configuration) []string {
-	return warningTexts(a.fieldWarnings(kind, name, spec, after))
-}
-
 // fieldWarnings returns the warnings about a definition that is valid but probably a mistake. The spec is
 // in its stored form, and nil for a deletion.
-func (a *API) fieldWarnings(kind, name string, spec json.RawMessage, after configuration) []api.FieldWarning {
+func (k Checker) fieldWarnings(kind, name string, spec json.RawMessage, after configuration) []api.FieldWarning {
 	spec = odb.PlainSpec(kind, spec)
-	all := slices.Concat(a.kindWarnings(kind, name, spec, after), a.keyPairWarnings(kind, name, spec))
+	all := slices.Concat(k.kindWarnings(kind, name, spec, after), k.keyPairWarnings(kind, name, spec))
 	for i := range all {
 		all[i].Kind, all[i].Name = kind, name
 	}
@@ -32,7 +27,7 @@ func (a *API) fieldWarnings(kind, name string, spec json.RawMessage, after confi
 }
 
 // kindWarnings returns the warnings that are specific to a kind.
-func (a *API) kindWarnings(kind, name string, spec json.RawMessage, after configuration) []api.FieldWarning {
+func (k Checker) kindWarnings(kind, name string, spec json.RawMessage, after configuration) []api.FieldWarning {
 	switch kind {
 	case "channel":
 		return slices.Concat(
@@ -42,7 +37,7 @@ func (a *API) kindWarnings(kind, name string, spec json.RawMessage, after config
 			warnAt("/connection", modbusWarnings(name, spec, after)...),
 			warnAt("/readings/buffer", bufferWarnings(name, spec)...),
 			placementWarnings(name, spec),
-			warnAt("/hl7_exact", a.layoutWarnings(name, spec, after)...),
+			warnAt("/hl7_exact", k.layoutWarnings(name, spec, after)...),
 			warnAt("/soap/wsdl", wsdlWarnings(kind, name, spec)...),
 		)
 	case "outgoing":
@@ -62,7 +57,7 @@ func (a *API) kindWarnings(kind, name string, spec json.RawMessage, after config
 	case "certificate":
 		return warnAt("/enabled", plainHTTPWarnings(after)...)
 	case "job":
-		return timingWarnings(name, spec, a.cfg.Now())
+		return timingWarnings(name, spec, k.Now())
 	}
 	return nil
 }
@@ -86,8 +81,8 @@ func timingWarnings(name string, spec json.RawMessage, now time.Time) []api.Fiel
 	return warnAt("/at", "job "+name+": "+warning)
 }
 
-// ignoredWarnings needs the spec as it was sent, because the stored one lacks these fields.
-func ignoredWarnings(kind, name string, spec json.RawMessage) (all []api.FieldWarning) {
+// Ignored reports the fields that have no effect. It needs the spec as it was sent, because the stored one lacks them.
+func Ignored(kind, name string, spec json.RawMessage) (all []api.FieldWarning) {
 	for _, f := range odb.IgnoredFields(kind, spec) {
 		all = append(all, api.FieldWarning{Kind: kind, Name: name, Pointer: f.Pointer, Message: fmt.Sprintf("%s %s: %s", kind, name, f.Message)})
 	}
@@ -140,55 +135,6 @@ func channelWarnings(name string, spec json.RawMessage) []string {
 	return nil
 }
 
-// configuration is a snapshot with the changes that are about to be applied to it.
-type configuration struct {
-	snap  *odb.Snapshot                         // may be nil
-	given map[string]map[string]json.RawMessage // the changed specs by kind and name; nil for a deletion
-	code  projectCode                           // the packages that are deployed with the changes
-}
-
-// configurationOf does not support renames.
-func configurationOf(snap *odb.Snapshot, planned ...odb.PlannedChange) configuration {
-	c := configuration{snap: snap, given: map[string]map[string]json.RawMessage{}}
-	for _, p := range planned {
-		if c.given[p.Kind] == nil {
-			c.given[p.Kind] = map[string]json.RawMessage{}
-		}
-		c.given[p.Kind][p.Name] = odb.PlainSpec(p.Kind, p.Spec)
-	}
-	return c
-}
-
-// specs returns the specs of all definitions of a kind.
-func (c configuration) specs(kind string) (all []json.RawMessage) {
-	for _, spec := range c.given[kind] {
-		if spec != nil {
-			all = append(all, spec)
-		}
-	}
-	if c.snap == nil {
-		return all
-	}
-	for _, def := range c.snap.List(kind) {
-		if _, changed := c.given[kind][def.Name]; !changed {
-			all = append(all, def.Plain())
-		}
-	}
-	return all
-}
-
-// connection returns the spec of an outgoing connection, or nil.
-func (c configuration) connection(name string) json.RawMessage { return c.spec("outgoing", name) }
-
-// spec returns the spec of a definition, or nil.
-func (c configuration) spec(kind, name string) json.RawMessage {
-	if spec, ok := c.given[kind][name]; ok || c.snap == nil {
-		return spec
-	}
-	def, _ := c.snap.Get(kind, name)
-	return def.Plain()
-}
-
 // connectionWarnings reports a channel whose connection cannot feed it. That is not an error,
 // because earlier releases accepted such file channels.
 func connectionWarnings(name string, spec json.RawMessage, after configuration) []string {
@@ -237,8 +183,8 @@ func pastWarning(job *odb.JobSpec, now time.Time) string {
 	return fmt.Sprintf("at %q (zone %s) is in the past, so no run is scheduled; use a later time, or signalbox job run to run it now", job.At, cmp.Or(job.Zone, "UTC"))
 }
 
-// storedWarnings returns the warnings about the jobs of a snapshot, summarizing a long list.
-func storedWarnings(snap *odb.Snapshot) (all []string) {
+// Stored returns the warnings about the jobs of a snapshot, summarizing a long list.
+func Stored(snap *odb.Snapshot) (all []string) {
 	if snap == nil {
 		return nil
 	}

@@ -1,4 +1,4 @@
-package admin
+package backlog
 
 import (
 	"context"
@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -20,11 +19,6 @@ const (
 	sampleTime  = 5 * time.Second
 )
 
-// backlogReader is a [Topics] that can read messages without consuming them.
-type backlogReader interface {
-	WaitingInputs(ctx context.Context, id string, maxBytes int64) ([][]byte, error)
-}
-
 // backlogSample is the oldest waiting messages of a channel.
 type backlogSample struct {
 	api.Subscription
@@ -32,28 +26,27 @@ type backlogSample struct {
 	err    error // why there are not more
 }
 
-// backlogSamples holds the samples of the channels that call a service, by its name.
-type backlogSamples map[string][]backlogSample
+// Samples holds the samples of the channels that call a service, by its name.
+type Samples map[string][]backlogSample
 
-// sampleBacklogs reads the messages that wait for the services of some packages. It precedes a
+// Sample reads the messages that wait for the services of some packages. It precedes a
 // deployment, because the new code may turn them into dead letters immediately.
-func (a *API) sampleBacklogs(ctx context.Context, packages ...string) backlogSamples {
-	reader, ok := a.cfg.Topics.(backlogReader)
-	affected := queuedChannels(a.cfg.Snapshot(), packages)
-	if !ok || len(affected) == 0 {
+func (k Checker) Sample(ctx context.Context, packages ...string) Samples {
+	affected := queuedChannels(k.Env.Running(), packages)
+	if len(affected) == 0 {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, sampleTime)
 	defer cancel()
-	all, err := a.cfg.Topics.Subscriptions(ctx)
+	all, err := k.Topics.Subscriptions(ctx)
 	if err != nil {
-		a.cfg.Log.WarnContext(ctx, "cannot check waiting messages against the new code", "error", err)
+		k.Env.Log.WarnContext(ctx, "cannot check waiting messages against the new code", "error", err)
 	}
 	all = slices.DeleteFunc(all, func(s api.Subscription) bool { return !affected[s.ID] || s.Depth == 0 })
-	samples := backlogSamples{}
+	samples := Samples{}
 	for _, s := range all {
 		sample := backlogSample{Subscription: s}
-		sample.inputs, sample.err = reader.WaitingInputs(ctx, s.ID, sampleBytes/int64(len(all)))
+		sample.inputs, sample.err = k.Topics.WaitingInputs(ctx, s.ID, sampleBytes/int64(len(all)))
 		samples[s.Service] = append(samples[s.Service], sample)
 	}
 	return samples
@@ -76,19 +69,8 @@ func queuedChannels(snap *odb.Snapshot, packages []string) map[string]bool {
 	return ids
 }
 
-// warnOfBacklogs adds the warnings about waiting messages to the packages that have changed.
-func (a *API) warnOfBacklogs(result deploy.Result, samples backlogSamples) {
-	for i, p := range result.Packages {
-		for _, name := range p.Services {
-			if info, ok := a.cfg.Services.Get(name); ok && p.Changed && info.Hash == p.Hash {
-				result.Packages[i].Warnings = slices.Concat(result.Packages[i].Warnings, samples.warnings(name, info.Input))
-			}
-		}
-	}
-}
-
-// warnings reports the channels with waiting messages that violate the input schema of a service.
-func (samples backlogSamples) warnings(name string, schema json.RawMessage) (all []engine.Message) {
+// Warnings reports the channels with waiting messages that violate the input schema of a service.
+func (samples Samples) Warnings(name string, schema json.RawMessage) (all []engine.Message) {
 	if len(samples[name]) == 0 {
 		return nil
 	}

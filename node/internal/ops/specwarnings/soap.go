@@ -1,4 +1,4 @@
-package admin
+package specwarnings
 
 import (
 	"bytes"
@@ -34,9 +34,9 @@ func loadWSDL(kind string, raw json.RawMessage) (*wsdl.Service, error) {
 	return nil, nil
 }
 
-// checkWSDL rejects a definition whose WSDL cannot be used. It is not part of [odb.Decode], whose
+// CheckWSDL rejects a definition whose WSDL cannot be used. It is not part of [odb.Decode], whose
 // result must not depend on the release.
-func checkWSDL(kind, name string, raw json.RawMessage) error {
+func CheckWSDL(kind, name string, raw json.RawMessage) error {
 	_, err := loadWSDL(kind, raw)
 	if err == nil {
 		return nil
@@ -48,10 +48,10 @@ func checkWSDL(kind, name string, raw json.RawMessage) error {
 	return odb.Faults{{Pointer: pointer, Message: err.Error()}}.Err("save", kind+"/"+name)
 }
 
-// checkWSDLs applies [checkWSDL] to the changes of a plan.
-func checkWSDLs(planned []odb.PlannedChange) error {
+// CheckWSDLs applies [CheckWSDL] to the changes of a plan.
+func CheckWSDLs(planned []odb.PlannedChange) error {
 	for _, p := range planned {
-		if err := checkWSDL(p.Kind, p.Name, p.Spec); err != nil {
+		if err := CheckWSDL(p.Kind, p.Name, p.Spec); err != nil {
 			return err
 		}
 	}
@@ -60,7 +60,7 @@ func checkWSDLs(planned []odb.PlannedChange) error {
 
 // wsdlWarnings names the unsupported constructs in the WSDL of a definition.
 func wsdlWarnings(kind, name string, raw json.RawMessage) []string {
-	s, _ := loadWSDL(kind, raw) //nolint:errcheck // checkWSDL reports this
+	s, _ := loadWSDL(kind, raw) //nolint:errcheck // CheckWSDL reports this
 	if s == nil {
 		return nil
 	}

@@ -1,4 +1,4 @@
-package admin
+package backlog
 
 import (
 	"cmp"
@@ -27,7 +27,7 @@ func stoppedBy(before odb.Definition, after json.RawMessage) (stopped []stoppedC
 			stopped = append(stopped, stoppedConsumer{before.Kind, before.Name, had[topic], topic, false})
 		}
 	}
-	if before.Kind == "channel" && hasBuffer(before.Spec) && !hasBuffer(after) {
+	if before.Kind == "channel" && HasBuffer(before.Spec) && !HasBuffer(after) {
 		stopped = append(stopped, stoppedConsumer{kind: before.Kind, name: before.Name, queue: before.ID, buffered: true})
 	}
 	return stopped
@@ -58,13 +58,13 @@ func plannedStops(snap *odb.Snapshot, planned []odb.PlannedChange) (stopped []st
 	return stopped
 }
 
-// plannedOrphans returns the warnings about the messages and workflow runs that planned changes would orphan.
-func (a *API) plannedOrphans(ctx context.Context, snap *odb.Snapshot, planned []odb.PlannedChange) []string {
-	return append(a.orphanWarnings(ctx, plannedStops(snap, planned), "would orphan"), a.openRunWarnings(ctx, odb.Changes(planned))...)
+// PlannedOrphans returns the warnings about the messages and workflow runs that planned changes would orphan.
+func (k Checker) PlannedOrphans(ctx context.Context, snap *odb.Snapshot, planned []odb.PlannedChange) []string {
+	return append(k.orphanWarnings(ctx, plannedStops(snap, planned), "would orphan"), k.OpenRuns(ctx, odb.Changes(planned))...)
 }
 
-// committedOrphans returns the warnings about the messages and workflow runs that a revision has orphaned.
-func (a *API) committedOrphans(ctx context.Context, rev odb.Revision) []string {
+// CommittedOrphans returns the warnings about the messages and workflow runs that a revision has orphaned.
+func (k Checker) CommittedOrphans(ctx context.Context, rev odb.Revision) []string {
 	var stopped []stoppedConsumer
 	var changes []odb.Change
 	for _, e := range rev.Changes {
@@ -73,11 +73,11 @@ func (a *API) committedOrphans(ctx context.Context, rev odb.Revision) []string {
 			stopped = append(stopped, stoppedBy(odb.Definition{ID: e.ID, Kind: e.Kind, Name: e.Name, Spec: e.Before}, e.After)...)
 		}
 	}
-	return append(a.orphanWarnings(ctx, stopped, "orphaned"), a.openRunWarnings(ctx, changes)...)
+	return append(k.orphanWarnings(ctx, stopped, "orphaned"), k.OpenRuns(ctx, changes)...)
 }
 
-func (a *API) orphanWarnings(ctx context.Context, stopped []stoppedConsumer, verb string) (warnings []string) {
-	waiting, err := a.waitingIn(ctx, stopped)
+func (k Checker) orphanWarnings(ctx context.Context, stopped []stoppedConsumer, verb string) (warnings []string) {
+	waiting, err := k.waitingIn(ctx, stopped)
 	if err != nil {
 		return []string{unknownOrphans(verb)}
 	}
@@ -98,20 +98,21 @@ func unknownOrphans(verb string) string {
 }
 
 // waitingIn counts the messages by queue, unless no consumer stops.
-func (a *API) waitingIn(ctx context.Context, stopped []stoppedConsumer) (map[string]int64, error) {
-	if len(stopped) == 0 || a.cfg.Topics == nil {
+func (k Checker) waitingIn(ctx context.Context, stopped []stoppedConsumer) (map[string]int64, error) {
+	if len(stopped) == 0 {
 		return nil, nil
 	}
-	all, err := a.cfg.Topics.Subscriptions(ctx)
+	all, err := k.Topics.Subscriptions(ctx)
 	waiting := map[string]int64{}
 	for _, s := range all {
 		waiting[s.ID] = s.Depth + s.Delayed
 	}
-	a.countReadings(ctx, stopped, waiting)
+	k.countReadings(ctx, stopped, waiting)
 	return waiting, err
 }
 
-func waitingText(count int64) string {
+// WaitingText describes a number of waiting messages.
+func WaitingText(count int64) string {
 	if count == 1 {
 		return "1 waiting message"
 	}
@@ -121,14 +122,14 @@ func waitingText(count int64) string {
 func (s stoppedConsumer) warning(verb string, waiting int64) string {
 	switch {
 	case s.topic != "":
-		return fmt.Sprintf("pubsub %s: this change ends its subscription to %s, which has %s; the client receives no further messages of that topic", s.name, s.topic, waitingText(waiting))
+		return fmt.Sprintf("pubsub %s: this change ends its subscription to %s, which has %s; the client receives no further messages of that topic", s.name, s.topic, WaitingText(waiting))
 	case s.buffered && waiting != 0:
 		return "channel " + s.name + ": this change " + verb + " " + lostReadingsText(waiting)
 	case waiting == 0:
 		return "channel " + s.name + " stops consuming messages; none are waiting"
 	}
 	return fmt.Sprintf("channel %s: this change %s %s; an orphaned backlog is stored but not delivered until you run signalbox topics move %s CHANNEL",
-		s.name, verb, waitingText(waiting), s.queue)
+		s.name, verb, WaitingText(waiting), s.queue)
 }
 
 // proposal is the warning for a deletion that a merge or revert only proposes.
@@ -136,11 +137,16 @@ func (s stoppedConsumer) proposal(waiting int64) string {
 	text := s.kind + " " + s.name + ": its deletion is proposed, but it receives messages until it is deleted here"
 	switch {
 	case s.topic != "":
-		return text + "; that would end its subscription to " + s.topic + ", which has " + waitingText(waiting)
+		return text + "; that would end its subscription to " + s.topic + ", which has " + WaitingText(waiting)
 	case s.buffered && waiting != 0:
 		return text + "; that would orphan " + lostReadingsText(waiting)
 	case waiting > 0:
-		return text + "; that would orphan " + waitingText(waiting)
+		return text + "; that would orphan " + WaitingText(waiting)
 	}
 	return text
+}
+
+// OpenRuns names the services that changes remove although open workflow runs need them.
+func (k Checker) OpenRuns(ctx context.Context, changes []odb.Change) []string {
+	return k.Needed.Warnings(ctx, changes)
 }

@@ -1,4 +1,4 @@
-package admin
+package specwarnings
 
 import (
 	"encoding/json"

@@ -1,0 +1,26 @@
+// Package backlog warns about the waiting messages and open workflow runs that a change of the
+// configuration or of the code would orphan or reject.
+package backlog
+
+import (
+	"context"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/runtime/deploy"
+)
+
+// Checker reads the backlogs of the whole cluster.
+type Checker struct {
+	Env       *endpoint.Env
+	Topics    Topics
+	Consumers func(ctx context.Context) api.Consumers
+	Needed    deploy.Needed
+}
+
+// Topics reads the queues of channels and clients; *topics.Manager implements it.
+type Topics interface {
+	Subscriptions(ctx context.Context) ([]api.Subscription, error)
+	// WaitingInputs returns the oldest messages of a subscription without consuming them.
+	WaitingInputs(ctx context.Context, id string, maxBytes int64) ([][]byte, error)
+}

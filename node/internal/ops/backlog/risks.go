@@ -1,0 +1,43 @@
+package backlog
+
+import (
+	"context"
+	"slices"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// The codes of the risks to queues.
+const (
+	codeBacklog      = "backlog"
+	codeSubscription = "subscription"
+)
+
+// Risks names the queues that lose their consumer, also through deletions that are only
+// proposed. An empty queue counts too, so that the digest does not change with the traffic.
+func (k Checker) Risks(ctx context.Context, snap *odb.Snapshot, items []api.MergeItem, planned []odb.PlannedChange) (risks []api.MergeNotice) {
+	proposed := map[string]bool{}
+	planned = slices.Clip(planned)
+	for _, item := range items {
+		if item.Op == odb.Delete && item.Action != api.MergeCopy && item.Answer == "" {
+			proposed[item.ID] = true
+			planned = append(planned, odb.PlannedChange{Change: odb.Change{Op: odb.Delete, Kind: item.Kind, Name: item.Name}})
+		}
+	}
+	stopped := plannedStops(snap, planned)
+	waiting, err := k.waitingIn(ctx, stopped)
+	for _, s := range stopped {
+		n := api.MergeNotice{Code: codeBacklog, Item: s.kind + "/" + s.name, Message: s.warning("would orphan", waiting[s.queue])}
+		if s.topic != "" {
+			n.Code = codeSubscription
+		}
+		if err != nil {
+			n.Message = n.Item + ": " + unknownOrphans("would orphan")
+		} else if proposed[n.Item] {
+			n.Message = s.proposal(waiting[s.queue])
+		}
+		risks = append(risks, n)
+	}
+	return risks
+}
