@@ -1,7 +1,23 @@
 package node
 
-import "signalbox.internal/node/internal/endpoint"
+import (
+	"slices"
+
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
+)
 
 func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
-	return nil
+	jobs := n.jobHandlers(env)
+	return slices.Concat(
+		jobs.Routes(),
+	)
+}
+
+func (n *Node) jobHandlers(env *endpoint.Env) *jobadmin.Handlers {
+	return &jobadmin.Handlers{
+		Env:       env,
+		Scheduler: n.schedule,
+		Away:      n.odbAway,
+	}
 }

@@ -39,7 +39,6 @@ type API struct {
 	counters     *counters
 	auditReaders auditReaders
 	outcomes     *outcomes
-	outlooks     outlooks
 	integrations inventory.Cache
 	openapi      func() ([]byte, error)
 }

@@ -102,7 +102,7 @@ func (a *API) runIntegration(c *endpoint.Call) (any, error) {
 		return nil, err
 	}
 	for _, job := range in.Jobs {
-		if _, err := a.askRuns(c, job.Name, []odb.Run{{Job: job.ID, Name: job.Name, Origin: odb.ByHand, Service: job.S.Service, By: c.Caller.Account}}); err != nil {
+		if _, err := a.jobs().AskRuns(c, job.Name, []odb.Run{{Job: job.ID, Name: job.Name, Origin: odb.ByHand, Service: job.S.Service, By: c.Caller.Account}}); err != nil {
 			return nil, err
 		}
 		a.cfg.Scheduler.Nudge(c.Context())

@@ -121,14 +121,14 @@ func (a *API) triggerStatus(c *endpoint.Call, all []*inventory.Integration) (inv
 			status.Consumers[channel.Channel] = channel.ChannelStatus
 		}
 	}
-	jobs, states, err := a.jobs(c)
+	jobs, states, err := a.jobs().Jobs(c)
 	if err != nil {
 		return status, err
 	}
 	for _, in := range all {
 		for _, d := range in.Jobs {
 			if j := jobs.Job(d.Name); j != nil {
-				status.Jobs[d.Name] = a.jobOf(j, states, nil, a.cfg.Now())
+				status.Jobs[d.Name] = a.jobs().JobOf(j, states, nil, a.cfg.Now())
 			}
 		}
 	}

@@ -1,12 +1,14 @@
 package admin
 
 import (
+	"context"
 	"encoding/json"
 	"net/http"
 	"slices"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/odb"
 )
 
@@ -30,9 +32,6 @@ func (a *API) legacyWork() []route {
 		a.consumerRoutes(),
 		a.channelFileRoutes(),
 		a.connectionTestRoutes(),
-		a.scheduleRoutes(),
-		a.jobRoutes(),
-		a.runRoutes(),
 		a.keyValueRoutes(),
 		a.dictionaryRoutes(),
 		a.messageRoutes(),
@@ -44,3 +43,9 @@ func (a *API) legacyWork() []route {
 		a.workflowRoutes(),
 	)
 }
+
+func (a *API) jobs() *jobadmin.Handlers {
+	return &jobadmin.Handlers{Env: a.env, Scheduler: a.cfg.Scheduler, Away: a.cfg.Away}
+}
+
+func (a *API) jobWarnings(ctx context.Context) []string { return a.jobs().Warnings(ctx) }

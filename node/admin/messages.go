@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/odb"
 )
@@ -142,7 +143,7 @@ func (a *API) trace(c *endpoint.Call) (any, error) {
 		return nil, err
 	}
 	for _, r := range runs {
-		t.Runs = append(t.Runs, runOf(r))
+		t.Runs = append(t.Runs, jobadmin.RunOf(r))
 	}
 	return t, nil
 }

@@ -1,14 +1,12 @@
 package admin
 
 import (
-	"maps"
 	"net/http"
 	"strings"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
-	"signalbox.internal/scheduler/outlook"
 )
 
 func (a *API) pauseRoutes() []route {
@@ -51,27 +49,4 @@ func (a *API) requirePauseSupport(join handler) handler {
 		}
 		return join(c)
 	}
-}
-
-// askRuns plans manual runs of a job, unless the cluster's pause holds it.
-func (a *API) askRuns(c *endpoint.Call, job string, runs []odb.Run) ([]odb.Run, error) {
-	if err := a.cfg.Snapshot().CheckResumed("job", job); err != nil {
-		return nil, endpoint.Reject(http.StatusConflict, api.CodeConflict, "%v", err)
-	}
-	return a.cfg.Store.AskRuns(c.Context(), runs)
-}
-
-// withClusterPause returns states in which the jobs that the cluster's pause holds have no next run.
-func (a *API) withClusterPause(states outlook.States) outlook.States {
-	snap := a.cfg.Snapshot()
-	if !snap.Pause().Active() {
-		return states
-	}
-	states = maps.Clone(states)
-	for _, d := range snap.List("job") {
-		if snap.Pause().Holds(d.ID) {
-			states[d.ID] = odb.JobState{Job: d.ID, Paused: true, Why: "the cluster is paused"}
-		}
-	}
-	return states
 }

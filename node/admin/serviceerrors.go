@@ -6,17 +6,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/health"
-	"signalbox.internal/odb"
 )
-
-// visibleRun withholds the error of a run's last attempt. A run that is planned again retains it.
-func visibleRun(c *endpoint.Call, r odb.Run) odb.Run {
-	failed := slices.Contains([]odb.RunState{odb.RunFailed, odb.RunTimedOut, odb.RunPlanned}, r.State) && !r.Started.IsZero()
-	if failed && r.Reason != "" && !r.Own && !c.SeesServiceErrors() {
-		r.Reason = health.Withheld
-	}
-	return r
-}
 
 // visibleDetail withholds a service's error from callers who may not read the message log.
 func visibleDetail(c *endpoint.Call, condition, detail string) string {

@@ -1,10 +1,24 @@
 package admin_test
 
 import (
+	"slices"
+
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 )
 
 func workRoutes(cfg admin.Config) []endpoint.Route {
-	return nil
+	jobs := jobHandlers(cfg)
+	return slices.Concat(
+		jobs.Routes(),
+	)
+}
+
+func jobHandlers(cfg admin.Config) *jobadmin.Handlers {
+	return &jobadmin.Handlers{
+		Env:       cfg.Env,
+		Scheduler: cfg.Scheduler,
+		Away:      func() bool { return cfg.Away != nil && cfg.Away() },
+	}
 }

@@ -4,10 +4,12 @@ import (
 	"context"
 	"encoding/json"
 	"net/url"
-	"strconv"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/jobs"
+	"signalbox.internal/odb"
 )
 
 // JobQuery is an alias for [api.JobQuery].
@@ -21,149 +23,99 @@ type RunQuery = api.RunQuery
 
 // Schedule tells how the scheduler stands.
 func (c *Client) Schedule(ctx context.Context) (Schedule, error) {
-	var s Schedule
-	err := c.get(ctx, path("schedule"), nil, &s)
-	return s, err
+	return Call(ctx, c, jobs.Schedule, wire.None{})
 }
 
 // PauseSchedule keeps all jobs from being called by their schedule.
 func (c *Client) PauseSchedule(ctx context.Context, in PauseJobs) (Schedule, error) {
-	var s Schedule
-	err := c.post(ctx, path("schedule", "pause"), in, &s)
-	return s, err
+	return Call(ctx, c, jobs.PauseSchedule, wire.Body[PauseJobs]{Body: in})
 }
 
 // ResumeSchedule ends the pause of all jobs; jobs that are paused by themselves stay so.
 func (c *Client) ResumeSchedule(ctx context.Context) (Schedule, error) {
-	var s Schedule
-	err := c.post(ctx, path("schedule", "resume"), nil, &s)
-	return s, err
+	return Call(ctx, c, jobs.ResumeSchedule, wire.None{})
 }
 
 // NextCalls lists the next calls of all jobs, or of one, in the order of time.
 func (c *Client) NextCalls(ctx context.Context, q NextQuery) ([]Planned, error) {
-	v := url.Values{}
-	set(v, "job", q.Job)
-	setInt(v, "n", q.N)
-	setTime(v, "from", q.From)
-	var l List[Planned]
-	err := c.get(ctx, path("schedule", "next"), v, &l)
-	return l.Items, err
+	return items(Call(ctx, c, jobs.NextCalls, jobs.NextCallsInput{N: q.N, From: q.From, Job: q.Job}))
 }
 
 // ScheduleLoad counts the calls of each hour of the next days, 1 to 30; 0 means 30.
 // Hours without calls are left out.
 func (c *Client) ScheduleLoad(ctx context.Context, days int) ([]HourLoad, error) {
-	v := url.Values{}
-	setInt(v, "days", days)
-	var l List[HourLoad]
-	err := c.get(ctx, path("schedule", "load"), v, &l)
-	return l.Items, err
+	return items(Call(ctx, c, jobs.ScheduleLoad, jobs.ScheduleLoadInput{Days: days}))
 }
 
 // PreviewJob tells when a job would be called that is not saved.
 func (c *Client) PreviewJob(ctx context.Context, in PreviewJob) (JobPreview, error) {
-	var p JobPreview
-	err := c.post(ctx, path("schedule", "preview"), in, &p)
-	return p, err
+	return Call(ctx, c, jobs.PreviewJob, wire.Body[PreviewJob]{Body: in})
 }
 
 // Jobs lists one page of the jobs, by name.
 func (c *Client) Jobs(ctx context.Context, q JobQuery) (List[Job], error) {
-	v := url.Values{}
-	set(v, "q", q.Text)
-	set(v, "state", q.State)
-	setInt(v, "limit", q.Limit)
-	set(v, "after", q.After)
-	var l List[Job]
-	err := c.get(ctx, path("jobs"), v, &l)
-	return l, err
+	return Call(ctx, c, jobs.ListJobs, jobs.ListJobsInput{Q: q.Text, State: q.State, Limit: wire.Limit(q.Limit), After: q.After})
 }
 
 // Job tells how a job stands.
 func (c *Client) Job(ctx context.Context, name string) (Job, error) {
-	var j Job
-	err := c.get(ctx, path("jobs", name), nil, &j)
-	return j, err
+	return Call(ctx, c, jobs.ShowJob, wire.Name{Name: name})
 }
 
 // JobNext lists the next calls of a job; n is 1 to 1000, 0 means 10.
 func (c *Client) JobNext(ctx context.Context, name string, n int) ([]Planned, error) {
-	v := url.Values{}
-	setInt(v, "n", n)
-	var l List[Planned]
-	err := c.get(ctx, path("jobs", name, "next"), v, &l)
-	return l.Items, err
+	return items(Call(ctx, c, jobs.NextOfJob, jobs.NextOfJobInput{Name: name, N: n}))
 }
 
 // RunJob has a job called now and returns the run, which has not begun yet; a nil payload
 // is the job's own.
 func (c *Client) RunJob(ctx context.Context, name string, payload json.RawMessage) (Run, error) {
-	var r Run
-	err := c.post(ctx, path("jobs", name, "run"), RunJob{Payload: payload}, &r)
-	return r, err
+	return Call(ctx, c, jobs.RunJob, wire.NameAndBody[RunJob]{Name: name, Body: RunJob{Payload: payload}})
 }
 
 // PauseJob keeps a job from being called by its schedule.
 func (c *Client) PauseJob(ctx context.Context, name string, in PauseJobs) (Job, error) {
-	var j Job
-	err := c.post(ctx, path("jobs", name, "pause"), in, &j)
-	return j, err
+	return Call(ctx, c, jobs.PauseJob, wire.NameAndBody[PauseJobs]{Name: name, Body: in})
 }
 
 // ResumeJob ends the pause of a job.
 func (c *Client) ResumeJob(ctx context.Context, name string) (Job, error) {
-	var j Job
-	err := c.post(ctx, path("jobs", name, "resume"), nil, &j)
-	return j, err
+	return Call(ctx, c, jobs.ResumeJob, wire.Name{Name: name})
 }
 
 // Backfill has a job called for times that have passed.
 func (c *Client) Backfill(ctx context.Context, name string, in Backfill) (Backfilled, error) {
-	var b Backfilled
-	err := c.post(ctx, path("jobs", name, "backfill"), in, &b)
-	return b, err
+	return Call(ctx, c, jobs.Backfill, wire.NameAndBody[Backfill]{Name: name, Body: in})
 }
 
 // WhyNot tells why a job was or was not called at a time, which is as people write it:
 // "2027-03-28 02:30" in the job's time zone, "yesterday 02:30", "02:30", or RFC 3339.
 func (c *Client) WhyNot(ctx context.Context, name, at string) (WhyNot, error) {
-	v := url.Values{}
-	set(v, "at", at)
-	var w WhyNot
-	err := c.get(ctx, path("jobs", name, "why"), v, &w)
-	return w, err
+	return Call(ctx, c, jobs.WhyNot, jobs.WhyNotInput{Name: name, At: at})
 }
 
 // Runs lists one page of the runs, newest first.
 func (c *Client) Runs(ctx context.Context, q RunQuery) (List[Run], error) {
-	v := url.Values{"state": q.States}
-	set(v, "job", q.Job)
-	set(v, "origin", q.Origin)
-	setTime(v, "from", q.From)
-	setTime(v, "to", q.To)
-	if q.Own != nil {
-		v.Set("own", strconv.FormatBool(*q.Own))
-	}
-	set(v, "before", q.Before)
-	setInt(v, "limit", q.Limit)
-	var l List[Run]
-	err := c.get(ctx, path("runs"), v, &l)
-	return l, err
+	return Call(ctx, c, jobs.ListRuns, jobs.ListRunsInput{
+		Job:    q.Job,
+		State:  q.States,
+		Origin: odb.RunOrigin(q.Origin),
+		From:   q.From,
+		To:     q.To,
+		Own:    q.Own,
+		Before: q.Before,
+		Limit:  wire.Limit(q.Limit),
+	})
 }
 
 // Run returns one run.
 func (c *Client) Run(ctx context.Context, id string) (Run, error) {
-	var r Run
-	err := c.get(ctx, path("runs", id), nil, &r)
-	return r, err
+	return Call(ctx, c, jobs.ShowRun, wire.ID{ID: id})
 }
 
 // CancelRun ends a run that waits or runs, and returns how it is then.
 func (c *Client) CancelRun(ctx context.Context, id string) (Run, error) {
-	var r Run
-	err := c.post(ctx, path("runs", id, "cancel"), nil, &r)
-	return r, err
+	return Call(ctx, c, jobs.CancelRun, wire.ID{ID: id})
 }
 
 // setTime adds a query parameter unless the time is zero.

@@ -44,7 +44,7 @@ var ResumeSchedule = wire.Op[wire.None, api.Schedule]{
 
 // NextCallsInput is the input of [NextCalls].
 type NextCallsInput struct {
-	N    int64     `query:"n" help:"number of runs, 1 to 1000; default 10"`
+	N    int       `query:"n" help:"number of runs, 1 to 1000; default 10"`
 	From time.Time `query:"from" help:"list runs after this time ({time}); defaults to now"`
 	Job  string    `query:"job" help:"filter by job"`
 }
@@ -61,7 +61,7 @@ var NextCalls = wire.Op[NextCallsInput, api.List[api.Planned]]{
 
 // ScheduleLoadInput is the input of [ScheduleLoad].
 type ScheduleLoadInput struct {
-	Days int64 `query:"days" help:"1 to 30; default 30"`
+	Days int `query:"days" help:"1 to 30; default 30"`
 }
 
 // ScheduleLoad is GET /schedule/load.
@@ -114,7 +114,7 @@ var ShowJob = wire.Op[wire.Name, api.Job]{
 // NextOfJobInput is the input of [NextOfJob].
 type NextOfJobInput struct {
 	Name string `path:"name"`
-	N    int64  `query:"n" help:"number of runs, 1 to 1000; default 10"`
+	N    int    `query:"n" help:"number of runs, 1 to 1000; default 10"`
 }
 
 // NextOfJob is GET /jobs/{name}/next.
@@ -187,14 +187,14 @@ var Backfill = wire.Op[wire.NameAndBody[api.Backfill], api.Backfilled]{
 
 // ListRunsInput is the input of [ListRuns].
 type ListRunsInput struct {
-	Job    string     `query:"job" help:"filter by job"`
-	State  []string   `query:"state" help:"filter by state: planned, claimed, started, done, failed, timed_out, unknown or skipped; may be repeated"`
-	Origin string     `query:"origin" help:"filter by origin: schedule, backfill, hand or job"`
-	From   time.Time  `query:"from" help:"only runs scheduled at or after this time ({time})"`
-	To     time.Time  `query:"to" help:"only runs scheduled before this time ({time})"`
-	Own    bool       `query:"own" help:"true for built-in jobs only, false to exclude them; defaults to all jobs"`
-	Before string     `query:"before" help:"next from the previous page"`
-	Limit  wire.Limit `query:"limit" help:"maximum number of results; default 100, at most 1000"`
+	Job    string        `query:"job" help:"filter by job"`
+	State  []string      `query:"state" help:"filter by state: planned, claimed, started, done, failed, timed_out, unknown or skipped; may be repeated"`
+	Origin odb.RunOrigin `query:"origin" help:"filter by origin: schedule, backfill, hand or job"`
+	From   time.Time     `query:"from" help:"only runs scheduled at or after this time ({time})"`
+	To     time.Time     `query:"to" help:"only runs scheduled before this time ({time})"`
+	Own    *bool         `query:"own" help:"true for built-in jobs only, false to exclude them; defaults to all jobs"`
+	Before string        `query:"before" help:"next from the previous page"`
+	Limit  wire.Limit    `query:"limit" help:"maximum number of results; default 100, at most 1000"`
 }
 
 // ListRuns is GET /runs.

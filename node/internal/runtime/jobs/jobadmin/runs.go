@@ -1,4 +1,4 @@
-package admin
+package jobadmin
 
 import (
 	"context"
@@ -12,14 +12,17 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/health"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/jobs"
 	"signalbox.internal/odb"
 )
 
 // lateAfter is how long after its time a call begins late.
 const lateAfter = 10 * time.Second
 
-// runOf shows a run.
-func runOf(r odb.Run) api.Run {
+// RunOf converts a run for a response. It does not withhold the error.
+func RunOf(r odb.Run) api.Run {
 	out := api.Run{
 		ID: r.ID, Job: r.Name, Planned: r.Planned, Origin: string(r.Origin), State: string(r.State), Reason: r.Reason,
 		Started: r.Started, Finished: r.Finished, Node: r.Node, Term: r.Term, Attempt: r.Attempt, CID: r.CID, Service: r.Service, Version: r.Version,
@@ -42,17 +45,17 @@ func millis(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
 // openRuns returns the users' runs that wait or run, a thousand at most; of one job unless id
 // is empty.
-func (a *API) openRuns(ctx context.Context, id string) ([]odb.Run, error) {
-	return a.cfg.Store.ListRuns(ctx, odb.RunQuery{Job: id, States: []odb.RunState{odb.RunPlanned, odb.RunClaimed, odb.RunStarted}, Own: new(bool), Limit: 1000})
+func (h *Handlers) openRuns(ctx context.Context, id string) ([]odb.Run, error) {
+	return h.Env.Store.ListRuns(ctx, odb.RunQuery{Job: id, States: []odb.RunState{odb.RunPlanned, odb.RunClaimed, odb.RunStarted}, Own: new(bool), Limit: 1000})
 }
 
 // lastRuns adds to jobs the last run that was begun or left out. Those that ran lately are
 // found together.
-func (a *API) lastRuns(c *endpoint.Call, jobs []api.Job) error {
+func (h *Handlers) lastRuns(c *endpoint.Call, jobs []api.Job) error {
 	ctx, last := c.Context(), map[string]odb.Run{}
-	to := a.cfg.Now().Add(time.Minute) // later rows were written while the clock was ahead
+	to := h.Env.Now().Add(time.Minute) // later rows were written while the clock was ahead
 	if len(jobs) > 1 {
-		lately, err := a.cfg.Store.ListRuns(ctx, odb.RunQuery{Own: new(bool), To: to, Limit: 1000})
+		lately, err := h.Env.Store.ListRuns(ctx, odb.RunQuery{Own: new(bool), To: to, Limit: 1000})
 		if err != nil {
 			return err
 		}
@@ -71,7 +74,7 @@ func (a *API) lastRuns(c *endpoint.Call, jobs []api.Job) error {
 			continue
 		}
 		g.Go(func() error {
-			of, err := a.cfg.Store.ListRuns(ctx, odb.RunQuery{Job: jobs[i].ID, States: begun(), To: to, Limit: 1})
+			of, err := h.Env.Store.ListRuns(ctx, odb.RunQuery{Job: jobs[i].ID, States: begun(), To: to, Limit: 1})
 			if err == nil && len(of) > 0 {
 				jobs[i].Last = lastOf(visibleRun(c, of[0]))
 			}
@@ -83,7 +86,7 @@ func (a *API) lastRuns(c *endpoint.Call, jobs []api.Job) error {
 
 // lastOf shows a run in a list of jobs.
 func lastOf(r odb.Run) *api.Run {
-	shown := runOf(r)
+	shown := RunOf(r)
 	shown.Output, shown.Payload = "", nil
 	return &shown
 }
@@ -94,17 +97,17 @@ func begun() []odb.RunState {
 }
 
 // listRuns answers one page, newest first.
-func (a *API) listRuns(c *endpoint.Call) (any, error) {
-	q, err := runQuery(c)
+func (h *Handlers) listRuns(c *endpoint.Call, in jobs.ListRunsInput) (api.List[api.Run], error) {
+	q, err := runQuery(in)
 	if err != nil {
-		return nil, err
+		return api.List[api.Run]{}, err
 	}
-	name := odb.CleanName(c.URL.Query().Get("job"))
+	name := odb.CleanName(in.Job)
 	known := true
 	if name != "" {
 		snap, err := c.Readable()
 		if err != nil {
-			return nil, err
+			return api.List[api.Run]{}, err
 		}
 		def, ok := snap.Get("job", name)
 		q.Job = def.ID
@@ -114,12 +117,12 @@ func (a *API) listRuns(c *endpoint.Call) (any, error) {
 	}
 	limit := min(q.Limit, 999)
 	q.Limit = limit + 1
-	runs, err := a.readRuns(c, q)
+	runs, err := h.readRuns(c, q)
 	switch {
 	case err != nil:
-		return nil, err
+		return api.List[api.Run]{}, err
 	case len(runs) == 0 && !known && q.Before == "":
-		return nil, endpoint.NotFound("job", name)
+		return api.List[api.Run]{}, endpoint.NotFound("job", name)
 	}
 	out := api.List[api.Run]{Items: []api.Run{}}
 	for i, r := range runs {
@@ -127,17 +130,17 @@ func (a *API) listRuns(c *endpoint.Call) (any, error) {
 			out.Next = runs[limit-1].ID
 			break
 		}
-		out.Items = append(out.Items, runOf(visibleRun(c, r)))
+		out.Items = append(out.Items, RunOf(visibleRun(c, r)))
 	}
 	return out, nil
 }
 
 // readRuns omits the future runs that were skipped while the clock was ahead, because they will still run.
 // A query with an end time includes them.
-func (a *API) readRuns(c *endpoint.Call, q odb.RunQuery) (runs []odb.Run, err error) {
-	future := a.cfg.Now().Add(time.Minute)
+func (h *Handlers) readRuns(c *endpoint.Call, q odb.RunQuery) (runs []odb.Run, err error) {
+	future := h.Env.Now().Add(time.Minute)
 	for wanted := q.Limit; len(runs) < wanted; q.Limit = 1000 {
-		page, err := a.cfg.Store.ListRuns(c.Context(), q)
+		page, err := h.Env.Store.ListRuns(c.Context(), q)
 		for _, r := range page {
 			q.Before = r.ID
 			skippedEarly := r.State == odb.RunSkipped && r.Origin == odb.BySchedule && r.Attempt == 0 && r.Planned.After(future)
@@ -153,14 +156,13 @@ func (a *API) readRuns(c *endpoint.Call, q odb.RunQuery) (runs []odb.Run, err er
 }
 
 // runQuery reads which runs are wanted, but for their job.
-func runQuery(c *endpoint.Call) (odb.RunQuery, error) {
-	query := c.URL.Query()
-	q := odb.RunQuery{Origin: odb.RunOrigin(query.Get("origin")), Before: query.Get("before")}
+func runQuery(in jobs.ListRunsInput) (odb.RunQuery, error) {
+	q := odb.RunQuery{Origin: in.Origin, From: in.From, To: in.To, Own: in.Own, Before: in.Before, Limit: int(in.Limit)}
 	origins := []odb.RunOrigin{"", odb.BySchedule, odb.ByBackfill, odb.ByHand, odb.ByJob}
 	if !slices.Contains(origins, q.Origin) {
 		return q, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter origin %.50q; expected schedule, backfill, hand or job", q.Origin)
 	}
-	for _, text := range query["state"] {
+	for _, text := range in.State {
 		state := odb.RunState(text)
 		if state != odb.RunPlanned && !slices.Contains(begun(), state) {
 			return q, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter state %.50q; expected planned, claimed, started, done, failed, timed_out, unknown or skipped", text)
@@ -169,49 +171,43 @@ func runQuery(c *endpoint.Call) (odb.RunQuery, error) {
 			q.States = append(q.States, state)
 		}
 	}
-	if query.Has("own") {
-		own, err := c.QueryBool("own")
-		if err != nil {
-			return q, err
-		}
-		q.Own = &own
-	}
-	var err error
-	if q.From, err = c.QueryTime("from"); err != nil {
-		return q, err
-	}
-	if q.To, err = c.QueryTime("to"); err != nil {
-		return q, err
-	}
-	q.Limit, err = pageLimit(c)
-	return q, err
+	return q, nil
 }
 
-func (a *API) showRun(c *endpoint.Call) (any, error) {
-	r, err := a.cfg.Store.RunByID(c.Context(), c.Param("id"))
-	return orError(runOf(visibleRun(c, r)), err)
+func (h *Handlers) showRun(c *endpoint.Call, in wire.ID) (api.Run, error) {
+	r, err := h.Env.Store.RunByID(c.Context(), in.ID)
+	return RunOf(visibleRun(c, r)), err
 }
 
 // cancelRun ends a run that waits or runs.
-func (a *API) cancelRun(c *endpoint.Call) (any, error) {
+func (h *Handlers) cancelRun(c *endpoint.Call, in wire.ID) (api.Run, error) {
 	const op = "cancel run"
-	r, err := a.cfg.Store.RunByID(c.Context(), c.Param("id"))
+	r, err := h.Env.Store.RunByID(c.Context(), in.ID)
 	switch {
 	case err != nil:
-		return nil, err
+		return api.Run{}, err
 	case !r.State.Open():
-		return nil, odb.Errorf(odb.Conflict, op, r.ID, "the run has already finished (%s)", strings.ReplaceAll(string(r.State), "_", " "))
+		return api.Run{}, odb.Errorf(odb.Conflict, op, r.ID, "the run has already finished (%s)", strings.ReplaceAll(string(r.State), "_", " "))
 	case r.Own:
-		return nil, odb.Errorf(odb.Conflict, op, r.ID, "runs of built-in jobs cannot be cancelled")
+		return api.Run{}, odb.Errorf(odb.Conflict, op, r.ID, "runs of built-in jobs cannot be cancelled")
 	}
-	known, err := a.cfg.Scheduler.Cancel(c.Context(), r.ID, c.Caller.Account)
+	known, err := h.Scheduler.Cancel(c.Context(), r.ID, c.Caller.Account)
 	if err != nil {
-		return nil, fmt.Errorf("%s %s: %w", op, r.ID, err)
+		return api.Run{}, fmt.Errorf("%s %s: %w", op, r.ID, err)
 	}
 	if !known {
-		return nil, odb.Errorf(odb.Conflict, op, r.ID, "the scheduler leader does not know this run: it has just finished or was just requested, or there is no leader; check its state and retry")
+		return api.Run{}, odb.Errorf(odb.Conflict, op, r.ID, "the scheduler leader does not know this run: it has just finished or was just requested, or there is no leader; check its state and retry")
 	}
 	c.Audit("run cancelled", "job", r.Name, "run", r.ID)
-	r, err = a.cfg.Store.RunByID(c.Context(), r.ID)
-	return orError(runOf(r), err)
+	r, err = h.Env.Store.RunByID(c.Context(), r.ID)
+	return RunOf(r), err
+}
+
+// visibleRun withholds the error of a run's last attempt. A run that is planned again retains it.
+func visibleRun(c *endpoint.Call, r odb.Run) odb.Run {
+	failed := slices.Contains([]odb.RunState{odb.RunFailed, odb.RunTimedOut, odb.RunPlanned}, r.State) && !r.Started.IsZero()
+	if failed && r.Reason != "" && !r.Own && !c.SeesServiceErrors() {
+		r.Reason = health.Withheld
+	}
+	return r
 }

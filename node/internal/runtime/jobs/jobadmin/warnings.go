@@ -1,4 +1,4 @@
-package admin
+package jobadmin
 
 import (
 	"context"
@@ -11,20 +11,20 @@ import (
 	"signalbox.internal/scheduler/outlook"
 )
 
-// jobWarnings says what is wrong with what is called by schedule, for those who look at the
-// cluster as a whole. While the ODB is away it says nothing.
-func (a *API) jobWarnings(ctx context.Context) []string {
-	snap := a.cfg.Snapshot()
-	if snap == nil || len(snap.List("job")) == 0 || a.cfg.Away() {
+// Warnings reports problems of the scheduler and its jobs, for the cluster's status. It reports none
+// while the ODB is unavailable.
+func (h *Handlers) Warnings(ctx context.Context) []string {
+	snap := h.Env.Running()
+	if snap == nil || len(snap.List("job")) == 0 || h.Away() {
 		return nil
 	}
-	list, err := a.cfg.Store.JobStates(ctx)
+	list, err := h.Env.Store.JobStates(ctx)
 	if err != nil {
 		return nil
 	}
 	var out []string
-	states, now := outlook.StatesOf(list), a.cfg.Now()
-	if s := a.cfg.Scheduler.Schedule(ctx); s.State != "up" {
+	states, now := outlook.StatesOf(list), h.Env.Now()
+	if s := h.Scheduler.Schedule(ctx); s.State != "up" {
 		out = append(out, fmt.Sprintf("jobs: the scheduler is %s: %s", s.State, s.Why))
 	}
 	if p, paused := states.Pause(odb.AllJobs, now); paused {

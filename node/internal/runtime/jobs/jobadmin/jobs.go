@@ -1,4 +1,4 @@
-package admin
+package jobadmin
 
 import (
 	"net/http"
@@ -9,6 +9,8 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/jobs"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
@@ -30,23 +32,23 @@ func (o *outlooks) of(snap *odb.Snapshot) *outlook.Outlook {
 	return o.last
 }
 
-// jobs returns the jobs as they are configured, and what the ledger knows of them.
-func (a *API) jobs(c *endpoint.Call) (*outlook.Outlook, outlook.States, error) {
+// Jobs returns the configured jobs and their stored states.
+func (h *Handlers) Jobs(c *endpoint.Call) (*outlook.Outlook, outlook.States, error) {
 	snap, err := c.Readable()
 	if err != nil {
 		return nil, nil, err
 	}
-	states, err := a.cfg.Store.JobStates(c.Context())
-	return a.outlooks.of(snap), outlook.StatesOf(states), err
+	states, err := h.Env.Store.JobStates(c.Context())
+	return h.outlooks.of(snap), outlook.StatesOf(states), err
 }
 
-// job returns the job that the path names.
-func (a *API) job(c *endpoint.Call) (*outlook.Job, outlook.States, error) {
-	all, states, err := a.jobs(c)
+// job returns the job with a name.
+func (h *Handlers) job(c *endpoint.Call, name string) (*outlook.Job, outlook.States, error) {
+	all, states, err := h.Jobs(c)
 	if err != nil {
 		return nil, nil, err
 	}
-	name := odb.CleanName(c.Param("name"))
+	name = odb.CleanName(name)
 	j := all.Job(name)
 	if j == nil {
 		return nil, nil, endpoint.NotFound("job", name)
@@ -55,59 +57,54 @@ func (a *API) job(c *endpoint.Call) (*outlook.Job, outlook.States, error) {
 }
 
 // listJobs answers one page, by name.
-func (a *API) listJobs(c *endpoint.Call) (any, error) {
-	limit, err := pageLimit(c)
+func (h *Handlers) listJobs(c *endpoint.Call, in jobs.ListJobsInput) (api.List[api.Job], error) {
+	all, states, err := h.Jobs(c)
 	if err != nil {
-		return nil, err
+		return api.List[api.Job]{}, err
 	}
-	all, states, err := a.jobs(c)
+	open, err := h.openRuns(c.Context(), "")
 	if err != nil {
-		return nil, err
+		return api.List[api.Job]{}, err
 	}
-	open, err := a.openRuns(c.Context(), "")
-	if err != nil {
-		return nil, err
-	}
-	query := c.URL.Query()
-	text, state, after := strings.ToLower(query.Get("q")), query.Get("state"), query.Get("after")
+	text := strings.ToLower(in.Q)
 	known := []string{"", jobWaiting, jobRunning, jobPaused, jobDisabled, jobOver}
-	if !slices.Contains(known, state) {
-		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter state %.50q; expected one of %s", state, strings.Join(known[1:], ", "))
+	if !slices.Contains(known, in.State) {
+		return api.List[api.Job]{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter state %.50q; expected one of %s", in.State, strings.Join(known[1:], ", "))
 	}
 	page := api.List[api.Job]{Items: []api.Job{}}
 	for _, j := range all.Jobs() {
-		if j.Name <= after || !strings.Contains(strings.ToLower(j.Name+"\n"+j.Spec.Service+"\n"+j.Spec.Description), text) {
+		if j.Name <= in.After || !strings.Contains(strings.ToLower(j.Name+"\n"+j.Spec.Service+"\n"+j.Spec.Description), text) {
 			continue
 		}
-		shown := a.jobOf(j, states, open, a.cfg.Now())
-		if state != "" && shown.State != state {
+		shown := h.JobOf(j, states, open, h.Env.Now())
+		if in.State != "" && shown.State != in.State {
 			continue
 		}
-		if len(page.Items) == limit {
-			page.Next = page.Items[limit-1].Job
+		if len(page.Items) == int(in.Limit) {
+			page.Next = page.Items[in.Limit-1].Job
 			break
 		}
 		page.Items = append(page.Items, shown)
 	}
-	return page, a.lastRuns(c, page.Items)
+	return page, h.lastRuns(c, page.Items)
 }
 
-func (a *API) showJob(c *endpoint.Call) (any, error) {
-	j, states, err := a.job(c)
+func (h *Handlers) showJob(c *endpoint.Call, in wire.Name) (api.Job, error) {
+	j, states, err := h.job(c, in.Name)
 	if err != nil {
-		return nil, err
+		return api.Job{}, err
 	}
-	return a.shownJob(c, j, states)
+	return h.shownJob(c, j, states)
 }
 
-func (a *API) shownJob(c *endpoint.Call, j *outlook.Job, states outlook.States) (any, error) {
-	open, err := a.openRuns(c.Context(), j.ID)
+func (h *Handlers) shownJob(c *endpoint.Call, j *outlook.Job, states outlook.States) (api.Job, error) {
+	open, err := h.openRuns(c.Context(), j.ID)
 	if err != nil {
-		return nil, err
+		return api.Job{}, err
 	}
-	one := []api.Job{a.jobOf(j, states, open, a.cfg.Now())}
-	if err := a.lastRuns(c, one); err != nil {
-		return nil, err
+	one := []api.Job{h.JobOf(j, states, open, h.Env.Now())}
+	if err := h.lastRuns(c, one); err != nil {
+		return api.Job{}, err
 	}
 	return one[0], nil
 }
@@ -121,8 +118,8 @@ const (
 	jobOver     = "over"
 )
 
-// jobOf tells how a job stands, but for its last run.
-func (a *API) jobOf(j *outlook.Job, states outlook.States, open []odb.Run, now time.Time) api.Job {
+// JobOf returns the status of a job, without its last run. open has the runs that are queued or running.
+func (h *Handlers) JobOf(j *outlook.Job, states outlook.States, open []odb.Run, now time.Time) api.Job {
 	out := api.Job{
 		Job: j.Name, ID: j.ID, Service: j.Spec.Service, When: j.When(), Zone: j.Spec.Zone, State: jobWaiting,
 		Failures: states[j.ID].Failures, Text: j.Spec.Description, Warning: j.Spec.Warning(),
@@ -136,7 +133,7 @@ func (a *API) jobOf(j *outlook.Job, states outlook.States, open []odb.Run, now t
 			out.Running++
 		}
 	}
-	held := a.cfg.Snapshot().Pause().Holds(j.ID)
+	held := h.Env.Running().Pause().Holds(j.ID)
 	if next := j.Next(states, now, now, 1); len(next) > 0 && !held {
 		out.Next = next[0].At
 	}
@@ -173,62 +170,50 @@ func calls(list []outlook.Call) api.List[api.Planned] {
 	return out
 }
 
-// howMany reads how many calls are wanted.
-func howMany(c *endpoint.Call) (int, error) {
-	n, err := c.QueryInt("n")
-	if err != nil {
-		return 0, err
-	}
-	return callCount(n)
-}
-
-func callCount(n int64) (int, error) {
+func callCount(n int) (int, error) {
 	if n < 0 || n > 1000 {
 		return 0, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "n %d is out of range; use 1 to 1000", n)
 	}
 	if n == 0 {
 		return 10, nil
 	}
-	return int(n), nil
+	return n, nil
 }
 
-func (a *API) nextOfJob(c *endpoint.Call) (any, error) {
-	n, err := howMany(c)
+func (h *Handlers) nextOfJob(c *endpoint.Call, in jobs.NextOfJobInput) (api.List[api.Planned], error) {
+	n, err := callCount(in.N)
 	if err != nil {
-		return nil, err
+		return api.List[api.Planned]{}, err
 	}
-	j, states, err := a.job(c)
+	j, states, err := h.job(c, in.Name)
 	if err != nil {
-		return nil, err
+		return api.List[api.Planned]{}, err
 	}
-	now := a.cfg.Now()
-	return calls(j.Next(a.withClusterPause(states), now, now, n)), nil
+	now := h.Env.Now()
+	return calls(j.Next(h.withClusterPause(states), now, now, n)), nil
 }
 
-func (a *API) nextCalls(c *endpoint.Call) (any, error) {
-	n, err := howMany(c)
+func (h *Handlers) nextCalls(c *endpoint.Call, in jobs.NextCallsInput) (api.List[api.Planned], error) {
+	n, err := callCount(in.N)
 	if err != nil {
-		return nil, err
+		return api.List[api.Planned]{}, err
 	}
-	from, err := c.QueryTime("from")
+	all, states, err := h.Jobs(c)
 	if err != nil {
-		return nil, err
+		return api.List[api.Planned]{}, err
 	}
-	all, states, err := a.jobs(c)
-	if err != nil {
-		return nil, err
-	}
-	now := a.cfg.Now()
+	now := h.Env.Now()
+	from := in.From
 	if from.Before(now) {
 		from = now
 	}
-	name := odb.CleanName(c.URL.Query().Get("job"))
+	name := odb.CleanName(in.Job)
 	if name == "" {
-		return calls(all.Next(a.withClusterPause(states), now, from, n)), nil
+		return calls(all.Next(h.withClusterPause(states), now, from, n)), nil
 	}
 	j := all.Job(name)
 	if j == nil {
-		return nil, endpoint.NotFound("job", name)
+		return api.List[api.Planned]{}, endpoint.NotFound("job", name)
 	}
-	return calls(j.Next(a.withClusterPause(states), now, from, n)), nil
+	return calls(j.Next(h.withClusterPause(states), now, from, n)), nil
 }

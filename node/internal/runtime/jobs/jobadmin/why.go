@@ -1,4 +1,4 @@
-package admin
+package jobadmin
 
 import (
 	"encoding/json"
@@ -8,40 +8,41 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire/jobs"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
 
 // whyNot tells why a job was or was not called at a time.
-func (a *API) whyNot(c *endpoint.Call) (any, error) {
-	q := outlook.Question{Name: odb.CleanName(c.Param("name")), Now: a.cfg.Now()}
+func (h *Handlers) whyNot(c *endpoint.Call, in jobs.WhyNotInput) (api.WhyNot, error) {
+	q := outlook.Question{Name: odb.CleanName(in.Name), Now: h.Env.Now()}
 	snap, err := c.Readable()
 	if err != nil {
-		return nil, err
+		return api.WhyNot{}, err
 	}
-	log, id, err := a.jobLog(c, snap, q.Name)
+	log, id, err := h.jobLog(c, snap, q.Name)
 	if err != nil {
-		return nil, err
+		return api.WhyNot{}, err
 	}
 	if len(log) == 0 {
-		return nil, endpoint.NotFound("job", q.Name)
+		return api.WhyNot{}, endpoint.NotFound("job", q.Name)
 	}
 	now := versions(log, id, snap) // with the calendars of now, to know the zone and the last call
-	if q.Span, err = a.askedSpan(c, now, q.Now); err != nil {
-		return nil, err
+	if q.Span, err = askedSpan(in.At, now, q.Now); err != nil {
+		return api.WhyNot{}, err
 	}
-	then, err := a.calendarsAt(c, snap, q.Span.From)
+	then, err := h.calendarsAt(c, snap, q.Span.From)
 	if err != nil {
-		return nil, err
+		return api.WhyNot{}, err
 	}
 	q.Versions = versions(log, id, then)
-	if err := a.readLedger(c, &q, id); err != nil {
-		return nil, err
+	if err := h.readLedger(c, &q, id); err != nil {
+		return api.WhyNot{}, err
 	}
 	answer := outlook.Why(q)
 	out := api.WhyNot{Job: q.Name, At: q.Span.From.UTC(), Answer: answer.Text, Facts: answer.Facts, Zone: answer.Zone}
 	if answer.Run != nil {
-		run := runOf(*answer.Run)
+		run := RunOf(*answer.Run)
 		out.Run = &run
 	}
 	return out, nil
@@ -49,8 +50,8 @@ func (a *API) whyNot(c *endpoint.Call) (any, error) {
 
 // jobLog returns what the change log has of a job, oldest first, and the job's id. Of a name
 // that is free it is the job that had it last.
-func (a *API) jobLog(c *endpoint.Call, snap *odb.Snapshot, name string) (log []odb.Revision, id string, err error) {
-	log, err = a.cfg.Store.History(c.Context(), odb.HistoryQuery{Kind: "job", Name: name, Limit: 1000})
+func (h *Handlers) jobLog(c *endpoint.Call, snap *odb.Snapshot, name string) (log []odb.Revision, id string, err error) {
+	log, err = h.Env.Store.History(c.Context(), odb.HistoryQuery{Kind: "job", Name: name, Limit: 1000})
 	if err != nil {
 		return nil, "", err
 	}
@@ -96,7 +97,7 @@ func versions(log []odb.Revision, id string, calendars *odb.Snapshot) []outlook.
 
 // askedSpan reads the time that is asked about; without one it is the last time that the job
 // was due.
-func (a *API) askedSpan(c *endpoint.Call, versions []outlook.Version, now time.Time) (outlook.Span, error) {
+func askedSpan(at string, versions []outlook.Version, now time.Time) (outlook.Span, error) {
 	zone := time.UTC
 	var last *outlook.Job
 	for _, v := range versions {
@@ -104,8 +105,8 @@ func (a *API) askedSpan(c *endpoint.Call, versions []outlook.Version, now time.T
 			last, zone = v.Job, v.Job.Zone()
 		}
 	}
-	if text := c.URL.Query().Get("at"); text != "" {
-		span, err := outlook.ParseSpan(text, zone, now)
+	if at != "" {
+		span, err := outlook.ParseSpan(at, zone, now)
 		if err != nil {
 			return span, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "%s", err)
 		}
@@ -120,8 +121,8 @@ func (a *API) askedSpan(c *endpoint.Call, versions []outlook.Version, now time.T
 }
 
 // calendarsAt returns the calendars as they were at a time.
-func (a *API) calendarsAt(c *endpoint.Call, snap *odb.Snapshot, at time.Time) (*odb.Snapshot, error) {
-	changes, err := a.cfg.Store.History(c.Context(), odb.HistoryQuery{Kind: "calendar", Limit: 1000})
+func (h *Handlers) calendarsAt(c *endpoint.Call, snap *odb.Snapshot, at time.Time) (*odb.Snapshot, error) {
+	changes, err := h.Env.Store.History(c.Context(), odb.HistoryQuery{Kind: "calendar", Limit: 1000})
 	if err != nil {
 		return nil, err
 	}
@@ -152,8 +153,8 @@ func (a *API) calendarsAt(c *endpoint.Call, snap *odb.Snapshot, at time.Time) (*
 }
 
 // readLedger reads what the ledger knows around the time of a question.
-func (a *API) readLedger(c *endpoint.Call, q *outlook.Question, id string) error {
-	ctx, store := c.Context(), a.cfg.Store
+func (h *Handlers) readLedger(c *endpoint.Call, q *outlook.Question, id string) error {
+	ctx, store := c.Context(), h.Env.Store
 	progress, err := store.Progress(ctx)
 	if err != nil {
 		return err
@@ -166,7 +167,7 @@ func (a *API) readLedger(c *endpoint.Call, q *outlook.Question, id string) error
 	if err != nil {
 		return err
 	}
-	q.Until, q.States = progress.Until, a.withClusterPause(outlook.StatesOf(states))
+	q.Until, q.States = progress.Until, h.withClusterPause(outlook.StatesOf(states))
 	if retention.RunDays > 0 {
 		q.Kept = q.Now.AddDate(0, 0, -retention.RunDays)
 	}

@@ -1,0 +1,103 @@
+package jobadmin
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/jobs"
+	"signalbox.internal/odb"
+	"signalbox.internal/scheduler/outlook"
+)
+
+// schedule tells how the scheduler stands: the leader knows most of it, the ledger the rest.
+func (h *Handlers) schedule(c *endpoint.Call, _ wire.None) (api.Schedule, error) {
+	s := h.Scheduler.Schedule(c.Context())
+	if s.Candidates == nil {
+		s.Candidates = []string{}
+	}
+	if s.Housekeeper == nil {
+		s.Housekeeper = []api.Housekeeper{}
+	}
+	states, err := h.Env.Store.JobStates(c.Context())
+	if err != nil {
+		return api.Schedule{}, err
+	}
+	if pause, paused := outlook.StatesOf(states).Pause(odb.AllJobs, h.Env.Now()); paused {
+		s.Pause = pauseOf(pause)
+		if s.State == "up" {
+			s.State, s.Why = "paused", "all jobs are paused"
+		}
+	}
+	for i := range s.Housekeeper {
+		keeper := &s.Housekeeper[i]
+		last, err := h.Env.Store.ListRuns(c.Context(), odb.RunQuery{Job: keeper.Name, States: begun(), Limit: 1})
+		if err != nil {
+			return api.Schedule{}, err
+		}
+		if len(last) > 0 {
+			run := RunOf(last[0])
+			keeper.Last = &run
+		}
+	}
+	return s, nil
+}
+
+func (h *Handlers) scheduleLoad(c *endpoint.Call, in jobs.ScheduleLoadInput) (api.List[api.HourLoad], error) {
+	if in.Days > 30 {
+		return api.List[api.HourLoad]{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "days %d is out of range; use 1 to 30", in.Days)
+	}
+	all, states, err := h.Jobs(c)
+	if err != nil {
+		return api.List[api.HourLoad]{}, err
+	}
+	hours, err := all.Load(c.Context(), states, h.Env.Now(), 24*cmp.Or(in.Days, 30))
+	if err != nil {
+		return api.List[api.HourLoad]{}, err
+	}
+	out := api.List[api.HourLoad]{Items: make([]api.HourLoad, len(hours))}
+	for i, hour := range hours {
+		out.Items[i] = api.HourLoad{At: hour.At.UTC(), Calls: hour.Calls, Jobs: make([]string, len(hour.Most))}
+		for k, j := range hour.Most {
+			out.Items[i].Jobs[k] = j.Name
+		}
+	}
+	return out, nil
+}
+
+// previewJob tells when a job would be called, or what is wrong with it.
+func (h *Handlers) previewJob(c *endpoint.Call, in wire.Body[api.PreviewJob]) (api.JobPreview, error) {
+	n, err := callCount(in.Body.N)
+	if err != nil {
+		return api.JobPreview{}, err
+	}
+	snap, err := c.Readable()
+	if err != nil {
+		return api.JobPreview{}, err
+	}
+	out := api.JobPreview{Next: []api.Planned{}}
+	spec, err := odb.Resolve("job", in.Body.Spec, snap.Variable)
+	if e, ok := errors.AsType[*odb.Error](err); ok {
+		out.Faults = e.Faults
+		return out, nil
+	}
+	if err != nil {
+		return api.JobPreview{}, err
+	}
+	j := outlook.NewJob(odb.Definition{Kind: "job"}, spec.(*odb.JobSpec), snap) //nolint:errcheck // of that kind
+	if warning := j.Spec.Warning(); warning != "" {
+		out.Warnings = []string{warning}
+	}
+	for _, f := range j.Faults {
+		out.Faults.Add("/"+f.Field, "%s", f.Text)
+	}
+	now := h.Env.Now()
+	if in.Body.From.Before(now) {
+		in.Body.From = now
+	}
+	out.Next = calls(j.Next(nil, now, in.Body.From, n)).Items
+	return out, nil
+}
