@@ -5,12 +5,17 @@ import (
 
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
+	"signalbox.internal/node/internal/traffic/topics/topicadmin"
 )
 
 func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 	jobs := n.jobHandlers(env)
 	return slices.Concat(
 		jobs.Routes(),
+		topicadmin.Handlers{
+			Topics: n.topics,
+			Queues: n.durable,
+		}.Routes(),
 	)
 }
 

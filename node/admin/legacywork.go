@@ -35,7 +35,6 @@ func (a *API) legacyWork() []route {
 		a.keyValueRoutes(),
 		a.dictionaryRoutes(),
 		a.messageRoutes(),
-		a.topicRoutes(),
 		a.registerRoutes(),
 		a.browseRoutes(),
 		a.mapperRoutes(),

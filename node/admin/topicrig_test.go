@@ -24,6 +24,8 @@ func (noTopics) Purge(_ context.Context, id string) (int64, error) {
 	return 0, odb.Errorf(odb.NotFound, "purge subscription", id, "no subscription has this ID")
 }
 
+func (noTopics) PurgeUnreadable(context.Context, string) (int64, error) { return 0, nil }
+
 func (noTopics) Move(context.Context, string, string) (int64, error) { return 0, nil }
 
 func topicCalls(t *testing.T, c *client.Client) {

@@ -6,12 +6,17 @@ import (
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
+	"signalbox.internal/node/internal/traffic/topics/topicadmin"
 )
 
 func workRoutes(cfg admin.Config) []endpoint.Route {
 	jobs := jobHandlers(cfg)
 	return slices.Concat(
 		jobs.Routes(),
+		topicadmin.Handlers{
+			Topics: noTopics{},
+			Queues: noTopics{},
+		}.Routes(),
 	)
 }
 

@@ -2,10 +2,10 @@ package client
 
 import (
 	"context"
-	"net/http"
-	"net/url"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/topics"
 )
 
 // Subscription is an alias for [api.Subscription].
@@ -26,39 +26,25 @@ type MovedBacklog = api.MovedBacklog
 // Subscriptions lists the backlogs of topic channels and asynchronous HTTP channels, by topic
 // and channel.
 func (c *Client) Subscriptions(ctx context.Context) ([]Subscription, error) {
-	var out api.List[Subscription]
-	err := c.get(ctx, path("subscriptions"), nil, &out)
-	return out.Items, err
+	return items(Call(ctx, c, topics.ListSubscriptions, wire.None{}))
 }
 
 // Publish stores a message for every subscription of a topic.
 func (c *Client) Publish(ctx context.Context, topic string, in Publish) (Published, error) {
-	body, err := encode(in)
-	if err != nil {
-		return Published{}, err
-	}
-	var out Published
-	err = c.call(ctx, request{method: http.MethodPost, path: path("topics", topic, "publish"), body: body}, &out)
-	return out, err
+	return Call(ctx, c, topics.Publish, wire.NameAndBody[Publish]{Name: topic, Body: in})
 }
 
 // PurgeSubscription deletes the undelivered messages of the subscription with this ID.
 func (c *Client) PurgeSubscription(ctx context.Context, id string) (Purged, error) {
-	var out Purged
-	err := c.call(ctx, request{method: http.MethodPost, path: path("subscriptions", id, "purge")}, &out)
-	return out, err
+	return Call(ctx, c, topics.PurgeSubscription, topics.PurgeSubscriptionInput{ID: id})
 }
 
 // PurgeUnreadable deletes only those messages of a subscription that the node cannot decrypt.
 func (c *Client) PurgeUnreadable(ctx context.Context, id string) (Purged, error) {
-	var out Purged
-	err := c.call(ctx, request{method: http.MethodPost, path: path("subscriptions", id, "purge"), query: url.Values{"unreadable": {"true"}}}, &out)
-	return out, err
+	return Call(ctx, c, topics.PurgeSubscription, topics.PurgeSubscriptionInput{ID: id, Unreadable: true})
 }
 
 // MoveSubscription appends the orphaned backlog with this ID to the queue of the named channel.
 func (c *Client) MoveSubscription(ctx context.Context, id, channel string) (MovedBacklog, error) {
-	var out MovedBacklog
-	err := c.post(ctx, path("subscriptions", id, "move"), api.MoveBacklog{Channel: channel}, &out)
-	return out, err
+	return Call(ctx, c, topics.MoveSubscription, topics.MoveSubscriptionInput{ID: id, Body: api.MoveBacklog{Channel: channel}})
 }

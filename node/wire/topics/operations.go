@@ -61,6 +61,6 @@ var Publish = wire.Op[wire.NameAndBody[api.Publish], api.Published]{
 	Path:    "/topics/{name}/publish",
 	Role:    odb.Operator,
 	Effect:  wire.Mutating,
-	MaxBody: 5 << 20,
+	MaxBody: odb.MaxTopicMessage + wire.SmallBody,
 	Summary: "Store a message for every subscription of a topic. Returns once the message is durable.",
 }

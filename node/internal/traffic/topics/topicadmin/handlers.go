@@ -1,0 +1,43 @@
+// Package topicadmin handles the admin operations for topics and their subscriptions.
+package topicadmin
+
+import (
+	"context"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	topicswire "signalbox.internal/node/wire/topics"
+)
+
+// Topics are the cluster's durable topics.
+type Topics interface {
+	Subscriptions(ctx context.Context) ([]api.Subscription, error)
+	// Publish returns a *service.Error if the message is rejected.
+	Publish(ctx context.Context, cid, topic string, in api.Publish) (api.Published, error)
+	// Purge returns the number of deleted messages, also with an error.
+	Purge(ctx context.Context, id string) (int64, error)
+	// Move returns the number of moved messages, also with an error.
+	Move(ctx context.Context, id, channel string) (int64, error)
+}
+
+// Queues stores the encrypted messages of subscriptions.
+type Queues interface {
+	// PurgeUnreadable deletes the messages that this node cannot decrypt, and returns their number.
+	PurgeUnreadable(ctx context.Context, queue string) (int64, error)
+}
+
+// Handlers has what the operations need.
+type Handlers struct {
+	Topics Topics
+	Queues Queues
+}
+
+// Routes returns the operations with their handlers.
+func (h Handlers) Routes() []endpoint.Route {
+	return []endpoint.Route{
+		endpoint.Handle(topicswire.ListSubscriptions, h.listSubscriptions),
+		endpoint.Handle(topicswire.PurgeSubscription, h.purgeSubscription).Before(noteChannel),
+		endpoint.Handle(topicswire.MoveSubscription, h.moveSubscription),
+		endpoint.Handle(topicswire.Publish, h.publish),
+	}
+}

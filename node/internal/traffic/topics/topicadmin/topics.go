@@ -1,0 +1,105 @@
+package topicadmin
+
+import (
+	"net/http"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/traffic/topics"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire"
+	topicswire "signalbox.internal/node/wire/topics"
+	"signalbox.internal/odb"
+)
+
+func (h Handlers) listSubscriptions(c *endpoint.Call, _ wire.None) (api.List[api.Subscription], error) {
+	all, err := h.Topics.Subscriptions(c.Context())
+	nameDeleted(c, all)
+	for i, s := range all {
+		all[i].Paused = s.State == api.SubscriptionActive && s.Service != "" && c.Env.Running().CheckResumed("channel", s.Channel) != nil
+	}
+	return api.List[api.Subscription]{Items: all}, err
+}
+
+// deletionsSearched is how many revisions of channels are searched for the deletion of one.
+const deletionsSearched = 100
+
+// nameDeleted adds the former names of deleted channels, as far as the history shows them.
+func nameDeleted(c *endpoint.Call, all []api.Subscription) {
+	unnamed := map[string]*api.Subscription{}
+	for i, s := range all {
+		if s.Channel == "" {
+			unnamed[s.ID] = &all[i]
+		}
+	}
+	if len(unnamed) == 0 {
+		return
+	}
+	revisions, err := c.Env.Store.History(c.Context(), odb.HistoryQuery{Kind: "channel", Limit: deletionsSearched})
+	if err != nil {
+		return // the IDs still identify them
+	}
+	for _, r := range revisions {
+		for _, e := range r.Changes {
+			if s := unnamed[e.ID]; s != nil && e.Op == odb.Delete {
+				s.FormerChannel, s.DeletedIn = e.Name, r.Revision
+				delete(unnamed, e.ID)
+			}
+		}
+	}
+}
+
+// noteChannel makes a subscription's channel the subject of the audit entry, also of an invalid request.
+func noteChannel(c *endpoint.Call) error {
+	for _, channel := range c.Env.Running().List("channel") {
+		if channel.ID == c.Param("id") {
+			c.About("channel", channel.Name)
+		}
+	}
+	return nil
+}
+
+func (h Handlers) purgeSubscription(c *endpoint.Call, in topicswire.PurgeSubscriptionInput) (api.Purged, error) {
+	purge := h.Topics.Purge
+	if in.Unreadable {
+		purge = h.Queues.PurgeUnreadable
+	}
+	n, err := purge(c.Context(), in.ID)
+	if err == nil || n > 0 {
+		c.Audit("subscription purged", "subscription", in.ID, "messages", n)
+	}
+	return api.Purged{Messages: n}, err
+}
+
+func (h Handlers) moveSubscription(c *endpoint.Call, in topicswire.MoveSubscriptionInput) (api.MovedBacklog, error) {
+	id, channel := in.ID, odb.CleanName(in.Body.Channel)
+	if err := odb.CheckName(channel); err != nil {
+		return api.MovedBacklog{}, odb.Faults{{Pointer: "/channel", Message: err.Error()}}.Err("move backlog", id)
+	}
+	c.About("channel", channel)
+	n, err := h.Topics.Move(c.Context(), id, channel)
+	if err == nil || n > 0 {
+		c.Audit("backlog moved", "subscription", id, "channel", channel, "messages", n)
+	}
+	return api.MovedBacklog{Messages: n}, err
+}
+
+func (h Handlers) publish(c *endpoint.Call, in wire.NameAndBody[api.Publish]) (api.Published, error) {
+	topic := in.Name
+	out, err := h.Topics.Publish(c.Context(), c.CID(), topic, in.Body)
+	if err != nil {
+		return api.Published{}, publishProblem(service.AsError(err))
+	}
+	c.Audit("message published", "topic", topic, "id", out.ID, "duplicate", out.Duplicate)
+	return out, nil
+}
+
+func publishProblem(e *service.Error) *api.Problem {
+	switch e.Code {
+	case service.CodeArguments:
+		return endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "%s", e.Message)
+	case topics.CodeNoSubscription:
+		return endpoint.Reject(http.StatusNotFound, e.Code, "%s", e.Message)
+	}
+	return endpoint.Reject(e.HTTPStatus(), e.Code, "%s", e.Message)
+}
