@@ -5,6 +5,7 @@ import (
 
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
+	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
 	"signalbox.internal/node/internal/traffic/topics/topicadmin"
 )
 
@@ -15,6 +16,10 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 		topicadmin.Handlers{
 			Topics: n.topics,
 			Queues: n.durable,
+		}.Routes(),
+		messageadmin.Handlers{
+			Messages: n.messages,
+			Cluster:  n.cluster,
 		}.Routes(),
 	)
 }

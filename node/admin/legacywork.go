@@ -34,7 +34,8 @@ func (a *API) legacyWork() []route {
 		a.connectionTestRoutes(),
 		a.keyValueRoutes(),
 		a.dictionaryRoutes(),
-		a.messageRoutes(),
+		[]route{a.trialRoute(), a.integrationRunsRoute(), a.rejectedRecordsRoute()},
+		[]route{a.generateClientRoute()},
 		a.registerRoutes(),
 		a.browseRoutes(),
 		a.mapperRoutes(),
@@ -48,3 +49,6 @@ func (a *API) jobs() *jobadmin.Handlers {
 }
 
 func (a *API) jobWarnings(ctx context.Context) []string { return a.jobs().Warnings(ctx) }
+
+// resendTime is how long a request may take that sends messages again.
+const resendTime = 2 * time.Minute

@@ -6,6 +6,7 @@ import (
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
+	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
 	"signalbox.internal/node/internal/traffic/topics/topicadmin"
 )
 
@@ -16,6 +17,10 @@ func workRoutes(cfg admin.Config) []endpoint.Route {
 		topicadmin.Handlers{
 			Topics: noTopics{},
 			Queues: noTopics{},
+		}.Routes(),
+		messageadmin.Handlers{
+			Messages: messages{},
+			Cluster:  cfg.Cluster,
 		}.Routes(),
 	)
 }

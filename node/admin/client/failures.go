@@ -2,9 +2,9 @@ package client
 
 import (
 	"context"
-	"net/url"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/messages"
 )
 
 // FailureGroup is an alias for [api.FailureGroup].
@@ -33,12 +33,7 @@ const (
 
 // FailureGroups returns the unresolved messages grouped by cause, the largest group first.
 func (c *Client) FailureGroups(ctx context.Context, q FailureGroupQuery) (FailureGroups, error) {
-	v := url.Values{}
-	set(v, "service", q.Service)
-	set(v, "cause", q.Cause)
-	var groups FailureGroups
-	err := c.get(ctx, path("messages", "groups"), v, &groups)
-	return groups, err
+	return Call(ctx, c, messages.ListFailureGroups, messages.ListFailureGroupsInput{Service: q.Service, Cause: q.Cause})
 }
 
 // TryPackage runs an undeployed package with sample input or the stored input of a message. A

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messages"
 )
 
 // These constants are documented in package [api].
@@ -39,7 +41,5 @@ type DiscardedMessages = api.DiscardedMessages
 
 // Discard resolves failed messages without processing them. It is idempotent.
 func (c *Client) Discard(ctx context.Context, in Discard) (DiscardedMessages, error) {
-	var d DiscardedMessages
-	err := c.post(ctx, path("messages", "discard"), in, &d)
-	return d, err
+	return Call(ctx, c, messages.DiscardMessages, wire.Body[Discard]{Body: in})
 }

@@ -2,9 +2,10 @@ package client
 
 import (
 	"context"
-	"net/url"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messages"
 )
 
 // Message is an alias for [api.Message].
@@ -42,48 +43,39 @@ type ResentMessages = api.ResentMessages
 
 // Messages lists what came through the cluster, the newest first.
 func (c *Client) Messages(ctx context.Context, q MessageQuery) (Messages, error) {
-	v := url.Values{"outcome": q.Outcome}
-	set(v, "cid", q.CID)
-	set(v, "node", q.Node)
-	set(v, "channel", q.Channel)
-	set(v, "job", q.Job)
-	set(v, "transport", q.Transport)
-	set(v, "service", q.Service)
-	set(v, "invoked", q.Invoked)
-	set(v, "outgoing", q.Outgoing)
-	setTime(v, "from", q.From)
-	setTime(v, "to", q.To)
-	set(v, "search", q.Search)
-	set(v, "cause", q.Cause)
-	set(v, "key", q.Key)
-	setInt(v, "limit", q.Limit)
-	set(v, "after", q.After)
-	if q.Unresolved {
-		v.Set("unresolved", "true")
-	}
-	var m Messages
-	err := c.get(ctx, path("messages"), v, &m)
-	return m, err
+	return Call(ctx, c, messages.ListMessages, messages.ListMessagesInput{
+		CID:        q.CID,
+		Node:       q.Node,
+		Channel:    q.Channel,
+		Job:        q.Job,
+		Transport:  q.Transport,
+		Service:    q.Service,
+		Invoked:    q.Invoked,
+		Outgoing:   q.Outgoing,
+		Outcome:    q.Outcome,
+		Unresolved: q.Unresolved,
+		Cause:      q.Cause,
+		From:       q.From,
+		To:         q.To,
+		Search:     q.Search,
+		Key:        q.Key,
+		Limit:      wire.Limit(q.Limit),
+		After:      q.After,
+	})
 }
 
 // MessageContent returns what is kept of the content of a message; the audit log has an
 // entry of each look.
 func (c *Client) MessageContent(ctx context.Context, id string) (MessageContent, error) {
-	var m MessageContent
-	err := c.get(ctx, path("messages", id, "content"), nil, &m)
-	return m, err
+	return Call(ctx, c, messages.MessageContent, wire.ID{ID: id})
 }
 
 // Trace tells all that is known of a correlation id.
 func (c *Client) Trace(ctx context.Context, cid string) (Trace, error) {
-	var t Trace
-	err := c.get(ctx, path("trace", cid), nil, &t)
-	return t, err
+	return Call(ctx, c, messages.Trace, messages.TraceInput{CID: cid})
 }
 
 // Resend sends messages again, and waits for what becomes of them.
 func (c *Client) Resend(ctx context.Context, in Resend) (ResentMessages, error) {
-	var r ResentMessages
-	err := c.post(ctx, path("messages", "resend"), in, &r)
-	return r, err
+	return Call(ctx, c, messages.ResendMessages, wire.Body[Resend]{Body: in})
 }

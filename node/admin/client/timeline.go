@@ -2,9 +2,9 @@ package client
 
 import (
 	"context"
-	"net/url"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/messages"
 )
 
 // BusinessKey is an alias for [api.BusinessKey].
@@ -18,7 +18,5 @@ type Timeline = api.Timeline
 
 // Timeline returns what happened to the messages with a business key, which is VALUE or NAME=VALUE.
 func (c *Client) Timeline(ctx context.Context, key string) (Timeline, error) {
-	var t Timeline
-	err := c.get(ctx, path("messages", "timeline"), url.Values{"key": {key}}, &t)
-	return t, err
+	return Call(ctx, c, messages.MessageTimeline, messages.MessageTimelineInput{Key: key})
 }
