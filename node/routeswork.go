@@ -6,6 +6,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
+	"signalbox.internal/node/internal/traffic/outgoing/deviceadmin"
 	"signalbox.internal/node/internal/traffic/topics/topicadmin"
 )
 
@@ -20,6 +21,12 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 		messageadmin.Handlers{
 			Messages: n.messages,
 			Cluster:  n.cluster,
+		}.Routes(),
+		deviceadmin.Handlers{
+			Modbus:  n.channelView(),
+			Browser: n.cluster,
+			Sealer:  n.sealer,
+			Target:  n.outgoing.Target,
 		}.Routes(),
 	)
 }

@@ -36,8 +36,6 @@ func (a *API) legacyWork() []route {
 		a.dictionaryRoutes(),
 		[]route{a.trialRoute(), a.integrationRunsRoute(), a.rejectedRecordsRoute()},
 		[]route{a.generateClientRoute()},
-		a.registerRoutes(),
-		a.browseRoutes(),
 		a.mapperRoutes(),
 		a.onceRoutes(),
 		a.workflowRoutes(),

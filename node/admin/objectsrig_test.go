@@ -3,6 +3,7 @@ package admin_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"strings"
 	"testing"
@@ -30,6 +31,21 @@ func (echoObjects) Verify(_ context.Context, name string) client.Verification {
 }
 
 func (echoObjects) Target(spec *odb.OutgoingSpec) string { return spec.Host }
+
+// noDevices cannot reach any device.
+type noDevices struct{}
+
+var errNoDevices = errors.New("the node is unreachable")
+
+func (noDevices) ReadRegisters(context.Context, string, client.RegisterQuery) (client.RegisterValues, error) {
+	return client.RegisterValues{}, errNoDevices
+}
+
+func (noDevices) SerialPorts(context.Context, string) ([]string, error) { return nil, errNoDevices }
+
+func (noDevices) Browse(context.Context, string, int64, client.BrowseRequest) (client.BrowseResult, error) {
+	return client.BrowseResult{}, errNoDevices
+}
 
 // objectCalls calls the routes behind the pages of channels and connections.
 func objectCalls(t *testing.T, c *client.Client) {

@@ -204,7 +204,7 @@ func sampleCalls(t *testing.T, c *client.Client) {
 	problemOf(t, second(c.Tables(ctx, "none")), http.StatusNotFound)
 	problemOf(t, second(c.ReadRegisters(ctx, "none", client.RegisterQuery{})), http.StatusNotFound)
 	problemOf(t, second(c.ParseRegisterList(ctx, client.RegisterImport{})), http.StatusUnprocessableEntity)
-	problemOf(t, second(c.SerialPorts(ctx, "none")), http.StatusNotFound)
+	problemOf(t, second(c.SerialPorts(ctx, "none")), http.StatusConflict)
 	problemOf(t, second(c.Columns(ctx, "none", client.SQLTable{Name: "orders"})), http.StatusNotFound)
 }
 

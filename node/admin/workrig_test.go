@@ -7,6 +7,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
+	"signalbox.internal/node/internal/traffic/outgoing/deviceadmin"
 	"signalbox.internal/node/internal/traffic/topics/topicadmin"
 )
 
@@ -21,6 +22,12 @@ func workRoutes(cfg admin.Config) []endpoint.Route {
 		messageadmin.Handlers{
 			Messages: messages{},
 			Cluster:  cfg.Cluster,
+		}.Routes(),
+		deviceadmin.Handlers{
+			Modbus:  noDevices{},
+			Browser: noDevices{},
+			Sealer:  cfg.Sealer,
+			Target:  echoObjects{}.Target,
 		}.Routes(),
 	)
 }

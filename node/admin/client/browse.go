@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/devices"
 )
 
 // These constants are documented in package [api].
@@ -29,14 +31,10 @@ type GeneratedCertificate = api.ClientCertificate
 
 // Browse lists the children of a node of an OPC UA server. A server that fails is a result, not an error.
 func (c *Client) Browse(ctx context.Context, connection string, in BrowseRequest) (BrowseResult, error) {
-	var result BrowseResult
-	err := c.post(ctx, path("connections", connection, "browse"), in, &result)
-	return result, err
+	return Call(ctx, c, devices.BrowseConnection, wire.NameAndBody[BrowseRequest]{Name: connection, Body: in})
 }
 
 // GenerateClientCertificate returns a certificate and key for an OPC UA connection without saving them.
 func (c *Client) GenerateClientCertificate(ctx context.Context, connection string) (GeneratedCertificate, error) {
-	var result GeneratedCertificate
-	err := c.post(ctx, path("connections", connection, "certificate"), nil, &result)
-	return result, err
+	return Call(ctx, c, devices.GenerateClientCertificate, wire.Name{Name: connection})
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/devices"
 )
 
 // Register is an alias for [api.Register].
@@ -32,21 +34,15 @@ type RegisterRow = api.RegisterRow
 
 // ReadRegisters reads registers once through a saved Modbus connection.
 func (c *Client) ReadRegisters(ctx context.Context, connection string, q RegisterQuery) (RegisterValues, error) {
-	var values RegisterValues
-	err := c.post(ctx, path("connections", connection, "registers"), q, &values)
-	return values, err
+	return Call(ctx, c, devices.ReadRegisters, wire.NameAndBody[RegisterQuery]{Name: connection, Body: q})
 }
 
 // ParseRegisterList converts a vendor's register list. It changes nothing.
 func (c *Client) ParseRegisterList(ctx context.Context, in RegisterImport) (RegisterList, error) {
-	var list RegisterList
-	err := c.post(ctx, path("channels", "register-list"), in, &list)
-	return list, err
+	return Call(ctx, c, devices.ParseRegisterList, wire.Body[RegisterImport]{Body: in})
 }
 
 // SerialPorts lists the serial ports of a node's host.
 func (c *Client) SerialPorts(ctx context.Context, node string) ([]string, error) {
-	var ports api.List[string]
-	err := c.get(ctx, path("nodes", node, "serial-ports"), nil, &ports)
-	return ports.Items, err
+	return items(Call(ctx, c, devices.ListSerialPorts, wire.Name{Name: node}))
 }
