@@ -6,6 +6,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
+	"signalbox.internal/node/internal/traffic/channel/channeladmin"
 	"signalbox.internal/node/internal/traffic/outgoing/deviceadmin"
 	"signalbox.internal/node/internal/traffic/topics/topicadmin"
 )
@@ -27,6 +28,12 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 			Browser: n.cluster,
 			Sealer:  n.sealer,
 			Target:  n.outgoing.Target,
+		}.Routes(),
+		channeladmin.Handlers{
+			Channels:  n.channelView(),
+			Messages:  n.messages,
+			Services:  n.registry,
+			Consumers: n.cluster.Consumers,
 		}.Routes(),
 	)
 }

@@ -1,12 +1,15 @@
 package admin_test
 
 import (
+	"context"
 	"slices"
 
 	"signalbox.internal/node/admin"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
+	"signalbox.internal/node/internal/traffic/channel/channeladmin"
 	"signalbox.internal/node/internal/traffic/outgoing/deviceadmin"
 	"signalbox.internal/node/internal/traffic/topics/topicadmin"
 )
@@ -29,6 +32,12 @@ func workRoutes(cfg admin.Config) []endpoint.Route {
 			Sealer:  cfg.Sealer,
 			Target:  echoObjects{}.Target,
 		}.Routes(),
+		channeladmin.Handlers{
+			Channels:  echoObjects{},
+			Messages:  messages{},
+			Services:  cfg.Services,
+			Consumers: noConsumers,
+		}.Routes(),
 	)
 }
 
@@ -38,4 +47,8 @@ func jobHandlers(cfg admin.Config) *jobadmin.Handlers {
 		Scheduler: cfg.Scheduler,
 		Away:      func() bool { return cfg.Away != nil && cfg.Away() },
 	}
+}
+
+func noConsumers(context.Context) api.Consumers {
+	return api.Consumers{Channels: []api.ChannelSummary{}, Coverage: api.Coverage{Missing: []string{}}}
 }

@@ -2,8 +2,8 @@ package client
 
 import (
 	"context"
-	"net/http"
-	"net/url"
+
+	"signalbox.internal/node/wire/channels"
 )
 
 // ChannelsOpenAPIQuery selects what [Client.ChannelsOpenAPI] describes.
@@ -15,9 +15,6 @@ type ChannelsOpenAPIQuery struct {
 
 // ChannelsOpenAPI returns an OpenAPI 3.1 document for the HTTP channels, as JSON.
 func (c *Client) ChannelsOpenAPI(ctx context.Context, q ChannelsOpenAPIQuery) ([]byte, error) {
-	v := url.Values{"channel": q.Channels}
-	set(v, "server", q.Server)
-	set(v, "title", q.Title)
-	_, raw, err := c.raw(ctx, request{method: http.MethodGet, path: path("channels", "openapi.json"), query: v})
-	return raw, err
+	doc, err := Call(ctx, c, channels.DescribeChannels, channels.DescribeChannelsInput{Channel: q.Channels, Server: q.Server, Title: q.Title})
+	return doc.Body, err
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channels"
 )
 
 // These constants are documented in package [api].
@@ -28,7 +30,5 @@ type ChannelBacklog = api.ChannelBacklog
 
 // Consumers returns the condition of the channels that consume messages.
 func (c *Client) Consumers(ctx context.Context) (Consumers, error) {
-	var all Consumers
-	err := c.get(ctx, path("consumers"), nil, &all)
-	return all, err
+	return Call(ctx, c, channels.ListConsumers, wire.None{})
 }

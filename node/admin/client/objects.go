@@ -2,10 +2,10 @@ package client
 
 import (
 	"context"
-	"net/url"
-	"strconv"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channels"
 )
 
 // These constants are documented in package [api].
@@ -43,16 +43,12 @@ type VerificationCheck = api.VerificationCheck
 // ChannelFiles lists the unfinished files of a file channel whose names contain search. A limit
 // of 0 means 100 files per list.
 func (c *Client) ChannelFiles(ctx context.Context, channel, search string, limit int) (ChannelFiles, error) {
-	var files ChannelFiles
-	err := c.get(ctx, path("channels", channel, "files"), url.Values{"q": {search}, "limit": {strconv.Itoa(limit)}}, &files)
-	return files, err
+	return Call(ctx, c, channels.ListChannelFiles, channels.ListChannelFilesInput{Name: channel, Q: search, Limit: wire.Limit(limit)})
 }
 
 // LastMessages returns when each channel last received a message.
 func (c *Client) LastMessages(ctx context.Context) (LastMessages, error) {
-	var last LastMessages
-	err := c.get(ctx, path("channels", "last-messages"), nil, &last)
-	return last, err
+	return Call(ctx, c, channels.LastMessages, wire.None{})
 }
 
 // VerifyConnection checks types, time zones and transactions on the server of an SQL connection.

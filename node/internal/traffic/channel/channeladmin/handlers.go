@@ -1,0 +1,55 @@
+// Package channeladmin handles the admin operations for the state of channels.
+package channeladmin
+
+import (
+	"context"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channels"
+)
+
+// Channels reports on the channels of all nodes.
+type Channels interface {
+	Files(ctx context.Context, q connector.FileQuery) api.ChannelFiles
+	LastMessages(ctx context.Context) api.LastMessages
+}
+
+// Messages is the message log of all nodes.
+type Messages interface {
+	List(ctx context.Context, q api.MessageQuery, content bool) (api.Messages, error)
+}
+
+// Services lists the services that this node runs.
+type Services interface {
+	List() []service.Info
+}
+
+// Handlers has what the operations need.
+type Handlers struct {
+	Channels  Channels
+	Messages  Messages
+	Services  Services
+	Consumers func(ctx context.Context) api.Consumers // the state of the channels that consume messages
+}
+
+// Routes returns the operations with their handlers.
+func (h Handlers) Routes() []endpoint.Route {
+	return []endpoint.Route{
+		endpoint.Handle(channels.DescribeChannels, h.describeChannels),
+		endpoint.Handle(channels.ListConsumers, h.listConsumers),
+		endpoint.Handle(channels.ListChannelFiles, h.listChannelFiles),
+		endpoint.Handle(channels.LastMessages, h.lastMessages),
+	}
+}
+
+func (h Handlers) listConsumers(c *endpoint.Call, _ wire.None) (api.Consumers, error) {
+	return h.Consumers(c.Context()), nil
+}
+
+func (h Handlers) lastMessages(c *endpoint.Call, _ wire.None) (api.LastMessages, error) {
+	return h.Channels.LastMessages(c.Context()), nil
+}
