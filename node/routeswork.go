@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/importer/generatoradmin"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
 	"signalbox.internal/node/internal/traffic/channel/channeladmin"
@@ -35,6 +36,7 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 			Services:  n.registry,
 			Consumers: n.cluster.Consumers,
 		}.Routes(),
+		generatoradmin.Handlers{}.Routes(),
 	)
 }
 

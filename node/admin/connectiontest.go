@@ -25,7 +25,7 @@ func (a *API) connectionTestRoutes() []route {
 		method: http.MethodPost, path: "/connections/{name}/verify", effect: mutating, role: odb.Operator, id: "verifyConnection", timeout: 2 * time.Minute,
 		answer: api.Verification{}, handle: a.verifyConnection,
 		summary: "Check types, time zones, commit and rollback on the server of an SQL connection, in a temporary table. A failed check is a result, not an error.",
-	}, a.describeWSDLRoute()}
+	}}
 }
 
 func (a *API) testConnection(c *endpoint.Call) (any, error) {

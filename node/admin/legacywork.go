@@ -32,7 +32,6 @@ func (a *API) legacyWork() []route {
 		a.keyValueRoutes(),
 		a.dictionaryRoutes(),
 		[]route{a.trialRoute(), a.integrationRunsRoute(), a.rejectedRecordsRoute()},
-		[]route{a.generateClientRoute()},
 		a.mapperRoutes(),
 		a.onceRoutes(),
 		a.workflowRoutes(),

@@ -7,6 +7,7 @@ import (
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/importer/generatoradmin"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
 	"signalbox.internal/node/internal/traffic/channel/channeladmin"
@@ -38,6 +39,7 @@ func workRoutes(cfg admin.Config) []endpoint.Route {
 			Services:  cfg.Services,
 			Consumers: noConsumers,
 		}.Routes(),
+		generatoradmin.Handlers{}.Routes(),
 	)
 }
 

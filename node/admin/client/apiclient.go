@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/generators"
 )
 
 // GenerateClientRequest is an alias for [api.GenerateClientRequest].
@@ -20,7 +22,5 @@ type GeneratedField = api.ClientField
 
 // GenerateClient converts an OpenAPI document to TypeScript. It changes nothing in the cluster.
 func (c *Client) GenerateClient(ctx context.Context, in GenerateClientRequest) (GeneratedClient, error) {
-	var out GeneratedClient
-	err := c.post(ctx, path("services", "generate-client"), in, &out)
-	return out, err
+	return Call(ctx, c, generators.GenerateClient, wire.Body[GenerateClientRequest]{Body: in})
 }

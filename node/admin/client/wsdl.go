@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/generators"
 )
 
 // DescribeWSDLRequest is an alias for [api.DescribeWSDLRequest].
@@ -20,7 +22,5 @@ type WSDLField = api.WSDLField
 
 // DescribeWSDL lists the operations of a WSDL. It changes nothing in the cluster.
 func (c *Client) DescribeWSDL(ctx context.Context, in DescribeWSDLRequest) (WSDLDescription, error) {
-	var out WSDLDescription
-	err := c.post(ctx, path("connections", "describe-wsdl"), in, &out)
-	return out, err
+	return Call(ctx, c, generators.DescribeWSDL, wire.Body[DescribeWSDLRequest]{Body: in})
 }

@@ -17,7 +17,7 @@ var DescribeWSDL = wire.Op[wire.Body[api.DescribeWSDLRequest], api.WSDLDescripti
 	Path:    "/connections/describe-wsdl",
 	Role:    odb.Developer,
 	Effect:  wire.ReadOnly,
-	MaxBody: wire.InputBody,
+	MaxBody: 16 << 20, // twice the largest upload, to allow for encoding
 	Audit:   wire.AuditDenied,
 	Summary: "List the ports and operations of a WSDL, and the request fields of one operation. Nothing is stored or downloaded.",
 }
@@ -29,7 +29,7 @@ var GenerateClient = wire.Op[wire.Body[api.GenerateClientRequest], api.Generated
 	Path:    "/services/generate-client",
 	Role:    odb.Developer,
 	Effect:  wire.ReadOnly,
-	MaxBody: 32 << 20,
+	MaxBody: 32 << 20, // twice the largest document, to allow for encoding
 	Audit:   wire.AuditDenied,
 	Summary: "Generate a typed TypeScript client from an OpenAPI 3.0, 3.1 or Swagger 2.0 document, or from the WSDL of a connection. Nothing is stored or downloaded.",
 }
