@@ -46,6 +46,7 @@ import (
 	"signalbox.internal/node/internal/runtime/deploy/distribute"
 	"signalbox.internal/node/internal/runtime/engine/python"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/invocationadmin"
 	"signalbox.internal/node/internal/runtime/jobs"
 	"signalbox.internal/node/internal/runtime/ledger"
 	"signalbox.internal/node/internal/runtime/outcomes"
@@ -208,6 +209,7 @@ type Node struct {
 
 	audit                      *audit.Writer
 	admin                      *admin.API
+	invocations                *invocationadmin.Handlers
 	rejoin                     *rejoin.Manager
 	accessSync                 *accesssync.Sync
 	console                    *console.Console

@@ -5,6 +5,7 @@ import (
 
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/importer/generatoradmin"
+	"signalbox.internal/node/internal/runtime/invocationadmin"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
 	"signalbox.internal/node/internal/traffic/channel/channeladmin"
@@ -13,6 +14,7 @@ import (
 )
 
 func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
+	n.openInvocations()
 	jobs := n.jobHandlers(env)
 	return slices.Concat(
 		jobs.Routes(),
@@ -37,6 +39,7 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 			Consumers: n.cluster.Consumers,
 		}.Routes(),
 		generatoradmin.Handlers{}.Routes(),
+		n.invocations.Routes(),
 	)
 }
 
@@ -46,4 +49,16 @@ func (n *Node) jobHandlers(env *endpoint.Env) *jobadmin.Handlers {
 		Scheduler: n.schedule,
 		Away:      n.odbAway,
 	}
+}
+
+func (n *Node) openInvocations() {
+	n.invocations = invocationadmin.New(invocationadmin.Config{
+		Invoker:  n.invoker,
+		Services: n.registry,
+		Now:      n.clock.Now,
+	})
+	n.onClose(func() error {
+		n.invocations.Close()
+		return nil
+	})
 }

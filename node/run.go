@@ -128,7 +128,7 @@ func (n *Node) makeRoom(endWork func() error, control *http.Server) error {
 	n.log.Info("handing over to new binary", "in_flight", n.balancer.InFlight())
 	calls, cancel := context.WithTimeout(context.Background(), n.cfg.DrainTimeout)
 	defer cancel()
-	n.admin.Drain(calls)
+	n.drainAdmin(calls)
 	n.alerts.Leave(calls)
 	n.intake.Leave(calls)
 	n.workflows.Leave(calls)
@@ -189,12 +189,18 @@ func (n *Node) announce(ctx context.Context) error {
 	return nil
 }
 
+// drainAdmin ends the admin API's long polls, and waits for the service calls that it has started.
+func (n *Node) drainAdmin(ctx context.Context) {
+	n.events.Close()
+	n.invocations.Drain(ctx)
+}
+
 // drain has other nodes do what comes, and waits for what this one works on.
 func (n *Node) drain() {
 	ctx, cancel := context.WithTimeout(context.Background(), n.cfg.DrainTimeout)
 	defer cancel()
 	var runs, calls sync.WaitGroup
-	calls.Go(func() { n.admin.Drain(ctx) })
+	calls.Go(func() { n.drainAdmin(ctx) })
 	calls.Go(func() { n.intake.Leave(ctx) })
 	calls.Go(func() { n.workflows.Leave(ctx) })
 	calls.Go(func() { n.alerts.Leave(ctx) })

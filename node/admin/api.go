@@ -38,7 +38,6 @@ type API struct {
 	backing      *sync.Mutex   // held while a backup is made
 	counters     *counters
 	auditReaders auditReaders
-	outcomes     *outcomes
 	integrations inventory.Cache
 	openapi      func() ([]byte, error)
 }
@@ -50,7 +49,7 @@ func New(cfg Config) (*API, error) {
 	}
 	a := &API{
 		cfg: cfg, env: cfg.Env, guard: newGuard(cfg.Now),
-		sessions: newSessions(cfg.Now), locks: newLockouts(cfg), claim: claimCode{now: cfg.Now}, hashing: make(chan struct{}, 2), outcomes: newOutcomes(cfg.Now),
+		sessions: newSessions(cfg.Now), locks: newLockouts(cfg), claim: claimCode{now: cfg.Now}, hashing: make(chan struct{}, 2),
 	}
 	a.backing = backupLock(cfg.BackupSchedules)
 	a.factors = secondfactor.New(secondfactor.Config{Store: cfg.Store, Ring: cfg.Ring, FetchKey: cfg.FetchKey, Cluster: cfg.ClusterName, Now: cfg.Now, Used: cfg.AccessPeers})
@@ -73,11 +72,9 @@ func New(cfg Config) (*API, error) {
 	return a, nil
 }
 
-// Close ends the long polls that wait, so that a server can drain, and the calls
-// that nobody waits for.
+// Close ends the long polls that are waiting, so that a server can drain.
 func (a *API) Close() {
 	a.cfg.Events.Close()
-	a.outcomes.close()
 }
 
 // ServeHTTP answers one request: correlation id, security headers, then the

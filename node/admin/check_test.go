@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
 )
@@ -152,15 +151,6 @@ func TestInvokeWithoutWaiting(t *testing.T) {
 	problemOf(t, second(other.Invocation(t.Context(), "later-0001")), http.StatusNotFound)
 	problemOf(t, second(r.as(t, odb.Viewer).Invocation(t.Context(), "later-0001")), http.StatusForbidden)
 	problemOf(t, second(op.Invocation(t.Context(), "never-was")), http.StatusNotFound)
-}
-
-// However many calls are started, the node keeps a bounded number, for a bounded time.
-func TestOutcomesAreBounded(t *testing.T) {
-	t.Parallel()
-	kept, refused, after := admin.FillOutcomes(2000, 20*time.Minute)
-	if kept > 501 || refused != 5 || after != 1 {
-		t.Errorf("%d are kept, %d were refused while they ran, %d are kept later", kept, refused, after)
-	}
 }
 
 func FuzzCheckRequest(f *testing.F) {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"strconv"
 	"time"
 
 	"github.com/go-chi/chi/v5"
@@ -72,41 +71,6 @@ func (g Guard) Size() int                     { return len(g.g.tries) }
 
 // AddrKey is addrKey.
 func AddrKey(addr string) string { return addrKey(addr) }
-
-// FillOutcomes starts n calls, most of which end at once, and tells how many are
-// kept, how many more were refused while as many as may be ran, and how many are
-// kept when one more is started after a while.
-func FillOutcomes(n int, later time.Duration) (kept, refused, after int) {
-	clock := time.Unix(1e9, 0)
-	o := newOutcomes(func() time.Time { return clock })
-	defer o.close()
-	cid := 0
-	begin := func() *outcome {
-		cid++
-		one, err := o.begin(strconv.Itoa(cid), "s", "a")
-		if err != nil {
-			refused++
-			return nil
-		}
-		return one
-	}
-	for range n {
-		o.finish(begin(), wire.Raw{ContentType: "application/json", Body: []byte("1")}, 0, nil)
-	}
-	kept = len(o.byCID)
-	var open []*outcome
-	for range maxUnderWay + 5 {
-		if one := begin(); one != nil {
-			open = append(open, one)
-		}
-	}
-	for _, one := range open {
-		o.finish(one, wire.Raw{ContentType: "text/plain", Body: []byte("x")}, 0, nil)
-	}
-	clock = clock.Add(later)
-	o.finish(begin(), wire.Raw{}, 0, nil)
-	return kept, refused, len(o.byCID)
-}
 
 // Routes returns the routes that the API serves.
 func (a *API) Routes() []endpoint.Route { return a.routes }

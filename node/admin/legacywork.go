@@ -2,7 +2,6 @@ package admin
 
 import (
 	"context"
-	"encoding/json"
 	"net/http"
 	"slices"
 	"time"
@@ -16,14 +15,6 @@ func (a *API) legacyWork() []route {
 	return slices.Concat[[]route](
 		[]route{
 			{method: http.MethodPost, path: "/definitions/{kind}/{name}/ping", effect: mutating, readOnlyAt: "/definitions/outgoing/{name}/ping", role: odb.Operator, id: "ping", summary: "Ping the remote system of an outgoing connection.", answer: api.Ping{}, handle: a.ping},
-			{
-				method: http.MethodPost, path: "/services/{name}/invoke", effect: mutating, role: odb.Operator, id: "invoke", limit: inputBody, timeout: 10 * time.Minute,
-				body: json.RawMessage{}, media: "*/*", handle: a.invoke,
-				summary: "Invoke a service with the request body as input. Returns the service's response unchanged, with X-Service-Status if the service set a status. Internal failure details are returned only to developers.",
-				query:   []param{{"async", "boolean", "return 202 with the correlation ID immediately; poll GET /invocations/{id} for the result", false}},
-				headers: []param{{"X-Correlation-ID", "string", "8 to 64 letters, digits and . _ -; echoed in the response", false}},
-			},
-			{method: http.MethodGet, path: "/invocations/{id}", role: odb.Operator, id: "showInvocation", summary: "Get the result of an asynchronous call by correlation ID. The node that ran the call retains the result for 15 minutes, for the caller and for developers.", answer: api.Invocation{}, handle: a.showInvocation},
 		},
 		a.integrationEditorRoutes(),
 		a.inventoryRoutes(),

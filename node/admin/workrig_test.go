@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/importer/generatoradmin"
+	"signalbox.internal/node/internal/runtime/invocationadmin"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
 	"signalbox.internal/node/internal/traffic/channel/channeladmin"
@@ -40,6 +41,11 @@ func workRoutes(cfg admin.Config) []endpoint.Route {
 			Consumers: noConsumers,
 		}.Routes(),
 		generatoradmin.Handlers{}.Routes(),
+		invocationadmin.New(invocationadmin.Config{
+			Invoker:  cfg.Invoker,
+			Services: cfg.Services,
+			Now:      cfg.Env.Now,
+		}).Routes(),
 	)
 }
 

@@ -1,13 +1,8 @@
 package client
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
-	"fmt"
-	"net/http"
 	"net/url"
-	"strconv"
 
 	"signalbox.internal/node/api"
 )
@@ -45,27 +40,6 @@ func (c *Client) Service(ctx context.Context, name string) (Service, error) {
 	var s Service
 	err := c.get(ctx, path("services", name), nil, &s)
 	return s, err
-}
-
-// Invoke calls a service with JSON; nil means null. cid may be empty. An error
-// of the service is a [*Problem] with the service's code.
-func (c *Client) Invoke(ctx context.Context, name string, input json.RawMessage, cid string) (Answer, error) {
-	if len(input) == 0 {
-		input = json.RawMessage("null")
-	}
-	req := request{method: http.MethodPost, path: path("services", name, "invoke"), header: http.Header{}, body: input}
-	if cid != "" {
-		req.header.Set("X-Correlation-ID", cid)
-	}
-	header, raw, err := c.raw(ctx, req)
-	if err != nil {
-		return Answer{}, err
-	}
-	status, err := strconv.Atoi(cmp.Or(header.Get("X-Service-Status"), "200"))
-	if err != nil {
-		return Answer{}, fmt.Errorf("read response of %s: %w", name, err)
-	}
-	return Answer{Body: raw, ContentType: header.Get("Content-Type"), Status: status, CID: header.Get("X-Correlation-ID")}, nil
 }
 
 // Versions lists the versions of a service's package, newest first.

@@ -14,10 +14,10 @@ import (
 
 // InvokeInput is the input of [Invoke].
 type InvokeInput struct {
-	Name           string          `path:"name"`
-	Async          bool            `query:"async" help:"return 202 with the correlation ID immediately; poll GET /invocations/{id} for the result"`
-	XCorrelationID string          `header:"X-Correlation-ID" help:"8 to 64 letters, digits and . _ -; echoed in the response"`
-	Body           json.RawMessage `body:"any"`
+	Name  string          `path:"name"`
+	Async bool            `query:"async" help:"return 202 with the correlation ID immediately; poll GET /invocations/{id} for the result"`
+	CID   string          `header:"X-Correlation-ID" help:"8 to 64 letters, digits and . _ -; echoed in the response"`
+	Body  json.RawMessage `body:"any"`
 }
 
 // Invoke is POST /services/{name}/invoke.

@@ -1,4 +1,4 @@
-package admin
+package invocationadmin
 
 import (
 	"bytes"
@@ -90,14 +90,14 @@ func (o *outcomes) forget() {
 }
 
 // finish keeps how a call ended.
-func (o *outcomes) finish(one *outcome, answer wire.Raw, status int, err error) {
+func (o *outcomes) finish(one *outcome, answer wire.Raw, status int, failure *api.Problem) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.under--
 	at := o.now().UTC()
 	one.Finished, one.DurationMS = &at, float64(at.Sub(one.Started).Microseconds())/1000
-	if err != nil {
-		one.State, one.Problem = "failed", problemOf(err)
+	if failure != nil {
+		one.State, one.Problem = "failed", failure
 		one.Problem.CID, one.Problem.Title, one.Problem.Type = one.CID, http.StatusText(one.Problem.Status), "about:blank"
 		return
 	}
@@ -131,44 +131,49 @@ func (o *outcomes) look(cid string, who endpoint.Caller) (api.Invocation, bool) 
 }
 
 // showInvocation tells how a call ended that was started without waiting for it.
-func (a *API) showInvocation(c *endpoint.Call) (any, error) {
-	cid := c.Param("id")
-	seen, ok := a.outcomes.look(cid, c.Caller)
+func (h *Handlers) showInvocation(c *endpoint.Call, in wire.ID) (api.Invocation, error) {
+	cid := in.ID
+	seen, ok := h.outcomes.look(cid, c.Caller)
 	if !ok {
-		return nil, endpoint.Reject(http.StatusNotFound, api.CodeNotFound,
+		return api.Invocation{}, endpoint.Reject(http.StatusNotFound, api.CodeNotFound,
 			"call %.64q not found on this node for your account: results are retained for %v on the node that ran the call; see its log for older calls", cid, outcomeLife)
 	}
 	return seen, nil
 }
 
 // invokeLater starts a call and answers at once.
-func (a *API) invokeLater(c *endpoint.Call, run *service.Call) (any, error) {
-	if _, ok := a.cfg.Services.Get(run.Service); !ok {
-		return nil, endpoint.Reject(http.StatusNotFound, service.CodeNotFound, "service %q does not exist", run.Service)
+func (h *Handlers) invokeLater(c *endpoint.Call, run *service.Call) (wire.Raw, error) {
+	if _, ok := h.cfg.Services.Get(run.Service); !ok {
+		return wire.Raw{}, endpoint.Reject(http.StatusNotFound, service.CodeNotFound, "service %q does not exist", run.Service)
 	}
-	who, done, ok := a.outcomes.detach(c)
+	who, done, ok := h.outcomes.detach(c)
 	if !ok {
-		return nil, endpoint.Reject(http.StatusServiceUnavailable, api.CodeUnavailable, "the node is stopping; retry on another node")
+		return wire.Raw{}, endpoint.Reject(http.StatusServiceUnavailable, api.CodeUnavailable, "the node is stopping; retry on another node")
 	}
-	one, err := a.outcomes.begin(run.CID, run.Service, c.Caller.Account)
+	one, err := h.outcomes.begin(run.CID, run.Service, c.Caller.Account)
 	if err != nil {
 		done()
-		return nil, err
+		return wire.Raw{}, err
 	}
 	c.Status = http.StatusAccepted
 	go func() {
 		defer done()
-		answer, status, err := a.run(who, run)
-		a.outcomes.finish(one, answer, status, err)
+		answer, status, err := h.run(who, run)
+		var failure *api.Problem
+		if err != nil {
+			failure = who.Server.Problem(err)
+		}
+		h.outcomes.finish(one, answer, status, failure)
 	}()
-	return api.Started{CID: run.CID, Service: run.Service}, nil
+	started, err := endpoint.Marshal(api.Started{CID: run.CID, Service: run.Service})
+	return wire.Raw{ContentType: "application/json", Body: started}, err
 }
 
 // run calls a service and makes of its answer what the API sends.
-func (a *API) run(c *endpoint.Call, run *service.Call) (wire.Raw, int, error) {
-	out, err := a.cfg.Invoker.Invoke(c.Context(), run)
+func (h *Handlers) run(c *endpoint.Call, run *service.Call) (wire.Raw, int, error) {
+	out, err := h.cfg.Invoker.Invoke(c.Context(), run)
 	if err != nil {
-		return wire.Raw{}, 0, a.serviceProblem(c, run.Service, service.AsError(err))
+		return wire.Raw{}, 0, serviceProblem(c, run.Service, service.AsError(err))
 	}
 	if run.Reply.Raw != nil {
 		return wire.Raw{ContentType: cmp.Or(run.Reply.ContentType, "application/octet-stream"), Body: run.Reply.Raw}, run.Reply.Status, nil

@@ -1,4 +1,4 @@
-package admin
+package invocationadmin
 
 import (
 	"bytes"
@@ -8,6 +8,8 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/invocations"
 	"signalbox.internal/odb"
 )
 
@@ -15,41 +17,37 @@ import (
 // service's, byte for byte; headers that it sets stay here, because they are
 // meant for the clients of a channel and not for this origin. With async it is
 // started, and the answer says under which id its outcome is.
-func (a *API) invoke(c *endpoint.Call) (any, error) {
+func (h *Handlers) invoke(c *endpoint.Call, in invocations.InvokeInput) (wire.Raw, error) {
 	input, err := c.ReadBody()
 	if err != nil {
-		return nil, err
+		return wire.Raw{}, err
 	}
 	if len(bytes.TrimSpace(input)) > 0 && !json.Valid(input) {
-		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "the input is not valid JSON")
+		return wire.Raw{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "the input is not valid JSON")
 	}
-	name := odb.CleanName(c.Param("name"))
-	later, err := c.QueryBool("async")
-	if err != nil {
-		return nil, err
-	}
+	name := odb.CleanName(in.Name)
 	run := &service.Call{
 		CID: c.CID(), Service: name, Channel: "admin", Input: input,
 		User:     &service.User{Security: "admin", Name: c.Caller.Account},
 		Identity: service.Identity{ID: odb.NewID()}, // the caller can choose the correlation ID
 	}
-	if later {
-		return a.invokeLater(c, run)
+	if in.Async {
+		return h.invokeLater(c, run)
 	}
-	if detached, done, ok := a.outcomes.detach(c); ok { // otherwise the control port's shutdown bounds the call
+	if detached, done, ok := h.outcomes.detach(c); ok { // otherwise the control port's shutdown bounds the call
 		defer done()
 		c = detached
 	}
-	answer, status, err := a.run(c, run)
+	answer, status, err := h.run(c, run)
 	if err != nil {
-		return nil, err
+		return wire.Raw{}, err
 	}
 	statusHeader(c.Writer.Header(), status)
 	return answer, nil
 }
 
 // serviceProblem tells why a service failed; what lies behind, only to developers.
-func (a *API) serviceProblem(c *endpoint.Call, name string, e *service.Error) error {
+func serviceProblem(c *endpoint.Call, name string, e *service.Error) error {
 	p := endpoint.Reject(e.HTTPStatus(), e.Code, "%s", e.Message)
 	p.Service = name
 	if faults, ok := e.Details.(odb.Faults); ok {

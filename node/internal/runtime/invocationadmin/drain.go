@@ -1,4 +1,4 @@
-package admin
+package invocationadmin
 
 import (
 	"context"
@@ -6,13 +6,15 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 )
 
-// Drain ends the long polls, rejects new asynchronous calls and waits for the service calls in
-// progress. It cancels those that are still running when ctx ends.
-func (a *API) Drain(ctx context.Context) {
-	a.cfg.Events.Close()
-	defer context.AfterFunc(ctx, a.outcomes.cancel)()
-	a.outcomes.wait()
+// Drain rejects new asynchronous calls and waits for the service calls in progress. It cancels
+// those that are still running when ctx ends.
+func (h *Handlers) Drain(ctx context.Context) {
+	defer context.AfterFunc(ctx, h.outcomes.cancel)()
+	h.outcomes.wait()
 }
+
+// Close cancels the service calls in progress and waits for them.
+func (h *Handlers) Close() { h.outcomes.close() }
 
 // detach returns the request with a context that ends at the route's timeout or when the node
 // stops, but not when the client disconnects. Drain waits until done is called. The result is
