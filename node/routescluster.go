@@ -1,7 +1,14 @@
 package node
 
-import "signalbox.internal/node/internal/endpoint"
+import (
+	"slices"
+
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
+)
 
 func (n *Node) clusterRoutes(env *endpoint.Env) []endpoint.Route {
-	return nil
+	return slices.Concat(
+		logadmin.Handlers{Logs: n.logs}.Routes(),
+	)
 }

@@ -23,7 +23,6 @@ func (a *API) legacyCluster() []route {
 		},
 		a.statusRoutes(),
 		a.healthRoutes(),
-		a.logRoutes(),
 		a.supportRoutes(),
 		a.figureRoutes(),
 		a.auditRoutes(),

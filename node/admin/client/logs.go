@@ -3,9 +3,9 @@ package client
 import (
 	"context"
 	"encoding/json"
-	"net/url"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/logs"
 )
 
 // LogLine is an alias for [api.LogLine].
@@ -19,24 +19,21 @@ type LogLines = api.LogLines
 
 // Logs returns lines of the logs of all nodes that answer, as one log.
 func (c *Client) Logs(ctx context.Context, q LogQuery) (LogLines, error) {
-	v := url.Values{}
-	for name, value := range map[string]string{
-		"node": q.Node, "cid": q.CID, "level": q.Level, "component": q.Component, "service": q.Service, "q": q.Search, "before": q.Before, "after": q.After,
-	} {
-		set(v, name, value)
-	}
-	setTime(v, "from", q.From)
-	setTime(v, "to", q.To)
-	setInt(v, "limit", q.Limit)
-	if q.Oldest {
-		v.Set("oldest", "true")
-	}
-	if q.Wait {
-		v.Set("wait", "true")
-	}
-	var out LogLines
-	err := c.get(ctx, path("logs"), v, &out)
-	return out, err
+	return Call(ctx, c, logs.Logs, logs.LogsInput{
+		Node:      q.Node,
+		CID:       q.CID,
+		Level:     q.Level,
+		Component: q.Component,
+		Service:   q.Service,
+		Search:    q.Search,
+		From:      q.From,
+		To:        q.To,
+		Limit:     int64(q.Limit),
+		Oldest:    q.Oldest,
+		Before:    q.Before,
+		After:     q.After,
+		Wait:      q.Wait,
+	})
 }
 
 // LogFields calls [api.LogFields].

@@ -18,7 +18,7 @@ type LogsInput struct {
 	Level     string    `query:"level" help:"minimum level: debug, info, warn or error"`
 	Component string    `query:"component" help:"filter by component"`
 	Service   string    `query:"service" help:"filter by service"`
-	Q         string    `query:"q" help:"case-insensitive text to find anywhere in the line"`
+	Search    string    `query:"q" help:"case-insensitive text to find anywhere in the line"`
 	From      time.Time `query:"from" help:"start of the time range, inclusive ({time})"`
 	To        time.Time `query:"to" help:"end of the time range, exclusive ({time})"`
 	Limit     int64     `query:"limit" help:"maximum number of lines; default 500, at most 5000"`
