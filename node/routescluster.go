@@ -4,11 +4,13 @@ import (
 	"slices"
 
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/telemetry/history/figuresadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
 )
 
 func (n *Node) clusterRoutes(env *endpoint.Env) []endpoint.Route {
 	return slices.Concat(
 		logadmin.Handlers{Logs: n.logs}.Routes(),
+		figuresadmin.Handlers{Figures: n.cluster.Figures}.Routes(),
 	)
 }

@@ -2,12 +2,11 @@ package client
 
 import (
 	"context"
-	"net/http"
 	"net/url"
-	"strconv"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/figures"
 )
 
 // FiguresQuery is an alias for [api.FiguresQuery].
@@ -24,41 +23,54 @@ type FiguresPoint = api.FiguresPoint
 
 // Figures returns what was counted in a length of time, on all nodes together.
 func (c *Client) Figures(ctx context.Context, q FiguresQuery) (FiguresRange, error) {
+	req, err := requestFor(figures.Figures, figuresInput(q))
+	if err != nil {
+		return FiguresRange{}, err
+	}
+	retainOffsets(req.query, q)
 	var out FiguresRange
-	err := c.get(ctx, path("figures"), figuresValues(q), &out)
+	err = c.call(ctx, req, &out)
 	return out, err
 }
 
 // FiguresTable returns the same as CSV.
 func (c *Client) FiguresTable(ctx context.Context, q FiguresQuery) ([]byte, error) {
-	_, raw, err := c.raw(ctx, request{method: http.MethodGet, path: path("figures.csv"), query: figuresValues(q)})
-	return raw, err
+	return c.figuresTable(ctx, q, false)
 }
 
-func figuresValues(q FiguresQuery) url.Values {
-	query := url.Values{}
-	for name, text := range map[string]string{"scope": q.Scope, "name": q.Name, "compare": q.Compare, "by": q.By} {
-		if text != "" {
-			query.Set(name, text)
-		}
+// RawFiguresTable is FiguresTable without the apostrophe before names that look like formulas.
+func (c *Client) RawFiguresTable(ctx context.Context, q FiguresQuery) ([]byte, error) {
+	return c.figuresTable(ctx, q, true)
+}
+
+func (c *Client) figuresTable(ctx context.Context, q FiguresQuery, raw bool) ([]byte, error) {
+	req, err := requestFor(figures.FiguresTable, figures.FiguresTableInput{FiguresInput: figuresInput(q), Raw: raw})
+	if err != nil {
+		return nil, err
 	}
+	retainOffsets(req.query, q)
+	_, table, err := c.raw(ctx, req)
+	return table, err
+}
+
+func figuresInput(q FiguresQuery) figures.FiguresInput {
+	return figures.FiguresInput{
+		Scope:   q.Scope,
+		Name:    q.Name,
+		From:    q.From,
+		To:      q.To,
+		Points:  int64(q.Points),
+		Compare: q.Compare,
+		By:      q.By,
+		Limit:   int64(q.Limit),
+	}
+}
+
+// retainOffsets sends the period in its own time zone instead of UTC, because the response repeats it.
+func retainOffsets(query url.Values, q FiguresQuery) {
 	for name, at := range map[string]time.Time{"from": q.From, "to": q.To} {
 		if !at.IsZero() {
 			query.Set(name, at.Format(time.RFC3339Nano))
 		}
 	}
-	for name, n := range map[string]int{"points": q.Points, "limit": q.Limit} {
-		if n != 0 {
-			query.Set(name, strconv.Itoa(n))
-		}
-	}
-	return query
-}
-
-// RawFiguresTable is FiguresTable without the apostrophe before names that look like formulas.
-func (c *Client) RawFiguresTable(ctx context.Context, q FiguresQuery) ([]byte, error) {
-	query := figuresValues(q)
-	query.Set("raw", "true")
-	_, raw, err := c.raw(ctx, request{method: http.MethodGet, path: path("figures.csv"), query: query})
-	return raw, err
 }

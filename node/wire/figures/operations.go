@@ -34,15 +34,8 @@ var Figures = wire.Op[FiguresInput, api.FiguresRange]{
 
 // FiguresTableInput is the input of [FiguresTable].
 type FiguresTableInput struct {
-	Scope   string    `query:"scope" help:"service (default), channel, outgoing or node"`
-	Name    string    `query:"name" help:"filter by name"`
-	From    time.Time `query:"from" help:"start of the time range, inclusive ({time}); defaults to one hour before to"`
-	To      time.Time `query:"to" help:"end of the time range, exclusive ({time}); defaults to now"`
-	Points  int64     `query:"points" help:"maximum number of time series points; by default none are returned"`
-	Compare string    `query:"compare" help:"comparison period of the same length: before (immediately preceding), day, week or year"`
-	By      string    `query:"by" help:"sort order: time (total time spent, default), count, failed, slowest or name"`
-	Limit   int64     `query:"limit" help:"maximum number of names; defaults to all"`
-	Raw     bool      `query:"raw" help:"do not put an apostrophe before CSV fields that a spreadsheet would evaluate as formulas"`
+	FiguresInput
+	Raw bool `query:"raw" help:"do not put an apostrophe before CSV fields that a spreadsheet would evaluate as formulas"`
 }
 
 // FiguresTable is GET /figures.csv.
