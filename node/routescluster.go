@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
 	"signalbox.internal/node/internal/telemetry/history/figuresadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
 )
@@ -12,5 +13,6 @@ func (n *Node) clusterRoutes(env *endpoint.Env) []endpoint.Route {
 	return slices.Concat(
 		logadmin.Handlers{Logs: n.logs}.Routes(),
 		figuresadmin.Handlers{Figures: n.cluster.Figures}.Routes(),
+		flowadmin.Handlers{Flow: n.flow.Flow}.Routes(),
 	)
 }

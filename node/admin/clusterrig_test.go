@@ -1,10 +1,13 @@
 package admin_test
 
 import (
+	"context"
 	"slices"
 
 	"signalbox.internal/node/admin"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
 	"signalbox.internal/node/internal/telemetry/history/figuresadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
 )
@@ -13,5 +16,10 @@ func clusterRoutes(cfg admin.Config) []endpoint.Route {
 	return slices.Concat(
 		logadmin.Handlers{Logs: cfg.Logs}.Routes(),
 		figuresadmin.Handlers{Figures: cfg.Figures}.Routes(),
+		flowadmin.Handlers{Flow: emptyFlow}.Routes(),
 	)
+}
+
+func emptyFlow(context.Context) api.Flow {
+	return api.Flow{Nodes: []api.FlowNode{}, Edges: []api.FlowEdge{}, Coverage: api.Coverage{Missing: []string{}}}
 }

@@ -34,7 +34,6 @@ func (a *API) legacyCluster() []route {
 		a.certificateRoutes(),
 		a.hostRoutes(),
 		a.alertRoutes(),
-		a.flowRoutes(),
 		a.backupScheduleRoutes(),
 		a.pauseRoutes(),
 	)

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/flow"
 )
 
 // Flow is an alias for [api.Flow].
@@ -20,7 +22,5 @@ type FlowTraffic = api.FlowTraffic
 
 // Flow returns the graph of the cluster's message flows with its recent traffic.
 func (c *Client) Flow(ctx context.Context) (Flow, error) {
-	var out Flow
-	err := c.get(ctx, path("flow"), nil, &out)
-	return out, err
+	return Call(ctx, c, flow.Flow, wire.None{})
 }
