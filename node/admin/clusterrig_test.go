@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
+	"signalbox.internal/node/internal/ops/setup/hostadmin"
 	"signalbox.internal/node/internal/telemetry/history/figuresadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
 )
@@ -17,6 +18,7 @@ func clusterRoutes(cfg admin.Config) []endpoint.Route {
 		logadmin.Handlers{Logs: cfg.Logs}.Routes(),
 		figuresadmin.Handlers{Figures: cfg.Figures}.Routes(),
 		flowadmin.Handlers{Flow: emptyFlow}.Routes(),
+		hostadmin.Handlers{}.Routes(),
 	)
 }
 

@@ -32,7 +32,6 @@ func (a *API) legacyCluster() []route {
 		a.restartRoutes(),
 		a.upgradeRoutes(),
 		a.certificateRoutes(),
-		a.hostRoutes(),
 		a.alertRoutes(),
 		a.backupScheduleRoutes(),
 		a.pauseRoutes(),
