@@ -6,6 +6,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
 	"signalbox.internal/node/internal/ops/setup/hostadmin"
+	"signalbox.internal/node/internal/telemetry/audit/auditadmin"
 	"signalbox.internal/node/internal/telemetry/history/figuresadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
 )
@@ -16,5 +17,6 @@ func (n *Node) clusterRoutes(env *endpoint.Env) []endpoint.Route {
 		figuresadmin.Handlers{Figures: n.cluster.Figures}.Routes(),
 		flowadmin.Handlers{Flow: n.flow.Flow}.Routes(),
 		hostadmin.Handlers{}.Routes(),
+		auditadmin.Handlers{}.Routes(),
 	)
 }

@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
 	"signalbox.internal/node/internal/ops/setup/hostadmin"
+	"signalbox.internal/node/internal/telemetry/audit/auditadmin"
 	"signalbox.internal/node/internal/telemetry/history/figuresadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
 )
@@ -19,6 +20,7 @@ func clusterRoutes(cfg admin.Config) []endpoint.Route {
 		figuresadmin.Handlers{Figures: cfg.Figures}.Routes(),
 		flowadmin.Handlers{Flow: emptyFlow}.Routes(),
 		hostadmin.Handlers{}.Routes(),
+		auditadmin.Handlers{}.Routes(),
 	)
 }
 

@@ -24,7 +24,6 @@ func (a *API) legacyCluster() []route {
 		a.statusRoutes(),
 		a.healthRoutes(),
 		a.supportRoutes(),
-		a.auditRoutes(),
 		a.odbRoutes(),
 		a.storageRoutes(),
 		a.nodeRoutes(),

@@ -2,10 +2,10 @@ package client
 
 import (
 	"context"
-	"net/url"
-	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/auditlog"
 	"signalbox.internal/odb"
 )
 
@@ -29,40 +29,24 @@ func NewChainedRevision(r odb.Revision) ChainedRevision { return api.NewChainedR
 
 // Audit returns entries of the audit log, newest first.
 func (c *Client) Audit(ctx context.Context, q AuditQuery) (List[odb.AuditEntry], error) {
-	v := url.Values{}
-	set(v, "actor", q.Actor)
-	set(v, "action", q.Action)
-	set(v, "subject", q.Subject)
-	set(v, "outcome", q.Outcome)
-	if !q.From.IsZero() {
-		v.Set("from", q.From.UTC().Format(time.RFC3339Nano))
-	}
-	if !q.To.IsZero() {
-		v.Set("to", q.To.UTC().Format(time.RFC3339Nano))
-	}
-	setInt(v, "before", q.Before)
-	setInt(v, "limit", q.Limit)
-	var l List[odb.AuditEntry]
-	err := c.get(ctx, path("audit"), v, &l)
-	return l, err
+	return Call(ctx, c, auditlog.ListAudit, auditlog.ListAuditInput{
+		Actor:   q.Actor,
+		Action:  q.Action,
+		Subject: q.Subject,
+		Outcome: q.Outcome,
+		From:    q.From,
+		To:      q.To,
+		Before:  q.Before,
+		Limit:   wire.Limit(q.Limit),
+	})
 }
 
 // AuditChain returns the entries above a number, oldest first, at most limit of them.
 func (c *Client) AuditChain(ctx context.Context, after int64, limit int) (AuditPage, error) {
-	v := url.Values{}
-	setInt(v, "after", after)
-	setInt(v, "limit", limit)
-	var p AuditPage
-	err := c.get(ctx, path("audit", "chain"), v, &p)
-	return p, err
+	return Call(ctx, c, auditlog.AuditChain, auditlog.ChainInput{After: after, Limit: wire.Limit(limit)})
 }
 
 // AuditRevisions returns the revisions above one, oldest first, at most limit of them.
 func (c *Client) AuditRevisions(ctx context.Context, after int64, limit int) (RevisionPage, error) {
-	v := url.Values{}
-	setInt(v, "after", after)
-	setInt(v, "limit", limit)
-	var p RevisionPage
-	err := c.get(ctx, path("audit", "revisions"), v, &p)
-	return p, err
+	return Call(ctx, c, auditlog.AuditRevisions, auditlog.ChainInput{After: after, Limit: wire.Limit(limit)})
 }

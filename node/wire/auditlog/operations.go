@@ -33,14 +33,14 @@ var ListAudit = wire.Op[ListAuditInput, api.List[odb.AuditEntry]]{
 	Summary: "List audit log entries, newest first. Reading the log is itself audited, at most once per minute per caller.",
 }
 
-// AuditChainInput is the input of [AuditChain].
-type AuditChainInput struct {
+// ChainInput is the input of [AuditChain] and [AuditRevisions].
+type ChainInput struct {
 	After int64      `query:"after" help:"return items after this sequence number; 0 starts at the beginning"`
 	Limit wire.Limit `query:"limit" help:"maximum number of results; default 100, at most 1000"`
 }
 
 // AuditChain is GET /audit/chain.
-var AuditChain = wire.Op[AuditChainInput, api.AuditPage]{
+var AuditChain = wire.Op[ChainInput, api.AuditPage]{
 	ID:      "auditChain",
 	Method:  http.MethodGet,
 	Path:    "/audit/chain",
@@ -49,14 +49,8 @@ var AuditChain = wire.Op[AuditChainInput, api.AuditPage]{
 	Summary: "List audit log entries, oldest first, with the head of the log, to verify the hash chain.",
 }
 
-// AuditRevisionsInput is the input of [AuditRevisions].
-type AuditRevisionsInput struct {
-	After int64      `query:"after" help:"return items after this sequence number; 0 starts at the beginning"`
-	Limit wire.Limit `query:"limit" help:"maximum number of results; default 100, at most 1000"`
-}
-
 // AuditRevisions is GET /audit/revisions.
-var AuditRevisions = wire.Op[AuditRevisionsInput, api.RevisionPage]{
+var AuditRevisions = wire.Op[ChainInput, api.RevisionPage]{
 	ID:      "auditRevisions",
 	Method:  http.MethodGet,
 	Path:    "/audit/revisions",
