@@ -5,6 +5,7 @@ import (
 
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
+	"signalbox.internal/node/internal/ops/rolling/restartadmin"
 	"signalbox.internal/node/internal/ops/setup/hostadmin"
 	"signalbox.internal/node/internal/telemetry/audit/auditadmin"
 	"signalbox.internal/node/internal/telemetry/history/figuresadmin"
@@ -18,5 +19,6 @@ func (n *Node) clusterRoutes(env *endpoint.Env) []endpoint.Route {
 		flowadmin.Handlers{Flow: n.flow.Flow}.Routes(),
 		hostadmin.Handlers{}.Routes(),
 		auditadmin.Handlers{}.Routes(),
+		restartadmin.Handlers{Restarts: n.rolling}.Routes(),
 	)
 }

@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
+	"signalbox.internal/node/internal/ops/rolling/restartadmin"
 	"signalbox.internal/node/internal/ops/setup/hostadmin"
 	"signalbox.internal/node/internal/telemetry/audit/auditadmin"
 	"signalbox.internal/node/internal/telemetry/history/figuresadmin"
@@ -21,6 +22,7 @@ func clusterRoutes(cfg admin.Config) []endpoint.Route {
 		flowadmin.Handlers{Flow: emptyFlow}.Routes(),
 		hostadmin.Handlers{}.Routes(),
 		auditadmin.Handlers{}.Routes(),
+		restartadmin.Handlers{Restarts: cfg.Restarts}.Routes(),
 	)
 }
 

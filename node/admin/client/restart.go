@@ -2,9 +2,10 @@ package client
 
 import (
 	"context"
-	"net/url"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/restarts"
 )
 
 // These constants are documented in package [api].
@@ -46,33 +47,21 @@ type RestartCheck = api.RestartCheck
 // PlanRestart returns what a rolling restart of nodes, by name or id, would do; of
 // all nodes when none is given.
 func (c *Client) PlanRestart(ctx context.Context, nodes ...string) (RestartPlan, error) {
-	q := url.Values{}
-	for _, n := range nodes {
-		q.Add("node", n)
-	}
-	var p RestartPlan
-	err := c.get(ctx, path("restart", "plan"), q, &p)
-	return p, err
+	return Call(ctx, c, restarts.PlanRestart, restarts.PlanRestartInput{Nodes: nodes})
 }
 
 // BeginRestart begins a rolling restart. It returns at once.
 func (c *Client) BeginRestart(ctx context.Context, in BeginRestart) (RollingRestart, error) {
-	var r RollingRestart
-	err := c.post(ctx, path("restart"), in, &r)
-	return r, err
+	return Call(ctx, c, restarts.BeginRestart, wire.Body[BeginRestart]{Body: in})
 }
 
 // Restart returns how far the last rolling restart has come.
 func (c *Client) Restart(ctx context.Context) (RollingRestart, error) {
-	var r RollingRestart
-	err := c.get(ctx, path("restart"), nil, &r)
-	return r, err
+	return Call(ctx, c, restarts.GetRestart, wire.None{})
 }
 
 // AbortRestart ends a rolling restart. The node at work gets back into its
 // rotation first; the others are left alone.
 func (c *Client) AbortRestart(ctx context.Context) (RollingRestart, error) {
-	var r RollingRestart
-	err := c.post(ctx, path("restart", "abort"), nil, &r)
-	return r, err
+	return Call(ctx, c, restarts.AbortRestart, wire.None{})
 }

@@ -21,7 +21,7 @@ var GetRestart = wire.Op[wire.None, api.RollingRestart]{
 
 // PlanRestartInput is the input of [PlanRestart].
 type PlanRestartInput struct {
-	Node []string `query:"node" help:"Node name or ID. Repeat for several nodes; defaults to all."`
+	Nodes []string `query:"node" help:"Node name or ID. Repeat for several nodes; defaults to all."`
 }
 
 // PlanRestart is GET /restart/plan.
@@ -44,7 +44,8 @@ var BeginRestart = wire.Op[wire.Body[api.BeginRestart], api.RollingRestart]{
 	Summary: "Start a rolling restart. Each node drains, restarts, catches up and returns to its rotation state before the next. The cluster coordinates the restart; poll GET /restart for progress.",
 }
 
-// AbortRestart is POST /restart/abort.
+// AbortRestart is POST /restart/abort. It is not a DELETE, which requires confirmation on a
+// protected cluster, because nothing should delay an abort.
 var AbortRestart = wire.Op[wire.None, api.RollingRestart]{
 	ID:      "abortRestart",
 	Method:  http.MethodPost,
