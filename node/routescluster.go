@@ -6,10 +6,12 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
 	"signalbox.internal/node/internal/ops/rolling/restartadmin"
+	"signalbox.internal/node/internal/ops/rolling/upgradeadmin"
 	"signalbox.internal/node/internal/ops/setup/hostadmin"
 	"signalbox.internal/node/internal/telemetry/audit/auditadmin"
 	"signalbox.internal/node/internal/telemetry/history/figuresadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
+	"signalbox.internal/node/upgrade"
 )
 
 func (n *Node) clusterRoutes(env *endpoint.Env) []endpoint.Route {
@@ -20,5 +22,18 @@ func (n *Node) clusterRoutes(env *endpoint.Env) []endpoint.Route {
 		hostadmin.Handlers{}.Routes(),
 		auditadmin.Handlers{}.Routes(),
 		restartadmin.Handlers{Restarts: n.rolling}.Routes(),
+		n.upgradeHandlers().Routes(),
 	)
+}
+
+func (n *Node) upgradeHandlers() upgradeadmin.Handlers {
+	return upgradeadmin.Handlers{
+		Node: upgrade.API{
+			Process:  n.opts.Upgrade,
+			ODB:      n.store.Where,
+			Health:   n.store.Health,
+			Messages: n.running,
+		},
+		Cluster: n.upgrades,
+	}
 }

@@ -2,7 +2,6 @@ package admin
 
 import (
 	"bufio"
-	"io"
 	"net/http"
 	"net/url"
 	"strings"
@@ -13,11 +12,8 @@ import (
 	"signalbox.internal/node/wire"
 )
 
-// How long a backup may take, and how long its reader may keep it waiting.
-const (
-	backupTime  = 12 * time.Hour
-	backupStall = time.Minute
-)
+// backupTime limits the duration of a backup.
+const backupTime = 12 * time.Hour
 
 // backup answers with an encrypted backup. What is wrong before its first bytes
 // is a problem; later it is told in a trailer, and the file has no end.
@@ -61,9 +57,7 @@ func (s backupStream) Write(b []byte) (int, error) {
 		h.Set("Trailer", api.BackupDone+", "+api.BackupFailed)
 		s.c.Writer.WriteHeader(s.c.Status)
 	}
-	// A reader that stands still must not hold the ODB's moment open; see serve.
-	_ = http.NewResponseController(s.c.Writer).SetWriteDeadline(time.Now().Add(backupStall))
-	return s.c.Writer.Write(b)
+	return s.c.WriteChunk(b)
 }
 
 // maxBackup is the largest backup that is inspected.
@@ -82,18 +76,5 @@ func (a *API) inspectBackup(c *endpoint.Call) (any, error) {
 		return nil, p
 	}
 	defer a.backing.Unlock()
-	return a.cfg.Backups.InspectBackup(c.Context(), passphrase, &slowBody{c: c, r: http.MaxBytesReader(c.Writer, c.Body, c.Route.MaxBody)})
-}
-
-// slowBody gives each part of a long body its own time: a sender that stands still
-// must not hold the place.
-type slowBody struct {
-	c *endpoint.Call
-	r io.Reader
-}
-
-// Read implements io.Reader.
-func (s *slowBody) Read(b []byte) (int, error) {
-	_ = http.NewResponseController(s.c.Writer).SetReadDeadline(time.Now().Add(backupStall))
-	return s.r.Read(b)
+	return a.cfg.Backups.InspectBackup(c.Context(), passphrase, c.Upload(c.Body))
 }

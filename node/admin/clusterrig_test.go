@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
 	"signalbox.internal/node/internal/ops/rolling/restartadmin"
+	"signalbox.internal/node/internal/ops/rolling/upgradeadmin"
 	"signalbox.internal/node/internal/ops/setup/hostadmin"
 	"signalbox.internal/node/internal/telemetry/audit/auditadmin"
 	"signalbox.internal/node/internal/telemetry/history/figuresadmin"
@@ -23,6 +24,10 @@ func clusterRoutes(cfg admin.Config) []endpoint.Route {
 		hostadmin.Handlers{}.Routes(),
 		auditadmin.Handlers{}.Routes(),
 		restartadmin.Handlers{Restarts: cfg.Restarts}.Routes(),
+		upgradeadmin.Handlers{
+			Node:    cfg.Upgrades,
+			Cluster: cfg.ClusterUpgrades.(upgradeadmin.Cluster),
+		}.Routes(),
 	)
 }
 

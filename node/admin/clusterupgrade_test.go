@@ -31,6 +31,10 @@ func (clusterUpgrades) State(context.Context) (client.ClusterUpgrade, error) {
 	return client.ClusterUpgrade{}, nil
 }
 
+func (u clusterUpgrades) StateWithOutput(ctx context.Context) (client.ClusterUpgrade, error) {
+	return u.State(ctx)
+}
+
 func (clusterUpgrades) Abort(_ context.Context, by string) (client.ClusterUpgrade, error) {
 	return client.ClusterUpgrade{AbortedBy: by}, nil
 }

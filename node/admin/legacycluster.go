@@ -28,7 +28,6 @@ func (a *API) legacyCluster() []route {
 		a.storageRoutes(),
 		a.nodeRoutes(),
 		a.balancerRoutes(),
-		a.upgradeRoutes(),
 		a.certificateRoutes(),
 		a.alertRoutes(),
 		a.backupScheduleRoutes(),

@@ -4,9 +4,10 @@ import (
 	"context"
 	"encoding/base64"
 	"io"
-	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/upgrades"
 )
 
 // ClusterUpgrade is an alias for [api.ClusterUpgrade].
@@ -32,39 +33,28 @@ const (
 
 // UpgradeMembers lists the nodes and witnesses with their versions and platforms.
 func (c *Client) UpgradeMembers(ctx context.Context) ([]UpgradeMember, error) {
-	var list api.List[UpgradeMember]
-	err := c.get(ctx, path("upgrade", "cluster", "members"), nil, &list)
-	return list.Items, err
+	return items(Call(ctx, c, upgrades.ListUpgradeMembers, wire.None{}))
 }
 
 // UploadBinary streams a binary to a node, which verifies and stores it. signature is the content
 // of its .minisig file. Role admin.
 func (c *Client) UploadBinary(ctx context.Context, binary io.Reader, signature []byte) (UpgradeBinary, error) {
-	var out UpgradeBinary
-	header := http.Header{api.SignatureHeader: {base64.StdEncoding.EncodeToString(signature)}}
-	err := c.call(ctx, request{method: http.MethodPost, path: path("upgrade", "cluster", "binaries"), header: header, file: binary}, &out)
-	return out, err
+	return Call(ctx, c, upgrades.UploadBinary, upgrades.UploadBinaryInput{Signature: base64.StdEncoding.EncodeToString(signature), Body: binary})
 }
 
 // BeginClusterUpgrade starts a rolling upgrade to uploaded binaries and returns immediately. Role
 // admin.
 func (c *Client) BeginClusterUpgrade(ctx context.Context, in BeginClusterUpgrade) (ClusterUpgrade, error) {
-	var u ClusterUpgrade
-	err := c.post(ctx, path("upgrade", "cluster"), in, &u)
-	return u, err
+	return Call(ctx, c, upgrades.BeginClusterUpgrade, wire.Body[BeginClusterUpgrade]{Body: in})
 }
 
 // ClusterUpgrade returns the progress of the latest cluster upgrade.
 func (c *Client) ClusterUpgrade(ctx context.Context) (ClusterUpgrade, error) {
-	var u ClusterUpgrade
-	err := c.get(ctx, path("upgrade", "cluster"), nil, &u)
-	return u, err
+	return Call(ctx, c, upgrades.GetClusterUpgrade, wire.None{})
 }
 
 // AbortClusterUpgrade starts the rollback of the upgrade in progress and returns immediately. Role
 // admin.
 func (c *Client) AbortClusterUpgrade(ctx context.Context) (ClusterUpgrade, error) {
-	var u ClusterUpgrade
-	err := c.post(ctx, path("upgrade", "cluster", "abort"), nil, &u)
-	return u, err
+	return Call(ctx, c, upgrades.AbortClusterUpgrade, wire.None{})
 }

@@ -52,8 +52,8 @@ var ListUpgradeMembers = wire.Op[wire.None, api.List[api.UpgradeMember]]{
 
 // UploadBinaryInput is the input of [UploadBinary].
 type UploadBinaryInput struct {
-	XSignature string    `header:"X-Signature" required:"handler" help:"content of the binary's .minisig file, in base64"`
-	Body       io.Reader `body:"application/octet-stream"`
+	Signature string    `header:"X-Signature" required:"handler" help:"content of the binary's .minisig file, in base64"`
+	Body      io.Reader `body:"application/octet-stream"`
 }
 
 // UploadBinary is POST /upgrade/cluster/binaries.

@@ -1,0 +1,55 @@
+// Package upgradeadmin handles the admin operations for upgrading a node or a cluster.
+package upgradeadmin
+
+import (
+	"context"
+	"net/http"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/upgrades"
+)
+
+// Node replaces the binary that this node runs.
+type Node interface {
+	// Begin checks a binary on this host and starts the handover to it. After an error, nothing has changed.
+	Begin(ctx context.Context, in api.BeginUpgrade) (api.Upgrade, error)
+	// State returns the progress of the latest upgrade.
+	State() api.Upgrade
+}
+
+// Handlers has what the operations need.
+type Handlers struct {
+	Node    Node
+	Cluster Cluster
+}
+
+// Routes returns the operations with their handlers.
+func (h Handlers) Routes() []endpoint.Route {
+	return []endpoint.Route{
+		endpoint.Handle(upgrades.GetUpgrade, h.getUpgrade),
+		endpoint.Handle(upgrades.BeginUpgrade, h.beginUpgrade),
+		endpoint.Handle(upgrades.GetClusterUpgrade, h.getClusterUpgrade),
+		endpoint.Handle(upgrades.ListUpgradeMembers, h.listMembers),
+		endpoint.Handle(upgrades.UploadBinary, h.uploadBinary),
+		endpoint.Handle(upgrades.BeginClusterUpgrade, h.beginClusterUpgrade),
+		endpoint.Handle(upgrades.AbortClusterUpgrade, h.abortClusterUpgrade),
+	}
+}
+
+func (h Handlers) getUpgrade(*endpoint.Call, wire.None) (api.Upgrade, error) {
+	return h.Node.State(), nil
+}
+
+func (h Handlers) beginUpgrade(c *endpoint.Call, in wire.Body[api.BeginUpgrade]) (api.Upgrade, error) {
+	if !c.Caller.Local {
+		return api.Upgrade{}, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "a node can be upgraded only from its own host, by the user who runs it: signalbox upgrade FILE")
+	}
+	u, err := h.Node.Begin(c.Context(), in.Body)
+	if err != nil {
+		return api.Upgrade{}, err
+	}
+	c.Audit("the node's program is changed", "file", u.File, "from", u.From, "to", u.To)
+	return u, nil
+}
