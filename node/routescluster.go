@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/internal/ops/rolling/restartadmin"
 	"signalbox.internal/node/internal/ops/rolling/upgradeadmin"
 	"signalbox.internal/node/internal/ops/setup/hostadmin"
+	"signalbox.internal/node/internal/storage/placement/databaseadmin"
 	"signalbox.internal/node/internal/telemetry/audit/auditadmin"
 	"signalbox.internal/node/internal/telemetry/history/figuresadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
@@ -23,6 +24,7 @@ func (n *Node) clusterRoutes(env *endpoint.Env) []endpoint.Route {
 		auditadmin.Handlers{}.Routes(),
 		restartadmin.Handlers{Restarts: n.rolling}.Routes(),
 		n.upgradeHandlers().Routes(),
+		n.databaseHandlers().Routes(),
 	)
 }
 
@@ -35,5 +37,16 @@ func (n *Node) upgradeHandlers() upgradeadmin.Handlers {
 			Messages: n.running,
 		},
 		Cluster: n.upgrades,
+	}
+}
+
+func (n *Node) databaseHandlers() databaseadmin.Handlers {
+	return databaseadmin.Handlers{
+		ClusterName: n.cfg.Cluster,
+		ODB:         n.place,
+		Cluster:     n.cluster,
+		Replicas:    n.group,
+		Messages:    n.durable,
+		Accept:      n.rejoin.Accept,
 	}
 }

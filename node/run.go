@@ -17,13 +17,13 @@ import (
 
 	"signalbox.internal/lb"
 	"signalbox.internal/lb/front"
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/abandoned"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/storage/link"
 	"signalbox.internal/node/internal/storage/raftgroup"
+	"signalbox.internal/node/internal/storage/retention"
 	"signalbox.internal/node/ports"
 	"signalbox.internal/node/resources"
 	"signalbox.internal/node/upgrade"
@@ -163,7 +163,7 @@ func (n *Node) makeClaimCode(ctx context.Context) {
 
 // lowestRunning is the lowest revision that a node of the cluster runs.
 func (n *Node) lowestRunning(ctx context.Context) int64 {
-	return admin.Running(n.cluster.Nodes(ctx), time.Now())
+	return retention.OldestRevision(n.cluster.Nodes(ctx), time.Now())
 }
 
 // announce finishes the start: the demo is deployed, the run file is written,

@@ -11,9 +11,11 @@ import (
 	"signalbox.internal/node/internal/ops/rolling/restartadmin"
 	"signalbox.internal/node/internal/ops/rolling/upgradeadmin"
 	"signalbox.internal/node/internal/ops/setup/hostadmin"
+	"signalbox.internal/node/internal/storage/placement/databaseadmin"
 	"signalbox.internal/node/internal/telemetry/audit/auditadmin"
 	"signalbox.internal/node/internal/telemetry/history/figuresadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
+	"signalbox.internal/odb"
 )
 
 func clusterRoutes(cfg admin.Config) []endpoint.Route {
@@ -28,9 +30,24 @@ func clusterRoutes(cfg admin.Config) []endpoint.Route {
 			Node:    cfg.Upgrades,
 			Cluster: cfg.ClusterUpgrades.(upgradeadmin.Cluster),
 		}.Routes(),
+		databaseadmin.Handlers{
+			ClusterName: cfg.ClusterName,
+			ODB:         cfg.ODB,
+			Cluster:     cfg.Cluster,
+			Replicas:    cfg.Replicas,
+			Messages:    noStoredMessages{},
+			Accept:      cfg.AcceptODB,
+		}.Routes(),
 	)
 }
 
 func emptyFlow(context.Context) api.Flow {
 	return api.Flow{Nodes: []api.FlowNode{}, Edges: []api.FlowEdge{}, Coverage: api.Coverage{Missing: []string{}}}
 }
+
+// noStoredMessages is an ODB without encrypted messages.
+type noStoredMessages struct{}
+
+func (noStoredMessages) Check(context.Context, *odb.CheckReport) {}
+
+func (noStoredMessages) Prune(context.Context) (int, error) { return 0, nil }

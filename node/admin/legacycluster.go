@@ -24,8 +24,6 @@ func (a *API) legacyCluster() []route {
 		a.statusRoutes(),
 		a.healthRoutes(),
 		a.supportRoutes(),
-		a.odbRoutes(),
-		a.storageRoutes(),
 		a.nodeRoutes(),
 		a.balancerRoutes(),
 		a.certificateRoutes(),

@@ -8,7 +8,7 @@ import (
 )
 
 func (a *API) statusRoutes() []route {
-	get, post := http.MethodGet, http.MethodPost
+	get := http.MethodGet
 	return []route{
 		{method: get, path: "/health", id: "health", summary: "Check whether this node is serving. Returns 503 if it is not. No authentication required.", answer: api.Health{}, handle: a.health},
 		{method: get, path: "/openapi.json", role: odb.Viewer, id: "openapi", summary: "Get the OpenAPI document for this API.", media: "application/json", handle: a.describe},
@@ -31,9 +31,5 @@ func (a *API) statusRoutes() []route {
 			query:   []param{{"after", "string", "cursor from the previous response", false}},
 		},
 		{method: get, path: "/metrics", role: odb.Viewer, id: "metrics", summary: "Get this node's metrics in Prometheus text format.", media: "text/plain", handle: a.metrics},
-		{
-			method: post, path: "/odb/accept", effect: destructive, role: odb.Admin, id: "acceptODB", answer: api.AcceptedODB{}, handle: a.acceptODB,
-			summary: "Accept an ODB that is behind this node, for example after it was restored from an older backup or emptied. The node discards its last known good configuration. Returns a conflict if the ODB is not behind.",
-		},
 	}
 }

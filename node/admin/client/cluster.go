@@ -7,6 +7,8 @@ import (
 	"net/url"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/database"
 )
 
 // Health is an alias for [api.Health].
@@ -138,9 +140,7 @@ func (c *Client) Problems(ctx context.Context) ([]NodeProblem, error) {
 
 // AcceptODB takes an ODB that is behind the node as it is.
 func (c *Client) AcceptODB(ctx context.Context) (AcceptedODB, error) {
-	var out AcceptedODB
-	err := c.post(ctx, path("odb", "accept"), nil, &out)
-	return out, err
+	return Call(ctx, c, database.AcceptODB, wire.None{})
 }
 
 // Events waits up to 25 s for something that happened after cursor; with an

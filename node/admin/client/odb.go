@@ -9,6 +9,8 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/database"
 	"signalbox.internal/odb"
 )
 
@@ -26,19 +28,17 @@ type TableSum = api.TableSum
 
 // CheckODB has the ODB checked, as the node that answers reaches it.
 func (c *Client) CheckODB(ctx context.Context) (odb.CheckReport, error) {
-	var out odb.CheckReport
-	return out, c.get(ctx, path("odb", "check"), nil, &out)
+	return Call(ctx, c, database.CheckODB, wire.None{})
 }
 
 // CopyODB moves the ODB to another database while the cluster runs; progress is
 // told of each step and may be nil. When ctx ends before the switch, nothing is
 // moved.
 func (c *Client) CopyODB(ctx context.Context, to string, progress func(CopyStep)) (CopiedODB, error) {
-	body, err := encode(CopyODB{To: to})
+	req, err := requestFor(database.CopyODB, wire.Body[CopyODB]{Body: CopyODB{To: to}})
 	if err != nil {
 		return CopiedODB{}, err
 	}
-	req := request{method: http.MethodPost, path: path("odb", "copy"), body: body}
 	resp, err := c.send(ctx, req)
 	if err != nil {
 		return CopiedODB{}, err

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/database"
 )
 
 // ODBComparison is an alias for [api.ODBComparison].
@@ -21,7 +23,5 @@ type RepairedODB = api.RepairedODB
 // RepairODB replaces an outvoted replica with the majority's copy, and returns once a comparison has
 // confirmed the result. Any node accepts the request.
 func (c *Client) RepairODB(ctx context.Context, in RepairODB) (RepairedODB, error) {
-	var out RepairedODB
-	err := c.post(ctx, path("odb", "repair"), in, &out)
-	return out, err
+	return Call(ctx, c, database.RepairODB, wire.Body[RepairODB]{Body: in})
 }

@@ -57,7 +57,7 @@ func (r Running) awaitGroup(ctx context.Context, store odb.Store) {
 	r.Log.WarnContext(ctx, "node not yet admitted to the ODB Raft group; retrying")
 }
 
-// CheckODB implements admin.ODBTools.
+// CheckODB implements databaseadmin.ODB.
 func (r Running) CheckODB(ctx context.Context) (report odb.CheckReport, err error) {
 	if !isGroup(r.Link.Where()) {
 		return sqldb.Check(ctx, sqldb.Config{DSN: r.Link.Where(), Log: r.Log})
@@ -80,7 +80,7 @@ func (r Running) CheckODB(ctx context.Context) (report odb.CheckReport, err erro
 	return report, err
 }
 
-// CopyODB implements admin.ODBTools. It moves the ODB to targetDSN on behalf of the user actor, and
+// CopyODB implements databaseadmin.ODB. It moves the ODB to targetDSN on behalf of the user actor, and
 // waits up to [link.MoveTimeout] for this node to switch to that database.
 func (r Running) CopyODB(ctx context.Context, targetDSN, actor string, progress func(api.CopyStep)) (api.CopiedODB, error) {
 	if err := r.rejectUnreachableSQLite(ctx, targetDSN); err != nil {

@@ -97,7 +97,7 @@ func (o *openReplica) releases(ctx context.Context) (label string, uniform bool,
 	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(strings.Join(lines, "\n")))), len(versions) == 1, nil
 }
 
-// CheckReplicas implements admin.Replicas.
+// CheckReplicas implements databaseadmin.Replicas.
 func (g *Group) CheckReplicas(ctx context.Context, report *odb.CheckReport) {
 	const check = "comparison"
 	o := g.currentReplica()

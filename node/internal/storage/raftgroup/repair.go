@@ -13,7 +13,7 @@ import (
 
 const opRepair = "repair replica"
 
-// RepairReplica implements admin.Replicas. It compares the replicas first, so that it never acts on an
+// RepairReplica implements databaseadmin.Replicas. It compares the replicas first, so that it never acts on an
 // outdated result, and again afterwards, which ends the member's restrictions.
 func (g *Group) RepairReplica(ctx context.Context, name string) (api.RepairedODB, error) {
 	o := g.currentReplica()
