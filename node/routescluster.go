@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/clusterview/nodeadmin"
 	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
+	"signalbox.internal/node/internal/ops/keysync/gossipadmin"
 	"signalbox.internal/node/internal/ops/rolling/restartadmin"
 	"signalbox.internal/node/internal/ops/rolling/upgradeadmin"
 	"signalbox.internal/node/internal/ops/setup/hostadmin"
@@ -25,6 +27,15 @@ func (n *Node) clusterRoutes(env *endpoint.Env) []endpoint.Route {
 		restartadmin.Handlers{Restarts: n.rolling}.Routes(),
 		n.upgradeHandlers().Routes(),
 		n.databaseHandlers().Routes(),
+		nodeadmin.Handlers{
+			Nodes:    n.cluster,
+			Balancer: n.cluster,
+			Buffers:  n.health,
+		}.Routes(),
+		gossipadmin.Handlers{
+			Keys:   n.cluster.GossipKeys,
+			Rotate: n.gossipSync.Rotate,
+		}.Routes(),
 	)
 }
 

@@ -7,7 +7,9 @@ import (
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/clusterview/nodeadmin"
 	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
+	"signalbox.internal/node/internal/ops/keysync/gossipadmin"
 	"signalbox.internal/node/internal/ops/rolling/restartadmin"
 	"signalbox.internal/node/internal/ops/rolling/upgradeadmin"
 	"signalbox.internal/node/internal/ops/setup/hostadmin"
@@ -38,6 +40,15 @@ func clusterRoutes(cfg admin.Config) []endpoint.Route {
 			Messages:    noStoredMessages{},
 			Accept:      cfg.AcceptODB,
 		}.Routes(),
+		nodeadmin.Handlers{
+			Nodes:    cfg.Cluster,
+			Balancer: cfg.Cluster,
+			Buffers:  goodHealth{},
+		}.Routes(),
+		gossipadmin.Handlers{
+			Keys:   cfg.Cluster.GossipKeys,
+			Rotate: cfg.RotateGossipKeys,
+		}.Routes(),
 	)
 }
 
@@ -51,3 +62,10 @@ type noStoredMessages struct{}
 func (noStoredMessages) Check(context.Context, *odb.CheckReport) {}
 
 func (noStoredMessages) Prune(context.Context) (int, error) { return 0, nil }
+
+// goodHealth is a health model without rules, findings or buffered readings.
+type goodHealth struct{}
+
+func (goodHealth) RecordBuffers(context.Context, odb.Leases, string) ([]string, error) {
+	return nil, nil
+}

@@ -2,9 +2,10 @@ package client
 
 import (
 	"context"
-	"net/url"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodes"
 )
 
 // Balancer is an alias for [api.Balancer].
@@ -21,27 +22,17 @@ type RequestRecords = api.RequestRecords
 
 // Balancer tells how requests are spread over the nodes.
 func (c *Client) Balancer(ctx context.Context) (Balancer, error) {
-	var b Balancer
-	err := c.get(ctx, path("balancer"), nil, &b)
-	return b, err
+	return Call(ctx, c, nodes.Balancer, wire.None{})
 }
 
 // Running lists the requests that have not ended, the oldest first; with a correlation id
 // only those that have it.
 func (c *Client) Running(ctx context.Context, cid string) (RequestRecords, error) {
-	return c.records(ctx, "running", cid)
+	return Call(ctx, c, nodes.RunningRequests, nodes.RequestsInput{CID: cid})
 }
 
 // Failed lists the last requests that went wrong, the newest first; with a correlation id
 // only those that have it.
 func (c *Client) Failed(ctx context.Context, cid string) (RequestRecords, error) {
-	return c.records(ctx, "failed", cid)
-}
-
-func (c *Client) records(ctx context.Context, which, cid string) (RequestRecords, error) {
-	v := url.Values{}
-	set(v, "cid", cid)
-	var p RequestRecords
-	err := c.get(ctx, path("balancer", which), v, &p)
-	return p, err
+	return Call(ctx, c, nodes.FailedRequests, nodes.RequestsInput{CID: cid})
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodes"
 )
 
 // Certificates is an alias for [api.Certificates].
@@ -17,7 +19,5 @@ type NodeCertificate = api.NodeCertificate
 
 // Certificates lists the cluster's certificates. Role viewer.
 func (c *Client) Certificates(ctx context.Context) (Certificates, error) {
-	var out Certificates
-	err := c.get(ctx, path("certificates"), nil, &out)
-	return out, err
+	return Call(ctx, c, nodes.ListCertificates, wire.None{})
 }

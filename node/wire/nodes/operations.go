@@ -76,13 +76,13 @@ var Balancer = wire.Op[wire.None, api.Balancer]{
 	Summary: "Get load balancing status: each node's state, its request metrics and why it receives less than its share, both cluster-wide and as seen by each node.",
 }
 
-// RunningRequestsInput is the input of [RunningRequests].
-type RunningRequestsInput struct {
+// RequestsInput is the input of [RunningRequests] and [FailedRequests].
+type RequestsInput struct {
 	CID string `query:"cid" help:"filter by correlation ID"`
 }
 
 // RunningRequests is GET /balancer/running.
-var RunningRequests = wire.Op[RunningRequestsInput, api.RequestRecords]{
+var RunningRequests = wire.Op[RequestsInput, api.RequestRecords]{
 	ID:      "runningRequests",
 	Method:  http.MethodGet,
 	Path:    "/balancer/running",
@@ -90,13 +90,8 @@ var RunningRequests = wire.Op[RunningRequestsInput, api.RequestRecords]{
 	Summary: "List in-flight requests on all responding nodes, oldest first.",
 }
 
-// FailedRequestsInput is the input of [FailedRequests].
-type FailedRequestsInput struct {
-	CID string `query:"cid" help:"filter by correlation ID"`
-}
-
 // FailedRequests is GET /balancer/failed.
-var FailedRequests = wire.Op[FailedRequestsInput, api.RequestRecords]{
+var FailedRequests = wire.Op[RequestsInput, api.RequestRecords]{
 	ID:      "failedRequests",
 	Method:  http.MethodGet,
 	Path:    "/balancer/failed",

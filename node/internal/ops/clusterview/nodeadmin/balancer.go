@@ -1,0 +1,32 @@
+package nodeadmin
+
+import (
+	"context"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodes"
+)
+
+// Balancer reports how requests are distributed over the nodes. A cid that is not empty selects
+// the requests with that correlation ID.
+type Balancer interface {
+	Balancer(ctx context.Context) api.Balancer
+	// Running returns the requests in flight.
+	Running(ctx context.Context, cid string) api.RequestRecords
+	// Failed returns the most recent requests that failed.
+	Failed(ctx context.Context, cid string) api.RequestRecords
+}
+
+func (h Handlers) balancer(c *endpoint.Call, _ wire.None) (api.Balancer, error) {
+	return h.Balancer.Balancer(c.Context()), nil
+}
+
+func (h Handlers) running(c *endpoint.Call, in nodes.RequestsInput) (api.RequestRecords, error) {
+	return h.Balancer.Running(c.Context(), in.CID), nil
+}
+
+func (h Handlers) failed(c *endpoint.Call, in nodes.RequestsInput) (api.RequestRecords, error) {
+	return h.Balancer.Failed(c.Context(), in.CID), nil
+}
