@@ -79,7 +79,7 @@ func (n *Node) parts() []any {
 		// What runs, counts and remembers.
 		n.engine, n.python, n.audit, n.health, n.alerts, n.access, n.book, n.recorder, n.edges, stats.Refusals(n.refused),
 		stats.Spool{Source: n.spool},
-		n.admin,
+		n.accounts,
 		resources.HeapTuner{Memory: n.opts.Memory, OwnLimit: n.opts.OwnHeap, Busy: func() bool { return n.balancer.InFlight() > 0 }},
 	}
 	if n.watcher != nil {

@@ -151,7 +151,7 @@ func (n *Node) makeRoom(endWork func() error, control *http.Server) error {
 // makeClaimCode makes a one-time code while nobody has claimed the cluster. The
 // log does not say it: whoever starts the node shows it.
 func (n *Node) makeClaimCode(ctx context.Context) {
-	code, err := n.admin.NewClaimCode(ctx)
+	code, err := n.accounts.NewClaimCode(ctx)
 	switch {
 	case err == nil:
 		n.claim = code.Code

@@ -1,10 +1,36 @@
 package admin_test
 
 import (
+	"context"
+	"slices"
+
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/access"
+	"signalbox.internal/node/internal/ops/access/accessadmin"
+	"signalbox.internal/node/internal/ops/joining/joinadmin"
 )
 
-func accessRoutes(cfg admin.Config) []endpoint.Route {
-	return nil
+func newAccess(cfg admin.Config, b *box) *access.Manager {
+	own := b.access
+	own.Env = cfg.Env
+	own.Credentials = cfg.Credentials
+	own.Audit = cfg.Audit
+	own.Ring = b.ring
+	own.ClusterName = cfg.ClusterName
+	own.Away = cfg.Away
+	return access.New(own)
+}
+
+func accessRoutes(cfg admin.Config, b *box) []endpoint.Route {
+	return slices.Concat(
+		accessadmin.Handlers{
+			Access:            cfg.Access,
+			AdmitSecondFactor: func(context.Context) error { return b.secondFactorErr },
+		}.Routes(),
+		joinadmin.Handlers{
+			Admission: b,
+			Access:    cfg.Access,
+		}.Routes(),
+	)
 }

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
 )
@@ -119,40 +118,6 @@ func TestLastAdminStays(t *testing.T) {
 	must2(adm.CreateAccount(ctx, client.CreateAccount{Name: "second", Role: odb.Admin}))(t)
 	must2(adm.UpdateAccount(ctx, "admin", client.UpdateAccount{Role: odb.Viewer}))(t)
 	problemOf(t, second(adm.Accounts(ctx)), 403)
-}
-
-func TestPasswords(t *testing.T) {
-	testkit.Sequential(t)
-	t.Parallel()
-	hash := must2(admin.HashPassword("correct horse"))(t)
-	other := must2(admin.HashPassword("correct horse"))(t)
-	if !strings.HasPrefix(hash, "$argon2id$v=19$m=19456,t=2,p=1$") || hash == other {
-		t.Errorf("hashes are %s and %s", hash, other)
-	}
-	tests := map[string]struct {
-		hash, password string
-		want           bool
-	}{
-		"right":       {hash, "correct horse", true},
-		"wrong":       {hash, "correct house", false},
-		"empty":       {hash, "", false},
-		"no hash":     {"", "", false},
-		"other kind":  {strings.Replace(hash, "argon2id", "argon2i", 1), "correct horse", false},
-		"huge memory": {strings.Replace(hash, "m=19456", "m=4000000", 1), "correct horse", false},
-		"cut":         {hash[:len(hash)-30], "correct horse", false},
-		"short key":   {hash[:strings.LastIndex(hash, "$")+1] + "AA", "", false},
-		"huge":        {hash, strings.Repeat("x", 5000), false},
-	}
-	for name, tc := range tests {
-		if got := admin.CheckPassword(tc.hash, tc.password); got != tc.want {
-			t.Errorf("%s: %t, want %t", name, got, tc.want)
-		}
-	}
-	for _, bad := range []string{"", "short", strings.Repeat("x", 501)} {
-		if _, err := admin.HashPassword(bad); odb.KindOf(err) != odb.Invalid || strings.Contains(err.Error(), "xxx") {
-			t.Errorf("HashPassword of %d characters: %v", len(bad), err)
-		}
-	}
 }
 
 // browser signs in and remembers cookie and CSRF token.
@@ -312,48 +277,5 @@ func TestSignInGuessing(t *testing.T) {
 	must2(adm.UnlockAccount(t.Context(), "ann"))(t)
 	if _, me, got := browser(t, r, "ann", "correct horse"); got.status != 201 || me.Account != "ann" {
 		t.Errorf("after a pause: %d", got.status)
-	}
-}
-
-func TestGuard(t *testing.T) {
-	t.Parallel()
-	now := time.Now()
-	g := admin.NewGuard(func() time.Time { return now })
-	for range 10 {
-		if w := g.Wait("a"); w != 0 {
-			t.Fatalf("wait is %s while failures are free", w)
-		}
-		g.Failed("a")
-	}
-	want := []float64{1, 2, 4, 8, 16, 32, 64, 128, 256, 300, 300}
-	for i, w := range want {
-		if got := g.Wait("a"); got.Seconds() != w {
-			t.Errorf("failure %d: wait is %s, want %v s", 10+i, got, w)
-		}
-		g.Failed("a")
-	}
-	if g.Wait("b") != 0 {
-		t.Error("b pays for a")
-	}
-	now = now.Add(100 * time.Second)
-	if got := g.Wait("a"); got != 200*time.Second {
-		t.Errorf("100 s later: wait is %s", got)
-	}
-	g.Good("a")
-	if got := g.Wait("a"); got != 0 {
-		t.Errorf("after a good one: wait is %s", got)
-	}
-	for i := range 25_000 {
-		g.Failed(strings.Repeat("x", i%7) + time.Duration(i).String())
-	}
-	if g.Size() > 10_000 {
-		t.Errorf("the guard keeps %d keys", g.Size())
-	}
-	for addr, key := range map[string]string{
-		"10.1.2.3": "addr 10.1.2.3", "::ffff:10.1.2.3": "addr 10.1.2.3", "2001:db8:1:2:3:4:5:6": "addr 2001:db8:1:2::/64", "fe80::1%eth0": "addr fe80::/64", "@": "addr @",
-	} {
-		if got := admin.AddrKey(addr); got != key {
-			t.Errorf("AddrKey(%s) = %q, want %q", addr, got, key)
-		}
 	}
 }

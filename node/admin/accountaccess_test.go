@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/credential"
 	"signalbox.internal/node/internal/storage/lastgood"
@@ -21,9 +22,9 @@ func secondNode(t *testing.T, r *rig) (*rig, *partitioned) {
 	t.Helper()
 	store := &partitioned{outage{Store: r.store}}
 	cached := lastgood.NewAccess(must2(r.store.ListAccounts(t.Context()))(t), nil, time.Now())
-	return newRigWith(t, func(cfg *admin.Config, _ *box) {
+	return newRigWith(t, func(cfg *admin.Config, b *box) {
 		cfg.Store, cfg.Credentials, cfg.Away = store, r.store.(odb.Durable), store.away.Load
-		cfg.LastAccess = func() admin.Access { return cached }
+		b.access.Cache = func() access.Cache { return cached }
 	}), store
 }
 
@@ -48,7 +49,7 @@ func TestOutageTokenIsCheckedAgain(t *testing.T) {
 			return r.store.UpdateAccount(ctx, odb.Account{Name: name, Role: odb.Admin})
 		},
 	}
-	hash := must2(admin.HashPassword(renewalPassword))(t)
+	hash := must2(access.HashPassword(renewalPassword))(t)
 	for name := range changes {
 		must(t, r.store.CreateAccount(ctx, odb.Account{Name: name, Role: odb.Admin, Password: hash}))
 	}
@@ -121,7 +122,7 @@ func TestOldJoinTokensEndWithTheirCreator(t *testing.T) {
 	for _, by := range creators {
 		must(t, r.store.CreateJoinToken(ctx, odb.JoinToken{ID: by, By: by, Hash: security.HashToken(by), Uses: 1, Expires: time.Now().Add(time.Hour)}))
 	}
-	hash := must2(admin.HashPassword(renewalPassword))(t) // also outlasts the resolution of the ODB's clock
+	hash := must2(access.HashPassword(renewalPassword))(t) // also outlasts the resolution of the ODB's clock
 	must(t, r.store.CreateAccount(ctx, odb.Account{Name: "recreated", Role: odb.Admin, Password: hash}))
 	for _, by := range creators {
 		r.with(t, "").Join(ctx, api.JoinAsk{Token: by, Name: "new", Request: []byte("r"), Nonce: []byte("n")})

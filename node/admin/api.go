@@ -13,8 +13,6 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/inventory"
-	"signalbox.internal/node/internal/platform/secondfactor"
-	"signalbox.internal/node/internal/storage/credential"
 	"signalbox.internal/odb"
 )
 
@@ -24,18 +22,8 @@ type API struct {
 	router       *chi.Mux
 	routes       []endpoint.Route
 	env          *endpoint.Env
-	guard        *guard
-	sessions     *sessions
-	locks        *lockouts
-	factors      *secondfactor.Manager
-	records      credential.Records
-	usage        credential.Usage
-	epochs       providerEpochs
-	claim        claimCode
-	hashing      chan struct{} // admits so many password hashes at a time
-	accounts     sync.Mutex    // serialises changes of accounts, so that an admin remains
-	rotating     sync.Mutex    // one rotation of keys at a time
-	backing      *sync.Mutex   // held while a backup is made
+	rotating     sync.Mutex  // one rotation of keys at a time
+	backing      *sync.Mutex // held while a backup is made
 	counters     *counters
 	auditReaders auditReaders
 	integrations inventory.Cache
@@ -47,13 +35,8 @@ func New(cfg Config) (*API, error) {
 	if err := cfg.check(); err != nil {
 		return nil, err
 	}
-	a := &API{
-		cfg: cfg, env: cfg.Env, guard: newGuard(cfg.Now),
-		sessions: newSessions(cfg.Now), locks: newLockouts(cfg), claim: claimCode{now: cfg.Now}, hashing: make(chan struct{}, 2),
-	}
+	a := &API{cfg: cfg, env: cfg.Env}
 	a.backing = backupLock(cfg.BackupSchedules)
-	a.factors = secondfactor.New(secondfactor.Config{Store: cfg.Store, Ring: cfg.Ring, FetchKey: cfg.FetchKey, Cluster: cfg.ClusterName, Now: cfg.Now, Used: cfg.AccessPeers})
-	a.records, a.epochs.byName = credential.In(cfg.Credentials), map[string]providerEpoch{}
 	var err error
 	if a.counters, err = newCounters(cfg.Registerer); err != nil {
 		return nil, fmt.Errorf("admin: register counters: %w", err)

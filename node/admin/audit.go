@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
@@ -10,6 +9,8 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/access"
+	"signalbox.internal/node/internal/platform/boundedmap"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
@@ -45,7 +46,7 @@ func (a *API) record(c *endpoint.Call, err error) {
 		return
 	}
 	empty := c.Header.Get("Authorization") == "" && c.Header.Get("Cookie") == ""
-	a.cfg.Audit.Refused(addrKey(c.Addr()), empty && !write, e) // who presents nothing has tried nothing
+	a.cfg.Audit.Refused(access.AddrKey(c.Addr()), empty && !write, e) // who presents nothing has tried nothing
 }
 
 // entry describes a call for the audit log.
@@ -82,15 +83,6 @@ func (a *API) entry(c *endpoint.Call, status int, p *api.Problem) odb.AuditEntry
 	return e
 }
 
-// recordLock makes the entry of an account that a wrong password has locked.
-func (a *API) recordLock(c *endpoint.Call, name string) {
-	actor := c.Actor()
-	a.cfg.Audit.Write(odb.AuditEntry{
-		Source: actor.Source, Addr: actor.Addr, Action: "lockAccount", Subject: "account/" + name, Outcome: odb.AuditDone,
-		Detail: fmt.Sprintf("%d wrong passwords", a.locks.rule.Failures), CID: c.CID(),
-	})
-}
-
 const (
 	readAgain       = time.Minute // so long further looks of a caller at the same thing make no entry
 	maxAuditReaders = 1000
@@ -114,7 +106,7 @@ func (l *auditReaders) first(c *endpoint.Call, now time.Time) bool {
 	if l.last == nil {
 		l.last = map[string]time.Time{}
 	}
-	trim(l.last, maxAuditReaders, func(at time.Time) bool { return now.Sub(at) >= readAgain })
+	boundedmap.Trim(l.last, maxAuditReaders, func(at time.Time) bool { return now.Sub(at) >= readAgain })
 	l.last[who] = now
 	return true
 }

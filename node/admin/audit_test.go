@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
 )
@@ -36,7 +37,7 @@ func TestAuditTellsOf(t *testing.T) {
 	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
-	hash := must2(admin.HashPassword(hashed))(t)
+	hash := must2(access.HashPassword(hashed))(t)
 	must(t, r.store.CreateAccount(t.Context(), odb.Account{Name: "bob", Role: odb.Developer, Password: hash}))
 	as := func(role odb.Role) []string { return []string{"Authorization", "Bearer " + r.tokens[role]} }
 	nobody := []string{"Authorization", ""}
@@ -118,7 +119,7 @@ func TestAuditOfSessions(t *testing.T) {
 	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
-	must(t, r.store.CreateAccount(t.Context(), odb.Account{Name: "bob", Role: odb.Developer, Password: must2(admin.HashPassword(hashed))(t)}))
+	must(t, r.store.CreateAccount(t.Context(), odb.Account{Name: "bob", Role: odb.Developer, Password: must2(access.HashPassword(hashed))(t)}))
 	in := r.call(t, "POST", "/api/v1/session", `{"account":"bob","password":"`+hashed+`"}`, "Authorization", "")
 	cookie, _, _ := strings.Cut(in.header.Get("Set-Cookie"), ";")
 	_, csrf, _ := strings.Cut(string(in.body), `"csrf":"`)

@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
@@ -40,7 +41,7 @@ func (a *API) finish(c *endpoint.Call) int {
 	value, err := a.answer(c)
 	a.record(c, err)
 	if err == nil {
-		a.announceAccess(c)
+		a.cfg.Access.AnnounceChange(c)
 		err = a.reply(c, value)
 	}
 	if err != nil {
@@ -86,7 +87,7 @@ var errPanicked = errors.New("the request panicked")
 // fail writes the problem of err, logs what belongs into the log, and returns the status.
 func (a *API) fail(c *endpoint.Call, err error) int {
 	p := problemOf(err)
-	explainOutage(c, err, p)
+	access.ExplainOutage(c, err, p)
 	a.addQuorumAdvice(err, p)
 	if p.Detail == internalDetail && c.Caller.Role == odb.Admin && a.cfg.LogPlace != "" {
 		p = endpoint.Reject(p.Status, p.Code, "%s; the log of %s is %s", internalDetail, a.cfg.Node, a.cfg.LogPlace)
@@ -115,7 +116,7 @@ func (a *API) fail(c *endpoint.Call, err error) int {
 func (a *API) refusalLevel(c *endpoint.Call) slog.Level {
 	anonymous := c.Caller.Account == ""
 	empty := c.Route.Role != "" && c.Header.Get("Authorization") == "" && c.Header.Get("Cookie") == ""
-	if anonymous && (empty || a.guard.wait(addrKey(c.Addr())) > 0) {
+	if anonymous && (empty || a.cfg.Access.Throttled(c)) {
 		return slog.LevelDebug
 	}
 	return slog.LevelWarn
@@ -123,7 +124,7 @@ func (a *API) refusalLevel(c *endpoint.Call) slog.Level {
 
 // sourceOf names the kind of client for the change log and the audit log.
 func sourceOf(r *http.Request) string {
-	if isOwnPage(r) {
+	if access.IsOwnPage(r) {
 		return "browser"
 	}
 	for _, program := range []string{"cli", "desktop"} {
@@ -146,6 +147,8 @@ func fullPath(rt endpoint.Route) string {
 type server struct{ a *API }
 
 func (server) Problem(err error) *api.Problem { return problemOf(err) }
+
+func (s server) Admit(c *endpoint.Call) error { return s.a.admit(c) }
 
 func (s server) CountDenied(reason string) { s.a.counters.refused(reason) }
 

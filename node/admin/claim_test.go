@@ -15,7 +15,7 @@ import (
 func TestClaim(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	code := must2(r.api.NewClaimCode(t.Context()))(t)
+	code := must2(r.api.Access().NewClaimCode(t.Context()))(t)
 	if !regexp.MustCompile(`^([2-9A-HJ-NP-TV-Z]{4}-){2}[2-9A-HJ-NP-TV-Z]{4}$`).MatchString(code.Code) || time.Until(code.Expires) > time.Hour {
 		t.Errorf("the code is %+v", code)
 	}
@@ -76,14 +76,14 @@ func TestClaimCodeEnds(t *testing.T) {
 			r.clock.freeze()
 			code := "AAAA-AAAA-AAAA"
 			if end != nil {
-				code = must2(r.api.NewClaimCode(t.Context()))(t).Code
+				code = must2(r.api.Access().NewClaimCode(t.Context()))(t).Code
 				end(t, r)
 			}
 			p := problemOf(t, second(r.with(t, "").Claim(t.Context(), client.Claim{Code: code, Password: "long enough"})), 403)
 			if want := map[bool]string{true: "incorrect code", false: "--new-code"}[name == "new"]; !strings.Contains(p.Detail, want) {
 				t.Errorf("%q, want %q", p.Detail, want)
 			}
-			fresh := must2(r.api.NewClaimCode(t.Context()))(t)
+			fresh := must2(r.api.Access().NewClaimCode(t.Context()))(t)
 			got := must2(r.with(t, "").Claim(t.Context(), client.Claim{Code: fresh.Code, Name: "ann", Password: "long enough"}))(t)
 			if got.Account != "ann" || got.Role != odb.Admin {
 				t.Errorf("claimed %+v", got)
@@ -97,7 +97,7 @@ func TestClaimsAtOnce(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
 	r := newRig(t)
-	code := must2(r.api.NewClaimCode(t.Context()))(t).Code
+	code := must2(r.api.Access().NewClaimCode(t.Context()))(t).Code
 	var wg sync.WaitGroup
 	errs := make([]error, 8)
 	for i := range errs {
@@ -125,7 +125,7 @@ func TestClaimsAtOnce(t *testing.T) {
 func TestClaimAfterPassword(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	code := must2(r.api.NewClaimCode(t.Context()))(t).Code
+	code := must2(r.api.Access().NewClaimCode(t.Context()))(t).Code
 	must2(r.as(t, odb.Admin).CreateAccount(t.Context(), client.CreateAccount{Name: "ann", Role: odb.Viewer, Password: "long enough"}))(t)
 	problemOf(t, second(r.with(t, "").Claim(t.Context(), client.Claim{Code: code, Password: "long enough"})), 409)
 	if got := r.call(t, "POST", "/api/v1/claim", `{"code":"x","password":"y"}`, "Authorization", "", "Origin", "https://evil.example"); got.status != 403 {

@@ -13,9 +13,8 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/ops/changeset"
-	"signalbox.internal/node/internal/platform/identity"
-	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	runledger "signalbox.internal/node/internal/runtime/ledger"
@@ -32,6 +31,7 @@ type Config struct {
 	Store odb.Store // the truth about configuration and accounts
 
 	Env    *endpoint.Env    // shared with the handlers
+	Access *access.Manager  // identifies callers
 	Routes []endpoint.Route // of the features
 
 	Changes *changeset.Writer // for the routes that no feature owns yet
@@ -64,13 +64,8 @@ type Config struct {
 	Channels Channels
 	Tester   ConnectionTester
 
-	// LastAccess is accounts and tokens as they were last read; they count while the
-	// ODB is away. nil, as a function or as what it returns: nobody but the node's
-	// own token gets in then.
-	LastAccess func() Access
-	// Credentials stores the details of tokens. AccessPeers may be nil.
+	// Credentials stores cursors.
 	Credentials odb.Cursors
-	AccessPeers AccessPeers
 	// Away reports whether the ODB is away; nil: it never is.
 	Away func() bool
 	// AcceptODB takes an ODB that is behind the node as it is and returns the
@@ -78,16 +73,11 @@ type Config struct {
 	// before; a Conflict when it is not behind.
 	AcceptODB func(ctx context.Context) (revision int64, lost []string, err error)
 
-	// Ring encrypts second factors. FetchKey asks other nodes for a key that it lacks, and may be nil.
-	Ring     *security.Keyring
-	FetchKey func(ctx context.Context, id string)
-	// ClusterName labels accounts in authenticator apps. It may be empty.
+	// ClusterName is the name of the cluster. It may be empty.
 	ClusterName string
 	// ClusterID identifies the cluster as the source of its exported projects.
 	ClusterID string
-	// AdmitSecondFactor returns an error unless every member supports second factors.
-	AdmitSecondFactor func(ctx context.Context) error
-	// AdmitScheduledMute does the same for mutes that start later. It may be nil.
+	// AdmitScheduledMute returns an error unless every member supports mutes that start later. It may be nil.
 	AdmitScheduledMute func(ctx context.Context) error
 	// AdmitIntegrations does the same for generated integrations and, with listed, for their listed order. It may be nil.
 	AdmitIntegrations func(ctx context.Context, listed bool) error
@@ -100,7 +90,6 @@ type Config struct {
 	Keys         Keys
 	Encrypted    EncryptedMessages // may be nil
 	Cluster      Cluster
-	Joins        Joins
 	Restarts     Restarts
 	Replacement  Replacement
 	Upgrades     Upgrades
@@ -129,8 +118,6 @@ type Config struct {
 	BackupSchedules BackupSchedules
 	// Pause may be nil.
 	Pause Pause
-	// Identities authenticates the users of identity providers. It may be nil.
-	Identities *identity.Providers
 
 	ClusterUpgrades ClusterUpgrades
 
@@ -147,13 +134,11 @@ type Config struct {
 	// which issues first; every answer tells clients. nil: none does.
 	Authorities func() []string
 
-	LocalTokenHash string                // security.HashToken of the node's own admin token; empty: there is none
-	Events         *events.Feed          // nil makes one; hand one in to publish what others do
-	Registerer     prometheus.Registerer // takes the API's own counters; nil counts nothing
-	Log            *slog.Logger          // nil means slog.Default()
-	LogPlace       string                // where administrators find the log, such as "in the terminal"; empty: not known
-	Now            func() time.Time      // nil means time.Now
-	SignInLifetime time.Duration         // how long a sign-in can be renewed; zero means 30 days
+	Events     *events.Feed          // nil makes one; hand one in to publish what others do
+	Registerer prometheus.Registerer // takes the API's own counters; nil counts nothing
+	Log        *slog.Logger          // nil means slog.Default()
+	LogPlace   string                // where administrators find the log, such as "in the terminal"; empty: not known
+	Now        func() time.Time      // nil means time.Now
 }
 
 // Sealer puts secrets in clear under the cluster's key.
@@ -263,20 +248,6 @@ type Logs interface {
 	Lines(ctx context.Context, q api.LogQuery) (api.LogLines, error)
 }
 
-// Joins lets boxes into the cluster.
-type Joins interface {
-	// Commit keeps a box's commitment and answers the cluster's part of the code.
-	Commit(ctx context.Context, in api.JoinCommit) (api.JoinSalt, error)
-	// Join lets a box in, or tells how far that is. Denied means that it guesses.
-	Join(ctx context.Context, in api.JoinAsk, addr string) (api.JoinAnswer, error)
-	// Token makes a join token for a pass with a fresh id and secret, for nodes or for a witness.
-	Token(witness bool) (id, hash, text string, err error)
-	// Witness takes a witness in. Denied means that it guesses, or was removed.
-	Witness(ctx context.Context, in api.WitnessAsk) (api.WitnessAnswer, error)
-	// RemoveWitness takes one out, by its name or id.
-	RemoveWitness(ctx context.Context, name string) error
-}
-
 // Invoker runs a call of a service; *service.Invoker is one.
 type Invoker interface {
 	Invoke(ctx context.Context, c *service.Call) ([]byte, error)
@@ -326,6 +297,7 @@ func (cfg *Config) check() error {
 	}
 	need("Node", cfg.Node != "")
 	need("Env", cfg.Env != nil)
+	need("Access", cfg.Access != nil)
 	need("Store", cfg.Store != nil)
 	need("Snapshot", cfg.Snapshot != nil)
 	need("Changed", cfg.Changed != nil)
@@ -334,14 +306,11 @@ func (cfg *Config) check() error {
 	need("Sealer", cfg.Sealer != nil)
 	need("Origins", cfg.Origins != nil)
 	need("Credentials", cfg.Credentials != nil)
-	need("Ring", cfg.Ring != nil)
-	need("AdmitSecondFactor", cfg.AdmitSecondFactor != nil)
 	need("Keys", cfg.Keys != nil)
 	need("Cluster", cfg.Cluster != nil)
 	need("Replicas", cfg.Replicas != nil)
 	need("Topics", cfg.Topics != nil)
 	need("Alerts", cfg.Alerts != nil)
-	need("Joins", cfg.Joins != nil)
 	need("Restarts", cfg.Restarts != nil)
 	need("Replacement", cfg.Replacement != nil)
 	need("Upgrades", cfg.Upgrades != nil)
@@ -385,6 +354,5 @@ func (cfg *Config) setDefaults() {
 	if cfg.Events == nil {
 		cfg.Events = events.New(cfg.Now)
 	}
-	cfg.SignInLifetime = cmp.Or(cfg.SignInLifetime, defaultSignInLifetime)
 	cfg.Log = cmp.Or(cfg.Log, slog.Default()).With("component", "admin")
 }

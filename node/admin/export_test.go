@@ -9,6 +9,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
@@ -44,33 +45,18 @@ func (a *API) Routed() ([]string, error) {
 	return out, err
 }
 
-// Upkeep does once what Run does periodically.
+// Upkeep does once what access.Manager.Run does periodically.
 func (a *API) Upkeep(ctx context.Context) error {
-	return errors.Join(a.confirmOutageSignIns(ctx), a.storeUsage(ctx))
+	return errors.Join(a.cfg.Access.ConfirmOutageSignIns(ctx), a.cfg.Access.StoreUsage(ctx))
 }
+
+// Access returns the manager that identifies the API's callers.
+func (a *API) Access() *access.Manager { return a.cfg.Access }
 
 // DecodeStrict is endpoint.DecodeStrict.
 func DecodeStrict(text []byte, into any) error {
 	return endpoint.DecodeStrict(text, into, func(s string) (time.Time, error) { return time.Parse(time.RFC3339, s) })
 }
-
-// CheckPassword is checkPassword.
-func CheckPassword(hash, password string) bool { return checkPassword(hash, password) }
-
-// Guard is a guard with a clock of the test.
-type Guard struct{ g *guard }
-
-// NewGuard returns a guard.
-func NewGuard(now func() time.Time) Guard { return Guard{newGuard(now)} }
-
-// Wait, Failed, Good and Size are those of the guard.
-func (g Guard) Wait(key string) time.Duration { return g.g.wait(key) }
-func (g Guard) Failed(key string)             { g.g.failed(key) }
-func (g Guard) Good(key string)               { g.g.good(key) }
-func (g Guard) Size() int                     { return len(g.g.tries) }
-
-// AddrKey is addrKey.
-func AddrKey(addr string) string { return addrKey(addr) }
 
 // Routes returns the routes that the API serves.
 func (a *API) Routes() []endpoint.Route { return a.routes }

@@ -61,7 +61,7 @@ func newMockProvider(t *testing.T) *mockProvider {
 	t.Helper()
 	m := &mockProvider{t: t, key: ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))}
 	m.rig = newRigWith(t, func(cfg *admin.Config, b *box) {
-		cfg.Identities = identity.New(identity.Config{Secrets: b.sealer, Cipher: b.ring, Now: cfg.Now})
+		b.access.Identities = identity.New(identity.Config{Secrets: b.sealer, Cipher: b.ring, Now: cfg.Now})
 	})
 	server := httptest.NewServer(m)
 	t.Cleanup(server.Close)

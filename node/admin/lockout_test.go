@@ -35,7 +35,7 @@ func TestLockout(t *testing.T) {
 	var cfg admin.Config
 	r := newRigWith(t, func(c *admin.Config, _ *box) { cfg = *c })
 	cfg.Registerer, cfg.Events = nil, nil
-	other := must2(newAPI(cfg))(t) // another node on the same ODB
+	other := must2(newAPI(cfg, r.box))(t) // another node on the same ODB
 	adm := r.as(t, odb.Admin)
 	must2(adm.CreateAccount(t.Context(), client.CreateAccount{Name: "ann", Role: odb.Admin, Password: "correct horse"}))(t)
 	token := must2(adm.CreateToken(t.Context(), client.CreateToken{Account: "ann", NoExpiry: true}))(t)

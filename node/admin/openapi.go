@@ -11,6 +11,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
@@ -48,7 +49,7 @@ func document(routes []endpoint.Route) ([]byte, error) {
 			"schemas": schemas.components,
 			"securitySchemes": object{
 				"token":   object{"type": "http", "scheme": "bearer", "description": "an account's bearer token"},
-				"session": object{"type": "apiKey", "in": "cookie", "name": SessionCookie, "description": "a browser session; writes must also send X-CSRF-Token"},
+				"session": object{"type": "apiKey", "in": "cookie", "name": access.SessionCookie, "description": "a browser session; writes must also send X-CSRF-Token"},
 			},
 		},
 	})

@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/storage/lastgood"
 	"signalbox.internal/odb"
 )
@@ -165,11 +166,11 @@ func TestConfigIsChecked(t *testing.T) {
 			t.Errorf("New(Config{}) = %v, which does not name %s", err, field)
 		}
 	}
-	newRigWith(t, func(cfg *admin.Config, _ *box) {
+	newRigWith(t, func(cfg *admin.Config, b *box) {
 		reg := prometheus.NewRegistry()
 		cfg.Registerer = reg
-		must2(newAPI(*cfg))(t)
-		if _, err := newAPI(*cfg); err == nil {
+		must2(newAPI(*cfg, b))(t)
+		if _, err := newAPI(*cfg, b); err == nil {
 			t.Error("a second API on one registry has no error")
 		}
 		cfg.Registerer = nil
@@ -221,11 +222,11 @@ func TestLastAccessWithoutODB(t *testing.T) {
 	t.Parallel()
 	var store *outage
 	var last atomic.Pointer[lastgood.Access]
-	r := newRigWith(t, func(cfg *admin.Config, _ *box) {
+	r := newRigWith(t, func(cfg *admin.Config, b *box) {
 		store = &outage{Store: cfg.Store}
 		cfg.Store = store
 		cfg.Away = store.away.Load
-		cfg.LastAccess = func() admin.Access {
+		b.access.Cache = func() access.Cache {
 			if a := last.Load(); a != nil {
 				return a
 			}
@@ -233,7 +234,7 @@ func TestLastAccessWithoutODB(t *testing.T) {
 		}
 	})
 	ctx := t.Context()
-	hash := must2(admin.HashPassword("correct horse battery"))(t)
+	hash := must2(access.HashPassword("correct horse battery"))(t)
 	must(t, store.CreateAccount(ctx, odb.Account{Name: "vera", Role: odb.Viewer, Password: hash}))
 	expired := r.mint(t, "vera", odb.Viewer, r.clock.now().Add(time.Hour))
 	gone := r.mint(t, "viewer", odb.Viewer, time.Time{})

@@ -29,6 +29,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
@@ -93,17 +94,16 @@ func newRig(t *testing.T) *rig {
 func newRigWith(t testing.TB, change func(*admin.Config, *box)) *rig {
 	t.Helper()
 	r := &rig{box: newBox(t), log: &testkit.Buffer{}, clock: &clock{}, tokens: map[odb.Role]string{}}
-	var hash string
-	r.local, hash = security.NewToken()
+	r.local, r.access.LocalTokenHash = security.NewToken()
 	reg := prometheus.NewRegistry()
 	log := slog.New(slog.NewJSONHandler(r.log, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	r.events = events.New(r.clock.now)
 	cfg := admin.Config{
 		Node: "node-1", Store: r.store, Snapshot: r.running.Load, Changed: r.changed, Problems: r.problemList,
-		Sealer: r.sealer, Keys: r.ring, Cluster: r.box, Joins: r.box, Restarts: r.box, Replacement: replacement{}, Upgrades: &upgrades{}, Scheduler: &scheduler{}, Messages: messages{}, Trials: trials{}, Invoker: r.invoker, Services: r.registry, Deployer: r.box, Outgoings: r.box, ODB: r.box, Replicas: r.box,
+		Sealer: r.sealer, Keys: r.ring, Cluster: r.box, Restarts: r.box, Replacement: replacement{}, Upgrades: &upgrades{}, Scheduler: &scheduler{}, Messages: messages{}, Trials: trials{}, Invoker: r.invoker, Services: r.registry, Deployer: r.box, Outgoings: r.box, ODB: r.box, Replicas: r.box,
 		ClusterUpgrades: clusterUpgrades{}, Origins: durable.New(durable.Config{ODB: durable.FixedODB{Store: r.store.(odb.Durable)}, Ring: r.ring}),
-		Ring: r.ring, ClusterName: "test", AdmitSecondFactor: func(context.Context) error { return nil },
-		Stats: r.figures, Figures: r.figuresRange, Metrics: promhttp.HandlerFor(reg, promhttp.HandlerOpts{}), LocalTokenHash: hash, RotateGossipKeys: r.rotateGossipKeys,
+		ClusterName: "test",
+		Stats:       r.figures, Figures: r.figuresRange, Metrics: promhttp.HandlerFor(reg, promhttp.HandlerOpts{}), RotateGossipKeys: r.rotateGossipKeys,
 		KeyValues: &keyValues{}, Topics: noTopics{}, Alerts: echoAlerts{}, Dictionaries: theDictionaries(),
 		Logs: r.box, Diagnosis: r.box, NodeSettings: r.NodeSettings, Channels: echoObjects{}, Tester: echoObjects{},
 		AcceptODB: func(context.Context) (int64, []string, error) {
@@ -127,7 +127,7 @@ func newRigWith(t testing.TB, change func(*admin.Config, *box)) *rig {
 	go func() { ended <- writer.Run(ctx) }()
 	r.endAudit = sync.OnceFunc(func() { stop(); must(t, <-ended) })
 	t.Cleanup(r.endAudit)
-	if r.api, err = newAPI(cfg); err != nil {
+	if r.api, err = newAPI(cfg, r.box); err != nil {
 		t.Fatal(err)
 	}
 	for _, role := range allRoles {
@@ -250,6 +250,9 @@ type box struct {
 	mu       sync.Mutex
 	problems []odb.Problem
 	noGroup  atomic.Bool // its ODB is a file
+
+	access          access.Config // newAccess adds the parts that the API shares
+	secondFactorErr error         // why a member does not support second factors
 }
 
 func newBox(t testing.TB) *box {

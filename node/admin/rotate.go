@@ -263,7 +263,7 @@ func (a *API) forgetKeys(c *endpoint.Call) (any, error) {
 	if err := a.checkMessageKeys(c.Context(), primary, ids); err != nil {
 		return nil, err
 	}
-	if err := a.checkFactorKeys(c.Context()); err != nil {
+	if err := a.cfg.Access.CheckFactorKeys(c.Context()); err != nil {
 		return nil, err
 	}
 	if err := a.cfg.Keys.Forget(ids...); err != nil {

@@ -28,7 +28,7 @@ func (a *API) finishRotation(ctx context.Context, r api.Rotation) (api.Rotation,
 				"%d stored values cannot be decrypted; start a node that has their key, or delete them (signalbox topics purge CHANNEL --unreadable, and discard such dead letters)", progress.Unreadable)})
 		}
 	}
-	if err := a.reencryptFactors(ctx, &r); err != nil {
+	if err := a.cfg.Access.ReencryptFactors(ctx, &r); err != nil {
 		return r, err
 	}
 	r.Finished = true

@@ -299,8 +299,8 @@ func TestIdentityProviderAccountsHaveNoSecondFactor(t *testing.T) {
 
 func TestSecondFactorWaitsForOlderMembers(t *testing.T) {
 	t.Parallel()
-	r := newFactorRig(t, func(cfg *admin.Config, _ *box) {
-		cfg.AdmitSecondFactor = func(context.Context) error { return odb.Errorf(odb.Invalid, "", "", "node old lacks it") }
+	r := newFactorRig(t, func(_ *admin.Config, b *box) {
+		b.secondFactorErr = odb.Errorf(odb.Invalid, "", "", "node old lacks it")
 	})
 	_, start := r.ann.StartEnrollment(t.Context())
 	_, enable := r.ann.EnableSecondFactor(t.Context(), client.EnableSecondFactor{})

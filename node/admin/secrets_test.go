@@ -99,7 +99,7 @@ func TestSecretsStayInside(t *testing.T) {
 // returns what must not show: the codes, the passwords and the token.
 func claimWith(t *testing.T, r *rig, post func(path, body string, header ...string) reply) []string {
 	t.Helper()
-	code := must2(r.api.NewClaimCode(t.Context()))(t).Code
+	code := must2(r.api.Access().NewClaimCode(t.Context()))(t).Code
 	post("/claim", `{"code":"HUSH-CODE-WRNG","password":"hush-claimed-8"}`, "Authorization", "")
 	post("/claim", `{"code":"`+code+`","name":"hush/name","password":"hush-claimed-8"}`, "Authorization", "")
 	post("/claim", `{"code":"`+code+`","name":["hush-claimed-8"],"password":"hush-claimed-8"}`, "Authorization", "")

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/odb"
 )
 
@@ -116,7 +116,7 @@ func TestOwnPassword(t *testing.T) {
 	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
-	hash := must2(admin.HashPassword(firstSecret))(t)
+	hash := must2(access.HashPassword(firstSecret))(t)
 	must(t, r.store.CreateAccount(t.Context(), odb.Account{Name: "ann", Role: odb.Viewer, Password: hash}))
 	ann := r.with(t, r.mint(t, "ann", odb.Viewer, time.Time{}))
 	err := ann.ChangePassword(t.Context(), client.ChangePassword{Current: "not her password", Password: secondSecret})
@@ -159,7 +159,7 @@ func TestOwnPasswordIsGuessed(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.clock.freeze()
-	must(t, r.store.CreateAccount(t.Context(), odb.Account{Name: "ann", Role: odb.Viewer, Password: must2(admin.HashPassword(firstSecret))(t)}))
+	must(t, r.store.CreateAccount(t.Context(), odb.Account{Name: "ann", Role: odb.Viewer, Password: must2(access.HashPassword(firstSecret))(t)}))
 	ann := r.with(t, r.mint(t, "ann", odb.Viewer, time.Time{}))
 	for range 10 {
 		problemOf(t, ann.ChangePassword(t.Context(), client.ChangePassword{Current: "not her password", Password: secondSecret}), http.StatusUnprocessableEntity)
@@ -173,7 +173,7 @@ func TestOwnPasswordIsGuessed(t *testing.T) {
 func TestOwnPasswordEndsOtherSessions(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	hash := must2(admin.HashPassword(firstSecret))(t)
+	hash := must2(access.HashPassword(firstSecret))(t)
 	must(t, r.store.CreateAccount(t.Context(), odb.Account{Name: "ann", Role: odb.Viewer, Password: hash}))
 	open := func() (cookie, csrf string) {
 		got := r.call(t, http.MethodPost, "/api/v1/session", `{"account":"ann","password":"`+firstSecret+`"}`, "Authorization", "")

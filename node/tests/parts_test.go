@@ -10,7 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/admin"
+	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/ops/alerts"
 	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/demo"
@@ -66,7 +66,7 @@ import (
 // These lists make that a compile error.
 var (
 	_ = []interface{ Run(context.Context) error }{
-		(*admin.API)(nil), (*alerts.Manager)(nil), (*audit.Writer)(nil), (*certificates.Manager)(nil), (*channel.Manager)(nil), (*cluster.Renewal)(nil),
+		(*access.Manager)(nil), (*alerts.Manager)(nil), (*audit.Writer)(nil), (*certificates.Manager)(nil), (*channel.Manager)(nil), (*cluster.Renewal)(nil),
 		(*consumer.Manager)(nil), (*datadir.Folder)(nil), (*deadletter.Store)(nil), (*demo.Demo)(nil), (*deploy.Watcher)(nil),
 		(*floating.Floating)(nil), (*flowmap.Counter)(nil), (*health.Monitor)(nil), (*history.Archive)(nil), (*jobs.Schedule)(nil),
 		joining.Announcer{},

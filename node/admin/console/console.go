@@ -11,8 +11,8 @@ import (
 
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/frontend/page"
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/platform/problem"
 )
 
@@ -93,7 +93,7 @@ func (c *Console) serveAPI(w http.ResponseWriter, r *http.Request) {
 		problem.Write(w, r, problem.Doc{Status: http.StatusForbidden, Code: client.CodeForbidden, Detail: "cross-site requests to the node are not allowed"})
 		return
 	}
-	r = admin.FromOwnPage(r)
+	r = access.FromOwnPage(r)
 	r.Header.Del("Authorization") // a page has its cookie and nothing else
 	if path, ok := strings.CutPrefix(r.URL.EscapedPath(), "/api/clusters/"+c.id+"/v1"); ok && strings.HasPrefix(path, "/") {
 		c.pass(w, r, path)

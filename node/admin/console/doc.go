@@ -6,5 +6,6 @@
 // admin API's business, which it calls in process. Nobody's credentials are kept here
 // or come to a page: the browser has the admin API's session cookie.
 //
-// It imports frontend/api, frontend/page, node/admin, its client, and node/internal/platform/problem.
+// It imports frontend/api, frontend/page, node/admin/client, node/internal/ops/access and
+// node/internal/platform/problem.
 package console

@@ -6,8 +6,8 @@ import (
 
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/frontend/page"
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/platform/identity"
 	"signalbox.internal/node/internal/platform/problem"
 )
@@ -15,7 +15,7 @@ import (
 // flowCookie holds a started OpenID Connect sign-in, which only this browser can therefore finish.
 func flowCookie(r *http.Request, flow string, maxAge int) *http.Cookie {
 	return &http.Cookie{
-		Name: admin.ConsoleCookie(r) + "-flow", Value: flow, MaxAge: maxAge, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode,
+		Name: access.ConsoleCookie(r) + "-flow", Value: flow, MaxAge: maxAge, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode,
 	}
 }
 

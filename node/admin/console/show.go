@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/platform/problem"
 )
 
@@ -28,7 +28,7 @@ func (c *Console) signedIn(r *http.Request) (client.Me, bool) {
 
 // session is who, or why the session has ended; both empty: there was none.
 func (c *Console) session(r *http.Request) (me client.Me, ended string, ok bool) {
-	if _, err := r.Cookie(admin.ConsoleCookie(r)); err != nil {
+	if _, err := r.Cookie(access.ConsoleCookie(r)); err != nil {
 		return me, "", false
 	}
 	got := c.ask(r.Context(), r, target{method: http.MethodGet, path: "/me"})

@@ -11,10 +11,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/ops/setup"
 	"signalbox.internal/node/internal/ops/witness"
 	"signalbox.internal/node/systemd"
@@ -40,7 +40,7 @@ func (a *app) ensureNode(ctx context.Context, cfg *config.Config, flags map[stri
 	}
 	in := setup.Config{
 		Dir: cfg.Dir, Env: a.Env.LookupEnv, Flags: flags, Version: a.Version(), DiscoveryPort: a.Env.DiscoveryPort, Log: a.logger(*cfg),
-		HashPassword: admin.HashPassword, NeedsRoot: needsRoot,
+		HashPassword: access.HashPassword, NeedsRoot: needsRoot,
 	}
 	if watchdog.manager != nil && os.Geteuid() != 0 && command.HasService(cfg.Dir) {
 		in.RootCommand = "signalbox config rights --dir " + screen.Quote(cfg.Dir) + " && systemctl daemon-reload && systemctl restart signalbox"

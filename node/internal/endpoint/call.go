@@ -41,6 +41,8 @@ type Server interface {
 	AuditEntry(c *Call) (write func())
 	// CountDenied counts a request that a handler rejects for access control, in signalbox_admin_refused_total.
 	CountDenied(reason string)
+	// Admit authenticates the caller again and checks its role, in case its access has ended since the request began.
+	Admit(c *Call) error
 }
 
 // Caller is the authenticated sender of a request.

@@ -1,4 +1,4 @@
-package admin
+package access
 
 import (
 	"context"
@@ -18,7 +18,6 @@ import (
 const (
 	claimLife     = time.Hour
 	maxClaimTries = 10
-	firstAdmin    = "admin"
 )
 
 // claimCode is the node's one-time code; only its hash is kept, in memory.
@@ -68,7 +67,7 @@ func (k *claimCode) void() {
 // NewClaimCode makes a one-time code with which the first administrator gets a
 // password, and makes the one before void. The caller shows it to whoever is at
 // the node, and to nobody else. A Conflict says that the cluster is claimed.
-func (a *API) NewClaimCode(ctx context.Context) (api.ClaimCode, error) {
+func (a *Manager) NewClaimCode(ctx context.Context) (api.ClaimCode, error) {
 	claimed, err := a.claimed(ctx)
 	if err != nil {
 		return api.ClaimCode{}, err
@@ -84,8 +83,8 @@ func (a *API) NewClaimCode(ctx context.Context) (api.ClaimCode, error) {
 const claimedAlready = "the cluster is already claimed: an account has a password; sign in with it, or ask an administrator to create an account for you"
 
 // claimed reports whether any account has a password.
-func (a *API) claimed(ctx context.Context) (bool, error) {
-	all, err := a.cfg.Store.ListAccounts(ctx)
+func (a *Manager) claimed(ctx context.Context) (bool, error) {
+	all, err := a.env.Store.ListAccounts(ctx)
 	for _, x := range all {
 		if x.Password != "" {
 			return true, nil
@@ -94,70 +93,35 @@ func (a *API) claimed(ctx context.Context) (bool, error) {
 	return false, err
 }
 
-func (a *API) newClaimCode(c *endpoint.Call) (any, error) {
-	code, err := a.NewClaimCode(c.Context())
-	if err != nil {
-		return nil, err
-	}
-	c.Audit("claim code made")
-	return code, nil
-}
-
-// claimCluster makes the first administrator for whoever has the code.
-func (a *API) claimCluster(c *endpoint.Call) (any, error) {
-	in, err := decode[api.Claim](c)
-	if err != nil {
-		return nil, err
-	}
-	if !sameOrigin(c.Request) {
-		return nil, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "cross-site claim requests are not allowed")
-	}
-	if err := a.checkCode(c, in.Code); err != nil {
-		return nil, err
-	}
-	name := odb.CleanName(in.Name)
-	if name == "" {
-		name = firstAdmin
-	}
-	var faults odb.Faults
-	checkAccountName(name, &faults)
-	if err := faults.Err("claim cluster", ""); err != nil {
-		return nil, err
-	}
-	hash, err := a.hash(c.Context(), in.Password)
-	if err != nil {
-		return nil, err
-	}
+// Claim creates the first administrator with a password hash and signs it in, as a browser or with a token.
+// The caller must have passed [Manager.CheckClaimCode].
+func (a *Manager) Claim(c *endpoint.Call, name, hash string, browser bool) (api.Claimed, error) {
 	a.accounts.Lock()
 	defer a.accounts.Unlock()
-	account, err := a.cfg.Store.ClaimAccount(c.Context(), name, hash)
+	account, err := a.env.Store.ClaimAccount(c.Context(), name, hash)
 	if odb.KindOf(err) == odb.Conflict {
 		a.claim.void()
-		return nil, endpoint.Reject(http.StatusConflict, api.CodeConflict, claimedAlready)
+		return api.Claimed{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, claimedAlready)
 	}
 	if err != nil {
-		return nil, err
+		return api.Claimed{}, err
 	}
 	a.claim.void()
 	c.Caller.Account, c.Caller.Role = account.Name, account.Role
 	c.Audit("cluster claimed", "subject", account.Name, "role", string(account.Role))
-	return a.claimedAs(c, account, in.Session)
+	return a.claimedAs(c, account, browser)
 }
 
-// checkCode refuses a wrong code. Whoever guesses has to wait, and soon there is
-// nothing left to guess.
-func (a *API) checkCode(c *endpoint.Call, code string) error {
-	key := addrKey(c.Addr())
-	if wait := a.guard.wait(key); wait > 0 {
-		a.counters.refused("throttled")
-		return tooMany(wait)
+// CheckClaimCode rejects an incorrect code. Failures throttle the address and eventually invalidate the code.
+func (a *Manager) CheckClaimCode(c *endpoint.Call, code string) error {
+	if err := a.CheckThrottle(c); err != nil {
+		return err
 	}
 	there, right := a.claim.try(code)
 	if right {
 		return nil
 	}
-	a.guard.failed(key)
-	a.counters.refused("claim")
+	a.CountGuess(c, "claim")
 	if there {
 		return endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "incorrect code; use the one shown on this node's console. The code is invalidated after %d failed attempts", maxClaimTries)
 	}
@@ -173,7 +137,7 @@ func (a *API) checkCode(c *endpoint.Call, code string) error {
 
 // claimedAs signs the new administrator in. The cluster is claimed by now: that
 // the token cannot be made is no failure of the claim.
-func (a *API) claimedAs(c *endpoint.Call, account odb.Account, browser bool) (any, error) {
+func (a *Manager) claimedAs(c *endpoint.Call, account odb.Account, browser bool) (api.Claimed, error) {
 	out := api.Claimed{Account: account.Name, Role: account.Role}
 	if browser {
 		me, err := a.signInBrowser(c, account)
@@ -185,7 +149,7 @@ func (a *API) claimedAs(c *endpoint.Call, account odb.Account, browser bool) (an
 	}
 	secret, t, err := a.mint(c, account)
 	if err != nil {
-		a.cfg.Log.WarnContext(c.Context(), "cluster claimed, but cannot create token", "cid", c.CID(), "error", err.Error())
+		a.env.Log.WarnContext(c.Context(), "cluster claimed, but cannot create token", "cid", c.CID(), "error", err.Error())
 		return out, nil
 	}
 	out.Token, out.Expires = secret, &t.Expires

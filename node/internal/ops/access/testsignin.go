@@ -1,4 +1,4 @@
-package admin
+package access
 
 import (
 	"context"
@@ -13,37 +13,26 @@ import (
 	"signalbox.internal/odb/textlimit"
 )
 
-func (a *API) testSignInRoute() route {
-	return route{
-		method: http.MethodPost, path: "/identity-providers/{name}/test", effect: readOnly, role: odb.Admin, id: "testSignIn",
-		body: api.TestSignIn{}, answer: api.SignInReport{}, handle: a.testSignIn,
-		summary: "Test a sign-in with an identity provider, even a disabled one. Returns the claims, groups and role, or the provider's error, and creates no account or token. A device flow returns 409 until the user has confirmed it.",
-	}
-}
-
-func (a *API) testSignIn(c *endpoint.Call) (any, error) {
-	in, err := decode[api.TestSignIn](c)
-	if err != nil {
-		return nil, err
-	}
-	name := odb.CleanName(c.Param("name"))
-	p, _ := identity.Find(a.cfg.Snapshot(), name)
+// TestSignIn runs one step of a sign-in with a provider, even a disabled one. It creates no account or token.
+func (a *Manager) TestSignIn(c *endpoint.Call, name string, in api.TestSignIn) (api.SignInReport, error) {
+	p, _ := identity.Find(a.env.Running(), name)
 	if p.IdentitySpec == nil || a.cfg.Identities == nil {
-		return nil, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "the cluster has no identity provider %.150q", name)
+		return api.SignInReport{}, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "the cluster has no identity provider %.150q", name)
 	}
 	c.About(identity.Kind, name)
 	if err := checkTestStep(p, in); err != nil {
-		return nil, err
+		return api.SignInReport{}, err
 	}
 	ctx, cancel := context.WithTimeout(c.Context(), providerTime)
 	defer cancel()
 	var user identity.User
+	var err error
 	switch {
 	case p.Type == odb.IdentityLDAP:
 		username := strings.TrimSpace(in.Account)
 		key := directoryKey(p, username)
 		if wait := a.guard.wait(key); wait > 0 {
-			return nil, tooMany(wait)
+			return api.SignInReport{}, tooMany(wait)
 		}
 		a.guard.failed(key)
 		if user, err = a.cfg.Identities.Authenticate(ctx, p, username, in.Password); err == nil {
@@ -52,7 +41,7 @@ func (a *API) testSignIn(c *endpoint.Call) (any, error) {
 	case in.Flow != "":
 		user, err = a.finishTestFlow(ctx, p, in)
 		if pending := devicePending(c, err); pending != nil {
-			return nil, pending
+			return api.SignInReport{}, pending
 		}
 	default:
 		var flow api.OIDCFlow
@@ -65,7 +54,7 @@ func (a *API) testSignIn(c *endpoint.Call) (any, error) {
 	if err != nil {
 		report.Error = identity.Explain(err)
 	} else if report, err = a.signInReport(c.Context(), p, user); err != nil {
-		return nil, err
+		return api.SignInReport{}, err
 	}
 	c.Audit("sign-in tested", "user", report.Account, "ok", report.OK)
 	return report, nil
@@ -88,7 +77,7 @@ func checkTestStep(p identity.Provider, in api.TestSignIn) error {
 	return faults.Err("test sign-in", p.Name)
 }
 
-func (a *API) finishTestFlow(ctx context.Context, p identity.Provider, in api.TestSignIn) (identity.User, error) {
+func (a *Manager) finishTestFlow(ctx context.Context, p identity.Provider, in api.TestSignIn) (identity.User, error) {
 	flow, err := a.cfg.Identities.OpenTestFlow(in.Flow)
 	if err != nil {
 		return identity.User{}, err
@@ -99,9 +88,9 @@ func (a *API) finishTestFlow(ctx context.Context, p identity.Provider, in api.Te
 	return a.cfg.Identities.Finish(ctx, p, flow, in.Response)
 }
 
-// signInReport returns what [API.syncAccount] would decide.
-func (a *API) signInReport(ctx context.Context, p identity.Provider, user identity.User) (api.SignInReport, error) {
-	all, err := a.cfg.Store.ListAccounts(ctx)
+// signInReport returns what [Manager.syncAccount] would decide.
+func (a *Manager) signInReport(ctx context.Context, p identity.Provider, user identity.User) (api.SignInReport, error) {
+	all, err := a.env.Store.ListAccounts(ctx)
 	if err != nil {
 		return api.SignInReport{}, err
 	}
@@ -119,7 +108,7 @@ func (a *API) signInReport(ctx context.Context, p identity.Provider, user identi
 }
 
 // logMissingRole logs the groups and the names of the claims of a user who gets no role.
-func (a *API) logMissingRole(c *endpoint.Call, p identity.Provider, user identity.User) {
+func (a *Manager) logMissingRole(c *endpoint.Call, p identity.Provider, user identity.User) {
 	if user.Role != "" {
 		return
 	}
@@ -131,7 +120,7 @@ func (a *API) logMissingRole(c *endpoint.Call, p identity.Provider, user identit
 		groups = append(groups, group.Name)
 	}
 	const limit = 4000 // bytes
-	a.cfg.Log.WarnContext(c.Context(), "user of an identity provider has no role", "cid", c.CID(), "identity", p.Name,
+	a.env.Log.WarnContext(c.Context(), "user of an identity provider has no role", "cid", c.CID(), "identity", p.Name,
 		"user", textlimit.Prefix(user.Name, maxExternalName), "reason", identity.ExplainNoRole(p, user),
 		"claims", textlimit.Prefix(strings.Join(claims, " "), limit), "groups", textlimit.Prefix(strings.Join(groups, "; "), limit))
 }

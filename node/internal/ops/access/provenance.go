@@ -1,4 +1,4 @@
-package admin
+package access
 
 import (
 	"context"
@@ -15,7 +15,7 @@ import (
 
 // ancestors returns the other accounts that may be acting as the caller: those that created its token, or a token
 // from which that one derives.
-func (a *API) ancestors(ctx context.Context, who endpoint.Caller) ([]string, error) {
+func (a *Manager) ancestors(ctx context.Context, who endpoint.Caller) ([]string, error) {
 	if who.Token == "" {
 		return nil, nil
 	}
@@ -32,7 +32,7 @@ func withNames(names []string, more ...string) []string {
 }
 
 // recordCreator stores all ancestors with a new token, so that they outlast the tokens in between.
-func (a *API) recordCreator(ctx context.Context, lease odb.Lease, who endpoint.Caller, id string) error {
+func (a *Manager) recordCreator(ctx context.Context, lease odb.Lease, who endpoint.Caller, id string) error {
 	ancestors, err := a.ancestors(ctx, who)
 	if err != nil {
 		return err
@@ -54,9 +54,9 @@ func isUnsupported(err error) bool {
 	return ok && len(e.Faults) > 0
 }
 
-// recordProvisioning notes that the caller has created an account or else set its password.
-func (a *API) recordProvisioning(c *endpoint.Call, account odb.Account, created bool) {
-	a.warnUnrecorded(c.Context(), credential.Exclusive(c.Context(), a.cfg.Store, func(ctx context.Context, lease odb.Lease) error {
+// RecordProvisioning notes that the caller has created an account or else set its password.
+func (a *Manager) RecordProvisioning(c *endpoint.Call, account odb.Account, created bool) {
+	a.warnUnrecorded(c.Context(), credential.Exclusive(c.Context(), a.env.Store, func(ctx context.Context, lease odb.Lease) error {
 		ancestors, err := a.ancestors(ctx, c.Caller)
 		if err != nil {
 			return err
@@ -77,8 +77,8 @@ func (a *API) recordProvisioning(c *endpoint.Call, account odb.Account, created 
 
 // provisionedBy returns the other accounts that an account has created or whose password it has set. A later
 // password does not remove an entry, because anyone who knew the earlier one could have chosen it.
-func (a *API) provisionedBy(ctx context.Context, name string) ([]api.ProvisionedAccount, error) {
-	accounts, err := a.cfg.Store.ListAccounts(ctx)
+func (a *Manager) provisionedBy(ctx context.Context, name string) ([]api.ProvisionedAccount, error) {
+	accounts, err := a.env.Store.ListAccounts(ctx)
 	if err != nil || name == "" {
 		return nil, err
 	}
@@ -110,7 +110,7 @@ func (a *API) provisionedBy(ctx context.Context, name string) ([]api.Provisioned
 
 // auditedProvisioning returns an actor's account creations and password changes by subject. Earlier releases
 // record them only in the audit log.
-func (a *API) auditedProvisioning(ctx context.Context, actor string) (map[string][]odb.AuditEntry, error) {
+func (a *Manager) auditedProvisioning(ctx context.Context, actor string) (map[string][]odb.AuditEntry, error) {
 	found := map[string][]odb.AuditEntry{}
 	for action, detail := range map[string]string{"createAccount": "", "updateAccount": "password true"} {
 		err := a.scanAudit(ctx, odb.AuditQuery{Actor: actor, Action: action}, func(e odb.AuditEntry) bool {
@@ -127,7 +127,7 @@ func (a *API) auditedProvisioning(ctx context.Context, actor string) (map[string
 }
 
 // findCreators searches the audit log for tokens, by ID, that an earlier release created.
-func (a *API) findCreators(ctx context.Context, tokens map[string]*api.Token) error {
+func (a *Manager) findCreators(ctx context.Context, tokens map[string]*api.Token) error {
 	if len(tokens) == 0 {
 		return nil
 	}
@@ -143,10 +143,10 @@ func (a *API) findCreators(ctx context.Context, tokens map[string]*api.Token) er
 }
 
 // scanAudit visits the successful actions that match q, newest first, until visit returns false.
-func (a *API) scanAudit(ctx context.Context, q odb.AuditQuery, visit func(odb.AuditEntry) bool) error {
+func (a *Manager) scanAudit(ctx context.Context, q odb.AuditQuery, visit func(odb.AuditEntry) bool) error {
 	q.Outcome, q.Limit = odb.AuditDone, 1000
 	for {
-		entries, err := a.cfg.Store.ListAudit(ctx, q)
+		entries, err := a.env.Store.ListAudit(ctx, q)
 		for _, e := range entries {
 			q.Before = e.Seq
 			if !visit(e) {

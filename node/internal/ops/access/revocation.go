@@ -1,4 +1,4 @@
-package admin
+package access
 
 import (
 	"context"
@@ -14,28 +14,28 @@ import (
 	"signalbox.internal/odb"
 )
 
-// AccessPeers reaches the other nodes without the ODB; *accesssync.Sync implements it.
-type AccessPeers interface {
+// Peers reaches the other nodes without the ODB; *accesssync.Sync implements it.
+type Peers interface {
 	secondfactor.UsedCodes
 	// Changed has them reload their cached accounts and tokens.
 	Changed(ctx context.Context)
 }
 
-// announceAccess follows a request that may have changed accounts or tokens. Otherwise, if the ODB failed now,
+// AnnounceChange follows a request that may have changed accounts or tokens. Otherwise, if the ODB failed now,
 // other nodes would reject a new token and accept a revoked one.
-func (a *API) announceAccess(c *endpoint.Call) {
+func (a *Manager) AnnounceChange(c *endpoint.Call) {
 	resource, _, _ := strings.Cut(strings.TrimPrefix(c.Route.Path, "/"), "/")
 	changes := c.Method != http.MethodGet && c.Route.Audit != wire.AuditDenied && !c.Notes.Quiet && slices.Contains([]string{"session", "me", "claim", "accounts", "access-tokens"}, resource)
-	if changes && a.cfg.AccessPeers != nil && !a.cfg.Away() {
-		a.cfg.AccessPeers.Changed(c.Context())
+	if changes && a.cfg.Peers != nil && !a.cfg.Away() {
+		a.cfg.Peers.Changed(c.Context())
 	}
 }
 
-// issue runs create unless the caller's own access has ended since the request was admitted. A concurrent
+// Issue runs create unless the caller's own access has ended since the request was admitted. A concurrent
 // sign-out therefore either prevents the new credential or finds it.
-func (a *API) issue(c *endpoint.Call, id string, create func(context.Context) error) error {
-	return credential.Exclusive(c.Context(), a.cfg.Store, func(ctx context.Context, lease odb.Lease) error {
-		if err := a.admit(c); err != nil { //nolint:contextcheck // a call carries its request's context
+func (a *Manager) Issue(c *endpoint.Call, id string, create func(context.Context) error) error {
+	return credential.Exclusive(c.Context(), a.env.Store, func(ctx context.Context, lease odb.Lease) error {
+		if err := c.Server.Admit(c); err != nil {
 			return err
 		}
 		if err := a.recordCreator(ctx, lease, c.Caller, id); err != nil {
@@ -46,10 +46,10 @@ func (a *API) issue(c *endpoint.Call, id string, create func(context.Context) er
 }
 
 // revokeKinds deletes an account's credentials of the given kinds, except the one with the ID keep.
-func (a *API) revokeKinds(ctx context.Context, account, keep string, kinds ...string) error {
-	return credential.Exclusive(ctx, a.cfg.Store, func(ctx context.Context, lease odb.Lease) error {
+func (a *Manager) revokeKinds(ctx context.Context, account, keep string, kinds ...string) error {
+	return credential.Exclusive(ctx, a.env.Store, func(ctx context.Context, lease odb.Lease) error {
 		if keep == "" && slices.Contains(kinds, api.TokenSession) {
-			a.recordEvent(ctx, lease, account, func(e *credential.Events) { e.SignedOut = a.cfg.Now() })
+			a.recordEvent(ctx, lease, account, func(e *credential.Events) { e.SignedOut = a.env.Now() })
 		}
 		all, err := a.credentials(ctx)
 		if err != nil {
@@ -63,7 +63,7 @@ func (a *API) revokeKinds(ctx context.Context, account, keep string, kinds ...st
 
 // revokeAfterUpdate ends what must not return if the update of an account is reversed. It also considers the
 // previous state, because an earlier release may have set that without revoking anything.
-func (a *API) revokeAfterUpdate(ctx context.Context, before odb.Account, in api.UpdateAccount) error {
+func (a *Manager) revokeAfterUpdate(ctx context.Context, before odb.Account, in api.UpdateAccount) error {
 	var kinds []string
 	disabled := in.Disabled || before.Disabled
 	if disabled {
@@ -79,11 +79,11 @@ func (a *API) revokeAfterUpdate(ctx context.Context, before odb.Account, in api.
 	return a.revokeKinds(ctx, before.Name, "", kinds...)
 }
 
-func (a *API) deleteCredentials(ctx context.Context, tokens []api.Token) error {
+func (a *Manager) deleteCredentials(ctx context.Context, tokens []api.Token) error {
 	for _, t := range tokens {
-		remove := a.cfg.Store.DeleteToken
+		remove := a.env.Store.DeleteToken
 		if t.Kind == api.TokenJoin {
-			remove = a.cfg.Store.DeleteJoinToken
+			remove = a.env.Store.DeleteJoinToken
 		}
 		if err := remove(ctx, t.ID); err != nil && odb.KindOf(err) != odb.NotFound {
 			return err
@@ -92,7 +92,7 @@ func (a *API) deleteCredentials(ctx context.Context, tokens []api.Token) error {
 	return nil
 }
 
-func (a *API) recordEvent(ctx context.Context, lease odb.Lease, account string, change func(*credential.Events)) {
+func (a *Manager) recordEvent(ctx context.Context, lease odb.Lease, account string, change func(*credential.Events)) {
 	a.warnUnrecorded(ctx, a.records.Events.Update(ctx, lease, account, func(e *credential.Events) {
 		e.Account = account
 		change(e)
@@ -101,27 +101,27 @@ func (a *API) recordEvent(ctx context.Context, lease odb.Lease, account string, 
 
 // warnUnrecorded logs a failed write of [credential.Records]. It must not prevent a revocation or a renewal,
 // because such writes are rejected while a member runs a release without cursors.
-func (a *API) warnUnrecorded(ctx context.Context, err error) {
+func (a *Manager) warnUnrecorded(ctx context.Context, err error) {
 	if err != nil {
-		a.cfg.Log.WarnContext(ctx, "cannot record credential details", "error", err.Error())
+		a.env.Log.WarnContext(ctx, "cannot record credential details", "error", err.Error())
 	}
 }
 
-// checkJoinToken deletes a join token whose creator is no longer an administrator, so that admission rejects it.
-func (a *API) checkJoinToken(ctx context.Context, id string) error {
+// CheckJoinToken deletes a join token whose creator is no longer an administrator, so that admission rejects it.
+func (a *Manager) CheckJoinToken(ctx context.Context, id string) error {
 	if id == "" {
 		return nil
 	}
-	all, err := a.cfg.Store.ListJoinTokens(ctx)
+	all, err := a.env.Store.ListJoinTokens(ctx)
 	i := slices.IndexFunc(all, func(t odb.JoinToken) bool { return t.ID == id })
 	if err != nil || i < 0 {
 		return err
 	}
-	creator, valid, err := credential.Administrator(ctx, a.cfg.Store, all[i].By)
-	if valid && providerOf(creator) != "" {
-		valid, err = a.sameProvider(ctx, providerOf(creator), all[i].Created)
+	creator, valid, err := credential.Administrator(ctx, a.env.Store, all[i].By)
+	if valid && ProviderOf(creator) != "" {
+		valid, err = a.sameProvider(ctx, ProviderOf(creator), all[i].Created)
 	}
-	if err != nil || valid && !credential.Predates(all[i].Created, creator.Created, a.cfg.Now()) {
+	if err != nil || valid && !credential.Predates(all[i].Created, creator.Created, a.env.Now()) {
 		return err
 	}
 	return a.deleteCredentials(ctx, []api.Token{{ID: id, Kind: api.TokenJoin}})

@@ -1,4 +1,4 @@
-package admin
+package access
 
 import (
 	"context"
@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-// providerEpochs caches the results of [API.providerEpoch] by provider name.
+// providerEpochs caches the results of [Manager.providerEpoch] by provider name.
 type providerEpochs struct {
 	mu     sync.Mutex
 	byName map[string]providerEpoch
@@ -22,8 +22,8 @@ type providerEpoch struct{ updated, start time.Time }
 
 // sameProvider reports whether a provider has had its definition ID, name and issuer, and has been enabled, ever
 // since a credential was issued. The history decides, so this covers tokens of earlier releases and rollbacks.
-func (a *API) sameProvider(ctx context.Context, name string, issued time.Time) (bool, error) {
-	snap := a.cfg.Snapshot()
+func (a *Manager) sameProvider(ctx context.Context, name string, issued time.Time) (bool, error) {
+	snap := a.env.Running()
 	if _, enabled := identity.Find(snap, name); !enabled {
 		return false, nil
 	}
@@ -32,11 +32,11 @@ func (a *API) sameProvider(ctx context.Context, name string, issued time.Time) (
 		return true, nil
 	}
 	start, err := a.providerEpoch(ctx, def)
-	return err == nil && !credential.Predates(issued, start, a.cfg.Now()), err
+	return err == nil && !credential.Predates(issued, start, a.env.Now()), err
 }
 
 // providerEpoch returns the time of the last change that ended a provider's sign-ins.
-func (a *API) providerEpoch(ctx context.Context, def odb.Definition) (time.Time, error) {
+func (a *Manager) providerEpoch(ctx context.Context, def odb.Definition) (time.Time, error) {
 	a.epochs.mu.Lock()
 	defer a.epochs.mu.Unlock()
 	if known := a.epochs.byName[def.Name]; known.updated.Equal(def.Updated) {
@@ -44,7 +44,7 @@ func (a *API) providerEpoch(ctx context.Context, def odb.Definition) (time.Time,
 	}
 	epoch := providerEpoch{updated: def.Updated}
 	for q := (odb.HistoryQuery{Kind: def.Kind, Name: def.Name, Before: def.Revision + 1, Limit: 20}); ; {
-		revisions, err := a.cfg.Store.History(ctx, q)
+		revisions, err := a.env.Store.History(ctx, q)
 		if err != nil {
 			return time.Time{}, err
 		}

@@ -1,4 +1,4 @@
-package admin
+package access
 
 import (
 	"context"
@@ -14,15 +14,15 @@ import (
 
 // Run confirms sign-ins after an ODB outage and stores the last use of tokens, until ctx is canceled. It does not
 // access the ODB while nobody uses the API.
-func (a *API) Run(ctx context.Context) error {
+func (a *Manager) Run(ctx context.Context) error {
 	const storeEvery = 60 // rounds
 	for round := 1; backoff.Sleep(ctx, time.Second); round++ {
 		if a.cfg.Away() {
 			continue
 		}
-		err := a.confirmOutageSignIns(ctx)
+		err := a.ConfirmOutageSignIns(ctx)
 		if err == nil && round%storeEvery == 0 {
-			err = a.storeUsage(ctx)
+			err = a.StoreUsage(ctx)
 		}
 		if odb.KindOf(err) != odb.Unavailable { // the link reports outages
 			a.warnUnrecorded(ctx, err)
@@ -31,9 +31,10 @@ func (a *API) Run(ctx context.Context) error {
 	return nil
 }
 
-func (a *API) confirmOutageSignIns(ctx context.Context) error {
+// ConfirmOutageSignIns checks the sign-ins that were accepted during an ODB outage, and stores or ends them.
+func (a *Manager) ConfirmOutageSignIns(ctx context.Context) error {
 	for _, x := range a.sessions.pending() {
-		err := credential.Exclusive(ctx, a.cfg.Store, func(ctx context.Context, _ odb.Lease) error { return a.confirmOutageSignIn(ctx, x) })
+		err := credential.Exclusive(ctx, a.env.Store, func(ctx context.Context, _ odb.Lease) error { return a.confirmOutageSignIn(ctx, x) })
 		if err != nil {
 			return err
 		}
@@ -41,31 +42,32 @@ func (a *API) confirmOutageSignIns(ctx context.Context) error {
 	return nil
 }
 
-func (a *API) noteUse(c *endpoint.Call, id string) {
+// NoteUse buffers the time and address of the use of a token.
+func (a *Manager) NoteUse(c *endpoint.Call, id string) {
 	if id != "" {
-		a.usage.Note(id, credential.Use{At: a.cfg.Now().UTC(), Address: c.Addr()})
+		a.usage.Note(id, credential.Use{At: a.env.Now().UTC(), Address: c.Addr()})
 	}
 }
 
-// storeUsage writes the buffered uses that are due, and then deletes expired sessions and obsolete records.
-func (a *API) storeUsage(ctx context.Context) error {
-	due := a.usage.Due(a.cfg.Now())
+// StoreUsage writes the buffered uses that are due, and then deletes expired sessions and obsolete records.
+func (a *Manager) StoreUsage(ctx context.Context) error {
+	due := a.usage.Due(a.env.Now())
 	if len(due) == 0 {
 		return nil
 	}
-	return credential.Exclusive(ctx, a.cfg.Store, func(ctx context.Context, lease odb.Lease) error {
+	return credential.Exclusive(ctx, a.env.Store, func(ctx context.Context, lease odb.Lease) error {
 		for id, use := range due {
-			err := a.records.Details.Update(ctx, lease, id, func(d *credential.Details) { d.ID, d.LastUse = id, a.usage.Latest(id, d.LastUse, a.cfg.Now()) })
+			err := a.records.Details.Update(ctx, lease, id, func(d *credential.Details) { d.ID, d.LastUse = id, a.usage.Latest(id, d.LastUse, a.env.Now()) })
 			if err != nil {
 				return err
 			}
-			a.usage.Stored(id, use, a.cfg.Now())
+			a.usage.Stored(id, use, a.env.Now())
 		}
 		return a.pruneCredentials(ctx, lease)
 	})
 }
 
-func (a *API) pruneCredentials(ctx context.Context, lease odb.Lease) error {
+func (a *Manager) pruneCredentials(ctx context.Context, lease odb.Lease) error {
 	all, err := a.credentials(ctx)
 	if err != nil {
 		return err
@@ -78,9 +80,9 @@ func (a *API) pruneCredentials(ctx context.Context, lease odb.Lease) error {
 	if err := a.deleteCredentials(ctx, sessions); err != nil {
 		return err
 	}
-	accounts, err := a.cfg.Store.ListAccounts(ctx)
+	accounts, err := a.env.Store.ListAccounts(ctx)
 	if err != nil {
 		return err
 	}
-	return a.records.Prune(ctx, lease, live, accounts, a.cfg.Now())
+	return a.records.Prune(ctx, lease, live, accounts, a.env.Now())
 }

@@ -1,4 +1,4 @@
-package admin
+package access
 
 import (
 	"context"
@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/identity"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/wire/signin"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -24,8 +25,8 @@ const (
 	maxExternalName = 130 // bytes, without the suffix that makes it unique
 )
 
-// providerOf returns the name of an external account's identity provider, or "" for a local account.
-func providerOf(account odb.Account) string {
+// ProviderOf returns the name of an external account's identity provider, or "" for a local account.
+func ProviderOf(account odb.Account) string {
 	if !strings.HasPrefix(account.Password, externalPrefix) {
 		return ""
 	}
@@ -63,14 +64,14 @@ func findExternal(all []odb.Account, p identity.Provider, user identity.User) (a
 
 // syncAccount creates or updates the account of a user whom a provider has just authenticated. It returns a
 // [*identity.RejectedError] if the user gets no access; a user who has lost all groups also loses all tokens.
-func (a *API) syncAccount(c *endpoint.Call, p identity.Provider, user identity.User) (odb.Account, error) {
+func (a *Manager) syncAccount(c *endpoint.Call, p identity.Provider, user identity.User) (odb.Account, error) {
 	a.accounts.Lock()
 	defer a.accounts.Unlock()
-	all, err := a.cfg.Store.ListAccounts(c.Context())
+	all, err := a.env.Store.ListAccounts(c.Context())
 	if err != nil {
 		return odb.Account{}, err
 	}
-	if current, ok := identity.Find(a.cfg.Snapshot(), p.Name); !ok || current.Issuer != p.Issuer || current.Connection != p.Connection {
+	if current, ok := identity.Find(a.env.Running(), p.Name); !ok || current.Issuer != p.Issuer || current.Connection != p.Connection {
 		return odb.Account{}, &identity.RejectedError{Reason: "the identity provider was changed during the sign-in; start it again"}
 	}
 	account, i := findExternal(all, p, user)
@@ -88,20 +89,20 @@ func (a *API) syncAccount(c *endpoint.Call, p identity.Provider, user identity.U
 		return odb.Account{}, &identity.RejectedError{Reason: account.Name + " is in no group that has a role on this cluster; ask an administrator for access"}
 	}
 	account.Role = user.Role
-	if providerOf(account) != p.Name {
+	if ProviderOf(account) != p.Name {
 		account.Password = externalLink(user) + rand.Text() + "$" + p.Name
 	}
 	switch {
 	case i < 0:
-		err = a.cfg.Store.CreateAccount(c.Context(), account)
+		err = a.env.Store.CreateAccount(c.Context(), account)
 	case account != all[i]:
-		err = a.cfg.Store.UpdateAccount(c.Context(), account)
+		err = a.env.Store.UpdateAccount(c.Context(), account)
 	}
 	return account, err
 }
 
 // pruneTokens deletes an account's expired tokens, and those that its user's current groups no longer justify.
-func (a *API) pruneTokens(ctx context.Context, account odb.Account, p identity.Provider, user identity.User) error {
+func (a *Manager) pruneTokens(ctx context.Context, account odb.Account, p identity.Provider, user identity.User) error {
 	all, err := a.credentials(ctx)
 	if err == nil {
 		err = a.deleteCredentials(ctx, slices.DeleteFunc(all, func(t api.Token) bool { return t.Account != account.Name || !a.expired(t) }))
@@ -109,7 +110,7 @@ func (a *API) pruneTokens(ctx context.Context, account odb.Account, p identity.P
 	switch {
 	case err != nil:
 		return err
-	case user.Role == "" || providerOf(account) != p.Name:
+	case user.Role == "" || ProviderOf(account) != p.Name:
 		return a.revokeKinds(ctx, account.Name, "", append(signInKinds(), api.TokenJoin)...)
 	case user.Role != account.Role:
 		return a.revokeKinds(ctx, account.Name, "", api.TokenJoin)
@@ -119,32 +120,32 @@ func (a *API) pruneTokens(ctx context.Context, account odb.Account, p identity.P
 
 // checkExternal rejects a token of an external account if the provider is gone, or if the groups, which were checked
 // when the token was issued, are due to be checked again. Such a token can only revoke itself.
-func (a *API) checkExternal(c *endpoint.Call, account odb.Account, t odb.Token) error {
-	name := providerOf(account)
-	if name == "" || c.Route.ID == "signOut" {
+func (a *Manager) checkExternal(c *endpoint.Call, account odb.Account, t odb.Token) error {
+	name := ProviderOf(account)
+	if name == "" || c.Route.ID == signin.SignOut.ID {
 		return nil
 	}
-	p, ok := identity.Find(a.cfg.Snapshot(), name)
+	p, ok := identity.Find(a.env.Running(), name)
 	same, err := a.sameProvider(c.Context(), name, t.Created)
 	switch {
 	case err != nil:
 		return err
 	case !ok:
-		a.counters.refused("account")
+		c.Server.CountDenied("account")
 		return a.unauthorized(c, "the identity provider "+name+" is disabled or deleted")
 	case !same:
-		a.counters.refused("account")
+		c.Server.CountDenied("account")
 		return a.unauthorized(c, "the identity provider "+name+" was replaced or disabled after this sign-in; sign in again")
-	case a.cfg.Now().Sub(t.Created) >= p.Recheck.Std():
-		a.counters.refused("expired")
+	case a.env.Now().Sub(t.Created) >= p.Recheck.Std():
+		c.Server.CountDenied("expired")
 		return a.unauthorized(c, "the identity provider must confirm your groups every "+p.Recheck.String()+"; renew the token or sign in again")
 	}
 	return nil
 }
 
-// requireLocal rejects an operation that would let an external account bypass its provider.
-func requireLocal(account odb.Account, operation string) error {
-	if provider := providerOf(account); provider != "" {
+// RequireLocal rejects an operation that would let an external account bypass its provider.
+func RequireLocal(account odb.Account, operation string) error {
+	if provider := ProviderOf(account); provider != "" {
 		return odb.Errorf(odb.Invalid, operation, account.Name, "the identity provider %s manages this account; use a local account instead", provider)
 	}
 	return nil
@@ -155,5 +156,5 @@ func checkExternalUpdate(account odb.Account, in api.UpdateAccount) error {
 	if in.Password == nil && in.Role == account.Role {
 		return nil
 	}
-	return requireLocal(account, "change the role or password of")
+	return RequireLocal(account, "change the role or password of")
 }

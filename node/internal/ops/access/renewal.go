@@ -1,11 +1,10 @@
-package admin
+package access
 
 import (
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/base64"
-	"net/http"
 	"strings"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/credential"
+	"signalbox.internal/node/wire/signin"
 	"signalbox.internal/odb"
 )
 
@@ -23,8 +23,6 @@ const (
 	renewablePrefix       = "sb_renewable_"
 	renewableNote         = "renewable sign-in"
 	defaultSignInLifetime = 30 * 24 * time.Hour
-	minRenewalSecret      = 32 // bytes
-	maxRenewalSecret      = 200
 )
 
 // renewableToken derives the token of a renewal secret. It depends on the credentials, so that a new
@@ -37,120 +35,85 @@ func renewableToken(account odb.Account, secret string) string {
 
 func isRenewable(token string) bool { return strings.HasPrefix(token, renewablePrefix) }
 
-func checkRenewalSecret(pointer, secret string, faults *odb.Faults) {
-	if len(secret) < minRenewalSecret || len(secret) > maxRenewalSecret {
-		faults.Add(pointer, "must be a random text of %d to %d bytes", minRenewalSecret, maxRenewalSecret)
-	}
-}
-
-// checkRenewable validates the part of a sign-in request that asks for a renewable token.
-func checkRenewable(in api.SignIn) error {
-	if in.Renewal == "" {
-		return nil
-	}
-	var faults odb.Faults
-	checkRenewalSecret("/renewal", in.Renewal, &faults)
-	if !in.Token {
-		faults.Add("/renewal", "requires token=true; browser sessions cannot be renewed")
-	}
-	return faults.Err("sign in", "")
-}
-
 // byBearer authenticates a request by its token. One that is overdue for renewal can only revoke itself.
-func (a *API) byBearer(c *endpoint.Call, token string) (endpoint.Caller, error) {
+func (a *Manager) byBearer(c *endpoint.Call, token string) (endpoint.Caller, error) {
 	if strings.HasPrefix(token, outagePrefix) {
 		return a.byOutageToken(c, token)
 	}
 	who, err := a.byToken(c, security.HashToken(token))
-	if err == nil && isRenewable(token) && a.cfg.Now().Sub(who.Issued) >= sessionLife && c.Route.ID != "signOut" {
-		a.counters.refused("expired")
+	if err == nil && isRenewable(token) && a.env.Now().Sub(who.Issued) >= sessionLife && c.Route.ID != signin.SignOut.ID {
+		c.Server.CountDenied("expired")
 		return endpoint.Caller{}, a.unauthorized(c, "the token is more than 12 hours old; renew it or sign in again")
 	}
 	return who, err
 }
 
 // issueRenewable stores the token of a renewal secret.
-func (a *API) issueRenewable(ctx context.Context, account odb.Account, secret string, expires time.Time) (odb.Token, error) {
+func (a *Manager) issueRenewable(ctx context.Context, account odb.Account, secret string, expires time.Time) (odb.Token, error) {
 	t := odb.Token{
 		ID: odb.NewID(), Account: account.Name, Role: account.Role, Note: renewableNote,
 		Hash: security.HashToken(renewableToken(account, secret)), Expires: expires,
 	}
-	return t, a.cfg.Store.CreateToken(ctx, t)
+	return t, a.env.Store.CreateToken(ctx, t)
 }
 
 // latestExpiry returns when a sign-in that starts now ends.
-func (a *API) latestExpiry() time.Time {
-	return a.cfg.Now().UTC().Truncate(time.Second).Add(a.cfg.SignInLifetime)
+func (a *Manager) latestExpiry() time.Time {
+	return a.env.Now().UTC().Truncate(time.Second).Add(a.cfg.SignInLifetime)
 }
 
 // signInRenewable starts a renewable sign-in for an account whose password was verified.
-func (a *API) signInRenewable(c *endpoint.Call, account odb.Account, secret string) (any, error) {
+func (a *Manager) signInRenewable(c *endpoint.Call, account odb.Account, secret string) (api.Me, error) {
 	t, err := a.issueRenewable(c.Context(), account, secret, a.latestExpiry())
 	if err == nil {
 		err = a.confirmCredentials(c, account, t)
 	}
 	if err != nil {
-		return nil, err
+		return api.Me{}, err
 	}
 	return a.renewableResponse(c, "token created", account, t, secret), nil
 }
 
-func (a *API) renewableResponse(c *endpoint.Call, action string, account odb.Account, t odb.Token, secret string) api.Me {
+func (a *Manager) renewableResponse(c *endpoint.Call, action string, account odb.Account, t odb.Token, secret string) api.Me {
 	c.Caller.Account, c.Caller.Role = account.Name, account.Role
-	a.noteUse(c, t.ID)
+	a.NoteUse(c, t.ID)
 	c.Audit(action, "subject", t.Account, "token", t.ID, "role", string(t.Role))
 	return api.Me{Account: account.Name, Role: account.Role, Token: t.ID, Expires: &t.Expires, Bearer: renewableToken(account, secret)}
 }
 
-// renewSignIn replaces a renewable token. Unknown accounts and wrong secrets get the same response.
-func (a *API) renewSignIn(c *endpoint.Call) (any, error) {
-	in, err := decode[api.RenewSignIn](c)
-	if err != nil {
-		return nil, err
+// Renew replaces a renewable token. Unknown accounts and wrong secrets get the same response.
+func (a *Manager) Renew(c *endpoint.Call, in api.RenewSignIn) (api.Me, error) {
+	if err := a.CheckThrottle(c); err != nil {
+		return api.Me{}, err
 	}
-	var faults odb.Faults
-	checkRenewalSecret("/renewal", in.Renewal, &faults)
-	checkRenewalSecret("/next", in.Next, &faults)
-	if in.Next == in.Renewal {
-		faults.Add("/next", "must differ from renewal")
-	}
-	if err := faults.Err("renew sign-in", ""); err != nil {
-		return nil, err
-	}
-	address := addrKey(c.Addr())
-	if wait := a.guard.wait(address); wait > 0 {
-		a.counters.refused("throttled")
-		return nil, tooMany(wait)
-	}
-	var me any
-	account, err := a.cfg.Store.Account(c.Context(), in.Account)
+	var me api.Me
+	account, err := a.env.Store.Account(c.Context(), in.Account)
 	if err == nil {
 		c.About("account", account.Name)
-		me, err = a.renew(c, account, in)
+		me, err = a.renewAccount(c, account, in)
 	}
 	if kind := odb.KindOf(err); kind == odb.NotFound || kind == odb.Invalid {
-		a.guard.failed(address)
-		a.counters.refused("token")
-		return nil, a.unauthorized(c, "the sign-in has expired or was revoked, or the account has changed; sign in again")
+		a.CountGuess(c, "token")
+		return api.Me{}, a.unauthorized(c, "the sign-in has expired or was revoked, or the account has changed; sign in again")
 	}
 	return me, err
 }
 
-func (a *API) renew(c *endpoint.Call, account odb.Account, in api.RenewSignIn) (any, error) {
-	if providerOf(account) != "" {
+func (a *Manager) renewAccount(c *endpoint.Call, account odb.Account, in api.RenewSignIn) (api.Me, error) {
+	if ProviderOf(account) != "" {
 		return a.renewExternal(c, account, in)
 	}
 	t, err := a.rotateToken(c, account, in)
 	if err != nil {
-		return nil, err
+		return api.Me{}, err
 	}
 	return a.renewableResponse(c, "token renewed", account, t, in.Next), nil
 }
 
 // rotateToken replaces the token of in.Renewal with that of in.Next, under the same ID.
-func (a *API) rotateToken(c *endpoint.Call, account odb.Account, in api.RenewSignIn) (t odb.Token, err error) {
+func (a *Manager) rotateToken(c *endpoint.Call, account odb.Account, in api.RenewSignIn) (t odb.Token, err error) {
 	if _, err = a.findRenewable(c.Context(), account, in.Renewal); err == nil { // a wrong secret must not cost a lease
-		err = credential.Exclusive(c.Context(), a.cfg.Store, func(ctx context.Context, lease odb.Lease) (err error) {
+		err = credential.Exclusive(c.Context(), a.env.Store, func(ctx context.Context, lease odb.Lease) (err error) {
 			t, err = a.replaceToken(ctx, lease, account, in)
 			return err
 		})
@@ -161,25 +124,25 @@ func (a *API) rotateToken(c *endpoint.Call, account odb.Account, in api.RenewSig
 	return t, err
 }
 
-func (a *API) replaceToken(ctx context.Context, lease odb.Lease, account odb.Account, in api.RenewSignIn) (odb.Token, error) {
+func (a *Manager) replaceToken(ctx context.Context, lease odb.Lease, account odb.Account, in api.RenewSignIn) (odb.Token, error) {
 	t, err := a.findRenewable(ctx, account, in.Renewal)
 	if err != nil {
 		return t, err
 	}
 	a.warnUnrecorded(ctx, a.records.Spent.Update(ctx, lease, renewableToken(account, in.Renewal), func(id *string) { *id = t.ID }))
-	if err := a.cfg.Store.DeleteToken(ctx, t.ID); err != nil {
+	if err := a.env.Store.DeleteToken(ctx, t.ID); err != nil {
 		return t, err
 	}
 	t.Role, t.Hash = account.Role, security.HashToken(renewableToken(account, in.Next))
 	if latest := a.latestExpiry(); latest.Before(t.Expires) { // the setting was lowered
 		t.Expires = latest
 	}
-	return t, a.cfg.Store.CreateToken(ctx, t)
+	return t, a.env.Store.CreateToken(ctx, t)
 }
 
 // repeatedRenewal handles a secret that is not current. If the token of in.Next exists, the client is repeating a
 // request whose response was lost. Otherwise, a spent secret proves that two clients share the sign-in, which ends.
-func (a *API) repeatedRenewal(c *endpoint.Call, account odb.Account, in api.RenewSignIn) (t odb.Token, err error) {
+func (a *Manager) repeatedRenewal(c *endpoint.Call, account odb.Account, in api.RenewSignIn) (t odb.Token, err error) {
 	id, err := a.records.Spent.Get(c.Context(), renewableToken(account, in.Renewal))
 	if err != nil {
 		return t, err
@@ -188,15 +151,15 @@ func (a *API) repeatedRenewal(c *endpoint.Call, account odb.Account, in api.Rene
 		return a.findRenewable(c.Context(), account, in.Next)
 	}
 	reused := false
-	err = credential.Exclusive(c.Context(), a.cfg.Store, func(ctx context.Context, lease odb.Lease) error {
-		if _, err := a.cfg.Store.TokenByHash(ctx, security.HashToken(renewableToken(account, in.Next))); odb.KindOf(err) != odb.NotFound {
+	err = credential.Exclusive(c.Context(), a.env.Store, func(ctx context.Context, lease odb.Lease) error {
+		if _, err := a.env.Store.TokenByHash(ctx, security.HashToken(renewableToken(account, in.Next))); odb.KindOf(err) != odb.NotFound {
 			return err
 		}
-		if err := a.cfg.Store.DeleteToken(ctx, id); err != nil {
+		if err := a.env.Store.DeleteToken(ctx, id); err != nil {
 			return err
 		}
 		reused = true
-		a.recordEvent(ctx, lease, account.Name, func(e *credential.Events) { e.Reused = a.cfg.Now() })
+		a.recordEvent(ctx, lease, account.Name, func(e *credential.Events) { e.Reused = a.env.Now() })
 		return nil
 	})
 	if err != nil {
@@ -207,27 +170,20 @@ func (a *API) repeatedRenewal(c *endpoint.Call, account odb.Account, in api.Rene
 	}
 	c.Notes.Tried = account.Name
 	a.recordAside(c, "reuseRenewalSecret", account.Name) // rejected requests can be omitted from the audit log
-	a.announceAccess(c)
-	a.counters.refused("token")
+	a.AnnounceChange(c)
+	c.Server.CountDenied("token")
 	return t, a.unauthorized(c, "the renewal secret was already used, so the sign-in "+id+" may have been copied and was revoked; sign in again")
 }
 
 // findRenewable returns the token of a renewal secret, or NotFound if it can no longer be used.
-func (a *API) findRenewable(ctx context.Context, account odb.Account, secret string) (odb.Token, error) {
-	t, err := a.cfg.Store.TokenByHash(ctx, security.HashToken(renewableToken(account, secret)))
-	valid := err == nil && !account.Disabled && a.cfg.Now().Before(t.Expires)
-	if provider := providerOf(account); valid && provider != "" {
+func (a *Manager) findRenewable(ctx context.Context, account odb.Account, secret string) (odb.Token, error) {
+	t, err := a.env.Store.TokenByHash(ctx, security.HashToken(renewableToken(account, secret)))
+	valid := err == nil && !account.Disabled && a.env.Now().Before(t.Expires)
+	if provider := ProviderOf(account); valid && provider != "" {
 		valid, err = a.sameProvider(ctx, provider, t.Created)
 	}
 	if err == nil && !valid {
 		return odb.Token{}, odb.Errorf(odb.NotFound, "renew sign-in", account.Name, "the sign-in has ended")
 	}
 	return t, err
-}
-
-func (a *API) renewalRoute() route {
-	return route{
-		method: http.MethodPost, path: "/session/renew", id: "renewSignIn", timeout: 15 * time.Second, body: api.RenewSignIn{}, answer: api.Me{}, handle: a.renewSignIn,
-		summary: "Replace the token and the secret of a renewable sign-in. Repeating a request returns the same token. No prior authentication required.",
-	}
 }

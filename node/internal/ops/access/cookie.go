@@ -1,4 +1,4 @@
-package admin
+package access
 
 import (
 	"net/http"
@@ -21,7 +21,7 @@ func ConsoleCookie(r *http.Request) string {
 
 // cookieName returns the name under which a response to r sets the session cookie.
 func cookieName(r *http.Request) string {
-	if isOwnPage(r) {
+	if IsOwnPage(r) {
 		return ConsoleCookie(r)
 	}
 	return SessionCookie

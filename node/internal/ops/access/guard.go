@@ -1,10 +1,11 @@
-package admin
+package access
 
 import (
 	"net/netip"
 	"sync"
 	"time"
 
+	"signalbox.internal/node/internal/platform/boundedmap"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -58,7 +59,7 @@ func (g *guard) failed(key string) {
 	if now.Sub(t.last) > forget {
 		t.failures = 0
 	}
-	trim(g.tries, maxGuarded, func(t tries) bool { return now.Sub(t.last) > forget })
+	boundedmap.Trim(g.tries, maxGuarded, func(t tries) bool { return now.Sub(t.last) > forget })
 	g.tries[key] = tries{failures: t.failures + 1, last: now}
 }
 
@@ -74,7 +75,7 @@ func (g *guard) know(hash string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := g.now()
-	trim(g.known, maxKnown, func(at time.Time) bool { return now.Sub(at) > forget })
+	boundedmap.Trim(g.known, maxKnown, func(at time.Time) bool { return now.Sub(at) > forget })
 	g.known[hash] = now
 }
 
@@ -85,27 +86,8 @@ func (g *guard) isKnown(hash string) bool {
 	return ok && g.now().Sub(at) <= forget
 }
 
-// trim makes room in a full map: what is old goes, and then any entry until a
-// tenth is free, so that the search is paid for by many additions.
-func trim[V any](m map[string]V, most int, old func(V) bool) {
-	if len(m) < most {
-		return
-	}
-	for k, v := range m {
-		if old(v) {
-			delete(m, k)
-		}
-	}
-	for k := range m {
-		if len(m) <= most-most/10 {
-			return
-		}
-		delete(m, k)
-	}
-}
-
-// addrKey is what an address is counted by: an IPv6 customer has a whole /64.
-func addrKey(addr string) string {
+// AddrKey returns the key under which an address is counted. For IPv6 it is the /64, which one customer controls.
+func AddrKey(addr string) string {
 	ip, err := netip.ParseAddr(addr)
 	if err != nil {
 		return "addr " + addr

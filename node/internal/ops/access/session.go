@@ -1,4 +1,4 @@
-package admin
+package access
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/platform/boundedmap"
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
@@ -88,7 +89,7 @@ func (s *sessions) makeRoom(account string, now time.Time) {
 	if count >= maxPerAccount {
 		delete(s.byHash, oldest)
 	}
-	trim(s.byHash, maxSessions, func(x *session) bool { return x.account == account })
+	boundedmap.Trim(s.byHash, maxSessions, func(x *session) bool { return x.account == account })
 }
 
 func (s *sessions) alive(x *session, now time.Time) bool {
@@ -127,17 +128,17 @@ func (s *sessions) endAll(account string) {
 
 // bySession finds out who a browser is. What changes something needs the CSRF
 // token too, and an Origin of our own when the browser tells one.
-func (a *API) bySession(c *endpoint.Call, value string) (endpoint.Caller, error) {
+func (a *Manager) bySession(c *endpoint.Call, value string) (endpoint.Caller, error) {
 	x, ok := a.sessions.find(value)
 	if !ok {
-		a.counters.refused("session")
+		c.Server.CountDenied("session")
 		return endpoint.Caller{}, a.unauthorized(c, "the session has ended; sign in again")
 	}
 	c.Notes.Tried = x.account
-	if c.Method != http.MethodGet && !isOwnPage(c.Request) {
+	if c.Method != http.MethodGet && !IsOwnPage(c.Request) {
 		token := c.Header.Get("X-CSRF-Token")
-		if subtle.ConstantTimeCompare([]byte(token), []byte(x.csrf)) != 1 || !sameOrigin(c.Request) {
-			a.counters.refused("csrf")
+		if subtle.ConstantTimeCompare([]byte(token), []byte(x.csrf)) != 1 || !SameOrigin(c.Request) {
+			c.Server.CountDenied("csrf")
 			return endpoint.Caller{}, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "the X-CSRF-Token header does not match the session; GET %s/me returns the token", api.Prefix)
 		}
 	}
@@ -156,7 +157,7 @@ func (s *sessions) stateOf(x *session) (password string, pending bool) {
 
 // byTokensSession finds out who a browser is that signed in with a token. A session
 // whose token is gone goes as well: its cookie must not count as guessing.
-func (a *API) byTokensSession(c *endpoint.Call, x *session) (endpoint.Caller, error) {
+func (a *Manager) byTokensSession(c *endpoint.Call, x *session) (endpoint.Caller, error) {
 	who, err := a.byToken(c, x.token)
 	if err == nil {
 		err = a.checkSignOut(c, x)
@@ -177,9 +178,11 @@ func FromOwnPage(r *http.Request) *http.Request {
 	return r.WithContext(context.WithValue(r.Context(), ownPage{}, true))
 }
 
-func isOwnPage(r *http.Request) bool { return r.Context().Value(ownPage{}) != nil }
+// IsOwnPage reports whether [FromOwnPage] has marked the request.
+func IsOwnPage(r *http.Request) bool { return r.Context().Value(ownPage{}) != nil }
 
-func sameOrigin(r *http.Request) bool {
+// SameOrigin reports whether the request has no Origin header, or one that names this host.
+func SameOrigin(r *http.Request) bool {
 	origin := r.Header.Get("Origin")
 	if origin == "" {
 		return true
@@ -188,35 +191,18 @@ func sameOrigin(r *http.Request) bool {
 	return err == nil && u.Scheme == "https" && u.Host == r.Host
 }
 
-// signIn opens a session for an account and its password. Wrong ones are counted
-// by address, which has to wait longer each time, and by account, which locks.
-func (a *API) signIn(c *endpoint.Call) (any, error) {
-	in, err := decode[api.SignIn](c)
-	if err != nil {
-		return nil, err
-	}
-	if !sameOrigin(c.Request) {
-		return nil, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "cross-site sign-in requests are not allowed")
-	}
-	if err := checkRenewable(in); err != nil {
-		return nil, err
-	}
-	if in.Identity != "" {
-		return a.signInDirectory(c, in)
-	}
-	if in.Bearer != "" {
-		return a.signInBearer(c, in)
-	}
+// SignInPassword signs in a local account. Incorrect passwords throttle the address and lock the account.
+func (a *Manager) SignInPassword(c *endpoint.Call, in api.SignIn) (api.Me, error) {
 	name := odb.CleanName(in.Account)
 	if odb.CheckName(name) != nil {
 		name = "" // no account has it, and the guard keeps no text of any length
 	}
 	account, err := a.verifySignIn(c, name, in)
 	if err != nil {
-		return nil, err
+		return api.Me{}, err
 	}
 	c.Notes.Tried = account.Name
-	var me any
+	var me api.Me
 	switch {
 	case in.Renewal != "":
 		me, err = a.signInRenewable(c, account, in.Renewal)
@@ -231,26 +217,25 @@ func (a *API) signIn(c *endpoint.Call) (any, error) {
 	return me, err
 }
 
-// signInBearer opens a session for a token: what a page must not keep, its cookie
-// stands for.
-func (a *API) signInBearer(c *endpoint.Call, in api.SignIn) (any, error) {
+// SignInBearer opens a session for a bearer token, so that a page need not store the token.
+func (a *Manager) SignInBearer(c *endpoint.Call, in api.SignIn) (api.Me, error) {
 	if in.Account != "" || in.Password != "" || in.Token {
-		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "provide either a bearer token or an account and password, not both")
+		return api.Me{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "provide either a bearer token or an account and password, not both")
 	}
 	bearer := strings.TrimSpace(in.Bearer)
 	if isRenewable(bearer) { // the session would outlive the token's 12 hours
-		return nil, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "a renewable token cannot open a browser session; sign in with the password")
+		return api.Me{}, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "a renewable token cannot open a browser session; sign in with the password")
 	}
 	if strings.HasPrefix(bearer, outagePrefix) {
-		return nil, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "a token that was issued during an ODB outage cannot open a browser session; sign in with the password")
+		return api.Me{}, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "a token that was issued during an ODB outage cannot open a browser session; sign in with the password")
 	}
 	hash := security.HashToken(bearer)
 	who, err := a.byToken(c, hash)
 	if err != nil {
-		return nil, err
+		return api.Me{}, err
 	}
 	if who.Local { // it is new at each start of the node, and is nobody's account
-		return nil, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "the node's local token is only for clients on its host; sign in with an account's token")
+		return api.Me{}, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "the node's local token is only for clients on its host; sign in with an account's token")
 	}
 	c.Notes.Tried = who.Account
 	c.About("account", who.Account)
@@ -259,13 +244,13 @@ func (a *API) signInBearer(c *endpoint.Call, in api.SignIn) (any, error) {
 }
 
 // openSession opens a session and gives its cookie to the browser.
-func (a *API) openSession(c *endpoint.Call, s session) *session {
+func (a *Manager) openSession(c *endpoint.Call, s session) *session {
 	value, x := a.sessions.open("", s)
 	http.SetCookie(c.Writer, &http.Cookie{
 		Name: cookieName(c.Request), Value: value, Path: "/", Secure: true, HttpOnly: true,
 		SameSite: http.SameSiteStrictMode, MaxAge: int(sessionLife.Seconds()),
 	})
-	a.cfg.Log.InfoContext(c.Context(), "signed in", "cid", c.CID(), "account", x.account, "addr", c.Addr())
+	a.env.Log.InfoContext(c.Context(), "signed in", "cid", c.CID(), "account", x.account, "addr", c.Addr())
 	return x
 }
 
@@ -275,29 +260,27 @@ const decoyHash = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAA
 // verify returns the account when the password and the code of its second factor, if it
 // has one, are right and it may sign in. The guard is asked while a place for hashing is held,
 // so that not even many tries at the same moment get past it.
-func (a *API) verify(c *endpoint.Call, name, password, code string) (odb.Account, error) {
+func (a *Manager) verify(c *endpoint.Call, name, password, code string) (odb.Account, error) {
 	done, err := a.hashSlot(c.Context())
 	if err != nil {
 		return odb.Account{}, err
 	}
 	defer done()
-	byAddr := addrKey(c.Addr())
-	if wait := a.guard.wait(byAddr); wait > 0 {
-		a.counters.refused("throttled")
-		return odb.Account{}, tooMany(wait)
+	if err := a.CheckThrottle(c); err != nil {
+		return odb.Account{}, err
 	}
 	wait, failures, err := a.locks.left(c.Context(), name)
 	if err != nil {
 		return odb.Account{}, err
 	}
 	if wait > 0 { // the password is not even looked at: right and wrong are refused alike
-		a.counters.refused("locked")
-		if _, err := a.cfg.Store.Account(c.Context(), name); err == nil {
+		c.Server.CountDenied("locked")
+		if _, err := a.env.Store.Account(c.Context(), name); err == nil {
 			c.About("account", name)
 		}
 		return odb.Account{}, refuseLocked(wait)
 	}
-	account, err := a.account(c, name)
+	account, err := a.Account(c, name)
 	if err != nil && odb.KindOf(err) != odb.NotFound && odb.KindOf(err) != odb.Invalid {
 		return odb.Account{}, err
 	}
@@ -324,10 +307,10 @@ func (a *API) verify(c *endpoint.Call, name, password, code string) (odb.Account
 }
 
 // signInToken signs in a program that is no browser.
-func (a *API) signInToken(c *endpoint.Call, account odb.Account) (any, error) {
+func (a *Manager) signInToken(c *endpoint.Call, account odb.Account) (api.Me, error) {
 	secret, t, err := a.mint(c, account)
 	if err != nil {
-		return nil, err
+		return api.Me{}, err
 	}
 	c.Caller.Account, c.Caller.Role = account.Name, account.Role
 	c.Audit("token created", "subject", t.Account, "token", t.ID, "role", string(t.Role))
@@ -335,37 +318,33 @@ func (a *API) signInToken(c *endpoint.Call, account odb.Account) (any, error) {
 }
 
 // mint makes a token of an account that has just signed in, as long as a session.
-func (a *API) mint(c *endpoint.Call, account odb.Account) (string, odb.Token, error) {
+func (a *Manager) mint(c *endpoint.Call, account odb.Account) (string, odb.Token, error) {
 	secret, hash := security.NewToken()
-	expires := a.cfg.Now().UTC().Truncate(time.Second).Add(sessionLife)
+	expires := a.env.Now().UTC().Truncate(time.Second).Add(sessionLife)
 	t := odb.Token{ID: odb.NewID(), Account: account.Name, Role: account.Role, Note: signInNote, Hash: hash, Expires: expires}
-	if err := a.cfg.Store.CreateToken(c.Context(), t); err != nil {
+	if err := a.env.Store.CreateToken(c.Context(), t); err != nil {
 		return "", odb.Token{}, err
 	}
 	return secret, t, a.confirmCredentials(c, account, t)
 }
 
-// signOut ends the session, or revokes the token, that made the call. The token of
-// a session may be in use elsewhere: it is revoked only when asked for.
-func (a *API) signOut(c *endpoint.Call) (any, error) {
-	revoke, err := c.QueryBool("revoke")
-	if err != nil {
-		return nil, err
-	}
+// SignOut ends the caller's session or revokes its token. A token that opened a session may be in use
+// elsewhere, so it is revoked only if revoke is set.
+func (a *Manager) SignOut(c *endpoint.Call, revoke bool) error {
 	revoke = revoke || c.Caller.Provider != "" // the token was created for this session
 	if x := sessionOf(c); x != nil && x.token == "" {
-		_ = a.cfg.Store.DeleteToken(c.Context(), x.row.ID) //nolint:errcheck // the row is useless without the session, and expires
+		_ = a.env.Store.DeleteToken(c.Context(), x.row.ID) //nolint:errcheck // the row is useless without the session, and expires
 	} else if c.Caller.Token != "" && (c.Caller.Session == nil || revoke) {
-		if _, err := a.revoke(c, c.Caller.Token); err != nil || c.Caller.Session == nil {
-			return nil, err
+		if err := a.RevokeToken(c, c.Caller.Token); err != nil || c.Caller.Session == nil {
+			return err
 		}
 	}
 	if c.Caller.Session == nil {
-		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "the node's local token has no session to sign out of")
+		return endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "the node's local token has no session to sign out of")
 	}
 	a.sessions.end(sessionOf(c))
 	if cookie, err := sessionCookie(c.Request); err == nil {
 		http.SetCookie(c.Writer, &http.Cookie{Name: cookie.Name, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode, MaxAge: -1})
 	}
-	return nil, nil
+	return nil
 }

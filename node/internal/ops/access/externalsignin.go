@@ -1,4 +1,4 @@
-package admin
+package access
 
 import (
 	"cmp"
@@ -19,39 +19,22 @@ import (
 // providerTime limits the requests to a provider for one sign-in, so that the route has time left to report a failure.
 const providerTime = 12 * time.Second
 
-func (a *API) identityRoutes() []route {
-	return []route{
-		{
-			method: http.MethodGet, path: "/identity-providers", id: "listIdentityProviders", answer: api.List[api.IdentityProvider]{}, handle: a.listIdentityProviders,
-			summary: "List the identity providers that users can sign in with. No authentication required.",
-		},
-		{
-			method: http.MethodPost, path: "/session/oidc/start", id: "startOIDC", body: api.StartOIDC{}, answer: api.OIDCFlow{}, handle: a.startOIDC,
-			summary: "Start a sign-in with OpenID Connect: the code flow with PKCE, or the device flow. No prior authentication required.",
-		},
-		{
-			method: http.MethodPost, path: "/session/oidc/finish", id: "finishOIDC", status: http.StatusCreated, body: api.FinishOIDC{}, answer: api.Me{}, handle: a.finishOIDC,
-			summary: "Finish a sign-in with OpenID Connect, on any node. A device flow returns 409 authorization_pending or slow_down until the user has confirmed it. No prior authentication required.",
-		},
-		a.testSignInRoute(),
-	}
-}
-
-func (a *API) listIdentityProviders(*endpoint.Call) (any, error) {
+// IdentityProviders lists the enabled identity providers.
+func (a *Manager) IdentityProviders() []api.IdentityProvider {
 	items := []api.IdentityProvider{}
-	if snap := a.cfg.Snapshot(); snap != nil && a.cfg.Identities != nil {
+	if snap := a.env.Running(); snap != nil && a.cfg.Identities != nil {
 		for _, def := range odb.Each[*odb.IdentitySpec](snap) {
 			if def.S.Enabled {
 				items = append(items, api.IdentityProvider{Name: def.Name, Type: def.S.Type, Label: cmp.Or(def.S.Label, def.Name)})
 			}
 		}
 	}
-	return api.List[api.IdentityProvider]{Items: items}, nil
+	return items
 }
 
 // provider returns the enabled provider of a name and type.
-func (a *API) provider(c *endpoint.Call, name, typ string) (identity.Provider, error) {
-	p, ok := identity.Find(a.cfg.Snapshot(), name)
+func (a *Manager) provider(c *endpoint.Call, name, typ string) (identity.Provider, error) {
+	p, ok := identity.Find(a.env.Running(), name)
 	if !ok || p.Type != typ || a.cfg.Identities == nil {
 		return p, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "the cluster has no enabled identity provider %.150q of type %s", name, typ)
 	}
@@ -59,28 +42,28 @@ func (a *API) provider(c *endpoint.Call, name, typ string) (identity.Provider, e
 	return p, nil
 }
 
-// admitSignIn rejects requests from other sites, and from addresses and for keys that have failed too often.
-func (a *API) admitSignIn(c *endpoint.Call, keys ...string) error {
-	if !sameOrigin(c.Request) {
+// AdmitSignIn rejects requests from other sites, and from addresses and for keys that have failed too often.
+func (a *Manager) AdmitSignIn(c *endpoint.Call, keys ...string) error {
+	if !SameOrigin(c.Request) {
 		return endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "cross-site sign-in requests are not allowed")
 	}
-	for _, key := range append(keys, addrKey(c.Addr())) {
+	for _, key := range append(keys, AddrKey(c.Addr())) {
 		if wait := a.guard.wait(key); wait > 0 {
-			a.counters.refused("throttled")
+			c.Server.CountDenied("throttled")
 			return tooMany(wait)
 		}
 	}
 	return nil
 }
 
-// signInFailure converts the error of a provider or of [API.syncAccount]. An outage does not count as a failed attempt,
+// signInFailure converts the error of a provider or of [Manager.syncAccount]. An outage does not count as a failed attempt,
 // so that it cannot delay the sign-in of a local administrator from the same address.
-func (a *API) signInFailure(c *endpoint.Call, p identity.Provider, err error) error {
+func (a *Manager) signInFailure(c *endpoint.Call, p identity.Provider, err error) error {
 	if rejected, ok := errors.AsType[*identity.RejectedError](err); ok {
-		a.guard.failed(addrKey(c.Addr()))
-		a.counters.refused("identity")
+		a.guard.failed(AddrKey(c.Addr()))
+		c.Server.CountDenied("identity")
 		if explained := identity.Explain(err); explained != rejected.Reason { // the reason is logged with the request
-			a.cfg.Log.WarnContext(c.Context(), "identity provider rejected a sign-in", "cid", c.CID(), "identity", p.Name, "error", explained)
+			a.env.Log.WarnContext(c.Context(), "identity provider rejected a sign-in", "cid", c.CID(), "identity", p.Name, "error", explained)
 		}
 		return a.unauthorized(c, rejected.Reason)
 	}
@@ -91,11 +74,11 @@ func (a *API) signInFailure(c *endpoint.Call, p identity.Provider, err error) er
 		return endpoint.Reject(http.StatusServiceUnavailable, api.CodeUnavailable, "%v", err)
 	}
 	if _, misconfigured := errors.AsType[*identity.ConfigError](err); misconfigured {
-		a.cfg.Log.WarnContext(c.Context(), "identity provider is misconfigured", "cid", c.CID(), "identity", p.Name, "error", identity.Explain(err))
+		a.env.Log.WarnContext(c.Context(), "identity provider is misconfigured", "cid", c.CID(), "identity", p.Name, "error", identity.Explain(err))
 		return endpoint.Reject(http.StatusServiceUnavailable, api.CodeUnavailable,
 			"the identity provider %s is misconfigured: %v. A test sign-in or the node's log shows the details. Local accounts still work", p.Name, err)
 	}
-	a.cfg.Log.WarnContext(c.Context(), "identity provider is unavailable", "cid", c.CID(), "identity", p.Name, "error", identity.Explain(err))
+	a.env.Log.WarnContext(c.Context(), "identity provider is unavailable", "cid", c.CID(), "identity", p.Name, "error", identity.Explain(err))
 	cause := "the node's log has the cause under this correlation ID"
 	if p.Type == odb.IdentityOIDC { // unlike a directory's, its address is public
 		cause = err.Error()
@@ -104,64 +87,51 @@ func (a *API) signInFailure(c *endpoint.Call, p identity.Provider, err error) er
 }
 
 // startKey counts the unfinished flows of an address, because each one causes a request to the provider.
-func startKey(c *endpoint.Call) string { return "oidc " + addrKey(c.Addr()) }
+func startKey(c *endpoint.Call) string { return "oidc " + AddrKey(c.Addr()) }
 
-func (a *API) startOIDC(c *endpoint.Call) (any, error) {
-	in, err := decode[api.StartOIDC](c)
-	if err != nil {
-		return nil, err
-	}
-	if in.Device == (in.RedirectURI != "") {
-		return nil, odb.Faults{{Pointer: "/redirect_uri", Message: "either redirect_uri or device is required, but not both"}}.Err("sign in", "")
-	}
-	if err := a.admitSignIn(c, startKey(c)); err != nil {
-		return nil, err
+// StartOIDC starts a sign-in with OpenID Connect.
+func (a *Manager) StartOIDC(c *endpoint.Call, in api.StartOIDC) (api.OIDCFlow, error) {
+	if err := a.AdmitSignIn(c, startKey(c)); err != nil {
+		return api.OIDCFlow{}, err
 	}
 	p, err := a.provider(c, in.Identity, odb.IdentityOIDC)
 	if err != nil {
-		return nil, err
+		return api.OIDCFlow{}, err
 	}
 	a.guard.failed(startKey(c))
 	ctx, cancel := context.WithTimeout(c.Context(), providerTime)
 	defer cancel()
 	flow, err := a.cfg.Identities.Start(ctx, p, in)
 	if err != nil {
-		return nil, a.signInFailure(c, p, err)
+		return api.OIDCFlow{}, a.signInFailure(c, p, err)
 	}
 	c.Notes.Quiet = true // the audit log records how it finishes
 	return flow, nil
 }
 
-func (a *API) finishOIDC(c *endpoint.Call) (any, error) {
-	in, err := decode[api.FinishOIDC](c)
-	if err != nil {
-		return nil, err
-	}
-	wanted := api.SignIn{Token: in.Token, Renewal: in.Renewal}
-	if err := cmp.Or(checkRenewable(wanted), a.admitSignIn(c)); err != nil {
-		return nil, err
-	}
+// FinishOIDC completes a sign-in with OpenID Connect. The caller must have passed [Manager.AdmitSignIn].
+func (a *Manager) FinishOIDC(c *endpoint.Call, in api.FinishOIDC) (api.Me, error) {
 	if a.cfg.Identities == nil {
-		return nil, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "the cluster has no identity provider")
+		return api.Me{}, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "the cluster has no identity provider")
 	}
 	flow, err := a.cfg.Identities.OpenFlow(in.Flow)
 	if err != nil {
-		return nil, a.signInFailure(c, identity.Provider{}, err)
+		return api.Me{}, a.signInFailure(c, identity.Provider{}, err)
 	}
 	p, err := a.provider(c, flow.Provider, odb.IdentityOIDC)
 	if err != nil {
-		return nil, err
+		return api.Me{}, err
 	}
 	user, err := a.finishFlow(c.Context(), p, flow, in.Response)
 	if pending := devicePending(c, err); pending != nil {
-		return nil, pending
+		return api.Me{}, pending
 	}
 	if err != nil {
-		return nil, a.signInFailure(c, p, err)
+		return api.Me{}, a.signInFailure(c, p, err)
 	}
 	a.guard.good(startKey(c))
 	a.logMissingRole(c, p, user)
-	return a.signInExternal(c, p, user, wanted)
+	return a.signInExternal(c, p, user, api.SignIn{Token: in.Token, Renewal: in.Renewal})
 }
 
 // devicePending returns the response for a device flow that is still waiting for the user, or nil.
@@ -177,7 +147,7 @@ func devicePending(c *endpoint.Call, err error) error {
 }
 
 // finishFlow consumes a flow. A device flow is polled, so only its success consumes it.
-func (a *API) finishFlow(ctx context.Context, p identity.Provider, flow identity.Flow, response string) (identity.User, error) {
+func (a *Manager) finishFlow(ctx context.Context, p identity.Provider, flow identity.Flow, response string) (identity.User, error) {
 	if flow.DeviceCode == "" {
 		if err := a.consumeFlow(ctx, flow); err != nil {
 			return identity.User{}, err
@@ -193,17 +163,17 @@ func (a *API) finishFlow(ctx context.Context, p identity.Provider, flow identity
 }
 
 // consumeFlow succeeds once for a flow in the whole cluster.
-func (a *API) consumeFlow(ctx context.Context, flow identity.Flow) error {
+func (a *Manager) consumeFlow(ctx context.Context, flow identity.Flow) error {
 	const keep = 6 * identity.FlowLifetime // allows for clocks that differ
 	holder := odb.NewID()
-	once, err := a.cfg.Store.BeginOnce(ctx, "sign-in/"+security.HashToken(flow.State), holder, keep, false)
+	once, err := a.env.Store.BeginOnce(ctx, "sign-in/"+security.HashToken(flow.State), holder, keep, false)
 	if err != nil {
 		return err
 	}
 	if once.Holder != holder {
 		return &identity.RejectedError{Reason: "the state of this sign-in was already used; start it again"}
 	}
-	return a.cfg.Store.EndOnce(ctx, once, keep)
+	return a.env.Store.EndOnce(ctx, once, keep)
 }
 
 // directoryKey counts the password attempts for a user of a directory.
@@ -211,26 +181,26 @@ func directoryKey(p identity.Provider, username string) string {
 	return "ldap " + p.Name + "/" + strings.ToLower(textlimit.Prefix(identity.WithoutDomain(username), maxExternalName))
 }
 
-// signInDirectory checks a password with a provider of type ldap.
-func (a *API) signInDirectory(c *endpoint.Call, in api.SignIn) (any, error) {
+// SignInDirectory checks a password with a provider of type ldap.
+func (a *Manager) SignInDirectory(c *endpoint.Call, in api.SignIn) (api.Me, error) {
 	if in.Bearer != "" {
-		return nil, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "provide either a bearer token or an identity provider, not both")
+		return api.Me{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "provide either a bearer token or an identity provider, not both")
 	}
 	p, err := a.provider(c, in.Identity, odb.IdentityLDAP)
 	if err != nil {
-		return nil, err
+		return api.Me{}, err
 	}
 	username := strings.TrimSpace(in.Account)
 	userKey := directoryKey(p, username)
-	if err := a.admitSignIn(c, userKey); err != nil {
-		return nil, err
+	if err := a.AdmitSignIn(c, userKey); err != nil {
+		return api.Me{}, err
 	}
 	a.guard.failed(userKey) // in advance, so that concurrent guesses count too
 	ctx, cancel := context.WithTimeout(c.Context(), providerTime)
 	defer cancel()
 	user, err := a.cfg.Identities.Authenticate(ctx, p, username, in.Password)
 	if err != nil {
-		return nil, a.signInFailure(c, p, err)
+		return api.Me{}, a.signInFailure(c, p, err)
 	}
 	a.guard.good(userKey)
 	a.logMissingRole(c, p, user)
@@ -239,26 +209,26 @@ func (a *API) signInDirectory(c *endpoint.Call, in api.SignIn) (any, error) {
 
 // signInExternal issues what in asks for: a renewable token, a token or a session. A session is backed by a token too,
 // so that revoking it works on every node.
-func (a *API) signInExternal(c *endpoint.Call, p identity.Provider, user identity.User, in api.SignIn) (any, error) {
+func (a *Manager) signInExternal(c *endpoint.Call, p identity.Provider, user identity.User, in api.SignIn) (api.Me, error) {
 	account, err := a.syncAccount(c, p, user)
 	if err != nil {
-		return nil, a.signInFailure(c, p, err)
+		return api.Me{}, a.signInFailure(c, p, err)
 	}
 	if in.Renewal != "" && user.Grant != "" {
 		t, err := a.issueRenewable(c.Context(), account, in.Renewal, a.latestExpiry())
 		if err != nil {
-			return nil, err
+			return api.Me{}, err
 		}
 		return withGrant(a.renewableResponse(c, "token created", account, t, in.Renewal), p, user.Grant), nil
 	}
 	secret, hash := security.NewToken()
-	expires := a.cfg.Now().UTC().Truncate(time.Second).Add(p.Recheck.Std())
+	expires := a.env.Now().UTC().Truncate(time.Second).Add(p.Recheck.Std())
 	t := odb.Token{ID: odb.NewID(), Account: account.Name, Role: account.Role, Note: signInNote, Hash: hash, Expires: expires}
 	if !in.Token {
 		t.Note = sessionNote
 	}
-	if err := a.cfg.Store.CreateToken(c.Context(), t); err != nil {
-		return nil, err
+	if err := a.env.Store.CreateToken(c.Context(), t); err != nil {
+		return api.Me{}, err
 	}
 	c.Caller.Account, c.Caller.Role = account.Name, account.Role
 	c.Audit("token created", "subject", t.Account, "token", t.ID, "role", string(t.Role))
@@ -278,21 +248,21 @@ func withGrant(me api.Me, p identity.Provider, grant string) api.Me {
 
 // renewExternal asks the provider for the user's groups before it replaces the token. While the provider is
 // unavailable, the old token and its secret stay as they are.
-func (a *API) renewExternal(c *endpoint.Call, account odb.Account, in api.RenewSignIn) (any, error) {
-	p, enabled := identity.Find(a.cfg.Snapshot(), providerOf(account))
+func (a *Manager) renewExternal(c *endpoint.Call, account odb.Account, in api.RenewSignIn) (api.Me, error) {
+	p, enabled := identity.Find(a.env.Running(), ProviderOf(account))
 	if !enabled || a.cfg.Identities == nil {
-		return nil, odb.Errorf(odb.NotFound, "renew sign-in", account.Name, "its identity provider is disabled or deleted")
+		return api.Me{}, odb.Errorf(odb.NotFound, "renew sign-in", account.Name, "its identity provider is disabled or deleted")
 	}
 	old, err := a.findRenewable(c.Context(), account, in.Renewal)
 	if odb.KindOf(err) == odb.NotFound { // the client may be repeating a request whose response was lost
 		t, err := a.repeatedRenewal(c, account, in)
 		if err != nil {
-			return nil, err
+			return api.Me{}, err
 		}
 		return withGrant(a.renewableResponse(c, "token renewed", account, t, in.Next), p, ""), nil
 	}
 	if err != nil {
-		return nil, err
+		return api.Me{}, err
 	}
 	c.Notes.Tried = account.Name
 	user, err := a.recheck(c, p, in.Grant, old.Created)
@@ -304,21 +274,21 @@ func (a *API) renewExternal(c *endpoint.Call, account odb.Account, in api.RenewS
 		err = &identity.RejectedError{Reason: "the grant belongs to another user"}
 	}
 	if _, rejected := errors.AsType[*identity.RejectedError](err); rejected {
-		if err := a.cfg.Store.DeleteToken(c.Context(), old.ID); err != nil && odb.KindOf(err) != odb.NotFound {
-			return nil, err
+		if err := a.env.Store.DeleteToken(c.Context(), old.ID); err != nil && odb.KindOf(err) != odb.NotFound {
+			return api.Me{}, err
 		}
 	}
 	if err != nil {
-		return nil, retryWithGrant(a.signInFailure(c, p, err), user.Grant)
+		return api.Me{}, retryWithGrant(c, a.signInFailure(c, p, err), user.Grant)
 	}
 	t, err := a.rotateToken(c, current, in)
 	if err != nil {
-		return nil, retryWithGrant(err, user.Grant)
+		return api.Me{}, retryWithGrant(c, err, user.Grant)
 	}
 	return withGrant(a.renewableResponse(c, "token renewed", current, t, in.Next), p, user.Grant), nil
 }
 
-func (a *API) recheck(c *endpoint.Call, p identity.Provider, grant string, confirmed time.Time) (identity.User, error) {
+func (a *Manager) recheck(c *endpoint.Call, p identity.Provider, grant string, confirmed time.Time) (identity.User, error) {
 	ctx, cancel := context.WithTimeout(c.Context(), providerTime)
 	defer cancel()
 	user, err := a.cfg.Identities.Recheck(ctx, p, grant, confirmed)
@@ -329,8 +299,8 @@ func (a *API) recheck(c *endpoint.Call, p identity.Provider, grant string, confi
 }
 
 // retryWithGrant adds the grant to a temporary failure, because the provider may have invalidated the previous one.
-func retryWithGrant(err error, grant string) error {
-	p := problemOf(err)
+func retryWithGrant(c *endpoint.Call, err error, grant string) error {
+	p := c.Server.Problem(err)
 	if grant == "" || p.Status < http.StatusInternalServerError {
 		return err
 	}

@@ -1,4 +1,4 @@
-package admin
+package access
 
 import (
 	"context"
@@ -64,11 +64,21 @@ func checkPassword(hash, password string) bool {
 
 // hashSlot admits a few password hashes at a time, so that many sign-ins cannot
 // take the node's memory; done gives the place back.
-func (a *API) hashSlot(ctx context.Context) (done func(), err error) {
+func (a *Manager) hashSlot(ctx context.Context) (done func(), err error) {
 	select {
 	case a.hashing <- struct{}{}:
 		return func() { <-a.hashing }, nil
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
+}
+
+// Hash is [HashPassword] with a limit on concurrent hashes.
+func (a *Manager) Hash(ctx context.Context, password string) (string, error) {
+	done, err := a.hashSlot(ctx)
+	if err != nil {
+		return "", err
+	}
+	defer done()
+	return HashPassword(password)
 }

@@ -1,7 +1,8 @@
-package admin
+package access
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"net/http"
 	"strconv"
@@ -10,6 +11,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/platform/boundedmap"
 	"signalbox.internal/odb"
 )
 
@@ -35,8 +37,8 @@ type locked struct {
 	last, until time.Time
 }
 
-func newLockouts(cfg Config) *lockouts {
-	return &lockouts{store: cfg.Store, rule: lockRule(), now: cfg.Now, log: cfg.Log, here: map[string]locked{}}
+func newLockouts(env *endpoint.Env) *lockouts {
+	return &lockouts{store: env.Store, rule: lockRule(), now: env.Now, log: env.Log, here: map[string]locked{}}
 }
 
 // left returns how long a name takes no password, and whether it has failures.
@@ -85,7 +87,7 @@ func (l *lockouts) failedHere(name string) {
 	if !x.until.IsZero() || now.Sub(x.last) > l.rule.Within {
 		x = locked{}
 	}
-	trim(l.here, maxGuarded, func(x locked) bool { return now.Sub(x.last) > l.rule.Within })
+	boundedmap.Trim(l.here, maxGuarded, func(x locked) bool { return now.Sub(x.last) > l.rule.Within })
 	x.failures, x.last = x.failures+1, now
 	if x.failures >= l.rule.Failures {
 		x.until = now.Add(l.rule.Lock)
@@ -110,32 +112,22 @@ func refuseLocked(wait time.Duration) error {
 	return p
 }
 
-// shown is an account as the API shows it, with its lock.
-func (a *API) shown(ctx context.Context, account odb.Account) (api.Account, error) {
-	l, err := a.cfg.Store.Lockout(ctx, account.Name)
-	if err != nil {
-		return api.Account{}, err
-	}
-	return accountOf(account, l), nil
-}
-
-// unlockAccount lets an account try passwords again.
-func (a *API) unlockAccount(c *endpoint.Call) (any, error) {
-	account, err := a.cfg.Store.Account(c.Context(), odb.CleanName(c.Param("name")))
-	if err != nil {
-		return nil, err
-	}
-	if err := a.locks.forget(c.Context(), account.Name); err != nil {
-		return nil, err
-	}
-	c.Audit("account unlocked", "subject", account.Name)
-	return accountOf(account, odb.Lockout{}), nil
-}
-
 // wholeMinutes tells a wait without saying when exactly the account was locked.
 func wholeMinutes(wait time.Duration) string {
 	if n := int((wait + time.Minute - 1) / time.Minute); n > 1 {
 		return strconv.Itoa(n) + " minutes"
 	}
 	return "minute"
+}
+
+// Unlock forgets the failed sign-ins of an account, on every node.
+func (a *Manager) Unlock(ctx context.Context, name string) error { return a.locks.forget(ctx, name) }
+
+// recordLock writes the audit entry for an account that failed sign-ins have locked.
+func (a *Manager) recordLock(c *endpoint.Call, name string) {
+	actor := c.Actor()
+	a.cfg.Audit.Write(odb.AuditEntry{
+		Source: actor.Source, Addr: actor.Addr, Action: "lockAccount", Subject: "account/" + name, Outcome: odb.AuditDone,
+		Detail: fmt.Sprintf("%d wrong passwords", a.locks.rule.Failures), CID: c.CID(),
+	})
 }

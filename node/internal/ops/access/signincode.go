@@ -1,4 +1,4 @@
-package admin
+package access
 
 import (
 	"errors"
@@ -19,15 +19,15 @@ func credentialVersion(account odb.Account) string {
 }
 
 // confirmCredentials revokes a new sign-in token if the account's credentials have changed since they were
-// verified. A concurrent [API.revokeKinds] may have missed the token.
-func (a *API) confirmCredentials(c *endpoint.Call, verified odb.Account, t odb.Token) error {
+// verified. A concurrent [Manager.revokeKinds] may have missed the token.
+func (a *Manager) confirmCredentials(c *endpoint.Call, verified odb.Account, t odb.Token) error {
 	ctx := c.Context()
-	a.noteUse(c, t.ID)
-	current, err := a.cfg.Store.Account(ctx, verified.Name)
+	a.NoteUse(c, t.ID)
+	current, err := a.env.Store.Account(ctx, verified.Name)
 	if err != nil || credentialVersion(current) == credentialVersion(verified) && !current.Disabled {
 		return err
 	}
-	if err := a.cfg.Store.DeleteToken(ctx, t.ID); err != nil && odb.KindOf(err) != odb.NotFound {
+	if err := a.env.Store.DeleteToken(ctx, t.ID); err != nil && odb.KindOf(err) != odb.NotFound {
 		return err
 	}
 	return endpoint.Reject(http.StatusUnauthorized, api.CodeUnauthorized, "the account, its password or its second factor was changed during the sign-in; sign in again")
@@ -35,7 +35,7 @@ func (a *API) confirmCredentials(c *endpoint.Call, verified odb.Account, t odb.T
 
 // verifyCode checks the second factor, if there is one, of an account whose password was correct. A missing
 // code is not a failed attempt, because clients learn from this response that they must ask for one.
-func (a *API) verifyCode(c *endpoint.Call, account odb.Account, code string) error {
+func (a *Manager) verifyCode(c *endpoint.Call, account odb.Account, code string) error {
 	if !secondfactor.Parse(account.Password).Enrolled() {
 		return nil
 	}
@@ -58,25 +58,25 @@ func (a *API) verifyCode(c *endpoint.Call, account odb.Account, code string) err
 }
 
 // countFailure counts a wrong password or code against the caller's address and the account.
-func (a *API) countFailure(c *endpoint.Call, name, reason string) {
-	a.guard.failed(addrKey(c.Addr()))
+func (a *Manager) countFailure(c *endpoint.Call, name, reason string) {
+	a.guard.failed(AddrKey(c.Addr()))
 	if a.locks.failed(c.Context(), name) {
 		a.recordLock(c, name)
 	}
-	a.counters.refused(reason)
+	c.Server.CountDenied(reason)
 }
 
 // recordAside adds an audit entry for something that an account did as part of another call.
-func (a *API) recordAside(c *endpoint.Call, action, account string) {
+func (a *Manager) recordAside(c *endpoint.Call, action, account string) {
 	actor := c.Actor()
 	a.cfg.Audit.Write(odb.AuditEntry{
 		Actor: account, Source: actor.Source, Addr: actor.Addr, Action: action, Subject: "account/" + account, Outcome: odb.AuditDone, CID: c.CID(),
 	})
 }
 
-// verifySignIn is [API.verify] for a sign-in. An account that lacks a required second factor is offered
+// verifySignIn is [Manager.verify] for a sign-in. An account that lacks a required second factor is offered
 // one, and signs in by repeating the request with the ticket and the first code.
-func (a *API) verifySignIn(c *endpoint.Call, name string, in api.SignIn) (odb.Account, error) {
+func (a *Manager) verifySignIn(c *endpoint.Call, name string, in api.SignIn) (odb.Account, error) {
 	account, err := a.verify(c, name, in.Password, in.Code)
 	if err != nil || !mustEnroll(account) {
 		return account, err
@@ -86,25 +86,26 @@ func (a *API) verifySignIn(c *endpoint.Call, name string, in api.SignIn) (odb.Ac
 	case errors.Is(err, secondfactor.ErrInvalidTicket):
 		return odb.Account{}, a.demandEnrollment(account)
 	case errors.Is(err, secondfactor.ErrWrongCode):
-		return odb.Account{}, endpoint.Reject(http.StatusUnauthorized, api.CodeSecondFactor, "the code %s", wrongFirstCode)
+		return odb.Account{}, endpoint.Reject(http.StatusUnauthorized, api.CodeSecondFactor, "the code %s", WrongFirstCode)
 	case err != nil:
 		return odb.Account{}, err
 	}
-	if account, err = a.changeOwnFactor(c, account, install); err != nil {
+	if account, err = a.ChangeOwnFactor(c, account, install); err != nil {
 		return odb.Account{}, err
 	}
 	a.recordAside(c, "enableSecondFactor", account.Name)
 	return account, nil
 }
 
-const wrongFirstCode = "does not match the new key; check the entry in the authenticator app and the device's clock"
+// WrongFirstCode describes an incorrect code during an enrollment.
+const WrongFirstCode = "does not match the new key; check the entry in the authenticator app and the device's clock"
 
 func mustEnroll(account odb.Account) bool {
 	state := secondfactor.Parse(account.Password)
 	return state.Required() && !state.Enrolled()
 }
 
-func (a *API) demandEnrollment(account odb.Account) error {
+func (a *Manager) demandEnrollment(account odb.Account) error {
 	offer, err := a.factors.Offer(account)
 	if err != nil {
 		return err
@@ -114,20 +115,21 @@ func (a *API) demandEnrollment(account odb.Account) error {
 	return p
 }
 
-// reverify checks the password and second factor of a caller who is already signed in. It reports wrong
+// Reverify checks the password and second factor of a caller who is already signed in. It reports wrong
 // ones as validation errors at the given pointers, because clients discard their token after a 401.
-func (a *API) reverify(c *endpoint.Call, password, code string, wrongPassword error, codePointer string) (odb.Account, error) {
+func (a *Manager) Reverify(c *endpoint.Call, password, code string, wrongPassword error, codePointer string) (odb.Account, error) {
 	account, err := a.verify(c, c.Caller.Account, password, code)
 	p, rejected := errors.AsType[*api.Problem](err)
 	switch {
 	case rejected && p.Code == api.CodeSecondFactor:
-		return account, invalidField(codePointer, p.Detail)
+		return account, InvalidField(codePointer, p.Detail)
 	case rejected && p.Status == http.StatusUnauthorized:
 		return account, wrongPassword
 	}
 	return account, err
 }
 
-func invalidField(pointer, message string) error {
+// InvalidField returns the validation error for an incorrect password, code or ticket.
+func InvalidField(pointer, message string) error {
 	return odb.Faults{{Pointer: pointer, Message: message}}.Err("verify", "credentials")
 }

@@ -1,14 +1,16 @@
-package admin
+package access
 
 import (
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/credential"
+	"signalbox.internal/node/wire/signin"
 	"signalbox.internal/odb"
 )
 
@@ -22,22 +24,22 @@ const (
 	outageLife   = time.Hour
 )
 
-func (a *API) newPasswordSession(account odb.Account, note string, life time.Duration) session {
+func (a *Manager) newPasswordSession(account odb.Account, note string, life time.Duration) session {
 	_, hash := security.NewToken()
-	row := odb.Token{ID: odb.NewID(), Account: account.Name, Note: note, Hash: hash, Expires: a.cfg.Now().UTC().Truncate(time.Second).Add(life)}
+	row := odb.Token{ID: odb.NewID(), Account: account.Name, Note: note, Hash: hash, Expires: a.env.Now().UTC().Truncate(time.Second).Add(life)}
 	return session{account: account.Name, password: credentialVersion(account), expires: row.Expires, row: row, pending: note == outageNote}
 }
 
-func (a *API) storeSessionRow(ctx context.Context, row odb.Token, account odb.Account) error {
+func (a *Manager) storeSessionRow(ctx context.Context, row odb.Token, account odb.Account) error {
 	row.Role = account.Role
 	if row.Role == odb.Support { // storing this role fails while a new node is starting
 		row.Role = odb.Viewer
 	}
-	return a.cfg.Store.CreateToken(ctx, row)
+	return a.env.Store.CreateToken(ctx, row)
 }
 
 // signInBrowser opens a session for an account whose password was verified.
-func (a *API) signInBrowser(c *endpoint.Call, account odb.Account) (api.Me, error) {
+func (a *Manager) signInBrowser(c *endpoint.Call, account odb.Account) (api.Me, error) {
 	s := a.newPasswordSession(account, sessionNote, sessionLife)
 	if err := a.storeSessionRow(c.Context(), s.row, account); err != nil {
 		return api.Me{}, err
@@ -50,9 +52,9 @@ func (a *API) signInBrowser(c *endpoint.Call, account odb.Account) (api.Me, erro
 }
 
 // signInDuringOutage opens a session with a pending row, for a browser or as a bearer token.
-func (a *API) signInDuringOutage(c *endpoint.Call, account odb.Account, bearer bool) api.Me {
+func (a *Manager) signInDuringOutage(c *endpoint.Call, account odb.Account, bearer bool) api.Me {
 	s := a.newPasswordSession(account, outageNote, outageLife)
-	me := api.Me{Account: account.Name, Role: account.Role, Expires: &s.expires, OutageNode: a.cfg.Node}
+	me := api.Me{Account: account.Name, Role: account.Role, Expires: &s.expires, OutageNode: a.env.Node}
 	if bearer {
 		me.Token = s.row.ID
 		me.Bearer, _ = a.sessions.open(outagePrefix, s)
@@ -60,16 +62,16 @@ func (a *API) signInDuringOutage(c *endpoint.Call, account odb.Account, bearer b
 		me.CSRF = a.openSession(c, s).csrf
 	}
 	c.Caller.Account, c.Caller.Role = account.Name, account.Role
-	a.noteUse(c, s.row.ID)
+	a.NoteUse(c, s.row.ID)
 	c.Audit("signed in without the ODB", "subject", account.Name, "token", s.row.ID, "role", string(account.Role))
 	return me
 }
 
 // byOutageToken does not count an unknown token as a guess, because clients try each node's address.
-func (a *API) byOutageToken(c *endpoint.Call, token string) (endpoint.Caller, error) {
+func (a *Manager) byOutageToken(c *endpoint.Call, token string) (endpoint.Caller, error) {
 	x, ok := a.sessions.find(token)
 	if !ok {
-		a.counters.refused("token")
+		c.Server.CountDenied("token")
 		return endpoint.Caller{}, a.unauthorized(c, "a token that was issued during an ODB outage works only on the node that issued it, for one hour or until that node restarts; sign in again")
 	}
 	who, err := a.byPasswordSession(c, x)
@@ -77,14 +79,14 @@ func (a *API) byOutageToken(c *endpoint.Call, token string) (endpoint.Caller, er
 	return who, err
 }
 
-func (a *API) byPasswordSession(c *endpoint.Call, x *session) (endpoint.Caller, error) {
+func (a *Manager) byPasswordSession(c *endpoint.Call, x *session) (endpoint.Caller, error) {
 	account, err := a.usable(c, x.account)
 	if err != nil {
 		return endpoint.Caller{}, err
 	}
 	password, pending := a.sessions.stateOf(x)
 	if credentialVersion(account) != password {
-		a.counters.refused("session")
+		c.Server.CountDenied("session")
 		return endpoint.Caller{}, a.unauthorized(c, "the session has ended: the password or second factor was changed; sign in again")
 	}
 	if pending {
@@ -95,12 +97,12 @@ func (a *API) byPasswordSession(c *endpoint.Call, x *session) (endpoint.Caller, 
 	if err != nil {
 		return endpoint.Caller{}, err
 	}
-	a.noteUse(c, x.row.ID)
+	a.NoteUse(c, x.row.ID)
 	return endpoint.Caller{Account: x.account, Role: account.Role, Expires: x.expires, Session: x}, nil
 }
 
 // checkSignOut rejects a session without a row of its own if its account was signed out on any node.
-func (a *API) checkSignOut(c *endpoint.Call, x *session) error {
+func (a *Manager) checkSignOut(c *endpoint.Call, x *session) error {
 	switch ended, err := a.signedOut(c.Context(), x); {
 	case ended:
 		return a.sessionRevoked(c)
@@ -111,28 +113,28 @@ func (a *API) checkSignOut(c *endpoint.Call, x *session) error {
 	}
 }
 
-func (a *API) signedOut(ctx context.Context, x *session) (bool, error) {
+func (a *Manager) signedOut(ctx context.Context, x *session) (bool, error) {
 	events, err := a.records.Events.Get(ctx, x.account)
-	return credential.Predates(x.opened, events.SignedOut, a.cfg.Now()), err
+	return credential.Predates(x.opened, events.SignedOut, a.env.Now()), err
 }
 
-func (a *API) sessionRevoked(c *endpoint.Call) error {
-	a.counters.refused("session")
+func (a *Manager) sessionRevoked(c *endpoint.Call) error {
+	c.Server.CountDenied("session")
 	return a.unauthorized(c, "the session was revoked; sign in again")
 }
 
 // confirmOutageSignIn checks a pending session against the ODB, and either stores its row or ends it.
-func (a *API) confirmOutageSignIn(ctx context.Context, x *session) error {
+func (a *Manager) confirmOutageSignIn(ctx context.Context, x *session) error {
 	ended, err := a.signedOut(ctx, x)
 	if err != nil {
 		return err
 	}
-	account, err := a.cfg.Store.Account(ctx, x.account)
+	account, err := a.env.Store.Account(ctx, x.account)
 	if err != nil && odb.KindOf(err) != odb.NotFound {
 		return err
 	}
 	entry := odb.AuditEntry{
-		Actor: "node " + a.cfg.Node, Source: "node", Action: "confirmSignIn", Subject: "account/" + x.account, Outcome: odb.AuditDone, Detail: "token " + x.row.ID,
+		Actor: "node " + a.env.Node, Source: "node", Action: "confirmSignIn", Subject: "account/" + x.account, Outcome: odb.AuditDone, Detail: "token " + x.row.ID,
 	}
 	if password, _ := a.sessions.stateOf(x); ended || account.Disabled || credentialVersion(account) != password {
 		a.sessions.end(x)
@@ -140,7 +142,7 @@ func (a *API) confirmOutageSignIn(ctx context.Context, x *session) error {
 		a.cfg.Audit.Write(entry)
 		return nil
 	}
-	if _, err = a.cfg.Store.TokenByHash(ctx, x.row.Hash); odb.KindOf(err) == odb.NotFound { // an earlier attempt may have succeeded
+	if _, err = a.env.Store.TokenByHash(ctx, x.row.Hash); odb.KindOf(err) == odb.NotFound { // an earlier attempt may have succeeded
 		err = a.storeSessionRow(ctx, x.row, account)
 	}
 	if err == nil {
@@ -168,9 +170,9 @@ func (s *sessions) confirm(x *session) {
 	x.pending = false
 }
 
-// explainOutage tells a user whose way of signing in needs the ODB which way does not.
-func explainOutage(c *endpoint.Call, err error, p *api.Problem) {
-	signsIn := c.Route.ID == "signIn" || c.Route.ID == "startOIDC" || c.Route.ID == "finishOIDC" || c.Route.ID == "renewSignIn"
+// ExplainOutage extends the problem of a sign-in that needs the ODB with the methods that do not.
+func ExplainOutage(c *endpoint.Call, err error, p *api.Problem) {
+	signsIn := slices.Contains([]string{signin.SignIn.ID, signin.StartOIDC.ID, signin.FinishOIDC.ID, signin.RenewSignIn.ID}, c.Route.ID)
 	if signsIn && odb.KindOf(err) == odb.Unavailable && p.Status == http.StatusServiceUnavailable {
 		p.Detail += ". Single sign-on, renewal, recovery codes and enrollment need the ODB; sign in to a local account with its password and, if it has one, its authenticator app"
 	}

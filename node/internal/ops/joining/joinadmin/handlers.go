@@ -1,0 +1,46 @@
+// Package joinadmin handles the admin operations for joining a cluster.
+package joinadmin
+
+import (
+	"context"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/access"
+	"signalbox.internal/node/wire/joins"
+)
+
+// Admission admits nodes and witnesses; *joining.Admission implements it.
+type Admission interface {
+	// Commit stores a host's commitment and returns the cluster's part of the code.
+	Commit(ctx context.Context, in api.JoinCommit) (api.JoinSalt, error)
+	// Join admits a host, or reports the state of its request. Denied counts as a guess.
+	Join(ctx context.Context, in api.JoinAsk, addr string) (api.JoinAnswer, error)
+	// Token generates a join token for nodes or for a witness. It does not store it.
+	Token(witness bool) (id, hash, text string, err error)
+	// Witness admits a witness. Denied means that the secret is incorrect or the witness was removed.
+	Witness(ctx context.Context, in api.WitnessAsk) (api.WitnessAnswer, error)
+	// RemoveWitness removes a witness by name or ID.
+	RemoveWitness(ctx context.Context, name string) error
+}
+
+// Handlers has what the operations need.
+type Handlers struct {
+	Admission Admission
+	Access    *access.Manager // throttles guesses, and issues and checks join tokens
+}
+
+// Routes returns the operations with their handlers.
+func (h Handlers) Routes() []endpoint.Route {
+	return []endpoint.Route{
+		endpoint.Handle(joins.CommitToJoin, h.commitToJoin),
+		endpoint.Handle(joins.Join, h.join).Before(requirePauseSupport),
+		endpoint.Handle(joins.JoinAsWitness, h.joinAsWitness),
+		endpoint.Handle(joins.RemoveWitness, h.removeWitness),
+		endpoint.Handle(joins.ListJoinTokens, h.listJoinTokens),
+		endpoint.Handle(joins.CreateJoinToken, h.createJoinToken),
+		endpoint.Handle(joins.DeleteJoinToken, h.deleteJoinToken),
+		endpoint.Handle(joins.ListJoinRequests, h.listJoinRequests),
+		endpoint.Handle(joins.DecideJoin, h.decideJoin),
+	}
+}

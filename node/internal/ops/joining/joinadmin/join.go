@@ -1,0 +1,175 @@
+package joinadmin
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/platform/onetime"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joins"
+	"signalbox.internal/odb"
+)
+
+// What a join token may be.
+const (
+	usualJoinTokenLife   = time.Hour
+	longestJoinTokenLife = 30 * 24 * time.Hour
+)
+
+func (h Handlers) commitToJoin(c *endpoint.Call, in wire.Body[api.JoinCommit]) (api.JoinSalt, error) {
+	if err := h.Access.CheckThrottle(c); err != nil {
+		return api.JoinSalt{}, err
+	}
+	return h.Admission.Commit(c.Context(), in.Body)
+}
+
+// join lets a box in. Whoever guesses secrets has to wait.
+func (h Handlers) join(c *endpoint.Call, req wire.Body[api.JoinAsk]) (api.JoinAnswer, error) {
+	in := req.Body
+	if err := h.Access.CheckThrottle(c); err != nil {
+		return api.JoinAnswer{}, err
+	}
+	if err := h.Access.CheckJoinToken(c.Context(), in.Token); err != nil {
+		return api.JoinAnswer{}, err
+	}
+	out, err := h.Admission.Join(c.Context(), in, c.Addr())
+	if err != nil {
+		if odb.KindOf(err) == odb.Denied {
+			h.Access.CountGuess(c, "join")
+		}
+		return api.JoinAnswer{}, err
+	}
+	c.Caller.Account = "node " + odb.CleanName(in.Name)
+	if out.Bundle != nil {
+		c.About("node", odb.CleanName(in.Name))
+		h.Access.NoteUse(c, in.Token)
+		c.Audit("node joined", "token", in.Token)
+	}
+	return out, nil
+}
+
+// joinAsWitness lets a witness in. Whoever guesses secrets has to wait.
+func (h Handlers) joinAsWitness(c *endpoint.Call, req wire.Body[api.WitnessAsk]) (api.WitnessAnswer, error) {
+	in := req.Body
+	if err := h.Access.CheckThrottle(c); err != nil {
+		return api.WitnessAnswer{}, err
+	}
+	if err := h.Access.CheckJoinToken(c.Context(), in.Token); err != nil {
+		return api.WitnessAnswer{}, err
+	}
+	out, err := h.Admission.Witness(c.Context(), in)
+	if err != nil {
+		if odb.KindOf(err) == odb.Denied {
+			h.Access.CountGuess(c, "join")
+		}
+		return api.WitnessAnswer{}, err
+	}
+	if in.Token != "" {
+		c.Caller.Account = "witness " + odb.CleanName(in.Name)
+		h.Access.NoteUse(c, in.Token)
+		c.Audit("witness joined", "token", in.Token)
+	}
+	return out, nil
+}
+
+func (h Handlers) removeWitness(c *endpoint.Call, in wire.Name) (wire.None, error) {
+	if err := h.Admission.RemoveWitness(c.Context(), in.Name); err != nil {
+		return wire.None{}, err
+	}
+	c.Audit("witness removed", "witness", in.Name)
+	return wire.None{}, nil
+}
+
+func (h Handlers) listJoinTokens(c *endpoint.Call, _ wire.None) (api.List[odb.JoinToken], error) {
+	all, err := c.Env.Store.ListJoinTokens(c.Context())
+	if err != nil {
+		return api.List[odb.JoinToken]{}, err
+	}
+	return api.List[odb.JoinToken]{Items: append([]odb.JoinToken{}, all...)}, nil
+}
+
+func (h Handlers) createJoinToken(c *endpoint.Call, req wire.Body[api.CreateJoinToken]) (api.NewJoinToken, error) {
+	in := req.Body
+	life := time.Duration(in.TTLSeconds) * time.Second
+	if life == 0 {
+		life = usualJoinTokenLife
+	}
+	if in.Uses == 0 {
+		in.Uses = 1
+	}
+	var faults odb.Faults
+	if life < time.Minute || life > longestJoinTokenLife {
+		faults.Add("/ttl_seconds", "%d is out of range; use 60 to %d", in.TTLSeconds, int64(longestJoinTokenLife/time.Second))
+	}
+	if in.Witness && in.Approve {
+		faults.Add("/approve", "does not apply to a witness, which needs only its token")
+	}
+	if err := faults.Err("create join token", ""); err != nil {
+		return api.NewJoinToken{}, err
+	}
+	id, hash, text, err := h.Admission.Token(in.Witness)
+	if err != nil {
+		return api.NewJoinToken{}, err
+	}
+	p := odb.JoinToken{
+		ID: id, Hash: hash, Uses: in.Uses, Left: in.Uses, Approve: in.Approve, By: c.Caller.Account, Note: in.Note,
+		Created: c.Env.Now().UTC(), Expires: c.Env.Now().Add(life).UTC(),
+	}
+	if err := h.Access.Issue(c, id, func(ctx context.Context) error { return c.Env.Store.CreateJoinToken(ctx, p) }); err != nil {
+		return api.NewJoinToken{}, err
+	}
+	c.Audit("join token created", "token", id, "uses", in.Uses, "approve", in.Approve)
+	return api.NewJoinToken{JoinToken: p, Token: text}, nil
+}
+
+func (h Handlers) deleteJoinToken(c *endpoint.Call, in wire.ID) (wire.None, error) {
+	if err := c.Env.Store.DeleteJoinToken(c.Context(), in.ID); err != nil {
+		return wire.None{}, err
+	}
+	c.Audit("join token revoked", "token", in.ID)
+	return wire.None{}, nil
+}
+
+func (h Handlers) listJoinRequests(c *endpoint.Call, _ wire.None) (api.List[api.WaitingBox], error) {
+	all, err := c.Env.Store.ListJoinRequests(c.Context())
+	if err != nil {
+		return api.List[api.WaitingBox]{}, err
+	}
+	out := api.List[api.WaitingBox]{Items: []api.WaitingBox{}}
+	for _, r := range all {
+		out.Items = append(out.Items, api.WaitingBox{JoinRequest: r})
+	}
+	return out, nil
+}
+
+func (h Handlers) decideJoin(c *endpoint.Call, req joins.DecideJoinInput) (wire.None, error) {
+	in := req.Body
+	r, err := c.Env.Store.JoinRequestOf(c.Context(), req.ID)
+	if err != nil {
+		return wire.None{}, err
+	}
+	if in.Code != "" && onetime.Normalize(in.Code) != onetime.Normalize(r.Code) {
+		return wire.None{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, "the code of the pending node %s is not %s: it is a different node, or the connection is being intercepted", r.Name, in.Code)
+	}
+	state := odb.JoinRefused
+	if in.Approve {
+		state = odb.JoinApproved
+	}
+	if err := c.Env.Store.DecideJoin(c.Context(), r.ID, state, c.Caller.Account); err != nil {
+		return wire.None{}, err
+	}
+	c.About("node", r.Name)
+	c.Audit("join "+string(state), "node", r.ID)
+	return wire.None{}, nil
+}
+
+// requirePauseSupport prevents a release that would ignore the pause from joining a paused cluster.
+func requirePauseSupport(c *endpoint.Call) error {
+	if c.Env.Running().Pause().Active() && c.Header.Get(api.HeaderSupportsPause) == "" {
+		return odb.Errorf(odb.Conflict, "add node", "", "the cluster is paused, which the joining host's release would ignore; install the cluster's release on that host")
+	}
+	return nil
+}
