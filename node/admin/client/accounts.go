@@ -2,9 +2,11 @@ package client
 
 import (
 	"context"
-	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accounts"
+	"signalbox.internal/node/wire/signin"
 )
 
 // Account is an alias for [api.Account].
@@ -33,54 +35,40 @@ type ChangePassword = api.ChangePassword
 
 // ChangePassword changes the password of the caller's own account. Role viewer.
 func (c *Client) ChangePassword(ctx context.Context, in ChangePassword) error {
-	return c.post(ctx, path("me", "password"), in, nil)
+	return noResult(Call(ctx, c, signin.ChangePassword, wire.Body[ChangePassword]{Body: in}))
 }
 
 // Accounts lists the accounts.
 func (c *Client) Accounts(ctx context.Context) ([]Account, error) {
-	var l List[Account]
-	err := c.get(ctx, path("accounts"), nil, &l)
-	return l.Items, err
+	return items(Call(ctx, c, accounts.ListAccounts, wire.None{}))
 }
 
 // CreateAccount makes an account.
 func (c *Client) CreateAccount(ctx context.Context, in CreateAccount) (Account, error) {
-	var a Account
-	err := c.post(ctx, path("accounts"), in, &a)
-	return a, err
+	return Call(ctx, c, accounts.CreateAccount, wire.Body[CreateAccount]{Body: in})
 }
 
 // UpdateAccount changes an account.
 func (c *Client) UpdateAccount(ctx context.Context, name string, in UpdateAccount) (Account, error) {
-	raw, err := encode(in)
-	if err != nil {
-		return Account{}, err
-	}
-	var a Account
-	err = c.call(ctx, request{method: http.MethodPut, path: path("accounts", name), body: raw}, &a)
-	return a, err
+	return Call(ctx, c, accounts.UpdateAccount, wire.NameAndBody[UpdateAccount]{Name: name, Body: in})
 }
 
 // DeleteAccount removes an account and its tokens.
 func (c *Client) DeleteAccount(ctx context.Context, name string) error {
-	return c.call(ctx, request{method: http.MethodDelete, path: path("accounts", name)}, nil)
+	return noResult(Call(ctx, c, accounts.DeleteAccount, wire.Name{Name: name}))
 }
 
 // Tokens lists the bearer tokens.
 func (c *Client) Tokens(ctx context.Context) ([]Token, error) {
-	var l List[Token]
-	err := c.get(ctx, path("access-tokens"), nil, &l)
-	return l.Items, err
+	return items(Call(ctx, c, accounts.ListTokens, wire.None{}))
 }
 
 // CreateToken makes a bearer token and returns its secret this once.
 func (c *Client) CreateToken(ctx context.Context, in CreateToken) (NewToken, error) {
-	var t NewToken
-	err := c.post(ctx, path("access-tokens"), in, &t)
-	return t, err
+	return Call(ctx, c, accounts.CreateToken, wire.Body[CreateToken]{Body: in})
 }
 
 // DeleteToken revokes a bearer token.
 func (c *Client) DeleteToken(ctx context.Context, id string) error {
-	return c.call(ctx, request{method: http.MethodDelete, path: path("access-tokens", id)}, nil)
+	return noResult(Call(ctx, c, accounts.DeleteToken, wire.ID{ID: id}))
 }

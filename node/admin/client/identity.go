@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/signin"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -30,15 +32,13 @@ const OIDCCallback = api.OIDCCallback
 
 // IdentityProviders lists the providers that users can sign in with. It needs no token.
 func (c *Client) IdentityProviders(ctx context.Context) ([]IdentityProvider, error) {
-	var out List[IdentityProvider]
-	err := c.get(ctx, path("identity-providers"), nil, &out)
-	return out.Items, err
+	return items(Call(ctx, c, signin.ListIdentityProviders, wire.None{}))
 }
 
 // StartOIDC starts a sign-in with OpenID Connect. It needs no token.
 func (c *Client) StartOIDC(ctx context.Context, in StartOIDC) (OIDCFlow, error) {
-	var flow OIDCFlow
-	if err := c.post(ctx, path("session", "oidc", "start"), in, &flow); err != nil {
+	flow, err := Call(ctx, c, signin.StartOIDC, wire.Body[StartOIDC]{Body: in})
+	if err != nil {
 		return OIDCFlow{}, err
 	}
 	if err := checkFlowURL(flow); err != nil {
@@ -57,9 +57,7 @@ func checkFlowURL(flow OIDCFlow) error {
 
 // FinishOIDC completes a sign-in with OpenID Connect. It needs no token.
 func (c *Client) FinishOIDC(ctx context.Context, in FinishOIDC) (Me, error) {
-	var me Me
-	err := c.post(ctx, path("session", "oidc", "finish"), in, &me)
-	return me, err
+	return Call(ctx, c, signin.FinishOIDC, wire.Body[FinishOIDC]{Body: in})
 }
 
 // SignInWithDevice returns a token through the device flow. It calls show once, with the address and the code for

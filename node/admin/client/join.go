@@ -2,9 +2,10 @@ package client
 
 import (
 	"context"
-	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joins"
 	"signalbox.internal/odb"
 )
 
@@ -34,38 +35,34 @@ type DecideJoin = api.DecideJoin
 
 // CommitToJoin sends a commitment and returns the cluster's part of the code.
 func (c *Client) CommitToJoin(ctx context.Context, in JoinCommit) (JoinSalt, error) {
-	var out JoinSalt
-	err := c.post(ctx, path("join", "commit"), in, &out)
-	return out, err
+	return Call(ctx, c, joins.CommitToJoin, wire.Body[JoinCommit]{Body: in})
 }
 
 // Join asks to become a node, or how far that is.
 func (c *Client) Join(ctx context.Context, in JoinAsk) (JoinAnswer, error) {
-	var out JoinAnswer
-	body, err := encode(in)
-	if err == nil {
-		err = c.call(ctx, request{method: http.MethodPost, path: path("join"), body: body, header: http.Header{api.HeaderSupportsPause: {"true"}}}, &out)
+	req, err := requestFor(joins.Join, wire.Body[JoinAsk]{Body: in})
+	if err != nil {
+		return JoinAnswer{}, err
 	}
+	req.header.Set(api.HeaderSupportsPause, "true")
+	var out JoinAnswer
+	err = c.call(ctx, req, &out)
 	return out, err
 }
 
 // CreateJoinToken makes a join token.
 func (c *Client) CreateJoinToken(ctx context.Context, in CreateJoinToken) (NewJoinToken, error) {
-	var out NewJoinToken
-	err := c.post(ctx, path("join-tokens"), in, &out)
-	return out, err
+	return Call(ctx, c, joins.CreateJoinToken, wire.Body[CreateJoinToken]{Body: in})
 }
 
 // JoinTokens lists join tokens.
 func (c *Client) JoinTokens(ctx context.Context) ([]odb.JoinToken, error) {
-	var out List[odb.JoinToken]
-	err := c.get(ctx, path("join-tokens"), nil, &out)
-	return out.Items, err
+	return items(Call(ctx, c, joins.ListJoinTokens, wire.None{}))
 }
 
 // DeleteJoinToken revokes a join token.
 func (c *Client) DeleteJoinToken(ctx context.Context, id string) error {
-	return c.call(ctx, request{method: http.MethodDelete, path: path("join-tokens", id)}, nil)
+	return noResult(Call(ctx, c, joins.DeleteJoinToken, wire.ID{ID: id}))
 }
 
 // WaitingBox is an alias for [api.WaitingBox].
@@ -73,12 +70,10 @@ type WaitingBox = api.WaitingBox
 
 // JoinRequests lists the boxes that asked to join.
 func (c *Client) JoinRequests(ctx context.Context) ([]WaitingBox, error) {
-	var out List[WaitingBox]
-	err := c.get(ctx, path("join-requests"), nil, &out)
-	return out.Items, err
+	return items(Call(ctx, c, joins.ListJoinRequests, wire.None{}))
 }
 
 // DecideJoin approves or refuses a box that waits.
 func (c *Client) DecideJoin(ctx context.Context, id string, in DecideJoin) error {
-	return c.post(ctx, path("join-requests", id), in, nil)
+	return noResult(Call(ctx, c, joins.DecideJoin, joins.DecideJoinInput{ID: id, Body: in}))
 }

@@ -2,9 +2,11 @@ package client
 
 import (
 	"context"
-	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accounts"
+	"signalbox.internal/node/wire/signin"
 )
 
 // SecondFactor is an alias for [api.SecondFactor].
@@ -24,42 +26,30 @@ type RequireSecondFactor = api.RequireSecondFactor
 
 // SecondFactor returns the status of the caller's second factor.
 func (c *Client) SecondFactor(ctx context.Context) (SecondFactor, error) {
-	var out SecondFactor
-	err := c.get(ctx, path("me", "second-factor"), nil, &out)
-	return out, err
+	return Call(ctx, c, signin.ShowSecondFactor, wire.None{})
 }
 
 // StartEnrollment generates a key and recovery codes for the caller, without activating them.
 func (c *Client) StartEnrollment(ctx context.Context) (Enrollment, error) {
-	var out Enrollment
-	err := c.post(ctx, path("me", "second-factor", "enrollment"), nil, &out)
-	return out, err
+	return Call(ctx, c, signin.StartEnrollment, wire.None{})
 }
 
 // EnableSecondFactor completes an enrollment. It replaces the caller's second factor, if there is one.
 func (c *Client) EnableSecondFactor(ctx context.Context, in EnableSecondFactor) (SecondFactor, error) {
-	var out SecondFactor
-	err := c.post(ctx, path("me", "second-factor", "enable"), in, &out)
-	return out, err
+	return Call(ctx, c, signin.EnableSecondFactor, wire.Body[EnableSecondFactor]{Body: in})
 }
 
 // DisableSecondFactor removes the caller's second factor.
 func (c *Client) DisableSecondFactor(ctx context.Context, in DisableSecondFactor) (SecondFactor, error) {
-	var out SecondFactor
-	err := c.post(ctx, path("me", "second-factor", "disable"), in, &out)
-	return out, err
+	return Call(ctx, c, signin.DisableSecondFactor, wire.Body[DisableSecondFactor]{Body: in})
 }
 
 // RequireSecondFactor sets whether an account must have a second factor. Role admin.
 func (c *Client) RequireSecondFactor(ctx context.Context, name string, in RequireSecondFactor) (Account, error) {
-	var out Account
-	err := c.post(ctx, path("accounts", name, "second-factor"), in, &out)
-	return out, err
+	return Call(ctx, c, accounts.RequireSecondFactor, wire.NameAndBody[RequireSecondFactor]{Name: name, Body: in})
 }
 
 // ResetSecondFactor removes an account's second factor and unlocks the account. Role admin.
 func (c *Client) ResetSecondFactor(ctx context.Context, name string) (Account, error) {
-	var out Account
-	err := c.call(ctx, request{method: http.MethodDelete, path: path("accounts", name, "second-factor")}, &out)
-	return out, err
+	return Call(ctx, c, accounts.ResetSecondFactor, wire.Name{Name: name})
 }

@@ -2,9 +2,11 @@ package client
 
 import (
 	"context"
-	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accounts"
+	"signalbox.internal/node/wire/signin"
 )
 
 // Claim is an alias for [api.Claim].
@@ -18,24 +20,18 @@ type ClaimCode = api.ClaimCode
 
 // Claim makes the first administrator; it needs no token.
 func (c *Client) Claim(ctx context.Context, in Claim) (Claimed, error) {
-	var out Claimed
-	err := c.post(ctx, path("claim"), in, &out)
-	return out, err
+	return Call(ctx, c, signin.Claim, wire.Body[Claim]{Body: in})
 }
 
 // NewClaimCode makes the node that answers forget its code and make another one.
 func (c *Client) NewClaimCode(ctx context.Context) (ClaimCode, error) {
-	var out ClaimCode
-	err := c.post(ctx, path("claim-code"), nil, &out)
-	return out, err
+	return Call(ctx, c, signin.NewClaimCode, wire.None{})
 }
 
 // SignIn signs in with a password. With Token the answer has a bearer token; a
 // cookie is for browsers, and this client keeps none.
 func (c *Client) SignIn(ctx context.Context, in SignIn) (Me, error) {
-	var me Me
-	err := c.post(ctx, path("session"), in, &me)
-	return me, err
+	return Call(ctx, c, signin.SignIn, wire.Body[SignIn]{Body: in})
 }
 
 // RenewSignIn is an alias for [api.RenewSignIn].
@@ -43,19 +39,15 @@ type RenewSignIn = api.RenewSignIn
 
 // RenewSignIn returns the next token of a renewable sign-in. It needs no token.
 func (c *Client) RenewSignIn(ctx context.Context, in RenewSignIn) (Me, error) {
-	var me Me
-	err := c.post(ctx, path("session", "renew"), in, &me)
-	return me, err
+	return Call(ctx, c, signin.RenewSignIn, wire.Body[RenewSignIn]{Body: in})
 }
 
 // SignOut revokes the bearer token that the client signs in with.
 func (c *Client) SignOut(ctx context.Context) error {
-	return c.call(ctx, request{method: http.MethodDelete, path: path("session")}, nil)
+	return noResult(Call(ctx, c, signin.SignOut, signin.SignOutInput{}))
 }
 
 // UnlockAccount lets an account try passwords again.
 func (c *Client) UnlockAccount(ctx context.Context, name string) (Account, error) {
-	var a Account
-	err := c.post(ctx, path("accounts", name, "unlock"), nil, &a)
-	return a, err
+	return Call(ctx, c, accounts.UnlockAccount, wire.Name{Name: name})
 }

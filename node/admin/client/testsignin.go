@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/signin"
 )
 
 // TestSignIn is an alias for [api.TestSignIn].
@@ -15,8 +17,7 @@ type SignInReport = api.SignInReport
 // TestSignIn runs one step of a sign-in that creates no account or token. It needs the admin role. A failure at the
 // provider is part of the report, not an error.
 func (c *Client) TestSignIn(ctx context.Context, identity string, in TestSignIn) (SignInReport, error) {
-	var report SignInReport
-	err := c.post(ctx, path("identity-providers", identity, "test"), in, &report)
+	report, err := Call(ctx, c, signin.TestSignIn, wire.NameAndBody[TestSignIn]{Name: identity, Body: in})
 	if err == nil && report.Pending != nil {
 		err = checkFlowURL(*report.Pending)
 	}

@@ -2,9 +2,10 @@ package client
 
 import (
 	"context"
-	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joins"
 )
 
 // WitnessAsk is an alias for [api.WitnessAsk].
@@ -15,12 +16,10 @@ type WitnessAnswer = api.WitnessAnswer
 
 // Witness asks to take part as a witness, or for another certificate.
 func (c *Client) Witness(ctx context.Context, in WitnessAsk) (WitnessAnswer, error) {
-	var out WitnessAnswer
-	err := c.post(ctx, path("join", "witness"), in, &out)
-	return out, err
+	return Call(ctx, c, joins.JoinAsWitness, wire.Body[WitnessAsk]{Body: in})
 }
 
 // RemoveWitness takes a witness, by name or id, out of the group that keeps the ODB.
 func (c *Client) RemoveWitness(ctx context.Context, name string) error {
-	return c.call(ctx, request{method: http.MethodDelete, path: path("odb", "witnesses", name)}, nil)
+	return noResult(Call(ctx, c, joins.RemoveWitness, wire.Name{Name: name}))
 }
