@@ -23,6 +23,7 @@ import (
 	"signalbox.internal/node/internal/ops/alerts"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 const webhookToken = "T0ken-0f-the-webh00k"
@@ -43,12 +44,12 @@ func newAlerting(t *testing.T) *alerting {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	a := &alerting{t: t}
-	a.partner = serveHTTP(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	a.partner = kittest.Serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if _, down := a.down.Load(strings.Trim(r.URL.Path, "/")); down {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
 	}))
-	a.hook = serveHTTP(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	a.hook = kittest.Serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var n alerts.Notification
 		if status := a.hookStatus.Load(); status != 0 || r.URL.Path != "/"+webhookToken || json.NewDecoder(r.Body).Decode(&n) != nil {
 			http.Error(w, "rejected "+r.URL.Path, int(max(status, http.StatusBadRequest)))
@@ -73,7 +74,7 @@ func alertingCluster(t *testing.T, settings map[string]string, others ...string)
 	for _, name := range others {
 		nodes = append(nodes, nodetest.Join(t, name, token, frequent))
 	}
-	awaitMembers(t, nodes...)
+	kittest.AwaitMembers(t, nodes...)
 	awaitStoredAddresses(t, nodes)
 	return nodes
 }
@@ -203,7 +204,7 @@ func TestAlertsNotifyOnceOnThreeNodes(t *testing.T) {
 			t.Fatal(err)
 		}
 		nodes[i] = nodetest.Start(t, nodetest.Options{Dir: n.Dir})
-		awaitMembers(t, nodes...)
+		kittest.AwaitMembers(t, nodes...)
 		awaitStoredAddresses(t, nodes)
 	}
 	for _, n := range nodes {

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // beforeAlerts is the last release without health and alerts.
@@ -51,7 +52,7 @@ func TestAlertsDuringAnUpgrade(t *testing.T) {
 	}
 	a.down.Store("erp", true)
 	testkit.Succeeds(t, func() error { return apply(a.connection("erp")) })
-	binary := builder.Binary(t)
+	binary := kittest.Binary(t)
 	f.Upgrade(binary)
 	upgrade(first)
 

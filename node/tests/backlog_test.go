@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/odb"
 )
 
@@ -51,7 +52,7 @@ func TestBacklogSurvivesMaintenance(t *testing.T) {
 	t.Parallel()
 	var mu sync.Mutex
 	var got, want []string
-	sink := serveHTTP(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	sink := kittest.Serve(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		if r.Method == http.MethodPost {
 			mu.Lock()

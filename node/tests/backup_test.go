@@ -27,6 +27,7 @@ import (
 	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -523,7 +524,7 @@ func TestRestoreKilled(t *testing.T) {
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	binary := builder.Binary(t)
+	binary := kittest.Binary(t)
 	n, viewer := lived(t, nodetest.Options{})
 	for i := range 6 { // a restore takes a while
 		var docs strings.Builder

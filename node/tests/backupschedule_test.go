@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // scheduleTo returns the schedule "nightly", which retains one file, and its connection.
@@ -188,7 +189,7 @@ func TestScheduledBackupToFTPAndS3(t *testing.T) {
 func TestScheduledBackupSurvivesItsNode(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
 	shared := t.TempDir()
-	fleet := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: builder.Binary(t), Nodes: 3, ODB: "replicated", Settings: map[string]string{"file_roots": shared}})
+	fleet := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: kittest.Binary(t), Nodes: 3, ODB: "replicated", Settings: map[string]string{"file_roots": shared}})
 	first, other := fleet.Boxes[0], fleet.Boxes[1]
 	apply := func(cron string) {
 		if _, err := other.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "b.yaml", Text: scheduleTo(t, folderAt(shared), cron)}}}); err != nil {

@@ -21,6 +21,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 const mapCode = `import { service } from "@signalbox/sdk";
@@ -78,7 +79,7 @@ func streamFile(t *testing.T, path, code, definitions string) (time.Duration, fl
 
 func streamFileIn(t *testing.T, dir, path string, configure func(*client.Client)) (time.Duration, float64) {
 	t.Helper()
-	p := nodetest.Up(t, builder.Binary(t), dir)
+	p := nodetest.Up(t, kittest.Binary(t), dir)
 	defer p.Kill()
 	configure(p.API)
 	var info struct{ PID int }

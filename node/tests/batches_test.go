@@ -20,6 +20,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/payload/xlsx"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // priceCode inserts a batch once: its index is unique in the same transaction.
@@ -153,7 +154,7 @@ func testPriceList(t *testing.T, rows, parallel int) {
 	half, late := rows/2000, rows/1000-3
 	exec(fmt.Sprintf("alter table batches add constraint late check (index <> %d)", late))
 	dir := filepath.Join(testkit.DataDir(t), "node")
-	p := nodetest.Up(t, builder.Binary(t), dir)
+	p := nodetest.Up(t, kittest.Binary(t), dir)
 	install(t, p.API, priceCode, shopDefinition(server)+definitions)
 	exec(fmt.Sprintf(`create function pause() returns trigger language plpgsql as $$ begin perform pg_advisory_xact_lock(1); return new; end $$;
 		create trigger pause before insert on batches for each row when (new.index = %d) execute function pause(); select pg_advisory_lock(1)`, half))
@@ -169,7 +170,7 @@ func testPriceList(t *testing.T, rows, parallel int) {
 	p.Kill()
 	exec("select pg_advisory_unlock(1)")
 
-	p = nodetest.Up(t, builder.Binary(t), dir)
+	p = nodetest.Up(t, kittest.Binary(t), dir)
 	awaitStoredBatches(t, db, late)
 	failed := awaitMessage(t, p.API, "failed")
 	if want := fmt.Sprintf("batch %d (prices.csv, lines %d to %d)", late, late*1000+2, late*1000+1001); !strings.Contains(failed.Error, want) {

@@ -18,6 +18,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // blobHandlers become services and POST channels of the same name, with body=blob.
@@ -94,7 +95,7 @@ spec: {type: folder, folder: {root: out}}
 kind: outgoing
 name: api
 spec: {type: http, url: %q, allow: [127.0.0.0/8], ping_every: 0s, follow_redirects: true, max_answer: %dMiB}
-`, serveHTTP(t, blobAPI()), 12/blobScale())
+`, kittest.Serve(t, blobAPI()), 12/blobScale())
 	for name, handler := range blobHandlers {
 		code += fmt.Sprintf("export const %s = service({ name: %[1]q, handle: (ctx, body) => %s });\n", name, handler)
 		definitions += fmt.Sprintf("---\nkind: channel\nname: %s\nspec: {method: POST, path: /%[1]s, service: %[1]s, body: blob, max_body: 1GiB}\n", name)

@@ -17,6 +17,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // box is a control group with little memory.
@@ -91,7 +92,7 @@ type boxed struct {
 func startBoxed(t *testing.T, memory int64, files int) boxed {
 	t.Helper()
 	b := newBox(t, memory)
-	p := nodetest.Up(t, b.program(t, builder.Binary(t), files), filepath.Join(testkit.DataDir(t), "node"))
+	p := nodetest.Up(t, b.program(t, kittest.Binary(t), files), filepath.Join(testkit.DataDir(t), "node"))
 	n := nodetest.Node{API: p.API, T: t}
 	n.Deploy("small", `import { service } from "@signalbox/sdk"; export const s = service({ name: "small.echo", handle(_ctx, input) { return input; } });`)
 	n.Apply(`{kind: channel, name: go, spec: {method: POST, path: /go, service: signalbox.echo, max_body: 50MiB}}

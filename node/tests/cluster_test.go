@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 var quick = map[string]string{"network": "bench"}
@@ -75,7 +76,7 @@ func TestDeployIsPreparedEverywhere(t *testing.T) {
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token, map[string]string{"service_memory": "4MiB"})
-	awaitMembers(t, first, second)
+	kittest.AwaitMembers(t, first, second)
 	first.Deploy("hello", helloV1)
 	first.Apply(nodetest.HelloAt("/hi"))
 	both := func(want int) {

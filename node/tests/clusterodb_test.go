@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // trio starts a cluster of three nodes with a service; each keeps its folder.
@@ -21,7 +22,7 @@ func trio(t *testing.T, settings map[string]string) []*nodetest.Node {
 	first.Apply(helloChannel)
 	token := first.JoinToken(client.CreateJoinToken{Uses: 2}).Token
 	nodes := []*nodetest.Node{first, nodetest.Join(t, "second", token), nodetest.Join(t, "third", token)}
-	awaitMembers(t, nodes...)
+	kittest.AwaitMembers(t, nodes...)
 	return nodes
 }
 

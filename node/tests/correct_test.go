@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // stockService succeeds only for the article A-1, also in the first row of a table.
@@ -118,7 +119,7 @@ func TestCorrectEverySource(t *testing.T) {
 	n := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"network": "bench", "odb": "replicated"}})
 	c := startCorrections(t, n)
 	c.admin = nodetest.Join(t, "second", n.JoinToken(client.CreateJoinToken{}).Token)
-	awaitMembers(t, n, c.admin)
+	kittest.AwaitMembers(t, n, c.admin)
 	for _, fail := range []func(){
 		func() { c.post("/http", wrongSKU) },
 		func() { c.post("/async", wrongSKU) },

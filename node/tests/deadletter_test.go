@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 const billingService = `import { service, ServiceError } from "@signalbox/sdk";
@@ -52,7 +53,7 @@ func (b *acquirer) charged() []string {
 func startBilling(t *testing.T, n *nodetest.Node, settings string) *acquirer {
 	t.Helper()
 	b := &acquirer{}
-	n.Apply(fmt.Sprintf("kind: outgoing\nname: bank\nspec: {url: %q, allow: [127.0.0.1]}", serveHTTP(t, b)))
+	n.Apply(fmt.Sprintf("kind: outgoing\nname: bank\nspec: {url: %q, allow: [127.0.0.1]}", kittest.Serve(t, b)))
 	n.Deploy("billing", billingService)
 	n.Apply("kind: channel\nname: billing\nspec: {transport: topic, topic: {name: orders}, service: billing.charge" + settings + "}")
 	return b

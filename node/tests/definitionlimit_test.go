@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/odb"
 )
 
@@ -38,7 +39,7 @@ func TestTooManyDefinitionsAreRejectedInLittleMemory(t *testing.T) {
 		}
 	}
 	// The token is not valid, so this error can only come from the command itself.
-	cmd := exec.CommandContext(t.Context(), b.program(t, builder.Binary(t), 1024), "apply", "-f", dir, "--url", b.Control, "--ca", b.CA, "--token", "none")
+	cmd := exec.CommandContext(t.Context(), b.program(t, kittest.Binary(t), 1024), "apply", "-f", dir, "--url", b.Control, "--ca", b.CA, "--token", "none")
 	if out, err := cmd.CombinedOutput(); err == nil || !strings.Contains(string(out), want) {
 		t.Errorf("apply printed %q (%v), want %q", out, err, want)
 	}

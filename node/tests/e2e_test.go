@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 const helloV1 = nodetest.Hello
@@ -171,7 +172,7 @@ func TestGracefulStop(t *testing.T) {
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = w.Write([]byte(`{"ok":true}`))
 	})
-	partner := serveHTTP(t, slow)
+	partner := kittest.Serve(t, slow)
 	n := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"traffic": testkit.Address(t)}})
 	n.Apply(echoChannel)
 	n.Deploy("slow", `import { service } from "@signalbox/sdk";

@@ -18,6 +18,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // upWith starts a node process with one package and some definitions.
@@ -36,7 +37,7 @@ func upWith(t *testing.T, binary, code, definitions string) *nodetest.Process {
 
 func TestPaceOfWaitingCalls(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
-	binary := builder.Binary(t)
+	binary := kittest.Binary(t)
 	partner := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-time.After(time.Second) })) // a slow partner
 	defer partner.Close()
 	// A node sizes itself to 5/4 of GOMEMLIMIT.
@@ -114,7 +115,7 @@ func TestPaceOfOrderMapping(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
 	const channel = "kind: channel\nname: order\nspec: {method: POST, path: /order, service: order.map}\n"
 	old := upWith(t, testkit.BinaryOf(t, "ed36227"), orderMapping, channel)
-	current, order := upWith(t, builder.Binary(t), orderMapping, channel), orderWithLines(20)
+	current, order := upWith(t, kittest.Binary(t), orderMapping, channel), orderWithLines(20)
 	if got, want := nodetest.Do(t, "POST", current.Traffic+"/order", order), nodetest.Do(t, "POST", old.Traffic+"/order", order); got.Body != want.Body {
 		t.Fatalf("got %s, want %s", got.Body, want.Body)
 	}

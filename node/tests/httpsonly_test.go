@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/odb"
 )
 
@@ -80,7 +81,7 @@ func TestUnusableCertificateNeverReopensPlainHTTP(t *testing.T) {
 	expect("after a restart", n, false)
 	joined := nodetest.Join(t, "second", n.JoinToken(client.CreateJoinToken{}).Token)
 	expect("on a new node", joined, false)
-	awaitMembers(t, n, joined)
+	kittest.AwaitMembers(t, n, joined)
 	awaitAlerts(expiry+" certificate/shop is not active", unusable)
 
 	writeAtomically(t, keyFile, next.PKCS)
@@ -121,7 +122,7 @@ func TestPlainHTTPIsNotForwardedToANodeWithACertificate(t *testing.T) {
 - {kind: certificate, name: shop, spec: {certificate: %q, key: {ref: "env:SHOP_KEY"}}}
 - {kind: balancer, name: main, spec: {https_only: true}}`, shop.Cert))
 	keyless := nodetest.Join(t, "keyless", n.JoinToken(client.CreateJoinToken{}).Token)
-	awaitMembers(t, n, keyless)
+	kittest.AwaitMembers(t, n, keyless)
 	if _, err := keyless.API.SetRotation(t.Context(), "keyless", odb.Draining); err != nil {
 		t.Fatal(err)
 	}

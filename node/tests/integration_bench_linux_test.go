@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire/integrations"
 )
 
@@ -191,7 +192,7 @@ func TestBuilderMovesAGigabyte(t *testing.T) {
 // TestBuilderPreview changes the code before each preview, as a user does.
 func TestBuilderPreview(t *testing.T) {
 	builderScale(t)
-	p := nodetest.Up(t, builder.Binary(t), t.TempDir())
+	p := nodetest.Up(t, kittest.Binary(t), t.TempDir())
 	defer p.Kill()
 	in := integrations.PreviewRequest{Model: builderModel(t, builderCSV+builderTable), Sample: &integrations.Sample{Content: unsortedRows(100)}}
 	var times []time.Duration

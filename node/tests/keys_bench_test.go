@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/tests/kittest"
 )
 
 func TestPaceWithBusinessKeys(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
-	p := upWith(t, builder.Binary(t), orderMapping, `
+	p := upWith(t, kittest.Binary(t), orderMapping, `
 - {kind: channel, name: plain, spec: {method: POST, path: /plain, service: order.map}}
 - {kind: channel, name: keyed, spec: {method: POST, path: /keyed, service: order.map, track: {order: id, customer: customer.name}}}`)
 	order := orderWithLines(20)

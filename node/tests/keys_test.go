@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/odb"
 )
 
@@ -36,7 +37,7 @@ export const store = service({ name: "store", handle: (ctx, input: any) => {
 func startShop(t *testing.T, n *nodetest.Node, settings string) *acquirer {
 	t.Helper()
 	carrier := &acquirer{}
-	url := serveHTTP(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	url := kittest.Serve(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		if !carrier.open.Load() {
 			w.WriteHeader(http.StatusPaymentRequired)
 		}

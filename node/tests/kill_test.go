@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"os"
 	"path/filepath"
 	"runtime/debug"
 	"strings"
@@ -16,16 +15,13 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
-
-var builder nodetest.Builder
 
 func TestMain(m *testing.M) {
 	backup.UseWeakKeysForTests()
 	debug.SetGCPercent(400) // the nodes in this process allocate much and retain little
-	code := m.Run()
-	builder.Remove()
-	os.Exit(code)
+	kittest.Main(m)
 }
 
 // The node is killed at random moments of its applies. Each apply writes two
@@ -46,7 +42,7 @@ func TestKillInTheMiddleOfApplies(t *testing.T) {
 // Each round ends only when its kill has made an apply fail.
 func killInApplies(t *testing.T, dir string, kills int) {
 	t.Helper()
-	binary, rng := builder.Binary(t), testkit.Rand(t)
+	binary, rng := kittest.Binary(t), testkit.Rand(t)
 	acknowledged := map[int]bool{}
 	next := 0
 	for round := range kills {

@@ -20,6 +20,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/connector/sourcetest"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 const sensorCount = 5
@@ -165,7 +166,7 @@ kind: channel
 name: questions
 spec: {transport: mqtt, connection: broker, mqtt: {topics: [ask]}, service: plant.respond}
 `, broker.Port))
-	wantInvoke(t, n.API, "plant.ask", "null", "null")
+	kittest.WantInvoke(t, n.API, "plant.ask", "null", "null")
 	var reply testkit.Buffer
 	c := connectMQTT(t, broker)
 	defer c.Disconnect(0)
@@ -176,7 +177,7 @@ spec: {transport: mqtt, connection: broker, mqtt: {topics: [ask]}, service: plan
 // startReadingsFleet starts nodes that forward readings as the MQTT guide describes.
 func startReadingsFleet(t *testing.T, config nodetest.FleetConfig, brokerPort, apiPort int) *nodetest.Fleet {
 	t.Helper()
-	config.Binary, config.Settings = builder.Binary(t), map[string]string{"log_level": "info"}
+	config.Binary, config.Settings = kittest.Binary(t), map[string]string{"log_level": "info"}
 	fleet := nodetest.NewFleet(t, config)
 	first := fleet.Boxes[0].API
 	testkit.Eventually(t, "the ODB tolerates the loss of a node", func() bool {

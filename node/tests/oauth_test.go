@@ -19,6 +19,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // provider is an OAuth 2 provider with an API. It rotates refresh tokens, and revokes the grant
@@ -106,7 +107,7 @@ func postToShop(t *testing.T, each int, nodes ...*nodetest.Node) {
 func TestOAuthClientCredentials(t *testing.T) {
 	t.Parallel()
 	p, log := &provider{}, &testkit.Buffer{}
-	url := serveHTTP(t, p)
+	url := kittest.Serve(t, p)
 	n := nodetest.Start(t, nodetest.Options{Log: log})
 	n.Apply(shopDefinitions(url, "not-the-secret", ""))
 	n.Deploy("shop", shopService)
@@ -132,7 +133,7 @@ func TestOAuthRefreshTokenIsSharedByTheCluster(t *testing.T) {
 	t.Parallel()
 	p := &provider{refresh: "first"}
 	nodes := trio(t, map[string]string{"odb": "replicated", "network": "bench"})
-	nodes[0].Apply(shopDefinitions(serveHTTP(t, p), providerSecret, ", grant: refresh_token, refresh_token: first"))
+	nodes[0].Apply(shopDefinitions(kittest.Serve(t, p), providerSecret, ", grant: refresh_token, refresh_token: first"))
 	nodes[0].Deploy("shop", shopService)
 	for _, n := range nodes {
 		testkit.Succeeds(t, func() error { _, err := n.API.Invoke(t.Context(), "shop.post", json.RawMessage("{}"), ""); return err })
@@ -156,7 +157,7 @@ func TestOAuthRefreshTokenIsSharedByTheCluster(t *testing.T) {
 // tunnelProxy is an HTTP proxy that requires a password and leads only to target.
 func tunnelProxy(t *testing.T, target string) string {
 	t.Helper()
-	return serveHTTP(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return kittest.Serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Proxy-Authorization") != "Basic dXNlcjpwYXNzd29yZA==" {
 			w.WriteHeader(http.StatusProxyAuthRequired)
 			return

@@ -19,6 +19,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // onceWork maps the body of failing ctx.once work to whether it may run again.
@@ -189,7 +190,7 @@ func TestOnceDoesNotRetryALostResponse(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
 	var received atomic.Int64
-	partner := serveHTTP(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	partner := kittest.Serve(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/a" {
 			received.Add(1)
 			panic(http.ErrAbortHandler)

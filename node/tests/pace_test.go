@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // A box without anything becomes a node that serves.
@@ -84,7 +85,7 @@ func paceCluster(t *testing.T, size int, deaf bool) []*nodetest.Node {
 		}
 		nodes = append(nodes, nodetest.Start(t, nodetest.Options{Dir: dir, Deaf: deaf}))
 	}
-	awaitMembers(t, nodes...)
+	kittest.AwaitMembers(t, nodes...)
 	return nodes
 }
 

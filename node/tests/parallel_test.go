@@ -11,6 +11,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 const parallelDefinitions = `kind: outgoing
@@ -129,7 +130,7 @@ func TestSlowPartnerDoesNotStallPackage(t *testing.T) {
 		<-respond
 	}))
 	defer server.Close()
-	n := nodetest.Up(t, builder.Binary(t), t.TempDir()) // with the race detector, starting 200 VMs takes a minute
+	n := nodetest.Up(t, kittest.Binary(t), t.TempDir()) // with the race detector, starting 200 VMs takes a minute
 	install(t, n.API, parallelServices, fmt.Sprintf(parallelDefinitions, server.URL))
 	var wg sync.WaitGroup
 	defer wg.Wait()

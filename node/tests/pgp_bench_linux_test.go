@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/pgp/pgptest"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 const sizeCode = `import { service, t } from "@signalbox/sdk";
@@ -53,7 +54,7 @@ func TestDecryptLargeFile(t *testing.T) {
 func decryptOnNode(t *testing.T, message, key string) (time.Duration, float64) {
 	t.Helper()
 	dir := t.TempDir()
-	p := nodetest.Up(t, builder.Binary(t), dir)
+	p := nodetest.Up(t, kittest.Binary(t), dir)
 	defer p.Kill()
 	install(t, p.API, sizeCode, pgpDefinition("us", "private_key", key, "")+`- {kind: outgoing, name: in, spec: {type: folder, folder: {root: in}}}
 - {kind: channel, name: in, spec: {transport: file, connection: in, service: size, body: blob, attempts: 1, pgp: {decrypt: [us], verify: [us]},

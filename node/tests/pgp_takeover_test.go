@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/platform/pgp/pgptest"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // pausingCode writes a file for each batch. The second batch fails until the file "open" exists.
@@ -35,7 +36,7 @@ func TestPGPFileIsVerifiedAgainAfterTakeover(t *testing.T) {
 	for _, name := range []string{"us", "bank", "stranger"} {
 		g.Generate(name)
 	}
-	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: builder.Binary(t), Nodes: 2})
+	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: kittest.Binary(t), Nodes: 2})
 	s, private := pgpSite{t: t, gpg: g, files: server.Root}, g.Private("us")
 	trust := func(b *nodetest.Box, name string) {
 		document := client.Document{Name: "bank.yaml", Text: pgpDefinition("bank", "public_key", g.Public(name), "")}

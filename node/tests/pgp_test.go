@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/platform/pgp/pgptest"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // pgpCode writes each input to a new file, so a repeated call fails. It rejects the article "late"
@@ -203,7 +204,7 @@ func TestPGPKeysAreCredentials(t *testing.T) {
 - {kind: security, name: disabled, spec: {type: pgp, enabled: false, pgp: {public_key: %q}}}
 - {kind: security, name: unset, spec: {type: pgp, pgp: {private_key: {ref: "env:NO_SUCH_PGP_KEY"}}}}`, s.gpg.Public("bank")))
 	for name, want := range map[string]string{"nothing": "does not exist", "password": "not pgp", "disabled": "is disabled", "unset": "cannot be loaded", "": "must name"} {
-		wantInvoke(t, s.API, "seal", `{"to":"`+name+`"}`, want)
+		kittest.WantInvoke(t, s.API, "seal", `{"to":"`+name+`"}`, want)
 	}
 
 	s.Apply("- {kind: channel, name: seal, spec: {path: /seal, method: POST, service: seal, security: [bank]}}")

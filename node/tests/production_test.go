@@ -19,6 +19,7 @@ import (
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // manualBox is one of the manual's boxes: a name, a folder, free ports.
@@ -120,7 +121,7 @@ func TestThreeBoxes(t *testing.T) {
 	var boxes []*manualBox
 	for i := range 3 {
 		name := fmt.Sprintf("box%d", i+1)
-		boxes = append(boxes, &manualBox{t: t, name: name, dir: filepath.Join(tmp, name), binary: builder.Binary(t)})
+		boxes = append(boxes, &manualBox{t: t, name: name, dir: filepath.Join(tmp, name), binary: kittest.Binary(t)})
 	}
 	first := boxes[0]
 	first.do(strings.ReplaceAll(blocks[0][0], "postgres://signalbox:PASSWORD@db1/signalbox", dsn.String()))

@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/odb"
 )
 
@@ -69,13 +70,6 @@ func channelTo(service string) string {
 	return "kind: channel\nname: shop\nspec: {method: GET, path: /shop, service: " + service + "}\n"
 }
 
-func wantProblem(t *testing.T, err error, status int, text string) {
-	t.Helper()
-	if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != status || !strings.Contains(p.Error(), text) {
-		t.Errorf("got %v, want %d with %q", err, status, text)
-	}
-}
-
 func TestProjectIsOneRevision(t *testing.T) {
 	t.Parallel()
 	n, ctx := nodetest.Start(t, nodetest.Options{}), t.Context()
@@ -95,7 +89,7 @@ func TestProjectIsOneRevision(t *testing.T) {
 	// Neither a deployment nor an apply could make these changes alone.
 	applyProject(t, n.API, projectOf(channelTo("c"), replying("shop", "3", "c"), replying("other", "4", "b")),
 		"create service/c, delete service/a, update channel/shop, update service/b")
-	wantInvoke(t, n.API, "b", "null", "4")
+	kittest.WantInvoke(t, n.API, "b", "null", "4")
 	renamed := projectOf("", replying("store", "5", "c"))
 	renamed.Prune = true
 	applyProject(t, n.API, renamed, "delete service/b, update service/c")
@@ -134,15 +128,15 @@ func TestRejectedProjectChangesNothing(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := n.API.Plan(ctx, planOf(c.in))
-			wantProblem(t, err, http.StatusUnprocessableEntity, c.want)
+			kittest.WantProblem(t, err, http.StatusUnprocessableEntity, c.want)
 			_, err = n.API.Apply(ctx, c.in)
-			wantProblem(t, err, http.StatusUnprocessableEntity, c.want)
+			kittest.WantProblem(t, err, http.StatusUnprocessableEntity, c.want)
 		})
 	}
 	stale := projectOf(cache, next)
 	stale.Revision = before - 1
 	_, err := n.API.Apply(ctx, stale)
-	wantProblem(t, err, http.StatusConflict, "plan again")
+	kittest.WantProblem(t, err, http.StatusConflict, "plan again")
 	versions, err := n.API.Versions(ctx, "a")
 	if got := n.Health().Revision; err != nil || got != before || len(versions) != 1 {
 		t.Errorf("got revision %d and %d versions, %v; want revision %d and one version", got, len(versions), err, before)
@@ -166,10 +160,10 @@ func TestOnlyOneApplyOfAPlanSucceeds(t *testing.T) {
 	winner := slices.Index(errs, nil)
 	for i, err := range errs {
 		if i != winner {
-			wantProblem(t, err, http.StatusConflict, "")
+			kittest.WantProblem(t, err, http.StatusConflict, "")
 		}
 	}
-	wantInvoke(t, n.API, "a", "null", fmt.Sprint(winner+1))
+	kittest.WantInvoke(t, n.API, "a", "null", fmt.Sprint(winner+1))
 	if caches, err := n.API.Export(t.Context(), "cache"); err != nil || string(caches) != fmt.Sprintf("kind: cache\nname: c%d\nspec: {}\n", winner+1) {
 		t.Errorf("got %s, %v; want only the cache of request %d", caches, err, winner+1)
 	}
@@ -191,11 +185,11 @@ func TestProjectRoles(t *testing.T) {
 		"backup": projectOf(backup, replying("shop", "2", "a")),
 	} {
 		_, err := dev.Plan(ctx, planOf(in))
-		wantProblem(t, err, http.StatusForbidden, want)
+		kittest.WantProblem(t, err, http.StatusForbidden, want)
 		_, err = dev.Apply(ctx, in)
-		wantProblem(t, err, http.StatusForbidden, want)
+		kittest.WantProblem(t, err, http.StatusForbidden, want)
 	}
-	wantInvoke(t, n.API, "a", "null", "1")
+	kittest.WantInvoke(t, n.API, "a", "null", "1")
 
 	applyProject(t, n.API, projectOf(backup, pythonPackage("calc", divider(4))), "create backup/nightly, create outgoing/vault, update service/divide")
 	exported, err := dev.Project(ctx)
@@ -208,18 +202,18 @@ func TestProjectNeedsEveryNode(t *testing.T) {
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"python": testkit.Python(t), "odb": "replicated", "network": "bench"}})
 	plain := nodetest.Join(t, "plain", first.JoinToken(client.CreateJoinToken{}).Token, map[string]string{"network": "bench"})
-	awaitMembers(t, first, plain)
+	kittest.AwaitMembers(t, first, plain)
 	testkit.Succeeds(t, func() error {
 		_, err := plain.API.Apply(t.Context(), projectOf(channelTo("a"), replying("shop", "1", "a")))
 		return err
 	})
 	testkit.Eventually(t, "the other node runs the project", func() bool { return first.Health().Revision == plain.Health().Revision })
-	wantInvoke(t, first.API, "a", "null", "1")
+	kittest.WantInvoke(t, first.API, "a", "null", "1")
 
 	before := first.Health().Revision
 	in := projectOf(channelTo("divide"), replying("shop", "2", "a"), pythonPackage("calc", divider(2)))
 	_, err := first.API.Apply(t.Context(), in)
-	wantProblem(t, err, http.StatusConflict, "node plain has Python disabled")
+	kittest.WantProblem(t, err, http.StatusConflict, "node plain has Python disabled")
 	if got := first.Health().Revision; got != before {
 		t.Errorf("got revision %d, want %d", got, before)
 	}
@@ -241,5 +235,5 @@ func TestProjectAfterRestore(t *testing.T) {
 	}
 	restored := nodetest.Start(t, nodetest.Options{Dir: dir})
 	applyProject(t, restored.API, projectOf(channelTo("a")+fmt.Sprintf(key, "{ref: 'sealed:existing'}"), code), "")
-	wantInvoke(t, restored.API, "a", "null", "1")
+	kittest.WantInvoke(t, restored.API, "a", "null", "1")
 }

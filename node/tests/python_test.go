@@ -23,6 +23,7 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/sdk/python"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/odb"
 )
 
@@ -76,14 +77,6 @@ func startWithPython(t *testing.T, name, code string) *nodetest.Node {
 		t.Fatal(err)
 	}
 	return n
-}
-
-func wantInvoke(t *testing.T, api *client.Client, name, input, want string) {
-	t.Helper()
-	answer, err := api.Invoke(t.Context(), name, []byte(input), "")
-	if got := fmt.Sprintf("%s %v", answer.Body, err); !strings.Contains(got, want) {
-		t.Errorf("%s: got %s, want %s", name, got, want)
-	}
 }
 
 const shopPy = `import os
@@ -176,11 +169,11 @@ func TestPythonServices(t *testing.T) {
 	n := startWithPython(t, "shop", shopPy)
 	n.Deploy("middle", `import { service } from "@signalbox/sdk";
 export const middle = service({ name: "ts.middle", handle: (ctx, n) => ctx.invoke("py.inner", n + 1) });`)
-	n.Apply(fmt.Sprintf(pythonDefinitions, serveHTTP(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	n.Apply(fmt.Sprintf(pythonDefinitions, kittest.Serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintf(w, "%s %s %d", r.Method, r.URL.Path, r.ContentLength)
 	}))))
-	wantInvoke(t, n.API, "py.outer", "100", "103")
-	wantInvoke(t, n.API, "py.connections", "null", `["a.txt","up"]`)
+	kittest.WantInvoke(t, n.API, "py.outer", "100", "103")
+	kittest.WantInvoke(t, n.API, "py.connections", "null", `["a.txt","up"]`)
 
 	n.Apply(variableFile("ports", "[80, 443]"))
 	checks, err := os.ReadFile("../internal/runtime/engine/python/testdata/state.py")
@@ -191,7 +184,7 @@ export const middle = service({ name: "ts.middle", handle: (ctx, n) => ctx.invok
 		_, err := n.API.Invoke(t.Context(), "py.get", []byte(`"ran"`), "")
 		return err
 	})
-	wantInvoke(t, n.API, "state", "null", "null <nil>")
+	kittest.WantInvoke(t, n.API, "state", "null", "null <nil>")
 	wantTimeline(t, n, "order=4711", "state done")
 	wantResult(t, "{service state ")(n.API.References(t.Context(), "variable", "ports"))
 
@@ -304,7 +297,7 @@ func TestPythonRequiresAdmin(t *testing.T) {
 	if err := apply("typescript", old[0].Hash); err != nil {
 		t.Fatal(err)
 	}
-	wantInvoke(t, n.API, "divide", "500", "250") // naming the wrong engine does not activate the old code
+	kittest.WantInvoke(t, n.API, "divide", "500", "250") // naming the wrong engine does not activate the old code
 }
 
 func TestNodeWithoutPython(t *testing.T) {
@@ -312,7 +305,7 @@ func TestNodeWithoutPython(t *testing.T) {
 	first := startWithPython(t, "calc", divider(2))
 	first.Apply(divideChannel)
 	plain := nodetest.Join(t, "plain", first.JoinToken(client.CreateJoinToken{}).Token, map[string]string{"network": "bench"})
-	awaitMembers(t, first, plain)
+	kittest.AwaitMembers(t, first, plain)
 	if got := fmt.Sprint(problemsExceptScheduler(t, plain)); !strings.Contains(got, "node plain has Python disabled") {
 		t.Errorf("the node reports %s", got)
 	}
@@ -339,8 +332,8 @@ func TestPythonFaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, want := range map[string]string{"loop": "timed out", "bomb": "memory limit of 100 MiB", "exit": "exit status 3", "crash": "segmentation fault"} {
-		wantInvoke(t, n.API, name, "null", want)
-		wantInvoke(t, n.API, "divide", "500", "250")
+		kittest.WantInvoke(t, n.API, name, "null", want)
+		kittest.WantInvoke(t, n.API, "divide", "500", "250")
 		if name == "loop" { // its worker is about to be replaced
 			_, _ = n.API.Invoke(t.Context(), "exit", nil, "")
 		}
@@ -354,7 +347,7 @@ func TestPythonWorkersEndWithAKilledNode(t *testing.T) {
 	}
 	t.Parallel()
 	settings := map[string]string{"python": testkit.Python(t)}
-	box := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: builder.Binary(t), Nodes: 1, Settings: settings}).Boxes[0]
+	box := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: kittest.Binary(t), Nodes: 1, Settings: settings}).Boxes[0]
 	const code = `import os, re, subprocess, threading, signalbox
 @signalbox.service("busy")
 def busy(ctx):

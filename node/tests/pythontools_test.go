@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/tests/kittest"
 )
 
 const conftest = `import pytest
@@ -48,7 +49,7 @@ def test_debugger(ctx):
 func TestPytest(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	interpreter, binary, dir := testkit.PythonWith(t, "pytest"), builder.Binary(t), filepath.Join(t.TempDir(), "shop")
+	interpreter, binary, dir := testkit.PythonWith(t, "pytest"), kittest.Binary(t), filepath.Join(t.TempDir(), "shop")
 	if out, err := exec.CommandContext(t.Context(), binary, "new", "--python", dir).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
@@ -85,13 +86,13 @@ func TestPythonThreadPoolLatency(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
 	n := startWithPython(t, "pool", poolPy)
 	n.Apply(fmt.Sprintf("kind: outgoing\nname: web\nspec: {type: http, url: %q, allow: [127.0.0.0/8]}",
-		serveHTTP(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		kittest.Serve(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/slow" {
 				<-time.After(time.Second) // the partner's response time
 			}
 		}))))
-	wantInvoke(t, n.API, "pool", `"/"`, "[200,200,200]") // starts the worker
+	kittest.WantInvoke(t, n.API, "pool", `"/"`, "[200,200,200]") // starts the worker
 	began := time.Now()
-	wantInvoke(t, n.API, "pool", `"/slow"`, "[200,200,200]")
+	kittest.WantInvoke(t, n.API, "pool", `"/slow"`, "[200,200,200]")
 	testkit.Within(t, "three calls of one second from a thread pool", time.Since(began), 1300*time.Millisecond)
 }

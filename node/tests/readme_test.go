@@ -12,6 +12,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // page reads a page of the manual, or its part from one heading to another.
@@ -57,7 +58,7 @@ func commandsAndAnswers(text string) (commands, answers []string) {
 // curl: it runs the signalbox commands and sends the requests itself.
 func TestReadme(t *testing.T) {
 	t.Parallel()
-	runReadme(t, builder.Binary(t))
+	runReadme(t, kittest.Binary(t))
 }
 
 // The README's example also works with the binary from the Debian package, which make builds.
@@ -167,7 +168,7 @@ func TestTour(t *testing.T) {
 			testkit.Missing(t, "%v", err)
 		}
 	}
-	binary := builder.Binary(t)
+	binary := kittest.Binary(t)
 	commands, answers := commandsAndAnswers(page(t, "README.md", "## Try it", "\n## ") + page(t, "docs/getting-started/tour.md", "# ", ""))
 	dir := filepath.Join(t.TempDir(), "demo")
 	p := nodetest.Up(t, binary, dir, "--demo")

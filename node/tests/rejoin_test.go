@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/telemetry/audit"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -46,7 +47,7 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 	first.Apply("kind: channel\nname: pay\nspec: {method: POST, path: /pay, service: pay}")
 	join := first.JoinToken(client.CreateJoinToken{Uses: 2}).Token
 	nodes := []*nodetest.Node{first, nodetest.Join(t, "second", join, ports()), nodetest.Join(t, "third", join, ports())}
-	awaitMembers(t, nodes...)
+	kittest.AwaitMembers(t, nodes...)
 	start := func(i int) { nodes[i] = nodetest.Start(t, nodetest.Options{Dir: nodes[i].Dir}) }
 	publish := func(i int, name string) {
 		for _, delay := range []string{"", "1h"} {

@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqliteuri"
 )
@@ -94,7 +95,7 @@ func TestReplicaThatMissedARevocation(t *testing.T) {
 	requireRevoked := func(nodes ...*nodetest.Node) {
 		t.Helper()
 		for _, n := range nodes {
-			wantProblem(t, useToken(n), http.StatusUnauthorized, "not valid")
+			kittest.WantProblem(t, useToken(n), http.StatusUnauthorized, "not valid")
 		}
 	}
 	awaitComparison := func(through *nodetest.Node, level, message string) {
@@ -145,21 +146,21 @@ func TestReplicaThatMissedARevocation(t *testing.T) {
 	awaitODB(a, b, c)
 	requireRevoked(b)
 	_, err = b.API.Backup(ctx, phrase, io.Discard)
-	wantProblem(t, err, http.StatusConflict, "differs from the majority")
+	kittest.WantProblem(t, err, http.StatusConflict, "differs from the majority")
 	_, err = b.API.RunBackup(ctx, "nightly")
-	wantProblem(t, err, http.StatusConflict, "differs from the majority")
+	kittest.WantProblem(t, err, http.StatusConflict, "differs from the majority")
 	_, err = b.API.CopyODB(ctx, "sqlite:copy.sqlite", nil)
-	wantProblem(t, err, http.StatusConflict, "differs from the majority")
+	kittest.WantProblem(t, err, http.StatusConflict, "differs from the majority")
 	b.Apply(nodetest.HelloAt("/outvoted"))
 
 	cluster := status(t, a).Cluster
 	_, err = a.API.RepairODB(ctx, client.RepairODB{Node: "b"})
-	wantProblem(t, err, http.StatusUnprocessableEntity, "confirm")
+	kittest.WantProblem(t, err, http.StatusUnprocessableEntity, "confirm")
 	_, err = a.API.RepairODB(ctx, client.RepairODB{Node: "c", Cluster: cluster})
-	wantProblem(t, err, http.StatusConflict, "no difference")
+	kittest.WantProblem(t, err, http.StatusConflict, "no difference")
 	check(c.Stop())
 	_, err = a.API.RepairODB(ctx, client.RepairODB{Node: "b", Cluster: cluster})
-	wantProblem(t, err, http.StatusConflict, "would lose its quorum")
+	kittest.WantProblem(t, err, http.StatusConflict, "would lose its quorum")
 
 	check(a.Stop())
 	testkit.Eventually(t, "b to lose the quorum", func() bool { return status(t, b).ODB.State == "down" }) // with the local token

@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // manyKeys are n API keys, key000 with the text secret-key-000 and so on, and the
@@ -37,7 +38,7 @@ func TestRotateUnderLoad(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
 	var wrong atomic.Int64
-	partner := serveHTTP(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	partner := kittest.Serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if user, password, _ := r.BasicAuth(); r.Method == http.MethodGet && (user != "acme" || password != "secret-of-acme") {
 			wrong.Add(1)
 		}
@@ -111,7 +112,7 @@ spec: {method: GET, path: /far, service: far.call, security: [key000, key149]}
 func TestRotateKilled(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
-	binary := builder.Binary(t)
+	binary := kittest.Binary(t)
 	dir := filepath.Join(testkit.DataDir(t), "node")
 	p := nodetest.Up(t, binary, dir)
 	yaml := manyKeys(350) + "---\nkind: channel\nname: c\nspec: {method: GET, path: /c, service: signalbox.echo, security: [key000, key349]}\n"

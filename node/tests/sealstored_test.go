@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -45,7 +46,7 @@ func TestCredentialsInClearAreSealed(t *testing.T) {
 	far := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { asked <- r }))
 	defer far.Close()
 	dir := filepath.Join(testkit.DataDir(t), "node")
-	p := nodetest.Up(t, builder.Binary(t), dir)
+	p := nodetest.Up(t, kittest.Binary(t), dir)
 	var revisions []int64
 	for _, value := range []string{"one", "two"} {
 		text := `{"kind":"outgoing","name":"far","spec":{"url":"` + far.URL + `/base?v=1","allow":["127.0.0.0/8"],"ping_every":"0s","headers":{"X-Plain":"` + value + `","Accept":"text/csv"},"query":{"plain":"q"}}}`
@@ -60,7 +61,7 @@ func TestCredentialsInClearAreSealed(t *testing.T) {
 	}
 	plantInClear(t, dir)
 
-	p = nodetest.Up(t, builder.Binary(t), dir)
+	p = nodetest.Up(t, kittest.Binary(t), dir)
 	s := &hush{t: t, p: p, http: trusting(t, p.CA), secrets: []string{"hush-"}}
 	s.walk()
 	export, err := p.API.Export(t.Context())

@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // authenticator is the account ann with its enrollment. Its codes come from oathtool.
@@ -82,7 +83,7 @@ func TestSecondFactorInAReplicatedCluster(t *testing.T) {
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"network": "bench", "odb": "replicated", "cluster": "acme", "service_memory": "48MiB"}})
 	nodes := []*nodetest.Node{first, nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)}
-	awaitMembers(t, nodes...)
+	kittest.AwaitMembers(t, nodes...)
 	ann := enrollAnn(t, first)
 	for _, code := range []string{ann.code(30 * time.Second), ann.RecoveryCodes[0]} {
 		var wg sync.WaitGroup

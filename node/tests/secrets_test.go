@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/odb"
 )
 
@@ -62,7 +63,7 @@ func TestSecretsStayInTheProcess(t *testing.T) {
 	if err := os.WriteFile(outside, []byte("hush-file-05\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	p := nodetest.Up(t, builder.Binary(t), dir, "--log-level", "debug")
+	p := nodetest.Up(t, kittest.Binary(t), dir, "--log-level", "debug")
 	s := &hush{t: t, p: p, http: trusting(t, p.CA)}
 	s.plant([]string{"hush-", p.Token, p.Claim}, fmt.Sprintf(hushed, outside))
 	s.walk()

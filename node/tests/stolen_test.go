@@ -21,6 +21,7 @@ import (
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -117,7 +118,7 @@ func TestStolenBox(t *testing.T) {
 	first.Apply(withPartner)
 	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
 	third := nodetest.Join(t, "third", first.JoinToken(client.CreateJoinToken{}).Token)
-	awaitMembers(t, first, second, third)
+	kittest.AwaitMembers(t, first, second, third)
 	robbed := steal(t, third, first.JoinToken(client.CreateJoinToken{}).Token)
 	program, err := first.API.CreateToken(t.Context(), client.CreateToken{Account: "admin", NoExpiry: true})
 	if err != nil {

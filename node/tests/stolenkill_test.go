@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // boxes are three nodes that keep their ODB themselves, as processes.
@@ -24,7 +25,7 @@ type boxes struct {
 
 func threeBoxes(t *testing.T) *boxes {
 	t.Helper()
-	binary, dir := builder.Binary(t), t.TempDir()
+	binary, dir := kittest.Binary(t), t.TempDir()
 	var control, gossip [3]string
 	for i := range 3 {
 		control[i], gossip[i] = testkit.Address(t), testkit.Address(t)

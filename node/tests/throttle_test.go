@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 const throttledTS = `import { service, t } from "@signalbox/sdk";
@@ -151,7 +152,7 @@ func TestPaceOfARateLimitedBacklog(t *testing.T) {
 	join := func(name string) *nodetest.Node {
 		return nodetest.Join(t, name, n.JoinToken(client.CreateJoinToken{}).Token)
 	}
-	awaitMembers(t, n, join("n1"), join("n2"))
+	kittest.AwaitMembers(t, n, join("n1"), join("n2"))
 	partner.serve(t, n)(fmt.Sprintf("rate_limit: {requests: %d}", limit))
 	for i := range 3 {
 		n.Apply(fmt.Sprintf("{kind: channel, name: n%d, spec: {transport: topic, topic: {name: n%[1]d}, nodes: n%[1]d, service: forward, attempts: 1, max_in_flight: 8}}", i))

@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 func shopCode(body string) string {
@@ -96,7 +97,7 @@ func TestTrialUsesConnectionsOnlyWhenLive(t *testing.T) {
 	n, bank := nodetest.Start(t, nodetest.Options{}), &acquirer{}
 	bank.open.Store(true)
 	n.Deploy("shop", shopCode(`throw new Error("broken");`))
-	n.Apply(fmt.Sprintf("kind: outgoing\nname: bank\nspec: {url: %q, allow: [127.0.0.1]}", serveHTTP(t, bank)))
+	n.Apply(fmt.Sprintf("kind: outgoing\nname: bank\nspec: {url: %q, allow: [127.0.0.1]}", kittest.Serve(t, bank)))
 	_, _ = n.API.Invoke(t.Context(), "shop.save", []byte(`{"n":1}`), "") // it fails
 	id := awaitListed(t, n, client.MessageQuery{Unresolved: true}, 1)[0].ID
 

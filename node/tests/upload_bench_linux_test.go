@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 const uploadCode = `import { service, t } from "@signalbox/sdk";
@@ -49,7 +50,7 @@ func TestUploadMemory(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
 	const size = 1_000_000_000
 	dir := t.TempDir()
-	p := nodetest.Up(t, builder.Binary(t), dir)
+	p := nodetest.Up(t, kittest.Binary(t), dir)
 	pkg := client.NewPackage("upload", map[string][]byte{"main.ts": []byte(uploadCode)})
 	if _, err := p.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
 		t.Fatal(err)

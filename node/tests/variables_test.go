@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/odb"
 )
 
@@ -30,7 +31,7 @@ func documentsOf(text string) []client.Document {
 // partnerNamed returns the quoted URL of a server that responds with its name.
 func partnerNamed(t *testing.T, name string) string {
 	t.Helper()
-	return `"` + serveHTTP(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, name) })) + `"`
+	return `"` + kittest.Serve(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, name) })) + `"`
 }
 
 func setVariable(t *testing.T, api *client.Client, name, value string) error {
@@ -79,7 +80,7 @@ func TestVariables(t *testing.T) {
 	checked, err := n.API.Check(ctx, client.CheckRequest{Packages: []client.Package{client.NewPackage("ask", map[string][]byte{"main.ts": []byte(askERP)})}})
 	wantResult(t, `the variable "limit" does not exist`)(checked, err)
 	n.Deploy("ask", askERP)
-	wantInvoke(t, n.API, "ask", "null", `variable "limit" not found`)
+	kittest.WantInvoke(t, n.API, "ask", "null", `variable "limit" not found`)
 	n.Apply(variableFile("limit", "5"))
 	awaitAsk(t, "first 5", n)
 

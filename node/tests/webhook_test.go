@@ -18,6 +18,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 const webhookServices = `import { service } from "@signalbox/sdk";
@@ -109,9 +110,9 @@ func TestSignedWebhooksAcrossNodes(t *testing.T) {
 	l := &webhookLedger{started: make(chan struct{}, 9), release: make(chan struct{}), ids: map[string][]string{}}
 	a := nodetest.Start(t, nodetest.Options{})
 	a.Deploy("hook", webhookServices)
-	a.Apply(fmt.Sprintf(webhookDefinitions, serveHTTP(t, l)))
+	a.Apply(fmt.Sprintf(webhookDefinitions, kittest.Serve(t, l)))
 	b := nodetest.Join(t, "b", a.JoinToken(client.CreateJoinToken{}).Token)
-	awaitMembers(t, a, b)
+	kittest.AwaitMembers(t, a, b)
 	testkit.Eventually(t, "the channels on b", func() bool { // a GET is routed, but calls nothing
 		return b.Do("GET", "/sync/a", "").Status == http.StatusMethodNotAllowed
 	})
@@ -159,7 +160,7 @@ func TestDeliveriesSurviveAChangeOfAsync(t *testing.T) {
 	l := &webhookLedger{ids: map[string][]string{}}
 	n := nodetest.Start(t, nodetest.Options{})
 	n.Deploy("hook", webhookServices)
-	n.Apply(fmt.Sprintf(webhookDefinitions, serveHTTP(t, l)))
+	n.Apply(fmt.Sprintf(webhookDefinitions, kittest.Serve(t, l)))
 	testWebhook{path: "/sync/a", id: "declined"}.want(t, n, "500", "")
 	ids := []string{"first", "declined", "third", "fourth"}
 	for i, status := range []string{"200", "202", "200", "202"} {

@@ -11,14 +11,13 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // The node is killed during a request of the second batch. Only that request is repeated, with its key.
 func TestKilledMidway(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	var builder nodetest.Builder
-	t.Cleanup(builder.Remove)
 	for name, start := range map[string]func(*site, database){
 		"file": func(s *site, _ database) {
 			s.deploy("killed")
@@ -32,7 +31,7 @@ func TestKilledMidway(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			killMidway(t, builder.Binary(t), start)
+			killMidway(t, kittest.Binary(t), start)
 		})
 	}
 }

@@ -23,6 +23,7 @@ import (
 	"signalbox.internal/node/internal/connector/mail/mailtest"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // The parts of testdata/export.yaml.
@@ -484,8 +485,6 @@ func TestOrderAfterUpgrade(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
 	testkit.NoRerun(t)
 	t.Parallel()
-	var builder nodetest.Builder
-	t.Cleanup(builder.Remove)
 	dir := testkit.DataDir(t)
 	up := func(binary string) (*nodetest.Process, *site) {
 		p := nodetest.Up(t, binary, dir)
@@ -515,7 +514,7 @@ func TestOrderAfterUpgrade(t *testing.T) {
 	s.hasMarked(db, "5")
 	s.exec(db, "INSERT INTO orders (id) VALUES (0), (6)")
 
-	_, s = up(builder.Binary(t))
+	_, s = up(kittest.Binary(t))
 	s.name = "early"
 	s.failed("wrote rows of this run to mark before it delivered them to api")
 	_, err := s.API.Discard(t.Context(), client.Discard{IDs: []string{s.failedRun()}}) // no retry is pending
@@ -539,10 +538,8 @@ func TestOrderAfterUpgrade(t *testing.T) {
 func TestListedOrderWaitsForEveryMember(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
 	t.Parallel()
-	var builder nodetest.Builder
-	t.Cleanup(builder.Remove)
 	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: testkit.BinaryOf(t, groupedRelease), Older: true, Nodes: 3, ODB: "replicated", Fixed: true})
-	f.Upgrade(builder.Binary(t))
+	f.Upgrade(kittest.Binary(t))
 	s, first := &site{t: t}, f.Boxes[0]
 	upgrade := func(b *nodetest.Box) {
 		testkit.Eventually(t, "the ODB tolerates the loss of a node", func() bool {

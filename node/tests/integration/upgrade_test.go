@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // beforeBuilder is the last release without integrations.
@@ -16,10 +17,8 @@ const beforeBuilder = "8110a42"
 func TestIntegrationsWaitForEveryMember(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
 	t.Parallel()
-	var builder nodetest.Builder
-	t.Cleanup(builder.Remove)
 	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: testkit.BinaryOf(t, beforeBuilder), Older: true, Nodes: 3, ODB: "replicated", Fixed: true})
-	f.Upgrade(builder.Binary(t))
+	f.Upgrade(kittest.Binary(t))
 	s, ctx, first, last := &site{t: t}, t.Context(), f.Boxes[0], f.Boxes[2]
 	stop := func(b *nodetest.Box) {
 		testkit.Eventually(t, "the ODB tolerates the loss of a node", func() bool {
@@ -67,8 +66,6 @@ func TestBinaryRollbackRetainsRecords(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
 	testkit.NoRerun(t)
 	t.Parallel()
-	var builder nodetest.Builder
-	t.Cleanup(builder.Remove)
 	dir, ctx := testkit.DataDir(t), t.Context()
 	up := func(binary string) (*nodetest.Process, *site) {
 		p := nodetest.Up(t, binary, dir)
@@ -76,7 +73,7 @@ func TestBinaryRollbackRetainsRecords(t *testing.T) {
 		s.name = "stock"
 		return p, s
 	}
-	process, s := up(builder.Binary(t))
+	process, s := up(kittest.Binary(t))
 	partner := s.deployStock(s.name, nil)
 	s.drop("a.csv", "sku;qty\nA;1\nB;0\n")
 	s.done(1, 0, 1)
@@ -91,7 +88,7 @@ func TestBinaryRollbackRetainsRecords(t *testing.T) {
 	s.equal("a resend by the earlier release", out.Items[0].Outcome, "skipped")
 	s.must(process.Stop())
 
-	_, s = up(builder.Binary(t))
+	_, s = up(kittest.Binary(t))
 	s.equal("state", s.summary().State, "paused")
 	s.must(s.API.ResumeIntegration(ctx, s.name))
 	s.totals("{3 2 0 1} runs=2 records=1 messages=1")

@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/build/testservers/oraclewire"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
+	"signalbox.internal/node/internal/connector/sql/sqltest"
 	"signalbox.internal/node/service"
 )
 
@@ -110,7 +111,7 @@ func TestOracleBindsTimes(t *testing.T) {
 func TestOraclePositionSkipsNoRows(t *testing.T) {
 	t.Parallel()
 	b, server := onOracle(t)
-	rig := &tableRig{sourceDB: &sourceDB{driver: "oracle"}, t: t, box: b, table: "orders", cursor: &memoryCursor{entries: map[string][]byte{}}}
+	rig := &tableRig{sourceDB: &sourceDB{Database: &sqltest.Database{Driver: "oracle"}}, t: t, box: b, table: "orders", cursor: &memoryCursor{entries: map[string][]byte{}}}
 	s := rig.open(byPosition + `,"position_column":"updated_at","overlap":"0s"`)
 	s.settle(connector.Done, s.rows(1)...)
 	server.Query("INSERT INTO orders VALUES (2, '2027-01-04 08:10:00'), (3, '2027-01-04 08:40:00'), (4, '2027-01-04 09:30:00')")

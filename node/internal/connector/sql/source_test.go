@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/sql/sqltest"
 )
 
 func TestSources(t *testing.T) {
@@ -21,7 +22,7 @@ func TestSources(t *testing.T) {
 				testkit.Needs(t, testkit.Chaos)
 			}
 			t.Parallel()
-			d := openDatabase(t, kind)
+			d := &sourceDB{Database: sqltest.Open(t, kind)}
 			var running sync.WaitGroup // they mostly wait, so more than t.Parallel allows can run
 			defer running.Wait()
 			tests := map[string]func(*testing.T, *sourceDB){
@@ -41,7 +42,7 @@ func TestSources(t *testing.T) {
 }
 
 func claimedRows(t *testing.T, d *sourceDB) {
-	r := d.newRig(t, outboxColumns)
+	r := d.newRig(t, sqltest.OutboxColumns)
 	r.exec(`INSERT INTO {table} (k, payload) VALUES ('a', 'it''s'), ('skip', 'x'), ('b', NULL), ('c', 'z')`)
 	s := r.open(`,"where":"k <> 'skip' -- a comment"`)
 	s.wantBacklog(3)
@@ -60,7 +61,7 @@ func claimedRows(t *testing.T, d *sourceDB) {
 }
 
 func completionColumn(t *testing.T, d *sourceDB) {
-	r := d.newRig(t, outboxColumns+", sent_at {time} NULL")
+	r := d.newRig(t, sqltest.OutboxColumns+", sent_at {time} NULL")
 	r.exec(`INSERT INTO {table} (k, payload) VALUES ('a', '{"n":1}'), ('b', '{')`)
 	s := r.open(`,"done_column":"sent_at","body_column":"payload","columns":["k"]`)
 	got := s.expect("1", "2")
@@ -78,7 +79,7 @@ func completionColumn(t *testing.T, d *sourceDB) {
 }
 
 func claimsExpire(t *testing.T, d *sourceDB) {
-	r := d.newRig(t, outboxColumns)
+	r := d.newRig(t, sqltest.OutboxColumns)
 	r.exec(`INSERT INTO {table} (claimed_by, claimed_until) VALUES ('alive', 99999999999999), ('dead', 1700000000000)`)
 	s := r.open(`,"claim_for":"4s"`)
 	held := s.expect("2")[0]
@@ -108,7 +109,7 @@ func claimsExpire(t *testing.T, d *sourceDB) {
 }
 
 func claimedKeys(t *testing.T, d *sourceDB) {
-	r := d.newRig(t, outboxColumns)
+	r := d.newRig(t, sqltest.OutboxColumns)
 	r.exec(`INSERT INTO {table} (k) VALUES ('a'), ('a'), ('b'), (NULL), ('a')`)
 	first, second := r.open(`,"key_column":"k","batch":1`), r.open(`,"key_column":"k"`)
 	held := first.expect("1")
@@ -122,7 +123,7 @@ func claimedKeys(t *testing.T, d *sourceDB) {
 // competing checks that four sources process each row once, and each key in order.
 func competing(t *testing.T, d *sourceDB) {
 	const rows, keys = 200, 10
-	r := d.newRig(t, outboxColumns)
+	r := d.newRig(t, sqltest.OutboxColumns)
 	values := make([]string, rows)
 	for i := range values {
 		values[i] = fmt.Sprintf("('k%d', '%d')", i%keys, i/keys)
@@ -162,10 +163,10 @@ func competing(t *testing.T, d *sourceDB) {
 
 // largeRows checks that oversized rows block nothing, and that none is deleted without a copy.
 func largeRows(t *testing.T, d *sourceDB) {
-	r := d.newRig(t, outboxColumns)
+	r := d.newRig(t, sqltest.OutboxColumns)
 	for _, size := range []int{2 << 20, 5 << 20, 33 << 20, 2} {
 		text := fmt.Sprintf("repeat('x', %d)", size)
-		if d.driver == "sqlite" {
+		if d.Driver == "sqlite" {
 			text = fmt.Sprintf("hex(zeroblob(%d))", size/2)
 		}
 		r.exec("INSERT INTO {table} (payload) VALUES (" + text + ")")
@@ -202,7 +203,7 @@ func wrongSettings(t *testing.T, d *sourceDB) {
 	if _, err := r.open(`,"mode":"position","id_column":"n"`).Next(t.Context()); err == nil || !strings.Contains(err.Error(), "a unique column") {
 		t.Errorf("with duplicate IDs, error = %v", err)
 	}
-	if d.driver == "sqlite" {
+	if d.Driver == "sqlite" {
 		r = d.newRig(t, "id INTEGER PRIMARY KEY, claimed_by TEXT, claimed_until INTEGER")
 		if _, err := r.tryOpen(""); err == nil || !strings.Contains(err.Error(), "AUTOINCREMENT") {
 			t.Errorf("with reused IDs, error = %v", err)

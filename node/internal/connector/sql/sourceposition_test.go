@@ -108,7 +108,7 @@ func changedRows(t *testing.T, d *sourceDB) {
 // idTypes checks that IDs survive the cursor and the claim statements exactly.
 func idTypes(t *testing.T, d *sourceDB) {
 	binary := "x'%s'"
-	if d.driver == "postgres" {
+	if d.Driver == "postgres" {
 		binary = `'\x%s'`
 	}
 	for column, c := range map[string]struct{ literal, first, second string }{

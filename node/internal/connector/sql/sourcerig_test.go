@@ -2,62 +2,25 @@ package sql_test
 
 import (
 	"context"
-	"database/sql"
 	"fmt"
 	"maps"
-	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
+	"signalbox.internal/node/internal/connector/sql/sqltest"
 	"signalbox.internal/odb"
 )
 
-// sourceDB is a database that sources read, with a pool for the test's own statements.
+// sourceDB is a database that sources read.
 type sourceDB struct {
-	driver string
-	server *testservers.Server // nil for SQLite
-	dir    string              // of the SQLite file
-	db     *sql.DB
-	types  *strings.Replacer
+	*sqltest.Database
 	tables atomic.Int64
 }
-
-func openDatabase(t *testing.T, kind string) *sourceDB {
-	t.Helper()
-	d := &sourceDB{driver: kind}
-	var err error
-	switch kind {
-	case "sqlite":
-		d.dir = t.TempDir()
-		d.types = strings.NewReplacer("{serial}", "INTEGER PRIMARY KEY AUTOINCREMENT", "{time}", "DATETIME", "{text}", "TEXT", "{bytes}", "BLOB")
-		d.db, err = sql.Open("sqlite3", "file:"+filepath.Join(d.dir, "test.sqlite")+"?_pragma=busy_timeout(60000)&_pragma=journal_mode(wal)&_pragma=synchronous(off)")
-	case "postgres":
-		d.server = testservers.Postgres(t)
-		d.types = strings.NewReplacer("{serial}", "BIGSERIAL PRIMARY KEY", "{time}", "TIMESTAMP", "{text}", "TEXT", "{bytes}", "BYTEA")
-		d.db, err = sql.Open("pgx", d.server.DSN())
-	default:
-		start := map[string]func(testing.TB) *testservers.Server{"mariadb": testservers.MariaDB, "mysql": testservers.MySQL}[kind]
-		d.driver, d.server = "mysql", start(t)
-		d.types = strings.NewReplacer("{serial}", "BIGINT PRIMARY KEY AUTO_INCREMENT", "{time}", "DATETIME(6)", "{text}", "LONGTEXT", "{bytes}", "VARBINARY(16)")
-		d.db, err = sql.Open("mysql", d.server.DSN())
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = d.db.Close() })
-	if err := d.db.PingContext(t.Context()); err != nil { // switches a SQLite file to WAL, which concurrent connections cannot do
-		t.Fatal(err)
-	}
-	return d
-}
-
-const outboxColumns = "id {serial}, k VARCHAR(40), payload {text}, claimed_by VARCHAR(100), claimed_until BIGINT"
 
 // tableRig is a table and a connection to its database.
 type tableRig struct {
@@ -71,28 +34,28 @@ type tableRig struct {
 func (d *sourceDB) newRig(t *testing.T, columns string) *tableRig {
 	t.Helper()
 	r := &tableRig{sourceDB: d, t: t, table: fmt.Sprint("t", d.tables.Add(1)), cursor: &memoryCursor{entries: map[string][]byte{}}}
-	r.exec("CREATE TABLE {table} (" + d.types.Replace(columns) + ")")
-	if d.server == nil {
-		r.box = boxIn(t, d.dir)
+	r.exec("CREATE TABLE {table} (" + d.Types.Replace(columns) + ")")
+	if d.Server == nil {
+		r.box = boxIn(t, d.Dir)
 		r.box.Put(connectortest.Specs{"db": `{"type":"sql","driver":"sqlite","database":"test.sqlite","options":{"synchronous":"off"}}`})
 		return r
 	}
 	r.box = newBox(t)
-	r.box.Vault["PW"] = d.server.Password
-	r.box.Put(connectortest.Specs{"db": serverSpec(d.driver, d.server, "")})
+	r.box.Vault["PW"] = d.Server.Password
+	r.box.Put(connectortest.Specs{"db": serverSpec(d.Driver, d.Server, "")})
 	return r
 }
 
 func (r *tableRig) exec(text string) {
 	r.t.Helper()
-	if _, err := r.db.ExecContext(r.t.Context(), strings.ReplaceAll(text, "{table}", r.table)); err != nil {
+	if _, err := r.DB.ExecContext(r.t.Context(), strings.ReplaceAll(text, "{table}", r.table)); err != nil {
 		r.t.Fatalf("%.200s: %v", text, err)
 	}
 }
 
 func (r *tableRig) count(condition string) (n int) {
 	r.t.Helper()
-	if err := r.db.QueryRowContext(r.t.Context(), "SELECT COUNT(*) FROM "+r.table+" WHERE "+condition).Scan(&n); err != nil {
+	if err := r.DB.QueryRowContext(r.t.Context(), "SELECT COUNT(*) FROM "+r.table+" WHERE "+condition).Scan(&n); err != nil {
 		r.t.Fatal(err)
 	}
 	return n

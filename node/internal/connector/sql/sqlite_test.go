@@ -15,16 +15,12 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector/connectortest"
-	"signalbox.internal/node/internal/connector/sourcetest"
 	connector "signalbox.internal/node/internal/connector/sql"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
 )
 
-func TestMain(m *testing.M) {
-	sourcetest.RunNodeIfChild()
-	goleak.VerifyTestMain(m)
-}
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // box is a manager of SQL connections; dir has their SQLite files.
 type box struct {

@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/build/testservers/tdswire"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
+	"signalbox.internal/node/internal/connector/sql/sqltest"
 	"signalbox.internal/node/service"
 )
 
@@ -336,7 +337,7 @@ func TestSQLServerClaimsOnlyItsRows(t *testing.T) {
 			r.Rows(tdsRow{tdswire.Int("signalbox_id", 2)})
 		}
 	})
-	rig := &tableRig{sourceDB: &sourceDB{driver: "sqlserver"}, t: t, box: b, table: "orders"}
+	rig := &tableRig{sourceDB: &sourceDB{Database: &sqltest.Database{Driver: "sqlserver"}}, t: t, box: b, table: "orders"}
 	s := rig.open(`,"done_column":"done"`)
 	s.settle(connector.Done, s.expect("2")...)
 	if len(server.Sent("SET done = SYSUTCDATETIME()")) != 1 {

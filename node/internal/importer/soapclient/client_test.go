@@ -66,7 +66,7 @@ func TestRequestFields(t *testing.T) {
 }
 
 func TestEncodedArrays(t *testing.T) {
-	text, err := os.ReadFile("../../../tests/soap/testdata/encoded.wsdl")
+	text, err := os.ReadFile("../../../tests/protocols/testdata/soap/encoded.wsdl")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,16 +19,10 @@ import (
 	"signalbox.internal/node/internal/platform/binstore"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/upgrade"
 	"signalbox.internal/odb/sqldb"
 )
-
-func noError(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 func loopback() map[string]string {
 	return map[string]string{"name": "a", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0", "announce": "false"}
@@ -38,11 +32,11 @@ func loopback() map[string]string {
 func initNode(t *testing.T) (config.Config, *sqldb.DB) {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "node")
-	noError(t, bootstrap.Init(t.Context(), bootstrap.Config{Dir: dir, Values: loopback(), Log: slog.New(slog.DiscardHandler)}))
+	kittest.Check(t, bootstrap.Init(t.Context(), bootstrap.Config{Dir: dir, Values: loopback(), Log: slog.New(slog.DiscardHandler)}))
 	cfg, _, err := config.Load(dir, nil, nil)
-	noError(t, err)
+	kittest.Check(t, err)
 	db, err := sqldb.Open(t.Context(), sqldb.Config{DSN: cfg.ODB})
-	noError(t, err)
+	kittest.Check(t, err)
 	t.Cleanup(func() { _ = db.Close() })
 	return cfg, db
 }
@@ -56,15 +50,15 @@ func TestCompiledServicesAreDefinedAfterCommit(t *testing.T) {
 	t.Parallel()
 	cfg, db := initNode(t)
 	log, binaries, hash := slog.New(slog.DiscardHandler), binstore.New(cfg.Dir, ""), strings.Repeat("a", 64)
-	noError(t, os.MkdirAll(filepath.Dir(binaries.Path(hash)), 0o700))
-	noError(t, binaries.Save(binstore.State{Attempt: binstore.Attempt{Upgrade: "u", Phase: binstore.Trial, To: binstore.Binary{SHA256: hash}, TimeoutSeconds: 3600}}))
-	noError(t, rolling.SetUpgrade(t.Context(), db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeSwitching}))
+	kittest.Check(t, os.MkdirAll(filepath.Dir(binaries.Path(hash)), 0o700))
+	kittest.Check(t, binaries.Save(binstore.State{Attempt: binstore.Attempt{Upgrade: "u", Phase: binstore.Trial, To: binstore.Binary{SHA256: hash}, TimeoutSeconds: 3600}}))
+	kittest.Check(t, rolling.SetUpgrade(t.Context(), db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeSwitching}))
 	_, err := db.TakeLease(t.Context(), rolling.LeaseName, "test", time.Hour) // the test coordinates
-	noError(t, err)
+	kittest.Check(t, err)
 	process, err := upgrade.New(upgrade.Config{Running: binaries.Path(hash), Log: log})
-	noError(t, err)
+	kittest.Check(t, err)
 	n, err := node.Open(t.Context(), node.Options{Config: cfg, Upgrade: process, Log: log, Compiled: []service.Module{service.Compiled("release", newService{})}})
-	noError(t, err)
+	kittest.Check(t, err)
 	ended := make(chan error, 1)
 	go func() { ended <- n.Run(t.Context()) }()
 	t.Cleanup(func() { <-ended })
@@ -72,14 +66,14 @@ func TestCompiledServicesAreDefinedAfterCommit(t *testing.T) {
 
 	defined := func() bool {
 		snapshot, err := db.Load(t.Context())
-		noError(t, err)
+		kittest.Check(t, err)
 		_, found := snapshot.Get("service", "release.added")
 		return found
 	}
 	if defined() {
 		t.Fatal("the service is defined although the binary can still be rolled back")
 	}
-	noError(t, rolling.SetUpgrade(t.Context(), db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeDone, Committed: true}))
+	kittest.Check(t, rolling.SetUpgrade(t.Context(), db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeDone, Committed: true}))
 	testkit.Eventually(t, "the service is defined", defined)
 }
 
@@ -89,16 +83,16 @@ func TestRestoreDiscardsUpgradeResult(t *testing.T) {
 	t.Parallel()
 	const passphrase = "correct horse battery staple"
 	cfg, db := initNode(t)
-	noError(t, rolling.SetUpgrade(t.Context(), db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeDone}))
+	kittest.Check(t, rolling.SetUpgrade(t.Context(), db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeDone}))
 	file, err := os.Create(filepath.Join(t.TempDir(), "backup"))
-	noError(t, err)
+	kittest.Check(t, err)
 	_, err = nodetest.Start(t, nodetest.Options{Dir: cfg.Dir}).API.Backup(t.Context(), passphrase, file)
-	noError(t, err)
-	noError(t, file.Close())
+	kittest.Check(t, err)
+	kittest.Check(t, file.Close())
 
 	dir := filepath.Join(t.TempDir(), "restored")
 	_, err = recovery.Restore(t.Context(), recovery.RestoreConfig{File: file.Name(), Passphrase: passphrase, Dir: dir, Values: loopback(), Log: slog.New(slog.DiscardHandler)})
-	noError(t, err)
+	kittest.Check(t, err)
 	got, err := nodetest.Start(t, nodetest.Options{Dir: dir}).API.ClusterUpgrade(t.Context())
 	if err != nil || got.State != api.ClusterUpgradeNone {
 		t.Errorf("the restored cluster shows the upgrade %+v (%v)", got, err)

@@ -34,7 +34,7 @@ func encodedResponse(client *soap.Client, body string) string {
 }
 
 func encodedWSDL() string {
-	return string(must(os.ReadFile("../../../tests/soap/testdata/encoded.wsdl")))
+	return string(must(os.ReadFile("../../../tests/protocols/testdata/soap/encoded.wsdl")))
 }
 
 func encodedClient() *soap.Client { return must(soap.NewClient(&odb.SOAPClient{WSDL: encodedWSDL()})) }

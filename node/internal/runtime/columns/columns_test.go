@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/node/internal/runtime/columns"
 )
 
-// The round trip in node/tests/mapper covers the fields that have their column's type.
+// The round trip in node/tests/integration covers the fields that have their column's type.
 func TestFieldThatDiffersFromItsColumn(t *testing.T) {
 	for _, c := range []struct {
 		driver string

@@ -14,7 +14,6 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/traffic/topics"
-	"signalbox.internal/node/nodetest"
 	"signalbox.internal/odb"
 )
 
@@ -28,7 +27,7 @@ func TestLeaseIsHeldOnlyForWork(t *testing.T) {
 		r.publish(id)
 		r.settle(connector.Done, r.next(s, id))
 		r.awaitDepths(0, 0)
-		nodetest.Eventually(t, func() error {
+		testkit.Succeeds(t, func() error {
 			if l, err := r.db.ReadLease(t.Context(), "topic/"+busy.ID); err != nil || l.Left > 0 {
 				return fmt.Errorf("the lease is %+v, %w", l, err)
 			}
@@ -203,7 +202,7 @@ func TestProbeReportsUnreadableODB(t *testing.T) {
 	prober := r.receive(c).(connector.Prober)
 	for _, down := range []bool{true, false} {
 		r.db.unreadable.Store(down)
-		nodetest.Eventually(t, func() error {
+		testkit.Succeeds(t, func() error {
 			if err := prober.Probe(t.Context()); (err != nil) != down {
 				return fmt.Errorf("with down=%v, the probe returns %w", down, err)
 			}

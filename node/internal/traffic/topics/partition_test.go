@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/traffic/topics"
-	"signalbox.internal/node/nodetest"
 	"signalbox.internal/odb"
 )
 
@@ -100,7 +100,7 @@ func TestInternalQueue(t *testing.T) {
 	if first.Key != "a" || string(first.Body) != "1" || first.Fault != nil {
 		t.Errorf("the delivery is %+v", first)
 	}
-	nodetest.Eventually(t, func() error {
+	testkit.Succeeds(t, func() error {
 		if n, used := q.Backlog(); n != 1 || !used {
 			return fmt.Errorf("the backlog is %d, %v", n, used)
 		}
@@ -256,7 +256,7 @@ func TestOrderPerKeyModel(t *testing.T) {
 			for _, n := range m.nodes {
 				m.restart(n)
 			}
-			nodetest.Eventually(t, func() error {
+			testkit.Succeeds(t, func() error {
 				for _, n := range m.nodes {
 					m.fetch(n)
 					m.process(n, len(n.held), connector.Done)

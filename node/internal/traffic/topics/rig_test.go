@@ -14,10 +14,10 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/traffic/topics"
-	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
@@ -200,7 +200,7 @@ func (r *rig) awaitRevoked(d *connector.Delivery) {
 func (r *rig) awaitDepths(want ...int64) []api.Subscription {
 	r.t.Helper()
 	var all []api.Subscription
-	nodetest.Eventually(r.t, func() (err error) {
+	testkit.Succeeds(r.t, func() (err error) {
 		all, err = r.Subscriptions(r.t.Context())
 		if err == nil && !slices.EqualFunc(all, want, func(s api.Subscription, depth int64) bool { return s.Depth == depth }) {
 			err = fmt.Errorf("the subscriptions are %+v, want the depths %v", all, want)
@@ -213,7 +213,7 @@ func (r *rig) awaitDepths(want ...int64) []api.Subscription {
 // awaitProblem waits for one problem with the given text, or for none if it is empty.
 func (r *rig) awaitProblem(text string) {
 	r.t.Helper()
-	nodetest.Eventually(r.t, func() error {
+	testkit.Succeeds(r.t, func() error {
 		all := r.Problems()
 		if text == "" && len(all) == 0 || text != "" && len(all) == 1 && strings.Contains(all[0].Reason, text) {
 			return nil

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/traffic/topics"
-	"signalbox.internal/node/nodetest"
 )
 
 func TestStandbyWhileAnotherNodeHoldsTheLease(t *testing.T) {
@@ -24,7 +24,7 @@ func TestStandbyWhileAnotherNodeHoldsTheLease(t *testing.T) {
 		t.Error("an idle subscription is on standby")
 	}
 	r.publish("1")
-	nodetest.Eventually(t, func() error {
+	testkit.Succeeds(t, func() error {
 		if holder, since, standby := elector.Standby(); !standby || holder != "other" || since.IsZero() {
 			return fmt.Errorf("standby is %v for %q since %v", standby, holder, since)
 		}

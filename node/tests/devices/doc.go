@@ -1,2 +1,0 @@
-// Package devices holds the tests of Modbus and OPC UA on complete nodes.
-package devices

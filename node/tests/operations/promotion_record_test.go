@@ -1,0 +1,134 @@
+package operations_test
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
+)
+
+func withCode(in api.MergeRequest, handler string) api.MergeRequest {
+	in.Packages = []api.Package{client.NewPackage("shop", map[string][]byte{
+		"main.ts": []byte(`import { service } from "@signalbox/sdk"; export const s = service({ name: "shop", handle: ` + handler + " });"),
+	})}
+	return in
+}
+
+func TestFailureSurvivesARestart(t *testing.T) {
+	t.Parallel()
+	n, ctx := nodetest.Start(t, nodetest.Options{}), t.Context()
+	check := func(ask api.VerifyRequest, reason string) error {
+		if got := kittest.Must(n.API.Verify(ctx, ask))(t); got.Reason != reason {
+			return fmt.Errorf("got %+v, want %s", got, reason)
+		}
+		return nil
+	}
+	kittest.Must(0, check(api.VerifyRequest{}, api.ReasonNothingToCount))(t)
+	broken := kittest.Must(n.API.Merge(ctx, withCode(request("{kind: channel, name: shop, spec: {path: /shop, service: shop}}"), `() => { throw new Error("broken") }`)))(t)
+	nodetest.Eventually(t, func() error {
+		ask := api.VerifyRequest{Checkpoint: kittest.Must(n.API.Verify(ctx, api.VerifyRequest{}))(t).Checkpoint}
+		n.Do(http.MethodGet, "/shop", "")
+		return check(ask, api.ReasonCallsFailed)
+	})
+	n.Stop()
+	n = nodetest.Start(t, nodetest.Options{Dir: n.Dir})
+	ask := api.VerifyRequest{Revision: kittest.Must(n.API.Merge(ctx, request("{kind: cache, name: unrelated}")))(t).Revision}
+	if got := kittest.Must(n.API.Verify(ctx, ask))(t); got.Result != api.VerificationFailed || got.Items[0].Revision != broken.Revision {
+		t.Errorf("got %+v, want the failure of revision %d", got, broken.Revision)
+	}
+	kittest.WantProblem(t, n.API.AcceptRevision(ctx, api.AcceptRequest{Revision: ask.Revision + 1}), http.StatusNotFound, "revision")
+	kittest.Must(0, n.API.AcceptRevision(ctx, api.AcceptRequest{}))(t)
+	kittest.Must(0, check(ask, api.ReasonNothingToCount))(t)
+}
+
+func TestFailureOnASecondNode(t *testing.T) {
+	t.Parallel()
+	a, ctx := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"odb": "replicated"}}), t.Context()
+	b := nodetest.Join(t, "second", a.JoinToken(client.CreateJoinToken{}).Token)
+	in := request("{kind: channel, name: shop, spec: {path: /shop, service: shop}}")
+	var working api.Merge
+	nodetest.Eventually(t, func() (err error) { // until the new member has announced its features
+		working, err = a.API.Merge(ctx, withCode(in, "() => 1"))
+		return err
+	})
+	kittest.Must(a.API.Merge(ctx, withCode(in, `() => { throw new Error("broken") }`)))(t)
+	want := func(n *nodetest.Node, outcome string) {
+		t.Helper()
+		nodetest.Eventually(t, func() error { // a busy node may miss a reading
+			ask := api.VerifyRequest{Checkpoint: kittest.Must(n.API.Verify(ctx, api.VerifyRequest{}))(t).Checkpoint, Final: true}
+			n.Do(http.MethodGet, "/shop", "")
+			if got := kittest.Must(n.API.Verify(ctx, ask))(t); cmp.Or(got.Reason, got.Result) != outcome || strings.Contains(got.Detail, "not recorded") {
+				return fmt.Errorf("got %+v, want %s", got, outcome)
+			}
+			return nil
+		})
+	}
+	want(a, api.ReasonCallsFailed)
+
+	in = request("{kind: channel, name: shop, spec: {path: /shop, service: shop, timeout: 9s}}")
+	kittest.Must(a.API.Deploy(ctx, api.DeployRequest{Packages: withCode(in, `() => "hotfix"`).Packages}))(t)
+	kittest.Must(a.API.Merge(ctx, withCode(in, `() => { throw new Error("broken") }`)))(t)
+	want(b, api.ReasonEarlierFailure)
+	hotfix := working.Revision + 2
+	if got := kittest.Must(a.API.Revert(ctx, api.RevertRequest{Revision: hotfix, DryRun: true}))(t); !strings.Contains(fmt.Sprint(got.Warnings), "verification failed") {
+		t.Errorf("reverting the hotfix: got %+v, want a warning", got)
+	}
+
+	kittest.Must(a.API.Rollback(ctx, api.RollbackRequest{Revision: working.Revision}))(t)
+	kittest.Must(a.API.Merge(ctx, withCode(in, "() => 1")))(t)
+	want(b, api.VerificationPassed)
+
+	in = withCode(in, `() => { throw new Error("broken") }`)
+	for i, warnings := range [][]string{
+		kittest.Must(a.API.Rollback(ctx, api.RollbackRequest{Revision: working.Revision + 1, DryRun: true}))(t).Warnings,
+		kittest.Must(a.API.PlanMerge(ctx, in))(t).Warnings,
+		kittest.Must(a.API.Merge(ctx, in))(t).Warnings,
+	} {
+		if !strings.Contains(fmt.Sprint(warnings), "verification failed") {
+			t.Errorf("request %d activates the failed version: got %q, want a warning", i, warnings)
+		}
+	}
+}
+
+func TestDataForTheApp(t *testing.T) {
+	t.Parallel()
+	n, ctx := nodetest.Start(t, nodetest.Options{}), t.Context()
+	if got, want := kittest.Must(n.API.Status(ctx))(t).ClusterID, kittest.Must(n.API.Project(ctx))(t).Source.ID; got == "" || got != want {
+		t.Errorf("got the cluster ID %q, want the source ID %q", got, want)
+	}
+
+	in := withCode(request("{kind: channel, name: c, spec: {path: {var: path}, service: shop}}"), `(ctx) => ctx.variable("limit")`)
+	if got := kittest.Must(n.API.PlanMerge(ctx, in))(t); !slices.Equal(got.MissingVariables, []string{"limit", "path"}) {
+		t.Errorf("got %+v, want the variables of the code and the channel", got)
+	}
+
+	n.Apply("{kind: cache, name: c}")
+	cursor := kittest.Must(n.API.Events(ctx, ""))(t).Cursor
+	kittest.Must(n.API.Merge(ctx, request("{kind: cache, name: c}")))(t)
+	if got := kittest.Must(n.API.Events(ctx, cursor))(t); !slices.ContainsFunc(got.Events, func(e api.Event) bool { return e.Type == "promotion" }) {
+		t.Errorf("a promotion without changes: got %+v, want its event", got)
+	}
+}
+
+func TestDeletionOfIdleConsumers(t *testing.T) {
+	t.Parallel()
+	n, ctx := nodetest.Start(t, nodetest.Options{}), t.Context()
+	kittest.Must(n.API.Merge(ctx, withCode(request(`
+- {kind: channel, name: idle, spec: {transport: topic, topic: {name: a}, service: shop}}
+- {kind: pubsub, name: erp, spec: {topics: [a]}}`), "() => 1")))(t)
+	in := request("{kind: cache, name: c}")
+	for prune, wrong := range map[bool]string{false: "no further messages", true: "until it is deleted"} {
+		in.Prune = prune
+		risks := kittest.Must(n.API.PlanMerge(ctx, in))(t).Risks
+		if text := fmt.Sprint(risks); len(risks) != 2 || strings.Contains(text, wrong) || strings.Contains(text, "orphan") {
+			t.Errorf("with prune %t: got %s", prune, text)
+		}
+	}
+}

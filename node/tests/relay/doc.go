@@ -1,2 +1,0 @@
-// Package relay tests tunnels on complete nodes, against OpenSSH.
-package relay

@@ -1,2 +1,0 @@
-// Package workflowbench measures the performance targets of workflows on node processes.
-package workflowbench

@@ -1,2 +1,0 @@
-// Package workflows tests durable workflows on complete nodes.
-package workflows

@@ -1,2 +1,0 @@
-// Package zato tests the Zato API and "signalbox import zato" on whole nodes. It has no code.
-package zato
