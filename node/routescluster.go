@@ -1,9 +1,11 @@
 package node
 
 import (
+	"context"
 	"slices"
 
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/alerts/alertadmin"
 	"signalbox.internal/node/internal/ops/clusterview/nodeadmin"
 	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
 	"signalbox.internal/node/internal/ops/keysync/gossipadmin"
@@ -36,6 +38,7 @@ func (n *Node) clusterRoutes(env *endpoint.Env) []endpoint.Route {
 			Keys:   n.cluster.GossipKeys,
 			Rotate: n.gossipSync.Rotate,
 		}.Routes(),
+		n.alertHandlers().Routes(),
 	)
 }
 
@@ -59,5 +62,13 @@ func (n *Node) databaseHandlers() databaseadmin.Handlers {
 		Replicas:    n.group,
 		Messages:    n.durable,
 		Accept:      n.rejoin.Accept,
+	}
+}
+
+func (n *Node) alertHandlers() alertadmin.Handlers {
+	return alertadmin.Handlers{
+		Alerts:             n.alerts,
+		Rules:              n.health.Rules,
+		AdmitScheduledMute: func(ctx context.Context) error { return n.features().AdmitScheduledMute(ctx) },
 	}
 }

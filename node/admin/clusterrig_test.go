@@ -7,6 +7,7 @@ import (
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/alerts/alertadmin"
 	"signalbox.internal/node/internal/ops/clusterview/nodeadmin"
 	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
 	"signalbox.internal/node/internal/ops/keysync/gossipadmin"
@@ -49,6 +50,7 @@ func clusterRoutes(cfg admin.Config) []endpoint.Route {
 			Keys:   cfg.Cluster.GossipKeys,
 			Rotate: cfg.RotateGossipKeys,
 		}.Routes(),
+		alertHandlers(cfg).Routes(),
 	)
 }
 
@@ -68,4 +70,18 @@ type goodHealth struct{}
 
 func (goodHealth) RecordBuffers(context.Context, odb.Leases, string) ([]string, error) {
 	return nil, nil
+}
+
+func (goodHealth) Rules() []api.AlertRule { return []api.AlertRule{} }
+
+func alertHandlers(cfg admin.Config) alertadmin.Handlers {
+	h := alertadmin.Handlers{
+		Alerts:             echoAlerts{},
+		Rules:              goodHealth{}.Rules,
+		AdmitScheduledMute: cfg.AdmitScheduledMute,
+	}
+	if h.AdmitScheduledMute == nil {
+		h.AdmitScheduledMute = func(context.Context) error { return nil }
+	}
+	return h
 }

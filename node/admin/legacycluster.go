@@ -22,9 +22,7 @@ func (a *API) legacyCluster() []route {
 			},
 		},
 		a.statusRoutes(),
-		a.healthRoutes(),
 		a.supportRoutes(),
-		a.alertRoutes(),
 		a.backupScheduleRoutes(),
 		a.pauseRoutes(),
 	)

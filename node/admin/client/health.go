@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/alerts"
 )
 
 // These constants are documented in package [api].
@@ -30,7 +32,6 @@ type NodeResources = api.NodeResources
 
 // AlertRules returns the effective alert rules, including built-in and disabled ones.
 func (c *Client) AlertRules(ctx context.Context) ([]AlertRule, error) {
-	var all api.AlertRules
-	err := c.get(ctx, path("alert-rules"), nil, &all)
-	return all.Items, err
+	rules, err := Call(ctx, c, alerts.ListAlertRules, wire.None{})
+	return rules.Items, err
 }

@@ -16,6 +16,14 @@ func QuotesService(condition string) bool {
 	return condition == api.ConditionErrorRate || condition == api.ConditionJobFailed || condition == api.ConditionUnresolved
 }
 
+// RestrictedDetail returns the detail of a finding or an alert for a caller who may not read the message log.
+func RestrictedDetail(condition, detail string) string {
+	if detail != "" && QuotesService(condition) {
+		return Withheld
+	}
+	return detail
+}
+
 // redactsContent reports whether the configuration keeps any message content confidential. One
 // channel is enough, because a service's errors are merged across its callers.
 func redactsContent(snap *odb.Snapshot) bool {

@@ -1,0 +1,115 @@
+// Package alertadmin handles the admin operations for alerts and notifiers.
+package alertadmin
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/health"
+	"signalbox.internal/node/wire"
+	alertswire "signalbox.internal/node/wire/alerts"
+	"signalbox.internal/odb"
+)
+
+// Alerts are the cluster's incidents and their notifications. No method needs the ODB.
+type Alerts interface {
+	List(ctx context.Context) api.Alerts
+	Events(ctx context.Context, incident, after string, limit int) api.AlertEvents
+	Acknowledge(ctx context.Context, id, by string) (api.Alert, error)
+	Mute(ctx context.Context, r api.MuteRequest, by string) (api.AlertMute, error)
+	Unmute(ctx context.Context, id, by string) error
+	Test(ctx context.Context, notifier string) (api.NotifierTest, error)
+}
+
+// Handlers has what the operations need.
+type Handlers struct {
+	Alerts Alerts
+	// Rules returns the effective alert rules.
+	Rules func() []api.AlertRule
+	// AdmitScheduledMute returns an error unless every member supports mutes that start later.
+	AdmitScheduledMute func(ctx context.Context) error
+}
+
+// Routes returns the operations with their handlers.
+func (h Handlers) Routes() []endpoint.Route {
+	return []endpoint.Route{
+		endpoint.Handle(alertswire.ListAlertRules, h.listRules),
+		endpoint.Handle(alertswire.ListAlerts, h.list),
+		endpoint.Handle(alertswire.AcknowledgeAlert, h.acknowledge),
+		endpoint.Handle(alertswire.MuteAlerts, h.mute),
+		endpoint.Handle(alertswire.UnmuteAlerts, h.unmute),
+		endpoint.Handle(alertswire.ListAlertEvents, h.listEvents),
+		endpoint.Handle(alertswire.TestNotifier, h.testNotifier),
+	}
+}
+
+func (h Handlers) listRules(*endpoint.Call, wire.None) (api.AlertRules, error) {
+	return api.AlertRules{Items: h.Rules()}, nil
+}
+
+func (h Handlers) list(c *endpoint.Call, _ wire.None) (api.Alerts, error) {
+	out := h.Alerts.List(c.Context())
+	if c.SeesServiceErrors() {
+		return out, nil
+	}
+	out.Items = slices.Clone(out.Items) // other callers may share the items
+	for i, alert := range out.Items {
+		out.Items[i].Detail = health.RestrictedDetail(alert.Condition, alert.Detail)
+	}
+	return out, nil
+}
+
+func (h Handlers) acknowledge(c *endpoint.Call, in wire.ID) (api.Alert, error) {
+	alert, err := h.Alerts.Acknowledge(c.Context(), in.ID, c.Caller.Account)
+	if err != nil {
+		return api.Alert{}, err
+	}
+	c.Audit("alert acknowledged", "incident", alert.ID, "rule", alert.Rule, "object", alert.Object)
+	return alert, nil
+}
+
+func (h Handlers) mute(c *endpoint.Call, in wire.Body[api.MuteRequest]) (api.AlertMute, error) {
+	// An older coordinator would start the mute immediately.
+	if !in.Body.From.IsZero() {
+		if err := h.AdmitScheduledMute(c.Context()); err != nil {
+			return api.AlertMute{}, err
+		}
+	}
+	mute, err := h.Alerts.Mute(c.Context(), in.Body, c.Caller.Account)
+	if err != nil {
+		return api.AlertMute{}, err
+	}
+	c.About("alert-mute", mute.ID)
+	from := ""
+	if !mute.From.IsZero() {
+		from = mute.From.UTC().Format(time.RFC3339)
+	}
+	c.Audit("alerts muted", "mute", mute.ID, "rule", mute.Rule, "object", mute.Object, "from", from, "for", in.Body.For, "reason", mute.Reason)
+	return mute, nil
+}
+
+func (h Handlers) unmute(c *endpoint.Call, in wire.ID) (wire.None, error) {
+	if err := h.Alerts.Unmute(c.Context(), in.ID, c.Caller.Account); err != nil {
+		return wire.None{}, err
+	}
+	c.Audit("mute removed", "mute", in.ID)
+	return wire.None{}, nil
+}
+
+func (h Handlers) listEvents(c *endpoint.Call, in alertswire.ListAlertEventsInput) (api.AlertEvents, error) {
+	return h.Alerts.Events(c.Context(), in.Incident, in.After, int(in.Limit)), nil
+}
+
+func (h Handlers) testNotifier(c *endpoint.Call, in wire.Name) (api.NotifierTest, error) {
+	name := odb.CleanName(in.Name)
+	c.About("notifier", name)
+	result, err := h.Alerts.Test(c.Context(), name)
+	if err != nil {
+		return api.NotifierTest{}, err
+	}
+	c.Audit("notifier tested", "delivered", result.OK)
+	return result, nil
+}
