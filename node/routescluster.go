@@ -9,9 +9,12 @@ import (
 	"signalbox.internal/node/internal/ops/clusterview/nodeadmin"
 	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
 	"signalbox.internal/node/internal/ops/keysync/gossipadmin"
+	"signalbox.internal/node/internal/ops/resume"
+	"signalbox.internal/node/internal/ops/resume/pauseadmin"
 	"signalbox.internal/node/internal/ops/rolling/restartadmin"
 	"signalbox.internal/node/internal/ops/rolling/upgradeadmin"
 	"signalbox.internal/node/internal/ops/setup/hostadmin"
+	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/storage/placement/databaseadmin"
 	"signalbox.internal/node/internal/telemetry/audit/auditadmin"
 	"signalbox.internal/node/internal/telemetry/history/figuresadmin"
@@ -39,6 +42,7 @@ func (n *Node) clusterRoutes(env *endpoint.Env) []endpoint.Route {
 			Rotate: n.gossipSync.Rotate,
 		}.Routes(),
 		n.alertHandlers().Routes(),
+		pauseadmin.Handlers{Pause: n.clusterPause()}.Routes(),
 	)
 }
 
@@ -70,5 +74,21 @@ func (n *Node) alertHandlers() alertadmin.Handlers {
 		Alerts:             n.alerts,
 		Rules:              n.health.Rules,
 		AdmitScheduledMute: func(ctx context.Context) error { return n.features().AdmitScheduledMute(ctx) },
+	}
+}
+
+func (n *Node) clusterPause() resume.Manager {
+	return resume.Manager{
+		Store: pause.Store{
+			Cursors: n.durable,
+			Leases:  n.store,
+		},
+		Reconciler:    n.rec,
+		Connections:   n.outgoing,
+		Floating:      n.cfg.FloatingAddress != "",
+		Now:           n.clock.Now,
+		Subscriptions: n.topics.Subscriptions,
+		JobStates:     n.store.JobStates,
+		Backups:       n.backups.List,
 	}
 }

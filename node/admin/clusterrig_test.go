@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/ops/clusterview/nodeadmin"
 	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
 	"signalbox.internal/node/internal/ops/keysync/gossipadmin"
+	"signalbox.internal/node/internal/ops/resume/pauseadmin"
 	"signalbox.internal/node/internal/ops/rolling/restartadmin"
 	"signalbox.internal/node/internal/ops/rolling/upgradeadmin"
 	"signalbox.internal/node/internal/ops/setup/hostadmin"
@@ -51,6 +52,7 @@ func clusterRoutes(cfg admin.Config) []endpoint.Route {
 			Rotate: cfg.RotateGossipKeys,
 		}.Routes(),
 		alertHandlers(cfg).Routes(),
+		pauseadmin.Handlers{Pause: notPaused{}}.Routes(),
 	)
 }
 
@@ -85,3 +87,10 @@ func alertHandlers(cfg admin.Config) alertadmin.Handlers {
 	}
 	return h
 }
+
+// notPaused is a cluster that is running.
+type notPaused struct{}
+
+func (notPaused) Review(context.Context) api.ClusterPause { return api.ClusterPause{} }
+
+func (notPaused) Resume(context.Context, api.ResumeCluster) error { return nil }

@@ -24,6 +24,5 @@ func (a *API) legacyCluster() []route {
 		a.statusRoutes(),
 		a.supportRoutes(),
 		a.backupScheduleRoutes(),
-		a.pauseRoutes(),
 	)
 }

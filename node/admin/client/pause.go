@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/pause"
 )
 
 // ClusterPause is an alias for [api.ClusterPause].
@@ -16,13 +18,11 @@ type PausedItem = api.PausedItem
 type ResumeCluster = api.ResumeCluster
 
 // ClusterPause lists what waits in a paused cluster.
-func (c *Client) ClusterPause(ctx context.Context) (out ClusterPause, err error) {
-	err = c.get(ctx, path("pause"), nil, &out)
-	return out, err
+func (c *Client) ClusterPause(ctx context.Context) (ClusterPause, error) {
+	return Call(ctx, c, pause.GetPause, wire.None{})
 }
 
 // ResumeCluster resumes some or all items of a paused cluster, and returns the new state.
-func (c *Client) ResumeCluster(ctx context.Context, in ResumeCluster) (out ClusterPause, err error) {
-	err = c.post(ctx, path("resume"), in, &out)
-	return out, err
+func (c *Client) ResumeCluster(ctx context.Context, in ResumeCluster) (ClusterPause, error) {
+	return Call(ctx, c, pause.ResumeCluster, wire.Body[ResumeCluster]{Body: in})
 }

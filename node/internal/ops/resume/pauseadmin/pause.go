@@ -1,0 +1,43 @@
+// Package pauseadmin handles the admin operations for resuming a paused cluster.
+package pauseadmin
+
+import (
+	"context"
+	"strings"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/pause"
+)
+
+// Pause reviews and resumes a paused cluster.
+type Pause interface {
+	Review(ctx context.Context) api.ClusterPause
+	Resume(ctx context.Context, in api.ResumeCluster) error
+}
+
+// Handlers has what the operations need.
+type Handlers struct {
+	Pause Pause
+}
+
+// Routes returns the operations with their handlers.
+func (h Handlers) Routes() []endpoint.Route {
+	return []endpoint.Route{
+		endpoint.Handle(pause.GetPause, h.review),
+		endpoint.Handle(pause.ResumeCluster, h.resume),
+	}
+}
+
+func (h Handlers) review(c *endpoint.Call, _ wire.None) (api.ClusterPause, error) {
+	return h.Pause.Review(c.Context()), nil
+}
+
+func (h Handlers) resume(c *endpoint.Call, in wire.Body[api.ResumeCluster]) (api.ClusterPause, error) {
+	if err := h.Pause.Resume(c.Context(), in.Body); err != nil {
+		return api.ClusterPause{}, err
+	}
+	c.Audit("cluster resumed", "all", in.Body.All, "items", strings.Join(in.Body.Items, ", "))
+	return h.Pause.Review(c.Context()), nil
+}
