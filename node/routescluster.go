@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/alerts/alertadmin"
+	"signalbox.internal/node/internal/ops/backup/backupadmin"
 	"signalbox.internal/node/internal/ops/clusterview/nodeadmin"
 	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
 	"signalbox.internal/node/internal/ops/keysync/gossipadmin"
@@ -43,6 +44,10 @@ func (n *Node) clusterRoutes(env *endpoint.Env) []endpoint.Route {
 		}.Routes(),
 		n.alertHandlers().Routes(),
 		pauseadmin.Handlers{Pause: n.clusterPause()}.Routes(),
+		backupadmin.Handlers{
+			Backups:   n.archiver(),
+			Schedules: n.backups,
+		}.Routes(),
 	)
 }
 

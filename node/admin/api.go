@@ -22,8 +22,7 @@ type API struct {
 	router       *chi.Mux
 	routes       []endpoint.Route
 	env          *endpoint.Env
-	rotating     sync.Mutex  // one rotation of keys at a time
-	backing      *sync.Mutex // held while a backup is made
+	rotating     sync.Mutex // one rotation of keys at a time
 	counters     *counters
 	auditReaders auditReaders
 	integrations inventory.Cache
@@ -36,7 +35,6 @@ func New(cfg Config) (*API, error) {
 		return nil, err
 	}
 	a := &API{cfg: cfg, env: cfg.Env}
-	a.backing = backupLock(cfg.BackupSchedules)
 	var err error
 	if a.counters, err = newCounters(cfg.Registerer); err != nil {
 		return nil, fmt.Errorf("admin: register counters: %w", err)

@@ -18,7 +18,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-// Backup implements admin.Backups: half a MiB that tells who asked.
+// Backup implements backupadmin.Backups: half a MiB that tells who asked.
 func (b *box) Backup(_ context.Context, passphrase, by string, w io.Writer) (client.Backup, error) {
 	if len(passphrase) < 12 {
 		return client.Backup{}, odb.Faults{{Pointer: "/passphrase", Message: "is too short"}}.Err("check", "passphrase")
@@ -27,7 +27,7 @@ func (b *box) Backup(_ context.Context, passphrase, by string, w io.Writer) (cli
 	return client.Backup{Cluster: "żółw", Revision: b.running.Load().Revision(), MadeAt: time.Now(), Parts: []client.BackupPart{{Name: "odb", Bytes: 7}}}, err
 }
 
-// backupsFunc is an admin.Backups of a test.
+// backupsFunc is a backupadmin.Backups of a test.
 type backupsFunc func(ctx context.Context, w io.Writer) error
 
 func (f backupsFunc) Backup(ctx context.Context, _, _ string, w io.Writer) (client.Backup, error) {
@@ -38,7 +38,7 @@ func (backupsFunc) InspectBackup(context.Context, string, io.Reader) (client.Ins
 	return client.InspectedBackup{}, errors.New("not asked for")
 }
 
-// InspectBackup implements admin.Backups: any bytes are good, with the one passphrase.
+// InspectBackup implements backupadmin.Backups: any bytes are good, with the one passphrase.
 func (b *box) InspectBackup(_ context.Context, passphrase string, r io.Reader) (client.InspectedBackup, error) {
 	n, err := io.Copy(io.Discard, r)
 	if err == nil && passphrase != goodPassphrase {

@@ -18,7 +18,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-// schedules is an admin.BackupSchedules whose files behave as their names say.
+// schedules is a backupadmin.Schedules whose files behave as their names say.
 type schedules struct{ lock sync.Mutex }
 
 func (s *schedules) Exclusive() *sync.Mutex { return &s.lock }

@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/alerts/alertadmin"
+	"signalbox.internal/node/internal/ops/backup/backupadmin"
 	"signalbox.internal/node/internal/ops/clusterview/nodeadmin"
 	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
 	"signalbox.internal/node/internal/ops/keysync/gossipadmin"
@@ -53,6 +54,10 @@ func clusterRoutes(cfg admin.Config) []endpoint.Route {
 		}.Routes(),
 		alertHandlers(cfg).Routes(),
 		pauseadmin.Handlers{Pause: notPaused{}}.Routes(),
+		backupadmin.Handlers{
+			Backups:   cfg.Backups,
+			Schedules: cfg.BackupSchedules,
+		}.Routes(),
 	)
 }
 

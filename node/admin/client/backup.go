@@ -10,6 +10,8 @@ import (
 	"net/url"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/backups"
 	"signalbox.internal/odb"
 )
 
@@ -46,11 +48,11 @@ const (
 // Backup writes a backup of the whole cluster, encrypted to the passphrase, to w.
 // Unless it returns no error, what was written is no backup.
 func (c *Client) Backup(ctx context.Context, passphrase string, w io.Writer) (Backup, error) {
-	body, err := encode(BackupRequest{Passphrase: passphrase})
+	req, err := requestFor(backups.Backup, wire.Body[BackupRequest]{Body: BackupRequest{Passphrase: passphrase}})
 	if err != nil {
 		return Backup{}, err
 	}
-	resp, err := c.send(ctx, request{method: http.MethodPost, path: path("backup"), body: body})
+	resp, err := c.send(ctx, req)
 	if err != nil {
 		return Backup{}, err
 	}
@@ -101,8 +103,5 @@ func readBackup(trailer http.Header) (Backup, error) {
 // InspectBackup reads a backup to its end on a node and tells what is in it. What
 // is none, is damaged, or is not opened by the passphrase is invalid. Role admin.
 func (c *Client) InspectBackup(ctx context.Context, passphrase string, file io.Reader) (InspectedBackup, error) {
-	var out InspectedBackup
-	header := http.Header{PassphraseHeader: {url.PathEscape(passphrase)}}
-	err := c.call(ctx, request{method: http.MethodPost, path: path("backup", "inspect"), header: header, file: file}, &out)
-	return out, err
+	return Call(ctx, c, backups.InspectBackup, backups.InspectBackupInput{Passphrase: url.PathEscape(passphrase), Body: file})
 }

@@ -12,6 +12,11 @@ import (
 	"signalbox.internal/odb"
 )
 
+const (
+	transferTimeout = 12 * time.Hour
+	maxBackup       = 1 << 40 // the largest backup that is inspected
+)
+
 // Backup is POST /backup.
 var Backup = wire.Op[wire.Body[api.BackupRequest], wire.Raw]{
 	ID:      "backup",
@@ -20,25 +25,26 @@ var Backup = wire.Op[wire.Body[api.BackupRequest], wire.Raw]{
 	Role:    odb.Admin,
 	Effect:  wire.ReadOnly,
 	Media:   "application/octet-stream",
-	Timeout: 12 * time.Hour,
+	Timeout: transferTimeout,
 	Summary: "Download a backup of the whole cluster (the ODB with its history, keys and settings), encrypted with the passphrase using age. The X-Backup trailer confirms that it is complete and describes its contents; X-Backup-Error reports a failure.",
 }
 
 // InspectBackupInput is the input of [InspectBackup].
 type InspectBackupInput struct {
-	XPassphrase string    `header:"X-Passphrase" required:"handler" help:"the passphrase, percent-encoded"`
-	Body        io.Reader `body:"application/octet-stream"`
+	Passphrase string    `header:"X-Passphrase" required:"handler" help:"the passphrase, percent-encoded"`
+	Body       io.Reader `body:"application/octet-stream"`
 }
 
-// InspectBackup is POST /backup/inspect.
+// InspectBackup is POST /backup/inspect. It lets a node verify a backup, because a page cannot read the
+// trailer of a download. The passphrase is in a header, so that the body is the unmodified file.
 var InspectBackup = wire.Op[InspectBackupInput, api.InspectedBackup]{
 	ID:      "inspectBackup",
 	Method:  http.MethodPost,
 	Path:    "/backup/inspect",
 	Role:    odb.Admin,
 	Effect:  wire.ReadOnly,
-	MaxBody: 1 << 40,
-	Timeout: 12 * time.Hour,
+	MaxBody: maxBackup,
+	Timeout: transferTimeout,
 	Summary: "Verify the backup in the request body and describe its contents. Nothing is stored.",
 }
 
@@ -94,7 +100,7 @@ var DownloadBackup = wire.Op[DownloadBackupInput, wire.Raw]{
 	Path:    "/backups/{name}/files/{file}",
 	Role:    odb.Admin,
 	Media:   "application/octet-stream",
-	Timeout: 12 * time.Hour,
+	Timeout: transferTimeout,
 	Audit:   wire.AuditReads,
 	Summary: "Download a file of a backup schedule. A response that is shorter than its Content-Length has failed.",
 }

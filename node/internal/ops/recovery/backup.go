@@ -234,7 +234,7 @@ type Running struct {
 	Log         *slog.Logger
 }
 
-// Backup implements admin.Backups.
+// Backup implements backupadmin.Backups.
 func (n Running) Backup(ctx context.Context, passphrase, by string, w io.Writer) (api.Backup, error) {
 	if err := n.CheckSource(); err != nil { // before the response starts
 		return api.Backup{}, err
@@ -268,7 +268,7 @@ func ShownBackup(sum backup.Summary) api.Backup {
 	return out
 }
 
-// InspectBackup implements admin.Backups.
+// InspectBackup implements backupadmin.Backups.
 func (Running) InspectBackup(ctx context.Context, passphrase string, r io.Reader) (api.InspectedBackup, error) {
 	var read backup.Counter
 	sum, lost, err := Verify(ctx, io.TeeReader(r, &read), passphrase)
