@@ -22,6 +22,7 @@ import (
 	"signalbox.internal/node/admin/console"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/connector/all"
+	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/ops/alerts"
 	"signalbox.internal/node/internal/ops/autobackup"
@@ -210,6 +211,7 @@ type Node struct {
 
 	audit                      *audit.Writer
 	admin                      *admin.API
+	integrations               inventory.Cache
 	invocations                *invocationadmin.Handlers
 	accounts                   *access.Manager
 	rejoin                     *rejoin.Manager

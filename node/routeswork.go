@@ -5,8 +5,10 @@ import (
 
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/importer/generatoradmin"
+	"signalbox.internal/node/internal/integration/integrationadmin"
 	"signalbox.internal/node/internal/runtime/invocationadmin"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
+	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
 	"signalbox.internal/node/internal/traffic/channel/channeladmin"
 	"signalbox.internal/node/internal/traffic/outgoing/deviceadmin"
@@ -40,6 +42,7 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 		}.Routes(),
 		generatoradmin.Handlers{}.Routes(),
 		n.invocations.Routes(),
+		n.integrationHandlers(env, jobs).Routes(),
 	)
 }
 
@@ -61,4 +64,22 @@ func (n *Node) openInvocations() {
 		n.invocations.Close()
 		return nil
 	})
+}
+
+func (n *Node) integrationHandlers(env *endpoint.Env, jobs *jobadmin.Handlers) integrationadmin.Handlers {
+	return integrationadmin.Handlers{
+		Env:       env,
+		Changes:   n.changeWriter(env),
+		Inventory: &n.integrations,
+		Jobs:      jobs,
+		Ledger:    n.ledger,
+		Messages:  n.messages,
+		Trials:    n.trials(),
+		Controls: pause.Store{
+			Cursors: n.durable,
+			Leases:  n.store,
+		},
+		Consumers: n.cluster.Consumers,
+		Reconcile: n.rec.Hint,
+	}
 }

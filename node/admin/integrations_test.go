@@ -6,8 +6,33 @@ import (
 	"testing"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/runtime/ledger"
 	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/odb"
 )
+
+// noRuns is the ledger of integrations that have never run.
+type noRuns struct{}
+
+func (noRuns) Activities(context.Context) (map[string]integrations.Activity, error) {
+	return map[string]integrations.Activity{}, nil
+}
+
+func (noRuns) Unresolved(context.Context) map[string]int64 { return nil }
+
+func (noRuns) Unfinished(context.Context, string) ([]integrations.UnfinishedRun, error) {
+	return nil, nil
+}
+
+func (noRuns) Rejected(context.Context, ledger.RejectedQuery) (integrations.RejectedRecords, error) {
+	return integrations.RejectedRecords{Items: []integrations.RejectedRecord{}}, nil
+}
+
+func (noRuns) Input(_ context.Context, _, id string) (ledger.Input, error) {
+	return ledger.Input{}, odb.Errorf(odb.NotFound, "read input", id, "it is not stored")
+}
+
+func (noRuns) Forget(context.Context, string, int64) error { return nil }
 
 func inventoryCalls(t *testing.T, c *client.Client) {
 	t.Helper()

@@ -16,13 +16,10 @@ func (a *API) legacyWork() []route {
 		[]route{
 			{method: http.MethodPost, path: "/definitions/{kind}/{name}/ping", effect: mutating, readOnlyAt: "/definitions/outgoing/{name}/ping", role: odb.Operator, id: "ping", summary: "Ping the remote system of an outgoing connection.", answer: api.Ping{}, handle: a.ping},
 		},
-		a.integrationEditorRoutes(),
-		a.inventoryRoutes(),
-		a.starterRoutes(),
 		a.connectionTestRoutes(),
 		a.keyValueRoutes(),
 		a.dictionaryRoutes(),
-		[]route{a.trialRoute(), a.integrationRunsRoute(), a.rejectedRecordsRoute()},
+		[]route{a.trialRoute()},
 		a.mapperRoutes(),
 		a.onceRoutes(),
 		a.workflowRoutes(),
@@ -37,3 +34,7 @@ func (a *API) jobWarnings(ctx context.Context) []string { return a.jobs().Warnin
 
 // resendTime is how long a request may take that sends messages again.
 const resendTime = 2 * time.Minute
+
+func (a *API) integrationWarnings(ctx context.Context) []string {
+	return a.integrations.Warnings(ctx, a.cfg.Snapshot(), a.cfg.Deployer)
+}

@@ -8,8 +8,11 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/importer/generatoradmin"
+	"signalbox.internal/node/internal/integration/integrationadmin"
+	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/internal/runtime/invocationadmin"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
+	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
 	"signalbox.internal/node/internal/traffic/channel/channeladmin"
 	"signalbox.internal/node/internal/traffic/outgoing/deviceadmin"
@@ -46,6 +49,7 @@ func workRoutes(cfg admin.Config) []endpoint.Route {
 			Services: cfg.Services,
 			Now:      cfg.Env.Now,
 		}).Routes(),
+		integrationHandlers(cfg, jobs).Routes(),
 	)
 }
 
@@ -59,4 +63,26 @@ func jobHandlers(cfg admin.Config) *jobadmin.Handlers {
 
 func noConsumers(context.Context) api.Consumers {
 	return api.Consumers{Channels: []api.ChannelSummary{}, Coverage: api.Coverage{Missing: []string{}}}
+}
+
+func integrationHandlers(cfg admin.Config, jobs *jobadmin.Handlers) integrationadmin.Handlers {
+	changes := changeWriter(cfg)
+	if cfg.AdmitIntegrations != nil {
+		changes.Code.AdmitIntegrations = cfg.AdmitIntegrations
+	}
+	return integrationadmin.Handlers{
+		Env:       cfg.Env,
+		Changes:   changes,
+		Inventory: new(inventory.Cache),
+		Jobs:      jobs,
+		Ledger:    noRuns{},
+		Messages:  messages{},
+		Trials:    trials{},
+		Controls: pause.Store{
+			Cursors: cfg.Credentials,
+			Leases:  cfg.Store,
+		},
+		Consumers: noConsumers,
+		Reconcile: func() {},
+	}
 }

@@ -1,4 +1,4 @@
-package admin
+package integrationadmin
 
 import (
 	"cmp"
@@ -15,13 +15,14 @@ import (
 	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/events"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
 // integrationSave is one request that saves an integration.
 type integrationSave struct {
-	a      *API
+	h      Handlers
 	c      *endpoint.Call
 	in     integrations.SaveRequest
 	stored editor.Stored
@@ -30,17 +31,15 @@ type integrationSave struct {
 	out    integrations.Saved
 }
 
-func (a *API) saveIntegration(c *endpoint.Call) (any, error) {
-	in, err := decode[integrations.SaveRequest](c)
-	if err != nil {
-		return nil, err
-	}
+func (h Handlers) saveIntegration(c *endpoint.Call, request wire.Body[integrations.SaveRequest]) (integrations.Saved, error) {
+	in := request.Body
+	var err error
 	if in.Reason, err = c.Reason(in.Reason); err != nil {
-		return nil, err
+		return integrations.Saved{}, err
 	}
 	in.Model.Name = odb.CleanName(in.Model.Name)
 	c.About("package", in.Model.Name)
-	s := &integrationSave{a: a, c: c, in: in}
+	s := &integrationSave{h: h, c: c, in: in}
 	if err = s.prepare(); err == nil && !in.DryRun {
 		err = s.deploy()
 	}
@@ -49,25 +48,23 @@ func (a *API) saveIntegration(c *endpoint.Call) (any, error) {
 
 // prepare makes every check that needs no write, and computes the difference.
 func (s *integrationSave) prepare() error {
-	a, c, name := s.a, s.c, s.in.Model.Name
-	snap, stored, err := a.storedIntegration(c, name)
+	h, c, name := s.h, s.c, s.in.Model.Name
+	snap, stored, err := h.storedIntegration(c, name)
 	if err = cmp.Or(err, stored.CheckBase(s.in.Base)); err != nil {
 		return err
 	}
 	s.stored = stored
-	warnings := editor.Editor{Snapshot: snap, Trials: a.cfg.Trials}.CheckTables(c.Context(), &s.in.Model)
+	warnings := editor.Editor{Snapshot: snap, Trials: h.Trials}.CheckTables(c.Context(), &s.in.Model)
 	if s.change, err = stored.Change(s.in, warnings); err != nil {
 		return err
 	}
-	if a.cfg.AdmitIntegrations != nil {
-		if err := a.cfg.AdmitIntegrations(c.Context(), s.in.Model.Order != ""); err != nil {
-			return err
-		}
-	}
-	if s.code, err = a.cfg.Changes.Code.Read(c, snap, []api.Package{api.NewPackage(name, s.change.Files)}, false); err != nil {
+	if err := h.Changes.Code.AdmitIntegrations(c.Context(), s.in.Model.Order != ""); err != nil {
 		return err
 	}
-	if _, err := a.cfg.Changes.Code.Compile(c, s.code); err != nil {
+	if s.code, err = h.Changes.Code.Read(c, snap, []api.Package{api.NewPackage(name, s.change.Files)}, false); err != nil {
+		return err
+	}
+	if _, err := h.Changes.Code.Compile(c, s.code); err != nil {
 		return err
 	}
 	s.out = integrations.Saved{
@@ -84,7 +81,7 @@ func (s *integrationSave) plan(snap *odb.Snapshot) ([]odb.PlannedChange, error) 
 	if err != nil {
 		return nil, err
 	}
-	p, err := s.a.cfg.Changes.PlanWithCode(s.c, snap, api.PlanRequest{Documents: s.change.Documents}, s.code)
+	p, err := s.h.Changes.PlanWithCode(s.c, snap, api.PlanRequest{Documents: s.change.Documents}, s.code)
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +93,7 @@ func (s *integrationSave) plan(snap *odb.Snapshot) ([]odb.PlannedChange, error) 
 	out := &s.out
 	out.Revision, out.Changes = snap.Revision(), changeset.ChangesOf(planned)
 	out.Warnings = append([]string{}, slices.Concat(s.change.Warnings, p.Warnings, p.Harms)...)
-	out.Backlog = append(s.leftAtSource(), s.a.cfg.Changes.Backlog.PlannedOrphans(s.c.Context(), snap, planned)...)
+	out.Backlog = append(s.leftAtSource(), s.h.Changes.Backlog.PlannedOrphans(s.c.Context(), snap, planned)...)
 	if len(deleted) > 0 && deleted[0].Kind == "channel" {
 		out.Warnings = append(out.Warnings, "the channel "+deleted[0].Name+" is deleted, so its failed messages can no longer be resent; list them with signalbox messages --unresolved")
 	}
@@ -113,10 +110,10 @@ func (s *integrationSave) plan(snap *odb.Snapshot) ([]odb.PlannedChange, error) 
 // leftAtSource describes the messages that stay in a folder or broker from which the channel no longer reads.
 func (s *integrationSave) leftAtSource() []string {
 	old := s.stored.Trigger
-	if s.a.cfg.Consumers == nil || !s.change.LeavesSource(old) || backlog.HasBuffer(old.Spec) {
+	if !s.change.LeavesSource(old) || backlog.HasBuffer(old.Spec) {
 		return []string{}
 	}
-	for _, c := range s.a.cfg.Consumers(s.c.Context()).Channels {
+	for _, c := range s.h.Consumers(s.c.Context()).Channels {
 		if c.Channel == old.Name && c.Backlog != nil && c.Backlog.Messages > 0 {
 			return []string{"channel " + old.Name + ": this change leaves " + backlog.WaitingText(c.Backlog.Messages) + " at its previous source"}
 		}
@@ -126,16 +123,16 @@ func (s *integrationSave) leftAtSource() []string {
 
 // deploy commits the revision after every node has compiled the package.
 func (s *integrationSave) deploy() error {
-	a, c := s.a, s.c
-	commit := func() error { return a.cfg.Changes.OnNewest(c, s.commit) }
+	h, c := s.h, s.c
+	commit := func() error { return h.Changes.OnNewest(c, s.commit) }
 	if !s.code[0].Changed {
 		return commit()
 	}
 	request := deploy.Request{Sources: s.code.ChangedSources(), Actor: c.Actor(), Accept: func([]odb.Package) error { return nil }, Commit: commit}
-	if _, err := a.cfg.Deployer.Deploy(c.Context(), request); err != nil {
+	if _, err := h.Changes.Code.Deployer.Deploy(c.Context(), request); err != nil {
 		return deployment.Problem(c, err)
 	}
-	a.cfg.Events.Publish(api.Event{Type: events.Deploy, Revision: s.out.Revision, Actor: c.Caller.Account, Text: s.stored.Name})
+	h.Changes.Events.Publish(api.Event{Type: events.Deploy, Revision: s.out.Revision, Actor: c.Caller.Account, Text: s.stored.Name})
 	return nil
 }
 
@@ -145,7 +142,7 @@ func (s *integrationSave) commit(snap *odb.Snapshot, _ bool) error {
 	if err != nil || len(planned) == 0 {
 		return err
 	}
-	applied, err := s.a.applyRetainingPause(s.c, cmp.Or(s.in.Reason, "integration saved"), odb.Changes(planned), s.stored.Trigger)
+	applied, err := s.h.applyRetainingPause(s.c, cmp.Or(s.in.Reason, "integration saved"), odb.Changes(planned), s.stored.Trigger)
 	if err != nil {
 		return err
 	}

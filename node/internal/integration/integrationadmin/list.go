@@ -1,0 +1,103 @@
+package integrationadmin
+
+import (
+	"slices"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/integration/inventory"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/odb"
+)
+
+func (h Handlers) listIntegrations(c *endpoint.Call, _ wire.None) (api.List[integrations.Summary], error) {
+	snap, err := c.Readable()
+	if err != nil {
+		return api.List[integrations.Summary]{}, err
+	}
+	all, err := h.Inventory.List(c.Context(), snap, h.Changes.Code.Deployer)
+	if err != nil {
+		return api.List[integrations.Summary]{}, err
+	}
+	items, err := h.summarizeIntegrations(c, all...)
+	return api.List[integrations.Summary]{Items: items}, err
+}
+
+func (h Handlers) showIntegration(c *endpoint.Call, in wire.Name) (integrations.Summary, error) {
+	found, _, err := h.deployedIntegration(c, in.Name)
+	if err != nil {
+		return integrations.Summary{}, err
+	}
+	items, err := h.summarizeIntegrations(c, found)
+	if err != nil {
+		return integrations.Summary{}, err
+	}
+	return items[0], nil
+}
+
+// deployedIntegration returns the integration with a name.
+func (h Handlers) deployedIntegration(c *endpoint.Call, name string) (*inventory.Integration, *odb.Snapshot, error) {
+	name = odb.CleanName(name)
+	c.About("package", name)
+	snap, err := c.Readable()
+	if err != nil {
+		return nil, nil, err
+	}
+	all, err := h.Inventory.List(c.Context(), snap, h.Changes.Code.Deployer)
+	if i := slices.IndexFunc(all, func(in *inventory.Integration) bool { return in.Name == name }); i >= 0 {
+		return all[i], snap, nil
+	}
+	if err == nil {
+		err = endpoint.NotFound("integration", name)
+	}
+	return nil, nil, err
+}
+
+func (h Handlers) summarizeIntegrations(c *endpoint.Call, all ...*inventory.Integration) ([]integrations.Summary, error) {
+	items := []integrations.Summary{}
+	if len(all) == 0 {
+		return items, nil
+	}
+	status, err := h.triggerStatus(c, all)
+	if err != nil {
+		return nil, err
+	}
+	activities, err := h.Ledger.Activities(c.Context())
+	unresolved := h.Ledger.Unresolved(c.Context())
+	for _, in := range all {
+		s, activity := in.Summary(status), activities[in.Name]
+		s.Total, s.Unresolved = activity.Total, activity.Unresolved
+		s.Failed = max(unresolved[s.Service]-s.Unresolved, 0)
+		if len(activity.Runs) > 0 {
+			last := activity.Runs[0]
+			last.Error, last.Invalid, s.Last = "", nil, &last // they can quote data
+		}
+		if activity.Changed != nil {
+			s.Missing = activity.Changed.Missing
+		}
+		items = append(items, s)
+	}
+	return items, err
+}
+
+func (h Handlers) triggerStatus(c *endpoint.Call, all []*inventory.Integration) (inventory.Status, error) {
+	status := inventory.Status{
+		Controls: h.Env.Running().ChannelControls(), Consumers: map[string]api.ChannelStatus{}, Jobs: map[string]api.Job{}, Problems: h.Changes.Problems(),
+	}
+	for _, channel := range h.Consumers(c.Context()).Channels {
+		status.Consumers[channel.Channel] = channel.ChannelStatus
+	}
+	jobs, states, err := h.Jobs.Jobs(c)
+	if err != nil {
+		return status, err
+	}
+	for _, in := range all {
+		for _, d := range in.Jobs {
+			if j := jobs.Job(d.Name); j != nil {
+				status.Jobs[d.Name] = h.Jobs.JobOf(j, states, nil, h.Env.Now())
+			}
+		}
+	}
+	return status, nil
+}

@@ -1,0 +1,25 @@
+package integrationadmin
+
+import (
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/health"
+	"signalbox.internal/node/internal/runtime/ledger"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/integrations"
+)
+
+func (h Handlers) listIntegrationRuns(c *endpoint.Call, in wire.Name) (integrations.Activity, error) {
+	all, err := h.Ledger.Activities(c.Context())
+	activity := all[in.Name]
+	activity.Runs = append([]integrations.Run{}, activity.Runs...)
+	for i, r := range activity.Runs {
+		if r.Error != "" && !c.SeesServiceErrors() {
+			activity.Runs[i].Error, activity.Runs[i].Invalid = health.Withheld, nil
+		}
+	}
+	return activity, err
+}
+
+func (h Handlers) listRejectedRecords(c *endpoint.Call, in integrations.ListRejectedRecordsInput) (integrations.RejectedRecords, error) {
+	return h.Ledger.Rejected(c.Context(), ledger.RejectedQuery{Integration: in.Name, Run: in.Run, Search: in.Q, After: in.After, Limit: int(in.Limit)})
+}
