@@ -4,10 +4,13 @@ import (
 	"context"
 	"slices"
 
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/alerts/alertadmin"
 	"signalbox.internal/node/internal/ops/backup/backupadmin"
 	"signalbox.internal/node/internal/ops/clusterview/nodeadmin"
+	"signalbox.internal/node/internal/ops/clusterview/statusadmin"
 	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
 	"signalbox.internal/node/internal/ops/keysync/gossipadmin"
 	"signalbox.internal/node/internal/ops/resume"
@@ -18,12 +21,14 @@ import (
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/storage/placement/databaseadmin"
 	"signalbox.internal/node/internal/telemetry/audit/auditadmin"
+	"signalbox.internal/node/internal/telemetry/diagnostics/supportadmin"
 	"signalbox.internal/node/internal/telemetry/history/figuresadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
 	"signalbox.internal/node/upgrade"
 )
 
 func (n *Node) clusterRoutes(env *endpoint.Env) []endpoint.Route {
+	status := n.statusHandlers(env)
 	return slices.Concat(
 		logadmin.Handlers{Logs: n.logs}.Routes(),
 		figuresadmin.Handlers{Figures: n.cluster.Figures}.Routes(),
@@ -47,6 +52,15 @@ func (n *Node) clusterRoutes(env *endpoint.Env) []endpoint.Route {
 		backupadmin.Handlers{
 			Backups:   n.archiver(),
 			Schedules: n.backups,
+		}.Routes(),
+		status.Routes(),
+		supportadmin.Handlers{
+			Diagnosis: n.diagnosis,
+			Cluster:   n.cluster,
+			Status:    status,
+			Logs:      n.logs,
+			Messages:  n.messages,
+			Settings:  n.diagnosis.Settings,
 		}.Routes(),
 	)
 }
@@ -95,5 +109,20 @@ func (n *Node) clusterPause() resume.Manager {
 		Subscriptions: n.topics.Subscriptions,
 		JobStates:     n.store.JobStates,
 		Backups:       n.backups.List,
+	}
+}
+
+func (n *Node) statusHandlers(env *endpoint.Env) statusadmin.Handlers {
+	return statusadmin.Handlers{
+		ClusterID:           n.authority.Cluster(),
+		Cluster:             n.cluster,
+		Events:              n.events,
+		Metrics:             promhttp.HandlerFor(n.metrics, promhttp.HandlerOpts{}),
+		Stats:               n.cluster.Stats,
+		Connections:         n.cluster.Connections,
+		Health:              n.health.Summary,
+		Pause:               n.clusterPause().Summary,
+		JobWarnings:         n.jobHandlers(env).Warnings,
+		IntegrationWarnings: func(ctx context.Context) []string { return n.integrations.Warnings(ctx, env.Running(), n.deployer) },
 	}
 }

@@ -12,7 +12,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/internal/integration/inventory"
+	"signalbox.internal/node/wire/status"
 	"signalbox.internal/odb"
 )
 
@@ -25,7 +25,6 @@ type API struct {
 	rotating     sync.Mutex // one rotation of keys at a time
 	counters     *counters
 	auditReaders auditReaders
-	integrations inventory.Cache
 	openapi      func() ([]byte, error)
 }
 
@@ -40,6 +39,7 @@ func New(cfg Config) (*API, error) {
 		return nil, fmt.Errorf("admin: register counters: %w", err)
 	}
 	a.routes = slices.Concat(a.legacyRoutes(), cfg.Routes)
+	a.routes = append(a.routes, endpoint.Handle(status.OpenAPI, a.serveDocument))
 	a.openapi = sync.OnceValues(func() ([]byte, error) { return document(a.routes) })
 	a.router = chi.NewRouter()
 	a.router.NotFound(a.notFound)

@@ -7,9 +7,11 @@ import (
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/internal/ops/alerts/alertadmin"
 	"signalbox.internal/node/internal/ops/backup/backupadmin"
 	"signalbox.internal/node/internal/ops/clusterview/nodeadmin"
+	"signalbox.internal/node/internal/ops/clusterview/statusadmin"
 	"signalbox.internal/node/internal/ops/flowmap/flowadmin"
 	"signalbox.internal/node/internal/ops/keysync/gossipadmin"
 	"signalbox.internal/node/internal/ops/resume/pauseadmin"
@@ -18,12 +20,14 @@ import (
 	"signalbox.internal/node/internal/ops/setup/hostadmin"
 	"signalbox.internal/node/internal/storage/placement/databaseadmin"
 	"signalbox.internal/node/internal/telemetry/audit/auditadmin"
+	"signalbox.internal/node/internal/telemetry/diagnostics/supportadmin"
 	"signalbox.internal/node/internal/telemetry/history/figuresadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
 	"signalbox.internal/odb"
 )
 
 func clusterRoutes(cfg admin.Config) []endpoint.Route {
+	status := statusHandlers(cfg)
 	return slices.Concat(
 		logadmin.Handlers{Logs: cfg.Logs}.Routes(),
 		figuresadmin.Handlers{Figures: cfg.Figures}.Routes(),
@@ -57,6 +61,15 @@ func clusterRoutes(cfg admin.Config) []endpoint.Route {
 		backupadmin.Handlers{
 			Backups:   cfg.Backups,
 			Schedules: cfg.BackupSchedules,
+		}.Routes(),
+		status.Routes(),
+		supportadmin.Handlers{
+			Diagnosis: cfg.Diagnosis,
+			Cluster:   cfg.Cluster,
+			Status:    status,
+			Logs:      cfg.Logs,
+			Messages:  messages{},
+			Settings:  cfg.NodeSettings,
 		}.Routes(),
 	)
 }
@@ -99,3 +112,26 @@ type notPaused struct{}
 func (notPaused) Review(context.Context) api.ClusterPause { return api.ClusterPause{} }
 
 func (notPaused) Resume(context.Context, api.ResumeCluster) error { return nil }
+
+func (goodHealth) Summary(context.Context) api.ClusterHealth {
+	return api.ClusterHealth{State: api.HealthOK, Findings: []api.Finding{}}
+}
+
+func (notPaused) Summary() *api.ClusterPause { return nil }
+
+func statusHandlers(cfg admin.Config) statusadmin.Handlers {
+	return statusadmin.Handlers{
+		ClusterID:   cfg.ClusterID,
+		Cluster:     cfg.Cluster,
+		Events:      cfg.Events,
+		Metrics:     cfg.Metrics,
+		Stats:       cfg.Stats,
+		Connections: cfg.Outgoings.Connections,
+		Health:      goodHealth{}.Summary,
+		Pause:       notPaused{}.Summary,
+		JobWarnings: jobHandlers(cfg).Warnings,
+		IntegrationWarnings: func(ctx context.Context) []string {
+			return new(inventory.Cache).Warnings(ctx, cfg.Snapshot(), cfg.Deployer)
+		},
+	}
+}

@@ -1,10 +1,3 @@
 package admin
 
-import "slices"
-
-func (a *API) legacyCluster() []route {
-	return slices.Concat[[]route](
-		a.statusRoutes(),
-		a.supportRoutes(),
-	)
-}
+func (a *API) legacyCluster() []route { return nil }

@@ -1,13 +1,11 @@
 package admin
 
 import (
-	"context"
 	"net/http"
 	"slices"
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/odb"
 )
 
@@ -26,15 +24,5 @@ func (a *API) legacyWork() []route {
 	)
 }
 
-func (a *API) jobs() *jobadmin.Handlers {
-	return &jobadmin.Handlers{Env: a.env, Scheduler: a.cfg.Scheduler, Away: a.cfg.Away}
-}
-
-func (a *API) jobWarnings(ctx context.Context) []string { return a.jobs().Warnings(ctx) }
-
 // resendTime is how long a request may take that sends messages again.
 const resendTime = 2 * time.Minute
-
-func (a *API) integrationWarnings(ctx context.Context) []string {
-	return a.integrations.Warnings(ctx, a.cfg.Snapshot(), a.cfg.Deployer)
-}

@@ -158,3 +158,8 @@ func problemResponse(status int, schemas *schemas) object {
 		"content":     object{problem.ContentType: object{"schema": schemas.ref(reflect.TypeFor[api.Problem]())}},
 	}
 }
+
+func (a *API) serveDocument(*endpoint.Call, wire.None) (wire.Raw, error) {
+	doc, err := a.openapi()
+	return wire.Raw{ContentType: "application/json", Body: doc}, err
+}

@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"net/url"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/database"
+	"signalbox.internal/node/wire/status"
 )
 
 // Health is an alias for [api.Health].
@@ -71,8 +71,7 @@ type Events = api.Events
 // Health asks whether the node serves; it needs no token. A node that answers
 // but is not ready is a result, not an error.
 func (c *Client) Health(ctx context.Context) (Health, error) {
-	var h Health
-	err := c.get(ctx, path("health"), nil, &h)
+	h, err := Call(ctx, c, status.Health, wire.None{})
 	if p, ok := errors.AsType[*Problem](err); ok && p.Status == http.StatusServiceUnavailable && p.Code == "" {
 		return Health{}, nil
 	}
@@ -88,54 +87,40 @@ func (c *Client) Me(ctx context.Context) (Me, error) {
 
 // Status returns the cluster at a glance.
 func (c *Client) Status(ctx context.Context) (Status, error) {
-	var s Status
-	err := c.get(ctx, path("status"), nil, &s)
-	return s, err
+	return Call(ctx, c, status.Status, wire.None{})
 }
 
 // Nodes lists the nodes.
 func (c *Client) Nodes(ctx context.Context) ([]Node, error) {
-	var l List[Node]
-	err := c.get(ctx, path("nodes"), nil, &l)
-	return l.Items, err
+	return items(Call(ctx, c, status.ListNodes, wire.None{}))
 }
 
 // Stats returns the live figures of the node that answers.
 func (c *Client) Stats(ctx context.Context) (Stats, error) {
-	var s Stats
-	err := c.get(ctx, path("stats"), nil, &s)
-	return s, err
+	return Call(ctx, c, status.Stats, status.StatsInput{})
 }
 
 // StatsOfAll returns the live figures of all nodes together. A node that does not
 // answer within a second is missing, and named.
 func (c *Client) StatsOfAll(ctx context.Context) (Stats, error) {
-	var s Stats
-	err := c.get(ctx, path("stats"), url.Values{"all": {"true"}}, &s)
-	return s, err
+	return Call(ctx, c, status.Stats, status.StatsInput{All: true})
 }
 
 // Connections lists the health of outgoing connections.
 func (c *Client) Connections(ctx context.Context) ([]Connection, error) {
-	var l List[Connection]
-	err := c.get(ctx, path("connections"), nil, &l)
-	return l.Items, err
+	return items(Call(ctx, c, status.ListConnections, status.ListConnectionsInput{}))
 }
 
 // ConnectionsOfAll lists the health of outgoing connections for all nodes together:
 // one is down when it is down for any of them.
 func (c *Client) ConnectionsOfAll(ctx context.Context) ([]Connection, error) {
-	var l List[Connection]
-	err := c.get(ctx, path("connections"), url.Values{"all": {"true"}}, &l)
-	return l.Items, err
+	return items(Call(ctx, c, status.ListConnections, status.ListConnectionsInput{All: true}))
 }
 
 // Problems lists the definitions that a node could not put into force, of all
 // nodes that answer.
 func (c *Client) Problems(ctx context.Context) ([]NodeProblem, error) {
-	var l List[NodeProblem]
-	err := c.get(ctx, path("problems"), nil, &l)
-	return l.Items, err
+	return items(Call(ctx, c, status.ListProblems, wire.None{}))
 }
 
 // AcceptODB takes an ODB that is behind the node as it is.
@@ -146,21 +131,18 @@ func (c *Client) AcceptODB(ctx context.Context) (AcceptedODB, error) {
 // Events waits up to 25 s for something that happened after cursor; with an
 // empty cursor it answers at once with the present one.
 func (c *Client) Events(ctx context.Context, cursor string) (Events, error) {
-	v := url.Values{}
-	set(v, "after", cursor)
-	var e Events
-	err := c.get(ctx, path("events"), v, &e)
-	return e, err
+	return Call(ctx, c, status.Events, status.EventsInput{After: cursor})
 }
 
 // Metrics returns the node's figures in Prometheus' text format.
 func (c *Client) Metrics(ctx context.Context) ([]byte, error) {
-	_, raw, err := c.raw(ctx, request{method: http.MethodGet, path: "/metrics"})
+	// This is the only operation whose path is not below the prefix.
+	_, raw, err := c.raw(ctx, request{method: status.Metrics.Method, path: status.Metrics.Path})
 	return raw, err
 }
 
 // OpenAPI returns the description of the API.
 func (c *Client) OpenAPI(ctx context.Context) ([]byte, error) {
-	_, raw, err := c.raw(ctx, request{method: http.MethodGet, path: path("openapi.json")})
-	return raw, err
+	doc, err := Call(ctx, c, status.OpenAPI, wire.None{})
+	return doc.Body, err
 }

@@ -2,12 +2,11 @@ package client
 
 import (
 	"context"
-	"net/http"
-	"net/url"
-	"strconv"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/support"
 )
 
 // SupportPart is an alias for [api.SupportPart].
@@ -21,31 +20,23 @@ type NodeSetting = api.NodeSetting
 
 // NodeSettings returns the settings that a node was started with, and the source of each.
 func (c *Client) NodeSettings(ctx context.Context, node string) ([]NodeSetting, error) {
-	var out List[NodeSetting]
-	err := c.get(ctx, path("nodes", node, "settings"), nil, &out)
-	return out.Items, err
+	return items(Call(ctx, c, support.ListNodeSettings, wire.Name{Name: node}))
 }
 
 // SupportParts lists what the support bundle has.
 func (c *Client) SupportParts(ctx context.Context) ([]SupportPart, error) {
-	var out List[SupportPart]
-	err := c.get(ctx, path("support", "parts"), nil, &out)
-	return out.Items, err
+	return items(Call(ctx, c, support.ListSupportParts, wire.None{}))
 }
 
 // Support makes the support bundle, a ZIP file, without some of its parts.
 func (c *Client) Support(ctx context.Context, without ...string) ([]byte, error) {
-	_, raw, err := c.raw(ctx, request{method: http.MethodGet, path: path("support"), query: url.Values{"without": without}})
-	return raw, err
+	bundle, err := Call(ctx, c, support.Support, support.SupportInput{Without: without})
+	return bundle.Body, err
 }
 
 // Profile makes a profile of the process of a node, for go tool pprof: cpu (which takes so
 // many seconds), heap, allocs or goroutine.
 func (c *Client) Profile(ctx context.Context, node, kind string, d time.Duration) ([]byte, error) {
-	v := url.Values{"kind": {kind}}
-	if d > 0 {
-		v.Set("seconds", strconv.Itoa(int(d.Seconds())))
-	}
-	_, raw, err := c.raw(ctx, request{method: http.MethodGet, path: path("nodes", node, "profile"), query: v})
-	return raw, err
+	profile, err := Call(ctx, c, support.Profile, support.ProfileInput{Name: node, Kind: kind, Seconds: max(0, int64(d.Seconds()))})
+	return profile.Body, err
 }

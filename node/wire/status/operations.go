@@ -97,7 +97,7 @@ var Events = wire.Op[EventsInput, api.Events]{
 	Summary: "Long-poll for events after a cursor, waiting up to 25 s. Without a cursor, returns the current cursor immediately.",
 }
 
-// Metrics is GET /metrics.
+// Metrics is GET /metrics. It is served at the root, where Prometheus expects it, and not below /api/v1.
 var Metrics = wire.Op[wire.None, wire.Raw]{
 	ID:      "metrics",
 	Method:  http.MethodGet,

@@ -1,4 +1,4 @@
-package admin
+package supportadmin
 
 import (
 	"archive/zip"
@@ -12,10 +12,11 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/platform/redact"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
-// How much of what there is much of is in the support bundle.
+// The limits of the long lists in the support bundle.
 const (
 	bundledLines    = 20_000
 	bundledMessages = 200
@@ -30,35 +31,37 @@ type bundled struct {
 }
 
 // bundle lists the parts of the support bundle.
-func (a *API) bundle() []bundled {
-	asJSON := func(f handler) func(*endpoint.Call) ([]byte, error) {
-		return func(c *endpoint.Call) ([]byte, error) {
-			v, err := f(c)
-			if err != nil {
-				return nil, err
-			}
-			return json.MarshalIndent(v, "", "  ")
-		}
-	}
+func (h Handlers) bundle() []bundled {
 	part := func(name, files, help string) api.SupportPart {
 		return api.SupportPart{Name: name, Files: files, Help: help}
 	}
 	return []bundled{
-		{part("status", "status.json", "cluster summary: versions, nodes, warnings and addresses"), asJSON(a.status), ""},
-		{part("nodes", "nodes.json", "each node's health, connections, inactive definitions and metrics"), asJSON(a.bundledNodes), ""},
-		{part("problems", "problems.json", "definitions that a node could not activate, and why"), asJSON(a.problems), ""},
-		{part("configuration", "configuration.yaml", "all definitions, without their secrets"), a.bundledDefinitions, ""},
-		{part("changes", "changes.json", "recent changes: actor, time, subject and reason, without their content"), asJSON(a.bundledChanges), ""},
-		{part("logs", "logs.jsonl", "recent log lines from all nodes"), a.bundledLogs, ""},
-		{part("messages", "messages.json", "recent failed messages, without their content"), asJSON(a.bundledMessages), ""},
+		{part("status", "status.json", "cluster summary: versions, nodes, warnings and addresses"), asJSON(h.Status.Status), ""},
+		{part("nodes", "nodes.json", "each node's health, connections, inactive definitions and metrics"), asJSON(h.bundledNodes), ""},
+		{part("problems", "problems.json", "definitions that a node could not activate, and why"), asJSON(h.Status.Problems), ""},
+		{part("configuration", "configuration.yaml", "all definitions, without their secrets"), bundledDefinitions, ""},
+		{part("changes", "changes.json", "recent changes: actor, time, subject and reason, without their content"), asJSON(bundledRevisions), ""},
+		{part("logs", "logs.jsonl", "recent log lines from all nodes"), h.bundledLogs, ""},
+		{part("messages", "messages.json", "recent failed messages, without their content"), asJSON(h.bundledMessages), ""},
 		{part("system", "NODE/system.json", "each node's system information, memory, disk and local settings"), nil, "system"},
 		{part("figures", "NODE/metrics.txt", "each node's metrics in Prometheus format"), nil, "metrics"},
 		{part("goroutines", "NODE/goroutines.txt", "each node's goroutine stacks, without any values"), nil, "goroutines"},
 	}
 }
 
-// zipped makes the parts and packs them. What cannot be made is told in errors.txt.
-func (a *API) zipped(c *endpoint.Call, parts []bundled) ([]byte, error) {
+// asJSON turns a handler into the content of a file.
+func asJSON[Out any](handler func(*endpoint.Call, wire.None) (Out, error)) func(*endpoint.Call) ([]byte, error) {
+	return func(c *endpoint.Call) ([]byte, error) {
+		out, err := handler(c, wire.None{})
+		if err != nil {
+			return nil, err
+		}
+		return json.MarshalIndent(out, "", "  ")
+	}
+}
+
+// zipped generates the parts and archives them. errors.txt lists those that failed.
+func (h Handlers) zipped(c *endpoint.Call, parts []bundled) ([]byte, error) {
 	var out bytes.Buffer
 	z := zip.NewWriter(&out)
 	var faults strings.Builder
@@ -67,11 +70,11 @@ func (a *API) zipped(c *endpoint.Call, parts []bundled) ([]byte, error) {
 			fmt.Fprintf(&faults, "%s: %s\n", name, redact.Text(err.Error()))
 			return nil
 		}
-		w, err := z.CreateHeader(&zip.FileHeader{Name: "signalbox-support/" + name, Method: zip.Deflate, Modified: a.cfg.Now().UTC()})
+		w, err := z.CreateHeader(&zip.FileHeader{Name: "signalbox-support/" + name, Method: zip.Deflate, Modified: c.Env.Now().UTC()})
 		if err != nil {
 			return err
 		}
-		_, err = w.Write([]byte(redact.Text(a.env.Mask(string(text)))))
+		_, err = w.Write([]byte(redact.Text(c.Env.Mask(string(text)))))
 		return err
 	}
 	for _, p := range parts {
@@ -82,7 +85,7 @@ func (a *API) zipped(c *endpoint.Call, parts []bundled) ([]byte, error) {
 			}
 			continue
 		}
-		for _, n := range a.cfg.Diagnosis.CollectReports(c.Context(), p.nodes) {
+		for _, n := range h.Diagnosis.CollectReports(c.Context(), p.nodes) {
 			var err error
 			if n.Error != "" {
 				err = fmt.Errorf("%s", n.Error)
@@ -101,10 +104,10 @@ func (a *API) zipped(c *endpoint.Call, parts []bundled) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-func (a *API) bundledNodes(c *endpoint.Call) (any, error) {
+func (h Handlers) bundledNodes(c *endpoint.Call, _ wire.None) ([]api.NodeDetail, error) {
 	var out []api.NodeDetail
-	for _, n := range a.cfg.Cluster.Nodes(c.Context()) {
-		d, err := a.cfg.Cluster.Node(c.Context(), n.Name)
+	for _, n := range h.Cluster.Nodes(c.Context()) {
+		d, err := h.Cluster.Node(c.Context(), n.Name)
 		if err != nil {
 			d = api.NodeDetail{Node: n, Error: err.Error()}
 		}
@@ -113,12 +116,12 @@ func (a *API) bundledNodes(c *endpoint.Call) (any, error) {
 	return out, nil
 }
 
-func (a *API) bundledDefinitions(*endpoint.Call) ([]byte, error) {
-	return odb.FormatDocuments(slices.Collect(a.cfg.Snapshot().All()))
+func bundledDefinitions(c *endpoint.Call) ([]byte, error) {
+	return odb.FormatDocuments(slices.Collect(c.Env.Running().All()))
 }
 
-func (a *API) bundledChanges(c *endpoint.Call) (any, error) {
-	revisions, err := a.cfg.Store.History(c.Context(), odb.HistoryQuery{Limit: bundledChanges})
+func bundledRevisions(c *endpoint.Call, _ wire.None) ([]api.Revision, error) {
+	revisions, err := c.Env.Store.History(c.Context(), odb.HistoryQuery{Limit: bundledChanges})
 	out := make([]api.Revision, len(revisions))
 	for i, r := range revisions {
 		out[i] = changeset.RevisionOf(r, false, nil)
@@ -126,15 +129,15 @@ func (a *API) bundledChanges(c *endpoint.Call) (any, error) {
 	return out, err
 }
 
-func (a *API) bundledMessages(c *endpoint.Call) (any, error) {
-	return a.cfg.Messages.List(c.Context(), api.MessageQuery{Outcome: []string{"failed"}, Limit: bundledMessages}, false)
+func (h Handlers) bundledMessages(c *endpoint.Call, _ wire.None) (api.Messages, error) {
+	return h.Messages.List(c.Context(), api.MessageQuery{Outcome: []string{"failed"}, Limit: bundledMessages}, false)
 }
 
 // bundledLogs writes one JSON object a line, the oldest first.
-func (a *API) bundledLogs(c *endpoint.Call) ([]byte, error) {
+func (h Handlers) bundledLogs(c *endpoint.Call) ([]byte, error) {
 	var pages [][]api.LogLine
 	for n, q := 0, (api.LogQuery{Limit: 5000}); n < bundledLines; {
-		page, err := a.cfg.Logs.Lines(c.Context(), q)
+		page, err := h.Logs.Lines(c.Context(), q)
 		if err != nil {
 			return nil, err
 		}

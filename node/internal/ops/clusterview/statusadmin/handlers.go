@@ -1,0 +1,57 @@
+// Package statusadmin handles the admin operations for the status of a cluster, its metrics and its events.
+package statusadmin
+
+import (
+	"context"
+	"net/http"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/telemetry/events"
+	"signalbox.internal/node/wire/status"
+)
+
+// Cluster reports the state of the cluster and its nodes.
+type Cluster interface {
+	// Ready reports whether this node is serving.
+	Ready() bool
+	Status(ctx context.Context) api.Status
+	Nodes(ctx context.Context) []api.Node
+	// Problems returns the definitions that are not active, for every node that responds.
+	Problems(ctx context.Context) []api.NodeProblem
+}
+
+// Handlers has what the operations need.
+type Handlers struct {
+	ClusterID string
+	Cluster   Cluster
+	Events    *events.Feed
+	Metrics   http.Handler // writes the Prometheus text format
+
+	// Stats returns the live metrics of this node, or of all nodes.
+	Stats func(ctx context.Context, all bool) api.Stats
+	// Connections returns the health of the outgoing connections on this node, or on all nodes.
+	Connections func(ctx context.Context, all bool) []api.Connection
+	// Health returns the state and the most severe findings. It blocks for a few seconds at most.
+	Health func(ctx context.Context) api.ClusterHealth
+	// Pause returns nil unless the cluster is paused.
+	Pause func() *api.ClusterPause
+
+	// JobWarnings and IntegrationWarnings add to the warnings of the status.
+	JobWarnings         func(ctx context.Context) []string
+	IntegrationWarnings func(ctx context.Context) []string
+}
+
+// Routes returns the operations with their handlers. Package admin serves the OpenAPI document.
+func (h Handlers) Routes() []endpoint.Route {
+	return []endpoint.Route{
+		endpoint.Handle(status.Health, h.health),
+		endpoint.Handle(status.Status, h.Status),
+		endpoint.Handle(status.ListNodes, h.nodes),
+		endpoint.Handle(status.Stats, h.stats),
+		endpoint.Handle(status.ListConnections, h.connections),
+		endpoint.Handle(status.ListProblems, h.Problems),
+		endpoint.Handle(status.Events, h.events),
+		endpoint.Handle(status.Metrics, h.metrics),
+	}
+}

@@ -1,0 +1,94 @@
+package statusadmin
+
+import (
+	"net/http"
+	"slices"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/health"
+	"signalbox.internal/node/internal/ops/specwarnings"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/status"
+)
+
+// health reports to a load balancer or a probe whether the node is serving, and nothing else.
+func (h Handlers) health(c *endpoint.Call, _ wire.None) (api.Health, error) {
+	ready := h.Cluster.Ready()
+	if !ready {
+		c.Status = http.StatusServiceUnavailable
+	}
+	return api.Health{Ready: ready}, nil
+}
+
+// Status returns the summary of the cluster, as the caller's role may see it.
+func (h Handlers) Status(c *endpoint.Call, _ wire.None) (api.Status, error) {
+	evaluated := make(chan api.ClusterHealth, 1)
+	go func() { evaluated <- h.Health(c.Context()) }() // both wait for nodes that hang
+	s := h.Cluster.Status(c.Context())
+	s.ClusterID = h.ClusterID
+	s.Pause = h.Pause()
+	s.Health = new(<-evaluated)
+	if !c.SeesServiceErrors() {
+		s.Health.Findings = restrictedFindings(s.Health.Findings)
+	}
+	s.Warnings = append(s.Warnings, h.JobWarnings(c.Context())...)
+	s.Warnings = append(s.Warnings, h.IntegrationWarnings(c.Context())...)
+	s.Warnings = append(s.Warnings, specwarnings.Stored(c.Env.Running())...)
+	return s, nil
+}
+
+// restrictedFindings withholds the errors of services. It returns a copy, because all callers share the findings.
+func restrictedFindings(findings []api.Finding) []api.Finding {
+	findings = slices.Clone(findings)
+	for i, f := range findings {
+		findings[i].Detail = health.RestrictedDetail(f.Condition, f.Detail)
+	}
+	return findings
+}
+
+func (h Handlers) nodes(c *endpoint.Call, _ wire.None) (api.List[api.Node], error) {
+	items := h.Cluster.Nodes(c.Context())
+	if items == nil {
+		items = []api.Node{}
+	}
+	return api.List[api.Node]{Items: items}, nil
+}
+
+func (h Handlers) stats(c *endpoint.Call, in status.StatsInput) (api.Stats, error) {
+	s := h.Stats(c.Context(), in.All)
+	if s.Services == nil {
+		s.Services = []api.Figures{}
+	}
+	if s.Channels == nil {
+		s.Channels = []api.Figures{}
+	}
+	if s.Coverage.Missing == nil {
+		s.Coverage.Missing = []string{}
+	}
+	return s, nil
+}
+
+func (h Handlers) connections(c *endpoint.Call, in status.ListConnectionsInput) (api.List[api.Connection], error) {
+	items := h.Connections(c.Context(), in.All)
+	if items == nil {
+		items = []api.Connection{}
+	}
+	return api.List[api.Connection]{Items: items}, nil
+}
+
+// Problems lists the definitions that a node could not activate.
+func (h Handlers) Problems(c *endpoint.Call, _ wire.None) (api.List[api.NodeProblem], error) {
+	return api.List[api.NodeProblem]{Items: append([]api.NodeProblem{}, h.Cluster.Problems(c.Context())...)}, nil
+}
+
+// metrics leaves the whole response to Prometheus's handler, which negotiates its content type.
+func (h Handlers) metrics(c *endpoint.Call, _ wire.None) (wire.Raw, error) {
+	c.Streaming = true
+	h.Metrics.ServeHTTP(c.Writer, c.Request)
+	return wire.Raw{}, nil
+}
+
+func (h Handlers) events(c *endpoint.Call, in status.EventsInput) (api.Events, error) {
+	return h.Events.Poll(c.Context(), in.After)
+}

@@ -1,0 +1,103 @@
+// Package supportadmin handles the admin operations for support bundles, node settings and profiles.
+package supportadmin
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/clusterview/statusadmin"
+	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/support"
+)
+
+// The default and the maximum duration of a CPU profile, in seconds.
+const (
+	defaultProfileSeconds = 10
+	maxProfileSeconds     = 60
+)
+
+// Diagnosis inspects the nodes' processes.
+type Diagnosis interface {
+	// CollectReports requests one report from all nodes: system, metrics or goroutines.
+	CollectReports(ctx context.Context, what string) []api.NodeText
+	// Profile returns a profile of a node. A CPU profile runs for d.
+	Profile(ctx context.Context, node, kind string, d time.Duration) ([]byte, error)
+}
+
+// Cluster lists the nodes and returns their own reports.
+type Cluster interface {
+	Nodes(ctx context.Context) []api.Node
+	Node(ctx context.Context, name string) (api.NodeDetail, error)
+}
+
+// Messages is the message log of all nodes.
+type Messages interface {
+	List(ctx context.Context, q api.MessageQuery, content bool) (api.Messages, error)
+}
+
+// Handlers has what the operations need.
+type Handlers struct {
+	Diagnosis Diagnosis
+	Cluster   Cluster
+	Status    statusadmin.Handlers
+	Logs      logadmin.Logs
+	Messages  Messages
+	// Settings returns the settings that a node was started with.
+	Settings func(ctx context.Context, node string) ([]api.NodeSetting, error)
+}
+
+// Routes returns the operations with their handlers.
+func (h Handlers) Routes() []endpoint.Route {
+	return []endpoint.Route{
+		endpoint.Handle(support.ListSupportParts, h.listParts),
+		endpoint.Handle(support.Support, h.download),
+		endpoint.Handle(support.ListNodeSettings, h.listSettings),
+		endpoint.Handle(support.Profile, h.profile),
+	}
+}
+
+func (h Handlers) listSettings(c *endpoint.Call, in wire.Name) (api.List[api.NodeSetting], error) {
+	settings, err := h.Settings(c.Context(), in.Name)
+	return api.List[api.NodeSetting]{Items: settings}, err
+}
+
+func (h Handlers) listParts(*endpoint.Call, wire.None) (api.List[api.SupportPart], error) {
+	out := api.List[api.SupportPart]{}
+	for _, p := range h.bundle() {
+		out.Items = append(out.Items, p.SupportPart)
+	}
+	return out, nil
+}
+
+// download returns the bundle. The node stores none of it.
+func (h Handlers) download(c *endpoint.Call, in support.SupportInput) (wire.Raw, error) {
+	parts := h.bundle()
+	for _, name := range in.Without {
+		i := slices.IndexFunc(parts, func(p bundled) bool { return p.Name == name })
+		if i < 0 {
+			return wire.Raw{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "unknown or duplicate support bundle part %.50q; GET %s/support/parts lists the parts", name, api.Prefix)
+		}
+		parts = slices.Delete(parts, i, i+1)
+	}
+	archive, err := h.zipped(c, parts)
+	return wire.Raw{ContentType: "application/zip", Body: archive}, err
+}
+
+func (h Handlers) profile(c *endpoint.Call, in support.ProfileInput) (wire.Raw, error) {
+	seconds := cmp.Or(in.Seconds, defaultProfileSeconds)
+	if seconds > maxProfileSeconds {
+		return wire.Raw{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "seconds %d exceeds the maximum of %d", seconds, maxProfileSeconds)
+	}
+	kind := cmp.Or(in.Kind, "cpu")
+	if !slices.Contains([]string{"cpu", "heap", "allocs", "goroutine"}, kind) {
+		return wire.Raw{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter kind %.50q; expected cpu, heap, allocs or goroutine", kind)
+	}
+	profile, err := h.Diagnosis.Profile(c.Context(), in.Name, kind, time.Duration(seconds)*time.Second)
+	return wire.Raw{ContentType: "application/octet-stream", Body: profile}, err
+}
