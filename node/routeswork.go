@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/internal/integration/integrationadmin"
 	"signalbox.internal/node/internal/runtime/invocationadmin"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
+	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
 	"signalbox.internal/node/internal/traffic/channel/channeladmin"
@@ -18,6 +19,11 @@ import (
 func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 	n.openInvocations()
 	jobs := n.jobHandlers(env)
+	workflows := workflowadmin.Handlers{
+		Env:       env,
+		Runner:    n.workflows,
+		RedactRun: n.messages.RedactRun,
+	}
 	return slices.Concat(
 		jobs.Routes(),
 		topicadmin.Handlers{
@@ -43,6 +49,7 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 		generatoradmin.Handlers{}.Routes(),
 		n.invocations.Routes(),
 		n.integrationHandlers(env, jobs).Routes(),
+		workflows.Routes(),
 	)
 }
 

@@ -20,7 +20,6 @@ func (a *API) legacyWork() []route {
 		[]route{a.trialRoute()},
 		a.mapperRoutes(),
 		a.onceRoutes(),
-		a.workflowRoutes(),
 	)
 }
 

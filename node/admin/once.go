@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	ledger "signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -51,7 +52,7 @@ func (a *API) listOnce(c *endpoint.Call) (any, error) {
 		return api.List[api.OnceRecord]{Items: []api.OnceRecord{}}, err
 	}
 	v := c.URL.Query()
-	return a.cfg.Outcomes.ListWithSteps(c.Context(), api.OnceQuery{Lost: lost, Service: v.Get("service"), After: v.Get("after"), Limit: cmp.Or(limit, 100)}, redactedRuns{a})
+	return a.cfg.Outcomes.ListWithSteps(c.Context(), api.OnceQuery{Lost: lost, Service: v.Get("service"), After: v.Get("after"), Limit: cmp.Or(limit, 100)}, a.workflows())
 }
 
 // decideOnce returns the handler of a decision. Its audit entry omits the result, which is message content.
@@ -89,4 +90,27 @@ func (a *API) decideOnce(what, stepAction string, decide func(*ledger.Ledger, co
 		c.Audit(what, "was", d.Record.State, "service", d.Record.Service, "connection", d.Record.Connection, "target", d.Record.Target, "original_cid", d.Record.CID, "resent", len(out.Resent))
 		return out, nil
 	}
+}
+
+// decideStep settles or retries a step from the list of unknown outcomes.
+func (a *API) decideStep(c *endpoint.Call, action string, in api.OnceDecision) (any, error) {
+	c.About("once", a.env.Mask(in.Key))
+	request, err := ledger.StepAction(c.Context(), a.workflows(), action, in)
+	if err != nil {
+		return nil, err
+	}
+	out, err := a.workflows().ChangeRuns(c, action, request)
+	if err != nil {
+		return nil, err
+	}
+	if o := out[0]; !o.Changed {
+		kinds := map[string]odb.ErrorKind{api.CodeNotFound: odb.NotFound, api.CodeInvalid: odb.Invalid, api.CodeUnavailable: odb.Unavailable}
+		return nil, odb.Errorf(cmp.Or(kinds[o.Code], odb.Conflict), "decide", in.Key, "%s", o.Detail)
+	}
+	return api.OnceDecided{Key: in.Key, Resent: []api.Resent{}, Warning: out[0].Detail}, nil
+}
+
+func (a *API) workflows() workflowadmin.Handlers {
+	runner, _ := a.cfg.Workflows.(workflowadmin.Runner)
+	return workflowadmin.Handlers{Env: a.env, Runner: runner, RedactRun: a.cfg.RedactRun}
 }

@@ -194,7 +194,6 @@ type Trials interface {
 // Workflows reads and changes the runs of workflows. Its results are not redacted.
 type Workflows interface {
 	Workflows(ctx context.Context) ([]api.Workflow, error)
-	List(ctx context.Context, q api.WorkflowQuery) (api.List[api.WorkflowRun], error)
 	Show(ctx context.Context, workflow, id string) (api.WorkflowRunDetail, error)
 	Act(ctx context.Context, action, account string, in api.WorkflowAction) ([]api.WorkflowOutcome, error)
 	// Needed maps each service to the workflows whose open runs need it.

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/internal/runtime/invocationadmin"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
+	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
 	"signalbox.internal/node/internal/traffic/channel/channeladmin"
@@ -21,6 +22,11 @@ import (
 
 func workRoutes(cfg admin.Config) []endpoint.Route {
 	jobs := jobHandlers(cfg)
+	workflows := workflowadmin.Handlers{
+		Env:       cfg.Env,
+		Runner:    noWorkflows{},
+		RedactRun: func(*api.WorkflowRunDetail, bool) {},
+	}
 	return slices.Concat(
 		jobs.Routes(),
 		topicadmin.Handlers{
@@ -50,6 +56,7 @@ func workRoutes(cfg admin.Config) []endpoint.Route {
 			Now:      cfg.Env.Now,
 		}).Routes(),
 		integrationHandlers(cfg, jobs).Routes(),
+		workflows.Routes(),
 	)
 }
 

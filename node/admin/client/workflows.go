@@ -5,41 +5,37 @@ import (
 	"net/url"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/workflows"
 )
 
 // Workflows lists the workflows that are deployed or have runs.
 func (c *Client) Workflows(ctx context.Context) ([]api.Workflow, error) {
-	var out List[api.Workflow]
-	err := c.get(ctx, path("workflows"), nil, &out)
-	return out.Items, err
+	return items(Call(ctx, c, workflows.ListWorkflows, wire.None{}))
 }
 
 // WorkflowRuns returns one page of runs, the newest first.
 func (c *Client) WorkflowRuns(ctx context.Context, q api.WorkflowQuery) (List[api.WorkflowRun], error) {
-	v := url.Values{}
-	set(v, "workflow", q.Workflow)
-	set(v, "state", q.State)
-	set(v, "step", q.Step)
-	set(v, "reason", q.Reason)
-	set(v, "q", q.Q)
-	set(v, "after", q.After)
-	setInt(v, "limit", q.Limit)
-	var out List[api.WorkflowRun]
-	err := c.get(ctx, path("workflow-runs"), v, &out)
-	return out, err
+	return Call(ctx, c, workflows.ListWorkflowRuns, workflows.ListWorkflowRunsInput{
+		Workflow: q.Workflow,
+		State:    q.State,
+		Step:     q.Step,
+		Reason:   q.Reason,
+		Q:        q.Q,
+		Limit:    wire.Limit(q.Limit),
+		After:    q.After,
+	})
 }
 
 // WorkflowRun returns a run with its history.
 func (c *Client) WorkflowRun(ctx context.Context, workflow, id string) (api.WorkflowRunDetail, error) {
-	var out api.WorkflowRunDetail
-	err := c.get(ctx, path("workflow-run"), url.Values{"workflow": {workflow}, "id": {id}}, &out)
-	return out, err
+	return Call(ctx, c, workflows.ShowWorkflowRun, workflows.ShowWorkflowRunInput{Workflow: workflow, ID: id})
 }
 
 // ActOnWorkflowRuns applies an action, such as [api.RunRetry], and returns one outcome per run.
 // A failure on a single run is reported in its outcome, not as an error.
 func (c *Client) ActOnWorkflowRuns(ctx context.Context, action string, in api.WorkflowAction) ([]api.WorkflowOutcome, error) {
-	var out List[api.WorkflowOutcome]
-	err := c.post(ctx, path("workflow-runs", action), in, &out)
-	return out.Items, err
+	op := workflows.RetryWorkflowRuns // all actions have the same types
+	op.Path = "/workflow-runs/" + url.PathEscape(action)
+	return items(Call(ctx, c, op, wire.Body[api.WorkflowAction]{Body: in}))
 }

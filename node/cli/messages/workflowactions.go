@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/workflows"
 )
 
 func newWorkflow(a *app) *cobra.Command {
@@ -104,7 +105,7 @@ type runAction struct {
 	cmd          *cobra.Command
 	state        string // that --all selects by default
 	all          bool
-	filter       api.WorkflowQuery
+	filter       workflows.ListWorkflowRunsInput
 	version      int64
 	data, result string
 	in           api.WorkflowAction
@@ -167,7 +168,7 @@ func (r *runAction) selectRuns(ctx context.Context, c *client.Client, given []st
 		r.in.Step, q.Step = q.Step, ""
 	}
 	if !r.all {
-		if q != (api.WorkflowQuery{}) {
+		if q != (workflows.ListWorkflowRunsInput{}) {
 			return nil, command.Usagef("--state, --step, --reason and --search select runs, and require --all")
 		}
 		return []api.WorkflowRunRef{{Workflow: given[0], ID: given[1], Version: r.version}}, nil

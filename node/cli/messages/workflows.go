@@ -12,6 +12,8 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/workflows"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -19,7 +21,7 @@ import (
 var runStates = []string{"running", "waiting", "parked", "paused", "done", "failed", string(odb.WorkflowCancelled), "open", "overdue"}
 
 func newWorkflows(a *app) *cobra.Command {
-	var q api.WorkflowQuery
+	var q workflows.ListWorkflowRunsInput
 	var summary bool
 	cmd := &cobra.Command{
 		Use: "workflows [NAME]", Short: "List the runs of workflows",
@@ -48,7 +50,7 @@ func newWorkflows(a *app) *cobra.Command {
 		}),
 	}
 	runFilterFlags(cmd, &q)
-	cmd.Flags().IntVar(&q.Limit, "limit", 100, "maximum number of runs; 0 lists all")
+	cmd.Flags().IntVar((*int)(&q.Limit), "limit", 100, "maximum number of runs; 0 lists all")
 	cmd.Flags().BoolVar(&summary, "summary", false, "count the runs by workflow, state and step")
 	for _, flag := range []string{"state", "step", "reason", "search", "limit"} {
 		cmd.MarkFlagsMutuallyExclusive("summary", flag)
@@ -56,7 +58,7 @@ func newWorkflows(a *app) *cobra.Command {
 	return cmd
 }
 
-func runFilterFlags(cmd *cobra.Command, q *api.WorkflowQuery) {
+func runFilterFlags(cmd *cobra.Command, q *workflows.ListWorkflowRunsInput) {
 	f := cmd.Flags()
 	f.StringVar(&q.State, "state", "", "only runs in this state: "+strings.Join(runStates, ", "))
 	f.StringVar(&q.Step, "step", "", "only runs at this step")
@@ -66,13 +68,13 @@ func runFilterFlags(cmd *cobra.Command, q *api.WorkflowQuery) {
 }
 
 // listRuns reads pages until it has q.Limit runs, or all if that is 0.
-func listRuns(ctx context.Context, c *client.Client, q api.WorkflowQuery) (runs []api.WorkflowRun, more bool, err error) {
-	for limit := q.Limit; ; {
+func listRuns(ctx context.Context, c *client.Client, q workflows.ListWorkflowRunsInput) (runs []api.WorkflowRun, more bool, err error) {
+	for limit := int(q.Limit); ; {
 		q.Limit = 1000
 		if limit > 0 {
-			q.Limit = min(q.Limit, limit-len(runs))
+			q.Limit = min(q.Limit, wire.Limit(limit-len(runs)))
 		}
-		page, err := c.WorkflowRuns(ctx, q)
+		page, err := client.Call(ctx, c, workflows.ListWorkflowRuns, q)
 		if err != nil {
 			return nil, false, err
 		}

@@ -44,7 +44,7 @@ var ListWorkflowRuns = wire.Op[ListWorkflowRunsInput, api.List[api.WorkflowRun]]
 type ShowWorkflowRunInput struct {
 	Workflow string `query:"workflow" required:"handler" help:"name of the workflow"`
 	ID       string `query:"id" required:"handler" help:"ID of the run"`
-	Content  bool   `query:"content" help:"false omits inputs and results, whose reading is audited"`
+	Content  *bool  `query:"content" help:"false omits inputs and results, whose reading is audited"`
 }
 
 // ShowWorkflowRun is GET /workflow-run.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflows"
 	"signalbox.internal/odb"
 )
 
@@ -50,7 +51,7 @@ func (l *Ledger) ListWithSteps(ctx context.Context, q api.OnceQuery, runs Runs) 
 		return out, err
 	}
 	var steps []api.OnceRecord
-	for parked := (api.WorkflowQuery{State: string(odb.WorkflowParked), Reason: api.ParkedUnknown, Limit: 1000}); ; {
+	for parked := (workflows.ListWorkflowRunsInput{State: string(odb.WorkflowParked), Reason: api.ParkedUnknown, Limit: 1000}); ; {
 		page, err := runs.List(ctx, parked)
 		if err != nil {
 			return out, err

@@ -7,13 +7,14 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/workflows"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/shellword"
 )
 
 // Runs reads the runs of workflows.
 type Runs interface {
-	List(ctx context.Context, q api.WorkflowQuery) (api.List[api.WorkflowRun], error)
+	List(ctx context.Context, q workflows.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error)
 	Show(ctx context.Context, workflow, id string) (api.WorkflowRunDetail, error)
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/workflows"
 	"signalbox.internal/odb"
 )
 
@@ -23,9 +24,9 @@ func openStates() []odb.WorkflowState {
 }
 
 // List returns one page of runs, without their content.
-func (m *Runner) List(ctx context.Context, q api.WorkflowQuery) (api.List[api.WorkflowRun], error) {
+func (m *Runner) List(ctx context.Context, q workflows.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error) {
 	out := api.List[api.WorkflowRun]{Items: []api.WorkflowRun{}}
-	limit := min(cmp.Or(max(q.Limit, 0), defaultPage), maxPage)
+	limit := min(cmp.Or(max(int(q.Limit), 0), defaultPage), maxPage)
 	query := odb.WorkflowQuery{Workflow: q.Workflow, Step: q.Step, Reason: q.Reason, Search: q.Q, Limit: limit + 1}
 	switch state := odb.WorkflowState(q.State); {
 	case state == "open":

@@ -1,0 +1,26 @@
+package admin_test
+
+import (
+	"context"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/odb"
+)
+
+// noWorkflows is a cluster without workflows. The routes are tested on whole nodes.
+type noWorkflows struct{}
+
+func (noWorkflows) Workflows(context.Context) ([]api.Workflow, error) { return nil, nil }
+
+func (noWorkflows) List(context.Context, workflows.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error) {
+	return api.List[api.WorkflowRun]{Items: []api.WorkflowRun{}}, nil
+}
+
+func (noWorkflows) Show(_ context.Context, _, id string) (api.WorkflowRunDetail, error) {
+	return api.WorkflowRunDetail{}, odb.Errorf(odb.NotFound, "show run", id, "there is no such run")
+}
+
+func (noWorkflows) Act(_ context.Context, action, _ string, _ api.WorkflowAction) ([]api.WorkflowOutcome, error) {
+	return nil, odb.Errorf(odb.NotFound, action, "", "there is no such run")
+}

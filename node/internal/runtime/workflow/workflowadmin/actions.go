@@ -1,0 +1,63 @@
+package workflowadmin
+
+import (
+	"net/http"
+	"slices"
+	"sync"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/wire"
+)
+
+// actionRoute returns the route of an operation that applies an action to runs.
+func (h Handlers) actionRoute(op wire.Op[wire.Body[api.WorkflowAction], api.List[api.WorkflowOutcome]], action string) endpoint.Route {
+	return endpoint.Handle(op, func(c *endpoint.Call, in wire.Body[api.WorkflowAction]) (api.List[api.WorkflowOutcome], error) {
+		out, err := h.ChangeRuns(c, action, in.Body)
+		return api.List[api.WorkflowOutcome]{Items: out}, err
+	})
+}
+
+// ChangeRuns applies an action in the name of the caller's account.
+func (h Handlers) ChangeRuns(c *endpoint.Call, action string, in api.WorkflowAction) ([]api.WorkflowOutcome, error) {
+	var names []string
+	for _, r := range in.Runs {
+		names = append(names, h.runName(r.Workflow, r.ID))
+	}
+	c.About("workflow", names...)
+	if messagelog.HasPlaceholder(in.Result) || messagelog.HasPlaceholder(in.Data) {
+		return nil, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "the value contains the placeholder of a redacted string or a secret; enter the real value")
+	}
+	out, err := h.Runner.Act(c.Context(), action, c.Caller.Account, in)
+	for i := range out {
+		out[i].Detail = h.Env.Mask(out[i].Detail)
+	}
+	if !in.DryRun {
+		h.auditRuns(c, action, in, out)
+	}
+	return out, err
+}
+
+// auditRuns writes one entry for each run that has or may have changed; the last is the call's own.
+// Data, results and reasons are content, and are omitted.
+func (h Handlers) auditRuns(c *endpoint.Call, action string, in api.WorkflowAction, all []api.WorkflowOutcome) {
+	what := map[string]string{
+		api.RunSignal: "signal sent", api.RunRetry: "run retried", api.RunSettle: "recorded that the step happened",
+		api.RunCancel: "run canceled", api.RunResume: "run resumed", api.RunMigrate: "run migrated",
+	}[action]
+	if action == api.RunSettle && in.Fail != "" {
+		what = "recorded that the step did not happen"
+	}
+	c.Notes.Detail = "no run changed"
+	changed := slices.DeleteFunc(slices.Clone(all), func(o api.WorkflowOutcome) bool { return !o.Changed && o.Code != api.CodeUnavailable })
+	var writes sync.WaitGroup // concurrent entries share a transaction
+	for i, o := range changed {
+		c.About("workflow", h.runName(o.Workflow, o.ID))
+		c.Audit(what, "signal", h.Env.Mask(in.Signal), "step", h.Env.Mask(o.Step), "state", o.State, "unconfirmed", o.Code)
+		if i < len(changed)-1 {
+			writes.Go(c.Server.AuditEntry(c))
+		}
+	}
+	writes.Wait()
+}
