@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/internal/integration/integrationadmin"
 	"signalbox.internal/node/internal/runtime/invocationadmin"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
+	"signalbox.internal/node/internal/runtime/outcomes/outcomeadmin"
 	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
@@ -50,6 +51,11 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 		n.invocations.Routes(),
 		n.integrationHandlers(env, jobs).Routes(),
 		workflows.Routes(),
+		outcomeadmin.Handlers{
+			Ledger:    n.outcomes,
+			Messages:  n.messages,
+			Workflows: workflows,
+		}.Routes(),
 	)
 }
 

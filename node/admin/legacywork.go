@@ -3,7 +3,6 @@ package admin
 import (
 	"net/http"
 	"slices"
-	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
@@ -19,9 +18,5 @@ func (a *API) legacyWork() []route {
 		a.dictionaryRoutes(),
 		[]route{a.trialRoute()},
 		a.mapperRoutes(),
-		a.onceRoutes(),
 	)
 }
-
-// resendTime is how long a request may take that sends messages again.
-const resendTime = 2 * time.Minute

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/runtime/outcomes"
+	outcomeswire "signalbox.internal/node/wire/outcomes"
 	"signalbox.internal/node/wire/workflows"
 	"signalbox.internal/odb"
 )
@@ -23,4 +25,19 @@ func (noWorkflows) Show(_ context.Context, _, id string) (api.WorkflowRunDetail,
 
 func (noWorkflows) Act(_ context.Context, action, _ string, _ api.WorkflowAction) ([]api.WorkflowOutcome, error) {
 	return nil, odb.Errorf(odb.NotFound, action, "", "there is no such run")
+}
+
+// noOutcomes is a ledger without records.
+type noOutcomes struct{}
+
+func (noOutcomes) ListWithSteps(context.Context, outcomeswire.ListOnceInput, outcomes.Runs) (api.List[api.OnceRecord], error) {
+	return api.List[api.OnceRecord]{Items: []api.OnceRecord{}}, nil
+}
+
+func (noOutcomes) Settle(_ context.Context, in api.OnceDecision) (outcomes.Decision, error) {
+	return outcomes.Decision{}, odb.Errorf(odb.NotFound, "settle", in.Key, "there is no such key")
+}
+
+func (noOutcomes) Release(_ context.Context, in api.OnceDecision) (outcomes.Decision, error) {
+	return outcomes.Decision{}, odb.Errorf(odb.NotFound, "release", in.Key, "there is no such key")
 }

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/internal/runtime/invocationadmin"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
+	"signalbox.internal/node/internal/runtime/outcomes/outcomeadmin"
 	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
@@ -57,6 +58,11 @@ func workRoutes(cfg admin.Config) []endpoint.Route {
 		}).Routes(),
 		integrationHandlers(cfg, jobs).Routes(),
 		workflows.Routes(),
+		outcomeadmin.Handlers{
+			Ledger:    noOutcomes{},
+			Messages:  messages{},
+			Workflows: workflows,
+		}.Routes(),
 	)
 }
 

@@ -2,9 +2,10 @@ package client
 
 import (
 	"context"
-	"net/url"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/outcomes"
 )
 
 // OnceRecord is an alias for [api.OnceRecord].
@@ -21,28 +22,15 @@ type OnceDecided = api.OnceDecided
 
 // OnceRecords lists the records of ctx.once, or all unknown outcomes.
 func (c *Client) OnceRecords(ctx context.Context, q OnceQuery) (List[OnceRecord], error) {
-	v := url.Values{}
-	set(v, "service", q.Service)
-	set(v, "after", q.After)
-	setInt(v, "limit", q.Limit)
-	if q.Lost {
-		v.Set("lost", "true")
-	}
-	var out List[OnceRecord]
-	err := c.get(ctx, path("once"), v, &out)
-	return out, err
+	return Call(ctx, c, outcomes.ListOnce, outcomes.ListOnceInput{Lost: q.Lost, Service: q.Service, Limit: wire.Limit(q.Limit), After: q.After})
 }
 
 // SettleOnce records that an operation with an unknown outcome happened.
 func (c *Client) SettleOnce(ctx context.Context, in OnceDecision) (OnceDecided, error) {
-	var out OnceDecided
-	err := c.post(ctx, path("once", "settle"), in, &out)
-	return out, err
+	return Call(ctx, c, outcomes.SettleOnce, wire.Body[OnceDecision]{Body: in})
 }
 
 // ReleaseOnce records that an operation did not happen, so that it can run again.
 func (c *Client) ReleaseOnce(ctx context.Context, in OnceDecision) (OnceDecided, error) {
-	var out OnceDecided
-	err := c.post(ctx, path("once", "release"), in, &out)
-	return out, err
+	return Call(ctx, c, outcomes.ReleaseOnce, wire.Body[OnceDecision]{Body: in})
 }

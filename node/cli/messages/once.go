@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/runtime/outcomes"
+	outcomeswire "signalbox.internal/node/wire/outcomes"
 )
 
 func newOnce(a *app) *cobra.Command {
@@ -22,7 +23,7 @@ func newOnce(a *app) *cobra.Command {
 }
 
 func newOnceList(a *app) *cobra.Command {
-	var q client.OnceQuery
+	var q outcomeswire.ListOnceInput
 	cmd := &cobra.Command{
 		Use: "list", Short: "List the records of ctx.once, or all unknown outcomes",
 		Long: `The state lost means that the outcome is unknown: a reply was lost, or a node
@@ -31,7 +32,7 @@ Check the remote system, then settle or release its key.`,
 		Example: "  signalbox once list --lost",
 		Args:    command.Args(0, 0, ""),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			page, err := c.OnceRecords(ctx, q)
+			page, err := client.Call(ctx, c, outcomeswire.ListOnce, q)
 			if err != nil {
 				return err
 			}
@@ -49,7 +50,7 @@ Check the remote system, then settle or release its key.`,
 	cmd.Flags().BoolVar(&q.Lost, "lost", false, "only unknown outcomes, including those of device writes and workflow steps")
 	cmd.Flags().StringVar(&q.Service, "service", "", "only the records of this service")
 	cmd.Flags().StringVar(&q.After, "after", "", "start after this key")
-	cmd.Flags().IntVar(&q.Limit, "limit", 1000, "maximum number of records, up to 1000")
+	cmd.Flags().IntVar((*int)(&q.Limit), "limit", 1000, "maximum number of records, up to 1000")
 	return cmd
 }
 

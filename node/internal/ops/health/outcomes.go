@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/outcomes"
+	outcomeswire "signalbox.internal/node/wire/outcomes"
 )
 
 // outcomeFacts counts the unknown outcomes.
@@ -18,7 +19,7 @@ func readOutcomes(ctx context.Context, cfg *Config, readable bool) outcomeFacts 
 	if !readable || cfg.Outcomes == nil {
 		return outcomeFacts{unreadable: !readable}
 	}
-	lost, err := cfg.Outcomes.List(ctx, api.OnceQuery{Lost: true, Limit: outcomes.MaxLost})
+	lost, err := cfg.Outcomes.List(ctx, outcomeswire.ListOnceInput{Lost: true, Limit: outcomes.MaxLost})
 	facts := outcomeFacts{byService: map[string]int64{}, unreadable: err != nil}
 	for _, r := range lost.Items {
 		facts.byService[r.Service]++

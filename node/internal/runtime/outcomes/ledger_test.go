@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	outcomeswire "signalbox.internal/node/wire/outcomes"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -49,7 +50,7 @@ func attempt(ctx context.Context, l *Ledger, c *service.Call, o service.WriteOut
 func listLost(t *testing.T, l *Ledger, want int) []api.OnceRecord {
 	t.Helper()
 	l.outbox.flush(func(c odb.OnceChange) error { return l.change(t.Context(), c) })
-	page, err := l.List(t.Context(), api.OnceQuery{Lost: true, Limit: 10})
+	page, err := l.List(t.Context(), outcomeswire.ListOnceInput{Lost: true, Limit: 10})
 	if err != nil || len(page.Items) != want {
 		t.Fatalf("listed %+v, %v; want %d", page, err, want)
 	}

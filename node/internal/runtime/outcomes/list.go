@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	outcomeswire "signalbox.internal/node/wire/outcomes"
 	"signalbox.internal/odb"
 )
 
@@ -17,7 +18,7 @@ func (l *Ledger) lost(ctx context.Context) ([]odb.Once, error) {
 }
 
 // List returns one page of records. q.Limit must be positive.
-func (l *Ledger) List(ctx context.Context, q api.OnceQuery) (api.List[api.OnceRecord], error) {
+func (l *Ledger) List(ctx context.Context, q outcomeswire.ListOnceInput) (api.List[api.OnceRecord], error) {
 	out := api.List[api.OnceRecord]{Items: []api.OnceRecord{}}
 	after, err := l.storedCursor(ctx, q.After)
 	if err != nil {
@@ -27,7 +28,7 @@ func (l *Ledger) List(ctx context.Context, q api.OnceQuery) (api.List[api.OnceRe
 		hidden := o.State == odb.OnceDone && o.Left == 0 || !q.Lost && isGenerated(o.Key)
 		switch r := l.describe(o); {
 		case hidden, r.Version == "", o.Key <= after, q.Service != "" && r.Service != q.Service:
-		case len(out.Items) < q.Limit:
+		case len(out.Items) < int(q.Limit):
 			out.Items = append(out.Items, r)
 		default:
 			out.Next = out.Items[q.Limit-1].Key

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	outcomeswire "signalbox.internal/node/wire/outcomes"
 	"signalbox.internal/node/wire/workflows"
 	"signalbox.internal/odb"
 )
@@ -41,7 +42,7 @@ func unknownSteps(run api.WorkflowRun) (records []api.OnceRecord) {
 
 // ListWithSteps is [Ledger.List], followed by the workflow steps with an unknown outcome if q.Lost is set.
 // It does not redact what runs returns.
-func (l *Ledger) ListWithSteps(ctx context.Context, q api.OnceQuery, runs Runs) (out api.List[api.OnceRecord], err error) {
+func (l *Ledger) ListWithSteps(ctx context.Context, q outcomeswire.ListOnceInput, runs Runs) (out api.List[api.OnceRecord], err error) {
 	out.Items = []api.OnceRecord{}
 	if !IsStep(q.After) {
 		out, err = l.List(ctx, q)
@@ -66,7 +67,7 @@ func (l *Ledger) ListWithSteps(ctx context.Context, q api.OnceQuery, runs Runs) 
 	}
 	steps = slices.DeleteFunc(steps, func(r api.OnceRecord) bool { return r.Key <= q.After || q.Service != "" && r.Service != q.Service })
 	slices.SortFunc(steps, func(a, b api.OnceRecord) int { return strings.Compare(a.Key, b.Key) })
-	if out.Items = append(out.Items, steps...); len(out.Items) > q.Limit {
+	if out.Items = append(out.Items, steps...); len(out.Items) > int(q.Limit) {
 		out.Items, out.Next = out.Items[:q.Limit], out.Items[q.Limit-1].Key
 	}
 	return out, nil

@@ -1,0 +1,79 @@
+package outcomeadmin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/wire"
+	outcomeswire "signalbox.internal/node/wire/outcomes"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/textlimit"
+)
+
+// maxStepKey exceeds the length of any workflow step's key.
+const maxStepKey = 4096
+
+func (h Handlers) listOnce(c *endpoint.Call, in outcomeswire.ListOnceInput) (api.List[api.OnceRecord], error) {
+	return h.Ledger.ListWithSteps(c.Context(), in, h.Workflows)
+}
+
+func (h Handlers) settleOnce(c *endpoint.Call, in wire.Body[api.OnceDecision]) (api.OnceDecided, error) {
+	if outcomes.IsStep(in.Body.Key) {
+		return h.decideStep(c, api.RunSettle, in.Body)
+	}
+	return h.decideOnce(c, "recorded that it happened", h.Ledger.Settle, in.Body)
+}
+
+func (h Handlers) releaseOnce(c *endpoint.Call, in wire.Body[api.OnceDecision]) (api.OnceDecided, error) {
+	if outcomes.IsStep(in.Body.Key) {
+		return h.decideStep(c, api.RunRetry, in.Body)
+	}
+	return h.decideOnce(c, "recorded that it did not happen", h.Ledger.Release, in.Body)
+}
+
+// decideOnce stores a decision and resends its messages. Its audit entry omits the result, which is message content.
+func (h Handlers) decideOnce(c *endpoint.Call, what string, decide func(context.Context, api.OnceDecision) (outcomes.Decision, error), in api.OnceDecision) (api.OnceDecided, error) {
+	in.Key = textlimit.Runes(in.Key, 2*odb.MaxOnceKey) // for errors; it is still too long to exist
+	shown := c.Env.Mask(in.Key)
+	c.About("once", shown)
+	d, err := decide(c.Context(), in)
+	if e, ok := errors.AsType[*odb.Error](err); ok && c.Env.Mask(e.Key) != e.Key {
+		return api.OnceDecided{}, &odb.Error{Op: e.Op, Key: shown, Kind: e.Kind, Err: e.Err}
+	}
+	if err != nil {
+		return api.OnceDecided{}, err
+	}
+	out := api.OnceDecided{Key: shown, Resent: []api.Resent{}}
+	if !in.NoResend {
+		resent, err := d.Continue(c.Context(), h.Messages, c.Caller.Account)
+		out.Resent = append(out.Resent, resent...)
+		if err != nil {
+			out.Warning = c.Env.Mask(err.Error())
+		}
+	}
+	c.Audit(what, "was", d.Record.State, "service", d.Record.Service, "connection", d.Record.Connection, "target", d.Record.Target, "original_cid", d.Record.CID, "resent", len(out.Resent))
+	return out, nil
+}
+
+// decideStep settles or retries a step from the list of unknown outcomes.
+func (h Handlers) decideStep(c *endpoint.Call, action string, in api.OnceDecision) (api.OnceDecided, error) {
+	in.Key = textlimit.Runes(in.Key, maxStepKey)
+	c.About("once", c.Env.Mask(in.Key))
+	request, err := outcomes.StepAction(c.Context(), h.Workflows, action, in)
+	if err != nil {
+		return api.OnceDecided{}, err
+	}
+	out, err := h.Workflows.ChangeRuns(c, action, request)
+	if err != nil {
+		return api.OnceDecided{}, err
+	}
+	if o := out[0]; !o.Changed {
+		kinds := map[string]odb.ErrorKind{api.CodeNotFound: odb.NotFound, api.CodeInvalid: odb.Invalid, api.CodeUnavailable: odb.Unavailable}
+		return api.OnceDecided{}, odb.Errorf(cmp.Or(kinds[o.Code], odb.Conflict), "decide", in.Key, "%s", o.Detail)
+	}
+	return api.OnceDecided{Key: in.Key, Resent: []api.Resent{}, Warning: out[0].Detail}, nil
+}
