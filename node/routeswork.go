@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/internal/runtime/invocationadmin"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/internal/runtime/outcomes/outcomeadmin"
+	"signalbox.internal/node/internal/runtime/state/stateadmin"
 	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
@@ -55,6 +56,11 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 			Ledger:    n.outcomes,
 			Messages:  n.messages,
 			Workflows: workflows,
+		}.Routes(),
+		stateadmin.Handlers{
+			KeyValues:    n.state,
+			Dictionaries: n.state,
+			Changes:      n.changeWriter(env),
 		}.Routes(),
 	)
 }

@@ -14,8 +14,6 @@ func (a *API) legacyWork() []route {
 			{method: http.MethodPost, path: "/definitions/{kind}/{name}/ping", effect: mutating, readOnlyAt: "/definitions/outgoing/{name}/ping", role: odb.Operator, id: "ping", summary: "Ping the remote system of an outgoing connection.", answer: api.Ping{}, handle: a.ping},
 		},
 		a.connectionTestRoutes(),
-		a.keyValueRoutes(),
-		a.dictionaryRoutes(),
 		[]route{a.trialRoute()},
 		a.mapperRoutes(),
 	)

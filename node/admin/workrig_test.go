@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/internal/runtime/invocationadmin"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/internal/runtime/outcomes/outcomeadmin"
+	"signalbox.internal/node/internal/runtime/state/stateadmin"
 	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
@@ -62,6 +63,11 @@ func workRoutes(cfg admin.Config) []endpoint.Route {
 			Ledger:    noOutcomes{},
 			Messages:  messages{},
 			Workflows: workflows,
+		}.Routes(),
+		stateadmin.Handlers{
+			KeyValues:    &keyValues{},
+			Dictionaries: theDictionaries(),
+			Changes:      changeWriter(cfg),
 		}.Routes(),
 	)
 }

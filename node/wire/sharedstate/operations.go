@@ -26,13 +26,13 @@ var ListKeyValues = wire.Op[ListKeyValuesInput, api.KeyValues]{
 	Summary: "List key/value store entries in key order, without their values. Paginated.",
 }
 
-// ShowKeyValueInput is the input of [ShowKeyValue].
-type ShowKeyValueInput struct {
+// Key names an entry. Values can be personal data, so all operations on entries require the operator role.
+type Key struct {
 	Key string `path:"key"`
 }
 
 // ShowKeyValue is GET /kv/{key}.
-var ShowKeyValue = wire.Op[ShowKeyValueInput, api.KeyValue]{
+var ShowKeyValue = wire.Op[Key, api.KeyValue]{
 	ID:      "showKeyValue",
 	Method:  http.MethodGet,
 	Path:    "/kv/{key}",
@@ -58,13 +58,8 @@ var PutKeyValue = wire.Op[PutKeyValueInput, api.KeyValue]{
 	Summary:  "Store a value under a key. Returns a conflict if the condition in the absent field or the was field is not met.",
 }
 
-// DeleteKeyValueInput is the input of [DeleteKeyValue].
-type DeleteKeyValueInput struct {
-	Key string `path:"key"`
-}
-
 // DeleteKeyValue is DELETE /kv/{key}.
-var DeleteKeyValue = wire.Op[DeleteKeyValueInput, wire.None]{
+var DeleteKeyValue = wire.Op[Key, wire.None]{
 	ID:      "deleteKeyValue",
 	Method:  http.MethodDelete,
 	Path:    "/kv/{key}",

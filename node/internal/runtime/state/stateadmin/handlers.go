@@ -1,0 +1,44 @@
+// Package stateadmin handles the admin operations for key-value entries and dictionaries.
+package stateadmin
+
+import (
+	"context"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/runtime/state"
+	"signalbox.internal/node/wire/sharedstate"
+)
+
+// KeyValues is the cluster's key/value store. Its errors are [*api.Problem] or [*odb.Error].
+type KeyValues interface {
+	// List returns entries in key order, without their values.
+	List(ctx context.Context, prefix, after string, limit int) (api.KeyValues, error)
+	// Show returns an entry with its value, or NotFound.
+	Show(ctx context.Context, key string) (api.KeyValue, error)
+	// Put stores a value. It returns Conflict if the request's condition is not met.
+	Put(ctx context.Context, key string, in api.SetKeyValue) (api.KeyValue, error)
+	// Remove deletes an entry of any type, or returns NotFound.
+	Remove(ctx context.Context, key string) error
+}
+
+// Handlers has what the operations need.
+type Handlers struct {
+	KeyValues    KeyValues
+	Dictionaries *state.State
+	Changes      *changeset.Writer
+}
+
+// Routes returns the operations with their handlers.
+func (h Handlers) Routes() []endpoint.Route {
+	return []endpoint.Route{
+		endpoint.Handle(sharedstate.ListKeyValues, h.listKeyValues),
+		endpoint.Handle(sharedstate.ShowKeyValue, h.showKeyValue),
+		endpoint.Handle(sharedstate.PutKeyValue, h.putKeyValue),
+		endpoint.Handle(sharedstate.DeleteKeyValue, h.deleteKeyValue),
+		endpoint.Handle(sharedstate.ImportDictionary, h.importDictionary).Before(checkFileSize),
+		endpoint.Handle(sharedstate.ExportDictionary, h.exportDictionary),
+		endpoint.Handle(sharedstate.Translate, h.translate),
+	}
+}
