@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
 	"signalbox.internal/node/internal/traffic/channel/channeladmin"
+	"signalbox.internal/node/internal/traffic/outgoing/connectionadmin"
 	"signalbox.internal/node/internal/traffic/outgoing/deviceadmin"
 	"signalbox.internal/node/internal/traffic/topics/topicadmin"
 )
@@ -61,6 +62,11 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 			KeyValues:    n.state,
 			Dictionaries: n.state,
 			Changes:      n.changeWriter(env),
+		}.Routes(),
+		connectionadmin.Handlers{
+			Tester:  n.cluster.Tester(n.outgoing),
+			Pinger:  n.cluster,
+			Changes: n.changeWriter(env),
 		}.Routes(),
 	)
 }

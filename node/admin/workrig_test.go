@@ -18,6 +18,7 @@ import (
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
 	"signalbox.internal/node/internal/traffic/channel/channeladmin"
+	"signalbox.internal/node/internal/traffic/outgoing/connectionadmin"
 	"signalbox.internal/node/internal/traffic/outgoing/deviceadmin"
 	"signalbox.internal/node/internal/traffic/topics/topicadmin"
 )
@@ -68,6 +69,11 @@ func workRoutes(cfg admin.Config) []endpoint.Route {
 			KeyValues:    &keyValues{},
 			Dictionaries: theDictionaries(),
 			Changes:      changeWriter(cfg),
+		}.Routes(),
+		connectionadmin.Handlers{
+			Tester:  echoObjects{},
+			Pinger:  cfg.Outgoings,
+			Changes: changeWriter(cfg),
 		}.Routes(),
 	)
 }

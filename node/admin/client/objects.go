@@ -6,6 +6,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/connections"
 )
 
 // These constants are documented in package [api].
@@ -54,14 +55,10 @@ func (c *Client) LastMessages(ctx context.Context) (LastMessages, error) {
 // VerifyConnection checks types, time zones and transactions on the server of an SQL connection.
 // A failed check is a result, not an error.
 func (c *Client) VerifyConnection(ctx context.Context, name string) (Verification, error) {
-	var result Verification
-	err := c.post(ctx, path("connections", name, "verify"), nil, &result)
-	return result, err
+	return Call(ctx, c, connections.VerifyConnection, wire.Name{Name: name})
 }
 
 // TestConnection opens and pings an outgoing connection without saving it.
 func (c *Client) TestConnection(ctx context.Context, in TestConnection) (ConnectionTest, error) {
-	var result ConnectionTest
-	err := c.post(ctx, path("connections", "test"), in, &result)
-	return result, err
+	return Call(ctx, c, connections.TestConnection, wire.Body[TestConnection]{Body: in})
 }
