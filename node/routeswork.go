@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/internal/runtime/outcomes/outcomeadmin"
 	"signalbox.internal/node/internal/runtime/state/stateadmin"
+	"signalbox.internal/node/internal/runtime/trial/trialadmin"
 	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
@@ -68,6 +69,7 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 			Pinger:  n.cluster,
 			Changes: n.changeWriter(env),
 		}.Routes(),
+		trialadmin.Handlers{Trials: n.trials()}.Routes(),
 	)
 }
 

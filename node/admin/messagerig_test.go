@@ -4,9 +4,9 @@ import (
 	"context"
 	"strings"
 
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/runtime/trial"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -29,7 +29,7 @@ func (messages) Groups(context.Context, client.FailureGroupQuery) (client.Failur
 }
 
 // trials succeeds without running any code.
-type trials struct{ admin.Previews }
+type trials struct{ *trial.Runner }
 
 func (trials) Run(context.Context, deploy.Source, string, bool) (client.Trial, error) {
 	return client.Trial{Outcome: "done"}, nil

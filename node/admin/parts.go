@@ -186,7 +186,6 @@ type Topics interface {
 // Trials run undeployed code with the stored input of a message, or with sample input. Run and Call
 // return a [*engine.BuildError] if the package does not compile.
 type Trials interface {
-	Previews
 	Run(ctx context.Context, src deploy.Source, message string, live bool) (api.Trial, error)
 	Call(ctx context.Context, src deploy.Source, c *service.Call, live bool) (api.Trial, error)
 }

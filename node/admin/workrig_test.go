@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/internal/runtime/outcomes/outcomeadmin"
 	"signalbox.internal/node/internal/runtime/state/stateadmin"
+	"signalbox.internal/node/internal/runtime/trial/trialadmin"
 	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
@@ -75,6 +76,7 @@ func workRoutes(cfg admin.Config) []endpoint.Route {
 			Pinger:  cfg.Outgoings,
 			Changes: changeWriter(cfg),
 		}.Routes(),
+		trialadmin.Handlers{Trials: trials{}}.Routes(),
 	)
 }
 

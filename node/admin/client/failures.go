@@ -4,7 +4,9 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/messages"
+	"signalbox.internal/node/wire/trials"
 )
 
 // FailureGroup is an alias for [api.FailureGroup].
@@ -39,7 +41,5 @@ func (c *Client) FailureGroups(ctx context.Context, q FailureGroupQuery) (Failur
 // TryPackage runs an undeployed package with sample input or the stored input of a message. A
 // failure of the code is a result, not an error.
 func (c *Client) TryPackage(ctx context.Context, in TrialRequest) (Trial, error) {
-	var trial Trial
-	err := c.post(ctx, path("services", "try"), in, &trial)
-	return trial, err
+	return Call(ctx, c, trials.TryPackage, wire.Body[TrialRequest]{Body: in})
 }

@@ -2,9 +2,10 @@ package client
 
 import (
 	"context"
-	"net/url"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/trials"
 )
 
 // SampleRequest is an alias for [api.SampleRequest].
@@ -30,21 +31,15 @@ type SQLColumns = api.SQLColumns
 
 // PreviewSample reads a sample as a channel would, and passes it to the request's package, if any.
 func (c *Client) PreviewSample(ctx context.Context, in SampleRequest) (SampleResult, error) {
-	var result SampleResult
-	err := c.post(ctx, path("channels", "preview"), in, &result)
-	return result, err
+	return Call(ctx, c, trials.PreviewSample, wire.Body[SampleRequest]{Body: in})
 }
 
 // Tables lists the tables of a SQL connection.
 func (c *Client) Tables(ctx context.Context, connection string) (SQLTables, error) {
-	var tables SQLTables
-	err := c.get(ctx, path("connections", connection, "tables"), nil, &tables)
-	return tables, err
+	return Call(ctx, c, trials.ListTables, wire.Name{Name: connection})
 }
 
 // Columns returns the writable columns and unique keys of a table.
 func (c *Client) Columns(ctx context.Context, connection string, table SQLTable) (SQLColumns, error) {
-	var columns SQLColumns
-	err := c.get(ctx, path("connections", connection, "columns"), url.Values{"schema": {table.Schema}, "table": {table.Name}}, &columns)
-	return columns, err
+	return Call(ctx, c, trials.ListColumns, trials.ListColumnsInput{Name: connection, Table: table.Name, Schema: table.Schema})
 }
