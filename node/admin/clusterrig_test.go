@@ -88,11 +88,15 @@ func (noStoredMessages) Prune(context.Context) (int, error) { return 0, nil }
 // goodHealth is a health model without rules, findings or buffered readings.
 type goodHealth struct{}
 
-func (goodHealth) RecordBuffers(context.Context, odb.Leases, string) ([]string, error) {
-	return nil, nil
+func (goodHealth) Summary(context.Context) api.ClusterHealth {
+	return api.ClusterHealth{State: api.HealthOK, Findings: []api.Finding{}}
 }
 
 func (goodHealth) Rules() []api.AlertRule { return []api.AlertRule{} }
+
+func (goodHealth) RecordBuffers(context.Context, odb.Leases, string) ([]string, error) {
+	return nil, nil
+}
 
 func alertHandlers(cfg admin.Config) alertadmin.Handlers {
 	h := alertadmin.Handlers{
@@ -109,15 +113,11 @@ func alertHandlers(cfg admin.Config) alertadmin.Handlers {
 // notPaused is a cluster that is running.
 type notPaused struct{}
 
+func (notPaused) Summary() *api.ClusterPause { return nil }
+
 func (notPaused) Review(context.Context) api.ClusterPause { return api.ClusterPause{} }
 
 func (notPaused) Resume(context.Context, api.ResumeCluster) error { return nil }
-
-func (goodHealth) Summary(context.Context) api.ClusterHealth {
-	return api.ClusterHealth{State: api.HealthOK, Findings: []api.Finding{}}
-}
-
-func (notPaused) Summary() *api.ClusterPause { return nil }
 
 func statusHandlers(cfg admin.Config) statusadmin.Handlers {
 	return statusadmin.Handlers{
