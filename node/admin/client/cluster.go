@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/database"
+	"signalbox.internal/node/wire/signin"
 	"signalbox.internal/node/wire/status"
 )
 
@@ -80,9 +81,7 @@ func (c *Client) Health(ctx context.Context) (Health, error) {
 
 // Me tells who the caller is to the API.
 func (c *Client) Me(ctx context.Context) (Me, error) {
-	var m Me
-	err := c.get(ctx, path("me"), nil, &m)
-	return m, err
+	return Call(ctx, c, signin.Me, wire.None{})
 }
 
 // Status returns the cluster at a glance.
