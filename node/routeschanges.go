@@ -2,17 +2,24 @@ package node
 
 import (
 	"context"
+	"slices"
 
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/backlog"
 	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/changeset/definitionadmin"
 	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/ops/specwarnings"
 )
 
 func (n *Node) changesRoutes(env *endpoint.Env) []endpoint.Route {
-	return nil
+	writer := n.changeWriter(env)
+	return slices.Concat(
+		definitionadmin.Handlers{
+			Changes: writer,
+		}.Routes(),
+	)
 }
 
 // changeWriter returns the path by which handlers change definitions.

@@ -11,6 +11,7 @@ import (
 func (a *API) changeRoutes() []route {
 	get, post := http.MethodGet, http.MethodPost
 	return []route{
+		{method: get, path: "/definitions/{kind}/{name}/history", role: odb.Viewer, id: "definitionHistory", summary: "List the revisions that changed a definition, newest first, with their changes.", query: pages(), answer: api.List[api.Revision]{}, handle: a.definitionHistory},
 		{method: post, path: "/plan", effect: readOnly, role: odb.Developer, id: "plan", summary: "Compare definition files, and optionally packages, with the configuration without changing anything. Each validation error names a document and points into its spec.", limit: largeBody, timeout: 2 * time.Minute, body: api.PlanRequest{}, answer: api.Plan{}, handle: a.plan},
 		{method: post, path: "/apply", effect: destructive, role: odb.Developer, id: "apply", summary: "Apply definition files, and optionally packages, atomically as one revision. Every node compiles the packages first. New Python code requires the admin role.", limit: largeBody, timeout: 5 * time.Minute, body: api.ApplyRequest{}, answer: api.Applied{}, handle: a.applyFiles},
 		{method: get, path: "/export", role: odb.Viewer, id: "export", summary: "Export definitions as YAML documents. Identical configurations produce identical output.", query: []param{{"kind", "array", "filter by kind; may be repeated", false}, {"definition", "array", "include a definition as KIND/NAME, in addition to kind; may be repeated", false}}, media: "application/yaml", handle: a.export},

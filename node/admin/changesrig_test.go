@@ -2,6 +2,7 @@ package admin_test
 
 import (
 	"context"
+	"slices"
 
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
@@ -9,6 +10,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/backlog"
 	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/changeset/definitionadmin"
 	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/service"
@@ -16,7 +18,12 @@ import (
 )
 
 func changesRoutes(cfg admin.Config) []endpoint.Route {
-	return nil
+	writer := changeWriter(cfg)
+	return slices.Concat(
+		definitionadmin.Handlers{
+			Changes: writer,
+		}.Routes(),
+	)
 }
 
 // changeWriter returns the write path of a node without connections, queues or workflows.

@@ -12,6 +12,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/traffic/outgoing"
@@ -148,7 +149,7 @@ func (a *API) listCalls(c *endpoint.Call) (any, error) {
 	if !defined && !runs {
 		return nil, endpoint.NotFound("service", name)
 	}
-	out := api.Calls{Callers: []api.Caller{}, Used: references(snap, "service", name)}
+	out := api.Calls{Callers: []api.Caller{}, Used: changeset.References(snap, "service", name)}
 	uses, known := a.cfg.Services.Uses(name)
 	out.Known, out.Calls = known, callsOf(outgoing.Resolve(snap, info.Spec, uses))
 	callers := a.cfg.Services.Callers(name)

@@ -2,10 +2,11 @@ package client
 
 import (
 	"context"
-	"net/http"
 	"net/url"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitions"
 	"signalbox.internal/odb"
 )
 
@@ -35,28 +36,17 @@ type Reference = api.Reference
 
 // Kinds lists the kinds of definitions.
 func (c *Client) Kinds(ctx context.Context) ([]Kind, error) {
-	var l List[Kind]
-	err := c.get(ctx, path("kinds"), nil, &l)
-	return l.Items, err
+	return items(Call(ctx, c, definitions.ListKinds, wire.None{}))
 }
 
 // Kind describes one kind.
 func (c *Client) Kind(ctx context.Context, kind string) (Kind, error) {
-	var k Kind
-	err := c.get(ctx, path("kinds", kind), nil, &k)
-	return k, err
+	return Call(ctx, c, definitions.ShowKind, definitions.ShowKindInput{Kind: kind})
 }
 
 // Definitions lists one page of the definitions of a kind.
 func (c *Client) Definitions(ctx context.Context, kind string, q Query) (List[odb.Definition], error) {
-	v := url.Values{}
-	set(v, "q", q.Text)
-	set(v, "sort", q.Sort)
-	setInt(v, "limit", q.Limit)
-	set(v, "after", q.After)
-	var l List[odb.Definition]
-	err := c.get(ctx, path("definitions", kind), v, &l)
-	return l, err
+	return Call(ctx, c, definitions.ListDefinitions, definitions.ListDefinitionsInput{Kind: kind, Q: q.Text, Sort: q.Sort, Limit: wire.Limit(q.Limit), After: q.After})
 }
 
 // AllDefinitions lists every definition of a kind that q selects, page by page.
@@ -80,60 +70,35 @@ func (c *Client) AllDefinitions(ctx context.Context, kind string, q Query) ([]od
 
 // Definition returns one definition. Its secrets are references, never clear text.
 func (c *Client) Definition(ctx context.Context, kind, name string) (odb.Definition, error) {
-	var d odb.Definition
-	err := c.get(ctx, path("definitions", kind, name), nil, &d)
-	return d, err
+	return Call(ctx, c, definitions.ShowDefinition, definitions.Key{Kind: kind, Name: name})
 }
 
 // CreateDefinition makes a definition; a Conflict when the name is taken.
 func (c *Client) CreateDefinition(ctx context.Context, kind string, in CreateDefinition) (Written, error) {
-	var w Written
-	err := c.post(ctx, path("definitions", kind), in, &w)
-	return w, err
+	return Call(ctx, c, definitions.CreateDefinition, definitions.CreateDefinitionInput{Kind: kind, Body: in})
 }
 
 // UpdateDefinition replaces the spec of a definition that is at version; 0
 // creates it and refuses when it exists.
 func (c *Client) UpdateDefinition(ctx context.Context, d odb.Definition, reason string) (Written, error) {
-	raw, err := encode(UpdateDefinition{Spec: d.Spec, Reason: reason})
-	if err != nil {
-		return Written{}, err
-	}
-	req := request{method: http.MethodPut, path: path("definitions", d.Kind, d.Name), header: http.Header{}, body: raw}
+	in := definitions.PutDefinitionInput{Kind: d.Kind, Name: d.Name, Body: UpdateDefinition{Spec: d.Spec, Reason: reason}}
 	if d.Version == 0 {
-		req.header.Set("If-None-Match", "*")
+		in.IfNoneMatch = "*"
 	} else {
-		req.header.Set("If-Match", etag(d.Version))
+		in.IfMatch = etag(d.Version)
 	}
-	var w Written
-	err = c.call(ctx, req, &w)
-	return w, err
+	return Call(ctx, c, definitions.PutDefinition, in)
 }
 
 // DeleteDefinition deletes a definition that is at d.Version.
 func (c *Client) DeleteDefinition(ctx context.Context, d odb.Definition, reason string) (Applied, error) {
-	req := request{method: http.MethodDelete, path: path("definitions", d.Kind, d.Name), header: http.Header{}}
-	req.header.Set("If-Match", etag(d.Version))
-	if reason != "" {
-		req.header.Set("X-Change-Reason", url.QueryEscape(reason))
-	}
-	var a Applied
-	err := c.call(ctx, req, &a)
-	return a, err
+	return Call(ctx, c, definitions.DeleteDefinition, definitions.DeleteDefinitionInput{Kind: d.Kind, Name: d.Name, IfMatch: etag(d.Version), Reason: url.QueryEscape(reason)})
 }
 
 // RenameDefinition renames a definition that is at d.Version; what refers to it
 // follows in the same revision.
 func (c *Client) RenameDefinition(ctx context.Context, d odb.Definition, in RenameDefinition) (Written, error) {
-	raw, err := encode(in)
-	if err != nil {
-		return Written{}, err
-	}
-	req := request{method: http.MethodPost, path: path("definitions", d.Kind, d.Name, "rename"), header: http.Header{}, body: raw}
-	req.header.Set("If-Match", etag(d.Version))
-	var w Written
-	err = c.call(ctx, req, &w)
-	return w, err
+	return Call(ctx, c, definitions.RenameDefinition, definitions.RenameDefinitionInput{Kind: d.Kind, Name: d.Name, IfMatch: etag(d.Version), Body: in})
 }
 
 // DefinitionHistory returns the revisions that touched a definition, newest
@@ -146,9 +111,7 @@ func (c *Client) DefinitionHistory(ctx context.Context, kind, name string, q His
 
 // References returns the definitions that refer to one.
 func (c *Client) References(ctx context.Context, kind, name string) ([]Reference, error) {
-	var l List[Reference]
-	err := c.get(ctx, path("definitions", kind, name, "references"), nil, &l)
-	return l.Items, err
+	return items(Call(ctx, c, definitions.ListReferences, definitions.Key{Kind: kind, Name: name}))
 }
 
 // Ping asks the far side of an outgoing connection now. A far side that does

@@ -90,3 +90,12 @@ func (c *Call) Find(kind, name string) (*odb.Snapshot, odb.Definition, error) {
 	}
 	return snap, def, nil
 }
+
+// RequireKind rejects a request whose path has an unknown {kind}. It is a check for [Route.Before].
+func RequireKind(c *Call) error {
+	kind := c.Param("kind")
+	if _, ok := odb.KindNamed(kind); !ok {
+		return odb.UnknownKind(kind)
+	}
+	return nil
+}

@@ -69,14 +69,14 @@ var CreateDefinition = wire.Op[CreateDefinitionInput, api.Written]{
 	Summary: "Create a definition.",
 }
 
-// ShowDefinitionInput is the input of [ShowDefinition].
-type ShowDefinitionInput struct {
+// Key is an input that identifies a definition.
+type Key struct {
 	Kind string `path:"kind"`
 	Name string `path:"name"`
 }
 
 // ShowDefinition is GET /definitions/{kind}/{name}.
-var ShowDefinition = wire.Op[ShowDefinitionInput, odb.Definition]{
+var ShowDefinition = wire.Op[Key, odb.Definition]{
 	ID:      "showDefinition",
 	Method:  http.MethodGet,
 	Path:    "/definitions/{kind}/{name}",
@@ -139,14 +139,8 @@ var RenameDefinition = wire.Op[RenameDefinitionInput, api.Written]{
 	Summary: "Rename a definition. References to it are updated in the same revision.",
 }
 
-// ListReferencesInput is the input of [ListReferences].
-type ListReferencesInput struct {
-	Kind string `path:"kind"`
-	Name string `path:"name"`
-}
-
 // ListReferences is GET /definitions/{kind}/{name}/references.
-var ListReferences = wire.Op[ListReferencesInput, api.List[api.Reference]]{
+var ListReferences = wire.Op[Key, api.List[api.Reference]]{
 	ID:      "listReferences",
 	Method:  http.MethodGet,
 	Path:    "/definitions/{kind}/{name}/references",

@@ -74,3 +74,20 @@ func NoticeTexts(notices []api.MergeNotice) (texts []string) {
 
 // ETag returns the entity tag of a version or revision.
 func ETag(version int64) string { return `"` + strconv.FormatInt(version, 10) + `"` }
+
+// References lists what refers to a definition, with the places.
+func References(snap *odb.Snapshot, kind, name string) []api.Reference {
+	items := []api.Reference{}
+	for _, d := range snap.Referrers(kind, name) {
+		spec, ok := odb.Find[odb.Spec](snap, d.Kind, d.Name)
+		if !ok {
+			continue
+		}
+		for _, ref := range odb.Refs(spec) {
+			if ref.Kind == kind && ref.Name == name {
+				items = append(items, api.Reference{Kind: d.Kind, Name: d.Name, Pointer: ref.Pointer})
+			}
+		}
+	}
+	return items
+}

@@ -1,4 +1,4 @@
-package admin
+package definitionadmin
 
 import (
 	"net/http"
@@ -62,4 +62,10 @@ func conflict(def odb.Definition, format string, args ...any) error {
 		p.Current = current
 	}
 	return p
+}
+
+// requireCondition rejects a missing or invalid precondition before the body is read.
+func requireCondition(c *endpoint.Call) error {
+	_, err := conditionOf(c)
+	return err
 }

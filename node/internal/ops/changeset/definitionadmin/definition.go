@@ -1,4 +1,4 @@
-package admin
+package definitionadmin
 
 import (
 	"cmp"
@@ -12,39 +12,41 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitions"
 	"signalbox.internal/odb"
 )
 
-func (a *API) listKinds(c *endpoint.Call) (any, error) {
+func (h Handlers) listKinds(c *endpoint.Call, _ wire.None) (api.List[api.Kind], error) {
 	snap, err := c.Readable()
 	if err != nil {
-		return nil, err
+		return api.List[api.Kind]{}, err
 	}
 	var items []api.Kind
 	for _, k := range odb.Kinds() {
-		kind, err := a.kindOf(c.Context(), k, snap)
+		kind, err := h.kindOf(c.Context(), k, snap)
 		if err != nil {
-			return nil, err
+			return api.List[api.Kind]{}, err
 		}
 		items = append(items, kind)
 	}
 	return api.List[api.Kind]{Items: items}, nil
 }
 
-func (a *API) showKind(c *endpoint.Call) (any, error) {
-	k, ok := odb.KindNamed(c.Param("kind"))
+func (h Handlers) showKind(c *endpoint.Call, in definitions.ShowKindInput) (api.Kind, error) {
+	k, ok := odb.KindNamed(in.Kind)
 	if !ok {
-		return nil, odb.UnknownKind(c.Param("kind"))
+		return api.Kind{}, odb.UnknownKind(in.Kind)
 	}
 	snap, err := c.Readable()
 	if err != nil {
-		return nil, err
+		return api.Kind{}, err
 	}
-	return a.kindOf(c.Context(), k, snap)
+	return h.kindOf(c.Context(), k, snap)
 }
 
-func (a *API) kindOf(ctx context.Context, k odb.Kind, snap *odb.Snapshot) (api.Kind, error) {
-	schema, err := endpoint.Marshal(a.kindSchema(ctx, k))
+func (h Handlers) kindOf(ctx context.Context, k odb.Kind, snap *odb.Snapshot) (api.Kind, error) {
+	schema, err := endpoint.Marshal(h.kindSchema(ctx, k))
 	return api.Kind{
 		Name: k.Name, Title: k.Title, Help: k.Help, Fields: odb.Fields(k.New()),
 		Schema: schema, Count: len(snap.List(k.Name)), Fixed: k.Fixed, Pings: k.Pings,
@@ -52,29 +54,21 @@ func (a *API) kindOf(ctx context.Context, k odb.Kind, snap *odb.Snapshot) (api.K
 }
 
 // listDefinitions answers one page.
-func (a *API) listDefinitions(c *endpoint.Call) (any, error) {
-	kind := c.Param("kind")
-	if _, ok := odb.KindNamed(kind); !ok {
-		return nil, odb.UnknownKind(kind)
-	}
-	limit, err := pageLimit(c)
+func (h Handlers) listDefinitions(c *endpoint.Call, in definitions.ListDefinitionsInput) (api.List[odb.Definition], error) {
+	sort, limit := cmp.Or(in.Sort, "name"), int(in.Limit)
+	order, err := sortedBy(sort)
 	if err != nil {
-		return nil, err
+		return api.List[odb.Definition]{}, err
 	}
-	query := c.URL.Query()
-	order, err := sortedBy(cmp.Or(query.Get("sort"), "name"))
+	after, err := readCursor(in.After, sort)
 	if err != nil {
-		return nil, err
-	}
-	after, err := readCursor(query.Get("after"), cmp.Or(query.Get("sort"), "name"))
-	if err != nil {
-		return nil, err
+		return api.List[odb.Definition]{}, err
 	}
 	snap, err := c.Readable()
 	if err != nil {
-		return nil, err
+		return api.List[odb.Definition]{}, err
 	}
-	items := matching(snap.List(kind), strings.ToLower(query.Get("q")))
+	items := matching(snap.List(in.Kind), strings.ToLower(in.Q))
 	slices.SortFunc(items, order)
 	if after != nil {
 		from, _ := slices.BinarySearchFunc(items, *after, func(d, cursor odb.Definition) int {
@@ -88,7 +82,7 @@ func (a *API) listDefinitions(c *endpoint.Call) (any, error) {
 	page := api.List[odb.Definition]{Items: items}
 	if len(items) > limit {
 		page.Items = items[:limit]
-		page.Next = writeCursor(items[limit-1], cmp.Or(query.Get("sort"), "name"))
+		page.Next = writeCursor(items[limit-1], sort)
 	}
 	for i, d := range page.Items {
 		page.Items[i] = d.Public()
@@ -189,44 +183,27 @@ func inValue(value any, text string) bool {
 	return false
 }
 
-func (a *API) showDefinition(c *endpoint.Call) (any, error) {
-	_, def, err := c.Find(c.Param("kind"), c.Param("name"))
+func (h Handlers) showDefinition(c *endpoint.Call, in definitions.Key) (odb.Definition, error) {
+	_, def, err := c.Find(in.Kind, in.Name)
 	if err != nil {
-		return nil, err
+		return odb.Definition{}, err
 	}
 	c.Writer.Header().Set("ETag", changeset.ETag(def.Version))
 	return def.Public(), nil
 }
 
 // showReferences lists what refers to a definition, with the places.
-func (a *API) showReferences(c *endpoint.Call) (any, error) {
-	snap, def, err := c.Find(c.Param("kind"), c.Param("name"))
+func (h Handlers) showReferences(c *endpoint.Call, in definitions.Key) (api.List[api.Reference], error) {
+	snap, def, err := c.Find(in.Kind, in.Name)
 	if snap == nil {
-		return nil, err
+		return api.List[api.Reference]{}, err
 	}
-	inCode := a.cfg.Changes.Code.NamedInCode(snap, c.Param("kind"), odb.CleanName(c.Param("name")))
+	inCode := h.Changes.Code.NamedInCode(snap, in.Kind, odb.CleanName(in.Name))
 	switch {
 	case err == nil:
-		return api.List[api.Reference]{Items: append(references(snap, def.Kind, def.Name), inCode...)}, nil
+		return api.List[api.Reference]{Items: append(changeset.References(snap, def.Kind, def.Name), inCode...)}, nil
 	case len(inCode) > 0: // code can use a definition that does not exist
 		return api.List[api.Reference]{Items: inCode}, nil
 	}
-	return nil, err
-}
-
-// references lists what refers to a definition, with the places.
-func references(snap *odb.Snapshot, kind, name string) []api.Reference {
-	items := []api.Reference{}
-	for _, d := range snap.Referrers(kind, name) {
-		spec, ok := odb.Find[odb.Spec](snap, d.Kind, d.Name)
-		if !ok {
-			continue
-		}
-		for _, ref := range odb.Refs(spec) {
-			if ref.Kind == kind && ref.Name == name {
-				items = append(items, api.Reference{Kind: d.Kind, Name: d.Name, Pointer: ref.Pointer})
-			}
-		}
-	}
-	return items
+	return api.List[api.Reference]{}, err
 }

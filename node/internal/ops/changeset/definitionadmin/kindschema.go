@@ -1,4 +1,4 @@
-package admin
+package definitionadmin
 
 import (
 	"context"
@@ -18,16 +18,16 @@ var presets = map[string]map[string]string{
 
 // kindSchema returns the JSON Schema of a kind. During an upgrade, its keyword x-unsupported marks the
 // fields that the app must not preset, because another member lacks them.
-func (a *API) kindSchema(ctx context.Context, k odb.Kind) map[string]any {
+func (h Handlers) kindSchema(ctx context.Context, k odb.Kind) map[string]any {
 	schema := odb.Schema(k)
-	if presets[k.Name] == nil || a.cfg.Admit == nil {
+	if presets[k.Name] == nil {
 		return schema
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second) // kinds are also served without the ODB
 	defer cancel()
 	unsupported := map[string]bool{}
 	for field, spec := range presets[k.Name] {
-		if err := a.cfg.Admit(ctx, []odb.Change{{Kind: k.Name, Name: "new", Spec: []byte(spec)}}); odb.KindOf(err) == odb.Invalid {
+		if err := h.Changes.Admit(ctx, []odb.Change{{Kind: k.Name, Name: "new", Spec: []byte(spec)}}); odb.KindOf(err) == odb.Invalid {
 			unsupported[field], schema["x-unsupported"] = true, unsupported
 		}
 	}
