@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/changeset/definitionadmin"
 	"signalbox.internal/node/internal/ops/deployment"
+	"signalbox.internal/node/internal/ops/deployment/serviceadmin"
 	"signalbox.internal/node/internal/ops/specwarnings"
 )
 
@@ -18,6 +19,12 @@ func (n *Node) changesRoutes(env *endpoint.Env) []endpoint.Route {
 	return slices.Concat(
 		definitionadmin.Handlers{
 			Changes: writer,
+		}.Routes(),
+		serviceadmin.Handlers{
+			Changes:  writer,
+			Deployer: n.deployer,
+			Services: n.registry,
+			Stats:    n.cluster.Stats,
 		}.Routes(),
 	)
 }

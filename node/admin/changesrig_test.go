@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/changeset/definitionadmin"
 	"signalbox.internal/node/internal/ops/deployment"
+	"signalbox.internal/node/internal/ops/deployment/serviceadmin"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -22,6 +23,12 @@ func changesRoutes(cfg admin.Config) []endpoint.Route {
 	return slices.Concat(
 		definitionadmin.Handlers{
 			Changes: writer,
+		}.Routes(),
+		serviceadmin.Handlers{
+			Changes:  writer,
+			Deployer: cfg.Deployer,
+			Services: cfg.Services,
+			Stats:    cfg.Stats,
 		}.Routes(),
 	)
 }

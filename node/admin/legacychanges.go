@@ -5,7 +5,6 @@ import "slices"
 func (a *API) legacyChanges() []route {
 	return slices.Concat[[]route](
 		a.changeRoutes(),
-		a.serviceRoutes(),
 		a.secretRoutes(),
 		a.replacementRoutes(),
 		a.mergeRoutes(),

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/services"
 )
 
 // CheckRequest is an alias for [api.CheckRequest].
@@ -41,21 +43,15 @@ type TestError = api.TestError
 
 // Check compiles packages and says what deploying them would do; nothing changes.
 func (c *Client) Check(ctx context.Context, in CheckRequest) ([]CheckedPackage, error) {
-	var l List[CheckedPackage]
-	err := c.post(ctx, path("services", "check"), in, &l)
-	return l.Items, err
+	return items(Call(ctx, c, services.CheckPackages, wire.Body[CheckRequest]{Body: in}))
 }
 
 // Test runs the tests of a package that need not be deployed.
 func (c *Client) Test(ctx context.Context, in TestRequest) (TestReport, error) {
-	var r TestReport
-	err := c.post(ctx, path("services", "test"), in, &r)
-	return r, err
+	return Call(ctx, c, services.TestPackage, wire.Body[TestRequest]{Body: in})
 }
 
 // Calls says what a service calls and what calls it.
 func (c *Client) Calls(ctx context.Context, name string) (Calls, error) {
-	var out Calls
-	err := c.get(ctx, path("services", name, "calls"), nil, &out)
-	return out, err
+	return Call(ctx, c, services.ListCalls, wire.Name{Name: name})
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/services"
 )
 
 // Package is an alias for [api.Package].
@@ -33,7 +35,5 @@ type BuildMessage = api.BuildMessage
 // Deploy deploys packages and returns when the node runs them. Code that does
 // not compile is a [*Problem] with [CodeBuild] and Messages.
 func (c *Client) Deploy(ctx context.Context, in DeployRequest) (Deployed, error) {
-	var d Deployed
-	err := c.post(ctx, path("deploy"), in, &d)
-	return d, err
+	return Call(ctx, c, services.Deploy, wire.Body[DeployRequest]{Body: in})
 }

@@ -2,9 +2,10 @@ package client
 
 import (
 	"context"
-	"net/url"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/services"
 )
 
 // Service is an alias for [api.Service].
@@ -30,38 +31,26 @@ type Answer = api.Answer
 
 // Services lists the services.
 func (c *Client) Services(ctx context.Context) ([]Service, error) {
-	var l List[Service]
-	err := c.get(ctx, path("services"), nil, &l)
-	return l.Items, err
+	return items(Call(ctx, c, services.ListServices, wire.None{}))
 }
 
 // Service describes one service.
 func (c *Client) Service(ctx context.Context, name string) (Service, error) {
-	var s Service
-	err := c.get(ctx, path("services", name), nil, &s)
-	return s, err
+	return Call(ctx, c, services.ShowService, wire.Name{Name: name})
 }
 
 // Versions lists the versions of a service's package, newest first.
 func (c *Client) Versions(ctx context.Context, name string) ([]Version, error) {
-	var l List[Version]
-	err := c.get(ctx, path("services", name, "versions"), nil, &l)
-	return l.Items, err
+	return items(Call(ctx, c, services.ListVersions, wire.Name{Name: name}))
 }
 
 // Source returns the files of a version; hash empty means the current one.
 func (c *Client) Source(ctx context.Context, name, hash string) (Source, error) {
-	v := url.Values{}
-	set(v, "hash", hash)
-	var s Source
-	err := c.get(ctx, path("services", name, "source"), v, &s)
-	return s, err
+	return Call(ctx, c, services.ShowSource, services.ShowSourceInput{Name: name, Hash: hash})
 }
 
 // RollbackService puts an earlier version of a service's package into force: all
 // its services change together, as in a deployment.
 func (c *Client) RollbackService(ctx context.Context, name string, in RollbackService) (Deployed, error) {
-	var d Deployed
-	err := c.post(ctx, path("services", name, "rollback"), in, &d)
-	return d, err
+	return Call(ctx, c, services.RollbackService, wire.NameAndBody[RollbackService]{Name: name, Body: in})
 }

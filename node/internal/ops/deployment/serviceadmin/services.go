@@ -1,4 +1,4 @@
-package admin
+package serviceadmin
 
 import (
 	"context"
@@ -8,23 +8,25 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/services"
 	"signalbox.internal/odb"
 )
 
 // listServices lists what runs and what is defined but does not run.
-func (a *API) listServices(c *endpoint.Call) (any, error) {
+func (h Handlers) listServices(c *endpoint.Call, _ wire.None) (api.List[api.Service], error) {
 	snap, err := c.Readable()
 	if err != nil {
-		return nil, err
+		return api.List[api.Service]{}, err
 	}
-	figures := a.serviceFigures(c.Context())
+	figures := h.serviceFigures(c.Context())
 	items := []api.Service{}
 	running := map[string]bool{}
-	for _, info := range a.cfg.Services.List() {
+	for _, info := range h.Services.List() {
 		running[info.Name] = true
 		items = append(items, serviceOf(info, figures))
 	}
-	problems := a.serviceProblems()
+	problems := h.serviceProblems()
 	for _, def := range odb.Each[*odb.ServiceSpec](snap) {
 		if !running[def.Name] {
 			items = append(items, idleService(def.Name, def.S, problems))
@@ -48,21 +50,21 @@ func compareText(a, b string) int {
 }
 
 // showService describes one service.
-func (a *API) showService(c *endpoint.Call) (any, error) {
-	name := odb.CleanName(c.Param("name"))
-	problems := a.serviceProblems()
-	if info, ok := a.cfg.Services.Get(name); ok {
-		s := serviceOf(info, a.serviceFigures(c.Context()))
+func (h Handlers) showService(c *endpoint.Call, in wire.Name) (api.Service, error) {
+	name := odb.CleanName(in.Name)
+	problems := h.serviceProblems()
+	if info, ok := h.Services.Get(name); ok {
+		s := serviceOf(info, h.serviceFigures(c.Context()))
 		s.Problem = problems[name]
 		return s, nil
 	}
 	snap, err := c.Readable()
 	if err != nil {
-		return nil, err
+		return api.Service{}, err
 	}
 	spec, ok := odb.Find[*odb.ServiceSpec](snap, "service", name)
 	if !ok {
-		return nil, endpoint.NotFound("service", name)
+		return api.Service{}, endpoint.NotFound("service", name)
 	}
 	return idleService(name, spec, problems), nil
 }
@@ -94,17 +96,17 @@ func idleService(name string, spec *odb.ServiceSpec, problems map[string]string)
 	return s
 }
 
-func (a *API) serviceFigures(ctx context.Context) map[string]api.Figures {
+func (h Handlers) serviceFigures(ctx context.Context) map[string]api.Figures {
 	out := map[string]api.Figures{}
-	for _, f := range a.cfg.Stats(ctx, false).Services {
+	for _, f := range h.Stats(ctx, false).Services {
 		out[f.Service] = f
 	}
 	return out
 }
 
-func (a *API) serviceProblems() map[string]string {
+func (h Handlers) serviceProblems() map[string]string {
 	out := map[string]string{}
-	for _, p := range a.cfg.Problems() {
+	for _, p := range h.Changes.Problems() {
 		if p.Kind == "service" {
 			out[p.Name] = p.Reason
 		}
@@ -113,8 +115,8 @@ func (a *API) serviceProblems() map[string]string {
 }
 
 // serviceSpec returns the definition of the service that the path names.
-func (a *API) serviceSpec(c *endpoint.Call) (string, *odb.ServiceSpec, error) {
-	name := odb.CleanName(c.Param("name"))
+func serviceSpec(c *endpoint.Call, inPath string) (string, *odb.ServiceSpec, error) {
+	name := odb.CleanName(inPath)
 	snap, err := c.Readable()
 	if err != nil {
 		return name, nil, err
@@ -127,19 +129,19 @@ func (a *API) serviceSpec(c *endpoint.Call) (string, *odb.ServiceSpec, error) {
 }
 
 // listVersions lists the versions of the service's package that have the service.
-func (a *API) listVersions(c *endpoint.Call) (any, error) {
-	name, spec, err := a.serviceSpec(c)
+func (h Handlers) listVersions(c *endpoint.Call, in wire.Name) (api.List[api.Version], error) {
+	name, spec, err := serviceSpec(c, in.Name)
 	if err != nil {
-		return nil, err
+		return api.List[api.Version]{}, err
 	}
 	items := []api.Version{}
 	if spec.Package == "" { // compiled into the node: there is one version, the binary's
 		items = append(items, api.Version{Engine: spec.Engine, Services: []string{name}, Current: true})
 		return api.List[api.Version]{Items: items}, nil
 	}
-	pkgs, err := a.cfg.Store.ListPackages(c.Context(), spec.Package)
+	pkgs, err := c.Env.Store.ListPackages(c.Context(), spec.Package)
 	if err != nil {
-		return nil, err
+		return api.List[api.Version]{}, err
 	}
 	for _, p := range pkgs {
 		if slices.Contains(p.Services, name) {
@@ -153,23 +155,23 @@ func (a *API) listVersions(c *endpoint.Call) (any, error) {
 }
 
 // showSource returns the files of a version of the service's package.
-func (a *API) showSource(c *endpoint.Call) (any, error) {
-	name, spec, err := a.serviceSpec(c)
+func (h Handlers) showSource(c *endpoint.Call, in services.ShowSourceInput) (api.Source, error) {
+	name, spec, err := serviceSpec(c, in.Name)
 	if err != nil {
-		return nil, err
+		return api.Source{}, err
 	}
-	hash := c.URL.Query().Get("hash")
+	hash := in.Hash
 	if hash == "" {
 		hash = spec.Hash
 	}
 	if hash != spec.Hash || hash == "" { // the one in force can be read while the ODB is away
-		if err := a.checkVersion(c, name, spec, hash); err != nil {
-			return nil, err
+		if err := h.checkVersion(c, name, spec, hash); err != nil {
+			return api.Source{}, err
 		}
 	}
-	src, err := a.cfg.Deployer.Source(c.Context(), hash)
+	src, err := h.Deployer.Source(c.Context(), hash)
 	if err != nil {
-		return nil, err
+		return api.Source{}, err
 	}
 	out := api.Source{Package: src.Name, Hash: hash, Files: make(map[string]api.File, len(src.Files))}
 	for path, content := range src.Files {
@@ -179,11 +181,11 @@ func (a *API) showSource(c *endpoint.Call) (any, error) {
 }
 
 // checkVersion refuses a hash that is not a version of the service.
-func (a *API) checkVersion(c *endpoint.Call, name string, spec *odb.ServiceSpec, hash string) error {
+func (h Handlers) checkVersion(c *endpoint.Call, name string, spec *odb.ServiceSpec, hash string) error {
 	if spec.Package == "" {
 		return endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "service %s is compiled into the node and has no other versions", name)
 	}
-	pkgs, err := a.cfg.Store.ListPackages(c.Context(), spec.Package)
+	pkgs, err := c.Env.Store.ListPackages(c.Context(), spec.Package)
 	if err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-package admin
+package serviceadmin
 
 import (
 	"context"
@@ -14,22 +14,19 @@ import (
 	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/events"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
 // deploy deploys packages and answers when this node runs them.
-func (a *API) deploy(c *endpoint.Call) (any, error) {
-	in, err := decode[api.DeployRequest](c)
+func (h Handlers) deploy(c *endpoint.Call, in wire.Body[api.DeployRequest]) (api.Deployed, error) {
+	reason, err := c.Reason(in.Body.Reason)
 	if err != nil {
-		return nil, err
+		return api.Deployed{}, err
 	}
-	reason, err := c.Reason(in.Reason)
+	sources, err := deployment.SourcesOf(in.Body.Packages)
 	if err != nil {
-		return nil, err
-	}
-	sources, err := deployment.SourcesOf(in.Packages)
-	if err != nil {
-		return nil, err
+		return api.Deployed{}, err
 	}
 	var names []string
 	for _, s := range sources {
@@ -37,18 +34,18 @@ func (a *API) deploy(c *endpoint.Call) (any, error) {
 	}
 	c.About("package", names...)
 	if err := deployment.MayRun(c, sources...); err != nil {
-		return nil, err
+		return api.Deployed{}, err
 	}
-	waiting := a.cfg.Changes.Backlog.Sample(c.Context(), names...)
-	result, err := a.cfg.Deployer.Deploy(c.Context(), deploy.Request{Sources: sources, Actor: c.Actor(), Reason: reason, Force: in.Force, Base: in.Base})
+	waiting := h.Changes.Backlog.Sample(c.Context(), names...)
+	result, err := h.Deployer.Deploy(c.Context(), deploy.Request{Sources: sources, Actor: c.Actor(), Reason: reason, Force: in.Body.Force, Base: in.Body.Base})
 	if err != nil {
-		return nil, deployment.Problem(c, err)
+		return api.Deployed{}, deployment.Problem(c, err)
 	}
-	return a.deployed(c, result, reason, waiting), nil
+	return h.deployed(c, result, reason, waiting), nil
 }
 
 // deployed makes the answer and says whether this node runs the new code.
-func (a *API) deployed(c *endpoint.Call, result deploy.Result, reason string, waiting backlog.Samples) api.Deployed {
+func (h Handlers) deployed(c *endpoint.Call, result deploy.Result, reason string, waiting backlog.Samples) api.Deployed {
 	out := api.Deployed{Revision: result.Revision, Services: []string{}, Nodes: []api.DeployedNode{}}
 	var names []string
 	changed := false
@@ -58,33 +55,33 @@ func (a *API) deployed(c *endpoint.Call, result deploy.Result, reason string, wa
 		changed = changed || p.Changed
 	}
 	out.Package = strings.Join(names, ",")
-	node := api.DeployedNode{Name: a.cfg.Node, OK: true}
-	if err := a.inForce(c.Context(), result); err != nil {
+	node := api.DeployedNode{Name: c.Env.Node, OK: true}
+	if err := h.inForce(c.Context(), result); err != nil {
 		node.OK, node.Error = false, err.Error()
 	}
-	a.warnOfBacklogs(result, waiting)
+	h.warnOfBacklogs(result, waiting)
 	out.Packages, out.Nodes = deployedOf(result.Packages), append(out.Nodes, node)
 	if changed {
 		c.Audit("packages deployed", "revision", result.Revision, "packages", len(names), "first", names[0], "reason", reason)
-		a.cfg.Events.Publish(api.Event{Type: events.Deploy, Revision: result.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(names)})
+		h.Changes.Events.Publish(api.Event{Type: events.Deploy, Revision: result.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(names)})
 	}
 	return out
 }
 
 // inForce checks that this node runs exactly the code that was deployed.
-func (a *API) inForce(ctx context.Context, result deploy.Result) error {
+func (h Handlers) inForce(ctx context.Context, result deploy.Result) error {
 	ctx, cancel := context.WithTimeout(ctx, changeset.ActivationTimeout)
 	defer cancel()
-	if err := a.cfg.Changed(ctx, result.Revision); err != nil {
+	if err := h.Changes.Changed(ctx, result.Revision); err != nil {
 		return fmt.Errorf("revision %d was saved, but this node has not applied it: %w", result.Revision, err)
 	}
-	problems := a.serviceProblems()
+	problems := h.serviceProblems()
 	for _, p := range result.Packages {
 		for _, name := range p.Services {
 			if reason, bad := problems[name]; bad {
 				return fmt.Errorf("service %s: %s", name, reason)
 			}
-			if info, ok := a.cfg.Services.Get(name); !ok || info.Hash != p.Hash {
+			if info, ok := h.Services.Get(name); !ok || info.Hash != p.Hash {
 				return fmt.Errorf("service %s: this node is not running version %.12s", name, p.Hash)
 			}
 		}
@@ -93,42 +90,38 @@ func (a *API) inForce(ctx context.Context, result deploy.Result) error {
 }
 
 // rollbackService puts an earlier version of the service's package into force.
-func (a *API) rollbackService(c *endpoint.Call) (any, error) {
-	in, err := decode[api.RollbackService](c)
+func (h Handlers) rollbackService(c *endpoint.Call, in wire.NameAndBody[api.RollbackService]) (api.Deployed, error) {
+	reason, err := c.Reason(in.Body.Reason)
 	if err != nil {
-		return nil, err
+		return api.Deployed{}, err
 	}
-	reason, err := c.Reason(in.Reason)
+	name, spec, err := serviceSpec(c, in.Name)
 	if err != nil {
-		return nil, err
+		return api.Deployed{}, err
 	}
-	name, spec, err := a.serviceSpec(c)
-	if err != nil {
-		return nil, err
-	}
-	hash := in.Hash
+	hash := in.Body.Hash
 	if hash == "" && spec.Package != "" {
-		if hash, err = a.versionBefore(c, name, spec.Hash); err != nil {
-			return nil, err
+		if hash, err = h.versionBefore(c, name, spec.Hash); err != nil {
+			return api.Deployed{}, err
 		}
 	}
-	if err := a.checkVersion(c, name, spec, hash); err != nil {
-		return nil, err
+	if err := h.checkVersion(c, name, spec, hash); err != nil {
+		return api.Deployed{}, err
 	}
-	if err := a.mayActivate(c, hash); err != nil {
-		return nil, err
+	if err := h.mayActivate(c, hash); err != nil {
+		return api.Deployed{}, err
 	}
-	waiting := a.cfg.Changes.Backlog.Sample(c.Context(), spec.Package)
-	result, err := a.cfg.Deployer.Activate(c.Context(), hash, c.Actor(), reason)
+	waiting := h.Changes.Backlog.Sample(c.Context(), spec.Package)
+	result, err := h.Deployer.Activate(c.Context(), hash, c.Actor(), reason)
 	if err != nil {
-		return nil, deployment.Problem(c, err)
+		return api.Deployed{}, deployment.Problem(c, err)
 	}
-	return a.deployed(c, result, reason, waiting), nil
+	return h.deployed(c, result, reason, waiting), nil
 }
 
 // versionBefore finds in the change log what the service ran before.
-func (a *API) versionBefore(c *endpoint.Call, name, now string) (string, error) {
-	log, err := a.cfg.Store.History(c.Context(), odb.HistoryQuery{Kind: "service", Name: name, Limit: 1000})
+func (h Handlers) versionBefore(c *endpoint.Call, name, now string) (string, error) {
+	log, err := c.Env.Store.History(c.Context(), odb.HistoryQuery{Kind: "service", Name: name, Limit: 1000})
 	if err != nil {
 		return "", err
 	}
@@ -150,10 +143,10 @@ func (a *API) versionBefore(c *endpoint.Call, name, now string) (string, error) 
 }
 
 // warnOfBacklogs adds the warnings about waiting messages to the packages that have changed.
-func (a *API) warnOfBacklogs(result deploy.Result, samples backlog.Samples) {
+func (h Handlers) warnOfBacklogs(result deploy.Result, samples backlog.Samples) {
 	for i, p := range result.Packages {
 		for _, name := range p.Services {
-			if info, ok := a.cfg.Services.Get(name); ok && p.Changed && info.Hash == p.Hash {
+			if info, ok := h.Services.Get(name); ok && p.Changed && info.Hash == p.Hash {
 				result.Packages[i].Warnings = slices.Concat(result.Packages[i].Warnings, samples.Warnings(name, info.Input))
 			}
 		}
@@ -161,11 +154,11 @@ func (a *API) warnOfBacklogs(result deploy.Result, samples backlog.Samples) {
 }
 
 // mayActivate checks that the caller may activate a stored version of a package.
-func (a *API) mayActivate(c *endpoint.Call, hash string) error {
+func (h Handlers) mayActivate(c *endpoint.Call, hash string) error {
 	if c.Caller.Role == odb.Admin {
 		return nil
 	}
-	src, err := a.cfg.Deployer.Source(c.Context(), hash)
+	src, err := h.Deployer.Source(c.Context(), hash)
 	if err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-package admin
+package serviceadmin
 
 import (
 	"cmp"
@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -30,30 +31,26 @@ const (
 )
 
 // checkPackages says what the deployment of packages would do.
-func (a *API) checkPackages(c *endpoint.Call) (any, error) {
-	in, err := decode[api.CheckRequest](c)
-	if err != nil {
-		return nil, err
-	}
-	sources, err := deployment.SourcesOf(in.Packages)
+func (h Handlers) checkPackages(c *endpoint.Call, in wire.Body[api.CheckRequest]) (api.List[api.CheckedPackage], error) {
+	sources, err := deployment.SourcesOf(in.Body.Packages)
 	if err == nil {
 		err = deployment.MayRun(c, sources...)
 	}
 	if err != nil {
-		return nil, err
+		return api.List[api.CheckedPackage]{}, err
 	}
 	snap, err := c.Readable()
 	if err != nil {
-		return nil, err
+		return api.List[api.CheckedPackage]{}, err
 	}
-	done, err := a.env.CheckSlot(c.Context())
+	done, err := c.Env.CheckSlot(c.Context())
 	if err != nil {
-		return nil, err
+		return api.List[api.CheckedPackage]{}, err
 	}
 	defer done()
-	checked, err := a.cfg.Deployer.Check(c.Context(), snap, sources)
+	checked, err := h.Deployer.Check(c.Context(), snap, sources)
 	if err != nil {
-		return nil, deployment.Problem(c, err)
+		return api.List[api.CheckedPackage]{}, deployment.Problem(c, err)
 	}
 	var changed []string
 	for _, p := range checked {
@@ -61,40 +58,36 @@ func (a *API) checkPackages(c *endpoint.Call) (any, error) {
 			changed = append(changed, p.Package)
 		}
 	}
-	waiting := a.cfg.Changes.Backlog.Sample(c.Context(), changed...)
+	waiting := h.Changes.Backlog.Sample(c.Context(), changed...)
 	items := make([]api.CheckedPackage, len(checked))
 	for i, p := range checked {
-		p.Warnings = append(p.Warnings, a.cfg.Changes.Code.Warnings(snap, p.Services, waiting)...)
+		p.Warnings = append(p.Warnings, h.Changes.Code.Warnings(snap, p.Services, waiting)...)
 		items[i] = checkedOf(p)
 	}
 	return api.List[api.CheckedPackage]{Items: items}, nil
 }
 
 // testPackage runs a package's tests.
-func (a *API) testPackage(c *endpoint.Call) (any, error) {
-	in, err := decode[api.TestRequest](c)
-	if err != nil {
-		return nil, err
-	}
-	sources, err := deployment.SourcesOf([]api.Package{in.Package})
+func (h Handlers) testPackage(c *endpoint.Call, in wire.Body[api.TestRequest]) (api.TestReport, error) {
+	sources, err := deployment.SourcesOf([]api.Package{in.Body.Package})
 	if err == nil {
 		err = deployment.MayRun(c, sources...)
 	}
 	if err != nil {
-		return nil, err
+		return api.TestReport{}, err
 	}
-	if in.TimeoutMS < 0 || in.TimeoutMS > maxTestEach.Milliseconds() {
-		return nil, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "timeout_ms %d is out of range; use 1 to %d", in.TimeoutMS, maxTestEach.Milliseconds())
+	if in.Body.TimeoutMS < 0 || in.Body.TimeoutMS > maxTestEach.Milliseconds() {
+		return api.TestReport{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "timeout_ms %d is out of range; use 1 to %d", in.Body.TimeoutMS, maxTestEach.Milliseconds())
 	}
 	c.About("package", sources[0].Name)
-	done, err := a.env.CheckSlot(c.Context())
+	done, err := c.Env.CheckSlot(c.Context())
 	if err != nil {
-		return nil, err
+		return api.TestReport{}, err
 	}
 	defer done()
 	ctx, cancel := context.WithTimeout(c.Context(), maxTestTime)
 	defer cancel()
-	ran, err := a.cfg.Deployer.Test(ctx, sources[0], in.Filter, time.Duration(in.TimeoutMS)*time.Millisecond)
+	ran, err := h.Deployer.Test(ctx, sources[0], in.Body.Filter, time.Duration(in.Body.TimeoutMS)*time.Millisecond)
 	report := testReportOf(ran)
 	if build, ok := errors.AsType[*engine.BuildError](err); ok {
 		report.Messages, err = deployment.MessagesOf(build.Package, build.Messages), nil
@@ -104,7 +97,7 @@ func (a *API) testPackage(c *endpoint.Call) (any, error) {
 	case errors.Is(err, context.DeadlineExceeded) && c.Context().Err() == nil:
 		report.Cut = fmt.Sprintf("the tests exceeded the total time limit of %v; the remaining tests did not run", maxTestTime)
 	case err != nil:
-		return nil, deployment.Problem(c, err)
+		return api.TestReport{}, deployment.Problem(c, err)
 	}
 	truncate(&report)
 	return report, nil
@@ -138,21 +131,21 @@ func truncate(r *api.TestReport) {
 }
 
 // listCalls says what a service calls and what calls it.
-func (a *API) listCalls(c *endpoint.Call) (any, error) {
-	name := odb.CleanName(c.Param("name"))
+func (h Handlers) listCalls(c *endpoint.Call, in wire.Name) (api.Calls, error) {
+	name := odb.CleanName(in.Name)
 	snap, err := c.Readable()
 	if err != nil {
-		return nil, err
+		return api.Calls{}, err
 	}
 	_, defined := snap.Get("service", name)
-	info, runs := a.cfg.Services.Get(name)
+	info, runs := h.Services.Get(name)
 	if !defined && !runs {
-		return nil, endpoint.NotFound("service", name)
+		return api.Calls{}, endpoint.NotFound("service", name)
 	}
 	out := api.Calls{Callers: []api.Caller{}, Used: changeset.References(snap, "service", name)}
-	uses, known := a.cfg.Services.Uses(name)
+	uses, known := h.Services.Uses(name)
 	out.Known, out.Calls = known, callsOf(outgoing.Resolve(snap, info.Spec, uses))
-	callers := a.cfg.Services.Callers(name)
+	callers := h.Services.Callers(name)
 	for _, caller := range slices.Sorted(maps.Keys(callers)) {
 		for _, u := range callers[caller] {
 			out.Callers = append(out.Callers, api.Caller{Service: caller, File: u.File, Line: u.Line, Column: u.Column})

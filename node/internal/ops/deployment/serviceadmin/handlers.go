@@ -1,0 +1,55 @@
+// Package serviceadmin handles the admin operations for services and their packages.
+package serviceadmin
+
+import (
+	"context"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/deployment"
+	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/services"
+	"signalbox.internal/odb"
+)
+
+// Handlers has what the operations need.
+type Handlers struct {
+	Changes  *changeset.Writer
+	Deployer Deployer
+	Services Services
+	// Stats returns the live metrics of this node, or of all nodes.
+	Stats func(ctx context.Context, all bool) api.Stats
+}
+
+// Deployer is the part of [deploy.Deployer] that the operations use.
+type Deployer interface {
+	deployment.Deployer
+	Test(ctx context.Context, p deploy.Source, filter string, timeout time.Duration) (engine.TestReport, error)
+	Activate(ctx context.Context, hash string, actor odb.Actor, reason string) (deploy.Result, error)
+}
+
+// Services describes the services that the node runs; *service.Registry implements it.
+type Services interface {
+	deployment.Services
+	// Callers lists, by service, where code names a service.
+	Callers(name string) map[string][]service.Use
+}
+
+// Routes returns the operations with their handlers.
+func (h Handlers) Routes() []endpoint.Route {
+	return []endpoint.Route{
+		endpoint.Handle(services.ListServices, h.listServices),
+		endpoint.Handle(services.ShowService, h.showService),
+		endpoint.Handle(services.ListVersions, h.listVersions),
+		endpoint.Handle(services.ShowSource, h.showSource),
+		endpoint.Handle(services.RollbackService, h.rollbackService),
+		endpoint.Handle(services.ListCalls, h.listCalls),
+		endpoint.Handle(services.CheckPackages, h.checkPackages),
+		endpoint.Handle(services.TestPackage, h.testPackage),
+		endpoint.Handle(services.Deploy, h.deploy),
+	}
+}
