@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/ops/changeset/definitionadmin"
 	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/ops/deployment/serviceadmin"
+	"signalbox.internal/node/internal/ops/project/projectadmin"
 	"signalbox.internal/node/internal/ops/specwarnings"
 )
 
@@ -25,6 +26,11 @@ func (n *Node) changesRoutes(env *endpoint.Env) []endpoint.Route {
 			Deployer: n.deployer,
 			Services: n.registry,
 			Stats:    n.cluster.Stats,
+		}.Routes(),
+		projectadmin.Handlers{
+			Changes:     writer,
+			ClusterID:   n.authority.Cluster(),
+			ClusterName: n.cfg.Cluster,
 		}.Routes(),
 	)
 }

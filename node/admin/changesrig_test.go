@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/internal/ops/changeset/definitionadmin"
 	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/ops/deployment/serviceadmin"
+	"signalbox.internal/node/internal/ops/project/projectadmin"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -29,6 +30,11 @@ func changesRoutes(cfg admin.Config) []endpoint.Route {
 			Deployer: cfg.Deployer,
 			Services: cfg.Services,
 			Stats:    cfg.Stats,
+		}.Routes(),
+		projectadmin.Handlers{
+			Changes:     writer,
+			ClusterID:   cfg.ClusterID,
+			ClusterName: cfg.ClusterName,
 		}.Routes(),
 	)
 }

@@ -37,6 +37,8 @@ const timeHelp = "RFC 3339, a date and time in UTC, or a duration from now such 
 //	header:"NAME"  a string
 //	body:"FORMAT"  see JSONBody
 //
+// A pointer is nil if the parameter is absent. An empty value counts as absent for *int64, and as false for *bool.
+//
 // The tag help describes a parameter; {time} in it stands for the accepted forms of a time. With
 // required:"true", a request without the parameter is rejected. With required:"handler", the handler
 // does that with its own message. The client omits parameters that have their zero value.

@@ -2,13 +2,14 @@ package client
 
 import (
 	"context"
-	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projects"
 )
 
 // Document is an alias for [api.Document].
@@ -68,31 +69,27 @@ type RollbackRequest = api.RollbackRequest
 
 // Plan compares documents with the configuration and changes nothing.
 func (c *Client) Plan(ctx context.Context, in PlanRequest) (Plan, error) {
-	var p Plan
-	err := c.post(ctx, path("plan"), in, &p)
-	return p, err
+	return Call(ctx, c, projects.Plan, wire.Body[PlanRequest]{Body: in})
 }
 
 // Apply makes the configuration what the documents say: one revision or nothing.
 func (c *Client) Apply(ctx context.Context, in ApplyRequest) (Applied, error) {
-	var a Applied
-	err := c.post(ctx, path("apply"), in, &a)
-	return a, err
+	return Call(ctx, c, projects.Apply, wire.Body[ApplyRequest]{Body: in})
 }
 
 // Export returns the definitions of some kinds, single ones as KIND/NAME, or all
 // as YAML documents. Equal configurations give equal bytes.
 func (c *Client) Export(ctx context.Context, what ...string) ([]byte, error) {
-	query := url.Values{}
+	var in projects.ExportInput
 	for _, w := range what {
 		if strings.Contains(w, "/") {
-			query.Add("definition", w)
+			in.Definition = append(in.Definition, w)
 		} else {
-			query.Add("kind", w)
+			in.Kind = append(in.Kind, w)
 		}
 	}
-	_, raw, err := c.raw(ctx, request{method: http.MethodGet, path: path("export"), query: query})
-	return raw, err
+	raw, err := Call(ctx, c, projects.Export, in)
+	return raw.Body, err
 }
 
 // History returns revisions, newest first.

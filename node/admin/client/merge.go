@@ -2,9 +2,9 @@ package client
 
 import (
 	"context"
-	"net/url"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/projects"
 )
 
 // MergeRequest is an alias for [api.MergeRequest].
@@ -33,9 +33,8 @@ type VerifiedCalls = api.VerifiedCalls
 
 // PartialProject is like [Client.Project] for some definitions or packages, as KIND/NAME or
 // package/NAME, and what they need. Without any, it returns the whole project.
-func (c *Client) PartialProject(ctx context.Context, keys ...string) (p Project, err error) {
-	err = c.get(ctx, path("project"), url.Values{"definition": keys}, &p)
-	return p, err
+func (c *Client) PartialProject(ctx context.Context, keys ...string) (Project, error) {
+	return Call(ctx, c, projects.ExportProject, projects.ExportProjectInput{Definition: keys})
 }
 
 // PlanMerge returns what [Client.Merge] would do. Conflicts and invalid definitions are part of the result.

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/projects"
 )
 
 // PlannedPackage is an alias for [api.PlannedPackage].
@@ -24,7 +25,5 @@ type ProjectPackage = api.ProjectPackage
 // Project returns the definitions and package versions that can be applied to other clusters.
 // [Client.Source] returns the files of a package.
 func (c *Client) Project(ctx context.Context) (Project, error) {
-	var p Project
-	err := c.get(ctx, path("project"), nil, &p)
-	return p, err
+	return Call(ctx, c, projects.ExportProject, projects.ExportProjectInput{})
 }

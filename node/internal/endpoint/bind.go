@@ -46,7 +46,8 @@ func (c *Call) bindQuery(f wire.Field, target reflect.Value) (err error) {
 		return Reject(http.StatusBadRequest, api.CodeBadRequest, "the query parameter %s is required", f.Name)
 	}
 	if f.Type.Kind() == reflect.Pointer {
-		if !values.Has(f.Name) {
+		emptyNumber := f.SchemaType() == "integer" && values.Get(f.Name) == ""
+		if !values.Has(f.Name) || emptyNumber {
 			return nil
 		}
 		target.Set(reflect.New(f.Type.Elem()))

@@ -54,7 +54,7 @@ var Export = wire.Op[ExportInput, wire.Raw]{
 // ExportProjectInput is the input of [ExportProject].
 type ExportProjectInput struct {
 	Definition []string `query:"definition" help:"export only this, as KIND/NAME or package/NAME, and what it needs; may be repeated"`
-	Revision   int64    `query:"revision" help:"defaults to the latest revision"`
+	Revision   *int64   `query:"revision" help:"defaults to the latest revision"`
 }
 
 // ExportProject is GET /project.

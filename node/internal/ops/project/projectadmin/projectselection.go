@@ -1,4 +1,4 @@
-package admin
+package projectadmin
 
 import (
 	"fmt"
@@ -14,8 +14,8 @@ import (
 )
 
 // narrowProject reduces an export to a selection and what it needs, and warns where that may be incomplete.
-func (a *API) narrowProject(c *endpoint.Call, snap *odb.Snapshot, whole api.Project, selected []string) (api.Project, error) {
-	code, err := a.analyzedCode(c, snap)
+func (h Handlers) narrowProject(c *endpoint.Call, snap *odb.Snapshot, whole api.Project, selected []string) (api.Project, error) {
+	code, err := h.analyzedCode(c, snap)
 	if err != nil {
 		return whole, err
 	}
@@ -44,11 +44,11 @@ func (a *API) narrowProject(c *endpoint.Call, snap *odb.Snapshot, whole api.Proj
 
 // analyzedCode returns what the services of any revision use, by name. Of the versions that are not
 // running, it compiles only TypeScript, because loading Python runs it without a sandbox.
-func (a *API) analyzedCode(c *endpoint.Call, snap *odb.Snapshot) (map[string]engine.CheckedService, error) {
+func (h Handlers) analyzedCode(c *endpoint.Call, snap *odb.Snapshot) (map[string]engine.CheckedService, error) {
 	code, inactive := map[string]engine.CheckedService{}, map[string]bool{}
 	for _, d := range odb.Each[*odb.ServiceSpec](snap) {
-		info, _ := a.cfg.Services.Get(d.Name)
-		if uses, known := a.cfg.Services.Uses(d.Name); known && info.Hash == d.S.Hash {
+		info, _ := h.Changes.Code.Services.Get(d.Name)
+		if uses, known := h.Changes.Code.Services.Uses(d.Name); known && info.Hash == d.S.Hash {
 			code[d.Name] = engine.CheckedService{Spec: info.Spec, Uses: uses}
 		} else if d.S.Engine == "typescript" {
 			inactive[d.S.Hash] = true
@@ -59,18 +59,18 @@ func (a *API) analyzedCode(c *endpoint.Call, snap *odb.Snapshot) (map[string]eng
 	}
 	var sources []deploy.Source
 	for hash := range inactive {
-		if source, err := a.cfg.Deployer.Source(c.Context(), hash); err == nil {
+		if source, err := h.Changes.Code.Deployer.Source(c.Context(), hash); err == nil {
 			sources = append(sources, source)
 		} else if odb.KindOf(err) != odb.NotFound {
 			return nil, err
 		}
 	}
-	done, err := a.env.CheckSlot(c.Context())
+	done, err := c.Env.CheckSlot(c.Context())
 	if err != nil {
 		return nil, err
 	}
 	defer done()
-	checked, err := a.cfg.Deployer.Check(c.Context(), new(odb.Snapshot), sources)
+	checked, err := h.Changes.Code.Deployer.Check(c.Context(), new(odb.Snapshot), sources)
 	for _, p := range checked {
 		for _, s := range p.Services {
 			code[s.Name] = s

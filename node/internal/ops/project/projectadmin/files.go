@@ -1,4 +1,4 @@
-package admin
+package projectadmin
 
 import (
 	"slices"
@@ -9,40 +9,37 @@ import (
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projects"
 	"signalbox.internal/odb"
 )
 
 // plan compares files with the configuration and changes nothing.
-func (a *API) plan(c *endpoint.Call) (any, error) {
-	in, err := decode[api.PlanRequest](c)
+func (h Handlers) plan(c *endpoint.Call, in wire.Body[api.PlanRequest]) (api.Plan, error) {
+	snap, err := c.Env.Newest(c.Context())
 	if err != nil {
-		return nil, err
+		return api.Plan{}, err
 	}
-	snap, err := a.env.Newest(c.Context())
+	if len(in.Body.Delete) > 0 {
+		return h.planDefinitionDeletion(c, snap, in.Body)
+	}
+	if in.Body.Packages != nil {
+		return h.planProject(c, snap, in.Body)
+	}
+	planned, warnings, err := h.Changes.PlanFiles(c, snap, in.Body.Documents, in.Body.Prune)
 	if err != nil {
-		return nil, err
+		return api.Plan{}, err
 	}
-	if len(in.Delete) > 0 {
-		return a.planDefinitionDeletion(c, snap, in)
-	}
-	if in.Packages != nil {
-		return a.planProject(c, snap, in)
-	}
-	planned, warnings, err := a.cfg.Changes.PlanFiles(c, snap, in.Documents, in.Prune)
-	if err != nil {
-		return nil, err
-	}
-	return a.planOf(c, snap, planned, warnings)
+	return h.planOf(c, snap, planned, warnings)
 }
 
 // planDefinitionDeletion returns the changes and warnings of deleting definitions.
-func (a *API) planDefinitionDeletion(c *endpoint.Call, snap *odb.Snapshot, in api.PlanRequest) (any, error) {
+func (h Handlers) planDefinitionDeletion(c *endpoint.Call, snap *odb.Snapshot, in api.PlanRequest) (api.Plan, error) {
 	if len(in.Documents)+len(in.Packages) > 0 {
-		return nil, odb.Faults{{Pointer: "/delete", Message: "cannot be combined with documents or packages"}}.Err("plan", "")
+		return api.Plan{}, odb.Faults{{Pointer: "/delete", Message: "cannot be combined with documents or packages"}}.Err("plan", "")
 	}
 	wanted, err := wantedOf(snap, in.Delete)
 	if err != nil {
-		return nil, err
+		return api.Plan{}, err
 	}
 	var planned []odb.PlannedChange
 	for d := range snap.All() {
@@ -51,65 +48,61 @@ func (a *API) planDefinitionDeletion(c *endpoint.Call, snap *odb.Snapshot, in ap
 			planned = append(planned, odb.PlannedChange{Change: change, Diff: odb.Diff(d.Spec, nil)})
 		}
 	}
-	return a.planOf(c, snap, planned, a.cfg.Changes.Warnings.Plan(snap, nil, planned, nil))
+	return h.planOf(c, snap, planned, h.Changes.Warnings.Plan(snap, nil, planned, nil))
 }
 
 // planOf completes a plan without packages.
-func (a *API) planOf(c *endpoint.Call, snap *odb.Snapshot, planned []odb.PlannedChange, warnings []api.FieldWarning) (any, error) {
-	if err := a.cfg.Changes.CheckSupport(c, odb.Changes(planned)); err != nil {
-		return nil, err
+func (h Handlers) planOf(c *endpoint.Call, snap *odb.Snapshot, planned []odb.PlannedChange, warnings []api.FieldWarning) (api.Plan, error) {
+	if err := h.Changes.CheckSupport(c, odb.Changes(planned)); err != nil {
+		return api.Plan{}, err
 	}
-	texts := append(specwarnings.Texts(warnings), a.cfg.Changes.Backlog.PlannedOrphans(c.Context(), snap, planned)...)
+	texts := append(specwarnings.Texts(warnings), h.Changes.Backlog.PlannedOrphans(c.Context(), snap, planned)...)
 	return api.Plan{Revision: snap.Revision(), Changes: changeset.ChangesOf(planned), Warnings: texts, FieldWarnings: warnings}, nil
 }
 
 // applyFiles makes the configuration what the files say: one revision or nothing.
-func (a *API) applyFiles(c *endpoint.Call) (any, error) {
-	in, err := decode[api.ApplyRequest](c)
+func (h Handlers) applyFiles(c *endpoint.Call, in wire.Body[api.ApplyRequest]) (api.Applied, error) {
+	reason, err := c.Reason(in.Body.Reason)
 	if err != nil {
-		return nil, err
+		return api.Applied{}, err
 	}
-	reason, err := c.Reason(in.Reason)
+	snap, err := c.Env.Newest(c.Context())
 	if err != nil {
-		return nil, err
+		return api.Applied{}, err
 	}
-	snap, err := a.env.Newest(c.Context())
+	if err := changeset.CheckPlanned(snap, in.Body.Revision); err != nil {
+		return api.Applied{}, err
+	}
+	if in.Body.Packages != nil {
+		return h.applyProject(c, snap, in.Body, reason)
+	}
+	planned, warnings, err := h.Changes.PlanFiles(c, snap, in.Body.Documents, in.Body.Prune)
 	if err != nil {
-		return nil, err
-	}
-	if err := changeset.CheckPlanned(snap, in.Revision); err != nil {
-		return nil, err
-	}
-	if in.Packages != nil {
-		return a.applyProject(c, snap, in, reason)
-	}
-	planned, warnings, err := a.cfg.Changes.PlanFiles(c, snap, in.Documents, in.Prune)
-	if err != nil {
-		return nil, err
+		return api.Applied{}, err
 	}
 	if len(planned) == 0 {
-		out := a.cfg.Changes.Unchanged(snap)
+		out := h.Changes.Unchanged(snap)
 		out.Warnings = specwarnings.Texts(warnings)
 		return out, nil
 	}
-	return a.cfg.Changes.Apply(c, reason, odb.Changes(planned))
+	return h.Changes.Apply(c, reason, odb.Changes(planned))
 }
 
 // export writes definitions as files do.
-func (a *API) export(c *endpoint.Call) (any, error) {
-	kinds := c.URL.Query()["kind"]
+func (h Handlers) export(c *endpoint.Call, in projects.ExportInput) (wire.Raw, error) {
+	kinds := in.Kind
 	for _, kind := range kinds {
 		if _, ok := odb.KindNamed(kind); !ok {
-			return nil, odb.UnknownKind(kind)
+			return wire.Raw{}, odb.UnknownKind(kind)
 		}
 	}
 	snap, err := c.Readable()
 	if err != nil {
-		return nil, err
+		return wire.Raw{}, err
 	}
-	wanted, err := wantedOf(snap, c.URL.Query()["definition"])
+	wanted, err := wantedOf(snap, in.Definition)
 	if err != nil {
-		return nil, err
+		return wire.Raw{}, err
 	}
 	var defs []odb.Definition
 	for d := range snap.All() {
@@ -119,7 +112,7 @@ func (a *API) export(c *endpoint.Call) (any, error) {
 	}
 	text, err := odb.FormatDocuments(defs)
 	if err != nil {
-		return nil, err
+		return wire.Raw{}, err
 	}
 	c.Writer.Header().Set("ETag", changeset.ETag(snap.Revision()))
 	return wire.Raw{ContentType: "application/yaml", Body: text}, nil

@@ -1,4 +1,4 @@
-package admin
+package projectadmin
 
 import (
 	"maps"
@@ -15,78 +15,79 @@ import (
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/events"
+	"signalbox.internal/node/wire/projects"
 	"signalbox.internal/odb"
 )
 
 // exportProject returns what can be applied to other clusters.
-func (a *API) exportProject(c *endpoint.Call) (any, error) {
-	snap, err := a.env.Newest(c.Context())
-	if err == nil && c.URL.Query().Get("revision") != "" {
-		snap, err = a.stateAt(c, "revision")
+func (h Handlers) exportProject(c *endpoint.Call, in projects.ExportProjectInput) (api.Project, error) {
+	snap, err := c.Env.Newest(c.Context())
+	if err == nil && in.Revision != nil {
+		snap, err = c.Env.At(c.Context(), *in.Revision)
 	}
 	if err != nil {
-		return nil, err
+		return api.Project{}, err
 	}
-	stored, err := a.cfg.Store.ListPackages(c.Context(), "")
+	stored, err := c.Env.Store.ListPackages(c.Context(), "")
 	if err != nil {
-		return nil, err
+		return api.Project{}, err
 	}
 	omit := func(kind string) bool { return kind == "variable" || merge.IsProtected(kind) }
 	out, err := promote.Export(snap, stored, omit)
 	if err == nil {
-		err = project.History(a.cfg.Store.History).Annotate(c.Context(), out.Source, omit)
+		err = project.History(c.Env.Store.History).Annotate(c.Context(), out.Source, omit)
 	}
 	if err != nil {
-		return nil, err
+		return api.Project{}, err
 	}
-	restore, err := autobackup.RestoreID(c.Context(), a.cfg.Store)
+	restore, err := autobackup.RestoreID(c.Context(), c.Env.Store)
 	if err != nil {
-		return nil, err
+		return api.Project{}, err
 	}
 	if restore != "" {
 		out.Source.Definitions[merge.RestoreKey] = api.SourceDefinition{ID: restore}
 	}
-	out.Source.ID, out.Source.Name = a.cfg.ClusterID, a.cfg.ClusterName
-	if selected := c.URL.Query()["definition"]; len(selected) > 0 {
-		return a.narrowProject(c, snap, out, selected)
+	out.Source.ID, out.Source.Name = h.ClusterID, h.ClusterName
+	if len(in.Definition) > 0 {
+		return h.narrowProject(c, snap, out, in.Definition)
 	}
 	return out, nil
 }
 
 // planProject compares documents and packages with the configuration and changes nothing.
-func (a *API) planProject(c *endpoint.Call, snap *odb.Snapshot, in api.PlanRequest) (any, error) {
-	code, err := a.cfg.Changes.Code.Read(c, snap, in.Packages, in.FromFolder)
+func (h Handlers) planProject(c *endpoint.Call, snap *odb.Snapshot, in api.PlanRequest) (api.Plan, error) {
+	code, err := h.Changes.Code.Read(c, snap, in.Packages, in.FromFolder)
 	if err != nil {
-		return nil, err
+		return api.Plan{}, err
 	}
-	checked, err := a.cfg.Changes.Code.Compile(c, code)
+	checked, err := h.Changes.Code.Compile(c, code)
 	if err != nil {
-		return nil, err
+		return api.Plan{}, err
 	}
-	plan, err := a.cfg.Changes.PlanWithCode(c, snap, in, code)
+	plan, err := h.Changes.PlanWithCode(c, snap, in, code)
 	if err != nil {
-		return nil, err
+		return api.Plan{}, err
 	}
 	planned, warnings := plan.Planned, slices.Concat(plan.Warnings, plan.Harms)
-	warnings = append(warnings, a.cfg.Changes.Backlog.PlannedOrphans(c.Context(), snap, planned)...)
+	warnings = append(warnings, h.Changes.Backlog.PlannedOrphans(c.Context(), snap, planned)...)
 	if in.Source != nil {
-		warnings = append(warnings, a.cfg.Changes.WithOrigins(c, &changeset.Promotion{Snap: snap, Source: in.Source}, false, func(project.Journal) merge.Origins { return nil })...)
+		warnings = append(warnings, h.Changes.WithOrigins(c, &changeset.Promotion{Snap: snap, Source: in.Source}, false, func(project.Journal) merge.Origins { return nil })...)
 	}
 	out := api.Plan{Revision: snap.Revision(), Changes: changeset.ChangesOf(planned), Warnings: warnings, FieldWarnings: plan.Fields}
-	after, waiting := promote.After(snap, planned), a.cfg.Changes.Backlog.Sample(c.Context(), code.ChangedNames()...)
+	after, waiting := promote.After(snap, planned), h.Changes.Backlog.Sample(c.Context(), code.ChangedNames()...)
 	var differ promote.Differ
 	for _, p := range code {
 		item := api.PlannedPackage{Package: p.Name, Hash: p.Hash, Current: p.Current, Changed: p.Changed, Services: p.Services, Files: []api.FileChange{}}
-		services := a.cfg.Changes.Code.RunningServices(p.Services)
+		services := h.Changes.Code.RunningServices(p.Services)
 		if p.Changed {
 			services = checked[p.Name].Services
-			before, err := a.cfg.Changes.Code.ActiveFiles(c, p.Current)
+			before, err := h.Changes.Code.ActiveFiles(c, p.Current)
 			if err != nil {
-				return nil, err
+				return api.Plan{}, err
 			}
 			item.Files = differ.Files(before, p.Source.Files)
 		}
-		item.Warnings = deployment.MessagesOf(p.Name, slices.Concat(p.Warnings, a.cfg.Changes.Code.Warnings(after, services, waiting)))
+		item.Warnings = deployment.MessagesOf(p.Name, slices.Concat(p.Warnings, h.Changes.Code.Warnings(after, services, waiting)))
 		out.Packages = append(out.Packages, item)
 	}
 	return out, nil
@@ -94,7 +95,7 @@ func (a *API) planProject(c *endpoint.Call, snap *odb.Snapshot, in api.PlanReque
 
 // projectApply is one request that applies documents and packages.
 type projectApply struct {
-	a      *API
+	h      Handlers
 	c      *endpoint.Call
 	in     api.ApplyRequest
 	reason string
@@ -107,33 +108,33 @@ type projectApply struct {
 
 // applyProject commits documents and packages as one revision, after every node has compiled the
 // packages that changed.
-func (a *API) applyProject(c *endpoint.Call, snap *odb.Snapshot, in api.ApplyRequest, reason string) (any, error) {
-	code, err := a.cfg.Changes.Code.Read(c, snap, in.Packages, in.FromFolder)
+func (h Handlers) applyProject(c *endpoint.Call, snap *odb.Snapshot, in api.ApplyRequest, reason string) (api.Applied, error) {
+	code, err := h.Changes.Code.Read(c, snap, in.Packages, in.FromFolder)
 	if err != nil {
-		return nil, err
+		return api.Applied{}, err
 	}
-	p := projectApply{a: a, c: c, in: in, reason: reason, code: code, snap: snap}
+	p := projectApply{h: h, c: c, in: in, reason: reason, code: code, snap: snap}
 	changed := code.ChangedNames()
-	waiting := a.cfg.Changes.Backlog.Sample(c.Context(), changed...)
+	waiting := h.Changes.Backlog.Sample(c.Context(), changed...)
 	var result deploy.Result
 	if len(changed) > 0 {
-		result, err = a.cfg.Deployer.Deploy(c.Context(), deploy.Request{
+		result, err = h.Changes.Code.Deployer.Deploy(c.Context(), deploy.Request{
 			Sources: code.ChangedSources(), Actor: c.Actor(), Force: in.Force, Accept: p.plan, Commit: p.commit,
 		})
 	} else if err = p.plan(nil); err == nil {
 		err = p.commit()
 	}
 	if err != nil {
-		return nil, deployment.Problem(c, err)
+		return api.Applied{}, deployment.Problem(c, err)
 	}
 	if len(changed) > 0 {
-		a.cfg.Events.Publish(api.Event{Type: events.Deploy, Revision: p.out.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(changed)})
+		h.Changes.Events.Publish(api.Event{Type: events.Deploy, Revision: p.out.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(changed)})
 	}
 	for _, r := range result.Packages {
 		code.Named(r.Package).Warnings = r.Warnings
 	}
 	for _, pkg := range code {
-		warnings := slices.Concat(pkg.Warnings, a.cfg.Changes.Code.Warnings(a.cfg.Snapshot(), a.cfg.Changes.Code.RunningServices(pkg.Services), waiting))
+		warnings := slices.Concat(pkg.Warnings, h.Changes.Code.Warnings(c.Env.Running(), h.Changes.Code.RunningServices(pkg.Services), waiting))
 		p.out.Packages = append(p.out.Packages, api.DeployedPackage{
 			Package: pkg.Name, Hash: pkg.Hash, Services: pkg.Services, Changed: pkg.Changed, Warnings: deployment.MessagesOf(pkg.Name, warnings),
 		})
@@ -147,12 +148,12 @@ func (p *projectApply) plan(compiled []odb.Package) (err error) {
 		p.code.Named(pkg.Name).Services = pkg.Services
 	}
 	in := api.PlanRequest{Documents: p.in.Documents, Prune: p.in.Prune, FromFolder: p.in.FromFolder, Source: p.in.Source, Local: p.in.Local}
-	p.Plan, err = p.a.cfg.Changes.PlanWithCode(p.c, p.snap, in, p.code)
+	p.Plan, err = p.h.Changes.PlanWithCode(p.c, p.snap, in, p.code)
 	return err
 }
 
 // commit writes the revision. Compiling takes time, so the plan may have to be renewed first.
-func (p *projectApply) commit() error { return p.a.cfg.Changes.OnNewest(p.c, p.commitOn) }
+func (p *projectApply) commit() error { return p.h.Changes.OnNewest(p.c, p.commitOn) }
 
 func (p *projectApply) commitOn(now *odb.Snapshot, lastAttempt bool) (err error) {
 	if now.Revision() != p.snap.Revision() {
@@ -168,12 +169,12 @@ func (p *projectApply) commitOn(now *odb.Snapshot, lastAttempt bool) (err error)
 				next.Changes[i].ID = odb.NewID()
 			}
 		}
-		unrecorded = p.a.cfg.Changes.WithOrigins(p.c, &next, lastAttempt, func(j project.Journal) merge.Origins {
+		unrecorded = p.h.Changes.WithOrigins(p.c, &next, lastAttempt, func(j project.Journal) merge.Origins {
 			p.Input.Origins = j.At(p.snap.Revision())
 			return merge.Replaced(p.Input, next.Changes)
 		})
 	}
-	p.out, err = p.a.cfg.Changes.Promote(p.c, p.reason, next)
+	p.out, err = p.h.Changes.Promote(p.c, p.reason, next)
 	if len(p.Planned) == 0 {
 		p.out.Warnings = p.Warnings
 	}

@@ -1,0 +1,27 @@
+// Package projectadmin handles the admin operations for planning, applying and exporting
+// definition files and projects.
+package projectadmin
+
+import (
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/wire/projects"
+)
+
+// Handlers has what the operations need.
+type Handlers struct {
+	Changes *changeset.Writer
+	// ClusterID and ClusterName identify the cluster as the source of its exported projects.
+	ClusterID   string
+	ClusterName string
+}
+
+// Routes returns the operations with their handlers.
+func (h Handlers) Routes() []endpoint.Route {
+	return []endpoint.Route{
+		endpoint.Handle(projects.Plan, h.plan),
+		endpoint.Handle(projects.Apply, h.applyFiles),
+		endpoint.Handle(projects.Export, h.export),
+		endpoint.Handle(projects.ExportProject, h.exportProject),
+	}
+}
