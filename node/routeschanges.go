@@ -12,11 +12,19 @@ import (
 	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/ops/deployment/serviceadmin"
 	"signalbox.internal/node/internal/ops/project/projectadmin"
+	"signalbox.internal/node/internal/ops/promotion"
+	"signalbox.internal/node/internal/ops/promotion/promotionadmin"
 	"signalbox.internal/node/internal/ops/specwarnings"
 )
 
 func (n *Node) changesRoutes(env *endpoint.Env) []endpoint.Route {
 	writer := n.changeWriter(env)
+	promotions := &promotion.Manager{
+		Changes: writer,
+		Cluster: n.cluster,
+		Stats:   n.cluster.Stats,
+		Figures: n.cluster.Figures,
+	}
 	return slices.Concat(
 		definitionadmin.Handlers{
 			Changes: writer,
@@ -31,6 +39,9 @@ func (n *Node) changesRoutes(env *endpoint.Env) []endpoint.Route {
 			Changes:     writer,
 			ClusterID:   n.authority.Cluster(),
 			ClusterName: n.cfg.Cluster,
+		}.Routes(),
+		promotionadmin.Handlers{
+			Promotions: promotions,
 		}.Routes(),
 	)
 }

@@ -14,6 +14,8 @@ import (
 	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/ops/deployment/serviceadmin"
 	"signalbox.internal/node/internal/ops/project/projectadmin"
+	"signalbox.internal/node/internal/ops/promotion"
+	"signalbox.internal/node/internal/ops/promotion/promotionadmin"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -21,6 +23,12 @@ import (
 
 func changesRoutes(cfg admin.Config) []endpoint.Route {
 	writer := changeWriter(cfg)
+	promotions := &promotion.Manager{
+		Changes: writer,
+		Cluster: cfg.Cluster,
+		Stats:   cfg.Stats,
+		Figures: cfg.Figures,
+	}
 	return slices.Concat(
 		definitionadmin.Handlers{
 			Changes: writer,
@@ -35,6 +43,9 @@ func changesRoutes(cfg admin.Config) []endpoint.Route {
 			Changes:     writer,
 			ClusterID:   cfg.ClusterID,
 			ClusterName: cfg.ClusterName,
+		}.Routes(),
+		promotionadmin.Handlers{
+			Promotions: promotions,
 		}.Routes(),
 	)
 }

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/ops/promotion"
 	"signalbox.internal/odb"
 )
 
@@ -181,7 +182,7 @@ func (a *API) rollBackTo(c *endpoint.Call, now, target *odb.Snapshot, in api.Rol
 	if err != nil {
 		return api.Applied{}, err
 	}
-	notes := slices.Concat(retained, changeset.NoticeTexts(a.cfg.Changes.Secrets(c).Restored(now, planned)), a.reactivatedFailures(c, now, planned, false))
+	notes := slices.Concat(retained, changeset.NoticeTexts(a.cfg.Changes.Secrets(c).Restored(now, planned)), (&promotion.Manager{Changes: a.cfg.Changes}).ReactivatedFailures(c, now, planned, false))
 	p := changeset.Promotion{Snap: now, Changes: odb.Changes(planned)}
 	if len(planned) > 0 {
 		notes = append(notes, a.cfg.Changes.WithOrigins(c, &p, lastAttempt, func(j project.Journal) merge.Origins { return j.At(target.Revision()) })...)

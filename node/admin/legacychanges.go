@@ -7,6 +7,5 @@ func (a *API) legacyChanges() []route {
 		a.changeRoutes(),
 		a.secretRoutes(),
 		a.replacementRoutes(),
-		a.mergeRoutes(),
 	)
 }

@@ -4,7 +4,9 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/projects"
+	"signalbox.internal/node/wire/promotions"
 )
 
 // MergeRequest is an alias for [api.MergeRequest].
@@ -38,38 +40,33 @@ func (c *Client) PartialProject(ctx context.Context, keys ...string) (Project, e
 }
 
 // PlanMerge returns what [Client.Merge] would do. Conflicts and invalid definitions are part of the result.
-func (c *Client) PlanMerge(ctx context.Context, in MergeRequest) (m Merge, err error) {
-	err = c.post(ctx, path("merge", "plan"), in, &m)
-	return m, err
+func (c *Client) PlanMerge(ctx context.Context, in MergeRequest) (Merge, error) {
+	return Call(ctx, c, promotions.PlanMerge, wire.Body[MergeRequest]{Body: in})
 }
 
 // Merge promotes a project. If the plan has conflicts, errors or another digest, nothing changes,
 // and the error is a [*Problem] whose Details are the plan.
-func (c *Client) Merge(ctx context.Context, in MergeRequest) (m Merge, err error) {
-	err = c.post(ctx, path("merge"), in, &m)
-	return m, err
+func (c *Client) Merge(ctx context.Context, in MergeRequest) (Merge, error) {
+	return Call(ctx, c, promotions.Merge, wire.Body[MergeRequest]{Body: in})
 }
 
 // Revert undoes one revision and retains later changes. It fails as [Client.Merge] does.
-func (c *Client) Revert(ctx context.Context, in RevertRequest) (m Merge, err error) {
-	err = c.post(ctx, path("revert"), in, &m)
-	return m, err
+func (c *Client) Revert(ctx context.Context, in RevertRequest) (Merge, error) {
+	return Call(ctx, c, promotions.Revert, wire.Body[RevertRequest]{Body: in})
 }
 
 // Drift returns the local changes of what was promoted to the cluster.
-func (c *Client) Drift(ctx context.Context) (d Drift, err error) {
-	err = c.get(ctx, path("drift"), nil, &d)
-	return d, err
+func (c *Client) Drift(ctx context.Context) (Drift, error) {
+	return Call(ctx, c, promotions.Drift, wire.None{})
 }
 
 // Verify counts the calls that a revision affects. Call it right after the revision, and then
 // with the checkpoint that it returned.
-func (c *Client) Verify(ctx context.Context, in VerifyRequest) (v CallVerification, err error) {
-	err = c.post(ctx, path("verify"), in, &v)
-	return v, err
+func (c *Client) Verify(ctx context.Context, in VerifyRequest) (CallVerification, error) {
+	return Call(ctx, c, promotions.VerifyRevision, wire.Body[VerifyRequest]{Body: in})
 }
 
 // AcceptRevision stops a revision and earlier ones from affecting later verifications.
 func (c *Client) AcceptRevision(ctx context.Context, in AcceptRequest) error {
-	return c.post(ctx, path("verify", "accept"), in, nil)
+	return noResult(Call(ctx, c, promotions.AcceptRevision, wire.Body[AcceptRequest]{Body: in}))
 }

@@ -1,4 +1,4 @@
-package admin
+package promotion
 
 import (
 	"cmp"
@@ -36,42 +36,39 @@ type checkpoint struct {
 	Behind   []string                    `json:"behind"`  // nodes that ran an earlier revision
 }
 
-func (a *API) loggedRevision(c *endpoint.Call, number int64) (odb.Revision, error) {
-	rev, err := project.History(a.cfg.Store.History).Revision(c.Context(), number)
+func (m *Manager) loggedRevision(c *endpoint.Call, number int64) (odb.Revision, error) {
+	rev, err := project.History(c.Env.Store.History).Revision(c.Context(), number)
 	if err == nil && rev.Revision == 0 {
 		err = endpoint.NotFound("revision", strconv.FormatInt(number, 10))
 	}
 	return rev, err
 }
 
-func (a *API) verifyRevision(c *endpoint.Call) (any, error) {
-	in, err := decode[api.VerifyRequest](c)
-	if err != nil {
-		return nil, err
-	}
+// Verify counts the calls that a revision affects since its checkpoint, and records the result.
+func (m *Manager) Verify(c *endpoint.Call, in api.VerifyRequest) (api.CallVerification, error) {
 	var first checkpoint
 	starts := in.Checkpoint == ""
 	if !starts {
 		text, err := base64.RawURLEncoding.DecodeString(in.Checkpoint)
 		if err != nil || json.Unmarshal(text, &first) != nil || in.Revision != 0 && first.Revision != in.Revision {
-			return nil, odb.Faults{{Pointer: "/checkpoint", Message: "is not a checkpoint of this revision; omit it to start again"}}.Err("verify", "")
+			return api.CallVerification{}, odb.Faults{{Pointer: "/checkpoint", Message: "is not a checkpoint of this revision; omit it to start again"}}.Err("verify", "")
 		}
 	}
-	scope, err := a.verificationScope(c, cmp.Or(in.Revision, first.Revision), first.Newest)
+	scope, err := m.verificationScope(c, cmp.Or(in.Revision, first.Revision), first.Newest)
 	if err == nil && starts {
-		first, in.Checkpoint, err = a.newCheckpoint(c, scope)
+		first, in.Checkpoint, err = m.newCheckpoint(c, scope)
 	}
 	if err != nil {
-		return nil, err
+		return api.CallVerification{}, err
 	}
 	r := project.Readings{
 		Baseline: first.Baseline, First: first.Calls, Second: first.Calls,
-		Incomplete: cmp.Or(a.uncounted(c, first), scope.ChangedAgain(), a.inactiveChange(c, scope)),
+		Incomplete: cmp.Or(m.uncounted(c, first), scope.ChangedAgain(), m.inactiveChange(c, scope)),
 	}
 	if !starts {
 		var start time.Time
-		if r.Second, start, err = a.countCalls(c, slices.Collect(maps.Keys(first.Calls)), first.From, a.cfg.Now().Add(time.Minute)); err != nil {
-			return nil, err
+		if r.Second, start, err = m.countCalls(c, slices.Collect(maps.Keys(first.Calls)), first.From, c.Env.Now().Add(time.Minute)); err != nil {
+			return api.CallVerification{}, err
 		}
 		if !first.Start.Equal(start) { // the difference would include calls of the previous version
 			r.Second, r.Incomplete = r.First, "statistics were incomplete during the verification; check Redis"
@@ -79,7 +76,7 @@ func (a *API) verifyRevision(c *endpoint.Call) (any, error) {
 	}
 	out := scope.Verify(r)
 	out.Checkpoint = in.Checkpoint
-	err = a.updateVerifications(c, func(v *project.Verifications) { v.Record(scope, out, in.Final && r.Incomplete == "", a.cfg.Now()) })
+	err = m.updateVerifications(c, func(v *project.Verifications) { v.Record(scope, out, in.Final && r.Incomplete == "", c.Env.Now()) })
 	if err != nil { // the result is still valid, and the promotion remains unverified for the next one
 		out.Detail = strings.TrimPrefix(out.Detail+"; the result was not recorded: "+err.Error(), "; ")
 	}
@@ -88,28 +85,28 @@ func (a *API) verifyRevision(c *endpoint.Call) (any, error) {
 
 // verificationScope returns the scope of a revision, by default of the latest promotion. started
 // is the cluster's revision at the checkpoint, or 0 without one.
-func (a *API) verificationScope(c *endpoint.Call, number, started int64) (*project.Scope, error) {
-	journal, err := project.ReadJournal(c.Context(), a.cfg.Origins)
+func (m *Manager) verificationScope(c *endpoint.Call, number, started int64) (*project.Scope, error) {
+	journal, err := project.ReadJournal(c.Context(), m.Changes.Origins)
 	if err != nil {
 		return nil, err
 	}
-	earlier, err := project.ReadVerifications(c.Context(), a.cfg.Origins)
+	earlier, err := project.ReadVerifications(c.Context(), m.Changes.Origins)
 	if err != nil {
 		return nil, err
 	}
-	s, history := &project.Scope{}, project.History(a.cfg.Store.History)
+	s, history := &project.Scope{}, project.History(c.Env.Store.History)
 	if number != 0 {
-		s.Revision, err = a.loggedRevision(c, number)
+		s.Revision, err = m.loggedRevision(c, number)
 	} else if started == 0 {
 		s.Revision, err = history.Revision(c.Context(), journal.LatestPromotion())
 	}
 	if err != nil {
 		return nil, err
 	}
-	if s.Snapshot, err = a.env.Newest(c.Context()); err != nil {
+	if s.Snapshot, err = c.Env.Newest(c.Context()); err != nil {
 		return nil, err
 	}
-	s.Started, s.Needs = s.Snapshot.Revision(), a.cfg.Changes.Code.Needs(s.Snapshot)
+	s.Started, s.Needs = s.Snapshot.Revision(), m.Changes.Code.Needs(s.Snapshot)
 	if started != 0 {
 		s.Started = min(s.Started, started)
 	}
@@ -117,13 +114,13 @@ func (a *API) verificationScope(c *endpoint.Call, number, started int64) (*proje
 }
 
 // updateVerifications changes the record, and tries again if another writer or a revision intervenes.
-func (a *API) updateVerifications(c *endpoint.Call, change func(*project.Verifications)) error {
+func (m *Manager) updateVerifications(c *endpoint.Call, change func(*project.Verifications)) error {
 	for attempt := 1; ; attempt++ {
-		snap, err := a.env.Newest(c.Context())
+		snap, err := c.Env.Newest(c.Context())
 		if err != nil {
 			return err
 		}
-		v, err := project.ReadVerifications(c.Context(), a.cfg.Origins)
+		v, err := project.ReadVerifications(c.Context(), m.Changes.Origins)
 		if err != nil {
 			return err
 		}
@@ -132,42 +129,39 @@ func (a *API) updateVerifications(c *endpoint.Call, change func(*project.Verific
 		if write == nil {
 			return nil
 		}
-		if _, err = a.cfg.Origins.ApplyJournaled(c.Context(), odb.ChangeSet{}, *write); err == nil || odb.KindOf(err) != odb.Conflict || attempt == changeset.CommitAttempts {
+		if _, err = m.Changes.Origins.ApplyJournaled(c.Context(), odb.ChangeSet{}, *write); err == nil || odb.KindOf(err) != odb.Conflict || attempt == changeset.CommitAttempts {
 			return err
 		}
 	}
 }
 
-func (a *API) acceptRevision(c *endpoint.Call) (any, error) {
-	in, err := decode[api.AcceptRequest](c)
+// Accept records that a revision and all earlier ones no longer affect verifications.
+func (m *Manager) Accept(c *endpoint.Call, in api.AcceptRequest) error {
+	snap, err := c.Env.Newest(c.Context())
 	if err != nil {
-		return nil, err
-	}
-	snap, err := a.env.Newest(c.Context())
-	if err != nil {
-		return nil, err
+		return err
 	}
 	number := cmp.Or(in.Revision, snap.Revision())
 	if number < 0 || number > snap.Revision() {
-		return nil, endpoint.NotFound("revision", strconv.FormatInt(number, 10))
+		return endpoint.NotFound("revision", strconv.FormatInt(number, 10))
 	}
-	journal, err := project.ReadJournal(c.Context(), a.cfg.Origins)
+	journal, err := project.ReadJournal(c.Context(), m.Changes.Origins)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	scope, err := a.failureScope(c, snap)
+	scope, err := m.failureScope(c, snap)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	c.About("revision", strconv.FormatInt(number, 10))
-	return nil, a.updateVerifications(c, func(v *project.Verifications) { v.Accept(scope, journal, number, a.cfg.Now()) })
+	return m.updateVerifications(c, func(v *project.Verifications) { v.Accept(scope, journal, number, c.Env.Now()) })
 }
 
 // newCheckpoint takes the first reading once no node runs the previous version.
-func (a *API) newCheckpoint(c *endpoint.Call, s *project.Scope) (first checkpoint, encoded string, err error) {
-	first = checkpoint{Revision: s.Revision.Revision, Newest: s.Started, From: a.cfg.Now().Add(-project.BaselinePeriod), Started: map[string]time.Time{}}
+func (m *Manager) newCheckpoint(c *endpoint.Call, s *project.Scope) (first checkpoint, encoded string, err error) {
+	first = checkpoint{Revision: s.Revision.Revision, Newest: s.Started, From: c.Env.Now().Add(-project.BaselinePeriod), Started: map[string]time.Time{}}
 	for start := time.Now(); ; first.Behind = nil {
-		for _, n := range a.cfg.Cluster.Nodes(c.Context()) {
+		for _, n := range m.Cluster.Nodes(c.Context()) {
 			first.Started[n.Name] = n.Started
 			if !n.Started.IsZero() && n.Revision < s.Started {
 				first.Behind = append(first.Behind, n.Name)
@@ -179,13 +173,13 @@ func (a *API) newCheckpoint(c *endpoint.Call, s *project.Scope) (first checkpoin
 	}
 	keys := s.Keys()
 	first.Baseline, err = s.Baseline(func(from, to time.Time) (map[string]api.CallOutcomes, error) {
-		calls, _, err := a.countCalls(c, keys, from, to)
+		calls, _, err := m.countCalls(c, keys, from, to)
 		return calls, err
 	})
 	if err != nil {
 		return first, "", err
 	}
-	if first.Calls, first.Start, err = a.countCalls(c, keys, first.From, a.cfg.Now().Add(time.Minute)); err != nil {
+	if first.Calls, first.Start, err = m.countCalls(c, keys, first.From, c.Env.Now().Add(time.Minute)); err != nil {
 		return first, "", err
 	}
 	text, err := json.Marshal(first)
@@ -197,8 +191,8 @@ func (a *API) newCheckpoint(c *endpoint.Call, s *project.Scope) (first checkpoin
 var deadLetterProblem = regexp.MustCompile(`^\d+ failed; `)
 
 // inactiveChange names a changed definition that a node cannot activate; empty if there is none.
-func (a *API) inactiveChange(c *endpoint.Call, s *project.Scope) string {
-	for _, p := range a.cfg.Cluster.Problems(c.Context()) {
+func (m *Manager) inactiveChange(c *endpoint.Call, s *project.Scope) string {
+	for _, p := range m.Cluster.Problems(c.Context()) {
 		if key := p.Kind + "/" + p.Name; s.Changed(key) && !deadLetterProblem.MatchString(p.Reason) {
 			return key + " on node " + p.Node + ": " + p.Reason
 		}
@@ -207,13 +201,13 @@ func (a *API) inactiveChange(c *endpoint.Call, s *project.Scope) string {
 }
 
 // countCalls returns the calls of services and channels on all nodes, and the start of the available statistics.
-func (a *API) countCalls(c *endpoint.Call, keys []string, from, to time.Time) (calls map[string]api.CallOutcomes, start time.Time, err error) {
+func (m *Manager) countCalls(c *endpoint.Call, keys []string, from, to time.Time) (calls map[string]api.CallOutcomes, start time.Time, err error) {
 	calls = make(map[string]api.CallOutcomes, len(keys))
 	for _, key := range keys {
 		calls[key] = api.CallOutcomes{}
 	}
 	for _, scope := range []string{"service", "channel"} {
-		figures, err := a.cfg.Figures(c.Context(), api.FiguresQuery{Scope: scope, From: from, To: to, By: "name"})
+		figures, err := m.Figures(c.Context(), api.FiguresQuery{Scope: scope, From: from, To: to, By: "name"})
 		if err != nil {
 			return nil, start, err
 		}
@@ -230,12 +224,12 @@ func (a *API) countCalls(c *endpoint.Call, keys []string, from, to time.Time) (c
 }
 
 // uncounted says why the calls since a checkpoint may be incomplete or include the previous version; empty if not.
-func (a *API) uncounted(c *endpoint.Call, first checkpoint) string {
+func (m *Manager) uncounted(c *endpoint.Call, first checkpoint) string {
 	if len(first.Behind) > 0 {
 		return "these nodes had not activated the revision: " + strings.Join(first.Behind, ", ")
 	}
-	silent := a.cfg.Stats(c.Context(), true).Coverage.Missing
-	for _, n := range a.cfg.Cluster.Nodes(c.Context()) {
+	silent := m.Stats(c.Context(), true).Coverage.Missing
+	for _, n := range m.Cluster.Nodes(c.Context()) {
 		switch started, known := first.Started[n.Name]; {
 		case n.Joining:
 		case n.Started.IsZero(), known && started.IsZero(), slices.Contains(silent, n.Name):
@@ -248,26 +242,26 @@ func (a *API) uncounted(c *endpoint.Call, first checkpoint) string {
 }
 
 // failureScope returns a scope that has only the recorded failures, as they apply to a configuration.
-func (a *API) failureScope(c *endpoint.Call, snap *odb.Snapshot) (*project.Scope, error) {
-	v, err := project.ReadVerifications(c.Context(), a.cfg.Origins)
+func (m *Manager) failureScope(c *endpoint.Call, snap *odb.Snapshot) (*project.Scope, error) {
+	v, err := project.ReadVerifications(c.Context(), m.Changes.Origins)
 	s := &project.Scope{Snapshot: snap}
 	if err != nil || len(v.Failures) == 0 {
 		return s, err
 	}
-	s.Needs = a.cfg.Changes.Code.Needs(snap)
-	return s, s.Load(c.Context(), a.cfg.Store.History, project.Journal{}, v)
+	s.Needs = m.Changes.Code.Needs(snap)
+	return s, s.Load(c.Context(), c.Env.Store.History, project.Journal{}, v)
 }
 
-// reactivatedFailures warns of the failed versions that a change restores. An unreadable record does not prevent the change.
-func (a *API) reactivatedFailures(c *endpoint.Call, now *odb.Snapshot, planned []odb.PlannedChange, reverts bool) []string {
+// ReactivatedFailures warns of the failed versions that a change restores. An unreadable record does not prevent the change.
+func (m *Manager) ReactivatedFailures(c *endpoint.Call, now *odb.Snapshot, planned []odb.PlannedChange, reverts bool) []string {
 	if len(planned) == 0 {
 		return nil
 	}
-	before, errBefore := a.failureScope(c, now)
+	before, errBefore := m.failureScope(c, now)
 	if errBefore == nil && before.Needs == nil { // no failure is recorded
 		return nil
 	}
-	after, errAfter := a.failureScope(c, project.Preview(now, planned))
+	after, errAfter := m.failureScope(c, project.Preview(now, planned))
 	if err := cmp.Or(errBefore, errAfter); err != nil {
 		return []string{"cannot check whether this restores a failed version: " + err.Error()}
 	}

@@ -1,4 +1,4 @@
-package admin
+package promotion
 
 import (
 	"cmp"
@@ -18,47 +18,47 @@ import (
 )
 
 // review turns the result of a merge or revert into a plan, with every check that needs no write.
-func (a *API) review(c *endpoint.Call, snap *odb.Snapshot, journal project.Journal, result merge.Result, reverts bool) (out api.Merge, resolved promote.Resolved, err error) {
+func (m *Manager) review(c *endpoint.Call, snap *odb.Snapshot, journal project.Journal, result merge.Result, reverts bool) (out api.Merge, resolved promote.Resolved, err error) {
 	// This precedes the comparison of secrets, which would confirm a guess.
-	if err := a.cfg.Changes.MayChangeProtected(c, result.Changes); err != nil {
+	if err := m.Changes.MayChangeProtected(c, result.Changes); err != nil {
 		return out, resolved, err
 	}
 	if len(result.Errors) > 0 {
 		result.Changes = nil
 	}
-	resolved = promote.Resolve(snap, result.Changes, a.cfg.Changes.Secrets(c))
+	resolved = promote.Resolve(snap, result.Changes, m.Changes.Secrets(c))
 	changes := odb.Changes(resolved.Planned)
-	if err := cmp.Or(deployment.MayCommit(c, changes), a.cfg.Changes.CheckSupport(c, changes), specwarnings.CheckWSDLs(resolved.Planned), odb.CheckGrowth(snap, changes)); err != nil {
+	if err := cmp.Or(deployment.MayCommit(c, changes), m.Changes.CheckSupport(c, changes), specwarnings.CheckWSDLs(resolved.Planned), odb.CheckGrowth(snap, changes)); err != nil {
 		return out, resolved, err
 	}
 	result.Errors = append(result.Errors, resolved.Errors...)
 	if reverts {
-		result.Risks = append(result.Risks, a.cfg.Changes.Secrets(c).Restored(snap, resolved.Planned)...)
+		result.Risks = append(result.Risks, m.Changes.Secrets(c).Restored(snap, resolved.Planned)...)
 	}
-	result.Risks = append(result.Risks, a.cfg.Changes.Backlog.Risks(c.Context(), snap, result.Items, resolved.Planned)...)
-	project.History(a.cfg.Store.History).AttributeItems(c.Context(), journal, result.Items)
+	result.Risks = append(result.Risks, m.Changes.Backlog.Risks(c.Context(), snap, result.Items, resolved.Planned)...)
+	project.History(c.Env.Store.History).AttributeItems(c.Context(), journal, result.Items)
 	out = api.Merge{
 		Revision: snap.Revision(), Digest: result.Digest(), Items: append([]api.MergeItem{}, result.Items...), Conflicts: result.Conflicts(),
 		Errors: result.Errors, Risks: result.Risks, Warnings: result.Warnings, Changes: changeset.ChangesOf(resolved.Planned), MissingVariables: resolved.MissingVariables,
 	}
 	isError := func(warning string) bool { return slices.Contains(changeset.NoticeTexts(result.Errors), warning) } // such as a new key mismatch
-	out.Warnings = append(out.Warnings, slices.DeleteFunc(a.cfg.Changes.Warnings.Changes(resolved.Planned, resolved.After), isError)...)
+	out.Warnings = append(out.Warnings, slices.DeleteFunc(m.Changes.Warnings.Changes(resolved.Planned, resolved.After), isError)...)
 	for _, p := range resolved.Planned {
 		if p.Op == odb.Rename || p.Op == odb.Delete {
-			out.Warnings = append(out.Warnings, a.staleCodeWarnings(snap, resolved.After, p.Change)...)
+			out.Warnings = append(out.Warnings, m.staleCodeWarnings(snap, resolved.After, p.Change)...)
 		}
 	}
-	out.Warnings = append(out.Warnings, a.reactivatedFailures(c, snap, resolved.Planned, reverts)...)
-	out.Warnings = append(out.Warnings, a.cfg.Changes.Backlog.OpenRuns(c.Context(), changes)...)
+	out.Warnings = append(out.Warnings, m.ReactivatedFailures(c, snap, resolved.Planned, reverts)...)
+	out.Warnings = append(out.Warnings, m.Changes.Backlog.OpenRuns(c.Context(), changes)...)
 	return out, resolved, nil
 }
 
 // staleCodeWarnings names the unchanged code that uses a name which a change removes.
-func (a *API) staleCodeWarnings(before, after *odb.Snapshot, change odb.Change) (warnings []string) {
+func (m *Manager) staleCodeWarnings(before, after *odb.Snapshot, change odb.Change) (warnings []string) {
 	if _, exists := after.Get(change.Kind, change.Name); exists {
 		return nil
 	}
-	for _, ref := range a.cfg.Changes.Code.NamedInCode(before, change.Kind, change.Name) {
+	for _, ref := range m.Changes.Code.NamedInCode(before, change.Kind, change.Name) {
 		old, _ := odb.Find[*odb.ServiceSpec](before, ref.Kind, ref.Name)
 		if now, ok := odb.Find[*odb.ServiceSpec](after, ref.Kind, ref.Name); ok && old != nil && now.Hash == old.Hash {
 			warnings = append(warnings, fmt.Sprintf("the code of service %s (%s) still uses %s, which this change %ss", ref.Name, ref.Code, change.Key(), change.Op))
@@ -91,8 +91,8 @@ func rejectPlan(plan api.Merge, digest string) error {
 }
 
 // commitPlan commits a promotion and adds the outcome to its plan.
-func (a *API) commitPlan(c *endpoint.Call, reason string, p changeset.Promotion, plan *api.Merge) error {
-	applied, err := a.cfg.Changes.Promote(c, reason, p)
+func (m *Manager) commitPlan(c *endpoint.Call, reason string, p changeset.Promotion, plan *api.Merge) error {
+	applied, err := m.Changes.Promote(c, reason, p)
 	if err == nil {
 		renames := map[string][]odb.FieldDiff{} // unlike the history, the plan omits re-encrypted secrets
 		for _, change := range plan.Changes {

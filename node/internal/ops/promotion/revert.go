@@ -1,4 +1,4 @@
-package admin
+package promotion
 
 import (
 	"cmp"
@@ -14,30 +14,26 @@ import (
 	"signalbox.internal/odb"
 )
 
-// revert undoes one revision in a new one.
-func (a *API) revert(c *endpoint.Call) (any, error) {
-	in, err := decode[api.RevertRequest](c)
-	if err != nil {
-		return nil, err
-	}
+// Revert undoes one revision in a new one.
+func (m *Manager) Revert(c *endpoint.Call, in api.RevertRequest) (api.Merge, error) {
 	reason, err := c.Reason(in.Reason)
 	if err != nil {
-		return nil, err
+		return api.Merge{}, err
 	}
 	if in.Revision < 1 {
-		return nil, odb.Faults{{Pointer: "/revision", Message: "must be 1 or greater"}}.Err("revert", "")
+		return api.Merge{}, odb.Faults{{Pointer: "/revision", Message: "must be 1 or greater"}}.Err("revert", "")
 	}
-	after, err := a.env.At(c.Context(), in.Revision)
+	after, err := c.Env.At(c.Context(), in.Revision)
 	if err != nil {
-		return nil, err
+		return api.Merge{}, err
 	}
-	before, err := a.env.At(c.Context(), in.Revision-1)
+	before, err := c.Env.At(c.Context(), in.Revision-1)
 	if err != nil {
-		return nil, err
+		return api.Merge{}, err
 	}
 	var out api.Merge
-	err = a.cfg.Changes.OnNewest(c, func(now *odb.Snapshot, _ bool) error {
-		journal, err := project.ReadJournal(c.Context(), a.cfg.Origins)
+	err = m.Changes.OnNewest(c, func(now *odb.Snapshot, _ bool) error {
+		journal, err := project.ReadJournal(c.Context(), m.Changes.Origins)
 		if err != nil {
 			return err
 		}
@@ -46,10 +42,10 @@ func (a *API) revert(c *endpoint.Call) (any, error) {
 			merge.Version{Snapshot: after, Origins: journal.Committed(in.Revision)},
 			merge.Version{Snapshot: now, Origins: journal.At(now.Revision())}, in.Answers, topics.Matches)
 		var resolved promote.Resolved
-		if out, resolved, err = a.review(c, now, journal, result, true); err != nil {
+		if out, resolved, err = m.review(c, now, journal, result, true); err != nil {
 			return err
 		}
-		if out.Packages, err = a.revertedCode(c, now, before, out.Items); err != nil || in.DryRun {
+		if out.Packages, err = m.revertedCode(c, now, before, out.Items); err != nil || in.DryRun {
 			return err
 		}
 		digest := in.Digest
@@ -60,13 +56,13 @@ func (a *API) revert(c *endpoint.Call) (any, error) {
 			return err
 		}
 		p := changeset.Promotion{Snap: now, Journal: journal, Changes: odb.Changes(resolved.Planned), Origins: result.Origins}
-		return a.commitPlan(c, cmp.Or(reason, "revert revision "+strconv.FormatInt(in.Revision, 10)), p, &out)
+		return m.commitPlan(c, cmp.Or(reason, "revert revision "+strconv.FormatInt(in.Revision, 10)), p, &out)
 	})
 	return out, err
 }
 
 // revertedCode returns the source diffs of the packages that have an item.
-func (a *API) revertedCode(c *endpoint.Call, now, before *odb.Snapshot, items []api.MergeItem) (packages []api.PlannedPackage, err error) {
+func (m *Manager) revertedCode(c *endpoint.Call, now, before *odb.Snapshot, items []api.MergeItem) (packages []api.PlannedPackage, err error) {
 	byName := func(snap *odb.Snapshot) map[string]odb.Package {
 		used := map[string]odb.Package{}
 		for _, p := range odb.UsedPackages(snap) {
@@ -83,8 +79,8 @@ func (a *API) revertedCode(c *endpoint.Call, now, before *odb.Snapshot, items []
 		p := api.PlannedPackage{
 			Package: item.Name, Hash: earlier[item.Name].Hash, Current: active[item.Name].Hash, Changed: item.Action == api.MergeCopy, Services: earlier[item.Name].Services,
 		}
-		from, fromErr := a.cfg.Changes.Code.ActiveFiles(c, p.Current)
-		to, toErr := a.cfg.Changes.Code.ActiveFiles(c, p.Hash)
+		from, fromErr := m.Changes.Code.ActiveFiles(c, p.Current)
+		to, toErr := m.Changes.Code.ActiveFiles(c, p.Hash)
 		if err := cmp.Or(fromErr, toErr); err != nil {
 			return nil, err
 		}

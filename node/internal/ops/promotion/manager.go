@@ -1,0 +1,28 @@
+// Package promotion merges projects into the cluster, reverts revisions, reports drift and verifies
+// the calls that follow a revision. Package merge computes the changes, and package project has the
+// stored records.
+package promotion
+
+import (
+	"context"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/changeset"
+)
+
+// Manager performs promotions on behalf of the callers of admin operations. It has no state.
+type Manager struct {
+	Changes *changeset.Writer
+	Cluster Cluster
+	// Stats returns the live metrics of this node, or of all nodes.
+	Stats func(ctx context.Context, all bool) api.Stats
+	// Figures returns the statistics of all nodes for a time range.
+	Figures func(ctx context.Context, q api.FiguresQuery) (api.FiguresRange, error)
+}
+
+// Cluster reports the state of all nodes.
+type Cluster interface {
+	Nodes(ctx context.Context) []api.Node
+	// Problems returns the definitions that a responding node could not activate.
+	Problems(ctx context.Context) []api.NodeProblem
+}

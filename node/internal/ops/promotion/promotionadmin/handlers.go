@@ -1,0 +1,51 @@
+// Package promotionadmin handles the admin operations for promotions and their verification.
+package promotionadmin
+
+import (
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/promotion"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/promotions"
+)
+
+// Handlers has what the operations need.
+type Handlers struct {
+	Promotions *promotion.Manager
+}
+
+// Routes returns the operations with their handlers.
+func (h Handlers) Routes() []endpoint.Route {
+	return []endpoint.Route{
+		endpoint.Handle(promotions.PlanMerge, h.planMerge),
+		endpoint.Handle(promotions.Merge, h.merge),
+		endpoint.Handle(promotions.Revert, h.revert),
+		endpoint.Handle(promotions.Drift, h.drift),
+		endpoint.Handle(promotions.VerifyRevision, h.verify),
+		endpoint.Handle(promotions.AcceptRevision, h.accept),
+	}
+}
+
+func (h Handlers) planMerge(c *endpoint.Call, in wire.Body[api.MergeRequest]) (api.Merge, error) {
+	return h.Promotions.PlanMerge(c, in.Body)
+}
+
+func (h Handlers) merge(c *endpoint.Call, in wire.Body[api.MergeRequest]) (api.Merge, error) {
+	return h.Promotions.Merge(c, in.Body)
+}
+
+func (h Handlers) revert(c *endpoint.Call, in wire.Body[api.RevertRequest]) (api.Merge, error) {
+	return h.Promotions.Revert(c, in.Body)
+}
+
+func (h Handlers) verify(c *endpoint.Call, in wire.Body[api.VerifyRequest]) (api.CallVerification, error) {
+	return h.Promotions.Verify(c, in.Body)
+}
+
+func (h Handlers) accept(c *endpoint.Call, in wire.Body[api.AcceptRequest]) (wire.None, error) {
+	return wire.None{}, h.Promotions.Accept(c, in.Body)
+}
+
+func (h Handlers) drift(c *endpoint.Call, _ wire.None) (api.Drift, error) {
+	return h.Promotions.Drift(c)
+}
