@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/internal/ops/backlog"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/changeset/definitionadmin"
+	"signalbox.internal/node/internal/ops/changeset/revisionadmin"
 	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/ops/deployment/serviceadmin"
 	"signalbox.internal/node/internal/ops/project/projectadmin"
@@ -42,6 +43,11 @@ func (n *Node) changesRoutes(env *endpoint.Env) []endpoint.Route {
 		}.Routes(),
 		promotionadmin.Handlers{
 			Promotions: promotions,
+		}.Routes(),
+		revisionadmin.Handlers{
+			Changes:    writer,
+			Promotions: promotions,
+			Keys:       n.secretSync,
 		}.Routes(),
 	)
 }

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/ops/backlog"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/changeset/definitionadmin"
+	"signalbox.internal/node/internal/ops/changeset/revisionadmin"
 	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/ops/deployment/serviceadmin"
 	"signalbox.internal/node/internal/ops/project/projectadmin"
@@ -46,6 +47,11 @@ func changesRoutes(cfg admin.Config) []endpoint.Route {
 		}.Routes(),
 		promotionadmin.Handlers{
 			Promotions: promotions,
+		}.Routes(),
+		revisionadmin.Handlers{
+			Changes:    writer,
+			Promotions: promotions,
+			Keys:       cfg.Keys,
 		}.Routes(),
 	)
 }

@@ -4,7 +4,6 @@ import "slices"
 
 func (a *API) legacyChanges() []route {
 	return slices.Concat[[]route](
-		a.changeRoutes(),
 		a.secretRoutes(),
 		a.replacementRoutes(),
 	)

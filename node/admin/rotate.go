@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
 )
@@ -193,7 +194,7 @@ func (a *API) nextPart(snap *odb.Snapshot, key string, n int) part {
 func sealedWith(snap *odb.Snapshot, def odb.Definition, key string) (sealed, stale bool) {
 	spec, _ := odb.Find[odb.Spec](snap, def.Kind, def.Name)
 	if spec == nil {
-		found := keysIn(def.Spec)
+		found := changeset.KeysIn(def.Spec)
 		return len(found) > 0, slices.ContainsFunc(found, func(id string) bool { return id != key })
 	}
 	_ = odb.EachSecret(spec, func(_ string, s *odb.Secret) error {
@@ -292,7 +293,7 @@ func (a *API) neededKeys(ctx context.Context) (map[string]span, error) {
 		}
 		for _, rev := range page {
 			for _, e := range rev.Changes {
-				if now[e.ID] = keysIn(e.After); len(now[e.ID]) == 0 {
+				if now[e.ID] = changeset.KeysIn(e.After); len(now[e.ID]) == 0 {
 					delete(now, e.ID)
 				}
 			}
@@ -312,15 +313,4 @@ func (a *API) neededKeys(ctx context.Context) (map[string]span, error) {
 		}
 		after = page[len(page)-1].Revision
 	}
-}
-
-// keysIn returns the ids of the keys that sealed what stands in a spec's text.
-func keysIn(spec json.RawMessage) []string {
-	var out []string
-	for _, text := range strings.Split(string(spec), `"sealed:`)[1:] {
-		if id := security.SealedBy("sealed:" + text); id != "" && !slices.Contains(out, id) {
-			out = append(out, id)
-		}
-	}
-	return out
 }

@@ -2,14 +2,12 @@ package client
 
 import (
 	"context"
-	"net/url"
-	"strconv"
 	"strings"
-	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/projects"
+	"signalbox.internal/node/wire/revisions"
 )
 
 // Document is an alias for [api.Document].
@@ -39,23 +37,17 @@ type LoggedChange = api.LoggedChange
 // HistoryQuery is an alias for [api.HistoryQuery].
 type HistoryQuery = api.HistoryQuery
 
-func historyValues(q HistoryQuery) url.Values {
-	v := url.Values{}
-	set(v, "kind", q.Kind)
-	set(v, "name", q.Name)
-	set(v, "actor", q.Actor)
-	set(v, "q", q.Search)
-	for name, t := range map[string]time.Time{"from": q.From, "to": q.To} {
-		if !t.IsZero() {
-			v.Set(name, t.UTC().Format(time.RFC3339Nano))
-		}
+func historyInput(q HistoryQuery) revisions.HistoryInput {
+	page := revisions.Page{Before: optionalRevision(q.Before), Limit: wire.Limit(q.Limit)}
+	return revisions.HistoryInput{Page: page, Kind: q.Kind, Name: q.Name, Diff: q.Diff, Actor: q.Actor, Q: q.Search, From: q.From, To: q.To}
+}
+
+// optionalRevision returns nil for 0, so that the parameter is omitted.
+func optionalRevision(revision int64) *int64 {
+	if revision == 0 {
+		return nil
 	}
-	setInt(v, "before", q.Before)
-	setInt(v, "limit", q.Limit)
-	if q.Diff {
-		v.Set("diff", "true")
-	}
-	return v
+	return &revision
 }
 
 // Diff is an alias for [api.Diff].
@@ -94,32 +86,20 @@ func (c *Client) Export(ctx context.Context, what ...string) ([]byte, error) {
 
 // History returns revisions, newest first.
 func (c *Client) History(ctx context.Context, q HistoryQuery) (List[Revision], error) {
-	var l List[Revision]
-	err := c.get(ctx, path("history"), historyValues(q), &l)
-	return l, err
+	return Call(ctx, c, revisions.History, historyInput(q))
 }
 
 // Diff compares two revisions; to 0 means the newest.
 func (c *Client) Diff(ctx context.Context, from, to int64) (Diff, error) {
-	v := url.Values{"from": {strconv.FormatInt(from, 10)}}
-	setInt(v, "to", to)
-	var d Diff
-	err := c.get(ctx, path("diff"), v, &d)
-	return d, err
+	return Call(ctx, c, revisions.Diff, revisions.DiffInput{From: &from, To: optionalRevision(to)})
 }
 
 // State returns the configuration as of a revision; 0 means the newest.
 func (c *Client) State(ctx context.Context, revision int64) (State, error) {
-	v := url.Values{}
-	setInt(v, "revision", revision)
-	var s State
-	err := c.get(ctx, path("state"), v, &s)
-	return s, err
+	return Call(ctx, c, revisions.State, revisions.StateInput{Revision: optionalRevision(revision)})
 }
 
 // Rollback restores the state of a revision in a new revision.
 func (c *Client) Rollback(ctx context.Context, in RollbackRequest) (Applied, error) {
-	var a Applied
-	err := c.post(ctx, path("rollback"), in, &a)
-	return a, err
+	return Call(ctx, c, revisions.Rollback, wire.Body[RollbackRequest]{Body: in})
 }

@@ -1,12 +1,14 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"net/url"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/definitions"
+	"signalbox.internal/node/wire/revisions"
 	"signalbox.internal/odb"
 )
 
@@ -105,7 +107,13 @@ func (c *Client) RenameDefinition(ctx context.Context, d odb.Definition, in Rena
 // first, with what they changed in it.
 func (c *Client) DefinitionHistory(ctx context.Context, kind, name string, q HistoryQuery) (List[Revision], error) {
 	var l List[Revision]
-	err := c.get(ctx, path("definitions", kind, name, "history"), historyValues(q), &l)
+	req, err := requestFor(revisions.DefinitionHistory, revisions.DefinitionHistoryInput{Kind: kind, Name: name})
+	filtered, filterErr := requestFor(revisions.History, historyInput(q))
+	if err := cmp.Or(err, filterErr); err != nil {
+		return l, err
+	}
+	req.query = filtered.query // the node rejects the filters that do not apply, so none is ignored
+	err = c.call(ctx, req, &l)
 	return l, err
 }
 

@@ -11,12 +11,17 @@ import (
 	"signalbox.internal/odb"
 )
 
+// Page selects a page of revisions.
+type Page struct {
+	Before *int64     `query:"before" help:"return revisions before this one; use next from the previous page"`
+	Limit  wire.Limit `query:"limit" help:"maximum number of results; default 100, at most 1000"`
+}
+
 // DefinitionHistoryInput is the input of [DefinitionHistory].
 type DefinitionHistoryInput struct {
-	Kind   string     `path:"kind"`
-	Name   string     `path:"name"`
-	Before int64      `query:"before" help:"return revisions before this one; use next from the previous page"`
-	Limit  wire.Limit `query:"limit" help:"maximum number of results; default 100, at most 1000"`
+	Kind string `path:"kind"`
+	Name string `path:"name"`
+	Page
 }
 
 // DefinitionHistory is GET /definitions/{kind}/{name}/history.
@@ -30,15 +35,14 @@ var DefinitionHistory = wire.Op[DefinitionHistoryInput, api.List[api.Revision]]{
 
 // HistoryInput is the input of [History].
 type HistoryInput struct {
-	Before int64      `query:"before" help:"return revisions before this one; use next from the previous page"`
-	Limit  wire.Limit `query:"limit" help:"maximum number of results; default 100, at most 1000"`
-	Kind   string     `query:"kind" help:"only revisions that changed this kind"`
-	Name   string     `query:"name" help:"with kind, only revisions that changed this definition"`
-	Diff   bool       `query:"diff" help:"include the changes to each definition"`
-	Actor  string     `query:"actor" help:"filter by account"`
-	Q      string     `query:"q" help:"case-insensitive substring of the actor, the reason or a changed kind/name"`
-	From   time.Time  `query:"from" help:"start of the time range, inclusive ({time})"`
-	To     time.Time  `query:"to" help:"end of the time range, exclusive ({time})"`
+	Page
+	Kind  string    `query:"kind" help:"only revisions that changed this kind"`
+	Name  string    `query:"name" help:"with kind, only revisions that changed this definition"`
+	Diff  bool      `query:"diff" help:"include the changes to each definition"`
+	Actor string    `query:"actor" help:"filter by account"`
+	Q     string    `query:"q" help:"case-insensitive substring of the actor, the reason or a changed kind/name"`
+	From  time.Time `query:"from" help:"start of the time range, inclusive ({time})"`
+	To    time.Time `query:"to" help:"end of the time range, exclusive ({time})"`
 }
 
 // History is GET /history.
@@ -52,8 +56,8 @@ var History = wire.Op[HistoryInput, api.List[api.Revision]]{
 
 // DiffInput is the input of [Diff].
 type DiffInput struct {
-	From int64 `query:"from" required:"handler" help:"base revision; 0 is the empty ODB"`
-	To   int64 `query:"to" help:"target revision; defaults to the latest"`
+	From *int64 `query:"from" required:"handler" help:"base revision; 0 is the empty ODB"`
+	To   *int64 `query:"to" help:"target revision; defaults to the latest"`
 }
 
 // Diff is GET /diff.
@@ -67,7 +71,7 @@ var Diff = wire.Op[DiffInput, api.Diff]{
 
 // StateInput is the input of [State].
 type StateInput struct {
-	Revision int64 `query:"revision" help:"defaults to the latest revision"`
+	Revision *int64 `query:"revision" help:"defaults to the latest revision"`
 }
 
 // State is GET /state.

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"slices"
+	"strings"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/promote"
@@ -147,4 +148,15 @@ func (w *Writer) seal(kind, name string, spec, current odb.Spec) error {
 // Secrets returns the operations on secrets for one request.
 func (w *Writer) Secrets(c *endpoint.Call) promote.Secrets {
 	return promote.Secrets{Seal: w.sealFor(c), Reseal: w.Sealer.Reseal, Open: w.Sealer.Open}
+}
+
+// KeysIn returns the IDs of the keys that encrypt the secrets in a spec, even if this release cannot decode it.
+func KeysIn(spec json.RawMessage) []string {
+	var out []string
+	for _, text := range strings.Split(string(spec), `"sealed:`)[1:] {
+		if id := security.SealedBy("sealed:" + text); id != "" && !slices.Contains(out, id) {
+			out = append(out, id)
+		}
+	}
+	return out
 }

@@ -1,4 +1,4 @@
-package admin
+package revisionadmin
 
 import (
 	"strconv"
@@ -6,12 +6,16 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire/revisions"
 	"signalbox.internal/odb"
 )
 
 // maxScanned is how many revisions one request looks through for those that a
 // filter wants; what is beyond comes with the next page.
 const maxScanned = 5000
+
+// historyPage is how many revisions are read at once.
+const historyPage = 500
 
 // historyFilter is what the store does not filter by.
 type historyFilter struct {
@@ -20,21 +24,13 @@ type historyFilter struct {
 	from, to time.Time
 }
 
-// historyFilter reads the filter of a query; nil when it has none.
-func historyFilterOf(c *endpoint.Call) (*historyFilter, error) {
-	query := c.URL.Query()
-	f := historyFilter{actor: query.Get("actor"), text: strings.ToLower(query.Get("q"))}
-	var err error
-	if f.from, err = c.QueryTime("from"); err != nil {
-		return nil, err
-	}
-	if f.to, err = c.QueryTime("to"); err != nil {
-		return nil, err
-	}
+// historyFilterOf returns the filter of a request, or nil if it has none.
+func historyFilterOf(in revisions.HistoryInput) *historyFilter {
+	f := historyFilter{actor: in.Actor, text: strings.ToLower(in.Q), from: in.From, to: in.To}
 	if f == (historyFilter{}) {
-		return nil, nil //nolint:nilnil // nil means that everything is wanted
+		return nil
 	}
-	return &f, nil
+	return &f
 }
 
 // wants reports whether a revision is one of those.
@@ -61,10 +57,10 @@ func (f *historyFilter) wants(r odb.Revision) bool {
 
 // filtered reads pages until limit revisions are found that f wants, there are no
 // more, or enough has been looked through. next is the ?before= of what comes then.
-func (a *API) filtered(c *endpoint.Call, q odb.HistoryQuery, f *historyFilter, limit int) (found []odb.Revision, next string, err error) {
+func filtered(c *endpoint.Call, q odb.HistoryQuery, f *historyFilter, limit int) (found []odb.Revision, next string, err error) {
 	q.Limit = historyPage
 	for scanned := 0; ; {
-		page, err := a.cfg.Store.History(c.Context(), q)
+		page, err := c.Env.Store.History(c.Context(), q)
 		if err != nil {
 			return nil, "", err
 		}

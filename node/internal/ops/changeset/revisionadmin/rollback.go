@@ -1,0 +1,82 @@
+package revisionadmin
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/odb"
+)
+
+// rollback restores the state of an earlier revision in a new one.
+func (h Handlers) rollback(c *endpoint.Call, in wire.Body[api.RollbackRequest]) (api.Applied, error) {
+	reason, err := c.Reason(in.Body.Reason)
+	if err != nil {
+		return api.Applied{}, err
+	}
+	if in.Body.Revision < 1 {
+		return api.Applied{}, odb.Faults{{Pointer: "/revision", Message: "must be 1 or greater"}}.Err("roll back", "")
+	}
+	target, err := c.Env.At(c.Context(), in.Body.Revision)
+	if err != nil {
+		return api.Applied{}, err
+	}
+	in.Body.Reason = cmp.Or(reason, "roll back to revision "+strconv.FormatInt(in.Body.Revision, 10))
+	var out api.Applied
+	err = h.Changes.OnNewest(c, func(now *odb.Snapshot, last bool) (err error) {
+		out, err = h.rollBackTo(c, now, target, in.Body, last)
+		return err
+	})
+	return out, err
+}
+
+// rollBackTo restores the definitions and the origins of target.
+func (h Handlers) rollBackTo(c *endpoint.Call, now, target *odb.Snapshot, in api.RollbackRequest, lastAttempt bool) (api.Applied, error) {
+	planned, retained, err := project.History(c.Env.Store.History).Rollback(c.Context(), now, target)
+	if err != nil {
+		return api.Applied{}, err
+	}
+	notes := slices.Concat(retained, changeset.NoticeTexts(h.Changes.Secrets(c).Restored(now, planned)), h.Promotions.ReactivatedFailures(c, now, planned, false))
+	p := changeset.Promotion{Snap: now, Changes: odb.Changes(planned)}
+	if len(planned) > 0 {
+		notes = append(notes, h.Changes.WithOrigins(c, &p, lastAttempt, func(j project.Journal) merge.Origins { return j.At(target.Revision()) })...)
+	}
+	switch {
+	case in.DryRun:
+		if err := cmp.Or(odb.CheckGrowth(now, odb.Changes(planned)), h.Changes.CheckSupport(c, odb.Changes(planned))); err != nil {
+			return api.Applied{}, err
+		}
+		warnings := slices.Concat(h.lostSecrets(target, planned), notes, h.Changes.Backlog.PlannedOrphans(c.Context(), now, planned), h.Changes.Warnings.Changes(planned, target))
+		return api.Applied{Revision: now.Revision(), Changes: changeset.ChangesOf(planned), DryRun: true, Running: h.Changes.Runs(now.Revision()), Warnings: warnings}, nil
+	case len(planned) == 0:
+		out := h.Changes.Unchanged(now)
+		out.Warnings = notes
+		return out, nil
+	}
+	out, err := h.Changes.Promote(c, in.Reason, p)
+	out.Warnings = slices.Concat(out.Warnings, notes)
+	return out, err
+}
+
+// lostSecrets warns of definitions that a roll-back brings back with secrets whose
+// key was taken away since: they have to be given again.
+func (h Handlers) lostSecrets(target *odb.Snapshot, planned []odb.PlannedChange) []string {
+	var out []string
+	known := h.Keys.IDs()
+	for _, p := range planned {
+		def, ok := target.Get(p.Kind, cmp.Or(p.NewName, p.Name))
+		if !ok || p.Op == odb.Delete {
+			continue
+		}
+		if slices.ContainsFunc(changeset.KeysIn(def.Spec), func(id string) bool { return !slices.Contains(known, id) }) {
+			out = append(out, def.Key()+": its secret was encrypted with a key that has since been deleted and must be entered again")
+		}
+	}
+	return out
+}
