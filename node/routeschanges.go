@@ -12,6 +12,8 @@ import (
 	"signalbox.internal/node/internal/ops/changeset/revisionadmin"
 	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/ops/deployment/serviceadmin"
+	"signalbox.internal/node/internal/ops/keyrotation"
+	"signalbox.internal/node/internal/ops/keyrotation/keyadmin"
 	"signalbox.internal/node/internal/ops/project/projectadmin"
 	"signalbox.internal/node/internal/ops/promotion"
 	"signalbox.internal/node/internal/ops/promotion/promotionadmin"
@@ -48,6 +50,15 @@ func (n *Node) changesRoutes(env *endpoint.Env) []endpoint.Route {
 			Changes:    writer,
 			Promotions: promotions,
 			Keys:       n.secretSync,
+		}.Routes(),
+		keyadmin.Handlers{
+			Rotator: &keyrotation.Rotator{
+				Changes:  writer,
+				Keys:     n.secretSync,
+				Messages: n.durable,
+				Factors:  n.accounts,
+			},
+			Replacement: n.replacement,
 		}.Routes(),
 	)
 }

@@ -22,7 +22,6 @@ type API struct {
 	router       *chi.Mux
 	routes       []endpoint.Route
 	env          *endpoint.Env
-	rotating     sync.Mutex // one rotation of keys at a time
 	counters     *counters
 	auditReaders auditReaders
 	openapi      func() ([]byte, error)

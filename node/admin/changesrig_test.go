@@ -3,6 +3,7 @@ package admin_test
 import (
 	"context"
 	"slices"
+	"time"
 
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
@@ -14,10 +15,13 @@ import (
 	"signalbox.internal/node/internal/ops/changeset/revisionadmin"
 	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/ops/deployment/serviceadmin"
+	"signalbox.internal/node/internal/ops/keyrotation"
+	"signalbox.internal/node/internal/ops/keyrotation/keyadmin"
 	"signalbox.internal/node/internal/ops/project/projectadmin"
 	"signalbox.internal/node/internal/ops/promotion"
 	"signalbox.internal/node/internal/ops/promotion/promotionadmin"
 	"signalbox.internal/node/internal/ops/specwarnings"
+	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -52,6 +56,15 @@ func changesRoutes(cfg admin.Config) []endpoint.Route {
 			Changes:    writer,
 			Promotions: promotions,
 			Keys:       cfg.Keys,
+		}.Routes(),
+		keyadmin.Handlers{
+			Rotator: &keyrotation.Rotator{
+				Changes:  writer,
+				Keys:     cfg.Keys,
+				Messages: noReencryption{},
+				Factors:  cfg.Access,
+			},
+			Replacement: cfg.Replacement,
 		}.Routes(),
 	)
 }
@@ -93,3 +106,14 @@ func changeWriter(cfg admin.Config) *changeset.Writer {
 type noBacklog struct{ noTopics }
 
 func (noBacklog) WaitingInputs(context.Context, string, int64) ([][]byte, error) { return nil, nil }
+
+// noReencryption has no stored messages. Package topics tests that on whole nodes.
+type noReencryption struct{}
+
+func (noReencryption) Reencrypt(context.Context, time.Duration) (durable.Reencryption, error) {
+	return durable.Reencryption{Finished: true}, nil
+}
+
+func (noReencryption) KeyUsage(context.Context) (map[string]int, int, error) { return nil, 0, nil }
+
+func (noReencryption) Supersede(context.Context, string, ...string) error { return nil }

@@ -91,7 +91,7 @@ func (a *API) legacyRoutes() (all []endpoint.Route) {
 		"string": reflect.TypeFor[string](), "array": reflect.TypeFor[[]string](), "boolean": reflect.TypeFor[bool](), "integer": reflect.TypeFor[int](),
 	}
 	effects := map[effect]wire.Effect{readOnly: wire.ReadOnly, mutating: wire.Mutating, destructive: wire.Destructive}
-	for _, rt := range slices.Concat(a.legacyChanges(), a.legacyCluster(), a.legacyWork()) {
+	for _, rt := range slices.Concat(a.legacyCluster(), a.legacyWork()) {
 		r := endpoint.Route{Out: reflect.TypeOf(rt.answer), Spec: wire.Spec{
 			ID: rt.id, Method: rt.method, Path: rt.path, Role: rt.role, Summary: rt.summary, Effect: effects[rt.effect], DryRun: rt.dryRun, ReadOnlyAt: rt.readOnlyAt,
 			Status: cmp.Or(rt.status, http.StatusOK), Media: rt.media, MaxBody: cmp.Or(rt.limit, smallBody), Timeout: cmp.Or(rt.timeout, time.Minute), Times: rt.times,

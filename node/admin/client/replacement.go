@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/keys"
 )
 
 // These constants are documented in package [api].
@@ -36,15 +38,11 @@ type WaitingNode = api.WaitingNode
 
 // KeyReplacement returns how far the last replacement of the cluster's keys has come.
 func (c *Client) KeyReplacement(ctx context.Context) (KeyReplacement, error) {
-	var r KeyReplacement
-	err := c.get(ctx, path("keys", "replacement"), nil, &r)
-	return r, err
+	return Call(ctx, c, keys.GetKeyReplacement, wire.None{})
 }
 
 // ReplaceKeys begins to replace the authority and all keys that the nodes share, or goes
 // on with a replacement that was begun. It returns at once.
 func (c *Client) ReplaceKeys(ctx context.Context, in ReplaceKeys) (KeyReplacement, error) {
-	var r KeyReplacement
-	err := c.post(ctx, path("keys", "replacement"), in, &r)
-	return r, err
+	return Call(ctx, c, keys.ReplaceKeys, wire.Body[ReplaceKeys]{Body: in})
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/keys"
 )
 
 // Secrets is an alias for [api.Secrets].
@@ -35,21 +37,15 @@ type ForgottenKey = api.ForgottenKey
 
 // Secrets tells where the secrets of the configuration lie.
 func (c *Client) Secrets(ctx context.Context) (Secrets, error) {
-	var s Secrets
-	err := c.get(ctx, path("secrets"), nil, &s)
-	return s, err
+	return Call(ctx, c, keys.ListSecrets, wire.None{})
 }
 
 // RotateKeys does one part of a rotation.
 func (c *Client) RotateKeys(ctx context.Context, in RotateKeys) (Rotation, error) {
-	var r Rotation
-	err := c.post(ctx, path("secrets", "rotate"), in, &r)
-	return r, err
+	return Call(ctx, c, keys.RotateKeys, wire.Body[RotateKeys]{Body: in})
 }
 
 // ForgetKeys takes the old keys away.
 func (c *Client) ForgetKeys(ctx context.Context, in ForgetKeys) (ForgottenKeys, error) {
-	var f ForgottenKeys
-	err := c.post(ctx, path("secrets", "forget"), in, &f)
-	return f, err
+	return Call(ctx, c, keys.ForgetKeys, wire.Body[ForgetKeys]{Body: in})
 }

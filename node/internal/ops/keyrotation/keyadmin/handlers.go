@@ -1,0 +1,38 @@
+// Package keyadmin handles the admin operations for the keys that encrypt secrets, and for
+// the replacement of all shared keys.
+package keyadmin
+
+import (
+	"context"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/keyrotation"
+	"signalbox.internal/node/wire/keys"
+)
+
+// Handlers has what the operations need.
+type Handlers struct {
+	Rotator     *keyrotation.Rotator
+	Replacement Replacement
+}
+
+// Replacement replaces the CA and all keys that the nodes share.
+type Replacement interface {
+	// Begin starts or resumes a replacement. keep is the ID of the only access token that remains valid.
+	// It returns a Conflict if a node that is not evicted cannot take part.
+	Begin(ctx context.Context, in api.ReplaceKeys, by, keep string) (api.KeyReplacement, error)
+	// State returns the progress of the latest replacement.
+	State(ctx context.Context) (api.KeyReplacement, error)
+}
+
+// Routes returns the operations with their handlers.
+func (h Handlers) Routes() []endpoint.Route {
+	return []endpoint.Route{
+		endpoint.Handle(keys.ListSecrets, h.listSecrets),
+		endpoint.Handle(keys.RotateKeys, h.rotateKeys),
+		endpoint.Handle(keys.ForgetKeys, h.forgetKeys),
+		endpoint.Handle(keys.GetKeyReplacement, h.getKeyReplacement),
+		endpoint.Handle(keys.ReplaceKeys, h.replaceKeys),
+	}
+}
