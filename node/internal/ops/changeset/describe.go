@@ -75,7 +75,7 @@ func NoticeTexts(notices []api.MergeNotice) (texts []string) {
 // ETag returns the entity tag of a version or revision.
 func ETag(version int64) string { return `"` + strconv.FormatInt(version, 10) + `"` }
 
-// References lists what refers to a definition, with the places.
+// References lists the fields of other definitions that refer to a definition.
 func References(snap *odb.Snapshot, kind, name string) []api.Reference {
 	items := []api.Reference{}
 	for _, d := range snap.Referrers(kind, name) {
