@@ -13,6 +13,7 @@ import (
 // not vet, for which it would look at all that is imported.
 func Go(tb testing.TB, args ...string) *exec.Cmd {
 	tb.Helper()
+	UsesSources(tb)
 	flags := os.Getenv("GOFLAGS") + " -vet=off -buildvcs=false"
 	if builtWith("-trimpath") {
 		flags += " -trimpath"

@@ -15,8 +15,10 @@ const PythonVariable = "SIGNALBOX_TEST_PYTHON"
 var defaultPython = sync.OnceValue(func() string { return findPython(cmp.Or(os.Getenv(PythonVariable), "python3"), "sys") })
 
 // Python returns the path of CPython 3.10 or newer. Without one, the test ends as in [Missing].
+// It declares the package's testdata with [Uses].
 func Python(tb testing.TB) string {
 	tb.Helper()
+	Uses(tb, "testdata")
 	if defaultPython() == "" {
 		Missing(tb, "Python 3.10 or newer is not in PATH; install it or set %s", PythonVariable)
 	}
@@ -26,6 +28,7 @@ func Python(tb testing.TB) string {
 // PythonWith returns an interpreter that has these modules: that of [Python], or else Debian's.
 func PythonWith(tb testing.TB, modules ...string) string {
 	tb.Helper()
+	Uses(tb, "testdata")
 	module := strings.Join(modules, ", ")
 	path := cmp.Or(findPython(defaultPython(), module), findPython("/usr/bin/python3", module))
 	if path == "" {

@@ -1,5 +1,5 @@
 // Package testkit has what tests of many packages need: tiers, seeds, reserved ports, waiting
-// for a condition, a concurrent text buffer, certificates, and the go command.
+// for a condition, a concurrent text buffer, certificates, the go command, and inputs for Go's test cache.
 package testkit
 
 import (

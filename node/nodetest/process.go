@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 )
 
@@ -32,8 +33,10 @@ type Builder struct {
 func (b *Builder) Binary(t testing.TB) string {
 	t.Helper()
 	if path, ok := os.LookupEnv(built); ok { //nolint:forbidigo // what make hands to tests
+		testkit.Uses(t, path, "testdata")
 		return path
 	}
+	testkit.UsesSources(t)
 	b.once.Do(func() {
 		if b.dir, b.err = os.MkdirTemp("", "signalbox-test-"); b.err != nil {
 			return

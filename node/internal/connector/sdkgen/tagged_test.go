@@ -26,6 +26,7 @@ print(LdapConnection(host, "d").search("(id=:id)", params={"id": b"\xff"}).entri
 // Without a tag, bytes would arrive as their Base64 text.
 func TestPythonTagsBinaryValues(t *testing.T) {
 	t.Parallel()
+	testkit.Uses(t, "../../../sdk/python/signalbox")
 	out, err := exec.CommandContext(t.Context(), testkit.Python(t), "-B", "-c", taggedScript).CombinedOutput()
 	const want = `{"connection":"r","commands":[["SET",{"base64":"/w=="},1]]}
 [['a', b'\xff'], None]
