@@ -48,11 +48,23 @@ WITH_DESKTOP := SIGNALBOX_TEST_DESKTOP="$$(ls "$(TEST_DIR)/signalbox-desktop" 2>
 WITH_TOOLS   := $(WITH_DESKTOP) PATH="$(dir $(H2SPEC)):$$PATH" SIGNALBOX_TEST_PACKAGE="$(TEST_DIR)/signalbox.deb" \
 	SIGNALBOX_TEST_WINDOWS_BINARY="$(TEST_DIR)/signalbox.exe"
 
-# One Go binary without cgo is what we ship; the race detector alone needs cgo, hence gcc.
+# All targets share one build cache through build/env.sh. Only releases are built without it.
 export CGO_ENABLED := 0
+ifeq ($(filter dist distcheck,$(MAKECMDGOALS)),)
+export GOFLAGS := $(shell command -v go >/dev/null && . build/env.sh && printf %s "$$GOFLAGS")
+endif
 
-# Linking takes a fifth of the tests' CPU time, and the go command does not cache it.
-test test-integration chaos bench e2e: export GOFLAGS := $(shell go env GOFLAGS 2>/dev/null) "-toolexec='$(CURDIR)/build/link-cache.sh'"
+# Linking takes a fifth of the CPU time of tests that bypass Go's test cache; see build/toolexec.sh.
+LINK_CACHE_KB := 12000000
+test-integration chaos bench e2e: export SIGNALBOX_LINK_CACHE_KB := $(LINK_CACHE_KB)
+ifneq ($(filter true 1,$(CI)),)
+export SIGNALBOX_LINK_CACHE_KB := $(LINK_CACHE_KB)
+PLATFORMS := all
+endif
+
+ifeq ($(FRESH),1)
+export SIGNALBOX_TEST_FRESH := 1
+endif
 
 .PHONY: help run desktop ui e2e screenshots lint test test-integration test-binary test-servers test-modules test-package chaos check bench bench-go fmt docs audit icons dist distcheck clean go
 
@@ -60,14 +72,7 @@ help: ## List these targets
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-17s %s\n", $$1, $$2 }'
 
 run: go ## Build and run a node with the demo and web console; data is stored in build/dev/demo
-	@if build/ui.sh fresh; then tags="-tags ui"; \
-	else echo "==> cannot build the web console (see above); continuing without it"; tags=; fi; \
-	echo "==> go build $$tags ./node/cmd/signalbox"; \
-	version=$$(build/version.sh || cat build/VERSION); \
-	case $$version in *+*) vcs=true ;; *) vcs=false ;; esac; \
-	go build $$tags -buildvcs=$$vcs -ldflags "-X main.version=$$version" -o build/dev/signalbox ./node/cmd/signalbox
-	@echo "==> signalbox up --demo --dir build/dev/demo (stop it with Ctrl-C)"
-	@exec build/dev/signalbox up --demo --dir build/dev/demo
+	@exec build/run.sh
 
 desktop: go ## Build and run the desktop app from source (pass flags in ARGS="…")
 	@build/desktop.sh run $(ARGS)
@@ -81,26 +86,32 @@ e2e: go ## Run the UI tests in Chromium against a real cluster, in light and dar
 screenshots: go ## Capture every screen in both themes and two sizes, into build/dev/screenshots (or DIR=…)
 	@build/ui.sh e2e $(or $(DIR),build/dev/screenshots/)
 
-lint: go $(GOLANGCI) ## Check formatting, lint rules for Go on every platform, TypeScript and Python, types, go.mod and licences
+lint: go $(GOLANGCI) ## Check formatting, lint rules for Go, TypeScript and Python, types, go.mod and licences (PLATFORMS=all as in CI)
 	@echo "==> go mod tidy -diff"
 	@go mod tidy -diff
 	@echo "==> golangci-lint fmt --diff (fix with: make fmt)"
 	@$(GOLANGCI) fmt --diff
-	@build/golint.sh $(GOLANGCI)
+	@build/golint.sh $(GOLANGCI) $(PLATFORMS)
 	@go test ./build/rules
 	@build/ui.sh lint
 	@build/typecheck.sh
 	@build/pycheck.sh
 	@build/dist.sh licences
 
-test: test-binary ## Run the unit tier: all packages on SQLite and embedded Redis, and the UI's unit tests (no root, 7 minutes)
+test: $(if $(PKG),go,test-binary) ## Run the unit tests whose inputs changed, Go and UI (FRESH=1 runs all; PKG=./DIR and RUN=regexp select Go tests)
+ifdef PKG
+	@go test -count=1 -run '$(value RUN)' $(PKG)
+else
+	@$(if $(RUN),$(error RUN requires PKG, as in: make test PKG=./lb RUN=TestName))
+	@if [ '$(FRESH)' = 1 ]; then go clean -testcache; fi
 	@$(TIER) unit
+endif
 
 test-integration: test-binary test-servers test-modules test-package ## Run the integration tier: race detector, real servers, namespaces, Chromium, the desktop window (20 to 25 minutes)
-	@go test -c -vet=off -ldflags='-s -w' -o "$(TEST_DIR)/source-node" ./node/internal/connector/sourcetest
+	@go test -c -o "$(TEST_DIR)/source-node" ./node/internal/connector/sourcetest
 	@SIGNALBOX_TEST_SOURCE_NODE="$(TEST_DIR)/source-node" $(WITH_TOOLS) $(TIER) integration '$(value ONLY)'
 
-chaos: test-binary test-servers test-modules test-package ## Run the chaos tier: long fault runs with a random seed (select suites with ONLY=regexp)
+chaos: test-binary test-servers test-modules test-package ## Run the chaos tier: long fault runs with a random seed; skips unchanged suites that passed (ONLY=regexp, FRESH=1)
 	@build/setup.sh --optional $(CHAOS_SERVERS) $(foreach v,$(MYSQL_OLDER),mysql-server=$(v)) rabbitmq-server=$(RABBITMQ_VERSION) \
 		$(foreach v,$(PYTHON_VERSIONS),python=$(v),$(PYTHON_LIBRARIES)) windows-python=$(WINDOWS_PYTHON)
 	@if build/setup.sh --check nodejs npm; then build/plsql.sh; fi
@@ -108,7 +119,7 @@ chaos: test-binary test-servers test-modules test-package ## Run the chaos tier:
 
 test-binary: go
 	@echo "==> go build ./node/cmd/signalbox"
-	@go build -o "$(TEST_DIR)/signalbox" ./node/cmd/signalbox
+	@build/update-binary.sh "$(TEST_DIR)/signalbox" ./node/cmd/signalbox
 
 test-servers: go $(H2SPEC)
 	@build/setup.sh --optional $(SERVERS) $(WINE_PACKAGES) $(DESKTOP) chromium mysql-server=$(MYSQL_VERSION) minio-server=$(MINIO_VERSION)
@@ -124,13 +135,13 @@ test-package: test-binary test-servers $(NFPM)
 	@rm -f "$(TEST_DIR)/signalbox.deb"
 	@if build/setup.sh --check nodejs npm dpkg-deb >/dev/null; then NFPM=$(NFPM) build/dist.sh deb "$(TEST_DIR)/signalbox.deb"; fi
 	@if build/setup.sh --check $(WINE_PACKAGES) >/dev/null; then echo "==> GOOS=windows go build ./node/cmd/signalbox"; \
-		GOOS=windows GOARCH=amd64 go build -ldflags='-s -w' -o "$(TEST_DIR)/signalbox.exe" ./node/cmd/signalbox; fi
+		GOOS=windows GOARCH=amd64 go build -o "$(TEST_DIR)/signalbox.exe" ./node/cmd/signalbox; fi
 
 check: lint ## Run the pre-commit checks: make lint, the desktop app for Windows, then make test
 	@build/desktop.sh windows
 	@$(MAKE) test
 
-bench: test-binary test-servers ## Run the bench tier and print a table of results and targets (select suites with ONLY=regexp)
+bench: test-binary test-servers ## Run the bench tier and print a table of results and targets; skips unchanged suites that passed (ONLY=regexp, FRESH=1)
 	@build/setup.sh wrk haproxy nginx gunicorn python3-gevent python3-psycopg2 python3-requests postgresql mariadb-server e2fsprogs
 	@$(WITH_DESKTOP) $(TIER) bench '$(value ONLY)'
 
@@ -138,7 +149,7 @@ bench: test-binary test-servers ## Run the bench tier and print a table of resul
 bench-go: go $(BENCHSTAT)
 	@mkdir -p build/dev
 	@echo "==> go test -bench . (into build/dev/bench.txt)"
-	@SIGNALBOX_TEST_TIER=bench go test -vet=off -ldflags='-s -w' -run '^$$' -bench . -benchmem -count $(or $(COUNT),1) -benchtime 200ms \
+	@SIGNALBOX_TEST_TIER=bench go test -run '^$$' -bench . -benchmem -count $(or $(COUNT),1) -benchtime 200ms \
 		$$(go list -find -f '{{.Dir}}' ./... | while read -r dir; do ! grep -qs '^func Benchmark' "$$dir"/*_test.go || echo ".$${dir#"$$PWD"}"; done) | tee build/dev/bench.tmp
 	@if [ -f build/dev/bench.txt ]; then mv build/dev/bench.txt build/dev/bench-before.txt; fi
 	@mv build/dev/bench.tmp build/dev/bench.txt
@@ -151,10 +162,11 @@ fmt: go $(GOLANGCI) ## Format all Go code (gofumpt, grouped imports) and the Pyt
 	@$(GOLANGCI) fmt
 	@build/pycheck.sh --fix
 
-docs: go ## Regenerate the reference pages in docs/reference, and app/rules.go, from the code
+docs: go ## Regenerate the reference pages in docs/reference, the UI's API types and app/rules.go from the code
+	@echo "==> go run ./app/typegen"
+	@go run ./app/typegen
 	@echo "==> SIGNALBOX_UPDATE=1 go test ./node/tests/reference"
 	@SIGNALBOX_UPDATE=1 go test -count=1 ./node/tests/reference
-	@SIGNALBOX_UPDATE=1 go test -count=1 -run '^TestAppRules$$' ./node/admin
 
 audit: go $(VULNCHECK) ## Check the binary's dependencies for known vulnerabilities (queries vuln.go.dev)
 	@$(VULNCHECK) ./node/cmd/signalbox
@@ -171,8 +183,8 @@ dist: go $(NFPM) $(WINRES) ## Build the release packages, archives and installer
 distcheck: ## Test the output of make dist on Debian: install, start, upgrade, remove (root, several minutes)
 	@build/dist-check.sh
 
-clean: ## Remove build output, except .tools and the demo data
-	rm -rf dist frontend/dist build/dev/signalbox build/dev/signalbox-desktop build/dev/signalbox-desktop.exe build/dev/bench.tmp
+clean: ## Remove build output and stored test results, except .tools and the demo data
+	rm -rf build/dev/results dist frontend/dist build/dev/signalbox build/dev/signalbox-desktop build/dev/signalbox-desktop.exe build/dev/bench.tmp
 
 go:
 	@build/setup.sh go

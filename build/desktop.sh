@@ -6,6 +6,7 @@
 #   build/desktop.sh windows         compiles it for Windows, to see that it does
 set -eu
 cd "$(dirname "$0")/.."
+. build/env.sh
 
 tags=desktop,production
 if [ "$(uname -s)" = Linux ]; then
@@ -18,7 +19,7 @@ build() {
 	fi
 	build/ui.sh fresh
 	echo "==> go build -tags $tags . (the first time takes a minute or two)"
-	CGO_ENABLED=1 go build -tags "$tags" -trimpath -ldflags "-s -w -X main.version=$(build/version.sh || cat build/VERSION)" -o "$1" .
+	CGO_ENABLED=1 go build -tags "$tags" -ldflags "-s -w -X main.version=$(build/version.sh || cat build/VERSION)" -o "$1" .
 }
 
 case ${1:-} in
@@ -29,14 +30,14 @@ run)
 	shift
 	build build/dev/signalbox-desktop
 	echo "==> go build -tags ui ./node/cmd/signalbox (for the local cluster)"
-	CGO_ENABLED=0 go build -tags ui -ldflags "-X main.version=$(build/version.sh || cat build/VERSION)" -o build/dev/ ./node/cmd/signalbox
+	go build -tags ui -ldflags "-s -w -X main.version=$(build/version.sh || cat build/VERSION)" -o build/dev/ ./node/cmd/signalbox
 	echo "==> build/dev/signalbox-desktop $*"
 	exec build/dev/signalbox-desktop "$@"
 	;;
 windows)
 	build/ui.sh fresh
 	echo "==> GOOS=windows go build -tags desktop,production ."
-	GOOS=windows CGO_ENABLED=0 go build -tags desktop,production -ldflags "-s -w -H windowsgui" -o build/dev/signalbox-desktop.exe .
+	GOOS=windows go build -tags desktop,production -ldflags "-s -w -H windowsgui" -o build/dev/signalbox-desktop.exe .
 	;;
 *)
 	echo "build/desktop.sh: expected build, run or windows" >&2

@@ -1,12 +1,14 @@
 #!/bin/sh
-# Lints every Go file with golangci-lint ($1), and compiles the node for Windows and macOS.
+# Lints this platform's Go files with golangci-lint ($1). With "all" as $2, it lints every Go file,
+# and compiles the node and the app for Windows and macOS.
 #
 # Each build configuration lints only the packages with files that no earlier one included.
 # A file that none of them includes is an error.
 set -eu
 cd "$(dirname "$0")/.."
+. build/env.sh
 golangci=${1:?name the golangci-lint binary}
-export CGO_ENABLED=0 LC_ALL=C
+export LC_ALL=C
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 status=0
@@ -33,6 +35,11 @@ lint() {
 
 # Exempt: the first only embeds frontend/dist, which need not be built; no supported system uses the second.
 printf '%s\n' ./frontend/embed_ui.go ./odb/sqldb/volume/of_other.go >"$work/linted"
+if [ "${2:-}" != all ]; then
+	lint "$(go env GOOS)" "$(go env GOARCH)"
+	echo "==> other platforms and build tags are left to CI (or: make lint PLATFORMS=all)"
+	exit $status
+fi
 lint linux amd64
 lint darwin arm64 # before Windows, for which some tests do not compile
 lint windows amd64

@@ -3,6 +3,7 @@
 # including the rendered templates. The compiler comes from npm into .tools on first use.
 set -eu
 cd "$(dirname "$0")/.."
+. build/env.sh
 
 version=7.0.2
 tools=.tools/typescript-$version

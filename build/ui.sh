@@ -65,12 +65,13 @@ lint)
 	oxlint --type-aware --quiet --deny-warnings --allow max-lines-per-function build/dev/templates/typescript/*/src/*.ts
 	;;
 e2e)
+	. ../build/env.sh
 	../build/setup.sh chromium
 	fresh || bundle
 	mkdir -p ../build/dev
 	echo "==> go build the node and the console"
-	(cd .. && go build -ldflags='-s -w' -tags testkind,ui -o build/dev/e2e-node ./node/cmd/signalbox &&
-		go build -ldflags='-s -w' -o build/dev/e2e-console ./app/console)
+	(cd .. && go build -tags testkind,ui -o build/dev/e2e-node ./node/cmd/signalbox &&
+		go build -o build/dev/e2e-console ./app/console)
 	shift
 	flags=
 	while [ "${1:-}" = --short ] || [ "${1:-}" = --json ]; do flags="$flags $1" && shift; done
@@ -85,6 +86,7 @@ e2e)
 	../build/ownnet/ownnet.sh node e2e/run.mjs ../build/dev/e2e-node ../build/dev/e2e-console "$@"
 	;;
 pictures)
+	. ../build/env.sh
 	../build/setup.sh chromium
 	bundle
 	mkdir -p ../build/dev

@@ -51,7 +51,10 @@ func bench(root fs.FS) ([]suite, error) {
 		measuring("disk writes and backlogs", tests, packages...),
 		vitest(),
 		browser("clusters", "charts", "flow", "local", "home", "reviewbench", "full"),
-		suite{name: "Go benchmarks", command: []string{"make", "--no-print-directory", "bench-go"}, plain: true},
+		suite{
+			name: "Go benchmarks", command: []string{"make", "--no-print-directory", "bench-go"}, plain: true,
+			inputs: &inputs{packages: []string{"./..."}},
+		},
 	), err
 }
 
@@ -60,6 +63,7 @@ func groups() suite {
 	base := []string{"go", "tool", "test2json", "-t", "-p", "build/bench", "go", "run", "./build/bench"}
 	return suite{
 		name: "build/bench", command: base, logsBounds: true,
-		alone: func(_, group string) []string { return append(slices.Clone(base), "-only", group) },
+		alone:  func(_, group string) []string { return append(slices.Clone(base), "-only", group) },
+		inputs: &inputs{packages: []string{"./build/bench", "./node/tests/bench"}, binaries: []string{"./node/cmd/signalbox"}},
 	}
 }

@@ -25,6 +25,7 @@ type result struct {
 	output    []string
 	seconds   float64
 	hadError  bool // it violated a bound, and also failed for another reason
+	cached    bool // it is from an earlier run
 }
 
 func (r *result) name() string {
@@ -87,11 +88,23 @@ func readEvents(in io.Reader, out io.Writer) results {
 				index[key] = &result{pkg: e.Package, test: e.Test}
 				all = append(all, index[key])
 			}
+			if e.Test == "" && cachedVerdict.MatchString(e.Output) {
+				all.markCached(e.Package)
+			}
 			index[key].apply(e, out)
 		}
 		if err != nil {
 			return all
 		}
+	}
+}
+
+// cachedVerdict matches the line with which the go command ends a package's cached output.
+var cachedVerdict = regexp.MustCompile(`^ok\s+\S+\s+\(cached\)`)
+
+func (all results) markCached(pkg string) {
+	for _, r := range all {
+		r.cached = r.cached || r.pkg == pkg
 	}
 }
 
@@ -103,9 +116,12 @@ func (r *result) apply(e event, out io.Writer) {
 		}
 	case "pass", "fail", "skip":
 		r.status, r.seconds = e.Action, e.Elapsed
-		if e.Action == "fail" && !r.isSubtest() {
+		switch {
+		case e.Action == "fail" && !r.isSubtest():
 			fmt.Fprintf(out, "fail  %s (%.1fs)\n", r.name(), e.Elapsed)
-		} else if e.Action == "pass" && r.test == "" {
+		case e.Action == "pass" && r.test == "" && r.cached:
+			fmt.Fprintf(out, "ok    %s (cached)\n", r.name())
+		case e.Action == "pass" && r.test == "":
 			fmt.Fprintf(out, "ok    %s (%.1fs)\n", r.name(), e.Elapsed)
 		}
 	}

@@ -55,10 +55,13 @@ func integration(root fs.FS, flags []string) ([]suite, error) {
 }
 
 func isEndToEnd(dir string) bool {
-	return slices.ContainsFunc(endToEnd, func(pattern string) bool {
-		tree, recursive := strings.CutSuffix(pattern, "/...")
-		return "./"+dir == tree || recursive && strings.HasPrefix("./"+dir, tree+"/")
-	})
+	return slices.ContainsFunc(endToEnd, func(pattern string) bool { return matchesPackage(pattern, dir) })
+}
+
+// matchesPackage reports whether a relative pattern of the go command selects a directory.
+func matchesPackage(pattern, dir string) bool {
+	base, recursive := strings.CutSuffix(pattern, "/...")
+	return "./"+dir == base || recursive && strings.HasPrefix("./"+dir, base+"/")
 }
 
 func slowestFirst(packages []string) []string {

@@ -14,6 +14,7 @@ import (
 	"os/signal"
 	"runtime"
 	"strconv"
+	"strings"
 	"syscall"
 
 	"signalbox.internal/build/testkit"
@@ -34,42 +35,66 @@ func run(args []string) (passed bool, err error) {
 		return false, errUsage
 	}
 	tier := testkit.Tier(args[0])
-	seed, err := chooseSeed(tier, os.Getenv(testkit.SeedVariable))
+	pattern := strings.Join(args[1:], "")
+	ci, _ := strconv.ParseBool(os.Getenv("CI"))
+	r := newRunner(tier, ci)
+	override := os.Getenv(testkit.SeedVariable)
+	seed, err := chooseSeed(tier, override)
+	resumes := tier == testkit.Chaos && r.cache != nil && override == ""
+	if resumes {
+		seed, err = r.cache.resumeSeed(seed)
+	}
 	if err != nil {
 		return false, err
 	}
-	suites, err := plan(tier, seed)
-	if err == nil && len(args) == 2 {
-		suites, err = matching(suites, args[1])
+	r.env = append(r.env, testkit.SeedVariable+"="+seed)
+	suites, err := plan(tier, seed, !ci && override == "")
+	if err == nil {
+		suites, err = matching(suites, pattern)
 	}
 	if err != nil {
 		return false, err
-	}
-	r := &runner{
-		out:   os.Stdout,
-		env:   []string{testkit.TierVariable + "=" + string(tier), testkit.SeedVariable + "=" + seed},
-		rerun: tier == testkit.Integration,
-		// These tiers log their measurements.
-		verbose: tier == testkit.Chaos || tier == testkit.Bench,
 	}
 	if tier != testkit.Bench {
-		r.parallel = 2             // one suite computes while another waits
-		if tier == testkit.Chaos { // most of its suites wait for timeouts and leases
-			r.parallel, r.spare = 3*runtime.GOMAXPROCS(0), hasSpareCPU
-		}
-		if dir := memoryTempDir(); dir != "" {
-			defer func() { _ = os.RemoveAll(dir) }()
+		if dir, remove := memoryTempDir(); dir != "" {
+			defer remove()
 			r.env = append(r.env, "TMPDIR="+dir)
 		}
-	}
-	if ci, _ := strconv.ParseBool(os.Getenv("CI")); ci || os.Getenv(testkit.RequireVariable) == "1" {
-		r.require = true
-		r.env = append(r.env, testkit.RequireVariable+"=1")
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	fmt.Printf("==> %s tier, %s=%s\n", tier, testkit.SeedVariable, seed)
-	return r.run(ctx, string(tier), suites), ctx.Err()
+	passed = r.run(ctx, string(tier), suites)
+	if passed && resumes && pattern == "" {
+		return true, r.cache.finish()
+	}
+	return passed, ctx.Err()
+}
+
+// newRunner returns the runner of a tier. In CI it reuses no results.
+func newRunner(tier testkit.Tier, ci bool) *runner {
+	r := &runner{
+		out:   os.Stdout,
+		env:   []string{testkit.TierVariable + "=" + string(tier)},
+		rerun: tier == testkit.Integration,
+		// These tiers log their measurements.
+		verbose: tier == testkit.Chaos || tier == testkit.Bench,
+	}
+	switch tier {
+	case testkit.Bench: // one suite at a time
+	case testkit.Chaos: // most of its suites wait for timeouts and leases
+		r.parallel, r.spare = 3*runtime.GOMAXPROCS(0), hasSpareCPU
+	default:
+		r.parallel = 2 // one suite computes while another waits
+	}
+	if ci || os.Getenv(testkit.RequireVariable) == "1" {
+		r.require = true
+		r.env = append(r.env, testkit.RequireVariable+"=1")
+	}
+	if !ci && tier != testkit.Integration {
+		r.cache = newSuiteCache(".", tier, os.Environ())
+	}
+	return r
 }
 
 // chooseSeed returns the override if there is one, else a random seed for the chaos tier

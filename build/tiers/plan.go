@@ -15,7 +15,7 @@ import (
 
 var errUsage = errors.New("usage: tiers unit|integration|chaos|bench [regular expression for the names of suites]")
 
-// onceVariable is 1 if the integration tier follows the unit tier, as in CI.
+// onceVariable is 1 if make lint precedes the unit tier and the integration tier follows it, as in CI.
 const onceVariable = "SIGNALBOX_TEST_ONCE"
 
 // suite is a command that prints the events of `go test -json`.
@@ -27,6 +27,7 @@ type suite struct {
 	plain   bool                            // it prints text, and its exit status is one test
 	browser bool                            // all its tests use a browser, which allows a rerun
 	alone   func(pkg, test string) []string // the command that reruns one test
+	inputs  *inputs                         // what its result depends on; nil if it always runs
 
 	exclusive  bool // no other suite may run at the same time
 	logsBounds bool // its tests only log a violated bound; see testkit.LogBoundsVariable
@@ -34,22 +35,24 @@ type suite struct {
 
 // race instruments everything except third-party code that only computes and is up to 30
 // times slower under the detector: QuickJS, SQLite and passphrase hashing.
+// Only the last -gcflags that matches a package applies, so each repeats the one in build/env.sh.
 var race = []string{
-	"-race", "-gcflags=modernc.org/...=-race=false", "-gcflags=github.com/ncruces/go-sqlite3-wasm/...=-race=false",
-	"-gcflags=golang.org/x/crypto/...=-race=false",
+	"-race",
+	"-gcflags=modernc.org/...=-race=false -dwarf=false",
+	"-gcflags=github.com/ncruces/go-sqlite3-wasm/...=-race=false -dwarf=false",
+	"-gcflags=golang.org/x/crypto/...=-race=false -dwarf=false",
 }
 
 // slowest are started first, so that no core idles at the end.
 var slowest = []string{"./node/cli", "./node/tests", "./odb/sqldb", "./odb/replica", "./node/nodetest", "./build/drill"}
 
-// plan returns the suites of a tier.
-func plan(tier testkit.Tier, seed string) ([]suite, error) {
+// plan returns the suites of a tier. With goCache, the unit tier uses Go's test cache.
+func plan(tier testkit.Tier, seed string, goCache bool) ([]suite, error) {
 	shuffle := "-shuffle=" + seed
 	switch tier {
 	case testkit.Unit:
-		flags := []string{shuffle, packagesAtOnce(1), "-timeout=20m"}
 		packages, err := unitPackages()
-		return []suite{goSuite("Go tests", flags, packages...), vitest()}, err
+		return []suite{unitSuite(shuffle, goCache, packages), vitest()}, err
 	case testkit.Integration:
 		return integration(os.DirFS("."), []string{shuffle, "-timeout=30m"})
 	case testkit.Chaos:
@@ -59,6 +62,16 @@ func plan(tier testkit.Tier, seed string) ([]suite, error) {
 	default:
 		return nil, errUsage
 	}
+}
+
+// unitSuite runs Go tests either in random order or through Go's test cache, which excludes shuffling.
+func unitSuite(shuffle string, goCache bool, packages []string) suite {
+	s := goSuite("Go tests", []string{shuffle, packagesAtOnce(1), "-timeout=20m"}, packages...)
+	s.inputs = nil // Go's cache is more precise
+	if goCache {
+		s.command = slices.DeleteFunc(s.command, func(arg string) bool { return arg == shuffle || arg == uncached })
+	}
+	return s
 }
 
 // unitPackages returns all packages, or under onceVariable those that only the unit tier tests in full.
@@ -73,6 +86,7 @@ func unitPackages() ([]string, error) {
 		return nil, fmt.Errorf("list packages: %w", err)
 	}
 	packages, err := notRepeated(os.DirFS("."), strings.Fields(strings.ReplaceAll(string(out), "signalbox.internal", ".")))
+	packages = slices.DeleteFunc(packages, func(p string) bool { return p == "./build/rules" }) // make lint runs it
 	return slowestFirst(packages), err
 }
 
@@ -100,11 +114,15 @@ func matching(suites []suite, pattern string) ([]suite, error) {
 	return selected, nil
 }
 
+// uncached is the flag that bypasses Go's test cache.
+const uncached = "-count=1"
+
 func goSuite(name string, flags []string, packages ...string) suite {
-	base := slices.Concat([]string{"go", "test", "-json", "-count=1", "-vet=off", "-ldflags=-s -w"}, flags)
+	base := slices.Concat([]string{"go", "test", "-json", uncached, "-vet=off", "-ldflags=-s -w"}, flags)
 	return suite{
 		name: name, command: slices.Concat(base, packages), env: []string{"CGO_ENABLED=0"},
-		alone: func(pkg, test string) []string { return slices.Concat(base, []string{only(test), pkg}) },
+		alone:  func(pkg, test string) []string { return slices.Concat(base, []string{only(test), pkg}) },
+		inputs: &inputs{packages: packages},
 	}
 }
 
@@ -131,7 +149,10 @@ func raceSuite(name string, flags, packages []string) suite {
 }
 
 func vitest() suite {
-	return suite{name: "UI unit tests", command: []string{"build/ui.sh", "test", "--json"}, missing: absent("nodejs", "npm")}
+	return suite{
+		name: "UI unit tests", command: []string{"build/ui.sh", "test", "--json"}, missing: absent("nodejs", "npm"),
+		inputs: &inputs{ui: true, paths: []string{"build/ui.sh"}},
+	}
 }
 
 // browser drives the UI in Chromium; without areas, all of them.
@@ -140,6 +161,7 @@ func browser(areas ...string) suite {
 	s := suite{
 		name: "UI in Chromium", command: slices.Concat(base, areas), missing: absent("nodejs", "npm", "chromium", "iproute2"),
 		browser: true, alone: func(_, area string) []string { return append(slices.Clone(base), area) },
+		inputs: &inputs{paths: []string{"."}}, // it runs the node, the console, test servers and the manual's examples
 	}
 	if s.missing == "" {
 		if out, err := exec.Command("build/ownnet/ownnet.sh", "true").CombinedOutput(); err != nil { //nolint:noctx // returns at once

@@ -14,11 +14,19 @@ type entry struct{ name, note, output string }
 // report is the outcome of a tier. Subtests count only when they are skipped.
 type report struct {
 	passed        int
+	cached        int                 // of those that passed
 	elsewhere     int                 // skipped because they belong to another tier
 	skipped       map[string][]string // names by reason
 	failed, flaky []entry
 	noisy         []entry // benchmarks that passed when they were repeated
 	rows          []row
+}
+
+func (r *report) pass(cached bool) {
+	r.passed++
+	if cached {
+		r.cached++
+	}
 }
 
 func (r *report) fail(name, note, output string) {
@@ -65,6 +73,9 @@ func (r *report) print(out io.Writer, tier string, took time.Duration) {
 			e.note = " (" + e.note + ")"
 		}
 		fmt.Fprintf(out, "FAILED  %s%s\n", e.name, e.note)
+	}
+	if r.cached > 0 {
+		fmt.Fprintf(out, "CACHED  %d of the passed tests (their inputs are unchanged; FRESH=1 runs them again)\n", r.cached)
 	}
 	fmt.Fprintf(out, "%s: %d passed, %d failed, %d skipped\n", tier, r.passed+len(r.flaky)+len(r.noisy), len(r.failed), skipped)
 }

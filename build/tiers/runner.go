@@ -23,10 +23,11 @@ const maxReruns = 10
 type runner struct {
 	out      io.Writer // written by all running suites at once
 	env      []string
-	rerun    bool // a failed test that allows it runs once more, alone
-	require  bool // a suite that cannot run here is a failure
-	verbose  bool // the output of all tests is printed after each suite
-	parallel int  // how many suites run at a time; 0 means 1
+	rerun    bool        // a failed test that allows it runs once more, alone
+	require  bool        // a suite that cannot run here is a failure
+	verbose  bool        // the output of all tests is printed after each suite
+	parallel int         // how many suites run at a time; 0 means 1
+	cache    *suiteCache // nil if results are neither reused nor stored
 	report   report
 	// spare, if set, must report true before a suite starts beside others. It blocks while it measures.
 	spare func(context.Context) bool
@@ -36,6 +37,7 @@ type runner struct {
 type outcome struct {
 	results results
 	err     error
+	cached  bool
 }
 
 // run runs the suites, prints the report and returns whether the tier passed.
@@ -51,7 +53,7 @@ func (r *runner) run(ctx context.Context, tier string, suites []suite) bool {
 		case outcomes[i] == nil:
 			r.report.fail(s.name, "interrupted", "")
 		default:
-			r.evaluate(ctx, s, outcomes[i].results, outcomes[i].err)
+			r.evaluate(ctx, s, *outcomes[i])
 		}
 	}
 	r.report.print(r.out, tier, time.Since(began))
@@ -63,22 +65,19 @@ func (r *runner) run(ctx context.Context, tier string, suites []suite) bool {
 
 // runAll starts the suites in order, and returns the outcome of each, or nil if it did not start.
 func (r *runner) runAll(ctx context.Context, suites []suite) []*outcome {
-	outcomes := make([]*outcome, len(suites))
+	outcomes, keys := r.reuse(suites)
 	var running errgroup.Group
 	var active atomic.Int32
 	limit := max(r.parallel, 1)
 	running.SetLimit(limit)
 	for i, s := range suites {
-		if s.missing != "" {
+		if s.missing != "" || outcomes[i] != nil {
 			continue
 		}
 		run := func() error {
 			defer active.Add(-1)
 			if ctx.Err() == nil {
-				fmt.Fprintf(r.out, "==> %s\n", s.name)
-				all, err := r.execute(ctx, s, s.command)
-				outcomes[i] = &outcome{all, err}
-				r.printLogs(all)
+				outcomes[i] = r.runOne(ctx, s, keys[i])
 			}
 			return nil
 		}
@@ -99,6 +98,40 @@ func (r *runner) runAll(ctx context.Context, suites []suite) []*outcome {
 	return outcomes
 }
 
+// reuse returns the stored outcome of each suite whose inputs are unchanged, and the keys of all suites.
+func (r *runner) reuse(suites []suite) (outcomes []*outcome, keys []string) {
+	outcomes = make([]*outcome, len(suites))
+	if r.cache == nil {
+		return outcomes, make([]string, len(suites))
+	}
+	keys, err := r.cache.keys(suites...)
+	if err != nil {
+		fmt.Fprintf(r.out, "==> no results are reused: %v\n", err)
+		return outcomes, make([]string, len(suites))
+	}
+	for i, s := range suites {
+		if all, found := r.cache.load(s, keys[i]); found && s.missing == "" {
+			fmt.Fprintf(r.out, "ok    %s (cached)\n", s.name)
+			outcomes[i] = &outcome{results: all, cached: true}
+		}
+	}
+	return outcomes, keys
+}
+
+// runOne runs a suite. If it has a key, its outcome is stored at once, so that an interrupted tier can resume.
+func (r *runner) runOne(ctx context.Context, s suite, key string) *outcome {
+	fmt.Fprintf(r.out, "==> %s\n", s.name)
+	all, err := r.execute(ctx, s, s.command)
+	o := outcome{results: all, err: err}
+	r.printLogs(all)
+	if key != "" {
+		if err := r.cache.store(s, key, o); err != nil {
+			fmt.Fprintf(r.out, "==> cannot store the result of %s: %v\n", s.name, err)
+		}
+	}
+	return &o
+}
+
 // printLogs shows a long tier's measurements and failures without waiting for its report.
 func (r *runner) printLogs(all results) {
 	for _, one := range all {
@@ -109,7 +142,8 @@ func (r *runner) printLogs(all results) {
 }
 
 // evaluate adds a suite's results to the report, and reruns failed tests where that is allowed.
-func (r *runner) evaluate(ctx context.Context, s suite, all results, err error) {
+func (r *runner) evaluate(ctx context.Context, s suite, o outcome) {
+	all, err := o.results, o.err
 	var failed results
 	explained := false
 	for _, one := range all {
@@ -128,7 +162,7 @@ func (r *runner) evaluate(ctx context.Context, s suite, all results, err error) 
 		case one.failed():
 			failed, explained = append(failed, one), true
 		default:
-			r.report.passed++
+			r.report.pass(one.cached)
 		}
 	}
 	for _, one := range failed {
@@ -142,7 +176,7 @@ func (r *runner) evaluate(ctx context.Context, s suite, all results, err error) 
 	case err != nil && !explained:
 		r.report.fail(s.name, err.Error(), "")
 	case s.plain:
-		r.report.passed++
+		r.report.pass(o.cached)
 	case len(all) == 0:
 		r.report.fail(s.name, "it reported no tests", "")
 	}

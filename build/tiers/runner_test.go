@@ -16,6 +16,7 @@ func sample(tests ...string) suite {
 
 func TestRunner(t *testing.T) {
 	t.Parallel()
+	testkit.Uses(t, "testdata")
 	for name, c := range map[string]struct {
 		suite          suite
 		rerun, require bool

@@ -15,11 +15,19 @@ const notRun = "not run"
 
 // row is a line of the bench tier's table.
 type row struct {
-	test  string
-	cells [6]string // see testkit.RowMarker
+	test   string
+	cells  [6]string // see testkit.RowMarker
+	cached bool
 }
 
 func (r row) verdict() string { return r.cells[len(r.cells)-1] }
+
+func (r row) heading() string {
+	if r.cached {
+		return r.test + " (reused from an earlier run)"
+	}
+	return r.test
+}
 
 // belongsTo reports whether a test or one of its subtests logged the row.
 func (r row) belongsTo(test string) bool { return strings.HasPrefix(r.test+"/", test+"/") }
@@ -33,7 +41,7 @@ func (r *report) collect(test *result) {
 	for line := range strings.Lines(strings.Join(test.output, "")) {
 		_, text, _ := strings.Cut(line, testkit.RowMarker)
 		if cells := strings.Split(strings.TrimSpace(text), testkit.RowSeparator); len(cells) == len(row{}.cells) {
-			r.rows = append(r.rows, row{test.name(), [6]string(cells)})
+			r.rows = append(r.rows, row{test: test.name(), cells: [6]string(cells), cached: test.cached})
 		}
 	}
 }
@@ -43,12 +51,12 @@ func (r *report) tableRows() []row {
 	rows := slices.Clone(r.rows)
 	for _, reason := range slices.Sorted(maps.Keys(r.skipped)) {
 		for _, name := range r.skipped[reason] {
-			rows = append(rows, row{name, [6]string{"skipped, see above", "-", "-", "-", "-", notRun}})
+			rows = append(rows, row{test: name, cells: [6]string{"skipped, see above", "-", "-", "-", "-", notRun}})
 		}
 	}
 	for _, e := range r.failed {
 		if !r.violatedBound(e.name) {
-			rows = append(rows, row{e.name, [6]string{"error, see above", "-", "-", "-", "-", testkit.Failed}})
+			rows = append(rows, row{test: e.name, cells: [6]string{"error, see above", "-", "-", "-", "-", testkit.Failed}})
 		}
 	}
 	return rows
@@ -70,7 +78,7 @@ func (r *report) printTable(out io.Writer) {
 	fmt.Fprintf(out, "\n%s\n", lines[0])
 	for i, one := range rows {
 		if i == 0 || one.test != rows[i-1].test {
-			fmt.Fprintln(out, one.test)
+			fmt.Fprintln(out, one.heading())
 		}
 		fmt.Fprintln(out, lines[i+1])
 		count[one.verdict()]++

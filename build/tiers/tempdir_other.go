@@ -3,4 +3,4 @@
 package main
 
 // memoryTempDir returns "", because only Linux has a standard file system in memory.
-func memoryTempDir() string { return "" }
+func memoryTempDir() (dir string, remove func()) { return "", nil }

@@ -16,7 +16,7 @@ const slowestShown = 20
 // for, and its slowest tests.
 func printTiming(out io.Writer, name string, wall time.Duration, exit *os.ProcessState, all results) {
 	fmt.Fprintf(out, "time  %s: %s, CPU %s\n", name, wall.Round(time.Second), (exit.UserTime() + exit.SystemTime()).Round(time.Second))
-	tests := slices.DeleteFunc(slices.Clone(all), func(r *result) bool { return r.test == "" || r.isSubtest() || r.seconds < 1 })
+	tests := slices.DeleteFunc(slices.Clone(all), func(r *result) bool { return r.test == "" || r.isSubtest() || r.cached || r.seconds < 1 })
 	slices.SortStableFunc(tests, func(a, b *result) int { return cmp.Compare(b.seconds, a.seconds) })
 	for _, r := range tests[:min(len(tests), slowestShown)] {
 		fmt.Fprintf(out, "slow  %s (%.1fs)\n", r.name(), r.seconds)

@@ -57,6 +57,7 @@ func wineSuites(flags []string) (suites []suite, err error) {
 	for _, p := range winePackages {
 		s := goSuite("Wine "+p.dir, append(slices.Clone(flags), "-run=^Test("+p.tests+")$"), "./"+p.dir)
 		s.env = append(s.env, "GOOS=windows", "GOARCH=amd64", testkit.TierVariable+"="+string(testkit.Unit), testkit.PythonVariable+"="+python)
+		s.inputs.paths = []string{"build/wine.sh", "build/windows/wine-shim.c"}
 		suites = append(suites, s)
 	}
 	return suites, nil
