@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/connections"
 	"signalbox.internal/node/wire/definitions"
 	"signalbox.internal/node/wire/revisions"
 	"signalbox.internal/odb"
@@ -125,7 +126,5 @@ func (c *Client) References(ctx context.Context, kind, name string) ([]Reference
 // Ping asks the far side of an outgoing connection now. A far side that does
 // not answer is a result, not an error.
 func (c *Client) Ping(ctx context.Context, name string) (Ping, error) {
-	var p Ping
-	err := c.post(ctx, path("definitions", "outgoing", name, "ping"), nil, &p)
-	return p, err
+	return Call(ctx, c, connections.Ping, connections.PingInput{Kind: "outgoing", Name: name})
 }

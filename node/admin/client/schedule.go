@@ -3,8 +3,6 @@ package client
 import (
 	"context"
 	"encoding/json"
-	"net/url"
-	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
@@ -116,11 +114,4 @@ func (c *Client) Run(ctx context.Context, id string) (Run, error) {
 // CancelRun ends a run that waits or runs, and returns how it is then.
 func (c *Client) CancelRun(ctx context.Context, id string) (Run, error) {
 	return Call(ctx, c, jobs.CancelRun, wire.ID{ID: id})
-}
-
-// setTime adds a query parameter unless the time is zero.
-func setTime(q url.Values, name string, t time.Time) {
-	if !t.IsZero() {
-		q.Set(name, t.UTC().Format(time.RFC3339Nano))
-	}
 }
