@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/app"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
@@ -44,6 +45,7 @@ func renewableTokens(t *testing.T, n *nodetest.Node) (found []client.Token) {
 }
 
 func TestSignInIsRenewed(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"sign_in_lifetime": "10d"}})
 	addAda(t, n)

@@ -495,6 +495,7 @@ func checkIntegrity(t *testing.T, n *nodetest.Node) {
 // TestGoServices builds the released Go services against today's code, runs their own test
 // and calls them in a running node.
 func TestGoServices(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	for _, release := range releases(t) {
 		if !hasPackage(release, "orders-go") {

@@ -70,6 +70,7 @@ func TestRefusedPrograms(t *testing.T) {
 
 // A program that does not come up leaves the node to the one before it.
 func TestOldProgramServesOn(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	const runs = `case "$*" in version*|*--try*) exec "$REAL" "$@";; esac; `
 	b := startBy(t, "up --traffic "+testkit.Address(t))
@@ -106,6 +107,7 @@ func TestOldProgramServesOn(t *testing.T) {
 // The old program ends also when somebody connected to it while the new one started, and
 // nobody does any more. The end of the box waits for it.
 func TestOldProgramEnds(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	b := start(t)
 	begun, goOn := filepath.Join(b.tmp, "begun"), filepath.Join(b.tmp, "go-on")

@@ -184,6 +184,7 @@ func checkedSalvage(t *testing.T, path string, before map[string]map[string]bool
 }
 
 func TestSalvageRandomDamage(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	testkit.NoRerun(t)
 	testkit.Sequential(t)
 	t.Parallel()

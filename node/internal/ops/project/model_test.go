@@ -313,6 +313,7 @@ func (s *site) backUpOrRestore() {
 }
 
 func TestPromotionModel(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	testkit.NoRerun(t)
 	t.Parallel()
 	runs := 2

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/ops/project"
@@ -68,6 +69,7 @@ func parseCalls(text string) callsByKey {
 }
 
 func TestVerificationSequences(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	broken, fix := "release "+code("bill", "b"), "release "+code("bill", "c") // the first creates revision 2
 	const fails, unrelated = "calls_failed bill=0/3", "release service/s {timeout: 7s}"

@@ -182,6 +182,7 @@ func (w *world) expect(what string, got, want []string) {
 }
 
 func TestIntegrationDeliversEachRecordOnce(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
