@@ -1,10 +1,11 @@
-// Command typegen writes the TypeScript types of the admin API's and the app's JSON
-// from the Go types that make it: every exported struct of node/api, frontend/api
-// and app that has JSON fields, and what those and the admin client reach in odb.
+// Command typegen generates what the user interface needs to know about the Go side:
 //
-// It reads Go source and nothing else, so that no type can be forgotten in a list.
-// Run it in the repository's top folder: go run ./app/typegen. A test fails when the
-// file is not what it would write. It imports nothing of ours.
+//   - the TypeScript types of the JSON of the admin API and of the app
+//   - a TypeScript function for each operation in node/wire
+//   - the effects of those operations, for the desktop app's guard
+//
+// It parses Go source, so there is no list of types or operations to maintain.
+// Run it in the repository's top folder: go run ./app/typegen. A test fails if a file is outdated.
 package main
 
 import (
@@ -12,16 +13,29 @@ import (
 	"os"
 )
 
-// output is what the user interface imports.
-const output = "frontend/src/api/types.ts"
+// The generated files.
+const (
+	typesFile      = "frontend/src/api/types.ts"
+	operationsFile = "frontend/src/api/operations.ts"
+	rulesFile      = "app/rules.go"
+)
 
 func main() {
-	text, err := generate(".")
-	if err == nil {
-		err = os.WriteFile(output, []byte(text), 0o600)
-	}
-	if err != nil {
+	if err := run(); err != nil {
 		fmt.Fprintln(os.Stderr, "typegen:", err)
 		os.Exit(1)
 	}
+}
+
+func run() error {
+	files, err := generate(".")
+	if err != nil {
+		return err
+	}
+	for path, text := range files {
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -12,30 +12,31 @@ const root = "../.."
 // TestNoDrift: what the user interface compiles against is what the Go side says.
 func TestNoDrift(t *testing.T) {
 	t.Parallel()
-	want, err := generate(root)
+	files, err := generate(root)
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, err := os.ReadFile(filepath.Join(root, output))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(got) == want {
-		return
-	}
-	g, w := strings.Split(string(got), "\n"), strings.Split(want, "\n")
-	for i := range max(len(g), len(w)) {
-		if i >= len(g) || i >= len(w) || g[i] != w[i] {
-			t.Fatalf("%s:%d is not what the Go types say; run: go run ./app/typegen", output, i+1)
+	for _, path := range []string{typesFile, operationsFile, rulesFile} {
+		got, err := os.ReadFile(filepath.Join(root, path))
+		if err != nil {
+			t.Fatal(err)
+		}
+		g, w := strings.Split(string(got), "\n"), strings.Split(files[path], "\n")
+		for i := range max(len(g), len(w)) {
+			if i >= len(g) || i >= len(w) || g[i] != w[i] {
+				t.Errorf("%s:%d does not match the Go source; run: go run ./app/typegen", path, i+1)
+				break
+			}
 		}
 	}
 }
 
-// TestGenerate shows each rule at a package made for it.
-func TestGenerate(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	write := func(path, text string) {
+// newRepository returns a folder with the real package wire and empty versions of the other
+// listed packages, and a function that adds a file to it.
+func newRepository(t *testing.T) (dir string, write func(path, text string)) {
+	t.Helper()
+	dir = t.TempDir()
+	write = func(path, text string) {
 		t.Helper()
 		path = filepath.Join(dir, filepath.FromSlash(path))
 		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
@@ -45,9 +46,28 @@ func TestGenerate(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	for _, p := range packages {
+		for _, folder := range p.dirs {
+			write(folder+"/doc.go", "package empty\n")
+		}
+	}
+	for _, path := range []string{wireDir + "/op.go", wireDir + "/field.go"} {
+		text, err := os.ReadFile(filepath.Join(root, path))
+		if err != nil {
+			t.Fatal(err)
+		}
+		write(path, string(text))
+	}
+	return dir, write
+}
+
+// TestGenerate shows each rule at a package made for it.
+func TestGenerate(t *testing.T) {
+	t.Parallel()
+	dir, write := newRepository(t)
 	write("node/api/a.go", `package api
 
-import ("time"; "encoding/json"; "x/odb")
+import ("time"; "encoding/json"; "signalbox.internal/odb")
 
 // CodeGone says that it is gone.
 const CodeGone = "gone"
@@ -79,17 +99,17 @@ type Thing struct {
 // Config is not JSON.
 type Config struct{ A int }
 `)
-	write("node/api/base/a.go", "package base\n")
 	write("node/admin/client/a.go", "package client\n\ntype Thing = api.Thing\n\nconst CodeGone = api.CodeGone\n")
 	write("app/a.go", "package app\n\n// Thing is another one. */\ntype Thing struct {\n\tA int `json:\"a\"`\n}\n")
 	write("frontend/api/a.go", "package api\n\n// Page is of both.\ntype Page struct {\n\tA int `json:\"a\"`\n}\n")
 	write("odb/a.go", "package odb\n\n// Role is one.\ntype Role string\n\nconst (\n\tA Role = \"a\"\n\tB Role = \"b\"\n)\n\n// Fault is wrong.\ntype Fault struct {\n\tText string `json:\"text\"` // what\n}\n\n// Unused is not reached.\ntype Unused struct {\n\tA int `json:\"a\"`\n}\n")
 	write("node/internal/integration/model/a.go", "package model\n\ntype Step struct {\n\tA int `json:\"a\"`\n}\n")
-	write("node/wire/integrations/a.go", "package integrations\n\ntype Saved struct {\n\tA model.Step `json:\"a\"`\n\tB api.Base `json:\"b\"`\n}\n")
-	got, err := generate(dir)
+	write("node/wire/integrations/a.go", "package integrations\n\nimport (\"signalbox.internal/node/api\"; \"signalbox.internal/node/internal/integration/model\")\n\ntype Saved struct {\n\tA model.Step `json:\"a\"`\n\tB api.Base `json:\"b\"`\n}\n")
+	files, err := generate(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+	got := files[typesFile]
 	for _, want := range []string{
 		"export interface IntegrationSaved {\n  a: IntegrationStep;\n  b: Base;\n}",
 		"export interface List<T> {\n  items: T[];\n}",

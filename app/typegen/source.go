@@ -6,39 +6,69 @@ import (
 	"go/parser"
 	"go/token"
 	"os"
+	"path"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 )
 
 // source is one package as its files declare it.
 type source struct {
-	name   string
-	prefix string // before a name that another package has too
-	order  []string
-	types  map[string]*ast.TypeSpec
-	docs   map[string]string
-	enums  map[string][]string // values of the constants of a named text type
-	consts []constant          // untyped constants with a text
-	custom map[string]bool     // types that write their own JSON
-	gives  []ast.Expr          // what the methods of Client answer
+	location
+	name      string // the last of its folders
+	order     []string
+	types     map[string]*ast.TypeSpec
+	docs      map[string]string
+	enums     map[string][]string // values of the constants of a named text type
+	consts    []constant          // untyped constants with a text
+	custom    map[string]bool     // types that write their own JSON
+	gives     []ast.Expr          // what the methods of Client answer
+	files     []*ast.File
+	positions *token.FileSet
 }
 
 type constant struct{ name, value string }
 
-// read parses the packages in dirs as one source, which is named after the last.
-func read(root string, dirs []string, prefix string) (*source, error) {
+// module is the prefix of the repository's import paths.
+const module = "signalbox.internal/"
+
+// readAll parses packages and every other folder of wireDir.
+func readAll(root string) ([]*source, error) {
+	features, err := os.ReadDir(filepath.Join(root, filepath.FromSlash(wireDir)))
+	if err != nil {
+		return nil, err
+	}
+	locations := slices.Clone(packages)
+	for _, f := range features {
+		dir := path.Join(wireDir, f.Name())
+		listed := slices.ContainsFunc(packages, func(l location) bool { return slices.Contains(l.dirs, dir) })
+		if f.IsDir() && !listed {
+			prefix := strings.ToUpper(f.Name()[:1]) + f.Name()[1:]
+			locations = append(locations, location{dirs: []string{dir}, prefix: prefix})
+		}
+	}
+	var sources []*source
+	for _, l := range locations {
+		s, err := read(root, l)
+		if err != nil {
+			return nil, err
+		}
+		sources = append(sources, s)
+	}
+	return sources, nil
+}
+
+// read parses the packages of a location as one source.
+func read(root string, l location) (*source, error) {
 	s := &source{
-		name: filepath.Base(dirs[len(dirs)-1]), prefix: prefix,
+		location: l, name: l.dirs[len(l.dirs)-1], positions: token.NewFileSet(),
 		types: map[string]*ast.TypeSpec{}, docs: map[string]string{}, enums: map[string][]string{}, custom: map[string]bool{},
 	}
-	for _, dir := range dirs {
+	for _, dir := range l.dirs {
 		if err := s.parse(filepath.Join(root, filepath.FromSlash(dir))); err != nil {
 			return nil, err
 		}
-	}
-	if len(s.types) == 0 {
-		return nil, fmt.Errorf("package %s declares no types", s.name)
 	}
 	return s, nil
 }
@@ -53,15 +83,54 @@ func (s *source) parse(dir string) error {
 		if f.IsDir() || !strings.HasSuffix(f.Name(), ".go") || strings.HasSuffix(f.Name(), "_test.go") {
 			continue
 		}
-		parsed, err := parser.ParseFile(token.NewFileSet(), filepath.Join(dir, f.Name()), nil, parser.ParseComments|parser.SkipObjectResolution)
+		parsed, err := parser.ParseFile(s.positions, filepath.Join(dir, f.Name()), nil, parser.ParseComments|parser.SkipObjectResolution)
 		if err != nil {
 			return err
 		}
+		qualify(parsed)
+		s.files = append(s.files, parsed)
 		for _, d := range parsed.Decls {
 			s.declare(d)
 		}
 	}
 	return nil
+}
+
+// qualify replaces the package names in a file's selectors with import paths, without the module
+// prefix. An expression can then be resolved without its file.
+func qualify(file *ast.File) {
+	paths := map[string]string{}
+	for _, spec := range file.Imports {
+		imported, _ := literal(spec.Path)
+		name := path.Base(imported)
+		if spec.Name != nil {
+			name = spec.Name.Name
+		}
+		paths[name] = strings.TrimPrefix(imported, module)
+	}
+	for node := range ast.Preorder(file) {
+		selector, ok := node.(*ast.SelectorExpr)
+		if !ok {
+			continue
+		}
+		if pkg, ok := selector.X.(*ast.Ident); ok && paths[pkg.Name] != "" {
+			pkg.Name = paths[pkg.Name]
+		}
+	}
+}
+
+// literal returns the value of a string literal, or of a concatenation of them.
+func literal(e ast.Expr) (string, bool) {
+	switch e := e.(type) {
+	case *ast.BasicLit:
+		text, err := strconv.Unquote(e.Value)
+		return text, err == nil
+	case *ast.BinaryExpr:
+		left, leftOK := literal(e.X)
+		right, rightOK := literal(e.Y)
+		return left + right, leftOK && rightOK
+	}
+	return "", false
 }
 
 func (s *source) declare(d ast.Decl) {

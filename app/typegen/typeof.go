@@ -3,6 +3,8 @@ package main
 import (
 	"fmt"
 	"go/ast"
+	"go/types"
+	"slices"
 	"strings"
 )
 
@@ -18,24 +20,24 @@ var basic = map[string]string{
 func (g *generator) typeOf(r ref, e ast.Expr) string {
 	switch e := e.(type) {
 	case *ast.Ident:
-		if isParam(r, e.Name) {
+		if t, ok := r.args[e.Name]; ok {
+			return t
+		}
+		if slices.Contains(typeParameters(r.src.types[r.name]), e.Name) {
 			return e.Name
 		}
-		if _, ours := r.src.types[e.Name]; ours {
-			return g.use(ref{r.src, e.Name})
+		if named, ok := g.lookUp(r, e); ok {
+			return g.use(named)
 		}
 		if t, ok := basic[e.Name]; ok {
 			return t
 		}
 	case *ast.SelectorExpr:
-		if pkg, ok := e.X.(*ast.Ident); ok && (pkg.Name == "api" || pkg.Name == "base") && r.src.name == "client" { // read as one source
-			return g.typeOf(r, e.Sel)
-		}
-		if pkg, ok := e.X.(*ast.Ident); ok && pkg.Name == "api" && r.src.name == "integrations" { // node/api, not frontend/api
-			return g.typeOf(ref{g.sources[0], r.name}, e.Sel)
-		}
-		if t, ok := g.selected(e); ok {
+		if t, ok := foreign[types.ExprString(e)]; ok {
 			return t
+		}
+		if named, ok := g.lookUp(r, e); ok {
+			return g.use(named)
 		}
 	case *ast.StarExpr:
 		return g.typeOf(r, e.X)
@@ -55,25 +57,31 @@ func (g *generator) typeOf(r ref, e ast.Expr) string {
 	case *ast.InterfaceType:
 		return "unknown"
 	}
-	g.faults = append(g.faults, fmt.Errorf("%s: typegen knows no TypeScript for a %T; teach typeOf, or name the type in foreign", r, e))
+	g.faults = append(g.faults, fmt.Errorf("%s: typegen knows no TypeScript for %s; declare a named type in a package that it reads, or add the type to foreign", r, types.ExprString(e)))
 	return "unknown"
 }
 
-// selected returns the type of package.Name.
-func (g *generator) selected(e *ast.SelectorExpr) (string, bool) {
-	pkg, ok := e.X.(*ast.Ident)
-	if !ok {
-		return "", false
-	}
-	if t, ok := foreign[pkg.Name+"."+e.Sel.Name]; ok {
-		return t, true
-	}
-	for _, s := range g.sources {
-		if _, ok := s.types[e.Sel.Name]; ok && s.name == pkg.Name {
-			return g.use(ref{s, e.Sel.Name}), true
+// lookUp finds the type that Name or package.Name refers to in the package of r.
+func (g *generator) lookUp(r ref, e ast.Expr) (ref, bool) {
+	switch e := e.(type) {
+	case *ast.Ident:
+		return ref{src: r.src, name: e.Name}, r.src.types[e.Name] != nil
+	case *ast.SelectorExpr:
+		if s := g.sourceIn(types.ExprString(e.X)); s != nil {
+			return g.lookUp(ref{src: s}, e.Sel)
 		}
 	}
-	return "", false
+	return ref{}, false
+}
+
+// sourceIn returns the source that includes dir, or nil.
+func (g *generator) sourceIn(dir string) *source {
+	for _, s := range g.sources {
+		if slices.Contains(s.dirs, dir) {
+			return s
+		}
+	}
+	return nil
 }
 
 // use has a type declared and returns its name.
@@ -86,20 +94,4 @@ func (g *generator) use(r ref) string {
 	}
 	g.queue = append(g.queue, r)
 	return g.names[r.String()]
-}
-
-// isParam says whether a name is a type parameter of the type at hand.
-func isParam(r ref, name string) bool {
-	spec := r.src.types[r.name]
-	if spec == nil || spec.TypeParams == nil {
-		return false
-	}
-	for _, f := range spec.TypeParams.List {
-		for _, n := range f.Names {
-			if n.Name == name {
-				return true
-			}
-		}
-	}
-	return false
 }

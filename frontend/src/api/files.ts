@@ -1,7 +1,7 @@
 // Files of the person at the screen, in the window and in a plain browser alike: the window
 // has the system's dialogs and reads by Go, a browser has its own inputs and downloads.
 import { useEffect, useSyncExternalStore } from 'react'
-import { call } from './http'
+import { type Call, call } from './http'
 import { writeJSON } from './json'
 import { textOf } from './text'
 import type { AppInfo, Picked, PickedFile as Held, Saved, Saving, ShellInfo, SkippedFile } from './types'
@@ -92,7 +92,7 @@ function openInBrowser({ accept, multiple, folder }: OpenOptions): Promise<Opene
 /** A request below /api/clusters whose answer is to be saved. */
 interface SaveRequest {
   path: string
-  method?: 'GET' | 'POST'
+  method?: Call['method']
   body?: unknown
   /** Such as X-Confirm. */
   headers?: Record<string, string>

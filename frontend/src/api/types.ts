@@ -2,6 +2,198 @@
 //
 // Times are RFC 3339, durations and sizes as in "30s" and "1MiB", bytes base64.
 
+/** UpgradeBinary is an uploaded binary whose signature is valid. */
+export interface UpgradeBinary {
+  sha256: string;
+  /** such as linux/amd64 */
+  platform: string;
+  /** in bytes */
+  size: number;
+  /** content of its .minisig file */
+  signature: string;
+  /** absent if the responding node has another platform */
+  version?: string;
+}
+
+/** BrowseRequest selects a page of the children of a node in an OPC UA server's address space. */
+export interface BrowseRequest {
+  /** OPC UA node ID; by default, the Objects folder */
+  parent?: string;
+  /** the cluster node that contacts the server; by default, the responding one */
+  node?: string;
+  /** case-insensitive substring of a child's name or node ID */
+  search?: string;
+  /** next from the previous page */
+  offset?: number;
+  /** maximum number of items; default 200, at most 1000 */
+  limit?: number;
+}
+
+/** BrowseResult is a page of children, in the server's order. */
+export interface BrowseResult {
+  /** the cluster node that contacted the server */
+  node: string;
+  items: BrowseItem[];
+  /** offset of the next page; absent on the last one */
+  next?: number;
+  /** why the list is missing or incomplete */
+  error?: string;
+  /** the server's certificate, if it does not match opcua.fingerprint */
+  untrusted?: ServerCertificate;
+}
+
+/** BrowseItem is an object or a variable. Both can have children. */
+export interface BrowseItem {
+  /** node ID for services and channels, with the namespace URI if the server has one */
+  id: string;
+  name: string;
+  /** object or variable; the remaining fields describe variables */
+  class: string;
+  /** data type, such as Double, or Float[] for an array */
+  type?: string;
+  /** current value; absent if the quality is bad or the value exceeds 1KiB */
+  value?: unknown;
+  /** good, uncertain or bad */
+  quality?: string;
+  /** name of the OPC UA status code */
+  status?: string;
+  /** why the value is absent or partial, if the status does not say */
+  note?: string;
+  /** the server lets the connection's user write it */
+  writable?: boolean;
+}
+
+/** ServerCertificate is an unverified certificate. Compare a fingerprint with the one that the device shows before trusting it. */
+export interface ServerCertificate {
+  subject: string;
+  /** in hexadecimal; the value for opcua.fingerprint */
+  sha256: string;
+  /** in hexadecimal; most devices show this as the thumbprint */
+  sha1: string;
+  until: string;
+  /** the connection trusts a different certificate */
+  changed?: boolean;
+}
+
+/** ConfiguredCertificate is an X.509 certificate or a PGP key in a definition or a node's settings. */
+export interface ConfiguredCertificate {
+  /** kind of the definition, or node */
+  kind: string;
+  name: string;
+  /** such as tls.cert */
+  field: string;
+  /** x509 or pgp */
+  type: string;
+  /** of a PGP key: its primary user ID */
+  subject: string;
+  issuer?: string;
+  /** in hexadecimal; of a PGP key: its key ID */
+  serial: string;
+  /** in hexadecimal; of a certificate: its SHA-256 hash */
+  fingerprint: string;
+  from: string;
+  /** absent if it never expires; of a PGP key: when it can no longer sign or no longer encrypt */
+  until?: string;
+  /** why its expiry causes no finding: disabled (the definition), superseded (by a newer one in the same field) or revoked */
+  unused?: string;
+  /** the nodes that have it, unless all responding nodes do */
+  nodes?: string[];
+}
+
+/** ChannelFiles are the unfinished files of a file channel, on all nodes. */
+export interface ChannelFiles {
+  processing: FileList;
+  /** oldest first */
+  waiting: FileList;
+  /** most recent failure first */
+  failed: FileList;
+  /** why nodes could not list their files; the lists may be incomplete */
+  errors?: string[];
+}
+
+/** FileList is the start of a list of files. */
+export interface FileList {
+  items: ChannelFile[];
+  /** number of files, including those beyond the limit */
+  total: number;
+}
+
+/** ChannelFile is a file that a channel has not processed successfully yet. */
+export interface ChannelFile {
+  name: string;
+  /** waiting, needs_marker (its marker file is missing), processing (including retries) or failed */
+  state: string;
+  /** in bytes */
+  size: number;
+  modified: string;
+  /** the node that processes the file or on which it failed; for a waiting file, the node that sees it, if only one of several does */
+  node?: string;
+  /** why the file failed or cannot be picked up */
+  error?: string;
+  /** time of the last failure */
+  failed?: string;
+  attempts?: number;
+  /** correlation ID of the failed message; use it to resend or discard the file */
+  cid?: string;
+}
+
+/** StartOIDC starts a sign-in with OpenID Connect. */
+export interface StartOIDC {
+  /** name of the identity provider */
+  identity: string;
+  /** http://127.0.0.1:PORT or one of the provider's console_urls, followed by /oidc/callback */
+  redirect_uri?: string;
+  /** use the device flow instead of a redirect */
+  device?: boolean;
+  /** ask the provider for a refresh token */
+  renewable?: boolean;
+}
+
+/** OIDCFlow is a sign-in that waits for the user. */
+export interface OIDCFlow {
+  /** opaque secret that finishes the sign-in, once, on any node */
+  flow: string;
+  /** where the user signs in */
+  url: string;
+  /** the state parameter of the expected redirect */
+  state?: string;
+  /** for the device flow, the code that the user enters */
+  user_code?: string;
+  /** for the device flow, the time between attempts to finish */
+  interval_seconds?: number;
+  expires: string;
+}
+
+/** IdentityGroup is a group of a user, as the provider spells it. */
+export interface IdentityGroup {
+  name: string;
+  /** absent if the group is not mapped */
+  role?: Role;
+}
+
+/** IdentityClaim is a claim of an OpenID Connect provider, or an attribute of a directory entry. */
+export interface IdentityClaim {
+  /** id_token, user_info or directory */
+  source: string;
+  name: string;
+  /** JSON, unless the value is text */
+  value: string;
+}
+
+/** Enrollment is a proposed second factor. It takes effect when its ticket is returned with a valid code. */
+export interface Enrollment {
+  /** identifies the enrollment; valid for 15 minutes on any node */
+  ticket: string;
+  /** Base32 TOTP key (SHA-1, 6 digits, 30 seconds); it cannot be shown again */
+  key: string;
+  /** otpauth URI with the key */
+  uri: string;
+  /** QR code of the URI without a margin, one string per row; 1 is a dark module and 0 a light one */
+  qr: string[];
+  /** each can replace a code once; they cannot be shown again */
+  recovery_codes: string[];
+}
+
 /** AccountAccess lists the unexpired credentials that an account holds or has created. */
 export interface AccountAccess {
   /** the account's sessions, sign-ins, access tokens and join tokens */
@@ -574,66 +766,6 @@ export interface RequestRecords {
   coverage: Coverage;
 }
 
-/** BrowseRequest selects a page of the children of a node in an OPC UA server's address space. */
-export interface BrowseRequest {
-  /** OPC UA node ID; by default, the Objects folder */
-  parent?: string;
-  /** the cluster node that contacts the server; by default, the responding one */
-  node?: string;
-  /** case-insensitive substring of a child's name or node ID */
-  search?: string;
-  /** next from the previous page */
-  offset?: number;
-  /** maximum number of items; default 200, at most 1000 */
-  limit?: number;
-}
-
-/** BrowseResult is a page of children, in the server's order. */
-export interface BrowseResult {
-  /** the cluster node that contacted the server */
-  node: string;
-  items: BrowseItem[];
-  /** offset of the next page; absent on the last one */
-  next?: number;
-  /** why the list is missing or incomplete */
-  error?: string;
-  /** the server's certificate, if it does not match opcua.fingerprint */
-  untrusted?: ServerCertificate;
-}
-
-/** BrowseItem is an object or a variable. Both can have children. */
-export interface BrowseItem {
-  /** node ID for services and channels, with the namespace URI if the server has one */
-  id: string;
-  name: string;
-  /** object or variable; the remaining fields describe variables */
-  class: string;
-  /** data type, such as Double, or Float[] for an array */
-  type?: string;
-  /** current value; absent if the quality is bad or the value exceeds 1KiB */
-  value?: unknown;
-  /** good, uncertain or bad */
-  quality?: string;
-  /** name of the OPC UA status code */
-  status?: string;
-  /** why the value is absent or partial, if the status does not say */
-  note?: string;
-  /** the server lets the connection's user write it */
-  writable?: boolean;
-}
-
-/** ServerCertificate is an unverified certificate. Compare a fingerprint with the one that the device shows before trusting it. */
-export interface ServerCertificate {
-  subject: string;
-  /** in hexadecimal; the value for opcua.fingerprint */
-  sha256: string;
-  /** in hexadecimal; most devices show this as the thumbprint */
-  sha1: string;
-  until: string;
-  /** the connection trusts a different certificate */
-  changed?: boolean;
-}
-
 /** ClientCertificate has new values for opcua.certificate and opcua.key. */
 export interface ClientCertificate {
   /** self-signed, in PEM */
@@ -648,31 +780,6 @@ export interface Certificates {
   nodes: NodeCertificate[];
   /** certificates and PGP keys in definitions and node settings, the first to expire first */
   configured?: ConfiguredCertificate[];
-}
-
-/** ConfiguredCertificate is an X.509 certificate or a PGP key in a definition or a node's settings. */
-export interface ConfiguredCertificate {
-  /** kind of the definition, or node */
-  kind: string;
-  name: string;
-  /** such as tls.cert */
-  field: string;
-  /** x509 or pgp */
-  type: string;
-  /** of a PGP key: its primary user ID */
-  subject: string;
-  issuer?: string;
-  /** in hexadecimal; of a PGP key: its key ID */
-  serial: string;
-  /** in hexadecimal; of a certificate: its SHA-256 hash */
-  fingerprint: string;
-  from: string;
-  /** absent if it never expires; of a PGP key: when it can no longer sign or no longer encrypt */
-  until?: string;
-  /** why its expiry causes no finding: disabled (the definition), superseded (by a newer one in the same field) or revoked */
-  unused?: string;
-  /** the nodes that have it, unless all responding nodes do */
-  nodes?: string[];
 }
 
 /** Certificate is what a certificate says. */
@@ -1389,19 +1496,6 @@ export interface UpgradeMember {
   obstacle?: string;
 }
 
-/** UpgradeBinary is an uploaded binary whose signature is valid. */
-export interface UpgradeBinary {
-  sha256: string;
-  /** such as linux/amd64 */
-  platform: string;
-  /** in bytes */
-  size: number;
-  /** content of its .minisig file */
-  signature: string;
-  /** absent if the responding node has another platform */
-  version?: string;
-}
-
 /** BeginClusterUpgrade is the request to start a cluster upgrade. */
 export interface BeginClusterUpgrade {
   /** SHA-256 hashes of binaries that were uploaded to this node, one for each platform in the cluster */
@@ -1864,33 +1958,6 @@ export interface IdentityProvider {
   label: string;
 }
 
-/** StartOIDC starts a sign-in with OpenID Connect. */
-export interface StartOIDC {
-  /** name of the identity provider */
-  identity: string;
-  /** http://127.0.0.1:PORT or one of the provider's console_urls, followed by /oidc/callback */
-  redirect_uri?: string;
-  /** use the device flow instead of a redirect */
-  device?: boolean;
-  /** ask the provider for a refresh token */
-  renewable?: boolean;
-}
-
-/** OIDCFlow is a sign-in that waits for the user. */
-export interface OIDCFlow {
-  /** opaque secret that finishes the sign-in, once, on any node */
-  flow: string;
-  /** where the user signs in */
-  url: string;
-  /** the state parameter of the expected redirect */
-  state?: string;
-  /** for the device flow, the code that the user enters */
-  user_code?: string;
-  /** for the device flow, the time between attempts to finish */
-  interval_seconds?: number;
-  expires: string;
-}
-
 /** FinishOIDC completes a sign-in with OpenID Connect. */
 export interface FinishOIDC {
   flow: string;
@@ -1932,22 +1999,6 @@ export interface SignInReport {
   renewable: boolean;
   groups?: IdentityGroup[];
   claims?: IdentityClaim[];
-}
-
-/** IdentityGroup is a group of a user, as the provider spells it. */
-export interface IdentityGroup {
-  name: string;
-  /** absent if the group is not mapped */
-  role?: Role;
-}
-
-/** IdentityClaim is a claim of an OpenID Connect provider, or an attribute of a directory entry. */
-export interface IdentityClaim {
-  /** id_token, user_info or directory */
-  source: string;
-  name: string;
-  /** JSON, unless the value is text */
-  value: string;
 }
 
 /** Started says that a call runs and under which id its outcome will be. */
@@ -2963,43 +3014,6 @@ export interface KeyedNode {
   error?: string;
 }
 
-/** ChannelFile is a file that a channel has not processed successfully yet. */
-export interface ChannelFile {
-  name: string;
-  /** waiting, needs_marker (its marker file is missing), processing (including retries) or failed */
-  state: string;
-  /** in bytes */
-  size: number;
-  modified: string;
-  /** the node that processes the file or on which it failed; for a waiting file, the node that sees it, if only one of several does */
-  node?: string;
-  /** why the file failed or cannot be picked up */
-  error?: string;
-  /** time of the last failure */
-  failed?: string;
-  attempts?: number;
-  /** correlation ID of the failed message; use it to resend or discard the file */
-  cid?: string;
-}
-
-/** FileList is the start of a list of files. */
-export interface FileList {
-  items: ChannelFile[];
-  /** number of files, including those beyond the limit */
-  total: number;
-}
-
-/** ChannelFiles are the unfinished files of a file channel, on all nodes. */
-export interface ChannelFiles {
-  processing: FileList;
-  /** oldest first */
-  waiting: FileList;
-  /** most recent failure first */
-  failed: FileList;
-  /** why nodes could not list their files; the lists may be incomplete */
-  errors?: string[];
-}
-
 /** LastMessages has the time of each channel's most recent message. */
 export interface LastMessages {
   /** by channel name; absent if no responding node has received a message since it started */
@@ -3693,20 +3707,6 @@ export interface SecondFactor {
   required: boolean;
   /** number of unused recovery codes */
   recovery_codes: number;
-}
-
-/** Enrollment is a proposed second factor. It takes effect when its ticket is returned with a valid code. */
-export interface Enrollment {
-  /** identifies the enrollment; valid for 15 minutes on any node */
-  ticket: string;
-  /** Base32 TOTP key (SHA-1, 6 digits, 30 seconds); it cannot be shown again */
-  key: string;
-  /** otpauth URI with the key */
-  uri: string;
-  /** QR code of the URI without a margin, one string per row; 1 is a dark module and 0 a light one */
-  qr: string[];
-  /** each can replace a code once; they cannot be shown again */
-  recovery_codes: string[];
 }
 
 /** EnableSecondFactor completes an enrollment of the caller's account. */
@@ -6004,6 +6004,20 @@ export interface IntegrationCode {
   files: Record<string, File>;
 }
 
+/** Retention says how much of its past an ODB keeps. 0 is no limit. */
+export interface Retention {
+  /** days to retain revisions of the change log */
+  history_days: number;
+  /** maximum number of revisions to retain; the oldest are removed first */
+  history_revisions: number;
+  /** days to retain audit log entries */
+  audit_days: number;
+  /** number of recent versions to retain per package, even if unused */
+  package_versions: number;
+  /** days to retain finished runs of jobs and workflows */
+  run_days: number;
+}
+
 /** Role is what an account may do; each includes the ones before it. */
 export type Role = "viewer" | "support" | "operator" | "developer" | "admin";
 
@@ -6165,20 +6179,6 @@ export interface OdbFinding {
   message: string;
   /** suggested action */
   do?: string;
-}
-
-/** Retention says how much of its past an ODB keeps. 0 is no limit. */
-export interface Retention {
-  /** days to retain revisions of the change log */
-  history_days: number;
-  /** maximum number of revisions to retain; the oldest are removed first */
-  history_revisions: number;
-  /** days to retain audit log entries */
-  audit_days: number;
-  /** number of recent versions to retain per package, even if unused */
-  package_versions: number;
-  /** days to retain finished runs of jobs and workflows */
-  run_days: number;
 }
 
 /** Stored is one thing that an ODB keeps and what can go of it. */
