@@ -3,7 +3,8 @@ import { Button, PasswordInput, Select, Textarea } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { problemOf } from '../../api/http'
-import { admin, useMe } from '../../api/queries'
+import * as api from '../../api/operations'
+import { useMe } from '../../api/queries'
 import { may } from '../../api/role'
 import { abilities, higher, refusal } from '../../api/abilities'
 import type { Cluster, Role } from '../../api/types'
@@ -89,7 +90,7 @@ function Password({ cluster, account }: { cluster: Cluster; account: string }) {
   const enrolled = useSecondFactor(cluster.id, account).data?.enrolled
   const [value, setValue] = useState({ current: '', password: '', again: '', code: '' })
   const act = useMutation({
-    mutationFn: () => admin(cluster.id, 'me/password', { method: 'POST', body: { current: value.current, password: value.password, ...(value.code && { code: value.code }) } }),
+    mutationFn: () => api.changePassword(cluster.id, { body: { current: value.current, password: value.password, ...(value.code && { code: value.code }) } }),
     onSuccess: () => {
       setValue({ current: '', password: '', again: '', code: '' })
       notify(t('access.changed'))

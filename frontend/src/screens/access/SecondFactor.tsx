@@ -3,7 +3,7 @@ import { Button, PasswordInput } from '@mantine/core'
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import { faultAt, problemOf } from '../../api/http'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import type { Cluster, Enrollment, SecondFactor as Status } from '../../api/types'
 import { CodeInput } from '../../shared/secondFactor/CodeInput'
 import { EnrollmentFields } from '../../shared/secondFactor/EnrollmentFields'
@@ -15,7 +15,7 @@ import { Failed, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 
 export const useSecondFactor = (cluster: string, account: string) =>
-  useQuery({ queryKey: ['c', cluster, 'second-factor', account], queryFn: ({ signal }) => admin<Status>(cluster, 'me/second-factor', { signal }) })
+  useQuery({ queryKey: ['c', cluster, 'second-factor', account], queryFn: ({ signal }) => api.showSecondFactor(cluster, {}, { signal }) })
 
 export function SecondFactor({ cluster, account }: { cluster: Cluster; account: string }) {
   const status = useSecondFactor(cluster.id, account)
@@ -25,7 +25,7 @@ export function SecondFactor({ cluster, account }: { cluster: Cluster; account: 
 
 function Section({ cluster, factor }: { cluster: Cluster; factor: Status }) {
   const [disabling, setDisabling] = useState(false)
-  const start = useMutation({ gcTime: 0, mutationFn: () => admin<Enrollment>(cluster.id, 'me/second-factor/enrollment', { method: 'POST' }) })
+  const start = useMutation({ gcTime: 0, mutationFn: () => api.startEnrollment(cluster.id) })
   return (
     <>
       <h2>{t('factor.title')}</h2>
@@ -50,10 +50,11 @@ function Change({ cluster, enrolled, enrollment, onClose }: { cluster: Cluster; 
   const [value, setValue] = useState({ password: '', first: '', current: '' })
   const verb = enrollment ? 'enable' : 'disable'
   const { password, first, current } = value
-  const body = enrollment ? { password, ticket: enrollment.ticket, code: first, current_code: current } : { password, code: current }
   const act = useMutation({
     gcTime: 0,
-    mutationFn: () => admin(cluster.id, `me/second-factor/${verb}`, { method: 'POST', body }),
+    mutationFn: () => (enrollment
+      ? api.enableSecondFactor(cluster.id, { body: { password, ticket: enrollment.ticket, code: first, current_code: current } })
+      : api.disableSecondFactor(cluster.id, { body: { password, code: current } })),
     onSuccess: () => {
       notify(t(`factor.${verb}d`))
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })

@@ -2,9 +2,10 @@
 import { Button, Checkbox } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState, type ReactElement } from 'react'
-import { admin, useMe } from '../../api/queries'
+import * as api from '../../api/operations'
+import { useMe } from '../../api/queries'
 import { confirmed, may } from '../../api/role'
-import type { Cluster, ProvisionedAccount, SignedOutAccount, Token } from '../../api/types'
+import type { Cluster, ProvisionedAccount, Token } from '../../api/types'
 import { href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -109,7 +110,7 @@ function SignOut({ cluster, name, hasCreated, accounts, onClose }: Props & { has
   const [disable, setDisable] = useState(false)
   const [created, setCreated] = useState(false)
   const act = useMutation({
-    mutationFn: () => admin<SignedOutAccount>(cluster.id, `accounts/${encodeURIComponent(name)}/sign-out`, { method: 'POST', body: { disable, created }, headers: confirmed(cluster) }),
+    mutationFn: () => api.signOutAccount(cluster.id, { name, body: { disable, created } }, { headers: confirmed(cluster) }),
     onSuccess: () => {
       notify(t('credentials.signedOut', { name }))
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })

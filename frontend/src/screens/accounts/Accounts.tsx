@@ -3,7 +3,8 @@ import { Button, Checkbox, PasswordInput, Select, Switch, TextInput } from '@man
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useMemo, useState } from 'react'
 import { faultAt } from '../../api/http'
-import { admin, useAccounts } from '../../api/queries'
+import * as api from '../../api/operations'
+import { useAccounts } from '../../api/queries'
 import { confirmed, may, roles } from '../../api/role'
 import type { Account, Cluster, Role } from '../../api/types'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
@@ -106,13 +107,12 @@ function Edit({ cluster, account, onClose }: { cluster: Cluster; account: Accoun
   const queries = useQueryClient()
   const [value, setValue] = useState({ name: account?.name ?? '', role: account?.role ?? ('viewer' as Role), disabled: account?.disabled ?? false, password: '' })
   const name = useTypedName(cluster, cluster.protected && account !== undefined)
-  const path = 'accounts/' + encodeURIComponent(account?.name ?? '')
   const act = useMutation({
     mutationFn: (what: 'save' | 'unlock') => {
       const { name, role, disabled, password } = value
-      if (what === 'unlock') return admin(cluster.id, path + '/unlock', { method: 'POST' })
-      if (account) return admin(cluster.id, path, { method: 'PUT', body: { role, disabled, ...(password && { password }) }, headers: confirmed(cluster) })
-      return admin(cluster.id, 'accounts', { method: 'POST', body: { name: name.trim(), role, ...(password && { password }) } })
+      if (what === 'unlock') return api.unlockAccount(cluster.id, { name: account?.name ?? '' })
+      if (account) return api.updateAccount(cluster.id, { name: account.name, body: { role, disabled, ...(password && { password }) } }, { headers: confirmed(cluster) })
+      return api.createAccount(cluster.id, { body: { name: name.trim(), role, ...(password && { password }) } })
     },
     onSuccess: () => {
       notify(t('account.saved', { name: value.name }))
@@ -151,12 +151,11 @@ function Remove({ cluster, account, onClose }: { cluster: Cluster; account: Acco
   const queries = useQueryClient()
   const created = useAccountAccess(cluster.id, account.name).data?.created.length ?? 0
   const [revoke, setRevoke] = useState(false)
-  const path = 'accounts/' + encodeURIComponent(account.name)
   const act = useMutation({
     mutationFn: async () => {
       // Disabling fails for the last administrator, before anything is revoked.
-      if (revoke) await admin(cluster.id, path + '/sign-out', { method: 'POST', body: { created: true, disable: true }, headers: confirmed(cluster) })
-      await admin(cluster.id, path, { method: 'DELETE', headers: confirmed(cluster) })
+      if (revoke) await api.signOutAccount(cluster.id, { name: account.name, body: { created: true, disable: true } }, { headers: confirmed(cluster) })
+      await api.deleteAccount(cluster.id, { name: account.name }, { headers: confirmed(cluster) })
     },
     onSuccess: () => {
       notify(t('definition.deleted', { name: account.name }))

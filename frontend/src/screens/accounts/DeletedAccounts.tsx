@@ -1,8 +1,8 @@
 // Links to the deleted accounts whose tokens or accounts remain.
 import { useQuery } from '@tanstack/react-query'
 import type { ReactElement } from 'react'
-import { admin } from '../../api/queries'
-import type { Account, List } from '../../api/types'
+import * as api from '../../api/operations'
+import type { Account } from '../../api/types'
 import { href } from '../../shared/router/router'
 import { t } from '../../text'
 import { useAccountAccess, useTokens } from './queries'
@@ -10,7 +10,7 @@ import { useAccountAccess, useTokens } from './queries'
 export function DeletedAccounts({ cluster, accounts }: { cluster: string; accounts: Account[] }): ReactElement {
   const deletions = useQuery({
     queryKey: ['c', cluster, 'deleted-accounts'],
-    queryFn: ({ signal }) => admin<List<{ subject?: string }>>(cluster, 'audit?action=deleteAccount&outcome=done', { signal }),
+    queryFn: ({ signal }) => api.listAudit(cluster, { action: 'deleteAccount', outcome: 'done' }, { signal }),
   })
   const deleted = (deletions.data?.items ?? []).map(({ subject = '' }) => subject.replace(/^account\//, ''))
   const creators = (useTokens(cluster).data ?? []).flatMap((token) => [token.created_by ?? '', ...(token.derived_from ?? [])])

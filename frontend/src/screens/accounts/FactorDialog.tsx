@@ -1,7 +1,7 @@
 // An administrator requires or resets the second factor of an account.
 import { Button } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
 import type { Account, Cluster } from '../../api/types'
 import { factorState } from '../../shared/secondFactor/state'
@@ -19,9 +19,9 @@ export function FactorDialog({ cluster, account, onClose }: { cluster: Cluster; 
   const name = useTypedName(cluster)
   const factor = account.second_factor
   const act = useMutation({
-    mutationFn: (verb: Verb) => admin(cluster.id, `accounts/${encodeURIComponent(account.name)}/second-factor`, {
-      headers: confirmed(cluster), ...(verb === 'reset' ? { method: 'DELETE' } : { method: 'POST', body: { required: verb === 'require' } }),
-    }),
+    mutationFn: (verb: Verb) => (verb === 'reset'
+      ? api.resetSecondFactor(cluster.id, { name: account.name }, { headers: confirmed(cluster) })
+      : api.requireSecondFactor(cluster.id, { name: account.name, body: { required: verb === 'require' } }, { headers: confirmed(cluster) })),
     onSuccess: () => {
       notify(t('account.saved', { name: account.name }))
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })

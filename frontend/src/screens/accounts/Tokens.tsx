@@ -4,7 +4,8 @@ import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { KeyRound } from 'lucide-react'
 import { useMemo, useState } from 'react'
 import { faultAt } from '../../api/http'
-import { admin, useAccounts, useMe } from '../../api/queries'
+import * as api from '../../api/operations'
+import { useAccounts, useMe } from '../../api/queries'
 import { confirmed, may, roles } from '../../api/role'
 import type { Cluster, NewToken, Role, Token } from '../../api/types'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
@@ -78,7 +79,7 @@ export function NewToken({ cluster, onClose }: { cluster: Cluster; onClose: () =
   const account = accounts.data?.find((one) => one.name === value.account)
   const allowed = roles.slice(0, roles.indexOf(account?.role ?? 'admin') + 1)
   const act = useMutation({
-    mutationFn: () => admin<NewToken>(cluster.id, 'access-tokens', { method: 'POST', body: { account: value.account, ...(value.role && { role: value.role as Role }), ...(value.note.trim() && { note: value.note.trim() }), ...(value.life === 'never' ? { no_expiry: true } : { ttl_seconds: lives[value.life] }) } }),
+    mutationFn: () => api.createToken(cluster.id, { body: { account: value.account, ...(value.role && { role: value.role as Role }), ...(value.note.trim() && { note: value.note.trim() }), ...(value.life === 'never' ? { no_expiry: true } : { ttl_seconds: lives[value.life] }) } }),
     onSuccess: (token) => {
       setMade(token)
       void queries.invalidateQueries({ queryKey: ['c', cluster.id, 'access-tokens'] })
@@ -115,7 +116,7 @@ export function NewToken({ cluster, onClose }: { cluster: Cluster; onClose: () =
 export function Revoke({ cluster, token, own, onClose }: { cluster: Cluster; token: Token; own: boolean; onClose: () => void }) {
   const queries = useQueryClient()
   const act = useMutation({
-    mutationFn: () => admin(cluster.id, (token.kind === 'join' ? 'join-tokens/' : 'access-tokens/') + encodeURIComponent(token.id), { method: 'DELETE', headers: confirmed(cluster) }),
+    mutationFn: () => (token.kind === 'join' ? api.deleteJoinToken : api.deleteToken)(cluster.id, { id: token.id }, { headers: confirmed(cluster) }),
     onSuccess: () => {
       notify(t('tokens.revoked'))
       void queries.invalidateQueries({ queryKey: ['c', cluster.id, 'access-tokens'] })

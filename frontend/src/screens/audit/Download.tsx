@@ -3,8 +3,8 @@ import { Button, Menu } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
 import { Download as DownloadIcon } from 'lucide-react'
 import { saveFile } from '../../api/files'
-import { admin, queryOf } from '../../api/queries'
-import type { AuditEntry, List } from '../../api/types'
+import * as api from '../../api/operations'
+import type { AuditEntry } from '../../api/types'
 import { type Column, csv } from '../../shared/list/rows'
 import { notify, notifyFailure } from '../../shared/ui/notice'
 import { t } from '../../text'
@@ -35,10 +35,10 @@ export function Download({ cluster, filter }: { cluster: string; filter: Record<
 
 async function allEntries(cluster: string, filter: Record<string, string>): Promise<AuditEntry[]> {
   const all: AuditEntry[] = []
-  for (let before = ''; ;) {
-    const page = await admin<List<AuditEntry>>(cluster, 'audit' + queryOf({ ...filter, limit: 1000, before }))
+  for (let before: number | undefined; ;) {
+    const page = await api.listAudit(cluster, { ...filter, limit: 1000, before })
     all.push(...(page.items ?? []))
     if (!page.next) return all
-    before = page.next
+    before = Number(page.next)
   }
 }

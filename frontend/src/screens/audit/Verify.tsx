@@ -2,8 +2,8 @@
 import { Button, Textarea } from '@mantine/core'
 import { useRef, useState } from 'react'
 import * as z from 'zod/mini'
-import { admin } from '../../api/queries'
-import type { AuditPage, Cluster, RevisionPage } from '../../api/types'
+import * as api from '../../api/operations'
+import type { Cluster } from '../../api/types'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Failed } from '../../shared/ui/states'
@@ -38,9 +38,9 @@ export function Verify({ cluster }: { cluster: Cluster }) {
     const receipts = unique([...(given ?? []), ...saved.flatMap((one) => readReceipts(one.text) ?? [])])
     const tell = (what: 'audit' | 'changes') => (n: number, all: number) => setProgress(t(`verify.progress.${what}`, { n: number(n), all: number(all) }))
     try {
-      const read = <T,>(path: string) => (after: number, limit: number) => admin<T>(cluster.id, `${path}?after=${after}&limit=${limit}`, { signal: stop.signal })
-      const audit = await verifyAudit(read<AuditPage>('audit/chain'), { receipts, progress: tell('audit') })
-      const revisions = await verifyRevisions(read<RevisionPage>('audit/revisions'), { receipts, progress: tell('changes') })
+      const options = { signal: stop.signal }
+      const audit = await verifyAudit((after, limit) => api.auditChain(cluster.id, { after, limit }, options), { receipts, progress: tell('audit') })
+      const revisions = await verifyRevisions((after, limit) => api.auditRevisions(cluster.id, { after, limit }, options), { receipts, progress: tell('changes') })
       setDone({ audit, revisions, given: receipts })
     } catch (error) {
       if (!stop.signal.aborted) setFailure(error)

@@ -1,8 +1,9 @@
 // The audit log, page by page.
 import { useInfiniteQuery } from '@tanstack/react-query'
-import { admin, pages, queryOf } from '../../api/queries'
+import * as api from '../../api/operations'
+import { pages } from '../../api/queries'
 import type { Pages } from '../../api/queries'
-import type { AuditEntry, List } from '../../api/types'
+import type { AuditEntry } from '../../api/types'
 
 /** Entries of the audit log, newest first. Each look is an entry itself, so nothing is read unless it is asked for. */
 export const useAuditLog = (cluster: string, filter: Record<string, string>) =>
@@ -14,7 +15,7 @@ export const useAuditLog = (cluster: string, filter: Record<string, string>) =>
     staleTime: Infinity,
     gcTime: 0,
     queryFn: async ({ pageParam, signal }): Promise<Pages<AuditEntry>> => {
-      return pages(await admin<List<AuditEntry>>(cluster, 'audit' + queryOf({ ...filter, limit: 500, before: pageParam }), { signal }))
+      return pages(await api.listAudit(cluster, { ...filter, limit: 500, before: Number(pageParam) || undefined }, { signal }))
     },
     getNextPageParam: (page) => page.next || undefined,
   })

@@ -2,9 +2,9 @@
 import { Button } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { type ReactNode, useEffect, useMemo, useRef, useState } from 'react'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed, may } from '../../api/role'
-import type { Certificate, Cluster, ConfiguredCertificate, ForgottenKeys, KeyRotation, Rotation, SecretPlace, Secrets } from '../../api/types'
+import type { Certificate, Cluster, ConfiguredCertificate, Rotation, SecretPlace, Secrets } from '../../api/types'
 import { objectAt } from '../../shared/health/action'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { href, replace, type Route } from '../../shared/router/router'
@@ -113,7 +113,7 @@ function Gossip({ cluster }: { cluster: Cluster }) {
   const nodes = useGossipKeys(cluster.id)
   const [asked, setAsked] = useState(false)
   const act = useMutation({
-    mutationFn: () => admin<KeyRotation>(cluster.id, 'gossip-keys/rotate', { method: 'POST', headers: confirmed(cluster) }),
+    mutationFn: () => api.rotateGossipKeys(cluster.id, {}, { headers: confirmed(cluster) }),
     onSuccess: (done) => {
       setAsked(false)
       notify(done.complete ? t('gossip.done', { key: done.key }) : t('gossip.half', { key: done.key }), !done.complete)
@@ -208,7 +208,7 @@ function Rotate({ cluster, onClose }: { cluster: Cluster; onClose: () => void })
   const act = useMutation({
     mutationFn: async () => {
       for (let key = ''; !stopped.current;) {
-        const part = await admin<Rotation>(cluster.id, 'secrets/rotate', { method: 'POST', body: key ? { key } : {}, headers: confirmed(cluster) })
+        const part = await api.rotateKeys(cluster.id, { body: key ? { key } : {} }, { headers: confirmed(cluster) })
         setNow(part)
         if (part.finished) return part
         key = part.key
@@ -234,14 +234,14 @@ function Rotate({ cluster, onClose }: { cluster: Cluster; onClose: () => void })
 
 function Forget({ cluster, onClose }: { cluster: Cluster; onClose: () => void }) {
   const queries = useQueryClient()
-  const dry = useMutation({ mutationFn: () => admin<ForgottenKeys>(cluster.id, 'secrets/forget', { method: 'POST', body: { dry_run: true } }) })
+  const dry = useMutation({ mutationFn: () => api.forgetKeys(cluster.id, { body: { dry_run: true } }) })
   const asked = useRef(false)
   if (!asked.current) {
     asked.current = true
     queueMicrotask(() => dry.mutate())
   }
   const act = useMutation({
-    mutationFn: () => admin<ForgottenKeys>(cluster.id, 'secrets/forget', { method: 'POST', body: {}, headers: confirmed(cluster) }),
+    mutationFn: () => api.forgetKeys(cluster.id, { body: {} }, { headers: confirmed(cluster) }),
     onSuccess: (done) => {
       notify(t('sealing.forgotten', { n: done.keys.length }))
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })

@@ -4,8 +4,8 @@ import { keepPreviousData, useMutation, useQuery, useQueryClient } from '@tansta
 import { type SyntheticEvent, useEffect, useRef, useState } from 'react'
 import { browse } from '../../api/files'
 import { call, problemOf } from '../../api/http'
-import { admin } from '../../api/queries'
-import type { Cluster, IdentityProvider, List, OIDCSignIn, OIDCStep } from '../../api/types'
+import * as api from '../../api/operations'
+import type { Cluster, IdentityProvider, OIDCSignIn, OIDCStep } from '../../api/types'
 import { go, href, parseHash, replace } from '../../shared/router/router'
 import { Failed } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -18,7 +18,7 @@ const stack = { display: 'grid', gap: 'var(--sb-3)' }
 export function Providers({ cluster }: { cluster: Cluster }) {
   const providers = useQuery({
     queryKey: ['identity-providers', cluster.id, cluster.state], retry: false, gcTime: 0, placeholderData: keepPreviousData,
-    queryFn: ({ signal }) => admin<List<IdentityProvider>>(cluster.id, 'identity-providers', { signal }),
+    queryFn: ({ signal }) => api.listIdentityProviders(cluster.id, {}, { signal }),
   })
   const all = providers.data?.items ?? []
   // An older release has no such route, and the page already reports a cluster that is down.
