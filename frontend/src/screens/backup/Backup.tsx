@@ -4,8 +4,8 @@ import { useQueryClient } from '@tanstack/react-query'
 import { useRef, useState } from 'react'
 import { type OpenedFile, saveFile, shellInfo } from '../../api/files'
 import { faultAt } from '../../api/http'
-import { postBlob, postFile } from '../../api/lines'
-import { adminPath } from '../../api/queries'
+import { postBlob } from '../../api/lines'
+import * as api from '../../api/operations'
 import { useStatus } from '../../api/status'
 import type { Cluster, InspectedBackup } from '../../api/types'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -19,7 +19,8 @@ import { strength } from './passphrase'
 import { RestorePanel } from './RestorePanel'
 import { Schedules } from './Schedules'
 
-const inspect = (cluster: Cluster, file: Blob, passphrase: string) => postFile<InspectedBackup>(adminPath(cluster.id, 'backup/inspect'), file, { 'X-Passphrase': encodeURIComponent(passphrase) })
+const inspect = async (cluster: Cluster, file: Blob, passphrase: string) =>
+  api.inspectBackup(cluster.id, { 'X-Passphrase': encodeURIComponent(passphrase), body: await file.arrayBuffer() })
 
 export default function Backup({ cluster }: { cluster: Cluster }) {
   const status = useStatus(cluster.id)
@@ -94,7 +95,7 @@ function Make({ cluster }: { cluster: Cluster }) {
 
 /** Has the window write the file, or takes it into the page, has it read back whole, and saves it. */
 async function write(cluster: Cluster, name: string, passphrase: string, tell: (phase: string) => void, signal: AbortSignal): Promise<{ where: string; summary?: InspectedBackup } | undefined> {
-  const request = { path: adminPath(cluster.id, 'backup'), method: 'POST' as const, body: { passphrase } }
+  const request = api.backup.request(cluster.id, { body: { passphrase } })
   if ((await shellInfo())?.dialogs) {
     const where = await saveFile(name, request, t('backup.make'))
     return where === undefined ? undefined : { where }

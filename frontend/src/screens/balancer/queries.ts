@@ -1,14 +1,15 @@
 // What is read of the balancer while its screen is open.
 import { useQuery } from '@tanstack/react-query'
-import { admin, queryOf } from '../../api/queries'
-import type { Balancer, Cluster, RequestRecords } from '../../api/types'
+import * as api from '../../api/operations'
+import type { Cluster, RequestRecords } from '../../api/types'
 
 export const useBalancer = (cluster: string) =>
-  useQuery({ queryKey: ['c', cluster, 'balancer'], queryFn: ({ signal }) => admin<Balancer>(cluster, 'balancer', { signal }), refetchInterval: 2_000 })
+  useQuery({ queryKey: ['c', cluster, 'balancer'], queryFn: ({ signal }) => api.balancer(cluster, {}, { signal }), refetchInterval: 2_000 })
 
 export type Which = 'running' | 'failed'
 
-const records = (cluster: Cluster, which: Which, signal: AbortSignal, cid?: string) => admin<RequestRecords>(cluster.id, `balancer/${which}` + queryOf({ cid }), { signal })
+const records = (cluster: Cluster, which: Which, signal: AbortSignal, cid?: string) =>
+  (which === 'running' ? api.runningRequests : api.failedRequests)(cluster.id, { cid }, { signal })
 
 /** The requests that run, the oldest first, or the last ones that went wrong, the newest first. */
 export const useRecords = (cluster: Cluster, which: Which) =>

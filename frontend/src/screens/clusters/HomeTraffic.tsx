@@ -1,7 +1,7 @@
 // The last hour of a cluster, in the cells of its row. The list renders only the rows near the
 // viewport, so only their clusters are queried, and the cells of a row share one request.
 import { useQuery } from '@tanstack/react-query'
-import { admin, queryOf } from '../../api/queries'
+import * as api from '../../api/operations'
 import { sees } from '../../api/role'
 import type { Cluster, FiguresRange } from '../../api/types'
 import { latencyText } from '../../shared/chart/format'
@@ -22,7 +22,7 @@ function useLastHour(cluster: Cluster): FiguresRange | undefined {
   const enabled = cluster.state === 'up' && !!cluster.signed_in_as
   const { data, isError } = useQuery({
     queryKey: lastHourKey(cluster), enabled, refetchInterval: refreshMs, staleTime: refreshMs / 2, retry: false,
-    queryFn: ({ signal }) => admin<FiguresRange>(cluster.id, 'figures' + queryOf({ scope: 'service', by: 'failed', limit: 1, points: maxPoints, ...instantsOf({ last: '1h' }) }), { signal }),
+    queryFn: ({ signal }) => api.figures(cluster.id, { scope: 'service', by: 'failed', limit: 1, points: maxPoints, ...instantsOf({ last: '1h' }) }, { signal }),
   })
   return enabled && !isError ? data : undefined
 }

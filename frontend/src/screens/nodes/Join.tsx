@@ -3,9 +3,9 @@
 import { Button, NumberInput, Select, Switch, TextInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed, may, sees } from '../../api/role'
-import type { Cluster, CreateJoinToken, DecideJoin, JoinToken, NewJoinToken, Node, WaitingBox } from '../../api/types'
+import type { Cluster, CreateJoinToken, JoinToken, NewJoinToken, Node, WaitingBox } from '../../api/types'
 import { nodePath } from '../../shared/nodes/node'
 import { href } from '../../shared/router/router'
 import { commandLine } from '../../shared/ui/command'
@@ -83,7 +83,7 @@ function Waiting({ cluster, box }: { cluster: Cluster; box: WaitingBox }) {
   const queries = useQueryClient()
   const [asked, setAsked] = useState<'approve' | 'refuse'>()
   const decide = useMutation({
-    mutationFn: (approve: boolean) => admin(cluster.id, `join-requests/${encodeURIComponent(box.id)}`, { method: 'POST', body: { approve, code: box.code } satisfies DecideJoin, headers: confirmed(cluster) }),
+    mutationFn: (approve: boolean) => api.decideJoin(cluster.id, { id: box.id, body: { approve, code: box.code } }, { headers: confirmed(cluster) }),
     onSuccess: (_, approve) => {
       notify(t(approve ? 'join.approved' : 'join.refused', { name: box.name }))
       setAsked(undefined)
@@ -117,7 +117,7 @@ function Create({ cluster }: { cluster: Cluster }) {
   const [want, setWant] = useState<Required<CreateJoinToken>>({ ttl_seconds: 3_600, uses: 1, approve: false, witness: false, note: '' })
   const [made, setMade] = useState<NewJoinToken>()
   const create = useMutation({
-    mutationFn: () => admin<NewJoinToken>(cluster.id, 'join-tokens', { method: 'POST', body: want, headers: confirmed(cluster) }),
+    mutationFn: () => api.createJoinToken(cluster.id, { body: want }, { headers: confirmed(cluster) }),
     onSuccess: (token) => {
       setMade(token)
       void queries.invalidateQueries({ queryKey: ['c', cluster.id, 'join-tokens'] })
@@ -182,7 +182,7 @@ function Tokens({ cluster, tokens }: { cluster: Cluster; tokens: ReturnType<type
   const queries = useQueryClient()
   const [wanted, setWanted] = useState<JoinToken>()
   const revoke = useMutation({
-    mutationFn: (id: string) => admin(cluster.id, `join-tokens/${encodeURIComponent(id)}`, { method: 'DELETE', headers: confirmed(cluster) }),
+    mutationFn: (id: string) => api.deleteJoinToken(cluster.id, { id }, { headers: confirmed(cluster) }),
     onSuccess: () => {
       setWanted(undefined)
       void queries.invalidateQueries({ queryKey: ['c', cluster.id, 'join-tokens'] })

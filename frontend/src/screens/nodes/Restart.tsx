@@ -3,9 +3,9 @@
 import { Button, Checkbox, NumberInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed, may } from '../../api/role'
-import type { BeginRestart, Cluster, RestartCheck, RestartStep, RollingRestart } from '../../api/types'
+import type { Cluster, RestartCheck, RestartStep, RollingRestart } from '../../api/types'
 import { nodePath } from '../../shared/nodes/node'
 import { rotationText } from '../../shared/nodes/rotation'
 import { href } from '../../shared/router/router'
@@ -59,7 +59,7 @@ function Begin({ cluster }: { cluster: Cluster }) {
   const nobody = some && chosen.length === 0
   const plan = useRestartPlan(cluster.id, chosen, all.length > 0 && !nobody)
   const begin = useMutation({
-    mutationFn: () => admin<RollingRestart>(cluster.id, 'restart', { method: 'POST', body: { timeout_seconds: Math.round(minutes * 60), ...(some && { nodes: chosen }) } satisfies BeginRestart, headers: confirmed(cluster) }),
+    mutationFn: () => api.beginRestart(cluster.id, { body: { timeout_seconds: Math.round(minutes * 60), ...(some && { nodes: chosen }) } }, { headers: confirmed(cluster) }),
     onSuccess: (now) => {
       setAsked(false)
       queries.setQueryData(['c', cluster.id, 'restart'], now)
@@ -114,7 +114,7 @@ function Check({ check }: { check: RestartCheck }) {
 function Progress({ cluster, now, read }: { cluster: Cluster; now: RollingRestart; read: number }) {
   const queries = useQueryClient()
   const abort = useMutation({
-    mutationFn: () => admin<RollingRestart>(cluster.id, 'restart/abort', { method: 'POST', body: {} }),
+    mutationFn: () => api.abortRestart(cluster.id),
     onSuccess: (next) => queries.setQueryData(['c', cluster.id, 'restart'], next),
   })
   const done = now.nodes.filter((step) => step.state === 'done').length

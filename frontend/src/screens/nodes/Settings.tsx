@@ -2,8 +2,8 @@
 import { Checkbox } from '@mantine/core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { admin } from '../../api/queries'
-import type { Cluster, List, Node, NodeSetting } from '../../api/types'
+import * as api from '../../api/operations'
+import type { Cluster, Node, NodeSetting } from '../../api/types'
 import { manualHref } from '../../shared/router/manual'
 import { Shown } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -15,7 +15,7 @@ export function NodeSettings({ cluster, node }: { cluster: Cluster; node: Node }
   const settings = useQuery({
     // Settings change only when the node restarts.
     queryKey: ['c', cluster.id, 'node-settings', node.name, node.started],
-    queryFn: async ({ signal }) => (await admin<List<NodeSetting>>(cluster.id, `nodes/${encodeURIComponent(node.name)}/settings`, { signal })).items ?? [],
+    queryFn: async ({ signal }) => (await api.listNodeSettings(cluster.id, { name: node.name }, { signal })).items ?? [],
   })
   return (
     <section aria-labelledby="node-settings" style={{ paddingBottom: 'var(--sb-4)' }}>

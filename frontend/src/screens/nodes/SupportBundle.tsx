@@ -3,8 +3,8 @@ import { Button, Checkbox } from '@mantine/core'
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { saveFile } from '../../api/files'
-import { admin, adminPath } from '../../api/queries'
-import type { Cluster, List, SupportPart } from '../../api/types'
+import * as api from '../../api/operations'
+import type { Cluster } from '../../api/types'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { notify } from '../../shared/ui/notice'
@@ -28,13 +28,10 @@ function BundleDialog({ cluster, onClose }: { cluster: Cluster; onClose: () => v
   const [without, setWithout] = useState<string[]>([])
   const parts = useQuery({
     queryKey: ['c', cluster.id, 'support-parts'],
-    queryFn: async ({ signal }) => (await admin<List<SupportPart>>(cluster.id, 'support/parts', { signal })).items ?? [],
+    queryFn: async ({ signal }) => (await api.listSupportParts(cluster.id, {}, { signal })).items ?? [],
   })
   const save = useMutation({
-    mutationFn: () => {
-      const query = new URLSearchParams(without.map((name) => ['without', name])).toString()
-      return saveFile(fileName(), { path: adminPath(cluster.id, query ? `support?${query}` : 'support') }, t('diagnostics.bundle'))
-    },
+    mutationFn: () => saveFile(fileName(), api.support.request(cluster.id, { without }), t('diagnostics.bundle')),
     onSuccess: (where) => {
       if (where === undefined) return
       notify(t('export.saved', { where }))

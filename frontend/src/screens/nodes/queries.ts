@@ -1,9 +1,7 @@
 // What is read of the nodes: the picture, each node's own word, rolling restarts, joins.
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
-import { admin } from '../../api/queries'
-import type { JoinToken, List, NodeDetail, RestartPlan, RollingRestart, Topology, WaitingBox } from '../../api/types'
-
-const enc = encodeURIComponent
+import * as api from '../../api/operations'
+import type { RollingRestart, Topology } from '../../api/types'
 
 export const over = (restart: RollingRestart) => restart.state !== 'running' && restart.state !== 'aborting'
 
@@ -13,7 +11,7 @@ const moves = (topology: Topology | undefined) => topology?.nodes.some((node) =>
 export const useTopology = (cluster: string, often = false) =>
   useQuery({
     queryKey: ['c', cluster, 'topology'],
-    queryFn: ({ signal }) => admin<Topology>(cluster, 'topology', { signal }),
+    queryFn: ({ signal }) => api.topology(cluster, {}, { signal }),
     refetchInterval: ({ state }) => (often || moves(state.data) ? 1_000 : 4_000),
   })
 
@@ -21,7 +19,7 @@ export const useTopology = (cluster: string, often = false) =>
 export const useRestart = (cluster: string) =>
   useQuery({
     queryKey: ['c', cluster, 'restart'],
-    queryFn: ({ signal }) => admin<RollingRestart>(cluster, 'restart', { signal }),
+    queryFn: ({ signal }) => api.getRestart(cluster, {}, { signal }),
     refetchInterval: ({ state }) => (state.data && !over(state.data) ? 700 : 10_000),
   })
 
@@ -31,26 +29,26 @@ export const useRestartPlan = (cluster: string, nodes: readonly string[], wanted
     enabled: wanted,
     refetchInterval: 5_000,
     placeholderData: keepPreviousData,
-    queryFn: ({ signal }) => admin<RestartPlan>(cluster, 'restart/plan' + (nodes.length > 0 ? '?' + nodes.map((node) => 'node=' + enc(node)).join('&') : ''), { signal }),
+    queryFn: ({ signal }) => api.planRestart(cluster, { node: nodes }, { signal }),
   })
 
 export const useNodeDetail = (cluster: string, node: string) =>
   useQuery({
     queryKey: ['c', cluster, 'node', node],
-    queryFn: ({ signal }) => admin<NodeDetail>(cluster, `nodes/${enc(node)}`, { signal }),
+    queryFn: ({ signal }) => api.getNode(cluster, { name: node }, { signal }),
     refetchInterval: 3_000,
   })
 
 export const useJoinTokens = (cluster: string) =>
   useQuery({
     queryKey: ['c', cluster, 'join-tokens'],
-    queryFn: async ({ signal }) => (await admin<List<JoinToken>>(cluster, 'join-tokens', { signal })).items ?? [],
+    queryFn: async ({ signal }) => (await api.listJoinTokens(cluster, {}, { signal })).items ?? [],
     refetchInterval: 5_000,
   })
 
 export const useJoinRequests = (cluster: string) =>
   useQuery({
     queryKey: ['c', cluster, 'join-requests'],
-    queryFn: async ({ signal }) => (await admin<List<WaitingBox>>(cluster, 'join-requests', { signal })).items ?? [],
+    queryFn: async ({ signal }) => (await api.listJoinRequests(cluster, {}, { signal })).items ?? [],
     refetchInterval: 2_000,
   })

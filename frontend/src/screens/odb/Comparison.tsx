@@ -2,9 +2,9 @@
 import { Button } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed, may } from '../../api/role'
-import type { Cluster, ODBComparison, ODBDifference, RepairedODB, RepairODB, Status } from '../../api/types'
+import type { Cluster, ODBComparison, ODBDifference, Status } from '../../api/types'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Failed } from '../../shared/ui/states'
@@ -21,7 +21,7 @@ export function Comparison({ cluster, status, comparison }: Props): ReactNode {
   const queries = useQueryClient()
   const repair = useMutation({
     mutationFn: (node: string) =>
-      admin<RepairedODB>(cluster.id, 'odb/repair', { method: 'POST', body: { node, cluster: status.cluster } satisfies RepairODB, headers: confirmed(cluster) }),
+      api.repairODB(cluster.id, { body: { node, cluster: status.cluster } }, { headers: confirmed(cluster) }),
     onSuccess: () => setAsking(undefined),
     onSettled: () => void queries.invalidateQueries({ queryKey: ['c', cluster.id] }),
   })

@@ -4,7 +4,7 @@ import { useQueryClient } from '@tanstack/react-query'
 import { useRef, useState } from 'react'
 import { ApiError, faultAt } from '../../api/http'
 import { postLines } from '../../api/lines'
-import { adminPath } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
 import type { Cluster, CopiedODB, CopyStep } from '../../api/types'
 import { Confirm } from '../../shared/ui/Confirm'
@@ -58,7 +58,8 @@ function useCopy(cluster: Cluster) {
     setStep(undefined)
     let copied = false
     try {
-      await postLines<CopyStep>(adminPath(cluster.id, 'odb/copy'), { to: dsn.trim() }, {
+      const { path, body } = api.copyODB.request(cluster.id, { body: { to: dsn.trim() } })
+      await postLines<CopyStep>(path, body, {
         headers: confirmed(cluster), signal: stop.signal,
         each: (line) => {
           if (line.problem) throw new ApiError(line.problem)

@@ -2,10 +2,10 @@
 import { Button } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed, may, sees } from '../../api/role'
 import { useStatus } from '../../api/status'
-import type { AcceptedODB, CheckReport, Cluster, Status } from '../../api/types'
+import type { CheckReport, Cluster, Status } from '../../api/types'
 import { href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -107,7 +107,7 @@ function Behind({ cluster, status }: { cluster: Cluster; status: Status }) {
   const findings = (status.health?.findings ?? []).filter((one) => one.condition === 'odb' && one.detail?.includes('odb accept'))
   const behind = status.odb.state === 'behind' || findings.some((one) => one.kind !== 'node')
   const act = useMutation({
-    mutationFn: () => admin<AcceptedODB>(cluster.id, 'odb/accept', { method: 'POST', headers: confirmed(cluster) }),
+    mutationFn: () => api.acceptODB(cluster.id, {}, { headers: confirmed(cluster) }),
     onSuccess: (done) => {
       notify(behind ? t('odb.accepted', { revision: done.revision, was: done.was }) : t('odb.merged.closed'))
       setAsked(false)

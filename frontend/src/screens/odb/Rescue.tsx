@@ -3,9 +3,9 @@ import { Button, Checkbox, TextInput } from '@mantine/core'
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import { problemOf } from '../../api/http'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
-import type { Cluster, RescuedODB, RescueODB } from '../../api/types'
+import type { Cluster, RescuedODB } from '../../api/types'
 import { href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -17,13 +17,13 @@ export function RescueDialog({ cluster, onDone, onClose }: { cluster: Cluster; o
   const [name, setName] = useState('')
   const [switchedOff, setSwitchedOff] = useState(false)
   const rescue = useMutation({
-    mutationFn: () => admin<RescuedODB>(cluster.id, 'odb/rescue', { method: 'POST', body: { node: '', cluster: name.trim() } satisfies RescueODB, headers: confirmed(cluster) }),
+    mutationFn: () => api.rescueODB(cluster.id, { body: { node: '', cluster: name.trim() } }, { headers: confirmed(cluster) }),
     onSuccess: (done) => {
       onDone(done)
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
     },
   })
-  const plan = useQuery({ queryKey: ['rescue', cluster.id], gcTime: 0, retry: false, enabled: !rescue.isPending, queryFn: ({ signal }) => admin<RescuedODB>(cluster.id, 'odb/rescue', { signal }) })
+  const plan = useQuery({ queryKey: ['rescue', cluster.id], gcTime: 0, retry: false, enabled: !rescue.isPending, queryFn: ({ signal }) => api.planRescue(cluster.id, {}, { signal }) })
   const isOlderRelease = plan.isError && problemOf(plan.error).status === 405
   return (
     <Confirm

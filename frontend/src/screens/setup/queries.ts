@@ -1,9 +1,9 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useRef, useState } from 'react'
 import { call } from '../../api/http'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
-import type { Cluster, CreateJoinToken, ForwardSetup, HostSetUp, List, NewJoinToken, SetupHost, SetUpHost, SetupResult, WaitingHost } from '../../api/types'
+import type { Cluster, CreateJoinToken, ForwardSetup, HostSetUp, List, SetupHost, SetUpHost, WaitingHost } from '../../api/types'
 import { joins, type Plan, requestOf } from './plan'
 
 /** The desktop window on Windows truncates larger request bodies. */
@@ -12,10 +12,10 @@ const chunkSize = 1 << 20
 export const describeHost = (link: string) => call<SetupHost>('setup/host', { method: 'POST', body: { link } })
 
 /** Asks a node of the cluster to describe the host. */
-export const inspectHost = (via: Cluster, link: string) => admin<SetupHost>(via.id, 'hosts/inspect', { method: 'POST', body: { link } })
+export const inspectHost = (via: Cluster, link: string) => api.inspectHost(via.id, { body: { link } })
 
 async function forwardSetup(via: Cluster, body: ForwardSetup): Promise<HostSetUp> {
-  return { cluster: via.id, result: await admin<SetupResult>(via.id, 'hosts/setup', { method: 'POST', body, headers: confirmed(via) }) }
+  return { cluster: via.id, result: await api.forwardSetup(via.id, { body }, { headers: confirmed(via) }) }
 }
 
 export const useWaitingHosts = () => useQuery({
@@ -30,7 +30,7 @@ export const useHostProgress = (link: string, enabled: boolean) => useQuery({
 
 async function createToken(cluster: Cluster): Promise<string> {
   const body: CreateJoinToken = { ttl_seconds: 900, uses: 1, note: 'setup wizard' }
-  return (await admin<NewJoinToken>(cluster.id, 'join-tokens', { method: 'POST', body, headers: confirmed(cluster) })).token
+  return (await api.createJoinToken(cluster.id, { body }, { headers: confirmed(cluster) })).token
 }
 
 /** Runs a setup, through the cluster `via` if there is one. `uploaded` is the number of bytes sent while the backup is being uploaded. */

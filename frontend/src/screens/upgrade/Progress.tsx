@@ -1,7 +1,7 @@
 // The progress or the result of the latest cluster upgrade, member by member.
 import { Button } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { may } from '../../api/role'
 import type { Cluster, ClusterUpgrade, UpgradeStep } from '../../api/types'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -27,7 +27,7 @@ export function MemberName({ of }: { of: { name: string; witness: boolean } }) {
 }
 
 export function Progress({ cluster, now }: { cluster: Cluster; now: ClusterUpgrade }) {
-  const abort = useMutation({ mutationFn: (id: string | undefined) => admin(cluster.id, 'upgrade/cluster/abort', { method: 'POST', body: {} }).then(() => id) })
+  const abort = useMutation({ mutationFn: (id: string | undefined) => api.abortClusterUpgrade(cluster.id).then(() => id) })
   const running = inProgress(now)
   const forward = running && now.state !== 'rolling_back'
   const abortable = forward && !now.committed && may(cluster, 'admin')

@@ -2,9 +2,9 @@
 import { Button } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed, may } from '../../api/role'
-import type { BeginClusterUpgrade, Cluster, ClusterUpgrade, UpgradeBinary, UpgradeMember } from '../../api/types'
+import type { Cluster, UpgradeBinary, UpgradeMember } from '../../api/types'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Panel } from '../../shared/ui/Panel'
@@ -75,7 +75,7 @@ function Release({ cluster, members }: { cluster: Cluster; members: UpgradeMembe
     onSettled: () => setProgress(''),
   })
   const begin = useMutation({
-    mutationFn: () => admin<ClusterUpgrade>(cluster.id, 'upgrade/cluster', { method: 'POST', body: { binaries: binaries.map((one) => one.sha256) } satisfies BeginClusterUpgrade, headers: confirmed(cluster) }),
+    mutationFn: () => api.beginClusterUpgrade(cluster.id, { body: { binaries: binaries.map((one) => one.sha256) } }, { headers: confirmed(cluster) }),
     onSuccess: (now) => queries.setQueryData(upgradeKey(cluster.id), now),
   })
   const platforms = [...new Set(members.map((member) => member.platform))].filter(Boolean)

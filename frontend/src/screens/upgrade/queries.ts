@@ -1,7 +1,7 @@
 // The members' versions, the latest cluster upgrade, and the upload of signed binaries.
 import { useQuery } from '@tanstack/react-query'
-import { admin } from '../../api/queries'
-import type { ClusterUpgrade, List, UpgradeBinary, UpgradeMember } from '../../api/types'
+import * as api from '../../api/operations'
+import type { ClusterUpgrade, UpgradeBinary } from '../../api/types'
 import { chooseBinaries } from '../../shared/upgrade/binaries'
 import { t } from '../../text'
 
@@ -12,14 +12,14 @@ export const upgradeKey = (cluster: string) => ['c', cluster, 'upgrade']
 export const useUpgrade = (cluster: string) =>
   useQuery({
     queryKey: upgradeKey(cluster),
-    queryFn: ({ signal }) => admin<ClusterUpgrade>(cluster, 'upgrade/cluster', { signal }),
+    queryFn: ({ signal }) => api.getClusterUpgrade(cluster, {}, { signal }),
     refetchInterval: ({ state }) => (inProgress(state.data) ? 700 : 5_000),
   })
 
 export const useMembers = (cluster: string) =>
   useQuery({
     queryKey: [...upgradeKey(cluster), 'members'],
-    queryFn: async ({ signal }) => (await admin<List<UpgradeMember>>(cluster, 'upgrade/cluster/members', { signal })).items ?? [],
+    queryFn: async ({ signal }) => (await api.listUpgradeMembers(cluster, {}, { signal })).items ?? [],
     refetchInterval: 3_000,
   })
 

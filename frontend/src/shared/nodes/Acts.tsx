@@ -5,9 +5,9 @@ import { Button, Menu } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
 import { problemOf } from '../../api/http'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed, may } from '../../api/role'
-import type { Cluster, Node, RollingRestart } from '../../api/types'
+import type { Cluster, Node } from '../../api/types'
 import { go, href } from '../router/router'
 import { Confirm } from '../ui/Confirm'
 import { CopyCommand } from '../ui/CopyCommand'
@@ -57,15 +57,14 @@ interface Result {
 async function perform(cluster: Cluster, { act, nodes }: Question): Promise<Result[]> {
   const headers = confirmed(cluster)
   if (act === 'restart') {
-    await admin<RollingRestart>(cluster.id, 'restart', { method: 'POST', body: { nodes: nodes.map((node) => node.name) }, headers })
+    await api.beginRestart(cluster.id, { body: { nodes: nodes.map((node) => node.name) } }, { headers })
     return nodes.map(({ name }) => ({ name }))
   }
   const out: Result[] = []
   for (const { id, name } of nodes) {
-    const path = `nodes/${encodeURIComponent(id)}`
     try {
-      if (act === 'remove') await admin(cluster.id, path, { method: 'DELETE', headers })
-      else await admin(cluster.id, path + '/rotation', { method: 'PUT', body: { rotation: act }, headers })
+      if (act === 'remove') await api.removeNode(cluster.id, { name: id }, { headers })
+      else await api.setRotation(cluster.id, { name: id, body: { rotation: act } }, { headers })
       out.push({ name })
     } catch (error) {
       if (nodes.length === 1) throw error

@@ -2,8 +2,8 @@
 import { NumberInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import { admin } from '../../api/queries'
-import type { Cluster, Node, SetWeight } from '../../api/types'
+import * as api from '../../api/operations'
+import type { Cluster, Node } from '../../api/types'
 import { t } from '../../text'
 import { Confirm } from '../ui/Confirm'
 import { CopyCommand } from '../ui/CopyCommand'
@@ -17,7 +17,7 @@ export function Weight({ cluster, node, onClose }: { cluster: Cluster; node: Nod
   const [typed, setTyped] = useState<string | number>(node.weight)
   const weight = typed === '' ? node.weight : Number(typed)
   const set = useMutation({
-    mutationFn: () => admin<Node>(cluster.id, `nodes/${encodeURIComponent(node.id)}/weight`, { method: 'PUT', body: { weight } satisfies SetWeight }),
+    mutationFn: () => api.setWeight(cluster.id, { name: node.id, body: { weight } }),
     onSuccess: () => {
       notify(t('weight.done', { name: node.name, weight }))
       onClose()

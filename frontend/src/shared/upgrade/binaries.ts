@@ -1,7 +1,7 @@
 // Signed binaries: choosing them once, and uploading them to any cluster.
 import { type OpenedFile, openFiles, shellInfo } from '../../api/files'
 import { call } from '../../api/http'
-import { adminPath } from '../../api/queries'
+import * as api from '../../api/operations'
 import type { List, Picked, PickedFile, UpgradeBinary, UploadBinaries, UploadProgress } from '../../api/types'
 import { t } from '../../text'
 
@@ -25,9 +25,9 @@ function fromBrowser(files: OpenedFile[]): ChosenBinary[] {
   const names = new Set(files.map(({ name }) => (name.endsWith(suffix) ? name.slice(0, -suffix.length) : name)))
   return [...names].map((name) => {
     const [binary, signature] = [named(name), named(name + suffix)]
-    // Unlike postFile, this lets the browser stream the file from disk.
+    // A Blob lets the browser stream the file from disk.
     const upload = async (cluster: string) =>
-      call<UpgradeBinary>(adminPath(cluster, 'upgrade/cluster/binaries'), { method: 'POST', raw: await binary.content(), headers: { 'X-Signature': base64(await signature.text()) } })
+      api.uploadBinary(cluster, { body: await binary.content(), 'X-Signature': base64(await signature.text()) })
     return { name, upload }
   })
 }
