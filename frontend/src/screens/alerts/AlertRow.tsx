@@ -1,4 +1,5 @@
 import { Button } from '@mantine/core'
+import * as api from '../../api/operations'
 import { may } from '../../api/role'
 import type { Alert, AlertNotification, Cluster } from '../../api/types'
 import { actionOf } from '../../shared/health/action'
@@ -17,7 +18,7 @@ export function AlertRow({ cluster, alert, onMute }: { cluster: Cluster; alert: 
   const change = useAlertChange(cluster.id)
   const subject = subjectOf(alert)
   const cause = causeOf(subject)
-  const acknowledge = () => change.mutate({ path: `alerts/${encodeURIComponent(alert.id)}/ack`, method: 'POST' }, { onError: notifyFailure })
+  const acknowledge = () => change.mutate(() => api.acknowledgeAlert(cluster.id, { id: alert.id }), { onError: notifyFailure })
   return (
     <li className="alert-row">
       <HealthMark state={alert.severity} iconOnly />

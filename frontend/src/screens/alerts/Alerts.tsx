@@ -2,6 +2,7 @@
 import { Button } from '@mantine/core'
 import { BellOff, CircleCheck } from 'lucide-react'
 import { useState } from 'react'
+import * as api from '../../api/operations'
 import { useDefinitions } from '../../api/queries'
 import { may } from '../../api/role'
 import type { Alert, AlertMute, Cluster } from '../../api/types'
@@ -72,7 +73,7 @@ function NoNotifier({ cluster }: { cluster: Cluster }) {
 
 function MuteRow({ cluster, mute }: { cluster: Cluster; mute: AlertMute }) {
   const change = useAlertChange(cluster.id)
-  const unmute = () => change.mutate({ path: `alert-mutes/${encodeURIComponent(mute.id)}`, method: 'DELETE' }, { onError: notifyFailure })
+  const unmute = () => change.mutate(() => api.unmuteAlerts(cluster.id, { id: mute.id }), { onError: notifyFailure })
   return (
     <li>
       <BellOff size={14} className="quiet" aria-hidden />

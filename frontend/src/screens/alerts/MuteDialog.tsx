@@ -1,5 +1,6 @@
 import { NativeSelect, TextInput } from '@mantine/core'
 import { useState } from 'react'
+import * as api from '../../api/operations'
 import type { Alert, Cluster, MuteRequest } from '../../api/types'
 import { instantOf, ownZone, wallTime } from '../../shared/jobs/zones'
 import { Confirm } from '../../shared/ui/Confirm'
@@ -28,7 +29,7 @@ export function MuteDialog({ cluster, alert, onClose }: { cluster: Cluster; aler
     <Confirm
       calm title={t('alerts.mute.title')} action={t('alerts.mute')} busy={change.isPending} ready={from !== ''} onClose={onClose}
       aside={<CopyCommand cluster={cluster} words={['alerts', 'mute', ...flags]} />}
-      onConfirm={() => change.mutate({ path: 'alert-mutes', method: 'POST', body }, { onSuccess: onClose })}
+      onConfirm={() => change.mutate(() => api.muteAlerts(cluster.id, { body }), { onSuccess: onClose })}
     >
       <p className="quiet">{t('alerts.mute.help')}</p>
       <NativeSelect mb="sm" label={t('alerts.mute.scope')} value={scope} data={scopes.map((one, i) => ({ value: String(i), label: scopeOf(one) }))} onChange={(event) => setScope(Number(event.currentTarget.value))} />

@@ -1,21 +1,19 @@
 import { useInfiniteQuery, useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
-import type { Call } from '../../api/http'
-import { admin, queryOf } from '../../api/queries'
-import type { AlertEvents, AlertRule, Alerts, List } from '../../api/types'
+import * as api from '../../api/operations'
 
 const refreshMs = 3_000
 
 export const useAlerts = (cluster: string) =>
-  useQuery({ queryKey: ['c', cluster, 'alerts'], refetchInterval: refreshMs, queryFn: ({ signal }) => admin<Alerts>(cluster, 'alerts', { signal }) })
+  useQuery({ queryKey: ['c', cluster, 'alerts'], refetchInterval: refreshMs, queryFn: ({ signal }) => api.listAlerts(cluster, {}, { signal }) })
 
 export const useRules = (cluster: string) =>
-  useQuery({ queryKey: ['c', cluster, 'alert-rules'], queryFn: async ({ signal }) => (await admin<List<AlertRule>>(cluster, 'alert-rules', { signal })).items ?? [] })
+  useQuery({ queryKey: ['c', cluster, 'alert-rules'], queryFn: async ({ signal }) => (await api.listAlertRules(cluster, {}, { signal })).items ?? [] })
 
 /** The timeline in pages, newest first; optionally of one incident. */
 export const useEvents = (cluster: string, incident: string | undefined, limit: number) =>
   useInfiniteQuery({
     queryKey: ['c', cluster, 'alerts', 'events', incident, limit], refetchInterval: refreshMs, initialPageParam: '',
-    queryFn: ({ pageParam, signal }) => admin<AlertEvents>(cluster, 'alert-events' + queryOf({ incident, limit, after: pageParam }), { signal }),
+    queryFn: ({ pageParam, signal }) => api.listAlertEvents(cluster, { incident, limit, after: pageParam }, { signal }),
     getNextPageParam: (page) => page.next || undefined,
   })
 
@@ -23,7 +21,7 @@ export const useEvents = (cluster: string, incident: string | undefined, limit: 
 export function useAlertChange(cluster: string) {
   const queries = useQueryClient()
   return useMutation({
-    mutationFn: ({ path, ...call }: Call & { path: string }) => admin<unknown>(cluster, path, call),
+    mutationFn: (send: () => Promise<unknown>) => send(),
     onSettled: () => queries.invalidateQueries({ queryKey: ['c', cluster, 'alerts'] }),
   })
 }

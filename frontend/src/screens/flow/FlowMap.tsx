@@ -4,7 +4,7 @@ import { useQuery } from '@tanstack/react-query'
 import { ReactFlowProvider } from '@xyflow/react'
 import { RefreshCw, Search, SearchX, Workflow, X } from 'lucide-react'
 import { useMemo, useState } from 'react'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { may } from '../../api/role'
 import type { Cluster, Flow } from '../../api/types'
 import { usePausedItems } from '../../shared/activity/paused'
@@ -26,7 +26,7 @@ const refreshMs = 3_000
 const limits = { usual: 150, most: 600 }
 
 export default function FlowMap({ cluster, route: { query } }: { cluster: Cluster; route: Route }) {
-  const flow = useQuery({ queryKey: ['c', cluster.id, 'flow'], queryFn: ({ signal }) => admin<Flow>(cluster.id, 'flow', { signal }), refetchInterval: refreshMs, gcTime: 0 })
+  const flow = useQuery({ queryKey: ['c', cluster.id, 'flow'], queryFn: ({ signal }) => api.flow(cluster.id, {}, { signal }), refetchInterval: refreshMs, gcTime: 0 })
   return (
     <div className="page full">
       <div className="head">

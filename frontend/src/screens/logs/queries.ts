@@ -3,24 +3,21 @@ import { useQuery } from '@tanstack/react-query'
 import { useEffect, useRef, useState } from 'react'
 import { problemOf } from '../../api/http'
 import { shown } from '../../api/live'
-import { admin, definitionPath, queryOf, useDefinitions } from '../../api/queries'
+import * as api from '../../api/operations'
+import { useDefinitions } from '../../api/queries'
+import type { InputOf } from '../../api/request'
 import type { Cluster, LogLines, Written } from '../../api/types'
 import { instantsOf, type Range } from '../../shared/list/range'
 import { entryOf } from './entry'
 import { further, grown, type Log, logOf } from './log'
 
-export interface LogFilter extends Range {
-  node?: string
-  cid?: string
-  level?: string
-  component?: string
-  service?: string
-  q?: string
-}
+export type LogFilter = Range & Pick<LogQuery, 'node' | 'cid' | 'level' | 'component' | 'service' | 'q'>
 
-export async function read(cluster: Pick<Cluster, 'id'>, { last, from, to, service, ...filter }: LogFilter, more: Record<string, string | number>, signal?: AbortSignal): Promise<LogLines> {
-  const get = (by: Record<string, string | undefined>) =>
-    admin<LogLines>(cluster.id, 'logs' + queryOf({ ...by, ...filter, ...instantsOf({ last, from, to }), ...more }), signal && { signal })
+type LogQuery = InputOf<typeof api.logs>
+
+export async function read(cluster: Pick<Cluster, 'id'>, { last, from, to, service, ...filter }: LogFilter, more: LogQuery, signal?: AbortSignal): Promise<LogLines> {
+  const get = (by: LogQuery) =>
+    api.logs(cluster.id, { ...by, ...filter, ...instantsOf({ last, from, to }), ...more }, { signal })
   try {
     return await get({ service })
   } catch (error) {
@@ -68,7 +65,7 @@ export function useLog(cluster: Cluster, filter: LogFilter, follow: boolean) {
     if (!follow || log?.cursor === undefined) return undefined
     const ended = new AbortController()
     const tell = (came: LogLines | undefined) => setHeld((last) => (last.of === start && last.log ? { of: start, log: came ? grown(last.log, came) : last.log, lost: !came } : last))
-    void tail((after, signal) => read(cluster, of, { after, wait: 'true', limit: 1000 }, signal), log.cursor, ended.signal, tell)
+    void tail((after, signal) => read(cluster, of, { after, wait: true, limit: 1000 }, signal), log.cursor, ended.signal, tell)
     return () => ended.abort()
   }, [cluster, follow, start])
   const older = async () => {
@@ -93,6 +90,6 @@ export function useLevels(cluster: Cluster) {
 /** Puts other levels in force on all nodes. */
 export function saveLevels(cluster: Cluster, { definition, spec }: Pick<ReturnType<typeof useLevels>, 'definition' | 'spec'>, levels: Levels): Promise<Written> {
   const body = { spec: { ...spec, logs: { ...spec.logs, levels } } }
-  if (!definition) return admin<Written>(cluster.id, 'definitions/monitoring', { method: 'POST', body: { name: 'monitoring', ...body } })
-  return admin<Written>(cluster.id, definitionPath('monitoring', definition.name), { method: 'PUT', body, headers: { 'If-Match': `"${definition.version}"` } })
+  if (!definition) return api.createDefinition(cluster.id, { kind: 'monitoring', body: { name: 'monitoring', ...body } })
+  return api.putDefinition(cluster.id, { kind: 'monitoring', name: definition.name, 'If-Match': `"${definition.version}"`, body })
 }

@@ -51,7 +51,7 @@ it('asks for what the address says', async () => {
   const { asked, until } = await open('?outcome=failed,slow&channel=orders', { messages: { items: [], coverage: { ...coverage, missing: ['b'] } } })
   await until('No matching messages')
   await until('b is not responding')
-  expect(asked).toContain('messages?channel=orders&limit=200&outcome=failed&outcome=slow')
+  expect(asked).toContain('messages?channel=orders&outcome=failed&outcome=slow&limit=200')
 })
 
 it('names the logs that are gone', async () => {

@@ -1,11 +1,10 @@
 // What is read of messages, and how they are sent again.
 import { type InfiniteData, keepPreviousData, useInfiniteQuery, useQuery, useQueryClient } from '@tanstack/react-query'
-import { admin } from '../../api/queries'
-import type { Cluster, MessageContent, Messages, Timeline } from '../../api/types'
+import * as api from '../../api/operations'
+import type { Cluster, Messages } from '../../api/types'
 import type { MessageFilter } from '../../shared/router/behind'
-import { isOpen, searchOf, wantedOf } from '../../shared/messages/filter'
+import { isOpen, wantedOf } from '../../shared/messages/filter'
 
-const enc = encodeURIComponent
 const pageLength = 200
 
 /**
@@ -18,7 +17,7 @@ export function useMessages(cluster: Cluster, filter: MessageFilter, live: boole
   const list = useInfiniteQuery({
     queryKey, initialPageParam: '', placeholderData: keepPreviousData,
     refetchInterval: live && isOpen(filter) ? 2_000 : false,
-    queryFn: ({ pageParam, signal }): Promise<Messages> => admin<Messages>(cluster.id, 'messages' + searchOf({ ...wantedOf(filter), limit: pageParam ? 1000 : pageLength, after: pageParam }), { signal }),
+    queryFn: ({ pageParam, signal }): Promise<Messages> => api.listMessages(cluster.id, { ...wantedOf(filter), limit: pageParam ? 1000 : pageLength, after: pageParam }, { signal }),
     getNextPageParam: (page) => page.next || undefined,
     enabled: (query) => live || query.state.data === undefined,
   })
@@ -28,15 +27,15 @@ export function useMessages(cluster: Cluster, filter: MessageFilter, live: boole
 }
 
 export const useKeyTimeline = (cluster: Cluster, key: string) =>
-  useQuery({ queryKey: ['c', cluster.id, 'timeline', key], refetchInterval: 5_000, queryFn: ({ signal }) => admin<Timeline>(cluster.id, `messages/timeline?key=${enc(key)}`, { signal }) })
+  useQuery({ queryKey: ['c', cluster.id, 'timeline', key], refetchInterval: 5_000, queryFn: ({ signal }) => api.messageTimeline(cluster.id, { key }, { signal }) })
 
 /** Whether a message has this business key. It is false after an error, such as that of a release without keys. */
 export const isKnownKey = (cluster: Cluster, key: string): Promise<boolean> =>
-  admin<Timeline>(cluster.id, `messages/timeline?key=${enc(key)}`).then(({ messages }) => messages.length > 0, () => false)
+  api.messageTimeline(cluster.id, { key }).then(({ messages }) => messages.length > 0, () => false)
 
 /** What went into a message and came out of it. Each look is in the audit log, so it is read only when somebody asks. */
 export const useContent = (cluster: Cluster, id: string, wanted: boolean) =>
   useQuery({
     queryKey: ['message', cluster.id, id], enabled: wanted, staleTime: Infinity, gcTime: 0, retry: false,
-    queryFn: ({ signal }) => admin<MessageContent>(cluster.id, `messages/${enc(id)}/content`, { signal }),
+    queryFn: ({ signal }) => api.messageContent(cluster.id, { id }, { signal }),
   })

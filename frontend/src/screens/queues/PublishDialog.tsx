@@ -2,8 +2,8 @@ import { Textarea, TextInput } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { readJSON } from '../../api/json'
-import { admin } from '../../api/queries'
-import type { Cluster, Published } from '../../api/types'
+import * as api from '../../api/operations'
+import type { Cluster } from '../../api/types'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { notify } from '../../shared/ui/notice'
@@ -24,7 +24,7 @@ export function PublishDialog({ cluster, topic, onClose }: { cluster: Cluster; t
   const [body, setBody] = useState('{}')
   const [key, setKey] = useState('')
   const publish = useMutation({
-    mutationFn: () => admin<Published>(cluster.id, `topics/${encodeURIComponent(topic)}/publish`, { method: 'POST', body: { body: readJSON(body), key } }),
+    mutationFn: () => api.publish(cluster.id, { name: topic, body: { body: readJSON(body), key } }),
     onSuccess: ({ id }) => {
       notify(t('queues.published', { id }))
       onClose()

@@ -1,7 +1,8 @@
 // The channels that consume messages, and the backlogs of durable topics.
 import { useQuery } from '@tanstack/react-query'
-import { admin } from '../../api/queries'
-import type { Cluster, Consumers, List, Subscription } from '../../api/types'
+import * as api from '../../api/operations'
+import type { Operation } from '../../api/request'
+import type { Cluster } from '../../api/types'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Missing } from '../../shared/ui/Missing'
 import { Panel } from '../../shared/ui/Panel'
@@ -10,12 +11,12 @@ import { t } from '../../text'
 import { ConsumerTable } from './ConsumerTable'
 import { SubscriptionTable } from './SubscriptionTable'
 
-const usePolled = <T,>(cluster: Cluster, path: string) =>
-  useQuery({ queryKey: ['c', cluster.id, path], queryFn: ({ signal }) => admin<T>(cluster.id, path, { signal }), refetchInterval: 2_000 })
+const usePolled = <T,>(cluster: Cluster, key: string, read: Operation<Record<string, never>, T>) =>
+  useQuery({ queryKey: ['c', cluster.id, key], queryFn: ({ signal }) => read(cluster.id, {}, { signal }), refetchInterval: 2_000 })
 
 export default function Queues({ cluster }: { cluster: Cluster }) {
-  const consumers = usePolled<Consumers>(cluster, 'consumers')
-  const subscriptions = usePolled<List<Subscription>>(cluster, 'subscriptions')
+  const consumers = usePolled(cluster, 'consumers', api.listConsumers)
+  const subscriptions = usePolled(cluster, 'subscriptions', api.listSubscriptions)
   return (
     <div className="page queues">
       <div className="head">

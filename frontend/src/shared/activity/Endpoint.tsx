@@ -1,8 +1,9 @@
 import { Button, Select } from '@mantine/core'
 import { useQueries, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { admin, definitionPath, useDefinition } from '../../api/queries'
-import type { Cluster, Definition, Service } from '../../api/types'
+import * as api from '../../api/operations'
+import { useDefinition } from '../../api/queries'
+import type { Cluster } from '../../api/types'
 import { t } from '../../text'
 import { copyText } from '../ui/copy'
 import { Panel } from '../ui/Panel'
@@ -53,12 +54,12 @@ function Request(props: RequestProps) {
 function Curl({ cluster, channel, base, fromFile }: RequestProps) {
   const service = useQuery({
     queryKey: ['c', cluster.id, 'endpoint-service', channel.service], retry: false,
-    queryFn: ({ signal }) => admin<Service>(cluster.id, `services/${encodeURIComponent(channel.service ?? '')}`, { signal }),
+    queryFn: ({ signal }) => api.showService(cluster.id, { name: channel.service ?? '' }, { signal }),
   })
   const credentials = useQueries({
     queries: (channel.security ?? []).slice(0, 5).map((name) => ({
       queryKey: ['c', cluster.id, 'endpoint-security', name],
-      queryFn: async ({ signal }: { signal: AbortSignal }) => plainSpec(await admin<Definition>(cluster.id, definitionPath('security', name), { signal })) as SecuritySpec,
+      queryFn: async ({ signal }: { signal: AbortSignal }) => plainSpec(await api.showDefinition(cluster.id, { kind: 'security', name }, { signal })) as SecuritySpec,
     })),
   })
   if (service.isPending || credentials.some((one) => one.isPending)) return <Loading />

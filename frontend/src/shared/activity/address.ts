@@ -1,8 +1,9 @@
 // The base URLs at which clients reach a cluster's HTTP channels.
 import { useQuery } from '@tanstack/react-query'
-import { admin, useNodes } from '../../api/queries'
+import * as api from '../../api/operations'
+import { useNodes } from '../../api/queries'
 import { useOverview } from '../../api/status'
-import type { Certificates, Cluster, Node } from '../../api/types'
+import type { Cluster, Node } from '../../api/types'
 
 interface Hosts {
   /** Names in the certificates of the traffic port. */
@@ -33,7 +34,7 @@ export function useTrafficURLs(cluster: Cluster): string[] | undefined {
   const floating = useOverview(cluster, 30_000)?.status.floating?.address
   const certificates = useQuery({
     queryKey: ['c', cluster.id, 'traffic-certificates'], enabled: nodes?.some((node) => node.traffic.startsWith('https:')) ?? false, retry: false,
-    queryFn: ({ signal }) => admin<Certificates>(cluster.id, 'certificates', { signal }),
+    queryFn: ({ signal }) => api.listCertificates(cluster.id, {}, { signal }),
   }).data
   const certified = certificates?.nodes.flatMap((node) => node.serves ?? (node.traffic ? [node.traffic] : [])).flatMap((one) => one.hosts ?? [])
   return nodes && trafficURLs(nodes, { certified, floating, admin: cluster.url })

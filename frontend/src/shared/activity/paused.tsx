@@ -2,16 +2,16 @@
 import { useQuery } from '@tanstack/react-query'
 import { useMemo } from 'react'
 import { severityOf } from '../../api/findings'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { useOverview } from '../../api/status'
-import type { Cluster, ClusterPause, Finding, PausedItem } from '../../api/types'
+import type { Cluster, Finding, PausedItem } from '../../api/types'
 import { t } from '../../text'
 import { HealthMark } from '../health/HealthMark'
 
 /** The items that the cluster's pause holds. */
 export function usePausedItems(cluster: Cluster): readonly PausedItem[] {
   const enabled = !!useOverview(cluster, 5_000)?.status.pause
-  const items = useQuery({ queryKey: ['c', cluster.id, 'pause'], enabled, refetchInterval: 5_000, queryFn: ({ signal }) => admin<ClusterPause>(cluster.id, 'pause', { signal }) }).data?.items
+  const items = useQuery({ queryKey: ['c', cluster.id, 'pause'], enabled, refetchInterval: 5_000, queryFn: ({ signal }) => api.getPause(cluster.id, {}, { signal }) }).data?.items
   return useMemo(() => items?.filter((item) => enabled && item.paused) ?? [], [enabled, items])
 }
 

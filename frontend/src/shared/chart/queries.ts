@@ -1,7 +1,7 @@
 // Statistics over time, and the revisions of the same period.
 import { useQuery } from '@tanstack/react-query'
-import { admin, queryOf } from '../../api/queries'
-import type { FiguresRange, List, Revision } from '../../api/types'
+import * as api from '../../api/operations'
+import type { FiguresRange } from '../../api/types'
 import { instantsOf, type Range } from '../list/range'
 
 export type Scope = 'service' | 'channel' | 'outgoing' | 'node'
@@ -34,7 +34,7 @@ export function useFigures(cluster: string, { scope, name, compare, range }: Fig
       if (!data) return 30_000
       return isLive(range, data) && (Date.parse(data.to) - Date.parse(data.from) < 4 * 3_600_000 ? 5_000 : 60_000)
     },
-    queryFn: ({ signal }) => admin<FiguresRange>(cluster, 'figures' + queryOf({ scope, name, compare, points: maxPoints, ...instantsOf(range) }), { signal }),
+    queryFn: ({ signal }) => api.figures(cluster, { scope, name, compare, points: maxPoints, ...instantsOf(range) }, { signal }),
   })
 }
 
@@ -42,5 +42,5 @@ export function useFigures(cluster: string, { scope, name, compare, range }: Fig
 export const useRevisions = (cluster: string, range: Range) =>
   useQuery({
     queryKey: ['c', cluster, 'revisions', range], refetchInterval: 60_000,
-    queryFn: async ({ signal }) => (await admin<List<Revision>>(cluster, 'history' + queryOf({ ...instantsOf(range), limit: 500 }), { signal })).items ?? [],
+    queryFn: async ({ signal }) => (await api.history(cluster, { ...instantsOf(range), limit: 500 }, { signal })).items ?? [],
   })

@@ -1,15 +1,15 @@
 import { Button } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { may } from '../../api/role'
-import type { Cluster, NotifierTest } from '../../api/types'
+import type { Cluster } from '../../api/types'
 import { t } from '../../text'
 import { notify, notifyFailure } from '../ui/notice'
 
 /** Sends a test notification through a saved notifier. */
 export function TestNotifier({ cluster, name }: { cluster: Cluster; name: string }) {
   const test = useMutation({
-    mutationFn: () => admin<NotifierTest>(cluster.id, `notifiers/${encodeURIComponent(name)}/test`, { method: 'POST' }),
+    mutationFn: () => api.testNotifier(cluster.id, { name }),
     onSuccess: ({ ok, error = '' }) => notify(t(ok ? 'health.test.sent' : 'health.test.failed', { name, error }), !ok),
     onError: notifyFailure,
   })

@@ -1,7 +1,7 @@
 import { useMutation } from '@tanstack/react-query'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
-import type { Cluster, Purged, Subscription } from '../../api/types'
+import type { Cluster, Subscription } from '../../api/types'
 import { Confirm } from '../ui/Confirm'
 import { CopyCommand } from '../ui/CopyCommand'
 import { notify } from '../ui/notice'
@@ -12,7 +12,7 @@ import { t } from '../../text'
 export function PurgeDialog({ cluster, of, onClose }: { cluster: Cluster; of: Subscription; onClose: () => void }) {
   const name = of.channel || of.id
   const purge = useMutation({
-    mutationFn: () => admin<Purged>(cluster.id, `subscriptions/${encodeURIComponent(of.id)}/purge`, { method: 'POST', headers: confirmed(cluster) }),
+    mutationFn: () => api.purgeSubscription(cluster.id, { id: of.id }, { headers: confirmed(cluster) }),
     onSuccess: ({ messages }) => {
       notify(t('queues.purged', { n: messages }))
       onClose()

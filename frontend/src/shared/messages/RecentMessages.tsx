@@ -1,14 +1,14 @@
 import { useQuery } from '@tanstack/react-query'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { sees } from '../../api/role'
-import type { Cluster, Message, Messages } from '../../api/types'
+import type { Cluster, Message } from '../../api/types'
 import { t, took } from '../../text'
 import { type MessageFilter, messagesAt, traceAt } from '../router/behind'
 import { Missing } from '../ui/Missing'
 import { Panel } from '../ui/Panel'
 import { Shown } from '../ui/states'
 import { Ago } from '../ui/time'
-import { searchOf, wantedOf } from './filter'
+import { wantedOf } from './filter'
 import { StatusMark } from './LifeCycle'
 import { errorText, titleOf } from './words'
 
@@ -19,7 +19,7 @@ export function RecentMessages({ cluster, filter }: { cluster: Cluster; filter: 
   const allowed = sees(cluster, 'support')
   const recent = useQuery({
     queryKey: ['c', cluster.id, 'recent-messages', filter], enabled: allowed, refetchInterval: 5_000,
-    queryFn: ({ signal }) => admin<Messages>(cluster.id, 'messages' + searchOf({ ...wantedOf(filter), limit }), { signal }),
+    queryFn: ({ signal }) => api.listMessages(cluster.id, { ...wantedOf(filter), limit }, { signal }),
   })
   if (!allowed) return null
   return (

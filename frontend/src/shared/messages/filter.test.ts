@@ -1,5 +1,9 @@
 import { expect, it } from 'vitest'
-import { filterOf, isOpen, optionsOf, outcomesOf, searchOf, toggled, wantedOf } from './filter'
+import * as api from '../../api/operations'
+import type { InputOf } from '../../api/request'
+import { filterOf, isOpen, optionsOf, outcomesOf, toggled, wantedOf } from './filter'
+
+const searchOf = (query: InputOf<typeof api.listMessages>): string => api.listMessages.request('c', query).path.replace('clusters/c/v1/messages', '')
 
 const now = Date.parse('2026-03-01T12:00:00Z')
 
@@ -10,7 +14,7 @@ it('takes what an address says of messages, and nothing else of it', () => {
 it('asks for several outcomes at once, and for the time that is meant now', () => {
   const wanted = wantedOf({ outcome: 'slow,failed,odd', last: '1h', search: 'id=7&8' }, now)
   expect(wanted).toEqual({ outcome: ['failed', 'slow'], search: 'id=7&8', from: '2026-03-01T11:00:00.000Z' })
-  expect(searchOf(wanted)).toBe('?search=id%3D7%268&from=2026-03-01T11%3A00%3A00.000Z&outcome=failed&outcome=slow')
+  expect(searchOf(wanted)).toBe('?search=id%3D7%268&outcome=failed&outcome=slow&from=2026-03-01T11%3A00%3A00.000Z')
   expect(searchOf({})).toBe('')
   expect(searchOf({ outcome: ['done'] })).toBe('?outcome=done')
 })

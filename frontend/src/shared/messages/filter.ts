@@ -1,5 +1,4 @@
 // Which messages are wanted: as the address has it, and as the API takes it.
-import { queryOf } from '../../api/queries'
 import type { MessageQuery } from '../../api/types'
 import { instantsOf } from '../list/range'
 import { type MessageFilter, messageFields } from '../router/behind'
@@ -24,13 +23,6 @@ export function wantedOf(filter: MessageFilter, now = Date.now()): MessageQuery 
   const { last, from, to, outcome: _, unresolved, ...rest } = filter
   const chosen = outcomesOf(filter)
   return { ...rest, ...(chosen.length > 0 && { outcome: chosen }), ...(unresolved && { unresolved: true }), ...instantsOf({ last, from, to }, now) }
-}
-
-/** The query of an address of the API. */
-export function searchOf({ outcome = [], unresolved, ...rest }: MessageQuery): string {
-  const query = queryOf({ ...rest, unresolved: unresolved ? 'true' : undefined })
-  const several = outcome.map((one) => 'outcome=' + one).join('&')
-  return query === '' ? several && '?' + several : query + (several && '&' + several)
 }
 
 /** Whether time goes on within the filter: what has an end lies back. */
