@@ -1,8 +1,7 @@
 import { Button, Textarea } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import type { Answer } from '../../api/http'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import type { Cluster } from '../../api/types'
 import { runToEnd } from '../../shared/jobs/queries'
 import { Panel } from '../../shared/ui/Panel'
@@ -18,7 +17,7 @@ async function run(cluster: string, job: string): Promise<string> {
 }
 
 const invoke = async (cluster: string, service: string, input: unknown) =>
-  (await admin<Answer>(cluster, `services/${encodeURIComponent(service)}/invoke`, { method: 'POST', body: input ?? null, as: 'answer' })).text
+  (await api.invoke(cluster, { name: service, body: input ?? null }, { as: 'answer' })).text
 
 /**
  * Runs the job, or invokes the service. It bypasses channels, because the console cannot reach the

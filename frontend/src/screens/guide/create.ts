@@ -1,7 +1,7 @@
 // Creates a plan step by step. Every request fails if its name exists, so nothing is overwritten.
-import { admin, definitionPath } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
-import type { Cluster, Definition, Written } from '../../api/types'
+import type { Cluster } from '../../api/types'
 import type { NewDefinition, Plan } from './plan'
 
 export interface Step {
@@ -32,7 +32,7 @@ export async function create(cluster: Cluster, plan: Plan, onProgress: (done: nu
 }
 
 async function define(cluster: Cluster, { kind, name, spec }: NewDefinition): Promise<string[]> {
-  const written = await admin<Written>(cluster.id, `definitions/${kind}`, { method: 'POST', body: { name, spec, reason } })
+  const written = await api.createDefinition(cluster.id, { kind, body: { name, spec, reason } })
   return (written.problems ?? []).map((one) => `${name}: ${one.reason}`)
 }
 
@@ -40,8 +40,8 @@ async function define(cluster: Cluster, { kind, name, spec }: NewDefinition): Pr
 async function remove(cluster: Cluster, created: readonly Step[]): Promise<Step[]> {
   const left: Step[] = []
   for (const step of created.toReversed()) {
-    const headers = { ...confirmed(cluster), 'If-Match': '"1"', 'X-Change-Reason': encodeURIComponent(`undo an incomplete ${reason}`) }
-    await admin<Definition>(cluster.id, definitionPath(step.kind, step.name), { method: 'DELETE', headers }).catch(() => left.push(step))
+    const input = { kind: step.kind, name: step.name, 'If-Match': '"1"', 'X-Change-Reason': encodeURIComponent(`undo an incomplete ${reason}`) }
+    await api.deleteDefinition(cluster.id, input, { headers: confirmed(cluster) }).catch(() => left.push(step))
   }
   return left
 }

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
-import { admin, allDefinitions } from '../../api/queries'
-import type { List, Service } from '../../api/types'
+import * as api from '../../api/operations'
+import { allDefinitions } from '../../api/queries'
 import type { Existing } from './validate'
 
 export const useExisting = (cluster: string) =>
@@ -8,7 +8,7 @@ export const useExisting = (cluster: string) =>
     queryKey: ['c', cluster, 'guide'], gcTime: 0,
     queryFn: async ({ signal }): Promise<Existing> => {
       const [services, ...lists] = await Promise.all([
-        admin<List<Service>>(cluster, 'services', { signal }),
+        api.listServices(cluster, {}, { signal }),
         ...['outgoing', 'security', 'channel', 'job'].map((kind) => allDefinitions(cluster, kind, signal)),
       ])
       return { services: services.items ?? [], definitions: lists.flat() }

@@ -1,33 +1,33 @@
 import { keepPreviousData, useMutation, type UseMutationResult, useQuery, useQueryClient, type UseQueryResult } from '@tanstack/react-query'
-import { admin, queryOf } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
-import type { Cluster, IntegrationActivity, IntegrationDeleteRequest, IntegrationDeletion, IntegrationRejectedRecords, IntegrationSummary, List, Message, Messages } from '../../api/types'
+import type { Cluster, IntegrationActivity, IntegrationDeleteRequest, IntegrationDeletion, IntegrationRejectedRecords, IntegrationSummary, List, Message } from '../../api/types'
 import { href } from '../../shared/router/router'
 import { notify, notifyFailure } from '../../shared/ui/notice'
 import { t } from '../../text'
 
 export type Verb = 'pause' | 'resume' | 'run'
 
-const pathOf = (name: string): string => `integrations/${encodeURIComponent(name)}`
+const controls = { pause: api.pauseIntegration, resume: api.resumeIntegration, run: api.runIntegration }
 const live = { staleTime: 0, refetchInterval: 3000 }
 
 /** `input` is the ID of a stored input that the editor loads as its sample. */
 export const editorAt = (cluster: string, name: string, input?: string): string => href(['c', cluster, 'guide'], { edit: name, rejected: input })
 
 export const useIntegrations = (cluster: string): UseQueryResult<List<IntegrationSummary>> =>
-  useQuery({ ...live, queryKey: ['c', cluster, 'integrations'], queryFn: ({ signal }) => admin<List<IntegrationSummary>>(cluster, 'integrations', { signal }) })
+  useQuery({ ...live, queryKey: ['c', cluster, 'integrations'], queryFn: ({ signal }) => api.listIntegrations(cluster, {}, { signal }) })
 
 export const useIntegration = (cluster: string, name: string): UseQueryResult<IntegrationSummary> =>
-  useQuery({ ...live, gcTime: 0, queryKey: ['c', cluster, 'integrations', name], queryFn: ({ signal }) => admin<IntegrationSummary>(cluster, pathOf(name), { signal }) })
+  useQuery({ ...live, gcTime: 0, queryKey: ['c', cluster, 'integrations', name], queryFn: ({ signal }) => api.showIntegration(cluster, { name }, { signal }) })
 
 export const useActivity = (cluster: string, name: string, enabled: boolean): UseQueryResult<IntegrationActivity> =>
-  useQuery({ ...live, enabled, queryKey: ['c', cluster, 'integrations', name, 'runs'], queryFn: ({ signal }) => admin<IntegrationActivity>(cluster, `${pathOf(name)}/runs`, { signal }) })
+  useQuery({ ...live, enabled, queryKey: ['c', cluster, 'integrations', name, 'runs'], queryFn: ({ signal }) => api.listIntegrationRuns(cluster, { name }, { signal }) })
 
 /** A search can read every record, so the list is reloaded only when their number changes. */
 export const useRejected = (cluster: string, { name, unresolved }: IntegrationSummary, query: { q: string; after: string }): UseQueryResult<IntegrationRejectedRecords> =>
   useQuery({
     queryKey: ['c', cluster, 'integrations', name, 'rejected', query, unresolved], gcTime: 0, placeholderData: keepPreviousData,
-    queryFn: ({ signal }) => admin<IntegrationRejectedRecords>(cluster, `${pathOf(name)}/rejected${queryOf({ ...query, limit: 50 })}`, { signal }),
+    queryFn: ({ signal }) => api.listRejectedRecords(cluster, { name, ...query, limit: 50 }, { signal }),
   })
 
 /** The newest ones. Rejected records are unresolved messages too, so the request allows for them. */
@@ -35,7 +35,7 @@ export const useFailedInputs = (cluster: string, { name, service, failed = 0, un
   useQuery({
     queryKey: ['c', cluster, 'integrations', name, 'failed', failed, last?.state === 'failed' && last.cid], enabled: failed > 0, gcTime: 0, refetchInterval: 15_000, placeholderData: keepPreviousData,
     queryFn: async ({ signal }) => {
-      const { items } = await admin<Messages>(cluster, `messages${queryOf({ service, unresolved: 'true', limit: Math.min(unresolved + 20, 1000) })}`, { signal })
+      const { items } = await api.listMessages(cluster, { service, unresolved: true, limit: Math.min(unresolved + 20, 1000) }, { signal })
       return items.filter((one) => !one.records).slice(0, 20)
     },
   })
@@ -43,7 +43,7 @@ export const useFailedInputs = (cluster: string, { name, service, failed = 0, un
 export function useControl(cluster: Cluster, name: string): UseMutationResult<unknown, unknown, Verb> {
   const queries = useQueryClient()
   return useMutation({
-    mutationFn: (verb: Verb) => admin(cluster.id, `${pathOf(name)}/${verb}`, { method: 'POST', headers: verb === 'pause' ? confirmed(cluster) : {} }),
+    mutationFn: (verb: Verb) => controls[verb](cluster.id, { name }, { headers: verb === 'pause' ? confirmed(cluster) : {} }),
     onSuccess: (_, verb) => notify(t(`integrations.done.${verb}`, { name })),
     onError: notifyFailure,
     onSettled: () => queries.invalidateQueries({ queryKey: ['c', cluster.id, 'integrations'] }),
@@ -51,4 +51,4 @@ export function useControl(cluster: Cluster, name: string): UseMutationResult<un
 }
 
 export const deleteIntegration = (cluster: Cluster, name: string, body: IntegrationDeleteRequest): Promise<IntegrationDeletion> =>
-  admin<IntegrationDeletion>(cluster.id, `${pathOf(name)}/delete`, { method: 'POST', body, headers: body.dry_run ? {} : confirmed(cluster) })
+  api.deleteIntegration(cluster.id, { name, body }, { headers: body.dry_run ? {} : confirmed(cluster) })

@@ -2,8 +2,9 @@
 import { Button, NativeSelect, TextInput } from '@mantine/core'
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import { admin, useDefinitions, useKinds } from '../../api/queries'
-import type { Cluster, GeneratedClient, Written } from '../../api/types'
+import * as api from '../../api/operations'
+import { useDefinitions, useKinds } from '../../api/queries'
+import type { Cluster, GeneratedClient } from '../../api/types'
 import { recommended } from '../../shared/connections/recommended'
 import { generateClient, maxDocumentMiB, readDocument } from '../../shared/packages/apiDocument'
 import { type Files, textOf } from '../../shared/packages/files'
@@ -90,7 +91,7 @@ function Connection({ cluster, name, client, conflict, onDone, onClose }: Connec
     mutationFn: async (generated: GeneratedClient) => {
       if (!existing) {
         const spec = { url: url.trim(), ...settings, allow: form.allow.split(/[\s,]+/).filter(Boolean), ...(form.security && { security: form.security }) }
-        const written = await admin<Written>(cluster.id, 'definitions/outgoing', { method: 'POST', body: { name, spec, reason: 'import from an OpenAPI document' } })
+        const written = await api.createDefinition(cluster.id, { kind: 'outgoing', body: { name, spec, reason: 'import from an OpenAPI document' } })
         notify(written.problems?.[0]?.reason ?? t('openapi.created', { name }), !!written.problems?.length)
         void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
       }

@@ -1,19 +1,17 @@
 // Checking, testing and deploying a package.
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
-import type { CheckedPackage, Cluster, Deployed, DeployRequest, List, Node, Revision, TestReport, Trial, TrialRequest } from '../../api/types'
+import type { CheckedPackage, Cluster, Deployed, DeployRequest, Node, TrialRequest } from '../../api/types'
 import type { Files } from '../../shared/packages/files'
 import { checkPackage } from '../../shared/packages/queries'
 import { useSettled } from '../../shared/ui/useSettled'
-
-const enc = encodeURIComponent
 
 /** Who put a service into its present form, and when. */
 export const useLastChange = (cluster: string, service: string | undefined, wanted: boolean) =>
   useQuery({
     queryKey: ['c', cluster, 'last-change', service], enabled: wanted && service !== undefined,
-    queryFn: async ({ signal }) => (await admin<List<Revision>>(cluster, `definitions/service/${enc(service as string)}/history?limit=1`, { signal })).items?.[0] ?? null,
+    queryFn: async ({ signal }) => (await api.definitionHistory(cluster, { kind: 'service', name: service as string, limit: 1 }, { signal })).items?.[0] ?? null,
   })
 
 export interface Check {
@@ -36,12 +34,12 @@ export function useCheck(cluster: string, name: string, files: Files, wanted: bo
 }
 
 export const testPackage = (cluster: string, name: string, files: Files, filter?: string) =>
-  admin<TestReport>(cluster, 'services/test', { method: 'POST', body: { package: { name, files }, ...(filter && { filter }) } })
+  api.testPackage(cluster, { body: { package: { name, files }, ...(filter && { filter }) } })
 
-export const tryPackage = (cluster: string, request: TrialRequest) => admin<Trial>(cluster, 'services/try', { method: 'POST', body: request })
+export const tryPackage = (cluster: string, request: TrialRequest) => api.tryPackage(cluster, { body: request })
 
 export const deploy = (cluster: Cluster, request: DeployRequest) =>
-  admin<Deployed>(cluster.id, 'deploy', { method: 'POST', body: request, headers: confirmed(cluster) })
+  api.deploy(cluster.id, { body: request }, { headers: confirmed(cluster) })
 
 interface NodeDeployed {
   name: string
@@ -63,6 +61,6 @@ function deployedNodes(nodes: readonly Node[], done: Deployed): NodeDeployed[] {
 export const useNodesDeployed = (cluster: string, done: Deployed | undefined) =>
   useQuery({
     queryKey: ['deployed', cluster, done?.revision], enabled: done !== undefined, gcTime: 0,
-    queryFn: async ({ signal }) => deployedNodes((await admin<List<Node>>(cluster, 'nodes', { signal })).items ?? [], done as Deployed),
+    queryFn: async ({ signal }) => deployedNodes((await api.listNodes(cluster, {}, { signal })).items ?? [], done as Deployed),
     refetchInterval: (query) => (query.state.data?.every((node) => node.state !== 'waits') ? false : 1_000),
   })

@@ -2,16 +2,13 @@
 import { useQuery } from '@tanstack/react-query'
 import { useMemo } from 'react'
 import { problemOf } from '../../api/http'
-import type { Answer } from '../../api/http'
-import { admin, useDefinitions } from '../../api/queries'
+import * as api from '../../api/operations'
+import { useDefinitions } from '../../api/queries'
 import { confirmed } from '../../api/role'
-import type { Calls, Cluster, Definition, Deployed, Invocation, Started } from '../../api/types'
-
-const enc = encodeURIComponent
-const one = (service: string) => `services/${enc(service)}`
+import type { Cluster, Definition, Started } from '../../api/types'
 
 export const useCalls = (cluster: string, service: string) =>
-  useQuery({ queryKey: ['c', cluster, 'calls', service], queryFn: ({ signal }) => admin<Calls>(cluster, `${one(service)}/calls`, { signal }) })
+  useQuery({ queryKey: ['c', cluster, 'calls', service], queryFn: ({ signal }) => api.listCalls(cluster, { name: service }, { signal }) })
 
 /** The names of the channels that call each service. */
 export function useChannelsByService(cluster: string): Map<string, string[]> {
@@ -29,7 +26,7 @@ function byService(channels: readonly Definition[]): Map<string, string[]> {
 }
 
 export const rollBackService = (cluster: Cluster, service: string, hash: string, reason: string) =>
-  admin<Deployed>(cluster.id, `${one(service)}/rollback`, { method: 'POST', body: { hash, ...(reason && { reason }) }, headers: confirmed(cluster) })
+  api.rollbackService(cluster.id, { name: service, body: { hash, ...(reason && { reason }) } }, { headers: confirmed(cluster) })
 
 export interface Called {
   ok: boolean
@@ -48,7 +45,7 @@ export async function invoke(cluster: string, service: string, input: unknown): 
   const began = performance.now()
   const ms = () => performance.now() - began
   try {
-    const got = await admin<Answer>(cluster, `${one(service)}/invoke`, { method: 'POST', body: input ?? null, as: 'answer' })
+    const got = await api.invoke(cluster, { name: service, body: input ?? null }, { as: 'answer' })
     const isJSON = got.headers.get('Content-Type')?.includes('json') ?? false
     return { ok: true, ms: ms(), cid: got.headers.get('X-Correlation-ID') ?? '', note: got.headers.get('X-Service-Status') ?? '200', ...(isJSON ? { answer: got.json } : { text: got.text }) }
   } catch (error) {
@@ -57,12 +54,13 @@ export async function invoke(cluster: string, service: string, input: unknown): 
   }
 }
 
-export const start = (cluster: string, service: string, input: unknown) => admin<Started>(cluster, `${one(service)}/invoke?async=true`, { method: 'POST', body: input ?? null })
+export const start = (cluster: string, service: string, input: unknown) =>
+  api.invoke(cluster, { name: service, async: true, body: input ?? null }, { as: 'json' }) as Promise<Started>
 
 /** How a call is that was started without waiting. */
 export const useInvocation = (cluster: string, cid: string | undefined) =>
   useQuery({
     queryKey: ['invocation', cluster, cid], enabled: cid !== undefined, retry: false,
-    queryFn: ({ signal }) => admin<Invocation>(cluster, `invocations/${enc(cid as string)}`, { signal }),
+    queryFn: ({ signal }) => api.showInvocation(cluster, { id: cid as string }, { signal }),
     refetchInterval: (query) => (query.state.data?.state === 'running' ? 1_000 : false),
   })

@@ -8,9 +8,10 @@ import { base64Of } from '../../api/base64'
 import type { OpenedFile } from '../../api/files'
 import { saveFile } from '../../api/files'
 import { problemOf } from '../../api/http'
-import { admin, adminPath, queryOf, useDefinitions } from '../../api/queries'
+import * as api from '../../api/operations'
+import { useDefinitions } from '../../api/queries'
 import { may } from '../../api/role'
-import type { Cluster, ImportedDictionary, Translated } from '../../api/types'
+import type { Cluster } from '../../api/types'
 import { href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { fileName, pickFiles } from '../../shared/ui/file'
@@ -19,14 +20,12 @@ import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 import { systemsOf } from './table'
 
-const pathOf = (name: string, act: string) => `dictionaries/${encodeURIComponent(name)}/${act}`
-
 export function Dictionaries({ cluster }: { cluster: Cluster }) {
   const all = useDefinitions(cluster.id, 'dictionary')
   const [file, setFile] = useState<{ name: string; file: OpenedFile }>()
   const writes = may(cluster, 'developer')
   const pick = (name: string) => pickFiles({ accept: ['.csv', '.json', '.txt'], title: t('dictionary.import') }, ({ files: [first] }) => { if (first) setFile({ name, file: first }) })
-  const save = (name: string, format: string) => saveFile(`${fileName(name)}.${format}`, { path: adminPath(cluster.id, pathOf(name, 'export') + queryOf({ format })) }, t('action.save')).catch(notifyFailure)
+  const save = (name: string, format: string) => saveFile(`${fileName(name)}.${format}`, api.exportDictionary.request(cluster.id, { name, format }), t('action.save')).catch(notifyFailure)
   const make = writes && <Button component="a" href={href(['c', cluster.id, 'new', 'dictionary'])} data-new>{t('dictionary.new')}</Button>
   return (
     <Shown of={all} isNew>
@@ -68,7 +67,7 @@ function Translate({ cluster, tables }: { cluster: Cluster; tables: Readonly<Rec
   const from = systems.find((one) => one === pair.from) ?? systems[0] ?? ''
   const to = systems.find((one) => one === pair.to) ?? systems[1] ?? ''
   const [code, setCode] = useState('')
-  const act = useMutation({ mutationFn: () => admin<Translated>(cluster.id, pathOf(name, 'translate') + queryOf({ from, to, code })) })
+  const act = useMutation({ mutationFn: () => api.translate(cluster.id, { name, from, to, code }) })
   const none = act.isError && problemOf(act.error).status === 404
   return (
     <section aria-labelledby="translate">
@@ -91,7 +90,7 @@ function Import({ cluster, name, file, onClose }: { cluster: Cluster; name: stri
   const [charset, setCharset] = useState('')
   const queries = useQueryClient()
   const send = async (dry_run: boolean) =>
-    admin<ImportedDictionary>(cluster.id, pathOf(name, 'import'), { method: 'POST', body: { table: await base64(await file.content()), dry_run, ...(charset.trim() && { charset: charset.trim() }) } })
+    api.importDictionary(cluster.id, { name, body: { table: await base64(await file.content()), dry_run, ...(charset.trim() && { charset: charset.trim() }) } })
   const plan = useQuery({ queryKey: ['dictionary', cluster.id, name, file.name, file.size, charset], gcTime: 0, retry: false, queryFn: () => send(true) })
   const act = useMutation({
     mutationFn: () => send(false),

@@ -1,12 +1,21 @@
 // Sends an action to any number of runs, a chunk at a time.
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useEffect, useRef, useState } from 'react'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
-import type { Cluster, List, WorkflowAction, WorkflowOutcome } from '../../api/types'
+import type { Cluster, WorkflowAction, WorkflowOutcome } from '../../api/types'
 import { isDestructive, type Verb } from './actions'
 
 const chunkSize = 50
+
+const operations = {
+  signal: api.signalWorkflowRuns,
+  retry: api.retryWorkflowRuns,
+  settle: api.settleWorkflowRuns,
+  cancel: api.cancelWorkflowRuns,
+  resume: api.resumeWorkflowRuns,
+  migrate: api.migrateWorkflowRuns,
+}
 
 /** A request, and the outcomes of its first runs. */
 export interface Progress {
@@ -19,7 +28,7 @@ export async function* sendChunks(cluster: Cluster, verb: Verb, { request, outco
   const headers = isDestructive(verb) ? confirmed(cluster) : {}
   for (let i = outcomes.length; i < request.runs.length; i += chunkSize) {
     const body = { ...request, runs: request.runs.slice(i, i + chunkSize) }
-    const { items } = await admin<List<WorkflowOutcome>>(cluster.id, `workflow-runs/${verb}`, { method: 'POST', headers, body })
+    const { items } = await operations[verb](cluster.id, { body }, { headers })
     outcomes = outcomes.concat(items)
     yield { request, outcomes }
   }

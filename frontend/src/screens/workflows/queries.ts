@@ -1,18 +1,20 @@
 import { keepPreviousData, useQuery, type UseQueryResult } from '@tanstack/react-query'
-import { admin, type Pages, pages, queryOf } from '../../api/queries'
-import type { List, Workflow, WorkflowRun, WorkflowRunDetail } from '../../api/types'
+import * as api from '../../api/operations'
+import { type Pages, pages } from '../../api/queries'
+import type { InputOf } from '../../api/request'
+import type { Workflow, WorkflowRun, WorkflowRunDetail } from '../../api/types'
 import type { RunFilter } from '../../shared/router/behind'
 import { isOpen } from './filter'
 
 const pageSize = 100
 
-const listRuns = async (cluster: string, query: RunFilter & { after: string; limit: number }, signal: AbortSignal) =>
-  pages(await admin<List<WorkflowRun>>(cluster, 'workflow-runs' + queryOf({ ...query }), { signal }))
+const listRuns = async (cluster: string, query: InputOf<typeof api.listWorkflowRuns>, signal: AbortSignal) =>
+  pages(await api.listWorkflowRuns(cluster, query, { signal }))
 
 export const useWorkflows = (cluster: string): UseQueryResult<Workflow[]> =>
   useQuery({
     queryKey: ['c', cluster, 'workflows'], staleTime: 0, refetchInterval: (query) => query.state.data !== undefined && 5000,
-    queryFn: async ({ signal }) => (await admin<List<Workflow>>(cluster, 'workflows', { signal })).items ?? [],
+    queryFn: async ({ signal }) => (await api.listWorkflows(cluster, {}, { signal })).items ?? [],
   })
 
 export const useRuns = (cluster: string, filter: RunFilter, after: string): UseQueryResult<Pages<WorkflowRun>> =>
@@ -41,12 +43,12 @@ export const useAllRuns = (cluster: string, filter: RunFilter): UseQueryResult<W
 export const useRun = (cluster: string, workflow: string, id: string): UseQueryResult<WorkflowRunDetail> =>
   useQuery<WorkflowRunDetail>({
     queryKey: ['c', cluster, 'workflow-run', workflow, id], staleTime: 0, refetchInterval: (query) => isOpen(query.state.data?.state ?? '') && 2000,
-    queryFn: ({ signal }) => admin<WorkflowRunDetail>(cluster, 'workflow-run' + queryOf({ workflow, id, content: 'false' }), { signal }),
+    queryFn: ({ signal }) => api.showWorkflowRun(cluster, { workflow, id, content: false }, { signal }),
   })
 
 /** A run with inputs and results. Each read is audited, so it is repeated only when the run changes. */
 export const useRunContent = (cluster: string, { workflow, id, version }: WorkflowRun, enabled: boolean): UseQueryResult<WorkflowRunDetail> =>
   useQuery({
     queryKey: ['workflow-run-content', cluster, workflow, id, version], enabled, staleTime: Infinity, gcTime: 0, placeholderData: keepPreviousData,
-    queryFn: ({ signal }) => admin<WorkflowRunDetail>(cluster, 'workflow-run' + queryOf({ workflow, id }), { signal }),
+    queryFn: ({ signal }) => api.showWorkflowRun(cluster, { workflow, id }, { signal }),
   })

@@ -1,8 +1,8 @@
 // The WSDL of a SOAP connection, as a node reads it.
 import { useQuery } from '@tanstack/react-query'
+import * as api from '../../api/operations'
 import { getAt, isObject } from '../../api/pointer'
-import { admin } from '../../api/queries'
-import type { DescribeWSDLRequest, WSDLDescription } from '../../api/types'
+import type { DescribeWSDLRequest } from '../../api/types'
 import { useSettled } from '../ui/useSettled'
 
 export const hasWSDL = (spec: unknown): boolean => !!getAt(spec, ['soap', 'wsdl'])
@@ -20,7 +20,7 @@ export function isSoap(spec: unknown): boolean {
 }
 
 export const describeWSDL = (cluster: string, body: DescribeWSDLRequest, signal?: AbortSignal) =>
-  admin<WSDLDescription>(cluster, 'connections/describe-wsdl', { method: 'POST', body, ...(signal && { signal }) })
+  api.describeWSDL(cluster, { body }, { signal })
 
 /** Describes the WSDL of a spec, and the request of one operation. It waits while the user types. */
 export function useWSDL(cluster: string, spec: unknown, operation = '') {

@@ -1,7 +1,6 @@
 // The demo's traffic is controlled through its job, so roles, audit and the CLI apply as for any run.
 import { useQuery } from '@tanstack/react-query'
-import { admin, queryOf } from '../../api/queries'
-import type { List, Run } from '../../api/types'
+import * as api from '../../api/operations'
 import { runToEnd } from '../jobs/queries'
 
 export const trafficJob = 'demo.traffic'
@@ -11,7 +10,7 @@ export const useTrafficEnd = (cluster: string) =>
   useQuery({
     queryKey: ['c', cluster, 'demo-traffic'], refetchInterval: 5_000,
     queryFn: async ({ signal }) => {
-      const runs = await admin<List<Run>>(cluster, 'runs' + queryOf({ job: trafficJob, state: 'done', limit: 1 }), { signal })
+      const runs = await api.listRuns(cluster, { job: trafficJob, state: ['done'], limit: 1 }, { signal })
       return Date.parse(/"until":\s*"([^"]+)"/.exec(runs.items?.[0]?.output ?? '')?.[1] ?? '') || 0
     },
   })

@@ -1,10 +1,10 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
-import { admin, queryOf } from '../../api/queries'
-import type { JobPreview, List, Planned, Run, RunJob } from '../../api/types'
+import * as api from '../../api/operations'
+import type { Run, RunJob } from '../../api/types'
 import { t } from '../../text'
 
 export const nextOf = async (cluster: string, name: string, n: number, signal: AbortSignal) =>
-  (await admin<List<Planned>>(cluster, `jobs/${encodeURIComponent(name)}/next${queryOf({ n })}`, { signal })).items ?? []
+  (await api.nextOfJob(cluster, { name, n }, { signal })).items ?? []
 
 /** The next calls of a job as it is stored. */
 export const useNext = (cluster: string, name: string, n: number) =>
@@ -14,19 +14,19 @@ export const useNext = (cluster: string, name: string, n: number) =>
 export const usePreview = (cluster: string, spec: unknown, n: number, wanted: boolean) =>
   useQuery({
     queryKey: ['preview', cluster, n, spec], enabled: wanted, gcTime: 60_000, staleTime: 30_000, retry: false, placeholderData: keepPreviousData,
-    queryFn: ({ signal }) => admin<JobPreview>(cluster, 'schedule/preview', { method: 'POST', body: { spec, n }, signal }),
+    queryFn: ({ signal }) => api.previewJob(cluster, { body: { spec, n } }, { signal }),
   })
 
 const pending = new Set(['planned', 'claimed', 'started'])
 
 /** Runs a job now and waits for the result, for one minute at most. */
 export async function runToEnd(cluster: string, name: string, body: RunJob = {}): Promise<Run> {
-  let run = await admin<Run>(cluster, `jobs/${encodeURIComponent(name)}/run`, { method: 'POST', body })
+  let run = await api.runJob(cluster, { name, body })
   const deadline = Date.now() + 60_000
   while (pending.has(run.state)) {
     if (Date.now() > deadline) throw new Error(t('jobs.run.pending', { name }))
     await new Promise((resolve) => setTimeout(resolve, 250))
-    run = await admin<Run>(cluster, `runs/${encodeURIComponent(run.id)}`)
+    run = await api.showRun(cluster, { id: run.id })
   }
   return run
 }

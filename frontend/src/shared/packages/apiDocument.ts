@@ -1,8 +1,8 @@
 // Reads an API's document, and has a node generate a client from it.
 import type { Opened } from '../../api/files'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { textOf } from '../../api/text'
-import type { GenerateClientRequest, GeneratedClient } from '../../api/types'
+import type { GenerateClientRequest } from '../../api/types'
 import { t } from '../../text'
 
 export const maxDocumentMiB = 16
@@ -13,4 +13,4 @@ export async function readDocument({ files: [file] }: Opened): Promise<{ name: s
 }
 
 export const generateClient = (cluster: string, body: GenerateClientRequest, signal?: AbortSignal) =>
-  admin<GeneratedClient>(cluster, 'services/generate-client', { method: 'POST', body, ...(signal && { signal }) })
+  api.generateClient(cluster, { body }, { signal })

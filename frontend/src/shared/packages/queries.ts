@@ -1,18 +1,15 @@
 // Versions of packages.
 import { useQuery } from '@tanstack/react-query'
 import { problemOf } from '../../api/http'
-import { admin } from '../../api/queries'
-import type { BuildMessage, CheckedPackage, List, Source } from '../../api/types'
+import * as api from '../../api/operations'
+import type { BuildMessage, CheckedPackage, Source } from '../../api/types'
 import type { Files } from './files'
-
-const enc = encodeURIComponent
-const one = (service: string) => `services/${enc(service)}`
 
 /** Reads a version of a package by any of its services that the version has. */
 export async function fetchSource(cluster: string, services: readonly string[], hash: string, signal?: AbortSignal): Promise<Source> {
   for (const [i, service] of services.entries()) {
     try {
-      return await admin<Source>(cluster, `${one(service)}/source?hash=${enc(hash)}`, signal ? { signal } : {})
+      return await api.showSource(cluster, { name: service, hash }, { signal })
     } catch (error) {
       if (problemOf(error).status !== 404 || i === services.length - 1) throw error
     }
@@ -29,7 +26,7 @@ export const useSource = (cluster: string, services: readonly string[] | undefin
 
 /** What deploying the files would do. */
 export const checkPackage = async (cluster: string, name: string, files: Files, signal?: AbortSignal): Promise<CheckedPackage | undefined> =>
-  (await admin<List<CheckedPackage>>(cluster, 'services/check', { method: 'POST', body: { packages: [{ name, files }] }, ...(signal && { signal }) })).items?.[0]
+  (await api.checkPackages(cluster, { body: { packages: [{ name, files }] } }, { signal })).items?.[0]
 
 /** The warnings of a check as text. Those without a position concern the cluster, such as open workflow runs, and come first. */
 export const warningTexts = (warnings: readonly BuildMessage[]): string[] =>

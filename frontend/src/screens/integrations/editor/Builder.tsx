@@ -1,8 +1,8 @@
 // The integration builder: the gallery, the editor, and the result of saving.
 import { useQuery } from '@tanstack/react-query'
 import { type ComponentProps, useEffect, useState } from 'react'
-import { admin } from '../../../api/queries'
-import type { Cluster, IntegrationOpened } from '../../../api/types'
+import * as api from '../../../api/operations'
+import type { Cluster } from '../../../api/types'
 import { go, href, replace, type Route } from '../../../shared/router/router'
 import { notify } from '../../../shared/ui/notice'
 import { Loading, Shown } from '../../../shared/ui/states'
@@ -45,7 +45,7 @@ function Existing({ cluster, id, name, message }: { cluster: Cluster; id: string
   const opening = useQuery({
     queryKey: ['integration-model', id], gcTime: 0, staleTime: Infinity, retry: false,
     queryFn: async ({ signal }) => {
-      const opened = await admin<IntegrationOpened>(cluster.id, `integrations/${encodeURIComponent(name)}/model`, { signal })
+      const opened = await api.openIntegration(cluster.id, { name }, { signal })
       // Unsaved changes are retained; if they are based on an earlier version, saving reports the conflict.
       const previous = getDraft(id)
       if (!previous || (previous.version === 0 && previous.opened?.base !== opened.base)) setDraft(id, newDraft(opened.model, [], opened))

@@ -3,8 +3,9 @@ import { Button, TextInput } from '@mantine/core'
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { ChevronRight, Plus } from 'lucide-react'
 import { Fragment, useState } from 'react'
-import { admin, allDefinitions } from '../../../api/queries'
-import type { Cluster, IntegrationStarter, List, Service } from '../../../api/types'
+import * as api from '../../../api/operations'
+import { allDefinitions } from '../../../api/queries'
+import type { Cluster, IntegrationStarter } from '../../../api/types'
 import { href } from '../../../shared/router/router'
 import { Confirm } from '../../../shared/ui/Confirm'
 import { Failed, Shown } from '../../../shared/ui/states'
@@ -49,7 +50,7 @@ const useUsedNames = (cluster: string) =>
   useQuery({
     queryKey: ['c', cluster, 'integration-names'], gcTime: 0,
     queryFn: async ({ signal }) => {
-      const [services, ...lists] = await Promise.all([admin<List<Service>>(cluster, 'services', { signal }), ...['channel', 'job', 'outgoing', 'security'].map((kind) => allDefinitions(cluster, kind, signal))])
+      const [services, ...lists] = await Promise.all([api.listServices(cluster, {}, { signal }), ...['channel', 'job', 'outgoing', 'security'].map((kind) => allDefinitions(cluster, kind, signal))])
       return { names: new Set([...(services.items ?? []).map((one) => one.package), ...lists.slice(0, 2).flat().map((one) => one.name)]), definitions: lists.flat() }
     },
   })

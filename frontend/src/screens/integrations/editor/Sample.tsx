@@ -4,8 +4,8 @@ import { useMutation, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { base64Of } from '../../../api/base64'
 import type { Opened } from '../../../api/files'
-import { admin } from '../../../api/queries'
-import type { IntegrationSample, IntegrationTarget, Messages } from '../../../api/types'
+import * as api from '../../../api/operations'
+import type { IntegrationSample, IntegrationTarget } from '../../../api/types'
 import { titleOf } from '../../../shared/messages/words'
 import { pickFiles } from '../../../shared/ui/file'
 import { Failed, Shown } from '../../../shared/ui/states'
@@ -94,7 +94,7 @@ export function SampleInput() {
 function MessageSelect({ cluster, onChange }: { cluster: string; onChange: (id: string) => void }) {
   const recent = useQuery({
     queryKey: ['sample-messages', cluster], gcTime: 0,
-    queryFn: async ({ signal }) => (await admin<Messages>(cluster, 'messages?limit=1000', { signal })).items.filter((one) => one.input),
+    queryFn: async ({ signal }) => (await api.listMessages(cluster, { limit: 1000 }, { signal })).items.filter((one) => one.input),
   })
   return (
     <Shown of={recent}>

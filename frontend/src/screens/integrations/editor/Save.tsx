@@ -2,8 +2,9 @@
 import { Checkbox, TextInput } from '@mantine/core'
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
+import * as api from '../../../api/operations'
 import { confirmed } from '../../../api/role'
-import type { IntegrationModel, IntegrationNewDefinition, IntegrationSaved } from '../../../api/types'
+import type { IntegrationModel, IntegrationNewDefinition, IntegrationSaved, IntegrationSaveRequest } from '../../../api/types'
 import { Changes } from '../../../shared/changes/Changes'
 import { FileDiff } from '../../../shared/changes/FileDiff'
 import { newKey } from '../../../shared/connections/apiKey'
@@ -14,7 +15,6 @@ import { t } from '../../../text'
 import { isUsed, typeOf } from './Connection'
 import { problemText, useEditing } from './context'
 import { put } from './draft'
-import { post } from './queries'
 
 export interface Outcome {
   model: IntegrationModel
@@ -29,7 +29,7 @@ export function Save({ onSaved, onClose }: { onSaved: (outcome: Outcome) => void
   const queries = useQueryClient()
   const [definitions] = useState(() => draft.definitions.filter((one) => isUsed(draft, one)).map((one) => (typeOf(one) === 'apikey' ? put(one, ['spec', 'key'], newKey()) : one)))
   const [answers, setAnswers] = useState({ overwrite: false, abandon: false, reason: '' })
-  const send = (more: object) => post<IntegrationSaved>(cluster.id, 'save', { model, definitions, base: opened?.base, ...more }, { headers: confirmed(cluster) })
+  const send = (more: Partial<IntegrationSaveRequest>) => api.saveIntegration(cluster.id, { body: { model, definitions, base: opened?.base, ...more } }, { headers: confirmed(cluster) })
   const plan = useQuery({ queryKey: ['integration-plan', id, draft.version], gcTime: 0, staleTime: Infinity, retry: false, queryFn: () => send({ dry_run: true }) })
   const saving = useMutation({
     gcTime: 0, mutationFn: () => send(answers),

@@ -1,12 +1,32 @@
 // Has the server complete and preview a draft. A response is dropped if the user has changed the draft since the request.
 import { useEffect } from 'react'
 import { problemOf } from '../../../api/http'
-import type { IntegrationAnalysis, IntegrationDescription, IntegrationModel, IntegrationPreview, IntegrationSample, IntegrationTarget } from '../../../api/types'
+import * as api from '../../../api/operations'
+import type { Options } from '../../../api/request'
+import type { IntegrationAnalysis, IntegrationAnalyzeRequest, IntegrationDescribeRequest, IntegrationDescription, IntegrationModel, IntegrationPreview, IntegrationPreviewRequest, IntegrationSample, IntegrationTarget } from '../../../api/types'
 import { withDefaults } from './defaults'
 import { type Draft, getDraft, type Part, put, setDraft } from './draft'
-import { post } from './queries'
 
-type Request = <T>(action: string, body: object) => Promise<T>
+interface Bodies {
+  analyze: IntegrationAnalyzeRequest
+  describe: IntegrationDescribeRequest
+  preview: IntegrationPreviewRequest
+}
+
+interface Results {
+  analyze: IntegrationAnalysis
+  describe: IntegrationDescription
+  preview: IntegrationPreview
+}
+
+type Action = keyof Bodies
+type Request = <A extends Action>(action: A, body: Bodies[A]) => Promise<Results[A]>
+
+const operations: { [A in Action]: (cluster: string, input: { body: Bodies[A] }, options: Options) => Promise<Results[A]> } = {
+  analyze: api.analyzeSample,
+  describe: api.describeTarget,
+  preview: api.previewIntegration,
+}
 
 /** Compares settings regardless of the empty values that the server omits. */
 const signature = (...values: unknown[]): string => JSON.stringify(values, (_, value: unknown) => value || undefined)
@@ -29,7 +49,7 @@ const sampleOf = ({ sample, analysis }: Draft): IntegrationSample | undefined =>
 async function rename(request: Request, draft: Draft): Promise<Draft> {
   if (draft.renames.length === 0) return draft
   let { model } = draft
-  for (const { from, to } of draft.renames) ({ model } = await request<IntegrationAnalysis>('analyze', { model, sample: {}, rename: { [from]: to } }))
+  for (const { from, to } of draft.renames) ({ model } = await request('analyze', { model, sample: {}, rename: { [from]: to } }))
   const targets = draft.targets.map((part, i) => (part.proposed === signature(draft.model.targets[i]?.fields) ? { ...part, proposed: signature(model.targets[i]?.fields) } : part))
   return { ...draft, model, targets, renames: [] }
 }
@@ -51,7 +71,7 @@ async function selectRecords(request: Request, draft: Draft): Promise<Draft> {
   if (!draft.records || draft.records.error) return draft
   const { list } = draft.records
   const inside = withoutProposalsOutside(list, draft)
-  const { model, error } = await request<IntegrationAnalysis>('analyze', { model: inside, sample: {}, records: list })
+  const { model, error } = await request('analyze', { model: inside, sample: {}, records: list })
   if (error) return { ...draft, records: { list, error } }
   const targets = draft.targets.map((part, i) => {
     const [before, after] = [draft.model.targets[i], model.targets[i]]
@@ -70,7 +90,7 @@ async function analyze(request: Request, draft: Draft): Promise<Draft> {
   // Until the user has mapped something, a new sample replaces the previous one instead of being compared with it.
   const startsOver = newSample && !draft.opened && model.targets.every((target, i) => isProposed(target, draft.targets[i]))
   const body = { model: startsOver ? put(model, ['source', 'fields'], undefined) : model, sample, detect: newSample }
-  const found = await request<IntegrationAnalysis>('analyze', body).catch((error: unknown): IntegrationAnalysis => {
+  const found = await request('analyze', body).catch((error: unknown): IntegrationAnalysis => {
     const { status, detail } = problemOf(error)
     if (status < 400 || status >= 500) throw error
     return { model, error: detail ?? '', questions: [], lists: [], added: [], removed: [] }
@@ -88,7 +108,7 @@ async function describeLookup(request: Request, draft: Draft, step: number): Pro
   if (part.settings === settings) return draft
   const isReady = table ? table.table : lookup.query?.sql || lookup.request?.connection
   if (!isReady) return put(draft, ['steps', step], { id: part.id, settings })
-  const description = await request<IntegrationDescription>('describe', { model, step, definitions, sample: sampleOf(draft) })
+  const description = await request('describe', { model, step, definitions, sample: sampleOf(draft) })
   const found = description.model.steps?.[step]?.lookup
   const described = put(draft, ['model', 'steps', step, 'lookup'], { ...lookup, fields: found?.fields, table: found?.table })
   return put(described, ['steps', step], { ...part, settings, description })
@@ -102,7 +122,7 @@ async function describeTarget(request: Request, draft: Draft, index: number): Pr
   const isCurrent = part.settings === settingsOf(target, part) && (!follows || part.upstream === upstream)
   if (isCurrent && !part.match) return draft
   const model = follows ? put(draft.model, ['targets', index, 'fields'], undefined) : draft.model
-  const description = await request<IntegrationDescription>('describe', { model, target: index, definitions: draft.definitions, document: part.document?.text, match: part.match })
+  const description = await request('describe', { model, target: index, definitions: draft.definitions, document: part.document?.text, match: part.match })
   // Opening an integration does not change it.
   const isOpening = draft.opened && part.settings === undefined && !follows && !part.match
   const result = isOpening || description.error ? draft.model : description.model
@@ -125,7 +145,7 @@ function withURL(draft: Draft, connection: string | undefined, url: string | und
 }
 
 async function preview(request: Request, draft: Draft): Promise<Draft> {
-  return { ...draft, preview: await request<IntegrationPreview>('preview', { model: draft.model, sample: draft.analysis?.error ? undefined : sampleOf(draft) }), synced: draft.version }
+  return { ...draft, preview: await request('preview', { model: draft.model, sample: draft.analysis?.error ? undefined : sampleOf(draft) }), synced: draft.version }
 }
 
 /** Stores the result of each request, and stops at the user's next change. */
@@ -153,7 +173,7 @@ export async function sync(id: string, request: Request): Promise<void> {
 export function useSync(cluster: string, id: string, version: number): void {
   useEffect(() => {
     const controller = new AbortController()
-    const timer = setTimeout(() => void sync(id, (action, body) => post(cluster, action, body, { signal: controller.signal })), version === 0 ? 0 : 250)
+    const timer = setTimeout(() => void sync(id, (action, body) => operations[action](cluster, { body }, { signal: controller.signal })), version === 0 ? 0 : 250)
     return () => {
       clearTimeout(timer)
       if (getDraft(id)?.version !== version) controller.abort()
