@@ -5,8 +5,8 @@ import { FileUp } from 'lucide-react'
 import { useEffect, useRef, useState } from 'react'
 import { type Opened, useDropped } from '../../api/files'
 import { problemOf } from '../../api/http'
+import * as api from '../../api/operations'
 import { plan as askPlan } from '../../api/plan'
-import { admin } from '../../api/queries'
 import { confirmed, may } from '../../api/role'
 import type { Applied, Cluster, Plan } from '../../api/types'
 import { Changes } from '../../shared/changes/Changes'
@@ -164,7 +164,7 @@ function Result({ cluster, plan, documents, prune, again }: { cluster: Cluster; 
   const first = useRef(plan.revision)
   const [applied, setApplied] = useState<Applied>()
   const act = useMutation({
-    mutationFn: (base: number) => admin<Applied>(cluster.id, 'apply', { method: 'POST', headers: confirmed(cluster), body: { documents, revision: base, ...(prune && { prune }), ...(reason && { reason }) } }),
+    mutationFn: (base: number) => api.apply(cluster.id, { body: { documents, revision: base, ...(prune && { prune }), ...(reason && { reason }) } }, { headers: confirmed(cluster) }),
     // The plan can already show the new revision when the response arrives, so Undo needs the base.
     onSuccess: (done, base) => {
       setAsked(false)

@@ -4,7 +4,8 @@ import { Button, NumberInput, Select } from '@mantine/core'
 import { useQuery } from '@tanstack/react-query'
 import { GitCompareArrows } from 'lucide-react'
 import { type ReactNode, useMemo, useState } from 'react'
-import { admin, useKinds } from '../../api/queries'
+import * as api from '../../api/operations'
+import { useKinds } from '../../api/queries'
 import { may } from '../../api/role'
 import type { Cluster, Kind, State } from '../../api/types'
 import { DiffTable } from '../../shared/changes/Diff'
@@ -79,7 +80,7 @@ interface Chosen {
 const useSide = ({ cluster, revision }: Chosen) =>
   useQuery({
     queryKey: ['c', cluster.id, 'state', revision ?? 'newest'], enabled: !!cluster.signed_in_as, gcTime: 60_000,
-    queryFn: ({ signal }) => admin<State>(cluster.id, 'state' + (revision === undefined ? '' : `?revision=${revision}`), { signal }),
+    queryFn: ({ signal }) => api.state(cluster.id, { revision }, { signal }),
   })
 
 interface BothProps {

@@ -1,8 +1,8 @@
 // What promoting everything would do to each row of the comparison, according to the target.
 import { useQuery, type UseQueryResult } from '@tanstack/react-query'
+import * as api from '../../api/operations'
 import { getAt } from '../../api/pointer'
-import { admin } from '../../api/queries'
-import type { Merge, MergeItem } from '../../api/types'
+import type { MergeItem } from '../../api/types'
 import { keyOf } from '../../shared/changes/groups'
 import { exportOf } from '../../shared/promotion/export'
 import { t } from '../../text'
@@ -18,7 +18,7 @@ export function useOutcomes(from: string, revision: number, to: string, targetRe
       const { request } = await exportOf(from, revision, [])
       // The target compiles the packages that it would copy, and a comparison must not load code there.
       const skip = request.packages?.map((one) => `package/${one.name}`)
-      const { items } = await admin<Merge>(to, 'merge/plan', { method: 'POST', body: { ...request, answers: { skip } }, signal })
+      const { items } = await api.planMerge(to, { body: { ...request, answers: { skip } } }, { signal })
       const outcomes = new Map<string, MergeItem[]>()
       for (const item of items) {
         for (const key of [keyOf(item), ...(item.op === 'rename' ? [`${item.kind}/${item.target as string}`] : [])]) outcomes.set(key, [...outcomes.get(key) ?? [], item])

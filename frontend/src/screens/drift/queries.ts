@@ -1,6 +1,6 @@
 import { useQuery, type UseQueryResult } from '@tanstack/react-query'
-import { admin } from '../../api/queries'
-import type { Drift, List, Revision } from '../../api/types'
+import * as api from '../../api/operations'
+import type { Drift } from '../../api/types'
 import { type VersionChange, versionChanges } from '../../shared/changes/versions'
 import { fetchDrift, summarize, summaryKey } from '../../shared/drift/drift'
 
@@ -8,7 +8,7 @@ import { fetchDrift, summarize, summaryKey } from '../../shared/drift/drift'
 export const useVersionChanges = (cluster: string, revision: number): UseQueryResult<VersionChange[]> =>
   useQuery({
     queryKey: ['c', cluster, 'version changes', revision],
-    queryFn: async ({ signal }) => versionChanges((await admin<List<Revision>>(cluster, `history?diff=true&limit=1&before=${revision + 1}`, { signal })).items[0]?.changes ?? []),
+    queryFn: async ({ signal }) => versionChanges((await api.history(cluster, { diff: true, limit: 1, before: revision + 1 }, { signal })).items[0]?.changes ?? []),
   })
 
 /** Also updates the summary, so that Home agrees with this screen. */

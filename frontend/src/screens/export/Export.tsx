@@ -3,7 +3,8 @@ import { Button, Checkbox, TextInput } from '@mantine/core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { saveFile } from '../../api/files'
-import { admin, adminPath, useDefinitions, useKinds } from '../../api/queries'
+import * as api from '../../api/operations'
+import { useDefinitions, useKinds } from '../../api/queries'
 import type { Cluster, Kind } from '../../api/types'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -12,22 +13,22 @@ import { kindTitle } from '../../shared/ui/kinds'
 import { notify, notifyFailure } from '../../shared/ui/notice'
 import { Blank, Failed, Loading, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
-import { type Chosen, chosenWords, exportPath, toggleKind, toggleName } from './exported'
+import { type Chosen, chosenWords, exportQuery, toggleKind, toggleName } from './exported'
 
 export default function Export({ cluster }: { cluster: Cluster }) {
   const kinds = useKinds(cluster.id)
   const [chosen, setChosen] = useState<Chosen>({ kinds: [], names: [] })
   const [open, setOpen] = useState<string>()
-  const path = exportPath(chosen)
+  const query = exportQuery(chosen)
   const text = useQuery({
-    queryKey: ['c', cluster.id, 'export', path],
-    queryFn: async ({ signal }) => (await admin<Blob>(cluster.id, path, { as: 'blob', signal })).text(),
+    queryKey: ['c', cluster.id, 'export', query],
+    queryFn: async ({ signal }) => (await api.export(cluster.id, query, { as: 'blob', signal })).text(),
     gcTime: 0,
   })
   const save = async () => {
     try {
       const name = `${fileName(cluster.name)}.yaml`
-      const where = await saveFile(name, { path: adminPath(cluster.id, path) }, t('export.save'))
+      const where = await saveFile(name, api.export.request(cluster.id, query), t('export.save'))
       if (where) notify(t('export.saved', { where }))
     } catch (error) {
       notifyFailure(error)

@@ -1,13 +1,16 @@
 import { describe, expect, it } from 'vitest'
-import { chosenWords, exportPath, toggleKind, toggleName } from './exported'
+import * as api from '../../api/operations'
+import { type Chosen, chosenWords, exportQuery, toggleKind, toggleName } from './exported'
+
+const exportPath = (chosen: Chosen): string => api.export.request('c', exportQuery(chosen)).path
 
 describe('what is exported', () => {
   it('is everything at first', () => {
-    expect(exportPath({ kinds: [], names: [] })).toBe('export')
+    expect(exportPath({ kinds: [], names: [] })).toBe('clusters/c/v1/export')
   })
   it('is kinds and single definitions', () => {
     const chosen = toggleName(toggleKind({ kinds: [], names: [] }, 'security'), 'channel/a b')
-    expect(exportPath(chosen)).toBe('export?kind=security&definition=channel%2Fa%20b')
+    expect(exportPath(chosen)).toBe('clusters/c/v1/export?kind=security&definition=channel%2Fa%20b')
     expect(chosenWords(chosen)).toEqual(['security', 'channel/a b'])
   })
   it('takes single ones back when their kind is chosen or taken away', () => {

@@ -16,7 +16,4 @@ export function toggleName({ kinds, names }: Chosen, name: string): Chosen {
 /** The words of `signalbox export`, in an order of their own so that they do not tell of clicks. */
 export const chosenWords = ({ kinds, names }: Chosen): string[] => [...[...kinds].sort(), ...[...names].sort()]
 
-export function exportPath({ kinds, names }: Chosen): string {
-  const query = [...[...kinds].sort().map((kind) => 'kind=' + encodeURIComponent(kind)), ...[...names].sort().map((name) => 'definition=' + encodeURIComponent(name))]
-  return query.length === 0 ? 'export' : 'export?' + query.join('&')
-}
+export const exportQuery = ({ kinds, names }: Chosen): { kind: string[]; definition: string[] } => ({ kind: kinds.toSorted(), definition: names.toSorted() })

@@ -3,9 +3,9 @@ import { TextInput } from '@mantine/core'
 import { useQueryClient } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
 import { problemOf } from '../../api/http'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed, may } from '../../api/role'
-import type { Cluster, Merge, RevertRequest } from '../../api/types'
+import type { Cluster, RevertRequest } from '../../api/types'
 import { isConflict } from '../../shared/changes/queries'
 import { href, replace } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -26,7 +26,7 @@ export default function RevertRevision({ cluster, revision, from }: { cluster: C
   const planner: Planner = async ({ id }, answers, signal) => {
     const body: RevertRequest = { revision, answers: mergeAnswers(answers), dry_run: true }
     try {
-      return { ...await admin<Merge>(id, 'revert', { method: 'POST', body, signal }), note: t('revertRevision.nothing') }
+      return { ...await api.revert(id, { body }, { signal }), note: t('revertRevision.nothing') }
     } catch (error) {
       throw problemOf(error).status === 404 ? new Error(t('revertRevision.missing')) : error
     }
@@ -35,7 +35,7 @@ export default function RevertRevision({ cluster, revision, from }: { cluster: C
     if (!chosen) return
     const body: RevertRequest = { revision, answers: mergeAnswers(chosen.answers), digest: chosen.plan.digest, reason }
     try {
-      const result = await admin<Merge>(cluster.id, 'revert', { method: 'POST', body, headers: confirmed(cluster) })
+      const result = await api.revert(cluster.id, { body }, { headers: confirmed(cluster) })
       notify(result.changes.length > 0 ? t('revertRevision.done', { n: revision }) : t('revertRevision.nothing'))
       for (const problem of result.problems ?? []) notify(t('apply.problem', { name: `${problem.kind}/${problem.name}`, why: problem.reason }), true)
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })

@@ -1,9 +1,9 @@
 // The review of a promotion: of a stored rollout, or of a copy, which becomes a rollout when it is confirmed.
 import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { isRevertible, rolloutsKey, useRollouts } from '../../api/rollouts'
-import type { Cluster, Rollout, RolloutExport, RolloutSource, State } from '../../api/types'
+import type { Cluster, Rollout, RolloutExport, RolloutSource } from '../../api/types'
 import { href, replace } from '../../shared/router/router'
 import { Panel } from '../../shared/ui/Panel'
 import { Blank, Shown } from '../../shared/ui/states'
@@ -80,7 +80,7 @@ function Review({ rollout, source, clusters, exported, title, back, store, child
   const queries = useQueryClient()
   const all = useRollouts().data ?? []
   const name = clusters.find((one) => one.id === source.cluster)?.name ?? exported.request.source?.name ?? '–'
-  const examples = useQuery({ ...once, queryKey: ['review', 'state', source.cluster], queryFn: ({ signal }) => admin<State>(source.cluster, 'state', { signal }) }).data?.definitions ?? []
+  const examples = useQuery({ ...once, queryKey: ['review', 'state', source.cluster], queryFn: ({ signal }) => api.state(source.cluster, {}, { signal }) }).data?.definitions ?? []
   const prepare = (id: string, answers: Answers, signal: AbortSignal) => (source.drift ? planCopyBack(id, exported, source.drift, answers, signal) : planMerge(id, exported, answers, signal))
   const planner: Planner = async ({ id }, answers, signal) => {
     const target = rollout.targets.find((one) => one.cluster === id)

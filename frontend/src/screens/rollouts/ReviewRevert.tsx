@@ -3,10 +3,10 @@ import { Button } from '@mantine/core'
 import { useQueryClient } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
 import { problemOf } from '../../api/http'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
 import { isRevertible } from '../../api/rollouts'
-import type { Cluster, Merge, RevertRequest, Rollout } from '../../api/types'
+import type { Cluster, RevertRequest, Rollout } from '../../api/types'
 import { isConflict } from '../../shared/changes/queries'
 import { href, replace } from '../../shared/router/router'
 import { t } from '../../text'
@@ -31,7 +31,7 @@ export function ReviewRevert({ rollout, clusters }: { rollout: Rollout; clusters
     if (revision === undefined) return emptyPlan(t('rollout.noChanges'))
     const body: RevertRequest = { revision, answers: mergeAnswers(answers), dry_run: true }
     // A promotion to an older release can have two revisions, and a revert undoes one.
-    const plan = revision - 1 === target?.before && await admin<Merge>(id, 'revert', { method: 'POST', body, signal }).catch(ifUnsupported)
+    const plan = revision - 1 === target?.before && await api.revert(id, { body }, { signal }).catch(ifUnsupported)
     if (plan) return { ...plan, note: t('rollout.noChanges') }
     setOlder((now) => [...now, id])
     throw new Error(t('rollout.revert.older'))
@@ -69,7 +69,7 @@ async function revert(progress: Progress, { id, cluster, plan, answers }: Planne
   const revision = await promotedRevision(progress.rollout, progress.target(id))
   if (revision !== undefined) {
     const body: RevertRequest = { revision, answers: mergeAnswers(answers), digest: plan.digest, reason: `revert ${reasonOf(progress.rollout)}` }
-    await admin(id, 'revert', { method: 'POST', body, headers: confirmed(cluster) })
+    await api.revert(id, { body }, { headers: confirmed(cluster) })
   }
   await progress.set(id, { state: 'rolled_back', detail: undefined, checkpoint: undefined })
 }

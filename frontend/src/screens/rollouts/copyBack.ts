@@ -1,7 +1,7 @@
 // Limits the plan of a copy back to the local changes. Any other difference is the target's newer work.
+import * as api from '../../api/operations'
 import { isObject } from '../../api/pointer'
-import { admin } from '../../api/queries'
-import type { MergeItem, Project, RolloutExport } from '../../api/types'
+import type { MergeItem, RolloutExport } from '../../api/types'
 import { t } from '../../text'
 import { type Prepared, planMerge } from './merge'
 import { type Answers, initialAnswers } from './review/answers'
@@ -14,7 +14,7 @@ const fieldsOf = ({ id, source, target }: MergeItem): string[] =>
 async function followRenames(cluster: string, exported: RolloutExport, missing: MergeItem[], signal: AbortSignal): Promise<RolloutExport> {
   const { source } = exported.request
   if (!source || missing.length === 0) return exported
-  const current = Object.entries((await admin<Project>(cluster, 'project', { signal })).source?.definitions ?? {})
+  const current = Object.entries((await api.exportProject(cluster, {}, { signal })).source?.definitions ?? {})
   const definitions = { ...source.definitions }
   const warnings = missing.flatMap(({ id, kind, name }) => {
     const [match, ambiguous] = current.filter(([key, one]) => key.startsWith(`${kind}/`) && !(key in definitions) && one.former_names?.includes(name))

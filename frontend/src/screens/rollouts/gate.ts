@@ -1,6 +1,6 @@
 // Has a cluster count the calls that its promotion affects. The cluster computes the result.
 import { call, problemOf } from '../../api/http'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
 import { isOpen } from '../../api/rollouts'
 import type { CallVerification, Cluster, List, VerifiedCalls, VerifyRequest } from '../../api/types'
@@ -57,7 +57,7 @@ export async function accept(progress: Progress, cluster: string): Promise<void>
   const { verified: revision } = progress.target(cluster)
   try {
     const to = (await call<List<Cluster>>('clusters')).items.find((one) => one.id === cluster)
-    if (to && revision) await admin(cluster, 'verify/accept', { method: 'POST', body: { revision }, headers: confirmed(to) })
+    if (to && revision) await api.acceptRevision(cluster, { body: { revision } }, { headers: confirmed(to) })
   } catch (error) {
     // An older release lacks the route.
     if (problemOf(error).status !== 404) await progress.set(cluster, { reason: undefined, detail: t('rollout.accept.failed', { why: messageOf(error) }) })
@@ -74,7 +74,7 @@ async function count(progress: Progress, cluster: string, signal: AbortSignal): 
     const final = end !== undefined && Date.now() >= end
     const body: VerifyRequest = checkpoint ? { revision: verified, checkpoint, final } : { revision }
     // A pause does not cancel the request, because the first response starts the count.
-    const now = await admin<CallVerification>(cluster, 'verify', { method: 'POST', body }).catch((error: unknown) => {
+    const now = await api.verifyRevision(cluster, { body }).catch((error: unknown) => {
       if (!isUnavailable(error) || Date.now() >= (end ?? started) + graceMs) throw error
       return undefined
     })

@@ -1,6 +1,6 @@
 // The health check that each cluster must pass after an upgrade.
 import { clusterHealth } from '../../api/findings'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import type { Finding, RolloutTarget, Status } from '../../api/types'
 import { titleOf } from '../../shared/health/describe'
 import { t } from '../../text'
@@ -15,7 +15,7 @@ const keyOf = (finding: Finding) => `${finding.severity} ${finding.rule} ${findi
 
 /** The findings that a cluster has now. They do not count against a later change. */
 export async function baselineOf(cluster: string): Promise<string[]> {
-  const { findings } = clusterHealth(await admin<Status>(cluster, 'status'))
+  const { findings } = clusterHealth(await api.status(cluster))
   // A critical finding that becomes a warning is no regression.
   return [...new Set(findings.flatMap((one) => [keyOf(one), keyOf({ ...one, severity: 'warning' })]))]
 }
@@ -39,7 +39,7 @@ export async function observe(target: RolloutTarget, seconds: number, signal: Ab
   for (;; await wait(pollMs, signal)) {
     let status: Status
     try {
-      status = await admin<Status>(target.cluster, 'status', { signal })
+      status = await api.status(target.cluster, {}, { signal })
     } catch (error) {
       silentSince ??= Date.now()
       healthySince = undefined

@@ -1,8 +1,8 @@
 // Asks a target for the plan of an export with the user's answers.
 import { call, problemOf } from '../../api/http'
 import { writeJSON } from '../../api/json'
+import * as api from '../../api/operations'
 import { getAt } from '../../api/pointer'
-import { admin, definitionPath } from '../../api/queries'
 import { writerOf } from '../../api/role'
 import { createRollout, deleteRollout } from '../../api/rollouts'
 import type { Merge, MergeRequest, Rollout, RolloutExport, RolloutSource } from '../../api/types'
@@ -61,7 +61,7 @@ export async function planMerge(cluster: string, exported: RolloutExport, answer
   const warnings = [...exported.warnings ?? [], ...(ignored.length > 0 ? [t('review.notDeleted', { names: listed(ignored) })] : [])]
   // To the server, an empty selection means everything.
   if (request.select?.length === 0 || (request.source?.partial && !request.documents?.length)) return { plan: { ...emptyPlan(t('promotion.nothing')), warnings } }
-  const plan = await admin<Merge>(cluster, 'merge/plan', { method: 'POST', body: request, signal })
+  const plan = await api.planMerge(cluster, { body: request }, { signal })
   const more = plan.errors?.flatMap(({ code, item }) => (code === 'unknown_item' && item && !unknown.includes(item) ? [item] : [])) ?? []
   if (more.length > 0) return planMerge(cluster, exported, answers, signal, [...unknown, ...more])
   // An export omits the admin's kinds unless they are selected, so their absence is no deletion.
@@ -84,7 +84,7 @@ function requestOf({ request, variables = {} }: RolloutExport, answers: Answers,
 /** The source's variables that the plan reports as missing, and the selected ones that the cluster lacks. */
 export async function missingVariables(cluster: string, plan: Merge, { variables = {} }: RolloutExport, keys: string[], answers: Answers): Promise<string[]> {
   const lacks = async (name: string) => plan.missing_variables?.includes(name) === true
-    || (keys.includes(`variable/${name}`) && !await admin(cluster, definitionPath('variable', name)).catch(ifMissing))
+    || (keys.includes(`variable/${name}`) && !await api.showDefinition(cluster, { kind: 'variable', name }).catch(ifMissing))
   const names = Object.keys(variables).filter((name) => !answers.variables[name])
   const lacking = await Promise.all(names.map(lacks))
   return names.filter((_, i) => lacking[i])

@@ -1,8 +1,8 @@
 // The promotion of one cluster in a rollout, and the rollback of a cluster that cannot revert.
 import { problemOf } from '../../api/http'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
-import type { Applied, Cluster, List, Merge, Revision, Rollout, RolloutTarget } from '../../api/types'
+import type { Applied, Cluster, Merge, Rollout, RolloutTarget } from '../../api/types'
 import { isConflict, rollBack } from '../../shared/changes/queries'
 import { t } from '../../text'
 import type { Prepared } from './merge'
@@ -24,7 +24,7 @@ const maxRevisions = 3
  */
 export async function promotedRevision(rollout: Rollout, { cluster, before, revision }: RolloutTarget): Promise<number | undefined> {
   if (revision !== undefined || before === undefined) return revision
-  const { items } = await admin<List<Revision>>(cluster, `history?limit=${maxRevisions}&before=${before + maxRevisions + 1}`)
+  const { items } = await api.history(cluster, { limit: maxRevisions, before: before + maxRevisions + 1 })
   return items.find((one) => one.revision > before && one.reason === reasonOf(rollout))?.revision
 }
 
@@ -43,7 +43,7 @@ export const promotionStep = (to: Cluster, digest: string, prepare: (signal: Abo
   await progress.set(to.id, { state: 'applying', before: progress.target(to.id).before ?? plan.revision, detail: undefined })
   let merged: Merge
   try {
-    merged = await admin<Merge>(to.id, 'merge', { method: 'POST', headers: confirmed(to), body: { ...request, digest, revision: plan.revision, reason: reasonOf(progress.rollout) } })
+    merged = await api.merge(to.id, { body: { ...request, digest, revision: plan.revision, reason: reasonOf(progress.rollout) } }, { headers: confirmed(to) })
   } catch (error) {
     const revision = await arrived()
     if (revision !== undefined && !isOlder(plan)) return progress.set(to.id, { revision })
@@ -67,7 +67,7 @@ export async function planRollback(rollout: Rollout, target: RolloutTarget): Pro
   if (revision === undefined || target.before === undefined) return null
   const plan = await rollBack(target.cluster, { revision: target.before, dry_run: true })
   const { before } = target
-  const { items } = await admin<List<Revision>>(target.cluster, `history?limit=${maxRevisions}&before=${plan.revision + 1}`)
+  const { items } = await api.history(target.cluster, { limit: maxRevisions, before: plan.revision + 1 })
   return { ...plan, later: plan.changes.length > 0 && (items.length < plan.revision - before || items.some((one) => one.revision > before && one.reason !== reasonOf(rollout))) }
 }
 

@@ -1,7 +1,7 @@
 // The binary upgrade of one cluster in a rollout. The cluster coordinates it and rolls it back on failure.
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
-import type { BeginClusterUpgrade, Cluster, ClusterUpgrade, List, UpgradeMember } from '../../api/types'
+import type { Cluster, ClusterUpgrade } from '../../api/types'
 import type { ChosenBinary } from '../../shared/upgrade/binaries'
 import { type Key, t } from '../../text'
 import { isUnavailable, type Progress, wait } from './progress'
@@ -15,9 +15,9 @@ const maxSilenceMs = 5 * 60_000
 /** The files chosen for each rollout. The page loses its access to them when it closes. */
 export const chosenBinaries = new Map<string, ChosenBinary[]>()
 
-export const membersOf = async (cluster: string) => (await admin<List<UpgradeMember>>(cluster, 'upgrade/cluster/members')).items
+export const membersOf = async (cluster: string) => (await api.listUpgradeMembers(cluster)).items
 
-const latest = (cluster: string) => admin<ClusterUpgrade>(cluster, 'upgrade/cluster')
+const latest = (cluster: string) => api.getClusterUpgrade(cluster)
 
 export const upgradeStep = (cluster: Cluster): Step => async (progress, signal) => {
   const { state, upgrade: previous = '' } = progress.target(cluster.id)
@@ -28,7 +28,7 @@ export const upgradeStep = (cluster: Cluster): Step => async (progress, signal) 
     const binaries = await upload(progress, cluster.id, signal)
     signal.throwIfAborted()
     await progress.set(cluster.id, { state: 'applying', upgrade: found.id, detail: undefined })
-    await admin(cluster.id, 'upgrade/cluster', { method: 'POST', body: { binaries } satisfies BeginClusterUpgrade, headers: confirmed(cluster) })
+    await api.beginClusterUpgrade(cluster.id, { body: { binaries } }, { headers: confirmed(cluster) })
   }
   await follow(progress, cluster.id, signal)
 }

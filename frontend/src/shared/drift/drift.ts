@@ -1,10 +1,10 @@
 // The promotions that a cluster has received, and its local changes since then.
 import * as z from 'zod/mini'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import type { Cluster, Drift, DriftItem, Promotion } from '../../api/types'
 import { t } from '../../text'
 
-export const fetchDrift = (cluster: string, signal: AbortSignal): Promise<Drift> => admin<Drift>(cluster, 'drift', { signal })
+export const fetchDrift = (cluster: string, signal: AbortSignal): Promise<Drift> => api.drift(cluster, {}, { signal })
 
 export const summaryShape = z.object({
   at: z.iso.datetime(),

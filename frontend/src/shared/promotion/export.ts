@@ -1,9 +1,9 @@
 // Reads from a source cluster what its targets merge.
 import { writeJSON } from '../../api/json'
+import * as api from '../../api/operations'
 import { getAt, isObject } from '../../api/pointer'
-import { admin } from '../../api/queries'
 import { writerOf } from '../../api/role'
-import type { Definition, Project, RolloutExport, SourceDefinition, State } from '../../api/types'
+import type { Definition, Project, RolloutExport, SourceDefinition } from '../../api/types'
 import { t } from '../../text'
 import { keyOf } from '../changes/groups'
 import { fetchSource } from '../packages/queries'
@@ -14,7 +14,7 @@ const keysPerRequest = 50
 /** Exports the selected definitions and what they need, or everything if `keys` is empty. A key that the source lacks selects its deletion. */
 export async function exportOf(cluster: string, revision: number | undefined, keys: readonly string[]): Promise<RolloutExport> {
   const whole = await projectAt(cluster, revision, [])
-  const { definitions } = await admin<State>(cluster, `state?revision=${whole.revision}`)
+  const { definitions } = await api.state(cluster, { revision: whole.revision })
   const all = whole.source?.definitions ?? {}
   const { needed, warnings } = await closureOf(cluster, whole.revision, keys.filter((key) => key in all))
   const adminOnly = definitions.filter((one) => writerOf(one.kind) === 'admin' && keys.includes(keyOf(one)))
@@ -40,9 +40,7 @@ export async function exportOf(cluster: string, revision: number | undefined, ke
 }
 
 async function projectAt(cluster: string, revision: number | undefined, keys: string[]): Promise<Project> {
-  const query = new URLSearchParams(keys.map((key) => ['definition', key]))
-  if (revision !== undefined) query.set('revision', String(revision))
-  const project = await admin<Project>(cluster, `project?${query.toString()}`)
+  const project = await api.exportProject(cluster, { definition: keys, revision })
   if (revision !== undefined && project.revision !== revision) throw new Error(t('promotion.noRevision', { revision }))
   return project
 }
