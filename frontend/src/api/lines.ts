@@ -1,5 +1,5 @@
 // Answers that are read while they come: line by line, a JSON value each, or as bytes that are counted.
-import { call, send } from './http'
+import { send } from './http'
 import { readJSON } from './json'
 
 interface Post {
@@ -42,9 +42,4 @@ export async function postBlob(path: string, body: unknown, { progress, ...how }
     size += value.length
     progress(size)
   }
-}
-
-/** Sends a file as it is. */
-export async function postFile<T>(path: string, file: Blob, headers: Record<string, string>): Promise<T> {
-  return call<T>(path, { method: 'POST', raw: await file.arrayBuffer(), headers })
 }

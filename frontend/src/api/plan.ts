@@ -1,5 +1,5 @@
-import { admin } from './queries'
-import type { Plan, PlanRequest } from './types'
+import * as api from './operations'
+import type { PlanRequest } from './types'
 
 /** Returns what a change would do, and its warnings. It saves nothing. */
-export const plan = (cluster: string, body: PlanRequest, signal?: AbortSignal) => admin<Plan>(cluster, 'plan', { method: 'POST', body, ...(signal && { signal }) })
+export const plan = (cluster: string, body: PlanRequest, signal?: AbortSignal) => api.plan(cluster, { body }, { signal })

@@ -1,10 +1,10 @@
 // A cluster at a glance, read anew while somebody looks at it.
 import { useQuery } from '@tanstack/react-query'
-import { admin } from './queries'
+import * as api from './operations'
 import type { Cluster, Status } from './types'
 
 export const useStatus = (cluster: string, wanted = true, every = 3_000) =>
-  useQuery({ queryKey: ['c', cluster, 'status'], enabled: wanted, refetchInterval: every, queryFn: ({ signal }) => admin<Status>(cluster, 'status', { signal }) })
+  useQuery({ queryKey: ['c', cluster, 'status'], enabled: wanted, refetchInterval: every, queryFn: ({ signal }) => api.status(cluster, {}, { signal }) })
 
 /** What the cluster says of itself now; while it does not answer, what it last said. */
 export function useOverview(cluster: Cluster, every?: number): { status: Status; at: string } | undefined {

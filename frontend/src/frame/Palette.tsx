@@ -4,10 +4,11 @@ import { Modal, TextInput } from '@mantine/core'
 import { useQueries } from '@tanstack/react-query'
 import { useEffect, useLayoutEffect, useRef, useState } from 'react'
 import * as z from 'zod/mini'
-import { admin, allDefinitions, useFixed } from '../api/queries'
+import * as api from '../api/operations'
+import { allDefinitions, useFixed } from '../api/queries'
 import { reachability } from '../api/reachability'
 import { may, sees, writerOf } from '../api/role'
-import type { Cluster, Kind, List } from '../api/types'
+import type { Cluster, Kind } from '../api/types'
 import { offersOf, screenActions, type Words } from '../shared/router/actions'
 import { keyAt, traceAt } from '../shared/router/behind'
 import { appLink, openLink } from '../shared/router/link'
@@ -158,7 +159,7 @@ function listTitle(kind: Kind): string {
 }
 
 async function readObjects(cluster: Cluster, signal: AbortSignal): Promise<Item[]> {
-  const kinds = (await admin<List<Kind>>(cluster.id, 'kinds', { signal })).items
+  const kinds = (await api.listKinds(cluster.id, {}, { signal })).items
   const lists = await Promise.all(kinds.map((kind) => allDefinitions(cluster.id, kind.name, signal)))
   return kinds.flatMap((kind, i) => [
     { title: listTitle(kind), hint: cluster.name, to: href(['c', cluster.id, 'd', kind.name]), synonyms: optionalText(`synonyms.kind.${kind.name}`) },

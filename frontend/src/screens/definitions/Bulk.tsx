@@ -2,10 +2,10 @@
 import { Button, Progress as Bar, Select, TextInput } from '@mantine/core'
 import { useQueryClient } from '@tanstack/react-query'
 import { type ReactNode, useEffect, useMemo, useRef, useState } from 'react'
+import * as api from '../../api/operations'
 import { getAt, isObject, setAt } from '../../api/pointer'
-import { admin, definitionPath } from '../../api/queries'
 import { confirmed } from '../../api/role'
-import type { Applied, Cluster, Definition, Kind } from '../../api/types'
+import type { Cluster, Definition, Kind } from '../../api/types'
 import { show } from '../../shared/changes/Diff'
 import { useDeleteWarnings, useSaveWarnings } from '../../shared/form/useWarnings'
 import { Warnings } from '../../shared/changes/Warnings'
@@ -152,8 +152,7 @@ function Results({ progress, all, onStop, onClose }: { progress: Progress; all: 
 
 /** Deletes one definition as it was seen. */
 export async function remove(cluster: Cluster, row: Definition, reason: string): Promise<void> {
-  const headers: Record<string, string> = { 'If-Match': `"${row.version}"`, ...confirmed(cluster) }
-  if (reason) headers['X-Change-Reason'] = encodeURIComponent(reason)
-  const { warnings = [] } = await admin<Applied>(cluster.id, definitionPath(row.kind, row.name), { method: 'DELETE', headers })
+  const input = { kind: row.kind, name: row.name, 'If-Match': `"${row.version}"`, 'X-Change-Reason': encodeURIComponent(reason) }
+  const { warnings = [] } = await api.deleteDefinition(cluster.id, input, { headers: confirmed(cluster) })
   for (const warning of warnings) notify(warning, true)
 }

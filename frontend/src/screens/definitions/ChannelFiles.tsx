@@ -2,7 +2,7 @@
 import { Button, TextInput } from '@mantine/core'
 import { keepPreviousData, useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import { admin, queryOf } from '../../api/queries'
+import * as api from '../../api/operations'
 import { may } from '../../api/role'
 import type { ChannelFile, Cluster, DiscardedMessages, ChannelFiles as Files, ResentMessages } from '../../api/types'
 import { newKey } from '../../shared/messages/sendAll'
@@ -24,7 +24,7 @@ export function ChannelFiles({ cluster, channel }: { cluster: Cluster; channel: 
   const q = useSettled(search.trim(), 300)
   const files = useQuery({
     queryKey: ['c', cluster.id, 'channel-files', channel, q], refetchInterval: 10_000, retry: false, placeholderData: keepPreviousData,
-    queryFn: ({ signal }) => admin<Files>(cluster.id, `channels/${encodeURIComponent(channel)}/files` + queryOf({ q, limit }), { signal }),
+    queryFn: ({ signal }) => api.listChannelFiles(cluster.id, { name: channel, q, limit }, { signal }),
   })
   const actions = (
     <>
@@ -84,7 +84,9 @@ function Actions({ cluster, name, cid }: { cluster: Cluster; name: string; cid: 
   const queries = useQueryClient()
   const [asking, setAsking] = useState(false)
   const act = useMutation({
-    mutationFn: (action: 'resend' | 'discard') => admin<ResentMessages | DiscardedMessages>(cluster.id, `messages/${action}`, { method: 'POST', body: { ids: [cid], ...(action === 'resend' && { key: newKey(), skip_resolved: true }) } }),
+    mutationFn: (action: 'resend' | 'discard'): Promise<ResentMessages | DiscardedMessages> => (action === 'resend'
+      ? api.resendMessages(cluster.id, { body: { ids: [cid], key: newKey(), skip_resolved: true } })
+      : api.discardMessages(cluster.id, { body: { ids: [cid] } })),
     onSuccess: ({ items: [result] }) => {
       const success = Object.entries(successes).find(([outcome]) => outcome === result?.outcome)?.[1]
       notify(t(success ?? 'objects.files.notDone', { name, error: errorText(result?.error ?? result?.outcome ?? '') }), !success)

@@ -1,8 +1,8 @@
 // Tests the draft of a connection without saving it.
 import { useMutation } from '@tanstack/react-query'
 import { problemOf } from '../../api/http'
-import { admin } from '../../api/queries'
-import type { Cluster, ConnectionTest } from '../../api/types'
+import * as api from '../../api/operations'
+import type { Cluster } from '../../api/types'
 import { check, type Fault } from '../../shared/form/check'
 import type { Field } from '../../shared/form/model'
 import { Failed } from '../../shared/ui/states'
@@ -22,7 +22,7 @@ interface Draft {
 export function useConnectionTest({ cluster, fields, name, spec, onFaults }: Draft) {
   const test = useMutation({
     gcTime: 0, // the spec can hold secrets
-    mutationFn: (tested: unknown) => admin<ConnectionTest>(cluster.id, 'connections/test', { method: 'POST', body: { name, spec: tested } }),
+    mutationFn: (tested: unknown) => api.testConnection(cluster.id, { body: { name, spec: tested } }),
     onError: (error) => onFaults(specFaults(problemOf(error), false)),
   })
   const run = () => {

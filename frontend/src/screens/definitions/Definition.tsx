@@ -3,10 +3,11 @@ import { Button, Tabs, TextInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { lazy, Suspense, useMemo, useState } from 'react'
 import { useOwnList } from '../../api/clusters'
+import * as api from '../../api/operations'
 import { getAt } from '../../api/pointer'
-import { admin, definitionPath, useDefinition, useReferences } from '../../api/queries'
+import { useDefinition, useReferences } from '../../api/queries'
 import { may, sees, writerOf } from '../../api/role'
-import type { Cluster, Definition, Kind, Ping, Written } from '../../api/types'
+import type { Cluster, Definition, Kind } from '../../api/types'
 import { useDeleteWarnings, useSaveWarnings } from '../../shared/form/useWarnings'
 import { Warnings } from '../../shared/changes/Warnings'
 import { recommended } from '../../shared/connections/recommended'
@@ -89,7 +90,7 @@ function Head({ cluster, kind, definition }: { cluster: Cluster; kind: Kind; def
   const [ask, setAsk] = useState<'delete' | 'rename'>()
   const queries = useQueryClient()
   const ping = useMutation({
-    mutationFn: () => admin<Ping>(cluster.id, definitionPath(kind.name, definition.name) + '/ping', { method: 'POST' }),
+    mutationFn: () => api.ping(cluster.id, { kind: kind.name, name: definition.name }),
     onSettled: () => {
       for (const what of ['connections', 'status']) void queries.invalidateQueries({ queryKey: ['c', cluster.id, what] })
     },
@@ -188,7 +189,7 @@ function Rename({ cluster, definition, onClose }: { cluster: Cluster; definition
   const references = useReferences(cluster.id, definition.kind, definition.name)
   const queries = useQueryClient()
   const act = useMutation({
-    mutationFn: () => admin<Written>(cluster.id, definitionPath(definition.kind, definition.name) + '/rename', { method: 'POST', body: { name }, headers: { 'If-Match': `"${definition.version}"` } }),
+    mutationFn: () => api.renameDefinition(cluster.id, { kind: definition.kind, name: definition.name, 'If-Match': `"${definition.version}"`, body: { name } }),
     onSuccess: (written) => {
       const back = () => go(href(['c', cluster.id, 'd', definition.kind, definition.name]))
       offerUndo(queries, cluster, t('save.done', { revision: written.revision }), [{ op: 'rename', kind: definition.kind, name: written.name, version: written.version, from: definition.name }], back)

@@ -1,8 +1,9 @@
 // What stops when a definition goes or is switched off: who refers to it, and who calls it.
 import { useQueries } from '@tanstack/react-query'
+import * as api from '../../api/operations'
 import { getAt } from '../../api/pointer'
-import { admin, definitionPath, useStats } from '../../api/queries'
-import type { Cluster, Definition, Figures, List, Reference } from '../../api/types'
+import { useStats } from '../../api/queries'
+import type { Cluster, Definition, Figures, Reference } from '../../api/types'
 import { href } from '../../shared/router/router'
 import { plainSpec } from '../../shared/values/binding'
 import { t, time } from '../../text'
@@ -16,8 +17,8 @@ export function StopsOf({ cluster, definitions }: { cluster: Cluster; definition
   const missing = called(looked) ? (stats.data?.coverage.missing ?? []) : []
   const answers = useQueries({
     queries: looked.map((one) => ({
-      queryKey: ['c', cluster.id, definitionPath(one.kind, one.name) + '/references'],
-      queryFn: async () => (await admin<List<Reference>>(cluster.id, definitionPath(one.kind, one.name) + '/references')).items ?? [],
+      queryKey: ['c', cluster.id, 'references', one.kind, one.name],
+      queryFn: async () => (await api.listReferences(cluster.id, { kind: one.kind, name: one.name })).items ?? [],
     })),
   })
   return (

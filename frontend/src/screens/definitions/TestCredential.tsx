@@ -2,8 +2,9 @@
 import { Button } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
 import { problemOf } from '../../api/http'
+import * as api from '../../api/operations'
 import { getAt } from '../../api/pointer'
-import { admin, useDefinitions } from '../../api/queries'
+import { useDefinitions } from '../../api/queries'
 import type { Cluster, ConnectionTest, Definition } from '../../api/types'
 import { Dialog } from '../../shared/ui/Dialog'
 import { Loading } from '../../shared/ui/states'
@@ -20,7 +21,7 @@ async function testAll(cluster: string, connections: readonly Definition[]): Pro
   const [first, ...rest] = connections
   if (!first) return []
   const { name, spec } = first
-  const outcome: Outcome = await admin<ConnectionTest>(cluster, 'connections/test', { method: 'POST', body: { name, spec } })
+  const outcome: Outcome = await api.testConnection(cluster, { body: { name, spec } })
     .then((result) => ({ name, result, error: result.error }), (error: unknown) => ({ name, error: problemOf(error).detail }))
   return [outcome, ...(outcome.result?.step === 'login' && !outcome.result.ok ? rest.map((one) => ({ name: one.name, error: t('objects.credential.skipped') })) : await testAll(cluster, rest))]
 }

@@ -5,7 +5,7 @@ import { type SyntheticEvent, useEffect, useRef, useState } from 'react'
 import { useOwnList } from '../../api/clusters'
 import { browse } from '../../api/files'
 import { call } from '../../api/http'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import { sees } from '../../api/role'
 import type { Cluster, OIDCSignIn, OIDCStep, SignInReport, TestSignIn as Step } from '../../api/types'
 import { href, parseHash, replace } from '../../shared/router/router'
@@ -47,7 +47,7 @@ function useTest({ cluster, name, ldap }: Props) {
     return step.report
   }
   const directly = async (body: Step): Promise<SignInReport | undefined> => {
-    const report = await admin<SignInReport>(cluster.id, `identity-providers/${encodeURIComponent(name)}/test`, { method: 'POST', body })
+    const report = await api.testSignIn(cluster.id, { name, body })
     if (!report.pending) return report
     sessionStorage.setItem(flowKey, report.pending.flow)
     location.assign(report.pending.url)

@@ -1,7 +1,7 @@
 // Checks how the server of an SQL connection handles types, time zones and transactions.
 import { Button } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
-import { admin } from '../../api/queries'
+import * as api from '../../api/operations'
 import type { Cluster, Verification } from '../../api/types'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
@@ -20,7 +20,7 @@ function titleOf(check: string): string {
 }
 
 export function VerifyConnection({ cluster, name }: { cluster: Cluster; name: string }) {
-  const verify = useMutation({ mutationFn: () => admin<Verification>(cluster.id, `connections/${encodeURIComponent(name)}/verify`, { method: 'POST' }) })
+  const verify = useMutation({ mutationFn: () => api.verifyConnection(cluster.id, { name }) })
   return (
     <>
       <Button variant="default" onClick={() => verify.mutate()}>{t('objects.verify.title')}</Button>

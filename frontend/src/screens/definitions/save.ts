@@ -1,7 +1,7 @@
 // Writing a definition: what is asked of the server, and where its faults belong.
 import { ApiError } from '../../api/http'
 import { writeJSON } from '../../api/json'
-import { admin, definitionPath } from '../../api/queries'
+import * as api from '../../api/operations'
 import type { Cluster, Definition, Plan, Problem, Written } from '../../api/types'
 import type { Fault } from '../../shared/form/check'
 
@@ -16,13 +16,13 @@ export interface Wanted {
 /** Asks what the change would be and every fault in it; changes nothing. */
 export async function dryRun(cluster: Cluster, wanted: Wanted): Promise<Plan> {
   const text = writeJSON({ kind: wanted.kind, name: wanted.name, spec: wanted.spec })
-  return admin<Plan>(cluster.id, 'plan', { method: 'POST', body: { documents: [{ name: 'draft.json', text }] } })
+  return api.plan(cluster.id, { body: { documents: [{ name: 'draft.json', text }] } })
 }
 
 export async function save(cluster: Cluster, { kind, name, spec, version, reason }: Wanted): Promise<Written> {
   const body = reason ? { spec, reason } : { spec }
-  if (version === 0) return admin<Written>(cluster.id, `definitions/${encodeURIComponent(kind)}`, { method: 'POST', body: { name, ...body } })
-  return admin<Written>(cluster.id, definitionPath(kind, name), { method: 'PUT', body, headers: { 'If-Match': `"${version}"` } })
+  if (version === 0) return api.createDefinition(cluster.id, { kind, body: { name, ...body } })
+  return api.putDefinition(cluster.id, { kind, name, 'If-Match': `"${version}"`, body })
 }
 
 /**

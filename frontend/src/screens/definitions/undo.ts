@@ -3,9 +3,9 @@
 // never lost, the undo is refused then.
 import type { QueryClient } from '@tanstack/react-query'
 import { problemOf } from '../../api/http'
-import { admin, definitionPath } from '../../api/queries'
+import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
-import type { Cluster, Written } from '../../api/types'
+import type { Cluster } from '../../api/types'
 import { notify } from '../../shared/ui/notice'
 import { t } from '../../text'
 import { save } from './save'
@@ -21,7 +21,7 @@ export async function undo(cluster: Cluster, done: Done): Promise<void> {
   const reason = t('undo.because')
   switch (done.op) {
     case 'create':
-      await admin(cluster.id, definitionPath(done.kind, done.name), { method: 'DELETE', headers: { 'If-Match': `"${done.version}"`, 'X-Change-Reason': encodeURIComponent(reason) } })
+      await api.deleteDefinition(cluster.id, { kind: done.kind, name: done.name, 'If-Match': `"${done.version}"`, 'X-Change-Reason': encodeURIComponent(reason) })
       return
     case 'update':
       await save(cluster, { kind: done.kind, name: done.name, spec: done.before, version: done.version, reason })
@@ -30,7 +30,7 @@ export async function undo(cluster: Cluster, done: Done): Promise<void> {
       await save(cluster, { kind: done.kind, name: done.name, spec: done.before, version: 0, reason })
       return
     case 'rename':
-      await admin<Written>(cluster.id, definitionPath(done.kind, done.name) + '/rename', { method: 'POST', body: { name: done.from, reason }, headers: { 'If-Match': `"${done.version}"`, ...confirmed(cluster) } })
+      await api.renameDefinition(cluster.id, { kind: done.kind, name: done.name, 'If-Match': `"${done.version}"`, body: { name: done.from, reason } }, { headers: confirmed(cluster) })
   }
 }
 

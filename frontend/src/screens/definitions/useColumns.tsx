@@ -1,9 +1,10 @@
 // The columns of a list. Channels and connections show their operational state by default.
 import { useQuery } from '@tanstack/react-query'
 import { use, useMemo } from 'react'
+import * as api from '../../api/operations'
 import { getAt } from '../../api/pointer'
-import { admin, useLastMinute } from '../../api/queries'
-import type { Cluster, Definition, Kind, LastMessages } from '../../api/types'
+import { useLastMinute } from '../../api/queries'
+import type { Cluster, Definition, Kind } from '../../api/types'
 import { type FindingsOf, useObjectFindings } from '../../shared/activity/findings'
 import { PausedMark, usePaused } from '../../shared/activity/paused'
 import { securityOf, sourceOf, targetOf } from '../../shared/activity/summary'
@@ -31,7 +32,7 @@ export function useColumns(cluster: Cluster, kind: Kind, fields: Field[]): Colum
   const paused = usePaused(cluster, kind.name)
   const last = useQuery({
     queryKey: ['c', cluster.id, 'last-messages'], enabled: scope === 'channel', refetchInterval: 10_000, retry: false,
-    queryFn: ({ signal }) => admin<LastMessages>(cluster.id, 'channels/last-messages', { signal }),
+    queryFn: ({ signal }) => api.lastMessages(cluster.id, {}, { signal }),
   }).data?.channels
   return useMemo(() => {
     const [name, ...rest] = columnsOf(fields)

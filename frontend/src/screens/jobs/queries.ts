@@ -1,26 +1,27 @@
 // What is read of the scheduler and its jobs, and what is asked of them.
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
-import { admin, allPages, queryOf } from '../../api/queries'
+import * as api from '../../api/operations'
+import { allPages } from '../../api/queries'
+import type { InputOf } from '../../api/request'
 import { confirmed } from '../../api/role'
-import type { Backfill, Backfilled, Cluster, HourLoad, Job, List, PauseJobs, Run, RunJob, Schedule, WhyNot } from '../../api/types'
+import type { Backfill, Cluster, PauseJobs, Run, RunJob } from '../../api/types'
 import { nextOf } from '../../shared/jobs/queries'
 import { wrongStates } from './troubles'
 
-const jobPath = (name: string, act = '') => `jobs/${encodeURIComponent(name)}${act && '/' + act}`
 const key = (cluster: Cluster, ...rest: unknown[]) => ['c', cluster.id, 'jobs', ...rest]
 
 export const useSchedule = (cluster: Cluster) =>
-  useQuery({ queryKey: key(cluster, '.schedule'), queryFn: ({ signal }) => admin<Schedule>(cluster.id, 'schedule', { signal }), refetchInterval: 2_000 })
+  useQuery({ queryKey: key(cluster, '.schedule'), queryFn: ({ signal }) => api.schedule(cluster.id, {}, { signal }), refetchInterval: 2_000 })
 
 /** How all jobs stand; thousands of them are read less often. */
 export const useJobs = (cluster: Cluster) =>
   useQuery({
-    queryKey: key(cluster, '.all'), queryFn: ({ signal }) => allPages<Job>(cluster.id, 'jobs', signal),
+    queryKey: key(cluster, '.all'), queryFn: ({ signal }) => allPages((page) => api.listJobs(cluster.id, page, { signal })),
     refetchInterval: ({ state }) => ((state.data?.length ?? 0) > 500 ? 30_000 : 3_000),
   })
 
 export const useJob = (cluster: Cluster, name: string) =>
-  useQuery({ queryKey: key(cluster, 'of', name), queryFn: ({ signal }) => admin<Job>(cluster.id, jobPath(name), { signal }), refetchInterval: 2_000 })
+  useQuery({ queryKey: key(cluster, 'of', name), queryFn: ({ signal }) => api.showJob(cluster.id, { name }, { signal }), refetchInterval: 2_000 })
 
 /** The next calls of several jobs, by name. */
 export const useNextOf = (cluster: Cluster, names: readonly string[], n: number) =>
@@ -30,7 +31,7 @@ export const useNextOf = (cluster: Cluster, names: readonly string[], n: number)
   })
 
 export const useLoad = (cluster: Cluster) =>
-  useQuery({ queryKey: key(cluster, '.load'), queryFn: async ({ signal }) => (await admin<List<HourLoad>>(cluster.id, 'schedule/load', { signal })).items ?? [], refetchInterval: 300_000 })
+  useQuery({ queryKey: key(cluster, '.load'), queryFn: async ({ signal }) => (await api.scheduleLoad(cluster.id, {}, { signal })).items ?? [], refetchInterval: 300_000 })
 
 /** Runs, the newest first; more tells whether there are older ones. */
 export interface Runs {
@@ -38,15 +39,15 @@ export interface Runs {
   more: boolean
 }
 
-async function readRuns(cluster: Cluster, query: Record<string, string | number | undefined>, signal: AbortSignal, states: readonly string[] = []): Promise<Runs> {
-  const list = await admin<List<Run>>(cluster.id, 'runs' + queryOf(query) + states.map((state) => '&state=' + state).join(''), { signal })
+async function readRuns(cluster: Cluster, query: InputOf<typeof api.listRuns>, signal: AbortSignal): Promise<Runs> {
+  const list = await api.listRuns(cluster.id, query, { signal })
   return { items: list.items ?? [], more: !!list.next }
 }
 
 export const useRuns = (cluster: Cluster, of: { job?: string; own?: boolean; limit: number }) =>
   useQuery({
     queryKey: key(cluster, '.runs', of), refetchInterval: 2_000, placeholderData: keepPreviousData,
-    queryFn: ({ signal }) => readRuns(cluster, { job: of.job, limit: of.limit, own: of.own === undefined ? undefined : String(of.own) }, signal),
+    queryFn: ({ signal }) => readRuns(cluster, { job: of.job, limit: of.limit, own: of.own }, signal),
   })
 
 /** Runs of the last day among which troubles are looked for: those that went wrong, and the newest of all. */
@@ -55,24 +56,24 @@ export const useLastDay = (cluster: Cluster) =>
     queryKey: key(cluster, '.day'), refetchInterval: 10_000,
     queryFn: async ({ signal }) => {
       const from = new Date(Date.now() - 86_400_000).toISOString()
-      const [wrong, all] = await Promise.all([readRuns(cluster, { from, own: 'false', limit: 300 }, signal, wrongStates), readRuns(cluster, { from, own: 'false', limit: 500 }, signal)])
+      const [wrong, all] = await Promise.all([readRuns(cluster, { from, own: false, limit: 300, state: wrongStates }, signal), readRuns(cluster, { from, own: false, limit: 500 }, signal)])
       const runs = new Map([...wrong.items, ...all.items].map((run) => [run.id, run]))
       return [...runs.values()].sort((a, b) => Date.parse(b.planned) - Date.parse(a.planned))
     },
   })
 
 export const useRun = (cluster: Cluster, id: string) =>
-  useQuery({ queryKey: key(cluster, '.run', id), queryFn: ({ signal }) => admin<Run>(cluster.id, `runs/${encodeURIComponent(id)}`, { signal }), refetchInterval: ({ state }) => (state.data?.finished ? 30_000 : 1_000) })
+  useQuery({ queryKey: key(cluster, '.run', id), queryFn: ({ signal }) => api.showRun(cluster.id, { id }, { signal }), refetchInterval: ({ state }) => (state.data?.finished ? 30_000 : 1_000) })
 
 /** Why a job was or was not called at a time, as its clocks show it. */
 export const useWhy = (cluster: Cluster, name: string, at: string) =>
-  useQuery({ queryKey: key(cluster, 'of', name, 'why', at), enabled: at !== '', retry: false, queryFn: ({ signal }) => admin<WhyNot>(cluster.id, jobPath(name, 'why') + queryOf({ at: at.replace('T', ' ') }), { signal }) })
+  useQuery({ queryKey: key(cluster, 'of', name, 'why', at), enabled: at !== '', retry: false, queryFn: ({ signal }) => api.whyNot(cluster.id, { name, at: at.replace('T', ' ') }, { signal }) })
 
-export const runJob = (cluster: Cluster, name: string, body: RunJob) => admin<Run>(cluster.id, jobPath(name, 'run'), { method: 'POST', body })
-export const cancelRun = (cluster: Cluster, id: string) => admin<Run>(cluster.id, `runs/${encodeURIComponent(id)}/cancel`, { method: 'POST' })
-export const backfill = (cluster: Cluster, name: string, body: Backfill, signal?: AbortSignal) => admin<Backfilled>(cluster.id, jobPath(name, 'backfill'), { method: 'POST', body, ...(signal && { signal }) })
+export const runJob = (cluster: Cluster, name: string, body: RunJob) => api.runJob(cluster.id, { name, body })
+export const cancelRun = (cluster: Cluster, id: string) => api.cancelRun(cluster.id, { id })
+export const backfill = (cluster: Cluster, name: string, body: Backfill, signal?: AbortSignal) => api.backfill(cluster.id, { name, body }, { signal })
 
 /** Pauses or resumes a job; without a name all of them. */
-export const pause = (cluster: Cluster, name: string | undefined, body: PauseJobs) =>
-  admin<unknown>(cluster.id, name === undefined ? 'schedule/pause' : jobPath(name, 'pause'), { method: 'POST', body, headers: confirmed(cluster) })
-export const resume = (cluster: Cluster, name: string | undefined) => admin<unknown>(cluster.id, name === undefined ? 'schedule/resume' : jobPath(name, 'resume'), { method: 'POST' })
+export const pause = (cluster: Cluster, name: string | undefined, body: PauseJobs): Promise<unknown> =>
+  (name === undefined ? api.pauseSchedule(cluster.id, { body }, { headers: confirmed(cluster) }) : api.pauseJob(cluster.id, { name, body }, { headers: confirmed(cluster) }))
+export const resume = (cluster: Cluster, name: string | undefined): Promise<unknown> => (name === undefined ? api.resumeSchedule(cluster.id) : api.resumeJob(cluster.id, { name }))

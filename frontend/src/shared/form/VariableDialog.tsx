@@ -2,9 +2,8 @@
 import { Button, SegmentedControl, TextInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { type SyntheticEvent, useState } from 'react'
+import * as api from '../../api/operations'
 import { getAt, type Path, setAt } from '../../api/pointer'
-import { admin } from '../../api/queries'
-import type { Written } from '../../api/types'
 import { t } from '../../text'
 import { Dialog } from '../ui/Dialog'
 import { Failed, Shown } from '../ui/states'
@@ -88,7 +87,7 @@ function Create({ all, ...props }: Props & { all: ReadonlyMap<string, unknown> }
   const field: Field = { ...props.field, name: 'value', required: true, when: undefined, default: undefined }
   const found = submitted ? check([field], spec, t) : []
   const create = useMutation({
-    mutationFn: () => admin<Written>(cluster, 'definitions/variable', { method: 'POST', body: { name: name.trim(), spec } }),
+    mutationFn: () => api.createDefinition(cluster, { kind: 'variable', body: { name: name.trim(), spec } }),
     onSuccess: async (written) => {
       await queries.invalidateQueries({ queryKey: variablesKey(cluster) })
       onChoose(written.name)

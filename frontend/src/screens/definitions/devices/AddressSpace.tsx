@@ -3,8 +3,9 @@ import { ActionIcon, Button, Checkbox, NativeSelect, TextInput } from '@mantine/
 import { useInfiniteQuery } from '@tanstack/react-query'
 import { ChevronDown, ChevronRight, Folder } from 'lucide-react'
 import { useState } from 'react'
-import { admin, useNodes } from '../../../api/queries'
-import type { BrowseItem, BrowseResult, Cluster } from '../../../api/types'
+import * as api from '../../../api/operations'
+import { useNodes } from '../../../api/queries'
+import type { BrowseItem, Cluster } from '../../../api/types'
 import { CopyCommand } from '../../../shared/ui/CopyCommand'
 import { Dialog } from '../../../shared/ui/Dialog'
 import { Failed } from '../../../shared/ui/states'
@@ -55,7 +56,7 @@ function Level({ server, parent }: { server: Server; parent?: BrowseItem }) {
   const search = useSettled(typed ?? '', 300)
   const level = useInfiniteQuery({
     queryKey: ['browse', cluster.id, connection, node, parent?.id, search], initialPageParam: 0, staleTime: Infinity, gcTime: 0, retry: false,
-    queryFn: ({ signal, pageParam: offset }) => admin<BrowseResult>(cluster.id, `connections/${encodeURIComponent(connection)}/browse`, { method: 'POST', body: { parent: parent?.id, node, search, offset }, signal }),
+    queryFn: ({ signal, pageParam: offset }) => api.browseConnection(cluster.id, { name: connection, body: { parent: parent?.id, node, search, offset } }, { signal }),
     getNextPageParam: (last) => last.next || undefined,
   })
   const items = [...new Map(level.data?.pages.flatMap((page) => page.items ?? []).map((one) => [one.id, one])).values()]

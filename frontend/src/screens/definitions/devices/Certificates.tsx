@@ -1,8 +1,9 @@
 // Establishes trust between an OPC UA server and a connection, in both directions.
 import { Button } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
+import * as api from '../../../api/operations'
 import { getAt, setAt } from '../../../api/pointer'
-import { admin, definitionPath, useDefinition } from '../../../api/queries'
+import { useDefinition } from '../../../api/queries'
 import { may } from '../../../api/role'
 import type { BrowseResult, Cluster, Definition } from '../../../api/types'
 import { useForm } from '../../../shared/form/context'
@@ -23,9 +24,7 @@ export function TrustServer({ cluster, connection, certificate: { subject, sha25
   const stored = useDefinition(cluster.id, 'outgoing', connection).data
   const current = getAt(stored?.spec, ['opcua', 'fingerprint'])
   const trust = useMutation({
-    mutationFn: ({ spec, version }: Definition) => admin(cluster.id, definitionPath('outgoing', connection), {
-      method: 'PUT', headers: { 'If-Match': `"${version}"` }, body: { spec: setAt(spec, ['opcua', 'fingerprint'], sha256), reason: 'trust the server certificate' },
-    }),
+    mutationFn: ({ spec, version }: Definition) => api.putDefinition(cluster.id, { kind: 'outgoing', name: connection, 'If-Match': `"${version}"`, body: { spec: setAt(spec, ['opcua', 'fingerprint'], sha256), reason: 'trust the server certificate' } }),
     onSuccess: onTrusted,
   })
   return (
@@ -51,7 +50,7 @@ export function ClientCertificate({ cluster }: { cluster: Cluster }) {
   const name = variables?.owner ?? ''
   const certificate = textAt(spec, 'opcua', 'certificate')
   const generate = useMutation({
-    mutationFn: (owner: string) => admin<{ certificate: string; key: unknown }>(cluster.id, `connections/${encodeURIComponent(owner)}/certificate`, { method: 'POST' }),
+    mutationFn: (owner: string) => api.generateClientCertificate(cluster.id, { name: owner }),
     onSuccess: (pair) => {
       change(['opcua', 'certificate'], pair.certificate)
       change(['opcua', 'key'], pair.key)

@@ -2,10 +2,11 @@
 import { Button } from '@mantine/core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import * as api from '../../../api/operations'
 import { getAt } from '../../../api/pointer'
-import { admin, useDefinitions, useKinds, useProblems } from '../../../api/queries'
+import { useDefinitions, useKinds, useProblems } from '../../../api/queries'
 import { may } from '../../../api/role'
-import type { ChannelSummary, Cluster, Consumers, Definition } from '../../../api/types'
+import type { ChannelSummary, Cluster, Definition } from '../../../api/types'
 import { useObjectFindings } from '../../../shared/activity/findings'
 import { causeOf } from '../../../shared/health/describe'
 import { HealthMark, ObjectHealth } from '../../../shared/health/HealthMark'
@@ -50,7 +51,7 @@ export const DeviceChannel = ({ cluster, definition }: Props) => <Panel title={t
 
 /** `of` is the connection whose page this is. A channel's own page already lists its findings. */
 function Channels({ cluster, channels, of }: { cluster: Cluster; channels: readonly Definition[]; of?: Definition }) {
-  const consumers = useQuery({ queryKey: ['c', cluster.id, 'consumers'], queryFn: ({ signal }) => admin<Consumers>(cluster.id, 'consumers', { signal }), refetchInterval: 2_000 })
+  const consumers = useQuery({ queryKey: ['c', cluster.id, 'consumers'], queryFn: ({ signal }) => api.listConsumers(cluster.id, {}, { signal }), refetchInterval: 2_000 })
   const findingsOf = useObjectFindings(cluster, 'channel')
   // Problems include what the finding of a connection covers.
   const problems = useProblems(cluster.id).data?.filter((one) => one.kind === 'channel') ?? []

@@ -2,7 +2,8 @@
 import { Button, TextInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import { admin, definitionPath, useKinds } from '../../../api/queries'
+import * as api from '../../../api/operations'
+import { useKinds } from '../../../api/queries'
 import { confirmed } from '../../../api/role'
 import type { Cluster } from '../../../api/types'
 import { privateNetwork } from '../../../shared/connections/network'
@@ -19,11 +20,11 @@ const reason = 'forward readings'
 async function createForwarder(cluster: Cluster, name: string, spec: object): Promise<void> {
   const connection = `${name}.api`
   const files = await fetchStarter(cluster.id, { name, language: 'typescript', target: 'http', connection, with_channel: true })
-  await admin(cluster.id, 'definitions/outgoing', { method: 'POST', body: { name: connection, spec, reason } })
+  await api.createDefinition(cluster.id, { kind: 'outgoing', body: { name: connection, spec, reason } })
   try {
-    await admin(cluster.id, 'deploy', { method: 'POST', body: { packages: [{ name, files }], reason, base: { [name]: '' } }, headers: confirmed(cluster) })
+    await api.deploy(cluster.id, { body: { packages: [{ name, files }], reason, base: { [name]: '' } } }, { headers: confirmed(cluster) })
   } catch (error) {
-    await admin(cluster.id, definitionPath('outgoing', connection), { method: 'DELETE', headers: { ...confirmed(cluster), 'If-Match': '"1"' } }).catch(() => undefined)
+    await api.deleteDefinition(cluster.id, { kind: 'outgoing', name: connection, 'If-Match': '"1"' }, { headers: confirmed(cluster) }).catch(() => undefined)
     throw error
   }
 }

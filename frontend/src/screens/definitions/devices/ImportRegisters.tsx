@@ -4,8 +4,8 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useId, useState } from 'react'
 import { base64Of } from '../../../api/base64'
 import type { OpenedFile } from '../../../api/files'
-import { admin } from '../../../api/queries'
-import type { Cluster, RegisterList, RegisterOption, RegisterRow } from '../../../api/types'
+import * as api from '../../../api/operations'
+import type { Cluster, RegisterOption, RegisterRow } from '../../../api/types'
 import { Confirm } from '../../../shared/ui/Confirm'
 import { CopyCommand } from '../../../shared/ui/CopyCommand'
 import { Failed, Loading } from '../../../shared/ui/states'
@@ -30,7 +30,7 @@ function useRegisterList(cluster: Cluster, file: OpenedFile, options: Record<str
   })
   const list = useQuery({
     queryKey: ['register-list', id, options], staleTime: Infinity, gcTime: 0, retry: false, placeholderData: keepPreviousData, enabled: content.isSuccess,
-    queryFn: ({ signal }) => admin<RegisterList>(cluster.id, 'channels/register-list', { method: 'POST', body: { file: content.data, options }, signal }),
+    queryFn: ({ signal }) => api.parseRegisterList(cluster.id, { body: { file: content.data ?? '', options } }, { signal }),
   })
   return { list: list.data, error: content.error ?? list.error, busy: content.isFetching || list.isFetching }
 }

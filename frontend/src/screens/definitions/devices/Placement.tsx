@@ -1,7 +1,8 @@
 // Chooses the node that reaches a device, and its serial port.
 import { problemOf } from '../../../api/http'
-import { admin, useNodes } from '../../../api/queries'
-import type { Cluster, List } from '../../../api/types'
+import * as api from '../../../api/operations'
+import { useNodes } from '../../../api/queries'
+import type { Cluster } from '../../../api/types'
 import { useForm } from '../../../shared/form/context'
 import { t } from '../../../text'
 import { textAt } from './points'
@@ -35,8 +36,7 @@ export function SerialPorts({ cluster }: { cluster: Cluster }) {
   const { spec, readOnly } = useForm()
   const node = textAt(spec, 'modbus', 'serial', 'node')
   const known = useNodeNames(cluster).includes(node)
-  const path = `nodes/${encodeURIComponent(node)}/serial-ports`
-  const ports = usePoll([cluster.id, path], known && !readOnly, async (signal) => (await admin<List<string>>(cluster.id, path, { signal })).items ?? [])
+  const ports = usePoll([cluster.id, 'serial-ports', node], known && !readOnly, async (signal) => (await api.listSerialPorts(cluster.id, { name: node }, { signal })).items ?? [])
   if (readOnly) return null
   if (ports.error) return <p className="bad-text small" role="alert">{problemOf(ports.error).detail}</p>
   if (ports.data?.length) return <Suggestions at={['modbus', 'serial', 'device']} values={ports.data} />

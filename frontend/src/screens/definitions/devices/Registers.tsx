@@ -3,9 +3,9 @@ import { Button, NativeSelect, Switch } from '@mantine/core'
 import { useState } from 'react'
 import type { OpenedFile } from '../../../api/files'
 import { writeJSON } from '../../../api/json'
+import * as api from '../../../api/operations'
 import { getAt } from '../../../api/pointer'
-import { admin } from '../../../api/queries'
-import type { Cluster, RegisterValue, RegisterValues } from '../../../api/types'
+import type { Cluster, RegisterQuery, RegisterValue } from '../../../api/types'
 import { useForm } from '../../../shared/form/context'
 import { CopyCommand } from '../../../shared/ui/CopyCommand'
 import { pickFiles } from '../../../shared/ui/file'
@@ -22,11 +22,10 @@ import { usePoll } from './usePoll'
 import { valueText } from './valueText'
 
 /** Values disappear when the draft changes or a request fails, so that none is shown for the wrong register. */
-function useLiveValues(cluster: string, connection: string, query: object, enabled: boolean) {
+function useLiveValues(cluster: string, connection: string, query: RegisterQuery, enabled: boolean) {
   const text = writeJSON(query)
   const settled = useSettled(text, 300) === text
-  const path = `connections/${encodeURIComponent(connection)}/registers`
-  return usePoll([cluster, path, text], enabled && settled, (signal) => admin<RegisterValues>(cluster, path, { method: 'POST', body: query, signal }))
+  return usePoll([cluster, 'registers', connection, text], enabled && settled, (signal) => api.readRegisters(cluster, { name: connection, body: query }, { signal }))
 }
 
 export function Registers({ cluster }: { cluster: Cluster }) {
