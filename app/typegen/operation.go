@@ -31,11 +31,14 @@ var methods = map[string]string{
 	"net/http.MethodDelete": "DELETE",
 }
 
-// operations reads the operations of all sources, sorted by ID.
+// operations reads the operations of the wire packages, sorted by ID.
 func (g *generator) operations() []operation {
 	var all []operation
 	declaredAt := map[string]string{}
 	for _, s := range g.sources {
+		if !strings.HasPrefix(s.name, wireDir+"/") {
+			continue
+		}
 		for _, d := range declarations(s) {
 			at := s.positions.Position(d.value.Pos()).String()
 			op, err := g.operation(s, d)

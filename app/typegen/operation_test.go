@@ -13,6 +13,7 @@ func generateFeature(t *testing.T, declarations string) (map[string]string, erro
 	write("node/api/a.go", "package api\n\ntype List[T any] struct {\n\tItems []T `json:\"items\"`\n}\n\ntype Thing struct {\n\tA int `json:\"a\"`\n}\n")
 	write("frontend/api/a.go", "package api\n\ntype Thing struct {\n\tB int `json:\"b\"`\n}\n")
 	write("odb/a.go", "package odb\n\ntype Report struct {\n\tC int `json:\"c\"`\n}\n")
+	write("node/admin/client/a.go", "package client\n\nimport \"signalbox.internal/node/wire\"\n\nvar notADeclaration = wire.Op[wire.None, any]{}\n")
 	write("node/wire/shop/a.go", `package shop
 
 import (

@@ -4569,6 +4569,16 @@ export interface Definition {
   resolved?: unknown;
 }
 
+/** Answer is what a service answered. */
+export interface Answer {
+  Body: string;
+  /** "application/json" unless the service chose another */
+  ContentType: string;
+  /** what a channel would answer with */
+  Status: number;
+  CID: string;
+}
+
 /** JoinToken is what the ODB keeps of a join token: not its secret. */
 export interface JoinToken {
   id: string;
@@ -4603,16 +4613,6 @@ export interface CheckReport {
   clock_away: number;
   tables?: TableCount[];
   findings: OdbFinding[];
-}
-
-/** Answer is what a service answered. */
-export interface Answer {
-  Body: string;
-  /** "application/json" unless the service chose another */
-  ContentType: string;
-  /** what a channel would answer with */
-  Status: number;
-  CID: string;
 }
 
 /** Storage is what an ODB keeps, or what was freed of it. */
