@@ -1,4 +1,4 @@
-import { afterEach, expect, it, vi } from 'vitest'
+import { afterEach, expect, expectTypeOf, it, vi } from 'vitest'
 import * as api from './operations'
 
 afterEach(() => vi.unstubAllGlobals())
@@ -39,6 +39,13 @@ it('requires no input if no parameter is required', async () => {
   const sent = respond('{}')
   await api.status('c')
   expect(sent).toEqual([{ url: '/api/clusters/c/v1/status', init: { method: 'GET', headers: { Accept: 'application/json' } } }])
+})
+
+it('requires the input in its type if a parameter is required', () => {
+  expectTypeOf<[string]>().toExtend<Parameters<typeof api.listJobs>>()
+  expectTypeOf<[string]>().not.toExtend<Parameters<typeof api.showJob>>()
+  expectTypeOf<[string, { to: number }]>().not.toExtend<Parameters<typeof api.diff>>()
+  expectTypeOf<[string, { from: number }]>().toExtend<Parameters<typeof api.diff>>()
 })
 
 it('sends a binary body as it is', async () => {

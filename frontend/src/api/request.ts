@@ -24,7 +24,7 @@ interface Buildable<In> {
 
 /** An operation with a JSON response or none. Its input has the path, query and header parameters, and `body`. */
 export interface Operation<In, Out> extends Buildable<In> {
-  (cluster: string, ...rest: Record<never, never> extends In ? [input?: In, options?: Options] : [input: In, options?: Options]): Promise<Out>
+  (cluster: string, ...rest: Record<string, never> extends In ? [input?: In, options?: Options] : [input: In, options?: Options]): Promise<Out>
 }
 
 interface Formats {
