@@ -1,0 +1,61 @@
+package record_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/storage/feature"
+)
+
+// Older nodes in a mixed cluster use these names, so none may change.
+func TestStoredNames(t *testing.T) {
+	for kind, names := range map[record.Kind]string{
+		record.KindMark: "alerts,backup_*,backups_restored,cluster_upgrade,credentials_sealed,feature2_*,features_*,fork_*," +
+			"key_replacement,key_rotation,last_backup,lost_accounts,once_retained_since,redis_in_sync_*,restored_backup," +
+			"retention,rolling_restart,rolling_restart_abort,schedule,schedule_asked,superseded_keys,upgrade_*",
+		record.KindCursor: "access/accounts,access/provisioning,access/spent,access/tokens,arrival/*,channel-controls,channel/*," +
+			"cluster-pause,integration/activity,integration/input,integration/progress/*,oauth/*,origins,rejoin/merged," +
+			"removed-buffers,secret-history,verifications",
+		record.KindLease: "accounts,alerts,arrival/*,backups,channel/*,cluster-pause,credentials,cursor-renewal,floating," +
+			"key_replacement,lock/*,lock/dead-letter/*,lock/integration/*,lock/integration/activity,lock/integration/prune," +
+			"lock/oauth/*,pull/*,redis,removed-buffers,rolling restart,scheduler,secret-history,topic/*",
+	} {
+		var got []string
+		for _, d := range record.All() {
+			if d.Kind == kind {
+				got = append(got, d.Name)
+			}
+		}
+		slices.Sort(got)
+		if want := strings.Split(names, ","); !slices.Equal(got, want) {
+			t.Errorf("%ss:\n got %q\nwant %q", kind, got, want)
+		}
+	}
+}
+
+func TestRequiredFeaturesExist(t *testing.T) {
+	for _, d := range record.All() {
+		if !slices.Contains([]string{"", feature.DurableMessages, feature.Origins, feature.Outcomes}, d.Feature) {
+			t.Errorf("%s %s requires %q, which is not a capability that the node checks for records", d.Kind, d.Name, d.Feature)
+		}
+	}
+}
+
+func TestRejoinOf(t *testing.T) {
+	for name, want := range map[string]struct {
+		treatment record.OnRejoin
+		suffix    string
+	}{
+		"channel/1":        {record.ReportedAsPosition, "1"},
+		"channel/1/2":      {record.ReportedAsPosition, "1/2"},
+		"oauth/1":          {record.ReportedAsGrant, "1"},
+		"channel-controls": {record.Discarded, ""},
+		"topic/1":          {record.Discarded, ""}, // only a lease has this name
+	} {
+		if treatment, suffix := record.RejoinOf(name); treatment != want.treatment || suffix != want.suffix {
+			t.Errorf("RejoinOf(%q) = %d, %q; want %+v", name, treatment, suffix, want)
+		}
+	}
+}
