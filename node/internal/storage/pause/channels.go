@@ -2,39 +2,36 @@ package pause
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 )
 
-const controlsCursor = "channel-controls"
+type controls = map[string]odb.ChannelControl
+
+var controlsRecord = record.Record[controls]{Cursor: record.ChannelControls, Key: entryKey, Title: "which channels are paused"}
 
 // ReadControls returns the controls of channels, by ID.
 func (s Store) ReadControls(ctx context.Context) (map[string]odb.ChannelControl, error) {
-	controls := map[string]odb.ChannelControl{}
-	entries, err := s.Cursors.ReadCursor(ctx, controlsCursor, "", 1)
-	if err == nil && len(entries) > 0 {
-		err = json.Unmarshal(entries[0].Value, &controls)
-	}
+	stored, err := controlsRecord.Load(ctx, s.Cursors)
 	if err != nil {
-		return nil, fmt.Errorf("read which channels are paused: %w", err)
+		return nil, err
 	}
-	return controls, nil
+	return orEmpty(stored), nil
 }
 
 // ChangeControls edits the controls atomically. Nodes apply them within a second.
 func (s Store) ChangeControls(ctx context.Context, edit func(map[string]odb.ChannelControl)) error {
-	return s.locked(ctx, func(fence odb.Lease) error {
-		controls, err := s.ReadControls(ctx)
-		if err != nil {
-			return err
-		}
-		edit(controls)
-		value, err := json.Marshal(controls)
-		if err != nil {
-			return err
-		}
-		return s.Cursors.WriteCursor(ctx, controlsCursor, fence, []odb.CursorEntry{{Key: entryKey, Value: value}})
+	return controlsRecord.Update(ctx, s.Cursors, s.lock(), func(all controls) controls {
+		all = orEmpty(all)
+		edit(all)
+		return all
 	})
+}
+
+func orEmpty(all controls) controls {
+	if all == nil {
+		return controls{}
+	}
+	return all
 }

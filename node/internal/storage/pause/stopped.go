@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/internal/storage/lastgood"
@@ -52,7 +53,7 @@ func (s Stopped) Pause(ctx context.Context, reason string, startTunnels bool) er
 	}
 	store, ring, err := s.open()
 	if err == nil {
-		err = store.locked(ctx, func(fence odb.Lease) error { return store.write(ctx, fence, p) })
+		err = record.WithLock(ctx, store.lock(), func(fence odb.Lease) error { return pauseRecord.Save(ctx, store.Cursors, fence, p) })
 	}
 	if err == nil {
 		err = s.pauseLastGood(ring, p)

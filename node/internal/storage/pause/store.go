@@ -4,19 +4,18 @@ package pause
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
-	"signalbox.internal/odb/backoff"
 )
 
 const (
-	name     = "cluster-pause" // of the cursor, and of the lease that orders its writers
 	entryKey = "state"
 	leaseTTL = 10 * time.Second
 )
+
+var pauseRecord = record.Record[*odb.Pause]{Cursor: record.ClusterPause, Key: entryKey, Title: "whether the cluster is paused"}
 
 // FloatingAddress is the ID and name of the floating address, which has no definition.
 const FloatingAddress = "floating-address"
@@ -28,16 +27,7 @@ type Store struct {
 }
 
 // Read returns the pause, or nil if the cluster was never paused.
-func (s Store) Read(ctx context.Context) (p *odb.Pause, err error) {
-	entries, err := s.Cursors.ReadCursor(ctx, name, "", 1)
-	if err == nil && len(entries) > 0 {
-		err = json.Unmarshal(entries[0].Value, &p)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read whether the cluster is paused: %w", err)
-	}
-	return p, nil
-}
+func (s Store) Read(ctx context.Context) (*odb.Pause, error) { return pauseRecord.Load(ctx, s.Cursors) }
 
 // Resume resumes the items with the given IDs. Repeating it has no effect.
 func (s Store) Resume(ctx context.Context, now time.Time, ids ...string) error {
@@ -59,34 +49,16 @@ func (s Store) End(ctx context.Context, now time.Time) error {
 }
 
 func (s Store) change(ctx context.Context, edit func(*odb.Pause)) error {
-	return s.locked(ctx, func(fence odb.Lease) error {
+	return record.WithLock(ctx, s.lock(), func(fence odb.Lease) error {
 		p, err := s.Read(ctx)
 		if !p.Active() {
 			return err
 		}
 		edit(p)
-		return s.write(ctx, fence, p)
+		return pauseRecord.Save(ctx, s.Cursors, fence, p)
 	})
 }
 
-// locked calls do under the lease, for which it waits until ctx ends.
-func (s Store) locked(ctx context.Context, do func(odb.Lease) error) error {
-	holder := odb.NewID()
-	fence, err := s.Leases.TakeLease(ctx, name, holder, leaseTTL)
-	for odb.KindOf(err) == odb.Conflict && backoff.Sleep(ctx, 50*time.Millisecond) {
-		fence, err = s.Leases.TakeLease(ctx, name, holder, leaseTTL)
-	}
-	if err != nil {
-		return err
-	}
-	defer s.Leases.ReleaseLease(ctx, fence) //nolint:errcheck // otherwise it expires
-	return do(fence)
-}
-
-func (s Store) write(ctx context.Context, fence odb.Lease, p *odb.Pause) error {
-	value, err := json.Marshal(p)
-	if err != nil {
-		return err
-	}
-	return s.Cursors.WriteCursor(ctx, name, fence, []odb.CursorEntry{{Key: entryKey, Value: value}})
+func (s Store) lock() record.Lock {
+	return record.Lock{Lease: record.PauseLease, Store: s.Leases, TTL: leaseTTL, Retry: record.RetryEvery(50 * time.Millisecond)}
 }
