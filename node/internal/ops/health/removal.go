@@ -2,22 +2,19 @@ package health
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
 
 	"signalbox.internal/node/internal/connector/readings"
-	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
-	"signalbox.internal/odb/backoff"
 )
 
-const (
-	removedBuffersName = "removed-buffers" // of the cursor, and of the lease that orders its writers
-	removalTimeout     = 5 * time.Second
-)
+const removalTimeout = 5 * time.Second
+
+var removedBuffers = record.Record[[]removedBuffer]{Cursor: record.RemovedBuffers, Key: "all"}
 
 // removedBuffer is a backlog of readings that has left the cluster with its node, or a gap that
 // the node had reported. One without a channel only shows that the removal was recorded.
@@ -132,33 +129,11 @@ func (e *evaluation) absentGaps() []removedBuffer {
 func (m *Monitor) storeRemovedBuffers(ctx context.Context, leases odb.Leases, nodeID string, buffers []removedBuffer) error {
 	ctx, cancel := context.WithTimeout(ctx, removalTimeout)
 	defer cancel()
-	holder := odb.NewID()
-	fence, err := leases.TakeLease(ctx, removedBuffersName, holder, removalTimeout)
-	for odb.KindOf(err) == odb.Conflict && backoff.Sleep(ctx, 50*time.Millisecond) {
-		fence, err = leases.TakeLease(ctx, removedBuffersName, holder, removalTimeout)
-	}
-	if err != nil {
-		return err
-	}
-	defer leases.ReleaseLease(ctx, fence) //nolint:errcheck // otherwise it expires
-	all, err := loadRemovedBuffers(ctx, m.cfg.Credentials)
-	if err != nil {
-		return err
-	}
-	all = slices.DeleteFunc(all, func(b removedBuffer) bool { return b.NodeID == nodeID || b.expired(m.cfg.Now()) })
-	value, err := json.Marshal(append(all, buffers...))
-	if err != nil {
-		return err
-	}
-	return m.cfg.Credentials.WriteCursor(ctx, removedBuffersName, fence, []odb.CursorEntry{{Key: "all", Value: value}})
-}
-
-func loadRemovedBuffers(ctx context.Context, cursors odb.Cursors) (all []removedBuffer, err error) {
-	entries, err := cursors.ReadCursor(ctx, removedBuffersName, "", 1)
-	if err == nil && len(entries) > 0 {
-		err = json.Unmarshal(entries[0].Value, &all)
-	}
-	return all, err
+	lock := record.Lock{Lease: record.RemovedBuffersLease, Store: leases, TTL: removalTimeout, Retry: record.RetryEvery(50 * time.Millisecond)}
+	return removedBuffers.Update(ctx, m.cfg.Credentials, lock, func(all []removedBuffer) []removedBuffer {
+		all = slices.DeleteFunc(all, func(b removedBuffer) bool { return b.NodeID == nodeID || b.expired(m.cfg.Now()) })
+		return append(all, buffers...)
+	})
 }
 
 // readRemovedBuffers retains the previous result while the ODB is unreadable.
@@ -167,8 +142,8 @@ func (l *ledger) readRemovedBuffers(ctx context.Context, cfg *Config, snap *odb.
 		l.removed = nil
 	} else if readable {
 		members, errMembers := cfg.Store.ListMembers(ctx) // first, because a removal follows its record
-		if all, err := loadRemovedBuffers(ctx, cfg.Credentials); err == nil && errMembers == nil {
-			restored, _ := cfg.Store.Mark(ctx, recovery.MarkRestored) //nolint:errcheck // without it, a gap starts earlier
+		if all, err := removedBuffers.Load(ctx, cfg.Credentials); err == nil && errMembers == nil {
+			restored, _ := record.RestoredBackup.Read(ctx, cfg.Store) //nolint:errcheck // without it, a gap starts earlier
 			l.removed = slices.Concat(all, unrecordedBuffers(snap, members, all, restored))
 		}
 	}
