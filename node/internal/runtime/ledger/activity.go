@@ -8,13 +8,12 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
-	"signalbox.internal/odb/backoff"
 )
 
 const (
-	activityCursor = "integration/activity"
 	maxRuns        = 50
 	heartbeatEvery = 10 * time.Second   // how often a run without progress is reported
 	silentFor      = 3 * heartbeatEvery // after that, its node has stopped
@@ -206,7 +205,7 @@ func (l *Ledger) flush(ctx context.Context) error {
 	if len(generations) == 0 || l.cfg.ODBDown() {
 		return nil
 	}
-	return l.withActivityLock(ctx, func(lock odb.Lease) (failure error) {
+	return record.WithLock(ctx, l.activityLock(), func(lock odb.Lease) (failure error) {
 		failed := map[string]bool{} // their later updates must wait
 		for _, g := range generations {
 			if failed[g.integration] {
@@ -246,7 +245,7 @@ func (l *Ledger) restore(g generation, taken *updates) {
 
 func (l *Ledger) merge(ctx context.Context, lock odb.Lease, g generation, p *updates) error {
 	s, id := activity{Name: g.integration}, digest(g.integration)
-	if _, err := l.read(ctx, activityCursor, id, &s); err != nil {
+	if _, err := l.read(ctx, record.IntegrationActivity, id, &s); err != nil {
 		return err
 	}
 	if s.Deleted.covers(g, l.cfg.Now()) {
@@ -259,24 +258,13 @@ func (l *Ledger) merge(ctx context.Context, lock odb.Lease, g generation, p *upd
 		if s.Changed != nil && p.sample != nil {
 			entry = entryOf(id, p.sample)
 		}
-		if err := l.cfg.Cursors.WriteCursor(ctx, sampleCursor, lock, []odb.CursorEntry{entry}); err != nil {
+		if err := record.IntegrationInput.Write(ctx, l.cfg.Cursors, lock, entry); err != nil {
 			return err
 		}
 	}
-	return l.cfg.Cursors.WriteCursor(ctx, activityCursor, lock, []odb.CursorEntry{entryOf(id, s)})
+	return record.IntegrationActivity.Write(ctx, l.cfg.Cursors, lock, entryOf(id, s))
 }
 
-func (l *Ledger) withActivityLock(ctx context.Context, f func(odb.Lease) error) error {
-	const ttl, retryEvery = 5 * time.Second, 50 * time.Millisecond
-	for {
-		lock, err := l.cfg.Leases.TakeLease(ctx, odb.LockPrefix+activityCursor, odb.NewID(), ttl)
-		if err == nil {
-			err = f(lock)
-			_ = l.cfg.Leases.ReleaseLease(ctx, lock) // otherwise it expires
-			return err
-		}
-		if odb.KindOf(err) != odb.Conflict || !backoff.Sleep(ctx, retryEvery) {
-			return err
-		}
-	}
+func (l *Ledger) activityLock() record.Lock {
+	return record.Lock{Lease: record.ActivityLease, Store: l.cfg.Leases, TTL: 5 * time.Second, Retry: record.RetryEvery(50 * time.Millisecond)}
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrations"
@@ -15,7 +16,6 @@ import (
 )
 
 const (
-	sampleCursor = "integration/input"
 	maxSample    = 700 << 10 // fits into an entry as base64
 	minChangeAge = time.Hour // until then, other valid input does not resolve a change
 )
@@ -127,7 +127,7 @@ func (l *Ledger) Input(ctx context.Context, integration, id string) (Input, erro
 		return l.recordInput(ctx, integration, key)
 	}
 	var s sample
-	found, err := l.read(ctx, sampleCursor, digest(integration), &s)
+	found, err := l.read(ctx, record.IntegrationInput, digest(integration), &s)
 	if err != nil {
 		return Input{}, err
 	}

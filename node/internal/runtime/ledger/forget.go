@@ -6,6 +6,7 @@ import (
 	"maps"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/odb"
 )
@@ -54,17 +55,17 @@ func (l *Ledger) revisionOf(service string) int64 {
 // Each node deletes what its remaining attempts store afterwards.
 func (l *Ledger) Forget(ctx context.Context, integration string, revision int64) error {
 	id, store := digest(integration), l.cfg.Cursors
-	err := l.withActivityLock(ctx, func(lock odb.Lease) error {
+	err := record.WithLock(ctx, l.activityLock(), func(lock odb.Lease) error {
 		l.mu.Lock()
 		maps.DeleteFunc(l.unsaved, func(_ string, p *progress) bool { return p.integration == integration })
 		l.mu.Unlock()
 		tombstone := entryOf(id, activity{Name: integration, Deleted: deletion{revision, l.cfg.Now()}})
 		return errors.Join(
-			store.WriteCursor(ctx, activityCursor, lock, []odb.CursorEntry{tombstone}),
-			store.WriteCursor(ctx, sampleCursor, lock, []odb.CursorEntry{{Key: entryKey(id)}}),
+			record.IntegrationActivity.Write(ctx, store, lock, tombstone),
+			record.IntegrationInput.Write(ctx, store, lock, odb.CursorEntry{Key: entryKey(id)}),
 		)
 	})
-	return errors.Join(err, store.DeleteCursor(ctx, progressCursor(integration)), l.cfg.Letters.DeleteRecords(ctx, integration))
+	return errors.Join(err, progressCursor(integration).Delete(ctx, store), l.cfg.Letters.DeleteRecords(ctx, integration))
 }
 
 // forgetLate deletes the rejected records and progress that runs have stored after their integration's deletion.

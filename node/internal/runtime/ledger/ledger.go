@@ -15,6 +15,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
@@ -112,13 +113,13 @@ func entryOf(id string, value any) odb.CursorEntry {
 	return odb.CursorEntry{Key: entryKey(id), Value: text}
 }
 
-func (l *Ledger) readPage(ctx context.Context, cursor, after string, limit int) ([]odb.CursorEntry, error) {
+func (l *Ledger) readPage(ctx context.Context, cursor record.Cursor, after string, limit int) ([]odb.CursorEntry, error) {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
-	return l.cfg.Cursors.ReadCursor(ctx, cursor, after, limit)
+	return cursor.Page(ctx, l.cfg.Cursors, after, limit)
 }
 
-func (l *Ledger) read(ctx context.Context, cursor, id string, into any) (found bool, err error) {
+func (l *Ledger) read(ctx context.Context, cursor record.Cursor, id string, into any) (found bool, err error) {
 	page, err := l.readPage(ctx, cursor, id, 1)
 	if err != nil || len(page) == 0 || page[0].Key != entryKey(id) {
 		return false, err
@@ -128,22 +129,22 @@ func (l *Ledger) read(ctx context.Context, cursor, id string, into any) (found b
 
 // write stores entries that have one writer at a time. Its lease only satisfies the store, and is replaced
 // when retention has removed it.
-func (l *Ledger) write(ctx context.Context, cursor string, entries []odb.CursorEntry) (err error) {
+func (l *Ledger) write(ctx context.Context, cursor record.Cursor, entries []odb.CursorEntry) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	l.mu.Lock()
 	fence := l.fence
 	l.mu.Unlock()
 	if fence.Term != 0 {
-		if err = l.cfg.Cursors.WriteCursor(ctx, cursor, fence, entries); odb.KindOf(err) != odb.Conflict {
+		if err = cursor.Write(ctx, l.cfg.Cursors, fence, entries...); odb.KindOf(err) != odb.Conflict {
 			return err
 		}
 	}
-	if fence, err = l.cfg.Leases.TakeLease(ctx, odb.LockPrefix+"integration/"+odb.NewID(), l.cfg.Node, time.Second); err != nil {
+	if fence, err = record.ProgressLease.For(odb.NewID()).Take(ctx, l.cfg.Leases, l.cfg.Node, time.Second); err != nil {
 		return err
 	}
 	l.mu.Lock()
 	l.fence = fence
 	l.mu.Unlock()
-	return l.cfg.Cursors.WriteCursor(ctx, cursor, fence, entries)
+	return cursor.Write(ctx, l.cfg.Cursors, fence, entries...)
 }

@@ -120,7 +120,7 @@ func (r *rig) attempt(c *service.Call, control *resumable.Run, probe []markList,
 }
 
 func (r *rig) entries() int {
-	all, err := r.ReadCursor(r.t.Context(), progressCursor("stock"), "", 1000)
+	all, err := r.ReadCursor(r.t.Context(), progressCursor("stock").Name(), "", 1000)
 	r.must(err)
 	return len(all)
 }

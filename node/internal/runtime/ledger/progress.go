@@ -10,21 +10,24 @@ import (
 	"sync"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
 const (
-	progressPrefix = "integration/progress/"
-	markSize       = 8
-	maxTailBytes   = 2 << 10   // of the marks that each commit writes again
-	maxChunkBytes  = 256 << 10 // of the marks in one entry
-	maxUnsaved     = 10_000    // beyond it, only runs with unsaved marks or rejections stay in memory
+	markSize      = 8
+	maxTailBytes  = 2 << 10   // of the marks that each commit writes again
+	maxChunkBytes = 256 << 10 // of the marks in one entry
+	maxUnsaved    = 10_000    // beyond it, only runs with unsaved marks or rejections stay in memory
 )
 
-func progressCursor(integration string) string { return progressPrefix + digest(integration) }
-func headerID(key string) string               { return "h" + key }
-func chunkID(key string, index int) string     { return fmt.Sprintf("m%s%08d", key, index) }
+func progressCursor(integration string) record.Cursor {
+	return record.IntegrationProgress.For(digest(integration))
+}
+
+func headerID(key string) string           { return "h" + key }
+func chunkID(key string, index int) string { return fmt.Sprintf("m%s%08d", key, index) }
 
 // marks holds concatenated IDs by scope.
 type marks map[string][]byte

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/odb"
 )
@@ -33,12 +34,11 @@ func (h *header) hasExpired(now time.Time, hasUnresolved func(*header) bool) boo
 
 // prune deletes the progress of runs that will not be attempted again. One node does so in each period.
 func (l *Ledger) prune(ctx context.Context) error {
-	names, err := l.cfg.Cursors.CursorNames(ctx)
-	names = slices.DeleteFunc(names, func(name string) bool { return !strings.HasPrefix(name, progressPrefix) })
-	if err != nil || len(names) == 0 || l.cfg.Snapshot().Pause() != nil {
+	digests, err := record.IntegrationProgress.Suffixes(ctx, l.cfg.Cursors)
+	if err != nil || len(digests) == 0 || l.cfg.Snapshot().Pause() != nil {
 		return err
 	}
-	if _, err := l.cfg.Leases.TakeLease(ctx, odb.LockPrefix+"integration/prune", odb.NewID(), pruneEvery-time.Minute); err != nil {
+	if _, err := record.PruneLease.Take(ctx, l.cfg.Leases, odb.NewID(), pruneEvery-time.Minute); err != nil {
 		return err
 	}
 	unresolved, coverage := l.cfg.Messages().Unresolved(ctx)
@@ -47,18 +47,18 @@ func (l *Ledger) prune(ctx context.Context) error {
 		return len(coverage.Missing) > 0 || slices.ContainsFunc(unresolved, func(c messagelog.Count) bool { return c.Service == h.Service || c.Service == "" }) ||
 			isFailedFile(h.FileChannel, h.FileMessage)
 	}
-	for _, name := range names {
-		err = errors.Join(err, l.pruneCursor(ctx, name, hasUnresolved))
+	for _, id := range digests {
+		err = errors.Join(err, l.pruneCursor(ctx, record.IntegrationProgress.For(id), hasUnresolved))
 	}
 	return err
 }
 
-func (l *Ledger) pruneCursor(ctx context.Context, cursor string, hasUnresolved func(*header) bool) error {
+func (l *Ledger) pruneCursor(ctx context.Context, cursor record.Cursor, hasUnresolved func(*header) bool) error {
 	return l.deleteProgress(ctx, cursor, func(h *header) bool { return h.hasExpired(l.cfg.Now(), hasUnresolved) })
 }
 
 // deleteProgress deletes the selected headers with their chunks.
-func (l *Ledger) deleteProgress(ctx context.Context, cursor string, selected func(*header) bool) error {
+func (l *Ledger) deleteProgress(ctx context.Context, cursor record.Cursor, selected func(*header) bool) error {
 	return l.eachHeaderPage(ctx, cursor, func(page map[string]*header) error {
 		var entries []odb.CursorEntry
 		for key, h := range page {
@@ -80,7 +80,7 @@ func (l *Ledger) deleteProgress(ctx context.Context, cursor string, selected fun
 }
 
 // eachHeaderPage visits the readable headers of a cursor, by key.
-func (l *Ledger) eachHeaderPage(ctx context.Context, cursor string, visit func(map[string]*header) error) error {
+func (l *Ledger) eachHeaderPage(ctx context.Context, cursor record.Cursor, visit func(map[string]*header) error) error {
 	for after := headerID(""); strings.HasPrefix(after, headerID("")); {
 		page, err := l.readPage(ctx, cursor, after, pageSize)
 		if err != nil || len(page) == 0 {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/trace"
@@ -18,7 +19,7 @@ import (
 // activities reads all activities. It omits a change whose rejected record has been resolved.
 func (l *Ledger) activities(ctx context.Context) (all []activity, _ error) {
 	for after := ""; ; {
-		page, err := l.readPage(ctx, activityCursor, after, pageSize)
+		page, err := l.readPage(ctx, record.IntegrationActivity, after, pageSize)
 		if err != nil {
 			return nil, err
 		}
