@@ -4,12 +4,12 @@ import (
 	"context"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
 
 const (
-	leaseName  = "credentials"
 	leaseTTL   = 20 * time.Second
 	workTime   = 15 * time.Second
 	leaseRetry = 25 * time.Millisecond
@@ -19,33 +19,20 @@ const (
 // so a revocation without this lock could miss it. Once work has started, canceling ctx does not interrupt it.
 // Calls must not be nested.
 func Exclusive(ctx context.Context, leases odb.Leases, work func(context.Context, odb.Lease) error) error {
-	lease, err := acquire(ctx, leases)
-	if err != nil {
-		return err
+	lock := record.Lock{
+		Lease: record.CredentialsLease, Store: leases, TTL: leaseTTL, Retry: retry,
+		TakeTimeout: workTime, ReleaseTimeout: leaseTTL - workTime,
 	}
-	defer release(ctx, leases, lease)
-	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), workTime)
-	defer cancel()
-	return work(limited, lease)
-}
-
-func acquire(ctx context.Context, leases odb.Leases) (odb.Lease, error) {
-	for {
-		// A canceled request could obtain the lease without learning of it.
+	return record.WithLock(ctx, lock, func(lease odb.Lease) error {
 		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), workTime)
-		lease, err := leases.TakeLease(limited, leaseName, odb.NewID(), leaseTTL)
-		cancel()
-		if odb.KindOf(err) != odb.Conflict {
-			return lease, err
-		}
-		if !backoff.Sleep(ctx, leaseRetry) {
-			return odb.Lease{}, odb.Errorf(odb.Unavailable, "change tokens", "", "another change is still running; try again: %w", ctx.Err())
-		}
-	}
+		defer cancel()
+		return work(limited, lease)
+	})
 }
 
-func release(ctx context.Context, leases odb.Leases, lease odb.Lease) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaseTTL-workTime)
-	defer cancel()
-	_ = leases.ReleaseLease(ctx, lease) //nolint:errcheck // otherwise it expires
+func retry(ctx context.Context, _ error) error {
+	if !backoff.Sleep(ctx, leaseRetry) {
+		return odb.Errorf(odb.Unavailable, "change tokens", "", "another change is still running; try again: %w", ctx.Err())
+	}
+	return nil
 }

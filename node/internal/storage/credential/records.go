@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 )
 
@@ -58,10 +59,10 @@ type Records struct {
 // In returns the records in a store.
 func In(cursors odb.Cursors) Records {
 	return Records{
-		Table[Details]{cursors, "access/tokens"},
-		Table[string]{cursors, "access/spent"},
-		Table[Events]{cursors, "access/accounts"},
-		Table[Provisioning]{cursors, "access/provisioning"},
+		Table[Details]{cursors, record.TokenDetails},
+		Table[string]{cursors, record.SpentTokens},
+		Table[Events]{cursors, record.AccountEvents},
+		Table[Provisioning]{cursors, record.AccountProvisioning},
 	}
 }
 
