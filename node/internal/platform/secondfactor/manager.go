@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
@@ -14,7 +15,6 @@ import (
 
 // The lease that serializes changes of accounts in the cluster. A change is cancelled well before it expires.
 const (
-	leaseName  = "accounts"
 	leaseTTL   = 10 * time.Second
 	updateTime = 7 * time.Second
 	leaseRetry = 20 * time.Millisecond
@@ -72,11 +72,16 @@ func New(cfg Config) *Manager { return &Manager{cfg: cfg, accepted: map[string]a
 // Update reads an account, calls change and stores the result, excluding other updates on all nodes. It
 // stores nothing if change fails. change must not block.
 func (m *Manager) Update(ctx context.Context, name string, change func(*odb.Account, *State) error) (odb.Account, error) {
-	lease, err := m.lock(ctx)
-	if err != nil {
-		return odb.Account{}, err
-	}
-	defer m.unlock(ctx, lease)
+	lock := record.Lock{Lease: record.AccountsLease, Store: m.cfg.Store, TTL: leaseTTL, Retry: retry, ReleaseTimeout: time.Second}
+	var account odb.Account
+	err := record.WithLock(ctx, lock, func(odb.Lease) (err error) {
+		account, err = m.update(ctx, name, change)
+		return err
+	})
+	return account, err
+}
+
+func (m *Manager) update(ctx context.Context, name string, change func(*odb.Account, *State) error) (odb.Account, error) {
 	ctx, cancel := context.WithTimeout(ctx, updateTime)
 	defer cancel()
 	account, err := m.cfg.Store.Account(ctx, name)
@@ -91,22 +96,11 @@ func (m *Manager) Update(ctx context.Context, name string, change func(*odb.Acco
 	return account, m.cfg.Store.UpdateAccount(ctx, account)
 }
 
-func (m *Manager) lock(ctx context.Context) (odb.Lease, error) {
-	for {
-		lease, err := m.cfg.Store.TakeLease(ctx, leaseName, odb.NewID(), leaseTTL)
-		if odb.KindOf(err) != odb.Conflict {
-			return lease, err
-		}
-		if !backoff.Sleep(ctx, leaseRetry) {
-			return odb.Lease{}, ctx.Err()
-		}
+func retry(ctx context.Context, _ error) error {
+	if !backoff.Sleep(ctx, leaseRetry) {
+		return ctx.Err()
 	}
-}
-
-func (m *Manager) unlock(ctx context.Context, lease odb.Lease) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
-	defer cancel()
-	_ = m.cfg.Store.ReleaseLease(ctx, lease) //nolint:errcheck // otherwise it expires
+	return nil
 }
 
 // Verify consumes a TOTP code or a recovery code of an enrolled account, or returns [ErrWrongCode]. While the
