@@ -2,13 +2,12 @@ package oauth
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -60,7 +59,9 @@ func digest(text string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-func (s *source) cursor() string { return "oauth/" + s.def.ID }
+func (s *source) grantRecord() record.Record[stored] {
+	return record.Record[stored]{Cursor: record.OAuthGrant.For(s.def.ID), Key: entryKey}
+}
 
 // refresh obtains a successor of the access token old, and calls finish once. Only one node at a
 // time uses the refresh token, because providers revoke a rotated token that is used twice.
@@ -70,12 +71,14 @@ func (s *source) refresh(ctx context.Context, old string, finish func(grant, err
 		finish(grant{}, err)
 		return
 	}
-	lock, err := s.lock(ctx)
+	lock, err := s.lock().Acquire(ctx)
 	if err != nil {
 		finish(grant{}, fmt.Errorf("coordinate the refresh through the ODB: %w", err))
 		return
 	}
-	defer s.unlock(ctx, &lock)
+	defer func() { // saveLater can replace the lease
+		_ = s.lock().Release(ctx, lock) // otherwise it expires
+	}()
 	state, err := s.load(ctx, lock, configured)
 	if err != nil {
 		finish(grant{}, fmt.Errorf("access the refresh token in the ODB: %w", err))
@@ -100,23 +103,13 @@ func (s *source) refresh(ctx context.Context, old string, finish func(grant, err
 	}
 }
 
-// lock waits until this node may use the refresh token.
-func (s *source) lock(ctx context.Context) (odb.Lease, error) {
-	ttl := s.def.S.TokenTimeout.Std() + 3*storeTimeout
-	ctx, cancel := context.WithTimeout(ctx, s.def.S.TokenTimeout.Std()+storeTimeout)
-	defer cancel()
-	for {
-		lock, err := s.m.cfg.Leases.TakeLease(ctx, odb.LockPrefix+s.cursor(), rand.Text(), ttl)
-		if odb.KindOf(err) != odb.Conflict || !backoff.Sleep(ctx, lockPoll) {
-			return lock, err
-		}
+// lock is the right to use the refresh token.
+func (s *source) lock() record.Lock {
+	request := s.def.S.TokenTimeout.Std()
+	return record.Lock{
+		Lease: record.OAuthLease.For(s.def.ID), Store: s.m.cfg.Leases, TTL: request + 3*storeTimeout,
+		Retry: record.RetryEvery(lockPoll), MaxWait: request + storeTimeout, ReleaseTimeout: storeTimeout,
 	}
-}
-
-func (s *source) unlock(ctx context.Context, lock *odb.Lease) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout)
-	defer cancel()
-	_ = s.m.cfg.Leases.ReleaseLease(ctx, *lock) // otherwise it expires
 }
 
 // load returns the current grant. It stores a new one at once, so that a refresh token is not
@@ -124,12 +117,11 @@ func (s *source) unlock(ctx context.Context, lock *odb.Lease) {
 func (s *source) load(ctx context.Context, lock odb.Lease, configured string) (stored, error) {
 	read, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
-	entries, err := s.m.cfg.Cursors.ReadCursor(read, s.cursor(), "", 1)
-	if err != nil {
+	state, err := s.grantRecord().Load(read, s.m.cfg.Cursors)
+	if err != nil && !record.IsDamaged(err) {
 		return stored{}, err
 	}
-	var state stored
-	if len(entries) == 1 && json.Unmarshal(entries[0].Value, &state) == nil && state.Origin == digest(configured) {
+	if state.Origin == digest(configured) {
 		return state, nil
 	}
 	state = state.switchTo(configured)
@@ -137,13 +129,9 @@ func (s *source) load(ctx context.Context, lock odb.Lease, configured string) (s
 }
 
 func (s *source) save(ctx context.Context, lock odb.Lease, state stored) error {
-	value, err := json.Marshal(state)
-	if err != nil {
-		return err
-	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout)
 	defer cancel()
-	return s.m.cfg.Cursors.WriteCursor(ctx, s.cursor(), lock, []odb.CursorEntry{{Key: entryKey, Value: value}})
+	return s.grantRecord().Save(ctx, s.m.cfg.Cursors, lock, state)
 }
 
 // saveLater retries a failed save until the node stops, or the ODB has a newer grant.
@@ -161,20 +149,18 @@ func (s *source) saveLater(ctx context.Context, lock *odb.Lease, state stored) {
 
 // relock saves state under a new lock, unless another node has stored a newer grant.
 func (s *source) relock(ctx context.Context, lock *odb.Lease, state stored) error {
-	next, err := s.lock(ctx)
+	next, err := s.lock().Acquire(ctx)
 	if err != nil {
 		return err
 	}
 	*lock = next
-	entries, err := s.m.cfg.Cursors.ReadCursor(ctx, s.cursor(), "", 1)
-	if err != nil {
+	current, err := s.grantRecord().Load(ctx, s.m.cfg.Cursors)
+	if err != nil && !record.IsDamaged(err) {
 		return err
 	}
-	var current stored
-	if len(entries) == 1 && json.Unmarshal(entries[0].Value, &current) == nil {
-		if current.Origin != state.Origin || current.Renew.After(state.Renew) {
-			return nil
-		}
+	found := current.Origin != ""
+	if found && (current.Origin != state.Origin || current.Renew.After(state.Renew)) {
+		return nil
 	}
 	return s.save(ctx, next, state)
 }
