@@ -2,17 +2,14 @@ package secrets
 
 import (
 	"context"
-	"encoding/json"
 	"slices"
 	"time"
 
-	"signalbox.internal/odb"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb/backoff"
 )
 
 const (
-	historyName = "secret-history" // of the cursor, and of the lease that orders its writers
-
 	maxHistory      = 200
 	maxHistoryBytes = 512 << 10
 
@@ -24,6 +21,8 @@ const (
 // history lists values of secrets, oldest first. Stored messages can contain a value long after it
 // was replaced, and the change log cannot supply it once the encryption keys have been rotated.
 type history []string
+
+var historyRecord = record.Record[history]{Cursor: record.SecretHistory, Key: "values"}
 
 // with returns h with values as its newest entries, within the limits.
 func (h history) with(values ...string) history {
@@ -74,18 +73,19 @@ func (m *Manager) preload(ctx context.Context) {
 }
 
 // load reads the stored history and masks its values.
-func (m *Manager) load(ctx context.Context) (stored history, err error) {
-	entries, err := m.cfg.Cursors.ReadCursor(ctx, historyName, "", 1)
-	if err != nil || len(entries) == 0 {
-		return nil, err
-	}
-	if err := json.Unmarshal(entries[0].Value, &stored); err != nil {
-		return nil, err
+func (m *Manager) load(ctx context.Context) (history, error) {
+	stored, err := historyRecord.Load(ctx, m.cfg.Cursors)
+	m.maskStored(stored)
+	return stored, err
+}
+
+func (m *Manager) maskStored(stored history) {
+	if stored == nil {
+		return
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.mask(stored.with(m.seen...))
-	return stored, nil
 }
 
 // sync loads the history, and adds the unsaved values unless another node already has.
@@ -109,18 +109,9 @@ func (m *Manager) sync(ctx context.Context) error {
 }
 
 func (m *Manager) save(ctx context.Context, values []string) error {
-	fence, err := m.cfg.Leases.TakeLease(ctx, historyName, odb.NewID(), syncTimeout)
-	if err != nil {
-		return err
-	}
-	defer m.cfg.Leases.ReleaseLease(ctx, fence) //nolint:errcheck // otherwise it expires
-	stored, err := m.load(ctx)
-	if err != nil {
-		return err
-	}
-	text, err := json.Marshal(stored.with(values...))
-	if err != nil {
-		return err
-	}
-	return m.cfg.Cursors.WriteCursor(ctx, historyName, fence, []odb.CursorEntry{{Key: "values", Value: text}})
+	lock := record.Lock{Lease: record.SecretHistoryLease, Store: m.cfg.Leases, TTL: syncTimeout}
+	return historyRecord.Update(ctx, m.cfg.Cursors, lock, func(stored history) history {
+		m.maskStored(stored)
+		return stored.with(values...)
+	})
 }
