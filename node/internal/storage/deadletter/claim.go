@@ -2,11 +2,11 @@ package deadletter
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/odb"
 )
@@ -22,6 +22,7 @@ var ErrClaimed = errors.New("another request is resending or discarding it; chec
 type Claim struct {
 	Letter
 	store     *Store
+	lock      record.Lock
 	lease     odb.Lease
 	firstPart []byte // the part of the message that the main row holds
 
@@ -31,13 +32,14 @@ type Claim struct {
 // Claim locks a dead letter for a resend or discard. The caller must call Release. The error is
 // NotFound if the dead letter does not exist.
 func (s *Store) Claim(ctx context.Context, key string) (*Claim, error) {
-	lease, err := s.cfg.Leases.TakeLease(ctx, odb.LockPrefix+"dead-letter/"+key, rand.Text(), claimTTLMargin)
+	lock := record.Lock{Lease: record.DeadLetterLease.For(key), Store: s.cfg.Leases, TTL: claimTTLMargin, ReleaseTimeout: 5 * time.Second}
+	lease, err := lock.Acquire(ctx)
 	if odb.KindOf(err) == odb.Conflict {
 		return nil, ErrClaimed
 	} else if err != nil {
 		return nil, err
 	}
-	c := &Claim{store: s, lease: lease}
+	c := &Claim{store: s, lock: lock, lease: lease}
 	row, err := s.cfg.Letters.DeadLetter(ctx, key)
 	if errors.Is(err, durable.ErrUnreadable) {
 		row, c.decryptErr = odb.DeadLetter{ID: key}, err
@@ -87,7 +89,5 @@ func (c *Claim) Remove(ctx context.Context) error {
 
 // Release ends the claim, even if ctx is done.
 func (c *Claim) Release(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
-	defer cancel()
-	_ = c.store.cfg.Leases.ReleaseLease(ctx, c.lease) // otherwise it expires
+	_ = c.lock.Release(ctx, c.lease) // otherwise it expires
 }
