@@ -7,18 +7,15 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 )
 
-// keyHistoryEntry names the ODB metadata entry that lists encryption key IDs: the cluster's current
+// maxKeyHistory is how many encryption key IDs [record.KeyHistory] retains: the cluster's current
 // key, then the superseded keys, newest first. A node switches keys only if its own key is listed as
-// superseded. An outdated entry, as during a rotation or after a key replacement, therefore never
+// superseded. An outdated record, as during a rotation or after a key replacement, therefore never
 // makes a node switch back to an older key.
-const (
-	keyHistoryEntry = "superseded_keys"
-	// maxKeyHistory is how many key IDs the entry retains.
-	maxKeyHistory = 400
-)
+const maxKeyHistory = 400
 
 // KeyCheckInterval is how long a node caches the check that its encryption key is current. A node can
 // therefore use an old key for up to this long after [Store.Supersede].
@@ -31,10 +28,7 @@ var ErrStaleKey = errors.New("this node missed a key rotation")
 // readKeyHistory returns the IDs of the cluster's current and superseded encryption keys. Both are
 // empty if none were recorded.
 func (s *Store) readKeyHistory(ctx context.Context) (current string, superseded []string, err error) {
-	entry, err := s.cfg.Metadata.Mark(ctx, keyHistoryEntry)
-	if odb.KindOf(err) == odb.NotFound {
-		return "", nil, nil
-	}
+	entry, err := record.KeyHistory.Read(ctx, s.cfg.Metadata)
 	current, rest, _ := strings.Cut(entry.Value, " ")
 	return current, strings.Fields(rest), err
 }
@@ -59,7 +53,7 @@ func (s *Store) Supersede(ctx context.Context, currentID string, oldIDs ...strin
 			ids = append(ids, id)
 		}
 	}
-	return s.cfg.Metadata.SetMark(ctx, keyHistoryEntry, strings.Join(ids, " "))
+	return record.KeyHistory.Write(ctx, s.cfg.Metadata, strings.Join(ids, " "))
 }
 
 // useCurrentKey switches to the cluster's current encryption key if this node missed a rotation. If

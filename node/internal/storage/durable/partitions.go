@@ -6,13 +6,13 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 )
 
 const (
-	renewedKey   = "zz_renewed" // sorts after the entries of a partition
-	renewEvery   = 7 * 24 * time.Hour
-	renewalLease = "cursor-renewal"
+	renewedKey = "zz_renewed" // sorts after the entries of a partition
+	renewEvery = 7 * 24 * time.Hour
 )
 
 // renewPartitions writes to each cursor channel/ID/PARTITION while channel/ID exists.
@@ -25,55 +25,54 @@ func (s *Store) renewPartitions(ctx context.Context, now time.Time) error {
 	if err != nil || len(due) == 0 {
 		return err
 	}
-	fence, err := s.cfg.Leases.TakeLease(ctx, renewalLease, odb.NewID(), time.Minute)
-	if err != nil {
-		return err
-	}
-	defer s.cfg.Leases.ReleaseLease(ctx, fence) //nolint:errcheck // otherwise it expires
-	renewal := []odb.CursorEntry{{Key: renewedKey, Value: []byte(now.Format(time.RFC3339))}}
-	for _, name := range due {
-		if err := s.WriteCursor(ctx, name, fence, renewal); err != nil {
-			return fmt.Errorf("renew the cursor %s: %w", name, err)
+	lock := record.Lock{Lease: record.RenewalLease, Store: s.cfg.Leases, TTL: time.Minute}
+	renewal := odb.CursorEntry{Key: renewedKey, Value: []byte(now.Format(time.RFC3339))}
+	return record.WithLock(ctx, lock, func(fence odb.Lease) error {
+		for _, partition := range due {
+			if err := partition.Write(ctx, s, fence, renewal); err != nil {
+				return fmt.Errorf("renew the cursor %s: %w", partition.Name(), err)
+			}
 		}
-	}
-	return nil
+		return nil
+	})
 }
 
 // duePartitions returns the partitions that have content and no recent renewal.
-func (s *Store) duePartitions(ctx context.Context, now time.Time) (due []string, err error) {
-	names, err := s.CursorNames(ctx)
+func (s *Store) duePartitions(ctx context.Context, now time.Time) (due []record.Cursor, err error) {
+	ids, err := record.ChannelPosition.Suffixes(ctx, s)
 	if err != nil {
 		return nil, err
 	}
 	exists := map[string]bool{}
-	for _, name := range names {
-		exists[name] = true
+	for _, id := range ids {
+		exists[id] = true
 	}
-	for _, name := range names {
-		parts := strings.SplitN(name, "/", 3)
-		if len(parts) < 3 || parts[0] != "channel" || !exists["channel/"+parts[1]] {
+	for _, id := range ids {
+		channel, _, isPartition := strings.Cut(id, "/")
+		if !isPartition || !exists[channel] {
 			continue
 		}
-		if now.Sub(s.renewedAt(ctx, name)).Abs() < renewEvery {
+		partition := record.ChannelPosition.For(id)
+		if now.Sub(s.renewedAt(ctx, partition)).Abs() < renewEvery {
 			continue
 		}
-		first, err := callODB(s, "read cursor", func(d odb.Durable) ([]odb.CursorEntry, error) { return d.ReadCursor(ctx, name, "", 1) })
+		first, err := callODB(s, "read cursor", func(d odb.Durable) ([]odb.CursorEntry, error) { return partition.Page(ctx, d, "", 1) })
 		if err != nil {
 			return nil, err
 		}
 		if len(first) > 0 && first[0].Key != renewedKey {
-			due = append(due, name)
+			due = append(due, partition)
 		}
 	}
 	return due, nil
 }
 
 // renewedAt returns the time of a partition's last renewal, or zero if that is absent or unreadable.
-func (s *Store) renewedAt(ctx context.Context, name string) time.Time {
-	entries, err := s.ReadCursor(ctx, name, renewedKey[:len(renewedKey)-1], 1)
-	if err != nil || len(entries) == 0 {
+func (s *Store) renewedAt(ctx context.Context, partition record.Cursor) time.Time {
+	value, err := partition.Get(ctx, s, renewedKey)
+	if err != nil {
 		return time.Time{}
 	}
-	at, _ := time.Parse(time.RFC3339, string(entries[0].Value))
+	at, _ := time.Parse(time.RFC3339, string(value))
 	return at
 }
