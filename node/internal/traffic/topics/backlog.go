@@ -120,7 +120,7 @@ func (m *Manager) discardReadAhead(ctx context.Context, queue string) {
 // acquired, because no later partition can have started; see [partition.checkCount].
 func (m *Manager) revokeLeases(ctx context.Context, queue string) error {
 	for i := 0; ; i++ {
-		l, err := m.cfg.Leases.ReadLease(ctx, leaseName(queue, i))
+		l, err := leaseOf(queue, i).Read(ctx, m.cfg.Leases)
 		if err == nil && l.Left > 0 {
 			err = m.cfg.Leases.ReleaseLease(ctx, l)
 		}

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/lease"
@@ -38,12 +39,12 @@ func (m *Manager) useLongLeases() bool {
 	return m.leasesHeld.Load() > maxShortLeases || m.cfg.Peers != nil && len(m.cfg.Peers.Views()) == 1
 }
 
-// leaseName names the lease of a source's partition. That of partition 0 is also used by releases without partitions.
-func leaseName(sourceID string, index int) string {
+// leaseOf returns the lease of a source's partition. That of partition 0 is also used by releases without partitions.
+func leaseOf(sourceID string, index int) record.Lease {
 	if index == 0 {
-		return "topic/" + sourceID
+		return record.QueueLease.For(sourceID)
 	}
-	return "topic/" + sourceID + "/" + strconv.Itoa(index)
+	return record.QueueLease.For(sourceID + "/" + strconv.Itoa(index))
 }
 
 // partition is the part of a source's keys that one lease covers. It competes for that lease
@@ -91,7 +92,7 @@ func (p *partition) compete(ctx context.Context) (interrupted bool) {
 	}
 	var started time.Time
 	elector := lease.New(lease.Config{
-		Store: p.m.cfg.Leases, Name: leaseName(p.channel.ID, p.index), Holder: p.holderName(), TTL: p.m.cfg.LeaseTTL, Succeeds: true,
+		Store: p.m.cfg.Leases, Name: leaseOf(p.channel.ID, p.index).Name(), Holder: p.holderName(), TTL: p.m.cfg.LeaseTTL, Succeeds: true,
 		Alone: p.m.useLongLeases,
 		Log:   slog.New(warnOnlyHandler{p.log.Handler()}),
 		Wants: func(free time.Duration) bool {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 )
 
@@ -98,11 +99,12 @@ func (m *Manager) nonEmptyQueues(ctx context.Context, c *Client, topic string) (
 // pullWindow pulls from one window. again is true if the window held only expired messages, which it has deleted.
 func (m *Manager) pullWindow(ctx context.Context, c *Client, queues []string, p Pull) (out Pulled, again bool, err error) {
 	if p.Remove {
-		l, err := m.lockClient(ctx, c)
+		lock := m.pullLock(c)
+		held, err := lock.Acquire(ctx)
 		if err != nil {
 			return out, false, err
 		}
-		defer m.unlockClient(ctx, l)
+		defer m.unlockClient(ctx, lock, held)
 	}
 	readCtx, cancel := context.WithTimeout(ctx, pullReadTimeout)
 	defer cancel()
@@ -135,7 +137,7 @@ func (m *Manager) pullWindow(ctx context.Context, c *Client, queues []string, p 
 	if err := readCtx.Err(); err != nil { // the caller has disconnected, or the lease is about to expire
 		return out, false, err
 	}
-	removeCtx, cancel := withinDeadline(ctx)
+	removeCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), writeTimeout(ctx))
 	defer cancel()
 	switch err = m.cfg.Store.SettleQueued(removeCtx, remove); {
 	case err == nil:
@@ -147,13 +149,12 @@ func (m *Manager) pullWindow(ctx context.Context, c *Client, queues []string, p 
 	return out, len(window) == 0, err
 }
 
-// withinDeadline returns a context for a write that ends early enough for the caller of ctx to receive a response.
-func withinDeadline(ctx context.Context) (context.Context, context.CancelFunc) {
-	timeout := pullRemoveTimeout
+// writeTimeout returns a limit for a write that ends early enough for the caller of ctx to receive a response.
+func writeTimeout(ctx context.Context) time.Duration {
 	if deadline, ok := ctx.Deadline(); ok {
-		timeout = min(timeout, time.Until(deadline)/2)
+		return min(pullRemoveTimeout, time.Until(deadline)/2)
 	}
-	return context.WithTimeout(context.WithoutCancel(ctx), timeout)
+	return pullRemoveTimeout
 }
 
 // readWindow returns the oldest messages of the queues in the order of delivery, and the expired ones among them.
@@ -188,26 +189,20 @@ func (m *Manager) readWindow(ctx context.Context, queues []string, wanted int) (
 	return window, expired, nil
 }
 
-// lockClient waits for the lease that serializes the pulls of a client.
-func (m *Manager) lockClient(ctx context.Context, c *Client) (odb.Lease, error) {
-	ctx, cancel := context.WithTimeout(ctx, pullLeaseTTL+time.Second)
-	defer cancel()
-	name, holder := "pull/"+c.ID, odb.NewID()
-	for {
-		l, err := m.cfg.Leases.TakeLease(ctx, name, holder, pullLeaseTTL)
-		if odb.KindOf(err) != odb.Conflict {
-			return l, err
-		}
+// pullLock serializes the pulls of a client.
+func (m *Manager) pullLock(c *Client) record.Lock {
+	retry := func(ctx context.Context, conflict error) error {
 		if !pause(ctx) {
-			return l, errors.Join(err, ctx.Err())
+			return errors.Join(conflict, ctx.Err())
 		}
+		return nil
 	}
+	return record.Lock{Lease: record.PullLease.For(c.ID), Store: m.cfg.Leases, TTL: pullLeaseTTL, Retry: retry, MaxWait: pullLeaseTTL + time.Second}
 }
 
-func (m *Manager) unlockClient(ctx context.Context, l odb.Lease) {
-	ctx, cancel := withinDeadline(ctx)
-	defer cancel()
-	if err := m.cfg.Leases.ReleaseLease(ctx, l); err != nil {
-		m.log.WarnContext(ctx, "cannot release the lease of a pull; the next pull waits until it expires", "lease", l.Name, "error", err)
+func (m *Manager) unlockClient(ctx context.Context, lock record.Lock, held odb.Lease) {
+	lock.ReleaseTimeout = writeTimeout(ctx)
+	if err := lock.Release(ctx, held); err != nil {
+		m.log.WarnContext(ctx, "cannot release the lease of a pull; the next pull waits until it expires", "lease", held.Name, "error", err)
 	}
 }

@@ -69,7 +69,7 @@ func (p *partition) checkCount(ctx context.Context) error {
 
 // checkHolder fails if a partition's lease is held with another count, and reports whether it was ever acquired.
 func (p *partition) checkHolder(ctx context.Context, index int) (used bool, err error) {
-	l, err := p.m.cfg.Leases.ReadLease(ctx, leaseName(p.channel.ID, index))
+	l, err := leaseOf(p.channel.ID, index).Read(ctx, p.m.cfg.Leases)
 	if node, count := parseHolder(l.Holder); err == nil && l.Left > 0 && count != len(p.partitions) {
 		err = fmt.Errorf("node %s uses topic.partitions=%d; delivery resumes when all nodes have applied the change and finished their calls", node, count)
 	}
