@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/lease"
 )
@@ -19,7 +20,7 @@ const cursorPageSize = 500
 // it has read. A lease serves as the fencing token.
 type cursor struct {
 	store odb.Cursors
-	name  string
+	id    string // of the channel, optionally followed by /PARTITION
 	fence func(context.Context) (odb.Lease, error)
 }
 
@@ -31,7 +32,7 @@ func (c cursor) Load(ctx context.Context) (map[string][]byte, error) {
 	}
 	all := map[string][]byte{}
 	for after := ""; ; {
-		page, err := c.store.ReadCursor(ctx, c.name, after, cursorPageSize)
+		page, err := record.ChannelPosition.For(c.id).Page(ctx, c.store, after, cursorPageSize)
 		if err != nil {
 			return nil, fmt.Errorf("load the channel's position: %w", err)
 		}
@@ -53,7 +54,7 @@ func (c cursor) Save(ctx context.Context, entries map[string][]byte) error {
 	}
 	fence, err := c.fence(ctx)
 	if err == nil {
-		err = c.store.WriteCursor(ctx, c.name, fence, list)
+		err = record.ChannelPosition.For(c.id).Write(ctx, c.store, fence, list...)
 	}
 	if err != nil {
 		return fmt.Errorf("save the channel's position: %w", err)
@@ -70,8 +71,8 @@ func heldFence(held *lease.Held) func(context.Context) (odb.Lease, error) {
 // onDemandLease is a lease that is acquired and renewed only when a cursor is read or written, rather than in
 // the background.
 type onDemandLease struct {
-	m    *Manager
-	name string
+	m        *Manager
+	declared record.Lease
 
 	mu        sync.Mutex
 	lease     odb.Lease // zero until it is first taken
@@ -98,7 +99,7 @@ func (l *onDemandLease) get(ctx context.Context) (odb.Lease, error) {
 // fails once, so that the source restarts from that node's position.
 func (l *onDemandLease) extend(ctx context.Context, ttl time.Duration) error {
 	store, sent := l.m.cfg.Leases, time.Now()
-	current, err := store.ReadLease(ctx, l.name)
+	current, err := l.declared.Read(ctx, store)
 	if err != nil && odb.KindOf(err) != odb.NotFound {
 		return err
 	}
@@ -111,7 +112,7 @@ func (l *onDemandLease) extend(ctx context.Context, ttl time.Duration) error {
 		current, err = store.RenewLease(ctx, current, ttl)
 	}
 	if !heldByThisNode || current.Left == 0 && (err == nil || odb.KindOf(err) == odb.Conflict) {
-		current, err = store.TakeLease(ctx, l.name, l.m.cfg.Node+" "+odb.NewID(), ttl)
+		current, err = l.declared.Take(ctx, store, l.m.cfg.Node+" "+odb.NewID(), ttl)
 	}
 	if err == nil {
 		l.lease, l.expiresAt = current, sent.Add(ttl)
@@ -127,7 +128,7 @@ func (l *onDemandLease) reserve(ctx context.Context, d time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if err := l.extend(ctx, d+l.m.cfg.LeaseTTL); err != nil {
-		l.m.log.Debug("cannot reserve lease; another node may start early", "lease", l.name, "error", err)
+		l.m.log.Debug("cannot reserve lease; another node may start early", "lease", l.declared.Name(), "error", err)
 	}
 }
 

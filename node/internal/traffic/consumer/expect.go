@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -92,34 +93,33 @@ func (cr *channelRunner) watchArrivals(ctx context.Context) {
 // syncLastArrival reads from the ODB when any node last received a message. It overwrites that time if this
 // node's last arrival is later by more than arrivalResolution.
 func (cr *channelRunner) syncLastArrival(ctx context.Context) error {
-	cfg, a, name := &cr.m.cfg, &cr.arrivals, "arrival/"+cr.channel.ID
+	cfg, a, arrival := &cr.m.cfg, &cr.arrivals, record.LastArrival.For(cr.channel.ID)
 	if cfg.Cursors == nil {
 		a.stored.nanos.Store(a.local.nanos.Load())
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, cancelGrace)
 	defer cancel()
-	entries, err := cfg.Cursors.ReadCursor(ctx, name, "", 1)
+	value, err := arrival.Get(ctx, cfg.Cursors, lastArrivalKey)
 	if err != nil {
 		return err
 	}
 	var stored time.Time
-	if len(entries) == 1 && stored.UnmarshalText(entries[0].Value) == nil {
+	if stored.UnmarshalText(value) == nil {
 		a.stored.set(stored)
 	}
 	if !cr.hasUnsyncedArrival() {
 		return nil
 	}
-	fence, err := cfg.Leases.TakeLease(ctx, name, cfg.Node+" "+odb.NewID(), cancelGrace)
-	if err != nil {
+	lock := record.Lock{Lease: record.ArrivalLease.For(cr.channel.ID), Store: cfg.Leases, TTL: cancelGrace, Node: cfg.Node}
+	return record.WithLock(ctx, lock, func(fence odb.Lease) error {
+		last := a.local.get()
+		err := arrival.Write(ctx, cfg.Cursors, fence, odb.CursorEntry{Key: lastArrivalKey, Value: []byte(last.Format(time.RFC3339Nano))})
+		if err == nil {
+			a.stored.set(last)
+		}
 		return err
-	}
-	defer cfg.Leases.ReleaseLease(ctx, fence) //nolint:errcheck // otherwise it expires
-	last := a.local.get()
-	if err = cfg.Cursors.WriteCursor(ctx, name, fence, []odb.CursorEntry{{Key: lastArrivalKey, Value: []byte(last.Format(time.RFC3339Nano))}}); err == nil {
-		a.stored.set(last)
-	}
-	return err
+	})
 }
 
 // overdueReason returns the warning for a channel that has received no message within its expect_every setting,

@@ -5,6 +5,6 @@ import "signalbox.internal/node/internal/connector"
 // Partition implements [connector.Partitioned]. It returns a separate cursor for the named partition,
 // fenced by the same lease.
 func (c cursor) Partition(name string) connector.Cursor {
-	c.name += "/" + name
+	c.id += "/" + name
 	return c
 }

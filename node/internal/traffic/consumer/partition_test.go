@@ -22,7 +22,7 @@ func (w writtenCursors) WriteCursor(_ context.Context, name string, fence odb.Le
 func TestPartitionIsSeparateAndFenced(t *testing.T) {
 	t.Parallel()
 	store := writtenCursors{fences: map[string]string{}}
-	var whole connector.Partitioned = cursor{store, "channel/1", func(context.Context) (odb.Lease, error) { return odb.Lease{Name: "lease"}, nil }}
+	var whole connector.Partitioned = cursor{store, "1", func(context.Context) (odb.Lease, error) { return odb.Lease{Name: "lease"}, nil }}
 	err := whole.Partition("a").Save(t.Context(), map[string][]byte{"k": {1}})
 	if err != nil || len(store.fences) != 1 || store.fences["channel/1/a"] != "lease" {
 		t.Errorf("wrote %v: %v", store.fences, err)

@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb/lease"
 )
 
@@ -52,8 +53,7 @@ func (cr *channelRunner) requiresSingleConsumer() bool {
 	return single
 }
 
-// leaseName names the channel's lease and cursor.
-func (cr *channelRunner) leaseName() string { return "channel/" + cr.channel.ID }
+func (cr *channelRunner) channelLease() record.Lease { return record.ChannelLease.For(cr.channel.ID) }
 
 // consumeInRole consumes in one of three roles: together with other nodes, as the only node, or as the winner
 // of an election. It returns when ctx is canceled, the role changes or dead letters pause the channel.
@@ -89,9 +89,9 @@ func (cr *channelRunner) consumeUnpaused(ctx, callCtx context.Context) {
 // has no other node. It acquires the lease only as the cursor's fencing token, so a source that uses no cursor
 // does not depend on the ODB.
 func (cr *channelRunner) consumeUncontested(ctx, callCtx context.Context, r role) {
-	fence := &onDemandLease{m: cr.m, name: cr.leaseName()}
+	fence := &onDemandLease{m: cr.m, declared: cr.channelLease()}
 	if r.singleton && cr.m.cfg.Cursors != nil {
-		r.cursor = cursor{cr.m.cfg.Cursors, fence.name, fence.get}
+		r.cursor = cursor{cr.m.cfg.Cursors, cr.channel.ID, fence.get}
 	}
 	reserved := make(chan struct{})
 	stop := context.AfterFunc(ctx, func() {
@@ -122,7 +122,7 @@ func (cr *channelRunner) consumeElected(ctx, callCtx context.Context, r role, ot
 	var elector *lease.Keeper
 	began := time.Now()
 	elector = lease.New(lease.Config{
-		Store: cr.m.cfg.Leases, Name: cr.leaseName(), Holder: cr.m.cfg.Node, TTL: cr.m.cfg.LeaseTTL, Succeeds: true, Log: cr.m.cfg.Log.With("channel", cr.channel.Name),
+		Store: cr.m.cfg.Leases, Name: cr.channelLease().Name(), Holder: cr.m.cfg.Node, TTL: cr.m.cfg.LeaseTTL, Succeeds: true, Log: cr.m.cfg.Log.With("channel", cr.channel.Name),
 		Wants: func(time.Duration) bool { return !cr.yieldsTo(holderOf(elector.Seen().Lease), began) },
 		Work: func(leased context.Context, held *lease.Held) {
 			cr.setElection(nil)
@@ -151,7 +151,7 @@ func (cr *channelRunner) consumeAsLeader(ctx, callCtx context.Context, r role, h
 	defer cancelCalls()
 	defer context.AfterFunc(held.Valid(), cancelCalls)() //nolint:contextcheck // either of the two cancels it
 	if r.singleton && cr.m.cfg.Cursors != nil {
-		r.cursor = cursor{cr.m.cfg.Cursors, cr.leaseName(), heldFence(held)}
+		r.cursor = cursor{cr.m.cfg.Cursors, cr.channel.ID, heldFence(held)}
 	}
 	cr.consume(ctx, callCtx, r)
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -19,7 +20,7 @@ const (
 // during an update.
 type sharedCursor struct {
 	cfg     *Config
-	name    string
+	cursor  record.Cursor
 	channel odb.Definition
 }
 
@@ -28,21 +29,12 @@ func (cr *channelRunner) sharedCursor() connector.SharedCursor {
 	if cr.m.cfg.Cursors == nil {
 		return nil
 	}
-	return sharedCursor{cfg: &cr.m.cfg, name: cr.leaseName(), channel: cr.channel.Definition}
+	return sharedCursor{cfg: &cr.m.cfg, cursor: record.ChannelPosition.For(cr.channel.ID), channel: cr.channel.Definition}
 }
 
 // Get implements [connector.SharedCursor].
 func (c sharedCursor) Get(ctx context.Context, key string) ([]byte, error) {
-	for after := key[:len(key)-1]; ; { // a read starts after a key
-		page, err := c.cfg.Cursors.ReadCursor(ctx, c.name, after, 1)
-		if err != nil || len(page) == 0 || page[0].Key > key {
-			return nil, err
-		}
-		if page[0].Key == key {
-			return page[0].Value, nil
-		}
-		after = page[0].Key
-	}
+	return c.cursor.Get(ctx, c.cfg.Cursors, key)
 }
 
 // Update implements [connector.SharedCursor].
@@ -56,7 +48,7 @@ func (c sharedCursor) Update(ctx context.Context, key string, change func([]byte
 			return err
 		}
 		if !backoff.Sleep(ctx, entryLeaseWait) {
-			return odb.Errorf(odb.Unavailable, "update cursor", c.name, "another node is still updating it: %w", context.Cause(ctx))
+			return odb.Errorf(odb.Unavailable, "update cursor", c.cursor.Name(), "another node is still updating it: %w", context.Cause(ctx))
 		}
 	}
 }
@@ -72,20 +64,17 @@ func (c sharedCursor) propose(ctx context.Context, key string, change func([]byt
 }
 
 func (c sharedCursor) updateWithLease(ctx context.Context, key string, change func([]byte) ([]byte, error)) error {
-	fence, err := c.cfg.Leases.TakeLease(ctx, c.name+"/"+key, c.cfg.Node+" "+odb.NewID(), entryLeaseTTL)
-	if err != nil {
-		return err
+	lock := record.Lock{
+		Lease: record.ChannelLease.For(c.channel.ID + "/" + key), Store: c.cfg.Leases, TTL: entryLeaseTTL,
+		Node: c.cfg.Node, ReleaseTimeout: cancelGrace,
 	}
-	defer func() {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cancelGrace)
-		defer cancel()
-		_ = c.cfg.Leases.ReleaseLease(ctx, fence) // otherwise it expires
-	}()
-	value, changed, err := c.propose(ctx, key, change)
-	if err != nil || !changed {
-		return err
-	}
-	return c.cfg.Cursors.WriteCursor(ctx, c.name, fence, []odb.CursorEntry{{Key: key, Value: value}})
+	return record.WithLock(ctx, lock, func(fence odb.Lease) error {
+		value, changed, err := c.propose(ctx, key, change)
+		if err != nil || !changed {
+			return err
+		}
+		return c.cursor.Write(ctx, c.cfg.Cursors, fence, odb.CursorEntry{Key: key, Value: value})
+	})
 }
 
 // Upgraded implements [connector.SharedCursor].
