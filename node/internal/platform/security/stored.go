@@ -10,11 +10,9 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 )
-
-// sealedMark is the revision up to which no credential is in clear in the ODB.
-const sealedMark = "credentials_sealed"
 
 // Stored is the configuration in the ODB, with its history. An earlier version kept
 // credentials in headers and query of outgoing connections in clear there.
@@ -29,8 +27,8 @@ type Stored struct {
 
 // Seal seals the credentials that are in clear, once every node has this version.
 func (s Stored) Seal(ctx context.Context) error {
-	mark, err := s.ODB.Mark(ctx, sealedMark)
-	if err != nil && odb.KindOf(err) != odb.NotFound {
+	mark, err := record.EncryptedRevision.Read(ctx, s.ODB)
+	if err != nil {
 		return err
 	}
 	last, _ := strconv.ParseInt(mark.Value, 10, 64) // none: 0
@@ -55,7 +53,7 @@ func (s Stored) Seal(ctx context.Context) error {
 		s.Log.InfoContext(ctx, "encrypted plaintext credentials", "component", "odb", "specs", did.Specs, "from_revision", first)
 		s.Sealed(fmt.Sprintf("history rewritten from revision %d on; hash of the newest revision was %s, is %s", first, did.Before, did.After))
 	}
-	return s.ODB.SetMark(ctx, sealedMark, strconv.FormatInt(newest, 10))
+	return record.EncryptedRevision.Write(ctx, s.ODB, strconv.FormatInt(newest, 10))
 }
 
 // reportedLately is how long a member counts as running after its last report.
