@@ -12,12 +12,10 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
-
-// retainingSince is the mark with the time from which failed messages retain their results.
-const retainingSince = "once_retained_since"
 
 // Failures also finds the failed files that the message log does not list.
 type Failures interface {
@@ -49,8 +47,8 @@ func (l *Ledger) Prune(ctx context.Context, log Failures, runs Runs) error {
 	if l.admit(ctx) != nil {
 		return nil //nolint:nilerr // nothing is retained in the ODB before the upgrade has finished
 	}
-	if _, err := l.cfg.Store.Mark(ctx, retainingSince); odb.KindOf(err) == odb.NotFound {
-		if err := l.cfg.Store.SetMark(ctx, retainingSince, l.cfg.Now().Format(time.RFC3339)); err != nil {
+	if since, err := record.ResultsRetainedSince.Read(ctx, l.cfg.Store); err == nil && since.Value == "" {
+		if err := record.ResultsRetainedSince.Write(ctx, l.cfg.Store, l.cfg.Now().Format(time.RFC3339)); err != nil {
 			return err
 		}
 	}
@@ -140,7 +138,7 @@ func (l *Ledger) expiryWarning(ctx context.Context, m api.Message) string {
 	if l.cfg.Now().Sub(m.At) < DefaultKeep {
 		return ""
 	}
-	if mark, err := l.cfg.Store.Mark(ctx, retainingSince); err == nil {
+	if mark, err := record.ResultsRetainedSince.Read(ctx, l.cfg.Store); err == nil {
 		if since, err := time.Parse(time.RFC3339, mark.Value); err == nil && m.At.After(since) {
 			return ""
 		}
