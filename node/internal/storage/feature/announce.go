@@ -8,29 +8,28 @@ import (
 	"strings"
 	"sync"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 )
 
-// firstEntryPrefix followed by a member's ID names the ODB metadata entry that lists the features that the
-// member supports. Metadata entries are used because replicas of every release store them identically,
-// whereas an older replica would drop a new field of [odb.MemberReport].
-const firstEntryPrefix = "features_"
-
-// secondEntryPrefix followed by a member's ID names a second ODB metadata entry for features, because an entry
-// holds only 4,000 characters. One older release (commit e3e864d) reads only the first entry, so that entry
-// lists the features known to that release. The second entry is valid only while the first ends with
-// continuationSuffix. A member that is downgraded to that release rewrites the first entry without the suffix,
-// which invalidates the second.
-const secondEntryPrefix, continuationSuffix = "feature2_", " +"
+// continuationSuffix ends a member's first ODB metadata entry, [record.Features], while its second,
+// [record.MoreFeatures], is valid.
+//
+// Metadata entries are used because replicas of every release store them identically, whereas an older
+// replica would drop a new field of [odb.MemberReport]. There are two because an entry holds only 4,000
+// characters. One older release (commit e3e864d) reads only the first entry, so that entry lists the
+// features known to that release. A member that is downgraded to that release rewrites the first entry
+// without the suffix, which invalidates the second.
+const continuationSuffix = " +"
 
 // firstEntryFeatureHashes lists the hashes of the features that belong in a member's first ODB metadata
-// entry; see [secondEntryPrefix].
+// entry; see [continuationSuffix].
 //
 //go:embed firstmark.txt
 var firstEntryFeatureHashes string
 
 // encodeFeatureEntries encodes feature names as the values of a member's two ODB metadata entries; see
-// [secondEntryPrefix].
+// [continuationSuffix].
 func encodeFeatureEntries(names []string) (first, second string) {
 	var known, newer []string
 	for _, name := range names {
@@ -69,24 +68,24 @@ func Announce(ctx context.Context, store odb.Marks, id string) error {
 	if got, err := announcedFeatureHashes(ctx, store, id); err != nil || got == first+" "+second {
 		return err
 	}
-	if err := store.SetMark(ctx, secondEntryPrefix+id, second); err != nil {
+	if err := record.MoreFeatures.For(id).Write(ctx, store, second); err != nil {
 		return err
 	}
-	return store.SetMark(ctx, firstEntryPrefix+id, first)
+	return record.Features.For(id).Write(ctx, store, first)
 }
 
 // announcedFeatureHashes returns the space-separated hashes of the features that a member has recorded in
 // the ODB, or "" if it never announced any.
 func announcedFeatureHashes(ctx context.Context, store odb.Marks, id string) (string, error) {
-	first, err := store.Mark(ctx, firstEntryPrefix+id)
-	if err != nil && odb.KindOf(err) != odb.NotFound {
+	first, err := record.Features.For(id).Read(ctx, store)
+	if err != nil {
 		return "", err
 	}
 	if !strings.HasSuffix(first.Value, continuationSuffix) {
 		return first.Value, nil
 	}
-	second, err := store.Mark(ctx, secondEntryPrefix+id)
-	if err != nil && odb.KindOf(err) != odb.NotFound {
+	second, err := record.MoreFeatures.For(id).Read(ctx, store)
+	if err != nil {
 		return "", err
 	}
 	return first.Value + " " + second.Value, nil

@@ -204,7 +204,7 @@ func TestGate(t *testing.T) {
 	heard = member.View{Instance: "a"} // a release that announces nothing
 	expect("node other")
 	heard = member.View{}
-	must(db.SetMark(ctx, firstEntryPrefix+other, joinFeatureHashes(capabilities))) // a release in between
+	must(db.SetMark(ctx, "features_"+other, joinFeatureHashes(capabilities))) // a release in between
 	expect("node other")
 	must(Announce(ctx, db, other))
 	expect("") // although it is not running

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 )
 
@@ -37,8 +38,8 @@ func supportedSince(ctx context.Context, store Store, capability string) (since 
 		return since, err
 	}
 	for _, m := range members {
-		entry, err := store.Mark(ctx, secondEntryPrefix+m.ID)
-		if err != nil && odb.KindOf(err) != odb.NotFound {
+		entry, err := record.MoreFeatures.For(m.ID).Read(ctx, store)
+		if err != nil {
 			return since, err
 		}
 		supported := slices.Contains(strings.Fields(entry.Value), featureHash(capability))

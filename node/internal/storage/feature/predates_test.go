@@ -43,7 +43,7 @@ func TestPredates(t *testing.T) {
 	first, second := odb.NewID(), odb.NewID()
 	must(db.EnrolMember(ctx, odb.Member{ID: first, Name: "first"}))
 	must(db.EnrolMember(ctx, odb.Member{ID: second, Name: "second"}))
-	must(db.SetMark(ctx, secondEntryPrefix+first, featureHash(Workflows)))
+	must(db.SetMark(ctx, "feature2_"+first, featureHash(Workflows)))
 	apply(odb.Change{Op: odb.Create, Name: "old"})
 	check("old", true)
 

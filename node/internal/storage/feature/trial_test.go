@@ -22,7 +22,7 @@ func TestNodeOnTrialHasThePreviousFeatures(t *testing.T) {
 		ID: id, Store: db, OnTrial: true, View: func(string) (member.View, bool) { return member.View{}, true },
 		Witnesses: func() ([]replica.Witness, error) { return nil, nil },
 	}
-	err = errors.Join(db.EnrolMember(ctx, odb.Member{ID: id, Name: "self"}), db.SetMark(ctx, firstEntryPrefix+id, joinFeatureHashes(capabilities)), gate.Announce(ctx))
+	err = errors.Join(db.EnrolMember(ctx, odb.Member{ID: id, Name: "self"}), db.SetMark(ctx, "features_"+id, joinFeatureHashes(capabilities)), gate.Announce(ctx))
 	if err != nil {
 		t.Fatal(err)
 	}
