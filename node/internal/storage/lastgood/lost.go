@@ -6,12 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 )
-
-// lostAccountsEntry names the ODB metadata entry that lists the accounts that existed in the
-// cluster's previous ODB but are missing from the current ODB.
-const lostAccountsEntry = "lost_accounts"
 
 // recoverAccessAdvice tells the operator how to regain access after the accounts were lost.
 const recoverAccessAdvice = `run "signalbox claim" on a node's host to create a new first administrator`
@@ -43,7 +40,7 @@ func (c *Cache) RecordLostAccounts(ctx context.Context, metadata MetadataStore, 
 		return nil
 	}
 	c.log.WarnContext(ctx, "accounts were lost with an earlier ODB; "+recoverAccessAdvice, "accounts", lost)
-	if err := metadata.SetMark(ctx, lostAccountsEntry, abbreviateNames(lost)); err != nil {
+	if err := record.LostAccounts.Write(ctx, metadata, abbreviateNames(lost)); err != nil {
 		c.log.WarnContext(ctx, "cannot record lost accounts in the ODB", "error", err)
 	}
 	return lost
@@ -64,7 +61,7 @@ func (c *Cache) Warnings(ctx context.Context, metadata MetadataStore) []string {
 	if access == nil || hasPassword(access) {
 		return out
 	}
-	if m, err := metadata.Mark(ctx, lostAccountsEntry); err == nil {
+	if m, err := record.LostAccounts.Read(ctx, metadata); err == nil && m.Value != "" {
 		out = append(out, "accounts were lost with an earlier ODB ("+m.Value+"); "+recoverAccessAdvice)
 	}
 	return out
