@@ -79,7 +79,7 @@ func TestRecordIsFenced(t *testing.T) {
 	}
 	defer db.Close()
 	takeOver := func(id string) *inSyncSet {
-		l, err := db.TakeLease(ctx, LeaseName, id, time.Hour)
+		l, err := db.TakeLease(ctx, "redis", id, time.Hour)
 		if err = errors.Join(err, db.ReleaseLease(ctx, l)); err != nil {
 			t.Fatal(err)
 		}

@@ -10,7 +10,7 @@ func (s *Shared) SetMaxLag(d time.Duration) { s.maxLag = d }
 
 // Recorded returns the IDs of the in-sync set in the ODB, the holder's first.
 func (s *Shared) Recorded(ctx context.Context) []string {
-	l, err := s.cfg.Leases.ReadLease(ctx, LeaseName)
+	l, err := s.cfg.Leases.ReadLease(ctx, "redis")
 	if err != nil {
 		return nil
 	}

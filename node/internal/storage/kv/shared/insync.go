@@ -2,12 +2,13 @@ package shared
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"signalbox.internal/cluster"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 )
 
@@ -36,10 +37,9 @@ type inSyncRecord struct {
 	Members []string `json:"members"`
 }
 
-// inSyncEntryName returns the name of the ODB metadata entry that stores the in-sync record of a lease
-// term.
-func inSyncEntryName(term int64) string {
-	return fmt.Sprintf("redis_in_sync_%d", term%inSyncEntryCount)
+// inSyncEntry returns the ODB metadata entry that stores the in-sync record of a lease term.
+func inSyncEntry(term int64) record.Mark {
+	return record.RedisInSync.For(strconv.FormatInt(term%inSyncEntryCount, 10))
 }
 
 // readInSyncRecord returns the newest in-sync record whose term is at most maxTerm, or the zero record
@@ -48,15 +48,8 @@ func (s *Shared) readInSyncRecord(ctx context.Context, maxTerm int64) (newest in
 	ctx, cancel := context.WithTimeout(ctx, odbTimeout)
 	defer cancel()
 	for t := maxTerm; t > max(newest.Term, maxTerm-inSyncEntryCount); t-- {
-		entry, err := s.cfg.Leases.Mark(ctx, inSyncEntryName(t))
-		if odb.KindOf(err) == odb.NotFound {
-			continue
-		}
 		var r inSyncRecord
-		if err == nil {
-			err = json.Unmarshal([]byte(entry.Value), &r)
-		}
-		if err != nil {
+		if _, err := inSyncEntry(t).Load(ctx, s.cfg.Leases, &r); err != nil {
 			return inSyncRecord{}, fmt.Errorf("read the in-sync set: %w", err)
 		}
 		if r.Term > newest.Term && r.Term <= maxTerm {
@@ -112,13 +105,10 @@ func (set *inSyncSet) write(ctx context.Context, active bool, followers []string
 	if active {
 		r.Members = append([]string{set.s.id()}, followers...)
 	}
-	text, err := json.Marshal(r)
-	if err == nil {
-		err = set.s.cfg.Leases.SetMark(ctx, inSyncEntryName(set.term), string(text))
-	}
+	err := inSyncEntry(set.term).Save(ctx, set.s.cfg.Leases, r)
 	var current odb.Lease
 	if err == nil {
-		current, err = set.s.cfg.Leases.ReadLease(ctx, LeaseName)
+		current, err = record.RedisLease.Read(ctx, set.s.cfg.Leases)
 	}
 	if err == nil && current.Term != set.term {
 		err = fmt.Errorf("the lease has passed from term %d to %d", set.term, current.Term)
@@ -144,7 +134,7 @@ func (set *inSyncSet) maintain(ctx context.Context) {
 	recent, sampled := data.Position().Number, time.Now()
 	for {
 		if set.failed {
-			if _, err := set.s.cfg.Leases.ReadLease(ctx, LeaseName); err == nil {
+			if _, err := record.RedisLease.Read(ctx, set.s.cfg.Leases); err == nil {
 				return
 			}
 		} else if err := set.adjust(ctx, candidates); err != nil {

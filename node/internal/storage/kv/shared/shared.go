@@ -14,14 +14,12 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/storage/kv/embedded"
 	"signalbox.internal/node/internal/storage/kv/remote"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/lease"
 )
-
-// LeaseName is the name of the ODB lease that elects the primary of the embedded Redis.
-const LeaseName = "redis"
 
 // pollInterval is how often a node checks which node is the primary, and whether the
 // cluster has other nodes.
@@ -93,7 +91,7 @@ type Shared struct {
 func New(cfg Config) *Shared {
 	s := &Shared{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "redis"), left: make(chan struct{}), since: time.Now(), maxLag: maxLag}
 	s.elector = lease.New(lease.Config{
-		Store: cfg.Leases, Name: LeaseName, Holder: cfg.Node, Log: cfg.Log, Wants: s.shouldAcquire, Succeeds: true, // only this process has the node's data file
+		Store: cfg.Leases, Name: record.RedisLease.Name(), Holder: cfg.Node, Log: cfg.Log, Wants: s.shouldAcquire, Succeeds: true, // only this process has the node's data file
 		Work: s.serveAsPrimary,
 	})
 	return s

@@ -12,7 +12,6 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/storage/kv/embedded"
 	"signalbox.internal/node/internal/storage/kv/remote"
-	"signalbox.internal/node/internal/storage/kv/shared"
 )
 
 // A holder that stops under load hands over its data: every confirmed write is present, and every
@@ -114,7 +113,7 @@ func TestODBOutage(t *testing.T) {
 		first, others = holder(t, all...)
 		cut(true)
 		testkit.Eventually(t, "the lease expires", func() bool {
-			l, err := first.odb.ODB.ReadLease(t.Context(), shared.LeaseName)
+			l, err := first.odb.ODB.ReadLease(t.Context(), "redis")
 			return err == nil && l.Left == 0
 		})
 		_, err := others[0].Do(t.Context(), []string{"SET", "k", "1"})
