@@ -13,13 +13,11 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/lease"
 )
-
-// LeaseName is the name of the ODB lease whose holder owns the floating address.
-const LeaseName = "floating"
 
 // Config configures the floating address of a node.
 type Config struct {
@@ -92,7 +90,7 @@ func New(cfg Config) *Floating {
 		timing: timingOf(cfg.Network), started: time.Now(), vacantSince: time.Now(), left: make(chan struct{}),
 	}
 	f.elector = lease.New(lease.Config{
-		Store: cfg.Leases, Name: LeaseName, Holder: cfg.Node, TTL: f.timing.leaseTTL, Alone: f.isSingleNode, Succeeds: true, Log: cmp.Or(cfg.Log, slog.Default()),
+		Store: cfg.Leases, Name: record.FloatingLease.Name(), Holder: cfg.Node, TTL: f.timing.leaseTTL, Alone: f.isSingleNode, Succeeds: true, Log: cmp.Or(cfg.Log, slog.Default()),
 		Wants: func(time.Duration) bool { return f.mayAcquire() }, Work: f.hold,
 	})
 	return f
