@@ -2,7 +2,6 @@ package keysync
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/credential"
 	"signalbox.internal/node/internal/storage/durable"
@@ -21,8 +21,6 @@ import (
 )
 
 const (
-	replacementLease = "key_replacement"
-	replacementMark  = "key_replacement"
 	// idleEvery is how often a node looks whether there is a replacement to carry on.
 	idleEvery = 5 * time.Second
 	// stepEvery is how often nodes that have not confirmed a step are asked again.
@@ -226,25 +224,14 @@ func (r *Replacement) draw(now *api.KeyReplacement) error {
 
 func (r *Replacement) load(ctx context.Context) (api.KeyReplacement, error) {
 	now := api.KeyReplacement{State: api.ReplacementNone}
-	m, err := r.cfg.Store.Mark(ctx, replacementMark)
-	if odb.KindOf(err) == odb.NotFound {
-		return now, nil
-	}
-	if err == nil {
-		err = json.Unmarshal([]byte(m.Value), &now)
-	}
-	if err != nil {
+	if _, err := record.KeyReplacement.Load(ctx, r.cfg.Store, &now); err != nil {
 		return now, fmt.Errorf("read key replacement state: %w", err)
 	}
 	return now, nil
 }
 
 func (r *Replacement) save(ctx context.Context, now api.KeyReplacement) error {
-	text, err := json.Marshal(now)
-	if err != nil {
-		return fmt.Errorf("write key replacement state: %w", err)
-	}
-	return r.cfg.Store.SetMark(ctx, replacementMark, string(text))
+	return record.KeyReplacement.Save(ctx, r.cfg.Store, now)
 }
 
 // lookNow has Run look now.
