@@ -119,7 +119,7 @@ func TestNothingIsStoredWhileTheLeaseIsBeingLost(t *testing.T) {
 	inCluster(t, manual+`"keep":1`, func(r *rig) {
 		r.archiver.duration.Store(int64(time.Hour))
 		ctx, stop := context.WithCancel(r.t.Context())
-		r.check(lease.New(lease.Config{Store: r.store, Name: leaseName, Log: r.log, Work: func(ctx context.Context, held *lease.Held) {
+		r.check(lease.New(lease.Config{Store: r.store, Name: "backups", Log: r.log, Work: func(ctx context.Context, held *lease.Held) {
 			defer stop()
 			ctx, cancel := context.WithTimeoutCause(ctx, time.Second, lease.ErrLost)
 			defer cancel()

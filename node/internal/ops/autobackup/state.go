@@ -2,7 +2,6 @@ package autobackup
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,14 +9,13 @@ import (
 	"unicode"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
 
 const (
-	kind        = "backup"
-	leaseName   = "backups"
-	markRestore = "backups_restored" // its value identifies the latest restore of this ODB
+	kind = "backup"
 
 	// These limits keep a state within the size of a mark.
 	maxErrorBytes = 400
@@ -37,7 +35,7 @@ type state struct {
 	Running *api.BackupRun `json:"running,omitempty"`
 	Term    int64          `json:"term,omitempty"` // of the lease under which Running started
 
-	Restore    string  `json:"restore,omitempty"`    // the schedule is paused unless this is the value of markRestore
+	Restore    string  `json:"restore,omitempty"`    // the schedule is paused unless this is the value of [record.RestoreID]
 	Unverified []int64 `json:"unverified,omitempty"` // the stamps of files that failed runs may have left
 
 	DefinitionVersion int64 `json:"version,omitempty"`  // with which Last was written
@@ -51,41 +49,32 @@ type schedule struct {
 	paused bool
 }
 
-func markOf(id string) string { return "backup_" + strings.ToLower(id) }
-
-// readMark returns the value of a mark, or "" if it was never set.
-func readMark(ctx context.Context, store StateReader, name string) (string, error) {
-	mark, err := store.Mark(ctx, name)
-	if odb.KindOf(err) == odb.NotFound {
-		return "", nil
-	}
-	return mark.Value, err
-}
+func markOf(id string) record.Mark { return record.BackupSchedule.For(strings.ToLower(id)) }
 
 // load reads the state of definitions. A run whose lease has expired is returned as a failure.
 func load(ctx context.Context, store StateReader, defs ...odb.Named[*odb.BackupSpec]) ([]schedule, error) {
 	if len(defs) == 0 {
 		return nil, nil
 	}
-	restore, err := readMark(ctx, store, markRestore)
+	restore, err := RestoreID(ctx, store)
 	if err != nil {
 		return nil, err
 	}
-	lease, err := store.ReadLease(ctx, leaseName) // before the states, so that a run that has just finished does not look interrupted
+	lease, err := record.BackupLease.Read(ctx, store) // before the states, so that a run that has just finished does not look interrupted
 	if err != nil {
 		return nil, err
 	}
 	all := make([]schedule, len(defs))
 	for i, def := range defs {
-		text, err := readMark(ctx, store, markOf(def.ID))
-		if err != nil {
-			return nil, err
-		}
 		s := schedule{Named: def}
-		if text == "" {
-			s.Restore = restore
-		} else if err := json.Unmarshal([]byte(text), &s.state); err != nil {
+		found, err := markOf(def.ID).Load(ctx, store, &s.state)
+		switch {
+		case record.IsDamaged(err):
 			return nil, fmt.Errorf("read the state of backup schedule %s: %w", def.Name, err)
+		case err != nil:
+			return nil, err
+		case !found:
+			s.Restore = restore
 		}
 		if s.paused = s.Restore != restore; s.paused { // the run in a restored state is the one that wrote the backup
 			s.Restore, s.Running = restore, nil
@@ -132,14 +121,7 @@ func (s *state) unverified() []int64 {
 }
 
 func (s *schedule) save(ctx context.Context, store odb.Marks) error {
-	var text strings.Builder
-	encoder := json.NewEncoder(&text)
-	encoder.SetEscapeHTML(false)
-	err := encoder.Encode(s.state)
-	if err == nil {
-		err = store.SetMark(ctx, markOf(s.ID), strings.TrimSpace(text.String()))
-	}
-	if err != nil {
+	if err := markOf(s.ID).Save(ctx, store, s.state); err != nil {
 		return fmt.Errorf("store the state of backup schedule %s: %w", s.Name, err)
 	}
 	return nil
@@ -175,13 +157,14 @@ func Schedules(ctx context.Context, store StateReader, snap *odb.Snapshot, now t
 
 // RestoreID identifies the latest restore of an ODB; it is empty if there was none.
 func RestoreID(ctx context.Context, store StateReader) (string, error) {
-	return readMark(ctx, store, markRestore)
+	id, err := record.RestoreID.Read(ctx, store)
+	return id.Value, err
 }
 
 // PauseAll pauses the schedules of an ODB that has just been restored, including deleted ones that
 // a rollback could bring back. A test copy would otherwise delete the original cluster's files.
 func PauseAll(ctx context.Context, store odb.Store) error {
-	if err := store.SetMark(ctx, markRestore, odb.NewID()); err != nil {
+	if err := record.RestoreID.Write(ctx, store, odb.NewID()); err != nil {
 		return fmt.Errorf("pause the backup schedules: %w", err)
 	}
 	snap, _ := store.Load(ctx) //nolint:errcheck // an unreadable configuration runs no schedule, and must not prevent a restore
@@ -189,9 +172,9 @@ func PauseAll(ctx context.Context, store odb.Store) error {
 		return nil
 	}
 	for _, def := range snap.List(kind) {
-		text, err := readMark(ctx, store, markOf(def.ID))
-		if err == nil && text == "" { // without a state, it would count as created after the restore
-			err = store.SetMark(ctx, markOf(def.ID), "{}")
+		stored, err := markOf(def.ID).Read(ctx, store)
+		if err == nil && stored.Value == "" { // without a state, it would count as created after the restore
+			err = markOf(def.ID).Write(ctx, store, "{}")
 		}
 		if err != nil {
 			return fmt.Errorf("pause backup schedule %s: %w", def.Name, err)
