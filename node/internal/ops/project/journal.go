@@ -11,18 +11,18 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 )
 
 const (
-	journalCursor = "origins"
 	journalFormat = 1
 	keyFormat     = "%012d_%06d" // the number of a record and of its part
 	compactAt     = 32           // records that precede the history
 )
 
-// record is one change of the origins. It is stored as gzipped JSON, split over cursor entries.
-type record struct {
+// journalRecord is one change of the origins. It is stored as gzipped JSON, split over cursor entries.
+type journalRecord struct {
 	Format   int            `json:"format"`
 	Revision int64          `json:"revision"`
 	Later    bool           `json:"later,omitempty"` // written after the revision, by a promotion without changes
@@ -34,22 +34,20 @@ type record struct {
 }
 
 // Journal is the history of a cluster's origins.
-type Journal struct{ records []record }
+type Journal struct{ records []journalRecord }
 
 // CursorReader reads decrypted cursors.
-type CursorReader interface {
-	ReadCursor(ctx context.Context, name, after string, limit int) ([]odb.CursorEntry, error)
-}
+type CursorReader = record.CursorReader
 
 // ReadJournal reads the whole journal in one transaction.
 func ReadJournal(ctx context.Context, store CursorReader) (Journal, error) {
-	entries, err := store.ReadCursor(ctx, journalCursor, "", math.MaxInt32)
+	entries, err := record.Origins.Page(ctx, store, "", math.MaxInt32)
 	if err != nil {
 		return Journal{}, fmt.Errorf("read the record of promotions: %w", err)
 	}
 	var j Journal
 	for len(entries) > 0 {
-		var r record
+		var r journalRecord
 		var data []byte
 		_, _ = fmt.Sscanf(entries[0].Key, "%12d", &r.number) // with another key, data stays empty and is rejected
 		for len(entries) > 0 && entries[0].Key == fmt.Sprintf(keyFormat, r.number, len(r.keys)) {
@@ -63,7 +61,7 @@ func ReadJournal(ctx context.Context, store CursorReader) (Journal, error) {
 	return j, nil
 }
 
-func (r *record) decode(data []byte) error {
+func (r *journalRecord) decode(data []byte) error {
 	text, err := gzip.NewReader(bytes.NewReader(data))
 	if err == nil {
 		err = json.NewDecoder(text).Decode(r)
@@ -74,7 +72,7 @@ func (r *record) decode(data []byte) error {
 	return err
 }
 
-func (r *record) entries() (out []odb.CursorEntry) {
+func (r *journalRecord) entries() (out []odb.CursorEntry) {
 	var data bytes.Buffer
 	w := gzip.NewWriter(&data)
 	_ = json.NewEncoder(w).Encode(r) // plain data, written to memory
@@ -87,21 +85,21 @@ func (r *record) entries() (out []odb.CursorEntry) {
 
 // At returns the origins that were last valid at a revision.
 func (j Journal) At(revision int64) merge.Origins {
-	return j.fold(func(r record) bool { return r.Revision <= revision })
+	return j.fold(func(r journalRecord) bool { return r.Revision <= revision })
 }
 
 // Committed returns the origins as the transaction of a revision left them.
 func (j Journal) Committed(revision int64) merge.Origins {
-	return j.fold(func(r record) bool { return r.Revision < revision || r.Revision == revision && !r.Later })
+	return j.fold(func(r journalRecord) bool { return r.Revision < revision || r.Revision == revision && !r.Later })
 }
 
 // isPromotion reports whether a promotion wrote the record and created its revision.
-func (r *record) isPromotion() bool {
+func (r *journalRecord) isPromotion() bool {
 	return !r.Later && slices.ContainsFunc(r.Set, func(o merge.Origin) bool { return o.Applied.Revision == r.Revision })
 }
 
 // countWhile returns how many records were ever written before the first that is not included.
-func (j Journal) countWhile(include func(record) bool) (count int64) {
+func (j Journal) countWhile(include func(journalRecord) bool) (count int64) {
 	for _, r := range j.records {
 		if !include(r) {
 			break
@@ -129,7 +127,7 @@ func (j Journal) LatestPromotion() (revision int64) {
 	return revision
 }
 
-func (j Journal) fold(include func(record) bool) merge.Origins {
+func (j Journal) fold(include func(journalRecord) bool) merge.Origins {
 	all := merge.Origins{}
 	for _, r := range j.records {
 		if !include(r) {
@@ -145,8 +143,8 @@ func (j Journal) fold(include func(record) bool) merge.Origins {
 	return all
 }
 
-func difference(before, after merge.Origins) record {
-	r := record{Format: journalFormat}
+func difference(before, after merge.Origins) journalRecord {
+	r := journalRecord{Format: journalFormat}
 	for key, o := range after {
 		if !o.Equal(before[key]) {
 			r.Set = append(r.Set, o)
@@ -172,8 +170,8 @@ func (j Journal) Write(next merge.Origins, revision int64, revises bool, history
 	if revises {
 		r.Revision++
 	}
-	w := &odb.JournalWrite{Cursor: journalCursor, Revision: revision}
-	var expired []record
+	w := &odb.JournalWrite{Cursor: record.Origins.Name(), Revision: revision}
+	var expired []journalRecord
 	for _, old := range j.records {
 		r.number, w.Last = old.number+1, old.keys[len(old.keys)-1]
 		if old.Revision < historyStart {

@@ -19,7 +19,7 @@ type promotedValue struct {
 
 // unverifiedValues returns what promotions have sent since the last pass, by target ID.
 func (s *Scope) unverifiedValues(j Journal, v Verifications) map[string][]promotedValue {
-	base, now := j.fold(func(r record) bool { return r.number < v.Records }), j.At(s.Started)
+	base, now := j.fold(func(r journalRecord) bool { return r.number < v.Records }), j.At(s.Started)
 	values, sent := map[string][]promotedValue{}, map[merge.Key]bool{}
 	for _, r := range j.records {
 		if r.number < v.Records || r.Revision > s.Started {

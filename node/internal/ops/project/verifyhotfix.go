@@ -13,9 +13,9 @@ import (
 // addHotfixes finds the local changes that override a promoted value which has not passed. Calls on
 // this cluster cannot verify that value, but the next cluster of a rollout receives it.
 func (s *Scope) addHotfixes(ctx context.Context, h History, j Journal, v Verifications) error {
-	s.records = j.countWhile(func(r record) bool { return r.Revision <= s.Started })
+	s.records = j.countWhile(func(r journalRecord) bool { return r.Revision <= s.Started })
 	s.local = s.Revision.Revision != 0 && !slices.Contains(j.promotions(), s.Revision.Revision)
-	now, settled := j.At(s.Snapshot.Revision()), j.fold(func(r record) bool { return r.number < v.Records })
+	now, settled := j.At(s.Snapshot.Revision()), j.fold(func(r journalRecord) bool { return r.number < v.Records })
 	drift := slices.DeleteFunc(merge.Drift(s.Snapshot, now).Items, func(d api.DriftItem) bool { return d.Op == odb.Rename })
 	if len(drift) == 0 {
 		return nil

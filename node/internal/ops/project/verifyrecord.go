@@ -11,13 +11,11 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 )
 
-const (
-	verificationCursor = "verifications"
-	maxFailures        = 2000 // so that the record fits one cursor entry; the oldest are dropped
-)
+const maxFailures = 2000 // so that the record fits one cursor entry; the oldest are dropped
 
 // Verifications is what a cluster stores about earlier verifications, as JSON in one cursor entry.
 type Verifications struct {
@@ -53,7 +51,7 @@ func callsToOutweigh(c api.CallOutcomes) int64 {
 
 // ReadVerifications reads the record; a cluster without one has the zero value.
 func ReadVerifications(ctx context.Context, store CursorReader) (v Verifications, err error) {
-	entries, err := store.ReadCursor(ctx, verificationCursor, "", 1)
+	entries, err := record.Verifications.Page(ctx, store, "", 1)
 	if err == nil && len(entries) > 0 {
 		v.stored = entries[0]
 		err = json.Unmarshal(v.stored.Value, &v)
@@ -72,7 +70,7 @@ func (v *Verifications) Write(revision int64) *odb.JournalWrite {
 		return nil
 	}
 	number, _ := strconv.ParseInt(v.stored.Key, 10, 64) //nolint:errcheck // 0 before the first write
-	w := &odb.JournalWrite{Cursor: verificationCursor, Revision: revision, Last: v.stored.Key, Insert: []odb.CursorEntry{{Key: fmt.Sprintf("%012d", number+1), Value: value}}}
+	w := &odb.JournalWrite{Cursor: record.Verifications.Name(), Revision: revision, Last: v.stored.Key, Insert: []odb.CursorEntry{{Key: fmt.Sprintf("%012d", number+1), Value: value}}}
 	if w.Last != "" {
 		w.Delete = []string{w.Last}
 	}
@@ -82,7 +80,7 @@ func (v *Verifications) Write(revision int64) *odb.JournalWrite {
 // Accept discards the active failures and the unverified promotions up to a revision, and the promotions
 // without changes that follow it, which are verified under its number.
 func (v *Verifications) Accept(s *Scope, j Journal, revision int64, now time.Time) {
-	v.Records = max(v.Records, j.countWhile(func(r record) bool { return r.Revision <= revision || !r.isPromotion() }))
+	v.Records = max(v.Records, j.countWhile(func(r journalRecord) bool { return r.Revision <= revision || !r.isPromotion() }))
 	v.Settled = max(v.Settled, revision)
 	v.Failures = slices.DeleteFunc(v.Failures, func(f failure) bool { return f.Revision <= revision && s.failing[f.key()] })
 	for i, f := range v.Failures {
