@@ -3,8 +3,8 @@ package rejoin
 import (
 	"context"
 	"fmt"
-	"strings"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 )
 
@@ -33,10 +33,11 @@ func (m *merger) reportCursors(ctx context.Context) error {
 	}
 	var steps []step
 	for _, name := range names {
-		switch kind, id, _ := strings.Cut(name, "/"); kind {
-		case "channel":
+		switch treatment, id := record.RejoinOf(name); treatment {
+		case record.Discarded:
+		case record.ReportedAsPosition:
 			steps = append(steps, m.notice(positions, 1, m.channelSubject(id), "discarded the position of the separated nodes; the channel may process their files or rows again"))
-		case "oauth":
+		case record.ReportedAsGrant:
 			steps = append(steps, m.notice(grants, 1, name, "discarded the OAuth token of the separated nodes; if the provider rotates refresh tokens, set a new one"))
 		}
 	}

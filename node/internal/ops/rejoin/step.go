@@ -2,10 +2,10 @@ package rejoin
 
 import (
 	"context"
-	"encoding/json"
 	"path/filepath"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/credential"
 	"signalbox.internal/odb"
@@ -13,8 +13,6 @@ import (
 )
 
 const (
-	// mergedCursor holds each [completion], by the hash of its step's key.
-	mergedCursor = "rejoin/merged"
 	// A batch holds the lock of the credentials, so it is short, and a pause lets other requests obtain it.
 	batchTime  = time.Second
 	batchPause = 50 * time.Millisecond
@@ -52,19 +50,18 @@ func (m *merger) runOnce(ctx context.Context, steps []step) error {
 }
 
 func (m *merger) runStep(ctx context.Context, lease odb.Lease, s step) error {
-	key := security.HashToken(s.key)
-	found, err := m.Durable.ReadCursor(ctx, mergedCursor, key[:len(key)-1], 1)
+	completed := record.Record[completion]{Cursor: record.MergedSteps, Key: security.HashToken(s.key)}
+	done, err := completed.Load(ctx, m.Durable)
 	if err != nil {
 		return err
 	}
-	var done completion
 	self := m.Node + " " + filepath.Base(m.path)
-	if len(found) > 0 && found[0].Key == key {
-		err = json.Unmarshal(found[0].Value, &done)
-	} else if done.Counts, err = s.run(ctx, lease); err == nil {
+	if done.Merge == "" {
+		if done.Counts, err = s.run(ctx, lease); err != nil {
+			return err
+		}
 		done.Merge = self
-		value, _ := json.Marshal(done) //nolint:errcheck // all fields can be encoded
-		err = m.Durable.WriteCursor(ctx, mergedCursor, lease, []odb.CursorEntry{{Key: key, Value: value}})
+		err = completed.Save(ctx, m.Durable, lease, done)
 	}
 	if done.Merge == self {
 		for c, n := range done.Counts {
