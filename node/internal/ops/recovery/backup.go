@@ -16,14 +16,12 @@ import (
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
-
-// markBackup is the mark of the last backup: a [api.LastBackup].
-const markBackup = "last_backup"
 
 // Store is an ODB that can be written out whole.
 type Store interface {
@@ -149,25 +147,18 @@ func (j backupJob) parts(ctx context.Context, out *backup.Writer, before keyFile
 
 // setLastBackup remembers a backup of so many bytes in the ODB; 0: that is not known.
 func setLastBackup(ctx context.Context, store odb.Store, sum backup.Summary, bytes int64) error {
-	text, err := json.Marshal(api.LastBackup{At: sum.MadeAt, By: sum.By, Revision: sum.Revision, Bytes: bytes})
-	if err != nil {
-		return fmt.Errorf("record the backup: %w", err)
-	}
-	return store.SetMark(ctx, markBackup, string(text))
+	return record.LastBackup.Save(ctx, store, api.LastBackup{At: sum.MadeAt, By: sum.By, Revision: sum.Revision, Bytes: bytes})
 }
 
 // LastBackup tells of the last backup that the ODB remembers; nil when there was none.
 func LastBackup(ctx context.Context, store odb.Store) (*api.LastBackup, error) {
-	m, err := store.Mark(ctx, markBackup)
-	if odb.KindOf(err) == odb.NotFound {
-		return nil, nil //nolint:nilnil // none is a good answer
-	}
-	if err != nil {
-		return nil, err
-	}
 	var last api.LastBackup
-	if err := json.Unmarshal([]byte(m.Value), &last); err != nil {
+	found, err := record.LastBackup.Load(ctx, store, &last)
+	if record.IsDamaged(err) {
 		return nil, fmt.Errorf("read the record of the last backup: %w", err)
+	}
+	if !found {
+		return nil, err
 	}
 	return &last, nil
 }

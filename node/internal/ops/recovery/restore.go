@@ -17,8 +17,8 @@ import (
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/backup"
-	"signalbox.internal/node/internal/ops/rolling"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/hostfs"
@@ -270,7 +270,7 @@ func (r *restorer) fill(ctx context.Context, store *sqldb.DB) error {
 		err = autobackup.PauseAll(ctx, store)
 	}
 	if err == nil {
-		err = rolling.Reset(ctx, store)
+		err = record.ClearAfterRestore(ctx, store)
 	}
 	if err == nil && !r.begun.group {
 		r.begun.Filled = true
@@ -314,16 +314,13 @@ func revokeJoinTokens(ctx context.Context, store odb.Store) error {
 	return err
 }
 
-// MarkRestored names the mark that a restore sets to the time of its backup, in RFC 3339 format.
-const MarkRestored = "restored_backup"
-
 // tell leaves in the ODB where it comes from.
 func (r *restorer) tell(ctx context.Context, store odb.Store) {
 	_, err := store.AppendAudit(ctx, []odb.AuditEntry{{
 		Node: r.settings.Name, Source: "cli", Action: "restore", Outcome: odb.AuditDone, Revision: r.sum.Revision,
 		Detail: fmt.Sprintf("from the backup that node %s created at %s", r.sum.Node, r.sum.MadeAt.Format("2006-01-02 15:04:05Z07:00")),
 	}})
-	err = errors.Join(err, store.SetMark(ctx, MarkRestored, r.sum.MadeAt.Format(time.RFC3339)))
+	err = errors.Join(err, record.RestoredBackup.Write(ctx, store, r.sum.MadeAt.Format(time.RFC3339)))
 	if err = errors.Join(err, setLastBackup(ctx, store, r.sum, 0)); err != nil {
 		r.log.WarnContext(ctx, "ODB restored, but cannot record the restore", "error", err)
 	}

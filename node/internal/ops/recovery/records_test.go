@@ -1,0 +1,132 @@
+package recovery
+
+import (
+	"bytes"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"signalbox.internal/cluster"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/storage/durable"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/sqldb"
+)
+
+// backedUpValue is the value of every mark and cursor in the backup.
+const backedUpValue = `{"from":"backup"}`
+
+func sampleName(d record.Declaration) string { return strings.Replace(d.Name, "*", "1", 1) }
+
+func dsnIn(dir string) string { return "sqlite:" + filepath.Join(dir, "records.sqlite") }
+
+// openRecords opens an ODB with the key ring of a data directory.
+func openRecords(t *testing.T, dir, dsn string) (*sqldb.DB, odb.Cursors) {
+	t.Helper()
+	ring, err := security.OpenKeyring(filepath.Join(dir, datadir.SecretKeys))
+	check(t, err)
+	db, err := sqldb.Open(t.Context(), sqldb.Config{DSN: dsn, Log: slog.New(slog.DiscardHandler)})
+	check(t, err)
+	t.Cleanup(func() { db.Close() })
+	return db, durable.New(durable.Config{ODB: durable.FixedODB{Store: db}, Ring: ring})
+}
+
+// backUpAllRecords returns the path of a backup in which every declared record is set or held.
+func backUpAllRecords(t *testing.T) string {
+	t.Helper()
+	ctx, dir := t.Context(), t.TempDir()
+	check(t, datadir.Make(dir))
+	ca, err := cluster.OpenAuthority(filepath.Join(dir, datadir.Keys), "test")
+	check(t, err)
+	db, cursors := openRecords(t, dir, dsnIn(dir))
+	fence, err := db.TakeLease(ctx, "test", "test", time.Hour)
+	check(t, err)
+	for _, d := range record.All() {
+		switch d.Kind {
+		case record.KindMark:
+			err = db.SetMark(ctx, sampleName(d), backedUpValue)
+		case record.KindCursor:
+			err = cursors.WriteCursor(ctx, sampleName(d), fence, []odb.CursorEntry{{Key: "state", Value: []byte(backedUpValue)}})
+		case record.KindLease:
+			_, err = db.TakeLease(ctx, sampleName(d), "test", time.Hour)
+		}
+		check(t, err)
+	}
+	var dump bytes.Buffer
+	_, err = db.Dump(ctx, &dump, nil)
+	check(t, err)
+	parts, err := readKeyFiles(dir)
+	check(t, err)
+	parts[partODB], parts[partSettings] = dump.Bytes(), []byte(`{"cluster":"test"}`)
+	content, err := io.ReadAll(archive(t, ca.Fingerprint(), parts))
+	check(t, err)
+	path := filepath.Join(dir, "backup")
+	check(t, os.WriteFile(path, content, 0o600))
+	return path
+}
+
+// observedTreatment returns what a restore has done to a record of backUpAllRecords.
+func observedTreatment(t *testing.T, db *sqldb.DB, cursors odb.Cursors, d record.Declaration) record.OnRestore {
+	t.Helper()
+	var value string
+	switch d.Kind {
+	case record.KindLease:
+		next, err := db.TakeLease(t.Context(), sampleName(d), "next", time.Hour)
+		if err != nil || next.Term < 2 {
+			return record.Retained
+		}
+		return record.Expired
+	case record.KindMark:
+		mark, err := db.Mark(t.Context(), sampleName(d))
+		check(t, err)
+		value = mark.Value
+	case record.KindCursor:
+		entries, err := cursors.ReadCursor(t.Context(), sampleName(d), "", 10)
+		if len(entries) != 1 {
+			t.Fatalf("cursor %s has %d entries, %v; want 1", d.Name, len(entries), err)
+		}
+		value = string(entries[0].Value)
+	}
+	switch value {
+	case backedUpValue:
+		return record.Retained
+	case "{}":
+		return record.Cleared
+	default:
+		return record.Replaced
+	}
+}
+
+func TestRestoreTreatsRecordsAsDeclared(t *testing.T) {
+	t.Parallel()
+	file := backUpAllRecords(t)
+	for paused, conditional := range map[bool]record.OnRestore{false: record.Retained, true: record.Replaced} {
+		dir, dsn := filepath.Join(t.TempDir(), "node"), dsnIn(t.TempDir())
+		_, err := Restore(t.Context(), RestoreConfig{
+			File: file, Passphrase: "p", Dir: dir, Values: map[string]string{"odb": dsn}, Paused: paused,
+			Env: func(string) (string, bool) { return "", false }, Log: slog.New(slog.DiscardHandler),
+		})
+		check(t, err)
+		db, cursors := openRecords(t, dir, dsn)
+		for _, d := range record.All() {
+			want := d.Restore
+			if want == record.ReplacedIfPaused {
+				want = conditional
+			}
+			if got := observedTreatment(t, db, cursors, d); got != want {
+				t.Errorf("paused %t: %s %s has the treatment %d, want %d", paused, d.Kind, d.Name, got, want)
+			}
+		}
+		for _, c := range []record.Chunked{record.RollingRestart, record.ClusterUpgrade} {
+			if _, stored, err := c.ReadHead(t.Context(), db); stored.Value != "{}" {
+				t.Errorf("paused %t: the head of %s is %q, %v; want an empty one", paused, c.Name(), stored.Value, err)
+			}
+		}
+	}
+}
