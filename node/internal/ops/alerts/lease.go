@@ -6,13 +6,11 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 )
 
-const (
-	leaseName = "alerts"
-	leaseTTL  = 15 * time.Second
-)
+const leaseTTL = 15 * time.Second
 
 // holdLease takes or renews the lease, and reports false if another node holds it. Other errors
 // are ignored, because an ODB that accepts no writes must not silence alerts.
@@ -24,15 +22,15 @@ func (m *Manager) holdLease(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, peer.Patience)
 	defer cancel()
 	m.released = false
-	l, err := m.cfg.ODB.ReadLease(ctx, leaseName)
+	l, err := record.AlertLease.Read(ctx, m.cfg.ODB)
 	switch {
 	case err != nil:
 	case l.Left == 0:
-		l, err = m.cfg.ODB.TakeLease(ctx, leaseName, m.cfg.ID+" "+odb.NewID(), leaseTTL)
+		l, err = record.AlertLease.Take(ctx, m.cfg.ODB, m.cfg.ID+" "+odb.NewID(), leaseTTL)
 	case m.owns(l):
 		l, err = m.cfg.ODB.RenewLease(ctx, l, leaseTTL)
 	default:
-		err = odb.Errorf(odb.Conflict, "take lease", leaseName, "%s holds it", l.Holder)
+		err = odb.Errorf(odb.Conflict, "take lease", record.AlertLease.Name(), "%s holds it", l.Holder)
 	}
 	m.lease, m.renewed = l, now
 	if err != nil {
@@ -55,7 +53,7 @@ func (m *Manager) releaseLease(ctx context.Context) {
 	m.lease = odb.Lease{}
 	ctx, cancel := context.WithTimeout(ctx, peer.Patience/2)
 	defer cancel()
-	l, err := m.cfg.ODB.ReadLease(ctx, leaseName)
+	l, err := record.AlertLease.Read(ctx, m.cfg.ODB)
 	if err == nil && l.Left > 0 && m.owns(l) {
 		err = m.cfg.ODB.ReleaseLease(ctx, l)
 	}

@@ -182,7 +182,7 @@ func (w *world) expect(want ...string) []sentNotification {
 }
 
 func (w *world) storedHead() (text string) {
-	w.set(func() { text = w.marks[headMark] })
+	w.set(func() { text = w.marks["alerts"] })
 	return text
 }
 

@@ -59,7 +59,7 @@ func (m *Manager) hasWork(health api.ClusterHealth, notifiers []notifier) bool {
 	now := m.now()
 	resolved, firing := m.evaluator.observe(m.state, health, now)
 	m.maintain(notifiers)
-	work := len(resolved)+len(firing) > 0 || m.unsaved || digest != m.store.head.Digest || m.busy()
+	work := len(resolved)+len(firing) > 0 || m.unsaved || digest != m.store.head.Checksum || m.busy()
 	for _, n := range notifiers {
 		work = work || len(m.batch(n, now)) > 0
 	}

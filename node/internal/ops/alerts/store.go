@@ -11,15 +11,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 )
 
 const (
-	headMark   = "alerts"
-	partLength = 4000     // the limit of a mark
 	maxDecoded = 64 << 20 // bytes of JSON
 	// markTimeout keeps an ODB that has stopped responding from delaying notifications.
 	markTimeout = 3 * time.Second
@@ -66,65 +64,36 @@ func unpack(data []byte) (*state, error) {
 	return s, nil
 }
 
-// head locates the state in the ODB. It is written after its parts, which alternate between two
-// sets of marks, so an interrupted write leaves the previous state intact.
-type head struct {
-	Set    int    `json:"set"`
-	Parts  int    `json:"parts"`
-	Digest string `json:"digest"`
-}
-
-func (h head) part(i int) string { return fmt.Sprintf("%s_%d_%d", headMark, h.Set, i) }
+var stateRecord = record.AlertState.WithTimeout(markTimeout)
 
 // store reads and writes the state in the ODB. It is not safe for concurrent use.
 type store struct {
 	marks odb.Marks
-	head  head // as last read or written
-}
-
-func (s *store) get(ctx context.Context, name string) (odb.Mark, error) {
-	ctx, cancel := context.WithTimeout(ctx, markTimeout)
-	defer cancel()
-	return s.marks.Mark(ctx, name)
-}
-
-func (s *store) set(ctx context.Context, name, value string) error {
-	ctx, cancel := context.WithTimeout(ctx, markTimeout)
-	defer cancel()
-	return s.marks.SetMark(ctx, name, value)
+	head  record.Head // as last read or written
 }
 
 // load returns the stored state, or nil if it has not changed since the last load or save. After
 // [errDamaged], the next save replaces it.
 func (s *store) load(ctx context.Context) (*state, error) {
-	mark, err := s.get(ctx, headMark)
-	if odb.KindOf(err) == odb.NotFound {
-		s.head = head{}
+	h, stored, err := stateRecord.ReadHead(ctx, s.marks)
+	switch {
+	case record.IsDamaged(err):
+		s.head = record.Head{}
+		return nil, fmt.Errorf("%w: %w", errDamaged, err)
+	case err != nil:
+		return nil, err
+	case stored.Value == "" || h == s.head:
+		s.head = h
 		return nil, nil
-	} else if err != nil {
+	}
+	text, err := stateRecord.ReadText(ctx, s.marks, h)
+	if err != nil {
 		return nil, err
 	}
-	var h head
-	if err := json.Unmarshal([]byte(mark.Value), &h); err != nil {
-		s.head = head{}
-		return nil, fmt.Errorf("%w: %w", errDamaged, err)
-	}
-	if h == s.head {
-		return nil, nil
-	}
-	var text []byte
-	for i := range h.Parts {
-		if mark, err = s.get(ctx, h.part(i)); odb.KindOf(err) == odb.NotFound {
-			break
-		} else if err != nil {
-			return nil, err
-		}
-		text = append(text, mark.Value...)
-	}
-	data, _ := base64.StdEncoding.AppendDecode(nil, text) //nolint:errcheck // the checksum of gzip detects it
+	data, _ := base64.StdEncoding.DecodeString(text) //nolint:errcheck // the checksum of gzip detects it
 	loaded, err := unpack(data)
 	if err != nil {
-		h.Digest = ""
+		h.Checksum = ""
 	}
 	s.head = h
 	return loaded, err
@@ -132,18 +101,11 @@ func (s *store) load(ctx context.Context) (*state, error) {
 
 // save writes a state unless it is already stored. Call load first.
 func (s *store) save(ctx context.Context, p *packed) error {
-	if p.digest == s.head.Digest {
+	if p.digest == s.head.Checksum {
 		return nil
 	}
-	next := head{Set: 1 - s.head.Set, Digest: p.digest}
-	for part := range slices.Chunk(base64.StdEncoding.AppendEncode(nil, p.data), partLength) {
-		if err := s.set(ctx, next.part(next.Parts), string(part)); err != nil {
-			return err
-		}
-		next.Parts++
-	}
-	text, _ := json.Marshal(next) //nolint:errcheck // numbers and a string
-	if err := s.set(ctx, headMark, string(text)); err != nil {
+	next, err := stateRecord.Write(ctx, s.marks, s.head, base64.StdEncoding.EncodeToString(p.data), p.digest)
+	if err != nil {
 		return err
 	}
 	s.head = next
