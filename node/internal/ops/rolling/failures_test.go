@@ -25,7 +25,7 @@ func SetUpgrade(ctx context.Context, marks odb.Marks, u api.ClusterUpgrade) erro
 }
 
 // LeaseName is the lease of the coordinator, for the tests of whole nodes.
-const LeaseName = leaseName
+const LeaseName = "rolling restart"
 
 // brokenODB fails every read.
 type brokenODB struct {

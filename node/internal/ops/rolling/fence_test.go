@@ -29,7 +29,7 @@ func TestFormerCoordinatorCannotOverwrite(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
 	ctx := t.Context()
-	for r, advance := range map[record]func(Store, *heldLease) error{
+	for r, advance := range map[stateRecord]func(Store, *heldLease) error{
 		restartRecord: func(s Store, l *heldLease) error {
 			return (&driver{Restarts: New(Config{Store: s}), heldLease: l}).save(ctx)
 		},
@@ -54,10 +54,10 @@ func TestFormerCoordinatorCannotOverwrite(t *testing.T) {
 				}
 			}}, former)
 			if odb.KindOf(err) != odb.Conflict {
-				t.Errorf("%s, write %d: got %v, want Conflict", r, write, err)
+				t.Errorf("%s, write %d: got %v, want Conflict", r.Name(), write, err)
 			}
 			if _, err := r.load(ctx, store, &state); err != nil || state.Driver != "successor" {
-				t.Errorf("%s, write %d: the state is that of %q, %v", r, write, state.Driver, err)
+				t.Errorf("%s, write %d: the state is that of %q, %v", r.Name(), write, state.Driver, err)
 			}
 		}
 	}

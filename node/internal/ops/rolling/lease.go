@@ -6,42 +6,42 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 )
 
 // heldLease is the right to coordinate. Restarts and upgrades share it, so they cannot overlap.
 type heldLease struct {
-	store   odb.Leases
+	lock    record.Lock
 	lease   odb.Lease
 	renewed time.Time
 }
 
+func coordinatorLock(store odb.Leases, node string) record.Lock {
+	return record.Lock{Lease: record.CoordinatorLease, Store: store, TTL: leaseTTL, Node: node, ReleaseTimeout: peer.Patience}
+}
+
+func acquire(ctx context.Context, lock record.Lock) (*heldLease, error) {
+	lease, err := lock.Acquire(ctx)
+	return &heldLease{lock: lock, lease: lease}, err
+}
+
 func takeLease(ctx context.Context, store odb.Leases, node string) (*heldLease, error) {
-	lease, err := store.TakeLease(ctx, leaseName, node+" "+odb.NewID(), leaseTTL)
-	return &heldLease{store: store, lease: lease}, err
+	return acquire(ctx, coordinatorLock(store, node))
 }
 
 // awaitLease takes the lease for a new restart or upgrade. The coordinator of the previous one may
 // hold it for a moment longer, or have died with it. An error from idle ends the wait.
 func awaitLease(ctx context.Context, store odb.Leases, node string, idle func() error) (*heldLease, error) {
-	ctx, cancel := context.WithTimeout(ctx, leaseTTL+time.Second)
-	defer cancel()
-	tick := time.NewTicker(lookEvery)
-	defer tick.Stop()
-	for {
-		lease, err := takeLease(ctx, store, node)
-		if odb.KindOf(err) != odb.Conflict {
-			return lease, err
-		}
+	lock := coordinatorLock(store, node)
+	lock.MaxWait = leaseTTL + time.Second
+	lock.Retry = func(ctx context.Context, conflict error) error {
 		if err := idle(); err != nil {
-			return lease, err
+			return err
 		}
-		select {
-		case <-ctx.Done():
-			return lease, err
-		case <-tick.C:
-		}
+		return record.RetryEvery(lookEvery)(ctx, conflict)
 	}
+	return acquire(ctx, lock)
 }
 
 // hold renews the lease unless it was renewed within age. An error means that it may be lost.
@@ -49,7 +49,7 @@ func (h *heldLease) hold(ctx context.Context, age time.Duration) error {
 	if time.Since(h.renewed) < age {
 		return nil
 	}
-	lease, err := h.store.RenewLease(ctx, h.lease, leaseTTL)
+	lease, err := h.lock.Store.RenewLease(ctx, h.lease, leaseTTL)
 	if err == nil {
 		h.lease, h.renewed = lease, time.Now()
 	}
@@ -67,9 +67,7 @@ func (h *heldLease) forgotten(savedAt time.Time) bool {
 
 // release lets another node take over immediately.
 func (h *heldLease) release(ctx context.Context, log *slog.Logger) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), peer.Patience)
-	defer cancel()
-	if err := h.store.ReleaseLease(ctx, h.lease); err != nil {
+	if err := h.lock.Release(ctx, h.lease); err != nil {
 		log.DebugContext(ctx, "cannot release rolling restart lease; it will expire", "error", err)
 	}
 }

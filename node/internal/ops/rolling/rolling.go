@@ -11,8 +11,7 @@ import (
 
 // The lease says which node drives a restart, so never two do.
 const (
-	leaseName = "rolling restart"
-	leaseTTL  = 10 * time.Second
+	leaseTTL = 10 * time.Second
 	// idleEvery is how often a node looks whether there is something to carry on.
 	idleEvery = 2 * time.Second
 	// lookEvery is how often the driver looks at the node at work.

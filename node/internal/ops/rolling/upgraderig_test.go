@@ -315,7 +315,7 @@ func (c *simCluster) await(holds func(api.ClusterUpgrade) bool) api.ClusterUpgra
 	var head odb.Mark
 	err := errors.New("no upgrade is stored")
 	for deadline := time.Now().Add(10 * stepTimeout); ; {
-		if now := locked(c, func() odb.Mark { return c.marks[string(upgradeRecord)] }); now != head || err != nil { // decoding is expensive
+		if now := locked(c, func() odb.Mark { return c.marks[upgradeRecord.Name()] }); now != head || err != nil { // decoding is expensive
 			head = now
 			u, _, err = loadUpgrade(c.t.Context(), &simMember{simCluster: c})
 		}

@@ -2,7 +2,6 @@ package rolling
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"unicode"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -97,7 +97,6 @@ type report struct {
 }
 
 const (
-	reportPrefix = "upgrade_" // followed by the member's ID
 	// The texts of a report are limited, in bytes, so that it fits into a mark.
 	maxReason = 400
 	maxError  = 1050 // for Error and Output together
@@ -106,14 +105,7 @@ const (
 // readReport returns a member's report, which is empty if the member never wrote one.
 func readReport(ctx context.Context, marks odb.Marks, id string) (report, error) {
 	var r report
-	m, err := marks.Mark(ctx, reportPrefix+id)
-	if odb.KindOf(err) == odb.NotFound {
-		return r, nil
-	}
-	if err == nil {
-		err = json.Unmarshal([]byte(m.Value), &r)
-	}
-	if err != nil {
+	if _, err := record.UpgradeReport.For(id).Load(ctx, marks, &r); err != nil {
 		return r, fmt.Errorf("read the upgrade report of member %s: %w", id, err)
 	}
 	return r, nil
@@ -126,13 +118,7 @@ func writeReport(ctx context.Context, marks odb.Marks, id string, r report) erro
 	if stored, err := readReport(ctx, marks, id); err != nil || stored == r {
 		return err
 	}
-	var text strings.Builder
-	encoder := json.NewEncoder(&text)
-	encoder.SetEscapeHTML(false)
-	if err := encoder.Encode(r); err != nil {
-		return err
-	}
-	return marks.SetMark(ctx, reportPrefix+id, strings.TrimSpace(text.String()))
+	return record.UpgradeReport.For(id).Save(ctx, marks, r)
 }
 
 // reportText truncates a text and replaces unprintable characters, so that JSON at most doubles it.
