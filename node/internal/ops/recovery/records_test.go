@@ -71,10 +71,11 @@ func backUpAllRecords(t *testing.T) string {
 	return path
 }
 
-// observedTreatment returns what a restore has done to a record of backUpAllRecords.
+// observedTreatment returns what a restore has done to a record of backUpAllRecords, and checks its encryption.
 func observedTreatment(t *testing.T, db *sqldb.DB, cursors odb.Cursors, d record.Declaration) record.OnRestore {
 	t.Helper()
 	var value string
+	var raw []byte
 	switch d.Kind {
 	case record.KindLease:
 		next, err := db.TakeLease(t.Context(), sampleName(d), "next", time.Hour)
@@ -85,13 +86,18 @@ func observedTreatment(t *testing.T, db *sqldb.DB, cursors odb.Cursors, d record
 	case record.KindMark:
 		mark, err := db.Mark(t.Context(), sampleName(d))
 		check(t, err)
-		value = mark.Value
+		value, raw = mark.Value, []byte(mark.Value)
 	case record.KindCursor:
 		entries, err := cursors.ReadCursor(t.Context(), sampleName(d), "", 10)
 		if len(entries) != 1 {
 			t.Fatalf("cursor %s has %d entries, %v; want 1", d.Name, len(entries), err)
 		}
-		value = string(entries[0].Value)
+		stored, err := db.ReadCursor(t.Context(), sampleName(d), "", 1)
+		check(t, err)
+		value, raw = string(entries[0].Value), stored[0].Value
+	}
+	if encrypted := !bytes.Contains(raw, []byte(value)); encrypted != d.Encrypted {
+		t.Errorf("%s %s is encrypted: %t, want %t", d.Kind, d.Name, encrypted, d.Encrypted)
 	}
 	switch value {
 	case backedUpValue:
