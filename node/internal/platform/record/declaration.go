@@ -23,7 +23,7 @@ const (
 	Retained OnRestore = iota
 	// Cleared means that [ClearAfterRestore] empties the record. Only a [Chunked] record supports it.
 	Cleared
-	// Replaced means that the restore stores a new value.
+	// Replaced means that the restore stores a new or amended value.
 	Replaced
 	// ReplacedIfPaused is like Replaced if the restore pauses the cluster, and otherwise like Retained.
 	ReplacedIfPaused

@@ -137,7 +137,7 @@ var (
 var (
 	_ = mark(Declaration{Name: "retention", Owner: "odb"})
 	_ = mark(Declaration{Name: "fork_*", Owner: "odb/replica"})
-	_ = mark(Declaration{Name: "schedule", Owner: "odb/sqldb"})
+	_ = mark(Declaration{Name: "schedule", Owner: "odb/sqldb", Restore: Replaced})
 	_ = mark(Declaration{Name: "schedule_asked", Owner: "odb/sqldb"})
 	_ = lease(Declaration{Name: "scheduler", Owner: "scheduler"})
 )
