@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/odb/backoff"
 )
@@ -32,7 +33,7 @@ func (k *Rotator) finishRotation(ctx context.Context, r api.Rotation) (api.Rotat
 		return r, err
 	}
 	r.Finished = true
-	return r, k.Changes.Env.Store.SetMark(ctx, rotationMark, rotationDone+r.Key)
+	return r, record.KeyRotation.Write(ctx, k.Changes.Env.Store, rotationDone+r.Key)
 }
 
 // checkMessageKeys returns a conflict if deleting all keys but the primary would lose messages.

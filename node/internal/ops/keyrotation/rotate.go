@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
 )
@@ -20,7 +21,6 @@ const (
 	rotateBatch   = 100
 	rotateTries   = 6
 	rotateReason  = "rotate keys"
-	rotationMark  = "key_rotation" // "running KEY" or "done KEY"
 	rotationBegun = "running "
 	rotationDone  = "done "
 )
@@ -66,8 +66,8 @@ func (k *Rotator) rotationKey(c *endpoint.Call, asked string) (string, error) {
 	if asked != "" && asked != primary {
 		return "", endpoint.Reject(http.StatusConflict, api.CodeConflict, "that key is no longer the primary: another rotation has started")
 	}
-	mark, err := k.Changes.Env.Store.Mark(c.Context(), rotationMark)
-	if err != nil && odb.KindOf(err) != odb.NotFound {
+	mark, err := record.KeyRotation.Read(c.Context(), k.Changes.Env.Store)
+	if err != nil {
 		return "", err
 	}
 	if asked != "" || mark.Value == rotationBegun+primary {
@@ -81,7 +81,7 @@ func (k *Rotator) rotationKey(c *endpoint.Call, asked string) (string, error) {
 	if err := k.Messages.Supersede(c.Context(), key, primary); err != nil {
 		return "", err
 	}
-	return key, k.Changes.Env.Store.SetMark(c.Context(), rotationMark, rotationBegun+key)
+	return key, record.KeyRotation.Write(c.Context(), k.Changes.Env.Store, rotationBegun+key)
 }
 
 // part is one part of a rotation: how far it is, and what comes next.

@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/storage/durable"
 )
 
@@ -52,6 +53,6 @@ type Factors interface {
 
 // InProgress reports whether a rotation has started and not finished. It returns false if the ODB is unavailable.
 func (k *Rotator) InProgress(ctx context.Context) bool {
-	mark, err := k.Changes.Env.Store.Mark(ctx, rotationMark)
+	mark, err := record.KeyRotation.Read(ctx, k.Changes.Env.Store)
 	return err == nil && strings.HasPrefix(mark.Value, rotationBegun)
 }

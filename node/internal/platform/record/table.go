@@ -18,7 +18,7 @@ var (
 	// KeyReplacement is the progress of the replacement of the cluster's keys.
 	KeyReplacement = mark(Declaration{Name: "key_replacement", Owner: "ops/keysync"})
 	// KeyRotation is "running KEY" or "done KEY".
-	KeyRotation = mark(Declaration{Name: "key_rotation", Owner: "node/admin"})
+	KeyRotation = mark(Declaration{Name: "key_rotation", Owner: "ops/keyrotation"})
 	// LastBackup describes the latest backup.
 	LastBackup = mark(Declaration{Name: "last_backup", Owner: "ops/recovery", Restore: Replaced})
 	// RestoredBackup is the time of the backup that was restored last, in RFC 3339 format.
