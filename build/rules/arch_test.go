@@ -150,6 +150,7 @@ func parse(name, src string) (file, error) {
 var rules = map[string]func(file) []string{
 	"imports follow the layers":  layering,
 	"node/api has few importers": noAPIImport,
+	"records are declared":       declaredRecords,
 	"files are short":            size,
 	"no cgo":                     noCgo,
 	"no init function":           noInit,
@@ -509,6 +510,17 @@ func TestRulesCatch(t *testing.T) {
 		path, src string
 		faults    int
 	}{
+		"records are declared": {
+			"mark":         {"node/internal/ops/a/a.go", `package a; func f() { s.SetMark(ctx, "a", "b") }`, bad},
+			"cursor":       {"node/internal/ops/a/a.go", `package a; func f() { s.ReadCursor(ctx, "a", "", 1) }`, bad},
+			"lease":        {"node/internal/ops/a/a.go", `package a; func f() { s.TakeLease(ctx, "a", "b", 1) }`, bad},
+			"election":     {"node/internal/ops/a/a.go", `package a; var c = lease.Config{Name: "a"}`, bad},
+			"journal":      {"node/internal/ops/a/a.go", `package a; var w = odb.JournalWrite{Cursor: name}`, bad},
+			"declared":     {"node/internal/ops/a/a.go", `package a; var c = lease.Config{Name: record.A.Name()}`, ok},
+			"another Mark": {"node/internal/ops/a/a.go", `package a; func f() { fake.Mark(call) }`, ok},
+			"forwarder":    {"node/internal/storage/link/calls.go", `package link; func f() { s.Mark(ctx, name) }`, ok},
+			"library":      {"odb/a.go", `package odb; func f() { s.Mark(ctx, name) }`, ok},
+		},
 		"node/api has few importers": {
 			"connector": {"node/internal/connector/a/a.go", `package a; import "signalbox.internal/node/api"`, bad},
 			"its base":  {"node/internal/connector/a/a.go", `package a; import "signalbox.internal/node/api/base"`, ok},
