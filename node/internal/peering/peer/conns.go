@@ -10,17 +10,23 @@ import (
 
 // conns are the connections of members that are open, each with how it was judged.
 type conns struct {
-	mu   sync.Mutex
-	open map[*tls.Conn]cluster.PeerConfig
+	mu     sync.Mutex
+	open   map[*tls.Conn]cluster.PeerConfig
+	closed bool
 }
 
-func (c *conns) add(conn *tls.Conn, trust cluster.PeerConfig) {
+// add returns false after closeAll.
+func (c *conns) add(conn *tls.Conn, trust cluster.PeerConfig) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.closed {
+		return false
+	}
 	if c.open == nil {
 		c.open = map[*tls.Conn]cluster.PeerConfig{}
 	}
 	c.open[conn] = trust
+	return true
 }
 
 func (c *conns) remove(conn *tls.Conn) {
@@ -39,5 +45,15 @@ func (c *conns) expel() {
 		if err != nil || !trust.Member(id) {
 			_ = conn.NetConn().Close() // at once: a farewell could be held up
 		}
+	}
+}
+
+// closeAll closes the connections without waiting for their peers, and rejects further ones.
+func (c *conns) closeAll() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.closed = true
+	for conn := range c.open {
+		_ = conn.NetConn().Close()
 	}
 }

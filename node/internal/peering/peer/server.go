@@ -43,12 +43,13 @@ type Service struct {
 
 // Attach has a server of the control port hand connections of peers to s, and those of
 // members that speak another protocol to its service. It must be called before that server
-// serves; HTTP/1 and HTTP/2 go on as before.
+// serves; HTTP/1 and HTTP/2 go on as before. The shutdown of control closes the peers' connections, so stop the services first.
 func (s *Server) Attach(control *http.Server, others ...Service) {
 	control.Protocols = new(http.Protocols)
 	control.Protocols.SetHTTP1(true)
 	control.Protocols.SetHTTP2(true)
 	control.TLSNextProto = map[string]func(*http.Server, *tls.Conn, http.Handler){}
+	control.RegisterOnShutdown(s.conns.closeAll) // it would wait for a frozen peer to disconnect
 	configs := map[string]*tls.Config{}
 	for _, one := range append(others, Service{Protocols: []string{cluster.PeerProtocol}, Serve: s.serve}) {
 		trust := s.cfg
@@ -62,7 +63,9 @@ func (s *Server) Attach(control *http.Server, others ...Service) {
 		for _, name := range one.Protocols {
 			configs[name] = config
 			control.TLSNextProto[name] = func(_ *http.Server, conn *tls.Conn, _ http.Handler) {
-				s.conns.add(conn, trust)
+				if !s.conns.add(conn, trust) {
+					return
+				}
 				defer s.conns.remove(conn)
 				one.Serve(conn)
 			}
