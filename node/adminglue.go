@@ -5,17 +5,12 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/prometheus/client_golang/prometheus/promhttp"
-
 	"signalbox.internal/frontend"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/console"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/recovery"
-	"signalbox.internal/node/internal/ops/resume"
-	"signalbox.internal/node/internal/storage/pause"
-	"signalbox.internal/node/upgrade"
 )
 
 // openAdmin builds the admin API over the parts.
@@ -29,33 +24,25 @@ func (n *Node) openAdmin(context.Context) error {
 		Now:     n.clock.Now,
 	})
 	n.accounts = n.newAccess(env)
-	api, err := admin.New(admin.Config{ //nolint:contextcheck // a call carries its request's context
-		Env:     env,
-		Access:  n.accounts,
-		Changes: n.changeWriter(env),
-		Routes:  slices.Concat(n.changesRoutes(env), n.accessRoutes(), n.clusterRoutes(env), n.workRoutes(env)),
-		Node:    n.cfg.Name, Store: n.store, Admit: n.store.Admit, Snapshot: n.rec.Snapshot, Changed: n.changed, Problems: n.rec.Problems, Health: n.health, Alerts: n.alerts,
-		Sealer: n.sealer, Keys: n.secretSync, Encrypted: n.durable, Origins: n.durable, Workflows: n.workflows, RedactRun: n.messages.RedactRun, Cluster: n.cluster, Consumers: n.cluster.Consumers, RotateGossipKeys: n.gossipSync.Rotate, Restarts: n.rolling, Replacement: n.replacement, Authorities: n.authority.Trusted, Scheduler: n.schedule, Messages: n.messages, Outcomes: n.outcomes, Ledger: n.ledger, Invoker: n.invoker, Services: n.registry,
-		Deployer: n.deployer, Outgoings: n.cluster, Audit: n.audit, ODB: n.place, Replicas: n.group, Stats: n.cluster.Stats, Figures: n.cluster.Figures,
-		Trials: n.trials(), Masker: n.book.Secrets(), CheckUse: n.outgoing.CheckUse, Logs: n.logs, Flow: n.flow.Flow, Diagnosis: n.diagnosis, NodeSettings: n.diagnosis.Settings, AdmitIntegrations: func(ctx context.Context, listed bool) error { return n.features().AdmitIntegrations(ctx, listed) },
-		KeyValues: n.state, Dictionaries: n.state, Topics: n.topics, Channels: n.channelView(), Tester: n.cluster.Tester(n.outgoing),
-		Metrics:     promhttp.HandlerFor(n.metrics, promhttp.HandlerOpts{}),
-		Upgrades:    upgrade.API{Process: n.opts.Upgrade, ODB: n.store.Where, Health: n.store.Health, Messages: n.running},
-		Credentials: n.durable, Away: n.odbAway, AcceptODB: n.rejoin.Accept, ClusterUpgrades: n.upgrades,
-		Registerer: n.metrics, Log: n.log, LogPlace: n.opts.LogPlace, Events: n.events, Now: n.clock.Now,
-		Pause: resume.Manager{
-			Store: pause.Store{Cursors: n.durable, Leases: n.store}, Reconciler: n.rec, Connections: n.outgoing, Floating: n.cfg.FloatingAddress != "", Now: n.clock.Now,
-			Subscriptions: n.topics.Subscriptions, JobStates: n.store.JobStates, Backups: n.backups.List,
-		},
-		Backups: n.archiver(), BackupSchedules: n.backups, Reconcile: n.rec.Hint,
-		AdmitScheduledMute: func(ctx context.Context) error { return n.features().AdmitScheduledMute(ctx) },
-		ClusterID:          n.authority.Cluster(), ClusterName: n.cfg.Cluster,
+	var err error
+	n.admin, err = admin.New(admin.Config{ //nolint:contextcheck // a call carries its request's context
+		Env:         env,
+		Routes:      slices.Concat(n.changesRoutes(env), n.accessRoutes(), n.clusterRoutes(env), n.workRoutes(env)),
+		Access:      n.accounts,
+		Audit:       n.audit,
+		Away:        n.odbAway,
+		ODBState:    n.cluster.ODBState,
+		Authorities: n.authority.Trusted,
+		Registerer:  n.metrics,
+		LogPlace:    n.opts.LogPlace,
 	})
 	if err != nil {
 		return err
 	}
-	n.admin = api
-	n.onClose(func() error { api.Close(); return nil })
+	n.onClose(func() error {
+		n.events.Close()
+		return nil
+	})
 	return n.openConsole()
 }
 

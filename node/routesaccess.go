@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/platform/identity"
 )
 
+// accessRoutes returns the admin routes for signing in, accounts and joining.
 func (n *Node) accessRoutes() []endpoint.Route {
 	return slices.Concat(
 		accessadmin.Handlers{

@@ -20,6 +20,7 @@ import (
 	"signalbox.internal/node/internal/ops/specwarnings"
 )
 
+// changesRoutes returns the admin routes for changing the configuration.
 func (n *Node) changesRoutes(env *endpoint.Env) []endpoint.Route {
 	writer := n.changeWriter(env)
 	promotions := &promotion.Manager{

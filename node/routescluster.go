@@ -27,6 +27,7 @@ import (
 	"signalbox.internal/node/upgrade"
 )
 
+// clusterRoutes returns the admin routes for observing and maintaining the cluster.
 func (n *Node) clusterRoutes(env *endpoint.Env) []endpoint.Route {
 	status := n.statusHandlers(env)
 	return slices.Concat(
@@ -98,10 +99,7 @@ func (n *Node) alertHandlers() alertadmin.Handlers {
 
 func (n *Node) clusterPause() resume.Manager {
 	return resume.Manager{
-		Store: pause.Store{
-			Cursors: n.durable,
-			Leases:  n.store,
-		},
+		Store:         n.pauses(),
 		Reconciler:    n.rec,
 		Connections:   n.outgoing,
 		Floating:      n.cfg.FloatingAddress != "",
@@ -124,5 +122,12 @@ func (n *Node) statusHandlers(env *endpoint.Env) statusadmin.Handlers {
 		Pause:               n.clusterPause().Summary,
 		JobWarnings:         n.jobHandlers(env).Warnings,
 		IntegrationWarnings: func(ctx context.Context) []string { return n.integrations.Warnings(ctx, env.Running(), n.deployer) },
+	}
+}
+
+func (n *Node) pauses() pause.Store {
+	return pause.Store{
+		Cursors: n.durable,
+		Leases:  n.store,
 	}
 }

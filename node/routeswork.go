@@ -12,7 +12,6 @@ import (
 	"signalbox.internal/node/internal/runtime/state/stateadmin"
 	"signalbox.internal/node/internal/runtime/trial/trialadmin"
 	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
-	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
 	"signalbox.internal/node/internal/traffic/channel/channeladmin"
 	"signalbox.internal/node/internal/traffic/outgoing/connectionadmin"
@@ -20,6 +19,7 @@ import (
 	"signalbox.internal/node/internal/traffic/topics/topicadmin"
 )
 
+// workRoutes returns the admin routes for messages, jobs, workflows, integrations and their connections.
 func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 	n.openInvocations()
 	jobs := n.jobHandlers(env)
@@ -102,10 +102,7 @@ func (n *Node) integrationHandlers(env *endpoint.Env, jobs *jobadmin.Handlers) i
 		Ledger:    n.ledger,
 		Messages:  n.messages,
 		Trials:    n.trials(),
-		Controls: pause.Store{
-			Cursors: n.durable,
-			Leases:  n.store,
-		},
+		Controls:  n.pauses(),
 		Consumers: n.cluster.Consumers,
 		Reconcile: n.rec.Hint,
 	}

@@ -126,7 +126,7 @@ func TestLayersAreDocumented(t *testing.T) {
 }
 
 func TestNodeFolders(t *testing.T) {
-	const limit = 16
+	const limit = 17
 	entries, err := os.ReadDir("node")
 	if err != nil {
 		t.Fatal(err)

@@ -4,25 +4,24 @@ import (
 	"context"
 	"slices"
 
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/ops/access/accessadmin"
 	"signalbox.internal/node/internal/ops/joining/joinadmin"
 )
 
-func newAccess(cfg admin.Config, b *box) *access.Manager {
+func newAccess(cfg parts, b *box) *access.Manager {
 	own := b.access
 	own.Env = cfg.Env
 	own.Credentials = cfg.Credentials
 	own.Audit = cfg.Audit
 	own.Ring = b.ring
-	own.ClusterName = cfg.ClusterName
+	own.ClusterName = "test"
 	own.Away = cfg.Away
 	return access.New(own)
 }
 
-func accessRoutes(cfg admin.Config, b *box) []endpoint.Route {
+func accessRoutes(cfg parts, b *box) []endpoint.Route {
 	return slices.Concat(
 		accessadmin.Handlers{
 			Access:            cfg.Access,

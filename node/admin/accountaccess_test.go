@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/platform/security"
@@ -22,7 +21,7 @@ func secondNode(t *testing.T, r *rig) (*rig, *partitioned) {
 	t.Helper()
 	store := &partitioned{outage{Store: r.store}}
 	cached := lastgood.NewAccess(must2(r.store.ListAccounts(t.Context()))(t), nil, time.Now())
-	return newRigWith(t, func(cfg *admin.Config, b *box) {
+	return newRigWith(t, func(cfg *parts, b *box) {
 		cfg.Store, cfg.Credentials, cfg.Away = store, r.store.(odb.Durable), store.away.Load
 		b.access.Cache = func() access.Cache { return cached }
 	}), store

@@ -6,10 +6,11 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/alerts/alertadmin"
 )
 
 // echoAlerts returns its arguments. The behavior is tested on whole nodes in node/tests/alerts.
-type echoAlerts struct{}
+type echoAlerts struct{ alertadmin.Alerts }
 
 func (echoAlerts) List(context.Context) api.Alerts {
 	return api.Alerts{Items: []api.Alert{}, Mutes: []api.AlertMute{}}

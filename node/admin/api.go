@@ -37,24 +37,24 @@ func New(cfg Config) (*API, error) {
 	if a.counters, err = newCounters(cfg.Registerer); err != nil {
 		return nil, fmt.Errorf("admin: register counters: %w", err)
 	}
-	a.routes = slices.Concat(a.legacyRoutes(), cfg.Routes)
-	a.routes = append(a.routes, endpoint.Handle(status.OpenAPI, a.serveDocument))
+	a.routes = append(slices.Clone(cfg.Routes), endpoint.Handle(status.OpenAPI, a.serveDocument))
 	a.openapi = sync.OnceValues(func() ([]byte, error) { return document(a.routes) })
 	a.router = chi.NewRouter()
 	a.router.NotFound(a.notFound)
 	a.router.MethodNotAllowed(a.methodNotAllowed)
+	taken := map[string]bool{}
 	for _, rt := range a.routes {
 		if err := rt.Err(); err != nil {
 			return nil, fmt.Errorf("admin: %w", err)
 		}
+		pattern := rt.Method + " " + rt.Path
+		if taken[pattern] { // the router would silently use the later one
+			return nil, fmt.Errorf("admin: operation %s: %s has two handlers", rt.ID, pattern)
+		}
+		taken[pattern] = true
 		a.router.MethodFunc(rt.Method, fullPath(rt), a.serve(rt))
 	}
 	return a, nil
-}
-
-// Close ends the long polls that are waiting, so that a server can drain.
-func (a *API) Close() {
-	a.cfg.Events.Close()
 }
 
 // ServeHTTP answers one request: correlation id, security headers, then the
@@ -85,7 +85,7 @@ func (a *API) contain(w http.ResponseWriter, r *http.Request) {
 	if p == nil {
 		return
 	}
-	a.cfg.Log.ErrorContext(r.Context(), "request panicked", "cid", r.Header.Get("X-Correlation-ID"), "method", r.Method,
+	a.env.Log.ErrorContext(r.Context(), "request panicked", "cid", r.Header.Get("X-Correlation-ID"), "method", r.Method,
 		"panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 	writeProblem(w, r, endpoint.Reject(http.StatusInternalServerError, api.CodeInternal, internalDetail))
 }

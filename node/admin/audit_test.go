@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/platform/security"
@@ -177,7 +176,7 @@ func TestAuditWithoutODB(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
 	var store *awayAudit
-	r := newRigWith(t, func(cfg *admin.Config, _ *box) {
+	r := newRigWith(t, func(cfg *parts, _ *box) {
 		store = &awayAudit{outage: outage{Store: cfg.Store}}
 		cfg.Store = store
 	})
@@ -209,7 +208,7 @@ func (o *awayAudit) AppendAudit(ctx context.Context, entries []odb.AuditEntry) (
 // A write that panics has an entry too.
 func TestAuditOfPanic(t *testing.T) {
 	t.Parallel()
-	r := newRigWith(t, func(cfg *admin.Config, _ *box) {
+	r := newRigWith(t, func(cfg *parts, _ *box) {
 		cfg.Changed = func(context.Context, int64) error { panic("boom of the test") }
 	})
 	r.call(t, "POST", "/api/v1/definitions/channel", `{"name":"c","spec":{"path":"/c","service":"demo.echo"}}`)

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
 )
@@ -92,7 +91,7 @@ func TestBackupBreaks(t *testing.T) {
 		"in the middle": {1 << 20, odb.Errorf(odb.Unavailable, "dump ODB", "", "gone"), "the ODB is unreachable"},
 		"inside":        {1 << 20, errors.New("hush: inner reason"), "search the node's log"},
 	} {
-		r := newRigWith(t, func(cfg *admin.Config, _ *box) {
+		r := newRigWith(t, func(cfg *parts, _ *box) {
 			cfg.Backups = backupsFunc(func(_ context.Context, w io.Writer) error {
 				_, err := w.Write(make([]byte, tc.bytes))
 				return errors.Join(err, tc.err)
@@ -124,7 +123,7 @@ func TestBackupOverHTTP2(t *testing.T) {
 func TestBackupOneAtATime(t *testing.T) {
 	t.Parallel()
 	begun, ended := make(chan struct{}), make(chan error, 1)
-	r := newRigWith(t, func(cfg *admin.Config, _ *box) {
+	r := newRigWith(t, func(cfg *parts, _ *box) {
 		cfg.Backups = backupsFunc(func(ctx context.Context, _ io.Writer) error {
 			close(begun)
 			<-ctx.Done()

@@ -15,11 +15,15 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/backup/backupadmin"
 	"signalbox.internal/odb"
 )
 
 // schedules is a backupadmin.Schedules whose files behave as their names say.
-type schedules struct{ lock sync.Mutex }
+type schedules struct {
+	backupadmin.Schedules
+	lock sync.Mutex
+}
 
 func (s *schedules) Exclusive() *sync.Mutex { return &s.lock }
 

@@ -90,17 +90,17 @@ func (a *API) fail(c *endpoint.Call, err error) int {
 	access.ExplainOutage(c, err, p)
 	a.addQuorumAdvice(err, p)
 	if p.Detail == internalDetail && c.Caller.Role == odb.Admin && a.cfg.LogPlace != "" {
-		p = endpoint.Reject(p.Status, p.Code, "%s; the log of %s is %s", internalDetail, a.cfg.Node, a.cfg.LogPlace)
+		p = endpoint.Reject(p.Status, p.Code, "%s; the log of %s is %s", internalDetail, a.env.Node, a.cfg.LogPlace)
 	}
 	refused := p.Status == http.StatusUnauthorized || p.Status == http.StatusForbidden || p.Status == http.StatusTooManyRequests
 	switch {
 	case p.Service != "": // the invoker has logged it
 	case refused:
-		a.cfg.Log.Log(c.Context(), a.refusalLevel(c), "request rejected", "cid", c.CID(), "method", c.Route.Method, "route", fullPath(c.Route),
+		a.env.Log.Log(c.Context(), a.refusalLevel(c), "request rejected", "cid", c.CID(), "method", c.Route.Method, "route", fullPath(c.Route),
 			"account", c.Caller.Account, "addr", c.Addr(), "status", p.Status, "reason", p.Detail)
 	case knownAway(err): // the node has logged it, once
 	case p.Status >= http.StatusInternalServerError:
-		a.cfg.Log.ErrorContext(c.Context(), "request failed", "cid", c.CID(), "method", c.Route.Method, "route", fullPath(c.Route),
+		a.env.Log.ErrorContext(c.Context(), "request failed", "cid", c.CID(), "method", c.Route.Method, "route", fullPath(c.Route),
 			"account", c.Caller.Account, "status", p.Status, "error", err.Error())
 	}
 	if c.Streaming {

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
@@ -26,13 +25,13 @@ import (
 	"signalbox.internal/odb"
 )
 
-func changesRoutes(cfg admin.Config) []endpoint.Route {
+func changesRoutes(cfg parts) []endpoint.Route {
 	writer := changeWriter(cfg)
 	promotions := &promotion.Manager{
 		Changes: writer,
-		Cluster: cfg.Cluster,
+		Cluster: cfg.box,
 		Stats:   cfg.Stats,
-		Figures: cfg.Figures,
+		Figures: cfg.box.figuresRange,
 	}
 	return slices.Concat(
 		definitionadmin.Handlers{
@@ -40,14 +39,13 @@ func changesRoutes(cfg admin.Config) []endpoint.Route {
 		}.Routes(),
 		serviceadmin.Handlers{
 			Changes:  writer,
-			Deployer: cfg.Deployer,
-			Services: cfg.Services,
+			Deployer: cfg.box,
+			Services: cfg.box.registry,
 			Stats:    cfg.Stats,
 		}.Routes(),
 		projectadmin.Handlers{
 			Changes:     writer,
-			ClusterID:   cfg.ClusterID,
-			ClusterName: cfg.ClusterName,
+			ClusterName: "test",
 		}.Routes(),
 		promotionadmin.Handlers{
 			Promotions: promotions,
@@ -55,37 +53,37 @@ func changesRoutes(cfg admin.Config) []endpoint.Route {
 		revisionadmin.Handlers{
 			Changes:    writer,
 			Promotions: promotions,
-			Keys:       cfg.Keys,
+			Keys:       cfg.box.ring,
 		}.Routes(),
 		keyadmin.Handlers{
 			Rotator: &keyrotation.Rotator{
 				Changes:  writer,
-				Keys:     cfg.Keys,
+				Keys:     cfg.box.ring,
 				Messages: noReencryption{},
 				Factors:  cfg.Access,
 			},
-			Replacement: cfg.Replacement,
+			Replacement: replacement{},
 		}.Routes(),
 	)
 }
 
 // changeWriter returns the write path of a node without connections, queues or workflows.
-func changeWriter(cfg admin.Config) *changeset.Writer {
+func changeWriter(cfg parts) *changeset.Writer {
 	admit := cfg.Admit
 	if admit == nil {
 		admit = func(context.Context, []odb.Change) error { return nil }
 	}
 	return &changeset.Writer{
 		Env:      cfg.Env,
-		Sealer:   cfg.Sealer,
+		Sealer:   cfg.box.sealer,
 		Origins:  cfg.Origins,
 		Events:   cfg.Events,
 		Admit:    admit,
 		Changed:  cfg.Changed,
-		Problems: cfg.Problems,
+		Problems: cfg.box.problemList,
 		Code: deployment.Planner{
-			Deployer:          cfg.Deployer,
-			Services:          cfg.Services,
+			Deployer:          cfg.box,
+			Services:          cfg.box.registry,
 			CheckUse:          func(*odb.Snapshot, service.Use) string { return "" },
 			AdmitIntegrations: func(context.Context, bool) error { return nil },
 		},
@@ -96,8 +94,8 @@ func changeWriter(cfg admin.Config) *changeset.Writer {
 			Needed:    func(context.Context) (map[string][]string, error) { return nil, nil },
 		},
 		Warnings: specwarnings.Checker{
-			Services: cfg.Services,
-			Secrets:  promote.Secrets{Open: cfg.Sealer.Open},
+			Services: cfg.box.registry,
+			Secrets:  promote.Secrets{Open: cfg.box.sealer.Open},
 			Now:      cfg.Env.Now,
 		},
 	}

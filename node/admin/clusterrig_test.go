@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/inventory"
@@ -26,35 +25,35 @@ import (
 	"signalbox.internal/odb"
 )
 
-func clusterRoutes(cfg admin.Config) []endpoint.Route {
+func clusterRoutes(cfg parts) []endpoint.Route {
 	status := statusHandlers(cfg)
 	return slices.Concat(
-		logadmin.Handlers{Logs: cfg.Logs}.Routes(),
-		figuresadmin.Handlers{Figures: cfg.Figures}.Routes(),
+		logadmin.Handlers{Logs: cfg.box}.Routes(),
+		figuresadmin.Handlers{Figures: cfg.box.figuresRange}.Routes(),
 		flowadmin.Handlers{Flow: emptyFlow}.Routes(),
 		hostadmin.Handlers{}.Routes(),
 		auditadmin.Handlers{}.Routes(),
-		restartadmin.Handlers{Restarts: cfg.Restarts}.Routes(),
+		restartadmin.Handlers{Restarts: cfg.box}.Routes(),
 		upgradeadmin.Handlers{
 			Node:    cfg.Upgrades,
-			Cluster: cfg.ClusterUpgrades.(upgradeadmin.Cluster),
+			Cluster: cfg.ClusterUpgrades,
 		}.Routes(),
 		databaseadmin.Handlers{
-			ClusterName: cfg.ClusterName,
-			ODB:         cfg.ODB,
-			Cluster:     cfg.Cluster,
-			Replicas:    cfg.Replicas,
+			ClusterName: "test",
+			ODB:         cfg.box,
+			Cluster:     cfg.box,
+			Replicas:    cfg.box,
 			Messages:    noStoredMessages{},
 			Accept:      cfg.AcceptODB,
 		}.Routes(),
 		nodeadmin.Handlers{
-			Nodes:    cfg.Cluster,
-			Balancer: cfg.Cluster,
+			Nodes:    cfg.box,
+			Balancer: cfg.box,
 			Buffers:  goodHealth{},
 		}.Routes(),
 		gossipadmin.Handlers{
-			Keys:   cfg.Cluster.GossipKeys,
-			Rotate: cfg.RotateGossipKeys,
+			Keys:   cfg.box.GossipKeys,
+			Rotate: cfg.box.rotateGossipKeys,
 		}.Routes(),
 		alertHandlers(cfg).Routes(),
 		pauseadmin.Handlers{Pause: notPaused{}}.Routes(),
@@ -64,12 +63,12 @@ func clusterRoutes(cfg admin.Config) []endpoint.Route {
 		}.Routes(),
 		status.Routes(),
 		supportadmin.Handlers{
-			Diagnosis: cfg.Diagnosis,
-			Cluster:   cfg.Cluster,
+			Diagnosis: cfg.box,
+			Cluster:   cfg.box,
 			Status:    status,
-			Logs:      cfg.Logs,
+			Logs:      cfg.box,
 			Messages:  messages{},
-			Settings:  cfg.NodeSettings,
+			Settings:  cfg.box.NodeSettings,
 		}.Routes(),
 	)
 }
@@ -79,14 +78,14 @@ func emptyFlow(context.Context) api.Flow {
 }
 
 // noStoredMessages is an ODB without encrypted messages.
-type noStoredMessages struct{}
+type noStoredMessages struct{ databaseadmin.Messages }
 
 func (noStoredMessages) Check(context.Context, *odb.CheckReport) {}
 
 func (noStoredMessages) Prune(context.Context) (int, error) { return 0, nil }
 
 // goodHealth is a health model without rules, findings or buffered readings.
-type goodHealth struct{}
+type goodHealth struct{ nodeadmin.Buffers }
 
 func (goodHealth) Summary(context.Context) api.ClusterHealth {
 	return api.ClusterHealth{State: api.HealthOK, Findings: []api.Finding{}}
@@ -98,7 +97,7 @@ func (goodHealth) RecordBuffers(context.Context, odb.Leases, string) ([]string, 
 	return nil, nil
 }
 
-func alertHandlers(cfg admin.Config) alertadmin.Handlers {
+func alertHandlers(cfg parts) alertadmin.Handlers {
 	h := alertadmin.Handlers{
 		Alerts:             echoAlerts{},
 		Rules:              goodHealth{}.Rules,
@@ -111,7 +110,7 @@ func alertHandlers(cfg admin.Config) alertadmin.Handlers {
 }
 
 // notPaused is a cluster that is running.
-type notPaused struct{}
+type notPaused struct{ pauseadmin.Pause }
 
 func (notPaused) Summary() *api.ClusterPause { return nil }
 
@@ -119,19 +118,18 @@ func (notPaused) Review(context.Context) api.ClusterPause { return api.ClusterPa
 
 func (notPaused) Resume(context.Context, api.ResumeCluster) error { return nil }
 
-func statusHandlers(cfg admin.Config) statusadmin.Handlers {
+func statusHandlers(cfg parts) statusadmin.Handlers {
 	return statusadmin.Handlers{
-		ClusterID:   cfg.ClusterID,
-		Cluster:     cfg.Cluster,
+		Cluster:     cfg.box,
 		Events:      cfg.Events,
 		Metrics:     cfg.Metrics,
 		Stats:       cfg.Stats,
-		Connections: cfg.Outgoings.Connections,
+		Connections: cfg.box.Connections,
 		Health:      goodHealth{}.Summary,
 		Pause:       notPaused{}.Summary,
 		JobWarnings: jobHandlers(cfg).Warnings,
 		IntegrationWarnings: func(ctx context.Context) []string {
-			return new(inventory.Cache).Warnings(ctx, cfg.Snapshot(), cfg.Deployer)
+			return new(inventory.Cache).Warnings(ctx, cfg.Env.Running(), cfg.box)
 		},
 	}
 }

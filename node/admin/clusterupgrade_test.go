@@ -9,10 +9,11 @@ import (
 	"time"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/ops/rolling/upgradeadmin"
 )
 
 // clusterUpgrades echoes its arguments.
-type clusterUpgrades struct{}
+type clusterUpgrades struct{ upgradeadmin.Cluster }
 
 func (clusterUpgrades) Members(context.Context) ([]client.UpgradeMember, error) {
 	return []client.UpgradeMember{{Name: "node-1"}}, nil

@@ -17,7 +17,6 @@ import (
 	"github.com/go-jose/go-jose/v4"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/platform/identity"
 	"signalbox.internal/odb"
@@ -60,7 +59,7 @@ func signWith(algorithm jose.SignatureAlgorithm, key any) func([]byte) string {
 func newMockProvider(t *testing.T) *mockProvider {
 	t.Helper()
 	m := &mockProvider{t: t, key: ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))}
-	m.rig = newRigWith(t, func(cfg *admin.Config, b *box) {
+	m.rig = newRigWith(t, func(cfg *parts, b *box) {
 		b.access.Identities = identity.New(identity.Config{Secrets: b.sealer, Cipher: b.ring, Now: cfg.Now})
 	})
 	server := httptest.NewServer(m)

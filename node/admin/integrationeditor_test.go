@@ -6,14 +6,13 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
 func TestIntegrationRequiresEveryMember(t *testing.T) {
 	t.Parallel()
-	r := newRigWith(t, func(cfg *admin.Config, _ *box) {
+	r := newRigWith(t, func(cfg *parts, _ *box) {
 		cfg.AdmitIntegrations = func(context.Context, bool) error { return odb.Errorf(odb.Invalid, "", "", "node old lacks it") }
 	})
 	const body = `{"model": {"version": 1, "name": "a", "source": {"format": "json", "channel": {"method": "POST", "path": "/a"}},

@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/integration/integrationadmin"
 	"signalbox.internal/node/internal/runtime/ledger"
 	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
 // noRuns is the ledger of integrations that have never run.
-type noRuns struct{}
+type noRuns struct{ integrationadmin.Ledger }
 
 func (noRuns) Activities(context.Context) (map[string]integrations.Activity, error) {
 	return map[string]integrations.Activity{}, nil

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
 )
@@ -59,7 +58,7 @@ type jobRig struct {
 func newJobRig(t *testing.T) *jobRig {
 	t.Helper()
 	j := &jobRig{scheduler: &scheduler{}, base: time.Now().UTC().Truncate(24 * time.Hour).Add(-12 * time.Hour)}
-	j.rig = newRigWith(t, func(cfg *admin.Config, _ *box) { cfg.Scheduler = j.scheduler })
+	j.rig = newRigWith(t, func(cfg *parts, _ *box) { cfg.Scheduler = j.scheduler })
 	j.Client = j.as(t, odb.Operator)
 	dev := j.as(t, odb.Developer)
 	create(t, dev, "job", "nightly", `{"service":"demo.echo","cron":"30 2 * * *","zone":"Europe/Warsaw"}`)

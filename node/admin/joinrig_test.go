@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/ops/keyrotation/keyadmin"
 	"signalbox.internal/odb"
 )
 
@@ -147,7 +148,7 @@ func (b *box) Abort(context.Context, string) (client.RollingRestart, error) {
 }
 
 // replacement stands for that of the cluster's keys.
-type replacement struct{}
+type replacement struct{ keyadmin.Replacement }
 
 func (replacement) Begin(_ context.Context, in client.ReplaceKeys, by, keep string) (client.KeyReplacement, error) {
 	if len(in.Without) > 0 {

@@ -11,11 +11,13 @@ import (
 	"testing"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/runtime/state/stateadmin"
 	"signalbox.internal/odb"
 )
 
 // keyValues is a store that only lives in a test.
 type keyValues struct {
+	stateadmin.KeyValues
 	mu     sync.Mutex
 	values map[string]json.RawMessage
 }

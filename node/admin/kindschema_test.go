@@ -5,14 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/admin"
 	"signalbox.internal/odb"
 )
 
 func TestKindsMarkUnsupportedPresets(t *testing.T) {
 	t.Parallel()
 	for err, want := range map[error]bool{nil: false, context.DeadlineExceeded: false, odb.Errorf(odb.Invalid, "", "", "node old lacks it"): true} {
-		r := newRigWith(t, func(cfg *admin.Config, _ *box) {
+		r := newRigWith(t, func(cfg *parts, _ *box) {
 			cfg.Admit = func(context.Context, []odb.Change) error { return err }
 		})
 		if got := strings.Contains(string(r.call(t, "GET", "/api/v1/kinds", "").body), `"x-unsupported":{"modbus.response_timeout":true,"tcp.final_ae":true,"wait_throttled":true}`); got != want {

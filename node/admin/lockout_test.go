@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
 )
@@ -32,8 +31,8 @@ func from(t *testing.T, api http.Handler, n int, account, password string) reply
 func TestLockout(t *testing.T) {
 	testkit.Sequential(t)
 	t.Parallel()
-	var cfg admin.Config
-	r := newRigWith(t, func(c *admin.Config, _ *box) { cfg = *c })
+	var cfg parts
+	r := newRigWith(t, func(c *parts, _ *box) { cfg = *c })
 	cfg.Registerer, cfg.Events = nil, nil
 	other := must2(newAPI(cfg, r.box))(t) // another node on the same ODB
 	adm := r.as(t, odb.Admin)
@@ -144,7 +143,7 @@ func (s *noLockouts) FailSignIn(ctx context.Context, name string, rule odb.Locko
 func TestLockoutWithoutODB(t *testing.T) {
 	t.Parallel()
 	var store *noLockouts
-	r := newRigWith(t, func(cfg *admin.Config, _ *box) {
+	r := newRigWith(t, func(cfg *parts, _ *box) {
 		store = &noLockouts{Store: cfg.Store}
 		cfg.Store = store
 	})

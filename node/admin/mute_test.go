@@ -5,13 +5,12 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/admin"
 	"signalbox.internal/odb"
 )
 
 func TestScheduledMuteWaitsForOlderMembers(t *testing.T) {
 	t.Parallel()
-	r := newRigWith(t, func(cfg *admin.Config, _ *box) {
+	r := newRigWith(t, func(cfg *parts, _ *box) {
 		cfg.AdmitScheduledMute = func(context.Context) error { return odb.Errorf(odb.Invalid, "", "", "node old lacks it") }
 	})
 	for body, rejected := range map[string]bool{`{"for":"1h"}`: false, `{"for":"1h","from":"2099-01-01T00:00:00Z"}`: true} {

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
@@ -47,7 +46,7 @@ func echoRig(t *testing.T) (*rig, chan echoInput) {
 		got <- in
 		return in.Body, nil
 	}
-	return newRigWith(t, func(cfg *admin.Config, _ *box) { cfg.Routes = []endpoint.Route{endpoint.Handle(echo, handler)} }), got
+	return newRigWith(t, func(cfg *parts, _ *box) { cfg.Routes = []endpoint.Route{endpoint.Handle(echo, handler)} }), got
 }
 
 func TestOperationCarriesItsInput(t *testing.T) {
@@ -94,5 +93,17 @@ func TestOperationRejectsBadInput(t *testing.T) {
 	}
 	if len(got) != 0 {
 		t.Errorf("the handler ran with %+v", <-got)
+	}
+}
+
+func TestRouteWithTwoHandlersIsRejected(t *testing.T) {
+	t.Parallel()
+	var cfg parts
+	r := newRigWith(t, func(c *parts, _ *box) { cfg = *c })
+	route := endpoint.Handle(echo, func(*endpoint.Call, echoInput) (echoBody, error) { return echoBody{}, nil })
+	cfg.Registerer = nil
+	cfg.Routes = []endpoint.Route{route, route}
+	if _, err := newAPI(cfg, r.box); err == nil || !strings.Contains(err.Error(), "POST /echo/{name} has two handlers") {
+		t.Errorf("got %v, want an error that names the route", err)
 	}
 }

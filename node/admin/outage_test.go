@@ -74,7 +74,7 @@ func (o *outage) TokenByHash(ctx context.Context, hash string) (odb.Token, error
 func TestWithoutODB(t *testing.T) {
 	t.Parallel()
 	var store *outage
-	r := newRigWith(t, func(cfg *admin.Config, _ *box) {
+	r := newRigWith(t, func(cfg *parts, _ *box) {
 		store = &outage{Store: cfg.Store}
 		cfg.Store = store
 	})
@@ -110,7 +110,7 @@ func TestWithoutODB(t *testing.T) {
 // A change that is stored but not in force is answered as such, not as a failure.
 func TestWriteNotInForce(t *testing.T) {
 	t.Parallel()
-	r := newRigWith(t, func(cfg *admin.Config, _ *box) {
+	r := newRigWith(t, func(cfg *parts, _ *box) {
 		cfg.Changed = func(context.Context, int64) error { return errors.New("the reconciler is stuck") }
 	})
 	made := create(t, r.as(t, odb.Developer), "channel", "c", `{"path":"/c","service":"demo.echo"}`)
@@ -128,7 +128,7 @@ func TestWriteNotInForce(t *testing.T) {
 
 func TestPanicEndsOnlyTheRequest(t *testing.T) {
 	t.Parallel()
-	r := newRigWith(t, func(cfg *admin.Config, _ *box) {
+	r := newRigWith(t, func(cfg *parts, _ *box) {
 		cfg.Stats = func(context.Context, bool) client.Stats { panic("boom with inner detail") }
 	})
 	got := r.call(t, "GET", "/api/v1/stats", "")
@@ -161,12 +161,12 @@ func TestHealthIsOpenAndPoor(t *testing.T) {
 func TestConfigIsChecked(t *testing.T) {
 	t.Parallel()
 	_, err := admin.New(admin.Config{})
-	for _, field := range []string{"Node", "Store", "Snapshot", "Changed", "Problems", "AcceptODB", "Sealer", "Cluster", "Invoker", "Services", "Deployer", "Outgoings", "Stats", "Metrics", "Audit"} {
+	for _, field := range []string{"Env", "Access", "Audit", "Away", "ODBState"} {
 		if err == nil || !strings.Contains(err.Error(), field+" is missing") {
 			t.Errorf("New(Config{}) = %v, which does not name %s", err, field)
 		}
 	}
-	newRigWith(t, func(cfg *admin.Config, b *box) {
+	newRigWith(t, func(cfg *parts, b *box) {
 		reg := prometheus.NewRegistry()
 		cfg.Registerer = reg
 		must2(newAPI(*cfg, b))(t)
@@ -222,7 +222,7 @@ func TestLastAccessWithoutODB(t *testing.T) {
 	t.Parallel()
 	var store *outage
 	var last atomic.Pointer[lastgood.Access]
-	r := newRigWith(t, func(cfg *admin.Config, b *box) {
+	r := newRigWith(t, func(cfg *parts, b *box) {
 		store = &outage{Store: cfg.Store}
 		cfg.Store = store
 		cfg.Away = store.away.Load
@@ -307,7 +307,7 @@ func TestWordsWithoutODB(t *testing.T) {
 		"missing": {&odb.Away{Since: at, Err: &odb.Behind{Known: 57, Missing: "/10.9.8.7/odb.sqlite"}}, "because its file is missing; nothing was changed"},
 		"unknown": {errAway, "Check the current state before retrying a change"},
 	} {
-		r := newRigWith(t, func(cfg *admin.Config, _ *box) {
+		r := newRigWith(t, func(cfg *parts, _ *box) {
 			cfg.AcceptODB = func(context.Context) (int64, []string, error) {
 				return 0, nil, &odb.Error{Op: "x", Kind: odb.Unavailable, Err: tc.err}
 			}

@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
@@ -80,7 +79,7 @@ func (c *unwritableCursors) WriteCursor(ctx context.Context, name string, fence 
 func TestNoTokenWithoutItsCreators(t *testing.T) {
 	t.Parallel()
 	ctx, cursors := t.Context(), &unwritableCursors{}
-	r := newRigWith(t, func(cfg *admin.Config, _ *box) { cursors.Cursors, cfg.Credentials = cfg.Credentials, cursors })
+	r := newRigWith(t, func(cfg *parts, _ *box) { cursors.Cursors, cfg.Credentials = cfg.Credentials, cursors })
 	root, forBob := r.as(t, odb.Admin), api.CreateToken{Account: "bob", NoExpiry: true}
 	must(t, r.store.CreateAccount(ctx, odb.Account{Name: "bob", Role: odb.Admin}))
 	derived := r.with(t, must2(root.CreateToken(ctx, forBob))(t).Secret)

@@ -14,7 +14,7 @@ func (a *API) addQuorumAdvice(err error, p *api.Problem) {
 		return
 	}
 	// Only Cluster.ODBGroup knows whether a rescue is needed, but it would wait for the lost nodes.
-	if c, ok := a.cfg.Cluster.(interface{ ODBState() api.Part }); ok && c.ODBState().Kind == odb.Replicated {
+	if a.cfg.ODBState().Kind == odb.Replicated {
 		p.Detail += ". If this persists, see the app's Database page or signalbox odb group"
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
 )
@@ -102,7 +101,7 @@ func TestWhatEndsARenewableSignIn(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := newRigWith(t, func(_ *admin.Config, b *box) { b.access.SignInLifetime = 48 * time.Hour })
+			r := newRigWith(t, func(_ *parts, b *box) { b.access.SignInLifetime = 48 * time.Hour })
 			signInRenewably(t, r)
 			end(t, r, must2(renew(t, r, 0, 1))(t))
 			for _, from := range []int{0, 1} { // a repetition, and a new renewal

@@ -91,25 +91,31 @@ func newRig(t *testing.T) *rig {
 }
 
 // newRigWith lets a test change the parts before the API is made of them.
-func newRigWith(t testing.TB, change func(*admin.Config, *box)) *rig {
+func newRigWith(t testing.TB, change func(*parts, *box)) *rig {
 	t.Helper()
 	r := &rig{box: newBox(t), log: &testkit.Buffer{}, clock: &clock{}, tokens: map[odb.Role]string{}}
 	r.local, r.access.LocalTokenHash = security.NewToken()
 	reg := prometheus.NewRegistry()
 	log := slog.New(slog.NewJSONHandler(r.log, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	r.events = events.New(r.clock.now)
-	cfg := admin.Config{
-		Node: "node-1", Store: r.store, Snapshot: r.running.Load, Changed: r.changed, Problems: r.problemList,
-		Sealer: r.sealer, Keys: r.ring, Cluster: r.box, Restarts: r.box, Replacement: replacement{}, Upgrades: &upgrades{}, Scheduler: &scheduler{}, Messages: messages{}, Trials: trials{}, Invoker: r.invoker, Services: r.registry, Deployer: r.box, Outgoings: r.box, ODB: r.box, Replicas: r.box,
-		ClusterUpgrades: clusterUpgrades{}, Origins: durable.New(durable.Config{ODB: durable.FixedODB{Store: r.store.(odb.Durable)}, Ring: r.ring}),
-		ClusterName: "test",
-		Stats:       r.figures, Figures: r.figuresRange, Metrics: promhttp.HandlerFor(reg, promhttp.HandlerOpts{}), RotateGossipKeys: r.rotateGossipKeys,
-		KeyValues: &keyValues{}, Topics: noTopics{}, Alerts: echoAlerts{}, Dictionaries: theDictionaries(),
-		Logs: r.box, Diagnosis: r.box, NodeSettings: r.NodeSettings, Channels: echoObjects{}, Tester: echoObjects{},
+	cfg := parts{
+		Store:           r.store,
+		Changed:         r.changed,
+		Stats:           r.figures,
+		Backups:         r.box,
+		BackupSchedules: &schedules{},
+		Scheduler:       &scheduler{},
+		Upgrades:        &upgrades{},
+		ClusterUpgrades: clusterUpgrades{},
+		Origins:         durable.New(durable.Config{ODB: durable.FixedODB{Store: r.store.(odb.Durable)}, Ring: r.ring}),
+		Metrics:         promhttp.HandlerFor(reg, promhttp.HandlerOpts{}),
 		AcceptODB: func(context.Context) (int64, []string, error) {
 			return 0, nil, odb.Errorf(odb.Conflict, "accept ODB", "", "it is not behind")
 		},
-		Events: r.events, Registerer: reg, Log: log, Now: r.clock.now, Backups: r.box, BackupSchedules: &schedules{},
+		Events:     r.events,
+		Registerer: reg,
+		Log:        log,
+		Now:        r.clock.now,
 	}
 	store := &patientAudits{}
 	writer, err := audit.Open(audit.Config{
@@ -137,7 +143,7 @@ func newRigWith(t testing.TB, change func(*admin.Config, *box)) *rig {
 	}
 	r.server = httptest.NewTLSServer(r.api)
 	t.Cleanup(func() {
-		r.api.Close()
+		r.events.Close()
 		r.server.Close()
 		if t.Failed() {
 			t.Log(r.log)
@@ -238,6 +244,7 @@ func problemOf(t *testing.T, err error, status int) *client.Problem {
 // box is the node behind the API: it puts revisions into force and deploys
 // packages whose files are services that answer their own text.
 type box struct {
+	boxInterfaces
 	store    odb.Store
 	sealer   *security.Sealer
 	ring     *security.Keyring

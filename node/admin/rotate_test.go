@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
 )
@@ -176,7 +175,7 @@ func TestRotateMeetsOtherChanges(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
 	var store *meddler
-	r := newRigWith(t, func(cfg *admin.Config, _ *box) {
+	r := newRigWith(t, func(cfg *parts, _ *box) {
 		store = &meddler{Store: cfg.Store}
 		cfg.Store = store
 	})

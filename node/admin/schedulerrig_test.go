@@ -5,10 +5,12 @@ import (
 	"sync/atomic"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 )
 
 // scheduler is one that does nothing but count how often it is nudged.
 type scheduler struct {
+	jobadmin.Scheduler
 	nudged atomic.Int64
 	lost   string // id of a run that it does not know
 }

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/odb"
@@ -26,7 +25,7 @@ type factorRig struct {
 	earlier client.Me      // the sign-in with the password alone
 }
 
-func newFactorRig(t *testing.T, change func(*admin.Config, *box)) factorRig {
+func newFactorRig(t *testing.T, change func(*parts, *box)) factorRig {
 	t.Helper()
 	r := newRigWith(t, change)
 	r.clock.freeze()
@@ -237,7 +236,7 @@ func TestEarlierSignInsDoNotBypassTheRequirement(t *testing.T) {
 	testkit.Sequential(t)
 	t.Parallel()
 	store := &interruptedTokens{}
-	r, ctx := newFactorRig(t, func(cfg *admin.Config, b *box) { store.Store, cfg.Store = b.store, store }), t.Context()
+	r, ctx := newFactorRig(t, func(cfg *parts, b *box) { store.Store, cfg.Store = b.store, store }), t.Context()
 	require := func(required bool) error {
 		_, err := r.as(t, odb.Admin).RequireSecondFactor(ctx, "ann", client.RequireSecondFactor{Required: required})
 		return err
@@ -299,7 +298,7 @@ func TestIdentityProviderAccountsHaveNoSecondFactor(t *testing.T) {
 
 func TestSecondFactorWaitsForOlderMembers(t *testing.T) {
 	t.Parallel()
-	r := newFactorRig(t, func(_ *admin.Config, b *box) {
+	r := newFactorRig(t, func(_ *parts, b *box) {
 		b.secondFactorErr = odb.Errorf(odb.Invalid, "", "", "node old lacks it")
 	})
 	_, start := r.ann.StartEnrollment(t.Context())

@@ -7,10 +7,14 @@ import (
 	"testing"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/ops/rolling/upgradeadmin"
 )
 
 // upgrades begins whatever it is told.
-type upgrades struct{ last client.Upgrade }
+type upgrades struct {
+	upgradeadmin.Node
+	last client.Upgrade
+}
 
 func (u *upgrades) Begin(_ context.Context, in client.BeginUpgrade) (client.Upgrade, error) {
 	u.last = client.Upgrade{State: client.UpgradeLeaving, File: in.File, From: "1", To: "2"}

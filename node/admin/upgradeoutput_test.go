@@ -4,7 +4,6 @@ import (
 	"context"
 	"testing"
 
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
 )
@@ -17,7 +16,7 @@ func (upgradesWithOutput) StateWithOutput(context.Context) (client.ClusterUpgrad
 
 func TestUpgradeOutputRequiresOperator(t *testing.T) {
 	t.Parallel()
-	r := newRigWith(t, func(cfg *admin.Config, _ *box) { cfg.ClusterUpgrades = upgradesWithOutput{} })
+	r := newRigWith(t, func(cfg *parts, _ *box) { cfg.ClusterUpgrades = upgradesWithOutput{} })
 	for role, want := range map[odb.Role]string{odb.Viewer: "", odb.Operator: "a log line"} {
 		if u := must2(r.as(t, role).ClusterUpgrade(t.Context()))(t); u.Error != want {
 			t.Errorf("%s got %q, want %q", role, u.Error, want)

@@ -5,13 +5,15 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/internal/runtime/outcomes/outcomeadmin"
+	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
 	outcomeswire "signalbox.internal/node/wire/outcomes"
 	"signalbox.internal/node/wire/workflows"
 	"signalbox.internal/odb"
 )
 
 // noWorkflows is a cluster without workflows. The routes are tested on whole nodes.
-type noWorkflows struct{}
+type noWorkflows struct{ workflowadmin.Runner }
 
 func (noWorkflows) Workflows(context.Context) ([]api.Workflow, error) { return nil, nil }
 
@@ -28,7 +30,7 @@ func (noWorkflows) Act(_ context.Context, action, _ string, _ api.WorkflowAction
 }
 
 // noOutcomes is a ledger without records.
-type noOutcomes struct{}
+type noOutcomes struct{ outcomeadmin.Ledger }
 
 func (noOutcomes) ListWithSteps(context.Context, outcomeswire.ListOnceInput, outcomes.Runs) (api.List[api.OnceRecord], error) {
 	return api.List[api.OnceRecord]{Items: []api.OnceRecord{}}, nil

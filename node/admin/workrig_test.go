@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/importer/generatoradmin"
@@ -24,7 +23,7 @@ import (
 	"signalbox.internal/node/internal/traffic/topics/topicadmin"
 )
 
-func workRoutes(cfg admin.Config) []endpoint.Route {
+func workRoutes(cfg parts) []endpoint.Route {
 	jobs := jobHandlers(cfg)
 	workflows := workflowadmin.Handlers{
 		Env:       cfg.Env,
@@ -39,24 +38,24 @@ func workRoutes(cfg admin.Config) []endpoint.Route {
 		}.Routes(),
 		messageadmin.Handlers{
 			Messages: messages{},
-			Cluster:  cfg.Cluster,
+			Cluster:  cfg.box,
 		}.Routes(),
 		deviceadmin.Handlers{
 			Modbus:  noDevices{},
 			Browser: noDevices{},
-			Sealer:  cfg.Sealer,
+			Sealer:  cfg.box.sealer,
 			Target:  echoObjects{}.Target,
 		}.Routes(),
 		channeladmin.Handlers{
 			Channels:  echoObjects{},
 			Messages:  messages{},
-			Services:  cfg.Services,
+			Services:  cfg.box.registry,
 			Consumers: noConsumers,
 		}.Routes(),
 		generatoradmin.Handlers{}.Routes(),
 		invocationadmin.New(invocationadmin.Config{
-			Invoker:  cfg.Invoker,
-			Services: cfg.Services,
+			Invoker:  cfg.box.invoker,
+			Services: cfg.box.registry,
 			Now:      cfg.Env.Now,
 		}).Routes(),
 		integrationHandlers(cfg, jobs).Routes(),
@@ -73,18 +72,18 @@ func workRoutes(cfg admin.Config) []endpoint.Route {
 		}.Routes(),
 		connectionadmin.Handlers{
 			Tester:  echoObjects{},
-			Pinger:  cfg.Outgoings,
+			Pinger:  cfg.box,
 			Changes: changeWriter(cfg),
 		}.Routes(),
 		trialadmin.Handlers{Trials: trials{}}.Routes(),
 	)
 }
 
-func jobHandlers(cfg admin.Config) *jobadmin.Handlers {
+func jobHandlers(cfg parts) *jobadmin.Handlers {
 	return &jobadmin.Handlers{
 		Env:       cfg.Env,
 		Scheduler: cfg.Scheduler,
-		Away:      func() bool { return cfg.Away != nil && cfg.Away() },
+		Away:      cfg.Away,
 	}
 }
 
@@ -92,7 +91,7 @@ func noConsumers(context.Context) api.Consumers {
 	return api.Consumers{Channels: []api.ChannelSummary{}, Coverage: api.Coverage{Missing: []string{}}}
 }
 
-func integrationHandlers(cfg admin.Config, jobs *jobadmin.Handlers) integrationadmin.Handlers {
+func integrationHandlers(cfg parts, jobs *jobadmin.Handlers) integrationadmin.Handlers {
 	changes := changeWriter(cfg)
 	if cfg.AdmitIntegrations != nil {
 		changes.Code.AdmitIntegrations = cfg.AdmitIntegrations

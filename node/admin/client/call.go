@@ -110,13 +110,6 @@ func path(parts ...string) string {
 // etag writes a version the way If-Match wants it.
 func etag(version int64) string { return `"` + strconv.FormatInt(version, 10) + `"` }
 
-// set adds a query parameter unless it is empty.
-func set(q url.Values, name, value string) {
-	if value != "" {
-		q.Set(name, value)
-	}
-}
-
 // setInt adds a query parameter unless it is 0.
 func setInt[N int | int64](q url.Values, name string, value N) {
 	if value != 0 {

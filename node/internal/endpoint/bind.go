@@ -57,14 +57,14 @@ func (c *Call) bindQuery(f wire.Field, target reflect.Value) (err error) {
 	case *[]string:
 		*into = values[f.Name]
 	case *bool:
-		*into, err = c.QueryBool(f.Name)
+		*into, err = c.queryBool(f.Name)
 	case *time.Time:
-		*into, err = c.QueryTime(f.Name)
+		*into, err = c.queryTime(f.Name)
 	case *wire.Limit:
 		*into, err = c.queryLimit(f.Name)
 	case *int, *int64:
 		var n int64
-		n, err = c.QueryInt(f.Name)
+		n, err = c.queryInt(f.Name)
 		target.SetInt(n)
 	default:
 		target.SetString(values.Get(f.Name))

@@ -47,8 +47,8 @@ func Hint(word string, known []string) string {
 	return "; expected one of " + strings.Join(known, ", ")
 }
 
-// QueryInt reads a whole number of the query that is at least 0.
-func (c *Call) QueryInt(name string) (int64, error) {
+// queryInt reads a whole number of the query that is at least 0.
+func (c *Call) queryInt(name string) (int64, error) {
 	text := c.URL.Query().Get(name)
 	if text == "" {
 		return 0, nil
@@ -60,8 +60,8 @@ func (c *Call) QueryInt(name string) (int64, error) {
 	return n, nil
 }
 
-// QueryBool reads true or false from the query; absent is false.
-func (c *Call) QueryBool(name string) (bool, error) {
+// queryBool reads true or false from the query; absent is false.
+func (c *Call) queryBool(name string) (bool, error) {
 	switch text := c.URL.Query().Get(name); text {
 	case "", "false":
 		return false, nil
@@ -74,7 +74,7 @@ func (c *Call) QueryBool(name string) (bool, error) {
 
 // queryLimit reads how long a page may be.
 func (c *Call) queryLimit(name string) (wire.Limit, error) {
-	n, err := c.QueryInt(name)
+	n, err := c.queryInt(name)
 	switch {
 	case err != nil:
 		return 0, err

@@ -17,8 +17,8 @@ func (c *Call) ParseTime(text string) (time.Time, error) {
 	return t.At, err
 }
 
-// QueryTime parses a time of the query; zero when it is absent.
-func (c *Call) QueryTime(name string) (time.Time, error) {
+// queryTime parses a time of the query; zero when it is absent.
+func (c *Call) queryTime(name string) (time.Time, error) {
 	text := c.URL.Query().Get(name)
 	if text == "" {
 		return time.Time{}, nil

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-// List tells administrators which entries there are; see admin.KeyValues.
+// List tells administrators which entries there are; see stateadmin.KeyValues.
 func (v *values) List(ctx context.Context, prefix, after string, limit int) (api.KeyValues, error) {
 	page, err := v.keys(ctx, prefix, after, limit)
 	if err != nil {
@@ -73,7 +73,7 @@ func (v *values) ask(ctx context.Context, commands []kv.Command) ([]any, error) 
 // mostShown is how many items of a list administrators see.
 const mostShown = 1000
 
-// Show returns an entry with its value; see admin.KeyValues.
+// Show returns an entry with its value; see stateadmin.KeyValues.
 func (v *values) Show(ctx context.Context, key string) (api.KeyValue, error) {
 	if err := checkKey(key); err != nil {
 		return api.KeyValue{}, problem(err)
@@ -112,7 +112,7 @@ func noEntry(op, key string) error {
 	return odb.Errorf(odb.NotFound, op+" entry", key, "the key does not exist")
 }
 
-// Put stores a value; see admin.KeyValues.
+// Put stores a value; see stateadmin.KeyValues.
 func (v *values) Put(ctx context.Context, key string, in api.SetKeyValue) (api.KeyValue, error) {
 	done, err := v.set(ctx, setting{Key: key, Value: in.Value, Expires: in.Expires, Absent: in.Absent, Was: in.Was})
 	switch {
@@ -126,7 +126,7 @@ func (v *values) Put(ctx context.Context, key string, in api.SetKeyValue) (api.K
 	return v.Show(ctx, key)
 }
 
-// Remove removes an entry; see admin.KeyValues.
+// Remove removes an entry; see stateadmin.KeyValues.
 func (v *values) Remove(ctx context.Context, key string) error {
 	there, err := v.remove(ctx, key)
 	if err == nil && !there {

@@ -146,7 +146,7 @@ func conflict(rows [][]string) (column int, first, second string) {
 	return -1, "", ""
 }
 
-// Translate tells administrators what services get; see admin.Dictionaries.
+// Translate tells administrators what services get.
 func (s *dictionaries) Translate(name, from, to, code string) (api.Translated, error) {
 	d, err := s.dictionary(name)
 	if err != nil {

@@ -1,3 +1,0 @@
-package admin
-
-func (a *API) legacyCluster() []route { return nil }

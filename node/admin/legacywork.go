@@ -1,5 +1,0 @@
-package admin
-
-func (a *API) legacyWork() []route {
-	return nil
-}

@@ -1,0 +1,61 @@
+package admin_test
+
+import (
+	"signalbox.internal/node/internal/integration/integrationadmin"
+	"signalbox.internal/node/internal/ops/backup/backupadmin"
+	"signalbox.internal/node/internal/ops/clusterview/nodeadmin"
+	"signalbox.internal/node/internal/ops/clusterview/statusadmin"
+	"signalbox.internal/node/internal/ops/deployment/serviceadmin"
+	"signalbox.internal/node/internal/ops/joining/joinadmin"
+	"signalbox.internal/node/internal/ops/rolling/restartadmin"
+	"signalbox.internal/node/internal/storage/placement/databaseadmin"
+	"signalbox.internal/node/internal/telemetry/diagnostics/supportadmin"
+	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
+	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
+	"signalbox.internal/node/internal/traffic/channel/channeladmin"
+	"signalbox.internal/node/internal/traffic/outgoing/connectionadmin"
+	"signalbox.internal/node/internal/traffic/outgoing/deviceadmin"
+	"signalbox.internal/node/internal/traffic/topics/topicadmin"
+)
+
+// The interfaces of the stubs that implement several; see stubbedOperations.
+
+type boxInterfaces interface {
+	statusadmin.Cluster
+	nodeadmin.Nodes
+	nodeadmin.Balancer
+	databaseadmin.ODB
+	databaseadmin.Cluster
+	databaseadmin.Replicas
+	supportadmin.Diagnosis
+	supportadmin.Cluster
+	messageadmin.Cluster
+	restartadmin.Restarts
+	logadmin.Logs
+	backupadmin.Backups
+	joinadmin.Admission
+	serviceadmin.Deployer
+	connectionadmin.Pinger
+}
+
+type messagesInterfaces interface {
+	messageadmin.Messages
+	channeladmin.Messages
+	supportadmin.Messages
+	integrationadmin.Messages
+}
+
+type echoObjectsInterfaces interface {
+	channeladmin.Channels
+	connectionadmin.Tester
+}
+
+type noDevicesInterfaces interface {
+	deviceadmin.Modbus
+	deviceadmin.Browser
+}
+
+type noTopicsInterfaces interface {
+	topicadmin.Topics
+	topicadmin.Queues
+}
