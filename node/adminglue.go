@@ -49,14 +49,32 @@ func (n *Node) openAdmin(context.Context) error {
 // archiver returns what creates and checks backups of this node.
 func (n *Node) archiver() recovery.Running {
 	putBack := func(ctx context.Context) error { return n.cache.PutBack(ctx, n.rec.Snapshot()) }
-	return recovery.Running{Settings: n.cfg, Store: n.store, Redis: n.redis, PutBack: putBack, CheckSource: n.checkNotOutvoted, Paused: func() bool { return n.rec.Snapshot().Pause().Active() }, Version: n.opts.Version, Log: n.log}
+	return recovery.Running{
+		Settings:    n.cfg,
+		Store:       n.store,
+		Redis:       n.redis,
+		PutBack:     putBack,
+		CheckSource: n.checkNotOutvoted,
+		Paused:      func() bool { return n.rec.Snapshot().Pause().Active() },
+		Version:     n.opts.Version,
+		Log:         n.log,
+	}
 }
 
 // newBackups builds the manager of scheduled backups.
 func (n *Node) newBackups() *autobackup.Manager {
 	return autobackup.New(autobackup.Config{
-		Node: n.cfg.Name, Cluster: n.authority.Cluster(), Store: n.store, Archiver: n.archiver(), Files: n.outgoing.Files, Secrets: n.sealer,
-		Active: func() bool { return n.begun() && !n.stopping.Load() }, CheckSource: n.checkNotOutvoted, Audit: n.acted, Now: n.clock.Now, Log: n.log,
+		Node:        n.cfg.Name,
+		Cluster:     n.authority.Cluster(),
+		Store:       n.store,
+		Archiver:    n.archiver(),
+		Files:       n.outgoing.Files,
+		Secrets:     n.sealer,
+		Active:      func() bool { return n.begun() && !n.stopping.Load() },
+		CheckSource: n.checkNotOutvoted,
+		Audit:       n.acted,
+		Now:         n.clock.Now,
+		Log:         n.log,
 	})
 }
 
@@ -67,7 +85,14 @@ func (n *Node) openConsole() error {
 		return fmt.Errorf("open the user interface: %w", err)
 	}
 	n.console, err = console.New(console.Config{
-		API: n.admin, Pages: pages, Cluster: n.cfg.Cluster, ID: n.authority.Cluster(), Fingerprint: n.authority.Fingerprint, Version: n.opts.Version, Started: n.started, Now: n.clock.Now,
+		API:         n.admin,
+		Pages:       pages,
+		Cluster:     n.cfg.Cluster,
+		ID:          n.authority.Cluster(),
+		Fingerprint: n.authority.Fingerprint,
+		Version:     n.opts.Version,
+		Started:     n.started,
+		Now:         n.clock.Now,
 	})
 	if err != nil {
 		return err

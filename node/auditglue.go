@@ -16,7 +16,13 @@ import (
 func (n *Node) openAudit(context.Context) error {
 	var err error
 	n.audit, err = audit.Open(audit.Config{
-		Node: n.cfg.Name, Store: n.store, Epoch: n.group.EpochID, Spool: filepath.Join(n.cfg.Dir, datadir.AuditSpool), Registerer: n.metrics, Now: n.clock.Now, Log: n.log,
+		Node:       n.cfg.Name,
+		Store:      n.store,
+		Epoch:      n.group.EpochID,
+		Spool:      filepath.Join(n.cfg.Dir, datadir.AuditSpool),
+		Registerer: n.metrics,
+		Now:        n.clock.Now,
+		Log:        n.log,
 	})
 	if err != nil {
 		return err
@@ -28,7 +34,12 @@ func (n *Node) openAudit(context.Context) error {
 // acted tells the audit log what the node did by itself.
 func (n *Node) acted(action, outcome, subject, detail string) {
 	n.audit.Add(odb.AuditEntry{
-		Actor: "node " + n.cfg.Name, Source: "node", Action: action, Subject: subject, Outcome: outcome, Detail: detail,
+		Actor:   "node " + n.cfg.Name,
+		Source:  "node",
+		Action:  action,
+		Subject: subject,
+		Outcome: outcome,
+		Detail:  detail,
 	})
 }
 

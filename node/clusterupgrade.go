@@ -14,13 +14,20 @@ import (
 // newUpgradeMember builds the node's part in cluster upgrades, before the parts that it calls.
 func (n *Node) newUpgradeMember() *rolling.Member {
 	return rolling.NewMember(rolling.MemberConfig{
-		ID: n.identity.ID(), Version: n.opts.Version, Binaries: binstore.New(n.cfg.Dir, n.cfg.UpgradeKeys), Store: n.store, Log: n.log,
-		Process: upgrade.Member{Process: n.opts.Upgrade, ODB: n.store.Where, Restart: n.requestRestart}, Active: func() bool { return n.begun() && !n.stopping.Load() },
+		ID:       n.identity.ID(),
+		Version:  n.opts.Version,
+		Binaries: binstore.New(n.cfg.Dir, n.cfg.UpgradeKeys),
+		Store:    n.store,
+		Log:      n.log,
+		Process:  upgrade.Member{Process: n.opts.Upgrade, ODB: n.store.Where, Restart: n.requestRestart},
+		Active:   func() bool { return n.begun() && !n.stopping.Load() },
 		Announce: func(ctx context.Context) error { return errors.Join(n.announceFeatures(ctx), n.defineCompiled(ctx)) },
 		Fetch:    rolling.FetchFrom(func() cluster.PeerConfig { return n.trust }, func() []member.View { return n.roster.Views() }),
 		Problems: func(ctx context.Context) map[string]string {
 			self, _ := n.roster.Self()
-			return rolling.NodeProblems(append(n.tunnels.Unconfirmed(), n.rec.Problems()...), n.isReady() || rolling.TakenOutOfRotation(self.Rotation), n.Alive(ctx))
+			problems := append(n.tunnels.Unconfirmed(), n.rec.Problems()...)
+			ready := n.isReady() || rolling.TakenOutOfRotation(self.Rotation)
+			return rolling.NodeProblems(problems, ready, n.Alive(ctx))
 		},
 	})
 }
@@ -29,7 +36,10 @@ func (n *Node) newUpgradeMember() *rolling.Member {
 func (n *Node) keepsSchema() bool {
 	m := n.upgrader
 	if m == nil { // the node is still following a moved ODB, so only the stored state is available
-		m = rolling.NewMember(rolling.MemberConfig{Binaries: binstore.New(n.cfg.Dir, n.cfg.UpgradeKeys), Process: upgrade.Member{Process: n.opts.Upgrade}})
+		m = rolling.NewMember(rolling.MemberConfig{
+			Binaries: binstore.New(n.cfg.Dir, n.cfg.UpgradeKeys),
+			Process:  upgrade.Member{Process: n.opts.Upgrade},
+		})
 	}
 	return n.opts.Upgrade.OnTrial() || m.OnTrial()
 }

@@ -12,7 +12,11 @@ import (
 // openFigures builds what keeps the figures of the node and reads those of all.
 func (n *Node) openFigures(context.Context) error {
 	n.figures = history.New(history.Config{
-		Node: n.cfg.Name, Recorder: n.recorder, Redis: n.redis, Dir: filepath.Join(n.cfg.Dir, datadir.Data, "figures"), Log: n.log,
+		Node:     n.cfg.Name,
+		Recorder: n.recorder,
+		Redis:    n.redis,
+		Dir:      filepath.Join(n.cfg.Dir, datadir.Data, "figures"),
+		Log:      n.log,
 		Quota: func() int64 {
 			if n.redis.State().Kind == "embedded" {
 				return n.opts.Memory.State() / 2 // the rest is the services'

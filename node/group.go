@@ -25,8 +25,21 @@ func (n *Node) keepsODB() bool {
 // control port and the list of nodes.
 func (n *Node) openGroup(ctx context.Context) error {
 	n.group = raftgroup.New(raftgroup.Config{
-		ID: n.identity.ID(), Dir: n.cfg.Dir, Profile: cmp.Or(n.opts.Profile, cluster.Profile(n.cfg.Network)), Trust: n.trust, Nodes: n.peers, Control: n.reach.ControlForOthers, IsMember: n.roster.Known, Unlisted: n.roster.Unlisted, Clock: n.clock.Now, ClockUnchecked: n.clock.Unchecked, NoMigrate: n.keepsSchema, InUse: n.keepsODB, Log: n.log,
-		MayCompare: func(ctx context.Context) error { return n.features().AdmitComparison(ctx) }, OnOutvoted: n.cache.AccessChanged,
+		ID:             n.identity.ID(),
+		Dir:            n.cfg.Dir,
+		Profile:        cmp.Or(n.opts.Profile, cluster.Profile(n.cfg.Network)),
+		Trust:          n.trust,
+		Nodes:          n.peers,
+		Control:        n.reach.ControlForOthers,
+		IsMember:       n.roster.Known,
+		Unlisted:       n.roster.Unlisted,
+		Clock:          n.clock.Now,
+		ClockUnchecked: n.clock.Unchecked,
+		NoMigrate:      n.keepsSchema,
+		InUse:          n.keepsODB,
+		Log:            n.log,
+		MayCompare:     func(ctx context.Context) error { return n.features().AdmitComparison(ctx) },
+		OnOutvoted:     n.cache.AccessChanged,
 	})
 	n.odbTime = &odbtime.Follower{Store: n.store, Features: n.features, Reliable: n.clock.Reliable, Log: n.log}
 	if err := n.group.RecordedRemoval(); err != nil || !n.keepsODB() {

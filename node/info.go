@@ -33,20 +33,34 @@ type Info struct {
 // Info describes the node. It may be called once Open has returned.
 func (n *Node) Info() Info {
 	control := n.reach.ControlURL()
-	link := url.URL{Scheme: "signalbox", Host: "connect", RawQuery: url.Values{
-		"url": n.roster.ControlURLs(control, MostLinkAddresses), "ca": {"sha256:" + n.authority.Fingerprint()}, "cluster": {n.cfg.Cluster},
-	}.Encode()}
+	link := url.URL{
+		Scheme: "signalbox",
+		Host:   "connect",
+		RawQuery: url.Values{
+			"url":     n.roster.ControlURLs(control, MostLinkAddresses),
+			"ca":      {"sha256:" + n.authority.Fingerprint()},
+			"cluster": {n.cfg.Cluster},
+		}.Encode(),
+	}
 	partner := ""
 	if n.demo != nil {
 		partner = n.demo.Partner()
 	}
 	return Info{
-		Name: n.cfg.Name, Dir: n.cfg.Dir, Traffic: n.reach.TrafficURL(), Control: control,
-		CA: n.authority.CertPath(), Link: link.String(), PID: os.Getpid(), Version: n.opts.Version, Started: n.started,
-		Claim: n.claim,
-		UI:    frontend.Built, Partner: partner,
-		Token:  datadir.Token(n.cfg.Dir, datadir.AdminToken),
-		Notice: n.notice(),
+		Name:    n.cfg.Name,
+		Dir:     n.cfg.Dir,
+		Traffic: n.reach.TrafficURL(),
+		Control: control,
+		CA:      n.authority.CertPath(),
+		Link:    link.String(),
+		PID:     os.Getpid(),
+		Version: n.opts.Version,
+		Started: n.started,
+		Claim:   n.claim,
+		UI:      frontend.Built,
+		Partner: partner,
+		Token:   datadir.Token(n.cfg.Dir, datadir.AdminToken),
+		Notice:  n.notice(),
 	}
 }
 

@@ -38,14 +38,30 @@ func (n *Node) openGossip(ctx context.Context) error {
 		n.log.InfoContext(ctx, "default gossip port is in use; using a free port", "address", n.cfg.Gossip)
 	}
 	n.roster, err = member.New(member.Config{
-		ID: n.identity.ID(), Name: n.cfg.Name, Cluster: n.authority.Cluster(), Store: n.store, Keys: keys,
-		Listener: tcp, Packets: udp, Advertise: n.reach.Gossip(ctx, tcp.Addr()), Contact: n.reach.ForOthers(tcp.Addr()), Profile: cmp.Or(n.opts.Profile, cluster.Profile(n.cfg.Network)),
-		Report: n.report, Announce: n.announceFeatures, Meta: n.meta, Probe: n.peers.Probe, OnHint: n.hinted, Rescued: func() bool { return n.group.MayBeRescued() },
+		ID:        n.identity.ID(),
+		Name:      n.cfg.Name,
+		Cluster:   n.authority.Cluster(),
+		Store:     n.store,
+		Keys:      keys,
+		Listener:  tcp,
+		Packets:   udp,
+		Advertise: n.reach.Gossip(ctx, tcp.Addr()),
+		Contact:   n.reach.ForOthers(tcp.Addr()),
+		Profile:   cmp.Or(n.opts.Profile, cluster.Profile(n.cfg.Network)),
+		Report:    n.report,
+		Announce:  n.announceFeatures,
+		Meta:      n.meta,
+		Probe:     n.peers.Probe,
+		OnHint:    n.hinted,
+		Rescued:   func() bool { return n.group.MayBeRescued() },
 		OnChange: func(node, what string) {
 			n.peerServer.Expel()
 			n.events.Publish(api.Event{Type: events.Node, Node: node, Text: what})
 		},
-		Seeds: n.seeds.List, Clock: n.clock, Cache: filepath.Join(n.cfg.Dir, datadir.Members), Log: n.log,
+		Seeds: n.seeds.List,
+		Clock: n.clock,
+		Cache: filepath.Join(n.cfg.Dir, datadir.Members),
+		Log:   n.log,
 	})
 	if err != nil {
 		if udp != nil {
@@ -62,7 +78,13 @@ func (n *Node) openGossip(ctx context.Context) error {
 
 func (n *Node) features() feature.Gate {
 	witnesses := func() ([]replica.Witness, error) { return n.group.Witnesses() }
-	return feature.Gate{ID: n.identity.ID(), Store: n.store, View: n.roster.View, Witnesses: witnesses, OnTrial: n.upgrader.OnTrial()}
+	return feature.Gate{
+		ID:        n.identity.ID(),
+		Store:     n.store,
+		View:      n.roster.View,
+		Witnesses: witnesses,
+		OnTrial:   n.upgrader.OnTrial(),
+	}
 }
 
 func (n *Node) announceFeatures(ctx context.Context) error {
@@ -84,23 +106,35 @@ func (n *Node) hinted(revision int64) {
 // beacon is what the node announces on the local network.
 func (n *Node) beacon() discovery.Beacon {
 	return discovery.Beacon{
-		Cluster: n.cfg.Cluster, CA: n.authority.Fingerprint(), Node: n.cfg.Name,
-		Control: []string{n.reach.ControlForOthers()}, Gossip: n.roster.Address(),
+		Cluster: n.cfg.Cluster,
+		CA:      n.authority.Fingerprint(),
+		Node:    n.cfg.Name,
+		Control: []string{n.reach.ControlForOthers()},
+		Gossip:  n.roster.Address(),
 	}
 }
 
 // report is what the node says of itself to the ODB.
 func (n *Node) report() odb.MemberReport {
 	return odb.MemberReport{
-		Control: n.reach.ControlForOthers(), Traffic: n.reach.TrafficForOthers(), Roles: n.cfg.RoleList(), Version: n.opts.Version,
+		Control: n.reach.ControlForOthers(),
+		Traffic: n.reach.TrafficForOthers(),
+		Roles:   n.cfg.RoleList(),
+		Version: n.opts.Version,
 	}
 }
 
 // meta is what the node says of itself by gossip.
 func (n *Node) meta() cluster.Meta {
 	m := cluster.Meta{
-		Name: n.cfg.Name, Control: n.reach.ControlForOthers(), Traffic: n.reach.TrafficForOthers(),
-		Roles: n.cfg.RoleList(), Version: n.opts.Version, Hops: true, Jobs: true, Features: true,
+		Name:     n.cfg.Name,
+		Control:  n.reach.ControlForOthers(),
+		Traffic:  n.reach.TrafficForOthers(),
+		Roles:    n.cfg.RoleList(),
+		Version:  n.opts.Version,
+		Hops:     true,
+		Jobs:     true,
+		Features: true,
 	}
 	if n.rec != nil {
 		_, away := n.rec.Health()

@@ -240,13 +240,34 @@ func Open(ctx context.Context, opts Options) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{
-		cfg: opts.Config, opts: opts, started: time.Now(), ready: make(chan struct{}), configured: make(chan struct{}), restarts: make(chan struct{}, 1),
-		book: logstore.Open(filepath.Join(opts.Config.Dir, datadir.Logs)),
+		cfg:        opts.Config,
+		opts:       opts,
+		started:    time.Now(),
+		ready:      make(chan struct{}),
+		configured: make(chan struct{}),
+		restarts:   make(chan struct{}, 1),
+		book:       logstore.Open(filepath.Join(opts.Config.Dir, datadir.Logs)),
 	}
 	n.log = slog.New(n.book.Handler(cmp.Or(opts.Log, slog.Default()).With("node", opts.Config.Name).Handler()))
 	n.onClose(n.book.Close)
 	for _, open := range []func(context.Context) error{
-		n.openFolder, n.openTrust, n.openStore, n.openListeners, n.openPeers, n.openRedis, n.openServices, n.openFigures, n.openSchedule, n.openMessages, n.openEdges, n.openGossip, n.openGroup, n.openAudit, n.openRejoin, n.openCluster, n.openAdmin,
+		n.openFolder,
+		n.openTrust,
+		n.openStore,
+		n.openListeners,
+		n.openPeers,
+		n.openRedis,
+		n.openServices,
+		n.openFigures,
+		n.openSchedule,
+		n.openMessages,
+		n.openEdges,
+		n.openGossip,
+		n.openGroup,
+		n.openAudit,
+		n.openRejoin,
+		n.openCluster,
+		n.openAdmin,
 	} {
 		if err := open(ctx); err != nil {
 			return nil, errors.Join(err, n.Close())

@@ -48,7 +48,15 @@ func (n *Node) run(ctx context.Context) error {
 	g, work := errgroup.WithContext(work)
 	g.Go(func() error { return resources.HeapPace{LookupEnv: n.opts.LookupEnv}.Run(work) }) // before the first configuration, which may be large
 	control := n.controlServer()
-	n.peerServer.Attach(control, n.mesh.Service(), n.redis.Service(), n.group.Service(), n.group.RemovalService(), n.upgrader.Service(n.group.Service().Member), peer.Standing(n.roster.Removed)) //nolint:contextcheck // the service has its own deadline for each connection
+	n.peerServer.Attach( //nolint:contextcheck // the service has its own deadline for each connection
+		control,
+		n.mesh.Service(),
+		n.redis.Service(),
+		n.group.Service(),
+		n.group.RemovalService(),
+		n.upgrader.Service(n.group.Service().Member),
+		peer.Standing(n.roster.Removed),
+	)
 	var early []worker
 	n.meet = func() { early, n.meet = n.meeting(work, g, control), nil }
 	if n.keepsODB() {
@@ -142,9 +150,13 @@ func (n *Node) makeRoom(endWork func() error, control *http.Server) error {
 	n.console.Close()
 	err = errors.Join(err, ports.Shutdown(time.Second, control), endWork(), n.letGo())
 	forward := func() func() { return n.mesh.ForwardToSuccessor(n.control.Addr()) }
-	n.opts.Upgrade.Leaves(upgrade.Rest{Door: n.door, Forward: forward, End: func() error {
-		return errors.Join(ports.Shutdown(n.cfg.DrainTimeout, n.front), n.Close())
-	}})
+	n.opts.Upgrade.Leaves(upgrade.Rest{
+		Door:    n.door,
+		Forward: forward,
+		End: func() error {
+			return errors.Join(ports.Shutdown(n.cfg.DrainTimeout, n.front), n.Close())
+		},
+	})
 	return err
 }
 
@@ -227,11 +239,20 @@ func (n *Node) leaveGroup() {
 // trafficServer is what clients talk to.
 func (n *Node) trafficServer() *front.Server {
 	return &front.Server{
-		Handler: n.door.Handler(n.balancer), Refuse: refuse, ConnState: n.trafficConns.Track, Secure: n.certificates.Secure,
-		Proxied: n.cfg.Proxies(), Log: n.log.With("component", "http"), HalfClose: n.cfg.HalfClose, FinishUnsafe: true,
+		Handler:      n.door.Handler(n.balancer),
+		Refuse:       refuse,
+		ConnState:    n.trafficConns.Track,
+		Secure:       n.certificates.Secure,
+		Proxied:      n.cfg.Proxies(),
+		Log:          n.log.With("component", "http"),
+		HalfClose:    n.cfg.HalfClose,
+		FinishUnsafe: true,
 		Limits: front.Limits{
-			ReadHeaderTimeout: n.cfg.ReadHeaderTimeout, IdleTimeout: n.cfg.IdleTimeout, MaxHeaderBytes: int(n.cfg.MaxHeader),
-			BodyIdle: n.cfg.BodyTimeout, AnswerIdle: n.cfg.AnswerTimeout,
+			ReadHeaderTimeout: n.cfg.ReadHeaderTimeout,
+			IdleTimeout:       n.cfg.IdleTimeout,
+			MaxHeaderBytes:    int(n.cfg.MaxHeader),
+			BodyIdle:          n.cfg.BodyTimeout,
+			AnswerIdle:        n.cfg.AnswerTimeout,
 		},
 	}
 }
@@ -241,8 +262,12 @@ func (n *Node) controlServer() *http.Server {
 	conf := &tls.Config{MinVersion: tls.VersionTLS13, NextProtos: []string{"h2", "http/1.1"}}
 	conf.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return n.certs.Get(), nil }
 	return &http.Server{
-		Handler: abandoned.Guard(raftgroup.WhenConfigured(n.configured, n.console)), TLSConfig: conf, ReadHeaderTimeout: n.cfg.ReadHeaderTimeout, MaxHeaderBytes: int(n.cfg.MaxHeader),
-		IdleTimeout: 2 * time.Minute, ErrorLog: slog.NewLogLogger(n.log.With("component", "http").Handler(), slog.LevelDebug),
+		Handler:           abandoned.Guard(raftgroup.WhenConfigured(n.configured, n.console)),
+		TLSConfig:         conf,
+		ReadHeaderTimeout: n.cfg.ReadHeaderTimeout,
+		MaxHeaderBytes:    int(n.cfg.MaxHeader),
+		IdleTimeout:       2 * time.Minute,
+		ErrorLog:          slog.NewLogLogger(n.log.With("component", "http").Handler(), slog.LevelDebug),
 	}
 }
 

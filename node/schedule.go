@@ -16,9 +16,26 @@ import (
 // openSchedule builds what does the runs of jobs, and schedules them while this node leads.
 func (n *Node) openSchedule(context.Context) (err error) {
 	n.schedule, err = jobs.New(jobs.Config{
-		Node: n.cfg.Name, Store: n.store, Peers: n.peers, Invoker: n.invoker, Limits: n.outgoing.Limits(), Takes: n.takesWork, Leads: n.cfg.HasRole(config.RoleScheduler),
-		Stops: n.stopping.Load, Revision: func() int64 { return n.rec.Snapshot().Revision() }, Payloads: n.opts.Memory.Bodies / 2, Clock: n.clock.Now, Log: n.log,
-		Own: []scheduler.Own{retention.Job(retention.Config{Store: n.store, OldestRevision: n.lowestRunning, Prune: n.durable.Prune, PruneOutcomes: func(ctx context.Context) error { return n.outcomes.Prune(ctx, n.messages, n.workflows) }, Log: n.log, Audit: n.acted}), n.figures.Job()},
+		Node:     n.cfg.Name,
+		Store:    n.store,
+		Peers:    n.peers,
+		Invoker:  n.invoker,
+		Limits:   n.outgoing.Limits(),
+		Takes:    n.takesWork,
+		Leads:    n.cfg.HasRole(config.RoleScheduler),
+		Stops:    n.stopping.Load,
+		Revision: func() int64 { return n.rec.Snapshot().Revision() },
+		Payloads: n.opts.Memory.Bodies / 2,
+		Clock:    n.clock.Now,
+		Log:      n.log,
+		Own: []scheduler.Own{retention.Job(retention.Config{
+			Store:          n.store,
+			OldestRevision: n.lowestRunning,
+			Prune:          n.durable.Prune,
+			PruneOutcomes:  func(ctx context.Context) error { return n.outcomes.Prune(ctx, n.messages, n.workflows) },
+			Log:            n.log,
+			Audit:          n.acted,
+		}), n.figures.Job()},
 		OnNews: func(node, what string) {
 			n.events.Publish(api.Event{Type: events.Node, Node: node, Text: what})
 		},

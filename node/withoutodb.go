@@ -28,13 +28,22 @@ const firstOpen = 10 * time.Second
 // openStore opens the ODB. A node that has a last good configuration starts
 // without it, and the link goes on trying.
 func (n *Node) openStore(ctx context.Context) error {
-	file, err := lastgood.NewFile(lastgood.Config{Path: filepath.Join(n.cfg.Dir, datadir.LastGood), Box: n.keyring, Cluster: n.cfg.Cluster})
+	file, err := lastgood.NewFile(lastgood.Config{
+		Path:    filepath.Join(n.cfg.Dir, datadir.LastGood),
+		Box:     n.keyring,
+		Cluster: n.cfg.Cluster,
+	})
 	if err != nil {
 		return err
 	}
 	place := placement.Place{
-		Dir: n.cfg.Dir, DSN: n.cfg.ODB, Keyring: n.keyring, Log: n.log, AsItIs: n.keepsSchema, Clock: n.clock.Now,
-		Group: n.openReplica,
+		Dir:     n.cfg.Dir,
+		DSN:     n.cfg.ODB,
+		Keyring: n.keyring,
+		Log:     n.log,
+		AsItIs:  n.keepsSchema,
+		Clock:   n.clock.Now,
+		Group:   n.openReplica,
 	}
 	n.store = link.New(place.Start(ctx), n.log, func(ctx context.Context, dsn string) (odb.Store, error) { return place.Open(ctx, dsn) })
 	n.onClose(n.store.Close)
@@ -42,7 +51,12 @@ func (n *Node) openStore(ctx context.Context) error {
 	n.place = placement.Running{Place: &place, Link: n.store}
 	n.code = deploy.NewCache(filepath.Join(n.cfg.Dir, datadir.Packages), n.store, n.log)
 	n.cache = lastgood.NewCache(lastgood.CacheConfig{
-		Node: n.cfg.Name, Accounts: n.store, File: file, Code: n.code, Key: n.keyring.Primary, Log: n.log,
+		Node:     n.cfg.Name,
+		Accounts: n.store,
+		File:     file,
+		Code:     n.code,
+		Key:      n.keyring.Primary,
+		Log:      n.log,
 	})
 	n.store.OnAccess, n.store.Follow = n.cache.AccessChanged, n.place.Follow
 	n.readLastGood(ctx, file)
@@ -128,8 +142,12 @@ func (n *Node) beforeFirstRead(ctx context.Context) error {
 		return err
 	}
 	stored := security.Stored{
-		ODB: n.store, Sealer: n.sealer, ID: n.identity.ID(), Version: n.opts.Version, Log: n.log,
-		Sealed: func(detail string) { n.acted("sealCredentials", odb.AuditDone, "", detail) },
+		ODB:     n.store,
+		Sealer:  n.sealer,
+		ID:      n.identity.ID(),
+		Version: n.opts.Version,
+		Log:     n.log,
+		Sealed:  func(detail string) { n.acted("sealCredentials", odb.AuditDone, "", detail) },
 	}
 	if err := stored.Seal(ctx); err != nil {
 		return fmt.Errorf("encrypt the plaintext credentials in the ODB: %w", err)
@@ -175,8 +193,19 @@ func (n *Node) notice() string {
 
 func (n *Node) openRejoin(context.Context) error {
 	n.rejoin = &rejoin.Manager{
-		Node: n.cfg.Name, Store: n.store, Durable: n.durable, Ring: n.keyring, Cache: n.cache, Letters: n.letters, Reconciler: n.rec, Audit: n.audit,
-		Features: n.features, Nodes: n.peers, Replica: n.group.Replica, Announce: n.accessSync.Changed, Log: n.log.With("component", "odb group"),
+		Node:       n.cfg.Name,
+		Store:      n.store,
+		Durable:    n.durable,
+		Ring:       n.keyring,
+		Cache:      n.cache,
+		Letters:    n.letters,
+		Reconciler: n.rec,
+		Audit:      n.audit,
+		Features:   n.features,
+		Nodes:      n.peers,
+		Replica:    n.group.Replica,
+		Announce:   n.accessSync.Changed,
+		Log:        n.log.With("component", "odb group"),
 	}
 	n.accessSync.Reload = n.rejoin.ReloadAccess
 	return nil
@@ -186,7 +215,11 @@ func (n *Node) openRejoin(context.Context) error {
 // use are built later, before anything is served.
 func (n *Node) newDurable() *durable.Store {
 	return durable.New(durable.Config{
-		ODB: n.store, Ring: n.keyring, Metadata: n.store, Leases: n.store, FetchKey: func(ctx context.Context, id string) { n.secretSync.Fetch(ctx, id) },
+		ODB:          n.store,
+		Ring:         n.keyring,
+		Metadata:     n.store,
+		Leases:       n.store,
+		FetchKey:     func(ctx context.Context, id string) { n.secretSync.Fetch(ctx, id) },
 		Admit:        func(ctx context.Context) error { return n.features().Require(ctx, feature.DurableMessages, "it") },
 		AdmitMove:    func(ctx context.Context) error { return n.features().Require(ctx, feature.MovedMessages, "the move") },
 		AdmitJournal: func(ctx context.Context) error { return n.features().Require(ctx, feature.Origins, "the request") },

@@ -151,6 +151,7 @@ var rules = map[string]func(file) []string{
 	"imports follow the layers":  layering,
 	"node/api has few importers": noAPIImport,
 	"records are declared":       declaredRecords,
+	"wiring is readable":         oneFieldPerLine,
 	"files are short":            size,
 	"no cgo":                     noCgo,
 	"no init function":           noInit,
@@ -520,6 +521,13 @@ func TestRulesCatch(t *testing.T) {
 			"another Mark": {"node/internal/ops/a/a.go", `package a; func f() { fake.Mark(call) }`, ok},
 			"forwarder":    {"node/internal/storage/link/calls.go", `package link; func f() { s.Mark(ctx, name) }`, ok},
 			"library":      {"odb/a.go", `package odb; func f() { s.Mark(ctx, name) }`, ok},
+		},
+		"wiring is readable": {
+			"one line":  {"node/a.go", "package node; var _ = T{A: 1, B: 2}", ok},
+			"line each": {"node/a.go", "package node; var _ = T{\nA: 1,\nB: 2,\n}", ok},
+			"crowded":   {"node/a.go", "package node; var _ = T{\nA: 1, B: 2,\n}", bad},
+			"long":      {"node/a.go", "package node; var _ = T{A: 1, B: " + strings.Repeat("b", maxWiringLine) + "}", bad},
+			"elsewhere": {"lb/a.go", "package lb; var _ = T{\nA: 1, B: 2,\n}", ok},
 		},
 		"node/api has few importers": {
 			"connector": {"node/internal/connector/a/a.go", `package a; import "signalbox.internal/node/api"`, bad},

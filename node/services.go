@@ -1,0 +1,240 @@
+package node
+
+import (
+	"context"
+	"path/filepath"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector/all"
+	"signalbox.internal/node/internal/integration/inventory"
+	"signalbox.internal/node/internal/ops/flowmap"
+	"signalbox.internal/node/internal/payload/fileops"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/oauth"
+	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/internal/runtime/engine/python"
+	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/ledger"
+	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/internal/runtime/secrets"
+	"signalbox.internal/node/internal/runtime/state"
+	"signalbox.internal/node/internal/runtime/workflow"
+	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/internal/storage/feature"
+	"signalbox.internal/node/internal/telemetry/accesslog"
+	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/internal/telemetry/otlp"
+	"signalbox.internal/node/internal/telemetry/stats"
+	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/internal/traffic/topics"
+	"signalbox.internal/node/internal/traffic/zatoapi"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
+)
+
+// openServices builds what runs services and what they reach.
+func (n *Node) openServices(context.Context) (err error) {
+	n.metrics = stats.NewRegistry(n.opts.LogLost)
+	n.access = accesslog.New(accesslog.Config{Log: n.log})
+	if n.recorder, err = stats.New(n.metrics); err != nil {
+		return err
+	}
+	if n.security, err = security.New(security.Config{Sealer: n.sealer, Now: n.clock.Now, Log: n.log}); err != nil {
+		return err
+	}
+	n.tokens = oauth.New(oauth.Config{Secrets: n.sealer, Leases: n.store, Cursors: n.durable, Now: n.clock.Now, Log: n.log})
+	n.onClose(n.tokens.Close)
+	n.letters = deadletter.New(deadletter.Config{Letters: n.durable, Leases: n.store})
+	n.registry, n.tracer, n.edges = service.NewRegistry(), trace.New(), flowmap.NewCounter()
+	n.spool = datadir.NewSpool(n.cfg.Dir, n.cfg.SpoolSize)
+	n.outgoing, err = n.newOutgoing()
+	if err != nil {
+		return err
+	}
+	n.onClose(n.outgoing.Close)
+	n.openStores()
+	if err := n.openInvoker(); err != nil {
+		return err
+	}
+	return n.openEngines() //nolint:contextcheck // the engines end with their Close
+}
+
+func (n *Node) newOutgoing() (*outgoing.Manager, error) {
+	return outgoing.New(outgoing.Config{
+		Node:        n.cfg.Name,
+		Secrets:     n.sealer,
+		Credentials: n.security,
+		Tokens:      n.tokens,
+		Services:    n.registry,
+		Observer:    n.recorder,
+		Now:         n.clock.Now,
+		Log:         n.log,
+		Registerer:  n.metrics,
+		Connectors: all.Connectors(all.Config{
+			DataFolder: n.cfg.DataFolder,
+			Files:      filepath.Join(n.cfg.Dir, datadir.Files),
+			FileRoots:  n.cfg.Roots(),
+			Node:       n.cfg.Name,
+			Registerer: n.metrics,
+			Spool:      n.spool,
+			Listen:     n.opts.Upgrade.ListenChannel,
+			TLS:        n.certificates.Secure,
+			Log:        n.log,
+		}),
+		Redis:   n.redis,
+		Members: func() ([]string, bool) { return n.roster.Names() },
+	})
+}
+
+// openStores builds the parts that hold the state of services.
+func (n *Node) openStores() {
+	n.state = state.New(state.Config{Node: n.cfg.Name, Redis: n.redis, Store: n.store, Nodes: n.peers, Now: n.clock.Now, Log: n.log})
+	n.outcomes = outcomes.New(outcomes.Config{
+		Node:    n.cfg.Name,
+		Dir:     filepath.Join(n.cfg.Dir, datadir.Outcomes),
+		Store:   n.store,
+		Secrets: n.book.Secrets(),
+		Now:     n.clock.Now,
+		Log:     n.log,
+		Admit:   func(ctx context.Context) error { return n.features().Require(ctx, feature.Outcomes, "the request") },
+	})
+	n.topics = topics.New(topics.Config{
+		Node:          n.cfg.Name,
+		Store:         n.durable,
+		Leases:        n.store,
+		Peers:         n.peers,
+		Configuration: n.store,
+		Now:           n.clock.Now,
+		Log:           n.log,
+		Await:         func(ctx context.Context, revision int64) error { return n.rec.Changed(ctx, revision) },
+		Commit:        n.store.Apply,
+		Announce:      n.changed,
+		Audit:         func(e odb.AuditEntry) { n.audit.Add(e) },
+	})
+	n.onClose(n.topics.Close)
+	n.secrets = secrets.New(secrets.Config{
+		Open:    n.sealer.Open,
+		Masked:  n.book.Secrets(),
+		Cursors: n.durable,
+		Leases:  n.store,
+		Log:     n.log,
+	})
+	n.identities = &feature.Watch{Gate: n.features, Capability: feature.RequestIDs}
+	n.ledger = ledger.New(ledger.Config{
+		Node:     n.cfg.Name,
+		Cursors:  n.durable,
+		Leases:   n.store,
+		Letters:  n.letters,
+		Messages: func() *messagelog.Log { return n.messages },
+		Now:      n.clock.Now,
+		Log:      n.log,
+		Snapshot: func() *odb.Snapshot { return n.rec.Snapshot() },
+		ODBDown:  func() bool { _, err := n.rec.Health(); return err != nil },
+		Mixed:    n.identities.Lacking,
+	})
+	n.workflows = n.newWorkflows()
+}
+
+// openInvoker builds the invoker, with the operations that services can call.
+func (n *Node) openInvoker() error {
+	granted := secrets.Lookup(n.secrets.Lookup)
+	notations := inventory.Operations(func() inventory.Sources { return n.deployer })
+	host, err := service.NewHost(
+		n.ledger.Operations(),
+		notations,
+		n.workflows.Operations(),
+		n.topics.Operations(),
+		zatoapi.Operations(n.topics),
+		granted.Operations(),
+		granted.Inserting(n.outgoing.Operations()),
+		n.outgoing.GuardState(n.state.Operations()),
+		n.security.Operations(),
+		fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)),
+	)
+	if err != nil {
+		return err
+	}
+	n.traces, err = otlp.New(otlp.Config{
+		Node:    n.cfg.Name,
+		Cluster: n.cfg.Cluster,
+		Version: n.opts.Version,
+		Tracer:  n.tracer,
+		Open:    n.sealer.Open,
+		Now:     n.clock.Now,
+		Log:     n.log,
+	})
+	if err != nil {
+		return err
+	}
+	n.invoker = service.NewInvoker(service.Config{
+		Registry: n.registry,
+		Host:     host,
+		Observer: n.observer(),
+		Uses:     n.edges,
+		Outcomes: n.outcomes,
+		Masker:   n.book.Secrets(),
+		Tracer:   n.tracer,
+		Log:      n.log,
+		Timeout:  n.cfg.ServiceTimeout,
+		Spool:    n.spool,
+	})
+	return nil
+}
+
+// newWorkflows returns the runner of workflows. The parts that its callbacks use are built later.
+func (n *Node) newWorkflows() *workflow.Runner {
+	return workflow.New(workflow.Config{
+		Node:        n.cfg.Name,
+		Store:       n.durable,
+		Queue:       n.topics.Internal(workflow.QueueName, workflow.Partitions),
+		Services:    n.registry,
+		AcceptsWork: n.takesWork,
+		Tracer:      n.tracer,
+		Uses:        n.edges,
+		Now:         n.clock.Now,
+		Log:         n.log,
+		ContentRule: func(startedBy string) api.ContentRule { return n.messages.ContentRule(startedBy) },
+		Invoke:      func(ctx context.Context, c *service.Call) ([]byte, error) { return n.invoker.Invoke(ctx, c) },
+		Code:        func(ctx context.Context, hash string) (*service.Registry, error) { return n.services.Pinned(ctx, hash) },
+	})
+}
+
+// openEngines builds what runs deployed packages.
+func (n *Node) openEngines() (err error) {
+	n.engine, err = quickjs.New(quickjs.Config{
+		Log:         n.log,
+		MemoryPerVM: n.cfg.ServiceMemory,
+		Memory:      n.opts.Memory.Calls,
+		MaxVMs:      n.cfg.ServiceVMs,
+		MaxVMsNode:  n.cfg.ServiceVMsTotal,
+	})
+	if err != nil {
+		return err
+	}
+	n.onClose(func() error { n.engine.Close(); return nil })
+	workers := python.NodeConfig(n.cfg, n.opts.LookupEnv, n.opts.Memory.Calls)
+	workers.Log, workers.MemoryUsed, workers.OpenSecret = n.log, n.engine.Cede, n.sealer.Open
+	n.python = python.New(workers)
+	n.onClose(func() error { n.python.Close(); return nil })
+	n.deployer, n.services, err = deploy.New(deploy.Config{
+		Store:             n.store,
+		Cache:             n.code,
+		Compiled:          append(n.compiled(), zatoapi.Services(n.topics, n.security)),
+		Registry:          n.registry,
+		Log:               n.log,
+		Admit:             func(ctx context.Context, changes []odb.Change) error { return n.store.Admit(ctx, changes) },
+		AdmitIntegrations: func(ctx context.Context, listed bool) error { return n.features().AdmitIntegrations(ctx, listed) },
+		Changed:           n.changed,
+		Peers:             n.distribution,
+		Engines:           deploy.Engines{engine.TypeScript: n.engine, engine.Python: n.python},
+		Needed:            n.workflows.Needed,
+		AdmitWorkflows:    func(ctx context.Context) error { return n.features().Require(ctx, feature.Workflows, "the package") },
+	})
+	if err == nil {
+		n.onClose(func() error { n.services.Close(); return nil })
+	}
+	return err
+}
