@@ -29,7 +29,7 @@ func TestPages(t *testing.T) {
 		"node-toml.md":   {"node/config/setting.go", writeSettings},
 		"error-codes.md": {codesFile, func(t *testing.T, p *page) { writeCodes(t, p, src) }},
 		"metrics.md":     {"the metric's help text", func(t *testing.T, p *page) { writeMetrics(t, p, src, n) }},
-		"admin-api.md":   {"the route table in node/admin", func(t *testing.T, p *page) { writeRoutes(t, p, n) }},
+		"admin-api.md":   {"the operations in node/wire", func(t *testing.T, p *page) { writeRoutes(t, p, n) }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var p page
