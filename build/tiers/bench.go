@@ -10,9 +10,9 @@ import (
 // longWindows are the tests, by package, that take minutes to measure bytes written, memory or a
 // process's CPU time. Other load hardly changes those, so their packages run at the same time.
 var longWindows = map[string][]string{
-	"node/tests":               {"TestWearOfReadings"},
-	"node/tests/devices":       {"TestDrainingAWeekOfReadings", "TestWearOfBufferedReadings"},
-	"node/tests/workflowbench": {"TestWaitingRuns"},
+	"node/tests":           {"TestWearOfReadings"},
+	"node/tests/protocols": {"TestDrainingAWeekOfReadings", "TestWearOfBufferedReadings"},
+	"node/tests/services":  {"TestWaitingRuns"},
 }
 
 // notBenchmarks are functional tests of other tiers, by package, that only share a helper with a benchmark.

@@ -51,7 +51,7 @@ func fullRaceSuites(root fs.FS, flags []string) (suites []suite, err error) {
 	for _, dir := range endToEnd {
 		suites = append(suites, raceSuite(strings.TrimPrefix(dir, "./"), append(slices.Clone(flags), "-p=1"), []string{dir}))
 	}
-	_, skipped := selections(sequential).split(components)
+	_, skipped := selections(sequential).split(append(components, componentNodeTests))
 	for _, p := range skipped {
 		suites = append(suites, raceSuite(p.dir, append(slices.Clone(flags), only(p.tests...)), []string{"./" + p.dir}))
 	}

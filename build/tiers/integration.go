@@ -9,7 +9,14 @@ import (
 
 // endToEnd are the packages that test whole nodes from outside. The race detector makes them
 // several times slower, so only raceFlows run under it.
-var endToEnd = []string{"./node/cli", "./node/tests/...", "./node/nodetest", "./build/drill", "./build/released"}
+var endToEnd = []string{
+	"./node/cli", "./node/tests", "./node/tests/integration", "./node/tests/operations", "./node/tests/protocols",
+	"./node/tests/reference", "./node/tests/services", "./node/tests/windows", "./node/nodetest", "./build/drill", "./build/released",
+}
+
+// componentNodeTests has the whole-node tests of components. It runs under the race detector as one of
+// the sources, because it also has the conformance tests of some.
+const componentNodeTests = "./node/tests/components"
 
 // raceFlows has one end-to-end test per feature, for the code that composes a node and the code
 // that starts one. The features' own packages run their tests under the detector.
@@ -42,7 +49,7 @@ func integration(root fs.FS, flags []string) ([]suite, error) {
 		raceSuite("components", with(packagesAtOnce(0), "-short"), slowestFirst(components)),
 		goSuite("end to end", with(packagesAtOnce(1), only(slow.tests()...)), slowestFirst(slow.packages())...),
 		browser(),
-		raceSuite("sources", with(packagesAtOnce(2), "-short"), sources),
+		raceSuite("sources", with(packagesAtOnce(2), "-short"), slowestFirst(sources)),
 		goSuite("sequential", with(packagesAtOnce(0), only(rest.tests()...)), slowestFirst(rest.packages())...),
 		raceSuite("flows", with(only(raceFlows.tests()...)), raceFlows.packages()),
 		// Separate, because "sequential" selects TestConformance, which every source has too.
@@ -54,9 +61,7 @@ func integration(root fs.FS, flags []string) ([]suite, error) {
 	return suites, errors.Join(err, restErr, findErr)
 }
 
-func isEndToEnd(dir string) bool {
-	return slices.ContainsFunc(endToEnd, func(pattern string) bool { return matchesPackage(pattern, dir) })
-}
+func isEndToEnd(dir string) bool { return slices.Contains(endToEnd, "./"+dir) }
 
 // matchesPackage reports whether a relative pattern of the go command selects a directory.
 func matchesPackage(pattern, dir string) bool {

@@ -90,3 +90,19 @@ func TestChaosRacesOnlyWhatIntegrationSkips(t *testing.T) {
 		t.Errorf("got %v, %v; want one suite with only TestLarge", suites, err)
 	}
 }
+
+// A package that is in neither group would miss the race detector in every tier.
+func TestWholeNodePackagesAreListed(t *testing.T) {
+	t.Parallel()
+	root := os.DirFS("../..")
+	packages, err := readTraits(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for dir, p := range packages {
+		listed := isEndToEnd(dir) || "./"+dir == componentNodeTests && p.source
+		if p.tested && strings.HasPrefix(dir, "node/tests") && !listed {
+			t.Errorf("%s is not in endToEnd; add it, or move its tests to another package under node/tests", dir)
+		}
+	}
+}

@@ -30,7 +30,7 @@ func TestRacePackages(t *testing.T) {
 		"served/a.go": locks, "served/a_test.go": "httptest.NewTLSServer(h)",
 		"suite/a.go": locks, "suite/a_test.go": `import "signalbox.internal/odb/odbtest"`,
 		"pure/testdata/old/a.go": starts, "pure/testdata/old/a_test.go": "",
-		"node/tests/soap/a.go": starts, "node/tests/soap/a_test.go": "",
+		"node/tests/protocols/a.go": starts, "node/tests/protocols/a_test.go": "",
 		"node/tests/mqtt_test.go": `import "signalbox.internal/node/internal/connector/` + `sourcetest"`,
 		"broker/a_test.go":        `import "signalbox.internal/node/internal/connector/` + `sourcetest"`,
 	}))

@@ -191,7 +191,7 @@ func TestClientCoversTheAPI(t *testing.T) {
 	}
 }
 
-// sampleCalls reaches the mapper's routes; node/tests/mapper tests their results.
+// sampleCalls reaches the mapper's routes; node/tests/integration tests their results.
 func sampleCalls(t *testing.T, c *client.Client) {
 	t.Helper()
 	ctx := t.Context()
