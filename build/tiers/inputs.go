@@ -194,3 +194,9 @@ func (c *closure) digest() []byte {
 	}
 	return hash.Sum(nil)
 }
+
+// matchesPackage reports whether a relative pattern of the go command selects a directory.
+func matchesPackage(pattern, dir string) bool {
+	base, recursive := strings.CutSuffix(pattern, "/...")
+	return "./"+dir == base || recursive && strings.HasPrefix("./"+dir, base+"/")
+}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"io/fs"
 	"slices"
-	"strings"
 )
 
 // endToEnd are the packages that test whole nodes from outside. The race detector makes them
@@ -62,12 +61,6 @@ func integration(root fs.FS, flags []string) ([]suite, error) {
 }
 
 func isEndToEnd(dir string) bool { return slices.Contains(endToEnd, "./"+dir) }
-
-// matchesPackage reports whether a relative pattern of the go command selects a directory.
-func matchesPackage(pattern, dir string) bool {
-	base, recursive := strings.CutSuffix(pattern, "/...")
-	return "./"+dir == base || recursive && strings.HasPrefix("./"+dir, base+"/")
-}
 
 func slowestFirst(packages []string) []string {
 	first := slices.DeleteFunc(slices.Clone(slowest), func(p string) bool { return !slices.Contains(packages, p) })
