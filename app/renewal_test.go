@@ -46,6 +46,7 @@ func renewableTokens(t *testing.T, n *nodetest.Node) (found []client.Token) {
 
 func TestSignInIsRenewed(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"sign_in_lifetime": "10d"}})
 	addAda(t, n)

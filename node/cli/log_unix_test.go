@@ -42,6 +42,7 @@ func fullPipe(t *testing.T) (r, w *os.File) {
 // Nodes whose log nobody reads start, take changes, serve and end in time, alone and
 // under up --nodes; whoever reads the log later finds it from its beginning.
 func TestNobodyReadsTheLog(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	for _, nodes := range []int{1, 2} {
 		t.Run(strconv.Itoa(nodes), func(t *testing.T) {

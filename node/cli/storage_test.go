@@ -57,6 +57,7 @@ func aged(t *testing.T, file string) {
 // An administrator looks, says what is kept and frees the rest; what is left is
 // proved as before, also at another place, and receipts get an honest answer.
 func TestStorage(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	dir := filepath.Join(testkit.DataDir(t), "box")
 	// Without the scheduler role, because the hourly retention job would free the same rows.
 	n := nodetest.Start(t, nodetest.Options{Dir: dir, Settings: map[string]string{"roles": "server"}})

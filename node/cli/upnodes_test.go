@@ -244,6 +244,7 @@ func TestUpNodesDemo(t *testing.T) {
 
 // A supervisor that is killed takes its nodes along.
 func TestUpNodesLeavesNoOrphans(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	linuxOnly(t)
 	b := startBox(t, filepath.Join(testkit.DataDir(t), "box"), 2)

@@ -13,6 +13,7 @@ import (
 )
 
 func TestDeployWatch(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	linuxOnly(t)
 	n := nodetest.Start(t, nodetest.Options{})

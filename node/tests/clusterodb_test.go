@@ -42,6 +42,7 @@ func serveAll(t *testing.T, nodes []*nodetest.Node, path string) {
 // Three nodes with a replicated ODB serve changes made on any of them. They accept changes
 // while one is stopped, and that node catches up when it restarts.
 func TestThreeNodeCluster(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	testkit.NoRerun(t)
 	t.Parallel()
 	nodes := trio(t, map[string]string{"odb": "replicated", "network": "bench", "control": testkit.Address(t), "gossip": testkit.Address(t)})

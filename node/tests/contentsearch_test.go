@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/odb"
@@ -14,6 +15,7 @@ import (
 
 // Every selection by a search follows messages.read_role, for logged messages and for dead letters.
 func TestSelectionsSearchContentOnlyWithPermission(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n, ctx := nodetest.Start(t, nodetest.Options{}), t.Context()
 	c := startCorrections(t, n)

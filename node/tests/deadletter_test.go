@@ -144,6 +144,7 @@ func TestDeadLetterLifeCycle(t *testing.T) {
 
 // With keep=none there is no message log to fall back on, as after the loss of a node.
 func TestDeadLettersAreResentOnceFromAnyNode(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	testkit.NoRerun(t)
 	nodes := trio(t, map[string]string{"odb": "replicated", "network": "bench"})

@@ -15,6 +15,7 @@ import (
 )
 
 func TestDemoQueuesOrdersWhileThePartnerIsDown(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{Demo: true})
 	post := func(path, sample, media string, status int) {

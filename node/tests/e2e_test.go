@@ -94,6 +94,7 @@ func TestDeployFolder(t *testing.T) {
 // What the deploy folder has deployed once is not deployed again by a restart:
 // somebody may have rolled it back or replaced it since.
 func TestDeployFolderAfterRestart(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	dir := filepath.Join(testkit.DataDir(t), "node")
 	n := nodetest.Start(t, nodetest.Options{Dir: dir})

@@ -30,6 +30,7 @@ func servesOver(n *nodetest.Node, scheme string) bool {
 }
 
 func TestUnusableCertificateNeverReopensPlainHTTP(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	hosts := []string{"127.0.0.1"}
 	old, next := testkit.Issue(t, nil, testkit.Wanted{Hosts: hosts, Until: time.Now().Add(72 * time.Hour)}), testkit.Issue(t, nil, testkit.Wanted{Hosts: hosts})
@@ -93,6 +94,7 @@ func TestUnusableCertificateNeverReopensPlainHTTP(t *testing.T) {
 }
 
 func TestHTTPSOnlyOnTheLastGoodConfiguration(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	o, database, _ := sqliteNode(t)
 	n, shop := nodetest.Start(t, o), testkit.Issue(t, nil, testkit.Wanted{Hosts: []string{"127.0.0.1"}})
@@ -112,6 +114,7 @@ func TestHTTPSOnlyOnTheLastGoodConfiguration(t *testing.T) {
 
 // A draining node forwards what it accepts to the others.
 func TestPlainHTTPIsNotForwardedToANodeWithACertificate(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	shop := testkit.Issue(t, nil, testkit.Wanted{Hosts: []string{"127.0.0.1"}})
 	n := nodetest.Start(t, nodetest.Options{

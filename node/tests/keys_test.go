@@ -76,6 +76,7 @@ func wantTimeline(t *testing.T, n *nodetest.Node, key string, want ...string) {
 }
 
 func TestBusinessKeysAndSamplingAcrossNodes(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	nodes, ctx := trio(t, map[string]string{"odb": "replicated"}), t.Context()
 	first, second, third := nodes[0], nodes[1], nodes[2]
@@ -107,6 +108,7 @@ func TestBusinessKeysAndSamplingAcrossNodes(t *testing.T) {
 }
 
 func TestBusinessKeysOfFilesSurviveKeyRotation(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	dir, ctx := filepath.Join(testkit.DataDir(t), "node"), t.Context()
 	n := nodetest.Start(t, nodetest.Options{Dir: dir})

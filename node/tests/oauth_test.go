@@ -130,6 +130,7 @@ func TestOAuthClientCredentials(t *testing.T) {
 }
 
 func TestOAuthRefreshTokenIsSharedByTheCluster(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	p := &provider{refresh: "first"}
 	nodes := trio(t, map[string]string{"odb": "replicated", "network": "bench"})

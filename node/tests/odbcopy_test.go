@@ -198,6 +198,7 @@ func TestCopyODBLive(t *testing.T) {
 // A node that starts with the old address goes to the new database: while the old
 // one says so, and when it is gone.
 func TestOldAddressIsFollowed(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	dir := t.TempDir()
 	o := nodetest.Options{Dir: filepath.Join(dir, "node"), Settings: map[string]string{"odb": "sqlite:" + filepath.Join(dir, "first")}}

@@ -122,6 +122,7 @@ func TestParallelOutgoingCalls(t *testing.T) {
 
 // With default settings, 200 requests reach the remote system together, and the package's other service responds meanwhile.
 func TestSlowPartnerDoesNotStallPackage(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	var arrived atomic.Int64
 	respond := make(chan struct{})

@@ -170,6 +170,7 @@ func TestOnlyOneApplyOfAPlanSucceeds(t *testing.T) {
 }
 
 func TestProjectRoles(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n, ctx := startWithPython(t, "calc", divider(2)), t.Context()
 	_, err := n.API.CreateAccount(ctx, client.CreateAccount{Name: "dev", Role: odb.Developer})
@@ -199,6 +200,7 @@ func TestProjectRoles(t *testing.T) {
 }
 
 func TestProjectNeedsEveryNode(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"python": testkit.Python(t), "odb": "replicated", "network": "bench"}})
 	plain := nodetest.Join(t, "plain", first.JoinToken(client.CreateJoinToken{}).Token, map[string]string{"network": "bench"})

@@ -202,6 +202,7 @@ func divider(by int) string {
 const divideChannel = "kind: channel\nname: divide\nspec: {method: POST, path: /divide, service: divide}\n"
 
 func TestPythonRedeployTraceRollbackResend(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n := startWithPython(t, "calc", divider(1))
 	n.Apply(divideChannel)
@@ -256,6 +257,7 @@ func TestPythonRedeployTraceRollbackResend(t *testing.T) {
 }
 
 func TestPythonRequiresAdmin(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n, ctx := startWithPython(t, "calc", divider(1)), t.Context()
 	first := n.Health().Revision
@@ -301,6 +303,7 @@ func TestPythonRequiresAdmin(t *testing.T) {
 }
 
 func TestNodeWithoutPython(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	first := startWithPython(t, "calc", divider(2))
 	first.Apply(divideChannel)

@@ -110,6 +110,7 @@ spec: {method: GET, path: /far, service: far.call, security: [key000, key149]}
 // A node that is killed in the middle of a rotation loses no secret; the rotation
 // is taken up with the same key.
 func TestRotateKilled(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	testkit.NoRerun(t)
 	t.Parallel()
 	binary := kittest.Binary(t)

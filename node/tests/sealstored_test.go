@@ -41,6 +41,7 @@ func plantInClear(t *testing.T, dir string) {
 // Credentials that an earlier version kept in clear are sealed at the first start:
 // nothing shows them, the history holds, and what they are for goes on.
 func TestCredentialsInClearAreSealed(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	asked := make(chan *http.Request, 10)
 	far := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { asked <- r }))
@@ -114,6 +115,7 @@ func TestCredentialsInClearAreSealed(t *testing.T) {
 
 // While a node of another version runs, credentials stay as that one can read them.
 func TestCredentialsWaitForTheLastNode(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	dir := filepath.Join(testkit.DataDir(t), "node")
 	n := nodetest.Start(t, nodetest.Options{Dir: dir})

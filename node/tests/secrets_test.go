@@ -57,6 +57,7 @@ spec: {method: POST, path: /c, service: signalbox.echo, security: [basic, key, j
 // TestSecretsStayInTheProcess plants secrets in a whole node by every way there
 // is and looks for them in all that it writes and answers, and in its folder.
 func TestSecretsStayInTheProcess(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	dir := filepath.Join(testkit.DataDir(t), "node")
 	outside := filepath.Join(t.TempDir(), "secret.txt")

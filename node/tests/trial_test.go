@@ -129,6 +129,7 @@ func TestTrialUsesConnectionsOnlyWhenLive(t *testing.T) {
 }
 
 func TestTrialOfPython(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	code := func(body string) string {
 		return "import signalbox\n@signalbox.service(\"shop.save\")\ndef save(ctx, order):\n    " + body + "\n"

@@ -118,6 +118,7 @@ func TestVariables(t *testing.T) {
 // Bindings survive replication, key rotation and a restore. A variable that decides where
 // backups go is reserved for administrators.
 func TestVariablesReplicatedAndRestored(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	nodes := trio(t, map[string]string{"odb": "replicated", "cluster": "acme", "service_memory": "48MiB"})
 	n, ctx := nodes[0], t.Context()
@@ -152,6 +153,7 @@ func TestVariablesReplicatedAndRestored(t *testing.T) {
 }
 
 func TestVariableWithManyUsers(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
 	files := []string{variableFile("open", "false")}

@@ -71,6 +71,7 @@ func TestRefusedPrograms(t *testing.T) {
 // A program that does not come up leaves the node to the one before it.
 func TestOldProgramServesOn(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	const runs = `case "$*" in version*|*--try*) exec "$REAL" "$@";; esac; `
 	b := startBy(t, "up --traffic "+testkit.Address(t))
@@ -107,6 +108,7 @@ func TestOldProgramServesOn(t *testing.T) {
 // The old program ends also when somebody connected to it while the new one started, and
 // nobody does any more. The end of the box waits for it.
 func TestOldProgramEnds(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	b := start(t)

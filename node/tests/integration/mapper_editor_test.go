@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/integration/model"
@@ -15,6 +16,7 @@ import (
 )
 
 func TestEditorGallery(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n := editorNode(t)
 	const (

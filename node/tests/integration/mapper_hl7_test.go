@@ -3,10 +3,12 @@ package integration_test
 import (
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/wire/integrations"
 )
 
 func TestEditorHL7Lists(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n := editorNode(t)
 	const (

@@ -111,6 +111,7 @@ func TestEditorRegeneratesAReleasedMapping(t *testing.T) {
 }
 
 func TestEditorOverwritesNothingUnasked(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n := editorNode(t)
 	d := newDraft(t, n, "webhook-to-api")
@@ -163,6 +164,7 @@ func (d *draft) changeChannel(settings string) {
 }
 
 func TestEditorChangesTheSource(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n := editorNode(t)
 	d := newDraft(t, n, "webhook-to-queue")

@@ -194,6 +194,7 @@ func checkRelay(t *testing.T, n *nodetest.Node, l *lab, count int, settings, pat
 }
 
 func TestRelayIsExact(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	testkit.NoRerun(t)
 	t.Parallel()
 	n, l := startRelay(t, nodetest.Options{})

@@ -52,6 +52,7 @@ class Show(Service):
 )
 
 func TestUserConfig(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	env := map[string]string{"SHOP_TOKEN": "abc", "HIDDEN": "no"}
 	s := &site{Node: nodetest.Start(t, nodetest.Options{
@@ -139,6 +140,7 @@ def helper(service: "Service", environ):
 `
 
 func TestOneDryRunReportsEverything(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	s := start(t, testkit.Python(t))
 	const head = "from zato.server.service import Service\n"
@@ -192,6 +194,7 @@ channel_rest:
 }
 
 func TestImportIsAtomic(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	s := start(t, testkit.Python(t))
 	project := func(service, channel string) string {

@@ -53,6 +53,7 @@ func TestUserConfigOnAReplicatedODB(t *testing.T) {
 }
 
 func TestDeployFolderAcceptsServicesNamedLikeTests(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	s := start(t, testkit.Python(t))
 	writeFile(t, "from zato.server.service import Service\nclass Lab(Service):\n    name = 'lab'\n    def handle(self):\n        pass\n", s.Dir, "deploy", "blood_test.py")

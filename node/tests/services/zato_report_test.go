@@ -15,6 +15,7 @@ func namedService(name, result string) string {
 }
 
 func TestServicesInFilesNamedLikeTests(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	s := start(t, testkit.Python(t))
 	dir := folder(t, "sim_test.py", namedService("sim", "simulated"), "test_input.py", namedService("input", "read"),
@@ -60,6 +61,7 @@ class Plain(Service):
 `
 
 func TestDryRunReportsNamesThatWillFail(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	s := start(t, testkit.Python(t))
 	remote := httptest.NewServer(http.HandlerFunc(crm))

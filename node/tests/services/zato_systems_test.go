@@ -12,6 +12,7 @@ import (
 )
 
 func TestMLLP(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	s, address := start(t, testkit.Python(t)), testkit.Address(t)
 	command := "import zato --disabled " + folder(t, "intake.py", source(t, "channels/intake.py"), "ward.py", source(t, "channels/ward.py"), "enmasse.yaml", fmt.Sprintf(`

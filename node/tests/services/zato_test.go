@@ -102,6 +102,7 @@ func folder(t *testing.T, files ...string) string {
 
 // The tests run locally, because a node limits their total time, which a busy machine exceeds.
 func TestBehavior(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	var out, errs strings.Builder
 	code := cli.Main(t.Context(), cli.Env{
@@ -166,6 +167,7 @@ func TestProjectRunsAfterOneImport(t *testing.T) {
 }
 
 func TestDeploymentErrors(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	s := start(t, testkit.Python(t))
 	const head = "from zato.server.service import Service\nclass A(Service):\n    def handle(self):\n"
@@ -229,6 +231,7 @@ channel_rest: [{name: both, url_path: /both, service: a.both}, {name: typo, url_
 }
 
 func TestImportOptions(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	s := start(t, testkit.Python(t))
 	dir := folder(t, "src/crm/get-user.py", `import os

@@ -76,6 +76,7 @@ class Echo(Base):
 `
 
 func TestImportedServicesKeepTheirValues(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	s := start(t, testkit.Python(t))
 	remote := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
