@@ -451,7 +451,7 @@ func TestBuiltPages(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(c.Close)
-	get := func(path string, headers ...string) got { return record(t, c, path, headers...) }
+	get := func(path string, headers ...string) got { return recordResponse(t, c, path, headers...) }
 	packed := get("/assets/index-abc.js", "Accept-Encoding", "br, gzip")
 	if packed.header.Get("Content-Encoding") != "gzip" || len(packed.body) >= len(script)/2 || packed.header.Get("Cache-Control") != "public, max-age=31536000, immutable" || packed.header.Get("Vary") != "Accept-Encoding" {
 		t.Errorf("packed: %d bytes, %v", len(packed.body), packed.header)
@@ -468,7 +468,7 @@ func TestBuiltPages(t *testing.T) {
 	}
 }
 
-func record(t *testing.T, h http.Handler, path string, headers ...string) got {
+func recordResponse(t *testing.T, h http.Handler, path string, headers ...string) got {
 	t.Helper()
 	r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, path, nil)
 	for i := 0; i+1 < len(headers); i += 2 {

@@ -19,14 +19,6 @@ import (
 func (m *simMember) CanHandOver() bool                            { return false }
 func (m *simMember) Replace(context.Context, time.Duration) error { return errors.ErrUnsupported }
 
-// SetUpgrade stores the state of an upgrade, for the tests of whole nodes.
-func SetUpgrade(ctx context.Context, marks odb.Marks, u api.ClusterUpgrade) error {
-	return upgradeRecord.save(ctx, marks, upgradeState{ClusterUpgrade: u})
-}
-
-// LeaseName is the lease of the coordinator, for the tests of whole nodes.
-const LeaseName = "rolling restart"
-
 // brokenODB fails every read.
 type brokenODB struct {
 	odb.Marks

@@ -1,7 +1,9 @@
-package rolling_test
+package components_test
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -15,8 +17,8 @@ import (
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/internal/ops/recovery"
-	"signalbox.internal/node/internal/ops/rolling"
 	"signalbox.internal/node/internal/platform/binstore"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/tests/kittest"
@@ -41,6 +43,17 @@ func initNode(t *testing.T) (config.Config, *sqldb.DB) {
 	return cfg, db
 }
 
+// setUpgrade stores the state of an upgrade in the released format.
+func setUpgrade(t *testing.T, db *sqldb.DB, u api.ClusterUpgrade) {
+	t.Helper()
+	current, _, err := record.ClusterUpgrade.ReadHead(t.Context(), db)
+	kittest.Check(t, err)
+	text := kittest.JSON(t, u)
+	sum := sha256.Sum256([]byte(text))
+	_, err = record.ClusterUpgrade.Write(t.Context(), db, current, text, hex.EncodeToString(sum[:8]))
+	kittest.Check(t, err)
+}
+
 type newService struct{}
 
 func (newService) Spec() service.Spec                                    { return service.Spec{Name: "release.added"} }
@@ -52,8 +65,8 @@ func TestCompiledServicesAreDefinedAfterCommit(t *testing.T) {
 	log, binaries, hash := slog.New(slog.DiscardHandler), binstore.New(cfg.Dir, ""), strings.Repeat("a", 64)
 	kittest.Check(t, os.MkdirAll(filepath.Dir(binaries.Path(hash)), 0o700))
 	kittest.Check(t, binaries.Save(binstore.State{Attempt: binstore.Attempt{Upgrade: "u", Phase: binstore.Trial, To: binstore.Binary{SHA256: hash}, TimeoutSeconds: 3600}}))
-	kittest.Check(t, rolling.SetUpgrade(t.Context(), db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeSwitching}))
-	_, err := db.TakeLease(t.Context(), rolling.LeaseName, "test", time.Hour) // the test coordinates
+	setUpgrade(t, db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeSwitching})
+	_, err := db.TakeLease(t.Context(), record.CoordinatorLease.Name(), "test", time.Hour) // the test coordinates
 	kittest.Check(t, err)
 	process, err := upgrade.New(upgrade.Config{Running: binaries.Path(hash), Log: log})
 	kittest.Check(t, err)
@@ -73,7 +86,7 @@ func TestCompiledServicesAreDefinedAfterCommit(t *testing.T) {
 	if defined() {
 		t.Fatal("the service is defined although the binary can still be rolled back")
 	}
-	kittest.Check(t, rolling.SetUpgrade(t.Context(), db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeDone, Committed: true}))
+	setUpgrade(t, db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeDone, Committed: true})
 	testkit.Eventually(t, "the service is defined", defined)
 }
 
@@ -83,7 +96,7 @@ func TestRestoreDiscardsUpgradeResult(t *testing.T) {
 	t.Parallel()
 	const passphrase = "correct horse battery staple"
 	cfg, db := initNode(t)
-	kittest.Check(t, rolling.SetUpgrade(t.Context(), db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeDone}))
+	setUpgrade(t, db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeDone})
 	file, err := os.Create(filepath.Join(t.TempDir(), "backup"))
 	kittest.Check(t, err)
 	_, err = nodetest.Start(t, nodetest.Options{Dir: cfg.Dir}).API.Backup(t.Context(), passphrase, file)
