@@ -24,10 +24,11 @@ func (n *Node) openAdmin(context.Context) error {
 		Now:     n.clock.Now,
 	})
 	n.accounts = n.newAccess(env)
+	routes := slices.Concat(n.changesRoutes(env), n.accessRoutes(), n.clusterRoutes(env), n.workRoutes(env)) //nolint:contextcheck // a call carries its request's context
 	var err error
 	n.admin, err = admin.New(admin.Config{ //nolint:contextcheck // a call carries its request's context
 		Env:         env,
-		Routes:      slices.Concat(n.changesRoutes(env), n.accessRoutes(), n.clusterRoutes(env), n.workRoutes(env)),
+		Routes:      routes,
 		Access:      n.accounts,
 		Audit:       n.audit,
 		Away:        n.odbAway,

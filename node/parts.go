@@ -33,6 +33,8 @@ type troubled interface{ Problems() []odb.Problem }
 // say: a [reconcile.Manager] follows the configuration, a worker runs beside the servers,
 // one that is troubled counts for the node's health, a prometheus.Collector is on /metrics,
 // a [trace.Sink] is told of every message.
+//
+//nolint:funlen // one list, with a part per line
 func (n *Node) parts() []any {
 	list := []any{
 		// The ODB, what is kept of it, and the cluster.

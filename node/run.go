@@ -48,12 +48,12 @@ func (n *Node) run(ctx context.Context) error {
 	g, work := errgroup.WithContext(work)
 	g.Go(func() error { return resources.HeapPace{LookupEnv: n.opts.LookupEnv}.Run(work) }) // before the first configuration, which may be large
 	control := n.controlServer()
-	n.peerServer.Attach( //nolint:contextcheck // the service has its own deadline for each connection
+	n.peerServer.Attach(
 		control,
 		n.mesh.Service(),
 		n.redis.Service(),
 		n.group.Service(),
-		n.group.RemovalService(),
+		n.group.RemovalService(), //nolint:contextcheck // the service has its own deadline for each connection
 		n.upgrader.Service(n.group.Service().Member),
 		peer.Standing(n.roster.Removed),
 	)

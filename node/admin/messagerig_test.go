@@ -14,7 +14,7 @@ import (
 
 // messages has one message with the id "known", whose input can be read. Only IDs that
 // start with "m" can be resent.
-type messages struct{ messagesInterfaces }
+type messages struct{ MessagesInterfaces }
 
 func (messages) List(_ context.Context, q client.MessageQuery, content bool) (client.Messages, error) {
 	out := client.Messages{Items: []client.Message{}, Coverage: client.Coverage{Nodes: 1, Of: 1, Missing: []string{}}}

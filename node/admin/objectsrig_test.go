@@ -14,7 +14,7 @@ import (
 )
 
 // echoObjects returns its arguments in its results.
-type echoObjects struct{ echoObjectsInterfaces }
+type echoObjects struct{ EchoObjectsInterfaces }
 
 func (echoObjects) Files(_ context.Context, q connector.FileQuery) client.ChannelFiles {
 	return client.ChannelFiles{Waiting: client.FileList{Items: []client.ChannelFile{{Name: q.Channel + "/" + q.Search}}, Total: q.Limit}}
@@ -33,7 +33,7 @@ func (echoObjects) Verify(_ context.Context, name string) client.Verification {
 func (echoObjects) Target(spec *odb.OutgoingSpec) string { return spec.Host }
 
 // noDevices cannot reach any device.
-type noDevices struct{ noDevicesInterfaces }
+type noDevices struct{ NoDevicesInterfaces }
 
 var errNoDevices = errors.New("the node is unreachable")
 

@@ -42,11 +42,11 @@ var echo = wire.Op[echoInput, echoBody]{ID: "echo", Method: http.MethodPost, Pat
 func echoRig(t *testing.T) (*rig, chan echoInput) {
 	t.Helper()
 	got := make(chan echoInput, 1)
-	handler := func(_ *endpoint.Call, in echoInput) (echoBody, error) {
+	route := endpoint.Handle(echo, func(_ *endpoint.Call, in echoInput) (echoBody, error) {
 		got <- in
 		return in.Body, nil
-	}
-	return newRigWith(t, func(cfg *parts, _ *box) { cfg.Routes = []endpoint.Route{endpoint.Handle(echo, handler)} }), got
+	})
+	return newRigWith(t, func(cfg *parts, _ *box) { cfg.Routes = []endpoint.Route{route} }), got
 }
 
 func TestOperationCarriesItsInput(t *testing.T) {

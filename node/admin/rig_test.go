@@ -244,7 +244,7 @@ func problemOf(t *testing.T, err error, status int) *client.Problem {
 // box is the node behind the API: it puts revisions into force and deploys
 // packages whose files are services that answer their own text.
 type box struct {
-	boxInterfaces
+	BoxInterfaces
 	store    odb.Store
 	sealer   *security.Sealer
 	ring     *security.Keyring

@@ -20,7 +20,7 @@ import (
 
 // The interfaces of the stubs that implement several; see stubbedOperations.
 
-type boxInterfaces interface {
+type BoxInterfaces interface {
 	statusadmin.Cluster
 	nodeadmin.Nodes
 	nodeadmin.Balancer
@@ -38,24 +38,24 @@ type boxInterfaces interface {
 	connectionadmin.Pinger
 }
 
-type messagesInterfaces interface {
+type MessagesInterfaces interface {
 	messageadmin.Messages
 	channeladmin.Messages
 	supportadmin.Messages
 	integrationadmin.Messages
 }
 
-type echoObjectsInterfaces interface {
+type EchoObjectsInterfaces interface {
 	channeladmin.Channels
 	connectionadmin.Tester
 }
 
-type noDevicesInterfaces interface {
+type NoDevicesInterfaces interface {
 	deviceadmin.Modbus
 	deviceadmin.Browser
 }
 
-type noTopicsInterfaces interface {
+type NoTopicsInterfaces interface {
 	topicadmin.Topics
 	topicadmin.Queues
 }

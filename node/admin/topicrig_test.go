@@ -10,7 +10,7 @@ import (
 )
 
 // noTopics is a cluster without subscriptions. The routes are tested on whole nodes in package topics.
-type noTopics struct{ noTopicsInterfaces }
+type noTopics struct{ NoTopicsInterfaces }
 
 func (noTopics) Subscriptions(context.Context) ([]api.Subscription, error) {
 	return []api.Subscription{}, nil

@@ -110,13 +110,6 @@ func path(parts ...string) string {
 // etag writes a version the way If-Match wants it.
 func etag(version int64) string { return `"` + strconv.FormatInt(version, 10) + `"` }
 
-// setInt adds a query parameter unless it is 0.
-func setInt[N int | int64](q url.Values, name string, value N) {
-	if value != 0 {
-		q.Set(name, strconv.FormatInt(int64(value), 10))
-	}
-}
-
 // ErrUnreachable is what every [*Unreachable] is, for errors.Is.
 var ErrUnreachable = errors.New("the admin API is unreachable")
 

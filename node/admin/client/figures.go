@@ -44,7 +44,7 @@ func (c *Client) RawFiguresTable(ctx context.Context, q FiguresQuery) ([]byte, e
 }
 
 func (c *Client) figuresTable(ctx context.Context, q FiguresQuery, raw bool) ([]byte, error) {
-	req, err := requestFor(figures.FiguresTable, figures.FiguresTableInput{FiguresInput: figuresInput(q), Raw: raw})
+	req, err := requestFor(figures.FiguresTable, figures.TableInput{Input: figuresInput(q), Raw: raw})
 	if err != nil {
 		return nil, err
 	}
@@ -53,8 +53,8 @@ func (c *Client) figuresTable(ctx context.Context, q FiguresQuery, raw bool) ([]
 	return table, err
 }
 
-func figuresInput(q FiguresQuery) figures.FiguresInput {
-	return figures.FiguresInput{
+func figuresInput(q FiguresQuery) figures.Input {
+	return figures.Input{
 		Scope:   q.Scope,
 		Name:    q.Name,
 		From:    q.From,

@@ -19,7 +19,7 @@ type LogLines = api.LogLines
 
 // Logs returns lines of the logs of all nodes that answer, as one log.
 func (c *Client) Logs(ctx context.Context, q LogQuery) (LogLines, error) {
-	return Call(ctx, c, logs.Logs, logs.LogsInput{
+	return Call(ctx, c, logs.Logs, logs.Input{
 		Node:      q.Node,
 		CID:       q.CID,
 		Level:     q.Level,

@@ -30,7 +30,7 @@ func (c *Client) SupportParts(ctx context.Context) ([]SupportPart, error) {
 
 // Support makes the support bundle, a ZIP file, without some of its parts.
 func (c *Client) Support(ctx context.Context, without ...string) ([]byte, error) {
-	bundle, err := Call(ctx, c, support.Support, support.SupportInput{Without: without})
+	bundle, err := Call(ctx, c, support.Support, support.BundleInput{Without: without})
 	return bundle.Body, err
 }
 

@@ -27,9 +27,9 @@ const token = `<Security xmlns="http://docs.oasis-open.org/wss/2004/01/oasis-200
 func TestChannel(t *testing.T) {
 	n := startSOAPNode(t)
 	routes := []object{{"name": "Add", "service": "orders.add"}, {"name": "Upload", "service": "orders.upload"}}
-	n.Apply(document(t, "channel", "orders", channel(t, "orders", withWSDL(t, object{"mtom": true, "operations": routes}))))
+	n.Apply(document(t, "channel", "orders", channel("orders", withWSDL(t, object{"mtom": true, "operations": routes}))))
 	n.Apply(document(t, "security", "ada", object{"username": "ada", "password": password}))
-	secured := channel(t, "secured", withWSDL(t, object{"username_token": "any"}))
+	secured := channel("secured", withWSDL(t, object{"username_token": "any"}))
 	secured["security"] = []string{"ada"}
 	n.Apply(document(t, "channel", "secured", secured))
 	const echo = "<o:Echo><id>1</id></o:Echo>"
@@ -47,7 +47,7 @@ func TestChannel(t *testing.T) {
 		}
 	})
 	t.Run("business keys", func(t *testing.T) {
-		keyed := channel(t, "keyed", withWSDL(t, object{}))
+		keyed := channel("keyed", withWSDL(t, object{}))
 		keyed["track"] = object{"order": "id"}
 		n.Apply(document(t, "channel", "keyed", keyed))
 		contains(t, fmt.Sprint(message(t, n, post(n, "/keyed", envelope("", echo))).Keys), "{order 1}")
@@ -72,7 +72,7 @@ func TestChannel(t *testing.T) {
 		contains(t, call(t, n, "partner", `{"xml":"<Find/>"}`), `"id":"doc"`, `"size":4`)
 	})
 	t.Run("rejections", func(t *testing.T) {
-		basic := channel(t, "basic", withWSDL(t, object{"publish": "authenticated", "address": "https://api.example/soap"}))
+		basic := channel("basic", withWSDL(t, object{"publish": "authenticated", "address": "https://api.example/soap"}))
 		basic["security"], basic["max_body"] = []string{"ada"}, "1KiB"
 		n.Apply(document(t, "channel", "basic", basic))
 		login := &http.Request{Header: http.Header{}}
@@ -100,7 +100,7 @@ func TestChannel(t *testing.T) {
 		}
 	})
 	t.Run("rate limit by token user", func(t *testing.T) {
-		limited := channel(t, "limited", withWSDL(t, object{"username_token": "text"}))
+		limited := channel("limited", withWSDL(t, object{"username_token": "text"}))
 		limited["security"], limited["rate_limit"] = []string{"ada"}, object{"requests": 1, "per": "1h", "by": "user"}
 		n.Apply(document(t, "channel", "limited", limited))
 		for i, header := range []string{"", token, token} {
@@ -140,7 +140,7 @@ func TestChannel(t *testing.T) {
 	})
 	t.Run("saving", func(t *testing.T) {
 		plan := func(settings object) (client.Plan, error) {
-			text := document(t, "channel", "new", channel(t, "new", settings))
+			text := document(t, "channel", "new", channel("new", settings))
 			return n.API.Plan(t.Context(), client.PlanRequest{Documents: []client.Document{{Name: "new.json", Text: text}}})
 		}
 		for want, settings := range map[string]object{
@@ -149,7 +149,7 @@ func TestChannel(t *testing.T) {
 			"requires a Basic":         {"username_token": "text"},
 		} {
 			_, planErr := plan(settings)
-			_, saveErr := n.API.CreateDefinition(t.Context(), "channel", client.CreateDefinition{Name: "new", Spec: kittest.Must(json.Marshal(channel(t, "new", settings)))(t)})
+			_, saveErr := n.API.CreateDefinition(t.Context(), "channel", client.CreateDefinition{Name: "new", Spec: kittest.Must(json.Marshal(channel("new", settings)))(t)})
 			for _, err := range []error{planErr, saveErr} {
 				if err == nil || !strings.Contains(err.Error(), want) {
 					t.Errorf("got %v, want an error with %s", err, want)

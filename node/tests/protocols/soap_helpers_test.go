@@ -46,7 +46,7 @@ func document(t testing.TB, kind, name string, spec object) string {
 	return string(kittest.Must(json.Marshal(object{"kind": kind, "name": name, "spec": spec}))(t))
 }
 
-func channel(t testing.TB, name string, settings object) object {
+func channel(name string, settings object) object {
 	return object{"method": "POST", "path": "/" + name, "body": "soap", "service": "orders.echo", "soap": settings, "messages": object{"keep": "all", "content": "all"}}
 }
 

@@ -10,7 +10,7 @@ import (
 
 func TestGeneratedClient(t *testing.T) {
 	n := startSOAPNode(t)
-	n.Apply(document(t, "channel", "orders", channel(t, "orders", withWSDL(t, object{"operations": []object{{"name": "Add", "service": "orders.add"}}}))))
+	n.Apply(document(t, "channel", "orders", channel("orders", withWSDL(t, object{"operations": []object{{"name": "Add", "service": "orders.add"}}}))))
 	outgoing(n, "erp", n.Traffic+"/orders", withWSDL(t, object{}))
 	outgoing(n, "plain", n.Traffic+"/orders", object{})
 	generated := kittest.Must(n.API.GenerateClient(t.Context(), client.GenerateClientRequest{Name: "erp", WSDL: true}))(t)

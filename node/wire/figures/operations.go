@@ -11,8 +11,8 @@ import (
 	"signalbox.internal/odb"
 )
 
-// FiguresInput is the input of [Figures].
-type FiguresInput struct {
+// Input is the input of [Figures].
+type Input struct {
 	Scope   string    `query:"scope" help:"service (default), channel, outgoing or node"`
 	Name    string    `query:"name" help:"filter by name"`
 	From    time.Time `query:"from" help:"start of the time range, inclusive ({time}); defaults to one hour before to"`
@@ -24,7 +24,7 @@ type FiguresInput struct {
 }
 
 // Figures is GET /figures.
-var Figures = wire.Op[FiguresInput, api.FiguresRange]{
+var Figures = wire.Op[Input, api.FiguresRange]{
 	ID:      "figures",
 	Method:  http.MethodGet,
 	Path:    "/figures",
@@ -32,14 +32,14 @@ var Figures = wire.Op[FiguresInput, api.FiguresRange]{
 	Summary: "Get call counts, errors and latency for any period, aggregated across all nodes.",
 }
 
-// FiguresTableInput is the input of [FiguresTable].
-type FiguresTableInput struct {
-	FiguresInput
+// TableInput is the input of [FiguresTable].
+type TableInput struct {
+	Input
 	Raw bool `query:"raw" help:"do not put an apostrophe before CSV fields that a spreadsheet would evaluate as formulas"`
 }
 
 // FiguresTable is GET /figures.csv.
-var FiguresTable = wire.Op[FiguresTableInput, wire.Raw]{
+var FiguresTable = wire.Op[TableInput, wire.Raw]{
 	ID:      "figuresTable",
 	Method:  http.MethodGet,
 	Path:    "/figures.csv",

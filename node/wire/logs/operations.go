@@ -11,8 +11,8 @@ import (
 	"signalbox.internal/odb"
 )
 
-// LogsInput is the input of [Logs].
-type LogsInput struct {
+// Input is the input of [Logs].
+type Input struct {
 	Node      string    `query:"node" help:"filter by node name or ID"`
 	CID       string    `query:"cid" help:"filter by correlation ID"`
 	Level     string    `query:"level" help:"minimum level: debug, info, warn or error"`
@@ -29,7 +29,7 @@ type LogsInput struct {
 }
 
 // Logs is GET /logs.
-var Logs = wire.Op[LogsInput, api.LogLines]{
+var Logs = wire.Op[Input, api.LogLines]{
 	ID:      "logs",
 	Method:  http.MethodGet,
 	Path:    "/logs",

@@ -20,13 +20,13 @@ var ListSupportParts = wire.Op[wire.None, api.List[api.SupportPart]]{
 	Summary: "List the parts of the support bundle.",
 }
 
-// SupportInput is the input of [Support].
-type SupportInput struct {
+// BundleInput is the input of [Support].
+type BundleInput struct {
 	Without []string `query:"without" help:"exclude this part; may be repeated"`
 }
 
 // Support is GET /support.
-var Support = wire.Op[SupportInput, wire.Raw]{
+var Support = wire.Op[BundleInput, wire.Raw]{
 	ID:      "support",
 	Method:  http.MethodGet,
 	Path:    "/support",

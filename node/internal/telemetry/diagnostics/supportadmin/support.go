@@ -76,7 +76,7 @@ func (h Handlers) listParts(*endpoint.Call, wire.None) (api.List[api.SupportPart
 }
 
 // download returns the bundle. The node stores none of it.
-func (h Handlers) download(c *endpoint.Call, in support.SupportInput) (wire.Raw, error) {
+func (h Handlers) download(c *endpoint.Call, in support.BundleInput) (wire.Raw, error) {
 	parts := h.bundle()
 	for _, name := range in.Without {
 		i := slices.IndexFunc(parts, func(p bundled) bool { return p.Name == name })

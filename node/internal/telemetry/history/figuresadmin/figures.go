@@ -24,7 +24,7 @@ func (h Handlers) Routes() []endpoint.Route {
 	}
 }
 
-func (h Handlers) figures(c *endpoint.Call, in figures.FiguresInput) (api.FiguresRange, error) {
+func (h Handlers) figures(c *endpoint.Call, in figures.Input) (api.FiguresRange, error) {
 	q, err := queryOf(in, c.Env.Now())
 	if err != nil {
 		return api.FiguresRange{}, err
@@ -36,9 +36,9 @@ func (h Handlers) figures(c *endpoint.Call, in figures.FiguresInput) (api.Figure
 	return out, err
 }
 
-func (h Handlers) table(c *endpoint.Call, in figures.FiguresTableInput) (wire.Raw, error) {
+func (h Handlers) table(c *endpoint.Call, in figures.TableInput) (wire.Raw, error) {
 	const contentType = "text/csv; charset=utf-8"
-	out, err := h.figures(c, in.FiguresInput)
+	out, err := h.figures(c, in.Input)
 	if err != nil {
 		return wire.Raw{}, err
 	}

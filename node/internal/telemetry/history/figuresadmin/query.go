@@ -17,7 +17,7 @@ import (
 const maxPoints = 1000
 
 // queryOf validates an input and fills in its defaults.
-func queryOf(in figures.FiguresInput, now time.Time) (api.FiguresQuery, error) {
+func queryOf(in figures.Input, now time.Time) (api.FiguresQuery, error) {
 	err := cmp.Or(
 		checkChoice("scope", in.Scope, "service", "channel", "outgoing", "node"),
 		checkChoice("compare", in.Compare, "before", "day", "week", "year"),

@@ -31,7 +31,7 @@ func (h Handlers) Routes() []endpoint.Route {
 	}
 }
 
-func (h Handlers) lines(c *endpoint.Call, in logs.LogsInput) (api.LogLines, error) {
+func (h Handlers) lines(c *endpoint.Call, in logs.Input) (api.LogLines, error) {
 	switch in.Level {
 	case "", "debug", "info", "warn", "error":
 	default:
