@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
@@ -105,5 +106,15 @@ func TestRouteWithTwoHandlersIsRejected(t *testing.T) {
 	cfg.Routes = []endpoint.Route{route, route}
 	if _, err := newAPI(cfg, r.box); err == nil || !strings.Contains(err.Error(), "POST /echo/{name} has two handlers") {
 		t.Errorf("got %v, want an error that names the route", err)
+	}
+}
+
+func TestEmptyListIsNotNull(t *testing.T) {
+	t.Parallel()
+	op := wire.Op[wire.None, api.List[echoBody]]{ID: "listEchoes", Method: http.MethodGet, Path: "/echoes", Role: odb.Viewer}
+	route := endpoint.Handle(op, func(*endpoint.Call, wire.None) (api.List[echoBody], error) { return api.List[echoBody]{}, nil })
+	r := newRigWith(t, func(cfg *parts, _ *box) { cfg.Routes = []endpoint.Route{route} })
+	if got := strings.TrimSpace(string(r.call(t, http.MethodGet, "/api/v1/echoes", "").body)); got != `{"items":[]}` {
+		t.Errorf("got %s, want an empty array", got)
 	}
 }

@@ -103,7 +103,7 @@ func describe(declared reflect.StructField) (Field, error) {
 	case !slices.Contains([]string{"", "true", "handler"}, required):
 		return f, fmt.Errorf("the tag required is %q; expected true or handler", required)
 	case !f.hasSupportedType():
-		return f, fmt.Errorf("the tag %s:%q does not support the type %s", f.Place, f.Name, f.Type)
+		return f, fmt.Errorf("the tag %s:%q does not support the type %s; see wire.Field for the supported types", f.Place, f.Name, f.Type)
 	}
 	return f, nil
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"reflect"
 
 	"signalbox.internal/node/api"
 )
@@ -28,4 +29,15 @@ func Marshal(v any) ([]byte, error) {
 		return nil, fmt.Errorf("encode response: %w", err)
 	}
 	return b.Bytes(), nil
+}
+
+// ensureItems makes the items of an empty list [] instead of null, as the pages' types declare.
+func ensureItems(response reflect.Value) {
+	if response.Kind() != reflect.Struct {
+		return
+	}
+	items := response.FieldByName("Items")
+	if items.Kind() == reflect.Slice && items.IsNil() && items.CanSet() {
+		items.Set(reflect.MakeSlice(items.Type(), 0, 0))
+	}
 }

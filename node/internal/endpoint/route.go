@@ -41,7 +41,9 @@ func Handle[In, Out any](op wire.Op[In, Out], handler func(*Call, In) (Out, erro
 		if err := c.bind(reflect.ValueOf(&in).Elem()); err != nil {
 			return nil, err
 		}
-		return handler(c, in)
+		out, err := handler(c, in)
+		ensureItems(reflect.ValueOf(&out).Elem())
+		return out, err
 	}
 	return r
 }
