@@ -16,6 +16,7 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 
 	"signalbox.internal/build/testkit"
 )
@@ -48,7 +49,8 @@ func run(args []string) (passed bool, err error) {
 		return false, err
 	}
 	r.env = append(r.env, testkit.SeedVariable+"="+seed)
-	suites, err := plan(tier, seed, !ci && override == "")
+	goCache := tier == testkit.Unit && !ci && override == ""
+	suites, err := plan(tier, seed, goCache)
 	if err == nil {
 		suites, err = matching(suites, pattern)
 	}
@@ -64,7 +66,13 @@ func run(args []string) (passed bool, err error) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	fmt.Printf("==> %s tier, %s=%s\n", tier, testkit.SeedVariable, seed)
+	began := time.Now()
 	passed = r.run(ctx, string(tier), suites)
+	if goCache {
+		if err := discardIfEdited(ctx, began); err != nil {
+			return false, err
+		}
+	}
 	if passed && resumes && pattern == "" {
 		return true, r.cache.finish()
 	}
