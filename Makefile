@@ -23,12 +23,13 @@ RABBITMQ_VERSION  := 4.2.5
 PYTHON_VERSIONS   := 3.10,pydantic=1 3.14,pydantic=2
 WINDOWS_PYTHON    := 3.11
 PYTHON_LIBRARIES  := pytest,numpy,lxml,sqlalchemy
-GOLANGCI  := $(CURDIR)/.tools/golangci-lint-$(GOLANGCI_VERSION)/golangci-lint
-BENCHSTAT := $(CURDIR)/.tools/benchstat-$(BENCHSTAT_VERSION)/benchstat
-VULNCHECK := $(CURDIR)/.tools/govulncheck-$(VULNCHECK_VERSION)/govulncheck
-NFPM      := $(CURDIR)/.tools/nfpm-$(NFPM_VERSION)/nfpm
-WINRES    := $(CURDIR)/.tools/go-winres-$(WINRES_VERSION)/go-winres
-H2SPEC    := $(CURDIR)/.tools/h2spec-$(H2SPEC_VERSION)/h2spec
+# The paths are relative, because make splits the name of a target at spaces.
+GOLANGCI  := .tools/golangci-lint-$(GOLANGCI_VERSION)/golangci-lint
+BENCHSTAT := .tools/benchstat-$(BENCHSTAT_VERSION)/benchstat
+VULNCHECK := .tools/govulncheck-$(VULNCHECK_VERSION)/govulncheck
+NFPM      := .tools/nfpm-$(NFPM_VERSION)/nfpm
+WINRES    := .tools/go-winres-$(WINRES_VERSION)/go-winres
+H2SPEC    := .tools/h2spec-$(H2SPEC_VERSION)/h2spec
 
 # What the integration, chaos and bench tiers install.
 SERVERS := curl haproxy postgresql pgbouncer mariadb-server redis-server default-jdk-headless libh2-java iproute2 iptables strace python3-lxml python3-sqlalchemy \
@@ -45,7 +46,7 @@ TEST_DIR := $(CURDIR)/build/dev/test
 TIER     := SIGNALBOX_TEST_BINARY="$(TEST_DIR)/signalbox" go run ./build/tiers
 # Names the desktop app only if test-servers could build it.
 WITH_DESKTOP := SIGNALBOX_TEST_DESKTOP="$$(ls "$(TEST_DIR)/signalbox-desktop" 2>/dev/null || true)"
-WITH_TOOLS   := $(WITH_DESKTOP) PATH="$(dir $(H2SPEC)):$$PATH" SIGNALBOX_TEST_PACKAGE="$(TEST_DIR)/signalbox.deb" \
+WITH_TOOLS   := $(WITH_DESKTOP) PATH="$(CURDIR)/$(dir $(H2SPEC)):$$PATH" SIGNALBOX_TEST_PACKAGE="$(TEST_DIR)/signalbox.deb" \
 	SIGNALBOX_TEST_WINDOWS_BINARY="$(TEST_DIR)/signalbox.exe"
 
 # All targets share one build cache through build/env.sh. Only releases are built without it.
@@ -133,7 +134,7 @@ test-modules: test-binary
 
 test-package: test-binary test-servers $(NFPM)
 	@rm -f "$(TEST_DIR)/signalbox.deb"
-	@if build/setup.sh --check nodejs npm dpkg-deb >/dev/null; then NFPM=$(NFPM) build/dist.sh deb "$(TEST_DIR)/signalbox.deb"; fi
+	@if build/setup.sh --check nodejs npm dpkg-deb >/dev/null; then NFPM="$(CURDIR)/$(NFPM)" build/dist.sh deb "$(TEST_DIR)/signalbox.deb"; fi
 	@if build/setup.sh --check $(WINE_PACKAGES) >/dev/null; then echo "==> GOOS=windows go build ./node/cmd/signalbox"; \
 		GOOS=windows GOARCH=amd64 go build -o "$(TEST_DIR)/signalbox.exe" ./node/cmd/signalbox; fi
 
@@ -178,7 +179,7 @@ icons: go ## Regenerate the committed icons from frontend/public/icon.svg
 
 dist: go $(NFPM) $(WINRES) ## Build the release packages, archives and installers into dist; SIGNING_KEY=FILE signs them for remote upgrades
 	@build/setup.sh git zip nodejs npm gcc pkg-config libgtk-3-dev libwebkit2gtk-4.1-dev nsis
-	@NFPM=$(NFPM) WINRES=$(WINRES) build/dist.sh
+	@NFPM="$(CURDIR)/$(NFPM)" WINRES="$(CURDIR)/$(WINRES)" build/dist.sh
 
 distcheck: ## Test the output of make dist on Debian: install, start, upgrade, remove (root, several minutes)
 	@build/dist-check.sh
@@ -191,7 +192,7 @@ go:
 
 define install
 	@echo "==> go install $(1)@$(2) into .tools (once, takes several minutes)"
-	@GOBIN=$(@D) go install $(1)@$(2)
+	@GOBIN="$(CURDIR)/$(@D)" go install $(1)@$(2)
 endef
 
 $(GOLANGCI):

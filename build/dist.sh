@@ -40,7 +40,7 @@ deb)
 esac
 
 # A shell that has sourced build/env.sh must produce the same release as any other.
-case ${GOFLAGS:-} in *build/toolexec.sh*) unset GOFLAGS ;; esac
+case ${GOFLAGS:-} in *all=-dwarf=false*) unset GOFLAGS ;; esac
 : "${NFPM:?is set by make dist}" "${WINRES:?is set by make dist}"
 made=$version\ $(go version)\ $(node --version)${public_key:+ $public_key}
 if [ "$(cat dist/.made 2>/dev/null)" = "$made" ] && [ -z "$(git status --porcelain)" ] &&

@@ -13,9 +13,14 @@ export CGO_ENABLED=0
 # -buildvcs=false    prevents a commit from changing the binary, and thus from rerunning its tests.
 # -vet=off           leaves vet to make lint.
 case ${GOFLAGS:-} in
-*build/toolexec.sh*) ;; # already set
+*all=-dwarf=false*) ;; # already set
 *)
 	GOFLAGS="$(go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false '-ldflags=-s -w' -buildvcs=false -vet=off"
-	export GOFLAGS="$GOFLAGS \"-toolexec='$(dirname "$(go env GOMOD)")/build/toolexec.sh'\""
+	# GOFLAGS cannot express a path that has quotes. Without toolexec.sh, builds are only slower.
+	case $(go env GOMOD) in
+	*[\'\"]*) ;;
+	*) GOFLAGS="$GOFLAGS \"-toolexec='$(dirname "$(go env GOMOD)")/build/toolexec.sh'\"" ;;
+	esac
+	export GOFLAGS
 	;;
 esac
