@@ -24,7 +24,7 @@ func TestNoDrift(t *testing.T) {
 		g, w := strings.Split(string(got), "\n"), strings.Split(files[path], "\n")
 		for i := range max(len(g), len(w)) {
 			if i >= len(g) || i >= len(w) || g[i] != w[i] {
-				t.Errorf("%s:%d does not match the Go source; run: go run ./app/typegen", path, i+1)
+				t.Errorf("%s:%d does not match the Go source; run make docs", path, i+1)
 				break
 			}
 		}
