@@ -181,7 +181,7 @@ func TestToolsArePinned(t *testing.T) {
 	t.Parallel()
 	makefile := read(t, "Makefile")
 	for _, tool := range []string{"NFPM", "WINRES"} {
-		if !regexp.MustCompile(`(?m)^`+tool+`_VERSION +:= v\d+\.\d+\.\d+$`).MatchString(makefile) || !strings.Contains(makefile, tool+"=$("+tool+")") {
+		if !regexp.MustCompile(`(?m)^`+tool+`_VERSION +:= v\d+\.\d+\.\d+$`).MatchString(makefile) || !strings.Contains(makefile, tool+`="$(CURDIR)/$(`+tool+`)"`) {
 			t.Errorf("the Makefile does not fix the version of %s and hand it over", tool)
 		}
 	}
