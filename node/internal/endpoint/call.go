@@ -9,6 +9,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
@@ -116,16 +117,23 @@ func (c *Call) BeginStream() bool {
 	return true
 }
 
+// Content returns the caller's permission to read message content.
+func (c *Call) Content() content.Permission { return content.For(c.Caller.Role, c.readRole()) }
+
 // MayReadContent rejects a caller whose role does not permit reading message content.
 func (c *Call) MayReadContent() error {
-	need := odb.Admin // until the configuration is known
-	if snap := c.Env.Running(); snap != nil {
-		need = odb.Role(odb.MonitoringOf(snap).Messages.ReadRole)
-	}
-	if !c.Caller.Role.Includes(need) {
-		return Reject(http.StatusForbidden, api.CodeForbidden, "message content requires the role %s; %s has the role %s", need, c.Caller.Account, c.Caller.Role)
+	if !c.Content().Granted() {
+		return Reject(http.StatusForbidden, api.CodeForbidden, "message content requires the role %s; %s has the role %s", c.readRole(), c.Caller.Account, c.Caller.Role)
 	}
 	return nil
+}
+
+func (c *Call) readRole() odb.Role {
+	snap := c.Env.Running()
+	if snap == nil {
+		return odb.Admin // until the configuration is known
+	}
+	return odb.Role(odb.MonitoringOf(snap).Messages.ReadRole)
 }
 
 // SeesServiceErrors reports whether the caller may list the message log, which has the same errors.
