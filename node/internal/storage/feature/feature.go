@@ -38,6 +38,12 @@ const (
 	MergedIDs = "the import of deduplication IDs"
 	// Workflows is support for storing and executing the runs of workflows.
 	Workflows = "workflows"
+	// WorkflowRepair is support for runs that an operator has rerun, closed, extended or moved to another workflow.
+	WorkflowRepair = "the repair of workflow runs"
+	// WorkflowPatterns is support for waits for a person, declared signals, child workflows and waits until a date.
+	WorkflowPatterns = "approvals, declared signals and child workflows"
+	// EncryptedOutcomes is support for encrypted business keys and values in the records of unknown outcomes.
+	EncryptedOutcomes = "encrypted content in unknown outcomes"
 	// ReplicaComparison is support for comparing and repairing the replicas of a replicated ODB.
 	ReplicaComparison = "the comparison of replicas"
 	// RequestIDs is support for identifying a request by something other than its correlation ID.
@@ -57,7 +63,33 @@ const (
 )
 
 // capabilities lists the features that cannot be derived from the fields of definitions.
-var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, largeWSDL, modbusBitsAndStrings, hl7Batches, DurableMessages, MovedMessages, StoredPositions, Origins, TimeSteps, Outcomes, MergedIDs, Workflows, RequestIDs, ReplicaComparison, supportRole, secondFactor, scheduledMute, integrations, listedOrder, zatoServices}
+var capabilities = []string{
+	largeChangeSet,
+	repairedPEM,
+	negativeSerial,
+	largeWSDL,
+	modbusBitsAndStrings,
+	hl7Batches,
+	DurableMessages,
+	MovedMessages,
+	StoredPositions,
+	Origins,
+	TimeSteps,
+	Outcomes,
+	MergedIDs,
+	Workflows,
+	WorkflowRepair,
+	WorkflowPatterns,
+	EncryptedOutcomes,
+	RequestIDs,
+	ReplicaComparison,
+	supportRole,
+	secondFactor,
+	scheduledMute,
+	integrations,
+	listedOrder,
+	zatoServices,
+}
 
 // baselineText lists, one per line, the features of the releases that predate [Announce]. It never
 // changes.
