@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/outcomes/outcomeadmin"
 	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
@@ -21,7 +22,7 @@ func (noWorkflows) List(context.Context, workflows.ListWorkflowRunsInput) (api.L
 	return api.List[api.WorkflowRun]{Items: []api.WorkflowRun{}}, nil
 }
 
-func (noWorkflows) Show(_ context.Context, _, id string) (api.WorkflowRunDetail, error) {
+func (noWorkflows) Show(_ context.Context, _, id string, _ content.Permission) (api.WorkflowRunDetail, error) {
 	return api.WorkflowRunDetail{}, odb.Errorf(odb.NotFound, "show run", id, "there is no such run")
 }
 

@@ -16,3 +16,11 @@ func For(role, readRole odb.Role) Permission {
 
 // Granted reports whether content may be read and searched.
 func (p Permission) Granted() bool { return p.granted }
+
+// Require returns an error of the kind [odb.Denied] for the operation op, unless p grants access.
+func (p Permission) Require(op string) error {
+	if p.granted {
+		return nil
+	}
+	return odb.Errorf(odb.Denied, op, "", "this needs the permission to read message content; see the setting messages.read_role")
+}

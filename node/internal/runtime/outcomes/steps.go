@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	outcomeswire "signalbox.internal/node/wire/outcomes"
 	"signalbox.internal/node/wire/workflows"
 	"signalbox.internal/odb"
@@ -93,7 +94,7 @@ func StepAction(ctx context.Context, runs Runs, action string, in api.OnceDecisi
 	case action == api.RunRetry && len(in.Result) > 0:
 		return fail(odb.Invalid, "a step that did not happen has no result; settle the key to store one")
 	}
-	run, err := runs.Show(ctx, parts[0], parts[1])
+	run, err := runs.Show(ctx, parts[0], parts[1], content.Permission{})
 	if err != nil {
 		return api.WorkflowAction{}, err
 	}

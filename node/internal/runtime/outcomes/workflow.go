@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/workflows"
 	"signalbox.internal/odb"
@@ -15,7 +16,7 @@ import (
 // Runs reads the runs of workflows.
 type Runs interface {
 	List(ctx context.Context, q workflows.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error)
-	Show(ctx context.Context, workflow, id string) (api.WorkflowRunDetail, error)
+	Show(ctx context.Context, workflow, id string, p content.Permission) (api.WorkflowRunDetail, error)
 }
 
 // runOf returns WORKFLOW/ID if root is a step, and otherwise "".
@@ -33,7 +34,7 @@ func (r messageRef) inOpenRun(ctx context.Context, runs Runs) bool {
 	if !isStep || runs == nil {
 		return isStep
 	}
-	run, err := runs.Show(ctx, workflow, id)
+	run, err := runs.Show(ctx, workflow, id, content.Permission{})
 	return odb.KindOf(err) != odb.NotFound && !odb.WorkflowState(run.State).Finished()
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/odb"
 )
 
@@ -15,7 +16,7 @@ type fixedRun struct {
 	err   error
 }
 
-func (f fixedRun) Show(_ context.Context, workflow, id string) (api.WorkflowRunDetail, error) {
+func (f fixedRun) Show(_ context.Context, workflow, id string, _ content.Permission) (api.WorkflowRunDetail, error) {
 	if workflow != "w" || id != "a/1" {
 		f.err = odb.Errorf(odb.NotFound, "", "", "no run")
 	}

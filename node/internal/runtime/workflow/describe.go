@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/odb"
 )
 
@@ -20,8 +21,8 @@ func (m *Runner) deployed(workflow string) string {
 	return ""
 }
 
-// Show returns a run with its content.
-func (m *Runner) Show(ctx context.Context, workflow, id string) (api.WorkflowRunDetail, error) {
+// Show returns a run. It omits the content unless p grants it.
+func (m *Runner) Show(ctx context.Context, workflow, id string, p content.Permission) (api.WorkflowRunDetail, error) {
 	r, err := m.load(ctx, digest(workflow, id))
 	if odb.KindOf(err) == odb.NotFound {
 		err = notFound(workflow, id)
@@ -46,6 +47,9 @@ func (m *Runner) Show(ctx context.Context, workflow, id string) (api.WorkflowRun
 	}
 	if r.Parked != nil {
 		out.Recorded, out.Requested = r.Parked.Recorded, r.Parked.Requested
+	}
+	if !p.Granted() {
+		removeContent(&out)
 	}
 	return out, nil
 }

@@ -16,6 +16,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -137,7 +138,7 @@ func TestFaultAtEveryWrite(t *testing.T) {
 			t.Fatal(err)
 		}
 		testkit.Eventually(t, id+": the run fails", func() bool {
-			r, _ := m.Show(t.Context(), "saga", id)
+			r, _ := m.Show(t.Context(), "saga", id, content.Permission{})
 			if r.Reason == api.ParkedUnknown && store.crash {
 				decision := api.RunRetry
 				if slices.Contains(l.entries(), r.Pending[0].Service) {

@@ -51,7 +51,9 @@ func (m *Runner) List(ctx context.Context, q workflows.ListWorkflowRunsInput) (a
 		out.Next = fmt.Sprintf("%d-%s", rows[limit-1].Started.UnixMicro(), rows[limit-1].Key)
 	}
 	for _, row := range rows {
-		out.Items = append(out.Items, m.describe(decodeHead(row, m.cfg.Now())))
+		run := api.WorkflowRunDetail{WorkflowRun: m.describe(decodeHead(row, m.cfg.Now()))}
+		removeContent(&run)
+		out.Items = append(out.Items, run.WorkflowRun)
 	}
 	return out, err
 }

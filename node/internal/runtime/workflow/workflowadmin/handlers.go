@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire/workflows"
 )
@@ -13,7 +14,7 @@ import (
 type Runner interface {
 	Workflows(ctx context.Context) ([]api.Workflow, error)
 	List(ctx context.Context, q workflows.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error)
-	Show(ctx context.Context, workflow, id string) (api.WorkflowRunDetail, error)
+	Show(ctx context.Context, workflow, id string, p content.Permission) (api.WorkflowRunDetail, error)
 	Act(ctx context.Context, action, account string, in api.WorkflowAction) ([]api.WorkflowOutcome, error)
 }
 

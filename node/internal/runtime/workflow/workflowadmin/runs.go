@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/workflows"
@@ -23,33 +24,31 @@ func (h Handlers) showWorkflowRun(c *endpoint.Call, in workflows.ShowWorkflowRun
 	if in.Workflow == "" || in.ID == "" {
 		return api.WorkflowRunDetail{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "the query parameters workflow and id are required")
 	}
-	denied := c.MayReadContent()
-	content := (in.Content == nil || *in.Content) && denied == nil
-	run, err := h.readRun(c.Context(), in.Workflow, in.ID, content)
+	var p content.Permission
+	if in.Content == nil || *in.Content {
+		p = c.Content()
+	}
+	run, err := h.Show(c.Context(), in.Workflow, in.ID, p)
 	if err != nil {
 		return api.WorkflowRunDetail{}, err
 	}
-	if denied != nil {
+	if denied := c.MayReadContent(); denied != nil {
 		run.Withheld = c.Server.Problem(denied).Detail
 	}
 	c.About("workflow", h.runName(run.Workflow, run.ID))
-	c.Notes.Looked = content && run.Withheld == ""
+	c.Notes.Looked = p.Granted() && run.Withheld == ""
 	return run, nil
 }
 
-func (h Handlers) readRun(ctx context.Context, workflow, id string, content bool) (api.WorkflowRunDetail, error) {
-	run, err := h.Runner.Show(ctx, workflow, id)
-	h.RedactRun(&run, content)
+// Show returns a redacted run. It omits the content unless p grants it.
+func (h Handlers) Show(ctx context.Context, workflow, id string, p content.Permission) (api.WorkflowRunDetail, error) {
+	run, err := h.Runner.Show(ctx, workflow, id, p)
+	h.RedactRun(&run, p.Granted())
 	return run, err
 }
 
 // runName identifies a run in the audit log.
 func (h Handlers) runName(workflow, id string) string { return h.Env.Mask(workflow + "/" + id) }
-
-// Show returns a run without its content.
-func (h Handlers) Show(ctx context.Context, workflow, id string) (api.WorkflowRunDetail, error) {
-	return h.readRun(ctx, workflow, id, false)
-}
 
 // List returns one page of runs without their content.
 func (h Handlers) List(ctx context.Context, q workflows.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error) {
