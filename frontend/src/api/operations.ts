@@ -200,6 +200,7 @@ import type {
   TestRequest,
   TestSignIn,
   Timeline,
+  TodoList,
   Token,
   Topology,
   Trace,
@@ -949,6 +950,12 @@ export const listSupportParts = /* @__PURE__ */ operation<Record<string, never>,
 export const listTables = /* @__PURE__ */ operation<{
   name: string
 }, SQLTables>('GET', '/connections/{name}/tables')
+
+/** List what waits for a person, without message content. A viewer gets only counts, and only an administrator gets join requests. */
+export const listTodo = /* @__PURE__ */ operation<Record<string, never>, TodoList>('GET', '/todo')
+
+/** List what waits for a person, with the questions of approvals and the values of unknown outcomes. The monitoring definition sets the required role. */
+export const listTodoWithContent = /* @__PURE__ */ operation<Record<string, never>, TodoList>('GET', '/todo/content')
 
 /** List bearer tokens, without their secrets. */
 export const listTokens = /* @__PURE__ */ operation<Record<string, never>, List<Token>>('GET', '/access-tokens')

@@ -6004,6 +6004,110 @@ export interface IntegrationCode {
   files: Record<string, File>;
 }
 
+/** TodoList is what waits for a person in one cluster. */
+export interface TodoList {
+  /** at most 200: those with a deadline first, then the oldest */
+  items: TodoItem[];
+  /** number of further items */
+  omitted?: number;
+  /** what could not be read; unless it is absent, an empty list does not mean that nothing waits */
+  incomplete?: TodoGap[];
+}
+
+/** TodoGap says why items may be missing. */
+export interface TodoGap {
+  /** workflows, outcomes, messages, integrations, pauses or join_requests */
+  source: string;
+  /** the nodes that did not respond */
+  nodes?: string[];
+  detail: string;
+}
+
+/** TodoItem is a number of equal things that need the same action. A viewer gets the fields up to Step, except Due. */
+export interface TodoItem {
+  /** the same in every list that has the item */
+  id: string;
+  /** approval, outcome, parked_run, failed_runs, rejected_records, changed_input, failed_messages, paused or join_request; later releases add others */
+  kind: string;
+  /** name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node */
+  subject: string;
+  count: number;
+  /** when the oldest began to wait */
+  since: string;
+  /** the earliest time at which one expires without a decision */
+  due?: string;
+  /** approve, settle, retry, rerun, correct, edit, resend, fix or resume; later releases add others */
+  action: string;
+  /** the minimum role for the action */
+  role: Role;
+  /** parked_run: why the runs are parked; paused: cluster, runs, job or backup; failed_messages: orphaned if their channel was deleted */
+  reason?: string;
+  /** parked_run: the step; approval: the awaited signals */
+  step?: string;
+  /** the error or the reason, in English */
+  detail?: string;
+  /** the service or workflow */
+  service?: string;
+  /** outcome: the connection whose remote system must be checked */
+  connection?: string;
+  /** approval, parked_run, failed_runs and paused: up to 20 of the runs */
+  runs?: TodoRun[];
+  /** outcome: the oldest 20 */
+  outcomes?: OnceRecord[];
+  /** rejected_records: the oldest 20 */
+  records?: TodoRecord[];
+  /** failed_messages: their group, whose cause selects them */
+  failure?: FailureGroup;
+  /** failed_messages: up to 20 IDs to use instead of the cause, if others in the group wait for an unknown outcome */
+  messages?: string[];
+  /** only for changed_input */
+  input?: TodoInput;
+  /** only for join_request */
+  join?: TodoJoin;
+}
+
+/** TodoRun is a run of the item's workflow. */
+export interface TodoRun {
+  id: string;
+  /** pass it to the action, which then fails if another operator was first */
+  version: number;
+  since: string;
+  /** when the approval times out */
+  due?: string;
+  /** of an approval: each of them ends the wait */
+  signals?: string[];
+  /** of an approval: the question; only from /todo/content */
+  ask?: string;
+  /** of a parked run: what is wrong */
+  problem?: string;
+}
+
+/** TodoRecord is a rejected record of the item's integration. */
+export interface TodoRecord {
+  /** its message ID, with which it is read, corrected, resent and discarded */
+  id: string;
+  file?: string;
+  line: number;
+  reason: string;
+}
+
+/** TodoInput is an input that lacks expected fields. */
+export interface TodoInput {
+  /** with which the editor opens it */
+  id: string;
+  file?: string;
+  missing: string[];
+}
+
+/** TodoJoin is a request to join the cluster. */
+export interface TodoJoin {
+  id: string;
+  /** from which the host asks */
+  address: string;
+  /** the joining host must show the same */
+  code: string;
+}
+
 /** Retention says how much of its past an ODB keeps. 0 is no limit. */
 export interface Retention {
   /** days to retain revisions of the change log */

@@ -1,0 +1,134 @@
+package todo
+
+import (
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// The values of [TodoItem.Kind].
+const (
+	KindApproval        = "approval"         // runs that wait for a person's signal
+	KindOutcome         = "outcome"          // operations that may have happened
+	KindParkedRun       = "parked_run"       // runs that cannot continue
+	KindFailedRuns      = "failed_runs"      // failed runs that are neither rerun nor closed
+	KindRejectedRecords = "rejected_records" // of an integration
+	KindChangedInput    = "changed_input"    // an integration's input lacks expected fields
+	KindFailedMessages  = "failed_messages"  // unresolved messages with one cause
+	KindPaused          = "paused"           // a pause that no operator has chosen
+	KindJoinRequest     = "join_request"     // a host that asks to become a node
+)
+
+// The values of [TodoItem.Action].
+const (
+	ActionApprove = "approve" // send one of the signals, or decide the join request
+	ActionSettle  = "settle"  // check the remote system, and record whether it happened
+	ActionRetry   = "retry"   // retry the parked step
+	ActionRerun   = "rerun"   // start the runs again, or close them
+	ActionCorrect = "correct" // correct the data and resend it, or discard it
+	ActionEdit    = "edit"    // adapt the integration to its input, and resend
+	ActionResend  = "resend"  // resend the messages, or discard them
+	ActionFix     = "fix"     // deploy corrected code, then resend the messages or migrate the runs
+	ActionResume  = "resume"  // end the pause
+)
+
+// The values of [TodoItem.Reason] for [KindPaused].
+const (
+	PausedCluster = "cluster" // by a restore or salvage
+	PausedRuns    = "runs"    // of a workflow, by a restore
+	PausedJob     = "job"     // by its limit of failures
+	PausedBackup  = "backup"  // a backup schedule, by a restore
+)
+
+// ReasonOrphaned is the [TodoItem.Reason] of failed messages whose channel was deleted.
+const ReasonOrphaned = "orphaned"
+
+// The values of [TodoGap.Source].
+const (
+	SourceWorkflows    = "workflows"
+	SourceOutcomes     = "outcomes"
+	SourceMessages     = "messages"
+	SourceIntegrations = "integrations"
+	SourcePauses       = "pauses"
+	SourceJoinRequests = "join_requests"
+)
+
+// The limits of a list.
+const (
+	MaxItems   = 200 // in a list
+	MaxEntries = 20  // runs, outcomes or records in an item
+)
+
+// TodoList is what waits for a person in one cluster.
+type TodoList struct {
+	Items      []TodoItem `json:"items" jsonschema:"at most 200: those with a deadline first, then the oldest"`
+	Omitted    int        `json:"omitted,omitempty" jsonschema:"number of further items"`
+	Incomplete []TodoGap  `json:"incomplete,omitempty" jsonschema:"what could not be read; unless it is absent, an empty list does not mean that nothing waits"`
+}
+
+// TodoGap says why items may be missing.
+type TodoGap struct {
+	Source string   `json:"source" jsonschema:"workflows, outcomes, messages, integrations, pauses or join_requests"`
+	Nodes  []string `json:"nodes,omitempty" jsonschema:"the nodes that did not respond"`
+	Detail string   `json:"detail"`
+}
+
+// TodoItem is a number of equal things that need the same action. A viewer gets the fields up to Step, except Due.
+type TodoItem struct {
+	ID      string    `json:"id" jsonschema:"the same in every list that has the item"`
+	Kind    string    `json:"kind" jsonschema:"approval, outcome, parked_run, failed_runs, rejected_records, changed_input, failed_messages, paused or join_request; later releases add others"`
+	Subject string    `json:"subject" jsonschema:"name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node"`
+	Count   int64     `json:"count"`
+	Since   time.Time `json:"since" jsonschema:"when the oldest began to wait"`
+	Due     time.Time `json:"due,omitzero" jsonschema:"the earliest time at which one expires without a decision"`
+	Action  string    `json:"action" jsonschema:"approve, settle, retry, rerun, correct, edit, resend, fix or resume; later releases add others"`
+	Role    odb.Role  `json:"role" jsonschema:"the minimum role for the action"`
+	Reason  string    `json:"reason,omitempty" jsonschema:"parked_run: why the runs are parked; paused: cluster, runs, job or backup; failed_messages: orphaned if their channel was deleted"`
+	Step    string    `json:"step,omitempty" jsonschema:"parked_run: the step; approval: the awaited signals"`
+
+	Detail     string `json:"detail,omitempty" jsonschema:"the error or the reason, in English"`
+	Service    string `json:"service,omitempty" jsonschema:"the service or workflow"`
+	Connection string `json:"connection,omitempty" jsonschema:"outcome: the connection whose remote system must be checked"`
+
+	Runs     []TodoRun         `json:"runs,omitempty" jsonschema:"approval, parked_run, failed_runs and paused: up to 20 of the runs"`
+	Outcomes []api.OnceRecord  `json:"outcomes,omitempty" jsonschema:"outcome: the oldest 20"`
+	Records  []TodoRecord      `json:"records,omitempty" jsonschema:"rejected_records: the oldest 20"`
+	Failure  *api.FailureGroup `json:"failure,omitempty" jsonschema:"failed_messages: their group, whose cause selects them"`
+	Messages []string          `json:"messages,omitempty" jsonschema:"failed_messages: up to 20 IDs to use instead of the cause, if others in the group wait for an unknown outcome"`
+	Input    *TodoInput        `json:"input,omitempty" jsonschema:"only for changed_input"`
+	Join     *TodoJoin         `json:"join,omitempty" jsonschema:"only for join_request"`
+}
+
+// TodoRun is a run of the item's workflow.
+type TodoRun struct {
+	ID      string    `json:"id"`
+	Version int64     `json:"version" jsonschema:"pass it to the action, which then fails if another operator was first"`
+	Since   time.Time `json:"since"`
+	Due     time.Time `json:"due,omitzero" jsonschema:"when the approval times out"`
+	Signals []string  `json:"signals,omitempty" jsonschema:"of an approval: each of them ends the wait"`
+	Ask     string    `json:"ask,omitempty" jsonschema:"of an approval: the question; only from /todo/content"`
+	Problem string    `json:"problem,omitempty" jsonschema:"of a parked run: what is wrong"`
+}
+
+// TodoRecord is a rejected record of the item's integration.
+type TodoRecord struct {
+	ID     string `json:"id" jsonschema:"its message ID, with which it is read, corrected, resent and discarded"`
+	File   string `json:"file,omitempty"`
+	Line   int    `json:"line"`
+	Reason string `json:"reason"`
+}
+
+// TodoInput is an input that lacks expected fields.
+type TodoInput struct {
+	ID      string   `json:"id" jsonschema:"with which the editor opens it"`
+	File    string   `json:"file,omitempty"`
+	Missing []string `json:"missing"`
+}
+
+// TodoJoin is a request to join the cluster.
+type TodoJoin struct {
+	ID      string `json:"id"`
+	Address string `json:"address" jsonschema:"from which the host asks"`
+	Code    string `json:"code" jsonschema:"the joining host must show the same"`
+}
