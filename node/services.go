@@ -187,10 +187,15 @@ func (n *Node) openInvoker() error {
 // newWorkflows returns the runner of workflows. The parts that its callbacks use are built later.
 func (n *Node) newWorkflows() *workflow.Runner {
 	return workflow.New(workflow.Config{
-		Node:        n.cfg.Name,
-		Store:       n.durable,
-		Queue:       n.topics.Internal(workflow.QueueName, workflow.Partitions),
-		Services:    n.registry,
+		Node:     n.cfg.Name,
+		Store:    n.durable,
+		Queue:    n.topics.Internal(workflow.QueueName, workflow.Partitions),
+		Services: n.registry,
+		Marks:    n.store,
+		Outcomes: n.outcomes,
+		AdmitRepair: func(ctx context.Context) error {
+			return n.features().Require(ctx, feature.WorkflowRepair, "the request")
+		},
 		AcceptsWork: n.takesWork,
 		Tracer:      n.tracer,
 		Uses:        n.edges,

@@ -5,6 +5,7 @@ const (
 	durableMessages = "durable messages"
 	origins         = "the record of promotions"
 	outcomes        = "the settling of outcomes"
+	workflowRepair  = "the repair of workflow runs"
 )
 
 // Marks are not encrypted. By default they require no feature, and are [Retained] and [Discarded].
@@ -35,6 +36,8 @@ var (
 	EncryptedRevision = mark(Declaration{Name: "credentials_sealed", Owner: "platform/security"})
 	// ResultsRetainedSince is the time from which failed messages retain the results of ctx.once.
 	ResultsRetainedSince = mark(Declaration{Name: "once_retained_since", Owner: "runtime/outcomes", Feature: outcomes})
+	// FormerWorkflows lists the workflows from which runs were moved to a workflow, by a digest of its name.
+	FormerWorkflows = mark(Declaration{Name: "workflow_names_*", Owner: "runtime/workflow", Feature: workflowRepair})
 	// KeyHistory lists the IDs of the current and the superseded encryption keys.
 	KeyHistory = mark(Declaration{Name: "superseded_keys", Owner: "storage/durable"})
 	// Features lists the features that a member supports, by its ID.

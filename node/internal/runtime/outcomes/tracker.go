@@ -119,6 +119,7 @@ func (t *Tracker) Lost(key, connection string, keep time.Duration) {
 func (t *Tracker) End(ctx context.Context, failed bool) {
 	t.update(func() { t.ended = true })
 	l := t.ledger
+	t.reportResults(ctx)
 	t.endWrites(ctx, failed)
 	t.endIDs(ctx, failed)
 	for key, d := range t.lost {

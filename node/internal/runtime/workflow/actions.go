@@ -59,7 +59,7 @@ func (a action) signal() api.WorkflowEvent {
 }
 
 func (m *Runner) actOn(ctx context.Context, a action, ref api.WorkflowRunRef) (out api.WorkflowOutcome) {
-	r, err := m.update(ctx, ref.Workflow, ref.ID, func(r *run) error {
+	r, err := m.updateStored(ctx, ref.Workflow, ref.ID, func(r *run) error {
 		out = api.WorkflowOutcome{}
 		if duplicate := a.name == api.RunSignal && r.hasSignal(a.signal()); ref.Version != 0 && ref.Version != r.Version && !duplicate {
 			return errors.New("the run has changed since it was listed; look at it again")

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -184,7 +185,10 @@ func (x *execution) startCalls(r *run) {
 		ctx, cancel := context.WithCancel(x.aborted)
 		go func() {
 			defer cancel()
-			x.finished <- x.call(ctx, c)
+			watched, results := outcomes.WatchResults(ctx)
+			o := x.call(watched, c)
+			o.onceKeys = results.Keys()
+			x.finished <- o
 		}()
 		go func() {
 			defer cancel()

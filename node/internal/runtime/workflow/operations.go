@@ -45,6 +45,12 @@ func (m *Runner) opStart(ctx context.Context, c *service.Call, args json.RawMess
 	if err := service.DecodeArgs("workflow.start", args, &a); err != nil {
 		return nil, err
 	}
+	if earlier, err := m.startedBefore(ctx, c, a.ID); err != nil {
+		return nil, operationError("cannot start "+c.Service, err)
+	} else if earlier != nil {
+		c.Exchange.Track(trace.Key{Name: runKey, Value: earlier.ID})
+		return *earlier, nil
+	}
 	if a.ID == nil {
 		id, former := m.defaultID(c, c.Service, string(c.Input))
 		id, err := m.runID(ctx, c, id, former)
@@ -102,6 +108,7 @@ func (m *Runner) newRun(c *service.Call, id string) *run {
 	r := &run{odbTime: m.cfg.Now(), readAt: time.Now(), head: head{CID: c.CID, InputDigest: digest(string(c.Input))}}
 	r.Key, r.ID, r.Workflow, r.Hash = digest(c.Service, id), id, c.Service, c.Version()
 	r.Origin = m.originOf(c)
+	r.OnceTracked = true
 	m.addRule(r, r.Origin)
 	_, r.Confirm = m.confirmed.Load(c.Root()) // the restore may have removed this run
 	r.addKeys(c.Keys())
@@ -148,6 +155,11 @@ func (m *Runner) opSignal(ctx context.Context, c *service.Call, args json.RawMes
 	var former string
 	if a.ID == nil {
 		e.Key, former = m.defaultID(c, a.Workflow, a.Run, a.Name, string(a.Data))
+		id, err := m.formerSignalID(ctx, c, api.WorkflowRunRef{Workflow: a.Workflow, ID: a.Run}, e)
+		if err != nil {
+			return nil, operationError("cannot send the signal", err)
+		}
+		e.Key = id
 	} else {
 		e.Key = *a.ID
 	}

@@ -117,7 +117,7 @@ func (r *run) acceptSteps(steps []stepRequest, events []api.WorkflowEvent) (err 
 	for i, described := range events {
 		e := r.numbered(described)
 		// The key has no random part, so that a restored run repeats it.
-		e.policy, e.Key = policies[i], digest(r.Key, fmt.Sprint(r.Restarts, e.Index), e.Service, string(e.Input))
+		e.policy, e.Key = policies[i], digest(r.keySeed(), fmt.Sprint(r.Restarts, e.Index), e.Service, string(e.Input))
 		r.schedule(e)
 	}
 	return nil

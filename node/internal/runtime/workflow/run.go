@@ -80,7 +80,7 @@ type head struct {
 	Rule         api.ContentRule   `json:"rule,omitzero"`
 	Keys         []api.BusinessKey `json:"keys,omitempty"`
 	InputDigest  string            `json:"input_digest,omitempty"`
-	Restarts     int               `json:"restarts,omitempty"`
+	Restarts     int               `json:"restarts,omitempty"`      // including reruns
 	OldDecisions bool              `json:"old_decisions,omitempty"` // a restart removed an operator's decision
 	OldSignals   []string          `json:"old_signals,omitempty"`   // digests of the IDs that a restart removed
 	Adopted      map[string]string `json:"adopted,omitempty"`       // default IDs by their former IDs; see [run.adopt]
@@ -101,6 +101,8 @@ type head struct {
 	Parked  *parking           `json:"parked,omitempty"`
 	Confirm bool               `json:"confirm,omitempty"` // each next step may have happened since a backup
 	Damaged bool               `json:"damaged,omitempty"`
+
+	repairs
 }
 
 // run is a stored run with the changes that are not saved yet. Its methods perform no I/O.
@@ -192,6 +194,7 @@ func (r *run) runnable() bool {
 func (r *run) summarize() {
 	r.Step, r.Reason = "", ""
 	if r.State.Finished() {
+		r.Reason = r.finalReason()
 		return
 	}
 	state := odb.WorkflowRunning
@@ -219,11 +222,14 @@ func (r *run) awaits() []string {
 	return strings.Split(r.Wait.Name, ",")
 }
 
-// referenced returns the positions of the undone steps and the consumed signals.
+// referenced returns the positions of the undone steps, the consumed signals and all events before a rerun.
 func (r *run) referenced() map[int]bool {
 	refs := map[int]bool{}
-	for _, e := range r.events {
+	for i, e := range r.events {
 		refs[e.Ref] = true
+		if i < r.Past {
+			refs[i] = true
+		}
 	}
 	return refs
 }

@@ -47,12 +47,22 @@ type Queue interface {
 	Backlog() (messages int64, used bool)
 }
 
-// Config configures a [Runner]. Only ContentRule, Tracer and Uses are optional.
+// Outcomes reads the records of ctx.once and of device writes; *outcomes.Ledger implements it.
+type Outcomes interface {
+	HasResult(ctx context.Context, key string) (bool, error)
+	UnknownByCall(ctx context.Context) (map[string]string, error)
+}
+
+// Config configures a [Runner]. Only Marks, Outcomes, AdmitRepair, ContentRule, Tracer and Uses are optional.
 type Config struct {
 	Node     string
 	Store    Store
 	Queue    Queue
 	Services *service.Registry
+	Marks    odb.Marks
+	Outcomes Outcomes
+	// AdmitRepair returns an error while a member cannot read runs that were rerun, closed, extended or moved.
+	AdmitRepair func(ctx context.Context) error
 	// Invoke runs a step as a root call.
 	Invoke func(ctx context.Context, c *service.Call) ([]byte, error)
 	// Code loads a version of a package. A temporary error is Unavailable.
@@ -77,6 +87,8 @@ type Runner struct {
 	snapshot  atomic.Pointer[odb.Snapshot]
 	confirmed sync.Map // the *service.Call of each step that needed a confirmation
 	running   atomic.Int64
+
+	formerNames sync.Map // cachedNames by workflow
 
 	leaving, aborted context.Context // end when no step may start, and when running steps are canceled
 	leave, abort     context.CancelFunc

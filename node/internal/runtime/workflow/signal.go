@@ -64,6 +64,7 @@ func (r *run) restart(input []byte) {
 	old, consumed := r.events, r.referenced()
 	r.events, r.Undos = nil, nil
 	r.saved, r.Requests, r.Signals, r.Bytes = 0, 0, 0, 0
+	r.Past = 0
 	r.Restarts++
 	r.note(api.WorkflowEvent{Kind: kindRestart, Input: input})
 	for i, e := range old {

@@ -40,6 +40,7 @@ type outcome struct {
 	result     json.RawMessage
 	err        *api.WorkflowError
 	keys       []trace.Key
+	onceKeys   []string
 	retryAfter time.Duration
 }
 
@@ -65,6 +66,7 @@ func (r *run) record(o outcome) bool {
 func (r *run) applyOutcome(s *step, o outcome) {
 	r.disarm()
 	r.addKeys(o.keys)
+	r.addOnceKeys(o.onceKeys)
 	s.Error = o.err
 	switch {
 	case o.class == succeeded:

@@ -125,8 +125,8 @@ func (m *Runner) wakeUp(r *run, timer string, delay time.Duration) odb.Publicati
 	return m.cfg.Queue.Publication(r.Key, encode(wakeUp{Workflow: r.Workflow, Timer: timer}), delay)
 }
 
-// update loads a run, calls change and saves the result, until no other change intervenes.
-func (m *Runner) update(ctx context.Context, workflow, id string, change func(*run) error) (*run, error) {
+// updateStored loads a run, calls change and saves the result, until no other change intervenes.
+func (m *Runner) updateStored(ctx context.Context, workflow, id string, change func(*run) error) (*run, error) {
 	key := digest(workflow, id)
 	defer m.updating.lock(key)() // concurrent signals would otherwise make each other start again
 	for {
