@@ -65,6 +65,9 @@ type WorkflowRun struct {
 	Keys     []BusinessKey   `json:"keys,omitempty"`
 	Actions  []string        `json:"actions" jsonschema:"those that its state allows: signal, retry, settle, cancel, resume, migrate"`
 
+	Parent       *WorkflowRunRef `json:"parent,omitempty" jsonschema:"the run that started this one with w.child"`
+	OpenChildren int             `json:"open_children,omitempty" jsonschema:"the number of child runs that it waits for"`
+
 	Rule ContentRule `json:"-"` // at its start; only within a node
 }
 
@@ -80,6 +83,8 @@ type WorkflowRunDetail struct {
 	Input     json.RawMessage `json:"input,omitempty"`
 	Result    json.RawMessage `json:"result,omitempty"`
 	Error     *WorkflowError  `json:"error,omitempty" jsonschema:"why it failed or was canceled"`
+	Ask       string          `json:"ask,omitempty" jsonschema:"the question of the pending wait for a person; it is content"`
+	Children  []WorkflowEvent `json:"children,omitempty" jsonschema:"its child runs, without content: service is the workflow, run the ID, and status is open, done, failed or cancelled"` //nolint:misspell // the state's name
 	Events    []WorkflowEvent `json:"events"`
 	Recorded  *WorkflowEvent  `json:"recorded,omitempty" jsonschema:"with not_deterministic: what the history has"`
 	Requested *WorkflowEvent  `json:"requested,omitempty" jsonschema:"with not_deterministic: what the function requested instead"`
@@ -89,7 +94,7 @@ type WorkflowRunDetail struct {
 
 // WorkflowEvent is one entry of a run's timeline.
 type WorkflowEvent struct {
-	Kind     string          `json:"kind" jsonschema:"start, restart, step, undo, sleep, wait, now, uuid, signal, fail, cancel, retry, resume, migrate or done"`
+	Kind     string          `json:"kind" jsonschema:"start, restart, step, undo, child, child_end, early, sleep, wait, now, uuid, signal, fail, cancel, retry, resume, migrate or done"`
 	At       time.Time       `json:"at,omitzero" jsonschema:"when it was recorded"`
 	Began    time.Time       `json:"began,omitzero" jsonschema:"when a sleep, a wait, or the last attempt of a step or undo started"`
 	Name     string          `json:"name,omitempty" jsonschema:"of the step or signal; for a wait, the signals; for migrate, the new version"`
@@ -99,6 +104,8 @@ type WorkflowEvent struct {
 	Result   json.RawMessage `json:"result,omitempty"`
 	Error    *WorkflowError  `json:"error,omitempty" jsonschema:"the rejection; while pending, the last attempt's error"`
 	Signal   string          `json:"signal,omitempty" jsonschema:"the signal that ended a wait; absent after a timeout"`
+	Ask      string          `json:"ask,omitempty" jsonschema:"the question of a wait for a person; it is content"`
+	Run      string          `json:"run,omitempty" jsonschema:"the ID of a child run, whose workflow is in service"`
 	Attempts int             `json:"attempts,omitempty"`
 	Key      string          `json:"key,omitempty" jsonschema:"a step's ctx.message.id, or a signal's ID"`
 	CID      string          `json:"cid,omitempty" jsonschema:"of the last attempt in the message log"`

@@ -82,6 +82,7 @@ func (l *Log) RedactRun(d *api.WorkflowRunDetail, content bool) {
 		d.Keys[i].Value = v.secrets.Mask(k.Value)
 	}
 	d.Input, d.Result, d.Error = v.value(d.Input, v.fields), v.value(d.Result, v.fields), v.failure(d.Error)
+	d.Ask = v.text(d.Ask)
 	for _, events := range [][]api.WorkflowEvent{d.Pending, d.Events} {
 		for i := range events {
 			v.event(&events[i])
@@ -109,6 +110,15 @@ func (v *runRedactor) event(e *api.WorkflowEvent) {
 		fields = v.signalFields
 	}
 	e.Input, e.Result, e.Error, e.Key = v.value(e.Input, fields), v.value(e.Result, fields), v.failure(e.Error), v.secrets.Mask(e.Key)
+	e.Ask = v.text(e.Ask)
+}
+
+// text masks the secrets in content that has no fields.
+func (v *runRedactor) text(s string) string {
+	if !v.content {
+		return ""
+	}
+	return v.secrets.Mask(s)
 }
 
 // failure treats the details as content, and the message like that of a failed message.

@@ -1,0 +1,64 @@
+package workflow
+
+import (
+	"context"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
+	"signalbox.internal/odb"
+)
+
+// Approval is a run's pending wait for a person. A run has at most one.
+type Approval struct {
+	// Run has the version to send with the response, so that only the first response is accepted.
+	Run api.WorkflowRunRef
+	// Text is the question. It is empty without the permission, or if the run's content is hidden. The
+	// caller must mask secrets in it.
+	Text    string
+	Signals []string  // the possible responses
+	Since   time.Time // when the wait started
+	Due     time.Time // zero if the wait has no timeout
+}
+
+// Approvals returns the approvals of the runs that a query selects, the newest run first. It ignores the
+// query's states and reason, and reads no history.
+func (m *Runner) Approvals(ctx context.Context, q odb.WorkflowQuery, permission content.Permission) ([]Approval, error) {
+	q.States = []odb.WorkflowState{odb.WorkflowWaiting}
+	q.Reason = ReasonApproval
+	rows, err := m.cfg.Store.ListWorkflowRuns(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	var all []Approval
+	for _, row := range rows {
+		r := decodeHead(row, m.cfg.Now())
+		if r.question() == "" { // the head is unreadable
+			continue
+		}
+		a := Approval{
+			Run:     api.WorkflowRunRef{Workflow: r.Workflow, ID: r.ID, Version: r.Version},
+			Signals: r.awaits(),
+			Since:   r.Wait.Began,
+			Due:     r.Due,
+		}
+		if permission.Granted() && !m.hidesContent(r) {
+			a.Text = r.question()
+		}
+		all = append(all, a)
+	}
+	return all, nil
+}
+
+// hidesContent reports whether the original or the current rule of the run's origin hides all content.
+func (m *Runner) hidesContent(r *run) bool {
+	return r.Rule.Hidden || m.cfg.ContentRule != nil && m.cfg.ContentRule(m.currentName(r.Origin)).Hidden
+}
+
+// question returns the text of the pending wait for a person, or "".
+func (r *run) question() string {
+	if r.Wait == nil {
+		return ""
+	}
+	return r.Wait.Ask
+}
