@@ -23,6 +23,9 @@ type SOAPFault struct {
 	Message  string          `json:"message"`
 	Actor    string          `json:"actor,omitempty"`
 	Detail   json.RawMessage `json:"detail,omitempty"` // the detail's elements by name
+
+	// Declared makes a fake treat the fault as one that the WSDL declares. Only tests set it.
+	Declared bool `json:"-"`
 }
 
 // SOAPCall calls an operation through an outgoing HTTP connection, and decodes the body of the

@@ -16,6 +16,7 @@ type effects struct {
 	seen    atomic.Int64
 	writes  atomic.Int64 // those of seen that wrote to a device
 	unknown atomic.Int64 // those of seen that the other system did not confirm
+	status  atomic.Int64 // see [Call.PartnerStatus]
 
 	connection atomic.Pointer[string] // of the last such operation
 }
@@ -66,6 +67,23 @@ func (c *Call) NoteEffect() {
 	for e := c.effects.Load(); e != nil; e = e.outer {
 		e.seen.Add(1)
 	}
+}
+
+// NoteOperation records a finished host operation for [Call.WatchEffects], [Call.HasUnknownEffect] and
+// [Call.PartnerStatus], and returns the result of [MayHaveEffect]. The host does that for every operation
+// that it runs; the test kits call it for their fakes.
+func (c *Call) NoteOperation(op string, args, result []byte, err error) (effect bool) {
+	return c.endOperation(c.beginEffect(op, args), op, args, result, err)
+}
+
+func (c *Call) endOperation(end func(effect bool), op string, args, result []byte, err error) (effect bool) {
+	c.notePartnerStatus(op, result, err)
+	effect = MayHaveEffect(op, args, result, err)
+	if effect && !confirmed(op, result, err) {
+		c.countUnknown()
+	}
+	end(effect)
+	return effect
 }
 
 // beginEffect counts an operation on another system as a possible effect until end says

@@ -78,13 +78,7 @@ func (h *Host) run(ctx context.Context, c *Call, name string, args []byte) (resu
 	}
 	if c.effects.Load() != nil && !h.library[name] {
 		end := c.beginEffect(name, args)
-		defer func() {
-			effect := MayHaveEffect(name, args, result, err)
-			if effect && !confirmed(name, result, err) {
-				c.countUnknown()
-			}
-			end(effect)
-		}()
+		defer func() { c.endOperation(end, name, args, result, err) }()
 	}
 	defer func() {
 		if p := recover(); p != nil {

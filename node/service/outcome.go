@@ -19,6 +19,9 @@ type failureDetails struct {
 	SQLState   any `json:"sqlstate"`
 	Number     any `json:"number"`
 	Constraint any `json:"constraint"`
+	Rejected   any `json:"rejected"`
+	Status     any `json:"status"`
+	Fault      any `json:"fault"`
 }
 
 func detailsOf(e *Error) (d failureDetails) {
@@ -36,7 +39,7 @@ func OutcomeUnknown(err error) bool {
 		return false
 	case *Error:
 		d := detailsOf(e)
-		if d.Outcome == "unknown" || d.Sent == true {
+		if d.Outcome == "unknown" || d.Sent == true && !d.soapRejection() {
 			return true
 		}
 		timedOut := e.Status == http.StatusGatewayTimeout || e.Code == CodeTimeout || e.Code == CodeCanceled
@@ -66,6 +69,8 @@ func MayHaveEffect(op string, args, result []byte, err error) bool {
 	switch group, verb, _ := strings.Cut(op, "."); group {
 	case "http":
 		return httpEffect(args, result)
+	case "soap":
+		return e == nil || !detailsOf(e).soapRejection()
 	case "sql":
 		return !slices.Contains([]string{"begin", "commit", "rollback", "fetch", "close", "dialect"}, verb) && sqlEffect(args, e)
 	case "file":

@@ -65,6 +65,12 @@ func TestMayHaveEffect(t *testing.T) {
 		{"kv.increment", `{}`, `1`, nil, false},
 		{"kv.increment", `{}`, ``, failedWith("kv.unknown", `{"outcome":"unknown"}`), true},
 		{"mail.send", `{}`, ``, nil, true},
+		{"soap.call", `{}`, `{"status":200}`, nil, true},
+		{"soap.call", `{}`, ``, failedWith(service.CodeOutgoing, `{"sent":true,"fault":{"code":"Client.Stock"}}`), false},
+		{"soap.call", `{}`, ``, failedWith(service.CodeOutgoing, `{"fault":{"code":"Sender"}}`), false},
+		{"soap.call", `{}`, ``, failedWith(service.CodeOutgoing, `{"sent":true,"fault":{"code":"Server"},"rejected":true}`), false},
+		{"soap.call", `{}`, ``, failedWith(service.CodeOutgoing, `{"sent":true,"fault":{"code":"Server","subcodes":["Client"]}}`), true},
+		{"soap.call", `{}`, ``, failedWith(service.CodeOutgoing, `{"sent":true,"fault":{"code":"ClientDatabase"}}`), true},
 	} {
 		if got := service.MayHaveEffect(tc.op, []byte(tc.args), []byte(tc.result), tc.err); got != tc.want {
 			t.Errorf("%s %s with %s, %v: %t", tc.op, tc.args, tc.result, tc.err, got)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
+	"strings"
 
 	"signalbox.internal/node/sdk"
 	"signalbox.internal/node/service"
@@ -31,6 +32,10 @@ func SOAP(respond func(connection string, r sdk.SOAPRequest) (body any, err erro
 // SOAPFault returns the error that a node returns for a fault.
 func SOAPFault(f sdk.SOAPFault) error {
 	e := service.Errorf(http.StatusBadGateway, service.CodeOutgoing, "SOAP fault %s: %s", f.Code, f.Message)
-	e.Details = map[string]any{"sent": true, "status": http.StatusInternalServerError, "fault": f}
+	details := map[string]any{"sent": true, "status": http.StatusInternalServerError, "fault": f}
+	if class, _, _ := strings.Cut(f.Code, "."); f.Declared || class == "Client" || class == "Sender" {
+		details["rejected"] = true
+	}
+	e.Details = details
 	return e
 }

@@ -198,7 +198,11 @@ func (h *link) readSOAP(ctx context.Context, call soap.Call, received response, 
 func (h *link) soapFailure(call soap.Call, received response, err error) error {
 	hidden := append(connector.Redactor(credentialForms(call.Password)), h.hidden...)
 	details := map[string]any{"sent": true, "status": received.Status}
-	if f, ok := errors.AsType[*soap.Fault](err); ok {
+	f, isFault := errors.AsType[*soap.Fault](err)
+	if received.Status/100 == 4 || isFault && f.Rejects() {
+		details["rejected"] = true // see [service.MayHaveEffect]
+	}
+	if isFault {
 		// Servers sometimes quote the request in a fault.
 		details["fault"] = f.Redacted(func(text string) string {
 			for _, secret := range hidden {

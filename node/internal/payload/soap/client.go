@@ -153,10 +153,10 @@ func (c *Client) Response(call Call, m *Message) (body any, headers *ordered.Obj
 	if call.Operation != "" { // otherwise the result has every element of the Body, as it was sent
 		d.indexReferences()
 	}
-	if f := d.fault(); f != nil {
+	op, err := c.operation(call.Operation)
+	if f := d.fault(op); f != nil {
 		return nil, nil, f
 	}
-	op, err := c.operation(call.Operation)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"encoding/xml"
 	"fmt"
+	"slices"
 	"strings"
 
 	"signalbox.internal/node/internal/payload/wsdl"
@@ -22,6 +23,15 @@ type Fault struct {
 	Message  string   `json:"message"`
 	Actor    string   `json:"actor,omitempty"`
 	Detail   any      `json:"detail,omitempty"` // the detail's elements by name
+
+	declared bool
+}
+
+// Rejects reports whether the fault says that the request was not carried out: it blames the request, or
+// the WSDL declares it for the operation.
+func (f *Fault) Rejects() bool {
+	class, _, _ := strings.Cut(f.Code, ".")
+	return f.declared || class == "Client" || class == Sender
 }
 
 // Error implements error.
@@ -52,8 +62,8 @@ func mapStrings(value any, change func(string) string) any {
 	return value
 }
 
-// fault returns the fault in the body, or nil.
-func (d *decoder) fault() *Fault {
+// fault returns the fault in the body, or nil. op can be nil.
+func (d *decoder) fault(op *wsdl.Operation) *Fault {
 	e := d.message.body.Child("Fault")
 	if e == nil || !d.isFault(e) {
 		return nil
@@ -76,6 +86,7 @@ func (d *decoder) fault() *Fault {
 		detail = e
 	}
 	if detail != nil {
+		f.declared = op != nil && slices.ContainsFunc(op.Faults, func(declared *wsdl.Element) bool { return detail.Child(declared.Name.Local) != nil })
 		var err error
 		if f.Detail, err = d.element(detail, nil); err != nil {
 			f.Detail = "the detail cannot be read: " + err.Error()

@@ -198,11 +198,10 @@ func (h *TestHost) judgeEffect(args []byte) ([]byte, error) {
 	if a.Error != nil {
 		failure = a.Error
 	}
-	effect := service.MayHaveEffect(a.Op, a.Args, a.Result, failure)
-	if effect && h.workflow != nil {
-		h.workflow.NoteEffect(a.Op, a.Result, failure)
+	if h.workflow != nil {
+		h.workflow.NoteOperation(a.Op, a.Args, a.Result, failure)
 	}
-	return json.Marshal(effect)
+	return json.Marshal(service.MayHaveEffect(a.Op, a.Args, a.Result, failure))
 }
 
 // checkSQL applies the node's checks to the arguments of a faked SQL operation.

@@ -88,5 +88,6 @@ type ReportedStep struct {
 type CallOutcome struct {
 	Result json.RawMessage
 	Error  *api.WorkflowError
+	Status int  // that the service set with ctx.respond, or 0
 	Effect bool // the service may have changed another system
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -23,7 +24,8 @@ type Simulation struct {
 	start     time.Time
 	timeline  []api.WorkflowEvent // what has not happened yet
 	replays   int
-	uncertain bool // an operation of the current call was not confirmed
+	call      *service.Call // records the operations of the current step
+	outage    bool          // its last operation on a connection found that unavailable
 	steps     []ReportedStep
 	positions map[*step]int // in steps
 }
@@ -51,7 +53,8 @@ func (s *Simulation) Next() (Task, error) {
 		switch ready := r.with(stepReady); {
 		case len(ready) > 0:
 			r.begin(ready[0], "")
-			s.uncertain = false
+			s.call, s.outage = new(service.Call), false
+			s.call.WatchEffects()
 			return Task{Now: r.now(), Call: map[string]any{"service": ready[0].Service, "input": ready[0].Input, "message": r.message(ready[0])}}, nil
 		case !r.runnable():
 			if r.State.Finished() || !s.advanceTime() {
@@ -118,11 +121,17 @@ func (s *Simulation) Replayed(text json.RawMessage) error {
 	return err
 }
 
-// NoteEffect records an operation of the current call that may have changed another system.
-func (s *Simulation) NoteEffect(op string, result json.RawMessage, failure error) {
-	var response struct{ Status int }
-	isHTTP := strings.HasPrefix(op, "http.") && json.Unmarshal(result, &response) == nil
-	s.uncertain = s.uncertain || failure != nil || isHTTP && response.Status >= http.StatusInternalServerError
+// NoteOperation records a faked operation of the current call.
+func (s *Simulation) NoteOperation(op string, args, result []byte, err error) {
+	if s.call == nil {
+		return
+	}
+	s.call.NoteOperation(op, args, result, err)
+	if e := service.AsError(err); e != nil && op != "invoke" && (e.Code == service.CodeOutDown || e.Code == service.CodeTimeout) {
+		s.outage = true
+	} else if strings.HasPrefix(op, "http.") {
+		s.outage = slices.Contains([]int{http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout}, s.call.PartnerStatus())
+	}
 }
 
 // Called applies the outcome of the current call.
@@ -132,9 +141,12 @@ func (s *Simulation) Called(c CallOutcome) error {
 		return errors.New("no step is running")
 	}
 	current, input, o := running[0], running[0].Input, outcome{result: c.Result}
+	e := statusError(c.Status)
 	if c.Error != nil {
-		e := &service.Error{Code: c.Error.Code, Status: c.Error.Status, Details: c.Error.Details}
-		o.class, o.err = classify(e, c.Effect, s.uncertain || service.OutcomeUnknown(e)), bounded(*c.Error)
+		e = &service.Error{Code: c.Error.Code, Message: c.Error.Message, Status: c.Error.Status, Details: c.Error.Details}
+	}
+	if e != nil {
+		o = failure{call: s.call, err: e, effect: c.Effect, outage: s.outage}.outcome()
 	}
 	if s.run.applyOutcome(current, o); current.Attempts == 1 {
 		s.positions[current] = len(s.steps)

@@ -165,8 +165,11 @@ class FakeContext(Context):
         """Returns the outcome of a workflow's step. An error other than a ServiceError fails the test."""
         channel, message, effects = self.channel, self.message, self._state.effects
         self.channel, self.message = "workflow", convert({**step["message"], "meta": step["message"]}, Message)
+        earlier_reply = self.reply
         try:
-            return {"result": self.invoke(step["service"], step["input"])}
+            result = self.invoke(step["service"], step["input"])
+            status = self.reply.get("status") if self.reply and self.reply is not earlier_reply else None
+            return {"result": result, "status": status, "effect": self._state.effects > effects}
         except ServiceError as e:
             error = codec.given(code=e.code, message=e.message, status=e.status, details=e.details)
             return {"error": error, "effect": self._state.effects > effects}

@@ -173,10 +173,12 @@ export class FakeContext extends CallContext implements FakeCtx {
     const ctx = new CallContext(this.cid, service, "workflow", (op, args, check) => (op === "call.message" ? message : host(op, args, check)));
     const { effects } = this.#said;
     const before = effects.seen;
+    const earlierReply = this.reply;
     effects.watched = true;
     try {
       const result: unknown = isService(target) && !workflows.has(target) ? call(target, input, ctx) : this.invoke(service, input);
-      return { result: storable(result, `the result of ${service}`) };
+      const status = this.reply === earlierReply ? undefined : this.reply?.status;
+      return { result: storable(result, `the result of ${service}`), status, effect: effects.seen > before };
     } catch (e) {
       if (!(e instanceof ServiceError)) throw e;
       return { error: { code: e.code, message: e.message, status: e.status, details: e.details }, effect: effects.seen > before };

@@ -46,6 +46,22 @@ class Workflows(unittest.TestCase):
         assert run(lambda w: w.step("a", post, 200)).state == "failed"
         assert run(lambda w: w.step("a", post, 500)).reason == "unknown_outcome"
 
+    def test_partner_status(self):
+        @service("step.ship")
+        def ship(ctx):
+            status = ctx.conn.http("carrier").post("/", json=1).status
+            if status == 404:
+                ctx.respond(status=status)
+            elif status >= 400:
+                fail(422)
+
+        def state(*statuses: int) -> str:
+            responses = iter(statuses)
+            ctx = FakeContext(invoke={ship.name: ship}, conn={"http": {"carrier": lambda request: {"status": next(responses)}}})
+            return run_workflow(workflow("f")(lambda w: w.step("a", ship, attempts=1)), 0, ctx).state
+
+        assert [state(429, 401, 200), state(400), state(404)] == ["done", "failed", "failed"]
+
     def test_caught_suspension(self):
         def attempt(w):
             try:

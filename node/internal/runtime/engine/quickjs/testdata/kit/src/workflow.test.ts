@@ -54,6 +54,36 @@ test("failures are retried or park the run", () => {
   expect(run((w) => w.fail(w.step("a", "echo", "x", { undo: "reject" }))).reason).toBe("undo_failed");
 });
 
+test("the partner's response decides as on a node, whatever the step makes of it", () => {
+  const outcome = (...responses: (number | object)[]) => {
+    const ship = service({
+      name: "ship",
+      handle(ctx) {
+        if (typeof responses[0] === "number") {
+          const { status } = ctx.conn.http("carrier").get("/");
+          if (status === 404) ctx.respond({ status });
+          else if (status >= 400) failing(status < 500 ? 422 : 502)();
+          return;
+        }
+        try {
+          ctx.conn.soap("erp").call({ operation: "Reserve" });
+        } catch {
+          failing(409)();
+        }
+      },
+    });
+    const call = () => { throw new ServiceError("outgoing_failed", "fault", 502, { sent: true, ...(responses.shift() as object) }); };
+    const conn = { http: { carrier: () => ({ status: responses.shift() as number }) }, soap: { erp: { call } } };
+    const done = runWorkflow(workflow({ name: "f", run: (w) => w.step("a", ship, 0, { attempts: 1 }) }), 0, fakeCtx({ invoke: { ship }, conn }));
+    return done.reason ?? done.state;
+  };
+  expect([outcome(429, 401, 503, 200), outcome(400), outcome(404), outcome(500)]).toEqual(["done", "failed", "failed", "step_failed"]);
+  expect(outcome({ fault: { code: "Client" } })).toBe("failed");
+  expect(outcome({ fault: { code: "Server" }, rejected: true })).toBe("failed");
+  expect(outcome({ fault: { code: "Server" } })).toBe("unknown_outcome");
+  expect(outcome({ fault: { code: "Sender", subcodes: ["FailedAuthentication"] } }, 200)).toBe("done");
+});
+
 test("cancellation undoes, unless an outcome is unknown", () => {
   const cancel = (next: (w: Workflow) => unknown) => run((w) => [w.step("a", "echo", 1, { undo: "echo" }), next(w)], { cancelAfter: "1d" });
   expect(cancel((w) => w.wait("s"))).toMatchObject({ state: "cancelled", elapsedMs: day, steps: [{}, { undo: true }] });
