@@ -209,7 +209,7 @@ func sameNodes(a, b []client.Node) bool {
 	for i := range a {
 		x, y := a[i], b[i]
 		x.Heard, y.Heard, x.InFlight, y.InFlight = time.Time{}, time.Time{}, 0, 0
-		x.Resources, y.Resources = nil, nil
+		x.Resources, y.Resources, x.Work, y.Work = nil, nil, nil, nil
 		if !reflect.DeepEqual(x, y) {
 			return false
 		}

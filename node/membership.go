@@ -133,7 +133,7 @@ func (n *Node) meta() cluster.Meta {
 		Roles:    n.cfg.RoleList(),
 		Version:  n.opts.Version,
 		Hops:     true,
-		Jobs:     true,
+		Jobs:     !n.work.Held(),
 		Features: true,
 	}
 	if n.rec != nil {

@@ -46,6 +46,7 @@ import (
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/deploy/distribute"
+	"signalbox.internal/node/internal/runtime/drain"
 	"signalbox.internal/node/internal/runtime/engine/python"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/internal/runtime/invocationadmin"
@@ -167,6 +168,7 @@ type Node struct {
 	tracer     *trace.Tracer
 	traces     *otlp.Exporter
 	invoker    *service.Invoker
+	work       drain.Tracker
 	engine     *quickjs.Engine
 	python     *python.Engine
 	deployer   *deploy.Deployer

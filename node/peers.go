@@ -90,5 +90,6 @@ func (n *Node) condition() clusterview.Condition {
 		Problems: n.problems(),
 		ODB:      away,
 		Files:    n.intake.Progress(),
+		Work:     n.runningWork(), // after Ready
 	}
 }

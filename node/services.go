@@ -180,6 +180,7 @@ func (n *Node) openInvoker() error {
 		Log:      n.log,
 		Timeout:  n.cfg.ServiceTimeout,
 		Spool:    n.spool,
+		Work:     &n.work.Work,
 	})
 	return nil
 }
@@ -196,7 +197,8 @@ func (n *Node) newWorkflows() *workflow.Runner {
 		AdmitRepair: func(ctx context.Context) error {
 			return n.features().Require(ctx, feature.WorkflowRepair, "the request")
 		},
-		AcceptsWork: n.takesWork,
+		AcceptsWork: n.startsWork,
+		Work:        &n.work.Work,
 		Tracer:      n.tracer,
 		Uses:        n.edges,
 		Now:         n.clock.Now,

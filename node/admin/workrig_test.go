@@ -4,7 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/importer/generatoradmin"
 	"signalbox.internal/node/internal/integration/integrationadmin"
@@ -111,4 +113,8 @@ func integrationHandlers(cfg parts, jobs *jobadmin.Handlers) integrationadmin.Ha
 		Consumers: noConsumers,
 		Reconcile: func() {},
 	}
+}
+
+func (b *box) NodesWithDetails(ctx context.Context, _ content.Permission) []client.Node {
+	return b.Nodes(ctx)
 }

@@ -3,6 +3,7 @@ package api
 import (
 	"time"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 )
 
@@ -169,8 +170,10 @@ type Node struct {
 	Floating *Floating `json:"floating,omitempty" jsonschema:"this node's view of the floating address; absent if none is configured or the node is not responding"`
 
 	Joining   bool           `json:"joining,omitempty" jsonschema:"the node has joined the cluster but has never started; its state is unknown"`
-	Drained   bool           `json:"drained,omitempty" jsonschema:"the rotation is draining and no request is in progress"`
+	Drained   bool           `json:"drained,omitempty" jsonschema:"the rotation is draining and the node has reported that no work is running"`
 	Resources *NodeResources `json:"resources,omitempty" jsonschema:"absent if the node is not responding or runs an earlier release"`
+
+	Work *base.RunningWork `json:"work,omitempty" jsonschema:"running work of every kind; absent if it is unknown, because the node is not responding or runs an earlier release"`
 }
 
 // NodeResources is the current resource usage of a node's process.

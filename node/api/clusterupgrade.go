@@ -59,6 +59,7 @@ type ClusterUpgrade struct {
 	To             string     `json:"to,omitempty" jsonschema:"version of the new binaries; absent until a member has checked one"`
 	Migrates       bool       `json:"migrates" jsonschema:"the new version migrates the ODB, so every member tests it before any member serves from it"`
 	Committed      bool       `json:"committed" jsonschema:"every member has passed, and a rollback is no longer possible"`
+	Interrupt      bool       `json:"interrupt,omitempty" jsonschema:"do not wait for running work other than requests; work that outlasts a node's drain_timeout is canceled and may run again"`
 
 	Binaries []UpgradeBinary `json:"binaries"`
 	Members  []UpgradeStep   `json:"members" jsonschema:"in upgrade order"`
@@ -80,6 +81,9 @@ type UpgradeStep struct {
 	Received int64     `json:"received" jsonschema:"bytes of the binary that the member has fetched"`
 	Waiting  string    `json:"waiting,omitempty" jsonschema:"why the member has not completed its step yet"`
 	Error    string    `json:"error,omitempty"`
+
+	Work        *base.RunningWork `json:"work,omitempty" jsonschema:"running work that the member is waiting for, or that made it time out"`
+	WorkUnknown bool              `json:"work_unknown,omitempty" jsonschema:"it runs an earlier release, which does not report its work and cancels what outlasts its drain_timeout"`
 }
 
 // UpgradeMember is a node or witness, as it last described itself.
@@ -90,6 +94,8 @@ type UpgradeMember struct {
 	Version  string `json:"version" jsonschema:"empty if it is unknown"`
 	Platform string `json:"platform" jsonschema:"such as linux/amd64; empty if it is unknown"`
 	Obstacle string `json:"obstacle,omitempty" jsonschema:"why the member cannot be upgraded remotely"`
+
+	WorkUnknown bool `json:"work_unknown,omitempty" jsonschema:"it runs an earlier release, which does not report its work and cancels what outlasts its drain_timeout"`
 }
 
 // UpgradeBinary is an uploaded binary whose signature is valid.
@@ -99,4 +105,5 @@ type UpgradeBinary = base.UpgradeBinary
 type BeginClusterUpgrade struct {
 	Binaries       []string `json:"binaries" jsonschema:"SHA-256 hashes of binaries that were uploaded to this node, one for each platform in the cluster"`
 	TimeoutSeconds int64    `json:"timeout_seconds,omitempty" jsonschema:"timeout for each step of a member; 10 to 3600, default 300"`
+	Interrupt      bool     `json:"interrupt,omitempty" jsonschema:"do not wait for running work other than requests; work that outlasts a node's drain_timeout is canceled and may run again"`
 }

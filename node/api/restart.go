@@ -1,6 +1,10 @@
 package api
 
-import "time"
+import (
+	"time"
+
+	"signalbox.internal/node/api/base"
+)
 
 // The states of a rolling restart.
 const (
@@ -36,6 +40,7 @@ type RollingRestart struct {
 	TimeoutSeconds int64  `json:"timeout_seconds" jsonschema:"timeout for a node to drain, and separately for it to return"`
 	Driver         string `json:"driver,omitempty" jsonschema:"node that coordinates the restart"`
 	Error          string `json:"error,omitempty" jsonschema:"why the restart stopped"`
+	Interrupt      bool   `json:"interrupt,omitempty" jsonschema:"do not wait for running work other than requests; work that outlasts a node's drain_timeout is canceled and may run again"`
 
 	Nodes []RestartStep `json:"nodes" jsonschema:"in restart order"`
 }
@@ -58,12 +63,16 @@ type RestartStep struct {
 	Revision int64      `json:"revision,omitempty" jsonschema:"revision that the node must catch up to"`
 	InFlight int64      `json:"in_flight" jsonschema:"in-flight requests, as last seen"`
 	Error    string     `json:"error,omitempty" jsonschema:"why the node failed or was skipped"`
+
+	Work        *base.RunningWork `json:"work,omitempty" jsonschema:"running work, as last seen before the node restarted"`
+	WorkUnknown bool              `json:"work_unknown,omitempty" jsonschema:"it runs an earlier release, which does not report its work and cancels what outlasts its drain_timeout"`
 }
 
 // BeginRestart asks for a rolling restart.
 type BeginRestart struct {
 	Nodes          []string `json:"nodes,omitempty" jsonschema:"node names or IDs; defaults to all nodes"`
 	TimeoutSeconds int64    `json:"timeout_seconds,omitempty" jsonschema:"timeout for a node to drain, and separately for it to return; 1 to 86400, default 300"`
+	Interrupt      bool     `json:"interrupt,omitempty" jsonschema:"do not wait for running work other than requests; work that outlasts a node's drain_timeout is canceled and may run again"`
 }
 
 // RestartPlan says what a rolling restart would do, and what speaks against it.
@@ -75,7 +84,7 @@ type RestartPlan struct {
 
 // RestartCheck is one thing that is looked at before.
 type RestartCheck struct {
-	ID     string `json:"id" jsonschema:"idle, answers, supervised, up, level, whole, spare or rotation"`
+	ID     string `json:"id" jsonschema:"idle, answers, supervised, up, level, whole, spare, rotation or work"`
 	OK     bool   `json:"ok"`
 	Blocks bool   `json:"blocks" jsonschema:"the restart is rejected if this check fails"`
 	Text   string `json:"text,omitempty" jsonschema:"why the check failed"`

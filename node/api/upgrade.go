@@ -1,6 +1,10 @@
 package api
 
-import "time"
+import (
+	"time"
+
+	"signalbox.internal/node/api/base"
+)
 
 // The states of the change of a node's program.
 const (
@@ -23,6 +27,9 @@ type Upgrade struct {
 	Messages   int64         `json:"messages" jsonschema:"messages from files, queues and similar sources, and job runs, that the node's services are processing"`
 	Migrations []string      `json:"migrations,omitempty" jsonschema:"ODB migrations that the new binary applies after it takes over"`
 	Next       ProgramToCome `json:"next"`
+
+	Work               *base.RunningWork `json:"work,omitempty" jsonschema:"running work, in the state leaving"`
+	WorkTimeoutSeconds int64             `json:"work_timeout_seconds,omitempty" jsonschema:"how long the node waits for running work; absent if it interrupts that work"`
 }
 
 // ProgramToCome says what runs when the node is started the next time.
@@ -41,4 +48,7 @@ func (u Upgrade) Over() bool {
 type BeginUpgrade struct {
 	File           string `json:"file" jsonschema:"absolute path of the binary"`
 	TimeoutSeconds int64  `json:"timeout_seconds,omitempty" jsonschema:"timeout for the new binary to become ready; 1 to 600, default 30"`
+
+	WorkTimeoutSeconds int64 `json:"work_timeout_seconds,omitempty" jsonschema:"how long to wait for running work before the upgrade fails; 1 to 86400, default 300"`
+	Interrupt          bool  `json:"interrupt,omitempty" jsonschema:"do not wait for running work other than requests; work that outlasts a node's drain_timeout is canceled and may run again"`
 }

@@ -126,6 +126,9 @@ type Call struct {
 	// no field is omitted from it for an input type of an earlier release.
 	External bool
 
+	// Listed marks a root call that is part of a [Task] of its caller, so the invoker adds none.
+	Listed bool
+
 	// Exchange notes what the call does. Who leaves it nil has one begun for a root call.
 	Exchange *trace.Exchange
 
@@ -140,6 +143,7 @@ type Call struct {
 	span  int // of this call in its exchange; before it runs, that of its caller
 	begun bool
 	root  *Call
+	task  Task // only of a root call
 
 	parent *Call
 	endsMu sync.Mutex

@@ -35,6 +35,7 @@ type Config struct {
 	Uses     UseObserver   // nil observes nothing
 	Masker   Masker        // hides secrets in errors and business keys; nil hides nothing
 	Outcomes Outcomes      // nil means that outcomes are not stored
+	Work     *Work         // lists root calls while they run; nil lists none
 }
 
 // Invoker runs calls and everything that belongs around them.
@@ -50,12 +51,14 @@ type Invoker struct {
 	uses     UseObserver
 	masker   Masker
 	outcomes Outcomes
+	work     *Work
 }
 
 // NewInvoker returns an invoker for the services of cfg.Registry.
 func NewInvoker(cfg Config) *Invoker {
 	return &Invoker{
 		registry: cfg.Registry, host: cfg.Host, observer: cfg.Observer, tracer: cfg.Tracer, spool: cfg.Spool, uses: cfg.Uses, masker: cfg.Masker, outcomes: cfg.Outcomes,
+		work:    cfg.Work,
 		log:     cmp.Or(cfg.Log, slog.Default()).With("component", "service"),
 		timeout: cmp.Or(cfg.Timeout, 30*time.Second), maxDepth: cmp.Or(cfg.MaxDepth, 32),
 	}
@@ -75,6 +78,7 @@ func (i *Invoker) NewBlobs() *Blobs { return NewBlobs(i.spool) }
 // and HTTP of c and reads c.Reply afterwards. The error is always an [*Error]
 // (or nil); its cause has been logged under the cid.
 func (i *Invoker) Invoke(ctx context.Context, c *Call) ([]byte, error) {
+	defer i.work.beginTask(c).End()
 	t := i.registry.acquire()
 	defer t.release()
 	c.inv, c.table, c.depth, c.span, c.root = i, t, 0, trace.Root, c

@@ -92,6 +92,6 @@ func (w *Worker) storeReport(t *task, r Report) {
 	delete(w.running, t.Run)
 	w.payloadBytes -= int64(len(t.Payload))
 	w.lastReport++
-	w.reports = append(w.reports, numberedReport{r, w.lastReport})
+	w.reports = append(w.reports, numberedReport{r, w.lastReport, t.done})
 	w.broadcast()
 }

@@ -37,6 +37,9 @@ type Config struct {
 	// Takes is the admission check: it returns nil if the node accepts new job runs, or the reason why it
 	// does not.
 	Takes func() error
+	// Track, if set, is called before the admission check of each attempt. done is called when the attempt is
+	// rejected, or when a leader has confirmed its report. Neither may block.
+	Track func(cmd Order) (done func())
 	// Most limits the number of attempts that are running, or whose report the leader has not confirmed yet.
 	// Zero means 4,000.
 	Most int
@@ -67,17 +70,22 @@ type Worker struct {
 type task struct {
 	Order
 	cancel context.CancelCauseFunc
+	done   func() // from Config.Track
 }
 
 // numberedReport is a report with its sequence number.
 type numberedReport struct {
 	Report
 	number int64
+	done   func() // from Config.Track
 }
 
 // New returns an idle worker.
 func New(cfg Config) *Worker {
 	cfg.Most = cmp.Or(cfg.Most, defaultMaxAttempts)
+	if cfg.Track == nil {
+		cfg.Track = func(Order) func() { return func() {} }
+	}
 	return &Worker{cfg: cfg, incarnation: odb.NewID(), running: map[string]*task{}, changed: make(chan struct{})}
 }
 
@@ -177,7 +185,9 @@ func (w *Worker) discardConfirmed(written []Attempt) {
 	}
 	var remaining []numberedReport
 	for _, r := range w.reports {
-		if !confirmed[r.Attempt] {
+		if confirmed[r.Attempt] {
+			r.done()
+		} else {
 			remaining = append(remaining, r)
 		}
 	}
@@ -200,11 +210,13 @@ func (w *Worker) start(cmd Order, stale bool) error {
 			return nil
 		}
 	}
+	done := w.cfg.Track(cmd)
 	if err := w.checkAdmission(int64(len(cmd.Payload)), stale); err != nil {
+		done()
 		return err
 	}
 	ctx, cancel := context.WithCancelCause(w.runCtx)
-	t := &task{Order: cmd, cancel: cancel}
+	t := &task{Order: cmd, cancel: cancel, done: done}
 	w.running[cmd.Run] = t
 	w.payloadBytes += int64(len(cmd.Payload))
 	receivedAt := time.Now()

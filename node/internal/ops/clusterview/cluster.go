@@ -11,6 +11,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/certificates"
@@ -38,6 +39,7 @@ type Condition struct {
 	Problems []odb.Problem
 	ODB      error // why the ODB is away from it; nil: it is not
 	Files    []api.FileProgress
+	Work     *base.RunningWork
 }
 
 // Store is the part of the ODB that is read and changed here.

@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 )
@@ -40,6 +41,7 @@ type hello struct {
 	Files []api.FileProgress `json:"files,omitempty"`
 
 	Resources *api.NodeResources `json:"resources,omitempty"`
+	Work      *base.RunningWork  `json:"work,omitempty"` // nil from an earlier release
 }
 
 // hello tells how this node is.
@@ -64,6 +66,7 @@ func (c *Cluster) hello() hello {
 	}
 	h.Floating, h.Files = c.floating(), now.Files
 	h.Resources = c.resources()
+	h.Work = now.Work
 	return h
 }
 

@@ -10,13 +10,27 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/runtime/drain"
 	"signalbox.internal/odb"
 )
 
 // Nodes tells how all nodes are: what gossip, the ODB and each node itself say.
 func (c *Cluster) Nodes(ctx context.Context) []api.Node { return c.describeAll(c.hellos(ctx)) }
+
+// NodesWithDetails is [Cluster.Nodes] with the file names and run IDs of running work, if p allows it.
+func (c *Cluster) NodesWithDetails(ctx context.Context, p content.Permission) []api.Node {
+	replies := c.hellos(ctx)
+	nodes := c.describeAll(replies)
+	for i, r := range replies {
+		if r.Err == nil && p.Granted() {
+			nodes[i].Work = r.Answer.Work
+		}
+	}
+	return nodes
+}
 
 // Problems are the definitions that are not in force, on every node that answers.
 func (c *Cluster) Problems(ctx context.Context) []api.NodeProblem {
@@ -100,7 +114,8 @@ func (c *Cluster) describe(r peer.Reply[hello]) api.Node {
 	case r.Err == nil:
 		n.Revision, n.Ready, n.InFlight, n.PID, n.Problems = h.Revision, h.Ready, h.InFlight, h.PID, len(h.Problems)
 		n.Started, n.Supervised, n.Floating, n.ProxyProtocol = h.Started, h.Supervised, h.Floating, h.ProxyProtocol
-		n.Resources, n.Drained = h.Resources, v.Rotation == odb.Draining && h.InFlight == 0
+		n.Resources, n.Work = h.Resources, h.Work.Summary(drain.MaxItems)
+		n.Drained = v.Rotation == odb.Draining && !h.Ready && h.Work != nil && h.Work.Count == 0
 		if !h.Certificate.IsZero() {
 			n.CertificateEnds = &h.Certificate
 		}

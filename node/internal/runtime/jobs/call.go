@@ -43,7 +43,7 @@ func invokeWithin(ctx context.Context, limits Limits, invoker Invoker, c *servic
 
 func callOf(ctx context.Context, o crew.Order) *service.Call {
 	c := &service.Call{
-		CID: o.CID, Service: o.Service, Channel: channelName, Input: o.Payload,
+		CID: o.CID, Service: o.Service, Channel: channelName, Input: o.Payload, Listed: true,
 		Job: &service.Job{Name: o.Job, Run: o.Run, Planned: o.Planned.UTC(), Origin: string(o.Origin), Attempt: o.Attempt.Attempt},
 	}
 	if end, ok := ctx.Deadline(); ok {

@@ -13,8 +13,10 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler"
 	"signalbox.internal/scheduler/crew"
@@ -26,8 +28,9 @@ type Config struct {
 	Store   scheduler.Store
 	Peers   *peer.Nodes
 	Invoker Invoker
-	Limits  Limits      // can be nil
-	Takes   func() bool // whether the node takes work now
+	Limits  Limits        // can be nil
+	Takes   func() bool   // whether the node takes work now
+	Work    *service.Work // lists each run until a leader has stored its result; can be nil
 	// Leads says that the node has the role scheduler.
 	Leads    bool
 	Stops    func() bool  // whether the node is about to stop
@@ -72,7 +75,7 @@ func New(cfg Config) (*Schedule, error) {
 		}
 		return nil
 	}
-	s.worker = crew.New(crew.Config{Do: callFor(cfg.Invoker, cfg.Limits, s.releasesRuns), Takes: takes, Payloads: cfg.Payloads})
+	s.worker = crew.New(crew.Config{Do: callFor(cfg.Invoker, cfg.Limits, s.releasesRuns), Takes: takes, Track: s.track, Payloads: cfg.Payloads})
 	s.nodes = &nodes{peers: cfg.Peers, own: s.worker, takes: takes, revision: cfg.Revision}
 	s.figures = newFigures()
 	var err error
@@ -84,6 +87,11 @@ func New(cfg Config) (*Schedule, error) {
 		Succeeds: true, // it has the node's folder
 	})
 	return s, err
+}
+
+// track lists a run as running work until done is called.
+func (s *Schedule) track(o crew.Order) (done func()) {
+	return s.cfg.Work.Begin(&service.Task{Kind: base.WorkJob, Name: o.Job, Service: o.Service, Detail: o.Run}).End
 }
 
 // releasesRuns reports whether this node is stopping, or is drained while another one accepts runs.

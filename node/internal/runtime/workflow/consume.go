@@ -6,7 +6,9 @@ import (
 	"sync"
 	"time"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -20,6 +22,7 @@ const (
 // consume handles wake-ups until the node accepts no more work. It retains the leases until the outcomes
 // of its steps are stored.
 func (m *Runner) consume(ctx context.Context) {
+	defer m.cfg.Work.Begin(&service.Task{Kind: base.WorkSource}).End()
 	source, err := m.cfg.Queue.Receive(ctx)
 	if err != nil { // the queue reports the ODB's outage
 		return
@@ -73,6 +76,8 @@ func (m *Runner) handle(ctx, accepting context.Context, d *connector.Delivery) b
 	m.running.Add(1)
 	defer m.running.Add(-1)
 	x := &execution{Runner: m, delivery: d, timer: w.Timer, accepting: accepting, attempts: map[string]bool{}, finished: make(chan outcome)}
+	x.task = m.cfg.Work.Begin(&service.Task{Kind: base.WorkWorkflowStep, Name: w.Workflow})
+	defer x.task.End()
 	return x.execute(ctx)
 }
 

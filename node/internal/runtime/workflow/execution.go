@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -25,6 +26,7 @@ type execution struct {
 	delivery  *connector.Delivery
 	timer     string // of the wake-up
 	accepting context.Context
+	task      *service.Task
 
 	run      *run            // nil if it must be loaded
 	attempts map[string]bool // whether each attempt that this execution planned was called, by correlation ID
@@ -182,6 +184,8 @@ func (x *execution) startCalls(r *run) {
 			continue
 		}
 		c := x.newCall(r, s)
+		c.Listed = true
+		x.task.Describe(s.Service, r.ID)
 		ctx, cancel := context.WithCancel(x.aborted)
 		go func() {
 			defer cancel()

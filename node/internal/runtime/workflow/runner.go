@@ -53,7 +53,7 @@ type Outcomes interface {
 	UnknownByCall(ctx context.Context) (map[string]string, error)
 }
 
-// Config configures a [Runner]. Only Marks, Outcomes, AdmitRepair, ContentRule, Tracer and Uses are optional.
+// Config configures a [Runner]. Only Marks, Outcomes, AdmitRepair, ContentRule, Work, Tracer and Uses are optional.
 type Config struct {
 	Node     string
 	Store    Store
@@ -70,6 +70,7 @@ type Config struct {
 	// ContentRule returns the current rule of a channel or job.
 	ContentRule func(startedBy string) api.ContentRule
 	AcceptsWork func() bool
+	Work        *service.Work
 	Now         func() time.Time // the cluster's clock
 	Tracer      *trace.Tracer
 	Uses        service.UseObserver

@@ -59,6 +59,7 @@ type Config struct {
 	// Takes reports whether the node accepts work. While it does not, WebSocket connections are
 	// closed. nil means that it always does.
 	Takes func() bool
+	Work  *service.Work // lists open WebSocket connections; can be nil
 	// Mixed reports whether a member identifies requests by their correlation IDs. nil means that none does.
 	Mixed func() bool
 	// BodyMemory is how many bytes all requests with a body may take together, what is
@@ -85,6 +86,7 @@ type Manager struct {
 	refused  map[string]*atomic.Int64 // by code; the map never changes
 	spool    *service.Spool
 	takes    func() bool
+	work     *service.Work
 	sockets  *socketSet
 	nonces   soap.Nonces
 	bodies   *bodyMemory // nil: no bound
@@ -115,7 +117,7 @@ func New(cfg Config) (*Manager, error) {
 	m := &Manager{
 		invoker: cfg.Invoker, services: cfg.Services, security: cfg.Security, observer: cfg.Observer, tracer: cfg.Tracer,
 		log:   cmp.Or(cfg.Log, slog.Default()).With("component", "channel"),
-		takes: cfg.Takes, sockets: newSocketSet(), deliveries: cfg.Deliveries, node: cfg.Node, mixed: cfg.Mixed,
+		takes: cfg.Takes, work: cfg.Work, sockets: newSocketSet(), deliveries: cfg.Deliveries, node: cfg.Node, mixed: cfg.Mixed,
 		backlog: cfg.Backlog, spool: cfg.Spool, now: cfg.Now, refused: map[string]*atomic.Int64{}, bodies: newBodyMemory(cfg.BodyMemory),
 	}
 	if m.now == nil {

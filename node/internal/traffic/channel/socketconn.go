@@ -36,6 +36,8 @@ type socket struct {
 	closing chan struct{}        // once it is closed, no further message starts
 	status  websocket.StatusCode // the close code; set before closing is closed
 	reason  string
+
+	task *service.Task // listed while the connection is open
 }
 
 // incomingMessage is a message that is being received.

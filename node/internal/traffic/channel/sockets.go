@@ -9,7 +9,9 @@ import (
 	"github.com/coder/websocket"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/node/service"
 )
 
 // staleCheckEvery is how often [Manager.Run] looks for WebSocket connections to close because their channel has
@@ -55,6 +57,7 @@ func (ss *socketSet) add(s *socket) *problem.Doc {
 	}
 	ss.open[s.e][s] = struct{}{}
 	ss.running.Add(1)
+	s.task = s.m.work.Begin(&service.Task{Kind: base.WorkSource, Name: s.e.name, Live: true})
 	ss.gauge.WithLabelValues(s.e.name).Inc()
 	select {
 	case ss.opened <- struct{}{}:
@@ -71,6 +74,7 @@ func (ss *socketSet) remove(s *socket) {
 		delete(ss.open, s.e)
 	}
 	ss.gauge.WithLabelValues(s.e.name).Dec()
+	s.task.End()
 	ss.running.Done()
 }
 

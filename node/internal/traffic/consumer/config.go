@@ -106,7 +106,10 @@ type Config struct {
 
 	// AcceptsWork reports whether the node accepts work. While it does not, its channels are paused.
 	AcceptsWork func() bool
-	Drain       time.Duration // how long calls in flight may continue when the node stops
+	// AcceptsLiveWork replaces AcceptsWork for channels that listen or poll a device. It can be nil.
+	AcceptsLiveWork func() bool
+	Work            *service.Work // lists open channels and unsettled messages; can be nil
+	Drain           time.Duration // how long calls in flight may continue when the node stops
 	// BodyMemory limits the memory of all messages that services are processing, including
 	// their decoded bodies, in bytes; 0 means no limit.
 	BodyMemory int64

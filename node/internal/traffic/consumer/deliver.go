@@ -295,7 +295,7 @@ func (cr *channelRunner) endTrace(e *trace.Exchange, redelivered, retrying bool)
 func (p *processor) attempt(ctx context.Context, ticket *throttle.Ticket) {
 	p.response = nil
 	d, spec, exchange := p.delivery.Delivery, p.channel.S, p.m.cfg.Tracer.Begin(p.cid, time.Now())
-	c := &service.Call{CID: p.cid, Service: spec.Service, Channel: spec.Transport, Message: new(p.message), Exchange: exchange}
+	c := &service.Call{CID: p.cid, Service: spec.Service, Channel: spec.Transport, Message: new(p.message), Exchange: exchange, Listed: true}
 	defer closeBlobs(c)
 	ctx = ticket.Bind(resumable.With(ctx, c, p.resumable), c)
 	p.lastTrace = exchange

@@ -29,6 +29,8 @@ type heldMessage struct {
 
 	claimExpired chan struct{} // closed when Extend has failed; nil without Extend
 	renewal      *renewal
+
+	task service.Task // listed while a worker processes or settles it
 }
 
 // renewal is the timer that periodically calls a delivery's Extend to keep the claim on the message. No

@@ -35,11 +35,12 @@ type Manager struct {
 	calls      atomic.Int64        // running calls of services
 	snap       atomic.Pointer[odb.Snapshot]
 
-	accepting   gate // open while the node accepts work
-	singleNode  gate // open while the cluster has no other node
-	outages     outageRegistry
-	unconfirmed unconfirmedMessages
-	buffers     *readings.Store
+	accepting     gate // open while the node accepts work
+	acceptingLive gate // the same, for Config.AcceptsLiveWork
+	singleNode    gate // open while the cluster has no other node
+	outages       outageRegistry
+	unconfirmed   unconfirmedMessages
+	buffers       *readings.Store
 
 	leaving chan struct{} // closed when Leave is called
 	leave   func()        // closes leaving once
@@ -65,6 +66,9 @@ func New(cfg Config) (*Manager, error) {
 	cfg.LeaseTTL, cfg.Log = cmp.Or(cfg.LeaseTTL, 10*time.Second), cmp.Or(cfg.Log, slog.Default())
 	if cfg.Now == nil {
 		cfg.Now = time.Now
+	}
+	if cfg.AcceptsLiveWork == nil {
+		cfg.AcceptsLiveWork = cfg.AcceptsWork
 	}
 	m := &Manager{
 		cfg: cfg, log: cfg.Log.With("component", "intake"), wake: make(chan struct{}, 1),
@@ -172,6 +176,7 @@ func (m *Manager) Run(ctx context.Context) error {
 	defer poll.Stop()
 	for changed := true; ctx.Err() == nil; {
 		m.accepting.set(m.cfg.AcceptsWork())
+		m.acceptingLive.set(m.cfg.AcceptsLiveWork())
 		m.singleNode.set(m.isSingleNode())
 		if changed {
 			if m.start(ctx, callCtx, &running) > 0 {

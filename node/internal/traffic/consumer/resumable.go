@@ -2,6 +2,7 @@ package consumer
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"signalbox.internal/node/internal/platform/resumable"
@@ -17,9 +18,21 @@ func (p *processor) allowResuming(ctx context.Context) {
 	if p.listens || p.delivery.Irreplaceable {
 		return
 	}
-	// Some brokers give a redelivered message another ID, so a short run finishes instead.
 	started := time.Now()
-	p.resumable.Stopping = func() bool { return p.interrupted(ctx) && (p.isFile() || time.Since(started) > p.m.cfg.Drain/2) }
+	p.resumable.Stopping = func() bool {
+		if p.isFile() {
+			return p.interrupted(ctx)
+		}
+		// Some brokers give a redelivered message another ID, so a short run finishes instead.
+		return p.interrupted(ctx) && time.Since(started) > p.m.cfg.Drain/2 && !p.finishesInDrain(ctx)
+	}
+}
+
+// finishesInDrain reports whether only a drain interrupts a broker's message. The drain waits for it, because
+// a redelivery with another ID would repeat its effects.
+func (p *processor) finishesInDrain(ctx context.Context) bool {
+	drained := errors.Is(context.Cause(ctx), errNotAcceptingWork) && !closed(p.m.leaving)
+	return drained && !p.usesTopics() && !p.delivery.revoked()
 }
 
 // takeProgress reports whether the failed attempt has made progress. That restarts the backoff and max_wait.

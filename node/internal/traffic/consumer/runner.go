@@ -162,19 +162,7 @@ func (cr *channelRunner) run(ctx, callCtx context.Context, predecessors []predec
 	} else if cr.pausedBy != nil || cr.standByIfPinnedElsewhere() {
 		<-ctx.Done()
 	}
-	for ctx.Err() == nil {
-		active, exit, opened := cr.m.accepting.enter(ctx, errNotAcceptingWork)
-		if opened == nil {
-			consume(active, callCtx)
-			exit()
-			continue
-		}
-		cr.setState(api.ChannelPaused, errNotAcceptingWork.Error())
-		select {
-		case <-opened:
-		case <-ctx.Done():
-		}
-	}
+	cr.whileAccepting(ctx, func(active context.Context) { consume(active, callCtx) })
 }
 
 // consume opens the source and processes its messages, reconnecting with backoff, until ctx is canceled or

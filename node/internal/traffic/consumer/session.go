@@ -140,6 +140,7 @@ func (s *session) runWorker(w *worker) {
 	for h := s.nextMessage(w, nil, true); h != nil; {
 		var verdict connector.Verdict
 		err := recoverPanic(s.log, func() (err error) {
+			defer s.beginTask(h).End()
 			verdict, err = s.deliver(w, h)
 			return err
 		})

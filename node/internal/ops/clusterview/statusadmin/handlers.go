@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/wire/status"
@@ -16,7 +17,7 @@ type Cluster interface {
 	// Ready reports whether this node is serving.
 	Ready() bool
 	Status(ctx context.Context) api.Status
-	Nodes(ctx context.Context) []api.Node
+	NodesWithDetails(ctx context.Context, p content.Permission) []api.Node
 	// Problems returns the definitions that are not active, for every node that responds.
 	Problems(ctx context.Context) []api.NodeProblem
 }

@@ -5,11 +5,13 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/status"
+	"signalbox.internal/odb"
 )
 
 // health reports to a load balancer or a probe whether the node is serving, and nothing else.
@@ -48,7 +50,11 @@ func restrictedFindings(findings []api.Finding) []api.Finding {
 }
 
 func (h Handlers) nodes(c *endpoint.Call, _ wire.None) (api.List[api.Node], error) {
-	items := h.Cluster.Nodes(c.Context())
+	var details content.Permission
+	if c.Caller.Role.Includes(odb.Support) { // the role that can list files and workflow runs
+		details = c.Content()
+	}
+	items := h.Cluster.NodesWithDetails(c.Context(), details)
 	if items == nil {
 		items = []api.Node{}
 	}
