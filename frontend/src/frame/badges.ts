@@ -4,7 +4,7 @@ import { entryOf } from './sections'
 
 const byCondition = new Map([
   ['unresolved', 'messages'], ['unknown_outcome', 'outcomes'], ['backlog', 'queues'], ['odb', 'odb'], ['backup_age', 'backup'], ['paused', ''],
-  ['workflow_parked', 'workflows'], ['workflow_paused', 'workflows'], ['workflow_overdue', 'workflows'], ['upgrade_failed', 'upgrade'],
+  ['workflow_parked', 'workflows'], ['workflow_paused', 'workflows'], ['workflow_overdue', 'workflows'], ['workflow_failed', 'workflows'], ['upgrade_failed', 'upgrade'],
 ])
 
 /** Candidate entries, the most specific first. Whatever is not a definition belongs to the nodes. */

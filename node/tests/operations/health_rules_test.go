@@ -29,6 +29,7 @@ func TestDemoIsHealthy(t *testing.T) {
 
 func TestDocumentedRules(t *testing.T) {
 	n := startHealthNode(t, nodetest.Options{})
+	singular := strings.NewReplacer(" 1 messages", " 1 message", " 1 runs", " 1 run")
 	page := kittest.Read(t, "../../../docs/operations/health.md")
 	for _, r := range kittest.Must(n.API.AlertRules(t.Context()))(t) {
 		threshold, delay := "", odb.Duration(r.ForSeconds*float64(time.Second)).String()
@@ -40,7 +41,7 @@ func TestDocumentedRules(t *testing.T) {
 		}
 		_, row, _ := strings.Cut(page, "\n| `"+r.Name+"` |")
 		row, _, _ = strings.Cut(row, "\n")
-		if want := strings.Replace(fmt.Sprintf("|%s | %s | %s |", threshold, r.Severity, delay), " 1 messages", " 1 message", 1); !r.Defined && !strings.HasSuffix(row, want) {
+		if want := singular.Replace(fmt.Sprintf("|%s | %s | %s |", threshold, r.Severity, delay)); !r.Defined && !strings.HasSuffix(row, want) {
 			t.Errorf("the row of %s is %q, want it to end with %q", r.Name, row, want)
 		}
 	}

@@ -9,7 +9,7 @@ export const conditions = [
   'connection_down', 'connection_missing', 'node_down', 'node_drained', 'error_rate', 'unresolved', 'job_failed', 'job_late', 'backlog',
   'channel_silent', 'channel_down', 'certificate', 'disk', 'backup_age', 'backup_failed', 'odb', 'redis', 'inactive',
   'credentials_rejected', 'latency', 'rejected_requests', 'sign_in_reused', 'unknown_outcome', 'paused', 'messages_lost', 'readings_lost', 'readings_degraded', 'input_changed',
-  'workflow_parked', 'workflow_paused', 'workflow_overdue', 'upgrade_failed',
+  'workflow_parked', 'workflow_paused', 'workflow_overdue', 'workflow_failed', 'upgrade_failed',
 ] as const
 
 /** With those that api/findings derives for an earlier release. */
@@ -37,6 +37,7 @@ const parkedReasons = (detail: string): string =>
 /** The cause, as the server reports it, without a leading name that the title already has. */
 export function causeOf({ condition, name, message, detail = '' }: Subject): string {
   if (condition === 'workflow_parked') return parkedReasons(detail)
+  if (condition === 'workflow_failed') return t('health.advice.workflow_failed')
   const cause = isCondition(condition) && detail.startsWith(`${name}: `) ? detail.slice(name.length + 2) : detail
   return [summarized.includes(condition) ? message : '', cause].filter(Boolean).join(' · ')
 }

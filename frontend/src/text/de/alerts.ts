@@ -105,6 +105,7 @@ export const alerts = {
   'alerts.when.unknown_outcome': 'Der Ausgang eines Vorgangs ist ungeklärt',
   'alerts.when.unresolved': { one: 'Ein Dienst hat eine ungelöste Nachricht', other: 'Ein Dienst hat mindestens {n} ungelöste Nachrichten' },
   'alerts.when.upgrade_failed': 'Ein Upgrade schlägt fehl oder wird zurückgerollt',
+  'alerts.when.workflow_failed': { one: 'Ein Workflow hat einen fehlgeschlagenen Lauf', other: 'Ein Workflow hat mindestens {n} fehlgeschlagene Läufe' },
   'alerts.when.workflow_overdue': 'Ein Workflow-Lauf ist überfällig',
   'alerts.when.workflow_parked': 'Ein Workflow-Lauf ist angehalten',
   'alerts.when.workflow_paused': 'Ein Workflow-Lauf ist nach einer Wiederherstellung pausiert',

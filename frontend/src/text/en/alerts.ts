@@ -104,6 +104,7 @@ export const alerts = {
   'alerts.when.unknown_outcome': 'An operation has an unknown outcome',
   'alerts.when.unresolved': { one: 'A service has an unresolved message', other: 'A service has at least {n} unresolved messages' },
   'alerts.when.upgrade_failed': 'An upgrade fails or is rolled back',
+  'alerts.when.workflow_failed': { one: 'A workflow has a failed run', other: 'A workflow has at least {n} failed runs' },
   'alerts.when.workflow_overdue': 'A workflow run is overdue',
   'alerts.when.workflow_parked': 'A workflow run is parked',
   'alerts.when.workflow_paused': 'A workflow run is paused after a restore',

@@ -106,6 +106,7 @@ func (e *evaluation) run() {
 	e.observeUnresolved()
 	e.observeOutcomes()
 	e.observeWorkflows()
+	e.observeFailedRuns()
 	e.observeInputs()
 	e.observeCertificates()
 	e.observeBackup()

@@ -44,12 +44,13 @@ type ledgerFacts struct {
 	schedules        []api.BackupSchedule
 	schedulesUnknown bool
 
-	signIns   signInFacts
-	outcomes  outcomeFacts
-	inputs    inputFacts
-	workflows workflowFacts
-	upgrade   upgradeFacts
-	removed   []removedBuffer
+	signIns    signInFacts
+	outcomes   outcomeFacts
+	inputs     inputFacts
+	workflows  workflowFacts
+	failedRuns failedRunFacts
+	upgrade    upgradeFacts
+	removed    []removedBuffer
 }
 
 // failedRun is the last of a job's consecutive failures.
@@ -72,6 +73,9 @@ type ledger struct {
 	ledgerFacts
 	revision int64 // of jobs
 	backupAt time.Time
+
+	outcomeCount   recount[map[string]int64]
+	failedRunCount recount[map[string]int64]
 }
 
 func (l *ledger) read(ctx context.Context, cfg *Config, snap *odb.Snapshot, rules ruleSet) ledgerFacts {
@@ -84,9 +88,10 @@ func (l *ledger) read(ctx context.Context, cfg *Config, snap *odb.Snapshot, rule
 	}
 	l.readBackupSchedules(ctx, cfg, snap, readable)
 	l.signIns = readSignIns(ctx, cfg, readable)
-	l.outcomes = readOutcomes(ctx, cfg, readable)
+	l.outcomes = l.readOutcomes(ctx, cfg, readable)
 	l.inputs.read(ctx, cfg, readable)
 	l.workflows = readWorkflows(ctx, cfg, readable)
+	l.failedRuns = l.readFailedRuns(ctx, cfg, readable)
 	l.upgrade = readUpgrade(ctx, cfg, readable)
 	l.readRemovedBuffers(ctx, cfg, snap, readable)
 	overdue := !l.backupDue.IsZero() && rules.reports(backupAge(cfg.Cluster, l.backupDue, l.backedUp, cfg.Now()))

@@ -3,10 +3,9 @@ package health
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/runtime/outcomes"
-	outcomeswire "signalbox.internal/node/wire/outcomes"
 )
 
 // outcomeFacts counts the unknown outcomes.
@@ -15,16 +14,22 @@ type outcomeFacts struct {
 	unreadable bool
 }
 
-func readOutcomes(ctx context.Context, cfg *Config, readable bool) outcomeFacts {
+// reusePerOutcome is how long each unknown outcome delays the next count.
+const reusePerOutcome = 3 * time.Millisecond
+
+func (l *ledger) readOutcomes(ctx context.Context, cfg *Config, readable bool) outcomeFacts {
 	if !readable || cfg.Outcomes == nil {
 		return outcomeFacts{unreadable: !readable}
 	}
-	lost, err := cfg.Outcomes.List(ctx, outcomeswire.ListOnceInput{Lost: true, Limit: outcomes.MaxLost})
-	facts := outcomeFacts{byService: map[string]int64{}, unreadable: err != nil}
-	for _, r := range lost.Items {
-		facts.byService[r.Service]++
-	}
-	return facts
+	byService, err := l.outcomeCount.get(func() (map[string]int64, time.Duration, error) {
+		counts, err := cfg.Outcomes.CountUnknown(ctx)
+		var reuse time.Duration
+		for _, n := range counts {
+			reuse += time.Duration(n) * reusePerOutcome
+		}
+		return counts, reuse, err
+	})
+	return outcomeFacts{byService: byService, unreadable: err != nil}
 }
 
 // observeOutcomes reports the operations that wait for an operator's decision.

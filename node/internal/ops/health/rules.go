@@ -33,6 +33,7 @@ func builtIn() []api.AlertRule {
 		{Condition: api.ConditionUnresolved, Severity: warning, ForSeconds: 300, Threshold: 1, Unit: "messages"},
 		{Condition: api.ConditionUnknownOutcome, Severity: warning},
 		{Condition: api.ConditionWorkflowParked, Severity: warning},
+		{Condition: ConditionWorkflowFailed, Severity: warning, Threshold: 1, Unit: "runs"},
 		{Condition: api.ConditionWorkflowOverdue, Severity: warning, ForSeconds: 60},
 		{Condition: api.ConditionWorkflowPaused, Severity: warning, ForSeconds: 300},
 		{Condition: api.ConditionInputChanged, Severity: warning},

@@ -16,6 +16,8 @@ import (
 type Workflows interface {
 	// Attention returns the runs that are parked or paused, and those that are overdue.
 	Attention(ctx context.Context) (stopped, overdue []odb.WorkflowCount, err error)
+	// CountRuns counts the runs in the given states.
+	CountRuns(ctx context.Context, states ...odb.WorkflowState) ([]odb.WorkflowCount, error)
 }
 
 type workflowFacts struct {
