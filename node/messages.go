@@ -8,11 +8,12 @@ import (
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/runtime/trial"
 	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/internal/traffic/failures"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
-// openMessages builds what remembers messages and sends them again.
+// openMessages builds the message log and the manager of failed messages.
 func (n *Node) openMessages(context.Context) error {
 	n.messages = messagelog.New(messagelog.Config{
 		Node:        n.cfg.Name,
@@ -26,23 +27,36 @@ func (n *Node) openMessages(context.Context) error {
 		Now:         n.clock.Now,
 		Log:         n.log,
 		Members:     func() []odb.Member { return n.roster.History() },
+	})
+	n.failures = failures.New(failures.Config{
+		Messages:    n.messages,
+		Nodes:       n.peers,
+		Runs:        n.store,
+		DeadLetters: n.letters,
+		Secrets:     n.book.Secrets(),
+		Log:         n.log,
 		CheckResend: n.outcomes.CheckResend,
-		Sender: &messagelog.Sender{
+		Sender: &failures.Sender{
 			Tracer:    n.tracer,
 			Invoker:   n.invoker,
 			Services:  n.registry,
 			InvokerAt: n.callThen,
 			Snapshot:  func() *odb.Snapshot { return n.rec.Snapshot() },
-			Sources:   func() messagelog.Sources { return n.intake },
+			Sources:   func() failures.Sources { return n.intake },
 		},
 	})
 	return nil
 }
 
+// failedFiles is [failures.Manager.FailedFiles] for the parts that are built before that manager.
+func (n *Node) failedFiles(ctx context.Context) func(channelID, messageID string) bool {
+	return n.failures.FailedFiles(ctx)
+}
+
 // trials returns what runs undeployed code with the input of a message.
 func (n *Node) trials() *trial.Runner {
 	return trial.New(trial.Config{
-		Messages: n.messages,
+		Messages: n.failures,
 		Services: n.services,
 		Timeout:  n.cfg.ServiceTimeout,
 		Spool:    n.spool,
@@ -58,7 +72,7 @@ func (n *Node) trials() *trial.Runner {
 }
 
 // callThen returns what calls a service as it was in the package with a hash.
-func (n *Node) callThen(ctx context.Context, service, hash string) (then messagelog.Invoker, release func(), err error) {
+func (n *Node) callThen(ctx context.Context, service, hash string) (then failures.Invoker, release func(), err error) {
 	services, err := n.services.Then(ctx, service, hash)
 	if err != nil {
 		return nil, nil, err

@@ -77,6 +77,7 @@ import (
 	"signalbox.internal/node/internal/telemetry/stats"
 	"signalbox.internal/node/internal/traffic/channel"
 	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/node/internal/traffic/failures"
 	"signalbox.internal/node/internal/traffic/floating"
 	"signalbox.internal/node/internal/traffic/limits"
 	"signalbox.internal/node/internal/traffic/mesh"
@@ -206,6 +207,7 @@ type Node struct {
 	floating     *floating.Floating
 	figures      *history.Archive
 	messages     *messagelog.Log
+	failures     *failures.Manager
 	seeds        *joining.Seeds
 	admission    *joining.Admission
 

@@ -61,6 +61,7 @@ func (n *Node) peerRoutes() http.Handler {
 	n.floating.Handle(mux)
 	n.schedule.Handle(mux)
 	n.messages.Handle(mux)
+	n.failures.Handle(mux)
 	n.logs.Handle(mux)
 	n.flow.Handle(mux)
 	n.accessSync.Handle(mux)

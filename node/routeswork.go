@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
 	"signalbox.internal/node/internal/traffic/channel/channeladmin"
+	"signalbox.internal/node/internal/traffic/failures/failureadmin"
 	"signalbox.internal/node/internal/traffic/outgoing/connectionadmin"
 	"signalbox.internal/node/internal/traffic/outgoing/deviceadmin"
 	"signalbox.internal/node/internal/traffic/topics/topicadmin"
@@ -38,6 +39,7 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 			Messages: n.messages,
 			Cluster:  n.cluster,
 		}.Routes(),
+		failureadmin.Handlers{Failures: n.failures}.Routes(),
 		deviceadmin.Handlers{
 			Modbus:  n.channelView(),
 			Browser: n.cluster,
@@ -56,7 +58,7 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 		workflows.Routes(),
 		outcomeadmin.Handlers{
 			Ledger:    n.outcomes,
-			Messages:  n.messages,
+			Messages:  n.failures,
 			Workflows: workflows,
 		}.Routes(),
 		stateadmin.Handlers{

@@ -33,7 +33,7 @@ func (n *Node) openSchedule(context.Context) (err error) {
 			Store:          n.store,
 			OldestRevision: n.lowestRunning,
 			Prune:          n.durable.Prune,
-			PruneOutcomes:  func(ctx context.Context) error { return n.outcomes.Prune(ctx, n.messages, n.workflows) },
+			PruneOutcomes:  func(ctx context.Context) error { return n.outcomes.Prune(ctx, n.failures, n.workflows) },
 			Log:            n.log,
 			Audit:          n.acted,
 		}), n.figures.Job()},

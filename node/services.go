@@ -124,16 +124,17 @@ func (n *Node) openStores() {
 	})
 	n.identities = &feature.Watch{Gate: n.features, Capability: feature.RequestIDs}
 	n.ledger = ledger.New(ledger.Config{
-		Node:     n.cfg.Name,
-		Cursors:  n.durable,
-		Leases:   n.store,
-		Letters:  n.letters,
-		Messages: func() *messagelog.Log { return n.messages },
-		Now:      n.clock.Now,
-		Log:      n.log,
-		Snapshot: func() *odb.Snapshot { return n.rec.Snapshot() },
-		ODBDown:  func() bool { _, err := n.rec.Health(); return err != nil },
-		Mixed:    n.identities.Lacking,
+		Node:        n.cfg.Name,
+		Cursors:     n.durable,
+		Leases:      n.store,
+		Letters:     n.letters,
+		Messages:    func() *messagelog.Log { return n.messages },
+		FailedFiles: n.failedFiles,
+		Now:         n.clock.Now,
+		Log:         n.log,
+		Snapshot:    func() *odb.Snapshot { return n.rec.Snapshot() },
+		ODBDown:     func() bool { _, err := n.rec.Health(); return err != nil },
+		Mixed:       n.identities.Lacking,
 	})
 	n.workflows = n.newWorkflows()
 }

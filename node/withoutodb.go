@@ -224,7 +224,7 @@ func (n *Node) newDurable() *durable.Store {
 		AdmitMove:    func(ctx context.Context) error { return n.features().Require(ctx, feature.MovedMessages, "the move") },
 		AdmitJournal: func(ctx context.Context) error { return n.features().Require(ctx, feature.Origins, "the request") },
 		BeforePruningRuns: func(ctx context.Context, age time.Duration) error {
-			return n.workflows.RetainIDs(ctx, age, n.outcomes, n.messages)
+			return n.workflows.RetainIDs(ctx, age, n.outcomes, n.failures)
 		},
 		AdmitWorkflows: func(ctx context.Context) error { return n.features().Require(ctx, feature.Workflows, "it") },
 	})

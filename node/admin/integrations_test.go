@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/integration/integrationadmin"
 	"signalbox.internal/node/internal/runtime/ledger"
 	"signalbox.internal/node/wire/integrations"
@@ -29,7 +30,7 @@ func (noRuns) Rejected(context.Context, ledger.RejectedQuery) (integrations.Reje
 	return integrations.RejectedRecords{Items: []integrations.RejectedRecord{}}, nil
 }
 
-func (noRuns) Input(_ context.Context, _, id string) (ledger.Input, error) {
+func (noRuns) Input(_ context.Context, _, id string, _ content.Permission) (ledger.Input, error) {
 	return ledger.Input{}, odb.Errorf(odb.NotFound, "read input", id, "it is not stored")
 }
 

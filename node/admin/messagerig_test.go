@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/trial"
-	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -16,9 +16,9 @@ import (
 // start with "m" can be resent.
 type messages struct{ MessagesInterfaces }
 
-func (messages) List(_ context.Context, q client.MessageQuery, content bool) (client.Messages, error) {
+func (messages) List(_ context.Context, q client.MessageQuery, permission content.Permission) (client.Messages, error) {
 	out := client.Messages{Items: []client.Message{}, Coverage: client.Coverage{Nodes: 1, Of: 1, Missing: []string{}}}
-	if content && q.Search == "name=Ada" || q.CID == "cid-known" || q.Unresolved {
+	if permission.Granted() && q.Search == "name=Ada" || q.CID == "cid-known" || q.Unresolved {
 		out.Items = append(out.Items, client.Message{ID: "known", CID: "cid-known", Outcome: "failed"})
 	}
 	return out, nil
@@ -39,7 +39,7 @@ func (trials) Call(context.Context, deploy.Source, *service.Call, bool) (client.
 	return client.Trial{Outcome: "done"}, nil
 }
 
-func (messages) Content(_ context.Context, id string) (client.MessageContent, error) {
+func (messages) Content(_ context.Context, id string, _ content.Permission) (client.MessageContent, error) {
 	if id != "known" {
 		return client.MessageContent{}, odb.Errorf(odb.NotFound, "find message", id, "it is not there")
 	}
@@ -50,10 +50,10 @@ func (messages) Trace(_ context.Context, cid string) (client.Trace, error) {
 	return client.Trace{CID: cid, Messages: []client.Message{}, Spans: []client.Span{}}, nil
 }
 
-func (messages) Resend(_ context.Context, in client.Resend, by messagelog.Caller) (client.ResentMessages, error) {
+func (messages) Resend(_ context.Context, in client.Resend, account string, _ content.Permission) (client.ResentMessages, error) {
 	out := client.ResentMessages{Items: []client.Resent{}}
 	for _, id := range in.IDs {
-		r := client.Resent{ID: id, Outcome: "skipped", Error: by.Account + " cannot send it"}
+		r := client.Resent{ID: id, Outcome: "skipped", Error: account + " cannot send it"}
 		if strings.HasPrefix(id, "m") && !in.DryRun {
 			r = client.Resent{ID: id, CID: "new-" + id, Outcome: "done"}
 		}
@@ -62,7 +62,7 @@ func (messages) Resend(_ context.Context, in client.Resend, by messagelog.Caller
 	return out, nil
 }
 
-func (messages) Discard(_ context.Context, in client.Discard, _ messagelog.Caller) (client.DiscardedMessages, error) {
+func (messages) Discard(_ context.Context, in client.Discard, _ string, _ content.Permission) (client.DiscardedMessages, error) {
 	out := client.DiscardedMessages{Items: []client.Discarded{}}
 	for _, id := range in.IDs {
 		d := client.Discarded{ID: id, Outcome: "skipped", Error: "no node has it"}

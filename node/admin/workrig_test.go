@@ -20,6 +20,7 @@ import (
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
 	"signalbox.internal/node/internal/traffic/channel/channeladmin"
+	"signalbox.internal/node/internal/traffic/failures/failureadmin"
 	"signalbox.internal/node/internal/traffic/outgoing/connectionadmin"
 	"signalbox.internal/node/internal/traffic/outgoing/deviceadmin"
 	"signalbox.internal/node/internal/traffic/topics/topicadmin"
@@ -42,6 +43,7 @@ func workRoutes(cfg parts) []endpoint.Route {
 			Messages: messages{},
 			Cluster:  cfg.box,
 		}.Routes(),
+		failureadmin.Handlers{Failures: messages{}}.Routes(),
 		deviceadmin.Handlers{
 			Modbus:  noDevices{},
 			Browser: noDevices{},

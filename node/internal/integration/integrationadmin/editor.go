@@ -75,7 +75,7 @@ func (h Handlers) loadSample(c *endpoint.Call, integration string, s *integratio
 	if err := c.MayReadContent(); err != nil {
 		return err
 	}
-	switch input, err := h.Ledger.Input(c.Context(), integration, s.Message); {
+	switch input, err := h.Ledger.Input(c.Context(), integration, s.Message, c.Content()); {
 	case odb.KindOf(err) == odb.NotFound:
 	case input.Form == "records":
 		s.Name, s.Records = input.File, string(input.Data)
@@ -84,7 +84,7 @@ func (h Handlers) loadSample(c *endpoint.Call, integration string, s *integratio
 		s.Name, s.Content = input.File, input.Data
 		return err
 	}
-	content, err := h.Messages.Content(c.Context(), s.Message)
+	content, err := h.Messages.Content(c.Context(), s.Message, c.Content())
 	if err != nil {
 		return err
 	}

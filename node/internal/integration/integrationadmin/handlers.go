@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/editor"
 	"signalbox.internal/node/internal/integration/inventory"
@@ -21,13 +22,13 @@ type Ledger interface {
 	Unresolved(ctx context.Context) map[string]int64
 	Unfinished(ctx context.Context, integration string) ([]integrations.UnfinishedRun, error)
 	Rejected(ctx context.Context, q ledger.RejectedQuery) (integrations.RejectedRecords, error)
-	Input(ctx context.Context, integration, id string) (ledger.Input, error)
+	Input(ctx context.Context, integration, id string, permission content.Permission) (ledger.Input, error)
 	Forget(ctx context.Context, integration string, revision int64) error
 }
 
 // Messages is the message log of all nodes.
 type Messages interface {
-	Content(ctx context.Context, id string) (api.MessageContent, error)
+	Content(ctx context.Context, id string, permission content.Permission) (api.MessageContent, error)
 }
 
 // Handlers has what the operations need.

@@ -123,7 +123,7 @@ func (l *Ledger) newAttempt(ctx context.Context, c *service.Call, name string) *
 	now, root := l.cfg.Now(), c.Root()
 	a := &attempt{
 		progress: &progress{generation: generation{name, l.revisionOf(c.Service)}, header: header{Service: c.Service, CID: c.CID, Time: now, Started: now}, newMarks: marks{}},
-		call:     c, control: cmp.Or(resumable.Of(ctx, c), &resumable.Run{}), claim: messagelog.ResentRecord(ctx, c), met: map[uint64]bool{},
+		call:     c, control: cmp.Or(resumable.Of(ctx, c), &resumable.Run{}), claim: deadletter.ResentRecord(ctx, c), met: map[uint64]bool{},
 		origin: messagelog.Origin{CID: c.CID, Transport: root.Channel, Service: c.Service, Version: c.Version()},
 	}
 	input := c.Input

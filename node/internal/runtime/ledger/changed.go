@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
@@ -121,10 +122,13 @@ func inputOf(c *service.Call) Input {
 
 // Input returns a rejected record by its message ID, or the input of [integrations.Activity.Changed] by the ID or
 // correlation ID of its run. The error is NotFound for any other ID.
-func (l *Ledger) Input(ctx context.Context, integration, id string) (Input, error) {
+func (l *Ledger) Input(ctx context.Context, integration, id string, permission content.Permission) (Input, error) {
 	const op = "read input"
+	if err := permission.Require(op); err != nil {
+		return Input{}, err
+	}
 	if _, key, ok := messagelog.ParseLetterID(id); ok {
-		return l.recordInput(ctx, integration, key)
+		return l.recordInput(ctx, integration, key, permission)
 	}
 	var s sample
 	found, err := l.read(ctx, record.IntegrationInput, digest(integration), &s)
@@ -137,7 +141,7 @@ func (l *Ledger) Input(ctx context.Context, integration, id string) (Input, erro
 	return s.Input, nil
 }
 
-func (l *Ledger) recordInput(ctx context.Context, integration, key string) (Input, error) {
+func (l *Ledger) recordInput(ctx context.Context, integration, key string, permission content.Permission) (Input, error) {
 	const op = "read rejected record"
 	d, _, err := l.cfg.Letters.Get(ctx, key)
 	if err != nil {
@@ -146,16 +150,16 @@ func (l *Ledger) recordInput(ctx context.Context, integration, key string) (Inpu
 	if d.Record == nil || d.Record.Integration != integration {
 		return Input{}, odb.Errorf(odb.NotFound, op, key, "it is not a rejected record of %s", integration)
 	}
-	content, err := l.cfg.Messages().LetterContent(ctx, key)
+	stored, err := l.cfg.Messages().LetterContent(ctx, key, permission)
 	if err != nil {
 		return Input{}, err
 	}
-	if content.Input == nil {
-		return Input{}, odb.Errorf(odb.NotFound, op, key, "%s", content.Omitted)
+	if stored.Input == nil {
+		return Input{}, odb.Errorf(odb.NotFound, op, key, "%s", stored.Omitted)
 	}
-	in := Input{File: d.Record.File, Form: FormRecords, Data: jsonArray([]byte(content.Input.Text))}
+	in := Input{File: d.Record.File, Form: FormRecords, Data: jsonArray([]byte(stored.Input.Text))}
 	var fields map[string]json.RawMessage
-	if json.Unmarshal([]byte(content.Input.Text), &fields) == nil && fields["$rows"] != nil {
+	if json.Unmarshal([]byte(stored.Input.Text), &fields) == nil && fields["$rows"] != nil {
 		in.Data = fields["$rows"]
 	}
 	return in, nil

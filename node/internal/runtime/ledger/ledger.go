@@ -42,6 +42,9 @@ type Config struct {
 	Mixed    func() bool // whether a member derives the keys of runs from correlation IDs; can be nil
 	Now      func() time.Time
 	Log      *slog.Logger
+
+	// FailedFiles returns a function that reports whether a channel may still have a file among its failed ones.
+	FailedFiles func(context.Context) func(channelID, messageID string) bool
 }
 
 // Ledger is safe for concurrent use.

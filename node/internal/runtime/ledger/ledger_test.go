@@ -73,7 +73,8 @@ func (r *rig) restart() {
 	messages := messagelog.New(messagelog.Config{Dir: r.t.TempDir(), Log: log, Now: time.Now})
 	r.ledger = New(Config{
 		Node: "a", Cursors: r, Leases: r.DB, Letters: deadletter.New(deadletter.Config{Letters: r.DB, Leases: r.DB}), Log: log,
-		Messages: func() *messagelog.Log { return messages }, Snapshot: func() *odb.Snapshot { return &odb.Snapshot{} },
+		FailedFiles: func(context.Context) func(string, string) bool { return func(string, string) bool { return true } },
+		Messages:    func() *messagelog.Log { return messages }, Snapshot: func() *odb.Snapshot { return &odb.Snapshot{} },
 		ODBDown: func() bool { return r.down }, Now: func() time.Time { return r.now },
 	})
 	host, err := service.NewHost(r.ledger.Operations())

@@ -42,7 +42,7 @@ func (l *Ledger) prune(ctx context.Context) error {
 		return err
 	}
 	unresolved, coverage := l.cfg.Messages().Unresolved(ctx)
-	isFailedFile := l.cfg.Messages().FailedFiles(ctx)
+	isFailedFile := l.cfg.FailedFiles(ctx)
 	hasUnresolved := func(h *header) bool {
 		return len(coverage.Missing) > 0 || slices.ContainsFunc(unresolved, func(c messagelog.Count) bool { return c.Service == h.Service || c.Service == "" }) ||
 			isFailedFile(h.FileChannel, h.FileMessage)

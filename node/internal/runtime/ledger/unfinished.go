@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/wire/integrations"
 )
 
@@ -60,7 +61,7 @@ func (l *Ledger) Unfinished(ctx context.Context, integration string) (runs []int
 // belongs to its channel.
 func (l *Ledger) mayRepeat(ctx context.Context, h *header, state string) bool {
 	if h.CID != "" {
-		found, err := l.cfg.Messages().List(ctx, api.MessageQuery{CID: h.CID, Service: h.Service}, false)
+		found, err := l.cfg.Messages().List(ctx, api.MessageQuery{CID: h.CID, Service: h.Service}, content.Permission{})
 		if err != nil {
 			return true
 		}

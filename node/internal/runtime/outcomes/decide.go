@@ -12,14 +12,14 @@ import (
 	"unicode/utf8"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/odb"
 )
 
-// Messages is the cluster's message log.
+// Messages lists and resends the cluster's messages; *failures.Manager implements it.
 type Messages interface {
-	List(ctx context.Context, q api.MessageQuery, content bool) (api.Messages, error)
-	Resend(ctx context.Context, in api.Resend, by messagelog.Caller) (api.ResentMessages, error)
+	List(ctx context.Context, q api.MessageQuery, permission content.Permission) (api.Messages, error)
+	Resend(ctx context.Context, in api.Resend, account string, permission content.Permission) (api.ResentMessages, error)
 }
 
 // Decision is a stored decision whose messages can continue.
@@ -203,7 +203,7 @@ func (d Decision) Continue(ctx context.Context, log Messages, account string) ([
 		problems = append(problems, fmt.Errorf("not resent, because they may be other deliveries of the same message: %s; discard them, or resend them to write again", strings.Join(ids[:last], ", ")))
 		ids = ids[last:]
 	}
-	out, err := log.Resend(ctx, api.Resend{IDs: ids, Key: odb.NewID(), SkipResolved: true}, messagelog.Caller{Account: account})
+	out, err := log.Resend(ctx, api.Resend{IDs: ids, Key: odb.NewID(), SkipResolved: true}, account, content.Permission{})
 	for i := range out.Items {
 		if r := &out.Items[i]; strings.Contains(r.Warning, unrecordedWarning) { // the operator has just checked the device
 			r.Warning, r.MayRepeat = strings.Trim(strings.Replace(r.Warning, unrecordedWarning, "", 1), "; "), false
@@ -234,7 +234,7 @@ var errIncomplete = errors.New("not all messages could be searched")
 func eachUnresolved(ctx context.Context, log Messages, cid string, visit func(api.Message)) error {
 	var incomplete error
 	for q := (api.MessageQuery{CID: cid, Unresolved: true, Limit: 1000}); ; {
-		page, err := log.List(ctx, q, true)
+		page, err := log.List(ctx, q, content.Permission{})
 		for _, m := range page.Items {
 			visit(m)
 		}

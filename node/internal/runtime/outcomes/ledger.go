@@ -1,5 +1,5 @@
 // Package outcomes records operations that must not be repeated, so that an operator can settle those whose
-// outcome is unknown. Package state claims the keys of ctx.once, and package messagelog resends messages.
+// outcome is unknown. Package state claims the keys of ctx.once, and package failures resends messages.
 package outcomes
 
 import (

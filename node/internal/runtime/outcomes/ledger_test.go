@@ -11,6 +11,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/service"
 	outcomeswire "signalbox.internal/node/wire/outcomes"
 	"signalbox.internal/odb"
@@ -128,7 +129,7 @@ func (f fixedLog) FailedFiles(context.Context) func(string, string) bool {
 	return func(channel, message string) bool { return channel+"/"+message == f.file }
 }
 
-func (f fixedLog) List(context.Context, api.MessageQuery, bool) (api.Messages, error) {
+func (f fixedLog) List(context.Context, api.MessageQuery, content.Permission) (api.Messages, error) {
 	return f.page, nil
 }
 

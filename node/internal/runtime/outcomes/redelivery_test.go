@@ -8,7 +8,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -115,7 +115,7 @@ func TestCaughtUnknownWriteIsNotRepeated(t *testing.T) {
 	}
 }
 
-func (fixedLog) Resend(_ context.Context, in api.Resend, _ messagelog.Caller) (api.ResentMessages, error) {
+func (fixedLog) Resend(_ context.Context, in api.Resend, _ string, _ content.Permission) (api.ResentMessages, error) {
 	return api.ResentMessages{Items: make([]api.Resent, len(in.IDs))}, nil
 }
 

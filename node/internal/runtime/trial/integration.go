@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/runtime/deploy"
-	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb/textlimit"
@@ -72,7 +72,7 @@ func (r *recorder) ledger(preview *IntegrationPreview) map[string]service.Operat
 			if preview != nil {
 				begun["run"], begun["preview"] = "preview", preview
 			}
-			if claim := messagelog.ResentRecord(ctx, c); claim != nil {
+			if claim := deadletter.ResentRecord(ctx, c); claim != nil {
 				state, _ := c.Message.Meta["state"].(string)
 				begun["resend"] = map[string]any{"id": claim.Record.ID, "delivered": append([]string{}, claim.Record.Delivered...), "state": json.RawMessage(cmp.Or(state, "null"))}
 			}

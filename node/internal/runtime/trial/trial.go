@@ -28,7 +28,7 @@ const (
 	maxOutput = 64 << 10
 )
 
-// Messages rebuilds the calls of stored messages; *messagelog.Log implements it.
+// Messages rebuilds the calls of stored messages; *failures.Manager implements it.
 type Messages interface {
 	// Replay passes run the call of a message, or the reason why its channel rejects the input.
 	Replay(ctx context.Context, id string, run func(ctx context.Context, c *service.Call, invalid error)) (warning string, err error)

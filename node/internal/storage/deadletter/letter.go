@@ -1,6 +1,6 @@
 // Package deadletter stores the failed messages of topics, brokers and other sources in the ODB
 // until they are resent or discarded. Listing them with other messages, and calling services, is left to
-// packages messagelog and consumer.
+// packages failures and consumer.
 package deadletter
 
 import (

@@ -127,3 +127,65 @@ func (l *Log) saveActionResult(ctx context.Context, id int64, idempotencyKey, ac
 		return nil
 	})
 }
+
+// ActionHistory is what earlier resends and discards of an attempt have done.
+type ActionHistory struct {
+	Resolution *api.Resolution // nil if none has resolved it
+	SameKey    api.Resent      // the resend with the given idempotency key; without a CID if there is none
+}
+
+// Actions reads the stored results for an attempt on this node.
+func (l *Log) Actions(e *Entry, idempotencyKey string) (ActionHistory, error) {
+	found, err := l.store.actionResultsOf(e.record.id)
+	results := found[e.record.id]
+	return ActionHistory{Resolution: results.resolution(), SameKey: results[idempotencyKey].Resent}, err
+}
+
+// Action is the result of a resend or discard. Its JSON is a peer request.
+type Action struct {
+	Key    string      `json:"key"` // idempotency key
+	By     string      `json:"by"`  // the requesting account
+	Result *api.Resent `json:"result,omitempty"`
+}
+
+// markRequest asks a node to store an action with one of its attempts.
+type markRequest struct {
+	ID string `json:"id"`
+	Action
+}
+
+func (r markRequest) messageID() string { return r.ID }
+
+// SaveAction stores an action with an attempt on this node, and waits for the disk.
+func (l *Log) SaveAction(ctx context.Context, e *Entry, action Action) error {
+	defer l.failures.recheck(e.Message.Identity)
+	_, err := l.localMark(ctx, markRequest{ID: e.Message.ID, Action: action})
+	return err
+}
+
+// SaveLetterAction stores the action that has resolved a dead letter with the attempt that produced it, if a
+// reachable node still stores that attempt.
+func (l *Log) SaveLetterAction(ctx context.Context, letter api.Message, action Action) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), PeerTimeout)
+	defer cancel()
+	key, _ := deadLetterKey(letter.ID)
+	for _, a := range l.histories(ctx, []api.Message{letter}, listQuery{}, &api.Coverage{})[letter.Identity].Attempts {
+		if a.DeadLetterKey != key {
+			continue
+		}
+		if _, err := runOnOwner(ctx, l, "/messages/mark", markRequest{ID: a.ID, Action: action}, l.localMark); err != nil {
+			l.cfg.Log.DebugContext(ctx, "cannot record the resolution of a dead letter", "message", a.ID, "error", err)
+		}
+	}
+}
+
+func (l *Log) localMark(ctx context.Context, req markRequest) (struct{}, error) {
+	id, _, err := parseID(req.ID)
+	if err != nil || req.Result == nil {
+		return struct{}{}, err
+	}
+	if req.Result.Outcome == api.ResolvedByDiscard {
+		req.Key = discardKey
+	}
+	return struct{}{}, l.saveActionResult(ctx, id, req.Key, req.By, *req.Result)
+}

@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/odb"
 )
 
@@ -87,7 +88,7 @@ func (l *Log) Adopt(ctx context.Context, channel odb.Named[*odb.ChannelSpec], fa
 // listedUnderFormerName reports whether a failure is unresolved under the identity that it had before its
 // channel was renamed.
 func (l *Log) listedUnderFormerName(ctx context.Context, r *record) bool {
-	page, _ := l.List(ctx, api.MessageQuery{CID: r.cid, Unresolved: true}, false) // if in doubt, it is listed twice
+	page, _ := l.List(ctx, api.MessageQuery{CID: r.cid, Unresolved: true}, content.Permission{}) // if in doubt, it is listed twice
 	return slices.ContainsFunc(page.Items, func(m api.Message) bool { return m.Source == r.summary.Source && m.Identity != r.identity() })
 }
 

@@ -15,10 +15,10 @@ func TestAdoptAddsOnlyMissingFailures(t *testing.T) {
 	r := newRig(t, peertest.New(t, "a")[0], t.TempDir(), snapshotOf(t, `{}`))
 	r.waitFlushed(t)
 	r.clock.add(time.Second)
-	channel := odb.Named[*odb.ChannelSpec]{Definition: odb.Definition{Name: "channel-0"}, S: &odb.ChannelSpec{Transport: transportFile, Service: "orders"}}
+	channel := odb.Named[*odb.ChannelSpec]{Definition: odb.Definition{Name: "channel-0"}, S: &odb.ChannelSpec{Transport: TransportFile, Service: "orders"}}
 	failures := []connector.Failure{{Message: "a.csv/1", CID: "logged", At: r.clock.get(), Status: 500}, {Message: "b.csv/1", CID: "lost", At: r.clock.get(), Status: 422}}
 	r.exchange("logged", func(e *trace.Exchange) {
-		e.Transport, e.Source, e.Method, e.Path = transportFile, "a.csv/1", "", ""
+		e.Transport, e.Source, e.Method, e.Path = TransportFile, "a.csv/1", "", ""
 		fail(e)
 	})
 	check := func(when string, after time.Duration, want int, stored int64) {

@@ -91,7 +91,7 @@ func (r *record) redactPath(c *service.Call) {
 // error if the context could not be stored or cannot be decrypted.
 func (l *Log) contextOf(r *record) (cx callContext, err error) {
 	if r.summary.ContextLost {
-		return cx, notResendableError("its headers, query or metadata were too large to store, or it had attachments")
+		return cx, NotResendableError("its headers, query or metadata were too large to store, or it had attachments")
 	}
 	if r.summary.Context == "" {
 		return cx, nil

@@ -42,8 +42,8 @@ func groupIDOfMessage(m api.Message) failureGroupID {
 	return hashFailure(m.Service, m.Channel, m.Code, m.Place, m.Error)
 }
 
-// checkGroupID validates the cause filter of a query, which must be empty or the ID of a failure group.
-func checkGroupID(text string) error {
+// CheckGroupID validates the cause filter of a query, which must be empty or the ID of a failure group.
+func CheckGroupID(text string) error {
 	if text != "" && (len(text) != 2*len(failureGroupID{}) || strings.Trim(text, "0123456789abcdef") != "") {
 		return odb.Errorf(odb.Invalid, "list messages", "", "cause is %.50q; expected the ID of a failure group, as listed by signalbox messages --groups", text)
 	}

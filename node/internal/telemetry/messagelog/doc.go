@@ -2,6 +2,6 @@
 // whole cluster.
 //
 // [Log] is a [trace.Sink] that writes selected exchanges to its own SQLite files, within a size
-// limit. It searches, reads, resends and discards messages on all nodes. The only exchanges that
-// it starts are resends.
+// limit. It derives each message's state from its attempts on all nodes. It calls no service and no
+// source: package failures resends, corrects and discards messages.
 package messagelog

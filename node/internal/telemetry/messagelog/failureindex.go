@@ -70,7 +70,7 @@ const (
 // observed twice and in any order.
 func (idx *failureIndex) observe(r *record, localTag string) {
 	s := &r.summary
-	if s.Transport == transportWorkflow {
+	if s.Transport == TransportWorkflow {
 		return
 	}
 	shared := s.messageKey()
@@ -79,7 +79,7 @@ func (idx *failureIndex) observe(r *record, localTag string) {
 		return
 	}
 	identity := cmp.Or(shared, formatID(r.id, localTag))
-	needsAction := (r.outcome == outcomeFailed || r.outcome == outcomeRefused && !repliesToSender(s.Transport)) && !s.Retrying && s.DeadLetterKey == ""
+	needsAction := (r.outcome == outcomeFailed || r.outcome == outcomeRefused && !RepliesToSender(s.Transport)) && !s.Retrying && s.DeadLetterKey == ""
 	var last lastAttempt
 	if needsAction || r.outcome != outcomeDone && s.Resent != "" {
 		last = lastAttempt{r.id, r.groupID()}

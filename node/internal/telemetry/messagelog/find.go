@@ -336,7 +336,7 @@ type originFilter struct {
 }
 
 func (f originFilter) matches(transport, channel, source string) bool {
-	return (f.job == "" || transport == transportScheduler && source == f.job) && (len(f.channels) == 0 || channel != "" && slices.Contains(f.channels, channel))
+	return (f.job == "" || transport == TransportScheduler && source == f.job) && (len(f.channels) == 0 || channel != "" && slices.Contains(f.channels, channel))
 }
 
 // matchesSummary applies the filters on a message's keys, where it came from, what it called and why it failed.

@@ -9,6 +9,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/trace"
 )
@@ -100,10 +101,10 @@ func TestSearch(t *testing.T) {
 			t.Errorf("%s: %d messages, not %d", name, len(got), c.want)
 		}
 	}
-	if _, err := rigs[0].List(t.Context(), api.MessageQuery{Search: "number=42"}, false); err == nil || !strings.Contains(err.Error(), "which your role does not have") {
+	if _, err := rigs[0].List(t.Context(), api.MessageQuery{Search: "number=42"}, content.Permission{}); err == nil || !strings.Contains(err.Error(), "which your role does not have") {
 		t.Errorf("who may not read content searches it: %v", err)
 	}
-	if page, err := rigs[0].List(t.Context(), api.MessageQuery{Search: "łódź"}, false); err != nil || len(page.Items) != 0 {
+	if page, err := rigs[0].List(t.Context(), api.MessageQuery{Search: "łódź"}, content.Permission{}); err != nil || len(page.Items) != 0 {
 		t.Errorf("who may not read content finds %d messages by it, %v", len(page.Items), err)
 	}
 }

@@ -20,9 +20,9 @@ const gonePath = "/messages/gone"
 // enrolledByRestore is the [odb.Member.By] of a node that was restored from a backup.
 const enrolledByRestore = "restore"
 
-// addGone adds the lost logs that could have had messages of q's node and period. It does not wait
+// AddGone adds the lost logs that could have had messages of q's node and period. It does not wait
 // again for the nodes that are already missing.
-func (l *Log) addGone(ctx context.Context, q api.MessageQuery, c *api.Coverage) {
+func (l *Log) AddGone(ctx context.Context, q api.MessageQuery, c *api.Coverage) {
 	q = api.MessageQuery{Node: q.Node, From: q.From, To: q.To}
 	if r := l.rules.Load(); r != nil {
 		q.From = instant.Latest(q.From, l.cfg.Now().Add(-r.retention.maxAge))
@@ -30,7 +30,7 @@ func (l *Log) addGone(ctx context.Context, q api.MessageQuery, c *api.Coverage) 
 	if l.cfg.Members != nil {
 		c.Gone = logsOfFormerMembers(l.cfg.Members(), q)
 	}
-	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, PeerTimeout)
 	defer cancel()
 	own := func(ctx context.Context) ([]api.GoneLog, error) { return l.localGone(ctx, q) }
 	ask := func(ctx context.Context, v member.View) (gone []api.GoneLog, err error) {
@@ -41,8 +41,8 @@ func (l *Log) addGone(ctx context.Context, q api.MessageQuery, c *api.Coverage) 
 	}
 	for _, r := range peer.Each(ctx, l.cfg.Nodes, own, ask) {
 		c.Gone = append(c.Gone, r.Answer...)
-		if r.Err != nil && !isUnsupportedRoute(r.Err) {
-			addMissing(c, r.Node.Name)
+		if r.Err != nil && !IsUnsupportedRoute(r.Err) {
+			AddMissing(c, r.Node.Name)
 		}
 	}
 	slices.SortFunc(c.Gone, func(a, b api.GoneLog) int { return cmp.Or(cmp.Compare(a.Node, b.Node), a.Until.Compare(b.Until)) })
@@ -106,7 +106,7 @@ func whyRemoved(m odb.Member, all []odb.Member) string {
 // respond.
 func (l *Log) notFound(ctx context.Context, id string, missing []string) error {
 	c := api.Coverage{Missing: missing}
-	l.addGone(ctx, api.MessageQuery{}, &c)
+	l.AddGone(ctx, api.MessageQuery{}, &c)
 	var gaps strings.Builder
 	for _, g := range c.Gone {
 		gaps.WriteString("; not searched: " + g.Describe(func(t time.Time) string { return t.UTC().Format(time.RFC3339) }))

@@ -19,7 +19,7 @@ import (
 func (r *rig) expectGone(t *testing.T, q api.MessageQuery, want ...string) {
 	t.Helper()
 	<-r.opened
-	page, err := r.List(t.Context(), q, true)
+	page, err := r.List(t.Context(), q, reader)
 	var got []string
 	for _, g := range page.Coverage.Gone {
 		got = append(got, g.Node+" "+g.Reason)
@@ -51,13 +51,12 @@ func TestGoneWithItsNode(t *testing.T) {
 	r.expectGone(t, api.MessageQuery{From: ago(15)}, "c removed")
 	timeline, _ := r.Timeline(t.Context(), "o1")
 	trace, _ := r.Trace(t.Context(), "cid")
-	groups, _ := r.Groups(t.Context(), api.FailureGroupQuery{})
-	for i, c := range []api.Coverage{timeline.Coverage, trace.Coverage, groups.Coverage} {
+	for i, c := range []api.Coverage{timeline.Coverage, trace.Coverage} {
 		if len(c.Gone) != 3 {
 			t.Errorf("query %d has the coverage %+v", i, c)
 		}
 	}
-	if _, err := r.Content(t.Context(), "cid"); err == nil || !strings.Contains(err.Error(), "not searched: messages on node c before ") {
+	if _, err := r.Content(t.Context(), "cid", reader); err == nil || !strings.Contains(err.Error(), "not searched: messages on node c before ") {
 		t.Errorf("got %v, want the removed node", err)
 	}
 }

@@ -38,3 +38,20 @@ type cursor struct {
 }
 
 func (c cursor) String() string { return formatID(c.id, c.tag) }
+
+// IsMessageID distinguishes a message ID from a correlation ID.
+func (l *Log) IsMessageID(id string) bool {
+	_, tag, err := parseID(id)
+	return err == nil && (l.isNodeTag(tag) || isDeadLetterID(id))
+}
+
+// isNodeTag reports whether tag is the [nodeTag] of a cluster member. This distinguishes a message ID from a
+// correlation ID that happens to have the same format.
+func (l *Log) isNodeTag(tag string) bool {
+	for _, v := range l.cfg.Nodes.Views() {
+		if nodeTag(v.ID) == tag {
+			return true
+		}
+	}
+	return tag == l.tag
+}

@@ -125,7 +125,7 @@ func TestSearchReportsEvictedMessages(t *testing.T) {
 	r.stop()
 	r = newRig(t, peertest.New(t, "one")[0], dir, snap)
 	r.waitFlushed(t)
-	got, err := r.List(t.Context(), api.MessageQuery{Search: "100"}, true)
+	got, err := r.List(t.Context(), api.MessageQuery{Search: "100"}, reader)
 	if s := got.Scope; err != nil || !s.SizeLimited || !s.Since.After(start) || s.Content != api.ContentPartial || !s.Sampled {
 		t.Errorf("got %+v, %v", s, err)
 	}

@@ -28,9 +28,9 @@ func redactedDeadLetter(d deadletter.Letter, message *connector.Delivery, redact
 	case len(redactFields) > 0 && d.Record != nil && gjson.GetBytes(message.Body, UnparsedField).Exists():
 		out.Omitted = "the record could not be parsed, so the fields in messages.redact cannot be removed"
 	case valid:
-		out.Input = apiContent(body, d.Type, true)
+		out.Input = APIContent(body, d.Type, true)
 	default:
-		out.Input = apiContent(body, cmp.Or(d.Type, "application/octet-stream"), true)
+		out.Input = APIContent(body, cmp.Or(d.Type, "application/octet-stream"), true)
 	}
 	if d.Record != nil { // its metadata is internal
 		return out
@@ -44,7 +44,7 @@ func redactedDeadLetter(d deadletter.Letter, message *connector.Delivery, redact
 	}
 	if text, err := json.Marshal(meta); err == nil && len(meta) > 0 {
 		text, _ = redacted(text, redactFields)
-		out.Metadata = apiContent(text, "", true)
+		out.Metadata = APIContent(text, "", true)
 	}
 	return out
 }

@@ -2,12 +2,14 @@ package messagelog
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"slices"
 	"strings"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
@@ -16,9 +18,9 @@ import (
 // A dead letter in the ODB is listed instead of the attempts that led to it, because attempts can
 // expire or be lost with their node. A dead letter's ID ends in its key instead of a node's tag.
 
-// odbDisplayName is how the ODB appears in a result's list of unavailable nodes when dead letters cannot be
+// ODBDisplayName is how the ODB appears in a result's list of unavailable nodes when dead letters cannot be
 // read.
-const odbDisplayName = "the ODB"
+const ODBDisplayName = "the ODB"
 
 // deadLetterKey extracts the key from the message ID of a dead letter. It reports false for any other
 // ID.
@@ -42,7 +44,7 @@ func recordOfDeadLetter(d deadletter.Letter) *record {
 		r.outcome = outcomeRefused
 	}
 	if d.Record != nil {
-		r.summary.Identity, r.summary.Records = recordKeyPrefix+d.Key, RecordsRejected
+		r.summary.Identity, r.summary.Records = RecordKeyPrefix+d.Key, RecordsRejected
 	}
 	for _, name := range d.Outgoing {
 		r.summary.Spans = append(r.summary.Spans, storedSpan{Parent: trace.Root, Kind: string(trace.Outgoing), Name: name})
@@ -50,8 +52,8 @@ func recordOfDeadLetter(d deadletter.Letter) *record {
 	return r
 }
 
-// messageOfDeadLetter converts a dead letter to an entry of the message list.
-func messageOfDeadLetter(d deadletter.Letter) api.Message {
+// MessageOfLetter converts a dead letter to an entry of the message list.
+func MessageOfLetter(d deadletter.Letter) api.Message {
 	m := recordOfDeadLetter(d).toAPI(d.Node, d.Key)
 	m.Phases = nil // a dead letter has no timings
 	m.Orphaned = d.Orphaned && d.Record == nil
@@ -64,7 +66,7 @@ func (l *Log) deadLetterPage(ctx context.Context, q listQuery) (rows []api.Messa
 	if q.OmitLetters {
 		return nil, nil, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, PeerTimeout)
 	defer cancel()
 	query := deadletter.Query{Channel: q.Channel, From: q.MessageQuery.From, To: q.MessageQuery.To, Oldest: q.Oldest}
 	after := cursorOfID(q.After)
@@ -81,7 +83,7 @@ func (l *Log) deadLetterPage(ctx context.Context, q listQuery) (rows []api.Messa
 			return true
 		}
 		if l.deadLetterMatches(ctx, q, d) {
-			m := messageOfDeadLetter(d)
+			m := MessageOfLetter(d)
 			m.Keys, m.MoreKeys = listedKeys(d.Keys, keyFilter(q.Key))
 			rows = append(rows, m)
 		}
@@ -105,8 +107,8 @@ func (l *Log) deadLetterMatches(ctx context.Context, q listQuery, d deadletter.L
 	if !m.content {
 		return false
 	}
-	content, err := l.deadLetterContent(ctx, d.Key)
-	return err == nil && content.Input != nil && m.matchesContent([]byte(content.Input.Text))
+	stored, err := l.deadLetterContent(ctx, d.Key)
+	return err == nil && stored.Input != nil && m.matchesContent([]byte(stored.Input.Text))
 }
 
 // matchesNode reports whether a query's node filter selects the node called name. The filter is a node
@@ -128,7 +130,7 @@ func (l *Log) matchesNode(filter, name string) bool {
 func (l *Log) deadLetterContent(ctx context.Context, key string) (api.MessageContent, error) {
 	d, message, err := l.cfg.DeadLetters.Get(ctx, key)
 	if odb.KindOf(err) == odb.NotFound {
-		return api.MessageContent{}, odb.Errorf(odb.NotFound, "find message", key, "%v", errNoDeadLetter)
+		return api.MessageContent{}, odb.Errorf(odb.NotFound, "find message", key, "%v", ErrNoDeadLetter)
 	} else if err != nil {
 		return api.MessageContent{}, err
 	}
@@ -149,10 +151,33 @@ func isListedAttempt(m api.Message, h *history, coverage api.Coverage) bool {
 	if isDeadLetterID(m.ID) {
 		return true
 	}
-	return h.listedAttemptID() == m.ID && (!hasDeadLetter(m, h) || slices.Contains(coverage.Missing, odbDisplayName))
+	return h.listedAttemptID() == m.ID && (!hasDeadLetter(m, h) || slices.Contains(coverage.Missing, ODBDisplayName))
 }
 
 // hasDeadLetter reports whether an unresolved message has become a dead letter.
 func hasDeadLetter(m api.Message, h *history) bool {
 	return m.State == api.MessageFailed && h.Attempts[h.targetIndex()].DeadLetterKey != ""
+}
+
+// RecordKeyPrefix starts the identity of a rejected record.
+const RecordKeyPrefix = "record:"
+
+// ErrNoDeadLetter reports that a dead letter no longer exists.
+var ErrNoDeadLetter = errors.New("it is already resolved: its dead letter was resent or discarded")
+
+// LetterID returns the message ID of a dead letter.
+func LetterID(d deadletter.Letter) string { return formatID(firstIDAt(d.At), d.Key) }
+
+// ParseLetterID is the inverse of [LetterID].
+func ParseLetterID(id string) (at time.Time, key string, ok bool) {
+	key, ok = deadLetterKey(id)
+	return time.UnixMicro(cursorOfID(id).id / idsPerMicrosecond), key, ok
+}
+
+// LetterContent returns the content of a dead letter, as its channel's rules permit.
+func (l *Log) LetterContent(ctx context.Context, key string, permission content.Permission) (api.MessageContent, error) {
+	if err := permission.Require("read message"); err != nil {
+		return api.MessageContent{}, err
+	}
+	return l.deadLetterContent(ctx, key)
 }

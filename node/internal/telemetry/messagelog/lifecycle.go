@@ -63,13 +63,13 @@ func (l *Log) histories(ctx context.Context, rows []api.Message, filter listQuer
 // fetchHistories sends q to all nodes and appends the attempts that they return to the histories in
 // byIdentity. It adds unavailable nodes to coverage.
 func (l *Log) fetchHistories(ctx context.Context, q historyQuery, byIdentity map[string]*history, coverage *api.Coverage) {
-	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, PeerTimeout)
 	defer cancel()
 	local := func(ctx context.Context) (map[string]history, error) { return l.localHistories(ctx, q) }
 	for _, r := range peer.AskAll(ctx, l.cfg.Nodes, "/messages/history", q, local) {
-		if r.Err != nil && !isUnsupportedRoute(r.Err) {
+		if r.Err != nil && !IsUnsupportedRoute(r.Err) {
 			l.cfg.Log.DebugContext(ctx, "node returned no message history", "name", r.Node.Name, "error", r.Err)
-			addMissing(coverage, r.Node.Name)
+			AddMissing(coverage, r.Node.Name)
 		}
 		for identity, part := range r.Answer {
 			if h := byIdentity[identity]; h != nil && r.Err == nil {
@@ -79,18 +79,18 @@ func (l *Log) fetchHistories(ctx context.Context, q historyQuery, byIdentity map
 	}
 }
 
-// isUnsupportedRoute reports whether a request failed because the peer's release lacks the route.
-func isUnsupportedRoute(err error) bool {
+// IsUnsupportedRoute reports whether a request failed because the peer's release lacks the route.
+func IsUnsupportedRoute(err error) bool {
 	rejection, ok := errors.AsType[*peer.Refusal](err)
 	return ok && rejection.Status == http.StatusNotFound
 }
 
-// addMissing records in c that the given nodes, or the ODB, are missing from a result.
-func addMissing(c *api.Coverage, nodes ...string) {
+// AddMissing records in c that the given nodes, or the ODB, are missing from a result.
+func AddMissing(c *api.Coverage, nodes ...string) {
 	for _, name := range nodes {
 		if !slices.Contains(c.Missing, name) {
 			c.Missing = append(c.Missing, name)
-			if name != odbDisplayName {
+			if name != ODBDisplayName {
 				c.Nodes--
 			}
 		}
@@ -162,11 +162,11 @@ func (h *history) setLifecycle(m *api.Message) {
 		m.State = api.MessageDone
 	case resolution != nil:
 		m.State, m.Resolved, m.Resolution = api.MessageResolved, true, resolution
-	case m.Transport == transportWorkflow:
+	case m.Transport == TransportWorkflow:
 		m.State = "" // its run has the state
 	case subject.Retrying:
 		m.State = api.MessageRetrying
-	case subject.Outcome == outcomes[outcomeRefused] && repliesToSender(m.Transport) && subject.DeadLetterKey == "",
+	case subject.Outcome == outcomes[outcomeRefused] && RepliesToSender(m.Transport) && subject.DeadLetterKey == "",
 		m.Identity == m.ID && isSendersToRetry(m.Transport, m.Service, m.Status):
 		m.State = api.MessageRefused
 	case m.Resent != "" && m.Identity == m.ID:
@@ -180,7 +180,7 @@ func (h *history) setLifecycle(m *api.Message) {
 // table records whether another attempt follows, or that an attempt succeeded on a node that is now
 // unavailable.
 func (l *Log) applyJobRunStates(ctx context.Context, rows []api.Message) {
-	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, PeerTimeout)
 	defer cancel()
 	for i := range rows {
 		m := &rows[i]
@@ -237,7 +237,7 @@ func isRetriedBySender(m api.Message) bool {
 // messages returns a page with one row per message. It reads pages of attempts until the page is
 // full or [maxScanTime] has passed.
 func (l *Log) messages(ctx context.Context, q listQuery) (api.Messages, error) {
-	if err := cmp.Or(checkGroupID(q.Cause), keyFilter(q.Key).check()); err != nil {
+	if err := cmp.Or(CheckGroupID(q.Cause), keyFilter(q.Key).check()); err != nil {
 		return api.Messages{}, err
 	}
 	if strings.Contains(q.Channel, ",") {
@@ -254,7 +254,7 @@ func (l *Log) messages(ctx context.Context, q listQuery) (api.Messages, error) {
 		if err != nil {
 			return api.Messages{}, err
 		}
-		addMissing(&part.Coverage, out.Coverage.Missing...)
+		AddMissing(&part.Coverage, out.Coverage.Missing...)
 		out.Next, out.Coverage = part.Next, part.Coverage
 		all := l.setLifecycles(ctx, part.Items, q, &out.Coverage)
 		for _, m := range part.Items {

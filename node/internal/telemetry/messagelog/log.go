@@ -13,7 +13,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/node/internal/storage/deadletter"
@@ -29,7 +28,6 @@ type Config struct {
 	Nodes       *peer.Nodes // the cluster's nodes
 	Cipher      Cipher
 	Secrets     *redact.Values    // masked in displayed content; may be nil
-	Sender      *Sender           // nil disables resending
 	Runs        odb.Runs          // the history of job runs
 	DeadLetters *deadletter.Store // nil disables dead letters
 	Log         *slog.Logger
@@ -38,7 +36,7 @@ type Config struct {
 
 	Members func() []odb.Member // including the removed ones; nil means that none was removed
 
-	CheckResend func(ctx context.Context, m api.Message, bulk bool) (string, error) // what a resend may repeat, or why it must wait; can be nil
+	QueryWait time.Duration // how long a query waits for queued messages to be written; zero means 500 ms
 }
 
 // Cipher encrypts and decrypts content with the cluster's keys; *security.Keyring implements it.
@@ -73,8 +71,6 @@ type Log struct {
 	rules atomic.Pointer[rules]
 	store *store
 
-	queryWait time.Duration // how long a query waits for queued records to be written
-
 	mu          sync.Mutex // guards the following five fields
 	queue       []*record
 	queuedBytes int64
@@ -92,7 +88,6 @@ type Log struct {
 	openedAt         time.Time // set before opened is closed
 
 	rejections   recordRing
-	busy         sync.Map     // local IDs of the attempts that are being resent or discarded
 	stored, lost atomic.Int64 // numbers of messages
 	disk         writeStatus
 	tasks        chan func()   // functions to run on the writer goroutine
@@ -109,10 +104,13 @@ func New(cfg Config) *Log {
 	if cfg.HostNow == nil {
 		cfg.HostNow = time.Now
 	}
+	if cfg.QueryWait == 0 {
+		cfg.QueryWait = flushInterval
+	}
 	cfg.Log = cfg.Log.With("component", "messages")
 	return &Log{
 		cfg: cfg, tag: nodeTag(cfg.ID), store: &store{dir: cfg.Dir, now: cfg.Now, log: cfg.Log}, failures: failureIndex{byIdentity: map[string]*failure{}},
-		decisions: decisions{seed: maphash.MakeSeed()}, queryWait: flushInterval, adoptions: adoptions{checked: map[[2]string]time.Time{}},
+		decisions: decisions{seed: maphash.MakeSeed()}, adoptions: adoptions{checked: map[[2]string]time.Time{}},
 		tasks: make(chan func()), filling: make(chan struct{}, 1), opened: make(chan struct{}), stopped: make(chan struct{}),
 	}
 }
@@ -354,7 +352,7 @@ func (l *Log) runOnWriter(ctx context.Context, f func() error) error {
 }
 
 // awaitFlush flushes the queue, so that a query finds the newest messages. It waits at most
-// l.queryWait for a slow disk.
+// l.cfg.QueryWait for a slow disk.
 func (l *Log) awaitFlush(ctx context.Context) {
 	l.mu.Lock()
 	empty := len(l.queue) == 0 && !l.writing
@@ -362,7 +360,7 @@ func (l *Log) awaitFlush(ctx context.Context) {
 	if empty {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, l.queryWait)
+	ctx, cancel := context.WithTimeout(ctx, l.cfg.QueryWait)
 	defer cancel()
 	written := make(chan struct{})
 	select {
@@ -383,4 +381,9 @@ func (s *writeStatus) healthy() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.err == nil
+}
+
+// Flush writes the queued messages, and waits even for a slow disk.
+func (l *Log) Flush(ctx context.Context) error {
+	return l.runOnWriter(ctx, func() error { l.flush(); return nil })
 }

@@ -10,12 +10,13 @@ import (
 	"unicode/utf8"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 )
 
-// peerTimeout is how long a query waits for other nodes.
-const peerTimeout = 4 * time.Second
+// PeerTimeout is how long a query waits for other nodes.
+const PeerTimeout = 4 * time.Second
 
 // Handle registers the routes that other nodes call.
 func (l *Log) Handle(mux *http.ServeMux) {
@@ -25,22 +26,17 @@ func (l *Log) Handle(mux *http.ServeMux) {
 	mux.Handle("POST /messages/timeline", peer.Take(l.localTimeline))
 	mux.Handle("POST /messages/scope", peer.Take(l.localScope))
 	mux.Handle("POST "+gonePath, peer.Take(l.localGone))
-	mux.Handle("POST /messages/resend", peer.Take(l.localResend))
-	mux.Handle("POST "+correctPath, peer.Take(l.localResend))
 	mux.Handle("POST /messages/history", peer.Take(l.localHistories))
-	mux.Handle("POST /messages/mark", peer.Take(l.localSaveActionResult))
-	mux.Handle("POST /messages/discard", peer.Take(l.localDiscard))
+	mux.Handle("POST /messages/mark", peer.Take(l.localMark))
 	mux.Handle("POST /messages/unresolved", peer.Take(l.localCounts))
 	mux.Handle("POST /messages/call", peer.Take(l.localCall))
-	mux.Handle("POST /messages/groups", peer.Take(l.localGroups))
-	mux.Handle("POST "+sourcePath, peer.Take(l.localSourceAction))
 }
 
 // queryAllNodes sends a request to the route path of every other node, and calls handleLocally for this
 // node. It returns the successful replies, and a coverage report that names the nodes that did not
 // reply.
 func queryAllNodes[In, Out any](ctx context.Context, l *Log, path string, request In, handleLocally func(context.Context, In) (Out, error)) ([]peer.Reply[Out], api.Coverage) {
-	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, PeerTimeout)
 	defer cancel()
 	all := peer.AskAll(ctx, l.cfg.Nodes, path, request, func(ctx context.Context) (Out, error) { return handleLocally(ctx, request) })
 	coverage := api.Coverage{Of: len(all), Missing: []string{}}
@@ -55,10 +51,10 @@ func queryAllNodes[In, Out any](ctx context.Context, l *Log, path string, reques
 	return slices.DeleteFunc(all, func(r peer.Reply[Out]) bool { return r.Err != nil }), coverage
 }
 
-// List returns one page of messages, the newest first. searchContent permits searching their inputs and
+// List returns one page of messages, the newest first. With permission, a search covers their inputs and
 // outputs.
-func (l *Log) List(ctx context.Context, q api.MessageQuery, searchContent bool) (api.Messages, error) {
-	query, err := newListQuery(q, searchContent)
+func (l *Log) List(ctx context.Context, q api.MessageQuery, permission content.Permission) (api.Messages, error) {
+	query, err := newListQuery(q, permission)
 	if err != nil {
 		return api.Messages{}, err
 	}
@@ -66,7 +62,7 @@ func (l *Log) List(ctx context.Context, q api.MessageQuery, searchContent bool) 
 	if err != nil {
 		return out, err
 	}
-	l.addGone(ctx, q, &out.Coverage)
+	l.AddGone(ctx, q, &out.Coverage)
 	if q.Search+q.Key != "" {
 		out.Scope = new(l.scopeOf(ctx, query))
 	}
@@ -101,7 +97,7 @@ func (l *Log) mergePages(ctx context.Context, q listQuery) (api.Messages, error)
 		rows, last, err := l.deadLetterPage(ctx, q)
 		if err != nil && l.cfg.DeadLetters.HasLetters() {
 			l.cfg.Log.DebugContext(ctx, "cannot list dead letters", "error", err)
-			addMissing(&out.Coverage, odbDisplayName)
+			AddMissing(&out.Coverage, ODBDisplayName)
 		}
 		out.Items = append(out.Items, rows...)
 		if last != nil && (end == nil || order(*last, *end) < 0) {
@@ -177,16 +173,18 @@ type messageRef struct {
 	ID string `json:"id"`
 }
 
+func (r messageRef) messageID() string { return r.ID }
+
 // contentResponse is a node's response to a request for a message's content.
 type contentResponse struct {
 	Found   bool               `json:"found"`
 	Content api.MessageContent `json:"content"`
 }
 
-// resolveMessageID resolves id to a message ID. A message ID is returned unchanged; a correlation ID
+// ResolveMessageID resolves id to a message ID. A message ID is returned unchanged; a correlation ID
 // must belong to exactly one message.
-func (l *Log) resolveMessageID(ctx context.Context, id string) (string, error) {
-	if id == "" || l.isMessageID(id) {
+func (l *Log) ResolveMessageID(ctx context.Context, id string) (string, error) {
+	if id == "" || l.IsMessageID(id) {
 		_, _, err := parseID(id)
 		return id, err
 	}
@@ -203,8 +201,11 @@ func (l *Log) resolveMessageID(ctx context.Context, id string) (string, error) {
 }
 
 // Content returns the stored content of a message. id is its message ID or correlation ID.
-func (l *Log) Content(ctx context.Context, id string) (api.MessageContent, error) {
-	id, err := l.resolveMessageID(ctx, id)
+func (l *Log) Content(ctx context.Context, id string, permission content.Permission) (api.MessageContent, error) {
+	if err := permission.Require("read message"); err != nil {
+		return api.MessageContent{}, err
+	}
+	id, err := l.ResolveMessageID(ctx, id)
 	if err != nil {
 		return api.MessageContent{}, err
 	}
@@ -229,21 +230,21 @@ func (l *Log) localContent(ctx context.Context, m messageRef) (contentResponse, 
 	original, edited := l.correctionContent(r)
 	return contentResponse{Found: true, Content: l.masked(r.summary.Channel, api.MessageContent{
 		Original: original, Corrected: edited,
-		Input: apiContent(input, r.summary.InType, r.summary.HasIn), Output: apiContent(output, r.summary.OutType, r.summary.HasOut),
+		Input: APIContent(input, r.summary.InType, r.summary.HasIn), Output: APIContent(output, r.summary.OutType, r.summary.HasOut),
 	})}, nil
 }
 
-// apiContent converts content to its API form: text if it is valid UTF-8, and base64 otherwise. It
+// APIContent converts content to its API form: text if it is valid UTF-8, and base64 otherwise. It
 // returns nil if the content is not stored.
-func apiContent(content []byte, mediaType string, stored bool) *api.Content {
-	if !stored || content == nil {
+func APIContent(data []byte, mediaType string, stored bool) *api.Content {
+	if !stored || data == nil {
 		return nil
 	}
-	out := &api.Content{Type: cmp.Or(mediaType, "application/json"), Size: int64(len(content))}
-	if utf8.Valid(content) {
-		out.Text = string(content)
+	out := &api.Content{Type: cmp.Or(mediaType, "application/json"), Size: int64(len(data))}
+	if utf8.Valid(data) {
+		out.Text = string(data)
 	} else {
-		out.Base64 = content
+		out.Base64 = data
 	}
 	return out
 }

@@ -128,7 +128,7 @@ func (l *Log) addUnsearchedFiles(ctx context.Context, q listQuery, scope *api.Se
 	if len(channels) == 0 {
 		return
 	}
-	found, err := l.messages(ctx, listQuery{MessageQuery: api.MessageQuery{Transport: transportFile, Unresolved: true, Limit: maxFiles}, Channels: channels, OmitLetters: true})
+	found, err := l.messages(ctx, listQuery{MessageQuery: api.MessageQuery{Transport: TransportFile, Unresolved: true, Limit: maxFiles}, Channels: channels, OmitLetters: true})
 	if err != nil {
 		l.cfg.Log.DebugContext(ctx, "cannot list the failed files", "error", err)
 	}
@@ -138,7 +138,8 @@ func (l *Log) addUnsearchedFiles(ctx context.Context, q listQuery, scope *api.Se
 	}
 }
 
-const transportFile = "file"
+// TransportFile is the transport of file channels.
+const TransportFile = "file"
 
 func reportsRejects(c *odb.ChannelSpec) bool {
 	return c.File.Batch > 0 && c.File.BadRecords == "reject"

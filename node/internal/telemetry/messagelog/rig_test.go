@@ -13,14 +13,14 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/internal/platform/security"
-	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 )
 
-// rig is the running log of one node, with fake services that record their calls.
+// rig is the running log of one node.
 type rig struct {
 	*Log
 	tracer *trace.Tracer
@@ -28,10 +28,6 @@ type rig struct {
 	clock  *testClock
 	out    *testkit.Buffer
 	stop   func()
-
-	mu    sync.Mutex
-	calls []*service.Call
-	fails error // the error that the services return
 }
 
 type testClock struct {
@@ -79,14 +75,8 @@ func newRig(t testing.TB, n *peertest.Node, dir string, snap *odb.Snapshot) *rig
 	r := &rig{tracer: trace.New(), dir: dir, clock: &testClock{now: time.Now()}, out: &testkit.Buffer{}}
 	r.Log = New(Config{
 		Node: n.Name, ID: n.ID, Dir: dir, Nodes: n.Nodes, Cipher: ring, Runs: noRuns{}, Log: slog.New(slog.NewTextHandler(r.out, nil)), Now: r.clock.get, HostNow: r.clock.get,
-		Sender: &Sender{
-			Tracer: r.tracer, Invoker: r, Services: service.NewRegistry(), Snapshot: func() *odb.Snapshot { return snap },
-			InvokerAt: func(_ context.Context, service, hash string) (Invoker, func(), error) {
-				return nil, nil, fmt.Errorf("the code %s of %s was removed", hash, service)
-			},
-		},
+		QueryWait: testkit.Patience,
 	})
-	r.queryWait = testkit.Patience
 	r.tracer.Tell(r.Log)
 	r.Apply(t.Context(), snap)
 	r.Handle(n.Mux)
@@ -106,27 +96,6 @@ func newRig(t testing.TB, n *peertest.Node, dir string, snap *odb.Snapshot) *rig
 		}
 	})
 	return r
-}
-
-// Invoke replaces the services.
-func (r *rig) Invoke(_ context.Context, c *service.Call) ([]byte, error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.calls = append(r.calls, c)
-	if e := c.Exchange; e != nil {
-		e.Service, e.Input, e.Fault = c.Service, c.Input, service.AsError(r.fails).Fault()
-		if r.fails == nil {
-			e.Fault = trace.Fault{}
-		}
-	}
-	return []byte(`"done"`), r.fails
-}
-
-// callCount returns how often services were called.
-func (r *rig) callCount() int {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return len(r.calls)
 }
 
 type noRuns struct{ odb.Runs }
@@ -155,7 +124,7 @@ func fail(e *trace.Exchange) {
 func (r *rig) waitFlushed(t testing.TB) {
 	t.Helper()
 	testkit.Eventually(t, "all messages are written", func() bool {
-		err := r.runOnWriter(t.Context(), func() error { r.flush(); return nil })
+		err := r.Flush(t.Context())
 		return err == nil && r.disk.healthy()
 	})
 }
@@ -165,7 +134,7 @@ func (r *rig) list(t testing.TB, q api.MessageQuery) []api.Message {
 	t.Helper()
 	var all []api.Message
 	for {
-		page, err := r.List(t.Context(), q, true)
+		page, err := r.List(t.Context(), q, reader)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -175,3 +144,6 @@ func (r *rig) list(t testing.TB, q api.MessageQuery) []api.Message {
 		}
 	}
 }
+
+// reader may read and search content.
+var reader = content.For(odb.Admin, odb.Admin)

@@ -81,7 +81,7 @@ func rulesOf(snap *odb.Snapshot) *rules {
 		r.channels[ch.Name] = r.ruleOf(ch.S)
 		r.channels[ch.Name].channelID = ch.ID
 		r.orphaned.redact = append(r.orphaned.redact, lowerAll(ch.S.Messages.Redact)...)
-		if ch.S.Transport == transportFile {
+		if ch.S.Transport == TransportFile {
 			r.files, r.channels[ch.Name].fileChannelID = append(r.files, ch), ch.ID
 		}
 	}
@@ -168,14 +168,14 @@ func (r *rules) fileChannel(id string) string {
 // failed and slow messages, to rejections that the transport cannot report to the sender, and to retries and
 // resends, which may resolve an earlier failure.
 func isExemptFromSampling(e *trace.Exchange, outcome int, slow bool) bool {
-	return outcome == outcomeFailed || slow || isRepeated(e) || outcome == outcomeRefused && !repliesToSender(e.Transport)
+	return outcome == outcomeFailed || slow || isRepeated(e) || outcome == outcomeRefused && !RepliesToSender(e.Transport)
 }
 
 // isRepeated reports whether e is a retry or a resend.
 func isRepeated(e *trace.Exchange) bool { return e.Resent != "" || e.Attempt > 1 || e.Redelivered }
 
-// repliesToSender reports whether a transport returns a message's result to its sender, as HTTP does.
-func repliesToSender(transport string) bool { return transport == "http" || transport == "admin" }
+// RepliesToSender reports whether a transport returns a message's result to its sender, as HTTP does.
+func RepliesToSender(transport string) bool { return transport == "http" || transport == "admin" }
 
 // isSendersToRetry reports whether an HTTP channel responded with 503 before any service got the request, as an
 // asynchronous channel with a full queue does. Such a request cannot be resent, and its sender retries it.
@@ -218,4 +218,11 @@ func (l *rateLimiter) allow(now time.Time, limit int64) bool {
 		l.count.Store(0)
 	}
 	return l.count.Load() < limit && l.count.Add(1) <= limit
+}
+
+// FileChannel returns the current name of the file channel with an ID, or "" if there is none. known is false
+// until the configuration is loaded.
+func (l *Log) FileChannel(id string) (name string, known bool) {
+	r := l.rules.Load()
+	return r.fileChannel(id), r != nil
 }

@@ -21,7 +21,7 @@ func TestRulesOutliveTheirChannel(t *testing.T) {
 		if len(found) != 1 {
 			t.Fatalf("%s: got %d messages, want 1", cid, len(found))
 		}
-		content, err := r.Content(t.Context(), found[0].ID)
+		content, err := r.Content(t.Context(), found[0].ID, reader)
 		if err != nil || strings.Contains(content.Input.Text, "DE1") == redacted || (len(found[0].Keys) == 2) != redacted {
 			t.Errorf("%s: got the input %s, the keys %v and %v; want the channel's rules to apply: %t", cid, content.Input.Text, found[0].Keys, err, redacted)
 		}

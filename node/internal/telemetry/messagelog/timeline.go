@@ -46,7 +46,7 @@ func (l *Log) Timeline(ctx context.Context, key string) (api.Timeline, error) {
 	}
 	slices.SortStableFunc(out.Calls, func(a, b api.Span) int { return a.Start.Compare(b.Start) })
 	l.setLifecycles(ctx, out.Messages, listQuery{}, &out.Coverage)
-	l.addGone(ctx, api.MessageQuery{}, &out.Coverage)
+	l.AddGone(ctx, api.MessageQuery{}, &out.Coverage)
 	return out, nil
 }
 
@@ -57,7 +57,7 @@ func (l *Log) addDeadLetters(ctx context.Context, q listQuery, to *api.Timeline)
 	}
 	letters, last, err := l.deadLetterPage(ctx, q)
 	if err != nil && l.cfg.DeadLetters.HasLetters() {
-		addMissing(&to.Coverage, odbDisplayName)
+		AddMissing(&to.Coverage, ODBDisplayName)
 	}
 	to.More = to.More || last != nil
 	to.Messages = append(to.Messages, slices.DeleteFunc(letters, func(letter api.Message) bool {

@@ -25,7 +25,7 @@ func (l *Log) Trace(ctx context.Context, cid string) (api.Trace, error) {
 		})...)
 	}
 	l.setLifecycles(ctx, out.Messages, listQuery{}, &out.Coverage)
-	l.addGone(ctx, api.MessageQuery{}, &out.Coverage)
+	l.AddGone(ctx, api.MessageQuery{}, &out.Coverage)
 	slices.SortStableFunc(out.Messages, func(a, b api.Message) int { return cmp.Or(a.At.Compare(b.At), strings.Compare(a.ID, b.ID)) })
 	slices.SortStableFunc(out.Spans, func(a, b api.Span) int { return a.Start.Compare(b.Start) })
 	present := map[string]bool{}

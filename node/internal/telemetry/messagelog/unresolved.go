@@ -64,11 +64,11 @@ func (l *Log) Unresolved(ctx context.Context) ([]Count, api.Coverage) {
 			all.add(c)
 		}
 		if r.Answer.Partial {
-			addMissing(&coverage, r.Node.Name)
+			AddMissing(&coverage, r.Node.Name)
 		}
 	}
 	if l.cfg.DeadLetters != nil && l.countDeadLetters(ctx, all) != nil {
-		addMissing(&coverage, odbDisplayName)
+		AddMissing(&coverage, ODBDisplayName)
 	}
 	return all.sorted(), coverage
 }

@@ -12,13 +12,13 @@ import (
 	"signalbox.internal/odb/shellword"
 )
 
-// transportWorkflow marks the entries of workflow runs. The run owns their failures, so they are never
+// TransportWorkflow marks the entries of workflow runs. The run owns their failures, so they are never
 // unresolved and cannot be resent.
-const transportWorkflow = "workflow"
+const TransportWorkflow = "workflow"
 
 // workflowRun returns the run that an entry belongs to, if any.
 func (s *summary) workflowRun() (workflow, id string) {
-	if s.Transport == transportWorkflow {
+	if s.Transport == TransportWorkflow {
 		workflow, id, _ = strings.Cut(s.Source, "/")
 	}
 	return workflow, id

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/platform/redact"
@@ -130,7 +131,7 @@ func bundledRevisions(c *endpoint.Call, _ wire.None) ([]api.Revision, error) {
 }
 
 func (h Handlers) bundledMessages(c *endpoint.Call, _ wire.None) (api.Messages, error) {
-	return h.Messages.List(c.Context(), api.MessageQuery{Outcome: []string{"failed"}, Limit: bundledMessages}, false)
+	return h.Messages.List(c.Context(), api.MessageQuery{Outcome: []string{"failed"}, Limit: bundledMessages}, content.Permission{})
 }
 
 // bundledLogs writes one JSON object a line, the oldest first.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/clusterview/statusadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
@@ -38,7 +39,7 @@ type Cluster interface {
 
 // Messages is the message log of all nodes.
 type Messages interface {
-	List(ctx context.Context, q api.MessageQuery, content bool) (api.Messages, error)
+	List(ctx context.Context, q api.MessageQuery, permission content.Permission) (api.Messages, error)
 }
 
 // Handlers has what the operations need.

@@ -5,27 +5,21 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/wire/messages"
 )
 
 // Messages is the message log of all nodes.
 type Messages interface {
-	// List returns one page, newest first. The search includes stored content only if content is set.
-	List(ctx context.Context, q api.MessageQuery, content bool) (api.Messages, error)
-	// Groups returns the unresolved messages grouped by cause.
-	Groups(ctx context.Context, q api.FailureGroupQuery) (api.FailureGroups, error)
+	// List returns one page, newest first. The search includes stored content only with permission.
+	List(ctx context.Context, q api.MessageQuery, permission content.Permission) (api.Messages, error)
 	// Timeline returns the messages with a business key, and their outgoing calls.
 	Timeline(ctx context.Context, key string) (api.Timeline, error)
 	// Content returns the stored content of a message.
-	Content(ctx context.Context, id string) (api.MessageContent, error)
+	Content(ctx context.Context, id string, permission content.Permission) (api.MessageContent, error)
 	// Trace returns the messages and spans with a correlation ID, without requests and runs.
 	Trace(ctx context.Context, cid string) (api.Trace, error)
-	// Resend resends messages on behalf of an account.
-	Resend(ctx context.Context, in api.Resend, by messagelog.Caller) (api.ResentMessages, error)
-	// Discard resolves failed messages on behalf of an account without processing them.
-	Discard(ctx context.Context, in api.Discard, by messagelog.Caller) (api.DiscardedMessages, error)
 }
 
 // Cluster reports what the nodes' load balancers have recorded.
@@ -44,11 +38,8 @@ type Handlers struct {
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
 		endpoint.Handle(messages.ListMessages, h.listMessages),
-		endpoint.Handle(messages.ListFailureGroups, h.listFailureGroups),
 		endpoint.Handle(messages.MessageTimeline, h.messageTimeline),
 		endpoint.Handle(messages.MessageContent, h.messageContent),
 		endpoint.Handle(messages.Trace, h.trace),
-		endpoint.Handle(messages.ResendMessages, h.resendMessages),
-		endpoint.Handle(messages.DiscardMessages, h.discardMessages),
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire/channels"
 	"signalbox.internal/odb"
@@ -40,7 +41,7 @@ func (h Handlers) addCauses(ctx context.Context, channel string, failed []api.Ch
 	defer cancel()
 	causes := map[string]string{}
 	load := func(q api.MessageQuery) {
-		found, _ := h.Messages.List(ctx, q, false) // without it, the record's error remains
+		found, _ := h.Messages.List(ctx, q, content.Permission{}) // without it, the record's error remains
 		for _, m := range found.Items {
 			causes[m.CID] = m.Error
 		}

@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire"
@@ -20,7 +21,7 @@ type Channels interface {
 
 // Messages is the message log of all nodes.
 type Messages interface {
-	List(ctx context.Context, q api.MessageQuery, content bool) (api.Messages, error)
+	List(ctx context.Context, q api.MessageQuery, permission content.Permission) (api.Messages, error)
 }
 
 // Services lists the services that this node runs.

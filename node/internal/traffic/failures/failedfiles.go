@@ -1,4 +1,4 @@
-package messagelog
+package failures
 
 import (
 	"context"
@@ -8,31 +8,32 @@ import (
 )
 
 // FailedFiles returns a function that reports whether a file may still be among its channel's failed files.
-// It asks the source, because the log lacks an old failure until [Log.Adopt] has seen it. A channel that cannot
+// It asks the source, because the log lacks an old failure until [messagelog.Log.Adopt] has seen it. A channel that cannot
 // be asked, such as a paused one, may have any file. Use the function for one pass, in one goroutine.
-func (l *Log) FailedFiles(ctx context.Context) func(channelID, messageID string) bool {
-	rules, unavailable := l.rules.Load(), map[string]bool{}
+func (f *Manager) FailedFiles(ctx context.Context) func(channelID, messageID string) bool {
+	unavailable := map[string]bool{}
 	return func(channelID, messageID string) bool {
-		if rules == nil || unavailable[channelID] {
+		channel, configured := f.log.FileChannel(channelID)
+		if !configured || unavailable[channelID] {
 			return true
 		}
 		messageID, _, _ = strings.Cut(messageID, "/restart-") // the suffix of a file whose batches started again
-		req := sourceRequest{Action: actionCheck, Channel: rules.fileChannel(channelID), MessageID: messageID}
+		req := sourceRequest{Action: actionCheck, Channel: channel, MessageID: messageID}
 		if req.Channel == "" {
 			return false
 		}
-		found, known := l.checkAllSources(ctx, req)
+		found, known := f.checkAllSources(ctx, req)
 		unavailable[channelID] = !known
 		return found || !known
 	}
 }
 
 // checkAllSources asks every node, because each can have its own folder.
-func (l *Log) checkAllSources(ctx context.Context, req sourceRequest) (found, known bool) {
+func (f *Manager) checkAllSources(ctx context.Context, req sourceRequest) (found, known bool) {
 	ctx, cancel := context.WithTimeout(ctx, consumerNodeTimeout)
 	defer cancel()
-	local := func(ctx context.Context) (sourceResult, error) { return l.localSourceAction(ctx, req) }
-	for _, r := range peer.AskAll(ctx, l.cfg.Nodes, sourcePath, req, local) {
+	local := func(ctx context.Context) (sourceResult, error) { return f.localSourceAction(ctx, req) }
+	for _, r := range peer.AskAll(ctx, f.cfg.Nodes, sourcePath, req, local) {
 		if r.Err != nil || r.Answer.Error != "" && !r.Answer.Standby {
 			return false, false
 		}

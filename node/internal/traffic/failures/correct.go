@@ -1,4 +1,4 @@
-package messagelog
+package failures
 
 import (
 	"bytes"
@@ -13,8 +13,10 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
@@ -31,10 +33,10 @@ type correctionRequest struct {
 }
 
 // correct handles a resend request that has Edit or Input set.
-func (l *Log) correct(ctx context.Context, in api.Resend, by Caller) (api.ResentMessages, error) {
+func (f *Manager) correct(ctx context.Context, in api.Resend, account string, permission content.Permission) (api.ResentMessages, error) {
 	const op = "correct message"
 	switch {
-	case !by.Content:
+	case !permission.Granted():
 		return api.ResentMessages{}, odb.Errorf(odb.Denied, op, "", "a correction requires access to message content, which your role does not have")
 	case len(in.IDs) != 1:
 		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "exactly one id is required")
@@ -43,89 +45,87 @@ func (l *Log) correct(ctx context.Context, in api.Resend, by Caller) (api.Resent
 	case in.Input != nil && len(*in.Input) > api.MaxCorrection:
 		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "the input is %d bytes; the limit is %d", len(*in.Input), api.MaxCorrection)
 	}
-	requests, err := l.requestsFor(ctx, in.IDs[0])
+	requests, err := f.requestsFor(ctx, in.IDs[0])
 	if err != nil {
 		return api.ResentMessages{}, err
 	}
 	if len(requests) > 1 {
 		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, in.IDs[0], "this correlation ID has %d failed messages; pass the ID of one", len(requests))
 	}
-	req := actionRequest{ID: requests[0].ID, Key: in.Key, Version: in.Version, DryRun: in.DryRun, By: by.Account, Correction: &correctionRequest{Preview: in.Edit}}
+	req := actionRequest{ID: requests[0].ID, Key: in.Key, Version: in.Version, DryRun: in.DryRun, By: account, Correction: &correctionRequest{Preview: in.Edit}}
 	if in.Input != nil {
 		req.Correction.Input = []byte(*in.Input)
 	}
-	return api.ResentMessages{Items: []api.Resent{l.routeResend(ctx, req).Resent}, Coverage: l.nodeCoverage()}, nil
+	return api.ResentMessages{Items: []api.Resent{f.resendOne(ctx, req).Resent}, Coverage: f.nodeCoverage()}, nil
 }
 
 // correctionOf returns the correction that req asks for, if any, of a message in this node's log. The error says
 // why the message cannot be corrected.
-func (l *Log) correctionOf(ctx context.Context, t *actionTarget, req actionRequest, out *api.Resent) (*trace.Correction, error) {
+func (f *Manager) correctionOf(ctx context.Context, t *messagelog.Entry, req actionRequest, out *api.Resent) (*trace.Correction, error) {
 	if req.Correction == nil {
 		return nil, nil
 	}
-	if reason := t.skipReason(); reason != "" {
+	if reason := skipReason(t); reason != "" {
 		return nil, errors.New(reason + "; only a failed message can be corrected")
 	}
-	err := checkResendable(t.record, t.input)
-	isBody := t.summary.Service == ""
-	switch reason, _ := errors.AsType[notResendableError](err); {
-	case l.usesPGP(t):
+	err := t.InputErr
+	isBody := t.Service == ""
+	switch reason, _ := errors.AsType[messagelog.NotResendableError](err); {
+	case f.usesPGP(t):
 		return nil, errors.New("it cannot be corrected: its channel checks each file with PGP; ask the sender for a corrected file")
-	case l.isBatched(t):
+	case f.isBatched(t):
 		return nil, errors.New("its channel processes files in batches; edit the file in the failed folder, then resend it")
-	case t.summary.Transport == transportFile && (service.HasBlob(t.input) || t.input == nil && l.mayReadBlob(t)):
-		return l.fileCorrection(ctx, t, req, out)
+	case t.Transport == messagelog.TransportFile && (service.HasBlob(t.Input) || t.Input == nil && f.mayReadBlob(t)):
+		return f.fileCorrection(ctx, t, req, out)
 	case err != nil:
 		return nil, fmt.Errorf("it cannot be corrected: %s", cmp.Or(string(reason), err.Error()))
-	case isBody && t.summary.Status == http.StatusRequestEntityTooLarge:
+	case isBody && t.Message.Status == http.StatusRequestEntityTooLarge:
 		return nil, errors.New("it cannot be corrected: its body exceeded a limit, so the stored copy may be incomplete")
 	}
-	return l.completeCorrection(&trace.Correction{Type: t.summary.InType, Original: t.input, Body: isBody}, t.record, req, out)
+	return f.completeCorrection(&trace.Correction{Type: t.InputType, Original: t.Input, Body: isBody}, t, req, out)
 }
 
-// deadLetterCorrection is [Log.correctionOf] for a dead letter.
-func (l *Log) deadLetterCorrection(d deadletter.Letter, message *connector.Delivery, req actionRequest, out *api.Resent) (*trace.Correction, error) {
+// deadLetterCorrection is [Manager.correctionOf] for a dead letter.
+func (f *Manager) deadLetterCorrection(d deadletter.Letter, message *connector.Delivery, req actionRequest, out *api.Resent) (*trace.Correction, error) {
 	if req.Correction == nil {
 		return nil, nil
 	}
-	redact := l.rules.Load().forChannel(d.Channel).redact
-	switch _, hidden := redacted(message.Body, redact); {
+	switch {
 	case !d.HasBody || message.Fault != nil:
 		return nil, errors.New("it cannot be corrected: its source did not deliver a complete message")
-	case hidden:
+	case f.log.RedactsPartOf(d.Channel, message.Body):
 		return nil, errors.New("it cannot be corrected: messages.redact hides part of its input; it can be resent unchanged")
 	}
 	c := &trace.Correction{Type: d.Type, Original: message.Body, Body: !message.Origin.Decoded() && d.Record == nil}
 	if c.Body && !json.Valid(c.Original) {
 		c.Type = cmp.Or(c.Type, "text/plain")
 	}
-	return l.completeCorrection(c, recordOfDeadLetter(d), req, out)
+	return f.completeCorrection(c, messagelog.LetterEntry(d), req, out)
 }
 
 // completeCorrection checks that c.Original can be edited. It then adds the edited input to c or, for a
 // preview, the original to out.
-func (l *Log) completeCorrection(c *trace.Correction, r *record, req actionRequest, out *api.Resent) (*trace.Correction, error) {
-	rule := l.rules.Load().forChannel(r.summary.Channel)
-	spec, hasChannel := l.cfg.Sender.channel(r)
+func (f *Manager) completeCorrection(c *trace.Correction, r *messagelog.Entry, req actionRequest, out *api.Resent) (*trace.Correction, error) {
+	spec, hasChannel := f.cfg.Sender.channel(r)
 	text := c.Original
 	if hasChannel && c.Body && len(text) <= api.MaxCorrection {
 		text = editableText(c, spec)
 	}
 	switch {
-	case rule.keep == keepNone || rule.content == keepNone:
+	case !f.log.RetainsOriginal(r.Channel):
 		return nil, errors.New("it cannot be corrected: with messages.keep=none or messages.content=none, the original could not be retained")
 	case len(c.Original) > api.MaxCorrection:
 		return nil, fmt.Errorf("it cannot be corrected: its input is %d bytes; the limit is %d", len(c.Original), api.MaxCorrection)
 	case !utf8.Valid(text) || bytes.IndexByte(c.Original, 0) >= 0:
 		return nil, errors.New("it cannot be corrected: its input is not UTF-8 text")
-	case l.cfg.Secrets.In(c.Original) || l.cfg.Secrets.In(text):
+	case f.cfg.Secrets.In(c.Original) || f.cfg.Secrets.In(text):
 		return nil, errors.New("it cannot be corrected: its input contains a secret; it can be resent unchanged")
-	case !hasChannel && r.summary.Channel != "" && r.summary.DeadLetterKey != "", !hasChannel && c.Body:
+	case !hasChannel && r.Channel != "" && r.DeadLetterKey != "", !hasChannel && c.Body:
 		return nil, errors.New("it cannot be corrected: its channel was deleted or renamed")
 	case c.Body && spec.Body == payload.None:
 		return nil, errors.New("it cannot be corrected: its channel passes no body to the service")
 	case req.Correction.Preview:
-		out.Editable = apiContent(append([]byte{}, text...), c.Type, true)
+		out.Editable = messagelog.APIContent(append([]byte{}, text...), c.Type, true)
 		return nil, nil
 	}
 	c.By, c.Edited = req.By, append([]byte{}, req.Correction.Input...)
@@ -146,28 +146,4 @@ func checkEditedJSON(text []byte) error {
 	before := padded[:max(syntax.Offset-1, 0)]
 	line, column := 1+bytes.Count(before, []byte("\n")), 1+utf8.RuneCount(before[bytes.LastIndexByte(before, '\n')+1:])
 	return fmt.Errorf("the corrected input is not valid JSON: line %d, column %d: %w", line, column, syntax)
-}
-
-// storedCorrection is the stored form of a [trace.Correction]. The texts are redacted and encrypted like an
-// input, and empty if they could not be stored.
-type storedCorrection struct {
-	By       string `json:"by"`
-	Type     string `json:"t,omitempty"`
-	Original string `json:"o,omitempty"`
-	Edited   string `json:"e,omitempty"`
-}
-
-// encryptCorrection adds the correction of a record, if it has one, to its summary.
-func (l *Log) encryptCorrection(r *record) {
-	if c := r.correction; c != nil {
-		r.summary.Correction = storedCorrection{By: c.By, Type: c.Type}
-		r.summary.Correction.Original, _ = l.redactAndEncrypt(r, append([]byte{}, c.Original...), c.Type, "original")
-		r.summary.Correction.Edited, _ = l.redactAndEncrypt(r, append([]byte{}, c.Edited...), c.Type, "edited")
-	}
-}
-
-// correctionContent returns the texts of a record's correction; nil if it has none.
-func (l *Log) correctionContent(r *record) (original, edited *api.Content) {
-	c := r.summary.Correction
-	return apiContent(l.decrypt(c.Original, r.cid, "original"), c.Type, true), apiContent(l.decrypt(c.Edited, r.cid, "edited"), c.Type, true)
 }

@@ -1,4 +1,4 @@
-package messagelog
+package failures
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/payload"
+	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/odb"
 )
 
@@ -17,9 +18,9 @@ const outcomeProcessing = "processing"
 const batchResendWait = 10 * time.Second
 
 // isBatched reports whether the channel of t processes files in batches.
-func (l *Log) isBatched(t *actionTarget) bool {
-	for _, channel := range odb.Each[*odb.ChannelSpec](l.cfg.Sender.Snapshot()) {
-		if channel.Name == t.summary.Channel {
+func (f *Manager) isBatched(t *messagelog.Entry) bool {
+	for _, channel := range odb.Each[*odb.ChannelSpec](f.cfg.Sender.Snapshot()) {
+		if channel.Name == t.Channel {
 			return channel.S.File.Batch > 0
 		}
 	}
@@ -27,18 +28,18 @@ func (l *Log) isBatched(t *actionTarget) bool {
 }
 
 // isLongStream reports whether t is a file that is passed as a blob to a call that may outlast a request.
-func (l *Log) isLongStream(t *actionTarget) bool {
-	spec, ok := l.cfg.Sender.channel(t.record)
-	return ok && spec.Transport == transportFile && spec.Body == payload.Blob && spec.Timeout.Std() > maxBulkDuration
+func (f *Manager) isLongStream(t *messagelog.Entry) bool {
+	spec, ok := f.cfg.Sender.channel(t)
+	return ok && spec.Transport == messagelog.TransportFile && spec.Body == payload.Blob && spec.Timeout.Std() > maxBulkDuration
 }
 
-// resendInBackground runs [Log.resendLocked] in a goroutine, for a file whose processing may outlast
+// resendInBackground calls run in a goroutine, for a file whose processing may outlast
 // the request, and waits up to [batchResendWait] for the result. The resend stops at the latest when
 // its channel stops. unlock is called when the resend has finished.
-func (l *Log) resendInBackground(ctx context.Context, t *actionTarget, req actionRequest, out *api.Resent, unlock func()) error {
+func resendInBackground(ctx context.Context, run func(context.Context, *api.Resent) error, out *api.Resent, unlock func()) error {
 	result, finished := *out, make(chan error, 1)
 	go func() {
-		err := l.resendLocked(context.WithoutCancel(ctx), t, req, &result)
+		err := run(context.WithoutCancel(ctx), &result)
 		unlock()
 		finished <- err
 	}()

@@ -1,4 +1,4 @@
-package messagelog
+package failures
 
 import (
 	"bytes"
@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -50,7 +51,7 @@ func TestResendRestoresRequest(t *testing.T) {
 	first.Header.Set("Cookie", "session=1")
 	first.Header.Set("X-Auth-Token", "1")
 	r.record(t, "a", fail, withRequest(first))
-	got, err := r.Resend(t.Context(), api.Resend{IDs: []string{"a"}}, Caller{Account: "ann"})
+	got, err := r.Resend(t.Context(), api.Resend{IDs: []string{"a"}}, "ann", content.Permission{})
 	if err != nil || got.Items[0].Outcome != "done" || got.Items[0].Warning != "" {
 		t.Fatalf("resend: %+v, %v", got, err)
 	}
@@ -64,7 +65,7 @@ func TestResendRestoresRequest(t *testing.T) {
 func TestIncompleteRequestIsSkipped(t *testing.T) {
 	t.Parallel()
 	large := request()
-	large.Header.Set("X-Large", strings.Repeat("x", minContextLimit))
+	large.Header.Set("X-Large", strings.Repeat("x", 64<<10))
 	const cut = "skipped some of its fields were redacted"
 	node := peertest.New(t, "one")[0]
 	r := newRig(t, node, t.TempDir(), snapshotOf(t, `{}`))
@@ -80,7 +81,7 @@ func TestIncompleteRequestIsSkipped(t *testing.T) {
 		"large":  {"none", withRequest(large), "skipped its headers, query or metadata were too large"},
 		"unread": {"none", func(e *trace.Exchange) { e.Service, e.Input = "", nil }, "skipped it was rejected before its body was read"},
 	} {
-		r.Apply(t.Context(), snapshotOf(t, `{"messages":{"redact":["`+c.redact+`"]}}`))
+		r.log.Apply(t.Context(), snapshotOf(t, `{"messages":{"redact":["`+c.redact+`"]}}`))
 		r.record(t, name, fail, c.change)
 		if got := r.resend(t, api.Resend{IDs: []string{name}}); len(got) != 1 || !strings.HasPrefix(got[0], c.want) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
@@ -120,7 +121,7 @@ func TestRequestWithoutContext(t *testing.T) {
 	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{}`, `{"path":"/h/{id}/{rest...}","service":"orders"}`))
 	r.record(t, "fits", fail, func(e *trace.Exchange) { e.Path = "/h/7/a/b" })
 	r.record(t, "moved", fail, func(e *trace.Exchange) { e.Path = "/old/7" })
-	got, err := r.Resend(t.Context(), api.Resend{IDs: []string{"fits", "moved"}}, Caller{Account: "ann"})
+	got, err := r.Resend(t.Context(), api.Resend{IDs: []string{"fits", "moved"}}, "ann", content.Permission{})
 	if err != nil || !strings.Contains(got.Items[0].Warning, "without its query and headers") || got.Items[1].Outcome != outcomeSkipped {
 		t.Fatalf("resend: %+v, %v", got, err)
 	}

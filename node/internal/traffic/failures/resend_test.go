@@ -1,4 +1,4 @@
-package messagelog
+package failures
 
 import (
 	"slices"
@@ -9,6 +9,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -18,7 +19,7 @@ import (
 // resend resends messages and returns their outcomes and explanations.
 func (r *rig) resend(t *testing.T, in api.Resend) []string {
 	t.Helper()
-	got, err := r.Resend(t.Context(), in, Caller{Account: "ann"})
+	got, err := r.Resend(t.Context(), in, "ann", content.Permission{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,7 +50,7 @@ func TestResendIsIdempotent(t *testing.T) {
 	var wg sync.WaitGroup
 	for i := range 8 {
 		wg.Go(func() {
-			_, _ = []*rig{one, two}[i%2].Resend(t.Context(), api.Resend{IDs: ids, Key: "click"}, Caller{Account: "ann"})
+			_, _ = []*rig{one, two}[i%2].Resend(t.Context(), api.Resend{IDs: ids, Key: "click"}, "ann", content.Permission{})
 		})
 	}
 	wg.Wait()
@@ -114,7 +115,7 @@ func TestResendFilter(t *testing.T) {
 	r.fails = service.Errorf(500, "internal", "still broken")
 	var was []string
 	for range 10 {
-		got, err := r.Resend(t.Context(), api.Resend{Query: q, Key: "k"}, Caller{Account: "ann"})
+		got, err := r.Resend(t.Context(), api.Resend{Query: q, Key: "k"}, "ann", content.Permission{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -169,7 +170,7 @@ func TestSkippedResendReportsTheReason(t *testing.T) {
 		"nothing": {}, "both": {IDs: []string{"a"}, Query: &api.MessageQuery{}}, "version": {IDs: []string{"a"}, Version: "old"},
 		"many": {IDs: make([]string, 1001)}, "long key": {IDs: []string{"a"}, Key: strings.Repeat("k", 101)},
 	} {
-		if _, err := r.Resend(t.Context(), in, Caller{Account: "ann"}); odb.KindOf(err) != odb.Invalid {
+		if _, err := r.Resend(t.Context(), in, "ann", content.Permission{}); odb.KindOf(err) != odb.Invalid {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -232,26 +233,8 @@ func TestFilterSelectsRefusedMessagesWithoutCaller(t *testing.T) {
 		r.clock.add(time.Millisecond)
 	}
 	r.waitFlushed(t)
-	got, err := r.Resend(t.Context(), api.Resend{Query: &api.MessageQuery{Limit: 1}}, Caller{Account: "ada"})
+	got, err := r.Resend(t.Context(), api.Resend{Query: &api.MessageQuery{Limit: 1}}, "ada", content.Permission{})
 	if err != nil || len(got.Items) != 1 || got.Items[0].Was != "file" || r.callCount() != 1 {
 		t.Errorf("got %+v (%v) after %d calls, want only the file", got.Items, err, r.callCount())
-	}
-}
-
-func TestContentByCorrelationID(t *testing.T) {
-	t.Parallel()
-	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{}`))
-	for _, cid := range []string{"order-1", "shared", "shared"} {
-		r.exchange(cid, fail)
-		r.clock.add(time.Millisecond)
-	}
-	r.waitFlushed(t)
-	if got, err := r.Content(t.Context(), "order-1"); err != nil || got.Input == nil || !strings.Contains(got.Input.Text, "Ada") {
-		t.Errorf("got %+v, %v", got, err)
-	}
-	for cid, want := range map[string]string{"shared": "several messages", "absent": "not found", "": "not a valid"} {
-		if _, err := r.Content(t.Context(), cid); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v, want %q", cid, err, want)
-		}
 	}
 }

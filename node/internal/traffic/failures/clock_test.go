@@ -1,4 +1,4 @@
-package messagelog
+package failures
 
 import (
 	"slices"

@@ -1,4 +1,4 @@
-package messagelog
+package failures
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 )
@@ -69,32 +70,32 @@ func (r sourceResult) err() error {
 
 // findFailedInSource reports whether the source of t still retains it as a failed (dead) message.
 // consumerNode is the node that has the source open, or nil if that is this node.
-func (l *Log) findFailedInSource(ctx context.Context, t *actionTarget) (found bool, consumerNode *member.View, err error) {
-	found, err = l.cfg.Sender.Sources().IsDead(ctx, t.summary.Channel, t.summary.Source)
+func (f *Manager) findFailedInSource(ctx context.Context, t *messagelog.Entry) (found bool, consumerNode *member.View, err error) {
+	found, err = f.cfg.Sender.Sources().IsDead(ctx, t.Channel, t.Source)
 	if !errors.Is(err, connector.ErrStandby) {
 		return found, nil, err
 	}
-	return l.callConsumerNode(ctx, actionCheck, t)
+	return f.callConsumerNode(ctx, actionCheck, t)
 }
 
 // discardFromSource removes a failed message from its source, and reports whether it was there.
-func (l *Log) discardFromSource(ctx context.Context, t *actionTarget) (bool, error) {
-	found, err := l.cfg.Sender.Sources().Discard(ctx, t.summary.Channel, t.summary.Source)
+func (f *Manager) discardFromSource(ctx context.Context, t *messagelog.Entry) (bool, error) {
+	found, err := f.cfg.Sender.Sources().Discard(ctx, t.Channel, t.Source)
 	if errors.Is(err, connector.ErrStandby) {
-		found, _, err = l.callConsumerNode(ctx, actionDiscard, t)
+		found, _, err = f.callConsumerNode(ctx, actionDiscard, t)
 	}
 	return found, err
 }
 
 // callConsumerNode asks the node that consumes t's channel to perform action on t. It sends the request to all
 // other nodes, because it does not know which one that is. found is true if the source had the failed message.
-func (l *Log) callConsumerNode(ctx context.Context, action string, t *actionTarget) (found bool, consumerNode *member.View, err error) {
+func (f *Manager) callConsumerNode(ctx context.Context, action string, t *messagelog.Entry) (found bool, consumerNode *member.View, err error) {
 	ctx, cancel := context.WithTimeout(ctx, consumerNodeTimeout)
 	defer cancel()
-	req := sourceRequest{Action: action, Channel: t.summary.Channel, MessageID: t.summary.Source}
+	req := sourceRequest{Action: action, Channel: t.Channel, MessageID: t.Source}
 	standby := func(context.Context) (sourceResult, error) { return sourceResult{Standby: true}, nil }
 	err = fmt.Errorf("no reachable node consumes channel %s; try again when one has taken over", req.Channel)
-	for _, r := range peer.AskAll(ctx, l.cfg.Nodes, sourcePath, req, standby) {
+	for _, r := range peer.AskAll(ctx, f.cfg.Nodes, sourcePath, req, standby) {
 		switch {
 		case r.Err != nil || r.Answer.Standby:
 		case r.Answer.Error != "":
@@ -108,22 +109,22 @@ func (l *Log) callConsumerNode(ctx context.Context, action string, t *actionTarg
 
 // send runs [Sender.send] locally, or on the node that has the message's source open if the input must
 // come from that source.
-func (l *Log) send(ctx context.Context, r *resend, originalVersion bool, out *api.Resent) error {
+func (f *Manager) send(ctx context.Context, r *resend, originalVersion bool, out *api.Resent) error {
 	if r.consumerNode == nil || !r.fromSource {
-		return l.cfg.Sender.send(ctx, r, originalVersion, out)
+		return f.cfg.Sender.send(ctx, r, originalVersion, out)
 	}
 	req := sourceRequest{
-		Action: actionResend, Channel: r.summary.Channel, MessageID: r.summary.Source, Transport: r.summary.Transport, Service: r.call.Service,
-		Identity: r.message.Identity, FailedCID: r.cid, CID: r.call.CID, Time: r.call.Message.Time,
+		Action: actionResend, Channel: r.Channel, MessageID: r.Source, Transport: r.Transport, Service: r.call.Service,
+		Identity: r.Message.Identity, FailedCID: r.CID, CID: r.call.CID, Time: r.call.Message.Time,
 	}
 	if originalVersion {
-		req.Version = r.summary.Version
+		req.Version = r.Version
 	}
 	if r.correction != nil {
 		req.Action, req.Correction = actionCorrect, r.correction
 	}
 	var result sourceResult
-	if err := l.cfg.Nodes.Ask(ctx, *r.consumerNode, sourcePath, req, &result); err != nil {
+	if err := f.cfg.Nodes.Ask(ctx, *r.consumerNode, sourcePath, req, &result); err != nil {
 		r.warnings = append(r.warnings, fmt.Sprintf("%s, which consumes the channel, did not respond: %v", r.consumerNode.Name, err))
 		return nil // the service may have been called, and out refers to the trace
 	}
@@ -136,11 +137,11 @@ func (l *Log) send(ctx context.Context, r *resend, originalVersion bool, out *ap
 
 // localSourceAction handles another node's request to check, discard or resend a failed message in a source
 // that this node has open.
-func (l *Log) localSourceAction(ctx context.Context, req sourceRequest) (result sourceResult, err error) {
-	if l.cfg.Sender.Sources == nil {
+func (f *Manager) localSourceAction(ctx context.Context, req sourceRequest) (result sourceResult, err error) {
+	if f.cfg.Sender.Sources == nil {
 		return sourceResult{Standby: true}, nil
 	}
-	switch sources := l.cfg.Sender.Sources(); req.Action {
+	switch sources := f.cfg.Sender.Sources(); req.Action {
 	case actionCheck:
 		result.Found, err = sources.IsDead(ctx, req.Channel, req.MessageID)
 	case actionRead:
@@ -148,12 +149,15 @@ func (l *Log) localSourceAction(ctx context.Context, req sourceRequest) (result 
 	case actionDiscard:
 		result.Found, err = sources.Discard(context.WithoutCancel(ctx), req.Channel, req.MessageID)
 	case actionResend, actionCorrect:
-		failed := &record{cid: req.FailedCID, summary: summary{Transport: req.Transport, Channel: req.Channel, Source: req.MessageID, Service: req.Service, Version: req.Version}}
+		failed := &messagelog.Entry{
+			Message: api.Message{Identity: req.Identity}, CID: req.FailedCID,
+			Transport: req.Transport, Channel: req.Channel, Source: req.MessageID, Service: req.Service, Version: req.Version,
+		}
 		r := &resend{
-			actionTarget: &actionTarget{record: failed, message: api.Message{Identity: req.Identity}}, fromSource: true, correction: req.Correction,
+			Entry: failed, fromSource: true, correction: req.Correction,
 			call: &service.Call{CID: req.CID, Service: req.Service, Channel: req.Transport, Message: &service.Message{ID: req.MessageID, Source: req.Channel, Attempt: 1, Time: req.Time}},
 		}
-		err = l.cfg.Sender.send(context.WithoutCancel(ctx), r, req.Version != "", &result.Resent)
+		err = f.cfg.Sender.send(context.WithoutCancel(ctx), r, req.Version != "", &result.Resent)
 		result.Warnings = r.warnings
 	default:
 		err = fmt.Errorf("unknown action %.40q", req.Action)

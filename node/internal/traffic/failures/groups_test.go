@@ -1,47 +1,27 @@
-package messagelog
+package failures
 
 import (
-	"context"
+	"bytes"
+	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"slices"
-	"strings"
 	"testing"
 	"time"
-	"unicode/utf8"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/peering/peer/peertest"
+	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 )
 
-func TestPatternOf(t *testing.T) {
-	for text, want := range map[string]string{
-		"no order 4711 for -12.50 EUR":                    "no order * for -* EUR",
-		`customer "A \"B\" C" or 'x' isn't in ` + "`crm`": `customer "*" or '*' isn't in ` + "`*`",
-		"dial tcp 10.0.0.7:5432: connection refused":      "dial tcp *: connection refused",
-		"id abcdef-4f2a-beef at 2030-01-02T03:04:05Z.":    "id * at *.",
-		"GET /orders/17/items for ada@example.com":        "GET /orders/*/items for *",
-		`unclosed " quote 1`:                              `unclosed " quote *`,
-	} {
-		if got := errorPattern(text); got != want {
-			t.Errorf("patternOf(%q) = %q, want %q", text, got, want)
-		}
-	}
-}
-
-func FuzzPatternOf(f *testing.F) {
-	f.Add(`a "b\" 1 'c ä-1 \`)
-	f.Fuzz(func(t *testing.T, text string) {
-		if got := errorPattern(text); strings.ContainsAny(got, "0123456789") || !utf8.ValidString(got) {
-			t.Errorf("patternOf(%q) = %q", text, got)
-		}
-	})
-}
+// recheckInterval is the longest time for which a node counts a failure that another node has resolved.
+const recheckInterval = 30 * time.Second
 
 func failWith(text string) func(*trace.Exchange) {
 	return func(e *trace.Exchange) { fail(e); e.Fault.Message = text }
@@ -62,7 +42,7 @@ func (r *rig) expectGroups(t *testing.T, want ...string) []api.FailureGroup {
 	if err != nil || !slices.Equal(got, want) || len(r.list(t, onlyUnresolved)) != found.Total {
 		t.Fatalf("groups %q with %d messages, %v; want %q", got, found.Total, err, want)
 	}
-	counts, coverage := r.Unresolved(t.Context())
+	counts, coverage := r.log.Unresolved(t.Context())
 	sum := 0
 	for _, c := range counts {
 		sum += c.Messages
@@ -86,7 +66,7 @@ func TestGroupsSelectTheirMessages(t *testing.T) {
 	one.record(t, "well")
 	one.record(t, "rejected", fail, func(e *trace.Exchange) { e.Fault.Status = http.StatusBadRequest })
 	found := two.expectGroups(t, "3 no order *", `2 no stock of "*"`)
-	if counts, _ := two.Unresolved(t.Context()); len(counts) != 1 || counts[0].Service != "orders" || !counts[0].Oldest.Equal(found[0].First) {
+	if counts, _ := two.log.Unresolved(t.Context()); len(counts) != 1 || counts[0].Service != "orders" || !counts[0].Oldest.Equal(found[0].First) {
 		t.Errorf("counts: %+v", counts)
 	}
 	orders := api.MessageQuery{Cause: found[0].Cause}
@@ -104,18 +84,18 @@ func TestGroupsSelectTheirMessages(t *testing.T) {
 	nodes[0].Mux = http.NewServeMux()
 	restarted := newRig(t, nodes[0], dir, snap)
 	restarted.expectGroups(t, "2 now rejected", `2 no stock of "*"`)
-	if got, err := restarted.Discard(t.Context(), api.Discard{Query: &api.MessageQuery{Cause: found[1].Cause}}, Caller{Account: "ann"}); err != nil || len(got.Items) != 2 {
+	if got, err := restarted.Discard(t.Context(), api.Discard{Query: &api.MessageQuery{Cause: found[1].Cause}}, "ann", content.Permission{}); err != nil || len(got.Items) != 2 {
 		t.Fatalf("discard: %+v, %v", got, err)
 	}
 	rejected := restarted.expectGroups(t, "2 now rejected")[0]
-	if got, err := restarted.Discard(t.Context(), api.Discard{IDs: []string{rejected.Sample.ID}}, Caller{Account: "ann"}); err != nil || len(got.Items) != 1 {
+	if got, err := restarted.Discard(t.Context(), api.Discard{IDs: []string{rejected.Sample.ID}}, "ann", content.Permission{}); err != nil || len(got.Items) != 1 {
 		t.Fatalf("discard: %+v, %v", got, err)
 	}
 	restarted.expectGroups(t, "1 now rejected")
 	restarted.clock.add(8 * 24 * time.Hour)
 	restarted.expectGroups(t)
 
-	if _, err := two.List(t.Context(), api.MessageQuery{Cause: "orders"}, true); odb.KindOf(err) != odb.Invalid {
+	if _, err := two.List(t.Context(), api.MessageQuery{Cause: "orders"}, reader); odb.KindOf(err) != odb.Invalid {
 		t.Errorf("an invalid cause: %v", err)
 	}
 }
@@ -133,36 +113,32 @@ func TestGroupsFollowAttemptsAcrossNodes(t *testing.T) {
 	one.clock.add(2 * time.Hour)
 	two.expectGroups(t, "1 malformed")
 	one.record(t, "resent", failWith("too large"), fileAttempt(1, false), func(e *trace.Exchange) { e.Resent = "moved back" })
-	two.clock.add(maxRecheckInterval)
+	two.clock.add(recheckInterval)
 	two.expectGroups(t, "1 too large")
 	one.record(t, "fixed", fileAttempt(1, false), func(e *trace.Exchange) { e.Redelivered = true })
-	two.clock.add(maxRecheckInterval)
+	two.clock.add(recheckInterval)
 	two.expectGroups(t)
 }
 
 func TestGroupsOmitJobsWithAttemptsLeft(t *testing.T) {
 	t.Parallel()
-	r, runs := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{"slow":"1h"}`)), &ledger{state: odb.RunPlanned}
-	r.cfg.Runs = runs
+	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{"slow":"1h"}`))
+	r.runs.set(odb.RunPlanned)
 	r.record(t, "cid", failWith("late"), func(e *trace.Exchange) {
-		e.Transport, e.Channel, e.Method, e.Source, e.Attempt, e.Call = transportScheduler, "", "", "nightly", 1, &service.Call{Job: &service.Job{Run: "run-1"}}
+		e.Transport, e.Channel, e.Method, e.Source, e.Attempt, e.Call = messagelog.TransportScheduler, "", "", "nightly", 1, &service.Call{Job: &service.Job{Run: "run-1"}}
 	})
 	r.expectGroups(t)
-	runs.set(odb.RunFailed)
-	r.clock.add(maxRecheckInterval)
+	r.runs.set(odb.RunFailed)
+	r.clock.add(recheckInterval)
 	r.expectGroups(t, "1 late")
 }
 
 func TestGroupsAndFiltersIncludeNodesOfEarlierReleases(t *testing.T) {
 	t.Parallel()
 	nodes, snap := peertest.New(t, "old", "new"), snapshotOf(t, `{"slow":"1h"}`)
-	old, current := newRig(t, nodes[0], t.TempDir(), snap), newRig(t, nodes[1], t.TempDir(), snap)
-	nodes[0].Mux = http.NewServeMux()
-	nodes[0].Mux.Handle("POST /messages/history", peer.Take(old.localHistories))
-	nodes[0].Mux.Handle("POST /messages", peer.Take(func(ctx context.Context, q listQuery) (nodePage, error) {
-		q.Cause, q.Invoked, q.Job, q.Channels = "", "", "", nil
-		return old.localPage(ctx, q)
-	}))
+	unserved := &peertest.Node{Name: nodes[0].Name, ID: nodes[0].ID, Nodes: nodes[0].Nodes, Mux: http.NewServeMux()}
+	old, current := newRig(t, unserved, t.TempDir(), snap), newRig(t, nodes[1], t.TempDir(), snap)
+	serveAsOldNode(t, nodes[0].Mux, unserved.Mux)
 	old.record(t, "a", failWith("no order 1"))
 	nested := func(e *trace.Exchange) { e.End(e.BeginService(0, time.Now(), "stock", "abc"), trace.Fault{}) }
 	old.record(t, "b", failWith("no stock"), nested)
@@ -177,7 +153,7 @@ func TestGroupsAndFiltersIncludeNodesOfEarlierReleases(t *testing.T) {
 	for i, r := range []*rig{old, current} {
 		for _, name := range []string{"x", "y", "z"} {
 			r.record(t, fmt.Sprint("channel ", name, i), func(e *trace.Exchange) { e.Channel = name })
-			r.record(t, fmt.Sprint("job ", name, i), func(e *trace.Exchange) { e.Transport, e.Channel, e.Source = transportScheduler, "", name })
+			r.record(t, fmt.Sprint("job ", name, i), func(e *trace.Exchange) { e.Transport, e.Channel, e.Source = messagelog.TransportScheduler, "", name })
 		}
 	}
 	current.expect(t, api.MessageQuery{Job: "y"}, "job y1 done done 1", "job y0 done done 1")
@@ -189,7 +165,7 @@ func TestGroupsOfManyMessages(t *testing.T) {
 	if testkit.In(testkit.Bench) {
 		n = 100_000
 	}
-	nodes, snap, dir := peertest.New(t, "one"), snapshotOf(t, largeRetention), t.TempDir()
+	nodes, snap, dir := peertest.New(t, "one"), snapshotOf(t, `{"messages":{"keep":"all","size":"1GiB"}}`), t.TempDir()
 	r := newRig(t, nodes[0], dir, snap)
 	for i := range n {
 		r.exchange(fmt.Sprint("cid", i), failWith(fmt.Sprintf("no %c for order %d", 'a'+i%20, i)))
@@ -212,7 +188,34 @@ func TestGroupsOfManyMessages(t *testing.T) {
 	measure("indexing after a restart", 5*time.Second, groups)
 	measure("grouping", 200*time.Millisecond, groups)
 	measure("counting", 100*time.Millisecond, func() bool {
-		counts, _ := r.Unresolved(t.Context())
+		counts, _ := r.log.Unresolved(t.Context())
 		return len(counts) == 1 && counts[0].Messages == n
 	})
+}
+
+// serveAsOldNode serves only lists and histories, and ignores the filters that later releases have added.
+func serveAsOldNode(t *testing.T, mux, current *http.ServeMux) {
+	mux.Handle("POST /messages/history", current)
+	mux.HandleFunc("POST /messages", func(w http.ResponseWriter, r *http.Request) {
+		var q map[string]json.RawMessage
+		err := json.NewDecoder(r.Body).Decode(&q)
+		for _, filter := range []string{"cause", "invoked", "job", "channels"} {
+			delete(q, filter)
+		}
+		text, _ := json.Marshal(q) // it was just decoded
+		if err != nil {
+			t.Error(err)
+		}
+		r.Body = io.NopCloser(bytes.NewReader(text))
+		current.ServeHTTP(w, r)
+	})
+}
+
+func TestGroupsNameLostLogs(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{}`))
+	r.members = []odb.Member{{ID: "2", Name: "two", Removed: time.Now(), MemberReport: odb.MemberReport{Control: "host:8183"}}}
+	if got, err := r.Groups(t.Context(), api.FailureGroupQuery{}); err != nil || len(got.Coverage.Gone) != 1 {
+		t.Errorf("got the coverage %+v and %v, want the removed node", got.Coverage, err)
+	}
 }

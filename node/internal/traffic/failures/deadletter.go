@@ -1,0 +1,178 @@
+package failures
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
+)
+
+// maxResendKeys is how many idempotency keys of past resends a dead letter retains.
+const maxResendKeys = 10
+
+// outOfOrderWarning is returned for the resend of a dead letter that has a message key. Deliveries are
+// not recorded by key, so the node cannot tell whether later messages were actually delivered.
+const outOfOrderWarning = "later messages with its key may have been delivered; check that this older one does not overwrite their data"
+
+// letterHolder is a [holder] whose message is in the ODB, so that any node can act on it.
+type letterHolder interface {
+	holder
+	// redeliver prepares the delivery of d; see [Sources.Redeliver].
+	redeliver(ctx context.Context, d *connector.Delivery) (Deliver, time.Duration, error)
+	// warnings returns the risks of a resend. isCheck is set if the message will not be sent now.
+	warnings(ctx context.Context, req actionRequest, isCheck bool) []string
+}
+
+// deadLetter is the [holder] of a message that a channel has stored in the ODB after its last attempt.
+type deadLetter struct {
+	f     *Manager
+	claim *deadletter.Claim
+}
+
+// claimLetter reserves a dead letter or a rejected record for one resend or discard. It returns
+// [messagelog.ErrNoDeadLetter] if that no longer exists.
+func (f *Manager) claimLetter(ctx context.Context, key string) (holder, error) {
+	claim, err := f.cfg.DeadLetters.Claim(ctx, key)
+	if odb.KindOf(err) == odb.NotFound {
+		return nil, messagelog.ErrNoDeadLetter
+	} else if err != nil {
+		return nil, err
+	}
+	return f.holderOfLetter(claim), nil
+}
+
+func (f *Manager) holderOfLetter(claim *deadletter.Claim) letterHolder {
+	if claim.Record != nil {
+		return rejectedRecord{deadLetter{f, claim}}
+	}
+	return deadLetter{f, claim}
+}
+
+func (h deadLetter) resend(ctx context.Context, req actionRequest) resendResponse {
+	return h.resendWith(ctx, req, h)
+}
+
+func (h deadLetter) discard(ctx context.Context, req actionRequest) api.Discarded {
+	defer h.claim.Release(ctx)
+	err := h.claim.Remove(context.WithoutCancel(ctx))
+	if err == nil {
+		h.f.log.SaveLetterAction(ctx, messagelog.MessageOfLetter(h.claim.Letter), req.action(api.Resent{ID: req.ID, Outcome: api.ResolvedByDiscard}))
+	}
+	return discardResult(h.claim.Service, "", err)
+}
+
+func (h deadLetter) redeliver(ctx context.Context, d *connector.Delivery) (Deliver, time.Duration, error) {
+	if h.claim.FormerChannel != "" && readings.Buffered(h.claim.Transport) { // the name identifies the device
+		renamed := *d
+		renamed.Body = readings.WithFormerName(d.Body, h.claim.FormerChannel)
+		d = &renamed
+	}
+	return h.f.cfg.Sender.Sources().Redeliver(ctx, h.claim.ChannelID, d)
+}
+
+func (deadLetter) warnings(context.Context, actionRequest, bool) []string { return nil }
+
+// resendWith resends the message at most once per idempotency key, as kind delivers it. Success removes it.
+func (h deadLetter) resendWith(ctx context.Context, req actionRequest, kind letterHolder) resendResponse {
+	c := h.claim
+	defer c.Release(ctx)
+	if i := slices.IndexFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == req.Key }); i >= 0 {
+		return resendResponse{Resent: c.Resends[i].Result}
+	}
+	out := resendResponse{Resent: api.Resent{ID: req.ID, Outcome: outcomeSkipped, Was: c.CID, Service: c.Service}}
+	if req.DryRun {
+		out.Message = new(messagelog.MessageOfLetter(c.Letter))
+	}
+	if err := h.f.resendClaimed(context.WithoutCancel(ctx), c, kind, req, &out.Resent); err != nil {
+		out.skip(err)
+	}
+	return out
+}
+
+// resendClaimed resends a claimed dead letter and writes the result to out. If it returns an error,
+// the service was not called.
+func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind letterHolder, req actionRequest, out *api.Resent) error {
+	message, err := c.Message(ctx)
+	if err != nil {
+		return err
+	}
+	correction, err := f.deadLetterCorrection(c.Letter, message, req, out)
+	if err != nil {
+		return err
+	}
+	if correction != nil {
+		message.Body = correction.Edited // the stored dead letter retains the original
+	}
+	warnings, err := f.checkRepeats(ctx, messagelog.MessageOfLetter(c.Letter), req, out)
+	if err != nil {
+		return err
+	}
+	deliver, timeout, err := kind.redeliver(ctx, message)
+	if err == nil && message.Key != "" {
+		warnings = append(warnings, outOfOrderWarning)
+	}
+	warnings = append(warnings, kind.warnings(ctx, req, err != nil || req.DryRun)...)
+	if err != nil || req.DryRun {
+		out.Outcome, out.Warning = outcomeWaiting, strings.Join(warnings, "; ")
+		return err
+	}
+	if err := c.Extend(ctx, timeout); err != nil {
+		return err
+	}
+	t := messagelog.LetterEntry(c.Letter)
+	r := &resend{Entry: t, call: t.Call(trace.NewCID()), fromSource: true, deliver: deliver, correction: correction, warnings: warnings}
+	if req.Version != versionOriginal {
+		r.call.Service = "" // the channel's current one
+	}
+	out.CID = r.call.CID
+	out.Error = "the resend was started; signalbox trace " + out.CID + " shows its outcome"
+	if req.Key != "" {
+		if err := saveResend(ctx, c, req.Key, *out); err != nil {
+			return fmt.Errorf("it was not resent because the attempt could not be recorded: %w", err)
+		}
+	}
+	if err := f.cfg.Sender.send(ctx, r, req.Version == versionOriginal, out); err != nil {
+		c.Resends = slices.DeleteFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == req.Key })
+		return errors.Join(err, c.Save(ctx))
+	}
+	if out.Outcome == outcomeDone {
+		if correction != nil {
+			// The new attempt has the only other copy of the original, so wait even for a slow disk.
+			_ = f.log.Flush(ctx)
+		}
+		err = c.Remove(ctx)
+		f.log.SaveLetterAction(ctx, t.Message, req.action(*out))
+	} else {
+		c.Attempts, c.Status, c.Error, c.Code, c.Location = c.Attempts+1, out.Status, out.Error, r.callErr.Code, r.callErr.Place
+		if c.Record != nil { // it remains a rejected record, whatever has failed now
+			c.Status, c.Error, c.Code, c.Location = t.Message.Status, c.Record.String(), t.Message.Code, ""
+		}
+		err = saveResend(ctx, c, req.Key, *out)
+	}
+	if err != nil {
+		r.warnings = append(r.warnings, fmt.Sprintf("its dead letter could not be updated and is still listed: %v", err))
+	}
+	out.Warning = strings.Join(r.warnings, "; ")
+	return nil
+}
+
+// saveResend saves a claimed dead letter. If the idempotency key is not empty, it first adds result to
+// the dead letter's recent resends.
+func saveResend(ctx context.Context, c *deadletter.Claim, idempotencyKey string, result api.Resent) error {
+	if idempotencyKey != "" {
+		result.Error = fmt.Sprintf("%.150s", result.Error)
+		c.Resends = append(slices.DeleteFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == idempotencyKey }), deadletter.Resend{Key: idempotencyKey, Result: result})
+		c.Resends = c.Resends[max(0, len(c.Resends)-maxResendKeys):]
+	}
+	return c.Save(ctx)
+}

@@ -1,0 +1,35 @@
+// Package failureadmin handles the admin operations for failed messages.
+package failureadmin
+
+import (
+	"context"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire/messages"
+)
+
+// Failures acts on the failed messages of all nodes; *failures.Manager implements it.
+type Failures interface {
+	// Groups returns the unresolved messages grouped by cause.
+	Groups(ctx context.Context, q api.FailureGroupQuery) (api.FailureGroups, error)
+	// Resend resends messages on behalf of an account.
+	Resend(ctx context.Context, in api.Resend, account string, permission content.Permission) (api.ResentMessages, error)
+	// Discard resolves failed messages on behalf of an account without processing them.
+	Discard(ctx context.Context, in api.Discard, account string, permission content.Permission) (api.DiscardedMessages, error)
+}
+
+// Handlers has what the operations need.
+type Handlers struct {
+	Failures Failures
+}
+
+// Routes returns the operations with their handlers.
+func (h Handlers) Routes() []endpoint.Route {
+	return []endpoint.Route{
+		endpoint.Handle(messages.ListFailureGroups, h.listFailureGroups),
+		endpoint.Handle(messages.ResendMessages, h.resendMessages),
+		endpoint.Handle(messages.DiscardMessages, h.discardMessages),
+	}
+}

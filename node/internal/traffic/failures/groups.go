@@ -1,0 +1,110 @@
+package failures
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/internal/telemetry/messagelog"
+)
+
+const groupsPath = "/messages/groups"
+
+// groupsByCause holds failure groups, keyed by their cause.
+type groupsByCause map[string]*api.FailureGroup
+
+// add merges g into the group with the same cause. The newer sample message is retained.
+func (groups groupsByCause) add(g api.FailureGroup) {
+	existing := groups[g.Cause]
+	if existing == nil {
+		groups[g.Cause] = &g
+		return
+	}
+	count, first := existing.Count+g.Count, slices.MinFunc([]time.Time{existing.First, g.First}, time.Time.Compare)
+	if g.Last.After(existing.Last) {
+		*existing = g
+	}
+	existing.Count, existing.First = count, first
+}
+
+// Groups returns the cluster's unresolved messages grouped by cause.
+func (f *Manager) Groups(ctx context.Context, q api.FailureGroupQuery) (api.FailureGroups, error) {
+	if err := messagelog.CheckGroupID(q.Cause); err != nil {
+		return api.FailureGroups{}, err
+	}
+	peerCtx, cancel := context.WithTimeout(ctx, messagelog.PeerTimeout)
+	defer cancel()
+	replies := peer.AskAll(peerCtx, f.cfg.Nodes, groupsPath, q, func(ctx context.Context) (api.FailureGroups, error) { return f.log.LocalGroups(ctx, q) })
+	out, all := api.FailureGroups{Items: []api.FailureGroup{}, Coverage: api.Coverage{Nodes: len(replies), Of: len(replies), Missing: []string{}}}, groupsByCause{}
+	merge := func(from string, part api.FailureGroups, err error) {
+		if err != nil {
+			f.cfg.Log.DebugContext(ctx, "cannot read failure groups", "from", from, "error", err)
+			messagelog.AddMissing(&out.Coverage, from)
+		}
+		for _, g := range part.Items {
+			all.add(g)
+		}
+		out.Total, out.Partial = out.Total+part.Total, out.Partial || part.Partial
+	}
+	for _, r := range replies {
+		if messagelog.IsUnsupportedRoute(r.Err) {
+			r.Answer, r.Err = f.groupsOfOldNode(ctx, q, r.Node.Name)
+		}
+		merge(r.Node.Name, r.Answer, r.Err)
+	}
+	if f.cfg.DeadLetters != nil {
+		if part, err := f.deadLetterGroups(ctx, q); err == nil || f.cfg.DeadLetters.HasLetters() {
+			merge(messagelog.ODBDisplayName, part, err)
+		}
+	}
+	f.log.AddGone(ctx, api.MessageQuery{}, &out.Coverage)
+	out.Items = append(out.Items, all.largest()...)
+	return out, nil
+}
+
+// largest returns at most [messagelog.MaxGroups] groups, the largest first.
+func (groups groupsByCause) largest() (out []api.FailureGroup) {
+	sorted := slices.SortedFunc(maps.Values(groups), func(a, b *api.FailureGroup) int {
+		return cmp.Or(cmp.Compare(b.Count, a.Count), b.Last.Compare(a.Last), cmp.Compare(a.Cause, b.Cause))
+	})
+	for _, g := range sorted[:min(len(sorted), messagelog.MaxGroups)] {
+		out = append(out, *g)
+	}
+	return out
+}
+
+// deadLetterGroups groups dead letters by cause. It reads the newest first, and returns a partial result
+// if reading takes longer than [messagelog.PeerTimeout].
+func (f *Manager) deadLetterGroups(ctx context.Context, q api.FailureGroupQuery) (out api.FailureGroups, err error) {
+	ctx, cancel := context.WithTimeout(ctx, 2*messagelog.PeerTimeout)
+	defer cancel()
+	all, until := groupsByCause{}, time.Now().Add(messagelog.PeerTimeout)
+	err = f.cfg.DeadLetters.Each(ctx, deadletter.Query{}, func(d deadletter.Letter) bool {
+		if g := messagelog.GroupOf(messagelog.MessageOfLetter(d)); (q.Service == "" || d.Service == q.Service) && (q.Cause == "" || g.Cause == q.Cause) {
+			all.add(g)
+			out.Total++
+		}
+		out.Partial = time.Now().After(until)
+		return !out.Partial
+	})
+	out.Items = all.largest()
+	return out, err
+}
+
+// groupsOfOldNode builds the failure groups of a node whose release has no failure index, by listing
+// that node's newest unresolved messages.
+func (f *Manager) groupsOfOldNode(ctx context.Context, q api.FailureGroupQuery, node string) (out api.FailureGroups, err error) {
+	found, err := f.log.ListLogged(ctx, api.MessageQuery{Node: node, Service: q.Service, Cause: q.Cause, Unresolved: true, Limit: maxBulkMessages})
+	all := groupsByCause{}
+	for _, m := range found.Items {
+		all.add(messagelog.GroupOf(m))
+		out.Total++
+	}
+	out.Items, out.Partial = all.largest(), found.Next != ""
+	return out, err
+}

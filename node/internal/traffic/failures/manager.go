@@ -1,0 +1,63 @@
+package failures
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+	"sync"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/platform/redact"
+	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/odb"
+)
+
+// Config configures a Manager. Fields are required unless their comment says otherwise.
+type Config struct {
+	Messages    *messagelog.Log
+	Nodes       *peer.Nodes
+	Sender      *Sender
+	Runs        odb.Runs          // the history of job runs
+	DeadLetters *deadletter.Store // nil disables dead letters
+	Secrets     *redact.Values    // an input with one of them cannot be edited; may be nil
+	Log         *slog.Logger
+
+	// CheckResend returns what a resend may repeat, or an error if it must wait. It can be nil.
+	CheckResend func(ctx context.Context, m api.Message, bulk bool) (string, error)
+}
+
+// Manager acts on the failed messages of the whole cluster. It is safe for concurrent use.
+type Manager struct {
+	cfg  Config
+	log  *messagelog.Log
+	busy sync.Map // IDs of this node's attempts that are being resent or discarded
+}
+
+// New returns a Manager.
+func New(cfg Config) *Manager {
+	cfg.Log = cfg.Log.With("component", "messages")
+	return &Manager{cfg: cfg, log: cfg.Messages}
+}
+
+// Handle registers the routes that other nodes call.
+func (f *Manager) Handle(mux *http.ServeMux) {
+	resend := peer.Take(func(ctx context.Context, req actionRequest) (resendResponse, error) {
+		return f.resendOne(ctx, req), nil
+	})
+	discard := peer.Take(func(ctx context.Context, req actionRequest) (api.Discarded, error) {
+		return f.discardOne(ctx, req), nil
+	})
+	mux.Handle("POST "+resendPath, resend)
+	mux.Handle("POST "+correctPath, resend)
+	mux.Handle("POST "+discardPath, discard)
+	mux.Handle("POST "+groupsPath, peer.Take(f.log.LocalGroups))
+	mux.Handle("POST "+sourcePath, peer.Take(f.localSourceAction))
+}
+
+// List is [messagelog.Log.List], for callers that look up the messages that they resend.
+func (f *Manager) List(ctx context.Context, q api.MessageQuery, permission content.Permission) (api.Messages, error) {
+	return f.log.List(ctx, q, permission)
+}
