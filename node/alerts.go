@@ -22,6 +22,7 @@ func (n *Node) newAlerts() *alerts.Manager {
 		Now:       n.clock.Now,
 		Log:       n.log,
 		Health:    n.health.Check,
+		Approvals: n.workflows.AllApprovals,
 		Sender: alerts.Transports{
 			Mail:    n.outgoing.Operations()["mail.send"],
 			Invoker: n.invoker,

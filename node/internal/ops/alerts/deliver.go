@@ -33,6 +33,8 @@ type lane struct {
 	busy    bool
 	pause   retryState
 	retries map[string]retryState // by incident
+
+	announcing retryState // of approvals
 }
 
 type retryState struct {
@@ -110,6 +112,10 @@ func (m *Manager) dispatch(ctx context.Context, notifiers []notifier) {
 			l := m.lanes[n.ID]
 			l.busy = true
 			m.senders.Go(func() { m.sendBatch(ctx, n, l, batch) })
+		} else if a := m.dueAnnouncement(n, now); a != nil && m.sending {
+			l := m.lanes[n.ID]
+			l.busy = true
+			m.senders.Go(func() { m.announce(ctx, n, l, a) })
 		}
 	}
 	for id, l := range m.lanes {

@@ -11,6 +11,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/odb"
 )
 
@@ -42,6 +43,7 @@ type Config struct {
 	Cluster   string // name of the cluster
 	ClusterID string // the web console has its first 16 characters in its addresses
 	Health    func(context.Context) api.ClusterHealth
+	Approvals func(context.Context) ([]workflow.Approval, error) // the open ones
 	Snapshot  func() *odb.Snapshot
 	Sender    Sender
 	Nodes     Nodes
@@ -81,6 +83,8 @@ type Manager struct {
 	members      string            // the processes that were up in the last round
 	loadFailures int
 	storeFailing bool
+	scanned      time.Time     // when approvals were last read
+	scanDelay    time.Duration // until they are read again
 
 	keeping     sync.Mutex // orders writes of the local copy
 	kept        string     // its digest

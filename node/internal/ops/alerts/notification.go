@@ -16,6 +16,7 @@ const (
 	StatusFiring   = "firing"
 	StatusResolved = "resolved"
 	StatusTest     = "test"
+	StatusApproval = "approval"
 )
 
 // Notification is the body of a JSON webhook and the input of a notifier service.

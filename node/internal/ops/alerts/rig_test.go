@@ -23,6 +23,7 @@ import (
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/odb"
 )
 
@@ -49,6 +50,8 @@ type world struct {
 	writes           int
 	receive          func(ctx context.Context, notifier string, n Notification) error
 	sent             []sentNotification
+	approvals        []workflow.Approval
+	asked            int
 }
 
 type sentNotification struct {
@@ -133,7 +136,11 @@ func (w *world) start(id string) {
 	ctx, kill := context.WithCancel(w.t.Context())
 	n := &simNode{instance: odb.NewID(), mux: http.NewServeMux(), kill: kill, Manager: New(Config{
 		ID: id, Cluster: "acme", Sender: env, Nodes: env, ODB: env, Dir: dir, Ready: ready, Now: time.Now, Log: slog.New(slog.DiscardHandler),
-		Health:   env.check,
+		Health: env.check,
+		Approvals: func(context.Context) (open []workflow.Approval, _ error) {
+			w.set(func() { open = slices.Clone(w.approvals) })
+			return open, nil
+		},
 		Snapshot: func() (s *odb.Snapshot) { w.set(func() { s = w.snapshot }); return s },
 		ODBDown:  func() (down bool) { w.set(func() { down = w.noODB[id] }); return down },
 		Keep: func(name string, content []byte) {

@@ -7,6 +7,7 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/internal/runtime/workflow"
 )
 
 // loadAttempts is how often a failed read of an available ODB postpones the evaluation.
@@ -32,8 +33,10 @@ func (m *Manager) round(ctx, sending context.Context) {
 	if ctx.Err() != nil {
 		return
 	}
+	var approvals []workflow.Approval
 	if loaded {
-		if !m.hasWork(health, notifiers) {
+		approvals = m.scanApprovals(ctx, notifiers)
+		if !m.hasWork(health, notifiers, approvals) {
 			m.releaseLease(ctx)
 			return
 		}
@@ -44,6 +47,7 @@ func (m *Manager) round(ctx, sending context.Context) {
 		}
 	}
 	m.evaluate(health, notifiers)
+	m.planAnnouncements(notifiers, approvals)
 	// Incidents are stored first, so that a notification repeated after a crash has the same ID.
 	if m.keepLocalCopy(); loaded && m.lease.Term != 0 {
 		m.save(ctx)
@@ -53,15 +57,16 @@ func (m *Manager) round(ctx, sending context.Context) {
 
 // hasWork reports whether the coordinator needs the lease: to write, to send, or because a node is
 // down. That node may only be partitioned, and must not resolve the incident about itself.
-func (m *Manager) hasWork(health api.ClusterHealth, notifiers []notifier) bool {
+func (m *Manager) hasWork(health api.ClusterHealth, notifiers []notifier, approvals []workflow.Approval) bool {
 	digest := m.pack().digest
 	defer m.lock()()
 	now := m.now()
 	resolved, firing := m.evaluator.observe(m.state, health, now)
 	m.maintain(notifiers)
 	work := len(resolved)+len(firing) > 0 || m.unsaved || digest != m.store.head.Checksum || m.busy()
+	work = work || len(m.state.nextAnnouncements(notifiers, approvals)) > 0
 	for _, n := range notifiers {
-		work = work || len(m.batch(n, now)) > 0
+		work = work || len(m.batch(n, now)) > 0 || m.dueAnnouncement(n, now) != nil
 	}
 	for _, in := range m.state.Incidents {
 		work = work || in.open() && in.Condition == api.ConditionNodeDown
@@ -89,6 +94,9 @@ func (m *Manager) evaluate(health api.ClusterHealth, notifiers []notifier) {
 
 // maintain plans deliveries and applies the retention. The caller holds the lock.
 func (m *Manager) maintain(notifiers []notifier) {
+	if m.state.dropAnnouncements(m.cfg.Snapshot()) {
+		m.changed()
+	}
 	dropped := m.state.dropOutdated(m.cfg.Snapshot().Pause())
 	if planned, pruned := m.state.plan(notifiers, m.now()), m.state.prune(m.now()); planned || pruned || dropped {
 		m.changed()

@@ -24,10 +24,12 @@ const (
 type state struct {
 	Incidents map[string]*incident `json:"incidents"`
 	Mutes     map[string]*mute     `json:"mutes"`
+
+	Approvals map[string]*announced `json:"approvals,omitempty"` // by the notifier's definition ID
 }
 
 func newState() *state {
-	return &state{Incidents: map[string]*incident{}, Mutes: map[string]*mute{}}
+	return &state{Incidents: map[string]*incident{}, Mutes: map[string]*mute{}, Approvals: map[string]*announced{}}
 }
 
 // key identifies what an incident is about.
@@ -103,6 +105,7 @@ func (s *state) mutedUntil(in *incident, at time.Time) (until time.Time) {
 // merge adds the changes that were made to another copy without the ODB, and takes ownership of
 // its entries. Merging a copy again changes nothing.
 func (s *state) merge(other *state) {
+	s.mergeAnnouncements(other)
 	for id, theirs := range other.Incidents {
 		if ours := s.Incidents[id]; ours != nil {
 			ours.merge(theirs)

@@ -19,6 +19,8 @@ type Approval struct {
 	Signals []string  // the possible responses
 	Since   time.Time // when the wait started
 	Due     time.Time // zero if the wait has no timeout
+
+	started time.Time // of the run
 }
 
 // Approvals returns the approvals of the runs that a query selects, the newest run first. It ignores the
@@ -41,6 +43,7 @@ func (m *Runner) Approvals(ctx context.Context, q odb.WorkflowQuery, permission 
 			Signals: r.awaits(),
 			Since:   r.Wait.Began,
 			Due:     r.Due,
+			started: r.Started,
 		}
 		if permission.Granted() && !m.hidesContent(r) {
 			a.Text = r.question()
