@@ -100,6 +100,11 @@ func (n *Node) openStores() {
 		Now:     n.clock.Now,
 		Log:     n.log,
 		Admit:   func(ctx context.Context) error { return n.features().Require(ctx, feature.Outcomes, "the request") },
+		Cipher:  n.durable,
+		AdmitEncryption: func(ctx context.Context) error {
+			return n.features().Require(ctx, feature.EncryptedOutcomes, "the record")
+		},
+		ContentRule: func(channel string) api.ContentRule { return n.messages.ContentRule(channel) },
 	})
 	n.topics = topics.New(topics.Config{
 		Node:          n.cfg.Name,

@@ -31,7 +31,7 @@ func (messages) Groups(context.Context, client.FailureGroupQuery) (client.Failur
 // trials succeeds without running any code.
 type trials struct{ *trial.Runner }
 
-func (trials) Run(context.Context, deploy.Source, string, bool) (client.Trial, error) {
+func (trials) Run(context.Context, deploy.Source, string, bool, content.Permission) (client.Trial, error) {
 	return client.Trial{Outcome: "done"}, nil
 }
 

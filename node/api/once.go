@@ -18,7 +18,8 @@ type OnceRecord struct {
 	CID        string        `json:"cid,omitempty"`
 	Connection string        `json:"connection,omitempty" jsonschema:"the last connection on which the operation may have had an effect, if known"`
 	Target     string        `json:"target,omitempty" jsonschema:"the address of a device write"`
-	Value      string        `json:"value,omitempty" jsonschema:"the value of a device write; may be truncated"`
+	Value      string        `json:"value,omitempty" jsonschema:"the value of a device write; may be truncated. It requires messages.read_role"`
+	Withheld   string        `json:"withheld,omitempty" jsonschema:"why the value is absent: role, settings (messages.content or messages.redact) or key (it cannot be decrypted, nor can the business keys)"`
 	Keys       []BusinessKey `json:"keys,omitempty"`
 	Warning    string        `json:"warning,omitempty"`
 

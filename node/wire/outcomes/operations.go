@@ -11,6 +11,13 @@ import (
 	"signalbox.internal/odb"
 )
 
+// The values of [api.OnceRecord.Withheld].
+const (
+	WithheldRole     = "role"     // the caller's role is below messages.read_role
+	WithheldSettings = "settings" // messages.content=none or messages.redact applies
+	WithheldKey      = "key"      // the node lacks the encryption key
+)
+
 // ListOnceInput is the input of [ListOnce].
 type ListOnceInput struct {
 	Lost    bool       `query:"lost" help:"only unknown outcomes, including those of device writes and, listed last, of workflow steps"`
@@ -25,7 +32,7 @@ var ListOnce = wire.Op[ListOnceInput, api.List[api.OnceRecord]]{
 	Method:  http.MethodGet,
 	Path:    "/once",
 	Role:    odb.Support,
-	Summary: "List the records of ctx.once by key, without their results. Paginated.",
+	Summary: "List the records of ctx.once by key, without their results. The value of a device write requires messages.read_role, and reading it is audited. Paginated.",
 }
 
 // SettleOnce is POST /once/settle.

@@ -27,7 +27,7 @@ func (k *Rotator) finishRotation(ctx context.Context, r api.Rotation) (api.Rotat
 	}
 	if progress.Unreadable > 0 {
 		r.Failed = append(r.Failed, api.UnsealProblem{Kind: "odb", Name: "messages", Reason: fmt.Sprintf(
-			"%d stored values cannot be decrypted; start a node that has their key, or delete them (signalbox topics purge CHANNEL --unreadable, and discard such dead letters)", progress.Unreadable)})
+			"%d stored values cannot be decrypted; start a node that has their key, or delete them (signalbox topics purge CHANNEL --unreadable, and discard such dead letters); decide such unknown outcomes", progress.Unreadable)})
 	}
 	if err := k.Factors.ReencryptFactors(ctx, &r); err != nil {
 		return r, err

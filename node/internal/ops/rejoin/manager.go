@@ -39,6 +39,7 @@ type Manager struct {
 	Store      *link.Link
 	Durable    *durable.Store
 	Ring       *security.Keyring
+	Encrypted  func(context.Context, odb.Once) (odb.Once, error) // encrypts a record with the cluster's current key
 	Cache      *lastgood.Cache
 	Audit      *audit.Writer
 	Letters    *deadletter.Store

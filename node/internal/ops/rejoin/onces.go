@@ -94,6 +94,9 @@ func (m *merger) mergeOnce(ctx context.Context, o odb.Once) (counts, error) {
 	}
 	if store && err == nil {
 		out[mergedKeys] = 1
+		if o, err = m.Encrypted(ctx, o); err != nil {
+			return nil, err
+		}
 		change := odb.OnceChange{To: o, Holders: []string{o.Holder, current.Holder}}
 		if current.State != "" {
 			change.From = &current

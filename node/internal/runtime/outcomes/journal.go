@@ -100,19 +100,21 @@ func (t *Tracker) load(ctx context.Context, j *journal, all bool) {
 	var records map[string]odb.Once
 	records, j.complete = t.ledger.knownWrites(ctx, limit)
 	for _, o := range records {
-		t.adopt(j, o, len(records))
+		t.adopt(ctx, j, o, len(records))
 	}
 }
 
-func (t *Tracker) adopt(j *journal, o odb.Once, total int) {
+func (t *Tracker) adopt(ctx context.Context, j *journal, o odb.Once, total int) {
 	_, concurrent := t.ledger.active.Load(o.Key)
 	w := &write{Once: o, details: detailsOf(o), earlier: true}
 	switch d := &w.details; {
 	case j.has(o.Key), concurrent && d.Once == "":
 	case j.owns(o.Key, d, total):
+		t.ledger.decrypt(ctx, d)
 		j.writes = append(j.writes, w)
 	case !t.repeats, o.State != odb.OnceDone, d.Held != "", d.Journal == closedJournal, !slices.Equal(d.Batch, t.batch()):
 	case slices.ContainsFunc(d.Messages, func(m messageRef) bool { return m.Identity == t.message.Identity }):
+		t.ledger.decrypt(ctx, d)
 		j.others = append(slices.DeleteFunc(j.others, func(e *write) bool { return e.Key == w.Key }), w)
 	}
 }

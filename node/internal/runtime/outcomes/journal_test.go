@@ -77,8 +77,11 @@ func stripJournals(t *testing.T, l *Ledger) {
 	all, _ := l.knownWrites(t.Context(), pageSize)
 	for _, o := range all {
 		d := detailsOf(o)
-		o.Answer = (&details{At: d.At, Connection: d.Connection, Target: d.Target, Value: d.Value, Messages: d.Messages}).encode()
-		l.put(t.Context(), odb.OnceChange{To: o}, false)
+		l.decrypt(t.Context(), &d)
+		o.Answer = (&details{At: d.At, Connection: d.Connection, Target: d.Target, confidential: confidential{Value: d.Value}, Messages: d.Messages}).encode()
+		if err := l.cfg.Store.ChangeOnces(t.Context(), []odb.OnceChange{{To: o}}); err != nil {
+			t.Fatal(err)
+		}
 	}
 }
 

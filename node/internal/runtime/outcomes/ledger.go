@@ -5,11 +5,13 @@ package outcomes
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
@@ -30,6 +32,10 @@ type Config struct {
 	Now   func() time.Time
 	Log   *slog.Logger
 
+	Cipher          Cipher
+	AdmitEncryption func(context.Context) error          // the error is Invalid while a member cannot read encrypted records
+	ContentRule     func(channel string) api.ContentRule // also for a job, or for "" if there is neither
+
 	Secrets *redact.Values // masked in the records that operators see
 }
 
@@ -40,6 +46,7 @@ type Ledger struct {
 	snapshot   atomic.Pointer[odb.Snapshot]
 	hasDevices atomic.Bool
 	admitted   atomic.Bool
+	encrypts   atomic.Bool // every member can read encrypted records
 	bypassODB  atomic.Bool // a request has failed, so calls do not wait for the ODB until Run reaches it
 	active     sync.Map    // the keys and origins of the device writes of running calls
 }
@@ -71,6 +78,7 @@ func (l *Ledger) Run(ctx context.Context) error {
 			_, err := l.get(ctx, ReservedPrefix)
 			l.bypassODB.Store(err != nil)
 		}
+		_, _ = l.admitEncryption(ctx) // the outbox needs the result when the ODB is unavailable
 		l.outbox.flush(func(c odb.OnceChange) error { return l.change(ctx, c) })
 		backoff.Sleep(ctx, time.Second)
 	}
@@ -90,7 +98,14 @@ func (l *Ledger) change(ctx context.Context, changes ...odb.OnceChange) error {
 	if err := l.admit(ctx); err != nil {
 		return err
 	}
-	return l.cfg.Store.ChangeOnces(ctx, changes)
+	stored := slices.Clone(changes)
+	for i, c := range changes {
+		var err error
+		if stored[i].To, err = l.Encrypted(ctx, c.To); err != nil {
+			return err
+		}
+	}
+	return l.cfg.Store.ChangeOnces(ctx, stored)
 }
 
 // get returns a record of the ODB; its State is empty if there is none.
@@ -143,6 +158,7 @@ func (l *Ledger) put(ctx context.Context, c odb.OnceChange, isNew bool) bool {
 		}
 		isNew = isNew && !l.admitted.Load() // otherwise the change may have been applied
 	}
+	c.To = l.encryptedLocally(c.To)
 	l.outbox.put(c, isNew)
 	return true
 }

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/service"
 	outcomeswire "signalbox.internal/node/wire/outcomes"
 	"signalbox.internal/odb"
@@ -29,7 +30,12 @@ func openODB(t *testing.T) *sqldb.DB {
 }
 
 func newLedger(db Store, dir string) *Ledger {
-	return New(Config{Node: "n", Dir: dir, Store: db, Now: time.Now, Log: slog.New(slog.DiscardHandler), Admit: func(context.Context) error { return nil }})
+	admit := func(context.Context) error { return nil }
+	return New(Config{
+		Node: "n", Dir: dir, Store: db, Now: time.Now, Log: slog.New(slog.DiscardHandler), Admit: admit,
+		Cipher: durable.New(durable.Config{Ring: sharedRing()}), AdmitEncryption: admit,
+		ContentRule: func(string) api.ContentRule { return api.ContentRule{} },
+	})
 }
 
 func delivery() *service.Call {
@@ -51,7 +57,7 @@ func attempt(ctx context.Context, l *Ledger, c *service.Call, o service.WriteOut
 func listLost(t *testing.T, l *Ledger, want int) []api.OnceRecord {
 	t.Helper()
 	l.outbox.flush(func(c odb.OnceChange) error { return l.change(t.Context(), c) })
-	page, err := l.List(t.Context(), outcomeswire.ListOnceInput{Lost: true, Limit: 10})
+	page, err := l.List(t.Context(), outcomeswire.ListOnceInput{Lost: true, Limit: 10}, content.For(odb.Admin, odb.Admin))
 	if err != nil || len(page.Items) != want {
 		t.Fatalf("listed %+v, %v; want %d", page, err, want)
 	}

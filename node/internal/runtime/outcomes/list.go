@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	outcomeswire "signalbox.internal/node/wire/outcomes"
 	"signalbox.internal/odb"
 )
@@ -17,8 +18,8 @@ func (l *Ledger) lost(ctx context.Context) ([]odb.Once, error) {
 	return l.cfg.Store.ListOnces(ctx, odb.OnceQuery{Lost: true, Limit: MaxLost})
 }
 
-// List returns one page of records. q.Limit must be positive.
-func (l *Ledger) List(ctx context.Context, q outcomeswire.ListOnceInput) (api.List[api.OnceRecord], error) {
+// List returns one page of records. q.Limit must be positive. It omits written values unless p grants them.
+func (l *Ledger) List(ctx context.Context, q outcomeswire.ListOnceInput, p content.Permission) (api.List[api.OnceRecord], error) {
 	out := api.List[api.OnceRecord]{Items: []api.OnceRecord{}}
 	after, err := l.storedCursor(ctx, q.After)
 	if err != nil {
@@ -29,7 +30,7 @@ func (l *Ledger) List(ctx context.Context, q outcomeswire.ListOnceInput) (api.Li
 		switch r := l.describe(o); {
 		case hidden, r.Version == "", o.Key <= after, q.Service != "" && r.Service != q.Service:
 		case len(out.Items) < int(q.Limit):
-			out.Items = append(out.Items, r)
+			out.Items = append(out.Items, l.show(ctx, o, p))
 		default:
 			out.Next = out.Items[q.Limit-1].Key
 		}

@@ -15,10 +15,7 @@ func (l *Ledger) mask(r *api.OnceRecord) {
 	if key := mask(r.Key); key != r.Key {
 		r.Key = key + "@" + strings.TrimPrefix(r.Version, decidedMark)
 	}
-	r.Target, r.Value, r.Warning = mask(r.Target), mask(r.Value), mask(r.Warning)
-	for i, k := range r.Keys {
-		r.Keys[i].Value = mask(k.Value)
-	}
+	r.Target, r.Warning = mask(r.Target), mask(r.Warning)
 }
 
 // storedKey returns the key of the record that is listed as listed, or else listed itself.

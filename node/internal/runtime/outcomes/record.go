@@ -75,17 +75,18 @@ const maxSource = 200
 // details is stored as the answer of every record, except the result of ctx.once itself.
 type details struct {
 	progress
+	confidential
 
-	At         time.Time         `json:"at,omitzero"`
-	Connection string            `json:"connection,omitempty"`
-	Target     string            `json:"target,omitempty"`
-	Value      string            `json:"value,omitempty"`   // a digest
-	Content    string            `json:"content,omitempty"` // a digest of a message without an ID
-	Origin     string            `json:"origin,omitempty"`  // with Content: the identity that the key is derived from
-	Keys       []api.BusinessKey `json:"keys,omitempty"`
-	Keep       time.Duration     `json:"keep,omitempty"`
-	Messages   []messageRef      `json:"messages,omitempty"`
-	Result     []byte            `json:"result,omitempty"`
+	Encrypted []byte `json:"encrypted,omitempty"` // replaces the confidential part
+
+	At         time.Time     `json:"at,omitzero"`
+	Connection string        `json:"connection,omitempty"`
+	Target     string        `json:"target,omitempty"`
+	Content    string        `json:"content,omitempty"` // a digest of a message without an ID
+	Origin     string        `json:"origin,omitempty"`  // with Content: the identity that the key is derived from
+	Keep       time.Duration `json:"keep,omitempty"`
+	Messages   []messageRef  `json:"messages,omitempty"`
+	Result     []byte        `json:"result,omitempty"`
 
 	// Of a device write; absent in the records of earlier releases.
 	Journal  string   `json:"journal,omitempty"`
@@ -95,7 +96,8 @@ type details struct {
 	Device   string   `json:"device,omitempty"`    // see [Ledger.deviceID]
 	Address  string   `json:"address,omitempty"`   // a digest of the whole target
 	Code     string   `json:"code,omitempty"`      // a digest of the service's version
-	Text     string   `json:"text,omitempty"`      // the value as operators see it
+	Channel  string   `json:"channel,omitempty"`   // the ID of the channel whose message settings apply
+	Hidden   bool     `json:"hidden,omitempty"`    // those settings have prevented storing Text
 	Held     string   `json:"held,omitempty"`      // why it was not sent
 	AnyValue bool     `json:"any_value,omitempty"` // the decision does not depend on the value
 	Send     bool     `json:"send,omitempty"`      // an operator has released it
@@ -161,13 +163,14 @@ func ResultWarning(result []byte) string {
 	return fmt.Sprintf("the result is an HTTP %d response, so retries send no request; check the status inside the function, and release the key", r.Status)
 }
 
-// describe returns a record as operators see it. Version is empty unless a call has created it, which
-// excludes the records of single sign-on.
+// describe returns a record without business keys and written values; see [Ledger.show]. Version is empty
+// unless a call has created it, which excludes the records of single sign-on.
 func (l *Ledger) describe(o odb.Once) api.OnceRecord {
 	d, by := detailsOf(o), append(strings.SplitN(o.Holder, " ", 4), "", "", "")
+	d.extractWrites()
 	r := api.OnceRecord{
 		Key: o.Key, Kind: "once", State: string(o.State), Node: by[0], Version: by[1], Service: by[2], CID: by[3],
-		At: cmp.Or(d.At, o.Begun), Connection: d.Connection, Target: d.Target, Keys: d.Keys, Value: d.Text, Warning: cmp.Or(d.Held, d.Later),
+		At: cmp.Or(d.At, o.Begun), Connection: d.Connection, Target: d.Target, Warning: cmp.Or(d.Held, d.Later),
 	}
 	switch {
 	case d.Shared:

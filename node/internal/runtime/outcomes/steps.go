@@ -43,10 +43,10 @@ func unknownSteps(run api.WorkflowRun) (records []api.OnceRecord) {
 
 // ListWithSteps is [Ledger.List], followed by the workflow steps with an unknown outcome if q.Lost is set.
 // It does not redact what runs returns.
-func (l *Ledger) ListWithSteps(ctx context.Context, q outcomeswire.ListOnceInput, runs Runs) (out api.List[api.OnceRecord], err error) {
+func (l *Ledger) ListWithSteps(ctx context.Context, q outcomeswire.ListOnceInput, runs Runs, p content.Permission) (out api.List[api.OnceRecord], err error) {
 	out.Items = []api.OnceRecord{}
 	if !IsStep(q.After) {
-		out, err = l.List(ctx, q)
+		out, err = l.List(ctx, q, p)
 		q.After = ""
 	}
 	if err != nil || out.Next != "" || !q.Lost {

@@ -158,7 +158,7 @@ func (t *Tracker) describeLost(ctx context.Context, key string, known details, f
 		if p, ran := t.progress[key]; ran {
 			d.progress = p
 		}
-		if len(d.Keys) == 0 {
+		if len(d.Keys) == 0 && d.Encrypted == nil {
 			d.Keys = t.businessKeys()
 		}
 		if failed {

@@ -62,12 +62,13 @@ func (t *Tracker) newWrite(j *journal, to service.DeviceWrite) *write {
 	w := &write{
 		Once: odb.Once{Holder: holder(l.cfg.Node, odb.NewID(), to.Service, t.root.CID)},
 		details: details{
-			At: l.cfg.Now(), Connection: to.Connection, Target: textlimit.Bytes(to.Target, maxSource), Value: digest(string(to.Value)),
-			Keys: t.businessKeys(), Messages: []messageRef{t.message}, Text: textlimit.Bytes(l.cfg.Secrets.Mask(to.Text), maxSource),
+			At: l.cfg.Now(), Connection: to.Connection, Target: textlimit.Bytes(to.Target, maxSource), Messages: []messageRef{t.message},
 			Journal: j.id(), Once: j.once, Batch: t.batch(), Position: j.position, State: j.state,
 			Device: l.deviceID(to.Connection), Address: digest(to.Target), Code: digest(t.root.Version()),
 		},
 	}
+	w.details.Keys = t.businessKeys()
+	t.setValue(&w.details, to)
 	if t.content != "" && j.once == "" {
 		w.details.Content, w.details.Origin = t.content, t.origin
 	}
@@ -95,6 +96,9 @@ func (t *Tracker) RecordWrite(ctx context.Context, to service.DeviceWrite) (func
 	}
 	if unknown := j.filter(func(e *write) bool { return e.earlier && e.unknown() }); len(unknown) > 0 {
 		return nil, t.awaitDecision(ctx, j, unknown)
+	}
+	if slices.ContainsFunc(j.writes, func(e *write) bool { return e.details.Encrypted != nil }) {
+		return nil, t.block(j, w, "cannot decrypt the writes of earlier attempts; start a node that has their key and resend the message, or discard it")
 	}
 	if send, err := t.replay(ctx, j, w); !send {
 		return nil, err
@@ -131,12 +135,14 @@ func (t *Tracker) findEarlier(ctx context.Context, j *journal, w *write) (taken 
 			return before.State != ""
 		}
 		t.load(ctx, j, true)
-		t.adopt(j, before, len(j.writes)+1)
+		t.adopt(ctx, j, before, len(j.writes)+1)
 		if j.has(w.Key) {
 			continue
 		}
 		d := detailsOf(before) // without messages if the service has caught the error
-		if before.State != odb.OnceLost || !t.resent && d.Value != w.details.Value {
+		t.ledger.decrypt(ctx, &d)
+		differs := d.Encrypted == nil && d.Value != w.details.Value
+		if before.State != odb.OnceLost || !t.resent && differs {
 			return true
 		}
 		j.writes = append(j.writes, &write{Once: before, details: d, earlier: true})

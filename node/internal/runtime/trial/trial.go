@@ -15,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/secrets"
 	"signalbox.internal/node/service"
@@ -60,8 +61,11 @@ func New(cfg Config) *Runner {
 
 // Run calls the service of a message with the code of src instead of that package's deployed
 // version. A failure of the code is a result. A package that does not compile is an
-// [*engine.BuildError].
-func (r *Runner) Run(ctx context.Context, src deploy.Source, message string, live bool) (api.Trial, error) {
+// [*engine.BuildError]. The code can return its input, so p must grant access to content.
+func (r *Runner) Run(ctx context.Context, src deploy.Source, message string, live bool, p content.Permission) (api.Trial, error) {
+	if err := p.Require("try message"); err != nil {
+		return api.Trial{}, err
+	}
 	ctx, cancel := context.WithTimeout(ctx, maxTime)
 	defer cancel()
 	var out api.Trial

@@ -52,10 +52,14 @@ func (s *Store) decrypt(ctx context.Context, ref odb.PayloadRef, stored []byte) 
 	if len(stored) == 0 {
 		return nil, nil
 	}
+	ad, _ := additionalData(ref)
+	return s.decryptWith(ctx, stored, ad)
+}
+
+func (s *Store) decryptWith(ctx context.Context, stored, ad []byte) ([]byte, error) {
 	if id := security.EncryptedBy(stored); id != "" && !s.cfg.Ring.Has(id) {
 		s.fetchKey(ctx, id)
 	}
-	ad, _ := additionalData(ref)
 	return s.cfg.Ring.Decrypt(stored, ad)
 }
 

@@ -46,7 +46,11 @@ func (s *Store) readPayloads(ctx context.Context, after odb.PayloadRef) ([]odb.P
 // reencryptPage re-encrypts the next page of stored values and updates the progress in r.
 func (s *Store) reencryptPage(ctx context.Context, r *Reencryption) error {
 	page, err := s.readPayloads(ctx, r.after)
-	if err != nil || len(page) == 0 {
+	if err != nil {
+		return err
+	}
+	if len(page) == 0 {
+		err = s.reencryptExternal(ctx, r)
 		r.Finished = err == nil
 		return err
 	}
@@ -77,7 +81,9 @@ func (s *Store) reencryptPage(ctx context.Context, r *Reencryption) error {
 // KeyUsage counts the stored values per encryption key ID, and the values that cannot be decrypted.
 // It reads every stored value.
 func (s *Store) KeyUsage(ctx context.Context) (byKey map[string]int, unreadable int, err error) {
-	byKey = map[string]int{}
+	if byKey, unreadable, err = s.externalKeyUsage(ctx); err != nil {
+		return nil, 0, err
+	}
 	for after := (odb.PayloadRef{}); ; {
 		page, err := s.readPayloads(ctx, after)
 		if err != nil || len(page) == 0 {

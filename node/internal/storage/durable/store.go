@@ -40,6 +40,8 @@ type Config struct {
 	// BeforePruningRuns precedes the deletion of the runs that finished more than age ago. Its error prevents
 	// that. It may be nil.
 	BeforePruningRuns func(ctx context.Context, age time.Duration) error
+	// External returns the encrypted values that are stored elsewhere. It may be nil.
+	External func() External
 	// FetchKey asks other nodes for an encryption key that Ring lacks. It may be nil.
 	FetchKey func(ctx context.Context, id string)
 	// Metadata gives access to the ODB's metadata entries. They store the key history, from which a node

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
@@ -13,7 +14,7 @@ import (
 
 // Ledger stores the outcomes; see [outcomes.Ledger].
 type Ledger interface {
-	ListWithSteps(ctx context.Context, q outcomeswire.ListOnceInput, runs outcomes.Runs) (api.List[api.OnceRecord], error)
+	ListWithSteps(ctx context.Context, q outcomeswire.ListOnceInput, runs outcomes.Runs, p content.Permission) (api.List[api.OnceRecord], error)
 	Settle(ctx context.Context, in api.OnceDecision) (outcomes.Decision, error)
 	Release(ctx context.Context, in api.OnceDecision) (outcomes.Decision, error)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
@@ -18,7 +19,16 @@ import (
 const maxStepKey = 4096
 
 func (h Handlers) listOnce(c *endpoint.Call, in outcomeswire.ListOnceInput) (api.List[api.OnceRecord], error) {
-	return h.Ledger.ListWithSteps(c.Context(), in, h.Workflows)
+	page, err := h.Ledger.ListWithSteps(c.Context(), in, h.Workflows, c.Content())
+	var read []string
+	for _, r := range page.Items {
+		if r.Kind == "write" && r.Withheld == "" {
+			read = append(read, r.Key)
+		}
+	}
+	c.About("once", read...)
+	c.Notes.Looked = len(read) > 0
+	return page, err
 }
 
 func (h Handlers) settleOnce(c *endpoint.Call, in wire.Body[api.OnceDecision]) (api.OnceDecided, error) {
@@ -55,8 +65,19 @@ func (h Handlers) decideOnce(c *endpoint.Call, what string, decide func(context.
 			out.Warning = c.Env.Mask(err.Error())
 		}
 	}
-	c.Audit(what, "was", d.Record.State, "service", d.Record.Service, "connection", d.Record.Connection, "target", d.Record.Target, "original_cid", d.Record.CID, "resent", len(out.Resent))
+	c.Audit(what, "was", d.Record.State, "service", d.Record.Service, "connection", d.Record.Connection, "target", d.Record.Target, "original_cid", d.Record.CID, "resent", countResent(out.Resent))
 	return out, nil
+}
+
+// countResent says how many of the selected messages were resent. A skipped one has no new correlation ID.
+func countResent(selected []api.Resent) string {
+	sent := map[string]bool{} // several IDs can name one message
+	for _, r := range selected {
+		if r.CID != "" {
+			sent[r.CID] = true
+		}
+	}
+	return fmt.Sprintf("%d of %d", len(sent), len(selected))
 }
 
 // decideStep settles or retries a step from the list of unknown outcomes.

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/service"
@@ -15,7 +16,7 @@ import (
 // Trials runs undeployed code; see the package trial. Run, Call and Preview return a
 // *engine.BuildError if the package does not compile.
 type Trials interface {
-	Run(ctx context.Context, src deploy.Source, message string, live bool) (api.Trial, error)
+	Run(ctx context.Context, src deploy.Source, message string, live bool, p content.Permission) (api.Trial, error)
 	Call(ctx context.Context, src deploy.Source, c *service.Call, live bool) (api.Trial, error)
 	Preview(ctx context.Context, channel *odb.ChannelSpec, name string, sample []byte, src *deploy.Source) (api.SampleResult, error)
 	Query(ctx context.Context, connection, sql string, params map[string]any, rows any) error

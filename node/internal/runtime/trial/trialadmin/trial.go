@@ -33,7 +33,7 @@ func (h Handlers) tryPackage(c *endpoint.Call, in wire.Body[api.TrialRequest]) (
 	var out api.Trial
 	subject, name := "message", in.Body.Message
 	if in.Body.Service == "" {
-		out, err = h.Trials.Run(c.Context(), sources[0], in.Body.Message, in.Body.Live)
+		out, err = h.Trials.Run(c.Context(), sources[0], in.Body.Message, in.Body.Live, c.Content())
 	} else {
 		subject, name = "service", odb.CleanName(in.Body.Service)
 		sample := &service.Call{CID: c.CID(), Service: name, Channel: "admin", Input: in.Body.Input, User: &service.User{Security: "admin", Name: c.Caller.Account}}

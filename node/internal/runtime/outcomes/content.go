@@ -1,0 +1,105 @@
+package outcomes
+
+import (
+	"cmp"
+	"context"
+	"regexp"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/service"
+	outcomeswire "signalbox.internal/node/wire/outcomes"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/textlimit"
+)
+
+// omittedWrites replaces the list of writes in a warning, because it has their values.
+const omittedWrites = "…"
+
+// quotedWrites matches the stored warnings of all releases; see [listWrites].
+var quotedWrites = regexp.MustCompile(`(?s)^(.*?(?:not yet matched:|may have omitted:|starting with) )(.*)(\. (?:Settle it|Releasing) .*)$`)
+
+// cutWrites splits a warning around its list of writes. All of an unknown warning counts as that list.
+func cutWrites(warning string) (before, writes, after string) {
+	if parts := quotedWrites.FindStringSubmatch(warning); parts != nil {
+		return parts[1], parts[2], parts[3]
+	}
+	return "", warning, ""
+}
+
+// extractWrites moves the list of writes from the warning to the confidential part.
+func (d *details) extractWrites() {
+	for _, warning := range []*string{&d.Later, &d.Held} { // Held has precedence
+		if *warning == "" {
+			continue
+		}
+		before, writes, after := cutWrites(*warning)
+		if writes != omittedWrites {
+			d.Writes = writes
+		}
+		*warning = before + omittedWrites + after
+	}
+}
+
+// hidesValues reports whether a channel's settings hide written values. A value has no field name, and
+// can be computed from any field, so every redaction hides it.
+func (l *Ledger) hidesValues(channel string) bool {
+	rule := l.cfg.ContentRule(channel)
+	return rule.Hidden || len(rule.Redact) > 0
+}
+
+// setValue adds a written value to d. Its text is stored only if the message's settings allow that.
+func (t *Tracker) setValue(d *details, to service.DeviceWrite) {
+	l := t.ledger
+	channel := ""
+	if e := t.root.Exchange; e != nil {
+		channel = cmp.Or(e.Channel, e.StartedBy)
+	}
+	d.Channel = l.channelID(channel)
+	d.Value = digest(string(to.Value))
+	d.Hidden = l.hidesValues(channel)
+	if !d.Hidden {
+		d.Text = textlimit.Bytes(l.cfg.Secrets.Mask(to.Text), maxSource)
+	}
+}
+
+// channelName returns the current name of a channel, or "" if there is none with the ID.
+func (l *Ledger) channelName(id string) string {
+	snap := l.snapshot.Load()
+	if snap == nil || id == "" {
+		return ""
+	}
+	for _, channel := range snap.List("channel") {
+		if channel.ID == id {
+			return channel.Name
+		}
+	}
+	return ""
+}
+
+// show is [Ledger.describe] with the business keys and, if p grants them, the written values.
+func (l *Ledger) show(ctx context.Context, o odb.Once, p content.Permission) api.OnceRecord {
+	r := l.describe(o)
+	d := detailsOf(o)
+	l.decrypt(ctx, &d)
+	d.extractWrites()
+	mask := l.cfg.Secrets.Mask
+	for _, k := range d.Keys {
+		r.Keys = append(r.Keys, api.BusinessKey{Name: k.Name, Value: mask(k.Value)})
+	}
+	switch {
+	case d.Encrypted != nil:
+		r.Withheld = outcomeswire.WithheldKey
+	case !isWrite(o.Key):
+	case d.Hidden || l.hidesValues(l.channelName(d.Channel)):
+		r.Withheld = outcomeswire.WithheldSettings
+	case !p.Granted():
+		r.Withheld = outcomeswire.WithheldRole
+	default:
+		r.Value = mask(d.Text)
+		if before, writes, after := cutWrites(r.Warning); writes == omittedWrites {
+			r.Warning = before + mask(cmp.Or(d.Writes, writes)) + after
+		}
+	}
+	return r
+}

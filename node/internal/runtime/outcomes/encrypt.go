@@ -1,0 +1,128 @@
+package outcomes
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/odb"
+)
+
+// Cipher encrypts with the cluster's keys; *durable.Store implements it.
+type Cipher interface {
+	// CurrentKey returns the ID of the cluster's current key, which EncryptValue uses from then on. It needs the ODB.
+	CurrentKey(ctx context.Context) (string, error)
+	// EncryptValue does not need the ODB.
+	EncryptValue(plain []byte, purpose string) ([]byte, error)
+	DecryptValue(ctx context.Context, stored []byte, purpose string) ([]byte, error)
+}
+
+// purpose is the same for all records, because a release moves details to another key.
+const purpose = "unknown outcome"
+
+// confidential is the part of the details that is encrypted once every member can read that.
+type confidential struct {
+	Keys   []api.BusinessKey `json:"keys,omitempty"`
+	Value  string            `json:"value,omitempty"`  // a digest, from which a short value can be guessed
+	Text   string            `json:"text,omitempty"`   // the value as operators see it
+	Writes string            `json:"writes,omitempty"` // the list that was removed from Held or Later
+}
+
+func (c *confidential) isEmpty() bool { return len(c.Keys) == 0 && c.Value+c.Text+c.Writes == "" }
+
+// mayBeConfidential reports whether o is a device write, or an operation without a result.
+func mayBeConfidential(o odb.Once) bool { return isWrite(o.Key) || o.State != odb.OnceDone }
+
+// decrypt restores the confidential part of d. d.Encrypted remains set if it is unreadable.
+func (l *Ledger) decrypt(ctx context.Context, d *details) {
+	if d.Encrypted == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, odbWait) // for fetching a missing key
+	defer cancel()
+	plain, err := l.cfg.Cipher.DecryptValue(ctx, d.Encrypted, purpose)
+	var part confidential
+	if err == nil && json.Unmarshal(plain, &part) == nil {
+		d.confidential = part
+		d.Encrypted = nil
+	}
+}
+
+// encrypt returns o with the details d. It encrypts their confidential part, unless they have an encrypted one.
+func (l *Ledger) encrypt(o odb.Once, d details) (odb.Once, error) {
+	if d.Encrypted == nil {
+		plain, err := json.Marshal(d.confidential)
+		if err != nil {
+			return o, err
+		}
+		if d.Encrypted, err = l.cfg.Cipher.EncryptValue(plain, purpose); err != nil {
+			return o, fmt.Errorf("encrypt the record %s: %w", o.Key, err)
+		}
+	}
+	d.confidential = confidential{}
+	o.Answer = d.encode()
+	return o, nil
+}
+
+// admitEncryption reports whether every member can read encrypted records. The error means that this is unknown.
+func (l *Ledger) admitEncryption(ctx context.Context) (bool, error) {
+	if l.encrypts.Load() {
+		return true, nil
+	}
+	err := l.cfg.AdmitEncryption(ctx)
+	if odb.KindOf(err) == odb.Invalid {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	l.encrypts.Store(true)
+	return true, nil
+}
+
+// Encrypted returns a record as the ODB must store it: encrypted with the current key, unless a member could not
+// read that. A part that this node cannot decrypt is retained.
+func (l *Ledger) Encrypted(ctx context.Context, o odb.Once) (odb.Once, error) {
+	if o.State == "" {
+		o.Answer = nil // a replicated ODB logs the whole change
+	}
+	if !mayBeConfidential(o) {
+		return o, nil
+	}
+	d := detailsOf(o)
+	d.extractWrites()
+	if d.Encrypted == nil && d.isEmpty() {
+		return o, nil
+	}
+	if d.Encrypted == nil {
+		if admitted, err := l.admitEncryption(ctx); !admitted {
+			return o, err
+		}
+	}
+	key, err := l.cfg.Cipher.CurrentKey(ctx)
+	if err != nil {
+		return o, err
+	}
+	if security.EncryptedBy(d.Encrypted) == key && d.isEmpty() {
+		return o, nil
+	}
+	l.decrypt(ctx, &d)
+	return l.encrypt(o, d)
+}
+
+// encryptedLocally is [Ledger.Encrypted] for the outbox. It needs no ODB, and never loses a record.
+func (l *Ledger) encryptedLocally(o odb.Once) odb.Once {
+	if !l.encrypts.Load() || !mayBeConfidential(o) {
+		return o
+	}
+	d := detailsOf(o)
+	d.extractWrites()
+	if d.isEmpty() {
+		return o
+	}
+	o, err := l.encrypt(o, d)
+	l.outbox.report(err)
+	return o
+}
