@@ -85,6 +85,7 @@ func (n *Node) changeWriter(env *endpoint.Env) *changeset.Writer {
 			Topics:    n.topics,
 			Consumers: n.cluster.Consumers,
 			Needed:    n.workflows.Needed,
+			Runs:      n.workflows,
 		},
 		Warnings: specwarnings.Checker{
 			Services: n.registry,

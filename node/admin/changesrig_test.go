@@ -91,7 +91,7 @@ func changeWriter(cfg parts) *changeset.Writer {
 			Env:       cfg.Env,
 			Topics:    noBacklog{},
 			Consumers: func(context.Context) api.Consumers { return api.Consumers{} },
-			Needed:    func(context.Context) (map[string][]string, error) { return nil, nil },
+			Needed:    func(context.Context) (map[string]map[string]int64, error) { return nil, nil },
 		},
 		Warnings: specwarnings.Checker{
 			Services: cfg.box.registry,

@@ -63,7 +63,8 @@ type WorkflowRun struct {
 	CID      string          `json:"cid,omitempty" jsonschema:"of the message that started it"`
 	Channel  string          `json:"channel,omitempty" jsonschema:"the channel or job that started it"`
 	Keys     []BusinessKey   `json:"keys,omitempty"`
-	Actions  []string        `json:"actions" jsonschema:"those that its state allows: signal, retry, settle, cancel, resume, migrate"`
+	Actions  []string        `json:"actions" jsonschema:"those that its state allows: signal, retry, settle, cancel, resume, migrate, extend, close, rerun"`
+	MovedTo  string          `json:"moved_to,omitempty" jsonschema:"the workflow in which the run continues under the same ID"`
 
 	Parent       *WorkflowRunRef `json:"parent,omitempty" jsonschema:"the run that started this one with w.child"`
 	OpenChildren int             `json:"open_children,omitempty" jsonschema:"the number of child runs that it waits for"`
@@ -94,10 +95,10 @@ type WorkflowRunDetail struct {
 
 // WorkflowEvent is one entry of a run's timeline.
 type WorkflowEvent struct {
-	Kind     string          `json:"kind" jsonschema:"start, restart, step, undo, child, child_end, early, sleep, wait, now, uuid, signal, fail, cancel, retry, resume, migrate or done"`
+	Kind     string          `json:"kind" jsonschema:"start, restart, step, undo, child, child_end, early, sleep, wait, now, uuid, signal, fail, cancel, retry, resume, migrate, move, rerun, close, extend or done"`
 	At       time.Time       `json:"at,omitzero" jsonschema:"when it was recorded"`
 	Began    time.Time       `json:"began,omitzero" jsonschema:"when a sleep, a wait, or the last attempt of a step or undo started"`
-	Name     string          `json:"name,omitempty" jsonschema:"of the step or signal; for a wait, the signals; for migrate, the new version"`
+	Name     string          `json:"name,omitempty" jsonschema:"of the step or signal; for a wait, the signals; for migrate and rerun, the new version; for move, the new workflow"`
 	Service  string          `json:"service,omitempty"`
 	Status   string          `json:"status,omitempty" jsonschema:"only while pending: ready, running, retrying, unknown, failed or too_large"`
 	Input    json.RawMessage `json:"input,omitempty" jsonschema:"for a signal, its data"`
@@ -111,6 +112,7 @@ type WorkflowEvent struct {
 	CID      string          `json:"cid,omitempty" jsonschema:"of the last attempt in the message log"`
 	Node     string          `json:"node,omitempty"`
 	By       string          `json:"by,omitempty" jsonschema:"the account that sent the signal or made the decision"`
+	Due      time.Time       `json:"due,omitzero" jsonschema:"the deadline that an operator has set with extend"`
 }
 
 // Label returns the name by which filters and actions select a pending step. That of an undo differs from
@@ -161,17 +163,20 @@ type WorkflowAction struct {
 	Step     string           `json:"step,omitempty" jsonschema:"retry and settle: the step; required if several need a decision"`
 	Result   json.RawMessage  `json:"result,omitempty" jsonschema:"settle: the step happened, with this result"`
 	Fail     string           `json:"fail,omitempty" jsonschema:"settle: the step did not happen, and is rejected with this reason"`
-	Reason   string           `json:"reason,omitempty" jsonschema:"cancel: why"`
+	Reason   string           `json:"reason,omitempty" jsonschema:"cancel and close: why"`
 	Confirm  bool             `json:"confirm,omitempty" jsonschema:"resume: park before each next step, because it may have happened since the backup"`
+	Until    time.Time        `json:"until,omitzero" jsonschema:"extend: the new end of the sleep or wait"`
+	To       string           `json:"to,omitempty" jsonschema:"migrate: the workflow's new name"`
 }
 
 // WorkflowOutcome is the result of an action on one run.
 type WorkflowOutcome struct {
-	Workflow string `json:"workflow"`
-	ID       string `json:"id"`
-	Changed  bool   `json:"changed" jsonschema:"the run was changed, or would be without dry_run"`
-	State    string `json:"state,omitempty"`
-	Step     string `json:"step,omitempty" jsonschema:"the step that was retried or settled"`
-	Code     string `json:"code,omitempty" jsonschema:"absent on success; otherwise not_found, conflict, invalid or unavailable"`
-	Detail   string `json:"detail,omitempty" jsonschema:"why it failed or changed nothing, or what remains to do"`
+	Workflow string   `json:"workflow"`
+	ID       string   `json:"id"`
+	Changed  bool     `json:"changed" jsonschema:"the run was changed, or would be without dry_run"`
+	State    string   `json:"state,omitempty"`
+	Step     string   `json:"step,omitempty" jsonschema:"the step that was retried or settled"`
+	Code     string   `json:"code,omitempty" jsonschema:"absent on success; otherwise not_found, conflict, invalid or unavailable"`
+	Detail   string   `json:"detail,omitempty" jsonschema:"why it failed or changed nothing, or what remains to do"`
+	Warnings []string `json:"warnings,omitempty" jsonschema:"what the action repeats, skips or leaves as it is; also with dry_run"`
 }

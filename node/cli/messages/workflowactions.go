@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -23,7 +24,8 @@ func newWorkflow(a *app) *cobra.Command {
 run of the workflow that matches the filters. --dry-run changes nothing.`,
 		Example: `  signalbox workflow show orders.ship order-4711
   signalbox workflow retry orders.ship --all --reason step_failed`,
-	}, newWorkflowShow(a), newRunSignal(a), newRunRetry(a), newRunSettle(a), newRunCancel(a), newRunResume(a), newRunMigrate(a))
+	}, newWorkflowShow(a), newRunSignal(a), newRunRetry(a), newRunSettle(a), newRunCancel(a), newRunResume(a), newRunMigrate(a),
+		newRunRerun(a), newRunClose(a), newRunExtend(a))
 }
 
 func newRunSignal(a *app) *cobra.Command {
@@ -91,12 +93,20 @@ undo that may have happened since. With --confirm=false, it repeats them.`,
 }
 
 func newRunMigrate(a *app) *cobra.Command {
-	return newRunAction(a, "open", &cobra.Command{
+	r := newRunAction(a, "open", &cobra.Command{
 		Use: "migrate NAME [ID]", Short: "Move open runs to the deployed version of their workflow",
 		Long: `Replays each run's history on the deployed code and shows which runs can move,
-then moves those. The others stay on their version.`,
-		Example: "  signalbox workflow migrate orders.ship --all --dry-run",
-	}).cmd
+then moves those. The others stay on their version. A run adopts the new options
+of its steps and its wait; the output lists these, and any that it retains.
+
+After a workflow was renamed, --to moves its runs to the new name. Signals and
+repeated starts under that name then find them.`,
+		Example: `  signalbox workflow migrate orders.ship --all --dry-run
+  signalbox workflow migrate orders.ship --all --to orders.fulfil`,
+	})
+	r.cmd.Flags().StringVar(&r.in.To, "to", "", "the workflow's new name")
+	_ = r.cmd.RegisterFlagCompletionFunc("to", a.CompleteService) // the flag exists
+	return r.cmd
 }
 
 // runAction is a command that changes runs. Its name is that of the action.
@@ -108,6 +118,7 @@ type runAction struct {
 	filter       workflows.ListWorkflowRunsInput
 	version      int64
 	data, result string
+	until        string
 	in           api.WorkflowAction
 }
 
@@ -140,6 +151,11 @@ func (r *runAction) run(ctx context.Context, c *client.Client, given []string) (
 	if r.in.Data, err = r.CallInput(r.data); err != nil {
 		return err
 	}
+	if r.cmd.Name() == workflows.Extend {
+		if r.in.Until, err = command.FlagTime("--until", r.until, time.Now(), true); err != nil {
+			return err
+		}
+	}
 	refs, err := r.selectRuns(ctx, c, given)
 	if err != nil {
 		return err
@@ -147,6 +163,11 @@ func (r *runAction) run(ctx context.Context, c *client.Client, given []string) (
 	var unmoved []api.WorkflowOutcome
 	if r.cmd.Name() == api.RunMigrate && !r.in.DryRun {
 		if refs, unmoved, err = r.preview(ctx, c, refs); err != nil {
+			return err
+		}
+	}
+	if r.cmd.Name() == workflows.Rerun && !r.in.DryRun {
+		if err := r.confirmWarnings(ctx, c, refs); err != nil {
 			return err
 		}
 	}
@@ -182,10 +203,14 @@ func (r *runAction) selectRuns(ctx context.Context, c *client.Client, given []st
 	if decides := r.cmd.Name() == api.RunSettle || r.decidesStep() && q.Reason == api.ParkedUnknown; decides && r.in.Step == "" && slices.ContainsFunc(runs, differs) {
 		return nil, command.Usagef("these runs are parked at different steps; select one with --step")
 	}
+	if r.isRepair() {
+		return r.selectForRepair(runs, q), err
+	}
 	unknown := 0
 	for _, run := range runs {
 		switch {
 		case r.in.Step != "" && !slices.ContainsFunc(run.Pending, func(e api.WorkflowEvent) bool { return e.Label() == r.in.Step }):
+		case run.MovedTo != "":
 		case r.cmd.Name() == api.RunRetry && run.Reason == api.ParkedUnknown && q.Reason == "":
 			unknown++
 		default: // without a version, which the user has not seen, the node rejects a repeated decision
@@ -254,7 +279,7 @@ func showRunOutcomes(o *screen.Screen, all []api.WorkflowOutcome, dryRun bool) {
 		if r.Changed {
 			outcome = screen.Styled(screen.Green, screen.Pick(dryRun, "would change", "changed"))
 		}
-		rows = append(rows, screen.Row(r.Workflow, r.ID, outcome, screen.OrDash(r.State), screen.OrDash(r.Step), screen.OrDash(r.Detail)))
+		rows = append(rows, screen.Row(r.Workflow, r.ID, outcome, screen.OrDash(r.State), screen.OrDash(r.Step), screen.OrDash(runDetail(r))))
 	}
 	o.Table([]string{"WORKFLOW", "ID", "OUTCOME", "STATE", "STEP", "DETAIL"}, rows)
 }

@@ -62,7 +62,7 @@ func runFilterFlags(cmd *cobra.Command, q *workflows.ListWorkflowRunsInput) {
 	f := cmd.Flags()
 	f.StringVar(&q.State, "state", "", "only runs in this state: "+strings.Join(runStates, ", "))
 	f.StringVar(&q.Step, "step", "", "only runs at this step")
-	f.StringVar(&q.Reason, "reason", "", "only runs that are parked for this reason, such as unknown_outcome or step_failed")
+	f.StringVar(&q.Reason, "reason", "", "only runs with this reason, such as unknown_outcome, step_failed or closed")
 	f.StringVar(&q.Q, "search", "", "only runs whose ID contains this text")
 	_ = cmd.RegisterFlagCompletionFunc("state", command.Fixed(runStates...)) // the flag exists
 }
@@ -169,6 +169,7 @@ func showRunFacts(o *screen.Screen, r api.WorkflowRunDetail) {
 	add("awaits", strings.Join(r.Awaits, ", "))
 	add("due", screen.Pick(r.Due.IsZero(), "", screen.LocalTime(r.Due)))
 	add("reason", r.Reason)
+	add("moved to", r.MovedTo)
 	add("problem", r.Problem)
 	add("recorded", describeRequest(r.Recorded))
 	add("requested", describeRequest(r.Requested))
@@ -189,6 +190,9 @@ func showRunEvents(o *screen.Screen, r api.WorkflowRunDetail) {
 	var rows [][]screen.Cell
 	for _, e := range append(r.Events, r.Pending...) {
 		outcome := cmp.Or(describeRunError(e.Error), e.Signal, shortValue(e.Result), screen.Pick(e.Kind == "wait" && e.Status == "", "timeout", ""))
+		if e.Kind == workflows.Extend {
+			outcome = "until " + screen.LocalTime(e.Due)
+		}
 		if e.Status != "" {
 			outcome = strings.TrimSuffix(e.Status+": "+outcome, ": ")
 		}

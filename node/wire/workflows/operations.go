@@ -11,6 +11,13 @@ import (
 	"signalbox.internal/odb"
 )
 
+// The actions on runs, in addition to those in package api.
+const (
+	Rerun  = "rerun"
+	Close  = "close"
+	Extend = "extend"
+)
+
 // ListWorkflows is GET /workflows.
 var ListWorkflows = wire.Op[wire.None, api.List[api.Workflow]]{
 	ID:      "listWorkflows",
@@ -25,7 +32,7 @@ type ListWorkflowRunsInput struct {
 	Workflow string     `query:"workflow" help:"filter by workflow"`
 	State    string     `query:"state" help:"a state, open (not finished) or overdue"`
 	Step     string     `query:"step" help:"filter by current step"`
-	Reason   string     `query:"reason" help:"only runs that are parked for this reason"`
+	Reason   string     `query:"reason" help:"only runs with this reason, such as step_failed or closed"`
 	Q        string     `query:"q" help:"case-insensitive substring of the run's ID"`
 	Limit    wire.Limit `query:"limit" help:"maximum number of results; default 100, at most 500"`
 	After    string     `query:"after" help:"next from the previous page"`
@@ -125,5 +132,41 @@ var MigrateWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.Wo
 	Effect:  wire.Mutating,
 	DryRun:  true,
 	Timeout: 2 * time.Minute,
-	Summary: "Move open workflow runs to the deployed version if their history matches it. Returns one outcome per run.",
+	Summary: "Move workflow runs to the deployed version, or to their workflow's new name, if their history matches it. Returns one outcome per run.",
+}
+
+// RerunWorkflowRuns is POST /workflow-runs/rerun.
+var RerunWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.WorkflowOutcome]]{
+	ID:      "rerunWorkflowRuns",
+	Method:  http.MethodPost,
+	Path:    "/workflow-runs/rerun",
+	Role:    odb.Operator,
+	Effect:  wire.Mutating,
+	DryRun:  true,
+	Timeout: 2 * time.Minute,
+	Summary: "Start failed or canceled workflow runs again, with their IDs and inputs, on the deployed version. Returns one outcome per run.",
+}
+
+// CloseWorkflowRuns is POST /workflow-runs/close.
+var CloseWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.WorkflowOutcome]]{
+	ID:      "closeWorkflowRuns",
+	Method:  http.MethodPost,
+	Path:    "/workflow-runs/close",
+	Role:    odb.Operator,
+	Effect:  wire.Destructive,
+	DryRun:  true,
+	Timeout: 2 * time.Minute,
+	Summary: "End open workflow runs without their undo, or record that failed ones need no action. Returns one outcome per run.",
+}
+
+// ExtendWorkflowRuns is POST /workflow-runs/extend.
+var ExtendWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.WorkflowOutcome]]{
+	ID:      "extendWorkflowRuns",
+	Method:  http.MethodPost,
+	Path:    "/workflow-runs/extend",
+	Role:    odb.Operator,
+	Effect:  wire.Mutating,
+	DryRun:  true,
+	Timeout: 2 * time.Minute,
+	Summary: "Move the end of the sleep or wait of workflow runs to a later time. Returns one outcome per run.",
 }

@@ -16,6 +16,7 @@ type Checker struct {
 	Topics    Topics
 	Consumers func(ctx context.Context) api.Consumers
 	Needed    deploy.Needed
+	Runs      Runs
 }
 
 // Topics reads the queues of channels and clients; *topics.Manager implements it.

@@ -9,6 +9,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -26,12 +27,21 @@ type backlogSample struct {
 	err    error // why there are not more
 }
 
-// Samples holds the samples of the channels that call a service, by its name.
-type Samples map[string][]backlogSample
+// Samples holds some of the work that waits for the services of some packages.
+type Samples struct {
+	messages map[string][]backlogSample // of the channels that call a service, by its name
+	runs     workflow.Sample
+	first    string // the service whose warnings say that runs is incomplete
+}
 
-// Sample reads the messages that wait for the services of some packages. It precedes a
-// deployment, because the new code may turn them into dead letters immediately.
+// Sample reads the messages and workflow runs that wait for the services of some packages. It precedes a
+// deployment, because the new code may turn them into dead letters or park them immediately.
 func (k Checker) Sample(ctx context.Context, packages ...string) Samples {
+	runs, first := k.sampleRuns(ctx, packages)
+	return Samples{messages: k.sampleMessages(ctx, packages), runs: runs, first: first}
+}
+
+func (k Checker) sampleMessages(ctx context.Context, packages []string) map[string][]backlogSample {
 	affected := queuedChannels(k.Env.Running(), packages)
 	if len(affected) == 0 {
 		return nil
@@ -43,7 +53,7 @@ func (k Checker) Sample(ctx context.Context, packages ...string) Samples {
 		k.Env.Log.WarnContext(ctx, "cannot check waiting messages against the new code", "error", err)
 	}
 	all = slices.DeleteFunc(all, func(s api.Subscription) bool { return !affected[s.ID] || s.Depth == 0 })
-	samples := Samples{}
+	samples := map[string][]backlogSample{}
 	for _, s := range all {
 		sample := backlogSample{Subscription: s}
 		sample.inputs, sample.err = k.Topics.WaitingInputs(ctx, s.ID, sampleBytes/int64(len(all)))
@@ -69,16 +79,22 @@ func queuedChannels(snap *odb.Snapshot, packages []string) map[string]bool {
 	return ids
 }
 
-// Warnings reports the channels with waiting messages that violate the input schema of a service.
+// Warnings reports the open runs, and the channels with waiting messages, that violate the input schema of a service.
 func (samples Samples) Warnings(name string, schema json.RawMessage) (all []engine.Message) {
-	if len(samples[name]) == 0 {
-		return nil
+	for _, text := range samples.runs.Warnings(name, schema) {
+		all = append(all, engine.Message{Text: text})
+	}
+	if samples.runs.Incomplete() && name == samples.first {
+		all = append(all, engine.Message{Text: uncheckedRuns})
+	}
+	if len(samples.messages[name]) == 0 {
+		return all
 	}
 	validator, err := service.NewValidator(schema)
 	if err != nil || validator == nil { // an invalid schema fails the deployment
-		return nil
+		return all
 	}
-	for _, s := range samples[name] {
+	for _, s := range samples.messages[name] {
 		if text := s.warning(validator); text != "" {
 			all = append(all, engine.Message{Text: text})
 		}

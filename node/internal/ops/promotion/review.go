@@ -50,6 +50,9 @@ func (m *Manager) review(c *endpoint.Call, snap *odb.Snapshot, journal project.J
 	}
 	out.Warnings = append(out.Warnings, m.ReactivatedFailures(c, snap, resolved.Planned, reverts)...)
 	out.Warnings = append(out.Warnings, m.Changes.Backlog.OpenRuns(c.Context(), changes)...)
+	if reverts { // a merge reports these with its packages
+		out.Warnings = append(out.Warnings, m.Changes.Backlog.BrokenRuns(c.Context(), snap, odb.Changes(resolved.Planned))...)
+	}
 	return out, resolved, nil
 }
 

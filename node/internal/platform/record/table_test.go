@@ -37,7 +37,7 @@ func TestStoredNames(t *testing.T) {
 
 func TestRequiredFeaturesExist(t *testing.T) {
 	for _, d := range record.All() {
-		if !slices.Contains([]string{"", feature.DurableMessages, feature.Origins, feature.Outcomes}, d.Feature) {
+		if !slices.Contains([]string{"", feature.DurableMessages, feature.Origins, feature.Outcomes, feature.WorkflowRepair}, d.Feature) {
 			t.Errorf("%s %s requires %q, which is not a capability that the node checks for records", d.Kind, d.Name, d.Feature)
 		}
 	}

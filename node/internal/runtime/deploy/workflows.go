@@ -3,16 +3,18 @@ package deploy
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/shellword"
 )
 
-// Needed maps each service to the workflows whose open runs need it.
-type Needed func(ctx context.Context) (map[string][]string, error)
+// Needed counts the open runs that need each service, by their workflow. A workflow's runs need that workflow.
+type Needed func(ctx context.Context) (map[string]map[string]int64, error)
 
 // Warnings names the services that changes remove although open runs need them. It reads the runs only
 // if a service is removed. A nil function reports nothing.
@@ -37,12 +39,37 @@ func (needed Needed) Warnings(ctx context.Context, changes []odb.Change) (warnin
 		return []string{"cannot determine whether open workflow runs need the removed services; check with signalbox workflows --state open"}
 	}
 	for _, name := range removed {
-		if users := workflows[name]; len(users) > 0 {
-			warnings = append(warnings, fmt.Sprintf("this change removes the service %s, which open runs of %s need; keep it deployed until they have finished, or migrate them to a version that does not use it",
-				name, strings.Join(users, ", ")))
-		}
+		warnings = append(warnings, describeRemoval(name, workflows[name])...)
 	}
 	return warnings
+}
+
+// describeRemoval returns the warnings about a removed service, given the open runs that need it, by workflow.
+func describeRemoval(name string, runs map[string]int64) (warnings []string) {
+	var callers []string
+	var calling int64
+	for _, workflow := range slices.Sorted(maps.Keys(runs)) {
+		if workflow != name {
+			callers = append(callers, workflow)
+			calling += runs[workflow]
+		}
+	}
+	if own := runs[name]; own > 0 {
+		warnings = append(warnings, fmt.Sprintf("this change removes the workflow %s, which has %s. Its runs continue, but signals and repeated starts under a new name miss them; "+
+			"after a rename, run signalbox workflow migrate %s --all --to NEW_NAME", name, openRunsText(own), shellword.Quote(name)))
+	}
+	if calling > 0 {
+		warnings = append(warnings, fmt.Sprintf("this change removes the service %s, which open runs of %s need (%s); keep it deployed until they have finished, or migrate them to a version that does not use it",
+			name, strings.Join(callers, ", "), openRunsText(calling)))
+	}
+	return warnings
+}
+
+func openRunsText(n int64) string {
+	if n == 1 {
+		return "1 open run"
+	}
+	return fmt.Sprintf("%d open runs", n)
 }
 
 // removalWarnings returns the warnings about the services that a package no longer has.

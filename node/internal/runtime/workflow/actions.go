@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"golang.org/x/sync/errgroup"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflows"
 	"signalbox.internal/odb"
 )
 
@@ -18,15 +20,33 @@ import (
 type action struct {
 	api.WorkflowAction
 	name, account string
+
+	// The runs of a request share these.
+	unknownOutcomes func() (map[string]string, error) // see [Outcomes]
+	names           *nameRecorder
 }
 
-// Act applies one of the actions of package api to each run, in the name of an account. It returns an
-// error only if the request is invalid.
+// Act applies one of the actions of packages api and workflows to each run, in the name of an account. It returns
+// an error only if the request is invalid, or a member does not support it.
 func (m *Runner) Act(ctx context.Context, name, account string, request api.WorkflowAction) ([]api.WorkflowOutcome, error) {
-	a := action{request, name, account}
+	a := action{WorkflowAction: request, name: name, account: account, names: &nameRecorder{}}
 	a.SignalID = cmp.Or(a.SignalID, odb.NewID())
+	a.unknownOutcomes = sync.OnceValues(func() (map[string]string, error) {
+		if m.cfg.Outcomes == nil {
+			return nil, nil
+		}
+		return m.cfg.Outcomes.UnknownByCall(ctx)
+	})
 	if err := a.validate(); err != nil {
 		return nil, odb.Errorf(odb.Invalid, name+" runs", "", "%w", err)
+	}
+	if a.To != "" && m.deployed(a.To) == "" {
+		return nil, odb.Errorf(odb.Invalid, name+" runs", "", "no workflow %.200q is deployed", a.To)
+	}
+	if a.isRepair() && m.cfg.AdmitRepair != nil {
+		if err := m.cfg.AdmitRepair(ctx); err != nil {
+			return nil, err
+		}
 	}
 	outcomes := make([]api.WorkflowOutcome, len(a.Runs))
 	var g errgroup.Group
@@ -40,15 +60,24 @@ func (m *Runner) Act(ctx context.Context, name, account string, request api.Work
 	return outcomes, g.Wait()
 }
 
+// isRepair reports whether the action stores something that earlier releases would misread.
+func (a action) isRepair() bool {
+	return a.To != "" || a.name == workflows.Rerun || a.name == workflows.Close || a.name == workflows.Extend
+}
+
 func (a action) validate() error {
 	switch {
 	case len(a.Runs) == 0 || len(a.Runs) > api.MaxWorkflowAction:
 		return fmt.Errorf("a request must name 1 to %d runs", api.MaxWorkflowAction)
+	case a.To != "" && a.name != api.RunMigrate:
+		return errors.New("only migrate moves runs to another workflow")
 	case a.name == api.RunSignal:
 		return checkSignal(a.signal())
 	case a.name == api.RunSettle && (len(a.Result) > 0) == (a.Fail != ""):
 		return errors.New("give either the result, if the step happened, or the reason to fail it, if it did not")
-	case !slices.Contains([]string{api.RunRetry, api.RunSettle, api.RunCancel, api.RunResume, api.RunMigrate}, a.name):
+	case a.name == workflows.Extend && a.Until.IsZero():
+		return errors.New("until is required: the new deadline")
+	case !a.isRepair() && !slices.Contains([]string{api.RunRetry, api.RunSettle, api.RunCancel, api.RunResume, api.RunMigrate}, a.name):
 		return errors.New("there is no such action")
 	}
 	return checkValue("the result", a.Result)
@@ -61,24 +90,27 @@ func (a action) signal() api.WorkflowEvent {
 func (m *Runner) actOn(ctx context.Context, a action, ref api.WorkflowRunRef) (out api.WorkflowOutcome) {
 	r, err := m.updateStored(ctx, ref.Workflow, ref.ID, func(r *run) error {
 		out = api.WorkflowOutcome{}
-		if duplicate := a.name == api.RunSignal && r.hasSignal(a.signal()); ref.Version != 0 && ref.Version != r.Version && !duplicate {
-			return errors.New("the run has changed since it was listed; look at it again")
-		}
-		if ref.Version == 0 && r.mayBeRepeated(a) {
-			return fmt.Errorf("an operator has already decided about this run, and it has parked again; check its current step, then repeat this with the run's version (--version %d)", r.Version)
+		if err := r.checkUnchanged(a, ref.Version); err != nil {
+			return err
 		}
 		err := m.apply(ctx, r, a, &out)
-		out.Changed, r.dirty = r.dirty, r.dirty && !a.DryRun
+		out.Changed = out.Changed || r.dirty
+		r.dirty = r.dirty && !a.DryRun
 		return err
 	})
 	out.Workflow, out.ID = ref.Workflow, ref.ID
 	if r != nil {
 		out.State = string(r.savedState)
 	}
+	if err == nil && r.MovingTo != "" && !a.DryRun {
+		var state odb.WorkflowState
+		state, err = m.completeMove(ctx, r)
+		out.State = string(state)
+	}
 	if err == nil {
 		return out
 	}
-	out.Changed, out.Code, out.Detail = false, "conflict", err.Error()
+	out.Changed, out.Code, out.Detail, out.Warnings = false, "conflict", err.Error(), nil
 	if _, full := errors.AsType[capacityError](err); full || errors.Is(err, errUnconfirmed) || odb.KindOf(err) == odb.Unavailable {
 		out.Code = "unavailable"
 	} else if odb.KindOf(err) == odb.NotFound {
@@ -90,6 +122,12 @@ func (m *Runner) actOn(ctx context.Context, a action, ref api.WorkflowRunRef) (o
 // actions returns what the run's state allows. deployed is the hash of the workflow's current version.
 func (r *run) actions(deployed string) []string {
 	all := []string{}
+	switch {
+	case r.MovedTo != "":
+		return all
+	case r.MovingTo != "":
+		return append(all, api.RunRetry)
+	}
 	allow := func(name string, allowed bool) {
 		if allowed && !r.State.Finished() && (!r.Damaged || name == api.RunCancel) {
 			all = append(all, name)
@@ -97,40 +135,90 @@ func (r *run) actions(deployed string) []string {
 	}
 	paused, forward := r.State == odb.WorkflowPaused, r.Ending == ""
 	allow(api.RunSignal, forward)
-	allow(api.RunRetry, !paused && (r.Parked != nil || r.overdue() || len(r.retryable()) > 0))
+	allow(api.RunRetry, !paused && !r.Closed && (r.Parked != nil || r.overdue() || len(r.retryable()) > 0))
 	allow(api.RunSettle, !paused && len(r.blocked()) > 0)
 	allow(api.RunCancel, forward || r.Damaged)
 	allow(api.RunResume, paused || r.Confirm)
 	undoBlocked := len(r.blocked()) > 0 && r.Steps[0].Kind == kindUndo
-	allow(api.RunMigrate, (forward || undoBlocked) && deployed != "" && deployed != r.Hash)
+	allow(api.RunMigrate, (forward || undoBlocked) && deployed != r.Hash) // without a deployed version, it needs a new name
+	allow(workflows.Extend, r.extendable())
+	if r.closable() {
+		all = append(all, workflows.Close)
+	}
+	if r.rerunnable() && deployed != "" {
+		all = append(all, workflows.Rerun)
+	} else if r.rerunnable() {
+		all = append(all, api.RunMigrate)
+	}
 	return all
+}
+
+// checkAllowed returns an error that says why an action does not apply to the run.
+func (r *run) checkAllowed(name, deployed string) error {
+	allowed := r.actions(deployed)
+	switch needsCode := name == api.RunMigrate || name == workflows.Rerun && r.rerunnable(); {
+	case needsCode && deployed == "":
+		return fmt.Errorf("the workflow %s is not deployed; if it was renamed, move the run with signalbox workflow migrate --to NEW_NAME", r.Workflow)
+	case slices.Contains(allowed, name):
+		return nil
+	case name == workflows.Rerun && r.State.Finished() && r.NoRerun != "":
+		return errors.New("the run cannot start again, because " + r.NoRerun)
+	}
+	state := string(r.State)
+	switch {
+	case r.Closed:
+		state += " and closed"
+	case r.Ending != "" && !r.State.Finished():
+		state += " during its undo"
+	}
+	return fmt.Errorf("%s does not apply to this run, whose state is %s; possible actions: %s", name, state, cmp.Or(strings.Join(allowed, ", "), "none"))
 }
 
 func (m *Runner) apply(ctx context.Context, r *run, a action, out *api.WorkflowOutcome) (err error) {
 	deployed := m.deployed(r.Workflow)
-	switch allowed := r.actions(deployed); {
+	switch {
+	case r.MovedTo != "":
+		return movedError(r.MovedTo)
+	case r.MovingTo != "" && (a.name == api.RunRetry || a.To == r.MovingTo):
+		out.Changed, out.Detail = true, "completes the move to "+r.MovingTo
+		return nil
+	case r.MovingTo != "":
+		return fmt.Errorf("the run is being moved to %s; retry it to complete that", r.MovingTo)
 	case a.name == api.RunSignal:
 		out.Detail, err = m.sendSignal(ctx, r, a)
+		return err
+	case a.To != "" && a.To != r.Workflow:
+		changes, err := m.beginMove(ctx, r, a)
+		out.Detail, out.Warnings = changes.describe()
+		return err
 	case a.name == api.RunMigrate && deployed == r.Hash:
 		out.Detail = "the run already uses the deployed version"
-	case !slices.Contains(allowed, a.name):
-		state := string(r.State)
-		if r.Ending != "" && !r.State.Finished() {
-			state += " during its undo"
-		}
-		err = fmt.Errorf("%s does not apply to this run, whose state is %s; possible actions: %s", a.name, state, cmp.Or(strings.Join(allowed, ", "), "none"))
-	case a.name == api.RunRetry:
+		return nil
+	}
+	if err := r.checkAllowed(a.name, deployed); err != nil {
+		return err
+	}
+	switch a.name {
+	case api.RunRetry:
 		out.Step, err = r.retry(a)
-	case a.name == api.RunSettle:
+	case api.RunSettle:
 		if err = m.checkResult(r, a); err == nil {
 			out.Step, err = r.settle(a)
 		}
-	case a.name == api.RunCancel:
+	case api.RunCancel:
 		out.Detail = r.cancel(a)
-	case a.name == api.RunResume:
+	case api.RunResume:
 		r.resume(a.account, a.Confirm)
+	case workflows.Rerun:
+		out.Warnings, err = m.rerun(ctx, r, a, deployed)
+	case workflows.Close:
+		out.Detail, out.Warnings = r.close(a)
+	case workflows.Extend:
+		err = r.extend(a)
 	default:
-		err = m.migrate(ctx, r, deployed, a.account)
+		var changes optionChanges
+		changes, err = m.migrate(ctx, r, deployed, a.account)
+		out.Detail, out.Warnings = changes.describe()
 	}
 	return err
 }
@@ -180,7 +268,7 @@ func (r *run) resume(account string, confirm bool) {
 	r.interrupt(r.with(stepRunning), "and had no outcome in the restored state")
 	r.requireConfirmation()
 	if confirm && r.Timer != "" && len(r.awaits()) > 0 { // the restore may have removed a timely signal
-		r.arm(r.Wait.Delay)
+		r.arm(max(r.Wait.Delay, r.Due.Sub(r.now())))
 	} else {
 		r.rearm()
 	}

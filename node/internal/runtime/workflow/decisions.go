@@ -10,7 +10,48 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/workflows"
 )
+
+// checkUnchanged returns an error if the operator may not have seen the run's current state. version is the one
+// that was listed, or 0.
+func (r *run) checkUnchanged(a action, version int64) error {
+	switch {
+	case version == r.Version, a.name == api.RunSignal && r.hasSignal(a.signal()):
+		return nil
+	case version != 0:
+		return errors.New("the run has changed since it was listed; look at it again")
+	case r.mayBeRepeated(a):
+		return fmt.Errorf("an operator has already decided about this run, and it has parked again; check its current step, then repeat this with the run's version (--version %d)", r.Version)
+	}
+	if e := r.rivalRepair(a); e != nil {
+		return fmt.Errorf("%s has already used %s on this run; check it, then repeat this with the run's version (--version %d)", e.By, e.Kind, r.Version)
+	}
+	return nil
+}
+
+// rivalRepair returns the earlier repair that an action without a version would repeat or overrule, or nil.
+func (r *run) rivalRepair(a action) *event {
+	kinds := []string{workflows.Rerun, workflows.Close}
+	if a.name == workflows.Extend && r.Wait != nil && !r.Wait.Due.IsZero() {
+		kinds = []string{workflows.Extend}
+	}
+	if !slices.Contains(kinds, a.name) {
+		return nil
+	}
+	for _, e := range slices.Backward(r.events) {
+		if !slices.Contains(kinds, e.Kind) {
+			continue
+		}
+		// A close that was meant for the failed run would end its rerun without an undo.
+		endsRerun := a.name == workflows.Close && e.Kind == workflows.Rerun && !r.State.Finished()
+		if endsRerun || e.By != a.account {
+			return e
+		}
+		break
+	}
+	return nil
+}
 
 // mayBeRepeated reports whether a decision without a version could be meant for an earlier attempt or step.
 func (r *run) mayBeRepeated(a action) bool {

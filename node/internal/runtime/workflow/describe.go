@@ -59,9 +59,10 @@ func (m *Runner) describe(r *run) api.WorkflowRun {
 	open := !r.State.Finished()
 	out := api.WorkflowRun{
 		Workflow: r.Workflow, ID: r.ID, State: string(r.State), Step: r.Step, Reason: r.Reason, Problem: r.problem(), Hash: r.Hash, Version: r.Version,
-		Started: r.Started, Updated: r.Updated, Overdue: r.overdue(), Undoing: open && r.Ending != "", Awaits: r.awaits(),
+		Started: r.Started, Updated: r.Updated, Overdue: r.overdue(), Undoing: open && r.Ending != "" && !r.Closed, Awaits: r.awaits(),
 		CID: r.CID, Channel: m.currentName(r.Origin), Rule: r.Rule, Keys: r.Keys, Actions: r.actions(m.deployed(r.Workflow)),
 	}
+	out.MovedTo = r.MovedTo
 	if r.Timer != "" {
 		out.Due = r.Due
 	}
@@ -86,6 +87,8 @@ func (r *run) problem() string {
 	switch steps := append(r.blocked(), r.with(stepRetrying)...); {
 	case r.State.Finished():
 		return ""
+	case r.MovingTo != "":
+		return "the move to " + r.MovingTo + " was interrupted. Retry the run to complete it"
 	case r.Damaged:
 		return "part of the run's stored history is unreadable. Check the remote systems, then cancel the run, which undoes nothing"
 	case r.State == odb.WorkflowPaused:

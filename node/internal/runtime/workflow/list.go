@@ -109,28 +109,45 @@ func (m *Runner) Attention(ctx context.Context) (stopped, overdue []odb.Workflow
 	return stopped, overdue, err
 }
 
-// Needed returns, by service, the workflows whose open runs may call it. It knows the names in their
-// code and those that the newest runs at each step have used. A computed name stands for its whole package.
-func (m *Runner) Needed(ctx context.Context) (map[string][]string, error) {
-	counts, err := m.cfg.Store.CountWorkflowRuns(ctx, odb.WorkflowQuery{States: openStates()})
+// Needed counts, by service and workflow, the open runs that may call the service or that belong to it. It knows the
+// names in their code and those that the newest runs at each step have used. A computed name stands for its whole package.
+func (m *Runner) Needed(ctx context.Context) (map[string]map[string]int64, error) {
+	ctx, cancel := context.WithTimeout(ctx, sampleTime)
+	defer cancel()
+	counts, err := m.openCounts(ctx)
 	if err != nil {
 		return nil, err
 	}
-	needed := map[string][]string{}
+	needed := map[string]map[string]int64{}
 	for _, c := range counts {
 		names, err := m.servicesOf(ctx, c.WorkflowStatus)
 		if err != nil {
 			return nil, err
 		}
 		for _, name := range names {
-			if name != "" && !slices.Contains(needed[name], c.Workflow) {
-				needed[name] = append(needed[name], c.Workflow)
+			if needed[name] == nil {
+				needed[name] = map[string]int64{}
 			}
+			needed[name][c.Workflow] += c.Runs
 		}
 	}
 	return needed, nil
 }
 
+// openCounts returns the groups of open runs, the largest first.
+func (m *Runner) openCounts(ctx context.Context) ([]odb.WorkflowCount, error) {
+	counts, err := m.cfg.Store.CountWorkflowRuns(ctx, odb.WorkflowQuery{States: openStates()})
+	counts = slices.DeleteFunc(counts, func(c odb.WorkflowCount) bool { return c.Reason == ReasonNotStarted })
+	slices.SortStableFunc(counts, func(a, b odb.WorkflowCount) int { return cmp.Compare(b.Runs, a.Runs) })
+	return counts, err
+}
+
+// queryOf selects the newest runs of a group.
+func queryOf(s odb.WorkflowStatus, limit int) odb.WorkflowQuery {
+	return odb.WorkflowQuery{Workflow: s.Workflow, Hash: s.Hash, Step: s.Step, Reason: s.Reason, States: []odb.WorkflowState{s.State}, Limit: limit}
+}
+
+// servicesOf returns the sorted names of a group's workflow and of the services that it may call.
 func (m *Runner) servicesOf(ctx context.Context, s odb.WorkflowStatus) (names []string, err error) {
 	if registry, err := m.code.get(ctx, s.Hash); err == nil { // code that cannot be loaded requests no steps
 		uses, _ := registry.Uses(s.Workflow)
@@ -145,7 +162,7 @@ func (m *Runner) servicesOf(ctx context.Context, s odb.WorkflowStatus) (names []
 			}
 		}
 	}
-	rows, err := m.cfg.Store.ListWorkflowRuns(ctx, odb.WorkflowQuery{Workflow: s.Workflow, Hash: s.Hash, Step: s.Step, States: []odb.WorkflowState{s.State}, Limit: maxPage})
+	rows, err := m.cfg.Store.ListWorkflowRuns(ctx, queryOf(s, maxPage))
 	for _, row := range rows {
 		r := decodeHead(row, time.Time{})
 		names = append(names, r.Undos...)
@@ -153,5 +170,6 @@ func (m *Runner) servicesOf(ctx context.Context, s odb.WorkflowStatus) (names []
 			names = append(names, pending.Service)
 		}
 	}
-	return names, err
+	names = slices.DeleteFunc(append(names, s.Workflow), func(name string) bool { return name == "" })
+	return slices.Compact(slices.Sorted(slices.Values(names))), err
 }

@@ -12,53 +12,33 @@ import (
 	"signalbox.internal/odb"
 )
 
-func (m *Runner) migrate(ctx context.Context, r *run, hash, account string) (err error) {
+func (m *Runner) migrate(ctx context.Context, r *run, hash, account string) (optionChanges, error) {
+	changes, err := m.adoptVersion(ctx, r, hash)
+	if err != nil {
+		return changes, err
+	}
+	r.Hash, r.Parked = hash, nil
+	r.note(api.WorkflowEvent{Kind: api.RunMigrate, Name: hash, By: account})
+	return changes, nil
+}
+
+// adoptVersion checks that a run can continue on another version, and gives it that version's options.
+func (m *Runner) adoptVersion(ctx context.Context, r *run, hash string) (changes optionChanges, err error) {
 	var obstacle *parking
 	if r.Ending == "" { // otherwise the function never runs again
 		r.withdrawSteps()
 		obstacle, err = m.checkVersion(ctx, r, hash)
 	}
 	if obstacle == nil && err == nil {
-		obstacle, err = m.adoptUndos(ctx, r, hash)
+		obstacle, err = m.adoptOptions(ctx, r, hash, &changes)
 	}
 	if err != nil {
-		return odb.Errorf(odb.Unavailable, "migrate run", r.ID, "%w", err)
+		return changes, odb.Errorf(odb.Unavailable, "migrate run", r.ID, "%w", err)
 	}
 	if obstacle != nil {
-		return fmt.Errorf("the run cannot move: %s", obstacle.Problem)
+		return changes, fmt.Errorf("the run cannot move: %s", obstacle.Problem)
 	}
-	r.Hash, r.Parked = hash, nil
-	r.note(api.WorkflowEvent{Kind: api.RunMigrate, Name: hash, By: account})
-	return nil
-}
-
-// adoptUndos replaces the undo service of each step with the one that another version declares, if any.
-// The SDKs report the options only of the next request, so each step needs a replay.
-func (m *Runner) adoptUndos(ctx context.Context, r *run, hash string) (*parking, error) {
-	all := slices.Concat(r.requests())
-	r.Undos = nil
-	for i, e := range all {
-		if e.Kind != kindStep {
-			continue
-		}
-		q, obstacle, err := m.replayAfter(ctx, r, hash, all[:i])
-		if obstacle != nil || err != nil {
-			return obstacle, err
-		}
-		if now := q.describe()[0]; now.Kind != kindStep || now.Name != e.Name {
-			return mismatch(e, now), nil
-		}
-		if undo := q.Steps[0].Undo; undo != "" && undo != e.Undo {
-			e.Undo, r.saved = undo, 0 // rewrites the history
-		}
-		r.needUndo(e.Undo)
-	}
-	for _, s := range r.Steps {
-		if s.Kind == kindUndo {
-			s.Service = r.events[s.Ref].Undo
-		}
-	}
-	return nil, nil
+	return changes, nil
 }
 
 // checkVersion returns why the run cannot continue on another version, or nil.

@@ -19,10 +19,12 @@ type repairs struct {
 	OnceKeys    []string `json:"once_keys,omitempty"`    // whose results its steps have stored or used
 	OnceTracked bool     `json:"once_tracked,omitempty"` // OnceKeys is complete; earlier releases drop both
 
-	FirstKey string `json:"first_key,omitempty"` // the run's key before its first move
-	MoveID   string `json:"move_id,omitempty"`   // the same in a run and its successor
-	MovingTo string `json:"moving_to,omitempty"` // the workflow in which its successor is being created
-	MovedTo  string `json:"moved_to,omitempty"`  // the workflow that has its successor
+	FirstKey   string `json:"first_key,omitempty"`   // the run's key before its first move
+	MoveID     string `json:"move_id,omitempty"`     // the same in a run and its successor
+	Moves      int    `json:"moves,omitempty"`       // how many have started
+	MovingHash string `json:"moving_hash,omitempty"` // the version of its successor
+	MovingTo   string `json:"moving_to,omitempty"`   // the workflow in which its successor is being created
+	MovedTo    string `json:"moved_to,omitempty"`    // the workflow that has its successor
 }
 
 // keySeed returns what the message IDs of the run's steps are derived from. It survives a move.
@@ -32,9 +34,9 @@ func (r *run) keySeed() string { return cmp.Or(r.FirstKey, r.Key) }
 func (r *run) finalReason() string {
 	switch {
 	case r.MovedTo != "":
-		return "moved"
+		return reasonMoved
 	case r.Closed:
-		return "closed"
+		return ReasonClosed
 	}
 	return ""
 }

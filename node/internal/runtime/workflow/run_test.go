@@ -65,7 +65,7 @@ func TestRestoredRunAsksUntilAnOperatorEndsThat(t *testing.T) {
 }
 
 func TestRepeatedDecisionAfterARestart(t *testing.T) {
-	r, settle := newTestRun(), action{api.WorkflowAction{Result: []byte("1")}, api.RunSettle, "operator"}
+	r, settle := newTestRun(), action{WorkflowAction: api.WorkflowAction{Result: []byte("1")}, name: api.RunSettle, account: "operator"}
 	for _, want := range []bool{false, true} {
 		r.accept(request{Steps: []stepRequest{{Name: "a", Service: "a"}}})
 		if r.interrupt(r.Steps, ""); r.mayBeRepeated(settle) != want {

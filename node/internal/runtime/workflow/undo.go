@@ -14,6 +14,11 @@ func (r *run) needUndo(service string) {
 	}
 }
 
+// undoInput returns the input for the undo of a completed step.
+func undoInput(e *event) []byte {
+	return fmt.Appendf(nil, `{"input":%s,"result":%s}`, orNull(e.Input), orNull(e.Result))
+}
+
 // end starts to undo the run, which then has the given state. e records the cause.
 func (r *run) end(state odb.WorkflowState, e api.WorkflowEvent) {
 	r.note(e)
@@ -28,6 +33,10 @@ func (r *run) unwind() {
 	for _, s := range r.with(stepTooLarge) {
 		r.succeed(s, nil)
 	}
+	if r.Closed {
+		r.finishClosing()
+		return
+	}
 	for _, s := range r.with(stepReady, stepRetrying, stepFailed) {
 		if s.Kind == kindStep && !s.Doubt {
 			s.Error = &api.WorkflowError{Code: "workflow.skipped", Message: "the run was canceled before the step had an effect"}
@@ -41,9 +50,8 @@ func (r *run) unwind() {
 	undone := r.referenced()
 	for i, e := range slices.Backward(r.events) {
 		if e.Kind == kindStep && e.Undo != "" && e.Error == nil && !undone[i] {
-			input := fmt.Appendf(nil, `{"input":%s,"result":%s}`, orNull(e.Input), orNull(e.Result))
 			r.schedule(event{Ref: i, policy: e.policy, WorkflowEvent: api.WorkflowEvent{
-				Kind: kindUndo, Name: e.Name, Service: e.Undo, Input: input, Key: e.Key + "-undo",
+				Kind: kindUndo, Name: e.Name, Service: e.Undo, Input: undoInput(e), Key: e.Key + "-undo",
 			}})
 			return
 		}

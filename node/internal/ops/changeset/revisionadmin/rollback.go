@@ -44,6 +44,7 @@ func (h Handlers) rollBackTo(c *endpoint.Call, now, target *odb.Snapshot, in api
 	}
 	notes := slices.Concat(retained, changeset.NoticeTexts(h.Changes.Secrets(c).Restored(now, planned)), h.Promotions.ReactivatedFailures(c, now, planned, false))
 	p := changeset.Promotion{Snap: now, Changes: odb.Changes(planned)}
+	notes = append(notes, h.Changes.Backlog.BrokenRuns(c.Context(), now, p.Changes)...)
 	if len(planned) > 0 {
 		notes = append(notes, h.Changes.WithOrigins(c, &p, lastAttempt, func(j project.Journal) merge.Origins { return j.At(target.Revision()) })...)
 	}

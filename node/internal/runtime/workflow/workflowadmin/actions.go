@@ -4,11 +4,13 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/workflows"
 )
 
 // actionRoute returns the route of an operation that applies an action to runs.
@@ -32,6 +34,9 @@ func (h Handlers) ChangeRuns(c *endpoint.Call, action string, in api.WorkflowAct
 	out, err := h.Runner.Act(c.Context(), action, c.Caller.Account, in)
 	for i := range out {
 		out[i].Detail = h.Env.Mask(out[i].Detail)
+		for j, warning := range out[i].Warnings {
+			out[i].Warnings[j] = h.Env.Mask(warning)
+		}
 	}
 	if !in.DryRun {
 		h.auditRuns(c, action, in, out)
@@ -45,16 +50,21 @@ func (h Handlers) auditRuns(c *endpoint.Call, action string, in api.WorkflowActi
 	what := map[string]string{
 		api.RunSignal: "signal sent", api.RunRetry: "run retried", api.RunSettle: "recorded that the step happened",
 		api.RunCancel: "run canceled", api.RunResume: "run resumed", api.RunMigrate: "run migrated",
+		workflows.Rerun: "run started again", workflows.Close: "run closed", workflows.Extend: "deadline extended",
 	}[action]
 	if action == api.RunSettle && in.Fail != "" {
 		what = "recorded that the step did not happen"
+	}
+	until := ""
+	if action == workflows.Extend {
+		until = in.Until.UTC().Format(time.RFC3339)
 	}
 	c.Notes.Detail = "no run changed"
 	changed := slices.DeleteFunc(slices.Clone(all), func(o api.WorkflowOutcome) bool { return !o.Changed && o.Code != api.CodeUnavailable })
 	var writes sync.WaitGroup // concurrent entries share a transaction
 	for i, o := range changed {
 		c.About("workflow", h.runName(o.Workflow, o.ID))
-		c.Audit(what, "signal", h.Env.Mask(in.Signal), "step", h.Env.Mask(o.Step), "state", o.State, "unconfirmed", o.Code)
+		c.Audit(what, "signal", h.Env.Mask(in.Signal), "step", h.Env.Mask(o.Step), "until", until, "to", in.To, "state", o.State, "unconfirmed", o.Code)
 		if i < len(changed)-1 {
 			writes.Go(c.Server.AuditEntry(c))
 		}

@@ -38,5 +38,8 @@ func (h Handlers) Routes() []endpoint.Route {
 		h.actionRoute(workflows.CancelWorkflowRuns, api.RunCancel),
 		h.actionRoute(workflows.ResumeWorkflowRuns, api.RunResume),
 		h.actionRoute(workflows.MigrateWorkflowRuns, api.RunMigrate),
+		h.actionRoute(workflows.RerunWorkflowRuns, workflows.Rerun),
+		h.actionRoute(workflows.CloseWorkflowRuns, workflows.Close),
+		h.actionRoute(workflows.ExtendWorkflowRuns, workflows.Extend),
 	}
 }

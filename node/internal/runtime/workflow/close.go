@@ -1,0 +1,86 @@
+package workflow
+
+import (
+	"cmp"
+	"slices"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/odb"
+)
+
+// Why a closed run cannot be rerun.
+const (
+	closedWithDoubt   = "it was closed although a step may have happened"
+	closedWithoutUndo = "it was closed with steps that are not undone"
+)
+
+// closable reports whether the run's state allows closing it. A step that was running when it was closed can
+// end with an unknown outcome, which needs another decision.
+func (r *run) closable() bool {
+	if r.State.Finished() {
+		return r.State == odb.WorkflowFailed && !r.Closed
+	}
+	return !r.Closed || r.State == odb.WorkflowPaused || len(r.with(stepUnknown)) > 0
+}
+
+// close ends an open run without its undo, or records that a failed one needs no action.
+func (r *run) close(a action) (detail string, warnings []string) {
+	e := api.WorkflowEvent{Kind: workflows.Close, By: a.account}
+	e.Error = bounded(api.WorkflowError{Code: "workflow.closed", Message: cmp.Or(a.Reason, "no reason was given")})
+	r.note(e)
+	r.Closed = true
+	if r.State.Finished() {
+		return "", nil
+	}
+	if r.State == odb.WorkflowPaused || r.Confirm { // later steps may have happened since the backup
+		r.NoRerun = closedWithDoubt
+	}
+	if r.State == odb.WorkflowPaused {
+		r.State = odb.WorkflowRunning
+		r.interrupt(r.with(stepRunning), "and had no outcome in the restored state")
+	}
+	for _, s := range r.with(stepUnknown) {
+		warnings = append(warnings, title(s.WorkflowEvent)+" may have happened, and is no longer listed as an unknown outcome")
+		s.Doubt = true
+		r.abandon(s)
+	}
+	r.Ending, r.Error = cmp.Or(r.Ending, odb.WorkflowCancelled), cmp.Or(r.Error, e.Error)
+	r.Wait, r.Parked = nil, nil
+	r.disarm()
+	r.unwind()
+	if !r.State.Finished() {
+		detail = "the run ends when its running steps have an outcome"
+	}
+	return detail, warnings
+}
+
+// abandon moves a step or undo without an outcome into the history of a closed run.
+func (r *run) abandon(s *step) {
+	s.Error = &api.WorkflowError{Code: "workflow.skipped", Message: "the run was closed before this had an effect"}
+	if s.Doubt {
+		s.Error = &api.WorkflowError{Code: "workflow.unsettled", Message: "the run was closed although this may have happened"}
+		r.NoRerun = closedWithDoubt
+	} else if s.Kind == kindUndo {
+		r.NoRerun = cmp.Or(r.NoRerun, closedWithoutUndo)
+	}
+	r.complete(s)
+}
+
+// finishClosing ends a closed run once no step is running.
+func (r *run) finishClosing() {
+	for _, s := range r.with(stepReady, stepRetrying, stepFailed) {
+		r.abandon(s)
+	}
+	if len(r.Steps) > 0 {
+		return
+	}
+	undone := r.referenced()
+	for i, e := range slices.Backward(r.events) {
+		if e.Kind == kindStep && e.Undo != "" && e.Error == nil && !undone[i] {
+			r.NoRerun = cmp.Or(r.NoRerun, closedWithoutUndo)
+		}
+	}
+	r.disarm()
+	r.State = r.Ending
+}

@@ -1,0 +1,163 @@
+package workflow
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/odb"
+)
+
+// maxPastEvents is the length of a history beyond which a run cannot be rerun.
+const maxPastEvents = 10_000
+
+// rerunnable reports whether the run's state allows a rerun.
+func (r *run) rerunnable() bool {
+	ended := r.State == odb.WorkflowFailed || r.State == odb.WorkflowCancelled
+	return ended && !r.Damaged && r.NoRerun == ""
+}
+
+// rerun starts a finished run again on the deployed version, and returns warnings about the earlier attempt.
+func (m *Runner) rerun(ctx context.Context, r *run, a action, hash string) (warnings []string, err error) {
+	if len(r.events) > maxPastEvents {
+		return nil, fmt.Errorf("its history has more than %d events; start a run with another ID", maxPastEvents)
+	}
+	if err := a.checkSettled(r); err != nil {
+		return nil, err
+	}
+	warnings, err = m.rerunWarnings(ctx, r)
+	if err != nil {
+		return nil, odb.Errorf(odb.Unavailable, "rerun", r.ID, "%w", err)
+	}
+	r.startAgain(hash, a.account)
+	_, obstacle, err := m.replay(ctx, r, hash)
+	if err != nil {
+		return nil, odb.Errorf(odb.Unavailable, "rerun", r.ID, "%w", err)
+	}
+	if obstacle != nil {
+		return nil, fmt.Errorf("the deployed version cannot start with the run's input: %s", obstacle.Problem)
+	}
+	return warnings, nil
+}
+
+// checkSettled returns an error if an operation inside one of the run's steps has an unknown outcome. Its
+// record belongs to the step's message ID, so it would not stop the rerun's step.
+func (a action) checkSettled(r *run) error {
+	unknown, err := a.unknownOutcomes()
+	if err != nil {
+		return odb.Errorf(odb.Unavailable, "read unknown outcomes", r.ID, "%w", err)
+	}
+	calls := []string{r.Workflow + "/" + r.ID}
+	for _, e := range r.events {
+		if e.Kind == kindStep || e.Kind == kindUndo {
+			calls = append(calls, e.CID)
+		}
+	}
+	for _, call := range calls {
+		if key := unknown[call]; key != "" {
+			return fmt.Errorf("the outcome of %s in one of its steps is unknown; settle or release it first (signalbox once list --lost)", key)
+		}
+	}
+	return nil
+}
+
+// startAgain empties the history that the function sees. The earlier events remain for operators, and their
+// signals' IDs are still recognized as duplicates.
+func (r *run) startAgain(hash, account string) {
+	values := 0
+	for _, e := range slices.Backward(r.events[1:]) {
+		e.Index = 0
+		values += len(e.Input) + len(e.Result)
+		if values > maxHistory {
+			e.Input, e.Result = nil, nil
+		}
+	}
+	r.Past, r.saved = len(r.events), 0 // rewrites the history
+	r.Restarts++                       // changes the message IDs of the steps
+	r.Requests, r.Signals, r.Group = 0, 0, 0
+	r.Bytes = len(r.input())
+	r.Undos = nil
+	r.Ending, r.Error = "", nil
+	r.Closed = false
+	r.State, r.Hash = odb.WorkflowRunning, hash
+	r.note(api.WorkflowEvent{Kind: workflows.Rerun, Name: hash, By: account})
+}
+
+// rerunWarnings names what a rerun repeats, skips or lacks.
+func (m *Runner) rerunWarnings(ctx context.Context, r *run) ([]string, error) {
+	var permanent, signals []string
+	for _, e := range r.events[r.Past:] {
+		switch {
+		case e.Kind == kindStep && e.Error == nil && e.Undo == "":
+			permanent = append(permanent, e.Name)
+		case e.Kind == kindSignal:
+			signals = append(signals, e.Name)
+		}
+	}
+	var warnings []string
+	if len(permanent) > 0 {
+		warnings = append(warnings, "these steps have no undo, and happen a second time: "+enumerate(permanent))
+	}
+	if len(signals) > 0 {
+		warnings = append(warnings, "earlier signals do not count, and must be sent again with new IDs: "+enumerate(signals))
+	}
+	once, onceErr := m.onceWarnings(ctx, r)
+	restored, restoreErr := m.restoreWarnings(ctx, r)
+	return slices.Concat(once, warnings, restored), errors.Join(onceErr, restoreErr)
+}
+
+func (m *Runner) onceWarnings(ctx context.Context, r *run) (warnings []string, err error) {
+	if m.cfg.Outcomes == nil {
+		return nil, nil
+	}
+	var stored []string
+	for _, key := range r.OnceKeys {
+		found, err := m.cfg.Outcomes.HasResult(ctx, key)
+		if err != nil {
+			return nil, err
+		}
+		if found {
+			stored = append(stored, key)
+		}
+	}
+	if len(stored) > 0 {
+		warnings = append(warnings, "ctx.once skips its operation for these keys, which still have results, even if the step was undone: "+
+			enumerate(stored)+" (signalbox once release KEY removes one)")
+	}
+	if !r.OnceTracked {
+		warnings = append(warnings, "not all ctx.once keys of its steps are known, and ctx.once skips those that still have results (signalbox once list)")
+	}
+	return warnings, nil
+}
+
+// restoreWarnings reports a run whose latest change precedes a restored backup. A restore pauses only open runs.
+func (m *Runner) restoreWarnings(ctx context.Context, r *run) ([]string, error) {
+	if m.cfg.Marks == nil {
+		return nil, nil
+	}
+	mark, err := record.RestoredBackup.Read(ctx, m.cfg.Marks)
+	if err != nil {
+		return nil, err
+	}
+	// The mark's time is truncated to seconds.
+	if at, err := time.Parse(time.RFC3339, mark.Value); err == nil && r.Updated.Before(at.Add(time.Second)) {
+		return []string{"the run was restored from a backup, and may have been rerun or completed manually since; check the remote systems"}, nil
+	}
+	return nil, nil
+}
+
+// enumerate lists the first distinct names.
+func enumerate(names []string) string {
+	const limit = 10
+	names = slices.Compact(slices.Sorted(slices.Values(names)))
+	if len(names) > limit {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
+	}
+	return strings.Join(names, ", ")
+}
