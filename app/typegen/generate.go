@@ -124,8 +124,9 @@ func (g *generator) types() string {
 		g.queue = g.queue[1:]
 		g.declare(next)
 	}
-	g.constants("Code", "the stable codes of problems, for programs")
-	g.constants("Text", "the texts that clients recognize")
+	g.constants("CauseCode", "Cause", "the codes of causes")
+	g.constants("Code", "Code", "the stable codes of problems, for programs")
+	g.constants("Text", "Text", "the texts that clients recognize")
 	return g.out.String()
 }
 
@@ -242,10 +243,10 @@ func (g *generator) field(body *strings.Builder, r ref, f field) {
 	fmt.Fprintf(body, "  %s%s: %s;\n", f.key, optional, typ)
 }
 
-// constants writes the constants whose names start with prefix as one object of that name.
-func (g *generator) constants(prefix, what string) {
-	g.comment("", prefix+" holds "+what+".")
-	g.out.WriteString("export const " + prefix + " = {\n")
+// constants writes the constants whose names start with prefix as one object.
+func (g *generator) constants(object, prefix, what string) {
+	g.comment("", object+" holds "+what+".")
+	g.out.WriteString("export const " + object + " = {\n")
 	for _, s := range g.sources {
 		if s.onDemand {
 			continue

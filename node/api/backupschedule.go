@@ -1,6 +1,10 @@
 package api
 
-import "time"
+import (
+	"time"
+
+	"signalbox.internal/node/api/base"
+)
 
 // The values of [BackupRun.Phase], in the order in which they occur.
 const (
@@ -24,6 +28,8 @@ type BackupSchedule struct {
 
 	Running *BackupRun `json:"running,omitempty" jsonschema:"the backup or test restore in progress"`
 	BackupResults
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"why it is paused: restored_schedule"`
 }
 
 // BackupResults are the latest results of a backup schedule.

@@ -1,6 +1,10 @@
 package api
 
-import "time"
+import (
+	"time"
+
+	"signalbox.internal/node/api/base"
+)
 
 // States of a channel that consumes messages.
 const (
@@ -23,6 +27,8 @@ type ChannelStatus struct {
 	Waiting     int       `json:"waiting" jsonschema:"received messages that wait for their turn, a retry or an outgoing connection"`
 
 	Backlog *ChannelBacklog `json:"backlog,omitempty" jsonschema:"absent if the source does not report it"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"why it is paused or waits, or a rejected login if it is down; absent from older nodes"`
 }
 
 // ChannelBacklog describes the messages that wait at a channel's source, for all nodes.

@@ -90,6 +90,8 @@ type Finding struct {
 	Affected *Affected `json:"affected,omitempty" jsonschema:"of a connection: the channels and jobs that depend on it"`
 	CausedBy string    `json:"caused_by,omitempty" jsonschema:"the connection whose incident covers this finding, which therefore has no_alert"`
 	Planned  string    `json:"planned,omitempty" jsonschema:"restart or upgrade, if one that is on schedule explains this finding, which is therefore a warning with no_alert"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for the detail; only some conditions have one"`
 }
 
 // Affected lists the channels and jobs that depend on a connection.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"time"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 )
 
@@ -41,6 +42,8 @@ type Pause struct {
 	By    string    `json:"by,omitempty" jsonschema:"absent if the scheduler paused the job after too many failures"`
 	Why   string    `json:"why,omitempty"`
 	All   bool      `json:"all,omitempty" jsonschema:"the pause applies to all jobs"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"operator or job_failures"`
 }
 
 // Job is how a job stands; its definition says what it does.
@@ -59,6 +62,8 @@ type Job struct {
 	Pause    *Pause    `json:"pause,omitempty"`
 	Text     string    `json:"description,omitempty"`
 	Warning  string    `json:"warning,omitempty" jsonschema:"why the job's schedule is ambiguous"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"why the job is paused: operator, job_failures or cluster_paused"`
 }
 
 // PauseJobs keeps jobs from being called by their schedule.

@@ -20,9 +20,9 @@ const (
 
 // Resolution says why a failed message needs no further action.
 type Resolution struct {
-	How string    `json:"how" jsonschema:"resent, retried (its source delivered it again) or discarded"`
+	How string    `json:"how" jsonschema:"resent, retried (its source delivered it again), discarded, or purged (deleted with its backlog)"`
 	At  time.Time `json:"at,omitzero"`
-	By  string    `json:"by,omitempty" jsonschema:"the account that resent or discarded it"`
+	By  string    `json:"by,omitempty" jsonschema:"the account that resent, discarded or purged it"`
 	CID string    `json:"cid,omitempty" jsonschema:"correlation ID of the successful attempt"`
 }
 

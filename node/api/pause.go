@@ -1,6 +1,10 @@
 package api
 
-import "time"
+import (
+	"time"
+
+	"signalbox.internal/node/api/base"
+)
 
 // HeaderSupportsPause marks the join request of a release that obeys a cluster's pause. It is a
 // header because earlier releases reject unknown fields.
@@ -14,6 +18,8 @@ type ClusterPause struct {
 	Waiting int          `json:"waiting" jsonschema:"number of items that have not been resumed"`
 	Items   []PausedItem `json:"items,omitempty" jsonschema:"what the pause applies to, connections first; absent in the cluster's status"`
 	Warning string       `json:"warning,omitempty" jsonschema:"why backlog and own_pause may be missing from the items"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"restore or salvage"`
 }
 
 // PausedItem is something that can be resumed individually.

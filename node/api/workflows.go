@@ -3,6 +3,8 @@ package api
 import (
 	"encoding/json"
 	"time"
+
+	"signalbox.internal/node/api/base"
 )
 
 // The reasons for which a run is parked.
@@ -70,6 +72,8 @@ type WorkflowRun struct {
 	OpenChildren int             `json:"open_children,omitempty" jsonschema:"the number of child runs that it waits for"`
 
 	Rule ContentRule `json:"-"` // at its start; only within a node
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"why it is paused: restored_run"`
 }
 
 // ContentRule says which content of a run must not be shown.

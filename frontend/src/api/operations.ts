@@ -875,7 +875,7 @@ export const listNodeSettings = /* @__PURE__ */ operation<{
 /** List the cluster's nodes. */
 export const listNodes = /* @__PURE__ */ operation<Record<string, never>, List<Node>>('GET', '/nodes')
 
-/** List the records of ctx.once by key, without their results. Paginated. */
+/** List the records of ctx.once by key, without their results. The value of a device write requires messages.read_role, and reading it is audited. Paginated. */
 export const listOnce = /* @__PURE__ */ operation<{
   /** only unknown outcomes, including those of device writes and, listed last, of workflow steps */
   lost?: boolean

@@ -75,6 +75,20 @@ export interface ServerCertificate {
   changed?: boolean;
 }
 
+/** Cause is a stable code with its parameters. It accompanies an English text, so that programs need not parse that text and pages can translate it. A client shows the text if the cause is absent or unknown. */
+export interface Cause {
+  /** stable; later releases add others */
+  code: string;
+  /** they depend on the code; times are in RFC 3339 format */
+  params?: Record<string, string>;
+}
+
+/** Notice is an English text with its cause. As an error, it passes the cause to the code that reports it. */
+export interface Notice {
+  text: string;
+  cause?: Cause;
+}
+
 /** ConfiguredCertificate is an X.509 certificate or a PGP key in a definition or a node's settings. */
 export interface ConfiguredCertificate {
   /** kind of the definition, or node */
@@ -192,6 +206,28 @@ export interface Enrollment {
   qr: string[];
   /** each can replace a code once; they cannot be shown again */
   recovery_codes: string[];
+}
+
+/** RunningWork is what stopping a node would interrupt or repeat. */
+export interface RunningWork {
+  /** all running work, including work whose result is still being stored or acknowledged */
+  count: number;
+  /** oldest first; a long list is truncated, so the counts can add up to less than count */
+  items: WorkItem[];
+}
+
+/** WorkItem is the running work with the same kind, name and service. */
+export interface WorkItem {
+  /** request, async_request, message, file, job, workflow_step, call, or source for a channel or queue that is still closing */
+  kind: string;
+  /** the channel, job or workflow, if it is known */
+  name?: string;
+  service?: string;
+  count: number;
+  /** start of the oldest, if it is known */
+  since?: string;
+  /** file name or run ID of the oldest; only in the list of nodes, for the support role and above with permission to read content */
+  detail?: string;
 }
 
 /** AccountAccess lists the unexpired credentials that an account holds or has created. */
@@ -620,6 +656,8 @@ export interface BackupSchedule extends BackupResults {
   next?: string;
   /** the backup or test restore in progress */
   running?: BackupRun;
+  /** why it is paused: restored_schedule */
+  cause?: Cause;
 }
 
 /** BackupResults are the latest results of a backup schedule. */
@@ -982,6 +1020,8 @@ export interface ChannelStatus {
   waiting: number;
   /** absent if the source does not report it */
   backlog?: ChannelBacklog;
+  /** why it is paused or waits, or a rejected login if it is down; absent from older nodes */
+  cause?: Cause;
 }
 
 /** ChannelBacklog describes the messages that wait at a channel's source, for all nodes. */
@@ -1320,10 +1360,12 @@ export interface Node {
   floating?: Floating;
   /** the node has joined the cluster but has never started; its state is unknown */
   joining?: boolean;
-  /** the rotation is draining and no request is in progress */
+  /** the rotation is draining and the node has reported that no work is running */
   drained?: boolean;
   /** absent if the node is not responding or runs an earlier release */
   resources?: NodeResources;
+  /** running work of every kind; absent if it is unknown, because the node is not responding or runs an earlier release */
+  work?: RunningWork;
 }
 
 /** NodeResources is the current resource usage of a node's process. */
@@ -1457,6 +1499,8 @@ export interface ClusterUpgrade {
   migrates: boolean;
   /** every member has passed, and a rollback is no longer possible */
   committed: boolean;
+  /** do not wait for running work other than requests; work that outlasts a node's drain_timeout is canceled and may run again */
+  interrupt?: boolean;
   binaries: UpgradeBinary[];
   /** in upgrade order */
   members: UpgradeStep[];
@@ -1481,6 +1525,10 @@ export interface UpgradeStep {
   /** why the member has not completed its step yet */
   waiting?: string;
   error?: string;
+  /** running work that the member is waiting for, or that made it time out */
+  work?: RunningWork;
+  /** it runs an earlier release, which does not report its work and cancels what outlasts its drain_timeout */
+  work_unknown?: boolean;
 }
 
 /** UpgradeMember is a node or witness, as it last described itself. */
@@ -1494,6 +1542,8 @@ export interface UpgradeMember {
   platform: string;
   /** why the member cannot be upgraded remotely */
   obstacle?: string;
+  /** it runs an earlier release, which does not report its work and cancels what outlasts its drain_timeout */
+  work_unknown?: boolean;
 }
 
 /** BeginClusterUpgrade is the request to start a cluster upgrade. */
@@ -1502,6 +1552,8 @@ export interface BeginClusterUpgrade {
   binaries: string[];
   /** timeout for each step of a member; 10 to 3600, default 300 */
   timeout_seconds?: number;
+  /** do not wait for running work other than requests; work that outlasts a node's drain_timeout is canceled and may run again */
+  interrupt?: boolean;
 }
 
 /** List is one page of a list, or all of a short one. */
@@ -1911,6 +1963,8 @@ export interface Finding {
   caused_by?: string;
   /** restart or upgrade, if one that is on schedule explains this finding, which is therefore a warning with no_alert */
   planned?: string;
+  /** a code for the detail; only some conditions have one */
+  cause?: Cause;
 }
 
 /** Affected lists the channels and jobs that depend on a connection. */
@@ -2078,6 +2132,8 @@ export interface Pause {
   why?: string;
   /** the pause applies to all jobs */
   all?: boolean;
+  /** operator or job_failures */
+  cause?: Cause;
 }
 
 /** Job is how a job stands; its definition says what it does. */
@@ -2101,6 +2157,8 @@ export interface Job {
   description?: string;
   /** why the job's schedule is ambiguous */
   warning?: string;
+  /** why the job is paused: operator, job_failures or cluster_paused */
+  cause?: Cause;
 }
 
 /** PauseJobs keeps jobs from being called by their schedule. */
@@ -2394,10 +2452,10 @@ export interface SetKeyValue {
 
 /** Resolution says why a failed message needs no further action. */
 export interface Resolution {
-  /** resent, retried (its source delivered it again) or discarded */
+  /** resent, retried (its source delivered it again), discarded, or purged (deleted with its backlog) */
   how: string;
   at?: string;
-  /** the account that resent or discarded it */
+  /** the account that resent, discarded or purged it */
   by?: string;
   /** correlation ID of the successful attempt */
   cid?: string;
@@ -3244,8 +3302,10 @@ export interface OnceRecord {
   connection?: string;
   /** the address of a device write */
   target?: string;
-  /** the value of a device write; may be truncated */
+  /** the value of a device write; may be truncated. It requires messages.read_role */
   value?: string;
+  /** why the value is absent: role, settings (messages.content or messages.redact) or key (it cannot be decrypted, nor can the business keys) */
+  withheld?: string;
   keys?: BusinessKey[];
   warning?: string;
   /** with run and step, identifies a record of the kind step */
@@ -3295,6 +3355,8 @@ export interface ClusterPause {
   items?: PausedItem[];
   /** why backlog and own_pause may be missing from the items */
   warning?: string;
+  /** restore or salvage */
+  cause?: Cause;
 }
 
 /** PausedItem is something that can be resumed individually. */
@@ -3570,6 +3632,8 @@ export interface RollingRestart {
   driver?: string;
   /** why the restart stopped */
   error?: string;
+  /** do not wait for running work other than requests; work that outlasts a node's drain_timeout is canceled and may run again */
+  interrupt?: boolean;
   /** in restart order */
   nodes: RestartStep[];
 }
@@ -3600,6 +3664,10 @@ export interface RestartStep {
   in_flight: number;
   /** why the node failed or was skipped */
   error?: string;
+  /** running work, as last seen before the node restarted */
+  work?: RunningWork;
+  /** it runs an earlier release, which does not report its work and cancels what outlasts its drain_timeout */
+  work_unknown?: boolean;
 }
 
 /** BeginRestart asks for a rolling restart. */
@@ -3608,6 +3676,8 @@ export interface BeginRestart {
   nodes?: string[];
   /** timeout for a node to drain, and separately for it to return; 1 to 86400, default 300 */
   timeout_seconds?: number;
+  /** do not wait for running work other than requests; work that outlasts a node's drain_timeout is canceled and may run again */
+  interrupt?: boolean;
 }
 
 /** RestartPlan says what a rolling restart would do, and what speaks against it. */
@@ -3621,7 +3691,7 @@ export interface RestartPlan {
 
 /** RestartCheck is one thing that is looked at before. */
 export interface RestartCheck {
-  /** idle, answers, supervised, up, level, whole, spare or rotation */
+  /** idle, answers, supervised, up, level, whole, spare, rotation or work */
   id: string;
   ok: boolean;
   /** the restart is rejected if this check fails */
@@ -4182,6 +4252,10 @@ export interface Upgrade {
   /** ODB migrations that the new binary applies after it takes over */
   migrations?: string[];
   next: ProgramToCome;
+  /** running work, in the state leaving */
+  work?: RunningWork;
+  /** how long the node waits for running work; absent if it interrupts that work */
+  work_timeout_seconds?: number;
 }
 
 /** ProgramToCome says what runs when the node is started the next time. */
@@ -4200,6 +4274,10 @@ export interface BeginUpgrade {
   file: string;
   /** timeout for the new binary to become ready; 1 to 600, default 30 */
   timeout_seconds?: number;
+  /** how long to wait for running work before the upgrade fails; 1 to 86400, default 300 */
+  work_timeout_seconds?: number;
+  /** do not wait for running work other than requests; work that outlasts a node's drain_timeout is canceled and may run again */
+  interrupt?: boolean;
 }
 
 /** VerifyRequest asks whether the calls that a revision affects succeed. */
@@ -4339,6 +4417,12 @@ export interface WorkflowRun {
   keys?: BusinessKey[];
   /** those that its state allows: signal, retry, settle, cancel, resume, migrate */
   actions: string[];
+  /** the run that started this one with w.child */
+  parent?: WorkflowRunRef;
+  /** the number of child runs that it waits for */
+  open_children?: number;
+  /** why it is paused: restored_run */
+  cause?: Cause;
 }
 
 /** ContentRule says which content of a run must not be shown. */
@@ -4353,6 +4437,10 @@ export interface WorkflowRunDetail extends WorkflowRun {
   result?: unknown;
   /** why it failed or was canceled */
   error?: WorkflowError;
+  /** the question of the pending wait for a person; it is content */
+  ask?: string;
+  /** its child runs, without content: service is the workflow, run the ID, and status is open, done, failed or cancelled */
+  children?: WorkflowEvent[];
   events: WorkflowEvent[];
   /** with not_deterministic: what the history has */
   recorded?: WorkflowEvent;
@@ -4366,7 +4454,7 @@ export interface WorkflowRunDetail extends WorkflowRun {
 
 /** WorkflowEvent is one entry of a run's timeline. */
 export interface WorkflowEvent {
-  /** start, restart, step, undo, sleep, wait, now, uuid, signal, fail, cancel, retry, resume, migrate or done */
+  /** start, restart, step, undo, child, child_end, early, sleep, wait, now, uuid, signal, fail, cancel, retry, resume, migrate or done */
   kind: string;
   /** when it was recorded */
   at?: string;
@@ -4384,6 +4472,10 @@ export interface WorkflowEvent {
   error?: WorkflowError;
   /** the signal that ended a wait; absent after a timeout */
   signal?: string;
+  /** the question of a wait for a person; it is content */
+  ask?: string;
+  /** the ID of a child run, whose workflow is in service */
+  run?: string;
   attempts?: number;
   /** a step's ctx.message.id, or a signal's ID */
   key?: string;
@@ -5860,6 +5952,8 @@ export interface IntegrationSummary {
   failed?: number;
   /** expected fields that an unresolved input lacks */
   missing?: string[];
+  /** why it is paused or blocked, if that is a pause */
+  cause?: Cause;
 }
 
 /** Endpoint is a source or target. */
@@ -6335,6 +6429,60 @@ export interface MemberReport {
   version?: string;
 }
 
+/** CauseCode holds the codes of causes. */
+export const CauseCode = {
+  Restore: "restore",
+  Salvage: "salvage",
+  ClusterPaused: "cluster_paused",
+  Operator: "operator",
+  PauseAfter: "pause_after",
+  JobFailures: "job_failures",
+  ChangedInput: "changed_input",
+  RestoredRun: "restored_run",
+  RestoredSchedule: "restored_schedule",
+  Throttled: "throttled",
+  RateLimited: "rate_limited",
+  LoginRejected: "login_rejected",
+  ConnectionDown: "connection_down",
+  TopicUnavailable: "topic_unavailable",
+  ServiceUnavailable: "service_unavailable",
+  ODBUnavailable: "odb_unavailable",
+  Retrying: "retrying",
+  NodeOffline: "node_offline",
+  ChannelRestarting: "channel_restarting",
+  WriteHeld: "write_held",
+  VaryingWriteHeld: "varying_write_held",
+  WritesOmitted: "writes_omitted",
+  WriteOutOfOrder: "write_out_of_order",
+  OnceInterrupted: "once_interrupted",
+  OnceShared: "once_shared",
+  WritesUnrecorded: "writes_unrecorded",
+  RetryableResult: "retryable_result",
+  UndoStep: "undo_step",
+  UnknownAgain: "unknown_again",
+  OtherUnknown: "other_unknown",
+  OtherDeliveries: "other_deliveries",
+  NoMessageNamed: "no_message_named",
+  SearchIncomplete: "search_incomplete",
+  ODBBehind: "odb_behind",
+  ReplicaMerged: "replica_merged",
+  RunsParked: "runs_parked",
+  Source: "source_changed",
+  Target: "target_changed",
+  Both: "both_changed",
+  NoOrigin: "no_origin",
+  Site: "site",
+  Setting: "cluster_setting",
+  Protected: "protected",
+  Dependency: "dependency",
+  NotPruned: "not_pruned",
+  Shared: "shared",
+  NoCode: "no_code",
+  Duplicate: "duplicate",
+  Subscription: "subscription",
+  Older: "older_source",
+  Value: "value",
+} as const;
 /** Code holds the stable codes of problems, for programs. */
 export const Code = {
   Pending: "authorization_pending",

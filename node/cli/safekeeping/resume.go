@@ -9,9 +9,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/ops/recovery"
+	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/odb"
 )
 
@@ -65,7 +67,7 @@ func showPause(o *screen.Screen, before, p client.ClusterPause) {
 		return
 	}
 	o.Line("The cluster is paused because %s.", screen.Clean(p.Reason))
-	if strings.HasPrefix(p.Reason, recovery.PauseReason) {
+	if pause.CauseOf(p.Reason).Is(base.CauseRestore) {
 		o.Line("%s", recovery.AccessWarning)
 	}
 	o.Line("")

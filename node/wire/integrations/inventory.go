@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"time"
+
+	"signalbox.internal/node/api/base"
 )
 
 // The values of [Summary.State].
@@ -38,6 +40,8 @@ type Summary struct {
 	Unresolved int64    `json:"unresolved" jsonschema:"rejected records that await a resend or discard"`
 	Failed     int64    `json:"failed,omitempty" jsonschema:"files and messages that failed as a whole and await a resend or discard"`
 	Missing    []string `json:"missing,omitempty" jsonschema:"expected fields that an unresolved input lacks"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"why it is paused or blocked, if that is a pause"`
 }
 
 // Endpoint is a source or target.

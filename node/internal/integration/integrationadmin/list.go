@@ -74,7 +74,7 @@ func (h Handlers) summarizeIntegrations(c *endpoint.Call, all ...*inventory.Inte
 			last.Error, last.Invalid, s.Last = "", nil, &last // they can quote data
 		}
 		if activity.Changed != nil {
-			s.Missing = activity.Changed.Missing
+			inventory.SetMissing(&s, activity.Changed.Missing)
 		}
 		items = append(items, s)
 	}

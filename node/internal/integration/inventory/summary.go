@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
@@ -22,9 +23,9 @@ type Status struct {
 // states are in order of precedence. An integration is paused only if nothing calls it.
 var states = []string{integrations.StateDisabled, integrations.StatePaused, integrations.StateActive, integrations.StateBlocked}
 
-func raise(s *integrations.Summary, state, reason string) {
+func raise(s *integrations.Summary, state, reason string, cause *base.Cause) {
 	if slices.Index(states, state) > slices.Index(states, s.State) {
-		s.State, s.Reason = state, reason
+		s.State, s.Reason, s.Cause = state, reason, cause
 	}
 }
 
@@ -52,13 +53,22 @@ func (in *Integration) Summary(status Status) integrations.Summary {
 	for _, p := range status.Problems {
 		key := p.Kind + "/" + p.Name
 		if key == in.Services[0].Key() || slices.ContainsFunc(s.Sources, func(e integrations.Endpoint) bool { return e.Definition == key }) {
-			raise(&s, integrations.StateBlocked, p.Reason)
+			raise(&s, integrations.StateBlocked, p.Reason, nil)
 		}
 	}
 	if !in.Services[0].S.Enabled {
-		raise(&s, integrations.StateBlocked, "service "+s.Service+" is disabled")
+		raise(&s, integrations.StateBlocked, "service "+s.Service+" is disabled", base.NewCause(base.CauseServiceUnavailable, "service", s.Service))
 	}
 	return s
+}
+
+// SetMissing records the fields that the integration's input lacks. If failures have paused the integration, the
+// changed input becomes the cause.
+func SetMissing(s *integrations.Summary, fields []string) {
+	s.Missing = fields
+	if len(fields) > 0 && (s.Cause.Is(base.CausePauseAfter) || s.Cause.Is(base.CauseJobFailures)) {
+		s.Cause = base.NewCause(base.CauseChangedInput, "fields", strings.Join(fields, ", "))
+	}
 }
 
 func addChannel(s *integrations.Summary, d odb.Named[*odb.ChannelSpec], control odb.ChannelControl, live api.ChannelStatus) {
@@ -68,12 +78,12 @@ func addChannel(s *integrations.Summary, d odb.Named[*odb.ChannelSpec], control 
 	switch {
 	case control.Paused:
 		s.Paused, s.PausedBy, s.PausedSince = true, control.By, control.Since
-		raise(s, integrations.StatePaused, "")
+		raise(s, integrations.StatePaused, "", base.NewCause(base.CauseOperator, "by", control.By))
 	case !d.S.Enabled:
 	case live.State == api.ChannelDown && !starting || live.State == api.ChannelPaused:
-		raise(s, integrations.StateBlocked, live.Reason)
+		raise(s, integrations.StateBlocked, live.Reason, live.Cause)
 	default:
-		raise(s, integrations.StateActive, "")
+		raise(s, integrations.StateActive, "", nil)
 	}
 }
 
@@ -91,12 +101,12 @@ func (in *Integration) addJob(s *integrations.Summary, d odb.Named[*odb.JobSpec]
 	switch {
 	case job.Pause != nil && !job.Pause.All:
 		s.Paused, s.PausedBy, s.PausedSince = true, job.Pause.By, job.Pause.Since
-		raise(s, integrations.StatePaused, job.Pause.Why)
+		raise(s, integrations.StatePaused, job.Pause.Why, job.Cause)
 	case !d.S.Enabled:
 	case job.State == "paused":
-		raise(s, integrations.StateBlocked, "all jobs or the cluster are paused")
+		raise(s, integrations.StateBlocked, "all jobs or the cluster are paused", job.Cause)
 	default:
-		raise(s, integrations.StateActive, "")
+		raise(s, integrations.StateActive, "", nil)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
@@ -139,9 +140,13 @@ func describe(err error) string {
 }
 
 func (s *schedule) view(now time.Time) api.BackupSchedule {
+	var cause *base.Cause
+	if s.paused {
+		cause = base.NewCause(base.CauseRestoredSchedule)
+	}
 	return api.BackupSchedule{
 		Name: s.Name, Connection: s.S.Connection, Path: s.S.Path, Cron: s.S.Cron, Zone: s.S.Zone, Keep: s.S.Keep, Enabled: s.S.Enabled,
-		Paused: s.paused, Next: s.nextBackup(now), Running: s.Running, BackupResults: s.BackupResults,
+		Paused: s.paused, Cause: cause, Next: s.nextBackup(now), Running: s.Running, BackupResults: s.BackupResults,
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/rejoin"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/runtime/jobs"
 	"signalbox.internal/node/internal/storage/deadletter"
@@ -115,6 +116,7 @@ func (e *evaluation) observeProblems() {
 			o.Message = "Publishers are rejected because the ODB's disk is nearly full."
 			if p.Kind == kindNode {
 				o.Message = fmt.Sprintf("Node %s had accepted changes that the rescued cluster lacked.", p.Name)
+				o.Cause = rejoin.CauseOf(o.Detail)
 			}
 		case api.ConditionBacklog:
 			o.Message, o.Value = fmt.Sprintf("The backlog of channel %s needs attention.", p.Name), float64(e.waiting[p.Name])

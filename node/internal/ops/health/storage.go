@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 )
 
 const day = 24 * time.Hour
@@ -40,6 +41,9 @@ func (e *evaluation) observeODB() {
 	default:
 		state := cmp.Or(map[string]string{"behind": "older than the running configuration", "read-only": "read-only"}[part.State], "unavailable")
 		o.Message, o.Detail, o.Since = fmt.Sprintf("The ODB is %s%s.", state, e.onNodes(nodes)), part.Error, part.Since
+	}
+	if part.State == "behind" {
+		o.Cause = base.NewCause(base.CauseODBBehind)
 	}
 	o.transient = e.mayBeFailover(part, nodes)
 	e.add(o)

@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/shellword"
 )
@@ -69,7 +71,25 @@ func (e *evaluation) observeRuns(condition, state, advice string, counts []odb.W
 		parts = append(parts, advice, fmt.Sprintf("signalbox workflows %s --state %s lists them", shellword.Quote(name), state))
 		o := observe(condition, "service", name, fmt.Sprintf("Workflow %s has %s.", name, plural(total, state+" run")))
 		o.Value, o.Detail = float64(total), strings.Join(parts, "; ")
+		o.Cause = causeOfRuns(condition, reasons)
 		o.explained = condition != api.ConditionWorkflowParked && (e.snap.Pause().Active() || e.odbDown)
 		e.add(o)
 	}
+}
+
+// causeOfRuns returns the cause of a finding about runs, given their numbers by reason.
+func causeOfRuns(condition string, byReason map[string]int64) *base.Cause {
+	switch condition {
+	case api.ConditionWorkflowPaused:
+		return base.NewCause(base.CauseRestoredRun)
+	case api.ConditionWorkflowParked:
+		counts := map[string]string{}
+		for reason, runs := range byReason {
+			if reason != "" {
+				counts[reason] = strconv.FormatInt(runs, 10)
+			}
+		}
+		return &base.Cause{Code: base.CauseRunsParked, Params: counts}
+	}
+	return nil
 }

@@ -8,9 +8,6 @@ import (
 	"signalbox.internal/odb"
 )
 
-// PauseReason starts the reason of a paused restore. The web console matches it to translate it.
-const PauseReason = "it was restored from the backup of "
-
 // stoppedStore is the ODB of a node that is not running.
 type stoppedStore interface {
 	Store
@@ -26,7 +23,7 @@ func (r *restorer) pause(ctx context.Context, store stoppedStore) (err error) {
 	}
 	stopped := pause.Stopped{Dir: r.settings.Dir, Cluster: r.settings.Cluster, ODB: store}
 	if r.paused = r.cfg.Paused || r.carried.Paused; r.paused {
-		return stopped.Pause(ctx, PauseReason+r.sum.MadeAt.UTC().Format("2006-01-02 15:04 UTC"), r.cfg.StartTunnels)
+		return stopped.Pause(ctx, pause.RestoreReason(r.sum.MadeAt), r.cfg.StartTunnels)
 	}
 	p, err := stopped.Read(ctx) // the interrupted restore may have paused it
 	r.paused = p.Active()

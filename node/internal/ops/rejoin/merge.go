@@ -41,7 +41,7 @@ func (m *Manager) merge(ctx context.Context, path string) error {
 	m.Log.WarnContext(ctx, "merged the superseded ODB replica", "summary", summary)
 	var report string
 	if len(g.total) > 0 {
-		report = "Review the audit log and any dead letters, then run signalbox odb accept. " + summary
+		report = reportPrefix + summary
 	}
 	return atomicfile.Write(path+reportSuffix, []byte(report))
 }

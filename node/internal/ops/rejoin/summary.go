@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// category labels a count in the finding. The app translates these labels.
+// category labels a count in the finding. Nodes store and exchange only that text, so a label must not change.
 type category string
 
 const (

@@ -59,7 +59,7 @@ func (m Manager) summary(snap *odb.Snapshot) *api.ClusterPause {
 		return nil
 	}
 	waiting := slices.DeleteFunc(m.items(snap), func(d odb.Definition) bool { return !p.Holds(d.ID) })
-	return &api.ClusterPause{Paused: true, Reason: p.Reason, Since: p.Since, Waiting: len(waiting)}
+	return &api.ClusterPause{Paused: true, Reason: p.Reason, Cause: pause.CauseOf(p.Reason), Since: p.Since, Waiting: len(waiting)}
 }
 
 // Review returns the pause with its items and their backlogs.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/odb"
 )
@@ -63,6 +64,9 @@ func (m *Runner) describe(r *run) api.WorkflowRun {
 		CID: r.CID, Channel: m.currentName(r.Origin), Rule: r.Rule, Keys: r.Keys, Actions: r.actions(m.deployed(r.Workflow)),
 	}
 	out.MovedTo = r.MovedTo
+	if r.State == odb.WorkflowPaused {
+		out.Cause = base.NewCause(base.CauseRestoredRun)
+	}
 	if r.Timer != "" {
 		out.Due = r.Due
 	}

@@ -88,5 +88,5 @@ func (s *Stopped) finishSalvage(ctx context.Context, db *sqldb.DB, report *odb.S
 	if err != nil || !report.Paused {
 		return err
 	}
-	return pause.Stopped{Dir: s.place.Dir, Cluster: s.cluster, ODB: db}.Pause(ctx, "its damaged ODB lost records that prevent repeated work", true)
+	return pause.Stopped{Dir: s.place.Dir, Cluster: s.cluster, ODB: db}.Pause(ctx, pause.SalvageReason, true)
 }

@@ -22,7 +22,7 @@ func checkResumed(snap *odb.Snapshot, d odb.Named[*odb.ChannelSpec]) error {
 func (cr *channelRunner) holdForPause(why error) {
 	if why != nil {
 		cr.pausedBy, cr.listener = why, nil
-		cr.state, cr.reason = api.ChannelPaused, why.Error()
+		cr.state, cr.reason, cr.cause = api.ChannelPaused, why.Error(), pauseCause(why)
 	}
 }
 
@@ -47,7 +47,7 @@ func (p *processor) waitForResume(ctx context.Context, paused *odb.PausedError) 
 		return false
 	}
 	p.leaveOutage()
-	p.markWaiting(paused.Error(), false)
+	p.markWaiting(paused.Error(), pauseCause(paused), false)
 	for p.sleep(ctx, pollEvery, nil, nil) {
 		snap := p.m.snap.Load()
 		if d, exists := snap.Get(paused.Kind, paused.Name); !exists || !snap.Pause().Holds(d.ID) {

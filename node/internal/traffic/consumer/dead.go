@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/service"
@@ -66,7 +67,7 @@ func (p *processor) storeDeadLetter(ctx context.Context, failure connector.Failu
 			}
 			return true
 		}
-		p.markWaiting("cannot store a dead letter: "+errorMessage(err), true)
+		p.markWaiting("cannot store a dead letter: "+errorMessage(err), base.NewCause(base.CauseODBUnavailable), true)
 		if !p.sleep(ctx, pause, nil, nil) {
 			return false
 		}

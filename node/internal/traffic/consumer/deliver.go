@@ -170,7 +170,7 @@ func (p *processor) callWithRetries(ctx, callCtx context.Context) connector.Verd
 		if counts {
 			p.countAttempt(ctx)
 		} else if class != retryable {
-			p.markWaiting(p.unavailableReason(), isODBError(p.callErr))
+			p.markWaiting(p.unavailableReason(), p.unavailableCause(), isODBError(p.callErr))
 			p.backoff = min(p.backoff, maxRetryWait) // an operator is about to fix it
 		}
 		p.delay, p.backoff = cmp.Or(p.requestedDelay(), p.backoff), backoff.Policy{Max: maxBackoff}.Next(p.backoff)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -25,6 +26,7 @@ func (cr *channelRunner) setStateLocked(state, reason, downReason string) {
 		cr.since = cr.m.cfg.Now()
 	}
 	cr.state, cr.reason, cr.downReason, cr.downByODB = state, reason, downReason, false
+	cr.cause = nil
 }
 
 // setState sets the channel's state and reason, and clears any recorded failure.
@@ -53,6 +55,9 @@ func (cr *channelRunner) markDown(err error) {
 	}
 	cr.setStateLocked(api.ChannelDown, errorMessage(err), errorMessage(err))
 	cr.downByODB = isODBError(err)
+	if connector.IsLoginRejected(err) {
+		cr.cause = base.NewCause(base.CauseLoginRejected, "connection", cr.channel.S.Connection)
+	}
 }
 
 func isODBError(err error) bool {
@@ -87,7 +92,7 @@ func (cr *channelRunner) updateStateFromElection() {
 	case seen.Err != nil:
 		why := "the channel's single consumer needs a lease, but the ODB is unavailable: " + seen.Err.Error()
 		cr.setStateLocked(api.ChannelPaused, why, why)
-		cr.downByODB = true
+		cr.downByODB, cr.cause = true, base.NewCause(base.CauseODBUnavailable)
 	case seen.Left > 0 && holderOf(seen.Lease) != cr.m.cfg.Node:
 		cr.setStateLocked(api.ChannelStandby, cr.standbyReason(holderOf(seen.Lease)), "")
 	default:
@@ -120,7 +125,7 @@ func (cr *channelRunner) applyStandbyFromSource(status *api.ChannelStatus) {
 	}
 	if elector, ok := s.source.(connector.Elector); ok {
 		if holder, since, standby := elector.Standby(); standby {
-			status.State, status.Reason, status.Since = api.ChannelStandby, cr.standbyReason(holder), since.UTC()
+			copyState(status, api.ChannelStatus{State: api.ChannelStandby, Reason: cr.standbyReason(holder), Since: since.UTC()})
 		}
 	}
 }
@@ -128,19 +133,20 @@ func (cr *channelRunner) applyStandbyFromSource(status *api.ChannelStatus) {
 // waitCause says why a message cannot be processed yet, and whether an unavailable ODB is the reason.
 type waitCause struct {
 	text     string
+	cause    *base.Cause
 	needsODB bool
 }
 
 // markWaiting records in the channel's status why the message is waiting; such a wait consumes no attempts.
 // It logs a warning only if no message of the channel was waiting yet.
-func (p *processor) markWaiting(reason string, needsODB bool) {
+func (p *processor) markWaiting(reason string, cause *base.Cause, needsODB bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.waiting) == 0 {
 		p.waitingSince = p.m.cfg.Now()
 		p.log.Warn("messages are waiting", "reason", reason)
 	}
-	p.waiting[p], p.markedWaiting = waitCause{reason, needsODB}, true
+	p.waiting[p], p.markedWaiting = waitCause{reason, cause, needsODB}, true
 }
 
 // clearWaiting undoes markWaiting, and unregisters the message from any outage that it waited for.
@@ -156,16 +162,22 @@ func (p *processor) clearWaiting() {
 }
 
 // waitingReason returns why messages are waiting, or "". The caller holds cr.mu.
-func (cr *channelRunner) waitingReason() (why string) {
-	var throttled string // must not hide a failure
-	for _, cause := range cr.waiting {
-		if text := "messages are waiting: " + cause.text; strings.Contains(text, throttledMarker) {
-			throttled = max(throttled, text)
-		} else {
-			why = max(why, text) // the same one each time
+func (cr *channelRunner) waitingReason() (string, *base.Cause) {
+	var failed, throttled waitCause // throttling must not hide a failure
+	for _, w := range cr.waiting {
+		shown := &failed
+		if isThrottling(w.cause) {
+			shown = &throttled
+		}
+		if w.text > shown.text { // the same one each time
+			*shown = w
 		}
 	}
-	return cmp.Or(why, throttled)
+	w := cmp.Or(failed, throttled)
+	if w.text == "" {
+		return "", nil
+	}
+	return "messages are waiting: " + w.text, w.cause
 }
 
 // Status returns the status of each channel on this node, sorted by name. It performs no I/O, but requests a
@@ -198,9 +210,10 @@ func (cr *channelRunner) status() api.ChannelStatus {
 	cr.mu.Lock()
 	defer cr.mu.Unlock()
 	cr.updateStateFromElection()
-	status.State, status.Reason, status.Since = cr.state, cr.reason, cr.since.UTC()
+	status.State, status.Reason, status.Cause, status.Since = cr.state, cr.reason, cr.cause, cr.since.UTC()
 	if cr.state == api.ChannelUp && len(cr.waiting) > 0 && len(cr.waiting) >= status.InFlight+int(cr.sleeping.Load()) {
-		status.State, status.Reason, status.Since = api.ChannelPaused, cr.waitingReason(), cr.waitingSince.UTC()
+		status.State, status.Since = api.ChannelPaused, cr.waitingSince.UTC()
+		status.Reason, status.Cause = cr.waitingReason()
 	}
 	cr.applyRetryStall(&status, retries)
 	return status
@@ -245,7 +258,7 @@ func (cr *channelRunner) problemReasons() (all []string) {
 	if cr.downReason != "" {
 		all = append(all, fmt.Sprintf("no messages received since %s: %s", cr.since.UTC().Format(time.RFC3339), cr.downReason))
 	}
-	if why := cr.waitingReason(); why != "" {
+	if why, _ := cr.waitingReason(); why != "" {
 		all = append(all, why)
 	}
 	if n := len(cr.dead); n > 0 {
@@ -272,7 +285,7 @@ func Summarize(statuses []api.ChannelStatus) []api.ChannelSummary {
 		}
 		sum := &all[len(all)-1]
 		if len(sum.Nodes) == 0 || cmp.Or(slices.Index(rank, s.State)-slices.Index(rank, sum.State), s.Since.Compare(sum.Since)) < 0 {
-			sum.State, sum.Reason, sum.Since = s.State, s.Reason, s.Since
+			copyState(&sum.ChannelStatus, s)
 		}
 		if s.LastMessage.After(sum.LastMessage) {
 			sum.LastMessage = s.LastMessage
@@ -302,11 +315,11 @@ func markPausedIfStalled(sum *api.ChannelSummary) {
 	working := func(s api.ChannelStatus) bool { return s.State == api.ChannelUp && s.InFlight+s.Waiting > 0 }
 	i := slices.IndexFunc(sum.Nodes, func(s api.ChannelStatus) bool { return s.State == api.ChannelPaused && s.Waiting > 0 })
 	if i >= 0 && !slices.ContainsFunc(sum.Nodes, working) {
-		sum.State, sum.Reason, sum.Since = api.ChannelPaused, sum.Nodes[i].Reason, sum.Nodes[i].Since
+		copyState(&sum.ChannelStatus, sum.Nodes[i])
 	}
 	for _, s := range sum.Nodes {
-		if s.State == api.ChannelUp {
-			sum.Reason = cmp.Or(sum.Reason, s.Reason)
+		if s.State == api.ChannelUp && sum.Reason == "" {
+			sum.Reason, sum.Cause = s.Reason, s.Cause
 		}
 	}
 }

@@ -79,6 +79,6 @@ func (cr *channelRunner) applyListenerStatus(status *api.ChannelStatus) {
 		return
 	}
 	if l := cr.listener.status(); l.State == api.ChannelDown || l.State == api.ChannelUp && l.Reason != "" {
-		status.State, status.Reason, status.Since = l.State, l.Reason, l.Since
+		copyState(status, l)
 	}
 }

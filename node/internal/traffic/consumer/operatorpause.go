@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 )
 
@@ -15,6 +16,7 @@ func (cr *channelRunner) applyControl(control odb.ChannelControl) {
 	if control.Paused && cr.pausedBy == nil {
 		cr.pausedBy = errPausedByOperator
 		cr.state, cr.reason = api.ChannelPaused, errPausedByOperator.Error()
+		cr.cause = base.NewCause(base.CauseOperator, "by", control.By)
 	}
 }
 

@@ -40,6 +40,8 @@ type outage struct {
 	stop    context.CancelFunc
 	cause   atomic.Pointer[string] // the error of the last ping
 
+	loginRejected atomic.Bool // by the last ping
+
 	confirmed  chan struct{} // closed once the dependency is known to be down
 	retryOne   chan struct{} // lets one waiting message try again
 	ended      chan struct{} // closed when the recovery checks have stopped
@@ -136,6 +138,7 @@ func (m *Manager) watchConnection(ctx context.Context, o *outage) {
 			return
 		}
 		o.cause.Store(new(errorMessage(err)))
+		o.loginRejected.Store(connector.IsLoginRejected(err))
 		if !closed(o.confirmed) {
 			contact = health.LastContact
 			close(o.confirmed)

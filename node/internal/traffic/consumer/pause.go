@@ -2,12 +2,13 @@ package consumer
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"strconv"
 	"sync"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/shellword"
 )
@@ -71,11 +72,12 @@ func (cr *channelRunner) awaitUnpaused(ctx context.Context) (_ context.Context, 
 	}
 	reason := fmt.Sprintf("paused after dead letters in a row (pause_after=%d); fix their cause, and then resend or discard them to resume "+
 		"(signalbox messages resend --unresolved --channel %s), or raise pause_after", cr.channel.S.PauseAfter, shellword.Quote(cr.channel.Name))
-	cr.awaitResume(ctx, reason)
+	why := &base.Notice{Text: reason, Cause: base.NewCause(base.CausePauseAfter, "count", strconv.Itoa(cr.channel.S.PauseAfter))}
+	cr.awaitResume(ctx, why)
 	ctx, cancel := context.WithCancelCause(ctx)
 	r := &cr.deadStreak
 	pause := func() {
-		cancel(errors.New(reason))
+		cancel(why)
 		cr.pauseReader()
 	}
 	r.mu.Lock()
@@ -99,8 +101,8 @@ func (cr *channelRunner) awaitUnpaused(ctx context.Context) (_ context.Context, 
 }
 
 // awaitResume blocks while the channel is paused because it has had pause_after consecutive dead letters.
-// Meanwhile, the channel's status shows reason.
-func (cr *channelRunner) awaitResume(ctx context.Context, reason string) {
+// Meanwhile, the channel's status shows why.
+func (cr *channelRunner) awaitResume(ctx context.Context, why *base.Notice) {
 	r := &cr.deadStreak
 	r.mu.Lock()
 	complete := r.length >= cr.channel.S.PauseAfter
@@ -109,7 +111,8 @@ func (cr *channelRunner) awaitResume(ctx context.Context, reason string) {
 	if paused {
 		cr.log.Warn("channel paused after a run of dead letters", "pause_after", cr.channel.S.PauseAfter)
 		cr.mu.Lock()
-		cr.setStateLocked(api.ChannelPaused, reason, reason)
+		cr.setStateLocked(api.ChannelPaused, why.Text, why.Text)
+		cr.cause = why.Cause
 		cr.mu.Unlock()
 		for backoff.Sleep(ctx, pauseCheckEvery) && cr.paused(ctx, true) {
 		}

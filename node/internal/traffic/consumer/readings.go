@@ -116,7 +116,7 @@ func (cr *channelRunner) applyPollerStatus(status *api.ChannelStatus) {
 		return
 	}
 	if p := cr.poller.status(); status.State == api.ChannelUp && p.State != api.ChannelUp {
-		status.State, status.Reason, status.Since = p.State, p.Reason, p.Since
+		copyState(status, p)
 	}
 	status.Backlog = cr.m.backlogOf(cr.m.buffers.Status(cr.channel.ID))
 }

@@ -2,9 +2,11 @@ package consumer
 
 import (
 	"fmt"
+	"strconv"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/odb/shellword"
 )
@@ -110,11 +112,13 @@ func (cr *channelRunner) applyRetryStall(status *api.ChannelStatus, s retryStall
 	}
 	if connection := s.oldest.throttledBy; connection != "" {
 		status.State, status.Reason = api.ChannelPaused, "messages are waiting: "+cr.throttledReason(connection)
+		status.Cause = cr.throttledCause(connection)
 		status.Since = cr.m.cfg.Now().Add(-time.Since(s.oldest.since)).UTC()
 		return
 	}
 	status.Reason = fmt.Sprintf("messages are waiting for retries (%d), the oldest after status %d; for the errors, run signalbox messages --channel %s --outcome failed",
 		s.retries, s.oldest.status, shellword.Quote(cr.channel.Name))
+	status.Cause = base.NewCause(base.CauseRetrying, "count", strconv.Itoa(s.retries), "status", strconv.Itoa(s.oldest.status))
 	if s.duration >= retryStallThreshold {
 		status.State, status.Since = api.ChannelPaused, cr.m.cfg.Now().Add(-s.duration).UTC()
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/readings"
 	"signalbox.internal/node/internal/payload"
@@ -70,6 +71,7 @@ type channelRunner struct {
 	sharedSource *sourceRef // nil while no source is open
 	state        string
 	reason       string
+	cause        *base.Cause // of a pause or a rejected login
 	since        time.Time
 	downReason   string                   // the failure behind the state; empty if there is none
 	downByODB    bool                     // the ODB caused that failure

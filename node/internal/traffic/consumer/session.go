@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/odb/backoff"
 )
@@ -99,14 +98,11 @@ func (s *session) prefetch() (n int) {
 // reportEnd marks the channel as down or paused as soon as the session ends, without waiting for running
 // calls.
 func (s *session) reportEnd(parent context.Context) {
-	switch cause := context.Cause(parent); {
-	case cause == nil:
-		s.markDown(context.Cause(s.ctx)) //nolint:contextcheck // it derives from parent
-	case errors.Is(cause, context.Canceled):
-		s.setState(api.ChannelPaused, "the channel is stopping")
-	default:
-		s.setState(api.ChannelPaused, cause.Error())
+	if cause := context.Cause(parent); cause != nil {
+		s.setPaused(cause)
+		return
 	}
+	s.markDown(context.Cause(s.ctx)) //nolint:contextcheck // it derives from parent
 }
 
 // fetch queues the source's messages while there is capacity for them.

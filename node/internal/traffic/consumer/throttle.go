@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/traffic/throttle"
 	"signalbox.internal/node/service"
 )
@@ -15,14 +16,22 @@ import (
 // throttledPause separates the attempts of a message that is admitted, but whose request is not.
 const throttledPause = 100 * time.Millisecond
 
-// throttledMarker is part of a throttled channel's reason. It must not change: other nodes, the CLI and the
-// app search for it.
+// throttledMarker is part of a throttled channel's reason. It must not change: earlier releases have no cause
+// code, and search for it.
 const throttledMarker = " is throttled; they use no attempts"
 
 // IsThrottled reports whether a channel is paused because a remote system has responded with 429, or
 // by a rate limit.
 func IsThrottled(s api.ChannelStatus) bool {
-	return s.State == api.ChannelPaused && strings.Contains(s.Reason, throttledMarker)
+	return s.State == api.ChannelPaused && (isThrottling(s.Cause) || s.Cause == nil && strings.Contains(s.Reason, throttledMarker))
+}
+
+func isThrottling(c *base.Cause) bool {
+	return c.Is(base.CauseThrottled) || c.Is(base.CauseRateLimited)
+}
+
+func (cr *channelRunner) throttledCause(connection string) *base.Cause {
+	return base.NewCause(base.CauseThrottled, "connection", connection, "max_wait", cr.channel.S.MaxWait.String())
 }
 
 func (cr *channelRunner) throttledReason(connection string) string {
@@ -92,13 +101,14 @@ func (p *processor) yieldWorker(ticket *throttle.Ticket) bool {
 // time, so each wait has its own entry.
 func (cr *channelRunner) markThrottled(connection string) (done func()) {
 	entry := &processor{channelRunner: cr}
-	entry.markWaiting(cr.throttledReason(connection), false)
+	entry.markWaiting(cr.throttledReason(connection), cr.throttledCause(connection), false)
 	return entry.clearWaiting
 }
 
 func (cr *channelRunner) markLimited(connection string) (done func()) {
 	entry := &processor{channelRunner: cr}
-	entry.markWaiting("the outgoing connection "+connection+throttledMarker+" while they wait for its rate_limit", false)
+	reason := "the outgoing connection " + connection + throttledMarker + " while they wait for its rate_limit"
+	entry.markWaiting(reason, base.NewCause(base.CauseRateLimited, "connection", connection), false)
 	return entry.clearWaiting
 }
 

@@ -71,7 +71,7 @@ func (p *processor) waitForOutage(ctx context.Context) bool {
 	for _, suspect := range p.outages {
 		if p.confirmOutage(ctx, suspect) {
 			o := p.outage
-			p.reportWaiting(o.reason(suspect), suspect)
+			p.reportWaiting(o.reason(suspect), suspect, o)
 			if p.sleep(ctx, p.remainingWait(), o.ended, o.retryOne) && closed(o.ended) && o.falseAlarm {
 				p.falseAlarms++
 			}
@@ -79,7 +79,7 @@ func (p *processor) waitForOutage(ctx context.Context) bool {
 		}
 		unsent := suspect.Err.Code == service.CodeOutDown // so the message is not the cause
 		if (unsent || p.waitsForGateway(suspect)) && !p.interrupted(ctx) {
-			p.reportWaiting(suspect.Err.Message, suspect)
+			p.reportWaiting(suspect.Err.Message, suspect, nil)
 			p.breakerWaits++
 			pause := backoff.Policy{First: minRetryWait, Max: maxRetryWait}.Delay(p.breakerWaits - 1)
 			if requested := retryAfter(suspect.Err, maxBackoff); requested > 0 {
@@ -121,16 +121,16 @@ func isUnsent(o service.Outage) bool {
 
 // reportWaiting marks the message as waiting for an outage to end. It writes the failed attempt to the message
 // log only if the message was not waiting already.
-func (p *processor) reportWaiting(cause string, outage service.Outage) {
+func (p *processor) reportWaiting(reason string, suspect service.Outage, confirmed *outage) {
 	if !p.markedWaiting {
 		p.endTrace(p.lastTrace, p.redelivered, true)
 	}
-	isTopic := outage.Connection == ""
+	isTopic, cause := suspect.Connection == "", outageCause(suspect, confirmed)
 	if p.delivery.WaitsForever {
-		p.markWaiting(cause+"; they stay in the disk buffer", isTopic)
+		p.markWaiting(reason+"; they stay in the disk buffer", cause, isTopic)
 		return
 	}
-	p.markWaiting(fmt.Sprintf("%s; they use no attempts until they are %s old (max_wait)", cause, p.channel.S.MaxWait), isTopic)
+	p.markWaiting(fmt.Sprintf("%s; they use no attempts until they are %s old (max_wait)", reason, p.channel.S.MaxWait), cause, isTopic)
 }
 
 // confirmOutage reports whether the suspected connection or unit is down, and if so sets p.outage. An empty

@@ -3,7 +3,6 @@ package consumer
 import (
 	"context"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -23,7 +22,7 @@ func (cr *channelRunner) whileAccepting(ctx context.Context, consume func(active
 	for ctx.Err() == nil {
 		active, exit, opened := accepting.enter(ctx, errNotAcceptingWork)
 		if opened != nil {
-			cr.setState(api.ChannelPaused, errNotAcceptingWork.Error())
+			cr.setPaused(errNotAcceptingWork)
 			select {
 			case <-opened:
 			case <-ctx.Done():

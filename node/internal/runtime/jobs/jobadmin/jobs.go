@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/jobs"
@@ -140,6 +141,9 @@ func (h *Handlers) JobOf(j *outlook.Job, states outlook.States, open []odb.Run, 
 	pause, paused := states.Pause(j.ID, now)
 	if paused {
 		out.Pause = pauseOf(pause)
+		out.Cause = out.Pause.Cause
+	} else if held {
+		out.Cause = base.NewCause(base.CauseClusterPaused, "kind", "job", "name", out.Job)
 	}
 	switch {
 	case out.Running > 0:
@@ -155,7 +159,11 @@ func (h *Handlers) JobOf(j *outlook.Job, states outlook.States, open []odb.Run, 
 }
 
 func pauseOf(s odb.JobState) *api.Pause {
-	return &api.Pause{Since: s.Since, Until: s.Until, By: s.By, Why: s.Why, All: s.Job == odb.AllJobs}
+	cause := base.NewCause(base.CauseOperator, "by", s.By)
+	if s.By == "" {
+		cause = base.NewCause(base.CauseJobFailures)
+	}
+	return &api.Pause{Since: s.Since, Until: s.Until, By: s.By, Why: s.Why, All: s.Job == odb.AllJobs, Cause: cause}
 }
 
 // calls answers calls that are to come.

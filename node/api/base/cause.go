@@ -1,0 +1,87 @@
+package base
+
+// Cause is a stable code with its parameters. It accompanies an English text, so that programs need not
+// parse that text and pages can translate it. A client shows the text if the cause is absent or unknown.
+type Cause struct {
+	Code   string            `json:"code" jsonschema:"stable; later releases add others"`
+	Params map[string]string `json:"params,omitempty" jsonschema:"they depend on the code; times are in RFC 3339 format"`
+}
+
+// NewCause returns a cause with parameters that are given as pairs of name and value. It omits empty values.
+func NewCause(code string, pairs ...string) *Cause {
+	c := &Cause{Code: code}
+	for i := 0; i+1 < len(pairs); i += 2 {
+		if pairs[i+1] == "" {
+			continue
+		}
+		if c.Params == nil {
+			c.Params = map[string]string{}
+		}
+		c.Params[pairs[i]] = pairs[i+1]
+	}
+	return c
+}
+
+// Is reports whether c has a code. c can be nil.
+func (c *Cause) Is(code string) bool { return c != nil && c.Code == code }
+
+// Notice is an English text with its cause. As an error, it passes the cause to the code that reports it.
+type Notice struct {
+	Text  string `json:"text"`
+	Cause *Cause `json:"cause,omitempty"`
+}
+
+// Error implements error.
+func (n *Notice) Error() string { return n.Text }
+
+// The causes of pauses that a person must end. Each comment lists the parameters.
+const (
+	CauseRestore          = "restore"           // of the cluster; at, the time of the backup
+	CauseSalvage          = "salvage"           // of the cluster
+	CauseClusterPaused    = "cluster_paused"    // kind and name of the definition that the cluster's pause holds
+	CauseOperator         = "operator"          // by
+	CausePauseAfter       = "pause_after"       // of a channel; count, the limit of consecutive dead letters
+	CauseJobFailures      = "job_failures"      // the job has reached its limit of consecutive failures
+	CauseChangedInput     = "changed_input"     // failures have paused an integration whose input lacks fields; fields
+	CauseRestoredRun      = "restored_run"      // of a workflow run
+	CauseRestoredSchedule = "restored_schedule" // of a backup schedule
+)
+
+// The causes of pauses that end automatically.
+const (
+	CauseThrottled          = "throttled"           // the remote system has asked for a pause; connection, max_wait
+	CauseRateLimited        = "rate_limited"        // connection
+	CauseLoginRejected      = "login_rejected"      // connection
+	CauseConnectionDown     = "connection_down"     // connection
+	CauseTopicUnavailable   = "topic_unavailable"   // the service cannot publish
+	CauseServiceUnavailable = "service_unavailable" // service
+	CauseODBUnavailable     = "odb_unavailable"     // a lease or a dead letter cannot be stored
+	CauseRetrying           = "retrying"            // all messages wait for a retry; count, status
+	CauseNodeOffline        = "node_offline"        // the node accepts no work
+	CauseChannelRestarting  = "channel_restarting"  // the channel stops, or elects its consumer
+)
+
+// The causes of warnings about outcomes. The parameter writes is content; without permission, it is an ellipsis.
+const (
+	CauseWriteHeld        = "write_held"         // position, writes
+	CauseVaryingWriteHeld = "varying_write_held" // the decision applies to any value; position, writes
+	CauseWritesOmitted    = "writes_omitted"     // writes
+	CauseWriteOutOfOrder  = "write_out_of_order" // writes
+	CauseOnceInterrupted  = "once_interrupted"   // after a device write
+	CauseOnceShared       = "once_shared"        // it ran together with another ctx.once
+	CauseWritesUnrecorded = "writes_unrecorded"  // a release repeats all of them
+	CauseRetryableResult  = "retryable_result"   // the stored result is an HTTP error; status
+	CauseUndoStep         = "undo_step"          // the operation undoes a workflow step
+	CauseUnknownAgain     = "unknown_again"      // after a decision; at
+	CauseOtherUnknown     = "other_unknown"      // after a decision; at
+	CauseOtherDeliveries  = "other_deliveries"   // messages that a decision has not resent; ids
+	CauseNoMessageNamed   = "no_message_named"   // an earlier release has stored the record
+	CauseSearchIncomplete = "search_incomplete"  // for the messages that wait for the decision; nodes
+)
+
+// The causes of findings.
+const (
+	CauseODBBehind     = "odb_behind"     // the ODB is older than the running configuration
+	CauseReplicaMerged = "replica_merged" // each parameter counts one kind of merged or discarded item
+	CauseRunsParked    = "runs_parked"    // each parameter counts the runs that are parked for one reason
+)
