@@ -3,6 +3,8 @@ package api
 import (
 	"encoding/json"
 	"time"
+
+	"signalbox.internal/node/api/base"
 )
 
 // OnceRecord is the record of a ctx.once operation, or of a device write or workflow step whose outcome is unknown.
@@ -26,6 +28,8 @@ type OnceRecord struct {
 	Workflow string `json:"workflow,omitempty" jsonschema:"with run and step, identifies a record of the kind step"`
 	Run      string `json:"run,omitempty"`
 	Step     string `json:"step,omitempty"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"of the warning"`
 }
 
 // OnceQuery selects records, in the order of their keys.
@@ -50,4 +54,6 @@ type OnceDecided struct {
 	Key     string   `json:"key"`
 	Resent  []Resent `json:"resent" jsonschema:"the unresolved messages that had failed on this key"`
 	Warning string   `json:"warning,omitempty" jsonschema:"why messages may still need a resend"`
+
+	Notices []base.Notice `json:"notices,omitempty" jsonschema:"the parts of warning, with their causes"`
 }

@@ -336,6 +336,11 @@ export const claim = /* @__PURE__ */ operation<{
   body: Claim
 }, Claimed>('POST', '/claim')
 
+/** End open workflow runs without their undo, or record that failed ones need no action. Returns one outcome per run. */
+export const closeWorkflowRuns = /* @__PURE__ */ operation<{
+  body: WorkflowAction
+}, List<WorkflowOutcome>>('POST', '/workflow-runs/close')
+
 /** Submit a commitment to a new node's key, as the first step of joining without a token. No authentication required. */
 export const commitToJoin = /* @__PURE__ */ operation<{
   body: JoinCommit
@@ -507,6 +512,11 @@ export const exportProject = /* @__PURE__ */ operation<{
   /** defaults to the latest revision */
   revision?: number
 }, Project>('GET', '/project')
+
+/** Move the end of the sleep or wait of workflow runs to a later time. Returns one outcome per run. */
+export const extendWorkflowRuns = /* @__PURE__ */ operation<{
+  body: WorkflowAction
+}, List<WorkflowOutcome>>('POST', '/workflow-runs/extend')
 
 /** List recent requests that were rejected, failed, aborted or retried on another node, or that waited a second or more for a response. Covers all responding nodes, newest first. */
 export const failedRequests = /* @__PURE__ */ operation<{
@@ -976,7 +986,7 @@ export const listWorkflowRuns = /* @__PURE__ */ operation<{
   state?: string
   /** filter by current step */
   step?: string
-  /** only runs that are parked for this reason */
+  /** only runs with this reason, such as step_failed or closed */
   reason?: string
   /** case-insensitive substring of the run's ID */
   q?: string
@@ -1041,7 +1051,7 @@ export const messageTimeline = /* @__PURE__ */ operation<{
 /** Get this node's metrics in Prometheus text format. */
 export const metrics = /* @__PURE__ */ rawOperation<Record<string, never>>('GET', '/metrics')
 
-/** Move open workflow runs to the deployed version if their history matches it. Returns one outcome per run. */
+/** Move workflow runs to the deployed version, or to their workflow's new name, if their history matches it. Returns one outcome per run. */
 export const migrateWorkflowRuns = /* @__PURE__ */ operation<{
   body: WorkflowAction
 }, List<WorkflowOutcome>>('POST', '/workflow-runs/migrate')
@@ -1235,6 +1245,11 @@ export const requireSecondFactor = /* @__PURE__ */ operation<{
   name: string
   body: RequireSecondFactor
 }, Account>('POST', '/accounts/{name}/second-factor')
+
+/** Start failed or canceled workflow runs again, with their IDs and inputs, on the deployed version. Returns one outcome per run. */
+export const rerunWorkflowRuns = /* @__PURE__ */ operation<{
+  body: WorkflowAction
+}, List<WorkflowOutcome>>('POST', '/workflow-runs/rerun')
 
 /** Recover from permanent loss of quorum using the replica on the responding node or, if no node is named, the newest reachable one. Surviving nodes, and lost nodes that return, adopt this replica; data held only by the lost nodes is gone. Returns a conflict if there is a quorum. */
 export const rescueODB = /* @__PURE__ */ operation<{

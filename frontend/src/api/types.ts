@@ -3312,6 +3312,8 @@ export interface OnceRecord {
   workflow?: string;
   run?: string;
   step?: string;
+  /** of the warning */
+  cause?: Cause;
 }
 
 /** OnceQuery selects records, in the order of their keys. */
@@ -3342,6 +3344,8 @@ export interface OnceDecided {
   resent: Resent[];
   /** why messages may still need a resend */
   warning?: string;
+  /** the parts of warning, with their causes */
+  notices?: Notice[];
 }
 
 /** ClusterPause says whether a restore or salvage keeps the cluster from contacting other systems. */
@@ -4415,8 +4419,10 @@ export interface WorkflowRun {
   /** the channel or job that started it */
   channel?: string;
   keys?: BusinessKey[];
-  /** those that its state allows: signal, retry, settle, cancel, resume, migrate */
+  /** those that its state allows: signal, retry, settle, cancel, resume, migrate, extend, close, rerun */
   actions: string[];
+  /** the workflow in which the run continues under the same ID */
+  moved_to?: string;
   /** the run that started this one with w.child */
   parent?: WorkflowRunRef;
   /** the number of child runs that it waits for */
@@ -4454,13 +4460,13 @@ export interface WorkflowRunDetail extends WorkflowRun {
 
 /** WorkflowEvent is one entry of a run's timeline. */
 export interface WorkflowEvent {
-  /** start, restart, step, undo, child, child_end, early, sleep, wait, now, uuid, signal, fail, cancel, retry, resume, migrate or done */
+  /** start, restart, step, undo, child, child_end, early, sleep, wait, now, uuid, signal, fail, cancel, retry, resume, migrate, move, rerun, close, extend or done */
   kind: string;
   /** when it was recorded */
   at?: string;
   /** when a sleep, a wait, or the last attempt of a step or undo started */
   began?: string;
-  /** of the step or signal; for a wait, the signals; for migrate, the new version */
+  /** of the step or signal; for a wait, the signals; for migrate and rerun, the new version; for move, the new workflow */
   name?: string;
   service?: string;
   /** only while pending: ready, running, retrying, unknown, failed or too_large */
@@ -4484,6 +4490,8 @@ export interface WorkflowEvent {
   node?: string;
   /** the account that sent the signal or made the decision */
   by?: string;
+  /** the deadline that an operator has set with extend */
+  due?: string;
 }
 
 /** WorkflowError is why a step or a run failed. */
@@ -4532,10 +4540,14 @@ export interface WorkflowAction {
   result?: unknown;
   /** settle: the step did not happen, and is rejected with this reason */
   fail?: string;
-  /** cancel: why */
+  /** cancel and close: why */
   reason?: string;
   /** resume: park before each next step, because it may have happened since the backup */
   confirm?: boolean;
+  /** extend: the new end of the sleep or wait */
+  until?: string;
+  /** migrate: the workflow's new name */
+  to?: string;
 }
 
 /** WorkflowOutcome is the result of an action on one run. */
@@ -4551,6 +4563,8 @@ export interface WorkflowOutcome {
   code?: string;
   /** why it failed or changed nothing, or what remains to do */
   detail?: string;
+  /** what the action repeats, skips or leaves as it is; also with dry_run */
+  warnings?: string[];
 }
 
 /** DescribeWSDLRequest gives a WSDL either as files or as the soap settings of a connection. */
@@ -6462,6 +6476,9 @@ export const CauseCode = {
   UnknownAgain: "unknown_again",
   OtherUnknown: "other_unknown",
   OtherDeliveries: "other_deliveries",
+  WaitsForOther: "waits_for_other",
+  PartOfOnce: "part_of_once",
+  StepFailed: "step_failed",
   NoMessageNamed: "no_message_named",
   SearchIncomplete: "search_incomplete",
   ODBBehind: "odb_behind",

@@ -75,6 +75,9 @@ const (
 	CauseUnknownAgain     = "unknown_again"      // after a decision; at
 	CauseOtherUnknown     = "other_unknown"      // after a decision; at
 	CauseOtherDeliveries  = "other_deliveries"   // messages that a decision has not resent; ids
+	CauseWaitsForOther    = "waits_for_other"    // a message waits for a further decision; message, key
+	CausePartOfOnce       = "part_of_once"       // the write's ctx.once needs a decision too; key
+	CauseStepFailed       = "step_failed"        // a run may need a retry; workflow, run
 	CauseNoMessageNamed   = "no_message_named"   // an earlier release has stored the record
 	CauseSearchIncomplete = "search_incomplete"  // for the messages that wait for the decision; nodes
 )

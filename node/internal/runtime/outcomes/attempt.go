@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 )
 
@@ -40,14 +41,15 @@ func (d Decision) reportUnknown(ctx context.Context, resent []api.Resent) error 
 	problems := []error{err, ownErr}
 	for _, o := range append(slices.DeleteFunc(all, func(o odb.Once) bool { return o.Key == d.key }), own) {
 		r := l.describe(o)
+		at := r.At.UTC().Format(time.RFC3339)
 		switch {
 		case o.State == odb.OnceDone, detailsOf(o).Write != "", r.CID == "", !slices.ContainsFunc(resent, func(m api.Resent) bool { return m.CID == r.CID }):
 		case detailsOf(o).Held != "":
-			problems = append(problems, fmt.Errorf("%s needs a decision: %s", r.Key, r.Warning))
+			problems = append(problems, notice(r.Cause, "%s needs a decision: %s", r.Key, r.Warning))
 		case o.Key == d.key:
-			problems = append(problems, fmt.Errorf("the outcome of %s is unknown again; %s", r.Key, checkAdvice(r)))
+			problems = append(problems, notice(base.NewCause(base.CauseUnknownAgain, "at", at), "the outcome of %s is unknown again; %s", r.Key, checkAdvice(r)))
 		default:
-			problems = append(problems, fmt.Errorf("the outcome of another operation, %s, is now unknown; %s", r.Key, checkAdvice(r)))
+			problems = append(problems, notice(base.NewCause(base.CauseOtherUnknown, "at", at), "the outcome of another operation, %s, is now unknown; %s", r.Key, checkAdvice(r)))
 		}
 	}
 	return errors.Join(problems...)

@@ -98,7 +98,11 @@ func (l *Ledger) show(ctx context.Context, o odb.Once, p content.Permission) api
 	default:
 		r.Value = mask(d.Text)
 		if before, writes, after := cutWrites(r.Warning); writes == omittedWrites {
-			r.Warning = before + mask(cmp.Or(d.Writes, writes)) + after
+			writes = mask(cmp.Or(d.Writes, writes))
+			r.Warning = before + writes + after
+			if r.Cause != nil && r.Cause.Params[writesParam] != "" {
+				r.Cause.Params[writesParam] = writes
+			}
 		}
 	}
 	return r

@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/odb"
 )
@@ -187,7 +188,7 @@ func (d Decision) Continue(ctx context.Context, log Messages, account string) ([
 			}
 			other, err := d.ledger.unknownWrite(ctx, m)
 			if other != "" {
-				err = fmt.Errorf("message %s also waits for %s", m.ID, other)
+				err = notice(base.NewCause(base.CauseWaitsForOther, "message", m.ID, "key", other), "message %s also waits for %s", m.ID, other)
 			}
 			problems = append(problems, err)
 			if err == nil {
@@ -200,7 +201,9 @@ func (d Decision) Continue(ctx context.Context, log Messages, account string) ([
 		return nil, errors.Join(problems...)
 	}
 	if last := len(ids) - 1; last > 0 && isWrite(d.key) && !d.inOnce {
-		problems = append(problems, fmt.Errorf("not resent, because they may be other deliveries of the same message: %s; discard them, or resend them to write again", strings.Join(ids[:last], ", ")))
+		others := strings.Join(ids[:last], ", ")
+		problems = append(problems, notice(base.NewCause(base.CauseOtherDeliveries, "ids", others),
+			"not resent, because they may be other deliveries of the same message: %s; discard them, or resend them to write again", others))
 		ids = ids[last:]
 	}
 	out, err := log.Resend(ctx, api.Resend{IDs: ids, Key: odb.NewID(), SkipResolved: true}, account, content.Permission{})
@@ -223,7 +226,7 @@ func (d Decision) unlisted(ctx context.Context, log Messages) (ids []string, err
 		}
 	})
 	if err == nil && len(ids)+len(d.waiting) == 0 {
-		err = errors.New("the record is from an earlier release and names no message; resend any that failed on it")
+		err = notice(base.NewCause(base.CauseNoMessageNamed), "the record is from an earlier release and names no message; resend any that failed on it")
 	}
 	return ids, err
 }
@@ -239,7 +242,8 @@ func eachUnresolved(ctx context.Context, log Messages, cid string, visit func(ap
 			visit(m)
 		}
 		if len(page.Coverage.Missing) > 0 {
-			incomplete = fmt.Errorf("%w: no response from %s", errIncomplete, strings.Join(page.Coverage.Missing, ", "))
+			nodes := strings.Join(page.Coverage.Missing, ", ")
+			incomplete = fmt.Errorf("%w: %w", errIncomplete, notice(base.NewCause(base.CauseSearchIncomplete, "nodes", nodes), "no response from %s", nodes))
 		}
 		if q.After = page.Next; err != nil || q.After == "" {
 			return cmp.Or(err, incomplete)

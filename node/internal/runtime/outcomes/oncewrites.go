@@ -2,10 +2,10 @@ package outcomes
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 )
 
@@ -86,7 +86,9 @@ func (l *Ledger) resumeOnce(ctx context.Context, out *Decision, key string) ([]o
 	case d.Write == out.key:
 		out.waiting, out.inOnce, to = slices.Concat(out.waiting, d.Messages), true, l.decided(o)
 	default:
-		out.waiting, out.note = nil, fmt.Errorf("the write is part of %s, which may have had other effects; decide that operation too", l.describe(o).Key)
+		key := l.describe(o).Key
+		out.waiting = nil
+		out.note = notice(base.NewCause(base.CausePartOfOnce, "key", key), "the write is part of %s, which may have had other effects; decide that operation too", key)
 		d.Partial = true
 		to.Answer = d.encode()
 	}

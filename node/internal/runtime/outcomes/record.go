@@ -8,10 +8,12 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
@@ -150,17 +152,23 @@ func deletion(o odb.Once) odb.OnceChange {
 
 // ResultWarning returns a warning if a result is an HTTP response that asks for a retry.
 func ResultWarning(result []byte) string {
+	text, _ := resultWarning(result)
+	return text
+}
+
+func resultWarning(result []byte) (string, *base.Cause) {
 	var r struct {
 		Status  int
 		Headers json.RawMessage
 	}
 	if json.Unmarshal(result, &r) != nil || r.Headers == nil {
-		return ""
+		return "", nil
 	}
 	if r.Status != http.StatusRequestTimeout && r.Status != http.StatusTooManyRequests && r.Status/100 != 5 {
-		return ""
+		return "", nil
 	}
-	return fmt.Sprintf("the result is an HTTP %d response, so retries send no request; check the status inside the function, and release the key", r.Status)
+	text := fmt.Sprintf("the result is an HTTP %d response, so retries send no request; check the status inside the function, and release the key", r.Status)
+	return text, base.NewCause(base.CauseRetryableResult, "status", strconv.Itoa(r.Status))
 }
 
 // describe returns a record without business keys and written values; see [Ledger.show]. Version is empty
@@ -170,15 +178,17 @@ func (l *Ledger) describe(o odb.Once) api.OnceRecord {
 	d.extractWrites()
 	r := api.OnceRecord{
 		Key: o.Key, Kind: "once", State: string(o.State), Node: by[0], Version: by[1], Service: by[2], CID: by[3],
-		At: cmp.Or(d.At, o.Begun), Connection: d.Connection, Target: d.Target, Warning: cmp.Or(d.Held, d.Later),
+		At: cmp.Or(d.At, o.Begun), Connection: d.Connection, Target: d.Target, Warning: cmp.Or(d.Held, d.Later), Cause: d.cause(),
 	}
 	switch {
 	case d.Shared:
 		r.Warning = "it ran together with another ctx.once, so only its own message skips its recorded device writes. Settling omits the remaining ones"
+		r.Cause = base.NewCause(base.CauseOnceShared)
 	case d.Partial:
-		r.Warning = partialWarning
+		r.Warning, r.Cause = partialWarning, base.NewCause(base.CauseOnceInterrupted)
 	case !isWrite(o.Key) && (l.isDevice(d.Connection) || r.Service == "" && l.hasDevices.Load()):
 		r.Warning = "any device writes of its function were not recorded. Releasing repeats all of them; settling omits the remaining ones"
+		r.Cause = base.NewCause(base.CauseWritesUnrecorded)
 	}
 	if isWrite(o.Key) {
 		r.Kind = "write"
@@ -187,7 +197,8 @@ func (l *Ledger) describe(o odb.Once) api.OnceRecord {
 		r.State = "running"
 	}
 	if o.State == odb.OnceDone {
-		r.Expires, r.Warning = l.cfg.Now().Add(o.Left), ResultWarning(o.Answer)
+		r.Expires = l.cfg.Now().Add(o.Left)
+		r.Warning, r.Cause = resultWarning(o.Answer)
 	}
 	l.mask(&r)
 	return r

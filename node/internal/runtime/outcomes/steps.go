@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/content"
 	outcomeswire "signalbox.internal/node/wire/outcomes"
 	"signalbox.internal/node/wire/workflows"
@@ -34,7 +35,7 @@ func unknownSteps(run api.WorkflowRun) (records []api.OnceRecord) {
 			At: cmp.Or(p.Began, run.Updated), Node: p.Node, Service: p.Service, CID: p.CID, Keys: run.Keys, Workflow: run.Workflow, Run: run.ID, Step: p.Label(),
 		}
 		if p.Kind == "undo" {
-			r.Warning = "this is the undo of the step"
+			r.Warning, r.Cause = "this is the undo of the step", base.NewCause(base.CauseUndoStep)
 		}
 		records = append(records, r)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/workflows"
@@ -41,5 +42,6 @@ func (r messageRef) inOpenRun(ctx context.Context, runs Runs) bool {
 // retryAdvice says how to continue a step after a decision about one of its operations.
 func (r messageRef) retryAdvice() error {
 	workflow, id, _ := strings.Cut(r.Run, "/")
-	return fmt.Errorf("a workflow step failed on it; if the run is parked, continue it with signalbox workflow retry %s %s", shellword.Quote(workflow), shellword.Quote(id))
+	return notice(base.NewCause(base.CauseStepFailed, "workflow", workflow, "run", id),
+		"a workflow step failed on it; if the run is parked, continue it with signalbox workflow retry %s %s", shellword.Quote(workflow), shellword.Quote(id))
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/service"
@@ -182,4 +183,18 @@ func TestLoginDelayOutlastsTimeouts(t *testing.T) {
 		pass(35 * time.Second)
 		r.wantState(api.ChannelUp, "")
 	})
+}
+
+func TestRejectedLoginIsTheCause(t *testing.T) {
+	sending := func(ctx context.Context, c *service.Call) error {
+		_, err := c.Host(ctx, "guarded.send", []byte(`{"connection":"target"}`))
+		return err
+	}
+	for connection, do := range map[string]func(context.Context, *service.Call) error{"broker": nil, "target": sending} {
+		synctest.Test(t, func(t *testing.T) {
+			r, _ := runRejected(t, connection, &handler{do: do})
+			pass(30 * time.Second)
+			r.wantCause(base.CauseLoginRejected, "connection", connection)
+		})
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 )
 
 const pausing = `,"attempts":1,"pause_after":2`
@@ -18,7 +19,7 @@ func TestPauseAfterDeadLettersInARow(t *testing.T) {
 		wantPaused := func() {
 			t.Helper()
 			pass(time.Minute)
-			r.wantState(api.ChannelPaused, "pause_after=2")
+			r.wantPaused("pause_after=2", base.CausePauseAfter, "count", "2")
 			r.wantProblem("signalbox messages resend --unresolved --channel orders")
 			wantList(t, "calls", h.calls(), "bad1", "good1", "bad2", "bad3")
 		}
@@ -55,8 +56,8 @@ func TestPauseAppliesToAllNodes(t *testing.T) {
 			pass(time.Minute)
 			b.publish("", "good")
 			pass(time.Minute)
-			first.wantState(api.ChannelPaused, "pause_after")
-			second.wantState(api.ChannelPaused, "pause_after")
+			first.wantPaused("pause_after", base.CausePauseAfter)
+			second.wantPaused("pause_after", base.CausePauseAfter)
 			wantList(t, "calls", h.calls(), "bad1", "bad2")
 
 			first.apply(map[string]string{"channel/orders": brokerChannel(`,"pause_after":3,"nodes":"` + nodes + `"`)})

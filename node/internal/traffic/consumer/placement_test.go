@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/service"
 )
@@ -40,7 +41,7 @@ func TestSingleConsumerHandsOverOnDrain(t *testing.T) {
 		}
 		first.paused.Store(true)
 		pass(21 * time.Second)
-		first.wantState(api.ChannelPaused, "not accepting work")
+		first.wantPaused("not accepting work", base.CauseNodeOffline)
 		second.wantState(api.ChannelUp, "")
 		wantList(t, "calls", h.calls(), "1", "2")
 		if sub := b.subscriptions()[1]; !sub.Exclusive || sub.Cursor != nil {
@@ -63,7 +64,7 @@ func TestWorkStopsBeforeTheLeaseEnds(t *testing.T) {
 		check(t, old.Save(t.Context(), position))
 		first.link.cut.Store(true)
 		pass(11 * time.Second)
-		first.wantState(api.ChannelPaused, "the ODB is unavailable")
+		first.wantPaused("the ODB is unavailable", base.CauseODBUnavailable)
 		first.wantProblem("the ODB is unavailable: connection refused")
 		second.wantState(api.ChannelUp, "")
 		wantList(t, "verdicts", b.verdicts(), "1 returned")

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/service"
@@ -115,7 +116,7 @@ func TestStalledChannelGivesTheReason(t *testing.T) {
 			t.Errorf("the summary has the reason %q, want %q without the error", got, reason)
 		}
 		pass(time.Minute)
-		r.wantState(api.ChannelPaused, reason)
+		r.wantPaused(reason, base.CauseRetrying)
 		pass(time.Hour)
 		if s := r.status(); s.State != api.ChannelUp || s.Reason != "" {
 			t.Errorf("after the retries, the status is %+v", s)

@@ -18,6 +18,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/internal/traffic/consumer"
@@ -183,6 +184,26 @@ func (r *rig) wantState(state, reason string) {
 	r.t.Helper()
 	if got := r.status(); got.State != state || !strings.Contains(got.Reason, reason) {
 		r.t.Errorf("the channel is %s (%s), want %s (%s)", got.State, got.Reason, state, reason)
+	}
+}
+
+// wantPaused also checks the cause, on the node and in the summary. params are pairs of name and value.
+func (r *rig) wantPaused(reason, code string, params ...string) {
+	r.t.Helper()
+	r.wantState(api.ChannelPaused, reason)
+	r.wantCause(code, params...)
+}
+
+func (r *rig) wantCause(code string, params ...string) {
+	r.t.Helper()
+	got := consumer.Summarize([]api.ChannelStatus{r.status()})[0].Cause
+	if !got.Is(code) {
+		r.t.Fatalf("the cause is %+v, want %s", got, code)
+	}
+	for name, value := range base.NewCause(code, params...).Params {
+		if got.Params[name] != value {
+			r.t.Errorf("the cause is %+v, want %s=%s", got, name, value)
+		}
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/service"
@@ -120,7 +121,7 @@ func TestThrottledBacklogUsesNoAttempts(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r := runLimited(t, c.quota, 40, 1, waitThrottled, `,"attempts":1,"max_in_flight":8`)
 				pass(5500 * time.Millisecond)
-				r.wantState(api.ChannelPaused, "crm is throttled")
+				r.wantPaused("crm is throttled", base.CauseThrottled, "connection", "crm")
 				pass(10 * time.Minute)
 				c.quota.want(t, 40, c.mostRejected)
 				r.wantProblem("")
@@ -145,7 +146,7 @@ func TestHoldSparesOtherPartners(t *testing.T) {
 		q := &quota{requests: 5, used: 5, window: time.Hour, resets: time.Now().Add(time.Hour)}
 		r := runLimited(t, q, 5, 1, waitThrottled, `,"attempts":1,"max_in_flight":2`)
 		pass(10500 * time.Millisecond)
-		r.wantState(api.ChannelPaused, "crm is throttled; they use no attempts")
+		r.wantPaused("crm is throttled; they use no attempts", base.CauseThrottled)
 		r.broker.publish("", otherPartner)
 		pass(time.Second)
 		wantList(t, "verdicts", r.broker.verdicts(), otherPartner+" done")
@@ -228,7 +229,7 @@ func TestLongWaitForARateLimitIsReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := runLimited(t, &quota{requests: 1, window: time.Minute}, 2, 1, `,"rate_limit":{"requests":1,"per":"10m"}`, "")
 		pass(time.Minute)
-		r.wantState(api.ChannelPaused, "rate_limit")
+		r.wantPaused("rate_limit", base.CauseRateLimited)
 		pass(time.Hour)
 		r.wantState(api.ChannelUp, "")
 	})

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/service"
@@ -48,7 +49,11 @@ func TestOutagesUseNoAttempts(t *testing.T) {
 				pass(10*time.Minute + time.Millisecond)
 				wantList(t, "verdicts", b.verdicts())
 				r.wantProblem(c.problem)
-				r.wantState(api.ChannelPaused, "max_wait")
+				cause := base.CauseConnectionDown
+				if strings.HasPrefix(name, "topic") {
+					cause = base.CauseTopicUnavailable
+				}
+				r.wantPaused("max_wait", cause)
 				if calls, recorded := len(h.calls()), len(r.noted.all); calls > c.mostCalls || recorded != 5 || strings.Count(r.log.String(), "messages are waiting") != 1 {
 					t.Errorf("got %d calls and %d recorded attempts, want at most %d and 5, and one warning", calls, recorded, c.mostCalls)
 				}

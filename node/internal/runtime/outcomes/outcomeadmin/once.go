@@ -62,7 +62,7 @@ func (h Handlers) decideOnce(c *endpoint.Call, what string, decide func(context.
 		resent, err := d.Continue(c.Context(), h.Messages, c.Caller.Account)
 		out.Resent = append(out.Resent, resent...)
 		if err != nil {
-			out.Warning = c.Env.Mask(err.Error())
+			out.Warning, out.Notices = c.Env.Mask(err.Error()), outcomes.Notices(err, c.Env.Mask)
 		}
 	}
 	c.Audit(what, "was", d.Record.State, "service", d.Record.Service, "connection", d.Record.Connection, "target", d.Record.Target, "original_cid", d.Record.CID, "resent", countResent(out.Resent))
