@@ -181,12 +181,19 @@ class Lock(_Named):
             self.release()
 
 
+def _soap_rejection(details: dict[str, Any]) -> bool:
+    """Reports whether the details of an error say that a SOAP server has definitely rejected the request."""
+    fault = details.get("fault")
+    code = fault.get("code") if isinstance(fault, dict) else None
+    return details.get("rejected") is True or str(code).partition(".")[0] in ("Client", "Sender")
+
+
 def _outcome_unknown(error: BaseException | None) -> bool:
     """Reports whether an error or one of its causes says that another system may have changed."""
     for _ in range(16):
         if isinstance(error, ServiceError):
             details = error.details if isinstance(error.details, dict) else {}
-            if details.get("outcome") == "unknown" or details.get("sent") is True:
+            if details.get("outcome") == "unknown" or (details.get("sent") is True and not _soap_rejection(details)):
                 return True
             if details.get("sent") is False:
                 return False

@@ -10,6 +10,12 @@ import { parseStored, storable, withResponses } from "./stored";
 /** Most causes of an error that are inspected; they may form a cycle. */
 const maxCauses = 16;
 
+/** Whether the details of an error say that a SOAP server has definitely rejected the request. */
+function soapRejection(details: unknown): boolean {
+  const { rejected, fault } = details as { rejected?: unknown; fault?: { code?: string } | null };
+  return rejected === true || /^(Client|Sender)\b/.test(fault?.code ?? "");
+}
+
 /**
  * Whether an error or one of its causes declares an unknown outcome. This is for errors that the service creates: the
  * node tracks its own operations, whatever becomes of their errors.
@@ -18,7 +24,7 @@ function outcomeUnknown(error: unknown, depth = 0): boolean {
   if (typeof error !== "object" || error === null || depth > maxCauses) return false;
   const { code, status, details, cause } = error as Partial<ServiceError>;
   const { outcome, sent } = (details ?? {}) as { outcome?: unknown; sent?: unknown };
-  if (outcome === "unknown" || sent === true) return true;
+  if (outcome === "unknown" || (sent === true && !soapRejection(details))) return true;
   return sent !== false && (status === 504 || code === "timeout" || code === "canceled" || outcomeUnknown(cause, depth + 1));
 }
 

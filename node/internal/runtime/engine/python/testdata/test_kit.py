@@ -123,6 +123,21 @@ class Kit(unittest.TestCase):
         self.fails("invalid_arguments", ctx.once, "b", Future)
         self.fails("once.lost", ctx.once, "b", list)
 
+    def test_once_after_a_soap_fault(self):
+        def second_error(details: dict[str, object]) -> str:
+            def fault(*_: object, **__: object) -> None:
+                raise ServiceError("outgoing_failed", "fault", 502, {"sent": True, **details})
+
+            ctx = FakeContext(conn={"soap": {"erp": {"call": fault}}})
+            for _ in range(2):
+                with self.assertRaises(ServiceError) as raised:
+                    ctx.once("a", lambda: ctx.conn.soap("erp").call(operation="Reserve"))
+            return raised.exception.code
+
+        assert second_error({"fault": {"code": "Client"}}) == "outgoing_failed"
+        assert second_error({"fault": {"code": "Server"}, "rejected": True}) == "outgoing_failed"
+        assert second_error({"fault": {"code": "Server"}}) == "once.lost"
+
     def test_once(self):
         ctx = FakeContext(conn={"http": {"crm": lambda _: {}}})
         self.assertEqual([ctx.once("a", lambda n=n: Decimal(n)) for n in (1, 2)], ["1", "1"])
