@@ -204,6 +204,7 @@ func (n *Node) newWorkflows() *workflow.Runner {
 			return n.features().Require(ctx, feature.WorkflowRepair, "the request")
 		},
 		AcceptsWork: n.startsWork,
+		Limits:      n.outgoing.Limits(),
 		Work:        &n.work.Work,
 		Tracer:      n.tracer,
 		Uses:        n.edges,

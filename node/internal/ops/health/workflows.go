@@ -48,7 +48,7 @@ func (e *evaluation) observeWorkflows() {
 	}
 	e.observeRuns(api.ConditionWorkflowParked, "parked", "retry, settle or cancel them", byState[odb.WorkflowParked])
 	e.observeRuns(api.ConditionWorkflowPaused, "paused", "check what has happened since the backup, then resume them", byState[odb.WorkflowPaused])
-	e.observeRuns(api.ConditionWorkflowOverdue, "overdue", "check the nodes and the workflow's concurrency", facts.overdue)
+	e.observeRuns(api.ConditionWorkflowOverdue, "overdue", "check the nodes, the workflow's concurrency and the limits of its connections", facts.overdue)
 }
 
 func (e *evaluation) observeRuns(condition, state, advice string, counts []odb.WorkflowCount) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"signalbox.internal/node/internal/platform/admission"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/service"
 )
@@ -27,13 +28,21 @@ func (m *Runner) newCall(r *run, s *step) *service.Call {
 	return c
 }
 
-func (m *Runner) call(ctx context.Context, c *service.Call) outcome {
+// call runs an attempt, and closes its ticket, which can be nil.
+func (m *Runner) call(ctx context.Context, c *service.Call, ticket admission.Ticket) outcome {
 	defer m.cfg.Tracer.End(c.Exchange)
 	defer m.confirmed.Delete(c)
 	info, _ := m.cfg.Services.Get(c.Service)
 	happened := c.WatchEffects()
 	ctx, sockets := outcomes.WatchSockets(ctx)
+	if ticket != nil {
+		ctx = ticket.Bind(ctx, c)
+	}
 	result, err := m.cfg.Invoke(ctx, c)
+	var limits admission.Outcome
+	if ticket != nil {
+		limits = ticket.Close(ctx)
+	}
 	e := service.AsError(err)
 	if e == nil {
 		e = c.MarkUnconfirmed(statusError(c.Reply.Status))
@@ -45,14 +54,19 @@ func (m *Runner) call(ctx context.Context, c *service.Call) outcome {
 	if e != nil {
 		// The Python engine judges its own errors. These can also follow a Python service that has succeeded.
 		bug := e.Code == service.CodeInternal || e.Code == service.CodeOutput
-		o = failure{
+		unobserved := bug && sockets.Used()
+		f := failure{
 			call:     c,
 			err:      e,
-			effect:   happened() || bug && sockets.Used(),
+			effect:   happened() || unobserved,
 			observed: info.Engine == "typescript",
 			stopped:  ctx.Err() != nil,
 			outage:   len(c.TakeOutages()) > 0,
-		}.outcome()
+		}
+		if limits.Wait && !unobserved {
+			f.limit = limits.Err
+		}
+		o = f.outcome()
 	}
 	o.cid, o.keys = c.CID, slices.Clone(c.Keys())
 	return o

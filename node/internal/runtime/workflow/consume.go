@@ -61,11 +61,19 @@ func (m *Runner) handle(ctx, accepting context.Context, d *connector.Delivery) b
 		m.log.WarnContext(ctx, "dropped a damaged wake-up; its run continues when it is overdue")
 		return true
 	}
-	defer m.executing.lock(d.Key)()
+	if w.Timer == postponedTimer {
+		m.lines.forget(d.Key)
+	}
+	unlock, superseded := m.executing.lockWatched(d.Key)
+	defer unlock()
+	x := &execution{
+		Runner: m, delivery: d, workflow: w.Workflow, timer: w.Timer, accepting: accepting, superseded: superseded,
+		attempts: map[string]bool{}, finished: make(chan outcome),
+	}
 	slots := m.slotsOf(w.Workflow)
 	select {
 	case slots <- struct{}{}:
-		defer func() { <-slots }()
+		x.occupy(slots)
 	case <-time.After(maxSlotWait):
 		return m.cfg.Queue.Publish(accepting, m.cfg.Queue.Publication(d.Key, d.Body, 0)) == nil
 	case <-d.Revoked:
@@ -73,12 +81,27 @@ func (m *Runner) handle(ctx, accepting context.Context, d *connector.Delivery) b
 	case <-accepting.Done():
 		return false
 	}
-	m.running.Add(1)
-	defer m.running.Add(-1)
-	x := &execution{Runner: m, delivery: d, timer: w.Timer, accepting: accepting, attempts: map[string]bool{}, finished: make(chan outcome)}
-	x.task = m.cfg.Work.Begin(&service.Task{Kind: base.WorkWorkflowStep, Name: w.Workflow})
-	defer x.task.End()
+	defer x.vacate()
+	defer x.withdrawExcept(nil)
 	return x.execute(ctx)
+}
+
+// occupy records that the execution has acquired one of the slots, and counts it as running work.
+func (x *execution) occupy(slots chan struct{}) {
+	x.slots = slots
+	x.running.Add(1)
+	x.task = x.cfg.Work.Begin(&service.Task{Kind: base.WorkWorkflowStep, Name: x.workflow})
+}
+
+// vacate reverses occupy. It does nothing if the execution has no slot.
+func (x *execution) vacate() {
+	if x.slots == nil {
+		return
+	}
+	x.task.End()
+	x.running.Add(-1)
+	<-x.slots
+	x.slots = nil
 }
 
 // slotsOf returns the semaphore of a workflow. The deployed version's limit applies to all its runs.

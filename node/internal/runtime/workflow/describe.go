@@ -102,7 +102,7 @@ func (r *run) problem() string {
 	case r.Parked != nil:
 		return r.Parked.Problem + ". Deploy a correction and migrate the run, or cancel it"
 	case r.overdue():
-		return "the run should have continued. Check that a node accepts work, and the workflow's concurrency"
+		return "the run should have continued. Check that a node accepts work, the workflow's concurrency, and whether its step waits for a throttled or rate-limited connection"
 	case len(r.with(stepUnknown)) > 0 && len(r.retryable()) == 0:
 		return title(steps[0].WorkflowEvent) + " may have happened, and the undo waits for that. Check the remote system; settle it with its result if it happened, and as failed if not"
 	case len(steps) > 0:

@@ -26,7 +26,14 @@ type execution struct {
 	delivery  *connector.Delivery
 	timer     string // of the wake-up
 	accepting context.Context
+	workflow  string
 	task      *service.Task
+	slots     chan struct{} // of which it holds one; nil while it only waits for admission
+
+	superseded <-chan struct{}       // closed when a later wake-up of the run waits for this execution
+	applicants map[string]*applicant // by the step's key
+	admitted   chan struct{}         // receives a value when an applicant is done
+	delayed    string                // the service of a ready step that the last turn could not admit
 
 	run      *run            // nil if it must be loaded
 	attempts map[string]bool // whether each attempt that this execution planned was called, by correlation ID
@@ -47,6 +54,7 @@ func (x *execution) execute(ctx context.Context) bool {
 		if x.calls+len(x.unsaved) == 0 && !x.inDoubt && x.stopping() {
 			return false
 		}
+		x.delayed = ""
 		done, err := x.turn(ctx)
 		switch {
 		case odb.KindOf(err) == odb.NotFound:
@@ -57,6 +65,10 @@ func (x *execution) execute(ctx context.Context) bool {
 				x.log.WarnContext(ctx, "cannot continue a run; retrying", "key", x.delivery.Key, "error", err)
 			}
 			backoff.Sleep(ctx, backoff.Policy{First: 50 * time.Millisecond, Max: time.Second}.Delay(failures))
+		case x.delayed != "":
+			if continues, done := x.awaitAdmission(); !continues { //nolint:contextcheck // it ends when the node stops accepting work
+				return done
+			}
 		case x.calls > 0:
 			x.collect()
 		case done:
@@ -145,7 +157,7 @@ func (x *execution) adoptDeployed(r *run) {
 	}
 }
 
-// planSteps records the intent to call each step that is ready.
+// planSteps records the intent to call each step that is ready and admitted.
 func (x *execution) planSteps(r *run) {
 	foreign := slices.DeleteFunc(r.with(stepRunning), func(s *step) bool { _, own := x.attempts[s.CID]; return own })
 	if slices.ContainsFunc(foreign, func(s *step) bool { return s.Node != x.cfg.Node }) && !r.expired(x.timer) {
@@ -159,7 +171,7 @@ func (x *execution) planSteps(r *run) {
 		r.unwind()
 	}
 	r.scheduleRetries(r.expired(x.timer))
-	for _, s := range r.with(stepReady) {
+	for _, s := range x.admit(r) {
 		r.begin(s, x.cfg.Node)
 		x.attempts[s.CID] = false
 	}
@@ -183,14 +195,14 @@ func (x *execution) startCalls(r *run) {
 			go func() { x.finished <- o }()
 			continue
 		}
-		c := x.newCall(r, s)
+		c, ticket := x.newCall(r, s), x.takeTicket(s)
 		c.Listed = true
 		x.task.Describe(s.Service, r.ID)
 		ctx, cancel := context.WithCancel(x.aborted)
 		go func() {
 			defer cancel()
 			watched, results := outcomes.WatchResults(ctx)
-			o := x.call(watched, c)
+			o := x.call(watched, c, ticket)
 			o.onceKeys = results.Keys()
 			x.finished <- o
 		}()

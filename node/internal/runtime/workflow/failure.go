@@ -16,6 +16,12 @@ const (
 	maxRetryAfter = time.Hour
 )
 
+// The error codes of operations that the limits of a connection stop.
+const (
+	codeThrottled   = "outgoing_throttled"
+	codeRateLimited = "outgoing_rate_limited"
+)
+
 // failure is what is known about a failed attempt at a step. Nodes and the test kits both decide with
 // [failure.outcome].
 type failure struct {
@@ -25,20 +31,25 @@ type failure struct {
 	observed bool // it cannot reach another system without the node, so an interruption alone is harmless
 	stopped  bool // this node canceled it
 	outage   bool // a connection was unavailable
+	// limit is the error of an operation that a hold or a rate limit stopped, if the service can safely start again.
+	limit *service.Error
 }
 
 func (f failure) outcome() outcome {
-	e, fault := f.err, f.err.Fault()
+	e := f.err
 	harmless := f.observed && (e.Code == service.CodeTimeout || e.Code == service.CodeCanceled)
 	uncertain := f.call.HasUnknownEffect() || service.OutcomeUnknown(e) && !harmless
+	if f.limit != nil && !uncertain && !e.Unconfirmed() {
+		return outcome{class: outage, err: storedError(f.limit)} // the admission does the waiting
+	}
 	o := outcome{
 		class: classify(withPartnerStatus(e, f.call.PartnerStatus()), f.effect, uncertain),
-		err:   bounded(api.WorkflowError{Code: e.Code, Message: fault.Message, Status: fault.Status, Details: encode(e.Details)}),
+		err:   storedError(e),
 	}
 	var details struct {
 		RetryAfter float64 `json:"retry_after_ms"`
 	}
-	if json.Unmarshal(o.err.Details, &details) == nil {
+	if json.Unmarshal(o.err.Details, &details) == nil && !isLimitCode(e.Code) { // a change can end a hold early
 		o.retryAfter = time.Duration(min(details.RetryAfter, float64(maxRetryAfter.Milliseconds())) * float64(time.Millisecond))
 	}
 	if o.class == retryable && f.stopped {
@@ -86,10 +97,15 @@ func classify(e *service.Error, effect, uncertain bool) outcomeClass {
 		return unknown
 	case is(service.CodeInvalid, service.CodeTooLarge):
 		return permanent
-	case status == http.StatusUnauthorized, status == http.StatusTooManyRequests, is(service.CodeBusy, service.CodeDisabled, service.CodeOutDown, "outgoing_throttled", "once.running"):
+	case status == http.StatusUnauthorized, status == http.StatusTooManyRequests, is(service.CodeBusy, service.CodeDisabled, service.CodeOutDown, codeThrottled, "once.running"):
 		return outage
 	}
 	return retryable
+}
+
+func storedError(e *service.Error) *api.WorkflowError {
+	fault := e.Fault()
+	return bounded(api.WorkflowError{Code: e.Code, Message: fault.Message, Status: fault.Status, Details: encode(e.Details)})
 }
 
 // bounded returns an error that is small enough to store.

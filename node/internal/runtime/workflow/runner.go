@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/admission"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
@@ -53,7 +54,7 @@ type Outcomes interface {
 	UnknownByCall(ctx context.Context) (map[string]string, error)
 }
 
-// Config configures a [Runner]. Only Marks, Outcomes, AdmitRepair, ContentRule, Work, Tracer and Uses are optional.
+// Config configures a [Runner]. Only Marks, Outcomes, AdmitRepair, ContentRule, Work, Limits, Tracer and Uses are optional.
 type Config struct {
 	Node     string
 	Store    Store
@@ -70,6 +71,7 @@ type Config struct {
 	// ContentRule returns the current rule of a channel or job.
 	ContentRule func(startedBy string) api.ContentRule
 	AcceptsWork func() bool
+	Limits      admission.Limits
 	Work        *service.Work
 	Now         func() time.Time // the cluster's clock
 	Tracer      *trace.Tracer
@@ -85,6 +87,7 @@ type Runner struct {
 	writer    *writer
 	executing keyLocks
 	updating  keyLocks
+	lines     lines
 	snapshot  atomic.Pointer[odb.Snapshot]
 	confirmed sync.Map // the *service.Call of each step that needed a confirmation
 	running   atomic.Int64
@@ -126,6 +129,7 @@ func (m *Runner) Run(ctx context.Context) error {
 	})
 	for backoff.Sleep(ctx, time.Minute) {
 		m.code.evict(codeIdle)
+		m.lines.prune()
 		m.wakeOverdue(ctx)
 	}
 	consumer.Wait()

@@ -9,6 +9,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/internal/platform/admission"
 	"signalbox.internal/node/internal/traffic/throttle"
 	"signalbox.internal/node/service"
 )
@@ -40,8 +41,8 @@ func (cr *channelRunner) throttledReason(connection string) string {
 
 // throttleState is what outgoing limits have done to a message's current call.
 type throttleState struct {
-	started time.Time        // of the first attempt
-	outcome throttle.Outcome // of the last attempt
+	started time.Time         // of the first attempt
+	outcome admission.Outcome // of the last attempt
 }
 
 // remainingThrottleWait is like remainingWait, but counts from the first attempt at a file's current batch,

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"signalbox.internal/node/internal/platform/admission"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -77,6 +78,11 @@ func (m *Manager) Admit(ctx context.Context, message Message) *Ticket {
 		}
 	}
 	return t
+}
+
+// AdmitCall implements [admission.Limits].
+func (m *Manager) AdmitCall(ctx context.Context, source, serviceName, rejectedBy string) admission.Ticket {
+	return m.Admit(ctx, Message{Channel: source, Service: serviceName, RejectedBy: rejectedBy})
 }
 
 // await waits for the message's admission to one connection.

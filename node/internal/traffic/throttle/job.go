@@ -2,6 +2,7 @@ package throttle
 
 import (
 	"context"
+	"net/http"
 	"slices"
 	"time"
 
@@ -10,18 +11,16 @@ import (
 	"signalbox.internal/odb/backoff"
 )
 
-// RunJob calls invoke for an attempt at a job's run, and reports [Outcome.Final]. A retry first waits for
-// the holds on its connections, during which it would only repeat the service's earlier requests.
+// RunJob admits an attempt at a job's run, calls invoke, and reports [admission.Outcome.Final]. Unlike a message,
+// a run has a deadline, so it does not queue behind a backlog, and waits only as long as that allows.
 func (m *Manager) RunJob(ctx context.Context, c *service.Call, invoke func(context.Context) error) (final bool, err error) {
 	if !m.Applies("", c.Service) {
 		return false, invoke(ctx)
 	}
-	message := Message{Expires: time.Now().AddDate(1, 0, 0), Held: func(string) func() { return func() {} }}
-	t := &Ticket{m: m, message: message, usage: m.usageOf(m.active.Load(), consumer{service: c.Service})}
-	for name, l := range m.active.Load().limiters {
-		if p := (&pacer{limiter: l}); (c.Job.Attempt > 1 || resumable.Of(ctx, c).Resumes()) && t.jobUses(ctx, c.Job, name) && !p.waitForHold(ctx) {
-			return false, p.throttledError()
-		}
+	t := &Ticket{m: m, usage: m.usageOf(m.active.Load(), consumer{service: c.Service})}
+	if err := t.admitJob(ctx, c); err != nil {
+		t.Close(ctx)
+		return false, err
 	}
 	err = invoke(t.Bind(ctx, c))
 	o := t.Close(ctx)
@@ -29,6 +28,87 @@ func (m *Manager) RunJob(ctx context.Context, c *service.Call, invoke func(conte
 		m.eval(ctx, holdScript, jobKey(c.Job, o.Connection), (held + time.Hour).Milliseconds(), 0)
 	}
 	return o.Final, err
+}
+
+func (t *Ticket) admitJob(ctx context.Context, c *service.Call) error {
+	run := resumable.Of(ctx, c)
+	j := &jobAdmission{Ticket: t, job: c.Job, run: run, repeats: c.Job.Attempt > 1 || run.Resumes()}
+	if deadline, ok := ctx.Deadline(); ok {
+		j.latestTurn = time.Now().Add(time.Until(deadline) / 3)
+	}
+	for name := range t.m.active.Load().limiters {
+		if err := j.awaitHold(ctx, name); err != nil {
+			return err
+		}
+		if err := j.awaitTurn(ctx, name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// jobAdmission is the wait of one attempt at a job's run.
+type jobAdmission struct {
+	*Ticket
+	job        *service.Job
+	run        *resumable.Run // can be nil
+	repeats    bool           // an earlier attempt has run the service
+	latestTurn time.Time      // the run starts then, even if a rate limit has no free slot
+}
+
+// awaitHold waits for the end of a hold. If that is too late, a first attempt starts, because it may not need
+// the connection. A retry fails, because it would only repeat the service's earlier requests.
+func (j *jobAdmission) awaitHold(ctx context.Context, name string) error {
+	p := &pacer{}
+	for {
+		if p.limiter = j.m.limiter(name); p.limiter == nil {
+			return nil
+		}
+		left := p.hold.sync(ctx)
+		tooLong := left > p.patience(ctx)
+		switch {
+		case left == 0, tooLong && !j.repeats, !j.jobUses(ctx, j.job, name):
+			return nil
+		case tooLong:
+			return p.throttledError()
+		}
+		if err := j.sleep(ctx, left); err != nil {
+			return err
+		}
+	}
+}
+
+// awaitTurn waits until a rate limit has room for background work.
+func (j *jobAdmission) awaitTurn(ctx context.Context, name string) error {
+	if !slices.Contains(j.usage.connections(), name) {
+		return nil
+	}
+	for l := j.m.limiter(name); l != nil && l.rate != nil; l = j.m.limiter(name) {
+		wait := l.rate.take(ctx, opAdmit, 0)
+		if wait == 0 {
+			j.admitted = append(j.admitted, l)
+			return nil
+		}
+		if wait > time.Until(j.latestTurn) {
+			return nil
+		}
+		if err := j.sleep(ctx, wait); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// sleep waits for d, or until it is time to look for changes. It fails if the run is canceled, or must move
+// to another node.
+func (j *jobAdmission) sleep(ctx context.Context, d time.Duration) error {
+	if !backoff.Sleep(ctx, min(d, pollEvery)) {
+		return service.AsError(ctx.Err())
+	}
+	if j.run != nil && j.run.NoteCheckpoint() {
+		return service.Errorf(http.StatusServiceUnavailable, CodeThrottled, "the node stopped accepting work while the run waited for an outgoing connection")
+	}
+	return nil
 }
 
 func jobKey(job *service.Job, connection string) string {

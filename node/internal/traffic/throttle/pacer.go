@@ -25,7 +25,7 @@ const (
 // pacer implements [connector.Pacer].
 type pacer struct {
 	*limiter
-	ticket *Ticket // nil unless the call processes a queued message
+	ticket *Ticket // nil unless the call is background work
 
 	latest     time.Time // the operation does not wait beyond it
 	sentAt     time.Time
@@ -68,7 +68,7 @@ func (p *pacer) Wait(ctx context.Context) *service.Error {
 		}
 		if p.duringHold = p.hold.sync(ctx) > 0; !p.duringHold || p.ticket.expired() {
 			p.sentAt = time.Now()
-			p.ticket.note(p.name, "")
+			p.ticket.note(p.name, nil)
 			return nil
 		}
 	}
@@ -93,7 +93,7 @@ func (p *pacer) waitForHold(ctx context.Context) bool {
 // sleepWhileHeld returns true when the hold has ended or t has expired. It returns false if ctx ends or
 // mayWait rejects the remaining time. t can be nil.
 func (l *limiter) sleepWhileHeld(ctx context.Context, t *Ticket, mayWait func(left time.Duration) bool) bool {
-	if t != nil && mayWait(l.hold.remaining()) {
+	if t != nil && t.message.Held != nil && mayWait(l.hold.remaining()) {
 		defer t.message.Held(l.name)()
 	}
 	for left := l.hold.remaining(); left > 0 && !t.expired(); left = l.hold.sync(ctx) {
@@ -127,9 +127,10 @@ func (p *pacer) throttledError() *service.Error {
 }
 
 func (p *pacer) reject(code string, wait time.Duration, why string) *service.Error {
-	p.ticket.note(p.name, code)
-	return &service.Error{
+	e := &service.Error{
 		Code: code, Status: http.StatusServiceUnavailable, Message: p.name + ": " + why,
 		Details: map[string]any{"connection": p.name, "sent": false, "retry_after_ms": wait.Milliseconds()},
 	}
+	p.ticket.note(p.name, new(*e))
+	return e
 }

@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -137,6 +138,30 @@ func TestJobRetryOnAnotherNodeWaits(t *testing.T) {
 		})
 		if err == nil || started != 1 {
 			t.Errorf("attempt %d: started %d times: %v", i+1, started, err)
+		}
+	}
+}
+
+func TestJobWaitsForItsTurn(t *testing.T) {
+	for name, tc := range map[string]struct {
+		per, wantWait time.Duration
+		stopping      bool
+	}{
+		"the slot is near":         {per: 400 * time.Millisecond, wantWait: 200 * time.Millisecond},
+		"the slot is too far away": {per: time.Hour},
+		"the node stops":           {per: time.Minute, stopping: true},
+	} {
+		m := New(Config{Log: slog.New(slog.DiscardHandler), Uses: func(*odb.Snapshot, string) ([]string, bool) { return []string{"crm"}, true }})
+		l := &limiter{name: "crm", hold: hold{m: m}, rate: newRate(m, "crm", odb.OutgoingRateLimit{Requests: 1, Per: odb.Duration(tc.per), Burst: 1})}
+		m.active.Store(&table{limiters: map[string]*limiter{"crm": l}, usages: map[consumer]*usage{}})
+		c, run := &service.Call{Job: &service.Job{Name: "j", Attempt: 1}}, &resumable.Run{Stopping: func() bool { return tc.stopping }}
+		ctx, cancel := context.WithTimeout(resumable.With(t.Context(), c, run), time.Hour)
+		start, started := time.Now(), false
+		l.rate.take(ctx, opSend, 0)
+		_, err := m.RunJob(ctx, c, func(context.Context) error { started = true; return nil })
+		cancel()
+		if waited := time.Since(start); waited < tc.wantWait || started == tc.stopping || run.Stopped() != tc.stopping {
+			t.Errorf("%s: waited %s, started %t, moves to another node %t: %v", name, waited, started, run.Stopped(), err)
 		}
 	}
 }

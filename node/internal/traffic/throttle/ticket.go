@@ -6,30 +6,23 @@ import (
 	"sync"
 	"time"
 
+	"signalbox.internal/node/internal/platform/admission"
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/service"
 )
 
-// Message describes a queued message that is about to be attempted.
+// Message describes a queued message, or other background work, that is about to be attempted.
 type Message struct {
 	Channel    string
 	Service    string
-	Expires    time.Time // the end of max_wait; the message then ignores holds, but not rate limits
-	RejectedBy string    // [Outcome.Connection] of its previous attempt
+	Expires    time.Time // the end of max_wait, or zero; the message then ignores holds, but not rate limits
+	RejectedBy string    // [admission.Outcome.Connection] of its previous attempt
 	MayYield   bool      // it can wait without its worker
-	// Held is called when the message starts to wait for a hold, also from its running service.
+	// Held is called when the message starts to wait for a hold, also from its running service. It can be nil.
 	Held func(connection string) (done func())
 	// Limited is like Held, for a long wait for a rate limit. It can be nil.
 	Limited func(connection string) (done func())
-}
-
-// Outcome says how the limits affected an attempt. It is zero if they failed no operation.
-type Outcome struct {
-	Connection string
-	Wait       bool // the message is not at fault, and can wait for its next admission
-	Repeats    bool // a hold stopped the service after a write that the next attempt repeats
-	Final      bool // the rate limit stopped a service that had changed another system, so it must not restart
 }
 
 // Ticket follows one attempt at a message. The methods of a nil ticket do nothing.
@@ -43,9 +36,10 @@ type Ticket struct {
 	repeats   func() bool // like hadEffect, but outside ctx.once
 	yields    bool
 
-	mu               sync.Mutex
-	used, sent       []string // connections
-	rejectedBy, code string
+	mu         sync.Mutex
+	used, sent []string // connections
+	rejectedBy string
+	rejection  *service.Error
 }
 
 // Yields reports that the message was not admitted, and should release its worker: it waits for a
@@ -64,10 +58,12 @@ func (t *Ticket) Bind(ctx context.Context, c *service.Call) context.Context {
 	return ctx
 }
 
-func (t *Ticket) expired() bool { return t != nil && !time.Now().Before(t.message.Expires) }
+func (t *Ticket) expired() bool {
+	return t != nil && !t.message.Expires.IsZero() && !time.Now().Before(t.message.Expires)
+}
 
-// note records a request that is about to be sent or, with an error code, was rejected.
-func (t *Ticket) note(connection, code string) {
+// note records a request that is about to be sent or, with an error, was rejected.
+func (t *Ticket) note(connection string, rejection *service.Error) {
 	if t == nil {
 		return
 	}
@@ -77,17 +73,17 @@ func (t *Ticket) note(connection, code string) {
 		t.used = append(t.used, connection)
 		t.usage.recent.Store(new(slices.Clone(t.used)))
 	}
-	if code != "" {
-		t.rejectedBy, t.code = connection, code
+	if rejection != nil {
+		t.rejectedBy, t.rejection = connection, rejection
 	} else if !slices.Contains(t.sent, connection) {
 		t.sent = append(t.sent, connection)
 	}
 }
 
 // Close ends the attempt, and refunds the admissions that it has not used.
-func (t *Ticket) Close(ctx context.Context) Outcome {
+func (t *Ticket) Close(ctx context.Context) admission.Outcome {
 	if t == nil {
-		return Outcome{}
+		return admission.Outcome{}
 	}
 	t.m.tickets.Delete(t.call)
 	t.usage.endProbe()
@@ -102,8 +98,11 @@ func (t *Ticket) Close(ctx context.Context) Outcome {
 			}
 		}
 	}
-	o := Outcome{Connection: t.rejectedBy}
-	switch t.code {
+	o := admission.Outcome{Connection: t.rejectedBy, Err: t.rejection}
+	if t.rejection == nil {
+		return o
+	}
+	switch t.rejection.Code {
 	case CodeThrottled:
 		o.Repeats = t.repeats()
 		o.Wait = !o.Repeats
