@@ -200,6 +200,9 @@ func (n *Node) newWorkflows() *workflow.Runner {
 		Services: n.registry,
 		Marks:    n.store,
 		Outcomes: n.outcomes,
+		AdmitPatterns: func(ctx context.Context) error {
+			return n.features().Require(ctx, feature.WorkflowPatterns, "the run")
+		},
 		AdmitRepair: func(ctx context.Context) error {
 			return n.features().Require(ctx, feature.WorkflowRepair, "the request")
 		},
@@ -245,7 +248,7 @@ func (n *Node) openEngines() (err error) {
 		Peers:             n.distribution,
 		Engines:           deploy.Engines{engine.TypeScript: n.engine, engine.Python: n.python},
 		Needed:            n.workflows.Needed,
-		AdmitWorkflows:    func(ctx context.Context) error { return n.features().Require(ctx, feature.Workflows, "the package") },
+		AdmitWorkflows:    func(ctx context.Context, signals bool) error { return n.features().AdmitWorkflows(ctx, signals) },
 	})
 	if err == nil {
 		n.onClose(func() error { n.services.Close(); return nil })

@@ -30,3 +30,28 @@ func TestSignalFromStep(t *testing.T) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
+
+func TestReadWorkflowRun(t *testing.T) {
+	respond, err := sdk.Func("respond", func(c *sdk.Ctx, in *struct{ ID string }) (*sdk.SignalResult, error) {
+		run, err := c.WorkflowRun("orders", in.ID)
+		if run == nil {
+			return &sdk.SignalResult{}, err
+		}
+		out, err := c.SendSignal(sdk.Signal{Workflow: "orders", Run: run.ID, Name: run.Awaits[0], Version: run.Version})
+		return &out, err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	signals := sdktest.Signals{Runs: []sdk.WorkflowRun{{Workflow: "orders", ID: "7", Awaits: []string{"approved"}, Version: 3}}}
+	kit := sdktest.New(t, signals.Fakes(), respond)
+	for id, want := range map[string]bool{"7": true, "8": false} {
+		var got sdk.SignalResult
+		if err := kit.Invoke("respond", struct{ ID string }{id}, &got); err != nil || got.Consumed != want {
+			t.Errorf("run %s: got %+v, %v, want consumed=%t", id, got, err, want)
+		}
+	}
+	if sent := signals.Sent(); len(sent) != 1 || sent[0].Version != 3 {
+		t.Errorf("got %+v, want one signal with the version", sent)
+	}
+}

@@ -36,6 +36,8 @@ type Spec struct {
 // WorkflowSpec holds the settings that a workflow declares.
 type WorkflowSpec struct {
 	Concurrency int // how many of its runs execute at a time on one node; 0 means the default
+
+	Signals *SignalSchemas `json:",omitempty"` // nil unless it declares its signals
 }
 
 // Service is named code that answers a request. Handle may be called by any

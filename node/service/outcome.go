@@ -93,7 +93,7 @@ func confirmed(op string, result []byte, err error) bool {
 // report their own operations.
 func withinCluster(op string) bool {
 	group, _, _ := strings.Cut(op, ".")
-	return slices.Contains([]string{"invoke", "parallel", "respond", "log", "track", "remaining", "call", "outgoing", "kv", "cache", "dictionary", "variable", "secret", "lock", "once", "blob", "xlsx", "zip", "eml", "pgp", "integration", "records"}, group)
+	return op == "workflow.read" || slices.Contains([]string{"invoke", "parallel", "respond", "log", "track", "remaining", "call", "outgoing", "kv", "cache", "dictionary", "variable", "secret", "lock", "once", "blob", "xlsx", "zip", "eml", "pgp", "integration", "records"}, group)
 }
 
 func neverSent(e *Error) bool {

@@ -68,6 +68,7 @@ type entry struct {
 	service  Service
 	spec     Spec
 	in, out  *schema
+	signals  *Signals
 	settings Settings
 	inFlight *atomic.Int64 // shared by all versions of the service
 }
@@ -82,10 +83,14 @@ func newEntry(m Module, s Service) (*entry, error) {
 	if err != nil {
 		return nil, fmt.Errorf("prepare service %s: output: %w", spec.Name, err)
 	}
+	signals, err := CompileSignals(spec)
+	if err != nil {
+		return nil, fmt.Errorf("prepare service %s: %w", spec.Name, err)
+	}
 	if spec.Unparsed {
 		in, out = nil, nil
 	}
-	return &entry{module: m, service: s, spec: spec, in: in, out: out}, nil
+	return &entry{module: m, service: s, spec: spec, in: in, out: out, signals: signals}, nil
 }
 
 // Settings are the administrator's part of a service.

@@ -23,14 +23,14 @@ func TestSignals(t *testing.T) {
 	}
 	kittest.WantText(t, send("n", "a", 503), "workflow.not_found")
 	r.start("1")
-	kittest.WantText(t, send("n", "a", 200), "false")
-	kittest.WantText(t, send("n", "a", 200), "true")
+	kittest.WantText(t, send("n", "a", 200), `"duplicate":false`)
+	kittest.WantText(t, send("n", "a", 200), `"duplicate":true`)
 	send("n", "b", 200)
 	r.post("/signal", `{"run":"1","name":"n","data":"`+strings.Repeat("x", 256<<10)+`"}`, 413)
 	send("go", "c", 200)
 	send("end", "d", 200)
 	kittest.WantText(t, string(r.await("1", "done").Result), `["a","b",null,null]`)
-	kittest.WantText(t, send("n", "a", 200), "true")
+	kittest.WantText(t, send("n", "a", 200), `"duplicate":true`)
 	kittest.WantText(t, send("n", "e", 409), "workflow.finished")
 }
 

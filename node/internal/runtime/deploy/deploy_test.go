@@ -47,7 +47,7 @@ func newWorld(t testing.TB, compiled ...service.Module) *world {
 	w.deployer, w.manager, err = deploy.New(deploy.Config{
 		Store: store, Engines: deploy.Engines{"typescript": engine}, Registry: reg, Compiled: compiled,
 		Changed:        func(context.Context, int64) error { w.reconcile(); return nil },
-		AdmitWorkflows: func(context.Context) error { return w.noWorkflows },
+		AdmitWorkflows: func(context.Context, bool) error { return w.noWorkflows },
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -33,7 +33,7 @@ type Config struct {
 	// AdmitIntegrations does the same for code that imports the integration module; see [AdmitImports]. It may be nil.
 	AdmitIntegrations func(ctx context.Context, listed bool) error
 	// AdmitWorkflows does the same for a package with a workflow. It may be nil.
-	AdmitWorkflows func(ctx context.Context) error
+	AdmitWorkflows func(ctx context.Context, declaresSignals bool) error
 	// Needed may be nil.
 	Needed Needed
 	// Compiled are the modules linked into the node's binary.
@@ -55,7 +55,7 @@ type Deployer struct {
 	log     *slog.Logger
 
 	admitIntegrations func(ctx context.Context, listed bool) error
-	admitWorkflows    func(ctx context.Context) error
+	admitWorkflows    func(ctx context.Context, declaresSignals bool) error
 	needed            Needed
 }
 

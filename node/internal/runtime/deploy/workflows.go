@@ -85,8 +85,10 @@ func (d *Deployer) admitModule(ctx context.Context, m service.Module) error {
 	if d.admitWorkflows == nil || !slices.ContainsFunc(m.Services(), func(s service.Service) bool { return s.Spec().Workflow != nil }) {
 		return nil
 	}
-	return d.admitWorkflows(ctx)
+	return d.admitWorkflows(ctx, slices.ContainsFunc(m.Services(), func(s service.Service) bool { return declaresSignals(s.Spec().Workflow) }))
 }
+
+func declaresSignals(w *service.WorkflowSpec) bool { return w != nil && w.Signals != nil }
 
 // admitChecked is admitModule for a check, which also works without the ODB.
 func (d *Deployer) admitChecked(ctx context.Context, services []engine.CheckedService) []engine.Message {
@@ -94,7 +96,7 @@ func (d *Deployer) admitChecked(ctx context.Context, services []engine.CheckedSe
 	if i < 0 || d.admitWorkflows == nil {
 		return nil
 	}
-	err := d.admitWorkflows(ctx)
+	err := d.admitWorkflows(ctx, slices.ContainsFunc(services, func(s engine.CheckedService) bool { return declaresSignals(s.Workflow) }))
 	if err == nil || odb.KindOf(err) == odb.Unavailable {
 		return nil
 	}

@@ -104,6 +104,9 @@ func CompleteSpec(spec *service.Spec, timeout string) (errs []string) {
 		}
 		p.Release()
 	}
+	if _, err := service.CompileSignals(*spec); err != nil {
+		errs = append(errs, fmt.Sprintf("workflow %s: invalid schema of %v", spec.Name, err))
+	}
 	return errs
 }
 

@@ -16,6 +16,7 @@ func (h *TestHost) simulate(args []byte) ([]byte, error) {
 		Start   *workflow.Scenario
 		Request *json.RawMessage
 		Outcome *workflow.CallOutcome
+		Child   *workflow.ChildWorkflow
 	}
 	err := service.DecodeArgs("test.workflow", args, &a)
 	switch {
@@ -27,6 +28,8 @@ func (h *TestHost) simulate(args []byte) ([]byte, error) {
 		err = h.workflow.Replayed(*a.Request)
 	case a.Outcome != nil && h.workflow != nil:
 		err = h.workflow.Called(*a.Outcome)
+	case a.Child != nil && h.workflow != nil:
+		err = h.workflow.ChildFound(*a.Child)
 	default:
 		h.workflow, h.replaying = nil, false
 		return []byte("null"), nil

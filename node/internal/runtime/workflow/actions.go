@@ -20,6 +20,8 @@ import (
 type action struct {
 	api.WorkflowAction
 	name, account string
+	version       int64 // of the run, as the operator has seen it; 0 if unknown
+	byParent      bool  // the action has reached a child from its parent
 
 	// The runs of a request share these.
 	unknownOutcomes func() (map[string]string, error) // see [Outcomes]
@@ -88,7 +90,8 @@ func (a action) signal() api.WorkflowEvent {
 }
 
 func (m *Runner) actOn(ctx context.Context, a action, ref api.WorkflowRunRef) (out api.WorkflowOutcome) {
-	r, err := m.updateStored(ctx, ref.Workflow, ref.ID, func(r *run) error {
+	a.version = ref.Version
+	r, err := m.updateFor(ctx, a, ref, func(r *run) error {
 		out = api.WorkflowOutcome{}
 		if err := r.checkUnchanged(a, ref.Version); err != nil {
 			return err
@@ -115,8 +118,18 @@ func (m *Runner) actOn(ctx context.Context, a action, ref api.WorkflowRunRef) (o
 		out.Code = "unavailable"
 	} else if odb.KindOf(err) == odb.NotFound {
 		out.Code = "not_found"
+	} else if _, invalid := errors.AsType[invalidSignalError](err); invalid {
+		out.Code = "invalid"
 	}
 	return out
+}
+
+// updateFor changes the run that an action names. Only a signal can precede that run.
+func (m *Runner) updateFor(ctx context.Context, a action, ref api.WorkflowRunRef, change func(*run) error) (*run, error) {
+	if a.name == api.RunSignal {
+		return m.updateForSignal(ctx, m.updateStored, ref, change)
+	}
+	return m.updateStored(ctx, ref.Workflow, ref.ID, change)
 }
 
 // actions returns what the run's state allows. deployed is the hash of the workflow's current version.
@@ -133,14 +146,14 @@ func (r *run) actions(deployed string) []string {
 			all = append(all, name)
 		}
 	}
-	paused, forward := r.State == odb.WorkflowPaused, r.Ending == ""
+	paused, forward := r.State == odb.WorkflowPaused, r.Ending == "" && r.Outcome == ""
 	allow(api.RunSignal, forward)
 	allow(api.RunRetry, !paused && !r.Closed && (r.Parked != nil || r.overdue() || len(r.retryable()) > 0))
 	allow(api.RunSettle, !paused && len(r.blocked()) > 0)
 	allow(api.RunCancel, forward || r.Damaged)
 	allow(api.RunResume, paused || r.Confirm)
 	undoBlocked := len(r.blocked()) > 0 && r.Steps[0].Kind == kindUndo
-	allow(api.RunMigrate, (forward || undoBlocked) && deployed != r.Hash) // without a deployed version, it needs a new name
+	allow(api.RunMigrate, (forward && !r.Early || undoBlocked) && deployed != r.Hash) // without a deployed version, it needs a new name
 	allow(workflows.Extend, r.extendable())
 	if r.closable() {
 		all = append(all, workflows.Close)
@@ -161,6 +174,8 @@ func (r *run) checkAllowed(name, deployed string) error {
 		return fmt.Errorf("the workflow %s is not deployed; if it was renamed, move the run with signalbox workflow migrate --to NEW_NAME", r.Workflow)
 	case slices.Contains(allowed, name):
 		return nil
+	case name == workflows.Rerun && r.belongsToParent():
+		return fmt.Errorf("the run is a child whose outcome its parent has received; rerun the parent %s %s instead", r.Parent.Workflow, r.Parent.ID)
 	case name == workflows.Rerun && r.State.Finished() && r.NoRerun != "":
 		return errors.New("the run cannot start again, because " + r.NoRerun)
 	}
@@ -225,13 +240,15 @@ func (m *Runner) apply(ctx context.Context, r *run, a action, out *api.WorkflowO
 
 func (m *Runner) sendSignal(ctx context.Context, r *run, a action) (detail string, err error) {
 	awaited := slices.Contains(r.awaits(), a.Signal)
-	switch duplicate, err := m.addSignal(ctx, r, a.signal()); {
+	switch got, err := m.receive(ctx, r, a.signal(), a.version); {
 	case err != nil:
 		return "", err
-	case duplicate:
+	case got.Duplicate:
 		return "the run has already received this signal", nil
-	case r.events[len(r.events)-1].Kind != kindSignal:
+	case got.Consumed:
 		return "", nil
+	case r.Early:
+		return "the run has not started; the signal is stored for it for 7 days. If the ID is wrong, cancel the run", nil
 	case awaited:
 		return "the wait had already timed out; the signal is stored for a later wait", nil
 	}
@@ -251,6 +268,9 @@ func (r *run) cancel(a action) (detail string) {
 	if r.end(odb.WorkflowCancelled, e); r.Confirm {
 		return "only the steps in the restored history are undone, each after your confirmation; undo any later ones manually"
 	}
+	if r.OpenChildren > 0 {
+		return "its open children are canceled too, and the undo continues when they have ended"
+	}
 	if len(r.with(stepUnknown)) > 0 {
 		return "the undo continues when the unknown outcome is settled"
 	}
@@ -267,6 +287,7 @@ func (r *run) resume(account string, confirm bool) {
 	r.State = odb.WorkflowRunning
 	r.interrupt(r.with(stepRunning), "and had no outcome in the restored state")
 	r.requireConfirmation()
+	r.requireSync()                                      // the restore may have removed a child or its report
 	if confirm && r.Timer != "" && len(r.awaits()) > 0 { // the restore may have removed a timely signal
 		r.arm(max(r.Wait.Delay, r.Due.Sub(r.now())))
 	} else {

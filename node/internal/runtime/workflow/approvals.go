@@ -57,11 +57,3 @@ func (m *Runner) Approvals(ctx context.Context, q odb.WorkflowQuery, permission 
 func (m *Runner) hidesContent(r *run) bool {
 	return r.Rule.Hidden || m.cfg.ContentRule != nil && m.cfg.ContentRule(m.currentName(r.Origin)).Hidden
 }
-
-// question returns the text of the pending wait for a person, or "".
-func (r *run) question() string {
-	if r.Wait == nil {
-		return ""
-	}
-	return r.Wait.Ask
-}

@@ -2,7 +2,6 @@ package workflow
 
 import (
 	"cmp"
-	"slices"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire/workflows"
@@ -20,6 +19,9 @@ const (
 func (r *run) closable() bool {
 	if r.State.Finished() {
 		return r.State == odb.WorkflowFailed && !r.Closed
+	}
+	if r.Outcome != "" {
+		return false
 	}
 	return !r.Closed || r.State == odb.WorkflowPaused || len(r.with(stepUnknown)) > 0
 }
@@ -41,6 +43,9 @@ func (r *run) close(a action) (detail string, warnings []string) {
 		r.interrupt(r.with(stepRunning), "and had no outcome in the restored state")
 	}
 	for _, s := range r.with(stepUnknown) {
+		if a.byParent { // only an operator who sees an unknown outcome may dismiss it
+			break
+		}
 		warnings = append(warnings, title(s.WorkflowEvent)+" may have happened, and is no longer listed as an unknown outcome")
 		s.Doubt = true
 		r.abandon(s)
@@ -48,8 +53,11 @@ func (r *run) close(a action) (detail string, warnings []string) {
 	r.Ending, r.Error = cmp.Or(r.Ending, odb.WorkflowCancelled), cmp.Or(r.Error, e.Error)
 	r.Wait, r.Parked = nil, nil
 	r.disarm()
+	r.requireSync()
 	r.unwind()
-	if !r.State.Finished() {
+	if r.OpenChildren > 0 {
+		detail = "its open children are closed too, and the run ends after them; those with an unknown outcome need their own decision"
+	} else if !r.State.Finished() {
 		detail = "the run ends when its running steps have an outcome"
 	}
 	return detail, warnings
@@ -67,19 +75,16 @@ func (r *run) abandon(s *step) {
 	r.complete(s)
 }
 
-// finishClosing ends a closed run once no step is running.
+// finishClosing ends a closed run once no step is running and no child is open.
 func (r *run) finishClosing() {
 	for _, s := range r.with(stepReady, stepRetrying, stepFailed) {
 		r.abandon(s)
 	}
-	if len(r.Steps) > 0 {
+	if len(r.Steps) > 0 || r.OpenChildren > 0 {
 		return
 	}
-	undone := r.referenced()
-	for i, e := range slices.Backward(r.events) {
-		if e.Kind == kindStep && e.Undo != "" && e.Error == nil && !undone[i] {
-			r.NoRerun = cmp.Or(r.NoRerun, closedWithoutUndo)
-		}
+	if len(r.undoable()) > 0 {
+		r.NoRerun = cmp.Or(r.NoRerun, closedWithoutUndo)
 	}
 	r.disarm()
 	r.State = r.Ending

@@ -6,6 +6,7 @@ import "signalbox.internal/node/api"
 func removeContent(d *api.WorkflowRunDetail) {
 	d.Input = nil
 	d.Result = nil
+	d.Ask = ""
 	d.Error = withoutDetails(d.Error)
 	for _, events := range [][]api.WorkflowEvent{d.Pending, d.Events} {
 		for i := range events {
@@ -22,6 +23,7 @@ func removeEventContent(e *api.WorkflowEvent) {
 	}
 	e.Input = nil
 	e.Result = nil
+	e.Ask = ""
 	e.Error = withoutDetails(e.Error)
 }
 

@@ -32,6 +32,7 @@ func (m *Runner) Show(ctx context.Context, workflow, id string, p content.Permis
 		return api.WorkflowRunDetail{}, err
 	}
 	out := api.WorkflowRunDetail{WorkflowRun: m.describe(r), Error: r.Error, Events: []api.WorkflowEvent{}}
+	out.Ask, out.Children = r.question(), r.describeChildren()
 	for i, s := range r.Steps {
 		out.Pending[i].Input = s.Input
 	}
@@ -67,6 +68,10 @@ func (m *Runner) describe(r *run) api.WorkflowRun {
 	if r.State == odb.WorkflowPaused {
 		out.Cause = base.NewCause(base.CauseRestoredRun)
 	}
+	out.OpenChildren = r.OpenChildren
+	if r.Parent != nil {
+		out.Parent = &api.WorkflowRunRef{Workflow: r.Parent.Workflow, ID: r.Parent.ID}
+	}
 	if r.Timer != "" {
 		out.Due = r.Due
 	}
@@ -99,6 +104,8 @@ func (r *run) problem() string {
 		return "the run was restored, and later steps may have happened. Check the remote systems, then resume it"
 	case r.Parked != nil && r.Bytes > maxHistory:
 		return r.Parked.Problem + ". The run can only be canceled"
+	case r.Parked != nil && r.Parked.Reason == api.ParkedStepFailed:
+		return r.Parked.Problem + ". Then retry the run, or cancel it"
 	case r.Parked != nil:
 		return r.Parked.Problem + ". Deploy a correction and migrate the run, or cancel it"
 	case r.overdue():
@@ -107,6 +114,8 @@ func (r *run) problem() string {
 		return title(steps[0].WorkflowEvent) + " may have happened, and the undo waits for that. Check the remote system; settle it with its result if it happened, and as failed if not"
 	case len(steps) > 0:
 		return steps[0].problem()
+	case r.Early:
+		return "a signal has arrived, but the run has not started. Check the ID and the message that should start it; the signals expire at the due time"
 	}
 	return ""
 }

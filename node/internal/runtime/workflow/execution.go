@@ -40,7 +40,8 @@ type execution struct {
 	calls    int             // running
 	finished chan outcome
 	unsaved  []outcome
-	inDoubt  bool // the last write failed, so intents may be stored
+	inDoubt  bool   // the last write failed, so intents may be stored
+	synced   string // the latest [patterns.Sync] that this execution has performed
 }
 
 // execute reports whether the run no longer needs the wake-up.
@@ -117,24 +118,41 @@ func (x *execution) turn(ctx context.Context) (done bool, err error) {
 	}
 	x.run = r
 	x.startCalls(r) //nolint:contextcheck // steps end with Runner.aborted
-	return yields || !stopping, nil
+	if yields || stopping || !r.owesContact() {
+		return yields || !stopping, nil
+	}
+	if err = x.contactRelatives(ctx, r); err != nil {
+		x.run = nil
+	}
+	return false, err
 }
 
-// advance replays the function until the run needs a write and then a call, a timer, a signal or an operator.
+// advance replays the function until the run needs a write and then a call, a timer, a signal, a child or an operator.
 func (x *execution) advance(r *run) error {
 	for restarts := r.Restarts; !r.halted(); {
 		r.resolveWait(r.expired(x.timer))
+		if r.Sync != "" && r.Sync == x.synced {
+			r.Sync, r.dirty = "", true
+		}
 		switch {
-		case r.Wait != nil:
+		case r.Early && r.expired(x.timer):
+			r.expireEarlySignals()
+			return nil
+		case r.Wait != nil, r.Early, r.Outcome != "":
 			return nil
 		case len(r.Steps) > 0 || r.Ending != "":
 			x.planSteps(r)
+			return nil
+		case r.OpenChildren > 0:
 			return nil
 		case r.Restarts > restarts:
 			x.adoptDeployed(r)
 			return nil
 		}
 		q, obstacle, err := x.replay(x.accepting, r, r.Hash)
+		if obstacle == nil && err == nil {
+			obstacle, err = x.admitRequest(x.accepting, r, q)
+		}
 		if err != nil {
 			return err
 		}

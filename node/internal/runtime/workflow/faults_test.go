@@ -27,6 +27,7 @@ import (
 type faultyStore struct {
 	*sqldb.DB
 	countdown    atomic.Int64
+	written      atomic.Int64 // bytes
 	after, crash bool
 }
 
@@ -35,6 +36,9 @@ func (s *faultyStore) AdmitWorkflows(context.Context) error { return nil }
 func (s *faultyStore) crashed() bool { return s.crash && s.countdown.Load() <= 0 }
 
 func (s *faultyStore) ChangeWorkflowRuns(ctx context.Context, changes []odb.WorkflowChange) ([]bool, error) {
+	for _, c := range changes {
+		s.written.Add(int64(len(c.Run.Body) + len(slices.Concat(c.Events...))))
+	}
 	n := s.countdown.Add(-1)
 	if n != 0 && !s.crashed() {
 		return s.DB.ChangeWorkflowRuns(ctx, changes)
@@ -92,9 +96,14 @@ func (l *ledger) entries() []string {
 }
 
 func startRunner(t *testing.T, store *faultyStore, l *ledger) (m *Runner, start func(id string) error, stop func()) {
+	return startRunnerOf(t, store, l, saga{service.Compiled("saga")})
+}
+
+// startRunnerOf starts a runner for a module with the workflow saga.
+func startRunnerOf(t *testing.T, store *faultyStore, l *ledger, module service.Module) (m *Runner, start func(id string) error, stop func()) {
 	quiet := slog.New(slog.DiscardHandler)
 	code := func(context.Context, string) (*service.Registry, error) {
-		p, _ := service.Prepare(saga{service.Compiled("saga")})
+		p, _ := service.Prepare(module)
 		r := service.NewRegistry()
 		return r, r.Switch([]service.Binding{{Name: "saga", From: p}})
 	}

@@ -71,9 +71,9 @@ func (m *Runner) startedBefore(ctx context.Context, c *service.Call, id *string)
 		} else {
 			out.ID = *id
 		}
-		r, err := m.load(ctx, digest(c.Service, out.ID))
+		r, err := m.loadStarted(ctx, digest(c.Service, out.ID))
 		if odb.KindOf(err) == odb.NotFound {
-			r, err = m.load(ctx, digest(name, out.ID))
+			r, err = m.loadStarted(ctx, digest(name, out.ID))
 		}
 		if odb.KindOf(err) == odb.NotFound {
 			if retained, err := outcomes.Of(c).RetainsID(ctx, digest(name, out.ID)); err != nil {

@@ -85,7 +85,7 @@ func (m *Runner) Workflows(ctx context.Context) ([]api.Workflow, error) {
 			w.Counts = append(w.Counts, api.WorkflowCount{State: string(c.State), Step: c.Step})
 		}
 		w.Counts[len(w.Counts)-1].Runs += c.Runs
-		if c.Hash != w.Hash && !c.State.Finished() {
+		if c.Hash != w.Hash && !c.State.Finished() && c.Reason != ReasonNotStarted {
 			w.Older += c.Runs
 		}
 	}

@@ -65,6 +65,14 @@ func (r *run) checkMovable() error {
 	if r.Damaged {
 		return errors.New("the run cannot move, because its history is damaged")
 	}
+	switch {
+	case r.Early:
+		return errors.New("the run cannot move, because it has not started")
+	case r.OpenChildren > 0:
+		return errors.New("the run cannot move until its children have ended")
+	case r.Parent != nil && !r.Parent.Reported:
+		return errors.New("the run cannot move, because its parent awaits it under this name")
+	}
 	for _, s := range r.Steps {
 		switch {
 		case s.Status == stepRunning && r.State != odb.WorkflowPaused:
@@ -83,7 +91,8 @@ func (e takenError) Error() string {
 	return "the run cannot move, because " + string(e) + " has another run with its ID; compare the two, and cancel or close one"
 }
 
-// occupant returns the run that has r's ID in another workflow, or nil. It is r's successor or an earlier stage of r.
+// occupant returns the run that has r's ID in another workflow, or nil. It is r's successor, an earlier stage of r,
+// or the signals that were sent to the new name.
 func (m *Runner) occupant(ctx context.Context, r *run, workflow string) (*run, error) {
 	other, err := m.load(ctx, digest(workflow, r.ID))
 	switch {
@@ -91,7 +100,7 @@ func (m *Runner) occupant(ctx context.Context, r *run, workflow string) (*run, e
 		return nil, nil
 	case err != nil:
 		return nil, odb.Errorf(odb.Unavailable, "read run", r.ID, "%w", err)
-	case other.MoveID != r.MoveID:
+	case other.MoveID != r.MoveID && !other.Early:
 		return nil, takenError(workflow)
 	}
 	return other, nil
@@ -154,6 +163,9 @@ func (m *Runner) createSuccessor(ctx context.Context, key string, move int) (odb
 			return other.State, nil
 		}
 		r.becomeSuccessor(other)
+		if other != nil && other.Early {
+			m.adoptEarlySignals(ctx, r, other)
+		}
 		if err := m.save(ctx, r, true); !errors.Is(err, errConflict) {
 			return r.State, err
 		}

@@ -25,11 +25,12 @@ const (
 
 	codeNotFound = "workflow.not_found"
 	codeFinished = "workflow.finished"
+	codeConflict = "workflow.conflict"
 )
 
-// Operations returns the host operations that start and signal runs.
+// Operations returns the host operations that start, signal and read runs.
 func (m *Runner) Operations() map[string]service.Operation {
-	return map[string]service.Operation{"workflow.start": m.opStart, "workflow.signal": m.opSignal}
+	return map[string]service.Operation{"workflow.start": m.opStart, "workflow.signal": m.opSignal, "workflow.read": m.opRead}
 }
 
 type started struct {
@@ -73,40 +74,42 @@ func (m *Runner) start(ctx context.Context, c *service.Call, id string) (started
 	if err := errors.Join(checkName("the run's ID", id), checkValue("the input", c.Input)); err != nil {
 		return out, err
 	}
-	if backlog, _ := m.cfg.Queue.Backlog(); backlog >= maxBacklog {
-		return out, capacityError(fmt.Sprintf("%d runs are waiting for a node", backlog))
-	}
-	if err := m.admit(ctx, len(c.Input)); err != nil {
+	if err := m.admitStart(ctx, len(c.Input)); err != nil {
 		return out, err
 	}
-	r := m.newRun(c, id)
-	retained, err := outcomes.Of(c).RetainsID(ctx, r.Key)
+	key := digest(c.Service, id)
+	retained, err := outcomes.Of(c).RetainsID(ctx, key)
 	if err != nil {
 		return out, odb.Errorf(odb.Unavailable, "read run", id, "%w", err)
 	}
-	if !retained {
-		if err := m.save(ctx, r, true); !errors.Is(err, errConflict) {
-			out.Started = true
-			return out, err
+	var old *run
+	if retained {
+		if old, err = m.loadStarted(ctx, key); odb.KindOf(err) == odb.NotFound {
+			out.State = stateDeleted
+			return out, nil
+		} else if err != nil {
+			return out, odb.Errorf(odb.Unavailable, "read run", id, "%w", err)
 		}
+	} else if old, err = m.create(ctx, func() *run { return m.newRun(c, id) }); old == nil {
+		out.Started = true
+		return out, err
 	}
-	old, err := m.load(ctx, r.Key)
-	if retained && odb.KindOf(err) == odb.NotFound {
-		out.State = stateDeleted
-		return out, nil
-	}
-	if err != nil {
-		return out, odb.Errorf(odb.Unavailable, "read run", id, "%w", err)
-	}
-	if out.State, out.InputDiffers = old.State, old.InputDigest != r.InputDigest; out.InputDiffers {
+	if out.State, out.InputDiffers = old.State, old.InputDigest != digest(string(c.Input)); out.InputDiffers {
 		m.log.WarnContext(ctx, "ignored a start with another input, because a run with its ID exists", "workflow", c.Service, "run", id, "cid", c.CID)
 	}
 	return out, nil
 }
 
+// blankRun returns a run that is not stored and has no events.
+func (m *Runner) blankRun(workflow, id string) *run {
+	r := &run{odbTime: m.cfg.Now(), readAt: time.Now()}
+	r.Key, r.ID, r.Workflow = digest(workflow, id), id, workflow
+	return r
+}
+
 func (m *Runner) newRun(c *service.Call, id string) *run {
-	r := &run{odbTime: m.cfg.Now(), readAt: time.Now(), head: head{CID: c.CID, InputDigest: digest(string(c.Input))}}
-	r.Key, r.ID, r.Workflow, r.Hash = digest(c.Service, id), id, c.Service, c.Version()
+	r := m.blankRun(c.Service, id)
+	r.Hash, r.CID, r.InputDigest = c.Version(), c.CID, digest(string(c.Input))
 	r.Origin = m.originOf(c)
 	r.OnceTracked = true
 	m.addRule(r, r.Origin)
@@ -120,6 +123,14 @@ func (m *Runner) newRun(c *service.Call, id string) *run {
 type capacityError string
 
 func (e capacityError) Error() string { return string(e) }
+
+// admitStart is [Runner.admit] for new runs, which also add to the backlog.
+func (m *Runner) admitStart(ctx context.Context, bytes int) error {
+	if backlog, _ := m.cfg.Queue.Backlog(); backlog >= maxBacklog {
+		return capacityError(fmt.Sprintf("%d runs are waiting for a node", backlog))
+	}
+	return m.admit(ctx, bytes)
+}
 
 // admit returns an error if the cluster cannot store a new run or signal now.
 func (m *Runner) admit(ctx context.Context, bytes int) error {
@@ -147,6 +158,7 @@ func (m *Runner) opSignal(ctx context.Context, c *service.Call, args json.RawMes
 		Workflow, Run, Name string
 		ID                  *string
 		Data                json.RawMessage
+		Version             int64
 	}
 	if err := service.DecodeArgs("workflow.signal", args, &a); err != nil {
 		return nil, err
@@ -163,39 +175,39 @@ func (m *Runner) opSignal(ctx context.Context, c *service.Call, args json.RawMes
 	} else {
 		e.Key = *a.ID
 	}
-	duplicate, err := m.signalFrom(ctx, c, api.WorkflowRunRef{Workflow: a.Workflow, ID: a.Run}, e, former)
+	out, err := m.signalFrom(ctx, c, api.WorkflowRunRef{Workflow: a.Workflow, ID: a.Run, Version: a.Version}, e, former)
 	if err != nil {
 		return nil, operationError("cannot send the signal", err)
 	}
 	c.Exchange.Track(trace.Key{Name: runKey, Value: a.Run})
 	c.NoteUse(service.UseService, a.Workflow, nil)
-	return map[string]bool{"duplicate": duplicate}, nil
+	return out, nil
 }
 
 // signalFrom stores a call's signal unless it is a duplicate. former is that of [Runner.defaultID].
-func (m *Runner) signalFrom(ctx context.Context, c *service.Call, to api.WorkflowRunRef, e api.WorkflowEvent, former string) (duplicate bool, err error) {
+func (m *Runner) signalFrom(ctx context.Context, c *service.Call, to api.WorkflowRunRef, e api.WorkflowEvent, former string) (out receipt, err error) {
 	if err := cmp.Or(checkName("the run's ID", to.ID), checkSignal(e)); err != nil {
-		return false, err
+		return out, err
 	}
 	tracker, retainedID := outcomes.Of(c), retainedSignalID(digest(to.Workflow, to.ID), e)
-	if duplicate, err = tracker.RetainsID(ctx, retainedID); err != nil {
-		return false, odb.Errorf(odb.Unavailable, "read run", to.ID, "%w", err)
+	if out.Duplicate, err = tracker.RetainsID(ctx, retainedID); err != nil {
+		return out, odb.Errorf(odb.Unavailable, "read run", to.ID, "%w", err)
 	}
-	if !duplicate {
-		_, err = m.update(ctx, to.Workflow, to.ID, func(r *run) (err error) {
+	if !out.Duplicate {
+		_, err = m.updateForSignal(ctx, m.update, to, func(r *run) (err error) {
 			if len(e.Input) > 0 && string(e.Input) != "null" {
 				m.addRule(r, m.originOf(c))
 			}
 			signal := e
 			signal.Key = r.signalID(e, former)
-			duplicate, err = m.addSignal(ctx, r, signal)
+			out, err = m.receive(ctx, r, signal, to.Version)
 			return err
 		})
 	}
 	if err == nil {
 		tracker.UseID(retainedID)
 	}
-	return duplicate, err
+	return out, err
 }
 
 // operationError converts an error for a service. The text omits the ODB's errors, which can name hosts.
@@ -204,6 +216,7 @@ func operationError(what string, err error) *service.Error {
 	e.Details = map[string]any{"sent": false}
 	_, tooLarge := errors.AsType[sizeError](err)
 	_, full := errors.AsType[capacityError](err)
+	_, conflict := errors.AsType[conflictError](err)
 	switch {
 	case errors.Is(err, errUnconfirmed):
 		e.Message, e.Cause = fmt.Sprintf("%s: %v; repeat it with the same ID", what, errUnconfirmed), err
@@ -216,6 +229,8 @@ func operationError(what string, err error) *service.Error {
 		e.Code = codeNotFound
 	case errors.Is(err, errFinished):
 		e.Code, e.Status = codeFinished, http.StatusConflict
+	case conflict:
+		e.Code, e.Status = codeConflict, http.StatusConflict
 	case tooLarge:
 		e.Code, e.Status = service.CodeTooLarge, http.StatusRequestEntityTooLarge
 	default:

@@ -37,7 +37,7 @@ func (m *Runner) adoptOptions(ctx context.Context, r *run, hash string, c *optio
 	all := slices.Concat(r.requests())
 	r.Undos = nil
 	for i, e := range all {
-		if e.Kind != kindStep && e != r.Wait {
+		if e.Kind != kindStep && e.Kind != kindChild && e != r.Wait {
 			continue
 		}
 		q, obstacle, err := m.replayAfter(ctx, r, hash, all[:i])
@@ -48,6 +48,9 @@ func (m *Runner) adoptOptions(ctx context.Context, r *run, hash string, c *optio
 			return mismatch(e, now), nil
 		}
 		if e == r.Wait {
+			if obstacle, err := m.admitRequest(ctx, r, q); obstacle != nil || err != nil {
+				return obstacle, err
+			}
 			err = r.adoptWait(q, c)
 		} else {
 			err = r.adoptStep(e, q.Steps[0], c)
@@ -124,6 +127,10 @@ func (r *run) adoptWait(q request, c *optionChanges) error {
 	probe.note(api.WorkflowEvent{Kind: kindStart})
 	if err := probe.accept(q); err != nil {
 		return err
+	}
+	if probe.Wait.Ask != r.Wait.Ask {
+		r.Wait.Ask, r.Format = probe.Wait.Ask, max(r.Format, probe.Format)
+		c.adopt("the option ask of its wait")
 	}
 	timed, wasTimed := probe.Timer != "", r.Timer != ""
 	switch left := probe.Due.Sub(r.now()); {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -60,8 +61,11 @@ func (m *Runner) currentName(o origin) string {
 // addRule permanently hides in a run what an origin of its content hides now.
 func (m *Runner) addRule(r *run, o origin) {
 	if m.cfg.ContentRule != nil {
-		rule := m.cfg.ContentRule(o.Name)
-		r.Rule.Redact = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Rule.Redact, rule.Redact))))
-		r.Rule.Hidden = r.Rule.Hidden || rule.Hidden
+		r.mergeRule(m.cfg.ContentRule(o.Name))
 	}
+}
+
+func (r *run) mergeRule(rule api.ContentRule) {
+	r.Rule.Redact = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Rule.Redact, rule.Redact))))
+	r.Rule.Hidden = r.Rule.Hidden || rule.Hidden
 }

@@ -3,6 +3,8 @@ package workflow
 import (
 	"cmp"
 	"slices"
+
+	"signalbox.internal/odb"
 )
 
 // maxOnceKeys is how many keys of ctx.once a run remembers.
@@ -37,6 +39,10 @@ func (r *run) finalReason() string {
 		return reasonMoved
 	case r.Closed:
 		return ReasonClosed
+	case r.Early:
+		return ReasonNotStarted
+	case r.belongsToParent() && r.State != odb.WorkflowDone:
+		return ReasonChild
 	}
 	return ""
 }

@@ -28,7 +28,7 @@ func (r *run) requests() (answered, open []*event) {
 		all = append(all, r.Wait)
 	}
 	slices.SortFunc(all, func(a, b *event) int { return cmp.Compare(a.Index, b.Index) })
-	if complete == len(all) {
+	if complete == len(all) && r.OpenChildren == 0 {
 		return all, nil
 	}
 	return all[:r.Group-1], all[r.Group-1:]
@@ -37,7 +37,8 @@ func (r *run) requests() (answered, open []*event) {
 // replayEntry returns an answered request as the SDKs read it.
 func (r *run) replayEntry(e *event) []byte {
 	if e.entry == nil {
-		var value any = orNull(e.Result)
+		ended := cmp.Or(e.end, e)
+		var value any = orNull(ended.Result)
 		if e.Ref > 0 {
 			signal := map[string]any{"name": e.Signal, "data": orNull(r.events[e.Ref].Input), "by": nil}
 			value = signal
@@ -45,7 +46,7 @@ func (r *run) replayEntry(e *event) []byte {
 				signal["by"] = e.By
 			}
 		}
-		e.entry = encode([]any{e.Kind, e.Name, e.Service, string(e.Input), value, e.Error})
+		e.entry = encode([]any{e.Kind, e.Name, e.Service, string(e.Input), value, ended.Error})
 	}
 	return e.entry
 }

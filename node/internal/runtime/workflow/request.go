@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/google/uuid"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/textlimit"
 )
 
 // request is the result of a replay: what the function needs next. Inputs and results are JSON text.
@@ -18,9 +18,11 @@ type request struct {
 	Used  int // how many entries of the history matched
 	Steps []stepRequest
 	Sleep *string
+	Until *string // the time at which a sleep ends
 	Wait  *struct {
 		Names   []string
 		Timeout *string
+		Ask     string
 	}
 	Value           string
 	Restart, Result *string
@@ -30,21 +32,27 @@ type request struct {
 type stepRequest struct {
 	Name, Service, Input, Undo, Lost, Delay string
 	Attempts                                *int
+	Child                                   bool // Service is a workflow, whose run is awaited
 }
 
 // describe returns the request as one event, or one per parallel step.
 func (q request) describe() (all []api.WorkflowEvent) {
 	for _, s := range q.Steps {
-		all = append(all, api.WorkflowEvent{Kind: kindStep, Name: s.Name, Service: s.Service, Input: orNull([]byte(s.Input))})
+		e := api.WorkflowEvent{Kind: kindStep, Name: s.Name, Service: s.Service, Input: orNull([]byte(s.Input))}
+		if s.Child {
+			e.Kind = kindChild
+		}
+		all = append(all, e)
 	}
 	e := api.WorkflowEvent{Kind: q.Value}
 	switch {
 	case len(all) > 0:
 		return all
-	case q.Sleep != nil:
+	case q.Sleep != nil, q.Until != nil:
 		e.Kind = kindSleep
 	case q.Wait != nil:
 		e.Kind, e.Name = kindWait, strings.Join(q.Wait.Names, ",")
+		e.Ask = textlimit.Bytes(q.Wait.Ask, maxQuestion)
 	case q.Restart != nil:
 		e.Kind, e.Input = kindRestart, orNull([]byte(*q.Restart))
 	case q.Result != nil:
@@ -80,11 +88,20 @@ func (r *run) accept(q request) error {
 	if err := r.checkCapacity(len(all), size); err != nil {
 		return err
 	}
+	if err := r.checkChildLimits(q.children()); err != nil {
+		return err
+	}
+	if q.usesPatterns() {
+		r.Format = max(r.Format, formatPatterns)
+	}
 	r.Group = r.Requests + 1
 	switch e.Kind {
-	case kindStep:
-		return r.acceptSteps(q.Steps, all)
+	case kindStep, kindChild:
+		return r.acceptSteps(q, all)
 	case kindSleep:
+		if q.Until != nil {
+			return r.acceptSleepUntil(e, *q.Until)
+		}
 		return r.acceptWait(e, nil, q.Sleep)
 	case kindWait:
 		return r.acceptWait(e, q.Wait.Names, q.Wait.Timeout)
@@ -104,12 +121,12 @@ func (r *run) numbered(e api.WorkflowEvent) event {
 	return event{WorkflowEvent: e, Index: r.Requests}
 }
 
-func (r *run) acceptSteps(steps []stepRequest, events []api.WorkflowEvent) (err error) {
-	if len(steps) > maxParallel {
-		return sizeError(fmt.Sprintf("w.parallel has %d steps, but the limit is %d; split the list", len(steps), maxParallel))
+func (r *run) acceptSteps(q request, events []api.WorkflowEvent) (err error) {
+	if steps := len(q.Steps) - q.children(); steps > maxParallel {
+		return sizeError(fmt.Sprintf("w.parallel has %d steps, but the limit is %d; split the list, or use child workflows", steps, maxParallel))
 	}
-	policies := make([]policy, len(steps))
-	for i, s := range steps {
+	policies := make([]policy, len(q.Steps))
+	for i, s := range q.Steps {
 		if policies[i], err = s.policy(); err != nil {
 			return fmt.Errorf("%s: %w", title(events[i]), err)
 		}
@@ -118,7 +135,11 @@ func (r *run) acceptSteps(steps []stepRequest, events []api.WorkflowEvent) (err 
 		e := r.numbered(described)
 		// The key has no random part, so that a restored run repeats it.
 		e.policy, e.Key = policies[i], digest(r.keySeed(), fmt.Sprint(r.Restarts, e.Index), e.Service, string(e.Input))
-		r.schedule(e)
+		if e.Kind == kindChild {
+			r.requestChild(e)
+		} else {
+			r.schedule(e)
+		}
 	}
 	return nil
 }
@@ -132,33 +153,13 @@ func (s stepRequest) policy() (p policy, err error) {
 	return p, errors.Join(err, checkName("its name", s.Name), checkName("its service", s.Service), checkName("its undo", cmp.Or(s.Undo, "-")))
 }
 
-func (r *run) acceptWait(e api.WorkflowEvent, names []string, timeout *string) (err error) {
-	if e.Kind == kindWait && (len(names) == 0 || len(names) > maxParallel) {
-		return fmt.Errorf("w.wait requires 1 to %d signal names", maxParallel)
-	}
-	for _, name := range names {
-		if err := checkSignalName(name); err != nil {
-			return err
-		}
-	}
-	var d time.Duration
-	if timeout != nil {
-		if d, err = parseDuration("the duration of w."+e.Kind, *timeout); err != nil {
-			return err
-		}
-		r.arm(d)
-	}
-	e.Began = r.now()
-	r.Wait, r.dirty = new(r.numbered(e)), true
-	r.Wait.Delay = d
-	return nil
-}
-
 // title names a request in a message, without its content.
 func title(e api.WorkflowEvent) string {
 	switch e.Kind {
 	case kindStep:
 		return fmt.Sprintf("step %.200q (%.200s)", e.Name, e.Service)
+	case kindChild:
+		return fmt.Sprintf("child %.200q (%.200s)", e.Name, e.Service)
 	case kindUndo:
 		return fmt.Sprintf("the undo of step %q (%s)", e.Name, e.Service)
 	case kindWait:

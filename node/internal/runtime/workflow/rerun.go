@@ -20,7 +20,7 @@ const maxPastEvents = 10_000
 // rerunnable reports whether the run's state allows a rerun.
 func (r *run) rerunnable() bool {
 	ended := r.State == odb.WorkflowFailed || r.State == odb.WorkflowCancelled
-	return ended && !r.Damaged && r.NoRerun == ""
+	return ended && !r.Damaged && !r.Early && !r.belongsToParent() && r.NoRerun == ""
 }
 
 // rerun starts a finished run again on the deployed version, and returns warnings about the earlier attempt.
@@ -57,6 +57,8 @@ func (a action) checkSettled(r *run) error {
 	for _, e := range r.events {
 		if e.Kind == kindStep || e.Kind == kindUndo {
 			calls = append(calls, e.CID)
+		} else if e.Kind == kindChild {
+			calls = append(calls, e.Service+"/"+e.Run)
 		}
 	}
 	for _, call := range calls {
@@ -82,7 +84,7 @@ func (r *run) startAgain(hash, account string) {
 	r.Restarts++                       // changes the message IDs of the steps
 	r.Requests, r.Signals, r.Group = 0, 0, 0
 	r.Bytes = len(r.input())
-	r.Undos = nil
+	r.Undos, r.Questions = nil, nil
 	r.Ending, r.Error = "", nil
 	r.Closed = false
 	r.State, r.Hash = odb.WorkflowRunning, hash
@@ -91,11 +93,13 @@ func (r *run) startAgain(hash, account string) {
 
 // rerunWarnings names what a rerun repeats, skips or lacks.
 func (m *Runner) rerunWarnings(ctx context.Context, r *run) ([]string, error) {
-	var permanent, signals []string
+	var permanent, children, signals []string
 	for _, e := range r.events[r.Past:] {
 		switch {
 		case e.Kind == kindStep && e.Error == nil && e.Undo == "":
 			permanent = append(permanent, e.Name)
+		case e.Kind == kindChild:
+			children = append(children, e.Name)
 		case e.Kind == kindSignal:
 			signals = append(signals, e.Name)
 		}
@@ -103,6 +107,9 @@ func (m *Runner) rerunWarnings(ctx context.Context, r *run) ([]string, error) {
 	var warnings []string
 	if len(permanent) > 0 {
 		warnings = append(warnings, "these steps have no undo, and happen a second time: "+enumerate(permanent))
+	}
+	if len(children) > 0 {
+		warnings = append(warnings, "these children start again, and repeat whatever was not undone: "+enumerate(children))
 	}
 	if len(signals) > 0 {
 		warnings = append(warnings, "earlier signals do not count, and must be sent again with new IDs: "+enumerate(signals))

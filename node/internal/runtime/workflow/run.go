@@ -25,6 +25,10 @@ const (
 	kindSignal  = "signal"
 	kindFail    = "fail"
 	kindDone    = "done"
+
+	kindChild    = "child"
+	kindChildEnd = "child_end"
+	kindEarly    = "early" // the first event of a record of early signals
 )
 
 // The statuses of a pending step.
@@ -44,7 +48,12 @@ type event struct {
 	Ref   int `json:"ref,omitempty"`   // position among the events of the undone step or consumed signal
 	policy
 
+	Surplus []int             `json:"surplus,omitempty"` // positions of the further responses to a question, which no wait gets
+	Of      int               `json:"of,omitempty"`      // position of the child that has ended
+	Ended   odb.WorkflowState `json:"ended,omitempty"`   // that child's final state
+
 	entry []byte // cached result of replayEntry
+	end   *event // of a child, once it has ended
 }
 
 // policy holds the options of a step, which its undo shares.
@@ -103,6 +112,7 @@ type head struct {
 	Damaged bool               `json:"damaged,omitempty"`
 
 	repairs
+	patterns
 }
 
 // run is a stored run with the changes that are not saved yet. Its methods perform no I/O.
@@ -134,7 +144,8 @@ func (r *run) input() json.RawMessage { return r.events[0].Input }
 func (r *run) add(e event) {
 	e.At, e.Status = r.now(), ""
 	r.events, r.dirty = append(r.events, &e), true
-	r.Bytes += len(e.Input) + len(e.Result)
+	r.linkEnd(&e)
+	r.Bytes += len(e.Input) + len(e.Result) + len(e.Ask)
 	if e.Error != nil {
 		r.Bytes += len(e.Error.Message) + len(e.Error.Details)
 	}
@@ -187,7 +198,13 @@ func (r *run) runnable() bool {
 	if r.halted() || r.Wait != nil || r.Timer != "" {
 		return false
 	}
-	return len(r.Steps) == 0 || len(r.blocked()) < len(r.Steps)
+	if r.owesContact() {
+		return true
+	}
+	if len(r.Steps) == 0 {
+		return r.OpenChildren == 0
+	}
+	return len(r.blocked()) < len(r.Steps)
 }
 
 // summarize derives the state, step and reason by which the run is listed.
@@ -205,6 +222,14 @@ func (r *run) summarize() {
 		state, r.Step, r.Reason = odb.WorkflowParked, blocked[0].Label(), blocked[0].reason()
 	case len(r.Steps) > 0:
 		r.Step = r.Steps[0].Label()
+	case r.OpenChildren > 0 && r.Sync != "":
+		r.Step = r.ChildStep
+	case r.OpenChildren > 0:
+		state, r.Step = odb.WorkflowWaiting, r.ChildStep
+	case r.Early:
+		state, r.Reason = odb.WorkflowWaiting, ReasonNotStarted
+	case r.question() != "":
+		state, r.Step, r.Reason = odb.WorkflowWaiting, r.Wait.Name, ReasonApproval
 	case r.Wait != nil:
 		state, r.Step = odb.WorkflowWaiting, cmp.Or(r.Wait.Name, kindSleep)
 	}
@@ -227,6 +252,9 @@ func (r *run) referenced() map[int]bool {
 	refs := map[int]bool{}
 	for i, e := range r.events {
 		refs[e.Ref] = true
+		for _, surplus := range e.Surplus {
+			refs[surplus] = true
+		}
 		if i < r.Past {
 			refs[i] = true
 		}

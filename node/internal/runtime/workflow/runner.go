@@ -54,7 +54,8 @@ type Outcomes interface {
 	UnknownByCall(ctx context.Context) (map[string]string, error)
 }
 
-// Config configures a [Runner]. Only Marks, Outcomes, AdmitRepair, ContentRule, Work, Limits, Tracer and Uses are optional.
+// Config configures a [Runner]. Only Marks, Outcomes, AdmitRepair, AdmitPatterns, ContentRule, Work, Limits, Tracer
+// and Uses are optional.
 type Config struct {
 	Node     string
 	Store    Store
@@ -64,6 +65,8 @@ type Config struct {
 	Outcomes Outcomes
 	// AdmitRepair returns an error while a member cannot read runs that were rerun, closed, extended or moved.
 	AdmitRepair func(ctx context.Context) error
+	// AdmitPatterns does the same for runs with approvals, early signals or children. That error is Invalid.
+	AdmitPatterns func(ctx context.Context) error
 	// Invoke runs a step as a root call.
 	Invoke func(ctx context.Context, c *service.Call) ([]byte, error)
 	// Code loads a version of a package. A temporary error is Unavailable.
@@ -93,6 +96,10 @@ type Runner struct {
 	running   atomic.Int64
 
 	formerNames sync.Map // cachedNames by workflow
+
+	patternsAdmitted atomic.Bool
+	early            earlyCounts
+	reports          childReports
 
 	leaving, aborted context.Context // end when no step may start, and when running steps are canceled
 	leave, abort     context.CancelFunc

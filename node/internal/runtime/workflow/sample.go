@@ -122,15 +122,14 @@ func (r *run) sample() sampledRun {
 	for _, pending := range r.Steps {
 		s.stored[pending.Service] = append(s.stored[pending.Service], orNull(pending.Input))
 	}
-	undone := r.referenced()
 	for i, e := range r.events {
-		if e.Kind != kindStep || i < r.Past {
-			continue
+		if e.Kind == kindStep && i >= r.Past {
+			s.called[e.Service] = true
 		}
-		s.called[e.Service] = true
-		if e.Undo != "" && e.Error == nil && !undone[i] {
-			s.stored[e.Undo] = append(s.stored[e.Undo], undoInput(e))
-		}
+	}
+	for _, i := range r.undoable() {
+		e := r.events[i]
+		s.stored[e.Undo] = append(s.stored[e.Undo], undoInput(e))
 	}
 	return s
 }

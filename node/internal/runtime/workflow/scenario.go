@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/timetable"
 )
@@ -20,9 +21,11 @@ type Scenario struct {
 	Start        time.Time
 	Signals      []struct {
 		Name, After, ID, By string
+		Child               string // the names of the receiving child and its ancestors, joined by slashes
 		Data                json.RawMessage
 	}
 	CancelAfter, Until string
+	Declared           *service.SignalSchemas
 }
 
 // kindUntil marks the end of a scenario.
@@ -43,6 +46,7 @@ func (s Scenario) timeline() (all []api.WorkflowEvent, err error) {
 	}
 	for i, signal := range s.Signals {
 		e := api.WorkflowEvent{Kind: kindSignal, Name: signal.Name, Input: signal.Data, Key: cmp.Or(signal.ID, digest(strconv.Itoa(i))), By: signal.By}
+		e.Run = signal.Child
 		err = cmp.Or(err, checkSignal(e))
 		add(cmp.Or(signal.After, "0s"), e)
 	}
@@ -52,11 +56,12 @@ func (s Scenario) timeline() (all []api.WorkflowEvent, err error) {
 	return all, err
 }
 
-// Task is what a test kit does next. Exactly one of Replay, Call and Report is set.
+// Task is what a test kit does next. Exactly one of Replay, Call, Child and Report is set.
 type Task struct {
 	Now    time.Time      `json:"now"`
 	Replay map[string]any `json:"replay,omitempty"` // its request goes to [Simulation.Replayed]
 	Call   map[string]any `json:"call,omitempty"`   // its outcome goes to [Simulation.Called]
+	Child  map[string]any `json:"child,omitempty"`  // its workflow goes to [Simulation.ChildFound]
 	Report *Report        `json:"report,omitempty"`
 }
 
@@ -70,6 +75,25 @@ type Report struct {
 	Awaits    []string           `json:"awaits"`
 	Steps     []ReportedStep     `json:"steps"`
 	ElapsedMS int64              `json:"elapsedMs"`
+
+	Workflow        string           `json:"workflow"`
+	Name            string           `json:"name"` // of a child in its parent
+	Ask             string           `json:"ask,omitempty"`
+	Children        []*Report        `json:"children"`
+	RejectedSignals []RejectedSignal `json:"rejectedSignals"`
+}
+
+// RejectedSignal is a signal of the scenario, with the error that its sender would get.
+type RejectedSignal struct {
+	Name    string `json:"name"`
+	Code    string `json:"code"`
+	Message string `json:"message"`
+}
+
+// ChildWorkflow is what a test has for a child: a workflow with its declared signals, or the outcome of a fake.
+type ChildWorkflow struct {
+	Declared *service.SignalSchemas
+	Outcome  *CallOutcome
 }
 
 // ReportedStep is a step or an undo, with the outcome and time of its last attempt.

@@ -22,12 +22,15 @@ func (r *run) hasSignal(e api.WorkflowEvent) bool {
 	return slices.ContainsFunc(r.events, same) || slices.Contains(r.OldSignals, digest(e.Name, e.Key))
 }
 
+// acceptsSignals reports whether the function may still wait.
+func (r *run) acceptsSignals() bool { return !r.State.Finished() && r.Ending == "" && r.Outcome == "" }
+
 // signal stores a signal, unless one with its name and ID is known.
 func (r *run) signal(e api.WorkflowEvent) (duplicate bool, err error) {
 	if r.hasSignal(e) {
 		return true, nil
 	}
-	if r.State.Finished() || r.Ending != "" {
+	if !r.acceptsSignals() {
 		return false, errFinished
 	}
 	if err := r.checkCapacity(1, len(e.Input)); err != nil {
@@ -47,12 +50,18 @@ func (r *run) resolveWait(expired bool) {
 	}
 	names, consumed := r.awaits(), r.referenced()
 	for i, e := range r.events {
-		if e.Kind == kindSignal && !consumed[i] && slices.Contains(names, e.Name) {
+		switch {
+		case e.Kind != kindSignal || consumed[i] || !slices.Contains(names, e.Name):
+		case r.Wait.Ref == 0:
 			r.Wait.Ref, r.Wait.Signal, r.Wait.By = i, e.Name, e.By
-			break
+		case r.question() != "":
+			r.Wait.Surplus = append(r.Wait.Surplus, i)
 		}
 	}
 	if r.Wait.Ref > 0 || expired {
+		if r.question() != "" {
+			r.endQuestion()
+		}
 		r.add(*r.Wait)
 		r.Wait = nil
 		r.disarm()

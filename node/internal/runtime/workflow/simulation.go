@@ -20,86 +20,159 @@ const maxSimulatedReplays = 20_000
 // Simulation drives the runner's state machine in virtual time, for the test kits. It runs no code and
 // stores nothing: it returns a [Task], and the kit reports the outcome. It is not safe for concurrent use.
 type Simulation struct {
-	run       *run
-	start     time.Time
-	timeline  []api.WorkflowEvent // what has not happened yet
-	replays   int
-	call      *service.Call // records the operations of the current step
-	outage    bool          // its last operation on a connection found that unavailable
-	steps     []ReportedStep
-	positions map[*step]int // in steps
+	root     *simulatedRun
+	open     []*simulatedRun          // by start; the latest is advanced first
+	byPath   map[string]*simulatedRun // the latest run with each path
+	run      *simulatedRun            // that of the current task
+	now      time.Time
+	timeline []api.WorkflowEvent // what has not happened yet
+	early    []api.WorkflowEvent // signals for children that have not started
+	replays  int
+	call     *service.Call // records the operations of the current step
+	outage   bool          // its last operation on a connection found that unavailable
 }
 
 // Simulate returns a run that has not been replayed yet.
 func Simulate(s Scenario) (*Simulation, error) {
-	r := &run{odbTime: s.Start}
+	r := newSimulatedRun(&run{odbTime: s.Start})
 	r.Key, r.ID, r.Workflow = digest(s.Workflow, s.ID), s.ID, s.Workflow
 	r.note(api.WorkflowEvent{Kind: kindStart, Input: s.Input})
 	timeline, err := s.timeline()
-	return &Simulation{run: r, start: s.Start, timeline: timeline, steps: []ReportedStep{}, positions: map[*step]int{}},
-		cmp.Or(err, checkName("the run's ID", s.ID), checkValue("the input", s.Input))
+	simulation := &Simulation{
+		root:     r,
+		open:     []*simulatedRun{r},
+		byPath:   map[string]*simulatedRun{"": r},
+		run:      r,
+		now:      s.Start,
+		timeline: timeline,
+	}
+	return simulation, cmp.Or(err, r.declare(s.Declared), checkName("the run's ID", s.ID), checkValue("the input", s.Input))
 }
 
 // Next advances the time to the next task.
 func (s *Simulation) Next() (Task, error) {
-	for r := s.run; ; {
+	for {
 		if err := s.deliverSignals(); err != nil {
 			return Task{}, err
 		}
-		if r.resolveWait(r.expired("")); r.Ending != "" {
-			r.unwind()
+		task, progressed, err := s.advanceRuns()
+		if task != nil {
+			task.Now = s.now.UTC()
+			return *task, nil
+		} else if err != nil {
+			return Task{}, err
 		}
-		r.scheduleRetries(r.expired(""))
-		switch ready := r.with(stepReady); {
-		case len(ready) > 0:
-			r.begin(ready[0], "")
-			s.call, s.outage = new(service.Call), false
-			s.call.WatchEffects()
-			return Task{Now: r.now(), Call: map[string]any{"service": ready[0].Service, "input": ready[0].Input, "message": r.message(ready[0])}}, nil
-		case !r.runnable():
-			if r.State.Finished() || !s.advanceTime() {
-				return Task{Now: r.now(), Report: s.report()}, nil
-			}
-		case r.Bytes > maxHistory:
-			r.Parked = parkingFor(r.checkCapacity(0, 0))
-		case s.replays == maxSimulatedReplays:
-			return Task{}, fmt.Errorf("the run has not ended after %d replays; limit its time with the option until", s.replays)
-		default:
-			s.replays++
-			answered, _ := r.requests()
-			return Task{Now: r.now(), Replay: map[string]any{"id": r.ID, "input": r.input(), "history": r.history(answered)}}, nil
+		if len(s.open) == 0 || !progressed && !s.advanceTime() {
+			return Task{Now: s.now.UTC(), Report: s.report()}, nil
 		}
 	}
 }
 
+// advanceRuns returns the task of the latest run that has one. progressed says that another run may have one now.
+func (s *Simulation) advanceRuns() (task *Task, progressed bool, err error) {
+	for i, r := range slices.Backward(s.open) {
+		s.run, r.odbTime = r, s.now
+		syncing := r.Sync != ""
+		if task, err := s.advance(r); task != nil || err != nil {
+			return task, true, err
+		}
+		if r.State.Finished() {
+			s.open, r.ended = slices.Delete(s.open, i, i+1), s.now
+			if r.parent != nil {
+				r.parent.odbTime = s.now
+				r.Parent.Received = r.parent.endChild(r.childOutcome(r.State))
+			}
+		}
+		if syncing || r.State.Finished() {
+			return nil, true, nil
+		}
+	}
+	return nil, false, nil
+}
+
+// advance returns the next task of one run, or nil if it is idle.
+func (s *Simulation) advance(r *simulatedRun) (*Task, error) {
+	if child := r.launchChild(); child != nil {
+		s.open, s.byPath[child.path], s.run = append(s.open, child), child, child
+		message := r.message(&step{event: event{WorkflowEvent: api.WorkflowEvent{Name: child.name, Key: child.ID, Attempts: 1, Began: s.now}}})
+		return &Task{Child: map[string]any{"service": child.Workflow, "input": child.input(), "message": message}}, nil
+	}
+	if r.resolveWait(r.expired("")); r.Ending != "" {
+		r.unwind()
+	}
+	r.scheduleRetries(r.expired(""))
+	switch ready := r.with(stepReady); {
+	case len(ready) > 0:
+		r.begin(ready[0], "")
+		s.call, s.outage = new(service.Call), false
+		s.call.WatchEffects()
+		return &Task{Call: map[string]any{"service": ready[0].Service, "input": ready[0].Input, "message": r.message(ready[0])}}, nil
+	case !r.runnable():
+		return nil, nil
+	case r.Bytes > maxHistory:
+		r.Parked = parkingFor(r.checkCapacity(0, 0))
+		return nil, nil
+	case s.replays == maxSimulatedReplays:
+		return nil, fmt.Errorf("the run has not ended after %d replays; limit its time with the option until", s.replays)
+	}
+	s.replays++
+	answered, _ := r.requests()
+	return &Task{Replay: map[string]any{"workflow": r.Workflow, "id": r.ID, "input": r.input(), "history": r.history(answered)}}, nil
+}
+
+// deliverSignals delivers those that are due. A signal's Run is the path of its child.
 func (s *Simulation) deliverSignals() error {
-	for ; len(s.timeline) > 0 && s.timeline[0].Kind == kindSignal && !s.timeline[0].At.After(s.run.now()); s.timeline = s.timeline[1:] {
-		if _, err := s.run.signal(s.timeline[0]); err != nil && !errors.Is(err, errFinished) {
+	due := s.early
+	s.early = nil
+	for ; len(s.timeline) > 0 && s.timeline[0].Kind == kindSignal && !s.timeline[0].At.After(s.now); s.timeline = s.timeline[1:] {
+		due = append(due, s.timeline[0])
+	}
+	for _, e := range due {
+		r := s.byPath[e.Run]
+		if r == nil {
+			s.early = append(s.early, e)
+			continue
+		}
+		r.odbTime = s.now
+		if err := r.deliver(e); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// advanceTime moves to the run's timer or the scenario's next event. It returns false at the end.
+// advanceTime moves to the earliest timer or the scenario's next event. It returns false at the end.
 func (s *Simulation) advanceTime() bool {
-	r := s.run
-	if r.Timer != "" && (len(s.timeline) == 0 || !r.Due.After(s.timeline[0].At)) {
-		r.odbTime = r.Due
+	var due time.Time
+	for _, r := range s.open {
+		if r.Timer != "" && (due.IsZero() || r.Due.Before(due)) {
+			due = r.Due
+		}
+	}
+	if !due.IsZero() && (len(s.timeline) == 0 || !due.After(s.timeline[0].At)) {
+		s.now = due
 		return true
 	}
 	if len(s.timeline) == 0 {
 		return false
 	}
 	next := s.timeline[0]
-	r.odbTime = next.At
+	s.now, s.root.odbTime = next.At, next.At
 	if next.Kind == api.RunCancel {
 		s.timeline = s.timeline[1:]
-		if r.Ending == "" {
-			r.cancel(action{account: "test"})
+		if s.root.Ending == "" {
+			s.root.cancel(action{account: "test"})
 		}
 	}
 	return next.Kind != kindUntil
+}
+
+// ChildFound applies what the kit knows about the workflow of the current child.
+func (s *Simulation) ChildFound(c ChildWorkflow) error {
+	if c.Outcome != nil {
+		return s.run.fake(*c.Outcome)
+	}
+	return s.run.declare(c.Declared)
 }
 
 // Replayed applies the function's request. An error is a bug, for which a node would park the run.
@@ -148,27 +221,14 @@ func (s *Simulation) Called(c CallOutcome) error {
 	if e != nil {
 		o = failure{call: s.call, err: e, effect: c.Effect, outage: s.outage}.outcome()
 	}
-	if s.run.applyOutcome(current, o); current.Attempts == 1 {
-		s.positions[current] = len(s.steps)
-		s.steps = append(s.steps, ReportedStep{})
-	}
-	s.steps[s.positions[current]] = ReportedStep{current.Name, current.Service, current.Kind == kindUndo, input, current.Result, o.err, current.Attempts, s.run.now()}
+	s.run.applyOutcome(current, o)
+	s.run.noteAttempt(current, input, o)
 	return nil
 }
 
 func (s *Simulation) report() *Report {
-	r := s.run
-	r.summarize()
-	out := &Report{ID: r.ID, State: r.State, Reason: r.Reason, Error: r.Error, Awaits: append([]string{}, r.awaits()...), Steps: s.steps, ElapsedMS: r.now().Sub(s.start).Milliseconds()}
-	switch blocked := r.blocked(); {
-	case r.State == odb.WorkflowDone:
-		out.Result = r.events[len(r.events)-1].Result
-	case r.State == odb.WorkflowRunning: // for a retry
-		out.State = odb.WorkflowWaiting
-	case len(blocked) > 0:
-		out.Error = blocked[0].Error
-	case r.Parked != nil:
-		out.Error = &api.WorkflowError{Code: r.Reason, Message: r.Parked.Problem}
+	for _, e := range s.early {
+		s.root.reject(e.Name, odb.Errorf(odb.NotFound, "find child", e.Run, "it has not started"))
 	}
-	return out
+	return s.root.report(s.now)
 }

@@ -16,8 +16,11 @@ import (
 )
 
 const (
-	// format is the version of the stored heads and events.
-	format     = 1
+	// The versions of the stored heads and events. A node rejects a newer one instead of rewriting it, so a
+	// run has the oldest that can describe it.
+	formatPlain    = 1
+	formatPatterns = 2
+
 	odbTimeout = 10 * time.Second
 )
 
@@ -66,6 +69,7 @@ func decodeHead(row odb.WorkflowRun, now time.Time) *run {
 func (r *run) markDamaged() {
 	if !r.Damaged {
 		r.Damaged, r.Steps, r.Wait, r.Timer = true, nil, nil, ""
+		r.OpenChildren, r.Sync = 0, ""
 		r.park(api.ParkedCodeFailed, "part of the run's stored history is damaged")
 	}
 }
@@ -78,7 +82,7 @@ func (m *Runner) load(ctx context.Context, key string) (*run, error) {
 		return nil, err
 	}
 	r := decodeHead(stored.Run, stored.Now)
-	if r.Format > format {
+	if r.Format > formatPatterns {
 		return nil, odb.Errorf(odb.Unavailable, "read run", r.ID, "a newer release has written it; upgrade this node")
 	}
 	for _, body := range stored.Events {
@@ -87,6 +91,7 @@ func (m *Runner) load(ctx context.Context, key string) (*run, error) {
 		if json.Unmarshal(body, e) != nil {
 			r.markDamaged()
 		}
+		r.linkEnd(e)
 	}
 	if r.saved = len(r.events); r.saved != r.Events || r.saved == 0 {
 		r.markDamaged()
@@ -97,9 +102,10 @@ func (m *Runner) load(ctx context.Context, key string) (*run, error) {
 // save stores the run's changes together with its timer. With wake, a runnable run gets a wake-up; only
 // the holder of one may omit that. After an error, the run must be loaded again.
 func (m *Runner) save(ctx context.Context, r *run, wake bool) error {
+	r.holdOutcome()
 	r.summarize()
 	r.Version++
-	r.Format, r.Events = format, len(r.events)
+	r.Format, r.Events = max(r.Format, formatPlain), len(r.events)
 	r.Body = encode(&r.head)
 	change := odb.WorkflowChange{Run: r.WorkflowRun, FirstEvent: r.saved, KeepDue: r.Timer != "" && r.armed == nil}
 	for _, e := range r.events[r.saved:] {

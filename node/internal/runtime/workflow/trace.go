@@ -51,7 +51,8 @@ func (m *Runner) beginExchange(r *run, cid string) *trace.Exchange {
 // report adds a run that has just started, been parked or finished to the message log.
 func (m *Runner) report(ctx context.Context, r *run) {
 	parked := r.State == odb.WorkflowParked
-	if notable := r.Version == 1 || parked || r.State.Finished(); !notable || r.State == r.savedState || r.MovingTo != "" || r.MovedTo != "" {
+	started := !r.Early && (r.Version == 1 || r.savedState == "")
+	if notable := started || parked || r.State.Finished(); !notable || r.State == r.savedState || r.MovingTo != "" || r.MovedTo != "" {
 		return
 	}
 	var fault trace.Fault

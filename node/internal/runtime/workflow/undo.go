@@ -1,6 +1,7 @@
 package workflow
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -16,7 +17,7 @@ func (r *run) needUndo(service string) {
 
 // undoInput returns the input for the undo of a completed step.
 func undoInput(e *event) []byte {
-	return fmt.Appendf(nil, `{"input":%s,"result":%s}`, orNull(e.Input), orNull(e.Result))
+	return fmt.Appendf(nil, `{"input":%s,"result":%s}`, orNull(e.Input), orNull(cmp.Or(e.end, e).Result))
 }
 
 // end starts to undo the run, which then has the given state. e records the cause.
@@ -24,11 +25,12 @@ func (r *run) end(state odb.WorkflowState, e api.WorkflowEvent) {
 	r.note(e)
 	r.Ending, r.Error, r.Wait, r.Parked = state, e.Error, nil, nil
 	r.disarm()
+	r.requireSync()
 	r.unwind()
 }
 
-// unwind schedules the next undo or finishes the run, once every step that may have happened has an
-// outcome. It needs no replay, so it also works if the function does not.
+// unwind schedules the next undo or finishes the run, once every child and every step that may have
+// happened has an outcome. It needs no replay, so it also works if the function does not.
 func (r *run) unwind() {
 	for _, s := range r.with(stepTooLarge) {
 		r.succeed(s, nil)
@@ -43,18 +45,33 @@ func (r *run) unwind() {
 			r.complete(s)
 		}
 	}
-	if len(r.Steps) > 0 {
+	if len(r.Steps) > 0 || r.OpenChildren > 0 {
 		return
 	}
 	r.disarm()
-	undone := r.referenced()
-	for i, e := range slices.Backward(r.events) {
-		if e.Kind == kindStep && e.Undo != "" && e.Error == nil && !undone[i] {
-			r.schedule(event{Ref: i, policy: e.policy, WorkflowEvent: api.WorkflowEvent{
-				Kind: kindUndo, Name: e.Name, Service: e.Undo, Input: undoInput(e), Key: e.Key + "-undo",
-			}})
-			return
-		}
+	if left := r.undoable(); len(left) > 0 {
+		i := left[len(left)-1]
+		e := r.events[i]
+		r.schedule(event{Ref: i, policy: e.policy, WorkflowEvent: api.WorkflowEvent{
+			Kind: kindUndo, Name: e.Name, Service: e.Undo, Input: undoInput(e), Key: e.Key + "-undo",
+		}})
+		return
 	}
 	r.State = r.Ending
+}
+
+// undoable returns the positions of the steps and children whose undo has not run, in the order of their completion.
+func (r *run) undoable() (positions []int) {
+	undone := r.referenced()
+	for i, ended := range r.events {
+		if ended.Kind == kindChildEnd {
+			i = ended.Of
+		} else if ended.Kind != kindStep {
+			continue
+		}
+		if r.events[i].Undo != "" && ended.Error == nil && !undone[i] {
+			positions = append(positions, i)
+		}
+	}
+	return positions
 }

@@ -82,6 +82,15 @@ func (g Gate) AdmitIntegrations(ctx context.Context, listed bool) error {
 	return g.Require(ctx, integrations, "the request")
 }
 
+// AdmitWorkflows is like [Gate.Admit], for deploying a package with workflows. An older node cannot load one
+// that declares its signals.
+func (g Gate) AdmitWorkflows(ctx context.Context, declaresSignals bool) error {
+	if declaresSignals {
+		return g.Require(ctx, WorkflowPatterns, "the package")
+	}
+	return g.Require(ctx, Workflows, "the package")
+}
+
 // AdmitComparison is like [Gate.Admit], for comparing the replicas of a replicated ODB.
 func (g Gate) AdmitComparison(ctx context.Context) error {
 	return g.Require(ctx, ReplicaComparison, "the request")

@@ -17,14 +17,15 @@ from .context import Context
 from .declaration import Service, service
 from .errors import ServiceError
 from .parallel import Settled
-from .replay import Signal, Step, StepError, Workflow
+from .replay import Child, Signal, Step, StepError, Workflow
 from .scalars import LocalDateTime
 from .schema import Field, convert
-from .workflows import WorkflowStart, workflow
+from .workflows import WorkflowRun, WorkflowStart, workflow
 
 __all__ = [
     "Blob",
     "BlobWriter",
+    "Child",
     "Context",
     "Field",
     "LocalDateTime",
@@ -35,6 +36,7 @@ __all__ = [
     "Step",
     "StepError",
     "Workflow",
+    "WorkflowRun",
     "WorkflowStart",
     "convert",
     "service",

@@ -18,7 +18,7 @@ from .schema import convert
 from .secret import SecretRef
 from .sql import SqlConnection
 from .topics import Published
-from .workflows import Signaled
+from .workflows import Signaled, WorkflowRun
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -159,14 +159,30 @@ class Context:
             self.host("topic.publish", {"topic": topic, "body": body, **given(id=id, key=key, delay=duration(delay))}), Published
         )
 
-    def signal(self, workflow: str | Service[..., Any], run: str | int, name: str, data: Any = None, *, id: str | None = None) -> Signaled:
+    def signal(
+        self,
+        workflow: str | Service[..., Any],
+        run: str | int,
+        name: str,
+        data: Any = None,
+        *,
+        id: str | None = None,
+        version: int | None = None,
+    ) -> Signaled:
         """Stores a signal for the run with the ID `run`, until a `w.wait` consumes it. A repeated `id` is ignored.
 
-        Raises "workflow.not_found", which can be retried, if the run has not started, and "workflow.finished" if it has ended.
+        Raises "workflow.not_found", which can be retried, if the run has not started and its workflow declares no signals,
+        and "workflow.finished" if it has ended. Raises "workflow.conflict" if its question no longer accepts a response,
+        or if the run no longer has the `version` that `ctx.workflow` returned.
         """
         encode(data, "the signal")
-        arguments = given(workflow=name_of(workflow), run=str(run) if isinstance(run, int) else run, name=name, data=data, id=id)
-        return convert(self.host("workflow.signal", arguments), Signaled)
+        target = given(workflow=name_of(workflow), run=str(run) if isinstance(run, int) else run)
+        return convert(self.host("workflow.signal", {**target, **given(name=name, data=data, id=id, version=version)}), Signaled)
+
+    def workflow(self, workflow: str | Service[..., Any], run: str | int) -> WorkflowRun | None:
+        """Returns the progress of a run, or None if it has not started or retention has deleted it."""
+        found = self.host("workflow.read", {"workflow": name_of(workflow), "run": str(run) if isinstance(run, int) else run})
+        return None if found is None else convert(found, WorkflowRun)
 
     def remaining(self) -> timedelta | None:
         """Returns the time until the deadline."""

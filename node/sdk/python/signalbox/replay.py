@@ -3,9 +3,9 @@
 import inspect
 import json
 import sys
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import KW_ONLY, dataclass
-from datetime import datetime
+from datetime import date, datetime
 from decimal import Decimal
 from types import FrameType
 from typing import Any, Literal, NoReturn, TypeVar, overload
@@ -14,7 +14,7 @@ from . import codec
 from .codec import Duration
 from .declaration import Service, name_of, typed_result
 from .errors import ServiceError
-from .scalars import parse_datetime
+from .scalars import Reader, parse_datetime
 
 T = TypeVar("T")
 Target = str | Service[..., Any]
@@ -24,10 +24,10 @@ _MAX_CAUGHT = 100
 
 
 class StepError(ServiceError):
-    """A step's service rejected its input. Unless the function catches this error, the run is undone and fails."""
+    """A step's service rejected its input, or a child run has failed. Unless it is caught, the run is undone and fails."""
 
     step = ""
-    """The name of the step."""
+    """The name of the step or child."""
 
 
 class _Suspension(BaseException):
@@ -58,6 +58,20 @@ class Step:
     delay: Duration | None = None
 
 
+@dataclass
+class Child:
+    """A child workflow in `w.parallel`, with the arguments of `w.child`."""
+
+    name: str
+    workflow: Target
+    input: Any = None
+    _: KW_ONLY
+    undo: Target | None = None
+    lost: Lost | None = None
+    attempts: int | None = None
+    delay: Duration | None = None
+
+
 def encode(value: Any, what: str) -> str:
     """Returns the JSON of a value that a run stores."""
     text = codec.dumps(value).decode()
@@ -80,29 +94,49 @@ def _service(target: Target, what: str) -> str:
     return target.name if isinstance(target, Service) else _string(target, what, "a service or its name")
 
 
-def _step_request(step: Step) -> dict[str, Any]:
-    where = f'step "{_string(step.name, "the name of a step")}"'
+def _kind_and_target(step: Step | Child) -> tuple[str, Target]:
+    return ("child", step.workflow) if isinstance(step, Child) else ("step", step.service)
+
+
+def _step_request(step: Step | Child) -> dict[str, Any]:
+    kind, target = _kind_and_target(step)
+    where = f'{kind} "{_string(step.name, f"the name of a {kind}")}"'
     if step.lost not in (None, "again", "park"):
         raise TypeError(f'{where}: lost must be "again" or "park"')
     if step.attempts is not None and not (type(step.attempts) is int and 1 <= step.attempts <= 1000):
         raise TypeError(f"{where}: attempts must be an integer from 1 to 1000")
     return codec.given(
         name=step.name,
-        service=_service(step.service, f"{where}: service"),
+        service=_service(target, f"{where}: workflow" if kind == "child" else f"{where}: service"),
         input=encode(step.input, f"the input of {where}"),
         undo=None if step.undo is None else _service(step.undo, f"{where}: undo"),
         lost=step.lost,
         attempts=step.attempts,
         delay=None if step.delay is None else _duration(step.delay, f"{where}: delay"),
+        child=kind == "child" or None,
     )
 
 
-def _wait_request(names: list[str], timeout: Duration | None) -> dict[str, Any]:
+def _wait_request(names: list[str], timeout: Duration | None, ask: str | None, declared: Mapping[str, Reader] | None) -> dict[str, Any]:
     if not names:
         raise TypeError("w.wait: expected at least one signal name")
     if any("," in _string(name, "w.wait: a signal name") for name in names):
         raise TypeError("w.wait: a signal name cannot contain a comma; pass a list to wait for one of several signals")
-    return codec.given(names=names, timeout=None if timeout is None else _duration(timeout, "w.wait: timeout"))
+    for name in names:
+        if declared is not None and name not in declared:
+            raise TypeError(f'w.wait: the workflow does not declare the signal "{name}"; add it to signals')
+    return codec.given(
+        names=names,
+        timeout=None if timeout is None else _duration(timeout, "w.wait: timeout"),
+        ask=None if ask is None else _string(ask, "w.wait: ask"),
+    )
+
+
+def _time(value: datetime | date | str) -> str:
+    if isinstance(value, datetime) and value.utcoffset() is None:
+        raise TypeError("the argument of w.sleep_until has no UTC offset; set its tzinfo")
+    text = value.isoformat() if isinstance(value, date) else value
+    return _string(text, "the argument of w.sleep_until", "a datetime, a date or a time in RFC 3339")
 
 
 def _comparable(text: str) -> Any:
@@ -130,10 +164,11 @@ def _escape(skip: int) -> None:
 class Workflow:
     """One run, as its function sees it. Each method returns the recorded outcome, or suspends the function with a BaseException."""
 
-    def __init__(self, id: str, history: list[list[Any]]) -> None:
+    def __init__(self, id: str, history: list[list[Any]], signals: Mapping[str, Reader] | None = None) -> None:
         self.id = id
         """The ID of the run."""
         self._history = history
+        self._signals = signals
         self._used = 0
         self._caught = 0
         # The first request or mistake is final, whatever the function does with the exception.
@@ -170,39 +205,70 @@ class Workflow:
         After an unknown outcome, the run is parked unless `lost` is "again". Other failures are retried up to `attempts` (5),
         with a `delay` (1s) that doubles up to 5m.
         """
-        if not (entry := self._match_step(name, service, input)):
+        if not (entry := self._match_call("step", name, service, input)):
             self._suspend("steps", lambda: [_step_request(Step(name, service, input, **options))])
         return self._result(service, entry)
 
-    def parallel(self, steps: Iterable[Step]) -> list[Any]:
-        """Runs up to 64 steps concurrently. When all have ended, it returns their results or raises the first rejection in the list."""
+    def child(
+        self,
+        name: str,
+        workflow: Target,
+        input: Any = None,
+        *,
+        undo: Target | None = None,
+        lost: Lost | None = None,
+        attempts: int | None = None,
+        delay: Duration | None = None,
+    ) -> Any:
+        """Starts a run of a workflow and returns its result as parsed JSON. Raises StepError if that run fails or is cancelled.
+
+        Cancelling this run cancels an open child. A finished one is reversed only by `undo`, to which the other options apply.
+        """
+        return self.parallel([Child(name, workflow, input, undo=undo, lost=lost, attempts=attempts, delay=delay)])[0]
+
+    def parallel(self, steps: Iterable[Step | Child]) -> list[Any]:
+        """Runs up to 64 steps and 500 children concurrently.
+
+        When all have ended, it returns their results or raises the first rejection in the list.
+        """
         steps = list(steps)
-        if not all(isinstance(step, Step) for step in steps):
-            self._stop(TypeError("w.parallel: expected a list of Step(name, service, input)"))
+        if not all(isinstance(step, Step | Child) for step in steps):
+            self._stop(TypeError("w.parallel: expected a list of Step(name, service, input) or Child(name, workflow, input)"))
         entries: list[list[Any]] = []
         for step in steps:
-            if not (entry := self._match_step(step.name, step.service, step.input)):
+            kind, target = _kind_and_target(step)
+            if not (entry := self._match_call(kind, step.name, target, step.input)):
                 self._suspend("steps", lambda: [_step_request(rest) for rest in steps[len(entries) :]])
             entries.append(entry)
-        return [self._result(step.service, entry) for step, entry in zip(steps, entries, strict=True)]
+        # The output type of a workflow describes its start, so a child's result is not converted.
+        targets = [step.service if isinstance(step, Step) else name_of(step.workflow) for step in steps]
+        return [self._result(target, entry) for target, entry in zip(targets, entries, strict=True)]
 
     def sleep(self, duration: Duration) -> None:
-        """Continues after a duration of at most 366 days."""
+        """Continues after a duration of at most 366 days, or at once if it is negative."""
         if not self._match("sleep"):
             self._suspend("sleep", lambda: _duration(duration, "the argument of w.sleep"))
 
+    def sleep_until(self, time: datetime | date | str) -> None:
+        """Continues at a time at most 366 days ahead, or at once if it has passed. A date stands for 00:00 UTC."""
+        if not self._match("sleep"):
+            self._suspend("until", lambda: _time(time))
+
     @overload
-    def wait(self, names: str | Iterable[str]) -> Signal: ...
+    def wait(self, names: str | Iterable[str], *, ask: str | None = None) -> Signal: ...
     @overload
-    def wait(self, names: str | Iterable[str], *, timeout: Duration | None) -> Signal | None: ...
-    def wait(self, names: str | Iterable[str], *, timeout: Duration | None = None, **unknown: Any) -> Signal | None:
-        """Consumes the oldest signal that has one of the names, and waits for one if necessary. Returns None after the timeout."""
+    def wait(self, names: str | Iterable[str], *, timeout: Duration | None, ask: str | None = None) -> Signal | None: ...
+    def wait(self, names: str | Iterable[str], *, timeout: Duration | None = None, ask: str | None = None, **unknown: Any) -> Signal | None:
+        """Consumes the oldest signal that has one of the names, and waits for one if necessary. Returns None after the timeout.
+
+        `ask` is a question for a person. The wait is then in the to-do list, and accepts only the first response.
+        """
         if unknown:  # an ordinary TypeError could be caught and cause an undo
-            self._stop(TypeError(f'w.wait: unknown option "{min(unknown)}"; expected timeout'))
+            self._stop(TypeError(f'w.wait: unknown option "{min(unknown)}"; expected timeout or ask'))
         listed = [names] if isinstance(names, str) else sorted(names) if isinstance(names, set | frozenset) else list(names)
         if not (entry := self._match("wait", ",".join(map(str, listed)))):
-            self._suspend("wait", lambda: _wait_request(listed, timeout))
-        return None if entry[4] is None else Signal(entry[4]["name"], entry[4].get("data"), entry[4].get("by"))
+            self._suspend("wait", lambda: _wait_request(listed, timeout, ask, self._signals))
+        return None if entry[4] is None else self._signal(entry[4])
 
     def now(self) -> datetime:
         """Records and returns the current time."""
@@ -220,6 +286,15 @@ class Workflow:
         """Continues the run on the deployed version, with a new input and an empty history. Earlier steps can no longer be undone."""
         self._suspend("restart", lambda: encode(input, "the input of w.restart"))
 
+    def _signal(self, recorded: dict[str, Any]) -> Signal:
+        signal = Signal(recorded["name"], recorded.get("data"), recorded.get("by"))
+        if self._signals is not None and signal.name in self._signals:
+            try:
+                signal.data = self._signals[signal.name](signal.data)
+            except Exception as bug:
+                self._stop(bug)
+        return signal
+
     def _value(self, kind: str) -> str:
         if not (entry := self._match(kind)):
             self._suspend("value", lambda: kind)
@@ -234,12 +309,12 @@ class Workflow:
         self._used += 1
         return entry
 
-    def _match_step(self, name: str, service: Target, input: Any) -> list[Any] | None:
+    def _match_call(self, kind: str, name: str, service: Target, input: Any) -> list[Any] | None:
         def matches(entry: list[Any]) -> bool:
             text = codec.dumps(input).decode()
             return bool(entry[2] == name_of(service) and (entry[3] == text or _comparable(entry[3] or "null") == _comparable(text)))
 
-        return self._match("step", name, matches)
+        return self._match(kind, name, matches)
 
     def _result(self, service: Target, entry: list[Any]) -> Any:
         if rejection := entry[5]:

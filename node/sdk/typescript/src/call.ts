@@ -13,9 +13,12 @@ import { cache, type Cache, dictionary, type Dictionary, type KeyValues, keyValu
 import { storable } from "./stored";
 import type { Published, PublishOptions } from "./topics";
 import { checkOptions } from "./workflow/requests";
+import type { SignalOptions, SignalResult, WorkflowRun } from "./workflow/types";
 import { xml } from "./library/xml";
 
 const nameOf = (target: Service | string): string => (typeof target === "string" ? target : target.name);
+
+const runIdOf = (id: string | number | bigint): string => (typeof id === "number" || typeof id === "bigint" ? String(id) : id);
 
 /** The connections behind a host. */
 export const connections = (host: Host, ask: Ask = askOf(host)): Connections => ({
@@ -140,10 +143,14 @@ export class CallContext implements Ctx {
     return this.#host("topic.publish", { ...options, topic, body: body ?? null }, () => { storable(body, "the message"); }) as Published;
   }
 
-  signal(workflow: Service | string, id: string | number | bigint, name: string, data?: unknown, options: { id?: string } = {}): { duplicate: boolean } {
-    checkOptions("ctx.signal", options, ["id"]);
-    const args = { workflow: nameOf(workflow), run: typeof id === "number" || typeof id === "bigint" ? String(id) : id, name, data, id: options.id };
-    return this.#host("workflow.signal", args, () => { storable(data, "the signal"); }) as { duplicate: boolean };
+  signal(workflow: Service | string, id: string | number | bigint, name: string, data?: unknown, options: SignalOptions = {}): SignalResult {
+    checkOptions("ctx.signal", options, ["id", "version"]);
+    const args = { workflow: nameOf(workflow), run: runIdOf(id), name, data, id: options.id, version: options.version };
+    return this.#host("workflow.signal", args, () => { storable(data, "the signal"); }) as SignalResult;
+  }
+
+  workflow(workflow: Service | string, id: string | number | bigint): WorkflowRun | null {
+    return this.#host("workflow.read", { workflow: nameOf(workflow), run: runIdOf(id) }) as WorkflowRun | null;
   }
 
   track(name: string, value: string | number | bigint | null | undefined): void {

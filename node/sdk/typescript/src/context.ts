@@ -12,7 +12,7 @@ import type { ImapInfo } from "./mail";
 import type { Metadata } from "./metadata";
 import type { MqttInfo } from "./mqtt";
 import type { Published, PublishOptions, TopicInfo } from "./topics";
-import type { WorkflowInfo } from "./workflow/types";
+import type { SignalOptions, SignalResult, WorkflowInfo, WorkflowResult, WorkflowRun } from "./workflow/types";
 
 /** Who called: the security definition that matched and the name it gave. */
 export interface User {
@@ -268,9 +268,13 @@ export interface Ctx extends Parallel {
 
   /**
    * Stores a signal for the run with this ID, until a `w.wait` consumes it. A repeated `options.id` is ignored. Throws
-   * "workflow.not_found", which can be retried, if the run has not started, and "workflow.finished" if it has ended.
+   * "workflow.not_found", which can be retried, if the run has not started and its workflow declares no signals,
+   * "workflow.finished" if it has ended, and "workflow.conflict" if its question no longer accepts a response.
    */
-  signal(workflow: Service | string, id: string | number | bigint, name: string, data?: unknown, options?: { id?: string }): { duplicate: boolean };
+  signal(workflow: Service | string, id: string | number | bigint, name: string, data?: unknown, options?: SignalOptions): SignalResult;
+
+  /** Returns the progress of a run, or null if it has not started or retention has deleted it. */
+  workflow<W extends Service | string>(workflow: W, id: string | number | bigint): WorkflowRun<WorkflowResult<W>> | null;
 
   /**
    * Adds a business key, such as an order number, by which users can find the current message. Messages that are published

@@ -14,7 +14,7 @@ import { harden, sealBuiltIns } from "./seal";
 import { declarations, isService, placeOf, type Service } from "./service";
 import { type Ask, askOf, pendingTransactions, resetTransactions, unsettledTransaction } from "./sql";
 import { readsStored, resultText, withResponses } from "./stored";
-import { workflows } from "./workflow/declare";
+import { signalSchemas, workflows } from "./workflow/declare";
 
 export { host, sdk };
 
@@ -64,7 +64,7 @@ export function describe(): string {
     mistakes,
     services: [...services.values()].map((s) => ({
       name: s.name, doc: s.def.doc, timeout: s.def.timeout, input: s.def.input?.json, output: s.def.output?.json, stack: placeOf(s),
-      workflow: workflows.has(s) ? { concurrency: workflows.get(s)!.concurrency } : undefined,
+      workflow: workflows.has(s) ? { concurrency: workflows.get(s)!.concurrency, signals: signalSchemas(workflows.get(s)!) } : undefined,
     })),
   });
 }

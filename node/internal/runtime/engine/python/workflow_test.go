@@ -70,7 +70,7 @@ func TestWorkflowDeclaration(t *testing.T) {
 			got = append(got, use.Kind+"/"+use.Name)
 		}
 	}
-	if want := "&{3} service/s service/t service/approve <nil> service/f"; err != nil || strings.Join(got, " ") != want {
+	if want := "&{3 <nil>} service/s service/t service/approve <nil> service/f"; err != nil || strings.Join(got, " ") != want {
 		t.Errorf("got %q, %v, want %s", got, err, want)
 	}
 }

@@ -200,7 +200,7 @@ func (u *uses) calls(one unit) []foundUse {
 			continue
 		}
 		switch word, _ := u.name(i + 1); {
-		case word == "invoke", u.is(i-1, "ctx") && word == "signal":
+		case word == "invoke", u.is(i-1, "ctx") && (word == "signal" || word == "workflow"):
 			add(service.UseService, i+3, i+1, ",", ")")
 		case u.is(i-1, "conn") && slices.Contains(connections, word):
 			add(word, i+3, i+1, ")")

@@ -98,7 +98,7 @@ func TestWorkflowStartAndSignal(t *testing.T) {
 func TestWorkflowDeclaration(t *testing.T) {
 	t.Parallel()
 	for fields, want := range map[string]string{
-		`concurrency: 3, run() {}`: "&{3}",
+		`concurrency: 3, run() {}`: "&{3 <nil>}",
 		`concurrency: 0, run() {}`: "positive integer",
 		`async run() {}`:           "cannot be async",
 		`handle() {}`:              `unknown option "handle"`,

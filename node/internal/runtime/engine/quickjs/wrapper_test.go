@@ -26,7 +26,7 @@ var ofEngine = []string{"call.http", "call.job", "call.message", "call.settings"
 
 var ofLedger = []string{"integration.begin", "integration.marked", "integration.commit", "integration.checkTable", "integration.notations"}
 
-var ofWorkflows = []string{"workflow.start", "workflow.signal", "workflow.history"}
+var ofWorkflows = []string{"workflow.start", "workflow.signal", "workflow.read", "workflow.history"}
 
 // forToolkits are the operations that only serve the SQL toolkits of other languages, and Zato's kvdb.
 var forToolkits = []string{"sql.run", "sql.dialect", "kv.addField", "kv.removeItems", "kv.ttl"}

@@ -43,10 +43,10 @@ def _step_services(function: ast.FunctionDef) -> Iterable[ast.expr]:
     if any(isinstance(d, ast.Call) and _last_name(d.func) == "workflow" for d in function.decorator_list):
         runs.update(p.arg for p in parameters[:1])
     for call in (node for node in ast.walk(function) if isinstance(node, ast.Call)):
-        is_step = isinstance(call.func, ast.Attribute) and call.func.attr == "step" and _last_name(call.func.value) in runs
-        if is_step or _last_name(call.func) == "Step":
+        is_step = isinstance(call.func, ast.Attribute) and call.func.attr in ("step", "child") and _last_name(call.func.value) in runs
+        if is_step or _last_name(call.func) in ("Step", "Child"):
             yield from call.args[1:2]
-            yield from (keyword.value for keyword in call.keywords if keyword.arg in ("service", "undo"))
+            yield from (keyword.value for keyword in call.keywords if keyword.arg in ("service", "workflow", "undo"))
 
 
 def _declaration(service: Service[..., Any]) -> Declaration:
@@ -91,8 +91,10 @@ class Native(Adapter):
         method, owner, first = node.func.attr, _last_name(node.func.value), node.args[0]
         if owner == "conn" and hasattr(Connections, method):
             yield method, first
-        elif owner in ("ctx", "context") and method in ("invoke", "signal", "publish", "cache", "dictionary", "variable"):
-            yield {"invoke": "service", "signal": "service", "publish": "topic"}.get(method, method), first
+        elif owner in ("ctx", "context") and method in ("invoke", "signal", "workflow"):
+            yield "service", first
+        elif owner in ("ctx", "context") and method in ("publish", "cache", "dictionary", "variable"):
+            yield "topic" if method == "publish" else method, first
         elif owner in ("ctx", "context") and method in ("secret", "secret_ref"):
             yield "secret", first
         elif owner in ("ctx", "context") and method == "parallel":

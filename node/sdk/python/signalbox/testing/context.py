@@ -1,6 +1,6 @@
 """A context whose effects are all faked."""
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager, nullcontext
 from contextvars import copy_context
 from functools import partial
@@ -27,6 +27,7 @@ R = TypeVar("R")
 _REQUEST = {"method": "GET", "path": "/", "pattern": "/", "params": {}, "query": {}, "queryAll": {}, "headers": {}, "remote": "127.0.0.1"}
 _MESSAGE = {"id": "test-0001", "source": "test", "attempt": 1, "time": "2026-01-01T00:00:00Z"}
 _JOB = {"name": "test", "run": "test-0001", "planned": "2026-01-01T00:00:00Z", "origin": "schedule", "attempt": 1}
+_RUN = {"state": "running", "version": 1, "started": "2026-01-01T00:00:00Z", "updated": "2026-01-01T00:00:00Z"}
 _USER = {"security": "test", "name": "test"}
 
 
@@ -45,6 +46,7 @@ class FakeContext(Context):
 
     `user`, `http`, `message` and `job` are dicts whose missing fields have defaults.
     `invoke` maps a service name to a function of the input, or to a Service.
+    `runs` lists the runs that `ctx.workflow` finds: dicts with "workflow", "id" and any other fields of WorkflowRun.
     `conn` maps a connection type and name to a fake:
 
     - "http": a function from the request to the response, both dicts;
@@ -68,6 +70,7 @@ class FakeContext(Context):
         settings: Mapping[str, Any] | None = None,
         invoke: Mapping[str, Service[..., Any] | Callable[[Any], Any]] | None = None,
         conn: Mapping[str, Mapping[str, Any]] | None = None,
+        runs: Iterable[Mapping[str, Any]] = (),
         kv: Mapping[str, Any] | None = None,
         dictionaries: Mapping[str, str] | None = None,
         variables: Mapping[str, Any] | None = None,
@@ -89,6 +92,7 @@ class FakeContext(Context):
         self.reply: dict[str, Any] | None = None
         """The arguments of `respond`."""
         self._services, self._conn = {**{s.name: s for s in declared if s.workflow is not None}, **(invoke or {})}, conn or {}
+        self._runs = list(runs)
         self._secrets = dict(secrets or {})
         self._state = State(_copy(kv or {}), dictionaries or {}, _copy(variables or {}))
         self._fakes: dict[str, Fake] = {
@@ -109,6 +113,7 @@ class FakeContext(Context):
             "secret.verify": partial(self._with_key, "hmac.verify"),
             "topic.publish": self._publish,
             "workflow.signal": self._signal,
+            "workflow.read": self._read_run,
             **{name: partial(self._on_database, name, fake) for name, fake in SqlFakes(self._sql).operations().items()},
             **self._state.operations(),
             **(host or {}),
@@ -150,7 +155,20 @@ class FakeContext(Context):
         )
         if not duplicate:
             self.signals.append(signal)
-        return {"duplicate": duplicate}
+        run = self._read_run(signal) or {}
+        return {"duplicate": duplicate, "consumed": signal["name"] in run.get("awaits", ())}
+
+    def _read_run(self, wanted: dict[str, Any]) -> dict[str, Any] | None:
+        started = [{"workflow": run["workflow"], "id": run["id"]} for run in self.started]
+        for run in (*self._runs, *started):
+            if (run["workflow"], run["id"]) == (wanted["workflow"], wanted["run"]):
+                return {**_RUN, "finished": run.get("state") in ("done", "failed", "cancelled"), **run}
+        return None
+
+    def _find_workflow(self, name: str) -> WorkflowService[...] | None:
+        """Returns the workflow with a name, or None if the test has another fake for it or there is none."""
+        target = self._services.get(name) or next((s for s in reversed(declared) if s.name == name), None)
+        return target if isinstance(target, WorkflowService) else None
 
     def _start(self, workflow: WorkflowService[...], input: Any) -> WorkflowStart:
         id = workflow.run_id(input) or f"{self.cid}-{len(self.started) + 1}"

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Mapping
 from contextvars import copy_context
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
@@ -45,7 +45,18 @@ class RunReport:
     steps: list[StepReport]
     elapsed: timedelta
     reason: str | None = None
-    """Why it is parked: unknown_outcome, step_failed, undo_failed or too_large."""
+    """Why it is parked: unknown_outcome, step_failed, undo_failed or too_large.
+
+    It is approval while the run waits for a person, and child for a failure that its parent has received.
+    """
+    workflow: str = ""
+    name: str = ""
+    """The name of a child in its parent."""
+    ask: str | None = None
+    """The question that it still asks a person."""
+    children: list["RunReport"] = field(default_factory=list)
+    rejected_signals: list[dict[str, str]] = field(default_factory=list)
+    """The name of each signal that a node would reject, with the code and message that its sender gets."""
 
 
 def _report(data: dict[str, Any]) -> RunReport:
@@ -53,7 +64,20 @@ def _report(data: dict[str, Any]) -> RunReport:
         part["error"] = from_node(part["error"]) if "error" in part else None
     data["steps"] = [StepReport(**{**step, "at": parse_datetime(step["at"])}) for step in data["steps"]]
     data["elapsed"] = timedelta(milliseconds=data.pop("elapsedMs"))
+    data["children"] = [_report(child) for child in data["children"]]
+    data["rejected_signals"] = data.pop("rejectedSignals")
     return RunReport(**data)
+
+
+def _call(ctx: FakeContext, call: dict[str, Any], now: str) -> dict[str, Any]:
+    with clock.FakeClock(now):
+        return fork(copy_context()).run(ctx._call_step, call)
+
+
+def _describe_child(ctx: FakeContext, child: dict[str, Any], now: str) -> dict[str, Any]:
+    """Returns the signals of a child's workflow, or the outcome of its fake."""
+    workflow = ctx._find_workflow(child["service"])
+    return {"outcome": _call(ctx, child, now)} if workflow is None else {"declared": workflow.signal_schemas}
 
 
 def run_workflow(
@@ -67,7 +91,8 @@ def run_workflow(
 ) -> RunReport:
     """Runs a workflow, and replays its function as a node does. It raises an error if the function has a bug or is not deterministic.
 
-    Steps call the `invoke` fakes of `ctx`. A signal has a "name", and optionally "after", "data", "by" and "id".
+    Steps call the `invoke` fakes of `ctx`. Child workflows run too, unless they have such a fake.
+    A signal has a "name", and optionally "after", "data", "by", "id" and the "child" that receives it, such as "batch 1/item 7".
     `until` stops a run that does not end. All durations count from the start of the run.
     """
     if not isinstance(workflow, WorkflowService):
@@ -80,16 +105,20 @@ def run_workflow(
         "input": checked,
         "start": datetime.fromtimestamp(clock.now(), timezone.utc),
         "signals": [{**signal, "after": duration(signal.get("after"))} for signal in signals],
+        "declared": workflow.signal_schemas,
         **given(cancelAfter=duration(cancel_after), until=duration(until)),
     }
     try:
         task = ctx._node("test.workflow", {"start": scenario})
         while "report" not in task:
             if recorded := task.get("replay"):
-                reply = {"request": workflow.replay(checked_input(workflow, recorded["input"]), recorded)}
+                current = workflow if recorded["id"] == scenario["id"] else ctx._find_workflow(recorded["workflow"])
+                assert current is not None  # _describe_child has found it
+                reply = {"request": current.replay(checked_input(current, recorded["input"]), recorded)}
+            elif "child" in task:
+                reply = {"child": _describe_child(ctx, task["child"], task["now"])}
             else:
-                with clock.FakeClock(task["now"]):
-                    reply = {"outcome": fork(copy_context()).run(ctx._call_step, task["call"])}
+                reply = {"outcome": _call(ctx, task["call"], task["now"])}
             task = ctx._node("test.workflow", reply)
     finally:
         ctx._node("test.workflow", {})

@@ -13,7 +13,7 @@ import { declarations, isService, type Service } from "../service";
 import { readsStored, resultText, storable, withResponses } from "../stored";
 import { runId, workflows } from "../workflow/declare";
 import { parallelFake } from "./parallel";
-import { recordStart, type SentSignal, signalFake, type StartedRun } from "./runs";
+import { type FakeRun, readRun, recordStart, type SentSignal, signalFake, type StartedRun } from "./runs";
 import { insertSecrets, type SecretFakes, secretOps } from "./secrets";
 import { type SqlFake, sqlFakes } from "./sql";
 import type { TestDatabase } from "./sqlite";
@@ -58,6 +58,8 @@ export interface Fakes extends StateFakes {
   remaining?: number | null;
   /** Other services, by name: a function of the input, or the service itself. */
   invoke?: { [service: string]: Service | ((input: any) => unknown) };
+  /** The runs that `ctx.workflow` finds. */
+  runs?: readonly FakeRun[];
   /** Outgoing connections, by name. */
   conn?: { http?: { [connection: string]: HttpFake }; sql?: { [connection: string]: SqlFake | TestDatabase } } & OperatedFakes;
   /** Any host operation, by name, also those of the library until the test ends: `"date.now": () => "2026-03-29T00:00:00Z"`. */
@@ -185,6 +187,12 @@ export class FakeContext extends CallContext implements FakeCtx {
     }
   }
 
+  /** Returns the workflow with a name, or undefined if the test has another fake for it or there is none. */
+  findWorkflow(name: string): Service | undefined {
+    const target = this.#services?.[name] ?? declarations().findLast((s) => s.name === name && workflows.has(s));
+    return isService(target) && workflows.has(target) ? target : undefined;
+  }
+
   get reply(): Reply | null {
     return this.#said.reply;
   }
@@ -236,7 +244,7 @@ function watch(effects: Effects, op: string, args: unknown, run: () => unknown):
 }
 
 /** How a fake context answers each operation. */
-function operations(fakes: Fakes, logs: LogLine[], said: Said, self: () => Ctx): Host {
+function operations(fakes: Fakes, logs: LogLine[], said: Said, self: () => FakeCtx): Host {
   const { effects } = said;
   let depth = 0;
   const invoke = (name: string, input: unknown): unknown => {
@@ -275,7 +283,8 @@ function operations(fakes: Fakes, logs: LogLine[], said: Said, self: () => Ctx):
       return copy({ status: 200, headers: {}, ...inForm(answer, (rest as HttpRequest).as) });
     },
     "topic.publish": publishFake(said.published),
-    "workflow.signal": signalFake(said.signals),
+    "workflow.signal": signalFake(said.signals, fakes.runs),
+    "workflow.read": (wanted: { workflow: string; run: string }) => copy(readRun(wanted, fakes.runs ?? [], self().started)),
     ...sqlFakes(fakes, effects, () => depth),
     ...operatedFakes(fakes),
     ...stateOps(fakes, effects),

@@ -4,14 +4,17 @@ import { type Definition, service, type Service } from "../service";
 import { installGuards } from "./guards";
 import { type Recorded, replay } from "./replay";
 import { checkOptions } from "./requests";
-import type { WorkflowDefinition, WorkflowStart } from "./types";
+import type { SignalSchemas, Workflow, WorkflowDefinition, WorkflowService } from "./types";
+
+/** The declaration of any workflow. */
+export type Declared = Omit<WorkflowDefinition<AnySchema>, "signals"> & { signals?: SignalSchemas };
 
 /** The declarations of the services that are workflows. */
-export const workflows = new WeakMap<Service, WorkflowDefinition<AnySchema>>();
+export const workflows = new WeakMap<Service, Declared>();
 
-function check(def: WorkflowDefinition<AnySchema>): void {
+function check(def: Declared): void {
   const where = `workflow ${def?.name ?? "without a name"}`;
-  checkOptions(where, def, ["name", "doc", "input", "id", "concurrency", "run"]);
+  checkOptions(where, def, ["name", "doc", "input", "id", "concurrency", "signals", "run"]);
   for (const key of def.id === undefined ? (["run"] as const) : (["run", "id"] as const)) {
     if (typeof def[key] !== "function") throw new TypeError(`${where}: ${key} is not a function`);
     if (Object.getPrototypeOf(def[key]) !== Function.prototype) {
@@ -21,10 +24,31 @@ function check(def: WorkflowDefinition<AnySchema>): void {
   if (def.concurrency !== undefined && !(Number.isSafeInteger(def.concurrency) && def.concurrency >= 1)) {
     throw new TypeError(`${where}: concurrency must be a positive integer`);
   }
+  if (def.signals !== undefined) checkSignals(where, def.signals);
+}
+
+function checkSignals(where: string, signals: SignalSchemas): void {
+  if (typeof signals !== "object" || signals === null || Array.isArray(signals)) {
+    throw new TypeError(`${where}: signals must map names to schemas, as in { approved: t.any() }`);
+  }
+  for (const [name, schema] of Object.entries(signals)) {
+    if (name === "" || name.includes(",")) throw new TypeError(`${where}: a signal name cannot be empty or contain a comma`);
+    if (typeof schema?.json !== "object") throw new TypeError(`${where}: the signal ${name} has no schema; use t.object({…}) or t.any()`);
+  }
+}
+
+/** Returns the JSON Schemas of a workflow's signals, or undefined if it declares none. */
+export function signalSchemas({ signals }: Declared): object | undefined {
+  return signals && Object.fromEntries(Object.entries(signals).map(([name, schema]) => [name, schema.json]));
+}
+
+/** Returns the next request of a run. */
+export function nextRequest(def: Declared, input: unknown, recorded: Recorded): object {
+  return replay((w: Workflow) => def.run(w, input), recorded, def.signals);
 }
 
 /** Returns the ID of the run for an input, or undefined if the node chooses it. */
-export function runId(def: WorkflowDefinition<AnySchema>, input: unknown): string | undefined {
+export function runId(def: Declared, input: unknown): string | undefined {
   if (def.id === undefined) return undefined;
   const id = def.id(input);
   if (typeof id === "string" ? id !== "" : typeof id === "bigint" || Number.isSafeInteger(id)) return String(id);
@@ -46,15 +70,17 @@ export function runId(def: WorkflowDefinition<AnySchema>, input: unknown): strin
  * });
  * ```
  */
-export function workflow<I extends AnySchema = Schema<any>>(definition: WorkflowDefinition<I>): Service<Static<I>, WorkflowStart, Given<I>> {
-  const def = definition as WorkflowDefinition<AnySchema>;
+export function workflow<I extends AnySchema = Schema<any>, S extends SignalSchemas | undefined = undefined, R = any>(
+  definition: WorkflowDefinition<I, S, R>,
+): WorkflowService<Static<I>, Given<I>, R> {
+  const def = definition as unknown as Declared;
   check(def);
   installGuards();
   const declared = service({
     name: def.name, doc: def.doc, input: def.input,
     handle(ctx, input) {
       const host = CallContext.hostOf(ctx);
-      if (ctx.channel === "workflow.replay") return replay((w) => def.run(w, input), host("workflow.history", {}) as Recorded);
+      if (ctx.channel === "workflow.replay") return nextRequest(def, input, host("workflow.history", {}) as Recorded);
       return host("workflow.start", { id: runId(def, input) });
     },
   } as Definition<AnySchema, AnySchema>);

@@ -4,8 +4,8 @@ import { nodeHost } from "../host";
 import type { Service } from "../service";
 import { parseStored } from "../stored";
 import { guard } from "./guards";
-import { duration, encode, nonEmpty, stepRequest, waitRequest } from "./requests";
-import type { ParallelStep, Workflow } from "./types";
+import { type Call, duration, encode, nonEmpty, stepRequest, timeText, waitRequest } from "./requests";
+import type { ParallelChild, ParallelStep, Workflow } from "./types";
 
 /** An error as a run stores it. */
 export interface Rejection {
@@ -23,9 +23,9 @@ export interface Recorded {
   history: readonly Entry[] | null;
 }
 
-/** A step's service rejected its input. Unless the function catches this error, the run is undone and fails. */
+/** A step's service rejected its input, or a child run has failed. Unless the function catches this error, the run is undone and fails. */
 export class StepError extends ServiceError {
-  /** The name of the step. */
+  /** The name of the step or child. */
   readonly step: string;
 
   constructor(step: string, { code, message, status, details }: Rejection) {
@@ -88,41 +88,55 @@ function unwind(state: State, request: () => object): never {
 
 const misuse = (state: State, message: string): never => unwind(state, () => { throw new TypeError(message); });
 
-function newWorkflow(state: State, recorded: Recorded): Workflow {
+function callOf(item: ParallelStep | ParallelChild): Call {
+  if ("workflow" in item) {
+    const { name, workflow, input, ...options } = item;
+    return { kind: "child", name, target: workflow, input, options };
+  }
+  const { name, service, input, ...options } = item;
+  return { kind: "step", name, target: service, input, options };
+}
+
+function newWorkflow(state: State, recorded: Recorded, signals: object | undefined): Workflow {
   const history = recorded.history ?? [];
   const suspend = (request: () => object): never => unwind(state, request);
   const match = (kind: string, name = ""): Entry | undefined => {
     const entry = history[state.used];
     return state.end === undefined && entry?.[0] === kind && entry[1] === name ? history[state.used++] : undefined;
   };
-  const matchStep = (name: string, service: Service | string, input: unknown): Entry | undefined => {
+  const matchCall = (kind: Call["kind"], name: string, service: Service | string, input: unknown): Entry | undefined => {
     const entry = history[state.used];
-    if (state.end !== undefined || entry?.[0] !== "step" || entry[1] !== name) return undefined;
+    if (state.end !== undefined || entry?.[0] !== kind || entry[1] !== name) return undefined;
     if (entry[2] !== service && entry[2] !== (service as Service | undefined)?.name) return undefined;
     const text = input === undefined ? "null" : stringify(input) ?? "null";
     return entry[3] === text || sameJson(entry[3] ?? "null", text) ? history[state.used++] : undefined;
   };
-  const suspendStep = (...step: Parameters<typeof stepRequest>): never => suspend(() => ({ steps: [stepRequest(...step)] }));
+  const matchItem = (item: ParallelStep | ParallelChild): Entry | undefined =>
+    ("workflow" in item ? matchCall("child", item.name, item.workflow, item.input) : matchCall("step", item.name, item.service, item.input));
+  const suspendCall = (call: Call): never => suspend(() => ({ steps: [stepRequest(call)] }));
   const value = (kind: string) => (): string => (match(kind) ?? suspend(() => ({ value: kind })))[4] as string;
 
   return {
     id: recorded.id,
     step(name, service, input, options) {
-      const entry = matchStep(name, service, input) ?? suspendStep(name, service, input, options);
+      const entry = matchCall("step", name, service, input) ?? suspendCall({ kind: "step", name, target: service, input, options });
       return entry[5] === null ? entry[4] : resultOf(entry); // saves a call for each replayed step
     },
-    parallel(steps: readonly ParallelStep[]): any {
+    child: (name, workflow, input, options) =>
+      resultOf(matchCall("child", name, workflow, input) ?? suspendCall({ kind: "child", name, target: workflow, input, options })),
+    parallel(steps: readonly (ParallelStep | ParallelChild)[]): any {
       const valid: boolean = Array.isArray(steps) && steps.every((step) => typeof step === "object" && step !== null);
-      if (!valid) misuse(state, "w.parallel: expected a list of { name, service, input }");
-      return steps.map((step, i) => matchStep(step.name, step.service, step.input) ?? suspend(() => ({
-        steps: steps.slice(i).map(({ name, service, input, ...options }) => stepRequest(name, service, input, options)),
-      }))).map(resultOf);
+      if (!valid) misuse(state, "w.parallel: expected a list of { name, service, input } or { name, workflow, input }");
+      return steps.map((step, i) => matchItem(step) ?? suspend(() => ({ steps: steps.slice(i).map(callOf).map(stepRequest) }))).map(resultOf);
     },
     sleep(span) {
       if (!match("sleep")) suspend(() => ({ sleep: duration(span, "the argument of w.sleep") }));
     },
+    sleepUntil(time) {
+      if (!match("sleep")) suspend(() => ({ until: timeText(time) }));
+    },
     wait: (names: string | readonly string[], options?: object) =>
-      (match("wait", String(names)) ?? suspend(() => ({ wait: waitRequest([names].flat(), options) })))[4],
+      (match("wait", String(names)) ?? suspend(() => ({ wait: waitRequest([names].flat(), signals, options) })))[4],
     now: value("now"),
     uuid: value("uuid"),
     fail: (message) => suspend(() => ({ fail: { code: "workflow.failed", message: nonEmpty(message, "the message of w.fail") } })),
@@ -131,11 +145,11 @@ function newWorkflow(state: State, recorded: Recorded): Workflow {
 }
 
 /** Returns the function's next request with the number of entries that it matched, or throws the function's bug. */
-export function replay(run: (w: Workflow) => unknown, recorded: Recorded): object {
+export function replay(run: (w: Workflow) => unknown, recorded: Recorded, signals?: object): object {
   const state: State = { used: 0, caught: 0, end: undefined };
   guard((message) => misuse(state, message));
   try {
-    const result = run(newWorkflow(state, recorded));
+    const result = run(newWorkflow(state, recorded, signals));
     if (result instanceof Promise) {
       result.catch(() => undefined);
       state.end = { bug: new TypeError("the workflow returned a promise; remove async and await, because the methods of w return their results directly") };

@@ -1,8 +1,9 @@
 import random
 import unittest
-from datetime import datetime, timedelta, timezone
+from dataclasses import dataclass
+from datetime import date, datetime, timedelta, timezone
 
-from signalbox import ServiceError, Step, StepError, service, workflow
+from signalbox import Child, ServiceError, Step, StepError, service, workflow
 from signalbox.testing import FakeClock, FakeContext, call, run_workflow
 
 
@@ -19,6 +20,18 @@ def info(ctx):
 def post(ctx, response):
     ctx.conn.http("bank").post("/", json=response)
     fail(402)
+
+
+@dataclass
+class Approval:
+    limit: int = 5
+
+
+@workflow("approval", signals={"approved": Approval, "rejected": None})
+def approval(w, amount):
+    w.step("book", "echo", amount, undo="echo")
+    signal = w.wait(["approved", "rejected"], ask=f"Pay {amount}?")
+    return signal.data.limit if signal.name == "approved" else w.fail("rejected")
 
 
 def run(body, **scenario):
@@ -100,6 +113,41 @@ class Workflows(unittest.TestCase):
         }.items():
             with self.assertRaisesRegex(Exception, message):
                 run(body)
+
+    def test_children(self):
+        def body(w):
+            return [w.child("a", approval, 1, undo="echo"), *w.parallel([Child("b", "approval", 2), Step("c", "echo", 3), Child("d", "echo", 4)])]
+
+        approve = {"name": "approved", "child": "a"}
+        assert run(body, signals=[approve, {"name": "approved", "child": "b", "data": {"limit": 7}}]).result == [5, 7, 3, 4]
+        failed = run(body, signals=[approve, {"name": "rejected", "child": "b", "after": "1d"}])
+        assert (failed.state, failed.children[1].reason, failed.steps[-1].input) == ("failed", "child", {"input": 1, "result": 5})
+        stopped = run(body, cancel_after="1d").children[0]
+        assert (stopped.state, stopped.steps[-1].undo) == ("cancelled", True)
+
+    def test_declared_signals(self):
+        signals = [{"name": "aproved"}, {"name": "approved", "data": {"limit": "x"}}]
+        waiting = run_workflow(approval, 9, FakeContext(invoke={"echo": lambda value: value}), signals=signals)
+        assert (waiting.ask, [s["code"] for s in waiting.rejected_signals]) == ("Pay 9?", ["invalid_input"] * 2)
+        with self.assertRaisesRegex(TypeError, "does not declare"):
+            run_workflow(workflow("typo", signals={})(lambda w: w.wait("x")))
+
+    def test_past_times(self):
+        def body(w):
+            w.sleep_until(w.now() - timedelta(days=1))
+            w.sleep(timedelta(hours=-3))
+            w.sleep_until(date(2027, 1, 3))
+            return w.wait("s", timeout=timedelta(seconds=-1))
+
+        with FakeClock("2027-01-01T00:00:00Z"):
+            assert run(body).elapsed == timedelta(days=2)
+        with self.assertRaisesRegex(TypeError, "no UTC offset"):
+            run(lambda w: w.sleep_until(datetime(2027, 1, 3)))
+
+    def test_read_run(self):
+        ctx = FakeContext(runs=[{"workflow": "approval", "id": "1", "state": "waiting", "awaits": ["approved"]}])
+        assert (ctx.workflow(approval, 1).finished, ctx.workflow(approval, 2)) == (False, None)
+        assert [ctx.signal(approval, 1, name).consumed for name in ("approved", "rejected")] == [True, False]
 
     def test_start_and_signal(self):
         order = workflow("order", id=lambda no: no)(lambda w, no: None)
