@@ -12,7 +12,7 @@ import { notify } from '../../shared/ui/notice'
 import { Failed, Shown } from '../../shared/ui/states'
 import { optionalText, t } from '../../text'
 import { ActionFields } from './ActionFields'
-import { commandsOf, type Draft, type Group, groupsOf, isDecision, isDestructive, mayHaveHappened, requestOf, type Verb } from './actions'
+import { commandsOf, type Draft, type Group, groupsOf, isChecked, isDecision, isDestructive, mayHaveHappened, requestOf, type Verb } from './actions'
 import { type Batch, useBatch } from './batch'
 import { stepLabel } from './labels'
 import { useAllRuns } from './queries'
@@ -31,16 +31,16 @@ export function ActionDialog({ cluster, preset, runs, onClose }: Intent & { clus
   const groups = useMemo(() => (isDecision(verb) ? groupsOf(verb, eligible) : []), [eligible, verb])
   const [group, setGroup] = useState(groups.length === 1 ? groups[0] : undefined)
   const batch = useBatch(cluster, verb, ({ request, outcomes: [first] }) => {
-    if (request.dry_run || runs.length > 1 || !first?.changed || first.detail) return
+    if (request.dry_run || runs.length > 1 || !first?.changed || first.detail || first.warnings) return
     notify(t(`workflows.done.${verb}`, { n: 1 }))
     onClose()
   })
-  const brief = batch.running && runs.length === 1 && verb !== 'migrate' // the button's spinner is enough
+  const brief = batch.running && runs.length === 1 && !isChecked(verb) // the button's spinner is enough
   if (batch.progress && !brief && showsResults(batch)) return <Results cluster={cluster} verb={verb} batch={batch} progress={batch.progress} onClose={onClose} />
   const targets = isDecision(verb) ? group?.runs ?? [] : eligible
   const complete = requestOf(draft, targets, group?.step)
-  const request = complete && verb === 'migrate' ? { ...complete, dry_run: true } : complete
-  const risky = verb === 'cancel' || (verb === 'retry' && mayHaveHappened(group?.step))
+  const request = complete && isChecked(verb) ? { ...complete, dry_run: true } : complete
+  const risky = verb === 'cancel' || verb === 'close' || (verb === 'retry' && mayHaveHappened(group?.step))
   return (
     <Confirm
       {...(isDestructive(verb) && { cluster })} title={t(`workflows.action.${verb}`)} action={t(`workflows.submit.${verb}`, { n: targets.length })} dismiss={t('action.close')}
@@ -52,7 +52,7 @@ export function ActionDialog({ cluster, preset, runs, onClose }: Intent & { clus
         {targets.length > 0 && <Targets runs={targets} group={group} />}
         {eligible.length === 0 && <p>{t('workflows.noneEligible')}</p>}
         {targets.length > 0 && targets.length < runs.length && <p className="quiet">{t('workflows.skipped', { n: runs.length - targets.length })}</p>}
-        {targets.length > 0 && <ActionFields draft={draft} runs={targets} step={group?.step} set={(change) => setDraft({ ...draft, ...change })} />}
+        {targets.length > 0 && <ActionFields cluster={cluster} draft={draft} runs={targets} step={group?.step} set={(change) => setDraft({ ...draft, ...change })} />}
         {batch.error && <Failed error={batch.error} />}
       </Stack>
     </Confirm>
@@ -67,8 +67,10 @@ function showsResults({ progress, error }: Batch): boolean {
 
 /** Lists all runs that the filter selects, and then asks about them. */
 export function FilterActionDialog({ cluster, verb, filter, onClose }: { cluster: Cluster; verb: Verb; filter: RunFilter; onClose: () => void }) {
-  const runs = useAllRuns(cluster.id, filter)
-  if (runs.data) return <ActionDialog cluster={cluster} preset={{ verb }} runs={runs.data} onClose={onClose} />
+  const runs = useAllRuns(cluster.id, { ...filter, state: filter.state ?? (verb === 'rerun' || verb === 'close' ? 'failed' : 'open') })
+  // Closed runs start again only if the filter asks for them.
+  const wanted = verb === 'rerun' && !filter.reason ? runs.data?.filter((run) => !run.reason) : runs.data
+  if (wanted) return <ActionDialog cluster={cluster} preset={{ verb }} runs={wanted} onClose={onClose} />
   return <Dialog title={t(`workflows.action.${verb}`)} size="lg" onClose={onClose}><Shown of={runs}>{() => null}</Shown></Dialog>
 }
 

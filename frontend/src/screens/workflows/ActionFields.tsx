@@ -1,17 +1,22 @@
 // What each action does, and the fields that it needs.
-import { Checkbox, Radio, Textarea, TextInput } from '@mantine/core'
-import type { WorkflowEvent, WorkflowRun } from '../../api/types'
+import { Checkbox, NativeSelect, Radio, Textarea, TextInput } from '@mantine/core'
+import type { Cluster, WorkflowEvent, WorkflowRun, WorkflowRunDetail } from '../../api/types'
+import { Failed } from '../../shared/ui/states'
+import { At } from '../../shared/ui/time'
+import { TimeInput } from '../../shared/ui/TimeInput'
 import { t } from '../../text'
-import { type Draft, isInvalid, mayHaveHappened } from './actions'
+import { type Draft, hasUnknownStep, isInvalid, mayHaveHappened } from './actions'
+import { useWorkflows } from './queries'
 
 interface Props {
+  cluster: Cluster
   draft: Draft
-  runs: readonly WorkflowRun[]
+  runs: readonly (WorkflowRun & Pick<WorkflowRunDetail, 'ask'>)[]
   step: WorkflowEvent | undefined
   set: (change: Partial<Draft>) => void
 }
 
-const forms = { signal: Signal, retry: Retry, settle: Settle, cancel: Cancel, resume: Resume, migrate: Migrate }
+const forms = { signal: Signal, retry: Retry, settle: Settle, cancel: Cancel, resume: Resume, migrate: Migrate, rerun: Rerun, close: Close, extend: Extend }
 
 export function ActionFields(props: Props) {
   const Form = forms[props.draft.verb]
@@ -33,6 +38,7 @@ function Signal({ draft, runs, set }: Props) {
   const early = runs.filter((run) => !run.awaits?.includes(signal.trim())).length
   return (
     <>
+      {runs.length === 1 && runs[0]?.ask && <p className="run-ask">{runs[0].ask}</p>}
       <TextInput label={t('workflows.signal.name')} maxLength={200} data-autofocus value={signal} onChange={(event) => set({ signal: event.currentTarget.value })} />
       {awaited.length > 0 && (
         <div className="chips">{awaited.slice(0, 20).map((name) => <button key={name} type="button" className="chip" aria-pressed={name === signal} onClick={() => set({ signal: name })}>{name}</button>)}</div>
@@ -73,7 +79,7 @@ function Cancel({ draft: { reason = '' }, runs, set }: Props) {
   return (
     <>
       <p>{t('workflows.cancel.help')}</p>
-      {runs.some((run) => run.pending?.some(({ status }) => status === 'unknown')) && <div className="box warn">{t('workflows.cancel.unknown')}</div>}
+      {runs.some(hasUnknownStep) && <div className="box warn">{t('workflows.cancel.unknown')}</div>}
       <TextInput label={t('workflows.why')} maxLength={500} data-autofocus value={reason} onChange={(event) => set({ reason: event.currentTarget.value })} />
     </>
   )
@@ -89,6 +95,48 @@ function Resume({ draft: { unconfirmed = false }, set }: Props) {
   )
 }
 
-function Migrate() {
-  return <p>{t('workflows.migrate.help')}</p>
+function Migrate({ cluster, draft: { to = '' }, runs, set }: Props) {
+  const workflows = useWorkflows(cluster.id)
+  const deployed = workflows.data?.filter(({ hash }) => hash).map(({ name }) => name) ?? []
+  const own = new Set(runs.map((run) => run.workflow))
+  const others = own.size === 1 ? deployed.filter((name) => !own.has(name)) : []
+  return (
+    <>
+      <p>{t('workflows.migrate.help')}</p>
+      {others.length > 0 && (
+        <NativeSelect
+          label={t('workflows.migrate.to')} description={t('workflows.migrate.to.help')} value={to} onChange={(event) => set({ to: event.currentTarget.value })}
+          data={[{ value: '', label: t('workflows.migrate.sameName') }, ...others]}
+        />
+      )}
+      {workflows.error && <Failed error={workflows.error} />}
+    </>
+  )
+}
+
+function Rerun() {
+  return <p>{t('workflows.rerun.help')}</p>
+}
+
+function Close({ draft, runs, set }: Props) {
+  const open = runs.filter((run) => run.state !== 'failed').length
+  return (
+    <>
+      {open < runs.length && <p>{t('workflows.close.failed')}</p>}
+      {open > 0 && <div className="box warn">{t('workflows.close.open', { n: open })}</div>}
+      {runs.some(hasUnknownStep) && <Checkbox label={t('workflows.close.unknown')} checked={draft.acknowledged ?? false} onChange={(event) => set({ acknowledged: event.currentTarget.checked })} />}
+      <TextInput label={t('workflows.why')} maxLength={500} data-autofocus value={draft.reason ?? ''} onChange={(event) => set({ reason: event.currentTarget.value })} />
+    </>
+  )
+}
+
+function Extend({ draft: { until = '' }, runs, set }: Props) {
+  const due = runs.length === 1 ? runs[0]?.due : undefined
+  return (
+    <>
+      <p>{t('workflows.extend.help')}</p>
+      {due && <p>{t('workflows.extend.current')} <At at={due} /></p>}
+      <TimeInput withDate w={260} label={t('workflows.extend.until')} required data-autofocus value={until} onChange={(next) => set({ until: next })} />
+    </>
+  )
 }

@@ -23,7 +23,7 @@ export function Filters({ cluster, workflows, filter }: { cluster: Cluster; work
     <>
       <div className="toolbar">
         <SearchField value={q ?? ''} onChange={(next) => put({ ...filter, q: next })} />
-        {(state === 'parked' || reason) && (
+        {(['parked', 'waiting', 'failed', 'cancelled'].includes(state ?? '') || reason) && (
           <NativeSelect
             aria-label={t('workflows.why')} value={reason ?? ''} onChange={(event) => put({ ...filter, reason: event.currentTarget.value })}
             data={[{ value: '', label: t('workflows.anyReason') }, ...reasons.map((value) => ({ value, label: reasonLabel(value) }))]}

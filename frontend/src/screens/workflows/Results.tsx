@@ -6,7 +6,7 @@ import { Dialog } from '../../shared/ui/Dialog'
 import { most, Rest } from '../../shared/ui/Rest'
 import { Failed } from '../../shared/ui/states'
 import { t } from '../../text'
-import type { Verb } from './actions'
+import { isChecked, type Verb } from './actions'
 import { type Batch, type Progress, withoutUnavailable } from './batch'
 
 export function Results({ cluster, verb, batch, progress, onClose }: { cluster: Cluster; verb: Verb; batch: Batch; progress: Progress; onClose: () => void }) {
@@ -18,35 +18,42 @@ export function Results({ cluster, verb, batch, progress, onClose }: { cluster: 
   const remaining = request.runs.length - outcomes.length
   const failed = error !== null || unchanged.some((one) => one.code === 'unavailable')
   const processed = t('workflows.progress', { done: outcomes.length, n: request.runs.length })
-  const apply = () => batch.send({ request: { ...request, dry_run: false, runs: changed.map(({ workflow, id }) => ({ workflow, id })) }, outcomes: [] })
+  const apply = () => batch.send({ request: { ...request, dry_run: false, runs: request.runs.filter((_, i) => outcomes[i]?.changed) }, outcomes: [] })
+  const checked = isChecked(verb) ? verb : 'migrate'
   return (
     <Dialog title={t(`workflows.action.${verb}`)} size="lg" closeOnClickOutside={false} onClose={onClose}>
       {running && <Bar value={100 * outcomes.length / request.runs.length} aria-label={processed} mb="sm" />}
       <p role="status">
-        <strong>{remaining > 0 ? processed : t(planned ? 'workflows.migrate.plan' : `workflows.done.${verb}`, { n: changed.length })}</strong>
+        <strong>{remaining > 0 ? processed : t(planned ? `workflows.${checked}.plan` : `workflows.done.${verb}`, { n: changed.length })}</strong>
         {' '}{planned ? t('workflows.migrate.dryRun') : unchanged.length > 0 && t('workflows.unchanged', { n: unchanged.length })}
       </p>
       {error && <><Failed error={error} /><p>{t('workflows.repeatable')}</p></>}
-      {outcomes.length > 0 && <Outcomes cluster={cluster} outcomes={[...unchanged, ...changed.filter((one) => one.detail), ...changed.filter((one) => !one.detail)]} planned={planned} />}
+      {outcomes.length > 0 && <Outcomes cluster={cluster} outcomes={[...unchanged, ...changed.toSorted((a, b) => weight(b) - weight(a))]} planned={planned ? checked : undefined} />}
       <div className="row end">
         {running ? <Button variant="default" onClick={batch.stop}>{t('resend.stop')}</Button> : <Button variant="default" onClick={onClose}>{t('action.close')}</Button>}
         {!running && (remaining > 0 || failed) && <Button onClick={() => batch.send(withoutUnavailable(progress))}>{t(failed ? 'action.retry' : 'workflows.continue')}</Button>}
-        {planned && remaining === 0 && changed.length > 0 && <Button disabled={running} onClick={apply}>{t('workflows.migrate.apply', { n: changed.length })}</Button>}
+        {planned && remaining === 0 && changed.length > 0 && <Button disabled={running} onClick={apply}>{t(`workflows.${checked}.apply`, { n: changed.length })}</Button>}
       </div>
     </Dialog>
   )
 }
 
-function Outcomes({ cluster, outcomes, planned }: { cluster: Cluster; outcomes: WorkflowOutcome[]; planned: boolean }) {
-  const [yes, no] = planned ? [t('workflows.outcome.movable'), t('workflows.outcome.stays')] : [t('workflows.outcome.changed'), t('workflows.outcome.unchanged')]
+/** Outcomes with warnings are shown first, because the list is truncated. */
+const weight = ({ warnings, detail }: WorkflowOutcome): number => (warnings?.length ?? 0) * 2 + (detail ? 1 : 0)
+
+function Outcomes({ cluster, outcomes, planned }: { cluster: Cluster; outcomes: WorkflowOutcome[]; planned: 'migrate' | 'rerun' | undefined }) {
+  const [yes, no] = planned ? [t(planned === 'rerun' ? 'workflows.outcome.rerunnable' : 'workflows.outcome.movable'), t('workflows.outcome.stays')] : [t('workflows.outcome.changed'), t('workflows.outcome.unchanged')]
   return (
     <div className="run-outcomes" tabIndex={0} role="group" aria-label={t('workflows.runs')}>
       <table className="plain">
         <tbody>
-          {outcomes.slice(0, most).map(({ workflow, id, changed, code, detail }) => (
+          {outcomes.slice(0, most).map(({ workflow, id, changed, code, detail, warnings = [] }) => (
             <tr key={`${workflow}/${id}`}>
               <td><a href={runAt(cluster.id, workflow, id)} title={workflow}>{id}</a></td>
-              <td><span className="badge" data-tone={changed ? 'ok' : code && 'critical'}>{changed ? yes : no}</span> {detail}</td>
+              <td>
+                <span className="badge" data-tone={changed ? 'ok' : code && 'critical'}>{changed ? yes : no}</span> {detail}
+                {warnings.map((warning) => <div key={warning} className="warn-text">{warning}</div>)}
+              </td>
             </tr>
           ))}
         </tbody>

@@ -88,10 +88,12 @@ function NoRuns({ cluster, filter: { workflow, ...rest } }: { cluster: Cluster; 
 
 /** Why a run is stopped, or when it continues. */
 function Note({ run }: { run: WorkflowRun }) {
-  if (run.reason) return <span className="bad-text" title={run.problem}>{reasonLabel(run.reason)}</span>
+  if (run.reason === 'approval' && run.due) return <span>{reasonLabel(run.reason)} · <In at={run.due} /></span>
+  if (run.reason) return <span className={run.state === 'parked' ? 'bad-text' : undefined} title={run.problem}>{reasonLabel(run.reason)}</span>
   if (run.overdue) return <span className="warn-text">{stateLabel('overdue')}</span>
   if (run.due && retryingStep(run)) return <span className="warn-text" title={run.problem}>{t('workflows.nextAttempt')} <In at={run.due} /></span>
   if (run.undoing) return t('workflows.undoing')
+  if (run.open_children) return <span className="quiet">{t('workflows.awaitsChildren', { n: run.open_children })}</span>
   return run.due && run.state === 'waiting' && <span className="quiet">{t(run.awaits ? 'workflows.timeout' : 'workflows.continues')} <In at={run.due} /></span>
 }
 

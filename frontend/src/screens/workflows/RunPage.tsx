@@ -5,7 +5,7 @@ import { problemOf } from '../../api/http'
 import { sees } from '../../api/role'
 import type { Cluster, Role, WorkflowRunDetail } from '../../api/types'
 import { useReadRole } from '../../shared/messages/queries'
-import { keyAt, messagesAt, runsAt, traceAt } from '../../shared/router/behind'
+import { keyAt, messagesAt, runAt, runsAt, traceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
@@ -13,6 +13,7 @@ import { At } from '../../shared/ui/time'
 import { t } from '../../text'
 import { ActionDialog, type Intent } from './ActionDialog'
 import { offered } from './actions'
+import { Children } from './Children'
 import { RunState } from './labels'
 import { useRun, useRunContent } from './queries'
 import { Status } from './Status'
@@ -34,7 +35,7 @@ export function RunPage({ cluster, workflow, id }: { cluster: Cluster; workflow:
           <div className="actions">
             <CopyCommand cluster={cluster} words={['workflow', 'show', workflow, id]} />
             <Button variant="default" component="a" href={messagesAt(cluster.id, { key: `run=${id}` })}>{t('place.messages')}</Button>
-            {offered(cluster, [run]).filter((verb) => ['signal', 'migrate', 'cancel'].includes(verb)).map((verb) => (
+            {offered(cluster, [run]).filter((verb) => ['signal', 'rerun', 'migrate', 'cancel', 'close'].includes(verb)).map((verb) => (
               <Button key={verb} variant="default" onClick={() => setIntent({ preset: { verb }, runs: [run] })}>{t(`workflows.action.${verb}`)}</Button>
             ))}
           </div>
@@ -51,22 +52,24 @@ export function RunPage({ cluster, workflow, id }: { cluster: Cluster; workflow:
 function Body({ cluster, run, onAct }: { cluster: Cluster; run: WorkflowRunDetail; onAct: (intent: Intent) => void }) {
   const [asked, setAsked] = useState(false)
   const role = useReadRole(cluster) as Role
-  const content = useRunContent(cluster.id, run, asked)
+  const readable = sees(cluster, role)
+  const wanted = asked || (readable && run.reason === 'approval') // the question is content
+  const content = useRunContent(cluster.id, run, wanted)
   // The actions and being overdue can change without a new version.
   const current = content.data?.version === run.version ? { ...content.data, actions: run.actions, overdue: run.overdue ?? false } : run
-  const readable = sees(cluster, role)
   const note = content.data ? content.data.withheld ?? (content.data.redacted && t('workflows.redacted')) : t('trace.content.audit')
   return (
     <>
       <Status cluster={cluster} run={current} onAct={onAct} />
       <Facts cluster={cluster} run={run} />
+      <Children cluster={cluster} runs={run.children ?? []} />
       <div className="toolbar run-heading">
         <h2>{t('workflows.timeline')}</h2>
         <span className="push quiet small">{readable ? note : t('workflows.withheld', { role })}</span>
-        {readable && !asked && <Button variant="default" onClick={() => setAsked(true)}>{t('workflows.showContent')}</Button>}
+        {readable && !wanted && <Button variant="default" onClick={() => setAsked(true)}>{t('workflows.showContent')}</Button>}
       </div>
       {content.error && <Failed error={content.error} retry={() => void content.refetch()} />}
-      <Timeline cluster={cluster} run={content.data ?? run} />
+      <Timeline cluster={cluster} run={(wanted && content.data) || run} />
     </>
   )
 }
@@ -78,6 +81,7 @@ function Facts({ cluster, run }: { cluster: Cluster; run: WorkflowRunDetail }) {
   return (
     <dl className="facts">
       {fact(t('outcomes.column.started'), <><At at={run.started} /><span className="quiet">{run.channel}</span>{run.cid && <a href={traceAt(cluster.id, run.cid)}>{t('workflows.message')}</a>}</>)}
+      {run.parent && fact(t('workflows.parent'), <><a href={runAt(cluster.id, run.parent.workflow, run.parent.id)}>{run.parent.id}</a><span className="quiet">{run.parent.workflow}</span></>)}
       {keys.length > 0 && fact(t('businessKeys.title'), keys.map((key) => <a key={key} href={keyAt(cluster.id, key)}>{key}</a>))}
       {fact(t('service.hash'), <><a className="mono" href={source}>{run.hash.slice(0, 12)}</a>{run.actions.includes('migrate') && <span className="quiet">{t('workflows.otherVersion')}</span>}</>)}
     </dl>

@@ -2,14 +2,13 @@
 import { Button } from '@mantine/core'
 import type { Cluster, WorkflowEvent, WorkflowRunDetail } from '../../api/types'
 import { errorText } from '../../shared/messages/words'
-import { traceAt } from '../../shared/router/behind'
+import { runAt, traceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
 import { copyText } from '../../shared/ui/copy'
 import { At, In } from '../../shared/ui/time'
 import { optionalText, t } from '../../text'
 import type { Intent } from './ActionDialog'
 import { type Draft, isRetryable, mayHaveHappened, needsDecision, offered, retryingStep } from './actions'
-import { isOpen } from './filter'
 import { reasonLabel, spaced, stateLabel, stepLabel } from './labels'
 import { Value } from './Timeline'
 
@@ -20,12 +19,14 @@ interface Props {
 }
 
 export function Status(props: Props) {
-  const { state, overdue, warning, error } = props.run
+  const { id, state, reason, undoing, overdue, warning, error, moved_to: movedTo } = props.run
   return (
     <div className="run-status">
       {overdue && <div className="box warn" role="status"><strong>{stateLabel('overdue')}</strong><p>{t('workflows.overdue.help')}</p><Act {...props} preset={{ verb: 'retry' }} /></div>}
       {warning && <div className="box warn" role="status">{warning}</div>}
-      {error && <div className="box"><strong>{isOpen(state) ? t('workflows.undoing') : stateLabel(state)}</strong><p>{errorText(error.message)}</p></div>}
+      {error && <div className="box"><strong>{undoing ? t('workflows.undoing') : stateLabel(state)}</strong><p>{errorText(error.message)}</p></div>}
+      {reason === 'closed' && <div className="box"><strong>{reasonLabel(reason)}</strong><p>{t('workflows.closed.help')}</p></div>}
+      {movedTo && <div className="box"><strong>{reasonLabel('moved')}</strong><p><a href={runAt(props.cluster.id, movedTo, id)}>{t('workflows.movedTo', { name: movedTo })}</a></p></div>}
       {state === 'waiting' && <Waiting {...props} />}
       {!overdue && <Retrying {...props} />}
       {state === 'parked' && <Parked {...props} />}
@@ -47,13 +48,17 @@ function Act({ cluster, run, onAct, preset, label, primary = false }: Props & { 
 }
 
 function Waiting(props: Props) {
-  const { awaits, due } = props.run
+  const { awaits, due, ask, reason, open_children: children } = props.run
+  if (children) return <div className="box"><strong>{t('workflows.awaitsChildren', { n: children })}</strong></div>
+  if (reason === 'not_started') return <div className="box warn"><strong>{reasonLabel(reason)}</strong><p>{t('workflows.notStarted.help')} {due && <At at={due} />}</p></div>
   return (
     <div className="box">
       <strong>{awaits ? t('workflows.awaits', { names: awaits.join(', ') }) : t('workflows.sleeping')}</strong>
+      {reason === 'approval' && <p className={ask ? 'run-ask' : 'quiet'}>{ask ?? t('workflows.ask.hidden')}</p>}
       <p>{due ? <>{t(awaits ? 'workflows.timeout' : 'workflows.continues')} <In at={due} /> · <At at={due} /></> : t('workflows.noTimeout')}</p>
       <div className="row wrap">
         {awaits?.map((signal) => <Act key={signal} {...props} preset={{ verb: 'signal', signal }} label={t('workflows.signal.send', { name: signal })} primary />)}
+        <Act {...props} preset={{ verb: 'extend' }} />
       </div>
     </div>
   )

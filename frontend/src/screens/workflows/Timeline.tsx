@@ -4,13 +4,14 @@ import { createElement, memo } from 'react'
 import { writeJSON } from '../../api/json'
 import type { Cluster, WorkflowEvent, WorkflowRunDetail } from '../../api/types'
 import { errorText } from '../../shared/messages/words'
-import { traceAt } from '../../shared/router/behind'
+import { runAt, traceAt } from '../../shared/router/behind'
 import { currentLanguage, fill, optionalText, t, time, timeAs, took } from '../../text'
 import { needsDecision } from './actions'
 import { spaced } from './labels'
 
 const icons: Readonly<Record<string, LucideIcon>> = {
   start: Play, restart: RotateCw, step: Check, undo: Undo2, sleep: Clock, wait: Clock, signal: Mail, fail: X, cancel: Ban, retry: RotateCw, resume: Play, done: Flag,
+  rerun: RotateCw, close: Ban, extend: Clock, child: Play, child_end: Check,
 }
 
 export function Timeline({ cluster, run }: { cluster: Cluster; run: WorkflowRunDetail }) {
@@ -21,9 +22,10 @@ export function Timeline({ cluster, run }: { cluster: Cluster; run: WorkflowRunD
   )
 }
 
-function titleOf({ kind, name = '', signal }: WorkflowEvent): string {
+function titleOf({ kind, name = '', signal, due }: WorkflowEvent): string {
   if (kind === 'wait') return signal ? t('workflows.event.wait', { name: signal }) : t('workflows.event.timeout', { name: spaced(name) })
-  return fill(optionalText(`workflows.event.${kind}`) ?? kind, { name: kind === 'migrate' ? name.slice(0, 12) : name }, currentLanguage())
+  if (kind === 'extend' && due) return t('workflows.event.extend', { time: time(due) })
+  return fill(optionalText(`workflows.event.${kind}`) ?? kind, { name: kind === 'migrate' || kind === 'rerun' ? name.slice(0, 12) : name }, currentLanguage())
 }
 
 const isCall = ({ kind }: WorkflowEvent): boolean => kind === 'step' || kind === 'undo'
@@ -32,7 +34,7 @@ function markOf(event: WorkflowEvent): { icon: LucideIcon; tone?: string } {
   const { kind, status, error } = event
   if (needsDecision(event)) return { icon: status === 'unknown' ? CircleHelp : X, tone: 'critical' }
   if (status) return { icon: Clock, tone: 'accent' }
-  if (error && kind !== 'cancel' && kind !== 'retry') return { icon: X, tone: 'critical' }
+  if (error && kind !== 'cancel' && kind !== 'close' && kind !== 'retry') return { icon: X, tone: 'critical' }
   return { icon: icons[kind] ?? Dot, ...((kind === 'step' || kind === 'done') && { tone: 'ok' }) }
 }
 
@@ -51,9 +53,11 @@ const Entry = memo(function Entry({ cluster, event }: { cluster: string; event: 
           {by && event.kind !== 'wait' && <span>{t(isCall(event) ? 'workflows.settledBy' : 'messages.by', { name: by })}</span>}
           {status && <span className="badge" data-tone={tone}>{optionalText(`workflows.status.${status}`) ?? status}</span>}
           <span className="quiet small">{facts.join(' · ')}</span>
+          {event.run && <a className="small push" href={runAt(cluster, event.service ?? '', event.run)}>{t('workflows.open')}</a>}
           {cid && <a className="small push" href={traceAt(cluster, cid)}>{t('workflows.message')}</a>}
         </div>
         {key && isCall(event) && <div className="quiet small">{t('workflows.key')} <code>{key}</code></div>}
+        {event.ask && <div className="run-ask">{event.ask}</div>}
         {error && <div className={tone === 'critical' ? 'bad-text' : 'quiet'}>{errorText(error.message)}</div>}
         <div className="run-values">
           <Value label={t(event.kind === 'signal' ? 'workflows.data' : 'trace.input')} value={event.input} />

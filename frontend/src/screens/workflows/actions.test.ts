@@ -73,3 +73,10 @@ it('approves only the wait that was shown', () => {
 it('selects an undo by its own label', () => {
   expect(requestOf({ verb: 'retry', acknowledged: true }, [run('a'), run('b')], { ...charge, kind: 'undo' })?.step).toBe('undo charge')
 })
+
+it('repairs only the version that was shown, and closes an unknown outcome only after an acknowledgment', () => {
+  expect(requestOf({ verb: 'rerun' }, [run('a')])?.runs).toEqual([{ workflow: 'w', id: 'a', version: 7 }])
+  expect(requestOf({ verb: 'extend' }, [run('a')])).toBeUndefined()
+  expect(requestOf({ verb: 'extend', until: '2030-05-01T09:00' }, [run('a')])?.until).toBe(new Date(2030, 4, 1, 9).toISOString())
+  expect([false, true].map((acknowledged) => requestOf({ verb: 'close', acknowledged }, [run('a'), run('b', charge)])?.runs.length)).toEqual([undefined, 2])
+})

@@ -4,7 +4,7 @@ import { may } from '../../api/role'
 import type { Cluster, WorkflowAction, WorkflowEvent, WorkflowRun } from '../../api/types'
 import type { Words } from '../../shared/router/actions'
 
-export const verbs = ['signal', 'retry', 'settle', 'resume', 'migrate', 'cancel'] as const
+export const verbs = ['signal', 'retry', 'settle', 'resume', 'extend', 'rerun', 'migrate', 'cancel', 'close'] as const
 export type Verb = (typeof verbs)[number]
 
 export const permitted = (cluster: Cluster): Verb[] => verbs.filter((verb) => may(cluster, verb === 'migrate' ? 'developer' : 'operator'))
@@ -13,7 +13,13 @@ export const permitted = (cluster: Cluster): Verb[] => verbs.filter((verb) => ma
 export const offered = (cluster: Cluster, runs: readonly WorkflowRun[]): Verb[] => permitted(cluster).filter((verb) => runs.some((run) => run.actions.includes(verb)))
 
 /** Whether a protected cluster requires its name. */
-export const isDestructive = (verb: Verb): boolean => verb === 'cancel' || verb === 'resume'
+export const isDestructive = (verb: Verb): boolean => verb === 'cancel' || verb === 'resume' || verb === 'close'
+
+/** Whether the action starts with a dry run, whose outcomes the operator confirms. */
+export const isChecked = (verb: Verb): verb is 'migrate' | 'rerun' => verb === 'migrate' || verb === 'rerun'
+
+/** Whether one of the run's steps may have happened. */
+export const hasUnknownStep = (run: WorkflowRun): boolean => run.pending?.some(mayHaveHappened) ?? false
 
 export const needsDecision = ({ status = '' }: WorkflowEvent): boolean => ['unknown', 'failed', 'too_large'].includes(status)
 
@@ -57,10 +63,14 @@ export interface Draft {
   json?: string
   happened?: boolean | undefined
   reason?: string
-  /** The operator accepts that a retry can repeat an effect. */
+  /** The operator accepts that a retry can repeat an effect, or that closing drops an unknown outcome. */
   acknowledged?: boolean
   /** Resume without a decision about each run's next step. */
   unconfirmed?: boolean
+  /** The new deadline as a local time, YYYY-MM-DDTHH:MM. */
+  until?: string
+  /** The workflow's new name. */
+  to?: string
 }
 
 /** Returns undefined for an empty or invalid text. */
@@ -90,18 +100,27 @@ function optionsOf(draft: Draft, step: WorkflowEvent | undefined): Options | und
   return verb === 'cancel' ? { reason: reason.trim() } : {}
 }
 
+function repairOptionsOf({ verb, until, to, reason = '', acknowledged }: Draft, runs: readonly WorkflowRun[]): Options | undefined {
+  if (verb === 'extend') return until ? { until: new Date(until).toISOString() } : undefined
+  if (verb === 'close') return runs.some(hasUnknownStep) && !acknowledged ? undefined : { reason: reason.trim() }
+  return to ? { to } : {}
+}
+
+/** Whether the action must not apply once another operator has changed the run. */
+const isRepair = (verb: Verb): boolean => verb === 'rerun' || verb === 'close' || verb === 'extend'
+
 /** Whether the action decides about one attempt, and must not apply once the run has changed. */
 export const isDecision = (verb: Verb): boolean => verb === 'retry' || verb === 'settle'
 
 /** Returns undefined while a field is missing or invalid. */
 export function requestOf(draft: Draft, runs: readonly WorkflowRun[], step?: WorkflowEvent): WorkflowAction | undefined {
-  const options = optionsOf(draft, step)
+  const options = isRepair(draft.verb) || draft.verb === 'migrate' ? repairOptionsOf(draft, runs) : optionsOf(draft, step)
   if (!options || runs.length === 0) return undefined
   // Parallel steps can share a name, but a key belongs to one run.
   const label = step?.kind === 'undo' ? `undo ${step.name}` : step?.name
   const selector = runs.length === 1 ? step?.key : label
   // An approval applies only to the wait that the user saw.
-  const isConditional = (awaits: readonly string[] = []): boolean => isDecision(draft.verb) || awaits.includes(options.signal ?? '')
+  const isConditional = (awaits: readonly string[] = []): boolean => isDecision(draft.verb) || isRepair(draft.verb) || awaits.includes(options.signal ?? '')
   return { ...options, ...(selector && { step: selector }), runs: runs.map(({ workflow, id, version, awaits }) => ({ workflow, id, ...(isConditional(awaits) && { version }) })) }
 }
 
@@ -109,6 +128,7 @@ export function requestOf(draft: Draft, runs: readonly WorkflowRun[], step?: Wor
 export function commandsOf(verb: Verb, request: WorkflowAction): Words[] {
   const values = {
     '-d': writeJSON(request.data), '--id': request.signal_id, '--step': request.step, '--result': writeJSON(request.result), '--fail': request.fail, '--message': request.reason,
+    '--until': request.until, '--to': request.to,
   }
   const flags = [...Object.entries(values).filter(([, value]) => value).flat(), request.confirm === false && '--confirm=false', request.dry_run && '--dry-run']
   return request.runs.map(({ workflow, id, version }) => ['workflow', verb, workflow, id, request.signal, ...flags, ...(version ? ['--version', String(version)] : [])])

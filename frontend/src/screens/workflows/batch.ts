@@ -15,6 +15,9 @@ const operations = {
   cancel: api.cancelWorkflowRuns,
   resume: api.resumeWorkflowRuns,
   migrate: api.migrateWorkflowRuns,
+  rerun: api.rerunWorkflowRuns,
+  close: api.closeWorkflowRuns,
+  extend: api.extendWorkflowRuns,
 }
 
 /** A request, and the outcomes of its first runs. */

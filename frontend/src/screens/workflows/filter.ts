@@ -4,7 +4,7 @@ import type { Words } from '../../shared/router/actions'
 import type { RunFilter } from '../../shared/router/behind'
 
 export const filterFields = ['workflow', 'state', 'step', 'reason', 'q'] as const
-export const reasons = ['unknown_outcome', 'step_failed', 'undo_failed', 'not_deterministic', 'code_failed', 'too_large'] as const
+export const reasons = ['unknown_outcome', 'step_failed', 'undo_failed', 'not_deterministic', 'code_failed', 'too_large', 'approval', 'not_started', 'closed', 'moved', 'child'] as const
 
 const openStates = ['running', 'waiting', 'parked', 'paused']
 const states = ['open', ...openStates, 'overdue', 'done', 'failed', 'cancelled']

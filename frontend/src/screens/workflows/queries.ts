@@ -31,7 +31,7 @@ export const useAllRuns = (cluster: string, filter: RunFilter): UseQueryResult<W
       const all: WorkflowRun[] = []
       let after = ''
       do {
-        const page = await listRuns(cluster, { ...filter, state: filter.state ?? 'open', after, limit: 1000 }, signal)
+        const page = await listRuns(cluster, { ...filter, after, limit: 1000 }, signal)
         all.push(...page.items)
         after = page.next
       } while (after !== '')
