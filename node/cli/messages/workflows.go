@@ -147,7 +147,11 @@ can read it. The table shortens them; -o json has them in full.`,
 			if err != nil {
 				return err
 			}
-			return a.Show(run, func(o *screen.Screen) { showRunFacts(o, run); showRunEvents(o, run) })
+			return a.Show(run, func(o *screen.Screen) {
+				showRunFacts(o, run)
+				showRunEvents(o, run)
+				showRunChildren(o, run.Children)
+			})
 		}),
 	}
 }
@@ -166,7 +170,11 @@ func showRunFacts(o *screen.Screen, r api.WorkflowRunDetail) {
 	add("run", r.Workflow+" "+r.ID)
 	add("state", runState(r.WorkflowRun))
 	add("step", r.Step)
+	add("question", r.Ask)
 	add("awaits", strings.Join(r.Awaits, ", "))
+	if r.Parent != nil {
+		add("parent", r.Parent.Workflow+" "+r.Parent.ID)
+	}
 	add("due", screen.Pick(r.Due.IsZero(), "", screen.LocalTime(r.Due)))
 	add("reason", r.Reason)
 	add("moved to", r.MovedTo)
@@ -201,6 +209,18 @@ func showRunEvents(o *screen.Screen, r api.WorkflowRunDetail) {
 	}
 	o.Line("")
 	o.Table([]string{"TIME", "EVENT", "NAME", "SERVICE", "ATTEMPTS", "BY", "INPUT", "OUTCOME"}, rows)
+}
+
+func showRunChildren(o *screen.Screen, children []api.WorkflowEvent) {
+	if len(children) == 0 {
+		return
+	}
+	var rows [][]screen.Cell
+	for _, child := range children {
+		rows = append(rows, screen.Row(child.Name, child.Service, child.Run, screen.Styled(outcomeStyle(child.Status), child.Status)))
+	}
+	o.Line("")
+	o.Table([]string{"CHILD", "WORKFLOW", "ID", "STATE"}, rows)
 }
 
 func shortValue(value []byte) string { return textlimit.Runes(string(value), 60) }

@@ -36,7 +36,7 @@ var (
 	EncryptedRevision = mark(Declaration{Name: "credentials_sealed", Owner: "platform/security"})
 	// ResultsRetainedSince is the time from which failed messages retain the results of ctx.once.
 	ResultsRetainedSince = mark(Declaration{Name: "once_retained_since", Owner: "runtime/outcomes", Feature: outcomes})
-	// FormerWorkflows lists the workflows from which runs were moved to a workflow, by a digest of its name.
+	// FormerWorkflows lists the former or the later names of a workflow whose runs were moved, by a digest.
 	FormerWorkflows = mark(Declaration{Name: "workflow_names_*", Owner: "runtime/workflow", Feature: workflowRepair})
 	// KeyHistory lists the IDs of the current and the superseded encryption keys.
 	KeyHistory = mark(Declaration{Name: "superseded_keys", Owner: "storage/durable"})

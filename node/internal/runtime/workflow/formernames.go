@@ -1,6 +1,7 @@
 package workflow
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,6 +39,41 @@ func (e movedError) Error() string { return "the run was moved to the workflow "
 
 func formerNamesMark(workflow string) record.Mark {
 	return record.FormerWorkflows.For(digest(workflow))
+}
+
+// laterNamesMark returns the mark with the workflows to which runs were moved from one workflow.
+func laterNamesMark(workflow string) record.Mark {
+	return record.FormerWorkflows.For(digest(workflow, "later"))
+}
+
+// linkNames records that runs move from one workflow to another, which inherits the former names of the first.
+func (m *Runner) linkNames(ctx context.Context, from, to string) error {
+	now, inherited := m.cfg.Now(), formerNames{}
+	if _, err := formerNamesMark(from).Load(ctx, m.cfg.Marks, &inherited); err != nil {
+		return err
+	}
+	inherited[from] = now
+	delete(inherited, to)
+	for name := range inherited {
+		if err := m.addNames(ctx, laterNamesMark(name), formerNames{to: now}); err != nil {
+			return err
+		}
+	}
+	defer m.formerNames.Delete(to)
+	return m.addNames(ctx, formerNamesMark(to), inherited)
+}
+
+func (m *Runner) addNames(ctx context.Context, mark record.Mark, added formerNames) error {
+	names := formerNames{}
+	if _, err := mark.Load(ctx, m.cfg.Marks, &names); err != nil {
+		return err
+	}
+	for name, at := range added {
+		if at.After(names[name]) {
+			names[name] = at
+		}
+	}
+	return mark.Save(ctx, m.cfg.Marks, names)
 }
 
 // formerNamesOf returns a map that must not be changed.
@@ -118,6 +154,27 @@ func (m *Runner) formerSignalID(ctx context.Context, c *service.Call, to api.Wor
 	return e.Key, nil
 }
 
+// findSuccessor returns a [movedError] if retention has deleted a run whose successor exists, and nil if there is none.
+func (m *Runner) findSuccessor(ctx context.Context, workflow, id string) error {
+	if m.cfg.Marks == nil {
+		return nil
+	}
+	var names formerNames
+	if _, err := laterNamesMark(workflow).Load(ctx, m.cfg.Marks, &names); err != nil {
+		return odb.Errorf(odb.Unavailable, "read later names", workflow, "%w", err)
+	}
+	for _, name := range slices.Sorted(maps.Keys(names)) {
+		r, err := m.load(ctx, digest(name, id))
+		if err == nil && r.MoveID != "" && r.MovedTo == "" {
+			return movedError(name)
+		}
+		if err != nil && odb.KindOf(err) != odb.NotFound {
+			return odb.Errorf(odb.Unavailable, "read run", id, "%w", err)
+		}
+	}
+	return nil
+}
+
 // update is [Runner.updateStored] for a run or, if it was moved to another workflow, its successor.
 func (m *Runner) update(ctx context.Context, workflow, id string, change func(*run) error) (*run, error) {
 	for range maxMoves {
@@ -130,6 +187,9 @@ func (m *Runner) update(ctx context.Context, workflow, id string, change func(*r
 			}
 			return change(r)
 		})
+		if r == nil && odb.KindOf(err) == odb.NotFound {
+			err = cmp.Or(m.findSuccessor(ctx, workflow, id), err)
+		}
 		successor, moved := errors.AsType[movedError](err)
 		if !moved {
 			return r, err

@@ -112,16 +112,9 @@ func (m *Runner) addFormerName(ctx context.Context, a action, former string) err
 	if m.cfg.Marks == nil || slices.Contains(a.names.stored, former) {
 		return nil
 	}
-	names, mark := formerNames{}, formerNamesMark(a.To)
-	_, err := mark.Load(ctx, m.cfg.Marks, &names)
-	if err == nil {
-		names[former] = m.cfg.Now()
-		err = mark.Save(ctx, m.cfg.Marks, names)
-	}
-	if err != nil {
+	if err := m.linkNames(ctx, former, a.To); err != nil {
 		return odb.Errorf(odb.Unavailable, "store former name", a.To, "%w", err)
 	}
-	m.formerNames.Delete(a.To)
 	a.names.stored = append(a.names.stored, former)
 	return nil
 }

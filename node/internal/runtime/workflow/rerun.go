@@ -135,7 +135,7 @@ func (m *Runner) onceWarnings(ctx context.Context, r *run) (warnings []string, e
 	}
 	if len(stored) > 0 {
 		warnings = append(warnings, "ctx.once skips its operation for these keys, which still have results, even if the step was undone: "+
-			enumerate(stored)+" (signalbox once release KEY removes one)")
+			enumerate(stored)+" (signalbox once release KEY --force removes one)")
 	}
 	if !r.OnceTracked {
 		warnings = append(warnings, "not all ctx.once keys of its steps are known, and ctx.once skips those that still have results (signalbox once list)")
