@@ -54,6 +54,7 @@ func (n *Node) openCluster(context.Context) error {
 		Log:      n.log,
 		Active:   func() bool { return n.begun() && !n.stopping.Load() },
 		Handover: n.upgrader.Handover(),
+		Work:     &n.work,
 	})
 	n.upgrades = rolling.NewUpgrades(rolling.UpgradesConfig{
 		Node:      n.cfg.Name,

@@ -18,6 +18,7 @@ func (n *Node) newUpgradeMember() *rolling.Member {
 		Version:  n.opts.Version,
 		Binaries: binstore.New(n.cfg.Dir, n.cfg.UpgradeKeys),
 		Store:    n.store,
+		Work:     &n.work,
 		Log:      n.log,
 		Process:  upgrade.Member{Process: n.opts.Upgrade, ODB: n.store.Where, Restart: n.requestRestart},
 		Active:   func() bool { return n.begun() && !n.stopping.Load() },

@@ -73,6 +73,7 @@ func (n *Node) upgradeHandlers() upgradeadmin.Handlers {
 			ODB:      n.store.Where,
 			Health:   n.store.Health,
 			Messages: n.running,
+			Work:     n.workSummary,
 		},
 		Cluster: n.upgrades,
 	}

@@ -120,12 +120,10 @@ func (n *Node) awaitEnd(ctx, work context.Context) error {
 			n.health.AnnounceStop(work, false)
 			return ErrRestart
 		case <-n.opts.Upgrade.Wanted():
-			n.stopping.Store(true)
-			if n.opts.Upgrade.MakesRoom(work, n.cfg.DrainTimeout, n.running) == nil {
+			if n.prepareHandover(ctx, work) {
 				n.health.AnnounceStop(work, true)
 				return upgrade.ErrMakeRoom
 			}
-			n.stopping.Store(false)
 		}
 	}
 }

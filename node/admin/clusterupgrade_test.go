@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/rolling/upgradeadmin"
@@ -24,8 +23,8 @@ func (clusterUpgrades) Upload(_ context.Context, binary io.Reader, _ int64, sign
 	return client.UpgradeBinary{Size: size, Signature: signature}, err
 }
 
-func (clusterUpgrades) Begin(_ context.Context, _ []string, timeout time.Duration, by string) (client.ClusterUpgrade, error) {
-	return client.ClusterUpgrade{By: by, TimeoutSeconds: int64(timeout.Seconds())}, nil
+func (clusterUpgrades) Begin(_ context.Context, in client.BeginClusterUpgrade, by string) (client.ClusterUpgrade, error) {
+	return client.ClusterUpgrade{By: by, TimeoutSeconds: in.TimeoutSeconds}, nil
 }
 
 func (clusterUpgrades) State(context.Context) (client.ClusterUpgrade, error) {

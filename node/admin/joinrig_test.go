@@ -132,11 +132,11 @@ func (b *box) Plan(context.Context, []string) (client.RestartPlan, error) {
 	return client.RestartPlan{Possible: true, Checks: []client.RestartCheck{{ID: "answers", OK: true, Blocks: true}}, Nodes: []client.RestartStep{{Name: "node-1", State: client.StepWaiting}}}, nil
 }
 
-func (b *box) Begin(_ context.Context, names []string, wait time.Duration, by string) (client.RollingRestart, error) {
-	if len(names) != 1 || names[0] != "node-1" {
+func (b *box) Begin(_ context.Context, in client.BeginRestart, by string) (client.RollingRestart, error) {
+	if len(in.Nodes) != 1 || in.Nodes[0] != "node-1" {
 		return client.RollingRestart{}, odb.Errorf(odb.NotFound, "begin restart", "", "there is no such node")
 	}
-	return client.RollingRestart{ID: "1", State: client.RestartRunning, By: by, TimeoutSeconds: int64(wait / time.Second), Nodes: []client.RestartStep{{Name: "node-1", State: client.StepWaiting}}}, nil
+	return client.RollingRestart{ID: "1", State: client.RestartRunning, By: by, TimeoutSeconds: in.TimeoutSeconds, Nodes: []client.RestartStep{{Name: "node-1", State: client.StepWaiting}}}, nil
 }
 
 func (b *box) State(context.Context) (client.RollingRestart, error) {

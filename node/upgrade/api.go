@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 )
 
@@ -15,6 +16,7 @@ type API struct {
 	ODB      func() string                       // the DSN in use
 	Health   func() (since time.Time, why error) // of the ODB; why is nil while it can be used
 	Messages func() int64                        // that services work on
+	Work     func() *base.RunningWork            // without details; can be nil
 }
 
 // Begin has the node go on with another program; see [Process.Begin].
@@ -26,6 +28,9 @@ func (a API) Begin(ctx context.Context, in api.BeginUpgrade) (api.Upgrade, error
 func (a API) State() api.Upgrade {
 	s := a.Process.State()
 	s.Messages = a.Messages()
+	if s.State == api.UpgradeLeaving && a.Work != nil {
+		s.Work = a.Work()
+	}
 	if _, away := a.Health(); away != nil && s.State == api.UpgradeDone && len(s.Migrations) > 0 {
 		s.State = api.UpgradeMigrating
 		if _, untried := errors.AsType[*odb.Unmigrated](away); !untried {

@@ -66,10 +66,16 @@ func (p *Process) Begin(ctx context.Context, in api.BeginUpgrade, q Question) (a
 	if within < time.Second || within > longestWait {
 		faults.Add("/timeout_seconds", "is %d; expected 1 to %d", in.TimeoutSeconds, int(longestWait.Seconds()))
 	}
+	if in.WorkTimeoutSeconds < 0 || in.WorkTimeoutSeconds > maxWorkSeconds {
+		faults.Add("/work_timeout_seconds", "is %d; expected 1 to %d", in.WorkTimeoutSeconds, maxWorkSeconds)
+	}
 	if err := faults.Err(operation, ""); err != nil {
 		return api.Upgrade{}, err
 	}
 	next := api.Upgrade{State: api.UpgradeLeaving, File: in.File, From: p.cfg.Version, Begun: time.Now()}
+	if !in.Interrupt {
+		next.WorkTimeoutSeconds = cmp.Or(in.WorkTimeoutSeconds, defaultWorkSeconds)
+	}
 	file, err := fileOf(in.File)
 	if err == nil {
 		file.restoresStderr, err = p.look(ctx, &next, q)

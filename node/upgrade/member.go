@@ -48,13 +48,13 @@ func (m Member) Inspect(ctx context.Context, file string) (api.Upgrade, error) {
 	return found, err
 }
 
-// Switch starts a handover to a binary, or else a restart.
+// Switch starts a handover to a binary, or else a restart. The caller has already waited for running work.
 func (m Member) Switch(ctx context.Context, file string, timeout time.Duration) error {
 	if m.NoHandover || !canHandOver {
 		m.Restart()
 		return nil
 	}
-	_, err := m.Process.Begin(ctx, api.BeginUpgrade{File: file, TimeoutSeconds: int64(timeout / time.Second)}, m.question())
+	_, err := m.Process.Begin(ctx, api.BeginUpgrade{File: file, TimeoutSeconds: int64(timeout / time.Second), Interrupt: true}, m.question())
 	return err
 }
 

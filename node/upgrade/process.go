@@ -22,6 +22,12 @@ const Env = "SIGNALBOX_UPGRADE"
 // lookEvery is how often it is looked whether work that must end has ended.
 const lookEvery = 10 * time.Millisecond
 
+// The default and the maximum of the wait for running work.
+const (
+	defaultWorkSeconds = 300
+	maxWorkSeconds     = 86400
+)
+
 // ErrMakeRoom ends a node that makes room for another program: its process goes on.
 var ErrMakeRoom = errors.New("the node is handing over to a new process")
 
@@ -148,6 +154,9 @@ func (p *Process) Leaves(rest Rest) {
 	defer p.mu.Unlock()
 	p.rest = &rest
 }
+
+// Cancel gives up an upgrade between [Process.Wanted] and [Process.MakesRoom].
+func (p *Process) Cancel(why error) { p.fails(why) }
 
 // fails notes why the program before serves on.
 func (p *Process) fails(why error) {

@@ -222,3 +222,23 @@ func TestOutputIsText(t *testing.T) {
 		}
 	}
 }
+
+// A run that only this node knows to have finished would repeat if the node stopped.
+func TestAttemptIsTrackedUntilItsReportIsConfirmed(t *testing.T) {
+	t.Parallel()
+	var tracked atomic.Int64
+	track := func(Order) func() {
+		tracked.Add(1)
+		return func() { tracked.Add(-1) }
+	}
+	inBubble(t, Config{Do: sleepingService(time.Second), Track: track, Most: 1}, func(t *testing.T, w *Worker) {
+		w.Ask(t.Context(), Ask{Term: 1, Number: 1, Orders: []Order{order("a", 1), order("rejected", 1)}})
+		if resp := w.Ask(t.Context(), Ask{Term: 1, Number: 2, Wait: time.Minute}); len(resp.Ended) != 1 || tracked.Load() != 1 {
+			t.Errorf("%d are tracked after the response %+v", tracked.Load(), resp)
+		}
+		w.Ask(t.Context(), Ask{Term: 1, Number: 3, Written: []Attempt{{"a", 1}}})
+		if n := tracked.Load(); n != 0 {
+			t.Errorf("%d are tracked after the confirmation", n)
+		}
+	})
+}

@@ -28,6 +28,8 @@ func newNodes(a *app) *cobra.Command {
   ROLES      the node's roles; the leader currently schedules jobs, and one node
              holds the floating address, if one is configured
   REVISION   the configuration revision that the node is running
+  WORK       running work of every kind, which -o json names; unknown for a node
+             that does not respond or runs an earlier release
   REASON     why the node is not up or not ready
 
 Revisions differ while a change is propagating. "signalbox status" shows whether
@@ -53,10 +55,10 @@ func nodeTable(o *screen.Screen, nodes []client.Node) {
 	for _, n := range nodes {
 		rows = append(rows, screen.Row(
 			n.Name, nodeState(n), n.Since, n.Heard, screen.State(n.Rotation), n.Weight, screen.YesNo(n.Ready, screen.Yellow),
-			rolesText(n), n.Revision, n.InFlight, n.Traffic, n.Control, n.Version, n.Why,
+			rolesText(n), n.Revision, n.InFlight, workCount(n), n.Traffic, n.Control, n.Version, n.Why,
 		))
 	}
-	o.Table([]string{"NAME", "STATE", "SINCE", "LAST SEEN", "ROTATION", "WEIGHT", "READY", "ROLES", "REVISION", "IN FLIGHT", "TRAFFIC", "CONTROL", "VERSION", "REASON"}, rows)
+	o.Table([]string{"NAME", "STATE", "SINCE", "LAST SEEN", "ROTATION", "WEIGHT", "READY", "ROLES", "REVISION", "IN FLIGHT", "WORK", "TRAFFIC", "CONTROL", "VERSION", "REASON"}, rows)
 }
 
 // nodeState shows a node that has never started as joining instead of unknown.
@@ -135,7 +137,7 @@ A node cannot remove itself, so send the command to another node with --url or
 			a.Note("Removing %s discards its stored messages, including unresolved failures other than dead letters.", screen.Clean(n.Name))
 			a.noteReadings(ctx, c, n.Name)
 			if !yes {
-				a.Note("%s is %s, %s, with %s in flight.", screen.Clean(n.Name), n.State, n.Rotation, screen.Plural(n.InFlight, "request"))
+				a.Note("%s is %s, %s, with %s.", screen.Clean(n.Name), n.State, n.Rotation, describeWork(n.Work, n.InFlight))
 				a.Note("Removal is permanent: the other nodes will stop communicating with it, and it will shut down.")
 				if err := a.Confirm("remove node " + screen.Clean(n.Name)); err != nil {
 					return err

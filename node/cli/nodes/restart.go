@@ -11,6 +11,7 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/internal/earlierwork"
 	"signalbox.internal/node/cli/screen"
 )
 
@@ -25,8 +26,8 @@ type restartedNode struct {
 
 // restartFlags are what restart is given.
 type restartFlags struct {
-	rolling, wait, status, abort bool
-	timeout                      time.Duration
+	rolling, wait, status, abort, interrupt bool
+	timeout                                 time.Duration
 }
 
 func newRestart(a *app) *cobra.Command {
@@ -45,9 +46,15 @@ The cluster performs the restart, so it continues if this command exits.
 --status shows its progress from any host. --abort stops it after returning the
 current node to rotation; the remaining nodes are not restarted.
 
+A node restarts only when its running work has finished or moved to another
+node: requests, messages, files, job runs and workflow steps. With --interrupt,
+the restart waits only for requests. Other work that outlasts the node's
+drain_timeout is then canceled, and may run again. A node with an earlier
+release always restarts that way.
+
 The restart stops at the first node that fails. A node that does not drain in
-time is put back online without being restarted. A node that does not recover
-properly stays drained.
+time is put back online without being restarted, and its work is named. A node
+that does not recover properly stays drained.
 
 With --wait, the command also waits until every node in the cluster, restarted
 or not, is up and at the latest revision.`,
@@ -63,9 +70,11 @@ or not, is up and at the latest revision.`,
 	f.BoolVar(&given.wait, "wait", false, "afterwards, wait until every node is up and at the latest revision")
 	f.BoolVar(&given.status, "status", false, "show the progress of the most recent restart")
 	f.BoolVar(&given.abort, "abort", false, "abort the restart in progress")
+	f.BoolVar(&given.interrupt, "interrupt", false, "cancel work that outlasts drain_timeout instead of waiting for it")
 	f.DurationVar(&given.timeout, "timeout", 5*time.Minute, "time allowed for a node to drain, and again for it to recover")
 	cmd.MarkFlagsMutuallyExclusive("status", "abort", "rolling")
 	cmd.MarkFlagsMutuallyExclusive("status", "wait")
+	cmd.MarkFlagsMutuallyExclusive("status", "abort", "interrupt")
 	cmd.RunE = func(cmd *cobra.Command, names []string) error { return a.restart(cmd.Context(), given, names) }
 	return cmd
 }
@@ -97,8 +106,13 @@ type restarter struct {
 
 func (r *restarter) run(ctx context.Context, names []string) error {
 	var now client.RollingRestart
-	err := r.call(func(c *client.Client) (err error) {
-		now, err = c.BeginRestart(ctx, client.BeginRestart{Nodes: names, TimeoutSeconds: int64(r.given.timeout / time.Second)})
+	err := r.call(func(c *client.Client) error {
+		supported, err := earlierwork.Check(ctx, r.a.App, c, r.given.interrupt)
+		if err != nil {
+			return err
+		}
+		in := client.BeginRestart{Nodes: names, TimeoutSeconds: int64(r.given.timeout / time.Second), Interrupt: r.given.interrupt && supported}
+		now, err = c.BeginRestart(ctx, in)
 		return err
 	})
 	if err != nil {
@@ -120,7 +134,13 @@ func ended(now client.RollingRestart) error {
 	if now.State == client.RestartAborted {
 		return command.Failf(command.ExitFailed, "the restart was aborted by %s; every node is back in its previous rotation state", now.AbortedBy)
 	}
-	return command.Failf(command.ExitFailed, "restart stopped at %s", now.Error).Trying("signalbox nodes")
+	hint := "signalbox nodes"
+	for _, s := range now.Nodes {
+		if s.State == client.StepFailed && s.Work != nil && s.Work.Count > 0 && !now.Interrupt {
+			hint = "a longer --timeout, or --interrupt to cancel that work"
+		}
+	}
+	return command.Failf(command.ExitFailed, "restart stopped at %s", now.Error).Trying("%s", hint)
 }
 
 func results(now client.RollingRestart) []restartedNode {
@@ -183,7 +203,7 @@ func (r *restarter) tell(now client.RollingRestart) {
 		line := ""
 		switch s.State {
 		case client.StepDraining:
-			line = "draining, " + screen.Plural(s.InFlight, "request") + " in flight"
+			line = "draining, " + drainingText(s, now.Interrupt)
 		case client.StepRestarting:
 			line = "restarting"
 		case client.StepReturning:
@@ -223,8 +243,12 @@ func rollingTable(o *screen.Screen, now client.RollingRestart) {
 	}
 	var rows [][]screen.Cell
 	for _, s := range now.Nodes {
+		reason := s.Error
+		if s.State == client.StepDraining {
+			reason = drainingText(s, now.Interrupt)
+		}
 		rows = append(rows, screen.Row(
-			s.Name, screen.Styled(screen.StyleIf(s.State == client.StepFailed, screen.Red), s.State), s.Since, s.InFlight, s.Rotation, s.Started, s.Error,
+			s.Name, screen.Styled(screen.StyleIf(s.State == client.StepFailed, screen.Red), s.State), s.Since, s.InFlight, s.Rotation, s.Started, reason,
 		))
 	}
 	o.Table([]string{"NODE", "STEP", "SINCE", "IN FLIGHT", "ROTATION", "STARTED", "REASON"}, rows)

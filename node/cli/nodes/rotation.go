@@ -23,19 +23,21 @@ type rotationUse struct {
 
 func drainUse() rotationUse {
 	return rotationUse{
-		to: odb.Draining, use: "drain", short: "Stop sending new requests to a node",
-		long: `Stops a node from processing new requests and lets its in-flight requests
-finish. Requests that still arrive are forwarded to other nodes or, if none is
+		to: odb.Draining, use: "drain", short: "Stop giving new work to a node",
+		long: `Stops a node from starting requests, messages, files, job runs and workflow
+steps. Running work continues on another node from its next checkpoint, if it
+has one, and otherwise finishes. Requests that still arrive are forwarded to other nodes or, if none is
 available, rejected with 503 and Retry-After. /signalbox/ping returns 503, so
 that external load balancers stop using the node. The node stays drained, even
 across restarts, until you run "signalbox nodes online".
 
-With --wait, the command reports the number of requests in flight and returns
-when it reaches zero. Requests that the node forwards to other nodes are not
-counted.`,
+With --wait, the command names the running work and returns when all of it has
+finished and its results are stored. Stopping the node then repeats nothing.
+Requests that the node forwards to other nodes are not counted. A node with an
+earlier release reports only its requests; its other work is unknown.`,
 		example: `  signalbox nodes drain node-2 --wait
   signalbox nodes drain node-2 --wait --timeout 30s -o json`,
-		end: "maximum time to wait for in-flight requests",
+		end: "maximum time to wait for running work",
 	}
 }
 
@@ -45,9 +47,9 @@ func maintenanceUse() rotationUse {
 		long: `Drains a node, like "signalbox nodes drain", and marks it as under maintenance
 so that other operators know not to put it back online.
 
-With --wait, the command returns when the node has no requests in flight.`,
+With --wait, the command returns when the node has no running work.`,
 		example: `  signalbox nodes maintenance node-2 --wait`,
-		end:     "maximum time to wait for in-flight requests",
+		end:     "maximum time to wait for running work",
 	}
 }
 
@@ -85,8 +87,11 @@ func newRotation(a *app, u rotationUse) *cobra.Command {
 			if wait && u.to != odb.Online {
 				a.noteReadings(ctx, c, n.Name)
 			}
+			if u.to != odb.Online && n.Work == nil && !n.Started.IsZero() {
+				a.Note("%s runs an earlier release, which reports only its requests. Stopping it cancels other work that outlasts its drain_timeout.", screen.Clean(n.Name))
+			}
 			return a.Show(n, func(o *screen.Screen) {
-				o.Line("%s is %s, %s, with %s in flight", screen.Clean(n.Name), n.Rotation, screen.Pick(n.Ready, "accepting requests", "not accepting requests"), screen.Plural(n.InFlight, "request"))
+				o.Line("%s is %s, %s, with %s", screen.Clean(n.Name), n.Rotation, screen.Pick(n.Ready, "accepting requests", "not accepting requests"), describeWork(n.Work, n.InFlight))
 			})
 		}),
 	}
@@ -96,9 +101,9 @@ func newRotation(a *app, u rotationUse) *cobra.Command {
 }
 
 // awaitRotation waits until a node does what it is given to do: online, it takes
-// requests; else none is in flight. It tells each change of their count.
+// requests; otherwise it has no running work. It reports each change of that work.
 func (a *app) awaitRotation(ctx context.Context, nodes lister, n client.Node, to odb.Rotation) (client.Node, error) {
-	told := int64(-1)
+	told := ""
 	last, err := await(ctx, nodes, n.ID, func(now client.Node) bool {
 		if now.Started.IsZero() { // it does not answer: its figures are old
 			return to != odb.Online && now.State == "down"
@@ -106,11 +111,11 @@ func (a *app) awaitRotation(ctx context.Context, nodes lister, n client.Node, to
 		if to == odb.Online {
 			return now.Ready
 		}
-		if now.InFlight != told && !now.Ready {
-			told = now.InFlight
-			a.Note("%s: %s in flight", screen.Clean(now.Name), screen.Plural(told, "request"))
+		if work := describeWork(now.Work, now.InFlight); work != told && !now.Ready {
+			told = work
+			a.Note("%s: %s", screen.Clean(now.Name), work)
 		}
-		return !now.Ready && now.InFlight == 0
+		return isIdle(now)
 	})
 	switch {
 	case err == nil:
@@ -124,7 +129,7 @@ func (a *app) awaitRotation(ctx context.Context, nodes lister, n client.Node, to
 	case to == odb.Online:
 		return last, command.Failf(command.ExitFailed, "%s is not accepting requests yet: %s", n.Name, screen.Pick(last.Why == "", "no reason reported; check its log", last.Why))
 	}
-	return last, command.Failf(command.ExitFailed, "%s still has %s in flight; its rotation state remains %s", n.Name, screen.Plural(last.InFlight, "request"), last.Rotation).
+	return last, command.Failf(command.ExitFailed, "%s still has %s; its rotation state remains %s", n.Name, describeWork(last.Work, last.InFlight), last.Rotation).
 		Trying("signalbox nodes %s %s --wait to keep waiting", map[odb.Rotation]string{odb.Draining: "drain", odb.Maintenance: "maintenance"}[to], screen.Quote(n.Name))
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/internal/earlierwork"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/platform/datadir"
 )
@@ -23,8 +24,13 @@ schema. The new process then starts alongside the old one. If it does not become
 ready, the old process continues and the command reports why. The database is
 migrated only after the switch is final.
 
-Running calls finish first, within the drain timeout. While the new process
-starts, requests go to other nodes or wait for it, and the node applies no
+Running work finishes first, or moves to another node. Meanwhile the node serves
+requests, but starts no job run, workflow step or queued message. If work remains
+after --work-timeout, the upgrade fails and names it. With --interrupt, work that
+outlasts drain_timeout is canceled instead, and may run again. A node with an
+earlier release always does that.
+
+While the new process starts, requests go to other nodes or wait for it, and the node applies no
 configuration changes and consumes no messages. If the directory contains several
 nodes ("signalbox up --nodes 3"), they are upgraded one at a time.
 
@@ -41,7 +47,7 @@ With --cluster, the command upgrades every node and witness of a cluster, one at
 a time, from any host. Pass one binary per platform, each with its signature in
 FILE.minisig; see upgrade_keys in node.toml. Each binary is uploaded once, and
 every member checks it before any member switches. If a member does not become
-healthy, all members return to their previous binary.
+healthy, or its running work outlasts --timeout, all members return to their previous binary.
 
 The cluster performs that upgrade, so it continues if this command exits.
 --status shows its progress, and --abort rolls it back. With --wait, the command
@@ -77,6 +83,9 @@ func newUpgrade(a *app) *cobra.Command {
 		},
 		RunE: func(cmd *cobra.Command, files []string) error {
 			if given.cluster || given.status || given.abort {
+				if cmd.Flags().Changed("work-timeout") {
+					return command.Usagef("--work-timeout applies only to a local upgrade; use --timeout")
+				}
 				if !cmd.Flags().Changed("timeout") {
 					given.timeout = clusterStepTimeout
 				}
@@ -85,21 +94,25 @@ func newUpgrade(a *app) *cobra.Command {
 			if given.wait {
 				return command.Usagef("--wait requires --cluster")
 			}
-			return a.upgrade(cmd.Context(), files[0], given.timeout)
+			return a.upgrade(cmd.Context(), files[0], given)
 		},
 	}
 	f := cmd.Flags()
 	f.DurationVar(&given.timeout, "timeout", 30*time.Second, "maximum time for the new binary to become ready; with --cluster, for each step of a member, and 5m by default")
+	f.DurationVar(&given.workTimeout, "work-timeout", 5*time.Minute, "maximum time to wait for running work in a local upgrade")
+	f.BoolVar(&given.interrupt, "interrupt", false, "cancel work that outlasts drain_timeout instead of waiting for it")
 	f.BoolVar(&given.cluster, "cluster", false, "upgrade all nodes and witnesses to signed binaries")
 	f.BoolVar(&given.wait, "wait", false, "after a cluster upgrade, wait until every node is up and at the latest revision")
 	f.BoolVar(&given.status, "status", false, "show the members' versions and the progress of the most recent cluster upgrade")
 	f.BoolVar(&given.abort, "abort", false, "abort the cluster upgrade in progress and roll it back")
 	cmd.MarkFlagsMutuallyExclusive("status", "abort")
 	cmd.MarkFlagsMutuallyExclusive("status", "wait")
+	cmd.MarkFlagsMutuallyExclusive("status", "abort", "interrupt")
+	cmd.MarkFlagsMutuallyExclusive("work-timeout", "interrupt")
 	return cmd
 }
 
-func (a *app) upgrade(ctx context.Context, file string, within time.Duration) error {
+func (a *app) upgrade(ctx context.Context, file string, given upgradeFlags) error {
 	file, err := filepath.Abs(file)
 	if err == nil {
 		_, err = os.Stat(file)
@@ -109,12 +122,14 @@ func (a *app) upgrade(ctx context.Context, file string, within time.Duration) er
 		return command.Failf(command.ExitNotFound, "upgrade: %w", err)
 	case len(a.Flags.URLs) > 0:
 		return command.Usagef("a node can be upgraded only from its own host: use --dir instead of --url").Trying("signalbox upgrade --cluster FILE")
-	case within < time.Second: // the node is told whole seconds
-		return command.Usagef("invalid --timeout %s: must be at least 1s", within)
+	case given.timeout < time.Second: // the node is told whole seconds
+		return command.Usagef("invalid --timeout %s: must be at least 1s", given.timeout)
+	case given.workTimeout < time.Second:
+		return command.Usagef("invalid --work-timeout %s: must be at least 1s", given.workTimeout)
 	}
 	out := []upgradedNode{}
 	for _, dir := range a.running() {
-		u := upgrader{a: a, dir: dir, within: within}
+		u := upgrader{a: a, dir: dir, given: given}
 		done, err := u.run(ctx, file)
 		if err != nil {
 			return errors.Join(err, a.showUpgrades(out))
@@ -141,10 +156,10 @@ func (a *app) running() []string {
 
 // upgrader has one node go on with another program.
 type upgrader struct {
-	a      *app
-	dir    string
-	within time.Duration
-	told   string // what was said last
+	a     *app
+	dir   string
+	given upgradeFlags
+	told  string // what was said last
 }
 
 func (u *upgrader) say(format string, args ...any) {
@@ -162,7 +177,15 @@ func (u *upgrader) run(ctx context.Context, file string) (upgradedNode, error) {
 	defer c.Close()
 	out := upgradedNode{Node: shownName(u.dir, u.a.Env.LookupEnv)}
 	u.say("%s: checking %s …", out.Node, file)
-	if out.Upgrade, err = c.BeginUpgrade(ctx, client.BeginUpgrade{File: file, TimeoutSeconds: int64(u.within.Seconds())}); err != nil {
+	supported, err := earlierwork.Check(ctx, u.a.App, c, u.given.interrupt)
+	if err != nil {
+		return out, err
+	}
+	in := client.BeginUpgrade{File: file, TimeoutSeconds: int64(u.given.timeout.Seconds())}
+	if supported {
+		in.Interrupt, in.WorkTimeoutSeconds = u.given.interrupt, int64(u.given.workTimeout.Seconds())
+	}
+	if out.Upgrade, err = c.BeginUpgrade(ctx, in); err != nil {
 		return out, err
 	}
 	u.say("%s: starting version %s alongside %s …", out.Node, out.To, out.From)
@@ -179,7 +202,9 @@ func (u *upgrader) follow(ctx context.Context, c *client.Client, now client.Upgr
 	for !now.Over() {
 		switch now.State {
 		case client.UpgradeLeaving:
-			if now.Messages > 0 {
+			if now.Work != nil && now.Work.Count > 0 {
+				u.say("Waiting for running work: %s …", screen.Clean(now.Work.Describe()))
+			} else if now.Messages > 0 {
 				u.say("Waiting for services to finish processing %s …", screen.Plural(now.Messages, "message"))
 			}
 		case client.UpgradeMigrating:
@@ -200,7 +225,7 @@ func (u *upgrader) follow(ctx context.Context, c *client.Client, now client.Upgr
 			return now, command.Failf(command.ExitFailed, "the node restarted during the upgrade; see its log for the reason")
 		case err == nil:
 			now, heard = next, time.Now()
-		case time.Since(heard) > u.within+time.Minute:
+		case time.Since(heard) > u.given.timeout+time.Minute:
 			return now, fmt.Errorf("the node has not responded since %s: %w", heard.Format(time.TimeOnly), err)
 		}
 	}

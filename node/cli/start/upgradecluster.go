@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"time"
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/internal/earlierwork"
 	"signalbox.internal/node/cli/screen"
 )
 
@@ -22,8 +24,8 @@ const (
 
 // upgradeFlags are the flags of the upgrade command.
 type upgradeFlags struct {
-	cluster, wait, status, abort bool
-	timeout                      time.Duration
+	cluster, wait, status, abort, interrupt bool
+	timeout, workTimeout                    time.Duration
 }
 
 // clusterUpgrader starts and follows a cluster upgrade.
@@ -90,7 +92,11 @@ func (u *clusterUpgrader) start(ctx context.Context, files []string) (now client
 			now, err = c.AbortClusterUpgrade(ctx)
 			return err
 		}
-		in := client.BeginClusterUpgrade{TimeoutSeconds: int64(u.given.timeout / time.Second)}
+		supported, err := earlierwork.Check(ctx, u.App, c, u.given.interrupt)
+		if err != nil {
+			return err
+		}
+		in := client.BeginClusterUpgrade{TimeoutSeconds: int64(u.given.timeout / time.Second), Interrupt: u.given.interrupt && supported}
 		for i, file := range files {
 			u.Note("Uploading %s …", screen.Clean(file))
 			binary, err := uploadBinary(ctx, c, file, signatures[i])
@@ -173,6 +179,8 @@ func upgradeFailure(now client.ClusterUpgrade, aborting bool) error {
 		return command.Failf(command.ExitConflict, "the upgrade was committed before it could be aborted")
 	case now.State == api.ClusterUpgradeDone, aborting && undone:
 		return nil
+	case undone && slices.ContainsFunc(now.Members, func(s client.UpgradeStep) bool { return s.Work != nil }):
+		return command.Failf(command.ExitFailed, "%s; every member runs its previous binary", now.Error).Trying("a longer --timeout, or --interrupt to cancel that work")
 	case undone:
 		return command.Failf(command.ExitFailed, "%s; every member runs its previous binary", now.Error)
 	case now.Committed:

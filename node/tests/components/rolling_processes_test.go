@@ -36,13 +36,13 @@ type supervised struct {
 	ended   chan error
 }
 
-func supervise(t *testing.T, binary, dir string) *supervised {
+func supervise(t *testing.T, binary, dir string, env ...string) *supervised {
 	t.Helper()
 	s := &supervised{dir: dir, ended: make(chan error, 1)}
 	go func() {
 		for {
 			cmd := exec.Command(binary, "run", "--dir", dir) //nolint:noctx,gosec // ended by the clean-up
-			cmd.Env = append(os.Environ(), "SIGNALBOX_SUPERVISED=1")
+			cmd.Env = slices.Concat(os.Environ(), env, []string{"SIGNALBOX_SUPERVISED=1"})
 			err := cmd.Start()
 			if err == nil {
 				s.starts.Add(1)
@@ -128,7 +128,7 @@ type threeBoxes struct {
 	crossing
 }
 
-func newThreeBoxes(t *testing.T) *threeBoxes {
+func newThreeBoxes(t *testing.T, env ...string) *threeBoxes {
 	t.Helper()
 	b := &threeBoxes{t: t, binary: kittest.Binary(t), dir: t.TempDir()}
 	// Traffic ports are reserved, because clients keep calling a node while it restarts.
@@ -136,7 +136,7 @@ func newThreeBoxes(t *testing.T) *threeBoxes {
 	if err := bootstrap.Init(t.Context(), bootstrap.Config{Dir: b.box(1), Values: values}); err != nil {
 		t.Fatal(err)
 	}
-	b.nodes = []*supervised{supervise(t, b.binary, b.box(1))}
+	b.nodes = []*supervised{supervise(t, b.binary, b.box(1), env...)}
 	out, err := b.cli(1, "token", "create", "--uses", "2")
 	var token client.NewJoinToken
 	if err == nil {
@@ -153,7 +153,7 @@ func newThreeBoxes(t *testing.T) *threeBoxes {
 		if _, err := joining.Join(t.Context(), joining.Config{Dir: b.box(i), Values: joined, Token: token.Token}); err != nil {
 			t.Fatal(err)
 		}
-		b.nodes = append(b.nodes, supervise(t, b.binary, b.box(i)))
+		b.nodes = append(b.nodes, supervise(t, b.binary, b.box(i), env...))
 	}
 	api := &nodetest.Node{T: t, API: b.api(1)}
 	api.Deploy("hello", nodetest.Hello)

@@ -35,7 +35,7 @@ var SetRotation = wire.Op[wire.NameAndBody[api.SetRotation], api.Node]{
 	Path:    "/nodes/{name}/rotation",
 	Role:    odb.Operator,
 	Effect:  wire.Destructive,
-	Summary: "Bring a node online, drain it or put it into maintenance. Returns the node; in_flight counts its remaining requests.",
+	Summary: "Bring a node online, drain it or put it into maintenance. Returns the node; work lists what is still running there.",
 }
 
 // SetWeight is PUT /nodes/{name}/weight.

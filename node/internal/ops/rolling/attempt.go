@@ -43,9 +43,17 @@ func (m *Member) mustReturn() bool {
 	return a.Phase == binstore.Abandoned && m.runsAttempt() && a.From.SHA256 != m.running
 }
 
-// begin starts the switch to the upgrade's binary.
+// begin starts the switch to the upgrade's binary, once the node's running work has finished. Before the commit,
+// only the coordinator's timeout ends that wait.
 func (m *Member) begin(ctx context.Context, u upgradeState, phase binstore.Phase) error {
 	binary, _ := u.binaryFor(binstore.Platform)
+	var limit time.Duration
+	if phase == binstore.Final {
+		limit = forcedSwitchAfter(u)
+	}
+	if binary.SHA256 != m.running && !m.awaitWork(u, limit) {
+		return nil
+	}
 	return m.start(ctx, binstore.Attempt{Upgrade: u.ID, Phase: phase, TimeoutSeconds: u.TimeoutSeconds, To: binstore.Binary{SHA256: binary.SHA256, Version: u.To}})
 }
 
@@ -116,7 +124,7 @@ func (m *Member) superviseAttempt(ctx context.Context, u upgradeState, odbUp boo
 	case m.problem != "" && time.Since(m.problemSince) > timeout:
 		err = m.abandon(ctx, fmt.Sprintf("version %s was unhealthy for %s: %s", a.To.Version, timeout, m.problem))
 	}
-	if err != nil || !m.mustReturn() {
+	if err != nil || !m.mustReturn() || !m.awaitWorkBeforeReturn(u) {
 		return err
 	}
 	return m.returnToPrevious(ctx)

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/internal/runtime/drain"
 	"signalbox.internal/odb"
 )
 
@@ -16,6 +18,8 @@ type driver struct {
 	now   api.RollingRestart
 	told  time.Time // when the node at work was told to restart
 	leave bool      // this node is to restart: somebody else goes on
+
+	workHold *drain.Hold // set while a single node waits for its handover
 }
 
 // drive takes step after step until the restart is over, the lease is lost, or this
@@ -45,6 +49,7 @@ func (d *driver) drive(ctx context.Context) error {
 
 // release lets somebody else go on at once.
 func (d *driver) release(ctx context.Context) {
+	d.workHold.Release()
 	d.heldLease.release(ctx, d.cfg.Log)
 	if d.leave {
 		if err := d.cfg.Restart(); err != nil {
@@ -70,9 +75,13 @@ func (d *driver) save(ctx context.Context) error {
 func (d *driver) saveNews(ctx context.Context, s *api.RestartStep, seen api.Node) error {
 	newStep := time.Since(s.Since) < 2*lookEvery
 	newProcess := answers(seen) && !s.Started.Equal(seen.Started)
-	newLoad := s.InFlight != seen.InFlight
+	var work *base.RunningWork
+	if s.State == api.StepDraining {
+		work = seen.Work.Summary(maxStoredItems)
+	}
+	newLoad := s.InFlight != seen.InFlight || !s.Work.Equal(work)
 	overdue := time.Since(d.saved) > forgottenAfter/5
-	s.InFlight = seen.InFlight
+	s.InFlight, s.Work = seen.InFlight, work
 	if answers(seen) {
 		s.Started = seen.Started
 	}

@@ -14,8 +14,10 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/binstore"
 	"signalbox.internal/node/internal/platform/redact"
+	"signalbox.internal/node/internal/runtime/drain"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -46,7 +48,7 @@ type Process interface {
 	Switch(ctx context.Context, file string, timeout time.Duration) error
 }
 
-// MemberConfig connects a [Member] to its node or witness. All fields are required.
+// MemberConfig connects a [Member] to its node or witness. All fields except Work are required.
 type MemberConfig struct {
 	ID, Version string
 	Witness     bool
@@ -59,6 +61,7 @@ type MemberConfig struct {
 	Announce func(context.Context) error // records the binary's features in the ODB
 	// Fetch passes a binary from another node to receive.
 	Fetch func(ctx context.Context, hash string, receive func(io.Reader) error) error
+	Work  *drain.Tracker // what a switch waits for; nil on a witness
 	Log   *slog.Logger
 }
 
@@ -80,6 +83,10 @@ type Member struct {
 	problem      string    // why the binary is unhealthy
 	problemSince time.Time // when problem last became empty or non-empty
 	reported     report
+
+	hold       *drain.Hold       // set while the member waits for running work, or switches
+	holdNeeded bool              // awaitWork was called in this poll
+	awaited    *base.RunningWork // what remained at that call
 }
 
 // NewMember reads the member's state. The caller must hold the lock of the data directory.
@@ -137,6 +144,7 @@ func (m *Member) Run(ctx context.Context) error { return m.run(ctx, func() {}) }
 // run calls inProgress after each poll that finds an upgrade in progress.
 func (m *Member) run(ctx context.Context, inProgress func()) error {
 	defer m.stopPreparation()
+	defer func() { m.hold.Release() }()
 	var activeSince time.Time
 	for {
 		wait := lookEvery
@@ -212,7 +220,10 @@ func (m *Member) poll(ctx context.Context) bool {
 	} else if odbErr == nil {
 		m.stopPreparation()
 	}
-	if odbErr == nil && (r != m.reported || r.Upgrade != "") { // a restored or moved ODB may lack the last report
+	if work := m.endWait(); work != nil && r.Error == "" {
+		r.Work, r.Waiting = work, "waiting for running work: "+work.Describe()
+	}
+	if odbErr == nil && (!r.equal(m.reported) || r.Upgrade != "") { // a restored or moved ODB may lack the last report
 		limited, cancel := context.WithTimeout(ctx, pollTimeout)
 		defer cancel()
 		if odbErr = writeReport(limited, m.cfg.Store, m.cfg.ID, r); odbErr == nil {
@@ -228,7 +239,7 @@ func (m *Member) poll(ctx context.Context) bool {
 // describe returns the part of the report that is independent of an upgrade. Any goroutine may
 // call it.
 func (m *Member) describe() report {
-	r := report{Version: m.cfg.Version, Platform: binstore.Platform}
+	r := report{Version: m.cfg.Version, Platform: binstore.Platform, CountsWork: true}
 	if err := cmp.Or(m.cfg.Process.Switchable(), m.cfg.Binaries.Usable(), m.unreadable); err != nil {
 		r.Obstacle = err.Error()
 	}

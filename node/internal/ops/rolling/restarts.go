@@ -21,11 +21,9 @@ func (r *Restarts) State(ctx context.Context) (api.RollingRestart, error) {
 	return last, err
 }
 
-// Begin begins a restart of nodes, by name or id, or of all when none is given; wait is
-// for a node to drain, and again to come back. Conflict when something of the plan
-// blocks it.
-func (r *Restarts) Begin(ctx context.Context, names []string, wait time.Duration, by string) (api.RollingRestart, error) {
-	p, err := r.Plan(ctx, names)
+// Begin starts a restart. in.TimeoutSeconds must be set. It returns a Conflict if a check of the plan blocks it.
+func (r *Restarts) Begin(ctx context.Context, in api.BeginRestart, by string) (api.RollingRestart, error) {
+	p, err := r.Plan(ctx, in.Nodes)
 	if err != nil {
 		return api.RollingRestart{}, err
 	}
@@ -45,8 +43,8 @@ func (r *Restarts) Begin(ctx context.Context, names []string, wait time.Duration
 		return api.RollingRestart{}, err
 	}
 	d.now = api.RollingRestart{
-		ID: odb.NewID(), State: api.RestartRunning, By: by, Begun: time.Now().UTC(), TimeoutSeconds: int64(wait / time.Second),
-		Driver: r.cfg.Node, Nodes: p.Nodes,
+		ID: odb.NewID(), State: api.RestartRunning, By: by, Begun: time.Now().UTC(), TimeoutSeconds: in.TimeoutSeconds,
+		Interrupt: in.Interrupt, Driver: r.cfg.Node, Nodes: p.Nodes,
 	}
 	return d.now, d.save(ctx)
 }

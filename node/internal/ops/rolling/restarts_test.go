@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 )
@@ -29,7 +30,7 @@ func newFleet(names ...string) *fleet {
 	for i, name := range names {
 		f.nodes = append(f.nodes, api.Node{
 			Name: name, ID: "id-" + name, State: "up", Rotation: string(odb.Online), Ready: true, Supervised: true,
-			Revision: 7, Started: time.Now().Add(-time.Hour - time.Duration(i)*time.Second).UTC(),
+			Work: &base.RunningWork{}, Revision: 7, Started: time.Now().Add(-time.Hour - time.Duration(i)*time.Second).UTC(),
 		})
 	}
 	return f
@@ -130,7 +131,7 @@ func TestAllNodesRestart(t *testing.T) {
 	f.on(t, "two", store, ended)
 	f.change("three", func(n *api.Node) { n.Rotation, n.Ready = string(odb.Maintenance), false })
 	begun := time.Now()
-	if _, err := first.Begin(t.Context(), nil, time.Minute, "ann"); err != nil {
+	if _, err := first.Begin(t.Context(), api.BeginRestart{TimeoutSeconds: 60}, "ann"); err != nil {
 		t.Fatal(err)
 	}
 	got := await(t, ended)
@@ -157,7 +158,7 @@ func TestRefusalEndsTheRestart(t *testing.T) {
 	store, _ := newStore(t)
 	f, ended := newFleet("one", "two"), make(chan api.RollingRestart, 1)
 	f.refusal = "nothing would start it again"
-	if _, err := f.on(t, "one", store, ended).Begin(t.Context(), nil, time.Minute, "ann"); err != nil {
+	if _, err := f.on(t, "one", store, ended).Begin(t.Context(), api.BeginRestart{TimeoutSeconds: 60}, "ann"); err != nil {
 		t.Fatal(err)
 	}
 	got := await(t, ended)
@@ -245,6 +246,7 @@ func TestPlan(t *testing.T) {
 		"nothing":       {func(*api.Node) {}, "", false},
 		"silent":        {func(n *api.Node) { n.Started, n.State, n.Ready = time.Time{}, "unknown", false }, "answers up spare", true},
 		"by hand":       {func(n *api.Node) { n.Supervised = false }, "supervised", true},
+		"older":         {func(n *api.Node) { n.Work = nil }, "work", false},
 		"behind":        {func(n *api.Node) { n.Revision-- }, "level", false},
 		"does not help": {func(n *api.Node) { n.Rotation, n.Ready = string(odb.Draining), false }, "spare rotation", false},
 	} {

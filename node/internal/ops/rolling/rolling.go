@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/runtime/drain"
 	"signalbox.internal/odb"
 )
 
@@ -51,6 +52,8 @@ type Config struct {
 	Restart func() error // has it end gracefully, to be started again
 	// Handover restarts a single node without downtime. It may be nil.
 	Handover Handover
+	// Work is the running work that such a handover waits for. It may be nil.
+	Work *drain.Tracker
 	// Ended is told of a restart that is over, by the node that drove it last.
 	Ended func(api.RollingRestart)
 	Log   *slog.Logger

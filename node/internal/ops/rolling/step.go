@@ -79,22 +79,25 @@ func (d *driver) begin(ctx context.Context, s *api.RestartStep, seen api.Node) e
 	now := time.Now().UTC()
 	s.Begun, s.Rotation, s.Before, s.Started, s.InFlight = &now, seen.Rotation, seen.Started, seen.Started, seen.InFlight
 	enter(s, api.StepDraining)
-	if isOnline(s.Rotation) && d.handsOver(d.cfg.Cluster.Topology(ctx)) {
+	s.Work, s.WorkUnknown = seen.Work.Summary(maxStoredItems), workUnknown(seen)
+	waitsForWork := d.cfg.Work != nil && !d.now.Interrupt
+	if isOnline(s.Rotation) && !waitsForWork && d.handsOver(d.cfg.Cluster.Topology(ctx)) {
 		s.Revision = seen.Revision
 		enter(s, api.StepRestarting)
 	}
 	return d.save(ctx) // what it gets back is written before it is taken
 }
 
-// drain takes a node out of rotation and waits for its requests.
+// drain takes a node out of rotation and waits for its running work.
 func (d *driver) drain(ctx context.Context, s *api.RestartStep, seen api.Node) error {
 	toDrain := isOnline(s.Rotation) && !s.Drained
-	idle := answers(seen) && !seen.Ready && seen.InFlight == 0
 	switch {
 	case d.now.State == api.RestartAborting:
 		// A driver that died may have drained it and not written so.
 		s.Drained = s.Drained || toDrain && isDraining(seen.Rotation)
 		return d.putBack(ctx, s, api.StepLeft, api.RestartAborted, "it was returned to its previous state without a restart")
+	case toDrain && d.cfg.Work != nil && d.handsOver(d.cfg.Cluster.Topology(ctx)):
+		return d.drainForHandover(ctx, s, seen)
 	case toDrain:
 		if isOnline(seen.Rotation) {
 			if err := d.rotate(ctx, s, odb.Draining); err != nil {
@@ -105,7 +108,7 @@ func (d *driver) drain(ctx context.Context, s *api.RestartStep, seen api.Node) e
 		return d.save(ctx)
 	case s.Drained && isOnline(seen.Rotation):
 		return d.heedOnline(ctx, s)
-	case idle:
+	case d.isIdle(seen):
 		s.Before, s.Revision = seen.Started, seen.Revision
 		enter(s, api.StepRestarting)
 		d.told = time.Time{}
@@ -115,7 +118,8 @@ func (d *driver) drain(ctx context.Context, s *api.RestartStep, seen api.Node) e
 	case !answers(seen):
 		return d.putBack(ctx, s, api.StepFailed, api.RestartFailed, "it does not respond, so its state is unknown: "+cmp.Or(seen.Why, seen.State))
 	}
-	return d.putBack(ctx, s, api.StepFailed, api.RestartFailed, fmt.Sprintf("it still had %d requests in flight after %s; it was not restarted", seen.InFlight, d.wait()))
+	s.Work = seen.Work.Summary(maxStoredItems)
+	return d.putBack(ctx, s, api.StepFailed, api.RestartFailed, d.stillBusy(seen))
 }
 
 // heedOnline ends the restart when somebody really put the node online that is drained

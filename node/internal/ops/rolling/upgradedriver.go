@@ -191,6 +191,9 @@ func (d *upgradeDriver) timedOut(since time.Time) bool {
 
 func setState(s *api.UpgradeStep, state string) {
 	s.State, s.Since, s.Waiting = state, time.Now().UTC(), ""
+	if s.Error == "" {
+		s.Work = nil
+	}
 }
 
 // observe updates a member's step from its report.
@@ -202,6 +205,7 @@ func (d *upgradeDriver) observe(s *api.UpgradeStep, r report) {
 	if r.Received > s.Received { // a slow transfer does not time out while it progresses
 		s.Received, s.Since = r.Received, time.Now().UTC()
 	}
+	observeWork(s, r)
 	switch {
 	case r.Error != "" && s.Error == "" && s.State != api.MemberReverting:
 		d.fail(s, r.Error)

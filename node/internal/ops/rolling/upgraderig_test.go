@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/binstore"
 	"signalbox.internal/node/internal/platform/binstore/binstoretest"
+	"signalbox.internal/node/internal/runtime/drain"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
 )
@@ -46,6 +47,7 @@ type simMember struct {
 	odb.Leases // for the methods that are not used
 	name       string
 	binaries   *binstore.Store
+	work       drain.Tracker
 
 	// Guarded by the cluster's mutex.
 	upgrades *Upgrades
@@ -145,6 +147,7 @@ func (m *simMember) runProcess(ctx context.Context) {
 	var member *Member
 	member = NewMember(MemberConfig{
 		ID: m.name, Version: traits[0], Witness: m.isWitness(), Binaries: m.binaries, Process: m, Store: m, Fetch: m.fetch, Log: log,
+		Work:     &m.work,
 		Active:   func() bool { return ctx.Err() == nil },
 		Problems: func(context.Context) map[string]string { return NodeProblems(m.inactive(), true, nil) },
 		Announce: func(context.Context) error {
@@ -301,7 +304,7 @@ func (c *simCluster) begin(text string) {
 	c.t.Helper()
 	b, err := c.upload(binstore.Platform, text)
 	if err == nil {
-		_, err = c.member("a").api().Begin(c.t.Context(), []string{b.SHA256}, stepTimeout, "ada")
+		_, err = c.member("a").api().Begin(c.t.Context(), api.BeginClusterUpgrade{Binaries: []string{b.SHA256}, TimeoutSeconds: int64(stepTimeout.Seconds())}, "ada")
 	}
 	if err != nil {
 		c.t.Fatal(err)

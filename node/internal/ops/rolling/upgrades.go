@@ -124,6 +124,7 @@ func (u *Upgrades) describe(ctx context.Context, m *api.UpgradeMember) (err erro
 		r, err = readReport(ctx, u.cfg.Store, m.ID)
 	}
 	m.Version, m.Platform, m.Obstacle = cmp.Or(r.Version, m.Version), r.Platform, r.Obstacle
+	m.WorkUnknown = !m.Witness && !r.CountsWork
 	if r.Platform == "" {
 		m.Obstacle = "it has not started yet, or its release has no remote upgrades and must be upgraded on its host"
 	}
@@ -175,11 +176,12 @@ func (u *Upgrades) requireIdle(ctx context.Context, op string) error {
 
 const beginOp = "start upgrade"
 
-// Begin starts an upgrade to binaries that were uploaded to this node. timeout applies to each step
-// of a member. It returns a Conflict if a member cannot take part.
-func (u *Upgrades) Begin(ctx context.Context, hashes []string, timeout time.Duration, by string) (api.ClusterUpgrade, error) {
+// Begin starts an upgrade to binaries that were uploaded to this node. in.TimeoutSeconds must be
+// set. It returns a Conflict if a member cannot take part.
+func (u *Upgrades) Begin(ctx context.Context, in api.BeginClusterUpgrade, by string) (api.ClusterUpgrade, error) {
 	next := upgradeState{ClusterUpgrade: api.ClusterUpgrade{
-		ID: odb.NewID(), State: api.ClusterUpgradePreparing, By: by, Begun: time.Now().UTC(), TimeoutSeconds: int64(timeout / time.Second), Driver: u.cfg.Node,
+		ID: odb.NewID(), State: api.ClusterUpgradePreparing, By: by, Begun: time.Now().UTC(), TimeoutSeconds: in.TimeoutSeconds, Driver: u.cfg.Node,
+		Interrupt: in.Interrupt,
 	}}
 	lease, err := awaitLease(ctx, u.cfg.Store, u.cfg.Node, func() error { return u.requireIdle(ctx, beginOp) })
 	if err != nil {
@@ -193,7 +195,7 @@ func (u *Upgrades) Begin(ctx context.Context, hashes []string, timeout time.Dura
 	last, _, err := loadUpgrade(ctx, u.cfg.Store)
 	if err == nil {
 		next.EarlierCommit = last.lastCommit()
-		err = u.plan(ctx, &next, hashes)
+		err = u.plan(ctx, &next, in.Binaries)
 	}
 	if err == nil {
 		err = lease.hold(ctx, 0)
@@ -233,6 +235,7 @@ func (u *Upgrades) plan(ctx context.Context, next *upgradeState, hashes []string
 		}
 		next.Members = append(next.Members, api.UpgradeStep{
 			Name: m.Name, ID: m.ID, Witness: m.Witness, Platform: m.Platform, From: m.Version, Version: m.Version, State: api.MemberPreparing, Since: next.Begun,
+			WorkUnknown: m.WorkUnknown,
 		})
 	}
 	if len(obstacles) > 0 {

@@ -107,7 +107,7 @@ func TestRejectionBeforeAnySwitch(t *testing.T) {
 			t.Fatal(err)
 		}
 		b, _ := c.upload(binstore.Platform, "2.0.0")
-		_, err = c.member("a").api().Begin(t.Context(), []string{b.SHA256}, stepTimeout, "ada")
+		_, err = c.member("a").api().Begin(t.Context(), api.BeginClusterUpgrade{Binaries: []string{b.SHA256}, TimeoutSeconds: int64(stepTimeout.Seconds())}, "ada")
 		expectError(t, err, "b does not respond; w: it needs a binary for linux/riscv64")
 		expectText(t, c.history("serves"), "")
 	})

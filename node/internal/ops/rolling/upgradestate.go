@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
@@ -85,6 +86,8 @@ type report struct {
 	Version  string `json:"version"`
 	Platform string `json:"platform"`
 	Obstacle string `json:"obstacle,omitempty"`
+	// CountsWork is false in the reports of releases that switch without waiting for running work.
+	CountsWork bool `json:"counts_work,omitempty"`
 
 	Upgrade  string `json:"upgrade,omitempty"` // ID of the upgrade that the other fields refer to
 	Done     string `json:"done,omitempty"`    // the instruction that the member has carried out
@@ -94,6 +97,14 @@ type report struct {
 	Received int64  `json:"received,omitempty"`
 	To       string `json:"to,omitempty"` // version of the prepared binary
 	Migrates bool   `json:"migrates,omitempty"`
+
+	Work *base.RunningWork `json:"work,omitempty"` // what the member is waiting for; never together with Error
+}
+
+func (r report) equal(other report) bool {
+	sameWork := r.Work.Equal(other.Work)
+	r.Work = other.Work
+	return sameWork && r == other
 }
 
 const (
@@ -115,7 +126,7 @@ func readReport(ctx context.Context, marks odb.Marks, id string) (report, error)
 func writeReport(ctx context.Context, marks odb.Marks, id string, r report) error {
 	r.Obstacle, r.Waiting, r.Error = reportText(r.Obstacle, maxReason), reportText(r.Waiting, maxReason), reportText(r.Error, maxError)
 	r.Output = reportText(r.Output, maxError-len(r.Error))
-	if stored, err := readReport(ctx, marks, id); err != nil || stored == r {
+	if stored, err := readReport(ctx, marks, id); err != nil || stored.equal(r) {
 		return err
 	}
 	return record.UpgradeReport.For(id).Save(ctx, marks, r)

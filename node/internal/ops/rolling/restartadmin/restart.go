@@ -25,7 +25,7 @@ type Restarts interface {
 	// Plan previews a restart of the nodes with these names or IDs, or of all if there are none.
 	Plan(ctx context.Context, names []string) (api.RestartPlan, error)
 	// Begin starts a restart. It returns a Conflict if a check of the plan blocks it.
-	Begin(ctx context.Context, names []string, wait time.Duration, by string) (api.RollingRestart, error)
+	Begin(ctx context.Context, in api.BeginRestart, by string) (api.RollingRestart, error)
 	// State returns the progress of the latest restart.
 	State(ctx context.Context) (api.RollingRestart, error)
 	// Abort stops after the current node. It returns a Conflict if no restart is in progress.
@@ -65,8 +65,8 @@ func (h Handlers) begin(c *endpoint.Call, in wire.Body[api.BeginRestart]) (api.R
 	if err := faults.Err("start restart", ""); err != nil {
 		return api.RollingRestart{}, err
 	}
-	wait := cmp.Or(time.Duration(seconds)*time.Second, usualRestartWait)
-	r, err := h.Restarts.Begin(c.Context(), in.Body.Nodes, wait, c.Caller.Account)
+	in.Body.TimeoutSeconds = cmp.Or(seconds, int64(usualRestartWait/time.Second))
+	r, err := h.Restarts.Begin(c.Context(), in.Body, c.Caller.Account)
 	if err != nil {
 		return api.RollingRestart{}, err
 	}
@@ -75,7 +75,7 @@ func (h Handlers) begin(c *endpoint.Call, in wire.Body[api.BeginRestart]) (api.R
 		names = append(names, n.Name)
 	}
 	c.About("node", names...)
-	c.Audit("rolling restart begun", "restart", r.ID, "nodes", strings.Join(names, ", "))
+	c.Audit("rolling restart begun", "restart", r.ID, "nodes", strings.Join(names, ", "), "interrupt", r.Interrupt)
 	return r, nil
 }
 

@@ -30,7 +30,7 @@ type Cluster interface {
 	// Upload verifies and stores a binary. size is negative if it is unknown.
 	Upload(ctx context.Context, binary io.Reader, size int64, signature string) (api.UpgradeBinary, error)
 	// Begin starts an upgrade to uploaded binaries, which are identified by their SHA-256.
-	Begin(ctx context.Context, binaries []string, timeout time.Duration, by string) (api.ClusterUpgrade, error)
+	Begin(ctx context.Context, in api.BeginClusterUpgrade, by string) (api.ClusterUpgrade, error)
 	// State returns the progress of the latest upgrade.
 	State(ctx context.Context) (api.ClusterUpgrade, error)
 	// StateWithOutput is State with the output of failed binaries. That can contain log lines, so it
@@ -102,12 +102,13 @@ func (h Handlers) beginClusterUpgrade(c *endpoint.Call, in wire.Body[api.BeginCl
 	if err := faults.Err("start upgrade", ""); err != nil {
 		return api.ClusterUpgrade{}, err
 	}
-	u, err := h.Cluster.Begin(c.Context(), in.Body.Binaries, time.Duration(seconds)*time.Second, c.Caller.Account)
+	in.Body.TimeoutSeconds = seconds
+	u, err := h.Cluster.Begin(c.Context(), in.Body, c.Caller.Account)
 	if err != nil {
 		return api.ClusterUpgrade{}, err
 	}
 	c.About("upgrade", u.ID)
-	c.Audit("cluster upgrade started", "upgrade", u.ID)
+	c.Audit("cluster upgrade started", "upgrade", u.ID, "interrupt", u.Interrupt)
 	return u, nil
 }
 

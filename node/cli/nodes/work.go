@@ -1,0 +1,39 @@
+package nodes
+
+import (
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/cli/screen"
+)
+
+// describeWork names a node's running work. Without a report, only the requests are known.
+func describeWork(work *base.RunningWork, requests int64) string {
+	switch {
+	case work == nil:
+		return screen.Plural(requests, "request") + " in flight and an unknown amount of other work"
+	case work.Count == 0:
+		return "no running work"
+	}
+	return "running work: " + screen.Clean(work.Describe())
+}
+
+// workCount is a node's cell in a table.
+func workCount(n client.Node) any {
+	if n.Work == nil {
+		return "unknown"
+	}
+	return n.Work.Count
+}
+
+// isIdle reports whether a node has finished all the work that it reports.
+func isIdle(n client.Node) bool {
+	return !n.Ready && n.InFlight == 0 && (n.Work == nil || n.Work.Count == 0)
+}
+
+// drainingText describes what a restart is waiting for.
+func drainingText(s client.RestartStep, interrupt bool) string {
+	if interrupt || s.Work == nil && !s.WorkUnknown { // an earlier release coordinates
+		return screen.Plural(s.InFlight, "request") + " in flight"
+	}
+	return describeWork(s.Work, s.InFlight)
+}
