@@ -190,6 +190,11 @@ func troubled(err error) string {
 
 // learn keeps what the cluster said; the caller holds c.mu.
 func (c *conn) learn(at time.Time, status *client.Status, nodes []client.Node) {
+	for i, n := range nodes { // file names and run IDs must not reach the disk
+		if n.Work != nil {
+			nodes[i].Work = n.Work.Summary(len(n.Work.Items))
+		}
+	}
 	same := c.mem.Status != nil && reflect.DeepEqual(*c.mem.Status, *status) && sameNodes(c.mem.Nodes, nodes)
 	stale := at.Sub(c.mem.At) > keepEvery
 	c.mem.At, c.mem.Status, c.mem.Nodes = at, status, nodes

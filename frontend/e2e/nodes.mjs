@@ -88,7 +88,7 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
     await page.reload()
     await progress.getByText('1 request still in flight').waitFor()
     await slow.end()
-    await progress.getByText('No requests in flight').waitFor()
+    await progress.getByText('No running work').waitFor()
     await card(first).getByText('drained', { exact: true }).waitFor()
     await page.locator(`.node-card[data-node="${first}"][data-health="warning"]`).waitFor()
     await progress.getByRole('button', { name: /Bring online/ }).click()

@@ -98,7 +98,7 @@ async function balancer(kit) {
     await drain.getByText('1 request still in flight').waitFor()
     await look('system-balancer-draining')
     assert.equal(await end(), 201, 'what ran on it is answered')
-    await drain.getByText('No requests in flight').waitFor()
+    await drain.getByText('No running work').waitFor()
     await drain.getByRole('button', { name: /Bring online/ }).click()
     await page.locator(`[data-backend="${name}"][data-state="up"]`).waitFor()
     const { answered, failed } = await stop()

@@ -88,7 +88,7 @@ func newRotation(a *app, u rotationUse) *cobra.Command {
 				a.noteReadings(ctx, c, n.Name)
 			}
 			if u.to != odb.Online && n.Work == nil && !n.Started.IsZero() {
-				a.Note("%s runs an earlier release, which reports only its requests. Stopping it cancels other work that outlasts its drain_timeout.", screen.Clean(n.Name))
+				a.Note("An earlier release reports only requests. Stopping %s cancels other work that outlasts its drain_timeout.", screen.Clean(n.Name))
 			}
 			return a.Show(n, func(o *screen.Screen) {
 				o.Line("%s is %s, %s, with %s", screen.Clean(n.Name), n.Rotation, screen.Pick(n.Ready, "accepting requests", "not accepting requests"), describeWork(n.Work, n.InFlight))

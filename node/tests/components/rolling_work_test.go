@@ -43,6 +43,9 @@ type slowPartner struct {
 }
 
 func (p *slowPartner) ServeHTTP(_ http.ResponseWriter, r *http.Request) {
+	if r.Method != http.MethodPost { // a ping
+		return
+	}
 	p.mu.Lock()
 	p.received[r.URL.Path[1:]]++
 	p.mu.Unlock()

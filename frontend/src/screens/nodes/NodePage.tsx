@@ -3,6 +3,7 @@ import { Button } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { failedOf } from '../../api/failed'
 import { problemOf } from '../../api/http'
+import { useNodes } from '../../api/queries'
 import { may, sees } from '../../api/role'
 import type { Cluster, Figures, Node, NodeDetail, Topology } from '../../api/types'
 import { ConnectionCards } from '../../shared/connections/Connections'
@@ -12,6 +13,8 @@ import { actsOf, actText, Drains, useActs } from '../../shared/nodes/Acts'
 import { answers, nodePath, stateOf } from '../../shared/nodes/node'
 import { ProblemName } from '../../shared/nodes/ProblemName'
 import { rotationOf } from '../../shared/nodes/rotation'
+import { workStatus } from '../../shared/nodes/runningWork'
+import { WorkList } from '../../shared/nodes/Work'
 import { useActions } from '../../shared/router/actions'
 import { messagesAt } from '../../shared/router/behind'
 import { go, href } from '../../shared/router/router'
@@ -69,6 +72,7 @@ export default function NodePage({ cluster, name }: { cluster: Cluster; name: st
               <Facts detail={data} nodes={nodes} revision={cluster.status?.status.revision ?? 0} />
               {topology.data && <Links cluster={cluster} topology={topology.data} name={name} />}
             </div>
+            {!data.error && <Running cluster={cluster} node={data.node} />}
             <Problems cluster={cluster} detail={data} />
             <Connections cluster={cluster} detail={data} />
             <Live cluster={cluster} node={name} scope="service" title={t('node.services')} rows={data.services ?? []} to={(one) => href(['c', cluster.id, 'services', one.service ?? ''])} name={(one) => one.service ?? ''} />
@@ -81,6 +85,12 @@ export default function NodePage({ cluster, name }: { cluster: Cluster; name: st
       {topology.isError && !topology.data && <Failed error={topology.error} />}
     </div>
   )
+}
+
+/** Only the list of nodes has the file names and run IDs, for the roles that may read them. */
+function Running({ cluster, node }: { cluster: Cluster; node: Node }): ReactNode {
+  const { work, in_flight: requests } = useNodes(cluster.id).data?.find((one) => one.id === node.id) ?? node
+  return <Panel title={t('work.title')}><p>{workStatus(work, requests)}</p><WorkList work={work} /></Panel>
 }
 
 function Facts({ detail, nodes, revision }: { detail: NodeDetail; nodes: readonly Node[]; revision: number }) {

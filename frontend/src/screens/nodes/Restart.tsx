@@ -2,12 +2,14 @@
 // end. The cluster drives it, so the page may be closed, and the node that answers restarts too.
 import { Button, Checkbox, NumberInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
-import { useState } from 'react'
+import { type ReactNode, useState } from 'react'
 import * as api from '../../api/operations'
 import { confirmed, may } from '../../api/role'
 import type { Cluster, RestartCheck, RestartStep, RollingRestart } from '../../api/types'
 import { nodePath } from '../../shared/nodes/node'
 import { rotationText } from '../../shared/nodes/rotation'
+import { interruptField, workStatus } from '../../shared/nodes/runningWork'
+import { InterruptChoice, UnknownWork, WorkList } from '../../shared/nodes/Work'
 import { href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -51,6 +53,7 @@ function Begin({ cluster }: { cluster: Cluster }) {
   const topology = useTopology(cluster.id)
   const [left, setLeft] = useState<readonly string[]>([])
   const [minutes, setMinutes] = useState(5)
+  const [interrupt, setInterrupt] = useState(false)
   const [asked, setAsked] = useState(false)
   const queries = useQueryClient()
   const all = topology.data?.nodes.map((node) => node.name) ?? []
@@ -59,7 +62,10 @@ function Begin({ cluster }: { cluster: Cluster }) {
   const nobody = some && chosen.length === 0
   const plan = useRestartPlan(cluster.id, chosen, all.length > 0 && !nobody)
   const begin = useMutation({
-    mutationFn: () => api.beginRestart(cluster.id, { body: { timeout_seconds: Math.round(minutes * 60), ...(some && { nodes: chosen }) } }, { headers: confirmed(cluster) }),
+    mutationFn: async () => {
+      const body = { timeout_seconds: Math.round(minutes * 60), ...(some && { nodes: chosen }), ...await interruptField(cluster.id, interrupt) }
+      return api.beginRestart(cluster.id, { body }, { headers: confirmed(cluster) })
+    },
     onSuccess: (now) => {
       setAsked(false)
       queries.setQueryData(['c', cluster.id, 'restart'], now)
@@ -67,7 +73,7 @@ function Begin({ cluster }: { cluster: Cluster }) {
   })
   const warned = plan.data?.checks.filter((check) => !check.ok && !check.blocks) ?? []
   const running = plan.data?.nodes.reduce((sum, node) => sum + node.in_flight, 0) ?? 0
-  const words = ['restart', ...(some ? chosen : ['--rolling']), '--wait', ...(minutes === 5 ? [] : ['--timeout', `${Math.round(minutes * 60)}s`])]
+  const words = ['restart', ...(some ? chosen : ['--rolling']), '--wait', ...(interrupt ? ['--interrupt'] : []), ...(minutes === 5 ? [] : ['--timeout', `${Math.round(minutes * 60)}s`])]
   return (
     <>
       <h2>{t('restart.who')}</h2>
@@ -77,6 +83,7 @@ function Begin({ cluster }: { cluster: Cluster }) {
         ))}
       </div>
       <NumberInput label={t('restart.wait')} description={t('restart.wait.help')} value={minutes} min={0.1} max={1440} step={1} w={320} onChange={(value) => setMinutes(typeof value === 'number' && value > 0 ? Math.min(value, 1440) : 5)} />
+      <InterruptChoice checked={interrupt} onChange={setInterrupt} />
       {!nobody && (
         <Shown of={plan}>
           {(data) => (
@@ -97,6 +104,7 @@ function Begin({ cluster }: { cluster: Cluster }) {
       {asked && plan.data && (
         <Confirm cluster={cluster} title={t('restart.ask', { n: plan.data.nodes.length })} action={t('restart.begin', { n: plan.data.nodes.length })} busy={begin.isPending} onConfirm={() => begin.mutate()} onClose={() => setAsked(false)}>
           <p>{t('restart.stops', { n: running })}</p>
+          {!plan.data.checks.some((check) => check.id === 'work') && <UnknownWork cluster={cluster.id} />}
           {warned.map((check) => <div className="box warn" key={check.id}>{check.text}</div>)}
           <CopyCommand open cluster={cluster} words={words} />
           {begin.isError && <Failed error={begin.error} />}
@@ -140,8 +148,16 @@ function Progress({ cluster, now, read }: { cluster: Cluster; now: RollingRestar
         {abort.isError && <Failed error={abort.error} />}
       </div>
       <Steps cluster={cluster} steps={now.nodes} />
+      {!now.interrupt && now.nodes.map((step) => <AwaitedWork key={step.id} step={step} />)}
     </section>
   )
+}
+
+/** What a node is waiting for, or what stopped the restart there. */
+function AwaitedWork({ step }: { step: RestartStep }): ReactNode {
+  const failed = step.state === 'failed'
+  if (!step.work?.count || !(failed || step.state === 'draining')) return null
+  return <div className={failed ? 'box warn' : 'box'}><strong>{step.name}</strong>: {t(failed ? 'work.timedOut' : 'work.waiting')}<WorkList work={step.work} /></div>
 }
 
 const chain = ['draining', 'restarting', 'returning', 'done'] as const
@@ -161,7 +177,7 @@ function Steps({ cluster, steps }: { cluster: Cluster; steps: readonly RestartSt
               ? <ul className="chain">{chain.map((one, j) => <li key={one} data-done={j < at || step.state === 'done' || undefined} data-now={(j === at && going) || undefined}>{t(`step.${one}`)}</li>)}</ul>
               : <span className={step.state === 'waiting' ? 'quiet' : undefined}><span style={{ fontWeight: step.state === 'failed' ? 600 : 400 }}>{t(`step.${step.state}` as Key)}</span>{step.error && (step.begun || step.state !== 'left') && <> · {step.error}</>}</span>}
             <span className="small quiet">
-              {step.state === 'draining' && t('drains.runs', { n: step.in_flight })}
+              {step.state === 'draining' && (step.work || step.work_unknown ? workStatus(step.work, step.in_flight) : t('drains.runs', { n: step.in_flight }))}
               {(step.state === 'restarting' || step.state === 'returning') && <For at={step.since} />}
               {step.state === 'done' && step.begun && step.ended && t('restart.took', { span: span((Date.parse(step.ended) - Date.parse(step.begun)) / 1000) })}
               {step.state === 'waiting' && step.rotation && rotationText(step.rotation)}

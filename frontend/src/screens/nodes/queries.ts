@@ -2,11 +2,12 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import * as api from '../../api/operations'
 import type { RollingRestart, Topology } from '../../api/types'
+import { runningOn } from '../../shared/nodes/runningWork'
 
 export const over = (restart: RollingRestart) => restart.state !== 'running' && restart.state !== 'aborting'
 
 /** Whether something of the nodes moves, so that it is worth looking often. */
-const moves = (topology: Topology | undefined) => topology?.nodes.some((node) => node.rotation !== 'online' && node.in_flight > 0) ?? false
+const moves = (topology: Topology | undefined) => topology?.nodes.some((node) => node.rotation !== 'online' && runningOn(node) > 0) ?? false
 
 export const useTopology = (cluster: string, often = false) =>
   useQuery({

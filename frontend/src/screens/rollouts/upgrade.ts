@@ -2,6 +2,7 @@
 import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
 import type { Cluster, ClusterUpgrade } from '../../api/types'
+import { interruptField, itemText } from '../../shared/nodes/runningWork'
 import type { ChosenBinary } from '../../shared/upgrade/binaries'
 import { type Key, t } from '../../text'
 import { isUnavailable, type Progress, wait } from './progress'
@@ -19,16 +20,17 @@ export const membersOf = async (cluster: string) => (await api.listUpgradeMember
 
 const latest = (cluster: string) => api.getClusterUpgrade(cluster)
 
-export const upgradeStep = (cluster: Cluster): Step => async (progress, signal) => {
+export const upgradeStep = (cluster: Cluster, interrupt: boolean): Step => async (progress, signal) => {
   const { state, upgrade: previous = '' } = progress.target(cluster.id)
   const found = await latest(cluster.id)
   const ours = state === 'applying' && (found.id ?? '') !== previous && found.binaries.every((one) => progress.rollout.binaries?.some(({ sha256 }) => sha256 === one.sha256))
   if (!ours) {
     await progress.set(cluster.id, { state: 'pending' })
     const binaries = await upload(progress, cluster.id, signal)
+    const body = { binaries, ...await interruptField(cluster.id, interrupt) }
     signal.throwIfAborted()
     await progress.set(cluster.id, { state: 'applying', upgrade: found.id, detail: undefined })
-    await api.beginClusterUpgrade(cluster.id, { body: { binaries } }, { headers: confirmed(cluster) })
+    await api.beginClusterUpgrade(cluster.id, { body }, { headers: confirmed(cluster) })
   }
   await follow(progress, cluster.id, signal)
 }
@@ -51,6 +53,12 @@ async function upload(progress: Progress, cluster: string, signal: AbortSignal):
   return hashes
 }
 
+/** Names the work that a member is waiting for, if any is. */
+function awaitedWork(now: ClusterUpgrade): string | undefined {
+  const member = now.members.find((one) => one.work && !one.error)
+  return member?.work && `${member.name}: ${t('work.waiting')} (${member.work.items.map(itemText).join(', ')})`
+}
+
 /** Waits for the end of the cluster's upgrade, and rejects unless it succeeded. */
 async function follow(progress: Progress, cluster: string, signal: AbortSignal): Promise<void> {
   let silentSince: number | undefined
@@ -65,8 +73,9 @@ async function follow(progress: Progress, cluster: string, signal: AbortSignal):
     }
     silentSince = undefined
     if (now.state === 'done') return
-    const detail = t(`upgrade.state.${now.state}` as Key, { version: now.to ?? '' })
-    if (now.ended) throw new Error([detail, now.error].filter(Boolean).join(' '))
+    const state = t(`upgrade.state.${now.state}` as Key, { version: now.to ?? '' })
+    if (now.ended) throw new Error([state, now.error].filter(Boolean).join(' '))
+    const detail = awaitedWork(now) ?? state
     if (detail !== progress.target(cluster).detail) await progress.set(cluster, { detail })
   }
 }

@@ -4,6 +4,7 @@ import { useMutation } from '@tanstack/react-query'
 import * as api from '../../api/operations'
 import { may } from '../../api/role'
 import type { Cluster, ClusterUpgrade, UpgradeStep } from '../../api/types'
+import { WorkList } from '../../shared/nodes/Work'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Failed } from '../../shared/ui/states'
 import { At, For } from '../../shared/ui/time'
@@ -67,7 +68,9 @@ function Step({ step, size }: { step: UpgradeStep; size: number }) {
       <td>{step.version === step.from ? step.from : `${step.from} → ${step.version}`}</td>
       <td>{busy ? <><strong>{state}</strong> <span className="quiet small"><For at={step.since} /></span></> : state}</td>
       <td>
-        {step.error ? <span className="bad">{step.error}</span> : step.waiting}
+        {step.work
+          ? <><span className={step.error ? 'bad' : undefined}>{t(step.error ? 'work.timedOut' : 'work.waiting')}</span><WorkList work={step.work} /></>
+          : step.error ? <span className="bad">{step.error}</span> : step.waiting}
         {step.state === 'preparing' && step.received > 0 && t('upgrade.received', { size: bytes(step.received), of: bytes(size) })}
       </td>
     </tr>

@@ -5,6 +5,8 @@ import { useState } from 'react'
 import * as api from '../../api/operations'
 import { confirmed, may } from '../../api/role'
 import type { Cluster, UpgradeBinary, UpgradeMember } from '../../api/types'
+import { interruptField } from '../../shared/nodes/runningWork'
+import { InterruptChoice, UnknownWork } from '../../shared/nodes/Work'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Panel } from '../../shared/ui/Panel'
@@ -68,6 +70,7 @@ function Release({ cluster, members }: { cluster: Cluster; members: UpgradeMembe
   const queries = useQueryClient()
   const [binaries, setBinaries] = useState<UpgradeBinary[]>([])
   const [progress, setProgress] = useState('')
+  const [interrupt, setInterrupt] = useState(false)
   const [asked, setAsked] = useState(false)
   const upload = useMutation({
     mutationFn: () => uploadBinaries(cluster.id, setProgress),
@@ -75,7 +78,10 @@ function Release({ cluster, members }: { cluster: Cluster; members: UpgradeMembe
     onSettled: () => setProgress(''),
   })
   const begin = useMutation({
-    mutationFn: () => api.beginClusterUpgrade(cluster.id, { body: { binaries: binaries.map((one) => one.sha256) } }, { headers: confirmed(cluster) }),
+    mutationFn: async () => {
+      const body = { binaries: binaries.map((one) => one.sha256), ...await interruptField(cluster.id, interrupt) }
+      return api.beginClusterUpgrade(cluster.id, { body }, { headers: confirmed(cluster) })
+    },
     onSuccess: (now) => queries.setQueryData(upgradeKey(cluster.id), now),
   })
   const platforms = [...new Set(members.map((member) => member.platform))].filter(Boolean)
@@ -88,11 +94,13 @@ function Release({ cluster, members }: { cluster: Cluster; members: UpgradeMembe
       <dl className="facts">
         {platforms.map((platform) => <Platform key={platform} name={platform} binary={binaries.find((one) => one.platform === platform)} />)}
       </dl>
+      <UnknownWork cluster={cluster.id} />
+      <InterruptChoice checked={interrupt} onChange={setInterrupt} />
       {upload.isError && <Failed error={upload.error} />}
       <div className="row wrap" style={{ marginTop: 'var(--sb-3)' }}>
         <Button variant="default" loading={progress !== ''} disabled={blocked} onClick={() => upload.mutate()}>{t('upgrade.choose')}</Button>
         <Button disabled={blocked || !complete || progress !== ''} onClick={() => { begin.reset(); setAsked(true) }}>{action}</Button>
-        <CopyCommand cluster={cluster} words={command} />
+        <CopyCommand cluster={cluster} words={interrupt ? [...command, '--interrupt'] : command} />
         <span role="status">{blocked ? t('upgrade.blocked') : progress}</span>
       </div>
       {asked && (

@@ -16,7 +16,9 @@ import { Failed } from '../ui/states'
 import { type Key, t } from '../../text'
 import { answers } from './node'
 import { noneLeft, type Rotation, rotationOf, rotationText, rotationVerb } from './rotation'
+import { runningOn, workStatus } from './runningWork'
 import { Weight } from './Weight'
+import { WorkList } from './Work'
 
 /** What is done after a question; a weight has a form of its own. */
 type Asked = Rotation | 'restart' | 'remove'
@@ -149,6 +151,7 @@ function Ask({ cluster, wanted: { act, nodes: asked }, all, busy, results, child
             {(act === 'draining' || act === 'maintenance') && <p>{t('node.stops', { n: running })}</p>}
             {act === 'maintenance' && <p>{t('node.maintenance')}</p>}
             {act === 'restart' && <p>{t('node.restarts', { n: running })}</p>}
+            {stops && nodes.map((node) => <WorkList key={node.id} work={node.work} />)}
             {act === 'remove' && <p>{t('node.removes')}</p>}
             {act === 'remove' && running > 0 && <div className="box bad" role="alert">{t('node.cut', { n: running })}</div>}
             {act === 'remove' && nodes.some((node) => node.rotation === 'online' && node.ready) && <div className="box warn">{t('node.drainFirst')}</div>}
@@ -171,16 +174,17 @@ export function Drains({ cluster, nodes, ask }: { cluster: Cluster; nodes: reado
 
 function Drain({ cluster, node, ask }: { cluster: Cluster; node: Node; ask: (wanted: Wanted) => void }) {
   const [most, setMost] = useState(1)
-  if (node.in_flight > most) setMost(node.in_flight)
-  const drained = node.in_flight === 0
+  const running = runningOn(node)
+  if (running > most) setMost(running)
   return (
     <div className="box row wrap drain" style={{ paddingBlock: 'var(--sb-2)' }}>
       <strong>{node.name}</strong>
       <span className={'rotation ' + node.rotation}>{rotationOf(node)}</span>
-      {!drained && <span className="bar-track" aria-hidden><span style={{ width: `${Math.round(100 * (1 - node.in_flight / most))}%` }} /></span>}
-      <span className="grow" role="status">{!answers(node) ? t('drains.mute') : drained ? t('drains.done') : t('drains.runs', { n: node.in_flight })}</span>
+      {running > 0 && <span className="bar-track" aria-hidden><span style={{ width: `${Math.round(100 * (1 - running / most))}%` }} /></span>}
+      <span className="grow" role="status">{answers(node) ? workStatus(node.work, node.in_flight) : t('drains.mute')}</span>
       {may(cluster, 'operator') && <CopyCommand cluster={cluster} words={['nodes', 'online', node.name]} />}
       {may(cluster, 'operator') && <Button variant="default" onClick={() => ask({ act: 'online', nodes: [node] })}>{t('rotation.do.online')}<span className="sr"> {node.name}</span></Button>}
+      <WorkList work={node.work} />
     </div>
   )
 }

@@ -1,15 +1,14 @@
 // Whether nodes are given requests: the words for it, and what follows from it.
 import type { Node } from '../../api/types'
 import { t } from '../../text'
-import { answers } from './node'
 
 export type Rotation = 'online' | 'draining' | 'maintenance'
 export const rotations: Rotation[] = ['online', 'draining', 'maintenance']
 
 export const rotationText = (rotation: string) => (rotations.includes(rotation as Rotation) ? t(`rotation.${rotation as Rotation}`) : rotation)
 
-/** A draining node is drained once it is idle. Earlier releases do not report that. */
-export const isDrained = (node: Node): boolean => node.rotation === 'draining' && (node.drained ?? (answers(node) && node.in_flight === 0))
+/** A draining node is drained once it is idle. The work of an earlier release is unknown, so it never is. */
+export const isDrained = (node: Node): boolean => node.drained === true && node.work !== undefined
 
 export const rotationOf = (node: Node): string => (isDrained(node) ? t('rotation.drained') : rotationText(node.rotation))
 

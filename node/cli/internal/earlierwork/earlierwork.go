@@ -3,6 +3,7 @@ package earlierwork
 
 import (
 	"context"
+	"strings"
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
@@ -13,19 +14,19 @@ import (
 // supported is false if the responding node is one of them. It would reject the request fields about work.
 func Check(ctx context.Context, a *command.App, c *client.Client, interrupt bool) (supported bool, err error) {
 	nodes, err := c.Nodes(ctx)
+	if err != nil {
+		return false, err
+	}
+	var earlier []string
 	supported = true
 	for _, n := range nodes {
-		if n.Work != nil || n.Started.IsZero() {
-			continue
-		}
-		supported = supported && !n.Local
-		switch {
-		case interrupt:
-		case n.Local:
-			a.Note("%s runs an earlier release, so running work is unknown. Work that outlasts a node's drain_timeout is canceled.", screen.Clean(n.Name))
-		default:
-			a.Note("%s runs an earlier release, so its running work is unknown. Work that outlasts its drain_timeout is canceled.", screen.Clean(n.Name))
+		if n.Work == nil && !n.Started.IsZero() {
+			earlier = append(earlier, screen.Clean(n.Name))
+			supported = supported && !n.Local
 		}
 	}
-	return supported, err
+	if len(earlier) > 0 && !interrupt {
+		a.Note("The running work of %s is unknown, because an earlier release does not report it. Work that outlasts drain_timeout is canceled.", strings.Join(earlier, ", "))
+	}
+	return supported, nil
 }
