@@ -77,11 +77,7 @@ function Begin({ cluster }: { cluster: Cluster }) {
   return (
     <>
       <h2>{t('restart.who')}</h2>
-      <div className="row wrap" style={{ gap: 'var(--sb-4)', marginBottom: 'var(--sb-3)' }}>
-        {all.map((name) => (
-          <Checkbox key={name} label={name} checked={!left.includes(name)} onChange={(event) => setLeft(event.currentTarget.checked ? left.filter((one) => one !== name) : [...left, name])} />
-        ))}
-      </div>
+      <NodeChoice all={all} left={left} setLeft={setLeft} />
       <NumberInput label={t('restart.wait')} description={t('restart.wait.help')} value={minutes} min={0.1} max={1440} step={1} w={320} onChange={(value) => setMinutes(typeof value === 'number' && value > 0 ? Math.min(value, 1440) : 5)} />
       <InterruptChoice checked={interrupt} onChange={setInterrupt} />
       {!nobody && (
@@ -111,6 +107,17 @@ function Begin({ cluster }: { cluster: Cluster }) {
         </Confirm>
       )}
     </>
+  )
+}
+
+/** left has the nodes that are not restarted. */
+function NodeChoice({ all, left, setLeft }: { all: readonly string[]; left: readonly string[]; setLeft: (next: readonly string[]) => void }): ReactNode {
+  return (
+    <div className="row wrap" style={{ gap: 'var(--sb-4)', marginBottom: 'var(--sb-3)' }}>
+      {all.map((name) => (
+        <Checkbox key={name} label={name} checked={!left.includes(name)} onChange={(event) => setLeft(event.currentTarget.checked ? left.filter((one) => one !== name) : [...left, name])} />
+      ))}
+    </div>
   )
 }
 
