@@ -25,6 +25,7 @@ type uses struct {
 	units    []unit
 	byName   map[string]int // unit by the name that it declares
 	targets  map[string]string
+	contexts map[int]bool // see [contextFinder]
 }
 
 // unit is one statement of the package's top level.
@@ -52,6 +53,7 @@ func usesOf(code string, settings json.RawMessage) map[string][]foundUse {
 	for i := range u.units {
 		u.declares(i)
 	}
+	u.contexts = u.findContexts()
 	for i := range u.units {
 		u.units[i].calls = append(u.calls(u.units[i]), u.pgpKeys(u.units[i])...)
 	}
@@ -200,15 +202,15 @@ func (u *uses) calls(one unit) []foundUse {
 			continue
 		}
 		switch word, _ := u.name(i + 1); {
-		case word == "invoke", u.is(i-1, "ctx") && (word == "signal" || word == "workflow"):
+		case word == "invoke", u.isContext(i-1) && (word == "signal" || word == "workflow"):
 			add(service.UseService, i+3, i+1, ",", ")")
 		case u.is(i-1, "conn") && slices.Contains(connections, word):
 			add(word, i+3, i+1, ")")
-		case u.is(i-1, "ctx") && word == "publish":
+		case u.isContext(i-1) && word == "publish":
 			add(service.UseTopic, i+3, i+1, ",", ")")
-		case u.is(i-1, "ctx") && (word == "cache" || word == "dictionary" || word == "variable"):
+		case u.isContext(i-1) && (word == "cache" || word == "dictionary" || word == "variable"):
 			add(word, i+3, i+1, ")")
-		case u.is(i-1, "ctx") && (word == "secret" || word == "secretRef"):
+		case u.isContext(i-1) && (word == "secret" || word == "secretRef"):
 			add("secret", i+3, i+1, ")")
 		case word == "parallel" && u.is(i+3, "(") && u.is(i+5, ")"): // (p) => […]: its calls look like those of ctx
 		case word == "parallel":

@@ -61,6 +61,9 @@ class Adapter:
         """Checks the files that services can reach. It returns the presumed services of the entries that failed to import."""
         return ()
 
+    def analyze(self, trees: dict[str, "ast.Module"]) -> None:
+        """Receives all files of the package before the first call of uses."""
+
     def uses(self, node: "ast.AST") -> Iterable[tuple[str, "ast.expr"]]:
         """Returns the kind and the name expression of each service or connection that a node refers to."""
         return ()

@@ -14,12 +14,9 @@ from ..scalars import LOCAL_PATTERN
 from . import faults
 from .adapter import Adapter, Declaration
 from .call import Call
+from .contexts import Contexts, last_name
 
 _NAIVE = re.compile(f'"{LOCAL_PATTERN[1:-1]}"'.encode())
-
-
-def _last_name(node: ast.AST) -> str:
-    return node.id if isinstance(node, ast.Name) else node.attr if isinstance(node, ast.Attribute) else ""
 
 
 def _modules(node: ast.AST) -> list[str]:
@@ -33,18 +30,18 @@ def _declares(node: ast.AST) -> bool:
         return any(alias.name == "signalbox" for alias in node.names)
     if isinstance(node, ast.ImportFrom):
         return node.module == "signalbox"
-    return any(isinstance(d, ast.Call) and _last_name(d.func) in ("service", "workflow") for d in getattr(node, "decorator_list", ()))
+    return any(isinstance(d, ast.Call) and last_name(d.func) in ("service", "workflow") for d in getattr(node, "decorator_list", ()))
 
 
 def _step_services(function: ast.FunctionDef) -> Iterable[ast.expr]:
     """Yields the service and undo arguments of the steps in a workflow or its helper function."""
     parameters = function.args.posonlyargs + function.args.args
-    runs = {"w", *(p.arg for p in parameters if p.annotation and _last_name(p.annotation) == "Workflow")}
-    if any(isinstance(d, ast.Call) and _last_name(d.func) == "workflow" for d in function.decorator_list):
+    runs = {"w", *(p.arg for p in parameters if p.annotation and last_name(p.annotation) == "Workflow")}
+    if any(isinstance(d, ast.Call) and last_name(d.func) == "workflow" for d in function.decorator_list):
         runs.update(p.arg for p in parameters[:1])
     for call in (node for node in ast.walk(function) if isinstance(node, ast.Call)):
-        is_step = isinstance(call.func, ast.Attribute) and call.func.attr in ("step", "child") and _last_name(call.func.value) in runs
-        if is_step or _last_name(call.func) in ("Step", "Child"):
+        is_step = isinstance(call.func, ast.Attribute) and call.func.attr in ("step", "child") and last_name(call.func.value) in runs
+        if is_step or last_name(call.func) in ("Step", "Child"):
             yield from call.args[1:2]
             yield from (keyword.value for keyword in call.keywords if keyword.arg in ("service", "workflow", "undo"))
 
@@ -74,6 +71,8 @@ def _declaration(service: Service[..., Any]) -> Declaration:
 
 
 class Native(Adapter):
+    _contexts = Contexts({})
+
     def entries(self, trees: dict[str, ast.Module]) -> list[str]:
         libraries = {name.partition(".")[0] for tree in trees.values() for node in ast.walk(tree) for name in _modules(node)}
         if "zato" in libraries and "signalbox" not in libraries:
@@ -83,21 +82,25 @@ class Native(Adapter):
     def discover(self, modules: dict[str, ModuleType]) -> Iterable[Declaration]:
         return [_declaration(service) for service in declared]
 
+    def analyze(self, trees: dict[str, ast.Module]) -> None:
+        self._contexts = Contexts(trees)
+
     def uses(self, node: ast.AST) -> Iterable[tuple[str, ast.expr]]:
         if isinstance(node, ast.FunctionDef) and any(service.workflow is not None for service in declared):
             yield from (("service", name) for name in _step_services(node))
         if not (isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute) and node.args):
             return
-        method, owner, first = node.func.attr, _last_name(node.func.value), node.args[0]
+        method, owner, first = node.func.attr, last_name(node.func.value), node.args[0]
+        is_context = node.func.value in self._contexts
         if owner == "conn" and hasattr(Connections, method):
             yield method, first
-        elif owner in ("ctx", "context") and method in ("invoke", "signal", "workflow"):
+        elif is_context and method in ("invoke", "signal", "workflow"):
             yield "service", first
-        elif owner in ("ctx", "context") and method in ("publish", "cache", "dictionary", "variable"):
+        elif is_context and method in ("publish", "cache", "dictionary", "variable"):
             yield "topic" if method == "publish" else method, first
-        elif owner in ("ctx", "context") and method in ("secret", "secret_ref"):
+        elif is_context and method in ("secret", "secret_ref"):
             yield "secret", first
-        elif owner in ("ctx", "context") and method == "parallel":
+        elif is_context and method == "parallel":
             calls = first.elts if isinstance(first, ast.List | ast.Tuple) else [getattr(first, "elt", first)]
             yield from (("service", c.elts[0]) for c in calls if isinstance(c, ast.Tuple) and c.elts)
 

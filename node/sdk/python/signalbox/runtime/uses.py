@@ -31,6 +31,8 @@ class Uses:
         self, trees: dict[str, ast.Module], adapters: list[Adapter], services: list[Declaration], settings: dict[str, Any]
     ) -> None:
         self._adapters = adapters
+        for adapter in adapters:
+            adapter.analyze(trees)
         self._settings = settings
         self._by_name: dict[str, list[_Unit]] = defaultdict(list)
         self._imported: dict[str, set[str]] = {}
