@@ -24,10 +24,13 @@ import (
 func (n *Node) changesRoutes(env *endpoint.Env) []endpoint.Route {
 	writer := n.changeWriter(env)
 	promotions := &promotion.Manager{
-		Changes: writer,
-		Cluster: n.cluster,
-		Stats:   n.cluster.Stats,
-		Figures: n.cluster.Figures,
+		Changes:   writer,
+		Cluster:   n.cluster,
+		Stats:     n.cluster.Stats,
+		Figures:   n.cluster.Figures,
+		Workflows: n.workflows,
+		Records:   n.ledger,
+		Inventory: &n.integrations,
 	}
 	return slices.Concat(
 		definitionadmin.Handlers{

@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/internal/ops/backlog"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/changeset/definitionadmin"
@@ -25,13 +26,22 @@ import (
 	"signalbox.internal/odb"
 )
 
+// noOpenRuns is a cluster whose workflows need no service.
+type noOpenRuns struct{ promotion.Workflows }
+
+func (noOpenRuns) Needed(context.Context) (map[string]map[string]int64, error) {
+	return map[string]map[string]int64{}, nil
+}
+
 func changesRoutes(cfg parts) []endpoint.Route {
 	writer := changeWriter(cfg)
 	promotions := &promotion.Manager{
-		Changes: writer,
-		Cluster: cfg.box,
-		Stats:   cfg.Stats,
-		Figures: cfg.box.figuresRange,
+		Changes:   writer,
+		Cluster:   cfg.box,
+		Stats:     cfg.Stats,
+		Figures:   cfg.box.figuresRange,
+		Workflows: noOpenRuns{},
+		Inventory: &inventory.Cache{},
 	}
 	return slices.Concat(
 		definitionadmin.Handlers{

@@ -34,26 +34,27 @@ type AcceptRequest struct {
 type CallVerification struct {
 	Revision   int64           `json:"revision"`
 	Result     string          `json:"result" jsonschema:"passed, failed or not_verified"`
-	Reason     string          `json:"reason,omitempty" jsonschema:"failed: calls_failed or earlier_failure; not verified: nothing_to_count, no_calls, silent, earlier_unverified or incomplete"`
+	Reason     string          `json:"reason,omitempty" jsonschema:"failed: calls_failed, runs_failed, records_rejected or earlier_failure; not verified: nothing_to_count, no_calls, runs_unfinished, silent, earlier_unverified or incomplete"`
 	Detail     string          `json:"detail,omitempty" jsonschema:"why it has not passed"`
 	Checkpoint string          `json:"checkpoint,omitempty" jsonschema:"opaque; valid on every node"`
 	Items      []VerifiedCalls `json:"items"`
+	CountsWork bool            `json:"counts_work,omitempty" jsonschema:"workflow runs and integration records are counted too; absent in earlier releases"`
 }
 
-// VerifiedCalls is the result for one service or channel.
+// VerifiedCalls is the result for one service, channel, workflow or integration.
 type VerifiedCalls struct {
-	Kind     string       `json:"kind"`
+	Kind     string       `json:"kind" jsonschema:"service or channel, which count calls; workflow, which counts runs; or integration, which counts records"`
 	Name     string       `json:"name"`
 	Result   string       `json:"result" jsonschema:"passed, failed or not_verified"`
-	Reason   string       `json:"reason,omitempty" jsonschema:"calls_failed, earlier_failure, no_calls, silent or earlier_unverified"`
+	Reason   string       `json:"reason,omitempty" jsonschema:"calls_failed, runs_failed, records_rejected, earlier_failure, no_calls, runs_unfinished, silent or earlier_unverified"`
 	Revision int64        `json:"revision,omitempty" jsonschema:"the revision that affects it, which may precede the requested one"`
-	Before   CallOutcomes `json:"before" jsonschema:"in the 15 whole minutes before the first change that has not passed"`
+	Before   CallOutcomes `json:"before" jsonschema:"before the first change that has not passed: the calls of 15 whole minutes, or the latest runs and their records"`
 	After    CallOutcomes `json:"after"`
 }
 
-// CallOutcomes counts completed calls.
+// CallOutcomes counts completed calls, workflow runs or records.
 type CallOutcomes struct {
 	Succeeded int64 `json:"succeeded"`
-	Failed    int64 `json:"failed" jsonschema:"status 500 or higher"`
-	Rejected  int64 `json:"rejected" jsonschema:"status 400 to 499"`
+	Failed    int64 `json:"failed" jsonschema:"status 500 or higher; parked runs"`
+	Rejected  int64 `json:"rejected" jsonschema:"status 400 to 499; failed runs; rejected records"`
 }

@@ -141,7 +141,7 @@ func newApply(a *app) *cobra.Command {
 		}),
 	}
 	flags.add(cmd)
-	cmd.Flags().DurationVar(&flags.verifyFor, "verify-for", 0, "count the calls of the changed services for this long, and exit with code 1 unless they passed")
+	cmd.Flags().DurationVar(&flags.verifyFor, "verify-for", 0, "count the affected calls, workflow runs and records for this long, and exit with code 1 unless they passed")
 	cmd.Flags().StringVar(&flags.accept, "accept", "", "with --verify-for, accept the result not_verified, or also failed, so that it blocks no later promotion")
 	cmd.Flags().StringVarP(&flags.reason, "reason", "m", "", "reason to record in the history")
 	cmd.Flags().Int64Var(&flags.revision, "revision", 0, "fail with exit code 4 unless this revision, as reported by plan, is still the latest")

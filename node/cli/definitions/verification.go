@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/promotions"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -53,7 +54,10 @@ func (a *app) verify(ctx context.Context, c *client.Client, f *applyFlags, in in
 			Trying("check signalbox status; for a project, the same command verifies it again")
 	}
 	for _, item := range v.Items {
-		a.Err.Line("%-12s  %s: %d succeeded, %d failed, %d rejected", item.Result, screen.Clean(item.Kind+"/"+item.Name), item.After.Succeeded, item.After.Failed, item.After.Rejected)
+		a.Err.Line("%-12s  %s: %s", item.Result, screen.Clean(item.Kind+"/"+item.Name), describeOutcomes(item))
+	}
+	if v.Result == api.VerificationPassed && !v.CountsWork {
+		a.Warn("this cluster's release verifies only calls; check signalbox workflows and signalbox integrations for parked runs and rejected records")
 	}
 	if revision == 0 && v.Result == api.VerificationPassed { // those calls say nothing about these files
 		v.Result, v.Reason, v.Detail = api.NotVerified, api.ReasonNothingToCount, "nothing changed"
@@ -74,8 +78,23 @@ func (a *app) verify(ctx context.Context, c *client.Client, f *applyFlags, in in
 		return &v, command.Failf(command.ExitFailed, "revision %d is applied, but its verification failed: %s", revision, v.Detail).
 			Trying("%s", failureHint(v))
 	}
-	return &v, command.Failf(command.ExitFailed, "revision %d is applied, but not verified: %s", revision, v.Detail).
-		Trying("to continue without verification, add --accept not_verified")
+	hint := "to continue without verification, add --accept not_verified"
+	if v.Reason == promotions.ReasonRunsUnfinished {
+		hint = "repeat the command with a longer --verify-for; " + hint
+	}
+	return &v, command.Failf(command.ExitFailed, "revision %d is applied, but not verified: %s", revision, v.Detail).Trying("%s", hint)
+}
+
+// describeOutcomes returns the counts of an item in the terms of its kind.
+func describeOutcomes(item api.VerifiedCalls) string {
+	switch n := item.After; item.Kind {
+	case promotions.KindWorkflow:
+		return fmt.Sprintf("%d runs succeeded, %d parked, %d failed", n.Succeeded, n.Failed, n.Rejected)
+	case promotions.KindIntegration:
+		return fmt.Sprintf("%d records accepted, %d rejected", n.Succeeded, n.Rejected)
+	default:
+		return fmt.Sprintf("%d succeeded, %d failed, %d rejected", n.Succeeded, n.Failed, n.Rejected)
+	}
 }
 
 // failureHint says how to recover from a failed verification. A revert would conflict with a hotfix.
@@ -84,12 +103,16 @@ func failureHint(v api.CallVerification) string {
 		return "export what signalbox drift lists, and apply it to the source with --merge --untracked"
 	}
 	var failed int64
+	next := "resend any dead letters with signalbox messages resend"
 	for _, item := range v.Items {
 		if item.Result == api.VerificationFailed {
 			failed = max(failed, item.Revision)
+			if item.Kind == promotions.KindWorkflow || item.Kind == promotions.KindIntegration {
+				next = "repair the runs and records that signalbox todo lists"
+			}
 		}
 	}
-	return fmt.Sprintf("signalbox revert %d, then resend any dead letters with signalbox messages resend", failed)
+	return fmt.Sprintf("signalbox revert %d, then %s", failed, next)
 }
 
 // countCalls observes a revision for a period, unless there is nothing to count.

@@ -29,3 +29,14 @@ func TestFailureHint(t *testing.T) {
 		}
 	}
 }
+
+func TestDescribeOutcomes(t *testing.T) {
+	t.Parallel()
+	for kind, want := range map[string]string{
+		"service": "1 succeeded, 2 failed, 3 rejected", "workflow": "1 runs succeeded, 2 parked, 3 failed", "integration": "1 records accepted, 3 rejected",
+	} {
+		if got := describeOutcomes(api.VerifiedCalls{Kind: kind, After: api.CallOutcomes{Succeeded: 1, Failed: 2, Rejected: 3}}); got != want {
+			t.Errorf("%s: got %q, want %q", kind, got, want)
+		}
+	}
+}

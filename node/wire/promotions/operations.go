@@ -65,7 +65,7 @@ var VerifyRevision = wire.Op[wire.Body[api.VerifyRequest], api.CallVerification]
 	Effect:  wire.ReadOnly,
 	MaxBody: wire.InputBody,
 	Audit:   wire.AuditDenied,
-	Summary: "Count the calls that a revision affects, and those of active changes that failed or were never verified. Call it right after the revision, then poll with the checkpoint of that response. The cluster records the result.",
+	Summary: "Count the calls, workflow runs and integration records that a revision affects, and those of active changes that failed or were never verified. Call it right after the revision, then poll with the checkpoint of that response. The cluster records the result.",
 }
 
 // AcceptRevision is POST /verify/accept.

@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/wire/promotions"
 	"signalbox.internal/odb"
 )
 
@@ -22,6 +23,7 @@ const busyCalls = 15
 
 // Affected returns the services and channels whose calls show whether changes work, as sorted
 // keys: those that are or need a changed definition, and the services of such channels and jobs.
+// It includes the [Work] that needs an affected service.
 func Affected(changes []odb.LogEntry, needs map[string][]string) []string {
 	users := map[string][]string{}
 	for user, needed := range needs {
@@ -46,18 +48,19 @@ func Affected(changes []odb.LogEntry, needs map[string][]string) []string {
 		}
 		seen[key] = true
 		kind, _, _ := strings.Cut(key, "/")
-		if kind == "service" || kind == "channel" {
+		if kind == "service" || kind == "channel" || IsWork(key) {
 			affected[key] = true
 		}
 		for _, user := range users[key] {
 			// A caller's successes say nothing about a service that it did not call.
-			if strings.HasPrefix(user, "channel/") || kind != "service" && kind != "job" {
+			if strings.HasPrefix(user, "channel/") || IsWork(user) || kind != "service" && kind != "job" {
 				queue = append(queue, user)
 			}
 		}
 		for _, needed := range needs[key] {
 			if (kind == "channel" || kind == "job") && strings.HasPrefix(needed, "service/") {
 				affected[needed] = true
+				queue = append(queue, workAmong(users[needed])...)
 			}
 		}
 	}
@@ -68,8 +71,10 @@ func Affected(changes []odb.LogEntry, needs map[string][]string) []string {
 type Readings struct {
 	Baseline map[string]api.CallOutcomes
 	// First and Second are readings of the same counters, which start one [BaselinePeriod] before First.
+	// For [Work], they start at First.
 	First, Second map[string]api.CallOutcomes
-	Incomplete    string // why successful calls prove nothing, if so
+	Runs          map[string]Runs // of workflows, at Second
+	Incomplete    string          // why successful calls prove nothing, if so
 }
 
 // Verify judges the calls between two readings. It passes if nothing failed, every busy service was
@@ -101,14 +106,16 @@ func (s *Scope) Verify(r Readings) api.CallVerification {
 	details := map[string][]string{}
 	for i := range out.Items {
 		item := &out.Items[i]
-		if key := item.Kind + "/" + item.Name; item.Kind == "service" && item.Reason == api.ReasonNoCalls && (untested[key] || s.subjects[key].required) {
+		key := item.Kind + "/" + item.Name
+		needsCalls := item.Kind == "service" && untested[key] || item.Kind != "channel" && s.subjects[key].required
+		if needsCalls && item.Reason == api.ReasonNoCalls {
 			item.Reason = api.ReasonEarlierUnverified
 		}
-		if text := s.describeCalls(*item); text != "" {
+		if text := cmp.Or(describeWork(*item, r.Runs[key]), s.describeCalls(*item)); text != "" {
 			details[item.Reason] = append(details[item.Reason], text)
 		}
 	}
-	details[api.ReasonNoCalls] = s.idlePackages(hasPassed)
+	details[api.ReasonNoCalls] = append(s.idlePackages(hasPassed), unprovenWork(out.Items)...)
 	switch {
 	case len(out.Items) == 0:
 		details[api.ReasonNothingToCount] = []string{"no service or channel is affected, so there are no calls to count"}
@@ -135,8 +142,8 @@ func (s *Scope) idlePackages(hasPassed func(keys []string) bool) (details []stri
 
 // conclude sets the result from the most serious reason that has details.
 func conclude(out api.CallVerification, details map[string][]string) api.CallVerification {
-	failures := []string{api.ReasonCallsFailed, api.ReasonEarlierFailure}
-	others := []string{api.ReasonNothingToCount, api.ReasonIncomplete, api.ReasonSilent, api.ReasonNoCalls, api.ReasonEarlierUnverified}
+	failures := []string{api.ReasonCallsFailed, promotions.ReasonRunsFailed, promotions.ReasonRecordsRejected, api.ReasonEarlierFailure}
+	others := []string{api.ReasonNothingToCount, api.ReasonIncomplete, promotions.ReasonRunsUnfinished, api.ReasonSilent, api.ReasonNoCalls, api.ReasonEarlierUnverified}
 	for i, reason := range slices.Concat(failures, others) {
 		if len(details[reason]) > 0 {
 			out.Result, out.Reason, out.Detail = api.NotVerified, reason, strings.Join(details[reason], "; ")
@@ -145,6 +152,9 @@ func conclude(out api.CallVerification, details map[string][]string) api.CallVer
 			}
 			break
 		}
+	}
+	if isFailure(out.Reason) { // one failure must not hide another
+		out.Detail = strings.Join(slices.Concat(details[api.ReasonCallsFailed], details[promotions.ReasonRunsFailed], details[promotions.ReasonRecordsRejected]), "; ")
 	}
 	return out
 }
@@ -157,12 +167,17 @@ func (s *Scope) verifyKey(key string, r Readings) api.VerifiedCalls {
 	}
 	item.Kind, item.Name, _ = strings.Cut(key, "/")
 	outweighed := item.After.Succeeded >= max(1, sub.calls) && r.Incomplete == "" && max(sub.revision, s.defs[s.ids[key]].Revision) <= s.Started
-	switch item.Result = judge(item.Before, item.After); {
+	item.Result = judge(item.Before, item.After)
+	if IsWork(key) {
+		item.Result, item.Reason = judgeWork(item, r.Runs[key])
+		outweighed = outweighed && item.Result == api.VerificationPassed
+	}
+	switch {
 	case item.Result == api.VerificationFailed:
-		item.Reason = api.ReasonCallsFailed
+		item.Reason = cmp.Or(item.Reason, api.ReasonCallsFailed)
 	case sub.hotfixed && !s.local, sub.failed && !outweighed:
 		item.Result, item.Reason = api.VerificationFailed, api.ReasonEarlierFailure
-	case item.Result == api.VerificationPassed:
+	case item.Result == api.VerificationPassed, item.Reason != "":
 	case item.Kind == "service" && max(total(item.Before), total(a)) >= busyCalls:
 		item.Reason = api.ReasonSilent
 	default:
@@ -180,10 +195,13 @@ func (s *Scope) describeCalls(item api.VerifiedCalls) string {
 		if s.subjects[key].hotfixed {
 			return fmt.Sprintf("%s failed with revision %d: %s; copy the hotfix back and promote again", key, item.Revision, merge.HotfixDetail)
 		}
-		return fmt.Sprintf("%s failed with revision %d, which is still active, and has not passed since (successful calls required: %d)", key, item.Revision, max(1, s.subjects[key].calls))
+		return fmt.Sprintf("%s failed with revision %d, which is still active, and has not passed since (successful %s required: %d)", key, item.Revision, unitOf(item.Kind), max(1, s.subjects[key].calls))
 	case api.ReasonSilent:
 		return key + " was busy before, but has had no calls since"
 	case api.ReasonEarlierUnverified:
+		if IsWork(key) {
+			return key + " has an earlier change that has not passed, and has had no successful " + unitOf(item.Kind)
+		}
 		return key + " has an earlier change that has not passed, and was not called"
 	}
 	return ""
@@ -192,19 +210,25 @@ func (s *Scope) describeCalls(item api.VerifiedCalls) string {
 func total(c api.CallOutcomes) int64 { return c.Succeeded + c.Failed + c.Rejected }
 
 func judge(before, after api.CallOutcomes) string {
+	switch {
+	case total(after) == 0:
+		return api.NotVerified
+	case after.Succeeded == 0, hasRegressed(before, after):
+		return api.VerificationFailed
+	}
+	return api.VerificationPassed
+}
+
+// hasRegressed reports whether too many outcomes are failures or rejections.
+func hasRegressed(before, after api.CallOutcomes) bool {
 	calls := float64(total(after))
 	// The limit is the earlier share, plus the margin and three standard deviations.
 	exceeds := func(earlier, now int64, margin float64) bool {
 		share := float64(earlier) / float64(max(1, total(before)))
 		return float64(now) > calls*(share+margin)+3*math.Sqrt(calls*share*(1-share))
 	}
-	switch {
-	case calls == 0:
-		return api.NotVerified
-	case after.Succeeded == 0, after.Failed > after.Succeeded: // a broken predecessor is no excuse
-		return api.VerificationFailed
-	case exceeds(before.Failed, after.Failed, failureMargin), exceeds(before.Rejected, after.Rejected, rejectionMargin):
-		return api.VerificationFailed
+	if after.Failed > after.Succeeded { // a broken predecessor is no excuse
+		return true
 	}
-	return api.VerificationPassed
+	return exceeds(before.Failed, after.Failed, failureMargin) || exceeds(before.Rejected, after.Rejected, rejectionMargin)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/odb"
 )
 
@@ -39,6 +40,7 @@ func (s *Scope) addFailures(ctx context.Context, h History, failures []failure) 
 			sub.baseline = &f.Baseline
 		}
 		sub.required = sub.required || open
+		sub.recovered = instant.Latest(sub.recovered, f.Cleared)
 		s.subjects[d.Key()] = sub
 	}
 	return nil

@@ -26,9 +26,9 @@ type Verifications struct {
 	stored odb.CursorEntry
 }
 
-// failure is a service or channel whose calls failed. It outlives a revert or a fix, which can be undone.
+// failure is an item of a verification that failed. It outlives a revert or a fix, which can be undone.
 type failure struct {
-	ID       string           `json:"id"` // see [merge.TargetID]
+	ID       string           `json:"id"` // see [merge.TargetID]; for [Work], its key
 	Revision int64            `json:"revision"`
 	Baseline api.CallOutcomes `json:"baseline"`
 	Cleared  time.Time        `json:"cleared,omitzero"` // when any version passed or was accepted
@@ -97,7 +97,7 @@ func (v *Verifications) Record(s *Scope, result api.CallVerification, final bool
 		key := item.Kind + "/" + item.Name
 		id := s.ids[key]
 		passed[id] = final && item.Result == api.VerificationPassed && !s.subjects[key].hotfixed
-		if id != "" && item.Reason == api.ReasonCallsFailed {
+		if id != "" && isFailure(item.Reason) {
 			v.addFailure(failure{ID: id, Revision: item.Revision, Baseline: item.Before, Calls: callsToOutweigh(item.After)})
 		}
 	}

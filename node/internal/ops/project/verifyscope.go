@@ -28,6 +28,7 @@ type Scope struct {
 	Started  int64        // the newest revision when counting started
 	Snapshot *odb.Snapshot
 	Needs    map[string][]string
+	Work     Work
 
 	defs       map[string]odb.Definition // by target ID
 	ids        map[string]string         // target IDs by key
@@ -43,15 +44,16 @@ type Scope struct {
 	records int64  // of the journal, up to Started
 }
 
-// subject is the state of a service or channel.
+// subject is the state of a service, channel, workflow or integration.
 type subject struct {
-	revision int64             // that affects it; 0 if it is not counted
-	failed   bool              // that revision has failed before
-	calls    int64             // the successful calls that outweigh that failure
-	hotfixed bool              // a local change overrides a promotion that has failed
-	required bool              // another version has failed, and none has passed since
-	since    time.Time         // its first change that has not passed
-	baseline *api.CallOutcomes // from before a failure
+	revision  int64             // that affects it; 0 if it is not counted
+	failed    bool              // that revision has failed before
+	calls     int64             // the successful calls that outweigh that failure
+	hotfixed  bool              // a local change overrides a promotion that has failed
+	required  bool              // another version has failed, and none has passed since
+	since     time.Time         // its first change that has not passed
+	baseline  *api.CallOutcomes // from before a failure
+	recovered time.Time         // when its last failure was cleared
 }
 
 // Load completes a scope whose exported fields are set.
@@ -61,6 +63,7 @@ func (s *Scope) Load(ctx context.Context, h History, j Journal, v Verifications)
 		id := merge.TargetID(d.Kind, d.Name, d.ID)
 		s.defs[id], s.ids[d.Key()] = d, id
 	}
+	s.addWork()
 	s.own = Affected(s.Revision.Changes, s.Needs)
 	s.add(s.Revision, s.Revision.Changes, s.own)
 	open := slices.DeleteFunc(j.promotions(), func(n int64) bool { return n <= v.Settled || n > s.Started || n == s.Revision.Revision })
@@ -177,7 +180,7 @@ func overwritten(e odb.LogEntry, now odb.Definition) bool {
 	})
 }
 
-// Keys returns the services and channels that are counted, sorted.
+// Keys returns the services, channels, workflows and integrations that are counted, sorted.
 func (s *Scope) Keys() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.subjects)), func(key string) bool { return s.subjects[key].revision == 0 })
 }
@@ -185,12 +188,12 @@ func (s *Scope) Keys() []string {
 // Changed reports whether a change of a definition is being verified.
 func (s *Scope) Changed(key string) bool { return s.changed[key] }
 
-// Baseline returns the calls of each key before its first change that has not passed. The period ends
+// Baseline returns the calls of each service and channel before its first change that has not passed. The period ends
 // before that change's minute, so a version is compared neither with itself nor with a broken predecessor.
 func (s *Scope) Baseline(count func(from, to time.Time) (map[string]api.CallOutcomes, error)) (baseline map[string]api.CallOutcomes, err error) {
 	baseline = map[string]api.CallOutcomes{}
 	periods := map[int64]map[string]api.CallOutcomes{}
-	for _, key := range s.Keys() {
+	for _, key := range slices.DeleteFunc(s.Keys(), IsWork) {
 		sub := s.subjects[key]
 		if sub.baseline != nil {
 			baseline[key] = *sub.baseline

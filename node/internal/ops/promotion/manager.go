@@ -1,5 +1,5 @@
 // Package promotion merges projects into the cluster, reverts revisions, reports drift and verifies
-// the calls that follow a revision. Package merge computes the changes, and package project has the
+// the work that follows a revision. Package merge computes the changes, and package project has the
 // stored records.
 package promotion
 
@@ -7,13 +7,17 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/internal/ops/changeset"
 )
 
 // Manager performs promotions on behalf of the callers of admin operations. It has no state.
 type Manager struct {
-	Changes *changeset.Writer
-	Cluster Cluster
+	Changes   *changeset.Writer
+	Cluster   Cluster
+	Workflows Workflows
+	Records   Records
+	Inventory *inventory.Cache
 	// Stats returns the live metrics of this node, or of all nodes.
 	Stats func(ctx context.Context, all bool) api.Stats
 	// Figures returns the statistics of all nodes for a time range.

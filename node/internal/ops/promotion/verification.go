@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"maps"
 	"regexp"
 	"slices"
@@ -22,6 +23,10 @@ import (
 // activationWait is how long all nodes may take to run the revision, before counting starts.
 const activationWait = 10 * time.Second
 
+// workCheckpoint starts a checkpoint that counts runs or records. A node of an earlier release would pass
+// the revision without them, so the prefix makes it reject the checkpoint.
+const workCheckpoint = "work."
+
 // checkpoint is the first reading of a verification. Statistics are stored by the minute, so only
 // the difference of two readings separates the calls of two versions. The client holds it, which
 // lets any node continue.
@@ -34,6 +39,7 @@ type checkpoint struct {
 	Calls    map[string]api.CallOutcomes `json:"calls"`   // of each affected service and channel
 	Started  map[string]time.Time        `json:"started"` // each node's process; zero if it did not respond
 	Behind   []string                    `json:"behind"`  // nodes that ran an earlier revision
+	Work     workMarks                   `json:"work,omitzero"`
 }
 
 func (m *Manager) loggedRevision(c *endpoint.Call, number int64) (odb.Revision, error) {
@@ -44,17 +50,17 @@ func (m *Manager) loggedRevision(c *endpoint.Call, number int64) (odb.Revision, 
 	return rev, err
 }
 
-// Verify counts the calls that a revision affects since its checkpoint, and records the result.
+// Verify counts the calls, runs and records that a revision affects since its checkpoint, and records the result.
 func (m *Manager) Verify(c *endpoint.Call, in api.VerifyRequest) (api.CallVerification, error) {
 	var first checkpoint
 	starts := in.Checkpoint == ""
 	if !starts {
-		text, err := base64.RawURLEncoding.DecodeString(in.Checkpoint)
+		text, err := base64.RawURLEncoding.DecodeString(strings.TrimPrefix(in.Checkpoint, workCheckpoint))
 		if err != nil || json.Unmarshal(text, &first) != nil || in.Revision != 0 && first.Revision != in.Revision {
 			return api.CallVerification{}, odb.Faults{{Pointer: "/checkpoint", Message: "is not a checkpoint of this revision; omit it to start again"}}.Err("verify", "")
 		}
 	}
-	scope, err := m.verificationScope(c, cmp.Or(in.Revision, first.Revision), first.Newest)
+	scope, unreadable, err := m.verificationScope(c, cmp.Or(in.Revision, first.Revision), first.Newest)
 	if err == nil && starts {
 		first, in.Checkpoint, err = m.newCheckpoint(c, scope)
 	}
@@ -63,19 +69,22 @@ func (m *Manager) Verify(c *endpoint.Call, in api.VerifyRequest) (api.CallVerifi
 	}
 	r := project.Readings{
 		Baseline: first.Baseline, First: first.Calls, Second: first.Calls,
-		Incomplete: cmp.Or(m.uncounted(c, first), scope.ChangedAgain(), m.inactiveChange(c, scope)),
+		Incomplete: cmp.Or(unreadable, first.Work.Problem, first.Work.unmarked(scope.Keys()), m.uncounted(c, first), scope.ChangedAgain(), m.inactiveChange(c, scope)),
 	}
 	if !starts {
 		var start time.Time
 		if r.Second, start, err = m.countCalls(c, slices.Collect(maps.Keys(first.Calls)), first.From, c.Env.Now().Add(time.Minute)); err != nil {
 			return api.CallVerification{}, err
 		}
+		errRecords := m.countRecords(c.Context(), first, in.Final, &r)
+		errRuns := m.countRuns(c.Context(), first.Work, &r)
+		r.Incomplete = cmp.Or(r.Incomplete, unreadableWork(errors.Join(errRecords, errRuns)))
 		if !first.Start.Equal(start) { // the difference would include calls of the previous version
 			r.Second, r.Incomplete = r.First, "statistics were incomplete during the verification; check Redis"
 		}
 	}
 	out := scope.Verify(r)
-	out.Checkpoint = in.Checkpoint
+	out.Checkpoint, out.CountsWork = in.Checkpoint, true
 	err = m.updateVerifications(c, func(v *project.Verifications) { v.Record(scope, out, in.Final && r.Incomplete == "", c.Env.Now()) })
 	if err != nil { // the result is still valid, and the promotion remains unverified for the next one
 		out.Detail = strings.TrimPrefix(out.Detail+"; the result was not recorded: "+err.Error(), "; ")
@@ -84,15 +93,15 @@ func (m *Manager) Verify(c *endpoint.Call, in api.VerifyRequest) (api.CallVerifi
 }
 
 // verificationScope returns the scope of a revision, by default of the latest promotion. started
-// is the cluster's revision at the checkpoint, or 0 without one.
-func (m *Manager) verificationScope(c *endpoint.Call, number, started int64) (*project.Scope, error) {
+// is the cluster's revision at the checkpoint, or 0 without one. unreadable says why it may lack workflows or integrations.
+func (m *Manager) verificationScope(c *endpoint.Call, number, started int64) (_ *project.Scope, unreadable string, _ error) {
 	journal, err := project.ReadJournal(c.Context(), m.Changes.Origins)
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	earlier, err := project.ReadVerifications(c.Context(), m.Changes.Origins)
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	s, history := &project.Scope{}, project.History(c.Env.Store.History)
 	if number != 0 {
@@ -101,16 +110,17 @@ func (m *Manager) verificationScope(c *endpoint.Call, number, started int64) (*p
 		s.Revision, err = history.Revision(c.Context(), journal.LatestPromotion())
 	}
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	if s.Snapshot, err = c.Env.Newest(c.Context()); err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	s.Started, s.Needs = s.Snapshot.Revision(), m.Changes.Code.Needs(s.Snapshot)
 	if started != 0 {
 		s.Started = min(s.Started, started)
 	}
-	return s, s.Load(c.Context(), history, journal, earlier)
+	s.Work, err = m.listWork(c.Context(), s.Snapshot)
+	return s, unreadableWork(err), s.Load(c.Context(), history, journal, earlier)
 }
 
 // updateVerifications changes the record, and tries again if another writer or a revision intervenes.
@@ -182,8 +192,13 @@ func (m *Manager) newCheckpoint(c *endpoint.Call, s *project.Scope) (first check
 	if first.Calls, first.Start, err = m.countCalls(c, keys, first.From, c.Env.Now().Add(time.Minute)); err != nil {
 		return first, "", err
 	}
+	first.Work.Problem = unreadableWork(errors.Join(m.markRuns(c.Context(), s, &first), m.markRecords(c.Context(), s, &first)))
 	text, err := json.Marshal(first)
-	return first, base64.RawURLEncoding.EncodeToString(text), err
+	encoded = base64.RawURLEncoding.EncodeToString(text)
+	if slices.ContainsFunc(keys, project.IsWork) {
+		encoded = workCheckpoint + encoded
+	}
+	return first, encoded, err
 }
 
 // deadLetterProblem matches the problem of a channel that has dead letters; nodes exchange only its
@@ -249,6 +264,11 @@ func (m *Manager) failureScope(c *endpoint.Call, snap *odb.Snapshot) (*project.S
 		return s, err
 	}
 	s.Needs = m.Changes.Code.Needs(snap)
+	deployed, err := c.Env.Newest(c.Context()) // the packages of a preview may not be stored yet
+	if err != nil {
+		return s, err
+	}
+	s.Work, _ = m.listWork(c.Context(), deployed) //nolint:errcheck // the failure of unreadable work remains recorded
 	return s, s.Load(c.Context(), c.Env.Store.History, project.Journal{}, v)
 }
 
