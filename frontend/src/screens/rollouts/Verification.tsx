@@ -11,6 +11,7 @@ import { href } from '../../shared/router/router'
 import { optionalText, t } from '../../text'
 import { earlierFailures } from './gate'
 import { resumeWaves } from './runs'
+import { isWork, WorkCounts } from './WorkCounts'
 
 /** Why a verification has not passed, and the earlier revisions that fail, which reverting this rollout does not undo. */
 export function Reason({ target: { cluster, state, result, reason = '', detail, revision, inherited, calls = [] } }: { target: RolloutTarget }): ReactNode {
@@ -32,15 +33,19 @@ type Messages = (filter: MessageFilter) => string | undefined
 /** Shows only failures after a revert, or if the successes after a failure may be those of another version. */
 export function Calls({ rollout, target: { calls = [], state, result, reason }, cluster }: { rollout: Rollout; target: RolloutTarget; cluster: Cluster | undefined }): ReactNode {
   const messages: Messages = (filter) => (cluster && sees(cluster, 'support') ? messagesAt(cluster.id, filter) : undefined)
+  const failedWork = calls.some((one) => one.result === 'failed' && isWork(one))
   const unresolved = messages({ unresolved: 'true' })
   const reverted = state === 'rolled_back'
   const shown = calls.filter((one) => !(reverted || (result === 'failed' && reason === 'incomplete')) || one.result === 'failed')
   const idle = shown.filter(({ after }) => after.succeeded + after.failed + after.rejected === 0)
   return (reverted || shown.length > 0) && (
     <ul className="marks">
-      {shown.filter((one) => !idle.includes(one)).map((one) => <Counts key={keyOf(one)} of={one} since={rollout.created} messages={messages} />)}
+      {shown.filter((one) => !idle.includes(one)).map((one) => (isWork(one)
+        ? <WorkCounts key={keyOf(one)} of={one} cluster={cluster?.id} />
+        : <Counts key={keyOf(one)} of={one} since={rollout.created} messages={messages} />))}
       {idle.length > 0 && <li className="quiet">{t('rollout.calls.none', { names: listed(idle.map(keyOf)) })}</li>}
       {reverted && <li>{t('rollout.resend')} {unresolved && <a href={unresolved}>{t('rollout.resend.open')}</a>}</li>}
+      {reverted && failedWork && <li>{t('rollout.repair')}</li>}
     </ul>
   )
 }

@@ -1,4 +1,4 @@
-// Has a cluster count the calls that its promotion affects. The cluster computes the result.
+// Has a cluster count the calls, runs and records that its promotion affects. The cluster computes the result.
 import { call, problemOf } from '../../api/http'
 import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
@@ -29,7 +29,7 @@ export const earlierFailures = (calls: VerifiedCalls[], own: number | undefined)
 export async function verify(progress: Progress, cluster: string, signal: AbortSignal): Promise<void> {
   const { revision, wave, result: earlier, untested: retained = [] } = progress.target(cluster)
   const counted = await count(progress, cluster, signal)
-  const { result, reason, detail, items, revision: verified } = counted.result === 'passed' && retained.length > 0
+  const { result, reason = counted.counts_work ? undefined : 'calls_only', detail, items, revision: verified } = counted.result === 'passed' && retained.length > 0
     ? { ...counted, result: 'not_verified', reason: 'retained', detail: retained.join(', ') }
     : counted
   const inherited = progress.target(cluster).inherited === true || earlierFailures(items, revision).length > 0

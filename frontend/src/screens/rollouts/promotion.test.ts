@@ -59,6 +59,9 @@ async function run({ stored, plan: patch, error, commits = true, result = 'passe
 it.each<[string, Scenario, string]>([
   ['calls that pass start the next wave', {}, 'done revertible continued'],
   ['only the result at the end counts', { result: 'failed', allow: true }, 'failed revertible'],
+  ['parked runs stop the rollout', { result: 'failed', reason: 'runs_failed', allow: true }, 'failed revertible'],
+  ['rejected records stop the rollout', { result: 'failed', reason: 'records_rejected', allow: true }, 'failed revertible'],
+  ['unfinished runs wait', { result: 'not_verified', reason: 'runs_unfinished' }, 'unverified revertible'],
   ['not verified waits', { result: 'not_verified' }, 'unverified revertible'],
   ['not verified continues if the rollout allows it', { result: 'not_verified', allow: true }, 'done revertible accepted continued'],
   ['a failed cluster does not pass by having no calls', { stored: { state: 'failed', result: 'failed', changed: true, before: 4, revision: 5 }, result: 'not_verified', allow: true }, 'unverified revertible'],
