@@ -1592,7 +1592,7 @@ export const verifyConnection = /* @__PURE__ */ operation<{
   name: string
 }, Verification>('POST', '/connections/{name}/verify')
 
-/** Count the calls that a revision affects, and those of active changes that failed or were never verified. Call it right after the revision, then poll with the checkpoint of that response. The cluster records the result. */
+/** Count the calls, workflow runs and integration records that a revision affects, and those of active changes that failed or were never verified. Call it right after the revision, then poll with the checkpoint of that response. The cluster records the result. */
 export const verifyRevision = /* @__PURE__ */ operation<{
   body: VerifyRequest
 }, CallVerification>('POST', '/verify')
