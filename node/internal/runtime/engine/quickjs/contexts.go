@@ -136,10 +136,13 @@ func (f *contextFinder) bindArgument(callee, position int) {
 	if !ok {
 		return
 	}
-	_, global := f.byName[name]
+	scope := f.unitAt(callee)
+	if declaration, global := f.byName[name]; global {
+		scope = f.units[declaration]
+	}
+	isMethod := f.is(callee-1, ".")
 	for _, fn := range f.functions[name] {
-		own := f.unitAt(fn.open).from
-		if f.is(callee-1, ".") || global && own == f.units[f.byName[name]].from || !global && own == f.unitAt(callee).from {
+		if isMethod || f.unitAt(fn.open).from == scope.from {
 			f.bindParameter(fn, position)
 		}
 	}
@@ -162,7 +165,8 @@ func (f *contextFinder) bind(b binding) {
 	f.bound[b] = true
 	for i := b.from; i < b.to; i++ {
 		member := f.is(i-1, ".") && !f.is(i-2, ".")
-		if f.is(i, b.name) && !f.found[i] && member == b.field && (!member || f.is(i-2, "this")) {
+		inPlace := member == b.field && (!member || f.is(i-2, "this"))
+		if inPlace && f.is(i, b.name) && !f.found[i] {
 			f.found[i] = true
 			f.pending = append(f.pending, i)
 		}
