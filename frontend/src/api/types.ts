@@ -4305,36 +4305,39 @@ export interface CallVerification {
   revision: number;
   /** passed, failed or not_verified */
   result: string;
-  /** failed: calls_failed or earlier_failure; not verified: nothing_to_count, no_calls, silent, earlier_unverified or incomplete */
+  /** failed: calls_failed, runs_failed, records_rejected or earlier_failure; not verified: nothing_to_count, no_calls, runs_unfinished, silent, earlier_unverified or incomplete */
   reason?: string;
   /** why it has not passed */
   detail?: string;
   /** opaque; valid on every node */
   checkpoint?: string;
   items: VerifiedCalls[];
+  /** workflow runs and integration records are counted too; absent in earlier releases */
+  counts_work?: boolean;
 }
 
-/** VerifiedCalls is the result for one service or channel. */
+/** VerifiedCalls is the result for one service, channel, workflow or integration. */
 export interface VerifiedCalls {
+  /** service or channel, which count calls; workflow, which counts runs; or integration, which counts records */
   kind: string;
   name: string;
   /** passed, failed or not_verified */
   result: string;
-  /** calls_failed, earlier_failure, no_calls, silent or earlier_unverified */
+  /** calls_failed, runs_failed, records_rejected, earlier_failure, no_calls, runs_unfinished, silent or earlier_unverified */
   reason?: string;
   /** the revision that affects it, which may precede the requested one */
   revision?: number;
-  /** in the 15 whole minutes before the first change that has not passed */
+  /** before the first change that has not passed: the calls of 15 whole minutes, or the latest runs and their records */
   before: CallOutcomes;
   after: CallOutcomes;
 }
 
-/** CallOutcomes counts completed calls. */
+/** CallOutcomes counts completed calls, workflow runs or records. */
 export interface CallOutcomes {
   succeeded: number;
-  /** status 500 or higher */
+  /** status 500 or higher; parked runs */
   failed: number;
-  /** status 400 to 499 */
+  /** status 400 to 499; failed runs; rejected records */
   rejected: number;
 }
 
