@@ -1,5 +1,5 @@
 // What the type checker must accept and reject in workflows; nothing here runs.
-import { service, t, workflow } from "@signalbox/sdk";
+import { service, type StepOptions, t, workflow } from "@signalbox/sdk";
 
 const Order = t.object({ no: t.string(), amount: t.decimal(), channel: t.default(t.string(), "web") });
 const Receipt = t.object({ receipt: t.int() });
@@ -14,6 +14,8 @@ export const checked = workflow({
   input: Order,
   signals: { approved: t.object({ limit: t.int() }), rejected: t.any() },
   run(w, order): number {
+    const options: StepOptions = { undo: refund };
+    w.step("a", charge, order, options);
     w.step("a", charge, order, { undo: anything });
     w.step("a", charge, order, { undo: "by.name" });
     w.step("a", "by.name", order, { undo: refund });

@@ -75,6 +75,44 @@ func TestWorkflowDeclaration(t *testing.T) {
 	}
 }
 
+func TestWorkflowWarnsAboutUndoTypes(t *testing.T) {
+	t.Parallel()
+	checked, err := newRig(t, python.Config{}).Check(t.Context(), source("f.py", `from dataclasses import dataclass
+from typing import Any
+from signalbox import service, workflow
+@dataclass
+class Order:
+    no: str
+@dataclass
+class Parcel:
+    weight: int
+@dataclass
+class Reservation:
+    input: Order
+    result: Any
+@service("reserve")
+def reserve(ctx, order: Order): pass
+@service("pack")
+def pack(ctx, parcel: Parcel): pass
+@service("release")
+def release(ctx, step: Reservation): pass
+@workflow("f")
+def f(w, order):
+    w.step("a", reserve, order, undo=release)
+    w.step("b", "elsewhere", order, undo="release")
+    w.step("c", reserve, order, undo=reserve)
+    w.step("d", pack, order, undo=release)
+`))
+	if err != nil || len(checked.Warnings) != 2 {
+		t.Fatalf("got %v, %v, want warnings about c and d", checked.Warnings, err)
+	}
+	for i, want := range []string{"it requires no;", "it requires input.no;"} {
+		if w := checked.Warnings[i]; w.Line != 24+i || !strings.Contains(w.Text, want) {
+			t.Errorf("got %v, want %q in line %d", w, want, 24+i)
+		}
+	}
+}
+
 func BenchmarkWorkflowReplay(b *testing.B) {
 	r := workflowRig(b)
 	r.replay("VERSION")

@@ -11,8 +11,8 @@ from .. import codec, result
 from ..context import Connections, Context
 from ..declaration import Service, declared
 from ..scalars import LOCAL_PATTERN
-from . import faults
-from .adapter import Adapter, Declaration
+from . import faults, undos
+from .adapter import Adapter, Declaration, Report
 from .call import Call
 from .contexts import Contexts, last_name
 
@@ -33,8 +33,8 @@ def _declares(node: ast.AST) -> bool:
     return any(isinstance(d, ast.Call) and last_name(d.func) in ("service", "workflow") for d in getattr(node, "decorator_list", ()))
 
 
-def _step_services(function: ast.FunctionDef) -> Iterable[ast.expr]:
-    """Yields the service and undo arguments of the steps in a workflow or its helper function."""
+def _step_calls(function: ast.FunctionDef) -> Iterable[ast.Call]:
+    """Yields the steps and children in a workflow or its helper function."""
     parameters = function.args.posonlyargs + function.args.args
     runs = {"w", *(p.arg for p in parameters if p.annotation and last_name(p.annotation) == "Workflow")}
     if any(isinstance(d, ast.Call) and last_name(d.func) == "workflow" for d in function.decorator_list):
@@ -42,8 +42,14 @@ def _step_services(function: ast.FunctionDef) -> Iterable[ast.expr]:
     for call in (node for node in ast.walk(function) if isinstance(node, ast.Call)):
         is_step = isinstance(call.func, ast.Attribute) and call.func.attr in ("step", "child") and last_name(call.func.value) in runs
         if is_step or last_name(call.func) in ("Step", "Child"):
-            yield from call.args[1:2]
-            yield from (keyword.value for keyword in call.keywords if keyword.arg in ("service", "workflow", "undo"))
+            yield call
+
+
+def _step_services(function: ast.FunctionDef) -> Iterable[ast.expr]:
+    """Yields the service, workflow and undo arguments of those calls."""
+    for call in _step_calls(function):
+        yield from call.args[1:2]
+        yield from (keyword.value for keyword in call.keywords if keyword.arg in ("service", "workflow", "undo"))
 
 
 def _declaration(service: Service[..., Any]) -> Declaration:
@@ -84,6 +90,15 @@ class Native(Adapter):
 
     def analyze(self, trees: dict[str, ast.Module]) -> None:
         self._contexts = Contexts(trees)
+
+    def review(self, trees: dict[str, ast.Module], reached: set[str], failed: set[str], warn: Report) -> Iterable[Declaration]:
+        if not any(service.workflow is not None for service in declared):
+            return ()
+        for file, tree in trees.items():
+            calls = {call for node in ast.walk(tree) if isinstance(node, ast.FunctionDef) for call in _step_calls(node)}
+            for line, text in sorted(undos.warnings(calls)):
+                warn(file, line, text)
+        return ()
 
     def uses(self, node: ast.AST) -> Iterable[tuple[str, ast.expr]]:
         if isinstance(node, ast.FunctionDef) and any(service.workflow is not None for service in declared):

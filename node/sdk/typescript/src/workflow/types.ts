@@ -100,9 +100,9 @@ export type CheckedUndo<U, I, R> = U extends Service<any, any, infer G>
   : unknown;
 
 /** How a step is retried and undone. */
-export interface StepOptions {
+export interface StepOptions<U extends Service | string = Service | string> {
   /** The service that reverses the completed step if the run fails or is cancelled. Its input is `{ input, result }`. */
-  undo?: Service | string;
+  undo?: U;
   /** What happens if the outcome is unknown: "park" (the default) waits for an operator, and "again" repeats the step. */
   lost?: "again" | "park";
   /** The number of attempts before the run is parked, from 1 to 1000. Defaults to 5. */
@@ -119,7 +119,7 @@ export interface ParallelStep extends StepOptions {
 }
 
 /** How a finished child is undone. `lost`, `attempts` and `delay` apply to that undo. */
-export type ChildOptions = StepOptions;
+export type ChildOptions<U extends Service | string = Service | string> = StepOptions<U>;
 
 /** A child workflow in `w.parallel`. */
 export interface ParallelChild extends ChildOptions {
@@ -162,15 +162,15 @@ export interface Workflow {
   /** The ID of the run. */
   readonly id: string;
   /** Calls a service and records its result. Throws a `StepError` if the service rejects the input with a 4xx error. */
-  step<S extends Service | string, U extends Service | string = string>(
-    name: string, service: S, input?: TargetInput<S>, options?: StepOptions & { undo?: U } & NoInfer<CheckedUndo<U, TargetInput<S>, TargetOutput<S>>>,
+  step<S extends Service | string, U extends Service | string = Service | string>(
+    name: string, service: S, input?: TargetInput<S>, options?: StepOptions<U> & NoInfer<CheckedUndo<U, TargetInput<S>, TargetOutput<S>>>,
   ): TargetOutput<S>;
   /**
    * Starts a run of a workflow and returns its result. Throws a `StepError` if that run fails or is cancelled. Cancelling this
    * run cancels an open child; a finished one is reversed only by `undo`.
    */
-  child<W extends Service | string, U extends Service | string = string>(
-    name: string, workflow: W, input?: TargetInput<W>, options?: ChildOptions & { undo?: U } & NoInfer<CheckedUndo<U, TargetInput<W>, WorkflowResult<W>>>,
+  child<W extends Service | string, U extends Service | string = Service | string>(
+    name: string, workflow: W, input?: TargetInput<W>, options?: ChildOptions<U> & NoInfer<CheckedUndo<U, TargetInput<W>, WorkflowResult<W>>>,
   ): WorkflowResult<W>;
   /**
    * Runs up to 64 steps and 500 children concurrently. When all have ended, it returns their results or throws the first
