@@ -55,10 +55,11 @@ func (r *recorder) guard(groups []map[string]service.Operation) map[string]servi
 			}
 		}
 	}
-	for _, name := range []string{"workflow.start", "workflow.signal"} { // a run would outlive the trial and its undeployed code
+	// A run would outlive the trial and its undeployed code, and reading one would show content without the permission.
+	for _, name := range []string{"workflow.start", "workflow.signal", "workflow.read"} {
 		all[name] = func(_ context.Context, _ *service.Call, args json.RawMessage) (any, error) {
 			r.record(name, args, api.TrialBlocked)
-			return nil, service.Errorf(http.StatusInternalServerError, service.CodeOperation, "a trial cannot start or signal a workflow; run the package's tests, or deploy it")
+			return nil, service.Errorf(http.StatusInternalServerError, service.CodeOperation, "a trial cannot start, signal or read a workflow run; run the package's tests, or deploy it")
 		}
 	}
 	return all
