@@ -671,7 +671,7 @@
     - code: workflows
       meaning: Unfinished workflow runs are paused.
 - title: Workflows
-  intro: Services get the first three codes when they start or signal a [workflow](workflows.md). The others appear in runs and in the message log.
+  intro: Services get the first four codes when they start, signal or read a [workflow](workflows.md). The others appear in runs and in the message log.
   codes:
     - code: workflow.unavailable
       status: [503]
@@ -682,8 +682,11 @@
     - code: workflow.finished
       status: [409]
       meaning: The run has finished or is being undone, so it accepts no signal.
+    - code: workflow.conflict
+      status: [409]
+      meaning: The signal responds to a question that already has a response or has timed out, or the run no longer has the given version.
     - code: workflow.canceled
-      meaning: An operator canceled the run.
+      meaning: An operator canceled the run or its parent.
     - code: workflow.failed
       status: [409]
       meaning: The function called `w.fail`. In the message log, the run has failed or was canceled.
