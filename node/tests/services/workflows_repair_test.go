@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
 	workflowswire "signalbox.internal/node/wire/workflows"
+	"signalbox.internal/odb"
 )
 
 // conflict applies an action that must change nothing, and checks the reason.
@@ -197,6 +198,56 @@ export const hook = service({ name: "hook", handle: (ctx, o) => ctx.invoke("` + 
 	r.post("/signal", fmt.Sprintf(`{"run":%q,"name":"approved"}`, id), http.StatusOK)
 	r.await(id, "done")
 	r.wantCalls("reserve charge ship")
+}
+
+func TestMigrateMovesParentsAndChildren(t *testing.T) {
+	t.Parallel()
+	r, ctx := newRig(t, ""), t.Context()
+	parent := `w.parallel([1, 2].map((n) => ({ name: "item" + n, workflow: "item", input: n }))); return w.step("ship", "shop.ship", o);`
+	child := `w.step("charge", "shop.charge", o, { undo: "shop.refund" }); w.wait("go", { ask: "Go?", timeout: "1h" });`
+	source := `import { workflow } from "@signalbox/sdk";`
+	for name, body := range map[string]string{"flow": parent, "flow2": parent, "item": child, "item2": child} {
+		source += `export const ` + name + ` = workflow({ name: "` + name + `", id: (o) => o.no, run(w, o) { ` + body + ` } });`
+	}
+	r.Deploy("flows", source)
+	await := func(workflow, id, want string) (run api.WorkflowRunDetail) {
+		t.Helper()
+		testkit.Eventually(t, workflow+" "+id+" is "+want, func() bool {
+			run, _ = r.API.WorkflowRun(ctx, workflow, id)
+			return run.State == want
+		})
+		return run
+	}
+	act := func(action, workflow, id string, a api.WorkflowAction) {
+		t.Helper()
+		a.Runs = []api.WorkflowRunRef{{Workflow: workflow, ID: id}}
+		kittest.WantText(t, r.text(r.API.ActOnWorkflowRuns(ctx, action, a)), `"changed":true`)
+	}
+	// moveTree starts a run, and moves it and its first child.
+	moveTree := func(id string) (moved, other string) {
+		r.start(id)
+		children := r.await(id, "waiting").Children
+		for _, c := range children {
+			await("item", c.Run, "waiting")
+		}
+		act(api.RunMigrate, "item", children[0].Run, api.WorkflowAction{To: "item2"})
+		act(api.RunMigrate, "flow", id, api.WorkflowAction{To: "flow2"})
+		return children[0].Run, children[1].Run
+	}
+	moved, other := moveTree("a")
+	act(workflowswire.Extend, "item2", moved, api.WorkflowAction{Until: time.Now().Add(48 * time.Hour)})
+	if run := await("item2", moved, "waiting"); run.Reason != "approval" || run.Ask != "Go?" {
+		t.Errorf("got the reason %q and the question %q, want the approval to remain", run.Reason, run.Ask)
+	}
+	act(api.RunSignal, "item2", moved, api.WorkflowAction{Signal: "go"})
+	act(api.RunSignal, "item", other, api.WorkflowAction{Signal: "go"})
+	await("flow2", "a", "done")
+	r.wantCalls("charge charge ship")
+
+	moveTree("b")
+	act(api.RunCancel, "flow2", "b", api.WorkflowAction{})
+	await("flow2", "b", string(odb.WorkflowCancelled))
+	r.wantCalls("charge charge refund refund")
 }
 
 func TestAdminWarnsOfChangedInputs(t *testing.T) {

@@ -260,6 +260,7 @@ func (r *run) cancel(a action) (detail string) {
 	if r.Damaged {
 		r.note(e)
 		r.State, r.Ending, r.Error, r.Parked = odb.WorkflowCancelled, odb.WorkflowCancelled, e.Error, nil
+		r.NoRerun = "its history is damaged"
 		return "nothing was undone, because the history is damaged"
 	}
 	if r.State == odb.WorkflowPaused { // it may have been undone since the backup

@@ -19,6 +19,9 @@ const (
 	maxTreeWidth = 1_000_000
 )
 
+// childIDPrefix is how many bytes of its parent's ID start that of a child.
+const childIDPrefix = 150
+
 // parentLink connects a child run to the run that has started it.
 type parentLink struct {
 	Workflow string `json:"workflow"`
@@ -75,8 +78,7 @@ func (r *run) checkChildLimits(n int) error {
 // requestChild records the intent to start a child run. It is an event, so that the head does not grow with the
 // number of children. The child's ID follows from e.Key, so a repeated start finds the run and a rerun starts another.
 func (r *run) requestChild(e event) {
-	const prefixLength = 150
-	e.Run = fmt.Sprintf("%s-%d-%s", textlimit.Prefix(r.ID, prefixLength), e.Index, e.Key[:suffixLength])
+	e.Run = fmt.Sprintf("%s-%d-%s", textlimit.Prefix(r.ID, childIDPrefix), e.Index, e.Key[:suffixLength])
 	r.add(e)
 	r.needUndo(e.Undo)
 	if r.OpenChildren == 0 {
@@ -169,7 +171,7 @@ func (r *run) result() json.RawMessage {
 
 // endChild stores the outcome of a child run once. It reports whether the run handles that outcome.
 func (r *run) endChild(o childOutcome) bool {
-	at := slices.IndexFunc(r.events, func(e *event) bool { return e.Run == o.id && e.Service == o.workflow && e.Kind == kindChild })
+	at := slices.IndexFunc(r.events, func(e *event) bool { return e.Kind == kindChild && e.Run == o.id }) // the child may have moved
 	if at < 0 || r.Damaged {
 		return false
 	}

@@ -95,7 +95,7 @@ func (m *Runner) syncChildren(ctx context.Context, r *run) error {
 		return err
 	}
 	for _, child := range found {
-		if child != nil && child.State.Finished() {
+		if child != nil && child.State.Finished() && child.MovedTo == "" {
 			r.endChild(child.childOutcome(child.State))
 		}
 	}

@@ -35,6 +35,9 @@ func (r *run) close(a action) (detail string, warnings []string) {
 	if r.State.Finished() {
 		return "", nil
 	}
+	if r.Parent != nil && !r.Parent.Reported {
+		warnings = append(warnings, "its parent gets this as a failure, and is undone unless it handles that; close the parent to prevent this")
+	}
 	if r.State == odb.WorkflowPaused || r.Confirm { // later steps may have happened since the backup
 		r.NoRerun = closedWithDoubt
 	}

@@ -62,16 +62,13 @@ func (m *Runner) beginMove(ctx context.Context, r *run, a action) (c optionChang
 // checkMovable rejects a run with an attempt that may have had an effect, because the records of its device
 // writes and of ctx.once are bound to the workflow's name.
 func (r *run) checkMovable() error {
-	if r.Damaged {
-		return errors.New("the run cannot move, because its history is damaged")
-	}
 	switch {
+	case r.Damaged:
+		return errors.New("the run cannot move, because its history is damaged")
 	case r.Early:
 		return errors.New("the run cannot move, because it has not started")
-	case r.OpenChildren > 0:
-		return errors.New("the run cannot move until its children have ended")
-	case r.Parent != nil && !r.Parent.Reported:
-		return errors.New("the run cannot move, because its parent awaits it under this name")
+	case r.Outcome != "":
+		return errors.New("the run cannot move while it reports to its parent; try again")
 	}
 	for _, s := range r.Steps {
 		switch {
@@ -184,6 +181,10 @@ func (r *run) endMove(hasSuccessor bool) {
 		r.MovedTo = r.MovingTo
 		r.State, r.Ending, r.Error = odb.WorkflowCancelled, "", nil
 		r.Steps, r.Wait = nil, nil
+		r.patterns = patterns{} // the successor has its parent and children
+		for _, e := range r.openChildren() {
+			e.Index, r.saved = 0, 0 // rewrites the history
+		}
 		r.disarm()
 	}
 	r.MovingTo, r.MovingHash = "", ""

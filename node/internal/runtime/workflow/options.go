@@ -36,28 +36,22 @@ func (c *optionChanges) describe() (detail string, warnings []string) {
 func (m *Runner) adoptOptions(ctx context.Context, r *run, hash string, c *optionChanges) (*parking, error) {
 	all := slices.Concat(r.requests())
 	r.Undos = nil
-	for i, e := range all {
-		if e.Kind != kindStep && e.Kind != kindChild && e != r.Wait {
+	for i := 0; i < len(all); i++ {
+		if e := all[i]; e.Kind != kindStep && e.Kind != kindChild && e != r.Wait {
 			continue
 		}
 		q, obstacle, err := m.replayAfter(ctx, r, hash, all[:i])
+		if obstacle == nil && err == nil && all[i] == r.Wait {
+			obstacle, err = m.admitRequest(ctx, r, q)
+		}
 		if obstacle != nil || err != nil {
 			return obstacle, err
 		}
-		if now := q.describe()[0]; now.Kind != e.Kind || now.Name != e.Name {
-			return mismatch(e, now), nil
+		group := all[i:min(i+max(len(q.Steps), 1), len(all))]
+		if obstacle := r.adoptRequest(group, q, c); obstacle != nil {
+			return obstacle, nil
 		}
-		if e == r.Wait {
-			if obstacle, err := m.admitRequest(ctx, r, q); obstacle != nil || err != nil {
-				return obstacle, err
-			}
-			err = r.adoptWait(q, c)
-		} else {
-			err = r.adoptStep(e, q.Steps[0], c)
-		}
-		if err != nil {
-			return parkingFor(fmt.Errorf("%s: %w", title(e.WorkflowEvent), err)), nil
-		}
+		i += len(group) - 1
 	}
 	for _, s := range r.Steps {
 		if s.Kind == kindUndo {
@@ -67,6 +61,26 @@ func (m *Runner) adoptOptions(ctx context.Context, r *run, hash string, c *optio
 		r.applyLost(s, c)
 	}
 	return nil, nil
+}
+
+// adoptRequest applies the options of a request to the events that it has caused: one, or a parallel group.
+func (r *run) adoptRequest(group []*event, q request, c *optionChanges) *parking {
+	requested := q.describe()
+	for i, e := range group {
+		if now := requested[i]; now.Kind != e.Kind || now.Name != e.Name {
+			return mismatch(e, now)
+		}
+		var err error
+		if e == r.Wait {
+			err = r.adoptWait(q, c)
+		} else {
+			err = r.adoptStep(e, q.Steps[i], c)
+		}
+		if err != nil {
+			return parkingFor(fmt.Errorf("%s: %w", title(e.WorkflowEvent), err))
+		}
+	}
+	return nil
 }
 
 // adoptStep never removes an undo, because the step has happened with the promise of one.
@@ -134,7 +148,7 @@ func (r *run) adoptWait(q request, c *optionChanges) error {
 	}
 	timed, wasTimed := probe.Timer != "", r.Timer != ""
 	switch left := probe.Due.Sub(r.now()); {
-	case timed == wasTimed && probe.Wait.Delay == r.Wait.Delay:
+	case timed == wasTimed && (probe.Wait.Delay-r.Wait.Delay).Abs() < time.Second: // that of w.sleepUntil is computed
 		return nil
 	case !timed:
 		r.disarm()

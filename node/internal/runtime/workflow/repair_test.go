@@ -86,6 +86,34 @@ func TestMigrationNeverEndsAWaitAtOnce(t *testing.T) {
 	}
 }
 
+func TestMigrationFollowsTheDateOfASleep(t *testing.T) {
+	r := newTestRun()
+	until := func(days int) request {
+		return request{Until: new(r.odbTime.AddDate(0, 0, days).Format(time.RFC3339))}
+	}
+	r.accept(until(1))
+	due := r.Due
+	var changes optionChanges
+	if err := r.adoptWait(until(1), &changes); err != nil || len(changes.adopted) > 0 {
+		t.Errorf("the same date: got %v and %+v, want no change", err, changes)
+	}
+	if err := r.adoptWait(until(3), &changes); err != nil || r.Due.Sub(due) < 46*time.Hour {
+		t.Errorf("got %v and the end %s, want two days after %s", err, r.Due, due)
+	}
+}
+
+func TestRerunAwaitsTheOutcomesOfDescendants(t *testing.T) {
+	r := newTestRun()
+	r.ID = "a"
+	r.accept(request{Steps: []stepRequest{{Name: "c", Service: "item", Child: true}}})
+	for call, blocks := range map[string]bool{"part/" + r.events[1].Run + "-1-f": true, "item/a-2": false} {
+		a := action{unknownOutcomes: func() (map[string]string, error) { return map[string]string{call: "key"}, nil }}
+		if err := a.checkSettled(r); (err != nil) != blocks {
+			t.Errorf("%s: got %v, want an error: %t", call, err, blocks)
+		}
+	}
+}
+
 func TestAcceptsAll(t *testing.T) {
 	const before = `{"type":"object","properties":{"a":{"enum":[1,2]},"b":{"type":"string"}},"required":["a"],"additionalProperties":false}`
 	for after, want := range map[string]bool{

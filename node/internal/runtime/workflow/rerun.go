@@ -1,6 +1,7 @@
 package workflow
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/wire/workflows"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/textlimit"
 )
 
 // maxPastEvents is the length of a history beyond which a run cannot be rerun.
@@ -53,20 +55,37 @@ func (a action) checkSettled(r *run) error {
 	if err != nil {
 		return odb.Errorf(odb.Unavailable, "read unknown outcomes", r.ID, "%w", err)
 	}
-	calls := []string{r.Workflow + "/" + r.ID}
+	key := unknown[r.Workflow+"/"+r.ID]
+	hasChildren := false
 	for _, e := range r.events {
 		if e.Kind == kindStep || e.Kind == kindUndo {
-			calls = append(calls, e.CID)
-		} else if e.Kind == kindChild {
-			calls = append(calls, e.Service+"/"+e.Run)
+			key = cmp.Or(key, unknown[e.CID])
 		}
+		hasChildren = hasChildren || e.Kind == kindChild
 	}
-	for _, call := range calls {
-		if key := unknown[call]; key != "" {
-			return fmt.Errorf("the outcome of %s in one of its steps is unknown; settle or release it first (signalbox once list --lost)", key)
-		}
+	if key == "" && hasChildren {
+		key = r.unknownInDescendants(unknown)
+	}
+	if key != "" {
+		return fmt.Errorf("the outcome of %s in one of its steps is unknown; settle or release it first (signalbox once list --lost)", key)
 	}
 	return nil
+}
+
+// unknownInDescendants returns the key of an unknown outcome in a child at any depth, or "". The ID of each
+// descendant starts like that of a direct child.
+func (r *run) unknownInDescendants(unknown map[string]string) string {
+	own := textlimit.Prefix(r.ID, childIDPrefix)
+	for call, key := range unknown {
+		_, id, _ := strings.Cut(call, "/")
+		isAncestor := func(e *event) bool {
+			return e.Kind == kindChild && strings.HasPrefix(id, textlimit.Prefix(e.Run, childIDPrefix))
+		}
+		if strings.HasPrefix(id, own) && slices.ContainsFunc(r.events, isAncestor) {
+			return key
+		}
+	}
+	return ""
 }
 
 // startAgain empties the history that the function sees. The earlier events remain for operators, and their
