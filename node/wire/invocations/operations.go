@@ -40,5 +40,5 @@ var ShowInvocation = wire.Op[wire.ID, api.Invocation]{
 	Method:  http.MethodGet,
 	Path:    "/invocations/{id}",
 	Role:    odb.Operator,
-	Summary: "Get the result of an asynchronous call by correlation ID. The node that ran the call retains the result for 15 minutes, for the caller and for developers.",
+	Summary: "Get the result of an asynchronous call by correlation ID. The node that ran the call retains the result for 15 minutes, for the caller and for developers who may read message content.",
 }

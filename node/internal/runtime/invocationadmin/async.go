@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire"
@@ -113,31 +114,37 @@ func (o *outcomes) finish(one *outcome, answer wire.Raw, status int, failure *ap
 	}
 }
 
-// look returns how a call is, to who started it and to developers.
-func (o *outcomes) look(cid string, who endpoint.Caller) (api.Invocation, bool) {
+// look returns the state of a call to its caller, and to developers with the permission. foreign means that
+// another account has started it.
+func (o *outcomes) look(cid string, who endpoint.Caller, permission content.Permission) (seen api.Invocation, foreign, ok bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	one, ok := o.byCID[cid]
-	if !ok || one.account != who.Account && who.Role.Level() < odb.Developer.Level() {
-		return api.Invocation{}, false
+	if !ok {
+		return api.Invocation{}, false, false
 	}
-	seen := one.Invocation
+	foreign = one.account != who.Account
+	if foreign && (!who.Role.Includes(odb.Developer) || !permission.Granted()) { // its result is content
+		return api.Invocation{}, false, false
+	}
+	seen = one.Invocation
 	if p := seen.Problem; p != nil && who.Role.Level() < odb.Developer.Level() {
 		less := *p
 		less.Cause, less.Stack = "", ""
 		seen.Problem = &less
 	}
-	return seen, true
+	return seen, foreign, true
 }
 
 // showInvocation tells how a call ended that was started without waiting for it.
 func (h *Handlers) showInvocation(c *endpoint.Call, in wire.ID) (api.Invocation, error) {
 	cid := in.ID
-	seen, ok := h.outcomes.look(cid, c.Caller)
+	seen, foreign, ok := h.outcomes.look(cid, c.Caller, c.Content())
 	if !ok {
 		return api.Invocation{}, endpoint.Reject(http.StatusNotFound, api.CodeNotFound,
 			"call %.64q not found on this node for your account: results are retained for %v on the node that ran the call; see its log for older calls", cid, outcomeLife)
 	}
+	c.Notes.Looked = foreign
 	return seen, nil
 }
 
