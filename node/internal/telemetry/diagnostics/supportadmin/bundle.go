@@ -41,9 +41,9 @@ func (h Handlers) bundle() []bundled {
 		{part("nodes", "nodes.json", "each node's health, connections, inactive definitions and metrics"), asJSON(h.bundledNodes), ""},
 		{part("problems", "problems.json", "definitions that a node could not activate, and why"), asJSON(h.Status.Problems), ""},
 		{part("configuration", "configuration.yaml", "all definitions, without their secrets"), bundledDefinitions, ""},
-		{part("changes", "changes.json", "recent changes: actor, time, subject and reason, without their content"), asJSON(bundledRevisions), ""},
+		{part("changes", "changes.json", "recent changes: actor, time, subject and reason, without their content and business keys"), asJSON(bundledRevisions), ""},
 		{part("logs", "logs.jsonl", "recent log lines from all nodes"), h.bundledLogs, ""},
-		{part("messages", "messages.json", "recent failed messages, without their content"), asJSON(h.bundledMessages), ""},
+		{part("messages", "messages.json", "recent failed messages, without their content and business keys"), asJSON(h.bundledMessages), ""},
 		{part("system", "NODE/system.json", "each node's system information, memory, disk and local settings"), nil, "system"},
 		{part("figures", "NODE/metrics.txt", "each node's metrics in Prometheus format"), nil, "metrics"},
 		{part("goroutines", "NODE/goroutines.txt", "each node's goroutine stacks, without any values"), nil, "goroutines"},
@@ -131,7 +131,11 @@ func bundledRevisions(c *endpoint.Call, _ wire.None) ([]api.Revision, error) {
 }
 
 func (h Handlers) bundledMessages(c *endpoint.Call, _ wire.None) (api.Messages, error) {
-	return h.Messages.List(c.Context(), api.MessageQuery{Outcome: []string{"failed"}, Limit: bundledMessages}, content.Permission{})
+	page, err := h.Messages.List(c.Context(), api.MessageQuery{Outcome: []string{"failed"}, Limit: bundledMessages}, content.Permission{})
+	for i := range page.Items {
+		page.Items[i].Keys = nil // they come from the content, and a bundle leaves the organization
+	}
+	return page, err
 }
 
 // bundledLogs writes one JSON object a line, the oldest first.
