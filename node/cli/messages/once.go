@@ -66,9 +66,22 @@ func showOnces(o *screen.Screen, records []client.OnceRecord) {
 			keys = append(keys, k.Name+"="+k.Value)
 		}
 		rows = append(rows, screen.Row(r.Key, screen.Styled(outcomeStyle(r.State), r.State), screen.LocalTime(r.At), screen.OrDash(r.Service),
-			screen.OrDash(strings.TrimSpace(r.Connection+" "+r.Target)), screen.OrDash(r.CID), screen.OrDash(strings.Join(keys, " ")), screen.OrDash(r.Value), r.Version))
+			screen.OrDash(strings.TrimSpace(r.Connection+" "+r.Target)), screen.OrDash(r.CID), screen.OrDash(strings.Join(keys, " ")), writtenValue(r), r.Version))
 	}
 	o.Table([]string{"KEY", "STATE", "STARTED", "SERVICE", "CONNECTION", "CORRELATION ID", "BUSINESS KEYS", "VALUE", "VERSION"}, rows)
+}
+
+// writtenValue returns a record's value, or why it is absent.
+func writtenValue(r client.OnceRecord) string {
+	switch r.Withheld {
+	case outcomeswire.WithheldRole:
+		return "(requires messages.read_role)"
+	case outcomeswire.WithheldSettings:
+		return "(hidden by the message settings)"
+	case outcomeswire.WithheldKey:
+		return "(cannot be decrypted)"
+	}
+	return screen.OrDash(r.Value)
 }
 
 func newOnceSettle(a *app) *cobra.Command {

@@ -12,6 +12,7 @@ import { Failed } from '../../shared/ui/states'
 import { t, time } from '../../text'
 import { businessKeys, decisionLabel, operation, recordWarning, warningText } from './labels'
 import { useDecide, type Verb } from './queries'
+import { Withheld } from './Withheld'
 
 const httpResult = '{"status":200,"headers":{},"json":…}'
 
@@ -60,6 +61,7 @@ function Operation({ record }: { record: OnceRecord }) {
   return (
     <>
       <p><code>{operation(record)}</code></p>
+      <Withheld record={record} />
       {record.connection && <p>{t('outcomes.column.connection')}: {record.connection}</p>}
       {record.keys && <p>{t('outcomes.column.keys')}: {businessKeys(record)}</p>}
       <p>{t('outcomes.column.started')}: {time(record.at)}</p>

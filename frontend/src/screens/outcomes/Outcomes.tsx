@@ -12,6 +12,7 @@ import { t, time } from '../../text'
 import { Decide } from './Decide'
 import { businessKeys, decisionLabel, operation, recordWarning } from './labels'
 import { useRecords, type Verb } from './queries'
+import { Withheld } from './Withheld'
 
 const columns = ['operation', 'service', 'connection', 'keys', 'started', 'outcome'] as const
 
@@ -56,6 +57,7 @@ function Row({ cluster, record, onDecide }: { cluster: Cluster; record: OnceReco
     <tr>
       <td>
         {run ? <>{t('workflows.event.step', { name: record.step ?? '' })}<div className="quiet small">{record.workflow} · {record.run}</div></> : <code>{operation(record)}</code>}
+        <Withheld record={record} />
         {record.warning && <div className="warn-text">{recordWarning(record.warning)}</div>}
       </td>
       <td><Box w="max-content" maw={200}>{record.service ?? '–'}</Box></td>

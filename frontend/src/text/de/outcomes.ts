@@ -41,5 +41,8 @@ export const outcomes = {
   'outcomes.warning.shared': 'Die Funktion lief gleichzeitig mit einer anderen; nur ihre eigene Nachricht überspringt die aufgezeichneten Schreibzugriffe. „Ausgeführt“ lässt die restlichen aus.',
   'outcomes.warning.unrecorded': 'Etwaige Schreibzugriffe der Funktion wurden nicht aufgezeichnet. „Nicht ausgeführt“ wiederholt alle; „Ausgeführt“ lässt die restlichen aus.',
   'outcomes.warning.varies': 'Der Wert ändert sich bei jedem Versuch, daher gilt die Entscheidung für jeden Wert.',
+  'outcomes.withheld.key': 'Der Wert und die Geschäftsschlüssel lassen sich nicht entschlüsseln. Starten Sie einen Knoten, der den passenden Schlüssel hat.',
+  'outcomes.withheld.role': 'Ihre Rolle darf den geschriebenen Wert nicht lesen.',
+  'outcomes.withheld.settings': 'Die Nachrichteneinstellungen verbergen den geschriebenen Wert.',
   'place.outcomes': 'Klärfälle',
 } satisfies Record<keyof typeof en, Text>

@@ -40,5 +40,8 @@ export const outcomes = {
   'outcomes.warning.shared': 'The function ran together with another, so only its own message skips its recorded device writes. “It happened” omits the remaining ones.',
   'outcomes.warning.unrecorded': 'Any device writes of the function were not recorded. “It did not happen” repeats all of them; “It happened” omits the remaining ones.',
   'outcomes.warning.varies': 'Its value changes with each attempt, so the decision applies to any value.',
+  'outcomes.withheld.key': 'The value and the business keys cannot be decrypted. Start a node that has their encryption key.',
+  'outcomes.withheld.role': 'Your role may not read the written value.',
+  'outcomes.withheld.settings': 'The message settings hide the written value.',
   'place.outcomes': 'Outcomes',
 } satisfies Record<string, Text>
