@@ -1,0 +1,183 @@
+package integration_test
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/odb"
+)
+
+// route is an operation that a node serves.
+type route struct {
+	ID         string   `json:"operationId"`
+	Role       odb.Role `json:"x-role"`
+	Parameters []struct{ Name, In string }
+
+	method, path string
+}
+
+// request is one call of a route.
+type request struct {
+	fill  string // replaces the parameters of the path; several are separated by slashes
+	query string
+	body  any
+}
+
+// routes returns all operations of the node.
+func (s *site) routes() (all []route) {
+	s.t.Helper()
+	var doc struct{ Paths map[string]map[string]route }
+	s.must(json.Unmarshal(kittest.Must(s.API.OpenAPI(s.t.Context()))(s.t), &doc))
+	for _, path := range slices.Sorted(maps.Keys(doc.Paths)) {
+		for method, r := range doc.Paths[path] {
+			r.method, r.path = strings.ToUpper(method), path
+			all = append(all, r)
+		}
+	}
+	return all
+}
+
+// unrelatedRoutes are not called. They change or check accounts, the configuration or the cluster, or process
+// only what their caller sends, and have no access to the records of work.
+var unrelatedRoutes = strings.Fields(`
+	createAccount updateAccount unlockAccount deleteAccount createToken deleteToken signOutAccount requireSecondFactor resetSecondFactor
+	signIn renewSignIn signOut claim newClaimCode changePassword startOIDC finishOIDC testSignIn startEnrollment enableSecondFactor disableSecondFactor
+	acknowledgeAlert muteAlerts unmuteAlerts testNotifier
+	ping testConnection verifyConnection readRegisters parseRegisterList browseConnection generateClientCertificate listTables listColumns
+	createDefinition putDefinition deleteDefinition renameDefinition plan apply planMerge merge revert rollback acceptRevision
+	deploy rollbackService checkPackages testPackage previewSample describeWSDL generateClient starterCode describeTarget saveIntegration
+	putKeyValue deleteKeyValue showKeyValue importDictionary exportDictionary translate
+	pauseSchedule resumeSchedule previewJob backfill resumeCluster
+	inspectHost forwardSetup commitToJoin join joinAsWitness removeWitness createJoinToken deleteJoinToken decideJoin
+	rotateKeys forgetKeys replaceKeys rotateGossipKeys
+	setRotation setWeight removeNode restartNode beginRestart abortRestart beginUpgrade uploadBinary beginClusterUpgrade abortClusterUpgrade
+	acceptODB planRescue rescueODB repairODB setRetention freeStorage showODBGroup`)
+
+// bulkRoutes are not called either. They copy a node's memory or the whole ODB, and are for administrators only.
+var bulkRoutes = strings.Fields(`backup inspectBackup runBackup resumeBackup listBackupFiles downloadBackup copyODB profile`)
+
+func fills(values ...string) (all []request) {
+	for _, v := range values {
+		all = append(all, request{fill: v})
+	}
+	return all
+}
+
+func queries(prefix string, values ...string) (all []request) {
+	for _, v := range values {
+		all = append(all, request{query: prefix + v})
+	}
+	return all
+}
+
+func bodies[T any](values []string, body func(string) T) (all []request) {
+	for _, v := range values {
+		all = append(all, request{body: body(v)})
+	}
+	return all
+}
+
+// reads returns the requests that change no work. A GET without a parameter in its path needs no entry.
+func (s *site) reads(w markedWork) map[string][]request {
+	all := map[string][]request{
+		"listMessages":    queries("", "", "unresolved=true"),
+		"messageContent":  fills(w.messages...),
+		"trace":           fills(w.cids...),
+		"messageTimeline": queries("key=", "KEY-request", "KEY-letter", "KEY-record", "KEY-write", "KEY-workflow"),
+		"showWorkflowRun": queries("workflow=order&id=", markedRuns...),
+		"listOnce":        queries("lost=", "true", "false"),
+		"showRun":         fills(w.jobRun),
+		"showInvocation":  fills(w.invocation),
+		"showKind":        fills("channel"),
+		"listDefinitions": fills("channel", "job", "service"),
+		"whyNot":          {{fill: "nightly", query: "at=1h"}},
+		"diff":            queries("from=1", ""),
+		"state":           queries("revision=1", ""),
+		"verifyRevision":  {{body: api.VerifyRequest{Revision: 2}}},
+		"resendMessages": append(
+			bodies(w.messages, func(id string) api.Resend { return api.Resend{IDs: []string{id}, DryRun: true, Edit: true} }),
+			request{body: api.Resend{Query: &api.MessageQuery{Unresolved: true}, DryRun: true}}),
+		"analyzeSample": bodies(w.samples, func(id string) integrations.AnalyzeRequest {
+			return integrations.AnalyzeRequest{Model: w.model, Sample: integrations.Sample{Message: id}}
+		}),
+		"previewIntegration": bodies(w.samples, func(id string) integrations.PreviewRequest {
+			return integrations.PreviewRequest{Model: w.model, Sample: &integrations.Sample{Message: id}}
+		}),
+		"tryPackage": bodies(s.unresolvedOf("accept"), func(id string) api.TrialRequest {
+			code := strings.Replace(markedCode, "o.fail", "false", 1) // it returns its input
+			return api.TrialRequest{Package: client.NewPackage("marked", map[string][]byte{"index.ts": []byte(code)}), Message: id}
+		}),
+	}
+	for fill, ids := range map[string]string{
+		"stock":          "showIntegration openIntegration listIntegrationRuns listRejectedRecords listChannelFiles",
+		"accept":         "showService listVersions showSource listCalls",
+		"nightly":        "showJob nextOfJob",
+		"channel/accept": "showDefinition listReferences definitionHistory",
+		"admin":          "showAccountAccess",
+		s.Name:           "getNode listSerialPorts listNodeSettings",
+	} {
+		for id := range strings.FieldsSeq(ids) {
+			all[id] = fills(fill)
+		}
+	}
+	return all
+}
+
+func (s *site) unresolvedOf(service string) (ids []string) {
+	for _, m := range kittest.Must(s.API.Messages(s.t.Context(), client.MessageQuery{Service: service, Unresolved: true}))(s.t).Items {
+		ids = append(ids, m.ID)
+	}
+	return ids
+}
+
+// action is a route that changes work, with its requests.
+type action struct {
+	id       string
+	requests []request
+}
+
+// actions returns the requests that change work, in an order in which each finds some.
+func (s *site) actions(w markedWork) []action {
+	onRuns := func(in api.WorkflowAction) []request {
+		return bodies(markedRuns, func(id string) api.WorkflowAction {
+			in.Runs = []api.WorkflowRunRef{{Workflow: "order", ID: id}}
+			return in
+		})
+	}
+	subscription := kittest.Must(s.API.Subscriptions(s.t.Context()))(s.t)[0].ID
+	empty := struct{}{}
+	return []action{
+		{"invoke", []request{{fill: "accept", body: empty}}},
+		{"publish", []request{{fill: "queue", body: api.Publish{Body: []byte("{}")}}}},
+		{"runJob", []request{{fill: "nightly", body: empty}}},
+		{"pauseJob", []request{{fill: "nightly", body: empty}}},
+		{"resumeJob", fills("nightly")},
+		{"cancelRun", fills(w.jobRun)},
+		{"resendMessages", []request{{body: api.Resend{Query: &api.MessageQuery{Unresolved: true}}}}},
+		{"settleOnce", bodies(w.outcomes[1:4], func(key string) api.OnceDecision { return api.OnceDecision{Key: key} })},
+		{"releaseOnce", bodies(w.outcomes, func(key string) api.OnceDecision { return api.OnceDecision{Key: key} })},
+		{"signalWorkflowRuns", onRuns(api.WorkflowAction{Signal: "other"})},
+		{"migrateWorkflowRuns", onRuns(api.WorkflowAction{})},
+		{"resumeWorkflowRuns", onRuns(api.WorkflowAction{})},
+		{"retryWorkflowRuns", onRuns(api.WorkflowAction{})},
+		{"settleWorkflowRuns", onRuns(api.WorkflowAction{Result: []byte("1")})},
+		{"extendWorkflowRuns", onRuns(api.WorkflowAction{Until: time.Now().Add(time.Hour)})},
+		{"rerunWorkflowRuns", onRuns(api.WorkflowAction{})},
+		{"cancelWorkflowRuns", onRuns(api.WorkflowAction{})},
+		{"closeWorkflowRuns", onRuns(api.WorkflowAction{Reason: "tested"})},
+		{"discardMessages", []request{{body: api.Discard{IDs: w.messages}}}},
+		{"moveSubscription", []request{{fill: subscription, body: empty}}},
+		{"purgeSubscription", []request{{fill: subscription, body: empty}}},
+		{"runIntegration", fills("stock")},
+		{"pauseIntegration", fills("stock")},
+		{"resumeIntegration", fills("stock")},
+		{"deleteIntegration", []request{{fill: "stock", body: empty}}},
+	}
+}
