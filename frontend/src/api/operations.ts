@@ -1369,7 +1369,7 @@ export const setRetention = /* @__PURE__ */ operation<{
   body: RetentionChange
 }, Retention>('PUT', '/odb/storage')
 
-/** Bring a node online, drain it or put it into maintenance. Returns the node; in_flight counts its remaining requests. */
+/** Bring a node online, drain it or put it into maintenance. Returns the node; work lists what is still running there. */
 export const setRotation = /* @__PURE__ */ operation<{
   name: string
   body: SetRotation
@@ -1407,7 +1407,7 @@ export const showIntegration = /* @__PURE__ */ operation<{
   name: string
 }, IntegrationSummary>('GET', '/integrations/{name}')
 
-/** Get the result of an asynchronous call by correlation ID. The node that ran the call retains the result for 15 minutes, for the caller and for developers. */
+/** Get the result of an asynchronous call by correlation ID. The node that ran the call retains the result for 15 minutes, for the caller and for developers who may read message content. */
 export const showInvocation = /* @__PURE__ */ operation<{
   id: string
 }, Invocation>('GET', '/invocations/{id}')
