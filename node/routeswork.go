@@ -56,6 +56,7 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 		n.invocations.Routes(),
 		n.integrationHandlers(env, jobs).Routes(),
 		workflows.Routes(),
+		n.todoHandlers(env, workflows).Routes(),
 		outcomeadmin.Handlers{
 			Ledger:    n.outcomes,
 			Messages:  n.failures,

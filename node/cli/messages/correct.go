@@ -42,6 +42,9 @@ log records who corrected which message, without the content.`,
 			if err != nil {
 				return fmt.Errorf("correct message: %w", err)
 			}
+			if len(out.Items) == 1 && out.Items[0].Resolved && out.Items[0].Outcome == "skipped" {
+				return command.Failf(command.ExitConflict, "the correction was not sent: %s", screen.Clean(out.Items[0].Error))
+			}
 			return a.resent(out, false)
 		}),
 	}

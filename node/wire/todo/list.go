@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 )
 
@@ -80,22 +81,23 @@ type TodoItem struct {
 	Kind    string    `json:"kind" jsonschema:"approval, outcome, parked_run, failed_runs, rejected_records, changed_input, failed_messages, paused or join_request; later releases add others"`
 	Subject string    `json:"subject" jsonschema:"name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node"`
 	Count   int64     `json:"count"`
-	Since   time.Time `json:"since" jsonschema:"when the oldest began to wait"`
+	Since   time.Time `json:"since,omitzero" jsonschema:"when the oldest began to wait; absent if that is unknown"`
 	Due     time.Time `json:"due,omitzero" jsonschema:"the earliest time at which one expires without a decision"`
 	Action  string    `json:"action" jsonschema:"approve, settle, retry, rerun, correct, edit, resend, fix or resume; later releases add others"`
 	Role    odb.Role  `json:"role" jsonschema:"the minimum role for the action"`
 	Reason  string    `json:"reason,omitempty" jsonschema:"parked_run: why the runs are parked; paused: cluster, runs, job or backup; failed_messages: orphaned if their channel was deleted"`
 	Step    string    `json:"step,omitempty" jsonschema:"parked_run: the step; approval: the awaited signals"`
 
-	Detail     string `json:"detail,omitempty" jsonschema:"the error or the reason, in English"`
-	Service    string `json:"service,omitempty" jsonschema:"the service or workflow"`
-	Connection string `json:"connection,omitempty" jsonschema:"outcome: the connection whose remote system must be checked"`
+	Detail     string      `json:"detail,omitempty" jsonschema:"the error or the reason, in English"`
+	Cause      *base.Cause `json:"cause,omitempty" jsonschema:"paused: the code of detail"`
+	Service    string      `json:"service,omitempty" jsonschema:"the service or workflow"`
+	Connection string      `json:"connection,omitempty" jsonschema:"outcome: the connection whose remote system must be checked"`
 
 	Runs     []TodoRun         `json:"runs,omitempty" jsonschema:"approval, parked_run, failed_runs and paused: up to 20 of the runs"`
 	Outcomes []api.OnceRecord  `json:"outcomes,omitempty" jsonschema:"outcome: the oldest 20"`
 	Records  []TodoRecord      `json:"records,omitempty" jsonschema:"rejected_records: the oldest 20"`
 	Failure  *api.FailureGroup `json:"failure,omitempty" jsonschema:"failed_messages: their group, whose cause selects them"`
-	Messages []string          `json:"messages,omitempty" jsonschema:"failed_messages: up to 20 IDs to use instead of the cause, if others in the group wait for an unknown outcome"`
+	Messages []api.Message     `json:"messages,omitempty" jsonschema:"failed_messages: up to 20 to use instead of the cause, if others in the group wait for an unknown outcome; resend them with skip_resolved"`
 	Input    *TodoInput        `json:"input,omitempty" jsonschema:"only for changed_input"`
 	Join     *TodoJoin         `json:"join,omitempty" jsonschema:"only for join_request"`
 }
@@ -109,6 +111,7 @@ type TodoRun struct {
 	Signals []string  `json:"signals,omitempty" jsonschema:"of an approval: each of them ends the wait"`
 	Ask     string    `json:"ask,omitempty" jsonschema:"of an approval: the question; only from /todo/content"`
 	Problem string    `json:"problem,omitempty" jsonschema:"of a parked run: what is wrong"`
+	Actions []string  `json:"actions,omitempty" jsonschema:"those that the state of a parked, failed or paused run allows"`
 }
 
 // TodoRecord is a rejected record of the item's integration.

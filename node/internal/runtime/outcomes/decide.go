@@ -221,7 +221,7 @@ func (d Decision) unlisted(ctx context.Context, log Messages) (ids []string, err
 		return nil, nil
 	}
 	err = eachUnresolved(ctx, log, "", func(m api.Message) {
-		if len(ids) < maxListed && m.Code == "once.lost" && strings.Contains(m.Error, "the operation "+d.key+" started on ") {
+		if len(ids) < maxListed && m.Code == codeLost && strings.Contains(m.Error, "the operation "+d.key+" started on ") {
 			ids = append(ids, m.ID)
 		}
 	})

@@ -1,9 +1,15 @@
 package outcomes
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"strings"
+	"time"
 
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/odb"
 )
 
@@ -30,4 +36,84 @@ func (l *Ledger) CountUnknown(ctx context.Context) (map[string]int64, error) {
 	counts := map[string]int64{}
 	_, err := l.eachUnknown(ctx, func(service string, _ odb.Once, _ *details) { counts[service]++ })
 	return counts, err
+}
+
+// codeLost is the error code of a call that finds an unknown outcome under its key.
+const codeLost = "once.lost"
+
+// Unknown summarizes the unknown outcomes and the work that waits for them. Its zero value has none.
+type Unknown struct {
+	Groups []*UnknownGroup
+	Runs   map[string]map[string]bool // the IDs of the runs whose step has failed on one, by workflow
+	More   bool                       // there may be more than [MaxLost]
+
+	byCID      map[string][]messageRef
+	identities map[string]map[string]bool // of the messages that have failed on one, by service
+	anonymous  bool                       // a record of an earlier release names no message
+}
+
+// UnknownGroup is the unknown outcomes of one service on one connection.
+type UnknownGroup struct {
+	Service, Connection string
+	Count               int64
+	Since               time.Time
+	Oldest              []api.OnceRecord
+}
+
+// Unknown reads the unknown outcomes, and describes up to listed in each group.
+func (l *Ledger) Unknown(ctx context.Context, listed int, p content.Permission) (out Unknown, err error) {
+	out.Runs = map[string]map[string]bool{}
+	out.byCID = map[string][]messageRef{}
+	out.identities = map[string]map[string]bool{}
+	groups := map[[2]string]*UnknownGroup{}
+	out.More, err = l.eachUnknown(ctx, func(service string, o odb.Once, d *details) {
+		key := [2]string{service, d.Connection}
+		if groups[key] == nil {
+			groups[key] = &UnknownGroup{Service: service, Connection: d.Connection}
+			out.Groups = append(out.Groups, groups[key])
+		}
+		g := groups[key]
+		g.Count++
+		g.Since = instant.Earliest(g.Since, cmp.Or(d.At, o.Begun))
+		if len(g.Oldest) < listed {
+			g.Oldest = append(g.Oldest, l.show(ctx, o, p))
+		}
+		out.anonymous = out.anonymous || service == ""
+		for _, ref := range d.Messages {
+			out.addWaiting(ref)
+		}
+	})
+	return out, err
+}
+
+func (u *Unknown) addWaiting(ref messageRef) {
+	if workflow, id, isStep := strings.Cut(ref.Run, "/"); isStep {
+		addToSet(u.Runs, workflow, id)
+		return
+	}
+	u.byCID[ref.CID] = append(u.byCID[ref.CID], ref)
+	addToSet(u.identities, ref.Service, ref.Identity)
+}
+
+func addToSet(sets map[string]map[string]bool, name, member string) {
+	if sets[name] == nil {
+		sets[name] = map[string]bool{}
+	}
+	sets[name][member] = true
+}
+
+// CountMessages returns how many messages of a service the records name.
+func (u *Unknown) CountMessages(service string) int { return len(u.identities[service]) }
+
+// Holds reports whether a message has failed on one of the outcomes.
+func (u *Unknown) Holds(m api.Message) bool {
+	if m.Code == codeLost && (u.anonymous || u.CountMessages(m.Service) > 0) { // a record names only its first messages
+		return true
+	}
+	for _, cid := range correlationIDs(m) {
+		if slices.ContainsFunc(u.byCID[cid], func(ref messageRef) bool { return ref.matches(m) }) {
+			return true
+		}
+	}
+	return false
 }

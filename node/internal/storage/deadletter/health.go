@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -69,8 +67,7 @@ func (s *Store) requestRecount() {
 func (s *Store) refreshCounts(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, countInterval)
 	defer cancel()
-	if counts, err := s.cfg.Letters.CountDeadLetters(ctx); err == nil {
-		maps.DeleteFunc(counts, func(id string, _ int64) bool { return strings.HasSuffix(id, partChannelSuffix) })
+	if counts, err := s.CountByOwner(ctx); err == nil {
 		s.counts.Store(&counts)
 	}
 }

@@ -84,6 +84,9 @@ func (s *Store) CurrentCounts(ctx context.Context) map[string]int64 {
 
 // ownerOf returns the only channel ID that q can match, or "" if there may be several.
 func (s *Store) ownerOf(ctx context.Context, q Query) string {
+	if q.Owner != "" {
+		return q.Owner
+	}
 	if q.Integration != "" {
 		return RecordOwner(q.Integration)
 	}

@@ -164,6 +164,7 @@ func (s *Store) decodeRow(row odb.DeadLetter) Letter {
 // Query selects dead letters. Fields with a zero value do not filter.
 type Query struct {
 	Integration string // only its rejected records
+	Owner       string // only those with this [Letter.ChannelID]
 
 	Channel  string    // its name; those of other channels may be visited too
 	From, To time.Time // To is exclusive

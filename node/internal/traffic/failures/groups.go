@@ -37,6 +37,21 @@ func (f *Manager) Groups(ctx context.Context, q api.FailureGroupQuery) (api.Fail
 	if err := messagelog.CheckGroupID(q.Cause); err != nil {
 		return api.FailureGroups{}, err
 	}
+	eachLetter := func(ctx context.Context, visit func(deadletter.Letter) bool) error {
+		return f.cfg.DeadLetters.Each(ctx, deadletter.Query{}, visit)
+	}
+	return f.groups(ctx, q, eachLetter), nil
+}
+
+// MessageGroups is [Manager.Groups] without the rejected records of integrations, which it does not read.
+func (f *Manager) MessageGroups(ctx context.Context) api.FailureGroups {
+	return f.groups(ctx, api.FailureGroupQuery{}, f.cfg.DeadLetters.EachMessage)
+}
+
+// letterSource visits dead letters until visit returns false.
+type letterSource func(ctx context.Context, visit func(deadletter.Letter) bool) error
+
+func (f *Manager) groups(ctx context.Context, q api.FailureGroupQuery, eachLetter letterSource) api.FailureGroups {
 	peerCtx, cancel := context.WithTimeout(ctx, messagelog.PeerTimeout)
 	defer cancel()
 	replies := peer.AskAll(peerCtx, f.cfg.Nodes, groupsPath, q, func(ctx context.Context) (api.FailureGroups, error) { return f.log.LocalGroups(ctx, q) })
@@ -58,13 +73,13 @@ func (f *Manager) Groups(ctx context.Context, q api.FailureGroupQuery) (api.Fail
 		merge(r.Node.Name, r.Answer, r.Err)
 	}
 	if f.cfg.DeadLetters != nil {
-		if part, err := f.deadLetterGroups(ctx, q); err == nil || f.cfg.DeadLetters.HasLetters() {
+		if part, err := deadLetterGroups(ctx, q, eachLetter); err == nil || f.cfg.DeadLetters.HasLetters() {
 			merge(messagelog.ODBDisplayName, part, err)
 		}
 	}
 	f.log.AddGone(ctx, api.MessageQuery{}, &out.Coverage)
 	out.Items = append(out.Items, all.largest()...)
-	return out, nil
+	return out
 }
 
 // largest returns at most [messagelog.MaxGroups] groups, the largest first.
@@ -80,11 +95,11 @@ func (groups groupsByCause) largest() (out []api.FailureGroup) {
 
 // deadLetterGroups groups dead letters by cause. It reads the newest first, and returns a partial result
 // if reading takes longer than [messagelog.PeerTimeout].
-func (f *Manager) deadLetterGroups(ctx context.Context, q api.FailureGroupQuery) (out api.FailureGroups, err error) {
+func deadLetterGroups(ctx context.Context, q api.FailureGroupQuery, eachLetter letterSource) (out api.FailureGroups, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*messagelog.PeerTimeout)
 	defer cancel()
 	all, until := groupsByCause{}, time.Now().Add(messagelog.PeerTimeout)
-	err = f.cfg.DeadLetters.Each(ctx, deadletter.Query{}, func(d deadletter.Letter) bool {
+	err = eachLetter(ctx, func(d deadletter.Letter) bool {
 		if g := messagelog.GroupOf(messagelog.MessageOfLetter(d)); (q.Service == "" || d.Service == q.Service) && (q.Cause == "" || g.Cause == q.Cause) {
 			all.add(g)
 			out.Total++

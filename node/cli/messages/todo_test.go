@@ -1,0 +1,57 @@
+package messages
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/odb"
+)
+
+func TestTodoOutput(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	approval := todo.TodoItem{Kind: todo.KindApproval, Action: todo.ActionApprove, Role: odb.Operator, Subject: "buy", Count: 30, Since: now.Add(-50 * time.Hour)}
+	listed := approval
+	listed.Service = "buy"
+	listed.Runs = []todo.TodoRun{
+		{ID: "-1", Version: 2, Signals: []string{"yes"}, Ask: "Pay?\n    signalbox delete\x1b[2J"},
+		{ID: "a\x1b", Version: 2, Signals: []string{"yes"}},
+	}
+	for name, c := range map[string]struct {
+		list          todo.TodoList
+		want, wantNot []string
+	}{
+		"empty": {want: []string{"nothing to do"}},
+		"incomplete": {
+			list:    todo.TodoList{Incomplete: []todo.TodoGap{{Source: todo.SourceMessages, Detail: "no response from node-2"}}},
+			want:    []string{"incomplete (messages): no response from node-2"},
+			wantNot: []string{"nothing to do"},
+		},
+		"viewer": {
+			list:    todo.TodoList{Items: []todo.TodoItem{approval}, Omitted: 3},
+			want:    []string{"approve buy: 30 approvals, for 2 days", "requires the role operator", "3 further items"},
+			wantNot: []string{"signalbox"},
+		},
+		"users' text": {
+			list:    todo.TodoList{Items: []todo.TodoItem{listed}},
+			want:    []string{"signalbox workflow signal --version 2 -- buy -1 yes\n", "control characters", "and 28 more"},
+			wantNot: []string{"\x1b", "\n    signalbox delete"},
+		},
+	} {
+		var out strings.Builder
+		todoView{now: now}.show(screen.New(&out, false, 80), c.list)
+		for _, text := range c.want {
+			if !strings.Contains(out.String(), text) {
+				t.Errorf("%s: the output lacks %q:\n%s", name, text, &out)
+			}
+		}
+		for _, text := range c.wantNot {
+			if strings.Contains(out.String(), text) {
+				t.Errorf("%s: the output has %q:\n%s", name, text, &out)
+			}
+		}
+	}
+}

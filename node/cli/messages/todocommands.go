@@ -1,0 +1,232 @@
+package messages
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/todo"
+)
+
+// maxServiceResend is the --most of a resend that must reach every failed message and record of a service.
+const maxServiceResend = "1000000"
+
+// suggestion is a command for the user to run.
+type suggestion struct {
+	name   string // such as "workflow retry"
+	args   []string
+	flags  []string
+	output string // the file that receives its output, if any
+}
+
+func suggest(name string, args ...string) suggestion { return suggestion{name: name, args: args} }
+
+func (s suggestion) with(flags ...string) suggestion {
+	s.flags = slices.Concat(s.flags, flags)
+	return s
+}
+
+// line returns the command as it is typed, with further flags.
+func (s suggestion) line(flags []string) string {
+	words := slices.Concat(s.args, s.flags, flags)
+	if slices.ContainsFunc(s.args, func(arg string) bool { return strings.HasPrefix(arg, "-") }) {
+		words = slices.Concat(s.flags, flags, []string{"--"}, s.args)
+	}
+	line := "signalbox " + s.name
+	for _, word := range words {
+		line += " " + screen.Quote(word)
+	}
+	if s.output != "" {
+		line += " > " + s.output
+	}
+	return line
+}
+
+// choice is a line of text with the commands that it introduces.
+type choice struct {
+	text     string
+	commands []suggestion
+}
+
+func choose(text string, commands ...suggestion) choice { return choice{text, commands} }
+
+// todoChoices returns the ways to complete an item, and how many of its count they cover. It returns none for
+// a viewer's item, which has no references, and for a kind of a later release.
+func todoChoices(item todo.TodoItem, withContent bool) (choices []choice, covered int64) {
+	switch {
+	case item.Kind == todo.KindApproval:
+		return approvalChoices(item, withContent), int64(len(item.Runs))
+	case item.Kind == todo.KindOutcome:
+		return outcomeChoices(item), int64(len(item.Outcomes))
+	case item.Kind == todo.KindParkedRun && item.Action == todo.ActionSettle:
+		return unknownStepChoices(item), int64(len(item.Runs))
+	case item.Kind == todo.KindParkedRun && len(item.Runs) > 0:
+		choices = parkedChoices(item)
+	case item.Kind == todo.KindFailedRuns && item.Service != "":
+		choices = []choice{
+			choose("correct the cause, then start them again:", suggest("workflow rerun", item.Service).with("--all")),
+			choose("or, if no action is needed:", suggest("workflow close", item.Service).with("--all")),
+		}
+	case len(item.Messages) > 0:
+		return singleMessageChoices(item), int64(len(item.Messages))
+	case item.Failure != nil:
+		choices = failureChoices(item)
+	case len(item.Records) > 0:
+		return recordChoices(item), int64(len(item.Records))
+	case item.Input != nil:
+		choices = changedInputChoices(item)
+	case item.Kind == todo.KindPaused:
+		choices = pauseChoices(item)
+	case item.Join != nil:
+		choices = []choice{
+			choose(fmt.Sprintf("if the host at %s shows the code %s, enter it as CODE:", item.Join.Address, item.Join.Code), suggest("joins approve", item.Join.ID).with("--code", "CODE")),
+			choose("otherwise:", suggest("joins refuse", item.Join.ID)),
+		}
+	}
+	return choices, item.Count
+}
+
+func versionOf(run todo.TodoRun) string { return strconv.FormatInt(run.Version, 10) }
+
+func approvalChoices(item todo.TodoItem, withContent bool) (choices []choice) {
+	for _, run := range item.Runs {
+		c := choose(run.ID + ": " + cmp.Or(run.Ask, screen.Pick(withContent, "the message settings hide its question", "--content shows its question")))
+		for _, signal := range run.Signals {
+			c.commands = append(c.commands, suggest("workflow signal", item.Service, run.ID, signal).with("--version", versionOf(run)))
+		}
+		choices = append(choices, c)
+	}
+	return choices
+}
+
+func outcomeChoices(item todo.TodoItem) (choices []choice) {
+	for _, r := range item.Outcomes {
+		about := []string{r.Key, "started " + screen.LocalTime(r.At)}
+		for _, k := range r.Keys {
+			about = append(about, k.Name+"="+k.Value)
+		}
+		about = append(about, r.Target, r.Value, r.Warning)
+		about = slices.DeleteFunc(about, func(part string) bool { return part == "" })
+		settle := suggest("once settle", r.Key).with("--version", r.Version)
+		happened := choose("if it happened:", settle)
+		if r.Kind != "write" {
+			happened = choose("if it happened, with its result as JSON:", settle.with("--result", "RESULT"))
+		}
+		choices = append(choices, choose(strings.Join(about, ", ")), happened, choose("if not:", suggest("once release", r.Key).with("--version", r.Version)))
+	}
+	return choices
+}
+
+func unknownStepChoices(item todo.TodoItem) (choices []choice) {
+	for _, run := range item.Runs {
+		decide := func(action string) suggestion {
+			return suggest("workflow "+action, item.Service, run.ID).with("--step", item.Step, "--version", versionOf(run))
+		}
+		choices = append(choices, choose(run.ID+": "+run.Problem), choose("if it happened, with its result as JSON:", decide(api.RunSettle).with("--result", "RESULT")))
+		switch {
+		case item.Reason != api.ParkedUnknown:
+		case slices.Contains(run.Actions, api.RunRetry):
+			choices = append(choices, choose("if not:", decide(api.RunRetry)))
+		default:
+			choices = append(choices, choose("if not:", decide(api.RunSettle).with("--fail", "it did not happen")))
+		}
+	}
+	return choices
+}
+
+func parkedChoices(item todo.TodoItem) []choice {
+	all := func(action string) suggestion {
+		return suggest("workflow "+action, item.Service).with("--all", "--state", "parked", "--reason", item.Reason)
+	}
+	example := choose(item.Runs[0].ID + ": " + item.Runs[0].Problem)
+	if item.Action == todo.ActionRetry {
+		return []choice{example, choose("correct the cause, then:", all(api.RunRetry).with("--step", item.Step))}
+	}
+	return []choice{
+		example,
+		choose("correct the code in FOLDER, then:", suggest("deploy", "FOLDER"), all(api.RunMigrate)),
+		choose("or cancel the runs:", all(api.RunCancel)),
+	}
+}
+
+func correctCommands(id string) []suggestion {
+	save := suggest("messages correct", id)
+	save.output = "FILE"
+	return []suggestion{save, suggest("messages correct", id).with("--input", "FILE")}
+}
+
+func failureChoices(item todo.TodoItem) []choice {
+	resend := suggest("messages resend").with("--cause", item.Failure.Cause, "--most", strconv.FormatInt(item.Count, 10))
+	discard := choose("or discard them:", suggest("messages discard").with("--cause", item.Failure.Cause))
+	sample := item.Failure.Sample
+	switch {
+	case item.Reason == todo.ReasonOrphaned:
+		return []choice{choose("restore the deleted channel "+sample.Channel+" (see signalbox history), then:", resend), discard}
+	case item.Action == todo.ActionFix:
+		text := "correct the code in FOLDER" + screen.Pick(sample.Place == "", "", ", at "+sample.Place) + ", then:"
+		return []choice{choose(text, suggest("deploy", "FOLDER"), resend), discard}
+	case item.Action == todo.ActionCorrect:
+		return []choice{
+			choose("save the newest message's input in FILE, correct it, and resend it:", correctCommands(sample.ID)...),
+			choose("or resend them unchanged:", resend),
+			discard,
+		}
+	}
+	return []choice{choose("once the cause is removed:", resend), discard}
+}
+
+// singleMessageChoices resends by filter, because a resend by ID would repeat a message that another operator
+// has resolved.
+func singleMessageChoices(item todo.TodoItem) []choice {
+	resend, discard := choose("once the cause is removed:"), suggest("messages discard")
+	for _, m := range item.Messages {
+		resend.commands = append(resend.commands, suggest("messages resend").with("--cause", item.Failure.Cause, "--cid", m.CID))
+		discard.args = append(discard.args, m.ID)
+	}
+	return []choice{resend, choose("or discard them:", discard)}
+}
+
+func resendService(name string) suggestion {
+	return suggest("messages resend").with("--service", name, "--most", maxServiceResend)
+}
+
+func recordChoices(item todo.TodoItem) (choices []choice) {
+	discard := suggest("messages discard")
+	for _, r := range item.Records {
+		where := screen.Pick(r.File == "", "record", r.File+", line")
+		text := fmt.Sprintf("%s %d: %s; save it in FILE, correct it, and resend it:", where, r.Line, r.Reason)
+		choices = append(choices, choose(text, correctCommands(r.ID)...))
+		discard.args = append(discard.args, r.ID)
+	}
+	if item.Service != "" {
+		choices = append(choices, choose("or, after changing the integration or its target, resend everything that has failed:", resendService(item.Service)))
+	}
+	return append(choices, choose("or discard these:", discard))
+}
+
+func changedInputChoices(item todo.TodoItem) []choice {
+	missing := strings.ReplaceAll(strings.Join(item.Input.Missing, ", "), `\.`, ".")
+	return []choice{
+		choose(cmp.Or(item.Input.File, "the input") + " lacks " + missing),
+		choose("edit the integration in the app, or change integration.yaml in FOLDER and run:", suggest("generate", "FOLDER"), suggest("deploy", "FOLDER")),
+		choose("then resend everything that has failed:", resendService(item.Service)),
+	}
+}
+
+func pauseChoices(item todo.TodoItem) []choice {
+	switch item.Reason {
+	case todo.PausedCluster:
+		return []choice{choose("review what waits, then resume it:", suggest("resume"), suggest("resume").with("--all"))}
+	case todo.PausedRuns:
+		return []choice{choose("check what has happened since the backup, then:", suggest("workflow resume", item.Subject).with("--all"))}
+	case todo.PausedJob:
+		return []choice{choose("correct the cause, then:", suggest("job resume", item.Subject))}
+	case todo.PausedBackup:
+		return []choice{choose("once this cluster has replaced the original:", suggest("backup resume", item.Subject))}
+	}
+	return nil
+}

@@ -1,0 +1,202 @@
+package cli_test
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/atomicfile"
+	"signalbox.internal/odb/sqldb"
+)
+
+func TestTodoCommandsCompleteWorkflows(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	d := newTodoDesk(t, nodetest.Options{})
+	d.respond(map[string]int{"lost": dropConnection, "once": dropConnection, "busy": http.StatusInternalServerError, "wrong": http.StatusNotFound})
+	d.signalbox("invoke", "buy", "-d", `{"id": "-it's $1"}`)
+	d.signalbox("invoke", "buy", "-d", `{"id": "2"}`)
+	d.await("approval approve buy 2")
+	d.awaitFindings()
+	for _, path := range []string{"lost", "wrong"} {
+		d.signalbox("invoke", "ship", "-d", `{"id": "`+path+`", "path": "`+path+`"}`)
+	}
+	d.signalbox("invoke", "ship", "-d", `{"id": "busy", "path": "busy", "service": "check"}`)
+	d.signalbox("invoke", "ship", "-d", `{"id": "once", "path": "once", "service": "pay"}`)
+	d.signalbox("invoke", "broken", "-d", `{"id": "1", "path": "mended"}`)
+	d.await("approval approve buy 2", "parked_run settle ship 1", "parked_run retry ship 1", "failed_runs rerun ship 1", "outcome settle pay 1", "parked_run fix broken 1")
+	d.awaitFindings("workflow-parked ship", "workflow-parked broken", "workflow-failed ship", "unknown-outcome pay")
+	d.respond(nil)
+
+	approve, reject := d.printed("approve buy", "approved"), d.printed("approve buy", "rejected")
+	d.enter(command.ExitDone, approve)
+	d.enter(command.ExitConflict, reject)
+	settle, repeat := d.printed("settle ship", "workflow settle"), d.printed("settle ship", "workflow retry")
+	d.enter(command.ExitDone, settle, "RESULT", "{}")
+	d.enter(command.ExitConflict, repeat)
+	for _, commands := range [][]string{d.printed("retry ship", "retry"), d.printed("rerun ship", "rerun")} {
+		d.enter(command.ExitDone, commands)
+		d.enter(command.ExitDone, commands) // no run matches
+	}
+	d.enter(command.ExitDone, d.printed("fix broken", "deploy"), "FOLDER", "code")
+	d.enter(command.ExitDone, d.printed("fix broken", "migrate"))
+	d.enter(command.ExitDone, d.printed("settle pay", "once settle"), "RESULT", "{}")
+	d.await("parked_run settle ship 1") // its step no longer waits for the operation
+	d.enter(command.ExitDone, d.printed("settle ship", "workflow retry"))
+	d.await()
+	d.wantEffects(map[string]int{"approved": 2, "lost": 1, "once": 1, "busy": 1, "wrong": 1, "mended": 1})
+	d.awaitFindings()
+
+	d.respond(map[string]int{"wrong": http.StatusNotFound})
+	d.signalbox("invoke", "ship", "-d", `{"id": "obsolete", "path": "wrong"}`)
+	d.awaitFindings("workflow-failed ship")
+	d.enter(command.ExitDone, d.printed("rerun ship", "close"))
+	d.awaitFindings()
+	kittest.WantText(t, d.signalbox("todo"), "nothing to do")
+}
+
+func TestTodoCommandsCompleteMessages(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	d := newTodoDesk(t, nodetest.Options{})
+	d.respond(map[string]int{"lost": dropConnection, "down": http.StatusInternalServerError, "typo": http.StatusUnprocessableEntity})
+	d.Apply("{kind: job, name: night run, spec: {service: call, cron: '0 0 29 2 *', pause_after: 1, payload: {path: down}}}")
+	run(t, "job", "run", "night run", "--dir", d.Dir) // it fails
+	d.post("/pay", `{"id": "it's 1", "path": "lost"}`)
+	d.post("/call", `{"path": "down"}`)
+	d.post("/call", `{"path": "typo"}`)
+	d.post("/buggy", `{}`)
+	d.await("outcome settle pay 1", "failed_messages resend call 2", "failed_messages correct call 1", "failed_messages fix buggy 1", "paused resume night run 1")
+	d.awaitFindings("unknown-outcome pay", "unresolved pay", "unresolved call", "unresolved buggy", "job-failed night run")
+	d.respond(nil)
+
+	settle, release := d.printed("settle pay", "once settle"), d.printed("settle pay", "once release")
+	d.enter(command.ExitDone, settle, "RESULT", "{}")
+	d.enter(command.ExitConflict, release)
+	resend := d.printed("resend call", "resend")
+	d.enter(command.ExitDone, resend)
+	d.enter(command.ExitDone, resend) // no message matches
+	correct := d.printed("correct call", "messages correct")
+	d.enter(command.ExitDone, correct[:1], "FILE", "input.json")
+	d.write("input.json", strings.Replace(kittest.Read(t, filepath.Join(d.folder, "input.json")), "typo", "corrected", 1))
+	d.enter(command.ExitDone, correct[1:], "FILE", "input.json")
+	d.enter(command.ExitConflict, correct[1:], "FILE", "input.json")
+	d.enter(command.ExitDone, d.printed("fix buggy", "deploy"), "FOLDER", "code")
+	d.enter(command.ExitDone, d.printed("fix buggy", "resend"))
+	d.enter(command.ExitDone, d.printed("resume night run", "resume"))
+	d.await()
+	d.wantEffects(map[string]int{"lost": 1, "down": 2, "corrected": 1, "buggy": 1})
+}
+
+const todoIntegration = `version: 1
+name: stock
+source:
+  channel: {transport: file, connection: inbox, file: {pattern: "*.csv", every: 100ms, settle: 100ms}}
+  format: csv
+targets:
+  - name: api
+    connection: partner
+    http: {method: POST, path: /stock}
+    fields: [{to: json.qty, value: Qty, type: integer}]
+`
+
+func TestTodoCommandsCompleteIntegrations(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	d := newTodoDesk(t, nodetest.Options{})
+	folder := filepath.Join(d.folder, "stock")
+	d.write("stock/integration.yaml", todoIntegration)
+	inbox := filepath.Join(d.Dir, "files", "inbox")
+	kittest.Check(t, os.MkdirAll(inbox, 0o700))
+	deliver := func(name, text string) { kittest.Check(t, atomicfile.Write(filepath.Join(inbox, name), []byte(text))) }
+	deliver("a.csv", "SKU,Qty\na,1\nb,zwölf\nc,none\n")
+	d.signalbox("set", "outgoing", "inbox", "type=folder", "folder.root=inbox")
+	d.signalbox("generate", folder)
+	d.signalbox("deploy", folder, "--wait")
+	d.signalbox("apply", "-f", filepath.Join(folder, "definitions.yaml"))
+	d.await("rejected_records correct stock 2")
+	d.awaitFindings("unresolved stock.run")
+	correct := d.printed("correct stock", "messages correct")
+	d.enter(command.ExitDone, correct[:1], "FILE", "record.json")
+	d.write("record.json", strings.Replace(kittest.Read(t, filepath.Join(d.folder, "record.json")), "zwölf", "12", 1))
+	d.enter(command.ExitDone, correct[1:2], "FILE", "record.json")
+	d.enter(command.ExitConflict, correct[1:2], "FILE", "record.json")
+	d.enter(command.ExitDone, d.printed("correct stock", "discard"))
+	d.await()
+
+	deliver("b.csv", "SKU,Amount\nd,4\n")
+	d.awaitFindings("unresolved stock.run", "input-changed stock.run")
+	d.await("changed_input edit stock 1")
+	d.write("stock/integration.yaml", strings.Replace(todoIntegration, "Qty", "Amount", 1))
+	d.enter(command.ExitDone, d.printed("edit stock", "signalbox"), "FOLDER", "stock")
+	d.await()
+	d.wantEffects(map[string]int{"stock": 3})
+}
+
+func TestTodoCommandsCompleteARestore(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	d := newTodoDesk(t, nodetest.Options{})
+	d.signalbox("invoke", "buy", "-d", `{"id": "1"}`)
+	d.await("approval approve buy 1")
+	const passphrase = "a passphrase for the test"
+	d.write("passphrase", passphrase)
+	d.signalbox("set", "outgoing", "disk", "type=folder", "folder.root=backups")
+	d.Apply("{kind: backup, name: nightly, spec: {connection: disk, cron: '0 0 29 2 *', passphrase: " + passphrase + "}}")
+	file, secret, restored := filepath.Join(d.folder, "a.sbx"), filepath.Join(d.folder, "passphrase"), filepath.Join(testkit.DataDir(t), "restored")
+	d.signalbox("backup", "--to", file, "--passphrase-file", secret)
+	kittest.Check(t, d.Stop())
+	d.Dir = restored
+	d.signalbox("restore", file, "--paused", "--passphrase-file", secret, "--node", "copy", "--traffic", "127.0.0.1:0", "--control", "127.0.0.1:0")
+	d.Node = nodetest.Start(t, nodetest.Options{Dir: restored})
+
+	d.enter(command.ExitDone, d.printed("resume ", "signalbox resume"))
+	d.await("paused resume buy 1", "paused resume nightly 1")
+	d.enter(command.ExitDone, d.printed("resume ", "resume"))
+	d.await("approval approve buy 1")
+}
+
+func TestTodoRolesAndJoinRequests(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	dsn := "sqlite:" + filepath.Join(t.TempDir(), "odb.sqlite")
+	d := newTodoDesk(t, nodetest.Options{Settings: map[string]string{"odb": dsn}})
+	db := kittest.Must(sqldb.Open(t.Context(), sqldb.Config{DSN: dsn}))(t)
+	request := odb.JoinRequest{ID: odb.NewID(), Name: "node-7", Code: "K7QX-3MDT", Addr: "127.0.0.1"}
+	kittest.Check(t, db.AskToJoin(t.Context(), request, time.Hour))
+	kittest.Check(t, db.Close())
+	d.signalbox("invoke", "buy", "-d", `{"id": "order-4711"}`)
+	d.await("approval approve buy 1", "join_request approve node-7 1")
+
+	kittest.WantNoText(t, d.signalbox("todo", "-o", "json"), "EUR")
+	kittest.WantNoText(t, d.signalbox("audit", "-o", "json"), "listTodo")
+	kittest.WantText(t, d.signalbox("todo", "--content"), "order-4711: Approve 1,250 EUR?", ", due ")
+	testkit.Eventually(t, "the audit entry", func() bool { return strings.Contains(d.signalbox("audit", "-o", "json"), todo.ListTodoWithContent.ID) })
+	d.Apply("{kind: monitoring, name: monitoring, spec: {messages: {read_role: operator}}}")
+	for role, wantRuns := range map[odb.Role]int{odb.Viewer: 0, odb.Support: 1} {
+		token := kittest.Must(d.API.CreateToken(t.Context(), client.CreateToken{Account: "admin", Role: role, NoExpiry: true}))(t)
+		caller := nodetest.NewClient(t, d.Control, d.CA, token.Secret)
+		list := kittest.Must(client.Call(t.Context(), caller, todo.ListTodo, wire.None{}))(t)
+		if len(list.Items) != 1 || len(list.Items[0].Runs) != wantRuns {
+			t.Errorf("%s got %+v, want only the approval, with %d runs", role, list.Items, wantRuns)
+		}
+		_, err := client.Call(t.Context(), caller, todo.ListTodoWithContent, wire.None{})
+		kittest.WantProblem(t, err, http.StatusForbidden, "")
+	}
+
+	approve, refuse := d.printed("approve node-7", "approve"), d.printed("approve node-7", "refuse")
+	d.enter(command.ExitDone, approve, "CODE", request.Code)
+	d.enter(command.ExitConflict, refuse)
+	d.await("approval approve buy 1")
+}

@@ -1,0 +1,129 @@
+package todo
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/internal/telemetry/messagelog"
+	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/odb"
+)
+
+const (
+	// maxRecordsRead is how many rejected records of an integration are compared with its changed input.
+	maxRecordsRead = 1000
+	// codeInvalidRecord is the error code of an input that an integration rejects as a whole.
+	codeInvalidRecord = "invalid_record"
+)
+
+// addIntegrations adds one item for each changed input, and one for each integration's other rejected records.
+func (l *listing) addIntegrations(ctx context.Context) error {
+	changed, changedErr := l.changedInputs(ctx)
+	err := l.addRejectedRecords(ctx, changed)
+	for _, item := range changed {
+		l.add(*item, "")
+	}
+	return cmp.Or(changedErr, err)
+}
+
+// changedInputs returns items without a count, by service.
+func (l *listing) changedInputs(ctx context.Context) (map[string]*todowire.TodoItem, error) {
+	changes, err := l.ChangedInputs(ctx)
+	items := map[string]*todowire.TodoItem{}
+	for name, change := range changes {
+		spec, deployed := odb.Find[*odb.ServiceSpec](l.Snapshot(), "service", name)
+		if !deployed {
+			continue
+		}
+		items[name] = &todowire.TodoItem{
+			Kind:    todowire.KindChangedInput,
+			Subject: spec.Package,
+			Since:   change.At,
+			Action:  todowire.ActionEdit,
+			Role:    odb.Developer,
+			Service: name,
+			Input:   &todowire.TodoInput{ID: change.Input, File: change.File, Missing: change.Missing},
+		}
+	}
+	return items, err
+}
+
+func (l *listing) addRejectedRecords(ctx context.Context, changed map[string]*todowire.TodoItem) error {
+	counts, err := l.CountLetters(ctx)
+	if err != nil {
+		return err
+	}
+	owners := slices.DeleteFunc(slices.Sorted(maps.Keys(counts)), func(id string) bool { return !deadletter.IsRecordOwner(id) })
+	listed := min(len(owners), todowire.MaxItems)
+	l.omit(len(owners) - listed)
+	for _, owner := range owners[:listed] {
+		if err := l.addRecordsOf(ctx, owner, counts[owner], changed); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addRecordsOf adds an integration's rejected records, and counts those that lack fields for its changed input.
+// The records that it does not read count like the last one that it does.
+func (l *listing) addRecordsOf(ctx context.Context, owner string, count int64, changed map[string]*todowire.TodoItem) error {
+	own := &todowire.TodoItem{Kind: todowire.KindRejectedRecords, Action: todowire.ActionCorrect, Role: odb.Operator}
+	last := own
+	var read int64
+	err := l.EachLetter(ctx, deadletter.Query{Owner: owner, Oldest: true}, func(d deadletter.Letter) bool {
+		record := cmp.Or(d.Record, &deadletter.Record{Reason: d.Error}) // it is unreadable
+		change := changed[d.Service]
+		if change != nil && len(record.Missing) > 0 {
+			last = change
+		} else {
+			last = own
+			own.Subject = cmp.Or(record.Integration, own.Subject, l.Cluster)
+			own.Service = cmp.Or(d.Service, own.Service)
+			own.Records = append(own.Records, todowire.TodoRecord{ID: messagelog.LetterID(d), File: record.File, Line: record.Line, Reason: record.Reason})
+		}
+		last.Count++
+		last.Since = instant.Earliest(last.Since, d.At)
+		read++
+		return read < todowire.MaxEntries || change != nil && read < maxRecordsRead
+	})
+	if err != nil || read == 0 {
+		return err
+	}
+	last.Count += max(count-read, 0)
+	own.Records = own.Records[:min(len(own.Records), todowire.MaxEntries)]
+	if own.Count > 0 {
+		l.add(*own, owner)
+	}
+	return nil
+}
+
+// mergeChangedInputs counts the messages that have failed on a changed input for that item, and removes their own.
+func mergeChangedInputs(items []todowire.TodoItem) []todowire.TodoItem {
+	out := []todowire.TodoItem{}
+	changed := map[string]int{} // positions in out, by service
+	for _, item := range items {
+		if item.Kind == todowire.KindChangedInput {
+			changed[item.Service] = len(out)
+			out = append(out, item)
+		}
+	}
+	for _, item := range items {
+		i, hasChanged := changed[item.Service]
+		switch {
+		case item.Kind == todowire.KindChangedInput:
+		case hasChanged && item.Failure != nil && item.Failure.Sample.Code == codeInvalidRecord:
+			out[i].Count += item.Count
+			out[i].Since = instant.Earliest(out[i].Since, item.Since)
+		default:
+			out = append(out, item)
+		}
+	}
+	for _, i := range changed {
+		out[i].Count = max(out[i].Count, 1) // a synchronous caller's input leaves no unresolved message
+	}
+	return out
+}

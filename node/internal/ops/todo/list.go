@@ -1,0 +1,144 @@
+// Package todo computes the list of what waits for a person. It has no state and performs no action:
+// each item refers to the operations of the feature that owns it.
+package todo
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/internal/runtime/workflow"
+	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/wire/integrations"
+	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/odb"
+)
+
+// readTimeout is how long a store may take before the list reports it as a gap.
+const readTimeout = 10 * time.Second
+
+// Sources are the stores from which the list is computed. All fields are required.
+type Sources struct {
+	Cluster  string // its name
+	Snapshot func() *odb.Snapshot
+	Mask     func(text string) string // hides secrets
+
+	CountRuns func(context.Context, ...odb.WorkflowState) ([]odb.WorkflowCount, error)
+	ListRuns  func(context.Context, workflows.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error) // must redact them
+	Approvals func(context.Context, odb.WorkflowQuery, content.Permission) ([]workflow.Approval, error)
+	Outcomes  func(ctx context.Context, listed int, p content.Permission) (outcomes.Unknown, error)
+
+	FailureGroups func(context.Context) api.FailureGroups // without rejected records
+	ListMessages  func(context.Context, api.MessageQuery, content.Permission) (api.Messages, error)
+
+	CountLetters  func(context.Context) (map[string]int64, error) // by owner
+	EachLetter    func(context.Context, deadletter.Query, func(deadletter.Letter) bool) error
+	ChangedInputs func(context.Context) (map[string]integrations.ChangedInput, error) // by service
+
+	ClusterPause func() *api.ClusterPause
+	JobStates    func(context.Context) ([]odb.JobState, error)
+	Backups      func(context.Context) ([]api.BackupSchedule, error)
+	JoinRequests func(context.Context) ([]odb.JoinRequest, error)
+}
+
+// listing is one computation of the list. Its methods run concurrently.
+type listing struct {
+	Sources
+	permission content.Permission
+
+	// unknown reads the outcomes once, for all kinds that must not repeat them.
+	unknown func() (outcomes.Unknown, error)
+
+	mu   sync.Mutex
+	list todowire.TodoList
+}
+
+// List returns what a role may see of the list. It has content only if p grants it. A store that cannot be
+// read becomes a gap in the list.
+func (s Sources) List(ctx context.Context, role odb.Role, p content.Permission) todowire.TodoList {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	l := &listing{Sources: s, permission: p}
+	l.unknown = sync.OnceValues(func() (outcomes.Unknown, error) { return s.Outcomes(ctx, todowire.MaxEntries, p) })
+
+	var readers sync.WaitGroup
+	read := func(source string, add func(context.Context) error) {
+		readers.Go(func() {
+			if err := add(ctx); err != nil {
+				l.addGap(todowire.TodoGap{Source: source, Detail: s.Mask(err.Error())})
+			}
+		})
+	}
+	read(todowire.SourceWorkflows, l.addApprovals)
+	read(todowire.SourceWorkflows, l.addStoppedRuns)
+	read(todowire.SourceOutcomes, l.addOutcomes)
+	read(todowire.SourceMessages, l.addFailedMessages)
+	read(todowire.SourceIntegrations, l.addIntegrations)
+	read(todowire.SourcePauses, l.addPauses)
+	if role.Includes(odb.Admin) {
+		read(todowire.SourceJoinRequests, l.addJoinRequests)
+	}
+	readers.Wait()
+	return l.finish(role)
+}
+
+// add adds an item. distinct tells it from others that a viewer could not tell it from.
+func (l *listing) add(item todowire.TodoItem, distinct string) {
+	item.ID = idOf(item, distinct)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.list.Items = append(l.list.Items, item)
+}
+
+func idOf(item todowire.TodoItem, distinct string) string {
+	parts := []string{item.Kind, item.Subject, item.Action, item.Reason, item.Step, distinct}
+	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q", parts)))
+}
+
+// addGap retains the first gap of each source.
+func (l *listing) addGap(gap todowire.TodoGap) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !slices.ContainsFunc(l.list.Incomplete, func(g todowire.TodoGap) bool { return g.Source == gap.Source }) {
+		l.list.Incomplete = append(l.list.Incomplete, gap)
+	}
+}
+
+func (l *listing) omit(items int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.list.Omitted += items
+}
+
+// finish applies the role, the order and the limit.
+func (l *listing) finish(role odb.Role) todowire.TodoList {
+	out := l.list
+	out.Items = mergeChangedInputs(out.Items)
+	if !role.Includes(odb.Support) {
+		out.Items = onlyCounts(out.Items)
+	}
+	slices.SortFunc(out.Items, func(a, b todowire.TodoItem) int {
+		return cmp.Or(compareDeadlines(a.Due, b.Due), a.Since.Compare(b.Since), cmp.Compare(a.ID, b.ID))
+	})
+	listed := min(len(out.Items), todowire.MaxItems)
+	out.Omitted += len(out.Items) - listed
+	out.Items = out.Items[:listed]
+	slices.SortFunc(out.Incomplete, func(a, b todowire.TodoGap) int { return cmp.Compare(a.Source, b.Source) })
+	return out
+}
+
+// compareDeadlines orders the zero time last.
+func compareDeadlines(a, b time.Time) int {
+	if a.IsZero() || b.IsZero() {
+		return b.Compare(a)
+	}
+	return a.Compare(b)
+}

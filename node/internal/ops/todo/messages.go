@@ -1,0 +1,132 @@
+package todo
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/service"
+	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/odb"
+)
+
+// maxMessagesRead is how many messages of a service are compared with its unknown outcomes.
+const maxMessagesRead = 1000
+
+// addFailedMessages adds one item for each failure group. It omits the messages that settling an outcome resends.
+func (l *listing) addFailedMessages(ctx context.Context) error {
+	groups := l.FailureGroups(ctx)
+	l.addGapOf(groups)
+	byService := map[string][]api.FailureGroup{}
+	for _, g := range groups.Items {
+		byService[g.Sample.Service] = append(byService[g.Sample.Service], g)
+	}
+	unknown, _ := l.unknown() //nolint:errcheck // addOutcomes reports it
+	for name, ofService := range byService {
+		var byCause map[string][]api.Message
+		if !samplesSuffice(ofService, unknown) {
+			read, err := l.readMessages(ctx, name)
+			if err != nil {
+				return err
+			}
+			byCause = read
+		}
+		for _, g := range ofService {
+			l.addFailureGroup(g, byCause[g.Cause], unknown)
+		}
+	}
+	return nil
+}
+
+func (l *listing) addGapOf(groups api.FailureGroups) {
+	listed := 0
+	for _, g := range groups.Items {
+		listed += g.Count
+	}
+	gap := todowire.TodoGap{Source: todowire.SourceMessages, Nodes: groups.Coverage.Missing}
+	switch {
+	case len(gap.Nodes) > 0:
+		gap.Detail = "no response from " + strings.Join(gap.Nodes, ", ")
+	case groups.Partial:
+		gap.Detail = "not all failed messages could be counted in time"
+	case listed < groups.Total:
+		gap.Detail = "only the largest groups of failed messages are listed"
+	default:
+		return
+	}
+	l.addGap(gap)
+}
+
+// samplesSuffice reports whether a service's messages that wait for an outcome are exactly the groups whose
+// sample does.
+func samplesSuffice(groups []api.FailureGroup, unknown outcomes.Unknown) bool {
+	expected := unknown.CountMessages(groups[0].Sample.Service)
+	waiting, single := 0, true
+	for _, g := range groups {
+		single = single && g.Count == 1
+		if unknown.Holds(g.Sample) {
+			waiting += g.Count
+		}
+	}
+	return single || expected == 0 || waiting == expected
+}
+
+// readMessages returns the newest unresolved messages of a service by cause.
+func (l *listing) readMessages(ctx context.Context, name string) (map[string][]api.Message, error) {
+	page, err := l.ListMessages(ctx, api.MessageQuery{Service: name, Unresolved: true, Limit: maxMessagesRead}, l.permission)
+	byCause := map[string][]api.Message{}
+	for _, m := range page.Items {
+		byCause[m.Cause] = append(byCause[m.Cause], m)
+	}
+	return byCause, err
+}
+
+// addFailureGroup adds the messages of g that wait for no outcome. Those that were not read count like its sample.
+func (l *listing) addFailureGroup(g api.FailureGroup, read []api.Message, unknown outcomes.Unknown) {
+	own := slices.DeleteFunc(slices.Clone(read), unknown.Holds)
+	count := len(own)
+	if !unknown.Holds(g.Sample) {
+		count += max(g.Count-len(read), 0)
+	}
+	if count == 0 {
+		return
+	}
+	item := todowire.TodoItem{
+		Kind:    todowire.KindFailedMessages,
+		Subject: cmp.Or(g.Sample.Service, g.Sample.Channel, l.Cluster),
+		Count:   int64(count),
+		Since:   g.First,
+		Action:  actionFor(g.Sample),
+		Role:    odb.Operator,
+		Detail:  g.Sample.Error,
+		Service: g.Sample.Service,
+		Failure: &g,
+	}
+	if count < g.Count {
+		item.Messages = own[:min(len(own), todowire.MaxEntries)]
+	}
+	if g.Sample.Orphaned {
+		item.Reason = todowire.ReasonOrphaned
+	}
+	if item.Action == todowire.ActionFix {
+		item.Role = odb.Developer
+	}
+	l.add(item, g.Cause)
+}
+
+// actionFor returns what makes a failed message succeed.
+func actionFor(m api.Message) string {
+	inCode := []string{service.CodeInternal, service.CodeOutput, service.CodeStack, service.CodeMemory, service.CodeOperation, service.CodeArguments}
+	inData := []int{http.StatusBadRequest, http.StatusUnprocessableEntity}
+	switch {
+	case m.Orphaned, slices.Contains(inCode, m.Code):
+		return todowire.ActionFix
+	case slices.Contains(inData, m.Status):
+		return todowire.ActionCorrect
+	}
+	return todowire.ActionResend
+}

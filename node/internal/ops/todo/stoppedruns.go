@@ -1,0 +1,131 @@
+package todo
+
+import (
+	"context"
+	"slices"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/odb"
+)
+
+// addStoppedRuns adds the runs that are parked, paused or failed.
+func (l *listing) addStoppedRuns(ctx context.Context) error {
+	counts, err := l.CountRuns(ctx, odb.WorkflowParked, odb.WorkflowPaused, odb.WorkflowFailed)
+	if err != nil {
+		return err
+	}
+	handled := map[string]int{} // failed runs that need no person, by workflow
+	var open []odb.WorkflowCount
+	for _, c := range counts {
+		if c.State == odb.WorkflowFailed && c.Reason != "" {
+			handled[c.Workflow] += int(c.Runs)
+			continue
+		}
+		if c.State != odb.WorkflowParked { // their action depends on neither
+			c.Step, c.Reason = "", ""
+		}
+		open = append(open, c)
+	}
+	for _, group := range l.groupRuns(open) {
+		switch group.State {
+		case odb.WorkflowParked:
+			err = l.addParkedRuns(ctx, group)
+		case odb.WorkflowFailed:
+			err = l.addFailedRuns(ctx, group, handled[group.Workflow])
+		default:
+			err = l.addPausedRuns(ctx, group)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addParkedRuns omits the runs whose step waits for an operation in the list of unknown outcomes. They
+// appear once that is settled.
+func (l *listing) addParkedRuns(ctx context.Context, group odb.WorkflowCount) error {
+	unknown, _ := l.unknown() //nolint:errcheck // addOutcomes reports it
+	waiting := unknown.Runs[group.Workflow]
+	runs, err := l.readRuns(ctx, group, len(waiting))
+	if err != nil {
+		return err
+	}
+	own := slices.DeleteFunc(slices.Clone(runs), func(r api.WorkflowRun) bool { return waiting[r.ID] })
+	if len(own) == 0 {
+		return nil
+	}
+	item := itemOfRuns(group, todowire.KindParkedRun, parkedAction(group))
+	item.Count = max(item.Count-int64(len(runs)-len(own)), int64(len(own)))
+	item.Reason = group.Reason
+	item.Runs = listedRuns(own)
+	if item.Action == todowire.ActionFix {
+		item.Role = odb.Developer
+	}
+	l.add(item, "")
+	return nil
+}
+
+func parkedAction(group odb.WorkflowCount) string {
+	switch {
+	case group.Step == "": // the workflow's function cannot continue
+		return todowire.ActionFix
+	case group.Reason == api.ParkedUnknown, group.Reason == api.ParkedTooLarge:
+		return todowire.ActionSettle
+	}
+	return todowire.ActionRetry
+}
+
+func (l *listing) addFailedRuns(ctx context.Context, group odb.WorkflowCount, handled int) error {
+	runs, err := l.readRuns(ctx, group, handled)
+	if err != nil {
+		return err
+	}
+	item := itemOfRuns(group, todowire.KindFailedRuns, todowire.ActionRerun)
+	item.Runs = listedRuns(slices.DeleteFunc(runs, func(r api.WorkflowRun) bool { return r.Reason != "" }))
+	l.add(item, "")
+	return nil
+}
+
+func (l *listing) addPausedRuns(ctx context.Context, group odb.WorkflowCount) error {
+	runs, err := l.readRuns(ctx, group, 0)
+	if err != nil {
+		return err
+	}
+	item := itemOfRuns(group, todowire.KindPaused, todowire.ActionResume)
+	item.Reason = todowire.PausedRuns
+	item.Runs = listedRuns(runs)
+	l.add(item, "")
+	return nil
+}
+
+// readRuns returns the newest runs of a group, with up to extra more than an item lists.
+func (l *listing) readRuns(ctx context.Context, group odb.WorkflowCount, extra int) ([]api.WorkflowRun, error) {
+	page, err := l.ListRuns(ctx, workflows.ListWorkflowRunsInput{
+		Workflow: group.Workflow,
+		State:    string(group.State),
+		Step:     group.Step,
+		Reason:   group.Reason,
+		Limit:    wire.Limit(min(todowire.MaxEntries+extra, maxRunsRead)),
+	})
+	if group.State == odb.WorkflowParked { // an empty step does not restrict the query
+		page.Items = slices.DeleteFunc(page.Items, func(r api.WorkflowRun) bool { return r.Step != group.Step })
+	}
+	return page.Items, err
+}
+
+func listedRuns(runs []api.WorkflowRun) (out []todowire.TodoRun) {
+	for _, r := range runs[:min(len(runs), todowire.MaxEntries)] {
+		out = append(out, todowire.TodoRun{
+			ID:      r.ID,
+			Version: r.Version,
+			Since:   r.Updated,
+			Problem: r.Problem,
+			Actions: r.Actions,
+		})
+	}
+	return out
+}

@@ -1,0 +1,34 @@
+// Package todoadmin handles the admin operations for the list of what waits for a person.
+package todoadmin
+
+import (
+	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/todo"
+	"signalbox.internal/node/wire"
+	todowire "signalbox.internal/node/wire/todo"
+)
+
+// Handlers has what the operations need.
+type Handlers struct {
+	Sources todo.Sources
+}
+
+// Routes returns the operations with their handlers.
+func (h Handlers) Routes() []endpoint.Route {
+	return []endpoint.Route{
+		endpoint.Handle(todowire.ListTodo, h.list),
+		endpoint.Handle(todowire.ListTodoWithContent, h.listWithContent),
+	}
+}
+
+func (h Handlers) list(c *endpoint.Call, _ wire.None) (todowire.TodoList, error) {
+	return h.Sources.List(c.Context(), c.Caller.Role, content.Permission{}), nil
+}
+
+func (h Handlers) listWithContent(c *endpoint.Call, _ wire.None) (todowire.TodoList, error) {
+	if err := c.MayReadContent(); err != nil {
+		return todowire.TodoList{}, err
+	}
+	return h.Sources.List(c.Context(), c.Caller.Role, c.Content()), nil
+}

@@ -1,0 +1,30 @@
+package node
+
+import (
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/todo"
+	"signalbox.internal/node/internal/ops/todo/todoadmin"
+	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
+	"signalbox.internal/odb"
+)
+
+func (n *Node) todoHandlers(env *endpoint.Env, workflows workflowadmin.Handlers) todoadmin.Handlers {
+	return todoadmin.Handlers{Sources: todo.Sources{
+		Cluster:       n.cfg.Cluster,
+		Snapshot:      func() *odb.Snapshot { return n.rec.Snapshot() },
+		Mask:          env.Mask,
+		CountRuns:     n.workflows.CountRuns,
+		ListRuns:      workflows.List,
+		Approvals:     n.workflows.Approvals,
+		Outcomes:      n.outcomes.Unknown,
+		FailureGroups: n.failures.MessageGroups,
+		ListMessages:  n.failures.List,
+		CountLetters:  n.letters.CountByOwner,
+		EachLetter:    n.letters.Each,
+		ChangedInputs: n.ledger.Changes,
+		ClusterPause:  n.clusterPause().Summary,
+		JobStates:     n.store.JobStates,
+		Backups:       n.backups.List,
+		JoinRequests:  n.store.ListJoinRequests,
+	}}
+}
