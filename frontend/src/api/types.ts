@@ -6143,8 +6143,8 @@ export interface TodoItem {
   /** name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node */
   subject: string;
   count: number;
-  /** when the oldest began to wait */
-  since: string;
+  /** when the oldest began to wait; absent if that is unknown */
+  since?: string;
   /** the earliest time at which one expires without a decision */
   due?: string;
   /** approve, settle, retry, rerun, correct, edit, resend, fix or resume; later releases add others */
@@ -6157,6 +6157,8 @@ export interface TodoItem {
   step?: string;
   /** the error or the reason, in English */
   detail?: string;
+  /** paused: the code of detail */
+  cause?: Cause;
   /** the service or workflow */
   service?: string;
   /** outcome: the connection whose remote system must be checked */
@@ -6169,8 +6171,8 @@ export interface TodoItem {
   records?: TodoRecord[];
   /** failed_messages: their group, whose cause selects them */
   failure?: FailureGroup;
-  /** failed_messages: up to 20 IDs to use instead of the cause, if others in the group wait for an unknown outcome */
-  messages?: string[];
+  /** failed_messages: up to 20 to use instead of the cause, if others in the group wait for an unknown outcome; resend them with skip_resolved */
+  messages?: Message[];
   /** only for changed_input */
   input?: TodoInput;
   /** only for join_request */
@@ -6191,6 +6193,8 @@ export interface TodoRun {
   ask?: string;
   /** of a parked run: what is wrong */
   problem?: string;
+  /** those that the state of a parked, failed or paused run allows */
+  actions?: string[];
 }
 
 /** TodoRecord is a rejected record of the item's integration. */
