@@ -7,6 +7,7 @@ import (
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/runtime/trial"
+	"signalbox.internal/node/internal/storage/purge"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/internal/traffic/failures"
 	"signalbox.internal/node/service"
@@ -24,6 +25,7 @@ func (n *Node) openMessages(context.Context) error {
 		Secrets:     n.book.Secrets(),
 		Runs:        n.store,
 		DeadLetters: n.letters,
+		Purges:      n.purges(),
 		Now:         n.clock.Now,
 		Log:         n.log,
 		Members:     func() []odb.Member { return n.roster.History() },
@@ -46,6 +48,13 @@ func (n *Node) openMessages(context.Context) error {
 		},
 	})
 	return nil
+}
+
+func (n *Node) purges() purge.Store {
+	return purge.Store{
+		Cursors: n.durable,
+		Leases:  n.store,
+	}
 }
 
 // failedFiles is [failures.Manager.FailedFiles] for the parts that are built before that manager.

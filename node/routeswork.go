@@ -34,6 +34,7 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 		topicadmin.Handlers{
 			Topics: n.topics,
 			Queues: n.durable,
+			Purges: n.purges(),
 		}.Routes(),
 		messageadmin.Handlers{
 			Messages: n.messages,

@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/storage/purge"
 	"signalbox.internal/odb"
 )
 
@@ -37,3 +38,5 @@ func topicCalls(t *testing.T, c *client.Client) {
 		t.Error("an unknown subscription was purged")
 	}
 }
+
+func (noTopics) Add(context.Context, string, purge.Purge) error { return nil }

@@ -38,6 +38,7 @@ func workRoutes(cfg parts) []endpoint.Route {
 		topicadmin.Handlers{
 			Topics: noTopics{},
 			Queues: noTopics{},
+			Purges: noTopics{},
 		}.Routes(),
 		messageadmin.Handlers{
 			Messages: messages{},

@@ -79,8 +79,8 @@ recorded; the monitoring definition controls how many of the others are. The
 outcome refused indicates a client error.
 
 Each message has one row, regardless of the number of attempts. STATE is
-retrying, unresolved, or how the message was resolved: resent, retried or
-discarded.
+retrying, unresolved, or how the message was resolved: resent, retried,
+discarded or purged.
 
 With --groups, unresolved messages are grouped by cause: the service, the error
 code, the source line and the error without its numbers, IDs and quoted values.

@@ -82,6 +82,8 @@ var (
 	ClusterPause = cursor(Declaration{Name: "cluster-pause", Owner: "storage/pause", Restore: ReplacedIfPaused})
 	// ChannelControls holds the operators' controls of channels, such as pauses.
 	ChannelControls = cursor(Declaration{Name: "channel-controls", Owner: "storage/pause"})
+	// Purges holds the latest purges of each channel's backlog.
+	Purges = cursor(Declaration{Name: "purges", Owner: "storage/purge"})
 	// ChannelPosition is the position of a channel's source, by ID or ID/PARTITION.
 	ChannelPosition = cursor(Declaration{Name: "channel/*", Owner: "traffic/consumer", Rejoin: ReportedAsPosition})
 	// LastArrival is the time of a channel's last message, by its ID.
@@ -124,6 +126,8 @@ var (
 	RedisLease = lease(Declaration{Name: "redis", Owner: "storage/kv/shared"})
 	// PauseLease orders the writers of [ClusterPause] and [ChannelControls].
 	PauseLease = lease(Declaration{Name: "cluster-pause", Owner: "storage/pause"})
+	// PurgesLease orders the writers of [Purges].
+	PurgesLease = lease(Declaration{Name: "purges", Owner: "storage/purge"})
 	// ChannelLease is held by a channel's consumer, by ID, or during the update of a shared entry, by ID/KEY.
 	ChannelLease = lease(Declaration{Name: "channel/*", Owner: "traffic/consumer"})
 	// ArrivalLease orders the writers of [LastArrival].

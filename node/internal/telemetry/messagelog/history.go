@@ -47,6 +47,7 @@ type attempt struct {
 	api.MessageAttempt
 	Retrying      bool            `json:"retrying,omitempty"`
 	DeadLetterKey string          `json:"letter,omitempty"`     // key of the dead letter that it led to
+	ChannelID     string          `json:"channel_id,omitempty"` // of a retrying attempt; absent from older nodes
 	Cause         string          `json:"cause,omitempty"`      // failure group ID; empty if it succeeded
 	Matches       bool            `json:"matches,omitempty"`    // it passes historyQuery.Filter
 	Resolution    *api.Resolution `json:"resolution,omitempty"` // set if a resend or discard resolved this attempt
@@ -93,6 +94,9 @@ func (l *Log) localHistories(ctx context.Context, q historyQuery) (map[string]hi
 		}
 		h, a := byIdentity[m.Identity], attemptOf(m)
 		a.Matches = matches
+		if a.Retrying {
+			a.ChannelID = r.summary.Request.Channel
+		}
 		h.Count++
 		kind := [2]string{m.Identity, a.similarityKey()}
 		if similarCount[kind]++; similarCount[kind] <= maxRepeatedAttempts {

@@ -208,6 +208,7 @@ func (l *Log) setLifecycles(ctx context.Context, rows []api.Message, filter list
 	for i := range rows {
 		all[rows[i].Identity].setLifecycle(&rows[i])
 	}
+	l.applyPurges(ctx, rows, all)
 	l.applyJobRunStates(ctx, rows)
 	for i, m := range rows {
 		switch {

@@ -30,6 +30,7 @@ type Config struct {
 	Secrets     *redact.Values    // masked in displayed content; may be nil
 	Runs        odb.Runs          // the history of job runs
 	DeadLetters *deadletter.Store // nil disables dead letters
+	Purges      Purges            // nil means that no backlog was purged
 	Log         *slog.Logger
 	Now         func() time.Time // the cluster's clock; nil means time.Now
 	HostNow     func() time.Time // the clock that exchanges are measured by; nil means time.Now

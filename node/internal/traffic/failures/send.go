@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/platform/resumable"
@@ -93,8 +94,9 @@ func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out 
 		defer release()
 		invoker = before
 	}
-	discarded := r.Message.Resolution != nil && r.Message.Resolution.How == api.ResolvedByDiscard
-	ctx = resumable.With(ctx, r.call, &resumable.Run{Repeat: skipReason(r.Entry) != "" && !discarded})
+	resolution := r.Message.Resolution
+	unprocessed := resolution != nil && (resolution.How == api.ResolvedByDiscard || resolution.How == base.ResolvedByPurge)
+	ctx = resumable.With(ctx, r.call, &resumable.Run{Repeat: skipReason(r.Entry) != "" && !unprocessed})
 	called, input, editedBody := false, r.Input, []byte(nil)
 	if c := r.correction; c != nil && c.Body {
 		input, editedBody = c.Edited, c.Edited

@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/storage/purge"
 	topicswire "signalbox.internal/node/wire/topics"
 )
 
@@ -26,10 +27,17 @@ type Queues interface {
 	PurgeUnreadable(ctx context.Context, queue string) (int64, error)
 }
 
+// Purges records the purges for the message log.
+type Purges interface {
+	// Add records a purge of the channel with an ID.
+	Add(ctx context.Context, channelID string, p purge.Purge) error
+}
+
 // Handlers has what the operations need.
 type Handlers struct {
 	Topics Topics
 	Queues Queues
+	Purges Purges
 }
 
 // Routes returns the operations with their handlers.

@@ -1,10 +1,12 @@
 package topicadmin
 
 import (
+	"context"
 	"net/http"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/storage/purge"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire"
@@ -60,15 +62,28 @@ func noteChannel(c *endpoint.Call) error {
 }
 
 func (h Handlers) purgeSubscription(c *endpoint.Call, in topicswire.PurgeSubscriptionInput) (api.Purged, error) {
-	purge := h.Topics.Purge
+	remove := h.Topics.Purge
 	if in.Unreadable {
-		purge = h.Queues.PurgeUnreadable
+		remove = h.Queues.PurgeUnreadable
 	}
-	n, err := purge(c.Context(), in.ID)
+	n, err := remove(c.Context(), in.ID)
 	if err == nil || n > 0 {
 		c.Audit("subscription purged", "subscription", in.ID, "messages", n)
 	}
+	if err == nil && !in.Unreadable {
+		err = h.recordPurge(c, in.ID, n)
+	}
 	return api.Purged{Messages: n}, err
+}
+
+// recordPurge continues if the client disconnects, because the messages are already deleted.
+func (h Handlers) recordPurge(c *endpoint.Call, id string, deleted int64) error {
+	err := h.Purges.Add(context.WithoutCancel(c.Context()), id, purge.Purge{At: c.Env.Now().UTC(), By: c.Caller.Account})
+	if err != nil {
+		return odb.Errorf(odb.Unavailable, "purge subscription", id,
+			"%d messages were deleted, but the message log may still list them as retrying; repeat the purge: %w", deleted, err)
+	}
+	return nil
 }
 
 func (h Handlers) moveSubscription(c *endpoint.Call, in topicswire.MoveSubscriptionInput) (api.MovedBacklog, error) {

@@ -1,0 +1,41 @@
+package components_test
+
+import (
+	"fmt"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/nodetest"
+)
+
+func TestPurgedMessageIsResolved(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	n := nodetest.Start(t, nodetest.Options{})
+	deployServices(t, n, CHANNEL)
+	publishOrder(t, n, "a")
+	awaitState := func(want string) (found client.Message) {
+		nodetest.Eventually(t, func() error {
+			page, err := n.API.Messages(t.Context(), client.MessageQuery{Channel: "billing"})
+			if err != nil || len(page.Items) != 1 || page.Items[0].State != want {
+				return fmt.Errorf("got %+v and %v, want one message that is %s", page.Items, err, want) //nolint:errorlint // err can be nil
+			}
+			found = page.Items[0]
+			return nil
+		})
+		return found
+	}
+	awaitState(client.MessageRetrying)
+	s, err := subscription(t.Context(), n.API, "billing")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if purged, err := n.API.PurgeSubscription(t.Context(), s.ID); err != nil || purged.Messages != 1 {
+		t.Fatalf("purged %+v, %v", purged, err)
+	}
+	if r := awaitState(client.MessageResolved).Resolution; r.How != base.ResolvedByPurge || r.By == "" {
+		t.Errorf("the resolution is %+v", r)
+	}
+}
