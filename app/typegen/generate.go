@@ -124,9 +124,9 @@ func (g *generator) types() string {
 		g.queue = g.queue[1:]
 		g.declare(next)
 	}
-	g.constants("CauseCode", "Cause", "the codes of causes")
-	g.constants("Code", "Code", "the stable codes of problems, for programs")
-	g.constants("Text", "Text", "the texts that clients recognize")
+	g.constants("CauseCode", "Cause", "the codes of causes", "node/api/base/cause.go") // merge plans have causes of their own
+	g.constants("Code", "Code", "the stable codes of problems, for programs", "")
+	g.constants("Text", "Text", "the texts that clients recognize", "")
 	return g.out.String()
 }
 
@@ -243,8 +243,9 @@ func (g *generator) field(body *strings.Builder, r ref, f field) {
 	fmt.Fprintf(body, "  %s%s: %s;\n", f.key, optional, typ)
 }
 
-// constants writes the constants whose names start with prefix as one object.
-func (g *generator) constants(object, prefix, what string) {
+// constants writes the constants whose names start with prefix as one object. Unless file is empty, it omits
+// those of other files.
+func (g *generator) constants(object, prefix, what, file string) {
 	g.comment("", object+" holds "+what+".")
 	g.out.WriteString("export const " + object + " = {\n")
 	for _, s := range g.sources {
@@ -252,7 +253,7 @@ func (g *generator) constants(object, prefix, what string) {
 			continue
 		}
 		for _, c := range s.consts {
-			if name, ok := strings.CutPrefix(c.name, prefix); ok && name != "" {
+			if name, ok := strings.CutPrefix(c.name, prefix); ok && name != "" && strings.HasSuffix(c.file, file) {
 				fmt.Fprintf(&g.out, "  %s: %q,\n", name, c.value)
 			}
 		}

@@ -28,7 +28,7 @@ type source struct {
 	positions *token.FileSet
 }
 
-type constant struct{ name, value string }
+type constant struct{ name, value, file string }
 
 // module is the prefix of the repository's import paths.
 const module = "signalbox.internal/"
@@ -183,7 +183,7 @@ func (s *source) constant(spec *ast.ValueSpec) {
 		if typ, ok := spec.Type.(*ast.Ident); ok {
 			s.enums[typ.Name] = append(s.enums[typ.Name], value)
 		} else if spec.Type == nil {
-			s.consts = append(s.consts, constant{name.Name, value})
+			s.consts = append(s.consts, constant{name.Name, value, filepath.ToSlash(s.positions.Position(name.Pos()).Filename)})
 		}
 	}
 }

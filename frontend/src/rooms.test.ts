@@ -35,7 +35,7 @@ function faults(path: string, source: string): string[] {
 }
 
 it('imports go one way', () => {
-  const files = readdirSync('src', { recursive: true, encoding: 'utf8' }).filter((name) => /\.tsx?$/.test(name) && name !== 'rooms.test.ts')
+  const files = readdirSync('src', { recursive: true, encoding: 'utf8' }).filter((name) => /\.tsx?$/.test(name) && name !== 'rooms.test.ts' && name !== 'sentences.test.ts')
   expect(files.length).toBeGreaterThan(200)
   expect(files.flatMap((name) => faults(name, readFileSync(posix.join('src', name), 'utf8')))).toEqual([])
 })

@@ -6491,21 +6491,6 @@ export const CauseCode = {
   ODBBehind: "odb_behind",
   ReplicaMerged: "replica_merged",
   RunsParked: "runs_parked",
-  Source: "source_changed",
-  Target: "target_changed",
-  Both: "both_changed",
-  NoOrigin: "no_origin",
-  Site: "site",
-  Setting: "cluster_setting",
-  Protected: "protected",
-  Dependency: "dependency",
-  NotPruned: "not_pruned",
-  Shared: "shared",
-  NoCode: "no_code",
-  Duplicate: "duplicate",
-  Subscription: "subscription",
-  Older: "older_source",
-  Value: "value",
 } as const;
 /** Code holds the stable codes of problems, for programs. */
 export const Code = {
@@ -6546,4 +6531,5 @@ export const Text = {
   ConfigChanged: "configuration changed",
   ChangeCount: "changes",
   Preview: "Preview",
+  PackagesDeployed: "packages deployed",
 } as const;

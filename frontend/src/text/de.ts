@@ -8,6 +8,7 @@ import { backup } from './de/backup'
 import { backupSchedules } from './de/backupSchedules'
 import { balancer } from './de/balancer'
 import { businessKeys } from './de/businessKeys'
+import { causes } from './de/causes'
 import { changes } from './de/changes'
 import { chart } from './de/chart'
 import { clusters } from './de/clusters'
@@ -68,6 +69,7 @@ export const de = {
   ...backupSchedules,
   ...balancer,
   ...businessKeys,
+  ...causes,
   ...changes,
   ...chart,
   ...clusters,

@@ -8,6 +8,7 @@ import { backup } from './en/backup'
 import { backupSchedules } from './en/backupSchedules'
 import { balancer } from './en/balancer'
 import { businessKeys } from './en/businessKeys'
+import { causes } from './en/causes'
 import { changes } from './en/changes'
 import { chart } from './en/chart'
 import { clusters } from './en/clusters'
@@ -69,6 +70,7 @@ export const en = {
   ...backupSchedules,
   ...balancer,
   ...businessKeys,
+  ...causes,
   ...changes,
   ...chart,
   ...clusters,

@@ -14,7 +14,8 @@ func TestPurgedMessageIsResolved(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
-	deployServices(t, n, CHANNEL)
+	const channel = "kind: channel\nname: billing\nspec: {transport: topic, topic: {name: orders}, service: t.forward, attempts: 20}\n"
+	deployServices(t, n, channel).failing.Store(true)
 	publishOrder(t, n, "a")
 	awaitState := func(want string) (found client.Message) {
 		nodetest.Eventually(t, func() error {

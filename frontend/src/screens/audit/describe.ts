@@ -20,7 +20,7 @@ export function detailText(detail = ''): string {
   return `${/^[a-z_]+$/.test(text) ? text.replaceAll('_', ' ') : text} (HTTP ${status})`.trim()
 }
 
-const revision = new RegExp(`^(?:${Text.ConfigChanged}, ${Text.ChangeCount} (\\d+)|packages deployed, packages (\\d+)), first .*?(?:, reason (.*))?$`, 's')
+const revision = new RegExp(`^(?:${Text.ConfigChanged}, ${Text.ChangeCount} (\\d+)|${Text.PackagesDeployed}, packages (\\d+)), first .*?(?:, reason (.*))?$`, 's')
 
 /** The reason for a revision, or else its size. The subject already names the first object. */
 function revisionText(text: string): string | undefined {

@@ -5,6 +5,7 @@ import { may, sees } from '../../api/role'
 import type { Cluster, IntegrationChangedInput, IntegrationEndpoint, IntegrationSummary } from '../../api/types'
 import { groupsAt } from '../../shared/messages/queries'
 import { href } from '../../shared/router/router'
+import { Explained } from '../../shared/ui/Cause'
 import { Figure } from '../../shared/ui/Figure'
 import { Panel } from '../../shared/ui/Panel'
 import { Shown } from '../../shared/ui/states'
@@ -92,7 +93,7 @@ function Facts({ cluster, of }: Props) {
       <dt>{t('integrations.state')}</dt>
       <dd>
         <Mark state={of.state} /> {of.paused_by && of.paused_since && t('integrations.pausedBy', { name: of.paused_by, time: time(of.paused_since) })}{' '}
-        {of.state === 'disabled' ? t('integrations.disabled') : of.reason}
+        {of.state === 'disabled' ? t('integrations.disabled') : <Explained cause={of.cause} text={of.reason} />}
       </dd>
       {of.next && <><dt>{t('integrations.next')}</dt><dd><In at={of.next} /></dd></>}
       <dt>{t('integrations.source')}</dt><dd>{endpoints(of.sources)}</dd>

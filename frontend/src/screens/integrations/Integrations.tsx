@@ -5,6 +5,7 @@ import { type ReactNode, useState } from 'react'
 import { may } from '../../api/role'
 import type { Cluster, IntegrationEndpoint, IntegrationSummary } from '../../api/types'
 import { href, type Route } from '../../shared/router/router'
+import { causeText } from '../../shared/ui/Cause'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Blank, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
@@ -79,7 +80,7 @@ function Row({ cluster, of }: { cluster: Cluster; of: IntegrationSummary }) {
           {of.outdated && <span className="badge" data-tone="warning">{t('integrations.outdated')}</span>}
         </div>
       </td>
-      <td title={of.reason}><Mark state={of.state} /></td>
+      <td title={causeText(of.cause) ?? of.reason}><Mark state={of.state} /></td>
       <td className="integration-nowrap">{of.last ? <><Mark state={of.last.state} /><div className="quiet small"><Ago at={of.last.started} /></div></> : '–'}</td>
       <CountCells of={of.outdated ? undefined : of.total} />
       <td className="right"><Actions cluster={cluster} of={of} compact /></td>

@@ -5,7 +5,7 @@ import { useState } from 'react'
 import * as api from '../../api/operations'
 import { confirmed, may, sees } from '../../api/role'
 import { useStatus } from '../../api/status'
-import type { CheckReport, Cluster, Status } from '../../api/types'
+import { CauseCode, type CheckReport, type Cluster, type Finding, type Status } from '../../api/types'
 import { href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -104,7 +104,7 @@ const rank = (level: string) => levels.indexOf(level as (typeof levels)[number])
 function Behind({ cluster, status }: { cluster: Cluster; status: Status }) {
   const queries = useQueryClient()
   const [asked, setAsked] = useState(false)
-  const findings = (status.health?.findings ?? []).filter((one) => one.condition === 'odb' && one.detail?.includes('odb accept'))
+  const findings = (status.health?.findings ?? []).filter((one) => one.cause?.code === CauseCode.ODBBehind || one.cause?.code === CauseCode.ReplicaMerged)
   const behind = status.odb.state === 'behind' || findings.some((one) => one.kind !== 'node')
   const act = useMutation({
     mutationFn: () => api.acceptODB(cluster.id, {}, { headers: confirmed(cluster) }),
@@ -121,7 +121,7 @@ function Behind({ cluster, status }: { cluster: Cluster; status: Status }) {
       <strong>{t(behind ? 'odb.behind' : 'odb.merged')}</strong> {findings.length === 0 && status.odb.error}
       {behind
         ? findings.map((one) => <p key={`${one.rule}/${one.kind}/${one.name}`}>{one.name}: {one.detail}</p>)
-        : <Merged cluster={cluster} details={[...new Set(findings.map((one) => one.detail))].join(' ')} />}
+        : <Merged cluster={cluster} findings={findings} />}
       <p>{t(behind ? 'odb.behind.help' : 'odb.merged.help')}</p>
       {may(cluster, 'admin') && <div className="row"><Button color="red" onClick={() => setAsked(true)}>{action}</Button><CopyCommand cluster={cluster} words={['odb', 'accept']} /></div>}
       {asked && (
@@ -134,10 +134,10 @@ function Behind({ cluster, status }: { cluster: Cluster; status: Status }) {
   )
 }
 
-function Merged({ cluster, details }: { cluster: Cluster; details: string }) {
+function Merged({ cluster, findings }: { cluster: Cluster; findings: readonly Finding[] }) {
   return (
     <>
-      <ul>{mergeCounts(details).map(([key, n]) => <li key={key}>{t(key)}: {number(n)}</li>)}</ul>
+      <ul>{mergeCounts(findings).map(([key, n]) => <li key={key}>{t(key)}: {number(n)}</li>)}</ul>
       <div className="row">
         {sees(cluster, 'support') && <a href={href(['c', cluster.id, 'messages'], { unresolved: 'true' })}>{t('odb.merged.deadLetters')}</a>}
         {sees(cluster, 'admin') && <a href={href(['c', cluster.id, 'audit'], { action: 'mergeReplica' })}>{t('place.audit')}</a>}

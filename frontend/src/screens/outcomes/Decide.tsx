@@ -5,12 +5,13 @@ import { problemOf } from '../../api/http'
 import { readJSON } from '../../api/json'
 import type { Cluster, OnceDecided, OnceRecord } from '../../api/types'
 import { ResentItems } from '../../shared/messages/ResendProgress'
+import { causeText } from '../../shared/ui/Cause'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { Failed } from '../../shared/ui/states'
 import { t, time } from '../../text'
-import { businessKeys, decisionLabel, operation, recordWarning, warningText } from './labels'
+import { businessKeys, decisionLabel, operation } from './labels'
 import { useDecide, type Verb } from './queries'
 import { Withheld } from './Withheld'
 
@@ -42,7 +43,7 @@ export function Decide({ cluster, record, verb, onClose }: { cluster: Cluster; r
       aside={<CopyCommand cluster={cluster} words={['once', verb, key, '--version', version, ...(needsResult ? ['--result', text] : []), force && '--force', !resend && '--no-resend']} />}
     >
       <Operation record={record} />
-      {record.warning && <p className="warn-text">{recordWarning(record.warning)}</p>}
+      {record.warning && <p className="warn-text">{causeText(record.cause) ?? record.warning}</p>}
       <p>{t(completed ? `outcomes.${verb}.force` : `outcomes.${verb}.help`)}</p>
       {needsResult && (
         <Textarea
@@ -69,12 +70,13 @@ function Operation({ record }: { record: OnceRecord }) {
   )
 }
 
-function Decided({ cluster, record, decided: { resent, warning }, onClose }: { cluster: Cluster; record: OnceRecord; decided: OnceDecided; onClose: () => void }) {
+function Decided({ cluster, record, decided: { resent, warning, notices }, onClose }: { cluster: Cluster; record: OnceRecord; decided: OnceDecided; onClose: () => void }) {
+  const warnings = notices?.map(({ cause, text }) => causeText(cause) ?? text) ?? warning?.split('\n') ?? []
   return (
     <Dialog title={t('outcomes.recorded')} size="xl" onClose={onClose}>
       <Operation record={record} />
       <p role="status">{t('outcomes.resent', { n: resent.length })}</p>
-      {warning?.split('\n').map((line) => <p key={line} className="warn-text" role="alert">{warningText(line)}</p>)}
+      {warnings.map((line) => <p key={line} className="warn-text" role="alert">{line}</p>)}
       <ResentItems cluster={cluster} items={resent} />
       <div className="row end"><Button onClick={onClose}>{t('action.close')}</Button></div>
     </Dialog>

@@ -6,11 +6,12 @@ import { may } from '../../api/role'
 import type { Cluster, OnceRecord } from '../../api/types'
 import { runAt } from '../../shared/router/behind'
 import { Cid } from '../../shared/ui/Cid'
+import { causeText } from '../../shared/ui/Cause'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t, time } from '../../text'
 import { Decide } from './Decide'
-import { businessKeys, decisionLabel, operation, recordWarning } from './labels'
+import { businessKeys, decisionLabel, operation } from './labels'
 import { useRecords, type Verb } from './queries'
 import { Withheld } from './Withheld'
 
@@ -58,7 +59,7 @@ function Row({ cluster, record, onDecide }: { cluster: Cluster; record: OnceReco
       <td>
         {run ? <>{t('workflows.event.step', { name: record.step ?? '' })}<div className="quiet small">{record.workflow} · {record.run}</div></> : <code>{operation(record)}</code>}
         <Withheld record={record} />
-        {record.warning && <div className="warn-text">{recordWarning(record.warning)}</div>}
+        {record.warning && <div className="warn-text">{causeText(record.cause) ?? record.warning}</div>}
       </td>
       <td><Box w="max-content" maw={200}>{record.service ?? '–'}</Box></td>
       <td><Box w="max-content" maw={160}>{record.connection ?? '–'}</Box></td>

@@ -1,7 +1,8 @@
 // The state of each consuming channel, with the reason if it is not up.
 import { Fragment } from 'react'
-import type { ChannelStatus, ChannelSummary, Cluster } from '../../api/types'
+import { CauseCode, type ChannelStatus, type ChannelSummary, type Cluster } from '../../api/types'
 import { href } from '../../shared/router/router'
+import { Explained } from '../../shared/ui/Cause'
 import { most, Rest } from '../../shared/ui/Rest'
 import { StateMark } from '../../shared/ui/State'
 import { Ago, For } from '../../shared/ui/time'
@@ -37,7 +38,7 @@ export function ConsumerTable({ cluster, list }: { cluster: Cluster; list: reado
                 <td className="right">{one.backlog ? number(one.backlog.messages) : '–'}</td>
                 <td className="whole">{one.last_message ? <Ago at={one.last_message} /> : '–'}</td>
               </tr>
-              {one.reason && <tr className="reason"><td colSpan={8} className="small warn-text">{one.reason}</td></tr>}
+              {one.reason && <tr className="reason"><td colSpan={8} className="small warn-text"><Explained cause={one.cause} text={one.reason} /></td></tr>}
             </Fragment>
           ))}
         </tbody>
@@ -47,9 +48,9 @@ export function ConsumerTable({ cluster, list }: { cluster: Cluster; list: reado
   )
 }
 
-/** The API reports a throttled channel as paused, with a fixed text in its reason. */
-function stateOf({ state, reason }: ChannelStatus): string {
-  return state === 'paused' && reason?.includes(' is throttled; they use no attempts') ? 'throttled' : state
+/** The API reports a throttled channel as paused. */
+function stateOf({ state, cause }: ChannelStatus): string {
+  return state === 'paused' && (cause?.code === CauseCode.Throttled || cause?.code === CauseCode.RateLimited) ? 'throttled' : state
 }
 
 function State({ state }: { state: string }) {

@@ -2,8 +2,9 @@
 import { Button } from '@mantine/core'
 import { type ReactNode, useState } from 'react'
 import { may } from '../../api/role'
-import type { Cluster, ClusterPause, PausedItem, ResumeCluster } from '../../api/types'
+import { type Cause, CauseCode, type Cluster, type ClusterPause, type PausedItem, type ResumeCluster } from '../../api/types'
 import { href } from '../../shared/router/router'
+import { causeText } from '../../shared/ui/Cause'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Panel } from '../../shared/ui/Panel'
@@ -26,11 +27,11 @@ export default function Resume({ cluster }: { cluster: Cluster }): ReactNode {
   )
 }
 
-function Review({ cluster, pause: { reason = '', warning, items = [] } }: { cluster: Cluster; pause: ClusterPause }): ReactNode {
+function Review({ cluster, pause: { reason = '', cause, warning, items = [] } }: { cluster: Cluster; pause: ClusterPause }): ReactNode {
   const [request, setRequest] = useState<ResumeCluster>()
   return (
     <>
-      <Reason cluster={cluster} reason={reason} />
+      <Reason cluster={cluster} reason={reason} cause={cause} />
       <p className="quiet">{t('resume.help')}</p>
       {warning && <div className="box warn">{warning}</div>}
       <Panel title={t('resume.items')} actions={may(cluster, 'admin') && <Button onClick={() => setRequest({ all: true })}>{t('resume.all')}</Button>}>
@@ -41,14 +42,11 @@ function Review({ cluster, pause: { reason = '', warning, items = [] } }: { clus
   )
 }
 
-/** Translates the reasons that a restore and a salvage store in English. */
-function Reason({ cluster, reason }: { cluster: Cluster; reason: string }): ReactNode {
-  const at = /^it was restored from the backup of (.+)$/.exec(reason)?.[1]
-  if (at === undefined) return <p>{reason.startsWith('its damaged ODB lost records') ? t('resume.reason.salvage') : t('resume.reason', { reason })}</p>
+function Reason({ cluster, reason, cause }: { cluster: Cluster; reason: string; cause: Cause | undefined }): ReactNode {
   return (
     <>
-      <p>{t('resume.reason.restore', { at })}</p>
-      <div className="box warn">{t('resume.access')} {may(cluster, 'admin') && <a href={href(['c', cluster.id, 'accounts'])}>{t('place.accounts')}</a>}</div>
+      <p>{causeText(cause) ?? t('resume.reason', { reason })}</p>
+      {cause?.code !== CauseCode.Salvage && <div className="box warn">{t('resume.access')} {may(cluster, 'admin') && <a href={href(['c', cluster.id, 'accounts'])}>{t('place.accounts')}</a>}</div>}
     </>
   )
 }

@@ -1,8 +1,8 @@
 // Translates findings and alerts. The server's messages are English.
-import type { Finding } from '../../api/types'
+import { CauseCode, type Finding } from '../../api/types'
 import { optionalText, t } from '../../text'
 
-export type Subject = Pick<Finding, 'condition' | 'kind' | 'name' | 'message' | 'value' | 'detail' | 'planned'>
+export type Subject = Pick<Finding, 'condition' | 'kind' | 'name' | 'message' | 'value' | 'detail' | 'planned' | 'cause'>
 
 /** The conditions of the server's rules. A later release may report others. */
 export const conditions = [
@@ -30,14 +30,14 @@ export function titleOf({ condition, kind, name, message, planned, value = 0 }: 
 /** The conditions whose title omits facts that the server's message has. */
 const summarized: readonly string[] = ['odb', 'redis', 'job_late', 'channel_silent', 'backup_age', 'backup_failed', 'latency', 'certificate', 'upgrade_failed']
 
-/** Translates the counts in "code_failed: 1; ADVICE". The finding's button replaces the advice, which is for the CLI. */
-const parkedReasons = (detail: string): string =>
-  [...detail.matchAll(/(\w+): (\d+)/g)].map(([, reason, runs]) => `${optionalText(`workflows.reason.${reason}`) ?? reason}: ${runs}`).join(' · ') || detail
+/** Translates the numbers of parked runs by reason. The finding's button replaces the detail's advice, which is for the CLI. */
+const parkedReasons = (counts: Readonly<Record<string, string>>): string =>
+  Object.entries(counts).map(([reason, runs]) => `${optionalText(`workflows.reason.${reason}`) ?? reason}: ${runs}`).join(' · ')
 
 /** The cause, as the server reports it, without a leading name that the title already has. */
-export function causeOf({ condition, name, message, detail = '' }: Subject): string {
-  if (condition === 'workflow_parked') return parkedReasons(detail)
+export function causeOf({ condition, name, message, cause, detail = '' }: Subject): string {
+  if (cause?.code === CauseCode.RunsParked) return parkedReasons(cause.params ?? {}) || detail
   if (condition === 'workflow_failed') return t('health.advice.workflow_failed')
-  const cause = isCondition(condition) && detail.startsWith(`${name}: `) ? detail.slice(name.length + 2) : detail
-  return [summarized.includes(condition) ? message : '', cause].filter(Boolean).join(' · ')
+  const text = isCondition(condition) && detail.startsWith(`${name}: `) ? detail.slice(name.length + 2) : detail
+  return [summarized.includes(condition) ? message : '', text].filter(Boolean).join(' · ')
 }

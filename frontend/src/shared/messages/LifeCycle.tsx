@@ -11,6 +11,7 @@ const states: Readonly<Record<string, { sign: string; text: Key }>> = {
   resent: { sign: '✓', text: 'messages.resent' },
   retried: { sign: '✓', text: 'messages.retried' },
   discarded: { sign: '–', text: 'messages.discarded' },
+  purged: { sign: '–', text: 'messages.purged' },
 }
 
 /** The state, or for a resolved message how it was resolved. */
@@ -33,7 +34,7 @@ export function Resolved({ cluster, message: { resolution, cid } }: { cluster: C
   if (!resolution) return null
   const how = states[resolution.how]
   return (
-    <div className={'box resolution ' + (resolution.how === 'discarded' ? '' : 'good')} role="status">
+    <div className={'box resolution ' + (resolution.how === 'discarded' || resolution.how === 'purged' ? '' : 'good')} role="status">
       <strong>{how ? t(how.text) : resolution.how}</strong> {resolution.by && t('messages.by', { name: resolution.by })} {resolution.at && <>· <At at={resolution.at} /></>}
       {resolution.cid && resolution.cid !== cid && <div><a href={traceAt(cluster.id, resolution.cid)}>{t(resolution.how === 'resent' ? 'trace.toResend' : 'trace.toAttempt')}</a></div>}
     </div>

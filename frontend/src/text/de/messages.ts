@@ -49,6 +49,7 @@ export const messages = {
   'messages.pause': 'Anhalten',
   'messages.place': 'Zeile im Code',
   'messages.processing': 'in Verarbeitung',
+  'messages.purged': 'mit dem Rückstau gelöscht',
   'messages.recent': 'Letzte Nachrichten',
   'messages.refused': 'abgewiesen',
   'messages.resent': 'gelöst: gesendet',

@@ -16,8 +16,6 @@ export const resume = {
   'resume.ownPauses': 'Jobs und Sicherungszeitpläne behalten ihre eigenen Pausen. Heben Sie diese auf der jeweiligen Seite auf.',
   'resume.paused': 'Dieser Cluster ist pausiert.',
   'resume.reason': 'Grund der Pause: {reason}.',
-  'resume.reason.restore': 'Der Cluster ist pausiert, weil er aus der Sicherung vom {at} wiederhergestellt wurde.',
-  'resume.reason.salvage': 'Der Cluster ist pausiert, weil seine beschädigte ODB Einträge verloren hat, die doppelte Verarbeitung verhindern.',
   'resume.resumed': 'fortgesetzt',
   'resume.running': 'Der Cluster ist nicht pausiert',
   'resume.state': 'Zustand',

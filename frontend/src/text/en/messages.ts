@@ -48,6 +48,7 @@ export const messages = {
   'messages.pause': 'Pause',
   'messages.place': 'Source line',
   'messages.processing': 'processing',
+  'messages.purged': 'purged',
   'messages.recent': 'Recent messages',
   'messages.refused': 'rejected',
   'messages.resent': 'resolved: resent',

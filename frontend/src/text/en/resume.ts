@@ -15,8 +15,6 @@ export const resume = {
   'resume.ownPauses': 'Jobs and backup schedules retain their own pauses. Lift those on their screens.',
   'resume.paused': 'This cluster is paused.',
   'resume.reason': 'The cluster is paused because {reason}.',
-  'resume.reason.restore': 'The cluster is paused because it was restored from the backup of {at}.',
-  'resume.reason.salvage': 'The cluster is paused because its damaged ODB lost records that prevent repeated work.',
   'resume.resumed': 'resumed',
   'resume.running': 'The cluster is not paused',
   'resume.state': 'State',

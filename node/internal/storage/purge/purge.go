@@ -4,6 +4,8 @@ package purge
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"time"
 
 	"signalbox.internal/node/internal/platform/record"
@@ -28,8 +30,10 @@ type Store struct {
 	Leases  odb.Leases
 }
 
+// recordOf derives the key from the ID, because a key allows fewer characters.
 func recordOf(channelID string) record.Record[[]Purge] {
-	return record.Record[[]Purge]{Cursor: record.Purges, Key: channelID}
+	sum := sha256.Sum256([]byte(channelID))
+	return record.Record[[]Purge]{Cursor: record.Purges, Key: hex.EncodeToString(sum[:16])}
 }
 
 // Add records a purge of the channel with an ID.

@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/services"
 	"signalbox.internal/odb"
 )
 
@@ -62,7 +63,7 @@ func (h Handlers) deployed(c *endpoint.Call, result deploy.Result, reason string
 	h.warnOfBacklogs(result, waiting)
 	out.Packages, out.Nodes = deployedOf(result.Packages), append(out.Nodes, node)
 	if changed {
-		c.Audit("packages deployed", "revision", result.Revision, "packages", len(names), "first", names[0], "reason", reason)
+		c.Audit(services.TextPackagesDeployed, "revision", result.Revision, "packages", len(names), "first", names[0], "reason", reason)
 		h.Changes.Events.Publish(api.Event{Type: events.Deploy, Revision: result.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(names)})
 	}
 	return out
