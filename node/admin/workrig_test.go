@@ -31,7 +31,7 @@ func workRoutes(cfg parts) []endpoint.Route {
 	workflows := workflowadmin.Handlers{
 		Env:       cfg.Env,
 		Runner:    noWorkflows{},
-		RedactRun: func(*api.WorkflowRunDetail, bool) {},
+		RedactRun: func(*api.WorkflowRunDetail, content.Permission) {},
 	}
 	return slices.Concat(
 		jobs.Routes(),

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb/shellword"
@@ -60,8 +61,8 @@ func (l *Log) ContentRule(startedBy string) api.ContentRule {
 }
 
 // RedactRun applies its original and the current rules to a run in place, and masks secrets. It removes inputs, results
-// and error details unless content is set and the rules allow them.
-func (l *Log) RedactRun(d *api.WorkflowRunDetail, content bool) {
+// and error details unless the permission and the rules allow them.
+func (l *Log) RedactRun(d *api.WorkflowRunDetail, permission content.Permission) {
 	v := runRedactor{secrets: l.cfg.Secrets}
 	if r := l.rules.Load(); r == nil {
 		d.Withheld = "this node has not loaded its configuration yet"
@@ -75,7 +76,7 @@ func (l *Log) RedactRun(d *api.WorkflowRunDetail, content bool) {
 			d.Withheld = "the setting messages.content=none hides it"
 		}
 	}
-	v.content = content && d.Withheld == ""
+	v.content = permission.Granted() && d.Withheld == ""
 	d.Problem, d.Warning = v.secrets.Mask(d.Problem), v.secrets.Mask(d.Warning)
 	d.Keys = slices.DeleteFunc(slices.Clone(d.Keys), func(k api.BusinessKey) bool { return matchesName(k.Name, v.fields) })
 	for i, k := range d.Keys {

@@ -26,7 +26,7 @@ func TestRunFollowsTheRulesOfItsOrigin(t *testing.T) {
 		value := []byte(`{"iban":1,"pin":2}`)
 		d := api.WorkflowRunDetail{Requested: &api.WorkflowEvent{Input: value}, Events: []api.WorkflowEvent{{Kind: "signal", Input: value}}, Result: []byte("[123456]")}
 		d.Channel, d.Problem, d.Keys = origin, "123456", []api.BusinessKey{{Name: "pin", Value: "2"}}
-		l.RedactRun(&d, true)
+		l.RedactRun(&d, reader)
 		if got := string(d.Requested.Input) + string(d.Events[0].Input) + string(d.Result); got != want || d.Problem != redact.Hidden || len(d.Keys) > 0 {
 			t.Errorf("started by %q: got %s, %s and %v; want %s", origin, got, d.Problem, d.Keys, want)
 		}

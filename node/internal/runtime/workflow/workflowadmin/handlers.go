@@ -23,7 +23,7 @@ type Handlers struct {
 	Env    *endpoint.Env
 	Runner Runner
 	// RedactRun applies the message log's rules to a run.
-	RedactRun func(run *api.WorkflowRunDetail, content bool)
+	RedactRun func(run *api.WorkflowRunDetail, p content.Permission)
 }
 
 // Routes returns the operations with their handlers.

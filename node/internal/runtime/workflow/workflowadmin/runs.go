@@ -43,7 +43,7 @@ func (h Handlers) showWorkflowRun(c *endpoint.Call, in workflows.ShowWorkflowRun
 // Show returns a redacted run. It omits the content unless p grants it.
 func (h Handlers) Show(ctx context.Context, workflow, id string, p content.Permission) (api.WorkflowRunDetail, error) {
 	run, err := h.Runner.Show(ctx, workflow, id, p)
-	h.RedactRun(&run, p.Granted())
+	h.RedactRun(&run, p)
 	return run, err
 }
 
@@ -55,7 +55,7 @@ func (h Handlers) List(ctx context.Context, q workflows.ListWorkflowRunsInput) (
 	page, err := h.Runner.List(ctx, q)
 	for i := range page.Items {
 		run := api.WorkflowRunDetail{WorkflowRun: page.Items[i]}
-		h.RedactRun(&run, false)
+		h.RedactRun(&run, content.Permission{})
 		page.Items[i] = run.WorkflowRun
 	}
 	return page, err
