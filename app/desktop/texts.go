@@ -18,7 +18,7 @@ func english() map[string]string {
 		"window.add":      "Add a cluster…",
 		"window.open":     "Open files…",
 		"window.folder":   "Open a folder…",
-		"window.settings": "Settings…",
+		"window.settings": "Preferences…",
 		"window.quit":     "Quit",
 		"window.view":     "View",
 		"window.find":     "Find anything…",

@@ -51,7 +51,7 @@ export async function audit(page, { exclude = [], readable } = {}) {
 }
 
 /** The regions that an audit can skip. Dialogs, menus and notices are outside of them. */
-const regions = ['.shell > header', '.nav', '#main']
+const regions = ['.shell > header', '.nav', '.trail', '#main']
 
 /**
  * Describes the visible markup of each region and, last, of the rest of the page: one string for each kind of

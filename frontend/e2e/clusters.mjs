@@ -136,7 +136,7 @@ export default async function clusters(kit) {
 
   await step('credentials get a passphrase, are locked and unlocked without a dialog', async () => {
     await go(page, '#/preferences')
-    await heading('Settings')
+    await heading('Preferences')
     await look('preferences')
     await page.getByLabel('New passphrase', { exact: true }).fill(password)
     await page.getByLabel('Confirm passphrase').fill(password)

@@ -98,7 +98,7 @@ async function revert(kit, { test, plant, promote }) {
     await page.locator('input[autocomplete=username]').fill('admin')
     await page.locator('input[type=password]').fill(password)
     await page.keyboard.press('Enter')
-    for (const name of ['Cluster', 'Drift', `Revert revision ${revision}…`]) await page.getByRole('link', { name, exact: true }).click()
+    for (const name of ['Changes', 'Drift', `Revert revision ${revision}…`]) await page.getByRole('link', { name, exact: true }).click()
     await page.locator('[data-review=ready]').waitFor()
     await plant.patch('service/orders.accept', { timeout: '50s' })
     const confirm = page.getByRole('button', { name: 'Revert 1 cluster' })

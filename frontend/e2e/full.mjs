@@ -9,12 +9,12 @@ export default async function full(kit) {
   const [connections, credentials] = kit.short && process.env.SIGNALBOX_TEST_TIER !== 'bench' ? [1100, 10] : [4700, 100]
   const total = connections.toLocaleString('en-US').slice(0, -1) + '\\d' // with those of the demo
 
-  /** Opens both levels of the navigation and the screens without an entry. Each must have a heading and no error. */
+  /** Opens every section and tab of the navigation, and the screens without an entry. Each must have a heading and no error. */
   async function everyPlace(name) {
     await at('')
     const places = new Set()
-    await eachSection(page, async (section) => {
-      for (const link of await section.getByRole('link').all()) places.add(await link.getAttribute('href'))
+    await eachSection(page, async (links) => {
+      for (const link of await links.all()) places.add(await link.getAttribute('href'))
     })
     assert.ok(places.size >= 30, `${places.size} places`)
     for (const path of ['d/service', 'd/job', 'd/balancer', 'guide', 'sign-in', 'settings']) places.add(`#/c/${kit.id}/${path}`)

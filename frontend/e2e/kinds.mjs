@@ -8,8 +8,8 @@ export default async function kinds(kit) {
   const code = page.locator('.cm-content')
 
   await step('a new kind has its place and its empty list', async () => {
-    await at('/export') // its section lists the kinds that the console does not know
-    await page.locator('.nav').getByRole('link', { name: /^Beacon/ }).click()
+    await at('/state') // its section lists the kinds that the console does not know
+    await page.locator('.screen-tabs').getByRole('link', { name: /^Beacon/ }).click()
     await heading('Beacon')
     await page.getByText('No Beacon yet').waitFor()
     await look('kind-empty')

@@ -1,7 +1,7 @@
-// The sidebar, its badges, the palette, and the URLs and shortcuts of earlier releases.
+// The sidebar, its badges, the tabs and breadcrumbs, the palette, and the URLs and shortcuts of earlier releases.
 import assert from 'node:assert/strict'
 
-/** Released paths, each with its shortcut after g, if any, and the entry that must be current. */
+/** Released paths, each with its shortcut after g, if any, and the entry that the breadcrumbs must show. */
 const released = [
   ['/messages', 'm', 'Messages'], ['', 'o', 'Overview'], ['/queues', 'q', 'Queues'], ['/statistics', 't', 'Statistics'], ['/logs', 'i', 'Logs'],
   ['/services', 's', 'Services'], ['/jobs', 'j', 'Jobs'], ['/nodes', 'n', 'Nodes'], ['/balancer', 'l', 'Load balancing'], ['/state', 'v', 'Shared state'],
@@ -15,23 +15,26 @@ const released = [
 
 const sections = (page) => page.locator('.nav > ul > li > a')
 
-/** Opens each section in turn and calls visit while it is open. */
+const tabs = (page) => page.locator('.screen-tabs a')
+const crumbs = (page) => page.getByRole('navigation', { name: 'Breadcrumbs' })
+
+/** Opens each section of the cluster in turn, and calls visit with its link and its tabs while it is open. */
 export async function eachSection(page, visit) {
   await page.locator('.nav[data-complete]').waitFor()
-  for (const link of await sections(page).all()) {
+  for (const link of await page.locator('.nav a[href^="#/c/"]').all()) {
     await link.dispatchEvent('click') // does not wait for the previous screen to finish rendering
-    const section = link.locator('..')
-    await section.and(page.locator('[data-open]')).waitFor()
-    await visit(section)
+    await link.and(page.locator('[aria-current]')).waitFor()
+    await visit(link.or(tabs(page)))
   }
 }
 
 async function assertFits(page) {
   const overflow = await page.locator('.nav').evaluate((nav) => ({
     hiddenHeight: nav.scrollHeight - nav.clientHeight,
-    cutTitles: [...nav.querySelectorAll('.cut')].filter((one) => one.scrollWidth > one.clientWidth).map((one) => one.textContent),
+    wrappedTitles: [...nav.querySelectorAll('a:not(:has(.badge)) .grow')].filter((one) => one.scrollWidth > one.clientWidth || one.clientHeight > 20).map((one) => one.textContent),
+    tabRows: new Set([...document.querySelectorAll('.screen-tabs a')].map((one) => one.offsetTop)).size || 1,
   }))
-  assert.deepEqual(overflow, { hiddenHeight: 0, cutTitles: [] })
+  assert.deepEqual(overflow, { hiddenHeight: 0, wrappedTitles: [], tabRows: 1 })
 }
 
 export default async function navigation(kit) {
@@ -41,27 +44,47 @@ export default async function navigation(kit) {
 }
 
 async function layout(kit) {
-  const { page, step, at } = kit
+  const { page, step, look, at, heading } = kit
   const chooseLanguage = async (menu, name) => {
     await kit.button(menu).click()
     await page.getByRole('menuitemradio', { name }).click()
   }
 
-  await step('twelve sections with icons fit the smallest window, in German too', async () => {
-    await at('/export')
-    await page.locator('.nav [data-open]').getByRole('link', { name: 'Beacon' }).waitFor() // a kind that the console does not know
-    assert.equal(await sections(page).count(), 12)
-    assert.equal(await sections(page).locator('svg').count(), 12)
+  await step('all groups fit the smallest window, in German too', async () => {
+    await at('/state')
+    await tabs(page).getByText('Beacon').waitFor() // a kind that the console does not know
+    assert.deepEqual(await page.locator('.nav-heading').allTextContents(), ['All clusters', 'Operate', 'Build', 'Administer'])
+    assert.equal(await sections(page).locator('svg').count(), await sections(page).count())
     await chooseLanguage('Menu', 'Deutsch')
     await page.locator('.nav').getByRole('link', { name: 'Verbindungen' }).waitFor()
     await eachSection(page, () => assertFits(page))
+    await look('navigation-german')
     await chooseLanguage('Menü', 'English')
+  })
+  await step('Home has the sidebar of the last cluster, which leads to devices and rejected records', async () => {
+    await page.locator('.nav').getByRole('link', { name: 'Clusters', exact: true }).click()
+    await heading('Clusters')
+    await assertFits(page)
+    await look('navigation-home')
+    for (const name of ['Rejected records', 'Devices']) {
+      await page.locator('.nav').getByRole('link', { name }).click()
+      await heading(name)
+      assert.ok(page.url().includes(`#/c/${kit.id}/`))
+    }
+  })
+  await step('the breadcrumbs lead back to the list', async () => {
+    await at('/d/channel/demo.orders.create')
+    await heading('demo.orders.create')
+    assert.deepEqual(await crumbs(page).getByRole('listitem').allTextContents(), ['Build', 'Channels', 'demo.orders.create'])
+    await look('navigation-crumbs')
+    await crumbs(page).getByRole('link', { name: 'Channels' }).click()
+    await heading('Channels')
   })
 }
 
 async function destinations(kit) {
   const { page, step, at, heading } = kit
-  const current = (title) => page.locator('.nav a[aria-current=page]').getByText(title, { exact: true }).waitFor()
+  const current = (title) => crumbs(page).getByText(title, { exact: true }).waitFor()
   await step('released URLs and shortcuts open their screens', async () => {
     for (const [path, key, title] of released) {
       if (key) {
@@ -84,7 +107,8 @@ async function destinations(kit) {
     await kit.button('Sign out').waitFor()
     await page.getByRole('banner').getByRole('link', { name: / settings$/ }).click()
     await page.waitForURL(/\/settings$/)
-    await page.locator('.nav').getByRole('link', { name: 'New integration' }).click()
+    await page.locator('.nav').getByRole('link', { name: 'Integrations' }).click()
+    await page.getByRole('link', { name: 'New integration' }).first().click()
     await page.waitForURL(/\/guide$/)
   })
   await step('the palette finds screens by their names and by synonyms', async () => {

@@ -50,7 +50,7 @@ async function finish({ page, app, button }, sites) {
   assert.deepEqual(await running(), ['Staging v3 r6', 'North v2 r5', 'South v2 r5', 'West v1 r4'])
 
   await page.reload()
-  await page.getByRole('link', { name: 'Rollouts (1 unfinished)' }).click()
+  await page.getByRole('link', { name: 'Promotions 1 unfinished' }).click()
   await page.getByRole('link', { name: 'Orders 2' }).click()
   await button('Review and continue…').click()
   await page.getByRole('region', { name: 'West', exact: true }).getByLabel('Copy from Staging').check() // that release recorded no origins

@@ -66,7 +66,7 @@ async function expectVersion(version, ...sites) {
 
 async function first({ page, step, look, button, desktop, production, north, south, west, create, promote, enter, planned, confirm, summary, states, withTraffic }) {
   await step('without rollouts, the list says how to start one', async () => {
-    await page.getByRole('link', { name: 'Rollouts', exact: true }).click()
+    await page.locator('.nav').getByRole('link', { name: 'Promotions' }).click()
     await page.getByText('No rollouts yet').waitFor()
     await look('rollouts-empty')
   })
@@ -135,7 +135,7 @@ async function outage({ page, step, look, button, home, rig, desktop, test, nort
     Object.assign(desktop, await rig.desktop(desktop.dir))
     await page.goto(desktop.link)
     await west.resume()
-    await page.getByRole('link', { name: 'Rollouts (1 unfinished)' }).click()
+    await page.getByRole('link', { name: 'Promotions 1 unfinished' }).click()
     await look('rollouts')
     await page.getByRole('row', { name: /Clusters are pending/ }).getByRole('link').click()
     await page.locator('[data-target=West]').getByText(/^Last attempt: /).waitFor()
@@ -246,7 +246,7 @@ async function upgrade({ page, step, look, button, rig, node, trusted, north, we
     await page.unrouteAll({ behavior: 'ignoreErrors' }) // with any route, the test's process receives each uploaded binary
     const signature = join(rig.dir, basename(node) + '.minisig')
     writeFileSync(signature, trusted.sign(readFileSync(node)))
-    await page.getByRole('link', { name: 'Rollouts', exact: true }).click()
+    await page.locator('.nav').getByRole('link', { name: 'Promotions' }).click()
     await page.getByRole('link', { name: 'Upgrade clusters…' }).click()
     const chooser = page.waitForEvent('filechooser')
     await button('Choose binaries…').click()

@@ -154,9 +154,11 @@ export default async function security(kit) {
     await page.getByText('requires the role admin; you have viewer').first().waitFor()
     await page.getByText('Please grant the account security.ann the role support').waitFor()
     await look('security-access-viewer')
-    await eachSection(page, async (section) => {
-      for (const name of ['Audit log', 'Accounts', 'Backup', 'Plan and apply']) assert.equal(await section.getByRole('link', { name, exact: true }).count(), 0, name)
+    await eachSection(page, async (links) => {
+      for (const name of ['Audit log', 'Accounts', 'Backup', 'Plan and apply', 'Rejected records']) assert.equal(await links.filter({ hasText: name }).count(), 0, name)
     })
+    await at('/integrations')
+    await heading('Integrations')
     assert.equal(await page.getByRole('link', { name: 'New integration' }).count(), 0)
     await at('/odb')
     await heading('Database')

@@ -52,7 +52,7 @@ async function warnings({ step, at, page, field, button, dialog, box, api, look 
 
 async function ownForm({ page, step, at, heading, field, button, save, spec, create, row, look }) {
   await step('a variable is created from its list, with the chosen type', async () => {
-    await at('/history')
+    await at('/d/outgoing')
     await page.getByRole('link', { name: 'Variables', exact: true }).click()
     await page.getByText('No variables yet').waitFor()
     await page.getByRole('link', { name: 'New variable' }).first().click()

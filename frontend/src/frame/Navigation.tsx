@@ -1,61 +1,60 @@
-// The sidebar. Only the current section shows its second level, so everything fits without scrolling.
-import { Plus } from 'lucide-react'
-import { useKinds } from '../api/queries'
-import { may } from '../api/role'
+// The sidebar, the breadcrumbs and the tabs, all from the table in sections.ts.
+import { type ReactNode, useEffect } from 'react'
+import * as z from 'zod/mini'
+import { useApp, useKinds } from '../api/queries'
 import type { Cluster, Finding } from '../api/types'
 import { useHealth } from '../shared/health/useHealth'
-import { href, type Route } from '../shared/router/router'
+import type { Route } from '../shared/router/router'
+import { read, write } from '../shared/ui/store'
 import { useNow } from '../shared/ui/time'
-import { t } from '../text'
-import { findingsByEntry, problemCount } from './badges'
-import { currentEntry, type Section, sectionsOf } from './sections'
+import { findingsByEntry } from './badges'
+import { groupsOf, type KindName, positionOf, screenOf } from './sections'
+import { Sidebar } from './Sidebar'
+import { Trail } from './Trail'
 
-export function Navigation({ cluster, route }: { cluster: Cluster; route: Route }) {
-  const kinds = useKinds(cluster.id).data
-  const sections = sectionsOf(cluster, kinds)
-  const visible = new Set(sections.flatMap((section) => section.entries.map((entry) => entry.id)))
-  const findings = findingsByEntry(useHealth(cluster)?.findings ?? [], visible, useNow())
-  const current = currentEntry(route)
-  return (
-    <nav className="nav" aria-label={t('shell.nav')} data-complete={kinds && true}>
-      <ul>{sections.map((section) => <Item key={section.title} section={section} current={current} findings={findings} />)}</ul>
-      {may(cluster, 'developer') && (
-        <a className="nav-action" href={href(['c', cluster.id, 'guide'])} aria-current={current === 'guide' ? 'page' : undefined}>
-          <Plus size={14} aria-hidden /><span className="cut">{t('place.guide')}</span>
-        </a>
-      )}
-    </nav>
-  )
+interface Props {
+  clusters: Cluster[]
+  cluster: Cluster | undefined
+  route: Route
 }
 
-function Item({ section: { title, icon: Icon, gap, entries }, current, findings }: { section: Section; current: string; findings: Map<string, Finding[]> }) {
-  const [first] = entries
-  const open = entries.some((entry) => entry.id === current)
-  // An entry that is named like its section is represented by the section's link.
-  const nested = open ? entries.filter((entry) => entry.title !== title) : []
-  const own = entries.filter((entry) => !nested.includes(entry))
-  return (
-    <li data-gap={gap || undefined} data-open={open || undefined}>
-      <a href={first.to} aria-current={own.some((entry) => entry.id === current) ? 'page' : undefined}>
-        <Icon size={16} aria-hidden /><span className="grow cut">{title}</span><Badge findings={own.flatMap((entry) => findings.get(entry.id) ?? [])} />
-      </a>
-      {nested.length > 0 && (
-        <ul>
-          {nested.map((entry) => (
-            <li key={entry.id}>
-              <a href={entry.to} aria-current={entry.id === current ? 'page' : undefined}><span className="grow cut">{entry.title}</span><Badge findings={findings.get(entry.id) ?? []} /></a>
-            </li>
-          ))}
-        </ul>
-      )}
-    </li>
-  )
+/** The open cluster. Outside a cluster, it is the one that was last open, or else the first. */
+export function useLastCluster(clusters: readonly Cluster[], open: Cluster | undefined): Cluster | undefined {
+  const id = open?.id
+  useEffect(() => {
+    if (id !== undefined) write('lastCluster', id)
+  }, [id])
+  if (open) return open
+  const last = read('lastCluster', z.string(), '')
+  return clusters.find((one) => one.id === last) ?? clusters[0]
 }
 
-function Badge({ findings }: { findings: Finding[] }) {
-  const n = problemCount(findings)
-  if (n === 0) return null
-  const tone = findings.some((finding) => finding.severity === 'critical') ? 'critical' : 'warning'
-  const label = t(`shell.problems.${tone}`, { n })
-  return <span className="badge" data-tone={tone} role="img" aria-label={label} title={label}>{n > 99 ? '99+' : n}</span>
+/** `cluster` is the one from useLastCluster. */
+export function Navigation({ cluster, ...props }: Props): ReactNode {
+  return cluster?.signed_in_as ? <SignedIn cluster={cluster} {...props} /> : <Parts cluster={cluster} {...props} />
+}
+
+function SignedIn(props: Props & { cluster: Cluster }) {
+  const kinds = useKinds(props.cluster.id).data
+  const findings = useHealth(props.cluster)?.findings
+  return <Parts {...props} kinds={kinds} findings={findings} />
+}
+
+function Parts({ clusters, cluster, route, kinds, findings = [] }: Props & { kinds?: KindName[] | undefined; findings?: Finding[] | undefined }) {
+  const app = useApp()
+  const now = useNow()
+  if (app.isPending) return null
+  const fixed = app.data?.fixed === true
+  const groups = groupsOf(cluster, fixed, kinds)
+  if (groups.length === 0) return null
+  const visible = new Set(groups.flatMap((group) => group.sections.flatMap((section) => section.entries.map((entry) => entry.id))))
+  const byEntry = findingsByEntry(findings, visible, now)
+  const unknownCluster = route.path[0] === 'c' && route.path[1] !== cluster?.id
+  const position = unknownCluster ? undefined : positionOf(groups, screenOf(route))
+  return (
+    <>
+      <Sidebar groups={groups} named={fixed ? undefined : cluster} complete={kinds !== undefined} clusters={clusters} current={position?.section} findings={byEntry} />
+      <Trail route={route} position={position} kinds={kinds} findings={byEntry} />
+    </>
+  )
 }

@@ -8,19 +8,19 @@ import * as api from '../api/operations'
 import { allDefinitions, useFixed } from '../api/queries'
 import { reachability } from '../api/reachability'
 import { may, sees, writerOf } from '../api/role'
-import type { Cluster, Kind } from '../api/types'
+import type { Cluster } from '../api/types'
 import { offersOf, screenActions, type Words } from '../shared/router/actions'
 import { keyAt, traceAt } from '../shared/router/behind'
 import { appLink, openLink } from '../shared/router/link'
 import { go, href } from '../shared/router/router'
 import { commandLine } from '../shared/ui/command'
 import { copyText } from '../shared/ui/copy'
-import { kindName, kindTitle, newKindText } from '../shared/ui/kinds'
+import { kindName, newKindText } from '../shared/ui/kinds'
 import { useStored } from '../shared/ui/store'
 import { optionalText, t, useLanguage } from '../text'
+import { listTitle } from './crumbs'
 import { addressOf, places } from './places'
 import { search } from './search'
-import { entryOf } from './sections'
 
 interface Item {
   title: string
@@ -150,12 +150,6 @@ function useObjects(clusters: Cluster[]): Item[] {
     queries: open.map((cluster) => ({ queryKey: ['c', cluster.id, 'palette', cluster.read_only, language], staleTime: 60_000, queryFn: ({ signal }: { signal: AbortSignal }) => readObjects(cluster, signal) })),
   })
   return answers.flatMap((answer) => answer.data ?? [])
-}
-
-/** Tells a list of definitions from the screen of the same name, such as Services. */
-function listTitle(kind: Kind): string {
-  const id = `d/${kind.name}`
-  return entryOf(id) === id ? kindTitle(kind) : `${kindTitle(kind)}: ${t('shell.definitions')}`
 }
 
 async function readObjects(cluster: Cluster, signal: AbortSignal): Promise<Item[]> {

@@ -14,7 +14,7 @@ import { KeyringStrip } from './KeyringStrip'
 import { useKeys } from './keys'
 import { KeySheet } from './KeySheet'
 import { LockStrip } from './LockStrip'
-import { Navigation } from './Navigation'
+import { Navigation, useLastCluster } from './Navigation'
 import { Palette } from './Palette'
 import { PauseStrip } from './PauseStrip'
 import { addressOf, kindKeys, places } from './places'
@@ -35,6 +35,7 @@ interface Props {
 export function Shell({ clusters, cluster, route, children }: Props) {
   const [open, setOpen] = useState<Overlay>()
   const fixed = useFixed()
+  const last = useLastCluster(clusters, cluster)
   useKeys({
     palette: () => setOpen('palette'),
     help: () => setOpen('help'),
@@ -42,8 +43,8 @@ export function Shell({ clusters, cluster, route, children }: Props) {
     goTo: (key) => {
       if (key === 'h') go(href([]))
       const place = places.find((one) => one.key === key)
-      if (place && cluster && sees(cluster, place.role)) go(addressOf(place, cluster))
-      for (const [kind, own] of kindKeys) if (own === key && cluster) go(href(['c', cluster.id, 'd', kind]))
+      if (place && last && sees(last, place.role)) go(addressOf(place, last))
+      for (const [kind, own] of kindKeys) if (own === key && last) go(href(['c', last.id, 'd', kind]))
     },
     cluster: (n) => {
       const one = clusters[n - 1]
@@ -58,8 +59,8 @@ export function Shell({ clusters, cluster, route, children }: Props) {
         <TopBar clusters={clusters} cluster={cluster} route={route} onOpen={setOpen} />
         <div className="strips"><AppNotice /><PageAgain /><LockStrip /><KeyringStrip />{cluster && <PauseStrip cluster={cluster} />}{cluster && <Connection cluster={cluster} />}{cluster && <QuorumStrip cluster={cluster} />}</div>
       </header>
-      {cluster?.signed_in_as && <Navigation cluster={cluster} route={route} />}
-      <main className={'main' + (cluster?.signed_in_as ? '' : ' wide')} id="main" tabIndex={-1}><Boundary at={route.path.join('/')}>{children}</Boundary></main>
+      <Navigation clusters={clusters} cluster={last} route={route} />
+      <main className="main" id="main" tabIndex={-1}><Boundary at={route.path.join('/')}>{children}</Boundary></main>
       {open === 'help' && <KeySheet onClose={() => setOpen(undefined)} />}
       {(open === 'palette' || open === 'switcher') && <Palette clusters={clusters} cluster={cluster} only={open === 'switcher' ? 'clusters' : undefined} onClose={() => setOpen(undefined)} />}
       <Window clusters={clusters} cluster={cluster} onOpen={setOpen} />

@@ -70,8 +70,6 @@ function AppMenu({ fixed, onHelp }: { fixed: boolean; onHelp: () => void }) {
         {!fixed && (
           <>
             <Menu.Item component="a" href={href(['add'])}>{t('add.title')}</Menu.Item>
-            <Menu.Item component="a" href={href(['compare'])}>{t('drift.title')}</Menu.Item>
-            <Menu.Item component="a" href={href(['rollouts'])}>{t('rollout.title')}</Menu.Item>
             <Menu.Item component="a" href={href(['preferences'])}>{t('prefs.title')}</Menu.Item>
             <Menu.Item component="a" href={href(['about'])}>{t('about.title')}</Menu.Item>
           </>

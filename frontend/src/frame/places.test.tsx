@@ -48,7 +48,7 @@ async function open(address: string) {
 /** What CONTRIBUTING.md says of a new screen: the screen, and its line. */
 function addScreen() {
   const Weather = ({ cluster: of }: { cluster: Cluster }) => <h1>The weather over {of.name}</h1>
-  const line: Place = { id: 'weather' as Place['id'], title: 'about.title', key: '9', role: 'operator', screen: Weather }
+  const line: Place = { id: 'weather' as Place['id'], title: 'about.title', key: '+', role: 'operator', screen: Weather }
   places.push(line)
   ends.push(() => places.splice(places.indexOf(line), 1))
 }
@@ -58,11 +58,11 @@ it('a new screen is a line: it has its address, its link, its key and its role',
   serve('operator')
   const { box, main, until } = await open('#/c/bench/weather')
   await until(() => expect(main()).toBe('The weather over Test bench'))
-  const link = box.querySelector('nav a[aria-current=page]')
+  const link = box.querySelector('.screen-tabs a[aria-current=page]')
   expect(link?.getAttribute('href')).toBe('#/c/bench/weather')
   await act(async () => { location.hash = '#/c/bench/nowhere' })
   await until(() => expect(main()).toContain('Not found'))
-  await act(async () => { for (const key of 'g9') dispatchEvent(new KeyboardEvent('keydown', { key })) })
+  await act(async () => { for (const key of 'g+') dispatchEvent(new KeyboardEvent('keydown', { key })) })
   await until(() => expect(main()).toBe('The weather over Test bench'))
 })
 

@@ -5,7 +5,7 @@ import type { Cluster, Role } from '../api/types'
 import { ClusterHome } from '../screens/overview/Overview'
 import { href, type Route } from '../shared/router/router'
 import type { Key } from '../text'
-import type { Section } from './manual'
+import type { Area, Section } from './manual'
 import { NewIntegration } from './NewIntegration'
 
 export interface Place {
@@ -30,6 +30,8 @@ export const places: Place[] = [
   { id: 'flow', title: 'place.flow', key: 'f', role: 'viewer', screen: lazy(() => import('../screens/flow/FlowMap')) },
   { id: 'guide', title: 'place.guide', key: 'z', role: 'developer', screen: NewIntegration },
   { id: 'messages', title: 'place.messages', key: 'm', role: 'support', screen: lazy(() => import('../screens/messages/Messages')) },
+  { id: 'rejected', title: 'place.rejected', key: '9', role: 'support', screen: lazy(() => import('../screens/integrations/AllRejected')) },
+  { id: 'devices', title: 'place.devices', key: '0', role: 'viewer', screen: lazy(() => import('../screens/definitions/devices/Devices')) },
   { id: 'queues', title: 'place.queues', key: 'q', role: 'viewer', screen: lazy(() => import('../screens/queues/Queues')) },
   { id: 'outcomes', title: 'place.outcomes', key: '8', role: 'support', screen: lazy(() => import('../screens/outcomes/Outcomes')) },
   { id: 'workflows', title: 'place.workflows', key: '7', role: 'support', screen: lazy(() => import('../screens/workflows/Workflows')) },
@@ -51,6 +53,26 @@ export const places: Place[] = [
   { id: 'keys', title: 'place.keys', key: 'k', role: 'viewer', screen: lazy(() => import('../screens/keys/Keys')) },
   { id: 'backup', title: 'place.backup', key: 'b', role: 'admin', screen: lazy(() => import('../screens/backup/Backup')) },
   { id: 'odb', title: 'place.odb', key: 'd', role: 'viewer', screen: lazy(() => import('../screens/odb/Odb')) },
+]
+
+/** A screen outside a cluster. App.tsx renders it. */
+export interface AppPlace {
+  id: Area
+  title: Key
+  /** Whether a node's own console has it too. */
+  onNode?: true
+}
+
+/** sections.ts arranges some of these in the navigation, and the palette finds all of them. */
+export const appPlaces: AppPlace[] = [
+  { id: '', title: 'home.title' },
+  { id: 'rollouts', title: 'rollout.title' },
+  { id: 'compare', title: 'drift.title' },
+  { id: 'add', title: 'add.title' },
+  { id: 'setup', title: 'setup.title' },
+  { id: 'preferences', title: 'prefs.title' },
+  { id: 'about', title: 'about.title' },
+  { id: 'manual', title: 'manual.title', onNode: true },
 ]
 
 /** Definition lists that have a key after g. */

@@ -33,6 +33,7 @@ import { keys } from './de/keys'
 import { logs } from './de/logs'
 import { manual } from './de/manual'
 import { messages } from './de/messages'
+import { navigation } from './de/navigation'
 import { nodes } from './de/nodes'
 import { objects } from './de/objects'
 import { odb } from './de/odb'
@@ -94,6 +95,7 @@ export const de = {
   ...logs,
   ...manual,
   ...messages,
+  ...navigation,
   ...nodes,
   ...objects,
   ...odb,

@@ -33,6 +33,7 @@ import { keys } from './en/keys'
 import { logs } from './en/logs'
 import { manual } from './en/manual'
 import { messages } from './en/messages'
+import { navigation } from './en/navigation'
 import { nodes } from './en/nodes'
 import { objects } from './en/objects'
 import { odb } from './en/odb'
@@ -95,6 +96,7 @@ export const en = {
   ...logs,
   ...manual,
   ...messages,
+  ...navigation,
   ...nodes,
   ...objects,
   ...odb,

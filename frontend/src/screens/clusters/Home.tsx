@@ -4,7 +4,6 @@ import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useMemo, useState } from 'react'
 import { exportPath } from '../../api/clusters'
 import { saveFile } from '../../api/files'
-import { isUnfinished, useRollouts } from '../../api/rollouts'
 import type { Cluster, FiguresRange } from '../../api/types'
 import { DataTable } from '../../shared/list/DataTable'
 import { href, replace } from '../../shared/router/router'
@@ -54,7 +53,7 @@ export function Home({ clusters, tab }: { clusters: Cluster[]; tab: string | und
             </div>
           )}
         </div>
-        <div className="actions">{clusters.length > 1 && <><RolloutsLink /><Button variant="default" component="a" href={href(['compare'])}>{t('drift.title')}</Button></>}{clusters.length > 0 && <>{setUp}{add}</>}</div>
+        <div className="actions">{clusters.length > 1 && <Button variant="default" component="a" href={href(['compare'])}>{t('drift.title')}</Button>}{clusters.length > 0 && <>{setUp}{add}</>}</div>
       </div>
       <LocalCluster clusters={clusters} />
       {clusters.length > 0 && <Tabs label={t('home.title')} now={showsAlerts ? 'alerts' : 'clusters'} tabs={[['clusters', t('home.title')], ['alerts', t('home.alertsN', { n: alerts.length })]]} onTab={(next) => replace(href([], { tab: next === 'alerts' ? next : undefined }))} />}
@@ -67,11 +66,6 @@ export function Home({ clusters, tab }: { clusters: Cluster[]; tab: string | und
       )}
     </div>
   )
-}
-
-function RolloutsLink() {
-  const n = useRollouts().data?.filter(isUnfinished).length ?? 0
-  return <Button variant="default" component="a" href={href(['rollouts'])}>{n > 0 ? t('rollout.unfinished', { n }) : t('rollout.title')}</Button>
 }
 
 function Export({ rows }: { rows: Cluster[] }) {

@@ -20,7 +20,7 @@ import { go, href, replace } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
-import { kindName, kindPlural, kindTitle, newKindText } from '../../shared/ui/kinds'
+import { kindName, kindPlural, newKindText } from '../../shared/ui/kinds'
 import { most, Rest } from '../../shared/ui/Rest'
 import { Blank, Failed, Loading, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
@@ -113,7 +113,6 @@ function Head({ cluster, kind, definition }: { cluster: Cluster; kind: Kind; def
     <>
       <div className="head">
         <div className="grow">
-          <div className="small"><a href={href(['c', cluster.id, 'd', kind.name])}>{kindTitle(kind)}</a></div>
           <h1>{definition.name}</h1>
           <div className="quiet small">{t('definition.version', { version: definition.version, revision: definition.revision })} · <Ago at={definition.updated} /></div>
         </div>

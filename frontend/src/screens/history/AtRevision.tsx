@@ -33,7 +33,7 @@ export default function AtRevision({ cluster, revision }: { cluster: Cluster; re
       <div className="head">
         <div className="grow">
           <h1>{t('state.title', { n: revision })}</h1>
-          <div className="quiet"><a href={href(['c', cluster.id, 'history'])}>{t('place.history')}</a>{about.data && <> · {about.data.actor}, <At at={about.data.at} />{about.data.reason && ` · ${about.data.reason}`}</>}</div>
+          <div className="quiet">{about.data && <>{about.data.actor}, <At at={about.data.at} />{about.data.reason && ` · ${about.data.reason}`}</>}</div>
         </div>
         <div className="actions">
           {revision > 1 && <Button component="a" variant="default" href={href(['c', cluster.id, 'history', String(revision - 1)])}>{t('state.before')}</Button>}

@@ -25,7 +25,7 @@ export default function Compare({ cluster, route }: { cluster: Cluster; route: R
   return (
     <div className="page">
       <div className="head">
-        <div className="grow"><h1>{t('compare.title')}</h1><div className="quiet"><a href={href(['c', cluster.id, 'history'])}>{t('place.history')}</a> · {t('compare.help')}</div></div>
+        <div className="grow"><h1>{t('compare.title')}</h1><div className="quiet">{t('compare.help')}</div></div>
         <div className="actions"><CopyCommand cluster={cluster} words={['diff', String(from), to !== undefined && String(to)]} /></div>
       </div>
       <form className="tools bottom" onSubmit={(event) => { event.preventDefault(); show(whole(typed.from) ?? 0, whole(typed.to)) }}>

@@ -29,7 +29,7 @@ export function Detail({ cluster, name }: { cluster: Cluster; name: string }): R
   return (
     <div className="page">
       <div className="head">
-        <div className="grow"><div className="small"><a href={href(['c', cluster.id, 'integrations'])}>{t('place.integrations')}</a></div><h1>{name}</h1></div>
+        <div className="grow"><h1>{name}</h1></div>
         <div className="actions">{summary.data && <Actions cluster={cluster} of={summary.data} />}</div>
       </div>
       <Shown of={summary}>{(of) => <Body cluster={cluster} of={of} />}</Shown>

@@ -62,7 +62,6 @@ function Head({ cluster, job, ask }: { cluster: Cluster; job: Job; ask: Ask }) {
   return (
     <div className="head">
       <div className="grow">
-        <div className="small"><a href={href(['c', cluster.id, 'jobs'])}>{t('place.jobs')}</a></div>
         <h1>{name}</h1>
         <div className="row wrap">
           <ObjectHealth findings={findings} />

@@ -20,7 +20,6 @@ export function KeyTimeline({ cluster, value }: { cluster: Cluster; value: strin
     <div className="page">
       <div className="head">
         <div className="grow">
-          <div className="small"><a href={messagesAt(cluster.id)}>{t('place.messages')}</a></div>
           <h1 className="key-title">{t('businessKeys.timeline', { key: value })}</h1>
         </div>
         <div className="actions">

@@ -39,7 +39,6 @@ export function TraceScreen({ cluster, cid, chosen }: { cluster: Cluster; cid: s
     <div className="page">
       <div className="head">
         <div className="grow">
-          <div className="small"><a href={href(['c', cluster.id, 'messages'])}>{t('place.messages')}</a></div>
           <h1>{message ? titleOf(message) : t('trace.title')}</h1>
           <div className="quiet small row wrap"><span>{t('error.cid')} <code>{cid}</code></span><button type="button" className="link" onClick={() => void copyText(cid)}>{t('action.copy')}</button></div>
         </div>

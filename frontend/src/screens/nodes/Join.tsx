@@ -30,7 +30,6 @@ export default function Join({ cluster }: { cluster: Cluster }) {
     <div className="page">
       <div className="head">
         <div className="grow">
-          <div className="small"><a href={href(['c', cluster.id, 'nodes'])}>{t('place.nodes')}</a></div>
           <h1>{t('join.title')}</h1>
           <div className="quiet">{t('join.help')}</div>
         </div>

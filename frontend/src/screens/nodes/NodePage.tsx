@@ -48,7 +48,6 @@ export default function NodePage({ cluster, name }: { cluster: Cluster; name: st
     <div className="page">
       <div className="head">
         <div className="grow">
-          <div className="small"><a href={back}>{t('place.nodes')}</a></div>
           <h1>{name} {node?.leader && <span className="tag">{t('overview.leader')}</span>} {node?.local && <span className="tag" title={t('node.local.help')}>{t('node.local')}</span>}</h1>
         </div>
         {node && (

@@ -25,7 +25,6 @@ export default function Restart({ cluster }: { cluster: Cluster }) {
     <div className="page">
       <div className="head">
         <div className="grow">
-          <div className="small"><a href={href(['c', cluster.id, 'nodes'])}>{t('place.nodes')}</a></div>
           <h1>{t('restart.title')}</h1>
           <div className="quiet">{t('restart.help')}</div>
         </div>

@@ -9,7 +9,6 @@ import { ResendProgress } from '../../shared/messages/ResendProgress'
 import { Dependencies } from '../../shared/packages/Dependencies'
 import type { Edit } from '../../shared/packages/drafts'
 import { changedFiles, dependencyFile, type Files, firstFile, type InForce, isText, languageOf, textOf } from '../../shared/packages/files'
-import { href } from '../../shared/router/router'
 import { Blank } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
@@ -63,7 +62,7 @@ export function PackageEditor({ cluster, name, now, start, place, discard }: Pro
   const review = () => setStep(behind ? 'conflict' : 'deploy')
   return (
     <>
-      <Head cluster={cluster} name={name} edit={edit} changed={changed.size}>
+      <Head name={name} edit={edit} changed={changed.size}>
         {changed.size > 0 && <Button variant="default" onClick={() => { forget(); discard() }}>{t('action.discard')}</Button>}
         <Button disabled={edit.from === now?.hash && changed.size === 0} onClick={review}>{t('deploy.go')}…</Button>
       </Head>
@@ -102,12 +101,11 @@ function usePosition(files: Files, place: Props['place'], marker: Fix['marker'])
   return { path, setPath, at, setAt, goTo }
 }
 
-function Head({ cluster, name, edit: { base, from, restored }, changed, children }: { cluster: Cluster; name: string; edit: Edit; changed: number; children: ReactNode }) {
+function Head({ name, edit: { base, from, restored }, changed, children }: { name: string; edit: Edit; changed: number; children: ReactNode }) {
   const old = from !== base && from !== ''
   return (
     <div className="head">
       <div className="grow">
-        <div className="small"><a href={href(['c', cluster.id, 'services'])}>{t('place.services')}</a></div>
         <h1>{name}</h1>
         <div className="quiet small">
           {base === '' ? t('package.isNew') : <>{t('package.began', { hash: from.slice(0, 12) })}{old && <> {t('package.older')}</>}</>}

@@ -119,7 +119,7 @@ function NewPackage({ cluster, services, initial }: { cluster: Cluster; services
   if (!may(cluster, 'developer')) return <Blank title={t('error.title.forbidden')}><p>{t('role.needs', { role: 'developer' })}</p></Blank>
   return (
     <div className="form">
-      <div className="head"><div className="grow"><div className="small"><a href={href(['c', cluster.id, 'services'])}>{t('place.services')}</a></div><h1>{t('package.new')}</h1><div className="quiet">{t('package.newHelp')}</div></div></div>
+      <div className="head"><div className="grow"><h1>{t('package.new')}</h1><div className="quiet">{t('package.newHelp')}</div></div></div>
       <TemplatePicker cluster={cluster.id} value={choice} onChange={setChoice} />
       <form className="row" style={{ alignItems: 'flex-end' }} onSubmit={(event) => { event.preventDefault(); if (name.trim() !== '') inForce(services, name.trim()) ? setFault(t('package.taken', { name: name.trim() })) : void fromTemplate(name.trim()) }}>
         <TextInput className="grow" label={t('package.name')} data-autofocus value={name} maxLength={150} onChange={(event) => { setName(event.currentTarget.value); setFault('') }} />

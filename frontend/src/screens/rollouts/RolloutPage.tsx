@@ -32,7 +32,6 @@ export function RolloutPage({ rollout, clusters }: { rollout: Rollout; clusters:
     <div className="page">
       <div className="head">
         <div className="grow">
-          <div className="small"><a href={href(['rollouts'])}>{t('rollout.title')}</a></div>
           <h1>{rollout.name}</h1>
           <span className="state" role="status" data-state={toneOf(summary)} data-rollout={summary}>{t(`rollout.summary.${summary}`)}</span>
         </div>

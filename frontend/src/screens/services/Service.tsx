@@ -43,7 +43,6 @@ function One({ cluster, service }: { cluster: Cluster; service: Service }) {
     <>
       <div className="head">
         <div className="grow">
-          <div className="small"><a href={href(['c', cluster.id, 'services'])}>{t('place.services')}</a></div>
           <div className="row"><h1>{service.name}</h1>{service.workflow && <span className="badge" data-tone="accent">{t('workflows.workflow')}</span>}</div>
           {service.doc && <div className="quiet">{service.doc}</div>}
           <div className="quiet small">{service.engine} · {service.package} {service.hash && <code title={service.hash}>{service.hash.slice(0, 12)}</code>}</div>

@@ -27,7 +27,6 @@ export function EntryScreen({ cluster, name }: { cluster: Cluster; name: string 
     <div className="page">
       <div className="head">
         <div className="grow">
-          <div className="small"><a href={all}>{t('place.state')}</a></div>
           <h1>{name}</h1>
           {entry.data && <div className="quiet small">{typeText(entry.data.type)}, {sizeText(entry.data)}{entry.data.expires && <> · {t('state.expires')} <In at={entry.data.expires} /></>}</div>}
         </div>

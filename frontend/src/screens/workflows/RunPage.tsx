@@ -5,7 +5,7 @@ import { problemOf } from '../../api/http'
 import { sees } from '../../api/role'
 import type { Cluster, Role, WorkflowRunDetail } from '../../api/types'
 import { useReadRole } from '../../shared/messages/queries'
-import { keyAt, messagesAt, runAt, runsAt, traceAt } from '../../shared/router/behind'
+import { keyAt, messagesAt, runAt, traceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
@@ -28,7 +28,6 @@ export function RunPage({ cluster, workflow, id }: { cluster: Cluster; workflow:
     <div className="page">
       <div className="head">
         <div className="grow">
-          <div className="small row"><a href={runsAt(cluster.id)}>{t('place.workflows')}</a><span className="quiet" aria-hidden>/</span><a href={runsAt(cluster.id, { workflow })}>{workflow}</a></div>
           <div className="row"><h1>{id}</h1>{run && <RunState run={run} />}</div>
         </div>
         {run && (

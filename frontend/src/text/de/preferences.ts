@@ -18,7 +18,7 @@ export const preferences = {
   'prefs.notifications': 'Bei Alarmen, Cluster-Ausfällen und Entwarnungen benachrichtigen',
   'prefs.page': 'Sprache und Aussehen',
   'prefs.saved': 'Gespeichert.',
-  'prefs.title': 'Einstellungen',
+  'prefs.title': 'App-Optionen',
   'prefs.window': 'Fenster',
   'vault.again': 'Neue Passphrase noch einmal',
   'vault.change': 'Passphrase ändern',

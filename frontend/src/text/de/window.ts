@@ -40,7 +40,7 @@ export const window = {
   'window.reload': 'Neu laden',
   'window.resolved': 'Alarm auf {name} behoben',
   'window.resolvedMany': '{n} Alarme auf {name} behoben',
-  'window.settings': 'Einstellungen…',
+  'window.settings': 'App-Optionen…',
   'window.smaller': 'Kleiner',
   'window.switch': 'Cluster wechseln…',
   'window.view': 'Ansicht',

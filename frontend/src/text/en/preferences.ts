@@ -17,7 +17,7 @@ export const preferences = {
   'prefs.notifications': 'Notify me when an alert fires or a cluster goes down, and on recovery',
   'prefs.page': 'Language and theme',
   'prefs.saved': 'Saved.',
-  'prefs.title': 'Settings',
+  'prefs.title': 'Preferences',
   'prefs.window': 'Window',
   'vault.again': 'Confirm passphrase',
   'vault.change': 'Change the passphrase',

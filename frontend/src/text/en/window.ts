@@ -39,7 +39,7 @@ export const window = {
   'window.reload': 'Reload',
   'window.resolved': 'Alert resolved on {name}',
   'window.resolvedMany': '{n} alerts resolved on {name}',
-  'window.settings': 'Settings…',
+  'window.settings': 'Preferences…',
   'window.smaller': 'Zoom out',
   'window.switch': 'Switch cluster…',
   'window.view': 'View',
