@@ -98,7 +98,7 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
   await step('several nodes at once, and the warning that nobody is left', async () => {
     await page.getByRole('tab', { name: 'Table' }).click()
     for (const name of names) await page.getByLabel(`Select ${name}`).click()
-    await page.locator('.tools').getByRole('button', { name: 'Maintenance' }).click()
+    await page.locator('.filter-bar').getByRole('button', { name: 'Maintenance' }).click()
     const dialog = page.getByRole('dialog')
     await dialog.getByText('No other node is ready and online').waitFor()
     assert.equal(await dialog.getByText('Another node will take over').count(), 0)

@@ -1,13 +1,14 @@
 // A list of any rows: search, filters, order, choice of columns (remembered), selection,
 // keyboard, and only the rows in sight in the page.
-import { Button, Menu, TextInput } from '@mantine/core'
-import { Columns3, Download, ListFilter, Search } from 'lucide-react'
+import { Button, Menu } from '@mantine/core'
+import { Columns3, Download, ListFilter } from 'lucide-react'
 import { type ReactNode, useMemo, useState } from 'react'
 import * as z from 'zod/mini'
 import { t } from '../../text'
 import { saveText } from '../ui/file'
 import { Blank } from '../ui/states'
 import { useStored } from '../ui/store'
+import { FilterBar, SearchField } from './FilterBar'
 import { Grid } from './Grid'
 import { type Column, csv, nextSort, plainView, visibleRows } from './rows'
 
@@ -66,13 +67,8 @@ export function DataTable<Row>(props: TableProps<Row>) {
   if (rows.length === 0 && !remote) return <>{props.empty}</>
   return (
     <div className="list">
-      <div className="tools">
-        {props.found === undefined && (
-          <TextInput
-            className="grow" maw={320} miw={140} placeholder={t('list.search')} aria-label={t('list.search')} data-search leftSection={<Search size={14} aria-hidden />}
-            value={search} onChange={(event) => setSearch(event.currentTarget.value)}
-          />
-        )}
+      <FilterBar>
+        {props.found === undefined && <SearchField value={search} onChange={setSearch} />}
         {local && <Button variant={filtering ? 'light' : 'default'} leftSection={<ListFilter size={14} aria-hidden />} aria-expanded={filtering} data-filter onClick={() => set(filtering ? { filtering: false, filters: {} } : { filtering: true })}>{t('list.filter')}</Button>}
         {props.filters}
         {picked.length > 0 && <span className="row">{t('list.selected', { n: picked.length })}{props.selected?.(picked, () => setChosen(new Set()))}</span>}
@@ -81,7 +77,7 @@ export function DataTable<Row>(props: TableProps<Row>) {
         </span>
         <ColumnMenu columns={columns} shown={shownIds} onToggle={(column) => choose(toggled(shownIds, column, columns))} />
         {!remote && <Button variant="subtle" color="gray" px="sm" leftSection={<Download size={14} aria-hidden />} onClick={() => saveText(props.name + '.csv', csv(visible, shown), 'text/csv')}>CSV</Button>}
-      </div>
+      </FilterBar>
       {rows.length === 0 ? props.empty : visible.length === 0 && !filtering
         ? <Blank title={t('list.nothing')}><Button variant="default" onClick={() => { setSearch(''); set({ filters: {} }) }}>{t('list.reset')}</Button></Blank>
         : <Grid {...props} shown={shown} visible={visible} chosen={chosen} setChosen={setChosen} sort={view} onSort={(column) => set(nextSort({ ...plainView, ...view }, column))}

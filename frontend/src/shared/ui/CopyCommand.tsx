@@ -6,7 +6,7 @@ import type { Words } from '../router/actions'
 import { commandLine, type Target } from './command'
 import { copyText } from './copy'
 
-interface CopyCommandProps {
+export interface Command {
   /** Whose address is named in the line; without one the line is for the box that it runs on. */
   cluster?: Target | undefined
   /** The words after `signalbox`, not quoted; of several commands, one a line, when they are shown. */
@@ -15,6 +15,9 @@ interface CopyCommandProps {
   input?: string
   /** A second command, which reads what the first one writes. */
   then?: { cluster: Target | undefined; words: Words }
+}
+
+interface CopyCommandProps extends Command {
   /** Shown at once, in place of a button that opens it. */
   open?: boolean
 }
@@ -26,7 +29,7 @@ export function CopyCommand({ open = false, ...of }: CopyCommandProps) {
   return open ? <Line of={of} own={{}} /> : <Opened of={of} />
 }
 
-function Opened({ of }: { of: Omit<CopyCommandProps, 'open'> }) {
+function Opened({ of }: { of: Command }) {
   const { cluster } = of
   const [opened, setOpened] = useState(false)
   return (
@@ -41,13 +44,18 @@ function Opened({ of }: { of: Omit<CopyCommandProps, 'open'> }) {
       </Popover.Target>
       <Popover.Dropdown {...holdsEscape} aria-label={t('command.show')}>
         <Line of={of} own={holdsEscape} />
-        {(cluster?.url ?? cluster?.urls?.[0]) !== undefined && <p className="quiet small" style={{ margin: 'var(--sb-2) 0 0' }}>{t('command.help')}</p>}
+        <CommandHelp cluster={cluster} />
       </Popover.Dropdown>
     </Popover>
   )
 }
 
-function Line({ of: { cluster, words, input, then }, own }: { of: Omit<CopyCommandProps, 'open'>; own: object }) {
+/** Explains what a command for a remote cluster requires. */
+export function CommandHelp({ cluster }: Pick<Command, 'cluster'>) {
+  return (cluster?.url ?? cluster?.urls?.[0]) !== undefined && <p className="quiet small" style={{ margin: 'var(--sb-2) 0 0' }}>{t('command.help')}</p>
+}
+
+function Line({ of: { cluster, words, input, then }, own }: { of: Command; own: object }) {
   const all = typeof words === 'function' ? words() : [words]
   const line = all.map((one) => commandLine(cluster, one, input)).join('\n') + (then ? ' | ' + commandLine(then.cluster, then.words) : '')
   return <ShellLine line={line} own={own} />

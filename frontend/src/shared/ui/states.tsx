@@ -24,12 +24,13 @@ export function Loading() {
   )
 }
 
-/** An empty state: what is missing and, as children, what to do next. */
-export function Blank({ title, icon: Icon, children }: { title: string; icon?: LucideIcon; children?: ReactNode }) {
+/** An empty state: what is missing, one sentence of help and, as children, the button for the next step. */
+export function Blank({ title, help, icon: Icon, children }: { title: string; help?: ReactNode; icon?: LucideIcon; children?: ReactNode }) {
   return (
     <div className="blank">
       {Icon && <span className="blank-icon"><Icon size={20} aria-hidden /></span>}
       <h2>{title}</h2>
+      {help && <p className="quiet">{help}</p>}
       {children}
     </div>
   )
