@@ -36,7 +36,7 @@ export function PageHeader({ title, status, help, command, menu = [], titleRef, 
   return (
     <div className="head">
       <div className="grow">
-        <div className="head-title"><h1 ref={titleRef} tabIndex={titleRef && -1}>{title}</h1>{status}</div>
+        <div className="head-title"><h1 ref={titleRef} tabIndex={titleRef ? -1 : undefined}>{title}</h1>{status}</div>
         {help && <div className="quiet">{help}</div>}
       </div>
       <div className="actions">{children}{entries.length > 0 && <MoreMenu entries={entries} />}</div>
