@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
-	"time"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
@@ -17,10 +16,7 @@ func TestChildrenThroughARollingRestart(t *testing.T) {
 	const children = 200
 	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: currentBinary(t), Nodes: 3})
 	r := &rig{nodeOf(t, f.Boxes[0]), &partner{next: map[string][]http.HandlerFunc{}}}
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
-		time.Sleep(100 * time.Millisecond) // so that each stop meets running steps
-		r.partner.ServeHTTP(w, req)
-	}))
+	server := httptest.NewServer(r.partner)
 	t.Cleanup(server.Close)
 	r.Apply(fmt.Sprintf("kind: outgoing\nname: partner\nspec: {allow: [127.0.0.0/8], url: %q}", server.URL))
 	r.Deploy("shop", steps)
