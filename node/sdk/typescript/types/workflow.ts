@@ -30,12 +30,12 @@ export const checked = workflow({
     const many = w.parallel([order].map((input) => ({ name: "a", workflow: pay, input, undo: refund })));
     const [paid, charged] = w.parallel([{ name: "a", workflow: pay, input: order }, { name: "b", service: charge, input: order, undo: refund }]);
     // @ts-expect-error a child's result has the type that its function returns
-    w.child("a", pay, order).other;
+    w.step("a", anything, w.child("a", pay, order).other);
     const signal = w.wait(["approved", "rejected"], { ask: "Pay?" });
     // @ts-expect-error the data has the declared type
-    w.wait("approved").data.other;
+    w.step("a", anything, w.wait("approved").data.other);
     // @ts-expect-error a wait with a timeout can return null
-    w.wait("approved", { timeout: "1d" }).data;
+    w.step("a", anything, w.wait("approved", { timeout: "1d" }).data);
     return signal.name === "approved" ? signal.data.limit : paid.receipt + charged.receipt + many[0]!.receipt;
   },
 });
