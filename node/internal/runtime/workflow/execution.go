@@ -124,6 +124,9 @@ func (x *execution) turn(ctx context.Context) (done bool, err error) {
 	if err = x.contactRelatives(ctx, r); err != nil {
 		x.run = nil
 	}
+	if x.calls == 0 {
+		x.delayed = "" // the next turn stores what the contact has changed, before a step waits
+	}
 	return false, err
 }
 
