@@ -53,10 +53,10 @@ var marks = map[string]mark{
 	"MARK-run-note":     {readers, "messageContent showWorkflowRun"},
 	"MARK-step-note":    {readers, "showWorkflowRun"},
 	"MARK-details-note": {readers, "showWorkflowRun"},
-	"MARK-ask-note":     {readers, "showWorkflowRun"},
+	"MARK-ask-note":     {readers, "listTodoWithContent showWorkflowRun"},
 	"MARK-signal":       {readers, "showWorkflowRun"},
-	"52525 41414":       {readers, "listOnce"}, // a written value
-	"31313 21212":       {readers, "listOnce"}, // also in the warning of the preceding write
+	"52525 41414":       {readers, "listOnce listTodoWithContent"}, // a written value
+	"31313 21212":       {readers, "listOnce listTodoWithContent"}, // also in the warning of the preceding write
 
 	"HIDDEN-redacted": {nobody, ""},
 	"HIDDEN-none":     {nobody, ""},
