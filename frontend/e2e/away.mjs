@@ -6,7 +6,7 @@ export default async function away(kit) {
   await step('a cluster that went away is shown with its age, and nothing is in the way', async () => {
     await up.stop()
     await kit.home()
-    await page.getByRole('row', { name: /Test bench.*down/ }).waitFor()
+    await page.getByRole('row', { name: /Test bench.*Unreachable/ }).waitFor()
     await at('')
     await page.getByText('Unreachable', { exact: true }).waitFor()
     await page.locator('.strip').getByText(/Retrying in \d+ s|Retrying…/).waitFor()

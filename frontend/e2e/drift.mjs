@@ -63,14 +63,14 @@ async function hotfix({ page, step, look, button, ...kit }, { test, plant, cell,
     await test.rename('channel/orders', 'shop')
     await plant.patch('channel/orders', { description: 'hotfix' })
     await kit.row(/description default hotfix/).waitFor()
-    await page.getByRole('link', { name: 'Copy back to Staging…' }).click()
+    await page.getByRole('link', { name: 'Promote back to Staging…' }).click()
     await button('Replace all values').click()
     // The answers survive a switch of the language.
     for (const [menu, language] of [['Menu', 'Deutsch'], ['Menü', 'English']]) {
       await page.getByRole('button', { name: menu, exact: true }).click()
       await page.getByRole('menuitemradio', { name: language }).click()
     }
-    await button('Copy back to Staging').click()
+    await button('Promote back to Staging').click()
     await kit.until(async () => (await test.order()).version === 'hotfix', 'Staging runs the hotfix')
     const { timeout, max_in_flight: limit } = await test.spec('service/orders.accept')
     assert.deepEqual([timeout, limit], ['45s', 7])

@@ -112,7 +112,7 @@ async function outage(kit, partner, { mails }) {
     await page.locator('main .findings li', { hasText: 'Affected channels:' }).getByRole('link', { name: 'stock' }).waitFor()
     await look('overview-incident')
     await at('/d/outgoing')
-    await kit.row(/erp/).locator('.health-mark[data-state="critical"]').waitFor()
+    await kit.row(/erp/).locator('.status-badge[data-state="critical"]').waitFor()
   })
   await step('an alert that cannot be checked says why it stays open', async () => {
     const list = '**/v1/alerts'

@@ -106,17 +106,17 @@ async function changedInput({ page, step, look, at, row, button, drop, dialog, w
     await row(/tuesday.csv.*Correct/).getByRole('button', { name: 'Correct' }).click()
     await dialog.getByRole('textbox').fill('sku;qty\nF6;6\n')
     await dialog.getByRole('button', { name: /resend/i }).click()
-    await row(/Done tuesday.csv/).waitFor()
+    await row(/Completed tuesday.csv/).waitFor()
     assert.deepEqual(written(), [5, 7, 6])
   })
 }
 
-async function promoteAndDelete({ page, step, look, at, row, button, dialog, test, prod }) {
+async function promoteAndDelete({ choose, page, step, look, at, row, button, dialog, test, prod }) {
   await step('the promoted integration is editable on the target', async () => {
     const review = reviewPage(page)
     await prod.protect()
     await at('/integrations/stock')
-    await button('Promote').click()
+    await choose('Promote')
     await dialog.getByRole('link', { name: 'Plant' }).click()
     await review.planned()
     await page.getByLabel('Observation time in seconds').fill('0')
@@ -128,7 +128,7 @@ async function promoteAndDelete({ page, step, look, at, row, button, dialog, tes
   })
   await step('deleting says what is lost, and spares the shared connection', async () => {
     await at('/integrations/stock')
-    await button('Delete').click()
+    await choose('Delete')
     await dialog.getByText('1 rejected record will be lost').waitFor()
     await look('integrations-delete')
     await dialog.getByRole('button', { name: 'Delete' }).click()

@@ -7,6 +7,7 @@
 //   api(path, init)   calls the cluster's admin API as the page does: {status, body}
 //   app(path, init)   calls the desktop's own API below /api
 //   heading(text), button(text), field(pointer), row(text)
+//   more(text)        opens the menu of the page header and returns that entry; choose(text) also clicks it
 //   until(holds, what) polls until holds returns a truthy value, and returns it
 //   within(what, ms, target, limit = target)
 //                     a speed target; only `make bench` enforces its limit
@@ -50,6 +51,11 @@ export async function makeKit({ node, console: bin, ui, shots, short = false, th
     node, rig, up, desktop, context, page, browser: rig.browser, shots, short, say, until, media, broken, area: 'start', id: '', cluster: rig.cluster, stop: rig.stop,
     heading: (name) => page.getByRole('heading', { name, level: 1 }).waitFor(),
     button: (name) => page.getByRole('button', { name, exact: true }),
+    async more(name) {
+      await page.locator('.head').getByRole('button', { name: 'More actions' }).click()
+      return page.getByRole('menuitem', { name, exact: true })
+    },
+    choose: async (name) => (await kit.more(name)).click(),
     field: (pointer) => page.locator(`[id="f${pointer}"]`),
     row: (name) => page.getByRole('row', { name }),
     at: (path) => page.evaluate((to) => { location.hash = to }, `#/c/${kit.id}${path}`),

@@ -16,7 +16,7 @@ export default async function local({ page, step, look, button, heading, home, w
     await look('local-running')
     await button('Stop').click()
     await page.getByText('Stopped. Its data is retained.').waitFor()
-    await page.locator('.state[data-state="stopped"]').waitFor()
+    await page.locator('.status-badge[data-state="stopped"]').waitFor()
     await look('local-stopped')
     await button('Reset…').click()
     await button('Delete all data').click()

@@ -13,7 +13,8 @@ const inView = (kit, page, name) => kit.until(async () => {
 
 /** Downloads the bundle without logs from the open node page. A ZIP file stores file names uncompressed. */
 async function downloadBundle(page, beforeDownload) {
-  await page.getByRole('button', { name: 'Support bundle' }).click()
+  await page.getByRole('button', { name: 'More actions' }).click()
+  await page.getByRole('menuitem', { name: 'Support bundle' }).click()
   await page.getByRole('checkbox', { name: 'logs.jsonl' }).uncheck()
   await beforeDownload?.()
   const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download' }).click()])

@@ -127,7 +127,7 @@ async function mended(kit, cid) {
 
 async function resolved({ page, step, look, at, button, api }, cid) {
   const dialog = page.getByRole('dialog')
-  const row = (state) => page.locator('.tr.body', { has: page.locator(`.life-cycle[data-state="${state}"]`) })
+  const row = (state) => page.locator('.tr.body', { has: page.locator(`.status-badge[data-code="${state}"]`) })
   await step('a resolved message links its resend, and warns before a repeat', async () => {
     await at(`/messages/${cid}`)
     await page.getByRole('link', { name: 'Show the resend' }).waitFor()
@@ -194,7 +194,7 @@ async function state(kit) {
     await button('Save').click()
     await kit.until(async () => (await api('kv/e2e%3Astock')).body.value?.['S-1'] === 2, 'the new value')
     await look('state-entry')
-    await button('Delete').click()
+    await kit.choose('Delete')
     await dialog.getByRole('button', { name: 'Delete' }).click()
     await heading('Shared state')
     assert.equal((await api('kv/e2e%3Astock')).status, 404)

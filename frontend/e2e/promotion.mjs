@@ -25,7 +25,7 @@ export default async function promotion(kit) {
       return page.getByRole('region', { name: key })
     },
     async open(key, at) {
-      await (await env.compare(key, at)).getByRole('button', { name: 'Copy 1 definition to Production' }).click()
+      await (await env.compare(key, at)).getByRole('button', { name: 'Promote 1 definition to Production' }).click()
       await env.planned()
     },
     async copy(state = 'done') {
@@ -75,7 +75,7 @@ async function first({ page, step, look, button, test, prod, copy, compare, ente
   const before = await prod.revision()
   await step('a whole cluster is reviewed, and the values that the target lacks are required', async () => {
     await compare('')
-    await button('Copy all changes…').click()
+    await button('Promote all changes…').click()
     await page.getByText('Enter 2 variables: erp_url, retries').waitFor()
     await page.getByText(/^outgoing\/archive gets the source’s .*url/).waitFor()
     await look('promotion-values')
@@ -137,7 +137,7 @@ async function hotfix({ page, step, look, at, on, button, test, prod, item, open
     await showsSourceDiff(item('package/orders'), 'hotfix')
   })
   await step('only what the answers chose is copied', async () => {
-    await item('package/orders').getByLabel('Copy from Staging').check()
+    await item('package/orders').getByLabel('Use the version of Staging').check()
     await item('outgoing/archive/timeout').getByLabel('Retain').check()
     await look('promotion-conflict')
     await confirm('Promote to 1 cluster', 'Production')
@@ -163,7 +163,7 @@ async function renameAndDelete({ page, step, look, button, row, test, prod, open
     const { id } = await prod.api('definitions/channel/audit')
     await compare('')
     for (const name of [/audit.*Rename/, /legacy.*Delete/, /own.*Retain/]) await row(name).getByRole('checkbox').check()
-    await button('Copy 3 definitions to Production').click()
+    await button('Promote 3 definitions to Production').click()
     await page.getByRole('listitem').filter({ hasText: /^Any messages that wait for channel\/legacy.* 3 / }).waitFor()
     await look('promotion-rename')
     await copy()

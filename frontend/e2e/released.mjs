@@ -53,7 +53,7 @@ async function finish({ page, app, button }, sites) {
   await page.getByRole('link', { name: 'Promotions 1 unfinished' }).click()
   await page.getByRole('link', { name: 'Orders 2' }).click()
   await button('Review and continue…').click()
-  await page.getByRole('region', { name: 'West', exact: true }).getByLabel('Copy from Staging').check() // that release recorded no origins
+  await page.getByRole('region', { name: 'West', exact: true }).getByLabel('Use the version of Staging').check() // that release recorded no origins
   await button('Promote to 2 clusters').click()
   for (const name of ['South', 'West']) {
     await page.getByText(`The change is not verified on ${name}`).waitFor()

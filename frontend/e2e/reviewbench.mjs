@@ -24,9 +24,9 @@ export default async function reviewbench(kit) {
     await kit.step(`the review shows the shared plan and the one conflict of ${count} clusters`, async () => {
       const query = new URLSearchParams({ from: source.id, revision: await source.revision(), clusters: targets.map((one) => one.id).join('\n') })
       await page.evaluate((to) => { location.hash = to }, `#/rollouts/new?${query.toString()}`)
-      await kit.button('Create rollout').click({ trial: true })
+      await kit.button('Save and continue').click({ trial: true })
       const began = performance.now()
-      await kit.button('Create rollout').click()
+      await kit.button('Save and continue').click()
       await page.locator('[data-review=ready]').getByText(`Same plan on ${count - 1} clusters`).waitFor()
       const took = performance.now() - began
       await page.getByRole('region', { name: 'Site 1', exact: true }).getByRole('radiogroup', { name: 'package/orders' }).waitFor()

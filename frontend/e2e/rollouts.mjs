@@ -22,13 +22,13 @@ export default async function rollouts(kit) {
       await kit.button('Select production').click()
       await page.getByLabel('Observation time in seconds').fill('0')
       await kit.look('rollout-new')
-      await kit.button('Create rollout').click()
+      await kit.button('Save and continue').click()
     },
     /** Later promotions start with the clusters, waves and observation time of the first. */
-    async promote(create = () => kit.button('Create rollout').click()) {
+    async promote(create = () => kit.button('Save and continue').click()) {
       await page.evaluate((to) => { location.hash = to }, `#/compare?a=${test.id}&b=${north.id}`)
       await page.getByText(`Staging at revision ${await test.revision()}, North at revision ${await north.revision()}`).waitFor()
-      await page.getByRole('link', { name: 'Roll out all changes…' }).click()
+      await page.getByRole('link', { name: 'Promote to several clusters…' }).click()
       await create()
       await env.planned()
     },
@@ -67,7 +67,7 @@ async function expectVersion(version, ...sites) {
 async function first({ page, step, look, button, desktop, production, north, south, west, create, promote, enter, planned, confirm, summary, states, withTraffic }) {
   await step('without rollouts, the list says how to start one', async () => {
     await page.locator('.nav').getByRole('link', { name: 'Promotions' }).click()
-    await page.getByText('No rollouts yet').waitFor()
+    await page.getByText('No promotions yet').waitFor()
     await look('rollouts-empty')
   })
   await step('clusters with their own values share one plan, and a wave without calls waits', async () => {
@@ -182,7 +182,7 @@ async function failure({ page, step, look, app, until, button, test, north, sout
     await confirm('Promote to 2 clusters', '2')
     await summary('failed')
     assert.deepEqual(await states(), ['North failed', 'South untouched', 'West untouched'])
-    await page.locator('[data-target=North]').getByText('service/orders.accept 0 succeeded, 1 failed').waitFor()
+    await page.locator('[data-target=North]').getByText('service/orders.accept 0 completed, 1 failed').waitFor()
     await expectVersion('two', south, west)
     await look('rollout-failed')
     await until(async () => (await north.api('messages?outcome=failed')).items.length > 0, 'the failed message is stored')

@@ -14,7 +14,7 @@ export default async function security(kit) {
     assert.equal((await api('rollback', { method: 'POST', body: { revision, dry_run: true } })).status, 200)
     await at('/audit')
     await heading('Audit log')
-    await kit.row(/admin.*127\.0\.0\.1.*Roll back.*Succeeded/).first().waitFor()
+    await kit.row(/admin.*127\.0\.0\.1.*Roll back.*Completed/).first().waitFor()
     const action = page.getByRole('combobox', { name: 'Action', exact: true })
     await action.fill('roll back')
     await page.getByRole('option', { name: 'Preview: Roll back', exact: true }).click()

@@ -109,7 +109,7 @@ async function bind({ page, step, at, dialog, box, use, pick, save, spec, create
   })
 }
 
-async function changeValue({ page, step, at, dialog, field, save, api, first, second, look, row, button }) {
+async function changeValue({ choose, page, step, at, dialog, field, save, api, first, second, look, row, button }) {
   await step('a new value reaches its users, and their pages show it', async () => {
     await at('/d/variable/v_erp_url')
     await page.getByRole('region', { name: 'Used by' }).getByRole('link', { name: 'v.erp' }).waitFor()
@@ -130,7 +130,7 @@ async function changeValue({ page, step, at, dialog, field, save, api, first, se
   })
   await step('a variable in use cannot be deleted', async () => {
     await at('/d/variable/v_erp_url')
-    await button('Delete').click()
+    await choose('Delete')
     await dialog.getByText('outgoing/v.erp (url)').waitFor()
     await dialog.getByRole('button', { name: 'Delete', exact: true }).click()
     await dialog.getByRole('alert').getByText(/"v\.erp" in \/url/).first().waitFor()

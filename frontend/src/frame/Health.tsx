@@ -5,22 +5,22 @@ import { stateWithoutHealth } from '../api/reachability'
 import { useOverview } from '../api/status'
 import type { Cluster, Status } from '../api/types'
 import { titleOf } from '../shared/health/describe'
-import { HealthMark } from '../shared/health/HealthMark'
 import { keepText } from '../shared/nodes/Keepers'
 import { href } from '../shared/router/router'
-import { StateMark } from '../shared/ui/State'
+import { severityTone, StateBadge, StatusBadge } from '../shared/ui/Status'
 import { number, t } from '../text'
+import '../shared/health/health.css'
 
 export function Health({ cluster }: { cluster: Cluster }) {
   const status = useOverview(cluster, 5_000)?.status
-  if (cluster.state !== 'up' || !cluster.signed_in_as || !status) return <StateMark state={stateWithoutHealth(cluster)} />
+  if (cluster.state !== 'up' || !cluster.signed_in_as || !status) return <StateBadge state={stateWithoutHealth(cluster)} />
   const { state, findings, omitted = 0 } = clusterHealth(status)
   const [first] = findings
   const others = findings.length + omitted - 1
   return (
     <>
       <a className="health" data-state={state} href={href(['c', cluster.id])} title={findings.slice(0, 10).map(titleOf).join('\n')}>
-        <HealthMark state={state} />
+        <StatusBadge tone={severityTone(state)} />
         {first && <span className="cut">{titleOf(first)}</span>}
         {others > 0 && <span className="badge">+{number(others)}</span>}
       </a>
@@ -35,8 +35,8 @@ function Majority({ cluster, status }: { cluster: Cluster; status: Status }) {
   if (!group || !fewer(group)) return null
   const blocked = group.awaiting_leader ? t('shell.noLeader') : t('shell.noMajority')
   return (
-    <a className="state partners" data-state={keepers(group)} href={href(['c', cluster.id, 'odb'])} title={keepText(group, status.revision)}>
-      <span className="cut">{group.majority ? t('shell.noSpare') : blocked}</span>
+    <a className="partners" href={href(['c', cluster.id, 'odb'])} title={keepText(group, status.revision)}>
+      <StatusBadge tone={keepers(group)} label={group.majority ? t('shell.noSpare') : blocked} />
     </a>
   )
 }

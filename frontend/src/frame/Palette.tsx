@@ -6,9 +6,9 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'react'
 import * as z from 'zod/mini'
 import * as api from '../api/operations'
 import { allDefinitions, useFixed } from '../api/queries'
-import { reachability } from '../api/reachability'
 import { may, sees, writerOf } from '../api/role'
 import type { Cluster } from '../api/types'
+import { clusterStateText } from '../shared/health/HealthMark'
 import { offersOf, screenActions, type Words } from '../shared/router/actions'
 import { keyAt, traceAt } from '../shared/router/behind'
 import { appLink, openLink } from '../shared/router/link'
@@ -53,7 +53,7 @@ export function Palette({ clusters, cluster, only, onClose }: Props) {
   useLayoutEffect(() => input.current?.focus(), [])
   const fixed = useFixed()
   const objects = useObjects(only ? [] : clusters)
-  const switches = (fixed ? [] : clusters).map((one, i): Item => ({ title: one.name, hint: [t(`state.${reachability(one)}`), one.environment, i < 9 ? `Alt ${i + 1}` : ''].filter(Boolean).join(' · '), to: href(['c', one.id]) }))
+  const switches = (fixed ? [] : clusters).map((one, i): Item => ({ title: one.name, hint: [clusterStateText(one), one.environment, i < 9 ? `Alt ${i + 1}` : ''].filter(Boolean).join(' · '), to: href(['c', one.id]) }))
   const copy: Item[] = cluster ? [{ title: t('palette.copyLink'), hint: t('palette.here'), to: '!copy', run: () => void copyText(appLink(cluster)) }] : []
   const here: Item[] = screenActions().map((action) => ({ title: action.title, hint: t('palette.here'), to: '!' + action.title, run: action.run, words: action.words, of: cluster }))
   const offered = clusters.filter((one) => one === cluster || one.signed_in_as).sort((a, b) => Number(b === cluster) - Number(a === cluster)).flatMap((one) => offersOf(one, fixed).map((offer): Item => ({ title: t(offer.title), hint: one.name, to: offer.to(one), words: offer.words, of: one })))

@@ -5,6 +5,7 @@ import { useFixed } from '../api/queries'
 import type { Cluster } from '../api/types'
 import { manualHref } from '../shared/router/manual'
 import { href, type Route } from '../shared/router/router'
+import { ClusterTile } from '../shared/ui/ClusterTile'
 import { type Language, languages, setLanguage, t, useLanguage } from '../text'
 import { looks, useLook } from '../theme/mode'
 import { Health } from './Health'
@@ -45,7 +46,7 @@ export function TopBar({ clusters, cluster, route, onOpen }: { clusters: Cluster
 function ClusterName({ cluster }: { cluster: Cluster }) {
   return (
     <>
-      <span className="dot" style={{ background: cluster.colour || 'var(--sb-accent)' }} />
+      <ClusterTile cluster={cluster} />
       <span className="cut">{cluster.name}</span>
       {cluster.environment && <span className="tag">{cluster.environment}</span>}
       {cluster.tag && <span className="tag">{cluster.tag}</span>}

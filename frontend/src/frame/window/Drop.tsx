@@ -3,10 +3,11 @@
 import { useEffect, useRef, useState } from 'react'
 import { type DropKind, handOver, type Opened } from '../../api/files'
 import { useFixed } from '../../api/queries'
-import { reachability } from '../../api/reachability'
 import { may } from '../../api/role'
 import type { Cluster } from '../../api/types'
+import { clusterStateText } from '../../shared/health/HealthMark'
 import { go, href } from '../../shared/router/router'
+import { ClusterTile } from '../../shared/ui/ClusterTile'
 import { Dialog } from '../../shared/ui/Dialog'
 import { notifySkipped } from '../../shared/ui/file'
 import { notify } from '../../shared/ui/notice'
@@ -74,8 +75,8 @@ export function Drop({ clusters, cluster, byWindow, given, onTaken }: Props) {
           <div style={{ display: 'grid', gap: 'var(--sb-1)' }}>
             {targets.map((one, i) => (
               <button key={one.id} type="button" className="card row drop-target" data-autofocus={i === 0 || undefined} onClick={() => send(one, asked)}>
-                <span className="dot" style={{ background: one.colour || 'var(--sb-accent)' }} /><span className="grow cut" style={{ textAlign: 'left' }}>{one.name}</span>
-                {one.environment && <span className="tag">{one.environment}</span>}<span className="quiet small">{t(`state.${reachability(one)}`)}</span>
+                <ClusterTile cluster={one} /><span className="grow cut" style={{ textAlign: 'left' }}>{one.name}</span>
+                {one.environment && <span className="tag">{one.environment}</span>}<span className="quiet small">{clusterStateText(one)}</span>
               </button>
             ))}
           </div>

@@ -2,6 +2,7 @@
 import licence from '../../../../LICENSE?raw'
 import notice from '../../../../NOTICE?raw'
 import { useAbout } from '../../api/clusters'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { number, t } from '../../text'
 import { Shown } from '../../shared/ui/states'
 import { For } from '../../shared/ui/time'
@@ -12,7 +13,7 @@ export default function About() {
   const about = useAbout()
   return (
     <div className="page" style={{ maxWidth: 760, width: '100%', margin: '0 auto' }}>
-      <div className="head"><h1>{t('about.title')}</h1></div>
+      <PageHeader title={t('about.title')} />
       <Shown of={about}>
         {(now) => (
           <dl className="facts">

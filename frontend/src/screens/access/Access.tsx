@@ -13,6 +13,7 @@ import { commandLine } from '../../shared/ui/command'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { notify } from '../../shared/ui/notice'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Failed, Shown } from '../../shared/ui/states'
 import { At } from '../../shared/ui/time'
 import { t } from '../../text'
@@ -22,7 +23,7 @@ export default function Access({ cluster }: { cluster: Cluster }) {
   const me = useMe(cluster.id)
   return (
     <div className="page">
-      <div className="head"><div className="grow"><h1>{t('place.access')}</h1><div className="quiet">{t('access.help')}</div></div></div>
+      <PageHeader title={t('place.access')} help={t('access.help')} />
       <Shown of={me}>
         {(who) => (
           <>

@@ -10,7 +10,9 @@ import { href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { notify } from '../../shared/ui/notice'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Failed, Shown } from '../../shared/ui/states'
+import { StatusBadge } from '../../shared/ui/Status'
 import { Ago, At } from '../../shared/ui/time'
 import { t } from '../../text'
 import { useAccountAccess } from './queries'
@@ -35,14 +37,10 @@ export function AccountAccess({ cluster, name }: Props): ReactElement {
   const [signingOut, setSigningOut] = useState(false)
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow"><h1>{t('credentials.of', { name })}</h1><div className="quiet">{t('credentials.help')}</div></div>
-        <div className="actions">
-          <CopyCommand cluster={cluster} words={['accounts', 'show', name]} />
-          <Button component="a" variant="default" href={href(['c', cluster.id, 'audit'], { actor: name })}>{t('place.audit')}</Button>
-          {may(cluster, 'admin') && access.isSuccess && <Button color="red" onClick={() => setSigningOut(true)}>{t('credentials.signOut')}</Button>}
-        </div>
-      </div>
+      <PageHeader title={t('credentials.of', { name })} help={t('credentials.help')} command={{ cluster, words: ['accounts', 'show', name] }}>
+        <Button component="a" variant="default" href={href(['c', cluster.id, 'audit'], { actor: name })}>{t('place.audit')}</Button>
+        {may(cluster, 'admin') && access.isSuccess && <Button color="red" onClick={() => setSigningOut(true)}>{t('credentials.signOut')}</Button>}
+      </PageHeader>
       <Shown of={access}>
         {({ held, created, accounts = [] }) => (
           <>
@@ -97,7 +95,7 @@ function Provisioned({ cluster, accounts }: { cluster: Cluster; accounts: Provis
         {accounts.map(({ name, role, disabled, created }) => (
           <li key={name}>
             <a href={href(['c', cluster.id, 'accounts'], { account: name })}>{name}</a> ({role}): {t(created ? 'credentials.accounts.created' : 'credentials.accounts.password')}{' '}
-            {disabled && <span className="badge">{t('objects.disabled')}</span>}
+            {disabled && <StatusBadge tone="stopped" label={t('objects.disabled')} />}
           </li>
         ))}
       </ul>

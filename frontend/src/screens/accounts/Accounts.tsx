@@ -14,6 +14,7 @@ import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { notify } from '../../shared/ui/notice'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { Tabs } from '../../shared/ui/Tabs'
 import { Ago } from '../../shared/ui/time'
@@ -36,13 +37,13 @@ export default function Accounts({ cluster, route }: { cluster: Cluster; route: 
   if (route.query.account) return <AccountAccess cluster={cluster} name={route.query.account} />
   return (
     <div className="page full">
-      <div className="head">
-        <div className="grow"><h1>{t('place.accounts')}</h1><div className="quiet">{tab === 'tokens' ? t('tokens.help') : t('accounts.help')}</div></div>
-        <div className="actions">
-          <CopyCommand cluster={cluster} words={tab === 'tokens' ? ['access', 'list'] : ['accounts']} />
-          {may(cluster, 'admin') && <Button data-new onClick={() => setCreating(tab)}>{t(tab === 'tokens' ? 'tokens.new' : 'account.new')}</Button>}
-        </div>
-      </div>
+      <PageHeader
+        title={t('place.accounts')}
+        help={tab === 'tokens' ? t('tokens.help') : t('accounts.help')}
+        command={{ cluster, words: tab === 'tokens' ? ['access', 'list'] : ['accounts'] }}
+      >
+        {may(cluster, 'admin') && <Button data-new onClick={() => setCreating(tab)}>{t(tab === 'tokens' ? 'tokens.new' : 'account.new')}</Button>}
+      </PageHeader>
       {creating === 'accounts' && <Edit cluster={cluster} account={undefined} onClose={close} />}
       {creating === 'tokens' && <NewToken cluster={cluster} onClose={close} />}
       <Tabs label={t('place.accounts')} now={tab} tabs={[['accounts', t('place.accounts')], ['tokens', t('tokens.title')]]} onTab={(next) => replace(href(['c', cluster.id, 'accounts'], { tab: next === 'tokens' ? next : undefined }))} />

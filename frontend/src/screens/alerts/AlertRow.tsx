@@ -5,9 +5,9 @@ import type { Alert, AlertNotification, Cluster } from '../../api/types'
 import { actionOf } from '../../shared/health/action'
 import { Affected } from '../../shared/health/Affected'
 import { causeOf, titleOf } from '../../shared/health/describe'
-import { HealthMark } from '../../shared/health/HealthMark'
 import { href } from '../../shared/router/router'
 import { notifyFailure } from '../../shared/ui/notice'
+import { severityTone, StatusBadge } from '../../shared/ui/Status'
 import { For } from '../../shared/ui/time'
 import { t, time } from '../../text'
 import { useAlertChange } from './queries'
@@ -21,7 +21,7 @@ export function AlertRow({ cluster, alert, onMute }: { cluster: Cluster; alert: 
   const acknowledge = () => change.mutate(() => api.acknowledgeAlert(cluster.id, { id: alert.id }), { onError: notifyFailure })
   return (
     <li className="alert-row">
-      <HealthMark state={alert.severity} iconOnly />
+      <StatusBadge tone={severityTone(alert.severity)} iconOnly />
       <div className="grow">
         <a className="findings-title" href={actionOf(cluster, subject).to}>{titleOf(subject)}</a>
         {cause && <div className="small quiet cut" title={cause}>{cause}</div>}

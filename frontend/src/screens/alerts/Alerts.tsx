@@ -8,8 +8,8 @@ import { may } from '../../api/role'
 import type { Alert, AlertMute, Cluster } from '../../api/types'
 import { useHealth } from '../../shared/health/useHealth'
 import { href } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { notifyFailure } from '../../shared/ui/notice'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Panel } from '../../shared/ui/Panel'
 import { most, Rest } from '../../shared/ui/Rest'
 import { Blank, Shown } from '../../shared/ui/states'
@@ -26,13 +26,9 @@ export default function Alerts({ cluster }: { cluster: Cluster }) {
   const [muting, setMuting] = useState<{ alert?: Alert }>()
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow"><h1>{t('place.alerts')}</h1><div className="quiet">{t('alerts.help')}</div></div>
-        <div className="actions">
-          <CopyCommand cluster={cluster} words={['alerts']} />
-          {alerts.data && may(cluster, 'operator') && <Button variant="default" leftSection={<BellOff size={14} aria-hidden />} onClick={() => setMuting({})}>{t('alerts.muteAll')}</Button>}
-        </div>
-      </div>
+      <PageHeader title={t('place.alerts')} help={t('alerts.help')} command={{ cluster, words: ['alerts'] }}>
+        {alerts.data && may(cluster, 'operator') && <Button variant="default" leftSection={<BellOff size={14} aria-hidden />} onClick={() => setMuting({})}>{t('alerts.muteAll')}</Button>}
+      </PageHeader>
       <Shown of={alerts} isNew>
         {({ items, mutes, warning }) => (
           <>

@@ -6,6 +6,7 @@ import { may } from '../../api/role'
 import type { Cluster, Definition } from '../../api/types'
 import { TestNotifier } from '../../shared/health/TestNotifier'
 import { href } from '../../shared/router/router'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { plainSpec } from '../../shared/values/binding'
 import { t } from '../../text'
@@ -32,10 +33,9 @@ export default function Notifiers({ cluster }: { cluster: Cluster }) {
   const create = (spec: NotifierSpec) => href(['c', cluster.id, 'new', 'notifier'], { preset: JSON.stringify({ name: '', spec }) })
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow"><h1>{t('place.notifiers')}</h1><div className="quiet">{t('alerts.notifiers.help')}</div></div>
-        <div className="actions">{notifiers.data && writable && <Button component="a" href={href(['c', cluster.id, 'new', 'notifier'])}>{t('alerts.notifiers.new')}</Button>}</div>
-      </div>
+      <PageHeader title={t('place.notifiers')} help={t('alerts.notifiers.help')}>
+        {notifiers.data && writable && <Button component="a" href={href(['c', cluster.id, 'new', 'notifier'])}>{t('alerts.notifiers.new')}</Button>}
+      </PageHeader>
       <Shown of={notifiers} isNew>
         {(list) => list.length === 0
           ? (
@@ -59,7 +59,7 @@ export default function Notifiers({ cluster }: { cluster: Cluster }) {
 
 function filterText({ enabled = true, severity, rules = [], objects = [] }: NotifierSpec): string {
   if (!enabled) return t('alerts.disabled')
-  const filters = [...(severity === 'critical' ? [t('health.state.critical')] : []), ...rules, ...objects]
+  const filters = [...(severity === 'critical' ? [t('status.critical')] : []), ...rules, ...objects]
   return filters.length === 0 ? t('alerts.scope.all') : filters.join(', ')
 }
 

@@ -3,10 +3,10 @@ import { Button } from '@mantine/core'
 import { may } from '../../api/role'
 import type { AlertRule, Cluster } from '../../api/types'
 import { conditions } from '../../shared/health/describe'
-import { HealthMark } from '../../shared/health/HealthMark'
 import { href } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Shown } from '../../shared/ui/states'
+import { severityTone, StatusBadge } from '../../shared/ui/Status'
 import { span, t } from '../../text'
 import { useRules } from './queries'
 import './alerts.css'
@@ -15,13 +15,9 @@ export default function Rules({ cluster }: { cluster: Cluster }) {
   const rules = useRules(cluster.id)
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow"><h1>{t('place.alertRules')}</h1><div className="quiet">{t('alerts.rules.help')}</div></div>
-        <div className="actions">
-          <CopyCommand cluster={cluster} words={['alerts', 'rules']} />
-          {rules.data && may(cluster, 'developer') && <Button component="a" href={href(['c', cluster.id, 'new', 'alert'])}>{t('alerts.rules.new')}</Button>}
-        </div>
-      </div>
+      <PageHeader title={t('place.alertRules')} help={t('alerts.rules.help')} command={{ cluster, words: ['alerts', 'rules'] }}>
+        {rules.data && may(cluster, 'developer') && <Button component="a" href={href(['c', cluster.id, 'new', 'alert'])}>{t('alerts.rules.new')}</Button>}
+      </PageHeader>
       <Shown of={rules} isNew>
         {(list) => (
           <table className="plain alert-rules">
@@ -63,7 +59,7 @@ function RuleRow({ cluster, rule }: { cluster: Cluster; rule: AlertRule }) {
         {condition ? t(`alerts.when.${condition}`, { n: threshold, span: span(threshold) }) : rule.condition}
         {rule.objects && <div className="small quiet">{rule.objects.join(', ')}</div>}
       </td>
-      <td><HealthMark state={rule.severity} /></td>
+      <td><StatusBadge tone={severityTone(rule.severity)} /></td>
       <td>{firesText(rule)}</td>
       <td className="right">
         {may(cluster, 'developer') && <a href={rule.defined ? href(definition, { tab: 'form' }) : customizeAt(cluster.id, rule)} aria-label={`${action}: ${name}`}>{action}</a>}

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../api/types'
 import { href, type Route } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { t } from '../../text'
 import { EventList } from './EventList'
 import './alerts.css'
@@ -10,13 +10,11 @@ export default function Timeline({ cluster, route }: { cluster: Cluster; route: 
   const { incident } = route.query
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow">
-          <h1>{t('place.timeline')}</h1>
-          {incident && <div className="quiet">{t('alerts.incident')} <code>{incident}</code> · <a href={href(['c', cluster.id, 'timeline'])}>{t('alerts.allEvents')}</a></div>}
-        </div>
-        <div className="actions"><CopyCommand cluster={cluster} words={['alerts', 'events', ...(incident ? ['--incident', incident] : [])]} /></div>
-      </div>
+      <PageHeader
+        title={t('place.timeline')}
+        help={incident && <div className="quiet">{t('alerts.incident')} <code>{incident}</code> · <a href={href(['c', cluster.id, 'timeline'])}>{t('alerts.allEvents')}</a></div>}
+        command={{ cluster, words: ['alerts', 'events', ...(incident ? ['--incident', incident] : [])] }}
+      />
       <EventList cluster={cluster} incident={incident} limit={100} paged />
     </div>
   )

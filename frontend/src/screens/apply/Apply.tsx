@@ -20,6 +20,7 @@ import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { pickFiles } from '../../shared/ui/file'
 import { notifyFailure } from '../../shared/ui/notice'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Loading } from '../../shared/ui/states'
 import { t } from '../../text'
 
@@ -47,7 +48,7 @@ export default function Apply({ cluster }: { cluster: Cluster }) {
   }
   return (
     <div className="page">
-      <div className="head"><div className="grow"><h1>{t('place.apply')}</h1><div className="quiet">{t('apply.help')}</div></div></div>
+      <PageHeader title={t('place.apply')} help={t('apply.help')} />
       <div className="drop">
         <span>{t('apply.drop')}</span>
         <Button data-new onClick={() => pick(false)}>{t('apply.files')}</Button>

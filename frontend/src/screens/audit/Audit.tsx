@@ -7,7 +7,7 @@ import type { AuditEntry, Cluster } from '../../api/types'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { filterOf, times } from '../../shared/list/filter'
 import { href, replace, type Route } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Loading } from '../../shared/ui/states'
 import { Tabs } from '../../shared/ui/Tabs'
 import { At } from '../../shared/ui/time'
@@ -27,16 +27,14 @@ export default function Audit({ cluster, route }: { cluster: Cluster; route: Rou
   const filter = filterOf(names, route.query)
   return (
     <div className="page full">
-      <div className="head">
-        <div className="grow"><h1>{t('place.audit')}</h1><div className="quiet">{t('audit.help')}</div></div>
-        {tab === 'log' && (
-          <div className="actions">
-            <CopyCommand cluster={cluster} words={['audit', ...names.flatMap((name) => (name !== 'to' && filter[name] ? [name === 'from' ? '--since' : '--' + name, filter[name]] : []))]} />
-            <Button variant="default" title={t('audit.looks')} leftSection={<RefreshCw size={14} aria-hidden />} onClick={() => void queries.resetQueries({ queryKey: ['audit', cluster.id] })}>{t('audit.again')}</Button>
-            <Download cluster={cluster.id} filter={times(filter)} />
-          </div>
-        )}
-      </div>
+      <PageHeader
+        title={t('place.audit')}
+        help={t('audit.help')}
+        command={tab === 'log' && { cluster, words: ['audit', ...names.flatMap((name) => (name !== 'to' && filter[name] ? [name === 'from' ? '--since' : '--' + name, filter[name]] : []))] }}
+      >
+        {tab === 'log' && <Button variant="default" title={t('audit.looks')} leftSection={<RefreshCw size={14} aria-hidden />} onClick={() => void queries.resetQueries({ queryKey: ['audit', cluster.id] })}>{t('audit.again')}</Button>}
+        {tab === 'log' && <Download cluster={cluster.id} filter={times(filter)} />}
+      </PageHeader>
       <Tabs label={t('place.audit')} now={tab} tabs={[['log', t('audit.log')], ['verify', t('audit.verify')]]} onTab={(next) => replace(href(['c', cluster.id, 'audit'], { ...route.query, tab: next === 'log' ? undefined : next }))} />
       {tab === 'log' ? <Log cluster={cluster.id} route={route} /> : <Verify cluster={cluster} />}
     </div>

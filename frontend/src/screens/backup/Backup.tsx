@@ -11,6 +11,7 @@ import type { Cluster, InspectedBackup } from '../../api/types'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { fileName, pickFiles } from '../../shared/ui/file'
 import { notify } from '../../shared/ui/notice'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Panel } from '../../shared/ui/Panel'
 import { Failed, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
@@ -26,7 +27,7 @@ export default function Backup({ cluster }: { cluster: Cluster }) {
   const status = useStatus(cluster.id)
   return (
     <div className="page">
-      <div className="head"><div className="grow"><h1>{t('place.backup')}</h1><div className="quiet">{t('backup.help')}</div></div></div>
+      <PageHeader title={t('place.backup')} help={t('backup.help')} />
       <Shown of={status}>
         {({ last_backup: last, odb }) => last
           ? <div className="box"><strong>{t('backup.last')}</strong> <Ago at={last.at} /> · <At at={last.at} /> · {t('history.revision', { n: last.revision })} · {last.by || t('backup.stopped')}</div>

@@ -7,7 +7,7 @@ import { nodePath } from '../../shared/nodes/node'
 import { rotationText } from '../../shared/nodes/rotation'
 import { href } from '../../shared/router/router'
 import { most, Rest } from '../../shared/ui/Rest'
-import { StateMark } from '../../shared/ui/State'
+import { StateBadge, StatusBadge } from '../../shared/ui/Status'
 import { Ago, For } from '../../shared/ui/time'
 import { millis, number, t } from '../../text'
 
@@ -57,7 +57,7 @@ function Row({ cluster, of, node, acting, ask }: { cluster: Cluster; of: Backend
     <tr data-backend={of.name} data-state={of.state}>
       <td><a href={href(nodePath(cluster.id, of.name))}>{of.name}</a></td>
       <td className="whole">
-        {of.state === 'up' || of.state === 'down' ? <StateMark state={of.state} /> : <span className={'rotation ' + of.state}>{rotationText(of.state)}</span>}
+        {of.state === 'up' || of.state === 'down' ? <StateBadge state={of.state} /> : <StatusBadge tone="paused" label={rotationText(of.state)} />}
         <div className="small quiet"><For at={of.since} /></div>
       </td>
       {acting && <td>{node && <Acts cluster={cluster} node={node} ask={ask} />}</td>}
@@ -70,7 +70,7 @@ function Row({ cluster, of, node, acting, ask }: { cluster: Cluster; of: Backend
       <td className="right">{of.ejections > 0 ? <b className="warn-text">{number(of.ejections)}</b> : 0}</td>
       <td className="whole">
         {of.checked_at ? <Ago at={of.checked_at} /> : '–'}
-        {of.check_error ? <div className="small bad-text" title={of.check_error}>{t('state.down')}</div> : of.checked_at && <div className="small quiet">{millis(of.check_ms ?? 0)} ms</div>}
+        {of.check_error ? <div className="small bad-text" title={of.check_error}>{t('status.unreachable')}</div> : of.checked_at && <div className="small quiet">{millis(of.check_ms ?? 0)} ms</div>}
       </td>
     </tr>
   )

@@ -6,8 +6,8 @@ import { sees } from '../../api/role'
 import type { Balancer, Cluster } from '../../api/types'
 import { Drains, useActs } from '../../shared/nodes/Acts'
 import { href, type Route } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Missing } from '../../shared/ui/Missing'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { number, t } from '../../text'
 import { Backends } from './Backends'
@@ -20,13 +20,9 @@ export default function BalancerScreen({ cluster, route }: { cluster: Cluster; r
   const { ask, dialog } = useActs(cluster, nodes)
   return (
     <div className="page full" style={{ overflowY: 'auto' }}>
-      <div className="head">
-        <div className="grow"><h1>{t('place.balancer')}</h1><div className="quiet">{t('balancer.help')}</div></div>
-        <div className="actions">
-          <CopyCommand cluster={cluster} words={['lb', 'show']} />
-          <Button component="a" variant="default" href={href(['c', cluster.id, 'd', 'balancer'])}>{t('balancer.settings')}</Button>
-        </div>
-      </div>
+      <PageHeader title={t('place.balancer')} help={t('balancer.help')} command={{ cluster, words: ['lb', 'show'] }}>
+        <Button component="a" variant="default" href={href(['c', cluster.id, 'd', 'balancer'])}>{t('balancer.settings')}</Button>
+      </PageHeader>
       {dialog}
       <Drains cluster={cluster} nodes={nodes} ask={ask} />
       <Shown of={balancer}>

@@ -7,6 +7,7 @@ import { call, problemOf } from '../../api/http'
 import type { Cluster, Parsed, SaveCluster, Shown } from '../../api/types'
 import { isSetupLink } from '../../shared/router/link'
 import { go, href } from '../../shared/router/router'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Failed, Loading } from '../../shared/ui/states'
 import { t } from '../../text'
 import { ClusterFields, tidied } from './ClusterFields'
@@ -27,7 +28,7 @@ export function AddCluster({ link, by }: { link: string; by: string }) {
   })
   return (
     <div className="page" style={{ maxWidth: way === 'file' ? 900 : 680, margin: '0 auto', width: '100%' }}>
-      <div className="head"><div><h1>{t('add.title')}</h1></div></div>
+      <PageHeader title={t('add.title')} />
       <Tabs value={way} onChange={(next) => setWay(next ?? 'link')} keepMounted={false}>
         <Tabs.List mb="md">
           <Tabs.Tab value="link">{t('add.by.link')}</Tabs.Tab>

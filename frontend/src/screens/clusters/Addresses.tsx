@@ -4,8 +4,8 @@ import { Button } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
 import { lookAt } from '../../api/clusters'
 import type { Cluster, Shown } from '../../api/types'
-import { StateMark } from '../../shared/ui/State'
 import { Failed } from '../../shared/ui/states'
+import { StateBadge, StatusBadge } from '../../shared/ui/Status'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
 
@@ -20,7 +20,7 @@ export function Addresses({ cluster }: { cluster: Cluster }) {
         {cluster.addresses.map((one) => (
           <li key={one.url} className="box" style={{ padding: 'var(--sb-2) var(--sb-3)', marginBottom: 'var(--sb-2)' }}>
             <div className="row wrap">
-              <StateMark state={one.state} />
+              <StateBadge state={one.state} />
               <code className="grow">{one.url}</code>
               {one.in_use && <span className="tag">{t('address.inUse')}</span>}
               <span className="quiet small">{one.at ? <>{t('address.tried')} <Ago at={one.at} /></> : t('address.untried')}</span>
@@ -38,5 +38,5 @@ export function Addresses({ cluster }: { cluster: Cluster }) {
 function Looked({ one }: { one: Shown | undefined }) {
   if (!one) return null
   const text = one.matches ? t('address.looked.good') : one.reachable ? t('address.looked.bad') : t('address.looked.none')
-  return <div className="small" role="status"><StateMark state={one.matches ? 'up' : 'down'} /> {text}{!one.matches && one.why && `: ${one.why}`}</div>
+  return <div className="small" role="status"><StatusBadge tone={one.matches ? 'ok' : 'critical'} iconOnly /> {text}{!one.matches && one.why && `: ${one.why}`}</div>
 }

@@ -8,6 +8,7 @@ import type { Cluster, SaveCluster } from '../../api/types'
 import { go, href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { notify, notifyFailure } from '../../shared/ui/notice'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Failed } from '../../shared/ui/states'
 import { same } from '../../shared/values/diff'
 import { t } from '../../text'
@@ -53,10 +54,9 @@ export function EditCluster({ cluster }: { cluster: Cluster }) {
   const faults = act.isError ? (problemOf(act.error).errors ?? []) : []
   return (
     <div className="page" style={{ maxWidth: 640, width: '100%' }}>
-      <div className="head">
-        <div className="grow"><h1>{t('settings.title')}</h1><div className="quiet">{t('settings.help')}</div></div>
-        <div className="actions"><Button variant="light" color="red" onClick={() => { act.reset(); setRemoving(true) }}>{t('settings.remove')}</Button></div>
-      </div>
+      <PageHeader title={t('settings.title')} help={t('settings.help')}>
+        <Button variant="light" color="red" onClick={() => { act.reset(); setRemoving(true) }}>{t('settings.remove')}</Button>
+      </PageHeader>
       <ChangedAuthority cluster={cluster} stored={stored} />
       <form style={{ display: 'grid', gap: 'var(--sb-3)' }} onSubmit={(event) => { event.preventDefault(); act.mutate(value) }}>
         <ClusterFields value={value} onChange={setValue} fault={(pointer) => faults.find((one) => one.pointer.startsWith(pointer))?.message} />

@@ -8,6 +8,7 @@ import type { Cluster, FiguresRange } from '../../api/types'
 import { DataTable } from '../../shared/list/DataTable'
 import { href, replace } from '../../shared/router/router'
 import { notify, notifyFailure } from '../../shared/ui/notice'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank } from '../../shared/ui/states'
 import { Tabs } from '../../shared/ui/Tabs'
 import { t } from '../../text'
@@ -39,10 +40,9 @@ export function Home({ clusters, tab }: { clusters: Cluster[]; tab: string | und
   const setUp = <Button variant="default" component="a" href={href(['setup'])}>{t('setup.title')}</Button>
   return (
     <div className="page full">
-      <div className="head">
-        <div className="grow">
-          <h1>{t('home.title')}</h1>
-          {clusters.length > 0 && (
+      <PageHeader
+        title={t('home.title')}
+        help={clusters.length > 0 && (
             <div className="row wrap">
               <span className="quiet">{t('home.all', { n: clusters.length })} · {t('home.worst')} · {t('home.period')}</span>
               <span className="chips" role="group" aria-label={t('home.summary')}>
@@ -52,9 +52,10 @@ export function Home({ clusters, tab }: { clusters: Cluster[]; tab: string | und
               </span>
             </div>
           )}
-        </div>
-        <div className="actions">{clusters.length > 1 && <Button variant="default" component="a" href={href(['compare'])}>{t('drift.title')}</Button>}{clusters.length > 0 && <>{setUp}{add}</>}</div>
-      </div>
+      >
+        {clusters.length > 1 && <Button variant="default" component="a" href={href(['compare'])}>{t('drift.title')}</Button>}
+        {clusters.length > 0 && <>{setUp}{add}</>}
+      </PageHeader>
       <LocalCluster clusters={clusters} />
       {clusters.length > 0 && <Tabs label={t('home.title')} now={showsAlerts ? 'alerts' : 'clusters'} tabs={[['clusters', t('home.title')], ['alerts', t('home.alertsN', { n: alerts.length })]]} onTab={(next) => replace(href([], { tab: next === 'alerts' ? next : undefined }))} />}
       {showsAlerts ? <HomeAlerts rows={alerts} /> : (

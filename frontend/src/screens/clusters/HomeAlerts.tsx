@@ -1,9 +1,9 @@
 // The alert list for all clusters.
 import { CircleCheck } from 'lucide-react'
 import { useMemo } from 'react'
-import { HealthMark } from '../../shared/health/HealthMark'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { Blank } from '../../shared/ui/states'
+import { severityTone, StatusBadge } from '../../shared/ui/Status'
 import { For } from '../../shared/ui/time'
 import { t } from '../../text'
 import type { AlertRow } from './allFindings'
@@ -15,7 +15,7 @@ const columnsOf = (): ShownColumn<AlertRow>[] => [
   { id: 'title', title: t('overview.attention'), standard: true, least: 240, value: (row) => row.title },
   { id: 'cluster', title: t('column.cluster'), standard: true, width: 140, value: (row) => row.cluster.name },
   { id: 'environment', title: t('column.environment'), width: 110, value: (row) => row.cluster.environment },
-  { id: 'severity', title: t('column.state'), standard: true, width: 110, value: (row) => t(row.severity === 'critical' ? 'health.state.critical' : 'health.state.warning'), show: (row) => <HealthMark state={row.severity} /> },
+  { id: 'severity', title: t('column.state'), standard: true, width: 110, value: (row) => t(row.severity === 'critical' ? 'status.critical' : 'status.warning'), show: (row) => <StatusBadge tone={severityTone(row.severity)} /> },
   { id: 'cause', title: t('overview.why'), standard: true, least: 200, value: (row) => row.cause, show: (row) => <span title={row.cause}>{row.cause}</span> },
   { id: 'since', title: t('column.since'), standard: true, width: 96, value: (row) => row.since, show: (row) => row.since && <For at={row.since} /> },
 ]

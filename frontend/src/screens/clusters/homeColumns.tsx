@@ -7,7 +7,8 @@ import { ClusterHealthMark } from '../../shared/health/HealthMark'
 import type { ShownColumn } from '../../shared/list/DataTable'
 import { failedAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
-import { StateMark } from '../../shared/ui/State'
+import { ClusterTile } from '../../shared/ui/ClusterTile'
+import { StateBadge, stateText } from '../../shared/ui/Status'
 import { Ago, For } from '../../shared/ui/time'
 import { number, t } from '../../text'
 import { currentHealth, findingCount, stateOf } from './health'
@@ -23,19 +24,18 @@ function figure(row: Cluster, section: string, value: ReactNode, bad = false, to
   return <a className={'plainly' + (old ? ' old-figure' : '')} tabIndex={-1} style={bad ? { color: 'var(--sb-down)' } : undefined} href={to}>{value}</a>
 }
 
-const downNames = (row: Cluster) => known(row)?.connections_down?.map((one) => `${one.name}: ${one.error ?? t('state.down')}`).join('\n')
+const downNames = (row: Cluster) => known(row)?.connections_down?.map((one) => `${one.name}: ${one.error ?? t('status.unreachable')}`).join('\n')
 
 const digits = (value: number) => (value >= 100 || Number.isInteger(value) ? 0 : 1)
 const shown = (value: number | undefined) => (value === undefined ? undefined : number(value, digits(value)))
 
-const states = { down: 'state.down', critical: 'health.state.critical', unknown: 'state.unknown', warning: 'health.state.warning', signedOut: 'state.signedOut', stopped: 'state.stopped', up: 'state.up', ok: 'health.state.ok' } as const
-const stateText = (row: Cluster) => t(Object.entries(states).find(([state]) => state === stateOf(row))?.[1] ?? 'health.state.warning')
+const states = ['down', 'critical', 'unknown', 'warning', 'signedOut', 'stopped', 'ok']
 
 /** lastHour returns the statistics that have been loaded for a row, for sorting, filters and CSV. */
 export function columnsOfHome(lastHour: (row: Cluster) => FiguresRange | undefined, promotion: ShownColumn<Cluster>[] = []): ShownColumn<Cluster>[] {
   return [
     { id: 'name', title: t('column.cluster'), standard: true, value: (row) => row.name, width: 164, show: (row) => <Name row={row} /> },
-    { id: 'state', title: t('column.state'), standard: true, value: stateText, options: Object.values(states).map((key) => t(key)), width: 128, show: (row) => <State row={row} /> },
+    { id: 'state', title: t('column.state'), standard: true, value: (row) => stateText(stateOf(row)), options: states.map(stateText), width: 136, show: (row) => <State row={row} /> },
     { id: 'findings', title: t('overview.attention'), standard: true, least: 168, value: findingCount, show: (row) => <Findings row={row} /> },
     ...promotion,
     { id: 'requests', title: t('chart.requests'), standard: true, width: 76, value: (row) => lastHour(row)?.all.count, show: (row) => <Trend cluster={row} of="requests" /> },
@@ -56,7 +56,7 @@ export function columnsOfHome(lastHour: (row: Cluster) => FiguresRange | undefin
     { id: 'environment', title: t('column.environment'), value: (row) => row.environment, width: 110 },
     { id: 'tag', title: t('column.tag'), value: (row) => row.tag, width: 100 },
     { id: 'account', title: t('column.account'), value: (row) => row.signed_in_as, width: 110, show: (row) => row.signed_in_as || <a className="plainly quiet" tabIndex={-1} href={href(['c', row.id, 'sign-in'])}>{t('home.signedOut')}</a> },
-    { id: 'odb', title: t('column.odb'), value: (row) => known(row)?.odb.state, width: 100, show: (row) => { const odb = known(row)?.odb; return odb ? <StateMark state={odb.state} /> : '' } },
+    { id: 'odb', title: t('column.odb'), value: (row) => known(row)?.odb.state, width: 100, show: (row) => { const odb = known(row)?.odb; return odb ? <StateBadge state={odb.state} /> : '' } },
     { id: 'known', title: t('home.known'), value: (row) => row.status?.at, width: 104, show: (row) => <Ago at={row.status?.at} /> },
     { id: 'why', title: t('overview.why'), value: (row) => row.why, least: 160, show: (row) => <span title={row.why}>{row.why}</span> },
     { id: 'version', title: t('column.release'), value: (row) => known(row)?.version, width: 100 },
@@ -72,8 +72,7 @@ const versionsOf = (row: Cluster) => [...new Set([known(row)?.version, ...row.st
 function Name({ row }: { row: Cluster }) {
   return (
     <>
-      <span className="dot" style={{ background: row.colour || 'var(--sb-accent)', display: 'inline-block', marginRight: 'var(--sb-2)' }} />
-      {row.name}
+      <ClusterTile cluster={row} /> {row.name}
       <span className="home-second">
         {row.protected && <span className="tag" style={{ color: 'var(--sb-down)' }}>{t('add.protected')}</span>}
         {row.environment && <span className="tag">{row.environment}</span>}

@@ -13,8 +13,8 @@ import { SourceChanges } from '../../shared/changes/SourceChanges'
 import { fieldsOfKind } from '../../shared/form/model'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { go, href, replace, type Route } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { kindName } from '../../shared/ui/kinds'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Loading, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { number, t } from '../../text'
@@ -36,10 +36,11 @@ export default function CompareClusters({ clusters, route }: { clusters: Cluster
     replace(href(['compare'], { a: a.cluster?.id, at: query.at, b: b.cluster?.id, bt: query.bt, only: query.only, ...change }))
   return (
     <div className="page full">
-      <div className="head">
-        <div className="grow"><h1>{t('drift.title')}</h1><div className="quiet">{t('drift.help')}</div></div>
-        <div className="actions">{a.cluster && b.cluster && <CopyCommand cluster={a.cluster} words={['export']} then={{ cluster: b.cluster, words: ['plan', '-f', '-', '--prune'] }} />}</div>
-      </div>
+      <PageHeader
+        title={t('drift.title')}
+        help={t('drift.help')}
+        command={a.cluster && b.cluster && { cluster: a.cluster, words: ['export'], then: { cluster: b.cluster, words: ['plan', '-f', '-', '--prune'] } }}
+      />
       <div className="tools bottom">
         <Pick label={t('drift.a')} side={a} clusters={clusters} onChange={(id) => show({ a: id, at: undefined })} onRevision={(at) => show({ at })} />
         <Button variant="default" onClick={() => show({ a: b.cluster?.id, at: query.bt, b: a.cluster?.id, bt: query.at })}>{t('compare.swap')}</Button>

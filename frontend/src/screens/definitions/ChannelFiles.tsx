@@ -13,6 +13,7 @@ import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { notify, notifyFailure } from '../../shared/ui/notice'
 import { Panel } from '../../shared/ui/Panel'
 import { Shown } from '../../shared/ui/states'
+import { StatusBadge } from '../../shared/ui/Status'
 import { Ago } from '../../shared/ui/time'
 import { useSettled } from '../../shared/ui/useSettled'
 import { bytes, t } from '../../text'
@@ -61,7 +62,7 @@ function Table({ cluster, files: { failed, processing, waiting, errors }, search
   )
 }
 
-const states = { failed: 'critical', needs_marker: 'warning', processing: 'accent', waiting: undefined } as const
+const states = { failed: 'critical', needs_marker: 'warning', processing: 'running', waiting: 'waiting' } as const
 
 function Row({ cluster, file }: { cluster: Cluster; file: ChannelFile }) {
   const state = Object.hasOwn(states, file.state) ? file.state as keyof typeof states : 'waiting'
@@ -69,7 +70,7 @@ function Row({ cluster, file }: { cluster: Cluster; file: ChannelFile }) {
   return (
     <tr>
       <td>{file.name}{file.node && <div className="quiet small">{file.node}</div>}</td>
-      <td><span className="badge" data-tone={states[state]}>{t(`objects.files.state.${state}`)}</span></td>
+      <td><StatusBadge tone={states[state]} label={t(`objects.files.state.${state}`)} /></td>
       <td className="right">{bytes(file.size)}</td>
       <td><Ago at={file.failed ?? file.modified} /></td>
       <td>{file.cid ? <a href={traceAt(cluster.id, file.cid)}>{cause || file.cid}</a> : cause}</td>

@@ -21,6 +21,7 @@ import { Confirm } from '../../shared/ui/Confirm'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { kindName, kindPlural, newKindText } from '../../shared/ui/kinds'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { most, Rest } from '../../shared/ui/Rest'
 import { Blank, Failed, Loading, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
@@ -111,27 +112,22 @@ function Head({ cluster, kind, definition }: { cluster: Cluster; kind: Kind; def
   ])
   return (
     <>
-      <div className="head">
-        <div className="grow">
-          <h1>{definition.name}</h1>
-          <div className="quiet small">{t('definition.version', { version: definition.version, revision: definition.revision })} · <Ago at={definition.updated} /></div>
-        </div>
-        <div className="actions">
-          <Button variant="subtle" color="gray" onClick={() => void copyText(appLink(cluster))}>{t('definition.link')}</Button>
-          <CopyCommand cluster={cluster} words={['get', ...at, '-o', 'yaml']} />
-          {scope && sees(cluster, 'support') && <Button variant="default" component="a" href={messagesAt(cluster.id, { [scope]: definition.name })}>{t('messages.button')}</Button>}
-          {pings && <Button variant="default" loading={ping.isPending} onClick={() => ping.mutate()}>{t('ping.now')}</Button>}
-          <KindActions cluster={cluster} definition={definition} />
-          {others && <Button variant="default" component="a" href={toOther}>{t('drift.copyThis')}</Button>}
-          {writes && (
-            <>
-              <Button variant="default" component="a" href={copy}>{t('definition.copy')}</Button>
-              {!kind.fixed && <Button variant="default" onClick={() => setAsk('rename')}>{t('definition.rename')}</Button>}
-              <Button variant="light" color="red" onClick={() => setAsk('delete')}>{t('action.delete')}</Button>
-            </>
-          )}
-        </div>
-      </div>
+      <PageHeader
+        title={definition.name}
+        help={<div className="quiet small">{t('definition.version', { version: definition.version, revision: definition.revision })} · <Ago at={definition.updated} /></div>}
+        command={{ cluster, words: ['get', ...at, '-o', 'yaml'] }}
+        menu={[
+          others && { title: t('drift.copyThis'), to: toOther },
+          writes && { title: t('definition.copy'), to: copy },
+          writes && !kind.fixed && { title: t('definition.rename'), run: () => setAsk('rename') },
+          { title: t('definition.link'), run: () => void copyText(appLink(cluster)) },
+          writes && { title: t('action.delete'), run: () => setAsk('delete'), danger: true },
+        ]}
+      >
+        {scope && sees(cluster, 'support') && <Button variant="default" component="a" href={messagesAt(cluster.id, { [scope]: definition.name })}>{t('messages.button')}</Button>}
+        {pings && <Button variant="default" loading={ping.isPending} onClick={() => ping.mutate()}>{t('ping.now')}</Button>}
+        <KindActions cluster={cluster} definition={definition} />
+      </PageHeader>
       {ping.isError && <Failed error={ping.error} />}
       {ping.data && (
         <div className={'box ' + (ping.data.ok ? '' : 'bad')} role="status">
@@ -242,10 +238,9 @@ export function NewDefinition({ cluster, kind, query, view }: { cluster: Cluster
   const other = view === 'form' ? 'yaml' : 'form'
   return (
     <div className="page">
-      <div className="head">
-        <h1 className="grow">{newKindText(kind)}</h1>
-        <div className="actions">{may(cluster, writerOf(kind.name)) && <Button variant="default" onClick={() => replace(href(['c', cluster.id, 'new', kind.name], { ...query, tab: other === 'form' ? undefined : other }))}>{t(`tab.${other}`)}</Button>}</div>
-      </div>
+      <PageHeader title={newKindText(kind)}>
+        {may(cluster, writerOf(kind.name)) && <Button variant="default" onClick={() => replace(href(['c', cluster.id, 'new', kind.name], { ...query, tab: other === 'form' ? undefined : other }))}>{t(`tab.${other}`)}</Button>}
+      </PageHeader>
       {!may(cluster, writerOf(kind.name))
         ? <Blank title={t('error.title.forbidden')}><p>{t('role.needs', { role: writerOf(kind.name) })}</p></Blank>
         : from !== ''

@@ -9,9 +9,9 @@ import { type Field, fieldsOfKind } from '../../shared/form/model'
 import { DataTable } from '../../shared/list/DataTable'
 import { useActions } from '../../shared/router/actions'
 import { go, href } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { saveText } from '../../shared/ui/file'
 import { kindPlural, kindTitle, newKindText } from '../../shared/ui/kinds'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { toYAML } from '../../shared/values/yaml'
 import { t } from '../../text'
@@ -36,13 +36,9 @@ export function DefinitionList({ cluster, kind }: { cluster: Cluster; kind: Kind
   ])
   return (
     <div className="page full">
-      <div className="head">
-        <div className="grow">
-          <h1>{kindTitle(kind)}</h1>
-          <div className="quiet">{translated(kind.help)}</div>
-        </div>
-        <div className="actions"><CopyCommand cluster={cluster} words={['list', kind.name]} />{add}</div>
-      </div>
+      <PageHeader title={kindTitle(kind)} help={translated(kind.help)} command={{ cluster, words: ['list', kind.name] }}>
+        {add}
+      </PageHeader>
       {writes && <Drafts cluster={cluster} kind={kind} />}
       <Shown of={definitions}>
         {(rows) => (

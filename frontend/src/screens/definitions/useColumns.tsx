@@ -60,14 +60,14 @@ function healthColumn(findings: FindingsOf, complete: boolean, paused: ReadonlyM
   const disabled = (row: Definition) => getAt(plainSpec(row), ['enabled']) === false
   const value = (row: Definition) => {
     if (disabled(row)) return t('objects.disabled')
-    return paused.has(row.name) ? t('objects.paused') : healthText(findings(row.name, row.spec), complete)
+    return paused.has(row.name) ? t('status.paused') : healthText(findings(row.name, row.spec), complete)
   }
   const show = (row: Definition) => {
     if (disabled(row)) return <span className="quiet">{t('objects.disabled')}</span>
     const reason = paused.get(row.name)
     return reason === undefined ? <ObjectHealth findings={findings(row.name, row.spec)} /> : <PausedMark reason={reason} findings={findings(row.name, row.spec)} />
   }
-  const options = [t('health.state.critical'), t('health.state.warning'), ...(paused.size > 0 ? [t('objects.paused')] : []), healthText([], complete), t('objects.disabled')]
+  const options = [t('status.critical'), t('status.warning'), ...(paused.size > 0 ? [t('status.paused')] : []), healthText([], complete), t('objects.disabled')]
   return { id: '.state', title: t('objects.column.health'), standard: true, width: 96, options, value, show }
 }
 

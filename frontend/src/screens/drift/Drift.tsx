@@ -8,6 +8,7 @@ import type { Cluster, Promotion } from '../../api/types'
 import { byObject, type ChangedObject, keyOf, sourceName, sourcesOf } from '../../shared/drift/drift'
 import { href } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Panel } from '../../shared/ui/Panel'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -21,10 +22,7 @@ export default function Drift({ cluster }: { cluster: Cluster }) {
   const drift = useDrift(cluster.id)
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow"><h1>{t('place.drift')}</h1><div className="quiet">{t('promoted.help')}</div></div>
-        <div className="actions"><CopyCommand cluster={cluster} words={['drift']} /></div>
-      </div>
+      <PageHeader title={t('place.drift')} help={t('promoted.help')} command={{ cluster, words: ['drift'] }} />
       <Shown of={drift} isNew>
         {({ promotions, items }) => (promotions.length === 0
           ? <Blank icon={GitCompareArrows} title={t('promoted.empty')}><p className="quiet">{t('promoted.empty.help')}</p></Blank>

@@ -7,10 +7,10 @@ import * as api from '../../api/operations'
 import { useDefinitions, useKinds } from '../../api/queries'
 import type { Cluster, Kind } from '../../api/types'
 import { copyText } from '../../shared/ui/copy'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { fileName } from '../../shared/ui/file'
 import { kindTitle } from '../../shared/ui/kinds'
 import { notify, notifyFailure } from '../../shared/ui/notice'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Loading, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 import { type Chosen, chosenWords, exportQuery, toggleKind, toggleName } from './exported'
@@ -37,14 +37,10 @@ export default function Export({ cluster }: { cluster: Cluster }) {
   const all = chosen.kinds.length === 0 && chosen.names.length === 0
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow"><h1>{t('place.export')}</h1><div className="quiet">{t('export.help')}</div></div>
-        <div className="actions">
-          <CopyCommand cluster={cluster} words={['export', ...chosenWords(chosen)]} />
-          <Button variant="default" disabled={!text.data} onClick={() => void copyText(text.data ?? '')}>{t('action.copy')}</Button>
-          <Button disabled={!text.data} onClick={() => void save()}>{t('export.save')}</Button>
-        </div>
-      </div>
+      <PageHeader title={t('place.export')} help={t('export.help')} command={{ cluster, words: ['export', ...chosenWords(chosen)] }}>
+        <Button variant="default" disabled={!text.data} onClick={() => void copyText(text.data ?? '')}>{t('action.copy')}</Button>
+        <Button disabled={!text.data} onClick={() => void save()}>{t('export.save')}</Button>
+      </PageHeader>
       <div className="two">
         <Shown of={kinds}>
           {(list) => (

@@ -5,9 +5,10 @@ import { useEffect, useRef, useState } from 'react'
 import { may, sees } from '../../api/role'
 import type { Cluster } from '../../api/types'
 import { FindingList } from '../../shared/health/FindingList'
-import { HealthMark, ObjectHealth } from '../../shared/health/HealthMark'
+import { ObjectHealth } from '../../shared/health/HealthMark'
 import { failedAt, type MessageFilter, messagesAt, runsAt, sourceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
+import { StatusBadge } from '../../shared/ui/Status'
 import { Ago } from '../../shared/ui/time'
 import { number, optionalText, t } from '../../text'
 import { edgeTitle, kindText, messagesOf, messagesOn, pageOf, rateText, stateText, trafficText } from './describe'
@@ -49,7 +50,7 @@ function ElementDetails({ cluster, subject: element, minutes, onChoose }: Props<
   const preset = kind === 'topic' ? { name, spec: { transport: 'topic', topic: { name } } } : { name, spec: {} }
   return (
     <>
-      {state && <p>{element.undefined ? <HealthMark state="warning" label={state} /> : <span className="badge">{state}</span>}</p>}
+      {state && <p>{element.undefined ? <StatusBadge tone="warning" label={state} /> : <span className="badge">{state}</span>}</p>}
       {findings.length > 0 ? <FindingList cluster={cluster} findings={findings} compact /> : !state && !element.failed && <p><ObjectHealth findings={findings} /></p>}
       <Traffic cluster={cluster} of={element} filter={messagesOf(element)} minutes={minutes} />
       <div className="flow-links">

@@ -10,8 +10,8 @@ import type { Cluster, Flow } from '../../api/types'
 import { usePausedItems } from '../../shared/activity/paused'
 import { useHealth } from '../../shared/health/useHealth'
 import { href, replace, type Route } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Missing } from '../../shared/ui/Missing'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { useSettled } from '../../shared/ui/useSettled'
 import { t } from '../../text'
@@ -29,10 +29,7 @@ export default function FlowMap({ cluster, route: { query } }: { cluster: Cluste
   const flow = useQuery({ queryKey: ['c', cluster.id, 'flow'], queryFn: ({ signal }) => api.flow(cluster.id, {}, { signal }), refetchInterval: refreshMs, gcTime: 0 })
   return (
     <div className="page full">
-      <div className="head">
-        <h1 className="grow">{t('place.flow')}</h1>
-        <div className="actions"><CopyCommand cluster={cluster} words={['flow']} /></div>
-      </div>
+      <PageHeader title={t('place.flow')} command={{ cluster, words: ['flow'] }} />
       <Shown of={flow} isNew>{(data) => <Content key={cluster.id} cluster={cluster} flow={data} query={query} />}</Shown>
     </div>
   )

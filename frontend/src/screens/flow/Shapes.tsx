@@ -4,7 +4,7 @@ import { Layers, X } from 'lucide-react'
 import { createElement } from 'react'
 import { severityOf } from '../../api/findings'
 import { titleOf } from '../../shared/health/describe'
-import { HealthMark } from '../../shared/health/HealthMark'
+import { severityTone, StatusBadge } from '../../shared/ui/Status'
 import { number, t } from '../../text'
 import { iconOf, kindText, rateText, stateText, trafficText } from './describe'
 import { pathOf, type Route } from './geometry'
@@ -26,7 +26,7 @@ export function CardShape({ data: { element, repeated, marked, chosen, onFocus }
       aria-pressed={chosen} aria-label={label.join(', ')} title={[...label, element.detail, repeated && t('flow.repeated')].filter(Boolean).join('\n')}
       onFocus={(event) => { if (event.currentTarget.matches(':focus-visible')) onFocus() }}
     >
-      <span className="flow-icon"><ElementIcon element={element} />{severity && <HealthMark state={severity} iconOnly />}</span>
+      <span className="flow-icon"><ElementIcon element={element} />{severity && <StatusBadge tone={severityTone(severity)} iconOnly />}</span>
       <span className="flow-name cut">{element.name}</span>
       <Handle type="target" position={Position.Left} isConnectable={false} />
       <Handle type="source" position={Position.Right} isConnectable={false} />

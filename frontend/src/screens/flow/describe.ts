@@ -21,7 +21,7 @@ export const kindText = ({ kind, workflow }: Element): string => (workflow ? t('
 export function stateText(element: Element): string {
   if (element.undefined) return t(element.kind === 'topic' ? 'flow.noSubscription' : 'flow.undefined')
   if (element.disabled) return t('flow.disabled')
-  return element.paused ? t('objects.paused') : ''
+  return element.paused ? t('status.paused') : ''
 }
 
 /** A rate covers one minute, so a low one is a whole number of calls per minute. */

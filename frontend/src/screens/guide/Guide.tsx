@@ -7,6 +7,7 @@ import { useSaveWarnings } from '../../shared/form/useWarnings'
 import { Warnings } from '../../shared/changes/Warnings'
 import { newKey } from '../../shared/connections/apiKey'
 import { ownZone } from '../../shared/jobs/zones'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 import { create, stepsOf } from './create'
@@ -34,7 +35,7 @@ export default function Guide({ cluster, service, source }: { cluster: Cluster; 
   }
   return (
     <div className="page">
-      <div className="head"><div className="grow"><h1>{t('guide.extend', { service })}</h1><div className="quiet">{t('guide.extend.help')}</div></div></div>
+      <PageHeader title={t('guide.extend', { service })} help={t('guide.extend.help')} />
       <Shown of={existing}>{form}</Shown>
     </div>
   )

@@ -9,6 +9,7 @@ import { href } from '../../shared/router/router'
 import { quote } from '../../shared/ui/command'
 import { Copyable } from '../../shared/ui/Copyable'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Panel } from '../../shared/ui/Panel'
 import { t } from '../../text'
 import { stepsOf } from './create'
@@ -32,13 +33,10 @@ export function Result({ cluster, created, onRestart }: { cluster: Cluster; crea
   const at = (path: string[], query = {}) => href(['c', cluster.id, ...path], query)
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow"><h1 ref={heading} tabIndex={-1} className="guide-title">{t(problems.length === 0 ? 'guide.ready' : 'guide.inactive', { name: choices.name })}</h1></div>
-        <div className="actions">
-          <Button variant="default" onClick={onRestart}>{t('guide.another')}</Button>
-          <Button variant="default" component="a" href={at(['flow'], { focus: `service/${plan.service}` })}>{t('guide.flow')}</Button>
-        </div>
-      </div>
+      <PageHeader title={t(problems.length === 0 ? 'guide.ready' : 'guide.inactive', { name: choices.name })} titleRef={heading}>
+        <Button variant="default" onClick={onRestart}>{t('guide.another')}</Button>
+        <Button variant="default" component="a" href={at(['flow'], { focus: `service/${plan.service}` })}>{t('guide.flow')}</Button>
+      </PageHeader>
       <div className="guide-result">
         <Progress cluster={cluster} steps={steps} done={steps.length} />
         {problems.map((problem) => <div key={problem} className="box warn" role="alert">{problem}</div>)}

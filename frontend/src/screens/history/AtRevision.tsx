@@ -9,6 +9,7 @@ import { href } from '../../shared/router/router'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
 import { unsealed } from '../../shared/values/diff'
@@ -30,19 +31,13 @@ export default function AtRevision({ cluster, revision }: { cluster: Cluster; re
   const columns = useMemo(() => columnsOf(kinds, setShown), [kinds])
   return (
     <div className="page full">
-      <div className="head">
-        <div className="grow">
-          <h1>{t('state.title', { n: revision })}</h1>
-          <div className="quiet">{about.data && <>{about.data.actor}, <At at={about.data.at} />{about.data.reason && ` · ${about.data.reason}`}</>}</div>
-        </div>
-        <div className="actions">
-          {revision > 1 && <Button component="a" variant="default" href={href(['c', cluster.id, 'history', String(revision - 1)])}>{t('state.before')}</Button>}
-          <Button component="a" variant="default" href={href(['c', cluster.id, 'history', String(revision + 1)])}>{t('state.after')}</Button>
-          <Button variant="default" onClick={() => setOwn(true)}>{t('state.own')}</Button>
-          <Button component="a" variant="default" href={href(['c', cluster.id, 'history', 'compare'], { from: String(revision) })}>{t('history.compareNow')}</Button>
-          {may(cluster, 'developer') && <Button variant="default" onClick={() => setBack(true)}>{t('history.go')}</Button>}
-        </div>
-      </div>
+      <PageHeader title={t('state.title', { n: revision })} help={about.data && <>{about.data.actor}, <At at={about.data.at} />{about.data.reason && ` · ${about.data.reason}`}</>}>
+        {revision > 1 && <Button component="a" variant="default" href={href(['c', cluster.id, 'history', String(revision - 1)])}>{t('state.before')}</Button>}
+        <Button component="a" variant="default" href={href(['c', cluster.id, 'history', String(revision + 1)])}>{t('state.after')}</Button>
+        <Button variant="default" onClick={() => setOwn(true)}>{t('state.own')}</Button>
+        <Button component="a" variant="default" href={href(['c', cluster.id, 'history', 'compare'], { from: String(revision) })}>{t('history.compareNow')}</Button>
+        {may(cluster, 'developer') && <Button variant="default" onClick={() => setBack(true)}>{t('history.go')}</Button>}
+      </PageHeader>
       <Shown of={state}>
         {(found) => <DataTable name="state" label={t('state.title', { n: revision })} rows={found.definitions} columns={columns} id={id} text={text} empty={<Blank title={t('state.empty')} />} />}
       </Shown>

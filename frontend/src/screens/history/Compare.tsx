@@ -6,7 +6,7 @@ import type { Cluster } from '../../api/types'
 import { Changes } from '../../shared/changes/Changes'
 import { RollBack } from '../../shared/changes/RollBack'
 import { href, replace, type Route } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
@@ -24,10 +24,7 @@ export default function Compare({ cluster, route }: { cluster: Cluster; route: R
   }
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow"><h1>{t('compare.title')}</h1><div className="quiet">{t('compare.help')}</div></div>
-        <div className="actions"><CopyCommand cluster={cluster} words={['diff', String(from), to !== undefined && String(to)]} /></div>
-      </div>
+      <PageHeader title={t('compare.title')} help={t('compare.help')} command={{ cluster, words: ['diff', String(from), to !== undefined && String(to)] }} />
       <form className="tools bottom" onSubmit={(event) => { event.preventDefault(); show(whole(typed.from) ?? 0, whole(typed.to)) }}>
         <NumberInput w={130} label={t('compare.from')} min={0} allowDecimal={false} value={typed.from} onChange={(value) => setTyped({ ...typed, from: value })} />
         <NumberInput w={130} label={t('compare.to')} placeholder={t('compare.newest')} min={0} allowDecimal={false} value={typed.to} onChange={(value) => setTyped({ ...typed, to: value })} />

@@ -12,6 +12,7 @@ import { withShortHashes } from '../../shared/changes/versions'
 import { filterOf, times, useFilter } from '../../shared/list/filter'
 import { href, replace, type Route } from '../../shared/router/router'
 import { kindName } from '../../shared/ui/kinds'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Loading, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
 import { t } from '../../text'
@@ -32,7 +33,7 @@ export default function History({ cluster, route }: { cluster: Cluster; route: R
   const [low, high] = [...picked].sort((a, b) => a - b)
   return (
     <div className="page">
-      <div className="head"><div className="grow"><h1>{t('place.history')}</h1><div className="quiet">{t('history.help')}</div></div></div>
+      <PageHeader title={t('place.history')} help={t('history.help')} />
       <FilterForm cluster={cluster} filter={filter} put={put} />
       <div className="tools" style={{ minHeight: 30 }}>
         {picked.length === 0 && <span className="quiet small">{t('history.pick')}</span>}

@@ -7,8 +7,10 @@ import type { Cluster, IntegrationSummary } from '../../api/types'
 import { go } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { t } from '../../text'
 import { Delete } from './Delete'
+import { Mark } from './marks'
 import { Promote } from './Promote'
 import { editorAt, useControl } from './queries'
 
@@ -25,8 +27,42 @@ function actionsOf(cluster: Cluster, of: IntegrationSummary): Action[] {
   return actions.filter((action) => offered[action])
 }
 
-/** With `compact`, the actions are in a menu. */
-export function Actions({ cluster, of, compact = false }: { cluster: Cluster; of: IntegrationSummary; compact?: boolean }): ReactNode {
+interface Props {
+  cluster: Cluster
+  of: IntegrationSummary
+}
+
+/** The header of an integration's page. */
+export function IntegrationHeader({ cluster, of }: Props): ReactNode {
+  const { offered, start, pending, dialogs } = useIntegrationActions({ cluster, of })
+  const rare = offered.filter((action) => action === 'promote' || action === 'delete')
+  return (
+    <>
+      <PageHeader title={of.name} status={<Mark state={of.state} />} menu={rare.map((action) => ({ title: t(`integrations.${action}`), run: () => start(action), danger: action === 'delete' }))}>
+        {offered.filter((action) => !rare.some((one) => one === action)).map((action) => (
+          <Button key={action} variant={action === (of.paused ? 'resume' : 'edit') ? 'filled' : 'default'} loading={pending === action} onClick={() => start(action)}>{t(`integrations.${action}`)}</Button>
+        ))}
+      </PageHeader>
+      {dialogs}
+    </>
+  )
+}
+
+/** The menu of an integration's row. */
+export function Actions({ cluster, of }: Props): ReactNode {
+  const { offered, start, pending, dialogs } = useIntegrationActions({ cluster, of })
+  return offered.length > 0 && (
+    <>
+      <Menu position="bottom-end">
+        <Menu.Target><ActionIcon variant="subtle" loading={pending !== undefined} aria-label={t('integrations.actionsFor', { name: of.name })}><Ellipsis size={16} aria-hidden /></ActionIcon></Menu.Target>
+        <Menu.Dropdown>{offered.map((action) => <Menu.Item key={action} onClick={() => start(action)}>{t(`integrations.${action}`)}</Menu.Item>)}</Menu.Dropdown>
+      </Menu>
+      {dialogs}
+    </>
+  )
+}
+
+function useIntegrationActions({ cluster, of }: Props) {
   const { name } = of
   const [dialog, setDialog] = useState<Action>()
   const control = useControl(cluster, name)
@@ -36,17 +72,8 @@ export function Actions({ cluster, of, compact = false }: { cluster: Cluster; of
     else if (action === 'run' || action === 'resume') control.mutate(action)
     else setDialog(action)
   }
-  const offered = actionsOf(cluster, of)
-  return offered.length > 0 && (
+  const dialogs = (
     <>
-      {compact ? (
-        <Menu position="bottom-end">
-          <Menu.Target><ActionIcon variant="subtle" loading={control.isPending} aria-label={t('integrations.actionsFor', { name })}><Ellipsis size={16} aria-hidden /></ActionIcon></Menu.Target>
-          <Menu.Dropdown>{offered.map((action) => <Menu.Item key={action} onClick={() => start(action)}>{t(`integrations.${action}`)}</Menu.Item>)}</Menu.Dropdown>
-        </Menu>
-      ) : offered.map((action) => (
-        <Button key={action} variant="default" loading={control.isPending && control.variables === action} onClick={() => start(action)}>{t(`integrations.${action}`)}</Button>
-      ))}
       {dialog === 'pause' && (
         <Confirm
           calm cluster={cluster} title={t('integrations.pause.title', { name })} action={t('integrations.pause')} busy={control.isPending}
@@ -60,6 +87,7 @@ export function Actions({ cluster, of, compact = false }: { cluster: Cluster; of
       {dialog === 'delete' && <Delete cluster={cluster} name={name} onClose={close} />}
     </>
   )
+  return { offered: actionsOf(cluster, of), start, pending: control.isPending ? control.variables : undefined, dialogs }
 }
 
 const pauseEffects: Readonly<Record<string, 'skips' | 'rejects' | 'disconnects' | 'waits'>> = { schedule: 'skips', http: 'rejects', tcp: 'rejects', mqtt: 'disconnects', websocket: 'disconnects' }

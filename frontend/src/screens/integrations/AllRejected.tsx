@@ -4,7 +4,7 @@ import { FileX } from 'lucide-react'
 import type { ReactNode } from 'react'
 import type { Cluster, IntegrationSummary } from '../../api/types'
 import { href, type Route } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { number, t } from '../../text'
 import { FailedInputs } from './FailedInputs'
@@ -18,10 +18,7 @@ export default function AllRejected({ cluster, route }: { cluster: Cluster; rout
   const all = useIntegrations(cluster.id)
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow"><h1>{t('place.rejected')}</h1><div className="quiet">{t('rejected.help')}</div></div>
-        <div className="actions"><CopyCommand cluster={cluster} words={['integrations']} /></div>
-      </div>
+      <PageHeader title={t('place.rejected')} help={t('rejected.help')} command={{ cluster, words: ['integrations'] }} />
       <Shown of={all} isNew>{({ items }) => <Affected cluster={cluster} items={items.filter((one) => openCount(one) > 0)} wanted={route.query.integration} />}</Shown>
     </div>
   )

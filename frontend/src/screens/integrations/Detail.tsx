@@ -7,11 +7,12 @@ import { groupsAt } from '../../shared/messages/queries'
 import { href } from '../../shared/router/router'
 import { Explained } from '../../shared/ui/Cause'
 import { Figure } from '../../shared/ui/Figure'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Panel } from '../../shared/ui/Panel'
 import { Shown } from '../../shared/ui/states'
 import { In } from '../../shared/ui/time'
 import { number, t, time } from '../../text'
-import { Actions } from './Actions'
+import { IntegrationHeader } from './Actions'
 import { FailedInputs } from './FailedInputs'
 import { countNames, Mark, typeText } from './marks'
 import { editorAt, useActivity, useIntegration } from './queries'
@@ -28,10 +29,7 @@ export function Detail({ cluster, name }: { cluster: Cluster; name: string }): R
   const summary = useIntegration(cluster.id, name)
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow"><h1>{name}</h1></div>
-        <div className="actions">{summary.data && <Actions cluster={cluster} of={summary.data} />}</div>
-      </div>
+      {summary.data ? <IntegrationHeader cluster={cluster} of={summary.data} /> : <PageHeader title={name} />}
       <Shown of={summary}>{(of) => <Body cluster={cluster} of={of} />}</Shown>
     </div>
   )

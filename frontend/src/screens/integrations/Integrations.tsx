@@ -6,7 +6,7 @@ import { may } from '../../api/role'
 import type { Cluster, IntegrationEndpoint, IntegrationSummary } from '../../api/types'
 import { href, type Route } from '../../shared/router/router'
 import { causeText } from '../../shared/ui/Cause'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
@@ -26,13 +26,9 @@ function List({ cluster }: { cluster: Cluster }) {
   const all = useIntegrations(cluster.id)
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow"><h1>{t('place.integrations')}</h1><div className="quiet">{t('integrations.help')}</div></div>
-        <div className="actions">
-          <CopyCommand cluster={cluster} words={['integrations']} />
-          {may(cluster, 'developer') && <Button component="a" href={href(['c', cluster.id, 'guide'])}>{t('place.guide')}</Button>}
-        </div>
-      </div>
+      <PageHeader title={t('place.integrations')} help={t('integrations.help')} command={{ cluster, words: ['integrations'] }}>
+        {may(cluster, 'developer') && <Button component="a" href={href(['c', cluster.id, 'guide'])}>{t('place.guide')}</Button>}
+      </PageHeader>
       <Shown of={all} isNew>
         {({ items }) => (items.length > 0
           ? <Table cluster={cluster} items={items} />
@@ -83,7 +79,7 @@ function Row({ cluster, of }: { cluster: Cluster; of: IntegrationSummary }) {
       <td title={causeText(of.cause) ?? of.reason}><Mark state={of.state} /></td>
       <td className="integration-nowrap">{of.last ? <><Mark state={of.last.state} /><div className="quiet small"><Ago at={of.last.started} /></div></> : '–'}</td>
       <CountCells of={of.outdated ? undefined : of.total} />
-      <td className="right"><Actions cluster={cluster} of={of} compact /></td>
+      <td className="right"><Actions cluster={cluster} of={of} /></td>
     </tr>
   )
 }

@@ -9,7 +9,7 @@ import { NextCalls } from '../../shared/jobs/NextCalls'
 import { useNext } from '../../shared/jobs/queries'
 import { useActions } from '../../shared/router/actions'
 import { href, replace } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 import { type Ask, useJobActs } from './Acts'
@@ -60,26 +60,26 @@ function Head({ cluster, job, ask }: { cluster: Cluster; job: Job; ask: Ask }) {
     ...(pauses ? [{ title: t('jobs.pause'), run: () => ask({ act: 'pause', name }), words: ['job', 'pause', name] }] : []),
   ])
   return (
-    <div className="head">
-      <div className="grow">
-        <h1>{name}</h1>
-        <div className="row wrap">
-          <ObjectHealth findings={findings} />
-          <JobMark job={job} />
-          <span className="quiet">{t('jobs.calls.service')} <a href={href(['c', cluster.id, 'services', job.service])}>{job.service}</a></span>
-          <code>{job.when}</code><span className="quiet">{job.zone}</span>
-          {job.failures > (findings ? 1 : 0) && <span className="bad-text">{t('jobs.failed.row', { n: job.failures })}</span>}
-        </div>
-        {job.description && <p className="quiet" style={{ margin: 'var(--sb-1) 0 0' }}>{job.description}</p>}
-      </div>
-      <div className="actions">
-        <CopyCommand cluster={cluster} words={() => [['next', name], ['runs', name]]} />
-        <Button variant="default" component="a" href={href(['c', cluster.id, 'd', 'job', name], { tab: 'form' })}>{t(may(cluster, 'developer') ? 'jobs.edit' : 'jobs.definition')}</Button>
-        {acts && <Button variant="default" onClick={() => ask({ act: 'backfill', job })}>{t('jobs.backfill')}</Button>}
-        {pauses && <Button variant="default" onClick={() => ask({ act: 'pause', name })}>{t('jobs.pause')}</Button>}
-        {acts && <Button onClick={() => ask({ act: 'run', job })}>{t('jobs.runNow')}</Button>}
-      </div>
-    </div>
+    <PageHeader
+      title={name}
+      status={<><ObjectHealth findings={findings} /><JobMark job={job} /></>}
+      help={(
+        <>
+          <div className="row wrap">
+            <span className="quiet">{t('jobs.calls.service')} <a href={href(['c', cluster.id, 'services', job.service])}>{job.service}</a></span>
+            <code>{job.when}</code><span className="quiet">{job.zone}</span>
+            {job.failures > (findings ? 1 : 0) && <span className="bad-text">{t('jobs.failed.row', { n: job.failures })}</span>}
+          </div>
+          {job.description && <p className="quiet" style={{ margin: 'var(--sb-1) 0 0' }}>{job.description}</p>}
+        </>
+      )}
+      command={{ cluster, words: () => [['next', name], ['runs', name]] }}
+    >
+      <Button variant="default" component="a" href={href(['c', cluster.id, 'd', 'job', name], { tab: 'form' })}>{t(may(cluster, 'developer') ? 'jobs.edit' : 'jobs.definition')}</Button>
+      {acts && <Button variant="default" onClick={() => ask({ act: 'backfill', job })}>{t('jobs.backfill')}</Button>}
+      {pauses && <Button variant="default" onClick={() => ask({ act: 'pause', name })}>{t('jobs.pause')}</Button>}
+      {acts && <Button onClick={() => ask({ act: 'run', job })}>{t('jobs.runNow')}</Button>}
+    </PageHeader>
   )
 }
 

@@ -5,7 +5,7 @@ import { may } from '../../api/role'
 import type { Cluster, Job, Schedule } from '../../api/types'
 import { useActions } from '../../shared/router/actions'
 import { go, href, replace, type Route } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { Tabs } from '../../shared/ui/Tabs'
 import { t } from '../../text'
@@ -65,15 +65,11 @@ function Head({ cluster, schedule, any, ask }: { cluster: Cluster; schedule: Sch
     ...(pauses ? [{ title: t('jobs.pauseAll'), run: () => ask({ act: 'pause' }) }] : []),
   ])
   return (
-    <div className="head">
-      <div className="grow"><h1>{t('place.jobs')}</h1><div className="quiet">{t('jobs.help')}</div></div>
-      <div className="actions">
-        <CopyCommand cluster={cluster} words={['jobs']} />
-        {any && <Button variant="default" component="a" href={href(['c', cluster.id, 'd', 'job'])}>{t('jobs.definitions')}</Button>}
-        {pauses && <Button variant="default" onClick={() => ask({ act: 'pause' })}>{t('jobs.pauseAll')}</Button>}
-        {writes && any && <Button component="a" href={make} data-new>{t('jobs.new')}</Button>}
-      </div>
-    </div>
+    <PageHeader title={t('place.jobs')} help={t('jobs.help')} command={{ cluster, words: ['jobs'] }}>
+      {any && <Button variant="default" component="a" href={href(['c', cluster.id, 'd', 'job'])}>{t('jobs.definitions')}</Button>}
+      {pauses && <Button variant="default" onClick={() => ask({ act: 'pause' })}>{t('jobs.pauseAll')}</Button>}
+      {writes && any && <Button component="a" href={make} data-new>{t('jobs.new')}</Button>}
+    </PageHeader>
   )
 }
 

@@ -3,6 +3,7 @@ import type { Cluster, Job, Run, Schedule } from '../../api/types'
 import { href, type Route } from '../../shared/router/router'
 import { Figure } from '../../shared/ui/Figure'
 import { Shown } from '../../shared/ui/states'
+import { StatusBadge } from '../../shared/ui/Status'
 import { Ago, For, In, useNow } from '../../shared/ui/time'
 import { number, t, took } from '../../text'
 import { Load } from './Load'
@@ -71,7 +72,7 @@ function Troubles({ cluster, found, now }: { cluster: Cluster; found: Found[]; n
 
 function TroubleMark({ run, trouble }: { run: Run; trouble: Trouble }) {
   if (trouble !== 'long' && trouble !== 'late') return <RunMark state={run.state} />
-  return <span className="run-mark" data-run="slow"><span aria-hidden>◷</span> {t(trouble === 'long' ? 'jobs.trouble.long' : 'jobs.trouble.late')}</span>
+  return <StatusBadge tone="warning" label={t(trouble === 'long' ? 'jobs.trouble.long' : 'jobs.trouble.late')} />
 }
 
 function whyOf(run: Run, trouble: Trouble, now: number): string {

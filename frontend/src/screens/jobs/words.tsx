@@ -1,8 +1,9 @@
 // States of jobs and of their runs: told by a sign and a word, not by colour alone.
 import type { Job, Run } from '../../api/types'
+import { StatusBadge, type Tone } from '../../shared/ui/Status'
 import { type Key, t } from '../../text'
 
-/** The sign of a run's state, for lists and charts. */
+/** The sign of a run's state, for the chart. */
 export const signs: Readonly<Record<string, string>> = { planned: '…', claimed: '…', started: '▶', done: '✓', failed: '✕', timed_out: '✕', unknown: '?', skipped: '–' }
 
 const states: Readonly<Record<string, Key>> = {
@@ -13,14 +14,16 @@ const states: Readonly<Record<string, Key>> = {
 /** A state that this page does not know yet is shown as it comes. */
 export const runText = (state: string): string => (states[state] ? t(states[state]) : state)
 
-export const RunMark = ({ state }: { state: string }) => <span className="run-mark" data-run={state}><span aria-hidden>{signs[state] ?? '·'}</span> {runText(state)}</span>
+const runTones: Readonly<Record<string, Tone>> = { planned: 'waiting', claimed: 'waiting', started: 'running', done: 'ok', failed: 'critical', timed_out: 'critical', skipped: 'stopped' }
 
-const jobSigns: Readonly<Record<string, string>> = { waiting: '○', running: '▶', paused: '‖', disabled: '–', over: '■' }
+export const RunMark = ({ state }: { state: string }) => <StatusBadge tone={runTones[state] ?? 'unknown'} label={runText(state)} code={state} />
+
+const jobTones: Readonly<Record<string, Tone>> = { waiting: 'waiting', running: 'running', paused: 'paused', disabled: 'stopped', over: 'stopped' }
 const jobStates: Readonly<Record<string, Key>> = { waiting: 'jobs.state.waiting', running: 'jobs.state.running', paused: 'jobs.state.paused', disabled: 'jobs.state.disabled', over: 'jobs.state.over' }
 
 export const jobText = (state: string): string => (jobStates[state] ? t(jobStates[state]) : state)
 
-export const JobMark = ({ job }: { job: Pick<Job, 'state'> }) => <span className="run-mark" data-job={job.state}><span aria-hidden>{jobSigns[job.state] ?? '·'}</span> {jobText(job.state)}</span>
+export const JobMark = ({ job }: { job: Pick<Job, 'state'> }) => <StatusBadge tone={jobTones[job.state] ?? 'unknown'} label={jobText(job.state)} code={job.state} />
 
 const origins: Readonly<Record<string, Key>> = { schedule: 'jobs.origin.schedule', backfill: 'jobs.origin.backfill', hand: 'jobs.origin.hand', job: 'jobs.origin.job' }
 

@@ -12,6 +12,7 @@ import { Confirm } from '../../shared/ui/Confirm'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { notify } from '../../shared/ui/notice'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Loading, Shown } from '../../shared/ui/states'
 import { Tabs } from '../../shared/ui/Tabs'
 import { At } from '../../shared/ui/time'
@@ -22,7 +23,7 @@ export default function Keys({ cluster, route }: { cluster: Cluster; route: Rout
   const tab = route.query.tab === 'gossip' || route.query.tab === 'secrets' ? route.query.tab : 'certificates'
   return (
     <div className="page full">
-      <div className="head"><div className="grow"><h1>{t('place.keys')}</h1><div className="quiet">{t('keys.help')}</div></div></div>
+      <PageHeader title={t('place.keys')} help={t('keys.help')} />
       <Tabs label={t('place.keys')} now={tab} tabs={[['certificates', t('keys.certificates')], ['gossip', t('keys.gossip')], ['secrets', t('keys.secrets')]]} onTab={(next) => replace(href(['c', cluster.id, 'keys'], { tab: next === 'certificates' ? undefined : next }))} />
       {tab === 'certificates' && <Certificates cluster={cluster} />}
       {tab === 'gossip' && <Gossip cluster={cluster} />}

@@ -11,10 +11,10 @@ import { useActions } from '../../shared/router/actions'
 import { logsAt } from '../../shared/router/behind'
 import { go, replace, type Route } from '../../shared/router/router'
 import { copyText } from '../../shared/ui/copy'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { saveText } from '../../shared/ui/file'
 import { Missing } from '../../shared/ui/Missing'
 import { notifyFailure } from '../../shared/ui/notice'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 import { Levels } from './Levels'
@@ -41,16 +41,16 @@ export default function LogsScreen({ cluster, route: { query } }: { cluster: Clu
   useActions([{ title: t(follow ? 'logs.pause' : 'logs.follow'), run: turn }, ...(may(cluster, 'developer') ? [{ title: t('logs.levels'), run: () => setLeveling(true) }] : [])])
   return (
     <div className="page full">
-      <div className="head">
-        <div className="grow"><h1>{t('place.logs')}</h1><div className="quiet">{t('logs.help')}</div></div>
-        <div className="actions">
-          <CopyCommand cluster={cluster} words={['logs', follow && !filter.to && '--follow', ...(['node', 'cid', 'level', 'component', 'service'] as const).flatMap((name) => (filter[name] ? ['--' + name, filter[name]] : []))]} />
-          {may(cluster, 'developer') && <Button variant="default" onClick={() => setLeveling(true)}>{t('logs.levels')}</Button>}
-          <Button variant="default" disabled={lines.length === 0} onClick={() => void copyText(text())}>{t('action.copy')}</Button>
-          <Button variant="default" disabled={lines.length === 0} onClick={() => saveText(`${cluster.name}.log`, text())}>{t('action.save')}</Button>
-          {!filter.to && <Button variant="default" aria-pressed={!follow} onClick={turn}>{t(follow ? 'logs.pause' : 'logs.follow')}</Button>}
-        </div>
-      </div>
+      <PageHeader
+        title={t('place.logs')}
+        help={t('logs.help')}
+        command={{ cluster, words: ['logs', follow && !filter.to && '--follow', ...(['node', 'cid', 'level', 'component', 'service'] as const).flatMap((name) => (filter[name] ? ['--' + name, filter[name]] : []))] }}
+      >
+        {may(cluster, 'developer') && <Button variant="default" onClick={() => setLeveling(true)}>{t('logs.levels')}</Button>}
+        <Button variant="default" disabled={lines.length === 0} onClick={() => void copyText(text())}>{t('action.copy')}</Button>
+        <Button variant="default" disabled={lines.length === 0} onClick={() => saveText(`${cluster.name}.log`, text())}>{t('action.save')}</Button>
+        {!filter.to && <Button variant="default" aria-pressed={!follow} onClick={turn}>{t(follow ? 'logs.pause' : 'logs.follow')}</Button>}
+      </PageHeader>
       <Filters cluster={cluster} filter={filter} components={components} put={put} />
       <Shown of={first} isNew>
         {() => (

@@ -4,8 +4,8 @@ import type { Cluster, Message, Span, Timeline } from '../../api/types'
 import { LifeCycleMark } from '../../shared/messages/LifeCycle'
 import { errorText, OutcomeMark, titleOf } from '../../shared/messages/words'
 import { messagesAt, runAt, traceAt } from '../../shared/router/behind'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Missing } from '../../shared/ui/Missing'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t, timeAs, took } from '../../text'
 import { Gone } from './Gone'
@@ -18,16 +18,10 @@ export function KeyTimeline({ cluster, value }: { cluster: Cluster; value: strin
   const timeline = useKeyTimeline(cluster, value)
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow">
-          <h1 className="key-title">{t('businessKeys.timeline', { key: value })}</h1>
-        </div>
-        <div className="actions">
-          <CopyCommand cluster={cluster} words={['messages', 'timeline', value]} />
-          <Button variant="default" component="a" href={messagesAt(cluster.id, { search: value })}>{t('businessKeys.asText')}</Button>
-          <Button variant="default" component="a" href={messagesAt(cluster.id, { key: value })}>{t('businessKeys.asList')}</Button>
-        </div>
-      </div>
+      <PageHeader title={t('businessKeys.timeline', { key: value })} command={{ cluster, words: ['messages', 'timeline', value] }}>
+        <Button variant="default" component="a" href={messagesAt(cluster.id, { search: value })}>{t('businessKeys.asText')}</Button>
+        <Button variant="default" component="a" href={messagesAt(cluster.id, { key: value })}>{t('businessKeys.asList')}</Button>
+      </PageHeader>
       <Shown of={timeline} isNew>{(data) => <Steps cluster={cluster} timeline={data} />}</Shown>
     </div>
   )

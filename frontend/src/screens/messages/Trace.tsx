@@ -11,8 +11,8 @@ import { useTrace } from '../../shared/messages/queries'
 import { logsAt, runAt, traceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
 import { copyText } from '../../shared/ui/copy'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Missing } from '../../shared/ui/Missing'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
 import { number, t, took } from '../../text'
@@ -37,20 +37,17 @@ export function TraceScreen({ cluster, cid, chosen }: { cluster: Cluster; cid: s
   const resendable = message && !message.run && may(cluster, 'operator')
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow">
-          <h1>{message ? titleOf(message) : t('trace.title')}</h1>
-          <div className="quiet small row wrap"><span>{t('error.cid')} <code>{cid}</code></span><button type="button" className="link" onClick={() => void copyText(cid)}>{t('action.copy')}</button></div>
-        </div>
-        <div className="actions">
-          <CopyCommand cluster={cluster} words={['trace', cid]} />
-          <Button variant="default" component="a" href={logsAt(cluster.id, { cid })}>{t('trace.logs')}</Button>
-          {message?.workflow && message.run && <Button component="a" href={runAt(cluster.id, message.workflow, message.run)}>{t('workflows.open')}</Button>}
-          {resendable && needsAction(message) && <Button variant="default" onClick={() => setDiscarding(message.id)}>{t('messages.discard')}</Button>}
-          {resendable && isCorrectable(message) && <Button variant="default" onClick={() => setCorrecting(message.id)}>{t('correct.open')}</Button>}
-          {resendable && <Button variant={message.resolved ? 'default' : 'filled'} onClick={() => setSending(message.id)}>{t('messages.send')}</Button>}
-        </div>
-      </div>
+      <PageHeader
+        title={message ? titleOf(message) : t('trace.title')}
+        help={<div className="quiet small row wrap"><span>{t('error.cid')} <code>{cid}</code></span><button type="button" className="link" onClick={() => void copyText(cid)}>{t('action.copy')}</button></div>}
+        command={{ cluster, words: ['trace', cid] }}
+      >
+        <Button variant="default" component="a" href={logsAt(cluster.id, { cid })}>{t('trace.logs')}</Button>
+        {message?.workflow && message.run && <Button component="a" href={runAt(cluster.id, message.workflow, message.run)}>{t('workflows.open')}</Button>}
+        {resendable && needsAction(message) && <Button variant="default" onClick={() => setDiscarding(message.id)}>{t('messages.discard')}</Button>}
+        {resendable && isCorrectable(message) && <Button variant="default" onClick={() => setCorrecting(message.id)}>{t('correct.open')}</Button>}
+        {resendable && <Button variant={message.resolved ? 'default' : 'filled'} onClick={() => setSending(message.id)}>{t('messages.send')}</Button>}
+      </PageHeader>
       <Shown of={trace} isNew>{(data) => <Known cluster={cluster} trace={data} message={message} />}</Shown>
       {sending && <ResendDialog cluster={cluster} ids={[sending]} onClose={() => setSending(undefined)} />}
       {correcting && <CorrectDialog cluster={cluster} id={correcting} onClose={() => setCorrecting(undefined)} />}

@@ -1,12 +1,9 @@
 // One node on one card of the picture.
 import { severityOf } from '../../api/findings'
 import type { Finding, Node } from '../../api/types'
-import { ObjectHealth } from '../../shared/health/HealthMark'
-import { stateOf } from '../../shared/nodes/node'
-import { rotationOf } from '../../shared/nodes/rotation'
-import { StateMark } from '../../shared/ui/State'
 import { Ago, For } from '../../shared/ui/time'
 import { type Key, number, t } from '../../text'
+import { NodeStatus } from './NodeStatus'
 import { Gauges } from './Resources'
 import { rolesText } from './words'
 
@@ -24,9 +21,6 @@ export interface Card {
   findings: readonly Finding[]
 }
 
-/** The card has its own words for these. */
-const shown: readonly string[] = ['node_down', 'node_drained']
-
 /** A card; seen from far it has few words, large ones. */
 export function NodeCard({ card, far }: { card: Card; far: boolean }) {
   const { node, to, known, findings } = card
@@ -37,15 +31,15 @@ export function NodeCard({ card, far }: { card: Card; far: boolean }) {
   )
 }
 
-function Summary({ card: { node, lag, known, odd, step } }: { card: Card }) {
+function Summary({ card: { node, lag, known, odd, step, findings } }: { card: Card }) {
   const notes = [
-    step !== '' ? t(`step.${step}` as Key) : node.rotation !== 'online' && rotationOf(node),
+    step !== '' && t(`step.${step}` as Key),
     known && lag > 0 && t('node.behind', { n: lag }), node.problems > 0 && t('node.faults', { n: node.problems }), odd && `${node.version} ≠`, node.leader && t('overview.leader'),
   ].filter(Boolean)
   return (
     <>
       <strong className="cut">{node.name}</strong>
-      <span className="row cut"><StateMark state={stateOf(node)} /> <span className="quiet cut"><For at={node.since} /></span></span>
+      <span className="row cut"><NodeStatus node={node} findings={findings} /> <span className="quiet cut"><For at={node.since} /></span></span>
       {node.resources && <span className="quiet cut">{t('node.load', { cpu: number(node.resources.cpu_percent), rate: number(node.resources.requests_per_second) })}</span>}
       <b className="behind cut">{notes.join(' · ')}</b>
     </>
@@ -53,7 +47,6 @@ function Summary({ card: { node, lag, known, odd, step } }: { card: Card }) {
 }
 
 function Details({ card: { node, lag, known, odd, step, findings } }: { card: Card }) {
-  const others = findings.filter((one) => !shown.includes(one.condition))
   return (
     <>
       <span className="row">
@@ -62,9 +55,7 @@ function Details({ card: { node, lag, known, odd, step, findings } }: { card: Ca
         {node.leader && <span className="tag mark">{t('overview.leader')}</span>}
       </span>
       <span className="row cut">
-        <StateMark state={stateOf(node)} /> <span className="quiet grow cut"><For at={node.since} /></span>
-        {others.length > 0 && <ObjectHealth findings={others} />}
-        {(node.state === 'up' || node.rotation !== 'online') && <b className={'rotation ' + node.rotation}>{rotationOf(node)}</b>}
+        <NodeStatus node={node} findings={findings} /> <span className="quiet grow cut"><For at={node.since} /></span>
       </span>
       {node.resources && <Gauges resources={node.resources} />}
       <span className="cut">

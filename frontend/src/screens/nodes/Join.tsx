@@ -13,6 +13,7 @@ import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand, ShellLine } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { notify } from '../../shared/ui/notice'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
 import { type Key, number, t } from '../../text'
@@ -28,13 +29,9 @@ const fresh = 60 * 60 * 1000
 export default function Join({ cluster }: { cluster: Cluster }) {
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow">
-          <h1>{t('join.title')}</h1>
-          <div className="quiet">{t('join.help')}</div>
-        </div>
-        {may(cluster, 'admin') && <div className="actions"><Button component="a" href={href(['setup'], { action: 'join', cluster: cluster.id })}>{t('setup.title')}</Button></div>}
-      </div>
+      <PageHeader title={t('join.title')} help={t('join.help')}>
+        {may(cluster, 'admin') && <Button component="a" href={href(['setup'], { action: 'join', cluster: cluster.id })}>{t('setup.title')}</Button>}
+      </PageHeader>
       {sees(cluster, 'admin') ? <Inside cluster={cluster} /> : <Blank title={t('error.title.forbidden')}><p>{t('role.needs', { role: 'admin' })}</p></Blank>}
     </div>
   )

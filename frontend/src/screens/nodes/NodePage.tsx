@@ -1,6 +1,6 @@
 // One node: how it is, its links, what it could not put into force, its connections and figures.
 import { Button } from '@mantine/core'
-import type { ReactNode } from 'react'
+import { type ReactNode, useState } from 'react'
 import { failedOf } from '../../api/failed'
 import { problemOf } from '../../api/http'
 import { useNodes } from '../../api/queries'
@@ -20,13 +20,15 @@ import { messagesAt } from '../../shared/router/behind'
 import { go, href } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { FailedCount } from '../../shared/ui/FailedCount'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Panel } from '../../shared/ui/Panel'
 import { most, Rest } from '../../shared/ui/Rest'
-import { StateMark } from '../../shared/ui/State'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
+import { StateBadge } from '../../shared/ui/Status'
 import { Ago, At, For } from '../../shared/ui/time'
 import { bytes, number, t } from '../../text'
 import { lag, usualVersion, waysOf } from './facts'
+import { NodeStatus, NodeTags } from './NodeStatus'
 import { useNodeDetail, useTopology } from './queries'
 import { ResourceTiles } from './Resources'
 import { NodeSettings } from './Settings'
@@ -42,23 +44,27 @@ export default function NodePage({ cluster, name }: { cluster: Cluster; name: st
   const back = href(['c', cluster.id, 'nodes'])
   const { ask, dialog } = useActs(cluster, nodes, (act) => act === 'remove' && go(back))
   const acts = node ? actsOf(cluster, node) : []
+  const primary = acts.find((act) => act === (node?.rotation === 'online' ? 'draining' : 'online'))
+  const rare = acts.filter((act) => act !== primary)
+  const replaceable = node !== undefined && node.state !== 'up' && may(cluster, 'admin')
+  const [bundling, setBundling] = useState(false)
   useActions(acts.map((act) => ({ title: `${name}: ${actText(act)}`, run: () => node && ask({ act, nodes: [node] }) })))
   if (!node && detail.isError && problemOf(detail.error).status === 404) return <Blank title={t('node.none', { name })}><a href={back}>{t('place.nodes')}</a></Blank>
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow">
-          <h1>{name} {node?.leader && <span className="tag">{t('overview.leader')}</span>} {node?.local && <span className="tag" title={t('node.local.help')}>{t('node.local')}</span>}</h1>
-        </div>
-        {node && (
-          <div className="actions">
-            {sees(cluster, 'support') && <Button variant="default" component="a" href={messagesAt(cluster.id, { node: name })}>{t('messages.button')}</Button>}
-            {sees(cluster, 'admin') && <SupportBundle cluster={cluster} />}
-            {node.state !== 'up' && may(cluster, 'admin') && <Button variant="default" component="a" href={href(['setup'], { action: 'replace', cluster: cluster.id, replaces: name })}>{t('setup.replace')}</Button>}
-            {acts.map((act) => <Button key={act} variant={act === 'remove' ? 'light' : 'default'} {...(act === 'remove' && { color: 'red' })} onClick={() => ask({ act, nodes: [node] })}>{actText(act)}</Button>)}
-          </div>
-        )}
-      </div>
+      <PageHeader
+        title={name}
+        status={node && <><NodeStatus node={node} findings={findings} /><NodeTags node={node} /></>}
+        menu={node ? [
+          ...rare.map((act) => ({ title: actText(act), run: () => ask({ act, nodes: [node] }), danger: act === 'remove' })),
+          sees(cluster, 'support') && { title: t('messages.button'), to: messagesAt(cluster.id, { node: name }) },
+          sees(cluster, 'admin') && { title: t('diagnostics.bundle'), run: () => setBundling(true) },
+        ] : []}
+      >
+        {node && primary && <Button variant={replaceable ? 'default' : 'filled'} onClick={() => ask({ act: primary, nodes: [node] })}>{actText(primary)}</Button>}
+        {replaceable && <Button component="a" href={href(['setup'], { action: 'replace', cluster: cluster.id, replaces: name })}>{t('setup.replace')}</Button>}
+      </PageHeader>
+      {bundling && <SupportBundle cluster={cluster} onClose={() => setBundling(false)} />}
       {dialog}
       <Shown of={detail}>
         {(data) => (
@@ -102,7 +108,7 @@ function Facts({ detail, nodes, revision }: { detail: NodeDetail; nodes: readonl
     <section>
       <h2>{t('node.facts')}</h2>
       <dl className="facts">
-        {fact(t('column.state'), <><StateMark state={stateOf(node)} /> <For at={node.since} />{node.why && <div className="small">{node.why}</div>}</>)}
+        {fact(t('column.state'), <>{node.state === 'up' ? t('objects.reachable') : <StateBadge state={stateOf(node)} />} <For at={node.since} />{node.why && <div className="small">{node.why}</div>}</>)}
         {!node.local && fact(t('node.heard'), <Ago at={node.heard} />)}
         {fact(t('node.rotation'), <><span className={'rotation ' + node.rotation}>{rotationOf(node)}</span> · {node.ready ? t('node.ready') : t('node.notReady')}</>)}
         {fact(t('node.weight'), number(node.weight))}

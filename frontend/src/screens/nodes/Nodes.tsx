@@ -1,6 +1,8 @@
 // The nodes of the cluster: picture and table, and the pages below them.
 import { Button, Tabs } from '@mantine/core'
 import { lazy, useCallback, useRef } from 'react'
+import { PageHeader } from '../../shared/ui/PageHeader'
+import { StatusBadge } from '../../shared/ui/Status'
 import { over, useRestart, useTopology } from './queries'
 import { useProblems } from '../../api/queries'
 import { may } from '../../api/role'
@@ -46,13 +48,10 @@ function Overview({ cluster, tab }: { cluster: Cluster; tab: string }) {
   const under = restart.data && !over(restart.data)
   return (
     <div className="page full" style={{ overflowY: 'auto' }}>
-      <div className="head">
-        <div className="grow"><h1>{t('place.nodes')}</h1><div className="quiet">{t('nodes.help')}</div></div>
-        <div className="actions">
-          <Button component="a" variant="default" href={href(['c', cluster.id, 'nodes', 'restart'])}>{under ? t('restart.under') : t('restart.title')}</Button>
-          {may(cluster, 'admin') && <Button component="a" href={href(['c', cluster.id, 'nodes', 'join'])}>{t('join.title')}</Button>}
-        </div>
-      </div>
+      <PageHeader title={t('place.nodes')} help={t('nodes.help')}>
+        <Button component="a" variant="default" href={href(['c', cluster.id, 'nodes', 'restart'])}>{under ? t('restart.under') : t('restart.title')}</Button>
+        {may(cluster, 'admin') && <Button component="a" href={href(['c', cluster.id, 'nodes', 'join'])}>{t('join.title')}</Button>}
+      </PageHeader>
       {dialog}
       <Shown of={topology}>
         {(data) => (
@@ -85,7 +84,7 @@ function Whole({ topology }: { topology: Topology }) {
   if (verdict !== 'split') {
     return (
       <p className="small" role="status" style={{ margin: '0 0 var(--sb-2)' }}>
-        <span className="state" data-state={verdict === 'whole' ? 'up' : 'unknown'}>{verdict === 'whole' ? t('nodes.whole', { n: topology.parts[0]?.length ?? 0 }) : t('nodes.asking')}</span>
+        <StatusBadge tone={verdict === 'whole' ? 'ok' : 'waiting'} label={verdict === 'whole' ? t('nodes.whole', { n: topology.parts[0]?.length ?? 0 }) : t('nodes.asking')} wrap />
       </p>
     )
   }

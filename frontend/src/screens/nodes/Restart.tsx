@@ -13,6 +13,7 @@ import { InterruptChoice, UnknownWork, WorkList } from '../../shared/nodes/Work'
 import { href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Failed, Shown } from '../../shared/ui/states'
 import { Ago, At, For } from '../../shared/ui/time'
 import { type Key, span, t } from '../../text'
@@ -23,12 +24,7 @@ export default function Restart({ cluster }: { cluster: Cluster }) {
   const [again, setAgain] = useState('')
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow">
-          <h1>{t('restart.title')}</h1>
-          <div className="quiet">{t('restart.help')}</div>
-        </div>
-      </div>
+      <PageHeader title={t('restart.title')} help={t('restart.help')} />
       <Shown of={restart}>
         {(now) => {
           const idle = now.state === 'none' || over(now)

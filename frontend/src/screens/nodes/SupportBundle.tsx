@@ -11,20 +11,10 @@ import { notify } from '../../shared/ui/notice'
 import { Failed, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 
-export function SupportBundle({ cluster }: { cluster: Cluster }) {
-  const [open, setOpen] = useState(false)
-  return (
-    <>
-      <Button variant="default" onClick={() => setOpen(true)}>{t('diagnostics.bundle')}</Button>
-      {open && <BundleDialog cluster={cluster} onClose={() => setOpen(false)} />}
-    </>
-  )
-}
-
 /** The same name as that of `signalbox support`. */
 const fileName = () => `signalbox-support-${new Date().toISOString().slice(0, 19).replace(/[-:]/g, '').replace('T', '-')}.zip`
 
-function BundleDialog({ cluster, onClose }: { cluster: Cluster; onClose: () => void }) {
+export function SupportBundle({ cluster, onClose }: { cluster: Cluster; onClose: () => void }) {
   const [without, setWithout] = useState<string[]>([])
   const parts = useQuery({
     queryKey: ['c', cluster.id, 'support-parts'],

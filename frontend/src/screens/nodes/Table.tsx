@@ -1,20 +1,20 @@
 // The nodes as a list: the same as the picture, and more of each.
 import { Button } from '@mantine/core'
-import { useMemo } from 'react'
+import { use, useMemo } from 'react'
 import type { Cluster, Finding, Node, Topology } from '../../api/types'
-import { ObjectHealth } from '../../shared/health/HealthMark'
+import { FindingsComplete } from '../../shared/health/HealthScope'
 import { useFindingsOf } from '../../shared/health/useHealth'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { type Act, Acts, actsOf, actText, type Wanted } from '../../shared/nodes/Acts'
-import { answers, nodePath, stateOf } from '../../shared/nodes/node'
-import { rotationOf, rotations } from '../../shared/nodes/rotation'
+import { answers, nodePath } from '../../shared/nodes/node'
+import { rotationOf } from '../../shared/nodes/rotation'
 import { href } from '../../shared/router/router'
-import { StateMark } from '../../shared/ui/State'
 import { Blank } from '../../shared/ui/states'
 import { Ago, At, For } from '../../shared/ui/time'
 import { number, t } from '../../text'
 import { lag, usualVersion } from './facts'
 import { gaugeName, gaugesOf } from './gauges'
+import { NodeStatus, nodeStatusText, NodeTags } from './NodeStatus'
 import { rolesText } from './words'
 
 interface Props {
@@ -29,7 +29,8 @@ const text = (row: Node) => [row.name, row.id, row.control, row.traffic, row.ver
 
 export function Table({ cluster, topology, revision, ask }: Props) {
   const findings = useFindingsOf(cluster, 'node')
-  const columns = useMemo(() => columnsOf({ cluster, topology, revision, ask }, findings), [cluster, topology, revision, ask, findings])
+  const complete = use(FindingsComplete)
+  const columns = useMemo(() => columnsOf({ cluster, topology, revision, ask }, findings, complete), [cluster, topology, revision, ask, findings, complete])
   const bulk = topology.nodes.some((node) => actsOf(cluster, node).length > 0)
   return (
     <DataTable
@@ -59,16 +60,15 @@ function gaugeColumns(): ShownColumn<Node>[] {
   })
 }
 
-function columnsOf({ cluster, topology: { nodes }, revision, ask }: Props, findings: ReadonlyMap<string, Finding[]>): ShownColumn<Node>[] {
+function columnsOf({ cluster, topology: { nodes }, revision, ask }: Props, findings: ReadonlyMap<string, Finding[]>, complete: boolean): ShownColumn<Node>[] {
   const usual = usualVersion(nodes)
   const behind = (row: Node) => lag(row, nodes, revision)
   const columns: ShownColumn<Node>[] = [
-    { id: 'name', title: t('column.node'), standard: true, value: (row) => row.name, least: 230, show: (row) => <>{row.name} {row.leader && <span className="tag">{t('overview.leader')}</span>} {row.local && <span className="tag" title={t('node.local.help')}>{t('node.local')}</span>}</> },
-    { id: 'state', title: t('column.state'), standard: true, value: stateOf, options: ['up', 'down', 'unknown', 'joining'], width: 92, show: (row) => <StateMark state={stateOf(row)} /> },
+    { id: 'name', title: t('column.node'), standard: true, value: (row) => row.name, least: 230, show: (row) => <>{row.name} <NodeTags node={row} /></> },
+    { id: 'state', title: t('column.state'), standard: true, value: (row) => nodeStatusText({ node: row, findings: findings.get(row.name) }, complete), width: 210, show: (row) => <NodeStatus node={row} findings={findings.get(row.name)} /> },
     { id: 'since', title: t('column.since'), standard: true, value: (row) => row.since, width: 88, show: (row) => <For at={row.since} /> },
     { id: 'heard', title: t('node.heard'), value: (row) => row.heard, width: 86, show: (row) => (row.local ? '' : <Ago at={row.heard} />) },
-    { id: 'rotation', title: t('node.rotation'), standard: true, value: (row) => row.rotation, options: [...rotations], width: 102, show: (row) => <span className={'rotation ' + row.rotation}>{rotationOf(row)}</span> },
-    { id: 'health', title: t('node.health'), standard: true, value: (row) => findings.get(row.name)?.[0]?.severity, width: 130, show: (row) => <ObjectHealth findings={findings.get(row.name)} /> },
+    { id: 'rotation', title: t('node.rotation'), value: rotationOf, width: 110 },
     ...gaugeColumns(),
     { id: 'weight', title: t('node.weight'), align: 'right', width: 84, value: (row) => row.weight },
     { id: 'inflight', title: t('figure.inFlight'), standard: true, align: 'right', width: 84, value: (row) => row.in_flight },
@@ -89,5 +89,5 @@ function columnsOf({ cluster, topology: { nodes }, revision, ask }: Props, findi
   ]
   if (!nodes.some((node) => actsOf(cluster, node).length > 0)) return columns
   const action: ShownColumn<Node> = { id: '.act', title: t('node.act'), standard: true, width: 100, value: () => undefined, show: (row) => <Acts cluster={cluster} node={row} ask={ask} /> }
-  return [...columns.slice(0, 6), action, ...columns.slice(6)]
+  return [...columns.slice(0, 5), action, ...columns.slice(5)]
 }

@@ -8,6 +8,7 @@ import { keepText } from '../../shared/nodes/Keepers'
 import { LostNodes } from '../../shared/nodes/LostNodes'
 import { nodePath } from '../../shared/nodes/node'
 import { href } from '../../shared/router/router'
+import { StatusBadge } from '../../shared/ui/Status'
 import { useStored } from '../../shared/ui/store'
 import { Ago, For } from '../../shared/ui/time'
 import { number, t } from '../../text'
@@ -55,13 +56,13 @@ export function Members({ cluster, status, group }: { cluster: Cluster; status: 
 const reasons = ['disk', 'newer-program', 'fault'] as const
 
 function MemberState({ group, one }: { group: ODBGroup; one: ODBMember }) {
-  if (!one.answers) return <span className="state" data-state="down">{t('keep.silent')}</span>
+  if (!one.answers) return <StatusBadge tone="unreachable" />
   if (one.stopped) {
     const why = reasons.find((reason) => reason === one.stopped) ?? 'fault'
-    return <><span className="state" data-state="down">{t(`keep.stopped.${why}`)}</span> <div className="small">{one.error}</div></>
+    return <><StatusBadge tone="critical" label={t(`keep.stopped.${why}`)} wrap /> <div className="small">{one.error}</div></>
   }
-  if (group.comparison?.differences.some(({ node }) => node === one.name)) return <span className="state" data-state="down">{t('odb.differs.state')}</span>
-  if (one.leader) return <><span className="state" data-state="up">{t('keep.leads')}</span> <span className="quiet small"><For at={group.since} /></span></>
-  if (one.behind > 0) return <span className="state" data-state="unknown">{t('keep.behind', { n: number(one.behind) })}</span>
-  return <span className="state" data-state="up">{t('keep.level')}</span>
+  if (group.comparison?.differences.some(({ node }) => node === one.name)) return <StatusBadge tone="critical" label={t('odb.differs.state')} />
+  if (one.leader) return <><StatusBadge tone="ok" label={t('keep.leads')} /> <span className="quiet small"><For at={group.since} /></span></>
+  if (one.behind > 0) return <StatusBadge tone="warning" label={t('keep.behind', { n: number(one.behind) })} />
+  return <StatusBadge tone="ok" label={t('keep.level')} />
 }

@@ -10,8 +10,9 @@ import { href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { notify } from '../../shared/ui/notice'
-import { StateMark } from '../../shared/ui/State'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Failed, Shown } from '../../shared/ui/states'
+import { StateBadge } from '../../shared/ui/Status'
 import { For } from '../../shared/ui/time'
 import { number, t } from '../../text'
 import { Comparison } from './Comparison'
@@ -26,7 +27,7 @@ export default function Odb({ cluster }: { cluster: Cluster }) {
   const looks = sees(cluster, 'admin')
   return (
     <div className="page">
-      <div className="head"><div className="grow"><h1>{t('place.odb')}</h1><div className="quiet">{t('odb.help')}</div></div></div>
+      <PageHeader title={t('place.odb')} help={t('odb.help')} />
       <Shown of={status}>
         {(now) => (
           <>
@@ -34,7 +35,7 @@ export default function Odb({ cluster }: { cluster: Cluster }) {
             {now.odb.state === 'down' && <div className="box bad" role="alert"><strong>{t('odb.away')}</strong> {now.odb.error}</div>}
             {now.odb.state === 'read-only' && <div className="box bad" role="alert">{now.odb.error}</div>}
             <dl className="facts">
-              <dt>{t('column.state')}</dt><dd><StateMark state={now.odb.state} /> <For at={now.odb.since} /></dd>
+              <dt>{t('column.state')}</dt><dd><StateBadge state={now.odb.state} /> <For at={now.odb.since} /></dd>
               <dt>{t('column.kind')}</dt><dd>{now.odb.kind}</dd>
               <dt>{t('odb.where')}</dt><dd><code>{now.odb.where}</code></dd>
               <dt>{t('column.revision')}</dt><dd>{number(now.revision)}</dd>

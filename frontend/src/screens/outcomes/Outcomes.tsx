@@ -7,7 +7,7 @@ import type { Cluster, OnceRecord } from '../../api/types'
 import { runAt } from '../../shared/router/behind'
 import { Cid } from '../../shared/ui/Cid'
 import { causeText } from '../../shared/ui/Cause'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t, time } from '../../text'
 import { Decide } from './Decide'
@@ -24,10 +24,7 @@ export default function Outcomes({ cluster }: { cluster: Cluster }) {
   const next = records.data?.next
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow"><h1>{t('place.outcomes')}</h1><div className="quiet">{t('outcomes.help')}</div></div>
-        <div className="actions"><CopyCommand cluster={cluster} words={['once', 'list', lost && '--lost']} /></div>
-      </div>
+      <PageHeader title={t('place.outcomes')} help={t('outcomes.help')} command={{ cluster, words: ['once', 'list', lost && '--lost'] }} />
       <div className="toolbar">
         <SegmentedControl
           aria-label={t('outcomes.column.outcome')} value={lost ? 'lost' : 'all'} onChange={(value) => setView({ lost: value === 'lost', after: '' })}

@@ -8,6 +8,7 @@ import { TrafficCharts } from '../../shared/chart/TrafficCharts'
 import { DemoTraffic } from '../../shared/demo/DemoTraffic'
 import { FirstStep } from '../../shared/demo/FirstStep'
 import { href } from '../../shared/router/router'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 import { Attention } from './Attention'
@@ -23,9 +24,7 @@ export function ClusterHome({ cluster }: { cluster: Cluster }) {
   const pending = useStatus(cluster.id, false) // observes the request of useOverview
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow"><h1>{cluster.name}</h1>{known && <Summary cluster={cluster} status={known.status} />}</div>
-      </div>
+      <PageHeader title={cluster.name} help={known && <Summary cluster={cluster} status={known.status} />} />
       {known && <Attention cluster={cluster} status={known.status} at={known.at} />}
       {known && <Notices status={known.status} />}
       {!known && (reachable ? <Shown of={pending}>{() => null}</Shown> : <p className="quiet">{t('overview.nothing')}</p>)}

@@ -13,6 +13,7 @@ import { warningTexts } from '../../shared/packages/queries'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { Failed, Loading, Shown } from '../../shared/ui/states'
+import { StatusBadge } from '../../shared/ui/Status'
 import { TypedName, useTypedName } from '../../shared/ui/TypedName'
 import { t } from '../../text'
 import { TypeStatus } from './CheckStatus'
@@ -130,7 +131,7 @@ function Result({ cluster, done, resend, onClose }: Pick<Props, 'cluster' | 'res
       <p role="status"><strong>{waits ? t('deploy.waits', { revision: done.revision }) : bad > 0 ? t('deploy.some', { n: bad, all: list.length }) : t('deploy.done', { revision: done.revision, n: list.length })}</strong></p>
       <ul className="marks">
         {list.map((one) => (
-          <li key={one.name}><span className="state" data-state={one.state === 'runs' ? 'up' : one.state === 'failed' ? 'down' : 'unknown'}>{one.name}</span> {t(`deploy.node.${one.state}`)} {one.why}</li>
+          <li key={one.name}><StatusBadge tone={one.state === 'runs' ? 'ok' : one.state === 'failed' ? 'critical' : 'waiting'} label={one.name} /> {t(`deploy.node.${one.state}`)} {one.why}</li>
         ))}
       </ul>
       <p className="quiet small">{t('deploy.undo')}</p>

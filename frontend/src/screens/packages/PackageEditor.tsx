@@ -9,6 +9,7 @@ import { ResendProgress } from '../../shared/messages/ResendProgress'
 import { Dependencies } from '../../shared/packages/Dependencies'
 import type { Edit } from '../../shared/packages/drafts'
 import { changedFiles, dependencyFile, type Files, firstFile, type InForce, isText, languageOf, textOf } from '../../shared/packages/files'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
@@ -104,17 +105,18 @@ function usePosition(files: Files, place: Props['place'], marker: Fix['marker'])
 function Head({ name, edit: { base, from, restored }, changed, children }: { name: string; edit: Edit; changed: number; children: ReactNode }) {
   const old = from !== base && from !== ''
   return (
-    <div className="head">
-      <div className="grow">
-        <h1>{name}</h1>
+    <PageHeader
+      title={name}
+      help={(
         <div className="quiet small">
           {base === '' ? t('package.isNew') : <>{t('package.began', { hash: from.slice(0, 12) })}{old && <> {t('package.older')}</>}</>}
           {base !== '' && changed > 0 && <> · {t('package.changed', { n: changed })}</>}
           {restored && changed > 0 && <> · {t('package.restored')} <Ago at={restored} /></>}
         </div>
-      </div>
-      <div className="actions">{children}</div>
-    </div>
+      )}
+    >
+      {children}
+    </PageHeader>
   )
 }
 

@@ -16,6 +16,7 @@ import { go, href, type Route } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { pickFiles } from '../../shared/ui/file'
 import { notify } from '../../shared/ui/notice'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 import { ImportOpenApi } from './ImportOpenApi'
@@ -72,7 +73,7 @@ function Opening({ cluster, name, services, query }: { cluster: Cluster; name: s
     <Shown of={source}>
       {({ files }) => may(cluster, isPython(files) ? 'admin' : 'developer')
         ? <PackageEditor key={from + String(round)} {...own} start={{ base, from, opened: files, files: draft ? withDraft(files, draft.files) : files, restored }} />
-        : <><div className="head"><h1>{name}</h1></div>{isPython(files) && <p className="quiet">{t('package.pythonRole')}</p>}<Viewer files={files} place={query} /></>}
+        : <><PageHeader title={name} />{isPython(files) && <p className="quiet">{t('package.pythonRole')}</p>}<Viewer files={files} place={query} /></>}
     </Shown>
   )
 }
@@ -119,7 +120,7 @@ function NewPackage({ cluster, services, initial }: { cluster: Cluster; services
   if (!may(cluster, 'developer')) return <Blank title={t('error.title.forbidden')}><p>{t('role.needs', { role: 'developer' })}</p></Blank>
   return (
     <div className="form">
-      <div className="head"><div className="grow"><h1>{t('package.new')}</h1><div className="quiet">{t('package.newHelp')}</div></div></div>
+      <PageHeader title={t('package.new')} help={t('package.newHelp')} />
       <TemplatePicker cluster={cluster.id} value={choice} onChange={setChoice} />
       <form className="row" style={{ alignItems: 'flex-end' }} onSubmit={(event) => { event.preventDefault(); if (name.trim() !== '') inForce(services, name.trim()) ? setFault(t('package.taken', { name: name.trim() })) : void fromTemplate(name.trim()) }}>
         <TextInput className="grow" label={t('package.name')} data-autofocus value={name} maxLength={150} onChange={(event) => { setName(event.currentTarget.value); setFault('') }} />

@@ -6,6 +6,7 @@ import type { BuildMessage, Cluster, TestReport, TestResult } from '../../api/ty
 import { type Files, isPython, isTest, paths } from '../../shared/packages/files'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Failed } from '../../shared/ui/states'
+import { StatusBadge } from '../../shared/ui/Status'
 import { number, t } from '../../text'
 import { BuildMessages, type Place } from './BuildMessages'
 import { CheckStatus, SchemaHint } from './CheckStatus'
@@ -78,14 +79,14 @@ function Report({ report, onGo, onRun }: { report: TestReport; onGo: (place: Pla
   return (
     <>
       <p role="status" className="small">
-        <span className="state" data-state={report.ok ? 'up' : 'down'}>{t('tests.done', { passed: report.passed, failed: report.failed, skipped: report.skipped, ms: number(report.duration_ms) })}</span>
+        <StatusBadge tone={report.ok ? 'ok' : 'critical'} label={t('tests.done', { passed: report.passed, failed: report.failed, skipped: report.skipped, ms: number(report.duration_ms) })} wrap />
       </p>
       {report.cut && <p className="warn-text small">{report.cut}</p>}
       <BuildMessages list={report.messages} severity="error" onGo={onGo} />
       <ul className="marks tests">
         {report.tests.map((one) => (
           <li key={`${one.file}: ${one.name}`} data-ok={one.ok}>
-            <span className="state" data-state={one.skipped ? 'unknown' : one.ok ? 'up' : 'down'}>{t(one.skipped ? 'tests.skipped' : one.ok ? 'tests.passed' : 'tests.failed')}</span>
+            <StatusBadge tone={one.skipped ? 'stopped' : one.ok ? 'ok' : 'critical'} label={t(one.skipped ? 'tests.skipped' : one.ok ? 'tests.passed' : 'tests.failed')} />
             <button type="button" className="link" onClick={() => onGo({ file: one.file, line: one.line ?? 1, column: 1 })}>{one.file}{one.line ? `:${one.line}` : ''}</button>
             <span>{one.name}</span>
             {!one.skipped && <span className="quiet small">{number(one.duration_ms, 1)} ms</span>}

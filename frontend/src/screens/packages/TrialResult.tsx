@@ -6,6 +6,7 @@ import { lineOf } from '../../shared/messages/fix'
 import { errorText } from '../../shared/messages/words'
 import type { Files } from '../../shared/packages/files'
 import { Failed } from '../../shared/ui/states'
+import { StatusBadge, type Tone } from '../../shared/ui/Status'
 import { t, took } from '../../text'
 import { BuildMessages, type Place } from './BuildMessages'
 import type { Fix } from './useFix'
@@ -39,11 +40,11 @@ export function TrialResult({ name, files, trial, texts, onGo }: Props) {
 }
 
 function Verdict({ result: { outcome, status = 0, took_ms: ms, operations } }: { result: Trial }) {
-  const mark = (state: string, text: string) => <span className="state" data-state={state}>{text}</span>
+  const mark = (tone: Tone, text: string) => <StatusBadge wrap tone={tone} label={text} />
   const first = operations[0]
-  if (outcome === 'invalid') return mark('down', t('trial.invalid'))
-  if (outcome === 'blocked') return mark('unknown', t('trial.blocked', { operation: [first?.operation, first?.target].filter(Boolean).join(' ') }))
-  return mark(outcome === 'done' ? 'up' : 'down', t(outcome === 'done' ? 'trial.done' : 'trial.failed', { status: String(status), took: took(ms) }))
+  if (outcome === 'invalid') return mark('critical', t('trial.invalid'))
+  if (outcome === 'blocked') return mark('warning', t('trial.blocked', { operation: [first?.operation, first?.target].filter(Boolean).join(' ') }))
+  return mark(outcome === 'done' ? 'ok' : 'critical', t(outcome === 'done' ? 'trial.done' : 'trial.failed', { status: String(status), took: took(ms) }))
 }
 
 function ErrorLine({ name, result, onGo }: { name: string; result: Trial; onGo: (place: Place) => void }) {

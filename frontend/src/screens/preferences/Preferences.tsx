@@ -8,6 +8,7 @@ import { useApp } from '../../api/queries'
 import type { Settings, ShellInfo, WindowSettings } from '../../api/types'
 import { href } from '../../shared/router/router'
 import { notify } from '../../shared/ui/notice'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Failed, Shown } from '../../shared/ui/states'
 import { type Language, languages, setLanguage, t, useLanguage } from '../../text'
 import { type Look, looks, useLook } from '../../theme/mode'
@@ -19,7 +20,9 @@ export default function Preferences() {
   const own = useOwnList()
   return (
     <div className="page" style={{ maxWidth: 720, width: '100%', margin: '0 auto' }}>
-      <div className="head"><div className="grow"><h1>{t('prefs.title')}</h1><div className="quiet">{t('settings.help')}</div></div><div className="actions">{own && <Button variant="default" component="a" href={href(['about'])}>{t('about.title')}</Button>}</div></div>
+      <PageHeader title={t('prefs.title')} help={t('settings.help')}>
+        {own && <Button variant="default" component="a" href={href(['about'])}>{t('about.title')}</Button>}
+      </PageHeader>
       <Page />
       {own && <><VaultPart /><Lock /></>}
       {app.data?.shell && <WindowPart can={app.data.shell} />}

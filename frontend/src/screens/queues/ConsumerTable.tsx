@@ -4,7 +4,7 @@ import { CauseCode, type ChannelStatus, type ChannelSummary, type Cluster } from
 import { href } from '../../shared/router/router'
 import { Explained } from '../../shared/ui/Cause'
 import { most, Rest } from '../../shared/ui/Rest'
-import { StateMark } from '../../shared/ui/State'
+import { StateBadge, stateText } from '../../shared/ui/Status'
 import { Ago, For } from '../../shared/ui/time'
 import { number, t } from '../../text'
 
@@ -31,8 +31,8 @@ export function ConsumerTable({ cluster, list }: { cluster: Cluster; list: reado
               <tr>
                 <td><a href={href(['c', cluster.id, 'd', 'channel', one.channel])}>{one.channel}</a></td>
                 <td>{one.transport}</td>
-                <td className="whole"><State state={stateOf(one)} /> {one.since && <span className="small quiet"><For at={one.since} /></span>}</td>
-                <td className="right" title={one.nodes.map((node) => `${node.node}: ${stateOf(node)}`).join('\n')}>{one.nodes.filter((node) => node.state === 'up').length} / {one.nodes.length}</td>
+                <td className="whole"><StateBadge state={stateOf(one)} /> {one.since && <span className="small quiet"><For at={one.since} /></span>}</td>
+                <td className="right" title={one.nodes.map((node) => `${node.node}: ${stateText(stateOf(node))}`).join('\n')}>{one.nodes.filter((node) => node.state === 'up').length} / {one.nodes.length}</td>
                 <td className="right">{number(one.in_flight)}</td>
                 <td className="right">{number(one.waiting)}</td>
                 <td className="right">{one.backlog ? number(one.backlog.messages) : '–'}</td>
@@ -51,10 +51,4 @@ export function ConsumerTable({ cluster, list }: { cluster: Cluster; list: reado
 /** The API reports a throttled channel as paused. */
 function stateOf({ state, cause }: ChannelStatus): string {
   return state === 'paused' && (cause?.code === CauseCode.Throttled || cause?.code === CauseCode.RateLimited) ? 'throttled' : state
-}
-
-function State({ state }: { state: string }) {
-  if (state === 'paused') return <span className="state" data-state="degraded">{t('queues.paused')}</span>
-  if (state === 'standby') return <span className="state" data-state="unknown">{t('queues.standby')}</span>
-  return <StateMark state={state} />
 }

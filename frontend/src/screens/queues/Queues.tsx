@@ -5,6 +5,7 @@ import type { Operation } from '../../api/request'
 import type { Cluster } from '../../api/types'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Missing } from '../../shared/ui/Missing'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Panel } from '../../shared/ui/Panel'
 import { Shown } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -19,9 +20,7 @@ export default function Queues({ cluster }: { cluster: Cluster }) {
   const subscriptions = usePolled(cluster, 'subscriptions', api.listSubscriptions)
   return (
     <div className="page queues">
-      <div className="head">
-        <div className="grow"><h1>{t('place.queues')}</h1><div className="quiet">{t('queues.help')}</div></div>
-      </div>
+      <PageHeader title={t('place.queues')} help={t('queues.help')} />
       <Panel title={t('queues.consumers')} actions={<CopyCommand cluster={cluster} words={['consumers']} />}>
         <Shown of={consumers} isNew>
           {({ channels, coverage }) => (

@@ -7,6 +7,7 @@ import { PurgeDialog } from '../../shared/messages/PurgeDialog'
 import { messagesAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
 import { most, Rest } from '../../shared/ui/Rest'
+import { StatusBadge } from '../../shared/ui/Status'
 import { number, span, t } from '../../text'
 import { PublishDialog } from './PublishDialog'
 
@@ -37,7 +38,7 @@ export function SubscriptionTable({ cluster, list }: { cluster: Cluster; list: r
               <td>{one.topic || <span className="quiet">{t('queues.async')}</span>}</td>
               <td>
                 {one.channel && <a href={href(['c', cluster.id, 'd', ...definitionOf(one.channel)])}>{one.channel}</a>}{' '}
-                {one.paused && <span className="small warn-text">{t('queues.held')}</span>}
+                {one.paused && <StatusBadge tone="paused" />}
                 {one.state !== 'active' && <span className="small warn-text">{t(one.state === 'disabled' ? 'queues.disabled' : 'queues.orphaned')}</span>}
               </td>
               <td className="right">{number(one.depth)}</td>

@@ -8,6 +8,7 @@ import { targetOf } from '../../shared/activity/summary'
 import { PurgeDialog } from '../../shared/messages/PurgeDialog'
 import { href } from '../../shared/router/router'
 import { kindName } from '../../shared/ui/kinds'
+import { StatusBadge } from '../../shared/ui/Status'
 import { plainSpec } from '../../shared/values/binding'
 import { number, span, t } from '../../text'
 import { keyOf } from './queries'
@@ -44,7 +45,7 @@ function Row({ cluster, item, onResume, onPurge }: { cluster: Cluster; item: Pau
     <tr>
       <td>{kind === 'cluster' ? t('resume.floating') : <><a href={href(['c', cluster.id, 'd', kind, name])}>{name}</a><div className="quiet small">{kindName(kind)}{kind === 'outgoing' && <Target cluster={cluster} name={name} />}</div></>}</td>
       <td>
-        {paused ? <span className="warn-text">{t('queues.paused')}</span> : t('resume.resumed')}
+        {paused ? <StatusBadge tone="paused" /> : t('resume.resumed')}
         {needs && <div className="quiet small">{t('resume.needs', { names: needs.join(', ') })}</div>}
         {item.own_pause && <div className="quiet small">{t('resume.ownPause')}</div>}
       </td>

@@ -7,6 +7,7 @@ import { href } from '../../shared/router/router'
 import { causeText } from '../../shared/ui/Cause'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Panel } from '../../shared/ui/Panel'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -17,7 +18,7 @@ export default function Resume({ cluster }: { cluster: Cluster }): ReactNode {
   const query = usePause(cluster.id)
   return (
     <div className="page queues">
-      <div className="head"><h1 className="grow">{t('resume.title')}</h1><CopyCommand cluster={cluster} words={['resume']} /></div>
+      <PageHeader title={t('resume.title')} command={{ cluster, words: ['resume'] }} />
       <Shown of={query} isNew>
         {(pause) => (pause.paused
           ? <Review cluster={cluster} pause={pause} />

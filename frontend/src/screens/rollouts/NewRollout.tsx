@@ -6,6 +6,7 @@ import { createRollout, rolloutsKey } from '../../api/rollouts'
 import type { Cluster, Rollout, RolloutSource } from '../../api/types'
 import { ClusterHealthMark } from '../../shared/health/HealthMark'
 import { href, replace } from '../../shared/router/router'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Panel } from '../../shared/ui/Panel'
 import { Blank, Failed } from '../../shared/ui/states'
 import { chooseBinaries } from '../../shared/upgrade/binaries'
@@ -61,7 +62,7 @@ export function NewRollout({ clusters, rollouts, query }: { clusters: Cluster[];
   const ready = waves.size > 0 && options.name.trim() !== '' && (source !== undefined || files.length > 0)
   return (
     <div className="page">
-      <div className="head"><div className="grow"><h1>{t(source ? 'rollout.new.promotion' : 'rollout.new.upgrade')}</h1><div className="quiet">{t('rollout.new.help')} {previous && t('rollout.new.previous', { name: previous.name })}</div></div></div>
+      <PageHeader title={t(source ? 'rollout.new.promotion' : 'rollout.new.upgrade')} help={<>{t('rollout.new.help')} {previous && t('rollout.new.previous', { name: previous.name })}</>} />
       <Panel title={t(source ? 'rollout.promotion' : 'upgrade.release')}>
         {source ? <p><SourceText name={from?.name ?? ''} source={source} /></p> : (
           <>

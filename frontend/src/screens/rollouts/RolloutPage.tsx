@@ -8,8 +8,10 @@ import { ClusterHealthMark } from '../../shared/health/HealthMark'
 import { go, href, replace } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { notifyFailure } from '../../shared/ui/notice'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Panel } from '../../shared/ui/Panel'
 import { Failed } from '../../shared/ui/states'
+import { StatusBadge } from '../../shared/ui/Status'
 import { type Key, t } from '../../text'
 import { Keys, SourceText } from './Options'
 import { ReviewUpgrade } from './ReviewUpgrade'
@@ -30,18 +32,15 @@ export function RolloutPage({ rollout, clusters }: { rollout: Rollout; clusters:
   const editable = !run && !rollout.reverting
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow">
-          <h1>{rollout.name}</h1>
-          <span className="state" role="status" data-state={toneOf(summary)} data-rollout={summary}>{t(`rollout.summary.${summary}`)}</span>
-        </div>
-        <div className="actions">
-          {run && !rollout.reverting && <Button variant="default" onClick={() => run.abort()}>{t('rollout.pause')}</Button>}
-          {!run && <Button variant="default" onClick={() => setDialog('delete')}>{t('action.delete')}</Button>}
-          {!run && rollout.targets.some(isRevertible) && <Button variant={offersRevert ? 'filled' : 'default'} onClick={() => go(href(['rollouts', rollout.id, 'revert']))}>{t('rollout.revert')}</Button>}
-          {editable && isUnfinished(rollout) && summary !== 'unverified' && <Button variant={offersRevert ? 'default' : 'filled'} onClick={() => (source ? go(href(['rollouts', rollout.id, 'review'])) : setDialog('review'))}>{t(started ? 'rollout.review.continue' : 'rollout.review.start')}</Button>}
-        </div>
-      </div>
+      <PageHeader
+        title={rollout.name}
+        status={<span role="status" data-rollout={summary}><StatusBadge tone={toneOf(summary)} label={t(`rollout.summary.${summary}`)} /></span>}
+        menu={[!run && { title: t('action.delete'), run: () => setDialog('delete'), danger: true }]}
+      >
+        {run && !rollout.reverting && <Button variant="default" onClick={() => run.abort()}>{t('rollout.pause')}</Button>}
+        {!run && rollout.targets.some(isRevertible) && <Button variant={offersRevert ? 'filled' : 'default'} onClick={() => go(href(['rollouts', rollout.id, 'revert']))}>{t('rollout.revert')}</Button>}
+        {editable && isUnfinished(rollout) && summary !== 'unverified' && <Button variant={offersRevert ? 'default' : 'filled'} onClick={() => (source ? go(href(['rollouts', rollout.id, 'review'])) : setDialog('review'))}>{t(started ? 'rollout.review.continue' : 'rollout.review.start')}</Button>}
+      </PageHeader>
       <p>
         {source ? <SourceText name={from?.name ?? '–'} source={source} /> : <Keys keys={rollout.binaries?.map((one) => one.name) ?? []} />}
       </p>
@@ -83,7 +82,7 @@ function TargetRow({ rollout, target, cluster, running, editable }: RowProps) {
     <tr data-target={name} data-state={state}>
       <td className="cut">{cluster ? <a href={href(['c', cluster.id, ...(rollout.source ? [] : ['upgrade'])])}>{name}</a> : name}</td>
       <td>{cluster && <ClusterHealthMark cluster={cluster} status={cluster.status?.status} />}</td>
-      <td><span className="state" data-state={toneOf(state)}>{t(`rollout.state.${state}` as Key)}</span>{state === 'done' && target.result && <div className="quiet small">{t(target.result === 'passed' ? 'rollout.passed' : 'rollout.state.unverified')}</div>}</td>
+      <td><StatusBadge tone={toneOf(state)} label={t(`rollout.state.${state}` as Key)} />{state === 'done' && target.result && <div className="quiet small">{t(target.result === 'passed' ? 'rollout.passed' : 'rollout.state.unverified')}</div>}</td>
       <td>
         <div className="row">
           <div className="grow" style={{ overflowWrap: 'anywhere' }}>

@@ -4,7 +4,9 @@ import { Layers } from 'lucide-react'
 import { useRollouts } from '../../api/rollouts'
 import type { Cluster, Rollout } from '../../api/types'
 import { href, type Route } from '../../shared/router/router'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
+import { StatusBadge } from '../../shared/ui/Status'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
 import { NewRollout } from './NewRollout'
@@ -41,13 +43,10 @@ function RolloutList({ rollouts }: { rollouts: Rollout[] }) {
   const runs = useRuns()
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow"><h1>{t('rollout.title')}</h1><div className="quiet">{t('rollout.help')}</div></div>
-        <div className="actions">
-          <Button variant="default" component="a" href={href(['rollouts', 'new'])}>{t('rollout.newUpgrade')}</Button>
-          <Button component="a" href={href(['compare'])}>{t('rollout.newPromotion')}</Button>
-        </div>
-      </div>
+      <PageHeader title={t('rollout.title')} help={t('rollout.help')}>
+        <Button variant="default" component="a" href={href(['rollouts', 'new'])}>{t('rollout.newUpgrade')}</Button>
+        <Button component="a" href={href(['compare'])}>{t('rollout.newPromotion')}</Button>
+      </PageHeader>
       {rollouts.length === 0 ? <Blank icon={Layers} title={t('rollout.empty')}><p className="quiet">{t('rollout.empty.help')}</p></Blank> : (
         <table className="plain">
           <thead><tr><th>{t('column.name')}</th><th>{t('column.kind')}</th><th>{t('column.state')}</th><th>{t('rollout.completed')}</th><th>{t('rollout.created')}</th></tr></thead>
@@ -58,7 +57,7 @@ function RolloutList({ rollouts }: { rollouts: Rollout[] }) {
                 <tr key={one.id}>
                   <td><a href={href(['rollouts', one.id])}>{one.name}</a></td>
                   <td>{t(one.source ? 'rollout.promotion' : 'place.upgrade')}</td>
-                  <td><span className="state" data-state={toneOf(summary)}>{t(`rollout.summary.${summary}`)}</span></td>
+                  <td><StatusBadge tone={toneOf(summary)} label={t(`rollout.summary.${summary}`)} /></td>
                   <td>{t('home.nodesOf', { n: one.targets.filter((target) => target.state === 'done').length, of: one.targets.length })}</td>
                   <td><Ago at={one.created} /></td>
                 </tr>

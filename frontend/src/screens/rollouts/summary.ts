@@ -1,5 +1,6 @@
 import { isUnfinished } from '../../api/rollouts'
 import type { Rollout, RolloutTarget } from '../../api/types'
+import type { Tone } from '../../shared/ui/Status'
 
 export type Summary = 'new' | 'running' | 'failed' | 'unverified' | 'pending' | 'done' | 'reverting' | 'reverted'
 
@@ -20,9 +21,10 @@ export function stateOf(rollout: Rollout, { state, before, changed }: RolloutTar
   return stopped && state === 'pending' && before === undefined && !changed ? 'untouched' : state
 }
 
-/** The `data-state` of the mark for a summary or a cluster's state. */
-export function toneOf(state: string): string {
-  if (state === 'done') return 'up'
-  if (state === 'failed') return 'down'
-  return ['skipped', 'rolled_back', 'reverted', 'untouched'].includes(state) ? 'stopped' : 'unknown'
+const tones: Readonly<Record<string, Tone>> = {
+  done: 'ok', failed: 'critical', running: 'running', applying: 'running', observing: 'running', new: 'waiting', pending: 'waiting',
+  skipped: 'stopped', rolled_back: 'stopped', reverted: 'stopped', untouched: 'stopped',
 }
+
+/** The tone of a summary or of a cluster's state. */
+export const toneOf = (state: string): Tone => tones[state] ?? 'warning'

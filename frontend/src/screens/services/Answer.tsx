@@ -4,6 +4,7 @@ import { writeJSON } from '../../api/json'
 import type { Problem } from '../../api/types'
 import { DiffTable } from '../../shared/changes/Diff'
 import { Cid } from '../../shared/ui/Cid'
+import { StatusBadge } from '../../shared/ui/Status'
 import { Ago } from '../../shared/ui/time'
 import { diff } from '../../shared/values/diff'
 import { number, t } from '../../text'
@@ -24,7 +25,7 @@ export function Answer({ called, problem, before, named, cut = false }: Props) {
   return (
     <section aria-label={t('invoke.answer')}>
       <div className="quiet small row wrap" role="status">
-        <strong className="state" data-state={called.ok ? 'up' : 'down'}>{called.ok ? t('invoke.took', { ms: number(called.ms, 1) }) : t('invoke.failedAfter', { ms: number(called.ms, 1) })}</strong>
+        <StatusBadge tone={called.ok ? 'ok' : 'critical'} label={called.ok ? t('invoke.took', { ms: number(called.ms, 1) }) : t('invoke.failedAfter', { ms: number(called.ms, 1) })} />
         {called.ok && called.note !== '200' && <span>{t('invoke.status', { status: called.note })}</span>}
         {called.cid && <span>{t('error.cid')} <Cid cid={called.cid} /></span>}
       </div>

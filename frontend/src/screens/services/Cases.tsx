@@ -1,6 +1,7 @@
 // The saved calls of a service, kept on this machine.
 import { Button, TextInput } from '@mantine/core'
 import { useState } from 'react'
+import { StatusBadge } from '../../shared/ui/Status'
 import { Ago } from '../../shared/ui/time'
 import { number, t } from '../../text'
 import { type Case, maxCases, saved } from './cases'
@@ -35,7 +36,7 @@ export function Cases({ cases, chosen, input, canSave, onTake, onKeep, onChosen 
             <button type="button" className="case" onClick={() => onTake(one)}>
               <strong className="cut">{one.name}</strong>
               {one.last
-                ? <span className="small"><span className="state" data-state={one.last.ok ? 'up' : 'down'}>{one.last.note}</span> {number(one.last.ms, 1)} ms, <Ago at={one.last.at} /></span>
+                ? <span className="small"><StatusBadge tone={one.last.ok ? 'ok' : 'critical'} label={one.last.note} wrap /> {number(one.last.ms, 1)} ms, <Ago at={one.last.at} /></span>
                 : <span className="quiet small">{t('cases.never')}</span>}
             </button>
             <Button variant="subtle" color="gray" aria-label={t('cases.forgetOne', { name: one.name })} onClick={() => { onKeep(cases.filter((other) => other !== one)); if (one.name === chosen) onChosen(undefined) }}>{t('cases.forget')}</Button>

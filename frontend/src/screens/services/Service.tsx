@@ -1,6 +1,5 @@
 // One service: its activity, manual calls, source, versions and dependencies.
 import { Button, Tabs } from '@mantine/core'
-import { CalendarClock, Globe } from 'lucide-react'
 import { useServices } from '../../api/queries'
 import { may, sees } from '../../api/role'
 import type { Cluster, Service } from '../../api/types'
@@ -10,6 +9,7 @@ import { mappingFile } from '../../shared/packages/files'
 import { useSource } from '../../shared/packages/queries'
 import { runsAt } from '../../shared/router/behind'
 import { href, replace, type Route, useRoute } from '../../shared/router/router'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 import { CallsOf } from './Calls'
@@ -41,14 +41,7 @@ function One({ cluster, service }: { cluster: Cluster; service: Service }) {
   const error = failed?.error ?? trace?.spans.findLast((one) => one.place === place)?.error
   return (
     <>
-      <div className="head">
-        <div className="grow">
-          <div className="row"><h1>{service.name}</h1>{service.workflow && <span className="badge" data-tone="accent">{t('workflows.workflow')}</span>}</div>
-          {service.doc && <div className="quiet">{service.doc}</div>}
-          <div className="quiet small">{service.engine} · {service.package} {service.hash && <code title={service.hash}>{service.hash.slice(0, 12)}</code>}</div>
-        </div>
-        <Actions cluster={cluster} service={service} position={{ file: query.file, line: query.line, cause: failed?.cause }} />
-      </div>
+      <Head cluster={cluster} service={service} position={{ file: query.file, line: query.line, cause: failed?.cause }} />
       {service.problem && <div className="box bad" role="alert">{service.problem}</div>}
       <Tabs value={tab} keepMounted={false} onChange={(next) => replace(href(['c', cluster.id, 'services', service.name], { tab: next ?? undefined }))}>
         <Tabs.List mb="md">
@@ -69,18 +62,29 @@ function One({ cluster, service }: { cluster: Cluster; service: Service }) {
 }
 
 /** The editor opens at `position`. */
-function Actions({ cluster, service, position }: { cluster: Cluster; service: Service; position: Partial<Route['query']> }) {
+function Head({ cluster, service, position }: { cluster: Cluster; service: Service; position: Partial<Route['query']> }) {
   const develops = may(cluster, 'developer')
   const files = useSource(cluster.id, develops && service.engine === 'typescript' ? [service.name] : undefined, service.hash).data?.files
   const guide = (source: string) => href(['c', cluster.id, 'guide'], { service: service.name, source })
   return (
-    <div className="actions">
+    <PageHeader
+      title={service.name}
+      status={service.workflow && <span className="badge" data-tone="accent">{t('workflows.workflow')}</span>}
+      help={(
+        <>
+          {service.doc && <div className="quiet">{service.doc}</div>}
+          <div className="quiet small">{service.engine} · {service.package} {service.hash && <code title={service.hash}>{service.hash.slice(0, 12)}</code>}</div>
+        </>
+      )}
+      menu={[
+        develops && { title: t('service.expose'), to: guide('http') },
+        develops && { title: t('service.schedule'), to: guide('schedule') },
+        { title: t('service.definition'), to: href(['c', cluster.id, 'd', 'service', service.name]) },
+      ]}
+    >
       {service.workflow && sees(cluster, 'support') && <Button variant="default" component="a" href={runsAt(cluster.id, { workflow: service.name })}>{t('workflows.showRuns')}</Button>}
-      {develops && <Button variant="default" component="a" href={guide('http')} leftSection={<Globe size={14} aria-hidden />}>{t('service.expose')}</Button>}
-      {develops && <Button variant="default" component="a" href={guide('schedule')} leftSection={<CalendarClock size={14} aria-hidden />}>{t('service.schedule')}</Button>}
-      <Button variant="default" component="a" href={href(['c', cluster.id, 'd', 'service', service.name])}>{t('service.definition')}</Button>
       {develops && (files?.['integration.yaml'] ?? files?.[mappingFile]) && <Button variant="default" component="a" href={href(['c', cluster.id, 'guide'], { edit: service.package })}>{t('builder.edit')}</Button>}
       {service.hash && develops && <Button component="a" href={href(['c', cluster.id, 'package', service.package], position)}>{t('source.edit')}</Button>}
-    </div>
+    </PageHeader>
   )
 }

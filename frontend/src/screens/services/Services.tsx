@@ -7,15 +7,16 @@ import { useServices, useStats } from '../../api/queries'
 import { may } from '../../api/role'
 import type { Cluster, Figures, Finding, Service } from '../../api/types'
 import { conditionLabel } from '../../shared/health/describe'
-import { HealthMark, healthText, ObjectHealth } from '../../shared/health/HealthMark'
+import { healthText, ObjectHealth } from '../../shared/health/HealthMark'
 import { FindingsComplete } from '../../shared/health/HealthScope'
 import { useFindingsOf, useHealth } from '../../shared/health/useHealth'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { listDrafts } from '../../shared/packages/drafts'
 import { go, href } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { FailedCount } from '../../shared/ui/FailedCount'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
+import { StatusBadge } from '../../shared/ui/Status'
 import { Ago } from '../../shared/ui/time'
 import { number, t } from '../../text'
 import { useChannelsByService } from './queries'
@@ -48,14 +49,10 @@ export default function Services({ cluster }: { cluster: Cluster }) {
   const missing = stats.data?.coverage?.missing ?? []
   return (
     <div className="page full">
-      <div className="head">
-        <div className="grow"><h1>{t('place.services')}</h1><div className="quiet">{t('services.help')}</div></div>
-        <div className="actions">
-          {writes && <CopyCommand words={['new', 'orders']} />}
-          <Button variant="default" component="a" href={href(['c', cluster.id, 'd', 'service'])}>{t('services.definitions')}</Button>
-          {writes && <Button component="a" data-new href={href(['c', cluster.id, 'package'])}>{t('package.new')}</Button>}
-        </div>
-      </div>
+      <PageHeader title={t('place.services')} help={t('services.help')} command={writes && { words: ['new', 'orders'] }}>
+        <Button variant="default" component="a" href={href(['c', cluster.id, 'd', 'service'])}>{t('services.definitions')}</Button>
+        {writes && <Button component="a" data-new href={href(['c', cluster.id, 'package'])}>{t('package.new')}</Button>}
+      </PageHeader>
       {missing.length > 0 && <div className="box warn small" role="status">{t('services.missing', { nodes: missing.join(', ') })}</div>}
       {writes && <Drafts cluster={cluster} />}
       <Shown of={services}>
@@ -107,7 +104,7 @@ const failed = (row: Row) => row.live && failedOf(row.live.recent)
 
 function Health({ row }: { row: Row }) {
   if (!row.enabled) return <span className="quiet">{t('service.disabled')}</span>
-  if (!row.running) return <HealthMark state="critical" label={t('service.broken')} {...(row.problem && { title: row.problem })} />
+  if (!row.running) return <StatusBadge tone="critical" label={t('service.broken')} {...(row.problem && { title: row.problem })} />
   return row.findings && <ObjectHealth findings={row.findings} />
 }
 

@@ -6,6 +6,7 @@ import { call, problemOf } from '../../api/http'
 import type { Cluster, SignedOut } from '../../api/types'
 import { go, href, parseHash } from '../../shared/router/router'
 import { notify } from '../../shared/ui/notice'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Failed } from '../../shared/ui/states'
 import { t } from '../../text'
 import { Providers } from './Providers'
@@ -26,7 +27,7 @@ export function SignIn({ cluster, code }: { cluster: Cluster; code: string }) {
   })
   return (
     <div className="page" style={{ maxWidth: 520, margin: '0 auto', width: '100%' }}>
-      <div className="head"><div><h1>{t('signIn.to', { name: cluster.name })}</h1><div className="quiet small mono">{cluster.urls.join(', ')}</div></div></div>
+      <PageHeader title={t('signIn.to', { name: cluster.name })} help={<div className="quiet small mono">{cluster.urls.join(', ')}</div>} />
       {cluster.signed_in_as && (
         <div className="box row"><span className="grow">{t('signIn.is', { account: cluster.signed_in_as, role: cluster.role ?? '' })}</span><Button variant="default" loading={leave.isPending} onClick={() => leave.mutate()}>{t('signIn.out')}</Button></div>
       )}

@@ -8,8 +8,8 @@ import { may } from '../../api/role'
 import type { Cluster, KeyValue } from '../../api/types'
 import { CodeEditor } from '../../shared/code/CodeEditor'
 import { go, href } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { notify } from '../../shared/ui/notice'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { In } from '../../shared/ui/time'
 import { t } from '../../text'
@@ -25,16 +25,12 @@ export function EntryScreen({ cluster, name }: { cluster: Cluster; name: string 
   if (!entry.data && entry.isError && problemOf(entry.error).status === 404) return <Blank title={t('definition.gone', { name })}><a href={all}>{t('place.state')}</a></Blank>
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow">
-          <h1>{name}</h1>
-          {entry.data && <div className="quiet small">{typeText(entry.data.type)}, {sizeText(entry.data)}{entry.data.expires && <> · {t('state.expires')} <In at={entry.data.expires} /></>}</div>}
-        </div>
-        <div className="actions">
-          <CopyCommand cluster={cluster} words={['kv', 'get', name]} />
-          {entry.data && may(cluster, 'operator') && <Button variant="light" color="red" onClick={() => setDeleting(true)}>{t('action.delete')}</Button>}
-        </div>
-      </div>
+      <PageHeader
+        title={name}
+        help={entry.data && <div className="quiet small">{typeText(entry.data.type)}, {sizeText(entry.data)}{entry.data.expires && <> · {t('state.expires')} <In at={entry.data.expires} /></>}</div>}
+        command={{ cluster, words: ['kv', 'get', name] }}
+        menu={[entry.data && may(cluster, 'operator') && { title: t('action.delete'), run: () => setDeleting(true), danger: true }]}
+      />
       <Shown of={entry}>{(data) => <Edit key={entry.dataUpdatedAt} cluster={cluster} entry={data} again={() => void entry.refetch()} />}</Shown>
       {deleting && <DeleteEntries cluster={cluster} keys={[name]} onDone={() => go(all)} onClose={() => setDeleting(false)} />}
     </div>

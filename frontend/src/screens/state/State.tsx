@@ -10,6 +10,7 @@ import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { href, replace, type Route } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { kindTitle } from '../../shared/ui/kinds'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { Tabs } from '../../shared/ui/Tabs'
 import { In } from '../../shared/ui/time'
@@ -27,7 +28,7 @@ export default function StateScreen({ cluster, route }: { cluster: Cluster; rout
   const tab = route.query.tab === 'dictionaries' ? route.query.tab : 'entries'
   return (
     <div className="page full">
-      <div className="head"><div className="grow"><h1>{t('place.state')}</h1><div className="quiet">{t('state.help')} <Related cluster={cluster} /></div></div></div>
+      <PageHeader title={t('place.state')} help={<>{t('state.help')} <Related cluster={cluster} /></>} />
       <Tabs label={t('place.state')} now={tab} tabs={[['entries', t('state.entries')], ['dictionaries', t('dictionary.title')]]} onTab={(next) => replace(href(['c', cluster.id, 'state'], { tab: next === 'entries' ? undefined : next }))} />
       {tab === 'entries' ? <Entries cluster={cluster} prefix={route.query.prefix ?? ''} /> : <Dictionaries cluster={cluster} />}
     </div>

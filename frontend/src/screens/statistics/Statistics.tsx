@@ -10,8 +10,8 @@ import { TrafficCharts } from '../../shared/chart/TrafficCharts'
 import type { Range } from '../../shared/list/range'
 import { type MessageFilter, messagesAt } from '../../shared/router/behind'
 import { href, replace, type Route } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Figure } from '../../shared/ui/Figure'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { Tabs } from '../../shared/ui/Tabs'
 import { number, t, took } from '../../text'
@@ -31,10 +31,11 @@ export default function StatisticsScreen({ cluster, route: { query } }: { cluste
   const put = (next: Record<string, string | undefined>) => replace(href(['c', cluster.id, 'statistics'], { ...query, ...next }))
   return (
     <div className="page full" style={{ overflowY: 'auto' }}>
-      <div className="head">
-        <div className="grow"><h1>{t('place.statistics')}</h1><div className="quiet">{t('statistics.help')}</div></div>
-        <div className="actions"><CopyCommand cluster={cluster} words={['stats', query.name, '--scope', scope, ...(range.last ? ['--last', range.last] : [...(range.from ? ['--from', range.from] : []), ...(range.to ? ['--to', range.to] : [])]), '--compare', compare]} /></div>
-      </div>
+      <PageHeader
+        title={t('place.statistics')}
+        help={t('statistics.help')}
+        command={{ cluster, words: ['stats', query.name, '--scope', scope, ...(range.last ? ['--last', range.last] : [...(range.from ? ['--from', range.from] : []), ...(range.to ? ['--to', range.to] : [])]), '--compare', compare] }}
+      />
       <div className="tools bottom">
         <RangePicker range={range} onRange={onRange} />
         <Select label={t('statistics.compare')} w={210} allowDeselect={false} value={compare} data={compares.map((one) => ({ value: one, label: t(`statistics.compare.${one}`) }))} onChange={(next) => put({ compare: next ?? undefined })} />

@@ -9,6 +9,7 @@ import { interruptField } from '../../shared/nodes/runningWork'
 import { InterruptChoice, UnknownWork } from '../../shared/nodes/Work'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Panel } from '../../shared/ui/Panel'
 import { Failed, Shown } from '../../shared/ui/states'
 import { bytes, t } from '../../text'
@@ -19,7 +20,7 @@ export default function Upgrade({ cluster }: { cluster: Cluster }) {
   const upgrade = useUpgrade(cluster.id)
   return (
     <div className="page">
-      <div className="head"><div className="grow"><h1>{t('place.upgrade')}</h1><div className="quiet">{t('upgrade.help')}</div></div></div>
+      <PageHeader title={t('place.upgrade')} help={t('upgrade.help')} />
       <Shown of={upgrade}>
         {(now) => (
           <>

@@ -7,7 +7,7 @@ import type { Cluster, Role, WorkflowRunDetail } from '../../api/types'
 import { useReadRole } from '../../shared/messages/queries'
 import { keyAt, messagesAt, runAt, traceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { At } from '../../shared/ui/time'
 import { t } from '../../text'
@@ -26,20 +26,12 @@ export function RunPage({ cluster, workflow, id }: { cluster: Cluster; workflow:
   const run = missing ? undefined : query.data
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow">
-          <div className="row"><h1>{id}</h1>{run && <RunState run={run} />}</div>
-        </div>
-        {run && (
-          <div className="actions">
-            <CopyCommand cluster={cluster} words={['workflow', 'show', workflow, id]} />
-            <Button variant="default" component="a" href={messagesAt(cluster.id, { key: `run=${id}` })}>{t('place.messages')}</Button>
-            {offered(cluster, [run]).filter((verb) => ['signal', 'rerun', 'migrate', 'cancel', 'close'].includes(verb)).map((verb) => (
-              <Button key={verb} variant="default" onClick={() => setIntent({ preset: { verb }, runs: [run] })}>{t(`workflows.action.${verb}`)}</Button>
-            ))}
-          </div>
-        )}
-      </div>
+      <PageHeader title={id} status={run && <RunState run={run} />} command={run && { cluster, words: ['workflow', 'show', workflow, id] }}>
+        {run && <Button variant="default" component="a" href={messagesAt(cluster.id, { key: `run=${id}` })}>{t('place.messages')}</Button>}
+        {run && offered(cluster, [run]).filter((verb) => ['signal', 'rerun', 'migrate', 'cancel', 'close'].includes(verb)).map((verb) => (
+          <Button key={verb} variant="default" onClick={() => setIntent({ preset: { verb }, runs: [run] })}>{t(`workflows.action.${verb}`)}</Button>
+        ))}
+      </PageHeader>
       {missing
         ? <Blank title={t('workflows.gone')}><p className="quiet">{t('workflows.gone.help')}</p></Blank>
         : <Shown of={query}>{(data) => <Body cluster={cluster} run={data} onAct={setIntent} />}</Shown>}

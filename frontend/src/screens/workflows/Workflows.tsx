@@ -6,7 +6,7 @@ import type { Cluster } from '../../api/types'
 import { filterOf } from '../../shared/list/filter'
 import { manualHref } from '../../shared/router/manual'
 import { href, type Route } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 import { filterFields, listCommand } from './filter'
@@ -26,10 +26,9 @@ function Overview({ cluster, query }: { cluster: Cluster; query: Route['query'] 
   const create = may(cluster, 'developer') && <Button component="a" data-new href={href(['c', cluster.id, 'package'], { template: 'workflow' })}>{t('workflows.new')}</Button>
   return (
     <div className="page full">
-      <div className="head">
-        <div className="grow"><h1>{t('place.workflows')}</h1><div className="quiet">{t('workflows.help')}</div></div>
-        {!!workflows.data?.length && <div className="actions"><CopyCommand cluster={cluster} words={listCommand(filter)} />{create}</div>}
-      </div>
+      <PageHeader title={t('place.workflows')} help={t('workflows.help')} command={!!workflows.data?.length && { cluster, words: listCommand(filter) }}>
+        {!!workflows.data?.length && create}
+      </PageHeader>
       <Shown of={workflows} isNew>
         {(all) => (all.length === 0 ? (
           <Blank icon={ListChecks} title={t('workflows.empty')}>

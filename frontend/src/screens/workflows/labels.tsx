@@ -1,8 +1,9 @@
 // Names of states, reasons and steps. A value from a later release is shown as it is.
 import type { WorkflowEvent, WorkflowRun } from '../../api/types'
+import { StatusBadge, type Tone } from '../../shared/ui/Status'
 import { optionalText, t } from '../../text'
 
-const tones: Readonly<Record<string, string>> = { running: 'accent', waiting: 'accent', parked: 'critical', paused: 'warning', done: 'ok', failed: 'warning' }
+const tones: Readonly<Record<string, Tone>> = { running: 'running', waiting: 'waiting', parked: 'critical', paused: 'paused', done: 'ok', failed: 'warning' }
 
 export const stateLabel = (state: string): string => optionalText(`workflows.state.${state}`) ?? state
 
@@ -13,4 +14,4 @@ export const spaced = (names = ''): string => names.replace(/, ?/g, ', ')
 
 export const stepLabel = ({ kind, name = '' }: WorkflowEvent): string => t(kind === 'undo' ? 'workflows.event.undo' : 'workflows.event.step', { name })
 
-export const RunState = ({ run }: { run: Pick<WorkflowRun, 'state'> }) => <span className="badge" data-tone={tones[run.state]}>{stateLabel(run.state)}</span>
+export const RunState = ({ run }: { run: Pick<WorkflowRun, 'state'> }) => <StatusBadge tone={tones[run.state] ?? 'stopped'} label={stateLabel(run.state)} code={run.state} />

@@ -14,6 +14,7 @@ import { useHealth } from '../health/useHealth'
 import { RecentMessages } from '../messages/RecentMessages'
 import { href } from '../router/router'
 import { Panel } from '../ui/Panel'
+import { StatusBadge } from '../ui/Status'
 import { plainSpec } from '../values/binding'
 import './activity.css'
 import { useObjectFindings } from './findings'
@@ -41,7 +42,7 @@ export function Activity({ cluster, kind, name, children }: Props) {
     <div className="activity">
       <div className="toolbar">
         <div className="activity-state" role="status">
-          {spec?.enabled === false ? <span className="badge">{t('objects.disabled')}</span> : known && health}
+          {spec?.enabled === false ? <StatusBadge tone="stopped" label={t('objects.disabled')} /> : known && health}
           {kind === 'outgoing' && <ConnectionState cluster={cluster} name={name} />}
         </div>
         <Button className="push" variant="default" component="a" href={href(['c', cluster.id, 'flow'], { focus: `${kind}/${name}` })} leftSection={<Workflow size={14} aria-hidden />}>{t('objects.flow')}</Button>

@@ -6,7 +6,7 @@ import * as api from '../../api/operations'
 import { useOverview } from '../../api/status'
 import type { Cluster, Finding, PausedItem } from '../../api/types'
 import { t } from '../../text'
-import { HealthMark } from '../health/HealthMark'
+import { StatusBadge } from '../ui/Status'
 
 /** The items that the cluster's pause holds. */
 export function usePausedItems(cluster: Cluster): readonly PausedItem[] {
@@ -27,5 +27,5 @@ export function usePaused(cluster: Cluster, kind: string): ReadonlyMap<string, s
 }
 
 export function PausedMark({ reason, findings }: { reason: string; findings: readonly Finding[] }) {
-  return <HealthMark state={severityOf(findings) === 'critical' ? 'critical' : 'warning'} label={t('objects.paused')} title={reason} />
+  return <StatusBadge tone={severityOf(findings) === 'critical' ? 'critical' : 'paused'} label={t('status.paused')} title={reason} />
 }

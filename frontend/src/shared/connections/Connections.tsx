@@ -2,7 +2,7 @@
 import type { Cluster, Connection } from '../../api/types'
 import { t } from '../../text'
 import { href } from '../router/router'
-import { StateMark } from '../ui/State'
+import { StateBadge } from '../ui/Status'
 import { For } from '../ui/time'
 import { LastError } from './Partners'
 
@@ -11,7 +11,7 @@ export function ConnectionCards({ cluster, list }: { cluster: Cluster; list: rea
     <div className="grid">
       {list.map((one) => (
         <a className="card" key={one.name} href={href(['c', cluster.id, 'd', 'outgoing', one.name])}>
-          <div className="row"><strong className="grow cut">{one.name}</strong>{one.enabled ? <StateMark state={one.throttled_until && one.state !== 'down' ? 'throttled' : one.state} /> : <span className="quiet">{t('overview.disabled')}</span>}</div>
+          <div className="row"><strong className="grow cut">{one.name}</strong>{one.enabled ? <StateBadge state={one.throttled_until && one.state !== 'down' ? 'throttled' : one.state} /> : <span className="quiet">{t('overview.disabled')}</span>}</div>
           <div className="quiet small">{one.type} · <For at={one.since} /></div>
           {one.down_on && <div className="small">{t('partner.downOn', { nodes: one.down_on.join(', ') })}</div>}
           {one.error && (one.state === 'up' ? <div className="quiet small"><LastError connection={one} /></div> : <div className="small bad-text">{one.error}</div>)}

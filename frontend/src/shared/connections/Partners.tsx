@@ -1,7 +1,7 @@
 import { useConnections } from '../../api/queries'
 import type { Cluster, Connection } from '../../api/types'
 import { t } from '../../text'
-import { StateMark } from '../ui/State'
+import { StateBadge } from '../ui/Status'
 import { Ago, For } from '../ui/time'
 
 /** Whether the remote system responds, and since when. */
@@ -9,7 +9,7 @@ export function ConnectionState({ cluster, name }: { cluster: Cluster; name: str
   const connection = useConnections(cluster.id).data?.find((one) => one.name === name)
   if (!connection?.enabled) return null
   const { state, since, error, down_on: nodes } = connection
-  if (connection.throttled_until && state !== 'down') return <StateMark state="throttled" />
+  if (connection.throttled_until && state !== 'down') return <StateBadge state="throttled" />
   if (state !== 'up' && state !== 'down') return <span className="quiet small">{t('objects.unchecked')}</span>
   return (
     <span className="quiet small">

@@ -3,11 +3,12 @@ import { useState } from 'react'
 import type { Cluster, Finding } from '../../api/types'
 import { t } from '../../text'
 import { href } from '../router/router'
+import { severityTone, StatusBadge } from '../ui/Status'
 import { For } from '../ui/time'
 import { actionOf } from './action'
 import { Affected } from './Affected'
 import { causeOf, titleOf } from './describe'
-import { HealthMark } from './HealthMark'
+import './health.css'
 
 interface Props {
   cluster: Cluster
@@ -42,7 +43,7 @@ export function FindingList({ cluster, findings, omitted = 0, compact = false, l
 
 function CompactRow({ cluster, finding }: { cluster: Cluster; finding: Finding }) {
   const title = titleOf(finding)
-  return <li><HealthMark state={finding.severity} iconOnly /><a className="cut" href={actionOf(cluster, finding).to} title={title}>{title}</a></li>
+  return <li><StatusBadge tone={severityTone(finding.severity)} iconOnly /><a className="cut" href={actionOf(cluster, finding).to} title={title}>{title}</a></li>
 }
 
 function FullRow({ cluster, finding }: { cluster: Cluster; finding: Finding }) {
@@ -51,7 +52,7 @@ function FullRow({ cluster, finding }: { cluster: Cluster; finding: Finding }) {
   const cause = causeOf(finding)
   return (
     <li data-condition={finding.condition}>
-      <HealthMark state={finding.severity} iconOnly />
+      <StatusBadge tone={severityTone(finding.severity)} iconOnly />
       <div className="grow">
         <div className="findings-title">{title}</div>
         {cause && <div className="small quiet cut" title={cause}>{cause}</div>}

@@ -1,17 +1,18 @@
 // The life cycle of a message: its state, how it was resolved, and its attempts.
 import type { Cluster, Message } from '../../api/types'
 import { traceAt } from '../router/behind'
+import { StatusBadge, type Tone } from '../ui/Status'
 import { At } from '../ui/time'
 import { type Key, t } from '../../text'
 import { errorText, OutcomeMark } from './words'
 
-const states: Readonly<Record<string, { sign: string; text: Key }>> = {
-  failed: { sign: '!', text: 'messages.unresolved' },
-  retrying: { sign: '↻', text: 'messages.retrying' },
-  resent: { sign: '✓', text: 'messages.resent' },
-  retried: { sign: '✓', text: 'messages.retried' },
-  discarded: { sign: '–', text: 'messages.discarded' },
-  purged: { sign: '–', text: 'messages.purged' },
+const states: Readonly<Record<string, { tone: Tone; text: Key }>> = {
+  failed: { tone: 'critical', text: 'messages.unresolved' },
+  retrying: { tone: 'waiting', text: 'messages.retrying' },
+  resent: { tone: 'ok', text: 'messages.resent' },
+  retried: { tone: 'ok', text: 'messages.retried' },
+  discarded: { tone: 'stopped', text: 'messages.discarded' },
+  purged: { tone: 'stopped', text: 'messages.purged' },
 }
 
 /** The state, or for a resolved message how it was resolved. */
@@ -24,7 +25,7 @@ export const needsAction = (message: Message): boolean => message.state === 'fai
 export function LifeCycleMark({ message }: { message: Message }) {
   const state = states[stateOf(message)]
   if (!state) return null
-  return <span className="life-cycle" data-state={stateOf(message)}><span aria-hidden>{state.sign}</span> {t(state.text)}</span>
+  return <StatusBadge tone={state.tone} label={t(state.text)} code={stateOf(message)} />
 }
 
 /** The state of a message that needs or needed action, and otherwise its outcome. */

@@ -1,9 +1,10 @@
 // Outcomes of messages, and what is done for them: told by a sign and a word, not by colour alone.
 import type { Message } from '../../api/types'
 import { type Key, t } from '../../text'
+import { StatusBadge, type Tone } from '../ui/Status'
 import './messages.css'
 
-const signs: Readonly<Record<string, string>> = { done: '✓', failed: '✕', refused: '⊘', skipped: '–', waiting: '…', processing: '…' }
+const tones: Readonly<Record<string, Tone>> = { done: 'ok', failed: 'critical', refused: 'warning', skipped: 'stopped', waiting: 'waiting', processing: 'running' }
 const outcomes: Readonly<Record<string, Key>> = {
   done: 'messages.done', failed: 'messages.failed', refused: 'messages.refused', slow: 'messages.slow', skipped: 'messages.skipped', waiting: 'messages.waiting',
   processing: 'messages.processing',
@@ -18,7 +19,7 @@ const recordOutcomes: Readonly<Record<string, Key>> = {
 
 /** `records` is the outcome of an entry that stands for records of an integration. */
 export const OutcomeMark = ({ outcome, status, records = '' }: { outcome: string; status?: number | undefined; records?: string | undefined }) => (
-  <span className="outcome" data-outcome={outcome}><span aria-hidden>{signs[outcome] ?? '·'}</span> {recordOutcomes[records] ? t(recordOutcomes[records]) : outcomeText(outcome)}{status ? <span className="quiet"> {status}</span> : null}</span>
+  <span className="outcome" data-outcome={outcome}><StatusBadge tone={tones[outcome] ?? 'unknown'} label={recordOutcomes[records] ? t(recordOutcomes[records]) : outcomeText(outcome)} />{status ? <span className="quiet"> {status}</span> : null}</span>
 )
 
 const kinds: Readonly<Record<string, Key>> = {

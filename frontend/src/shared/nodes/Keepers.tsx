@@ -3,6 +3,7 @@ import { keepers } from '../../api/health'
 import type { Cluster, Floating, ODBGroup, Status } from '../../api/types'
 import { number, t } from '../../text'
 import { href } from '../router/router'
+import { StatusBadge } from '../ui/Status'
 
 /** What the nodes promise, in a sentence or two. */
 export function keepText(group: ODBGroup, revision: number): string {
@@ -25,15 +26,12 @@ export function keepText(group: ODBGroup, revision: number): string {
 export function Keepers({ cluster, status }: { cluster: Cluster; status: Pick<Status, 'odb_group' | 'revision'> | undefined }) {
   const group = status?.odb_group
   if (!group) return null
-  return <a className="state keep" data-state={keepers(group)} href={href(['c', cluster.id, 'odb'])}>{keepText(group, status.revision)}</a>
+  return <a className="keep" href={href(['c', cluster.id, 'odb'])}><StatusBadge wrap tone={keepers(group)} label={keepText(group, status.revision)} /></a>
 }
 
 /** Where the floating address is, and why nobody has it. */
 export function FloatingAt({ floating }: { floating: Floating | undefined }) {
   if (!floating) return null
-  return (
-    <span className="state" data-state={floating.node ? 'up' : 'down'}>
-      {floating.node ? t('floating.at', { address: floating.address, node: floating.node }) : t('floating.nowhere', { address: floating.address })} {floating.why}
-    </span>
-  )
+  const where = floating.node ? t('floating.at', { address: floating.address, node: floating.node }) : t('floating.nowhere', { address: floating.address })
+  return <StatusBadge wrap tone={floating.node ? 'ok' : 'critical'} label={<>{where} {floating.why}</>} />
 }

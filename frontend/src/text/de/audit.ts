@@ -146,7 +146,7 @@ export const audit = {
   'audit.looks': 'Auch das Lesen steht im Protokoll: gelesen wird nur, wenn Sie es verlangen.',
   'audit.more': '+{n} weitere',
   'audit.outcome': 'Ergebnis',
-  'audit.outcomes.done': 'Erfolgreich',
+  'audit.outcomes.done': 'Abgeschlossen',
   'audit.outcomes.failed': 'Fehler',
   'audit.outcomes.refused': 'Abgelehnt',
   'audit.preview': 'Vorschau: {action}',

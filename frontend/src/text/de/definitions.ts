@@ -6,7 +6,7 @@ export const definitions = {
   'bulk.done': { one: '{n} Definition geändert.', other: '{n} Definitionen geändert.' },
   'bulk.more': 'und {n} weitere',
   'bulk.offTitle': { one: '{n} Definition ausschalten', other: '{n} Definitionen ausschalten' },
-  'bulk.ok': 'erledigt',
+  'bulk.ok': 'Abgeschlossen',
   'bulk.onTitle': { one: '{n} Definition einschalten', other: '{n} Definitionen einschalten' },
   'bulk.result': 'Erledigt: {n}, nicht erledigt: {failed}',
   'bulk.running': '{n} von {all} erledigt…',

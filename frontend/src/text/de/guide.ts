@@ -66,7 +66,7 @@ export const guide = {
   'guide.test.help': 'Ruft den Dienst direkt auf, mit seinen echten Verbindungen.',
   'guide.test.input': 'Eingabe (JSON)',
   'guide.test.job': 'Führt den Job einmal zusätzlich zum Zeitplan aus.',
-  'guide.test.ok': 'Erfolgreich',
+  'guide.test.ok': 'Abgeschlossen',
   'guide.test.send': 'Testanfrage senden',
   'guide.topic': 'Name des Topics',
   'guide.topic.help': 'Der Dienst erhält jede Nachricht, die ab jetzt veröffentlicht wird.',

@@ -49,7 +49,6 @@ export const objects = {
   'objects.noMessage': 'Keine Nachricht seit dem Start der Knoten',
   'objects.openJob': 'Job öffnen',
   'objects.overview': 'Übersicht',
-  'objects.paused': 'Pausiert',
   'objects.placeholders': 'Setzen Sie zuerst diese Shell-Variablen: {names}',
   'objects.public': 'Öffentlich',
   'objects.public.help': 'Der Kanal verlangt keine Zugangsdaten.',

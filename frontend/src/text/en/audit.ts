@@ -145,7 +145,7 @@ export const audit = {
   'audit.looks': 'Reading the audit log is itself audited, so this page does not refresh automatically.',
   'audit.more': '+{n} more',
   'audit.outcome': 'Outcome',
-  'audit.outcomes.done': 'Succeeded',
+  'audit.outcomes.done': 'Completed',
   'audit.outcomes.failed': 'Failed',
   'audit.outcomes.refused': 'Rejected',
   'audit.preview': 'Preview: {action}',

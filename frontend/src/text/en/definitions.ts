@@ -5,7 +5,7 @@ export const definitions = {
   'bulk.done': { one: '{n} definition changed.', other: '{n} definitions changed.' },
   'bulk.more': 'and {n} more',
   'bulk.offTitle': { one: 'Disable {n} definition', other: 'Disable {n} definitions' },
-  'bulk.ok': 'done',
+  'bulk.ok': 'Completed',
   'bulk.onTitle': { one: 'Enable {n} definition', other: 'Enable {n} definitions' },
   'bulk.result': '{n} succeeded, {failed} not applied',
   'bulk.running': '{n} of {all} done…',

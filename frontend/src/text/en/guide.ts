@@ -65,7 +65,7 @@ export const guide = {
   'guide.test.help': 'Calls the service directly, with its real connections.',
   'guide.test.input': 'Input (JSON)',
   'guide.test.job': 'Runs the job once, in addition to its schedule.',
-  'guide.test.ok': 'Succeeded',
+  'guide.test.ok': 'Completed',
   'guide.test.send': 'Send test request',
   'guide.topic': 'Topic name',
   'guide.topic.help': 'The service receives every message that is published from now on.',

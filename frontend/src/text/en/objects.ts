@@ -48,7 +48,6 @@ export const objects = {
   'objects.noMessage': 'No message since the nodes started',
   'objects.openJob': 'Open job',
   'objects.overview': 'Overview',
-  'objects.paused': 'Paused',
   'objects.placeholders': 'Set these shell variables first: {names}',
   'objects.public': 'Public',
   'objects.public.help': 'The channel requires no credentials.',

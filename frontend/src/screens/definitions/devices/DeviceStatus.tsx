@@ -9,10 +9,11 @@ import { may } from '../../../api/role'
 import type { ChannelSummary, Cluster, Definition } from '../../../api/types'
 import { useObjectFindings } from '../../../shared/activity/findings'
 import { causeOf } from '../../../shared/health/describe'
-import { HealthMark, ObjectHealth } from '../../../shared/health/HealthMark'
+import { ObjectHealth } from '../../../shared/health/HealthMark'
 import { href } from '../../../shared/router/router'
 import { Panel } from '../../../shared/ui/Panel'
 import { Shown } from '../../../shared/ui/states'
+import { severityTone, StatusBadge } from '../../../shared/ui/Status'
 import { Ago } from '../../../shared/ui/time'
 import { plainSpec } from '../../../shared/values/binding'
 import { number, span, t } from '../../../text'
@@ -63,13 +64,13 @@ function Channels({ cluster, channels, of }: { cluster: Cluster; channels: reado
     const causes = findings.map(causeOf)
     const gaps = findings.filter((one) => one.condition === 'readings_lost').map(causeOf)
     const reasons = distinct([...causes, ...problems.filter((one) => one.name === channel.name).map((one) => one.reason), status?.reason ?? ''])
-    const health = reasons.length > 0 ? <HealthMark state={findings[0]?.severity ?? 'warning'} /> : <ObjectHealth findings={findings} />
+    const health = reasons.length > 0 ? <StatusBadge tone={severityTone(findings[0]?.severity ?? 'warning')} /> : <ObjectHealth findings={findings} />
     return (
       <tbody key={channel.name}>
         <tr>
           {of && <td><a href={href(['c', cluster.id, 'd', 'channel', channel.name])}>{channel.name}</a></td>}
           {units && <td>{valueText(getAt(spec, ['modbus', 'unit']) || (getAt(plainSpec(of), ['modbus', 'unit']) ?? 1))}</td>}
-          <td>{getAt(spec, ['enabled']) === false ? <span className="badge">{t('objects.disabled')}</span> : health}</td>
+          <td>{getAt(spec, ['enabled']) === false ? <StatusBadge tone="stopped" label={t('objects.disabled')} /> : health}</td>
           <td>{status?.nodes.filter((one) => one.state !== 'standby').map((one) => one.node).join(', ') || '–'}</td>
           <td>{textAt(spec, 'readings', 'buffer') === 'disk' ? t('devices.buffer.disk') : <span className="warn-text">{t('devices.buffer.memory')}</span>}</td>
           <td>{waiting(status)}</td>

@@ -10,6 +10,7 @@ import type { Cluster, Definition, Kind } from '../../../api/types'
 import { fieldsOfKind } from '../../../shared/form/model'
 import { DataTable, type ShownColumn } from '../../../shared/list/DataTable'
 import { href } from '../../../shared/router/router'
+import { PageHeader } from '../../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../../shared/ui/states'
 import { Ago } from '../../../shared/ui/time'
 import { t } from '../../../text'
@@ -34,10 +35,9 @@ export default function Devices({ cluster }: { cluster: Cluster }): ReactNode {
   const empty = <Blank icon={Cpu} title={t('deviceList.empty')}><p className="quiet">{t('deviceList.empty.help')}</p><div className="row wrap" style={{ justifyContent: 'center' }}>{add}</div></Blank>
   return (
     <div className="page full">
-      <div className="head">
-        <div className="grow"><h1>{t('place.devices')}</h1><div className="quiet">{t('deviceList.help')}</div></div>
-        <div className="actions">{add}</div>
-      </div>
+      <PageHeader title={t('place.devices')} help={t('deviceList.help')}>
+        {add}
+      </PageHeader>
       <Shown of={kinds}>
         {() => <Shown of={connections}>{(all) => (kind ? <Table cluster={cluster} kind={kind} connections={all} empty={empty} /> : empty)}</Shown>}
       </Shown>

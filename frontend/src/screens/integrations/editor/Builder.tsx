@@ -5,6 +5,7 @@ import * as api from '../../../api/operations'
 import type { Cluster } from '../../../api/types'
 import { go, href, replace, type Route } from '../../../shared/router/router'
 import { notify } from '../../../shared/ui/notice'
+import { PageHeader } from '../../../shared/ui/PageHeader'
 import { Loading, Shown } from '../../../shared/ui/states'
 import { t } from '../../../text'
 import './builder.css'
@@ -68,7 +69,7 @@ function Existing({ cluster, id, name, message }: { cluster: Cluster; id: string
     return setDraft(id, undefined)
   }
   if (outcome) return <Saved cluster={cluster} outcome={outcome} onRestart={undefined} />
-  if (!opening.isSuccess || !draft) return <div className="page"><div className="head"><h1>{name}</h1></div><Shown of={opening}>{() => <Loading />}</Shown></div>
+  if (!opening.isSuccess || !draft) return <div className="page"><PageHeader title={name} /><Shown of={opening}>{() => <Loading />}</Shown></div>
   return <WithGallery cluster={cluster} id={id} draft={draft} onSaved={finish} onDiscard={leave} />
 }
 

@@ -8,6 +8,7 @@ import { Viewer } from '../../../shared/packages/Viewer'
 import { href } from '../../../shared/router/router'
 import { waitingForms } from '../../../shared/router/waiting'
 import { Confirm } from '../../../shared/ui/Confirm'
+import { PageHeader } from '../../../shared/ui/PageHeader'
 import { Blank, Failed } from '../../../shared/ui/states'
 import { Tabs } from '../../../shared/ui/Tabs'
 import { t } from '../../../text'
@@ -85,19 +86,16 @@ function Header({ entries, onSaved, onDiscard }: Exits & { entries: readonly Ent
   }
   const close = () => setDialog(undefined)
   return (
-    <div className="head">
-      <div className="grow">
-        <h1>{t(opened ? 'builder.title.edit' : 'builder.title.new', { name: model.name })}</h1>
-        <div className="quiet" role="status">{preview?.data && errors.length === 0 ? t('builder.counts', { ...preview.data.counts }) : t('builder.help')}</div>
-      </div>
-      <div className="actions">
-        {errors.length > 0 && <Button variant="subtle" onClick={showError}>{t('builder.todo', { n: errors.length })}</Button>}
-        <Button variant="default" onClick={() => (version === 0 ? onDiscard() : setDialog('discard'))}>{t(version === 0 ? 'action.cancel' : 'action.discard')}</Button>
-        {may(cluster, 'developer') && <Button disabled={errors.length > 0 || synced !== version} onClick={() => setDialog('save')}>{t(opened ? 'builder.review' : 'builder.create')}</Button>}
-      </div>
+    <PageHeader
+      title={t(opened ? 'builder.title.edit' : 'builder.title.new', { name: model.name })}
+      help={<div className="quiet" role="status">{preview?.data && errors.length === 0 ? t('builder.counts', { ...preview.data.counts }) : t('builder.help')}</div>}
+    >
+      {errors.length > 0 && <Button variant="subtle" onClick={showError}>{t('builder.todo', { n: errors.length })}</Button>}
+      <Button variant="default" onClick={() => (version === 0 ? onDiscard() : setDialog('discard'))}>{t(version === 0 ? 'action.cancel' : 'action.discard')}</Button>
+      {may(cluster, 'developer') && <Button disabled={errors.length > 0 || synced !== version} onClick={() => setDialog('save')}>{t(opened ? 'builder.review' : 'builder.create')}</Button>}
       {dialog === 'save' && <Save onSaved={onSaved} onClose={close} />}
       {dialog === 'discard' && <Confirm title={t('builder.discard')} action={t('action.discard')} onConfirm={onDiscard} onClose={close}><p>{t('builder.discard.help')}</p></Confirm>}
-    </div>
+    </PageHeader>
   )
 }
 

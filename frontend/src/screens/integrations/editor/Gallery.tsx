@@ -8,6 +8,7 @@ import { allDefinitions } from '../../../api/queries'
 import type { Cluster, IntegrationStarter } from '../../../api/types'
 import { href } from '../../../shared/router/router'
 import { Confirm } from '../../../shared/ui/Confirm'
+import { PageHeader } from '../../../shared/ui/PageHeader'
 import { Failed, Shown } from '../../../shared/ui/states'
 import { t } from '../../../text'
 import { optionText } from './context'
@@ -20,10 +21,9 @@ export function Gallery({ cluster, onStart }: { cluster: Cluster; onStart: (draf
   const [job, setJob] = useState<string>()
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow"><h1>{t('place.guide')}</h1><div className="quiet">{t('builder.gallery.help')}</div></div>
-        <div className="actions"><Button variant="default" component="a" href={href(['c', cluster.id, 'package'])}>{t('builder.gallery.code')}</Button></div>
-      </div>
+      <PageHeader title={t('place.guide')} help={t('builder.gallery.help')}>
+        <Button variant="default" component="a" href={href(['c', cluster.id, 'package'])}>{t('builder.gallery.code')}</Button>
+      </PageHeader>
       <Shown of={gallery} isNew>{({ items }) => <div className="builder-gallery">{items.map((one) => <Job key={one.id} starter={one} onClick={() => setJob(one.id)} />)}</div>}</Shown>
       {job !== undefined && <NameDialog cluster={cluster.id} job={job} onStart={onStart} onClose={() => setJob(undefined)} />}
     </div>

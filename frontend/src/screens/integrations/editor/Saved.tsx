@@ -9,6 +9,7 @@ import { NextRuns } from '../../../shared/jobs/NextRuns'
 import { RecentMessages } from '../../../shared/messages/RecentMessages'
 import { href } from '../../../shared/router/router'
 import { CopyCommand } from '../../../shared/ui/CopyCommand'
+import { PageHeader } from '../../../shared/ui/PageHeader'
 import { Panel } from '../../../shared/ui/Panel'
 import { t } from '../../../text'
 import { sourceKind } from './parts'
@@ -21,14 +22,11 @@ export function Saved({ cluster, outcome, onRestart }: { cluster: Cluster; outco
   const key = definitions.find((one) => one.kind === 'security')?.spec['key']
   return (
     <div className="page">
-      <div className="head">
-        <div className="grow"><h1 ref={heading} tabIndex={-1} className="builder-title">{t(saved.inactive.length === 0 ? 'guide.ready' : 'builder.inactive', { name })}</h1></div>
-        <div className="actions">
-          {onRestart && <Button variant="default" onClick={onRestart}>{t('guide.another')}</Button>}
-          <Button variant="default" component="a" href={href(['c', cluster.id, 'flow'], { focus: `service/${saved.service}` })}>{t('guide.flow')}</Button>
-          <Button component="a" href={href(['c', cluster.id, 'integrations', name])}>{t('builder.open')}</Button>
-        </div>
-      </div>
+      <PageHeader title={t(saved.inactive.length === 0 ? 'guide.ready' : 'builder.inactive', { name })} titleRef={heading}>
+        {onRestart && <Button variant="default" onClick={onRestart}>{t('guide.another')}</Button>}
+        <Button variant="default" component="a" href={href(['c', cluster.id, 'flow'], { focus: `service/${saved.service}` })}>{t('guide.flow')}</Button>
+        <Button component="a" href={href(['c', cluster.id, 'integrations', name])}>{t('builder.open')}</Button>
+      </PageHeader>
       {saved.inactive.map((problem) => <div key={problem} className="box warn" role="alert">{problem}</div>)}
       {typeof key === 'string' && <NewApiKey value={key} />}
       <Usage cluster={cluster} outcome={outcome} />

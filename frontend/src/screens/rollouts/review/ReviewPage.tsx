@@ -3,6 +3,7 @@ import { Button, Checkbox } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import { listed } from '../../../shared/changes/RollBack'
+import { PageHeader } from '../../../shared/ui/PageHeader'
 import { Panel } from '../../../shared/ui/Panel'
 import { Blank, Failed, Loading } from '../../../shared/ui/states'
 import { t } from '../../../text'
@@ -48,10 +49,9 @@ export function ReviewPage({ title, subtitle, source, candidates, planner, check
   const groups = planGroups(chosen)
   return (
     <div className="page review" data-review={busy ? 'planning' : 'ready'}>
-      <div className="head">
-        <div className="grow"><h1>{title}</h1><div className="quiet">{subtitle}</div></div>
-        <div className="actions"><Button variant="default" onClick={() => plans.planAll()}>{t('review.again')}</Button></div>
-      </div>
+      <PageHeader title={title} help={subtitle}>
+        <Button variant="default" onClick={() => plans.planAll()}>{t('review.again')}</Button>
+      </PageHeader>
       <div className="review-columns">
         <div aria-busy={busy}>
           {groups.map((members) => <PlanGroup key={members[0].id} members={members} plans={plans} source={source} />)}
