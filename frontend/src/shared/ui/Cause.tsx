@@ -1,4 +1,5 @@
-// Translates the causes of pauses and warnings. The server's texts are English.
+// Translates the causes of pauses, warnings and failures. The server's texts are English.
+import { Button } from '@mantine/core'
 import type { ReactNode } from 'react'
 import type { Cause } from '../../api/types'
 import { optionalText, t, time } from '../../text'
@@ -15,9 +16,39 @@ export function causeText(cause: Cause | undefined): string | undefined {
   })
 }
 
-/** The translated cause, with the server's text under Details. Without a translation, it is only that text. */
-export function Explained({ cause, text }: { cause: Cause | undefined; text: string | undefined }): ReactNode {
+/** The addresses that a definition's `allow` needs, if the cause is a blocked private address. localhost has two. */
+export function addressesToAllow(cause: Cause | undefined): string[] {
+  const address = cause?.code === 'address_blocked' ? cause.params?.address : undefined
+  if (!address) return []
+  return address === '::1' ? ['127.0.0.1', '::1'] : [address]
+}
+
+/** The server's original text, collapsed. */
+export function Original({ text }: { text: string | undefined }): ReactNode {
+  return text && <details className="original"><summary>{t('cause.details')}</summary>{text}</details>
+}
+
+interface Props {
+  cause: Cause | undefined
+  /** The server's text. */
+  text: string | undefined
+  /** Offers a button for a blocked private address. It should add the addresses to the field `allow`. */
+  onAllow?: ((addresses: string[]) => void) | undefined
+  /** Further buttons, before Details. */
+  children?: ReactNode
+}
+
+/** What happened and what to do, with the server's text under Details. Without a translation, it is only that text. */
+export function Explained({ cause, text, onAllow, children }: Props): ReactNode {
   const translated = causeText(cause)
   if (!text || translated === undefined) return text
-  return <>{translated}<details className="quiet"><summary>{t('cause.details')}</summary>{text}</details></>
+  const addresses = addressesToAllow(cause)
+  return (
+    <>
+      {translated}
+      {onAllow && addresses.length > 0 && <div className="remedy"><Button variant="default" onClick={() => onAllow(addresses)}>{t('cause.allow')}</Button></div>}
+      {children}
+      <Original text={text} />
+    </>
+  )
 }

@@ -2,6 +2,8 @@ import type { causes as en } from '../en/causes'
 import type { Text } from '../text'
 
 export const causes = {
+  'cause.address_blocked': '{address} ist eine private Adresse und daher zunächst gesperrt. Erlauben Sie sie, wenn Sie dem System dort vertrauen.',
+  'cause.allow': 'Diese Adresse erlauben',
   'cause.changed_input': 'Pausiert, weil der Eingabe diese Felder fehlen: {fields}. Passen Sie die Integration an und wiederholen Sie dann, was fehlgeschlagen ist.',
   'cause.channel_restarting': 'Der Kanal wird beendet oder neu gestartet.',
   'cause.cluster_paused': 'Die Pause des Clusters hält {kind}/{name} an. Ein Administrator muss die Pause aufheben.',

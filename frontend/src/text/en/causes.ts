@@ -1,6 +1,8 @@
 import type { Text } from '../text'
 
 export const causes = {
+  'cause.address_blocked': '{address} is a private address, which is blocked by default. Allow it if you trust the system there.',
+  'cause.allow': 'Allow this address',
   'cause.changed_input': 'Paused because the input lacks these fields: {fields}. Adapt the integration, then repeat what has failed.',
   'cause.channel_restarting': 'The channel is stopping or restarting.',
   'cause.cluster_paused': 'The pause of the cluster holds {kind}/{name}. An administrator must resume it.',
