@@ -44,7 +44,8 @@ type readyBatch struct {
 
 	unrecorded []payload.Reject // not in the journal yet, because earlier batches have no checkpoint
 	early      *earlyAttempt    // nil unless its first attempt started before it became current
-	late       int64            // earlier messages that were rejected after that attempt had started, so info omits them
+	start      *startSignal
+	late       int64 // earlier messages that were rejected after that attempt had started, so info omits them
 }
 
 // prepareCall implements [callSequence]. It reopens the file if the service's input schema has changed.
@@ -175,7 +176,7 @@ func (b *batchCalls) loadNextBatch(ctx context.Context) error {
 
 // newReadyBatch returns an empty batch at a position, before which rejected records were rejected.
 func newReadyBatch(index int, rejected int64, at payload.Position) *readyBatch {
-	return &readyBatch{Batch: payload.Batch{Input: []byte("[]"), End: at}, info: service.Batch{Index: index, Rejected: rejected}}
+	return &readyBatch{Batch: payload.Batch{Input: []byte("[]"), End: at}, info: service.Batch{Index: index, Rejected: rejected}, start: newStartSignal()}
 }
 
 // fill reads records into s until it has a valid one. Following batches that contain only rejected records are

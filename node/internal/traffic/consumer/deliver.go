@@ -113,6 +113,8 @@ type processor struct {
 	throttled       throttleState
 	sends           sendHistory
 
+	start *startSignal // of the current batch; nil for other calls
+
 	resumable    *resumable.Run // nil before the first attempt
 	progressedAt time.Time      // the end of the last failed attempt that made progress
 }
@@ -219,6 +221,7 @@ func (p *processor) try(ctx, callCtx context.Context) connector.Verdict {
 // fails. The caller must end p.lastTrace, which is nil if no attempt was made.
 func (p *processor) reserveAndAttempt(ctx, callCtx context.Context, size int) connector.Verdict {
 	p.lastTrace = nil
+	defer p.start.report(false)
 	ticket, admitted := p.admit(ctx)
 	defer func() { p.throttled.outcome = ticket.Close(ctx) }()
 	if !admitted {
@@ -235,6 +238,7 @@ func (p *processor) reserveAndAttempt(ctx, callCtx context.Context, size int) co
 	callCtx, unbind := p.delivery.withClaim(callCtx)
 	defer unbind()
 	p.allowResuming(ctx)
+	p.start.report(true)
 	p.attempt(callCtx, ticket)
 	switch {
 	case p.callErr == nil:

@@ -35,12 +35,14 @@ func (p *processor) startAhead(ctx, callCtx context.Context) *earlyAttempt {
 	if b == nil || b.loadErr != nil {
 		return nil
 	}
+	p.start = b.current.start
 	for 1+len(b.ahead) < p.channel.S.File.Parallel && !p.interrupted(ctx) {
+		previous := b.newest()
 		s := b.readAhead(ctx)
 		if s == nil {
 			break
 		}
-		s.early = p.startEarly(ctx, callCtx, b, s)
+		s.early = p.startEarly(ctx, callCtx, b, s, previous.start)
 	}
 	if early := b.current.early; early != nil && !early.adopted {
 		return early
@@ -48,13 +50,19 @@ func (p *processor) startAhead(ctx, callCtx context.Context) *earlyAttempt {
 	return nil
 }
 
+// newest returns the batch that was read last.
+func (b *batchCalls) newest() *readyBatch {
+	if len(b.ahead) > 0 {
+		return b.ahead[len(b.ahead)-1]
+	}
+	return b.current
+}
+
 // readAhead appends the next batch to b.ahead, and returns it if it may start before it becomes current.
 func (b *batchCalls) readAhead(ctx context.Context) *readyBatch {
-	previous := b.current
-	if len(b.ahead) > 0 {
-		if previous = b.ahead[len(b.ahead)-1]; previous.early == nil {
-			return nil
-		}
+	previous := b.newest()
+	if len(b.ahead) > 0 && previous.early == nil {
+		return nil
 	}
 	info, _ := b.m.cfg.Services.Get(b.reader.service)
 	if previous.info.Last || !bytes.Equal(info.Input, b.schema) || b.current.failedEarly() || slices.ContainsFunc(b.ahead, (*readyBatch).failedEarly) {
@@ -77,16 +85,23 @@ func (b *batchCalls) nextHasStarted() bool {
 	return b.current == nil && len(b.ahead) > 0 && b.ahead[0].early != nil
 }
 
-// startEarly attempts the batch s of b on a new goroutine, for which adopt or discardAhead waits.
-func (p *processor) startEarly(ctx, callCtx context.Context, b *batchCalls, s *readyBatch) *earlyAttempt {
+// startEarly attempts the batch s of b on a new goroutine, for which adopt or discardAhead waits. The attempt
+// starts only after that of the previous batch.
+func (p *processor) startEarly(ctx, callCtx context.Context, b *batchCalls, s *readyBatch, previous *startSignal) *earlyAttempt {
 	w := &processor{
 		channelRunner: p.channelRunner, delivery: p.delivery, cid: p.cid, message: p.message, redelivered: p.redelivered,
 		sequence: &batchCalls{channelRunner: b.channelRunner, delivery: b.delivery, completed: b.completed, current: s},
+		start:    s.start,
 	}
 	w.message.Attempt, w.message.Meta = 1, b.delivery.Meta // includes the result of the PGP checks
 	early := &earlyAttempt{done: make(chan struct{}), processor: w}
 	go func() {
 		defer close(early.done)
+		if !previous.await() {
+			s.start.report(false)
+			early.verdict = connector.Returned
+			return
+		}
 		if early.verdict = w.reserveAndAttempt(ctx, callCtx, s.Size); early.verdict == connector.Done {
 			w.endTrace(w.lastTrace, w.redelivered, false)
 			w.lastTrace, w.response = nil, nil

@@ -76,6 +76,32 @@ func TestParallelBatchesDrain(t *testing.T) {
 	})
 }
 
+// Each batch needs all the memory for bodies, so the others are waiting for it when the node stops.
+func TestParallelBatchesStartInOrder(t *testing.T) {
+	testkit.NoRerun(t)
+	synctest.Test(t, func(t *testing.T) {
+		release := make(chan struct{})
+		dir, i := t.TempDir(), &importer{do: func(c *service.Call) error {
+			if c.Message.Batch.Index == 1 {
+				<-release
+			}
+			return nil
+		}}
+		row := "1," + strings.Repeat("x", 600_000) + "\n"
+		write(t, filepath.Join(dir, "a.csv"), "n,text\n"+strings.Repeat(row, 5))
+		a := start(t, "a", dir, i, inParallel)
+		<-time.After(6 * time.Second) // simulated time, until the file is found
+		go a.stop()
+		synctest.Wait()
+		close(release)
+		a.stop()
+		wantIndexes(t, i, 0, 1)
+		start(t, "b", dir, i, inParallel)
+		<-time.After(time.Minute) // simulated time, until the file is complete
+		wantIndexes(t, i, 0, 1, 2, 3, 4)
+	})
+}
+
 // The file fails with the error of its earliest failed batch, after the running ones have returned.
 func TestParallelBatchFails(t *testing.T) {
 	testkit.NoRerun(t)
