@@ -175,12 +175,12 @@ type WorkflowAction struct {
 
 // WorkflowOutcome is the result of an action on one run.
 type WorkflowOutcome struct {
-	Workflow string   `json:"workflow"`
-	ID       string   `json:"id"`
-	Changed  bool     `json:"changed" jsonschema:"the run was changed, or would be without dry_run"`
-	State    string   `json:"state,omitempty"`
-	Step     string   `json:"step,omitempty" jsonschema:"the step that was retried or settled"`
-	Code     string   `json:"code,omitempty" jsonschema:"absent on success; otherwise not_found, conflict, invalid or unavailable"`
-	Detail   string   `json:"detail,omitempty" jsonschema:"why it failed or changed nothing, or what remains to do"`
-	Warnings []string `json:"warnings,omitempty" jsonschema:"what the action repeats, skips or leaves as it is; also with dry_run"`
+	Workflow string `json:"workflow"`
+	ID       string `json:"id"`
+	Changed  bool   `json:"changed" jsonschema:"the run was changed, or would be without dry_run"`
+	State    string `json:"state,omitempty"`
+	Step     string `json:"step,omitempty" jsonschema:"the step that was retried or settled"`
+	Code     string `json:"code,omitempty" jsonschema:"absent on success; otherwise not_found, conflict, invalid or unavailable"`
+	Detail   string `json:"detail,omitempty" jsonschema:"why it failed or changed nothing, or what remains to do"`
+	Warning  string `json:"warning,omitempty" jsonschema:"what the action repeats, skips or leaves as it is, one item per line; also with dry_run"`
 }

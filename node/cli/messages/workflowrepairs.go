@@ -90,7 +90,7 @@ func (r *runAction) confirmWarnings(ctx context.Context, c *client.Client, refs 
 		return nil
 	}
 	all, err := r.send(ctx, c, refs, true)
-	warned := slices.DeleteFunc(all, func(o api.WorkflowOutcome) bool { return len(o.Warnings) == 0 })
+	warned := slices.DeleteFunc(all, func(o api.WorkflowOutcome) bool { return o.Warning == "" })
 	if err != nil || len(warned) == 0 {
 		return err
 	}
@@ -103,8 +103,8 @@ func runDetail(o api.WorkflowOutcome) string {
 	if o.Detail != "" {
 		parts = append(parts, o.Detail)
 	}
-	for _, warning := range o.Warnings {
-		parts = append(parts, "warning: "+warning)
+	for line := range strings.Lines(o.Warning) {
+		parts = append(parts, "warning: "+strings.TrimSpace(line))
 	}
 	return strings.Join(parts, "; ")
 }

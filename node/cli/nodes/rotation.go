@@ -26,10 +26,11 @@ func drainUse() rotationUse {
 		to: odb.Draining, use: "drain", short: "Stop giving new work to a node",
 		long: `Stops a node from starting requests, messages, files, job runs and workflow
 steps. Running work continues on another node from its next checkpoint, if it
-has one, and otherwise finishes. Requests that still arrive are forwarded to other nodes or, if none is
-available, rejected with 503 and Retry-After. /signalbox/ping returns 503, so
-that external load balancers stop using the node. The node stays drained, even
-across restarts, until you run "signalbox nodes online".
+has one, and otherwise finishes. Requests that still arrive are forwarded to
+other nodes or, if none is available, rejected with 503 and Retry-After.
+/signalbox/ping returns 503, so that external load balancers stop using the
+node. The node stays drained, even across restarts, until you run
+"signalbox nodes online".
 
 With --wait, the command names the running work and returns when all of it has
 finished and its results are stored. Stopping the node then repeats nothing.

@@ -28,7 +28,7 @@ func TestApprovalWithDeclaredSignals(t *testing.T) {
 	r.Apply("kind: channel\nname: status\nspec: {method: POST, path: /status, service: status}")
 	send := func(run, name, data string, want int) string {
 		t.Helper()
-		return r.post("/signal", fmt.Sprintf(`{"run":%q,"name":%q,"data":%s}`, run, name, data), want)
+		return r.post("/signal", fmt.Sprintf(`{"run":%q,"name":%q,"data":%s,"details":true}`, run, name, data), want)
 	}
 	r.start("1")
 	if run := r.await("1", "approval"); run.Ask != "Pay 1?" {

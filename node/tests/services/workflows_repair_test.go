@@ -148,7 +148,7 @@ func TestMigrateAdoptsOptions(t *testing.T) {
 	due("a", time.Hour)
 	r.act(api.RunMigrate, "a", none)
 	due("a", 72*time.Hour)
-	kittest.WantText(t, fmt.Sprint(r.try(api.RunMigrate, "extended", none).Warnings), "which an operator has set")
+	kittest.WantText(t, r.try(api.RunMigrate, "extended", none).Warning, "which an operator has set")
 	due("extended", 30*24*time.Hour)
 
 	r.on("release", disconnect)

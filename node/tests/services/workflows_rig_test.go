@@ -24,7 +24,10 @@ const post = (name: string) => service({ name: "shop." + name, handle(ctx, input
   return r.json;
 } });
 export const reserve = post("reserve"), release = post("release"), charge = post("charge"), refund = post("refund"), ship = post("ship");
-export const signal = service({ name: "shop.signal", handle: (ctx, s: any) => ctx.signal("flow", s.run, s.name, s.data, { id: s.id }) });`
+export const signal = service({ name: "shop.signal", handle: (ctx, s: any) => {
+  const result = ctx.signal("flow", s.run, s.name, s.data, { id: s.id });
+  return s.details ? { ...result, consumed: result.consumed } : result;
+} });`
 
 // order is the body of the usual workflow.
 const order = `w.step("reserve", "shop.reserve", o, { undo: "shop.release", lost: "again", delay: "1ms" });

@@ -23,7 +23,7 @@ func TestSignals(t *testing.T) {
 	}
 	kittest.WantText(t, send("n", "a", 503), "workflow.not_found")
 	r.start("1")
-	kittest.WantText(t, send("n", "a", 200), `"duplicate":false`)
+	kittest.WantText(t, send("n", "a", 200), `{"duplicate":false}`)
 	kittest.WantText(t, send("n", "a", 200), `"duplicate":true`)
 	send("n", "b", 200)
 	r.post("/signal", `{"run":"1","name":"n","data":"`+strings.Repeat("x", 256<<10)+`"}`, 413)

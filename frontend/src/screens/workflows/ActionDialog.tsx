@@ -31,7 +31,7 @@ export function ActionDialog({ cluster, preset, runs, onClose }: Intent & { clus
   const groups = useMemo(() => (isDecision(verb) ? groupsOf(verb, eligible) : []), [eligible, verb])
   const [group, setGroup] = useState(groups.length === 1 ? groups[0] : undefined)
   const batch = useBatch(cluster, verb, ({ request, outcomes: [first] }) => {
-    if (request.dry_run || runs.length > 1 || !first?.changed || first.detail || first.warnings) return
+    if (request.dry_run || runs.length > 1 || !first?.changed || first.detail || first.warning) return
     notify(t(`workflows.done.${verb}`, { n: 1 }))
     onClose()
   })

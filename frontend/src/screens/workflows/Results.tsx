@@ -39,7 +39,7 @@ export function Results({ cluster, verb, batch, progress, onClose }: { cluster: 
 }
 
 /** Outcomes with warnings are shown first, because the list is truncated. */
-const weight = ({ warnings, detail }: WorkflowOutcome): number => (warnings?.length ?? 0) * 2 + (detail ? 1 : 0)
+const weight = ({ warning, detail }: WorkflowOutcome): number => (warning ? 2 : 0) + (detail ? 1 : 0)
 
 function Outcomes({ cluster, outcomes, planned }: { cluster: Cluster; outcomes: WorkflowOutcome[]; planned: 'migrate' | 'rerun' | undefined }) {
   const [yes, no] = planned ? [t(planned === 'rerun' ? 'workflows.outcome.rerunnable' : 'workflows.outcome.movable'), t('workflows.outcome.stays')] : [t('workflows.outcome.changed'), t('workflows.outcome.unchanged')]
@@ -47,12 +47,12 @@ function Outcomes({ cluster, outcomes, planned }: { cluster: Cluster; outcomes: 
     <div className="run-outcomes" tabIndex={0} role="group" aria-label={t('workflows.runs')}>
       <table className="plain">
         <tbody>
-          {outcomes.slice(0, most).map(({ workflow, id, changed, code, detail, warnings = [] }) => (
+          {outcomes.slice(0, most).map(({ workflow, id, changed, code, detail, warning }) => (
             <tr key={`${workflow}/${id}`}>
               <td><a href={runAt(cluster.id, workflow, id)} title={workflow}>{id}</a></td>
               <td>
                 <span className="badge" data-tone={changed ? 'ok' : code && 'critical'}>{changed ? yes : no}</span> {detail}
-                {warnings.map((warning) => <div key={warning} className="warn-text">{warning}</div>)}
+                {warning?.split('\n').map((line) => <div key={line} className="warn-text">{line}</div>)}
               </td>
             </tr>
           ))}

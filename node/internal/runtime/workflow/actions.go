@@ -113,7 +113,7 @@ func (m *Runner) actOn(ctx context.Context, a action, ref api.WorkflowRunRef) (o
 	if err == nil {
 		return out
 	}
-	out.Changed, out.Code, out.Detail, out.Warnings = false, "conflict", err.Error(), nil
+	out.Changed, out.Code, out.Detail, out.Warning = false, "conflict", err.Error(), ""
 	if _, full := errors.AsType[capacityError](err); full || errors.Is(err, errUnconfirmed) || odb.KindOf(err) == odb.Unavailable {
 		out.Code = "unavailable"
 	} else if odb.KindOf(err) == odb.NotFound {
@@ -190,6 +190,8 @@ func (r *run) checkAllowed(name, deployed string) error {
 }
 
 func (m *Runner) apply(ctx context.Context, r *run, a action, out *api.WorkflowOutcome) (err error) {
+	var warnings []string
+	defer func() { out.Warning = strings.Join(warnings, "\n") }()
 	deployed := m.deployed(r.Workflow)
 	switch {
 	case r.MovedTo != "":
@@ -204,7 +206,7 @@ func (m *Runner) apply(ctx context.Context, r *run, a action, out *api.WorkflowO
 		return err
 	case a.To != "" && a.To != r.Workflow:
 		changes, err := m.beginMove(ctx, r, a)
-		out.Detail, out.Warnings = changes.describe()
+		out.Detail, warnings = changes.describe()
 		return err
 	case a.name == api.RunMigrate && deployed == r.Hash:
 		out.Detail = "the run already uses the deployed version"
@@ -225,15 +227,15 @@ func (m *Runner) apply(ctx context.Context, r *run, a action, out *api.WorkflowO
 	case api.RunResume:
 		r.resume(a.account, a.Confirm)
 	case workflows.Rerun:
-		out.Warnings, err = m.rerun(ctx, r, a, deployed)
+		warnings, err = m.rerun(ctx, r, a, deployed)
 	case workflows.Close:
-		out.Detail, out.Warnings = r.close(a)
+		out.Detail, warnings = r.close(a)
 	case workflows.Extend:
 		err = r.extend(a)
 	default:
 		var changes optionChanges
 		changes, err = m.migrate(ctx, r, deployed, a.account)
-		out.Detail, out.Warnings = changes.describe()
+		out.Detail, warnings = changes.describe()
 	}
 	return err
 }

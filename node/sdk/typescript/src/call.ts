@@ -146,7 +146,9 @@ export class CallContext implements Ctx {
   signal(workflow: Service | string, id: string | number | bigint, name: string, data?: unknown, options: SignalOptions = {}): SignalResult {
     checkOptions("ctx.signal", options, ["id", "version"]);
     const args = { workflow: nameOf(workflow), run: runIdOf(id), name, data, id: options.id, version: options.version };
-    return this.#host("workflow.signal", args, () => { storable(data, "the signal"); }) as SignalResult;
+    const result = this.#host("workflow.signal", args, () => { storable(data, "the signal"); }) as SignalResult;
+    // A service may return the result through an output type that has only duplicate.
+    return Object.defineProperty(result, "consumed", { enumerable: false });
   }
 
   workflow(workflow: Service | string, id: string | number | bigint): WorkflowRun | null {

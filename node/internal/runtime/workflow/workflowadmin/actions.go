@@ -34,9 +34,7 @@ func (h Handlers) ChangeRuns(c *endpoint.Call, action string, in api.WorkflowAct
 	out, err := h.Runner.Act(c.Context(), action, c.Caller.Account, in)
 	for i := range out {
 		out[i].Detail = h.Env.Mask(out[i].Detail)
-		for j, warning := range out[i].Warnings {
-			out[i].Warnings[j] = h.Env.Mask(warning)
-		}
+		out[i].Warning = h.Env.Mask(out[i].Warning)
 	}
 	if !in.DryRun {
 		h.auditRuns(c, action, in, out)

@@ -57,7 +57,7 @@ export interface WorkflowStart {
 export interface SignalResult {
   /** The run already had a signal with this name and ID. */
   duplicate: boolean;
-  /** The signal has ended a wait. Otherwise it is stored for a later one. */
+  /** The signal has ended a wait. Otherwise it is stored for a later one. It is not enumerable, so JSON omits it. */
   consumed: boolean;
 }
 
