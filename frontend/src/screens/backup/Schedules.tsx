@@ -3,15 +3,15 @@ import { Button, Loader } from '@mantine/core'
 import { useState } from 'react'
 import { may } from '../../api/role'
 import type { BackupSchedule, Cluster } from '../../api/types'
+import { ResumeSchedule } from '../../shared/backups/ResumeSchedule'
 import { href } from '../../shared/router/router'
-import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { newKindText } from '../../shared/ui/kinds'
 import { Panel } from '../../shared/ui/Panel'
 import { Failed, Shown } from '../../shared/ui/states'
 import { Ago, At, In } from '../../shared/ui/time'
 import { optionalText, t } from '../../text'
-import { useScheduleAction, useSchedules } from './queries'
+import { useRunSchedule, useSchedules } from './queries'
 import { StoredFiles } from './StoredFiles'
 
 interface Props {
@@ -35,7 +35,7 @@ export function Schedules({ cluster }: { cluster: Cluster }) {
 
 function Schedule({ cluster, schedule }: Props) {
   const { name, paused, running } = schedule
-  const run = useScheduleAction(cluster, name, 'run')
+  const run = useRunSchedule(cluster, name)
   const writable = may(cluster, 'admin')
   return (
     <section aria-label={name} style={{ marginBottom: 'var(--sb-4)' }}>
@@ -84,16 +84,10 @@ function Facts({ cluster, schedule: { connection, path, cron, zone, keep, next, 
 
 function Resume({ cluster, schedule: { name } }: Props) {
   const [asked, setAsked] = useState(false)
-  const resume = useScheduleAction(cluster, name, 'resume')
   return (
     <>
       <Button onClick={() => setAsked(true)}>{t('schedules.resume')}</Button>
-      {asked && (
-        <Confirm cluster={cluster} title={t('schedules.resume.title', { name })} action={t('schedules.resume')} busy={resume.isPending} onConfirm={() => resume.mutate()} onClose={() => setAsked(false)}>
-          <p>{t('schedules.resume.help')}</p>
-          {resume.isError && <Failed error={resume.error} />}
-        </Confirm>
-      )}
+      {asked && <ResumeSchedule cluster={cluster} name={name} onClose={() => setAsked(false)} />}
     </>
   )
 }

@@ -1,7 +1,6 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { saveFile } from '../../api/files'
 import * as api from '../../api/operations'
-import { confirmed } from '../../api/role'
 import type { BackupFile, BackupSchedule, Cluster } from '../../api/types'
 
 export const useSchedules = (cluster: string) =>
@@ -20,11 +19,11 @@ export const useFiles = (cluster: string, { name, connection, path, last, failur
     queryFn: async ({ signal }) => (await api.listBackupFiles(cluster, { name }, { signal })).items ?? [],
   })
 
-/** Runs or resumes a schedule. It stays pending until the list shows the result. */
-export function useScheduleAction(cluster: Cluster, schedule: string, action: 'run' | 'resume') {
+/** Runs a schedule. It stays pending until the list shows the result. */
+export function useRunSchedule(cluster: Cluster, schedule: string) {
   const queries = useQueryClient()
   return useMutation({
-    mutationFn: () => (action === 'resume' ? api.resumeBackup(cluster.id, { name: schedule }, { headers: confirmed(cluster) }) : api.runBackup(cluster.id, { name: schedule })),
+    mutationFn: () => api.runBackup(cluster.id, { name: schedule }),
     onSettled: () => queries.invalidateQueries({ queryKey: ['c', cluster.id, 'backups'] }),
   })
 }

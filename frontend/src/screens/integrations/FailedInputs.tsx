@@ -8,13 +8,13 @@ import { Discard } from '../../shared/messages/Discard'
 import { groupsAt } from '../../shared/messages/queries'
 import { ResendDialog } from '../../shared/messages/Resend'
 import { errorText, titleOf } from '../../shared/messages/words'
+import { withLabels } from '../../shared/records/labels'
 import { traceAt } from '../../shared/router/behind'
 import { Panel } from '../../shared/ui/Panel'
 import { Shown } from '../../shared/ui/states'
 import { t, time } from '../../text'
 import { useFailedInputs } from './queries'
 import { resendNotes, runOf } from './resendNotes'
-import { withLabels } from './words'
 
 export function FailedInputs({ cluster, of, runs = [] }: { cluster: Cluster; of: IntegrationSummary; runs: IntegrationRun[] | undefined }): ReactNode {
   const inputs = useFailedInputs(cluster.id, of)

@@ -6,13 +6,13 @@ import type { Cluster, IntegrationRejectedRecord, IntegrationSummary } from '../
 import { Discard } from '../../shared/messages/Discard'
 import { groupsAt } from '../../shared/messages/queries'
 import { ResendDialog } from '../../shared/messages/Resend'
+import { withLabels } from '../../shared/records/labels'
 import { Panel } from '../../shared/ui/Panel'
 import { Shown } from '../../shared/ui/states'
 import { useSettled } from '../../shared/ui/useSettled'
 import { number, t, time } from '../../text'
-import { CorrectRecord } from './CorrectRecord'
+import { CorrectRecord } from '../../shared/records/CorrectRecord'
 import { editorAt, useRejected } from './queries'
-import { withLabels } from './words'
 
 export function Rejected({ cluster, of }: { cluster: Cluster; of: IntegrationSummary }): ReactNode {
   const [search, setSearch] = useState('')

@@ -1,10 +1,10 @@
 import type { ReactNode } from 'react'
 import { sees } from '../../api/role'
 import type { Cluster, IntegrationRun } from '../../api/types'
+import { withLabels } from '../../shared/records/labels'
 import { traceAt } from '../../shared/router/behind'
 import { t, time, took } from '../../text'
 import { CountCells, CountHeads, Mark } from './marks'
-import { withLabels } from './words'
 
 export function Runs({ cluster, runs }: { cluster: Cluster; runs: IntegrationRun[] }): ReactNode {
   if (runs.length === 0) return <p className="quiet">{t('integrations.runs.empty')}</p>

@@ -2,17 +2,15 @@ import { keepPreviousData, useMutation, type UseMutationResult, useQuery, useQue
 import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
 import type { Cluster, IntegrationActivity, IntegrationDeleteRequest, IntegrationDeletion, IntegrationRejectedRecords, IntegrationSummary, List, Message } from '../../api/types'
-import { href } from '../../shared/router/router'
 import { notify, notifyFailure } from '../../shared/ui/notice'
 import { t } from '../../text'
+
+export { editorAt } from '../../shared/router/behind'
 
 export type Verb = 'pause' | 'resume' | 'run'
 
 const controls = { pause: api.pauseIntegration, resume: api.resumeIntegration, run: api.runIntegration }
 const live = { staleTime: 0, refetchInterval: 3000 }
-
-/** `input` is the ID of a stored input that the editor loads as its sample. */
-export const editorAt = (cluster: string, name: string, input?: string): string => href(['c', cluster, 'guide'], { edit: name, rejected: input })
 
 export const useIntegrations = (cluster: string): UseQueryResult<List<IntegrationSummary>> =>
   useQuery({ ...live, queryKey: ['c', cluster, 'integrations'], queryFn: ({ signal }) => api.listIntegrations(cluster, {}, { signal }) })

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { detailText, withLabels } from './words'
+import { withLabels } from '../../shared/records/labels'
+import { detailText } from './words'
 
 it('shows common schedules in words', () => {
   const details = ['0 2 * * *', '30 6 * * 1', 'every 1h', '*/7 * * * *']

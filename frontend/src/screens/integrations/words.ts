@@ -1,7 +1,7 @@
 // Puts what the node reports into the terms of the builder.
 import type { IntegrationEndpoint } from '../../api/types'
 import { choiceOf } from '../../shared/jobs/rules'
-import { type Key, t, timeAs } from '../../text'
+import { t, timeAs } from '../../text'
 
 /** An endpoint's detail, with a common schedule in words. */
 export function detailText({ type, detail }: IntegrationEndpoint): string | undefined {
@@ -13,19 +13,3 @@ export function detailText({ type, detail }: IntegrationEndpoint): string | unde
   const weekday = way === 'week' ? ` ${timeAs(Date.UTC(2027, 0, 3 + day, 12), { weekday: 'long', timeZone: 'UTC' })}` : ''
   return `${t(`jobs.way.${way}`)}${weekday}${way === 'day' || way === 'weekday' ? '' : ','} ${time}`
 }
-
-const controls = new Map<string, Key>([
-  ['source.attachments', 'builder.reading.attachments'], ['source.byte_positions', 'builder.reading.bytePositions'], ['source.charset', 'builder.reading.charset'],
-  ['source.columns', 'builder.reading.columns'], ['source.delimiter', 'builder.reading.delimiter'], ['source.entries', 'builder.reading.entries'],
-  ['source.min_records', 'builder.reading.minRecords'], ['source.no_header', 'builder.reading.noHeader'], ['source.on_empty', 'builder.reading.empty'],
-  ['source.quote', 'builder.reading.quote'], ['source.record_length', 'builder.reading.recordLength'], ['source.records', 'builder.reading.records'],
-  ['source.sheet', 'builder.reading.sheet'], ['source.skip', 'builder.reading.skip'], ['source.skip_last', 'builder.reading.skipLast'],
-  ['allow_partial', 'builder.reading.partial'], ['if_exists', 'builder.file.exists'], ['max_pages', 'builder.paging.max'],
-])
-
-/** Adds the label of its control to each key of integration.yaml that a reason names outside a quoted value. */
-export const withLabels = (reason: string): string =>
-  reason.replace(/"(?:\\.|[^"\\])*"|source\.\w+(?!\.?\w)|\w+/g, (word) => {
-    const label = controls.get(word)
-    return label ? `${word} (${t(label)})` : word
-  })

@@ -6,13 +6,13 @@ import { useState } from 'react'
 import * as api from '../../api/operations'
 import { confirmed, may, sees } from '../../api/role'
 import type { Cluster, CreateJoinToken, JoinToken, NewJoinToken, Node, WaitingBox } from '../../api/types'
+import { DecideJoin } from '../../shared/nodes/DecideJoin'
 import { nodePath } from '../../shared/nodes/node'
 import { href } from '../../shared/router/router'
 import { commandLine } from '../../shared/ui/command'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand, ShellLine } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
-import { notify } from '../../shared/ui/notice'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
@@ -76,34 +76,19 @@ function Inside({ cluster }: { cluster: Cluster }) {
 }
 
 function Waiting({ cluster, box }: { cluster: Cluster; box: WaitingBox }) {
-  const queries = useQueryClient()
   const [asked, setAsked] = useState<'approve' | 'refuse'>()
-  const decide = useMutation({
-    mutationFn: (approve: boolean) => api.decideJoin(cluster.id, { id: box.id, body: { approve, code: box.code } }, { headers: confirmed(cluster) }),
-    onSuccess: (_, approve) => {
-      notify(t(approve ? 'join.approved' : 'join.refused', { name: box.name }))
-      setAsked(undefined)
-      void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
-    },
-  })
   return (
     <div className="box" data-box={box.name}>
       <div className="row wrap"><strong className="grow">{box.name}</strong><span className="quiet small">{t('join.from', { address: box.addr })} · <Ago at={box.asked} /></span></div>
       <div className="join-code" aria-label={t('join.code')}>{box.code}</div>
       <p className="small">{t('join.compare')}</p>
       <div className="row wrap">
-        {may(cluster, 'admin') && <Button onClick={() => { decide.reset(); setAsked('approve') }}>{t('join.approve')}<span className="sr"> {box.name}</span></Button>}
-        {may(cluster, 'admin') && <Button variant="default" onClick={() => { decide.reset(); setAsked('refuse') }}>{t('join.refuse')}<span className="sr"> {box.name}</span></Button>}
+        {may(cluster, 'admin') && <Button onClick={() => setAsked('approve')}>{t('join.approve')}<span className="sr"> {box.name}</span></Button>}
+        {may(cluster, 'admin') && <Button variant="default" onClick={() => setAsked('refuse')}>{t('join.refuse')}<span className="sr"> {box.name}</span></Button>}
         {may(cluster, 'admin') && <CopyCommand cluster={cluster} words={['joins', 'approve', box.name, '--code', box.code]} />}
         <span className="quiet small">{t('join.until')} <At at={box.expires} /></span>
       </div>
-      {asked && (
-        <Confirm cluster={cluster} title={t(`join.ask.${asked}`, { name: box.name })} action={t(`join.${asked}`)} busy={decide.isPending} onConfirm={() => decide.mutate(asked === 'approve')} onClose={() => setAsked(undefined)}>
-          {asked === 'approve' ? <><p>{t('join.same')}</p><div className="join-code">{box.code}</div></> : <p>{t('join.turned')}</p>}
-          <CopyCommand open cluster={cluster} words={asked === 'approve' ? ['joins', 'approve', box.name, '--code', box.code] : ['joins', 'refuse', box.name]} />
-          {decide.isError && <Failed error={decide.error} />}
-        </Confirm>
-      )}
+      {asked && <DecideJoin cluster={cluster} request={box} verb={asked} onClose={() => setAsked(undefined)} />}
     </div>
   )
 }

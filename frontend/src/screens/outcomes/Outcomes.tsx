@@ -10,10 +10,10 @@ import { causeText } from '../../shared/ui/Cause'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t, time } from '../../text'
-import { Decide } from './Decide'
-import { businessKeys, decisionLabel, operation } from './labels'
-import { useRecords, type Verb } from './queries'
-import { Withheld } from './Withheld'
+import { Decide } from '../../shared/outcomes/Decide'
+import { businessKeys, decisionLabel, operation } from '../../shared/outcomes/labels'
+import { useRecords, type Verb } from '../../shared/outcomes/queries'
+import { Withheld } from '../../shared/outcomes/Withheld'
 
 const columns = ['operation', 'service', 'connection', 'keys', 'started', 'outcome'] as const
 

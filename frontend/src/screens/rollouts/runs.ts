@@ -1,6 +1,6 @@
 // The rollouts that this page is running. A run continues while the user opens other screens.
 import type { QueryClient } from '@tanstack/react-query'
-import { useSyncExternalStore } from 'react'
+import { currentRuns, publishRuns } from '../../api/rolloutRuns'
 import { rolloutsKey, saveRollout } from '../../api/rollouts'
 import type { Rollout } from '../../api/types'
 import { notify, notifyFailure } from '../../shared/ui/notice'
@@ -10,21 +10,10 @@ import { Progress } from './progress'
 import { summaryOf } from './summary'
 import { runWaves, type Steps } from './waves'
 
-let runs: ReadonlyMap<string, AbortController> = new Map()
+export { useRuns } from '../../api/rolloutRuns'
+
 /** The reviewed steps of rollouts that wait for a decision. They hold the entered secrets, so they are never stored. */
 const waiting = new Map<string, Steps>()
-const listeners = new Set<() => void>()
-
-function publish(next: typeof runs): void {
-  runs = next
-  for (const listener of listeners) listener()
-}
-
-export const useRuns = () =>
-  useSyncExternalStore((changed) => {
-    listeners.add(changed)
-    return () => listeners.delete(changed)
-  }, () => runs)
 
 /** A Progress whose writes the screens show at once. */
 export const progressOf = (rollout: Rollout, queries: QueryClient) =>
@@ -37,7 +26,7 @@ export const progressOf = (rollout: Rollout, queries: QueryClient) =>
 
 /** Starts work on a rollout, unless some is running, and reports its result in a notice. */
 export function startRun(rollout: Rollout, queries: QueryClient, work: (progress: Progress, signal: AbortSignal) => Promise<void>): void {
-  if (runs.has(rollout.id)) return
+  if (currentRuns().has(rollout.id)) return
   waiting.delete(rollout.id)
   const pause = new AbortController()
   const progress = progressOf(rollout, queries)
@@ -45,9 +34,9 @@ export function startRun(rollout: Rollout, queries: QueryClient, work: (progress
     const summary = summaryOf(progress.rollout, false)
     notify(`${rollout.name}: ${t(`rollout.summary.${summary}`)}`, summary === 'failed')
   }
-  publish(new Map(runs).set(rollout.id, pause))
+  publishRuns(new Map(currentRuns()).set(rollout.id, pause))
   void work(progress, pause.signal).then(report, notifyFailure).finally(() => {
-    publish(new Map([...runs].filter(([id]) => id !== rollout.id)))
+    publishRuns(new Map([...currentRuns()].filter(([id]) => id !== rollout.id)))
     void queries.invalidateQueries({ queryKey: rolloutsKey })
   })
 }

@@ -3,7 +3,7 @@ import type { Cluster, WorkflowEvent } from '../../api/types'
 import { runAt } from '../../shared/router/behind'
 import { most, Rest } from '../../shared/ui/Rest'
 import { t } from '../../text'
-import { RunState } from './labels'
+import { RunState } from '../../shared/workflows/labels'
 
 const rank = ({ status }: WorkflowEvent): number => (status === 'open' ? 0 : status === 'done' ? 2 : 1)
 

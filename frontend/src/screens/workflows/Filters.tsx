@@ -7,8 +7,8 @@ import type { Cluster, Workflow } from '../../api/types'
 import { type RunFilter, runsAt } from '../../shared/router/behind'
 import { href, replace } from '../../shared/router/router'
 import { number, t } from '../../text'
-import { type Facet, facetsOf, reasons } from './filter'
-import { reasonLabel, spaced, stateLabel } from './labels'
+import { type Facet, facetsOf, reasons } from '../../shared/workflows/filter'
+import { reasonLabel, spaced, stateLabel } from '../../shared/workflows/labels'
 
 const stateTones = new Map([['parked', 'down'], ['paused', 'unknown'], ['overdue', 'unknown']])
 

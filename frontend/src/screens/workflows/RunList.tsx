@@ -10,11 +10,11 @@ import { href } from '../../shared/router/router'
 import { Blank, Shown } from '../../shared/ui/states'
 import { Ago, In } from '../../shared/ui/time'
 import { t } from '../../text'
-import { ActionDialog, FilterActionDialog } from './ActionDialog'
-import { offered, permitted, retryingStep, type Verb } from './actions'
-import { isOpen } from './filter'
-import { reasonLabel, RunState, spaced, stateLabel } from './labels'
-import { useRuns } from './queries'
+import { ActionDialog, FilterActionDialog } from '../../shared/workflows/ActionDialog'
+import { offered, permitted, retryingStep, type Verb } from '../../shared/workflows/actions'
+import { isOpen } from '../../shared/workflows/filter'
+import { reasonLabel, RunState, spaced, stateLabel } from '../../shared/workflows/labels'
+import { useRuns } from '../../shared/workflows/queries'
 
 const rowID = (run: WorkflowRun) => `${run.workflow}/${run.id}`
 

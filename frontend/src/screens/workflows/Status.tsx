@@ -7,9 +7,9 @@ import { href } from '../../shared/router/router'
 import { copyText } from '../../shared/ui/copy'
 import { At, In } from '../../shared/ui/time'
 import { optionalText, t } from '../../text'
-import type { Intent } from './ActionDialog'
-import { type Draft, isRetryable, mayHaveHappened, needsDecision, offered, retryingStep } from './actions'
-import { reasonLabel, spaced, stateLabel, stepLabel } from './labels'
+import type { Intent } from '../../shared/workflows/ActionDialog'
+import { type Draft, isRetryable, mayHaveHappened, needsDecision, offered, retryingStep } from '../../shared/workflows/actions'
+import { reasonLabel, spaced, stateLabel, stepLabel } from '../../shared/workflows/labels'
 import { Value } from './Timeline'
 
 interface Props {

@@ -6,8 +6,8 @@ import type { Cluster, WorkflowEvent, WorkflowRunDetail } from '../../api/types'
 import { errorText } from '../../shared/messages/words'
 import { runAt, traceAt } from '../../shared/router/behind'
 import { currentLanguage, fill, optionalText, t, time, timeAs, took } from '../../text'
-import { needsDecision } from './actions'
-import { spaced } from './labels'
+import { needsDecision } from '../../shared/workflows/actions'
+import { spaced } from '../../shared/workflows/labels'
 
 const icons: Readonly<Record<string, LucideIcon>> = {
   start: Play, restart: RotateCw, step: Check, undo: Undo2, sleep: Clock, wait: Clock, signal: Mail, fail: X, cancel: Ban, retry: RotateCw, resume: Play, done: Flag,

@@ -32,3 +32,9 @@ export function sourceAt(cluster: string, service: string, place: string, versio
   const [, file = place, line] = /^(.*?):(\d+)(?::\d+)?$/.exec(place) ?? []
   return href(['c', cluster, 'services', service], { tab: 'source', file, line, hash: version })
 }
+
+/** The editor of an integration. `input` is the ID of a stored input that the editor loads as its sample. */
+export const editorAt = (cluster: string, name: string, input?: string): string => href(['c', cluster, 'guide'], { edit: name, rejected: input })
+
+/** The to-do list of one cluster, or of one of its services. */
+export const todoAt = (cluster: string, service?: string): string => href(['todo'], { cluster, service })

@@ -1,6 +1,6 @@
 // Names of states, reasons and steps. A value from a later release is shown as it is.
 import type { WorkflowEvent, WorkflowRun } from '../../api/types'
-import { StatusBadge, type Tone } from '../../shared/ui/Status'
+import { StatusBadge, type Tone } from '../ui/Status'
 import { optionalText, t } from '../../text'
 
 const tones: Readonly<Record<string, Tone>> = { running: 'running', waiting: 'waiting', parked: 'critical', paused: 'paused', done: 'ok', failed: 'warning' }

@@ -2,7 +2,7 @@
 import { readJSON, writeJSON } from '../../api/json'
 import { may } from '../../api/role'
 import type { Cluster, WorkflowAction, WorkflowEvent, WorkflowRun } from '../../api/types'
-import type { Words } from '../../shared/router/actions'
+import type { Words } from '../router/actions'
 
 export const verbs = ['signal', 'retry', 'settle', 'resume', 'extend', 'rerun', 'migrate', 'cancel', 'close'] as const
 export type Verb = (typeof verbs)[number]

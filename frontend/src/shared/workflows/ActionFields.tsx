@@ -1,9 +1,9 @@
 // What each action does, and the fields that it needs.
 import { Checkbox, NativeSelect, Radio, Textarea, TextInput } from '@mantine/core'
 import type { Cluster, WorkflowEvent, WorkflowRun, WorkflowRunDetail } from '../../api/types'
-import { Failed } from '../../shared/ui/states'
-import { At } from '../../shared/ui/time'
-import { TimeInput } from '../../shared/ui/TimeInput'
+import { Failed } from '../ui/states'
+import { At } from '../ui/time'
+import { TimeInput } from '../ui/TimeInput'
 import { t } from '../../text'
 import { type Draft, hasUnknownStep, isInvalid, mayHaveHappened } from './actions'
 import { useWorkflows } from './queries'

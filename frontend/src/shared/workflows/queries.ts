@@ -3,7 +3,7 @@ import * as api from '../../api/operations'
 import { type Pages, pages } from '../../api/queries'
 import type { InputOf } from '../../api/request'
 import type { Workflow, WorkflowRun, WorkflowRunDetail } from '../../api/types'
-import type { RunFilter } from '../../shared/router/behind'
+import type { RunFilter } from '../router/behind'
 import { isOpen } from './filter'
 
 const pageSize = 100

@@ -1,7 +1,7 @@
 // The filter of the run list, and the number of runs behind each of its choices.
 import type { Workflow } from '../../api/types'
-import type { Words } from '../../shared/router/actions'
-import type { RunFilter } from '../../shared/router/behind'
+import type { Words } from '../router/actions'
+import type { RunFilter } from '../router/behind'
 
 export const filterFields = ['workflow', 'state', 'step', 'reason', 'q'] as const
 export const reasons = ['unknown_outcome', 'step_failed', 'undo_failed', 'not_deterministic', 'code_failed', 'too_large', 'approval', 'not_started', 'closed', 'moved', 'child'] as const
