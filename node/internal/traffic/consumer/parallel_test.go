@@ -76,7 +76,7 @@ func TestParallelBatchesDrain(t *testing.T) {
 	})
 }
 
-// Each batch needs all the memory for bodies, so the others are waiting for it when the node stops.
+// Each batch needs most of the memory for bodies, so the others are waiting for it when the node stops.
 func TestParallelBatchesStartInOrder(t *testing.T) {
 	testkit.NoRerun(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -87,16 +87,16 @@ func TestParallelBatchesStartInOrder(t *testing.T) {
 			}
 			return nil
 		}}
-		row := "1," + strings.Repeat("x", 600_000) + "\n"
+		row := "1," + strings.Repeat("x", 50_000) + "\n"
 		write(t, filepath.Join(dir, "a.csv"), "n,text\n"+strings.Repeat(row, 5))
-		a := start(t, "a", dir, i, inParallel)
+		a := start(t, "a", dir, typed{i}, inParallel)
 		<-time.After(6 * time.Second) // simulated time, until the file is found
 		go a.stop()
 		synctest.Wait()
 		close(release)
 		a.stop()
 		wantIndexes(t, i, 0, 1)
-		start(t, "b", dir, i, inParallel)
+		start(t, "b", dir, typed{i}, inParallel)
 		<-time.After(time.Minute) // simulated time, until the file is complete
 		wantIndexes(t, i, 0, 1, 2, 3, 4)
 	})
