@@ -22,7 +22,7 @@ func (n *notes) tried(i int, err error) {
 	at := n.now().UTC()
 	one := api.Address{State: api.StateUp, At: &at}
 	if err != nil {
-		one.State, one.Why = api.StateDown, reason(err)
+		one.State, one.Why, one.Cause = api.StateDown, reason(err), causeOf(err)
 		if foreign, ok := errors.AsType[*foreignAuthorityError](err); ok {
 			one.Authority = foreign.got
 		}

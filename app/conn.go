@@ -19,6 +19,7 @@ import (
 	"signalbox.internal/app/vault"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api/base"
 )
 
 // maxCalls is how many calls to one cluster may be under way; maxQueue is how long a
@@ -82,6 +83,7 @@ type conn struct {
 	since             time.Time
 	next              time.Time // when it is asked again while it is down
 	why               string
+	cause             *base.Cause // of why
 	toldSoon, toldEnd bool
 }
 
@@ -169,7 +171,7 @@ func (c *conn) show() api.Cluster {
 	out := api.Cluster{
 		ID: c.id, Name: s.Name, URLs: s.URLs, Fingerprint: s.Fingerprint, Colour: s.Colour, Tag: s.Tag,
 		Environment: s.Environment, Protected: s.Protected, ReadOnly: s.ReadOnly,
-		State: c.state, Since: c.since, Seen: c.mem.Seen, Why: c.why, SignInEnded: c.gone,
+		State: c.state, Since: c.since, Seen: c.mem.Seen, Why: c.why, Cause: c.cause, SignInEnded: c.gone,
 		Addresses: c.way.addresses(),
 	}
 	if c.state != api.StateUp {
@@ -215,7 +217,7 @@ func (c *conn) change(ctx context.Context, s SaveCluster) error {
 	old := c.way
 	if other || !equalURLs(c.saved.URLs, s.URLs) {
 		c.way = way
-		c.setState(api.StateUnknown, "")
+		c.setState(api.StateUnknown, "", nil)
 	}
 	c.saved = s
 	if other {
@@ -239,7 +241,7 @@ func (c *conn) change(ctx context.Context, s SaveCluster) error {
 func equalURLs(a, b []string) bool { return strings.Join(a, "\n") == strings.Join(b, "\n") }
 
 // setState sets the health; the caller holds c.mu.
-func (c *conn) setState(s api.State, why string) {
+func (c *conn) setState(s api.State, why string, cause *base.Cause) {
 	if c.state == s && c.why == why {
 		return
 	}
@@ -247,7 +249,7 @@ func (c *conn) setState(s api.State, why string) {
 		c.since = c.now()
 		c.recordOutage(s)
 	}
-	c.state, c.why = s, why
+	c.state, c.why, c.cause = s, why, cause
 	c.tell(api.ChangeHealth)
 }
 

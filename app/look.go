@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api/base"
 )
 
 // lookTime is how long one look at an address may take.
@@ -31,10 +32,12 @@ func look(ctx context.Context, s SaveCluster) *Shown {
 	for _, one := range found { // one address of another cluster spoils all
 		if one.Reachable && s.Fingerprint != "" && one.Fingerprint != s.Fingerprint {
 			one.Why = (&foreignAuthorityError{want: s.Fingerprint, got: one.Fingerprint}).Error()
+			one.Cause = base.NewCause(base.CauseOtherCluster)
 			return &one
 		}
 		if one.Reachable && one.Fingerprint != best.Fingerprint {
 			one.Why = "the addresses present different certificate authorities"
+			one.Cause = base.NewCause(base.CauseOtherCluster)
 			return &one
 		}
 	}
@@ -71,7 +74,7 @@ func lookAt(ctx context.Context, raw string) Shown {
 	if err != nil && !errors.Is(err, seenError{}) {
 		var foreign *foreignAuthorityError
 		shown.Reachable = errors.As(err, &foreign)
-		shown.Why = reason(err)
+		shown.Why, shown.Cause = reason(err), causeOf(err)
 	}
 	return shown
 }

@@ -21,17 +21,26 @@ func problemOf(err error) *client.Problem {
 	case ok:
 		return p
 	case errors.As(err, &foreign):
-		return problem.Refuse(http.StatusBadGateway, api.CodeWrongAuthority, "%s", foreign.Error())
+		return diagnosed(problem.Refuse(http.StatusBadGateway, api.CodeWrongAuthority, "%s", foreign.Error()), err)
 	case errors.As(err, &kept):
 		return problem.Refuse(kept.Status, kept.Code, "%s", kept.Error())
 	case errors.Is(err, client.ErrUnreachable):
-		return problem.Refuse(http.StatusBadGateway, api.CodeUnreachable, "%s", reason(err))
+		return diagnosed(problem.Refuse(http.StatusBadGateway, api.CodeUnreachable, "%s", reason(err)), err)
 	case errors.Is(err, context.DeadlineExceeded):
 		return problem.Refuse(http.StatusGatewayTimeout, client.CodeTimeout, "timed out waiting for the cluster to respond")
 	case errors.Is(err, context.Canceled):
 		return problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the request was cancelled")
 	}
 	return problem.Refuse(http.StatusInternalServerError, client.CodeInternal, "internal error; see the app's log for details")
+}
+
+// diagnosed adds the cause of err to p. A change that may have been applied gets none, because a page
+// would show only the cause.
+func diagnosed(p *client.Problem, err error) *client.Problem {
+	if unreachable, ok := errors.AsType[*client.Unreachable](err); !ok || !unreachable.Sent {
+		p.Diagnosis = causeOf(err)
+	}
+	return p
 }
 
 // problemText returns what is wrong with an input in one line.

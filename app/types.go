@@ -1,5 +1,7 @@
 package app
 
+import "signalbox.internal/node/api/base"
+
 // SaveCluster is a saved cluster as the user describes it.
 type SaveCluster struct {
 	Name        string   `json:"name" jsonschema:"unique in the list; entered to confirm destructive actions on a protected cluster"`
@@ -34,6 +36,8 @@ type Shown struct {
 	Fingerprint string `json:"fingerprint,omitempty" jsonschema:"fingerprint of the CA that the server presents"`
 	Matches     bool   `json:"matches" jsonschema:"whether the fingerprint matches the link; false if the link has none, in which case compare it with the node's console"`
 	Why         string `json:"why,omitempty" jsonschema:"description of the problem"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for why"`
 }
 
 // ClusterFile is the list of clusters as a file: import and export. It has no secret.

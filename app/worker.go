@@ -11,6 +11,8 @@ import (
 	"signalbox.internal/app/vault"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/api/failure"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -117,12 +119,12 @@ func (c *conn) refresh(ctx context.Context) bool {
 			way.notes.tried(silent, errSilent)
 			way.skip(silent)
 		}
-		c.setState(api.StateDown, why)
+		c.setState(api.StateDown, why, causeOf(err))
 		return false
 	}
 	now := c.now().UTC()
 	c.mem.Seen = &now
-	c.setState(api.StateUp, troubled(err))
+	c.setState(api.StateUp, troubled(err), nil)
 	if status != nil {
 		c.learn(now, status, nodes)
 	}
@@ -164,7 +166,7 @@ func (c *conn) ask(ctx context.Context, way *failover, token string) (*client.St
 }
 
 // errSilent says that an address took a connection and then said nothing.
-var errSilent = errors.New("timed out waiting for a response")
+var errSilent = failure.New("timed out waiting for a response", base.NewCause(base.CauseNoResponse))
 
 // unreachable says whether no node answered. One that answers with a problem does.
 func unreachable(err error) (down bool, why string) {

@@ -68,6 +68,7 @@ func (n *Node) newBackups() *autobackup.Manager {
 		Node:        n.cfg.Name,
 		Cluster:     n.authority.Cluster(),
 		Store:       n.store,
+		Dir:         n.cfg.Dir,
 		Archiver:    n.archiver(),
 		Files:       n.outgoing.Files,
 		Secrets:     n.sealer,

@@ -90,6 +90,7 @@ func (n *Node) newMonitor() *health.Monitor {
 		Group:       func(ctx context.Context) *api.ODBGroup { return n.group.View(ctx) },
 		LastBackup:  func(ctx context.Context) (*api.LastBackup, error) { return recovery.LastBackup(ctx, n.store) },
 		Credentials: n.durable,
+		Deliveries:  func() []health.Delivery { return n.alerts.Deliveries() },
 		Comparison:  func() *api.ODBComparison { return n.group.Comparison() },
 	})
 }

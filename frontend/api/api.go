@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api/base"
 )
 
 // Mode says what the handler serves.
@@ -81,6 +82,8 @@ type Cluster struct {
 	SignInEnded string     `json:"sign_in_ended,omitempty" jsonschema:"why the last session is no longer valid"`
 
 	Status *Known `json:"status,omitempty" jsonschema:"the last known state; absent if none was ever read"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for why"`
 }
 
 // Known is what a cluster last said of itself.
@@ -100,6 +103,8 @@ type Address struct {
 	Why   string     `json:"why,omitempty" jsonschema:"why the attempt failed"`
 	// Authority is set when something of another authority answers there.
 	Authority string `json:"authority,omitempty" jsonschema:"fingerprint of an unexpected CA presented at this address; nothing was sent to that server"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for why"`
 }
 
 // SignIn signs in by account and password, or by token.

@@ -1,6 +1,10 @@
 package api
 
-import "time"
+import (
+	"time"
+
+	"signalbox.internal/node/api/base"
+)
 
 // The values of [AlertEvent.Type].
 const (
@@ -33,6 +37,8 @@ type Alert struct {
 	MutedUntil     time.Time `json:"muted_until,omitzero" jsonschema:"absent unless a mute matches the alert"`
 
 	Notifications []AlertNotification `json:"notifications,omitempty" jsonschema:"delivery state per notifier"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"of its finding, while that holds"`
 }
 
 // AlertNotification is the delivery state of one alert to one notifier.
@@ -95,4 +101,6 @@ type NotifierTest struct {
 	OK     bool    `json:"ok"`
 	Error  string  `json:"error,omitempty"`
 	TookMS float64 `json:"took_ms"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for the error, if it is of a known type"`
 }

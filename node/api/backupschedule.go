@@ -58,6 +58,8 @@ type VerifiedBackup struct {
 	Bytes    int64     `json:"bytes"`
 	SHA256   string    `json:"sha256" jsonschema:"of the file"`
 	Warning  string    `json:"warning,omitempty" jsonschema:"a problem that left the file in place: service code is missing from it, or older files could not be deleted"`
+
+	Local bool `json:"local,omitempty" jsonschema:"the file is on the same file system as that node's data directory"`
 }
 
 // RestoreTest is the result of restoring a backup into a temporary directory.

@@ -118,6 +118,8 @@ type Part struct {
 	Since time.Time `json:"since"`
 	Where string    `json:"where,omitempty" jsonschema:"file or host, without credentials"`
 	Error string    `json:"error,omitempty"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for the error, if it is of a known type"`
 }
 
 // AcceptedODB says what was given up for an ODB that was behind.
@@ -233,6 +235,8 @@ type Connection struct {
 	DownOn  []string  `json:"down_on,omitempty" jsonschema:"in cluster-wide results, names of the nodes on which the connection is down"`
 
 	ThrottledUntil time.Time `json:"throttled_until,omitzero" jsonschema:"set while requests are held after a 429 response"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for the error, if it is of a known type"`
 }
 
 // Ping is the answer of the far side of a connection, or the lack of one.
@@ -242,6 +246,8 @@ type Ping struct {
 	State  string  `json:"state" jsonschema:"up, down or unknown, after the ping"`
 	TookMS float64 `json:"took_ms"`
 	Error  string  `json:"error,omitempty"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for the error, if it is of a known type"`
 }
 
 // Event says that something changed; look at the object itself for the truth.

@@ -1,6 +1,10 @@
 package api
 
-import "time"
+import (
+	"time"
+
+	"signalbox.internal/node/api/base"
+)
 
 // Message is one that came through the cluster, and what became of it.
 type Message struct {
@@ -56,6 +60,8 @@ type Message struct {
 	Resolution *Resolution      `json:"resolution,omitempty"`
 	Attempts   int              `json:"attempts,omitempty" jsonschema:"number of stored attempts, including resends"`
 	History    []MessageAttempt `json:"history,omitempty" jsonschema:"attempts, oldest first, if there are several; a long history omits the oldest"`
+
+	Diagnosis *base.Cause `json:"diagnosis,omitempty" jsonschema:"a code for the error, if a connection has caused it; the parameter connection names it"`
 }
 
 // Phase is a part of the time that a message took.

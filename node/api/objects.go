@@ -50,6 +50,8 @@ type VerificationCheck struct {
 	Name  string `json:"name" jsonschema:"a stable identifier, such as decimal, time_zone or rollback"`
 	OK    bool   `json:"ok"`
 	Error string `json:"error,omitempty"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for the error, if it is of a known type"`
 }
 
 // ConnectionTest is the result of testing a connection on one node.
@@ -60,4 +62,6 @@ type ConnectionTest struct {
 	Step   string  `json:"step,omitempty" jsonschema:"the step that failed: settings, DNS, TCP, TLS, login, permission or ping"`
 	Error  string  `json:"error,omitempty"`
 	Note   string  `json:"note,omitempty" jsonschema:"what the test did not verify"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for the error, if it is of a known type"`
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 )
 
@@ -55,6 +56,8 @@ type Problem struct {
 	Grant string `json:"grant,omitempty" jsonschema:"after a renewal that failed temporarily, the grant for the next attempt, if it has changed"`
 
 	RetryAfter time.Duration `json:"-"` // from the header Retry-After; 0 when there is none
+
+	Diagnosis *base.Cause `json:"diagnosis,omitempty" jsonschema:"a code for the detail, if the desktop app cannot reach the cluster"`
 }
 
 // Error returns the detail and every fault in one line.

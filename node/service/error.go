@@ -19,6 +19,8 @@ type Error struct {
 	Stack   string `json:"-"`                 // where it happened in the service's source; never sent to callers
 	Cause   error  `json:"-"`                 // what lies behind; never sent to callers
 
+	Diagnosis *base.Cause `json:"-"` // why a connection has failed, if Cause does not show it; never sent to callers
+
 	reported bool // in the log already, by the call that it began in
 	omitted  int  // violations that Details does not list
 

@@ -28,6 +28,8 @@ type Fault struct {
 	Code    string // stable, for programs
 	Message string // with its cause, for operators
 	Place   string // file:line of the service's own source; empty: not known
+
+	Cause string // of a connection's operation: the code of its cause; empty: not known
 }
 
 // Span is one thing that was done within an exchange.

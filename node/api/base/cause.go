@@ -87,4 +87,75 @@ const (
 	CauseODBBehind     = "odb_behind"     // the ODB is older than the running configuration
 	CauseReplicaMerged = "replica_merged" // each parameter counts one kind of merged or discarded item
 	CauseRunsParked    = "runs_parked"    // each parameter counts the runs that are parked for one reason
+
+	CauseODBNoQuorum       = "odb_no_quorum"        // or no leader
+	CauseODBReadOnly       = "odb_read_only"        // its disk is full, or nearly so
+	CauseODBDamaged        = "odb_damaged"          // its file has corrupt pages
+	CauseReplicaDiffers    = "replica_differs"      // from other replicas of the ODB
+	CauseReplicaStopped    = "replica_stopped"      // or a witness does not respond
+	CauseNodeNeverStarted  = "node_never_started"   // after it has joined
+	CauseJobWaiting        = "job_waiting"          // for an earlier run, its group or a node
+	CauseNoScheduler       = "no_scheduler"         // no node schedules jobs
+	CauseFieldsMissing     = "fields_missing"       // in the input of an integration; fields
+	CauseRestoreTestFailed = "restore_test_failed"  // of a backup schedule
+	CauseRestoreTestNoRoom = "restore_test_no_room" // the test was skipped for lack of disk space
+	CauseBackupWarning     = "backup_warning"       // the file was stored, but is incomplete or older ones remain
+	CauseErrorWithheld     = "error_withheld"       // a service's error may contain message content
+)
+
+// The causes of failures to use a remote system.
+const (
+	CauseAddressBlocked      = "address_blocked"  // a private address that allow lacks; address
+	CauseAddressReserved     = "address_reserved" // any other address that is not public, such as a cloud's metadata service
+	CauseHostNotFound        = "host_not_found"
+	CauseDNSFailed           = "dns_failed"
+	CauseHostUnreachable     = "host_unreachable"
+	CauseConnectionRefused   = "connection_refused"
+	CauseConnectionLost      = "connection_lost"
+	CauseNoResponse          = "no_response"
+	CauseTLSNotOffered       = "tls_not_offered"
+	CauseTLSUntrusted        = "tls_untrusted"
+	CauseTLSWrongHost        = "tls_wrong_host"
+	CauseTLSExpired          = "tls_expired"
+	CauseTLSFailed           = "tls_failed"
+	CauseHostKeyChanged      = "host_key_changed"
+	CauseCredentialsRejected = "credentials_rejected" //nolint:gosec // a code
+	CauseLoginFailed         = "login_failed"
+	CausePermissionDenied    = "permission_denied"
+	CauseProxyUnreachable    = "proxy_unreachable"
+	CauseProxyLogin          = "proxy_login"
+	CauseProxyRejected       = "proxy_rejected"
+	CauseServerError         = "server_error"
+	CauseRequestRejected     = "request_rejected"
+	CauseDiskFull            = "disk_full"
+	CauseDatabaseMissing     = "database_missing"
+	CauseDatabaseUnavailable = "database_unavailable"
+	CauseTableMissing        = "table_missing"
+	CauseColumnMissing       = "column_missing"
+	CauseDuplicateKey        = "duplicate_key"
+	CauseReferenceMissing    = "reference_missing"
+	CauseNullRejected        = "null_rejected"
+	CauseCheckFailed         = "check_failed"
+)
+
+// The causes of the desktop app's failures to reach a cluster, in addition to those of remote systems.
+const (
+	CauseNodeNotListening = "node_not_listening"
+	CauseNotControlPort   = "not_control_port"
+	CauseOtherCluster     = "other_cluster" // the server presents another CA
+)
+
+// The causes of rejected records. The parameter value is content, like the reason that it is part of.
+const (
+	CauseValueRequired = "value_required" // field
+	CauseNotNumber     = "not_number"     // field, value
+	CauseNotInteger    = "not_integer"    // field, value
+	CauseNotDate       = "not_date"       // field, value, format
+	CauseNotBoolean    = "not_boolean"    // field, value
+	CauseNotListed     = "not_listed"     // field, value, values
+	CauseTooLong       = "too_long"       // field, value, limit
+	CauseTooPrecise    = "too_precise"    // field, value, limit
+	CauseOutOfRange    = "out_of_range"   // field, value, limit
+	CauseLookupEmpty   = "lookup_empty"   // field, value
+	CauseFieldCount    = "field_count"    // count, expected
 )

@@ -1,6 +1,10 @@
 package integrations
 
-import "time"
+import (
+	"time"
+
+	"signalbox.internal/node/api/base"
+)
 
 // Counts are a source's records by outcome: read = written + skipped + rejected.
 type Counts struct {
@@ -62,6 +66,8 @@ type RejectedRecord struct {
 	Missing   []string            `json:"missing,omitempty" jsonschema:"expected fields that it lacks"`
 	Keys      map[string][]string `json:"keys,omitempty" jsonschema:"business keys"`
 	Delivered []string            `json:"delivered,omitempty" jsonschema:"targets that have received it, and that a resend skips"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for the reason, if it is of a known type"`
 }
 
 // RejectedRecords is a page of rejected records, newest first.

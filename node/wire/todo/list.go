@@ -120,6 +120,8 @@ type TodoRecord struct {
 	File   string `json:"file,omitempty"`
 	Line   int    `json:"line"`
 	Reason string `json:"reason"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for the reason, if it is of a known type"`
 }
 
 // TodoInput is an input that lacks expected fields.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/jlaffaye/ftp"
 
+	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/file/remote"
 	"signalbox.internal/node/internal/platform/tlsclient"
@@ -110,9 +111,9 @@ func (s *session) describe(err error) error {
 		return err
 	}
 	if failed, ok := errors.AsType[*connector.StepError](err); ok {
-		return connector.AtStep(failed.Step, errors.New(s.hidden.Clean(failed.Err.Error())))
+		return connector.AtStep(failed.Step, failure.Reword(failed.Err, s.hidden.Clean(failed.Err.Error())))
 	}
-	return errors.New(s.hidden.Clean(err.Error()))
+	return failure.Reword(err, s.hidden.Clean(err.Error()))
 }
 
 func (s *session) login() error {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/platform/httpproxy"
 	"signalbox.internal/node/internal/platform/netguard"
@@ -187,6 +188,11 @@ func (h *link) failure(ctx context.Context, a attempt, sent, nameStep bool) erro
 			at = string(step) + " failed: "
 		}
 	}
+	down := func(status int, code, message string) error {
+		e := h.fail(status, code, message, details)
+		e.Diagnosis = failure.Classify(a.err)
+		return &connector.Seen{Down: true, Err: e}
+	}
 	switch guard, _ := errors.AsType[*netguard.Error](a.err); {
 	case a.refused:
 		return h.fail(http.StatusServiceUnavailable, service.CodeOutDown, "the circuit breaker is open after repeated failures of the remote system",
@@ -194,13 +200,13 @@ func (h *link) failure(ctx context.Context, a attempt, sent, nameStep bool) erro
 	case ctx.Err() != nil:
 		return connector.Stopped(ctx, h.name)
 	case guard != nil:
-		return &connector.Seen{Down: true, Err: h.fail(http.StatusInternalServerError, service.CodeNotAllow, at+guard.Error(), details)}
+		return down(http.StatusInternalServerError, service.CodeNotAllow, at+guard.Error())
 	case errors.Is(a.err, errTooLarge):
 		return &connector.Seen{Err: h.fail(http.StatusBadGateway, service.CodeTooLarge, a.err.Error(), details)}
 	case errors.Is(a.err, errTooSlow):
 		return &connector.Seen{Down: true, Err: h.fail(http.StatusGatewayTimeout, service.CodeTimeout, fmt.Sprintf("%sno response within %s", at, h.spec.Timeout), details)}
 	}
-	return &connector.Seen{Down: true, Err: h.fail(http.StatusBadGateway, service.CodeOutgoing, at+reason(a.err)+tlsclient.Advice(a.err), details)}
+	return down(http.StatusBadGateway, service.CodeOutgoing, at+reason(a.err)+tlsclient.Advice(a.err))
 }
 
 // fail makes an error with the connection in its details.
@@ -214,7 +220,9 @@ func (h *link) fail(status int, code, message string, details map[string]any) *s
 
 // answeredDown notes an answer that says that the far side cannot serve.
 func (h *link) answeredDown(status int) error {
-	return &connector.Seen{Down: true, Answered: true, Err: h.fail(status, service.CodeOutgoing, fmt.Sprintf("the server responded with status %d", status), map[string]any{"status": status})}
+	e := h.fail(status, service.CodeOutgoing, fmt.Sprintf("the server responded with status %d", status), map[string]any{"status": status})
+	e.Diagnosis = failure.OfStatus(status)
+	return &connector.Seen{Down: true, Answered: true, Err: e}
 }
 
 // Ping sends the definition's health request; any answer below 500 is a sign of life.

@@ -12,6 +12,8 @@ import (
 	"net"
 	"os"
 
+	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/odb"
 )
@@ -24,7 +26,7 @@ const (
 )
 
 // ErrTimeout is the error of a server that has stopped responding.
-var ErrTimeout = errors.New("the server did not respond in time")
+var ErrTimeout = failure.New("the server did not respond in time", base.NewCause(base.CauseNoResponse))
 
 // Credentials are a user name with a password or an access token.
 type Credentials struct {
@@ -103,9 +105,9 @@ func Explain(err error) error {
 	case errors.Is(err, net.ErrClosed), errors.Is(err, os.ErrDeadlineExceeded):
 		return ErrTimeout
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return errors.New("the server closed the connection")
+		return failure.Reword(err, "the server closed the connection")
 	}
-	return errors.New(connector.Redactor{}.Clean(err.Error()))
+	return failure.Reword(err, connector.Redactor{}.Clean(err.Error()))
 }
 
 // GreetingError returns the error of a server that accepted the connection but did not greet.

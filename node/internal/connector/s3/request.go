@@ -15,6 +15,7 @@ import (
 
 	"github.com/minio/minio-go/v7"
 
+	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/node/internal/connector/file/remote"
@@ -88,7 +89,7 @@ func (l *link) run(ctx context.Context, op func(context.Context) error) error {
 	if request, ok := errors.AsType[*url.Error](err); ok {
 		err = request.Err
 	}
-	return connector.Unavailable(l.host.Name(), x.sent.Load(), errors.New(connector.Redactor{}.Clean(err.Error())))
+	return connector.Unavailable(l.host.Name(), x.sent.Load(), failure.Reword(err, connector.Redactor{}.Clean(err.Error())))
 }
 
 // explain converts an error response. It tells those about one object from those about the connection.

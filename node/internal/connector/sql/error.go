@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/platform/netguard"
 	"signalbox.internal/node/service"
@@ -33,7 +35,7 @@ func (s *link) failure(ctx context.Context, err error) (e *service.Error, down b
 	fail := func(status int, code, message string) *service.Error {
 		return &service.Error{
 			Status: status, Code: code, Message: s.name + ": " + s.hidden.Clean(message), Details: details,
-			Cause: errors.New(s.hidden.Clean(err.Error())),
+			Cause: errors.New(s.hidden.Clean(err.Error())), Diagnosis: s.causeOf(err),
 		}
 	}
 	if known, ok := errors.AsType[*service.Error](err); ok && !ended(ctx) {
@@ -65,7 +67,7 @@ func (s *link) failure(ctx context.Context, err error) (e *service.Error, down b
 		if step, ok := errors.AsType[*connector.StepError](cause); ok {
 			details["step"] = string(step.Step)
 		}
-		return &service.Error{Status: http.StatusBadGateway, Code: service.CodeOutgoing, Message: s.name + ": " + cause.Error(), Details: details, Cause: cause}, true
+		return &service.Error{Status: http.StatusBadGateway, Code: service.CodeOutgoing, Message: s.name + ": " + cause.Error(), Details: details, Cause: cause, Diagnosis: s.causeOf(c.err)}, true
 	case fromDB && !f.lost:
 		f.describe(details)
 		if f.advice != "" {
@@ -82,6 +84,18 @@ func (s *link) failure(ctx context.Context, err error) (e *service.Error, down b
 		return fail(http.StatusBadGateway, service.CodeOutgoing, "the connection to the database was lost: "+err.Error()), true
 	}
 	return fail(http.StatusInternalServerError, service.CodeSQL, err.Error()), false
+}
+
+// causeOf returns the cause of a driver's error, or nil. The server's own response takes precedence.
+func (s *link) causeOf(err error) *base.Cause {
+	f, fromDB := s.dialect.fault(err)
+	switch {
+	case f.denied:
+		return base.NewCause(base.CauseCredentialsRejected)
+	case !fromDB:
+		return connector.Classify(err)
+	}
+	return failure.Database{Driver: s.spec.Driver, SQLState: f.sqlstate, Number: f.number, Constraint: f.constraint, Unavailable: f.lost}.Cause()
 }
 
 // connectFailure explains why no session was opened. The server's own error takes precedence,

@@ -16,6 +16,8 @@ import (
 	mssql "github.com/microsoft/go-mssqldb"
 	"github.com/microsoft/go-mssqldb/msdsn"
 
+	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/internal/connector"
 )
 
@@ -140,7 +142,7 @@ func sqlServerLoginFailure(err error) error {
 	case f.denied || errors.As(err, new(*connector.StepError)):
 		return err
 	case f.number == 4060 || f.number == 916:
-		return connector.AtStep(connector.StepPermission, fmt.Errorf("%s Check database, and that the login has a user in it", f.message))
+		return connector.AtStep(connector.StepPermission, failure.New(f.message+" Check database, and that the login has a user in it", base.NewCause(base.CauseDatabaseMissing)))
 	case fromDB:
 		return connector.AtStep(connector.StepLogin, errors.New(f.message))
 	case strings.Contains(text, "failed to verify certificate"):

@@ -17,6 +17,7 @@ import (
 
 	ws "github.com/coder/websocket"
 
+	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/broker"
 	"signalbox.internal/node/internal/platform/httptransport"
@@ -175,7 +176,7 @@ func handshakeError(err error, status int, securing bool, hidden connector.Redac
 	case errors.Is(err, context.DeadlineExceeded):
 		return errors.New("the server did not respond to the handshake in time")
 	}
-	return errors.New("the handshake failed: " + hidden.Clean(err.Error()))
+	return failure.Reword(err, "the handshake failed: "+hidden.Clean(err.Error()))
 }
 
 func (l *link) login(ctx context.Context, c *conn) error {
@@ -204,7 +205,7 @@ func (c *conn) lost(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, net.ErrClosed) {
 		return errors.New("the connection was lost")
 	}
-	return errors.New("the connection was lost: " + c.hidden.Clean(err.Error()))
+	return failure.Reword(err, "the connection was lost: "+c.hidden.Clean(err.Error()))
 }
 
 // message is a received message. If it exceeds the reader's limit, data is cut off after limit+1 bytes.

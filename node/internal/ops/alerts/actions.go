@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/timetable"
@@ -117,7 +118,7 @@ func (m *Manager) Test(ctx context.Context, name string) (api.NotifierTest, erro
 		})
 		result := api.NotifierTest{OK: err == nil, TookMS: float64(time.Since(start).Microseconds()) / 1000}
 		if err != nil {
-			result.Error = truncate(err.Error())
+			result.Error, result.Cause = truncate(err.Error()), failure.Classify(err)
 		}
 		return result, nil
 	}

@@ -229,7 +229,11 @@ func (m *Manager) send(ctx context.Context, n notifier, notification Notificatio
 	if m.cfg.Snapshot().Pause().Holds(n.ID) {
 		return &odb.PausedError{Kind: n.Kind, Name: n.Name}
 	}
-	ctx, cancel := context.WithTimeout(ctx, n.S.Timeout.Std())
+	limited, cancel := context.WithTimeout(ctx, n.S.Timeout.Std())
 	defer cancel()
-	return m.cfg.Sender.Send(ctx, n, notification)
+	err := m.cfg.Sender.Send(limited, n, notification)
+	if err == nil || ctx.Err() == nil { // a canceled attempt shows nothing about the notifier
+		m.results.note(n, err, m.now())
+	}
+	return err
 }

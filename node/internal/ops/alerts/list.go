@@ -25,7 +25,7 @@ func (m *Manager) List(ctx context.Context) api.Alerts {
 	for i := range list.Items {
 		a := &list.Items[i]
 		if f, ok := current[key{a.Rule, a.Object, a.Severity}]; ok {
-			a.Message, a.Detail, a.Value = f.Message, f.Detail, f.Value
+			a.Message, a.Detail, a.Value, a.Cause = f.Message, f.Detail, f.Value, f.Cause
 		} else {
 			a.Unchecked = health.WhyUnchecked(h.Gaps, a.Condition, a.Object)
 		}

@@ -70,6 +70,7 @@ type Manager struct {
 	abort   chan struct{} // signaled when Leave stops waiting for deliveries
 	stopped chan struct{}
 	senders sync.WaitGroup
+	results results
 
 	// Only Run uses these.
 	evaluator    evaluator

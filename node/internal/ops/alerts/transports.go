@@ -7,6 +7,9 @@ import (
 	"fmt"
 	"time"
 
+	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/api/failure"
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -40,7 +43,8 @@ func (t Transports) Send(ctx context.Context, to notifier, n Notification) (err 
 		err = t.call(ctx, to, n)
 	}
 	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return fmt.Errorf("no response within %s; check the receiver, or raise the notifier's timeout", to.S.Timeout)
+		text := fmt.Sprintf("no response within %s; check the receiver, or raise the notifier's timeout", to.S.Timeout)
+		return failure.New(text, base.NewCause(base.CauseNoResponse))
 	}
 	return err
 }
@@ -62,9 +66,18 @@ func (t Transports) mail(ctx context.Context, to notifier, n Notification) error
 		_, err = t.Mail(ctx, &service.Call{CID: odb.NewID()}, args)
 	}
 	if err != nil {
-		return fmt.Errorf("send mail: %s", service.AsError(err).Message)
+		return failure.New("send mail: "+service.AsError(err).Message, causeOfConnection(to.S.Connection, err))
 	}
 	return nil
+}
+
+// causeOfConnection adds the connection's name to the cause of its error, because the remedy is there.
+func causeOfConnection(name string, err error) *base.Cause {
+	cause := connector.Classify(err)
+	if cause == nil {
+		return nil
+	}
+	return base.NewCause(cause.Code, "connection", name, "address", cause.Params["address"])
 }
 
 func (t Transports) call(ctx context.Context, to notifier, n Notification) error {

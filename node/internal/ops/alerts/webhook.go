@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"strings"
 
+	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/internal/platform/httpproxy"
 	"signalbox.internal/node/internal/platform/httptransport"
 	"signalbox.internal/node/internal/platform/netguard"
@@ -37,19 +38,23 @@ func (t Transports) webhook(ctx context.Context, to notifier, n Notification) er
 	defer transport.CloseIdleConnections()
 	response, err := transport.RoundTrip(request)
 	if err != nil {
-		return fmt.Errorf("post to the webhook: %s", describe(err, request.URL.Hostname()))
+		return failure.Reword(err, "post to the webhook: "+describe(err, request.URL.Hostname()))
 	}
 	defer response.Body.Close()
-	switch status := response.StatusCode; {
-	case status/100 == 2:
-		return nil
-	case status/100 == 3:
-		return fmt.Errorf("the webhook responded with the redirect %d; set url to the final address", status)
-	case status/100 == 4 && status != http.StatusTooManyRequests:
-		return fmt.Errorf("the webhook responded with status %d %s; check url, format and headers", status, http.StatusText(status))
-	default:
-		return fmt.Errorf("the webhook responded with status %d %s", status, http.StatusText(status))
+	if status := response.StatusCode; status/100 != 2 {
+		return failure.New(describeStatus(status), failure.OfStatus(status))
 	}
+	return nil
+}
+
+func describeStatus(status int) string {
+	switch {
+	case status/100 == 3:
+		return fmt.Sprintf("the webhook responded with the redirect %d; set url to the final address", status)
+	case status/100 == 4 && status != http.StatusTooManyRequests:
+		return fmt.Sprintf("the webhook responded with status %d %s; check url, format and headers", status, http.StatusText(status))
+	}
+	return fmt.Sprintf("the webhook responded with status %d %s", status, http.StatusText(status))
 }
 
 type opener = func(pointer string, s odb.Secret) (string, error)

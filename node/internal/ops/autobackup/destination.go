@@ -10,12 +10,15 @@ import (
 	"io/fs"
 	"math"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"signalbox.internal/node/internal/connector/file"
+	"signalbox.internal/node/internal/platform/diskspace"
 	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
 )
 
 // A file is named signalbox-CLUSTER-TIME-SCHEDULE.sbx. Its stamp is that time in Unix seconds.
@@ -128,4 +131,14 @@ func readable(err error) error {
 		return errors.New(e.Message)
 	}
 	return err
+}
+
+// isLocal reports whether a schedule's folder is on the same file system as the data directory.
+func (m *Manager) isLocal(s *schedule) bool {
+	to, ok := odb.Find[*odb.OutgoingSpec](m.snap.Load(), "outgoing", s.S.Connection)
+	if !ok || to.Type != "folder" {
+		return false
+	}
+	root := filepath.FromSlash(to.Folder.Root)
+	return !filepath.IsAbs(root) || diskspace.Same(filepath.Join(root, filepath.FromSlash(s.S.Path)), m.cfg.Dir)
 }

@@ -59,6 +59,7 @@ type Store interface {
 type Config struct {
 	Node     string // the name of this node
 	Cluster  string // the cluster's ID, in hexadecimal digits
+	Dir      string // the data directory
 	Store    Store
 	Archiver Archiver
 	Files    func(connection string) (system file.System, release func(), err error)

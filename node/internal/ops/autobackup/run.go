@@ -160,7 +160,7 @@ func (r *run) writeVerified(ctx context.Context, name string) error {
 	if err != nil {
 		return r.to.failed("verify", name, err)
 	}
-	r.Last, last.At = last, r.m.cfg.Now()
+	r.Last, last.At, last.Local = last, r.m.cfg.Now(), r.m.isLocal(r.schedule)
 	if len(missing) > 0 {
 		r.Last.Warning = describe(fmt.Errorf("service code is missing, so no older file was deleted; redeploy %s", odb.LostCode(missing)))
 	}

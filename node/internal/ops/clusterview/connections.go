@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -28,6 +30,7 @@ func (c *Cluster) ownPing(ctx context.Context, name string) (api.Ping, error) {
 	p := api.Ping{Name: name, OK: err == nil, State: string(h.State), TookMS: milliseconds(time.Since(start))}
 	if err == nil && h.Rejected != "" {
 		p.OK, p.Error = false, api.ConditionCredentialsRejected+": "+h.Rejected
+		p.Cause = base.NewCause(base.CauseCredentialsRejected)
 		return p, nil
 	}
 	if err == nil { // the credentials work, so the other nodes need not wait for their next login
@@ -39,6 +42,7 @@ func (c *Cluster) ownPing(ctx context.Context, name string) (api.Ping, error) {
 	}
 	e := service.AsError(err)
 	p.Error = e.Code + ": " + e.Fault().Message // with its cause, unless the message has it
+	p.Cause = connector.Classify(err)
 	return p, nil
 }
 
@@ -52,6 +56,7 @@ func (c *Cluster) ownConnections() []api.Connection {
 	for _, h := range c.cfg.Outgoings.Health() {
 		out = append(out, api.Connection{
 			Name: h.Name, Type: h.Type, Enabled: h.Enabled, State: string(h.State), Since: h.Since, Error: h.LastError, ErrorAt: h.LastErrorAt, ThrottledUntil: h.ThrottledUntil,
+			Cause: h.Cause,
 		})
 	}
 	return out
@@ -116,7 +121,7 @@ func mergeTwo(a, b api.Connection, worse int) api.Connection {
 		a = b
 	}
 	if !newest.ErrorAt.IsZero() { // an earlier release reports no time
-		a.Error, a.ErrorAt = newest.Error, newest.ErrorAt
+		a.Error, a.ErrorAt, a.Cause = newest.Error, newest.ErrorAt, newest.Cause
 	}
 	a.DownOn = downOn
 	return a

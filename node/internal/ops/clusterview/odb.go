@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/api/failure"
 	"signalbox.internal/odb"
 )
 
@@ -79,14 +81,15 @@ func (c *Cluster) ODBState() api.Part {
 	}
 	if since, full := c.cfg.ODB.NoRoom(); full != nil {
 		part.State, part.Since, part.Error = "read-only", since, full.Why
+		part.Cause = base.NewCause(base.CauseODBReadOnly)
 	}
 	return part
 }
 
 func unavailable(part api.Part, err error) api.Part {
-	part.State, part.Error = "down", err.Error()
+	part.State, part.Error, part.Cause = "down", err.Error(), failure.Classify(err)
 	if _, behind := errors.AsType[*odb.Behind](err); behind {
-		part.State = "behind"
+		part.State, part.Cause = "behind", base.NewCause(base.CauseODBBehind)
 	}
 	return part
 }

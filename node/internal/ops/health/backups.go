@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/odb"
 )
@@ -32,14 +33,18 @@ func (e *evaluation) observeBackupSchedules() {
 		case s.Paused:
 			o.Message = fmt.Sprintf("Backup schedule %s is paused because the cluster was restored.", s.Name)
 			o.Detail = "resume it with signalbox backup resume, or disable it if this cluster is a test copy"
+			o.Cause = base.NewCause(base.CauseRestoredSchedule)
 		case s.Failures > 0:
 			o.Message, o.Detail, o.Value = fmt.Sprintf("The last backup of schedule %s failed.", s.Name), s.Error, float64(s.Failures)
 		case s.Test != nil && s.Test.Skipped:
 			o.Message, o.Detail = fmt.Sprintf("The test restore of backup schedule %s was skipped.", s.Name), s.Test.Error
+			o.Cause = base.NewCause(base.CauseRestoreTestNoRoom)
 		case s.Test != nil && s.Test.Error != "":
 			o.Message, o.Detail = fmt.Sprintf("The test restore of backup schedule %s failed.", s.Name), s.Test.Error
+			o.Cause = base.NewCause(base.CauseRestoreTestFailed)
 		case s.Last != nil && s.Last.Warning != "":
 			o.Message, o.Detail = fmt.Sprintf("The last backup of schedule %s was stored with a warning.", s.Name), s.Last.Warning
+			o.Cause = base.NewCause(base.CauseBackupWarning)
 		default:
 			continue
 		}

@@ -28,7 +28,7 @@ func (e *evaluation) observeConnections() {
 			}
 			if first, ok := down[c.Name]; !ok || c.Since.Before(first.Since) {
 				o := observe(api.ConditionConnectionDown, "outgoing", c.Name, "")
-				o.Since, o.Detail = c.Since, c.LastError
+				o.Since, o.Detail, o.Cause = c.Since, c.LastError, c.Cause
 				down[c.Name] = o
 			}
 			nodes[c.Name] = append(nodes[c.Name], n.Name)
@@ -125,7 +125,7 @@ func (e *evaluation) channelDown(name string, all []consumer.Observation) (obser
 	case len(failedOn) > 0:
 		return o, true
 	}
-	o.Detail, o.transient = sum.Reason, true
+	o.Detail, o.Cause, o.transient = sum.Reason, sum.Cause, true
 	return o, e.now.Sub(sum.Since) > startGrace
 }
 

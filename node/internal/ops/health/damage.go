@@ -1,6 +1,9 @@
 package health
 
-import "signalbox.internal/node/api"
+import (
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
+)
 
 // odbDamaged reports whether this node has met corrupt pages in the ODB.
 func (m *Monitor) odbDamaged() bool {
@@ -14,6 +17,7 @@ func (e *evaluation) observeDamage() {
 		if n.Damaged {
 			o := observe(api.ConditionODB, kindCluster, e.cluster, "The ODB file is damaged.")
 			o.Detail = "some data is unreadable, and backups can fail; check the disk, stop the node and run signalbox odb salvage"
+			o.Cause = base.NewCause(base.CauseODBDamaged)
 			e.add(o)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/odb/shellword"
 )
@@ -24,6 +25,7 @@ func (e *evaluation) observeDifferences() {
 		}
 		o := observe(api.ConditionODB, "node", d.Node, fmt.Sprintf("The ODB replica on %s differs from the majority in %s.", d.Node, strings.Join(d.Tables, ", ")))
 		o.Detail = "replace it with the majority's copy: signalbox odb repair " + shellword.Quote(d.Node)
+		o.Cause = base.NewCause(base.CauseReplicaDiffers)
 		e.add(o)
 	}
 	if len(nodes) == 0 {
@@ -33,5 +35,6 @@ func (e *evaluation) observeDifferences() {
 	message := fmt.Sprintf("The ODB replicas on %s differ in %s.", strings.Join(nodes, ", "), strings.Join(slices.Compact(tables), ", "))
 	o := observe(api.ConditionODB, "node", nodes[0], message)
 	o.Detail = raftgroup.NoMajorityAdvice
+	o.Cause = base.NewCause(base.CauseReplicaDiffers)
 	e.add(o)
 }

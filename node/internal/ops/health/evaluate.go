@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/service"
@@ -111,6 +112,8 @@ func (e *evaluation) run() {
 	e.observeCertificates()
 	e.observeBackup()
 	e.observeBackupSchedules()
+	e.observeLocalBackups()
+	e.observeNotifiers()
 	e.observeUpgrade()
 	e.observePause()
 	e.attributeOutages()
@@ -122,7 +125,7 @@ func (e *evaluation) add(o observation) {
 		return
 	}
 	if o.Detail != "" && QuotesService(o.Condition) && e.redacts {
-		o.Detail = Withheld
+		o.Detail, o.Cause = Withheld, base.NewCause(base.CauseErrorWithheld)
 	}
 	o.Detail = textlimit.Bytes(o.Detail, maxDetailLen)
 	for _, r := range e.rules[o.Condition] {

@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/odb/textlimit"
 )
 
 // Inputs reports the integrations whose input lacks expected fields.
@@ -41,7 +43,9 @@ func (e *evaluation) observeInputs() {
 	for name, c := range e.ledger.inputs.byService {
 		if e.hasService(name) {
 			o := observe(api.ConditionInputChanged, "service", name, fmt.Sprintf("The input of service %s lacks expected fields.", name))
-			o.Detail = "missing: " + strings.ReplaceAll(strings.Join(c.Missing, ", "), `\.`, ".") + "; repair the mapping under Integrations, or correct the input, and resend it"
+			fields := strings.ReplaceAll(strings.Join(c.Missing, ", "), `\.`, ".")
+			o.Cause = base.NewCause(base.CauseFieldsMissing, "fields", textlimit.Bytes(fields, maxDetailLen))
+			o.Detail = "missing: " + fields + "; repair the mapping under Integrations, or correct the input, and resend it"
 			e.add(o)
 		}
 	}

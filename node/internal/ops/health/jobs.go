@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
@@ -33,9 +34,9 @@ func (e *evaluation) observeJobs() {
 			continue
 		}
 		if run, ok := waiting[j.ID]; ok {
-			e.add(e.jobLate(j.Name, run.Planned, "the run is waiting for an earlier run, its group or a node"))
+			e.add(e.jobLate(j.Name, run.Planned, base.CauseJobWaiting, "the run is waiting for an earlier run, its group or a node"))
 		} else if due, ok := e.unscheduled(j); ok {
-			e.add(e.jobLate(j.Name, due, "no node is scheduling jobs; see signalbox jobs"))
+			e.add(e.jobLate(j.Name, due, base.CauseNoScheduler, "no node is scheduling jobs; see signalbox jobs"))
 		}
 	}
 }
@@ -71,10 +72,10 @@ func (e *evaluation) unscheduled(j *outlook.Job) (time.Time, bool) {
 	return next[0].At, true
 }
 
-func (e *evaluation) jobLate(name string, due time.Time, why string) observation {
+func (e *evaluation) jobLate(name string, due time.Time, code, why string) observation {
 	late := e.now.Sub(due).Truncate(time.Second)
 	o := observe(api.ConditionJobLate, "job", name, fmt.Sprintf("Job %s was due %s ago and has not started.", name, odb.Duration(late)))
-	o.Value, o.Detail = late.Seconds(), why
+	o.Value, o.Detail, o.Cause = late.Seconds(), why, base.NewCause(code)
 	o.crossed = func(threshold float64) time.Time { return due.Add(time.Duration(threshold * float64(time.Second))) }
 	return o
 }

@@ -58,6 +58,7 @@ type Config struct {
 	Traffic    Certificates
 	Control    func() *tls.Certificate
 	Authority  func() *x509.Certificate
+	Deliveries func() []Delivery                              // the latest of each notifier on this node
 	LastBackup func(context.Context) (*api.LastBackup, error) // nil if there was none
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 )
 
@@ -57,6 +58,7 @@ func (e *evaluation) observeJoining(n nodeReport) {
 	if due := n.Joined.Add(joinGrace); e.now.After(due) {
 		o := nodeDown(n)
 		o.Message, o.Since, o.minor = fmt.Sprintf("Node %s has joined the cluster but was never started.", n.Name), due, true
+		o.Cause = base.NewCause(base.CauseNodeNeverStarted)
 		e.add(o)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/odb"
 )
 
@@ -16,7 +17,7 @@ func (e *evaluation) observePause() {
 	}
 	e.findings = slices.DeleteFunc(e.findings, e.causedByPause)
 	o := observe(api.ConditionPaused, kindCluster, e.cluster, "The cluster is paused because "+p.Reason+".")
-	o.Since = p.Since
+	o.Since, o.Cause = p.Since, pause.CauseOf(p.Reason)
 	e.add(o)
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/ops/rejoin"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/runtime/jobs"
@@ -114,6 +115,7 @@ func (e *evaluation) observeProblems() {
 			o.Message, o.Value = fmt.Sprintf("Node %s cannot write to its data directory.", p.Name), 100
 		case api.ConditionODB:
 			o.Message = "Publishers are rejected because the ODB's disk is nearly full."
+			o.Cause = base.NewCause(base.CauseODBReadOnly)
 			if p.Kind == kindNode {
 				o.Message = fmt.Sprintf("Node %s had accepted changes that the rescued cluster lacked.", p.Name)
 				o.Cause = rejoin.CauseOf(o.Detail)

@@ -38,6 +38,8 @@ type report struct {
 	Affected map[string][]string `json:"affected,omitempty"` // by failing connection: KIND/NAME of what failed after using it
 	Requests map[string]requests `json:"requests,omitempty"` // by HTTP channel; those that a rule reports
 
+	Deliveries []Delivery `json:"deliveries,omitempty"` // also successes, which override the earlier failures of other nodes
+
 	UnusableFiles bool `json:"unusable_certificate_files,omitempty"` // one of the problems concerns the traffic port's files
 }
 
@@ -70,6 +72,7 @@ func (m *Monitor) ownReport(_ context.Context, q reportRequest) (report, error) 
 		r.Connections = append(r.Connections, c)
 	}
 	r.Damaged = m.odbDamaged()
+	r.Deliveries = m.cfg.Deliveries()
 	r.UnusableFiles = m.cfg.Traffic.FileProblem() != ""
 	for _, c := range m.cfg.Consumers.Observe() {
 		if !isIdle(c) {
@@ -103,6 +106,9 @@ func (r report) conditions() []string {
 	add(len(r.Rejected) > 0, api.ConditionCredentialsRejected)
 	add(len(r.Requests) > 0, api.ConditionLatency, api.ConditionRejectedRequests)
 	add(len(r.Certificates) > 0, api.ConditionCertificate)
+	for _, d := range r.Deliveries {
+		add(d.Error != "", ConditionNotifierFailed)
+	}
 	for _, c := range r.Calls {
 		add(c.Failed > 0, api.ConditionErrorRate)
 	}

@@ -44,9 +44,11 @@ func builtIn() []api.AlertRule {
 		{Condition: api.ConditionChannelSilent, Severity: warning},
 		{Condition: api.ConditionDisk, Severity: warning, ForSeconds: 60, Threshold: 90, Unit: "percent"},
 		{Condition: api.ConditionCertificate, Severity: warning, Threshold: 14, Unit: "days"},
+		{Condition: ConditionNotifierFailed, Severity: warning, ForSeconds: 300},
 		{Condition: api.ConditionBackupFailed, Severity: warning},
 		{Condition: api.ConditionUpgradeFailed, Severity: warning},
 		{Condition: api.ConditionBackupAge, Severity: warning, Threshold: 7, Unit: "days"},
+		{Condition: ConditionBackupLocal, Severity: warning, NoAlert: true},
 		{Condition: api.ConditionNodeDrained, Severity: warning, NoAlert: true},
 	}
 	for i := range all {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 )
 
@@ -16,12 +17,12 @@ func QuotesService(condition string) bool {
 	return condition == api.ConditionErrorRate || condition == api.ConditionJobFailed || condition == api.ConditionUnresolved
 }
 
-// RestrictedDetail returns the detail of a finding or an alert for a caller who may not read the message log.
-func RestrictedDetail(condition, detail string) string {
+// RestrictedDetail returns the detail and cause of a finding or an alert for a caller who may not read the message log.
+func RestrictedDetail(condition, detail string, cause *base.Cause) (string, *base.Cause) {
 	if detail != "" && QuotesService(condition) {
-		return Withheld
+		return Withheld, base.NewCause(base.CauseErrorWithheld)
 	}
-	return detail
+	return detail, cause
 }
 
 // redactsContent reports whether the configuration keeps any message content confidential. One

@@ -36,11 +36,14 @@ func (e *evaluation) observeODB() {
 		return
 	case e.group != nil && e.group.AwaitingLeader:
 		o.Message, o.Detail, o.Since = "The ODB has no leader.", quorumAdvice(e.group), part.Since
+		o.Cause = base.NewCause(base.CauseODBNoQuorum)
 	case e.group != nil && !e.group.Majority:
 		o.Message, o.Detail, o.Since = "The ODB has no quorum.", quorumAdvice(e.group), part.Since
+		o.Cause = base.NewCause(base.CauseODBNoQuorum)
 	default:
 		state := cmp.Or(map[string]string{"behind": "older than the running configuration", "read-only": "read-only"}[part.State], "unavailable")
 		o.Message, o.Detail, o.Since = fmt.Sprintf("The ODB is %s%s.", state, e.onNodes(nodes)), part.Error, part.Since
+		o.Cause = part.Cause
 	}
 	if part.State == "behind" {
 		o.Cause = base.NewCause(base.CauseODBBehind)
@@ -82,6 +85,7 @@ func (e *evaluation) observeReplicas() {
 		o.Message = fmt.Sprintf("The ODB witness %s is not responding.", m.Name)
 	}
 	o.Detail, o.minor = m.Error, true
+	o.Cause = base.NewCause(base.CauseReplicaStopped)
 	if e.group.Spare == 0 {
 		o.Message += " One more failure would lose quorum."
 	}

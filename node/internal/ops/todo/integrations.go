@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/internal/runtime/ledger"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	todowire "signalbox.internal/node/wire/todo"
@@ -83,7 +84,7 @@ func (l *listing) addRecordsOf(ctx context.Context, owner string, count int64, c
 			last = own
 			own.Subject = cmp.Or(record.Integration, own.Subject, l.Cluster)
 			own.Service = cmp.Or(d.Service, own.Service)
-			own.Records = append(own.Records, todowire.TodoRecord{ID: messagelog.LetterID(d), File: record.File, Line: record.Line, Reason: record.Reason})
+			own.Records = append(own.Records, todowire.TodoRecord{ID: messagelog.LetterID(d), File: record.File, Line: record.Line, Reason: record.Reason, Cause: ledger.CauseOf(record.Reason)})
 		}
 		last.Count++
 		last.Since = instant.Earliest(last.Since, d.At)

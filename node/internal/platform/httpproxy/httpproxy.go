@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/netguard"
 	"signalbox.internal/odb"
 )
@@ -31,6 +32,14 @@ func (e *RefusedError) Error() string {
 		text += "; check proxy.username and proxy.password"
 	}
 	return text
+}
+
+// Diagnose returns the code of the error's cause.
+func (e *RefusedError) Diagnose() (code string, params map[string]string) {
+	if e.Status == http.StatusProxyAuthRequired {
+		return base.CauseProxyLogin, nil
+	}
+	return base.CauseProxyRejected, nil
 }
 
 // Use makes t send its requests through the proxy of rules, if they name one. open returns the

@@ -30,6 +30,16 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("the address %s is not allowed (%s); to permit it, add its network to the allowed networks (the field allow of an outgoing connection)", e.Addr, e.Kind)
 }
 
+// Diagnose returns the code and parameters of the error's cause. Only an address in a network that
+// can contain a user's own systems is reported as one to allow.
+func (e *Error) Diagnose() (code string, params map[string]string) {
+	switch e.Kind {
+	case "private", "loopback", "carrier-grade NAT":
+		return "address_blocked", map[string]string{"address": e.Addr.WithZone("").Unmap().String()}
+	}
+	return "address_reserved", nil
+}
+
 // Check returns an [*Error] when addr is not an address of the public internet
 // and no prefix of allow contains it. IPv4 inside IPv6 (mapped, NAT64) counts
 // as the IPv4 address that is reached.

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"golang.org/x/crypto/ssh"
+
+	"signalbox.internal/node/api/base"
 )
 
 var errHostKey = errors.New("the host key is not accepted")
@@ -21,6 +23,11 @@ type MismatchError struct {
 // Error implements error.
 func (e *MismatchError) Error() string {
 	return "the host key has changed or the connection is being intercepted: the server presents " + strings.Join(e.Keys, ", ")
+}
+
+// Diagnose returns the code of the error's cause.
+func (e *MismatchError) Diagnose() (code string, params map[string]string) {
+	return base.CauseHostKeyChanged, nil
 }
 
 // Algorithms orders host key algorithms so that those of the preferred key type come first, and

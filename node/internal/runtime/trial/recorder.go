@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb/textlimit"
@@ -95,7 +96,7 @@ func (r *recorder) Take(e *trace.Exchange) {
 
 // Handle implements [slog.Handler]. It retains only what the code logs.
 func (r *recorder) Handle(_ context.Context, record slog.Record) error {
-	if record.Message != "service log" {
+	if record.Message != base.TextServiceLog {
 		return nil
 	}
 	words := []string{strings.ToLower(record.Level.String())}

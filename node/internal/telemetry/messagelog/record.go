@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb/textlimit"
@@ -112,6 +113,7 @@ type storedSpan struct {
 	Code      string `json:"c,omitempty"`
 	Error     string `json:"e,omitempty"`
 	Location  string `json:"pl,omitempty"` // file:line where the error occurred
+	Cause     string `json:"ca,omitempty"` // see [trace.Fault.Cause]
 }
 
 // outcomeOf classifies an exchange. A client error (4xx) is a rejection, not a failure.
@@ -152,6 +154,7 @@ func recordOf(e *trace.Exchange, outcome int, slow bool) *record {
 		r.summary.Spans[i] = storedSpan{
 			Parent: s.Parent, Kind: string(s.Kind), Name: s.Name, Version: s.Version, Operation: s.Operation, Target: truncate(s.Target), Result: s.Result,
 			Start: s.Began.Microseconds(), Took: s.Took.Microseconds(), Code: s.Fault.Code, Error: truncate(s.Fault.Message), Location: s.Fault.Place,
+			Cause: s.Fault.Cause,
 		}
 	}
 	if r.summary.Location != "" {
@@ -169,6 +172,21 @@ func (s *summary) errorOrigin(parent int) *storedSpan {
 		if e.Parent == parent && e.Kind == string(trace.Service) && e.Error == s.Error && e.Location != "" {
 			return cmp.Or(s.errorOrigin(i), &s.Spans[i])
 		}
+	}
+	return nil
+}
+
+// diagnosis returns the cause of the connection's error with which the message has failed. It returns nil
+// if the service has handled that error and failed with another.
+func (s *summary) diagnosis() *base.Cause {
+	for _, e := range slices.Backward(s.Spans) {
+		if e.Kind != string(trace.Outgoing) || e.Code == "" {
+			continue
+		}
+		if e.Cause == "" || e.Code != s.Code {
+			return nil
+		}
+		return base.NewCause(e.Cause, "connection", e.Name)
 	}
 	return nil
 }
@@ -200,7 +218,7 @@ func (r *record) toAPI(node, tag string) api.Message {
 		Source: s.Source, Attempt: s.Attempt, Outcome: outcomes[r.outcome], Status: s.Status, TookMS: millis(s.Took), Slow: r.slow, Code: s.Code, Error: s.Error, Place: s.Location,
 		User: s.User, Client: s.Client, Method: s.Method, Path: s.Path, BytesIn: s.In, BytesOut: s.Out, Phases: phases(s.Spans),
 		Input: s.HasIn, Output: s.HasOut, Resent: s.Resent, DeadLetter: s.DeadLetterKey, DroppedKeys: s.DroppedKeys, Batch: r.batch,
-		CorrectedBy: s.Correction.By, Records: s.Records, Request: s.Request.ID,
+		CorrectedBy: s.Correction.By, Records: s.Records, Request: s.Request.ID, Diagnosis: s.diagnosis(),
 	}
 	m.Identity = cmp.Or(r.identity(), m.ID)
 	m.Workflow, m.Run = s.workflowRun()

@@ -13,6 +13,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -194,6 +195,7 @@ func (c *connection) report() Health {
 	h.Enabled, h.OtherNode = c.link != nil || c.otherNode != "", c.otherNode
 	if c.paused {
 		h.Enabled, h.LastError = true, pausedError("outgoing", c.name).Message
+		h.Cause = base.NewCause(base.CauseClusterPaused, "kind", "outgoing", "name", c.name)
 	}
 	if b, ok := c.link.(interface{ Breaker() string }); ok {
 		h.Breaker = b.Breaker()

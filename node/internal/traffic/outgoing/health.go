@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 )
 
@@ -31,6 +33,8 @@ type Health struct {
 	LastContact time.Time `json:"last_contact,omitzero"` // when the far side last answered
 	InFlight    int64     `json:"in_flight"`             // calls, without pings
 	Breaker     string    `json:"breaker,omitempty"`     // "closed", "open", "half_open"; only of HTTP
+
+	Cause *base.Cause `json:"cause,omitempty"` // of LastError
 
 	// OtherNode is the only node that can use the connection, unless that is this one.
 	OtherNode string `json:"-"`
@@ -70,7 +74,7 @@ func (t *tracker) up() {
 func (t *tracker) down(err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.h.LastError, t.h.LastErrorAt = shown(err), t.now()
+	t.h.LastError, t.h.LastErrorAt, t.h.Cause = shown(err), t.now(), connector.Classify(err)
 	if t.h.State != Down {
 		t.h.State, t.h.Since = Down, t.now()
 		t.log.Warn("outgoing connection is down", "error", err.Error())

@@ -100,7 +100,7 @@ func (m *Manager) run(ctx context.Context, op *operation, call *service.Call, ra
 	}
 	e := service.AsError(err)
 	m.metrics.observe(c, time.Since(start), e, len(raw), result)
-	call.Exchange.End(span, e.Fault())
+	call.Exchange.End(span, faultOf(e))
 	recordOutage(call, name, err)
 	if seen, ok := errors.AsType[*connector.Seen](err); ok {
 		c.see(&connector.Seen{Err: call.MaskError(seen.Err), Down: seen.Down})
@@ -151,3 +151,12 @@ func oneOf(types []string) string {
 
 // allowsType reports whether types contains the connection type typ. A nil list allows every type.
 func allowsType(types []string, typ string) bool { return types == nil || slices.Contains(types, typ) }
+
+// faultOf returns the fault of a failed operation, with the code of its cause.
+func faultOf(e *service.Error) trace.Fault {
+	fault := e.Fault()
+	if cause := connector.Classify(e); cause != nil {
+		fault.Cause = cause.Code
+	}
+	return fault
+}

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
@@ -31,10 +31,11 @@ func (m *Manager) Test(ctx context.Context, name string, spec *odb.OutgoingSpec)
 		out.Note = note
 		return out
 	}
-	out.Step = failedStep(err)
+	out.Step, out.Cause = cmp.Or(string(connector.StepOf(err)), stepPing), connector.Classify(err)
 	out.Error = strings.TrimPrefix(strings.TrimPrefix(shown(err), name+": "), out.Step+" failed: ")
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) && out.Step == stepPing {
 		out.Error = fmt.Sprintf("the server did not respond within %s", limit)
+		out.Cause = base.NewCause(base.CauseNoResponse)
 	}
 	return out
 }
@@ -69,20 +70,3 @@ func (m *Manager) test(ctx context.Context, name string, spec *odb.OutgoingSpec)
 // stepPing is the step that a connection test reports when the connector does not attribute the failure to a
 // specific step.
 const stepPing = "ping"
-
-// failedStep returns the step of a connection test, such as TCP or login, at which err occurred.
-func failedStep(err error) string {
-	if failed, ok := errors.AsType[*connector.StepError](err); ok {
-		return string(failed.Step)
-	}
-	if e, ok := errors.AsType[*service.Error](err); ok {
-		details, _ := e.Details.(map[string]any)
-		if step, ok := details["step"].(string); ok {
-			return step
-		}
-		if e.Code == service.CodeNotAllow {
-			return string(connector.StepTCP)
-		}
-	}
-	return stepPing
-}

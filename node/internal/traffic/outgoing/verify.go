@@ -22,6 +22,7 @@ func (m *Manager) Verify(ctx context.Context, name string) api.Verification {
 		result := api.VerificationCheck{Name: check, OK: err == nil}
 		if err != nil {
 			out.OK, result.Error = false, strings.TrimPrefix(shown(err), name+": ")
+			result.Cause = connector.Classify(err)
 		}
 		out.Checks = append(out.Checks, result)
 	}

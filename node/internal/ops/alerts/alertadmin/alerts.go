@@ -57,7 +57,7 @@ func (h Handlers) list(c *endpoint.Call, _ wire.None) (api.Alerts, error) {
 	}
 	out.Items = slices.Clone(out.Items) // other callers may share the items
 	for i, alert := range out.Items {
-		out.Items[i].Detail = health.RestrictedDetail(alert.Condition, alert.Detail)
+		out.Items[i].Detail, out.Items[i].Cause = health.RestrictedDetail(alert.Condition, alert.Detail, alert.Cause)
 	}
 	return out, nil
 }

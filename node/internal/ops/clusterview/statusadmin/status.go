@@ -44,7 +44,7 @@ func (h Handlers) Status(c *endpoint.Call, _ wire.None) (api.Status, error) {
 func restrictedFindings(findings []api.Finding) []api.Finding {
 	findings = slices.Clone(findings)
 	for i, f := range findings {
-		findings[i].Detail = health.RestrictedDetail(f.Condition, f.Detail)
+		findings[i].Detail, findings[i].Cause = health.RestrictedDetail(f.Condition, f.Detail, f.Cause)
 	}
 	return findings
 }

@@ -1,0 +1,50 @@
+package ledger
+
+import (
+	"regexp"
+
+	"signalbox.internal/node/api/base"
+)
+
+// The start of a converter's reason: the field, and its value in quotes or as an ellipsis.
+const (
+	fieldPattern = `^(?P<field>[^"]+?): `
+	valuePattern = fieldPattern + `(?P<value>"(?:\\.|[^"\\])*"|…) `
+)
+
+// reasonPatterns recognize the reasons that the SDK and the databases write. A stored record has only
+// its text. TestCausesMatchTheSDK pins the wording. Named groups become parameters.
+var reasonPatterns = []struct {
+	code    string
+	pattern *regexp.Regexp
+}{
+	{base.CauseValueRequired, regexp.MustCompile(fieldPattern + `a value is required$`)},
+	{base.CauseNotNumber, regexp.MustCompile(valuePattern + `is not a number`)},
+	{base.CauseNotInteger, regexp.MustCompile(valuePattern + `is not an integer`)},
+	{base.CauseNotDate, regexp.MustCompile(valuePattern + `is not .+ in the format (?P<format>.+)$`)},
+	{base.CauseNotBoolean, regexp.MustCompile(valuePattern + `is not true or false`)},
+	{base.CauseNotListed, regexp.MustCompile(valuePattern + `is not one of (?P<values>.+)$`)},
+	{base.CauseTooLong, regexp.MustCompile(valuePattern + `is longer than (?P<limit>\d+) characters`)},
+	{base.CauseTooPrecise, regexp.MustCompile(valuePattern + `has more than (?P<limit>\d+) decimal places$`)},
+	{base.CauseOutOfRange, regexp.MustCompile(valuePattern + `is (?:less|greater) than the target's \w+ of (?P<limit>\S+)$`)},
+	{base.CauseLookupEmpty, regexp.MustCompile(`^the lookup "(?P<field>[^"]+)"(?: in \S+)? has no match for (?P<value>.+)$`)},
+	{base.CauseFieldCount, regexp.MustCompile(`^has (?P<count>\d+) fields instead of (?P<expected>\d+)`)},
+	{base.CauseDuplicateKey, regexp.MustCompile(`^[^"]*(?:UNIQUE constraint failed|duplicate key|Duplicate entry|ORA-00001)`)},
+	{base.CauseReferenceMissing, regexp.MustCompile(`^[^"]*(?:FOREIGN KEY constraint|foreign key constraint fails|ORA-02291)|" violates foreign key constraint "`)},
+}
+
+// CauseOf returns the cause of a rejected record's reason, or nil if it is not known.
+func CauseOf(reason string) *base.Cause {
+	for _, known := range reasonPatterns {
+		groups := known.pattern.FindStringSubmatch(reason)
+		if groups == nil {
+			continue
+		}
+		var pairs []string
+		for i, name := range known.pattern.SubexpNames()[1:] {
+			pairs = append(pairs, name, groups[i+1])
+		}
+		return base.NewCause(known.code, pairs...)
+	}
+	return nil
+}

@@ -1,0 +1,40 @@
+package ledger
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+)
+
+func TestCausesMatchTheSDK(t *testing.T) {
+	t.Parallel()
+	for reason, tc := range map[string]struct{ file, wording, want string }{
+		`name: a value is required`:                            {"convertfield", "`${label}: a value is required`", "value_required map[field:name]"},
+		`amount: "zwölf" is not a number`:                      {"convertnumber", "`is not a number", `not_number map[field:amount value:"zwölf"]`},
+		`amount: … is not a number with a decimal comma`:       {"convertfield", "${label}: ${excerpt(word)} ${error.message}", "not_number map[field:amount value:…]"},
+		`n: "1.5" is not an integer`:                           {"convertnumber", `"is not an integer"`, `not_integer map[field:n value:"1.5"]`},
+		`day: "x" is not a date in the format dd.MM.yyyy`:      {"convertdate", "is not ${expected} in the format ${", `not_date map[field:day format:dd.MM.yyyy value:"x"]`},
+		`paid: "\" is not a number" is not true or false`:      {"converttext", `"is not true or false"`, `not_boolean map[field:paid value:"\" is not a number"]`},
+		`size: "x" is not one of S, M`:                         {"converttext", "`is not one of ${", `not_listed map[field:size value:"x" values:S, M]`},
+		`zip: "123" is longer than 2 characters`:               {"convertfield", "is longer than ${maxLength} characters", `too_long map[field:zip limit:2 value:"123"]`},
+		`n: "1.234" has more than 2 decimal places`:            {"convertnumber", "`has more than ${scale} decimal places`", `too_precise map[field:n limit:2 value:"1.234"]`},
+		`n: "-1" is less than the target's minimum of 0`:       {"convertnumber", "is less than the target's minimum of ${min}`", `out_of_range map[field:n limit:0 value:"-1"]`},
+		`the lookup "customer" in crm has no match for id "7"`: {"lookup", `"no match" : "several matches"} for ${`, `lookup_empty map[field:customer value:id "7"]`},
+		`has 2 fields instead of 3`:                            {"confidential", `has \d+ fields instead of \d+`, "field_count map[count:2 expected:3]"},
+		`db: UNIQUE constraint failed: orders.id`:              {"table", "error.message", "duplicate_key map[]"},
+		`note: "duplicate key" is not a UUID`:                  {"converttext", `"is not a UUID"`, ""},
+	} {
+		got := ""
+		if cause := CauseOf(reason); cause != nil {
+			got = fmt.Sprint(cause.Code, " ", cause.Params)
+		}
+		if got != tc.want {
+			t.Errorf("%s: got %s, want %s", reason, got, tc.want)
+		}
+		source, err := os.ReadFile("../../../sdk/typescript/src/integration/" + tc.file + ".ts")
+		if err != nil || !strings.Contains(string(source), tc.wording) {
+			t.Errorf("%s.ts no longer contains %s (%v); add a pattern, and retain the old one for stored records", tc.file, tc.wording, err)
+		}
+	}
+}
