@@ -50,9 +50,8 @@ func TestConnectionFailuresHaveCauses(t *testing.T) {
 		}
 	}
 
-	n.Deploy("causes", map[string]string{"index.ts": `import { service } from "@signalbox/sdk";
-export default service({ name: "send", handle: (_, ctx) => ctx.conn.http("erp").get("/").status });`})
-	n.Apply("{kind: channel, name: send, spec: {path: /send, service: send, security: none}}")
+	n.Deploy("causes", pausedServices)
+	n.Apply("{kind: channel, name: send, spec: {path: /send, method: POST, service: send}}")
 	n.Do(http.MethodPost, "/send", "{}", "Content-Type", "application/json")
 	testkit.Succeeds(t, func() error {
 		list, err := n.API.Messages(ctx, client.MessageQuery{Service: "send"})
