@@ -1,6 +1,9 @@
 package api
 
-import "signalbox.internal/odb"
+import (
+	"signalbox.internal/node/api/base"
+	"signalbox.internal/odb"
+)
 
 // SecretPlaceholder is the secret reference that stands for the secret which the cluster already
 // stores in that field. It is replaced when a definition is written, and is never stored.
@@ -22,6 +25,8 @@ type PlannedPackage struct {
 	Services []string       `json:"services"`
 	Files    []FileChange   `json:"files" jsonschema:"files that differ from the active version, sorted by path"`
 	Warnings []BuildMessage `json:"warnings,omitempty"`
+
+	Integration *base.IntegrationDiff `json:"integration,omitempty" jsonschema:"in a merge or revert of an integration; absent from older nodes"`
 }
 
 // FileChange is one file that differs between two versions of a package.

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/integration/compare"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/ops/project"
@@ -143,8 +144,9 @@ func (r *mergeRun) describeCode(after *odb.Snapshot) error {
 		}
 		r.out.Packages = append(r.out.Packages, api.PlannedPackage{
 			Package: p.Name, Hash: p.Hash, Current: p.Current, Changed: item.Action == api.MergeCopy, Services: append([]string{}, p.Services...),
-			Files:    differ.Files(active, p.Source.Files),
-			Warnings: deployment.MessagesOf(p.Name, slices.Concat(p.Warnings, r.m.Changes.Code.Warnings(after, r.checked[p.Name].Services, waiting))),
+			Files:       differ.Files(active, p.Source.Files),
+			Integration: compare.Packages(active, p.Source.Files),
+			Warnings:    deployment.MessagesOf(p.Name, slices.Concat(p.Warnings, r.m.Changes.Code.Warnings(after, r.checked[p.Name].Services, waiting))),
 		})
 	}
 	slices.Sort(r.out.MissingVariables)

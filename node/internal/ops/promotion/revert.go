@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/integration/compare"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/traffic/topics"
@@ -85,6 +86,7 @@ func (m *Manager) revertedCode(c *endpoint.Call, now, before *odb.Snapshot, item
 			return nil, err
 		}
 		p.Files = differ.Files(from, to)
+		p.Integration = compare.Packages(from, to)
 		packages = append(packages, p)
 	}
 	return packages, nil
