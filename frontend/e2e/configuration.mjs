@@ -56,7 +56,7 @@ export default async function configuration(kit) {
     const made = (await api('definitions/outgoing/configuration.bank/history')).body.items.at(-1).revision
     await at(`/history?back=${made}`)
     await dialog().getByText('This deletes 1 definition').waitFor()
-    await dialog().getByText('outgoing/configuration.post').first().waitFor()
+    await dialog().getByText('Connection configuration.post').first().waitFor()
     await look('configuration-roll-back')
     await dialog().getByLabel('Reason').fill('try it')
     await dialog().getByRole('button', { name: 'Roll back' }).click()

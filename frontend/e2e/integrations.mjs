@@ -60,7 +60,7 @@ async function pause({ page, step, look, at, row, button, test, dialog, drop }) 
     await row(/stock.*Paused/).getByRole('link').click()
     drop('monday.csv', 'sku;qty\nA1;5\nB2;n/a\nC3;many\nD4;few\nE5;?\nTotal;5\n')
     await button('Resume').click()
-    await row(/Done monday.csv.* 6 1 1 4/).waitFor()
+    await row(/Completed monday.csv.* 6 1 1 4/).waitFor()
   })
 }
 
@@ -76,7 +76,7 @@ async function records({ page, step, look, row, button, dialog, written }) {
     await look('integrations-correct')
     await dialog.getByLabel('qty').fill('7')
     await page.keyboard.press('Enter')
-    await row(/Done monday.csv.* 6 2 1 3/).waitFor()
+    await row(/Completed monday.csv.* 6 2 1 3/).waitFor()
     assert.deepEqual(written(), [5, 7])
   })
   await step('several records are discarded together', async () => {
@@ -119,6 +119,10 @@ async function promoteAndDelete({ choose, page, step, look, at, row, button, dia
     await choose('Promote')
     await dialog.getByRole('link', { name: 'Plant' }).click()
     await review.planned()
+    await page.getByText('Integration stock', { exact: true }).waitFor()
+    await page.locator('.review-parts').getByText(/^Source/).waitFor()
+    assert.equal(await page.getByText('integration.yaml', { exact: true }).isVisible(), false, 'files are under Details')
+    await look('integrations-promote')
     await page.getByLabel('Observation time in seconds').fill('0')
     await page.getByLabel('Continue if not verified').check()
     await review.confirm('Promote to 1 cluster', 'Plant')

@@ -19,6 +19,7 @@ export default async function monitoring(kit) {
   await corrected(kit)
   await mended(kit, cid)
   await resolved(kit, cid)
+  await german(kit)
   await logs(kit, cid)
   await state(kit)
 }
@@ -153,6 +154,28 @@ async function resolved({ page, step, look, at, button, api }, cid) {
     assert.equal(await row('resent').count(), 0)
     assert.equal((await api('messages/discard', { method: 'POST', body: { query: { service: 'e2e.reserve', limit: 1000 } } })).status, 200)
     await page.getByText('No matching messages').waitFor()
+  })
+}
+
+async function german({ page, step, look, at }) {
+  const language = async (menu, name) => {
+    await page.getByRole('button', { name: menu, exact: true }).click()
+    await page.getByRole('menuitemradio', { name }).click()
+  }
+  await step('in German, the error column and the flow map fit a small window', async () => {
+    await at('/messages')
+    await language('Menu', 'Deutsch')
+    try {
+      await page.locator('.message-error:not(:empty)').first().waitFor()
+      await look('messages-german')
+      const hidden = await page.locator('.scroll').evaluate((list) => list.scrollWidth - list.clientWidth)
+      await at('/flow')
+      await page.locator('.flow-card').first().waitFor()
+      await look('flow-german')
+      assert.equal(hidden, 0, 'no column is out of view')
+    } finally {
+      await language('Menü', 'English')
+    }
   })
 }
 

@@ -115,7 +115,7 @@ export default async function security(kit) {
   })
   await step('secrets are sealed anew, and old keys are forgotten after saying what needs them', async () => {
     await page.getByRole('tab', { name: 'Encryption keys' }).click()
-    await page.getByText('security/demo.basic').waitFor()
+    await page.getByText('Credential demo.basic').waitFor()
     await button('Rotate encryption key').click()
     await dialog().getByRole('button', { name: 'Rotate encryption key' }).click()
     await page.getByText(/re-encrypted with the new key/).first().waitFor()

@@ -116,7 +116,7 @@ async function changeValue({ choose, page, step, at, dialog, field, save, api, f
     await field('/value').fill(second.url)
     await look('variable-form')
     await save(async () => {
-      await dialog.getByRole('row', { name: `outgoing/v.erp: url ${first.url} ${second.url}` }).waitFor()
+      await dialog.getByRole('row', { name: `Connection v.erp: url ${first.url} ${second.url}` }).waitFor()
       await look('variable-review')
     })
     assert.equal((await api('definitions/outgoing/v.erp')).body.resolved.url, second.url)
@@ -131,7 +131,7 @@ async function changeValue({ choose, page, step, at, dialog, field, save, api, f
   await step('a variable in use cannot be deleted', async () => {
     await at('/d/variable/v_erp_url')
     await choose('Delete')
-    await dialog.getByText('outgoing/v.erp (url)').waitFor()
+    await dialog.getByText('Connection v.erp (url)').waitFor()
     await dialog.getByRole('button', { name: 'Delete', exact: true }).click()
     await dialog.getByRole('alert').getByText(/"v\.erp" in \/url/).first().waitFor()
     await button('Cancel').click()

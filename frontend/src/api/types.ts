@@ -151,6 +151,43 @@ export interface ChannelFile {
   cid?: string;
 }
 
+/** IntegrationDiff describes how two versions of an integration differ, in the terms of its editor. */
+export interface IntegrationDiff {
+  /** the source, the steps, the targets and the settings, in this order; only those that differ */
+  parts: IntegrationPartChange[];
+  /** code that was not generated differs too */
+  manual_code?: boolean;
+}
+
+/** IntegrationPartChange is one source, step or target that differs. */
+export interface IntegrationPartChange {
+  /** source, step, target or settings */
+  part: string;
+  /** create, update, delete, or move if only its position differs */
+  op: string;
+  name?: string;
+  /** such as file or schedule for a source, lookup for a step, or sql for a target */
+  type?: string;
+  /** its position among the steps or targets differs */
+  moved?: boolean;
+  /** what an update changes */
+  settings?: IntegrationSettingChange[];
+}
+
+/** IntegrationSettingChange is one setting or field of a part that differs. */
+export interface IntegrationSettingChange {
+  /** its path in the part, such as sql.table */
+  setting: string;
+  /** the name of the field, if the setting is a list of fields */
+  field?: string;
+  /** create, update or delete */
+  op: string;
+  /** absent unless the value is short and simple */
+  before?: string;
+  /** likewise */
+  after?: string;
+}
+
 /** StartOIDC starts a sign-in with OpenID Connect. */
 export interface StartOIDC {
   /** name of the identity provider */
@@ -3450,6 +3487,8 @@ export interface PlannedPackage {
   /** files that differ from the active version, sorted by path */
   files: FileChange[];
   warnings?: BuildMessage[];
+  /** in a merge or revert of an integration; absent from older nodes */
+  integration?: IntegrationDiff;
 }
 
 /** FileChange is one file that differs between two versions of a package. */

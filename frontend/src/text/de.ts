@@ -40,6 +40,7 @@ import { odb } from './de/odb'
 import { outcomes } from './de/outcomes'
 import { overview } from './de/overview'
 import { packages } from './de/packages'
+import { parts } from './de/parts'
 import { preferences } from './de/preferences'
 import { queues } from './de/queues'
 import { resume } from './de/resume'
@@ -102,6 +103,7 @@ export const de = {
   ...outcomes,
   ...overview,
   ...packages,
+  ...parts,
   ...preferences,
   ...queues,
   ...resume,

@@ -40,6 +40,7 @@ import { odb } from './en/odb'
 import { outcomes } from './en/outcomes'
 import { overview } from './en/overview'
 import { packages } from './en/packages'
+import { parts } from './en/parts'
 import { preferences } from './en/preferences'
 import { queues } from './en/queues'
 import { resume } from './en/resume'
@@ -103,6 +104,7 @@ export const en = {
   ...outcomes,
   ...overview,
   ...packages,
+  ...parts,
   ...preferences,
   ...queues,
   ...resume,

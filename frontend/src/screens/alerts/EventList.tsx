@@ -17,7 +17,7 @@ export function EventList({ cluster, incident, limit, paged = false }: { cluster
     <Shown of={events} isNew>
       {({ pages }) => {
         const items = pages.flatMap((page) => page.items)
-        if (items.length === 0) return <Blank icon={History} title={t('alerts.events.none')}><p className="quiet">{t('alerts.events.help')}</p></Blank>
+        if (items.length === 0) return <Blank icon={History} title={t('alerts.events.none')}><p className="quiet">{t('alerts.events.help')}</p><a href={href(['c', cluster.id, 'alerts'])}>{t('place.alerts')}</a></Blank>
         return (
           <>
             <table className="plain alert-events">

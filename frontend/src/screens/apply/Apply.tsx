@@ -19,6 +19,7 @@ import { CodeEditor } from '../../shared/code/CodeEditor'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { pickFiles } from '../../shared/ui/file'
+import { definitionLabel } from '../../shared/ui/kinds'
 import { notifyFailure } from '../../shared/ui/notice'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Loading } from '../../shared/ui/states'
@@ -188,7 +189,7 @@ function Result({ cluster, plan, documents, prune, again }: { cluster: Cluster; 
       {applied && plan.changes.length === 0 && (
         <div className="box good" role="status">
           <strong>{t('apply.done', { revision: applied.revision })}</strong> {applied.running ? t('apply.running') : t('apply.notYet')}
-          {applied.problems?.map((one) => <div key={keyOf(one)} className="bad">{t('apply.problem', { name: keyOf(one), why: one.reason })}</div>)}
+          {applied.problems?.map((one) => <div key={keyOf(one)} className="bad">{t('apply.problem', { name: definitionLabel(one), why: one.reason })}</div>)}
         </div>
       )}
       {plan.warnings?.map((warning) => <div key={warning} className="box warn" role="status">{warning}</div>)}

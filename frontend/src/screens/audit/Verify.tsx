@@ -52,7 +52,7 @@ export function Verify({ cluster }: { cluster: Cluster }) {
     <div style={{ overflow: 'auto', paddingBottom: 'var(--sb-5)' }} tabIndex={-1}>
       <p>{t('verify.help')}</p>
       <Textarea maw={720} minRows={2} label={t('verify.receipts')} description={t('verify.receipts.help', { n: saved.length })} value={typed} error={given === undefined ? t('verify.receipts.bad') : undefined} onChange={(event) => setTyped(event.currentTarget.value)} />
-      <div className="tools" style={{ marginTop: 'var(--sb-3)' }}>
+      <div className="toolbar" style={{ marginTop: 'var(--sb-3)' }}>
         {progress === undefined ? <Button disabled={given === undefined} onClick={() => void run()}>{t('verify.go')}</Button> : <Button variant="default" onClick={() => running.current?.abort()}>{t('verify.stop')}</Button>}
         <CopyCommand cluster={cluster} words={['audit', 'verify', ...(given ?? []).flatMap((one) => ['--expect', receiptText(one)])]} />
         {progress !== undefined && <span role="status">{progress || t('state.loading')}</span>}

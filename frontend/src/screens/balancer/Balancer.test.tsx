@@ -50,7 +50,7 @@ it('says why a node gets less, what was refused and who does not answer', async 
   })
   const row = box.querySelector('[data-backend="b"]')
   expect(row?.nextElementSibling?.textContent).toBe('<b>bold</b> word')
-  expect(row?.textContent).toContain('draining')
+  expect(row?.textContent).toContain('Draining')
   expect(box.textContent).toContain('c is not responding')
   expect(box.textContent).toContain('2 requests are queued')
   expect(box.textContent).toContain('busy 7')

@@ -52,6 +52,6 @@ it('does not count a stopped local cluster as down', () => {
 
 it('does not show a cluster that needs a sign-in as up', () => {
   const state = columnsOfHome(() => undefined).find((column) => column.id === 'state')
-  expect(state?.value(cluster('a', { signed_in_as: '', status: status(0, true) }))).toBe('signed out')
-  expect(state?.value(cluster('a', { signed_in_as: '', state: 'down' }))).toBe('down')
+  expect(state?.value(cluster('a', { signed_in_as: '', status: status(0, true) }))).toBe('Signed out')
+  expect(state?.value(cluster('a', { signed_in_as: '', state: 'down' }))).toBe('Unreachable')
 })

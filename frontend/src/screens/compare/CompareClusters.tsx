@@ -12,6 +12,7 @@ import { DiffTable } from '../../shared/changes/Diff'
 import { SourceChanges } from '../../shared/changes/SourceChanges'
 import { fieldsOfKind } from '../../shared/form/model'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
+import { FilterBar } from '../../shared/list/FilterBar'
 import { go, href, replace, type Route } from '../../shared/router/router'
 import { kindName } from '../../shared/ui/kinds'
 import { PageHeader } from '../../shared/ui/PageHeader'
@@ -41,11 +42,11 @@ export default function CompareClusters({ clusters, route }: { clusters: Cluster
         help={t('drift.help')}
         command={a.cluster && b.cluster && { cluster: a.cluster, words: ['export'], then: { cluster: b.cluster, words: ['plan', '-f', '-', '--prune'] } }}
       />
-      <div className="tools bottom">
+      <FilterBar>
         <Pick label={t('drift.a')} side={a} clusters={clusters} onChange={(id) => show({ a: id, at: undefined })} onRevision={(at) => show({ at })} />
         <Button variant="default" onClick={() => show({ a: b.cluster?.id, at: query.bt, b: a.cluster?.id, bt: query.at })}>{t('compare.swap')}</Button>
         <Pick label={t('drift.b')} side={b} clusters={clusters} onChange={(id) => show({ b: id, bt: undefined })} onRevision={(bt) => show({ bt })} />
-      </div>
+      </FilterBar>
       {clusters.length === 0 || !a.cluster || !b.cluster
         ? <Blank icon={GitCompareArrows} title={t('drift.choose')}><p className="quiet">{t('drift.choose.help')}</p></Blank>
         : <Both key={[a.cluster.id, a.revision, b.cluster.id, b.revision].join()} a={{ ...a, cluster: a.cluster }} b={{ ...b, cluster: b.cluster }} only={query.only} to={(key) => href(['compare'], { a: a.cluster?.id, at: query.at, b: b.cluster?.id, bt: query.bt, only: key })} />}

@@ -45,7 +45,7 @@ export function DefinitionList({ cluster, kind }: { cluster: Cluster; kind: Kind
           <DataTable
             name={kind.name} label={kindTitle(kind)} rows={rows} columns={columns} id={id} text={searchText}
             open={(row) => href(['c', cluster.id, 'd', kind.name, row.name])}
-            empty={<Blank title={t('definition.empty', { kind: kindPlural(kind) })}>{add}</Blank>}
+            empty={<Blank title={t('definition.empty', { kind: kindPlural(kind) })} help={t(add ? 'definition.empty.help' : 'definition.empty.role')}>{add}</Blank>}
             selected={(picked, clear) => <Acts kind={kind} fields={fields} writes={writes} picked={picked} onAct={(what) => setBulk({ rows: picked, what, clear })} />}
           />
         )}

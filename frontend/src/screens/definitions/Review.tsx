@@ -12,6 +12,7 @@ import type { Field } from '../../shared/form/model'
 import { secretPaths } from '../../shared/form/secrets'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
+import { definitionLabel } from '../../shared/ui/kinds'
 import { Failed } from '../../shared/ui/states'
 import { diff } from '../../shared/values/diff'
 import { t } from '../../text'
@@ -101,7 +102,7 @@ const maxUsers = 20
 
 /** What a variable's new value changes in the definitions that use it. */
 function UserChanges({ users }: { users: Plan['changes'] }) {
-  const changes = users.slice(0, maxUsers).flatMap(({ kind, name, diff: fields }) => fields.map((one) => ({ ...one, pointer: `/${kind}/${name}: ${one.pointer.slice(1)}` })))
+  const changes = users.slice(0, maxUsers).flatMap(({ kind, name, diff: fields }) => fields.map((one) => ({ ...one, pointer: `/${definitionLabel({ kind, name })}: ${one.pointer.slice(1)}` })))
   return (
     <>
       <p><strong>{t('variables.alsoChanges', { n: users.length })}</strong></p>

@@ -5,6 +5,7 @@ import { getAt } from '../../api/pointer'
 import { useStats } from '../../api/queries'
 import type { Cluster, Definition, Figures, Reference } from '../../api/types'
 import { href } from '../../shared/router/router'
+import { definitionLabel } from '../../shared/ui/kinds'
 import { plainSpec } from '../../shared/values/binding'
 import { t, time } from '../../text'
 
@@ -35,7 +36,7 @@ export function StopsOf({ cluster, definitions }: { cluster: Cluster; definition
               {figures && figures.count === 0 && <div className="quiet">{t('stops.noCalls')}</div>}
               {users.length > 0 && (
                 <div>{t('stops.used', { n: users.length })}{' '}
-                  {users.slice(0, 8).map((user, j) => <span key={user.kind + user.name + user.pointer}>{j > 0 && ', '}<a href={href(['c', cluster.id, 'd', user.kind, user.name])}>{user.kind}/{user.name}</a>{one.kind === 'variable' && ` (${user.pointer?.slice(1)})`}</span>)}
+                  {users.slice(0, 8).map((user, j) => <span key={user.kind + user.name + user.pointer}>{j > 0 && ', '}<a href={href(['c', cluster.id, 'd', user.kind, user.name])}>{definitionLabel(user)}</a>{one.kind === 'variable' && ` (${user.pointer?.slice(1)})`}</span>)}
                   {users.length > 8 && ' …'}
                 </div>
               )}

@@ -48,7 +48,7 @@ export default function Yaml({ kind, name, stored, spec, fields, readOnly, fault
   }
   return (
     <>
-      <div className="tools">
+      <div className="toolbar">
         <span className="quiet grow">{t('yaml.help')}</span>
         <Button variant="default" onClick={() => void copyText(shown)}>{t('action.copy')}</Button>
       </div>

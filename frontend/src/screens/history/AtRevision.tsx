@@ -9,6 +9,7 @@ import { href } from '../../shared/router/router'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
+import { definitionLabel } from '../../shared/ui/kinds'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
@@ -42,7 +43,7 @@ export default function AtRevision({ cluster, revision }: { cluster: Cluster; re
         {(found) => <DataTable name="state" label={t('state.title', { n: revision })} rows={found.definitions} columns={columns} id={id} text={text} empty={<Blank title={t('state.empty')} />} />}
       </Shown>
       {shown && (
-        <Dialog onClose={() => setShown(undefined)} size="xl" title={t('state.one', { name: `${shown.kind}/${shown.name}`, n: revision })}>
+        <Dialog onClose={() => setShown(undefined)} size="xl" title={t('state.one', { name: definitionLabel(shown), n: revision })}>
           <pre className="yaml" tabIndex={0} aria-label="YAML">{toYAML(shown.kind, shown.name, unsealed(shown.spec))}</pre>
           <div className="row" style={{ marginTop: 'var(--sb-3)' }}>
             <span className="grow quiet small">{t('history.version', { n: shown.version })}, <Ago at={shown.updated} /></span>

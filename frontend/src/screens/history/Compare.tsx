@@ -5,6 +5,7 @@ import { may } from '../../api/role'
 import type { Cluster } from '../../api/types'
 import { Changes } from '../../shared/changes/Changes'
 import { RollBack } from '../../shared/changes/RollBack'
+import { FilterBar } from '../../shared/list/FilterBar'
 import { href, replace, type Route } from '../../shared/router/router'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
@@ -25,12 +26,12 @@ export default function Compare({ cluster, route }: { cluster: Cluster; route: R
   return (
     <div className="page">
       <PageHeader title={t('compare.title')} help={t('compare.help')} command={{ cluster, words: ['diff', String(from), to !== undefined && String(to)] }} />
-      <form className="tools bottom" onSubmit={(event) => { event.preventDefault(); show(whole(typed.from) ?? 0, whole(typed.to)) }}>
+      <FilterBar onSubmit={() => show(whole(typed.from) ?? 0, whole(typed.to))}>
         <NumberInput w={130} label={t('compare.from')} min={0} allowDecimal={false} value={typed.from} onChange={(value) => setTyped({ ...typed, from: value })} />
         <NumberInput w={130} label={t('compare.to')} placeholder={t('compare.newest')} min={0} allowDecimal={false} value={typed.to} onChange={(value) => setTyped({ ...typed, to: value })} />
         <Button type="submit" variant="default">{t('history.compare')}</Button>
         <Button variant="default" disabled={to === undefined} onClick={() => { if (to !== undefined) show(to, from) }}>{t('compare.swap')}</Button>
-      </form>
+      </FilterBar>
       <Shown of={diff}>
         {(found) => (
           <>

@@ -10,8 +10,9 @@ import { RollBack } from '../../shared/changes/RollBack'
 import { SourceChanges } from '../../shared/changes/SourceChanges'
 import { withShortHashes } from '../../shared/changes/versions'
 import { filterOf, times, useFilter } from '../../shared/list/filter'
+import { FilterBar } from '../../shared/list/FilterBar'
 import { href, replace, type Route } from '../../shared/router/router'
-import { kindName } from '../../shared/ui/kinds'
+import { definitionLabel, kindName } from '../../shared/ui/kinds'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Loading, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
@@ -35,7 +36,7 @@ export default function History({ cluster, route }: { cluster: Cluster; route: R
     <div className="page">
       <PageHeader title={t('place.history')} help={t('history.help')} />
       <FilterForm cluster={cluster} filter={filter} put={put} />
-      <div className="tools" style={{ minHeight: 30 }}>
+      <div className="toolbar" style={{ minHeight: 30 }}>
         {picked.length === 0 && <span className="quiet small">{t('history.pick')}</span>}
         {low !== undefined && <span>{high === undefined ? t('history.picked.one', { a: low }) : t('history.picked.two', { a: low, b: high })}</span>}
         {low !== undefined && <Button component="a" variant={high === undefined ? 'default' : 'filled'} href={href(['c', cluster.id, 'history', 'compare'], { from: String(low), to: high === undefined ? undefined : String(high) })}>{high === undefined ? t('history.compareNow') : t('history.compare')}</Button>}
@@ -44,9 +45,11 @@ export default function History({ cluster, route }: { cluster: Cluster; route: R
       {list.isPending && <Loading />}
       {list.isError && <Failed error={list.error} retry={() => void list.refetch()} />}
       {list.isSuccess && all.length === 0 && !list.hasNextPage && <Blank icon={SearchX} title={Object.keys(filter).length > 0 ? t('list.nothing') : t('history.empty')} />}
-      {all.map((revision) => (
-        <Entry key={revision.revision} cluster={cluster} revision={revision} picked={picked.includes(revision.revision)} onPick={() => pick(revision.revision)} newest={revision.revision === newest} onBack={() => put({ back: String(revision.revision) })} />
-      ))}
+      <div className="list-frame">
+        {all.map((revision) => (
+          <Entry key={revision.revision} cluster={cluster} revision={revision} picked={picked.includes(revision.revision)} onPick={() => pick(revision.revision)} newest={revision.revision === newest} onBack={() => put({ back: String(revision.revision) })} />
+        ))}
+      </div>
       {list.hasNextPage && <div className="row"><Button variant="default" loading={list.isFetchingNextPage} onClick={() => void list.fetchNextPage()}>{t('list.more')}</Button>{all.length === 0 && <span className="quiet">{t('history.further')}</span>}</div>}
       {back !== undefined && may(cluster, 'developer') && <RollBack key={back} cluster={cluster} revision={back} onClose={() => put({ back: undefined })} />}
     </div>
@@ -57,7 +60,7 @@ function FilterForm({ cluster, filter, put }: { cluster: Cluster; filter: Histor
   const kinds = useKinds(cluster.id)
   const { typed, send, clear, field, dateField } = useFilter(names, filter, put)
   return (
-    <form className="tools bottom" onSubmit={(event) => { event.preventDefault(); send() }}>
+    <FilterBar onSubmit={() => send()}>
       {field('q', t('history.search'), 150, { 'data-search': true })}
       {field('actor', t('audit.actor'), 100)}
       <Select w={118} clearable label={t('column.kind')} data={(kinds.data ?? []).map((kind) => ({ value: kind.name, label: kindName(kind) }))} value={typed.kind ?? null} onChange={(kind) => send(kind ? { kind } : { kind: '', name: '' })} />
@@ -66,7 +69,7 @@ function FilterForm({ cluster, filter, put }: { cluster: Cluster; filter: Histor
       {dateField('to', t('filter.to'), 108)}
       <Button type="submit" variant="default">{t('audit.find')}</Button>
       {Object.keys(filter).length > 0 && <Button variant="subtle" onClick={clear}>{t('list.reset')}</Button>}
-    </form>
+    </FilterBar>
   )
 }
 
@@ -111,7 +114,7 @@ function Entry({ cluster, revision, picked, newest, onPick, onBack }: EntryProps
 const what = (changes: LoggedChange[]) => {
   const first = changes[0]
   if (!first) return ''
-  const name = `${first.kind}/${first.name}`
+  const name = definitionLabel(first)
   return changes.length === 1 ? name : t('history.andMore', { name, n: changes.length - 1 })
 }
 
@@ -125,7 +128,7 @@ export function Inside({ cluster, revision }: { cluster: Cluster; revision: numb
           <p className="quiet small"><At at={found.at} />{found.addr && ` · ${found.addr}`}</p>
           {found.changes.slice(0, 100).map((change) => (
             <details className="entry change" key={change.kind + change.name} data-op={change.op} open={found.changes.length === 1}>
-              <summary><span className="op">{t(`op.${change.op}`)}</span><span className="grow cut"><span className="quiet">{change.kind}/</span><strong>{change.name}</strong>{change.old_name && <span className="quiet"> ← {change.old_name}</span>}</span><span className="quiet small">{t('history.version', { n: change.version })}</span></summary>
+              <summary><span className="op">{t(`op.${change.op}`)}</span><span className="grow cut"><span className="quiet">{kindName(change.kind)} </span><strong>{change.name}</strong>{change.old_name && <span className="quiet"> ← {change.old_name}</span>}</span><span className="quiet small">{t('history.version', { n: change.version })}</span></summary>
               <div>
                 <YamlDiff diff={withShortHashes(change)} label={`${change.kind}/${change.name}`} />
                 <p className="small"><a href={href(['c', cluster.id, 'd', change.kind, change.name])}>{t('history.open', { name: change.name })}</a></p>

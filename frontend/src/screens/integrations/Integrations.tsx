@@ -1,9 +1,10 @@
 // The list of integrations, or the page of the one that the address names.
-import { Button, TextInput } from '@mantine/core'
+import { Button } from '@mantine/core'
 import { Workflow } from 'lucide-react'
-import { type ReactNode, useState } from 'react'
+import { type ReactNode } from 'react'
 import { may } from '../../api/role'
 import type { Cluster, IntegrationEndpoint, IntegrationSummary } from '../../api/types'
+import { PlainList } from '../../shared/list/PlainList'
 import { href, type Route } from '../../shared/router/router'
 import { causeText } from '../../shared/ui/Cause'
 import { PageHeader } from '../../shared/ui/PageHeader'
@@ -24,40 +25,34 @@ export default function Integrations({ cluster, route }: { cluster: Cluster; rou
 
 function List({ cluster }: { cluster: Cluster }) {
   const all = useIntegrations(cluster.id)
+  const create = may(cluster, 'developer') && <Button component="a" href={href(['c', cluster.id, 'guide'])}>{t('place.guide')}</Button>
   return (
     <div className="page">
       <PageHeader title={t('place.integrations')} help={t('integrations.help')} command={{ cluster, words: ['integrations'] }}>
-        {may(cluster, 'developer') && <Button component="a" href={href(['c', cluster.id, 'guide'])}>{t('place.guide')}</Button>}
+        {!!all.data?.items.length && create}
       </PageHeader>
       <Shown of={all} isNew>
-        {({ items }) => (items.length > 0
-          ? <Table cluster={cluster} items={items} />
-          : <Blank icon={Workflow} title={t('integrations.empty')}><p className="quiet">{t('integrations.empty.help')}</p></Blank>)}
+        {({ items }) => (
+          <PlainList rows={items} text={searchText} empty={<Blank icon={Workflow} title={t('integrations.empty')} help={t('integrations.empty.help')}>{create}</Blank>}>
+            {(found) => <Table cluster={cluster} items={found} />}
+          </PlainList>
+        )}
       </Shown>
     </div>
   )
 }
 
 const searchText = ({ name, sources, targets }: IntegrationSummary): string =>
-  [name, ...[...sources, ...targets].flatMap((one) => [typeText(one), one.connection, detailText(one)])].join(' ').toLowerCase()
+  [name, ...[...sources, ...targets].flatMap((one) => [typeText(one), one.connection, detailText(one)])].join(' ')
 
 function Table({ cluster, items }: { cluster: Cluster; items: IntegrationSummary[] }) {
-  const [search, setSearch] = useState('')
-  const found = items.filter((one) => searchText(one).includes(search.trim().toLowerCase()))
   return (
-    <>
-      <div className="toolbar">
-        <TextInput type="search" w={280} aria-label={t('integrations.search')} placeholder={t('integrations.search')} value={search} onChange={(event) => setSearch(event.currentTarget.value)} />
-      </div>
-      {found.length === 0 ? <Blank title={t('integrations.noMatch')} /> : (
-        <table className="plain">
-          <thead>
-            <tr><th>{t('column.name')}</th><th>{t('integrations.state')}</th><th>{t('integrations.last')}</th><CountHeads /><th><span className="sr">{t('integrations.actions')}</span></th></tr>
-          </thead>
-          <tbody>{found.map((one) => <Row key={one.name} cluster={cluster} of={one} />)}</tbody>
-        </table>
-      )}
-    </>
+    <table className="plain">
+      <thead>
+        <tr><th>{t('column.name')}</th><th>{t('integrations.state')}</th><th>{t('integrations.last')}</th><CountHeads /><th><span className="sr">{t('integrations.actions')}</span></th></tr>
+      </thead>
+      <tbody>{items.map((one) => <Row key={one.name} cluster={cluster} of={one} />)}</tbody>
+    </table>
   )
 }
 

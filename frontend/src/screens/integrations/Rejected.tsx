@@ -37,7 +37,7 @@ export function Rejected({ cluster, of }: { cluster: Cluster; of: IntegrationSum
       )}
       <Shown of={page}>
         {() => (items.length === 0
-          ? <p className="quiet">{t(any ? 'integrations.noMatch' : empty)}</p>
+          ? <p className="quiet">{t(any ? 'list.nothing' : empty)}</p>
           : <Table cluster={cluster} name={of.name} items={items} ids={ids} onCheck={setChecked} onCorrect={(correct) => setDialog({ correct })} />)}
       </Shown>
       {dialog.resend && <ResendDialog cluster={cluster} ids={dialog.resend} onClose={close} />}

@@ -98,5 +98,5 @@ it('why it did not run is answered with what that rests on', async () => {
 it('who only looks has no button that acts', async () => {
   const { box, until } = await open({ schedule, 'jobs/nightly': job, runs: { items: [run()] } }, { path: ['nightly'], role: 'viewer' })
   await until(() => expect(box.querySelector('.run-list')).not.toBeNull())
-  expect([...box.querySelectorAll('button')].map((one) => one.textContent)).toEqual(['CLI', 'Explain'])
+  expect([...box.querySelectorAll('button')].map((one) => one.getAttribute('aria-label') ?? one.textContent)).toEqual(['More actions', 'Explain'])
 })

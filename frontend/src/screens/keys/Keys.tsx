@@ -11,6 +11,7 @@ import { href, replace, type Route } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { definitionLabel } from '../../shared/ui/kinds'
 import { notify } from '../../shared/ui/notice'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Loading, Shown } from '../../shared/ui/states'
@@ -96,7 +97,7 @@ function Configured({ cluster, all }: { cluster: Cluster; all: ConfiguredCertifi
         <tbody>
           {all.map((one) => (
             <tr key={[one.kind, one.name, one.field, one.fingerprint, one.until].join(' ')}>
-              <td><a href={objectAt(cluster.id, one.kind, one.name)}>{one.kind}/{one.name}</a></td>
+              <td><a href={objectAt(cluster.id, one.kind, one.name)}>{definitionLabel(one)}</a></td>
               <td><code>{one.field}</code> {one.nodes && t('keys.onNodes', { names: one.nodes.join(', ') })}</td>
               <td>{one.subject}</td>
               <td><Expiry of={one} /></td>
@@ -124,7 +125,7 @@ function Gossip({ cluster }: { cluster: Cluster }) {
   return (
     <div style={{ overflow: 'auto', paddingBottom: 'var(--sb-5)' }} tabIndex={-1}>
       <p>{t('gossip.help')}</p>
-      <div className="tools">{may(cluster, 'admin') && <Button onClick={() => { act.reset(); setAsked(true) }}>{t('gossip.go')}</Button>}<CopyCommand cluster={cluster} words={['gossip-keys', may(cluster, 'admin') && 'rotate']} /></div>
+      <div className="toolbar">{may(cluster, 'admin') && <Button onClick={() => { act.reset(); setAsked(true) }}>{t('gossip.go')}</Button>}<CopyCommand cluster={cluster} words={['gossip-keys', may(cluster, 'admin') && 'rotate']} /></div>
       {act.data && !act.data.complete && <div className="box warn" role="alert">{t('gossip.half', { key: act.data.key })}</div>}
       <Shown of={nodes}>
         {(rows) => {
@@ -161,7 +162,7 @@ function Sealing({ cluster }: { cluster: Cluster }) {
             <SealKeys of={found} />
             {found.rotating && <div className="box warn" role="status">{t('sealing.begun')}</div>}
             {may(cluster, 'admin') && (
-              <div className="tools">
+              <div className="toolbar">
                 <Button onClick={() => setAsked('rotate')}>{found.rotating ? t('sealing.resume') : t('sealing.go')}</Button>
                 {found.keys.length > 1 && <Button variant="default" onClick={() => setAsked('forget')}>{t('sealing.forget')}</Button>}
                 <CopyCommand cluster={cluster} words={['secrets', 'rotate']} />
@@ -192,7 +193,7 @@ const placeText = (row: SecretPlace) => `${placeId(row)} ${schemeText(row.scheme
 
 function Places({ cluster, of }: { cluster: Cluster; of: Secrets }) {
   const columns = useMemo((): ShownColumn<SecretPlace>[] => [
-    { id: 'name', title: t('column.name'), standard: true, value: (row) => `${row.kind}/${row.name}` },
+    { id: 'name', title: t('column.name'), standard: true, value: (row) => definitionLabel(row) },
     { id: 'pointer', title: t('diff.place'), standard: true, width: 160, value: (row) => row.pointer },
     { id: 'scheme', title: t('sealing.scheme'), standard: true, width: 110, options: ['sealed', 'env', 'file', 'cred'].map(schemeText), value: (row) => schemeText(row.scheme) },
     { id: 'ref', title: t('sealing.ref'), standard: true, value: (row) => row.ref ?? row.key, show: (row) => <code>{row.ref ?? row.key}</code> },
@@ -227,7 +228,7 @@ function Rotate({ cluster, onClose }: { cluster: Cluster; onClose: () => void })
     <Confirm cluster={cluster} title={t('sealing.go')} action={t('sealing.go')} busy={act.isPending || (now?.finished ?? false)} onConfirm={() => { stopped.current = false; act.mutate() }} onClose={() => { stopped.current = true; onClose() }}>
       <p>{t('sealing.confirm')}</p>
       {now && <div role="status"><progress max={Math.max(now.total, 1)} value={now.done} aria-label={t('sealing.go')} style={{ width: '100%' }} /> {t('sealing.progress', { done: number(now.done), n: now.total })}</div>}
-      {now && now.failed.length > 0 && <div className="box bad" role="alert"><strong>{t('sealing.failed', { n: now.failed.length })}</strong><ul>{now.failed.map((one) => <li key={one.kind + one.name}>{one.kind}/{one.name}: {one.reason}</li>)}</ul></div>}
+      {now && now.failed.length > 0 && <div className="box bad" role="alert"><strong>{t('sealing.failed', { n: now.failed.length })}</strong><ul>{now.failed.map((one) => <li key={one.kind + one.name}>{definitionLabel(one)}: {one.reason}</li>)}</ul></div>}
       {act.isError && <Failed error={act.error} />}
     </Confirm>
   )

@@ -5,6 +5,7 @@ import { useNodes, useServices } from '../../api/queries'
 import { may } from '../../api/role'
 import type { Cluster } from '../../api/types'
 import type { Period } from '../../shared/chart/model'
+import { FilterBar } from '../../shared/list/FilterBar'
 import { NameField } from '../../shared/list/NameField'
 import { RangeField } from '../../shared/list/RangeField'
 import { useActions } from '../../shared/router/actions'
@@ -74,7 +75,7 @@ function Filters({ cluster, filter, components, put }: { cluster: Cluster; filte
   const services = useServices(cluster.id).data?.map((one) => one.name)
   const one = (name: 'node' | 'cid' | 'component' | 'service' | 'q') => ({ value: filter[name], onChange: (value: string | undefined) => put({ ...filter, [name]: value }) })
   return (
-    <div className="tools bottom" role="search">
+    <FilterBar role="search">
       <RangeField open range={filter} onChange={(range) => put({ ...filter, last: undefined, from: undefined, to: undefined, ...range })} />
       <Select label={t('logs.level')} w={112} allowDeselect={false} value={filter.level ?? ''} data={[{ value: '', label: t('list.any') }, ...levels.map((level) => ({ value: level, label: t('logs.from', { level }) }))]} onChange={(level) => put({ ...filter, level: level ?? '' })} />
       <NameField label={t('logs.service')} w={130} names={services} {...one('service')} />
@@ -83,7 +84,7 @@ function Filters({ cluster, filter, components, put }: { cluster: Cluster; filte
       <Text key={'cid' + filter.cid} label={t('error.cid')} {...one('cid')} />
       <Text key={'q' + filter.q} label={t('logs.text')} search {...one('q')} />
       {Object.values(filter).some(Boolean) && <Button variant="subtle" onClick={() => put({})}>{t('list.reset')}</Button>}
-    </div>
+    </FilterBar>
   )
 }
 

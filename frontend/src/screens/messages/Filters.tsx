@@ -3,6 +3,7 @@ import { Button, TextInput } from '@mantine/core'
 import { useState } from 'react'
 import { useDefinitions, useNodes } from '../../api/queries'
 import type { Cluster } from '../../api/types'
+import { FilterBar } from '../../shared/list/FilterBar'
 import { NameField } from '../../shared/list/NameField'
 import { RangeField } from '../../shared/list/RangeField'
 import type { MessageFilter } from '../../shared/router/behind'
@@ -26,14 +27,14 @@ export function Filters({ cluster, filter, put }: Props) {
   const chosen = outcomesOf(filter)
   return (
     <div className="message-filters" role="search">
-      <div className="tools bottom">
+      <FilterBar>
         <RangeField open range={filter} onChange={(range) => put({ ...filter, last: undefined, from: undefined, to: undefined, ...range })} />
         <NameField label={t('messages.channel')} w={136} names={channels} value={filter.channel} onChange={(channel) => put({ ...filter, channel })} />
         <NameField label={t('messages.service')} w={136} names={services} value={filter.service} onChange={(service) => put({ ...filter, service })} />
         <NameField label={t('column.node')} w={104} names={nodes} value={filter.node} onChange={(node) => put({ ...filter, node })} />
         <Search key={filter.search} cluster={cluster} search={filter.search} put={(search) => put({ ...filter, search })} />
-      </div>
-      <div className="tools">
+      </FilterBar>
+      <div className="toolbar">
         <span className="chips" role="group" aria-label={t('messages.outcome')}>
           {outcomes.map((one) => <button key={one} type="button" className="chip" aria-pressed={chosen.includes(one)} onClick={() => put(toggled(filter, one))}>{outcomeText(one)}</button>)}
         </span>

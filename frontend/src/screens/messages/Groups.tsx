@@ -5,6 +5,7 @@ import { useMemo, useState } from 'react'
 import { useServices } from '../../api/queries'
 import { may } from '../../api/role'
 import type { Cluster, FailureGroup, FailureGroups, Service } from '../../api/types'
+import { FilterBar } from '../../shared/list/FilterBar'
 import { NameField } from '../../shared/list/NameField'
 import { failedSourceAt, fixAt } from '../../shared/messages/fix'
 import { groupsAt, useFailureGroups } from '../../shared/messages/queries'
@@ -32,11 +33,11 @@ export function Groups({ cluster, service }: { cluster: Cluster; service: string
   return (
     <div className="page">
       <Head cluster={cluster} view="groups" service={service}><CopyCommand cluster={cluster} words={['messages', '--groups', service && '--service', service]} /></Head>
-      <div className="tools bottom" role="search">
+      <FilterBar role="search">
         <NameField label={t('messages.service')} w={240} names={services?.map((one) => one.name)} value={service} onChange={(next) => replace(groupsAt(cluster.id, next))} />
         {service && <Button variant="subtle" onClick={() => replace(groupsAt(cluster.id))}>{t('list.reset')}</Button>}
         {!!groups.data?.total && <span className="push quiet" role="status">{t('failures.total', { n: groups.data.total })}</span>}
-      </div>
+      </FilterBar>
       <Shown of={groups} isNew>
         {(found) => (
           <>

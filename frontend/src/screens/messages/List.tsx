@@ -7,7 +7,7 @@ import type { Cluster, Message, MessageQuery } from '../../api/types'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { useActions } from '../../shared/router/actions'
 import { messagesAt, traceAt } from '../../shared/router/behind'
-import { replace } from '../../shared/router/router'
+import { href, replace } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Missing } from '../../shared/ui/Missing'
 import { Blank, Shown } from '../../shared/ui/states'
@@ -88,7 +88,7 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
 /** With `more`, the search ran out of time before it reached the oldest messages. */
 function Empty({ cluster, filtered, more }: { cluster: Cluster; filtered: boolean; more: boolean }) {
   if (more) return <Blank title={t('messages.nothingYet')}><p className="quiet">{t('messages.nothingYet.help')}</p></Blank>
-  if (!filtered) return <Blank title={t('messages.empty')}><p className="quiet">{t('messages.empty.help')}</p></Blank>
+  if (!filtered) return <Blank title={t('messages.empty')}><p className="quiet">{t('messages.empty.help')}</p><a href={href(['c', cluster.id, 'd', 'channel'])}>{t('kinds.many.channel')}</a></Blank>
   return <Blank title={t('messages.nothing')}><p className="quiet">{t('messages.nothing.help')}</p><Button variant="default" onClick={() => replace(messagesAt(cluster.id))}>{t('list.reset')}</Button></Blank>
 }
 
@@ -123,11 +123,11 @@ function columnsOf(hasKeys: boolean): ShownColumn<Message>[] {
     { id: 'at', title: t('messages.at'), standard: true, width: 80, value: (row) => row.at, show: (row) => <time dateTime={row.at} title={row.at}>{clock(row.at)}</time> },
     { id: 'outcome', title: t('messages.outcome'), width: 112, value: (row) => row.outcome, show: (row) => <OutcomeMark outcome={row.outcome} status={row.status} records={row.records} /> },
     { id: 'state', title: t('messages.status'), standard: true, width: 140, value: stateOf, show: (row) => <><StatusMark message={row} />{(row.attempts ?? 0) > 1 && !row.resolved && <span className="quiet" title={t('messages.attempts')}> ×{row.attempts}</span>}</> },
-    { id: 'what', title: t('messages.what'), standard: true, width: 190, value: titleOf, show: (row) => <span className="message-title" title={titleOf(row)}>{titleOf(row)}<span className="quiet">{row.service}</span></span> },
+    { id: 'what', title: t('messages.what'), standard: true, least: 130, value: titleOf, show: (row) => <span className="message-title" title={titleOf(row)}>{titleOf(row)}<span className="quiet">{row.service}</span></span> },
     { id: 'keys', title: t('businessKeys.column'), standard: hasKeys, width: 112, value: keysText, show: (row) => <span className="message-title" title={keysText(row)}>{row.keys?.[0]?.value}<span className="quiet">{row.keys?.[0]?.name}</span></span> },
     plain('service', t('messages.service'), 150, (row) => row.service),
     { id: 'took', title: t('messages.took'), standard: true, align: 'right', width: 72, value: (row) => row.took_ms, show: (row) => (row.slow ? <b className="warn-text" title={t('messages.slow')}>{took(row.took_ms)}</b> : took(row.took_ms)) },
-    { id: 'error', title: t('messages.error'), standard: true, least: 130, value: (row) => row.error, show: (row) => <span className={'message-error ' + (row.outcome === 'failed' && !row.resolved ? '' : 'quiet')} title={row.error}>{errorText(row.error)}</span> },
+    { id: 'error', title: t('messages.error'), standard: true, least: 150, value: (row) => row.error, show: (row) => <span className={'message-error ' + (row.outcome === 'failed' && !row.resolved ? '' : 'quiet')} title={row.error}>{errorText(row.error)}</span> },
     plain('node', t('column.node'), 88, (row) => row.node),
     plain('channel', t('messages.channel'), 140, (row) => row.channel),
     plain('transport', t('messages.transport'), 96, (row) => row.transport),

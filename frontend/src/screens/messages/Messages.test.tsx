@@ -90,7 +90,7 @@ it('links the resend of a resolved message, and repeats it only after a confirma
   const resolved: Message = { ...message, state: 'resolved', resolved: true, resolution: { how: 'resent', by: 'ann', at, cid: 'cid-0002' } }
   const plan = { items: [{ id: 'm1', outcome: 'waiting', resolved: true }], coverage }
   const { box, until, button } = await open('/cid-0001', { 'trace/cid-0001': { cid: message.cid, messages: [resolved], coverage, spans: [] }, 'messages/resend': plan })
-  await until('resolved: resent by ann')
+  await until('Resolved: resent by ann')
   expect(box.querySelector('.resolution a')?.getAttribute('href')).toContain('cid-0002')
   expect(button('Discard…')).toBeUndefined()
   await act(async () => button('Resend…')?.click())

@@ -50,7 +50,7 @@ export default function Odb({ cluster }: { cluster: Cluster }) {
         <>
           <h2>{t('odb.check')}</h2>
           <p className="quiet">{t('odb.check.help')}</p>
-          <div className="tools"><Button variant="default" loading={check.isPending} onClick={() => check.mutate()}>{t('odb.check.go')}</Button><CopyCommand cluster={cluster} words={['odb', 'check']} /></div>
+          <div className="toolbar"><Button variant="default" loading={check.isPending} onClick={() => check.mutate()}>{t('odb.check.go')}</Button><CopyCommand cluster={cluster} words={['odb', 'check']} /></div>
           {check.isError && <Failed error={check.error} retry={() => check.mutate()} />}
           {check.data && <Findings of={check.data} />}
         </>

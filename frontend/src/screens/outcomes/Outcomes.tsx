@@ -4,11 +4,13 @@ import { CircleCheck } from 'lucide-react'
 import { useState } from 'react'
 import { may } from '../../api/role'
 import type { Cluster, OnceRecord } from '../../api/types'
+import { FilterBar } from '../../shared/list/FilterBar'
 import { runAt } from '../../shared/router/behind'
 import { Cid } from '../../shared/ui/Cid'
 import { causeText } from '../../shared/ui/Cause'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
+import { StatusBadge } from '../../shared/ui/Status'
 import { t, time } from '../../text'
 import { Decide } from '../../shared/outcomes/Decide'
 import { businessKeys, decisionLabel, operation } from '../../shared/outcomes/labels'
@@ -16,6 +18,7 @@ import { useRecords, type Verb } from '../../shared/outcomes/queries'
 import { Withheld } from '../../shared/outcomes/Withheld'
 
 const columns = ['operation', 'service', 'connection', 'keys', 'started', 'outcome'] as const
+const tones = { lost: 'warning', done: 'ok', running: 'running' } as const
 
 export default function Outcomes({ cluster }: { cluster: Cluster }) {
   const [{ lost, after }, setView] = useState({ lost: true, after: '' })
@@ -25,20 +28,26 @@ export default function Outcomes({ cluster }: { cluster: Cluster }) {
   return (
     <div className="page">
       <PageHeader title={t('place.outcomes')} help={t('outcomes.help')} command={{ cluster, words: ['once', 'list', lost && '--lost'] }} />
-      <div className="toolbar">
+      <FilterBar>
         <SegmentedControl
           aria-label={t('outcomes.column.outcome')} value={lost ? 'lost' : 'all'} onChange={(value) => setView({ lost: value === 'lost', after: '' })}
           data={[{ value: 'lost', label: t('outcomes.lost') }, { value: 'all', label: t('outcomes.all') }]}
         />
         {after && <Button variant="default" onClick={() => setView({ lost, after: '' })}>{t('outcomes.first')}</Button>}
         {next && <Button variant="default" onClick={() => setView({ lost, after: next })}>{t('outcomes.next')}</Button>}
-      </div>
+      </FilterBar>
       <Shown of={records} isNew>
-        {({ items }) => (items.length === 0 ? <Blank icon={CircleCheck} title={t(lost && !after ? 'outcomes.empty' : 'outcomes.none')} /> : (
-          <table className="plain">
-            <thead><tr>{columns.map((name) => <th key={name}>{t(`outcomes.column.${name}`)}</th>)}</tr></thead>
-            <tbody>{items.map((record) => <Row key={record.key} cluster={cluster} record={record} onDecide={(verb) => setDeciding({ record, verb })} />)}</tbody>
-          </table>
+        {({ items }) => (items.length === 0 ? (
+          <Blank icon={CircleCheck} title={t(lost && !after ? 'outcomes.empty' : 'outcomes.none')} help={t('outcomes.empty.help')}>
+            {lost && <Button variant="default" onClick={() => setView({ lost: false, after: '' })}>{t('outcomes.showAll')}</Button>}
+          </Blank>
+        ) : (
+          <div className="list-frame">
+            <table className="plain">
+              <thead><tr>{columns.map((name) => <th key={name}>{t(`outcomes.column.${name}`)}</th>)}</tr></thead>
+              <tbody>{items.map((record) => <Row key={record.key} cluster={cluster} record={record} onDecide={(verb) => setDeciding({ record, verb })} />)}</tbody>
+            </table>
+          </div>
         ))}
       </Shown>
       {deciding && <Decide cluster={cluster} {...deciding} onClose={() => setDeciding(undefined)} />}
@@ -64,7 +73,7 @@ function Row({ cluster, record, onDecide }: { cluster: Cluster; record: OnceReco
       <td><Box miw="11ch">{time(record.at)}</Box>{record.cid && <div className="small"><div className="quiet">{t('error.cid')}</div><Cid cid={record.cid} /></div>}</td>
       <td>
         <Stack gap="xs" w="max-content">
-          {t(`outcomes.${state}`)}
+          <StatusBadge tone={tones[state]} label={t(`outcomes.${state}`)} />
           {run && <Button variant="default" component="a" href={run}>{t('workflows.open')}</Button>}
           {may(cluster, 'operator') && verbs.map((verb) => <Button key={verb} variant="default" onClick={() => onDecide(verb)}>{decisionLabel(record, verb)}</Button>)}
         </Stack>

@@ -63,7 +63,7 @@ function Opening({ cluster, name, services, query }: { cluster: Cluster; name: s
   if (!now || source.isError) {
     return (
       <>
-        <h1>{name}</h1>
+        <PageHeader title={name} />
         <Failed error={source.error ?? new Error(t('package.lost', { hash: from.slice(0, 12) }))} retry={() => void source.refetch()} />
         {draft && <div><Button variant="default" onClick={discard}>{t('action.discard')}</Button></div>}
       </>

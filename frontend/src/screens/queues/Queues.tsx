@@ -1,13 +1,16 @@
 // The channels that consume messages, and the backlogs of durable topics.
+import { Button } from '@mantine/core'
 import { useQuery } from '@tanstack/react-query'
 import * as api from '../../api/operations'
 import type { Operation } from '../../api/request'
+import { may } from '../../api/role'
 import type { Cluster } from '../../api/types'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { PlainList } from '../../shared/list/PlainList'
+import { href } from '../../shared/router/router'
+import { newKindText } from '../../shared/ui/kinds'
 import { Missing } from '../../shared/ui/Missing'
 import { PageHeader } from '../../shared/ui/PageHeader'
-import { Panel } from '../../shared/ui/Panel'
-import { Shown } from '../../shared/ui/states'
+import { Blank, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 import { ConsumerTable } from './ConsumerTable'
 import { SubscriptionTable } from './SubscriptionTable'
@@ -18,24 +21,33 @@ const usePolled = <T,>(cluster: Cluster, key: string, read: Operation<Record<str
 export default function Queues({ cluster }: { cluster: Cluster }) {
   const consumers = usePolled(cluster, 'consumers', api.listConsumers)
   const subscriptions = usePolled(cluster, 'subscriptions', api.listSubscriptions)
+  const empty = (help: string) => (
+    <Blank title={t('queues.empty')} help={help}>
+      {may(cluster, 'developer') && <Button variant="default" component="a" href={href(['c', cluster.id, 'new', 'channel'])}>{newKindText('channel')}</Button>}
+    </Blank>
+  )
   return (
     <div className="page queues">
-      <PageHeader title={t('place.queues')} help={t('queues.help')} />
-      <Panel title={t('queues.consumers')} actions={<CopyCommand cluster={cluster} words={['consumers']} />}>
-        <Shown of={consumers} isNew>
-          {({ channels, coverage }) => (
-            <>
-              <Missing coverage={coverage} />
-              {channels.length === 0 ? <p className="quiet">{t('queues.consumers.none')}</p> : <ConsumerTable cluster={cluster} list={channels} />}
-            </>
-          )}
-        </Shown>
-      </Panel>
-      <Panel title={t('queues.topics')} actions={<CopyCommand cluster={cluster} words={['topics']} />}>
-        <Shown of={subscriptions} isNew>
-          {({ items }) => (items.length === 0 ? <p className="quiet">{t('queues.topics.none')}</p> : <SubscriptionTable cluster={cluster} list={items} />)}
-        </Shown>
-      </Panel>
+      <PageHeader title={t('place.queues')} help={t('queues.help')} command={{ cluster, words: () => [['consumers'], ['topics']] }} />
+      <h2>{t('queues.consumers')}</h2>
+      <Shown of={consumers} isNew>
+        {({ channels, coverage }) => (
+          <>
+            <Missing coverage={coverage} />
+            <PlainList rows={channels} text={(one) => `${one.channel} ${one.transport}`} empty={empty(t('queues.consumers.none'))}>
+              {(found) => <ConsumerTable cluster={cluster} list={found} />}
+            </PlainList>
+          </>
+        )}
+      </Shown>
+      <h2>{t('queues.topics')}</h2>
+      <Shown of={subscriptions} isNew>
+        {({ items }) => (
+          <PlainList rows={items} text={(one) => `${one.topic} ${one.channel}`} empty={empty(t('queues.topics.none'))}>
+            {(found) => <SubscriptionTable cluster={cluster} list={found} />}
+          </PlainList>
+        )}
+      </Shown>
     </div>
   )
 }

@@ -9,6 +9,7 @@ import type { Cluster, RevertRequest } from '../../api/types'
 import { isConflict } from '../../shared/changes/queries'
 import { href, replace } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { definitionLabel } from '../../shared/ui/kinds'
 import { notify } from '../../shared/ui/notice'
 import { Panel } from '../../shared/ui/Panel'
 import { Blank } from '../../shared/ui/states'
@@ -37,7 +38,7 @@ export default function RevertRevision({ cluster, revision, from }: { cluster: C
     try {
       const result = await api.revert(cluster.id, { body }, { headers: confirmed(cluster) })
       notify(result.changes.length > 0 ? t('revertRevision.done', { n: revision }) : t('revertRevision.nothing'))
-      for (const problem of result.problems ?? []) notify(t('apply.problem', { name: `${problem.kind}/${problem.name}`, why: problem.reason }), true)
+      for (const problem of result.problems ?? []) notify(t('apply.problem', { name: definitionLabel(problem), why: problem.reason }), true)
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
       replace(back)
     } catch (error) {

@@ -3,6 +3,7 @@ import { Button } from '@mantine/core'
 import { Layers } from 'lucide-react'
 import { useRollouts } from '../../api/rollouts'
 import type { Cluster, Rollout } from '../../api/types'
+import { PlainList } from '../../shared/list/PlainList'
 import { href, type Route } from '../../shared/router/router'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
@@ -41,31 +42,34 @@ export default function Rollouts({ clusters, route }: { clusters: Cluster[]; rou
 
 function RolloutList({ rollouts }: { rollouts: Rollout[] }) {
   const runs = useRuns()
+  const promote = <Button component="a" href={href(['compare'])}>{t('rollout.newPromotion')}</Button>
   return (
     <div className="page">
       <PageHeader title={t('rollout.title')} help={t('rollout.help')}>
         <Button variant="default" component="a" href={href(['rollouts', 'new'])}>{t('rollout.newUpgrade')}</Button>
-        <Button component="a" href={href(['compare'])}>{t('rollout.newPromotion')}</Button>
+        {rollouts.length > 0 && promote}
       </PageHeader>
-      {rollouts.length === 0 ? <Blank icon={Layers} title={t('rollout.empty')}><p className="quiet">{t('rollout.empty.help')}</p></Blank> : (
-        <table className="plain">
-          <thead><tr><th>{t('column.name')}</th><th>{t('column.kind')}</th><th>{t('column.state')}</th><th>{t('rollout.completed')}</th><th>{t('rollout.created')}</th></tr></thead>
-          <tbody>
-            {rollouts.map((one) => {
-              const summary = summaryOf(one, runs.has(one.id))
-              return (
-                <tr key={one.id}>
-                  <td><a href={href(['rollouts', one.id])}>{one.name}</a></td>
-                  <td>{t(one.source ? 'rollout.promotion' : 'place.upgrade')}</td>
-                  <td><StatusBadge tone={toneOf(summary)} label={t(`rollout.summary.${summary}`)} /></td>
-                  <td>{t('home.nodesOf', { n: one.targets.filter((target) => target.state === 'done').length, of: one.targets.length })}</td>
-                  <td><Ago at={one.created} /></td>
-                </tr>
-              )
-            })}
-          </tbody>
-        </table>
-      )}
+      <PlainList rows={rollouts} text={(one) => one.name} empty={<Blank icon={Layers} title={t('rollout.empty')} help={t('rollout.empty.help')}>{promote}</Blank>}>
+        {(found) => (
+          <table className="plain">
+            <thead><tr><th>{t('column.name')}</th><th>{t('column.kind')}</th><th>{t('column.state')}</th><th>{t('rollout.completed')}</th><th>{t('rollout.created')}</th></tr></thead>
+            <tbody>
+              {found.map((one) => {
+                const summary = summaryOf(one, runs.has(one.id))
+                return (
+                  <tr key={one.id}>
+                    <td><a href={href(['rollouts', one.id])}>{one.name}</a></td>
+                    <td>{t(one.source ? 'rollout.promotion' : 'place.upgrade')}</td>
+                    <td><StatusBadge tone={toneOf(summary)} label={t(`rollout.summary.${summary}`)} /></td>
+                    <td>{t('home.nodesOf', { n: one.targets.filter((target) => target.state === 'done').length, of: one.targets.length })}</td>
+                    <td><Ago at={one.created} /></td>
+                  </tr>
+                )
+              })}
+            </tbody>
+          </table>
+        )}
+      </PlainList>
     </div>
   )
 }

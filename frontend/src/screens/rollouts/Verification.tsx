@@ -8,6 +8,7 @@ import { keyOf } from '../../shared/changes/groups'
 import { listed } from '../../shared/changes/RollBack'
 import { type MessageFilter, messagesAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
+import { definitionLabel } from '../../shared/ui/kinds'
 import { optionalText, t } from '../../text'
 import { earlierFailures } from './gate'
 import { resumeWaves } from './runs'
@@ -58,7 +59,7 @@ function Counts({ of, since, messages }: { of: VerifiedCalls; since: string; mes
   }
   return (
     <li>
-      <code>{keyOf(of)}</code> <span className={of.result === 'failed' ? 'bad' : 'quiet'}>{t('rollout.calls.succeeded', { n: of.after.succeeded })}, {count('failed', 'failed')}, {count('rejected', 'refused')}</span>
+      <strong>{definitionLabel(of)}</strong> <span className={of.result === 'failed' ? 'bad' : 'quiet'}>{t('rollout.calls.succeeded', { n: of.after.succeeded })}, {count('failed', 'failed')}, {count('rejected', 'refused')}</span>
     </li>
   )
 }

@@ -1,9 +1,9 @@
 // The runs of a workflow or the records of an integration in a verification.
 import type { ReactNode } from 'react'
 import type { VerifiedCalls } from '../../api/types'
-import { keyOf } from '../../shared/changes/groups'
 import { runsAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
+import { definitionLabel } from '../../shared/ui/kinds'
 import { t } from '../../text'
 
 /** Whether an item counts runs or records instead of calls. */
@@ -17,7 +17,7 @@ export function WorkCounts({ of, cluster }: { of: VerifiedCalls; cluster: string
   const runs = (state: string) => (id: string) => runsAt(id, { workflow: of.name, state })
   return (
     <li>
-      <code>{keyOf(of)}</code>{' '}
+      <strong>{definitionLabel(of)}</strong>{' '}
       <span className={of.result === 'failed' ? 'bad' : 'quiet'}>
         {of.kind === 'workflow'
           ? <>{t('rollout.runs.succeeded', { n: succeeded })}, {link(failed, t('rollout.runs.parked', { n: failed }), runs('parked'))}, {link(rejected, t('rollout.calls.failed', { n: rejected }), runs('failed'))}</>

@@ -59,7 +59,7 @@ export default function Services({ cluster }: { cluster: Cluster }) {
         {() => (
           <DataTable
             name="services" label={t('place.services')} rows={rows} columns={columns} id={id} text={text} open={(row) => href(['c', cluster.id, 'services', row.name])}
-            empty={<Blank title={t('services.empty')}><p className="quiet">{t('services.empty.help')}</p></Blank>}
+            empty={<Blank title={t('services.empty')} help={t('services.empty.help')}>{writes && <a href={href(['c', cluster.id, 'guide'])}>{t('place.guide')}</a>}</Blank>}
           />
         )}
       </Shown>

@@ -28,7 +28,7 @@ export function Source({ cluster, service, place, error }: Props) {
   if (!service.hash) return <Blank title={t('service.noVersions')}><p className="quiet">{t('service.noVersions.help')}</p></Blank>
   return (
     <>
-      <div className="tools">
+      <div className="toolbar">
         <Select
           aria-label={t('service.hash')} w={420} value={hash ?? null} allowDeselect={false} onChange={(next) => setHash(next ?? service.hash)}
           data={(versions.data ?? [{ hash: service.hash, uploaded: '', by: '' }]).map((one) => ({

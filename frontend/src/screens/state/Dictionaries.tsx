@@ -12,6 +12,7 @@ import * as api from '../../api/operations'
 import { useDefinitions } from '../../api/queries'
 import { may } from '../../api/role'
 import type { Cluster } from '../../api/types'
+import { FilterBar } from '../../shared/list/FilterBar'
 import { href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { fileName, pickFiles } from '../../shared/ui/file'
@@ -72,14 +73,14 @@ function Translate({ cluster, tables }: { cluster: Cluster; tables: Readonly<Rec
   return (
     <section aria-labelledby="translate">
       <h2 id="translate">{t('dictionary.try')}</h2>
-      <form className="tools bottom" onSubmit={(event) => { event.preventDefault(); act.mutate() }}>
+      <FilterBar onSubmit={() => act.mutate()}>
         <Select w={170} label={t('dictionary.one')} allowDeselect={false} data={Object.keys(tables)} value={name} onChange={(next) => { setName(next ?? ''); act.reset() }} />
         <Select w={130} label={t('filter.from')} allowDeselect={false} data={systems} value={from} onChange={(next) => setPair({ from: next ?? undefined, to })} />
         <Select w={130} label={t('filter.to')} allowDeselect={false} data={systems} value={to} onChange={(next) => setPair({ from, to: next ?? undefined })} />
         <TextInput w={150} label={t('dictionary.code')} value={code} onChange={(event) => { setCode(event.currentTarget.value); act.reset() }} />
         <Button type="submit" variant="default" disabled={code === ''} loading={act.isPending}>{t('dictionary.translate')}</Button>
         <output className="translated" style={{ paddingBottom: 'var(--sb-2)' }}>{act.data ? <code>{act.data.code}</code> : none && <span className="warn-text">{t('dictionary.noCode')}</span>}</output>
-      </form>
+      </FilterBar>
       {act.isError && !none && <Failed error={act.error} />}
     </section>
   )

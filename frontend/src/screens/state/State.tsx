@@ -76,7 +76,7 @@ function Related({ cluster }: { cluster: Cluster }) {
 function Prefix({ prefix, put }: { prefix: string; put: (prefix: string) => void }) {
   const [typed, setTyped] = useState(prefix)
   return (
-    <form className="tools grow" onSubmit={(event) => { event.preventDefault(); put(typed) }}>
+    <form className="row wrap grow" onSubmit={(event) => { event.preventDefault(); put(typed) }}>
       <TextInput className="grow" maw={320} type="search" aria-label={t('state.prefix')} placeholder={t('state.prefix')} data-search value={typed} onChange={(event) => setTyped(event.currentTarget.value)} />
       <Button type="submit" variant="default">{t('messages.find')}</Button>
     </form>

@@ -7,6 +7,7 @@ import { type Scope, useFigures } from '../../shared/chart/queries'
 import { usePageRange } from '../../shared/chart/range'
 import { RangePicker } from '../../shared/chart/RangePicker'
 import { TrafficCharts } from '../../shared/chart/TrafficCharts'
+import { FilterBar } from '../../shared/list/FilterBar'
 import type { Range } from '../../shared/list/range'
 import { type MessageFilter, messagesAt } from '../../shared/router/behind'
 import { href, replace, type Route } from '../../shared/router/router'
@@ -36,11 +37,11 @@ export default function StatisticsScreen({ cluster, route: { query } }: { cluste
         help={t('statistics.help')}
         command={{ cluster, words: ['stats', query.name, '--scope', scope, ...(range.last ? ['--last', range.last] : [...(range.from ? ['--from', range.from] : []), ...(range.to ? ['--to', range.to] : [])]), '--compare', compare] }}
       />
-      <div className="tools bottom">
+      <FilterBar>
         <RangePicker range={range} onRange={onRange} />
         <Select label={t('statistics.compare')} w={210} allowDeselect={false} value={compare} data={compares.map((one) => ({ value: one, label: t(`statistics.compare.${one}`) }))} onChange={(next) => put({ compare: next ?? undefined })} />
         {query.name && <button type="button" className="chip" aria-pressed onClick={() => put({ name: undefined })}>{query.name} ✕</button>}
-      </div>
+      </FilterBar>
       <Tabs label={t('statistics.scope')} now={scope} tabs={scopes.map((one) => [one, t(`statistics.scope.${one}`)])} onTab={(next) => put({ scope: next, name: undefined })} />
       <Shown of={figures} isNew>{(data) => <Figures key={scope} cluster={cluster} scope={scope} name={query.name} compare={compare} range={range} onRange={onRange} data={data} pick={(name) => href(['c', cluster.id, 'statistics'], { ...query, name })} />}</Shown>
     </div>
@@ -70,7 +71,7 @@ function Figures({ cluster, scope, name, range, onRange, compare, data, pick }: 
     <>
       {!empty && <Totals data={data} behind={(more) => behind(name, more)} />}
       <TrafficCharts cluster={cluster} scope={scope} name={name} compare={compare} range={range} onRange={onRange} />
-      {empty && <Blank title={t('statistics.none')}><p className="quiet">{t('statistics.none.help')}</p></Blank>}
+      {empty && <Blank title={t('statistics.none')}><p className="quiet">{t('statistics.none.help')}</p><a href={href(['c', cluster.id, 'd', 'channel'])}>{t('kinds.many.channel')}</a></Blank>}
       {name === undefined && data.items.length > 5 && <Tops items={data.items} pick={pick} />}
       {!empty && <FiguresTable scope={scope} data={data} behind={behind} pick={pick} />}
     </>

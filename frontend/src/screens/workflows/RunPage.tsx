@@ -33,7 +33,7 @@ export function RunPage({ cluster, workflow, id }: { cluster: Cluster; workflow:
         ))}
       </PageHeader>
       {missing
-        ? <Blank title={t('workflows.gone')}><p className="quiet">{t('workflows.gone.help')}</p></Blank>
+        ? <Blank title={t('workflows.gone')}><p className="quiet">{t('workflows.gone.help')}</p><a href={href(['c', cluster.id, 'workflows'])}>{t('place.workflows')}</a></Blank>
         : <Shown of={query}>{(data) => <Body cluster={cluster} run={data} onAct={setIntent} />}</Shown>}
       {intent && <ActionDialog cluster={cluster} {...intent} onClose={() => setIntent(undefined)} />}
     </div>

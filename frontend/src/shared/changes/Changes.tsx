@@ -4,6 +4,7 @@ import { memo, useState } from 'react'
 import type { Change, Cluster } from '../../api/types'
 import { t } from '../../text'
 import { href } from '../router/router'
+import { kindName } from '../ui/kinds'
 import { type Group, grouped, keyOf } from './groups'
 import { SourceChanges } from './SourceChanges'
 import { withShortHashes } from './versions'
@@ -51,7 +52,7 @@ const Entry = memo(function Entry({ cluster, past, change, open: first }: { clus
     <details className="entry change" data-op={change.op} open={open} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
         <span className="op">{t(`op.${change.op}`)}</span>
-        <span className="grow cut"><span className="quiet">{change.kind}/</span><strong>{change.name}</strong>{change.new_name && <> → <strong>{change.new_name}</strong></>}</span>
+        <span className="grow cut"><span className="quiet">{kindName(change.kind)} </span><strong>{change.name}</strong>{change.new_name && <> → <strong>{change.new_name}</strong></>}</span>
         <span className="quiet small">{t('changes.fields', { n: (change.diff ?? []).length })}</span>
       </summary>
       {open && (

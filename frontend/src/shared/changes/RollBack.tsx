@@ -7,6 +7,7 @@ import type { Applied, Cluster } from '../../api/types'
 import { t } from '../../text'
 import { Confirm } from '../ui/Confirm'
 import { CopyCommand } from '../ui/CopyCommand'
+import { definitionLabel } from '../ui/kinds'
 import { notify } from '../ui/notice'
 import { Failed, Loading } from '../ui/states'
 import { Changes } from './Changes'
@@ -31,7 +32,7 @@ export function RollBack({ cluster, revision, onClose }: { cluster: Cluster; rev
     onSuccess: (applied, seen) => {
       if (!applied) return
       doneAs(cluster, queries, applied.revision, seen.revision)
-      for (const problem of applied.problems ?? []) notify(t('apply.problem', { name: `${problem.kind}/${problem.name}`, why: problem.reason }), true)
+      for (const problem of applied.problems ?? []) notify(t('apply.problem', { name: definitionLabel(problem), why: problem.reason }), true)
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
       onClose()
     },

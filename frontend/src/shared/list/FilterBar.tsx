@@ -5,8 +5,8 @@ import type { ReactNode } from 'react'
 import { t } from '../../text'
 
 /** With `onSubmit`, Enter in a field applies the filters. A child with the class `push` starts the right-aligned part. */
-export function FilterBar({ onSubmit, children }: { onSubmit?: () => void; children: ReactNode }): ReactNode {
-  if (!onSubmit) return <div className="toolbar filter-bar">{children}</div>
+export function FilterBar({ onSubmit, role, children }: { onSubmit?: () => void; role?: 'search'; children: ReactNode }): ReactNode {
+  if (!onSubmit) return <div className="toolbar filter-bar" role={role}>{children}</div>
   return <form className="toolbar filter-bar" onSubmit={(event) => { event.preventDefault(); onSubmit() }}>{children}</form>
 }
 

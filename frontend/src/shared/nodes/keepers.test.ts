@@ -25,5 +25,5 @@ test('a majority without a leader has not lost its quorum', () => {
 })
 
 test('the replicas are up only while one more may fail', () => {
-  expect([group(3, 3), group(3, 2), group(2, 2), group(3, 1, false)].map(keepers)).toEqual(['up', 'unknown', 'unknown', 'down'])
+  expect([group(3, 3), group(3, 2), group(2, 2), group(3, 1, false)].map(keepers)).toEqual(['ok', 'warning', 'warning', 'critical'])
 })

@@ -24,3 +24,12 @@ export const newKindText = (kind: Named): string => t('definition.new', { kind: 
 
 /** The plural inside a sentence: "No connections yet". */
 export const kindPlural = (kind: Named): string => inSentence(kind, kindTitle(kind))
+
+/** Names a definition for users: "Connection erp". */
+export const definitionLabel = ({ kind, name }: { kind: string; name: string }): string => `${kindName(kind)} ${name}`
+
+/** Like definitionLabel, for an ID of the form kind/name. Other text is returned unchanged. */
+export function labelOfID(id: string): string {
+  const [kind = '', ...name] = id.split('/')
+  return name.length > 0 && optionalText(`kinds.one.${kind}`) ? definitionLabel({ kind, name: name.join('/') }) : id
+}

@@ -36,6 +36,8 @@ export const definitions = {
   'definition.delete': '{name} löschen',
   'definition.deleted': '{name} ist gelöscht.',
   'definition.empty': 'Noch keine {kind}',
+  'definition.empty.help': 'Legen Sie hier den ersten Eintrag an, oder übertragen Sie ihn aus einem anderen Cluster.',
+  'definition.empty.role': 'Ihre Rolle darf keinen Eintrag anlegen. Wenden Sie sich an einen Administrator.',
   'definition.gone': '{name} gibt es nicht oder nicht mehr',
   'definition.link': 'Link kopieren',
   'definition.made': '{name} ist angelegt und im Formular gewählt, aus dem Sie kamen.',

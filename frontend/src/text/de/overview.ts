@@ -15,7 +15,7 @@ export const overview = {
   'overview.away': 'Der Cluster ist nicht erreichbar. Die Verbindung wird automatisch erneut versucht.',
   'overview.clear': 'Kein Handlungsbedarf',
   'overview.clear.stale': 'Beim letzten Kontakt bestand kein Handlungsbedarf',
-  'overview.connections': 'Ausgehende Verbindungen',
+  'overview.connections': 'Verbindungen',
   'overview.details': 'Clusterdetails',
   'overview.disabled': 'deaktiviert',
   'overview.earlierRelease': 'Dieser Cluster läuft mit einer älteren Version. Fehlgeschlagene Jobs, ungelöste Nachrichten und einige weitere Bedingungen werden daher nicht geprüft.',

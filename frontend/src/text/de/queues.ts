@@ -13,6 +13,7 @@ export const queues = {
   'queues.dead': 'Dead Letters',
   'queues.delayed': 'Verzögert',
   'queues.disabled': 'deaktiviert',
+  'queues.empty': 'Noch keine Einträge',
   'queues.help': 'Kanäle, die Nachrichten aus Topics, Brokern, Tabellen, Postfächern und Ordnern konsumieren.',
   'queues.key': 'Schlüssel',
   'queues.key.help': 'Optional. Nachrichten mit demselben Schlüssel werden der Reihe nach verarbeitet.',

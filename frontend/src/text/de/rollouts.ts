@@ -23,7 +23,7 @@ export const rollouts = {
   'review.cause.target_changed': 'Seit der Übertragung im Ziel geändert.',
   'review.changedBy': '{name}, Revision {revision}, von {actor}',
   'review.changes': 'Weitere Änderungen',
-  'review.code': 'Code',
+  'review.code': 'Integrationen und Code',
   'review.conflict': 'Konflikt',
   'review.conflicts': 'Konflikte',
   'review.copyAll': 'Alle Änderungen übertragen…',

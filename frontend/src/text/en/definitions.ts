@@ -35,6 +35,8 @@ export const definitions = {
   'definition.delete': 'Delete {name}',
   'definition.deleted': '{name} deleted.',
   'definition.empty': 'No {kind} yet',
+  'definition.empty.help': 'Create the first one here, or promote it from another cluster.',
+  'definition.empty.role': 'Your role cannot create one. Ask an administrator.',
   'definition.gone': '{name} does not exist or was deleted',
   'definition.link': 'Copy link',
   'definition.made': '{name} was created and selected in the previous form.',

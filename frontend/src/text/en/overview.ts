@@ -14,7 +14,7 @@ export const overview = {
   'overview.away': 'The cluster is unreachable. Retrying automatically.',
   'overview.clear': 'Nothing needs attention',
   'overview.clear.stale': 'Nothing needed attention when the cluster last responded',
-  'overview.connections': 'Outgoing connections',
+  'overview.connections': 'Connections',
   'overview.details': 'Cluster details',
   'overview.disabled': 'disabled',
   'overview.earlierRelease': 'This cluster runs an earlier release, so failed jobs, unresolved messages and some other conditions are not checked.',

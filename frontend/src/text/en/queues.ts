@@ -12,6 +12,7 @@ export const queues = {
   'queues.dead': 'Dead letters',
   'queues.delayed': 'Delayed',
   'queues.disabled': 'disabled',
+  'queues.empty': 'Nothing here yet',
   'queues.help': 'Channels that consume messages from topics, brokers, tables, mailboxes and folders.',
   'queues.key': 'Key',
   'queues.key.help': 'Optional. Messages with the same key are processed in order.',
@@ -34,5 +35,5 @@ export const queues = {
   'queues.topics.none': 'No topic has a subscription yet. Create a channel with the transport topic, or set async on an HTTP channel.',
   'queues.transport': 'Transport',
   'queues.waiting': 'Waiting',
-  'queues.waiting.help': 'Received messages that wait for their turn, a retry or an outgoing connection',
+  'queues.waiting.help': 'Received messages that wait for their turn, a retry or a connection',
 } satisfies Record<string, Text>

@@ -22,7 +22,7 @@ export const rollouts = {
   'review.cause.target_changed': 'Changed on the target since the promotion.',
   'review.changedBy': '{name}, revision {revision}, by {actor}',
   'review.changes': 'Other changes',
-  'review.code': 'Code',
+  'review.code': 'Integrations and code',
   'review.conflict': 'Conflict',
   'review.conflicts': 'Conflicts',
   'review.copyAll': 'Promote all changes…',

@@ -5,6 +5,7 @@ import { show } from '../../../shared/changes/Diff'
 import { keyOf } from '../../../shared/changes/groups'
 import { listed } from '../../../shared/changes/RollBack'
 import { ShortValue } from '../../../shared/changes/ShortValue'
+import { definitionLabel, labelOfID } from '../../../shared/ui/kinds'
 import { Ago } from '../../../shared/ui/time'
 import { type Key, t } from '../../../text'
 import { isOlder } from '../promotion'
@@ -30,6 +31,11 @@ const pageSize = 50
 const causes = new Set(['target_changed', 'both_changed', 'no_origin', 'site', 'cluster_setting', 'protected', 'dependency', 'not_pruned', 'shared', 'no_code', 'duplicate', 'subscription', 'older_source', 'drift'])
 const tones: Record<string, string> = { create: 'ok', delete: 'critical', rename: 'warning' }
 
+function titleOf({ item, entry }: Row): string {
+  const isIntegration = item.kind === 'package' && entry.plan.packages?.some((one) => one.package === item.name && one.integration)
+  return isIntegration ? t('parts.integration', { name: item.name }) : definitionLabel(item)
+}
+
 /** One card per definition or package. */
 export function Items({ rows, scope }: { rows: Row[]; scope: Scope }): ReactNode {
   const [limit, setLimit] = useState(pageSize)
@@ -38,7 +44,7 @@ export function Items({ rows, scope }: { rows: Row[]; scope: Scope }): ReactNode
     <>
       {cards.slice(0, limit).map((card) => (
         <div key={keyOf(card[0].item)} className="review-card">
-          {card[0].item.field && <strong>{keyOf(card[0].item)}</strong>}
+          {card[0].item.field && <strong>{titleOf(card[0])}</strong>}
           {card.map((row) => <Item key={row.key} row={row} scope={scope} />)}
         </div>
       ))}
@@ -54,7 +60,7 @@ function Item({ row, scope }: RowProps): ReactNode {
   const selected = answer ? answer === 'take' : section !== 'retained'
   const deselectedFor = section === 'conflicts' && answer !== 'skip' && entry.plan.deselected?.get(item.id)
   const toggle = () => choose(answer ? undefined : selected ? 'skip' : 'take')
-  const label = <>{item.field ?? <strong>{keyOf(item)}</strong>} {(!item.field || item.op === 'rename') && <span className="badge" data-tone={selected ? tones[item.op] : undefined}>{t(`review.op.${item.op}`)}</span>}</>
+  const label = <>{item.field ?? <strong>{titleOf(row)}</strong>} {(!item.field || item.op === 'rename') && <span className="badge" data-tone={selected ? tones[item.op] : undefined}>{t(`review.op.${item.op}`)}</span>}</>
   return (
     <div className="review-item" data-item={item.id} data-selected={selected}>
       <div className={item.field ? '' : 'review-wide'}>{section === 'conflicts' ? label : <Checkbox label={label} aria-label={item.id} checked={selected} disabled={item.cause === 'no_code'} onChange={toggle} />}</div>
@@ -91,7 +97,7 @@ function Explanation({ row: { item, all }, scope }: RowProps): ReactNode {
   return (
     <div className="review-wide quiet small">
       {all.length < scope.size && `${t('review.only', { names: listed(all.map((one) => one.entry.name)) })} `}
-      {cause && t(`review.cause.${key}` as Key, { related: item.related ?? '', given: show(item.source), received: show(item.target) })}
+      {cause && t(`review.cause.${key}` as Key, { related: labelOfID(item.related ?? ''), given: show(item.source), received: show(item.target) })}
       {all.map(({ entry, item: { changed } }) => changed && (
         <div key={entry.id}>{t('review.changedBy', { name: entry.name, revision: changed.revision, actor: changed.actor })}, <Ago at={changed.at} />{changed.reason && `: ${changed.reason}`}</div>
       ))}

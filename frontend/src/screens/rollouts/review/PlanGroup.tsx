@@ -3,6 +3,7 @@ import { Button } from '@mantine/core'
 import { type ReactNode, useState } from 'react'
 import type { MergeNotice } from '../../../api/types'
 import { listed } from '../../../shared/changes/RollBack'
+import { labelOfID } from '../../../shared/ui/kinds'
 import { type Key, t } from '../../../text'
 import { type Answer, type Section, withChoice } from './answers'
 import { Items, type Scope } from './Items'
@@ -61,12 +62,12 @@ const translated = new Set(['site_copied', 'site_retained', 'secret_restored', '
 const titled = new Set(['backlog', 'subscription', 'name_in_use', 'duplicate_id', 'possible_duplicate', 'invalid', 'undefined_variable'])
 
 function textOf({ code, item = '', message }: MergeNotice, { plan, answers }: Planned): string {
-  if (titled.has(code)) return `${t(`review.notice.${code}` as Key, { item })}\n${message}`
+  if (titled.has(code)) return `${t(`review.notice.${code}` as Key, { item: labelOfID(item) })}\n${message}`
   if (code === 'older_release' && item) return message
   if (!translated.has(code)) return message
   const fields = plan.items.filter((one) => one.cause === 'site' && one.id.startsWith(`${item}/`) && !(one.id in answers.values)
     && (code === 'site_copied' ? one.action === 'copy' && one.source !== '•••' : one.action === 'retain' && one.source_changed))
-  return t(`review.notice.${code}` as Key, { item, fields: fields.map((one) => one.field).join(', ') })
+  return t(`review.notice.${code}` as Key, { item: labelOfID(item), fields: fields.map((one) => one.field).join(', ') })
 }
 
 function errorsOf(entry: Planned): string[] {
@@ -80,7 +81,7 @@ function errorsOf(entry: Planned): string[] {
 
 function risksOf(entry: Planned): string[] {
   const { risks = [], warnings = [], packages = [], errors = [], items } = entry.plan
-  const deleted = items.filter((one) => one.op === 'delete' && one.action === 'copy').map((one) => one.id)
+  const deleted = items.filter((one) => one.op === 'delete' && one.action === 'copy').map((one) => labelOfID(one.id))
   return [
     ...(deleted.length > 0 ? [t('review.deletes', { names: listed(deleted) })] : []),
     ...risks.map((one) => textOf(one, entry)), ...warnings,

@@ -1,0 +1,43 @@
+// What a promotion changes in an integration, in the terms of its editor.
+import type { ReactNode } from 'react'
+import type { IntegrationDiff, IntegrationPartChange, IntegrationSettingChange } from '../../../api/types'
+import { translated } from '../../../shared/form/labels'
+import { optionalText, t } from '../../../text'
+
+export function IntegrationChanges({ diff: { parts, manual_code: manualCode } }: { diff: IntegrationDiff }): ReactNode {
+  return (
+    <ul className="review-parts">
+      {parts.map((part, i) => (
+        <li key={i}>
+          <strong>{titleOf(part)}</strong> {opText(part.op)}{part.moved && part.op !== 'move' && `, ${opText('move')}`}
+          {part.settings && <ul>{part.settings.map((one) => <li key={`${one.setting} ${one.field}`}>{settingText(one)}</li>)}</ul>}
+        </li>
+      ))}
+      {manualCode && <li className="warn-text">{t('parts.manualCode')}</li>}
+      {parts.length === 0 && !manualCode && <li>{t('parts.same')}</li>}
+    </ul>
+  )
+}
+
+const opText = (op: string): string => optionalText(`parts.op.${op}`) ?? op
+
+function titleOf({ part, name, type }: IntegrationPartChange): string {
+  const typeText = type && (optionalText(`parts.type.${type}`) ?? optionalText(`integrations.type.${type}`) ?? type.toUpperCase())
+  return [optionalText(`parts.part.${part}`) ?? part, name, typeText && `(${typeText})`].filter(Boolean).join(' ')
+}
+
+/** A setting of a channel or job has the title of its form field, which usually follows from its key. */
+function settingName(path: string): string {
+  const key = path.slice(path.lastIndexOf('.') + 1)
+  const words = key.replaceAll('_', ' ')
+  return optionalText(`parts.setting.${key}`) ?? translated(words.charAt(0).toUpperCase() + words.slice(1))
+}
+
+const valueText = (value: string): string => (value === 'true' ? t('parts.on') : value === 'false' ? t('parts.off') : value)
+
+function settingText({ setting, field, op, before, after }: IntegrationSettingChange): string {
+  if (field) return `${t('parts.field', { name: field })} ${opText(op)}`
+  if (after && before) return `${settingName(setting)}: ${valueText(before)} → ${valueText(after)}`
+  if (after && op === 'create') return `${settingName(setting)}: ${valueText(after)}`
+  return `${settingName(setting)} ${opText(op)}`
+}
