@@ -5,11 +5,7 @@ import { useLive } from '../api/live'
 import { useApp, useClusters, useFixed, useKinds } from '../api/queries'
 import { sees } from '../api/role'
 import type { Cluster, Kind } from '../api/types'
-import { AddCluster } from '../screens/clusters/AddCluster'
-import { EditCluster } from '../screens/clusters/EditCluster'
 import { Home } from '../screens/clusters/Home'
-import { DefinitionScreen, NewDefinition } from '../screens/definitions/Definition'
-import { DefinitionList } from '../screens/definitions/List'
 import { SignIn } from '../screens/signin/SignIn'
 import { HealthScope } from '../shared/health/HealthScope'
 import { isSetupLink, resolveLink } from '../shared/router/link'
@@ -21,6 +17,11 @@ import { places } from './places'
 import { Shell } from './Shell'
 import { TabTitle } from './TabTitle'
 
+const AddCluster = lazy(async () => ({ default: (await import('../screens/clusters/AddCluster')).AddCluster }))
+const EditCluster = lazy(async () => ({ default: (await import('../screens/clusters/EditCluster')).EditCluster }))
+const DefinitionList = lazy(async () => ({ default: (await import('../screens/definitions/List')).DefinitionList }))
+const DefinitionScreen = lazy(async () => ({ default: (await import('../screens/definitions/Definition')).DefinitionScreen }))
+const NewDefinition = lazy(async () => ({ default: (await import('../screens/definitions/Definition')).NewDefinition }))
 const Preferences = lazy(() => import('../screens/preferences/Preferences'))
 const Setup = lazy(() => import('../screens/setup/Setup'))
 const Manual = lazy(() => import('../screens/manual/Manual'))

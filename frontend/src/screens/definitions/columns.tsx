@@ -12,6 +12,7 @@ import { Ago } from '../../shared/ui/time'
 import { plainSpec, valueText } from '../../shared/values/binding'
 import { number, t } from '../../text'
 import type { Counted } from './aids'
+import './definitions.css'
 
 const plain = new Set(['string', 'integer', 'number', 'boolean', 'duration', 'size'])
 
