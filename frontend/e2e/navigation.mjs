@@ -11,6 +11,17 @@ const released = [
   ['/d/certificate', '', 'Certificates'], ['/d/balancer', '', 'Load balancing'], ['/d/calendar', '', 'Calendars'], ['/d/job', '', 'Jobs'], ['/d/cache', '', 'Caches'],
   ['/d/dictionary', '', 'Dictionaries'], ['/d/monitoring', '', 'Monitoring settings'], ['/d/redis', '', 'Redis'], ['/d/secret', '', 'Secrets'],
   ['/new/outgoing', '', 'Connections'], ['/d/service/signalbox.echo', '', 'Services'], ['/history/1', '', 'History'],
+  ['/alerts', 'w', 'Alerts'], ['/timeline', '1', 'Timeline'], ['/alert-rules', '2', 'Alert rules'], ['/notifiers', '3', 'Notifiers'], ['/upgrade', '4', 'Upgrade'],
+  ['/integrations', '6', 'Integrations'], ['/workflows', '7', 'Workflows'], ['/outcomes', '8', 'Outcomes'], ['/flow', 'f', 'Flow map'], ['/guide', 'z', 'New integration'],
+  ['/d/alert', '', 'Alert rules'], ['/d/backup', '', 'Backup'], ['/d/notifier', '', 'Notifiers'], ['/d/identity', '', 'Identity providers'], ['/d/pubsub', '', 'Pub/sub clients'],
+  ['/d/tunnel', '', 'Tunnels'], ['/d/userconfig', '', 'Zato user configs'], ['/d/variable', '', 'Variables'], ['/package', '', 'New package'], ['/resume', '', 'Backup'],
+  ['/nodes/join', '', 'Add a node'], ['/nodes/restart', '', 'Rolling restart'], ['/settings', '', 'Cluster settings'], ['/sign-in', '', 'Your session'], ['/manual', '', 'Manual'],
+]
+
+/** Released paths outside a cluster, and their last breadcrumb. */
+const releasedOutside = [
+  ['add', 'Add a cluster'], ['setup', 'Set up a host'], ['compare', 'Compare clusters'], ['rollouts', 'Promotions'], ['rollouts/new', 'New'],
+  ['preferences', 'Preferences'], ['about', 'About'], ['manual', 'Manual'], ['', 'Clusters'],
 ]
 
 const sections = (page) => page.locator('.nav > ul > li > a')
@@ -97,6 +108,11 @@ async function destinations(kit) {
       await page.locator('main h1').waitFor()
       await assertFits(page)
     }
+    for (const [path, title] of releasedOutside) {
+      await page.evaluate((hash) => { location.hash = hash }, `#/${path}`)
+      await current(title)
+      await page.locator('main h1').waitFor()
+    }
     await page.keyboard.type('gc')
     await heading('Channels')
     await page.keyboard.type('gx')
@@ -114,7 +130,7 @@ async function destinations(kit) {
   await step('the palette finds screens by their names and by synonyms', async () => {
     await at('')
     await page.keyboard.press('Control+k')
-    for (const [typed, title] of [['connection', 'Connections'], ['outgoing', 'Connections'], ['users', 'Accounts'], ['odb', 'Database'], ['wizard', 'New integration']]) {
+    for (const [typed, title] of [['connection', 'Connections'], ['outgoing', 'Connections'], ['users', 'Accounts'], ['odb', 'Database'], ['wizard', 'New integration'], ['Sicherung', 'Backup']]) {
       await page.getByRole('dialog').getByRole('combobox').fill(typed)
       await page.getByRole('option', { selected: true }).getByText(title, { exact: true }).waitFor()
     }

@@ -62,7 +62,7 @@ export function Shell({ clusters, cluster, route, children }: Props) {
       <Navigation clusters={clusters} cluster={last} route={route} />
       <main className="main" id="main" tabIndex={-1}><Boundary at={route.path.join('/')}>{children}</Boundary></main>
       {open === 'help' && <KeySheet onClose={() => setOpen(undefined)} />}
-      {(open === 'palette' || open === 'switcher') && <Palette clusters={clusters} cluster={cluster} only={open === 'switcher' ? 'clusters' : undefined} onClose={() => setOpen(undefined)} />}
+      {(open === 'palette' || open === 'switcher') && <Palette clusters={clusters} cluster={cluster} last={last} only={open === 'switcher' ? 'clusters' : undefined} onClose={() => setOpen(undefined)} />}
       <Window clusters={clusters} cluster={cluster} onOpen={setOpen} />
       <Notices />
     </div>

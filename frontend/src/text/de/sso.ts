@@ -27,5 +27,4 @@ export const sso = {
   'sso.user': 'Benutzername für {label}',
   'sso.waiting': 'Schließen Sie die Anmeldung im Browser ab.',
   'sso.with': 'Mit {label} anmelden',
-  'synonyms.kind.identity': 'Single Sign-on SSO OpenID Connect OIDC LDAP Active Directory Anmeldung',
 } satisfies Record<keyof typeof en, Text>

@@ -26,5 +26,4 @@ export const sso = {
   'sso.user': 'User name for {label}',
   'sso.waiting': 'Complete the sign-in in your browser.',
   'sso.with': 'Sign in with {label}',
-  'synonyms.kind.identity': 'single sign-on SSO OpenID Connect OIDC LDAP Active Directory',
 } satisfies Record<string, Text>
