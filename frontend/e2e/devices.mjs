@@ -113,7 +113,10 @@ async function registers({ page, short, step, look, api, at, button, field, row,
       readings: { buffer: 'disk', values: { voltage: { unit: 'V' }, temperature: { scale: 0.1, offset: -0.5, unit: '°C' } } },
     })
     assert.deepEqual((await until(() => received.find((one) => one.channel === 'hall'), 'a reading')).values, { voltage: 230.5, temperature: 21.2, spare: null })
-    await at('/d/outgoing/meters')
+    await at('/devices')
+    await page.getByRole('row', { name: /^meters.* 1 / }).waitFor()
+    await look('devices-list')
+    await page.getByRole('link', { name: 'meters', exact: true }).click()
     await row(/^hall 2 .* Disk/).waitFor()
     if (!short) await row(/cannot read spare/).waitFor() // a node reports it only after 10 s
     await look('devices-status')

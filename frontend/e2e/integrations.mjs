@@ -86,6 +86,14 @@ async function records({ page, step, look, row, button, dialog, written }) {
     await dialog.getByRole('button', { name: 'Discard' }).click()
     await row(/sku D4/).waitFor({ state: 'detached' })
   })
+  await step('Rejected records lists the remaining record, and leads to its integration', async () => {
+    await page.locator('.nav').getByRole('link', { name: 'Rejected records' }).click()
+    await page.getByRole('navigation', { name: 'Integrations with rejected records' }).getByRole('link', { name: /^stock \d/ }).click()
+    await row(/sku E5/).getByRole('button', { name: 'Correct' }).waitFor()
+    await look('integrations-rejected')
+    await page.getByRole('link', { name: 'Open stock' }).click()
+    await row(/Done monday.csv/).waitFor()
+  })
 }
 
 async function changedInput({ page, step, look, at, row, button, drop, dialog, written }) {

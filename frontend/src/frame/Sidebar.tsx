@@ -3,6 +3,7 @@ import { LogIn } from 'lucide-react'
 import { type ReactNode, useId } from 'react'
 import type { Cluster, Finding } from '../api/types'
 import { href } from '../shared/router/router'
+import { ClusterTile } from '../shared/ui/ClusterTile'
 import { t } from '../text'
 import { Problems } from './Problems'
 import type { Group, Section } from './sections'
@@ -26,7 +27,7 @@ export function Sidebar({ groups, named, complete, ...links }: Props): ReactNode
   return (
     <nav className="nav" aria-label={t('shell.nav')} data-complete={complete || undefined}>
       {show(false)}
-      {named && <div className="nav-cluster" title={named.name}><span className="cut">{named.name}</span></div>}
+      {named && <div className="nav-cluster" title={named.name}><ClusterTile cluster={named} /><span className="cut">{named.name}</span></div>}
       {named && !named.signed_in_as && <a href={href(['c', named.id])}><LogIn size={16} aria-hidden />{t('shell.signInFirst')}</a>}
       {show(true)}
     </nav>

@@ -29,8 +29,7 @@ function Affected({ cluster, items, wanted }: { cluster: Cluster; items: Integra
   const chosen = items.find((one) => one.name === wanted) ?? items[0]
   if (!chosen) {
     return (
-      <Blank icon={FileX} title={t('rejected.empty')}>
-        <p className="quiet">{t('rejected.empty.help')}</p>
+      <Blank icon={FileX} title={t('rejected.empty')} help={t('rejected.empty.help')}>
         <Button variant="default" component="a" href={href(['c', cluster.id, 'integrations'])}>{t('rejected.showIntegrations')}</Button>
       </Blank>
     )

@@ -5,6 +5,7 @@ import { getAt, pointerOf } from '../../api/pointer'
 import { t } from '../../text'
 import { same } from '../values/diff'
 import { useForm } from './context'
+import './form.css'
 import type { InputProps } from './Input'
 import { type Encoding, fieldEncoding, schemes } from './secrets'
 

@@ -9,6 +9,7 @@ import { Dialog } from '../ui/Dialog'
 import { most, Rest } from '../ui/Rest'
 import { Failed } from '../ui/states'
 import { t } from '../../text'
+import './messages.css'
 import { discard } from './queries'
 
 /** Small enough for one request to finish in time. */

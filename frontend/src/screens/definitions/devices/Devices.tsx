@@ -19,7 +19,7 @@ import { useColumns } from '../useColumns'
 import { textAt } from './points'
 import { isDevice, withProposed } from './proposed'
 
-const protocols = ['modbus', 'opcua'] as const
+const protocols = ['opcua', 'modbus'] as const
 const connectionColumns = new Set(['name', '.state', 'type', '.target'])
 const id = (row: Definition): string => row.name
 
@@ -27,17 +27,15 @@ export default function Devices({ cluster }: { cluster: Cluster }): ReactNode {
   const kinds = useKinds(cluster.id)
   const kind = kinds.data?.find((one) => one.name === 'outgoing')
   const connections = useDefinitions(cluster.id, 'outgoing')
-  const add = kind && may(cluster, 'developer') && protocols.map((type, i) => (
-    <Button key={type} component="a" variant={i === 0 ? 'filled' : 'default'} href={href(['c', cluster.id, 'new', 'outgoing'], { preset: JSON.stringify({ spec: withProposed(kind, { type }) }) })}>
+  const add = kind && may(cluster, 'developer') && protocols.map((type) => (
+    <Button key={type} component="a" variant={type === 'modbus' ? 'filled' : 'default'} href={href(['c', cluster.id, 'new', 'outgoing'], { preset: JSON.stringify({ spec: withProposed(kind, { type }) }) })}>
       {t(`deviceList.add.${type}`)}
     </Button>
   ))
-  const empty = <Blank icon={Cpu} title={t('deviceList.empty')}><p className="quiet">{t('deviceList.empty.help')}</p><div className="row wrap" style={{ justifyContent: 'center' }}>{add}</div></Blank>
+  const empty = <Blank icon={Cpu} title={t('deviceList.empty')} help={t('deviceList.empty.help')}><div className="row wrap" style={{ justifyContent: 'center' }}>{add}</div></Blank>
   return (
     <div className="page full">
-      <PageHeader title={t('place.devices')} help={t('deviceList.help')}>
-        {add}
-      </PageHeader>
+      <PageHeader title={t('place.devices')} help={t('deviceList.help')}>{add}</PageHeader>
       <Shown of={kinds}>
         {() => <Shown of={connections}>{(all) => (kind ? <Table cluster={cluster} kind={kind} connections={all} empty={empty} /> : empty)}</Shown>}
       </Shown>
