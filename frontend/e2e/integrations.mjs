@@ -92,7 +92,7 @@ async function records({ page, step, look, row, button, dialog, written }) {
     await row(/sku E5/).getByRole('button', { name: 'Correct' }).waitFor()
     await look('integrations-rejected')
     await page.getByRole('link', { name: 'Open stock' }).click()
-    await row(/Done monday.csv/).waitFor()
+    await row(/Completed monday.csv/).waitFor()
   })
 }
 
